@@ -33,7 +33,7 @@ const SETTINGS: &[(&str, &str)] = &[
     ("kube-apiserver.max-mutating-requests-inflight", "2000"),
 ];
 
-fn deployment(replicas: i32) -> Object {
+fn make_deployment(replicas: i32) -> Object {
     let labels = Labels::from_iter([("app", "filler")]);
     let mut filler =
         Deployment { metadata: ObjectMeta::named("default", "filler"), ..Deployment::default() };
@@ -46,7 +46,7 @@ fn deployment(replicas: i32) -> Object {
     filler.into()
 }
 
-fn service() -> Object {
+fn make_service() -> Object {
     let mut service =
         Service { metadata: ObjectMeta::named("default", "filler"), ..Service::default() };
     service.spec.selector = Labels::from_iter([("app", "filler")]);
@@ -75,7 +75,7 @@ fn run_until_pods_running(nodes: usize, pods: i32, extra: Option<Object>) -> (Si
     let start = Instant::now();
     sim.run_for(Span::secs(10));
     let kubectl = sim.world().directory().slot(ActorRole::Kubectl);
-    let command = KubectlCommand::Apply(extra.into_iter().chain([deployment(pods)]).collect());
+    let command = KubectlCommand::Apply(extra.into_iter().chain([make_deployment(pods)]).collect());
     sim.inject(kubectl, KubectlIn::Do(Box::new(command)));
     for _ in 0..60 {
         sim.run_for(Span::secs(10));
@@ -119,7 +119,7 @@ fn main() {
         );
         drop(clone);
         let (with_service, service_seconds) =
-            run_until_pods_running(*nodes, *pods, Some(service()));
+            run_until_pods_running(*nodes, *pods, Some(make_service()));
         println!(
             "{nodes:>5}  behind a Service: {:.2} times the time, {:.2} times the events",
             service_seconds / seconds,

@@ -39,7 +39,7 @@ fn elapsed_ms(start: Instant) -> f64 {
 }
 
 /// Draws a frame like the terminal event loop.
-fn draw(app: &mut App) {
+fn draw_frame(app: &mut App) {
     let screen = app.screen();
     std::hint::black_box(cells(&screen, app.look().theme));
 }
@@ -47,7 +47,7 @@ fn draw(app: &mut App) {
 fn time_key_press(app: &mut App, press: KeyPress) -> f64 {
     let start = Instant::now();
     app.press(press);
-    draw(app);
+    draw_frame(app);
     elapsed_ms(start)
 }
 
@@ -83,9 +83,9 @@ fn main() {
     };
     let options = DisplayOptions { size: (160, 45), ..DisplayOptions::default() };
     let mut app = App::new(options, LearnerProgress::default());
-    draw(&mut app);
+    draw_frame(&mut app);
     let start = Instant::now();
-    draw(&mut app);
+    draw_frame(&mut app);
     let lessons = elapsed_ms(start);
     println!("list of lessons            {lessons:>8.2} ms");
     let loaded = load(&[file], &Overrides::default(), &EmbeddedSources);

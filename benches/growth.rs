@@ -29,7 +29,8 @@ struct GrowthCase {
     objects: Vec<Value>,
     nodes: usize,
     etcd_members: usize,
-    /// `None` runs for five minutes with raised client rate limits.
+    /// The duration of the run in hours. If `None`, the run lasts five minutes and uses raised client rate
+    /// limits.
     hours: Option<usize>,
     requests_per_second: usize,
     scale_steps: usize,
@@ -39,79 +40,97 @@ struct GrowthCase {
 type Axis = (&'static str, usize, fn(usize) -> GrowthCase);
 
 const AXES: &[Axis] = &[
-    ("hours", 1, |n| long_case(n, Vec::new())),
-    ("hours-etcd3", 1, |n| GrowthCase { etcd_members: 3, ..long_case(n, Vec::new()) }),
+    ("hours", 1, |n| long_running_case(n, Vec::new())),
+    ("hours-etcd3", 1, |n| GrowthCase { etcd_members: 3, ..long_running_case(n, Vec::new()) }),
     ("hours-probes", 1, |n| {
-        long_case(n, vec![with_readiness_probe(deployment("web", 200)), service("web")])
+        long_running_case(
+            n,
+            vec![with_readiness_probe(make_deployment("web", 200)), make_service("web")],
+        )
     }),
-    ("hours-cron", 1, |n| long_case(n, case_with_apps(10, |app| vec![cron_job(app)]).objects)),
-    ("nodes", 100, |n| GrowthCase { nodes: n, ..case(Vec::new()) }),
-    ("pods", 100, |n| case(vec![deployment("web", n)])),
-    ("pods-service", 100, |n| case(vec![deployment("web", n), service("web")])),
+    ("hours-cron", 1, |n| {
+        long_running_case(n, case_with_apps(10, |app| vec![cron_job(app)]).objects)
+    }),
+    ("nodes", 100, |n| GrowthCase { nodes: n, ..default_case(Vec::new()) }),
+    ("pods", 100, |n| default_case(vec![make_deployment("web", n)])),
+    ("pods-service", 100, |n| default_case(vec![make_deployment("web", n), make_service("web")])),
     ("pending", 100, |n| {
-        case(vec![with_pod_field(deployment("web", n), "nodeSelector", json!({"no": "where"}))])
+        default_case(vec![with_pod_field(
+            make_deployment("web", n),
+            "nodeSelector",
+            json!({"no": "where"}),
+        )])
     }),
-    ("deployments", 100, |n| case_with_apps(n, |app| vec![deployment(app, 2)])),
-    ("services", 100, |n| case_with_apps(n, |app| vec![deployment(app, 2), service(app)])),
+    ("deployments", 100, |n| case_with_apps(n, |app| vec![make_deployment(app, 2)])),
+    ("services", 100, |n| {
+        case_with_apps(n, |app| vec![make_deployment(app, 2), make_service(app)])
+    }),
     ("namespaces", 100, |n| case_with_apps(n, app_with_namespace)),
     ("policies", 100, |n| {
-        with_clients(case_with_apps(n, |app| vec![deployment(app, 2), policy(app)]), 100)
+        with_clients(
+            case_with_apps(n, |app| vec![make_deployment(app, 2), network_policy(app)]),
+            100,
+        )
     }),
-    ("budgets", 100, |n| case_with_apps(n, |app| vec![deployment(app, 2), budget(app)])),
-    ("autoscalers", 100, |n| case_with_apps(n, |app| vec![deployment(app, 2), autoscaler(app)])),
+    ("budgets", 100, |n| {
+        case_with_apps(n, |app| vec![make_deployment(app, 2), disruption_budget(app)])
+    }),
+    ("autoscalers", 100, |n| case_with_apps(n, |app| vec![make_deployment(app, 2), make_hpa(app)])),
     ("statefulsets", 100, |n| case_with_apps(n, |app| vec![stateful_set(app, 2)])),
-    ("claims", 100, |n| case(vec![stateful_set("db", n)])),
+    ("claims", 100, |n| default_case(vec![stateful_set("db", n)])),
     ("jobs", 100, |n| {
-        case_with_apps(n, |app| vec![object("batch/v1", "Job", app, job_spec(app, 1))])
+        case_with_apps(n, |app| vec![make_manifest("batch/v1", "Job", app, job_spec(app, 1))])
     }),
-    ("completions", 100, |n| case(vec![object("batch/v1", "Job", "many", job_spec("many", n))])),
+    ("completions", 100, |n| {
+        default_case(vec![make_manifest("batch/v1", "Job", "many", job_spec("many", n))])
+    }),
     ("cronjobs", 20, |n| case_with_apps(n, |app| vec![cron_job(app)])),
     ("anti-affinity", 100, |n| case_with_apps(n, |app| vec![anti_affinity_deployment(app, 2)])),
     ("anti-affinity-wide", 100, |n| GrowthCase {
         nodes: n,
-        ..case(vec![anti_affinity_deployment("web", n)])
+        ..default_case(vec![anti_affinity_deployment("web", n)])
     }),
     ("spread", 100, |n| case_with_apps(n, |app| vec![spread_deployment(app)])),
-    ("rate", 100, |n| with_clients(case(Vec::new()), n)),
-    ("steps", 100, |n| GrowthCase { scale_steps: n, ..with_clients(case(Vec::new()), 0) }),
+    ("rate", 100, |n| with_clients(default_case(Vec::new()), n)),
+    ("steps", 100, |n| GrowthCase { scale_steps: n, ..with_clients(default_case(Vec::new()), 0) }),
 ];
 
-fn case(objects: Vec<Value>) -> GrowthCase {
+fn default_case(objects: Vec<Value>) -> GrowthCase {
     GrowthCase { objects, nodes: 50, etcd_members: 1, ..GrowthCase::default() }
 }
 
-fn long_case(hours: usize, objects: Vec<Value>) -> GrowthCase {
-    GrowthCase { nodes: 10, hours: Some(hours), ..case(objects) }
+fn long_running_case(hours: usize, objects: Vec<Value>) -> GrowthCase {
+    GrowthCase { nodes: 10, hours: Some(hours), ..default_case(objects) }
 }
 
 fn case_with_apps(apps: usize, objects_of: fn(&str) -> Vec<Value>) -> GrowthCase {
-    case((0..apps).flat_map(|app| objects_of(&format!("a{app}"))).collect())
+    default_case((0..apps).flat_map(|app| objects_of(&format!("a{app}"))).collect())
 }
 
 /// Adds a web application, and clients that call it.
 fn with_clients(mut case: GrowthCase, requests_per_second: usize) -> GrowthCase {
-    case.objects.extend([deployment("web", 10), service("web")]);
+    case.objects.extend([make_deployment("web", 10), make_service("web")]);
     GrowthCase { requests_per_second, ..case }
 }
 
-fn object(api_version: &str, kind: &str, name: &str, spec: Value) -> Value {
+fn make_manifest(api_version: &str, kind: &str, name: &str, spec: Value) -> Value {
     json!({"apiVersion": api_version, "kind": kind, "metadata": {"name": name}, "spec": spec})
 }
 
-fn selector(app: &str) -> Value {
+fn app_selector(app: &str) -> Value {
     json!({"matchLabels": {"app": app}})
 }
 
-fn template(app: &str, image: &str) -> Value {
+fn pod_template(app: &str, image: &str) -> Value {
     let container = json!({"name": "c", "image": image, "ports": [{"containerPort": 80}],
         "resources": {"requests": {"cpu": "10m", "memory": "16Mi"}}});
     json!({"metadata": {"labels": {"app": app}}, "spec": {"containers": [container]}})
 }
 
-fn deployment(app: &str, replicas: usize) -> Value {
-    let template = template(app, "grow/app:v1");
-    let spec = json!({"replicas": replicas, "selector": selector(app), "template": template});
-    object("apps/v1", "Deployment", app, spec)
+fn make_deployment(app: &str, replicas: usize) -> Value {
+    let template = pod_template(app, "grow/app:v1");
+    let spec = json!({"replicas": replicas, "selector": app_selector(app), "template": template});
+    make_manifest("apps/v1", "Deployment", app, spec)
 }
 
 /// Sets a field in the pod spec of a workload.
@@ -127,57 +146,57 @@ fn with_readiness_probe(mut workload: Value) -> Value {
 }
 
 fn anti_affinity_deployment(app: &str, replicas: usize) -> Value {
-    let term = json!({"labelSelector": selector(app), "topologyKey": HOSTNAME});
+    let term = json!({"labelSelector": app_selector(app), "topologyKey": HOSTNAME});
     let rule = json!({"requiredDuringSchedulingIgnoredDuringExecution": [term]});
-    with_pod_field(deployment(app, replicas), "affinity", json!({"podAntiAffinity": rule}))
+    with_pod_field(make_deployment(app, replicas), "affinity", json!({"podAntiAffinity": rule}))
 }
 
 fn spread_deployment(app: &str) -> Value {
-    let constraint = json!({"labelSelector": selector(app), "topologyKey": HOSTNAME, "maxSkew": 1,
+    let constraint = json!({"labelSelector": app_selector(app), "topologyKey": HOSTNAME, "maxSkew": 1,
         "whenUnsatisfiable": "ScheduleAnyway"});
-    with_pod_field(deployment(app, 2), "topologySpreadConstraints", json!([constraint]))
+    with_pod_field(make_deployment(app, 2), "topologySpreadConstraints", json!([constraint]))
 }
 
 fn app_with_namespace(app: &str) -> Vec<Value> {
-    let mut workload = deployment(app, 2);
+    let mut workload = make_deployment(app, 2);
     workload["metadata"]["namespace"] = app.into();
-    vec![object("v1", "Namespace", app, json!({})), workload]
+    vec![make_manifest("v1", "Namespace", app, json!({})), workload]
 }
 
-fn service(app: &str) -> Value {
-    object("v1", "Service", app, json!({"selector": {"app": app}, "ports": [{"port": 80}]}))
+fn make_service(app: &str) -> Value {
+    make_manifest("v1", "Service", app, json!({"selector": {"app": app}, "ports": [{"port": 80}]}))
 }
 
-fn policy(app: &str) -> Value {
-    let rules = json!([{"from": [{"podSelector": selector(app)}]}, {"ports": [{"port": 80}]}]);
-    let spec = json!({"podSelector": selector("web"), "ingress": rules});
-    object("networking.k8s.io/v1", "NetworkPolicy", app, spec)
+fn network_policy(app: &str) -> Value {
+    let rules = json!([{"from": [{"podSelector": app_selector(app)}]}, {"ports": [{"port": 80}]}]);
+    let spec = json!({"podSelector": app_selector("web"), "ingress": rules});
+    make_manifest("networking.k8s.io/v1", "NetworkPolicy", app, spec)
 }
 
-fn budget(app: &str) -> Value {
-    let spec = json!({"maxUnavailable": 1, "selector": selector(app)});
-    object("policy/v1", "PodDisruptionBudget", app, spec)
+fn disruption_budget(app: &str) -> Value {
+    let spec = json!({"maxUnavailable": 1, "selector": app_selector(app)});
+    make_manifest("policy/v1", "PodDisruptionBudget", app, spec)
 }
 
-fn autoscaler(app: &str) -> Value {
+fn make_hpa(app: &str) -> Value {
     let target = json!({"apiVersion": "apps/v1", "kind": "Deployment", "name": app});
     let spec = json!({"scaleTargetRef": target, "minReplicas": 2, "maxReplicas": 4});
-    object("autoscaling/v2", "HorizontalPodAutoscaler", app, spec)
+    make_manifest("autoscaling/v2", "HorizontalPodAutoscaler", app, spec)
 }
 
 fn stateful_set(app: &str, replicas: usize) -> Value {
-    let mut template = template(app, "grow/app:v1");
+    let mut template = pod_template(app, "grow/app:v1");
     template["spec"]["containers"][0]["volumeMounts"] =
         json!([{"name": "data", "mountPath": "/data"}]);
     let claim = json!({"metadata": {"name": "data"},
         "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}});
     let spec = json!({"replicas": replicas, "serviceName": app, "podManagementPolicy": "Parallel",
-        "selector": selector(app), "template": template, "volumeClaimTemplates": [claim]});
-    object("apps/v1", "StatefulSet", app, spec)
+        "selector": app_selector(app), "template": template, "volumeClaimTemplates": [claim]});
+    make_manifest("apps/v1", "StatefulSet", app, spec)
 }
 
 fn job_spec(app: &str, completions: usize) -> Value {
-    let mut template = template(app, "grow/task:v1");
+    let mut template = pod_template(app, "grow/task:v1");
     template["spec"]["restartPolicy"] = "Never".into();
     let parallelism = completions.div_ceil(10);
     json!({"template": template, "completions": completions, "parallelism": parallelism})
@@ -185,7 +204,7 @@ fn job_spec(app: &str, completions: usize) -> Value {
 
 fn cron_job(app: &str) -> Value {
     let spec = json!({"schedule": "* * * * *", "jobTemplate": {"spec": job_spec(app, 1)}});
-    object("batch/v1", "CronJob", app, spec)
+    make_manifest("batch/v1", "CronJob", app, spec)
 }
 
 impl GrowthCase {

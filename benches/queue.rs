@@ -15,7 +15,7 @@ use std::time::Instant;
 
 use prova::kernel::{Digest, Queue, SimTime};
 
-/// Has the size of a real event, so that the cost of moving it is included.
+/// A dummy event as large as a real one, so that the benchmark includes the cost of moving it.
 #[derive(Clone, Debug)]
 struct Payload {
     number: u64,
@@ -56,7 +56,7 @@ impl Ord for HeapEntry {
 struct Lcg(u64);
 
 impl Lcg {
-    /// The mean is about a millisecond, and some events are simultaneous.
+    /// Returns a random delay that averages about a millisecond. Some events end up simultaneous.
     fn next_delay(&mut self) -> u64 {
         self.0 =
             self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);

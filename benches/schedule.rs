@@ -23,9 +23,9 @@ use prova::scheduler::framework::Profile;
 use prova::scheduler::node_info::PodInfo;
 use prova::scheduler::scheduling_cycle::{Algorithm, ScheduleResult};
 
-const SETS: u64 = 50;
+const REPLICA_SETS: u64 = 50;
 
-fn node(number: u64) -> Node {
+fn make_node(number: u64) -> Node {
     let name = format!("node-{number}");
     let zone = format!("zone-{}", number % 3);
     let mut node = Node { metadata: ObjectMeta::named("", name.as_str()), ..Node::default() };
@@ -38,12 +38,12 @@ fn node(number: u64) -> Node {
     node
 }
 
-fn labels(set: u64) -> Labels {
+fn app_labels(set: u64) -> Labels {
     [("app", format!("app-{set}"))].into_iter().collect()
 }
 
-fn pod(number: u64, owned: bool) -> Pod {
-    let set = number % SETS;
+fn make_pod(number: u64, owned: bool) -> Pod {
+    let set = number % REPLICA_SETS;
     let mut requests = prova::api::ResourceList::new();
     requests.insert("cpu".into(), Quantity::from_milli(100));
     requests.insert("memory".into(), Quantity::from_milli(200 * (1 << 20) * 1000));
@@ -57,7 +57,7 @@ fn pod(number: u64, owned: bool) -> Pod {
         block_owner_deletion: true,
     };
     let metadata = ObjectMeta {
-        labels: labels(set),
+        labels: app_labels(set),
         uid: Uid::new(number + 1),
         owner_references: owned.then_some(owner).into_iter().collect(),
         ..ObjectMeta::named("default", format!("pod-{number}"))
@@ -71,15 +71,16 @@ fn bench_scheduling(nodes: u64, pods: u64, owned: bool) -> (f64, u64) {
     let mut snapshot = Snapshot::default();
     let mut rng = Stream::new(1, Slot(0), Purpose::named("scheduler-tie"));
     for number in 0..nodes {
-        snapshot.set_node(Arc::new(node(number)));
+        snapshot.set_node(Arc::new(make_node(number)));
     }
-    for set in 0..SETS {
+    for set in 0..REPLICA_SETS {
         let metadata = ObjectMeta::named("default", format!("set-{set}"));
         let mut owner = ReplicaSet { metadata, ..ReplicaSet::default() };
-        owner.spec.selector = LabelSelector::of(labels(set));
+        owner.spec.selector = LabelSelector::of(app_labels(set));
         snapshot.selectors.set_replica_set(&owner.metadata.key(), Some(&owner));
     }
-    let pending: Vec<Arc<Pod>> = (0..pods).map(|number| Arc::new(pod(number, owned))).collect();
+    let pending: Vec<Arc<Pod>> =
+        (0..pods).map(|number| Arc::new(make_pod(number, owned))).collect();
     let mut digest = Digest::default();
     let start = Instant::now();
     for pod in pending {

@@ -27,7 +27,7 @@ impl Sources for SingleSource {
     }
 }
 
-fn plan(nodes: u32, deployments: u32, replicas: u32, minutes: u32) -> Arc<Plan> {
+fn build_plan(nodes: u32, deployments: u32, replicas: u32, minutes: u32) -> Arc<Plan> {
     let text = format!(
         r##"(title: "zaman yolculuğu", until: "{minutes}m",
     cluster: (control_planes: 3, etcd: 3, nodes: [(name: "n", count: {nodes})], settings: {{
@@ -64,7 +64,7 @@ fn elapsed_ms(start: Instant) -> f64 {
 
 fn main() {
     let tiny = !std::env::args().any(|arg| arg == "--bench");
-    let plan = if tiny { plan(3, 2, 3, 1) } else { plan(100, 30, 100, 30) };
+    let plan = if tiny { build_plan(3, 2, 3, 1) } else { build_plan(100, 30, 100, 30) };
     let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).expect("a checked plan");
     let start = Instant::now();
     timeline.explore_all();

@@ -62,5 +62,5 @@ pub use prova_texts::{self as texts, texts};
 /// The former name of [`kubectl`].
 #[doc(hidden)]
 pub mod operator {
-    pub use prova_run::kubectl::Kubectl as Operator;
+    pub use prova_run::kubectl::UserCommands as Operator;
 }

@@ -100,7 +100,7 @@ struct SourceFile {
     text: String,
 }
 
-fn sources() -> Vec<SourceFile> {
+fn read_source_files() -> Vec<SourceFile> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
     let mut files = Vec::new();
     collect_rust_files(&root, &mut files);
@@ -136,7 +136,7 @@ fn collect_rust_files(folder: &Path, files: &mut Vec<PathBuf>) {
 }
 
 /// Whether a module is one of the `API_PACKAGES`, and may use sockets, threads and clocks.
-fn does_io(module: &str) -> Option<bool> {
+fn is_io_allowed(module: &str) -> Option<bool> {
     let name = module.strip_prefix("prova-")?;
     API_PACKAGES.iter().find(|(package, _)| *package == name).map(|(_, does_io)| *does_io)
 }
@@ -165,7 +165,7 @@ fn code_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
 }
 
 #[test]
-fn code_after_a_test_item_is_checked() {
+fn code_lines_skips_test_items_and_keeps_the_following_lines() {
     let text = "#[cfg(test)]\nmod tests;\nuse a;\n#[cfg(test)]\nmod t {\n    use b;\n}\nuse c;\n";
     assert_eq!(code_lines(text).collect::<Vec<_>>(), [(3, "use a;"), (8, "use c;")]);
 }
@@ -181,7 +181,7 @@ fn referenced_modules(line: &str) -> impl Iterator<Item = &str> {
 #[test]
 fn modules_import_lower_layers_only() {
     let mut violations = Vec::new();
-    for source in sources() {
+    for source in read_source_files() {
         let Some(source_layer) = layer_of(&source.module) else { continue };
         for (number, line) in code_lines(&source.text) {
             for module in referenced_modules(line) {
@@ -200,7 +200,7 @@ fn modules_import_lower_layers_only() {
 #[test]
 fn every_module_declares_its_layer_and_imports() {
     let mut violations = Vec::new();
-    let sources = sources();
+    let sources = read_source_files();
     let mut used: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
     for source in &sources {
         let modules = used.entry(&source.module).or_default();
@@ -210,7 +210,9 @@ fn every_module_declares_its_layer_and_imports() {
         modules.remove(source.module.as_str());
     }
     for (module, uses) in used {
-        if ["lib", "main", "aliases", "unit-tests"].contains(&module) || does_io(module).is_some() {
+        if ["lib", "main", "aliases", "unit-tests"].contains(&module)
+            || is_io_allowed(module).is_some()
+        {
             continue;
         }
         let Some(layer) = layer_of(module) else {
@@ -273,7 +275,7 @@ fn cli_modules_import_only_modules_listed_after_them() {
     let cells = header.filter_map(|line| line.strip_prefix("//! |")?.split('|').next());
     let order: Vec<&str> = cells.flat_map(|cell| cell.split('`').skip(1).step_by(2)).collect();
     let mut violations = Vec::new();
-    for SourceFile { path, text, .. } in sources() {
+    for SourceFile { path, text, .. } in read_source_files() {
         let Some(file) = path.strip_prefix("cli/").filter(|file| *file != "lib.rs") else {
             continue;
         };
@@ -301,7 +303,7 @@ fn every_folder_of_src_is_a_package() {
 /// A change in `src/texts` recompiles only the front ends; one in `src/i18n` also layers 5 and 6.
 #[test]
 fn texts_that_only_front_ends_use_are_not_in_i18n() {
-    let sources = sources();
+    let sources = read_source_files();
     let is_below = |source: &&SourceFile| matches!(layer_of(&source.module), Some(5 | 6));
     for file in sources.iter().filter_map(|source| source.path.strip_prefix("i18n/")) {
         let name = file.split(['/', '.']).next().unwrap();
@@ -314,9 +316,9 @@ fn texts_that_only_front_ends_use_are_not_in_i18n() {
 }
 
 #[test]
-fn every_file_opens_with_a_header_and_stays_short() {
+fn every_file_has_a_module_doc_and_is_within_the_line_limit() {
     let mut violations = Vec::new();
-    for SourceFile { module, path, text } in sources() {
+    for SourceFile { module, path, text } in read_source_files() {
         if !text.starts_with("//!") {
             violations.push(format!("src/{path}: no header"));
         }
@@ -325,7 +327,7 @@ fn every_file_opens_with_a_header_and_stays_short() {
             violations.push(format!("src/{path}: {lines} lines, at most {MAX_FILE_LINES}"));
         }
         for (number, line) in text.lines().enumerate() {
-            let hides_imports = line.contains("use crate::{") && does_io(&module).is_none();
+            let hides_imports = line.contains("use crate::{") && is_io_allowed(&module).is_none();
             if line.contains("FIXME") || line.contains("XXX") || hides_imports {
                 violations.push(format!("src/{path}:{}: {}", number + 1, line.trim()));
             }
@@ -337,8 +339,9 @@ fn every_file_opens_with_a_header_and_stays_short() {
 #[test]
 fn layers_below_5_use_no_io_threads_or_clocks() {
     let mut violations = Vec::new();
-    for source in sources() {
-        let is_pure = does_io(&source.module) == Some(false) && !source.path.contains("tests");
+    for source in read_source_files() {
+        let is_pure =
+            is_io_allowed(&source.module) == Some(false) && !source.path.contains("tests");
         if !is_pure && layer_of(&source.module).is_none_or(|layer| layer >= 5) {
             continue;
         }
@@ -354,10 +357,10 @@ fn layers_below_5_use_no_io_threads_or_clocks() {
 #[test]
 fn only_exempt_files_disable_lints() {
     let mut violations = Vec::new();
-    for source in sources() {
+    for source in read_source_files() {
         let is_front_end = layer_of(&source.module).is_some_and(|layer| layer >= 7)
             || source.module == "main"
-            || does_io(&source.module) == Some(true);
+            || is_io_allowed(&source.module) == Some(true);
         for ban in
             ["clippy::disallowed_types", "clippy::disallowed_methods", "clippy::print_stdout"]
         {
@@ -372,7 +375,7 @@ fn only_exempt_files_disable_lints() {
 }
 
 /// The contents of the files in `src/programs/catalog`, by name.
-fn catalog() -> BTreeMap<String, String> {
+fn read_catalog_files() -> BTreeMap<String, String> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/programs/catalog");
     let entry = |path: PathBuf| {
         let name = path.file_name().unwrap().to_string_lossy().into_owned();
@@ -383,7 +386,7 @@ fn catalog() -> BTreeMap<String, String> {
 
 #[test]
 fn built_in_catalog_list_matches_the_directory() {
-    let list = sources()
+    let list = read_source_files()
         .into_iter()
         .find(|source| source.path == "programs/built_in_catalog_files.rs")
         .unwrap();
@@ -391,7 +394,7 @@ fn built_in_catalog_list_matches_the_directory() {
         list.text.lines().filter_map(|line| line.trim().strip_prefix('"')?.strip_suffix('"'));
     let mut listed: Vec<String> = names.map(|name| format!("{name}.ron")).collect();
     listed.sort();
-    assert_eq!(listed, catalog().into_keys().collect::<Vec<_>>());
+    assert_eq!(listed, read_catalog_files().into_keys().collect::<Vec<_>>());
 }
 
 /// Files that simulate an add-on as a component, and so recognize its image.
@@ -408,7 +411,7 @@ const COMMON_WORDS: &[&str] = &["bash", "coredns", "etcd", "kubectl", "node", "p
 
 #[test]
 fn engine_and_caveats_do_not_hardcode_third_party_images() {
-    let entries = catalog();
+    let entries = read_catalog_files();
     let lists =
         entries.values().filter_map(|text| text.split_once("repositories: [")?.1.split_once(']'));
     let names = lists.flat_map(|(list, _)| list.split('"').skip(1).step_by(2));
@@ -420,7 +423,7 @@ fn engine_and_caveats_do_not_hardcode_third_party_images() {
         names.contains(word) || paths.any(|rest| names.contains(rest))
     };
     let mut violations = Vec::new();
-    for SourceFile { module, path, text } in sources() {
+    for SourceFile { module, path, text } in read_source_files() {
         let is_engine = layer_of(&module).is_some_and(|layer| layer < 5)
             && !["api", "programs", "texts"].contains(&module.as_str());
         let is_exempt = path.contains("tests") || ADD_ONS.contains(&path.as_str());

@@ -18,8 +18,8 @@ use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::framework::Profile;
 use prova::scheduler::node_info::{NodeId, PodInfo};
 use prova::scheduler::preemption::{
-    MIN_CANDIDATE_NODES_ABSOLUTE, MIN_CANDIDATE_NODES_PERCENTAGE, VictimPolicy, best,
-    by_importance, candidates, candidates_to_find,
+    MIN_CANDIDATE_NODES_ABSOLUTE, MIN_CANDIDATE_NODES_PERCENTAGE, VictimPolicy, by_importance,
+    candidates_to_find, find_candidates, select_best_candidate,
 };
 use prova::scheduler::scheduling_cycle::{Algorithm, ScheduleResult};
 use serde_json::{Value, json};
@@ -32,7 +32,7 @@ const BACKGROUND_INTERVAL: u32 = 100;
 const TINY_DIVISOR: u32 = 200;
 
 /// Source: scheduler_perf/templates/node-default.yaml. A single node has room for all pods.
-fn node(number: u32, workload: &SchedulerWorkload) -> Arc<Node> {
+fn make_node(number: u32, workload: &SchedulerWorkload) -> Arc<Node> {
     let name = format!("node-{number}");
     let size = if workload.nodes == 1 { 1000 } else { 1 };
     let tainted = workload.background == BackgroundLoad::Taints && number % 6 == 5;
@@ -49,7 +49,7 @@ fn node(number: u32, workload: &SchedulerWorkload) -> Arc<Node> {
 }
 
 /// Source: scheduler_perf/templates/pod-default.yaml.
-fn pod(number: u32, mut spec: Value, cpu: &str) -> Arc<Pod> {
+fn make_pod(number: u32, mut spec: Value, cpu: &str) -> Arc<Pod> {
     let mut requests = json!({"cpu": cpu, "memory": "500Mi"});
     if let Some(count) = spec.as_object_mut().and_then(|fields| fields.remove("gpu")) {
         requests[GPU] = count.to_string().into();
@@ -64,7 +64,7 @@ fn pod(number: u32, mut spec: Value, cpu: &str) -> Arc<Pod> {
     Arc::new(pod)
 }
 
-fn service() -> Service {
+fn make_service() -> Service {
     let metadata = json!({"name": "blue", "namespace": "default"});
     let service = json!({"metadata": metadata, "spec": {"selector": {"color": "blue"}}});
     serde_json::from_value(service).expect("a Service")
@@ -82,11 +82,11 @@ struct Bench<'w> {
 impl Bench<'_> {
     fn new(workload: &SchedulerWorkload, nodes: u32) -> Bench<'_> {
         let mut snapshot = Snapshot::default();
-        (0..nodes).for_each(|number| snapshot.set_node(node(number, workload)));
+        (0..nodes).for_each(|number| snapshot.set_node(make_node(number, workload)));
         let labels: Labels = [("team", "devops")].into_iter().collect();
         snapshot.set_namespace(&"default".into(), Some(&labels));
         if workload.background == BackgroundLoad::Service {
-            let service = service();
+            let service = make_service();
             snapshot.selectors.set_service(&service.metadata.key(), Some(&service));
         }
         let rng = Stream::new(1, Slot(0), Purpose::named("scheduler-tie"));
@@ -124,8 +124,9 @@ impl Bench<'_> {
         let (percent, min) = (MIN_CANDIDATE_NODES_PERCENTAGE, MIN_CANDIDATE_NODES_ABSOLUTE);
         let search = (&nodes[..], 0, candidates_to_find(nodes.len(), percent, min));
         let rules = VictimPolicy { may_go: |_: &PodInfo| true, order: by_importance };
-        let found = candidates((&self.profile, &info), &mut self.snapshot, search, &[], &rules);
-        for victim in best(found).expect("every node can be emptied").victims {
+        let found =
+            find_candidates((&self.profile, &info), &mut self.snapshot, search, &[], &rules);
+        for victim in select_best_candidate(found).expect("every node can be emptied").victims {
             self.snapshot.remove_pod(victim.pod.metadata.uid);
         }
     }
@@ -135,18 +136,20 @@ impl Bench<'_> {
         match self.workload.background {
             BackgroundLoad::Nothing | BackgroundLoad::Service | BackgroundLoad::Taints => {}
             BackgroundLoad::Churn => {
-                let mut service = service();
+                let mut service = make_service();
                 service.spec.selector = [("color", "green")].into_iter().collect();
                 self.snapshot.selectors.set_service(&service.metadata.key(), Some(&service));
                 self.snapshot.selectors.set_service(&service.metadata.key(), None);
-                self.snapshot.set_node(node(other, self.workload));
+                self.snapshot.set_node(make_node(other, self.workload));
                 self.snapshot.remove_node(&format!("node-{other}"));
             }
             BackgroundLoad::Unschedulable => {
-                let info = Arc::new(PodInfo::of(pod(other, json!({}), "9")));
+                let info = Arc::new(PodInfo::of(make_pod(other, json!({}), "9")));
                 assert!(self.select_node(&info).is_none());
             }
-            BackgroundLoad::Preemptors => self.preempt(pod(other, json!({"priority": 10}), "4")),
+            BackgroundLoad::Preemptors => {
+                self.preempt(make_pod(other, json!({"priority": 10}), "4"))
+            }
             BackgroundLoad::Deletions => {
                 self.snapshot.remove_pod(Uid::new(u64::from(round) + 1));
             }
@@ -160,7 +163,7 @@ fn measure_throughput(workload: &SchedulerWorkload, divisor: u32) -> f64 {
     let (before, measured) = (workload.pods.0 / divisor, workload.pods.1 / divisor);
     // A pod pinned to a node needs that node to exist in a small cluster too.
     let spec = |number: u32| (workload.spec)(if divisor == 1 { number } else { number % 50 });
-    let mut pods = (0..before + measured).map(|number| pod(number, spec(number), "100m"));
+    let mut pods = (0..before + measured).map(|number| make_pod(number, spec(number), "100m"));
     (0..before).zip(&mut pods).for_each(|(_, pod)| bench.schedule_and_bind(pod));
     let pending: Vec<Arc<Pod>> = pods.collect();
     let start = Instant::now();

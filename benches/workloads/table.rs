@@ -44,7 +44,7 @@ fn basic_spec(_: u32) -> Value {
     json!({})
 }
 
-fn term(key: &str) -> Value {
+fn affinity_term(key: &str) -> Value {
     json!({"labelSelector": {"matchLabels": {"color": "blue"}}, "topologyKey": key})
 }
 
@@ -53,11 +53,11 @@ fn with_namespace_selector(mut term: Value) -> Value {
     term
 }
 
-fn required(kind: &str, term: Value) -> Value {
+fn required_affinity(kind: &str, term: Value) -> Value {
     json!({"affinity": {kind: {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}})
 }
 
-fn preferred(kind: &str, term: Value) -> Value {
+fn preferred_affinity(kind: &str, term: Value) -> Value {
     let weighted = json!({"weight": 1, "podAffinityTerm": term});
     json!({"affinity": {kind: {"preferredDuringSchedulingIgnoredDuringExecution": [weighted]}}})
 }
@@ -67,8 +67,8 @@ fn node_affinity(term: Value) -> Value {
     json!({"affinity": {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": terms}}})
 }
 
-fn spread(key: &str, skew: u32, when_unsatisfiable: &str) -> Value {
-    let mut rule = term(key);
+fn topology_spread(key: &str, skew: u32, when_unsatisfiable: &str) -> Value {
+    let mut rule = affinity_term(key);
     (rule["maxSkew"], rule["whenUnsatisfiable"]) = (skew.into(), when_unsatisfiable.into());
     rule["nodeTaintsPolicy"] = "Honor".into();
     json!({"topologySpreadConstraints": [rule]})
@@ -81,7 +81,7 @@ fn pinned_to_node(number: u32) -> Value {
     )
 }
 
-fn in_two_zones(_: u32) -> Value {
+fn two_zone_affinity(_: u32) -> Value {
     node_affinity(
         json!({"matchExpressions": [{"key": ZONE, "operator": "In", "values": ["zone-0", "zone-1"]}]}),
     )
@@ -90,9 +90,9 @@ fn in_two_zones(_: u32) -> Value {
 /// Mostly basic pods, mixed with pods that have various affinity rules.
 fn mixed_affinity(number: u32) -> Value {
     match number % 50 {
-        0 => preferred("podAffinity", term(HOST)),
-        1 => preferred("podAntiAffinity", term(HOST)),
-        2 => required("podAffinity", term(ZONE)),
+        0 => preferred_affinity("podAffinity", affinity_term(HOST)),
+        1 => preferred_affinity("podAntiAffinity", affinity_term(HOST)),
+        2 => required_affinity("podAffinity", affinity_term(ZONE)),
         _ => basic_spec(number),
     }
 }
@@ -100,10 +100,10 @@ fn mixed_affinity(number: u32) -> Value {
 /// An anti-affinity rule that matches no pods.
 fn unmatched_anti_affinity(_: u32) -> Value {
     let term = json!({"labelSelector": {"matchLabels": {"color": "green"}}, "topologyKey": HOST});
-    required("podAntiAffinity", term)
+    required_affinity("podAntiAffinity", term)
 }
 
-const fn row(
+const fn workload(
     name: &'static str,
     (nodes, before, measured): (u32, u32, u32),
     threshold: u32,
@@ -113,31 +113,31 @@ const fn row(
     SchedulerWorkload { name, nodes, pods: (before, measured), threshold, spec, background }
 }
 
-/// Ordered like upstream's directories.
+/// The benchmark workloads, in the order of their directories upstream.
 #[rustfmt::skip]
 pub(crate) const WORKLOADS: &[SchedulerWorkload] = &[
-    row("SchedulingBasic", (5000, 1000, 10_000), 680, basic_spec, BackgroundLoad::Nothing),
-    row("SchedulingBasic, large", (5000, 5000, 50_000), 810, basic_spec, BackgroundLoad::Nothing),
-    row("SchedulingDaemonset", (DAEMON_NODES, 0, 30_000), 1100, pinned_to_node, BackgroundLoad::Nothing),
-    row("SchedulingWithMixedChurn", (5000, 0, 10_000), 710, basic_spec, BackgroundLoad::Churn),
-    row("Unschedulable", (5000, 100, 10_000), 590, basic_spec, BackgroundLoad::Unschedulable),
-    row("Unschedulable, 20,000 before", (5000, 20_000, 10_000), 600, basic_spec, BackgroundLoad::Unschedulable),
-    row("PreemptionAsync", (5000, 20_000, 5000), 570, basic_spec, BackgroundLoad::Preemptors),
+    workload("SchedulingBasic", (5000, 1000, 10_000), 680, basic_spec, BackgroundLoad::Nothing),
+    workload("SchedulingBasic, large", (5000, 5000, 50_000), 810, basic_spec, BackgroundLoad::Nothing),
+    workload("SchedulingDaemonset", (DAEMON_NODES, 0, 30_000), 1100, pinned_to_node, BackgroundLoad::Nothing),
+    workload("SchedulingWithMixedChurn", (5000, 0, 10_000), 710, basic_spec, BackgroundLoad::Churn),
+    workload("Unschedulable", (5000, 100, 10_000), 590, basic_spec, BackgroundLoad::Unschedulable),
+    workload("Unschedulable, 20,000 before", (5000, 20_000, 10_000), 600, basic_spec, BackgroundLoad::Unschedulable),
+    workload("PreemptionAsync", (5000, 20_000, 5000), 570, basic_spec, BackgroundLoad::Preemptors),
     // Gated pods are not queued here, so only the other pods are measured.
-    row("SchedulingWhileGated", (1, 0, 20_000), 910, basic_spec, BackgroundLoad::Nothing),
-    row("SchedulingDeletedPodsWithFinalizers", (5000, 2500, 5000), 830, basic_spec, BackgroundLoad::Deletions),
-    row("SchedulingNodeAffinity", (5000, 5000, 10_000), 220, in_two_zones, BackgroundLoad::Nothing),
-    row("SchedulingPodAntiAffinity", (5000, 1000, 2000), 60, |_| required("podAntiAffinity", term(HOST)), BackgroundLoad::Nothing),
-    row("SchedulingPodMatchingAntiAffinity", (5000, 1000, 5000), 595, |n| if n < 1000 { unmatched_anti_affinity(n) } else { basic_spec(n) }, BackgroundLoad::Nothing),
-    row("SchedulingPodAffinity", (5000, 5000, 5000), 35, |_| required("podAffinity", term(ZONE)), BackgroundLoad::Nothing),
-    row("SchedulingPreferredPodAffinity", (5000, 5000, 5000), 90, |_| preferred("podAffinity", term(HOST)), BackgroundLoad::Nothing),
-    row("SchedulingPreferredPodAntiAffinity", (5000, 5000, 5000), 90, |_| preferred("podAntiAffinity", term(HOST)), BackgroundLoad::Nothing),
-    row("RequiredPodAntiAffinityWithNSSelector", (6000, 4000, 2000), 24, |_| required("podAntiAffinity", with_namespace_selector(term(HOST))), BackgroundLoad::Nothing),
-    row("PreferredAntiAffinityWithNSSelector", (6000, 4000, 2000), 55, |_| preferred("podAntiAffinity", with_namespace_selector(term(HOST))), BackgroundLoad::Nothing),
-    row("MixedSchedulingBasePod", (5000, 10_000, 5000), 140, mixed_affinity, BackgroundLoad::Nothing),
-    row("TopologySpreading", (5000, 5000, 5000), 460, |_| spread(ZONE, 5, "DoNotSchedule"), BackgroundLoad::Nothing),
-    row("PreferredTopologySpreading", (5000, 5000, 5000), 340, |_| spread(ZONE, 5, "ScheduleAnyway"), BackgroundLoad::Nothing),
-    row("DefaultTopologySpreading", (5000, 5000, 50_000), 160, basic_spec, BackgroundLoad::Service),
-    row("SchedulingWithNodeInclusionPolicy", (5000, 0, 4000), 270, |_| spread(HOST, 1, "DoNotSchedule"), BackgroundLoad::Taints),
-    row("SchedulingWithExtendedResource", (5000, 0, 5000), 180, |_| json!({"gpu": 1}), BackgroundLoad::Nothing),
+    workload("SchedulingWhileGated", (1, 0, 20_000), 910, basic_spec, BackgroundLoad::Nothing),
+    workload("SchedulingDeletedPodsWithFinalizers", (5000, 2500, 5000), 830, basic_spec, BackgroundLoad::Deletions),
+    workload("SchedulingNodeAffinity", (5000, 5000, 10_000), 220, two_zone_affinity, BackgroundLoad::Nothing),
+    workload("SchedulingPodAntiAffinity", (5000, 1000, 2000), 60, |_| required_affinity("podAntiAffinity", affinity_term(HOST)), BackgroundLoad::Nothing),
+    workload("SchedulingPodMatchingAntiAffinity", (5000, 1000, 5000), 595, |n| if n < 1000 { unmatched_anti_affinity(n) } else { basic_spec(n) }, BackgroundLoad::Nothing),
+    workload("SchedulingPodAffinity", (5000, 5000, 5000), 35, |_| required_affinity("podAffinity", affinity_term(ZONE)), BackgroundLoad::Nothing),
+    workload("SchedulingPreferredPodAffinity", (5000, 5000, 5000), 90, |_| preferred_affinity("podAffinity", affinity_term(HOST)), BackgroundLoad::Nothing),
+    workload("SchedulingPreferredPodAntiAffinity", (5000, 5000, 5000), 90, |_| preferred_affinity("podAntiAffinity", affinity_term(HOST)), BackgroundLoad::Nothing),
+    workload("RequiredPodAntiAffinityWithNSSelector", (6000, 4000, 2000), 24, |_| required_affinity("podAntiAffinity", with_namespace_selector(affinity_term(HOST))), BackgroundLoad::Nothing),
+    workload("PreferredAntiAffinityWithNSSelector", (6000, 4000, 2000), 55, |_| preferred_affinity("podAntiAffinity", with_namespace_selector(affinity_term(HOST))), BackgroundLoad::Nothing),
+    workload("MixedSchedulingBasePod", (5000, 10_000, 5000), 140, mixed_affinity, BackgroundLoad::Nothing),
+    workload("TopologySpreading", (5000, 5000, 5000), 460, |_| topology_spread(ZONE, 5, "DoNotSchedule"), BackgroundLoad::Nothing),
+    workload("PreferredTopologySpreading", (5000, 5000, 5000), 340, |_| topology_spread(ZONE, 5, "ScheduleAnyway"), BackgroundLoad::Nothing),
+    workload("DefaultTopologySpreading", (5000, 5000, 50_000), 160, basic_spec, BackgroundLoad::Service),
+    workload("SchedulingWithNodeInclusionPolicy", (5000, 0, 4000), 270, |_| topology_spread(HOST, 1, "DoNotSchedule"), BackgroundLoad::Taints),
+    workload("SchedulingWithExtendedResource", (5000, 0, 5000), 180, |_| json!({"gpu": 1}), BackgroundLoad::Nothing),
 ];

@@ -52,6 +52,7 @@ pub(crate) mod batch_cron_schedule {
 
 pub(crate) mod batch_time_zone {
     pub use crate::batch::time_zone::{TimeZone as Zone, UnixSeconds as Unix};
+    pub use crate::batch::time_zone::{date_from_days as date, days_since_epoch as days};
 }
 
 pub(crate) mod cel {
@@ -192,6 +193,7 @@ pub(crate) mod storage_volume_attachment {
 }
 
 pub(crate) mod validation {
+    pub use crate::validation::validate_resize as resize;
     pub use crate::validation::{
         ValidationGates as Gates, validate_create as create, validate_create_as as create_as,
         validate_for_older_version as older, validate_update as update,

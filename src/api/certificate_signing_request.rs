@@ -31,7 +31,7 @@ pub fn node_user_name(node: &str) -> Str {
     arcstr::format!("system:node:{node}")
 }
 
-fn subject(user: &str) -> String {
+fn certificate_subject(user: &str) -> String {
     format!("O={NODES},CN={user}")
 }
 
@@ -40,7 +40,7 @@ fn subject(user: &str) -> String {
 /// Source: kubernetes/kubernetes:pkg/kubelet/certificate/kubelet.go `NewKubeletClientCertificateManager`.
 pub fn kubelet_client_csr(node: &str) -> Option<Object> {
     let spec = json!({
-        "request": subject(&node_user_name(node)),
+        "request": certificate_subject(&node_user_name(node)),
         "signerName": KUBELET_SIGNER,
         "usages": ["digital signature", "client auth"],
     });
@@ -72,7 +72,7 @@ pub fn is_self_node_client_csr(request: &Unstructured) -> bool {
     let user = text("/spec/username");
     text("/spec/signerName") == KUBELET_SIGNER
         && user.starts_with("system:node:")
-        && text("/spec/request") == subject(user)
+        && text("/spec/request") == certificate_subject(user)
 }
 
 /// Whether the request has a true condition of type `kind`: `Approved`, `Denied` or `Failed`.

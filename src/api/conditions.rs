@@ -3,7 +3,7 @@
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
-use crate::kernel::Few;
+use crate::kernel::SharedList;
 
 use super::meta::{Str, Time};
 
@@ -60,7 +60,7 @@ pub struct Condition {
 /// The conditions of one object, at most one of each type.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Conditions(pub Few<Condition>);
+pub struct Conditions(pub SharedList<Condition>);
 
 /// Serializes conditions with `lastHeartbeatTime` renamed to `name`.
 fn serialize_renamed<S: Serializer>(

@@ -166,7 +166,8 @@ fn default_probe(probe: &mut Probe) {
     fill(&mut probe.failure_threshold, default.failure_threshold);
 }
 
-/// Images with `:latest`, or with neither tag nor digest, may change, so they are pulled each time.
+/// Returns the default `imagePullPolicy`. An image tagged `:latest`, or with neither tag nor digest, may
+/// change, so it is always pulled.
 ///
 /// Source: kubernetes/kubernetes:pkg/util/parsers/parsers.go `ParseImageName`.
 fn default_pull_policy(image: &str) -> Str {
@@ -311,7 +312,7 @@ mod tests {
     use crate::api::{Kind, Object};
     use serde_json::json;
 
-    fn defaulted(kind: Kind, json: serde_json::Value) -> serde_json::Value {
+    fn json_with_defaults(kind: Kind, json: serde_json::Value) -> serde_json::Value {
         let mut object = Object::from_json(kind, json).expect("an object");
         object.complete();
         object.to_json()
@@ -319,7 +320,7 @@ mod tests {
 
     #[test]
     fn container_gets_defaults() {
-        let json = defaulted(
+        let json = json_with_defaults(
             Kind::Pod,
             json!({"spec": {"containers": [{
                 "name": "c", "image": "nginx:1.27",
@@ -359,13 +360,13 @@ mod tests {
 
     #[test]
     fn deployment_service_and_autoscaler_get_defaults() {
-        let json = defaulted(Kind::Deployment, json!({"spec": {}}));
+        let json = json_with_defaults(Kind::Deployment, json!({"spec": {}}));
         assert_eq!(json["spec"]["replicas"], 1);
         assert_eq!(json["spec"]["strategy"]["rollingUpdate"]["maxSurge"], "25%");
-        let json = defaulted(Kind::Service, json!({"spec": {"ports": [{"port": 80}]}}));
+        let json = json_with_defaults(Kind::Service, json!({"spec": {"ports": [{"port": 80}]}}));
         assert_eq!(json["spec"]["ports"][0]["targetPort"], 80);
         assert_eq!(json["spec"]["sessionAffinity"], "None");
-        let json = defaulted(
+        let json = json_with_defaults(
             Kind::HorizontalPodAutoscaler,
             json!({"spec": {"maxReplicas": 3, "behavior": {"scaleUp": {}}}}),
         );

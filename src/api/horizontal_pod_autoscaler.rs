@@ -292,7 +292,7 @@ impl Describe for HorizontalPodAutoscaler {
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
-        validation::autoscaler::check(self, errors);
+        validation::autoscaler::check_autoscaler(self, errors);
     }
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {

@@ -32,7 +32,7 @@ static COUNT: AtomicUsize = AtomicUsize::new(0);
 pub(super) fn intern(names: KindNames<'_>) -> &'static KindMetadata {
     let (mut children, mut hash) = (&ROOT, hash_of(names));
     loop {
-        let entry = children[(hash % 4) as usize].get_or_init(|| allocate(names));
+        let entry = children[(hash % 4) as usize].get_or_init(|| allocate_trie_node(names));
         if names_of(&entry.metadata) == names {
             return &entry.metadata;
         }
@@ -62,7 +62,7 @@ fn hash_of(names: KindNames<'_>) -> u64 {
     hasher.finish()
 }
 
-fn allocate((api_version, name, plural, namespaced): KindNames<'_>) -> &'static TrieNode {
+fn allocate_trie_node((api_version, name, plural, namespaced): KindNames<'_>) -> &'static TrieNode {
     let leak = |text: &str| -> &'static str { Box::leak(text.into()) };
     let group = api_version.split_once('/').map_or("", |(group, _)| group);
     COUNT.fetch_add(1, Ordering::Relaxed);

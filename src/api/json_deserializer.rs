@@ -22,7 +22,7 @@ pub(super) enum JsonSegment<'j> {
 pub(super) struct JsonLocation<'j>(pub(super) Vec<JsonSegment<'j>>);
 
 impl fmt::Display for JsonLocation<'_> {
-    /// `spec.containers.0.tty`
+    /// Formats the path with dots, as in `spec.containers.0.tty`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (position, step) in self.0.iter().enumerate() {
             let dot = if position == 0 { "" } else { "." };
@@ -79,7 +79,7 @@ struct TrackingDeserializer<'j, 'w, 'u> {
 impl<'j, 'u> PathTracker<'j, 'u> {
     /// Truncates the path to `depth`, appends `step` and returns a deserializer for that value.
     #[inline(never)]
-    fn enter(
+    fn enter_child(
         &mut self,
         depth: usize,
         step: JsonSegment<'j>,
@@ -192,8 +192,12 @@ impl<'j> SeqAccess<'j> for ArrayAccess<'j, '_, '_> {
     ) -> Result<Option<S::Value>, Error> {
         let Some(item) = self.items.get(self.next) else { return Ok(None) };
         self.next += 1;
-        seed.deserialize(self.tracker.enter(self.depth, JsonSegment::Item(self.next - 1), item))
-            .map(Some)
+        seed.deserialize(self.tracker.enter_child(
+            self.depth,
+            JsonSegment::Item(self.next - 1),
+            item,
+        ))
+        .map(Some)
     }
 
     fn size_hint(&self) -> Option<usize> {
@@ -213,7 +217,7 @@ impl<'j> ObjectAccess<'j, '_, '_> {
     #[inline(never)]
     fn advance(&mut self) -> Option<&'j str> {
         let (key, value) = self.fields.next()?;
-        self.value = self.tracker.enter(self.depth, JsonSegment::Key(key), value).json;
+        self.value = self.tracker.enter_child(self.depth, JsonSegment::Key(key), value).json;
         Some(key)
     }
 }

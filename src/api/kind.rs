@@ -114,8 +114,8 @@ macro_rules! kind {
             /// Returns the column headings for `kubectl get`.
             pub fn columns(self) -> Vec<ColumnHeading> {
                 match self {
-                    $(Kind::$typed => printer_columns::headings::<crate::api::$typed>(),)*
-                    $(Kind::$stored)|* | Kind::Custom(_) => unstructured_columns::headings(self),
+                    $(Kind::$typed => printer_columns::column_headings::<crate::api::$typed>(),)*
+                    $(Kind::$stored)|* | Kind::Custom(_) => unstructured_columns::column_headings(self),
                 }
             }
 

@@ -14,23 +14,23 @@ use crate::kernel::OrderedSet;
 /// The operator of a selector requirement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum SelectorOp {
-    /// `x in (a,b)`
+    /// The label has one of the values: `x in (a,b)`.
     In,
-    /// `x notin (a,b)`
+    /// The label has none of the values: `x notin (a,b)`.
     NotIn,
-    /// `x=a`
+    /// The label equals the value: `x=a`.
     Equals,
-    /// `x==a`
+    /// The same as `Equals`, written `x==a`.
     DoubleEquals,
-    /// `x!=a`
+    /// The label does not equal the value: `x!=a`.
     NotEquals,
-    /// `x`
+    /// The label is present: `x`.
     Exists,
-    /// `!x`
+    /// The label is absent: `!x`.
     DoesNotExist,
-    /// `x>1`
+    /// The label is greater than the value: `x>1`.
     GreaterThan,
-    /// `x<1`
+    /// The label is less than the value: `x<1`.
     LessThan,
 }
 
@@ -286,7 +286,7 @@ impl<'a> SelectorParser<'a> {
         }
         loop {
             if !matches!(self.peek(), SelectorToken::Word(_) | SelectorToken::Symbol("!")) {
-                return Err(unexpected(self.peek(), "an identifier or '!'"));
+                return Err(unexpected_token_error(self.peek(), "an identifier or '!'"));
             }
             requirements.push(self.parse_requirement()?);
             match self.next() {
@@ -295,7 +295,7 @@ impl<'a> SelectorParser<'a> {
                 other @ (SelectorToken::Word(_)
                 | SelectorToken::Symbol(_)
                 | SelectorToken::Invalid(_)) => {
-                    return Err(unexpected(other, "',' or the end"));
+                    return Err(unexpected_token_error(other, "',' or the end"));
                 }
             }
         }
@@ -337,7 +337,7 @@ impl<'a> SelectorParser<'a> {
             | SelectorToken::Symbol(_)
             | SelectorToken::Invalid(_)
             | SelectorToken::End) => {
-                return Err(unexpected(other, "in, notin, =, ==, !=, > or <"));
+                return Err(unexpected_token_error(other, "in, notin, =, ==, !=, > or <"));
             }
         })
     }
@@ -351,7 +351,7 @@ impl<'a> SelectorParser<'a> {
                 Ok(value)
             }
             other @ (SelectorToken::Symbol(_) | SelectorToken::Invalid(_)) => {
-                Err(unexpected(other, "a value"))
+                Err(unexpected_token_error(other, "a value"))
             }
         }
     }
@@ -364,7 +364,7 @@ impl<'a> SelectorParser<'a> {
             | SelectorToken::Symbol(_)
             | SelectorToken::Invalid(_)
             | SelectorToken::End) => {
-                return Err(unexpected(other, "'('"));
+                return Err(unexpected_token_error(other, "'('"));
             }
         }
         let mut values = Vec::new();
@@ -391,14 +391,14 @@ impl<'a> SelectorParser<'a> {
                 | SelectorToken::Symbol(_)
                 | SelectorToken::Invalid(_)
                 | SelectorToken::End) => {
-                    return Err(unexpected(other, "',' or ')'"));
+                    return Err(unexpected_token_error(other, "',' or ')'"));
                 }
             }
         }
     }
 }
 
-fn unexpected(found: SelectorToken<'_>, expected: &str) -> SelectorError {
+fn unexpected_token_error(found: SelectorToken<'_>, expected: &str) -> SelectorError {
     let found = match found {
         SelectorToken::Word(text) | SelectorToken::Symbol(text) | SelectorToken::Invalid(text) => {
             text

@@ -6,7 +6,7 @@ use std::fmt;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::kernel::{Few, SimTime};
+use crate::kernel::{SharedList, SimTime};
 
 use super::kind::Kind;
 use super::labels::Labels;
@@ -80,10 +80,10 @@ pub struct ObjectMeta {
     pub annotations: Labels,
     /// The objects that own this one.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub owner_references: Few<OwnerReference>,
+    pub owner_references: SharedList<OwnerReference>,
     /// The finalizers that must be removed before the object is deleted.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub finalizers: Few<Str>,
+    pub finalizers: SharedList<Str>,
     /// The fields that the object's type does not model, except those of a pod spec. See
     /// [`super::Object::to_json`].
     #[serde(skip)]
@@ -275,7 +275,7 @@ impl Time {
     pub fn rfc3339(self) -> String {
         let nanos = self.0.as_nanos();
         let (secs, micros) = (EPOCH_UNIX_SECS + nanos / 1_000_000_000, nanos / 1_000 % 1_000_000);
-        let (year, month, day) = time_zone::date((secs / 86_400).cast_signed());
+        let (year, month, day) = time_zone::date_from_days((secs / 86_400).cast_signed());
         let (hour, minute, second) = (secs / 3600 % 24, secs / 60 % 60, secs % 60);
         let fraction = if micros == 0 { String::new() } else { format!(".{micros:06}") };
         format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}{fraction}Z")
@@ -350,8 +350,8 @@ fn split_utc_offset(text: &str) -> Option<(&str, i64)> {
 /// Returns the days since 1970-01-01, or `None` for an earlier or invalid date.
 fn days_since_unix(year: u64, month: u64, day: u64) -> Option<u64> {
     let [year, month, day] = [year, month, day].map(u64::cast_signed);
-    let days = time_zone::days(year, month, day);
-    u64::try_from(days).ok().filter(|_| time_zone::date(days) == (year, month, day))
+    let days = time_zone::days_since_epoch(year, month, day);
+    u64::try_from(days).ok().filter(|_| time_zone::date_from_days(days) == (year, month, day))
 }
 
 impl Serialize for Time {

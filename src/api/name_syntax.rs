@@ -228,7 +228,7 @@ const DNS_LABEL_ERROR: &str = "a lowercase RFC 1123 label must consist of lower 
 /// The API server's message for an invalid DNS-1123 subdomain.
 pub const SUBDOMAIN: &str = "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character (e.g. 'example.com', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')";
 
-/// Does not check the length.
+/// Whether `text` has the syntax of a DNS label. The length is not checked.
 fn has_dns_label_syntax(text: &str) -> bool {
     has_subdomain_syntax(text) && text.bytes().all(|byte| byte != b'.')
 }

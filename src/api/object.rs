@@ -273,8 +273,8 @@ impl Object {
     pub fn cells(&self, now: Time) -> Vec<String> {
         dispatch!(
             self,
-            obj => printer_columns::cells(obj.as_ref(), now),
-            obj => unstructured_columns::cells(obj, now)
+            obj => printer_columns::row_cells(obj.as_ref(), now),
+            obj => unstructured_columns::row_cells(obj, now)
         )
     }
 

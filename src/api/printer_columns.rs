@@ -75,12 +75,12 @@ impl<T: Resource> Column<T> {
     }
 }
 
-pub(super) fn headings<T: Resource>() -> Vec<ColumnHeading> {
+pub(super) fn column_headings<T: Resource>() -> Vec<ColumnHeading> {
     Column::for_kind().iter().map(Column::<T>::heading).collect()
 }
 
 /// Returns an object's table row.
-pub(super) fn cells<T: Resource>(object: &T, now: Time) -> Vec<String> {
+pub(super) fn row_cells<T: Resource>(object: &T, now: Time) -> Vec<String> {
     Column::for_kind().iter().map(|column| (column.cell)(object, now)).collect()
 }
 
@@ -106,12 +106,13 @@ pub(super) fn or_unset(text: &str) -> String {
 /// Source: kubernetes/kubernetes:pkg/printers/internalversion/printers.go `loadBalancerStatusStringer`. The
 /// API server never truncates the list.
 pub(super) fn load_balancer_addresses(rest: &RawFields) -> Vec<&str> {
-    fn address(entry: &Value) -> Option<&str> {
+    fn ip_or_hostname(entry: &Value) -> Option<&str> {
         let text = |field| entry.get(field)?.as_str().filter(|text| !text.is_empty());
         text("ip").or_else(|| text("hostname"))
     }
     let ingress = rest.at("/status/loadBalancer/ingress").and_then(Value::as_array);
-    let items: OrderedSet<&str> = ingress.into_iter().flatten().filter_map(address).collect();
+    let items: OrderedSet<&str> =
+        ingress.into_iter().flatten().filter_map(ip_or_hostname).collect();
     items.into_iter().collect()
 }
 

@@ -18,12 +18,12 @@ pub use crate::aliases::quantity::*;
 /// The notation of a quantity.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Format {
-    /// `100m`, `2k`: powers of ten.
+    /// A decimal suffix (powers of ten), as in `100m` or `2k`.
     #[default]
     DecimalSI,
-    /// `64Mi`: powers of 1024.
+    /// A binary suffix (powers of 1024), as in `64Mi`.
     BinarySI,
-    /// `1e3`.
+    /// Scientific notation, as in `1e3`.
     DecimalExponent,
 }
 

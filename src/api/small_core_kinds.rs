@@ -380,7 +380,7 @@ impl Describe for Event {
     const TYPICAL_SIZE: usize = 700;
 
     fn check(&self, errors: &mut Vec<FieldError>) {
-        validation::event::check(self, errors);
+        validation::event::check_event(self, errors);
     }
 }
 

@@ -250,12 +250,12 @@ fn columns_for(kind: Kind) -> ColumnList {
     }
 }
 
-pub(super) fn headings(kind: Kind) -> Vec<ColumnHeading> {
+pub(super) fn column_headings(kind: Kind) -> Vec<ColumnHeading> {
     columns_for(kind).iter().map(Column::heading).collect()
 }
 
 /// Returns an object's table row.
-pub(super) fn cells(object: &Unstructured, now: Time) -> Vec<String> {
+pub(super) fn row_cells(object: &Unstructured, now: Time) -> Vec<String> {
     columns_for(object.kind).iter().map(|column| (column.cell)(object, now)).collect()
 }
 
@@ -298,7 +298,7 @@ fn with_group(name: &str, group: &str) -> String {
     if group.is_empty() { name.to_owned() } else { format!("{name}.{group}") }
 }
 
-/// For example `10.0.0.1:80,10.0.0.2:80 + 3 more...`.
+/// Formats the endpoint addresses, for example `10.0.0.1:80,10.0.0.2:80 + 3 more...`.
 fn format_endpoints(obj: &Unstructured, _: Time) -> String {
     let subsets = items_at(obj, "/subsets");
     let mut entries = Vec::new();
@@ -359,7 +359,7 @@ fn format_subjects(obj: &Unstructured, kind: &str) -> String {
     matching.map(name).collect::<Vec<_>>().join(", ")
 }
 
-/// For example `Approved,Issued`.
+/// Formats the state of a CSR, for example `Approved,Issued`.
 fn format_csr_condition(obj: &Unstructured, _: Time) -> String {
     let has_condition = |kind: &str| find_condition(obj, kind).is_some();
     let mut state = match () {
@@ -377,7 +377,7 @@ fn format_csr_condition(obj: &Unstructured, _: Time) -> String {
     state
 }
 
-/// For example `services/default/web`.
+/// Formats the parent of an IPAddress, for example `services/default/web`.
 fn format_parent_ref(obj: &Unstructured, _: Time) -> String {
     let Some(parent) = obj.at("/spec/parentRef").filter(|parent| parent.is_object()) else {
         return printer_columns::or_none("");
@@ -408,7 +408,7 @@ fn format_param_ref(obj: &Unstructured, _: Time) -> String {
     json.map_or_else(|| UNSET.to_owned(), |value| format_selector(Some(value)))
 }
 
-/// For example `allocated,reserved`.
+/// Formats the state of a ResourceClaim, for example `allocated,reserved`.
 fn format_claim_state(obj: &Unstructured, _: Time) -> String {
     let is_deleted = obj.metadata.is_terminating();
     let is_allocated = obj.at("/status/allocation").is_some_and(Value::is_object);

@@ -5,7 +5,7 @@ use crate::texts::Lang;
 use crate::texts::ask::{AnswerNoteText, AssumptionText, RemedyText};
 
 use super::outcome::{ExperimentOutcome, OutcomeMetric};
-use super::remedy::{RemedyChange, merge_changes};
+use super::remedy::{ProposedRemedy, merge_changes};
 use super::script::ScenarioScript;
 use super::study::{AskError, AskProgress, Study};
 use super::trial::{AskTrial, MAX_WAIT, QUIET_PERIOD};
@@ -44,7 +44,7 @@ impl AnswerAssumption {
     }
 
     /// The assumption that each experiment ran with `min` to `max` seeds.
-    pub fn seeds(min: u64, max: u64, lang: Lang) -> AnswerAssumption {
+    pub fn for_seed_count(min: u64, max: u64, lang: Lang) -> AnswerAssumption {
         let text = match max {
             1 => localize!(lang, AssumptionText::OneSeed),
             _ if min == max => localize!(lang, AssumptionText::Seeds, count = max),
@@ -53,17 +53,17 @@ impl AnswerAssumption {
         AnswerAssumption::new(text, "--seeds")
     }
 
-    pub fn fixed(text: String) -> AnswerAssumption {
+    pub fn without_flag(text: String) -> AnswerAssumption {
         AnswerAssumption { text, flag: None }
     }
 }
 
-/// The result of the search for a remedy.
+/// The result of searching for a change that makes a failed experiment pass.
 #[derive(Clone, Debug)]
 pub enum RemedyResult {
     /// The experiment did not fail.
     NotNeeded,
-    /// With many answers, remedies are searched only for the worst.
+    /// No fix was searched for. When there are many results, only the worst ones get a search.
     NotTried,
     NoneFound {
         trials: usize,
@@ -128,7 +128,7 @@ impl QuestionAnswer {
 fn run_experiment(
     study: &Study,
     experiment: &dyn Experiment,
-    changes: &[RemedyChange],
+    changes: &[ProposedRemedy],
     seed: u64,
 ) -> Result<ExperimentOutcome, AskError> {
     let lang = study.lang;
@@ -136,18 +136,20 @@ fn run_experiment(
     experiment.set_up(&mut script);
     changes.iter().for_each(|change| change.set_up(&mut script));
     let texts: Vec<String> = changes.iter().map(|change| change.describe(lang)).collect();
-    let mut trial = study.fork(script)?;
+    let mut trial = study.fork_trial(script)?;
     let mut has_acted = false;
-    for (step, note) in
-        changes.iter().zip(&texts).filter_map(|(change, note)| Some((change.step()?, note)))
+    for (step, note) in changes
+        .iter()
+        .zip(&texts)
+        .filter_map(|(change, note)| Some((change.to_scenario_step()?, note)))
     {
         trial.schedule_step(study, step, note.clone())?;
         has_acted = true;
     }
     if has_acted {
-        trial.settle((QUIET_PERIOD, MAX_WAIT), &mut |_| false);
+        trial.run_until_done_or_idle((QUIET_PERIOD, MAX_WAIT), &mut |_| false);
         let earlier = trial.survey.clone();
-        trial.prepare(study, Some(&earlier));
+        trial.prepare_experiment(study, Some(&earlier));
     }
     let mut outcome = experiment.run(study, trial)?;
     let changes_note =
@@ -190,8 +192,8 @@ pub(super) fn run_experiments<E: Experiment>(
         let range = values().min().zip(values().max());
         let mut assumptions = experiment.assumptions(study);
         assumptions.extend(study.assumptions());
-        assumptions.push(AnswerAssumption::seeds(seeds, seeds, study.lang));
-        assumptions.extend(outcome.assumptions.iter().cloned().map(AnswerAssumption::fixed));
+        assumptions.push(AnswerAssumption::for_seed_count(seeds, seeds, study.lang));
+        assumptions.extend(outcome.assumptions.iter().cloned().map(AnswerAssumption::without_flag));
         let remedy = if outcome.status == VerdictStatus::Failed {
             RemedyResult::NotTried
         } else {
@@ -251,8 +253,9 @@ struct RemedySearch<'s> {
 }
 
 impl RemedySearch<'_> {
-    /// Each trial adds the remedies that the previous trial suggested.
-    fn run(&mut self, mut candidates: Vec<RemedyChange>) -> Result<RemedyResult, AskError> {
+    /// Searches for changes that make the experiment pass. Each attempt adds the fixes that the previous
+    /// attempt suggested.
+    fn run(&mut self, mut candidates: Vec<ProposedRemedy>) -> Result<RemedyResult, AskError> {
         let mut changes = Vec::new();
         while self.trials < MAX_TRIALS {
             let before = changes.clone();
@@ -270,7 +273,7 @@ impl RemedySearch<'_> {
     }
 
     /// Runs the failing seed with the changes. If it passes, returns the worst outcome of all seeds.
-    fn try_changes(&mut self, changes: &[RemedyChange]) -> Result<ExperimentOutcome, AskError> {
+    fn try_changes(&mut self, changes: &[ProposedRemedy]) -> Result<ExperimentOutcome, AskError> {
         self.trials += 1;
         let RemedySearch { study, experiment, seed, .. } = *self;
         (study.progress)(AskProgress::Planned(1));
@@ -289,14 +292,14 @@ impl RemedySearch<'_> {
     /// Uses the remaining trials to binary-search for the minimum node count.
     fn minimize_node_count(
         &mut self,
-        mut changes: Vec<RemedyChange>,
+        mut changes: Vec<ProposedRemedy>,
         mut outcome: ExperimentOutcome,
     ) -> Result<RemedyResult, AskError> {
         let (lang, mut too_few, mut with_fewer_nodes) = (self.study.lang, 0, None);
         while self.trials < MAX_TRIALS {
             let mut fewer = changes.clone();
             let counts = fewer.iter_mut().filter_map(|change| {
-                let RemedyChange::Nodes { count, .. } = change else { return None };
+                let ProposedRemedy::Nodes { count, .. } = change else { return None };
                 Some(count)
             });
             let Some(count) = counts.take(1).find(|count| **count > too_few + 1) else { break };

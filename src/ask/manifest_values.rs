@@ -9,7 +9,7 @@ use crate::api::Object;
 /// The fields in which any string may be a password.
 const SENSITIVE_FIELDS: [&str; 6] =
     ["value", "data", "stringData", "binaryData", "args", "command"];
-/// A shorter value would match parts of ordinary words.
+/// The minimum length of a value to redact. Shorter values would match parts of ordinary words.
 const MIN_LENGTH: usize = 4;
 
 /// Replaces the sensitive strings of `objects` in `message` with `…`.

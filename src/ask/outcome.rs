@@ -5,11 +5,11 @@ use crate::kernel::{SimTime, Span};
 use crate::lab::{Assumption, RunReport, VerdictStatus, control_plane_outage, holds};
 use crate::narration::verdict as words;
 use crate::scenario::expect::predicate::Predicate;
-use crate::scenario::load::predicate;
+use crate::scenario::load::parse_predicate;
 use crate::texts::Lang;
 use crate::texts::ask::{AnswerNoteText, AssumptionText, ProblemText};
 
-use super::remedy::RemedyChange;
+use super::remedy::ProposedRemedy;
 use super::script::{ScenarioScript, object_ref};
 use super::shortage::{self, PodShortage};
 use super::survey::{self, SurveyedWorkload, WorkloadClass};
@@ -104,7 +104,7 @@ pub struct ExperimentOutcome {
     pub script: ScenarioScript,
     pub(super) assumptions: Vec<String>,
     /// Changes that might make the experiment pass.
-    pub(super) remedies: Vec<RemedyChange>,
+    pub(super) remedies: Vec<ProposedRemedy>,
     /// The subjects of the violated expectations.
     violated: Vec<CheckSubject>,
 }
@@ -170,8 +170,8 @@ impl ExperimentOutcome {
         workload: &SurveyedWorkload,
         lang: Lang,
     ) -> PodShortage {
-        let shortage = shortage::diagnose(trial, workload, lang).unwrap_or_default();
-        let lost = trial.watch.record(&workload.owner).and_then(|record| record.first_loss);
+        let shortage = shortage::diagnose_shortage(trial, workload, lang).unwrap_or_default();
+        let lost = trial.watch.history(&workload.owner).and_then(|record| record.first_loss);
         let at = shortage.since.or(lost).unwrap_or(trial.start);
         let (ready, desired) =
             (trial.watch.serving_count(&workload.owner), desired_replicas(trial, workload));
@@ -191,7 +191,7 @@ impl ExperimentOutcome {
         self.rows.extend(
             trial
                 .survey
-                .evaluated()
+                .evaluated_workloads()
                 .filter_map(|workload| assess_impact(trial, workload, until_back, lang)),
         );
         self.rows.sort_by_key(|row| (row.state, std::cmp::Reverse(row.down_for)));
@@ -246,7 +246,8 @@ impl ExperimentOutcome {
     }
 }
 
-/// Omits image names: they differ between runs, and a report lists each assumption once.
+/// Describes an assumption. Image names are omitted, because they differ between runs and a report lists each
+/// assumption once.
 fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
     if matches!(assumption, Assumption::ImagesCanBePulled { .. }) {
         return localize!(lang, AssumptionText::Images);
@@ -270,7 +271,8 @@ pub(super) fn workload_row(
     WorkloadResult { object: workload.name(), state, text, ready, desired, down_for: None }
 }
 
-/// A node agent's pods are tied to their nodes, so it must recover only if its pods were preempted.
+/// Whether the workload is expected to recover. A node agent's pods are tied to their nodes, so it must
+/// recover only if they were preempted.
 pub(super) fn must_recover(trial: &AskTrial, workload: &SurveyedWorkload) -> bool {
     !workload.is_bound_to_nodes() || trial.watch.was_preempted(&workload.owner)
 }
@@ -281,11 +283,12 @@ fn assess_impact(
     until_back: Option<ProblemText>,
     lang: Lang,
 ) -> Option<WorkloadResult> {
-    let record = trial.watch.record(&workload.owner).cloned().unwrap_or_default();
+    let record = trial.watch.history(&workload.owner).cloned().unwrap_or_default();
     let (ready, required) = (record.serving.len(), workload.required_pods(trial.model()));
     let is_short = ready < required && must_recover(trial, workload);
-    let shortage =
-        (is_short || ready == 0).then(|| shortage::diagnose(trial, workload, lang)).flatten();
+    let shortage = (is_short || ready == 0)
+        .then(|| shortage::diagnose_shortage(trial, workload, lang))
+        .flatten();
     let with_reason = |text: String| match &shortage {
         Some(shortage) => format!("{text}: {}", shortage.text),
         None => text,
@@ -340,7 +343,7 @@ pub(super) fn with_pending_pods_check(
     let is_affected =
         pods.iter().any(|pod| is_new(pod) && shortage::unschedulable_message(pod).is_some());
     let is_met = |parsed: Predicate| holds(&parsed, trial.observation()).0;
-    if !is_affected || predicate(&condition, Lang::En).is_ok_and(is_met) {
+    if !is_affected || parse_predicate(&condition, Lang::En).is_ok_and(is_met) {
         return condition;
     }
     let before = workload.pods.iter().filter(|pod| pod.status.phase == PodPhase::Pending).count();
@@ -359,12 +362,12 @@ pub(super) fn recovery_expectations(
         let note = localize!(lang, AnswerNoteText::Recovers, object = workload.name());
         (
             CheckSubject::Workload(workload.owner.clone()),
-            trial.expectation("settles", &condition, &note),
+            trial.format_expectation("settles", &condition, &note),
         )
     };
     trial
         .survey
-        .evaluated()
+        .evaluated_workloads()
         .filter(|workload| must_recover(trial, workload) && !is_excluded(workload))
         .map(expectation)
         .collect()

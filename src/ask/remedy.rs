@@ -27,7 +27,7 @@ const PRE_STOP_SECONDS: u32 = 5;
 type NodeBlueprint = (Arc<Node>, Option<Str>);
 
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum RemedyChange {
+pub(super) enum ProposedRemedy {
     /// Adds `count` nodes, using the templates round-robin.
     Nodes {
         templates: Vec<NodeBlueprint>,
@@ -68,44 +68,44 @@ pub(super) enum RemedyChange {
     },
 }
 
-impl RemedyChange {
+impl ProposedRemedy {
     /// The identifier in machine-readable output.
     pub(super) fn id(&self) -> &'static str {
         match self {
-            RemedyChange::Nodes { .. } => "nodes",
-            RemedyChange::Replicas { .. } => "replicas",
-            RemedyChange::MaxReplicas { .. } => "max-replicas",
-            RemedyChange::Budget { .. } | RemedyChange::EvictUnhealthy { .. } => "budget",
-            RemedyChange::Quota { .. } => "quota",
-            RemedyChange::Spread { .. } => "spread",
-            RemedyChange::PreStop { .. } => "pre-stop",
+            ProposedRemedy::Nodes { .. } => "nodes",
+            ProposedRemedy::Replicas { .. } => "replicas",
+            ProposedRemedy::MaxReplicas { .. } => "max-replicas",
+            ProposedRemedy::Budget { .. } | ProposedRemedy::EvictUnhealthy { .. } => "budget",
+            ProposedRemedy::Quota { .. } => "quota",
+            ProposedRemedy::Spread { .. } => "spread",
+            ProposedRemedy::PreStop { .. } => "pre-stop",
         }
     }
 
     /// Identifies what is changed. A later change with the same target replaces this one.
     fn target(&self) -> (&'static str, String) {
         let name = match self {
-            RemedyChange::Nodes { templates, .. } => templates
+            ProposedRemedy::Nodes { templates, .. } => templates
                 .iter()
                 .map(|(node, _)| node.metadata.name.as_str())
                 .min()
                 .unwrap_or_default()
                 .to_owned(),
-            RemedyChange::Replicas { owner, .. }
-            | RemedyChange::Spread { owner, .. }
-            | RemedyChange::PreStop { owner, .. } => survey::workload_name(owner),
-            RemedyChange::MaxReplicas { hpa: key, .. } | RemedyChange::Budget { key, .. } => {
+            ProposedRemedy::Replicas { owner, .. }
+            | ProposedRemedy::Spread { owner, .. }
+            | ProposedRemedy::PreStop { owner, .. } => survey::workload_name(owner),
+            ProposedRemedy::MaxReplicas { hpa: key, .. } | ProposedRemedy::Budget { key, .. } => {
                 key.to_string()
             }
-            RemedyChange::EvictUnhealthy { key } => format!("{key} unhealthy"),
-            RemedyChange::Quota { key, resource, .. } => format!("{key} {resource}"),
+            ProposedRemedy::EvictUnhealthy { key } => format!("{key} unhealthy"),
+            ProposedRemedy::Quota { key, resource, .. } => format!("{key} {resource}"),
         };
         (self.id(), name)
     }
 
     pub(super) fn describe(&self, lang: Lang) -> String {
         match self {
-            RemedyChange::Nodes { templates, count } => {
+            ProposedRemedy::Nodes { templates, count } => {
                 let describe = |(node, zone): &NodeBlueprint| match zone {
                     Some(zone) if Some(zone) != zone_of(node) => {
                         localize!(
@@ -120,7 +120,7 @@ impl RemedyChange {
                 let templates = format_names(templates.iter().take(*count).map(describe), lang);
                 localize!(lang, RemedyText::Nodes, count = count, likes = templates)
             }
-            RemedyChange::Replicas { owner, hpa: None, count } => {
+            ProposedRemedy::Replicas { owner, hpa: None, count } => {
                 localize!(
                     lang,
                     RemedyText::Replicas,
@@ -128,25 +128,25 @@ impl RemedyChange {
                     count = count
                 )
             }
-            RemedyChange::Replicas { hpa: Some((key, _)), count, .. } => {
+            ProposedRemedy::Replicas { hpa: Some((key, _)), count, .. } => {
                 localize!(lang, RemedyText::MinReplicas, scaler = key, count = count)
             }
-            RemedyChange::MaxReplicas { hpa, count } => {
+            ProposedRemedy::MaxReplicas { hpa, count } => {
                 localize!(lang, RemedyText::MaxReplicas, scaler = hpa, count = count)
             }
-            RemedyChange::Budget { key, max_unavailable } => {
+            ProposedRemedy::Budget { key, max_unavailable } => {
                 localize!(lang, RemedyText::Budget, budget = key, count = max_unavailable)
             }
-            RemedyChange::EvictUnhealthy { key } => {
+            ProposedRemedy::EvictUnhealthy { key } => {
                 localize!(lang, RemedyText::Unhealthy, budget = key)
             }
-            RemedyChange::Quota { key, resource, hard } => {
+            ProposedRemedy::Quota { key, resource, hard } => {
                 localize!(lang, RemedyText::Quota, quota = key, resource = resource, amount = hard)
             }
-            RemedyChange::Spread { owner, .. } => {
+            ProposedRemedy::Spread { owner, .. } => {
                 localize!(lang, RemedyText::Spread, object = survey::workload_name(owner))
             }
-            RemedyChange::PreStop { owner, .. } => {
+            ProposedRemedy::PreStop { owner, .. } => {
                 localize!(
                     lang,
                     RemedyText::PreStop,
@@ -159,7 +159,7 @@ impl RemedyChange {
 
     /// Adds the change's new nodes, if any, to a scenario.
     pub(super) fn set_up(&self, script: &mut ScenarioScript) {
-        let RemedyChange::Nodes { templates, count } = self else { return };
+        let ProposedRemedy::Nodes { templates, count } = self else { return };
         for (index, (template, zone)) in templates.iter().enumerate().take(*count) {
             let name = format!("added{}-n", script.setup.nodes.len() + 1);
             let size = format!("count: {}", (count - index).div_ceil(templates.len()));
@@ -168,33 +168,33 @@ impl RemedyChange {
     }
 
     /// The scenario step that applies the change, unless it is part of the setup.
-    pub(super) fn step(&self) -> Option<String> {
+    pub(super) fn to_scenario_step(&self) -> Option<String> {
         let merge =
             |kind, key, spec: Value| patch_step(kind, key, "merge", &json!({ "spec": spec }));
         Some(match self {
-            RemedyChange::Nodes { .. } => return None,
-            RemedyChange::Replicas { owner, hpa: None, count } => {
+            ProposedRemedy::Nodes { .. } => return None,
+            ProposedRemedy::Replicas { owner, hpa: None, count } => {
                 format!("scale({}, {count})", object_ref(owner.0, &owner.1))
             }
-            RemedyChange::Replicas { hpa: Some((key, max)), count, .. } => {
+            ProposedRemedy::Replicas { hpa: Some((key, max)), count, .. } => {
                 let spec = json!({"minReplicas": count, "maxReplicas": max.max(count)});
                 merge(Kind::HorizontalPodAutoscaler, key, spec)
             }
-            RemedyChange::MaxReplicas { hpa, count } => {
+            ProposedRemedy::MaxReplicas { hpa, count } => {
                 merge(Kind::HorizontalPodAutoscaler, hpa, json!({ "maxReplicas": count }))
             }
-            RemedyChange::Budget { key, max_unavailable } => {
+            ProposedRemedy::Budget { key, max_unavailable } => {
                 let spec = json!({"minAvailable": null, "maxUnavailable": max_unavailable});
                 merge(Kind::PodDisruptionBudget, key, spec)
             }
-            RemedyChange::EvictUnhealthy { key } => {
+            ProposedRemedy::EvictUnhealthy { key } => {
                 let spec = json!({"unhealthyPodEvictionPolicy": "AlwaysAllow"});
                 merge(Kind::PodDisruptionBudget, key, spec)
             }
-            RemedyChange::Quota { key, resource, hard } => {
+            ProposedRemedy::Quota { key, resource, hard } => {
                 merge(Kind::ResourceQuota, key, json!({"hard": { resource.as_str(): hard }}))
             }
-            RemedyChange::Spread { owner, rules } => {
+            ProposedRemedy::Spread { owner, rules } => {
                 let loosen = |index: &usize| {
                     let path = format!(
                         "/spec/template/spec/topologySpreadConstraints/{index}/whenUnsatisfiable"
@@ -203,7 +203,7 @@ impl RemedyChange {
                 };
                 patch_step(owner.0, &owner.1, "json", &rules.iter().map(loosen).collect::<Value>())
             }
-            RemedyChange::PreStop { owner, containers } => {
+            ProposedRemedy::PreStop { owner, containers } => {
                 let hook = json!({"preStop": {"sleep": {"seconds": PRE_STOP_SECONDS}}});
                 let with_hook = |name: &Str| json!({"name": name.as_str(), "lifecycle": hook});
                 let containers: Value = containers.iter().map(with_hook).collect();
@@ -215,7 +215,7 @@ impl RemedyChange {
 }
 
 /// Merges changes by target: node counts are added up, and other changes are replaced.
-pub(super) fn merge_changes(existing: &mut Vec<RemedyChange>, additions: Vec<RemedyChange>) {
+pub(super) fn merge_changes(existing: &mut Vec<ProposedRemedy>, additions: Vec<ProposedRemedy>) {
     for mut change in additions {
         let Some(previous) =
             existing.iter_mut().find(|previous| previous.target() == change.target())
@@ -223,7 +223,7 @@ pub(super) fn merge_changes(existing: &mut Vec<RemedyChange>, additions: Vec<Rem
             existing.push(change);
             continue;
         };
-        if let (RemedyChange::Nodes { count: before, .. }, RemedyChange::Nodes { count, .. }) =
+        if let (ProposedRemedy::Nodes { count: before, .. }, ProposedRemedy::Nodes { count, .. }) =
             (&*previous, &mut change)
         {
             *count += before;
@@ -244,22 +244,26 @@ pub(super) fn find_hpa<'m>(
 }
 
 /// The change that scales a workload to `count` replicas, if it is scalable.
-pub(super) fn scale_remedy(
+pub(super) fn propose_scaling(
     workload: &SurveyedWorkload,
     count: usize,
     model: &CommittedState,
-) -> Option<RemedyChange> {
+) -> Option<ProposedRemedy> {
     let hpa = find_hpa(&workload.owner, model);
     let hpa =
         hpa.map(|hpa| (hpa.metadata.key(), usize::try_from(hpa.spec.max_replicas).unwrap_or(0)));
     let owner = workload.owner.clone();
-    survey::SCALABLE.contains(&owner.0).then_some(RemedyChange::Replicas { owner, hpa, count })
+    survey::SCALABLE.contains(&owner.0).then_some(ProposedRemedy::Replicas { owner, hpa, count })
 }
 
 /// Raises the limits in an "exceeded quota" message, so that `count` more such objects are admitted.
 ///
 /// Source of the message: kubernetes/apiserver:pkg/admission/plugin/resourcequota/controller.go.
-pub(super) fn quota_remedies(message: &str, namespace: &Str, count: usize) -> Vec<RemedyChange> {
+pub(super) fn propose_quota_increases(
+    message: &str,
+    namespace: &Str,
+    count: usize,
+) -> Vec<ProposedRemedy> {
     let parts = || {
         let (name, rest) = message.split_once("exceeded quota: ")?.1.split_once(", requested: ")?;
         let (requested, rest) = rest.split_once(", used: ")?;
@@ -271,7 +275,7 @@ pub(super) fn quota_remedies(message: &str, namespace: &Str, count: usize) -> Ve
         let (request, used): (Quantity, Quantity) =
             (request.parse().ok()?, used.split_once('=')?.1.parse().ok()?);
         let hard = (0..count.max(1)).fold(used, |sum, _| sum.plus(request));
-        Some(RemedyChange::Quota {
+        Some(ProposedRemedy::Quota {
             key: ObjectKey::new(namespace.clone(), name),
             resource: resource.to_owned(),
             hard,
@@ -283,14 +287,14 @@ pub(super) fn quota_remedies(message: &str, namespace: &Str, count: usize) -> Ve
 /// Collects the changes that resolve shortages. Pending pods share the new nodes.
 #[derive(Debug, Default)]
 pub(super) struct RemedyPlanner {
-    changes: Vec<RemedyChange>,
+    changes: Vec<ProposedRemedy>,
     pending: Vec<(Arc<Pod>, usize)>,
     /// The lost zone, to which no nodes can be added.
     pub(super) lost_zone: Option<Str>,
 }
 
 impl RemedyPlanner {
-    pub(super) fn push(&mut self, changes: impl IntoIterator<Item = RemedyChange>) {
+    pub(super) fn push(&mut self, changes: impl IntoIterator<Item = ProposedRemedy>) {
         merge_changes(&mut self.changes, changes.into_iter().collect());
     }
 
@@ -302,7 +306,7 @@ impl RemedyPlanner {
         count: usize,
     ) {
         if let Some(message) = &shortage.rejection {
-            self.push(quota_remedies(
+            self.push(propose_quota_increases(
                 message,
                 &owner.1.namespace,
                 count.saturating_sub(shortage.unschedulable.len()),
@@ -315,13 +319,13 @@ impl RemedyPlanner {
         let can_patch =
             trial.survey.workloads.contains_key(owner) && survey::SCALABLE.contains(&owner.0);
         if is_spread && can_patch && capacity::capacity_for(&pod.spec, trial) >= count {
-            self.push([RemedyChange::Spread { owner: owner.clone(), rules }]);
+            self.push([ProposedRemedy::Spread { owner: owner.clone(), rules }]);
         } else if owner.0 != Kind::DaemonSet && !shortage.message.contains(UNBOUND_CLAIM) {
             self.pending.push((pod.clone(), count.max(1)));
         }
     }
 
-    pub(super) fn into_changes(mut self, trial: &AskTrial) -> Vec<RemedyChange> {
+    pub(super) fn into_changes(mut self, trial: &AskTrial) -> Vec<ProposedRemedy> {
         let mut groups: Vec<(Vec<NodeBlueprint>, Vec<MilliResources>, usize)> = Vec::new();
         for (pod, count) in &self.pending {
             let templates = self.node_templates(pod, trial);
@@ -345,7 +349,7 @@ impl RemedyPlanner {
             let Some((template, _)) = templates.first() else { continue };
             let empty = MilliResources::free_on(template, trial.model(), capacity::is_daemon);
             let count = capacity::nodes_needed(&empty, pods).max(min);
-            self.push([RemedyChange::Nodes { templates, count }]);
+            self.push([ProposedRemedy::Nodes { templates, count }]);
         }
         self.changes
     }

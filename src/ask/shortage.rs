@@ -56,7 +56,7 @@ pub(super) fn unschedulable_message(pod: &Pod) -> Option<&Str> {
 }
 
 /// Finds the reason why a workload lacks pods, if one is visible.
-pub(super) fn diagnose(
+pub(super) fn diagnose_shortage(
     trial: &AskTrial,
     workload: &SurveyedWorkload,
     lang: Lang,
@@ -134,7 +134,8 @@ pub(super) fn diagnose(
     plain(localize!(lang, ProblemText::NotEvicted, pod = pod, node = node), true)
 }
 
-/// Finds in the events why a workload's pods were unschedulable, after the pods were deleted.
+/// Uses recorded Events to determine why a workload's pods were unschedulable. This works even after the pods
+/// have been deleted.
 pub(super) fn from_past_events(trial: &AskTrial, workload: &SurveyedWorkload) -> PodShortage {
     let key = &workload.owner.1;
     let events = trial.model().in_namespace(Kind::Event, &key.namespace).filter_map(Event::of);

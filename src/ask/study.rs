@@ -1,4 +1,5 @@
-//! The loaded dump, the options, and the settled run of each seed.
+//! The state that all `prova ask` questions share: the loaded cluster dump, the options, and one steady-state
+//! simulation per seed.
 
 use std::sync::{Arc, OnceLock};
 
@@ -51,9 +52,9 @@ pub struct AskOptions {
     pub load: Option<u64>,
     pub seeds: Option<u64>,
     pub classes: Option<u64>,
-    /// `namespace/name` or `namespace/*`.
+    /// The workloads to ignore, each written as `namespace/name` or `namespace/*`.
     pub ignore: Vec<String>,
-    /// `name=value`.
+    /// The setting overrides, each written as `name=value`.
     pub settings: Vec<String>,
 }
 
@@ -87,7 +88,7 @@ pub struct AskInputs {
     pub catalog: Vec<String>,
 }
 
-/// The inputs with one generated scenario.
+/// Provides the input files and one generated scenario to the loader.
 struct GeneratedSources<'s>(&'s AskInputs, String);
 
 impl Sources for GeneratedSources<'_> {
@@ -111,7 +112,7 @@ pub struct Study {
     /// The script that every scenario starts from.
     pub(super) base: ScenarioScript,
     base_plan: OnceLock<Arc<Plan>>,
-    /// The settled run of each seed, starting with seed 1.
+    /// For each seed, starting with seed 1, the simulation after it has reached a steady state.
     settled: Vec<OnceLock<Result<AskTrial, AskError>>>,
 }
 
@@ -137,7 +138,7 @@ impl Study {
         }
         let settings = study.options.settings.iter().filter_map(|setting| setting.split_once('='));
         study.base.settings = settings.map(|(name, value)| (name.into(), value.into())).collect();
-        study.base_plan = OnceLock::from(study.plan(&study.base)?);
+        study.base_plan = OnceLock::from(study.load_plan(&study.base)?);
         study.settled_trial(1)?;
         Ok(study)
     }
@@ -154,7 +155,7 @@ impl Study {
         self.dump.snapshot()
     }
 
-    pub fn count(&self, kind: Kind) -> usize {
+    pub fn count_objects(&self, kind: Kind) -> usize {
         self.snapshot().objects.iter().filter(|object| object.kind() == kind).count()
     }
 
@@ -173,11 +174,11 @@ impl Study {
     /// The number of seeds to run: `--seeds` if set, otherwise `default` for a small cluster and 1 for a
     /// large one.
     pub(super) fn seed_count(&self, default: u64) -> u64 {
-        let is_small = self.count(Kind::Pod) <= SMALL_CLUSTER_PODS;
+        let is_small = self.count_objects(Kind::Pod) <= SMALL_CLUSTER_PODS;
         self.options.seeds.unwrap_or(if is_small { default } else { 1 })
     }
 
-    pub(super) fn ignores(&self, key: &ObjectKey) -> bool {
+    pub(super) fn is_ignored(&self, key: &ObjectKey) -> bool {
         let mut names = self.options.ignore.iter().filter_map(|pattern| pattern.split_once('/'));
         names.any(|(namespace, name)| {
             key.namespace == namespace && (name == "*" || key.name == name)
@@ -187,15 +188,15 @@ impl Study {
     fn load(&self, script: &ScenarioScript, overrides: &Overrides) -> Result<Arc<Plan>, AskError> {
         let sources =
             GeneratedSources(&self.inputs, script.to_ron(self.dump.names(), &str::to_owned));
-        let mut loaded = self.dump.scenario(SCENARIO, overrides, &sources);
+        let mut loaded = self.dump.load_scenario(SCENARIO, overrides, &sources);
         if loaded.value.is_none() {
             loaded.hide_values(&self.inputs.manifests);
-            point_at_manifests(&mut loaded, &self.inputs.manifests);
+            attribute_errors_to_manifests(&mut loaded, &self.inputs.manifests);
         }
         loaded.value.map(Arc::new).ok_or(AskError::Invalid(loaded.diagnostics, loaded.files))
     }
 
-    pub(super) fn plan(&self, script: &ScenarioScript) -> Result<Arc<Plan>, AskError> {
+    pub(super) fn load_plan(&self, script: &ScenarioScript) -> Result<Arc<Plan>, AskError> {
         self.load(script, &Overrides::default())
     }
 
@@ -213,22 +214,23 @@ impl Study {
         let (Some(cell), Some(plan)) = (cell, self.base_plan.get()) else {
             return Err(AskError::CannotSimulate(format!("seed {seed}")));
         };
-        let start = || self.start(plan.clone(), ScenarioScript { seed, ..self.base.clone() }, None);
+        let start =
+            || self.start_trial(plan.clone(), ScenarioScript { seed, ..self.base.clone() }, None);
         cell.get_or_init(start).as_ref().map_err(AskError::clone)
     }
 
     /// Returns a settled run of `script`, forked from the base run if the setup is the same.
-    pub(super) fn fork(&self, script: ScenarioScript) -> Result<AskTrial, AskError> {
+    pub(super) fn fork_trial(&self, script: ScenarioScript) -> Result<AskTrial, AskError> {
         if script.setup == self.base.setup {
             return Ok(AskTrial {
                 script: script.clone(),
                 ..self.settled_trial(script.seed)?.clone()
             });
         }
-        self.start(self.plan(&script)?, script, Some(self.settled_trial(1)?))
+        self.start_trial(self.load_plan(&script)?, script, Some(self.settled_trial(1)?))
     }
 
-    fn start(
+    fn start_trial(
         &self,
         plan: Arc<Plan>,
         script: ScenarioScript,
@@ -247,12 +249,12 @@ impl Study {
         watch.has_node_autoscaler = !script.setup.autoscaled.is_empty();
         let (survey, subjects) = (Arc::default(), Vec::new());
         let mut trial = AskTrial { run, script, watch, survey, start: SimTime::ZERO, subjects };
-        trial.wait(WARM_UP.0);
+        trial.run_for(WARM_UP.0);
         if let Some(observation) = trial.run.seen() {
             trial.watch.reset(trial.run.now(), &observation.model);
         }
-        trial.settle((Span::ZERO, WARM_UP.1), &mut |_| false);
-        trial.prepare(self, baseline.map(|trial| trial.survey.as_ref()));
+        trial.run_until_done_or_idle((Span::ZERO, WARM_UP.1), &mut |_| false);
+        trial.prepare_experiment(self, baseline.map(|trial| trial.survey.as_ref()));
         Ok(trial)
     }
 
@@ -339,7 +341,7 @@ impl Study {
             let Some(ready) = workload.impaired else { continue };
             let text =
                 localize!(lang, ProblemText::ReadyOf, ready = ready, wanted = workload.desired);
-            let reason = shortage::diagnose(trial, workload, lang)
+            let reason = shortage::diagnose_shortage(trial, workload, lang)
                 .map(|shortage| format!(": {}", shortage.text));
             problems.push((workload.name(), text + &reason.unwrap_or_default()));
         }
@@ -390,7 +392,7 @@ impl Study {
 }
 
 /// Relocates file-level errors from the generated scenario, which the user never sees, to the manifest.
-fn point_at_manifests(loaded: &mut Loaded<Plan>, manifests: &[String]) {
+fn attribute_errors_to_manifests(loaded: &mut Loaded<Plan>, manifests: &[String]) {
     for diagnostic in &mut loaded.diagnostics {
         let is_generated =
             loaded.files.get(diagnostic.place.file).is_some_and(|file| file.name == SCENARIO);

@@ -104,7 +104,7 @@ impl WorkloadSurvey {
         WorkloadSurvey { workloads }
     }
 
-    pub(super) fn evaluated(&self) -> impl Iterator<Item = &SurveyedWorkload> {
+    pub(super) fn evaluated_workloads(&self) -> impl Iterator<Item = &SurveyedWorkload> {
         self.workloads.values().filter(|workload| workload.is_evaluated)
     }
 }
@@ -205,7 +205,8 @@ impl SurveyedWorkload {
     }
 }
 
-/// Static pods with the same name on several nodes count as one workload of kind Node.
+/// Returns a workload's display name. Static pods with the same name on several nodes count as one workload
+/// of kind Node.
 pub(super) fn workload_name((kind, key): &WorkloadId) -> String {
     if *kind == Kind::Node {
         return format!("{}-*", object_state::name(Kind::Pod, key));

@@ -81,7 +81,7 @@ impl AskTrial {
 
     /// Applies manifests, one per tick. They are loaded together, because one may define kinds that another
     /// uses.
-    pub(super) fn apply(
+    pub(super) fn apply_manifests(
         &mut self,
         study: &Study,
         actions: Vec<ScriptAction>,
@@ -91,12 +91,12 @@ impl AskTrial {
             at += TICK;
             self.script.steps.push(ScriptStep { at, action, note: String::new() });
         }
-        for step in study.plan(&self.script)?.steps.iter().skip(skip) {
+        for step in study.load_plan(&self.script)?.steps.iter().skip(skip) {
             let (action, objects) = (step.action.value.clone(), step.objects.clone());
             self.run.act_at(step.at, UserAction { words: String::new(), action, objects });
         }
         self.watch.last_change = at;
-        self.wait(at.since(self.now()));
+        self.run_for(at.since(self.now()));
         Ok(())
     }
 
@@ -108,14 +108,14 @@ impl AskTrial {
 
     /// Runs the tick in which these nodes are powered off, and marks them dead.
     pub(super) fn mark_nodes_lost(&mut self, nodes: &[Str]) {
-        self.wait(TICK);
+        self.run_for(TICK);
         self.watch.dead_nodes.extend(nodes.iter().cloned());
         if let Some(observation) = self.run.seen() {
             self.watch.on_change(self.run.now(), None, &observation.model);
         }
     }
 
-    pub(super) fn wait(&mut self, span: Span) {
+    pub(super) fn run_for(&mut self, span: Span) {
         let AskTrial { run, watch, .. } = self;
         run.run_with_callback(run.now() + span, &mut |now, change, model| {
             watch.on_change(now, change, model)
@@ -124,14 +124,14 @@ impl AskTrial {
 
     /// Runs until `is_done` holds, nothing has happened for `quiet`, or `limit` expires. Returns whether
     /// `is_done` held.
-    pub(super) fn settle(
+    pub(super) fn run_until_done_or_idle(
         &mut self,
         (quiet, limit): (Span, Span),
         is_done: &mut dyn FnMut(&AskTrial) -> bool,
     ) -> bool {
         let end = self.now() + limit;
         loop {
-            self.wait(TICK);
+            self.run_for(TICK);
             if is_done(self) {
                 return true;
             }
@@ -146,14 +146,14 @@ impl AskTrial {
     }
 
     pub(super) fn run_until_settled(&mut self) {
-        self.settle((QUIET_PERIOD, MAX_WAIT), &mut |_| false);
+        self.run_until_done_or_idle((QUIET_PERIOD, MAX_WAIT), &mut |_| false);
     }
 
     /// Waits for the next multiple of 10 s, when the experiment starts, and surveys the workloads.
-    pub(super) fn prepare(&mut self, study: &Study, earlier: Option<&WorkloadSurvey>) {
+    pub(super) fn prepare_experiment(&mut self, study: &Study, earlier: Option<&WorkloadSurvey>) {
         let next = (self.now() + TICK).as_secs().next_multiple_of(10);
         self.start = SimTime::from_secs(next);
-        self.wait(self.start.saturating_sub(TICK).since(self.now()));
+        self.run_for(self.start.saturating_sub(TICK).since(self.now()));
         let Some(observation) = self.run.seen() else { return };
         let mut survey = WorkloadSurvey::from_model(
             &observation.model,
@@ -161,7 +161,7 @@ impl AskTrial {
             earlier,
         );
         for workload in
-            survey.workloads.values_mut().filter(|workload| study.ignores(&workload.owner.1))
+            survey.workloads.values_mut().filter(|workload| study.is_ignored(&workload.owner.1))
         {
             workload.is_evaluated = false;
         }
@@ -174,7 +174,7 @@ impl AskTrial {
 
     /// Formats an expectation that applies from the experiment's first step. `operator` is `always`,
     /// `settles` and so on.
-    pub(super) fn expectation(&self, operator: &str, condition: &str, note: &str) -> String {
+    pub(super) fn format_expectation(&self, operator: &str, condition: &str, note: &str) -> String {
         format!(
             "{operator}(that: {condition}, from: {}, note: {})",
             time_literal(self.start),
@@ -189,7 +189,7 @@ impl AskTrial {
         expectations: Vec<TrialExpectation>,
     ) -> Result<(), AskError> {
         (self.subjects, self.script.expect) = expectations.into_iter().unzip();
-        self.run.replace_expectations(study.plan(&self.script)?);
+        self.run.replace_expectations(study.load_plan(&self.script)?);
         Ok(())
     }
 

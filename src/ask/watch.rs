@@ -49,16 +49,16 @@ pub(super) struct WorkloadWatch {
 }
 
 impl WorkloadWatch {
-    pub(super) fn record(&self, owner: &WorkloadId) -> Option<&ServingHistory> {
+    pub(super) fn history(&self, owner: &WorkloadId) -> Option<&ServingHistory> {
         self.records.get(owner)
     }
 
-    pub(super) fn records(&self) -> impl Iterator<Item = (&WorkloadId, &ServingHistory)> {
+    pub(super) fn histories(&self) -> impl Iterator<Item = (&WorkloadId, &ServingHistory)> {
         self.records.iter()
     }
 
     pub(super) fn serving_count(&self, owner: &WorkloadId) -> usize {
-        self.record(owner).map_or(0, |record| record.serving.len())
+        self.history(owner).map_or(0, |record| record.serving.len())
     }
 
     /// Clears the history and rescans all pods.
@@ -129,7 +129,7 @@ impl WorkloadWatch {
     }
 
     pub(super) fn was_preempted(&self, owner: &WorkloadId) -> bool {
-        self.record(owner).is_some_and(|record| !record.preempted.is_empty())
+        self.history(owner).is_some_and(|record| !record.preempted.is_empty())
     }
 
     fn is_busy(&self, pod: &Pod, class: WorkloadClass) -> bool {

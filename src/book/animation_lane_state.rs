@@ -61,7 +61,7 @@ fn request_counts(run: &Run, source: &LaneSource) -> (u64, u64) {
     run.seen().map_or((0, 0), |observation| observation.metrics.requests_of(Some(client)))
 }
 
-pub(super) fn holds_now(predicate: &Predicate, run: &Run) -> bool {
+pub(super) fn evaluate_predicate(predicate: &Predicate, run: &Run) -> bool {
     run.seen().is_some_and(|observation| holds(predicate, observation).0)
 }
 
@@ -76,7 +76,7 @@ pub(super) fn sample_lane(run: &Run, source: &LaneSource, history: &mut LaneHist
 fn lane_state(run: &Run, source: &LaneSource, history: &mut LaneHistory) -> LaneState {
     match source {
         LaneSource::States(states) => {
-            let holds = |when: &Predicate| holds_now(when, run);
+            let holds = |when: &Predicate| evaluate_predicate(when, run);
             let state = states.iter().find(|state| state.when.as_ref().is_none_or(holds));
             state.map_or_else(
                 || label_state("", LaneTone::Off),
@@ -138,7 +138,7 @@ fn count_messages(run: &Run, messages: &LaneMessageFilter, after: SimTime) -> u6
 pub(super) fn count_pods(run: &Run, pods: &PodsPredicate) -> u64 {
     let has_min_pods = |min: &u64| {
         let query = PodsPredicate { at_least: Some(*min), ..pods.clone() };
-        holds_now(&Predicate::Pods(query), run)
+        evaluate_predicate(&Predicate::Pods(query), run)
     };
     (1..=MAX_PODS).take_while(has_min_pods).last().unwrap_or(0)
 }

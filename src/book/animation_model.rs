@@ -5,7 +5,7 @@ use crate::lab::Run;
 use crate::scenario::plan::Plan;
 use crate::scenario::scalar_types::Duration;
 
-use super::animation_lane_state::{LaneHistory, holds_now, sample_lane};
+use super::animation_lane_state::{LaneHistory, evaluate_predicate, sample_lane};
 use super::chapter_ron_schema::{AnimationSpec, LaneSource, LaneTone};
 use super::scenario_measurements::{eventually, start_run, to_sim_time};
 
@@ -51,7 +51,7 @@ pub struct RecordedAnimation {
 ///
 /// Errors: the run cannot start, or a state is never reached.
 pub fn record_animation(plan: Plan, spec: &AnimationSpec) -> Result<RecordedAnimation, String> {
-    // Conditional bookmarks are evaluated only when an expectation is.
+    // Conditional bookmarks are only evaluated when the run evaluates an expectation.
     let triggers = plan.bookmarks.iter().filter_map(|bookmark| bookmark.first.as_ref());
     let triggers = triggers.map(|first| eventually(&first.value, Duration::default())).collect();
     let mut run = start_run(plan, triggers)?;
@@ -78,7 +78,7 @@ pub fn record_animation(plan: Plan, spec: &AnimationSpec) -> Result<RecordedAnim
         }
         for (caption, since) in spec.says.iter().zip(&mut recording.says) {
             let due = caption.at.is_none_or(|due| to_sim_time(due) <= at);
-            let holds = caption.when.as_ref().is_none_or(|when| holds_now(when, &run));
+            let holds = caption.when.as_ref().is_none_or(|when| evaluate_predicate(when, &run));
             if since.is_none() && due && holds {
                 *since = Some(recording.looks);
             }
@@ -86,12 +86,12 @@ pub fn record_animation(plan: Plan, spec: &AnimationSpec) -> Result<RecordedAnim
         recording.looks += 1;
         at += step;
     }
-    recording.bookmarks = bookmarks(&run, from, step);
+    recording.bookmarks = bookmark_samples(&run, from, step);
     find_unreached(spec, &recording).map_or(Ok(recording), Err)
 }
 
 /// The bookmarks at or after `from`, each with the index of the next sample.
-fn bookmarks(run: &Run, from: SimTime, step: Span) -> Vec<(String, usize)> {
+fn bookmark_samples(run: &Run, from: SimTime, step: Span) -> Vec<(String, usize)> {
     let named = |(number, at): (&usize, &SimTime)| {
         let name = run.plan().bookmarks.get(*number)?.name.value.clone();
         let sample = at.since(from).as_nanos().div_ceil(step.as_nanos());

@@ -59,8 +59,10 @@ impl LinkTargets {
         let byline = main.find("<p class=\"kunye\">");
         let end = byline.and_then(|start| Some(start + main[start..].find("</p>")?));
         let Some((number, end)) = number.zip(end) else { return main.to_owned() };
-        let lesson = button(&format!("lesson={number}"), BookThemeText::OpenLesson.text(self.lang));
-        let quiz = button(&format!("quiz={number}"), BookThemeText::OpenQuiz.text(self.lang));
+        let lesson =
+            render_button(&format!("lesson={number}"), BookThemeText::OpenLesson.text(self.lang));
+        let quiz =
+            render_button(&format!("quiz={number}"), BookThemeText::OpenQuiz.text(self.lang));
         format!("{}</p><p class=\"launch\">{lesson} {quiz}{}", &main[..end], &main[end..])
     }
 
@@ -69,8 +71,9 @@ impl LinkTargets {
         let linked = |part: &str| {
             let id = part.rsplit_once("<summary>").and_then(|(_, text)| text.split_once(':'));
             let fragment = id.and_then(|(id, _)| self.exercise_fragment(id));
-            let link = fragment
-                .map(|fragment| button(&fragment, BookThemeText::SolveInBrowser.text(self.lang)));
+            let link = fragment.map(|fragment| {
+                render_button(&fragment, BookThemeText::SolveInBrowser.text(self.lang))
+            });
             link.map_or_else(|| part.to_owned(), |link| format!("{part}<p>{link}</p>"))
         };
         main.split_inclusive("</summary>").map(linked).collect()
@@ -98,7 +101,7 @@ impl LinkTargets {
                 && fragment.starts_with("exercise=")
                 && tail.starts_with(END_OF_EXERCISE)
             {
-                let solve = button(&fragment, BookThemeText::SolveInBrowser.text(self.lang));
+                let solve = render_button(&fragment, BookThemeText::SolveInBrowser.text(self.lang));
                 out.extend([text, "</code> ", &solve]);
                 rest = tail.trim_start_matches("</code>");
             } else {
@@ -112,7 +115,7 @@ impl LinkTargets {
     /// Links a line of code if it is a command or an exercise id.
     fn link_command(&self, line: &str) -> String {
         let fragment = self.command_fragment(line).or_else(|| self.exercise_fragment(line));
-        fragment.map_or_else(|| line.to_owned(), |fragment| self.anchor(&fragment, line))
+        fragment.map_or_else(|| line.to_owned(), |fragment| self.render_link(&fragment, line))
     }
 
     /// Links each short exercise id in prose.
@@ -121,14 +124,14 @@ impl LinkTargets {
         let linked = |piece: &str| {
             let token = piece.trim_end_matches(is_boundary);
             match self.exercise_fragment(token) {
-                Some(fragment) => self.anchor(&fragment, token) + &piece[token.len()..],
+                Some(fragment) => self.render_link(&fragment, token) + &piece[token.len()..],
                 None => piece.to_owned(),
             }
         };
         text.split_inclusive(is_boundary).map(linked).collect()
     }
 
-    fn anchor(&self, fragment: &str, text: &str) -> String {
+    fn render_link(&self, fragment: &str, text: &str) -> String {
         let (fragment, title) =
             (fragment.replace('&', "&amp;"), BookThemeText::InBrowser.text(self.lang));
         format!("<a href=\"dashboard.html#{fragment}\" title=\"{title}\">{text}</a>")
@@ -171,7 +174,7 @@ impl LinkTargets {
     }
 }
 
-fn button(fragment: &str, label: &str) -> String {
+fn render_button(fragment: &str, label: &str) -> String {
     format!("<a class=\"button\" href=\"dashboard.html#{fragment}\">{label}</a>")
 }
 

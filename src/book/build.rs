@@ -13,7 +13,7 @@ use crate::texts::book_pages::{BookPageText, BookThemeText};
 use crate::texts::{Key as _, Lang};
 
 use super::browser_links::LinkTargets;
-use super::directive_expansion::{add_glossary_anchors, escape, expand, render_chapter};
+use super::directive_expansion::{add_glossary_anchors, escape, expand_in_file, render_chapter};
 use super::minify::minify_html;
 use super::source_loader::{BookSources, list_files, page_name};
 use super::{dashboard_page, html_postprocess, search, web_engine};
@@ -103,7 +103,7 @@ pub fn build_edition(
         .iter()
         .map(|chapter| (source(&chapter.file), render_chapter(chapter, sources)));
     let appendices = sources.appendices.iter().map(|appendix| {
-        let text = expand(&appendix.text, &appendix.file, sources);
+        let text = expand_in_file(&appendix.text, &appendix.file, sources);
         let is_glossary = appendix.file.ends_with("sozluk.md");
         (source(&appendix.file), if is_glossary { add_glossary_anchors(&text) } else { text })
     });
@@ -126,7 +126,7 @@ pub fn build_edition(
     let sections =
         postprocess_pages(out, sources, engine.as_deref()).map_err(|error| error.to_string())?;
     // The dashboard page has its own template, so it is written after post-processing.
-    for (name, text) in dashboard_page::files(lang, engine.as_deref()) {
+    for (name, text) in dashboard_page::page_files(lang, engine.as_deref()) {
         std::fs::write(out.join(name), text).map_err(|error| error.to_string())?;
     }
     let sections = serde_json::to_string(&sections).map_err(|error| error.to_string())?;

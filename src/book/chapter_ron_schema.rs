@@ -28,7 +28,7 @@ pub struct ChapterSpec {
     pub numbers: Vec<MeasuredNumber>,
     /// Numbers in the prose that are inputs of a run.
     pub inputs: Vec<InputNumber>,
-    /// Animations.
+    /// The animations of the chapter.
     pub stages: Vec<AnimationSpec>,
     /// Sliders that vary a setting.
     pub dials: Vec<SliderSpec>,
@@ -79,7 +79,7 @@ pub struct MeasuredNumber {
 #[serde(rename_all = "snake_case")]
 #[serde(rename = "Quantity")]
 pub enum MeasuredQuantity {
-    /// Seconds until this holds for the first time.
+    /// The number of seconds until the predicate first becomes true.
     First(Predicate),
     /// Seconds until a client first loses a request, with 0.1 s precision.
     FirstLost(String),

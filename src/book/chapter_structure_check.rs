@@ -68,7 +68,7 @@ pub(super) fn check_directives(
             "yanit" if !predictions.contains(&directive.args) => {
                 Some(ListingText::NoPrediction.fill(lang, &[("id", directive.args)]))
             }
-            "terim" if is_finished && glossary::find(directive.args, book).is_none() => {
+            "terim" if is_finished && glossary::find_entry(directive.args, book).is_none() => {
                 Some(ListingText::NoTerm.fill(lang, &[("word", directive.args)]))
             }
             _ => None,
@@ -107,7 +107,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn missing_or_misplaced_section_and_long_idea_are_reported() {
+    fn check_reports_missing_or_misordered_sections_and_excess_words() {
         let complete = "{{#tahmin a}}?{{/tahmin}} {{#sahne a}} {{#iddia s: x}}Evet.{{/iddia}} {{#duzeltme B1}} \
                      {{#alistirma a}} {{#sinama 1}}\n## Prova neyi göstermez?";
         assert_eq!(structure_problems(complete), Vec::<String>::new());

@@ -86,7 +86,10 @@ pub fn verify_claims(
         }
         let ExpectationOutcome::Broken(finding) = outcome else { return ClaimResult::Holds };
         let observed = observed_values::describe_observed(&finding.seen, lang);
-        ClaimResult::Fails(format!("{}: {observed}", number_format::timestamp(lang, finding.at)))
+        ClaimResult::Fails(format!(
+            "{}: {observed}",
+            number_format::format_timestamp(lang, finding.at)
+        ))
     };
     let first_claim = report.outcomes.len().saturating_sub(claims.len());
     report.outcomes.iter().enumerate().skip(first_claim).map(to_result).collect()
@@ -106,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn true_claim_holds_and_false_claim_fails() {
+    fn verification_accepts_true_claims_and_rejects_false_ones() {
         let file = "scenarios/first-pod.ron";
         let check = |expectation: &str| verify_claim(file, expectation, &RepoSources, Lang::Tr);
         assert_eq!(check(r#"eventually(that: event(reason: "Scheduled"))"#), ClaimResult::Holds);

@@ -17,7 +17,7 @@ const ASSETS: [&str; 7] = [
 
 /// The paths (relative to the edition) and contents of the page and its assets. `engine` is the relative path
 /// to the engine directory, if there is one.
-pub(crate) fn files(lang: Lang, engine: Option<&str>) -> Vec<(String, String)> {
+pub(crate) fn page_files(lang: Lang, engine: Option<&str>) -> Vec<(String, String)> {
     let attribute = engine.map(|folder| format!(" data-engine=\"{folder}\"")).unwrap_or_default();
     let page = select_language(theme_file("dashboard.html"), lang)
         .replace(" data-engine=\"\"", &attribute);
@@ -47,7 +47,7 @@ mod tests {
 
     #[test]
     fn page_has_one_language_and_includes_all_assets() {
-        let files = files(Lang::En, Some("../engine/"));
+        let files = page_files(Lang::En, Some("../engine/"));
         let page = &files[0].1;
         assert!(page.contains("<html lang=\"en\" data-engine=\"../engine/\">"));
         assert!(!page.contains("{{") && !page.contains("Paylaş"));
@@ -55,6 +55,6 @@ mod tests {
         for (name, text) in &files[1..] {
             assert!(page.contains(name) && !text.is_empty(), "{name}");
         }
-        assert!(super::files(Lang::Tr, None)[0].1.contains("<html lang=\"tr\">"));
+        assert!(super::page_files(Lang::Tr, None)[0].1.contains("<html lang=\"tr\">"));
     }
 }

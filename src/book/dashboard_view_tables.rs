@@ -77,7 +77,8 @@ pub(super) fn render_tables(
     Ok([render(&turkish), render(&english)])
 }
 
-/// Returns `None` if `turkish`, the same table in Turkish, lacks a column.
+/// Renders the selected columns of a table. Returns `None` if `turkish`, the Turkish version of the table,
+/// lacks one of them.
 fn render_table(table: &Table, turkish: &Table, view: &ViewTableSpec) -> Option<String> {
     let index_of = |head: &String| turkish.columns.iter().position(|column| column.head == *head);
     let indices: Vec<usize> = view.columns.iter().map(index_of).collect::<Option<_>>()?;

@@ -9,7 +9,7 @@ use crate::dashboard::views::VIEWS;
 use crate::texts::book_listings::ListingText;
 use crate::texts::book_pages::BookPageText;
 pub use crate::texts::escaping::escape_xml as escape;
-use crate::texts::{Key as _, Lang, fold};
+use crate::texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use super::directive_parser::{ChapterPart, Directive, split_args, split_chapter};
 use super::glossary::{self, ENGLISH_TERM, GlossaryEntry};
@@ -26,7 +26,7 @@ pub use crate::aliases::directive_expansion::*;
 pub fn render_chapter(chapter: &ChapterSource, book: &BookSources) -> String {
     let body = chapter.text.split_once("-->").map_or("", |(_, body)| body);
     let (title, rest) = body.trim_start().split_once('\n').unwrap_or((body, ""));
-    let rest = expand(&glossary::with_english_terms(rest, book), &chapter.file, book);
+    let rest = expand_in_file(&glossary::with_english_terms(rest, book), &chapter.file, book);
     format!(
         "{title}\n\n{}\n{}",
         render_byline(chapter, book),
@@ -83,7 +83,7 @@ fn render_byline(chapter: &ChapterSource, book: &BookSources) -> String {
 
 /// Expands the directives in `text`.
 pub fn expand_directives(text: &str, book: &BookSources) -> String {
-    expand(text, "", book)
+    expand_in_file(text, "", book)
 }
 
 /// Expands directives without markup, for callers that escape the result.
@@ -101,7 +101,7 @@ pub(super) fn to_plain_text(text: &str, book: &BookSources) -> String {
 }
 
 /// Expands the directives in `text`, which belongs to the page in `file`.
-pub(super) fn expand(text: &str, file: &str, book: &BookSources) -> String {
+pub(super) fn expand_in_file(text: &str, file: &str, book: &BookSources) -> String {
     let mut out = String::with_capacity(text.len() * 2);
     for part in split_chapter(text) {
         match part {
@@ -119,19 +119,19 @@ fn directive_html(directive: &Directive<'_>, file: &str, book: &BookSources) -> 
     let args = split_args(directive.args);
     let first = args.first().map(String::as_str).unwrap_or_default();
     match directive.word {
-        "an" => render_moment_badge(&args, book),
-        "iddia" => render_claim(directive, &expand(body, file, book), book.lang),
+        "an" => render_bookmark_badge(&args, book),
+        "iddia" => render_claim(directive, &expand_in_file(body, file, book), book.lang),
         "sayi" => {
             let updated = book.played.phrase(first, body).and_then(Result::ok);
             updated.unwrap_or_else(|| body.to_owned())
         }
-        "elle" => expand(body, file, book),
+        "elle" => expand_in_file(body, file, book),
         "tahmin" => interactive_widgets::render_prediction(first, &to_plain_text(body, book)),
         "yanit" => format!(
             "\n\n<details class=\"yanit\" data-sahne=\"sahne-{}\"><summary>{}</summary>\n\n{}\n\n</details>\n\n",
             escape(first),
             ListingText::Answer.text(book.lang),
-            expand(body, file, book)
+            expand_in_file(body, file, book)
         ),
         "manifest" => listing_html::render_manifest(first, body, book.lang),
         "kubectl" => {
@@ -154,12 +154,12 @@ fn directive_html(directive: &Directive<'_>, file: &str, book: &BookSources) -> 
         }
         "sekil" => figure_html::render_figure(
             first,
-            &expand(body, file, book),
+            &expand_in_file(body, file, book),
             book.played.figures.get(first),
         ),
         "duzeltmeler" => render_correction_list(&args, book),
         "kagitlar" => render_worksheets(book),
-        "terim" => glossary::link(directive.args, book),
+        "terim" => glossary::render_term_link(directive.args, book),
         ENGLISH_TERM => format!(" (<i lang=\"en\">{}</i>)", escape(directive.args)),
         "duzeltme" => render_correction(first, book),
         "sinama" => book
@@ -189,10 +189,10 @@ pub fn add_glossary_anchors(glossary: &str) -> String {
 }
 
 /// Renders the badge that ties a passage to a bookmark of a scenario.
-fn render_moment_badge(args: &[String], book: &BookSources) -> String {
+fn render_bookmark_badge(args: &[String], book: &BookSources) -> String {
     let [scenario, bookmark, ..] = args else { return String::new() };
     // Other pages link to this anchor.
-    let anchor = fold(&format!("{scenario}-{bookmark}")).replace(' ', "-");
+    let anchor = fold_case_and_diacritics(&format!("{scenario}-{bookmark}")).replace(' ', "-");
     let target = book.played.moments.get(&(scenario.clone(), bookmark.clone()));
     let (lang, bookmark) = (book.lang, escape(&bookmark_name(book.lang, bookmark)));
     let label = if let Some((stage, sample)) = target {
@@ -233,7 +233,7 @@ fn render_correction(id: &str, book: &BookSources) -> String {
         text.fill(book.lang, &[("verdict", verdict_label(correction).text(book.lang))])
     };
     let [note_label, reason, truth] = match correction.verdict {
-        // An omission cannot be quoted from the notes.
+        // This correction is about something that the course notes omit, so there is no text to quote.
         ClaimAccuracy::Missing => {
             [BookPageText::NotNoted, BookPageText::WhySkipped, BookPageText::InFull]
         }
@@ -347,20 +347,21 @@ fn render_key_bindings(lang: Lang) -> String {
     };
     for view in VIEWS {
         row(
-            view.key.map_or_else(|| palette.to_owned(), |key| kbd(&key.to_string())),
+            view.key.map_or_else(|| palette.to_owned(), |key| render_key(&key.to_string())),
             view.name.template(lang),
             BookPageText::OpensView.text(lang),
         );
     }
     for binding in BINDINGS {
-        let keys: Vec<String> = binding.keys.iter().map(|key| kbd(&key.to_string())).collect();
+        let keys: Vec<String> =
+            binding.keys.iter().map(|key| render_key(&key.to_string())).collect();
         let keys = if keys.is_empty() { palette.to_owned() } else { keys.join(" ") };
         row(keys, binding.name.template(lang), binding.help.template(lang));
     }
     out + "</tbody></table>\n</div>\n\n"
 }
 
-fn kbd(key: &str) -> String {
+fn render_key(key: &str) -> String {
     format!("<kbd>{}</kbd>", escape(key))
 }
 

@@ -92,9 +92,8 @@ impl BookSources {
                             .insert(spec.id.clone(), render_figure(Lang::Tr, spec, &values));
                         results.recorded.distributions.insert(spec.id.clone(), values);
                     }
-                    Err(error) => {
-                        errors.push(BookError::at(file, (1, format!("`{}`: {error}", spec.id))))
-                    }
+                    Err(error) => errors
+                        .push(BookError::in_file(file, (1, format!("`{}`: {error}", spec.id)))),
                 }
             }
         }

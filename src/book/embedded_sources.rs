@@ -107,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn each_copy_gets_a_unique_dir_that_is_removed_on_drop() {
+    fn unpacked_book_uses_a_unique_dir_that_is_removed_on_drop() {
         let [first, second] =
             [(); 2].map(|()| UnpackedBook::new_in(&std::env::temp_dir()).unwrap());
         assert_ne!(first.root(), second.root());

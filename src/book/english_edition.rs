@@ -62,7 +62,7 @@ impl BookSources {
             }
             let stale = overlay.entries.iter().filter(|(turkish, _)| !originals.contains(*turkish));
             english.faults.extend(stale.map(|(turkish, (line, _))| {
-                BookError::at(
+                BookError::in_file(
                     &file,
                     (*line, TranslationCheckText::Stale.fill(Lang::En, &[("text", turkish)])),
                 )
@@ -81,7 +81,8 @@ impl BookSources {
         BookSources { faults: errors, ..english }
     }
 
-    /// A chapter's RON file must be translated if the chapter or the whole book is.
+    /// Whether a chapter's RON file needs a translation. It does if that chapter or the whole book has been
+    /// translated.
     fn needs_translation(&self, file: &str) -> bool {
         let start = format!("{}-", page_name(file).trim_end_matches(".ron"));
         self.has_english_edition() || self.pages().any(|page| page_name(page.0).starts_with(&start))
@@ -115,7 +116,7 @@ impl BookSources {
         let mut originals = BTreeSet::new();
         for (id, text) in corrections.chain(rows) {
             originals.insert(text.clone());
-            // A chapter's own overlay comes first: two rows may quote the same words.
+            // Prefer the chapter's own translation file, because two topics may quote the same text.
             let chapter =
                 locations.get(&id).and_then(|(file, _)| page_name(file).split('-').next());
             let preferred =
@@ -128,7 +129,7 @@ impl BookSources {
                 Some((_, english)) => text.clone_from(english),
                 None => self.faults.extend(locations.get(&id).map(|(file, line)| {
                     let text = format!("{id} {text:?}");
-                    BookError::at(
+                    BookError::in_file(
                         file,
                         (*line, TranslationCheckText::NoSentence.fill(Lang::En, &[("text", text)])),
                     )
@@ -174,7 +175,8 @@ impl BookSources {
             table.insert(search::visible_text(turkish, self), search::visible_text(english, self));
         }
         if self.needs_translation(file) {
-            self.faults.extend(problems.into_iter().map(|problem| BookError::at(&name, problem)));
+            self.faults
+                .extend(problems.into_iter().map(|problem| BookError::in_file(&name, problem)));
         }
         for (_, stages) in self.stages.iter_mut().filter(|(other, _)| other == file) {
             for text in translatable_strings(stages) {
@@ -235,7 +237,8 @@ fn render_figures(
     }
 }
 
-/// A lane's label is either defined by the author or composed of [`LaneLabel`] values.
+/// Translates the lane labels of an animation. A label is either written by the author or composed of
+/// [`LaneLabel`] values.
 fn translate_lane_labels(
     recording: &RecordedAnimation,
     table: &BTreeMap<String, String>,

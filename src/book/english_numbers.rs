@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn only_quantities_are_found() {
+    fn find_quantities_ignores_ordinals_and_names() {
         let prose =
             "A second pod, one node, etcd-2 members.\nThree new pods wait 50 seconds; 40% fail.";
         let found: Vec<String> =

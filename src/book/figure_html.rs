@@ -49,7 +49,7 @@ pub(super) fn render_body(lang: Lang, figure: &LiveFigureSpec, stills: &Stills) 
     out
 }
 
-/// Only the main still is exposed to screen readers and printed.
+/// Renders a still image of a figure. Only the main image is printed and exposed to screen readers.
 fn render_still(Still { at, wide, narrow }: &Still, is_main: bool) -> String {
     let class = if is_main { "still main\"" } else { "still\" aria-hidden=\"true\"" };
     let [headline, more, clock, text] =
@@ -73,7 +73,7 @@ fn render_controls(lang: Lang, figure: &LiveFigureSpec, Still { at, wide, .. }: 
         spec.from, spec.until
     );
     for key in &figure.buttons {
-        // The stills were drawn before the labels of the switches were translated.
+        // The still images were rendered before the switch labels were translated.
         let custom =
             figure.switches.iter().find(|switch| switch.id == *key).map(|switch| &switch.say);
         let offered = wide.toggles.iter().find(|action| action.key == *key);

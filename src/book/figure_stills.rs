@@ -99,7 +99,7 @@ impl LiveFigureSpec {
         for at in moments.iter().map(|time| time.0.as_millis()) {
             for (lang, frames) in [Lang::Tr, Lang::En].into_iter().zip(&mut stills) {
                 let mut draw = |narrow, before: Option<&FigureFrame>| {
-                    player.frame(
+                    player.render_frame(
                         &spec,
                         at,
                         RenderOptions {
@@ -135,7 +135,7 @@ impl LiveFigureSpec {
         }
         let mut steps =
             self.switches.iter().flat_map(|switch| switch.steps.iter().chain(&switch.undo_steps));
-        steps.try_for_each(|step| crate::scenario::action(step, lang).map(drop))
+        steps.try_for_each(|step| crate::scenario::parse_action(step, lang).map(drop))
     }
 }
 

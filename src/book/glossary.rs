@@ -9,19 +9,19 @@ use super::source_loader::BookSources;
 /// The directive that [`with_english_terms`] inserts; authors do not write it.
 pub(super) const ENGLISH_TERM: &str = "english-term";
 
-fn glossary(book: &BookSources) -> Glossary<'_> {
+fn load_glossary(book: &BookSources) -> Glossary<'_> {
     let page = book.appendices.iter().find(|page| page.file.ends_with("sozluk.md"));
     Glossary::parse(page.map_or("", |page| &page.text), book.lang)
 }
 
 /// Finds the glossary entry for any form of a term.
-pub(super) fn find<'s>(term: &str, book: &'s BookSources) -> Option<GlossaryEntry<'s>> {
-    glossary(book).find(term)
+pub(super) fn find_entry<'s>(term: &str, book: &'s BookSources) -> Option<GlossaryEntry<'s>> {
+    load_glossary(book).find(term)
 }
 
 /// Renders a term as a link to its entry, with the meaning as a tooltip.
-pub(super) fn link(term: &str, book: &BookSources) -> String {
-    let (anchor, title) = find(term, book).map_or_else(Default::default, |entry| {
+pub(super) fn render_term_link(term: &str, book: &BookSources) -> String {
+    let (anchor, title) = find_entry(term, book).map_or_else(Default::default, |entry| {
         (format!("#{}", entry.id()), format!(" title=\"{}\"", escape(entry.meaning)))
     });
     format!("<a class=\"terim\" href=\"sozluk.html{anchor}\"{title}>{}</a>", escape(term))
@@ -29,5 +29,5 @@ pub(super) fn link(term: &str, book: &BookSources) -> String {
 
 /// Inserts [`ENGLISH_TERM`] after the first use of each term, including its suffix, in a Turkish chapter.
 pub(super) fn with_english_terms(text: &str, book: &BookSources) -> String {
-    glossary(book).with_english_terms(text, (&["{{#", ENGLISH_TERM, " "].concat(), "}}"))
+    load_glossary(book).with_english_terms(text, (&["{{#", ENGLISH_TERM, " "].concat(), "}}"))
 }

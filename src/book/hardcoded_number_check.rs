@@ -141,7 +141,8 @@ fn tokenize(prose: &str) -> Vec<(usize, &str)> {
     words
 }
 
-/// `etcd-1'in`, `4.480` and `60\.` are one token each, as is each punctuation mark.
+/// Returns the length of the first token. `etcd-1'in`, `4.480` and `60\.` are one token each, as is each
+/// punctuation mark.
 fn word_length(text: &str) -> usize {
     let Some(first) = text.chars().next() else { return 0 };
     if !first.is_alphanumeric() {
@@ -218,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn non_quantities_and_annotated_numbers_pass() {
+    fn check_ignores_annotated_numbers_and_non_quantities() {
         for text in [
             "{{#sayi pay}}50 saniye{{/sayi}}, {{#sayi fark}}49{{/sayi}} saniye",
             "{{#elle hesap}}beş üye{{/elle}}",

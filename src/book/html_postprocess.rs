@@ -166,7 +166,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn english_words_are_marked_and_names_are_not() {
+    fn english_terms_get_a_lang_attribute_but_object_names_do_not() {
         let page = "<p>Secret</p><main><h1>Secret'ı</h1><code>Running</code> <code>gec</code><pre>Secret</pre></main>";
         let html = mark_english_words(page);
         let expected = "<p>Secret</p><main><h1><span lang=\"en\">Secret</span>'ı</h1><code lang=\"en\">Running</code> \

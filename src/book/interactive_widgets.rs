@@ -66,11 +66,11 @@ pub(super) fn render_animation_in(
     numbers: &BTreeMap<String, u64>,
 ) -> String {
     let last = recording.looks.saturating_sub(1).max(1);
-    let still = still_sample(spec, recording);
+    let still = still_frame_index(spec, recording);
     let (from, step) = (spec.from.0.as_millis(), spec.step.0.as_millis());
     let attributes = format!(
         " data-a=\"{from}\" data-adim=\"{step}\" data-son=\"{last}\" style=\"--p:{}%\"",
-        percent(still, last)
+        format_percent(still, last)
     );
     let mut out = open_figure(("sahne", &spec.id), &attributes, &spec.title);
     for (lane, segments) in spec.lanes.iter().zip(&recording.lanes) {
@@ -114,14 +114,14 @@ pub(super) fn render_animation_in(
 }
 
 /// The sample that is shown when scripts are disabled.
-fn still_sample(spec: &AnimationSpec, recording: &RecordedAnimation) -> usize {
+fn still_frame_index(spec: &AnimationSpec, recording: &RecordedAnimation) -> usize {
     let from = spec.still.0.as_nanos().saturating_sub(spec.from.0.as_nanos());
     let sample = from / spec.step.0.as_nanos().max(1);
     usize::try_from(sample).unwrap_or(0).min(recording.looks.saturating_sub(1))
 }
 
 /// Formats a percentage with one decimal, such as `12.5`.
-fn percent(part: usize, total: usize) -> String {
+fn format_percent(part: usize, total: usize) -> String {
     let tenths = part * 1000 / total.max(1);
     format!("{}.{}", tenths / 10, tenths % 10)
 }
@@ -139,7 +139,7 @@ fn render_track(segments: &[LaneSegment], samples: usize) -> String {
         let classes = tone.into_iter().chain(wide).collect::<Vec<_>>().join(" ");
         let classes = if classes.is_empty() { classes } else { format!(" class=\"{classes}\"") };
         let height = size.map(|size| format!(";--y:{}%", size * 100 / max)).unwrap_or_default();
-        let width = percent(segment.looks, samples);
+        let width = format_percent(segment.looks, samples);
         let _ = write!(out, "<i{classes} style=\"width:{width}%{height}\">{}</i>", escape(label));
     }
     out
@@ -180,7 +180,7 @@ pub(super) fn correct_answers(body: &str) -> Vec<usize> {
     options.filter(|(_, option)| option.starts_with(CORRECT_MARK)).map(|(index, _)| index).collect()
 }
 
-/// Returns the question and the answers, without the correct mark.
+/// Parses a prediction into its question and answers, removing the marker from the correct answer.
 pub(super) fn parse_prediction(body: &str) -> (String, Vec<String>) {
     let (mut question, mut options): (Vec<&str>, Vec<String>) = (Vec::new(), Vec::new());
     for line in body.lines().map(str::trim).filter(|line| !line.is_empty()) {

@@ -77,7 +77,7 @@ impl BookSources {
             });
         let mut transcripts = Transcripts::new();
         for (job, (transcript, problem)) in results.into_iter().flatten() {
-            errors.extend(problem.map(|problem| BookError::at(job.file, problem)));
+            errors.extend(problem.map(|problem| BookError::in_file(job.file, problem)));
             transcripts.insert((page_name(job.file).to_owned(), job.key.to_owned()), transcript);
         }
         transcripts
@@ -171,10 +171,12 @@ pub(super) fn run_kubectl(
             KubectlProgress::Exited(code) => return (Some(code), output),
             KubectlProgress::NeedsManifests(name) | KubectlProgress::NeedsFile(name) => {
                 let found = file(&name).map(|text| vec![(name.clone(), (text + "\n").into())]);
-                session.provide(found.ok_or_else(|| format!("the path {name:?} does not exist")));
+                session.provide_files(
+                    found.ok_or_else(|| format!("the path {name:?} does not exist")),
+                );
             }
             KubectlProgress::NeedsEdit(_) => {
-                session.provide(Err("a page has no editor; use kubectl patch".to_owned()));
+                session.provide_files(Err("a page has no editor; use kubectl patch".to_owned()));
             }
             KubectlProgress::Waiting if now >= deadline => return (None, output),
             KubectlProgress::Waiting => timeline.seek(deadline.min(now + POLL_INTERVAL)),
@@ -190,7 +192,7 @@ fn check_command_result(
     lang: Lang,
 ) -> Option<String> {
     let missing = command.expected_output.iter().find(|text| !output.contains(text.as_str()));
-    let (output, limit) = (indented(output), COMMAND_TIMEOUT.to_string());
+    let (output, limit) = (indent_output(output), COMMAND_TIMEOUT.to_string());
     let (text, extra) = match (exit.map(|code| code != 0), command.must_fail) {
         (None, _) => (ListingText::NeverEnds, Some(("limit", &limit))),
         (Some(true), false) => (ListingText::Failed, None),
@@ -202,6 +204,6 @@ fn check_command_result(
 }
 
 /// Indents output for use in an error message.
-pub(super) fn indented(output: &str) -> String {
+pub(super) fn indent_output(output: &str) -> String {
     output.lines().map(|line| format!("    {line}")).collect::<Vec<_>>().join("\n")
 }

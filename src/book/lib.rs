@@ -114,7 +114,7 @@ pub struct BookError {
 }
 
 impl BookError {
-    fn at(file: &str, (line, message): (usize, String)) -> BookError {
+    fn in_file(file: &str, (line, message): (usize, String)) -> BookError {
         BookError { file: file.to_owned(), line, what: message }
     }
 }

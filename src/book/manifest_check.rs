@@ -16,7 +16,7 @@ use crate::texts::book_listings::ListingText;
 use crate::texts::{Key as _, Lang};
 
 use super::BookError;
-use super::kubectl_transcripts::{extended_timeline, indented, run_kubectl};
+use super::kubectl_transcripts::{extended_timeline, indent_output, run_kubectl};
 use super::listings::{Listings, ManifestListing, PageProblem};
 use super::scenario_measurements::load_plan;
 use super::source_loader::{BookSources, ProjectDirectory, scenario_file};
@@ -49,7 +49,7 @@ impl BookSources {
         let errors = self.runs.parallel_map(jobs, |((file, manifest, page), empty)| {
             let cluster = empty.map_err(|error| (manifest.line, error));
             let checked = cluster.and_then(|cluster| self.check_manifest(manifest, page, cluster));
-            checked.err().map(|problem| BookError::at(file, problem))
+            checked.err().map(|problem| BookError::in_file(file, problem))
         });
         errors.into_iter().flatten().collect()
     }
@@ -72,7 +72,7 @@ impl BookSources {
         let objects: Vec<Json> = listed.iter().map(SyntaxNode::json).collect();
         let others =
             page.iter().flat_map(|manifest| parse_documents(manifest.yaml)).map(|node| node.json());
-        for object in prerequisites(&objects, others.chain(applied.iter().cloned())) {
+        for object in prerequisite_objects(&objects, others.chain(applied.iter().cloned())) {
             // A failure here is reported when the dependent manifest is rejected.
             submit_manifest("create", "prerequisite.json", &object.to_string(), &mut cluster);
             cluster.seek(cluster.run().now() + Span::secs(1));
@@ -81,7 +81,7 @@ impl BookSources {
         let verb = if has_names { "apply" } else { "create" };
         let (exit, output) = submit_manifest(verb, &manifest.name, manifest.yaml, &mut cluster);
         if exit != Some(0) {
-            let args = [("name", &manifest.name), ("output", &indented(&output))];
+            let args = [("name", &manifest.name), ("output", &indent_output(&output))];
             return Err((manifest.line, ListingText::Refused.fill(self.lang, &args)));
         }
         let Some(scenario) = &manifest.scenario else { return Ok(()) };
@@ -119,7 +119,7 @@ pub(super) fn parse_documents(text: &str) -> Vec<SyntaxNode> {
         .collect()
 }
 
-/// Kind, namespace and name.
+/// Returns the object's kind, namespace and name.
 fn identity(object: &Json) -> [&str; 3] {
     let meta = &object["metadata"];
     let namespace = meta["namespace"].as_str().filter(|name| !name.is_empty()).unwrap_or("default");
@@ -128,7 +128,7 @@ fn identity(object: &Json) -> [&str; 3] {
 
 /// The objects that must exist before `objects` can be created. Namespaces get no labels, because a page may
 /// show a manifest that its namespace's policy rejects.
-fn prerequisites(objects: &[Json], context: impl Iterator<Item = Json>) -> Vec<Json> {
+fn prerequisite_objects(objects: &[Json], context: impl Iterator<Item = Json>) -> Vec<Json> {
     let mut needed = Vec::new();
     for object in objects {
         let [kind, namespace, _] = identity(object);

@@ -120,7 +120,7 @@ impl BookSources {
         let mut jobs: Vec<MeasurementJob<'_>> = Vec::new();
         for (file, chapter) in chapters {
             for number in &chapter.numbers {
-                for seed in seeds_of(number.seeds) {
+                for seed in seeds_to_run(number.seeds) {
                     let same = |job: &&mut MeasurementJob<'_>| {
                         job.run == number.run
                             && job.set == number.set
@@ -152,7 +152,7 @@ impl BookSources {
             }
         }
         for (name, (file, number, values)) in found {
-            let expected = seeds_of(number.seeds).len();
+            let expected = seeds_to_run(number.seeds).len();
             if values.len() > expected {
                 errors.push(file_error(file, format!("`{name}` sayısı iki kez var")));
             }
@@ -201,7 +201,7 @@ impl BookSources {
             .flat_map(|(file, spec)| spec.dials.iter().map(move |slider| (file, slider)))
             .collect();
         for (file, slider) in sliders {
-            let seeds = seeds_of(slider.seeds);
+            let seeds = seeds_to_run(slider.seeds);
             let job = |value: &String, seed: Option<u64>| MeasurementJob {
                 run: &slider.run,
                 seed,
@@ -217,7 +217,7 @@ impl BookSources {
                 .collect();
             match self.run_measurements(&jobs).into_iter().collect::<Result<Vec<_>, _>>() {
                 Ok(values) => {
-                    let rows: Vec<_> = values.chunks(seeds.len()).map(worst_per_column).collect();
+                    let rows: Vec<_> = values.chunks(seeds.len()).map(max_per_column).collect();
                     results.dials.insert(
                         slider.id.clone(),
                         interactive_widgets::render_slider(slider, &rows),
@@ -293,12 +293,12 @@ impl BookSources {
 }
 
 /// The seeds to run. `None` means the scenario's own seed.
-fn seeds_of(count: u64) -> Vec<Option<u64>> {
+fn seeds_to_run(count: u64) -> Vec<Option<u64>> {
     if count == 0 { vec![None] } else { (1..=count).map(Some).collect() }
 }
 
 /// The maximum of each number across seeds, or `None` if any seed produced no value.
-fn worst_per_column(runs: &[Vec<Option<u64>>]) -> Vec<Option<u64>> {
+fn max_per_column(runs: &[Vec<Option<u64>>]) -> Vec<Option<u64>> {
     let columns = runs.first().map_or(0, Vec::len);
     let worst = |column: usize| {
         let values: Option<Vec<u64>> = runs.iter().map(|row| row[column]).collect();

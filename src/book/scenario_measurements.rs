@@ -73,7 +73,7 @@ pub fn measure(plan: Plan, numbers: &[&MeasuredNumber]) -> Result<Vec<Option<u64
     let mut counts: BTreeMap<(SimTime, &str), (u64, u64)> = BTreeMap::new();
     for at in times {
         run.play_until(at);
-        for client in numbers.iter().filter_map(|number| client(&number.of)) {
+        for client in numbers.iter().filter_map(|number| client_name(&number.of)) {
             let requests = run
                 .seen()
                 .map_or((0, 0), |observation| observation.metrics.requests_of(Some(client)));
@@ -177,7 +177,7 @@ fn instant_value(quantity: &MeasuredQuantity, run: &Run) -> Option<u64> {
     value.as_u64().map(|integer| integer * SCALE).or_else(|| parse_amount(value.as_str()?))
 }
 
-fn client(quantity: &MeasuredQuantity) -> Option<&str> {
+fn client_name(quantity: &MeasuredQuantity) -> Option<&str> {
     match quantity {
         MeasuredQuantity::FirstLost(client)
         | MeasuredQuantity::Lost(client)

@@ -3,7 +3,7 @@
 //! The index holds each page's title, headings and words in lowercase, and the glossary pairs. Words match if
 //! they share a prefix or differ only in suffixes, so `kümenin` finds `küme`, and `Service` finds `servis`.
 //! Diacritics in the query are significant (`uç` is not `üç`). If the query has none, or finds nothing with
-//! them, both sides are folded ([`fold`]), so `dugum` finds `düğüm`. `theme/arama.js` implements the same
+//! them, both sides are folded ([`fold_case_and_diacritics`]), so `dugum` finds `düğüm`. `theme/arama.js` implements the same
 //! rules in the browser.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use crate::dashboard::default_key_bindings::BINDINGS;
-use crate::texts::{Lang, fold};
+use crate::texts::{Lang, fold_case_and_diacritics};
 
 use super::directive_parser::{ChapterPart, Directive, split_chapter};
 use super::source_loader::{Appendix, BookSources, page_name};
@@ -85,7 +85,7 @@ pub fn index(book: &BookSources) -> String {
         let mut page = index_page(format!("{page}.html"), title, text, book);
         if name == "sozluk" {
             index.terms =
-                stemmed(text, index.english).lines().filter_map(parse_glossary_row).collect();
+                stem_text(text, index.english).lines().filter_map(parse_glossary_row).collect();
             // Glossary terms rank like headings of this page.
             page.heads.extend(index.terms.iter().flatten().flatten().cloned());
         }
@@ -100,10 +100,10 @@ pub fn index(book: &BookSources) -> String {
 
 fn index_page(page: String, title: &str, text: &str, book: &BookSources) -> IndexedPage {
     let is_english = book.lang == Lang::En;
-    let names: BTreeSet<String> = words(&stemmed(title, is_english)).collect();
+    let names: BTreeSet<String> = words(&stem_text(title, is_english)).collect();
     let mut heads = BTreeSet::new();
     let mut body: BTreeMap<String, u32> = BTreeMap::new();
-    for line in stemmed(&visible_text(text, book), is_english).lines() {
+    for line in stem_text(&visible_text(text, book), is_english).lines() {
         // Lower-level headings name list items rather than the page's topic.
         if line.starts_with("# ") || line.starts_with("## ") {
             heads.extend(words(line));
@@ -191,7 +191,7 @@ pub fn words(text: &str) -> impl Iterator<Item = String> {
 }
 
 /// Stems English text and removes [`ENGLISH_STOP_WORDS`]. Other text is returned unchanged.
-fn stemmed(text: &str, is_english: bool) -> String {
+fn stem_text(text: &str, is_english: bool) -> String {
     if !is_english {
         return text.to_owned();
     }
@@ -215,11 +215,12 @@ fn turkish_lowercase(word: &str) -> String {
 /// Scores a query word against an indexed word: 3 if equal, 2 for an inflected form, 1 for the same stem,
 /// otherwise 0.
 pub fn match_score(typed: &str, word: &str) -> u32 {
-    let folded = fold(typed);
+    let folded = fold_case_and_diacritics(typed);
     if folded == typed {
-        return match_score_unfolded(typed, &fold(word));
+        return match_score_unfolded(typed, &fold_case_and_diacritics(word));
     }
-    match_score_unfolded(typed, word).min(match_score_unfolded(&folded, &fold(word)))
+    match_score_unfolded(typed, word)
+        .min(match_score_unfolded(&folded, &fold_case_and_diacritics(word)))
 }
 
 /// Scores two words without folding diacritics.
@@ -250,7 +251,7 @@ fn match_score_unfolded(typed: &str, word: &str) -> u32 {
 
 /// Whether `rest` consists of at most `max` noun suffixes.
 fn is_suffix_chain(rest: &str, max: usize) -> bool {
-    let rest = &fold(rest);
+    let rest = &fold_case_and_diacritics(rest);
     rest.is_empty()
         || max > 0
             && NOUN_SUFFIXES
@@ -262,7 +263,8 @@ fn is_suffix_chain(rest: &str, max: usize) -> bool {
 /// The query's words, followed by variants with glossary terms translated.
 fn query_variants(query: &str, terms: &[[Vec<String>; 2]]) -> Vec<Vec<String>> {
     let tokens: Vec<String> = words(query).collect();
-    let keywords = tokens.iter().filter(|word| !STOP_WORDS.contains(&fold(word).as_str()));
+    let keywords =
+        tokens.iter().filter(|word| !STOP_WORDS.contains(&fold_case_and_diacritics(word).as_str()));
     let keywords: Vec<String> = keywords.cloned().collect();
     let typed = if keywords.is_empty() { tokens } else { keywords };
     let mut variants = vec![typed.clone()];
@@ -280,12 +282,12 @@ fn query_variants(query: &str, terms: &[[Vec<String>; 2]]) -> Vec<Vec<String>> {
 
 /// Whether `typed` is `word` with optional suffixes.
 fn is_inflection_of(typed: &str, word: &str) -> bool {
-    let (typed, word) = (fold(typed), fold(word));
+    let (typed, word) = (fold_case_and_diacritics(typed), fold_case_and_diacritics(word));
     typed.strip_prefix(&word).is_some_and(|rest| is_suffix_chain(rest, MAX_SUFFIX))
 }
 
 /// Scores a page for a word: title matches rank above headings, then body text, then frequency.
-fn score(page: &IndexedPage, typed: &str) -> u32 {
+fn score_page(page: &IndexedPage, typed: &str) -> u32 {
     let best =
         |set: &BTreeSet<String>| set.iter().map(|word| match_score(typed, word)).max().unwrap_or(0);
     let (mut fit, mut occurrences) = (0, 0);
@@ -300,9 +302,9 @@ fn score(page: &IndexedPage, typed: &str) -> u32 {
 /// Returns the pages that match a query, best first.
 pub fn find(index: &str, query: &str) -> Vec<String> {
     let index: SearchIndex = serde_json::from_str(index).unwrap_or_default();
-    let query = &stemmed(query, index.english);
+    let query = &stem_text(query, index.english);
     let found = rank_pages(&index, query);
-    let folded = fold(query);
+    let folded = fold_case_and_diacritics(query);
     if found.is_empty() && folded != *query { rank_pages(&index, &folded) } else { found }
 }
 
@@ -311,7 +313,7 @@ fn rank_pages(index: &SearchIndex, query: &str) -> Vec<String> {
     // The original query has slightly more weight than its translations.
     let weight = |number: usize| if number == 0 { 4 } else { 3 };
     let score_all = |page: &IndexedPage, words: &[String]| -> u32 {
-        let scores: Vec<u32> = words.iter().map(|word| score(page, word)).collect();
+        let scores: Vec<u32> = words.iter().map(|word| score_page(page, word)).collect();
         if scores.contains(&0) { 0 } else { scores.iter().sum() }
     };
     let best = |page: &IndexedPage| -> u32 {

@@ -17,7 +17,7 @@ use super::turkish_numbers::{format_number, localize_number};
 #[doc(hidden)]
 pub use crate::aliases::sequence_diagram::*;
 
-/// Old deliveries are dropped from the log, so it is read at this interval.
+/// How often the delivery log is read. It must be read regularly because old entries are dropped.
 const POLL_INTERVAL: Span = Span::millis(20);
 
 /// The definition of a sequence diagram.

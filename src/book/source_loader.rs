@@ -213,7 +213,7 @@ impl BookSources {
                 self.chapters.iter().any(|chapter| chapter.file == file && !chapter.front.draft);
             let listings = Listings::parse(text, self.lang).problems;
             let issues = check_directives(text, is_finished, self).into_iter().chain(listings);
-            report.faults.extend(issues.map(|problem| BookError::at(file, problem)));
+            report.faults.extend(issues.map(|problem| BookError::in_file(file, problem)));
         }
         report.faults.extend(self.check_numbers());
         if self.only.is_empty() && self.lang == Lang::Tr {

@@ -166,7 +166,7 @@ fn resolve_time(plan: &Plan, at: &str) -> Result<SimTime, String> {
             .map(to_sim_time)
             .map_err(|_| format!("`{at}` ne bir an ne de bir yer imi"));
     };
-    // Conditional bookmarks are evaluated only when an expectation is.
+    // Conditional bookmarks are only evaluated when the run evaluates an expectation.
     let first = plan.bookmarks[number].first.iter();
     let first = first.map(|first| eventually(&first.value, Duration::default())).collect();
     let mut run = start_run(plan.clone(), first)?;

@@ -19,7 +19,8 @@ pub use crate::aliases::topic_coverage::*;
 /// The number of rows in the course's tables: A lists the topics of the notes, B their mistakes.
 pub const ROWS: [(char, u32); 2] = [('A', 163), ('B', 80)];
 
-/// The rows that a page covers, with their lines: A rows from its headings, B rows from its corrections.
+/// Returns the IDs and line numbers of the course topics that a page covers. `A` IDs come from headings and
+/// `B` IDs from corrections.
 pub fn covered_topics(text: &str) -> Vec<(usize, String)> {
     let markers =
         directives(text).filter(|directive| matches!(directive.word, "satir" | "duzeltme"));
@@ -30,7 +31,7 @@ pub fn covered_topics(text: &str) -> Vec<(usize, String)> {
         .collect()
 }
 
-/// Checks that an A row is marked on a heading whose section contains the quote from `rows.ron`.
+/// Checks that a topic marker is on a heading whose section contains the topic's quote from `rows.ron`.
 pub fn check_topic_section(
     id: &str,
     (text, line): (&str, usize),
@@ -84,7 +85,7 @@ pub fn check_topic_runs(rows: &[TopicRow], sources: &dyn Sources) -> Vec<(String
     errors
 }
 
-/// The rows that no page covers. A correction counts only in a chapter.
+/// Returns the course topics that no page covers. Corrections in appendices are not counted.
 pub fn uncovered(book: &BookSources) -> Vec<String> {
     let chapters = book.chapters.iter().flat_map(|chapter| covered_topics(&chapter.text));
     let others = book.appendices.iter().flat_map(|page| covered_topics(&page.text));
@@ -100,7 +101,7 @@ mod tests {
     use super::*;
     use crate::book::source_loader::Appendix;
 
-    fn row(id: &str, scenario: &str, shows: &str) -> TopicRow {
+    fn make_topic_row(id: &str, scenario: &str, shows: &str) -> TopicRow {
         TopicRow {
             id: id.to_owned(),
             name: String::new(),
@@ -111,11 +112,11 @@ mod tests {
     }
 
     #[test]
-    fn topic_counts_only_under_a_heading_that_teaches_it() {
+    fn topic_is_covered_only_if_its_section_contains_the_quote() {
         let text = "## Düğüm {{#satir A1}}\nDüğüm bir\nmakinedir. {{#satir A1}}\n## Pod {{#satir A2 A999}}\n\
                     {{#duzeltme B80}}\n## Küme\nbir makinedir";
         let page = Appendix { file: "x.md".to_owned(), text: text.to_owned() };
-        let rows = vec![row("A1", "", ""), row("A2", "", "")];
+        let rows = vec![make_topic_row("A1", "", ""), make_topic_row("A2", "", "")];
         let book = BookSources { rows, appendices: vec![page], ..BookSources::default() };
         let taught =
             |(line, id): &(usize, String)| check_topic_section(id, (text, *line), &book).is_none();
@@ -127,10 +128,10 @@ mod tests {
     #[test]
     fn topic_without_a_matching_run_is_reported() {
         let rows = [
-            row("A1", "first-pod", "Pod yirmi saniyede hazır olur"),
-            row("A2", "first-pod", "Pod hiç hazır olmaz"),
-            row("A2", "no-such-scenario", "Pod yirmi saniyede hazır olur"),
-            row("A4", "", ""),
+            make_topic_row("A1", "first-pod", "Pod yirmi saniyede hazır olur"),
+            make_topic_row("A2", "first-pod", "Pod hiç hazır olmaz"),
+            make_topic_row("A2", "no-such-scenario", "Pod yirmi saniyede hazır olur"),
+            make_topic_row("A4", "", ""),
         ];
         let errors = check_topic_runs(&rows, &crate::course::embedded_assets::EmbeddedSources);
         let count = |id: &str| errors.iter().filter(|(row, _)| row == id).count();

@@ -8,7 +8,7 @@ use crate::texts::book_pages::TranslationCheckText;
 use crate::texts::{Key as _, Lang};
 
 use super::BookError;
-use super::directive_expansion::{add_glossary_anchors, expand, render_chapter};
+use super::directive_expansion::{add_glossary_anchors, expand_in_file, render_chapter};
 use super::directive_parser::{Directive, directives};
 use super::interactive_widgets::{correct_answers, parse_prediction};
 use super::listings::{self, PageProblem};
@@ -32,7 +32,7 @@ impl BookSources {
                 summary.is_ok_and(|text| text.contains(&format!("({})", page_name(file))));
             if !self.root.join(&path).is_file() || !is_listed {
                 let file = if is_listed { file.to_owned() } else { format!("SUMMARY.md: {file}") };
-                errors.push(BookError::at(
+                errors.push(BookError::in_file(
                     &path,
                     (1, english_message(TranslationCheckText::NoTranslation, "file", &file)),
                 ));
@@ -41,7 +41,7 @@ impl BookSources {
         for (file, text) in self.pages().filter(|(file, _)| self.is_selected(file)) {
             let original = turkish.pages().find(|(other, _)| page_name(other) == page_name(file));
             let mut problems = match original {
-                Some(original) => differences(text, original),
+                Some(original) => find_differences(text, original),
                 None => vec![(1, TranslationCheckText::NoOriginal.text(Lang::En).to_owned())],
             };
             if original.is_some_and(|(original, _)| {
@@ -51,7 +51,7 @@ impl BookSources {
                     .push((1, TranslationCheckText::OtherFrontMatter.text(Lang::En).to_owned()));
             }
             problems.extend(self.find_untranslated_words(file, text));
-            errors.extend(problems.into_iter().map(|problem| BookError::at(file, problem)));
+            errors.extend(problems.into_iter().map(|problem| BookError::in_file(file, problem)));
         }
         errors
     }
@@ -60,8 +60,10 @@ impl BookSources {
     /// the source.
     fn find_untranslated_words(&self, file: &str, text: &str) -> Vec<PageProblem> {
         let chapter = self.chapters.iter().find(|chapter| chapter.file == file);
-        let expanded = chapter
-            .map_or_else(|| expand(text, file, self), |chapter| render_chapter(chapter, self));
+        let expanded = chapter.map_or_else(
+            || expand_in_file(text, file, self),
+            |chapter| render_chapter(chapter, self),
+        );
         let expanded =
             if file.ends_with("sozluk.md") { add_glossary_anchors(&expanded) } else { expanded };
         // A figure may show the names of a scenario's objects and clients.
@@ -143,7 +145,7 @@ fn extract_prose(markdown: &str) -> String {
 }
 
 /// The part of a directive that a translation must preserve, or `None` if the directive is language-specific.
-fn signature(directive: &Directive<'_>) -> Option<String> {
+fn directive_signature(directive: &Directive<'_>) -> Option<String> {
     let body = directive.body.unwrap_or_default();
     let args = directive.args.split_whitespace().collect::<Vec<_>>().join(" ");
     let rest = match directive.word {
@@ -164,9 +166,9 @@ fn signature(directive: &Directive<'_>) -> Option<String> {
 }
 
 /// A page's directive signatures and headings, with their lines. Repeated numbers are listed once.
-fn outline(text: &str) -> Vec<PageProblem> {
+fn page_outline(text: &str) -> Vec<PageProblem> {
     let mut items: Vec<PageProblem> = directives(text)
-        .filter_map(|directive| Some((directive.line, signature(&directive)?)))
+        .filter_map(|directive| Some((directive.line, directive_signature(&directive)?)))
         .collect();
     let headings = (1..).zip(text.lines()).filter(|(_, line)| line.starts_with("## "));
     items.extend(headings.map(|(line, _)| (line, "## heading".to_owned())));
@@ -176,8 +178,8 @@ fn outline(text: &str) -> Vec<PageProblem> {
     items
 }
 
-fn differences(english: &str, (file, turkish): (&str, &str)) -> Vec<PageProblem> {
-    let (translated, original) = (outline(english), outline(turkish));
+fn find_differences(english: &str, (file, turkish): (&str, &str)) -> Vec<PageProblem> {
+    let (translated, original) = (page_outline(english), page_outline(turkish));
     let (mut extra, mut problems) = (translated.clone(), Vec::new());
     for (line, item) in &original {
         if let Some(index) = extra.iter().position(|(_, entry)| entry == item) {
@@ -212,7 +214,7 @@ mod tests {
     #[test]
     fn translation_may_differ_only_in_prose_and_comments() {
         let turkish = "## A\n{{#manifest a.yaml}}\nx: 1 # bir\n{{/manifest}}\n{{#sinama 1-1}}";
-        let count = |english: &str| differences(english, ("a.md", turkish)).len();
+        let count = |english: &str| find_differences(english, ("a.md", turkish)).len();
         assert_eq!(count(&turkish.replace("# bir", "# one").replace("## A", "## B")), 0);
         assert_eq!(count(&turkish.replace("x: 1", "x: 2")), 2);
         assert_eq!(

@@ -14,7 +14,7 @@ const HALF: u64 = SCALE / 2;
 
 const ONES: [&str; 9] = ["bir", "iki", "üç", "dört", "beş", "altı", "yedi", "sekiz", "dokuz"];
 
-/// From ten to a hundred.
+/// The Turkish words for the multiples of ten, from 10 to 100.
 const TENS: [&str; 10] =
     ["on", "yirmi", "otuz", "kırk", "elli", "altmış", "yetmiş", "seksen", "doksan", "yüz"];
 
@@ -65,7 +65,7 @@ pub(super) fn parse_number_word(word: &str) -> Option<u64> {
         |list: &[&str]| (1_u64..).zip(list).find(|(_, name)| **name == word).map(|entry| entry.0);
     match word.as_str() {
         "yarım" | "buçuk" => Some(HALF),
-        // Before a vowel: `dörde`.
+        // `dört` (four) becomes `dörd` before a vowel, as in `dörde`.
         "dörd" => Some(4 * SCALE),
         "bin" => Some(1000 * SCALE),
         _ => position(&ONES)
@@ -221,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn spelled_numbers_and_units_parse_and_inputs_must_be_exact() {
+    fn spelled_out_number_must_equal_the_value_in_exact_mode() {
         for (phrase, value) in [
             ("On beş\nsaniye", 15_000),
             ("İki yüz kırk pod", 240_000),

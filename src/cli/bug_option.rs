@@ -15,12 +15,12 @@ const SAFEGUARD_BUGS: &[(&str, &str)] = &[
 ];
 
 /// The names of all bugs.
-pub(crate) fn names() -> Vec<&'static str> {
+pub(crate) fn bug_names() -> Vec<&'static str> {
     SAFEGUARD_BUGS.iter().map(|(name, _)| *name).chain(EtcdBug::all().map(EtcdBug::name)).collect()
 }
 
 /// The setting that enables a bug, in `--set` syntax.
-pub(crate) fn setting(name: &str) -> Option<String> {
+pub(crate) fn setting_for_bug(name: &str) -> Option<String> {
     let safeguard = SAFEGUARD_BUGS
         .iter()
         .find(|(bug, _)| *bug == name)
@@ -34,8 +34,8 @@ mod tests {
 
     #[test]
     fn every_bug_changes_an_existing_setting() {
-        for name in names() {
-            let setting = setting(name).expect(name);
+        for name in bug_names() {
+            let setting = setting_for_bug(name).expect(name);
             let (flag, value) = setting.split_once('=').expect(name);
             let definition = crate::scenario::settings::find(flag).expect(name);
             assert!(definition.accepts(value).is_ok() && definition.default != value, "{name}");

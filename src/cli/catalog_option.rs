@@ -14,13 +14,13 @@ use super::output::io_error_messages::describe_io_error;
 
 const NAME: &str = "catalog";
 
-pub(super) fn option(lang: Lang) -> Arg {
+pub(super) fn catalog_arg(lang: Lang) -> Arg {
     let arg = Arg::new(NAME).long(NAME).alias("katalog").action(ArgAction::Append);
     arg.value_name(CatalogOption::Folder.text(lang)).help(CatalogOption::Help.text(lang))
 }
 
 /// The `--catalog` directories given before and after the subcommand.
-pub(super) fn folders(top: &ArgMatches) -> Vec<String> {
+pub(super) fn catalog_dirs(top: &ArgMatches) -> Vec<String> {
     let levels = std::iter::once(top).chain(top.subcommand().map(|(_, matches)| matches));
     levels
         .filter_map(|matches| matches.try_get_many::<String>(NAME).ok()?)
@@ -32,7 +32,10 @@ pub(super) fn folders(top: &ArgMatches) -> Vec<String> {
 /// Lists the catalog files, ordered by directory and then by name.
 ///
 /// Errors: the first directory that is unreadable or has no catalog file.
-pub(super) fn files(folders: &[String], lang: Lang) -> Result<Vec<String>, InputArgError> {
+pub(super) fn list_catalog_files(
+    folders: &[String],
+    lang: Lang,
+) -> Result<Vec<String>, InputArgError> {
     let mut files = Vec::new();
     for folder in folders {
         let mut names = list_dir(folder).map_err(|error| {

@@ -3,7 +3,7 @@
 use crate::scenario::did_you_mean::nearest;
 use crate::texts::cli::CliMessage;
 use crate::texts::dashboard::guided_path::GuidedPathText;
-use crate::texts::{Key, fold};
+use crate::texts::{Key, fold_case_and_diacritics};
 
 use super::exit_codes::CliExit;
 use super::output::console::CliScreen;
@@ -32,7 +32,7 @@ pub(super) fn report_unknown_id(
     let slug = |id: &str| id.split_once('-').map_or(id, |(_, rest)| rest).to_owned();
     let slugs: Vec<String> = ids.iter().map(|id| slug(id)).collect();
     let candidates = ids.iter().chain(&slugs).map(String::as_str);
-    let folded = fold(input);
+    let folded = fold_case_and_diacritics(input);
     let partial = ids.iter().filter(|id| folded.len() > 2 && id.contains(&folded)).cloned();
     let mut similar: Vec<String> = partial.collect();
     for name in nearest(input, candidates) {

@@ -9,7 +9,7 @@ use crate::texts::{Key, Lang};
 
 /// The top-level command, without subcommands.
 pub(super) fn root_command(lang: Lang) -> clap::Command {
-    let parts = |name: &'static str, synopsis: &str| usage(lang, name, synopsis);
+    let parts = |name: &'static str, synopsis: &str| format_usage(lang, name, synopsis);
     clap::Command::new("prova")
         .version(env!("CARGO_PKG_VERSION"))
         .about(HelpText::About.text(lang))
@@ -47,7 +47,7 @@ pub(super) fn value_name(lang: Lang, name: &'static str) -> &'static str {
     english.map_or(name, |(_, english)| english)
 }
 
-fn usage(lang: Lang, name: &str, synopsis: &str) -> String {
+fn format_usage(lang: Lang, name: &str, synopsis: &str) -> String {
     let translate =
         |text: String, (turkish, english): &(&str, &str)| text.replace(turkish, english);
     let synopsis = match lang {
@@ -74,7 +74,7 @@ pub(super) fn subcommand(
         .disable_help_flag(true)
         .next_help_heading(HelpText::Options.text(lang))
         .help_template(help_template(lang))
-        .override_usage(usage(lang, &format!("prova {name}"), synopsis))
+        .override_usage(format_usage(lang, &format!("prova {name}"), synopsis))
         .args(global_args(lang))
 }
 
@@ -118,12 +118,16 @@ pub(super) fn option(
 }
 
 /// An option whose value is a `u64`.
-pub(super) fn number(lang: Lang, names: (&'static str, &'static str), help: impl Key) -> Arg {
+pub(super) fn number_option(
+    lang: Lang,
+    names: (&'static str, &'static str),
+    help: impl Key,
+) -> Arg {
     option(lang, names, "N", help).value_parser(value_parser!(u64))
 }
 
 /// An option that may be repeated.
-pub(super) fn repeatable(
+pub(super) fn repeatable_option(
     lang: Lang,
     names: (&'static str, &'static str),
     value: &'static str,
@@ -133,7 +137,7 @@ pub(super) fn repeatable(
 }
 
 /// The possible values of an option. Turkish values are always accepted, but hidden in the English help.
-pub(super) fn choices(
+pub(super) fn possible_values(
     lang: Lang,
     english: &[&'static str],
     turkish: &[&'static str],
@@ -148,7 +152,7 @@ pub(super) fn choices(
     PossibleValuesParser::new(values)
 }
 
-pub(super) fn positional(
+pub(super) fn positional_arg(
     lang: Lang,
     name: &'static str,
     value: &'static str,
@@ -159,7 +163,8 @@ pub(super) fn positional(
 }
 
 fn global_args(lang: Lang) -> [Arg; 8] {
-    let colours = choices(lang, &["auto", "always", "never"], &["otomatik", "her-zaman", "asla"]);
+    let colours =
+        possible_values(lang, &["auto", "always", "never"], &["otomatik", "her-zaman", "asla"]);
     [
         option(lang, ("lang", "dil"), "tr|en", HelpText::Lang)
             .value_parser(["tr", "en"])
@@ -168,7 +173,7 @@ fn global_args(lang: Lang) -> [Arg; 8] {
             .value_parser(colours)
             .hide_possible_values(true),
         option(lang, ("course", "kurs"), "KLASÖR", HelpText::Course),
-        super::catalog_option::option(lang),
+        super::catalog_option::catalog_arg(lang),
         flag(lang, "quiet", Some("sessiz"), HelpText::Quiet).short('q'),
         flag(lang, "verbose", Some("ayrinti"), HelpText::Verbose).short('v'),
         flag(lang, "plain", Some("duz"), HelpText::Plain),

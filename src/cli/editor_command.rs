@@ -7,7 +7,7 @@ use crate::cli::windows_support;
 
 /// Builds the editor command. `editor` is a path, possibly with spaces, or a shell command as in git: `code
 /// --wait`, `'/opt/my editor' -n`.
-pub(crate) fn command(editor: &str, file: &str) -> Command {
+pub(crate) fn build_editor_command(editor: &str, file: &str) -> Command {
     let (program, args) = if Path::new(editor).is_file() {
         (PathBuf::from(editor), Vec::new())
     } else if cfg!(unix) {

@@ -23,8 +23,8 @@ impl BuildIdentity {
         }
     }
 
-    /// A warning about replaying a recording from this build, unless it is the current build.
-    pub(super) fn caveat(&self, lang: Lang) -> Option<String> {
+    /// Returns a warning if the recording was made by a different build than the current one.
+    pub(super) fn mismatch_warning(&self, lang: Lang) -> Option<String> {
         let current = BuildIdentity::current();
         let args = [("recorded", self.name(lang)), ("now", current.name(lang))];
         (*self != current).then(|| Compatibility::OtherEngine.fill(lang, &args))

@@ -35,7 +35,7 @@ pub(super) fn built_in_names() -> impl Iterator<Item = String> {
     embedded_assets::scenarios().into_iter().map(|(name, _)| name)
 }
 
-fn built_in(name: &str) -> Option<&'static str> {
+fn built_in_source(name: &str) -> Option<&'static str> {
     embedded_assets::text(name).filter(|_| name.starts_with("scenarios/"))
 }
 
@@ -49,7 +49,7 @@ pub(super) struct InputSources {
     texts: OrderedMap<String, SharedSourceText>,
     /// Whether reads are limited to `texts`.
     sealed: bool,
-    /// The names of the entries that `--catalog` adds.
+    /// The names of the catalog entries that were added with `--catalog`.
     pub(super) catalog: Vec<String>,
     /// The progress line for loading.
     pub(super) progress: ProgressLine,
@@ -72,7 +72,7 @@ impl InputSources {
     }
 
     /// Reads only from these texts, which come from a recording.
-    pub(super) fn sealed(texts: OrderedMap<String, String>) -> Self {
+    pub(super) fn from_recorded_texts(texts: OrderedMap<String, String>) -> Self {
         let texts =
             texts.into_iter().map(|(name, text)| (name, SharedSourceText::new(text))).collect();
         InputSources { texts, sealed: true, ..InputSources::default() }
@@ -84,7 +84,7 @@ impl InputSources {
     }
 
     /// Frees the texts that were read from files; nothing may be loaded or recorded afterwards.
-    pub(super) fn release(&self) {
+    pub(super) fn clear_cached_texts(&self) {
         self.read.take();
         self.redacted.take();
     }
@@ -101,7 +101,7 @@ impl InputSources {
         let mut names = Vec::new();
         for name in inputs {
             if name == "-" {
-                names.push(self.store_piped(name, read_text_file::stdin(), lang)?);
+                names.push(self.store_piped_input(name, read_text_file::read_stdin(), lang)?);
             } else if let Some(folder) = name.strip_prefix(KUSTOMIZED) {
                 self.texts.insert(name.clone(), run_kustomize(folder, lang)?.into());
                 names.push(name.clone());
@@ -110,9 +110,13 @@ impl InputSources {
                     CliMessage::Address.fill(lang, &[("file", name.as_str())]),
                 ));
             } else if Path::new(name).is_dir() {
-                names.extend(manifests_in(name, lang)?);
+                names.extend(list_manifests(name, lang)?);
             } else if is_pipe(name) && is_manifest(name).is_none() {
-                names.push(self.store_piped(name, read_text_file::read_decoded(name), lang)?);
+                names.push(self.store_piped_input(
+                    name,
+                    read_text_file::read_decoded(name),
+                    lang,
+                )?);
             } else if Path::new(name).exists() {
                 names.push(name.clone());
             } else {
@@ -130,11 +134,11 @@ impl InputSources {
                 .is_some_and(|rest| rest.starts_with('/'))
         };
         let is_exercise = self.read.borrow().keys().any(in_workspace);
-        built_in(&format!("scenarios/{name}")).filter(|_| is_exercise).map(str::to_owned)
+        built_in_source(&format!("scenarios/{name}")).filter(|_| is_exercise).map(str::to_owned)
     }
 
     /// Stores piped input under a name whose extension matches its format, and returns the name.
-    fn store_piped(
+    fn store_piped_input(
         &mut self,
         input: &str,
         decoded: std::io::Result<DecodedFile>,
@@ -169,7 +173,7 @@ impl InputSources {
         match read_text_file::read_decoded(name) {
             Ok(decoded) => Ok(self.record_encoding(name, decoded)),
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
-                built_in(name).map(str::to_owned).ok_or(ReadError::NotFound)
+                built_in_source(name).map(str::to_owned).ok_or(ReadError::NotFound)
             }
             Err(error) => Err(ReadError::Other(describe_io_error(&error, self.lang))),
         }
@@ -249,7 +253,7 @@ fn run_kustomize(folder: &str, lang: Lang) -> Result<String, InputArgError> {
 /// Resolves a path or short name to the path of a built-in scenario.
 pub(super) fn built_in_path(name: &str) -> Option<String> {
     let path = format!("scenarios/{}.ron", name.trim_end_matches(".ron"));
-    [name.to_owned(), path].into_iter().find(|path| built_in(path).is_some())
+    [name.to_owned(), path].into_iter().find(|path| built_in_source(path).is_some())
 }
 
 /// The minimum number of files that is treated as an expansion of `*.yaml`. Fewer may have been typed by
@@ -288,7 +292,7 @@ fn is_glob_expansion(listed: &[String], present: &[String]) -> bool {
         && (listed.is_sorted() || listed.is_sorted_by_key(sort_key))
 }
 
-fn manifests_in(name: &str, lang: Lang) -> Result<Vec<String>, InputArgError> {
+fn list_manifests(name: &str, lang: Lang) -> Result<Vec<String>, InputArgError> {
     let mut entries = list_dir(name).map_err(|error| {
         let args = [("file", name.to_owned()), ("reason", describe_io_error(&error, lang))];
         InputArgError(CliMessage::FileUnreadable.fill(lang, &args))
@@ -373,7 +377,7 @@ mod tests {
     }
 
     #[test]
-    fn glob_of_all_files_counts_as_the_folder() {
+    fn sorted_list_of_all_files_is_detected_as_a_glob_expansion() {
         let names =
             |paths: &[&str]| paths.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
         let present = names(&["a/B.yaml", "a/a-b.yaml", "a/a.yaml"]);
@@ -391,8 +395,9 @@ mod tests {
     }
 
     #[test]
-    fn sealed_sources_read_only_their_texts_and_record_reads() {
-        let sources = InputSources::sealed(OrderedMap::from([("a".to_owned(), "1".to_owned())]));
+    fn recorded_sources_track_reads_and_do_not_fall_back_to_disk() {
+        let sources =
+            InputSources::from_recorded_texts(OrderedMap::from([("a".to_owned(), "1".to_owned())]));
         assert_eq!(sources.read("a").as_deref(), Ok("1"));
         assert_eq!(sources.read("scenarios/node-failure.ron"), Err(ReadError::NotFound));
         assert_eq!(sources.read_so_far().len(), 1);

@@ -75,7 +75,7 @@ pub(crate) fn edit_text(text: &str) -> KubectlFileResult {
     let name = path.to_string_lossy().into_owned();
     owner_only_file::create_in_place(&path, text.as_bytes())
         .map_err(|error| read_error_message(&name, &error))?;
-    let files = match editor_command::command(&program, &name).status() {
+    let files = match editor_command::build_editor_command(&program, &name).status() {
         Ok(status) if status.success() => read_manifest_files(&name),
         Ok(_) => Err(format!("there was a problem with the editor {program:?}")),
         Err(_) => Err(format!("unable to launch the editor {program:?}")),

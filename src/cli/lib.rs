@@ -93,7 +93,7 @@ fn dispatch(args: &[String], lang: Lang) -> CliExit {
     screen.catalog = catalog;
     screen.course.clone_from(&course);
     if let Some(Err(exit)) =
-        course.map(|folder| exercises::custom_course::open(&folder, &mut screen))
+        course.map(|folder| exercises::custom_course::load_course(&folder, &mut screen))
     {
         return exit;
     }

@@ -1,4 +1,5 @@
-//! The panic hook: reports an internal error, and in a sweep the command that repeats it.
+//! The panic hook, which reports an internal error. During a seed sweep it also prints the command that
+//! reproduces the error.
 
 use std::sync::RwLock;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -72,7 +73,7 @@ mod tests {
 
     /// The hook exits the process, so `body` runs in a child: the test binary itself, with an extra filter
     /// that matches no test and marks it as the child.
-    fn stderr_of(test: &str, body: fn()) -> String {
+    fn capture_child_stderr(test: &str, body: fn()) -> String {
         const CHILD: &str = "is-the-child-process";
         if std::env::args().any(|arg| arg == CHILD) {
             install_hook(Lang::En, |_| None);
@@ -102,7 +103,7 @@ mod tests {
 
     #[test]
     fn a_panic_in_a_sweep_names_its_seed_and_command() {
-        let stderr = stderr_of("a_panic_in_a_sweep_names_its_seed_and_command", || {
+        let stderr = capture_child_stderr("a_panic_in_a_sweep_names_its_seed_and_command", || {
             sweep_with_a_panic();
         });
         let command = "prova run 'my test.ron' --seed 7 --set pre-vote=false";
@@ -111,10 +112,11 @@ mod tests {
 
     #[test]
     fn a_panic_while_shrinking_is_repeated_by_shrinking() {
-        let stderr = stderr_of("a_panic_while_shrinking_is_repeated_by_shrinking", || {
-            set_shrinking();
-            sweep_with_a_panic();
-        });
+        let stderr =
+            capture_child_stderr("a_panic_while_shrinking_is_repeated_by_shrinking", || {
+                set_shrinking();
+                sweep_with_a_panic();
+            });
         let command = "prova sweep 'my test.ron' --seeds 7 --shrink --set pre-vote=false";
         assert!(stderr.contains(&format!("seed 7; to repeat it:\n  {command}\n")), "{stderr}");
     }

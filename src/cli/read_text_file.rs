@@ -5,7 +5,7 @@ use std::fs::File;
 use std::io::{Error, ErrorKind, Read, Result};
 use std::path::Path;
 
-use crate::scenario::limits::{FILE_BYTES, OBJECT_BYTES, mebibytes};
+use crate::scenario::limits::{FILE_BYTES, OBJECT_BYTES, format_mebibytes};
 use crate::scenario::text_encoding::{DecodedFile, decode};
 use crate::texts::diagnostics::input::InputLimitMessage;
 use crate::texts::{Key as _, Lang};
@@ -16,7 +16,7 @@ struct TooLarge(InputLimitMessage, usize);
 
 impl TooLarge {
     fn text(&self, lang: Lang) -> String {
-        self.0.fill(lang, &[("most", mebibytes(self.1))])
+        self.0.fill(lang, &[("most", format_mebibytes(self.1))])
     }
 }
 
@@ -28,7 +28,7 @@ impl fmt::Display for TooLarge {
 
 impl std::error::Error for TooLarge {}
 
-fn too_large(message: InputLimitMessage, max: usize) -> Error {
+fn size_limit_error(message: InputLimitMessage, max: usize) -> Error {
     Error::new(ErrorKind::FileTooLarge, TooLarge(message, max))
 }
 
@@ -54,7 +54,7 @@ pub(super) fn read_decoded(path: impl AsRef<Path>) -> Result<DecodedFile> {
         return read_stream(file);
     }
     let size = usize::try_from(metadata.len()).ok().filter(|size| *size <= FILE_BYTES);
-    let size = size.ok_or_else(|| too_large(InputLimitMessage::FileTooLarge, FILE_BYTES))?;
+    let size = size.ok_or_else(|| size_limit_error(InputLimitMessage::FileTooLarge, FILE_BYTES))?;
     let mut bytes = Vec::new();
     bytes.try_reserve_exact(size)?;
     file.take(FILE_BYTES as u64).read_to_end(&mut bytes)?;
@@ -64,7 +64,7 @@ pub(super) fn read_decoded(path: impl AsRef<Path>) -> Result<DecodedFile> {
 /// The text of the standard input with its encoding.
 ///
 /// Errors: any I/O error, or an exceeded size limit.
-pub(super) fn stdin() -> Result<DecodedFile> {
+pub(super) fn read_stdin() -> Result<DecodedFile> {
     read_stream(std::io::stdin().lock())
 }
 
@@ -75,13 +75,13 @@ fn read_stream(mut reader: impl Read) -> Result<DecodedFile> {
         let start = bytes.len();
         let count = reader.by_ref().take(OBJECT_BYTES as u64).read_to_end(&mut bytes)?;
         if bytes.len() > FILE_BYTES {
-            return Err(too_large(InputLimitMessage::FileTooLarge, FILE_BYTES));
+            return Err(size_limit_error(InputLimitMessage::FileTooLarge, FILE_BYTES));
         }
         if count < OBJECT_BYTES {
             return Ok(decode(bytes));
         }
         if !b"\n ,".iter().any(|separator| bytes[start..].contains(separator)) {
-            return Err(too_large(InputLimitMessage::ValueTooLong, OBJECT_BYTES));
+            return Err(size_limit_error(InputLimitMessage::ValueTooLong, OBJECT_BYTES));
         }
     }
 }

@@ -35,10 +35,11 @@ pub(super) fn load_inputs(
 ) -> Result<PreparedPlan, CliExit> {
     let inputs = &super::windows_support::input_files(inputs);
     let mut sources = InputSources::new(screen.lang);
-    let resolved = catalog_option::files(&screen.catalog, screen.lang).and_then(|files| {
-        sources.catalog = files;
-        sources.resolve(inputs, screen.lang)
-    });
+    let resolved =
+        catalog_option::list_catalog_files(&screen.catalog, screen.lang).and_then(|files| {
+            sources.catalog = files;
+            sources.resolve(inputs, screen.lang)
+        });
     let names = match resolved {
         Ok(names) => names,
         Err(error) => {
@@ -83,7 +84,8 @@ pub(super) fn load_resolved(
     Ok(PreparedPlan { plan: Arc::new(plan), names, overrides: overrides.clone(), sources, remarks })
 }
 
-/// Notes the clients without a location that start inside the cluster, because their Service is not exposed.
+/// Returns a note about clients that have no configured location and start inside the cluster, because their
+/// Service is not exposed.
 fn in_cluster_clients_note(plan: &Plan, lang: Lang) -> Option<String> {
     let clients: Vec<String> = plan
         .clients_inside()
@@ -101,7 +103,8 @@ fn sequential_apply_note(plan: &Plan, lang: Lang) -> Option<String> {
     (!plan.further.is_empty()).then(|| CliMessage::OneByOne.fill(lang, &args))
 }
 
-/// An unreadable file on the command line is an I/O error, not an invalid scenario.
+/// Returns the exit code for a failed load. An unreadable file on the command line counts as an I/O error,
+/// not as an invalid scenario.
 fn load_exit_code(diagnostics: &[Diagnostic], files: &SourceFiles, names: &[String]) -> CliExit {
     let unreadable = [&file_texts::FILE_NOT_FOUND, &file_texts::FILE_UNREADABLE];
     let is_unreadable_input = |diagnostic: &Diagnostic| {
@@ -132,7 +135,7 @@ pub(super) fn show_errors(
             .iter()
             .map(|diagnostic| render_diagnostics::to_json(diagnostic, files, lang))
             .collect();
-        screen.line(&Value::Array(values).to_string());
+        screen.write_line(&Value::Array(values).to_string());
         screen.errors.push(text);
     } else {
         screen.error(&text);

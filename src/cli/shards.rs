@@ -1,6 +1,6 @@
 //! Splits the seeds of a job into shards that run on different machines, and merges their results.
 //!
-//! A command describes its [`ShardedJob`] and passes [`run`] a function that runs a range of seeds. [`merge`]
+//! A command describes its [`ShardedJob`] and passes [`run_shard`] a function that runs a range of seeds. [`merge_shards`]
 //! returns the job and one result per seed, as if one machine had run them all.
 //!
 //! Invariant: a merge returns the result of every seed, all from the same job and build, or nothing.
@@ -84,14 +84,15 @@ impl fmt::Display for JobShard {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum ShardMode {
     Unsharded,
-    /// `--shard 3/64 --out FOLDER`.
-    JobShard(JobShard, String),
-    /// `--merge FOLDER`.
+    /// Run one shard, as in `--shard 3/64 --out FOLDER`.
+    Shard(JobShard, String),
+    /// Merge the results of all shards, as in `--merge FOLDER`.
     Merge(String),
 }
 
-/// `--shard` and `--merge`. The command defines `--out` itself, since it may write more there.
-pub(super) fn args(lang: Lang) -> [Arg; 2] {
+/// Defines the `--shard` and `--merge` options. Each command defines `--out` itself, because it may write
+/// other files there.
+pub(super) fn shard_args(lang: Lang) -> [Arg; 2] {
     [
         option(lang, ("shard", "parca"), "3/64", ShardText::ShardHelp).requires("out"),
         option(lang, ("merge", "birlestir"), "KLASÖR", ShardText::MergeHelp)
@@ -99,15 +100,18 @@ pub(super) fn args(lang: Lang) -> [Arg; 2] {
     ]
 }
 
-/// Reads the options of [`args`].
+/// Reads the options of [`shard_args`].
 ///
 /// Errors: the exit code, after printing the error.
-pub(super) fn mode(matches: &ArgMatches, screen: &mut CliScreen) -> Result<ShardMode, CliExit> {
-    let text = |name: &str| shared_options::text(matches, name);
+pub(super) fn parse_shard_mode(
+    matches: &ArgMatches,
+    screen: &mut CliScreen,
+) -> Result<ShardMode, CliExit> {
+    let text = |name: &str| shared_options::string_value(matches, name);
     let Some((spec, folder)) = text("shard").zip(text("out")) else {
         return Ok(text("merge").map_or(ShardMode::Unsharded, ShardMode::Merge));
     };
-    JobShard::parse(&spec).map(|shard| ShardMode::JobShard(shard, folder)).ok_or_else(|| {
+    JobShard::parse(&spec).map(|shard| ShardMode::Shard(shard, folder)).ok_or_else(|| {
         let args = [("word", spec), ("most", MAX_SHARDS.to_string())];
         report_error(&ShardText::BadShard.fill(screen.lang, &args), CliExit::Usage, screen)
     })
@@ -117,7 +121,7 @@ pub(super) fn mode(matches: &ArgMatches, screen: &mut CliScreen) -> Result<Shard
 /// seed, in order.
 ///
 /// The exit code is 0 regardless of the results, because a batch system would retry a failed shard.
-pub(super) fn run<D: Serialize, T: Serialize + DeserializeOwned>(
+pub(super) fn run_shard<D: Serialize, T: Serialize + DeserializeOwned>(
     job: &ShardedJob<D>,
     (shard, folder): (JobShard, &str),
     screen: &mut CliScreen,
@@ -149,7 +153,7 @@ pub(super) fn run<D: Serialize, T: Serialize + DeserializeOwned>(
 /// job, the two must match.
 ///
 /// Errors: the exit code, after listing the unusable shards.
-pub(super) fn merge<D: Serialize + DeserializeOwned, T: DeserializeOwned>(
+pub(super) fn merge_shards<D: Serialize + DeserializeOwned, T: DeserializeOwned>(
     verb: &'static str,
     name: &str,
     expected: Option<&ShardedJob<D>>,

@@ -11,30 +11,31 @@ use crate::texts::cli::HelpText;
 use crate::texts::{Key as _, Lang};
 
 use super::clap_command_tree::{
-    choices, flag, number, option, option_help, repeatable, value_name,
+    flag, number_option, option, option_help, possible_values, repeatable_option, value_name,
 };
 use super::input_sources;
 use crate::cli::bug_option;
 
-/// The options that override a scenario's fields; [`overrides`] reads them.
+/// The options that override a scenario's fields; [`parse_overrides`] reads them.
 pub(super) fn override_args(lang: Lang) -> [Arg; 6] {
-    let bug = repeatable(lang, ("bug", "kusur"), "AD", HelpText::Bug);
+    let bug = repeatable_option(lang, ("bug", "kusur"), "AD", HelpText::Bug);
     let help = format!(
         "{}: {}",
         option_help(lang, HelpText::Bug, Some("kusur")),
-        bug_option::names().join(", ")
+        bug_option::bug_names().join(", ")
     );
     [
         flag(lang, "create-namespace", Some("ad-alani-yarat"), HelpText::CreateNamespace),
-        number(lang, ("seed", "tohum"), HelpText::Seed),
-        number(lang, ("nodes", "dugum"), HelpText::Nodes),
+        number_option(lang, ("seed", "tohum"), HelpText::Seed),
+        number_option(lang, ("nodes", "dugum"), HelpText::Nodes),
         option(lang, ("until", "bitis"), "10m", HelpText::Until),
-        repeatable(lang, ("set", "ayar"), "AD=DEĞER", HelpText::Set).allow_hyphen_values(true),
-        bug.help(help).value_parser(bug_option::names()).hide_possible_values(true),
+        repeatable_option(lang, ("set", "ayar"), "AD=DEĞER", HelpText::Set)
+            .allow_hyphen_values(true),
+        bug.help(help).value_parser(bug_option::bug_names()).hide_possible_values(true),
     ]
 }
 
-/// `-k`; [`files`] reads it.
+/// Defines the `-k` option, which `input_paths` reads.
 pub(super) fn kustomize_arg(lang: Lang) -> Arg {
     let arg =
         Arg::new("kustomize").short('k').long("kustomize").value_name(value_name(lang, "KLASÖR"));
@@ -61,32 +62,36 @@ pub(super) fn theme_args(lang: Lang) -> [Arg; 2] {
 
 pub(super) fn mouse_arg(lang: Lang) -> Arg {
     option(lang, ("mouse", "fare"), "acik|kapali", HelpText::Mouse)
-        .value_parser(choices(lang, &["on", "off"], &["acik", "kapali"]))
+        .value_parser(possible_values(lang, &["on", "off"], &["acik", "kapali"]))
         .hide_possible_values(true)
 }
 
-pub(super) fn overrides(matches: &ArgMatches) -> Overrides {
-    let bugs = texts(matches, "bug").into_iter().filter_map(|name| bug_option::setting(&name));
+pub(super) fn parse_overrides(matches: &ArgMatches) -> Overrides {
+    let bugs = string_values(matches, "bug")
+        .into_iter()
+        .filter_map(|name| bug_option::setting_for_bug(&name));
     Overrides {
-        seed: integer(matches, "seed"),
-        until: text(matches, "until"),
-        nodes: integer(matches, "nodes").map(|count| u32::try_from(count).unwrap_or(u32::MAX)),
-        settings: bugs.chain(texts(matches, "set")).collect(),
+        seed: integer_value(matches, "seed"),
+        until: string_value(matches, "until"),
+        nodes: integer_value(matches, "nodes")
+            .map(|count| u32::try_from(count).unwrap_or(u32::MAX)),
+        settings: bugs.chain(string_values(matches, "set")).collect(),
         namespaces: is_set(matches, "create-namespace"),
         folders: Vec::new(),
     }
 }
 
 /// The inputs: the names as given, then the folders for kustomize.
-pub(super) fn files(matches: &ArgMatches) -> Vec<String> {
-    let folders =
-        texts(matches, "kustomize").into_iter().map(|folder| format!("{KUSTOMIZED}{folder}"));
-    texts(matches, "files").into_iter().chain(folders).collect()
+pub(super) fn input_paths(matches: &ArgMatches) -> Vec<String> {
+    let folders = string_values(matches, "kustomize")
+        .into_iter()
+        .map(|folder| format!("{KUSTOMIZED}{folder}"));
+    string_values(matches, "files").into_iter().chain(folders).collect()
 }
 
 /// The inputs, or the default scenario if there are none.
 pub(super) fn files_or_default(matches: &ArgMatches) -> Vec<String> {
-    let files = files(matches);
+    let files = input_paths(matches);
     if files.is_empty() { vec![input_sources::DEFAULT_SCENARIO.to_owned()] } else { files }
 }
 
@@ -94,15 +99,15 @@ pub(super) fn is_set(matches: &ArgMatches, name: &str) -> bool {
     matches.try_get_one::<bool>(name).ok().flatten() == Some(&true)
 }
 
-pub(super) fn integer(matches: &ArgMatches, name: &str) -> Option<u64> {
+pub(super) fn integer_value(matches: &ArgMatches, name: &str) -> Option<u64> {
     matches.try_get_one::<u64>(name).ok().flatten().copied()
 }
 
-pub(super) fn text(matches: &ArgMatches, name: &str) -> Option<String> {
+pub(super) fn string_value(matches: &ArgMatches, name: &str) -> Option<String> {
     matches.try_get_one::<String>(name).ok().flatten().cloned()
 }
 
-pub(super) fn texts(matches: &ArgMatches, name: &str) -> Vec<String> {
+pub(super) fn string_values(matches: &ArgMatches, name: &str) -> Vec<String> {
     let values = matches.try_get_many::<String>(name).ok().flatten();
     values.map(|values| values.cloned().collect()).unwrap_or_default()
 }

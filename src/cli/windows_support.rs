@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use glob::{MatchOptions, glob_with};
 
-use crate::scenario::normalize_windows_paths::with_slashes;
+use crate::scenario::normalize_windows_paths::to_forward_slashes;
 
 /// The main thread's stack size on Linux and macOS, which the nesting limits assume.
 const STACK_BYTES: usize = 8 << 20;
@@ -36,7 +36,7 @@ pub(super) fn input_files(args: &[String]) -> Vec<String> {
 
 /// Expands `*` and `?` to a sorted list of files. Returns the name itself if nothing matches.
 fn expand_glob(name: &str) -> Vec<String> {
-    let name = with_slashes(name);
+    let name = to_forward_slashes(name);
     if !name.contains(['*', '?']) || name.contains("://") {
         return vec![name];
     }
@@ -48,7 +48,7 @@ fn expand_glob(name: &str) -> Vec<String> {
     // A bracket is an ordinary character on Windows.
     let paths = glob_with(&name.replace('[', "[[]"), options).into_iter().flatten().flatten();
     let mut matches: Vec<String> =
-        paths.filter_map(|path| path.to_str().map(with_slashes)).collect();
+        paths.filter_map(|path| path.to_str().map(to_forward_slashes)).collect();
     matches.sort_unstable();
     if matches.is_empty() { vec![name] } else { matches }
 }
@@ -100,7 +100,7 @@ mod tests {
     #[test]
     fn wildcards_expand_to_matching_files_or_stay_literal() {
         let folder = temp_dir_with("[wildcards]", &["b.ron", "a.RON", ".hidden.ron", "c.yaml"]);
-        let dir = with_slashes(folder.to_str().unwrap());
+        let dir = to_forward_slashes(folder.to_str().unwrap());
         let [scenarios, manifests, unmatched] =
             ["*.ron", "?.yaml", "*.json"].map(|pattern| expand_glob(&format!(r"{dir}\{pattern}")));
         std::fs::remove_dir_all(&folder).unwrap();
@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn double_quotes_keep_a_word_together() {
+    fn split_command_treats_quoted_text_as_one_argument() {
         assert_eq!(split_command(" code  --wait"), ["code", "--wait"]);
         assert_eq!(
             split_command(r#""C:\Program Files\e.exe" -n"#),

@@ -28,6 +28,7 @@ pub(crate) mod course {
     pub use crate::course::scenario_translations as scenario_texts;
     pub use crate::course::solution_variants as variants;
     pub use crate::course::topic_to_run_table as row;
+    pub use crate::grade_attempt as attempt;
     pub use crate::grade_extra_seeds as more_seeds;
     pub use crate::grade_submission as judge;
     pub use crate::load_submission as work;
@@ -51,6 +52,7 @@ pub(crate) mod embedded_assets {
 }
 
 pub(crate) mod exercise_attempt {
+    pub use crate::exercise_attempt::grade_attempt as attempt;
     pub use crate::exercise_attempt::{
         ExerciseAttempt as Attempt, GradedRun as Stretch, grade_with_seed as on_seed,
     };

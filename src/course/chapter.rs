@@ -171,9 +171,11 @@ fn panel_blocks(piece: ChapterPiece) -> Vec<TextBlock> {
         | TextBlock::Quiz(_) => block,
     };
     match piece {
-        ChapterPiece::Heading(text) | ChapterPiece::Text(text) => markdown_to_blocks::blocks(&text),
+        ChapterPiece::Heading(text) | ChapterPiece::Text(text) => {
+            markdown_to_blocks::parse_blocks(&text)
+        }
         ChapterPiece::Prediction(_, text) => {
-            markdown_to_blocks::blocks(&text).into_iter().map(without_mark).collect()
+            markdown_to_blocks::parse_blocks(&text).into_iter().map(without_mark).collect()
         }
         ChapterPiece::Manifest(name, text) => {
             vec![TextBlock::Quote(name), TextBlock::Code(text.lines().map(str::to_owned).collect())]
@@ -194,13 +196,13 @@ pub fn chapter(id: &str) -> Option<Loaded<Chapter>> {
 /// Loads an embedded chapter in `lang`, falling back to Turkish.
 #[doc(hidden)]
 pub fn localized_chapter(id: &str, lang: Lang) -> Option<Loaded<Chapter>> {
-    let (path, text, text_lang) = source(id, lang)?;
+    let (path, text, text_lang) = chapter_source(id, lang)?;
     Some(parse(&path, &super::glossary::annotate_for_terminal(text, text_lang)))
 }
 
 /// The path, text and actual language of the best available version of a chapter.
 #[doc(hidden)]
-pub fn source(id: &str, lang: Lang) -> Option<(String, &'static str, Lang)> {
+pub fn chapter_source(id: &str, lang: Lang) -> Option<(String, &'static str, Lang)> {
     let [turkish, english] = ["", "en/"].map(|folder| format!("book/src/{folder}{id}.md"));
     let original = embedded_assets::text(&turkish)?;
     // The built-in translation does not apply to a custom chapter with the same ID.

@@ -91,7 +91,7 @@ fn parse_directive(rest: &str, line: &str, start: usize) -> Option<(ChapterPiece
     })
 }
 
-/// `SCENARIO "BOOKMARK"`.
+/// Parses directive arguments of the form `SCENARIO "BOOKMARK"`.
 fn parse_bookmark(args: &str) -> Option<ScenarioBookmark> {
     let (scenario, bookmark) = args.split_once(char::is_whitespace)?;
     let bookmark = bookmark.trim().trim_matches('"');

@@ -6,16 +6,16 @@ use crate::scenario::settings;
 use super::exercise_schema::{Exercise, Misconception, MisconceptionCondition};
 use super::grading::{GradeReport, Submission};
 use super::learner_answers::LearnerAnswer;
-use super::object_rules::{Evidence, ObjectRule};
+use super::object_rules::{ObjectRule, RuleInputs};
 
 /// The first misconception whose conditions match a failed attempt.
 pub(super) fn find_misconception<'e>(
     exercise: &'e Exercise,
     work: &Submission,
-    (verdict, evidence): (&GradeReport, Option<&Evidence>),
+    (verdict, evidence): (&GradeReport, Option<&RuleInputs>),
 ) -> Option<&'e Misconception> {
     let is_true = |rule: &ObjectRule| {
-        evidence.is_some_and(|evidence| rule.violation(evidence, exercise.lang).is_none())
+        evidence.is_some_and(|evidence| rule.find_violation(evidence, exercise.lang).is_none())
     };
     let holds = |when: &MisconceptionCondition| {
         condition_matches(when, work, verdict) && when.that.as_ref().is_none_or(is_true)

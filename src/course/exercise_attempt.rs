@@ -11,7 +11,7 @@ use crate::texts::Lang;
 
 use super::exercise_schema::{Exercise, ExerciseKind};
 use super::grading::{self, CheckResult, GradeReport, Submission};
-use super::grading_cases::{GradingRun, trials};
+use super::grading_cases::{GradingRun, list_grading_runs};
 use super::scenario_translations::ScenarioTranslations;
 use super::{incident_journal, prediction_checks};
 
@@ -72,7 +72,7 @@ pub fn first_seed(exercise: &Exercise) -> Option<u64> {
 /// Grades the learner's work.
 ///
 /// Errors: the run could not be built, which is a bug in the exercise.
-pub fn attempt(
+pub fn grade_attempt(
     exercise: &Exercise,
     work: Submission,
     lang: Lang,
@@ -99,7 +99,7 @@ pub fn attempt(
 fn graded_runs(exercise: &Exercise, plan: &Plan) -> Result<Vec<GradedRun>, String> {
     let texts = ScenarioTranslations::of(exercise.lang);
     let graded_run = |trial: GradingRun<'_>| {
-        let mut plan = trial.plan(exercise, plan)?;
+        let mut plan = trial.build_plan(exercise, plan)?;
         texts.put_into(&mut plan);
         if exercise.has_hidden_scenario() {
             plan.title.clone_from(&exercise.title);
@@ -108,12 +108,12 @@ fn graded_runs(exercise: &Exercise, plan: &Plan) -> Result<Vec<GradedRun>, Strin
         plan.seed = FIRST_SEED;
         Ok(GradedRun { case: trial.name(), file: exercise.desk_file(), plan: Arc::new(plan) })
     };
-    trials(exercise, None).into_iter().map(graded_run).collect()
+    list_grading_runs(exercise, None).into_iter().map(graded_run).collect()
 }
 
 /// The check results of a repair exercise with another seed.
 ///
-/// Errors: as [`attempt`].
+/// Errors: as [`grade_attempt`].
 pub fn grade_with_seed(
     exercise: &Exercise,
     work: &Submission,
@@ -135,7 +135,7 @@ mod tests {
     fn grade_file(id: &str, file: &str) -> ExerciseAttempt {
         let exercise = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
         let work = load_embedded(&exercise, file).value.expect("its file is read");
-        attempt(&exercise, work, Lang::Tr).expect("a verdict")
+        grade_attempt(&exercise, work, Lang::Tr).expect("a verdict")
     }
 
     #[test]

@@ -20,7 +20,7 @@ use super::exercise_files::{ExerciseSources, HIDDEN_SCENARIO_FILE};
 use super::exercise_schema::{self, Exercise, ExerciseKind, ExpectedAnswer};
 use super::exercise_translation::load_english;
 use super::grading::{self, Submission, grade_seeds, grade_submission};
-use super::grading_cases::trials;
+use super::grading_cases::list_grading_runs;
 use super::grading_texts::GradingMessage;
 use super::{
     chapter, embedded_assets, incident_journal, prediction_checks, quiz, ron_loader,
@@ -159,8 +159,9 @@ fn verify_exercise(exercise: &Exercise, id: &str, seeds: u64, lang: Lang) -> Vec
 /// Reports references to missing files and checks.
 fn check_references(exercise: &Exercise, lang: Lang) -> Vec<String> {
     let starts = exercise.files.iter().map(|file| format!("start/{file}"));
-    let files =
-        starts.chain(exercise.given.iter().cloned()).filter(|file| exercise.asset(file).is_none());
+    let files = starts
+        .chain(exercise.given.iter().cloned())
+        .filter(|file| exercise.read_asset(file).is_none());
     let mut errors: Vec<String> =
         files.map(|file| GradingMessage::NoSuchFile.fill(lang, &[("file", file)])).collect();
     let names: Vec<String> =
@@ -212,16 +213,18 @@ fn check_names(exercise: &Exercise, lang: Lang) -> Vec<String> {
     if let (Some(incident), Ok(Submission::Scenario(scenario))) =
         (&exercise.incident, load_work(exercise, "solution", lang))
     {
-        commands.extend(scenario.0.steps.into_iter().filter(|step| step.at > incident.opening()));
+        commands
+            .extend(scenario.0.steps.into_iter().filter(|step| step.at > incident.start_time()));
     }
     let to_step = |step: PlannedStep| {
         let at = Spanned::bare(Duration(step.at.since(SimTime::ZERO)));
         Step { at, action: step.action, note: step.note }
     };
     let origin = commands.last().map_or(SimTime::ZERO, |step| step.at);
-    for trial in trials(exercise, None) {
+    for trial in list_grading_runs(exercise, None) {
         // Load errors are reported by the solution check.
-        let (Ok(text), Ok(steps)) = (trial.scenario(exercise, file), trial.steps(exercise, origin))
+        let (Ok(text), Ok(steps)) =
+            (trial.scenario_text(exercise, file), trial.steps(exercise, origin))
         else {
             continue;
         };
@@ -308,10 +311,11 @@ fn check_solution(exercise: &Exercise, seeds: u64, lang: Lang) -> Vec<String> {
     errors
 }
 
-/// A correct 0.1.0 answer must still pass after its exercise was converted to manifests.
+/// Checks that a correct solution from release 0.1.0 still passes after the exercise was converted to
+/// manifests.
 fn check_legacy_solution(exercise: &Exercise, lang: Lang) -> Option<String> {
     let name = "solution.ron";
-    exercise.asset(name).filter(|_| !exercise.files.is_empty())?;
+    exercise.read_asset(name).filter(|_| !exercise.files.is_empty())?;
     let error = match grade_file(exercise, name, lang) {
         Ok(verdict) => verdict
             .lines
@@ -323,7 +327,7 @@ fn check_legacy_solution(exercise: &Exercise, lang: Lang) -> Option<String> {
     Some(GradingMessage::CorrectFails.fill(lang, &[("name", name), ("why", &error)]))
 }
 
-/// Deleting the scenario's steps must not pass the exercise.
+/// Checks that the exercise cannot be passed by deleting the scenario's steps.
 fn check_steps_required(exercise: &Exercise, work: &Submission, lang: Lang) -> Option<String> {
     let Submission::Scenario(scenario) = work else { return None };
     if scenario.1.steps.is_empty() || exercise.has_hidden_scenario() {

@@ -58,7 +58,7 @@ impl Exercise {
     }
 
     /// Reads a file from the exercise's course directory.
-    pub(super) fn asset(&self, file: &str) -> Option<&'static str> {
+    pub(super) fn read_asset(&self, file: &str) -> Option<&'static str> {
         embedded_assets::text(&join(
             &embedded_assets::path_of(&self.id, HIDDEN_SCENARIO_FILE),
             file,
@@ -68,14 +68,14 @@ impl Exercise {
     /// The starter or solution contents of the learner's files.
     pub(super) fn reference_texts(&self, is_solved: bool) -> Vec<String> {
         let text = |name: &str| match (self.incident.is_some(), self.files.is_empty(), is_solved) {
-            (true, _, true) => self.asset("solution.sh"),
+            (true, _, true) => self.read_asset("solution.sh"),
             (true, _, false) => None,
-            (false, true, true) => self.asset("solution.ron"),
-            (false, true, false) => self.asset("start.ron"),
+            (false, true, true) => self.read_asset("solution.ron"),
+            (false, true, false) => self.read_asset("start.ron"),
             (false, false, _) => is_solved
-                .then(|| self.asset(&format!("solution/{name}")))
+                .then(|| self.read_asset(&format!("solution/{name}")))
                 .flatten()
-                .or_else(|| self.asset(&format!("start/{name}"))),
+                .or_else(|| self.read_asset(&format!("start/{name}"))),
         };
         self.learner_file_names()
             .into_iter()
@@ -84,13 +84,16 @@ impl Exercise {
     }
 
     /// The path and contents of every file that the learner gets except the task, editable files first.
-    pub fn handouts(&self) -> Vec<(String, String)> {
+    pub fn starter_files(&self) -> Vec<(String, String)> {
         let mut texts = self.reference_texts(false);
         if self.incident.is_some() {
             texts = vec![format!("{}\n", GradingMessage::JournalHead.text(self.lang))];
         }
         let provided = self.given.iter().filter_map(|path| {
-            Some((workspace_path(self, path.rsplit('/').next()?), self.asset(path)?.to_owned()))
+            Some((
+                workspace_path(self, path.rsplit('/').next()?),
+                self.read_asset(path)?.to_owned(),
+            ))
         });
         let all = self.learner_paths().into_iter().zip(texts).chain(provided);
         all.map(|(name, text)| (name, self.worded(&text))).collect()
@@ -147,7 +150,7 @@ impl Exercise {
         }
         let mut starts = self.reference_texts(false);
         starts.push(starts.join("\n"));
-        starts.extend(self.asset("start.ron").map(str::to_owned));
+        starts.extend(self.read_asset("start.ron").map(str::to_owned));
         let english = localized_exercise(&self.id, Lang::En).and_then(|loaded| loaded.value);
         starts.iter().any(|start| {
             without_comments(start) == text

@@ -14,7 +14,7 @@ use crate::scenario::schema::Scenario;
 use crate::scenario::source::{Sources, join};
 use crate::scenario::syntax_tree::{Identifier, SyntaxNode, Value};
 use crate::texts::version_compatibility::Compatibility;
-use crate::texts::{Key as _, Lang, fold};
+use crate::texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use super::exercise_files::HIDDEN_SCENARIO_FILE;
 use super::exercise_schema::{Exercise, ExpectedAnswer};
@@ -250,7 +250,7 @@ fn preserves_required_parts(exercise: &Exercise, start: &str, learner: &Scenario
 
 /// The choices of an ordering question, as a set.
 fn normalized_choices(words: &[String]) -> OrderedSet<String> {
-    words.iter().map(|word| fold(word.trim())).collect()
+    words.iter().map(|word| fold_case_and_diacritics(word.trim())).collect()
 }
 
 /// The answered questions, with the set of choices for each ordering question.

@@ -56,21 +56,21 @@ impl ExerciseKind {
 #[serde(rename_all = "snake_case")]
 #[serde(rename = "Part")]
 pub enum ScenarioPart {
-    /// The steps.
+    /// The scenario's timed steps.
     Steps,
-    /// The manifests.
+    /// The manifests that the scenario applies.
     Apply,
-    /// The clients.
+    /// The clients that generate traffic.
     Traffic,
     /// The nodes.
     Nodes,
-    /// The programs.
+    /// The programs that the container images run.
     Images,
-    /// The network.
+    /// The configuration of the network links.
     Links,
     /// The responses of admission webhooks.
     Webhooks,
-    /// The flags.
+    /// The flags of the cluster's components.
     Settings,
     /// The number of control planes.
     ControlPlanes,
@@ -192,7 +192,7 @@ pub struct Debrief {
     pub did: Vec<DebriefPassage>,
 }
 
-/// A part of the debrief about one way to solve the exercise.
+/// A part of the post-exercise explanation that applies to one particular solution.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
 #[serde(rename = "Passage")]
@@ -242,7 +242,8 @@ pub struct CheckLine {
     pub case: Option<String>,
     /// The expectation to check.
     pub that: Expectation,
-    /// In an incident, measures times from the opening instead of from the end of the settling time.
+    /// In an incident, whether times are measured from when the learner gets access, instead of from the end
+    /// of the settling period.
     #[serde(default)]
     pub meanwhile: bool,
 }
@@ -271,13 +272,13 @@ pub struct ExerciseQuestion {
 pub enum ExpectedAnswer {
     /// The seconds until a predicate first holds.
     First(FirstOccurrence),
-    /// A measure of the run.
+    /// The value of a metric measured during the run.
     Measure(String),
     /// A number of events.
     Count(EventCountQuery),
     /// The percentage of responses to these clients that came from the client's own node.
     Near(String),
-    /// A word.
+    /// A fixed text answer.
     Text(ExpectedText),
     /// An ordered list of words.
     Order(ExpectedOrder),
@@ -378,7 +379,7 @@ pub struct Misconception {
 #[serde(default)]
 #[serde(rename = "When")]
 pub struct MisconceptionCondition {
-    /// This check, question or `keep.…` failed.
+    /// The name of a check, question or `keep.…` rule that must have failed.
     pub failed: Option<String>,
     /// A rule that the learner's objects satisfy.
     pub that: Option<ObjectRule>,
@@ -408,7 +409,7 @@ impl Exercise {
 
     /// The task as blocks of text.
     pub fn blocks(&self) -> Vec<markdown_to_blocks::TextBlock> {
-        // In Turkish `60.` is an ordinal; no task is a numbered list.
+        // In Turkish, `60.` is an ordinal number. Task descriptions never contain numbered lists.
         let lines = self.text().lines().map(|line| {
             let content = line.trim_start_matches(['-', '*', ' ']);
             let prefix = &line[..line.len() - content.len()];
@@ -419,7 +420,7 @@ impl Exercise {
                 Some(_) | None => format!("{line}\n"),
             }
         });
-        markdown_to_blocks::blocks(&lines.collect::<String>())
+        markdown_to_blocks::parse_blocks(&lines.collect::<String>())
     }
 
     /// The task description.
@@ -431,7 +432,7 @@ impl Exercise {
 
     /// The contents of the starter file.
     pub fn start_text(&self) -> String {
-        self.handouts().into_iter().next().map(|(_, text)| text).unwrap_or_default()
+        self.starter_files().into_iter().next().map(|(_, text)| text).unwrap_or_default()
     }
 
     /// Translates the titles and notes of an embedded file into the exercise's language.

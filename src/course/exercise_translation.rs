@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::kernel::OrderedMap;
 use crate::scenario::Loaded;
-use crate::texts::{Lang, fold};
+use crate::texts::{Lang, fold_case_and_diacritics};
 
 use super::exercise_schema::{Exercise, ExpectedAnswer};
 use super::learner_answers::{LearnerAnswer, LearnerAnswers};
@@ -146,7 +146,9 @@ impl Exercise {
     /// Translates answers given in the other language into the exercise's language.
     pub(super) fn translate_answers(&self, answers: &LearnerAnswers) -> LearnerAnswers {
         let translate = |word: &String| {
-            let same = |(other, _): &(&String, &String)| fold(other) == fold(word.trim());
+            let same = |(other, _): &(&String, &String)| {
+                fold_case_and_diacritics(other) == fold_case_and_diacritics(word.trim())
+            };
             let found = self.other_words.iter().find(same);
             found.map_or_else(|| word.clone(), |(_, translation)| translation.clone())
         };

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use crate::kernel::OrderedSet;
-use crate::texts::{Lang, fold};
+use crate::texts::{Lang, fold_case_and_diacritics};
 
 use super::embedded_assets;
 
@@ -29,7 +29,11 @@ impl<'t> GlossaryEntry<'t> {
 
     /// The anchor of this entry in the glossary page.
     pub fn id(&self) -> String {
-        format!("t-{}", fold(self.english).replace(|ch: char| !ch.is_ascii_alphanumeric(), "-"))
+        format!(
+            "t-{}",
+            fold_case_and_diacritics(self.english)
+                .replace(|ch: char| !ch.is_ascii_alphanumeric(), "-")
+        )
     }
 
     /// The term without an infinitive's `to` and without its abbreviation.
@@ -52,14 +56,14 @@ impl<'t> Glossary<'t> {
         let rows = page
             .lines()
             .filter_map(GlossaryEntry::parse)
-            .map(|entry| (fold(entry.term(lang)), entry));
+            .map(|entry| (fold_case_and_diacritics(entry.term(lang)), entry));
         Glossary { rows: rows.collect(), lang }
     }
 
     /// Finds the entry for an inflected term: `sahibi` matches `sahip`, and `kesinleşir` matches
     /// `kesinleştirmek`.
     pub fn find(&self, word: &str) -> Option<GlossaryEntry<'t>> {
-        let query = fold(word);
+        let query = fold_case_and_diacritics(word);
         let candidates =
             self.rows.iter().filter(|(term, _)| term.chars().next() == query.chars().next());
         let matches = candidates.filter_map(|(term, entry)| {
@@ -91,7 +95,9 @@ impl<'t> Glossary<'t> {
             let rest = tail.trim_start_matches(|ch: char| ch.is_alphabetic() || "'’".contains(ch));
             let gloss = rest.trim_start_matches(['*', ' ', '\n']).strip_prefix('(');
             let gloss = gloss.and_then(|text| text.split_once(')')).map_or("", |parts| parts.0);
-            if fold(english) != fold(entry.turkish) && !fold(gloss).contains(&fold(english)) {
+            if fold_case_and_diacritics(english) != fold_case_and_diacritics(entry.turkish)
+                && !fold_case_and_diacritics(gloss).contains(&fold_case_and_diacritics(english))
+            {
                 let end = text.len() - rest.len();
                 out.extend([&text[copied..end], before, english, after]);
                 copied = end;

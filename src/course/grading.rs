@@ -33,7 +33,7 @@ pub use crate::aliases::grading::*;
 pub enum Submission {
     /// A scenario, as its plan and its parsed source.
     Scenario(Box<(Plan, Scenario)>),
-    /// Answers.
+    /// The learner's answers to the exercise's questions.
     Answers(LearnerAnswers),
 }
 
@@ -58,14 +58,14 @@ pub struct CheckResult {
     pub fact: Option<FactId>,
     /// The case that was graded, or `None` for the base run.
     pub case: Option<String>,
-    /// For a question: prediction and outcome.
+    /// The predicted and the actual value, if this is the result of a question.
     pub sides: Option<(String, String)>,
 }
 
 /// The result of grading the learner's file.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct GradeReport {
-    /// Questions without an answer; while there are any, nothing is run.
+    /// The unanswered questions. The simulation is not run until all are answered.
     pub open: Vec<String>,
     /// The result of each check and question, and of each protected part that changed.
     pub lines: Vec<CheckResult>,
@@ -144,7 +144,7 @@ pub fn load_embedded(exercise: &Exercise, file: &str) -> Loaded<Submission> {
     }
     let mut texts = exercise.reference_texts(file != "start");
     if let Some(first) = texts.first_mut().filter(|_| !is_whole) {
-        let Some(text) = exercise.asset(file) else {
+        let Some(text) = exercise.read_asset(file) else {
             return load_scenario(file, &embedded_assets::EmbeddedSources);
         };
         text.clone_into(first);
@@ -192,7 +192,7 @@ pub fn grade_submission(
             .debrief
             .did
             .iter()
-            .filter(|passage| passage.when.violation(&evidence, lang).is_none());
+            .filter(|passage| passage.when.find_violation(&evidence, lang).is_none());
         let is_english = |text: &str| lang == Lang::En && !text.is_empty();
         verdict.did = passages
             .map(|passage| if is_english(&passage.en) { &passage.en } else { &passage.tr })
@@ -245,7 +245,7 @@ fn check_protected_parts(exercise: &Exercise, learner: &Scenario, lang: Lang) ->
 /// Whether a scenario is the exercise's hidden one, which the learner cannot have changed.
 pub(super) fn is_hidden_scenario(exercise: &Exercise, scenario: &Scenario) -> bool {
     let text = exercise
-        .asset(exercise_files::HIDDEN_SCENARIO_FILE)
+        .read_asset(exercise_files::HIDDEN_SCENARIO_FILE)
         .filter(|_| exercise.has_hidden_scenario());
     let stage =
         text.and_then(|text| super::ron_loader::from_str::<Scenario>("", text, "scenario").value);
@@ -385,5 +385,5 @@ pub(super) fn to_check_result(
 
 /// Formats a simulation time for `lang`.
 pub fn format_time(at: SimTime, lang: Lang) -> String {
-    number_format::timestamp(lang, at)
+    number_format::format_timestamp(lang, at)
 }

@@ -28,7 +28,7 @@ pub struct GradingCase {
     /// Additional steps.
     #[serde(default)]
     pub steps: Vec<Step>,
-    /// Changes of the scenario's text: its steps, cluster, traffic or end.
+    /// Edits to the scenario source that change its steps, cluster, traffic or end time.
     #[serde(default)]
     pub edits: Vec<TextEdit>,
     /// The case runs once per value, which replaces `{each}` in `steps` and `edits`.
@@ -42,7 +42,7 @@ pub struct GradingCase {
     pub watch: Option<Duration>,
 }
 
-/// A replacement in a text.
+/// A find-and-replace edit.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[non_exhaustive]
 #[serde(rename = "Edit")]
@@ -72,7 +72,7 @@ pub(super) struct GradingRun<'e> {
 }
 
 /// The base run and the cases. With `rotation`, each case uses only one of its values, to save time.
-pub(super) fn trials(exercise: &Exercise, rotation: Option<u64>) -> Vec<GradingRun<'_>> {
+pub(super) fn list_grading_runs(exercise: &Exercise, rotation: Option<u64>) -> Vec<GradingRun<'_>> {
     let mut all = vec![GradingRun::default()];
     for case in &exercise.cases {
         let count = case.each.len() as u64;
@@ -105,8 +105,8 @@ impl GradingRun<'_> {
     }
 
     /// The text of the exercise's scenario with the case's edits.
-    pub(super) fn scenario(&self, exercise: &Exercise, file: &str) -> Result<String, String> {
-        let text = exercise.asset(file).unwrap_or_default().to_owned();
+    pub(super) fn scenario_text(&self, exercise: &Exercise, file: &str) -> Result<String, String> {
+        let text = exercise.read_asset(file).unwrap_or_default().to_owned();
         self.case.iter().flat_map(|case| &case.edits).try_fold(text, |text, edit| {
             let args = [("file", file), ("text", edit.from.as_str())];
             let edited = TextEdit { from: edit.from.clone(), to: self.fill_placeholder(&edit.to) }
@@ -143,7 +143,7 @@ impl GradingRun<'_> {
     /// The learner's plan with the changes of the case and the checks of the exercise.
     ///
     /// Errors: the exercise is invalid.
-    pub(super) fn plan(&self, exercise: &Exercise, plan: &Plan) -> Result<Plan, String> {
+    pub(super) fn build_plan(&self, exercise: &Exercise, plan: &Plan) -> Result<Plan, String> {
         let (mut plan, mut origin) = (plan.clone(), SimTime::ZERO);
         if let Some(incident) = &exercise.incident {
             origin = plan.until + incident.settle.0;
@@ -172,7 +172,7 @@ impl GradingRun<'_> {
         let file = if exercise.has_hidden_scenario() { HIDDEN_SCENARIO_FILE } else { "start.ron" };
         let disk = exercise.workspace_with(exercise.reference_texts(false));
         let read = |trial: &GradingRun<'_>| {
-            let text = trial.scenario(exercise, file)?;
+            let text = trial.scenario_text(exercise, file)?;
             let sources = ExerciseSources { exercise, disk: &disk, scenario: Some(&text) };
             let loaded = grading::load_scenario(&sources.name(), &sources);
             let errors = ron_loader::errors(&loaded, exercise.lang);

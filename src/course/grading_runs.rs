@@ -14,10 +14,10 @@ use super::exercise_attempt::FIRST_SEED;
 use super::exercise_files::{has_same_identity, provided_objects, start_plan};
 use super::exercise_schema::Exercise;
 use super::grading::{CheckResult, start_run, to_check_result};
-use super::grading_cases::trials;
+use super::grading_cases::list_grading_runs;
 use super::grading_texts::GradingMessage;
 use super::object_fields::{self, ObjectFields};
-use super::object_rules::{Evidence, first_difference};
+use super::object_rules::{RuleInputs, first_difference};
 
 /// The name of the check that fails when a provided object is redefined.
 const PROVIDED_OBJECTS_CHECK: &str = "given";
@@ -30,22 +30,22 @@ pub(super) fn run_checks_and_rules(
     plan: &Plan,
     seed: Option<u64>,
     lang: Lang,
-) -> Result<(Vec<CheckResult>, Option<Evidence>), String> {
+) -> Result<(Vec<CheckResult>, Option<RuleInputs>), String> {
     let rotation = seed.filter(|seed| *seed != FIRST_SEED);
     let wants_evidence =
         exercise.has_rules() && (rotation.is_none() || exercise.incident.is_some());
     let (mut lines, mut evidence) = (OrderedMap::<usize, CheckResult>::new(), None);
     let mut baseline = None;
-    for trial in trials(exercise, rotation) {
+    for trial in list_grading_runs(exercise, rotation) {
         let (checks, gathers) = (trial.checks(exercise), wants_evidence && trial.case.is_none());
         // A later case cannot make a failed check pass.
         let is_open = |(number, _): &(usize, _)| lines.get(number).is_none_or(|line| line.held);
         if !checks.iter().any(is_open) && !gathers {
             continue;
         }
-        let mut run = start_run(Arc::new(trial.plan(exercise, plan)?), seed)?;
+        let mut run = start_run(Arc::new(trial.build_plan(exercise, plan)?), seed)?;
         let opening = exercise.incident.as_ref().filter(|_| gathers).map(|incident| {
-            run.play_until(incident.opening());
+            run.play_until(incident.start_time());
             baseline = Baseline::from_run(&run);
             stored_objects(&run)
         });
@@ -66,7 +66,7 @@ pub(super) fn run_checks_and_rules(
         }
         if gathers {
             evidence = Some(match opening {
-                Some(before) => Evidence { before, after: stored_objects(&run), run },
+                Some(before) => RuleInputs { before, after: stored_objects(&run), run },
                 None => manifest_evidence(exercise, plan, run)?,
             });
         }
@@ -74,7 +74,7 @@ pub(super) fn run_checks_and_rules(
     let mut lines: Vec<CheckResult> = lines.into_values().collect();
     if let Some(evidence) = &evidence {
         lines.extend(exercise.rules.iter().map(|rule| {
-            untimed_result(&rule.name, &rule.note, rule.that.violation(evidence, lang))
+            untimed_result(&rule.name, &rule.note, rule.that.find_violation(evidence, lang))
         }));
     }
     if rotation.is_none() && !exercise.files.is_empty() {
@@ -140,7 +140,7 @@ fn stored_objects(run: &Run) -> Vec<ObjectFields> {
 }
 
 /// Collects the starter manifests and the learner's, including those that the learner's steps apply.
-fn manifest_evidence(exercise: &Exercise, plan: &Plan, run: Run) -> Result<Evidence, String> {
+fn manifest_evidence(exercise: &Exercise, plan: &Plan, run: Run) -> Result<RuleInputs, String> {
     let start = start_plan(exercise)?;
     let objects = |plan: &Plan| {
         let submitted = plan.steps.iter().filter(|step| {
@@ -151,7 +151,7 @@ fn manifest_evidence(exercise: &Exercise, plan: &Plan, run: Run) -> Result<Evide
             plan.objects.iter().chain(submitted.flat_map(|step| &step.objects)),
         )
     };
-    Ok(Evidence { before: objects(&start), after: objects(plan), run })
+    Ok(RuleInputs { before: objects(&start), after: objects(plan), run })
 }
 
 /// Returns a failure if the learner's manifests redefine an object of the hidden scenario.

@@ -1,6 +1,7 @@
 //! Incident journals, which record a learner's writes to the cluster, and kubectl scripts.
 //!
-//! Both have one format. Invariant: it can express only requests to the API and the passing of time.
+//! Journals and scripts share one file format. Invariant: the format can express only API requests and
+//! elapsed time.
 
 use std::fmt::Write as _;
 
@@ -11,7 +12,7 @@ use crate::lab::{Run, UserAction};
 use crate::observe::FactKind;
 use crate::scenario::Loaded;
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::load::{action, action_with_objects};
+use crate::scenario::load::{action_with_objects, parse_action};
 use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::source::{self, ReadError, SourceLocation, Sources};
@@ -27,7 +28,7 @@ use super::grading::{self, Submission};
 use super::grading_texts::GradingMessage;
 use super::ron_loader::RonLoader;
 
-/// The journal, in the learner's folder of the incident.
+/// The name of the journal file in the learner's directory for the incident.
 pub const FILE: &str = "journal.txt";
 /// The virtual time that one typed command takes.
 pub const COMMAND_DURATION: Span = Span::secs(2);
@@ -53,8 +54,8 @@ fn one_minute() -> Duration {
 }
 
 impl Incident {
-    /// The moment at which the learner gets the cluster.
-    pub fn opening(&self) -> SimTime {
+    /// Returns the time at which the learner gets access to the cluster.
+    pub fn start_time(&self) -> SimTime {
         SimTime::ZERO + self.opens.0
     }
 }
@@ -72,7 +73,7 @@ pub(super) fn load(exercise: &Exercise, disk: &dyn Sources) -> Loaded<Submission
         return reading.finish(None);
     };
     let Some(source) = reading.files.get(file).cloned() else { return reading.finish(None) };
-    let mut script = JournalParser { exercise, clock: incident.opening(), steps: Vec::new() };
+    let mut script = JournalParser { exercise, clock: incident.start_time(), steps: Vec::new() };
     let mut lines = source.text.lines().enumerate();
     while let Some((number, line)) = lines.next() {
         if let Err(error) =
@@ -119,7 +120,7 @@ impl JournalParser<'_> {
             }
             "kubectl" | "k" => self.parse_kubectl(argument, rest),
             _ if line.starts_with("request(") => {
-                let request @ Action::Request(_) = action(line, lang)? else {
+                let request @ Action::Request(_) = parse_action(line, lang)? else {
                     return Err(GradingMessage::InvalidLine.text(lang).to_owned());
                 };
                 self.push(request, Vec::new());
@@ -152,12 +153,14 @@ impl JournalParser<'_> {
         // `-f` can read only the files provided to the learner.
         let read_provided = |name: &str| {
             let path = exercise.given.iter().find(|path| path.rsplit('/').next() == Some(name));
-            path.and_then(|path| exercise.asset(path)).map(str::to_owned).ok_or(ReadError::NotFound)
+            path.and_then(|path| exercise.read_asset(path))
+                .map(str::to_owned)
+                .ok_or(ReadError::NotFound)
         };
         let (action, objects) = action_with_objects(&step, FILE, &read_provided, lang)?;
         if let Action::Kubectl(kubectl) = &action {
             kubectl
-                .invocation()
+                .parse_invocation()
                 .map_err(|error| error.lines().next().unwrap_or_default().to_owned())?;
         }
         self.push(action, objects);
@@ -166,7 +169,7 @@ impl JournalParser<'_> {
 
     fn push(&mut self, action: Action, objects: Vec<crate::api::Object>) {
         // The learner's changes are compared with the state when the incident opened.
-        let opening = self.exercise.incident.as_ref().map_or(SimTime::ZERO, Incident::opening);
+        let opening = self.exercise.incident.as_ref().map_or(SimTime::ZERO, Incident::start_time);
         self.clock = self.clock.max(opening + Span::nanos(1));
         let (at, action) = (self.clock, Spanned::bare(action));
         self.steps.push(PlannedStep { at, action, objects, note: String::new() });
@@ -250,15 +253,16 @@ pub(super) fn failed_commands(exercise: &Exercise, work: &Submission, lang: Lang
     let Ok(mut run) = grading::start_run(plan.into(), None) else { return Vec::new() };
     run.finish();
     let facts = Run::seen(&run).into_iter().flat_map(|observation| observation.facts.iter());
-    let failed = facts.filter(|(_, fact)| fact.at > incident.opening()).filter_map(|(_, fact)| {
-        let FactKind::Noted(Note::Kubectl { command, outcome: Some(Err(error)) }) = &fact.what
-        else {
-            return None;
-        };
-        Some(
-            GradingMessage::CommandFails
-                .fill(lang, &[("command", command.as_str()), ("why", error.as_str())]),
-        )
-    });
+    let failed =
+        facts.filter(|(_, fact)| fact.at > incident.start_time()).filter_map(|(_, fact)| {
+            let FactKind::Noted(Note::Kubectl { command, outcome: Some(Err(error)) }) = &fact.what
+            else {
+                return None;
+            };
+            Some(
+                GradingMessage::CommandFails
+                    .fill(lang, &[("command", command.as_str()), ("why", error.as_str())]),
+            )
+        });
     failed.collect()
 }

@@ -5,7 +5,7 @@ use crate::scenario::Loaded;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::source::Sources;
 use crate::scenario::syntax_tree::{SyntaxNode, Value};
-use crate::texts::fold;
+use crate::texts::fold_case_and_diacritics;
 
 use super::ron_loader::RonLoader;
 
@@ -17,9 +17,9 @@ pub use crate::aliases::learner_answers::*;
 pub enum LearnerAnswer {
     /// Not answered yet.
     Hole,
-    /// A number; times in seconds.
+    /// A numeric answer. Times are in seconds.
     Number(f64),
-    /// A word.
+    /// A text answer.
     Text(String),
     /// An ordered list of words.
     List(Vec<String>),
@@ -38,7 +38,7 @@ impl LearnerAnswer {
 
     /// Whether the answer equals `text`, ignoring case and diacritics.
     pub fn is(&self, text: &str) -> bool {
-        fold(self.shown().trim()) == fold(text.trim())
+        fold_case_and_diacritics(self.shown().trim()) == fold_case_and_diacritics(text.trim())
     }
 }
 

@@ -39,7 +39,7 @@ pub enum ProgramRole {
     Scorer(Scorer),
 }
 
-/// A controller of pods without an owner.
+/// The configuration for a learner's program that acts as a controller for pods without an owner.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "Controller")]
 pub struct ControllerRole {
@@ -55,10 +55,10 @@ pub struct ControllerRole {
     pub from: Duration,
 }
 
-/// A plugin of the scheduler.
+/// The configuration for a learner's program that acts as a scheduler scoring plugin.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Scorer {
-    /// The manifest of a pod, with `NAME`, `NODE`, `CPU` and `MEMORY`.
+    /// The pod manifest template, with the placeholders `NAME`, `NODE`, `CPU` and `MEMORY`.
     pub pod: String,
     /// The pods, in arrival order.
     pub pods: Vec<PodArrival>,

@@ -225,7 +225,7 @@ pub fn parse(name: &str, text: &str) -> Loaded<LearnerProgress> {
     let file = reading.files.get(id).cloned();
     let progress = tree.zip(file).and_then(|(tree, file)| {
         if let Some(later) = NewerFormatVersion::from_tree(&tree, VERSION) {
-            reading.diagnostics.push(later.error(&codes::PROGRESS_VERSION, id));
+            reading.diagnostics.push(later.to_diagnostic(&codes::PROGRESS_VERSION, id));
             return None;
         }
         let parsed = parse_progress(&tree, &file);

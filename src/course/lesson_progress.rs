@@ -16,14 +16,14 @@ use super::ron_loader::RonLoader;
 pub enum AnswerOutcome {
     /// The learner answered a prediction that has no correct option.
     Made,
-    /// Wrong.
+    /// The answer was incorrect.
     Wrong,
-    /// Right.
+    /// The answer was correct.
     Right,
 }
 
 impl AnswerOutcome {
-    /// The outcome of an answer.
+    /// Returns `Right` or `Wrong`, depending on `is_right`.
     pub fn of(is_right: bool) -> AnswerOutcome {
         if is_right { AnswerOutcome::Right } else { AnswerOutcome::Wrong }
     }
@@ -42,7 +42,7 @@ impl AnswerOutcome {
 pub struct ChapterRecord {
     /// The step at which the learner stopped, from 0.
     pub step: usize,
-    /// The furthest step.
+    /// The index of the furthest step that the learner has reached.
     pub reached: usize,
     /// Whether the learner reached the end of the chapter.
     pub is_read: bool,

@@ -7,7 +7,7 @@ use crate::kernel::SimTime;
 use crate::scenario::scalar_types::Duration;
 use crate::texts::Lang;
 
-use super::chapter::{FrontMatter, ScenarioBookmark, parse, source, strip_front_matter};
+use super::chapter::{FrontMatter, ScenarioBookmark, chapter_source, parse, strip_front_matter};
 use super::chapter_pieces::{ChapterPiece, split_chapter, strip_checkbox};
 use super::markdown_to_blocks::{TextBlock, blocks_with_code as blocks};
 use super::quiz::{self, Quiz};
@@ -47,8 +47,8 @@ pub enum LessonStep {
     /// A prediction made before a run.
     Predict(Prediction),
     /// Plays part of a run, then shows a passage.
-    WatchStep(WatchStep),
-    /// Commands to try.
+    Watch(WatchStep),
+    /// A step that suggests kubectl commands for the learner to run.
     Kubectl(CommandsStep),
     /// An exercise, by its id.
     Exercise(String),
@@ -86,7 +86,7 @@ pub struct WatchStep {
 /// Commands for the kubectl prompt.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CommandsStep {
-    /// The scenario, and a bookmark or a time.
+    /// The scenario and the bookmark or time at which the commands are run.
     pub moment: ScenarioBookmark,
     pub lines: Vec<String>,
     /// The paragraph that introduces the commands.
@@ -99,7 +99,7 @@ pub struct CommandsStep {
 
 impl Lesson {
     /// The last manifest called `name` among the first `shown_count`, or else a later one.
-    pub fn manifest(&self, name: &str, shown_count: usize) -> Option<&str> {
+    pub fn find_manifest(&self, name: &str, shown_count: usize) -> Option<&str> {
         let name = name.strip_prefix("./").unwrap_or(name);
         let (before, after) = self.manifests.split_at(shown_count.min(self.manifests.len()));
         let found = before.iter().rev().chain(after).find(|(file_name, _)| file_name == name);
@@ -111,7 +111,7 @@ impl Lesson {
 ///
 /// Errors: the chapter or its quiz cannot be parsed.
 pub fn load_lesson(id: &str, lang: Lang) -> Option<Result<Lesson, String>> {
-    let (path, text, text_lang) = source(id, lang)?;
+    let (path, text, text_lang) = chapter_source(id, lang)?;
     let loaded = parse(&path, text);
     let Some(chapter) = &loaded.value else { return Some(Err(errors(&loaded, lang))) };
     let questions = match quiz::localized_quiz(id, lang) {
@@ -125,7 +125,7 @@ pub fn load_lesson(id: &str, lang: Lang) -> Option<Result<Lesson, String>> {
 }
 
 pub fn prediction_names(id: &str) -> Vec<String> {
-    let text = source(id, Lang::Tr).map_or("", |(_, text, _)| text);
+    let text = chapter_source(id, Lang::Tr).map_or("", |(_, text, _)| text);
     let name =
         |piece| if let ChapterPiece::Prediction(name, _) = piece { Some(name) } else { None };
     split_chapter(strip_front_matter(text), 0).into_iter().filter_map(name).collect()
@@ -188,7 +188,7 @@ impl LessonBuilder {
             }
             ChapterPiece::Moment(Ok(moment)) => {
                 let (watch, more) = watch_with_passage(moment, None, rest.pop_if(is_text));
-                self.push(LessonStep::WatchStep(watch));
+                self.push(LessonStep::Watch(watch));
                 self.add_blocks(more);
             }
             ChapterPiece::Prediction(name, text) => {
@@ -196,7 +196,7 @@ impl LessonBuilder {
             }
             ChapterPiece::Stage(name) => {
                 if let Some(watch) = watch_for_stage(&self.lesson.front_matter.id, &name, false) {
-                    self.push(LessonStep::WatchStep(watch));
+                    self.push(LessonStep::Watch(watch));
                 }
             }
             ChapterPiece::Kubectl(moment, lines) => self.add_kubectl_step(moment, lines, rest),
@@ -242,8 +242,9 @@ impl LessonBuilder {
         let ahead =
             rest.iter().rev().take_while(|piece| !matches!(piece, ChapterPiece::Prediction(..)));
         let staged = ahead.clone().position(|piece| matches!(piece, ChapterPiece::Stage(_)));
-        let narrated =
-            ahead.clone().find_map(|piece| moment_in(piece).map(|moment| moment.scenario.clone()));
+        let narrated = ahead
+            .clone()
+            .find_map(|piece| piece_bookmark(piece).map(|moment| moment.scenario.clone()));
         let front_matter = &self.lesson.front_matter;
         let staged = staged.and_then(|index| {
             let ChapterPiece::Stage(name) = rest.remove(rest.len() - 1 - index) else {
@@ -259,20 +260,20 @@ impl LessonBuilder {
             return;
         };
         for index in passages_during_run(rest, &last.scenario) {
-            let Some(moment) = rest.get(index).and_then(moment_in).cloned() else { continue };
+            let Some(moment) = rest.get(index).and_then(piece_bookmark).cloned() else { continue };
             let text = index
                 .checked_sub(1)
                 .and_then(|next| rest.get_mut(next))
                 .filter(|piece| matches!(piece, ChapterPiece::Text(_)));
             let text = text.map(|text| std::mem::replace(text, ChapterPiece::AnswerEnds));
             let (watch, more) = watch_with_passage(moment, last.from, text);
-            self.push(LessonStep::WatchStep(watch));
+            self.push(LessonStep::Watch(watch));
             self.add_blocks(more);
             // Replace the consumed passage with a no-op.
             rest[index] = ChapterPiece::AnswerEnds;
         }
         last.answers = Some(pending);
-        self.push(LessonStep::WatchStep(last));
+        self.push(LessonStep::Watch(last));
     }
 
     /// The paragraphs around the commands are shown in the prompt, beside their output.
@@ -286,7 +287,7 @@ impl LessonBuilder {
         let mut before = self.text.pop_if(is_paragraph);
         if before.is_none()
             && !self.has_text()
-            && let Some(LessonStep::WatchStep(watch)) = self.lesson.steps.last_mut()
+            && let Some(LessonStep::Watch(watch)) = self.lesson.steps.last_mut()
             && watch.passage.len() > 1
         {
             before = watch.passage.pop_if(is_paragraph);
@@ -323,7 +324,7 @@ fn is_text(piece: &mut ChapterPiece) -> bool {
     matches!(piece, ChapterPiece::Text(_))
 }
 
-fn moment_in(piece: &ChapterPiece) -> Option<&ScenarioBookmark> {
+fn piece_bookmark(piece: &ChapterPiece) -> Option<&ScenarioBookmark> {
     if let ChapterPiece::Moment(Ok(moment)) = piece { Some(moment) } else { None }
 }
 
@@ -335,11 +336,11 @@ fn passages_during_run(rest: &[ChapterPiece], scenario: &str) -> Vec<usize> {
         headings += usize::from(matches!(piece, ChapterPiece::Heading(_)));
         is_answer = (is_answer || *piece == ChapterPiece::AnswerBegins)
             && *piece != ChapterPiece::AnswerEnds;
-        let is_other = moment_in(piece).is_some_and(|moment| moment.scenario != scenario);
+        let is_other = piece_bookmark(piece).is_some_and(|moment| moment.scenario != scenario);
         if headings > 1 || is_other || matches!(piece, ChapterPiece::Prediction(..)) {
             break;
         }
-        if moment_in(piece).is_some() {
+        if piece_bookmark(piece).is_some() {
             found.push(index);
             ends_in_answer = is_answer;
         }
@@ -410,7 +411,7 @@ fn watch_for_stage(chapter: &str, name: &str, is_result: bool) -> Option<WatchSt
 mod tests {
     use super::*;
 
-    fn outline(body: &str) -> Vec<String> {
+    fn describe_steps(body: &str) -> Vec<String> {
         let text = format!("<!-- ders (id: \"99-x\", title: \"X\", minutes: 1) -->\n# X\n{body}");
         let front_matter = parse("x.md", &text).value.expect("a chapter").head;
         let line = |step: &LessonStep| match step {
@@ -418,10 +419,10 @@ mod tests {
             LessonStep::Predict(prediction) => {
                 format!("predict {:?} {:?}", prediction.options, prediction.correct)
             }
-            LessonStep::WatchStep(watch) if watch.answers.is_some() => {
+            LessonStep::Watch(watch) if watch.answers.is_some() => {
                 format!("result {}", watch.scenario)
             }
-            LessonStep::WatchStep(watch) => format!("watch {:?}", watch.passage),
+            LessonStep::Watch(watch) => format!("watch {:?}", watch.passage),
             LessonStep::Kubectl(commands) => {
                 format!("kubectl {} {:?} {:?}", commands.before, commands.lines, commands.after)
             }
@@ -454,11 +455,11 @@ mod tests {
             "exercise 99-a",
             "end",
         ];
-        assert_eq!(outline(body), expected);
+        assert_eq!(describe_steps(body), expected);
     }
 
     #[test]
     fn unclosed_directive_keeps_the_following_text() {
-        assert_eq!(outline("{{#manifest a.yaml}}\nA\n"), ["read Text(\"A\")", "end"]);
+        assert_eq!(describe_steps("{{#manifest a.yaml}}\nA\n"), ["read Text(\"A\")", "end"]);
     }
 }

@@ -85,7 +85,7 @@ pub mod topic_to_run_table;
 pub use crate::aliases::course::*;
 
 pub use chapter::{Chapter, chapter};
-pub use exercise_attempt::{ExerciseAttempt, GradedRun, attempt};
+pub use exercise_attempt::{ExerciseAttempt, GradedRun, grade_attempt};
 pub use exercise_schema::{Exercise, exercise};
 pub use grading::{
     CheckResult, GradeReport, Submission, grade_extra_seeds, grade_submission, load_submission,

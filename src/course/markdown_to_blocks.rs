@@ -23,17 +23,17 @@ pub enum TextBlock {
     Quiz(String),
 }
 
-/// The blocks of a text with directives.
-pub(super) fn blocks(text: &str) -> Vec<TextBlock> {
-    convert(text, "")
+/// Converts Markdown that may contain directives to text blocks.
+pub(super) fn parse_blocks(text: &str) -> Vec<TextBlock> {
+    convert_to_blocks(text, "")
 }
 
 /// Like `blocks`, but keeps the backticks around inline code so that a renderer can style it.
 pub(super) fn blocks_with_code(text: &str) -> Vec<TextBlock> {
-    convert(text, "`")
+    convert_to_blocks(text, "`")
 }
 
-fn convert(text: &str, code_mark: &'static str) -> Vec<TextBlock> {
+fn convert_to_blocks(text: &str, code_mark: &'static str) -> Vec<TextBlock> {
     let markdown = |text: &str| parse_markdown(text, code_mark);
     let (mut blocks, mut rest) = (Vec::new(), String::new());
     for line in text.split_inclusive('\n') {

@@ -84,7 +84,7 @@ impl ObjectFields {
         ObjectFields { kind: object.kind(), key: object.key(), values }
     }
 
-    /// `deployment/web`, `role/shop/reader`.
+    /// Returns the object's display name, such as `deployment/web` or `role/shop/reader`.
     pub(super) fn name(&self) -> String {
         crate::narration::fact_sentence::object_name(self.kind, &self.key)
     }

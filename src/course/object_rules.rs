@@ -82,7 +82,7 @@ pub struct FieldRequirement {
 
 /// The state against which rules are evaluated.
 #[derive(Debug)]
-pub(super) struct Evidence {
+pub(super) struct RuleInputs {
     /// The starter objects, or the cluster's objects when the incident opened.
     pub(super) before: Vec<ObjectFields>,
     /// The learner's objects, or those of the cluster at the end.
@@ -99,8 +99,8 @@ impl ObjectRule {
     }
 
     /// Describes the violation (possibly as an empty string), or returns `None` if the rule holds.
-    pub(super) fn violation(&self, evidence: &Evidence, lang: Lang) -> Option<String> {
-        let Evidence { before, after, run } = evidence;
+    pub(super) fn find_violation(&self, evidence: &RuleInputs, lang: Lang) -> Option<String> {
+        let RuleInputs { before, after, run } = evidence;
         let fits = |object: &ObjectFields, patterns: &[String]| {
             patterns.iter().any(|pattern| object.matches(pattern))
         };
@@ -108,7 +108,7 @@ impl ObjectRule {
             ObjectRule::Same(rule) => rule.find_change(evidence, true, lang),
             ObjectRule::Only(rule) => rule.find_change(evidence, rule.paths.is_empty(), lang),
             ObjectRule::Absent(rule) => rule.find_present(after, lang),
-            ObjectRule::Has(rule) => rule.violation(after, lang),
+            ObjectRule::Has(rule) => rule.find_violation(after, lang),
             ObjectRule::AddsOnly(patterns) => {
                 let new = after.iter().find(|object| {
                     !fits(object, patterns) && find_same_object(object, before).is_none()
@@ -126,13 +126,17 @@ impl ObjectRule {
                 (!is_satisfied)
                     .then(|| crate::narration::observed_values::describe_observed(&observed, lang))
             }
-            ObjectRule::All(rules) => rules.iter().find_map(|rule| rule.violation(evidence, lang)),
+            ObjectRule::All(rules) => {
+                rules.iter().find_map(|rule| rule.find_violation(evidence, lang))
+            }
             ObjectRule::Any(rules) => {
                 let all: Option<Vec<String>> =
-                    rules.iter().map(|rule| rule.violation(evidence, lang)).collect();
+                    rules.iter().map(|rule| rule.find_violation(evidence, lang)).collect();
                 Some(all?.into_iter().next().unwrap_or_default())
             }
-            ObjectRule::Not(rule) => rule.violation(evidence, lang).is_none().then(String::new),
+            ObjectRule::Not(rule) => {
+                rule.find_violation(evidence, lang).is_none().then(String::new)
+            }
         }
     }
 }
@@ -178,7 +182,7 @@ impl FieldSelection {
     }
 
     /// Finds a change in the selected fields if `in_named`, otherwise in the remaining fields.
-    fn find_change(&self, evidence: &Evidence, in_named: bool, lang: Lang) -> Option<String> {
+    fn find_change(&self, evidence: &RuleInputs, in_named: bool, lang: Lang) -> Option<String> {
         let mut selected =
             evidence.before.iter().filter(|object| object.matches(&self.of)).peekable();
         // A misspelled name must not make the rule pass trivially.
@@ -209,7 +213,7 @@ impl FieldSelection {
 }
 
 impl FieldRequirement {
-    fn violation(&self, objects: &[ObjectFields], lang: Lang) -> Option<String> {
+    fn find_violation(&self, objects: &[ObjectFields], lang: Lang) -> Option<String> {
         let is_less_or_equal = |low: &Value, high: &Value| {
             parse_quantity(low).zip(parse_quantity(high)).is_some_and(|(low, high)| low <= high)
         };

@@ -14,7 +14,7 @@ use crate::scenario::source::Sources as _;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::{Overrides, load};
 use crate::texts::course::CourseMessage;
-use crate::texts::{Key as _, Lang, decimal, fold};
+use crate::texts::{Key as _, Lang, fold_case_and_diacritics, localize_decimal};
 
 use super::exercise_schema::{
     EventCountQuery, Exercise, ExerciseQuestion, ExpectedAnswer, Tolerance,
@@ -55,7 +55,7 @@ pub(super) fn grade_answers(
 /// with a common prefix are usually related.
 pub fn shuffled_options(right: &[String]) -> Vec<String> {
     let mut offered = right.to_vec();
-    offered.sort_by_key(|word| fold(word).chars().rev().collect::<String>());
+    offered.sort_by_key(|word| fold_case_and_diacritics(word).chars().rev().collect::<String>());
     offered
 }
 
@@ -67,7 +67,7 @@ fn grade_answer(
     let is_correct = is_within_tolerance(answer, &truth.value, question.tolerance);
     let with_unit = |value: &LearnerAnswer| {
         let number = match value {
-            LearnerAnswer::Number(number) => decimal(lang, &format_number(*number)),
+            LearnerAnswer::Number(number) => localize_decimal(lang, &format_number(*number)),
             LearnerAnswer::Hole | LearnerAnswer::Text(_) | LearnerAnswer::List(_) => value.shown(),
         };
         format!("{number} {}", question.unit).trim().to_owned()

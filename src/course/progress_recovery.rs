@@ -113,7 +113,7 @@ mod tests {
     use super::super::learner_progress::ExerciseState;
     use super::*;
 
-    /// Three records: done, tried, skipped.
+    /// Builds a progress file with one solved, one attempted and one skipped exercise.
     fn sample_file() -> String {
         let mut progress = LearnerProgress::default();
         for (id, state, attempts) in [
@@ -128,13 +128,13 @@ mod tests {
         progress.to_text()
     }
 
-    fn states(text: &str) -> Vec<(String, ExerciseState)> {
+    fn recovered_states(text: &str) -> Vec<(String, ExerciseState)> {
         let found = recover("p", text.as_bytes()).progress.exercises;
         found.into_iter().map(|(id, record)| (id, record.state)).collect()
     }
 
     fn states_without(missing: &[&str]) -> Vec<(String, ExerciseState)> {
-        let all = states(&sample_file());
+        let all = recovered_states(&sample_file());
         assert_eq!(all.len(), 3);
         all.into_iter().filter(|(id, _)| !missing.contains(&id.as_str())).collect()
     }
@@ -158,7 +158,7 @@ mod tests {
         for (right, corrupted, lost) in rows {
             let broken = text.replacen(right, corrupted, 1);
             assert!(parse("p", &broken).value.is_none(), "{corrupted}");
-            assert_eq!(states(&broken), states_without(lost), "{corrupted}");
+            assert_eq!(recovered_states(&broken), states_without(lost), "{corrupted}");
             assert_eq!(recover("p", broken.as_bytes()).lost, lost, "{corrupted}");
         }
     }
@@ -186,7 +186,7 @@ mod tests {
         }
         assert_eq!(max, 3);
         let offset = text.find("\"b-2\"").unwrap_or_default();
-        assert_eq!(states(&text[offset..]), states_without(&["a-1"]));
+        assert_eq!(recovered_states(&text[offset..]), states_without(&["a-1"]));
     }
 
     #[test]
@@ -207,6 +207,6 @@ mod tests {
     fn duplicate_records_keep_the_most_progress() {
         let both =
             "(version: 1, exercises: {\"a\": (state: done), \"a\": (state: tried, attempts: 9)})";
-        assert_eq!(states(both), [("a".to_owned(), ExerciseState::Done)]);
+        assert_eq!(recovered_states(both), [("a".to_owned(), ExerciseState::Done)]);
     }
 }

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::scenario::Loaded;
-use crate::texts::{Lang, decimal, fold};
+use crate::texts::{Lang, fold_case_and_diacritics, localize_decimal};
 
 use super::{embedded_assets, ron_loader};
 
@@ -28,7 +28,7 @@ pub struct Quiz {
 pub enum QuizKind {
     /// One or more choices from a list of options.
     Choice(MultipleChoice),
-    /// The right order.
+    /// A list of items that the learner must put in this order.
     Order(Vec<String>),
     /// A number.
     Number(NumericAnswer),
@@ -44,7 +44,7 @@ pub struct MultipleChoice {
     pub options: Vec<QuizOption>,
 }
 
-/// An option.
+/// One option of a multiple-choice question.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "Opt")]
 pub struct QuizOption {
@@ -76,7 +76,8 @@ impl QuizKind {
     /// Whether `answer` is correct. It is a number, or a comma-separated list of words or 1-based option
     /// numbers.
     pub fn is_right(&self, answer: &str) -> bool {
-        let parts: Vec<String> = answer.split(',').map(|part| fold(part.trim())).collect();
+        let parts: Vec<String> =
+            answer.split(',').map(|part| fold_case_and_diacritics(part.trim())).collect();
         match self {
             QuizKind::Choice(choice) => {
                 let right = choice.options.iter().enumerate().filter(|(_, option)| option.right);
@@ -88,16 +89,16 @@ impl QuizKind {
             QuizKind::Order(words) => {
                 // An item may itself contain a comma.
                 let steps = words.iter().flat_map(|word| word.split(','));
-                steps.map(|part| fold(part.trim())).collect::<Vec<_>>() == parts
+                steps.map(|part| fold_case_and_diacritics(part.trim())).collect::<Vec<_>>() == parts
             }
             QuizKind::Number(number) => {
                 let submitted = answer.trim().replace(',', ".").parse::<f64>();
                 submitted
                     .is_ok_and(|submitted| (submitted - number.is).abs() <= number.tolerance + 1e-9)
             }
-            QuizKind::Short(accepted) => {
-                accepted.iter().any(|word| fold(word.trim()) == fold(answer.trim()))
-            }
+            QuizKind::Short(accepted) => accepted.iter().any(|word| {
+                fold_case_and_diacritics(word.trim()) == fold_case_and_diacritics(answer.trim())
+            }),
         }
     }
 }
@@ -131,7 +132,7 @@ impl Quiz {
         self.kind.is_right(&answer.split(',').map(word).collect::<Vec<_>>().join(","))
     }
 
-    /// The notes on the wrong options of an answer.
+    /// Returns the feedback for each incorrect option that the learner chose.
     pub fn notes(&self, answer: &str) -> Vec<&str> {
         let QuizKind::Choice(choice) = &self.kind else { return Vec::new() };
         let chosen = answer.split(',').filter_map(|part| part.trim().parse::<usize>().ok());
@@ -149,7 +150,7 @@ impl Quiz {
             }
             QuizKind::Order(right) => right.join(" → "),
             QuizKind::Number(number) => {
-                let value = decimal(lang, &number.is.to_string());
+                let value = localize_decimal(lang, &number.is.to_string());
                 format!("{value} {}", number.unit).trim().to_owned()
             }
             QuizKind::Short(accepted) => accepted.first().cloned().unwrap_or_default(),
@@ -162,7 +163,7 @@ pub fn parse(name: &str, text: &str) -> Loaded<Vec<Quiz>> {
     ron_loader::from_str(name, text, "quiz")
 }
 
-/// The questions of a chapter, by the number at the beginning of its id.
+/// Loads the quiz questions of a chapter, using the number at the start of the chapter ID.
 pub fn chapter_quiz(id: &str) -> Option<Loaded<Vec<Quiz>>> {
     localized_quiz(id, Lang::Tr)
 }

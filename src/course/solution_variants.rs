@@ -1,5 +1,5 @@
-//! Variants of an exercise's solution: a near miss must fail, and another correct solution must
-//! pass.
+//! Checks variants of an exercise's solution: almost-correct variants must fail, and alternative correct
+//! solutions must pass.
 
 use serde::Deserialize;
 
@@ -47,7 +47,7 @@ impl Variant {
     /// The learner's files in this variant.
     ///
     /// Errors: the variant refers to a missing file or text, so its failure would prove nothing.
-    fn texts(&self, exercise: &Exercise, lang: Lang) -> Result<Vec<String>, String> {
+    fn file_contents(&self, exercise: &Exercise, lang: Lang) -> Result<Vec<String>, String> {
         let no_file = |file: &str| GradingMessage::NoSuchFile.fill(lang, &[("file", file)]);
         let (mut texts, names) =
             (exercise.reference_texts(!self.start), exercise.learner_file_names());
@@ -55,7 +55,8 @@ impl Variant {
             names.iter().position(|name| name == target).ok_or_else(|| no_file(target))
         };
         let chosen = self.of.as_ref().map(index_of).transpose()?;
-        let file = self.file.as_ref().map(|file| exercise.asset(file).ok_or_else(|| no_file(file)));
+        let file =
+            self.file.as_ref().map(|file| exercise.read_asset(file).ok_or_else(|| no_file(file)));
         let replacement = file.transpose()?.or(self.text.as_deref());
         if let Some((replacement, text)) = replacement.zip(texts.get_mut(chosen.unwrap_or(0))) {
             replacement.clone_into(text);
@@ -91,7 +92,7 @@ impl Variant {
         {
             Some(old_answer) => load_embedded(exercise, old_answer),
             None => {
-                let disk = exercise.workspace_with(self.texts(exercise, lang)?);
+                let disk = exercise.workspace_with(self.file_contents(exercise, lang)?);
                 load_submission(
                     exercise,
                     &exercise.desk_file(),
@@ -208,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn reports_passing_near_miss_failing_solution_and_invalid_edit() {
+    fn variant_check_reports_unexpected_results_and_invalid_edits() {
         let mut sample = load_exercise("02-a-kendi-kumen");
         assert_eq!(check_variants(&sample, 1, Lang::Tr), Vec::<String>::new());
         std::mem::swap(&mut sample.almost, &mut sample.also_right);
@@ -220,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn reports_an_overly_wide_tolerance() {
+    fn tolerance_check_rejects_a_100_percent_tolerance() {
         let mut sample = load_exercise("05-b-olay-kayboldu");
         let solution = load_embedded(&sample, "solution.ron").value.expect("a solution");
         assert_eq!(check_tolerances(&sample, &solution, Lang::Tr), Vec::<String>::new());

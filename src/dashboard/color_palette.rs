@@ -80,13 +80,13 @@ const COLOURS: [[(u32, u8); 4]; TINT_COUNT] = [
     [(0x5c_4420, 58), (0xe9_d8bd, 180), (0x5c_4421, 58), (0xaa_5500, 3)], // Gone
 ];
 
-/// For a dark background.
+/// The palette for a dark background.
 pub(super) const DARK: Palette = Palette::from_column(0);
-/// For a light background.
+/// The palette for a light background.
 pub(super) const LIGHT: Palette = Palette::from_column(1);
-/// For a black background.
+/// The palette for a black background.
 pub(super) const BLACK: Palette = Palette::from_column(2);
-/// For terminals with sixteen colours.
+/// The palette for terminals with sixteen colours.
 pub(super) const SIXTEEN: Palette = Palette { frames: true, ..Palette::from_column(3) };
 
 impl Palette {
@@ -128,7 +128,7 @@ impl Palette {
     }
 }
 
-/// Assumes the 16 colours' typical RGB values.
+/// Returns the closest of the 16 ANSI colours, assuming their typical RGB values.
 fn nearest_ansi_colour(index: u8) -> u8 {
     const ANSI_COLOURS: [(u8, (u8, u8, u8)); 11] = [
         (0, (0, 0, 0)),

@@ -5,7 +5,7 @@
 //! same meaning in every view.
 
 use crate::texts::dashboard::command_labels as words;
-use crate::texts::{LocalizedText, fold};
+use crate::texts::{LocalizedText, fold_case_and_diacritics};
 
 use super::key_press::{Key, KeyPress};
 
@@ -138,7 +138,7 @@ pub struct KeyBinding {
     pub bar: Option<LocalizedText>,
 }
 
-const fn bind(
+const fn make_binding(
     command: Command,
     keys: &'static [KeyPress],
     (name, help): (LocalizedText, LocalizedText),
@@ -147,7 +147,7 @@ const fn bind(
     KeyBinding { command, keys, name, help, bar }
 }
 
-const fn key(key: Key) -> KeyPress {
+const fn unmodified_key(key: Key) -> KeyPress {
     KeyPress::of(key)
 }
 
@@ -158,58 +158,58 @@ const fn char_key(ch: char) -> KeyPress {
 /// The bindings of all commands except views, in help page and key bar order.
 #[rustfmt::skip]
 pub const BINDINGS: &[KeyBinding] = &[
-    bind(Command::Play, &[char_key(' ')], words::PLAY, Some(words::PLAY_BAR)),
-    bind(Command::Forward, &[key(Key::Right), char_key('.')], words::FORWARD, Some(words::STEP_BAR)),
-    bind(Command::Back, &[key(Key::Left), char_key(',')], words::BACK, None),
-    bind(Command::NextFact, &[KeyPress::shift(Key::Right), char_key('>')], words::NEXT_FACT, Some(words::FACT_BAR)),
-    bind(Command::PreviousFact, &[KeyPress::shift(Key::Left), char_key('<')], words::PREVIOUS_FACT, None),
-    bind(Command::Goto, &[char_key('g')], words::GOTO, Some(words::GOTO_BAR)),
-    bind(Command::Why, &[char_key('w')], words::WHY, Some(words::WHY_BAR)),
-    bind(Command::Fork, &[char_key('c')], words::FORK, Some(words::FORK_BAR)),
-    bind(Command::Compare, &[char_key('f')], words::COMPARE, Some(words::COMPARE_BAR)),
-    bind(Command::Menu, &[char_key('m')], words::MENU, Some(words::MENU_BAR)),
-    bind(Command::Panel, &[key(Key::Tab)], words::PANEL, Some(words::PANEL_BAR)),
-    bind(Command::List, &[char_key('t')], words::LIST, Some(words::LIST_BAR)),
-    bind(Command::Layer, &[char_key('o')], words::LAYER, Some(words::LAYER_BAR)),
-    bind(Command::Up, &[key(Key::Up), char_key('k')], words::UP, None),
-    bind(Command::Down, &[key(Key::Down), char_key('j')], words::DOWN, None),
-    bind(Command::In, &[key(Key::Enter)], words::IN, Some(words::IN_BAR)),
-    bind(Command::Out, &[key(Key::Esc)], words::OUT, Some(words::OUT_BAR)),
-    bind(Command::Filter, &[char_key('/')], words::FILTER, Some(words::FILTER_BAR)),
-    bind(Command::Marks, &[char_key('B')], words::MARKS, Some(words::MARKS_BAR)),
-    bind(Command::Mark, &[char_key('b')], words::MARK, None),
-    bind(Command::Later, &[key(Key::PageDown)], words::LATER, None),
-    bind(Command::Earlier, &[key(Key::PageUp)], words::EARLIER, None),
-    bind(Command::Begin, &[key(Key::Home)], words::BEGIN, None),
-    bind(Command::End, &[key(Key::End)], words::END, None),
-    bind(Command::Faster, &[char_key('+')], words::FASTER, None),
-    bind(Command::Slower, &[char_key('-')], words::SLOWER, None),
-    bind(Command::NextMatch, &[char_key('n')], words::NEXT_MATCH, None),
-    bind(Command::PreviousMatch, &[char_key('N')], words::PREVIOUS_MATCH, None),
-    bind(Command::Details, &[char_key('d')], words::DETAILS, None),
-    bind(Command::Raw, &[char_key('y')], words::RAW, None),
-    bind(Command::LastView, &[char_key('0')], words::LAST_VIEW, None),
-    bind(Command::Palette, &[char_key(':'), KeyPress::ctrl('p')], words::PALETTE, Some(words::PALETTE_BAR)),
-    bind(Command::Kubectl, &[char_key('K')], words::KUBECTL, Some(words::KUBECTL_BAR)),
-    bind(Command::Branches, &[char_key('v')], words::BRANCHES, None),
-    bind(Command::Seeds, &[], words::SEEDS, None),
-    bind(Command::Save, &[], words::SAVE, None),
-    bind(Command::Lessons, &[], words::LESSONS, None),
-    bind(Command::Theme, &[], words::THEME, None),
-    bind(Command::Ascii, &[], words::ASCII, None),
-    bind(Command::Motion, &[], words::MOTION, None),
-    bind(Command::Projector, &[], words::PROJECTOR, None),
-    bind(Command::Language, &[char_key('L')], words::LANGUAGE, None),
-    bind(Command::Serve, &[], words::SERVE, None),
-    bind(Command::StopServing, &[], words::STOP_SERVING, None),
-    bind(Command::Hint, &[char_key('h')], words::HINT, Some(words::HINT_BAR)),
-    bind(Command::Exercises, &[char_key('l')], words::EXERCISES, Some(words::EXERCISES_BAR)),
-    bind(Command::Edit, &[char_key('e')], words::EDIT, None),
-    bind(Command::Again, &[char_key('r')], words::AGAIN, None),
-    bind(Command::Solution, &[char_key('s')], words::SOLUTION, None),
-    bind(Command::Skip, &[char_key('x')], words::SKIP, None),
-    bind(Command::Help, &[char_key('?')], words::HELP, None),
-    bind(Command::Quit, &[char_key('q')], words::QUIT, Some(words::QUIT_BAR)),
+    make_binding(Command::Play, &[char_key(' ')], words::PLAY, Some(words::PLAY_BAR)),
+    make_binding(Command::Forward, &[unmodified_key(Key::Right), char_key('.')], words::FORWARD, Some(words::STEP_BAR)),
+    make_binding(Command::Back, &[unmodified_key(Key::Left), char_key(',')], words::BACK, None),
+    make_binding(Command::NextFact, &[KeyPress::shift(Key::Right), char_key('>')], words::NEXT_FACT, Some(words::FACT_BAR)),
+    make_binding(Command::PreviousFact, &[KeyPress::shift(Key::Left), char_key('<')], words::PREVIOUS_FACT, None),
+    make_binding(Command::Goto, &[char_key('g')], words::GOTO, Some(words::GOTO_BAR)),
+    make_binding(Command::Why, &[char_key('w')], words::WHY, Some(words::WHY_BAR)),
+    make_binding(Command::Fork, &[char_key('c')], words::FORK, Some(words::FORK_BAR)),
+    make_binding(Command::Compare, &[char_key('f')], words::COMPARE, Some(words::COMPARE_BAR)),
+    make_binding(Command::Menu, &[char_key('m')], words::MENU, Some(words::MENU_BAR)),
+    make_binding(Command::Panel, &[unmodified_key(Key::Tab)], words::PANEL, Some(words::PANEL_BAR)),
+    make_binding(Command::List, &[char_key('t')], words::LIST, Some(words::LIST_BAR)),
+    make_binding(Command::Layer, &[char_key('o')], words::LAYER, Some(words::LAYER_BAR)),
+    make_binding(Command::Up, &[unmodified_key(Key::Up), char_key('k')], words::UP, None),
+    make_binding(Command::Down, &[unmodified_key(Key::Down), char_key('j')], words::DOWN, None),
+    make_binding(Command::In, &[unmodified_key(Key::Enter)], words::IN, Some(words::IN_BAR)),
+    make_binding(Command::Out, &[unmodified_key(Key::Esc)], words::OUT, Some(words::OUT_BAR)),
+    make_binding(Command::Filter, &[char_key('/')], words::FILTER, Some(words::FILTER_BAR)),
+    make_binding(Command::Marks, &[char_key('B')], words::MARKS, Some(words::MARKS_BAR)),
+    make_binding(Command::Mark, &[char_key('b')], words::MARK, None),
+    make_binding(Command::Later, &[unmodified_key(Key::PageDown)], words::LATER, None),
+    make_binding(Command::Earlier, &[unmodified_key(Key::PageUp)], words::EARLIER, None),
+    make_binding(Command::Begin, &[unmodified_key(Key::Home)], words::BEGIN, None),
+    make_binding(Command::End, &[unmodified_key(Key::End)], words::END, None),
+    make_binding(Command::Faster, &[char_key('+')], words::FASTER, None),
+    make_binding(Command::Slower, &[char_key('-')], words::SLOWER, None),
+    make_binding(Command::NextMatch, &[char_key('n')], words::NEXT_MATCH, None),
+    make_binding(Command::PreviousMatch, &[char_key('N')], words::PREVIOUS_MATCH, None),
+    make_binding(Command::Details, &[char_key('d')], words::DETAILS, None),
+    make_binding(Command::Raw, &[char_key('y')], words::RAW, None),
+    make_binding(Command::LastView, &[char_key('0')], words::LAST_VIEW, None),
+    make_binding(Command::Palette, &[char_key(':'), KeyPress::ctrl('p')], words::PALETTE, Some(words::PALETTE_BAR)),
+    make_binding(Command::Kubectl, &[char_key('K')], words::KUBECTL, Some(words::KUBECTL_BAR)),
+    make_binding(Command::Branches, &[char_key('v')], words::BRANCHES, None),
+    make_binding(Command::Seeds, &[], words::SEEDS, None),
+    make_binding(Command::Save, &[], words::SAVE, None),
+    make_binding(Command::Lessons, &[], words::LESSONS, None),
+    make_binding(Command::Theme, &[], words::THEME, None),
+    make_binding(Command::Ascii, &[], words::ASCII, None),
+    make_binding(Command::Motion, &[], words::MOTION, None),
+    make_binding(Command::Projector, &[], words::PROJECTOR, None),
+    make_binding(Command::Language, &[char_key('L')], words::LANGUAGE, None),
+    make_binding(Command::Serve, &[], words::SERVE, None),
+    make_binding(Command::StopServing, &[], words::STOP_SERVING, None),
+    make_binding(Command::Hint, &[char_key('h')], words::HINT, Some(words::HINT_BAR)),
+    make_binding(Command::Exercises, &[char_key('l')], words::EXERCISES, Some(words::EXERCISES_BAR)),
+    make_binding(Command::Edit, &[char_key('e')], words::EDIT, None),
+    make_binding(Command::Again, &[char_key('r')], words::AGAIN, None),
+    make_binding(Command::Solution, &[char_key('s')], words::SOLUTION, None),
+    make_binding(Command::Skip, &[char_key('x')], words::SKIP, None),
+    make_binding(Command::Help, &[char_key('?')], words::HELP, None),
+    make_binding(Command::Quit, &[char_key('q')], words::QUIT, Some(words::QUIT_BAR)),
 ];
 
 /// Commands that got default keys after release 0.1.0. If a user's file binds such a key to another command,
@@ -230,8 +230,10 @@ const LEGACY_NAMES: &[(LocalizedText, Command)] = &[
 
 /// Finds a binding by its palette name or key bar label, in either language.
 pub fn find_binding_by_name(word: &str) -> Option<&'static KeyBinding> {
-    let query = fold(word.trim());
-    let matches = |name: &LocalizedText| fold(name.tr) == query || fold(name.en) == query;
+    let query = fold_case_and_diacritics(word.trim());
+    let matches = |name: &LocalizedText| {
+        fold_case_and_diacritics(name.tr) == query || fold_case_and_diacritics(name.en) == query
+    };
     let by_name = BINDINGS.iter().find(|row| matches(&row.name));
     let on_bar = || BINDINGS.iter().find(|row| row.bar.as_ref().is_some_and(matches));
     let legacy = || {

@@ -202,7 +202,7 @@ mod tests {
 
     #[test]
     fn every_key_placeholder_names_a_command() {
-        fn check<K: TextKey>() {
+        fn check_placeholders<K: TextKey>() {
             let texts = K::ALL.iter().flat_map(|key| placeholders(key.pair().tr));
             for placeholder in
                 texts.filter(|placeholder| placeholder.starts_with(KEY_PLACEHOLDER_PREFIX))
@@ -214,10 +214,10 @@ mod tests {
         assert!(
             hints.into_iter().all(|placeholder| command_for_placeholder(placeholder).is_some())
         );
-        check::<DashboardText>();
-        check::<ExercisePanelText>();
-        check::<crate::texts::dashboard::kubectl::KubectlPromptText>();
-        check::<crate::texts::dashboard::guided_path::GuidedPathText>();
-        check::<CliMessage>();
+        check_placeholders::<DashboardText>();
+        check_placeholders::<ExercisePanelText>();
+        check_placeholders::<crate::texts::dashboard::kubectl::KubectlPromptText>();
+        check_placeholders::<crate::texts::dashboard::guided_path::GuidedPathText>();
+        check_placeholders::<CliMessage>();
     }
 }

@@ -155,7 +155,7 @@ impl TaskPanel<'_> {
             text.remove(0);
         }
         text.push(Text::new(Role::Faint, file));
-        let handouts = exercise.handouts().into_iter().skip(exercise.learner_paths().len());
+        let handouts = exercise.starter_files().into_iter().skip(exercise.learner_paths().len());
         let handouts = handouts.map(|(name, _)| name).collect::<Vec<_>>().join(", ");
         if !handouts.is_empty() {
             text.push(Text::new(
@@ -252,14 +252,14 @@ pub fn next_unfinished_exercise(
 mod tests {
     use super::*;
     use crate::course::grading::load_embedded;
-    use crate::course::{LearnerProgress, attempt, exercise};
+    use crate::course::{LearnerProgress, exercise, grade_attempt};
     use crate::dashboard::effective_keymap::Keymap;
     use crate::dashboard::screen_reader::describe_page;
 
     fn render_task(id: &str, file: &str) -> String {
         let exercise = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
         let work = load_embedded(&exercise, file).value.expect("its file");
-        let graded = attempt(&exercise, work, Lang::Tr).expect("judged");
+        let graded = grade_attempt(&exercise, work, Lang::Tr).expect("judged");
         let mut progress = LearnerProgress::default();
         progress.next_hint(id, exercise.hints.len());
         progress.of(id).attempts = 1;

@@ -1,7 +1,7 @@
 //! Host logic shared by the terminal and the browser, independent of where files are stored.
 
 use crate::course::embedded_assets::{self, WorkspaceSources};
-use crate::course::exercise_attempt::{attempt, grade_with_seed};
+use crate::course::exercise_attempt::{grade_attempt, grade_with_seed};
 use crate::course::exercise_revision::{
     self, FINGERPRINT_FILE, RevisionStatus, TASK_FILE, workspace_path,
 };
@@ -70,7 +70,8 @@ pub fn create_exercise_files<S: FileStore>(
 ) -> Result<(), S::Error> {
     let task = workspace_path(exercise, TASK_FILE);
     record_revision(exercise, &exercise.desk_file(), &task, store);
-    let mut files = exercise.handouts().into_iter().chain([(task, exercise.text().to_owned())]);
+    let mut files =
+        exercise.starter_files().into_iter().chain([(task, exercise.text().to_owned())]);
     files.try_for_each(|(name, text)| store.create(&name, &text))
 }
 
@@ -120,7 +121,7 @@ pub fn record_revision(
 
 /// Grades the learner's files on the first seed. Also returns the submission if more seeds should be run with
 /// [`grade_seed`]. Counts as an attempt if `saved` is set.
-pub fn grade(
+pub fn grade_learner_files(
     exercise: &Exercise,
     disk: &dyn Sources,
     lang: Lang,
@@ -130,7 +131,7 @@ pub fn grade(
     let errors = ron_loader::errors(&loaded, lang);
     let Some(submission) = loaded.value else { return (GradingUpdate::Wrong(errors), None) };
     let text = exercise.learner_text(disk);
-    match attempt(exercise, submission, lang) {
+    match grade_attempt(exercise, submission, lang) {
         Ok(graded) => {
             let pending_work = graded.wants_seeds().then(|| graded.work.clone());
             (GradingUpdate::Judged { text, attempt: Box::new(graded), saved }, pending_work)
@@ -185,7 +186,7 @@ fn merge_records(mut record: ExerciseRecord, other: ExerciseRecord) -> ExerciseR
 }
 
 /// Handles a mouse click. Dragging affects only the timeline. Returns false if nothing was hit.
-pub fn click(app: &mut App, hits: &[Hit], (column, row): (u16, u16), is_drag: bool) -> bool {
+pub fn handle_click(app: &mut App, hits: &[Hit], (column, row): (u16, u16), is_drag: bool) -> bool {
     let Some(hit) = hits.iter().rev().find(|hit| hit.holds(column, row)) else { return false };
     match &hit.what {
         HitTarget::Strip => {

@@ -17,7 +17,7 @@ use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::{Loaded, ron};
 use crate::texts::diagnostics::{SecondaryLabel, key_bindings as codes, ron_syntax as ron_codes};
-use crate::texts::{LocalizedText, fold};
+use crate::texts::{LocalizedText, fold_case_and_diacritics};
 
 use super::default_key_bindings::{
     BINDINGS, Command, OVERRIDABLE_DEFAULTS, binding_names, find_binding_by_name,
@@ -38,7 +38,8 @@ const FIXED_BINDINGS: &[(Command, Key)] = &[
 ];
 /// Commands that must keep at least one key.
 const REQUIRED_COMMANDS: &[Command] = &[Command::Palette, Command::Quit];
-/// With Ctrl, these interrupt, suspend, or arrive as Tab and Enter.
+/// The keys that cannot be bound with Ctrl, because the terminal treats those combinations as interrupt,
+/// suspend, Tab and Enter.
 const RESERVED_CTRL_KEYS: &[char] = &['c', 'z', 'i', 'm'];
 
 /// The serialized form of the file.
@@ -100,7 +101,7 @@ impl BindingsParser {
 
     fn check_file(&mut self, tree: &SyntaxNode, parsed: Option<BindingsFile>, shape: Diagnostics) {
         if let Some(later) = NewerFormatVersion::from_tree(tree, VERSION) {
-            return self.report(later.error(&codes::KEYS_VERSION, self.id));
+            return self.report(later.to_diagnostic(&codes::KEYS_VERSION, self.id));
         }
         let version = parsed.as_ref().map_or_else(first_version, |parsed| parsed.version.clone());
         if version.value != VERSION {
@@ -156,8 +157,10 @@ impl BindingsParser {
     }
 
     fn report_unknown_command(&mut self, name: &str, at: Span) {
-        let query = fold(name.trim());
-        let matches = |name: &LocalizedText| fold(name.tr) == query || fold(name.en) == query;
+        let query = fold_case_and_diacritics(name.trim());
+        let matches = |name: &LocalizedText| {
+            fold_case_and_diacritics(name.tr) == query || fold_case_and_diacritics(name.en) == query
+        };
         match VIEWS.iter().position(|view| matches(&view.name)) {
             Some(view) => self.report_view_key(view, at),
             None => {

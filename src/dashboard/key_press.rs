@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use crate::texts::fold;
+use crate::texts::fold_case_and_diacritics;
 
 #[doc(hidden)]
 pub use crate::aliases::key_press::*;
@@ -55,22 +55,22 @@ pub struct KeyPress {
 }
 
 impl KeyPress {
-    /// A key without modifiers.
+    /// Creates a key press without modifiers.
     pub const fn of(key: Key) -> KeyPress {
         KeyPress { key, shift: false, ctrl: false }
     }
 
-    /// A character without modifiers.
+    /// Creates a key press for a character without modifiers.
     pub const fn letter(ch: char) -> KeyPress {
         KeyPress::of(Key::Letter(ch))
     }
 
-    /// A key with Shift.
+    /// Creates a key press with the Shift modifier.
     pub const fn shift(key: Key) -> KeyPress {
         KeyPress { key, shift: true, ctrl: false }
     }
 
-    /// A letter with Control.
+    /// Creates a key press for a character with the Ctrl modifier.
     pub const fn ctrl(ch: char) -> KeyPress {
         KeyPress { key: Key::Letter(ch), shift: false, ctrl: true }
     }
@@ -161,8 +161,8 @@ pub fn parse_key(word: &str) -> Option<KeyPress> {
             break;
         }
     }
-    let folded = fold(rest);
-    let key = match NAMES.iter().find(|(name, _)| fold(name) == folded) {
+    let folded = fold_case_and_diacritics(rest);
+    let key = match NAMES.iter().find(|(name, _)| fold_case_and_diacritics(name) == folded) {
         Some((_, key)) => *key,
         None => Key::Letter(single_char(rest.chars())?),
     };
@@ -189,7 +189,7 @@ pub fn parse_key(word: &str) -> Option<KeyPress> {
     }
 }
 
-/// A prefix with nothing after it is a key, not a modifier.
+/// Removes a modifier prefix from a key name. A prefix with nothing after it is treated as a key.
 fn strip_modifier<'w>(word: &'w str, prefixes: &[&str]) -> Option<&'w str> {
     prefixes.iter().find_map(|prefix| {
         let (before, rest) = word.split_at_checked(prefix.len())?;

@@ -1,14 +1,14 @@
 //! The lesson panel beside the run: its passages, with the one for the current time highlighted.
 
 use crate::course::Chapter;
-use crate::course::chapter::{ChapterPassage, FrontMatter, ProseBlock, source};
+use crate::course::chapter::{ChapterPassage, FrontMatter, ProseBlock, chapter_source};
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::lab::TimeMarker;
 use crate::narration::number_format;
 use crate::scenario::schema::Bookmark;
 use crate::texts::dashboard::general::DashboardText;
 use crate::texts::dashboard::guided_path::GuidedPathText;
-use crate::texts::{Key as _, Lang, fold};
+use crate::texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use super::effective_keymap::MessageFormatter;
 use super::page_model::{Block, Page, PassageView, Role, Target, Text};
@@ -16,7 +16,8 @@ use super::page_model::{Block, Page, PassageView, Role, Target, Text};
 #[doc(hidden)]
 pub use crate::aliases::lesson_panel::*;
 
-/// Times in two runs that differ by less count as equal, since chapters round to seconds.
+/// The tolerance for comparing times between two runs, which is needed because chapters round times to
+/// seconds.
 const TIME_TOLERANCE: Span = Span::millis(100);
 
 const MAX_TITLE_CHARS: usize = 26;
@@ -65,13 +66,16 @@ impl PredictionPrompt {
     /// Removes sentences that contain both the bookmark's name and a number.
     fn redact_answer(&self, block: &mut ProseBlock) {
         let ProseBlock::Text(text) = block else { return };
-        let name = fold(&self.name);
+        let name = fold_case_and_diacritics(&self.name);
         let answers = |sentence: &str| {
-            sentence.contains(|ch: char| ch.is_ascii_digit()) && fold(sentence).contains(&name)
+            sentence.contains(|ch: char| ch.is_ascii_digit())
+                && fold_case_and_diacritics(sentence).contains(&name)
         };
         if answers(text) {
-            *text =
-                sentences(text).filter(|sentence| !answers(sentence)).collect::<Vec<_>>().join(" ");
+            *text = split_sentences(text)
+                .filter(|sentence| !answers(sentence))
+                .collect::<Vec<_>>()
+                .join(" ");
         }
     }
 }
@@ -94,7 +98,8 @@ impl<'r> LessonPanel<'r> {
         self.lesson.passages.iter().any(|passage| self.passage_bookmark(passage).is_some())
     }
 
-    /// Passages about times that the user has not reached are hidden, because they would reveal answers.
+    /// Returns the number of visible passages. Those about times that the user has not reached are hidden,
+    /// because they would reveal answers.
     fn visible_passage_count(&self) -> usize {
         let passages = &self.lesson.passages;
         let hides_other_runs = self.secret && !self.covers_scenario();
@@ -135,7 +140,7 @@ impl<'r> LessonPanel<'r> {
             .blocks
             .iter()
             .find_map(|block| if let ProseBlock::Text(text) = block { Some(text) } else { None })?;
-        Some(sentences(first).take(SENTENCES).collect::<Vec<_>>().join(" "))
+        Some(split_sentences(first).take(SENTENCES).collect::<Vec<_>>().join(" "))
     }
 
     /// Builds the panel's page.
@@ -183,7 +188,9 @@ impl<'r> LessonPanel<'r> {
             // Put the start hint first, so that a long introduction does not hide it.
             opening.push(Text::new(Role::Accent, self.words.text(DashboardText::LessonBegins)));
         }
-        if source(&self.lesson.head.id, lang).is_some_and(|(.., source_lang)| source_lang != lang) {
+        if chapter_source(&self.lesson.head.id, lang)
+            .is_some_and(|(.., source_lang)| source_lang != lang)
+        {
             opening.push(Text::new(Role::Warning, GuidedPathText::Untranslated.text(lang)));
         }
         if let Some(first) = passages.first_mut() {
@@ -235,8 +242,8 @@ impl<'r> LessonPanel<'r> {
         let mut lines = Vec::new();
         if let Some((original_at, at)) = original_at.zip(at) {
             let args = [
-                ("then", number_format::timestamp(lang, original_at)),
-                ("at", number_format::timestamp(lang, at)),
+                ("then", number_format::format_timestamp(lang, original_at)),
+                ("at", number_format::format_timestamp(lang, at)),
             ];
             lines.push(Text::new(Role::Strong, DashboardText::BranchMoment.fill(lang, &args)));
             let before = LessonPanel { marks: original, ..*self }
@@ -245,7 +252,7 @@ impl<'r> LessonPanel<'r> {
                 self.time_since_previous_bookmark(name, at).zip(before)
             {
                 let [elapsed, original_elapsed] =
-                    [elapsed, original_elapsed].map(|span| number_format::span(lang, span));
+                    [elapsed, original_elapsed].map(|span| number_format::format_span(lang, span));
                 let args = [("since", since), ("came", &elapsed), ("took", &original_elapsed)];
                 lines.push(Text::plain(DashboardText::BranchTook.fill(lang, &args)));
             }
@@ -279,7 +286,7 @@ impl<'r> LessonPanel<'r> {
     fn describe_elapsed(&self, name: &str) -> Option<String> {
         let (lang, at) = (self.words.lang, self.bookmark_time(name)?);
         let (since, span) = self.time_since_previous_bookmark(name, at)?;
-        let elapsed = number_format::span(lang, span);
+        let elapsed = number_format::format_span(lang, span);
         Some(match self.bets.get(name) {
             Some(prediction) => {
                 let args = [
@@ -310,7 +317,7 @@ fn mark_time(marks: &[TimeMarker], name: &str) -> Option<SimTime> {
 }
 
 /// Splits text into sentences. An ordinal such as `60.` does not end a sentence.
-pub(super) fn sentences(text: &str) -> impl Iterator<Item = &str> {
+pub(super) fn split_sentences(text: &str) -> impl Iterator<Item = &str> {
     let mut rest = text;
     std::iter::from_fn(move || {
         let text = rest.trim_start();
@@ -333,7 +340,7 @@ pub(super) fn sentences(text: &str) -> impl Iterator<Item = &str> {
 /// leave incoherent text.
 fn without_timed_paragraphs(blocks: Vec<ProseBlock>) -> Vec<ProseBlock> {
     let is_untimed = |sentence: &&str| {
-        let folded = fold(sentence);
+        let folded = fold_case_and_diacritics(sentence);
         let timed =
             ["saniye", "dakika", "second", "minute"].iter().any(|word| folded.contains(word));
         !timed && !sentence.contains(|ch: char| ch.is_ascii_digit())
@@ -367,7 +374,7 @@ fn passage_target_and_label(
     };
     match at {
         Some(at) => {
-            let label = format!("{} · {bookmark}", number_format::timestamp(lang, at));
+            let label = format!("{} · {bookmark}", number_format::format_timestamp(lang, at));
             (Some(Target::Moment(at)), label)
         }
         None => (None, DashboardText::NotReached.fill(lang, &[("name", bookmark)])),
@@ -412,7 +419,7 @@ pub fn adapt_chapter_to_scenario(
     // More sentences would reveal the outcome.
     const OPENING_SENTENCES: usize = 2;
     let text = notes.split_whitespace().collect::<Vec<_>>().join(" ");
-    let mut parts = sentences(&text);
+    let mut parts = split_sentences(&text);
     let opening = parts.by_ref().take(OPENING_SENTENCES).collect::<Vec<_>>().join(" ");
     let rest = parts.collect::<Vec<_>>().join(" ");
     let is_relevant = |passage: &ChapterPassage| {

@@ -8,7 +8,7 @@ use crate::course::lesson_steps::FILE_NAME_LEVEL;
 use super::lesson_card::Paragraph;
 use super::page_model::{Role, Text};
 
-/// A wider table is always shown as a list.
+/// The maximum width of a table. Wider tables are shown as lists.
 const MAX_TABLE_WIDTH: usize = 88;
 
 pub(super) fn blocks_to_paragraphs(blocks: &[ProseBlock], columns: u16) -> Vec<Paragraph> {

@@ -156,10 +156,12 @@ fn timeline_sentences(screen: &Screen) -> Vec<String> {
     let Some(strip) = &screen.strip else { return Vec::new() };
     let lang = screen.lang;
 
-    let args = [("now", number_format::timestamp(lang, strip.now)), ("end", strip.end_words(lang))];
+    let args =
+        [("now", number_format::format_timestamp(lang, strip.now)), ("end", strip.end_words(lang))];
     let mut lines = vec![DashboardText::SpokenStrip.fill(lang, &args)];
     for mark in &strip.marks {
-        let args = [("at", number_format::timestamp(lang, mark.at)), ("name", mark.name.clone())];
+        let args =
+            [("at", number_format::format_timestamp(lang, mark.at)), ("name", mark.name.clone())];
         let key = if mark.at > strip.known {
             DashboardText::SpokenAhead
         } else {

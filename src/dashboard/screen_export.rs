@@ -105,7 +105,7 @@ fn pixel_size(buffer: &Buffer) -> (usize, usize) {
 fn render_svg(buffer: &Buffer, attributes: &str, head: &str) -> String {
     let (width, height) = pixel_size(buffer);
     let mut out = String::new();
-    let background = hex(background_color(buffer));
+    let background = format_hex_color(background_color(buffer));
     let _ = writeln!(
         out,
         "<svg {attributes} viewBox=\"0 0 {width} {height}\" role=\"img\" \
@@ -142,7 +142,7 @@ fn to_rgb(colour: Color) -> Option<(u8, u8, u8)> {
     if let Color::Indexed(index) = colour { Some(rgb(index)) } else { None }
 }
 
-/// Uses the last cell, because the key bar has the default background.
+/// Returns the background colour of the last cell, which is in the key bar and so has the default background.
 fn background_color(buffer: &Buffer) -> (u8, u8, u8) {
     buffer.content.last().and_then(|cell| to_rgb(cell.bg)).unwrap_or(DEFAULT_BACKGROUND)
 }
@@ -168,7 +168,7 @@ fn write_styled_run(
             out,
             "<rect x=\"{x}\" y=\"{y}\" width=\"{width}\" height=\"{}\" fill=\"{}\"/>",
             CELL_SIZE.1,
-            hex(bg)
+            format_hex_color(bg)
         );
     }
     write_block_shapes(out, cells, (x, y), fg);
@@ -184,7 +184,7 @@ fn write_styled_run(
         "<text x=\"{x}\" y=\"{}\" textLength=\"{width}\" lengthAdjust=\"spacingAndGlyphs\" \
          xml:space=\"preserve\" fill=\"{}\"{weight}>{}</text>",
         y + 14,
-        hex(fg),
+        format_hex_color(fg),
         escape_xml(&text)
     );
 }
@@ -234,10 +234,10 @@ fn write_block_shapes(
         }
     }
     if !path.is_empty() {
-        let _ = writeln!(out, "<path d=\"{path}\" fill=\"{}\"/>", hex(colour));
+        let _ = writeln!(out, "<path d=\"{path}\" fill=\"{}\"/>", format_hex_color(colour));
     }
 }
 
-fn hex((red, green, blue): (u8, u8, u8)) -> String {
+fn format_hex_color((red, green, blue): (u8, u8, u8)) -> String {
     format!("#{red:02x}{green:02x}{blue:02x}")
 }

@@ -44,25 +44,26 @@ pub struct Theme {
     pub promises: u32,
 }
 
-const fn pair(tr: &'static str, en: &'static str) -> LocalizedText {
+const fn localized_text(tr: &'static str, en: &'static str) -> LocalizedText {
     LocalizedText { tr, en }
 }
 
 /// All themes; the first is the default, the last is for terminals without colours.
 #[rustfmt::skip]
 pub const THEMES: &[Theme] = &[
-    Theme { id: "koyu", name: pair("koyu", "dark"), background: Some(233), text: 253, faint: 246, accent: 117, good: 75, waiting: 250, warning: 215, bad: 210, special: 222, inks: Some(DARK), promises: 45 },
-    Theme { id: "açık", name: pair("açık", "light"), background: Some(231), text: 235, faint: 241, accent: 25, good: 26, waiting: 240, warning: 130, bad: 124, special: 90, inks: Some(LIGHT), promises: 45 },
-    Theme { id: "yüksek-karşıtlık", name: pair("yüksek karşıtlık", "high contrast"), background: Some(16), text: 231, faint: 252, accent: 123, good: 117, waiting: 254, warning: 220, bad: 217, special: 228, inks: Some(BLACK), promises: 70 },
-    Theme { id: "renk-körü", name: pair("renk körü", "colour-blind"), background: Some(16), text: 255, faint: 248, accent: 153, good: 75, waiting: 251, warning: 214, bad: 209, special: 229, inks: Some(BLACK), promises: 45 },
-    Theme { id: "16-renk", name: pair("16 renk", "16 colours"), background: Some(16), text: 252, faint: 248, accent: 123, good: 123, waiting: 252, warning: 227, bad: 210, special: 227, inks: Some(SIXTEEN), promises: 45 },
-    Theme { id: "tek-renk", name: pair("tek renk", "monochrome"), background: None, text: 0, faint: 0, accent: 0, good: 0, waiting: 0, warning: 0, bad: 0, special: 0, inks: None, promises: 0 },
+    Theme { id: "koyu", name: localized_text("koyu", "dark"), background: Some(233), text: 253, faint: 246, accent: 117, good: 75, waiting: 250, warning: 215, bad: 210, special: 222, inks: Some(DARK), promises: 45 },
+    Theme { id: "açık", name: localized_text("açık", "light"), background: Some(231), text: 235, faint: 241, accent: 25, good: 26, waiting: 240, warning: 130, bad: 124, special: 90, inks: Some(LIGHT), promises: 45 },
+    Theme { id: "yüksek-karşıtlık", name: localized_text("yüksek karşıtlık", "high contrast"), background: Some(16), text: 231, faint: 252, accent: 123, good: 117, waiting: 254, warning: 220, bad: 217, special: 228, inks: Some(BLACK), promises: 70 },
+    Theme { id: "renk-körü", name: localized_text("renk körü", "colour-blind"), background: Some(16), text: 255, faint: 248, accent: 153, good: 75, waiting: 251, warning: 214, bad: 209, special: 229, inks: Some(BLACK), promises: 45 },
+    Theme { id: "16-renk", name: localized_text("16 renk", "16 colours"), background: Some(16), text: 252, faint: 248, accent: 123, good: 123, waiting: 252, warning: 227, bad: 210, special: 227, inks: Some(SIXTEEN), promises: 45 },
+    Theme { id: "tek-renk", name: localized_text("tek renk", "monochrome"), background: None, text: 0, faint: 0, accent: 0, good: 0, waiting: 0, warning: 0, bad: 0, special: 0, inks: None, promises: 0 },
 ];
 
 impl Theme {
     /// Finds a theme by name. Also accepts the ASCII spelling and the English name.
     pub fn named(name: &str) -> Option<&'static Theme> {
-        let normalize = |word: &str| crate::texts::fold(word).replace(['-', ' '], "");
+        let normalize =
+            |word: &str| crate::texts::fold_case_and_diacritics(word).replace(['-', ' '], "");
         let query = normalize(name);
         let matches =
             |theme: &&Theme| normalize(theme.id) == query || normalize(theme.name.en) == query;
@@ -204,18 +205,18 @@ mod tests {
         0.2126 * part(red) + 0.7152 * part(green) + 0.0722 * part(blue)
     }
 
-    fn contrast(first: u8, second: u8) -> f64 {
+    fn contrast_ratio(first: u8, second: u8) -> f64 {
         let (first, second) = (luminance(first), luminance(second));
         (first.max(second) + 0.05) / (first.min(second) + 0.05)
     }
 
     #[test]
     fn all_theme_colours_meet_their_contrast_ratio() {
-        assert!((contrast(16, 231) - 21.0).abs() < 0.1);
+        assert!((contrast_ratio(16, 231) - 21.0).abs() < 0.1);
         for theme in THEMES.iter().filter(|theme| theme.has_colours()) {
             let background = theme.background.expect("a background");
             for role in ROLES {
-                let ratio = contrast(theme.colour(*role), background);
+                let ratio = contrast_ratio(theme.colour(*role), background);
                 let required = f64::from(theme.promises) / 10.0;
                 assert!(ratio >= required, "{} {role:?}: {ratio:.1}", theme.id);
             }

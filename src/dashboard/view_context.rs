@@ -2,7 +2,7 @@
 
 use crate::lab::Run;
 use crate::observe::{Fact, FactKind, Observation};
-use crate::texts::{Lang, fold};
+use crate::texts::{Lang, fold_case_and_diacritics};
 use crate::wire::Note;
 
 use super::page_model::{SizeTier, Target};
@@ -61,11 +61,11 @@ impl TextFilter {
     ///
     /// All words must match, in any order, and no `!word` may match. Ignores case and Turkish diacritics.
     pub fn lets_through(&self, line: &str) -> bool {
-        let line = fold(line);
+        let line = fold_case_and_diacritics(line);
         self.text.split_whitespace().all(|word| match word.strip_prefix('!') {
             Some("") => true,
-            Some(excluded) => !line.contains(&fold(excluded)),
-            None => line.contains(&fold(word)),
+            Some(excluded) => !line.contains(&fold_case_and_diacritics(excluded)),
+            None => line.contains(&fold_case_and_diacritics(word)),
         })
     }
 }

@@ -83,6 +83,7 @@ pub(crate) mod wire_runtime {
 }
 
 pub(crate) mod user_commands {
+    pub use crate::user_commands::UserCommands as Kubectl;
     pub use crate::user_commands::three_way_merge as merge;
 }
 
@@ -107,6 +108,7 @@ pub(crate) mod autoscaler {
 }
 
 pub(crate) mod client {
+    pub use crate::client::add_jitter as jitter;
     pub use crate::client::{
         DeadlineTimer as Alarm, EventDetails as Told, ExponentialBackoff as Steps,
         ExponentialBackoffConfig as StepsConfig, InformerUpdate as Feed,
@@ -221,6 +223,9 @@ pub(crate) mod scheduler_plugins_resource_scoring_inputs {
 
 pub(crate) mod scheduler_preemption {
     pub use crate::scheduler::preemption::VictimPolicy as Rules;
+    pub use crate::scheduler::preemption::{
+        find_candidates as candidates, select_best_candidate as best,
+    };
 }
 
 pub(crate) mod scheduler_queue {
@@ -257,6 +262,7 @@ pub(crate) mod wire_admission_webhook_messages {
 }
 
 pub(crate) mod wire_api {
+    pub use crate::wire::api::VerbAndSubresource as Spelling;
     pub use crate::wire::api::{
         ConnectionCounters as Tally, ObjectPart as Part, WatchPace as Pace,
     };
@@ -312,6 +318,7 @@ pub(crate) mod wire_network_policy_table {
 
 pub(crate) mod wire_observer_notes {
     pub use crate::wire::observer_notes::AdmissionNotice as Notice;
+    pub use crate::wire::observer_notes::AdmissionPluginResult as PluginNote;
 }
 
 pub(crate) mod wire_pod_api_calls {
@@ -339,4 +346,8 @@ pub(crate) mod wire_etcd_restore_losses {
 
 pub(crate) mod wire_gateway_routing_table {
     pub use crate::wire::gateway_routing_table::RouteDecision as Course;
+}
+
+pub(crate) mod wire_setting_definition {
+    pub use crate::wire::setting_definition::parse_with_minimum as read_from;
 }

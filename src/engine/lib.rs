@@ -26,6 +26,6 @@ pub use prova_api as api;
 pub use prova_kernel as kernel;
 pub use prova_programs as programs;
 
-// The name in releases 0.1.0 and 0.2.0.
+// This is the name that releases 0.1.0 and 0.2.0 used.
 #[doc(hidden)]
 pub use user_commands as kubectl;

@@ -22,31 +22,31 @@ pub(super) const KIND: FigureKind = FigureKind {
 const PROCESS_HEIGHT: i32 = 38;
 
 fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> DrawResult {
-    let topic = spec.topic(cx.lang).ok().filter(|topic| *topic == LayerKind::Components);
+    let topic = spec.parse_layer(cx.lang).ok().filter(|topic| *topic == LayerKind::Components);
     let Some(cluster) = figure_models::cluster_model(cx, topic.unwrap_or_default()) else {
         return DrawResult::default();
     };
-    let processes = figure_models::processes(cx, spec.message_lifetime());
+    let processes = figure_models::collect_processes(cx, spec.message_lifetime());
     let (lang, page) = (canvas.lang, canvas.page);
     let inner = page.inset(if canvas.narrow { 4 } else { 10 });
-    let columns = machines::columns(canvas, &cluster, inner.row(260, 0));
-    let area = |column: &Rect| column.inset(5).row(column.y + 188, 0);
+    let columns = machines::node_columns(canvas, &cluster, inner.with_y_and_height(260, 0));
+    let area = |column: &Rect| column.inset(5).with_y_and_height(column.y + 188, 0);
     let workers = || cluster.nodes().zip(&columns);
     let ends =
         workers().map(|(node, column)| parts::layout_pods(&cluster, node, area(column), lang).1);
     let end = canvas.reserve_height(ends.max().unwrap_or(0).max(444) + 22);
-    canvas.rect("frame", page.row(44, end - 36));
-    canvas.text("e q", (page.right() - 6, 38), 100, W::Cluster.text(lang));
-    let api_rect = draw_control_plane(canvas, &processes, inner.row(52, 176));
+    canvas.draw_rect("frame", page.with_y_and_height(44, end - 36));
+    canvas.draw_text("e q", (page.right() - 6, 38), 100, W::Cluster.text(lang));
+    let api_rect = draw_control_plane(canvas, &processes, inner.with_y_and_height(52, 176));
     for (node, column) in workers() {
         draw_worker_node(
             canvas,
             cx,
             (node, &processes),
-            (column.row(column.y, end - column.y), api_rect),
+            (column.with_y_and_height(column.y, end - column.y), api_rect),
         );
         parts::draw_pods(canvas, cx, (&cluster, node), area(column));
-        machines::draw_down_marker(canvas, node, column.row(column.y + 72, 64));
+        machines::draw_down_marker(canvas, node, column.with_y_and_height(column.y + 72, 64));
     }
     let height = draw_pod_startup(canvas, &cluster, end + 8);
     let mut drawn = parts::describe_picture(Picture::Cluster(Box::new(cluster)), height, lang);
@@ -83,14 +83,14 @@ pub(super) fn draw_connection(
 ) {
     let is_up = process.is_running && is_open;
     canvas.open_group(if is_up { StatusColor::Plain } else { StatusColor::Lost }, None);
-    canvas.line(if is_up { "wire" } else { "gap" }, from, to);
+    canvas.draw_line(if is_up { "wire" } else { "gap" }, from, to);
     canvas.close_group();
     let near = |start: Point, end: Point| (end.0, end.1 - 7 * (end.1 - start.1).signum());
     for (at, from, to) in [(process.sent, from, to), (process.received, to, from)] {
         if let Some(at) = at.filter(|_| is_up) {
             let key = format!("{}{}@{}", process.name, to.1, at.as_nanos());
             canvas.open_animated_group(StatusColor::Healthy, &key, from, near(from, to));
-            canvas.circle("ink", (0, 0), 4);
+            canvas.draw_circle("ink", (0, 0), 4);
             canvas.close_group();
         }
     }
@@ -103,16 +103,16 @@ fn draw_control_plane(
     rect: Rect,
 ) -> (Rect, bool) {
     let lang = canvas.lang;
-    let api_rect = rect.inset(6).row(rect.bottom() - 50, 42);
+    let api_rect = rect.inset(6).with_y_and_height(rect.bottom() - 50, 42);
     let Some(api) = parts::find_control_plane_process(processes, |role| {
         matches!(role, ActorRole::ApiServer(_))
     }) else {
         return (api_rect, false);
     };
-    canvas.rect("card", rect);
+    canvas.draw_rect("card", rect);
     let (x, max_width) = (rect.x + 26, rect.w - 32);
     let title = W::ControlNode.fill(lang, &[("name", api.machine.as_str())]);
-    canvas.text("s", (x, rect.y + 19), max_width, &title);
+    canvas.draw_text("s", (x, rect.y + 19), max_width, &title);
     let others = processes
         .iter()
         .filter(|process| process.machine == api.machine && process.name.contains('@'));
@@ -124,7 +124,7 @@ fn draw_control_plane(
         } else {
             W::Also.fill(lang, &[("names", others)])
         };
-        canvas.text("q", (x, rect.y + 36), max_width, &text);
+        canvas.draw_text("q", (x, rect.y + 36), max_width, &text);
     }
     type HasRole = fn(ActorRole) -> bool;
     let roles: [(HasRole, W); 3] = [
@@ -152,8 +152,8 @@ fn draw_control_plane(
             api.is_running,
             [(rect.x + 15, button.bottom()), (rect.x + 15, api_rect.y)],
         );
-        canvas.rect("box", button);
-        canvas.text("m", (button.center_x(), button.y + 18), button.w, "kubectl");
+        canvas.draw_rect("box", button);
+        canvas.draw_text("m", (button.center_x(), button.y + 18), button.w, "kubectl");
     }
     parts::draw_process(canvas, api_rect, api, W::ApiServerRole.text(lang));
     (api_rect, api.is_running)
@@ -184,11 +184,12 @@ fn draw_worker_node(
     let is_open = api_runs && node.fault != Some(MachineFault::Cut);
     let (left, right) = (rect.x + 36, rect.right() - 8);
     if !canvas.narrow {
-        canvas.text("q", (rect.x + 46, rect.y + 19), 100, W::Worker.text(canvas.lang));
+        canvas.draw_text("q", (rect.x + 46, rect.y + 19), 100, W::Worker.text(canvas.lang));
     }
-    let kubelet = Rect { w: inner.w - 9, ..inner.row(rect.y + 32, PROCESS_HEIGHT) };
-    let runtime = Rect { w: inner.w - 9, ..inner.row(kubelet.bottom() + 22, PROCESS_HEIGHT) };
-    let proxy = inner.row(runtime.bottom() + 12, PROCESS_HEIGHT);
+    let kubelet = Rect { w: inner.w - 9, ..inner.with_y_and_height(rect.y + 32, PROCESS_HEIGHT) };
+    let runtime =
+        Rect { w: inner.w - 9, ..inner.with_y_and_height(kubelet.bottom() + 22, PROCESS_HEIGHT) };
+    let proxy = inner.with_y_and_height(runtime.bottom() + 12, PROCESS_HEIGHT);
     if let Some(process) = find(|role| matches!(role, ActorRole::Proxy(_))) {
         draw_connection(
             canvas,
@@ -209,9 +210,9 @@ fn draw_worker_node(
         parts::draw_process(canvas, kubelet, process, "");
     }
     canvas.open_group(StatusColor::Warning, Some(fault_controls::uplink_toggle(canvas, cx, node)));
-    canvas.rect("hit", Rect::new(left - 22, rect.y - 32, 44, 32));
+    canvas.draw_rect("hit", Rect::new(left - 22, rect.y - 32, 44, 32));
     if node.fault == Some(MachineFault::Cut) {
-        canvas.scissors((left, rect.y - 16));
+        canvas.draw_scissors_icon((left, rect.y - 16));
     }
     canvas.close_group();
 }

@@ -52,7 +52,7 @@ impl Rect {
     }
 
     /// A rectangle with the same `x` and width, and the given `y` and height.
-    pub(super) const fn row(self, y: i32, h: i32) -> Rect {
+    pub(super) const fn with_y_and_height(self, y: i32, h: i32) -> Rect {
         Rect { y, h, ..self }
     }
 
@@ -90,7 +90,7 @@ impl StatusColor {
         }
     }
 
-    const fn class(self) -> &'static str {
+    const fn css_class(self) -> &'static str {
         match self {
             StatusColor::Plain => "pl",
             StatusColor::Healthy => "ok",
@@ -107,7 +107,7 @@ pub(super) struct SvgCanvas {
     out: String,
     pub(super) lang: Lang,
     pub(super) narrow: bool,
-    /// The whole width, less a margin for strokes and focus rings.
+    /// The drawing area: the full width minus a margin for strokes and focus rings.
     pub(super) page: Rect,
     pub(super) reserved_height: i32,
     pub(super) toggles: Vec<FaultToggle>,
@@ -159,7 +159,7 @@ impl SvgCanvas {
     pub(super) fn open_group(&mut self, tone: StatusColor, toggle: Option<FaultToggle>) {
         let key = toggle.as_ref().map(|toggle| format!(" data-b=\"{}\"", escape(&toggle.key)));
         // Writing to a String cannot fail.
-        let _ = write!(self.out, "<g class=\"{}\"{}>", tone.class(), key.unwrap_or_default());
+        let _ = write!(self.out, "<g class=\"{}\"{}>", tone.css_class(), key.unwrap_or_default());
         toggle.into_iter().for_each(|toggle| self.add_toggle(toggle));
     }
 
@@ -174,7 +174,7 @@ impl SvgCanvas {
         let _ = write!(
             self.out,
             "<g class=\"{} fly\" data-k=\"{}\" style=\"--x:{}px;--y:{}px;transform:translate({}px,{}px)\">",
-            tone.class(),
+            tone.css_class(),
             escape(key),
             from.0,
             from.1,
@@ -187,7 +187,7 @@ impl SvgCanvas {
         self.out.push_str("</g>");
     }
 
-    pub(super) fn rect(&mut self, class: &str, Rect { x, y, w, h }: Rect) {
+    pub(super) fn draw_rect(&mut self, class: &str, Rect { x, y, w, h }: Rect) {
         let (w, h) = (w.max(0), h.max(0));
         let round = (h / 2).min(6);
         let _ = write!(
@@ -196,13 +196,13 @@ impl SvgCanvas {
         );
     }
 
-    pub(super) fn circle(&mut self, class: &str, (x, y): Point, radius: i32) {
+    pub(super) fn draw_circle(&mut self, class: &str, (x, y): Point, radius: i32) {
         let _ =
             write!(self.out, "<circle class=\"{class}\" cx=\"{x}\" cy=\"{y}\" r=\"{radius}\"/>");
     }
 
     /// Draws `part` thousandths of a circle, starting at the top.
-    pub(super) fn arc(&mut self, (x, y): Point, radius: i32, part: u64) {
+    pub(super) fn draw_arc(&mut self, (x, y): Point, radius: i32, part: u64) {
         let _ = write!(
             self.out,
             "<circle class=\"arc\" cx=\"{x}\" cy=\"{y}\" r=\"{radius}\" pathLength=\"1000\" \
@@ -210,23 +210,23 @@ impl SvgCanvas {
         );
     }
 
-    pub(super) fn path(&mut self, class: &str, data: &str) {
+    pub(super) fn draw_path(&mut self, class: &str, data: &str) {
         let _ = write!(self.out, "<path class=\"{class}\" d=\"{data}\"/>");
     }
 
-    pub(super) fn line(&mut self, class: &str, from: Point, to: Point) {
-        self.path(class, &format!("M{} {}L{} {}", from.0, from.1, to.0, to.1));
+    pub(super) fn draw_line(&mut self, class: &str, from: Point, to: Point) {
+        self.draw_path(class, &format!("M{} {}L{} {}", from.0, from.1, to.0, to.1));
     }
 
     /// A bar that is filled to `part` of `total`.
-    pub(super) fn bar(&mut self, rect: Rect, part: u64, total: u64) {
-        self.rect("track", rect);
-        self.rect("ink", Rect { w: scale_length(rect.w, part, total), ..rect });
+    pub(super) fn draw_progress_bar(&mut self, rect: Rect, part: u64, total: u64) {
+        self.draw_rect("track", rect);
+        self.draw_rect("ink", Rect { w: scale_length(rect.w, part, total), ..rect });
     }
 
     /// Draws one line of text. The classes are `m` (centred), `e` (right-aligned), `s` (bold), `q` (muted)
     /// and `c` (status colour).
-    pub(super) fn text(&mut self, class: &str, (x, y): Point, max_width: i32, text: &str) {
+    pub(super) fn draw_text(&mut self, class: &str, (x, y): Point, max_width: i32, text: &str) {
         if text.is_empty() {
             return;
         }
@@ -245,7 +245,7 @@ impl SvgCanvas {
     }
 
     /// Returns the baseline of the next line.
-    pub(super) fn wrapped_text(
+    pub(super) fn draw_wrapped_text(
         &mut self,
         class: &str,
         (x, mut y): Point,
@@ -253,45 +253,45 @@ impl SvgCanvas {
         text: &str,
     ) -> i32 {
         for line in wrap_text(text, max_width) {
-            self.text(class, (x, y), max_width, &line);
+            self.draw_text(class, (x, y), max_width, &line);
             y += LINE_HEIGHT;
         }
         y
     }
 
     /// Draws an icon about 10 px wide.
-    pub(super) fn status_icon(&mut self, tone: StatusColor, (x, y): Point) {
+    pub(super) fn draw_status_icon(&mut self, tone: StatusColor, (x, y): Point) {
         match tone {
             StatusColor::Plain => {}
-            StatusColor::Healthy => self.circle("ink", (x, y), 4),
-            StatusColor::Off => self.circle("pen", (x, y), 4),
+            StatusColor::Healthy => self.draw_circle("ink", (x, y), 4),
+            StatusColor::Off => self.draw_circle("pen", (x, y), 4),
             StatusColor::Starting => {
-                self.circle("pen", (x, y), 4);
-                self.path("ink", &format!("M{x} {}a4 4 0 0 0 0 8", y - 4));
+                self.draw_circle("pen", (x, y), 4);
+                self.draw_path("ink", &format!("M{x} {}a4 4 0 0 0 0 8", y - 4));
             }
-            StatusColor::Warning => self.path("ink", &format!("M{x} {}l6 10h-12z", y - 5)),
-            StatusColor::Lost => self.cross("pen", (x, y), 4),
+            StatusColor::Warning => self.draw_path("ink", &format!("M{x} {}l6 10h-12z", y - 5)),
+            StatusColor::Lost => self.draw_cross("pen", (x, y), 4),
         }
     }
 
-    pub(super) fn cross(&mut self, class: &str, (x, y): Point, arm: i32) {
+    pub(super) fn draw_cross(&mut self, class: &str, (x, y): Point, arm: i32) {
         let (left, top, side) = (x - arm, y - arm, 2 * arm);
-        self.path(class, &format!("M{left} {top}l{side} {side}m0-{side}l-{side} {side}"));
+        self.draw_path(class, &format!("M{left} {top}l{side} {side}m0-{side}l-{side} {side}"));
     }
 
-    pub(super) fn check_mark(&mut self, class: &str, (x, y): Point) {
-        self.path(class, &format!("M{} {y}l4 4 7-8", x - 5));
+    pub(super) fn draw_check_mark(&mut self, class: &str, (x, y): Point) {
+        self.draw_path(class, &format!("M{} {y}l4 4 7-8", x - 5));
     }
 
-    pub(super) fn heart(&mut self, (x, y): Point) {
-        self.path("ink", &format!("M{x} {}l-5-5a3 3 0 0 1 5-4a3 3 0 0 1 5 4z", y + 5));
+    pub(super) fn draw_heart_icon(&mut self, (x, y): Point) {
+        self.draw_path("ink", &format!("M{x} {}l-5-5a3 3 0 0 1 5-4a3 3 0 0 1 5 4z", y + 5));
     }
 
     /// Draws the icon of a cut link, on a disc that covers the link.
-    pub(super) fn scissors(&mut self, (x, y): Point) {
-        self.circle("box", (x, y), 15);
-        self.path("pen", &format!("M{} {}l14 9m0-12l-14 9", x - 4, y - 3));
-        self.circle("pen", (x - 7, y - 5), 3);
-        self.circle("pen", (x - 7, y + 5), 3);
+    pub(super) fn draw_scissors_icon(&mut self, (x, y): Point) {
+        self.draw_circle("box", (x, y), 15);
+        self.draw_path("pen", &format!("M{} {}l14 9m0-12l-14 9", x - 4, y - 3));
+        self.draw_circle("pen", (x - 7, y - 5), 3);
+        self.draw_circle("pen", (x - 7, y + 5), 3);
     }
 }

@@ -28,35 +28,36 @@ const PLOTS_MAX: usize = 4;
 #[derive(Clone, Copy)]
 struct Axes {
     rect: Rect,
-    /// The first, the present and the last time \[ms\].
+    /// The start, current and end times of the time axis, in milliseconds.
     times: [u64; 3],
     top: u64,
 }
 
 impl Axes {
-    fn x(self, millis: u64) -> i32 {
+    fn x_for_time(self, millis: u64) -> i32 {
         let [from, _, until] = self.times;
         self.rect.x + scale_length(self.rect.w, millis.saturating_sub(from), until - from)
     }
 
-    fn y(self, value: u64) -> i32 {
+    fn y_for_value(self, value: u64) -> i32 {
         self.rect.bottom() - scale_length(self.rect.h, value, self.top)
     }
 
-    /// A curve as a path of steps, from the left edge to the present.
+    /// Returns the SVG path of a step curve from the left edge to the current time.
     fn step_path(self, curve: &StepCurve) -> String {
         let [from, now, _] = self.times;
-        let mut y = self.y(curve.value_at(SimTime::from_nanos(from * 1_000_000)).unwrap_or(0));
+        let mut y =
+            self.y_for_value(curve.value_at(SimTime::from_nanos(from * 1_000_000)).unwrap_or(0));
         let mut path = format!("M{} {y}", self.rect.x);
         for (at, value) in curve.points.iter().filter(|(at, _)| millis(*at) > from) {
-            let next = value.map_or(y, |value| self.y(value));
+            let next = value.map_or(y, |value| self.y_for_value(value));
             if next != y {
                 // Writing to a String cannot fail.
-                let _ = write!(path, "H{}V{next}", self.x(millis(*at)));
+                let _ = write!(path, "H{}V{next}", self.x_for_time(millis(*at)));
             }
             y = next;
         }
-        format!("{path}H{}", self.x(now))
+        format!("{path}H{}", self.x_for_time(now))
     }
 }
 
@@ -68,11 +69,11 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     let mut chart = figure_models::chart_model(cx);
     let cluster = figure_models::cluster_model(cx, LayerKind::Machines).unwrap_or_default();
     let (lang, page) = (canvas.lang, canvas.page);
-    let processes = figure_models::processes(cx, spec.message_lifetime());
+    let processes = figure_models::collect_processes(cx, spec.message_lifetime());
     let controllers = parts::find_control_plane_process(&processes, |role| {
         matches!(role, ActorRole::Controllers(_))
     });
-    let cells: Vec<Rect> = page.row(page.y, 42).columns(2, 8).collect();
+    let cells: Vec<Rect> = page.with_y_and_height(page.y, 42).columns(2, 8).collect();
     if let Some((process, cell)) = controllers.zip(cells.first()) {
         let next = cluster.scaler.as_ref().and_then(|scaler| scaler.next);
         let next = next.map(|delay| {
@@ -87,8 +88,8 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     }
     if let Some((customers, cell)) = cluster.customers.zip(cells.get(1)) {
         let tone = if customers.late.lost > 0 { StatusColor::Lost } else { StatusColor::Healthy };
-        let lost =
-            PictureLabel::Lost.fill(lang, &[("count", number_format::count(lang, customers.lost))]);
+        let lost = PictureLabel::Lost
+            .fill(lang, &[("count", number_format::format_count(lang, customers.lost))]);
         canvas.open_group(tone, None);
         parts::draw_tile(canvas, *cell, tone, [PictureLabel::Customers.text(lang), &lost]);
         canvas.close_group();
@@ -98,7 +99,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     for plot in chart.plots.iter().take(PLOTS_MAX) {
         let head = if canvas.narrow { 50 } else { 34 };
         axes = Axes {
-            rect: axes.rect.row(axes.rect.bottom() + head, PLOT_HEIGHT),
+            rect: axes.rect.with_y_and_height(axes.rect.bottom() + head, PLOT_HEIGHT),
             top: plot.axis_max(),
             times,
         };
@@ -108,11 +109,11 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     for (class, at) in
         [("q", spec.from), ("m q", spec.from.midpoint(spec.until)), ("e q", spec.until)]
     {
-        canvas.text(class, (axes.x(at), y), 80, &format!("{} s", at / 1_000));
+        canvas.draw_text(class, (axes.x_for_time(at), y), 80, &format!("{} s", at / 1_000));
     }
     let is_stopped = controllers.is_some_and(|process| !process.is_running);
     if let Some(formula) = chart.formula.as_ref().filter(|_| !is_stopped) {
-        y = canvas.wrapped_text("", (page.x, y + 24), page.w, &formula.to_sentence()) - 12;
+        y = canvas.draw_wrapped_text("", (page.x, y + 24), page.w, &formula.to_sentence()) - 12;
     }
     // Hide the autoscaler's last decision while it is not running.
     if is_stopped || cluster.shut.is_some() {
@@ -122,7 +123,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
 }
 
 fn draw_plot(canvas: &mut SvgCanvas, plot: &Plot, axes: Axes) {
-    let (rect, page, now) = (axes.rect, canvas.page, axes.x(axes.times[1]));
+    let (rect, page, now) = (axes.rect, canvas.page, axes.x_for_time(axes.times[1]));
     let value = plot.actual.points.last().and_then(|(_, value)| *value);
     let is_over = plot.subject == PlotKind::Usage && plot.rule.as_ref().map(|rule| rule.0) < value;
     let tone = match plot.subject {
@@ -135,32 +136,32 @@ fn draw_plot(canvas: &mut SvgCanvas, plot: &Plot, axes: Axes) {
     let label = if is_over { format!("▲ {label}") } else { label };
     canvas.open_group(tone, None);
     if canvas.narrow {
-        canvas.text("s", (page.x, rect.y - 26), page.w, &plot.title);
-        canvas.text("c", (page.x, rect.y - 10), page.w, &label);
+        canvas.draw_text("s", (page.x, rect.y - 26), page.w, &plot.title);
+        canvas.draw_text("c", (page.x, rect.y - 10), page.w, &label);
     } else {
-        canvas.text("s", (page.x, rect.y - 10), page.w / 2, &plot.title);
-        canvas.text("e c", (page.right(), rect.y - 10), page.w / 2, &label);
+        canvas.draw_text("s", (page.x, rect.y - 10), page.w / 2, &plot.title);
+        canvas.draw_text("e c", (page.right(), rect.y - 10), page.w / 2, &label);
     }
-    canvas.rect("band", rect);
-    canvas.text(
+    canvas.draw_rect("band", rect);
+    canvas.draw_text(
         "e q",
         (rect.x - 4, rect.y + 11),
         40,
         &plot.unit.format_value(canvas.lang, axes.top),
     );
-    canvas.text("e q", (rect.x - 4, rect.bottom()), 40, "0");
+    canvas.draw_text("e q", (rect.x - 4, rect.bottom()), 40, "0");
     let steps = axes.step_path(&plot.actual);
-    canvas.path("area", &format!("{steps}V{}H{}z", rect.bottom(), rect.x));
-    canvas.path("pen", &steps);
-    canvas.circle("ink", (now, axes.y(value.unwrap_or(0))), 4);
+    canvas.draw_path("area", &format!("{steps}V{}H{}z", rect.bottom(), rect.x));
+    canvas.draw_path("pen", &steps);
+    canvas.draw_circle("ink", (now, axes.y_for_value(value.unwrap_or(0))), 4);
     canvas.close_group();
     if let Some(desired) = &plot.desired {
-        canvas.path("gap", &axes.step_path(desired));
+        canvas.draw_path("gap", &axes.step_path(desired));
     }
     if let Some((value, label)) = &plot.rule {
-        let y = axes.y(*value);
-        canvas.line("gap", (rect.x, y), (rect.right(), y));
+        let y = axes.y_for_value(*value);
+        canvas.draw_line("gap", (rect.x, y), (rect.right(), y));
         let baseline = if y < rect.y + 18 { y + 15 } else { y - 4 };
-        canvas.text("e halo", (rect.right() - 4, baseline), rect.w, label);
+        canvas.draw_text("e halo", (rect.right() - 4, baseline), rect.w, label);
     }
 }

@@ -12,7 +12,7 @@ pub use terminal::render_terminal;
 use crate::lab::{DistributionSummary, quantiles};
 use crate::texts::sweep_plots::SweepPlotText;
 use crate::texts::verdict::SweepText;
-use crate::texts::{Key as _, Lang, decimal};
+use crate::texts::{Key as _, Lang, localize_decimal};
 
 use axis::Axis;
 
@@ -33,7 +33,7 @@ pub struct DistributionChart {
 pub struct SampleCurve {
     /// The legend label; may be empty for a single curve.
     pub label: String,
-    /// In any order.
+    /// The sample values, in any order.
     pub values: Vec<u64>,
 }
 
@@ -41,7 +41,7 @@ pub struct SampleCurve {
 #[derive(Clone, Debug, Default)]
 pub struct ReferenceCurve {
     pub label: String,
-    /// Percent and value, ascending: `(50.0, 287.3)` is a median.
+    /// The (percentile, value) pairs in ascending order. For example, `(50.0, 287.3)` is the median.
     pub quantiles: Vec<(f64, f64)>,
     /// The index of the curve whose colour to use.
     pub colour_index: Option<usize>,
@@ -85,8 +85,8 @@ impl DistributionChart {
         sorted.collect()
     }
 
-    /// None if there is no value to draw.
-    fn axis(&self, curves: &[SortedCurve<'_>]) -> Option<Axis> {
+    /// Builds the value axis, or returns `None` if there are no values to draw.
+    fn build_axis(&self, curves: &[SortedCurve<'_>]) -> Option<Axis> {
         let shapes = || curves.iter().filter_map(|curve| curve.stats.as_ref());
         let published =
             || self.references.iter().flat_map(ReferenceCurve::points).map(|point| point.1);
@@ -112,7 +112,7 @@ impl DistributionChart {
             true => (format!("{value:.1}"), " ms"),
             false => (format!("{value:.1}"), ""),
         };
-        decimal(lang, number.trim_end_matches('0').trim_end_matches('.')) + unit
+        localize_decimal(lang, number.trim_end_matches('0').trim_end_matches('.')) + unit
     }
 
     /// The parts of a legend's entry: the label, the number of values and the marked quantiles.

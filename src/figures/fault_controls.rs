@@ -95,7 +95,7 @@ pub(super) fn partition_toggle(
     FaultToggle::new(&format!("link:{name}"), label, step, is_cut)
 }
 
-/// The link between a node and the control plane.
+/// Returns the toggle that cuts or restores the link between a node and the control plane.
 pub(super) fn uplink_toggle(
     canvas: &SvgCanvas,
     cx: &ViewContext<'_>,

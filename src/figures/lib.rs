@@ -59,7 +59,7 @@ struct FigureKind {
     name: &'static str,
     /// The name of the corresponding dashboard view.
     view: &'static str,
-    /// Whether a scenario's cluster can be drawn this way, on a phone too.
+    /// Returns whether this kind of figure can display the scenario's cluster, including on a phone screen.
     fits: fn(&Plan) -> bool,
     draw: fn(&mut canvas::SvgCanvas, &ViewContext<'_>, &FigureSpec) -> DrawResult,
 }

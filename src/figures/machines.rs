@@ -25,7 +25,7 @@ pub(super) fn fits_with_one_control_plane(plan: &Plan) -> bool {
 }
 
 /// One column for each node.
-pub(super) fn columns(canvas: &SvgCanvas, cluster: &ClusterPicture, area: Rect) -> Vec<Rect> {
+pub(super) fn node_columns(canvas: &SvgCanvas, cluster: &ClusterPicture, area: Rect) -> Vec<Rect> {
     area.columns(cluster.nodes().count(), if canvas.narrow { 6 } else { 16 }).collect()
 }
 
@@ -55,19 +55,19 @@ pub(super) fn draw_reported_status(
     let (lang, rect) = (canvas.lang, rect.inset(8));
     canvas.open_group(if is_healthy { StatusColor::Plain } else { StatusColor::Warning }, None);
     let title = format!("{} {}", node.name, status_text(canvas, node));
-    canvas.text(
+    canvas.draw_text(
         if is_healthy { "m" } else { "m s c" },
         (rect.center_x(), rect.y + 13),
         rect.w,
         &title,
     );
-    let (line, bar) = ((rect.center_x(), rect.y + 30), rect.row(rect.y + 50, 4));
+    let (line, bar) = ((rect.center_x(), rect.y + 30), rect.with_y_and_height(rect.y + 50, 4));
     // The countdown's caption is directly above its bar.
     let (caption, max) = ((rect.center_x(), rect.y + 45), rect.w + 12);
     if let Some(wait) = cluster.countdowns.iter().find(|wait| wait.target == node.target) {
-        let text = format!("{} {} s", wait.timeout.label().text(lang), wait.secs());
-        canvas.text("m c", caption, max, &text);
-        canvas.bar(bar, wait.remaining.as_millis(), wait.total.as_millis());
+        let text = format!("{} {} s", wait.timeout.label().text(lang), wait.remaining_secs());
+        canvas.draw_text("m c", caption, max, &text);
+        canvas.draw_progress_bar(bar, wait.remaining.as_millis(), wait.total.as_millis());
     } else if let Some(beat) = node.beat {
         let text = format!("{} s", beat.as_secs());
         let text = if !node.is_late() || canvas.narrow {
@@ -75,8 +75,8 @@ pub(super) fn draw_reported_status(
         } else {
             format!("{}: {text}", W::NoHeartbeat.text(lang))
         };
-        canvas.heart((line.0 - text_width(&text, false) / 2 - 3, line.1 - 5));
-        canvas.text(
+        canvas.draw_heart_icon((line.0 - text_width(&text, false) / 2 - 3, line.1 - 5));
+        canvas.draw_text(
             if is_healthy { "m q" } else { "m c" },
             (line.0 + 7, line.1),
             rect.w - 14,
@@ -84,8 +84,8 @@ pub(super) fn draw_reported_status(
         );
         if (node.is_late() || is_down(node)) && node.belief != ReportedStatus::Unknown {
             let secs = node.grace.as_secs().saturating_sub(beat.as_secs()).to_string();
-            canvas.text("m c", caption, max, &W::UnknownIn.fill(lang, &[("secs", secs)]));
-            canvas.bar(bar, node.left(), 1_000);
+            canvas.draw_text("m c", caption, max, &W::UnknownIn.fill(lang, &[("secs", secs)]));
+            canvas.draw_progress_bar(bar, node.left(), 1_000);
         }
     }
     canvas.close_group();
@@ -108,16 +108,16 @@ pub(super) fn draw_uplink(
         tone,
         (!is_down(node)).then(|| fault_controls::uplink_toggle(canvas, cx, node)),
     );
-    canvas.rect("hit", Rect::new(x - 22, rect.y, 44, rect.h));
-    canvas.line(if tone == StatusColor::Plain { "wire" } else { "gap" }, top, bottom);
+    canvas.draw_rect("hit", Rect::new(x - 22, rect.y, 44, rect.h));
+    canvas.draw_line(if tone == StatusColor::Plain { "wire" } else { "gap" }, top, bottom);
     if is_cut {
-        canvas.scissors((x, y));
+        canvas.draw_scissors_icon((x, y));
     }
     canvas.close_group();
     if let Some(beat) = node.beat.filter(|beat| tone == StatusColor::Plain && beat.as_secs() < 4) {
         let key = format!("{}@{}", node.name, cx.run.now().saturating_sub(beat).as_nanos());
         canvas.open_animated_group(StatusColor::Healthy, &key, bottom, (x, rect.y + 10));
-        canvas.heart((0, 0));
+        canvas.draw_heart_icon((0, 0));
         canvas.close_group();
     }
 }
@@ -138,19 +138,19 @@ pub(super) fn draw_machine(canvas: &mut SvgCanvas, node: &NodeView, rect: Rect, 
         Some(_) | None => StatusColor::Warning,
     };
     canvas.open_group(tone, Some(fault_controls::node_toggle(canvas, node)));
-    canvas.rect(if tone == StatusColor::Lost { "box" } else { "card" }, rect);
-    canvas.text("s", (rect.x + 8, rect.y + 19), rect.w - 38, &node.name);
+    canvas.draw_rect(if tone == StatusColor::Lost { "box" } else { "card" }, rect);
+    canvas.draw_text("s", (rect.x + 8, rect.y + 19), rect.w - 38, &node.name);
     // The power icon shows that the machine is clickable.
     let (x, y) = (rect.right() - 19, rect.y + 15);
-    canvas.path("pen", &format!("M{} {}a6 6 0 1 0 8 0m-4-3v7", x - 4, y - 4));
+    canvas.draw_path("pen", &format!("M{} {}a6 6 0 1 0 8 0m-4-3v7", x - 4, y - 4));
     let beside = rect.x + 16 + text_width(&node.name, true);
     if beside + text_width(note, true) <= x - 10 {
-        canvas.text("s c", (beside, rect.y + 19), rect.w, note);
+        canvas.draw_text("s c", (beside, rect.y + 19), rect.w, note);
     } else if !note.is_empty() {
         // The line keeps the note from reading as the label of the pod above it.
         let top = rect.bottom() - 21;
-        canvas.line("wire", (rect.x, top), (rect.right(), top));
-        canvas.text("m s c", (rect.center_x(), rect.bottom() - 6), rect.w - 8, note);
+        canvas.draw_line("wire", (rect.x, top), (rect.right(), top));
+        canvas.draw_text("m s c", (rect.center_x(), rect.bottom() - 6), rect.w - 8, note);
     }
     canvas.close_group();
 }
@@ -159,7 +159,7 @@ pub(super) fn draw_machine(canvas: &mut SvgCanvas, node: &NodeView, rect: Rect, 
 pub(super) fn draw_down_marker(canvas: &mut SvgCanvas, node: &NodeView, rect: Rect) {
     if is_down(node) {
         canvas.open_group(StatusColor::Lost, None);
-        canvas.cross("strike", (rect.center_x(), rect.y + rect.h / 2), rect.h / 2 - 3);
+        canvas.draw_cross("strike", (rect.center_x(), rect.y + rect.h / 2), rect.h / 2 - 3);
         canvas.close_group();
     }
 }

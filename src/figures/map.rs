@@ -24,11 +24,11 @@ pub(super) const KIND: FigureKind =
 const CROSS_HEIGHT: i32 = 42;
 
 fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> DrawResult {
-    let topic = spec.topic(cx.lang).unwrap_or_default();
+    let topic = spec.parse_layer(cx.lang).unwrap_or_default();
     let Some(cluster) = figure_models::cluster_model(cx, topic) else {
         return DrawResult::default();
     };
-    let processes = figure_models::processes(cx, spec.message_lifetime());
+    let processes = figure_models::collect_processes(cx, spec.message_lifetime());
     let height = match &cluster.layer {
         Layer::Chains(chains) => map_chains::draw(canvas, cx, (&cluster, chains), &processes),
         Layer::Machines | Layer::Components(_) => draw_nodes(canvas, cx, &cluster, &processes),
@@ -42,13 +42,18 @@ fn draw_nodes(
     cluster: &ClusterPicture,
     processes: &[ProcessView],
 ) -> i32 {
-    let columns = machines::columns(canvas, cluster, canvas.page);
+    let columns = machines::node_columns(canvas, cluster, canvas.page);
     let top = match &cluster.person {
         Some(person) => draw_administrator(canvas, person, &columns) + 14,
         None => {
             let end = draw_control_plane(canvas, cluster, processes, &columns);
             for (node, column) in cluster.nodes().zip(&columns) {
-                machines::draw_uplink(canvas, cx, node, column.row(end, UPLINK_HEIGHT));
+                machines::draw_uplink(
+                    canvas,
+                    cx,
+                    node,
+                    column.with_y_and_height(end, UPLINK_HEIGHT),
+                );
             }
             end + UPLINK_HEIGHT
         }
@@ -56,7 +61,7 @@ fn draw_nodes(
     let components = if let Layer::Components(layer) = &cluster.layer { Some(layer) } else { None };
     let startup = components.and_then(|layer| layer.startup.as_ref());
     let head = if components.is_some() { 84 } else { 28 };
-    let area = |column: &Rect| column.inset(5).row(top + head, 0);
+    let area = |column: &Rect| column.inset(5).with_y_and_height(top + head, 0);
     let all = || cluster.nodes().zip(&columns);
     let cross = |node| if machines::is_down(node) { CROSS_HEIGHT } else { 0 };
     let ends = all().map(|(node, column)| {
@@ -64,7 +69,7 @@ fn draw_nodes(
     });
     let h = canvas.reserve_height((ends.max().unwrap_or(top) - top + 22).max(128));
     for (node, column) in all() {
-        let rect = column.row(top, h);
+        let rect = column.with_y_and_height(top, h);
         machines::draw_machine(canvas, node, rect, &machines::problem_label(canvas, node));
         if components.is_some() {
             draw_cpu_requests(canvas, node, startup, rect.inset(7));
@@ -73,7 +78,7 @@ fn draw_nodes(
         machines::draw_down_marker(
             canvas,
             node,
-            rect.row(rect.bottom() - 24 - CROSS_HEIGHT, CROSS_HEIGHT),
+            rect.with_y_and_height(rect.bottom() - 24 - CROSS_HEIGHT, CROSS_HEIGHT),
         );
     }
     let end = parts::draw_requests(canvas, cluster, &columns, top + h);
@@ -95,24 +100,24 @@ fn draw_control_plane(
     ];
     let (lang, page, per_row) = (canvas.lang, canvas.page, if canvas.narrow { 2 } else { 4 });
     let status_y = page.y + 26 + 42 * to_i32(4 / per_row);
-    let band = page.row(page.y, status_y + 20 + STATUS_HEIGHT);
-    canvas.rect("band", band);
-    canvas.text("q", (band.x + 8, band.y + 18), band.w, W::ControlPlane.text(lang));
+    let band = page.with_y_and_height(page.y, status_y + 20 + STATUS_HEIGHT);
+    canvas.draw_rect("band", band);
+    canvas.draw_text("q", (band.x + 8, band.y + 18), band.w, W::ControlPlane.text(lang));
     for (row, roles) in (0..).zip(roles.chunks(per_row)) {
-        let cells = band.inset(8).row(band.y + 26 + 42 * row, 37).columns(per_row, 6);
+        let cells = band.inset(8).with_y_and_height(band.y + 26 + 42 * row, 37).columns(per_row, 6);
         for (role, cell) in roles.iter().zip(cells) {
             if let Some(process) = parts::find_control_plane_process(all, *role) {
                 parts::draw_process(canvas, cell, process, "");
             }
         }
     }
-    canvas.text("q", (band.x + 8, status_y + 13), band.w, PictureLabel::Believed.text(lang));
+    canvas.draw_text("q", (band.x + 8, status_y + 13), band.w, PictureLabel::Believed.text(lang));
     for (node, column) in cluster.nodes().zip(columns) {
         machines::draw_reported_status(
             canvas,
             cluster,
             node,
-            column.row(status_y + 20, STATUS_HEIGHT),
+            column.with_y_and_height(status_y + 20, STATUS_HEIGHT),
         );
     }
     band.bottom()
@@ -123,18 +128,18 @@ fn draw_administrator(canvas: &mut SvgCanvas, person: &AdministratorView, column
     let (lang, page) = (canvas.lang, canvas.page);
     let activity = format!("{}: {}", PictureLabel::Person.text(lang), person.does);
     let status_y = page.y + 22 + LINE_HEIGHT * to_i32(wrap_text(&activity, page.w - 16).len());
-    let band = page.row(page.y, status_y + 42);
-    canvas.rect("band", band);
-    canvas.wrapped_text("", (band.x + 8, band.y + 20), band.w - 16, &activity);
-    canvas.text("q", (band.x + 8, status_y), band.w, PictureLabel::Known.text(lang));
+    let band = page.with_y_and_height(page.y, status_y + 42);
+    canvas.draw_rect("band", band);
+    canvas.draw_wrapped_text("", (band.x + 8, band.y + 20), band.w - 16, &activity);
+    canvas.draw_text("q", (band.x + 8, status_y), band.w, PictureLabel::Known.text(lang));
     for (status, column) in person.knows.iter().zip(columns) {
         canvas.open_group(
             if status.is_wrong { StatusColor::Warning } else { StatusColor::Plain },
             None,
         );
         let class = if status.is_wrong { "m s c" } else { "m" };
-        canvas.text(class, (column.center_x(), status_y + 19), column.w - 8, &status.saw);
-        canvas.text("m q", (column.center_x(), status_y + 35), column.w - 8, &status.ago);
+        canvas.draw_text(class, (column.center_x(), status_y + 19), column.w - 8, &status.saw);
+        canvas.draw_text("m q", (column.center_x(), status_y + 35), column.w - 8, &status.ago);
         canvas.close_group();
     }
     band.bottom()
@@ -149,11 +154,11 @@ fn draw_cpu_requests(
 ) {
     let lang = canvas.lang;
     let [taken, cpu] = [node.taken, node.cpu].map(|milli| u64::try_from(milli).unwrap_or(0));
-    let cores = |milli| crate::narration::number_format::cores(lang, milli);
+    let cores = |milli| crate::narration::number_format::format_cores(lang, milli);
     let text = format!("{} {}/{}", W::Reserved.text(lang), cores(node.taken), cores(node.cpu));
     canvas.open_group(StatusColor::Healthy, None);
-    canvas.text("q", (rect.x, rect.y + 41), rect.w, &text);
-    canvas.bar(rect.row(rect.y + 47, 8), taken, cpu);
+    canvas.draw_text("q", (rect.x, rect.y + 41), rect.w, &text);
+    canvas.draw_progress_bar(rect.with_y_and_height(rect.y + 47, 8), taken, cpu);
     let score =
         startup.and_then(|startup| startup.scores.iter().find(|(name, _)| *name == node.name));
     if let Some((_, score)) = score {
@@ -163,7 +168,7 @@ fn draw_cpu_requests(
             None => LayerLabel::Filtered.text(lang).to_owned(),
         };
         text.extend([" · ", LayerLabel::Picked.text(lang)].into_iter().filter(|_| is_picked));
-        canvas.text(if is_picked { "s c" } else { "q" }, (rect.x, rect.y + 74), rect.w, &text);
+        canvas.draw_text(if is_picked { "s c" } else { "q" }, (rect.x, rect.y + 74), rect.w, &text);
     }
     canvas.close_group();
 }

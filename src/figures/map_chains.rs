@@ -38,7 +38,7 @@ impl ChainItem<'_> {
     }
 
     /// The style of the link to the chain's central object.
-    fn link(self) -> (WireState, StatusColor) {
+    fn link_style(self) -> (WireState, StatusColor) {
         match self {
             ChainItem::Tile(tile) => (tile.link, StatusColor::from_state(tile.state)),
             ChainItem::Card(_) => (WireState::Open, StatusColor::Healthy),
@@ -61,11 +61,11 @@ pub(super) fn draw(
     let top = canvas.reserve_height(y);
     let stale = LayerLabel::RulesStale.text(canvas.lang);
     let is_services = chains.subject == LayerKind::Services;
-    let columns = machines::columns(canvas, cluster, canvas.page.row(top, 92));
+    let columns = machines::node_columns(canvas, cluster, canvas.page.with_y_and_height(top, 92));
     for (node, rect) in cluster.nodes().zip(columns) {
         let rules = chains.nodes.iter().find(|tile| tile.name == node.name.as_str());
         let note = match rules.filter(|tile| tile.state >= ElementState::Degraded) {
-            // The box of kube-proxy is in the picture, so the note names what is stale.
+            // kube-proxy is already drawn, so the caption only needs to say what is stale.
             Some(rules) if !machines::is_down(node) && rules.note == stale => {
                 W::StaleRules.text(canvas.lang).to_owned()
             }
@@ -82,9 +82,9 @@ pub(super) fn draw(
         };
         if let Some(process) = processes.iter().find(is_agent).filter(|_| !machines::is_down(node))
         {
-            parts::draw_process(canvas, rect.inset(5).row(top + 29, 38), process, "");
+            parts::draw_process(canvas, rect.inset(5).with_y_and_height(top + 29, 38), process, "");
         }
-        machines::draw_down_marker(canvas, node, rect.row(top + 26, 42));
+        machines::draw_down_marker(canvas, node, rect.with_y_and_height(top + 26, 42));
     }
     top + 92
 }
@@ -112,7 +112,7 @@ fn draw_chain(
     for side in [0, 2] {
         for (item, rect) in sides[side].iter().zip(&rects[side]) {
             let (path, mark) = connector_path(canvas.narrow, center, *rect, side == 0);
-            let (link, tone) = item.link();
+            let (link, tone) = item.link_style();
             let flows = link == WireState::Open && topic == LayerKind::Services;
             canvas.open_group(
                 if link == WireState::Open || tone != StatusColor::Healthy {
@@ -122,13 +122,13 @@ fn draw_chain(
                 },
                 None,
             );
-            canvas.path(if link == WireState::Open { "wire" } else { "gap" }, &path);
+            canvas.draw_path(if link == WireState::Open { "wire" } else { "gap" }, &path);
             if flows {
-                canvas.path("flow", &path);
+                canvas.draw_path("flow", &path);
             }
             if link != WireState::Open && tone == StatusColor::Lost {
-                canvas.circle("box", mark, 9);
-                canvas.cross("pen", mark, 4);
+                canvas.draw_circle("box", mark, 9);
+                canvas.draw_cross("pen", mark, 4);
             }
             canvas.close_group();
         }
@@ -158,14 +158,14 @@ fn draw_chain(
 fn stack_items(items: &[ChainItem<'_>], area: Rect) -> Vec<Rect> {
     let mut y = area.y;
     let next_rect = |item: &ChainItem<'_>| {
-        let rect = area.row(y, item.height(area.w));
+        let rect = area.with_y_and_height(y, item.height(area.w));
         y = rect.bottom() + 6;
         rect
     };
     items.iter().map(next_rect).collect()
 }
 
-/// The narrow layout: from top to bottom, joined by a trunk on the left.
+/// Lays out the items from top to bottom for narrow screens, connected by a vertical line on the left.
 fn layout_vertical(
     canvas: &SvgCanvas,
     sides: &[Vec<ChainItem<'_>>; 3],
@@ -187,7 +187,8 @@ fn layout_horizontal(
     top: i32,
 ) -> [Vec<Rect>; 3] {
     let used = sides.iter().filter(|side| !side.is_empty()).count();
-    let mut columns = canvas.page.row(top, 0).columns(used, if used == 3 { 64 } else { 140 });
+    let mut columns =
+        canvas.page.with_y_and_height(top, 0).columns(used, if used == 3 { 64 } else { 140 });
     let mut rects = sides.each_ref().map(|side| {
         let column = side.first().and_then(|_| columns.next());
         column.map(|column| stack_items(side, column)).unwrap_or_default()
@@ -230,14 +231,14 @@ fn draw_card(canvas: &mut SvgCanvas, card: &Card, rect: Rect) {
     };
     let (x, max) = (rect.x + 8, rect.w - 16);
     canvas.open_group(tone, None);
-    canvas.rect(if tone == StatusColor::Plain { "card" } else { "box" }, rect);
-    canvas.text("s", (x, rect.y + 19), max - 16, &card.kind);
-    canvas.status_icon(tone, (rect.right() - 13, rect.y + 14));
+    canvas.draw_rect(if tone == StatusColor::Plain { "card" } else { "box" }, rect);
+    canvas.draw_text("s", (x, rect.y + 19), max - 16, &card.kind);
+    canvas.draw_status_icon(tone, (rect.right() - 13, rect.y + 14));
     let mut y = rect.y + 20 + LINE_HEIGHT;
     for line in &card.lines {
-        y = canvas.wrapped_text("", (x, y), max, line);
+        y = canvas.draw_wrapped_text("", (x, y), max, line);
     }
-    canvas.wrapped_text(
+    canvas.draw_wrapped_text(
         if card.state >= ElementState::Degraded { "s c" } else { "q" },
         (x, y),
         max,

@@ -55,20 +55,23 @@ pub(super) fn draw_process(canvas: &mut SvgCanvas, rect: Rect, process: &Process
     };
     let tone = if process.is_running { StatusColor::Plain } else { StatusColor::Lost };
     canvas.open_group(tone, fault_controls::process_toggle(canvas, process, &label));
-    canvas.rect("box", rect);
+    canvas.draw_rect("box", rect);
     let note = if process.is_running { note } else { W::Stopped.text(lang) };
     let (x, y, max_width) = (rect.center_x(), rect.y + rect.h / 2, rect.w - 6);
-    canvas.text("m", (x, if note.is_empty() { y + 4 } else { y - 3 }), max_width, name);
+    canvas.draw_text("m", (x, if note.is_empty() { y + 4 } else { y - 3 }), max_width, name);
     if process.is_running {
-        canvas.text("m q", (x, y + 13), max_width, note);
+        canvas.draw_text("m q", (x, y + 13), max_width, note);
     } else {
-        canvas.text("m s c", (x + 7, y + 13), max_width - 14, note);
-        canvas.status_icon(tone, (x - text_width(note, true).min(max_width - 14) / 2 - 2, y + 9));
+        canvas.draw_text("m s c", (x + 7, y + 13), max_width - 14, note);
+        canvas.draw_status_icon(
+            tone,
+            (x - text_width(note, true).min(max_width - 14) / 2 - 2, y + 9),
+        );
     }
     canvas.close_group();
 }
 
-/// Prefers a process that is down.
+/// Finds a matching control plane process, preferring one that is down.
 pub(super) fn find_control_plane_process(
     all: &[ProcessView],
     has_role: fn(ActorRole) -> bool,
@@ -96,7 +99,8 @@ fn pod_state(pod: &PodView, cluster: &ClusterPicture, lang: Lang) -> (StatusColo
         _ => (tone, word),
     };
     let wait = cluster.countdowns.iter().find(|wait| wait.target == pod.target);
-    let wait = wait.map(|wait| format!(" · {} {} s", wait.timeout.label().text(lang), wait.secs()));
+    let wait = wait
+        .map(|wait| format!(" · {} {} s", wait.timeout.label().text(lang), wait.remaining_secs()));
     (tone, format!("{word}{}", wait.filter(|_| tone == StatusColor::Lost).unwrap_or_default()))
 }
 
@@ -112,11 +116,11 @@ pub(super) fn draw_tile(
     tone: StatusColor,
     [name, note]: [&str; 2],
 ) {
-    canvas.rect("box", rect);
-    canvas.status_icon(tone, (rect.x + 11, rect.y + 13));
-    canvas.text("", (rect.x + 20, rect.y + 18), rect.w - 23, name);
+    canvas.draw_rect("box", rect);
+    canvas.draw_status_icon(tone, (rect.x + 11, rect.y + 13));
+    canvas.draw_text("", (rect.x + 20, rect.y + 18), rect.w - 23, name);
     let class = if matches!(tone, StatusColor::Warning | StatusColor::Lost) { "c" } else { "q" };
-    canvas.wrapped_text(class, (rect.x + 6, rect.y + 18 + LINE_HEIGHT), rect.w - 10, note);
+    canvas.draw_wrapped_text(class, (rect.x + 6, rect.y + 18 + LINE_HEIGHT), rect.w - 10, note);
 }
 
 /// Returns the rectangles of a node's pods in `area`, and the bottom y.
@@ -137,7 +141,7 @@ pub(super) fn layout_pods(
         let heights =
             heights.map(|(pod, cell)| tile_height(&pod_state(pod, cluster, lang).1, cell.w));
         let h = heights.max().unwrap_or(0);
-        rects.extend(cells.iter().map(|cell| cell.row(y, h)));
+        rects.extend(cells.iter().map(|cell| cell.with_y_and_height(y, h)));
         y += h + 4;
     }
     (rects, y + if node.pods.len() > PODS_MAX { LINE_HEIGHT } else { 0 })
@@ -163,15 +167,19 @@ pub(super) fn draw_pods(
         };
         draw_tile(canvas, rect, tone, [&name, &note]);
         if pod.new {
-            canvas.rect("pen", rect);
+            canvas.draw_rect("pen", rect);
         }
         if let PodDisplayState::Starts(part) = pod.look {
-            canvas.bar(rect.inset(5).row(rect.bottom() - 4, 3), part, 1_000);
+            canvas.draw_progress_bar(
+                rect.inset(5).with_y_and_height(rect.bottom() - 4, 3),
+                part,
+                1_000,
+            );
         }
         canvas.close_group();
     }
     if let Some(more) = node.pods.len().checked_sub(PODS_MAX).filter(|more| *more > 0) {
-        canvas.text("q", (area.x + 4, end - 4), area.w, &format!("+{more} pod"));
+        canvas.draw_text("q", (area.x + 4, end - 4), area.w, &format!("+{more} pod"));
     }
 }
 
@@ -191,15 +199,15 @@ pub(super) fn draw_pending_pods(canvas: &mut SvgCanvas, cluster: &ClusterPicture
     let cells: Vec<Rect> = canvas.page.inset(6).columns(per_row, 5).collect();
     let visible = || cluster.waiting.iter().zip(&cells);
     let h = visible().map(|(pod, cell)| tile_height(&note(pod.lack), cell.w)).max().unwrap_or(0);
-    let tray = canvas.page.row(top + 8, h + 32);
+    let tray = canvas.page.with_y_and_height(top + 8, h + 32);
     canvas.open_group(StatusColor::Warning, None);
-    canvas.rect("frame", tray);
+    canvas.draw_rect("frame", tray);
     let title = format!("{}: {}", W::Unscheduled.text(lang), cluster.queue);
-    canvas.text("s c", (tray.x + 8, tray.y + 18), tray.w - 16, &title);
+    canvas.draw_text("s c", (tray.x + 8, tray.y + 18), tray.w - 16, &title);
     for (pod, cell) in visible() {
         draw_tile(
             canvas,
-            cell.row(tray.y + 26, h),
+            cell.with_y_and_height(tray.y + 26, h),
             StatusColor::Warning,
             [&pod.name, &note(pod.lack)],
         );
@@ -208,15 +216,19 @@ pub(super) fn draw_pending_pods(canvas: &mut SvgCanvas, cluster: &ClusterPicture
     tray.bottom()
 }
 
-/// Returns the bottom y.
+/// Draws the steps of a pod's startup and returns the y coordinate of the bottom edge.
 pub(super) fn draw_startup_steps(canvas: &mut SvgCanvas, startup: &PodStartup, top: i32) -> i32 {
     let per_row = if canvas.narrow { 3 } else { startup.steps.len().clamp(1, 7) };
-    let mut y =
-        canvas.wrapped_text("", (canvas.page.x + 2, top + 22), canvas.page.w - 4, &startup.summary)
-            - 8;
+    let mut y = canvas.draw_wrapped_text(
+        "",
+        (canvas.page.x + 2, top + 22),
+        canvas.page.w - 4,
+        &startup.summary,
+    ) - 8;
     let steps: Vec<_> = startup.steps.iter().enumerate().collect();
     for row in steps.chunks(per_row) {
-        for ((index, (_, name)), cell) in row.iter().zip(canvas.page.row(y, 26).columns(per_row, 6))
+        for ((index, (_, name)), cell) in
+            row.iter().zip(canvas.page.with_y_and_height(y, 26).columns(per_row, 6))
         {
             let tone = match index.cmp(&startup.done) {
                 std::cmp::Ordering::Less => StatusColor::Plain,
@@ -227,7 +239,7 @@ pub(super) fn draw_startup_steps(canvas: &mut SvgCanvas, startup: &PodStartup, t
             canvas.open_group(tone, None);
             draw_tile(canvas, cell, tone, [name, ""]);
             if tone == StatusColor::Plain {
-                canvas.check_mark("pen", (cell.x + 10, cell.y + 13));
+                canvas.draw_check_mark("pen", (cell.x + 10, cell.y + 13));
             }
             canvas.close_group();
         }
@@ -245,31 +257,31 @@ pub(super) fn draw_requests(
 ) -> i32 {
     let Some(customers) = cluster.customers else { return top };
     let (lang, page) = (canvas.lang, canvas.page);
-    let band = page.row(top + 46, 50 + 20 * to_i32(cluster.routes.len().min(3)));
+    let band = page.with_y_and_height(top + 46, 50 + 20 * to_i32(cluster.routes.len().min(3)));
     for (node, column) in cluster.nodes().zip(columns).filter(|(node, _)| node.answers.all() > 0) {
         let (x, is_lost) = (column.center_x(), node.answers.lost > 0);
         let from = page.center_x() + (x - page.center_x()) / 3;
         let path =
             format!("M{from} {}C{from} {} {x} {} {x} {}", band.y, top + 18, top + 34, top + 4);
         canvas.open_group(if is_lost { StatusColor::Lost } else { StatusColor::Healthy }, None);
-        canvas.path("flow", &path);
+        canvas.draw_path("flow", &path);
         if is_lost {
-            canvas.circle("box", (x, top + 13), 10);
-            canvas.cross("pen", (x, top + 13), 4);
+            canvas.draw_circle("box", (x, top + 13), 10);
+            canvas.draw_cross("pen", (x, top + 13), 4);
         }
         canvas.close_group();
     }
-    canvas.rect("band", band);
-    let rate =
-        PictureLabel::Rate.fill(lang, &[("rate", number_format::rate(lang, customers.rate))]);
+    canvas.draw_rect("band", band);
+    let rate = PictureLabel::Rate
+        .fill(lang, &[("rate", number_format::format_rate(lang, customers.rate))]);
     let text_width = if canvas.narrow { 170 } else { 220 };
     let title = format!("{} · {rate}", PictureLabel::Customers.text(lang));
-    canvas.text("", (band.x + 8, band.y + 20), text_width, &title);
-    let lost =
-        PictureLabel::Lost.fill(lang, &[("count", number_format::count(lang, customers.lost))]);
+    canvas.draw_text("", (band.x + 8, band.y + 20), text_width, &title);
+    let lost = PictureLabel::Lost
+        .fill(lang, &[("count", number_format::format_count(lang, customers.lost))]);
     canvas
         .open_group(if customers.lost > 0 { StatusColor::Lost } else { StatusColor::Plain }, None);
-    canvas.text(
+    canvas.draw_text(
         if customers.lost > 0 { "s c" } else { "q" },
         (band.x + 8, band.y + 39),
         text_width,
@@ -282,7 +294,7 @@ pub(super) fn draw_requests(
         Rect::new(band.x + text_width + 16, band.y + 6, band.w - text_width - 24, 38),
     );
     for (row, route) in (0..).zip(cluster.routes.iter().take(3)) {
-        draw_route(canvas, route, band.inset(8).row(band.y + 46 + 20 * row, 20));
+        draw_route(canvas, route, band.inset(8).with_y_and_height(band.y + 46 + 20 * row, 20));
     }
     band.bottom()
 }
@@ -303,11 +315,11 @@ fn draw_request_history(canvas: &mut SvgCanvas, cluster: &ClusterPicture, rect: 
         let bars: String = (0..).zip(&seconds).filter_map(bar).collect();
         if !bars.is_empty() {
             canvas.open_group(tone, None);
-            canvas.path("bars", &bars);
+            canvas.draw_path("bars", &bars);
             canvas.close_group();
         }
     }
-    canvas.line("wire", (rect.x, axis), (rect.right(), axis));
+    canvas.draw_line("wire", (rect.x, axis), (rect.right(), axis));
 }
 
 fn draw_route(canvas: &mut SvgCanvas, route: &ClientRoute, rect: Rect) {
@@ -329,9 +341,9 @@ fn draw_route(canvas: &mut SvgCanvas, route: &ClientRoute, rect: Rect) {
     let path = if canvas.narrow { String::new() } else { format!(" → {}", hops.join(" → ")) };
     let tone = StatusColor::from_state(route.state);
     canvas.open_group(tone, None);
-    canvas.status_icon(tone, (rect.x + 5, rect.y + 9));
+    canvas.draw_status_icon(tone, (rect.x + 5, rect.y + 9));
     let text = format!("{}{path}: {state}", client_name(lang, &route.name));
     let class = if route.state >= ElementState::Degraded { "c" } else { "q" };
-    canvas.text(class, (rect.x + 16, rect.y + 13), rect.w - 16, &text);
+    canvas.draw_text(class, (rect.x + 16, rect.y + 13), rect.w - 16, &text);
     canvas.close_group();
 }

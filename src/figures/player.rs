@@ -22,7 +22,7 @@ const ACTIONS_MAX: usize = 100;
 const ACTION_BYTES_MAX: usize = 1_000;
 /// The maximum number of simulation steps per seek.
 const STEPS_MAX: u64 = 3_000_000;
-/// The steps that need no manifest and no file.
+/// The scenario steps that a reader may run. None of them needs a manifest or a file.
 const ALLOWED_STEPS: &str = "crash recover pause resume partition heal slow_disk container_crash hang \
     not_ready delete scale set_image rollback restart cordon uncordon drain load_change use_context request";
 
@@ -73,7 +73,7 @@ impl Player {
     ///
     /// Errors: the kind or layer is unknown, or does not suit the scenario.
     pub fn new(mut plan: Plan, spec: &FigureSpec, lang: Lang) -> Result<Player, String> {
-        spec.topic(lang)?;
+        spec.parse_layer(lang)?;
         if !(spec.kind(lang)?.fits)(&plan) {
             return Err(FigureError::TooLarge.text(lang).to_owned());
         }
@@ -86,7 +86,7 @@ impl Player {
 
     /// The last displayable time in milliseconds. It excludes the final instant, where the views show the
     /// verdict.
-    pub fn end(&self) -> u64 {
+    pub fn end_millis(&self) -> u64 {
         (self.timeline.end().as_nanos() / 1_000_000).saturating_sub(1)
     }
 
@@ -101,7 +101,7 @@ impl Player {
         if self.actions.len() >= ACTIONS_MAX || step.len() > ACTION_BYTES_MAX {
             return Err(FigureError::TooMany.text(lang).to_owned());
         }
-        if *at > self.end() || self.actions.last().is_some_and(|(last, _)| last > at) {
+        if *at > self.end_millis() || self.actions.last().is_some_and(|(last, _)| last > at) {
             return Err(self.time_error(lang));
         }
         let order = self.actions.iter().filter(|(time, _)| time == at).count();
@@ -120,7 +120,7 @@ impl Player {
 
     fn time_error(&self, lang: Lang) -> String {
         FigureError::Time
-            .fill(lang, &[("end", number_format::timestamp(lang, self.timeline.end()))])
+            .fill(lang, &[("end", number_format::format_timestamp(lang, self.timeline.end()))])
     }
 
     fn seek(&mut self, at: SimTime, lang: Lang) -> Result<(), String> {
@@ -131,7 +131,7 @@ impl Player {
     /// Draws the figure at a time \[ms\].
     ///
     /// Errors: the time is outside the figure's range, or that range is outside the scenario.
-    pub fn frame(
+    pub fn render_frame(
         &mut self,
         spec: &FigureSpec,
         at: u64,
@@ -139,7 +139,7 @@ impl Player {
     ) -> Result<FigureFrame, String> {
         let (lang, kind) = (view.lang, spec.kind(view.lang)?);
         if spec.from >= spec.until
-            || spec.until > self.end()
+            || spec.until > self.end_millis()
             || !(spec.from..=spec.until).contains(&at)
         {
             return Err(self.time_error(lang));

@@ -16,14 +16,15 @@ use super::fault_controls::{self, FaultToggle};
 use super::text_fit::text_width;
 use super::{DrawResult, FigureKind, FigureSpec, parts};
 
-pub(super) const KIND: FigureKind = FigureKind { name: "raft", view: "raft", fits, draw };
+pub(super) const KIND: FigureKind =
+    FigureKind { name: "raft", view: "raft", fits: supports_scenario, draw };
 
 const RADIUS: i32 = 43;
 /// The centres of three members, and of five.
 const THREE_MEMBER_LAYOUT: &[Point] = &[(165, 56), (56, 236), (274, 236)];
 const FIVE_MEMBER_LAYOUT: &[Point] = &[(165, 54), (276, 150), (240, 296), (90, 296), (54, 150)];
 
-pub(super) fn fits(plan: &Plan) -> bool {
+pub(super) fn supports_scenario(plan: &Plan) -> bool {
     (1..=5).contains(&plan.cluster.etcd) && plan.by_hand.is_none() && plan.cluster.nodes.len() <= 10
 }
 
@@ -40,7 +41,7 @@ pub(super) const fn role_style(role: EtcdMemberState) -> (StatusColor, PictureLa
 }
 
 pub(super) fn draw_star(canvas: &mut SvgCanvas, (x, y): Point) {
-    canvas.path("ink", &format!("M{x} {}l2 6h7l-5 4 2 7-6-4-6 4 2-7-5-4h7z", y - 9));
+    canvas.draw_path("ink", &format!("M{x} {}l2 6h7l-5 4 2 7-6-4-6 4 2-7-5-4h7z", y - 9));
 }
 
 fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> DrawResult {
@@ -58,9 +59,9 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     draw_messages(canvas, &figure_models::raft_messages(cx, spec.message_lifetime()), centres);
     add_leader_toggles(canvas, &election);
     let ring_bottom = centres.iter().map(|(_, y)| y + RADIUS + 44).max().unwrap_or(0);
-    canvas.text("m q", (165, ring_bottom), 320, W::Ring.text(canvas.lang));
+    canvas.draw_text("m q", (165, ring_bottom), 320, W::Ring.text(canvas.lang));
     let area = if canvas.narrow {
-        canvas.page.row(ring_bottom + 12, 0)
+        canvas.page.with_y_and_height(ring_bottom + 12, 0)
     } else {
         Rect::new(352, 50, 326, 0)
     };
@@ -84,10 +85,10 @@ fn draw_links(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, centres: &[Point]) {
                 tone,
                 Some(fault_controls::partition_toggle(canvas, &name, [&a, &b], is_cut)),
             );
-            canvas.line("hit", *from, *to);
-            canvas.line(if is_cut { "gap" } else { "wire" }, *from, *to);
+            canvas.draw_line("hit", *from, *to);
+            canvas.draw_line(if is_cut { "gap" } else { "wire" }, *from, *to);
             if is_cut {
-                canvas.scissors(interpolate(*from, *to, 50));
+                canvas.draw_scissors_icon(interpolate(*from, *to, 50));
             }
             canvas.close_group();
         }
@@ -142,25 +143,25 @@ fn draw_member(
         role_style(member.standing)
     };
     canvas.open_group(tone, Some(member_toggle(canvas, member, index)));
-    canvas.circle("box", (x, y), RADIUS);
+    canvas.draw_circle("box", (x, y), RADIUS);
     if let Some(timeout) = member.patience {
-        canvas.arc((x, y), RADIUS + 5, timeout);
+        canvas.draw_arc((x, y), RADIUS + 5, timeout);
     }
     if member.standing.is_down() {
-        canvas.cross("pen", (x, y - 29), 6);
+        canvas.draw_cross("pen", (x, y - 29), 6);
     } else if member.standing == EtcdMemberState::Leader || is_deposed {
         draw_star(canvas, (x, y - 29));
     } else if member.standing == EtcdMemberState::Candidate {
-        canvas.path("ink", &format!("M{x} {}l7 7-7 7-7-7z", y - 37));
+        canvas.draw_path("ink", &format!("M{x} {}l7 7-7 7-7-7z", y - 37));
     }
-    canvas.text("m", (x, y - 6), 76, &member.name);
-    canvas.text(
+    canvas.draw_text("m", (x, y - 6), 76, &member.name);
+    canvas.draw_text(
         if tone == StatusColor::Plain { "m q" } else { "m s c" },
         (x, y + 10),
         78,
         label.text(lang),
     );
-    canvas.text(
+    canvas.draw_text(
         "m q",
         (x, y + 26),
         62,
@@ -184,7 +185,7 @@ fn draw_member(
     // The top member's links point down, so its note goes on the side.
     let (class, at) =
         if index == 0 { ("s c", (x + RADIUS + 12, y)) } else { ("m s c", (x, y + RADIUS + 22)) };
-    canvas.text(class, at, 104, &note);
+    canvas.draw_text(class, at, 104, &note);
     canvas.close_group();
 }
 
@@ -229,15 +230,15 @@ fn draw_messages(canvas: &mut SvgCanvas, all: &[(SimTime, ElectionMessage)], cen
             interpolate(*from, *to, end),
         );
         match label.map(|label| label.text(canvas.lang)) {
-            _ if message.lost => canvas.cross("pen", (0, 0), 5),
+            _ if message.lost => canvas.draw_cross("pen", (0, 0), 5),
             Some(label) => {
                 let label = &with_arrow(label, *from, *to);
                 let w = text_width(label, false) + 10;
-                canvas.rect("box", Rect::new(-w / 2, -10, w, 20));
-                canvas.text("m", (0, 4), w, label);
+                canvas.draw_rect("box", Rect::new(-w / 2, -10, w, 20));
+                canvas.draw_text("m", (0, 4), w, label);
             }
-            None if message.word == ElectionMessageKind::Lead => canvas.heart((0, 0)),
-            None => canvas.circle("ink", (0, 0), 3),
+            None if message.word == ElectionMessageKind::Lead => canvas.draw_heart_icon((0, 0)),
+            None => canvas.draw_circle("ink", (0, 0), 3),
         }
         canvas.close_group();
     }
@@ -249,7 +250,7 @@ fn with_arrow(label: &str, from: Point, to: Point) -> String {
     let [level, up, down] = if dx < 0 { ['←', '↖', '↙'] } else { ['→', '↗', '↘'] };
     let slanted = if dy < 0 { up } else { down };
     let arrow = if 3 * dy.abs() < dx.abs() { level } else { slanted };
-    // The selector keeps a phone from drawing the arrow as an emoji.
+    // The Unicode variation selector stops phones from rendering the arrow as an emoji.
     if dx < 0 { format!("{arrow}\u{fe0e} {label}") } else { format!("{label} {arrow}\u{fe0e}") }
 }
 
@@ -257,16 +258,16 @@ fn with_arrow(label: &str, from: Point, to: Point) -> String {
 fn draw_logs(canvas: &mut SvgCanvas, election: &ElectionPicture, area: Rect) -> i32 {
     const CELL: i32 = 30;
     let (lang, left) = (canvas.lang, area.x + 54);
-    canvas.text("", (area.x, area.y + 14), area.w, W::Logs.text(lang));
+    canvas.draw_text("", (area.x, area.y + 14), area.w, W::Logs.text(lang));
     let leader = election.seats.iter().find(|member| member.standing == EtcdMemberState::Leader);
     let count = election.seats.iter().map(|member| member.log.len()).max().unwrap_or(0);
     for (column, index) in (0..to_i32(count)).zip(election.first..).step_by(2) {
-        canvas.text("m q", (left + column * CELL + 14, area.y + 36), 44, &index.to_string());
+        canvas.draw_text("m q", (left + column * CELL + 14, area.y + 36), 44, &index.to_string());
     }
-    canvas.text("q", (area.x, area.y + 36), 46, W::Index.text(lang));
+    canvas.draw_text("q", (area.x, area.y + 36), 46, W::Index.text(lang));
     let mut y = area.y + 42;
     for member in &election.seats {
-        canvas.text("", (area.x, y + 18), 50, &member.name);
+        canvas.draw_text("", (area.x, y + 18), 50, &member.name);
         for ((column, term), index) in member.log.iter().enumerate().zip(election.first..) {
             let Some(term) = term else { continue };
             let leader_term = leader.and_then(|member| *member.log.get(column)?);
@@ -292,7 +293,7 @@ fn draw_logs(canvas: &mut SvgCanvas, election: &ElectionPicture, area: Rect) -> 
     let mut x = area.x;
     for (tone, label) in legend {
         draw_log_entry(canvas, tone, Rect::new(x, y + 5, 14, 14), "");
-        canvas.text("q", (x + 18, y + 17), 100, label.text(lang));
+        canvas.draw_text("q", (x + 18, y + 17), 100, label.text(lang));
         x += 25 + text_width(label.text(lang), false);
     }
     y + 24
@@ -300,10 +301,10 @@ fn draw_logs(canvas: &mut SvgCanvas, election: &ElectionPicture, area: Rect) -> 
 
 fn draw_log_entry(canvas: &mut SvgCanvas, tone: StatusColor, rect: Rect, term: &str) {
     canvas.open_group(tone, None);
-    canvas.rect("box", rect);
+    canvas.draw_rect("box", rect);
     if tone == StatusColor::Lost {
-        canvas.path("ink", &format!("M{} {}h-10l10 10z", rect.right(), rect.y));
+        canvas.draw_path("ink", &format!("M{} {}h-10l10 10z", rect.right(), rect.y));
     }
-    canvas.text("m", (rect.center_x(), rect.y + 18), rect.w, term);
+    canvas.draw_text("m", (rect.center_x(), rect.y + 18), rect.w, term);
     canvas.close_group();
 }

@@ -37,7 +37,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, _: &FigureSpec) -> DrawRes
         let row = |index| Rect::new(page.x + 58, page.y + index * 84, page.w - 58, 76);
         (0..to_i32(count)).map(row).map(|rect| (rect, (page.x + 24, rect.y + 38))).collect()
     } else {
-        page.row(page.y + 66, 122)
+        page.with_y_and_height(page.y + 66, 122)
             .columns(count, 8)
             .map(|rect| (rect, (rect.center_x(), 32)))
             .collect()
@@ -45,9 +45,9 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, _: &FigureSpec) -> DrawRes
     let stop = diagram.stations.iter().position(|stage| stage.passing == StageOutcome::Stops);
     let point = |index: usize| layout.get(index).map_or((0, 0), |entry| entry.1);
     let (start, end) = (point(0), point(stop.unwrap_or(count.saturating_sub(1))));
-    canvas.line("gap", start, point(count.saturating_sub(1)));
+    canvas.draw_line("gap", start, point(count.saturating_sub(1)));
     canvas.open_group(StatusColor::Healthy, None);
-    canvas.line("road", start, end);
+    canvas.draw_line("road", start, end);
     canvas.close_group();
     for (step, (rect, point)) in diagram.stations.iter().zip(&layout) {
         draw_stage(canvas, step, *rect, *point);
@@ -59,16 +59,19 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, _: &FigureSpec) -> DrawRes
         start,
         halt,
     );
-    canvas.path("box", "M-13-9h26v18h-26zl13 10 13-10");
+    canvas.draw_path("box", "M-13-9h26v18h-26zl13 10 13-10");
     canvas.close_group();
     let mut y = layout.last().map_or(0, |(rect, _)| rect.bottom());
     let mut text: Vec<String> = diagram.stations.iter().map(FlowStage::said).collect();
     if let Some((_, message)) = &call.note.refused {
         let lines = wrap_text(message, page.w - 16);
-        let rect = page.row(y + 8, 12 + LINE_HEIGHT * to_i32(lines.len().min(MAX_RESPONSE_LINES)));
-        canvas.rect("band", rect);
+        let rect = page.with_y_and_height(
+            y + 8,
+            12 + LINE_HEIGHT * to_i32(lines.len().min(MAX_RESPONSE_LINES)),
+        );
+        canvas.draw_rect("band", rect);
         for (row, line) in (1..).zip(lines.iter().take(MAX_RESPONSE_LINES)) {
-            canvas.text("", (rect.x + 8, rect.y + 2 + row * LINE_HEIGHT), rect.w - 16, line);
+            canvas.draw_text("", (rect.x + 8, rect.y + 2 + row * LINE_HEIGHT), rect.w - 16, line);
         }
         y = rect.bottom();
         text.push(message.to_string());
@@ -82,7 +85,8 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, _: &FigureSpec) -> DrawRes
     }
 }
 
-/// Clicking one of the three checks triggers the switch with the same name, if there is one.
+/// Draws one request stage. Clicking authentication, authorization or admission triggers the fault toggle of
+/// the same name, if any.
 fn draw_stage(canvas: &mut SvgCanvas, stage: &FlowStage, rect: Rect, (x, y): Point) {
     let lang = canvas.lang;
     let checks = [
@@ -101,17 +105,19 @@ fn draw_stage(canvas: &mut SvgCanvas, stage: &FlowStage, rect: Rect, (x, y): Poi
         StageOutcome::Skipped | StageOutcome::Unreached => StatusColor::Off,
     };
     canvas.open_group(tone, toggle.cloned());
-    canvas.circle("box", (x, y), 20);
+    canvas.draw_circle("box", (x, y), 20);
     match stage.passing {
-        StageOutcome::Passes => canvas.check_mark("pen", (x, y)),
-        StageOutcome::Stops => canvas.cross("strike", (x, y), 8),
-        StageOutcome::Plain => canvas
-            .path("pen", &format!("M{} {}a9 9 0 0 1 18 0m-9-11a4 4 0 1 1 .1 0", x - 9, y + 10)),
+        StageOutcome::Passes => canvas.draw_check_mark("pen", (x, y)),
+        StageOutcome::Stops => canvas.draw_cross("strike", (x, y), 8),
+        StageOutcome::Plain => canvas.draw_path(
+            "pen",
+            &format!("M{} {}a9 9 0 0 1 18 0m-9-11a4 4 0 1 1 .1 0", x - 9, y + 10),
+        ),
         StageOutcome::Holds | StageOutcome::Skipped | StageOutcome::Unreached => {
-            canvas.status_icon(tone, (x, y))
+            canvas.draw_status_icon(tone, (x, y))
         }
     }
-    canvas.rect("box", rect);
+    canvas.draw_rect("box", rect);
     let (left, max_width) = (rect.x + 7, rect.w - 14);
     let question = check.map_or("", |(.., label)| label.text(lang));
     let title = check.map_or(stage.name.as_str(), |(_, key, _)| {
@@ -119,18 +125,18 @@ fn draw_stage(canvas: &mut SvgCanvas, stage: &FlowStage, rect: Rect, (x, y): Poi
     });
     let class = if matches!(tone, StatusColor::Plain | StatusColor::Off) { "" } else { "s c" };
     let baseline = if canvas.narrow {
-        canvas.text("s", (left, rect.y + 19), max_width / 2, title);
-        canvas.text("e q", (left + max_width, rect.y + 19), max_width / 2, question);
+        canvas.draw_text("s", (left, rect.y + 19), max_width / 2, title);
+        canvas.draw_text("e q", (left + max_width, rect.y + 19), max_width / 2, question);
         rect.y + 37
     } else {
-        canvas.text("s", (left, rect.y + 19), max_width, title);
-        canvas.text("q", (left, rect.y + 36), max_width, question);
+        canvas.draw_text("s", (left, rect.y + 19), max_width, title);
+        canvas.draw_text("q", (left, rect.y + 36), max_width, question);
         rect.y + 60
     };
-    canvas.text(class, (left, baseline), max_width, &stage.word);
+    canvas.draw_text(class, (left, baseline), max_width, &stage.word);
     let more = wrap_text(&stage.more.join(" "), max_width);
     for (row, line) in (1..).zip(more.iter().take(if canvas.narrow { 2 } else { 3 })) {
-        canvas.text("", (left, baseline + row * LINE_HEIGHT), max_width, line);
+        canvas.draw_text("", (left, baseline + row * LINE_HEIGHT), max_width, line);
     }
     canvas.close_group();
 }

@@ -69,7 +69,7 @@ impl Figures {
             RenderOptions { lang, narrow, reserved_height: i32::from(available_width.min(1_000)) };
         // After an error the run is not cached again, since it may be partly modified.
         let mut player = self.take_player(&spec, &actions, lang)?;
-        let mut frame = player.frame(&spec, at, view)?;
+        let mut frame = player.render_frame(&spec, at, view)?;
         // The click is ignored if its target no longer exists.
         if let Some(pressed) =
             frame.toggles.iter().find(|toggle| Some(&toggle.key) == press.as_ref())
@@ -77,11 +77,11 @@ impl Figures {
             for step in &pressed.steps {
                 player.apply_step(&(at, step.clone()), lang)?;
                 at = (at + if pressed.steps.len() > 1 { STEP_GAP_MILLIS } else { 0 })
-                    .min(player.end());
+                    .min(player.end_millis());
             }
             let aftermath = at.saturating_add(spec.pace.saturating_mul(EXTENSION_SECS));
-            spec.until = spec.until.max(aftermath).min(player.end());
-            frame = player.frame(&spec, at, view)?;
+            spec.until = spec.until.max(aftermath).min(player.end_millis());
+            frame = player.render_frame(&spec, at, view)?;
         }
         let answer = frame_to_json(&frame, &spec, at, player.actions());
         self.players.push(((spec.scenario, spec.kind), player));
@@ -91,14 +91,14 @@ impl Figures {
         Ok(answer)
     }
 
-    /// A run with exactly these actions.
+    /// Returns a player that has applied exactly these actions, reusing a cached one if possible.
     fn take_player(
         &mut self,
         spec: &FigureSpec,
         actions: &[TimedStep],
         lang: Lang,
     ) -> Result<Player, String> {
-        spec.topic(lang)?;
+        spec.parse_layer(lang)?;
         let key = (spec.scenario.clone(), spec.kind.clone());
         let index = self.players.iter().position(|(cached_key, _)| *cached_key == key);
         let cached = index.map(|index| self.players.remove(index).1);

@@ -16,40 +16,45 @@ use super::{DrawResult, FigureKind, FigureSpec, parts};
 pub(super) const KIND: FigureKind =
     FigureKind { name: "runtime", view: "map", fits: machines::fits_with_one_control_plane, draw };
 
-/// From the top of a machine to its containers.
+/// The vertical distance from the top of a machine's box to its containers.
 const STACK_HEIGHT: i32 = 206;
 
 fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> DrawResult {
     let Some(cluster) = figure_models::cluster_model(cx, LayerKind::Machines) else {
         return DrawResult::default();
     };
-    let processes = figure_models::processes(cx, spec.message_lifetime());
+    let processes = figure_models::collect_processes(cx, spec.message_lifetime());
     let (lang, page) = (canvas.lang, canvas.page);
-    let band = page.row(page.y, 28 + STATUS_HEIGHT);
-    canvas.rect("band", band);
-    canvas.text("q", (band.x + 8, band.y + 18), band.w, PictureLabel::Believed.text(lang));
+    let band = page.with_y_and_height(page.y, 28 + STATUS_HEIGHT);
+    canvas.draw_rect("band", band);
+    canvas.draw_text("q", (band.x + 8, band.y + 18), band.w, PictureLabel::Believed.text(lang));
     let top = band.bottom() + UPLINK_HEIGHT;
-    let columns = machines::columns(canvas, &cluster, page);
-    let area = |column: &Rect| column.inset(5).row(top + STACK_HEIGHT, 0);
+    let columns = machines::node_columns(canvas, &cluster, page);
+    let area = |column: &Rect| column.inset(5).with_y_and_height(top + STACK_HEIGHT, 0);
     let nodes = || cluster.nodes().zip(&columns);
     let ends =
         nodes().map(|(node, column)| parts::layout_pods(&cluster, node, area(column), lang).1);
     let h = canvas.reserve_height((ends.max().unwrap_or(top) - top).max(STACK_HEIGHT + 30) + 22);
     for (node, column) in nodes() {
-        let rect = column.row(top, h);
+        let rect = column.with_y_and_height(top, h);
         machines::draw_reported_status(
             canvas,
             &cluster,
             node,
-            column.row(band.y + 26, STATUS_HEIGHT),
+            column.with_y_and_height(band.y + 26, STATUS_HEIGHT),
         );
-        machines::draw_uplink(canvas, cx, node, column.row(band.bottom(), UPLINK_HEIGHT));
+        machines::draw_uplink(
+            canvas,
+            cx,
+            node,
+            column.with_y_and_height(band.bottom(), UPLINK_HEIGHT),
+        );
         machines::draw_machine(canvas, node, rect, &machines::problem_label(canvas, node));
         if !machines::is_down(node) {
             draw_runtime_stack(canvas, node, &processes, rect.inset(5));
         }
         parts::draw_pods(canvas, cx, (&cluster, node), area(column));
-        machines::draw_down_marker(canvas, node, rect.row(top + 80, 64));
+        machines::draw_down_marker(canvas, node, rect.with_y_and_height(top + 80, 64));
     }
     let end = parts::draw_requests(canvas, &cluster, &columns, top + h);
     let height = parts::draw_pending_pods(canvas, &cluster, end);
@@ -72,19 +77,20 @@ fn draw_runtime_stack(
     else {
         return;
     };
-    let (upper, lower) = (rect.row(rect.y + 30, 38), rect.row(rect.y + 112, 38));
-    let (x, shim) = (rect.center_x(), rect.row(rect.y + 168, 24));
+    let (upper, lower) =
+        (rect.with_y_and_height(rect.y + 30, 38), rect.with_y_and_height(rect.y + 112, 38));
+    let (x, shim) = (rect.center_x(), rect.with_y_and_height(rect.y + 168, 24));
     draw_connection(canvas, runtime, kubelet.is_running, [(x, lower.y), (x, upper.bottom())]);
     let works = kubelet.is_running && runtime.is_running;
     canvas.open_group(if works { StatusColor::Plain } else { StatusColor::Lost }, None);
-    canvas.text("e s c", (x - 13, upper.bottom() + 27), 32, "CRI");
+    canvas.draw_text("e s c", (x - 13, upper.bottom() + 27), 32, "CRI");
     if !works {
-        canvas.circle("box", (x, upper.bottom() + 22), 10);
-        canvas.cross("pen", (x, upper.bottom() + 22), 4);
+        canvas.draw_circle("box", (x, upper.bottom() + 22), 10);
+        canvas.draw_cross("pen", (x, upper.bottom() + 22), 4);
     }
     if !runtime.is_running && !canvas.narrow {
         let text = W::Refused.text(canvas.lang);
-        canvas.text("c", (x + 15, upper.bottom() + 27), rect.w / 2 - 15, text);
+        canvas.draw_text("c", (x + 15, upper.bottom() + 27), rect.w / 2 - 15, text);
     }
     canvas.close_group();
     parts::draw_process(canvas, upper, kubelet, "");
@@ -92,13 +98,13 @@ fn draw_runtime_stack(
     // Simplified: one box represents all shims; really each pod has its own.
     // Source: containerd/containerd:core/runtime/v2/README.md
     if !node.pods.is_empty() {
-        canvas.line(
+        canvas.draw_line(
             if runtime.is_running { "wire" } else { "gap" },
             (x, lower.bottom()),
             (x, shim.y),
         );
-        canvas.rect("box", shim);
-        canvas.text("m q", (x, shim.y + 16), shim.w - 6, "shim → runc");
-        canvas.line("wire", (x, shim.bottom()), (x, rect.y + STACK_HEIGHT - 3));
+        canvas.draw_rect("box", shim);
+        canvas.draw_text("m q", (x, shim.y + 16), shim.w - 6, "shim → runc");
+        canvas.draw_line("wire", (x, shim.bottom()), (x, rect.y + STACK_HEIGHT - 3));
     }
 }

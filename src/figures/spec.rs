@@ -28,7 +28,7 @@ pub struct FigureSpec {
     pub until: u64,
     /// The virtual time that passes in one second of playing.
     pub pace: u64,
-    /// The prefixes of the keys that a `store` shows.
+    /// The key prefixes that a `store` figure displays.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub keys: Vec<String>,
     /// The keys of the faults that get a button. Repairs always get one.
@@ -61,7 +61,7 @@ impl FigureSpec {
         })
     }
 
-    pub(super) fn topic(&self, lang: Lang) -> Result<LayerKind, String> {
+    pub(super) fn parse_layer(&self, lang: Lang) -> Result<LayerKind, String> {
         let name = |topic: LayerKind| format!("{topic:?}").to_ascii_lowercase();
         let matches = |topic: &LayerKind| self.layer.is_empty() || name(*topic) == self.layer;
         LayerKind::ALL.into_iter().find(matches).ok_or_else(|| {

@@ -14,7 +14,7 @@ use super::canvas::{Rect, StatusColor, SvgCanvas, to_i32};
 use super::{DrawResult, FigureKind, FigureSpec, fault_controls, parts, raft};
 
 pub(super) const KIND: FigureKind =
-    FigureKind { name: "store", view: "etcd", fits: raft::fits, draw };
+    FigureKind { name: "store", view: "etcd", fits: raft::supports_scenario, draw };
 
 const KEYS_MAX: usize = 10;
 
@@ -22,11 +22,11 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     let Some(cluster) = figure_models::cluster_model(cx, LayerKind::Machines) else {
         return DrawResult::default();
     };
-    let processes = figure_models::processes(cx, spec.message_lifetime());
+    let processes = figure_models::collect_processes(cx, spec.message_lifetime());
     let keys = figure_models::stored_keys(cx, &spec.keys, KEYS_MAX);
     let (lang, page) = (canvas.lang, canvas.page);
-    let api = page.inset(page.w / 4).row(page.y, 38);
-    let band = page.row(api.bottom() + 44, 118);
+    let api = page.inset(page.w / 4).with_y_and_height(page.y, 38);
+    let band = page.with_y_and_height(api.bottom() + 44, 118);
     let outage = cluster.shut.map(|reason| match reason {
         WriteOutage::NoLeader => PictureLabel::NoLeader,
         WriteOutage::NoMajority => PictureLabel::NoMajority,
@@ -36,9 +36,9 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     let link = [(page.center_x(), api.bottom()), (page.center_x(), band.y)];
     canvas
         .open_group(if outage.is_some() { StatusColor::Lost } else { StatusColor::Healthy }, None);
-    canvas.line(if outage.is_some() { "gap" } else { "flow" }, link[0], link[1]);
+    canvas.draw_line(if outage.is_some() { "gap" } else { "flow" }, link[0], link[1]);
     if let Some(label) = outage {
-        let plate = page.inset(page.w / 2 - 140).row(api.bottom() + 9, 26);
+        let plate = page.inset(page.w / 2 - 140).with_y_and_height(api.bottom() + 9, 26);
         parts::draw_tile(canvas, plate, StatusColor::Lost, [label.text(lang), ""]);
     }
     canvas.close_group();
@@ -67,9 +67,9 @@ fn draw_members(
     let counts = [("up", up), ("all", voters), ("need", voters / 2 + 1)];
     let mut text =
         vec![W::Majority.fill(lang, &counts.map(|(name, count)| (name, count.to_string())))];
-    canvas.rect("band", band);
-    canvas.text("m q", (band.center_x(), band.bottom() - 9), band.w - 12, &text[0]);
-    let cells = band.inset(4).row(band.y + 6, 84).columns(cluster.etcd.len(), 2);
+    canvas.draw_rect("band", band);
+    canvas.draw_text("m q", (band.center_x(), band.bottom() - 9), band.w - 12, &text[0]);
+    let cells = band.inset(4).with_y_and_height(band.y + 6, 84).columns(cluster.etcd.len(), 2);
     for (member, cell) in cluster.etcd.iter().zip(cells) {
         let (tone, label) = raft::role_style(member.standing);
         let label = if member.is_slow { PictureLabel::SlowDisk } else { label }.text(lang);
@@ -79,19 +79,19 @@ fn draw_members(
             process
                 .and_then(|process| fault_controls::process_toggle(canvas, process, &member.name)),
         );
-        canvas.rect("hit", cell);
+        canvas.draw_rect("hit", cell);
         let (x, y) = (cell.center_x(), cell.y + 11);
-        canvas.path(
+        canvas.draw_path(
             "box",
             &format!("M{} {y}a22 7 0 0 1 44 0v28a22 7 0 0 1-44 0zm0 0a22 7 0 0 0 44 0", x - 22),
         );
         if member.standing == EtcdMemberState::Leader {
             raft::draw_star(canvas, (x, y + 20));
         } else if member.standing.is_down() {
-            canvas.cross("pen", (x, y + 20), 7);
+            canvas.draw_cross("pen", (x, y + 20), 7);
         }
-        canvas.text("m", (x, cell.y + 62), cell.w, &member.name);
-        canvas.text(
+        canvas.draw_text("m", (x, cell.y + 62), cell.w, &member.name);
+        canvas.draw_text(
             if tone == StatusColor::Plain { "m q" } else { "m c" },
             (x, cell.y + 78),
             cell.w,
@@ -106,23 +106,23 @@ fn draw_members(
 /// Highlights the most recently written key. Returns the bottom y.
 fn draw_key_table(canvas: &mut SvgCanvas, keys: &[StoredKey], top: i32) -> i32 {
     let (lang, page, h) = (canvas.lang, canvas.page, if canvas.narrow { 40 } else { 26 });
-    canvas.text("q", (page.x + 8, top + 13), 200, W::Key.text(lang));
-    canvas.text("e q", (page.right() - 8, top + 13), 100, W::Revision.text(lang));
+    canvas.draw_text("q", (page.x + 8, top + 13), 200, W::Key.text(lang));
+    canvas.draw_text("e q", (page.right() - 8, top + 13), 100, W::Revision.text(lang));
     let newest = keys.iter().map(|entry| entry.revision).max();
     for (row, entry) in (0..).zip(keys) {
-        let rect = page.row(top + 20 + row * (h + 3), h);
+        let rect = page.with_y_and_height(top + 20 + row * (h + 3), h);
         let is_newest = Some(entry.revision) == newest;
         canvas.open_group(if is_newest { StatusColor::Healthy } else { StatusColor::Plain }, None);
-        canvas.rect(if is_newest { "box" } else { "band" }, rect);
+        canvas.draw_rect(if is_newest { "box" } else { "band" }, rect);
         let (max_width, value) = if canvas.narrow {
             (rect.w - 12, (rect.x + 8, rect.y + 33))
         } else {
             (410, (rect.x + 430, rect.y + 17))
         };
-        canvas.text("", (rect.x + 6, rect.y + 17), max_width, &entry.key);
-        canvas.text("q", value, 180, &format!("→ {}", entry.value));
+        canvas.draw_text("", (rect.x + 6, rect.y + 17), max_width, &entry.key);
+        canvas.draw_text("q", value, 180, &format!("→ {}", entry.value));
         let class = if is_newest { "e s" } else { "e q" };
-        canvas.text(class, (rect.right() - 8, value.1), 50, &entry.revision.to_string());
+        canvas.draw_text(class, (rect.right() - 8, value.1), 50, &entry.revision.to_string());
         canvas.close_group();
     }
     canvas.reserve_height(top + 18 + to_i32(keys.len()) * (h + 3))

@@ -2,7 +2,7 @@
 //!
 //! The widths are those of the widest common system font, so text fits in every other font too.
 
-/// In pixels. Must match `figures.css`.
+/// The font size in pixels. It must match `figures.css`.
 const FONT_SIZE: i32 = 13;
 pub(super) const LINE_HEIGHT: i32 = 16;
 

@@ -20,13 +20,13 @@ use tokio_rustls::TlsAcceptor;
 use crate::request_handler::{ServerState, serve};
 use crate::server_limits;
 
-/// The signal that ends a connection from outside.
+/// A signal with which another task can close a connection.
 #[derive(Debug, Default)]
-pub(crate) struct Hangup {
+pub(crate) struct CloseSignal {
     signal: Notify,
 }
 
-impl Hangup {
+impl CloseSignal {
     pub(crate) fn close(&self) {
         self.signal.notify_one();
     }
@@ -69,7 +69,8 @@ impl Acceptor {
                 let Some(tls) = tls else {
                     return serve_connection(Box::new(socket), shared).await;
                 };
-                if let Ok(Ok(stream)) = timeout(server_limits::HANDSHAKE, tls.accept(socket)).await
+                if let Ok(Ok(stream)) =
+                    timeout(server_limits::HANDSHAKE_TIMEOUT, tls.accept(socket)).await
                 {
                     serve_connection(Box::new(stream), shared).await;
                 }
@@ -84,14 +85,14 @@ trait Transport: AsyncRead + AsyncWrite + Unpin + Send {}
 impl<T: AsyncRead + AsyncWrite + Unpin + Send> Transport for T {}
 
 async fn serve_connection(transport: Box<dyn Transport>, shared: Arc<ServerState>) {
-    let hangup = Arc::new(Hangup::default());
+    let hangup = Arc::new(CloseSignal::default());
     let handle = hangup.clone();
     let service =
         service_fn(move |request| Box::pin(serve(request, shared.clone(), handle.clone())));
     let mut connection = http1::Builder::new()
         .timer(TokioTimer::new())
-        .header_read_timeout(server_limits::IDLE)
-        .max_buf_size(server_limits::HEAD_BYTES)
+        .header_read_timeout(server_limits::IDLE_TIMEOUT)
+        .max_buf_size(server_limits::MAX_HEAD_BYTES)
         .title_case_headers(true)
         .serve_connection(TokioIo::new(transport), service)
         .with_upgrades();
@@ -104,7 +105,7 @@ async fn serve_connection(transport: Box<dyn Transport>, shared: Arc<ServerState
     .await;
 }
 
-/// A socket whose writes fail when the client has accepted nothing for [`server_limits::STALL`].
+/// A socket whose writes fail when the client has accepted nothing for [`server_limits::STALL_TIMEOUT`].
 struct Socket {
     stream: TcpStream,
     stalled: Option<Pin<Box<Sleep>>>,
@@ -133,7 +134,8 @@ impl AsyncWrite for Socket {
             self.stalled = None;
             return result;
         }
-        let deadline = self.stalled.get_or_insert_with(|| Box::pin(sleep(server_limits::STALL)));
+        let deadline =
+            self.stalled.get_or_insert_with(|| Box::pin(sleep(server_limits::STALL_TIMEOUT)));
         ready!(deadline.as_mut().poll(cx));
         Poll::Ready(Err(ErrorKind::TimedOut.into()))
     }

@@ -48,7 +48,7 @@ impl Tokens {
         Ok((tokens, issued))
     }
 
-    /// The credential of an `Authorization` header; none for an unknown token.
+    /// Returns the credential for an `Authorization` header, or `None` if the token is unknown.
     ///
     /// Source: kubernetes/apiserver:pkg/authentication/request/bearertoken/bearertoken.go: any
     /// other scheme, or an empty token, counts as no credential.
@@ -58,10 +58,10 @@ impl Tokens {
         else {
             return Some(Credential::Anonymous);
         };
-        self.credential(token)
+        self.credential_for_token(token)
     }
 
-    fn credential(&self, token: &str) -> Option<Credential> {
+    fn credential_for_token(&self, token: &str) -> Option<Credential> {
         let matches = |(_, tag): &&(String, hmac::Tag)| {
             hmac::verify(&self.comparing_key, token.as_bytes(), tag.as_ref()).is_ok()
         };
@@ -77,7 +77,7 @@ impl Tokens {
         matches!(credential, Credential::Context(user) if Some(user) == first)
     }
 
-    /// `header.claims` of a token that this server signed.
+    /// Returns the `header.claims` part of a token if this server signed it.
     fn verify_signature<'a>(&self, token: &'a str) -> Option<&'a str> {
         let (signed, signature) = token.rsplit_once('.')?;
         let signature = URL_SAFE_NO_PAD.decode(signature).ok()?;
@@ -86,7 +86,7 @@ impl Tokens {
 
     /// Verifies and strips the token of a TokenReview, and notes what the response will need.
     ///
-    /// Errors: the 400 for a review that cannot be read, whose token must not pass unverified.
+    /// Errors: 400 if the TokenReview cannot be parsed, so that its token is never forwarded unverified.
     pub(crate) fn rewrite_request(
         &self,
         request: &mut Request,
@@ -123,7 +123,7 @@ impl Tokens {
         if let Some(Value::String(token)) = review.pointer_mut("/spec/token")
             && !token.is_empty()
         {
-            let stripped = match self.credential(token) {
+            let stripped = match self.credential_for_token(token) {
                 Some(Credential::Context(user)) => format!("{CONTEXT_PREFIX}{user}"),
                 Some(Credential::Token(signed)) => signed,
                 Some(Credential::Anonymous | Credential::CurrentContext) | None => {
@@ -169,7 +169,7 @@ pub(crate) enum ResponseRewrite {
     Restore { token: String },
 }
 
-/// The claim `sub` of `header.claims`.
+/// Extracts the `sub` claim from the `header.claims` part of a JWT.
 fn token_subject(signed: &str) -> Option<String> {
     let claims = URL_SAFE_NO_PAD.decode(signed.split_once('.')?.1).ok()?;
     Some(serde_json::from_slice::<Value>(&claims).ok()?.get("sub")?.as_str()?.to_owned())

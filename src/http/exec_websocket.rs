@@ -61,7 +61,7 @@ pub(crate) fn upgrade(
     let internal = |error: String| Response::failure(500, "InternalError", &error);
     let result = serde_json::from_slice(result).map_err(|error| internal(error.to_string()))?;
     let messages = channel_messages(&result, head.uri.query().unwrap_or_default());
-    tokio::spawn(tokio::time::timeout(server_limits::HANDSHAKE, send(upgrade, messages)));
+    tokio::spawn(tokio::time::timeout(server_limits::HANDSHAKE_TIMEOUT, send(upgrade, messages)));
     let accept = digest(&SHA1_FOR_LEGACY_USE_ONLY, (key + ACCEPT_SUFFIX).as_bytes());
     http::Response::builder()
         .status(StatusCode::SWITCHING_PROTOCOLS)
@@ -104,7 +104,7 @@ fn channel_messages(result: &Value, query: &str) -> Vec<Vec<u8>> {
 }
 
 async fn send(upgrade: OnUpgrade, messages: Vec<Vec<u8>>) -> Option<()> {
-    let bounds = Limits::default().max_payload_len(Some(server_limits::HEAD_BYTES));
+    let bounds = Limits::default().max_payload_len(Some(server_limits::MAX_HEAD_BYTES));
     let mut socket = ServerBuilder::new().limits(bounds).serve(TokioIo::new(upgrade.await.ok()?));
     let close = Message::close(Some(CloseCode::NORMAL_CLOSURE), "");
     for message in messages.into_iter().map(Message::binary).chain([close]) {

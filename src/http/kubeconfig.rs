@@ -66,7 +66,7 @@ impl Kubeconfig {
         )
     }
 
-    /// Reads a parsed kubeconfig. None unless a server wrote it and it names no other cluster.
+    /// Reads a parsed kubeconfig. Returns `None` if Prova did not write it or if it lists another cluster.
     pub fn from_json(file: &Value) -> Option<Kubeconfig> {
         let text = |value: &Value, path: &str| Some(value.pointer(path)?.as_str()?.to_owned());
         let [cluster] = file.get("clusters")?.as_array()?.as_slice() else { return None };

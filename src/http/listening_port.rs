@@ -38,7 +38,7 @@ impl ListeningPort {
         Ok(port)
     }
 
-    /// When this returns, connections are accepted.
+    /// Opens the port. It accepts connections as soon as this returns.
     pub(crate) fn open(&mut self) -> io::Result<()> {
         if self.accepting.is_none() {
             let socket = self.reserved.take().map_or_else(|| bind(self.address), Ok)?;

@@ -51,7 +51,7 @@ impl LoopbackClient {
         let authority = CertificateDer::from_pem_slice(kubeconfig.authority.as_bytes());
         let mut roots = RootCertStore::empty();
         roots.add(authority.map_err(invalid_data)?).map_err(invalid_data)?;
-        let tls = ClientConfig::builder_with_provider(crate::tls_certificates::provider())
+        let tls = ClientConfig::builder_with_provider(crate::tls_certificates::crypto_provider())
             .with_safe_default_protocol_versions()
             .map_err(io::Error::other)?
             .with_root_certificates(roots)
@@ -61,7 +61,7 @@ impl LoopbackClient {
             address,
             tls: Arc::new(tls),
             token,
-            timeout: Some(server_limits::IDLE),
+            timeout: Some(server_limits::IDLE_TIMEOUT),
         })
     }
 
@@ -69,7 +69,7 @@ impl LoopbackClient {
     ///
     /// Errors: the connection fails, or the response is not HTTP.
     pub fn send(&self, request: &Request) -> io::Result<Response> {
-        let (mut response, body) = self.open(request)?;
+        let (mut response, body) = self.send_streaming(request)?;
         body.take(MAX_RESPONSE_BYTES).read_to_end(&mut response.body)?;
         Ok(response)
     }
@@ -77,7 +77,10 @@ impl LoopbackClient {
     /// Sends a request and returns the response head and a body reader.
     ///
     /// Errors: the connection fails, or the response is not HTTP.
-    pub fn open(&self, request: &Request) -> io::Result<(Response, impl BufRead + use<>)> {
+    pub fn send_streaming(
+        &self,
+        request: &Request,
+    ) -> io::Result<(Response, impl BufRead + use<>)> {
         let Request { method, target, accept, content_type, user_agent, body, .. } = request;
         let bearer = if self.token.is_empty() { "" } else { "Bearer " };
         // In HTTP/1.0 a body ends with its connection, so there are no chunks to decode.
@@ -100,7 +103,7 @@ impl LoopbackClient {
     ///
     /// Errors: the connection fails.
     pub fn connect(&self) -> io::Result<StreamOwned<ClientConnection, TcpStream>> {
-        let socket = TcpStream::connect_timeout(&self.address, server_limits::HANDSHAKE)?;
+        let socket = TcpStream::connect_timeout(&self.address, server_limits::HANDSHAKE_TIMEOUT)?;
         socket.set_nodelay(true)?;
         socket.set_read_timeout(self.timeout)?;
         socket.set_write_timeout(self.timeout)?;
@@ -116,7 +119,7 @@ fn invalid_data(error: impl ToString) -> io::Error {
 
 pub(crate) fn read_head(reader: &mut impl BufRead) -> io::Result<Response> {
     let mut head = Vec::new();
-    let mut bounded = reader.take(server_limits::HEAD_BYTES as u64);
+    let mut bounded = reader.take(server_limits::MAX_HEAD_BYTES as u64);
     while !head.ends_with(b"\r\n\r\n") {
         if bounded.read_until(b'\n', &mut head)? == 0 {
             return Err(ErrorKind::UnexpectedEof.into());

@@ -16,7 +16,7 @@ use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use tokio::time::timeout;
 
-use crate::accept_connections::Hangup;
+use crate::accept_connections::CloseSignal;
 use crate::bearer_tokens::Tokens;
 use crate::response_body::{BodyChunk, ResponseBody};
 use crate::server::CONTROL_PREFIX;
@@ -24,7 +24,7 @@ use crate::{exec_websocket, server_limits};
 
 /// A rejected body is drained up to this size, because a client that is still sending does not read the
 /// response.
-const MAX_DISCARDED_BYTES: usize = 8 * server_limits::BODY_BYTES;
+const MAX_DISCARDED_BYTES: usize = 8 * server_limits::MAX_BODY_BYTES;
 /// The maximum number of `Warning` headers. Common clients accept 100 headers.
 const WARNINGS_MAX: usize = 64;
 
@@ -55,14 +55,14 @@ impl ServerState {
             owner,
             tokens,
             next_id: AtomicU64::new(1),
-            authenticated: pool(server_limits::REQUESTS, server_limits::ALL_BODIES_BYTES),
-            anonymous: pool(server_limits::ANONYMOUS_REQUESTS, server_limits::BODY_BYTES),
-            control: pool(server_limits::ANONYMOUS_REQUESTS, server_limits::BODY_BYTES),
+            authenticated: pool(server_limits::MAX_REQUESTS, server_limits::MAX_TOTAL_BODY_BYTES),
+            anonymous: pool(server_limits::MAX_ANONYMOUS_REQUESTS, server_limits::MAX_BODY_BYTES),
+            control: pool(server_limits::MAX_ANONYMOUS_REQUESTS, server_limits::MAX_BODY_BYTES),
         }
     }
 }
 
-/// From the network thread to the owner.
+/// A message from the network thread to the thread that owns the server.
 #[derive(Debug)]
 pub(crate) enum OwnerMessage {
     Request(u64, Box<Request>, Reply),
@@ -73,12 +73,13 @@ pub(crate) enum OwnerMessage {
 #[derive(Debug)]
 pub(crate) struct Reply {
     pub(crate) answer: oneshot::Sender<OwnerResponse>,
-    pub(crate) hangup: Arc<Hangup>,
-    /// The owner releases them, so its queue is bounded even when clients hang up at once.
+    pub(crate) hangup: Arc<CloseSignal>,
+    /// The request's quota permits. The thread that owns the server releases them, so its queue stays bounded
+    /// even if clients disconnect immediately.
     _permits: [OwnedSemaphorePermit; 2],
 }
 
-/// From the owner to the network thread.
+/// A response sent to the network thread by the thread that owns the server.
 #[derive(Debug)]
 pub(crate) enum OwnerResponse {
     Full(Response),
@@ -107,12 +108,12 @@ pub(crate) fn too_many_requests() -> Response {
 pub(crate) async fn serve(
     request: http::Request<Incoming>,
     shared: Arc<ServerState>,
-    hangup: Arc<Hangup>,
+    hangup: Arc<CloseSignal>,
 ) -> Result<http::Response<ResponseBody>, Infallible> {
     let (head, mut body) = request.into_parts();
     let answered = handle_request(head, &mut body, &shared, hangup).await;
     if answered.is_err() {
-        let _ = timeout(server_limits::HANDSHAKE, discard(&mut body)).await;
+        let _ = timeout(server_limits::HANDSHAKE_TIMEOUT, discard_body(&mut body)).await;
     }
     Ok(answered.unwrap_or_else(full_response))
 }
@@ -121,7 +122,7 @@ async fn handle_request(
     mut head: http::request::Parts,
     body: &mut Incoming,
     shared: &ServerState,
-    hangup: Arc<Hangup>,
+    hangup: Arc<CloseSignal>,
 ) -> Result<http::Response<ResponseBody>, Response> {
     let mut request = parse_request_head(&head, &shared.tokens)?;
     let credential = &request.caller.credential;
@@ -135,7 +136,9 @@ async fn handle_request(
         &shared.authenticated
     };
     let slot = acquire_permits(&pool.requests, 1)?;
-    let read = timeout(server_limits::STALL, read_body(body, &pool.bytes, &mut request.body)).await;
+    let read =
+        timeout(server_limits::STALL_TIMEOUT, read_body(body, &pool.bytes, &mut request.body))
+            .await;
     let byte_permits =
         read.map_err(|_| Response::failure(408, "Timeout", "the body took too long"))??;
     let outbound = shared.tokens.rewrite_request(&mut request)?;
@@ -212,9 +215,9 @@ async fn read_body(
         let frame =
             frame.map_err(|error| Response::failure(400, "BadRequest", &error.to_string()))?;
         let Some(data) = frame.data_ref() else { continue };
-        if bytes.len() + data.len() > server_limits::BODY_BYTES {
+        if bytes.len() + data.len() > server_limits::MAX_BODY_BYTES {
             let message =
-                format!("Request entity too large: limit is {}", server_limits::BODY_BYTES);
+                format!("Request entity too large: limit is {}", server_limits::MAX_BODY_BYTES);
             return Err(Response::failure(413, "RequestEntityTooLarge", &message));
         }
         byte_permits.merge(acquire_permits(pool, data.len())?);
@@ -223,7 +226,7 @@ async fn read_body(
     Ok(byte_permits)
 }
 
-async fn discard(body: &mut Incoming) {
+async fn discard_body(body: &mut Incoming) {
     let mut discarded = 0;
     while discarded < MAX_DISCARDED_BYTES
         && let Some(Ok(frame)) = poll_fn(|cx| Pin::new(&mut *body).poll_frame(cx)).await

@@ -12,7 +12,8 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use crate::request_handler::DisconnectGuard;
 use crate::server_limits;
 
-/// Up to this backlog a stream does not count as lagging when all backlogs together are too large.
+/// A stream with at most this many unsent bytes is not dropped when the server's total backlog exceeds its
+/// limit.
 const LAG_BYTES: usize = 64 << 10;
 
 /// Bytes that count toward two backlogs, the stream's and the server's, until they are dropped.
@@ -54,8 +55,8 @@ impl StreamSender {
     pub(crate) fn push(&mut self, bytes: Vec<u8>) -> bool {
         let [backlog, total] =
             self.backlogs.each_ref().map(|counter| counter.load(Ordering::Relaxed));
-        if backlog > server_limits::BACKLOG_BYTES
-            || backlog > LAG_BYTES && total > server_limits::ALL_BACKLOGS_BYTES
+        if backlog > server_limits::MAX_BACKLOG_BYTES
+            || backlog > LAG_BYTES && total > server_limits::MAX_TOTAL_BACKLOG_BYTES
         {
             return false;
         }

@@ -13,7 +13,7 @@ use prova_protocol::message::{Request, Response};
 use tokio::sync::{Notify, oneshot};
 use tokio_rustls::TlsAcceptor;
 
-use crate::accept_connections::{Acceptor, Hangup};
+use crate::accept_connections::{Acceptor, CloseSignal};
 use crate::bearer_tokens::Tokens;
 use crate::kubeconfig::Kubeconfig;
 use crate::listening_port::ListeningPort;
@@ -43,7 +43,7 @@ pub struct HttpServer {
     control: Option<ListeningPort>,
     messages: Receiver<OwnerMessage>,
     pending: BTreeMap<u64, Reply>,
-    streams: BTreeMap<u64, (StreamSender, Arc<Hangup>)>,
+    streams: BTreeMap<u64, (StreamSender, Arc<CloseSignal>)>,
     all_backlogs: Arc<AtomicUsize>,
     dropped: VecDeque<u64>,
     stop: Arc<Notify>,
@@ -56,7 +56,7 @@ impl HttpServer {
     ///
     /// Errors: the port cannot be bound, or the system gives no random numbers or no thread.
     pub fn start_https(port: u16, users: &[String]) -> io::Result<(HttpServer, Kubeconfig)> {
-        let (config, authority) = crate::tls_certificates::generate()?;
+        let (config, authority) = crate::tls_certificates::generate_tls_config()?;
         let (tokens, issued) = Tokens::generate(users)?;
         let server = HttpServer::start(port, Some(&Arc::new(config).into()), tokens)?;
         let control = server.control.as_ref().unwrap_or(&server.port).address;
@@ -79,9 +79,9 @@ impl HttpServer {
             let acceptor = Acceptor::new(tls.cloned(), shared.clone(), connections);
             ListeningPort::listen(number, runtime.handle(), acceptor)
         };
-        let port = listen(port, server_limits::CONNECTIONS)?;
+        let port = listen(port, server_limits::MAX_CONNECTIONS)?;
         let control =
-            tls.is_some().then(|| listen(0, server_limits::CONTROL_CONNECTIONS)).transpose()?;
+            tls.is_some().then(|| listen(0, server_limits::MAX_CONTROL_CONNECTIONS)).transpose()?;
         let stop = Arc::new(Notify::new());
         let stopped = stop.clone();
         let thread = std::thread::Builder::new().name("http".to_owned()).spawn(move || {
@@ -144,11 +144,11 @@ impl HttpServer {
         }
     }
 
-    /// Answers with the head of a stream. With too many streams the client gets 429 and the owner
-    /// [`ServerEvent::Closed`].
+    /// Sends the headers of a streaming response. If too many streams are open, the client gets 429 and
+    /// [`ServerEvent::Closed`] is emitted.
     pub fn begin_stream(&mut self, id: u64, head: Response) {
         let Some(reply) = self.pending.remove(&id) else { return };
-        if self.streams.len() >= server_limits::STREAMS {
+        if self.streams.len() >= server_limits::MAX_STREAMS {
             self.dropped.push_back(id);
             return send(reply.answer, OwnerResponse::Full(too_many_requests()));
         }
@@ -157,8 +157,9 @@ impl HttpServer {
         send(reply.answer, OwnerResponse::Stream(head, chunks));
     }
 
-    /// Sends more of a stream. A client that lags too far behind is dropped, with [`ServerEvent::Closed`].
-    pub fn stream(&mut self, id: u64, bytes: Vec<u8>) {
+    /// Sends a chunk of a streaming response. A client that lags too far behind is dropped, and
+    /// [`ServerEvent::Closed`] is emitted.
+    pub fn send_chunk(&mut self, id: u64, bytes: Vec<u8>) {
         let Some((feed, hangup)) = self.streams.get_mut(&id) else { return };
         if !bytes.is_empty() && !feed.push(bytes) {
             hangup.close();
@@ -173,7 +174,7 @@ impl HttpServer {
     }
 
     /// Closes the connection of a request or stream, as if the server had crashed.
-    pub fn refuse(&mut self, id: u64) {
+    pub fn abort_connection(&mut self, id: u64) {
         if let Some(reply) = self.pending.remove(&id) {
             send(reply.answer, OwnerResponse::Refused);
         } else if let Some((_, hangup)) = self.streams.remove(&id) {

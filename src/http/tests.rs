@@ -13,7 +13,7 @@ use crate::{HttpServer, Kubeconfig, LoopbackClient, ServerEvent, server_limits};
 
 const TIMEOUT: Duration = Duration::from_secs(60);
 
-fn start() -> (HttpServer, Kubeconfig, LoopbackClient) {
+fn start_test_server() -> (HttpServer, Kubeconfig, LoopbackClient) {
     let (server, config) = HttpServer::start_https(0, &["admin".into(), "ayşe: x".into()]).unwrap();
     let client = LoopbackClient::new(&config).unwrap();
     (server, config, client)
@@ -27,7 +27,7 @@ fn next_request(server: &mut HttpServer) -> (u64, Request) {
 }
 
 /// Returns the request that the server received and the response that the client received.
-fn exchange(
+fn round_trip_request(
     server: &mut HttpServer,
     client: &LoopbackClient,
     request: &Request,
@@ -41,10 +41,14 @@ fn exchange(
     })
 }
 
-fn credential(server: &mut HttpServer, client: &LoopbackClient, token: &str) -> Credential {
+fn credential_for_token(
+    server: &mut HttpServer,
+    client: &LoopbackClient,
+    token: &str,
+) -> Credential {
     let mut client = client.clone();
     token.clone_into(&mut client.token);
-    exchange(server, &client, &Request::new("GET", "/"), &json!({})).0.caller.credential
+    round_trip_request(server, &client, &Request::new("GET", "/"), &json!({})).0.caller.credential
 }
 
 /// Sends a GET with these header lines and leaves the response unread.
@@ -61,50 +65,60 @@ fn send_raw_get(
     BufReader::new(stream)
 }
 
-fn ok() -> Response {
+fn ok_response() -> Response {
     Response { status: 200, ..Response::default() }
 }
 
 #[test]
 fn token_selects_its_context_and_unknown_token_gets_401() {
-    let (mut server, config, mut client) = start();
+    let (mut server, config, mut client) = start_test_server();
     assert!(server.address().ip().is_loopback());
     for (user, token) in &config.users {
-        assert_eq!(credential(&mut server, &client, token), Credential::Context(user.clone()));
+        assert_eq!(
+            credential_for_token(&mut server, &client, token),
+            Credential::Context(user.clone())
+        );
     }
-    assert_eq!(credential(&mut server, &client, ""), Credential::Anonymous);
-    client.token = start().2.token;
+    assert_eq!(credential_for_token(&mut server, &client, ""), Credential::Anonymous);
+    client.token = start_test_server().2.token;
     assert_eq!(client.send(&Request::new("GET", "/")).unwrap().status, 401);
     assert_eq!(server.receive(Duration::ZERO), None);
 }
 
 #[test]
 fn impersonation_and_warning_headers_are_passed_through() {
-    let (mut server, _, client) = start();
+    let (mut server, _, client) = start_test_server();
     let headers = "Impersonate-User: u\r\nImpersonate-Group: a\r\nImpersonate-Group: b\r\n";
     let mut stream = send_raw_get(&client, "/api?x=%20", headers);
     let (id, Request { target, caller, .. }) = next_request(&mut server);
     assert_eq!((target.as_str(), caller.impersonate_user.as_str()), ("/api?x=%20", "u"));
     assert_eq!(caller.impersonate_groups, ["a", "b"]);
-    server.respond(id, Response { warnings: vec!["ş \"a\"\nb".into()], ..ok() });
+    server.respond(id, Response { warnings: vec!["ş \"a\"\nb".into()], ..ok_response() });
     assert_eq!(read_head(&mut stream).unwrap().warnings, [r#"299 - "ş \"a\" b""#]);
 }
 
 #[test]
 fn service_account_tokens_are_signed_going_out_and_verified_coming_in() {
-    let (mut server, _, client) = start();
+    let (mut server, _, client) = start_test_server();
     let claims = URL_SAFE_NO_PAD.encode(r#"{"sub":"system:serviceaccount:n:a"}"#);
     let (stripped, unsigned) = (format!("e30.{claims}"), format!("e30.{claims}."));
     let mut issue = |name: &str| {
         let request =
             Request::new("POST", format!("/api/v1/namespaces/n/serviceaccounts/{name}/token"));
-        let (_, answer) =
-            exchange(&mut server, &client, &request, &json!({"status": {"token": unsigned}}));
+        let (_, answer) = round_trip_request(
+            &mut server,
+            &client,
+            &request,
+            &json!({"status": {"token": unsigned}}),
+        );
         answer["status"]["token"].as_str().unwrap().to_owned()
     };
     assert_eq!(issue("other"), unsigned);
     let signed = issue("a");
-    assert_eq!(credential(&mut server, &client, &signed), Credential::Token(stripped.clone()));
+    assert_eq!(
+        credential_for_token(&mut server, &client, &signed),
+        Credential::Token(stripped.clone())
+    );
     for token in [&stripped, &unsigned, &signed.replacen("e30", "e31", 1)] {
         let mut forger = client.clone();
         forger.token.clone_from(token);
@@ -117,21 +131,21 @@ fn service_account_tokens_are_signed_going_out_and_verified_coming_in() {
             [sent.as_str(), received].map(|token| json!({"spec": {"token": token}}));
         let review = Request::new("POST", "/apis/authentication.k8s.io/v1/%74okenreviews/");
         let (request, answer) =
-            exchange(&mut server, &client, &review.with_body(JSON, &sent), &received);
+            round_trip_request(&mut server, &client, &review.with_body(JSON, &sent), &received);
         assert_eq!((request.body, answer), (received.to_string().into_bytes(), sent));
     }
 }
 
 #[test]
-fn bodies_and_heads_are_bounded() {
-    let (mut server, _, client) = start();
+fn oversized_request_bodies_and_headers_are_rejected() {
+    let (mut server, _, client) = start_test_server();
     let mut request =
-        Request { body: vec![b'x'; server_limits::BODY_BYTES], ..Request::new("PUT", "/") };
-    assert_eq!(exchange(&mut server, &client, &request, &json!(1)).0.body, request.body);
+        Request { body: vec![b'x'; server_limits::MAX_BODY_BYTES], ..Request::new("PUT", "/") };
+    assert_eq!(round_trip_request(&mut server, &client, &request, &json!(1)).0.body, request.body);
     request.body.push(b'x');
     assert_eq!(client.send(&request).unwrap().status, 413);
     let long = Request {
-        user_agent: "x".repeat(2 * server_limits::HEAD_BYTES),
+        user_agent: "x".repeat(2 * server_limits::MAX_HEAD_BYTES),
         ..Request::new("GET", "/")
     };
     assert!(client.send(&long).map_or(true, |response| response.status == 431));
@@ -139,50 +153,50 @@ fn bodies_and_heads_are_bounded() {
 }
 
 #[test]
-fn a_full_queue_answers_429_but_lets_the_administrator_reach_the_clock() {
-    let (mut server, _, client) = start();
-    let mut waiting: Vec<_> = (0..server_limits::REQUESTS)
+fn full_request_queue_returns_429_except_for_admin_control_requests() {
+    let (mut server, _, client) = start_test_server();
+    let mut waiting: Vec<_> = (0..server_limits::MAX_REQUESTS)
         .map(|_| (send_raw_get(&client, "/", ""), next_request(&mut server).0))
         .collect();
     let rejected = client.send(&Request::new("GET", "/")).unwrap();
     assert_eq!((rejected.status, rejected.retry_after), (429, Some(1)));
     let clock = Request::new("GET", "/prova/v1/clock");
-    assert_eq!(exchange(&mut server, &client, &clock, &json!(1)).1, 1);
+    assert_eq!(round_trip_request(&mut server, &client, &clock, &json!(1)).1, 1);
     let (stream, id) = waiting.pop().unwrap();
     drop(stream);
     assert_eq!(server.receive(TIMEOUT), Some(ServerEvent::Closed(id)));
-    assert_eq!(exchange(&mut server, &client, &Request::new("GET", "/"), &json!(2)).1, 2);
+    assert_eq!(round_trip_request(&mut server, &client, &Request::new("GET", "/"), &json!(2)).1, 2);
 }
 
 #[test]
-fn streams_are_bounded_in_number() {
-    let (mut server, _, client) = start();
+fn streams_beyond_the_limit_are_rejected() {
+    let (mut server, _, client) = start_test_server();
     let mut open = || {
         let (mut stream, id) = (send_raw_get(&client, "/", ""), next_request(&mut server).0);
-        server.begin_stream(id, ok());
+        server.begin_stream(id, ok_response());
         (read_head(&mut stream).unwrap().status, id, stream)
     };
-    let streams: Vec<_> = (0..server_limits::STREAMS).map(|_| open()).collect();
+    let streams: Vec<_> = (0..server_limits::MAX_STREAMS).map(|_| open()).collect();
     assert!(streams.iter().all(|(status, ..)| *status == 200));
     let (status, id, _stream) = open();
     assert_eq!((status, server.receive(TIMEOUT)), (429, Some(ServerEvent::Closed(id))));
 }
 
 #[test]
-fn a_client_that_never_reads_is_dropped_while_another_gets_everything() {
-    let (mut server, _, client) = start();
+fn stalled_stream_client_is_dropped_without_affecting_other_clients() {
+    let (mut server, _, client) = start_test_server();
     let (_unread, stalled) = (send_raw_get(&client, "/", ""), next_request(&mut server).0);
-    server.begin_stream(stalled, ok());
+    server.begin_stream(stalled, ok_response());
     let (mut body, reading) = std::thread::scope(|scope| {
-        let opened = scope.spawn(|| client.open(&Request::new("GET", "/")).unwrap().1);
+        let opened = scope.spawn(|| client.send_streaming(&Request::new("GET", "/")).unwrap().1);
         let id = next_request(&mut server).0;
-        server.begin_stream(id, ok());
+        server.begin_stream(id, ok_response());
         (opened.join().unwrap(), id)
     });
     let line = "x".repeat(256 << 10) + "\n";
     let dropped = (0..400).find_map(|_| {
-        server.stream(stalled, line.clone().into_bytes());
-        server.stream(reading, line.clone().into_bytes());
+        server.send_chunk(stalled, line.clone().into_bytes());
+        server.send_chunk(reading, line.clone().into_bytes());
         assert_eq!(body.read_line(&mut String::new()).unwrap(), line.len());
         server.receive(Duration::ZERO)
     });
@@ -192,31 +206,31 @@ fn a_client_that_never_reads_is_dropped_while_another_gets_everything() {
 }
 
 #[test]
-fn a_refused_request_fails_and_the_next_one_is_served() {
-    let (mut server, _, client) = start();
+fn server_keeps_serving_after_aborting_a_connection() {
+    let (mut server, _, client) = start_test_server();
     let (mut stream, id) = (send_raw_get(&client, "/", ""), next_request(&mut server).0);
-    server.refuse(id);
+    server.abort_connection(id);
     assert_eq!(read_head(&mut stream).unwrap_err().kind(), ErrorKind::UnexpectedEof);
-    assert_eq!(exchange(&mut server, &client, &Request::new("GET", "/"), &json!(1)).1, 1);
+    assert_eq!(round_trip_request(&mut server, &client, &Request::new("GET", "/"), &json!(1)).1, 1);
 }
 
 #[test]
-fn a_closed_port_refuses_connections_while_the_control_port_answers() {
-    let (mut server, config, client) = start();
+fn control_port_stays_available_while_the_api_port_is_closed() {
+    let (mut server, config, client) = start_test_server();
     let (clock, request) =
         (LoopbackClient::for_control_port(&config).unwrap(), Request::new("GET", "/"));
     for round in 0..3 {
         server.set_listening(false);
         assert_eq!(client.connect().unwrap_err().kind(), ErrorKind::ConnectionRefused);
-        assert_eq!(exchange(&mut server, &clock, &request, &json!(round)).1, round);
+        assert_eq!(round_trip_request(&mut server, &clock, &request, &json!(round)).1, round);
         server.set_listening(true);
-        assert_eq!(exchange(&mut server, &client, &request, &json!(round)).1, round);
+        assert_eq!(round_trip_request(&mut server, &client, &request, &json!(round)).1, round);
     }
 }
 
 #[test]
 fn exec_uses_websocket_frames_and_rejects_spdy() {
-    let (mut server, _, client) = start();
+    let (mut server, _, client) = start_test_server();
     let mut exec = |headers: &str| {
         let mut stream = send_raw_get(&client, "/exec?stdout=true&stderr=1", headers);
         let result = Response::json(200, &json!({"stdout": "a", "stderr": "b", "exitCode": 2}));
@@ -239,12 +253,14 @@ fn exec_uses_websocket_frames_and_rejects_spdy() {
 
 #[test]
 fn client_rejects_non_loopback_addresses_and_other_cas() {
-    let (_server, config, _) = start();
+    let (_server, config, _) = start_test_server();
     for server in ["https://192.0.2.1:1", "https://localhost:1", "http://127.0.0.1:1"] {
         let refused = LoopbackClient::new(&Kubeconfig { server: server.into(), ..config.clone() });
         assert_eq!(refused.err().map(|error| error.kind()), Some(ErrorKind::InvalidInput));
     }
-    let wrong_ca = LoopbackClient::new(&Kubeconfig { server: config.server, ..start().1 }).unwrap();
+    let wrong_ca =
+        LoopbackClient::new(&Kubeconfig { server: config.server, ..start_test_server().1 })
+            .unwrap();
     assert_eq!(
         wrong_ca.send(&Request::new("GET", "/")).unwrap_err().kind(),
         ErrorKind::InvalidData

@@ -14,9 +14,9 @@ use rustls::pki_types::{CertificateDer, PrivatePkcs8KeyDer};
 /// The server's TLS configuration and the certificate of its authority.
 ///
 /// Invariant: the authority's key is dropped here, so it signs exactly one certificate.
-pub(crate) fn generate() -> io::Result<(ServerConfig, CertificateDer<'static>)> {
-    let (authority, serving, key) = certificates().map_err(io::Error::other)?;
-    let mut config = ServerConfig::builder_with_provider(provider())
+pub(crate) fn generate_tls_config() -> io::Result<(ServerConfig, CertificateDer<'static>)> {
+    let (authority, serving, key) = generate_certificates().map_err(io::Error::other)?;
+    let mut config = ServerConfig::builder_with_provider(crypto_provider())
         .with_safe_default_protocol_versions()
         .and_then(|builder| {
             builder.with_no_client_auth().with_single_cert(vec![serving], key.into())
@@ -30,14 +30,14 @@ pub(crate) fn generate() -> io::Result<(ServerConfig, CertificateDer<'static>)> 
     deprecated,
     reason = "ring has no post-quantum key exchange, which loopback does not need"
 )]
-pub(crate) fn provider() -> Arc<CryptoProvider> {
+pub(crate) fn crypto_provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::ring::default_provider())
 }
 
 type Certificates = (CertificateDer<'static>, CertificateDer<'static>, PrivatePkcs8KeyDer<'static>);
 
 /// Python verifies with `VERIFY_X509_STRICT`, which requires the key usages and key identifiers.
-fn certificates() -> Result<Certificates, rcgen::Error> {
+fn generate_certificates() -> Result<Certificates, rcgen::Error> {
     let mut authority = CertificateParams::default();
     authority.distinguished_name.push(DnType::CommonName, "prova-ca");
     authority.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));

@@ -94,7 +94,7 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn every_text_has_both_languages() {
+    fn every_message_has_english_and_turkish_text() {
         crate::texts::assert_complete::<super::CourseMessage>();
     }
 }

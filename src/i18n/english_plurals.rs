@@ -58,7 +58,7 @@ mod tests {
     use crate::texts::fill;
 
     #[test]
-    fn nouns_and_verbs_agree_with_the_nearest_number_before_them() {
+    fn plural_forms_follow_the_preceding_numeric_placeholder() {
         let template = "{a} {kind} entr(y|ies) (is|are) on {b} node(s)";
         let render = |a: &str, b: &str| fill(template, &[("a", a), ("kind", "log"), ("b", b)]);
         assert_eq!(render("1", "0"), "1 log entry is on 0 nodes");
@@ -66,7 +66,7 @@ mod tests {
     }
 
     #[test]
-    fn arguments_and_other_parentheses_are_unchanged() {
+    fn pluralization_leaves_argument_values_and_ordinary_parentheses_unchanged() {
         let args = [("count", "1"), ("why", "2 node(s) had taint(s)")];
         assert_eq!(
             fill("time(s): {count} (in pod(s)) (a | b) ({why})", &args),

@@ -65,7 +65,7 @@ mod tests {
     use crate::texts::assert_complete;
 
     #[test]
-    fn both_languages_are_complete() {
+    fn every_message_has_english_and_turkish_text() {
         assert_complete::<ViolationDetail>();
         assert_complete::<EtcdRunMessage>();
     }

@@ -37,7 +37,7 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn both_languages_are_complete() {
+    fn every_message_has_english_and_turkish_text() {
         crate::texts::assert_complete::<super::LearnerProgramMessage>();
     }
 }

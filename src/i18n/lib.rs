@@ -46,7 +46,7 @@ pub enum Lang {
 }
 
 impl Lang {
-    /// The language of a code such as `tr` or `en`; `None` for any other.
+    /// Parses a language code (`tr` or `en`). Returns `None` for an unsupported code.
     pub fn from_code(code: &str) -> Option<Lang> {
         match code {
             "tr" => Some(Lang::Tr),
@@ -213,7 +213,7 @@ macro_rules! texts {
 /// Localizes the decimal separator: `12.5` in English is `12,5` in Turkish.
 ///
 /// `number` is already formatted with a point; grouping is not added.
-pub fn decimal(lang: Lang, number: &str) -> String {
+pub fn localize_decimal(lang: Lang, number: &str) -> String {
     match lang {
         Lang::Tr => number.replace('.', ","),
         Lang::En => number.to_owned(),
@@ -224,7 +224,7 @@ pub fn decimal(lang: Lang, number: &str) -> String {
 ///
 /// `DÜĞÜM`, `düğüm` and `dugum` fold to the same string; so do `I`, `ı`, `İ` and `i`, because
 /// `to_lowercase` alone does not know Turkish. For search and did-you-mean only, never for data.
-pub fn fold(word: &str) -> String {
+pub fn fold_case_and_diacritics(word: &str) -> String {
     word.chars().flat_map(fold_char).collect()
 }
 
@@ -273,19 +273,19 @@ mod tests {
     }
 
     #[test]
-    fn turkish_letters_fold_to_one_spelling() {
+    fn folding_ignores_case_and_turkish_diacritics() {
         for word in ["DÜĞÜM", "düğüm", "dugum", "Dügüm"] {
-            assert_eq!(fold(word), "dugum");
+            assert_eq!(fold_case_and_diacritics(word), "dugum");
         }
         for word in ["ILIK", "ılık", "İLİK", "ilik"] {
-            assert_eq!(fold(word), "ilik");
+            assert_eq!(fold_case_and_diacritics(word), "ilik");
         }
     }
 
     #[test]
-    fn turkish_numbers_have_a_comma() {
-        assert_eq!(decimal(Lang::Tr, "12.500"), "12,500");
-        assert_eq!(decimal(Lang::En, "12.500"), "12.500");
+    fn turkish_numbers_use_a_decimal_comma() {
+        assert_eq!(localize_decimal(Lang::Tr, "12.500"), "12,500");
+        assert_eq!(localize_decimal(Lang::En, "12.500"), "12.500");
         assert_eq!(Lang::from_code(Lang::Tr.code()), Some(Lang::Tr));
     }
 

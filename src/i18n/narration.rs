@@ -342,7 +342,7 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Messages for collapsed repeats and for causes that no object records.
+    /// Messages that summarize repeated lines, or explain a cause that is not recorded in any API object.
     #[doc(hidden)]
     #[non_exhaustive]
     pub enum NarrationSummary {
@@ -366,7 +366,7 @@ mod tests {
     use crate::texts::assert_complete;
 
     #[test]
-    fn both_languages_are_complete() {
+    fn every_message_has_turkish_and_english_text() {
         assert_complete::<FaultTargetText>();
         assert_complete::<Narration>();
         assert_complete::<SymbolLabel>();

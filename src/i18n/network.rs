@@ -1,4 +1,4 @@
-//! Texts of a request's network path and of DNS records.
+//! Localized messages that describe a request's network path and DNS records.
 
 #[doc(hidden)]
 pub use crate::aliases::network::*;
@@ -54,7 +54,7 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn both_languages_are_complete() {
+    fn every_message_has_turkish_and_english_text() {
         crate::texts::assert_complete::<super::RequestPathText>();
     }
 }

@@ -164,7 +164,7 @@ crate::texts! {
     #[doc(hidden)]
     #[non_exhaustive]
     pub enum VerdictStatusText {
-        VerdictText { tr: "Sonuç", en: "Verdict" },
+        Verdict { tr: "Sonuç", en: "Verdict" },
         Passed { tr: "geçti", en: "passed" },
         Failed { tr: "başarısız", en: "failed" },
         Inconclusive { tr: "belirsiz", en: "inconclusive" },
@@ -438,7 +438,7 @@ mod tests {
     use crate::texts::assert_complete;
 
     #[test]
-    fn both_languages_are_complete() {
+    fn every_message_has_turkish_and_english_text() {
         assert_complete::<VerdictText>();
         assert_complete::<VerdictStatusText>();
         assert_complete::<ExpectationText>();

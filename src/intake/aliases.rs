@@ -18,6 +18,7 @@ pub(crate) mod scenario {
     pub use crate::scenario::{
         ScenarioExtras as Besides, check_with_extras as findings, parse_live_action as action_now,
     };
+    pub use crate::scenario::{load_manifests as manifests, parse_action as action};
 }
 
 pub(crate) mod scenario_expect {
@@ -75,6 +76,9 @@ pub(crate) mod scenario_faults_random_fault_helpers {
         FaultTargets as Targets, format_call as call, halve_duration as shorter,
         random_duration as lasting,
     };
+    pub use crate::scenario::faults::random_fault_helpers::{
+        format_arg as arg, format_quoted_arg as quoted, halve_amount as half,
+    };
 }
 
 pub(crate) mod scenario_insert_source_entry {
@@ -84,6 +88,9 @@ pub(crate) mod scenario_insert_source_entry {
 pub(crate) mod scenario_load {
     pub use crate::scenario::load::{
         ScenarioExtras as Besides, check_with_extras as findings, parse_live_action as action_now,
+    };
+    pub use crate::scenario::load::{
+        load_manifests as manifests, parse_action as action, parse_predicate as predicate,
     };
 }
 

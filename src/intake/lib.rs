@@ -9,7 +9,7 @@ pub mod scenario;
 // `texts` is both a module and a macro.
 pub use prova_i18n::{self as texts, texts};
 
-// The lower layers, so that every module has the same path wherever it is used.
+// Re-export the lower layers, so that a module has the same path in every crate.
 pub use prova_engine::{
     api, apiserver, autoscaler, client, cluster, controllers, etcd, hosts, kernel, kubectl,
     kubelet, metrics, programs, proxy, raft, runtime, scheduler, traffic, wire,

@@ -9,6 +9,7 @@ pub(crate) mod root {
     pub use crate::NoteRecord as Noted;
     pub use crate::RandomStreams as Chance;
     pub use crate::SetIter as Members;
+    pub use crate::SharedList as Few;
     pub use crate::StartReason as Start;
     pub use crate::TimerToken as Ticket;
 }

@@ -137,7 +137,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn matches_a_vec_deque(steps in prop::collection::vec((0u8..8, 0usize..60), 0..400)) {
+        fn chunked_list_behaves_like_vec_deque(steps in prop::collection::vec((0u8..8, 0usize..60), 0..400)) {
             let mut chunks: Chunks<usize, 4> = Chunks::default();
             let mut model = VecDeque::new();
             let (mut snapshot, mut expected) = (chunks.clone(), Vec::new());

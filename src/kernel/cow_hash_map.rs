@@ -155,7 +155,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn matches_a_btree_map(
+        fn shared_map_behaves_like_btree_map(
             steps in prop::collection::vec((0u8..6, 0u16..700), 0..3000),
         ) {
             let mut map = SharedMap::default();

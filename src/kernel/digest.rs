@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn order_and_boundaries_matter() {
+    fn digest_depends_on_string_order_and_boundaries() {
         let hash = |parts: &[&str]| {
             let mut digest = Digest::default();
             parts.iter().for_each(|part| digest.fold_str(part));

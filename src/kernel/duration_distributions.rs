@@ -1,4 +1,4 @@
-//! Distributions of durations, from integers and tables only.
+//! Probability distributions of durations, computed with integer arithmetic and lookup tables.
 
 use super::distribution_tables::{EXPONENTIAL, NORMAL, POWER_OF_TWO};
 use super::random_streams::Stream;
@@ -89,7 +89,7 @@ fn sample_log_normal(stream: &mut Stream, median: Span, spread_percent: u32) -> 
     if upper { median.scaled(factor, ONE) } else { median.scaled(ONE, factor) }
 }
 
-/// `log2(percent / 100)` in units of [`ONE`], by the table; 0 below 100 percent.
+/// Computes `log2(percent / 100)` in units of [`ONE`] with a lookup table. Returns 0 below 100 percent.
 fn log2_percent(percent: u32) -> u64 {
     let mut value = u64::from(percent.clamp(100, 6_400)) * ONE / 100;
     let mut int_part = 0;

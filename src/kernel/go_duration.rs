@@ -4,7 +4,7 @@
 
 /// A number with its unit, such as `1.5h`. No part has been validated.
 #[derive(Clone, Copy, Debug)]
-pub struct Term<'a> {
+pub struct DurationTerm<'a> {
     /// The digits before the decimal point.
     pub whole: &'a str,
     /// The digits after the decimal point.
@@ -14,7 +14,7 @@ pub struct Term<'a> {
 }
 
 /// Splits an unsigned duration into its terms. A bare `0` needs no unit and has no terms.
-pub fn terms(text: &str) -> impl Iterator<Item = Term<'_>> {
+pub fn split_terms(text: &str) -> impl Iterator<Item = DurationTerm<'_>> {
     let is_numeric = |ch: char| ch.is_ascii_digit() || ch == '.';
     let mut rest = if text == "0" { "" } else { text };
     std::iter::from_fn(move || {
@@ -25,11 +25,11 @@ pub fn terms(text: &str) -> impl Iterator<Item = Term<'_>> {
         let (unit, tail) = tail.split_at(tail.find(is_numeric).unwrap_or(tail.len()));
         let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
         rest = tail;
-        Some(Term { whole, fraction, unit })
+        Some(DurationTerm { whole, fraction, unit })
     })
 }
 
-impl Term<'_> {
+impl DurationTerm<'_> {
     /// The length of the unit in nanoseconds, or `None` for an unknown unit.
     pub fn unit_nanos(&self) -> Option<i128> {
         match self.unit {

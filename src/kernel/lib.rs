@@ -75,7 +75,7 @@ pub use network_links::{CutId, LinkSpec, Links, SiteId};
 pub use ordered_map::{Iter, OrderedMap, OrderedSet, SetIter};
 pub use queue::Queue;
 pub use random_streams::{Purpose, RandomStreams, Stream};
-pub use shared_short_list::Few;
+pub use shared_short_list::SharedList;
 pub use sim::{ActorState, NoopObserver, Observer, Sim, StartReason, World};
 pub use time::{ParseSpanError, SimTime, Span};
 pub use timer::{Timer, TimerToken};

@@ -158,7 +158,7 @@ impl<K, V> OrderedMap<K, V> {
 
 impl<K: Ord, V> OrderedMap<K, V> {
     /// The position of `key`, or its insert position as `Err`.
-    fn find<Q: Ord + ?Sized>(&self, key: &Q) -> Result<EntryPos, EntryPos>
+    fn find_position<Q: Ord + ?Sized>(&self, key: &Q) -> Result<EntryPos, EntryPos>
     where
         K: Borrow<Q>,
     {
@@ -181,7 +181,7 @@ impl<K: Ord, V> OrderedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.find(key).ok().map(|(chunk, index)| &self.chunks[chunk][index].1)
+        self.find_position(key).ok().map(|(chunk, index)| &self.chunks[chunk][index].1)
     }
 
     /// Returns a mutable reference to the value for `key`.
@@ -189,7 +189,7 @@ impl<K: Ord, V> OrderedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.find(key).ok().map(|(chunk, index)| &mut self.chunks[chunk][index].1)
+        self.find_position(key).ok().map(|(chunk, index)| &mut self.chunks[chunk][index].1)
     }
 
     /// Whether the map contains `key`.
@@ -197,12 +197,12 @@ impl<K: Ord, V> OrderedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.find(key).is_ok()
+        self.find_position(key).is_ok()
     }
 
     /// Inserts a value and returns the previous one.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
-        match self.find(&key) {
+        match self.find_position(&key) {
             Ok((chunk, index)) => Some(std::mem::replace(&mut self.chunks[chunk][index].1, value)),
             Err(pos) => {
                 self.insert_at(pos, key, value);
@@ -216,13 +216,13 @@ impl<K: Ord, V> OrderedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let pos = self.find(key).ok()?;
+        let pos = self.find_position(key).ok()?;
         Some(self.remove_at(pos).1)
     }
 
     /// Returns the entry for `key`, for in-place insertion or update.
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
-        let pos = self.find(&key);
+        let pos = self.find_position(&key);
         Entry { map: self, key, pos }
     }
 
@@ -258,7 +258,7 @@ impl<K: Ord, V> OrderedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let locate = |key: &Q, skip_key: bool| match self.find(key) {
+        let locate = |key: &Q, skip_key: bool| match self.find_position(key) {
             Ok((chunk, index)) => (chunk, index + usize::from(skip_key)),
             Err(pos) => pos,
         };
@@ -280,7 +280,7 @@ impl<K: Ord, V> OrderedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let (chunk, index) = self.find(key).unwrap_or_else(|pos| pos);
+        let (chunk, index) = self.find_position(key).unwrap_or_else(|pos| pos);
         let Some(entries) = self.chunks.get_mut(chunk) else { return OrderedMap::new() };
         let mut chunks = vec![entries.split_off(index)];
         chunks.extend(self.chunks.drain(chunk + 1..));

@@ -18,7 +18,7 @@ impl Purpose {
     /// Jitter, loss, duplication and reordering of the messages that an actor sends.
     pub const LINK: Purpose = Purpose::named("link");
 
-    /// The purpose called `name` (FNV-1a of the name).
+    /// Creates a purpose from the FNV-1a hash of `name`.
     pub const fn named(name: &str) -> Purpose {
         Purpose(fnv::hash_32(name.as_bytes()))
     }
@@ -154,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn draws_stay_in_their_range() {
+    fn random_values_stay_within_the_requested_range() {
         let mut stream = Stream::new(1, Slot(0), Purpose::LINK);
         let mut seen = [false; 5];
         for _ in 0..1000 {

@@ -10,7 +10,7 @@ use std::num::NonZeroU64;
 use std::ops::{Add, AddAssign, Div, Mul, Sub};
 use std::str::FromStr;
 
-use super::go_duration::{self, Term};
+use super::go_duration::{self, DurationTerm};
 
 /// A point on the virtual clock, in nanoseconds since the start of the run.
 ///
@@ -308,15 +308,15 @@ impl FromStr for Span {
         if text.is_empty() {
             return Err(ParseSpanError::Empty);
         }
-        let total = go_duration::terms(text).map(parse_part).sum::<Result<i128, _>>()?;
+        let total = go_duration::split_terms(text).map(parse_part).sum::<Result<i128, _>>()?;
         u64::try_from(total).map(Span).map_err(|_| ParseSpanError::TooLong)
     }
 }
 
 /// Parses one number and unit, truncated to nanoseconds.
-fn parse_part(term: Term<'_>) -> Result<i128, ParseSpanError> {
+fn parse_part(term: DurationTerm<'_>) -> Result<i128, ParseSpanError> {
     let unit_nanos = term.unit_nanos().ok_or(ParseSpanError::Unit)?;
-    let term = Term { fraction: term.fraction.get(..9).unwrap_or(term.fraction), ..term };
+    let term = DurationTerm { fraction: term.fraction.get(..9).unwrap_or(term.fraction), ..term };
     term.scaled(unit_nanos).filter(|_| term.whole.len() <= 18).ok_or(ParseSpanError::Number)
 }
 

@@ -4,7 +4,7 @@ use prova_protocol::message::{Caller, Credential, JSON, Request, Response};
 use serde_json::{Value, json};
 
 use crate::argument_parser::DryRun;
-use crate::context::{Context, unexpected_answer};
+use crate::context::{Context, unexpected_reply_error};
 use crate::error::{Error, Result, fail};
 use crate::go_formatting::{quote, url_encode};
 use crate::invocation_state_machine::{IoReply, IoRequest};
@@ -75,7 +75,7 @@ fn error_from_response(response: &Response) -> Error {
 
 impl Context<'_> {
     fn caller(&self) -> Caller {
-        let credential = match (self.args.text("token"), self.args.text("context")) {
+        let credential = match (self.args.get_str("token"), self.args.get_str("context")) {
             ("", "") => Credential::CurrentContext,
             ("", context) => Credential::Context(context.to_owned()),
             (token, _) => {
@@ -83,11 +83,11 @@ impl Context<'_> {
             }
         };
         let groups = self.args.get_all("as-group").into_iter().map(str::to_owned);
-        let impersonate_user = self.args.text("as").to_owned();
+        let impersonate_user = self.args.get_str("as").to_owned();
         Caller { credential, impersonate_user, impersonate_groups: groups.collect() }
     }
 
-    /// Sends a request once, as `IoRequest::Send` or `IoRequest::Open`. A failure is an error.
+    /// Sends a request as `IoRequest::Send` or `IoRequest::Open`, without retrying if it fails.
     fn send_once(&mut self, request: &Request, need: fn(Request) -> IoRequest) -> Result<Response> {
         let (caller, user_agent) = (self.caller(), format!("kubectl/{VERSION} (prova)"));
         let answer = self.request_io(|| need(Request { caller, user_agent, ..request.clone() }))?;
@@ -96,7 +96,7 @@ impl Context<'_> {
                         the right host or port?";
             return Err(Error::Exit(text.to_owned(), 1));
         }
-        let IoReply::Response(response) = &*answer else { return Err(unexpected_answer()) };
+        let IoReply::Response(response) = &*answer else { return Err(unexpected_reply_error()) };
         response.warnings.iter().for_each(|warning| self.warn(warning));
         Ok(response.clone())
     }
@@ -135,8 +135,9 @@ impl Context<'_> {
         Ok(into_list_items(self.get(&target)?))
     }
 
-    /// The query of a write, from `--dry-run`, `--field-manager` and `--validate`.
-    fn write_target(&self, target: &str, manager: &str) -> Result<String> {
+    /// Appends the query parameters for `--dry-run`, `--field-manager` and `--validate` to the URL of a write
+    /// request.
+    fn with_write_params(&self, target: &str, manager: &str) -> Result<String> {
         let flags = crate::argument_parser::Flag::for_verb(self.args.verb);
         let validation = match self.args.get("validate") {
             None if !flags.iter().any(|flag| flag.name == "validate") => "",
@@ -158,7 +159,7 @@ impl Context<'_> {
         Ok(with_query(target, &query))
     }
 
-    /// A POST or a PUT. `manager` is the verb's default field manager.
+    /// Sends a POST or PUT request. `manager` is the subcommand's default field manager.
     pub(crate) fn write(
         &mut self,
         method: &str,
@@ -166,7 +167,9 @@ impl Context<'_> {
         manager: &str,
         body: &Value,
     ) -> Result<Value> {
-        self.send(Request::new(method, self.write_target(target, manager)?).with_body(JSON, body))
+        self.send(
+            Request::new(method, self.with_write_params(target, manager)?).with_body(JSON, body),
+        )
     }
 
     pub(crate) fn patch(
@@ -176,7 +179,7 @@ impl Context<'_> {
         patch_type: &str,
         patch: &Value,
     ) -> Result<Value> {
-        let target = self.write_target(target, manager)?;
+        let target = self.with_write_params(target, manager)?;
         self.send(Request::new("PATCH", target).with_body(patch_type, patch))
     }
 }

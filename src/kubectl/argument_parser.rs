@@ -1,10 +1,11 @@
-//! Parses words into a verb, its flags and its operands, with the errors of kubectl's parser.
+//! Parses command-line arguments into a subcommand, flags and operands, with the same error messages as
+//! kubectl.
 
 use crate::error::{Error, Result, fail, not_built_in_message};
 use crate::go_formatting::{parse_duration, quote};
 use crate::verbs::{self, Verb};
 
-/// The flags of every verb, in the notation of [`Flag`].
+/// The global flags that every subcommand accepts, in the notation of [`Flag`].
 pub(crate) const GLOBAL_FLAGS: &str = "n/namespace= as= as-group= context= token= h/help !as-uid= !cache-dir= \
      !certificate-authority= !client-certificate= !client-key= !cluster= !disable-compression \
      !insecure-skip-tls-verify !kubeconfig= !kuberc= !log-flush-frequency= !match-server-version \
@@ -77,7 +78,7 @@ fn parse_bool(text: &str) -> Option<bool> {
 pub(crate) struct KubectlArgs {
     /// The verb's words, such as `rollout status`, or those of a group, such as `rollout`.
     pub(crate) path: String,
-    /// `None` for a group of verbs.
+    /// The subcommand, or `None` if the path names only a command group.
     pub(crate) verb: Option<&'static Verb>,
     /// The words that are not flags, including those after `--`.
     pub(crate) operands: Vec<String>,
@@ -132,7 +133,7 @@ impl KubectlArgs {
         if let Some(word) = unknown {
             return Err(crate::help::unknown_verb_message(&args.path, word));
         }
-        let command = args.command();
+        let command = args.command_name();
         parsed.map_err(|error| format!("error: {error}\nSee '{command} --help' for usage."))?;
         match args.flags.iter().find(|(flag, _)| !flag.is_built_in) {
             Some((flag, _)) => Err(format!(
@@ -192,7 +193,7 @@ impl KubectlArgs {
     }
 
     /// The full command name, such as `kubectl rollout status`.
-    pub(crate) fn command(&self) -> String {
+    pub(crate) fn command_name(&self) -> String {
         format!("kubectl {}", self.path).trim_end().to_owned()
     }
 
@@ -203,7 +204,7 @@ impl KubectlArgs {
     }
 
     /// Every value of a flag that may be repeated or hold a comma-separated list.
-    pub(crate) fn list(&self, name: &str) -> Vec<&str> {
+    pub(crate) fn get_list(&self, name: &str) -> Vec<&str> {
         self.get_all(name).iter().flat_map(|value| value.split_terminator(',')).collect()
     }
 
@@ -211,24 +212,24 @@ impl KubectlArgs {
         self.get_all(name).pop()
     }
 
-    pub(crate) fn text(&self, name: &str) -> &str {
+    pub(crate) fn get_str(&self, name: &str) -> &str {
         self.get(name).unwrap_or_default()
     }
 
-    pub(crate) fn boolean(&self, name: &str) -> Option<bool> {
+    pub(crate) fn get_bool(&self, name: &str) -> Option<bool> {
         self.get(name).and_then(parse_bool)
     }
 
     pub(crate) fn is_on(&self, name: &str) -> bool {
-        self.boolean(name) == Some(true)
+        self.get_bool(name) == Some(true)
     }
 
     /// Whether a flag that is on by default was turned off.
     pub(crate) fn is_off(&self, name: &str) -> bool {
-        self.boolean(name) == Some(false)
+        self.get_bool(name) == Some(false)
     }
 
-    pub(crate) fn int(&self, name: &str) -> Option<i64> {
+    pub(crate) fn get_int(&self, name: &str) -> Option<i64> {
         self.get(name)?.parse().ok()
     }
 
@@ -237,11 +238,11 @@ impl KubectlArgs {
     }
 
     pub(crate) fn namespace(&self) -> &str {
-        crate::go_formatting::non_empty_or(self.text("namespace"), "default")
+        crate::go_formatting::non_empty_or(self.get_str("namespace"), "default")
     }
 
     /// The namespace to list in; empty with `--all-namespaces`.
-    pub(crate) fn scope(&self) -> &str {
+    pub(crate) fn list_namespace(&self) -> &str {
         if self.is_on("all-namespaces") { "" } else { self.namespace() }
     }
 
@@ -252,12 +253,12 @@ impl KubectlArgs {
 
     /// Fails with a message and a pointer to the verb's help.
     pub(crate) fn usage_error<T>(&self, message: impl AsRef<str>) -> Result<T> {
-        let (message, command) = (message.as_ref(), self.command());
+        let (message, command) = (message.as_ref(), self.command_name());
         fail(format!("{message}\nSee '{command} -h' for help and examples"))
     }
 
     /// Fails with kubectl's message if a required flag is missing.
-    pub(crate) fn require(&self, names: &[&str]) -> Result {
+    pub(crate) fn require_flags(&self, names: &[&str]) -> Result {
         let missing = names.iter().filter(|name| self.get(name).is_none());
         match crate::go_formatting::join(missing.map(|name| quote(name)), ", ") {
             list if list.is_empty() => Ok(()),

@@ -3,7 +3,7 @@
 use crate::argument_parser::{Flag, find_verb};
 use crate::verbs::{self, Verb};
 
-/// The resource types that are offered: the plural, then other spellings.
+/// The resource types offered as completions. Each entry is the plural name followed by its aliases.
 const TYPES: &str = "clusterrolebindings clusterroles configmaps,cm cronjobs,cj \
      customresourcedefinitions,crd,crds daemonsets,ds deployments,deploy endpoints,ep \
      endpointslices events,ev horizontalpodautoscalers,hpa ingressclasses,ingressclass \

@@ -1,4 +1,4 @@
-//! Suspending and resuming a verb.
+//! The execution context that lets a kubectl subcommand suspend for I/O and resume later.
 //!
 //! A running command is part of a checkpoint, so it cannot be a thread or a future. Instead, every step
 //! reruns the verb from the start and replays the logged answers until it makes a new I/O request.
@@ -38,7 +38,7 @@ struct ReplayEntry {
 struct LoopResult<T>(T);
 
 impl ReplayState {
-    pub(crate) fn record(&mut self, now_nanos: i64, answer: IoReply) {
+    pub(crate) fn record_reply(&mut self, now_nanos: i64, answer: IoReply) {
         if matches!(answer, IoReply::Start) {
             self.started_nanos = now_nanos;
         } else {
@@ -51,7 +51,7 @@ impl ReplayState {
 pub(crate) struct Context<'a> {
     pub(crate) args: &'a KubectlArgs,
     pub(crate) replay: &'a mut ReplayState,
-    /// The time of the latest answer, in Unix nanoseconds.
+    /// The time of the latest I/O reply, in Unix nanoseconds.
     pub(crate) now_nanos: i64,
     position: usize,
     stdout: String,
@@ -68,15 +68,16 @@ impl<'a> Context<'a> {
         (self.stdout, self.stderr)
     }
 
-    /// Output before the last logged answer was printed in an earlier step.
-    fn is_live(&self) -> bool {
+    /// Whether all logged replies have been replayed. Output produced during replay was already printed in an
+    /// earlier step.
+    fn is_replay_finished(&self) -> bool {
         self.position >= self.replay.log.len()
     }
 
     /// Writes to standard output. Never fails; it returns `Result` so that it can be a verb's last
     /// expression.
     pub(crate) fn print(&mut self, text: impl AsRef<str>) -> Result {
-        if self.is_live() {
+        if self.is_replay_finished() {
             self.stdout.push_str(text.as_ref());
         }
         Ok(())
@@ -88,7 +89,7 @@ impl<'a> Context<'a> {
     }
 
     pub(crate) fn eprint(&mut self, text: impl AsRef<str>) {
-        if self.is_live() {
+        if self.is_replay_finished() {
             self.stderr.push_str(text.as_ref());
         }
     }
@@ -100,7 +101,7 @@ impl<'a> Context<'a> {
 
     /// Prints a warning, unless the same one was printed before.
     pub(crate) fn warn(&mut self, warning: &str) {
-        if self.is_live() && self.replay.warnings.insert(warning.to_owned()) {
+        if self.is_replay_finished() && self.replay.warnings.insert(warning.to_owned()) {
             self.eprintln(format!("Warning: {warning}"));
         }
     }
@@ -112,17 +113,18 @@ impl<'a> Context<'a> {
         Some(entry.value.clone())
     }
 
-    /// Returns the logged answer to an I/O request, or suspends the verb if there is none yet.
+    /// Returns the logged reply to an I/O request, or suspends the command if there is no reply yet.
     pub(crate) fn request_io(&mut self, need: impl FnOnce() -> IoRequest) -> Result<Arc<IoReply>> {
         let entry = self.next_entry().ok_or_else(|| Error::Suspended(Box::new(need())))?;
-        let answer = entry.downcast::<IoReply>().map_err(|_| unexpected_answer())?;
+        let answer = entry.downcast::<IoReply>().map_err(|_| unexpected_reply_error())?;
         if let IoReply::Failed(reason) = &*answer {
             return fail(reason);
         }
         Ok(answer)
     }
 
-    /// Runs `body` and drops its answers. The caller keeps the result in the [`ReplayState`].
+    /// Runs `body` and removes its I/O replies from the log. The caller stores the result in the
+    /// [`ReplayState`].
     pub(crate) fn run_unlogged<T>(
         &mut self,
         body: impl FnOnce(&mut Self) -> Result<T>,
@@ -157,7 +159,7 @@ impl<'a> Context<'a> {
                 if let Some(LoopResult(result)) = saved.downcast_ref::<LoopResult<T>>() {
                     return Ok(result.clone());
                 }
-                state = saved.downcast_ref::<S>().ok_or_else(unexpected_answer)?.clone();
+                state = saved.downcast_ref::<S>().ok_or_else(unexpected_reply_error)?.clone();
             }
         }
         loop {
@@ -197,13 +199,13 @@ impl<'a> Context<'a> {
 
     pub(crate) fn read_file(&mut self, path: &str) -> Result<Vec<u8>> {
         let answer = self.request_io(|| IoRequest::File(path.to_owned()))?;
-        let IoReply::Bytes(bytes) = &*answer else { return Err(unexpected_answer()) };
+        let IoReply::Bytes(bytes) = &*answer else { return Err(unexpected_reply_error()) };
         Ok(bytes.clone())
     }
 
     pub(crate) fn read_documents(&mut self, need: IoRequest) -> Result<Vec<(String, Value)>> {
         let answer = self.request_io(|| need)?;
-        let IoReply::Documents(documents) = &*answer else { return Err(unexpected_answer()) };
+        let IoReply::Documents(documents) = &*answer else { return Err(unexpected_reply_error()) };
         Ok(documents.clone())
     }
 
@@ -213,6 +215,6 @@ impl<'a> Context<'a> {
     }
 }
 
-pub(crate) fn unexpected_answer() -> Error {
+pub(crate) fn unexpected_reply_error() -> Error {
     Error::Message("the built-in kubectl got an answer that it did not ask for".to_owned())
 }

@@ -15,7 +15,7 @@ pub(crate) type Result<T = ()> = std::result::Result<T, Error>;
 /// The reason a verb stopped: a failure or a suspension.
 #[derive(Clone, Debug)]
 pub(crate) enum Error {
-    /// Not a failure: the verb waits for an answer. See [`Catch`].
+    /// The command is suspended until an I/O request completes. This is not a failure; see [`Catch`].
     Suspended(Box<IoRequest>),
     /// A `Status` from the server.
     Status(Value),
@@ -30,7 +30,7 @@ pub(crate) trait Catch<T> {
     fn catch_failure(self) -> Result<Result<T>>;
     /// Replaces the message of a failure.
     fn map_err_message(self, reword: impl FnOnce(Error) -> String) -> Result<T>;
-    /// `None` for a 404.
+    /// Converts a 404 Not Found error to `None`.
     fn ignore_not_found(self) -> Result<Option<T>>;
 }
 
@@ -48,7 +48,7 @@ impl<T> Catch<T> for Result<T> {
 
     fn ignore_not_found(self) -> Result<Option<T>> {
         match self {
-            Err(error) if error.code() == 404 => Ok(None),
+            Err(error) if error.status_code() == 404 => Ok(None),
             other => other.map(Some),
         }
     }
@@ -58,12 +58,12 @@ pub(crate) fn fail<T>(message: impl Into<String>) -> Result<T> {
     Err(Error::Message(message.into()))
 }
 
-/// The message for something that only the real kubectl has.
+/// Builds the error message for a kubectl feature that the built-in client does not support.
 pub(crate) fn not_built_in_message(feature: &str) -> String {
     format!("{feature} is not built in; use kubectl with `prova serve`")
 }
 
-/// Succeeds when the list is empty.
+/// Combines errors into one. Returns `Ok` if the list is empty.
 pub(crate) fn aggregate_errors(mut errors: Vec<Error>) -> Result {
     match errors.len() {
         0 => Ok(()),
@@ -80,7 +80,7 @@ impl From<String> for Error {
 
 impl Error {
     /// The HTTP status code, or 0.
-    pub(crate) fn code(&self) -> i64 {
+    pub(crate) fn status_code(&self) -> i64 {
         if let Error::Status(status) = self { status.int("code") } else { 0 }
     }
 
@@ -143,7 +143,7 @@ impl fmt::Display for Error {
             Error::Suspended(_) => Ok(()),
             Error::Status(status) => f.write_str(status.text("message")),
             Error::Message(text) | Error::Exit(text, _) => f.write_str(text),
-            Error::Many(errors) => match &distinct(errors.iter().map(Error::to_string))[..] {
+            Error::Many(errors) => match &deduplicate(errors.iter().map(Error::to_string))[..] {
                 [message] => f.write_str(message),
                 messages => write!(f, "[{}]", messages.join(", ")),
             },
@@ -151,7 +151,7 @@ impl fmt::Display for Error {
     }
 }
 
-fn distinct(texts: impl Iterator<Item = String>) -> Vec<String> {
+fn deduplicate(texts: impl Iterator<Item = String>) -> Vec<String> {
     let mut seen = std::collections::BTreeSet::new();
     texts.filter(|text| seen.insert(text.clone())).collect()
 }
@@ -159,7 +159,7 @@ fn distinct(texts: impl Iterator<Item = String>) -> Vec<String> {
 fn format_invalid_status(status: &Value) -> String {
     let (kind, name) = (status.text("details.kind"), status.text("details.name"));
     let causes = status.list("details.causes").iter();
-    let causes = distinct(causes.map(|c| format!("{}: {}", c.text("field"), c.text("message"))));
+    let causes = deduplicate(causes.map(|c| format!("{}: {}", c.text("field"), c.text("message"))));
     let subject = if !kind.is_empty() || !name.is_empty() {
         format!("The {kind} {} is invalid", quote(name))
     } else if causes.is_empty() && !status.text("message").is_empty() {

@@ -38,7 +38,7 @@ pub(crate) fn parse_duration(text: &str) -> Result<i64, String> {
         return Err(invalid());
     }
     let mut total = 0_i128;
-    for term in go_duration::terms(unsigned) {
+    for term in go_duration::split_terms(unsigned) {
         // Go reports a malformed number before a wrong unit.
         term.scaled(1).ok_or_else(invalid)?;
         let unit_nanos = term.unit_nanos().ok_or_else(|| match term.unit {

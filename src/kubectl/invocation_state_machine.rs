@@ -30,23 +30,23 @@ pub struct InvocationStep {
 /// An I/O operation that an invocation requests from its driver.
 #[derive(Clone, Debug, PartialEq)]
 pub enum IoRequest {
-    /// Send a request. Answer with `Response` or `Refused`.
+    /// Send a request. The driver replies with `Response` or `Refused`.
     Send(Request),
-    /// Open a stream, in place of any open one. Answer with `Response` (the head, or an error)
+    /// Open a stream, replacing any open one. The driver replies with `Response` (the headers, or an error)
     /// or `Refused`.
     Open(Request),
-    /// Read from the open stream. Answer with `Data`, `End` or `TimedOut`.
+    /// Read from the open stream. The driver replies with `Data`, `End` or `TimedOut`.
     Read {
         /// How long to wait; `None` waits without a limit.
         timeout_millis: Option<u64>,
     },
-    /// Sleep. Answer with `Slept`.
+    /// Sleep for the given time. The driver replies with `Slept`.
     Sleep { millis: u64 },
-    /// Parse the manifests of a file, a folder or `-`. Answer with `Documents` or `Failed`.
+    /// Parse the manifests in a file, a directory or `-`. The driver replies with `Documents` or `Failed`.
     Manifests(String),
-    /// Read a file. Answer with `Bytes` or `Failed`.
+    /// Read a file. The driver replies with `Bytes` or `Failed`.
     File(String),
-    /// Let the user edit this text, and parse the result. Answer with `Documents` or `Failed`.
+    /// Let the user edit this text, and parse the result. The driver replies with `Documents` or `Failed`.
     Edit(String),
     /// The command has ended with this exit code.
     Exit(i32),
@@ -97,7 +97,7 @@ impl Invocation {
                 need: IoRequest::Exit(code),
             };
         }
-        self.replay.record(now_unix_nanos, answer);
+        self.replay.record_reply(now_unix_nanos, answer);
         let mut cx = Context::new(&self.arguments, &mut self.replay);
         let result = match self.arguments.verb {
             Some(verb) if !self.arguments.is_on("help") => (verb.run)(&mut cx),
@@ -120,14 +120,14 @@ impl Invocation {
     }
 
     /// The files and folders that the command line names.
-    pub fn files(&self) -> Vec<String> {
+    pub fn referenced_files(&self) -> Vec<String> {
         let args = &self.arguments;
         let file_flags = ["filename", "from-env-file", "patch-file", "cert", "key"];
-        let mut files: Vec<&str> = file_flags.iter().flat_map(|flag| args.list(flag)).collect();
-        for source in args.list("from-file") {
+        let mut files: Vec<&str> = file_flags.iter().flat_map(|flag| args.get_list(flag)).collect();
+        for source in args.get_list("from-file") {
             files.push(source.split_once('=').map_or(source, |(_, path)| path));
         }
-        let output = args.text("output");
+        let output = args.get_str("output");
         let templates = ["jsonpath-file=", "custom-columns-file="];
         files.extend(templates.iter().filter_map(|format| output.strip_prefix(format)));
         files.into_iter().map(str::to_owned).collect()

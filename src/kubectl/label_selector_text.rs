@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::go_formatting::{join, non_empty_or};
 use crate::json_field_access::Json;
 
-/// `a=b,c=d`; empty for no labels.
+/// Formats labels as `a=b,c=d`. Returns an empty string if there are none.
 pub(crate) fn format_labels(labels: &Value) -> String {
     join(labels.pairs("").iter().map(|(key, value)| format!("{key}={value}")), ",")
 }

@@ -33,16 +33,16 @@ impl ResourceInfo {
         self.resource.path(&self.namespace, &self.name)
     }
 
-    pub(crate) fn collection(&self) -> String {
+    pub(crate) fn collection_path(&self) -> String {
         self.resource.path(&self.namespace, "")
     }
 
-    /// As in `deployments/web`.
+    /// Returns the resource and object name, such as `deployments/web`.
     pub(crate) fn short_name(&self) -> String {
         format!("{}/{}", self.resource.plural, self.name)
     }
 
-    /// `None` for a custom resource.
+    /// Returns the built-in schema of the resource, or `None` for a custom resource.
     pub(crate) fn schema(&self) -> Option<Schema> {
         Schema::built_in(&self.resource.api_version(), &self.resource.kind)
     }
@@ -75,7 +75,7 @@ pub(crate) struct SelectOptions<'a> {
     pub(crate) keeps_lists: bool,
     /// Set for verbs where `--selector` does not filter objects.
     pub(crate) ignores_selector: bool,
-    /// Requests tables.
+    /// Whether to request the server-side Table format.
     pub(crate) as_table: bool,
 }
 
@@ -114,7 +114,10 @@ pub(crate) fn split_type_and_name(operand: &str) -> Result<(&str, &str)> {
 
 impl Context<'_> {
     /// Finds the objects. Fails only for errors that affect the whole command.
-    pub(crate) fn select(&mut self, select: SelectOptions<'_>) -> Result<Arc<ObjectSelection>> {
+    pub(crate) fn select_objects(
+        &mut self,
+        select: SelectOptions<'_>,
+    ) -> Result<Arc<ObjectSelection>> {
         self.run_once(|cx| {
             let mut targets = cx.resolve_targets(select)?;
             let mut selection = ObjectSelection {
@@ -137,9 +140,9 @@ impl Context<'_> {
         })
     }
 
-    /// Like [`Context::select`], but any failure is an error.
+    /// Like [`Context::select_objects`], but any failure is an error.
     pub(crate) fn select_all(&mut self, select: SelectOptions<'_>) -> Result<Arc<ObjectSelection>> {
-        let selection = self.select(select)?;
+        let selection = self.select_objects(select)?;
         aggregate_errors(selection.errors.clone()).map(|()| selection)
     }
 
@@ -166,11 +169,11 @@ impl Context<'_> {
             return self.load_manifests(if select.ignores_selector {
                 ""
             } else {
-                args.text("selector")
+                args.get_str("selector")
             });
         }
         let has_selector =
-            !args.text("selector").is_empty() || !args.text("field-selector").is_empty();
+            !args.get_str("selector").is_empty() || !args.get_str("field-selector").is_empty();
         let selects = has_selector && !select.ignores_selector || args.is_on("all");
         let Some((types, names)) = operands.split_first() else {
             let no_type = "at least one resource must be specified to use a selector";
@@ -181,7 +184,7 @@ impl Context<'_> {
         if operands.iter().any(|operand| operand.contains('/')) {
             let split: Result<Vec<_>> = operands.iter().map(|o| split_type_and_name(o)).collect();
             for (kind, name) in split? {
-                pairs.push((self.discovery()?.find(kind)?, name));
+                pairs.push((self.discovery()?.find_resource(kind)?, name));
             }
             if selects {
                 return fail(
@@ -207,10 +210,11 @@ impl Context<'_> {
         let is_single = matches!(&pairs[..], [(_, name)] if !name.is_empty());
         let mut selection = ObjectSelection { is_single, ..ObjectSelection::default() };
         for (resource, name) in pairs {
-            if resource.is_namespaced && !name.is_empty() && args.scope().is_empty() {
+            if resource.is_namespaced && !name.is_empty() && args.list_namespace().is_empty() {
                 return fail("a resource cannot be retrieved by name across all namespaces");
             }
-            let namespace = if resource.is_namespaced { args.scope() } else { "" }.to_owned();
+            let namespace =
+                if resource.is_namespaced { args.list_namespace() } else { "" }.to_owned();
             let (name, source) = (name.to_owned(), String::new());
             selection.items.push(ResourceInfo {
                 resource,
@@ -228,7 +232,7 @@ impl Context<'_> {
         if !select.as_table {
             return Request::new("GET", target);
         }
-        let include = if self.args.text("sort-by").is_empty() { "" } else { "Object" };
+        let include = if self.args.get_str("sort-by").is_empty() { "" } else { "Object" };
         let accept = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json".to_owned();
         Request { accept, ..Request::new("GET", with_query(target, &[("includeObject", include)])) }
     }
@@ -242,29 +246,33 @@ impl Context<'_> {
             return fail("resource name may not be empty");
         }
         if !item.name.is_empty() {
-            let path = format!("{}/{}", item.path(), self.args.text("subresource"));
+            let path = format!("{}/{}", item.path(), self.args.get_str("subresource"));
             let result =
                 self.send(self.read_request(select, path.trim_end_matches('/'))).catch_failure()?;
-            if result.as_ref().is_err_and(|error| error.code() == 404)
+            if result.as_ref().is_err_and(|error| error.status_code() == 404)
                 && !["", "default"].contains(&&*item.namespace)
             {
                 // Report a missing namespace in preference to a missing object.
-                let namespace =
-                    self.get(&resource_discovery::path("v1", "namespaces", "", &item.namespace));
+                let namespace = self.get(&resource_discovery::resource_path(
+                    "v1",
+                    "namespaces",
+                    "",
+                    &item.namespace,
+                ));
                 if let Some(error) =
-                    namespace.catch_failure()?.err().filter(|error| error.code() == 404)
+                    namespace.catch_failure()?.err().filter(|error| error.status_code() == 404)
                 {
                     return Err(error);
                 }
             }
             return Ok(vec![ResourceInfo { object: result?, ..item.clone() }]);
         }
-        let (labels, fields) = (self.args.text("selector"), self.args.text("field-selector"));
+        let (labels, fields) = (self.args.get_str("selector"), self.args.get_str("field-selector"));
         let target =
             with_query(&item.path(), &[("fieldSelector", fields), ("labelSelector", labels)]);
         let list = self.send(self.read_request(select, &target)).map_err(|error| {
             let subject = quote(&item.resource.format_gvr());
-            match error.code() {
+            match error.status_code() {
                 400 | 404 if labels.is_empty() && fields.is_empty() => {
                     error.with_prefix(&format!("Unable to list {subject}: "))
                 }
@@ -289,7 +297,7 @@ impl Context<'_> {
     /// The objects in the files of `-f`, filtered by `-l`.
     fn load_manifests(&mut self, selector: &str) -> Result<ObjectSelection> {
         let (mut documents, mut selection) = (Vec::new(), ObjectSelection::default());
-        let paths = self.args.list("filename");
+        let paths = self.args.get_list("filename");
         for path in &paths {
             if path.starts_with("http://") || path.starts_with("https://") {
                 return fail(not_built_in_message("reading a URL"));
@@ -341,7 +349,7 @@ impl Context<'_> {
         };
         let mut namespace = String::new();
         if resource.is_namespaced {
-            let requested = self.args.text("namespace");
+            let requested = self.args.get_str("namespace");
             namespace = non_empty_or(object.namespace(), self.args.namespace()).to_owned();
             if !requested.is_empty() && namespace != requested {
                 return fail(format!(

@@ -39,7 +39,7 @@ pub(crate) struct Printer {
     pub(crate) is_typed: bool,
 }
 
-/// As in `deployment.apps/web`.
+/// Formats the object's kind and name, such as `deployment.apps/web`.
 pub(crate) fn kind_and_name(object: &Value) -> String {
     let group = object.text("apiVersion").rsplit_once('/').map_or("", |(group, _)| group);
     let kind = qualified_name(&object.text("kind").to_lowercase(), group);
@@ -59,7 +59,7 @@ fn unknown_format_message(args: &KubectlArgs) -> String {
         }
         _ => FORMATS.to_owned(),
     };
-    let output = quote(args.text("output"));
+    let output = quote(args.get_str("output"));
     format!(
         "unable to match a printer suitable for the output format {output}, allowed formats are: \
          {formats}"
@@ -69,8 +69,8 @@ fn unknown_format_message(args: &KubectlArgs) -> String {
 impl Printer {
     pub(crate) fn new(cx: &mut Context<'_>) -> Result<Printer> {
         let args = cx.args;
-        let output = args.text("output");
-        let (name, template) = output.split_once('=').unwrap_or((output, args.text("template")));
+        let output = args.get_str("output");
+        let (name, template) = output.split_once('=').unwrap_or((output, args.get_str("template")));
         let format = match name.to_lowercase().as_str() {
             "" if template.is_empty() => PrintFormat::Report,
             "name" => PrintFormat::Name,
@@ -105,7 +105,7 @@ impl Printer {
     }
 
     /// A printer for objects that kubectl decodes into Go's types.
-    pub(crate) fn typed(cx: &mut Context<'_>) -> Result<Printer> {
+    pub(crate) fn for_typed_objects(cx: &mut Context<'_>) -> Result<Printer> {
         Ok(Printer { is_typed: true, ..Printer::new(cx)? })
     }
 
@@ -172,7 +172,7 @@ impl Printer {
 
 /// Simplified: kubectl also appends a Go-syntax dump of the object to execution errors.
 fn template_error(template: &str, error: &str) -> String {
-    match jsonpath::check(template) {
+    match jsonpath::check_syntax(template) {
         Err(error) => format!("error parsing jsonpath {template}, {error}"),
         Ok(()) => format!("error executing jsonpath {}: {error}", quote(template)),
     }

@@ -29,7 +29,12 @@ pub(crate) struct ApiResource {
 }
 
 /// The path of a collection, or of an object when `name` is not empty.
-pub(crate) fn path(api_version: &str, plural: &str, namespace: &str, name: &str) -> String {
+pub(crate) fn resource_path(
+    api_version: &str,
+    plural: &str,
+    namespace: &str,
+    name: &str,
+) -> String {
     let root = if api_version.contains('/') { "apis" } else { "api" };
     let mut path = format!("/{root}/{api_version}");
     if !namespace.is_empty() {
@@ -42,7 +47,7 @@ pub(crate) fn path(api_version: &str, plural: &str, namespace: &str, name: &str)
     path
 }
 
-/// `name.group`, or `name` in the core group.
+/// Returns `name.group`, or just `name` for the core API group.
 pub(crate) fn qualified_name(name: &str, group: &str) -> String {
     if group.is_empty() { name.to_owned() } else { format!("{name}.{group}") }
 }
@@ -54,20 +59,20 @@ impl ApiResource {
 
     pub(crate) fn path(&self, namespace: &str, name: &str) -> String {
         let namespace = if self.is_namespaced { namespace } else { "" };
-        path(&self.api_version(), &self.plural, namespace, name)
+        resource_path(&self.api_version(), &self.plural, namespace, name)
     }
 
-    /// As in `deployment.apps`.
+    /// Returns the kind qualified with its API group, such as `deployment.apps`.
     pub(crate) fn qualified_kind(&self) -> String {
         qualified_name(&self.kind.to_lowercase(), &self.group)
     }
 
-    /// As in `apps/v1, Resource=deployments`.
+    /// Formats the group, version and resource, such as `apps/v1, Resource=deployments`.
     pub(crate) fn format_gvr(&self) -> String {
         format!("{}/{}, Resource={}", self.group, self.version, self.plural)
     }
 
-    /// As in `apps/v1, Kind=Deployment`.
+    /// Formats the group, version and kind, such as `apps/v1, Kind=Deployment`.
     pub(crate) fn format_gvk(&self) -> String {
         format!("{}/{}, Kind={}", self.group, self.version, self.kind)
     }
@@ -81,7 +86,7 @@ pub(crate) struct Discovery {
 }
 
 impl Discovery {
-    fn add(&mut self, list: &Value) {
+    fn add_groups(&mut self, list: &Value) {
         for group in list.list("items") {
             for version in group.list("versions") {
                 let api_version = format!("{}/{}", group.name(), version.text("version"));
@@ -109,7 +114,7 @@ impl Discovery {
         }
     }
 
-    /// Every resource type once, in its preferred version.
+    /// Returns each resource type once, in its preferred version.
     pub(crate) fn preferred_resources(&self) -> Vec<&Arc<ApiResource>> {
         let mut seen = std::collections::BTreeSet::new();
         self.resources.iter().filter(|r| seen.insert((&r.group, &r.plural))).collect()
@@ -117,7 +122,7 @@ impl Discovery {
 
     /// Resolves `NAME`, `NAME.GROUP` or `NAME.VERSION.GROUP`. NAME is a plural, singular, kind or short name,
     /// and GROUP may be a prefix.
-    pub(crate) fn find(&self, type_name: &str) -> Result<Arc<ApiResource>> {
+    pub(crate) fn find_resource(&self, type_name: &str) -> Result<Arc<ApiResource>> {
         let lower = type_name.to_lowercase();
         let (name, rest) = lower.split_once('.').unwrap_or((&lower, ""));
         let is_full = |r: &ApiResource| {
@@ -150,7 +155,7 @@ impl Discovery {
             let mut members: Vec<_> = self.preferred_resources().into_iter().cloned().collect();
             members.retain(|resource| resource.categories.iter().any(|c| c == type_name));
             if members.is_empty() {
-                members.push(self.find(type_name)?);
+                members.push(self.find_resource(type_name)?);
             }
             members.retain(|new| !found.iter().any(|old| Arc::ptr_eq(old, new)));
             found.extend(members);
@@ -189,7 +194,7 @@ impl Context<'_> {
             Ok([cx.send(request("/api"))?, cx.send(request("/apis"))?])
         })?;
         let mut discovery = Discovery::default();
-        lists.iter().for_each(|list| discovery.add(list));
+        lists.iter().for_each(|list| discovery.add_groups(list));
         Ok(self.replay.discovery.insert(Arc::new(discovery)).clone())
     }
 }

@@ -9,12 +9,12 @@ pub(crate) struct TabWriter {
     saved_widths: Option<Vec<usize>>,
 }
 
-/// The layout of `kubectl get`.
+/// Aligns tab-separated columns the way `kubectl get` does.
 pub(crate) fn align_table(text: &str) -> String {
     TabWriter::for_table().align(text)
 }
 
-/// The layout of `kubectl describe`.
+/// Aligns tab-separated columns the way `kubectl describe` does.
 pub(crate) fn align_description(text: &str) -> String {
     TabWriter { min_width: 0, padding: 2, saved_widths: None }.align(text)
 }

@@ -30,16 +30,16 @@ impl TablePrinter {
         TablePrinter { with_namespace, name_prefix, ..TablePrinter::default() }
     }
 
-    /// The lines of a table. `event` fills the column EVENT unless it is empty.
+    /// Formats the rows of a table. A non-empty `event` is printed in the EVENT column.
     pub(crate) fn format_rows(&mut self, args: &KubectlArgs, table: &Value, event: &str) -> String {
         if !table.list("columnDefinitions").is_empty() {
             self.columns = table.list("columnDefinitions").to_vec();
         }
-        let is_wide = args.text("output") == "wide";
+        let is_wide = args.get_str("output") == "wide";
         let visible = self.columns.iter().enumerate();
         let visible: Vec<_> = visible.filter(|(_, c)| is_wide || c.int("priority") == 0).collect();
         let name_column = self.columns.iter().position(|column| column.text("format") == "name");
-        let (keys, shows_labels) = (args.list("label-columns"), args.is_on("show-labels"));
+        let (keys, shows_labels) = (args.get_list("label-columns"), args.is_on("show-labels"));
         let mut text = String::new();
         for row in table.list("rows") {
             let (mut cells, object) = (Vec::new(), &row["object"]);
@@ -87,7 +87,7 @@ pub(crate) fn as_table(response: &Value, now_nanos: i64) -> Value {
     json!({"columnDefinitions": [{"name": "Name", "format": "name"}, {"name": "Age"}], "rows": rows})
 }
 
-/// Accepts `a.b`, `.a.b`, `{a.b}` and `{.a.b}`.
+/// Normalizes a JSONPath expression written as `a.b`, `.a.b`, `{a.b}` or `{.a.b}`.
 pub(crate) fn relaxed_jsonpath(path: &str) -> Result<String> {
     let inner = path.strip_prefix('{').and_then(|rest| rest.strip_suffix('}')).unwrap_or(path);
     if inner.contains(['{', '}']) {
@@ -101,7 +101,7 @@ pub(crate) fn relaxed_jsonpath(path: &str) -> Result<String> {
 
 /// The titles and paths of `-o custom-columns`; `None` for another format.
 pub(crate) fn parse_custom_columns(cx: &mut Context<'_>) -> Result<Option<Vec<(String, String)>>> {
-    let output = cx.args.text("output");
+    let output = cx.args.get_str("output");
     let (format, spec) = output.split_once('=').unwrap_or((output, ""));
     let column = |(title, path): (&str, &str)| Ok((title.to_owned(), relaxed_jsonpath(path)?));
     let columns: Result<Vec<_>> = match format {
@@ -132,7 +132,7 @@ pub(crate) fn parse_custom_columns(cx: &mut Context<'_>) -> Result<Option<Vec<(S
     columns.map(Some)
 }
 
-/// The tab-separated lines of custom columns.
+/// Formats objects as tab-separated lines for `-o custom-columns`.
 pub(crate) fn format_custom_columns(
     columns: &[(String, String)],
     objects: &[Value],
@@ -155,7 +155,8 @@ pub(crate) fn format_custom_columns(
     Ok(text)
 }
 
-/// Sorts by the field at `path` of the object that each item has at `object_path`.
+/// Sorts items by a JSONPath field. `object_path` locates the object within each item, and `path` selects its
+/// field.
 pub(crate) fn sort_by(items: &mut [Value], object_path: &str, path: &str) -> Result {
     if path.is_empty() || items.is_empty() {
         return Ok(());

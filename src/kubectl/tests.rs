@@ -8,7 +8,7 @@ use crate::quantity::{Quantity, QuantityExt};
 use crate::verbs::VERBS;
 use crate::{Invocation, IoReply, IoRequest, complete, split};
 
-/// 2026-01-01T00:10:00Z.
+/// The start time of every test: 2026-01-01T00:10:00Z.
 const START_NANOS: i64 = 1_767_226_200_000_000_000;
 
 /// An invocation and its output so far. Discovery and sleeps are handled automatically.
@@ -47,26 +47,26 @@ impl ScriptedSession {
             stderr,
             pending_io: IoRequest::Exit(-1),
         };
-        session.answer(IoReply::Start);
+        session.send_reply(IoReply::Start);
         session
     }
 
-    fn answer(&mut self, answer: IoReply) {
+    fn send_reply(&mut self, answer: IoReply) {
         let step = self.invocation.resume(self.now_nanos, answer);
         self.stdout += &step.stdout;
         self.stderr += &step.stderr;
         self.pending_io = step.need;
         if let IoRequest::Sleep { millis } = self.pending_io {
             self.now_nanos += i64::try_from(millis).unwrap() * 1_000_000;
-            self.answer(IoReply::Slept);
+            self.send_reply(IoReply::Slept);
         } else if let Some(list) =
-            self.request().and_then(|request| discovery_response(&request.target))
+            self.pending_request().and_then(|request| discovery_response(&request.target))
         {
-            self.answer(IoReply::Response(Response::json(200, &list)));
+            self.send_reply(IoReply::Response(Response::json(200, &list)));
         }
     }
 
-    fn request(&self) -> Option<&Request> {
+    fn pending_request(&self) -> Option<&Request> {
         if let IoRequest::Send(request) | IoRequest::Open(request) = &self.pending_io {
             Some(request)
         } else {
@@ -74,15 +74,15 @@ impl ScriptedSession {
         }
     }
 
-    /// Checks the method and the target of the pending request, answers it, and returns it.
+    /// Asserts the method and URL of the pending request, sends the response, and returns the request.
     #[track_caller]
-    fn serve(&mut self, expected: &str, response: Response) -> Request {
+    fn expect_request_and_respond(&mut self, expected: &str, response: Response) -> Request {
         let request = self
-            .request()
+            .pending_request()
             .unwrap_or_else(|| panic!("{:?} {}", self.pending_io, self.stderr))
             .clone();
         assert_eq!(format!("{} {}", request.method, request.target), expected);
-        self.answer(IoReply::Response(response));
+        self.send_reply(IoReply::Response(response));
         request
     }
 
@@ -95,11 +95,11 @@ impl ScriptedSession {
     }
 }
 
-fn ok(body: &Value) -> Response {
+fn ok_response(body: &Value) -> Response {
     Response::json(200, body)
 }
 
-fn pod(name: &str) -> Value {
+fn make_pod(name: &str) -> Value {
     json!({
         "apiVersion": "v1", "kind": "Pod",
         "metadata": {"name": name, "namespace": "default", "uid": name, "ownerReferences": [{"uid": "set", "controller": true}]},
@@ -107,21 +107,24 @@ fn pod(name: &str) -> Value {
     })
 }
 
-fn table(name: &str) -> Value {
+fn make_table(name: &str) -> Value {
     let columns = json!([{"name": "Name"}, {"name": "Status"}, {"name": "Node", "priority": 1}]);
     json!({"kind": "Table", "metadata": {"resourceVersion": "7"}, "columnDefinitions": columns, "rows": [{"cells": [name, "Running", "n1"]}]})
 }
 
-fn event(event_type: &str, object: &Value) -> Vec<u8> {
+fn encode_watch_event(event_type: &str, object: &Value) -> Vec<u8> {
     format!("{}\n", json!({"type": event_type, "object": object})).into_bytes()
 }
 
 fn start_pod_watch() -> ScriptedSession {
     let mut kubectl = ScriptedSession::start("kubectl get po -w");
-    kubectl.serve("GET /api/v1/namespaces/default/pods", ok(&table("first-pod")));
-    kubectl.serve(
+    kubectl.expect_request_and_respond(
+        "GET /api/v1/namespaces/default/pods",
+        ok_response(&make_table("first-pod")),
+    );
+    kubectl.expect_request_and_respond(
         "GET /api/v1/namespaces/default/pods?resourceVersion=7&watch=true",
-        ok(&Value::Null),
+        ok_response(&Value::Null),
     );
     kubectl
 }
@@ -129,19 +132,21 @@ fn start_pod_watch() -> ScriptedSession {
 #[test]
 fn watch_prints_a_chunked_event_once_and_keeps_column_widths() {
     let mut kubectl = start_pod_watch();
-    for chunk in event("ADDED", &table("b")).chunks(9) {
-        kubectl.answer(IoReply::Data(chunk.to_vec()));
+    for chunk in encode_watch_event("ADDED", &make_table("b")).chunks(9) {
+        kubectl.send_reply(IoReply::Data(chunk.to_vec()));
     }
-    kubectl.answer(IoReply::End);
+    kubectl.send_reply(IoReply::End);
     kubectl.assert_exited("NAME        STATUS\nfirst-pod   Running\nb           Running\n", "", 0);
 }
 
 #[test]
-fn the_state_of_a_watch_does_not_grow() {
+fn watch_state_size_stays_bounded_as_events_arrive() {
     let mut kubectl = start_pod_watch();
     let size = |kubectl: &ScriptedSession| format!("{:?}", kubectl.invocation).len();
     let before = size(&kubectl);
-    (0..100).for_each(|_| kubectl.answer(IoReply::Data(event("MODIFIED", &table("b")))));
+    (0..100).for_each(|_| {
+        kubectl.send_reply(IoReply::Data(encode_watch_event("MODIFIED", &make_table("b"))))
+    });
     assert_eq!((size(&kubectl), kubectl.stdout.lines().count()), (before, 102));
 }
 
@@ -149,30 +154,32 @@ fn the_state_of_a_watch_does_not_grow() {
 fn cloned_invocation_continues_independently() {
     let mut first = start_pod_watch();
     let mut second = first.clone();
-    first.answer(IoReply::Data(event("ADDED", &table("a"))));
-    second.answer(IoReply::Data(event("ADDED", &table("b"))));
+    first.send_reply(IoReply::Data(encode_watch_event("ADDED", &make_table("a"))));
+    second.send_reply(IoReply::Data(encode_watch_event("ADDED", &make_table("b"))));
     assert!(first.stdout.ends_with("Running\na           Running\n"));
     assert_eq!(second.stdout, first.stdout.replace("\na ", "\nb "));
 }
 
 #[test]
-fn apply_sends_the_difference_and_the_new_annotation() {
-    let mut manifest = pod("a");
+fn apply_patches_changed_fields_and_last_applied_annotation() {
+    let mut manifest = make_pod("a");
     let mut live = manifest.clone();
     live["metadata"]["labels"] = json!({"old": "x", "foreign": "y"});
     live["metadata"]["annotations"] = json!({"kubectl.kubernetes.io/last-applied-configuration": r#"{"metadata":{"labels":{"old":"x"}}}"#});
     manifest["metadata"]["labels"] = json!({"new": "z"});
     let mut kubectl = ScriptedSession::start("apply -f a.yaml --context ada --as bob");
     assert_eq!(
-        (kubectl.invocation.files(), &kubectl.pending_io),
+        (kubectl.invocation.referenced_files(), &kubectl.pending_io),
         (vec!["a.yaml".to_owned()], &IoRequest::Manifests("a.yaml".into()))
     );
-    kubectl.answer(IoReply::Documents(vec![("a.yaml".to_owned(), manifest)]));
-    kubectl.serve("GET /api/v1/namespaces/default/pods/a", ok(&live));
+    kubectl.send_reply(IoReply::Documents(vec![("a.yaml".to_owned(), manifest)]));
+    kubectl.expect_request_and_respond("GET /api/v1/namespaces/default/pods/a", ok_response(&live));
     let target = "PATCH /api/v1/namespaces/default/pods/a?fieldManager=kubectl-client-side-apply&\
                   fieldValidation=Strict";
-    let request =
-        kubectl.serve(target, Response { warnings: vec!["careful".to_owned(); 2], ..ok(&live) });
+    let request = kubectl.expect_request_and_respond(
+        target,
+        Response { warnings: vec!["careful".to_owned(); 2], ..ok_response(&live) },
+    );
     let patch: Value = serde_json::from_slice(&request.body).unwrap();
     assert_eq!(patch["metadata"]["labels"], json!({"old": null, "new": "z"}));
     assert!(patch["metadata"]["annotations"].to_string().contains(r#"\"new\":\"z\""#));
@@ -189,17 +196,24 @@ fn drain_retries_five_seconds_after_a_pdb_rejection() {
     let node = json!({"apiVersion": "v1", "kind": "Node", "metadata": {"name": "n1"}});
     let eviction = "POST /api/v1/namespaces/default/pods/a/eviction";
     let mut kubectl = ScriptedSession::start("drain n1");
-    kubectl.serve("GET /api/v1/nodes/n1", ok(&node));
-    kubectl.serve("PATCH /api/v1/nodes/n1", ok(&node));
-    kubectl.serve(
+    kubectl.expect_request_and_respond("GET /api/v1/nodes/n1", ok_response(&node));
+    kubectl.expect_request_and_respond("PATCH /api/v1/nodes/n1", ok_response(&node));
+    kubectl.expect_request_and_respond(
         "GET /api/v1/pods?fieldSelector=spec.nodeName%3Dn1",
-        ok(&json!({"items": [pod("a")]})),
+        ok_response(&json!({"items": [make_pod("a")]})),
     );
-    kubectl.serve(eviction, Response::failure(429, "TooManyRequests", "budget"));
+    kubectl
+        .expect_request_and_respond(eviction, Response::failure(429, "TooManyRequests", "budget"));
     assert_eq!(kubectl.now_nanos - START_NANOS, 5_000_000_000);
-    kubectl.serve(eviction, ok(&json!({})));
-    kubectl.serve("GET /api/v1/namespaces/default/pods/a", ok(&pod("a")));
-    kubectl.serve("GET /api/v1/namespaces/default/pods/a", Response::failure(404, "NotFound", ""));
+    kubectl.expect_request_and_respond(eviction, ok_response(&json!({})));
+    kubectl.expect_request_and_respond(
+        "GET /api/v1/namespaces/default/pods/a",
+        ok_response(&make_pod("a")),
+    );
+    kubectl.expect_request_and_respond(
+        "GET /api/v1/namespaces/default/pods/a",
+        Response::failure(404, "NotFound", ""),
+    );
     kubectl.assert_exited(
         "node/n1 cordoned\nevicting pod default/a\nevicting pod default/a\npod/a evicted\nnode/n1 \
          drained\n",
@@ -209,17 +223,22 @@ fn drain_retries_five_seconds_after_a_pdb_rejection() {
 }
 
 #[test]
-fn a_wait_lists_again_after_an_expired_watch_and_keeps_its_deadline() {
+fn wait_relists_after_watch_expiry_and_keeps_its_deadline() {
     let list = "GET /api/v1/namespaces/default/pods?fieldSelector=metadata.name%3Da";
     let mut kubectl = ScriptedSession::start("wait pod/a --for=condition=Ready --timeout=10s");
-    kubectl.serve("GET /api/v1/namespaces/default/pods/a", ok(&pod("a")));
-    for (millis, answer) in
-        [(10_000, IoReply::Data(event("ERROR", &json!({"code": 410})))), (9000, IoReply::TimedOut)]
-    {
-        kubectl.serve(list, ok(&json!({"items": [pod("a")]})));
-        kubectl.serve(&format!("{list}&watch=true"), ok(&Value::Null));
+    kubectl.expect_request_and_respond(
+        "GET /api/v1/namespaces/default/pods/a",
+        ok_response(&make_pod("a")),
+    );
+    for (millis, answer) in [
+        (10_000, IoReply::Data(encode_watch_event("ERROR", &json!({"code": 410})))),
+        (9000, IoReply::TimedOut),
+    ] {
+        kubectl.expect_request_and_respond(list, ok_response(&json!({"items": [make_pod("a")]})));
+        kubectl
+            .expect_request_and_respond(&format!("{list}&watch=true"), ok_response(&Value::Null));
         assert_eq!(kubectl.pending_io, IoRequest::Read { timeout_millis: Some(millis) });
-        kubectl.answer(answer);
+        kubectl.send_reply(answer);
     }
     kubectl.assert_exited("", "error: timed out waiting for the condition on pods/a\n", 1);
 }
@@ -227,10 +246,16 @@ fn a_wait_lists_again_after_an_expired_watch_and_keeps_its_deadline() {
 #[test]
 fn exec_ends_with_the_exit_code_of_the_command() {
     let mut kubectl = ScriptedSession::start("exec a -- cat '/a b'");
-    kubectl.serve("GET /api/v1/namespaces/default/pods/a", ok(&pod("a")));
+    kubectl.expect_request_and_respond(
+        "GET /api/v1/namespaces/default/pods/a",
+        ok_response(&make_pod("a")),
+    );
     let target = "POST /api/v1/namespaces/default/pods/a/exec?command=cat&command=%2Fa%20b&\
                   container=main&stderr=true&stdout=true";
-    kubectl.serve(target, ok(&json!({"stdout": "", "stderr": "no file\n", "exitCode": 2})));
+    kubectl.expect_request_and_respond(
+        target,
+        ok_response(&json!({"stdout": "", "stderr": "no file\n", "exitCode": 2})),
+    );
     kubectl.assert_exited("", "no file\ncommand terminated with exit code 2\n", 2);
 }
 
@@ -258,7 +283,7 @@ fn no_verb_panics_or_hangs_on_malformed_responses() {
         json!(null),
         json!([1]),
         json!({"items": [7, {}], "metadata": 3, "spec": [], "rows": [1]}),
-        pod("a"),
+        make_pod("a"),
     ];
     let operands = [
         "",
@@ -278,8 +303,8 @@ fn no_verb_panics_or_hangs_on_malformed_responses() {
         for body in bodies.iter().filter(|_| Invocation::new(&split(&line).unwrap()).is_ok()) {
             let mut kubectl = ScriptedSession::start(&line);
             for _ in 0..12 {
-                kubectl.answer(match kubectl.pending_io {
-                    IoRequest::Send(_) | IoRequest::Open(_) => IoReply::Response(ok(body)),
+                kubectl.send_reply(match kubectl.pending_io {
+                    IoRequest::Send(_) | IoRequest::Open(_) => IoReply::Response(ok_response(body)),
                     IoRequest::Manifests(_) | IoRequest::Edit(_) => {
                         IoReply::Documents(vec![("a".to_owned(), body.clone())])
                     }
@@ -337,7 +362,7 @@ fn completion_offers_verbs_flags_types_and_names() {
 }
 
 #[test]
-fn a_line_splits_as_in_a_shell() {
+fn command_line_is_split_with_shell_quoting_rules() {
     assert_eq!(
         split(r#"k patch -p '{"a": 1}' "b\"c" d\ e '' # f"#).unwrap(),
         ["patch", "-p", r#"{"a": 1}"#, "b\"c", "d e", ""]

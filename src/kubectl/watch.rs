@@ -1,10 +1,10 @@
-//! Streams: lines of a log, events of a watch, and waiting for the state of one object.
+//! Reads streaming responses (logs and watch events), and waits for an object to reach a state.
 
 use prova_protocol::message::Request;
 use serde_json::Value;
 
 use crate::api_client::{decode, into_list_items, with_query};
-use crate::context::{Context, unexpected_answer};
+use crate::context::{Context, unexpected_reply_error};
 use crate::error::{Catch, Error, Result};
 use crate::invocation_state_machine::{IoReply, IoRequest};
 use crate::json_field_access::Json;
@@ -47,7 +47,7 @@ impl Context<'_> {
                     StreamOutcome::Ended
                 }));
             }
-            let IoReply::Data(bytes) = &*answer else { return Err(unexpected_answer()) };
+            let IoReply::Data(bytes) = &*answer else { return Err(unexpected_reply_error()) };
             pending.extend(bytes);
             for line in std::mem::take(pending).split_inclusive(|byte| *byte == b'\n') {
                 if !line.ends_with(b"\n") {
@@ -78,7 +78,7 @@ impl Context<'_> {
                 Ok(StreamOutcome::Satisfied) => return Ok(Some(true)),
                 Ok(StreamOutcome::TimedOut) => return Ok(Some(false)),
                 Ok(StreamOutcome::Ended) | Err(Error::Exit(..)) => {}
-                Err(error) if matches!(error.code(), 410 | 429 | 500..) => {}
+                Err(error) if matches!(error.status_code(), 410 | 429 | 500..) => {}
                 Err(error) => return Err(error),
             }
             if deadline_nanos.is_some_and(|deadline| cx.now_nanos >= deadline) {

@@ -112,7 +112,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ended_fault_does_not_explain_later_failures() {
+    fn ended_fault_is_not_reported_as_cause_of_later_failures() {
         let mut tracker = UnresponsiveTracker::default();
         let (crashed, isolated) = (Slot(7), Slot(8));
         let at = SimTime::from_secs;

@@ -25,6 +25,7 @@ pub(crate) mod root {
     pub use crate::RequestTotals as Asked;
     pub use crate::RequestsPerSecond as Flow;
     pub use crate::ResponseCounts as Answers;
+    pub use crate::build_causal_chain as chain;
     pub use crate::describe_fact as tell;
     pub use crate::explain_with_blocker as explain_held;
     pub use crate::format_quota_usage as used;

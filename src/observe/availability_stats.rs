@@ -43,7 +43,7 @@ impl RequestCounts {
         (lost.count_ones(), u32::try_from(total).unwrap_or(0))
     }
 
-    fn add(&mut self, at: SimTime, latency: Span, lost: Option<RequestLost>) {
+    fn record_request(&mut self, at: SimTime, latency: Span, lost: Option<RequestLost>) {
         self.recent_losses = self.recent_losses << 1 | u16::from(lost.is_some());
         match lost {
             None => {
@@ -82,7 +82,7 @@ pub struct Metrics {
     last_served: OrderedMap<Str, OrderedMap<Str, SimTime>>,
     /// Requests by client.
     pub clients: OrderedMap<Str, RequestCounts>,
-    /// Events (the Kubernetes kind) by reason.
+    /// The number of Kubernetes Events, by reason.
     pub events: OrderedMap<Str, u64>,
     /// Every write of an Event with its time and count increase, for time window queries.
     event_log: Chunks<(SimTime, u64, std::sync::Arc<crate::api::Event>)>,
@@ -149,11 +149,15 @@ impl Metrics {
         match &record.note {
             Note::Request(request) => {
                 let counts = self.requests.entry(request.service.clone()).or_default();
-                counts.add(record.at, request.took, request.lost);
+                counts.record_request(record.at, request.took, request.lost);
                 if let Some(routing) = &request.led {
                     let route = (routing.kind, routing.by.clone());
                     let key = (routing.rule.clone(), route, routing.service.clone());
-                    self.ways.entry(key).or_default().add(record.at, request.took, request.lost);
+                    self.ways.entry(key).or_default().record_request(
+                        record.at,
+                        request.took,
+                        request.lost,
+                    );
                 }
                 if let (None, Some(pod), false) = (request.lost, &request.pod, self.brief) {
                     let by_pod = self.served_by.entry(request.service.clone()).or_default();
@@ -162,7 +166,7 @@ impl Metrics {
                     last_served.insert(pod.name.clone(), record.at);
                 }
                 let counts = self.clients.entry(request.client.clone()).or_default();
-                counts.add(record.at, request.took, request.lost);
+                counts.record_request(record.at, request.took, request.lost);
             }
             Note::Leading { lease, identity, leads } => {
                 if *leads {
@@ -413,7 +417,7 @@ mod tests {
     fn recent_losses_cover_the_last_ten_requests() {
         let mut counts = RequestCounts::default();
         let mut add = |lost: Option<RequestLost>, times: usize| {
-            (0..times).for_each(|_| counts.add(SimTime::ZERO, Span::ZERO, lost));
+            (0..times).for_each(|_| counts.record_request(SimTime::ZERO, Span::ZERO, lost));
             counts.lately()
         };
         assert_eq!(add(None, 0), (0, 0));

@@ -35,7 +35,7 @@ pub fn explain(facts: &Facts, kind: Kind, key: &ObjectKey, at: SimTime) -> Vec<C
         let Some(found) = before else { return Vec::new() };
         newest = found;
     }
-    let mut reasons = chain(facts, newest);
+    let mut reasons = build_causal_chain(facts, newest);
     if kind == Kind::Node {
         append_machine_cause(facts, (&key.name, at), &mut reasons);
     }
@@ -52,12 +52,12 @@ fn append_machine_cause(
         let fact = facts.get(*id).filter(|fact| fact.at <= at);
         matches!(fact.map(|fact| &fact.what), Some(FactKind::Noted(Note::Machine(note))) if note.machine == name)
     };
-    let Some(machine) = facts.machines().iter().copied().rev().find(is_match) else { return };
+    let Some(machine) = facts.machine_facts().iter().copied().rev().find(is_match) else { return };
     if reasons.iter().any(|reason| reason.fact == machine) {
         return;
     }
     let depth = reasons.last().map_or(0, |last| last.depth + 1);
-    let links = chain(facts, machine).into_iter();
+    let links = build_causal_chain(facts, machine).into_iter();
     reasons.extend(links.map(|link| CausalChainEntry { depth: link.depth + depth, ..link }));
 }
 
@@ -97,7 +97,7 @@ pub fn explain_with_blocker(
     if !persists && links.first().is_some_and(|newest| newest.fact > rejection) {
         return links;
     }
-    let mut reasons = chain(&observation.facts, rejection);
+    let mut reasons = build_causal_chain(&observation.facts, rejection);
     // Find the blocker's latest status; not every change reports it.
     let has_status = |id: &FactId| {
         let fact = observation.facts.get(*id).filter(|fact| fact.is_about(blocker.0, &blocker.1));
@@ -184,7 +184,7 @@ fn is_missing_pods(observation: &Observation, workload: &Object) -> bool {
 }
 
 /// The causal chain of a fact.
-pub fn chain(facts: &Facts, fact: FactId) -> Vec<CausalChainEntry> {
+pub fn build_causal_chain(facts: &Facts, fact: FactId) -> Vec<CausalChainEntry> {
     let mut reasons = vec![CausalChainEntry { fact, depth: 0 }];
     let mut current = fact;
     for depth in 1.. {

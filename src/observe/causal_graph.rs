@@ -115,7 +115,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn graph_matches_a_set_of_edges(steps in prop::collection::vec((any::<bool>(), 0u32..12, 0u32..12), 0..200)) {
+        fn causal_graph_matches_reference_edge_set(steps in prop::collection::vec((any::<bool>(), 0u32..12, 0u32..12), 0..200)) {
             let mut graph = CausalGraph::default();
             (0..12).for_each(|_| graph.add_node());
             let mut model = OrderedSet::new();

@@ -192,7 +192,7 @@ impl CommittedState {
     /// one large sort.
     pub fn keep_order(&self) {
         let _ = self.order.keys().next();
-        let _ = self.by_controller.keys(Uid::new(0), Kind::Pod).next();
+        let _ = self.by_controller.owned_keys(Uid::new(0), Kind::Pod).next();
         let _ = self.pod_counts.nodes().next();
     }
 
@@ -317,8 +317,8 @@ impl CommittedState {
         keys.filter_map(|key| self.get(Kind::Pod, key)).filter_map(Pod::of).map(AsRef::as_ref)
     }
 
-    /// The pods that a workload controls, a Service selects or a node runs; a pod itself. Sorted by
-    /// key.
+    /// Returns the pods that a workload controls, a Service selects or a node runs, sorted by key. For a pod,
+    /// returns that pod.
     pub fn pods_of(&self, kind: Kind, key: &ObjectKey) -> Vec<&Pod> {
         match self.get(kind, key) {
             None => Vec::new(),
@@ -333,7 +333,8 @@ impl CommittedState {
             }
             Some(owner) => {
                 let owners = self.pod_controller_uids(owner);
-                let keys = owners.iter().flat_map(|uid| self.by_controller.keys(*uid, Kind::Pod));
+                let keys =
+                    owners.iter().flat_map(|uid| self.by_controller.owned_keys(*uid, Kind::Pod));
                 let mut keys: Vec<&ObjectKey> = keys.collect();
                 keys.sort_unstable();
                 keys.into_iter().filter_map(|key| as_pod(self.get(Kind::Pod, key))).collect()
@@ -365,8 +366,10 @@ impl CommittedState {
             Object::CronJob(_) => Kind::Job,
             _ => return vec![uid],
         };
-        let children =
-            self.by_controller.keys(uid, child_kind).filter_map(|key| self.get(child_kind, key));
+        let children = self
+            .by_controller
+            .owned_keys(uid, child_kind)
+            .filter_map(|key| self.get(child_kind, key));
         children.map(|object| object.meta().uid).collect()
     }
 }
@@ -390,7 +393,7 @@ mod tests {
     use super::*;
     use crate::api::{Deployment, ObjectMeta, OwnerReference, ReplicaSet};
 
-    fn meta(name: &str, uid: u64, owner: Option<(Kind, u64)>) -> ObjectMeta {
+    fn make_metadata(name: &str, uid: u64, owner: Option<(Kind, u64)>) -> ObjectMeta {
         let reference = |(kind, uid): (Kind, u64)| OwnerReference {
             kind,
             name: "owner".into(),
@@ -405,8 +408,8 @@ mod tests {
         }
     }
 
-    fn pod(name: &str, owner: Option<(Kind, u64)>, phase: PodPhase) -> Object {
-        let mut pod = Pod { metadata: meta(name, 100, owner), ..Pod::default() };
+    fn make_pod(name: &str, owner: Option<(Kind, u64)>, phase: PodPhase) -> Object {
+        let mut pod = Pod { metadata: make_metadata(name, 100, owner), ..Pod::default() };
         pod.status.phase = phase;
         Arc::new(pod).into_object()
     }
@@ -421,16 +424,16 @@ mod tests {
             let applied = AppliedRevision { member: 1, revision, changes };
             let _ = model.apply(SimTime::ZERO, &applied);
         };
-        let web = Deployment { metadata: meta("web", 1, None), ..Deployment::default() };
+        let web = Deployment { metadata: make_metadata("web", 1, None), ..Deployment::default() };
         apply(&mut model, "web", Some(web.into()));
         for (name, uid) in [("web-a", 2), ("web-b", 3)] {
-            let metadata = meta(name, uid, Some((Kind::Deployment, 1)));
+            let metadata = make_metadata(name, uid, Some((Kind::Deployment, 1)));
             apply(&mut model, name, Some(ReplicaSet { metadata, ..ReplicaSet::default() }.into()));
         }
         let set = |uid| Some((Kind::ReplicaSet, uid));
-        apply(&mut model, "p1", Some(pod("p1", set(3), PodPhase::Running)));
-        apply(&mut model, "p2", Some(pod("p2", set(2), PodPhase::Pending)));
-        apply(&mut model, "p3", Some(pod("p3", None, PodPhase::Running)));
+        apply(&mut model, "p1", Some(make_pod("p1", set(3), PodPhase::Running)));
+        apply(&mut model, "p2", Some(make_pod("p2", set(2), PodPhase::Pending)));
+        apply(&mut model, "p3", Some(make_pod("p3", None, PodPhase::Running)));
         let query = |model: &CommittedState, kind: Kind, name: &str| {
             let key = ObjectKey::new("default", name);
             let pods = model.pods_of(kind, &key);
@@ -442,11 +445,11 @@ mod tests {
         assert_eq!(query(&model, Kind::Deployment, "web"), ("p1 p2".into(), Some(1)));
         assert_eq!(query(&model, Kind::ReplicaSet, "web-a"), ("p2".into(), Some(0)));
         assert_eq!(query(&model, Kind::Pod, "p3"), ("p3".into(), None));
-        apply(&mut model, "p2", Some(pod("p2", set(2), PodPhase::Running)));
-        apply(&mut model, "p3", Some(pod("p3", set(2), PodPhase::Running)));
+        apply(&mut model, "p2", Some(make_pod("p2", set(2), PodPhase::Running)));
+        apply(&mut model, "p3", Some(make_pod("p3", set(2), PodPhase::Running)));
         apply(&mut model, "p1", None);
         assert_eq!(query(&model, Kind::Deployment, "web"), ("p2 p3".into(), Some(2)));
-        apply(&mut model, "p2", Some(pod("p2", None, PodPhase::Running)));
+        apply(&mut model, "p2", Some(make_pod("p2", None, PodPhase::Running)));
         assert_eq!(query(&model, Kind::Deployment, "web"), ("p3".into(), Some(1)));
     }
 }

@@ -13,9 +13,10 @@ pub const ETCD_FULL: &str = "etcd_full";
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct NoSpaceAlarm {
-    /// The member that handles the current event, and the time. Only such events can change an alarm.
+    /// The etcd member that is handling the current event, and the event's time. Only events handled by a
+    /// member can change the alarm.
     member: Option<(Slot, SimTime)>,
-    /// The fact that reported the alarm, while it is raised.
+    /// The ID of the fact recorded when the NOSPACE alarm was raised, or `None` if the alarm is not active.
     raised: Option<FactId>,
 }
 

@@ -1,5 +1,5 @@
-//! Counts of etcd's keys by prefix, updated at every revision, so that summarizing 700,000 keys
-//! adds up a few hundred prefixes.
+//! Counts etcd keys by prefix. The counts are updated at every revision, so a summary of 700,000 keys only
+//! has to add up a few hundred prefixes.
 
 use crate::api::Str;
 use crate::kernel::{OrderedMap, SortedMap};

@@ -48,7 +48,7 @@ impl FactFields {
         FactFields { what: name, object: Some((kind, key.clone())), fields: Vec::new() }
     }
 
-    fn with(mut self, name: &'static str, value: impl ToString) -> Self {
+    fn with_field(mut self, name: &'static str, value: impl ToString) -> Self {
         self.fields.push((name, value.to_string()));
         self
     }
@@ -94,7 +94,7 @@ fn describe_creation(change: &ObjectChange, new: &Object) -> Vec<FactFields> {
     let owner = new.meta().controller().map(|owner| format!("{}/{}", owner.kind, owner.name));
     let fields = FactFields::for_change("object.created", change);
     vec![match owner {
-        Some(owner) => fields.with("owner", owner),
+        Some(owner) => fields.with_field("owner", owner),
         None => fields,
     }]
 }
@@ -119,20 +119,25 @@ fn describe_update(
         (Object::Lease(_), Object::Lease(new)) => {
             vec![
                 FactFields::for_change("lease.holder", change)
-                    .with("holder", &new.spec.holder_identity),
+                    .with_field("holder", &new.spec.holder_identity),
             ]
         }
         (Object::PodDisruptionBudget(old), Object::PodDisruptionBudget(new)) => {
             describe_budget_update(change, old, new)
         }
         (Object::ResourceQuota(_), Object::ResourceQuota(new)) => {
-            vec![FactFields::for_change("quota.used", change).with("used", format_quota_usage(new))]
+            vec![
+                FactFields::for_change("quota.used", change)
+                    .with_field("used", format_quota_usage(new)),
+            ]
         }
         _ => describe_workload_update(change, old, new),
     };
     if old.meta().deletion_timestamp.is_none() && new.meta().deletion_timestamp.is_some() {
         let grace = new.meta().deletion_grace_period_seconds.unwrap_or(0);
-        entries.push(FactFields::for_change("object.terminating", change).with("grace_s", grace));
+        entries.push(
+            FactFields::for_change("object.terminating", change).with_field("grace_s", grace),
+        );
     }
     if entries.is_empty() {
         let before = status_columns(old, now);
@@ -141,7 +146,8 @@ fn describe_update(
         entries.push(if changed.is_empty() {
             FactFields::for_change("object.changed", change)
         } else {
-            FactFields::for_change("object.columns", change).with("columns", changed.join(", "))
+            FactFields::for_change("object.columns", change)
+                .with_field("columns", changed.join(", "))
         });
     }
     entries
@@ -176,30 +182,32 @@ pub fn status_columns(object: &Object, now: Time) -> Vec<String> {
 fn describe_pod_update(change: &ObjectChange, old: &Pod, new: &Pod) -> Vec<FactFields> {
     let mut entries = Vec::new();
     if old.spec.node_name != new.spec.node_name {
-        entries.push(FactFields::for_change("pod.bound", change).with("node", &new.spec.node_name));
+        entries.push(
+            FactFields::for_change("pod.bound", change).with_field("node", &new.spec.node_name),
+        );
     }
     if old.status.phase != new.status.phase && !new.status.reason.is_empty() {
         entries.push(
             FactFields::for_change("pod.failed", change)
-                .with("node", &new.spec.node_name)
-                .with("reason", &new.status.reason)
-                .with("message", new.status.message.trim()),
+                .with_field("node", &new.spec.node_name)
+                .with_field("reason", &new.status.reason)
+                .with_field("message", new.status.message.trim()),
         );
     }
     if old.status.phase != new.status.phase {
         let (from, to) = (old.status.phase, new.status.phase);
         entries.push(
             FactFields::for_change("pod.phase", change)
-                .with("from", format!("{from:?}"))
-                .with("to", format!("{to:?}"))
-                .with("node", &new.spec.node_name),
+                .with_field("from", format!("{from:?}"))
+                .with_field("to", format!("{to:?}"))
+                .with_field("node", &new.spec.node_name),
         );
     }
     if old.is_ready() != new.is_ready() {
         entries.push(
             FactFields::for_change("pod.ready", change)
-                .with("ready", new.is_ready())
-                .with("node", &new.spec.node_name),
+                .with_field("ready", new.is_ready())
+                .with_field("node", &new.spec.node_name),
         );
     }
     let scheduled = new.status.conditions.get(&well_known_constants::POD_SCHEDULED);
@@ -209,15 +217,15 @@ fn describe_pod_update(change: &ObjectChange, old: &Pod, new: &Pod) -> Vec<FactF
     {
         entries.push(
             FactFields::for_change("pod.unschedulable", change)
-                .with("reason", &condition.reason)
-                .with("message", &condition.message),
+                .with_field("reason", &condition.reason)
+                .with_field("message", &condition.message),
         );
     }
     if restart_count(new) > restart_count(old) {
         entries.push(
             FactFields::for_change("pod.restarted", change)
-                .with("restarts", restart_count(new))
-                .with("why", last_termination(old, new)),
+                .with_field("restarts", restart_count(new))
+                .with_field("why", last_termination(old, new)),
         );
     }
     entries
@@ -250,8 +258,8 @@ fn describe_node_update(change: &ObjectChange, old: &Node, new: &Node) -> Vec<Fa
         let condition = new.status.conditions.get(&well_known_constants::READY);
         entries.push(
             FactFields::for_change("node.ready", change)
-                .with("status", ready(new).map_or("-".into(), |status| format!("{status:?}")))
-                .with(
+                .with_field("status", ready(new).map_or("-".into(), |status| format!("{status:?}")))
+                .with_field(
                     "reason",
                     condition.map(|condition| condition.reason.as_str()).unwrap_or_default(),
                 ),
@@ -266,8 +274,8 @@ fn describe_node_update(change: &ObjectChange, old: &Node, new: &Node) -> Vec<Fa
         if is_true(old) != is_true(new) {
             entries.push(
                 FactFields::for_change("node.pressure", change)
-                    .with("condition", &kind)
-                    .with("holds", is_true(new)),
+                    .with_field("condition", &kind)
+                    .with_field("holds", is_true(new)),
             );
         }
     }
@@ -278,17 +286,20 @@ fn describe_node_update(change: &ObjectChange, old: &Node, new: &Node) -> Vec<Fa
     };
     let (added, removed) = (missing(new, old), missing(old, new));
     if !added.is_empty() {
-        entries
-            .push(FactFields::for_change("node.tainted", change).with("taints", added.join(",")));
+        entries.push(
+            FactFields::for_change("node.tainted", change).with_field("taints", added.join(",")),
+        );
     }
     if !removed.is_empty() {
         entries.push(
-            FactFields::for_change("node.untainted", change).with("taints", removed.join(",")),
+            FactFields::for_change("node.untainted", change)
+                .with_field("taints", removed.join(",")),
         );
     }
     if old.spec.unschedulable != new.spec.unschedulable {
         let cordoned = new.spec.unschedulable;
-        entries.push(FactFields::for_change("node.cordoned", change).with("cordoned", cordoned));
+        entries
+            .push(FactFields::for_change("node.cordoned", change).with_field("cordoned", cordoned));
     }
     entries
 }
@@ -306,7 +317,8 @@ fn describe_deployment_update(
         let images: Vec<&str> =
             new.spec.template.spec.containers.iter().map(|c| c.image.as_str()).collect();
         entries.push(
-            FactFields::for_change("deployment.template", change).with("images", images.join(",")),
+            FactFields::for_change("deployment.template", change)
+                .with_field("images", images.join(",")),
         );
     }
     if old.status.available_replicas != new.status.available_replicas
@@ -314,9 +326,9 @@ fn describe_deployment_update(
     {
         entries.push(
             FactFields::for_change("deployment.progress", change)
-                .with("updated", new.status.updated_replicas)
-                .with("available", new.status.available_replicas)
-                .with("wanted", new.spec.replicas),
+                .with_field("updated", new.status.updated_replicas)
+                .with_field("available", new.status.available_replicas)
+                .with_field("wanted", new.spec.replicas),
         );
     }
     entries
@@ -335,9 +347,9 @@ fn describe_budget_update(
     }
     vec![
         FactFields::for_change("budget.counted", change)
-            .with("healthy", after.current_healthy)
-            .with("desired", after.desired_healthy)
-            .with("allowed", after.disruptions_allowed),
+            .with_field("healthy", after.current_healthy)
+            .with_field("desired", after.desired_healthy)
+            .with_field("allowed", after.disruptions_allowed),
     ]
 }
 
@@ -364,7 +376,8 @@ fn describe_workload_update(change: &ObjectChange, old: &Object, new: &Object) -
     {
         let images: Vec<&str> = after.spec.containers.iter().map(|c| c.image.as_str()).collect();
         entries.push(
-            FactFields::for_change("deployment.template", change).with("images", images.join(",")),
+            FactFields::for_change("deployment.template", change)
+                .with_field("images", images.join(",")),
         );
     }
     // A ReplicationController does not distinguish updated from old pods.
@@ -374,9 +387,9 @@ fn describe_workload_update(change: &ObjectChange, old: &Object, new: &Object) -
     {
         entries.push(
             FactFields::for_change("deployment.progress", change)
-                .with("updated", after.updated)
-                .with("available", after.available)
-                .with("wanted", after.wanted),
+                .with_field("updated", after.updated)
+                .with_field("available", after.available)
+                .with_field("wanted", after.wanted),
         );
     }
     entries
@@ -394,7 +407,7 @@ fn describe_replica_set_update(
 }
 
 fn describe_scaling(change: &ObjectChange, from: i32, to: i32) -> FactFields {
-    FactFields::for_change("object.scaled", change).with("from", from).with("to", to)
+    FactFields::for_change("object.scaled", change).with_field("from", from).with_field("to", to)
 }
 
 fn describe_endpoint_slice_update(
@@ -411,8 +424,8 @@ fn describe_endpoint_slice_update(
     let service = new.meta().labels.get(&SERVICE_NAME_LABEL).cloned().unwrap_or_default();
     vec![
         FactFields::for_change("endpoints.ready", change)
-            .with("service", service)
-            .with("from", ready(old))
-            .with("to", ready(new)),
+            .with_field("service", service)
+            .with_field("from", ready(old))
+            .with_field("to", ready(new)),
     ]
 }

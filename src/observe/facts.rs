@@ -1,4 +1,4 @@
-//! Notable facts with their causes.
+//! Stores the notable occurrences (facts) of a run and the causal links between them.
 //!
 //! [`CausalGraph`] links each cause to its consequences. Only significant object changes, Events, elections,
 //! faults and commands become facts. The messages and timers between two facts are skipped: every delivery
@@ -137,7 +137,7 @@ impl Facts {
     }
 
     /// The facts about cloud machines, oldest first.
-    pub(super) fn machines(&self) -> &[FactId] {
+    pub(super) fn machine_facts(&self) -> &[FactId] {
         &self.machines
     }
 
@@ -177,7 +177,7 @@ impl Facts {
         revision: Revision,
         changes: &[ObjectChange],
     ) {
-        let id = self.add(record, FactKind::Noted(record.note.clone()));
+        let id = self.add_fact(record, FactKind::Noted(record.note.clone()));
         for change in
             changes.iter().filter(|change| change.kind != Kind::Event && is_notable_change(change))
         {
@@ -243,7 +243,7 @@ impl Facts {
         if is_internal_proxy_note(&record.note, directory) {
             return;
         }
-        let id = self.add(record, FactKind::Noted(record.note.clone()));
+        let id = self.add_fact(record, FactKind::Noted(record.note.clone()));
         if !has_causes {
             return;
         }
@@ -293,7 +293,7 @@ impl Facts {
         if self.brief && routine || !is_notable_change(change) {
             return;
         }
-        let id = self.add(record, FactKind::Changed(Box::new(change.clone())));
+        let id = self.add_fact(record, FactKind::Changed(Box::new(change.clone())));
         if self.is_incomplete() {
             return;
         }
@@ -304,7 +304,7 @@ impl Facts {
             // Also link an Event to the history of its involved object.
             let involved = &event.involved_object;
             if let Some(cause) = self.newest(involved.kind, &involved.key()) {
-                self.link(cause, id);
+                self.link_cause(cause, id);
             }
         } else {
             let before = self.newest.insert((change.kind, change.key.clone()), id);
@@ -322,12 +322,12 @@ impl Facts {
             self.active_faults.on_pod_restart(&change.key, record.at);
         }
         if let Some(reason) = self.unready_cause(change, directory) {
-            self.link(reason, id);
+            self.link_cause(reason, id);
         }
     }
 
-    fn add(&mut self, record: &NoteRecord<Note>, kind: FactKind) -> FactId {
-        // A bookmark has no consequences.
+    fn add_fact(&mut self, record: &NoteRecord<Note>, kind: FactKind) -> FactId {
+        // A bookmark only labels a point in time, so it never causes other facts.
         let can_cause = !matches!(kind, FactKind::Noted(Note::Bookmark(_)));
         let fact = Fact { at: record.at, event: record.event, actor: record.actor, what: kind };
         let id = FactId(u32::try_from(self.len()).unwrap_or(u32::MAX));
@@ -338,7 +338,7 @@ impl Facts {
         self.facts.push(fact);
         self.graph.add_node();
         if let Some(cause) = self.behind(record.event) {
-            self.link(cause, id);
+            self.link_cause(cause, id);
         }
         if can_cause {
             self.set_event_cause(record.event, Some(id));
@@ -346,7 +346,7 @@ impl Facts {
         id
     }
 
-    fn link(&mut self, cause: FactId, consequence: FactId) {
+    fn link_cause(&mut self, cause: FactId, consequence: FactId) {
         if cause < consequence {
             self.graph.add_edge(cause, consequence);
         }

@@ -98,7 +98,7 @@ impl Invariants {
                 self.unsynced.insert(record.actor, (*member, *term));
                 let before = self.votes.insert((*member, *term), *candidate);
                 if let Some(before) = before.filter(|before| before != candidate) {
-                    self.report("one-vote-per-term", record, || {
+                    self.report_violation("one-vote-per-term", record, || {
                         format!("member {member} voted for {before} and {candidate} in term {term}")
                     });
                 }
@@ -112,7 +112,7 @@ impl Invariants {
             RaftNote::AppliedEntry { member, index, term } => {
                 let committed = self.committed.get(*index);
                 if committed.is_some_and(|committed| committed != *term) {
-                    self.report("state-machine-safety", record, || {
+                    self.report_violation("state-machine-safety", record, || {
                         format!("member {member} applied term {term} at {index}, decided was {committed:?}")
                     });
                 }
@@ -135,7 +135,7 @@ impl Invariants {
         }
         let other = *self.leaders.entry(term).or_insert(member);
         if other != member {
-            self.report("election-safety", record, || {
+            self.report_violation("election-safety", record, || {
                 format!("members {other} and {member} both lead term {term}")
             });
         }
@@ -146,7 +146,7 @@ impl Invariants {
             Some((index, entry_term))
         });
         if let Some((index, entry_term)) = missing {
-            self.report("leader-completeness", record, || {
+            self.report_violation("leader-completeness", record, || {
                 format!("leader {member} of term {term} lacks entry {index} of term {entry_term}")
             });
         }
@@ -169,13 +169,15 @@ impl Invariants {
             return;
         }
         if is_leader && truncated.first_index().is_some() {
-            self.report("leader-append-only", record, || format!("leader {member} cut its log"));
+            self.report_violation("leader-append-only", record, || {
+                format!("leader {member} cut its log")
+            });
         }
         let committed = truncated.runs_from(0).find_map(|(first, last, term)| {
             (first..=last).find(|index| self.committed.get(*index) == Some(term))
         });
         if let Some(index) = committed {
-            self.report("commit-durability", record, || {
+            self.report_violation("commit-durability", record, || {
                 format!("member {member} cut the decided entry {index}")
             });
         }
@@ -199,7 +201,7 @@ impl Invariants {
                     self.committed.insert(at, entry_term);
                 }
                 if let Some(committed) = committed.filter(|committed| *committed != entry_term) {
-                    self.report("state-machine-safety", record, || {
+                    self.report_violation("state-machine-safety", record, || {
                         format!("member {member} decided term {entry_term} at {at}, others term {committed}")
                     });
                 }
@@ -292,7 +294,7 @@ impl Invariants {
         }
     }
 
-    fn report(
+    fn report_violation(
         &mut self,
         invariant: &'static str,
         record: &NoteRecord<Note>,

@@ -80,7 +80,7 @@ mod written_volume_data;
 
 pub use audit_log::audit_json;
 pub use availability_stats::{Metrics, RequestCounts};
-pub use causal_chain::{CausalChainEntry, chain, explain, explain_with_blocker};
+pub use causal_chain::{CausalChainEntry, build_causal_chain, explain, explain_with_blocker};
 pub use committed_state::{CommittedState, ObjectChange, is_system_pod};
 pub use etcd_checks::{BrokenProperty, Situation};
 #[doc(hidden)]

@@ -202,12 +202,12 @@ impl PodCountsByNode {
             self.remove(&pod.spec.node_name, &before, key(pod));
         }
         if let (Some(pod), Some(after)) = (new, after) {
-            self.add(&pod.spec.node_name, after, key(pod));
+            self.add_pod(&pod.spec.node_name, after, key(pod));
         }
     }
 
     /// Adds a pod to a group. `added` is its key if it is new on the node.
-    fn add(
+    fn add_pod(
         &mut self,
         node: &Str,
         (state, requests): (PodState, RequestTotals),
@@ -295,7 +295,7 @@ mod tests {
     ];
 
     /// Builds one of a few pod variants.
-    fn pod(name: u8, (node, phase, variant): (u8, usize, u8)) -> Pod {
+    fn make_pod(name: u8, (node, phase, variant): (u8, usize, u8)) -> Pod {
         let mut pod = Pod::default();
         pod.metadata.name = format!("pod-{name}").into();
         if node > 0 {
@@ -347,7 +347,7 @@ mod tests {
         counts
     }
 
-    fn recount(pods: &OrderedMap<u8, Pod>) -> CountTable {
+    fn count_from_scratch(pods: &OrderedMap<u8, Pod>) -> CountTable {
         let mut counts = CountTable::new();
         for pod in pods.values() {
             let key = (pod.spec.node_name.clone(), PodState::of(pod));
@@ -366,14 +366,14 @@ mod tests {
         ) {
             let (mut tally, mut pods) = (PodCountsByNode::default(), OrderedMap::new());
             for (name, op, variant) in steps {
-                let new = (op > 0).then(|| pod(name, variant));
+                let new = (op > 0).then(|| make_pod(name, variant));
                 let old = match &new {
                     Some(new) => pods.insert(name, new.clone()),
                     None => pods.remove(&name),
                 };
                 tally.update(old.as_ref(), new.as_ref());
             }
-            prop_assert_eq!(incremental_counts(&tally), recount(&pods));
+            prop_assert_eq!(incremental_counts(&tally), count_from_scratch(&pods));
             for node in ["", "node-1", "node-2", "node-3"] {
                 let on_node = pods.values().filter(|pod| pod.spec.node_name == node);
                 let mut expected: Vec<ObjectKey> = on_node.map(|pod| pod.metadata.key()).collect();

@@ -7,7 +7,8 @@ use crate::kernel::{SharedMap, SortedMap};
 
 type PhaseAndReady = (PodPhase, bool);
 
-/// The pods of every controller, the ReplicaSets of every Deployment, the Jobs of every CronJob.
+/// An index from each controller to its pods, from each Deployment to its ReplicaSets, and from each CronJob
+/// to its Jobs.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PodsByOwner {
     /// Updated only when an object is created, deleted or changes its controller.
@@ -70,7 +71,7 @@ impl PodsByOwner {
     }
 
     /// The sorted keys of a controller's objects of one kind.
-    pub(super) fn keys(&self, owner: Uid, kind: Kind) -> impl Iterator<Item = &ObjectKey> {
+    pub(super) fn owned_keys(&self, owner: Uid, kind: Kind) -> impl Iterator<Item = &ObjectKey> {
         let from = (owner, kind, ObjectKey::default());
         let entries = self.entries.from(&from).map(|(entry, ())| entry);
         entries

@@ -39,14 +39,14 @@ impl ResponseCounts {
 }
 
 /// One second's request counts, by the machine that should have responded.
-type ByMachine = OrderedMap<Str, ResponseCounts>;
+type CountsByMachine = OrderedMap<Str, ResponseCounts>;
 
 /// Request counts per second, by completion time.
 #[derive(Clone, Debug, Default)]
 pub struct RequestsPerSecond {
     seconds: Chunks<ResponseCounts>,
     /// The most recent seconds with their counts, oldest first.
-    recent: VecDeque<(u64, Arc<ByMachine>)>,
+    recent: VecDeque<(u64, Arc<CountsByMachine>)>,
 }
 
 impl RequestsPerSecond {
@@ -56,10 +56,10 @@ impl RequestsPerSecond {
         request: &RequestNote,
         (model, directory): (&CommittedState, &Directory),
     ) {
-        self.count(at, request.lost.is_some(), serving_machine(request, model, directory));
+        self.count_request(at, request.lost.is_some(), serving_machine(request, model, directory));
     }
 
-    fn count(&mut self, at: SimTime, lost: bool, machine: Option<Str>) {
+    fn count_request(&mut self, at: SimTime, lost: bool, machine: Option<Str>) {
         let second = at.as_secs();
         let index = usize::try_from(second).unwrap_or(usize::MAX);
         while self.seconds.len() <= index {
@@ -88,7 +88,7 @@ impl RequestsPerSecond {
     /// The counts of the last three seconds, by the machine that should have responded.
     pub fn of_late(&self, now: SimTime) -> OrderedMap<Str, ResponseCounts> {
         let from = (now.as_secs() + 1).saturating_sub(RECENT_SECONDS as u64);
-        let mut totals = ByMachine::new();
+        let mut totals = CountsByMachine::new();
         for (_, by_machine) in self.recent.iter().filter(|(second, _)| *second >= from) {
             for (machine, counts) in by_machine.iter() {
                 let sum = totals.entry(machine.clone()).or_default();
@@ -139,10 +139,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn idle_seconds_are_zero_and_old_requests_are_not_recent() {
+    fn idle_seconds_count_zero_and_recent_window_excludes_old_requests() {
         let mut flow = RequestsPerSecond::default();
         let mut record = |at, lost| {
-            flow.count(SimTime::from_secs(at), lost, Some("n1".into()));
+            flow.count_request(SimTime::from_secs(at), lost, Some("n1".into()));
         };
         record(2, false);
         record(2, true);

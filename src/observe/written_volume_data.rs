@@ -52,8 +52,8 @@ impl Disks {
         }
     }
 
-    /// Records an order in the database container's data volume. Without Kubernetes this is a host volume, as
-    /// in the course notes.
+    /// Records a customer order in the database container's data volume. In scenarios without Kubernetes this
+    /// is a host volume, as in the course notes.
     pub(super) fn record_order(&mut self, model: &CommittedState, pod: &ObjectKey) {
         let location = match model.get(Kind::Pod, pod).and_then(Pod::of) {
             Some(stored) => {

@@ -209,6 +209,7 @@ pub mod image_user {
 }
 
 pub(crate) mod reference {
+    pub use crate::reference::parse_tag_version as version;
     pub use crate::reference::{
         ALL_VERSIONS as EVER, contains_word as is_in, is_suspicious as is_doubtful,
         permanent_pull_error as unfetchable, public_pull_error as absent,

@@ -12,17 +12,17 @@ use crate::version_range::ImageVersionRange;
 use crate::word_list::{ContainsName as _, WordList};
 
 /// Merges a variant's field into its entry's: lists are extended and other values replaced.
-trait Join {
+trait MergeVariant {
     fn join(&mut self, variant: &Self);
 }
 
-impl<T: Clone> Join for Vec<T> {
+impl<T: Clone> MergeVariant for Vec<T> {
     fn join(&mut self, variant: &Self) {
         self.extend_from_slice(variant);
     }
 }
 
-impl<T: Clone> Join for Option<T> {
+impl<T: Clone> MergeVariant for Option<T> {
     fn join(&mut self, variant: &Self) {
         if variant.is_some() {
             self.clone_from(variant);
@@ -30,7 +30,7 @@ impl<T: Clone> Join for Option<T> {
     }
 }
 
-impl Join for bool {
+impl MergeVariant for bool {
     fn join(&mut self, variant: &Self) {
         *self |= variant;
     }
@@ -52,14 +52,14 @@ macro_rules! program {
 
         impl Program {
             pub(crate) fn join(&mut self, variant: &Program) {
-                $(Join::join(&mut self.$name, &variant.$name);)+
+                $(MergeVariant::join(&mut self.$name, &variant.$name);)+
             }
         }
     };
 }
 
 program! {
-    /// Behavior that is written in Rust.
+    /// The Rust-coded behavior models that apply to this program.
     pub(crate) models: Vec<ProgramModel>,
     /// The image's `USER`. The first matching rule wins.
     pub(crate) users: Vec<UserRule>,
@@ -88,7 +88,7 @@ program! {
     pub(crate) ports: Vec<u16>,
     pub(crate) tag_ports: Vec<TagPorts>,
     pub(crate) port_switches: Vec<PortSwitch>,
-    /// Whether settings and plugins can open ports that they do not name.
+    /// Whether settings or plugins can open additional ports without mentioning the port numbers.
     pub opens_more_ports: bool,
     /// Health check ports, which manifests often probe without declaring them.
     pub(crate) health_ports: Vec<u16>,
@@ -165,9 +165,9 @@ pub enum ProgramModel {
     Nginx,
     /// The entrypoint passes an argument that is not a command to `node`.
     Node,
-    /// The official image's rules for its data directory.
+    /// Applies the official PostgreSQL image's requirements for its data directory.
     PostgresImage,
-    /// The versions, units and ranges of the `settings`.
+    /// Validates PostgreSQL settings against their supported versions, units and ranges.
     PostgresSettings,
     /// `python -m` fails for a server that is not installed.
     Python,
@@ -175,7 +175,8 @@ pub enum ProgramModel {
     Redis,
     /// The arguments determine CPU and memory use.
     Stress,
-    /// Settings from variables and files, the internal port and the ping endpoint.
+    /// Models Traefik's settings from environment variables and files, its internal port and its `/ping`
+    /// endpoint.
     Traefik,
     /// The server starts sealed.
     Vault,

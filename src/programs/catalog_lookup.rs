@@ -40,7 +40,7 @@ enum RepositoryPattern {
 static BUILT_IN: LazyLock<RepositoryIndex> = LazyLock::new(|| {
     let mut index = RepositoryIndex::default();
     for (name, text) in FILES {
-        // Invariant: a test reads every built-in file.
+        // Invariant: parsing cannot fail here, because a test parses every built-in file.
         index.add(
             parse_catalog_entry::parse_program(text)
                 .unwrap_or_else(|error| panic!("{name}.ron: {error:?}")),
@@ -124,7 +124,7 @@ impl Catalog {
         added.or_else(|| BUILT_IN.find(repository)).unwrap_or_else(|| &UNKNOWN)
     }
 
-    /// The program of an image.
+    /// Returns the catalog entry that describes the program in an image.
     pub fn program(&self, image: &str) -> &Program {
         self.by_repository(repository(image))
     }
@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn exact_names_beat_patterns_and_later_entries_win() {
+    fn lookup_prefers_exact_names_and_later_entries() {
         let catalog = catalog_with(&[
             r#"(repositories: ["shop/web", "shop/db"], ports: [1])"#,
             r#"(repositories: ["shop/db"], ports: [2])"#,

@@ -145,14 +145,15 @@ pub(crate) struct Dependency {
     pub(crate) variables: Vec<String>,
     /// The default host.
     pub(crate) host: String,
-    /// 0 if the host name only needs to resolve.
+    /// The server's port, or 0 if the host name only needs to resolve.
     pub(crate) port: u16,
     pub(crate) port_variable: String,
     /// Variable and value pairs that remove the dependency.
     pub(crate) unless: Vec<(String, String)>,
     /// Mounts that contain only data. Any other mount may configure the server's address.
     pub(crate) data_mounts: Vec<String>,
-    /// `None` if the program keeps running and fails every request.
+    /// The exit code when the server is unreachable, or `None` if the program keeps running and fails every
+    /// request.
     pub(crate) exit_code: Option<u8>,
 }
 

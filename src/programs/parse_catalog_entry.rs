@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn deep_nesting_is_an_error() {
+    fn deeply_nested_entry_is_rejected() {
         assert!(CatalogEntry::parse(&"(variants: [".repeat(10_000)).is_err());
     }
 }

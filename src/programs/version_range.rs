@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use crate::reference::{LATEST, tag, version};
+use crate::reference::{LATEST, parse_tag_version, tag};
 
 use super::word_list::ContainsName;
 
@@ -49,7 +49,7 @@ impl ImageVersionRange {
 
     /// Whether the tag of an image is in the range.
     pub(crate) fn matches_image(self, image: &str) -> bool {
-        self.contains(version(tag(image)))
+        self.contains(parse_tag_version(tag(image)))
     }
 
     /// The first version after the range; `latest` if it has no end.

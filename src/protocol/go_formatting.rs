@@ -33,24 +33,24 @@ pub fn quote(text: &str) -> String {
 }
 
 /// Formats a value like Go's `%v`.
-pub fn print(value: &Value) -> String {
+pub fn format_value(value: &Value) -> String {
     match value {
         Value::Null => "<nil>".to_owned(),
         Value::Bool(flag) => flag.to_string(),
         Value::Number(num) => format_number(num),
         Value::String(text) => text.clone(),
-        Value::Array(items) => print_list(items),
+        Value::Array(items) => format_list(items),
         Value::Object(map) => {
             let entries: Vec<_> =
-                map.iter().map(|(key, value)| format!("{key}:{}", print(value))).collect();
+                map.iter().map(|(key, value)| format!("{key}:{}", format_value(value))).collect();
             format!("map[{}]", entries.join(" "))
         }
     }
 }
 
 /// Formats a slice like Go's `%v`.
-pub(crate) fn print_list(items: &[Value]) -> String {
-    format!("[{}]", items.iter().map(print).collect::<Vec<_>>().join(" "))
+pub(crate) fn format_list(items: &[Value]) -> String {
+    format!("[{}]", items.iter().map(format_value).collect::<Vec<_>>().join(" "))
 }
 
 /// Formats a number as after a Go JSON round trip, which turns an integral float into an integer.

@@ -2,9 +2,10 @@
 
 use serde_json::{Map, Value};
 
-pub use crate::go_formatting::{print as go_format, to_json as go_json};
+pub use crate::go_formatting::{format_value as go_format, to_json as go_json};
 
-/// A missing field, or one of another type, reads as Go's zero value.
+/// Accesses JSON fields by dotted path. A missing field, or a field of the wrong type, reads as Go's zero
+/// value.
 pub trait Json {
     /// The value at a path; the empty path is the value itself.
     fn at(&self, path: &str) -> &Value;
@@ -74,7 +75,7 @@ pub trait Json {
 
     /// Sets an entry of a map whose keys may contain dots.
     fn insert(&mut self, path: &str, key: &str, value: impl Into<Value>) {
-        *child(self.at_mut(path), key) = value.into();
+        *get_or_create_child(self.at_mut(path), key) = value.into();
     }
 
     /// Removes an entry from the map at `path`.
@@ -97,11 +98,11 @@ impl Json for Value {
     }
 
     fn at_mut(&mut self, path: &str) -> &mut Value {
-        path.split_terminator('.').fold(self, child)
+        path.split_terminator('.').fold(self, get_or_create_child)
     }
 }
 
-fn child<'a>(value: &'a mut Value, key: &str) -> &'a mut Value {
+fn get_or_create_child<'a>(value: &'a mut Value, key: &str) -> &'a mut Value {
     if !value.is_object() {
         *value = Value::Object(Map::new());
     }

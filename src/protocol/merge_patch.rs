@@ -19,14 +19,15 @@ pub fn apply(current: &mut Value, patch: &Value) {
 }
 
 /// The patch that turns `original` into `modified`; `{}` when two objects are equal.
-pub fn two_way(original: &Value, modified: &Value) -> Value {
+pub fn create_two_way_patch(original: &Value, modified: &Value) -> Value {
     let (Value::Object(old), Value::Object(new)) = (original, modified) else {
         return modified.clone();
     };
     let removed = old.keys().filter(|key| !new.contains_key(*key));
     let mut patch: Map<_, _> = removed.map(|key| (key.clone(), Value::Null)).collect();
     for (key, value) in new.iter().filter(|(key, value)| old.get(*key) != Some(value)) {
-        patch.insert(key.clone(), two_way(old.get(key).unwrap_or(&Value::Null), value));
+        patch
+            .insert(key.clone(), create_two_way_patch(old.get(key).unwrap_or(&Value::Null), value));
     }
     Value::Object(patch)
 }
@@ -35,32 +36,32 @@ pub fn two_way(original: &Value, modified: &Value) -> Value {
 /// in `original` but not in `modified`.
 ///
 /// Source: kubernetes/apimachinery:pkg/util/jsonmergepatch/patch.go.
-pub fn three_way(original: &Value, modified: &Value, current: &Value) -> Value {
+pub fn create_three_way_patch(original: &Value, modified: &Value, current: &Value) -> Value {
     let empty = Value::Object(Map::new());
     let part = |from: &Value, is_deletion| {
-        let patch = two_way(if from.is_null() { &empty } else { from }, modified);
-        patch.as_object().map(|patch| filter(patch, is_deletion)).unwrap_or_default()
+        let patch = create_two_way_patch(if from.is_null() { &empty } else { from }, modified);
+        patch.as_object().map(|patch| filter_patch(patch, is_deletion)).unwrap_or_default()
     };
     let mut patch = part(original, true);
-    combine(&mut patch, part(current, false));
+    combine_patches(&mut patch, part(current, false));
     Value::Object(patch)
 }
 
 /// Keeps only the deletions of a patch if `is_deletion` is set, otherwise only the other changes.
-fn filter(patch: &Map<String, Value>, is_deletion: bool) -> Map<String, Value> {
+fn filter_patch(patch: &Map<String, Value>, is_deletion: bool) -> Map<String, Value> {
     let keep = |value: &Value| match value.as_object().filter(|map| !map.is_empty()) {
         Some(inner) => {
-            Some(filter(inner, is_deletion)).filter(|map| !map.is_empty()).map(Value::Object)
+            Some(filter_patch(inner, is_deletion)).filter(|map| !map.is_empty()).map(Value::Object)
         }
         None => (value.is_null() == is_deletion).then(|| value.clone()),
     };
     patch.iter().filter_map(|(key, value)| Some((key.clone(), keep(value)?))).collect()
 }
 
-fn combine(patch: &mut Map<String, Value>, other: Map<String, Value>) {
+fn combine_patches(patch: &mut Map<String, Value>, other: Map<String, Value>) {
     for (key, value) in other {
         match (patch.entry(key).or_insert(Value::Null), value) {
-            (Value::Object(existing), Value::Object(value)) => combine(existing, value),
+            (Value::Object(existing), Value::Object(value)) => combine_patches(existing, value),
             (existing, value) => *existing = value,
         }
     }

@@ -28,11 +28,11 @@ pub struct OpenApiResource {
 
 /// The response to `GET /openapi/v3`. Clients cache a document by the hash in its URL.
 pub fn index(resources: &[OpenApiResource]) -> Value {
-    const SEED: u64 = hash(0xcbf2_9ce4_8422_2325, env!("CARGO_PKG_VERSION").as_bytes());
+    const SEED: u64 = fnv1a_hash(0xcbf2_9ce4_8422_2325, env!("CARGO_PKG_VERSION").as_bytes());
     let mut hashes = std::collections::BTreeMap::new();
     for resource in resources {
         let digest = hashes.entry(base_path(resource)).or_insert(SEED);
-        *digest = hash(*digest, format!("{resource:?}").as_bytes());
+        *digest = fnv1a_hash(*digest, format!("{resource:?}").as_bytes());
     }
     let entry = |(path, hash): (String, u64)| {
         let url = format!("/openapi/v3/{path}?hash={hash:016X}");
@@ -58,8 +58,7 @@ pub fn document(group: &str, version: &str, resources: &[OpenApiResource]) -> Op
     })
 }
 
-/// FNV-1a.
-const fn hash(mut hash: u64, mut bytes: &[u8]) -> u64 {
+const fn fnv1a_hash(mut hash: u64, mut bytes: &[u8]) -> u64 {
     while let [byte, rest @ ..] = bytes {
         (hash, bytes) = ((hash ^ *byte as u64).wrapping_mul(0x0100_0000_01b3), rest);
     }
@@ -117,7 +116,7 @@ fn add_paths(resource: &OpenApiResource, paths: &mut Map<String, Value>, schemas
             .collect();
         let item = paths.entry(path).or_insert(json!({"parameters": parameters}));
         for &action in actions {
-            item[if action == "list" { "get" } else { action }] = operation(action, target);
+            item[if action == "list" { "get" } else { action }] = build_operation(action, target);
         }
     };
     add(format!("/{}/{plural}", base_path(resource)), &["list"], &list);
@@ -138,7 +137,7 @@ fn add_paths(resource: &OpenApiResource, paths: &mut Map<String, Value>, schemas
 
 /// kubectl leaves validation to the server if `patch` has the parameter `fieldValidation`, and
 /// chooses the type of an apply's patch by its media types.
-fn operation(action: &str, target: &OperationTarget) -> Value {
+fn build_operation(action: &str, target: &OperationTarget) -> Value {
     let content = json!({"application/json": {"schema": target.schema}});
     let parameters = match action {
         "list" => "continue fieldSelector labelSelector resourceVersion",
@@ -199,7 +198,7 @@ impl Schemas {
         for field in &definition.fields {
             schema["properties"][field.name] = self.field_schema(field);
         }
-        let required = definition.fields.iter().filter(|field| field.has_mark("required"));
+        let required = definition.fields.iter().filter(|field| field.has_marker("required"));
         let required: Vec<_> = required.map(|field| field.name).collect();
         if !required.is_empty() {
             schema["required"] = required.into();
@@ -220,14 +219,14 @@ impl Schemas {
             ("map", "map-type"),
         ];
         for (mark, extension) in marks {
-            if let Some(value) = field.mark(mark) {
+            if let Some(value) = field.marker_value(mark) {
                 schema[format!("x-kubernetes-{extension}")] = value.into();
             }
         }
-        if let Some(keys) = field.mark("keys") {
+        if let Some(keys) = field.marker_value("keys") {
             schema["x-kubernetes-list-map-keys"] = keys.split(',').collect();
         }
-        if let Some(default) = SchemaCursor::BuiltIn(&field.shape, Some(field)).default() {
+        if let Some(default) = SchemaCursor::BuiltIn(&field.shape, Some(field)).default_value() {
             schema["default"] = default;
         }
         schema

@@ -86,11 +86,11 @@ impl Decoder {
                 let wire = match tag & 7 {
                     _ if tag >> 3 == 0 => return Err("proto: illegal tag 0".to_owned()),
                     0 => WireValue::Varint(read_varint(&mut rest)?),
-                    1 => WireValue::Fixed(take(&mut rest, 8)?),
+                    1 => WireValue::Fixed(take_bytes(&mut rest, 8)?),
                     2 => WireValue::Bytes(
-                        read_varint(&mut rest).and_then(|size| take(&mut rest, size))?,
+                        read_varint(&mut rest).and_then(|size| take_bytes(&mut rest, size))?,
                     ),
-                    5 => WireValue::Fixed(take(&mut rest, 4)?),
+                    5 => WireValue::Fixed(take_bytes(&mut rest, 4)?),
                     other => return Err(format!("proto: illegal wireType {other}")),
                 };
                 fields.entry(tag >> 3).or_default().push(wire);
@@ -115,7 +115,7 @@ impl Decoder {
             BuiltinType::Int64 => decode_integer(wires)?.into(),
             BuiltinType::Number => match wires.last() {
                 Some(WireValue::Fixed(bits)) => decode_float(bits)?,
-                _ => return Err(wrong_type()),
+                _ => return Err(wrong_type_error()),
             },
             BuiltinType::Bytes => STANDARD.encode(decode_bytes(wires)?).into(),
             BuiltinType::Time(name) => {
@@ -230,7 +230,7 @@ impl Decoder {
                 // The table has no type for a struct without fields, such as a CRD's `subresources.status`.
                 let is_empty_struct = value.is_null()
                     && matches!(field.shape, BuiltinType::Any)
-                    && field.has_mark("pointer");
+                    && field.has_marker("pointer");
                 map.insert(
                     field.name.to_owned(),
                     if is_empty_struct { Map::new().into() } else { value },
@@ -241,11 +241,11 @@ impl Decoder {
     }
 }
 
-fn wrong_type() -> String {
+fn wrong_type_error() -> String {
     "proto: wrong wireType for a field".to_owned()
 }
 
-fn take<'a>(rest: &mut &'a [u8], size: u64) -> Result<&'a [u8], String> {
+fn take_bytes<'a>(rest: &mut &'a [u8], size: u64) -> Result<&'a [u8], String> {
     let parts = usize::try_from(size).ok().and_then(|size| rest.split_at_checked(size));
     let (taken, after) = parts.ok_or("unexpected EOF")?;
     *rest = after;
@@ -270,7 +270,7 @@ fn decode_integer(wires: &[WireValue<'_>]) -> Result<i64, String> {
     match wires.last() {
         None => Ok(0),
         Some(WireValue::Varint(value)) => Ok(value.cast_signed()),
-        Some(_) => Err(wrong_type()),
+        Some(_) => Err(wrong_type_error()),
     }
 }
 
@@ -278,7 +278,7 @@ fn decode_bytes<'a>(wires: &[WireValue<'a>]) -> Result<&'a [u8], String> {
     match wires.last() {
         None => Ok(&[]),
         Some(WireValue::Bytes(bytes)) => Ok(bytes),
-        Some(_) => Err(wrong_type()),
+        Some(_) => Err(wrong_type_error()),
     }
 }
 
@@ -288,7 +288,7 @@ fn decode_string(wires: &[WireValue<'_>]) -> Result<String, String> {
 
 /// Go prints an integral float without a decimal point.
 fn decode_float(bits: &[u8]) -> Result<Value, String> {
-    let float = f64::from_le_bytes(bits.try_into().map_err(|_| wrong_type())?);
+    let float = f64::from_le_bytes(bits.try_into().map_err(|_| wrong_type_error())?);
     Ok(float.to_string().parse::<i64>().map_or(float.into(), Value::from))
 }
 

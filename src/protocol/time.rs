@@ -7,7 +7,7 @@ const DAY: i64 = 86_400;
 
 /// Formats a time in UTC: a `Time`, or with `micros` a `MicroTime`.
 pub fn format(unix_seconds: i64, micros: Option<u32>) -> String {
-    let (year, month, day) = calendar::date(unix_seconds.div_euclid(DAY));
+    let (year, month, day) = calendar::date_from_days(unix_seconds.div_euclid(DAY));
     let rest = unix_seconds.rem_euclid(DAY);
     let (hour, minute, second) = (rest / 3600, rest / 60 % 60, rest % 60);
     let fraction = micros.map(|micros| format!(".{micros:06}")).unwrap_or_default();
@@ -66,6 +66,6 @@ fn parse_fixed_width_numbers<const N: usize>(
 
 /// The days from 1970 to a date of a four-digit year, if the date exists.
 pub(crate) fn days_since_epoch(year: i64, month: i64, day: i64) -> Option<i64> {
-    Some(calendar::days(year, month, day))
-        .filter(|days| calendar::date(*days) == (year, month, day))
+    Some(calendar::days_since_epoch(year, month, day))
+        .filter(|days| calendar::date_from_days(*days) == (year, month, day))
 }

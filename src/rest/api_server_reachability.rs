@@ -23,12 +23,12 @@ pub(crate) enum ApiConnectivity {
     Refused,
 }
 
-pub(crate) fn connection(env: RestContext<'_>) -> ApiConnectivity {
-    let balancer = slot(env, ActorRole::Balancer);
+pub(crate) fn api_connectivity(env: RestContext<'_>) -> ApiConnectivity {
+    let balancer = slot_for_role(env, ActorRole::Balancer);
     let is_dead = |slot: Slot| env.sim.state(slot) == ActorState::Crashed;
-    if is_dead(balancer) || servers(env).all(|(_, server)| is_dead(server)) {
+    if is_dead(balancer) || api_servers(env).all(|(_, server)| is_dead(server)) {
         ApiConnectivity::Refused
-    } else if can_reach(env, slot(env, ActorRole::Kubectl), balancer)
+    } else if can_reach(env, slot_for_role(env, ActorRole::Kubectl), balancer)
         && reachable_servers(env).next().is_some()
     {
         ApiConnectivity::Open
@@ -39,7 +39,7 @@ pub(crate) fn connection(env: RestContext<'_>) -> ApiConnectivity {
 
 /// Whether the API accepts connections. A request can still hang.
 pub fn is_listening(env: RestContext<'_>) -> bool {
-    connection(env) != ApiConnectivity::Refused
+    api_connectivity(env) != ApiConnectivity::Refused
 }
 
 /// Whether a reachable API server has synced its caches.
@@ -54,7 +54,7 @@ pub(crate) fn has_quorum(env: RestContext<'_>) -> bool {
     let cluster = env.sim.world();
     let members = (0..)
         .zip(cluster.etcd())
-        .map(|(number, member)| (slot(env, ActorRole::Etcd(number)), member));
+        .map(|(number, member)| (slot_for_role(env, ActorRole::Etcd(number)), member));
     let serves =
         |slot: Slot| env.sim.state(slot) == ActorState::Running && !cluster.is_shut_out(slot);
     let members: Vec<_> = members.filter(|(slot, _)| serves(*slot)).collect();
@@ -71,7 +71,7 @@ pub(crate) fn has_quorum(env: RestContext<'_>) -> bool {
 
 /// Whether a reachable API server can forward a request to the metrics server.
 pub(crate) fn reaches_metrics_server(env: RestContext<'_>) -> bool {
-    is_reachable_from_server(env, slot(env, ActorRole::Metrics))
+    is_reachable_from_server(env, slot_for_role(env, ActorRole::Metrics))
 }
 
 /// Whether a reachable API server can connect to a process.
@@ -79,18 +79,18 @@ pub(crate) fn is_reachable_from_server(env: RestContext<'_>, process: Slot) -> b
     reachable_servers(env).any(|(_, server)| can_reach(env, server, process))
 }
 
-fn slot(env: RestContext<'_>, role: ActorRole) -> Slot {
+fn slot_for_role(env: RestContext<'_>, role: ActorRole) -> Slot {
     env.sim.world().directory().slot(role)
 }
 
-fn servers(env: RestContext<'_>) -> impl Iterator<Item = (u32, Slot)> {
+fn api_servers(env: RestContext<'_>) -> impl Iterator<Item = (u32, Slot)> {
     let count = env.sim.world().directory().counts().control_planes;
-    (0..count).map(move |number| (number, slot(env, ActorRole::ApiServer(number))))
+    (0..count).map(move |number| (number, slot_for_role(env, ActorRole::ApiServer(number))))
 }
 
 fn reachable_servers(env: RestContext<'_>) -> impl Iterator<Item = (u32, Slot)> {
-    let client = slot(env, ActorRole::Kubectl);
-    servers(env).filter(move |(_, server)| can_reach(env, client, *server))
+    let client = slot_for_role(env, ActorRole::Kubectl);
+    api_servers(env).filter(move |(_, server)| can_reach(env, client, *server))
 }
 
 /// Whether `to` runs, and no partition separates it from `from`.

@@ -33,7 +33,7 @@ pub(crate) struct AuthenticatedUser {
 }
 
 /// The kubeconfig users for this plan: the administrator, then the user of each `use_context` step.
-pub fn contexts(plan: &Plan) -> Vec<String> {
+pub fn kubeconfig_users(plan: &Plan) -> Vec<String> {
     let mut users = vec![ADMIN.to_owned()];
     for step in &plan.steps {
         if let Action::UseContext(context) = &step.action.value

@@ -23,16 +23,16 @@ pub(crate) struct MediaRange<'a> {
     pub(crate) is_yaml: bool,
     /// The parameter `as`: the kind to convert to; empty for none.
     pub(crate) kind: &'a str,
-    /// The parameter `g`.
+    /// The API group, from the `g` parameter.
     pub(crate) group: &'a str,
-    /// The parameter `v`.
+    /// The API version, from the `v` parameter.
     pub(crate) version: &'a str,
 }
 
 /// The client's preferred media range that needs no conversion or is accepted by `converts`.
 ///
 /// Errors: 406.
-pub(crate) fn choose<'a>(
+pub(crate) fn negotiate_media_range<'a>(
     accept: &'a str,
     converts: impl Fn(&MediaRange<'a>) -> bool,
 ) -> Result<MediaRange<'a>, Response> {
@@ -50,7 +50,7 @@ pub(crate) fn choose<'a>(
     })
 }
 
-/// A range of a supported media type, and its quality in an order-preserving form.
+/// Parses a media range if its type is supported. Also returns its `q` value as a sortable integer.
 fn parse(text: &str) -> Option<(MediaRange<'_>, u32)> {
     let mut parts = text.split(';').map(str::trim);
     let media_type = parts.next()?;
@@ -74,7 +74,9 @@ fn parse(text: &str) -> Option<(MediaRange<'_>, u32)> {
 
 /// Rewrites a JSON response as YAML if the client prefers that.
 pub(crate) fn encode(accept: &str, response: Response) -> Response {
-    if response.content_type != JSON || !choose(accept, |_| true).is_ok_and(|range| range.is_yaml) {
+    if response.content_type != JSON
+        || !negotiate_media_range(accept, |_| true).is_ok_and(|range| range.is_yaml)
+    {
         return response;
     }
     let Ok(body) = serde_json::from_slice::<Value>(&response.body) else { return response };

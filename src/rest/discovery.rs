@@ -29,7 +29,7 @@ const GROUP_ORDER: &str = "apiregistration apps events authentication authorizat
     apiextensions scheduling coordination node discovery resource flowcontrol.apiserver \
     storagemigration";
 
-/// One resource in discovery, stored or not.
+/// A resource listed in API discovery, whether or not it is stored in etcd.
 #[derive(Default)]
 struct DiscoveryEntry {
     group: String,
@@ -77,7 +77,7 @@ impl DiscoveryEntry {
         }
     }
 
-    fn metrics(plural: &str, kind: &str) -> DiscoveryEntry {
+    fn for_metrics(plural: &str, kind: &str) -> DiscoveryEntry {
         DiscoveryEntry {
             group: resource_metrics::GROUP.to_owned(),
             version: resource_metrics::VERSION.to_owned(),
@@ -162,7 +162,7 @@ impl DiscoveryEntry {
 }
 
 /// Every resource, sorted by group, by version from the preferred one, and by name.
-fn entries(env: RestContext<'_>) -> Vec<DiscoveryEntry> {
+fn discovery_entries(env: RestContext<'_>) -> Vec<DiscoveryEntry> {
     let mut all: Vec<DiscoveryEntry> =
         served_resources::all(env).into_iter().map(DiscoveryEntry::from_resource).collect();
     all.push(DiscoveryEntry::create_only("", "Binding", true));
@@ -172,8 +172,8 @@ fn entries(env: RestContext<'_>) -> Vec<DiscoveryEntry> {
     all.extend(reviews::KINDS.map(review));
     if env.sim.world().metrics_server().is_some() {
         all.extend([
-            DiscoveryEntry::metrics("nodes", "NodeMetrics"),
-            DiscoveryEntry::metrics("pods", "PodMetrics"),
+            DiscoveryEntry::for_metrics("nodes", "NodeMetrics"),
+            DiscoveryEntry::for_metrics("pods", "PodMetrics"),
         ]);
     }
     all.sort_by_cached_key(|entry| {
@@ -218,7 +218,7 @@ pub(crate) fn serve_core_group(
     path: &[&str],
     accept: &str,
 ) -> Result<Response, Response> {
-    let mut entries = entries(env);
+    let mut entries = discovery_entries(env);
     entries.retain(|entry| entry.group.is_empty());
     match path {
         [] => Ok(aggregated_response(&entries, accept)?.unwrap_or_else(|| {
@@ -238,7 +238,7 @@ pub(crate) fn serve_named_groups(
     path: &[&str],
     accept: &str,
 ) -> Result<Response, Response> {
-    let mut entries = entries(env);
+    let mut entries = discovery_entries(env);
     let is_requested =
         |index: usize, name: &str| path.get(index).is_none_or(|segment| *segment == name);
     entries.retain(|entry| {
@@ -291,7 +291,7 @@ fn aggregated_response(
     entries: &[DiscoveryEntry],
     accept: &str,
 ) -> Result<Option<Response>, Response> {
-    let range = content_negotiation::choose(accept, |range| {
+    let range = content_negotiation::negotiate_media_range(accept, |range| {
         (range.kind, range.group, range.version) == (AGGREGATED_KIND, AGGREGATED_GROUP, "v2")
     })?;
     if range.kind.is_empty() {
@@ -320,7 +320,7 @@ pub(crate) fn root_paths(env: RestContext<'_>) -> Response {
     let fixed = "/api /api/v1 /apis /healthz /livez /openapi/v2 /openapi/v3 /readyz /version";
     let mut paths: Vec<String> = fixed.split(' ').map(str::to_owned).collect();
     for DiscoveryEntry { group, version, .. } in
-        entries(env).iter().filter(|entry| !entry.group.is_empty())
+        discovery_entries(env).iter().filter(|entry| !entry.group.is_empty())
     {
         paths.extend([format!("/apis/{group}"), format!("/apis/{group}/{version}")]);
     }

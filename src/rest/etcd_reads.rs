@@ -80,7 +80,7 @@ pub(crate) fn decode_object(kv: &KeyValue) -> Option<Object> {
 }
 
 /// The key prefix of a route's collection, including the trailing slash.
-pub(crate) fn prefix(route: &ResourceRoute) -> String {
+pub(crate) fn collection_prefix(route: &ResourceRoute) -> String {
     let slash = if route.namespace.is_empty() { "" } else { "/" };
     format!("{}{}{slash}", etcd_keys::prefix(route.resource.kind), route.namespace)
 }

@@ -7,9 +7,9 @@ use crate::{RestContext, api_server_reachability, status_responses};
 
 /// Serves a health endpoint, or the single check selected by `path`.
 ///
-/// Simplified: only the checks that can fail in a simulation, and `ping`.
+/// Simplified: only `ping` and the checks that can fail in a simulation are implemented.
 /// Source: kubernetes/apiserver:pkg/server/healthz/healthz.go `handleRootHealth`.
-pub(crate) fn health(
+pub(crate) fn serve_health(
     env: RestContext<'_>,
     endpoint: &str,
     path: &[&str],
@@ -24,15 +24,16 @@ pub(crate) fn health(
     if !path.is_empty() {
         let check = checks.iter().find(|(name, _)| path == [*name]);
         return match check.ok_or_else(status_responses::no_such_page)? {
-            (_, true) => Ok(status_responses::text(200, "ok")),
-            (name, false) => {
-                Err(status_responses::text(500, format!("internal server error: {name} failed\n")))
-            }
+            (_, true) => Ok(status_responses::text_response(200, "ok")),
+            (name, false) => Err(status_responses::text_response(
+                500,
+                format!("internal server error: {name} failed\n"),
+            )),
         };
     }
     let (mut report, mut is_healthy) = (String::new(), true);
     for (name, passes) in checks {
-        let is_excluded = query.all("exclude").any(|excluded| excluded == name);
+        let is_excluded = query.get_all("exclude").any(|excluded| excluded == name);
         is_healthy &= passes || is_excluded;
         report += &match (is_excluded, passes) {
             (true, _) => format!("[+]{name} excluded: ok\n"),
@@ -41,12 +42,12 @@ pub(crate) fn health(
         };
     }
     match (is_healthy, query.get("verbose")) {
-        (true, None) => Ok(status_responses::text(200, "ok")),
+        (true, None) => Ok(status_responses::text_response(200, "ok")),
         (true, Some(_)) => {
-            Ok(status_responses::text(200, format!("{report}{endpoint} check passed\n")))
+            Ok(status_responses::text_response(200, format!("{report}{endpoint} check passed\n")))
         }
         (false, _) => {
-            Err(status_responses::text(500, format!("{report}{endpoint} check failed\n")))
+            Err(status_responses::text_response(500, format!("{report}{endpoint} check failed\n")))
         }
     }
 }

@@ -54,9 +54,9 @@ use prova_intake::scenario::Plan;
 use prova_protocol::message::{Request, Response};
 
 pub use api_server_reachability::is_listening;
-pub use auth::contexts;
+pub use auth::kubeconfig_users;
 pub use request_pipeline::handle;
-pub use write::{CompletedWrite, InFlight, PreparedWrite, documents, prepare};
+pub use write::{CompletedWrite, InFlight, PreparedWrite, parse_documents, prepare};
 
 /// The cluster state used to serve requests.
 #[derive(Clone, Copy)]
@@ -75,7 +75,7 @@ pub enum RequestOutcome {
     /// A complete response.
     Response(Response),
     /// The head of a response, with an empty body, and the stream that produces the body.
-    ResponseStream(Response, ResponseStream),
+    Stream(Response, ResponseStream),
     /// A write, normalised for the journal.
     Write(Request),
     /// The connection is refused: no API server process is alive.

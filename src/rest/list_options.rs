@@ -110,11 +110,11 @@ fn integer_param(query: &QueryParams, name: &str) -> Result<i64, Response> {
     text.parse().map_err(|_| status_responses::bad_request(&message()))
 }
 
-fn forbidden(field: &str, reason: &str) -> Value {
+fn forbidden_cause(field: &str, reason: &str) -> Value {
     status_responses::cause("FieldValueForbidden", field, &format!("Forbidden: {reason}"))
 }
 
-fn unsupported(value: &str, supported: &str) -> Value {
+fn unsupported_value_cause(value: &str, supported: &str) -> Value {
     let message = format!("Unsupported value: {value:?}: supported values: {supported}");
     status_responses::cause("FieldValueNotSupported", MATCH, &message)
 }
@@ -125,24 +125,25 @@ fn check_list(query: &QueryParams) -> Vec<Value> {
         let version = non_empty_param(query, "resourceVersion");
         if version.is_none() {
             let reason = "resourceVersionMatch is forbidden unless resourceVersion is provided";
-            causes.push(forbidden(MATCH, reason));
+            causes.push(forbidden_cause(MATCH, reason));
         }
         if non_empty_param(query, "continue").is_some() {
-            causes.push(forbidden(
+            causes.push(forbidden_cause(
                 MATCH,
                 "resourceVersionMatch is forbidden when continue is provided",
             ));
         }
         if !matches!(matching, "Exact" | "NotOlderThan") {
-            causes.push(unsupported(matching, r#""Exact", "NotOlderThan", """#));
+            causes.push(unsupported_value_cause(matching, r#""Exact", "NotOlderThan", """#));
         }
         if matching == "Exact" && version == Some("0") {
             let reason = r#"resourceVersionMatch "exact" is forbidden for resourceVersion "0""#;
-            causes.push(forbidden(MATCH, reason));
+            causes.push(forbidden_cause(MATCH, reason));
         }
     }
     if query.get("sendInitialEvents").is_some() {
-        causes.push(forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list"));
+        causes
+            .push(forbidden_cause("sendInitialEvents", "sendInitialEvents is forbidden for list"));
     }
     causes
 }
@@ -153,15 +154,15 @@ fn check_watch(query: &QueryParams) -> Vec<Value> {
         (non_empty_param(query, MATCH), query.get("sendInitialEvents").is_some());
     if has_initial && matching != Some("NotOlderThan") {
         let reason = "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan";
-        causes.push(forbidden(MATCH, reason));
+        causes.push(forbidden_cause(MATCH, reason));
     }
     if matching.is_some() && !has_initial {
         let reason =
             "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided";
-        causes.push(forbidden(MATCH, reason));
+        causes.push(forbidden_cause(MATCH, reason));
     }
     if let Some(other) = matching.filter(|value| *value != "NotOlderThan") {
-        causes.push(unsupported(other, r#""NotOlderThan""#));
+        causes.push(unsupported_value_cause(other, r#""NotOlderThan""#));
     }
     causes
 }

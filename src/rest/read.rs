@@ -55,7 +55,7 @@ pub(crate) fn list(
     }
     let storage = EtcdReader::new(env);
     let revision = list_revision(storage, &options)?;
-    let prefix = etcd_reads::prefix(route);
+    let prefix = etcd_reads::collection_prefix(route);
     let start = options.next_page.as_ref().map_or("", |page| &page.start);
     let range = etcd_reads::range_from(&prefix, start);
     let mut selected = storage.range(&range, revision).filter(|pair| is_selected(pair, &selectors));
@@ -75,10 +75,13 @@ pub(crate) fn list(
 /// Lists the current objects that match the route's selectors.
 ///
 /// Errors: 400 for an invalid selector.
-pub(crate) fn select(env: RestContext<'_>, route: &ResourceRoute) -> Result<Vec<Object>, Response> {
+pub(crate) fn list_matching_objects(
+    env: RestContext<'_>,
+    route: &ResourceRoute,
+) -> Result<Vec<Object>, Response> {
     let selectors = RequestSelectors::parse(&route.resource, &route.query)?;
     let (storage, range) =
-        (EtcdReader::new(env), etcd_reads::range_from(&etcd_reads::prefix(route), ""));
+        (EtcdReader::new(env), etcd_reads::range_from(&etcd_reads::collection_prefix(route), ""));
     let pairs = storage.range(&range, storage.revision);
     Ok(pairs
         .filter(|pair| is_selected(pair, &selectors))
@@ -118,7 +121,7 @@ fn expired_token(page: &ContinueToken) -> Response {
     let message = "The provided continue parameter is too old to display a consistent list result. \
         You can start a new list without the continue parameter, or use the continue token in this \
         response to retrieve the remainder of the results.";
-    let mut body = status_responses::body(410, "Expired", message, Value::Null);
+    let mut body = status_responses::failure_body(410, "Expired", message, Value::Null);
     body["metadata"]["continue"] = ContinueToken { revision: 0, ..page.clone() }.encode().into();
     Response::json(410, &body)
 }

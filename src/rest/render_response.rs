@@ -33,7 +33,7 @@ pub(crate) struct ResponseFormat {
 }
 
 impl ResponseFormat {
-    /// The format for a list, or for single objects as in a get or a watch.
+    /// Chooses the response format for a list, or for the individual objects of a get or watch.
     ///
     /// Errors: 406; 400 for `includeObject`.
     pub(crate) fn negotiate(
@@ -41,7 +41,7 @@ impl ResponseFormat {
         query: &QueryParams,
         is_list: bool,
     ) -> Result<ResponseFormat, Response> {
-        let range = content_negotiation::choose(&request.accept, |range| {
+        let range = content_negotiation::negotiate_media_range(&request.accept, |range| {
             range.group == "meta.k8s.io"
                 && matches!(range.version, "v1" | "v1beta1")
                 && matches!(range.kind, TABLE | METADATA | METADATA_LIST)
@@ -114,7 +114,7 @@ impl ResponseFormat {
             return Ok(self.apply_shape(self.shape, scale));
         }
         let metadata = json!({"resourceVersion": scale["metadata"]["resourceVersion"]});
-        let (columns, cells) = table_columns::scale(env, object, &scale);
+        let (columns, cells) = table_columns::scale_table(env, object, &scale);
         Ok(self.render_table(&metadata, &columns, &[self.render_row(cells, || scale)]))
     }
 
@@ -198,7 +198,7 @@ impl ResponseFormat {
         let served = || convert::to_response_json(resource, object, env.time_offset);
         match self.shape {
             ResponseShape::Table => {
-                self.render_row(table_columns::cells(env, resource, object), served)
+                self.render_row(table_columns::row_cells(env, resource, object), served)
             }
             ResponseShape::Object | ResponseShape::Metadata => {
                 self.apply_shape(self.shape, served())

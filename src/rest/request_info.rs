@@ -27,7 +27,7 @@ impl QueryParams {
     }
 
     /// Every value of a parameter, in order.
-    pub(crate) fn all<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a str> {
+    pub(crate) fn get_all<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a str> {
         self.0.iter().filter(move |(key, _)| key == name).map(|(_, value)| value.as_str())
     }
 
@@ -122,7 +122,7 @@ impl RequestInfo {
     }
 
     /// The request attributes used for authorization.
-    pub(crate) fn access(&self) -> AccessAttributes<'_> {
+    pub(crate) fn access_attributes(&self) -> AccessAttributes<'_> {
         AccessAttributes {
             verb: &self.verb,
             group: &self.group,

@@ -15,7 +15,7 @@ use crate::{
 
 /// Handles a request without modifying the cluster.
 pub fn handle(env: RestContext<'_>, request: &Request) -> RequestOutcome {
-    match api_server_reachability::connection(env) {
+    match api_server_reachability::api_connectivity(env) {
         ApiConnectivity::Refused => return RequestOutcome::Refused,
         ApiConnectivity::Hangs => return RequestOutcome::Hangs,
         ApiConnectivity::Open => {}
@@ -37,11 +37,11 @@ fn dispatch(env: RestContext<'_>, request: &Request) -> Result<RequestOutcome, R
         // The simulated API server authorizes a write when it arrives there.
         Ok(route) if is_write(&route) => write(env, route, request),
         Ok(route) => {
-            auth::authorize(env, &user, &target.access())?;
+            auth::authorize(env, &user, &target.access_attributes())?;
             read(env, route, &target, request)
         }
         Err(refusal) => {
-            auth::authorize(env, &user, &target.access())?;
+            auth::authorize(env, &user, &target.access_attributes())?;
             handle_unstored(env, &user, &target, request).unwrap_or(Err(refusal))
         }
     }
@@ -74,9 +74,7 @@ fn read(
         ("list", _) => read::list(env, &route, request)?,
         _ => read::get(env, &route, request)?,
     };
-    if let RequestOutcome::Response(response) | RequestOutcome::ResponseStream(response, _) =
-        &mut handled
-    {
+    if let RequestOutcome::Response(response) | RequestOutcome::Stream(response, _) = &mut handled {
         response.warnings.extend(warning);
     }
     Ok(handled)
@@ -110,9 +108,9 @@ fn handle_non_resource(
     let segments: Vec<&str> = target.path.trim_matches('/').split('/').collect();
     let response = match segments.as_slice() {
         [""] => discovery::root_paths(env),
-        ["version"] => version::version(env),
+        ["version"] => version::version_response(env),
         [endpoint @ ("healthz" | "livez" | "readyz"), check @ ..] => {
-            return health::health(env, endpoint, check, &target.query);
+            return health::serve_health(env, endpoint, check, &target.query);
         }
         ["api", rest @ ..] => discovery::serve_core_group(env, rest, &request.accept)?,
         ["apis", rest @ ..] => discovery::serve_named_groups(env, rest, &request.accept)?,

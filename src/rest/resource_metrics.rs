@@ -22,7 +22,7 @@ use crate::{RestContext, api_server_reachability, status_responses, table_column
 pub(crate) const GROUP: &str = "metrics.k8s.io";
 pub(crate) const VERSION: &str = "v1beta1";
 
-/// The window of a node without pods: the metrics server's default resolution.
+/// The metrics window reported for a node without pods. It equals the metrics server's default resolution.
 const IDLE_WINDOW: Span = Span::secs(15);
 
 /// The resource usage of a node, pod or container.
@@ -33,20 +33,20 @@ struct MetricsUsage {
 }
 
 impl MetricsUsage {
-    fn cpu(self) -> String {
+    fn format_cpu(self) -> String {
         if self.cpu_milli == 0 { "0".to_owned() } else { format!("{}m", self.cpu_milli) }
     }
 
-    fn memory(self) -> String {
+    fn format_memory(self) -> String {
         format!("{}Ki", self.memory_bytes / 1024)
     }
 
     fn json(self) -> Value {
-        json!({"cpu": self.cpu(), "memory": self.memory()})
+        json!({"cpu": self.format_cpu(), "memory": self.format_memory()})
     }
 }
 
-/// A NodeMetrics or PodMetrics, and its total.
+/// A NodeMetrics or PodMetrics object, paired with its total resource usage.
 type MetricsItem = (Value, MetricsUsage);
 
 /// Handles an authorized request. Returns `None` if the path is not served.
@@ -97,13 +97,18 @@ fn serve_metrics(
     let items = items.into_iter().map(|(mut item, usage)| {
         (item["kind"], item["apiVersion"]) = (kind.into(), api_version.as_str().into());
         let name = item["metadata"]["name"].clone();
-        let cells = vec![name, usage.cpu().into(), usage.memory().into(), item["window"].clone()];
+        let cells = vec![
+            name,
+            usage.format_cpu().into(),
+            usage.format_memory().into(),
+            item["window"].clone(),
+        ];
         if format.is_table() { format.render_row(cells, || item) } else { item }
     });
     let mut items: Vec<Value> = items.collect();
     let body = if format.is_table() {
         let columns = ["Name", "cpu", "memory", "Window"]
-            .map(|name| table_columns::column(name, "string", 0));
+            .map(|name| table_columns::column_definition(name, "string", 0));
         format.render_table(&json!({}), &json!(columns), &items)
     } else if is_list {
         json!({"kind": format!("{kind}List"), "apiVersion": api_version, "metadata": {}, "items": items})

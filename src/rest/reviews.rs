@@ -87,7 +87,7 @@ fn parse_review(kind: &str, target: &RequestInfo, request: &Request) -> Result<V
     if target.verb != "create" {
         return Err(status_responses::method_not_allowed());
     }
-    content_negotiation::choose(&request.accept, |_| false)?;
+    content_negotiation::negotiate_media_range(&request.accept, |_| false)?;
     let mut review = decode(request)?;
     let body_kind =
         review["kind"].as_str().filter(|kind| !kind.is_empty()).unwrap_or(kind).to_owned();
@@ -111,7 +111,7 @@ fn parse_review(kind: &str, target: &RequestInfo, request: &Request) -> Result<V
     Ok(review)
 }
 
-fn text<'a>(json: &'a Value, field: &str) -> &'a str {
+fn string_field<'a>(json: &'a Value, field: &str) -> &'a str {
     json[field].as_str().unwrap_or_default()
 }
 
@@ -129,12 +129,12 @@ fn invalid_field_response(field: &str, value: &Value, reason: &str) -> Response 
 }
 
 fn token_review_status(env: RestContext<'_>, spec: &Value) -> Result<Value, Response> {
-    if text(spec, "token").is_empty() {
+    if string_field(spec, "token").is_empty() {
         return Err(status_responses::bad_request(
             "token is required for TokenReview in authentication",
         ));
     }
-    Ok(match auth::review_token(env, text(spec, "token")) {
+    Ok(match auth::review_token(env, string_field(spec, "token")) {
         Some(user) => json!({"authenticated": true, "user": user_info(&user)}),
         None => json!({"user": {}, "error": "invalid bearer token"}),
     })
@@ -144,7 +144,7 @@ fn token_review_status(env: RestContext<'_>, spec: &Value) -> Result<Value, Resp
 fn subject_user(spec: &Value) -> Result<AuthenticatedUser, Response> {
     let groups = spec["groups"].as_array().into_iter().flatten().filter_map(Value::as_str);
     let user = AuthenticatedUser {
-        name: text(spec, "user").to_owned(),
+        name: string_field(spec, "user").to_owned(),
         groups: groups.map(str::to_owned).collect(),
     };
     if user.name.is_empty() && user.groups.is_empty() {
@@ -160,7 +160,7 @@ fn subject_user(spec: &Value) -> Result<AuthenticatedUser, Response> {
 /// A LocalSubjectAccessReview is restricted to its own namespace.
 fn check_namespace(target: &RequestInfo, spec: &Value) -> Result<(), Response> {
     let (resource, other) = (&spec["resourceAttributes"], &spec["nonResourceAttributes"]);
-    let namespace = text(resource, "namespace");
+    let namespace = string_field(resource, "namespace");
     if target.is_in_namespace && other.is_object() {
         Err(invalid_field_response(
             "spec.nonResourceAttributes",
@@ -186,13 +186,13 @@ fn access_review_status(
         return Err(invalid_field_response("spec.resourceAttributes", resource, reason));
     }
     let access = AccessAttributes {
-        verb: text(if resource.is_object() { resource } else { other }, "verb"),
-        group: text(resource, "group"),
-        resource: text(resource, "resource"),
-        subresource: text(resource, "subresource"),
-        namespace: text(resource, "namespace"),
-        name: text(resource, "name"),
-        path: text(other, "path"),
+        verb: string_field(if resource.is_object() { resource } else { other }, "verb"),
+        group: string_field(resource, "group"),
+        resource: string_field(resource, "resource"),
+        subresource: string_field(resource, "subresource"),
+        namespace: string_field(resource, "namespace"),
+        name: string_field(resource, "name"),
+        path: string_field(other, "path"),
     };
     Ok(json!({"allowed": auth::authorize(env, user, &access).is_ok()}))
 }
@@ -203,7 +203,7 @@ fn rules_review_status(
     user: &AuthenticatedUser,
     spec: &Value,
 ) -> Result<Value, Response> {
-    let namespace = text(spec, "namespace");
+    let namespace = string_field(spec, "namespace");
     if namespace.is_empty() {
         return Err(status_responses::bad_request("no namespace on request"));
     }

@@ -12,7 +12,8 @@ use crate::etcd_reads::EtcdReader;
 /// A resource in one served API version.
 #[derive(Clone, Debug)]
 pub(crate) struct ServedResource {
-    /// The storage kind. A custom kind uses the served version.
+    /// The kind under which objects are stored. For a custom resource, it refers to the API version being
+    /// served.
     pub(crate) kind: Kind,
     pub(crate) group: String,
     pub(crate) version: String,
@@ -188,7 +189,7 @@ pub(crate) fn find(
     let requested = api_version(group, version);
     let is_requested =
         |(kind, served): &(Kind, &str)| kind.plural() == plural && *served == requested;
-    if let Some((kind, served)) = built_in(env).find(is_requested) {
+    if let Some((kind, served)) = built_in_kinds(env).find(is_requested) {
         return Some(ServedResource::from_kind(kind, served));
     }
     let storage = EtcdReader::new(env);
@@ -205,7 +206,7 @@ pub(crate) fn find(
 
 /// Every served resource: the built-in ones, then the custom ones.
 pub(crate) fn all(env: RestContext<'_>) -> Vec<ServedResource> {
-    let kinds = built_in(env).chain(gateway_kinds_without_crd(EtcdReader::new(env)));
+    let kinds = built_in_kinds(env).chain(gateway_kinds_without_crd(EtcdReader::new(env)));
     let mut all: Vec<ServedResource> =
         kinds.map(|(kind, served)| ServedResource::from_kind(kind, served)).collect();
     for object in env.sim.world().stored(Kind::CustomResourceDefinition) {
@@ -219,7 +220,7 @@ pub(crate) fn all(env: RestContext<'_>) -> Vec<ServedResource> {
 }
 
 /// The built-in kinds that the cluster's feature gates allow, each with every served `apiVersion`.
-fn built_in(env: RestContext<'_>) -> impl Iterator<Item = (Kind, &'static str)> {
+fn built_in_kinds(env: RestContext<'_>) -> impl Iterator<Item = (Kind, &'static str)> {
     let server = env.sim.world().api_server_at(0);
     let stored = Kind::ALL.into_iter().map(|kind| (kind, kind.api_version()));
     let is_served = move |kind: Kind| server.is_none_or(|server| server.serves_kind(kind));

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use crate::resource_routing::ResourceRoute;
 
 /// Builds a failure `Status` body. `details` may be null.
-pub(crate) fn body(code: u16, reason: &str, message: &str, details: Value) -> Value {
+pub(crate) fn failure_body(code: u16, reason: &str, message: &str, details: Value) -> Value {
     let mut status = json!({
         "kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Failure",
         "message": message, "reason": reason, "code": code,
@@ -22,11 +22,11 @@ pub(crate) fn body(code: u16, reason: &str, message: &str, details: Value) -> Va
 }
 
 pub(crate) fn failure(code: u16, reason: &str, message: &str, details: Value) -> Response {
-    Response::json(code, &body(code, reason, message, details))
+    Response::json(code, &failure_body(code, reason, message, details))
 }
 
 /// Builds a plain-text response.
-pub(crate) fn text(status: u16, text: impl Into<String>) -> Response {
+pub(crate) fn text_response(status: u16, text: impl Into<String>) -> Response {
     let content_type = "text/plain; charset=utf-8".to_owned();
     Response { status, content_type, body: text.into().into_bytes(), ..Response::default() }
 }
@@ -35,22 +35,27 @@ pub(crate) fn bad_request(message: &str) -> Response {
     Response::failure(400, "BadRequest", message)
 }
 
-/// 404 for an object; `resource` is qualified by its group.
+/// Builds a 404 response for a missing object. `resource` includes the API group.
 pub(crate) fn not_found(resource: &str, name: &str) -> Response {
-    failure(404, "NotFound", &format!("{resource} {name:?} not found"), details(resource, name))
+    failure(
+        404,
+        "NotFound",
+        &format!("{resource} {name:?} not found"),
+        status_details(resource, name),
+    )
 }
 
-/// 404 for a path within a built-in API group.
+/// Builds a 404 response for an unknown path in a built-in API group.
 pub(crate) fn no_such_resource() -> Response {
     failure(404, "NotFound", "the server could not find the requested resource", json!({}))
 }
 
 /// 404 for a path outside the built-in API groups, which no API handler sees.
 pub(crate) fn no_such_page() -> Response {
-    text(404, "404 page not found\n")
+    text_response(404, "404 page not found\n")
 }
 
-/// 404 for a path within this API group.
+/// Builds a 404 response for an unknown path in the given API group.
 pub(crate) fn no_such_path(group: &str) -> Response {
     let others = ["events.k8s.io", "authentication.k8s.io", "authorization.k8s.io"];
     let is_built_in = others.contains(&group) || Kind::ALL.iter().any(|kind| kind.group() == group);
@@ -82,9 +87,9 @@ pub(crate) fn cause(reason: &str, field: &str, message: &str) -> Value {
     json!({"reason": reason, "message": message, "field": field})
 }
 
-/// 422 for a nameless object; `kind` is qualified by its group.
+/// Builds a 422 response for an object that has no name. `kind` includes the API group.
 pub(crate) fn invalid(kind: &str, causes: &[Value]) -> Response {
-    let mut details = details(kind, "");
+    let mut details = status_details(kind, "");
     details["causes"] = causes.into();
     failure(422, "Invalid", &format!("{kind} \"\" is invalid: {}", format_causes(causes)), details)
 }
@@ -137,14 +142,14 @@ pub(crate) fn too_large_version(requested: i64, current: i64) -> Response {
 }
 
 /// Converts an error of the simulated API server to an HTTP response.
-pub(crate) fn response(status: &Status, route: &ResourceRoute) -> Response {
+pub(crate) fn error_response(status: &Status, route: &ResourceRoute) -> Response {
     let is_invalid = status.reason == StatusReason::Invalid;
     let reworded = is_invalid.then(|| with_upstream_causes(status)).flatten();
     let status = reworded.as_ref().unwrap_or(status);
     let (code, message) = (status.reason.code(), status.message.as_str());
     let subject = || {
-        let named = parse_subject(message).map(|(resource, name)| details(resource, name));
-        named.unwrap_or_else(|| details(&route.resource.qualified_name(), &route.name))
+        let named = parse_subject(message).map(|(resource, name)| status_details(resource, name));
+        named.unwrap_or_else(|| status_details(&route.resource.qualified_name(), &route.name))
     };
     let with_causes = |mut details: Value, causes: Option<Value>| {
         if let Some(causes) = causes {
@@ -176,7 +181,7 @@ pub(crate) fn response(status: &Status, route: &ResourceRoute) -> Response {
         }
         // Source: kubernetes/kubernetes:pkg/registry/core/pod/storage/eviction.go `Create`.
         StatusReason::InternalError if message.starts_with("This pod has more than one") => {
-            let mut body = body(code, "", message, Value::Null);
+            let mut body = failure_body(code, "", message, Value::Null);
             if let Some(fields) = body.as_object_mut() {
                 fields.remove("reason");
             }
@@ -217,7 +222,7 @@ fn single_cause(message: &str) -> Option<Value> {
     Some(json!([cause("FieldValueInvalid", field, message)]))
 }
 
-fn details(qualified: &str, name: &str) -> Value {
+fn status_details(qualified: &str, name: &str) -> Value {
     let (kind, group) = qualified.split_once('.').unwrap_or((qualified, ""));
     let fields = [("name", name), ("group", group), ("kind", kind)];
     let present = fields.into_iter().filter(|(_, value)| !value.is_empty());

@@ -56,7 +56,7 @@ const ONLY_STRINGS: [Kind; 4] =
     [Kind::Pod, Kind::Deployment, Kind::StatefulSet, Kind::DeviceTaintRule];
 
 /// Builds a column definition. kubectl prefixes cells in the `name` format with the kind.
-pub(crate) fn column(name: &str, kind: &str, priority: i64) -> Value {
+pub(crate) fn column_definition(name: &str, kind: &str, priority: i64) -> Value {
     let format = if name == "Name" { "name" } else { "" };
     json!({"name": name, "type": kind, "format": format, "description": "", "priority": priority})
 }
@@ -65,8 +65,9 @@ pub(crate) fn column(name: &str, kind: &str, priority: i64) -> Value {
 pub(crate) fn columns(resource: &ServedResource) -> Value {
     let Some(printer_columns) = printer_columns(resource) else {
         let headings = resource.kind.columns().into_iter();
-        let define =
-            |name, is_wide| column(name, column_type(resource.kind, name), i64::from(is_wide));
+        let define = |name, is_wide| {
+            column_definition(name, column_type(resource.kind, name), i64::from(is_wide))
+        };
         return headings.map(|heading| define(heading.name, heading.wide)).collect();
     };
     let defined = printer_columns.iter().map(|column| {
@@ -76,11 +77,11 @@ pub(crate) fn columns(resource: &ServedResource) -> Value {
             "description": text("description"), "priority": column["priority"].as_i64().unwrap_or(0),
         })
     });
-    std::iter::once(column("Name", "string", 0)).chain(defined).collect()
+    std::iter::once(column_definition("Name", "string", 0)).chain(defined).collect()
 }
 
 /// The cells of an object's row.
-pub(crate) fn cells(
+pub(crate) fn row_cells(
     env: RestContext<'_>,
     resource: &ServedResource,
     object: &Object,
@@ -114,14 +115,18 @@ pub(crate) fn cells(
 }
 
 /// The columns and the cells of a Scale.
-pub(crate) fn scale(env: RestContext<'_>, object: &Object, scale: &Value) -> (Value, Vec<Value>) {
+pub(crate) fn scale_table(
+    env: RestContext<'_>,
+    object: &Object,
+    scale: &Value,
+) -> (Value, Vec<Value>) {
     let columns =
         [("Name", "string"), ("Desired", "integer"), ("Available", "integer"), ("Age", "string")];
     let replicas = |part: &str| scale[part]["replicas"].as_i64().unwrap_or(0).into();
     let created = scale["metadata"]["creationTimestamp"].as_str().unwrap_or_default();
     let name = object.meta().name.as_str().into();
-    let cells = vec![name, replicas("spec"), replicas("status"), age(env, created).into()];
-    (columns.iter().map(|(name, kind)| column(name, kind, 0)).collect(), cells)
+    let cells = vec![name, replicas("spec"), replicas("status"), format_age(env, created).into()];
+    (columns.iter().map(|(name, kind)| column_definition(name, kind, 0)).collect(), cells)
 }
 
 fn column_type(kind: Kind, name: &str) -> &'static str {
@@ -151,13 +156,13 @@ fn custom_cell(env: RestContext<'_>, column: &Value, served: &Value) -> Option<V
         "integer" => value.as_i64().map(Value::from),
         "number" => value.is_number().then(|| value.clone()),
         "boolean" => value.as_bool().map(Value::from),
-        "date" => Some(age(env, value.as_str()?).into()),
+        "date" => Some(format_age(env, value.as_str()?).into()),
         _ => None,
     }
 }
 
 /// The age of a timestamp in a served object.
-fn age(env: RestContext<'_>, timestamp: &str) -> String {
+fn format_age(env: RestContext<'_>, timestamp: &str) -> String {
     let now = (EPOCH_UNIX_SECS + env.sim.now().as_secs()).cast_signed() + env.time_offset;
     match time::parse(timestamp) {
         Some((at, _)) => time::human_duration(now - at),

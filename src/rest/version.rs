@@ -13,7 +13,7 @@ pub(crate) fn git_version(env: RestContext<'_>) -> String {
 /// Typed clients require every field, including the Go build information.
 ///
 /// Source: kubernetes/apimachinery:pkg/version/types.go `Info`.
-pub(crate) fn version(env: RestContext<'_>) -> Response {
+pub(crate) fn version_response(env: RestContext<'_>) -> Response {
     let info = json!({
         "major": "1",
         "minor": served_resources::minor_version(env).to_string(),

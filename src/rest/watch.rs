@@ -69,7 +69,7 @@ pub(crate) fn open(
     let name = ObjectKey::new("", route.resource.qualified_name());
     let definition = route.resource.definition.as_ref();
     let watch = WatchStream {
-        prefix: etcd_reads::prefix(&route),
+        prefix: etcd_reads::collection_prefix(&route),
         definition: definition.map(|_| etcd_keys::key(Kind::CustomResourceDefinition, &name)),
         resource: route.resource,
         selectors,
@@ -81,13 +81,13 @@ pub(crate) fn open(
         is_closed: false,
     };
     let head = Response { status: 200, content_type: JSON.to_owned(), ..Response::default() };
-    Ok(RequestOutcome::ResponseStream(head, ResponseStream(StreamSource::Watch(Box::new(watch)))))
+    Ok(RequestOutcome::Stream(head, ResponseStream(StreamSource::Watch(Box::new(watch)))))
 }
 
 impl WatchStream {
     pub(crate) fn poll(&mut self, env: RestContext<'_>) -> StreamChunk {
         let mut bytes = Vec::new();
-        match api_server_reachability::connection(env) {
+        match api_server_reachability::api_connectivity(env) {
             ApiConnectivity::Open if !self.is_closed => self.advance(env, &mut bytes),
             ApiConnectivity::Refused => self.is_closed = true,
             ApiConnectivity::Open | ApiConnectivity::Hangs => {}
@@ -96,7 +96,7 @@ impl WatchStream {
     }
 
     pub(crate) fn expire(&self) -> Vec<u8> {
-        expired(&format!(
+        expired_event(&format!(
             "resource version {} is from before the cluster was rewound",
             self.revision
         ))
@@ -111,7 +111,7 @@ impl WatchStream {
         if self.revision < storage.compacted {
             let message =
                 format!("too old resource version: {} ({})", self.revision, storage.compacted);
-            (*bytes, self.is_closed) = (expired(&message), true);
+            (*bytes, self.is_closed) = (expired_event(&message), true);
             return;
         }
         if let Some(start) = self.initial_from.take() {
@@ -203,9 +203,13 @@ fn is_crd_spec_change(storage: EtcdReader<'_>, change: &KeyValue) -> bool {
     storage.previous_version(change).is_some_and(|before| generation(before) != generation(change))
 }
 
-fn expired(message: &str) -> Vec<u8> {
+fn expired_event(message: &str) -> Vec<u8> {
     let mut bytes = Vec::new();
-    write_event("ERROR", &status_responses::body(410, "Expired", message, Value::Null), &mut bytes);
+    write_event(
+        "ERROR",
+        &status_responses::failure_body(410, "Expired", message, Value::Null),
+        &mut bytes,
+    );
     bytes
 }
 

@@ -59,8 +59,13 @@ pub(crate) mod narration_failure_cause {
 
 pub(crate) mod narration_number_format {
     pub use crate::narration::number_format::{
-        approximate_duration as rough, compact_duration as short, log_prefix as stamp,
-        timestamp as moment,
+        approximate_duration as rough, compact_duration as short, format_timestamp as moment,
+        log_prefix as stamp,
+    };
+    pub use crate::narration::number_format::{
+        format_cores as cores, format_count as count, format_number as number,
+        format_percent as percent, format_rate as rate, format_span as span,
+        format_tenths as tenths,
     };
 }
 
@@ -70,6 +75,7 @@ pub(crate) mod narration_observed_values {
 
 pub(crate) mod narration_request_network_path {
     pub use crate::narration::request_network_path::PathSection as Section;
+    pub use crate::narration::request_network_path::format_dns_record as record;
 }
 
 pub(crate) mod narration_unfinished_drains {

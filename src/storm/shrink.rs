@@ -45,8 +45,8 @@ pub fn shrink(storm: &Storm, seed: u64, progress: &dyn Fn(usize)) -> Option<Coun
     let at = Span::nanos(shrinker.best.violation.at_ns);
     shrinker.try_steps(|steps| steps.retain(|step| step.at <= at));
     let passes = [Shrinker::drop_steps, Shrinker::simplify_setup, Shrinker::weaken_faults];
-    while passes.map(|pass| shrinker.run(pass)).contains(&true) {}
-    shrinker.run(|shrinker| {
+    while passes.map(|pass| shrinker.run_pass(pass)).contains(&true) {}
+    shrinker.run_pass(|shrinker| {
         shrinker.simplify_times();
         true
     });
@@ -57,7 +57,7 @@ pub fn shrink(storm: &Storm, seed: u64, progress: &dyn Fn(usize)) -> Option<Coun
 impl Shrinker<'_> {
     /// Runs a pass and returns whether it changed the plan. The long timeout costs ten times as much, so it
     /// only confirms the result; if that fails, the pass is repeated with retries.
-    fn run(&mut self, pass: fn(&mut Self) -> bool) -> bool {
+    fn run_pass(&mut self, pass: fn(&mut Self) -> bool) -> bool {
         if self.best.plan.timeout == ConvergenceTimeout::Short {
             return pass(self);
         }
@@ -133,14 +133,14 @@ impl Shrinker<'_> {
     fn weaken_faults(&mut self) -> bool {
         let mut changed = false;
         for index in 0..self.best.plan.steps.len() {
-            while self.weaken(index) {
+            while self.weaken_fault_at(index) {
                 changed = true;
             }
         }
         changed
     }
 
-    fn weaken(&mut self, index: usize) -> bool {
+    fn weaken_fault_at(&mut self, index: usize) -> bool {
         let Some(step) = self.best.plan.steps.get(index).cloned() else { return false };
         let simpler = step.fault.iter().flat_map(|fault| fault.simpler());
         let mut weaker = simpler.filter_map(|fault| StormStep::from_fault(step.at, fault));
@@ -192,7 +192,7 @@ impl Counterexample {
     }
 
     /// Renders the scenario. `command` is the command that reproduces it.
-    pub fn scenario(&self, command: &str, lang: Lang) -> String {
+    pub fn render_scenario(&self, command: &str, lang: Lang) -> String {
         let args = [
             ("command", command.to_owned()),
             ("property", self.violation.property.clone()),

@@ -114,7 +114,8 @@ impl Diagnostic {
     }
 }
 
-/// Keeps the end too, because Kubernetes messages give their reason last.
+/// Shortens long text by removing its middle. The end is kept because Kubernetes messages state the reason
+/// last.
 fn truncate_middle(text: &str) -> String {
     let half = limits::QUOTED_CHARACTERS / 2;
     let head = text.char_indices().nth(half).map(|(at, _)| at);

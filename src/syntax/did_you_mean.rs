@@ -1,23 +1,23 @@
 //! "Did you mean …" suggestions: finds the known word nearest to a mistyped one.
 //!
-//! Words are compared after [`fold`]ing, so case and diacritics are ignored (`dugum` equals `düğüm`). A
+//! Words are compared after [`fold_case_and_diacritics`]ing, so case and diacritics are ignored (`dugum` equals `düğüm`). A
 //! transposition counts as one edit.
 
-use crate::texts::fold;
+use crate::texts::fold_case_and_diacritics;
 
 /// Returns up to three candidates that are similar to `word`, best first.
 ///
 /// A word matches if the edit distance is at most a third of its length (clamped to 1..=3), or if one word is
 /// a prefix of the other with at least three characters.
 pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Vec<String> {
-    let folded: Vec<char> = fold(word).chars().collect();
+    let folded: Vec<char> = fold_case_and_diacritics(word).chars().collect();
     if folded.is_empty() || folded.len() > 80 {
         return Vec::new();
     }
     let allowed = (folded.len() / 3).clamp(1, 3);
     let mut matches: Vec<(usize, &str)> = Vec::new();
     for candidate in candidates.into_iter().filter(|candidate| !are_opposite(word, candidate)) {
-        let other: Vec<char> = fold(candidate).chars().collect();
+        let other: Vec<char> = fold_case_and_diacritics(candidate).chars().collect();
         let far = folded.len().abs_diff(other.len()) > allowed;
         let distance = if far { usize::MAX } else { edit_distance(&folded, &other) };
         let is_prefix = folded.len() >= 3 && other.len() >= 3 && either_is_prefix(&folded, &other);

@@ -35,7 +35,7 @@ impl NewerFormatVersion {
     }
 
     /// The message of `code` must have the placeholders `{found}` and `{known}`.
-    pub fn error(self, code: &'static CodeText, file: FileId) -> Diagnostic {
+    pub fn to_diagnostic(self, code: &'static CodeText, file: FileId) -> Diagnostic {
         let error = Diagnostic::error(code, SourceLocation { file, span: self.span });
         error.arg("found", self.declared.to_string()).arg("known", self.supported.to_string())
     }

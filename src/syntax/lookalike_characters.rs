@@ -49,7 +49,7 @@ pub(crate) fn code_point(ch: char) -> String {
 }
 
 /// The error that names the character at byte `at`, if it is a lookalike.
-pub fn error(ch: char, (file, at): (FileId, usize)) -> Option<Diagnostic> {
+pub fn lookalike_error(ch: char, (file, at): (FileId, usize)) -> Option<Diagnostic> {
     let location = SourceLocation { file, span: Span::new(at, at + ch.len_utf8()) };
     Some(match classify(ch)? {
         _ if ch == '\0' => Diagnostic::error(&input::ZERO_BYTE, location),

@@ -2,11 +2,11 @@
 
 /// Converts backslashes on Windows only; elsewhere they are ordinary file name characters.
 pub fn normalize_path(name: &str) -> String {
-    if cfg!(windows) { with_slashes(name) } else { name.to_owned() }
+    if cfg!(windows) { to_forward_slashes(name) } else { name.to_owned() }
 }
 
-/// Also removes the verbatim prefix, which does not allow `/`.
-pub fn with_slashes(name: &str) -> String {
+/// Converts backslashes to `/` and removes the Windows verbatim prefix, which does not allow `/`.
+pub fn to_forward_slashes(name: &str) -> String {
     let name = name.replace('\\', "/");
     match name.strip_prefix("//?/") {
         Some(rest) if has_drive(rest) => rest.to_owned(),
@@ -44,12 +44,15 @@ mod tests {
             (r"\\?\C:\ders\shop.ron", "web.yaml", "C:/ders/web.yaml"),
             (r"\\?\UNC\okul\ders\shop.ron", "web.yaml", "//okul/ders/web.yaml"),
         ] {
-            assert_eq!(join(&with_slashes(scenario), &with_slashes(relative)), expected);
+            assert_eq!(
+                join(&to_forward_slashes(scenario), &to_forward_slashes(relative)),
+                expected
+            );
         }
     }
 
     #[test]
-    fn a_backslash_separates_on_windows_only() {
+    fn backslash_is_a_path_separator_only_on_windows() {
         assert_eq!(normalize_path(r"a\b.ron"), if cfg!(windows) { "a/b.ron" } else { r"a\b.ron" });
     }
 }

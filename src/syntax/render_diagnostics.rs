@@ -34,7 +34,7 @@ const CONTEXT_BYTES: usize = 2048;
 pub fn to_text(diagnostic: &Diagnostic, files: &SourceFiles, lang: Lang) -> String {
     let mut out = String::new();
     let severity = severity_word(diagnostic.severity, lang);
-    let message = one_line(&diagnostic.message(lang));
+    let message = to_single_line(&diagnostic.message(lang));
     let args = diagnostic.words(lang);
     // Writing to a String cannot fail; the results are dropped on purpose in this file.
     let _ = writeln!(out, "{severity}[{}]: {message}", diagnostic.code.code);
@@ -45,13 +45,13 @@ pub fn to_text(diagnostic: &Diagnostic, files: &SourceFiles, lang: Lang) -> Stri
         write_excerpt(&mut out, files, related.place, (":::", '-', Some(&label)), margin);
     }
     if !diagnostic.suggestions.is_empty() {
-        let suggestions = diagnostic.suggestions.iter().map(|word| one_line(word));
+        let suggestions = diagnostic.suggestions.iter().map(|word| to_single_line(word));
         let words: Vec<String> = suggestions.map(|word| format!("`{word}`")).collect();
         let word = DiagnosticHeading::Suggestion.text(lang);
         let _ = writeln!(out, "{:margin$} = {word}: {}", "", words.join(", "));
     }
     if let Some(help) = diagnostic.code.help {
-        let text = one_line(&help.fill(lang, &args));
+        let text = to_single_line(&help.fill(lang, &args));
         let _ = writeln!(out, "{:margin$} = {}: {text}", "", DiagnosticHeading::Help.text(lang));
     }
     out
@@ -59,7 +59,7 @@ pub fn to_text(diagnostic: &Diagnostic, files: &SourceFiles, lang: Lang) -> Stri
 
 /// Formats the location and message on one line: `1:7: …`.
 pub fn in_one_line(diagnostic: &Diagnostic, files: &SourceFiles, lang: Lang) -> String {
-    let message = one_line(&diagnostic.message(lang));
+    let message = to_single_line(&diagnostic.message(lang));
     let location =
         files.get(diagnostic.place.file).map(|file| file.position(diagnostic.place.span.start));
     let location = location.map_or_else(String::new, |at| format!("{}:{}: ", at.line, at.column));
@@ -179,13 +179,13 @@ fn write_excerpt(
 ) {
     let Some(file) = files.get(location.file) else { return };
     let start = file.position(location.span.start);
-    let name = one_line(&file.name);
+    let name = to_single_line(&file.name);
     let _ = writeln!(out, "{:margin$}{arrow} {name}:{}:{}", "", start.line, start.column);
     let (visible, indent, length) = visible_excerpt(file, location, start);
     let _ = writeln!(out, "{:margin$} |", "");
     let _ = writeln!(out, "{:>margin$} | {visible}", start.line);
     let marks: String = std::iter::repeat_n(mark, length).collect();
-    let label = label.map_or(String::new(), |label| format!(" {}", one_line(label)));
+    let label = label.map_or(String::new(), |label| format!(" {}", to_single_line(label)));
     let _ = writeln!(out, "{:margin$} | {:indent$}{marks}{label}", "", "");
 }
 
@@ -255,7 +255,7 @@ fn is_hidden(ch: char) -> bool {
 }
 
 /// Replaces line breaks and control characters with spaces.
-fn one_line(text: &str) -> String {
+fn to_single_line(text: &str) -> String {
     let bad = |ch: char| ch.is_control() || is_hidden(ch);
     if !text.contains(bad) {
         return text.to_owned();
@@ -268,7 +268,7 @@ mod tests {
     use super::*;
     use crate::texts::diagnostics::{SecondaryLabel, schema_mismatch};
 
-    fn sample(text: &str, word: &str) -> (Diagnostic, SourceFiles) {
+    fn sample_diagnostic(text: &str, word: &str) -> (Diagnostic, SourceFiles) {
         let mut files = SourceFiles::new();
         let file = files.add("a.yaml", text);
         let start = text.find(word).unwrap_or(0);
@@ -281,7 +281,7 @@ mod tests {
 
     #[test]
     fn caret_aligns_after_tabs_and_non_ascii_characters() {
-        let (diagnostic, files) = sample("a: 1\n\tağaç: {şş: 1, kök: 2}\n", "kök");
+        let (diagnostic, files) = sample_diagnostic("a: 1\n\tağaç: {şş: 1, kök: 2}\n", "kök");
         let diagnostic = diagnostic.suggest(["tek".to_owned()]);
         let text = to_text(&diagnostic, &files, Lang::Tr);
         let lines: Vec<&str> = text.lines().collect();
@@ -294,7 +294,7 @@ mod tests {
     #[test]
     fn a_very_long_line_is_cut_around_the_caret() {
         let long = format!("{}kök{}", "x".repeat(400), "y".repeat(400));
-        let (diagnostic, files) = sample(&long, "kök");
+        let (diagnostic, files) = sample_diagnostic(&long, "kök");
         let text = to_text(&diagnostic, &files, Lang::En);
         assert!(text.lines().all(|line| line.chars().count() < 140), "{text}");
         let line = text.lines().nth(3).unwrap_or_default().find("kök");
@@ -304,15 +304,15 @@ mod tests {
 
     #[test]
     fn control_characters_are_replaced() {
-        let (diagnostic, files) = sample("a: \u{1b}[31mkök\u{202e}", "kök");
+        let (diagnostic, files) = sample_diagnostic("a: \u{1b}[31mkök\u{202e}", "kök");
         let diagnostic = diagnostic.also(SourceLocation::default(), SecondaryLabel::FirstHere);
         let text = to_text(&diagnostic, &files, Lang::Tr);
         assert!(!text.contains('\u{1b}') && !text.contains('\u{202e}'));
     }
 
     #[test]
-    fn json_has_stable_keys_and_counts_from_one() {
-        let (diagnostic, files) = sample("ğ: {kök: 2}\n", "kök");
+    fn json_diagnostic_has_stable_keys_and_one_based_positions() {
+        let (diagnostic, files) = sample_diagnostic("ğ: {kök: 2}\n", "kök");
         let value = to_json(&diagnostic, &files, Lang::En);
         assert_eq!(value["line"], 1);
         assert_eq!(value["column"], 5);
@@ -323,7 +323,7 @@ mod tests {
 
     #[test]
     fn the_summary_counts_by_severity() {
-        let (diagnostic, _) = sample("kök", "kök");
+        let (diagnostic, _) = sample_diagnostic("kök", "kök");
         let warning = Diagnostic { severity: Severity::Warning, ..diagnostic.clone() };
         let all = [diagnostic.clone(), warning, diagnostic];
         assert_eq!(summary(&all, Lang::Tr), "2 hata, 1 uyarı");

@@ -16,6 +16,7 @@ pub(crate) mod texts {
     pub use crate::texts::output_files as output;
     pub use crate::texts::settings_command as settings;
     pub use crate::texts::{LocalizedText as Pair, placeholders as holes};
+    pub use crate::texts::{fold_case_and_diacritics as fold, localize_decimal as decimal};
 }
 
 pub(crate) mod texts_dashboard_views {

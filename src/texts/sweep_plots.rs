@@ -39,7 +39,7 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn both_languages_are_complete() {
+    fn all_messages_have_english_and_turkish_text() {
         crate::texts::assert_complete::<super::SweepPlotText>();
     }
 }

@@ -42,7 +42,7 @@ impl BrowserHost {
         let lang = self.lang();
         match effect {
             Effect::Quit => self.app.go_home(),
-            Effect::Sit(id) => self.grader.open(&id, &mut self.app, &mut self.store),
+            Effect::Sit(id) => self.grader.open_exercise(&id, &mut self.app, &mut self.store),
             Effect::Again => self.grader.reset(&mut self.app, &mut self.store),
             Effect::Edit(name) => self.open_editor(name),
             Effect::Progress(id) => self.save_record(&id),
@@ -118,7 +118,7 @@ impl BrowserHost {
             readonly: !editable.contains(&name),
             name,
         };
-        let files = exercise.handouts().into_iter().map(document).collect();
+        let files = exercise.starter_files().into_iter().map(document).collect();
         self.outputs.push(PageCommand::Edit { name, files });
     }
 

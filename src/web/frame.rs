@@ -24,7 +24,7 @@ const SYMBOL: u8 = 8;
 /// The maximum number of screen reader sentences. Longer lists must be filtered.
 const SENTENCES_MAX: usize = 500;
 
-/// Foreground, background and flags.
+/// A cell's foreground color, background color and style flags.
 type CellStyle = (u32, u32, u8);
 
 /// Renders the dashboard and stores the clickable areas in `hits`.
@@ -93,7 +93,7 @@ fn run_status(app: &App, screen: &Screen) -> Option<Value> {
     Some(json!({
         "playing": app.is_playing(),
         "share": u64::try_from(share).ok(),
-        "time": number_format::timestamp(screen.lang, now),
+        "time": number_format::format_timestamp(screen.lang, now),
         "pace": app.speed_label(),
         "digest": app.digest().map(|digest| digest.to_string()),
     }))
@@ -120,7 +120,7 @@ fn encode_row(row: &[Cell], background: u32) -> Value {
     let mut runs: Vec<(String, usize, CellStyle)> = Vec::new();
     let mut cells = row.iter();
     while let Some(cell) = cells.next() {
-        let (symbol, style) = (cell.symbol(), style(cell, background));
+        let (symbol, style) = (cell.symbol(), cell_style(cell, background));
         let width = if style.2 & SYMBOL == 0 { 1 } else { Span::raw(symbol).width().max(1) };
         // A wide symbol covers the next cell.
         cells.by_ref().take(width - 1).for_each(drop);
@@ -136,7 +136,7 @@ fn encode_row(row: &[Cell], background: u32) -> Value {
     runs.into_iter().map::<Value, _>(|cells: (String, usize, CellStyle)| run(cells)).collect()
 }
 
-fn style(cell: &Cell, background: u32) -> CellStyle {
+fn cell_style(cell: &Cell, background: u32) -> CellStyle {
     let (fg, bg) = (to_rgb(cell.fg).unwrap_or(0), to_rgb(cell.bg).unwrap_or(background));
     let flag = |modifier, flag| if cell.modifier.contains(modifier) { flag } else { 0 };
     let mut chars = cell.symbol().chars();

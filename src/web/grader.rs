@@ -19,7 +19,7 @@ use crate::store::BrowserStore;
 pub(crate) struct IncrementalGrader {
     pub(crate) exercise: Option<Exercise>,
     job: Option<GradingPhase>,
-    /// A file was saved, and has no verdict yet.
+    /// Whether a file has been saved but not graded yet.
     is_uncounted: bool,
 }
 
@@ -36,7 +36,7 @@ enum GradingPhase {
 
 impl IncrementalGrader {
     /// Creates the exercise's files and starts grading them.
-    pub(crate) fn open(&mut self, id: &str, app: &mut App, store: &mut BrowserStore) {
+    pub(crate) fn open_exercise(&mut self, id: &str, app: &mut App, store: &mut BrowserStore) {
         let exercise = localized_exercise(id, app.look().lang).and_then(|loaded| loaded.value);
         *self = IncrementalGrader { exercise, ..IncrementalGrader::default() };
         let Some(exercise) = &self.exercise else { return };
@@ -90,14 +90,19 @@ impl IncrementalGrader {
     }
 
     /// Grades one seed and returns whether it did. Background seeds run only if `is_idle`.
-    pub(crate) fn step(&mut self, app: &mut App, store: &BrowserStore, is_idle: bool) -> bool {
+    pub(crate) fn grade_next_seed(
+        &mut self,
+        app: &mut App,
+        store: &BrowserStore,
+        is_idle: bool,
+    ) -> bool {
         let is_due = is_idle || self.is_awaited();
         let (Some(exercise), lang) = (&self.exercise, app.look().lang) else { return false };
         let Some(job) = self.job.take_if(|_| is_due) else { return false };
         match job {
             GradingPhase::FirstSeed => {
                 let is_saved = std::mem::take(&mut self.is_uncounted);
-                let (update, more) = hosting::grade(exercise, store, lang, is_saved);
+                let (update, more) = hosting::grade_learner_files(exercise, store, lang, is_saved);
                 let is_awaited = matches!(&update, GradingUpdate::Judged { attempt, .. } if attempt.verdict.passed());
                 let seeds = |work| GradingPhase::Seeds { work, remaining: MORE_SEEDS, is_awaited };
                 self.job = more.map(Box::new).map(seeds);

@@ -28,7 +28,7 @@ pub(crate) struct BrowserHost {
     pub(crate) store: BrowserStore,
     pub(crate) grader: IncrementalGrader,
     pub(crate) outputs: Vec<PageCommand>,
-    /// The digest that the link being opened expects at its target time.
+    /// The expected state digest at the target time of the link that is being opened.
     pub(crate) expected_digest: Option<String>,
     /// The maximum number of steps that a link may run.
     pub(crate) link_steps: u64,
@@ -111,11 +111,11 @@ impl BrowserHost {
             PageRequest::Dark(is_dark) => self.app.display_options_mut().theme = theme(is_dark),
             PageRequest::Link { fragment, anyway } => self.open_link(&fragment, anyway),
             PageRequest::Address => self.update_address(),
-            PageRequest::Share => self.share(),
-            PageRequest::Download => self.download(),
+            PageRequest::Share => self.show_share_links(),
+            PageRequest::Download => self.download_session(),
             PageRequest::Add { files, purpose } => self.add_files(files, purpose),
             PageRequest::Import(files) => self.import_uploads(files),
-            PageRequest::Check { name, text } => self.check(&name, &text),
+            PageRequest::Check { name, text } => self.validate_text(&name, &text),
             PageRequest::Save { name, text } => self.write(&name, &text),
             PageRequest::Edited(text) => self.finish_kubectl_edit(text),
             PageRequest::Stored { name, text, conflict } => {
@@ -140,7 +140,7 @@ impl BrowserHost {
             PageInput::Paste(text) => self.app.paste(&text),
             PageInput::Button(name) => self.press_button(&name),
             PageInput::Click { column, row } => {
-                hosting::click(&mut self.app, &self.hits, (column, row), false);
+                hosting::handle_click(&mut self.app, &self.hits, (column, row), false);
             }
             PageInput::Choose(number) => {
                 if let Some((focus, stop)) =
@@ -167,13 +167,13 @@ impl BrowserHost {
         }
     }
 
-    /// True if the screen has changed.
+    /// Advances by the elapsed real time. Returns whether the screen changed.
     fn tick(&mut self, millis: u64, is_idle: bool) -> bool {
         let elapsed = Span::millis(millis.min(TICK_MILLIS_MAX));
         let has_moved = self.app.is_busy() && self.app.tick(elapsed);
         self.count_link_steps(self.app.steps_per_tick());
         let is_idle = is_idle && !self.app.is_busy();
-        self.grader.step(&mut self.app, &self.store, is_idle) || has_moved
+        self.grader.grade_next_seed(&mut self.app, &self.store, is_idle) || has_moved
     }
 
     /// Executes pending effects and builds the response, with a frame if one is needed and has changed.

@@ -11,7 +11,7 @@ use prova_dashboard::app::LoadedScenario;
 use prova_dashboard::page_model::Role;
 use prova_run::scenario::diagnostic::{Diagnostic, Severity};
 use prova_run::scenario::limits::FINDINGS_SHOWN;
-use prova_run::scenario::load::{is_manifest, manifests};
+use prova_run::scenario::load::{is_manifest, load_manifests};
 use prova_run::scenario::render_diagnostics::to_json;
 use prova_run::scenario::source::Sources;
 use prova_run::scenario::source_from_arguments::scenario_source;
@@ -27,7 +27,7 @@ use crate::progress::progress_file_for;
 use crate::protocol::{PageCommand, Upload, UploadPurpose};
 use crate::texts::WebMessage;
 
-/// A larger text with errors is not opened in the editor.
+/// The maximum size of an invalid file that is opened in the editor for correction.
 const REPAIR_BYTES_MAX: usize = 2 << 20;
 const MAX_ERROR_CHARS: usize = 4_000;
 
@@ -128,7 +128,7 @@ impl BrowserHost {
     }
 
     /// Reports diagnostics for unsaved text.
-    pub(crate) fn check(&mut self, name: &str, text: &str) {
+    pub(crate) fn validate_text(&mut self, name: &str, text: &str) {
         let everything = self.all_sources();
         let sources =
             |file: &str| if file == name { Ok(text.to_owned()) } else { everything.read(file) };
@@ -143,7 +143,7 @@ impl BrowserHost {
             );
             (loaded.diagnostics, loaded.files)
         } else if name == KUBECTL_EDIT_FILE {
-            let loaded = manifests(&[name], &sources);
+            let loaded = load_manifests(&[name], &sources);
             (loaded.diagnostics, loaded.files)
         } else {
             let loaded = load(&[name], &Overrides::default(), &sources);

@@ -60,7 +60,7 @@ pub(crate) fn version_of(fragment: &str) -> Option<String> {
     percent_decode(fragment.split('&').find_map(|pair| pair.strip_prefix("v="))?)
 }
 
-/// Reads a fragment. Unknown names are refused unless `is_lenient`.
+/// Parses a URL fragment. Unknown parameters are rejected unless `is_lenient` is set.
 pub(crate) fn parse(fragment: &str, is_lenient: bool) -> Result<LinkTarget, LinkError> {
     if fragment.len() > MAX_FRAGMENT_CHARS {
         return Err(LinkError::TooLong);
@@ -81,9 +81,9 @@ pub(crate) fn parse(fragment: &str, is_lenient: bool) -> Result<LinkTarget, Link
             "v" => moment.version = Some(word()?),
             "scenario" => moment.scenario = Some(word()?),
             "seed" => moment.seed = Some(number()?),
-            "text" if moment.text.is_none() => moment.text = Some(unpack(name, value)?),
+            "text" if moment.text.is_none() => moment.text = Some(decompress_value(name, value)?),
             "do" if moment.steps.is_empty() => {
-                let steps = serde_json::from_str::<Vec<String>>(&unpack(name, value)?);
+                let steps = serde_json::from_str::<Vec<String>>(&decompress_value(name, value)?);
                 moment.steps = Some(steps.map_err(|_| damaged())?)
                     .filter(|steps| !steps.is_empty())
                     .ok_or_else(damaged)?;
@@ -117,8 +117,8 @@ impl RunLink {
             ("v", self.version.clone()),
             ("scenario", self.scenario.clone()),
             ("seed", self.seed.map(|seed| seed.to_string())),
-            ("text", self.text.as_deref().map(pack)),
-            ("do", steps.as_deref().map(pack)),
+            ("text", self.text.as_deref().map(compress_value)),
+            ("do", steps.as_deref().map(compress_value)),
             ("at", self.at.clone()),
             ("step", self.step.map(|step| step.to_string())),
             ("view", self.view.clone()),
@@ -145,12 +145,12 @@ fn percent_decode(value: &str) -> Option<String> {
     String::from_utf8(bytes).ok().filter(is_word)
 }
 
-fn pack(text: &str) -> String {
+fn compress_value(text: &str) -> String {
     URL_SAFE_NO_PAD.encode(compress_to_vec_zlib(text.as_bytes(), 9))
 }
 
 /// Decompresses a value. The zlib checksum detects corruption.
-fn unpack(name: &str, value: &str) -> Result<String, LinkError> {
+fn decompress_value(name: &str, value: &str) -> Result<String, LinkError> {
     let damaged = || LinkError::Malformed(name.to_owned());
     let packed = URL_SAFE_NO_PAD.decode(value).map_err(|_| damaged())?;
     let bytes =

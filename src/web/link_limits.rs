@@ -19,11 +19,11 @@ const MACHINES_MAX: u64 = 200;
 /// The maximum virtual duration.
 const HOURS_MAX: u64 = 24;
 const OBJECTS_MAX: u64 = 2_000;
-/// Replicas of one workload.
+/// The maximum number of replicas per workload.
 const REPLICAS_MAX: u64 = 2_000;
-/// Entries of the scenario's `steps`.
+/// The maximum number of entries in the scenario's `steps`.
 const ACTIONS_MAX: u64 = 1_000;
-/// Requests per second of one client.
+/// The maximum number of requests per second for each client.
 const RATE_MAX: u64 = 5_000;
 
 /// Rejects `many`, because it is expanded during loading.

@@ -144,12 +144,12 @@ impl BrowserHost {
                 self.app.go_home();
                 self.app.sit(id)?;
             }
-            LinkTarget::RunLink(moment) => self.open_moment(*moment)?,
+            LinkTarget::RunLink(moment) => self.open_run_link(*moment)?,
         }
         Ok(())
     }
 
-    fn open_moment(&mut self, moment: RunLink) -> Result<(), String> {
+    fn open_run_link(&mut self, moment: RunLink) -> Result<(), String> {
         let lang = self.lang();
         self.app.open(load_linked_run(&moment, lang)?)?;
         self.app.hush();
@@ -255,7 +255,7 @@ impl BrowserHost {
     }
 
     /// Shows share links for the current state, omitting any that would fail to open.
-    pub(crate) fn share(&mut self) {
+    pub(crate) fn show_share_links(&mut self) {
         let lang = self.lang();
         self.app.set_playing(false);
         let moment = self.link_to_cursor().map_err(|error| error.text(lang).to_owned());
@@ -275,7 +275,7 @@ impl BrowserHost {
         });
     }
 
-    pub(crate) fn download(&mut self) {
+    pub(crate) fn download_session(&mut self) {
         let name = self.app.current_branch().map_or("", |branch| file_name(branch.name));
         let stem = name.split('.').find(|part| !part.is_empty()).unwrap_or("prova");
         let word = if self.lang() == Lang::Tr { "oturum" } else { "session" };

@@ -134,7 +134,7 @@ impl BrowserHost {
             {
                 (Some(kind), _) => self.import_progress(kind, &text),
                 (None, Some(stored)) => {
-                    lines.extend(self.import_work(&stored, &text));
+                    lines.extend(self.import_user_file(&stored, &text));
                     imported += 1;
                     continue;
                 }
@@ -174,7 +174,7 @@ impl BrowserHost {
     }
 
     /// Stores an imported file. On a conflict, uses another name and returns a notice.
-    fn import_work(&mut self, name: &str, text: &str) -> Option<String> {
+    fn import_user_file(&mut self, name: &str, text: &str) -> Option<String> {
         if self.store.user_text(name).is_none_or(|current| current == text) {
             self.store.put_single(name, text);
             self.grader.on_file_changed(name, &mut self.app, &self.store, false);

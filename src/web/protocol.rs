@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-/// The first request.
+/// The request that the page sends first, to initialize the dashboard.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
 #[serde(rename = "Start")]
@@ -44,7 +44,7 @@ pub(crate) enum UploadPurpose {
     Keep,
 }
 
-/// A key, a click or a button.
+/// A user input event: a key press, a mouse click or a button press.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[serde(rename = "Input")]
@@ -74,7 +74,7 @@ pub(crate) enum PageInput {
 #[serde(rename_all = "snake_case")]
 #[serde(rename = "Request")]
 pub(crate) enum PageRequest {
-    /// Columns and rows.
+    /// Resizes the screen to the given columns and rows.
     Size(u16, u16),
     Dark(bool),
     Input(PageInput),

@@ -68,7 +68,7 @@ impl BrowserStore {
 
     pub(crate) fn put(&mut self, name: &str, text: &str) {
         self.put_single(name, text);
-        let is_sibling = |other: &String| folder(other) == folder(name);
+        let is_sibling = |other: &String| parent_directory(other) == parent_directory(name);
         self.changed.extend(self.starter_files.iter().filter(|other| is_sibling(other)).cloned());
         self.starter_files.retain(|other| !is_sibling(other));
     }
@@ -105,7 +105,7 @@ impl BrowserStore {
     }
 }
 
-fn folder(name: &str) -> &str {
+fn parent_directory(name: &str) -> &str {
     name.rsplit_once('/').map_or("", |(folder, _)| folder)
 }
 

@@ -85,7 +85,7 @@ fn added_entries_affect_the_kubelet_and_caveats() {
 }
 
 #[test]
-fn a_recording_replays_without_the_folder() {
+fn recording_replays_after_the_catalog_directory_is_deleted() {
     let dir = create_dir("recording", "", NEEDS_TOKEN);
     assert_exit_code(1, "run a.ron --catalog entries --record r.jsonl", &dir);
     std::fs::remove_dir_all(dir.join("entries")).unwrap();
@@ -109,7 +109,7 @@ impl Sources for SourcesWithCatalog {
 }
 
 #[test]
-fn a_saved_session_keeps_the_entries() {
+fn saved_session_preserves_custom_catalog_entries() {
     let files = InMemorySources::new()
         .with("web.yaml", manifest())
         .with("b.ron", r#"(repositories: ["b"])"#);

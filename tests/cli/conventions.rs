@@ -144,7 +144,7 @@ fn an_inconclusive_expectation_is_skipped_with_its_reason() {
 }
 
 #[test]
-fn a_refused_manifest_is_a_failed_test_case() {
+fn rejected_manifest_is_reported_as_a_junit_failure() {
     let manifest = MANIFEST.replace("name: web}", "name: web, namespace: absent}");
     let output = run_in_english(
         "run a.yaml --until 30s --junit -",
@@ -168,7 +168,7 @@ fn invalid_input_is_an_error_in_the_junit_report() {
 }
 
 #[test]
-fn a_junit_report_replaces_only_a_junit_report() {
+fn junit_report_does_not_overwrite_other_file_types() {
     let dir = dir_with_file("junit-files", "a.ron", &scenario(PASSING));
     std::fs::write(dir.join("pom.xml"), "<project/>").unwrap();
     for (expected, options) in [
@@ -203,7 +203,7 @@ fn common_mistakes_suggest_the_intended_command() {
 }
 
 #[test]
-fn english_counts_have_real_plurals() {
+fn english_output_pluralizes_counts_correctly() {
     let dir = dir_with_file("plurals", "a.ron", &scenario(PASSING));
     let story = out(&run_in_english("run a.ron", &dir));
     assert_contains_all(&story, &["1 etcd member · 2 worker nodes"]);

@@ -23,11 +23,11 @@ fn prova(args: &[&str], dir: &PathBuf, input: &str) -> Output {
     child.wait_with_output().expect("it ends")
 }
 
-fn out(output: &Output) -> String {
+fn stdout_text(output: &Output) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
-fn err(output: &Output) -> String {
+fn stderr_text(output: &Output) -> String {
     String::from_utf8_lossy(&output.stderr).into_owned()
 }
 
@@ -38,8 +38,8 @@ fn frame_supports_four_formats_and_the_requested_size() {
         let mut args = vec!["frame", "node-failure", "--at", "çökme"];
         args.extend(more);
         let output = prova(&args, &dir, "");
-        assert_eq!(output.status.code(), Some(0), "{}", err(&output));
-        out(&output)
+        assert_eq!(output.status.code(), Some(0), "{}", stderr_text(&output));
+        stdout_text(&output)
     };
     let text = frame(&["--size", "100x30", "--view", "raft"]);
     assert_eq!(text.lines().count(), 30);
@@ -63,8 +63,8 @@ fn invalid_frame_arguments_get_a_hint() {
     ];
     for (args, code, hint) in cases {
         let output = prova(args, &dir, "");
-        assert_eq!(output.status.code(), Some(code), "{args:?}: {}", err(&output));
-        assert!(err(&output).contains(hint), "{args:?}: {}", err(&output));
+        assert_eq!(output.status.code(), Some(code), "{args:?}: {}", stderr_text(&output));
+        assert!(stderr_text(&output).contains(hint), "{args:?}: {}", stderr_text(&output));
     }
 }
 
@@ -73,8 +73,8 @@ fn plain_mode_shows_the_dashboard_as_text() {
     let dir = test_dir("plain");
     let output =
         prova(&["dashboard", "node-failure", "--plain"], &dir, ":git 110s\n3\nw\nesc\n2\nq\n");
-    assert_eq!(output.status.code(), Some(0), "{}", err(&output));
-    let text = out(&output);
+    assert_eq!(output.status.code(), Some(0), "{}", stderr_text(&output));
+    let text = stdout_text(&output);
     for expected in
         ["110,000 s / 540 s", "Son önemli olay", "Neden?", "Node; Sayı: 4", "Zaman çizgisinde"]
     {
@@ -97,8 +97,8 @@ fn custom_key_bindings_are_loaded_and_errors_reported() {
         std::fs::create_dir_all(dir.join(".prova")).expect("a folder");
         std::fs::write(dir.join(".prova/tuslar.ron"), file).expect("a file");
         let output = prova(&["dashboard", "node-failure", "--plain"], &dir, input);
-        assert_eq!(output.status.code(), Some(0), "{}", err(&output));
-        (out(&output), err(&output))
+        assert_eq!(output.status.code(), Some(0), "{}", stderr_text(&output));
+        (stdout_text(&output), stderr_text(&output))
     };
     let keys = r#"(version: 1, keys: {"git": ["ö"], "komutlar": ["^K"], "neden?": ["F"]})"#;
     let (text, stderr) = run_with_keys(keys, "ö\n110s\n:Raft\nF\n");
@@ -108,7 +108,7 @@ fn custom_key_bindings_are_loaded_and_errors_reported() {
     }
     assert!(text.contains("Raft") && text.contains(". Neden?"), "{text}");
     let output = prova(&["frame", "node-failure"], &dir, "");
-    assert!(out(&output).contains("ö git"), "{}", out(&output));
+    assert!(stdout_text(&output).contains("ö git"), "{}", stdout_text(&output));
     let (text, stderr) = run_with_keys("(version: 1, keys: {\n  \"needen\": [\"F\"],\n})", "w\n");
     for expected in ["hata[P0901]", ".prova/tuslar.ron:2:3", "^^^^^^^^", "`neden`"] {
         assert!(stderr.contains(expected), "{expected} in {stderr}");
@@ -116,7 +116,7 @@ fn custom_key_bindings_are_loaded_and_errors_reported() {
     assert!(text.contains("Öntanımlı tuşlar geçerli: .prova/tuslar.ron:2:3:"), "{text}");
     assert!(text.contains("w neden?") && text.contains(". Neden?"), "{text}");
     let page = prova(&["explain", "P0903"], &dir, "");
-    assert!(out(&page).contains("tek bir iş"), "{}", out(&page));
+    assert!(stdout_text(&page).contains("tek bir iş"), "{}", stdout_text(&page));
 }
 
 #[test]
@@ -124,7 +124,7 @@ fn typo_in_an_action_is_reported_with_its_location() {
     let dir = test_dir("slip");
     let input = ":do crash(nod(\"n2\"))\n";
     let output = prova(&["dashboard", "node-failure", "--plain", "--lang", "en"], &dir, input);
-    let text = out(&output);
+    let text = stdout_text(&output);
     assert!(text.contains("1:7: `crash.target` has no choice called `nod` (P0212)"), "{text}");
 }
 
@@ -132,24 +132,24 @@ fn typo_in_an_action_is_reported_with_its_location() {
 fn plain_mode_selects_a_row_by_number() {
     let dir = test_dir("choose");
     let first = prova(&["dashboard", "node-failure", "--plain"], &dir, ":git 110s\n2\n");
-    let text = out(&first);
+    let text = stdout_text(&first);
     let row = text.lines().rev().find(|line| line.contains("Pod; Sayı")).expect("the row of pods");
     let number = row.split('.').next().expect("a number");
     let input = format!(":git 110s\n2\nseç {number}\nenter\nseç 1\n");
     let output = prova(&["dashboard", "node-failure", "--plain"], &dir, &input);
-    assert!(out(&output).contains("backend-"), "{}", out(&output));
-    assert!(err(&output).contains("1."), "{}", err(&output));
+    assert!(stdout_text(&output).contains("backend-"), "{}", stdout_text(&output));
+    assert!(stderr_text(&output).contains("1."), "{}", stderr_text(&output));
 }
 
 #[test]
 fn new_scenario_is_valid_and_never_overwritten() {
     let dir = test_dir("new");
     let first = prova(&["new", "benim.ron"], &dir, "");
-    assert_eq!(first.status.code(), Some(0), "{}", err(&first));
+    assert_eq!(first.status.code(), Some(0), "{}", stderr_text(&first));
     let checked = prova(&["check", "benim.ron"], &dir, "");
-    assert_eq!(checked.status.code(), Some(0), "{}", err(&checked));
+    assert_eq!(checked.status.code(), Some(0), "{}", stderr_text(&checked));
     let second_run = prova(&["new", "benim.ron"], &dir, "");
-    assert_eq!(second_run.status.code(), Some(6), "{}", err(&second_run));
+    assert_eq!(second_run.status.code(), Some(6), "{}", stderr_text(&second_run));
 }
 
 #[test]
@@ -158,11 +158,11 @@ fn plain_mode_actions_are_saved_as_a_runnable_scenario() {
     let input =
         ":git 30s\n:eylem crash(target: node(\"n1\"), for: \"20s\")\n:kaydet benim.ron\nq\n";
     let output = prova(&["dashboard", "node-failure", "--plain"], &dir, input);
-    assert_eq!(output.status.code(), Some(0), "{}", err(&output));
+    assert_eq!(output.status.code(), Some(0), "{}", stderr_text(&output));
     let saved = std::fs::read_to_string(dir.join("benim.ron")).expect("the scenario");
     assert!(saved.contains("crash(target: node(\"n1\"), for: \"20s\")"), "{saved}");
     let ran = prova(&["run", "benim.ron", "-q"], &dir, "");
-    assert!(matches!(ran.status.code(), Some(0 | 1)), "{}", err(&ran));
+    assert!(matches!(ran.status.code(), Some(0 | 1)), "{}", stderr_text(&ran));
 }
 
 #[test]
@@ -174,13 +174,13 @@ fn a_session_of_manifests_alone_is_saved_as_a_scenario() {
     let input = ":git 30s\n:eylem crash(node(\"n1\"))\n:kaydet kendi/benim.ron\nq\n";
     let args = ["dashboard", "k8s/web.yaml", "--nodes", "2", "--seed", "9", "--plain"];
     let output = prova(&args, &dir, input);
-    assert_eq!(output.status.code(), Some(0), "{}", err(&output));
+    assert_eq!(output.status.code(), Some(0), "{}", stderr_text(&output));
     let saved = std::fs::read_to_string(dir.join("kendi/benim.ron")).expect("the scenario");
     for expected in ["crash(node(\"n1\"))", "\"../k8s/web.yaml\"", "count: 2", "seed: 9"] {
         assert!(saved.contains(expected), "{expected}: {saved}");
     }
     let checked = prova(&["check", "kendi/benim.ron"], &dir, "");
-    assert_eq!(checked.status.code(), Some(0), "{}", err(&checked));
+    assert_eq!(checked.status.code(), Some(0), "{}", stderr_text(&checked));
 }
 
 #[test]
@@ -189,13 +189,13 @@ fn manifests_open_without_a_scenario() {
     let yaml = "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: c, image: \"nginx:1\"}]}\n";
     std::fs::write(dir.join("web.yaml"), yaml).expect("a file");
     let output = prova(&["frame", "web.yaml", "--nodes", "2", "--at", "30s"], &dir, "");
-    assert_eq!(output.status.code(), Some(0), "{}", err(&output));
-    assert!(out(&output).contains("● web"), "{}", out(&output));
+    assert_eq!(output.status.code(), Some(0), "{}", stderr_text(&output));
+    assert!(stdout_text(&output).contains("● web"), "{}", stdout_text(&output));
     let broken = yaml.replace("kind: Pod", "kind: Pood");
     std::fs::write(dir.join("web.yaml"), broken).expect("a file");
     let output = prova(&["frame", "web.yaml"], &dir, "");
-    assert_eq!(output.status.code(), Some(3), "{}", err(&output));
-    assert!(err(&output).contains("web.yaml:2"), "{}", err(&output));
+    assert_eq!(output.status.code(), Some(3), "{}", stderr_text(&output));
+    assert!(stderr_text(&output).contains("web.yaml:2"), "{}", stderr_text(&output));
 }
 
 #[test]
@@ -203,8 +203,8 @@ fn plain_mode_saves_exercise_answers_and_progress() {
     let dir = test_dir("exercise");
     let input = "l\n14-a\nenter\n48.7\nenter\n350\nenter\n\u{131}rmak\n1m2.5s\nh\nesc\nq\n";
     let output = prova(&["dashboard", "--plain"], &dir, input);
-    let text = out(&output);
-    assert_eq!(output.status.code(), Some(0), "{}", err(&output));
+    let text = stdout_text(&output);
+    assert_eq!(output.status.code(), Some(0), "{}", stderr_text(&output));
     assert!(text.contains("Önce tahmin edin"), "{text}");
     assert!(text.contains("bir sayı ya da süre ister"), "{text}");
     // A wrong guess is reported as too high or too low, without the answer.
@@ -218,7 +218,7 @@ fn plain_mode_saves_exercise_answers_and_progress() {
     assert!(progress.contains("attempts: 1") && progress.contains("hint: 1"), "{progress}");
     // Progress saved by another process survives the next save.
     let skipped = prova(&["learn", "02-a", "--skip"], &dir, "");
-    assert_eq!(skipped.status.code(), Some(0), "{}", err(&skipped));
+    assert_eq!(skipped.status.code(), Some(0), "{}", stderr_text(&skipped));
     prova(&["dashboard", "--plain"], &dir, "l\n14-a\nh\nesc\nq\n");
     let progress = std::fs::read_to_string(dir.join(".prova/ilerleme.ron")).expect("the progress");
     assert!(progress.contains("skipped") && progress.contains("hint: 2"), "{progress}");

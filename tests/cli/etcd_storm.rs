@@ -11,7 +11,7 @@ fn run_prova(args: &[&str], dir: &PathBuf) -> (i32, String) {
     (code(&output), format!("{}{}", out(&output), err(&output)))
 }
 
-fn storm(line: &str, dir: &PathBuf) -> (i32, Value) {
+fn run_storm_json(line: &str, dir: &PathBuf) -> (i32, Value) {
     let output = prova(&line.split(' ').chain(["--json"]).collect::<Vec<_>>(), dir);
     let report = serde_json::from_str(&out(&output));
     (code(&output), report.unwrap_or_else(|error| panic!("{error}: {}", err(&output))))
@@ -19,7 +19,7 @@ fn storm(line: &str, dir: &PathBuf) -> (i32, Value) {
 
 #[test]
 fn seeded_etcd_storms_are_clean_and_reach_rare_situations() {
-    let (exit, report) = storm("storm etcd --runs 15", &folder("etcd-storm-clean"));
+    let (exit, report) = run_storm_json("storm etcd --runs 15", &folder("etcd-storm-clean"));
     assert_eq!((exit, &report["runs"]), (0, &15.into()), "{report}");
     let situations = report["situations"].as_array().unwrap();
     let reached = situations.iter().filter(|situation| situation["runs"] != 0).count();
@@ -32,7 +32,8 @@ fn seeded_etcd_storms_are_clean_and_reach_rare_situations() {
 #[test]
 fn a_storm_finds_a_bug_and_writes_a_scenario_that_fails_only_with_it() {
     let dir = folder("etcd-storm-bug");
-    let (exit, report) = storm("storm etcd --bug commit-beyond-match --time 15s --runs 30", &dir);
+    let (exit, report) =
+        run_storm_json("storm etcd --bug commit-beyond-match --time 15s --runs 30", &dir);
     let found = &report["violation"];
     assert_eq!((exit, found["property"].as_str()), (1, Some("state-machine-safety")), "{report}");
     assert!(found["faults"].as_u64() < found["drawn_faults"].as_u64(), "{report}");
@@ -44,7 +45,8 @@ fn a_storm_finds_a_bug_and_writes_a_scenario_that_fails_only_with_it() {
 
 #[test]
 fn history_fork_from_a_stale_disk_is_counted_but_not_a_violation() {
-    let (exit, report) = storm("storm etcd --seed 5241 --runs 1", &folder("etcd-storm-split"));
+    let (exit, report) =
+        run_storm_json("storm etcd --seed 5241 --runs 1", &folder("etcd-storm-split"));
     assert_eq!((exit, &report["excused_runs"]), (0, &1.into()), "{report}");
 }
 
@@ -65,7 +67,7 @@ fn storm_without_a_kind_lists_the_kinds() {
 }
 
 #[test]
-fn a_storm_refuses_a_bug_that_would_have_no_effect() {
+fn storm_rejects_an_injected_bug_that_has_no_effect() {
     let dir = folder("etcd-storm-idle-bug");
     for (bugs, hint) in [
         ("ack-before-fsync --bug no-log-check", "only one bug"),
@@ -124,14 +126,14 @@ fn etcd_only_verdict_reports_a_missing_leader_and_failed_commands() {
 }
 
 #[test]
-fn a_sweep_gives_short_times_in_milliseconds() {
+fn sweep_prints_short_durations_in_milliseconds() {
     let line = "sweep raft/randomized-timeouts --seeds 1..5 --measure leaderless-time --lang en";
     let (_, text) = run_prova(&line.split(' ').collect::<Vec<_>>(), &folder("sweep-milliseconds"));
     assert!(text.contains("leaderless-time [ms]"), "{text}");
 }
 
 #[test]
-fn every_bug_has_a_scenario_that_breaks_its_property_and_holds_without_the_bug() {
+fn each_bug_scenario_fails_only_when_its_bug_is_injected() {
     let dir = folder("bug-scenarios");
     let bugs = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios/bugs");
     let files: Vec<PathBuf> = bugs.read_dir().unwrap().map(|entry| entry.unwrap().path()).collect();

@@ -14,13 +14,13 @@ fn read(file: &Path) -> String {
     std::fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()))
 }
 
-fn manifest(folder: &Path) -> Table {
+fn read_manifest(folder: &Path) -> Table {
     read(&folder.join("Cargo.toml")).parse().unwrap()
 }
 
 /// The folder and the `[package]` table of every package that can be published.
 fn publishable_packages() -> Vec<(PathBuf, Value)> {
-    let workspace = &manifest(&root())["workspace"];
+    let workspace = &read_manifest(&root())["workspace"];
     let members = workspace["members"].as_array().unwrap().iter();
     // A path dependency is a member even where it is not listed.
     let dependencies = workspace["dependencies"].as_table().unwrap().values();
@@ -32,7 +32,8 @@ fn publishable_packages() -> Vec<(PathBuf, Value)> {
     folders.push(root());
     folders.sort();
     folders.dedup();
-    let all = folders.into_iter().map(|path| (path.clone(), manifest(&path)["package"].clone()));
+    let all =
+        folders.into_iter().map(|path| (path.clone(), read_manifest(&path)["package"].clone()));
     let found: Vec<_> =
         all.filter(|(_, package)| package.get("publish") != Some(&false.into())).collect();
     assert!(found.len() > 1, "the workspace has lost its members");
@@ -51,7 +52,7 @@ fn rust_files(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Resolves a Cargo profile with its inherited settings and package overrides.
-fn profile(profiles: &Value, name: &str) -> Table {
+fn resolve_profile(profiles: &Value, name: &str) -> Table {
     fn merge(base: &mut Table, overrides: &Table) {
         for (key, value) in overrides {
             match (base.get_mut(key), value) {
@@ -62,7 +63,7 @@ fn profile(profiles: &Value, name: &str) -> Table {
     }
     let overrides = profiles[name].as_table().unwrap();
     let parent = overrides.get("inherits").and_then(Value::as_str);
-    let mut all = parent.map_or_else(Table::new, |parent| profile(profiles, parent));
+    let mut all = parent.map_or_else(Table::new, |parent| resolve_profile(profiles, parent));
     merge(&mut all, overrides);
     all
 }
@@ -126,7 +127,7 @@ fn a_package_embeds_only_its_own_files() {
 /// other, and `"*"` would leave them unoptimised.
 #[test]
 fn release_profile_sets_opt_level_for_every_package() {
-    let release = profile(&manifest(&root())["profile"], "release");
+    let release = resolve_profile(&read_manifest(&root())["profile"], "release");
     for (_, package) in publishable_packages() {
         let name = package["name"].as_str().unwrap();
         let level = release["package"].get(name).and_then(|table| table.get("opt-level"));
@@ -141,7 +142,7 @@ fn archives_and_benchmarks_fully_optimize_every_package() {
         .parse()
         .unwrap();
     for name in ["dist", "bench"] {
-        let profile = profile(&manifest(&root())["profile"], name);
+        let profile = resolve_profile(&read_manifest(&root())["profile"], name);
         for (key, value) in &expected {
             assert_eq!(profile.get(key), Some(value), "`{key}` of {name}");
             for (package, overrides) in profile["package"].as_table().unwrap() {

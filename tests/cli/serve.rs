@@ -32,7 +32,7 @@ fn empty_dir(name: &str) -> PathBuf {
     folder(name)
 }
 
-fn mode(path: &Path) -> u32 {
+fn file_mode(path: &Path) -> u32 {
     std::fs::metadata(path).unwrap().permissions().mode() & 0o777
 }
 
@@ -69,7 +69,7 @@ impl ServerProcess {
         self.send(&Request::new("GET", target))
     }
 
-    fn create(&self, name: &str, text: &str) {
+    fn create_config_map(&self, name: &str, text: &str) {
         let map = json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}, "data": {"a": text}});
         let (status, body) = self.send(&Request::new("POST", CONFIG_MAPS).with_body(JSON, &map));
         assert_eq!(status, 201, "{body}");
@@ -77,12 +77,12 @@ impl ServerProcess {
 
     fn watch(&self) -> impl BufRead + use<> {
         let request = Request::new("GET", format!("{CONFIG_MAPS}?watch=true"));
-        let (head, body) = self.client.open(&request).unwrap();
+        let (head, body) = self.client.send_streaming(&request).unwrap();
         assert_eq!(head.status, 200);
         body
     }
 
-    fn clock(&self, args: &[&str]) -> Value {
+    fn run_clock_command(&self, args: &[&str]) -> Value {
         let named = ["clock", "--json", "--kubeconfig", self.kubeconfig.to_str().unwrap()];
         let output = prova(&[&named, args].concat(), &self.dir);
         assert_eq!(code(&output), 0, "{args:?}: {}", err(&output));
@@ -118,9 +118,9 @@ fn replayed_digest(file: &str, dir: &PathBuf) -> String {
 }
 
 #[test]
-fn startup_line_means_ready_cluster_and_private_kubeconfig() {
+fn server_starts_with_a_ready_cluster_and_an_owner_only_kubeconfig() {
     let server = ServerProcess::start(empty_dir("serve-ready"), &["--paused", "--nodes", "2"]);
-    assert_eq!(mode(&server.kubeconfig), 0o600);
+    assert_eq!(file_mode(&server.kubeconfig), 0o600);
     assert_eq!(server.get("/api/v1/nodes").1["items"].as_array().unwrap().len(), 3);
     assert_eq!(server.get("/api/v1/namespaces/default/serviceaccounts/default").0, 200);
     let dir = server.dir.clone();
@@ -143,7 +143,7 @@ fn credentials_are_required_and_the_clock_is_admin_only() {
         assert_eq!(server.get("/api/v1/secrets").0, secrets, "{token}");
         assert_eq!(server.send(&Request::new("POST", "/prova/v1/clock/play")).0, clock, "{token}");
     }
-    assert_eq!(server.clock(&[])["paused"], true);
+    assert_eq!(server.run_clock_command(&[])["paused"], true);
 }
 
 #[test]
@@ -180,34 +180,38 @@ fn kubeconfig_is_overwritten_only_after_its_server_exits() {
 }
 
 #[test]
-fn pause_freezes_state_and_rewind_ends_watches_with_410() {
+fn pausing_freezes_the_cluster_and_rewinding_ends_watches_with_410() {
     let server = ServerProcess::start(empty_dir("serve-back"), &["--speed", "10"]);
-    let paused = server.clock(&["pause"]);
+    let paused = server.run_clock_command(&["pause"]);
     let leases = "/apis/coordination.k8s.io/v1/leases";
     assert_eq!(server.get(leases), server.get(leases));
-    assert_eq!(server.clock(&["status"]), paused, "reads change neither the time nor the digest");
-    let now = server.clock(&["forward", "30s"])["now_ns"].as_u64().unwrap();
+    assert_eq!(
+        server.run_clock_command(&["status"]),
+        paused,
+        "reads change neither the time nor the digest"
+    );
+    let now = server.run_clock_command(&["forward", "30s"])["now_ns"].as_u64().unwrap();
     assert_eq!(now, paused["now_ns"].as_u64().unwrap() + 30 * SECOND);
     let mut watch = server.watch();
-    server.create("late", "1");
+    server.create_config_map("late", "1");
     find_event(&mut watch, |event| event["object"]["metadata"]["name"] == "late");
-    server.clock(&["back", "20s"]);
+    server.run_clock_command(&["back", "20s"]);
     assert_eq!(find_event(&mut watch, |event| event["type"] == "ERROR")["object"]["code"], 410);
     assert_eq!(server.get(&format!("{CONFIG_MAPS}/late")).0, 404);
-    server.clock(&["forward", "21s"]);
+    server.run_clock_command(&["forward", "21s"]);
     assert_eq!(server.get(&format!("{CONFIG_MAPS}/late")).0, 200);
 }
 
 #[test]
-fn crashed_api_server_refuses_connections_but_the_clock_responds() {
+fn clock_commands_still_work_while_the_api_server_is_down() {
     let server = ServerProcess::start(empty_dir("serve-dead"), &["--paused"]);
-    server.clock(&["goto", "20s"]);
-    server.clock(&["do", "crash(apiserver(1))"]);
+    server.run_clock_command(&["goto", "20s"]);
+    server.run_clock_command(&["do", "crash(apiserver(1))"]);
     let refused = server.client.connect().unwrap_err();
     assert_eq!(refused.kind(), std::io::ErrorKind::ConnectionRefused);
     let second = prova(&["serve", "--lang", "en"], &server.dir);
     assert!(err(&second).contains("still running"), "{}", err(&second));
-    server.clock(&["back", "5s"]);
+    server.run_clock_command(&["back", "5s"]);
     assert_eq!(server.get("/api/v1/nodes").0, 200);
     for (args, part) in [(["do", "crash(node(\"n9\"))"], "n9"), (["back", "soon"], "soon")] {
         let output = prova(
@@ -225,7 +229,7 @@ fn stalled_watcher_does_not_block_writers_or_other_watchers() {
     let (text, count) = ("x".repeat(900_000), 24);
     for number in 0..count {
         let name = format!("large-{number}");
-        server.create(&name, &text);
+        server.create_config_map(&name, &text);
         find_event(&mut reading, |event| event["object"]["metadata"]["name"] == name);
     }
     let mut received = Vec::new();
@@ -235,18 +239,18 @@ fn stalled_watcher_does_not_block_writers_or_other_watchers() {
 }
 
 #[test]
-fn session_and_abandoned_branch_replay_to_their_digests() {
+fn saved_session_and_abandoned_branch_replay_with_the_same_digests() {
     let dir = empty_dir("serve-saved");
     std::fs::write(dir.join("a.ron"), scenario(PASSING)).unwrap();
     let server = ServerProcess::start(dir.clone(), &["a.ron", "--paused", "--seed", "7"]);
-    server.clock(&["goto", "50s"]);
-    server.create("left", "ş \"#\n");
-    server.clock(&["goto", "40s"]);
-    server.create("kept", "1");
-    server.clock(&["do", "crash(node(\"n2\"))"]);
-    let live = server.clock(&["goto", "2m"]);
+    server.run_clock_command(&["goto", "50s"]);
+    server.create_config_map("left", "ş \"#\n");
+    server.run_clock_command(&["goto", "40s"]);
+    server.create_config_map("kept", "1");
+    server.run_clock_command(&["do", "crash(node(\"n2\"))"]);
+    let live = server.run_clock_command(&["goto", "2m"]);
     assert_eq!(live["branches"], 1);
-    let saved = server.clock(&["save", "mine.ron"])["files"].clone();
+    let saved = server.run_clock_command(&["save", "mine.ron"])["files"].clone();
     assert_eq!(saved[0]["digest"], live["digest"]);
     assert_eq!(saved[0]["digest"], replayed_digest("mine.ron", &dir));
     assert_eq!(saved[1]["digest"], replayed_digest("mine-branch-1.ron", &dir));
@@ -256,7 +260,7 @@ fn session_and_abandoned_branch_replay_to_their_digests() {
         let line =
             format!("(digest {}); to replay it: prova run {file}", replayed_digest(file, &dir));
         assert!(stderr.contains(&line), "{line}\n{stderr}");
-        assert_eq!(mode(&dir.join(file)), 0o600);
+        assert_eq!(file_mode(&dir.join(file)), 0o600);
     }
 }
 
@@ -267,7 +271,7 @@ fn session_file_with_request_bodies_is_owner_only() {
     let dashboard = |lines: &str| {
         let line = r#"umask 022; printf '%s\n' "$1" | "$0" dashboard a.ron --at 9s --plain"#;
         let args = ["-c", line, env!("CARGO_BIN_EXE_prova"), lines];
-        let mut shell = crate::program::isolated("sh");
+        let mut shell = crate::program::isolated_command("sh");
         let output = shell.args(args).current_dir(&dir).output().unwrap();
         assert_eq!(code(&output), 0, "{}", err(&output));
     };
@@ -275,7 +279,7 @@ fn session_file_with_request_bodies_is_owner_only() {
     let holds_the_secret_privately = |file: &str| {
         let text = std::fs::read_to_string(dir.join(file)).unwrap();
         assert!(text.contains("Yg=="), "{file}: {text}");
-        assert_eq!(mode(&dir.join(file)), 0o600, "{file}");
+        assert_eq!(file_mode(&dir.join(file)), 0o600, "{file}");
     };
     holds_the_secret_privately(".prova/oturum.ron");
     holds_the_secret_privately("named.ron");
@@ -286,10 +290,10 @@ fn session_file_with_request_bodies_is_owner_only() {
 }
 
 #[test]
-fn a_session_at_full_speed_replays_to_its_digest() {
+fn session_saved_at_max_speed_replays_with_the_same_digest() {
     let dir = empty_dir("serve-max");
     let server = ServerProcess::start(dir.clone(), &["--speed", "max", "--save", "fast.ron"]);
-    server.create("a", "1");
+    server.create_config_map("a", "1");
     let stderr = server.stop();
     assert!(stderr.contains(&replayed_digest("fast.ron", &dir)), "{stderr}");
 }

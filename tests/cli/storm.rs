@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use crate::{code, dir_with_file, err, folder, out, prova};
 
-fn json(line: &str, dir: &std::path::PathBuf) -> (i32, Value) {
+fn run_with_json_output(line: &str, dir: &std::path::PathBuf) -> (i32, Value) {
     let output = prova(&line.split(' ').chain(["--json"]).collect::<Vec<_>>(), dir);
     let printed = format!("{}{}", out(&output), err(&output));
     (code(&output), serde_json::from_str(&out(&output)).expect(&printed))
@@ -30,7 +30,7 @@ fn storm_results_are_independent_of_threads_and_shards() {
     assert_eq!(code(&prova(&["storm", "--merge", "parts"], &dir)), 6, "a shard is missing");
     run("--threads 1 --shard 2/2 --out parts");
     assert_eq!(out(&prova(&["storm", "--merge", "parts"], &dir)), unsharded);
-    let (_, report) = json("storm --merge parts", &dir);
+    let (_, report) = run_with_json_output("storm --merge parts", &dir);
     assert_eq!((&report["runs"], &report["violation"]), (&3.into(), &Value::Null));
     let situations = report["situations"].as_array().unwrap();
     assert!(
@@ -40,9 +40,10 @@ fn storm_results_are_independent_of_threads_and_shards() {
 }
 
 #[test]
-fn a_bug_is_found_shrunk_and_written_as_a_scenario_that_breaks_the_same_property() {
+fn storm_finds_an_injected_bug_and_writes_a_minimal_reproducer() {
     let dir = empty_dir("storm-bug");
-    let (exit, report) = json("storm cluster --bug no-leader-election --out found", &dir);
+    let (exit, report) =
+        run_with_json_output("storm cluster --bug no-leader-election --out found", &dir);
     let found = &report["violation"];
     assert_eq!((exit, found["property"].as_str()), (1, Some("no-surplus-pods")), "{report}");
     assert_eq!(found["seed"], report["runs"], "it stops at the first violation");
@@ -59,11 +60,12 @@ fn a_bug_is_found_shrunk_and_written_as_a_scenario_that_breaks_the_same_property
 }
 
 #[test]
-fn seeds_with_rare_races_are_clean() {
-    // A client's watch during a failover of etcd; a torn vote; a grant and deletions in one event.
+fn seeds_that_trigger_rare_races_report_no_violations() {
+    // These seeds cover a client watch during an etcd failover, a torn write of a vote, and a grant and
+    // deletions in one event.
     for seed in [11_855, 11_283, 21_323] {
         let line = format!("storm cluster --seed {seed} --runs 1");
-        let (exit, report) = json(&line, &empty_dir("storm-found-before"));
+        let (exit, report) = run_with_json_output(&line, &empty_dir("storm-found-before"));
         assert_eq!(exit, 0, "{report}");
     }
 }
@@ -152,7 +154,7 @@ fn requests_above_allocatable_are_detected_as_overcommit() {
 }
 
 #[test]
-fn an_ordinal_may_run_twice_only_after_a_forced_deletion() {
+fn duplicate_statefulset_pod_is_allowed_only_after_force_deletion() {
     let cut = r#"partition([host_of("statefulset/db")], [control_plane(1)])"#;
     let check_after = |grace: &str, delete: &str| {
         // The cordons send the new pod to the node that the old one is not on.
@@ -171,7 +173,7 @@ fn an_ordinal_may_run_twice_only_after_a_forced_deletion() {
 }
 
 #[test]
-fn eviction_allowed_by_a_wrong_status_violates_the_pdb() {
+fn pdb_violation_is_detected_when_a_wrong_status_allows_an_eviction() {
     let budget = "/apis/policy/v1/namespaces/default/poddisruptionbudgets/web";
     let false_status = patch_status(budget, r#"{"disruptionsAllowed": 1}"#);
     let harmless = [r#"scale("deployment/web", 3)"#, r#"drain("n1")"#];

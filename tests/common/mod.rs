@@ -36,7 +36,7 @@ pub(crate) fn scenario_names() -> Vec<String> {
 }
 
 /// Loads a built-in scenario. Panics if it has errors.
-pub(crate) fn plan(name: &str) -> Arc<Plan> {
+pub(crate) fn load_builtin_plan(name: &str) -> Arc<Plan> {
     let file = format!("scenarios/{name}.ron");
     let loaded = load(&[&file], &Overrides::default(), &RepositoryFiles);
     let found: Vec<String> =

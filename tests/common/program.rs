@@ -6,11 +6,11 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 /// A `prova` command with an empty data directory.
 pub(crate) fn command() -> Command {
-    isolated(env!("CARGO_BIN_EXE_prova"))
+    isolated_command(env!("CARGO_BIN_EXE_prova"))
 }
 
 /// A command with an empty data directory, for programs that start `prova`.
-pub(crate) fn isolated(program: &str) -> Command {
+pub(crate) fn isolated_command(program: &str) -> Command {
     let mut command = Command::new(program);
     command.env("XDG_DATA_HOME", empty_folder());
     command

@@ -17,7 +17,7 @@ const ALIASES: &str = include_str!("0.1.0/aliases.txt");
 type Aliases = BTreeMap<&'static str, &'static str>;
 
 /// Flattens JSON lines into (path, value) pairs.
-fn fields(text: &str) -> Vec<(String, Value)> {
+fn flatten_json_fields(text: &str) -> Vec<(String, Value)> {
     fn add(path: String, value: &Value, found: &mut Vec<(String, Value)>) {
         for (key, inner) in value.as_object().into_iter().flatten() {
             add(format!("{path}.{key}"), inner, found);
@@ -49,7 +49,7 @@ fn has_type(value: &Value, name: &str) -> bool {
 }
 
 fn missing_fields(text: &str, expected: &[&str]) -> Vec<String> {
-    let found = fields(text);
+    let found = flatten_json_fields(text);
     let is_there = |field: &str| {
         let (path, rest) = field.split_at(field.find([':', '=']).unwrap());
         let mut values = found.iter().filter(|(key, _)| key == path).map(|(_, value)| value);
@@ -63,7 +63,7 @@ fn missing_fields(text: &str, expected: &[&str]) -> Vec<String> {
 }
 
 /// Executes one group of lines and returns the differences from 0.1.0.
-fn differences(group: &str, folder: &TestDir, aliases: &Aliases) -> Vec<String> {
+fn compare_with_release(group: &str, folder: &TestDir, aliases: &Aliases) -> Vec<String> {
     let (mut command, mut output, mut all) = (String::new(), CommandOutput::default(), Vec::new());
     for line in group.lines().filter(|line| !line.starts_with('#')) {
         let mismatches = match split_args(line).as_slice() {
@@ -79,7 +79,7 @@ fn differences(group: &str, folder: &TestDir, aliases: &Aliases) -> Vec<String> 
             ["says", text @ ..] if output.contains(&text.join(" ")) => Vec::new(),
             ["says", text @ ..] => vec![format!("does not say {}", text.join(" "))],
             ["json", expected @ ..] => missing_fields(&output.stdout, expected),
-            ["file", name, expected @ ..] => missing_fields(&folder.text(name), expected),
+            ["file", name, expected @ ..] => missing_fields(&folder.read_file(name), expected),
             ["replace", name, old, new] => {
                 folder.replace(name, old, new);
                 Vec::new()
@@ -99,7 +99,11 @@ fn assert_matches_release(name: &str, aliases: &Aliases) {
     let text = COMMANDS.replace("\r\n", "\n");
     let groups: Vec<(usize, &str)> = text.split("\n\n").enumerate().collect();
     let mismatches = side_by_side::parallel_map(&groups, |(number, group)| {
-        differences(group, &TestDir::with_release_files(&format!("{name}-{number}")), aliases)
+        compare_with_release(
+            group,
+            &TestDir::with_release_files(&format!("{name}-{number}")),
+            aliases,
+        )
     });
     assert!(mismatches.iter().all(Vec::is_empty), "\n{}", mismatches.concat().join("\n"));
 }

@@ -17,23 +17,23 @@ const RULES: &str = "course/scenarios/exercises/21-a-ikinci-kasa/exercise.ron";
 const TASK: &str = "course/scenarios/exercises/21-a-ikinci-kasa/text.md";
 const LEARNER_FILE: &str = "alistirmalar/21-a-ikinci-kasa/scenario.ron";
 
-fn learn(folder: &TestDir, flags: &str) -> CommandOutput {
+fn run_learn(folder: &TestDir, flags: &str) -> CommandOutput {
     folder.run(&format!("learn 21-a --course course {flags}"))
 }
 
-fn graded(output: &CommandOutput) -> Value {
+fn first_exercise_grade(output: &CommandOutput) -> Value {
     output.json()["exercises"][0].clone()
 }
 
-fn progress(folder: &TestDir) -> Progress {
-    progress::parse(PROGRESS, &folder.text(PROGRESS)).value.unwrap()
+fn read_progress(folder: &TestDir) -> Progress {
+    progress::parse(PROGRESS, &folder.read_file(PROGRESS)).value.unwrap()
 }
 
 /// A directory in which the current version has set up the teacher's exercise.
 fn started_exercise(name: &str) -> TestDir {
     let folder = TestDir::with_release_files(name);
     folder.write(KEYS, "()");
-    assert_eq!(learn(&folder, "--reset").code, 0);
+    assert_eq!(run_learn(&folder, "--reset").code, 0);
     folder
 }
 
@@ -46,28 +46,28 @@ fn changed_exercise_is_reported_and_work_is_preserved() {
     let folder = started_exercise("changed");
     folder.replace(LEARNER_FILE, "replicas: 1", "replicas: 2");
     move_the_fault(&folder, START);
-    let before = (folder.text(LEARNER_FILE), progress(&folder));
+    let before = (folder.read_file(LEARNER_FILE), read_progress(&folder));
     for flags in ["--once", "--line"] {
-        let output = learn(&folder, flags);
+        let output = run_learn(&folder, flags);
         assert!(
             output.contains(CHANGED) && output.contains(&format!("learn {ID} --reset")),
             "{output:?}"
         );
         assert!(output.code == 1 && !output.contains(FORBIDDEN_EDIT), "{output:?}");
     }
-    let output = learn(&folder, "--once --json");
-    let grade = graded(&output);
+    let output = run_learn(&folder, "--once --json");
+    let grade = first_exercise_grade(&output);
     assert_eq!((&grade["result"], &grade["changed"]), (&json!("failed"), &json!(true)));
     assert!(
         output.contains(CHANGED) && output.contains("--reset") && !output.contains(FORBIDDEN_EDIT),
         "{output:?}"
     );
-    assert_eq!((folder.text(LEARNER_FILE), progress(&folder)), before);
+    assert_eq!((folder.read_file(LEARNER_FILE), read_progress(&folder)), before);
 
-    assert!(learn(&folder, "--reset").contains("scenario.ron.eski-2"));
-    assert_eq!(folder.text(&format!("{LEARNER_FILE}.eski-2")), before.0);
+    assert!(run_learn(&folder, "--reset").contains("scenario.ron.eski-2"));
+    assert_eq!(folder.read_file(&format!("{LEARNER_FILE}.eski-2")), before.0);
     folder.replace(LEARNER_FILE, "replicas: 1", "replicas: 2");
-    let output = learn(&folder, "--once");
+    let output = run_learn(&folder, "--once");
     assert!(output.code == 0 && !output.contains("has changed"), "{output:?}");
 }
 
@@ -80,75 +80,75 @@ fn dashboard_reports_a_changed_exercise_until_reset() {
     assert!(output.contains(CHANGED) && output.contains("r: begins the current"), "{output:?}");
     assert!(!output.contains(FORBIDDEN_EDIT), "{output:?}");
     open("l\n21-a\nr\nselect 4\nenter\n");
-    assert!(folder.text(LEARNER_FILE).contains("70s"));
+    assert!(folder.read_file(LEARNER_FILE).contains("70s"));
     let output = open("l\n21-a\n");
     assert!(output.contains("İkinci kasa") && !output.contains(CHANGED), "{output:?}");
 }
 
 #[test]
-fn check_edits_change_the_revision_but_prose_edits_do_not() {
+fn exercise_revision_changes_when_checks_are_edited_but_not_text() {
     let folder = started_exercise("prose");
     folder.replace(RULES, "Kaç kasa isteniyor?", "Kaç kasa gerekir?");
     folder.replace(RULES, "Her an hazır", "Her zaman hazır");
     folder.write(TASK, "Bir kasa daha açın.\n");
-    let start = folder.text(START).replace("Kantin", "Okul kantini").replace('\n', "\r\n");
+    let start = folder.read_file(START).replace("Kantin", "Okul kantini").replace('\n', "\r\n");
     folder.write(START, &format!("// Yeni bir açıklama.\r\n{start}"));
-    assert_eq!(graded(&learn(&folder, "--once --json"))["changed"], false);
+    assert_eq!(first_exercise_grade(&run_learn(&folder, "--once --json"))["changed"], false);
     folder.replace(RULES, "from: \"45s\"", "from: \"40s\"");
-    assert!(learn(&folder, "--once").contains(CHANGED));
+    assert!(run_learn(&folder, "--once").contains(CHANGED));
 }
 
 #[test]
-fn editing_a_protected_part_is_reported() {
+fn editing_a_read_only_part_of_an_exercise_is_reported() {
     let folder = started_exercise("own-change");
     move_the_fault(&folder, LEARNER_FILE);
-    let output = learn(&folder, "--once");
+    let output = run_learn(&folder, "--once");
     assert!(output.contains(FORBIDDEN_EDIT) && !output.contains("This exercise"), "{output:?}");
-    assert_eq!(progress(&folder).exercises[ID].attempts, 2);
+    assert_eq!(read_progress(&folder).exercises[ID].attempts, 2);
 }
 
 #[test]
 fn custom_exercise_from_0_1_0_detects_changes_from_its_files() {
     let folder = TestDir::with_release_files("own-unchanged");
-    assert!(!learn(&folder, "--once").contains("This exercise"));
+    assert!(!run_learn(&folder, "--once").contains("This exercise"));
     // From then on its revision is known.
     move_the_fault(&folder, START);
-    assert!(learn(&folder, "--once").contains(CHANGED));
+    assert!(run_learn(&folder, "--once").contains(CHANGED));
 
     let folder = TestDir::with_release_files("own-start");
     move_the_fault(&folder, START);
-    let output = learn(&folder, "--once");
+    let output = run_learn(&folder, "--once");
     assert!(
         output.contains(MAYBE_CHANGED)
             && output.contains("--reset")
             && !output.contains(FORBIDDEN_EDIT),
         "{output:?}"
     );
-    assert_eq!(graded(&learn(&folder, "--once --json"))["changed"], Value::Null);
+    assert_eq!(first_exercise_grade(&run_learn(&folder, "--once --json"))["changed"], Value::Null);
 
     let folder = TestDir::with_release_files("own-task");
     folder.write(TASK, "Üç kasa açın.\n");
-    assert!(learn(&folder, "--once").contains(CHANGED));
-    learn(&folder, "--reset");
-    assert_eq!(folder.text(&format!("alistirmalar/{ID}/text.md")), "Üç kasa açın.\n");
+    assert!(run_learn(&folder, "--once").contains(CHANGED));
+    run_learn(&folder, "--reset");
+    assert_eq!(folder.read_file(&format!("alistirmalar/{ID}/text.md")), "Üç kasa açın.\n");
 }
 
 #[test]
-fn a_solution_that_no_longer_passes_stays_done() {
+fn solved_exercise_stays_done_when_its_solution_no_longer_passes() {
     let folder = started_exercise("solved");
     folder.replace(LEARNER_FILE, "replicas: 1", "replicas: 2");
-    assert_eq!(learn(&folder, "--once").code, 0);
-    let before = progress(&folder);
+    assert_eq!(run_learn(&folder, "--once").code, 0);
+    let before = read_progress(&folder);
     folder.replace(RULES, "\"deployment/kasa\", 1", "\"deployment/kasa\", 2");
     // As in 0.1.0, only the progress file has this information.
     folder.remove(&format!("alistirmalar/{ID}/revision.txt"));
-    let output = learn(&folder, "--once");
+    let output = run_learn(&folder, "--once");
     assert!(output.code == 1 && output.contains("solved the exercise before"), "{output:?}");
-    assert_eq!((before.state(ID), progress(&folder)), (State::Done, before));
+    assert_eq!((before.state(ID), read_progress(&folder)), (State::Done, before));
 }
 
 #[test]
-fn a_file_of_an_earlier_revision_is_recognized_by_its_content() {
+fn file_from_an_older_exercise_revision_is_detected_by_content() {
     for (id, file) in [
         ("03-a-sirala", "answer.ron"),
         ("12-b-oy-bolunmesi", "scenario.ron"),
@@ -184,7 +184,7 @@ fn built_in_exercise_from_0_1_0_detects_changes_by_fingerprint() {
 #[test]
 fn exercise_fingerprint_is_stable() {
     let folder = started_exercise("fingerprint");
-    assert_eq!(folder.text(&format!("alistirmalar/{ID}/revision.txt")), "be35aaaf4f398d49\n");
+    assert_eq!(folder.read_file(&format!("alistirmalar/{ID}/revision.txt")), "be35aaaf4f398d49\n");
 }
 
 #[test]

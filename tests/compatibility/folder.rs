@@ -46,7 +46,7 @@ impl TestDir {
     pub(crate) fn with_release_files(name: &str) -> TestDir {
         let folder = TestDir::empty(name);
         for part in ["inputs", "stored"] {
-            copy(&release_dir().join(part), &folder.0);
+            copy_dir(&release_dir().join(part), &folder.0);
         }
         folder
     }
@@ -54,11 +54,11 @@ impl TestDir {
     /// A copy of the files that release 0.2.0 stored.
     pub(crate) fn from_0_2_0(name: &str) -> TestDir {
         let folder = TestDir::empty(&format!("0.2.0-{name}"));
-        copy(&release_dir().with_file_name("0.2.0").join("stored"), &folder.0);
+        copy_dir(&release_dir().with_file_name("0.2.0").join("stored"), &folder.0);
         folder
     }
 
-    pub(crate) fn text(&self, name: &str) -> String {
+    pub(crate) fn read_file(&self, name: &str) -> String {
         fs::read_to_string(self.0.join(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
     }
 
@@ -74,7 +74,7 @@ impl TestDir {
 
     /// Replaces the first occurrence of a text, which must be there.
     pub(crate) fn replace(&self, name: &str, old: &str, new: &str) {
-        let text = self.text(name);
+        let text = self.read_file(name);
         assert!(text.contains(old), "{old} in {name}");
         self.write(name, &text.replacen(old, new, 1));
     }
@@ -115,12 +115,12 @@ pub(crate) fn split_args(line: &str) -> Vec<&str> {
         .collect()
 }
 
-fn copy(from: &Path, to: &Path) {
+fn copy_dir(from: &Path, to: &Path) {
     fs::create_dir_all(to).unwrap();
     for entry in fs::read_dir(from).unwrap() {
         let entry = entry.unwrap();
         if entry.path().is_dir() {
-            copy(&entry.path(), &to.join(entry.file_name()));
+            copy_dir(&entry.path(), &to.join(entry.file_name()));
         } else {
             fs::copy(entry.path(), to.join(entry.file_name())).unwrap();
         }

@@ -50,7 +50,7 @@ fn figure_renders_an_svg_at_a_bookmark() {
 }
 
 #[test]
-fn legacy_journal_and_strip_still_work() {
+fn legacy_journal_and_timeline_apis_still_work() {
     let folder = TestDir::with_release_files("journal");
     let plan = Arc::new(load(&["green.ron"], &Overrides::default(), &folder).value.unwrap());
     let mut timeline = Timeline::new(plan.clone(), Options::default()).unwrap();
@@ -59,7 +59,7 @@ fn legacy_journal_and_strip_still_work() {
     let journal = timeline.journal();
     let [entry] = journal.entries() else { panic!("{journal:?}") };
     assert!(entry.words == words && journal.holds(entry.at));
-    assert!(journal.written_into(&folder.text("green.ron")).unwrap().contains(words));
+    assert!(journal.written_into(&folder.read_file("green.ron")).unwrap().contains(words));
 
     let Expectation::Eventually(ready) = &plan.expect[0].value else { panic!("{:?}", plan.expect) };
     let lines = strip(&plan, &ready.that, 1..=2).unwrap();

@@ -12,7 +12,7 @@ const NEWER_FORMATS: [&str; 3] = [
     "(version: 2, exercises: <1 | 2>)",
 ];
 
-fn assert_refused(output: &CommandOutput, file: &str, code: i32) {
+fn assert_rejected(output: &CommandOutput, file: &str, code: i32) {
     assert!(output.contains(file) && output.contains("version 2"), "{output:?}");
     assert_eq!(output.code, code, "{output:?}");
 }
@@ -23,11 +23,11 @@ fn newer_progress_file_is_not_read_or_repaired() {
         let folder = TestDir::empty("later-progress");
         folder.write(PROGRESS, text);
         for args in ["--list", "--repair", "14-b --hint", "14-b --skip", "14-b --once", "--line"] {
-            assert_refused(&folder.run(&format!("learn {args}")), PROGRESS, 6);
+            assert_rejected(&folder.run(&format!("learn {args}")), PROGRESS, 6);
         }
         // Scenarios need no progress.
-        assert_refused(&folder.run("frame first-pod"), PROGRESS, 0);
-        assert_eq!(folder.text(PROGRESS), text);
+        assert_rejected(&folder.run("frame first-pod"), PROGRESS, 0);
+        assert_eq!(folder.read_file(PROGRESS), text);
         let loaded = progress::parse(PROGRESS, text);
         assert!(loaded.diagnostics.iter().any(|found| found.code.code == "P0804"), "{text}");
         assert_eq!(salvage::salvage(PROGRESS, text.as_bytes()), salvage::Salvage::default());
@@ -39,8 +39,8 @@ fn dashboard_does_not_overwrite_a_newer_progress_file() {
     let folder = TestDir::empty("later-dashboard");
     folder.write(PROGRESS, NEWER_FORMATS[0]);
     let output = folder.run_with(&["dashboard", "--plain"], "l\n14-b\nh\n");
-    assert_refused(&output, PROGRESS, 6);
-    assert_eq!(folder.text(PROGRESS), NEWER_FORMATS[0]);
+    assert_rejected(&output, PROGRESS, 6);
+    assert_eq!(folder.read_file(PROGRESS), NEWER_FORMATS[0]);
 }
 
 #[test]
@@ -48,17 +48,17 @@ fn repair_ignores_a_newer_progress_backup() {
     let (folder, aside) = (TestDir::empty("later-aside"), format!("{PROGRESS}.bozuk"));
     folder.write(&aside, NEWER_FORMATS[0]);
     let output = folder.run("learn --repair");
-    assert_refused(&output, &aside, 0);
+    assert_rejected(&output, &aside, 0);
     assert!(output.contains("nothing to restore"), "{output:?}");
 }
 
 #[test]
-fn newer_scenario_gets_only_a_version_error() {
+fn scenario_with_a_newer_format_reports_only_a_version_error() {
     let folder = TestDir::empty("later-scenario");
     for text in NEWER_FORMATS {
         folder.write("next.ron", text);
         let output = folder.run("run next.ron");
-        assert_refused(&output, "next.ron", 3);
+        assert_rejected(&output, "next.ron", 3);
         assert!(!output.contains("[P02"), "{output:?}");
     }
 }
@@ -68,8 +68,8 @@ fn newer_key_file_falls_back_to_default_bindings() {
     let folder = TestDir::empty("later-keys");
     for text in NEWER_FORMATS {
         folder.write(KEYS, text);
-        assert_refused(&folder.run("dashboard --plain"), KEYS, 0);
-        assert_eq!(folder.text(KEYS), text);
+        assert_rejected(&folder.run("dashboard --plain"), KEYS, 0);
+        assert_eq!(folder.read_file(KEYS), text);
     }
 }
 
@@ -78,14 +78,14 @@ fn newer_session_file_is_not_overwritten() {
     let folder = TestDir::with_release_files("later-session");
     folder.write(KEYS, "()");
     folder.write(SESSION, NEWER_FORMATS[0]);
-    assert_refused(&folder.run("new mine.ron --from-session"), SESSION, 6);
+    assert_rejected(&folder.run("new mine.ron --from-session"), SESSION, 6);
     // Two actions, each the first of the first node's menu.
     let keys = "g\n20s\nj\nm\nenter\ng\n25s\nm\nenter\n";
     let output = folder.run_with(&["dashboard", "green.ron", "--plain"], keys);
-    assert_refused(&output, SESSION, 0);
+    assert_rejected(&output, SESSION, 0);
     assert!(output.contains(".prova/oturum-2.ron"), "{output:?}");
-    assert_eq!(folder.text(SESSION), NEWER_FORMATS[0]);
-    assert_eq!(folder.text(".prova/oturum-2.ron").matches("do: ").count(), 2);
+    assert_eq!(folder.read_file(SESSION), NEWER_FORMATS[0]);
+    assert_eq!(folder.read_file(".prova/oturum-2.ron").matches("do: ").count(), 2);
 }
 
 #[test]
@@ -93,9 +93,9 @@ fn newer_recording_is_not_replayed_or_overwritten() {
     let folder = TestDir::with_release_files("later-recording");
     folder.replace("recording.jsonl", "\"v\":1", "\"v\":2");
     folder.replace("trace.jsonl", "\"v\":1,\"what\"", "\"v\":2,\"what\"");
-    let before = folder.text("recording.jsonl");
-    assert_refused(&folder.run("replay recording.jsonl"), "recording.jsonl", 6);
-    assert_refused(&folder.run("replay trace.jsonl"), "trace.jsonl", 6);
-    assert_refused(&folder.run("run green.ron --record recording.jsonl"), "recording.jsonl", 6);
-    assert_eq!(folder.text("recording.jsonl"), before);
+    let before = folder.read_file("recording.jsonl");
+    assert_rejected(&folder.run("replay recording.jsonl"), "recording.jsonl", 6);
+    assert_rejected(&folder.run("replay trace.jsonl"), "trace.jsonl", 6);
+    assert_rejected(&folder.run("run green.ron --record recording.jsonl"), "recording.jsonl", 6);
+    assert_eq!(folder.read_file("recording.jsonl"), before);
 }

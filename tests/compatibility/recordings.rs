@@ -7,16 +7,16 @@ use crate::folder::TestDir;
 
 const CAVEAT: &str = "differences may come from the version";
 
-/// A folder with `new.jsonl`, and the header of that recording.
+/// Creates a directory with the recording `new.jsonl`, and returns it with the recording's header.
 fn dir_with_recording(name: &str) -> (TestDir, Value) {
     let folder = TestDir::with_release_files(name);
     assert_eq!(folder.run("run green.ron --quiet --record new.jsonl").code, 0);
-    let header = folder.text("new.jsonl").lines().next().unwrap().parse().unwrap();
+    let header = folder.read_file("new.jsonl").lines().next().unwrap().parse().unwrap();
     (folder, header)
 }
 
 #[test]
-fn a_recording_carries_the_version_and_the_fingerprint_of_the_pinned_digests() {
+fn recording_header_contains_the_version_and_engine_fingerprint() {
     let (_, header) = dir_with_recording("header");
     let pinned = include_str!("../digests.txt").split_whitespace().collect::<Vec<_>>().join(" ");
     assert_eq!(header["version"], env!("CARGO_PKG_VERSION"));
@@ -24,7 +24,7 @@ fn a_recording_carries_the_version_and_the_fingerprint_of_the_pinned_digests() {
 }
 
 #[test]
-fn mismatch_on_the_same_engine_does_not_mention_the_version() {
+fn replay_mismatch_omits_the_version_hint_when_the_engine_is_unchanged() {
     let (folder, _) = dir_with_recording("same-engine");
     folder.replace("new.jsonl", "\"seed\":1", "\"seed\":2");
     let output = folder.run("replay new.jsonl");

@@ -12,7 +12,7 @@ pub(crate) const PROGRESS: &str = ".prova/ilerleme.ron";
 pub(crate) const SESSION: &str = ".prova/oturum.ron";
 pub(crate) const KEYS: &str = ".prova/tuslar.ron";
 
-pub(crate) fn plan(folder: &TestDir, name: &str) -> Plan {
+pub(crate) fn load_plan(folder: &TestDir, name: &str) -> Plan {
     let loaded = load(&[name], &Overrides::default(), folder);
     loaded.value.unwrap_or_else(|| panic!("{name}: {:?}", loaded.diagnostics))
 }
@@ -24,7 +24,7 @@ pub(crate) fn steps(plan: &Plan) -> Vec<(u64, &str)> {
 #[test]
 fn stored_scenario_loads_completely_and_passes() {
     let folder = TestDir::with_release_files("scenario");
-    let plan = plan(&folder, "scenario.ron");
+    let plan = load_plan(&folder, "scenario.ron");
     assert_eq!(plan.title, "Senaryonun tek satırlık adı");
     assert_eq!((plan.until.as_secs(), plan.cluster.nodes.len(), plan.objects.len()), (600, 3, 2));
     assert_eq!(steps(&plan), [(60_000_000_000, "crash"), (180_000_000_000, "scale")]);
@@ -34,11 +34,11 @@ fn stored_scenario_loads_completely_and_passes() {
 }
 
 #[test]
-fn a_session_becomes_a_scenario_with_the_users_action() {
+fn stored_session_converts_to_a_scenario_that_includes_user_actions() {
     let folder = TestDir::with_release_files("session");
     assert_eq!(folder.run("new mine.ron --from-session").code, 0);
     for name in [SESSION, "mine.ron"] {
-        let plan = plan(&folder, name);
+        let plan = load_plan(&folder, name);
         assert_eq!(steps(&plan), [(20_000_000_001, "cordon")], "{name}");
         assert_eq!((plan.objects.len(), plan.expect.len(), plan.bookmarks.len()), (2, 1, 1));
     }
@@ -48,9 +48,9 @@ fn a_session_becomes_a_scenario_with_the_users_action() {
 #[test]
 fn progress_keeps_existing_records_when_one_is_added() {
     let folder = TestDir::with_release_files("progress");
-    let read = || progress::parse(PROGRESS, &folder.text(PROGRESS)).value.unwrap();
+    let read = || progress::parse(PROGRESS, &folder.read_file(PROGRESS)).value.unwrap();
     let before = read();
-    assert_eq!(before.to_text(), folder.text(PROGRESS));
+    assert_eq!(before.to_text(), folder.read_file(PROGRESS));
     let states: Vec<State> = before.exercises.values().map(|record| record.state).collect();
     assert_eq!(states, [State::Done, State::New, State::Skipped, State::Tried]);
     assert_eq!(folder.run("learn 12-a --hint").code, 0);
@@ -63,7 +63,7 @@ fn progress_keeps_existing_records_when_one_is_added() {
 fn stored_key_bindings_load_in_both_languages() {
     let folder = TestDir::with_release_files("keys");
     for name in [KEYS, "keys.en.ron"] {
-        let loaded = keyfile::parse(name, &folder.text(name));
+        let loaded = keyfile::parse(name, &folder.read_file(name));
         let keys = loaded.value.unwrap_or_else(|| panic!("{name}: {:?}", loaded.diagnostics));
         assert_eq!(keys.keys(Command::Play), [Press::letter('p'), Press::letter(' ')]);
         assert_eq!(keys.command_of(Press::letter('ö')), Some(Command::NextFact));
@@ -77,7 +77,7 @@ fn recording_and_trace_replay_their_embedded_inputs() {
     let (stored, folder) =
         (TestDir::with_release_files("recorded"), TestDir::empty("recorded-alone"));
     for (name, checkpoints) in [("recording.jsonl", 3), ("trace.jsonl", 1)] {
-        folder.write(name, &stored.text(name));
+        folder.write(name, &stored.read_file(name));
         let output = folder.run(&format!("replay {name} --json"));
         let json = output.json();
         assert_eq!(json["checkpoints"], checkpoints, "{name}");
@@ -90,13 +90,13 @@ fn recording_and_trace_replay_their_embedded_inputs() {
 fn trace_replays_with_its_recorded_flags() {
     let folder = TestDir::with_release_files("flags");
     let header = |name: &str| {
-        folder.text(name).lines().next().unwrap().parse::<serde_json::Value>().unwrap()
+        folder.read_file(name).lines().next().unwrap().parse::<serde_json::Value>().unwrap()
     };
     folder.write("short.ron", header("trace.jsonl")["texts"]["short.ron"].as_str().unwrap());
     let flags = "--seed 7 --nodes 1 --until 7s --set pre-vote=false --create-namespace";
     assert_eq!(folder.run(&format!("run short.ron --quiet --trace now.jsonl {flags}")).code, 0);
     // The old header with current events: they match only if the whole header was parsed.
-    let now = folder.text("now.jsonl");
+    let now = folder.read_file("now.jsonl");
     let events = now.split_once('\n').unwrap().1;
     folder.write("mixed.jsonl", &format!("{}\n{events}", header("trace.jsonl")));
     assert_eq!(folder.run("replay mixed.jsonl --json").json()["same"], true);

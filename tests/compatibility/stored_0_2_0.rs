@@ -11,7 +11,7 @@ use prova::dashboard::keys::Press;
 use serde_json::{Value, json};
 
 use crate::folder::{CommandOutput, TestDir};
-use crate::stored::{KEYS, PROGRESS, SESSION, plan, steps};
+use crate::stored::{KEYS, PROGRESS, SESSION, load_plan, steps};
 
 /// Runs a command that must exit with 0.
 #[track_caller]
@@ -22,13 +22,13 @@ fn run_ok(folder: &TestDir, command: &str) -> CommandOutput {
 }
 
 fn first_json_line(folder: &TestDir, file: &str) -> Value {
-    folder.text(file).lines().next().unwrap().parse().unwrap()
+    folder.read_file(file).lines().next().unwrap().parse().unwrap()
 }
 
 #[test]
 fn a_scenario_loads_every_section_and_passes() {
     let folder = TestDir::from_0_2_0("scenario");
-    let plan = plan(&folder, "scenario.ron");
+    let plan = load_plan(&folder, "scenario.ron");
     assert_eq!(plan.title, "What the scenario is called, in one line");
     assert_eq!((plan.until.as_secs(), plan.cluster.nodes.len(), plan.objects.len()), (600, 3, 2));
     assert_eq!(steps(&plan), [(60_000_000_000, "crash"), (180_000_000_000, "scale")]);
@@ -89,9 +89,9 @@ fn incident_journal_replays_with_unchanged_pod_names() {
 #[test]
 fn exercise_progress_keeps_every_record_when_another_is_added() {
     let folder = TestDir::from_0_2_0("progress");
-    let read = || progress::parse(PROGRESS, &folder.text(PROGRESS)).value.unwrap();
+    let read = || progress::parse(PROGRESS, &folder.read_file(PROGRESS)).value.unwrap();
     let before = read();
-    assert_eq!(before.to_text(), folder.text(PROGRESS));
+    assert_eq!(before.to_text(), folder.read_file(PROGRESS));
     let states: Vec<State> = before.exercises.values().map(|record| record.state).collect();
     assert_eq!(states, [State::Done, State::New, State::Skipped, State::Tried, State::Done]);
     run_ok(&folder, "learn 12-a --hint");
@@ -102,17 +102,17 @@ fn exercise_progress_keeps_every_record_when_another_is_added() {
 
 #[test]
 fn lesson_progress_keeps_its_quiz_results() {
-    let text = TestDir::from_0_2_0("lessons").text(".prova/dersler.ron");
+    let text = TestDir::from_0_2_0("lessons").read_file(".prova/dersler.ron");
     let lessons = LessonProgress::parse(&text).unwrap();
     assert_eq!(lessons.chapters["21-kantin"].quiz["21-1"], AnswerOutcome::Right);
     assert_eq!(lessons.to_text(), text);
 }
 
 #[test]
-fn key_bindings_name_every_command_in_either_language() {
+fn stored_key_bindings_load_in_turkish_and_english() {
     let folder = TestDir::from_0_2_0("keys");
     for file in [KEYS, "keys.en.ron"] {
-        let loaded = keyfile::parse(file, &folder.text(file));
+        let loaded = keyfile::parse(file, &folder.read_file(file));
         let keys = loaded.value.unwrap_or_else(|| panic!("{file}: {:?}", loaded.diagnostics));
         let commands =
             [Command::Play, Command::Kubectl, Command::Layer, Command::Serve, Command::StopServing];
@@ -149,14 +149,14 @@ fn a_recording_and_a_trace_replay_with_their_inputs_and_flags() {
     for (file, checkpoints, args) in
         [("recording.jsonl", 3, record), ("trace.jsonl", 1, "etcd.ron --trace")]
     {
-        folder.write(file, &samples.text(file));
+        folder.write(file, &samples.read_file(file));
         let replay = folder.run(&format!("replay {file} --json")).json();
         assert_eq!(replay["checkpoints"], checkpoints, "{file}");
         assert_eq!(replay["recorded_by"]["version"], "0.2.0", "{file}");
 
         // The stored header reproduces this engine's digests only if all its fields are applied.
         samples.run(&format!("run {args} new-{file} --seed 7 --quiet"));
-        let current = samples.text(&format!("new-{file}"));
+        let current = samples.read_file(&format!("new-{file}"));
         let events = current.split_once('\n').unwrap().1;
         folder.write(file, &format!("{}\n{events}", first_json_line(&samples, file)));
         assert_eq!(run_ok(&folder, &format!("replay {file} --json")).json()["same"], true);
@@ -179,7 +179,7 @@ fn a_custom_course_provides_its_lesson_quiz_and_exercises() {
 }
 
 #[test]
-fn a_learners_manifest_passes_and_its_exercise_counts_as_unchanged() {
+fn stored_manifest_solution_passes_and_exercise_is_reported_unchanged() {
     let folder = TestDir::from_0_2_0("manifest");
     let grade = run_ok(&folder, "learn 21-b --once --json --course course").json();
     assert_eq!(grade["exercises"][0]["result"], "passed", "{grade}");
@@ -187,9 +187,9 @@ fn a_learners_manifest_passes_and_its_exercise_counts_as_unchanged() {
 }
 
 #[test]
-fn a_catalog_entry_still_determines_how_its_image_behaves() {
+fn stored_image_catalog_entry_still_controls_container_behavior() {
     let folder = TestDir::from_0_2_0("catalog");
-    let manifest = folder.text("shop.yaml");
+    let manifest = folder.read_file("shop.yaml");
     let env = "env: [{name: DATABASE_URL, value: db}],";
     for (fields, code, text) in [
         (String::new(), 1, "Error, 1"),
@@ -203,7 +203,7 @@ fn a_catalog_entry_still_determines_how_its_image_behaves() {
 }
 
 #[test]
-fn shard_folders_merge_with_a_warning_that_names_their_release() {
+fn merging_shards_from_an_older_release_warns_about_the_version() {
     let folder = TestDir::from_0_2_0("shards");
     for (verb, field, expected) in
         [("sweep", "samples", json!([4, 4, 4])), ("storm", "faults", json!(14))]

@@ -43,7 +43,7 @@ enum SchedulerOp {
     Wait(u64),
 }
 
-fn step() -> impl Strategy<Value = SchedulerOp> {
+fn operation_strategy() -> impl Strategy<Value = SchedulerOp> {
     prop_oneof![
         2 => (0..6u8, 0..3u8, 1..8i64, 1..5i64).prop_map(|(name, zone, cpu, pods)| {
             SchedulerOp::Node { name, zone, cpu: cpu * 250, pods }
@@ -96,14 +96,16 @@ impl SchedulerHarness {
 
     fn step(&mut self, step: &SchedulerOp) {
         match step {
-            SchedulerOp::Node { name, zone, cpu, pods } => self.node(*name, *zone, *cpu, *pods),
+            SchedulerOp::Node { name, zone, cpu, pods } => {
+                self.upsert_node(*name, *zone, *cpu, *pods)
+            }
             SchedulerOp::DeleteNode(name) => {
                 if let Some(node) = self.nodes.remove(&format!("n{name}")) {
                     self.snapshot.remove_node(&node.metadata.name);
                     self.notify_queue(&ClusterEvent::NodeDeleted(node));
                 }
             }
-            SchedulerOp::Pod { app, cpu, port } => self.pod(*app, *cpu, *port),
+            SchedulerOp::Pod { app, cpu, port } => self.add_pod(*app, *cpu, *port),
             SchedulerOp::DeletePod(index) => {
                 if let Some(uid) = self.uid(*index) {
                     self.pods.remove(&uid);
@@ -122,7 +124,7 @@ impl SchedulerHarness {
                     self.snapshot.set_pod(Arc::clone(&entry.pod));
                 }
             }
-            SchedulerOp::Cycle { refused } => drop(self.cycle(*refused)),
+            SchedulerOp::Cycle { refused } => drop(self.run_scheduling_cycle(*refused)),
             SchedulerOp::Wait(secs) => {
                 self.now += Span::secs(*secs);
                 self.queue.flush(self.now);
@@ -135,7 +137,7 @@ impl SchedulerHarness {
         self.pods.keys().nth(index % count).copied()
     }
 
-    fn node(&mut self, name: u8, zone: u8, cpu: i64, pods: i64) {
+    fn upsert_node(&mut self, name: u8, zone: u8, cpu: i64, pods: i64) {
         let name = format!("n{name}");
         let mut node = Node { metadata: ObjectMeta::named("", name.as_str()), ..Node::default() };
         let zone = format!("z{zone}");
@@ -159,7 +161,7 @@ impl SchedulerHarness {
         pods.fold((0, 0), |(cpu, count), entry| (cpu + entry.cpu, count + 1))
     }
 
-    fn pod(&mut self, app: u8, cpu: i64, port: bool) {
+    fn add_pod(&mut self, app: u8, cpu: i64, port: bool) {
         self.last_uid += 1;
         let uid = self.last_uid;
         let requests = [("cpu".into(), Quantity::from_milli(cpu))].into();
@@ -196,7 +198,7 @@ impl SchedulerHarness {
     }
 
     /// Runs one scheduling cycle and returns the attempted pod, if any.
-    fn cycle(&mut self, refused: bool) -> Option<u64> {
+    fn run_scheduling_cycle(&mut self, refused: bool) -> Option<u64> {
         let info = self.queue.pop()?;
         let uid = info.pod.metadata.uid;
         let rng = &mut self.rng;
@@ -290,7 +292,7 @@ impl SchedulerHarness {
 
 proptest! {
     #[test]
-    fn nodes_are_never_overcommitted_and_counts_are_correct(steps in vec(step(), 1..200)) {
+    fn nodes_are_never_overcommitted_and_counts_are_correct(steps in vec(operation_strategy(), 1..200)) {
         let mut harness = SchedulerHarness::new();
         for step in &steps {
             harness.step(step);
@@ -300,7 +302,7 @@ proptest! {
     }
 
     #[test]
-    fn the_queue_loses_no_pod(steps in vec(step(), 1..200)) {
+    fn every_pending_pod_is_eventually_retried(steps in vec(operation_strategy(), 1..200)) {
         let mut harness = SchedulerHarness::new();
         for step in &steps {
             harness.step(step);
@@ -315,7 +317,7 @@ proptest! {
         let mut tried = std::collections::BTreeSet::new();
         while harness.now < end {
             for _ in 0..200 {
-                let Some(uid) = harness.cycle(false) else { break };
+                let Some(uid) = harness.run_scheduling_cycle(false) else { break };
                 tried.insert(uid);
             }
             harness.now += Span::secs(1);
@@ -327,7 +329,7 @@ proptest! {
     }
 
     #[test]
-    fn the_next_flush_is_never_missed(steps in vec(step(), 1..100)) {
+    fn the_next_flush_is_never_missed(steps in vec(operation_strategy(), 1..100)) {
         let mut harness = SchedulerHarness::new();
         for step in &steps {
             harness.step(step);

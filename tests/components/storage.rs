@@ -16,14 +16,14 @@ fn object(kind: Kind, json: Value) -> Object {
     Object::from_json(kind, json).unwrap()
 }
 
-fn class(provisioner: &str, mode: &str) -> Object {
+fn make_storage_class(provisioner: &str, mode: &str) -> Object {
     let json = json!({"metadata": {"name": "own"}, "provisioner": provisioner,
         "volumeBindingMode": mode});
     object(Kind::StorageClass, json)
 }
 
 /// A database with one pod and one claim.
-fn database(class: Option<&str>) -> Object {
+fn make_database(class: Option<&str>) -> Object {
     let mounts = json!([{"name": "data", "mountPath": "/data"}]);
     let container = json!({"name": "db", "image": "db:1", "volumeMounts": mounts});
     let claim = json!({"storageClassName": class, "accessModes": ["ReadWriteOnce"],
@@ -42,8 +42,8 @@ fn run_kubectl(sim: &mut Sim<Cluster>, command: KubectlCommand) {
     sim.inject(kubectl, KubectlIn::Do(Box::new(command)));
 }
 
-/// A cluster in which these objects were applied forty seconds ago.
-fn cluster(objects: Vec<Object>) -> Sim<Cluster> {
+/// Starts a cluster, applies the objects and runs it for 40 seconds.
+fn start_cluster_with(objects: Vec<Object>) -> Sim<Cluster> {
     let mut sim = build(&ClusterSpec::with_workers(3), 1).unwrap();
     sim.boot();
     sim.run_for(Span::secs(6));
@@ -73,7 +73,7 @@ fn crash_node(sim: &mut Sim<Cluster>, node: &str) {
 
 #[test]
 fn claim_without_a_class_gets_a_local_volume() {
-    let sim = cluster(vec![database(None)]);
+    let sim = start_cluster_with(vec![make_database(None)]);
     let node = database_node(&sim).expect("the database runs");
     let claims = list::<PersistentVolumeClaim>(&sim);
     assert!(claims[0].is_bound());
@@ -88,7 +88,7 @@ fn claim_without_a_class_gets_a_local_volume() {
 
 #[test]
 fn missing_storage_class_leaves_the_pod_pending() {
-    let sim = cluster(vec![database(Some("gp2"))]);
+    let sim = start_cluster_with(vec![make_database(Some("gp2"))]);
     assert_eq!(database_node(&sim), None);
     assert!(has_event(&sim, "storageclass.storage.k8s.io \"gp2\" not found"));
     assert!(has_event(&sim, "pod has unbound immediate PersistentVolumeClaims"));
@@ -96,8 +96,13 @@ fn missing_storage_class_leaves_the_pod_pending() {
 
 #[test]
 fn volume_detaches_after_six_minutes_or_an_out_of_service_taint() {
-    let disk = || vec![class("disk.example.com", "WaitForFirstConsumer"), database(Some("own"))];
-    let mut sim = cluster(disk());
+    let disk = || {
+        vec![
+            make_storage_class("disk.example.com", "WaitForFirstConsumer"),
+            make_database(Some("own")),
+        ]
+    };
+    let mut sim = start_cluster_with(disk());
     let first = database_node(&sim).expect("the database runs");
     crash_node(&mut sim, &first);
     sim.run_for(Span::mins(2));
@@ -129,14 +134,15 @@ fn volume_detaches_after_six_minutes_or_an_out_of_service_taint() {
 }
 
 /// The restart count of a container that writes 1 GiB to a memory-backed emptyDir.
-fn restarts(size_limit: Option<&str>) -> i32 {
+fn restart_count_with_size_limit(size_limit: Option<&str>) -> i32 {
     let cache = json!({"name": "cache", "emptyDir": {"medium": "Memory", "sizeLimit": size_limit}});
     let container = json!({"name": "web", "image": "web:1",
         "resources": {"limits": {"memory": "1Gi"}},
         "volumeMounts": [{"name": "cache", "mountPath": "/cache"}]});
     let spec = json!({"containers": [container], "volumes": [cache]});
     let metadata = json!({"name": "web", "namespace": "default"});
-    let mut sim = cluster(vec![object(Kind::Pod, json!({"metadata": metadata, "spec": spec}))]);
+    let mut sim =
+        start_cluster_with(vec![object(Kind::Pod, json!({"metadata": metadata, "spec": spec}))]);
     let web = |sim: &Sim<Cluster>| {
         let mut pods = list::<Pod>(sim).into_iter();
         pods.rfind(|pod| pod.metadata.name == "web").expect("the pod is there")
@@ -151,6 +157,6 @@ fn restarts(size_limit: Option<&str>) -> i32 {
 
 #[test]
 fn memory_empty_dir_causes_oom_restarts_without_a_size_limit() {
-    assert!(restarts(None) >= 3);
-    assert_eq!(restarts(Some("64Mi")), 0);
+    assert!(restart_count_with_size_limit(None) >= 3);
+    assert_eq!(restart_count_with_size_limit(Some("64Mi")), 0);
 }

@@ -21,7 +21,7 @@ static BOOK: LazyLock<BookSources> = LazyLock::new(|| {
 });
 
 #[test]
-fn book_claims_hold_and_references_resolve() {
+fn book_statements_match_simulation_results_and_links_resolve() {
     let found = BOOK.check();
     let faults: Vec<String> = found.faults.iter().map(ToString::to_string).collect();
     assert!(faults.is_empty(), "\n{}", faults.join("\n"));
@@ -78,7 +78,7 @@ fn chapter_14_errors(change: impl FnOnce(&mut BookSources), sentence: &str) -> V
 }
 
 #[test]
-fn hard_coded_quantity_requires_a_reason() {
+fn hard_coded_number_in_a_chapter_requires_a_justification() {
     let faults = |sentence| chapter_14_errors(|_| (), sentence);
     assert_eq!(faults("\nPod {{#elle ornek}}kırk saniye{{/elle}} bekler.\n"), [""; 0]);
     for sentence in [
@@ -92,7 +92,7 @@ fn hard_coded_quantity_requires_a_reason() {
 }
 
 #[test]
-fn changed_default_fails_the_pages_that_cite_it() {
+fn book_check_fails_when_a_cited_default_value_changes() {
     let change = |sources: &mut BookSources| {
         *sources.played.inputs.get_mut("fark-etme-payi").expect("the input") += 1000;
     };
@@ -116,7 +116,7 @@ fn figures_of_a_page_stay_under_ten_kilobytes() {
 }
 
 #[test]
-fn drawing_at_the_wrong_time_is_rejected() {
+fn diagram_fails_to_render_before_its_event_has_happened() {
     let sources = BookSources::read(root());
     let all = || sources.stages.iter().flat_map(|(_, entry)| &entry.drawings);
     // Too early: the node has not failed and the scheduler has not run yet.
@@ -166,7 +166,7 @@ fn check_added_page(text: &str) -> (Vec<String>, String) {
 }
 
 #[test]
-fn a_wrong_manifest_or_command_fails_at_its_line_with_the_real_output() {
+fn invalid_book_example_is_reported_with_line_number_and_actual_output() {
     let page = "{{#manifest a.yaml}}\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n{{/manifest}}\n\
                 {{#kubectl first-pod \"10s\"}}\nkubectl apply -f a.yaml\n# shows: created\n\
                 kubectl get pod none\n# fails: NotFound\n{{/kubectl}}\n";
@@ -213,11 +213,11 @@ mod links {
         out.canonicalize().expect("the folder")
     }
 
-    fn pages(folder: &Path, found: &mut BTreeMap<PathBuf, String>) {
+    fn collect_pages(folder: &Path, found: &mut BTreeMap<PathBuf, String>) {
         for entry in std::fs::read_dir(folder).expect("a folder") {
             let path = entry.expect("an entry").path();
             if path.is_dir() {
-                pages(&path, found);
+                collect_pages(&path, found);
             } else if path.extension().is_some_and(|ending| ending == "html") {
                 let text = std::fs::read_to_string(&path).expect("a page");
                 found.insert(path, text);
@@ -251,7 +251,7 @@ mod links {
         files.chain([page.to_owned()]).map(bytes).sum()
     }
 
-    /// `%C4%9F` becomes `ğ`.
+    /// Decodes percent-encoding in a URL, for example `%C4%9F` to `ğ`.
     fn percent_decode(address: &str) -> String {
         let bytes = address.as_bytes();
         let (mut out, mut at) = (Vec::new(), 0);
@@ -275,7 +275,7 @@ mod links {
     fn pages_fit_the_size_limit_and_have_no_dead_links() {
         let out = build_site();
         let mut all = BTreeMap::new();
-        pages(&out, &mut all);
+        collect_pages(&out, &mut all);
         assert!(all.len() >= 26, "{} pages", all.len());
         let ids = |page: &Path| -> BTreeSet<&str> {
             all.get(page)

@@ -3,12 +3,12 @@
 use prova::course::embedded_assets;
 use serde_json::Value;
 
-use crate::teachers::{prova, test_dir, write_file};
+use crate::teachers::{run_prova, test_dir, write_file};
 
 const QUESTION: &str = "05-b-olay-kayboldu";
 const PROGRAM: &str = "05-d-kendi-denetleyicin";
 
-fn class(name: &str) -> std::path::PathBuf {
+fn create_submissions_dir(name: &str) -> std::path::PathBuf {
     let dir = test_dir(name);
     let asset =
         |file| embedded_assets::text(&embedded_assets::path_of(QUESTION, file)).expect(file);
@@ -23,7 +23,7 @@ fn class(name: &str) -> std::path::PathBuf {
 
 #[test]
 fn csv_grades_escape_formula_like_names() {
-    let (code, output) = prova("grade sinif --csv", &[], &class("class-csv"));
+    let (code, output) = run_prova("grade sinif --csv", &[], &create_submissions_dir("class-csv"));
     let expected = format!(
         "\u{feff}student,passed,of,{QUESTION},{PROGRAM}\n\
          \"'=1+1, x;'@y\",0,2,failed,missing\n\
@@ -36,11 +36,11 @@ fn csv_grades_escape_formula_like_names() {
 
 #[test]
 fn text_and_json_report_why_a_submission_was_not_graded() {
-    let dir = class("class-text");
-    let (_, output) = prova("--lang en grade sinif 05-d", &[], &dir);
+    let dir = create_submissions_dir("class-text");
+    let (_, output) = run_prova("--lang en grade sinif 05-d", &[], &dir);
     assert!(output.contains("can, 05-d: add --run-programs"), "{output}");
     assert!(output.contains("deniz: has no folder `alistirmalar`"), "{output}");
-    let (_, output) = prova("grade sinif 05-b --json", &[], &dir);
+    let (_, output) = run_prova("grade sinif 05-b --json", &[], &dir);
     let grades: Value = serde_json::from_str(&output).expect(&output);
     assert_eq!(grades["students"][1]["passed"], 1, "{output}");
     assert!(grades["students"][2]["exercises"][0]["why"].is_string(), "{output}");
@@ -48,9 +48,9 @@ fn text_and_json_report_why_a_submission_was_not_graded() {
 }
 
 #[test]
-fn a_folder_without_students_and_an_unknown_exercise_are_errors() {
-    let dir = class("class-errors");
-    assert_eq!(prova("grade sinif 99", &[], &dir).0, 2);
-    assert_eq!(prova("grade sinif/deniz", &[], &dir).0, 6);
-    assert_eq!(prova("grade yok", &[], &dir).0, 6);
+fn grade_fails_for_an_unknown_exercise_or_a_directory_without_students() {
+    let dir = create_submissions_dir("class-errors");
+    assert_eq!(run_prova("grade sinif 99", &[], &dir).0, 2);
+    assert_eq!(run_prova("grade sinif/deniz", &[], &dir).0, 6);
+    assert_eq!(run_prova("grade yok", &[], &dir).0, 6);
 }

@@ -12,7 +12,7 @@ fn load_book() -> BookSources {
     BookSources::read(Path::new(env!("CARGO_MANIFEST_DIR")))
 }
 
-fn figure(sources: &BookSources, id: &str) -> LiveFigureSpec {
+fn find_figure(sources: &BookSources, id: &str) -> LiveFigureSpec {
     sources
         .stages
         .iter()
@@ -52,7 +52,7 @@ fn field_contains(frame: &Value, part: &str, text: &str) -> bool {
 }
 
 #[test]
-fn every_chapter_has_a_live_figure_outside_its_folded_answers() {
+fn every_chapter_has_an_interactive_figure_outside_collapsed_sections() {
     let turkish = load_book();
     for chapters in [turkish.english().chapters, turkish.chapters] {
         assert_eq!(chapters.len(), 18);
@@ -82,7 +82,7 @@ fn every_figure_kind_shows_a_fault_and_its_repair() {
         ("bekciler", "admission", 0, "Kotayı kaldır", ">ResourceQuota<"),
     ];
     for (id, key, millis, repair, marker) in cases {
-        let mut page = FigurePage::new(&figure(&sources, id));
+        let mut page = FigurePage::new(&find_figure(&sources, id));
         // Early times are faster to simulate.
         match id {
             "olcek" => {
@@ -109,8 +109,8 @@ fn every_figure_kind_shows_a_fault_and_its_repair() {
 }
 
 #[test]
-fn a_frame_does_not_depend_on_the_requests_before_it() {
-    let mut page = FigurePage::new(&figure(&load_book(), "secim"));
+fn figure_frame_is_independent_of_earlier_requests() {
+    let mut page = FigurePage::new(&find_figure(&load_book(), "secim"));
     page.press_and_advance(Some("isolate"), 0);
     let frame = page.press_and_advance(Some("leader"), 3_000);
     let mut earlier = page.request.clone();
@@ -123,7 +123,7 @@ fn a_frame_does_not_depend_on_the_requests_before_it() {
 
 #[test]
 fn invalid_request_returns_an_error() {
-    let good = FigurePage::new(&figure(&load_book(), "kume")).request;
+    let good = FigurePage::new(&find_figure(&load_book(), "kume")).request;
     let many = vec![(6_000, "heal"); 101];
     let cases = [
         ("/spec/scenario", json!("scale/5000-nodes"), "there is no scenario"),
@@ -162,7 +162,7 @@ fn invalid_figure_is_reported_with_its_line() {
     ];
     let book = load_book();
     for (change, named) in cases {
-        let mut invalid = figure(&book, "kume");
+        let mut invalid = find_figure(&book, "kume");
         change(&mut invalid);
         let stages = prova::book::chapter_ron_schema::ChapterSpec {
             figures: vec![invalid],

@@ -18,7 +18,7 @@ use prova::scenario::{self, Overrides, template};
 use prova::texts::Lang;
 
 /// The text of every scenario that is meant to run.
-fn scenarios() -> String {
+fn read_all_scenarios() -> String {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios");
     let files =
         [folder.join("raft"), folder].into_iter().flat_map(|dir| fs::read_dir(dir).unwrap());
@@ -29,7 +29,7 @@ fn scenarios() -> String {
 
 #[test]
 fn every_keyword_is_used_by_a_scenario() {
-    let text = scenarios();
+    let text = read_all_scenarios();
     let words = Action::WORDS.iter().chain(EXPECTATIONS);
     let unused: Vec<_> = words.filter(|word| !text.contains(&format!("{word}("))).collect();
     assert!(unused.is_empty(), "no scenario uses {unused:?}");
@@ -71,15 +71,15 @@ fn scenario_can_select_an_older_kubernetes_version() {
     assert_eq!(cluster.kubernetes.to_string(), "1.33");
 }
 
-/// A file as version 0.1.0 wrote or read it.
-fn sample(name: &str) -> String {
+/// Reads a sample file in the format of version 0.1.0.
+fn read_sample(name: &str) -> String {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/samples");
     fs::read_to_string(folder.join(name)).unwrap()
 }
 
 #[test]
 fn a_scenario_of_an_older_version_is_read() {
-    let text = sample("scenario-0.1.0.ron");
+    let text = read_sample("scenario-0.1.0.ron");
     let sources = InMemorySources::new().with("old.ron", &text);
     let loaded = scenario::load(&["old.ron"], &Overrides::default(), &sources);
     let errors = loaded.diagnostics.iter().filter(|found| found.severity == Severity::Error);
@@ -92,7 +92,7 @@ fn a_scenario_of_an_older_version_is_read() {
 
 #[test]
 fn old_settings_are_accepted_or_suggest_replacements() {
-    for name in sample("settings-0.1.0.txt").lines() {
+    for name in read_sample("settings-0.1.0.txt").lines() {
         let lost = matches!(settings::find(name), Err(SettingLookupError::Unknown(near)) if near.is_empty());
         assert!(!lost, "{name}");
     }
@@ -100,7 +100,7 @@ fn old_settings_are_accepted_or_suggest_replacements() {
 
 #[test]
 fn old_progress_file_loads_completely() {
-    let text = sample("progress-0.1.0.ron");
+    let text = read_sample("progress-0.1.0.ron");
     let progress = parse("ilerleme.ron", &text).value.unwrap();
     let serialized = progress.to_text();
     assert!(text.lines().all(|line| serialized.contains(line)), "{serialized}");
@@ -168,7 +168,7 @@ fn turkish_texts_follow_the_glossary_and_suffix_rules() {
     for folder in ["book/src", "book/quizzes", "scenarios"] {
         collect_text_files(&root.join(folder), &mut files);
     }
-    // The file with the diagnostics' own rule names the words that it forbids.
+    // The file that checks the wording of diagnostics lists the forbidden words itself.
     for folder in ["src/i18n", "src/texts"] {
         collect_text_files(&root.join(folder), &mut files);
     }

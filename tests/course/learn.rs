@@ -22,7 +22,7 @@ fn test_dir(name: &str) -> PathBuf {
 }
 
 /// Returns the exit code, stdout and stderr.
-fn learn(args: &[&str], dir: &Path, input: &str) -> (i32, String, String) {
+fn run_learn(args: &[&str], dir: &Path, input: &str) -> (i32, String, String) {
     let mut command = crate::program::command();
     command.arg("learn").args(args).current_dir(dir);
     command.env_remove("PROVA_LANG").env_remove("NO_COLOR");
@@ -45,7 +45,7 @@ fn read(dir: &Path, name: &str) -> String {
     std::fs::read_to_string(dir.join(name)).unwrap()
 }
 
-fn progress(dir: &Path) -> LearnerProgress {
+fn read_progress(dir: &Path) -> LearnerProgress {
     parse(PROGRESS, &read(dir, PROGRESS)).value.unwrap()
 }
 
@@ -81,7 +81,7 @@ fn repair_recovers_records_around_a_corrupt_one() {
         1,
     );
     write_file(&dir, PROGRESS, &broken);
-    let (code, stdout, stderr) = learn(&["--repair"], &dir, "");
+    let (code, stdout, stderr) = run_learn(&["--repair"], &dir, "");
     assert_eq!(code, 0, "{stderr}");
     assert!(stderr.contains(".prova/ilerleme.ron.bozuk adıyla kenara kondu"), "{stderr}");
     for expected in [
@@ -92,7 +92,7 @@ fn repair_recovers_records_around_a_corrupt_one() {
     ] {
         assert!(stdout.contains(&expected), "{expected} in {stdout}");
     }
-    let restored = progress(&dir);
+    let restored = read_progress(&dir);
     assert_eq!(restored.exercises.len(), 3);
     assert_eq!(restored.exercises[FIRST].attempts, 3);
     assert_eq!(
@@ -102,9 +102,9 @@ fn repair_recovers_records_around_a_corrupt_one() {
     assert_eq!(read(&dir, &format!("{PROGRESS}.bozuk")), broken, "what was set aside stays");
 
     write_file(&dir, PROGRESS, &broken);
-    let (_, _, stderr) = learn(&["--list"], &dir, "");
+    let (_, _, stderr) = run_learn(&["--list"], &dir, "");
     assert!(stderr.contains("ilerleme.ron.bozuk-2") && stderr.contains("prova learn --onar"));
-    let (_, stdout, _) = learn(&["--onar", "--lang", "en"], &dir, "");
+    let (_, stdout, _) = run_learn(&["--onar", "--lang", "en"], &dir, "");
     assert!(stdout.contains("records restored: 3") && stdout.contains("from the file set aside"));
 }
 
@@ -113,25 +113,25 @@ fn unreadable_record_is_reported_by_name() {
     let dir = test_dir("lost");
     let text = progress_text(&[(FIRST, ExerciseState::Done, 1), (SECOND, ExerciseState::Tried, 2)]);
     write_file(&dir, PROGRESS, &text.replace("state: tried", "state: denedim"));
-    let (code, stdout, _) = learn(&["--repair"], &dir, "");
+    let (code, stdout, _) = run_learn(&["--repair"], &dir, "");
     assert_eq!(code, 0);
     assert!(
         stdout.contains(&format!("{SECOND}: {PROGRESS}.bozuk içindeki kaydı okunamadı")),
         "{stdout}"
     );
-    assert_eq!(progress(&dir).exercises.len(), 1);
+    assert_eq!(read_progress(&dir).exercises.len(), 1);
 }
 
 #[test]
 fn unreadable_progress_is_backed_up_and_nothing_is_restored() {
     let dir = test_dir("none");
-    let (code, stdout, _) = learn(&["--repair"], &dir, "");
+    let (code, stdout, _) = run_learn(&["--repair"], &dir, "");
     assert_eq!(code, 0);
     assert!(stdout.contains("geri yüklenecek bir şey yok"), "{stdout}");
     assert!(!dir.join(".prova").exists(), "nothing was restored, nothing is written");
     for (number, text) in ["merhaba dünya", "", "\u{fffd}((((\"x\": ("].into_iter().enumerate() {
         write_file(&dir, PROGRESS, text);
-        let (code, stdout, stderr) = learn(&["--repair"], &dir, "");
+        let (code, stdout, stderr) = run_learn(&["--repair"], &dir, "");
         assert_eq!(code, 0, "{stderr}");
         assert!(stderr.contains("kenara kondu"), "{stderr}");
         assert!(stdout.contains("geri yüklenecek bir şey yok"), "{stdout}");
@@ -139,12 +139,12 @@ fn unreadable_progress_is_backed_up_and_nothing_is_restored() {
         let aside = if number == 0 { String::new() } else { format!("-{}", number + 1) };
         assert_eq!(read(&dir, &format!("{PROGRESS}.bozuk{aside}")), text);
     }
-    let (code, _, _) = learn(&["14-a", "--repair"], &dir, "");
+    let (code, _, _) = run_learn(&["14-a", "--repair"], &dir, "");
     assert_eq!(code, 2, "it is about all exercises");
 }
 
 #[test]
-fn repair_merges_the_best_records_from_backups() {
+fn repair_restores_the_furthest_progress_per_exercise_from_backups() {
     let dir = test_dir("aside");
     let now = [(FIRST, ExerciseState::Tried, 1), (SECOND, ExerciseState::Done, 1)];
     let first = [
@@ -157,7 +157,7 @@ fn repair_merges_the_best_records_from_backups() {
     write_file(&dir, PROGRESS, &progress_text(&now));
     write_file(&dir, &aside, &progress_text(&first));
     write_file(&dir, &aside_two, &progress_text(&two));
-    let (code, stdout, stderr) = learn(&["--repair"], &dir, "");
+    let (code, stdout, stderr) = run_learn(&["--repair"], &dir, "");
     assert_eq!((code, stderr.as_str()), (0, ""));
     for expected in [
         format!("{FIRST}: bitti · kenara konan dosyadan: {aside_two}\n"),
@@ -167,7 +167,7 @@ fn repair_merges_the_best_records_from_backups() {
     ] {
         assert!(stdout.contains(&expected), "{expected} in {stdout}");
     }
-    let restored = progress(&dir);
+    let restored = read_progress(&dir);
     let record = |id: &str| (restored.state(id), restored.exercises[id].attempts);
     assert_eq!(record(FIRST), (ExerciseState::Done, 5));
     assert_eq!(record(SECOND), (ExerciseState::Done, 9), "nothing that is known is forgotten");
@@ -178,7 +178,7 @@ fn repair_merges_the_best_records_from_backups() {
     );
     // A second repair changes nothing.
     let before = read(&dir, PROGRESS);
-    let (code, stdout, _) = learn(&["--repair"], &dir, "");
+    let (code, stdout, _) = run_learn(&["--repair"], &dir, "");
     assert!(code == 0 && stdout.contains("geri yüklenecek bir şey yok"), "{stdout}");
     assert_eq!(read(&dir, PROGRESS), before);
 }
@@ -197,7 +197,7 @@ fn repair_rebuilds_progress_from_workspace_files() {
     let start = exercise_asset(untouched, "start.ron").replace('\n', "\r\n");
     write_file(&dir, &workspace_path(untouched, "answer.ron"), &start);
     write_file(&dir, &workspace_path(torn, "scenario.ron"), "(title: ");
-    let (code, stdout, stderr) = learn(&["--repair"], &dir, "");
+    let (code, stdout, stderr) = run_learn(&["--repair"], &dir, "");
     assert_eq!(code, 0, "{stderr}");
     let file = workspace_path(FIRST, "answer.ron");
     assert!(stdout.contains(&format!("{FIRST}: bitti · dosyanız geçiyor: {file}")), "{stdout}");
@@ -205,7 +205,7 @@ fn repair_rebuilds_progress_from_workspace_files() {
         assert!(stdout.contains(&format!("{id}: denendi · dosyanız henüz geçmiyor")), "{stdout}");
     }
     assert!(!stdout.contains(untouched), "{stdout}");
-    let restored = progress(&dir);
+    let restored = read_progress(&dir);
     assert_eq!(restored.exercises.len(), 3);
     let solved = &restored.exercises[FIRST];
     assert_eq!((solved.state, solved.attempts), (ExerciseState::Done, 1));
@@ -216,10 +216,10 @@ fn repair_rebuilds_progress_from_workspace_files() {
         PROGRESS,
         &progress_text(&[(incorrect, ExerciseState::Done, 4), (torn, ExerciseState::Skipped, 0)]),
     );
-    let (_, stdout, _) = learn(&["--repair"], &dir, "");
+    let (_, stdout, _) = run_learn(&["--repair"], &dir, "");
     assert!(stdout.contains("geri yüklenen kayıt: 1, zaten yerinde olan: 2"), "{stdout}");
-    assert_eq!(progress(&dir).state(incorrect), ExerciseState::Done);
-    assert_eq!(progress(&dir).state(torn), ExerciseState::Skipped);
+    assert_eq!(read_progress(&dir).state(incorrect), ExerciseState::Done);
+    assert_eq!(read_progress(&dir).state(torn), ExerciseState::Skipped);
 }
 
 #[test]
@@ -227,10 +227,10 @@ fn repair_checks_a_passing_scenario_on_all_seeds() {
     let dir = test_dir("seeds");
     let id = "12-b-oy-bolunmesi";
     write_file(&dir, &workspace_path(id, "scenario.ron"), exercise_asset(id, "solution.ron"));
-    let (code, stdout, stderr) = learn(&["--repair"], &dir, "");
+    let (code, stdout, stderr) = run_learn(&["--repair"], &dir, "");
     assert_eq!(code, 0, "{stderr}");
     assert!(stdout.contains(&format!("{id}: bitti · dosyanız geçiyor")), "{stdout}");
-    assert_eq!(progress(&dir).exercises[id].seeds, 20);
+    assert_eq!(read_progress(&dir).exercises[id].seeds, 20);
 }
 
 #[test]
@@ -238,7 +238,7 @@ fn line_mode_executes_commands() {
     let dir = test_dir("lines");
     let args = ["14-a", "--satir"];
     let input = "ipucu\nHINT\ng\nl\ns\nabrakadabra\n?\nq\nh\n";
-    let (code, stdout, stderr) = learn(&args, &dir, input);
+    let (code, stdout, stderr) = run_learn(&args, &dir, input);
     assert_eq!(code, 1, "nothing was answered: {stderr}");
     for (expected, count) in [
         ("dosya izleniyor", 1),
@@ -254,14 +254,14 @@ fn line_mode_executes_commands() {
     }
     assert!(stderr.contains("h ipucu · t görev · v denetle · n sıradaki"), "{stderr}");
     assert!(!stderr.contains("abrakadabra") && stderr.trim().lines().count() == 1, "{stderr}");
-    assert_eq!(progress(&dir).exercises[FIRST].hint, 2);
+    assert_eq!(read_progress(&dir).exercises[FIRST].hint, 2);
     // Without `--line`, the exercise is graded once.
-    let (code, stdout, _) = learn(&["14-a"], &dir, "h\n");
+    let (code, stdout, _) = run_learn(&["14-a"], &dir, "h\n");
     assert!(
         code == 1 && !stdout.contains("ipucu 1/4") && !stdout.contains("izleniyor"),
         "{stdout}"
     );
-    let (code, stdout, _) = learn(&["14-a", "--line", "--once"], &dir, "h\n");
+    let (code, stdout, _) = run_learn(&["14-a", "--line", "--once"], &dir, "h\n");
     assert!(code == 1 && !stdout.contains("ipucu 1/4"), "{stdout}");
 }
 
@@ -295,10 +295,10 @@ fn reset_requires_confirmation_and_keeps_a_backup() {
         (workspace_path(FIRST, "answer.ron"), workspace_path(FIRST, "answer.ron.eski"));
     let answer = "(fark_edilme: 1)";
     write_file(&dir, &file, answer);
-    let (_, stdout, _) = learn(&["14-a", "--line"], &dir, "r\nt\nr\nx\nr\n\n");
+    let (_, stdout, _) = run_learn(&["14-a", "--line"], &dir, "r\nt\nr\nx\nr\n\n");
     assert_eq!(stdout.matches("başlangıca dönsün mü?").count(), 3, "{stdout}");
     assert_eq!(read(&dir, &file), answer, "another line in between leaves it");
-    let (_, stdout, _) = learn(&["14-a", "--line", "--lang", "en"], &dir, "reset\nBAŞTAN\nr\n");
+    let (_, stdout, _) = run_learn(&["14-a", "--line", "--lang", "en"], &dir, "reset\nBAŞTAN\nr\n");
     assert_eq!(stdout.matches("r again to confirm").count(), 2, "{stdout}");
     let start = read(&dir, &file);
     assert!(start.starts_with("// In seconds") && start.contains("noticed: None"), "{start}");
@@ -306,7 +306,7 @@ fn reset_requires_confirmation_and_keeps_a_backup() {
 }
 
 #[test]
-fn passing_offers_the_next_exercise_and_rechecks_are_not_attempts() {
+fn passing_suggests_the_next_exercise_and_regrading_does_not_count_as_an_attempt() {
     let dir = test_dir("next");
     write_file(&dir, &workspace_path(THIRD, "answer.ron"), exercise_asset(THIRD, "solution.ron"));
     write_file(
@@ -315,11 +315,11 @@ fn passing_offers_the_next_exercise_and_rechecks_are_not_attempts() {
         &progress_text(&[("14-f-dalgalanmaya-sabir", ExerciseState::Skipped, 0)]),
     );
     let next = "15-a-ucun-altina-inmeden";
-    let (code, stdout, stderr) = learn(&["14-c", "--line"], &dir, "v\n\nçözüm\n");
+    let (code, stdout, stderr) = run_learn(&["14-c", "--line"], &dir, "v\n\nçözüm\n");
     assert_eq!(code, 0, "{stderr}");
     assert_eq!(stdout.matches(&format!("sıradaki: n · {next}")).count(), 3, "{stdout}");
     assert!(stdout.contains(exercise_asset(THIRD, "solution.ron").trim()), "{stdout}");
-    let record = &progress(&dir).exercises[THIRD];
+    let record = &read_progress(&dir).exercises[THIRD];
     assert_eq!(
         (record.state, record.attempts),
         (ExerciseState::Done, 0),
@@ -333,7 +333,7 @@ fn passing_offers_the_next_exercise_and_rechecks_are_not_attempts() {
     let mut all = parse(PROGRESS, &open).value.unwrap();
     rest.for_each(|id| all.of(id).state = ExerciseState::Done);
     write_file(&dir, PROGRESS, &all.to_text());
-    let (code, stdout, stderr) = learn(&["14-c", "--line"], &dir, "next\nn\nq\n");
+    let (code, stdout, stderr) = run_learn(&["14-c", "--line"], &dir, "next\nn\nq\n");
     assert_eq!(code, 1, "{stderr}");
     assert!(stdout.contains("dosyanız: alistirmalar/05-b-olay-kayboldu/answer.ron"), "{stdout}");
     assert!(stdout.contains("başka açık alıştırma yok"), "{stdout}");
@@ -345,7 +345,7 @@ fn learner_program_is_compiled_recorded_and_graded() {
     let dir = test_dir("program");
     for id in ["05-d-kendi-denetleyicin", "06-e-kendi-puanin"] {
         write_file(&dir, &workspace_path(id, "src/main.rs"), exercise_asset(id, "solution.rs"));
-        let (code, stdout, stderr) = learn(&[id], &dir, "");
+        let (code, stdout, stderr) = run_learn(&[id], &dir, "");
         assert_eq!(code, 0, "{stdout}{stderr}");
         assert_eq!(
             read(&dir, &workspace_path(id, "scenario.ron")),
@@ -353,6 +353,6 @@ fn learner_program_is_compiled_recorded_and_graded() {
         );
     }
     write_file(&dir, &workspace_path("06-e-kendi-puanin", "src/main.rs"), "fn main() { loop {");
-    let (code, _, stderr) = learn(&["06-e"], &dir, "");
+    let (code, _, stderr) = run_learn(&["06-e"], &dir, "");
     assert!(code == 3 && stderr.contains("derlenmedi"), "{code}: {stderr}");
 }

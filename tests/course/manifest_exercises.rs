@@ -20,7 +20,7 @@ fn test_dir(name: &str) -> PathBuf {
 }
 
 /// Returns the exit code and the combined stdout and stderr.
-fn learn(dir: &Path, args: &[&str]) -> (i32, String) {
+fn run_learn(dir: &Path, args: &[&str]) -> (i32, String) {
     let mut command = crate::program::command();
     command.args(["--lang", "en", "learn"]).args(args).current_dir(dir).stdin(Stdio::null());
     let output = command.env("XDG_DATA_HOME", dir).output().unwrap();
@@ -30,7 +30,7 @@ fn learn(dir: &Path, args: &[&str]) -> (i32, String) {
     )
 }
 
-fn edit(file: &Path, from: &str, to: &str) {
+fn replace_in_file(file: &Path, from: &str, to: &str) {
     let text = std::fs::read_to_string(file).unwrap();
     assert!(text.contains(from), "{text}");
     std::fs::write(file, text.replace(from, to)).unwrap();
@@ -41,38 +41,38 @@ fn legacy_solution_is_graded_until_a_manifest_is_edited() {
     let dir = test_dir("old");
     let old = dir.join(ROLE).join("scenario.ron");
     std::fs::write(&old, OLD_SOLUTION.replace("name: view", "name: edit")).unwrap();
-    let (code, printed) = learn(&dir, &["04-b", "--once"]);
+    let (code, printed) = run_learn(&dir, &["04-b", "--once"]);
     assert!(code == 1 && printed.contains("your earlier answer is graded"), "{printed}");
     assert!(printed.contains("The role edit") && !printed.contains("The role admin"), "{printed}");
     std::fs::write(&old, OLD_SOLUTION).unwrap();
-    assert_eq!(learn(&dir, &["04-b", "--once", "--json"]).0, 0);
-    edit(&dir.join(ROLE).join("rapor.yaml"), "name: admin", "name: view");
-    let (code, printed) = learn(&dir, &["04-b", "--once"]);
+    assert_eq!(run_learn(&dir, &["04-b", "--once", "--json"]).0, 0);
+    replace_in_file(&dir.join(ROLE).join("rapor.yaml"), "name: admin", "name: view");
+    let (code, printed) = run_learn(&dir, &["04-b", "--once"]);
     assert!(code == 1 && printed.contains("scenario.ron is ignored"), "{printed}");
 }
 
 #[test]
 fn unedited_manifest_gets_no_hint_and_errors_have_a_location() {
     let dir = test_dir("untouched");
-    let (code, printed) = learn(&dir, &["04-b", "--once"]);
+    let (code, printed) = run_learn(&dir, &["04-b", "--once"]);
     assert!(code == 1 && !printed.contains("note ") && !printed.contains("may also"), "{printed}");
     assert!(dir.join(ROLE).join("ad-alanlari.yaml").exists());
-    edit(&dir.join(ROLE).join("rapor.yaml"), "subjects:", "subject:");
-    let (code, printed) = learn(&dir, &["04-b", "--once"]);
+    replace_in_file(&dir.join(ROLE).join("rapor.yaml"), "subjects:", "subject:");
+    let (code, printed) = run_learn(&dir, &["04-b", "--once"]);
     assert!(code == 3 && printed.contains("rapor.yaml:9:1"), "{code}: {printed}");
 }
 
 #[test]
-fn an_incident_is_graded_by_its_journal_which_holds_only_requests() {
+fn incident_exercise_is_graded_from_its_recorded_api_requests() {
     let dir = test_dir("incident");
-    assert_eq!(learn(&dir, &["09-x", "--", "patch", "service", "kasa", "-p", REPAIR]).0, 0);
-    let (_, printed) = learn(&dir, &["09-x", "--", "get", "service", "kasa", "-o", "wide"]);
+    assert_eq!(run_learn(&dir, &["09-x", "--", "patch", "service", "kasa", "-p", REPAIR]).0, 0);
+    let (_, printed) = run_learn(&dir, &["09-x", "--", "get", "service", "kasa", "-o", "wide"]);
     assert!(printed.contains("app=kasa") && !printed.contains("surum"), "{printed}");
-    assert_eq!(learn(&dir, &["09-x", "--once", "--json"]).0, 0);
+    assert_eq!(run_learn(&dir, &["09-x", "--once", "--json"]).0, 0);
     let journal = std::fs::read_to_string(dir.join(JOURNAL)).unwrap();
     for line in ["recover(node(\"n1\"))", "at 10s"] {
         std::fs::write(dir.join(JOURNAL), format!("{journal}{line}\n")).unwrap();
-        let (code, printed) = learn(&dir, &["09-x", "--once", "--json"]);
+        let (code, printed) = run_learn(&dir, &["09-x", "--once", "--json"]);
         assert!(code == 1 && printed.contains("\"invalid\""), "{printed}");
     }
 }
@@ -80,9 +80,9 @@ fn an_incident_is_graded_by_its_journal_which_holds_only_requests() {
 #[test]
 fn a_skipped_exercise_shows_its_solution() {
     let dir = test_dir("skipped");
-    assert_eq!(learn(&dir, &["04-b", "--solution"]).0, 1);
-    learn(&dir, &["04-b", "--skip"]);
-    let (code, printed) = learn(&dir, &["04-b", "--solution"]);
+    assert_eq!(run_learn(&dir, &["04-b", "--solution"]).0, 1);
+    run_learn(&dir, &["04-b", "--skip"]);
+    let (code, printed) = run_learn(&dir, &["04-b", "--solution"]);
     assert!(code == 0 && printed.contains("kind: RoleBinding"), "{printed}");
 }
 
@@ -91,7 +91,7 @@ fn non_manifest_file_is_reported_with_its_path() {
     let dir = test_dir("no-manifest");
     for text in ["hello\n", "kind: RoleBinding\n"] {
         std::fs::write(dir.join(ROLE).join("rapor.yaml"), text).unwrap();
-        let (code, printed) = learn(&dir, &["04-b", "--once"]);
+        let (code, printed) = run_learn(&dir, &["04-b", "--once"]);
         assert!(code == 3 && printed.contains(&format!("--> {ROLE}/rapor.yaml")), "{printed}");
         assert!(!printed.contains("stage.ron"), "{printed}");
     }
@@ -102,7 +102,7 @@ fn journal_write_does_not_overwrite_concurrent_changes() {
     for (name, other) in [("write", &["--", "create", "cm", "other"][..]), ("reset", &["--reset"])]
     {
         let dir = test_dir(name);
-        assert_eq!(learn(&dir, &["09-x", "--", "create", "cm", "first"]).0, 0);
+        assert_eq!(run_learn(&dir, &["09-x", "--", "create", "cm", "first"]).0, 0);
         let mut command = crate::program::command();
         command.args(["--lang", "en", "learn", "09-x", "--", "create", "-f", "-"]);
         command.current_dir(&dir).env("XDG_DATA_HOME", &dir);
@@ -111,7 +111,7 @@ fn journal_write_does_not_overwrite_concurrent_changes() {
         let mut input = slow.stdin.take().unwrap();
         // This exceeds the pipe buffer, so the write returns only after the command has read the journal.
         input.write_all(format!("# {}\n", "-".repeat(97)).repeat(3_000).as_bytes()).unwrap();
-        assert_eq!(learn(&dir, &[&["09-x"], other].concat()).0, 0);
+        assert_eq!(run_learn(&dir, &[&["09-x"], other].concat()).0, 0);
         let journal = std::fs::read_to_string(dir.join(JOURNAL)).unwrap();
         input.write_all(b"apiVersion: v1\nkind: ConfigMap\nmetadata: {name: belated}\n").unwrap();
         drop(input);

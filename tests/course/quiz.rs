@@ -7,8 +7,8 @@ use std::process::Stdio;
 
 use prova::course::quiz::{QuizKind, chapter_quiz};
 
-/// Exit code, stdout and stderr of `prova quiz …` with these lines typed.
-fn prova(args: &[&str], typed: &str) -> (i32, String, String) {
+/// Runs `prova` with `typed` as stdin and returns the exit code, stdout and stderr.
+fn run_prova(args: &[&str], typed: &str) -> (i32, String, String) {
     let mut command = crate::program::command();
     // A quiz stores its result in the current folder.
     let dir = crate::program::empty_folder();
@@ -24,7 +24,7 @@ fn prova(args: &[&str], typed: &str) -> (i32, String, String) {
     (output.status.code().unwrap(), text(output.stdout), text(output.stderr))
 }
 
-/// A line with the right answer to each question of a chapter.
+/// Returns the correct answers to a chapter's quiz, one per line.
 fn right_answers(id: &str) -> String {
     let questions = chapter_quiz(id).unwrap().value.unwrap();
     let line = |kind: &QuizKind| match kind {
@@ -48,7 +48,7 @@ fn right_answers(id: &str) -> String {
 #[test]
 fn correct_answers_pass_the_quiz() {
     for number in ["02", "03", "05", "12", "14", "17"] {
-        let (code, out, _) = prova(&["quiz", number], &right_answers(number));
+        let (code, out, _) = run_prova(&["quiz", number], &right_answers(number));
         let all = chapter_quiz(number).unwrap().value.unwrap().len();
         assert_eq!(code, 0, "{number}: {out}");
         assert!(out.contains(&format!("puan: {all}/{all}")), "{out}");
@@ -57,8 +57,8 @@ fn correct_answers_pass_the_quiz() {
 }
 
 #[test]
-fn wrong_choice_shows_its_note_and_early_eof_fails() {
-    let (code, out, _) = prova(&["sinama", "12"], "2\n");
+fn quiz_explains_a_wrong_answer_and_fails_on_early_eof() {
+    let (code, out, _) = run_prova(&["sinama", "12"], "2\n");
     assert_eq!(code, 1);
     assert!(out.contains("Eski lider kendini lider sanabilir"), "the note: {out}");
     assert!(out.contains("doğrusu : Hayır, en çok bir lider olur"), "the answer: {out}");
@@ -68,22 +68,22 @@ fn wrong_choice_shows_its_note_and_early_eof_fails() {
 #[test]
 fn chapter_is_found_by_number_or_prefix_and_typos_get_a_hint() {
     for name in ["5", "05", "05-istenen", "05-istenen-ve-gozlenen"] {
-        let (code, out, _) = prova(&["quiz", name], "");
+        let (code, out, _) = run_prova(&["quiz", name], "");
         assert_eq!((code, out.contains("İstenen ve Gözlenen")), (1, true), "{name}");
     }
-    let (code, _, err) = prova(&["quiz", "05-istenen-ve-gozlenmeyen"], "");
+    let (code, _, err) = run_prova(&["quiz", "05-istenen-ve-gozlenmeyen"], "");
     assert_eq!(code, 2);
     assert!(err.contains("05-istenen-ve-gozlenen"), "{err}");
-    let (code, _, err) = prova(&["quiz", "ariza"], "");
+    let (code, _, err) = run_prova(&["quiz", "ariza"], "");
     assert_eq!(code, 2);
     assert!(err.contains("14-ariza-gunu"), "{err}");
 }
 
 #[test]
-fn without_a_chapter_the_chapters_are_listed_in_both_languages() {
-    let (code, out, _) = prova(&["quiz"], "");
+fn quiz_lists_chapters_when_none_is_given() {
+    let (code, out, _) = run_prova(&["quiz"], "");
     assert_eq!(code, 0);
     assert!(out.contains("17-kampanya-gunu") && out.contains("soru"), "{out}");
-    let (_, english, _) = prova(&["quiz", "--lang", "en"], "");
+    let (_, english, _) = run_prova(&["quiz", "--lang", "en"], "");
     assert!(english.contains("Chapters with a quiz"), "{english}");
 }

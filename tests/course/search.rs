@@ -121,14 +121,14 @@ const QUERIES: &[(&str, &str)] = &[
     ("notlarım", "ek-notlar"),
 ];
 
-fn book() -> String {
+fn build_search_index() -> String {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     index(&BookSources::read(root))
 }
 
 #[test]
 fn queries_return_their_expected_pages() {
-    let index = book();
+    let index = build_search_index();
     let mut failures = Vec::new();
     for (query, expected) in QUERIES {
         let found = find(&index, query);
@@ -150,7 +150,7 @@ fn queries_return_their_expected_pages() {
 
 #[test]
 fn unknown_word_has_no_results() {
-    let index = book();
+    let index = build_search_index();
     for query in ["", "   ", "?", "zzzyx", "leke zzzyx"] {
         assert_eq!(find(&index, query), Vec::<String>::new(), "{query}");
     }
@@ -160,7 +160,7 @@ fn unknown_word_has_no_results() {
 #[test]
 #[ignore = "needs node on this machine: cargo test --test course search -- --ignored"]
 fn browser_search_matches_the_rust_search() {
-    let index = book();
+    let index = build_search_index();
     let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("arama.json");
     std::fs::write(&file, &index).unwrap();
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("book/theme/arama.js");

@@ -18,7 +18,7 @@ pub(crate) fn test_dir(name: &str) -> PathBuf {
 }
 
 /// Returns the exit code, and stdout followed by stderr.
-pub(crate) fn prova(line: &str, more: &[&str], dir: &Path) -> (i32, String) {
+pub(crate) fn run_prova(line: &str, more: &[&str], dir: &Path) -> (i32, String) {
     let mut command = crate::program::command();
     command.args(line.split(' ')).args(more).current_dir(dir);
     for name in ["PROVA_LANG", "PROVA_CLASS", "PROVA_COURSE"] {
@@ -52,15 +52,15 @@ fn grading_reports_each_result_without_saving_progress() {
         let text = embedded_assets::text(&embedded_assets::path_of(id, source)).unwrap();
         write_file(&dir, &format!("alistirmalar/{id}/{target}"), text);
     }
-    let (code, printed) = prova("learn 05 --once --json", &[], &dir);
+    let (code, printed) = run_prova("learn 05 --once --json", &[], &dir);
     let grade: Value = serde_json::from_str(&printed).expect(&printed);
     let results: Vec<&Value> =
         grade["exercises"].as_array().unwrap().iter().map(|exercise| &exercise["result"]).collect();
     assert_eq!(results, ["invalid", "passed", "failed", "missing", "missing"]);
     assert_eq!((code, &grade["passed"], &grade["of"]), (1, &json!(1), &json!(5)));
     assert!(!dir.join(".prova").exists());
-    assert_eq!(prova("learn 05-b --once --json", &[], &dir).0, 0);
-    assert_eq!(prova("learn 99 --once --json", &[], &dir).0, 2);
+    assert_eq!(run_prova("learn 05-b --once --json", &[], &dir).0, 0);
+    assert_eq!(run_prova("learn 99 --once --json", &[], &dir).0, 2);
 }
 
 #[test]
@@ -71,7 +71,7 @@ fn grade_does_not_reveal_the_class_seeds() {
         &format!("alistirmalar/{EXERCISE}/scenario.ron"),
         &exercise_file("solution.ron"),
     );
-    let (code, printed) = prova("learn --once --json --class erik --course", &[COURSE], &dir);
+    let (code, printed) = run_prova("learn --once --json --class erik --course", &[COURSE], &dir);
     let grade: Value = serde_json::from_str(&printed).expect(&printed);
     let (exercise, all) = (&grade["exercises"][0], json!({"passed": 20, "of": 20}));
     assert_eq!((code, &grade["of"]), (0, &json!(1)), "{printed}");
@@ -89,11 +89,11 @@ fn custom_course_is_listed_run_and_verified() {
         ("run kantin --course", "Kantin"),
         ("learn --verify --seeds 2 --course", "1 alıştırma denetlendi"),
     ] {
-        let (code, printed) = prova(line, &[COURSE], &dir);
+        let (code, printed) = run_prova(line, &[COURSE], &dir);
         assert!(code == 0 && printed.contains(expected), "{line}: {printed}");
     }
-    assert!(!prova("learn --list", &[], &dir).1.contains(EXERCISE));
-    assert_eq!(prova("learn --list --course .", &[], &dir).0, 6);
+    assert!(!run_prova("learn --list", &[], &dir).1.contains(EXERCISE));
+    assert_eq!(run_prova("learn --list --course .", &[], &dir).0, 6);
 }
 
 #[test]
@@ -108,7 +108,7 @@ fn verify_reports_errors_in_a_custom_course() {
         &format!("scenarios/exercises/{EXERCISE}/start.ron"),
         &exercise_file("solution.ron"),
     );
-    let (code, printed) = prova("learn --verify --seeds 1 --course .", &[], &dir);
+    let (code, printed) = run_prova("learn --verify --seeds 1 --course .", &[], &dir);
     assert!(
         code == 1 && printed.contains("21-x.md") && printed.contains("dokunulmadan"),
         "{printed}"
@@ -118,10 +118,10 @@ fn verify_reports_errors_in_a_custom_course() {
 #[test]
 fn sweep_shrinks_a_bug_to_its_triggering_step() {
     let dir = test_dir("shrink");
-    let (code, printed) = prova("sweep two-managers --seeds 1..2 --shrink", &[], &dir);
+    let (code, printed) = run_prova("sweep two-managers --seeds 1..2 --shrink", &[], &dir);
     assert!(code == 0 && !printed.contains("karşı örnek"), "{printed}");
     let line = "sweep two-managers --seeds 1..2 --bug no-leader-election --shrink";
-    let (code, printed) = prova(line, &["--json", "--measure", "pods-created"], &dir);
+    let (code, printed) = run_prova(line, &["--json", "--measure", "pods-created"], &dir);
     let sweep: Value = serde_json::from_str(&printed).expect(&printed);
     let needed = json!([r#"(at: "1m40s", do: scale("deployment/frontend", 6))"#]);
     assert_eq!((code, &sweep["shrunk"]["steps"]), (1, &needed));

@@ -10,12 +10,12 @@ use crate::program::{command, empty_folder};
 
 const PROGRESS: &str = ".prova/ilerleme.ron";
 
-fn folders<const N: usize>() -> [PathBuf; N] {
+fn create_temp_dirs<const N: usize>() -> [PathBuf; N] {
     [(); N].map(|()| empty_folder()).map(|dir| std::fs::create_dir_all(&dir).map(|()| dir).unwrap())
 }
 
 /// Returns the exit code, and stdout followed by stderr.
-fn prova(line: &str, (dir, data): (&Path, &Path), input: &str) -> (i32, String) {
+fn run_prova(line: &str, (dir, data): (&Path, &Path), input: &str) -> (i32, String) {
     let mut command = command();
     command.args(line.split(' ')).current_dir(dir).env("XDG_DATA_HOME", data);
     command.env_remove("PROVA_LANG").env_remove("PROVA_CLASS").env_remove("PROVA_COURSE");
@@ -27,57 +27,61 @@ fn prova(line: &str, (dir, data): (&Path, &Path), input: &str) -> (i32, String) 
     (output.status.code().unwrap(), printed)
 }
 
-fn text(path: PathBuf) -> String {
+fn read_or_empty(path: PathBuf) -> String {
     std::fs::read_to_string(path).unwrap_or_default()
 }
 
 #[test]
 fn new_directory_inherits_progress_and_language() {
-    let [first, second, data] = folders();
-    prova("learn 02-a --skip", (&first, &data), "");
-    prova("quiz 1", (&first, &data), "1\n");
-    prova("dashboard --plain", (&first, &data), "enter\nL\n");
-    let (_, printed) = prova("dashboard --plain", (&second, &data), "");
+    let [first, second, data] = create_temp_dirs();
+    run_prova("learn 02-a --skip", (&first, &data), "");
+    run_prova("quiz 1", (&first, &data), "1\n");
+    run_prova("dashboard --plain", (&first, &data), "enter\nL\n");
+    let (_, printed) = run_prova("dashboard --plain", (&second, &data), "");
     assert!(printed.starts_with("1. Chapter 1") && printed.contains("predict"), "{printed}");
-    assert!(prova("dashboard --plain --lang tr", (&second, &data), "").1.starts_with("1. Bölüm 1"));
+    assert!(
+        run_prova("dashboard --plain --lang tr", (&second, &data), "").1.starts_with("1. Bölüm 1")
+    );
     assert!(!second.join(".prova").exists(), "looking writes nothing");
-    prova("learn 03-a --skip", (&second, &data), "");
-    assert_eq!(text(second.join(PROGRESS)).matches("skipped").count(), 2);
-    assert!(text(data.join("prova/dersler.ron")).contains("\"1-1\""));
-    assert_eq!(text(first.join(PROGRESS)).matches("skipped").count(), 1);
+    run_prova("learn 03-a --skip", (&second, &data), "");
+    assert_eq!(read_or_empty(second.join(PROGRESS)).matches("skipped").count(), 2);
+    assert!(read_or_empty(data.join("prova/dersler.ron")).contains("\"1-1\""));
+    assert_eq!(read_or_empty(first.join(PROGRESS)).matches("skipped").count(), 1);
 }
 
 #[test]
 fn grading_does_not_sync_progress_with_user_data() {
-    let [teacher, student, empty, data, students_data] = folders();
-    prova("learn 02-a --skip", (&teacher, &data), "");
-    prova("learn 03-a --skip", (&student, &students_data), "");
-    let before = text(data.join("prova/ilerleme.ron"));
+    let [teacher, student, empty, data, students_data] = create_temp_dirs();
+    run_prova("learn 02-a --skip", (&teacher, &data), "");
+    run_prova("learn 03-a --skip", (&student, &students_data), "");
+    let before = read_or_empty(data.join("prova/ilerleme.ron"));
     for dir in [&student, &empty] {
-        prova("learn 03-a --once --json", (dir, &data), "");
-        prova("learn --list", (dir, &data), "");
+        run_prova("learn 03-a --once --json", (dir, &data), "");
+        run_prova("learn --list", (dir, &data), "");
     }
-    assert!(before.contains("02-a") && before == text(data.join("prova/ilerleme.ron")));
-    assert!(!empty.join(".prova").exists() && !text(student.join(PROGRESS)).contains("02-a"));
+    assert!(before.contains("02-a") && before == read_or_empty(data.join("prova/ilerleme.ron")));
+    assert!(
+        !empty.join(".prova").exists() && !read_or_empty(student.join(PROGRESS)).contains("02-a")
+    );
 }
 
 #[test]
 fn unusable_user_data_is_ignored_and_preserved() {
-    let [dir, data] = folders();
+    let [dir, data] = create_temp_dirs();
     let (copy, later) = (data.join("prova/ilerleme.ron"), "(version: 2, exercises: {})");
     std::fs::create_dir(data.join("prova")).unwrap();
     std::fs::write(&copy, later).unwrap();
-    assert_eq!(prova("learn 02-a --skip", (&dir, &data), "").0, 0);
+    assert_eq!(run_prova("learn 02-a --skip", (&dir, &data), "").0, 0);
     // The data directory's path is a file.
-    assert_eq!(prova("learn 03-a --skip", (&dir, &copy), "").0, 0);
-    assert_eq!(text(copy), later);
+    assert_eq!(run_prova("learn 03-a --skip", (&dir, &copy), "").0, 0);
+    assert_eq!(read_or_empty(copy), later);
 }
 
 #[test]
-fn a_lesson_is_named_by_its_number_and_an_unknown_one_is_an_error() {
-    let [dir, data] = folders();
-    let (code, printed) = prova("frame --lesson 16", (&dir, &data), "");
+fn lesson_flag_accepts_a_number_and_rejects_unknown_lessons() {
+    let [dir, data] = create_temp_dirs();
+    let (code, printed) = run_prova("frame --lesson 16", (&dir, &data), "");
     assert!(code == 0 && printed.contains("Bölüm 16"), "{printed}");
-    let (code, printed) = prova("frame deleted-claim --lesson kalici", (&dir, &data), "");
+    let (code, printed) = run_prova("frame deleted-claim --lesson kalici", (&dir, &data), "");
     assert!(code == 2 && printed.contains("16-kalici-veri"), "{printed}");
 }

@@ -6,8 +6,9 @@ use prova::dashboard::plain_text_renderer::sentences;
 
 use crate::stage::{English, keys, open, open_text, screen_text};
 
-/// One Deployment under a load that steps up at 60 s and down at 150 s; an autoscaler with these fields.
-fn shop(requests: &str, autoscaler: &str, options: DisplayOptions) -> App {
+/// Opens a scenario with one Deployment and an HPA with the given fields. The load rises at 60 s and drops at
+/// 150 s.
+fn open_autoscaling_scenario(requests: &str, autoscaler: &str, options: DisplayOptions) -> App {
     let text = format!(
         r##"(
         title: "web",
@@ -69,24 +70,25 @@ fn assert_in_order(text: &str, parts: &[&str]) {
 }
 
 #[test]
-fn formula_shows_the_limiting_factor() {
-    let mut app = shop(CPU, QUICK, English::options());
+fn hpa_formula_shows_what_limits_the_replica_count() {
+    let mut app = open_autoscaling_scenario(CPU, QUICK, English::options());
     assert_in_order(&formula_at(&mut app, "145s"), &["ceil(3 pods × CPU", "3 pods. maxReplicas"]);
     assert_in_order(&formula_at(&mut app, "205s"), &["= 1 pod.", "3 pods, the highest", "90 s"]);
     assert_in_order(&formula_at(&mut app, "350s"), &["ceil(1 pod ×", "1 pod, no change"]);
 
     let slow = "maxReplicas: 9\n  behavior: {scaleUp: {policies: [{type: Pods, value: 1, periodSeconds: 60}]}}";
     assert_in_order(
-        &formula_at(&mut shop(CPU, slow, English::options()), "120s"),
+        &formula_at(&mut open_autoscaling_scenario(CPU, slow, English::options()), "120s"),
         &["scale-up policy"],
     );
-    let without = formula_at(&mut shop("{}", QUICK, English::options()), "70s");
+    let without =
+        formula_at(&mut open_autoscaling_scenario("{}", QUICK, English::options()), "70s");
     assert_in_order(&without, &["No calculation", "a container has none"]);
 }
 
 #[test]
 fn chart_is_independent_of_seek_history() {
-    let mut app = shop(CPU, QUICK, English::options());
+    let mut app = open_autoscaling_scenario(CPU, QUICK, English::options());
     keys(&mut app, "g 100s enter");
     let first = chart(&mut app);
     keys(&mut app, "g 300s enter g 100s enter");
@@ -97,21 +99,21 @@ fn chart_is_independent_of_seek_history() {
 
 #[test]
 fn causal_chain_links_a_pod_to_the_load_change() {
-    let mut app = shop(CPU, QUICK, English::options());
+    let mut app = open_autoscaling_scenario(CPU, QUICK, English::options());
     keys(&mut app, "g 140s enter w");
     let up =
         ["created", "replicaset/web", "deployment/web", "ceil(", "CPU use", "the load rose from 1"];
     let text = sentences(&app.screen()).join("\n");
     assert_in_order(&text, &[&up[..], &["to 12", "the load changed"]].concat());
 
-    let mut app = shop(CPU, QUICK, English::options());
+    let mut app = open_autoscaling_scenario(CPU, QUICK, English::options());
     keys(&mut app, "g 330s enter w");
     let text = sentences(&app.screen()).join("\n");
     assert_in_order(&text, &["ceil(", "CPU use", "the load fell from 12", "the load changed"]);
 }
 
 #[test]
-fn an_external_metric_is_charted_without_a_load() {
+fn chart_shows_an_external_metric_when_there_is_no_client_traffic() {
     let mut app = open("scale-to-zero", English::options());
     keys(&mut app, "9");
     assert_in_order(
@@ -137,7 +139,11 @@ fn scale_up_opens_with_the_chart_of_its_first_autoscaler() {
 #[test]
 fn the_chart_is_drawn_at_any_size_and_in_ascii() {
     for size in [(40, 8), (41, 12), (60, 16), (80, 24), (150, 70)] {
-        let mut app = shop(CPU, QUICK, DisplayOptions { size, ascii: true, ..English::options() });
+        let mut app = open_autoscaling_scenario(
+            CPU,
+            QUICK,
+            DisplayOptions { size, ascii: true, ..English::options() },
+        );
         keys(&mut app, "g 100s enter");
         app.hush();
         let text = screen_text(&mut app);

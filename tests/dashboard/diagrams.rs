@@ -119,7 +119,7 @@ fn secret_stays_unencrypted_until_rewritten() {
 }
 
 #[test]
-fn non_kubernetes_machine_explains_why_it_is_down() {
+fn dashboard_explains_a_machine_outage_in_a_scenario_without_kubernetes() {
     let mut app = open_with_keys("before-kubernetes", "g 35m enter");
     assert_explanation(&mut app, &["n1 çalışmıyor", "Nöbetçi uyuyor", "n1 adlı düğüm çöktü"]);
     keys(&mut app, "g 50m enter");
@@ -161,7 +161,7 @@ fn diagrams_match_their_snapshots() {
 }
 
 #[test]
-fn lanes_keep_their_names_while_they_scroll() {
+fn sequence_diagram_keeps_its_headers_visible_when_scrolled() {
     let text = screen_text(&mut open_with_keys("node-failure", "g 110s enter 4 t"));
     assert!(text.contains("etcd-1") && text.contains("apiserver"), "{text}");
 }

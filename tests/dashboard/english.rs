@@ -59,7 +59,7 @@ fn bookmark_is_localized_and_found_in_both_languages() {
 }
 
 #[test]
-fn every_question_has_an_english_name_and_a_file_may_use_either() {
+fn answer_files_accept_english_and_turkish_question_names() {
     for id in embedded_assets::exercise_ids() {
         let both = [Lang::Tr, Lang::En]
             .map(|lang| localized_exercise(id, lang).and_then(|loaded| loaded.value).expect(id));
@@ -91,7 +91,7 @@ fn every_question_has_an_english_name_and_a_file_may_use_either() {
 }
 
 #[test]
-fn clients_have_their_english_names_wherever_they_are_described() {
+fn client_names_are_translated_in_english_views() {
     let mut app = open("node-failure", DisplayOptions { size: (160, 45), ..English::options() });
     keys(&mut app, "g 66s enter");
     for view in ["7", "3", "enter", "4 t"] {
@@ -99,7 +99,7 @@ fn clients_have_their_english_names_wherever_they_are_described() {
         let text = screen_text(&mut app);
         assert!(!text.contains("müşteriler") && !text.contains("siparişler"), "{text}");
     }
-    let plan = crate::common::plan("node-failure");
+    let plan = crate::common::load_builtin_plan("node-failure");
     let sentences = plan.expect.iter().map(|expectation| {
         prova::narration::expectations::describe_expectation(&expectation.value, Lang::En)
     });

@@ -3,7 +3,7 @@
 //! The tests act as the host and deliver its messages synchronously.
 
 use prova::course::embedded_assets::WorkspaceSources;
-use prova::course::exercise_attempt::{MORE_SEEDS, attempt, grade_with_seed};
+use prova::course::exercise_attempt::{MORE_SEEDS, grade_attempt, grade_with_seed};
 use prova::course::exercise_schema::localized_exercise;
 use prova::course::grading::load_embedded;
 use prova::course::{ExerciseState, LearnerProgress, embedded_assets, exercise, load_submission};
@@ -14,7 +14,7 @@ use prova::scenario::insert_source_entry::with_field;
 use prova::scenario::source::InMemorySources;
 use prova::texts::Lang;
 
-use crate::stage::{keys, screen_text, settle};
+use crate::stage::{keys, screen_text, wait_for_seek};
 
 /// Opens an exercise with a built-in file as the submission. The additional seeds are not run yet.
 pub(crate) fn open_exercise(id: &str, file: &str, options: DisplayOptions) -> App {
@@ -42,7 +42,7 @@ pub(crate) fn save(app: &mut App, id: &str, text: &str, seeds: usize) {
         localized_exercise(id, lang).and_then(|loaded| loaded.value).expect("an exercise");
     app.news(GradingUpdate::Judging);
     let disk = exercise
-        .handouts()
+        .starter_files()
         .into_iter()
         .fold(InMemorySources::new(), |disk, (name, text)| disk.with(name, text));
     let disk = disk.with(exercise.desk_file(), text);
@@ -53,14 +53,14 @@ pub(crate) fn save(app: &mut App, id: &str, text: &str, seeds: usize) {
         app.news(GradingUpdate::Wrong(errors));
         return;
     };
-    let result = attempt(&exercise, submission.clone(), lang).expect("judged");
+    let result = grade_attempt(&exercise, submission.clone(), lang).expect("judged");
     let more = result.wants_seeds();
     app.news(GradingUpdate::Judged {
         text: text.to_owned(),
         attempt: Box::new(result),
         saved: true,
     });
-    settle(app);
+    wait_for_seek(app);
     for seed in MORE_SEEDS.filter(|_| more).take(seeds) {
         let lines = grade_with_seed(&exercise, &submission, seed, lang).expect("judged");
         app.news(GradingUpdate::Seed { seed, lines });
@@ -72,7 +72,7 @@ fn plain_text(app: &mut App) -> String {
 }
 
 #[test]
-fn golden_screens_of_an_exercise() {
+fn exercise_screens_match_their_snapshots() {
     for lang in [Lang::Tr, Lang::En] {
         for size in [(60, 16), (80, 24), (120, 36), (160, 45)] {
             let options = DisplayOptions { lang, size, ..DisplayOptions::default() };
@@ -116,10 +116,10 @@ fn learner_can_jump_to_and_explain_a_violation() {
     let mut app =
         open_exercise("14-b-alarmi-kisalt", "yanlis-cok-kisa.ron", DisplayOptions::default());
     keys(&mut app, "g");
-    settle(&mut app);
+    wait_for_seek(&mut app);
     let text = plain_text(&mut app);
     // The additional run isolates n3 at 180 s; a short toleration expires before it reconnects.
-    let at = seconds(&text);
+    let at = parse_clock_seconds(&text);
     assert!((180..260).contains(&at), "{at}: {text}");
     assert!(text.contains("dalgalanma"), "{text}");
     keys(&mut app, "esc");
@@ -130,14 +130,14 @@ fn learner_can_jump_to_and_explain_a_violation() {
 }
 
 /// Parses the virtual time in seconds from the top line.
-fn seconds(text: &str) -> u64 {
+fn parse_clock_seconds(text: &str) -> u64 {
     let word = text.split_whitespace().find(|word| word.contains(",000") || word.contains(','));
     let integer = word.and_then(|word| word.split(',').next()).unwrap_or_default();
     integer.parse().unwrap_or_default()
 }
 
 #[test]
-fn prediction_unlocks_the_run_and_is_saved_to_the_learner_file() {
+fn entering_a_prediction_saves_it_and_enables_playback() {
     let id = "14-a-dugum-zaman-cizgisi";
     let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
     assert_eq!(app.digest(), None, "nothing is played before the bets are placed");
@@ -250,7 +250,7 @@ fn user_action_does_not_change_the_graded_run() {
     keys(&mut app, ": eylem space crash(target:node(\"n1\"),for:\"5s\") enter");
     assert!(plain_text(&mut app).contains("dal 3"), "a branch of its own");
     keys(&mut app, "esc esc esc g");
-    settle(&mut app);
+    wait_for_seek(&mut app);
     assert_eq!(app.digest(), judged, "{}", plain_text(&mut app));
     let opened = app.done();
     keys(&mut app, "l");
@@ -263,7 +263,7 @@ fn user_action_does_not_change_the_graded_run() {
 }
 
 #[test]
-fn save_closes_stale_lists_but_keeps_typed_input() {
+fn saving_the_exercise_file_closes_outdated_lists_but_keeps_typed_input() {
     let id = "14-a-dugum-zaman-cizgisi";
     let start = embedded_assets::text(&embedded_assets::path_of(id, "start.ron")).expect("a start");
     let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
@@ -348,7 +348,7 @@ fn invalid_file_shows_its_error_line_and_can_be_fixed() {
 }
 
 #[test]
-fn removing_the_fault_shows_a_note_and_skips_other_seeds() {
+fn submission_that_removes_the_fault_gets_feedback_and_skips_extra_seeds() {
     let mut app =
         open_exercise("14-b-alarmi-kisalt", "yanlis-adim-yok.ron", DisplayOptions::default());
     let text = plain_text(&mut app);
@@ -362,7 +362,7 @@ fn failing_seed_is_compared_with_a_passing_one() {
     let id = "14-b-alarmi-kisalt";
     let exercise = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
     let submission = load_embedded(&exercise, "solution.ron").value.expect("a solution");
-    let result = attempt(&exercise, submission, Lang::Tr).expect("judged");
+    let result = grade_attempt(&exercise, submission, Lang::Tr).expect("judged");
     let mut lines = result.verdict.lines.clone();
     lines[1].held = false;
     lines[1].at = Some(SimTime::from_secs(215));
@@ -381,10 +381,10 @@ fn failing_seed_is_compared_with_a_passing_one() {
     let text = plain_text(&mut app);
     assert!(text.contains("13 numaralı tohumda tutmadı"), "{text}");
     keys(&mut app, "f");
-    settle(&mut app);
+    wait_for_seek(&mut app);
     let text = plain_text(&mut app);
     assert!(text.contains("Fark") && text.contains("tohum 13"), "{text}");
-    assert_eq!(seconds(&text), 215, "{text}");
+    assert_eq!(parse_clock_seconds(&text), 215, "{text}");
 }
 
 #[test]
@@ -433,11 +433,11 @@ fn unattempted_repair_exercise_opens_scrolled_to_the_top() {
     let id = "14-b-alarmi-kisalt";
     let exercise = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
     let submission = load_embedded(&exercise, "start").value.expect("its start");
-    let attempt = Box::new(attempt(&exercise, submission, Lang::Tr).expect("judged"));
+    let attempt = Box::new(grade_attempt(&exercise, submission, Lang::Tr).expect("judged"));
     let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
     app.sit(id).expect("an exercise");
     app.news(GradingUpdate::Judged { text: exercise.start_text(), attempt, saved: false });
-    settle(&mut app);
+    wait_for_seek(&mut app);
     let text = screen_text(&mut app);
     let is_scrolled = text.lines().any(|row| row.ends_with('↑'));
     assert!(!is_scrolled && text.lines().any(|row| row.ends_with('↓')), "{text}");

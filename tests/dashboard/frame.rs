@@ -25,7 +25,7 @@ fn assert_shows(app: &mut App, line: &str, expected: &[&str]) -> String {
 }
 
 #[test]
-fn every_view_has_a_headline_and_the_clock_timeline_and_tabs_of_the_map() {
+fn all_views_show_a_headline_and_the_same_clock_timeline_and_tabs() {
     let mut app = open_with_keys("first-pod", "g 20s enter");
     for (columns, rows) in [(80, 24), (120, 36)] {
         app.resize(columns, rows);
@@ -49,7 +49,7 @@ fn every_view_has_a_headline_and_the_clock_timeline_and_tabs_of_the_map() {
 }
 
 #[test]
-fn messages_view_shows_pod_startup_in_six_arrows() {
+fn messages_view_summarizes_pod_startup_as_six_messages() {
     let mut app = open_with_keys("first-pod", "g 20s enter");
     let text = assert_shows(&mut app, "4", &["pod/ilk-pod için", "t tuşu hepsini"]);
     assert!(!text.contains("Timer") && !text.contains("Etcd"), "{text}");

@@ -7,7 +7,7 @@ use prova::dashboard::lesson_card::LessonCard;
 use prova::kernel::Span;
 use prova::texts::Lang;
 
-use crate::stage::{keys, open, screen_text, settle};
+use crate::stage::{keys, open, screen_text, wait_for_seek};
 
 fn start_course(chapter: Option<&str>, size: (u16, u16)) -> App {
     let mut app =
@@ -20,13 +20,13 @@ fn card(app: &mut App) -> LessonCard {
     app.screen().lesson.expect("the guided path")
 }
 
-fn part(card: &LessonCard) -> &str {
+fn current_section(card: &LessonCard) -> &str {
     card.parts.iter().find(|(_, is_here)| *is_here).map_or("", |(name, _)| name)
 }
 
 fn enter_until(app: &mut App, expected: &str) {
     for _ in 0..200 {
-        if part(&card(app)) == expected {
+        if current_section(&card(app)) == expected {
             return;
         }
         keys(app, "enter");
@@ -35,7 +35,7 @@ fn enter_until(app: &mut App, expected: &str) {
 }
 
 #[test]
-fn enter_alone_leads_from_the_first_page_to_the_second_chapter() {
+fn pressing_enter_repeatedly_advances_to_the_second_chapter() {
     let mut app = start_course(None, (80, 24));
     let (mut parts, mut all) = (Vec::<String>::new(), String::new());
     for _ in 0..200 {
@@ -45,7 +45,7 @@ fn enter_alone_leads_from_the_first_page_to_the_second_chapter() {
         }
         assert!(text.lines().last().is_some_and(|bar| bar.contains("Enter ")), "{text}");
         assert!(!text.contains("{{") && !text.contains("[x]"), "{text}");
-        parts.extend(Some(part(&card).to_owned()).filter(|part| !parts.contains(part)));
+        parts.extend(Some(current_section(&card).to_owned()).filter(|part| !parts.contains(part)));
         all += &text;
         keys(&mut app, "enter");
         // Advance the clock while a command is waiting.
@@ -66,7 +66,7 @@ fn enter_alone_leads_from_the_first_page_to_the_second_chapter() {
 
 /// This is fast because runs are skipped; only the kubectl prompt needs a cluster.
 #[test]
-fn every_chapter_leads_to_the_next_and_the_last_to_the_overview() {
+fn each_chapter_advances_to_the_next_and_the_course_ends_at_the_overview() {
     let mut app = start_course(None, (80, 24));
     let (mut chapters, mut last) = (Vec::<String>::new(), String::new());
     for _ in 0..5_000 {
@@ -74,7 +74,7 @@ fn every_chapter_leads_to_the_next_and_the_last_to_the_overview() {
         chapters.extend((chapters.last() != Some(&card.chapter)).then(|| card.chapter.clone()));
         last = card.paragraphs().join("\n");
         assert!(!last.contains("açılamadı") && !last.contains("{{"), "{}: {last}", card.chapter);
-        let line = if part(&card) == "kubectl" { "esc x" } else { "enter" };
+        let line = if current_section(&card) == "kubectl" { "esc x" } else { "enter" };
         prova::dashboard::key_press::parse_key_sequence(line)
             .into_iter()
             .for_each(|press| app.press(press));
@@ -105,10 +105,10 @@ fn playback_is_short_and_then_shows_prediction_and_result() {
         enter_until(&mut app, "tahmin");
         keys(&mut app, "3 enter");
         let mut ticks = 0;
-        while part(&card(&mut app)) == "izle" {
+        while current_section(&card(&mut app)) == "izle" {
             assert!(card(&mut app).paragraphs().is_empty() && ticks < 150, "{ticks}");
             app.tick(Span::millis(100));
-            settle(&mut app);
+            wait_for_seek(&mut app);
             ticks += 1;
         }
         let text = screen_text(&mut app);
@@ -122,7 +122,7 @@ fn playback_is_short_and_then_shows_prediction_and_result() {
 }
 
 #[test]
-fn a_new_session_resumes_with_the_quiz_results_of_the_last() {
+fn new_session_restores_previous_quiz_results() {
     let mut app = start_course(Some("01-orkestra-sefi"), (80, 24));
     let steps = load_lesson("01-orkestra-sefi", Lang::Tr).expect("it").expect("it").steps;
     let index =
@@ -150,7 +150,7 @@ fn a_new_session_resumes_with_the_quiz_results_of_the_last() {
 }
 
 #[test]
-fn headlines_and_countdowns_do_not_reveal_a_pending_prediction() {
+fn headlines_and_countdowns_hide_the_answer_until_the_user_predicts() {
     let mut app = open("node-failure", DisplayOptions::default());
     keys(&mut app, "g 59s enter pgdn");
     let text = screen_text(&mut app);
@@ -176,7 +176,7 @@ fn chart_fits_a_short_screen_and_is_hidden_during_a_prediction() {
 }
 
 #[test]
-fn lesson_text_does_not_reveal_a_pending_prediction() {
+fn lesson_text_hides_the_answer_until_the_user_predicts() {
     let options = DisplayOptions { size: (120, 60), ..DisplayOptions::default() };
     let mut app = open("scale-up", options);
     let mut text_after = |line: &str| {
@@ -190,7 +190,7 @@ fn lesson_text_does_not_reveal_a_pending_prediction() {
 }
 
 #[test]
-fn the_first_use_of_a_term_in_a_chapter_has_its_english_term() {
+fn turkish_term_shows_its_english_translation_on_first_use() {
     let id = "17-kampanya-gunu";
     let steps =
         |lang| format!("{:?}", load_lesson(id, lang).expect("a chapter").expect("read").steps);

@@ -28,7 +28,7 @@ fn map_reports_degraded_states() {
 }
 
 #[test]
-fn why_explains_the_subject_of_the_headline() {
+fn why_panel_explains_the_object_named_in_the_headline() {
     let rows = [
         ("rolling-update", "70s", "Neden?  pod/frontend"),
         ("cluster-dns", "75s", "isteği"),
@@ -44,7 +44,7 @@ fn why_explains_the_subject_of_the_headline() {
 }
 
 #[test]
-fn why_targets_the_map_while_a_lesson_has_focus() {
+fn why_key_applies_to_the_map_when_the_lesson_panel_has_focus() {
     let mut app =
         open("node-failure", DisplayOptions { size: (120, 36), ..DisplayOptions::default() });
     keys(&mut app, "g 109s enter tab w");

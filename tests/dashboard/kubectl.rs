@@ -9,8 +9,8 @@ use prova::kernel::Span;
 
 use crate::stage::{English, digest_of, keys, open, screen_text};
 
-/// The prompt, open at 30 s of the node failure.
-fn prompt(size: (u16, u16)) -> App {
+/// Opens the kubectl prompt at 30 s in the `node-failure` scenario.
+fn open_prompt(size: (u16, u16)) -> App {
     let mut app = open("node-failure", DisplayOptions { size, ..English::options() });
     keys(&mut app, "g 30s enter K");
     app
@@ -38,7 +38,7 @@ fn prompt_input(app: &mut App) -> String {
 
 #[test]
 fn read_returns_current_state_without_changing_the_run() {
-    let mut app = prompt((80, 24));
+    let mut app = open_prompt((80, 24));
     let digest = app.digest();
     assert!(!run(&mut app, "kubectl get nodes").contains("NotReady"));
     assert_contains(&screen_text(&mut app), "$ kubectl get nodes");
@@ -48,8 +48,8 @@ fn read_returns_current_state_without_changing_the_run() {
 }
 
 #[test]
-fn the_picture_stays_visible_where_there_is_room() {
-    let mut app = prompt((120, 36));
+fn cluster_map_stays_visible_with_the_prompt_on_a_large_screen() {
+    let mut app = open_prompt((120, 36));
     run(&mut app, "get nodes");
     let screen = screen_text(&mut app);
     assert_contains(&screen, "what Kubernetes believes");
@@ -58,7 +58,7 @@ fn the_picture_stays_visible_where_there_is_room() {
 
 #[test]
 fn tab_completes_and_arrows_navigate_history() {
-    let mut app = prompt((80, 24));
+    let mut app = open_prompt((80, 24));
     keys(&mut app, "descr tab deploym tab fr tab");
     assert_eq!(prompt_input(&mut app), "describe deployments frontend ");
     keys(&mut app, "enter get space nodes space tab tab");
@@ -71,7 +71,7 @@ fn tab_completes_and_arrows_navigate_history() {
 
 #[test]
 fn long_output_scrolls_back_to_its_command() {
-    let mut app = prompt((80, 24));
+    let mut app = open_prompt((80, 24));
     run(&mut app, "get deployment frontend -o yaml");
     assert!(!screen_text(&mut app).contains("$ kubectl"));
     keys(&mut app, &"pgup ".repeat(30));
@@ -80,7 +80,7 @@ fn long_output_scrolls_back_to_its_command() {
 
 #[test]
 fn watch_streams_until_stopped_or_rewound() {
-    let mut app = prompt((80, 24));
+    let mut app = open_prompt((80, 24));
     assert_contains(&run(&mut app, "get nodes -w"), "the clock is paused");
     keys(&mut app, ": goto space 100s enter + + + +");
     assert!(!plain_text(&mut app).contains("NotReady"));
@@ -101,8 +101,8 @@ fn watch_streams_until_stopped_or_rewound() {
 }
 
 #[test]
-fn writes_create_branches_that_are_saved() {
-    let mut app = prompt((80, 24));
+fn kubectl_writes_create_timeline_branches_that_are_saved_in_the_session() {
+    let mut app = open_prompt((80, 24));
     let original = app.digest();
     keys(&mut app, ": goto space 40s enter");
     assert_contains(&run(&mut app, "scale deployment frontend --replicas=5"), "Branch 2 opened");
@@ -122,7 +122,7 @@ fn writes_create_branches_that_are_saved() {
 
 #[test]
 fn files_are_read_through_the_host_and_escaped() {
-    let mut app = prompt((80, 24));
+    let mut app = open_prompt((80, 24));
     run(&mut app, "create configmap note --from-file=text=note.txt");
     assert_eq!(app.effects(), [Effect::ReadFile("note.txt".to_owned())]);
     app.provide(Ok(vec![("note.txt".to_owned(), b"a\x1b[2Jb".to_vec())]));
@@ -136,7 +136,7 @@ fn files_are_read_through_the_host_and_escaped() {
 }
 
 #[test]
-fn the_menu_shows_kubectl_lines_except_for_faults() {
+fn action_menu_shows_the_kubectl_command_for_non_fault_actions() {
     let mut app = open("node-failure", English::options());
     keys(&mut app, "g 110s enter 1 down down down down m");
     let menu = plain_text(&mut app);

@@ -67,7 +67,7 @@ fn preview_follows_the_selected_row() {
 }
 
 #[test]
-fn no_view_cuts_a_word_on_a_large_screen() {
+fn views_do_not_truncate_words_on_a_large_screen() {
     let mut cut = Vec::new();
     for size in [(120, 36), (160, 45)] {
         let mut app = open("node-failure", DisplayOptions { size, ..DisplayOptions::default() });

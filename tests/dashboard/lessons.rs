@@ -8,7 +8,7 @@ use prova::dashboard::picture::Picture;
 use prova::dashboard::plain_text_renderer::sentences;
 use prova::kernel::{SimTime, Span};
 
-use crate::stage::{keys, open, open_text, screen_text, settle};
+use crate::stage::{keys, open, open_text, screen_text, wait_for_seek};
 
 /// Starts playback and waits up to three minutes for it to pause.
 fn play_until_paused(app: &mut App) {
@@ -24,7 +24,7 @@ fn tick_until_paused(app: &mut App) {
         app.tick(Span::millis(100));
         app.screen();
     }
-    settle(app);
+    wait_for_seek(app);
     assert!(!app.is_playing(), "{}", screen_text(app));
 }
 
@@ -128,7 +128,7 @@ fn nodes_are_sorted_numerically() {
 }
 
 #[test]
-fn a_node_never_moves_when_another_one_joins() {
+fn node_keeps_its_screen_position_when_another_node_joins() {
     for (size, name) in [((80, 24), "add-node"), ((120, 36), "add-node"), ((80, 24), "first-pod")] {
         let mut app = open(name, DisplayOptions { size, ..DisplayOptions::default() });
         let mut found = Vec::new();

@@ -40,7 +40,7 @@ use prova::lab::{Run, RunOptions};
 use prova::texts::Lang;
 use ratatui::style::Modifier;
 
-use stage::{English, keys, open, screen_text, settle};
+use stage::{English, keys, open, screen_text, wait_for_seek};
 
 const SIZES: [(u16, u16); 3] = [(60, 16), (80, 24), (120, 36)];
 
@@ -102,13 +102,13 @@ fn overlays_match_their_snapshots() {
 
 /// The manual's walkthrough for new users, using only keys that the screen shows.
 #[test]
-fn the_node_failure_can_be_played_rewound_explained_forked_and_compared() {
+fn node_failure_walkthrough_from_the_manual_works_end_to_end() {
     let mut app = open("node-failure", DisplayOptions::default());
     app.press(KeyPress::letter(' '));
     assert!(app.tick(Span::millis(1_000)), "playing moves at once");
     app.press(KeyPress::letter(' '));
     assert!(!app.is_chasing());
-    // Past the crash, and step back over it.
+    // Step past the crash, then step back over it.
     keys(&mut app, "g 60s enter right right right");
     let after = app.screen().top.letters();
     keys(&mut app, "left left left left");
@@ -126,14 +126,14 @@ fn the_node_failure_can_be_played_rewound_explained_forked_and_compared() {
         causes.contains("elektriği kes") || causes.contains("çök"),
         "the chain ends at the fault: {causes}"
     );
-    // Fork with a shorter toleration; the same moment, another branch.
+    // Create a branch with a shorter toleration. The current time stays the same.
     keys(&mut app, "esc c enter unreachable-toleration enter");
     let prompt = screen_text(&mut app);
     assert!(prompt.contains("default-unreachable-toleration-seconds"), "{prompt}");
     keys(&mut app, "backspace backspace backspace 30 enter");
     let top = app.screen().top.letters();
     assert!(top.contains("440,000 s") && top.contains("dal 2"), "{top}");
-    // At 200 s the replacement is there already, and in the first branch it is not.
+    // At 200 s the replacement pod exists in the new branch but not in the original.
     keys(&mut app, "g 200s enter f enter");
     let outcome = sentences(&app.screen()).join("\n");
     for expected in
@@ -210,12 +210,12 @@ fn plain_transcript_covers_the_screen_text() {
 
 #[test]
 fn navigation_does_not_change_the_run() {
-    let plan = common::plan("leader-election");
+    let plan = common::load_builtin_plan("leader-election");
     let expected = Run::new(plan, RunOptions::default()).expect("a run").finish().digest;
     let mut app = open("leader-election", DisplayOptions::default());
     keys(&mut app, "1 2 enter 3 4 5 6 7 8 9 w esc tab tab shift+right shift+right left b x enter");
     keys(&mut app, "g 70s enter pgup f enter end");
-    settle(&mut app);
+    wait_for_seek(&mut app);
     assert_eq!(app.digest(), Some(expected));
 }
 
@@ -224,7 +224,7 @@ fn saved_session_replays_to_the_same_digest() {
     let mut app = open("node-failure", DisplayOptions::default());
     keys(&mut app, "g 30s enter : eylem space crash(target:etcd(1),for:\"5s\") enter");
     keys(&mut app, "pgdn : eylem space scale(\"deployment/frontend\",5) enter end");
-    settle(&mut app);
+    wait_for_seek(&mut app);
     let expected = app.digest().expect("a digest");
     keys(&mut app, ": kaydet space benim.ron enter");
     let saved = app.effects().into_iter().find_map(|effect| match effect {
@@ -250,10 +250,10 @@ fn saved_session_replays_to_the_same_digest() {
 }
 
 #[test]
-fn a_forked_flag_is_saved_with_the_session() {
+fn setting_changed_in_a_branch_is_saved_with_the_session() {
     let mut app = open("node-failure", DisplayOptions::default());
     keys(&mut app, ": ayar space default-unreachable-toleration-seconds=30 enter end");
-    settle(&mut app);
+    wait_for_seek(&mut app);
     let expected = app.digest().expect("a digest");
     let text = app.session("benim.ron").expect("a changed branch");
     assert_eq!(stage::digest_of(&text), expected, "{text}");

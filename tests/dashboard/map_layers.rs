@@ -11,7 +11,7 @@ fn screen_at(app: &mut App, moment: &str) -> String {
     screen_text(app)
 }
 
-fn small() -> DisplayOptions {
+fn small_screen_options() -> DisplayOptions {
     DisplayOptions { size: (80, 24), ..DisplayOptions::default() }
 }
 
@@ -49,8 +49,8 @@ spec: {{selector: {{app: {label}}}, ports: [{{port: 80}}]}}
 }
 
 #[test]
-fn a_new_pod_is_followed_from_the_scheduler_to_the_runtime() {
-    let mut app = open("first-pod", small());
+fn map_shows_a_new_pod_moving_from_scheduler_to_container_runtime() {
+    let mut app = open("first-pod", small_screen_options());
     assert_shows_problem(
         &screen_at(&mut app, "5022ms"),
         &["API sunucusu", "┃ ○ ilk-pod → n2", "✔ seçildi", "▼"],
@@ -63,15 +63,17 @@ fn a_new_pod_is_followed_from_the_scheduler_to_the_runtime() {
 
 #[test]
 fn only_services_without_endpoints_are_highlighted() {
-    let text = screen_at(&mut open_text(&stall_scenario("stal", ""), small()), "20s");
+    let text =
+        screen_at(&mut open_text(&stall_scenario("stal", ""), small_screen_options()), "20s");
     assert_shows_problem(&text, &["hiç uç yok", "app=stal ", "app=stall", "▀▄ ▄▀"]);
-    let text = screen_at(&mut open_text(&stall_scenario("stall", ""), small()), "20s");
+    let text =
+        screen_at(&mut open_text(&stall_scenario("stall", ""), small_screen_options()), "20s");
     assert!(text.contains("Her şey yolunda") && !text.contains("Service"), "{text}");
 }
 
 #[test]
-fn data_is_shown_on_its_disk_until_it_is_lost() {
-    let mut app = open("deleted-claim", small());
+fn map_shows_volume_data_until_the_data_is_lost() {
+    let mut app = open("deleted-claim", small_screen_options());
     let text = screen_at(&mut app, "130s");
     assert!(text.contains("■ siparisler") && text.contains("Terminating"), "{text}");
     assert!(!text.contains("yok oldu"), "{text}");
@@ -79,14 +81,14 @@ fn data_is_shown_on_its_disk_until_it_is_lost() {
         &screen_at(&mut app, "270s"),
         &["yeni disk", "boş", "siparisler: 42", "yok oldu"],
     );
-    let text = screen_at(&mut open("where-data-lives", small()), "200s");
+    let text = screen_at(&mut open("where-data-lives", small_screen_options()), "200s");
     assert_shows_problem(&text, &["kaldı: n1", "■ note"]);
     assert_eq!(text.matches("yok oldu").count(), 2, "{text}");
 }
 
 #[test]
 fn map_shows_missing_and_stale_config_but_hides_secrets() {
-    let mut app = open("missing-config", small());
+    let mut app = open("missing-config", small_screen_options());
     assert_shows_problem(&screen_at(&mut app, "30s"), &["tarif", "böyle bir nesne yok"]);
     let text = screen_at(&mut app, "185s");
     assert_shows_problem(&text, &["TUZ=bol", "eski: TUZ=az", "eski (dosya)", "parola=****"]);
@@ -96,7 +98,7 @@ fn map_shows_missing_and_stale_config_but_hides_secrets() {
 
 #[test]
 fn map_shows_partial_outage_and_toleration_countdown() {
-    let text = screen_at(&mut open("node-failure", small()), "120s");
+    let text = screen_at(&mut open("node-failure", small_screen_options()), "120s");
     assert_shows_problem(
         &text,
         &["✔ sayfalar açılıyor", "● backend ━✖ ◌ database", "289 s → tahliye"],
@@ -106,11 +108,11 @@ fn map_shows_partial_outage_and_toleration_countdown() {
 }
 
 #[test]
-fn grace_periods_and_back_offs_count_down() {
+fn map_shows_countdowns_for_grace_periods_and_backoffs() {
     let scenario = stall_scenario("stall", r#"(at: "20s", do: scale("deployment/stall", 1))"#);
-    let mut app = open_text(&scenario, small());
+    let mut app = open_text(&scenario, small_screen_options());
     assert_shows_problem(&screen_at(&mut app, "30500ms"), &["○ stall", " 20 s"]);
-    let mut app = open("pod-life", small());
+    let mut app = open("pod-life", small_screen_options());
     assert_shows_problem(&screen_at(&mut app, "110s"), &["cokuyor 25 s"]);
     assert_shows_problem(&screen_at(&mut app, "115s"), &["cokuyor 20 s"]);
 }
@@ -118,12 +120,12 @@ fn grace_periods_and_back_offs_count_down() {
 #[test]
 fn similar_pods_are_grouped_before_any_is_hidden() {
     let scenario = stall_scenario("stall", r#"(at: "10s", do: scale("deployment/stall", 60))"#);
-    let text = screen_at(&mut open_text(&scenario, small()), "30s");
+    let text = screen_at(&mut open_text(&scenario, small_screen_options()), "30s");
     assert!(text.contains('×') && !text.contains(" +"), "{text}");
 }
 
 #[test]
-fn a_key_cycles_through_the_layers_at_every_size_and_escape_leaves_them() {
+fn layer_key_cycles_through_map_layers_and_escape_exits() {
     let parts = ["API server", "Service", "No application has a ConfigMap", "No pod uses", "n1"];
     for size in [(60, 17), (80, 17), (80, 24), (120, 36)] {
         let options =

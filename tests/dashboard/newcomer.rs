@@ -10,7 +10,7 @@ use prova::texts::Lang;
 use crate::exercises::{open_exercise, save};
 use crate::stage::{keys, screen_text};
 
-fn small() -> DisplayOptions {
+fn small_screen_options() -> DisplayOptions {
     DisplayOptions { size: (80, 24), ..DisplayOptions::default() }
 }
 
@@ -18,8 +18,8 @@ fn start_of(id: &str) -> String {
     exercise(id).and_then(|loaded| loaded.value).expect("an exercise").start_text()
 }
 
-fn chapter(id: &str) -> App {
-    let mut app = App::new(small(), LearnerProgress::default());
+fn open_chapter(id: &str) -> App {
+    let mut app = App::new(small_screen_options(), LearnerProgress::default());
     app.resume_course(Some(id));
     app
 }
@@ -27,7 +27,7 @@ fn chapter(id: &str) -> App {
 /// Opens a chapter at its first matching step.
 fn at_step(id: &str, fits: impl Fn(&LessonStep) -> bool) -> App {
     let steps = load_lesson(id, Lang::Tr).expect("a chapter").expect("it is read").steps;
-    let mut app = chapter(id);
+    let mut app = open_chapter(id);
     let index = steps.iter().position(fits).expect("the step");
     keys(&mut app, &format!("g {} enter", "down ".repeat(index)));
     app
@@ -37,7 +37,7 @@ fn at_step(id: &str, fits: impl Fn(&LessonStep) -> bool) -> App {
 fn failure_on_every_seed_is_not_reported_as_seed_dependent() {
     let ids = prova::course::embedded_assets::exercise_ids();
     let id = ids.iter().find(|id| id.starts_with("04-b")).expect("the exercise");
-    let mut app = App::new(small(), LearnerProgress::default());
+    let mut app = App::new(small_screen_options(), LearnerProgress::default());
     app.sit(id).expect("an exercise");
     save(&mut app, id, &start_of(id), 1);
     let text = sentences(&app.screen()).join("\n");
@@ -46,7 +46,7 @@ fn failure_on_every_seed_is_not_reported_as_seed_dependent() {
 
 #[test]
 fn enter_is_ignored_while_more_seeds_are_checked() {
-    let mut app = open_exercise("14-b-alarmi-kisalt", "solution.ron", small());
+    let mut app = open_exercise("14-b-alarmi-kisalt", "solution.ron", small_screen_options());
     app.effects();
     for (index, seed) in MORE_SEEDS.enumerate() {
         keys(&mut app, "enter");
@@ -60,7 +60,7 @@ fn enter_is_ignored_while_more_seeds_are_checked() {
 
 #[test]
 fn page_keys_scroll_the_task_and_key_bar_shows_arrows_and_kubectl() {
-    let mut app = open_exercise("14-b-alarmi-kisalt", "start.ron", small());
+    let mut app = open_exercise("14-b-alarmi-kisalt", "start.ron", small_screen_options());
     let digest = app.digest();
     keys(&mut app, "pgup pgup pgup pgup");
     let top = screen_text(&mut app);
@@ -73,7 +73,7 @@ fn page_keys_scroll_the_task_and_key_bar_shows_arrows_and_kubectl() {
 }
 
 #[test]
-fn an_incident_is_marked_on_its_card_in_the_overview_and_in_the_list() {
+fn incident_exercises_are_labeled_in_the_lesson_overview_and_list() {
     let is_incident =
         |step: &LessonStep| matches!(step, LessonStep::Exercise(id) if id.starts_with("03-x"));
     let mut app = at_step("03-bir-podun-dogusu", is_incident);
@@ -88,8 +88,8 @@ fn an_incident_is_marked_on_its_card_in_the_overview_and_in_the_list() {
 }
 
 #[test]
-fn typing_closes_the_hint_and_the_next_incident_has_a_fresh_terminal() {
-    let mut app = open_exercise("03-x-acilmayan-sayfa", "start.ron", small());
+fn typing_dismisses_the_hint_and_the_next_incident_clears_the_terminal() {
+    let mut app = open_exercise("03-x-acilmayan-sayfa", "start.ron", small_screen_options());
     keys(&mut app, "ipucu enter");
     assert!(app.screen().overlay.is_some());
     keys(&mut app, "kubectl space version");
@@ -108,7 +108,7 @@ fn typing_closes_the_hint_and_the_next_incident_has_a_fresh_terminal() {
 #[test]
 fn result_step_shows_the_time_of_the_outcome() {
     let is_result =
-        |step: &LessonStep| matches!(step, LessonStep::WatchStep(watch) if watch.answers.is_some());
+        |step: &LessonStep| matches!(step, LessonStep::Watch(watch) if watch.answers.is_some());
     let mut app = at_step("04-kapidaki-uc-bekci", is_result);
     keys(&mut app, "enter");
     let text = screen_text(&mut app);
@@ -119,7 +119,7 @@ fn result_step_shows_the_time_of_the_outcome() {
 #[test]
 fn answer_choices_use_the_selected_language() {
     let id = "01-b-gece-nobeti";
-    let mut app = open_exercise(id, "start.ron", small());
+    let mut app = open_exercise(id, "start.ron", small_screen_options());
     keys(&mut app, "enter");
     assert!(screen_text(&mut app).contains("Şunlardan birini yazın: küme · siz"));
     keys(&mut app, "esc L enter");

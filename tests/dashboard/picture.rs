@@ -44,7 +44,7 @@ fn to_u16_point((x, y): (usize, usize)) -> (u16, u16) {
 }
 
 /// The column range of a node, from its name in the header to the next name.
-fn columns(buffer: &Buffer, nodes: &[&str], node: &str) -> std::ops::RangeInclusive<u16> {
+fn node_column_range(buffer: &Buffer, nodes: &[&str], node: &str) -> std::ops::RangeInclusive<u16> {
     let area = buffer.area;
     let chars = |row: u16| -> Vec<char> {
         let cells = (0..area.width).map(|column| buffer[(column, row)].symbol());
@@ -86,7 +86,8 @@ fn partition_colors_only_the_affected_nodes_orange() {
         let mut app = open_at("partition", "118200ms", size);
         let buffer = render(&mut app);
         assert!(tinted_cells(&buffer, &[Tint::Lost]).is_empty(), "{}", screen_text(&mut app));
-        let (first, second) = (columns(&buffer, &ZONES, "b1"), columns(&buffer, &ZONES, "b2"));
+        let (first, second) =
+            (node_column_range(&buffer, &ZONES, "b1"), node_column_range(&buffer, &ZONES, "b2"));
         let orange = tinted_cells(&buffer, &[Tint::Wait, Tint::Held]);
         assert!(orange.len() > 20, "it cannot be missed");
         let is_inside = |(x, _): &&(u16, u16)| first.start() <= x && x <= second.end();
@@ -103,7 +104,7 @@ fn crash_colors_only_the_failed_node_column() {
         let text = screen_text(&mut app);
         let customers = text.lines().position(|line| line.contains("müşteriler"));
         let customers = customers.expect("the customers' row");
-        let column = columns(&buffer, &SHOP, "n2");
+        let column = node_column_range(&buffer, &SHOP, "n2");
         let found = tinted_cells(&buffer, &ALARM);
         let above: Vec<_> = found.iter().filter(|(_, row)| usize::from(*row) < customers).collect();
         assert!(above.len() > 20, "it cannot be missed");
@@ -113,19 +114,19 @@ fn crash_colors_only_the_failed_node_column() {
 }
 
 #[test]
-fn a_node_never_moves() {
+fn nodes_keep_their_screen_positions_throughout_a_run() {
     let mut positions = std::collections::BTreeSet::new();
     for moment in ["52s", "62s", "110s", "420s", "500s"] {
         let mut app = open_at("node-failure", moment, (120, 36));
         let buffer = render(&mut app);
-        positions.insert(SHOP.map(|node| *columns(&buffer, &SHOP, node).start()));
+        positions.insert(SHOP.map(|node| *node_column_range(&buffer, &SHOP, node).start()));
     }
     assert_eq!(positions.len(), 1, "{positions:?}");
 }
 
 fn heartbeat_rows(app: &mut App, node: &str) -> Vec<u16> {
     let buffer = render(app);
-    let column = columns(&buffer, &ZONES, node);
+    let column = node_column_range(&buffer, &ZONES, node);
     let rows = (8..buffer.area.height)
         .filter(|row| column.clone().any(|column| buffer[(column, *row)].symbol() == "♥"));
     rows.collect()
@@ -189,7 +190,7 @@ fn open_text_at(text: &str, moment: &str, options: DisplayOptions) -> App {
 }
 
 #[test]
-fn stepping_describes_the_scenario_step_once() {
+fn scenario_step_description_is_shown_once_when_stepping() {
     for (name, before, expected) in [
         ("node-failure", "59999ms", "n2 adlı düğüm çöktü."),
         ("rolling-update", "59999ms", "kubectl set image deployment frontend"),
@@ -250,7 +251,7 @@ fn why_subject(app: &mut App) -> Option<String> {
 }
 
 #[test]
-fn why_without_a_selection_explains_the_latest_change() {
+fn why_panel_explains_the_latest_change_when_nothing_is_selected() {
     // The node is marked Unknown; a pod is evicted five minutes later, while the node is still down.
     for (moment, subject) in [("108674ms", "node/n2"), ("80s", "node/n2"), ("52s", "node/n1")] {
         let mut app = open_at("node-failure", moment, (120, 36));
@@ -277,7 +278,7 @@ fn large_screen_shows_the_why_panel_automatically() {
 }
 
 #[test]
-fn step_without_a_note_names_its_target() {
+fn step_without_a_description_is_labeled_with_its_target() {
     let mut app = open_at("node-upgrade", "10s", (120, 36));
     for key in ["B", "esc g"] {
         keys(&mut app, key);
@@ -316,7 +317,7 @@ const FULL: &str = r#"(
 )"#;
 
 #[test]
-fn all_waiting_pods_are_counted_and_machines_keep_their_frames() {
+fn map_counts_all_pending_pods_and_keeps_node_borders_intact() {
     let mono = THEMES.last().expect("a theme without colours");
     for size in [(80, 24), (120, 36), (160, 45)] {
         let options = DisplayOptions { size, theme: mono, ..DisplayOptions::default() };
@@ -336,7 +337,7 @@ fn all_waiting_pods_are_counted_and_machines_keep_their_frames() {
 }
 
 #[test]
-fn five_and_seven_members_stay_in_their_boxes() {
+fn etcd_member_boxes_do_not_overflow_with_five_or_seven_members() {
     let mono = THEMES.last().expect("a theme without colours");
     for (count, moments) in [(5, ["30s", "61200ms"]), (7, ["30s", "61200ms"])] {
         for (moment, size) in moments.into_iter().flat_map(|at| [(at, (80, 24)), (at, (120, 36))]) {
@@ -393,7 +394,7 @@ fn machines_are_drawn_before_their_nodes_register() {
 }
 
 #[test]
-fn unreachable_node_is_not_shown_as_the_cause_of_another() {
+fn why_panel_does_not_blame_one_unreachable_node_for_another() {
     for (node, other) in [("b1", "b2"), ("b2", "b1")] {
         let mut app = open_at("partition", "150s", (80, 45));
         keys(&mut app, &format!(": nodes space {node} enter w"));

@@ -11,7 +11,7 @@ use prova::lab::{Run, RunOptions, Timeline};
 use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, Plan, load};
 
-use crate::stage::{keys, load_plan, open, open_text, screen_text, settle};
+use crate::stage::{keys, load_plan, open, open_text, screen_text, wait_for_seek};
 
 /// A mostly idle cluster that is too large to simulate ahead.
 fn large_cluster() -> (Arc<Plan>, App) {
@@ -35,7 +35,7 @@ fn press_keys(app: &mut App, line: &str) {
 }
 
 /// The number of steps in the top line.
-fn step(app: &mut App) -> u64 {
+fn displayed_step_count(app: &mut App) -> u64 {
     let top = app.screen().top.letters();
     let after = top.split("adım ").nth(1).expect("a step");
     let number = after.split("  ").next().expect("a number");
@@ -63,19 +63,19 @@ fn long_seek_is_cancelable_and_reaches_its_target() {
     app.press(KeyPress::of(Key::Esc));
     assert!(!app.is_chasing(), "it is left");
     assert!(notice(&mut app).contains("Yarıda durduruldu"), "{}", notice(&mut app));
-    let half = step(&mut app);
+    let half = displayed_step_count(&mut app);
     assert!(half > 0 && app.digest() == Some(digest_at(&plan, half)), "{half}");
     keys(&mut app, "end");
     let end = Run::new(plan.clone(), RunOptions::default()).expect("a run").finish().digest;
     assert_eq!(app.digest(), Some(end));
-    let last = step(&mut app);
+    let last = displayed_step_count(&mut app);
     assert!(last > 30_000, "{last} steps are no long way");
     // There are no checkpoints, so seeking backwards replays from the start.
     for (line, expected) in [("left", last - 1), ("g #20000 enter", 20_000), ("home", 0)] {
         press_keys(&mut app, line);
         assert_eq!(app.is_chasing(), expected > 0, "{line}");
-        settle(&mut app);
-        assert_eq!(step(&mut app), expected, "{line}");
+        wait_for_seek(&mut app);
+        assert_eq!(displayed_step_count(&mut app), expected, "{line}");
         assert_eq!(app.digest(), Some(digest_at(&plan, expected)), "{line}");
     }
     // The final state is cached, so seeking to it needs no simulation.
@@ -90,17 +90,18 @@ fn search_in_a_large_cluster_runs_incrementally() {
     let mut timeline = Timeline::new(plan, RunOptions::default()).expect("a run");
     timeline.seek(SimTime::ZERO + Span::secs(5));
     let source = "condition(of: \"node/n400\", kind: \"Ready\", is: True)";
-    let ready = prova::scenario::load::predicate(source, prova::texts::Lang::Tr).expect("a word");
+    let ready =
+        prova::scenario::load::parse_predicate(source, prova::texts::Lang::Tr).expect("a word");
     keys(&mut app, "g 5s enter");
     press_keys(&mut app, "g ilk space Ready=True space node/n400 enter");
     assert!(app.is_chasing());
-    settle(&mut app);
+    wait_for_seek(&mut app);
     let found = timeline.first(&ready).expect("it becomes ready");
-    assert_eq!(step(&mut app), found.step);
+    assert_eq!(displayed_step_count(&mut app), found.step);
     assert!(notice(&mut app).contains("şimdi"), "{}", notice(&mut app));
     // A search without a match returns to its starting point.
     keys(&mut app, "g ilk space Nonsense enter");
-    assert_eq!(step(&mut app), found.step);
+    assert_eq!(displayed_step_count(&mut app), found.step);
     assert!(notice(&mut app).contains("hiç doğru olmuyor"), "{}", notice(&mut app));
 }
 
@@ -110,7 +111,7 @@ fn branch_of_a_large_cluster_catches_up_incrementally() {
     keys(&mut app, "end");
     press_keys(&mut app, ": tohum space 7 enter");
     assert!(app.is_chasing() && notice(&mut app).contains("2. dal"), "{}", notice(&mut app));
-    settle(&mut app);
+    wait_for_seek(&mut app);
     let options = RunOptions { seed: Some(7), ..RunOptions::default() };
     let other = Run::new(plan, options).expect("a run").finish().digest;
     assert_eq!(app.digest(), Some(other));
@@ -137,7 +138,7 @@ fn seek_in_a_small_cluster_is_immediate() {
     assert_eq!(digests.len(), 6, "{digests:?}");
 }
 
-/// Too many pods and keys for a page to list individually.
+/// A scenario with more pods and etcd keys than a page can list individually.
 const LARGE_CLUSTER: &str = r#"(
     title: "Kalabalık",
     until: "1m",

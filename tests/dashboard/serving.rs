@@ -35,7 +35,7 @@ fn is_rewound(app: &mut App) -> bool {
 }
 
 #[test]
-fn the_screen_shows_the_server_and_the_writes_of_its_clients() {
+fn dashboard_shows_the_server_address_and_client_writes() {
     let mut app = serving_app();
     run_client_command(&mut app, "create configmap a");
     let screen = screen_text(&mut app);

@@ -16,7 +16,7 @@ use crate::stage::{digest_of, keys, open};
 
 const SHOP: &str = "scenarios/manifests/shop/frontend.yaml";
 
-fn digest(plan: Plan) -> Digest {
+fn final_digest(plan: Plan) -> Digest {
     Run::new(Arc::new(plan), RunOptions::default()).expect("a run").finish().digest
 }
 
@@ -47,7 +47,7 @@ fn check_saved(app: &mut App, context: &str) -> String {
 #[test]
 fn branch_with_a_removed_step_is_saved() {
     let source = common::RepositoryFiles.read("scenarios/reconcile.ron").expect("a scenario");
-    let steps = common::plan("reconcile").steps.len();
+    let steps = common::load_builtin_plan("reconcile").steps.len();
     let mut digests = std::collections::BTreeSet::new();
     for number in 0..steps {
         let mut app = open("reconcile", DisplayOptions::default());
@@ -69,7 +69,7 @@ fn branch_with_a_removed_step_is_saved() {
     keys(&mut app, "g 30s enter : eylem space crash(node(\"n1\")) enter");
     let done = check_saved(&mut app, "an action besides");
     assert!(done.contains("crash(node(\"n1\"))") && !before.contains("crash(node(\"n1\"))"));
-    let steps = common::plan("node-failure").steps.len() - 1;
+    let steps = common::load_builtin_plan("node-failure").steps.len() - 1;
     keys(&mut app, "c");
     keys(&mut app, &"down ".repeat(2 + steps));
     keys(&mut app, "enter");
@@ -104,7 +104,7 @@ fn session_saves_manifests_and_command_line_overrides() {
         assert_eq!(app.session("benim.ron"), None, "nothing was done: {text}");
         keys(&mut app, "g 15s enter : eylem space crash(target:node(\"n1\"),for:\"20s\") enter");
         check_saved(&mut app, &format!("{names:?} {overrides:?}"));
-        assert_ne!(app.digest(), Some(digest(plan)), "the action makes another run");
+        assert_ne!(app.digest(), Some(final_digest(plan)), "the action makes another run");
     }
 }
 
@@ -115,7 +115,7 @@ fn generated_scenario_must_match_its_plan() {
     let (_, written_well) = load_arguments(&names, &flag);
     assert!(written_well.text.contains("count: 2"), "{}", written_well.text);
     // Check the text against a different plan.
-    let other = Plan::clone(&common::plan("leader-election"));
+    let other = Plan::clone(&common::load_builtin_plan("leader-election"));
     assert_eq!(scenario_source(&names, &flag, &other, &common::RepositoryFiles), None);
     // A piped manifest is inlined.
     let pipe = common::RepositoryFiles.read(SHOP).expect("a manifest");
@@ -141,7 +141,7 @@ fn manually_applied_manifest_is_saved_in_the_session() {
 
 /// The sample was saved by version 0.1.0 and uses every menu action.
 #[test]
-fn a_session_of_an_older_version_is_read() {
+fn session_saved_by_an_older_version_loads_without_errors() {
     let name = "tests/samples/session-0.1.0.ron";
     let loaded = load(&[name], &Overrides::default(), &common::RepositoryFiles);
     assert!(!loaded.has_errors(), "{:?}", loaded.diagnostics);

@@ -27,11 +27,11 @@ impl English {
     }
 }
 
-/// The dashboard with a scenario open.
+/// Opens the named scenario in a new dashboard.
 pub(crate) fn open(name: &str, options: DisplayOptions) -> App {
     let file = format!("scenarios/{name}.ron");
     let text = common::RepositoryFiles.read(&file).ok();
-    let mut plan = std::sync::Arc::unwrap_or_clone(common::plan(name));
+    let mut plan = std::sync::Arc::unwrap_or_clone(common::load_builtin_plan(name));
     ScenarioTranslations::of(options.lang).put_into(&mut plan);
     open_plan(file, text, std::sync::Arc::new(plan), options)
 }
@@ -62,12 +62,12 @@ fn open_plan(
 pub(crate) fn keys(app: &mut App, line: &str) {
     for press in parse_key_sequence(line) {
         app.press(press);
-        settle(app);
+        wait_for_seek(app);
     }
 }
 
 /// Waits for the current seek to finish.
-pub(crate) fn settle(app: &mut App) {
+pub(crate) fn wait_for_seek(app: &mut App) {
     while app.is_chasing() {
         app.tick(Span::ZERO);
     }
@@ -81,7 +81,7 @@ pub(crate) fn screen_text(app: &mut App) -> String {
 /// The newest database pod as a selection target; it need not be visible.
 pub(crate) fn newest_pod(app: &mut App) -> LineSelection {
     use prova::dashboard::key_press::{Key, KeyPress};
-    // The list of pods is opened, as a reader would.
+    // Open the pod list as a user would.
     let kinds = app.screen();
     let row = Target::Named("kind/Pod".to_owned());
     app.point(kinds.panels[0].focus, &LineSelection::On(row));

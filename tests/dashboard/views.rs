@@ -11,7 +11,7 @@ use prova::lab::{Run, RunOptions, compare};
 use prova::texts::Lang;
 
 fn run_at(name: &str, secs: u64) -> Run {
-    let plan = common::plan(name);
+    let plan = common::load_builtin_plan(name);
     let mut run = Run::new(plan, RunOptions::default()).expect("a checked plan is built");
     run.play_until(SimTime::from_secs(secs));
     run
@@ -45,7 +45,7 @@ fn with_context<R>(
     })
 }
 
-fn page(run: &Run, id: &str, choice: &PageSelection) -> Page {
+fn render_page(run: &Run, id: &str, choice: &PageSelection) -> Page {
     let view = VIEWS.iter().find(|view| view.id == id).expect("a view of that name");
     // Pictures are tested separately, so use the list form.
     let list = view.list.map(|list| Target::Named(list.to_owned()));
@@ -103,7 +103,7 @@ fn machine_lines(machine: &MachineBox) -> Vec<String> {
     lines
 }
 
-fn machine<'p>(page: &'p Page, name: &str) -> &'p MachineBox {
+fn find_machine<'p>(page: &'p Page, name: &str) -> &'p MachineBox {
     let maps = page.blocks.iter().filter_map(|block| match block {
         Block::Map(map) => Some(map),
         Block::Picture(_)
@@ -133,7 +133,7 @@ fn assert_contains(page: &Page, expected: &[&str]) {
     }
 }
 
-fn english() -> PageSelection {
+fn english_selection() -> PageSelection {
     PageSelection { lang: Lang::En, ..PageSelection::default() }
 }
 
@@ -147,20 +147,20 @@ fn is_pod(cell: &&Cell) -> bool {
 
 #[test]
 fn map_shows_reported_and_actual_state() {
-    let early = page(&run_at("node-failure", 61), "map", &PageSelection::default());
-    let n2 = machine(&early, "n2");
+    let early = render_page(&run_at("node-failure", 61), "map", &PageSelection::default());
+    let n2 = find_machine(&early, "n2");
     assert!(n2.title.letters().contains("● Ready"), "{}", n2.title.letters());
     assert!(n2.notes[0].letters().contains("makine kapalı"), "{:?}", n2.notes);
 
     let run = run_at("node-failure", 115);
-    let map = page(&run, "map", &PageSelection::default());
-    let n2 = machine(&map, "n2");
+    let map = render_page(&run, "map", &PageSelection::default());
+    let n2 = find_machine(&map, "n2");
     assert!(n2.title.letters().contains("? Unknown"), "{}", n2.title.letters());
     let notes: Vec<String> = n2.notes.iter().map(Text::letters).collect();
     assert!(notes.iter().any(|note| note.contains("unreachable:NoExecute")), "{notes:?}");
     let pods: Vec<&Cell> = n2.cells.iter().filter(is_pod).collect();
     assert!(!pods.is_empty() && pods.iter().all(|cell| cell.role == Role::Unknown), "{pods:?}");
-    let n1 = machine(&map, "n1");
+    let n1 = find_machine(&map, "n1");
     assert!(n1.cells.iter().filter(is_pod).all(|cell| cell.role == Role::Good), "{:?}", n1.cells);
     assert_eq!(
         n1.bars.iter().map(|bar| bar.name.as_str()).collect::<Vec<_>>(),
@@ -170,7 +170,7 @@ fn map_shows_reported_and_actual_state() {
         &map,
         &["Kontrol düzlemi", "★ etcd-1 lider, dönem", "★ scheduler-1 lider", "Düğümler"],
     );
-    let map = page(&run, "map", &english());
+    let map = render_page(&run, "map", &english_selection());
     assert_contains(
         &map,
         &["Control plane", "★ etcd-1 leader, term", "the machine is off", "Nodes"],
@@ -178,23 +178,23 @@ fn map_shows_reported_and_actual_state() {
 }
 
 #[test]
-fn objects_are_listed_as_kubectl_does_and_open_in_detail() {
+fn objects_view_shows_kubectl_style_lists_and_detail_pages() {
     let run = run_at("node-failure", 115);
-    let kinds = page(&run, "objects", &PageSelection::default());
+    let kinds = render_page(&run, "objects", &PageSelection::default());
     assert_contains(
         &kinds,
         &["Tür | Sayı | Durumlar", "Pod | ", "Node | 4 | ● 3 Ready  ? 1 Unknown"],
     );
     let named = |kind: &str| Target::Named(format!("kind/{kind}"));
-    let nodes = page(&run, "objects", &detail_of(named("Node")));
+    let nodes = render_page(&run, "objects", &detail_of(named("Node")));
     assert_contains(&nodes, &["Ad | Durum | Roller", "n2 | ? Unknown", "n1 | ● Ready"]);
-    let deployments = page(&run, "objects", &detail_of(named("Deployment")));
+    let deployments = render_page(&run, "objects", &detail_of(named("Deployment")));
     assert_contains(
         &deployments,
         &["Ad | Hazır | Güncel | Kullanılabilir", "frontend | 2/3 | 3 | 2"],
     );
     for kind in Kind::ALL {
-        let list = page(&run, "objects", &detail_of(named(kind.name())));
+        let list = render_page(&run, "objects", &detail_of(named(kind.name())));
         for block in &list.blocks {
             let Block::Table(table) = block else { continue };
             for row in &table.rows {
@@ -203,17 +203,21 @@ fn objects_are_listed_as_kubectl_does_and_open_in_detail() {
         }
     }
     let key = ObjectKey::new("", "n2");
-    let node = page(&run, "objects", &detail_of(Target::Object(Kind::Node, key.clone())));
+    let node = render_page(&run, "objects", &detail_of(Target::Object(Kind::Node, key.clone())));
     assert_contains(
         &node,
         &["Koşullar", "Ready | Unknown", "NodeStatusUnknown", "NodeNotReady", "YAML"],
     );
     assert_contains(&node, &["kind: Node", "frontend-"]);
     let missing = Target::Object(Kind::Pod, ObjectKey::new("default", "nobody"));
-    assert_contains(&page(&run, "objects", &detail_of(missing)), &["artık (ya da henüz) yok"]);
-    let choice = PageSelection { opened: Some(Target::Object(Kind::Node, key)), ..english() };
     assert_contains(
-        &page(&run, "objects", &choice),
+        &render_page(&run, "objects", &detail_of(missing)),
+        &["artık (ya da henüz) yok"],
+    );
+    let choice =
+        PageSelection { opened: Some(Target::Object(Kind::Node, key)), ..english_selection() };
+    assert_contains(
+        &render_page(&run, "objects", &choice),
         &["Conditions", "Events about this object", "YAML"],
     );
 }
@@ -221,46 +225,47 @@ fn objects_are_listed_as_kubectl_does_and_open_in_detail() {
 #[test]
 fn log_is_chronological_and_filterable() {
     let run = run_at("node-failure", 115);
-    let log = page(&run, "events", &PageSelection::default());
+    let log = render_page(&run, "events", &PageSelection::default());
     let Some(Block::Table(table)) = log.blocks.first() else { panic!("a table") };
     assert!(table.rows.len() >= 100, "{}", table.rows.len());
     assert_eq!(table.rows.iter().filter(|row| row.now).count(), 1);
     assert!(table.rows.last().is_some_and(|row| row.now));
     let filter = TextFilter { text: "n2 unreachable".to_owned() };
-    let few = page(&run, "events", &PageSelection { filter, ..PageSelection::default() });
+    let few = render_page(&run, "events", &PageSelection { filter, ..PageSelection::default() });
     assert_contains(&few, &["n2", "unreachable"]);
     let Some(Block::Table(few)) = few.blocks.first() else { panic!("a table") };
     assert!(few.rows.len() < table.rows.len() && !few.rows.is_empty());
     let Some(fact) = few.rows[0].target.clone() else { panic!("a fact") };
-    let entry = page(&run, "events", &detail_of(fact));
+    let entry = render_page(&run, "events", &detail_of(fact));
     assert_contains(&entry, &["Neden oldu?", "Neye yol açtı?", "node/n2"]);
     let filter = TextFilter { text: "nothingofthatkind".to_owned() };
-    let none = page(&run, "events", &PageSelection { filter, ..english() });
+    let none = render_page(&run, "events", &PageSelection { filter, ..english_selection() });
     assert_contains(&none, &["No entry matches the filter: nothingofthatkind"]);
 }
 
 #[test]
 fn network_view_shows_endpoints_rules_and_lost_requests() {
     // The failure is not detected yet, so every node's rules still route to the machine.
-    let before = page(&run_at("node-failure", 100), "net", &PageSelection::default());
+    let before = render_page(&run_at("node-failure", 100), "net", &PageSelection::default());
     assert_contains(&before, &["frontend | ", "3/3", "zaman aşımı: "]);
 
     let run = run_at("node-failure", 115);
     let service = Target::Object(Kind::Service, ObjectKey::new("default", "frontend"));
-    let net = page(&run, "net", &detail_of(service.clone()));
+    let net = render_page(&run, "net", &detail_of(service.clone()));
     let text = page_text(&net);
     let lost = text.lines().find(|line| line.starts_with("frontend-") && line.contains("| n2 |"));
     assert!(lost.is_some_and(|line| line.contains("✖ not ready")), "{text}");
     assert_contains(&net, &["2/3", "n1 | ● güncel | 2", "n2 | ✖ makine kapalı"]);
-    let net = page(&run, "net", &PageSelection { opened: Some(service), ..english() });
+    let net =
+        render_page(&run, "net", &PageSelection { opened: Some(service), ..english_selection() });
     assert_contains(
         &net,
         &["Endpoints of frontend", "n1 | ● up to date | 2", "n2 | ✖ machine is off"],
     );
-    assert_contains(&page(&run, "net", &english()), &["customers", "orders"]);
+    assert_contains(&render_page(&run, "net", &english_selection()), &["customers", "orders"]);
     assert_contains(&net, &["frontend.default.svc.cluster.local", "30 IN A 10."]);
     let client = Some(Target::Named("müşteriler".to_owned()));
-    let route = page(&run, "net", &PageSelection { opened: client, ..english() });
+    let route = render_page(&run, "net", &PageSelection { opened: client, ..english_selection() });
     assert_contains(
         &route,
         &["The last request that was lost", "at random", "Which pod answered?"],
@@ -270,13 +275,13 @@ fn network_view_shows_endpoints_rules_and_lost_requests() {
 #[test]
 fn metrics_view_lists_replicas_and_availability() {
     let run = run_at("node-failure", 115);
-    let figures = page(&run, "metrics", &PageSelection::default());
+    let figures = render_page(&run, "metrics", &PageSelection::default());
     assert_contains(
         &figures,
         &["İstenen ve olan", "▲ frontend | 3 | 3 | 2 | 2", "müşteriler", "etcd lideri"],
     );
     assert_contains(
-        &page(&run, "metrics", &english()),
+        &render_page(&run, "metrics", &english_selection()),
         &["Desired and actual", "time without a leader", "Availability"],
     );
 }
@@ -287,7 +292,7 @@ fn replacement_pod_is_traced_back_to_the_fault() {
     let seen = run.seen().expect("the run is observed");
     let replacement = seen.model.all(Kind::Pod).max_by_key(|pod| pod.meta().creation_timestamp);
     let key = replacement.expect("pods").key();
-    for (choice, expected) in [(PageSelection::default(), "n2"), (english(), "fault: ")] {
+    for (choice, expected) in [(PageSelection::default(), "n2"), (english_selection(), "fault: ")] {
         let target = Target::Object(Kind::Pod, key.clone());
         let page = with_context(&run, &choice, |cx| causes_page(cx, &target));
         assert_contains(&page, &[expected]);
@@ -337,9 +342,9 @@ fn comparison_lists_differences_by_object_and_field() {
     assert_contains(&page, &["status.readyReplicas | 3 | 2", "108,6"]);
     let empty = run_at("node-failure", 4);
     let differences = compare(empty.seen().expect("the run is observed"), seen);
-    let page = with_context(&run, &english(), |cx| compare_page(cx, names, &differences));
+    let page = with_context(&run, &english_selection(), |cx| compare_page(cx, names, &differences));
     assert_contains(&page, &["Added", "+ deployment/frontend"]);
-    let page = with_context(&run, &english(), |cx| compare_page(cx, names, &[]));
+    let page = with_context(&run, &english_selection(), |cx| compare_page(cx, names, &[]));
     assert_contains(&page, &["No difference"]);
     // Each changed object has its reason, unless both sides have seen it.
     let left = before.seen().expect("the run is observed");
@@ -358,14 +363,15 @@ fn comparison_lists_differences_by_object_and_field() {
 #[test]
 fn all_views_have_well_formed_tables_and_no_unfilled_placeholders() {
     for name in common::scenario_names() {
-        let plan = common::plan(&name);
+        let plan = common::load_builtin_plan(&name);
         let mut run = Run::new(plan, RunOptions::default()).expect("a checked plan is built");
         for at in [0, 20, 100] {
             run.play_until(SimTime::from_secs(at));
-            for (view, choice) in
-                VIEWS.iter().flat_map(|view| [(view, PageSelection::default()), (view, english())])
+            for (view, choice) in VIEWS
+                .iter()
+                .flat_map(|view| [(view, PageSelection::default()), (view, english_selection())])
             {
-                let page = page(&run, view.id, &choice);
+                let page = render_page(&run, view.id, &choice);
                 let tables = page.blocks.iter().filter_map(|block| match block {
                     Block::Table(table) => Some(table),
                     Block::Heading(_)

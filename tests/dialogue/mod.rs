@@ -35,7 +35,11 @@ pub(crate) fn run_dialogues<P>(
         if rewrite {
             std::fs::write(&file, &actual).expect("a dialogue can be written");
         } else if actual != text {
-            failures.push(format!("{}:\n{}", file.display(), difference(&text, &actual)));
+            failures.push(format!(
+                "{}:\n{}",
+                file.display(),
+                format_first_difference(&text, &actual)
+            ));
         }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
@@ -66,7 +70,7 @@ fn replay(text: &str, mut execute: impl FnMut(&str) -> String) -> String {
 }
 
 /// The first differing line, with context.
-fn difference(expected: &str, got: &str) -> String {
+fn format_first_difference(expected: &str, got: &str) -> String {
     let same = expected.lines().zip(got.lines()).take_while(|(a, b)| a == b).count();
     let show = |text: &str| text.lines().skip(same).take(8).collect::<Vec<_>>().join("\n    ");
     let before: Vec<&str> = expected.lines().take(same).collect();

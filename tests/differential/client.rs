@@ -18,7 +18,7 @@ use crate::situation::HttpRequest;
 pub(crate) struct Response {
     pub(crate) code: u16,
     pub(crate) warnings: Vec<String>,
-    /// A body that is not JSON is a string.
+    /// The response body. A non-JSON body is stored as a JSON string.
     pub(crate) body: Value,
 }
 
@@ -38,21 +38,23 @@ impl HttpsClient {
     }
 
     pub(crate) fn from_text(config: &str) -> Result<HttpsClient> {
-        let server = field(config, "server").ok_or("no server")?;
+        let server = kubeconfig_value(config, "server").ok_or("no server")?;
         let address =
             server.strip_prefix("https://").and_then(|rest| rest.parse::<SocketAddr>().ok());
         let address = address.filter(|address| address.ip().is_loopback());
         let address = address.ok_or(format!("{server} is not https://127.0.0.1:PORT"))?;
         let certificate =
             |pem: &[u8]| Certificate::from_pem(pem).map_err(|error| error.to_string());
-        let authority = pem(config, "certificate-authority")?.ok_or("no certificate authority")?;
-        let identity = match (pem(config, "client-certificate")?, pem(config, "client-key")?) {
-            (Some(cert), Some(key)) => {
-                let key = PrivateKey::from_pem(&key).map_err(|error| error.to_string())?;
-                Some(ClientCert::new_with_certs(&[certificate(&cert)?], key))
-            }
-            _ => None,
-        };
+        let authority =
+            read_pem(config, "certificate-authority")?.ok_or("no certificate authority")?;
+        let identity =
+            match (read_pem(config, "client-certificate")?, read_pem(config, "client-key")?) {
+                (Some(cert), Some(key)) => {
+                    let key = PrivateKey::from_pem(&key).map_err(|error| error.to_string())?;
+                    Some(ClientCert::new_with_certs(&[certificate(&cert)?], key))
+                }
+                _ => None,
+            };
         let tls = TlsConfig::builder()
             .unversioned_rustls_crypto_provider(provider())
             .root_certs(RootCerts::new_with_certs(&[certificate(&authority)?]))
@@ -63,7 +65,11 @@ impl HttpsClient {
             .max_redirects(0)
             .http_status_as_error(false)
             .user_agent("differential");
-        Ok(HttpsClient { agent: agent.build().into(), address, token: field(config, "token") })
+        Ok(HttpsClient {
+            agent: agent.build().into(),
+            address,
+            token: kubeconfig_value(config, "token"),
+        })
     }
 
     pub(crate) fn send(&self, request: &HttpRequest) -> Result<Response> {
@@ -117,17 +123,19 @@ fn provider() -> Arc<rustls::crypto::CryptoProvider> {
 }
 
 /// The first value of a key in a kubeconfig, which may be JSON or YAML.
-fn field(config: &str, key: &str) -> Option<String> {
+fn kubeconfig_value(config: &str, key: &str) -> Option<String> {
     let pattern = Regex::new(&format!(r#"[\s{{"]{key}"?: *(?:"([^"]*)"|([^\s,}}]+))"#)).ok()?;
     let found = pattern.captures(config)?;
     Some(found.get(1).or(found.get(2))?.as_str().to_owned())
 }
 
-/// The contents of `KEY-data`, or of the file that `KEY` names.
-fn pem(config: &str, key: &str) -> Result<Option<Vec<u8>>> {
-    if let Some(data) = field(config, &format!("{key}-data")) {
+/// Reads PEM data from the kubeconfig field `KEY-data`, or from the file named by the field `KEY`.
+fn read_pem(config: &str, key: &str) -> Result<Option<Vec<u8>>> {
+    if let Some(data) = kubeconfig_value(config, &format!("{key}-data")) {
         let decoded = data_encoding::BASE64.decode(data.as_bytes());
         return decoded.map(Some).map_err(|error| format!("{key}-data: {error}"));
     }
-    field(config, key).map(|file| Ok(crate::read(Path::new(&file))?.into_bytes())).transpose()
+    kubeconfig_value(config, key)
+        .map(|file| Ok(crate::read(Path::new(&file))?.into_bytes()))
+        .transpose()
 }

@@ -5,14 +5,14 @@ use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
 use crate::allowed::AllowedDifferences;
-use crate::compare::{describe, differences};
+use crate::compare::{differences, format_differences};
 use crate::driver::{self, ControlPlane, TIMED_OUT};
 use crate::generators::{self, GENERATORS, Generator};
 use crate::prova::ProvaServer;
 use crate::real::RealControlPlane;
 use crate::record::{self, CaseRecord};
 use crate::situation::{HttpRequest, TestCase};
-use crate::{Result, package_path, read, text};
+use crate::{Result, package_path, read, str_or_empty};
 
 /// The Kubernetes version of the records and `cluster.ron`.
 const VERSION: &str = "v1.34.";
@@ -22,7 +22,7 @@ const REAL_BATCH: usize = 200;
 /// The number of test cases per `prova serve`, whose nodes fit 110 pods each.
 const PROVA_BATCH: usize = 30;
 
-/// Some generators, each with all its seeds or a range of them.
+/// The selected generators, each with an optional seed range (all seeds by default).
 pub struct GeneratorSelection(Vec<(&'static Generator, Option<RangeInclusive<u32>>)>);
 
 impl GeneratorSelection {
@@ -55,8 +55,9 @@ impl GeneratorSelection {
         for (generator, seeds) in &self.0 {
             let seeds =
                 seeds.clone().ok_or(format!("name the seeds, as in {}:1..5", generator.name))?;
-            test_cases
-                .extend(seeds.map(|seed| ((seed, generator.name), generator.situation(seed))));
+            test_cases.extend(
+                seeds.map(|seed| ((seed, generator.name), generator.generate_test_case(seed))),
+            );
         }
         Ok(test_cases.into_values().collect())
     }
@@ -77,7 +78,7 @@ pub fn list(selection: &GeneratorSelection) -> Result<String> {
     Ok(selection.test_cases()?.iter().map(listing).collect())
 }
 
-/// Runs the selected situations on an empty real control plane and returns their records.
+/// Runs the selected test cases on an empty real control plane and returns their records.
 pub fn record(
     kubeconfig: &Path,
     selection: &GeneratorSelection,
@@ -86,7 +87,7 @@ pub fn record(
     let test_cases = selection.test_cases()?;
     let mut server = RealControlPlane::connect(kubeconfig, is_patient)?;
     let version = server.send(&HttpRequest::get("/version".to_owned()))?.body;
-    if !text(&version["gitVersion"]).starts_with(VERSION) {
+    if !str_or_empty(&version["gitVersion"]).starts_with(VERSION) {
         return Err(format!(
             "the records are of {VERSION}x, but the server is {}",
             version["gitVersion"]
@@ -101,7 +102,7 @@ pub fn record(
 }
 
 /// Stores the records that match in both files, and removes and reports the others.
-pub fn keep(first: &Path, second: &Path) -> Result<String> {
+pub fn store_reproducible_records(first: &Path, second: &Path) -> Result<String> {
     let (first, second) = (read_records(first)?, read_records(second)?);
     let (stable, mut report) = stable_records(&first, &second);
     let mut all = stored_records()?;
@@ -133,7 +134,8 @@ pub(crate) fn stable_records<'r>(
         match second.iter().find(|two| two.name == record.name) {
             None => report += &format!("{}\n  was recorded only once\n", record.name),
             Some(two) if record != two => {
-                report += &describe(record, &differences(record, two), ["first", "second"])
+                report +=
+                    &format_differences(record, &differences(record, two), ["first", "second"])
             }
             Some(_) if record.steps.iter().any(|moment| moment.response == TIMED_OUT) => {
                 report += &format!("{}\n  waits for something that does not happen\n", record.name);
@@ -144,7 +146,7 @@ pub(crate) fn stable_records<'r>(
     (stable, report)
 }
 
-/// Runs the stored or selected situations against `prova` and compares the results.
+/// Runs the stored or selected test cases against `prova` and compares the results.
 ///
 /// `Ok` and `Err` both contain a report. An unused allowed difference is an error only in a full run.
 pub fn check(prova: &Path, only: Option<&GeneratorSelection>) -> Result<String> {
@@ -156,7 +158,7 @@ pub fn check(prova: &Path, only: Option<&GeneratorSelection>) -> Result<String> 
             real.push(record);
         }
     }
-    let allowed = allowed()?;
+    let allowed = load_allowed_differences()?;
     let mut simulated = Vec::new();
     for batch in test_cases.chunks(PROVA_BATCH) {
         simulated.extend(driver::run_cases(&mut ProvaServer::start(prova)?, batch)?);
@@ -184,7 +186,7 @@ pub(crate) fn compare_records(
         if found.is_empty() {
             agreeing += 1;
         } else {
-            report += &describe(record, &found, ["real", "Prova"]);
+            report += &format_differences(record, &found, ["real", "Prova"]);
             report += &format!("  repeat: {repeat} {}\n", record.name);
         }
     }
@@ -196,10 +198,10 @@ pub(crate) fn compare_records(
     if report.is_empty() { Ok(summary) } else { Err(report + &summary) }
 }
 
-/// Regenerates a record's situation. Fails if its generator has changed.
+/// Regenerates the test case of a record. Fails if its generator has changed.
 pub(crate) fn test_case_for(record: &CaseRecord) -> Result<TestCase> {
     let (name, seed) = record.generator_and_seed()?;
-    let situation = generators::find(name)?.situation(seed);
+    let situation = generators::find(name)?.generate_test_case(seed);
     if situation.digest() != record.digest {
         let command = format!(".ci/record-differential {name} {seed}");
         return Err(format!(
@@ -210,7 +212,7 @@ pub(crate) fn test_case_for(record: &CaseRecord) -> Result<TestCase> {
     Ok(situation)
 }
 
-pub(crate) fn allowed() -> Result<AllowedDifferences> {
+pub(crate) fn load_allowed_differences() -> Result<AllowedDifferences> {
     let path = package_path("allowed.toml");
     AllowedDifferences::parse(&read(&path)?).map_err(|error| format!("{}: {error}", path.display()))
 }

@@ -20,7 +20,8 @@ pub(crate) struct RecordDifference {
     pub(crate) values: [String; 2],
 }
 
-/// A persistent difference is listed only at the first step where it appears.
+/// Returns the differences between two records. One that persists is listed only at the first step where it
+/// appears.
 pub(crate) fn differences(first: &CaseRecord, second: &CaseRecord) -> Vec<RecordDifference> {
     let mut found = Vec::new();
     let counts = [first, second].map(|record| record.steps.len().to_string());
@@ -95,8 +96,8 @@ fn format_value(value: Option<&Value>) -> String {
     }
 }
 
-/// The first differences, each with the request that it follows.
-pub(crate) fn describe(
+/// Formats the first few differences, each with the request that preceded it.
+pub(crate) fn format_differences(
     record: &CaseRecord,
     differences: &[RecordDifference],
     sides: [&str; 2],

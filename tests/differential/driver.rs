@@ -10,7 +10,7 @@ use crate::kinds::{self, ResourceKind};
 use crate::normalize::Normalizer;
 use crate::record::{CaseRecord, ObservedState, StepRecord};
 use crate::situation::{Detail, HttpRequest, LABEL, ObjectPick, TestCase, TestStep, WaitCondition};
-use crate::{Result, elements, text};
+use crate::{Result, array_or_empty, str_or_empty};
 
 /// The server under test: a real control plane or Prova.
 pub(crate) trait ControlPlane {
@@ -86,7 +86,7 @@ impl<'s> CaseRunner<'s> {
         Ok(())
     }
 
-    /// Replaces the request's placeholders, unless there is nothing to pick.
+    /// Fills the request's placeholders from the selected object, if a matching object exists.
     fn fill_placeholders(
         &self,
         server: &mut dyn ControlPlane,
@@ -103,9 +103,9 @@ impl<'s> CaseRunner<'s> {
             metadata = objects.swap_remove(index)["metadata"].take();
         }
         let fill = |template: &str| {
-            let template = template.replace("$NAME", text(&metadata["name"]));
+            let template = template.replace("$NAME", str_or_empty(&metadata["name"]));
             template
-                .replace("$UID", text(&metadata["uid"]))
+                .replace("$UID", str_or_empty(&metadata["uid"]))
                 .replace("$NS", &self.situation.namespace)
         };
         Ok(Some(HttpRequest { path: fill(&request.path), body: fill(&request.body), ..*request }))
@@ -166,9 +166,10 @@ impl<'s> CaseRunner<'s> {
             let path = "/api/v1/namespaces/default/events?fieldSelector=involvedObject.kind%3DPersistentVolume";
             let prefix = format!("{}-", self.situation.namespace);
             let all = self.get(server, path)?.body;
-            let has_prefix =
-                |event: &&Value| text(&event["involvedObject"]["name"]).starts_with(&prefix);
-            events.extend(elements(&all["items"]).iter().filter(has_prefix).cloned());
+            let has_prefix = |event: &&Value| {
+                str_or_empty(&event["involvedObject"]["name"]).starts_with(&prefix)
+            };
+            events.extend(array_or_empty(&all["items"]).iter().filter(has_prefix).cloned());
         }
         Ok(events)
     }

@@ -27,7 +27,7 @@ mod situation;
 #[cfg(test)]
 mod tests;
 
-pub use commands::{GeneratorSelection, check, keep, list, record};
+pub use commands::{GeneratorSelection, check, list, record, store_reproducible_records};
 
 pub type Result<T> = std::result::Result<T, String>;
 
@@ -40,11 +40,11 @@ fn package_path(name: &str) -> std::path::PathBuf {
 }
 
 /// The elements of a JSON array; none for any other value.
-fn elements(value: &serde_json::Value) -> &[serde_json::Value] {
+fn array_or_empty(value: &serde_json::Value) -> &[serde_json::Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 
 /// A JSON string; empty for any other value.
-fn text(value: &serde_json::Value) -> &str {
+fn str_or_empty(value: &serde_json::Value) -> &str {
     value.as_str().unwrap_or_default()
 }

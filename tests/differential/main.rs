@@ -5,7 +5,9 @@
 use std::path::Path;
 use std::process::ExitCode;
 
-use prova_differential::{GeneratorSelection, Result, check, keep, list, record};
+use prova_differential::{
+    GeneratorSelection, Result, check, list, record, store_reproducible_records,
+};
 
 const USAGE: &str = "\
 usage: differential --prova PATH [--only SELECTION]   compare Prova with the stored records
@@ -27,7 +29,9 @@ fn run(args: &[&str]) -> Result<String> {
         {
             record(Path::new(kubeconfig), &GeneratorSelection::parse(only)?, !rest.is_empty())
         }
-        ["--keep", first, second] => keep(Path::new(first), Path::new(second)),
+        ["--keep", first, second] => {
+            store_reproducible_records(Path::new(first), Path::new(second))
+        }
         _ => Err(USAGE.to_owned()),
     }
 }

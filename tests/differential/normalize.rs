@@ -8,7 +8,7 @@ use crate::client::Response;
 use crate::names::{NameNormalizer, SUFFIX};
 use crate::record::ObservedState;
 use crate::situation::Detail;
-use crate::{elements, text};
+use crate::{array_or_empty, str_or_empty};
 
 const HASH_LABELS: [&str; 3] =
     ["pod-template-hash", "controller-revision-hash", "controller.kubernetes.io/hash"];
@@ -45,10 +45,10 @@ impl Normalizer {
         Normalizer { names: NameNormalizer::new(namespace), detail, uids: BTreeMap::new() }
     }
 
-    /// `Kind/name`, of an object or of a reference to one.
+    /// Returns the `Kind/name` key of an object or an object reference.
     pub(crate) fn key(&self, object: &Value) -> String {
-        let name = text(&object.get("metadata").unwrap_or(object)["name"]);
-        format!("{}/{}", text(&object["kind"]), self.names.replace(name))
+        let name = str_or_empty(&object.get("metadata").unwrap_or(object)["name"]);
+        format!("{}/{}", str_or_empty(&object["kind"]), self.names.replace(name))
     }
 
     pub(crate) fn observe(&mut self, objects: &[Value], events: &[Value]) -> ObservedState {
@@ -57,7 +57,10 @@ impl Normalizer {
         for object in objects {
             let key = self.key(object);
             groups.entry(key.clone()).or_default().push(self.normalize_object(object));
-            self.uids.entry(key).or_default().insert(text(&object["metadata"]["uid"]).to_owned());
+            self.uids
+                .entry(key)
+                .or_default()
+                .insert(str_or_empty(&object["metadata"]["uid"]).to_owned());
         }
         let mut state = self.normalize_events(events);
         for (key, mut group) in groups {
@@ -79,7 +82,7 @@ impl Normalizer {
                 );
             }
         }
-        state.extend(self.placements(objects));
+        state.extend(self.daemon_set_nodes(objects));
         state
     }
 
@@ -87,9 +90,10 @@ impl Normalizer {
         let mut found = BTreeSet::new();
         for object in objects.iter().filter(|object| object["kind"] != "Pod") {
             let metadata = &object["metadata"];
-            let annotated = text(&metadata["annotations"]["deployment.kubernetes.io/revision"]);
+            let annotated =
+                str_or_empty(&metadata["annotations"]["deployment.kubernetes.io/revision"]);
             let revision = object["revision"].as_u64().or(annotated.parse().ok());
-            let owner = text(&metadata["ownerReferences"][0]["name"]);
+            let owner = str_or_empty(&metadata["ownerReferences"][0]["name"]);
             let hashes = HASH_LABELS.iter().filter_map(|label| metadata["labels"][label].as_str());
             found.extend(hashes.map(|hash| (owner, revision, hash)));
         }
@@ -99,29 +103,32 @@ impl Normalizer {
     }
 
     /// The nodes of each DaemonSet's pods, as a set, because a rollout updates them in random order.
-    fn placements(&self, objects: &[Value]) -> ObservedState {
+    fn daemon_set_nodes(&self, objects: &[Value]) -> ObservedState {
         let mut nodes: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
         for pod in objects.iter().filter(|object| object["kind"] == "Pod") {
             let owner = &pod["metadata"]["ownerReferences"][0];
             if owner["kind"] == "DaemonSet" {
                 let key = format!("nodes:{}", self.key(owner));
-                nodes.entry(key).or_default().insert(text(&pod["spec"]["nodeName"]));
+                nodes.entry(key).or_default().insert(str_or_empty(&pod["spec"]["nodeName"]));
             }
         }
         nodes.into_iter().map(|(key, nodes)| (key, json!({"names": nodes}))).collect()
     }
 
-    /// For each object and reason, the set of messages.
+    /// Groups Event messages by involved object and reason.
     fn normalize_events(&self, events: &[Value]) -> ObservedState {
         let mut sets: BTreeMap<(String, String), BTreeSet<String>> = BTreeMap::new();
         for event in events {
-            let (involved, reason) = (&event["involvedObject"], text(&event["reason"]));
-            let (key, message) = (self.key(involved), text(&event["message"]));
+            let (involved, reason) = (&event["involvedObject"], str_or_empty(&event["reason"]));
+            let (key, message) = (self.key(involved), str_or_empty(&event["message"]));
             let is_from_kubelet = event["source"]["component"] == "kubelet"
                 || event["reportingComponent"] == "kubelet";
             // The Events of a pod that was created and deleted between two observations depend on timing.
             let is_transient = involved["kind"] == "Pod"
-                && !self.uids.get(&key).is_some_and(|uids| uids.contains(text(&involved["uid"])));
+                && !self
+                    .uids
+                    .get(&key)
+                    .is_some_and(|uids| uids.contains(str_or_empty(&involved["uid"])));
             let is_race = RACES.iter().any(|race| message.contains(race));
             if is_from_kubelet || is_transient || is_race || involved["kind"] == "Endpoints" {
                 continue;
@@ -138,7 +145,7 @@ impl Normalizer {
             let reason = if event["type"] == "Normal" {
                 reason.to_owned()
             } else {
-                format!("{}:{reason}", text(&event["type"]))
+                format!("{}:{reason}", str_or_empty(&event["type"]))
             };
             sets.entry((key, reason)).or_default().insert(self.names.replace(message));
         }
@@ -150,24 +157,28 @@ impl Normalizer {
         state
     }
 
-    /// The code, the reason and message of a failure, the names in a list, and the warnings.
+    /// Formats a response as its status code, failure reason and message, listed object names and warnings.
     pub(crate) fn format_response(&self, response: &Response) -> String {
         let Response { code, warnings, body } = response;
         let mut line = code.to_string();
         if *code >= 300 {
-            let message = body.as_str().unwrap_or(text(&body["message"]));
-            line += &format!(" {}: {message}", text(&body["reason"]));
-            let cause =
-                |cause: &Value| format!(" [{} {}]", text(&cause["reason"]), text(&cause["field"]));
+            let message = body.as_str().unwrap_or(str_or_empty(&body["message"]));
+            line += &format!(" {}: {message}", str_or_empty(&body["reason"]));
+            let cause = |cause: &Value| {
+                format!(" [{} {}]", str_or_empty(&cause["reason"]), str_or_empty(&cause["field"]))
+            };
             // Conflicts come in the order of a Go map.
             line.extend(
-                elements(&body["details"]["causes"]).iter().map(cause).collect::<BTreeSet<_>>(),
+                array_or_empty(&body["details"]["causes"])
+                    .iter()
+                    .map(cause)
+                    .collect::<BTreeSet<_>>(),
             );
         }
-        for item in elements(&body["items"]) {
-            line += &format!(" {}", text(&item["metadata"]["name"]));
+        for item in array_or_empty(&body["items"]) {
+            line += &format!(" {}", str_or_empty(&item["metadata"]["name"]));
         }
-        if !text(&body["metadata"]["continue"]).is_empty() {
+        if !str_or_empty(&body["metadata"]["continue"]).is_empty() {
             line += " (continues)";
         }
         for warning in warnings {
@@ -187,7 +198,7 @@ impl Normalizer {
 
     pub(crate) fn normalize_object(&self, object: &Value) -> Value {
         let mut normalized = object.clone();
-        let kind = text(&object["kind"]);
+        let kind = str_or_empty(&object["kind"]);
         remove(&mut normalized, "", &["kind", "apiVersion", "metadata"]);
         normalized["metadata"] = self.normalize_metadata(&object["metadata"]);
         key_conditions_by_type(&mut normalized, "/status/conditions");
@@ -210,7 +221,7 @@ impl Normalizer {
             }
             remove(&mut normalized, "/spec", &["volumeClaimTemplates"]);
         }
-        self.clean("", normalized, false).unwrap_or_else(|| json!({}))
+        self.normalize_value("", normalized, false).unwrap_or_else(|| json!({}))
     }
 
     fn normalize_metadata(&self, metadata: &Value) -> Value {
@@ -229,14 +240,15 @@ impl Normalizer {
                 ["controller", "blockOwnerDeletion"].into_iter().filter(|flag| owner[flag] == true);
             flags.fold(self.key(owner), |line, flag| format!("{line} {flag}"))
         };
-        normalized["owners"] = elements(&metadata["ownerReferences"]).iter().map(owner).collect();
-        for entry in elements(&metadata["managedFields"]) {
-            let manager = text(&entry["manager"]);
+        normalized["owners"] =
+            array_or_empty(&metadata["ownerReferences"]).iter().map(owner).collect();
+        for entry in array_or_empty(&metadata["managedFields"]) {
+            let manager = str_or_empty(&entry["manager"]);
             if self.detail == Detail::Managers && !manager.starts_with("kube") {
                 let name = format!(
                     "{manager} {} {}",
-                    text(&entry["operation"]),
-                    text(&entry["subresource"])
+                    str_or_empty(&entry["operation"]),
+                    str_or_empty(&entry["subresource"])
                 );
                 normalized["managers"][name.trim_end()] =
                     format_field_set(&entry["fieldsV1"]).into();
@@ -249,8 +261,8 @@ impl Normalizer {
     fn normalize_pod(&self, pod: &mut Value) {
         let (status, spec) = (pod["status"].take(), pod["spec"].clone());
         let conditions = &status["conditions"];
-        let is_ready =
-            conditions["Ready"] == "True" || text(&conditions["Ready"]).starts_with("True ");
+        let is_ready = conditions["Ready"] == "True"
+            || str_or_empty(&conditions["Ready"]).starts_with("True ");
         pod["status"] = json!({"phase": status["phase"], "ready": is_ready, "disruption": conditions["DisruptionTarget"]});
         pod["status"]["nominatedNodeName"] = status["nominatedNodeName"].clone();
         if !spec["nodeName"].is_string() {
@@ -261,7 +273,7 @@ impl Normalizer {
             pod["spec"] = fields.map(|field| (*field, spec[*field].clone())).collect();
             pod["spec"]["image"] = spec["containers"][0]["image"].clone();
             pod["spec"]["resources"] = spec["containers"][0]["resources"].clone();
-            let claims = elements(&spec["volumes"]).iter();
+            let claims = array_or_empty(&spec["volumes"]).iter();
             pod["spec"]["claims"] = claims
                 .filter_map(|volume| volume["persistentVolumeClaim"]["claimName"].as_str())
                 .collect();
@@ -276,7 +288,7 @@ impl Normalizer {
     }
 
     /// Replaces generated values, and drops empty ones. In a status, zero and false count as empty.
-    fn clean(&self, key: &str, value: Value, is_status: bool) -> Option<Value> {
+    fn normalize_value(&self, key: &str, value: Value, is_status: bool) -> Option<Value> {
         match value {
             Value::Null => None,
             Value::Bool(flag) => (flag || !is_status).then_some(value),
@@ -288,12 +300,13 @@ impl Normalizer {
                 (!string.is_empty() || !is_status).then(|| self.names.replace(&string).into())
             }
             Value::Array(items) => {
-                let clean = |item| self.clean("", item, is_status).unwrap_or_else(|| json!({}));
+                let clean =
+                    |item| self.normalize_value("", item, is_status).unwrap_or_else(|| json!({}));
                 (!items.is_empty()).then(|| items.into_iter().map(clean).collect())
             }
             Value::Object(fields) => {
                 let clean = |(key, value): (String, Value)| {
-                    let value = self.clean(&key, value, is_status || key == "status")?;
+                    let value = self.normalize_value(&key, value, is_status || key == "status")?;
                     Some((self.names.replace(&key), value))
                 };
                 let fields: Map<String, Value> = fields.into_iter().filter_map(clean).collect();
@@ -313,17 +326,19 @@ fn remove(value: &mut Value, pointer: &str, keys: &[&str]) {
 fn key_conditions_by_type(object: &mut Value, pointer: &str) {
     let Some(conditions) = object.pointer_mut(pointer) else { return };
     let entry = |condition: &Value| {
-        let words = ["status", "reason", "message"].map(|field| text(&condition[field]));
-        (text(&condition["type"]).to_owned(), words.join(" ").trim_end().to_owned())
+        let words = ["status", "reason", "message"].map(|field| str_or_empty(&condition[field]));
+        (str_or_empty(&condition["type"]).to_owned(), words.join(" ").trim_end().to_owned())
     };
-    *conditions = elements(conditions).iter().map(entry).collect();
+    *conditions = array_or_empty(conditions).iter().map(entry).collect();
 }
 
 /// Sorts the endpoints and ports, which the controllers take from maps, and writes each endpoint as a line.
 fn normalize_endpoint_slice(slice: &mut Value) {
     let line = |endpoint: &Value| {
-        let mut words: Vec<String> =
-            elements(&endpoint["addresses"]).iter().map(|ip| text(ip).to_owned()).collect();
+        let mut words: Vec<String> = array_or_empty(&endpoint["addresses"])
+            .iter()
+            .map(|ip| str_or_empty(ip).to_owned())
+            .collect();
         words.extend(endpoint["hostname"].as_str().map(|name| format!("hostname={name}")));
         words.extend(endpoint["nodeName"].as_str().map(|_| "<node>".to_owned()));
         let conditions = endpoint["conditions"].as_object().into_iter().flatten();
@@ -331,20 +346,20 @@ fn normalize_endpoint_slice(slice: &mut Value) {
             conditions
                 .map(|(name, value)| format!("{}{name}", if *value == true { "" } else { "!" })),
         );
-        format!("{} {}", text(&endpoint["targetRef"]["name"]), words.join(" "))
+        format!("{} {}", str_or_empty(&endpoint["targetRef"]["name"]), words.join(" "))
             .trim_start()
             .to_owned()
     };
-    let mut endpoints = elements(&slice["endpoints"]).to_vec();
+    let mut endpoints = array_or_empty(&slice["endpoints"]).to_vec();
     // A generated name must not decide the order.
     endpoints.sort_by_cached_key(|endpoint| {
-        let name = text(&endpoint["targetRef"]["name"]);
+        let name = str_or_empty(&endpoint["targetRef"]["name"]);
         let stem = name.split('-').next().map(str::to_owned);
         (stem, endpoint["conditions"].to_string(), line(endpoint))
     });
     slice["endpoints"] = endpoints.iter().map(line).collect();
     if let Some(ports) = slice["ports"].as_array_mut() {
-        ports.sort_by_cached_key(|port| text(&port["name"]).to_owned());
+        ports.sort_by_cached_key(|port| str_or_empty(&port["name"]).to_owned());
     }
 }
 

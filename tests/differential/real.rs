@@ -12,7 +12,8 @@ use crate::kinds::{self, ResourceKind};
 use crate::situation::HttpRequest;
 use crate::{Result, prova};
 
-/// Longer than the controllers' batching delays of one second, also on a busy machine.
+/// How long no write may occur before the cluster counts as idle. It exceeds the controllers' one-second
+/// batching delays, even on a busy machine.
 const QUIET_PERIOD: Duration = Duration::from_millis(3500);
 const MAX_SETTLE_TIME: Duration = Duration::from_secs(900);
 

@@ -26,7 +26,7 @@ pub(crate) struct StepRecord {
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct CaseRecord {
-    /// `generator:seed`
+    /// The test case name, in the form `generator:seed`.
     pub(crate) name: String,
     pub(crate) digest: String,
     pub(crate) steps: Vec<StepRecord>,

@@ -70,7 +70,7 @@ pub(crate) enum Detail {
 
 #[derive(Clone, Debug)]
 pub(crate) struct TestCase {
-    /// `generator:seed`
+    /// The test case name, in the form `generator:seed`.
     pub(crate) name: String,
     pub(crate) namespace: String,
     pub(crate) observed: &'static [ResourceKind],

@@ -52,7 +52,7 @@ fn compare_with_real(actual: &str, allowed: &str) -> Result<String> {
 }
 
 #[test]
-fn equal_records_agree() {
+fn identical_records_pass_the_comparison() {
     assert_eq!(
         compare_with_real(REAL, "").unwrap(),
         "1 of 1 situations agree with the real control plane"
@@ -111,7 +111,7 @@ fn an_allowed_difference_needs_a_reason_a_version_and_a_rule() {
         let error = AllowedDifferences::parse(&OTHER_WORDING.replace(key, "other")).err().unwrap();
         assert!(error.contains(key), "{error}");
     }
-    assert!(commands::allowed().is_ok());
+    assert!(commands::load_allowed_differences().is_ok());
 }
 
 #[test]
@@ -150,14 +150,14 @@ fn stored_records_are_current_and_cover_all_generators() {
 }
 
 #[test]
-fn a_bad_selection_is_refused() {
+fn invalid_generator_selection_is_rejected() {
     for selection in ["job", "jobs:", "jobs:9..1", "jobs:1..99999999"] {
         assert!(GeneratorSelection::parse(selection).is_err(), "{selection}");
     }
 }
 
 #[test]
-fn the_client_refuses_a_server_that_is_not_on_loopback() {
+fn client_rejects_a_non_loopback_server() {
     for server in ["https://192.0.2.1:6443", "https://example.com:6443", "http://127.0.0.1:6443"] {
         let error =
             HttpsClient::from_text(&format!("- cluster:\n    server: {server}\n")).err().unwrap();

@@ -17,14 +17,14 @@ fn load_scenario(text: &str, settings: &[&str]) -> Loaded<Plan> {
     load(&["t.ron"], &overrides, &InMemorySources::new().with("t.ron", text))
 }
 
-fn plan(text: &str, settings: &[&str]) -> Arc<Plan> {
+fn load_plan(text: &str, settings: &[&str]) -> Arc<Plan> {
     Arc::new(load_scenario(text, settings).value.expect("a scenario of ours loads"))
 }
 
 /// Returns one value per seed.
 fn leaderless_times(text: &str, settings: &[&str], seeds: u64) -> Vec<u64> {
     let leaderless = measure("leaderless-time").expect("a measure");
-    let results = sweep(&plan(text, settings), 1..=seeds, &[leaderless], &|_| {});
+    let results = sweep(&load_plan(text, settings), 1..=seeds, &[leaderless], &|_| {});
     let results = results.expect("a checked plan is built");
     assert_eq!(results.status(), VerdictStatus::Passed);
     assert!(results.samples.iter().all(|sample| sample.values[0].len() == 1));
@@ -52,22 +52,22 @@ fn median_and_mean_are_within_10_percent_of_published_values() {
 }
 
 #[test]
-fn without_randomness_an_election_takes_seconds() {
+fn election_takes_seconds_without_randomized_timeouts() {
     assert!(leaderless_times(LAN, &["raft.election_timeout=150ms..150ms"], 1)[0] > 10_000);
 }
 
 #[test]
-fn with_etcds_timer_a_candidate_with_a_short_log_delays_the_others() {
+fn candidate_with_a_stale_log_delays_the_election_with_etcd_timers() {
     let stats =
         quantiles(&leaderless_times(LAN, &["raft.election_timer=etcd"], 40)).expect("some values");
     assert!(stats.mean > 250.0, "{stats:?}");
 }
 
 #[test]
-fn election_with_four_different_logs_is_won_by_one_of_the_two_longest() {
+fn election_winner_has_one_of_the_two_longest_logs() {
     for seed in 1..=10 {
         let options = RunOptions { seed: Some(seed), observe: true };
-        let mut run = Run::new(plan(LAN, &[]), options).expect("a checked plan is built");
+        let mut run = Run::new(load_plan(LAN, &[]), options).expect("a checked plan is built");
         let is_leaderless = |run: &Run| {
             run.seen().is_some_and(|observation| observation.metrics.leaderless_since.is_some())
         };
@@ -87,7 +87,7 @@ fn election_with_four_different_logs_is_won_by_one_of_the_two_longest() {
 }
 
 #[test]
-fn bad_ranges_and_lease_reads_are_refused() {
+fn invalid_election_timeout_and_lease_read_settings_are_rejected() {
     for range in ["300ms..150ms", "150ms", "150..300", "1ms..5ms", "1s..1m", "..", ""] {
         let setting = format!("raft.election_timeout={range}");
         assert!(load_scenario(LAN, &[&setting]).has_errors(), "{range}");

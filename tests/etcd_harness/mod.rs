@@ -92,7 +92,7 @@ impl Observer<EtcdWorld> for CallbackObserver<'_> {
 }
 
 impl EtcdHarness {
-    /// Members on hosts that are half a millisecond apart, with disks that all take 3 ms.
+    /// Creates an etcd cluster with 0.5 ms network latency and 3 ms disk latency.
     pub(crate) fn new(members: usize, config: EtcdConfig, seed: u64) -> Self {
         EtcdHarness::with_spares((members, 0), config, seed)
     }

@@ -25,12 +25,13 @@ fn split_list(all: &'static str) -> Vec<&'static str> {
 }
 
 /// Generates the text that follows a top-level `key:`.
-fn value() -> impl Strategy<Value = String> {
+fn yaml_value_strategy() -> impl Strategy<Value = String> {
     let leaf =
         select(split_list(VALUES)).prop_map(|text| format!(" {}", text.replace('¶', "\n  ")));
     leaf.prop_recursive(4, 24, 3, |inner| {
         let indented = |text: String| format!("\n{text}").replace('\n', "\n  ");
-        let items = prop::collection::vec(inner.clone(), 1..4).prop_map(|all| sequence(&all));
+        let items =
+            prop::collection::vec(inner.clone(), 1..4).prop_map(|all| format_yaml_sequence(&all));
         prop_oneof![
             2 => mapping(inner).prop_map(indented),
             2 => items.clone().prop_map(|text| format!("\n{text}")),
@@ -45,7 +46,7 @@ fn mapping(value: impl Strategy<Value = String>) -> impl Strategy<Value = String
     })
 }
 
-fn sequence(values: &[String]) -> String {
+fn format_yaml_sequence(values: &[String]) -> String {
     let item = |value: &String| match value.strip_prefix("\n  ") {
         Some(block) => format!("- {block}"),
         None if value.starts_with('\n') => format!("- {}", value[1..].replace('\n', "\n  ")),
@@ -56,12 +57,12 @@ fn sequence(values: &[String]) -> String {
 
 /// Generates a YAML stream of lists and single objects.
 fn stream() -> impl Strategy<Value = String> {
-    let object = value().prop_map(|value| format!("kind: A\nspec:{value}")).boxed();
+    let object = yaml_value_strategy().prop_map(|value| format!("kind: A\nspec:{value}")).boxed();
     let list = (prop::collection::vec(object.clone(), 1..4), select(vec!["\n", "\n  "]));
     let list = list.prop_map(|(objects, line)| {
         let items: Vec<_> =
             objects.iter().map(|object| format!("\n{object}").replace('\n', "\n  ")).collect();
-        let items = format!("\n{}", sequence(&items)).replace('\n', line);
+        let items = format!("\n{}", format_yaml_sequence(&items)).replace('\n', line);
         format!("apiVersion: v1\nitems:{items}\nkind: List")
     });
     let documents = prop::collection::vec(prop_oneof![object, list], 1..3);
@@ -123,7 +124,7 @@ proptest! {
     }
 
     #[test]
-    fn mutated_input_is_read_identically_or_declined(
+    fn incremental_reader_matches_the_full_reader_or_falls_back_on_mutated_input(
         text in stream(),
         changes in prop::collection::vec((any::<Index>(), 0..3_usize, select(split_list(TOKENS))), 12),
     ) {
@@ -138,7 +139,7 @@ proptest! {
 }
 
 #[test]
-fn a_separator_is_found_at_every_offset() {
+fn yaml_document_separator_is_found_at_any_offset() {
     for value in ["b", "b-", "b--", "b---"] {
         let file = SourceFile::new("a.yaml", format!("a: {value}\n---\n---\nc: {value}\n---"));
         assert_eq!(read_incrementally(&file).map(|documents| documents.len()), Some(2), "{value}");
@@ -177,7 +178,7 @@ fn both_readers_load_the_same_cluster_from_a_dump() {
 }
 
 #[test]
-fn secrets_are_removed_from_a_list_that_names_its_kind_last() {
+fn secrets_are_redacted_when_the_list_kind_follows_its_items() {
     let dump = include_str!("../../scenarios/dumps/shop.yaml");
     for kind in ["", "  kind: Other\n"] {
         let item = format!("- data:\n    a: Z2l6bGk=\n{kind}  metadata:\n    name: a\n");

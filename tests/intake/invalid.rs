@@ -109,7 +109,7 @@ fn every_diagnostic_code_appears_in_a_golden_file() {
 
 fn manifest_diagnostics(text: &str) -> Vec<scenario::diagnostic::Diagnostic> {
     let read = |_: &str| Ok::<_, ReadError>(text.to_owned());
-    scenario::load::manifests(&["a.yaml"], &read).diagnostics
+    scenario::load::load_manifests(&["a.yaml"], &read).diagnostics
 }
 
 #[test]

@@ -2,14 +2,14 @@
 
 use serde_json::{Value, json};
 
-use crate::session::{APPLY, DEPLOYMENTS, EMPTY, MERGE, RestSession, deployment};
+use crate::session::{APPLY, DEPLOYMENTS, EMPTY, MERGE, RestSession, make_deployment};
 
 const STRATEGIC: &str = "application/strategic-merge-patch+json";
 const WEB: &str = "/apis/apps/v1/namespaces/default/deployments/web";
 
 /// A Deployment with a probe and a volume, with their defaults either explicit or omitted.
 fn web_deployment(explicit_defaults: bool) -> Value {
-    let mut web = deployment("web", 1);
+    let mut web = make_deployment("web", 1);
     let spec = &mut web["spec"]["template"]["spec"];
     spec["serviceAccountName"] = "default".into();
     spec["volumes"] = json!([{"name": "data", "configMap": {"name": "a", "optional": true}}]);
@@ -96,7 +96,7 @@ fn a_pod_can_be_written_back_with_a_new_label() {
 }
 
 #[test]
-fn a_rollback_over_a_changed_default_reuses_its_replica_set() {
+fn rollback_reuses_the_replica_set_after_a_defaulted_field_changed() {
     let probes = [json!({"httpGet": {"path": "/ready"}}), Value::Null];
     for (explicit_defaults, probe) in [false, true].into_iter().zip(probes) {
         let mut session = session_with(&web_deployment(explicit_defaults));

@@ -11,7 +11,7 @@ use prova::lab::{KubectlProgress, KubectlSession, RunOptions, Timeline, UserActi
 use prova::scenario::Plan;
 use regex_lite::Regex;
 
-use crate::session::plan;
+use crate::session::load_plan;
 
 fn fixture_path(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/kubectl").join(name)
@@ -21,7 +21,7 @@ fn read_fixture(name: &str) -> String {
     std::fs::read_to_string(fixture_path(name)).expect(name)
 }
 
-/// The exit code, the standard output and the standard error.
+/// Runs a kubectl command and returns its exit code, stdout and stderr.
 fn run_kubectl(mut timeline: Timeline, line: &str) -> (i32, String, String) {
     let args = prova_kubectl::split(line).expect("a command line");
     let mut command = match KubectlSession::new(&args) {
@@ -37,7 +37,7 @@ fn run_kubectl(mut timeline: Timeline, line: &str) -> (i32, String, String) {
             KubectlProgress::NeedsManifests(name) | KubectlProgress::NeedsFile(name) => {
                 let missing = format!("the path {name:?} does not exist");
                 let bytes = std::fs::read(fixture_path(&name)).map_err(|_| missing);
-                command.provide(bytes.map(|bytes| vec![(name, bytes)]));
+                command.provide_files(bytes.map(|bytes| vec![(name, bytes)]));
             }
             KubectlProgress::Waiting if !timeline.run().is_over() => {
                 timeline.seek(timeline.run().now() + Span::millis(250));
@@ -85,7 +85,7 @@ impl Masks {
 
 #[test]
 fn built_in_kubectl_matches_the_recorded_output() {
-    let mut empty = Plan::clone(&plan(&read_fixture("session.ron")));
+    let mut empty = Plan::clone(&load_plan(&read_fixture("session.ron")));
     let mut writes = std::mem::take(&mut empty.steps).into_iter().peekable();
     empty.until += Span::mins(10);
     let mut timeline = Timeline::new(Arc::new(empty), RunOptions { seed: None, observe: false })

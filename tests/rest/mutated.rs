@@ -9,7 +9,7 @@ use prova::lab::ClientOutput;
 use prova_protocol::message::{Credential, JSON, Request};
 use serde_json::{Value, json};
 
-use crate::session::{APPLY, EMPTY, MERGE, RestSession, body, config_map, deployment};
+use crate::session::{APPLY, EMPTY, MERGE, RestSession, body, config_map, make_deployment};
 
 /// Requests per cluster. Many succeed, so the cluster is recreated before all of its objects are deleted.
 const BATCH: u64 = 500;
@@ -41,7 +41,7 @@ const SUBRESOURCES: [&str; 9] =
 const PATCHES: [&str; 4] =
     [MERGE, APPLY, "application/strategic-merge-patch+json", "application/json-patch+json"];
 
-fn object(version: &str, kind: &str, spec: Value) -> Value {
+fn make_object(version: &str, kind: &str, spec: Value) -> Value {
     let metadata = json!({"name": "a", "labels": {"app": "a"}});
     json!({"apiVersion": version, "kind": kind, "metadata": metadata, "spec": spec})
 }
@@ -54,8 +54,8 @@ fn pod_spec() -> Value {
             "ports": [{"containerPort": 80}], "resources": {"requests": {"cpu": "100m", "memory": "1Mi"}}}]})
 }
 
-fn gear_crd() -> Value {
-    let mut definition = object(
+fn sample_crd() -> Value {
+    let mut definition = make_object(
         "apiextensions.k8s.io/v1",
         "CustomResourceDefinition",
         json!({
@@ -72,35 +72,42 @@ fn gear_crd() -> Value {
 /// Valid objects of the other API groups.
 fn grouped_objects() -> Vec<(&'static str, Value)> {
     let job = json!({"backoffLimit": 1, "completions": 2, "ttlSecondsAfterFinished": 5, "activeDeadlineSeconds": 50, "template": {"spec": pod_spec()}});
-    let mut workload = deployment("a", 1)["spec"].clone();
+    let mut workload = make_deployment("a", 1)["spec"].clone();
     workload["minReadySeconds"] = 1.into();
     let target = json!({"apiVersion": "apps/v1", "kind": "Deployment", "name": "a"});
     vec![
         (
             "/apis/apps/v1/namespaces/default/deployments",
-            object("apps/v1", "Deployment", workload.clone()),
+            make_object("apps/v1", "Deployment", workload.clone()),
         ),
         (
             "/apis/apps/v1/namespaces/default/statefulsets",
-            object("apps/v1", "StatefulSet", workload.clone()),
+            make_object("apps/v1", "StatefulSet", workload.clone()),
         ),
-        ("/apis/apps/v1/namespaces/default/daemonsets", object("apps/v1", "DaemonSet", workload)),
+        (
+            "/apis/apps/v1/namespaces/default/daemonsets",
+            make_object("apps/v1", "DaemonSet", workload),
+        ),
         (
             "/apis/batch/v1/namespaces/default/cronjobs",
-            object(
+            make_object(
                 "batch/v1",
                 "CronJob",
                 json!({"schedule": "* * * * *", "startingDeadlineSeconds": 10, "jobTemplate": {"spec": job}}),
             ),
         ),
-        ("/apis/batch/v1/namespaces/default/jobs", object("batch/v1", "Job", job)),
+        ("/apis/batch/v1/namespaces/default/jobs", make_object("batch/v1", "Job", job)),
         (
             "/apis/policy/v1/namespaces/default/poddisruptionbudgets",
-            object("policy/v1", "PodDisruptionBudget", json!({"minAvailable": 1, "selector": {}})),
+            make_object(
+                "policy/v1",
+                "PodDisruptionBudget",
+                json!({"minAvailable": 1, "selector": {}}),
+            ),
         ),
         (
             "/apis/autoscaling/v1/namespaces/default/horizontalpodautoscalers",
-            object(
+            make_object(
                 "autoscaling/v1",
                 "HorizontalPodAutoscaler",
                 json!({"minReplicas": 1, "maxReplicas": 2, "targetCPUUtilizationPercentage": 50, "scaleTargetRef": target}),
@@ -108,7 +115,7 @@ fn grouped_objects() -> Vec<(&'static str, Value)> {
         ),
         (
             "/apis/coordination.k8s.io/v1/namespaces/default/leases",
-            object(
+            make_object(
                 "coordination.k8s.io/v1",
                 "Lease",
                 json!({"leaseDurationSeconds": 5, "renewTime": "2026-01-01T00:00:00.000000Z"}),
@@ -116,7 +123,7 @@ fn grouped_objects() -> Vec<(&'static str, Value)> {
         ),
         (
             "/apis/example.com/v1/namespaces/default/gears",
-            object("example.com/v1", "Gear", json!({"n": 1})),
+            make_object("example.com/v1", "Gear", json!({"n": 1})),
         ),
     ]
 }
@@ -124,12 +131,12 @@ fn grouped_objects() -> Vec<(&'static str, Value)> {
 /// Valid objects of the core group and a CRD, each with its collection. All are called `a`.
 fn core_objects() -> Vec<(&'static str, Value)> {
     vec![
-        ("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", gear_crd()),
+        ("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", sample_crd()),
         ("/api/v1/namespaces/default/configmaps", config_map("a", &json!({"k": "v"}))),
-        ("/api/v1/namespaces/default/pods", object("v1", "Pod", pod_spec())),
+        ("/api/v1/namespaces/default/pods", make_object("v1", "Pod", pod_spec())),
         (
             "/api/v1/namespaces/default/services",
-            object(
+            make_object(
                 "v1",
                 "Service",
                 json!({"type": "NodePort", "selector": {"app": "a"}, "ports": [{"port": 80, "targetPort": 80}]}),
@@ -137,11 +144,11 @@ fn core_objects() -> Vec<(&'static str, Value)> {
         ),
         (
             "/api/v1/namespaces/default/serviceaccounts",
-            object("v1", "ServiceAccount", json!({"expirationSeconds": 600})),
+            make_object("v1", "ServiceAccount", json!({"expirationSeconds": 600})),
         ),
         (
             "/api/v1/namespaces/default/persistentvolumeclaims",
-            object(
+            make_object(
                 "v1",
                 "PersistentVolumeClaim",
                 json!({"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}),
@@ -149,13 +156,13 @@ fn core_objects() -> Vec<(&'static str, Value)> {
         ),
         (
             "/api/v1/namespaces/default/resourcequotas",
-            object("v1", "ResourceQuota", json!({"hard": {"pods": "40"}})),
+            make_object("v1", "ResourceQuota", json!({"hard": {"pods": "40"}})),
         ),
         (
             "/api/v1/nodes",
-            object("v1", "Node", json!({"taints": [{"key": "k", "effect": "NoExecute"}]})),
+            make_object("v1", "Node", json!({"taints": [{"key": "k", "effect": "NoExecute"}]})),
         ),
-        ("/api/v1/namespaces", object("v1", "Namespace", json!({}))),
+        ("/api/v1/namespaces", make_object("v1", "Namespace", json!({}))),
     ]
 }
 

@@ -46,7 +46,7 @@ fn create_web_service(session: &mut RestSession) {
     assert_eq!(code, 0, "{output}");
 }
 
-/// The output of a command line that succeeds.
+/// Runs a kubectl command that must succeed and returns its output.
 #[track_caller]
 fn kubectl_output(session: &mut RestSession, line: &str) -> String {
     let (code, output) = session.kubectl(line);
@@ -79,7 +79,7 @@ fn log_contains_script_output_and_exit_code() {
 }
 
 #[test]
-fn log_omits_branches_of_an_undecidable_condition() {
+fn log_omits_script_branches_whose_condition_cannot_be_evaluated() {
     let mut session = RestSession::new(EMPTY);
     run_script(
         &mut session,
@@ -253,7 +253,7 @@ fn date_prints_the_virtual_time() {
 }
 
 #[test]
-fn standard_input_may_be_attached_to_a_command_that_does_not_read_it() {
+fn exec_accepts_stdin_for_a_command_that_ignores_it() {
     let mut session = RestSession::new(EMPTY);
     run_script(&mut session, "p", "sleep 9999");
     session.advance(40);

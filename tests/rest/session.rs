@@ -27,13 +27,13 @@ pub(crate) struct RestSession {
     last_id: u64,
 }
 
-pub(crate) fn plan(scenario: &str) -> Arc<Plan> {
+pub(crate) fn load_plan(scenario: &str) -> Arc<Plan> {
     let loaded =
         load(&["s.ron"], &Overrides::default(), &InMemorySources::new().with("s.ron", scenario));
     Arc::new(loaded.value.unwrap_or_else(|| panic!("{:?}\n{scenario}", loaded.diagnostics)))
 }
 
-pub(crate) fn deployment(name: &str, replicas: u32) -> Value {
+pub(crate) fn make_deployment(name: &str, replicas: u32) -> Value {
     json!({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": name}, "spec": {
         "replicas": replicas, "selector": {"matchLabels": {"app": name}},
         "template": {"metadata": {"labels": {"app": name}}, "spec": {
@@ -51,7 +51,8 @@ pub(crate) fn body(response: &Response) -> Value {
 impl RestSession {
     /// Starts the scenario and pauses it at 30 s.
     pub(crate) fn new(scenario: &str) -> RestSession {
-        let mut timeline = Timeline::new(plan(scenario), RunOptions::default()).expect("a cluster");
+        let mut timeline =
+            Timeline::new(load_plan(scenario), RunOptions::default()).expect("a cluster");
         timeline.seek(SimTime::from_secs(30));
         let (clients, scenario) = (Clients::default(), scenario.to_owned());
         RestSession { timeline, clients, scenario, unread: Vec::new(), last_id: 0 }
@@ -66,7 +67,7 @@ impl RestSession {
         Some(self.unread.remove(index).1)
     }
 
-    /// Also discards all unread output.
+    /// Cancels the last request and discards all unread output.
     pub(crate) fn cancel_last_request(&mut self) {
         self.clients.cancel(self.last_id);
         self.unread.clear();
@@ -79,7 +80,7 @@ impl RestSession {
         }
     }
 
-    /// The status code and the body.
+    /// Sends a JSON request and returns the status code and response body.
     pub(crate) fn send(&mut self, method: &str, target: &str, json: &Value) -> (u16, Value) {
         self.send_as(method, target, (JSON, json))
     }
@@ -126,7 +127,7 @@ impl RestSession {
     pub(crate) fn assert_replays(&self) {
         let saved = self.timeline.actions().written_into(&self.scenario).expect("a scenario");
         let mut replay =
-            Run::new(plan(&saved), RunOptions { seed: None, observe: false }).expect("a run");
+            Run::new(load_plan(&saved), RunOptions { seed: None, observe: false }).expect("a run");
         let until = self.timeline.run().now() + Span::secs(1);
         let mut live = self.timeline.run().clone();
         live.play_until(until);

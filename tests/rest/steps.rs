@@ -4,7 +4,7 @@ use prova::api::{Kind, ObjectKey};
 use prova::lab::{Run, RunOptions, Verdict, VerdictCause, VerdictStatus};
 use serde_json::Value;
 
-use crate::session::plan;
+use crate::session::load_plan;
 
 const MANIFESTS: &str = r#"
 apiVersion: apps/v1
@@ -31,7 +31,7 @@ fn run_steps(steps: &[String], expect: &str) -> (Run, Verdict) {
         "(title: \"t\", until: \"60s\", cluster: (nodes: [(name: \"n\", count: 2)]),
           apply: [inline(r#\"{MANIFESTS}\"#)], steps: [{steps}], expect: [{expect}])"
     );
-    let mut run = Run::new(plan(&text), RunOptions::default()).expect("a cluster");
+    let mut run = Run::new(load_plan(&text), RunOptions::default()).expect("a cluster");
     let verdict = run.finish().verdict;
     (run, Verdict::clone(&verdict))
 }

@@ -5,14 +5,14 @@ use prova::lab::{ClientOutput, Run, RunOptions, VerdictStatus};
 use prova_protocol::message::{JSON, Request};
 use serde_json::json;
 
-use crate::session::{CONFIG_MAPS, EMPTY, MERGE, RestSession, config_map, plan};
+use crate::session::{CONFIG_MAPS, EMPTY, MERGE, RestSession, config_map, load_plan};
 
 fn with_steps(steps: &str) -> String {
     EMPTY.replace("steps: []", steps)
 }
 
 #[test]
-fn a_write_while_paused_advances_the_clock_only_until_it_is_answered() {
+fn write_while_paused_advances_the_clock_only_until_the_response() {
     let mut session = RestSession::new(EMPTY);
     let before = session.timeline.run().now();
     session.get("/api/v1/pods");
@@ -64,14 +64,18 @@ fn rejected_kubectl_step_fails_the_run_but_rejected_request_does_not() {
     let status = |step: &str| {
         let scenario =
             with_steps(&format!(r#"steps: [(at: "20s", do: {step})]"#)).replace("30m", "1m");
-        Run::new(plan(&scenario), RunOptions::default()).expect("a run").finish().verdict.status
+        Run::new(load_plan(&scenario), RunOptions::default())
+            .expect("a run")
+            .finish()
+            .verdict
+            .status
     };
     assert_eq!(status(r#"request("DELETE", "/api/v1/nodes/none")"#), VerdictStatus::Passed);
     assert_eq!(status(r#"kubectl("delete node none")"#), VerdictStatus::Failed);
 }
 
 #[test]
-fn a_dead_api_server_refuses_a_write() {
+fn write_fails_when_the_api_server_is_down() {
     let mut session =
         RestSession::new(&with_steps(r#"steps: [(at: "20s", do: crash(apiserver(1)))]"#));
     let create = Request::new("POST", CONFIG_MAPS).with_body(JSON, &config_map("a", &json!({})));
@@ -89,7 +93,7 @@ fn special_characters_survive_session_replay() {
 }
 
 #[test]
-fn interactive_kubectl_commands_replay() {
+fn session_with_kubectl_commands_replays_identically() {
     let mut session = RestSession::new(EMPTY);
     for line in [
         "create deployment web --image=nginx --replicas=3",
@@ -127,7 +131,7 @@ fn kubectl_steps_change_the_cluster_and_support_output_expectations() {
         .replace("30m", "2m")
     };
     let finish = |replicas, observe| {
-        Run::new(plan(&scenario(replicas)), RunOptions { seed: None, observe })
+        Run::new(load_plan(&scenario(replicas)), RunOptions { seed: None, observe })
             .expect("a run")
             .finish()
     };

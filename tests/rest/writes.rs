@@ -4,25 +4,28 @@ use prova_protocol::message::{Caller, Credential, JSON, Request};
 use serde_json::{Value, json};
 
 use crate::session::{
-    APPLY, CONFIG_MAPS, DEPLOYMENTS, EMPTY, MERGE, RestSession, body, config_map, deployment,
+    APPLY, CONFIG_MAPS, DEPLOYMENTS, EMPTY, MERGE, RestSession, body, config_map, make_deployment,
 };
 
-fn managers(object: &Value) -> Vec<&str> {
+fn field_managers(object: &Value) -> Vec<&str> {
     let entries = object["metadata"]["managedFields"].as_array().into_iter().flatten();
     entries.filter_map(|entry| entry["manager"].as_str()).collect()
 }
 
 #[test]
-fn a_created_deployment_gets_its_pods() {
+fn creating_a_deployment_starts_its_pods() {
     let mut session = RestSession::new(EMPTY);
     let target = format!("{DEPLOYMENTS}?fieldManager=test");
-    let (code, created) = session.send("POST", &target, &deployment("web", 2));
-    assert_eq!((code, managers(&created)), (201, vec!["test"]));
+    let (code, created) = session.send("POST", &target, &make_deployment("web", 2));
+    assert_eq!((code, field_managers(&created)), (201, vec!["test"]));
     assert_eq!(created["spec"]["revisionHistoryLimit"], 10);
     session.advance(30);
     let (_, found) = session.get(&format!("{DEPLOYMENTS}/web"));
-    assert_eq!((&found["status"]["readyReplicas"], managers(&found)), (&json!(2), vec!["test"]));
-    let (code, duplicate) = session.send("POST", &target, &deployment("web", 2));
+    assert_eq!(
+        (&found["status"]["readyReplicas"], field_managers(&found)),
+        (&json!(2), vec!["test"])
+    );
+    let (code, duplicate) = session.send("POST", &target, &make_deployment("web", 2));
     assert_eq!((code, &duplicate["reason"]), (409, &json!("AlreadyExists")));
     session.assert_replays();
 }
@@ -30,7 +33,7 @@ fn a_created_deployment_gets_its_pods() {
 #[test]
 fn strategic_merge_and_json_patches_apply_correctly() {
     let mut session = RestSession::new(EMPTY);
-    session.send("POST", DEPLOYMENTS, &deployment("web", 1));
+    session.send("POST", DEPLOYMENTS, &make_deployment("web", 1));
     let target = format!("{DEPLOYMENTS}/web");
     let env = json!({"spec": {"template": {"spec": {"containers": [{"name": "main", "env": [{"name": "A"}]}]}}}});
     let (_, merged) =
@@ -58,7 +61,7 @@ fn strategic_merge_and_json_patches_apply_correctly() {
 #[test]
 fn a_write_that_changes_nothing_keeps_the_resource_version() {
     let mut session = RestSession::new(EMPTY);
-    session.send("POST", DEPLOYMENTS, &deployment("web", 1));
+    session.send("POST", DEPLOYMENTS, &make_deployment("web", 1));
     session.advance(30);
     for target in [&format!("{DEPLOYMENTS}/web"), "/api/v1/nodes/n1", "/api/v1/namespaces/default"]
     {
@@ -83,19 +86,22 @@ fn a_stale_update_is_a_conflict() {
 }
 
 #[test]
-fn server_side_apply_conflicts_with_the_owner_of_the_scale() {
+fn server_side_apply_conflicts_when_another_manager_owns_replicas() {
     let mut session = RestSession::new(EMPTY);
     let apply = format!("{DEPLOYMENTS}/web?fieldManager=helm");
-    assert_eq!(session.send_as("PATCH", &apply, (APPLY, &deployment("web", 1))).0, 201);
+    assert_eq!(session.send_as("PATCH", &apply, (APPLY, &make_deployment("web", 1))).0, 201);
     let scale = format!("{DEPLOYMENTS}/web/scale?fieldManager=me");
     let (_, scaled) = session.send_as("PATCH", &scale, (MERGE, &json!({"spec": {"replicas": 3}})));
     assert_eq!((&scaled["kind"], &scaled["spec"]["replicas"]), (&json!("Scale"), &json!(3)));
-    let (code, conflict) = session.send_as("PATCH", &apply, (APPLY, &deployment("web", 1)));
+    let (code, conflict) = session.send_as("PATCH", &apply, (APPLY, &make_deployment("web", 1)));
     assert_eq!((code, &conflict["details"]["causes"][0]["field"]), (409, &json!(".spec.replicas")));
-    let (code, forced) =
-        session.send_as("PATCH", &format!("{apply}&force=true"), (APPLY, &deployment("web", 1)));
+    let (code, forced) = session.send_as(
+        "PATCH",
+        &format!("{apply}&force=true"),
+        (APPLY, &make_deployment("web", 1)),
+    );
     assert_eq!(
-        (code, &forced["spec"]["replicas"], managers(&forced)),
+        (code, &forced["spec"]["replicas"], field_managers(&forced)),
         (200, &json!(1), vec!["helm"])
     );
     session.assert_replays();
@@ -118,7 +124,7 @@ fn a_dry_run_is_validated_and_stores_nothing() {
 }
 
 #[test]
-fn an_unknown_field_is_a_warning_or_under_strict_validation_an_error() {
+fn unknown_field_warns_by_default_and_fails_with_strict_validation() {
     let mut session = RestSession::new(EMPTY);
     let mut object = config_map("a", &json!({}));
     object["colour"] = "red".into();
@@ -154,7 +160,7 @@ fn an_orphaning_deletion_leaves_the_replica_set() {
     let mut session = RestSession::new(EMPTY);
     for (name, policy, left) in [("a", "Orphan", 1), ("b", "Foreground", 0), ("c", "Background", 0)]
     {
-        session.send("POST", DEPLOYMENTS, &deployment(name, 1));
+        session.send("POST", DEPLOYMENTS, &make_deployment(name, 1));
         session.advance(10);
         session.send(
             "DELETE",
@@ -170,7 +176,7 @@ fn an_orphaning_deletion_leaves_the_replica_set() {
 }
 
 #[test]
-fn a_write_carries_the_identity_of_its_caller() {
+fn write_is_authorized_as_the_calling_user() {
     let mut session = RestSession::new(EMPTY);
     let account = "/api/v1/namespaces/default/serviceaccounts/default/token";
     let (_, issued) = session.send("POST", account, &json!({"spec": {}}));
@@ -215,20 +221,20 @@ fn a_write_without_credentials_changes_nothing() {
 fn scaling_records_no_manager_when_replicas_is_unowned() {
     let mut session = RestSession::new(EMPTY);
     let apply = format!("{DEPLOYMENTS}/web?fieldManager=helm");
-    let mut unscaled = deployment("web", 1);
+    let mut unscaled = make_deployment("web", 1);
     unscaled["spec"].as_object_mut().expect("a spec").remove("replicas");
     session.send_as("PATCH", &apply, (APPLY, &unscaled));
     let scale = format!("{DEPLOYMENTS}/web/scale?fieldManager=me");
     session.send_as("PATCH", &scale, (MERGE, &json!({"spec": {"replicas": 3}})));
     let (_, scaled) = session.get(&format!("{DEPLOYMENTS}/web"));
-    assert_eq!((&scaled["spec"]["replicas"], managers(&scaled)), (&json!(3), vec!["helm"]));
-    assert_eq!(session.send_as("PATCH", &apply, (APPLY, &deployment("web", 2))).0, 200);
+    assert_eq!((&scaled["spec"]["replicas"], field_managers(&scaled)), (&json!(3), vec!["helm"]));
+    assert_eq!(session.send_as("PATCH", &apply, (APPLY, &make_deployment("web", 2))).0, 200);
 }
 
 #[test]
 fn an_unsupported_enum_value_is_invalid_and_names_its_field() {
     let mut session = RestSession::new(EMPTY);
-    session.send("POST", DEPLOYMENTS, &deployment("web", 1));
+    session.send("POST", DEPLOYMENTS, &make_deployment("web", 1));
     let patch = json!({"spec": {"template": {"spec": {"restartPolicy": "Sometimes"}}}});
     let (code, status) = session.send_as("PATCH", &format!("{DEPLOYMENTS}/web"), (MERGE, &patch));
     let message = r#"Deployment.apps "web" is invalid: spec.template.spec.restartPolicy: Unsupported value: "Sometimes": supported values: "Always", "OnFailure", "Never""#;

@@ -7,7 +7,9 @@ use std::sync::Arc;
 use prova::api::{Kind, ObjectKey, Pod, Resource as _};
 use prova::kernel::SimTime;
 use prova::lab::{Run, RunOptions};
-use prova::observe::{Fact, FactId, Observation, chain, describe_fact, explain_with_blocker};
+use prova::observe::{
+    Fact, FactId, Observation, build_causal_chain, describe_fact, explain_with_blocker,
+};
 use prova::scenario::source::{ReadError, Sources};
 use prova::scenario::{Overrides, load};
 
@@ -77,7 +79,8 @@ fn run_until(mut run: Run, secs: u64) -> Run {
 }
 
 fn run_at(name: &str, secs: u64) -> Run {
-    let run = Run::new(common::plan(name), RunOptions::default()).expect("a checked plan is built");
+    let run = Run::new(common::load_builtin_plan(name), RunOptions::default())
+        .expect("a checked plan is built");
     run_until(run, secs)
 }
 
@@ -113,7 +116,7 @@ fn direct_causes(observation: &Observation, id: FactId) -> Vec<String> {
 
 /// The formatted causal chain of a fact, without the fact itself.
 fn causal_chain(observation: &Observation, id: FactId) -> Vec<String> {
-    let reasons = chain(&observation.facts, id).into_iter().skip(1);
+    let reasons = build_causal_chain(&observation.facts, id).into_iter().skip(1);
     reasons
         .filter_map(|reason| observation.facts.get(reason.fact))
         .map(|fact| format_fact(observation, fact))
@@ -121,7 +124,7 @@ fn causal_chain(observation: &Observation, id: FactId) -> Vec<String> {
 }
 
 #[test]
-fn objects_from_one_apply_do_not_cause_each_other() {
+fn objects_applied_together_are_not_reported_as_causes_of_each_other() {
     let run = run_at("node-failure", 20);
     let observation = run.seen().expect("the run is observed");
     let mut applied = 0;
@@ -253,7 +256,7 @@ fn pod_binding_is_caused_by_its_scheduling_decision() {
 }
 
 #[test]
-fn process_crash_is_caused_by_its_fault_and_bookmarks_cause_nothing() {
+fn process_crash_is_attributed_to_the_injected_fault_and_never_to_a_bookmark() {
     let run = run_at("fault-tour", 1_000);
     let observation = run.seen().expect("the run is observed");
     for (word, fault) in [("process.crashed", "name=crash"), ("process.started", "name=recover")] {

@@ -55,7 +55,7 @@ const RAFT: [&str; 4] = [
 
 /// Runs a scenario in every mode, asserts that the digests agree, and returns the digest.
 fn verified_digest(name: &str) -> String {
-    let plan = common::plan(name);
+    let plan = common::load_builtin_plan(name);
     if RUN_ONCE_SUFFIXES.iter().any(|ending| name.ends_with(ending)) {
         return digest(&plan, RunOptions::default());
     }
@@ -101,7 +101,7 @@ fn compare_with_file(path: &str, text: &str) {
 
 #[test]
 fn user_action_changes_the_digest() {
-    let plan = common::plan("first-pod");
+    let plan = common::load_builtin_plan("first-pod");
     let mut run = start_run(&plan, RunOptions::default());
     let mut other = run.clone();
     other.disturb();

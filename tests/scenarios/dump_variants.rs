@@ -18,7 +18,7 @@ fn uid(name: &str) -> String {
     format!("{number:08x}-0000-4000-8000-000000000000")
 }
 
-fn object((version, kind): (&str, &str), name: &str, spec: &Value, status: &Value) -> Value {
+fn make_object((version, kind): (&str, &str), name: &str, spec: &Value, status: &Value) -> Value {
     let mut metadata = json!({"name": name, "uid": uid(name), "resourceVersion": "5", "creationTimestamp": CREATED_AT});
     if kind != "Node" {
         metadata["namespace"] = "default".into();
@@ -62,7 +62,7 @@ fn pod(name: &str, number: usize) -> Value {
         "initContainerStatuses": [{"name": "prepare", "ready": true, "state": ended}],
         "containerStatuses": [running("app"), running("agent")],
     });
-    object(("v1", "Pod"), name, &spec, &status)
+    make_object(("v1", "Pod"), name, &spec, &status)
 }
 
 /// One node with a static pod and a Deployment of four pods.
@@ -70,14 +70,14 @@ fn healthy_dump() -> Vec<Value> {
     let size = json!({"cpu": "4", "memory": "8Gi", "pods": "110"});
     let status = json!({"capacity": size, "allocatable": size, "nodeInfo": {"kubeletVersion": "v1.33.1"},
         "conditions": [{"type": "Ready", "status": "True", "lastHeartbeatTime": "2026-03-20T10:00:00Z"}]});
-    let node = object(("v1", "Node"), "one", &json!({}), &status);
+    let node = make_object(("v1", "Node"), "one", &json!({}), &status);
     let mut mirror = with_owner(pod("relay-one", 9), ("v1", "Node", "one"), &json!({}));
     mirror["metadata"]["annotations"] = json!({"kubernetes.io/config.mirror": "5a1"});
     let workload = |kind, name, labels: &Value| {
         let spec = json!({"replicas": 4, "selector": {"matchLabels": labels},
             "template": {"metadata": {"labels": labels}, "spec": pod_spec()}});
         let status = json!({"replicas": 4, "readyReplicas": 4, "availableReplicas": 4, "updatedReplicas": 4});
-        object(("apps/v1", kind), name, &spec, &status)
+        make_object(("apps/v1", kind), name, &spec, &status)
     };
     let labels = json!({"app": "web", "pod-template-hash": "7c9"});
     let set = with_owner(
@@ -101,7 +101,7 @@ fn to_list_json(items: &[Value]) -> String {
     json!({"apiVersion": "v1", "kind": "List", "items": items}).to_string()
 }
 
-fn plan(dump: &str, scenario: Option<&str>) -> Plan {
+fn load_plan(dump: &str, scenario: Option<&str>) -> Plan {
     let sources =
         InMemorySources::new().with("dump.json", dump).with("s.ron", scenario.unwrap_or_default());
     let name = if scenario.is_some() { "s.ron" } else { "dump.json" };
@@ -126,12 +126,13 @@ fn run_and_assert(label: &str, plan: Plan) -> Run {
 
 fn run_scenario(dump: &[Value], rest: &str) -> Run {
     let scenario = format!("(title: \"t\", cluster: (from: \"dump.json\"), {rest})");
-    run_and_assert(rest, plan(&to_list_json(dump), Some(&scenario)))
+    run_and_assert(rest, load_plan(&to_list_json(dump), Some(&scenario)))
 }
 
-/// The five pods of [`healthy_dump`] are still there, ready and never restarted, and there are no others.
+/// Asserts that only the five pods of [`healthy_dump`] exist, and that they are ready and have never
+/// restarted.
 fn assert_pods_unchanged(label: &str, dump: &str) {
-    let run = run_and_assert(label, plan(dump, None));
+    let run = run_and_assert(label, load_plan(dump, None));
     let stored = run.sim().world().stored(Kind::Pod);
     let state = |pod: &Arc<Pod>| {
         let restarts: i32 =
@@ -159,7 +160,7 @@ fn remove_field(value: &mut Value, field: &str) {
 }
 
 #[test]
-fn an_absent_field_is_derived_from_the_others() {
+fn pods_stay_unchanged_when_the_dump_omits_a_field() {
     let fields = "started ready state startedAt containerStatuses initContainerStatuses conditions \
                   phase podIP capacity allocatable nodeInfo resourceVersion";
     for field in fields.split(' ') {
@@ -188,7 +189,7 @@ fn deployment_keeps_its_pods_without_a_replica_set_or_with_an_old_api_group() {
 }
 
 #[test]
-fn terminating_pod_is_not_expected_to_stay() {
+fn terminating_pod_in_a_dump_is_removed_without_failing_the_run() {
     let mut terminating = pod("leaving", 20);
     terminating["metadata"]["deletionTimestamp"] = "2026-03-20T10:00:20Z".into();
     terminating["metadata"]["deletionGracePeriodSeconds"] = 30.into();
@@ -215,7 +216,7 @@ fn ready_status_overrides_behavior_inferred_from_the_image() {
 }
 
 #[test]
-fn a_replica_of_a_ready_container_passes_the_same_probes() {
+fn new_replica_passes_probes_if_the_dumped_container_was_ready() {
     // nginx listens on 8080 only with a configuration, which is not in the dump.
     let dump: Vec<Value> = healthy_dump()
         .iter()
@@ -246,7 +247,7 @@ fn static_pod_reserves_resources_and_survives_mirror_deletion_and_reboot() {
     );
 }
 
-fn autoscaler(resource: &str, current: &Value) -> Value {
+fn make_hpa(resource: &str, current: &Value) -> Value {
     let target = json!({"type": "Utilization", "averageUtilization": 60});
     let spec = json!({"minReplicas": 1, "maxReplicas": 7,
         "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"},
@@ -255,7 +256,7 @@ fn autoscaler(resource: &str, current: &Value) -> Value {
     let measured =
         json!([{"type": "Resource", "resource": {"name": resource, "current": current}}]);
     let status = json!({"currentReplicas": 4, "desiredReplicas": 4, "currentMetrics": measured});
-    object(("autoscaling/v2", "HorizontalPodAutoscaler"), "scaler", &spec, &status)
+    make_object(("autoscaling/v2", "HorizontalPodAutoscaler"), "scaler", &spec, &status)
 }
 
 #[test]
@@ -267,14 +268,14 @@ fn an_autoscaler_at_its_target_keeps_its_replicas() {
         // More than the limit of the first container.
         ("memory", json!({"averageValue": "240Mi"})),
     ] {
-        let dump = [healthy_dump(), vec![autoscaler(resource, &current)]].concat();
+        let dump = [healthy_dump(), vec![make_hpa(resource, &current)]].concat();
         assert_pods_unchanged(&format!("{resource} {current}"), &to_list_json(&dump));
     }
 }
 
 #[test]
 fn workload_load_persists_across_a_rollout() {
-    let dump = [healthy_dump(), vec![autoscaler("cpu", &json!({"averageValue": "150m"}))]].concat();
+    let dump = [healthy_dump(), vec![make_hpa("cpu", &json!({"averageValue": "150m"}))]].concat();
     run_scenario(
         &dump,
         r#"until: "10m", steps: [(at: "4m", do: set_image("deployment/web", "app:2", container: "app"))],
@@ -287,7 +288,7 @@ fn unreadable_objects_make_expectations_inconclusive() {
     let plan_of = |scenario| {
         let mut dump = healthy_dump();
         dump[2]["spec"]["replicas"] = "many".into();
-        plan(&to_list_json(&dump), scenario)
+        load_plan(&to_list_json(&dump), scenario)
     };
     assert_eq!(plan_of(None).doubts.len(), 1);
     let scenario =
@@ -300,7 +301,7 @@ fn unreadable_objects_make_expectations_inconclusive() {
 fn verdict_after(dump: &[Value], steps: &str) -> Arc<Verdict> {
     let scenario =
         format!(r#"(title: "t", until: "3m", cluster: (from: "dump.json"), steps: [{steps}])"#);
-    let plan = Arc::new(plan(&to_list_json(dump), Some(&scenario)));
+    let plan = Arc::new(load_plan(&to_list_json(dump), Some(&scenario)));
     Run::new(plan, RunOptions::default()).expect("a checked plan is built").finish().verdict
 }
 
@@ -330,7 +331,7 @@ fn unhealthy_dump_fails_only_if_it_degrades_further() {
 }
 
 #[test]
-fn a_pod_that_ran_in_the_dump_runs_again_when_it_is_replaced() {
+fn replacement_for_a_running_pod_from_a_dump_starts_successfully() {
     // This image is known to need a password. The dump lists neither its Secret nor the RuntimeClass.
     let dump = serde_json::to_string(&healthy_dump()).expect("JSON");
     let mysql = r#""mysql:8","env":[{"name":"MYSQL_ROOT_PASSWORD","valueFrom":{"secretKeyRef":{"name":"s","key":"k"}}}]"#;

@@ -33,7 +33,7 @@ fn pod_summaries(run: &Run) -> BTreeMap<String, String> {
 }
 
 #[test]
-fn dump_is_stable_without_faults() {
+fn imported_dump_restarts_no_pods_when_no_fault_is_injected() {
     let mut run = start_run(load_dump(SHOP, "15m").value.expect("a plan"));
     let before = pod_summaries(&run);
     assert_eq!(before.len(), 8);
@@ -61,7 +61,7 @@ fn secrets_in_a_dump_are_redacted() {
     assert!(plan.contains("VERITABANI_PAROLASI") && !plan.contains("kimse-gormesin"));
 }
 
-/// A cluster of one node with one pod in this state.
+/// Builds a dump with one node and one pod that has the given phase and container state.
 fn unhealthy_dump(phase: &str, state: &str) -> String {
     let at = "2026-03-20T09:00:00Z";
     format!(

@@ -266,7 +266,7 @@ fn expectation_is_reevaluated_only_when_its_inputs_change() {
     let mut run = start_run(plan(steps, traffic, &expectations.map(str::to_owned)), 1);
     assert!(run.finish().passed());
     assert_eq!(
-        run.evaluations(),
+        run.evaluation_count(),
         2 * expectations.len() as u64,
         "only at both ends of each window"
     );

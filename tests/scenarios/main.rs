@@ -23,7 +23,7 @@ fn every_scenario_meets_its_expectations() {
     let mut failures = Vec::new();
     let mut results = rows::ExpectationResults::new();
     for name in common::scenario_names() {
-        let plan = common::plan(&name);
+        let plan = common::load_builtin_plan(&name);
         let mut run =
             Run::new(plan.clone(), RunOptions::default()).expect("a checked plan is built");
         let report = run.finish();

@@ -17,11 +17,12 @@ fn trace_and_report(run: &mut Run) -> Vec<String> {
 }
 
 #[test]
-fn skipping_inspection_changes_no_fact_and_no_verdict() {
+fn disabling_inspection_data_does_not_change_the_trace_or_verdict() {
     let plain = ["first-pod", "admission-webhook", "refused-pods", "preemption", "who-deleted"];
     let with_traffic = ["graceful-shutdown", "network-policy"];
     for name in plain.into_iter().chain(with_traffic) {
-        let mut full = Run::new(common::plan(name), RunOptions::default()).expect("a checked plan");
+        let mut full = Run::new(common::load_builtin_plan(name), RunOptions::default())
+            .expect("a checked plan");
         let mut short = full.clone();
         short.skip_inspection();
         assert_eq!(trace_and_report(&mut short), trace_and_report(&mut full), "{name}");

@@ -9,9 +9,9 @@ use prova::lab::{
     ForkChange, MarkKind, Run, RunOptions, SearchStatus, SeekTarget, Timeline, UserAction, compare,
 };
 use prova::observe::FactId;
-use prova::scenario::load::predicate;
+use prova::scenario::load::parse_predicate;
 use prova::scenario::source::{ReadError, Sources};
-use prova::scenario::{Overrides, Plan, action, action_with_objects, load};
+use prova::scenario::{Overrides, Plan, action_with_objects, load, parse_action};
 use prova::texts::Lang;
 
 struct OverlaySources(Vec<(String, String)>);
@@ -156,10 +156,10 @@ fn seek_to_a_fact_works_forward_and_backward() {
 }
 
 #[test]
-fn batched_search_matches_direct_search_and_a_miss_restores_the_cursor() {
+fn batched_search_matches_direct_search_and_keeps_the_cursor_if_not_found() {
     let mut timeline = Timeline::new(plan("node-failure"), RunOptions::default()).unwrap();
-    let lost = predicate("event(reason: \"NodeNotReady\")", Lang::Tr).expect("a condition");
-    let never = predicate("event(reason: \"Nonsense\")", Lang::Tr).expect("a condition");
+    let lost = parse_predicate("event(reason: \"NodeNotReady\")", Lang::Tr).expect("a condition");
+    let never = parse_predicate("event(reason: \"Nonsense\")", Lang::Tr).expect("a condition");
     for first in [true, false] {
         timeline.seek(at(30));
         let direct = if first { timeline.first(&lost) } else { timeline.last(&lost) };
@@ -246,7 +246,7 @@ fn saved_session_replays_identically() {
     let plan = load_plan(file, Vec::new());
     let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
     timeline.seek(SimTime::ZERO + Span::secs(15));
-    act(&mut timeline, "crash(kubelet(\"n1\"))");
+    perform_action(&mut timeline, "crash(kubelet(\"n1\"))");
     timeline.seek(plan.until);
     let done = fingerprint(timeline.run());
     let text = std::fs::read_to_string(file).unwrap();
@@ -261,8 +261,8 @@ fn saved_session_replays_identically() {
 }
 
 /// Performs an action, given in scenario syntax, at the cursor.
-fn act(timeline: &mut Timeline, source: &str) {
-    timeline.act(UserAction::new(action(source, Lang::Tr).expect("real words"), source));
+fn perform_action(timeline: &mut Timeline, source: &str) {
+    timeline.act(UserAction::new(parse_action(source, Lang::Tr).expect("real words"), source));
 }
 
 fn at(seconds: u64) -> SimTime {
@@ -274,7 +274,7 @@ fn user_action_is_replayed_after_a_rewind() {
     let mut timeline = Timeline::new(plan("first-pod"), RunOptions::default()).unwrap();
     timeline.explore_all();
     timeline.seek(at(15));
-    act(&mut timeline, "crash(kubelet(\"n1\"))");
+    perform_action(&mut timeline, "crash(kubelet(\"n1\"))");
     timeline.seek(at(20));
     let reference = fingerprint(timeline.run());
     timeline.seek(at(10));
@@ -284,7 +284,7 @@ fn user_action_is_replayed_after_a_rewind() {
     while timeline.cursor().step < reference.0 && timeline.forward() {}
     assert_eq!(fingerprint(timeline.run()), reference, "by steps");
     timeline.seek(at(12));
-    act(&mut timeline, "crash(runtime(\"n2\"))");
+    perform_action(&mut timeline, "crash(runtime(\"n2\"))");
     assert_eq!(timeline.actions().len(), 2, "a later action stays planned");
     let fork = timeline.fork(ForkChange::Seed(7)).unwrap();
     assert!(fork.actions().iter().eq(timeline.actions().iter()));
@@ -300,9 +300,9 @@ fn simultaneous_actions_keep_their_order_when_saved() {
     let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
     timeline.seek(at(15));
     // The fault ends at exactly the time of the next action.
-    act(&mut timeline, "crash(target: kubelet(\"n1\"), for: \"5s\")");
+    perform_action(&mut timeline, "crash(target: kubelet(\"n1\"), for: \"5s\")");
     timeline.seek(at(20));
-    act(&mut timeline, "crash(kubelet(\"n1\"))");
+    perform_action(&mut timeline, "crash(kubelet(\"n1\"))");
     timeline.seek(plan.until);
     let text = std::fs::read_to_string(file).unwrap();
     let saved = timeline.actions().written_into(&text).unwrap();
@@ -342,7 +342,7 @@ fn user_actions_are_marked_and_saved_in_time_order() {
     let mut timeline = Timeline::new(load_plan(file, Vec::new()), RunOptions::default()).unwrap();
     for number in (0..150).rev() {
         timeline.seek(at(10) + Span::millis(number));
-        act(&mut timeline, "cordon(\"n1\")");
+        perform_action(&mut timeline, "cordon(\"n1\")");
     }
     let marks = timeline.marks();
     let actions: Vec<_> = marks.iter().filter(|mark| mark.kind == MarkKind::Action).collect();

@@ -90,7 +90,7 @@ fn failed_probes(result: &RunResult) -> usize {
 }
 
 #[test]
-fn random_runs_write_the_same_objects_with_fewer_events() {
+fn skipping_probes_reduces_events_without_changing_writes_in_random_runs() {
     let (first, runs) =
         (env_number("PROVA_SEED").unwrap_or(1), env_number("PROVA_RUNS").unwrap_or(8));
     let (mut with_sleep, mut without, mut failures) = (0, 0, 0);
@@ -107,12 +107,12 @@ fn random_runs_write_the_same_objects_with_fewer_events() {
 }
 
 #[test]
-fn built_in_scenarios_write_the_same_objects() {
+fn skipping_probes_does_not_change_writes_in_built_in_scenarios() {
     let mut names = common::scenario_names();
     names.retain(|name| env_number("PROVA_RUNS").is_some() || name.starts_with("node-shutdown"));
     assert!(!names.is_empty());
     for name in names {
-        let all = run_and_compare(&common::plan(&name), &name);
+        let all = run_and_compare(&common::load_builtin_plan(&name), &name);
         // Causes can differ in random runs, where a fault during a skipped call becomes its cause.
         let [left, right] = all.map(|result| causes(&result.run));
         assert_eq!(left.iter().zip(&right).find(|(left, right)| left != right), None, "{name}");
@@ -134,7 +134,7 @@ const FROM_DUMP: &str = r#"(
 )"#;
 
 #[test]
-fn a_run_from_a_dump_writes_the_same_objects() {
+fn skipping_probes_does_not_change_writes_for_an_imported_dump() {
     let texts = InMemorySources::new()
         .with("dump.ron", FROM_DUMP)
         .with("shop.yaml", include_str!("../../scenarios/dumps/shop.yaml"));
@@ -146,7 +146,7 @@ fn a_run_from_a_dump_writes_the_same_objects() {
 }
 
 #[test]
-fn probes_that_succeed_cost_no_events() {
+fn successful_probes_schedule_no_simulation_events() {
     let plan = load_plan(&random_scenario::steady_scenario());
     let [asleep, awake] = [false, true].map(|is_awake| {
         let mut run =

@@ -79,7 +79,7 @@ impl ScenarioRng {
         self.0.below(count) == 0
     }
 
-    fn probe(&mut self, port: u16) -> Value {
+    fn random_probe(&mut self, port: u16) -> Value {
         let port = if self.one_in(8) { 8081 } else { port };
         let mut probe = match self.0.below(6) {
             0 | 1 => json!({"httpGet": {"path": "/", "port": port}}),
@@ -94,7 +94,7 @@ impl ScenarioRng {
         probe
     }
 
-    fn container(&mut self, number: u16) -> Value {
+    fn random_container(&mut self, number: u16) -> Value {
         let mut container = match self.0.below(12) {
             0..=4 => json!({"image": "shop/web:1"}),
             5 => json!({"image": "shop/slow:1"}),
@@ -116,11 +116,11 @@ impl ScenarioRng {
             json!({"requests": {"cpu": "50m"}, "limits": {"cpu": "100m", "memory": "256Mi"}});
         container["volumeMounts"] = json!([{"name": "settings", "mountPath": "/etc/settings"}]);
         if !self.one_in(6) {
-            container["readinessProbe"] = self.probe(port);
+            container["readinessProbe"] = self.random_probe(port);
             container["readinessProbe"]["successThreshold"] = self.pick(&[1, 1, 3]).into();
         }
         if !self.one_in(4) {
-            container["livenessProbe"] = self.probe(port);
+            container["livenessProbe"] = self.random_probe(port);
         }
         if self.one_in(4) {
             container["startupProbe"] =
@@ -134,11 +134,11 @@ impl ScenarioRng {
 
     fn pod_spec(&mut self) -> Value {
         let mut spec = json!({
-            "containers": [self.container(0)],
+            "containers": [self.random_container(0)],
             "terminationGracePeriodSeconds": self.pick(&[5, 10]),
             "volumes": [{"name": "settings", "configMap": {"name": "settings"}}],
         });
-        let mut second = self.container(1);
+        let mut second = self.random_container(1);
         match self.0.below(4) {
             0 => spec["containers"] = json!([spec["containers"][0], second]),
             1 => {
@@ -151,7 +151,7 @@ impl ScenarioRng {
     }
 
     /// Most steps fall on whole seconds, when probes fire after a pause; some fall during a probe call.
-    fn step(&mut self) -> String {
+    fn random_step(&mut self) -> String {
         let any = self.0.below(1_000_000);
         let micros = self.0.between(25, 130) * 1_000_000 + self.pick(&[0, 0, 0, 0, 250, 500, any]);
         let action = if self.one_in(3) { self.pick(&STEPS) } else { self.pick(&FAULTS) };
@@ -189,8 +189,8 @@ pub(crate) fn generate(seed: u64) -> String {
     let mut pod = json!({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "alone"}, "spec": rng.pod_spec()});
     pod["spec"]["activeDeadlineSeconds"] = rng.0.between(30, 120).into();
     objects.push(pod);
-    let mut steps: Vec<String> = (0..rng.0.between(6, 16)).map(|_| rng.step()).collect();
-    let mut container = rng.container(0);
+    let mut steps: Vec<String> = (0..rng.0.between(6, 16)).map(|_| rng.random_step()).collect();
+    let mut container = rng.random_container(0);
     container["volumeMounts"] = json!([]);
     let pod = json!({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "static"}, "spec": {"containers": [container]}});
     steps.push(format!("(at: \"20s\", do: put_manifest(\"n1\", {}))", inline(&pod)));

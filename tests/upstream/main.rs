@@ -35,7 +35,7 @@ fn main() -> ExitCode {
     std::panic::set_hook(Box::new(|_| {}));
     let filters: Vec<String> = std::env::args().skip(1).filter(|a| !a.starts_with('-')).collect();
     match run(&folder, &filters) {
-        Ok(outcomes) => report(&outcomes),
+        Ok(outcomes) => print_results(&outcomes),
         Err(error) => {
             println!("cannot run the cases in {}: {error}", folder.display());
             ExitCode::FAILURE
@@ -96,7 +96,7 @@ fn panic_text(panic: &(dyn std::any::Any + Send)) -> String {
 }
 
 /// Prints the results and returns the exit code.
-fn report(outcomes: &[FileResult]) -> ExitCode {
+fn print_results(outcomes: &[FileResult]) -> ExitCode {
     let (mut passed_all, mut failed_all, mut not_run) = (0, 0, 0);
     for outcome in outcomes {
         let FileResult { file, total, failed } = outcome;
@@ -108,7 +108,7 @@ fn report(outcomes: &[FileResult]) -> ExitCode {
         let passed = total - failed.len();
         println!("{file}: {passed}/{total}");
         for (id, error) in failed {
-            println!("    failed: {id}: {}", shorten(error));
+            println!("    failed: {id}: {}", truncate_error(error));
         }
         passed_all += passed;
         failed_all += failed.len();
@@ -118,7 +118,7 @@ fn report(outcomes: &[FileResult]) -> ExitCode {
 }
 
 /// Joins the lines and truncates to 400 characters.
-fn shorten(error: &str) -> String {
+fn truncate_error(error: &str) -> String {
     let line = error.replace('\n', " ");
     if line.chars().count() <= 400 {
         line

@@ -244,7 +244,8 @@ fn check_spec(spec: &CronJobSpec, stored: Option<&CronJobSpec>, errors: &mut Vec
     job::check_spec(template, "spec.jobTemplate.spec", errors);
 }
 
-/// `TZ` is allowed only if the stored schedule already has it. Source: as above, `validateScheduleFormat`.
+/// Validates the schedule. A `TZ` prefix is allowed only if the stored schedule already has one. Source:
+/// upstream's `validateScheduleFormat`.
 fn check_schedule(spec: &CronJobSpec, stored: Option<&CronJobSpec>, errors: &mut Vec<FieldError>) {
     let (schedule, path) = (&spec.schedule, "spec.schedule");
     if schedule.is_empty() {

@@ -2,7 +2,7 @@
 //!
 //! Source: robfig/cron:v3 `parser.go`, `spec.go`, `constantdelay.go`, which Kubernetes uses.
 
-use crate::api::time_zone::{TimeZone, UnixSeconds, date, days, weekday};
+use crate::api::time_zone::{TimeZone, UnixSeconds, date_from_days, days_since_epoch, weekday};
 use crate::kernel::Span;
 
 #[doc(hidden)]
@@ -187,7 +187,7 @@ const fn has_bit(set: u64, value: i64) -> bool {
 
 impl CronFields {
     fn matches_day(&self, day: i64) -> bool {
-        let (_, _, of_month) = date(day);
+        let (_, _, of_month) = date_from_days(day);
         let (of_month, of_week) =
             (has_bit(self.days, of_month), has_bit(self.weekdays, weekday(day)));
         if (self.days | self.weekdays) & STAR > 0 {
@@ -202,15 +202,15 @@ impl CronFields {
     fn next(&self, time: UnixSeconds) -> Option<UnixSeconds> {
         let zone = &self.zone;
         let mut at = time + 1;
-        let (first_year, _, _) = date(zone.local(at).div_euclid(DAY));
+        let (first_year, _, _) = date_from_days(zone.local(at).div_euclid(DAY));
         'wrap: loop {
-            let (mut year, mut month, _) = date(zone.local(at).div_euclid(DAY));
+            let (mut year, mut month, _) = date_from_days(zone.local(at).div_euclid(DAY));
             if year > first_year + 5 {
                 return None;
             }
             while !has_bit(self.months, month) {
                 (year, month) = if month == 12 { (year + 1, 1) } else { (year, month + 1) };
-                at = zone.moment(days(year, month, 1) * DAY);
+                at = zone.moment(days_since_epoch(year, month, 1) * DAY);
                 if month == 1 {
                     continue 'wrap;
                 }
@@ -218,8 +218,8 @@ impl CronFields {
             let mut day = zone.local(at).div_euclid(DAY);
             while !self.matches_day(day) {
                 day += 1;
-                at = midnight(zone, day);
-                if date(day).2 == 1 {
+                at = start_of_local_day(zone, day);
+                if date_from_days(day).2 == 1 {
                     continue 'wrap;
                 }
             }
@@ -245,7 +245,7 @@ impl CronFields {
 }
 
 /// Returns the start of a local day, or the nearest time if DST skips midnight.
-fn midnight(zone: &TimeZone, day: i64) -> UnixSeconds {
+fn start_of_local_day(zone: &TimeZone, day: i64) -> UnixSeconds {
     let at = zone.moment(day * DAY);
     let hour = zone.local(at).rem_euclid(DAY) / HOUR;
     match hour {
@@ -263,12 +263,12 @@ mod tests {
     fn next_three_times(text: &str, zone: &str, (month, day, hour): (i64, i64, i64)) -> String {
         let zone = TimeZone::named(zone).expect("a zone");
         let schedule = Schedule::parse(text, zone.clone()).expect("a schedule");
-        let mut at = zone.moment(days(2026, month, day) * DAY + hour * HOUR);
+        let mut at = zone.moment(days_since_epoch(2026, month, day) * DAY + hour * HOUR);
         let mut times = Vec::new();
         for _ in 0..3 {
             at = schedule.next(at).expect("a time");
             let local = zone.local(at);
-            let (_, month, day) = date(local.div_euclid(DAY));
+            let (_, month, day) = date_from_days(local.div_euclid(DAY));
             let minutes = local.rem_euclid(DAY) / 60;
             times.push(format!("{month:02}-{day:02} {:02}:{:02}", minutes / 60, minutes % 60));
         }

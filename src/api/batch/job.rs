@@ -238,7 +238,7 @@ impl Describe for Job {
     /// Source: as above, `ValidateJobSpecUpdate`.
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
         self.validate_common(errors);
-        job_update::check(self, stored, errors);
+        job_update::check_job_update(self, stored, errors);
     }
 }
 

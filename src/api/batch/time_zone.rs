@@ -5,7 +5,7 @@
 //!
 //! Source: RFC 9636 (the format of the database), POSIX.1 `TZ`.
 
-pub use crate::kernel::calendar::{date, days};
+pub use crate::kernel::calendar::{date_from_days, days_since_epoch};
 
 #[doc(hidden)]
 pub use crate::aliases::batch_time_zone::*;
@@ -53,9 +53,9 @@ struct DstTransition {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum DayOfYear {
-    /// 1 to 365; 29 February is never counted.
+    /// A day of the year from 1 to 365, not counting 29 February.
     Julian(i64),
-    /// 0 to 365.
+    /// A day of the year from 0 to 365.
     ZeroBased(i64),
     /// Month, week (5 is the last one), day of the week (0 is Sunday).
     Weekday(i64, i64, i64),
@@ -69,16 +69,20 @@ pub const fn weekday(days: i64) -> i64 {
 impl DstTransition {
     /// Returns the time of the transition in `year`, given the UTC offset before it.
     fn time_in_year(self, year: i64, offset: i32) -> UnixSeconds {
-        let first = days(year, 1, 1);
+        let first = days_since_epoch(year, 1, 1);
         let day = match self.day {
             DayOfYear::ZeroBased(day) => first + day,
             DayOfYear::Julian(day) => {
-                let is_leap = days(year, 3, 1) - first == 60;
+                let is_leap = days_since_epoch(year, 3, 1) - first == 60;
                 first + day - 1 + i64::from(is_leap && day >= 60)
             }
             DayOfYear::Weekday(month, week, target) => {
-                let start = days(year, month, 1);
-                let end = if month == 12 { days(year + 1, 1, 1) } else { days(year, month + 1, 1) };
+                let start = days_since_epoch(year, month, 1);
+                let end = if month == 12 {
+                    days_since_epoch(year + 1, 1, 1)
+                } else {
+                    days_since_epoch(year, month + 1, 1)
+                };
                 let first = start + (target - weekday(start)).rem_euclid(7);
                 let day = first + 7 * (week - 1);
                 if day >= end { day - 7 } else { day }
@@ -97,7 +101,7 @@ impl PosixRule {
                 until: UnixSeconds::MAX,
             };
         };
-        let (year, _, _) = date(time.div_euclid(DAY));
+        let (year, _, _) = date_from_days(time.div_euclid(DAY));
         let of_year = |year| {
             [
                 (start.time_in_year(year, self.standard), dst),
@@ -267,16 +271,16 @@ mod tests {
     use super::*;
 
     fn unix_time(year: i64, month: i64, day: i64, hour: i64) -> UnixSeconds {
-        days(year, month, day) * DAY + hour * 3600
+        days_since_epoch(year, month, day) * DAY + hour * 3600
     }
 
     #[test]
     fn dates_round_trip() {
         for day in [-800_000, -1, 0, 59, 11_016, 20_454, 2_000_000] {
-            let (year, month, of_month) = date(day);
-            assert_eq!(days(year, month, of_month), day);
+            let (year, month, of_month) = date_from_days(day);
+            assert_eq!(days_since_epoch(year, month, of_month), day);
         }
-        assert_eq!((date(20_454), weekday(20_454)), ((2026, 1, 1), 4));
+        assert_eq!((date_from_days(20_454), weekday(20_454)), ((2026, 1, 1), 4));
     }
 
     #[test]

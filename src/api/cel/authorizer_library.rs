@@ -39,7 +39,7 @@ pub struct AuthorizerDecision {
 /// Sets an attribute of a check or reads a decision. Returns `None` for other functions.
 ///
 /// `check` itself is handled by [`super::Variables::decide`].
-pub(super) fn call(name: &str, args: &[Value]) -> Option<EvalResult> {
+pub(super) fn call_function(name: &str, args: &[Value]) -> Option<EvalResult> {
     let [Value::Special(special), rest @ ..] = args else { return None };
     if let OpaqueValue::Decision(decision) = &**special {
         return Some(Ok(match name {

@@ -47,7 +47,8 @@ fn appended_element<'a>(fold: &ComprehensionExpr, step: &'a IdedExpr) -> Option<
     (is_result && sum.func_name == operators::ADD).then_some(item)
 }
 
-/// Appends to a single list, since copying it for each element would take quadratic time.
+/// Evaluates a `map` or `filter` macro by appending to one list. Copying the list for each element would take
+/// quadratic time.
 pub(super) fn build_list(
     (fold, (condition, item)): (&ComprehensionExpr, ListBuilder<'_>),
     values: impl Iterator<Item = Value>,
@@ -62,14 +63,14 @@ pub(super) fn build_list(
         let matched = condition.map(|tree| evaluate(tree, run, Some(&step))).transpose()?;
         match matched.map(|value| value.as_bool()) {
             None | Some(Some(true)) => {
-                run.spend(cost)?;
+                run.add_cost(cost)?;
                 results.push(evaluate(item, run, Some(&step))?);
             }
             Some(Some(false)) => {}
             Some(None) => return no_overload(),
         }
     }
-    run.spend(1)?;
+    run.add_cost(1)?;
     Ok(Value::list(results))
 }
 
@@ -96,7 +97,7 @@ fn iteration_cost(name: &str) -> u64 {
     }
 }
 
-fn identifier(tree: &IdedExpr) -> Result<&str, String> {
+fn identifier_name(tree: &IdedExpr) -> Result<&str, String> {
     if let Expr::Ident(name) = &tree.expr { Ok(name) } else { no_overload() }
 }
 
@@ -110,10 +111,10 @@ pub(super) fn evaluate_macro(
     };
     let range = evaluate(target, run, scope)?;
     let Some(pairs) = key_value_pairs(&range) else { return no_overload() };
-    let first = identifier(first)?;
+    let first = identifier_name(first)?;
     let (second, filter) = match rest {
         [] => (None, None),
-        [second, filter @ ..] => (Some(identifier(second)?), filter.first()),
+        [second, filter @ ..] => (Some(identifier_name(second)?), filter.first()),
     };
     let function = call.func_name.as_str();
     // One element can decide the result, even if others fail.
@@ -130,14 +131,14 @@ pub(super) fn evaluate_macro(
         if matched.is_some_and(|value| value.as_bool() != Some(true)) {
             continue;
         }
-        run.spend(iteration_cost(function))?;
+        run.add_cost(iteration_cost(function))?;
         match evaluate(last, run, Some(&inner)) {
             Ok(result) if decisive.is_some() && result.as_bool() == decisive => return Ok(result),
             Ok(result) => results.push((key, value, result)),
             Err(error) => failure = Some(error),
         }
     }
-    run.spend(1)?;
+    run.add_cost(1)?;
     failure.map_or(Ok(()), Err)?;
     combine_results(function, results, run)
 }
@@ -165,13 +166,13 @@ fn combine_results(
         }
         _ => {
             let keys: Vec<Value> = results.iter().map(|step| step.2.clone()).collect();
-            run.spend(runtime_cost::call_cost("sort", &[Value::list(keys)]))?;
+            run.add_cost(runtime_cost::call_cost("sort", &[Value::list(keys)]))?;
             sort_by_keys(results.into_iter().map(|(_, value, result)| (result, value)).collect())
         }
     }
 }
 
-/// Fails on duplicate keys.
+/// Builds a map from the entries. Returns an error if a key is duplicated.
 fn build_map(entries: impl Iterator<Item = (Value, Value)>) -> EvalResult {
     let mut map = OrderedMap::new();
     for (name, value) in entries {

@@ -48,7 +48,7 @@ impl<'a, S: SchemaSizes> CostEstimator<'a, S> {
     }
 
     /// Returns the cost of an expression and records its use of loop variables in `accesses`.
-    pub(super) fn cost(&mut self, tree: &'a IdedExpr) -> u64 {
+    pub(super) fn estimate_cost(&mut self, tree: &'a IdedExpr) -> u64 {
         if let Some(root) =
             self.root_variable(tree).filter(|_| !matches!(tree.expr, Expr::Ident(_)))
         {
@@ -62,14 +62,14 @@ impl<'a, S: SchemaSizes> CostEstimator<'a, S> {
         match &tree.expr {
             Expr::Unspecified | Expr::Literal(_) | Expr::Struct(_) => 0,
             Expr::Ident(_) => 1,
-            Expr::Select(select) if select.test => self.cost(&select.operand),
+            Expr::Select(select) if select.test => self.estimate_cost(&select.operand),
             Expr::Select(select) => self.untracked_cost(&select.operand),
             Expr::List(list) => self.total_cost(&list.elements).saturating_add(LIST_COST),
             Expr::Map(map) => map.entries.iter().fold(MAP_COST, |sum, entry| match &entry.expr {
                 EntryExpr::StructField(_) => sum,
                 EntryExpr::MapEntry(entry) => sum
-                    .saturating_add(self.cost(&entry.key))
-                    .saturating_add(self.cost(&entry.value)),
+                    .saturating_add(self.estimate_cost(&entry.key))
+                    .saturating_add(self.estimate_cost(&entry.value)),
             }),
             Expr::Call(call) => self.call_cost(call),
             Expr::Comprehension(fold) => self.comprehension_cost(fold),
@@ -77,13 +77,13 @@ impl<'a, S: SchemaSizes> CostEstimator<'a, S> {
     }
 
     fn total_cost(&mut self, trees: &'a [IdedExpr]) -> u64 {
-        trees.iter().fold(0, |sum, tree| sum.saturating_add(self.cost(tree)))
+        trees.iter().fold(0, |sum, tree| sum.saturating_add(self.estimate_cost(tree)))
     }
 
     fn call_cost(&mut self, call: &'a CallExpr) -> u64 {
         let is_library = qualified_function_name(call).is_some();
         let target = call.target.as_deref().filter(|_| !is_library);
-        let base = target.map_or(0, |tree| self.cost(tree));
+        let base = target.map_or(0, |tree| self.estimate_cost(tree));
         // Simplified: the per-element cost of these macros is not counted.
         if comprehensions::variable_count(call).is_some()
             || ["optMap", "optFlatMap"].contains(&&*call.func_name)
@@ -91,7 +91,8 @@ impl<'a, S: SchemaSizes> CostEstimator<'a, S> {
             return base;
         }
         if let ("_?_:_", [condition, yes, no]) = (&*call.func_name, call.args.as_slice()) {
-            let (condition, yes, no) = (self.cost(condition), self.cost(yes), self.cost(no));
+            let (condition, yes, no) =
+                (self.estimate_cost(condition), self.estimate_cost(yes), self.estimate_cost(no));
             return condition.saturating_add(yes.max(no));
         }
         let args = self.total_cost(&call.args);
@@ -121,13 +122,16 @@ impl<'a, S: SchemaSizes> CostEstimator<'a, S> {
     }
 
     fn comprehension_cost(&mut self, fold: &'a ComprehensionExpr) -> u64 {
-        let base = self.cost(&fold.iter_range).saturating_add(self.cost(&fold.accu_init));
+        let base = self
+            .estimate_cost(&fold.iter_range)
+            .saturating_add(self.estimate_cost(&fold.accu_init));
         let items =
             self.schema_of(&fold.iter_range).filter(|schema| schema.is_list()).and_then(S::items);
         let (depth, start) = (self.variables.len(), self.accesses.len());
         self.variables.push((&fold.accu_var, None));
         self.variables.push((&fold.iter_var, items));
-        let step_cost = self.cost(&fold.loop_cond).saturating_add(self.cost(&fold.loop_step));
+        let step_cost =
+            self.estimate_cost(&fold.loop_cond).saturating_add(self.estimate_cost(&fold.loop_step));
         self.variables.truncate(depth);
         // If the body accesses another field of the same variable, cel-go may mistake that field's size for
         // the list's.

@@ -20,7 +20,8 @@ pub(super) type EvalResult = Result<Value, String>;
 pub(super) struct LocalScope<'a> {
     outer: Option<&'a LocalScope<'a>>,
     name: &'a str,
-    /// Can hold an error, because `x.all(…)` may still evaluate to false.
+    /// The variable's value. An error is stored rather than returned, because `x.all(…)` may still evaluate
+    /// to false.
     value: EvalResult,
 }
 
@@ -55,19 +56,19 @@ pub(super) fn evaluate(
         Expr::Select(select) => eval_select(select, run, scope),
         Expr::List(list) => {
             if !is_constant(tree) {
-                run.spend(runtime_cost::LIST_COST)?;
+                run.add_cost(runtime_cost::LIST_COST)?;
             }
             eval_list(list, run, scope)
         }
         Expr::Map(map) => {
             if !is_constant(tree) {
-                run.spend(runtime_cost::MAP_COST)?;
+                run.add_cost(runtime_cost::MAP_COST)?;
             }
             eval_entries(&map.entries, run, scope)
         }
         // The type name in `Object.spec{replicas: 1}` or `JSONPatch{op: 'add'}` is implied by the context.
         Expr::Struct(object) => {
-            run.spend(runtime_cost::STRUCT_COST)?;
+            run.add_cost(runtime_cost::STRUCT_COST)?;
             eval_entries(&object.entries, run, scope)
         }
         Expr::Comprehension(fold) => eval_comprehension(fold, run, scope),
@@ -92,7 +93,7 @@ fn resolve_identifier(
     run: &EvalContext<'_>,
     scope: Option<&LocalScope<'_>>,
 ) -> EvalResult {
-    run.spend(1)?;
+    run.add_cost(1)?;
     let mut inner = scope;
     while let Some(current) = inner {
         if current.name == name {
@@ -119,13 +120,13 @@ fn eval_select(
     if let Expr::Ident(name) = &operand.expr
         && let Some(value) = run.variables.get(&format!("{name}.{field}"))
     {
-        run.spend(if *test { 1 } else { 2 })?;
+        run.add_cost(if *test { 1 } else { 2 })?;
         return if *test { Ok(Value::Bool(value?.type_name() != "null_type")) } else { value };
     }
     if let Some(name) = functions::qualified_type_name(select) {
         return Ok(Value::Type(name));
     }
-    run.spend(u64::from(!test) + u64::from(!is_path(operand)))?;
+    run.add_cost(u64::from(!test) + u64::from(!is_path(operand)))?;
     let operand = evaluate(operand, run, scope)?;
     let result = get_field(&operand, field);
     match (test, operand) {
@@ -243,7 +244,7 @@ fn eval_call(call: &CallExpr, run: &EvalContext<'_>, scope: Option<&LocalScope<'
                     let result = value(index);
                     // The cost of the conditional includes the root identifier of the branch.
                     if args.get(index).is_some_and(is_path) {
-                        run.refund();
+                        run.subtract_identifier_cost();
                     }
                     result
                 }
@@ -252,7 +253,7 @@ fn eval_call(call: &CallExpr, run: &EvalContext<'_>, scope: Option<&LocalScope<'
         }
         // Only `false` ends a loop; an error does not.
         operators::NOT_STRICTLY_FALSE => {
-            run.spend(1)?;
+            run.add_cost(1)?;
             let is_false = value(0).is_ok_and(|value| value.as_bool() == Some(false));
             return Ok(Value::Bool(!is_false));
         }
@@ -282,7 +283,7 @@ fn call_with_cost(
         || runtime_cost::is_constant_conversion(call);
     let cost = if is_access {
         if call.args.get(1).is_some_and(is_path) {
-            run.refund();
+            run.subtract_identifier_cost();
         }
         1 + u64::from(!call.args.first().is_some_and(is_path))
     } else if is_free {
@@ -290,18 +291,18 @@ fn call_with_cost(
     } else {
         runtime_cost::call_cost(name, args)
     };
-    run.spend(cost)?;
+    run.add_cost(cost)?;
     if let ("check", [Value::Special(special), Value::Text(verb)]) = (name, args)
         && let OpaqueValue::Check(check) = &**special
     {
         return Ok(OpaqueValue::Decision(run.variables.decide(check, verb)).into());
     }
-    let result = match regexp::call(name, args, &run.patterns) {
+    let result = match regexp::call_function(name, args, &run.patterns) {
         Some(result) => result,
-        None => functions::call(name, args),
+        None => functions::call_function(name, args),
     };
     match &result {
-        Ok(result) => run.spend(runtime_cost::result_cost(name, result).saturating_sub(cost))?,
+        Ok(result) => run.add_cost(runtime_cost::result_cost(name, result).saturating_sub(cost))?,
         Err(error) => run.abort_if_cost_exceeded(error)?,
     }
     result
@@ -338,7 +339,7 @@ fn eval_opt_map(
         return no_overload();
     };
     let Expr::Ident(name) = &name.expr else { return no_overload() };
-    run.spend(3)?;
+    run.add_cost(3)?;
     let Some(value) = unwrap_optional(evaluate(target, run, scope)?)? else {
         return Ok(Value::Optional(None));
     };

@@ -29,13 +29,15 @@ const STRING_ARG_FUNCTIONS: [&str; 10] = [
 
 /// Returns the first type error, such as adding a string to a number or selecting an undefined field.
 pub(super) fn find_type_error(tree: &IdedExpr, variables: &VariableTypes) -> Option<String> {
-    find_in_scope(tree, TypeScope { variables, bound: &[] }, false)
+    find_error_in_scope(tree, TypeScope { variables, bound: &[] }, false)
 }
 
-/// `allow_mixed` is set inside `format`, whose list may mix types.
-fn find_in_scope(tree: &IdedExpr, scope: TypeScope<'_>, allow_mixed: bool) -> Option<String> {
-    let inner =
-        |trees: &[&IdedExpr]| trees.iter().find_map(|tree| find_in_scope(tree, scope, allow_mixed));
+/// Returns the first type error in `tree`. `allow_mixed` is set inside a `format` call, whose list may mix
+/// types.
+fn find_error_in_scope(tree: &IdedExpr, scope: TypeScope<'_>, allow_mixed: bool) -> Option<String> {
+    let inner = |trees: &[&IdedExpr]| {
+        trees.iter().find_map(|tree| find_error_in_scope(tree, scope, allow_mixed))
+    };
     match &tree.expr {
         Expr::Select(select) => {
             let name = &select.field;
@@ -50,7 +52,7 @@ fn find_in_scope(tree: &IdedExpr, scope: TypeScope<'_>, allow_mixed: bool) -> Op
         }
         Expr::List(list) => {
             let error =
-                list.elements.iter().find_map(|tree| find_in_scope(tree, scope, allow_mixed));
+                list.elements.iter().find_map(|tree| find_error_in_scope(tree, scope, allow_mixed));
             let strict = !allow_mixed && list.optional_indices.is_empty();
             error.or_else(|| check_homogeneous(&list.elements, scope).filter(|_| strict))
         }
@@ -78,19 +80,20 @@ fn find_in_scope(tree: &IdedExpr, scope: TypeScope<'_>, allow_mixed: bool) -> Op
         Expr::Comprehension(fold) => {
             let names = [fold.iter_var.as_str(), fold.accu_var.as_str()];
             let bound = [scope.bound, &names[..]].concat();
-            let step = || {
-                find_in_scope(&fold.loop_step, TypeScope { bound: &bound, ..scope }, allow_mixed)
-            };
+            let body = TypeScope { bound: &bound, ..scope };
+            let step = || find_error_in_scope(&fold.loop_step, body, allow_mixed);
             inner(&[&fold.iter_range]).or_else(step)
         }
         Expr::Call(call) => {
             let allow_mixed = allow_mixed || call.func_name == "format";
             let bound = [scope.bound, &bound_variables(call)[..]].concat();
             let args = TypeScope { bound: &bound, ..scope };
-            let target =
-                call.target.as_deref().and_then(|tree| find_in_scope(tree, scope, allow_mixed));
+            let target = call
+                .target
+                .as_deref()
+                .and_then(|tree| find_error_in_scope(tree, scope, allow_mixed));
             let error = target.or_else(|| {
-                call.args.iter().find_map(|tree| find_in_scope(tree, args, allow_mixed))
+                call.args.iter().find_map(|tree| find_error_in_scope(tree, args, allow_mixed))
             });
             error
                 .or_else(|| check_operand_types(call, scope))

@@ -62,7 +62,7 @@ pub(super) fn qualified_function_name(call: &CallExpr) -> Option<String> {
 /// Calls a function.
 ///
 /// Errors: a CEL runtime error.
-pub(super) fn call(name: &str, args: &[Value]) -> EvalResult {
+pub(super) fn call_function(name: &str, args: &[Value]) -> EvalResult {
     match (name, args) {
         (operators::EQUALS, [a, b]) => Ok(Value::Bool(a == b)),
         (operators::NOT_EQUALS, [a, b]) => Ok(Value::Bool(a != b)),
@@ -73,16 +73,22 @@ pub(super) fn call(name: &str, args: &[Value]) -> EvalResult {
         (operators::LOGICAL_NOT, [Value::Bool(value)]) => Ok(Value::Bool(!value)),
         (operators::NEGATE, [Value::Double(value)]) => Ok(Value::Double(-value)),
         (operators::NEGATE, [value @ Value::Int(_)]) => {
-            numbers::calculate('-', &Value::Int(0), value).unwrap_or_else(no_overload)
+            numbers::apply_arithmetic('-', &Value::Int(0), value).unwrap_or_else(no_overload)
         }
         (operators::ADD, [a, b]) => add(a, b),
-        (operators::SUBSTRACT, [a, b]) => match timestamps::calculate('-', a, b) {
+        (operators::SUBSTRACT, [a, b]) => match timestamps::apply_arithmetic('-', a, b) {
             Some(result) => result,
-            None => numbers::calculate('-', a, b).unwrap_or_else(no_overload),
+            None => numbers::apply_arithmetic('-', a, b).unwrap_or_else(no_overload),
         },
-        (operators::MULTIPLY, [a, b]) => numbers::calculate('*', a, b).unwrap_or_else(no_overload),
-        (operators::DIVIDE, [a, b]) => numbers::calculate('/', a, b).unwrap_or_else(no_overload),
-        (operators::MODULO, [a, b]) => numbers::calculate('%', a, b).unwrap_or_else(no_overload),
+        (operators::MULTIPLY, [a, b]) => {
+            numbers::apply_arithmetic('*', a, b).unwrap_or_else(no_overload)
+        }
+        (operators::DIVIDE, [a, b]) => {
+            numbers::apply_arithmetic('/', a, b).unwrap_or_else(no_overload)
+        }
+        (operators::MODULO, [a, b]) => {
+            numbers::apply_arithmetic('%', a, b).unwrap_or_else(no_overload)
+        }
         (operators::IN, [a, Value::List(list)]) => Ok(Value::Bool(list.contains(a))),
         (operators::IN, [a, Value::Map(map)]) => {
             Ok(Value::Bool(MapKey::from_value(a).is_some_and(|key| map.contains_key(&key))))
@@ -104,14 +110,14 @@ pub(super) fn call(name: &str, args: &[Value]) -> EvalResult {
             type_conversions::convert(name, value)
         }
         _ => call_optional(name, args)
-            .or_else(|| list_functions::call(name, args))
+            .or_else(|| list_functions::call_function(name, args))
             .or_else(|| call_quantity(name, args))
-            .or_else(|| string_functions::call(name, args))
-            .or_else(|| timestamps::call(name, args))
-            .or_else(|| network_functions::call(name, args))
-            .or_else(|| semantic_versions::call(name, args))
-            .or_else(|| authorizer_library::call(name, args))
-            .or_else(|| named_formats::call(name, args))
+            .or_else(|| string_functions::call_function(name, args))
+            .or_else(|| timestamps::call_function(name, args))
+            .or_else(|| network_functions::call_function(name, args))
+            .or_else(|| semantic_versions::call_function(name, args))
+            .or_else(|| authorizer_library::call_function(name, args))
+            .or_else(|| named_formats::call_function(name, args))
             .unwrap_or_else(no_overload),
     }
 }
@@ -138,9 +144,9 @@ pub(super) fn add(a: &Value, b: &Value) -> EvalResult {
         (Value::List(a), Value::List(b)) if a.len() + b.len() > MAX_LIST_LEN => cost_exceeded(),
         (Value::Text(a), Value::Text(b)) => Ok(Value::text(&format!("{a}{b}"))),
         (Value::List(a), Value::List(b)) => Ok(Value::List(Arc::new(a.concat(b)))),
-        _ => match timestamps::calculate('+', a, b) {
+        _ => match timestamps::apply_arithmetic('+', a, b) {
             Some(result) => result,
-            None => numbers::calculate('+', a, b).unwrap_or_else(no_overload),
+            None => numbers::apply_arithmetic('+', a, b).unwrap_or_else(no_overload),
         },
     }
 }

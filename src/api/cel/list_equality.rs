@@ -94,7 +94,7 @@ impl ListValue {
 }
 
 impl PartialEq for ListValue {
-    /// Uses the list type of `self`.
+    /// Compares two lists according to the list type of `self`.
     fn eq(&self, other: &ListValue) -> bool {
         let Some((entries, others)) = self.sorted_by_key(self).zip(self.sorted_by_key(other))
         else {
@@ -111,7 +111,7 @@ mod tests {
     use super::*;
     use serde_json::{Value as Json, json};
 
-    fn list(json: &Json, order: &ListSemantics) -> Value {
+    fn make_list(json: &Json, order: &ListSemantics) -> Value {
         let items = json.as_array().into_iter().flatten().map(Value::from).collect();
         Value::List(Arc::new(ListValue::new(items, order.clone())))
     }
@@ -132,10 +132,11 @@ mod tests {
             ),
             (keyed.clone(), json!([{"name": "a", "b": 1}]), json!([{"name": "a", "b": 2}]), false),
         ] {
-            assert_eq!(list(&a, &order) == list(&b, &order), equal, "{order:?}: {a} {b}");
+            assert_eq!(make_list(&a, &order) == make_list(&b, &order), equal, "{order:?}: {a} {b}");
         }
         let sum = |order: &ListSemantics, a: &Json, b: &Json| {
-            let (Value::List(a), Value::List(b)) = (list(a, order), list(b, order)) else {
+            let (Value::List(a), Value::List(b)) = (make_list(a, order), make_list(b, order))
+            else {
                 return Json::Null;
             };
             Value::List(Arc::new(a.concat(&b))).to_json()

@@ -14,7 +14,7 @@ use super::value::Value;
 const MAX_RANGE_LEN: i64 = 1_000_000;
 
 /// Calls a list function. Returns `None` if no overload matches.
-pub(super) fn call(name: &str, args: &[Value]) -> Option<EvalResult> {
+pub(super) fn call_function(name: &str, args: &[Value]) -> Option<EvalResult> {
     let to_index = |found: Option<usize>| {
         Value::Int(found.and_then(|index| i64::try_from(index).ok()).unwrap_or(-1))
     };
@@ -129,7 +129,8 @@ fn flatten_list(items: &[Value], depth: i64) -> EvalResult {
     Ok(Value::list(flat))
 }
 
-/// `visited` also counts nested lists, because empty ones take time too.
+/// Flattens nested lists recursively. `visited` counts lists as well as elements, because even empty lists
+/// take time to visit.
 fn flatten_into(
     items: &[Value],
     depth: i64,

@@ -142,7 +142,7 @@ impl Expression {
     /// Returns a lower bound of the cost when `self` is as large as `schema` allows, in the units of
     /// [`BUDGET`].
     pub fn least_cost<S: SchemaSizes>(&self, schema: S) -> u64 {
-        cost_estimate::CostEstimator::new(schema).cost(&self.tree)
+        cost_estimate::CostEstimator::new(schema).estimate_cost(&self.tree)
     }
 
     /// Evaluates the expression.
@@ -165,7 +165,7 @@ impl Expression {
             Ok(value) if is_deep(&value) => functions::cost_exceeded(),
             result => run.check_limit().and(result),
         };
-        (result, run.spent())
+        (result, run.total_cost())
     }
 }
 

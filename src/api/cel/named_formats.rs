@@ -40,7 +40,7 @@ pub(super) fn format_for_function(function: &str) -> Option<&'static str> {
 }
 
 /// Calls a function of the format library. Returns `None` if no overload matches.
-pub(super) fn call(name: &str, args: &[Value]) -> Option<EvalResult> {
+pub(super) fn call_function(name: &str, args: &[Value]) -> Option<EvalResult> {
     let format = |name: &'static str| Value::from(OpaqueValue::Format(name));
     match (name, args) {
         ("format.named", [Value::Text(name)]) => {
@@ -114,7 +114,9 @@ pub fn has_format(text: &str, format: &str) -> bool {
 ///
 /// Source: kubernetes/apiserver:pkg/cel/common/valuesunstructured.go `UnstructuredToVal`.
 pub fn parse_formatted(text: &str, format: &str) -> Value {
-    let read = |function: &str, text: &str| timestamps::call(function, &[Value::text(text)])?.ok();
+    let read = |function: &str, text: &str| {
+        timestamps::call_function(function, &[Value::text(text)])?.ok()
+    };
     let found = match format {
         "date-time" => read("timestamp", &text.to_ascii_uppercase()),
         "date" => read("timestamp", &format!("{text}T00:00:00Z")),

@@ -94,7 +94,7 @@ impl Url {
         query_unescape(&self.path.replace('+', "%2B")).bytes().map(escape).collect()
     }
 
-    fn query(&self) -> Value {
+    fn query_params(&self) -> Value {
         let mut params: OrderedMap<MapKey, Vec<Value>> = OrderedMap::new();
         for pair in self.query.split('&').filter(|pair| !pair.is_empty()) {
             let (key, value) = pair.split_once('=').unwrap_or((pair, ""));
@@ -147,7 +147,7 @@ fn contains(outer: (IpAddr, u32), address: IpAddr) -> bool {
 }
 
 /// Calls an IP, CIDR or URL function. Returns `None` if no overload matches.
-pub(super) fn call(name: &str, args: &[Value]) -> Option<EvalResult> {
+pub(super) fn call_function(name: &str, args: &[Value]) -> Option<EvalResult> {
     match (name, args) {
         ("url", [Value::Text(text)]) => Some(match Url::parse(text) {
             Ok(url) => Ok(OpaqueValue::Url(url).into()),
@@ -184,7 +184,7 @@ fn call_url_method(name: &str, url: &Url) -> Option<Value> {
         "getHostname" => Value::text(url.host_and_port().0),
         "getPort" => Value::text(url.host_and_port().1),
         "getEscapedPath" => Value::text(&url.escaped_path()),
-        "getQuery" => url.query(),
+        "getQuery" => url.query_params(),
         _ => return None,
     })
 }

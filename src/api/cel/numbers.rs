@@ -69,7 +69,11 @@ pub(super) fn to_double(value: &Value) -> Option<f64> {
 /// Applies `+ - * / %` to two numbers. Returns `None` if their types differ.
 ///
 /// Errors: overflow or division by zero.
-pub(super) fn calculate(operator: char, a: &Value, b: &Value) -> Option<Result<Value, String>> {
+pub(super) fn apply_arithmetic(
+    operator: char,
+    a: &Value,
+    b: &Value,
+) -> Option<Result<Value, String>> {
     match (a, b) {
         (Value::Int(a), Value::Int(b)) => {
             // `MIN % -1` is 0, but counts as an overflow because the division overflows.
@@ -77,7 +81,7 @@ pub(super) fn calculate(operator: char, a: &Value, b: &Value) -> Option<Result<V
             let result = calculate_i128(operator, (*a).into(), (*b).into());
             Some(result.and_then(|number| {
                 let number = i64::try_from(number).ok().filter(|_| !overflows);
-                number.map(Value::Int).ok_or_else(overflow)
+                number.map(Value::Int).ok_or_else(overflow_error)
             }))
         }
         (Value::Uint(a), Value::Uint(b)) => {
@@ -85,7 +89,7 @@ pub(super) fn calculate(operator: char, a: &Value, b: &Value) -> Option<Result<V
             Some(result.and_then(|number| {
                 u64::try_from(number)
                     .map(Value::Uint)
-                    .map_err(|_| format!("unsigned {}", overflow()))
+                    .map_err(|_| format!("unsigned {}", overflow_error()))
             }))
         }
         (Value::Double(a), Value::Double(b)) => {
@@ -121,7 +125,7 @@ pub(super) fn format_double(number: f64) -> String {
     }
 }
 
-fn overflow() -> String {
+fn overflow_error() -> String {
     "integer overflow".to_owned()
 }
 
@@ -136,7 +140,7 @@ fn calculate_i128(operator: char, a: i128, b: i128) -> Result<i128, String> {
         _ if b == 0 => return Err("modulus by zero".to_owned()),
         _ => a.checked_rem(b),
     };
-    result.ok_or_else(overflow)
+    result.ok_or_else(overflow_error)
 }
 
 #[cfg(test)]
@@ -151,15 +155,17 @@ mod tests {
             Some(Err(error)) => error,
             other => format!("{other:?}"),
         };
-        let int = |operator, a, b| describe(calculate(operator, &Value::Int(a), &Value::Int(b)));
-        let uint = |operator, a, b| describe(calculate(operator, &Value::Uint(a), &Value::Uint(b)));
-        assert_eq!(int('%', i64::MIN, -1), overflow());
-        assert_eq!(int('/', i64::MIN, -1), overflow());
+        let int =
+            |operator, a, b| describe(apply_arithmetic(operator, &Value::Int(a), &Value::Int(b)));
+        let uint =
+            |operator, a, b| describe(apply_arithmetic(operator, &Value::Uint(a), &Value::Uint(b)));
+        assert_eq!(int('%', i64::MIN, -1), overflow_error());
+        assert_eq!(int('/', i64::MIN, -1), overflow_error());
         assert_eq!(int('%', -7, 2), "int -1");
         assert_eq!(int('/', 1, 0), "division by zero");
         assert_eq!(uint('-', 1, 2), "unsigned integer overflow");
         assert_eq!(uint('*', u64::MAX, 2), "unsigned integer overflow");
         assert_eq!(uint('+', 1, 2), "uint 3");
-        assert!(calculate('+', &Value::Int(1), &Value::Uint(2)).is_none());
+        assert!(apply_arithmetic('+', &Value::Int(1), &Value::Uint(2)).is_none());
     }
 }

@@ -54,7 +54,7 @@ pub fn is_unsimulated_regex_error(error: &str) -> bool {
 }
 
 /// Calls a regular expression function. Returns `None` if no overload matches.
-pub(super) fn call(name: &str, args: &[Value], cache: &RegexCache) -> Option<EvalResult> {
+pub(super) fn call_function(name: &str, args: &[Value], cache: &RegexCache) -> Option<EvalResult> {
     let [Value::Text(input), Value::Text(text), rest @ ..] = args else { return None };
     let max = match (name, rest) {
         ("matches" | "find" | "findAll", []) => usize::MAX,

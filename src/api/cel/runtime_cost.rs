@@ -49,7 +49,7 @@ impl<'a> EvalContext<'a> {
         EvalContext { variables, patterns: RegexCache::default(), spent: Cell::new(0) }
     }
 
-    pub(super) fn spent(&self) -> u64 {
+    pub(super) fn total_cost(&self) -> u64 {
         self.spent.get()
     }
 
@@ -57,13 +57,13 @@ impl<'a> EvalContext<'a> {
     ///
     /// Errors: the cost limit is exceeded. This is fatal, so callers that ignore errors must also call
     /// [`EvalContext::check_limit`].
-    pub(super) fn spend(&self, cost: u64) -> Result<(), String> {
+    pub(super) fn add_cost(&self, cost: u64) -> Result<(), String> {
         self.spent.set(self.spent.get().saturating_add(cost));
         self.check_limit()
     }
 
-    /// Refunds the cost of an identifier that is not evaluated as a separate step.
-    pub(super) fn refund(&self) {
+    /// Subtracts the cost already charged for an identifier that is not evaluated as a separate step.
+    pub(super) fn subtract_identifier_cost(&self) {
         if self.check_limit().is_ok() {
             self.spent.set(self.spent.get().saturating_sub(1));
         }
@@ -76,7 +76,7 @@ impl<'a> EvalContext<'a> {
 
     /// Exhausts the budget and fails if `error` is the cost limit error.
     pub(super) fn abort_if_cost_exceeded(&self, error: &str) -> Result<(), String> {
-        if error == EXCEEDED { self.spend(PER_CALL_LIMIT + 1) } else { Ok(()) }
+        if error == EXCEEDED { self.add_cost(PER_CALL_LIMIT + 1) } else { Ok(()) }
     }
 }
 
@@ -136,13 +136,13 @@ fn scan_cost(size: usize) -> u64 {
 }
 
 /// Returns the length of a string or collection, or 1 for other values.
-fn size(value: &Value) -> usize {
+fn value_size(value: &Value) -> usize {
     match value {
         Value::Text(text) => text.len(),
         Value::Bytes(bytes) => bytes.len(),
         Value::List(list) => list.len(),
         Value::Map(map) => map.len(),
-        Value::Optional(Some(value)) => size(value),
+        Value::Optional(Some(value)) => value_size(value),
         Value::Special(value) => value.cost_size(),
         Value::Null
         | Value::Bool(_)
@@ -189,7 +189,7 @@ fn equality_cost(a: &Value, b: &Value) -> u64 {
 /// Source: kubernetes/apiserver:pkg/cel/library/cost.go `traversalCost`.
 fn traversal_cost(value: &Value) -> u64 {
     if let Value::Text(_) | Value::Bytes(_) = value {
-        (size(value) / 10) as u64
+        (value_size(value) / 10) as u64
     } else if let Value::List(list) = value {
         let sum = list.iter().map(traversal_cost).fold(0, u64::saturating_add);
         sum.max((list.len() / 10) as u64)
@@ -208,7 +208,7 @@ fn regex_cost(text: usize, pattern: usize) -> u64 {
 
 /// The part of a call's cost that is known from its arguments.
 pub(super) fn call_cost(name: &str, args: &[Value]) -> u64 {
-    let len = |index: usize| args.get(index).map_or(0, size);
+    let len = |index: usize| args.get(index).map_or(0, value_size);
     let is_text = || matches!(args.first(), Some(Value::Text(_)));
     match (name, args) {
         (
@@ -216,7 +216,7 @@ pub(super) fn call_cost(name: &str, args: &[Value]) -> u64 {
             [Value::Special(_) | Value::Quantity(_), _],
         ) => 1,
         (operators::EQUALS | operators::NOT_EQUALS, [a, b]) => {
-            scan_cost(size(a).min(size(b))).max(equality_cost(a, b))
+            scan_cost(value_size(a).min(value_size(b))).max(equality_cost(a, b))
         }
         (
             operators::LESS
@@ -224,9 +224,9 @@ pub(super) fn call_cost(name: &str, args: &[Value]) -> u64 {
             | operators::GREATER
             | operators::GREATER_EQUALS,
             [a @ (Value::Text(_) | Value::Bytes(_)), b],
-        ) => scan_cost(size(a).min(size(b))),
+        ) => scan_cost(value_size(a).min(value_size(b))),
         (operators::ADD, [a @ (Value::Text(_) | Value::Bytes(_)), b]) => {
-            scan_cost(size(a) + size(b))
+            scan_cost(value_size(a) + value_size(b))
         }
         (operators::IN, [value, Value::List(list)]) => {
             (list.len() as u64).saturating_mul(comparison_cost(value).max(1))
@@ -246,13 +246,13 @@ pub(super) fn call_cost(name: &str, args: &[Value]) -> u64 {
 }
 
 fn library_call_cost(name: &str, args: &[Value]) -> u64 {
-    let len = |index: usize| args.get(index).map_or(0, size);
+    let len = |index: usize| args.get(index).map_or(0, value_size);
     let square = || {
         let inner = args.first().map_or(0, comparison_cost).max(len(0) as u64);
         (len(0) as u64).saturating_mul(inner).saturating_mul(2)
     };
     match name {
-        // This allows two checks per expression.
+        // At this cost, an expression can make at most two authorization checks.
         "check" => 350_000,
         "fieldSelector" | "labelSelector" => {
             LIST_COST + scan_cost(len(1)) + (len(1) as u64).div_ceil(2) * (LIST_COST + STRUCT_COST)

@@ -51,7 +51,7 @@ fn parse_tolerant(text: &str) -> Result<Version, String> {
 }
 
 /// Calls a semver function. Returns `None` if no overload matches.
-pub(super) fn call(name: &str, args: &[Value]) -> Option<EvalResult> {
+pub(super) fn call_function(name: &str, args: &[Value]) -> Option<EvalResult> {
     let parse = |text: &str, rest: &[Value]| match rest {
         [] | [Value::Bool(false)] => Some(parse_version(text)),
         [Value::Bool(true)] => Some(parse_tolerant(text)),

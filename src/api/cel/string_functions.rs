@@ -8,7 +8,7 @@ use super::string_format;
 use super::value::Value;
 
 /// Calls a string function. Returns `None` if no overload matches.
-pub(super) fn call(name: &str, args: &[Value]) -> Option<EvalResult> {
+pub(super) fn call_function(name: &str, args: &[Value]) -> Option<EvalResult> {
     let [Value::Text(input), rest @ ..] = args else {
         return if let ("join", [Value::List(items), rest @ ..]) = (name, args) {
             Some(join(items, rest))

@@ -2,7 +2,7 @@
 //!
 //! Source: google/cel-spec:doc/langdef.md "Timestamps"; google/cel-go:common/types/{timestamp,duration}.go.
 
-use crate::api::time_zone::{TimeZone, date, days};
+use crate::api::time_zone::{TimeZone, date_from_days, days_since_epoch};
 use crate::kernel::go_duration;
 
 use super::evaluate::EvalResult;
@@ -49,7 +49,10 @@ fn parse_timestamp(text: &str) -> Option<(i128, i64)> {
     let (minute, second, rest) = (clock.get(..2)?, clock.get(2..5)?, clock.get(5..)?);
     let (minute, second) = (parse_digits(minute)?, two_digits(second, ':')?);
     let hour = parse_digits(hour).filter(|_| hour.len() <= 2)?;
-    if date(days(year, month, day)) != (year, month, day) || hour > 23 || minute > 59 || second > 59
+    if date_from_days(days_since_epoch(year, month, day)) != (year, month, day)
+        || hour > 23
+        || minute > 59
+        || second > 59
     {
         return None;
     }
@@ -65,7 +68,8 @@ fn parse_timestamp(text: &str) -> Option<(i128, i64)> {
         None => return None,
     };
     let offset = parse_offset(&rest[end..])?;
-    let seconds = days(year, month, day) * DAY_SECONDS + hour * 3_600 + minute * 60 + second;
+    let seconds =
+        days_since_epoch(year, month, day) * DAY_SECONDS + hour * 3_600 + minute * 60 + second;
     Some((i128::from(seconds - offset) * SECOND + fraction, offset))
 }
 
@@ -110,7 +114,7 @@ fn parse_duration(text: &str) -> Option<i128> {
     };
     let mut sum = 0_i128;
     // Go accepts the Greek mu as well as the micro sign.
-    for term in go_duration::terms(&rest.replace('\u{3bc}', "µ")) {
+    for term in go_duration::split_terms(&rest.replace('\u{3bc}', "µ")) {
         let nanos = term.scaled(term.unit_nanos()?).filter(|_| term.fraction.len() <= 18)?;
         sum = sum.checked_add(nanos)?;
     }
@@ -121,7 +125,7 @@ fn parse_duration(text: &str) -> Option<i128> {
 pub(super) fn format_timestamp(nanos: i128, offset: i64) -> String {
     let (seconds, rest) = (nanos.div_euclid(SECOND), nanos.rem_euclid(SECOND));
     let seconds = i64::try_from(seconds).unwrap_or_default() + offset;
-    let (year, month, day) = date(seconds.div_euclid(DAY_SECONDS));
+    let (year, month, day) = date_from_days(seconds.div_euclid(DAY_SECONDS));
     let clock = seconds.rem_euclid(DAY_SECONDS);
     let (hour, minute, second) = (clock / 3_600, clock / 60 % 60, clock % 60);
     let fraction = if rest == 0 { String::new() } else { format!(".{rest:09}") };
@@ -171,7 +175,7 @@ pub(super) fn format_duration(nanos: i128) -> String {
 }
 
 /// Calls a timestamp or duration function. Returns `None` if no overload matches.
-pub(super) fn call(name: &str, args: &[Value]) -> Option<EvalResult> {
+pub(super) fn call_function(name: &str, args: &[Value]) -> Option<EvalResult> {
     let conversion_error =
         |target: &str| Err(format!("type conversion error from 'string' to '{target}'"));
     match (name, args) {
@@ -207,18 +211,18 @@ fn utc_offset_at(zone: &str, nanos: i128) -> Option<i64> {
     }
 }
 
-/// Months and days are zero-based, except for `getDate`.
+/// Returns one component of a timestamp. Months and days are zero-based, except for `getDate`.
 fn timestamp_component(name: &str, nanos: i128, offset: Option<i64>) -> Option<EvalResult> {
     let Some(offset) = offset else { return Some(Err("unknown time zone".to_owned())) };
     let seconds = i64::try_from(nanos.div_euclid(SECOND)).ok()? + offset;
     let (day_number, clock) = (seconds.div_euclid(DAY_SECONDS), seconds.rem_euclid(DAY_SECONDS));
-    let (year, month, day) = date(day_number);
+    let (year, month, day) = date_from_days(day_number);
     Some(Ok(Value::Int(match name {
         "getFullYear" => year,
         "getMonth" => month - 1,
         "getDate" => day,
         "getDayOfMonth" => day - 1,
-        "getDayOfYear" => day_number - days(year, 1, 1),
+        "getDayOfYear" => day_number - days_since_epoch(year, 1, 1),
         // The first of January 1970 was a Thursday.
         "getDayOfWeek" => (day_number + 4).rem_euclid(7),
         "getHours" => clock / 3_600,
@@ -241,7 +245,7 @@ fn duration_in_unit(name: &str, nanos: i128) -> Option<EvalResult> {
 }
 
 /// Adds or subtracts timestamps and durations. Returns `None` for other operand types.
-pub(super) fn calculate(operator: char, a: &Value, b: &Value) -> Option<EvalResult> {
+pub(super) fn apply_arithmetic(operator: char, a: &Value, b: &Value) -> Option<EvalResult> {
     use OpaqueValue::{Duration, Timestamp};
     let (Value::Special(a), Value::Special(b)) = (a, b) else { return None };
     Some(match (operator, &**a, &**b) {

@@ -30,7 +30,7 @@ pub(super) fn check_expression<'a, F: FieldTypes>(
         allow_mixed: false,
         literal_error: None,
     };
-    let ty = checker.infer(tree)?;
+    let ty = checker.infer_type(tree)?;
     // Invalid literals are reported only if there is no type error.
     checker.literal_error.map_or_else(|| Ok(checker.bindings.substitute(&ty)), Err)
 }
@@ -59,7 +59,7 @@ fn no_overload_message(name: &str, types: &[String], is_method: bool) -> String 
 }
 
 impl<'a, F: FieldTypes> TypeChecker<'a, F> {
-    fn infer(&mut self, tree: &'a IdedExpr) -> TypeResult<F> {
+    fn infer_type(&mut self, tree: &'a IdedExpr) -> TypeResult<F> {
         match &tree.expr {
             Expr::Unspecified => Ok(CelType::Dyn),
             Expr::Literal(literal) => Ok(CelType::Plain(match literal {
@@ -89,7 +89,7 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
             Expr::Struct(object) => {
                 for entry in &object.entries {
                     if let EntryExpr::StructField(field) = &entry.expr {
-                        self.infer(&field.value)?;
+                        self.infer_type(&field.value)?;
                     }
                 }
                 Ok(CelType::Dyn)
@@ -107,7 +107,7 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
 
     /// Infers a type and substitutes the type variables bound so far.
     fn infer_resolved(&mut self, tree: &'a IdedExpr) -> TypeResult<F> {
-        let ty = self.infer(tree)?;
+        let ty = self.infer_type(tree)?;
         Ok(self.bindings.substitute(&ty))
     }
 
@@ -120,7 +120,7 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
         }
     }
 
-    /// `optional` is set for an optional selection, `a.?b`.
+    /// Returns the type of a selected field. `optional` is true for an optional selection such as `a.?b`.
     fn field_type(&mut self, operand: &'a IdedExpr, name: &str, optional: bool) -> TypeResult<F> {
         let ty = self.infer_resolved(operand)?;
         let is_optional = matches!(ty, CelType::Optional(_));
@@ -199,7 +199,7 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
     }
 
     fn expect_type(&mut self, tree: &'a IdedExpr, expected: &CelType<F>) -> Result<(), String> {
-        let ty = self.infer(tree)?;
+        let ty = self.infer_type(tree)?;
         if self.bindings.unify_all(std::slice::from_ref(expected), std::slice::from_ref(&ty)) {
             return Ok(());
         }
@@ -212,14 +212,14 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
         let (key, item) = self.iteration_types(&range)?;
         // A single variable iterates over the elements of a list or the keys of a map.
         let item = if matches!(range, CelType::List(_)) { item } else { key };
-        let accu = self.infer(&fold.accu_init)?;
+        let accu = self.infer_type(&fold.accu_init)?;
         let depth = self.names.len();
         self.names.push((fold.accu_var.as_str(), accu.clone()));
         self.names.push((fold.iter_var.as_str(), item));
         self.expect_type(&fold.loop_cond, &CelType::Plain(BOOL))?;
         self.expect_type(&fold.loop_step, &accu)?;
         self.names.truncate(depth + 1);
-        let result = self.infer(&fold.result)?;
+        let result = self.infer_type(&fold.result)?;
         self.names.truncate(depth);
         Ok(self.bindings.substitute(&result))
     }
@@ -257,7 +257,7 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
             return Err(no_overload_message("hasValue", &[ty.to_string()], true));
         };
         self.names.push((name, ty));
-        let result = self.infer(inner)?;
+        let result = self.infer_type(inner)?;
         self.names.pop();
         Ok(if is_wrapped { result.optional() } else { result })
     }
@@ -286,10 +286,12 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
         }
         let Some(last) = last.first() else { return Ok(CelType::Dyn) };
         let result = match function {
-            "sortBy" => self.infer(last).map(|_| range),
-            "transformList" => self.infer(last).map(CelType::listed),
-            "transformMap" => self.infer(last).map(|ty| CelType::Map(Arc::new(key), Arc::new(ty))),
-            "transformMapEntry" => self.infer(last),
+            "sortBy" => self.infer_type(last).map(|_| range),
+            "transformList" => self.infer_type(last).map(CelType::listed),
+            "transformMap" => {
+                self.infer_type(last).map(|ty| CelType::Map(Arc::new(key), Arc::new(ty)))
+            }
+            "transformMapEntry" => self.infer_type(last),
             _ => self.expect_type(last, &boolean).map(|()| boolean),
         };
         self.names.truncate(depth);
@@ -317,7 +319,7 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
         let target = call.target.as_deref().filter(|_| qualified.is_none());
         let mut types = Vec::with_capacity(call.args.len() + 1);
         for tree in target.into_iter().chain(&call.args) {
-            types.push(self.infer(tree)?);
+            types.push(self.infer_type(tree)?);
         }
         let result = self.resolve_overload(name, &types, target.is_some())?;
         self.literal_error = self.literal_error.take().or_else(|| check_literal_argument(call));

@@ -67,7 +67,7 @@ impl<F: PartialEq> CelType<F> {
         }
     }
 
-    /// `dyn` is the most general type.
+    /// Whether this type is at least as general as `other`. The most general type is `dyn`.
     fn is_as_general_as(&self, other: &Self) -> bool {
         let is_any = |ty: &Self| matches!(ty, CelType::Dyn | CelType::Open(_));
         if is_any(self) || is_any(other) {
@@ -156,7 +156,7 @@ impl<F: Copy + PartialEq> TypeBindings<F> {
         let Some(bound) = self.bindings[var].clone() else {
             let acyclic = !self.contains_variable(ty, var);
             if acyclic {
-                self.set(var, ty.clone());
+                self.set_binding(var, ty.clone());
             }
             return (acyclic, false);
         };
@@ -167,13 +167,13 @@ impl<F: Copy + PartialEq> TypeBindings<F> {
         if unified {
             let general = most_general(ty.clone(), bound);
             if !self.contains_variable(&general, var) {
-                self.set(var, general);
+                self.set_binding(var, general);
             }
         }
         (unified, true)
     }
 
-    fn set(&mut self, var: usize, ty: CelType<F>) {
+    fn set_binding(&mut self, var: usize, ty: CelType<F>) {
         let old = self.bindings[var].replace(ty);
         self.undo_log.push((var, old));
     }

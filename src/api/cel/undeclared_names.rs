@@ -233,7 +233,7 @@ fn visit_call<'a>(
     bound.truncate(depth);
 }
 
-/// Returns `matches` if a pattern uses Unicode classes.
+/// Returns the functions that cannot be simulated: `matches`, if its pattern uses Unicode classes.
 pub(super) fn unsimulated_functions(tree: &IdedExpr) -> Vec<String> {
     let mut found = false;
     visit_free_names(tree, &mut Vec::new(), &mut |name, _| found |= name == "\\");

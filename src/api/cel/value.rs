@@ -15,29 +15,29 @@ use super::opaque_values::OpaqueValue;
 /// A CEL value.
 #[derive(Clone, Debug)]
 pub enum Value {
-    /// `null`
+    /// The `null` value.
     Null,
-    /// `true`
+    /// A boolean.
     Bool(bool),
-    /// `7`
+    /// A signed integer, such as `7`.
     Int(i64),
-    /// `7u`
+    /// An unsigned integer, such as `7u`.
     Uint(u64),
-    /// `7.5`
+    /// A floating-point number, such as `7.5`.
     Double(f64),
-    /// `'a'`
+    /// A string, such as `'a'`.
     Text(Arc<str>),
-    /// `b'a'`
+    /// A byte string, such as `b'a'`.
     Bytes(Arc<[u8]>),
-    /// `[1, 2]`
+    /// A list, such as `[1, 2]`.
     List(Arc<ListValue>),
     /// A map such as `{'a': 1}`, or an object. Iterated in key order.
     Map(Arc<OrderedMap<MapKey, Value>>),
     /// `optional.of(1)` or `optional.none()`.
     Optional(Option<Arc<Value>>),
-    /// `quantity('64Mi')`
+    /// A resource quantity, such as `quantity('64Mi')`.
     Quantity(Quantity),
-    /// `int`
+    /// A type used as a value, such as `int`.
     Type(&'static str),
     /// A library value, such as a timestamp, address, version or authorization check.
     Special(Arc<OpaqueValue>),
@@ -79,11 +79,11 @@ pub const RESERVED: [&str; 21] = [
 /// The key of a CEL map.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum MapKey {
-    /// `true`
+    /// A boolean key.
     Bool(bool),
     /// An integer key. `7` and `7u` are the same key.
     Int(i64),
-    /// `'a'`
+    /// A string key.
     Text(Arc<str>),
 }
 

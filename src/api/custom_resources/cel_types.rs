@@ -141,7 +141,7 @@ mod tests {
         result_type(&Expression::read(text).expect(text), (&ty, optional_old))
     }
 
-    fn shop_schema() -> Json {
+    fn sample_schema() -> Json {
         let part = json!({"type": "object", "properties": {"name": {"type": "string"}}});
         json!({"type": "object", "properties": {
             "replicas": {"type": "integer"}, "store-name": {"type": "string"}, "if": {"type": "string"},
@@ -174,7 +174,7 @@ mod tests {
             "url('https://a/b').getQuery().exists(k, k == 'a') || self.parts.filter(p, has(p.name)).size() == 1",
         ] {
             assert_eq!(
-                type_check(&shop_schema(), false, false, rule),
+                type_check(&sample_schema(), false, false, rule),
                 Ok("bool".to_owned()),
                 "{rule}"
             );
@@ -210,16 +210,16 @@ mod tests {
         ] {
             let overload =
                 if error.starts_with('\'') { "found no matching overload for " } else { "" };
-            let actual = type_check(&shop_schema(), false, false, rule);
+            let actual = type_check(&sample_schema(), false, false, rule);
             assert_eq!(actual, Err(format!("{overload}{error}")), "{rule}");
         }
         // An int-or-string field has type `dyn`, not `bool`.
-        assert_eq!(type_check(&shop_schema(), false, false, "self.port"), Ok("dyn".to_owned()));
+        assert_eq!(type_check(&sample_schema(), false, false, "self.port"), Ok("dyn".to_owned()));
     }
 
     #[test]
     fn resource_metadata_and_optional_old_self_are_typed() {
-        let schema = shop_schema();
+        let schema = sample_schema();
         let named = "self.metadata.name == 'a' && self.kind != ''";
         assert_eq!(type_check(&schema, true, false, named), Ok("bool".to_owned()));
         let actual = type_check(&schema, true, false, "has(self.metadata.labels)");

@@ -68,11 +68,11 @@ pub(super) fn check_schemas(versions: &[Json], errors: &mut Vec<FieldError>) {
 
 /// Rules depend on the types, so they are validated only if the schema has no other errors.
 fn validate_schema(schema: &Json, path: &str, errors: &mut Vec<FieldError>) {
-    let mut found = structural_schema_check::check(schema, path);
+    let mut found = structural_schema_check::validate_structural(schema, path);
     if found.is_empty() {
         validate_defaults(schema, true, path, &mut found);
     }
-    schema_keyword_validation::check(schema, path, &mut found);
+    schema_keyword_validation::validate_keywords(schema, path, &mut found);
     if found.is_empty() {
         validate_nested_rules(
             schema,
@@ -226,18 +226,18 @@ mod tests {
     use crate::api::custom_resources::tests::field_errors;
     use serde_json::json;
 
-    fn errors_for(field: &Json) -> Vec<String> {
+    fn validation_errors(field: &Json) -> Vec<String> {
         field_errors(validate_schema, field)
     }
 
     #[test]
     fn default_must_match_its_schema() {
-        assert_eq!(errors_for(&json!({"type": "integer", "default": 3})), [""; 0]);
-        let errors = errors_for(&json!({"type": "integer", "default": "3"}));
+        assert_eq!(validation_errors(&json!({"type": "integer", "default": 3})), [""; 0]);
+        let errors = validation_errors(&json!({"type": "integer", "default": "3"}));
         assert!(errors[0].starts_with("s.properties[a].default: Invalid value"), "{errors:?}");
         let part = json!({"type": "object", "properties": {"b": {"type": "integer"}},
             "default": {"c": 1}});
-        assert!(errors_for(&part)[0].ends_with("must not have unknown fields"));
+        assert!(validation_errors(&part)[0].ends_with("must not have unknown fields"));
     }
 
     #[test]
@@ -248,8 +248,8 @@ mod tests {
                 "items": {"type": "object", "required": required,
                     "properties": {"name": {"type": "string"}}}})
         };
-        assert_eq!(errors_for(&list(json!(["name"]))), [""; 0]);
-        let errors = errors_for(&list(json!([])));
+        assert_eq!(validation_errors(&list(json!(["name"]))), [""; 0]);
+        let errors = validation_errors(&list(json!([])));
         assert!(errors[0].starts_with("s.properties[a].items.properties[name].default: Required"));
     }
 
@@ -260,10 +260,10 @@ mod tests {
                 "items": {"type": "string", "x-kubernetes-validations": [
                     {"rule": "self.contains('a')"}]}}})
         };
-        let errors = errors_for(&list(1_000_000));
+        let errors = validation_errors(&list(1_000_000));
         let detail = "s.properties[a].items.items.x-kubernetes-validations[0].rule: Forbidden: estimated rule cost exceeds budget by factor of more than 100x (try simplifying";
         assert!(errors.len() == 1 && errors[0].starts_with(detail), "{errors:?}");
-        assert_eq!(errors_for(&list(1)), [""; 0]);
+        assert_eq!(validation_errors(&list(1)), [""; 0]);
     }
 
     #[test]
@@ -275,8 +275,8 @@ mod tests {
                     "properties": {"name": {"type": "string"}},
                     "x-kubernetes-validations": [{"rule": "self == oldSelf"}]}})
         };
-        assert_eq!(errors_for(&list("map")), [""; 0]);
-        let errors = errors_for(&list("atomic"));
+        assert_eq!(validation_errors(&list("map")), [""; 0]);
+        let errors = validation_errors(&list("atomic"));
         let detail = "oldSelf cannot be used on the uncorrelatable portion of the schema within s.properties[a]";
         assert!(errors[0].ends_with(detail), "{errors:?}");
     }

@@ -62,7 +62,7 @@ pub(crate) fn validate_crd(definition: &Unstructured, errors: &mut Vec<FieldErro
     check_versions(versions, errors);
     check_names(spec.get("names").unwrap_or(&null), errors);
     crd_schema_validation::check_schemas(versions, errors);
-    printer_column_validation::check(versions, errors);
+    printer_column_validation::validate_versions(versions, errors);
     if let Some(conversion) = spec.get("conversion").filter(|conversion| !conversion.is_null()) {
         conversion_validation::validate_conversion(conversion, errors);
     }
@@ -190,7 +190,7 @@ mod tests {
     use crate::api::{Kind, Object};
     use serde_json::json;
 
-    fn crd_with(change: (&str, Json)) -> Unstructured {
+    fn crd_with_field(change: (&str, Json)) -> Unstructured {
         let schema = json!({"openAPIV3Schema": {"type": "object", "properties": {
             "spec": {"type": "object", "properties": {"size": {"type": "integer"}}}}}});
         let mut json = json!({"metadata": {"name": "shops.example.com", "annotations": {}},
@@ -216,9 +216,9 @@ mod tests {
         }
     }
 
-    fn errors_for(path: &str, value: Json) -> Vec<String> {
+    fn validation_errors(path: &str, value: Json) -> Vec<String> {
         let mut errors = Vec::new();
-        validate_crd(&crd_with((path, value)), &mut errors);
+        validate_crd(&crd_with_field((path, value)), &mut errors);
         errors.iter().map(ToString::to_string).collect()
     }
 
@@ -238,14 +238,14 @@ mod tests {
                 json!({"name": "A", "type": "string", "jsonPath": ".status.conditions[?(@.type==\"Ready\")].status"}),
             ),
         ] {
-            assert_eq!(errors_for(path, value.clone()), [""; 0], "{path} {value}");
+            assert_eq!(validation_errors(path, value.clone()), [""; 0], "{path} {value}");
         }
     }
 
     /// Asserts that each change causes an error containing the given text.
     fn assert_rejected<const N: usize>(cases: [(&str, Json, &str); N]) {
         for (path, value, expected) in cases {
-            let errors = errors_for(path, value.clone());
+            let errors = validation_errors(path, value.clone());
             assert!(
                 errors.iter().any(|error| error.contains(expected)),
                 "{path} {value}: {errors:?}"
@@ -314,7 +314,7 @@ mod tests {
     #[test]
     fn update_rejects_changes_to_scope_kind_and_stored_versions() {
         let changed = |path: &str, value: Json| {
-            let (old, new) = (crd_with(("/spec/a", json!(1))), crd_with((path, value)));
+            let (old, new) = (crd_with_field(("/spec/a", json!(1))), crd_with_field((path, value)));
             let mut errors = Vec::new();
             crd_update_validation::check(&new, &old, &mut errors);
             errors.iter().map(ToString::to_string).collect::<Vec<_>>()

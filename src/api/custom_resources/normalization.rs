@@ -9,7 +9,7 @@ use super::{META_FIELDS, child_path};
 /// Prunes unknown fields and applies defaults. Returns the paths of the pruned fields.
 pub(super) fn prune_and_default(object: &mut Json, schema: &Json) -> Vec<String> {
     let mut unknown = Vec::new();
-    prune(object, (Some(schema), false), "", &mut unknown);
+    prune_unknown_fields(object, (Some(schema), false), "", &mut unknown);
     drop_nulls(object, Some(schema));
     apply_defaults(object, schema);
     unknown.sort();
@@ -19,7 +19,7 @@ pub(super) fn prune_and_default(object: &mut Json, schema: &Json) -> Vec<String>
 /// Whether a nested value has fields that its schema does not declare.
 pub(super) fn has_unknown_fields(value: &Json, schema: &Json) -> bool {
     let mut unknown = Vec::new();
-    prune(&mut value.clone(), (Some(schema), false), "default", &mut unknown);
+    prune_unknown_fields(&mut value.clone(), (Some(schema), false), "default", &mut unknown);
     !unknown.is_empty()
 }
 
@@ -37,8 +37,9 @@ pub(super) fn is_true(schema: &Json, keyword: &str) -> bool {
     schema.get(keyword) == Some(&Json::Bool(true))
 }
 
-/// `inherited` is set for the items of a list that preserves unknown fields.
-fn prune(
+/// Removes the fields that the schema does not declare. `inherited` is true for the items of a list that
+/// preserves unknown fields.
+fn prune_unknown_fields(
     value: &mut Json,
     (schema, inherited): (Option<&Json>, bool),
     path: &str,
@@ -58,7 +59,7 @@ fn prune(
             let has_additional =
                 schema.is_some_and(|node| node.get("additionalProperties").is_some());
             if property.is_some() || has_additional {
-                prune(
+                prune_unknown_fields(
                     inner,
                     (property.or_else(|| additional_properties(schema?)), false),
                     &at,
@@ -73,7 +74,7 @@ fn prune(
     } else if let Json::Array(items) = value {
         let inner = schema.and_then(|node| node.get("items"));
         for (index, item) in items.iter_mut().enumerate() {
-            prune(item, (inner, preserve), &format!("{path}[{index}]"), unknown);
+            prune_unknown_fields(item, (inner, preserve), &format!("{path}[{index}]"), unknown);
         }
     }
 }

@@ -261,7 +261,7 @@ fn check_number(schema: &Json, number: &Number, path: &str, result: &mut SchemaR
     }
 }
 
-/// Allows for floating-point rounding errors.
+/// Whether `number` is a multiple of `factor`, allowing for floating-point rounding errors.
 ///
 /// Source: kubernetes/kube-openapi:pkg/validation/validate/values.go `MultipleOfNativeType`;
 /// go-openapi/swag:convert.go `IsFloat64AJSONInteger`.
@@ -384,7 +384,7 @@ mod tests {
 
     use super::*;
 
-    fn errors_for(schema: &Json, new: &Json, old: Option<&Json>) -> Vec<String> {
+    fn validation_errors(schema: &Json, new: &Json, old: Option<&Json>) -> Vec<String> {
         validate_object(schema, new, old).errors.iter().map(ToString::to_string).collect()
     }
 
@@ -393,10 +393,10 @@ mod tests {
         let schema = json!({"properties": {"a": {"type": "string", "pattern": "^(?=a)"}}});
         let detail = "a in body should match '^(?=a), but pattern is invalid: error parsing regexp: \
                    invalid or unsupported Perl syntax: `(?=`'";
-        let errors = errors_for(&schema, &json!({"a": "ab"}), None);
+        let errors = validation_errors(&schema, &json!({"a": "ab"}), None);
         assert_eq!(errors, [format!("a: Invalid value: \"ab\": {detail}")]);
         let schema = json!({"properties": {"a": {"type": "string", "pattern": r"^[\w-./]+\pL$"}}});
-        assert_eq!(errors_for(&schema, &json!({"a": "a/b"}), None), [""; 0]);
+        assert_eq!(validation_errors(&schema, &json!({"a": "a/b"}), None), [""; 0]);
     }
 
     #[test]
@@ -405,9 +405,9 @@ mod tests {
         let schema = json!({"properties": {"size": {"type": "integer"}, "b": {"type": "integer"}},
             "oneOf": [{"properties": {"size": {"maximum": 5}}}, {"properties": {"size": {"minimum": 6}}}]});
         let (old, new) = (json!({"size": 3, "b": 1}), json!({"size": 3, "b": 2}));
-        assert_eq!(errors_for(&schema, &new, Some(&old)), [""; 0]);
+        assert_eq!(validation_errors(&schema, &new, Some(&old)), [""; 0]);
         let schema = json!({"not": {"properties": {"size": {"minimum": 6}}}});
-        assert_eq!(errors_for(&schema, &new, Some(&old)), [""; 0]);
+        assert_eq!(validation_errors(&schema, &new, Some(&old)), [""; 0]);
     }
 
     #[test]
@@ -422,9 +422,9 @@ mod tests {
             assert_eq!(is_multiple(number, factor), is_valid, "{number} {factor}");
         }
         let schema = json!({"properties": {"a": {"type": "number", "multipleOf": 0.5}}});
-        assert_eq!(errors_for(&schema, &json!({"a": 1.5}), None), [""; 0]);
+        assert_eq!(validation_errors(&schema, &json!({"a": 1.5}), None), [""; 0]);
         let detail = "a: Invalid value: 0: factor MultipleOf declared for a must be positive: 0";
-        assert_eq!(errors_for(&schema, &json!({"a": 3}), None), [detail]);
+        assert_eq!(validation_errors(&schema, &json!({"a": 3}), None), [detail]);
     }
 
     #[test]
@@ -433,10 +433,13 @@ mod tests {
             "items": {"properties": {"size": {"maximum": 5}}}, "uniqueItems": true});
         let old = json!([{"name": "a", "size": 9}, {"name": "b", "size": 9}]);
         let new = json!([{"name": "b", "size": 9}, {"name": "c", "size": 9}]);
-        let errors = errors_for(&schema, &new, Some(&old));
+        let errors = validation_errors(&schema, &new, Some(&old));
         assert_eq!(errors.len(), 1, "{errors:?}");
         assert!(errors[0].contains("[1].size"), "{errors:?}");
         let duplicated = json!([{"name": "b"}, {"name": "b"}]);
-        assert!(errors_for(&schema, &duplicated, None)[0].contains("shouldn't contain duplicates"));
+        assert!(
+            validation_errors(&schema, &duplicated, None)[0]
+                .contains("shouldn't contain duplicates")
+        );
     }
 }

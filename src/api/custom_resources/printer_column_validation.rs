@@ -20,7 +20,7 @@ const FORMATS: [&str; 8] =
 const MAX_SELECTABLE_FIELDS: usize = 8;
 
 /// Validates the printer columns, scale subresource and selectable fields of all versions.
-pub(super) fn check(versions: &[Json], errors: &mut Vec<FieldError>) {
+pub(super) fn validate_versions(versions: &[Json], errors: &mut Vec<FieldError>) {
     for (path, value) in per_version_field(versions, "subresources", "subresources") {
         if let Some(scale) = value.get("scale").filter(|value| !value.is_null()) {
             check_scale(scale, &format!("{path}.scale"), errors);

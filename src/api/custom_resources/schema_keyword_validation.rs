@@ -35,7 +35,7 @@ struct KeywordContext<'a> {
 }
 
 /// Validates the keywords of a schema recursively.
-pub(super) fn check(schema: &Json, path: &str, errors: &mut Vec<FieldError>) {
+pub(super) fn validate_keywords(schema: &Json, path: &str, errors: &mut Vec<FieldError>) {
     let cx = KeywordContext { is_root: true, in_meta: false, no_default: None };
     check_node(schema, cx, path, errors);
 }
@@ -270,8 +270,8 @@ mod tests {
     use crate::api::custom_resources::tests::field_errors;
     use serde_json::json;
 
-    fn errors_for(field: &Json) -> Vec<String> {
-        field_errors(check, field)
+    fn validation_errors(field: &Json) -> Vec<String> {
+        field_errors(validate_keywords, field)
     }
 
     #[test]
@@ -284,7 +284,7 @@ mod tests {
             list("atomic", json!({"type": "object"})),
             json!({"type": "object", "x-kubernetes-map-type": "granular"}),
         ] {
-            assert_eq!(errors_for(&valid), [""; 0], "{valid}");
+            assert_eq!(validation_errors(&valid), [""; 0], "{valid}");
         }
         let mut map = list(
             "map",
@@ -299,7 +299,7 @@ mod tests {
             (json!(["c"]), Some("must be a scalar type")),
         ] {
             map["x-kubernetes-list-map-keys"] = keys;
-            let errors = errors_for(&map);
+            let errors = validation_errors(&map);
             assert_eq!(errors.is_empty(), expected.is_none(), "{errors:?}");
             assert!(errors.join(" ").contains(expected.unwrap_or("")), "{errors:?}");
         }
@@ -327,7 +327,7 @@ mod tests {
             (json!({"type": "string", "$ref": "#/b"}), "$ref: Forbidden: $ref is not supported"),
             (json!({"x-kubernetes-preserve-unknown-fields": false}), "must be true or undefined"),
         ] {
-            let errors = errors_for(&invalid);
+            let errors = validation_errors(&invalid);
             assert!(
                 errors.first().is_some_and(|error| error.contains(expected)),
                 "{expected}: {errors:?}"
@@ -339,7 +339,7 @@ mod tests {
     fn validates_rule_message_reason_and_field_path() {
         let rule = |rule: Json| json!({"type": "object", "properties": {"b": {"type": "string"}}, "x-kubernetes-validations": [rule]});
         let valid = json!({"rule": "self.b != ''", "message": "no", "reason": "FieldValueInvalid", "fieldPath": ".b"});
-        assert_eq!(errors_for(&rule(valid.clone())), [""; 0]);
+        assert_eq!(validation_errors(&rule(valid.clone())), [""; 0]);
         for (keyword, value, expected) in [
             ("rule", " ", "rule: Required value: rule is not specified"),
             ("rule", "true\n&& false", ""),
@@ -351,13 +351,13 @@ mod tests {
         ] {
             let mut changed = valid.clone();
             changed[keyword] = json!(value);
-            let errors = errors_for(&rule(changed)).join(" ");
+            let errors = validation_errors(&rule(changed)).join(" ");
             assert!(
                 errors.contains(expected) && errors.is_empty() == expected.is_empty(),
                 "{errors}"
             );
         }
-        let errors = errors_for(&rule(json!({"rule": "true\n&& false"})));
+        let errors = validation_errors(&rule(json!({"rule": "true\n&& false"})));
         assert!(errors[0].contains("message must be specified if rule contains line breaks"));
     }
 
@@ -366,7 +366,7 @@ mod tests {
         let schema = json!({"type": "object", "properties": {"metadata": {"type": "object",
             "properties": {"name": {"type": "string", "default": "a"}}}}});
         let mut errors = Vec::new();
-        check(&schema, "s", &mut errors);
+        validate_keywords(&schema, "s", &mut errors);
         let expected = "s.properties[metadata].properties[name].default: Forbidden: must not be set in top-level metadata";
         assert_eq!(errors.iter().map(ToString::to_string).collect::<Vec<_>>(), [expected]);
     }

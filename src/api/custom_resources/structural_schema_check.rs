@@ -34,7 +34,7 @@ const FORBIDDEN_IN_COMBINATORS: [(&str, &str); 12] = [
 ];
 
 /// Returns the structural errors of a schema, sorted.
-pub(super) fn check(schema: &Json, path: &str) -> Vec<FieldError> {
+pub(super) fn validate_structural(schema: &Json, path: &str) -> Vec<FieldError> {
     let mut errors = Vec::new();
     check_node(schema, SchemaLevel::Root, path, &mut errors);
     errors.sort_by_cached_key(ToString::to_string);
@@ -207,12 +207,12 @@ fn check_nested(schema: &Json, int_or_string: bool, path: &str, errors: &mut Vec
 mod tests {
     use super::*;
 
-    fn errors_for(schema: &Json) -> Vec<String> {
-        check(schema, "s").iter().map(ToString::to_string).collect()
+    fn validation_errors(schema: &Json) -> Vec<String> {
+        validate_structural(schema, "s").iter().map(ToString::to_string).collect()
     }
 
     fn field_errors(field: Json) -> Vec<String> {
-        errors_for(&json!({"type": "object", "properties": {"a": field}}))
+        validation_errors(&json!({"type": "object", "properties": {"a": field}}))
     }
 
     #[test]
@@ -228,10 +228,10 @@ mod tests {
         let errors = field_errors(json!({"type": "array"}));
         assert_eq!(errors, ["s.properties[a].items: Required value: must be specified"]);
         assert_eq!(
-            errors_for(&json!({})),
+            validation_errors(&json!({})),
             ["s.type: Required value: must not be empty at the root"]
         );
-        let errors = errors_for(&json!({"type": "string"}));
+        let errors = validation_errors(&json!({"type": "string"}));
         assert_eq!(errors, ["s.type: Invalid value: \"string\": must be object at the root"]);
         let errors = field_errors(json!({"type": "string", "pattern": "(a"}));
         assert!(errors[0].contains("must be a valid regular expression, but isn't"), "{errors:?}");
@@ -261,8 +261,10 @@ mod tests {
             |metadata: Json| json!({"type": "object", "properties": {"metadata": metadata}});
         let name =
             json!({"type": "object", "properties": {"name": {"type": "string", "maxLength": 9}}});
-        assert_eq!(errors_for(&schema(name)), [""; 0]);
+        assert_eq!(validation_errors(&schema(name)), [""; 0]);
         let labels = json!({"type": "object", "properties": {"labels": {"type": "object"}}});
-        assert!(errors_for(&schema(labels))[0].starts_with("s.properties[metadata]: Forbidden"));
+        assert!(
+            validation_errors(&schema(labels))[0].starts_with("s.properties[metadata]: Forbidden")
+        );
     }
 }

@@ -15,14 +15,14 @@ fn crd_with_schema(schema: &Json) -> Unstructured {
     }
 }
 
-fn shop(spec: Json) -> Object {
+fn make_custom_resource(spec: Json) -> Object {
     let json = json!({"metadata": {"name": "a", "namespace": "b"}, "spec": spec});
     Object::from_json(Kind::in_version("example.com/v1", "Shop"), json).expect("an object")
 }
 
-fn errors_for(schema: &Json, new: Json, old: Option<Json>) -> Vec<String> {
-    let old = old.map(shop);
-    let errors = check(&crd_with_schema(schema), &shop(new), old.as_ref());
+fn validation_errors(schema: &Json, new: Json, old: Option<Json>) -> Vec<String> {
+    let old = old.map(make_custom_resource);
+    let errors = check(&crd_with_schema(schema), &make_custom_resource(new), old.as_ref());
     errors.iter().map(ToString::to_string).collect()
 }
 
@@ -45,7 +45,8 @@ fn prunes_unknown_fields_and_applies_defaults() {
         "parts": {"type": "array", "items": {"type": "object", "properties": {
             "name": {"type": "string"}, "port": {"type": "integer", "default": 80}}}},
         "labels": {"type": "object", "additionalProperties": {"type": "string"}}}});
-    let mut object = shop(json!({"sise": 5, "free": {"a": {"b": 1}}, "labels": {"x": "y"},
+    let mut object =
+        make_custom_resource(json!({"sise": 5, "free": {"a": {"b": 1}}, "labels": {"x": "y"},
         "size": null, "parts": [{"name": "a", "prot": 1}]}));
     let unknown = prune_and_default(&crd_with_schema(&schema), &mut object);
     assert_eq!(unknown, ["spec.parts[0].prot", "spec.sise"]);
@@ -65,7 +66,7 @@ fn schema_errors_match_upstream_messages() {
         "list": {"type": "array", "minItems": 1, "maxItems": 2, "items": {"type": "string"}},
         "set": {"type": "array", "x-kubernetes-list-type": "set", "items": {"type": "string"}}}});
     let valid = json!({"size": 2, "mode": "fast", "name": "abc", "port": "http", "list": ["a"]});
-    assert_eq!(errors_for(&schema, valid.clone(), None), [""; 0]);
+    assert_eq!(validation_errors(&schema, valid.clone(), None), [""; 0]);
     for (field, value, expected) in [
         (
             "size",
@@ -113,22 +114,22 @@ fn schema_errors_match_upstream_messages() {
     ] {
         let mut spec = valid.clone();
         spec[field] = value;
-        assert_eq!(errors_for(&schema, spec.clone(), None), [expected]);
+        assert_eq!(validation_errors(&schema, spec.clone(), None), [expected]);
         // An unchanged invalid value is accepted.
-        assert_eq!(errors_for(&schema, spec.clone(), Some(spec)), [""; 0], "{field}");
+        assert_eq!(validation_errors(&schema, spec.clone(), Some(spec)), [""; 0], "{field}");
     }
-    assert_eq!(errors_for(&schema, json!({"size": 2}), None), ["spec.mode: Required value"]);
+    assert_eq!(validation_errors(&schema, json!({"size": 2}), None), ["spec.mode: Required value"]);
 }
 
 #[test]
 fn one_of_requires_exactly_one_match() {
     let schema = json!({"type": "object", "properties": {"a": {"type": "string"}, "b": {"type": "string"}},
         "oneOf": [{"required": ["a"]}, {"required": ["b"]}]});
-    assert_eq!(errors_for(&schema, json!({"a": "x"}), None), [""; 0]);
-    let both = errors_for(&schema, json!({"a": "x", "b": "y"}), None);
+    assert_eq!(validation_errors(&schema, json!({"a": "x"}), None), [""; 0]);
+    let both = validation_errors(&schema, json!({"a": "x", "b": "y"}), None);
     let expected = "<nil>: Invalid value: \"\": \"spec\" must validate one and only one schema (oneOf). Found 2 valid alternatives";
     assert_eq!(both, [expected]);
-    assert!(errors_for(&schema, json!({}), None)[0].ends_with("(oneOf). Found none valid"));
+    assert!(validation_errors(&schema, json!({}), None)[0].ends_with("(oneOf). Found none valid"));
 }
 
 #[test]
@@ -144,22 +145,25 @@ fn evaluates_rules_and_transition_rules() {
                 {"rule": "self == oldSelf", "message": "is immutable"}]}}});
     let spec =
         |min: i64, max: i64, name: &str| json!({"least": min, "most": max, "store-name": name});
-    assert_eq!(errors_for(&schema, spec(1, 5, "a"), None), [""; 0]);
+    assert_eq!(validation_errors(&schema, spec(1, 5, "a"), None), [""; 0]);
     assert_eq!(
-        errors_for(&schema, spec(1, 0, "a"), None),
+        validation_errors(&schema, spec(1, 0, "a"), None),
         ["spec: Invalid value: least must not exceed most"]
     );
     assert_eq!(
-        errors_for(&schema, spec(1, 200, "a"), None),
+        validation_errors(&schema, spec(1, 200, "a"), None),
         ["spec.most: Forbidden: at most 99, not 200"]
     );
-    assert_eq!(errors_for(&schema, spec(2, 5, "a"), None), ["spec: Invalid value: begin with 1"]);
-    assert_eq!(errors_for(&schema, spec(2, 5, "a"), Some(spec(1, 5, "a"))), [""; 0]);
-    let renamed = errors_for(&schema, spec(1, 5, "b"), Some(spec(1, 5, "a")));
+    assert_eq!(
+        validation_errors(&schema, spec(2, 5, "a"), None),
+        ["spec: Invalid value: begin with 1"]
+    );
+    assert_eq!(validation_errors(&schema, spec(2, 5, "a"), Some(spec(1, 5, "a"))), [""; 0]);
+    let renamed = validation_errors(&schema, spec(1, 5, "b"), Some(spec(1, 5, "a")));
     assert_eq!(renamed, ["spec.store-name: Invalid value: \"b\": is immutable"]);
     // An unchanged violation is accepted. A type error prevents the rules from running.
-    assert_eq!(errors_for(&schema, spec(5, 1, "a"), Some(spec(5, 1, "a"))), [""; 0]);
-    let errors = errors_for(&schema, json!({"least": "x", "most": 1}), None);
+    assert_eq!(validation_errors(&schema, spec(5, 1, "a"), Some(spec(5, 1, "a"))), [""; 0]);
+    let errors = validation_errors(&schema, json!({"least": "x", "most": 1}), None);
     assert_eq!(errors.len(), 2);
     assert!(
         errors[1].starts_with("<nil>: Invalid value: null: some validation rules were not checked")
@@ -173,12 +177,12 @@ fn reports_rule_cost_limit_and_runtime_errors() {
             "x-kubernetes-validations": [{"rule": rule}]})
     };
     let rule = "lists.range(9999).all(x, lists.range(9999).all(y, x == x))";
-    let errors = errors_for(&schema(rule), json!({"a": 1}), None);
+    let errors = validation_errors(&schema(rule), json!({"a": 1}), None);
     assert!(
         errors[0].contains("actual cost limit exceeded': no further validation rules"),
         "{errors:?}"
     );
-    let errors = errors_for(&schema("self.b > 1"), json!({"a": 1}), None);
+    let errors = validation_errors(&schema("self.b > 1"), json!({"a": 1}), None);
     assert_eq!(
         errors,
         ["spec: Invalid value: \"object\": no such key: b evaluating rule: self.b > 1"]

@@ -91,7 +91,7 @@ impl Describe for LimitRange {
             if limits[..index].iter().any(|other| other.kind == item.kind) {
                 errors.push(FieldError::duplicate(format!("{path}.type"), &item.kind));
             }
-            item.check(&path, errors);
+            item.validate(&path, errors);
         }
     }
 }
@@ -112,7 +112,7 @@ impl LimitRangeItem {
     }
 
     /// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go, `ValidateLimitRange`.
-    fn check(&self, path: &str, errors: &mut Vec<FieldError>) {
+    fn validate(&self, path: &str, errors: &mut Vec<FieldError>) {
         if self.kind == POD {
             for (field, list) in
                 [("default", &self.default), ("defaultRequest", &self.default_request)]

@@ -67,22 +67,17 @@ impl LimitRange {
     pub fn refusal(&self, object: &Object) -> Option<String> {
         let mut violations = Vec::new();
         for item in &self.spec.limits {
-            let mut check =
-                |usage: &RequestsAndLimits<'_>| {
-                    violations.extend(
-                        item.min.iter().filter_map(|(name, min)| {
-                            min_constraint(&item.kind, (name, min), usage)
-                        }),
-                    );
-                    violations.extend(
-                        item.max.iter().filter_map(|(name, max)| {
-                            max_constraint(&item.kind, (name, max), usage)
-                        }),
-                    );
-                    violations.extend(item.max_limit_request_ratio.iter().filter_map(
-                        |(name, max)| ratio_constraint(&item.kind, (name, max), usage),
-                    ));
-                };
+            let mut check = |usage: &RequestsAndLimits<'_>| {
+                violations.extend(item.min.iter().filter_map(|(name, min)| {
+                    check_min_constraint(&item.kind, (name, min), usage)
+                }));
+                violations.extend(item.max.iter().filter_map(|(name, max)| {
+                    check_max_constraint(&item.kind, (name, max), usage)
+                }));
+                violations.extend(item.max_limit_request_ratio.iter().filter_map(|(name, max)| {
+                    check_ratio_constraint(&item.kind, (name, max), usage)
+                }));
+            };
             match (item.kind.as_str(), object) {
                 (CONTAINER, Object::Pod(pod)) => {
                     for container in pod.spec.containers.iter().chain(&*pod.spec.init_containers) {
@@ -132,7 +127,7 @@ fn insert_missing(amounts: &mut ResourceList, defaults: &ResourceList) -> Vec<St
     missing
 }
 
-fn min_constraint(
+fn check_min_constraint(
     kind: &str,
     (name, min): (&Str, &Quantity),
     usage: &RequestsAndLimits<'_>,
@@ -147,7 +142,7 @@ fn min_constraint(
     }
 }
 
-fn max_constraint(
+fn check_max_constraint(
     kind: &str,
     (name, max): (&Str, &Quantity),
     usage: &RequestsAndLimits<'_>,
@@ -167,10 +162,10 @@ fn max_constraint(
     Some(format!("{bound}, but request is {request}"))
 }
 
-/// The ratio does not apply to objects that cannot have limits.
+/// Checks the limit-to-request ratio. Objects that cannot have limits are exempt.
 ///
 /// Source: admission.go `PersistentVolumeClaimValidateLimitFunc`.
-fn ratio_constraint(
+fn check_ratio_constraint(
     kind: &str,
     (name, max): (&Str, &Quantity),
     usage: &RequestsAndLimits<'_>,
@@ -207,7 +202,7 @@ mod tests {
         LimitRange::of(&object).expect("a range").clone()
     }
 
-    fn pod(resources: &Value) -> Arc<Pod> {
+    fn make_pod(resources: &Value) -> Arc<Pod> {
         let container = json!({"name": "main", "image": "x:1", "resources": resources});
         let json = json!({"metadata": {"name": "p"}, "spec": {"containers": [container]}});
         Pod::of(&Object::from_json(Kind::Pod, json).expect("a pod")).expect("a pod").clone()
@@ -217,7 +212,7 @@ mod tests {
     fn applies_default_requests_and_limits() {
         let range = limit_range(json!({"type": "Container", "default": {"memory": "512Mi"},
             "defaultRequest": {"memory": "256Mi"}}));
-        let mut empty = pod(&json!({}));
+        let mut empty = make_pod(&json!({}));
         range.complete_pod(&mut empty);
         let resources = &empty.spec.containers[0].resources;
         assert_eq!(
@@ -231,7 +226,8 @@ mod tests {
                 "LimitRanger plugin set: memory request for container main; memory limit for container main"
             )
         );
-        let mut full = pod(&json!({"requests": {"memory": "1Gi"}, "limits": {"memory": "1Gi"}}));
+        let mut full =
+            make_pod(&json!({"requests": {"memory": "1Gi"}, "limits": {"memory": "1Gi"}}));
         let before = full.clone();
         range.complete_pod(&mut full);
         assert_eq!(full, before);
@@ -240,7 +236,7 @@ mod tests {
     #[test]
     fn rejects_out_of_range_pods_with_upstream_messages() {
         let check = |item: Value, resources: Value, want: Option<&str>| {
-            let object = pod(&resources).into();
+            let object = make_pod(&resources).into();
             assert_eq!(limit_range(item).refusal(&object).as_deref(), want);
         };
         let between = json!({"type": "Container", "min": {"cpu": "200m"}, "max": {"cpu": "800m"}});

@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn a_missing_selector_selects_nothing_and_an_empty_one_everything() {
+    fn missing_selector_matches_no_pods_and_empty_selector_matches_all() {
         let pod = Pod::default();
         let mut budget = PodDisruptionBudget::default();
         assert!(!budget.selects(&pod));

@@ -43,7 +43,7 @@ const POD_RESOURCES: [&str; 10] = [
     "limits.ephemeral-storage",
 ];
 
-/// Follows the class name in per-storage-class resource names.
+/// The suffix that follows the class name in the quota resource names of a storage class.
 const STORAGE_CLASS_SUFFIX: &str = ".storageclass.storage.k8s.io/";
 
 /// Returns a name such as `count/pods` or `count/deployments.apps`.
@@ -87,7 +87,7 @@ pub fn usage(object: &Object, now: Time) -> ResourceList {
         used.insert(kind.plural().into(), count_quantity(1));
     }
     if let Object::Pod(pod) = object
-        && is_charged(pod, now)
+        && counts_toward_quota(pod, now)
     {
         let spec = pod.counted_spec();
         used.extend(pod_compute_usage(&spec.requests(), &spec.limits()));
@@ -102,7 +102,7 @@ pub fn usage(object: &Object, now: Time) -> ResourceList {
 }
 
 /// Whether a pod's resources count. Terminal pods and those past their deletion grace period do not.
-fn is_charged(pod: &Pod, now: Time) -> bool {
+fn counts_toward_quota(pod: &Pod, now: Time) -> bool {
     let meta = &pod.metadata;
     let overdue = meta.deletion_timestamp.zip(meta.deletion_grace_period_seconds);
     let overdue = overdue.is_some_and(|(Time(until), grace)| {
@@ -329,7 +329,7 @@ mod tests {
     use super::*;
     use crate::api::Resource;
 
-    fn read(kind: Kind, json: Value) -> Object {
+    fn parse_object(kind: Kind, json: Value) -> Object {
         Object::from_json(kind, json).expect("an object")
     }
 
@@ -337,10 +337,10 @@ mod tests {
     fn object_entering_a_scope_is_charged_in_full() {
         let json = json!({"metadata": {"name": "q"}, "spec": {"scopes": ["Terminating"]},
             "status": {"hard": {"pods": "1"}, "used": {"pods": "1"}}});
-        let quota = read(Kind::ResourceQuota, json);
+        let quota = parse_object(Kind::ResourceQuota, json);
         let quota = ResourceQuota::of(&quota).expect("a quota");
-        let untimed = read(Kind::Pod, json!({"spec": {}}));
-        let timed = read(Kind::Pod, json!({"spec": {"activeDeadlineSeconds": 30}}));
+        let untimed = parse_object(Kind::Pod, json!({"spec": {}}));
+        let timed = parse_object(Kind::Pod, json!({"spec": {"activeDeadlineSeconds": 30}}));
         let charge = |new, old| quota.charge(new, Some(old), Time::default());
         assert_eq!(charge(&timed, &timed), Ok(None));
         assert_eq!(charge(&untimed, &timed), Ok(None));

@@ -221,7 +221,7 @@ pub fn rule_for<'r>(
 mod tests {
     use super::*;
 
-    fn rule(host: &str, path: &str, kind: PathType) -> PathRule {
+    fn make_rule(host: &str, path: &str, kind: PathType) -> PathRule {
         let backend = IngressBackend {
             service: ObjectKey::new("default", "web"),
             port: IntOrString::Int(80),
@@ -245,7 +245,7 @@ mod tests {
             (Prefix, "/aaa/bbb", "/aaa/bbbxyz", false),
         ] {
             assert_eq!(
-                rule("", pattern, kind).fits("a", path).is_some(),
+                make_rule("", pattern, kind).fits("a", path).is_some(),
                 matched,
                 "{kind:?} {pattern} {path}"
             );
@@ -254,13 +254,14 @@ mod tests {
 
     #[test]
     fn host_specificity_outranks_path_length() {
-        let score =
-            |host: &str, path: &str| rule(host, path, PathType::Prefix).fits("bar.foo.com", "/a/b");
+        let score = |host: &str, path: &str| {
+            make_rule(host, path, PathType::Prefix).fits("bar.foo.com", "/a/b")
+        };
         assert!(score("bar.foo.com", "/") > score("*.foo.com", "/a/b"));
         assert!(score("*.foo.com", "/") > score("", "/a"));
         assert!(score("", "/a/b") > score("", "/a"));
         assert!(score("*.com", "/").is_none(), "one name more, not two");
-        let exact = rule("", "/a/b", PathType::Exact).fits("bar.foo.com", "/a/b");
+        let exact = make_rule("", "/a/b", PathType::Exact).fits("bar.foo.com", "/a/b");
         assert!(exact > score("", "/a/b"));
     }
 }

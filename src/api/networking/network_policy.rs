@@ -121,7 +121,7 @@ fn cidr_contains(cidr: &str, address: &str) -> bool {
     width == ip_width && start(first) == start(ip)
 }
 
-fn or_tcp(protocol: &str) -> &str {
+fn protocol_or_tcp(protocol: &str) -> &str {
     if protocol.is_empty() { "TCP" } else { protocol }
 }
 
@@ -202,8 +202,8 @@ impl Peer {
 
 impl NetworkPolicyPort {
     fn matches(&self, port: &DestinationPort<'_>) -> bool {
-        let protocol = or_tcp(port.protocol);
-        if or_tcp(&self.protocol) != protocol {
+        let protocol = protocol_or_tcp(port.protocol);
+        if protocol_or_tcp(&self.protocol) != protocol {
             return false;
         }
         match &self.port {
@@ -219,7 +219,7 @@ impl NetworkPolicyPort {
                 containers.flat_map(|container| &container.ports).any(|declared| {
                     declared.name == *name
                         && declared.container_port == port.number
-                        && or_tcp(&declared.protocol) == protocol
+                        && protocol_or_tcp(&declared.protocol) == protocol
                 })
             }
         }
@@ -232,7 +232,7 @@ mod tests {
     use crate::api::{Kind, Object};
     use serde_json::{Value, json};
 
-    fn rules(spec: Value) -> PolicyRules {
+    fn make_policy(spec: Value) -> PolicyRules {
         let json = json!({"metadata": {"namespace": "shop", "name": "p"}, "spec": spec});
         let Ok(Object::Stored(policy)) = Object::from_json(Kind::NetworkPolicy, json) else {
             panic!("a NetworkPolicy");
@@ -240,7 +240,7 @@ mod tests {
         PolicyRules::of(&policy).expect("rules")
     }
 
-    fn pod(namespace: &str, app: &str) -> Pod {
+    fn make_pod(namespace: &str, app: &str) -> Pod {
         let mut pod = Pod::default();
         pod.metadata.namespace = namespace.into();
         pod.metadata.labels = Labels::default().with("app", app);
@@ -252,7 +252,7 @@ mod tests {
     fn rule_requires_a_matching_peer_and_port() {
         let both = json!({"namespaceSelector": {"matchLabels": {"team": "a"}},
             "podSelector": {"matchLabels": {"app": "web"}}});
-        let policy = rules(json!({"ingress": [{
+        let policy = make_policy(json!({"ingress": [{
             "from": [{"podSelector": {"matchLabels": {"app": "web"}}}, both,
                 {"ipBlock": {"cidr": "192.0.2.0/24", "except": ["192.0.2.128/25"]}}],
             "ports": [{"port": 8000, "endPort": 8080}, {"port": 53, "protocol": "UDP"}],
@@ -265,20 +265,26 @@ mod tests {
                 &DestinationPort { number, protocol, of: None },
             )
         };
-        assert!(allows(ConnectionEnd::Pod(&pod("shop", "web"), &b), 8080, ""));
-        assert!(!allows(ConnectionEnd::Pod(&pod("shop", "db"), &b), 8080, "TCP"), "another pod");
-        assert!(!allows(ConnectionEnd::Pod(&pod("shop", "web"), &b), 8081, "TCP"), "another port");
+        assert!(allows(ConnectionEnd::Pod(&make_pod("shop", "web"), &b), 8080, ""));
         assert!(
-            !allows(ConnectionEnd::Pod(&pod("shop", "web"), &b), 53, "TCP"),
+            !allows(ConnectionEnd::Pod(&make_pod("shop", "db"), &b), 8080, "TCP"),
+            "another pod"
+        );
+        assert!(
+            !allows(ConnectionEnd::Pod(&make_pod("shop", "web"), &b), 8081, "TCP"),
+            "another port"
+        );
+        assert!(
+            !allows(ConnectionEnd::Pod(&make_pod("shop", "web"), &b), 53, "TCP"),
             "another protocol"
         );
-        assert!(allows(ConnectionEnd::Pod(&pod("else", "web"), &a), 53, "UDP"));
+        assert!(allows(ConnectionEnd::Pod(&make_pod("else", "web"), &a), 53, "UDP"));
         assert!(
-            !allows(ConnectionEnd::Pod(&pod("else", "web"), &b), 53, "UDP"),
+            !allows(ConnectionEnd::Pod(&make_pod("else", "web"), &b), 53, "UDP"),
             "another namespace"
         );
         assert!(
-            !allows(ConnectionEnd::Pod(&pod("else", "db"), &a), 53, "UDP"),
+            !allows(ConnectionEnd::Pod(&make_pod("else", "db"), &a), 53, "UDP"),
             "both selectors count"
         );
         assert!(allows(ConnectionEnd::Address("192.0.2.1"), 8000, "TCP"));
@@ -288,7 +294,7 @@ mod tests {
     #[test]
     fn policy_types_default_to_ingress_plus_egress_if_it_has_rules() {
         let isolation = |spec: Value| {
-            let policy = rules(spec);
+            let policy = make_policy(spec);
             [PolicyDirection::Ingress, PolicyDirection::Egress]
                 .map(|direction| policy.isolates(direction, &Labels::default()))
         };

@@ -286,7 +286,7 @@ impl Describe for Service {
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
-        validation::service::check(self, errors);
+        validation::service::check_service(self, errors);
     }
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {

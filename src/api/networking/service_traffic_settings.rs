@@ -245,17 +245,17 @@ mod tests {
     use crate::api::kind_behavior::Describe;
     use crate::api::{Kind, Object};
 
-    fn service(json: Value) -> Service {
+    fn make_service(json: Value) -> Service {
         let object = Object::from_json(Kind::Service, json).expect("a Service");
         object.as_kind::<Service>().expect("a Service").as_ref().clone()
     }
 
     #[test]
     fn traffic_settings_are_read_from_raw_json() {
-        let plain = service(json!({"spec": {"ports": [{"port": 80}]}}));
+        let plain = make_service(json!({"spec": {"ports": [{"port": 80}]}}));
         assert!(!plain.keeps_outside_local() && !plain.keeps_inside_local());
         assert_eq!((plain.affinity(), plain.ingress().count()), (None, 0));
-        let mut svc = service(json!({"spec": {
+        let mut svc = make_service(json!({"spec": {
             "type": "LoadBalancer", "externalTrafficPolicy": "Local", "sessionAffinity": "ClientIP",
             "sessionAffinityConfig": {"clientIP": {"timeoutSeconds": 30}},
         }}));
@@ -270,10 +270,10 @@ mod tests {
     #[test]
     fn update_keeps_the_health_check_node_port() {
         let mut spec = json!({"type": "LoadBalancer", "externalTrafficPolicy": "Local"});
-        let unset = service(json!({"spec": spec}));
+        let unset = make_service(json!({"spec": spec}));
         let mut with_port = |port: i32| {
             spec["healthCheckNodePort"] = port.into();
-            service(json!({"spec": spec}))
+            make_service(json!({"spec": spec}))
         };
         let stored = with_port(30_100);
         for (mut new, expected) in
@@ -288,7 +288,7 @@ mod tests {
     fn traffic_distribution_sets_zone_and_node_hints() {
         let mut endpoint =
             Endpoint { node_name: "n1".into(), zone: "a".into(), ..Endpoint::default() };
-        let with_mode = |mode: &str| service(json!({"spec": {"trafficDistribution": mode}}));
+        let with_mode = |mode: &str| make_service(json!({"spec": {"trafficDistribution": mode}}));
         assert!(with_mode("PreferSameNode").hints_for(&endpoint).is_empty(), "it is not ready");
         endpoint.conditions.ready = true;
         let hints = with_mode("PreferSameNode").hints_for(&endpoint);

@@ -213,7 +213,7 @@ impl Describe for Node {
     }
 }
 
-/// For example `Ready` or `NotReady,SchedulingDisabled`.
+/// Formats the STATUS column, for example `Ready` or `NotReady,SchedulingDisabled`.
 fn format_status(node: &Node, _: Time) -> String {
     let ready = node.status.conditions.get(well_known_constants::READY.as_str());
     let state = match ready.map(|ready| ready.status) {

@@ -155,7 +155,10 @@ impl NodeSelectorTerm {
             if !matches!(requirement.operator, Operator::In | Operator::NotIn) {
                 errors.push(unsupported_operator(&item_path));
             } else if requirement.values.len() != 1 {
-                errors.push(invalid(format!("{item_path}.values"), "must have one element"));
+                errors.push(invalid_field_error(
+                    format!("{item_path}.values"),
+                    "must have one element",
+                ));
             }
         }
         errors
@@ -224,7 +227,9 @@ pub fn checked_requirement(
         &requirement.values,
     )
     .map_err(|error| match error {
-        RequirementError::Invalid(field) => invalid(format!("{path}.{field}"), "not well formed"),
+        RequirementError::Invalid(field) => {
+            invalid_field_error(format!("{path}.{field}"), "not well formed")
+        }
         RequirementError::NotSupported(_) => unsupported_operator(path),
     })
 }
@@ -238,7 +243,7 @@ pub fn unsupported_operator(path: &str) -> NodeSelectorError {
     }
 }
 
-fn invalid(field: String, detail: &'static str) -> NodeSelectorError {
+fn invalid_field_error(field: String, detail: &'static str) -> NodeSelectorError {
     NodeSelectorError { field, kind: "Invalid", detail }
 }
 
@@ -246,7 +251,7 @@ fn invalid(field: String, detail: &'static str) -> NodeSelectorError {
 mod tests {
     use super::*;
 
-    fn term(fields: &[(&str, &[&str])]) -> NodeSelectorTerm {
+    fn make_term(fields: &[(&str, &[&str])]) -> NodeSelectorTerm {
         let fields = fields.iter().map(|(key, values)| LabelRequirement {
             key: (*key).into(),
             operator: Operator::In,
@@ -255,7 +260,7 @@ mod tests {
         NodeSelectorTerm { match_expressions: Vec::new(), match_fields: fields.collect() }
     }
 
-    fn spec(terms: Vec<NodeSelectorTerm>) -> PodSpec {
+    fn make_pod_spec(terms: Vec<NodeSelectorTerm>) -> PodSpec {
         let selector = NodeSelector { node_selector_terms: terms };
         let node_affinity = NodeAffinity {
             required_during_scheduling_ignored_during_execution: Some(selector),
@@ -266,18 +271,18 @@ mod tests {
     }
 
     #[test]
-    fn named_nodes_are_found_only_when_every_term_names_one() {
-        let named = RequiredNodeAffinity::of(&spec(vec![
-            term(&[(NAME_FIELD, &["b"])]),
-            term(&[(NAME_FIELD, &["a"])]),
+    fn node_names_are_returned_only_if_every_term_selects_by_name() {
+        let named = RequiredNodeAffinity::of(&make_pod_spec(vec![
+            make_term(&[(NAME_FIELD, &["b"])]),
+            make_term(&[(NAME_FIELD, &["a"])]),
         ]));
         assert_eq!(named.named_nodes(), Some(vec!["a".into(), "b".into()]));
-        let open = RequiredNodeAffinity::of(&spec(vec![
-            term(&[(NAME_FIELD, &["b"])]),
-            term(&[("other", &["a"])]),
+        let open = RequiredNodeAffinity::of(&make_pod_spec(vec![
+            make_term(&[(NAME_FIELD, &["b"])]),
+            make_term(&[("other", &["a"])]),
         ]));
         assert_eq!(open.named_nodes(), None);
-        let conflict = RequiredNodeAffinity::of(&spec(vec![term(&[
+        let conflict = RequiredNodeAffinity::of(&make_pod_spec(vec![make_term(&[
             (NAME_FIELD, &["a"]),
             (NAME_FIELD, &["b"]),
         ])]));
@@ -286,7 +291,8 @@ mod tests {
 
     #[test]
     fn a_malformed_term_matches_nothing() {
-        let two_names = RequiredNodeAffinity::of(&spec(vec![term(&[(NAME_FIELD, &["a", "b"])])]));
+        let two_names =
+            RequiredNodeAffinity::of(&make_pod_spec(vec![make_term(&[(NAME_FIELD, &["a", "b"])])]));
         assert!(!two_names.matches("a", &Labels::default()));
     }
 }

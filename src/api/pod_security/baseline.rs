@@ -8,7 +8,7 @@ use crate::api::validation::security_annotations::{APP_ARMOR, SECCOMP_CONTAINER,
 use crate::kernel::OrderedSet;
 
 use super::check_helpers::{
-    CheckedPod, format_containers, format_violators, join_quoted, list_field, plural,
+    CheckedPod, format_containers, format_violators, join_quoted, list_field, pluralize,
     security_field, string_field,
 };
 use super::{CheckFailure, NEVER, PodSecurityCheck};
@@ -99,11 +99,12 @@ fn check_app_armor(pod: &CheckedPod<'_>) -> CheckFailure {
     let forbidden: OrderedSet<String> =
         forbidden.map(|(name, value)| format!("{name}={value:?}")).collect();
     let (culprits, kinds) = pod.unconfined_profiles("appArmorProfile");
-    let annotations = plural(forbidden.len(), "annotation", "annotations").to_owned();
+    let annotations = pluralize(forbidden.len(), "annotation", "annotations").to_owned();
     let culprits = culprits.into_iter().chain((!forbidden.is_empty()).then_some(annotations));
     let culprits = culprits.collect::<Vec<_>>().join(" and ");
     let values: Vec<String> = kinds.into_iter().map(str::to_owned).chain(forbidden).collect();
-    let reason = plural(values.len(), "forbidden AppArmor profile", "forbidden AppArmor profiles");
+    let reason =
+        pluralize(values.len(), "forbidden AppArmor profile", "forbidden AppArmor profiles");
     let detail =
         || format!("{culprits} must not set AppArmor profile type to {}", join_quoted(&values));
     (!culprits.is_empty()).then(|| (reason, detail()))
@@ -124,7 +125,7 @@ fn check_host_paths(pod: &CheckedPod<'_>) -> CheckFailure {
     let is_path = |volume: &&Value| volume.get("hostPath").is_some_and(|source| !source.is_null());
     let volumes = list_field(pod.spec, "volumes").filter(is_path);
     let names: Vec<&str> = volumes.map(|volume| string_field(volume, "name")).collect();
-    let noun = plural(names.len(), "volume", "volumes");
+    let noun = pluralize(names.len(), "volume", "volumes");
     (!names.is_empty()).then(|| ("hostPath volumes", format!("{noun} {}", join_quoted(&names))))
 }
 
@@ -136,7 +137,7 @@ fn check_host_ports(pod: &CheckedPod<'_>) -> CheckFailure {
         ports.filter(|port| *port != 0).map(|port| port.to_string()).collect::<Vec<_>>()
     });
     let (uses, noun) =
-        (plural(names.len(), "uses", "use"), plural(ports.len(), "hostPort", "hostPorts"));
+        (pluralize(names.len(), "uses", "use"), pluralize(ports.len(), "hostPort", "hostPorts"));
     let ports: Vec<String> = ports.into_iter().collect();
     Some(("hostPort", format!("{} {uses} {noun} {}", format_containers(&names)?, ports.join(", "))))
 }
@@ -148,8 +149,8 @@ fn check_probe_hosts(pod: &CheckedPod<'_>) -> CheckFailure {
     let names: OrderedSet<&str> = names.into_iter().collect();
     let names: Vec<&str> = names.into_iter().collect();
     let reason = "probe or lifecycle host";
-    let uses = plural(names.len(), "uses", "use");
-    let noun = plural(hosts.len(), reason, "probe or lifecycle hosts");
+    let uses = pluralize(names.len(), "uses", "use");
+    let noun = pluralize(hosts.len(), reason, "probe or lifecycle hosts");
     Some((reason, format!("{} {uses} {noun} {}", format_containers(&names)?, join_quoted(&hosts))))
 }
 
@@ -206,7 +207,11 @@ fn check_selinux(pod: &CheckedPod<'_>) -> CheckFailure {
     let kinds: OrderedSet<&str> = kinds.filter(|kind| !is_allowed(kind)).collect();
     let mut problems = Vec::new();
     if !kinds.is_empty() {
-        problems.push(format!("{} {}", plural(kinds.len(), "type", "types"), join_quoted(&kinds)));
+        problems.push(format!(
+            "{} {}",
+            pluralize(kinds.len(), "type", "types"),
+            join_quoted(&kinds)
+        ));
     }
     for field in ["user", "role"] {
         if pod
@@ -220,7 +225,7 @@ fn check_selinux(pod: &CheckedPod<'_>) -> CheckFailure {
     Some((FIELD, format!("{culprits} set forbidden securityContext.seLinuxOptions: {problems}")))
 }
 
-/// Older versions set the profile through annotations.
+/// Checks the seccomp profile, which older versions set through annotations.
 fn check_seccomp(pod: &CheckedPod<'_>) -> CheckFailure {
     if pod.minor >= SECCOMP_FIELD_SINCE {
         return check_seccomp_field(pod);
@@ -238,7 +243,7 @@ fn check_seccomp(pod: &CheckedPod<'_>) -> CheckFailure {
     let forbidden: OrderedSet<String> =
         forbidden.map(|(name, value)| format!("{name}={value:?}")).collect();
     let forbidden: Vec<String> = forbidden.into_iter().collect();
-    let noun = plural(forbidden.len(), "annotation", "annotations");
+    let noun = pluralize(forbidden.len(), "annotation", "annotations");
     let detail = || format!("forbidden {noun} {}", forbidden.join(", "));
     (!forbidden.is_empty()).then(|| ("seccompProfile", detail()))
 }

@@ -123,7 +123,7 @@ pub(super) fn security_field<'a>(parent: &'a Value, field: &str) -> Option<&'a V
     parent.get("securityContext")?.get(field).filter(|value| !value.is_null())
 }
 
-pub(super) const fn plural(
+pub(super) const fn pluralize(
     count: usize,
     singular: &'static str,
     many: &'static str,
@@ -139,7 +139,7 @@ pub(super) fn join_quoted<T: AsRef<str>>(items: impl IntoIterator<Item = T>) -> 
 
 /// Formats names like `containers "a", "b"`. Returns `None` if there are none.
 pub(super) fn format_containers(names: &[&str]) -> Option<String> {
-    let noun = plural(names.len(), "container", "containers");
+    let noun = pluralize(names.len(), "container", "containers");
     (!names.is_empty()).then(|| format!("{noun} {}", join_quoted(names)))
 }
 

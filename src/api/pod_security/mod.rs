@@ -129,7 +129,7 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    fn messages(spec: &Value, level: SecurityLevel, minor: u32) -> Vec<String> {
+    fn violation_messages(spec: &Value, level: SecurityLevel, minor: u32) -> Vec<String> {
         let standard = Standard { level, version: Some(minor) };
         let failed = violations(&json!({"spec": spec}), standard, 37);
         failed.iter().map(ToString::to_string).collect()
@@ -147,9 +147,9 @@ mod tests {
     #[test]
     fn violation_messages_name_the_container_and_field() {
         let plain = json!({"containers": [{"name": "c"}]});
-        assert_eq!(messages(&plain, SecurityLevel::Baseline, 37), [""; 0]);
+        assert_eq!(violation_messages(&plain, SecurityLevel::Baseline, 37), [""; 0]);
         assert_eq!(
-            messages(&plain, SecurityLevel::Restricted, 37),
+            violation_messages(&plain, SecurityLevel::Restricted, 37),
             [
                 "allowPrivilegeEscalation != false (container \"c\" must set \
                  securityContext.allowPrivilegeEscalation=false)",
@@ -161,7 +161,7 @@ mod tests {
                  securityContext.seccompProfile.type to \"RuntimeDefault\" or \"Localhost\")",
             ]
         );
-        assert_eq!(messages(&hardened_spec(), SecurityLevel::Restricted, 37), [""; 0]);
+        assert_eq!(violation_messages(&hardened_spec(), SecurityLevel::Restricted, 37), [""; 0]);
     }
 
     #[test]
@@ -173,9 +173,9 @@ mod tests {
         let spec = pod["spec"].take();
         let strict =
             "restricted volume types (volume \"v\" uses restricted volume type \"hostPath\")";
-        assert_eq!(messages(&spec, SecurityLevel::Restricted, 37), [strict]);
+        assert_eq!(violation_messages(&spec, SecurityLevel::Restricted, 37), [strict]);
         assert_eq!(
-            messages(&spec, SecurityLevel::Baseline, 37),
+            violation_messages(&spec, SecurityLevel::Baseline, 37),
             ["hostPath volumes (volume \"v\")"]
         );
     }

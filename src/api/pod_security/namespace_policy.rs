@@ -57,8 +57,8 @@ impl ModeLabels {
         ModeLabels { level, has_version: label.is_some(), version }
     }
 
-    /// Uses `fallback` if the level is invalid.
-    fn standard(&self, fallback: SecurityLevel) -> Standard {
+    /// Returns the standard that the labels select, using `fallback` if the level is invalid.
+    fn to_standard(&self, fallback: SecurityLevel) -> Standard {
         let level = self.level.map_or(SecurityLevel::Privileged, |level| level.unwrap_or(fallback));
         Standard { level, version: self.version }
     }
@@ -92,9 +92,9 @@ impl NamespacePolicy {
         let [enforce, audit, warn] =
             ["enforce", "audit", "warn"].map(|mode| ModeLabels::parse(labels, mode, &mut errors));
         let mut policy = NamespacePolicy {
-            enforce: enforce.standard(SecurityLevel::Restricted),
-            audit: audit.standard(SecurityLevel::Privileged),
-            warn: warn.standard(SecurityLevel::Privileged),
+            enforce: enforce.to_standard(SecurityLevel::Restricted),
+            audit: audit.to_standard(SecurityLevel::Privileged),
+            warn: warn.to_standard(SecurityLevel::Privileged),
         };
         let is_valid = matches!(enforce.level, Some(Ok(_)));
         if warn.level.is_none() && is_valid && policy.enforce.level > policy.warn.level {

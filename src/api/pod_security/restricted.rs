@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::baseline::{check_proc_mount_strict, check_seccomp_field};
 use super::check_helpers::{
-    CheckedPod, format_containers, format_violators, join_quoted, list_field, plural,
+    CheckedPod, format_containers, format_violators, join_quoted, list_field, pluralize,
     security_field, string_field, string_items,
 };
 use super::{CheckFailure, NEVER, PodSecurityCheck};
@@ -115,9 +115,9 @@ fn check_volumes(pod: &CheckedPod<'_>) -> CheckFailure {
             kinds.insert(RESTRICTED_VOLUMES.into_iter().find(has_type).unwrap_or("unknown"));
         }
     }
-    let noun = plural(names.len(), "volume", "volumes");
-    let uses = plural(names.len(), "uses", "use");
-    let type_noun = plural(kinds.len(), "restricted volume type", "restricted volume types");
+    let noun = pluralize(names.len(), "volume", "volumes");
+    let uses = pluralize(names.len(), "uses", "use");
+    let type_noun = pluralize(kinds.len(), "restricted volume type", "restricted volume types");
     let (listed, kinds) = (join_quoted(&names), join_quoted(&kinds));
     let detail = || format!("{noun} {listed} {uses} {type_noun} {kinds}");
     (!names.is_empty()).then(|| ("restricted volume types", detail()))

@@ -357,7 +357,7 @@ impl Describe for Pod {
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
-        validation::pod::check(self, errors);
+        validation::pod::check_pod(self, errors);
     }
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {

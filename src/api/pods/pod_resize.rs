@@ -189,7 +189,7 @@ mod tests {
     use crate::api::{Condition, Kind, Object};
     use serde_json::json;
 
-    fn pod(desired: &str) -> Pod {
+    fn make_pod(desired: &str) -> Pod {
         let resources = |cpu: &str| json!({"requests": {"cpu": cpu}});
         let status = json!({"name": "a", "resources": resources("500m"),
             "allocatedResources": {"cpu": "600m"}});
@@ -201,8 +201,8 @@ mod tests {
     #[test]
     fn pending_resize_counts_the_maximum_resources() {
         let cpu = |pod: &Pod| pod.counted_spec().requests()["cpu"].to_string();
-        assert_eq!([cpu(&pod("200m")), cpu(&pod("2"))], ["600m", "2"]);
-        let mut infeasible = pod("2");
+        assert_eq!([cpu(&make_pod("200m")), cpu(&make_pod("2"))], ["600m", "2"]);
+        let mut infeasible = make_pod("2");
         let pending = well_known_constants::POD_RESIZE_PENDING;
         infeasible.status.conditions.0.push(Condition::new(pending, true, INFEASIBLE, Str::new()));
         assert_eq!(cpu(&infeasible), "600m");

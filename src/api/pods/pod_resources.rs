@@ -226,7 +226,8 @@ mod tests {
         }});
         let pod = Object::from_json(Kind::Pod, spec).expect("a pod");
         let requests = pod.pod_spec().expect("a spec").requests();
-        // 200 + 300 + 100 run concurrently. The last init container runs alongside the sidecar.
+        // The containers that request 200m, 300m and 100m run concurrently. The last init container runs
+        // alongside the sidecar.
         assert_eq!(requests["cpu"].to_string(), "650m");
     }
 }

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::kernel::Few;
+use crate::kernel::SharedList;
 
 use crate::api::conditions::Conditions;
 use crate::api::meta::{Str, Time};
@@ -61,10 +61,10 @@ pub struct PodStatus {
     pub qos_class: Option<QosClass>,
     /// The statuses of the init containers.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub init_container_statuses: Few<ContainerStatus>,
+    pub init_container_statuses: SharedList<ContainerStatus>,
     /// The statuses of the application containers.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub container_statuses: Few<ContainerStatus>,
+    pub container_statuses: SharedList<ContainerStatus>,
 }
 
 /// The quality-of-service class, which determines the kill order when memory runs out.

@@ -97,23 +97,23 @@ impl TaintEffect {
 mod tests {
     use super::*;
 
-    fn taint(key: &str, value: &str, effect: TaintEffect) -> Taint {
+    fn make_taint(key: &str, value: &str, effect: TaintEffect) -> Taint {
         Taint { key: key.into(), value: value.into(), effect, time_added: None }
     }
 
     #[test]
     fn toleration_matches_key_operator_value_and_effect() {
         let everything = Toleration { operator: "Exists".into(), ..Toleration::default() };
-        assert!(everything.tolerates(&taint("a", "b", TaintEffect::NoExecute), false));
+        assert!(everything.tolerates(&make_taint("a", "b", TaintEffect::NoExecute), false));
         let exact = Toleration {
             key: "a".into(),
             value: "b".into(),
             effect: Some(TaintEffect::NoSchedule),
             ..Toleration::default()
         };
-        assert!(exact.tolerates(&taint("a", "b", TaintEffect::NoSchedule), false));
-        assert!(!exact.tolerates(&taint("a", "b", TaintEffect::NoExecute), false));
-        assert!(!exact.tolerates(&taint("a", "c", TaintEffect::NoSchedule), false));
+        assert!(exact.tolerates(&make_taint("a", "b", TaintEffect::NoSchedule), false));
+        assert!(!exact.tolerates(&make_taint("a", "b", TaintEffect::NoExecute), false));
+        assert!(!exact.tolerates(&make_taint("a", "c", TaintEffect::NoSchedule), false));
     }
 
     #[test]
@@ -124,9 +124,9 @@ mod tests {
             value: "5".into(),
             ..Toleration::default()
         };
-        let seven = taint("level", "7", TaintEffect::NoSchedule);
+        let seven = make_taint("level", "7", TaintEffect::NoSchedule);
         assert!(above.tolerates(&seven, true));
         assert!(!above.tolerates(&seven, false));
-        assert!(!above.tolerates(&taint("level", "x", TaintEffect::NoSchedule), true));
+        assert!(!above.tolerates(&make_taint("level", "x", TaintEffect::NoSchedule), true));
     }
 }

@@ -332,8 +332,8 @@ mod tests {
         assert!(!can("admin", "list", "pods", "other") && !can("admin", "list", "nodes", "shop"));
     }
 
-    /// Whether a user bound to `role` can get carts in `shop.example`.
-    fn can_read_carts(role: &str, others: &[serde_json::Value]) -> bool {
+    /// Whether a user bound to `role` can get the custom resource `carts.shop.example`.
+    fn can_get_custom_resource(role: &str, others: &[serde_json::Value]) -> bool {
         let binding = json!({"metadata": {"name": "b", "namespace": "shop"},
             "roleRef": {"kind": "ClusterRole", "name": role},
             "subjects": [{"kind": "User", "name": "ayse"}]});
@@ -347,8 +347,8 @@ mod tests {
         RbacPolicy::of(&objects).allows(caller, "shop", ("get", target)).is_some()
     }
 
-    /// A role for `shop.example` with a label.
-    fn carts_role(label: &str) -> serde_json::Value {
+    /// Builds a role with the given label that grants access to the `shop.example` API group.
+    fn custom_resource_role(label: &str) -> serde_json::Value {
         json!({"metadata": {"name": "carts", "labels": {label: "true"}},
             "rules": [{"apiGroups": ["shop.example"], "resources": ["carts"], "verbs": ["get"]}]})
     }
@@ -361,9 +361,10 @@ mod tests {
             ("admin", [false, false, true]),
             ("nobody", [false; 3]),
         ] {
-            let part = [carts_role(&format!("rbac.authorization.k8s.io/aggregate-to-{label}"))];
+            let part =
+                [custom_resource_role(&format!("rbac.authorization.k8s.io/aggregate-to-{label}"))];
             assert_eq!(
-                ["view", "edit", "admin"].map(|role| can_read_carts(role, &part)),
+                ["view", "edit", "admin"].map(|role| can_get_custom_resource(role, &part)),
                 expected,
                 "{label}"
             );
@@ -377,18 +378,18 @@ mod tests {
                 {"clusterRoleSelectors": [{"matchLabels": {label: "true"}}]}})
         };
         // The two roles aggregate each other.
-        let roles = [aggregate("a", "x", "y"), aggregate("b", "y", "x"), carts_role("x")];
-        assert!(can_read_carts("a", &roles) && can_read_carts("b", &roles));
-        assert!(!can_read_carts("a", &roles[..2]));
+        let roles = [aggregate("a", "x", "y"), aggregate("b", "y", "x"), custom_resource_role("x")];
+        assert!(can_get_custom_resource("a", &roles) && can_get_custom_resource("b", &roles));
+        assert!(!can_get_custom_resource("a", &roles[..2]));
     }
 
     #[test]
     fn rewritten_default_role_keeps_its_aggregation_rule() {
         let view = json!({"metadata": {"name": "view"}, "rules": []});
-        let part = carts_role("rbac.authorization.k8s.io/aggregate-to-view");
+        let part = custom_resource_role("rbac.authorization.k8s.io/aggregate-to-view");
         assert!(
-            can_read_carts("view", &[view.clone(), part.clone()])
-                && can_read_carts("edit", &[view, part])
+            can_get_custom_resource("view", &[view.clone(), part.clone()])
+                && can_get_custom_resource("edit", &[view, part])
         );
     }
 
@@ -411,7 +412,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_removal_of_component_bindings_only() {
+    fn components_keep_their_roles_unless_a_component_binding_is_removed() {
         let keeps = |removed: &str| {
             let entries = bootstrap_policy::bootstrap_objects()
                 .iter()

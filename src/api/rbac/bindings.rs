@@ -56,7 +56,7 @@ impl RoleRef {
 }
 
 impl RbacSubject {
-    /// For example `user/ayse` or `serviceaccount/shop/robot`.
+    /// Returns the subject's display name, such as `user/ayse` or `serviceaccount/shop/robot`.
     pub(super) fn display_name(&self, binding_ns: &Str) -> String {
         let kind = self.kind.to_ascii_lowercase();
         if self.kind != "ServiceAccount" {

@@ -53,17 +53,17 @@ pub fn bootstrap_objects() -> &'static [Object] {
         roles.extend(parse_table(component_roles::ROLES));
         let local = parse_table(component_roles::NAMESPACED_ROLES);
         let mut objects: Vec<Object> =
-            roles.iter().chain(&controllers).map(|entry| builder.role(entry)).collect();
+            roles.iter().chain(&controllers).map(|entry| builder.build_role(entry)).collect();
         let bindings = [user_facing_roles::BINDINGS, component_roles::BINDINGS]
             .into_iter()
             .flat_map(parse_table);
-        objects.extend(bindings.map(|entry| builder.binding(&entry)));
+        objects.extend(bindings.map(|entry| builder.binding_from_entry(&entry)));
         objects.extend(controllers.iter().map(|entry| builder.controller_binding(entry)));
-        objects.extend(local.iter().map(|entry| builder.role(entry)));
+        objects.extend(local.iter().map(|entry| builder.build_role(entry)));
         objects.extend(
             parse_table(component_roles::NAMESPACED_BINDINGS)
                 .iter()
-                .map(|entry| builder.binding(entry)),
+                .map(|entry| builder.binding_from_entry(entry)),
         );
         objects
     })
@@ -74,9 +74,11 @@ pub fn kubeadm_objects() -> &'static [Object] {
     static ALL: OnceLock<Vec<Object>> = OnceLock::new();
     ALL.get_or_init(|| {
         let builder = RbacObjectBuilder::default();
-        let roles = parse_table(kubeadm_roles::ROLES).into_iter().map(|entry| builder.role(&entry));
-        let bindings =
-            parse_table(kubeadm_roles::BINDINGS).into_iter().map(|entry| builder.binding(&entry));
+        let roles =
+            parse_table(kubeadm_roles::ROLES).into_iter().map(|entry| builder.build_role(&entry));
+        let bindings = parse_table(kubeadm_roles::BINDINGS)
+            .into_iter()
+            .map(|entry| builder.binding_from_entry(&entry));
         roles.chain(bindings).collect()
     })
 }
@@ -112,7 +114,7 @@ struct PolicyTableEntry {
 
 impl PolicyTableEntry {
     /// Returns the value of the option that starts with `key`.
-    fn option(&self, key: &str) -> Option<&'static str> {
+    fn option_value(&self, key: &str) -> Option<&'static str> {
         self.options.iter().find_map(|word| word.strip_prefix(key))
     }
 
@@ -177,7 +179,7 @@ fn aggregate_rules(roles: &mut [PolicyTableEntry]) {
             continue;
         }
         let mut parts: Vec<&PolicyTableEntry> =
-            roles.iter().filter(|part| part.option("joins=") == Some(name)).collect();
+            roles.iter().filter(|part| part.option_value("joins=") == Some(name)).collect();
         parts.sort_by_key(|part| part.name);
         let mut rules: Vec<Value> = Vec::new();
         for rule in parts.into_iter().flat_map(|part| &part.rules) {
@@ -197,7 +199,7 @@ struct RbacObjectBuilder {
 }
 
 impl RbacObjectBuilder {
-    fn role(&self, entry: &PolicyTableEntry) -> Object {
+    fn build_role(&self, entry: &PolicyTableEntry) -> Object {
         let mut fields = Map::new();
         if entry.is_aggregated() {
             let label = format!("{AGGREGATE_TO}{}", entry.name);
@@ -206,13 +208,13 @@ impl RbacObjectBuilder {
                 .insert("aggregationRule".to_owned(), json!({ "clusterRoleSelectors": selectors }));
         }
         fields.insert("rules".to_owned(), entry.rules.clone().into());
-        let joined = entry.option("joins=").map(|role| format!("{AGGREGATE_TO}{role}"));
-        self.object((Kind::ClusterRole, Kind::Role), (entry.name, joined), fields)
+        let joined = entry.option_value("joins=").map(|role| format!("{AGGREGATE_TO}{role}"));
+        self.build_object((Kind::ClusterRole, Kind::Role), (entry.name, joined), fields)
     }
 
-    fn binding(&self, entry: &PolicyTableEntry) -> Object {
+    fn binding_from_entry(&self, entry: &PolicyTableEntry) -> Object {
         let short_name = entry.name.split_once('/').map_or(entry.name, |(_, name)| name);
-        let role = entry.option("as=").unwrap_or(short_name);
+        let role = entry.option_value("as=").unwrap_or(short_name);
         let subjects = entry.options.iter().filter_map(|word| parse_subject(word)).collect();
         self.build_binding(entry.name, role, subjects)
     }
@@ -231,11 +233,12 @@ impl RbacObjectBuilder {
         if !subjects.is_empty() {
             fields.insert("subjects".to_owned(), subjects.into());
         }
-        self.object((Kind::ClusterRoleBinding, Kind::RoleBinding), (name, None), fields)
+        self.build_object((Kind::ClusterRoleBinding, Kind::RoleBinding), (name, None), fields)
     }
 
-    /// Uses the second kind if `name` has a namespace prefix, and the first otherwise.
-    fn object(
+    /// Builds a role or binding. It has the namespaced kind if `name` has a namespace prefix, and the
+    /// cluster-scoped kind otherwise.
+    fn build_object(
         &self,
         (cluster_kind, local): (Kind, Kind),
         (name, label): (&str, Option<String>),
@@ -268,7 +271,7 @@ fn parse_subject(word: &str) -> Option<Value> {
 mod tests {
     use super::*;
 
-    fn find(kind: Kind, namespace: &str, name: &str) -> Value {
+    fn find_default_object(kind: Kind, namespace: &str, name: &str) -> Value {
         let mut objects = bootstrap_objects().iter().chain(kubeadm_objects());
         let matches = |object: &&Object| {
             let meta = object.meta();
@@ -289,7 +292,7 @@ mod tests {
         let events = json!({"apiGroups": ["", "events.k8s.io"], "resources": ["events"],
             "verbs": ["create", "patch", "update"]});
         assert_eq!(
-            find(Kind::Role, "kube-public", "system:controller:bootstrap-signer"),
+            find_default_object(Kind::Role, "kube-public", "system:controller:bootstrap-signer"),
             json!({"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role", "metadata": expected,
             "rules": [
                 {"apiGroups": [""], "resources": ["configmaps"], "verbs": ["get", "list", "watch"]},
@@ -298,23 +301,24 @@ mod tests {
                 events,
             ]})
         );
-        let binding = find(Kind::ClusterRoleBinding, "", "system:controller:job-controller");
+        let binding =
+            find_default_object(Kind::ClusterRoleBinding, "", "system:controller:job-controller");
         assert_eq!(binding["roleRef"]["name"], "system:controller:job-controller");
         assert_eq!(
             binding["subjects"],
             json!([{"kind": "ServiceAccount", "name": "job-controller", "namespace": "kube-system"}])
         );
-        let admins = find(Kind::ClusterRoleBinding, "", "kubeadm:cluster-admins");
+        let admins = find_default_object(Kind::ClusterRoleBinding, "", "kubeadm:cluster-admins");
         assert_eq!(admins["roleRef"]["name"], "cluster-admin");
         assert_eq!(admins["metadata"].get("labels"), None);
-        let urls = &find(Kind::ClusterRole, "", "cluster-admin")["rules"][1];
+        let urls = &find_default_object(Kind::ClusterRole, "", "cluster-admin")["rules"][1];
         assert_eq!(*urls, json!({"nonResourceURLs": ["*"], "verbs": ["*"]}));
     }
 
     #[test]
     fn aggregated_roles_contain_the_rules_of_their_parts() {
         let rules = |name: &str| {
-            let role = find(Kind::ClusterRole, "", name);
+            let role = find_default_object(Kind::ClusterRole, "", name);
             role["rules"].as_array().cloned().unwrap_or_default()
         };
         assert!(!rules("view").is_empty());
@@ -335,7 +339,12 @@ mod tests {
             let text = |field: &str| role[field].as_str().unwrap_or_default();
             let namespace = object.meta().namespace.as_str();
             let kind = if text("kind") == "Role" { Kind::Role } else { Kind::ClusterRole };
-            assert_ne!(find(kind, namespace, text("name")), Value::Null, "{}", object.key());
+            assert_ne!(
+                find_default_object(kind, namespace, text("name")),
+                Value::Null,
+                "{}",
+                object.key()
+            );
         }
         assert!(is_controller("node-controller") && !is_controller("default"));
         assert!(is_default_object(Kind::ClusterRole, &ObjectKey::new("", "view")));

@@ -109,7 +109,7 @@ impl PolicyRule {
     }
 
     /// Splits the rule into rules with a single verb and target.
-    fn break_down(&self) -> Vec<PolicyRule> {
+    fn split_into_single_rules(&self) -> Vec<PolicyRule> {
         let single = |value: &Str| vec![value.clone()];
         let mut parts = Vec::new();
         for group in &self.api_groups {
@@ -184,6 +184,6 @@ impl std::fmt::Display for PolicyRule {
 /// Returns the single-verb rules in `granted` that `owned` does not cover. Used to prevent privilege
 /// escalation.
 pub fn uncovered_rules(owned: &[PolicyRule], granted: &[PolicyRule]) -> Vec<PolicyRule> {
-    let parts = granted.iter().flat_map(PolicyRule::break_down);
+    let parts = granted.iter().flat_map(PolicyRule::split_into_single_rules);
     parts.filter(|part| !owned.iter().any(|rule| rule.covers(part))).collect()
 }

@@ -27,7 +27,7 @@ pub struct Capacity {
     pub topology: Option<LabelSelector>,
     /// The remaining capacity in bytes, if known.
     pub left: Option<i64>,
-    /// In bytes. Defaults to the remaining capacity.
+    /// The maximum size of a volume in bytes. Defaults to the remaining capacity.
     max_volume_size: Option<i64>,
 }
 

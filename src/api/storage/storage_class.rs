@@ -295,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn newest_default_wins_and_allowed_topologies_apply() {
+    fn newest_default_class_is_chosen_and_allowed_topologies_restrict_nodes() {
         let class = |name: &str, seconds: u64, default: bool| {
             let metadata = ObjectMeta::named("", name);
             let mut class = StorageClass { metadata, ..StorageClass::default() };

@@ -16,7 +16,7 @@ pub use crate::aliases::storage_volume_attachment::*;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct VolumeAttachment {
-    /// The name is derived from the volume and the node.
+    /// Standard object metadata. The name is derived from the volume and the node.
     pub metadata: ObjectMeta,
     /// The desired state.
     pub spec: VolumeAttachmentSpec,
@@ -113,7 +113,7 @@ impl Describe for VolumeAttachment {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct CSINode {
-    /// The name is that of the node.
+    /// Standard object metadata. A CSINode has the same name as its node.
     pub metadata: ObjectMeta,
     /// The drivers installed on the node.
     pub spec: CSINodeSpec,

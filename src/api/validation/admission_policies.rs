@@ -73,7 +73,7 @@ impl PolicyEnvironment {
         Some(format!("must evaluate to {expected} but got {result}"))
     }
 
-    fn check(
+    fn check_expression(
         &self,
         source: &str,
         expected: ExpectedType,
@@ -108,7 +108,7 @@ pub(super) fn check_conditions(
         if source.is_empty() {
             errors.push(FieldError::required(at("expression"), ""));
         } else {
-            env.check(source, ExpectedType::Bool, at("expression"), errors);
+            env.check_expression(source, ExpectedType::Bool, at("expression"), errors);
         }
         if name.is_empty() {
             errors.push(FieldError::required(at("name"), ""));
@@ -157,7 +157,7 @@ fn check_common(spec: &Value, errors: &mut Vec<FieldError>) -> PolicyEnvironment
         if source.trim().is_empty() {
             errors.push(FieldError::required(at("expression"), "expression is not specified"));
         } else {
-            env.check(source, ExpectedType::Any, at("expression"), errors);
+            env.check_expression(source, ExpectedType::Any, at("expression"), errors);
         }
         env.variables.get_or_insert_default().insert(name.to_owned(), kind);
     }
@@ -181,14 +181,14 @@ pub(super) fn check_admission_policy(policy: &Unstructured, errors: &mut Vec<Fie
         if source.trim().is_empty() {
             errors.push(FieldError::required(at("expression"), "expression is not specified"));
         } else {
-            env.check(source, ExpectedType::Bool, at("expression"), errors);
+            env.check_expression(source, ExpectedType::Bool, at("expression"), errors);
         }
         let source = str_field(validation, "messageExpression");
         if !source.is_empty() && source.trim().is_empty() {
             let detail = "must be non-empty if specified";
             errors.push(FieldError::invalid_text(at("messageExpression"), source, detail));
         } else if !source.is_empty() {
-            env.check(source, ExpectedType::Text, at("messageExpression"), errors);
+            env.check_expression(source, ExpectedType::Text, at("messageExpression"), errors);
         }
         let message = str_field(validation, "message");
         if message.trim().contains(['\n', '\r']) {
@@ -207,7 +207,7 @@ pub(super) fn check_admission_policy(policy: &Unstructured, errors: &mut Vec<Fie
         if source.trim().is_empty() {
             errors.push(FieldError::required(path, "valueExpression is not specified"));
         } else {
-            env.check(source, ExpectedType::Annotation, path, errors);
+            env.check_expression(source, ExpectedType::Annotation, path, errors);
         }
     }
 }
@@ -253,7 +253,7 @@ pub(super) fn check_mutating_policy(policy: &Unstructured, errors: &mut Vec<Fiel
             let source = mutation.get(field).map_or("", |patch| str_field(patch, "expression"));
             if !source.trim().is_empty() {
                 let path = format!("{}.expression", at(field));
-                env.check(source, ExpectedType::Any, path, errors);
+                env.check_expression(source, ExpectedType::Any, path, errors);
             } else if mutation.get(field).is_some() {
                 errors.push(FieldError::required(format!("{}.expression", at(field)), ""));
             }

@@ -28,7 +28,7 @@ const SOURCES: [(&str, &str); 5] = [
 const TYPES: [&str; 5] = ["ContainerResource", "External", "Object", "Pods", "Resource"];
 
 /// Checks a new HorizontalPodAutoscaler.
-pub(crate) fn check(scaler: &HorizontalPodAutoscaler, errors: &mut Vec<FieldError>) {
+pub(crate) fn check_autoscaler(scaler: &HorizontalPodAutoscaler, errors: &mut Vec<FieldError>) {
     check_spec(scaler, true, errors);
 }
 
@@ -200,7 +200,7 @@ fn check_metric_target(target: &Value, path: &str, errors: &mut Vec<FieldError>)
         errors.push(FieldError::invalid_text(format!("{path}.type"), kind, detail));
     }
     for field in ["value", "averageValue"] {
-        let amount = quantity(target, field);
+        let amount = quantity_field(target, field);
         if let Some(amount) = amount.filter(|amount| amount.nano <= 0) {
             let path = format!("{path}.{field}");
             errors.push(FieldError::invalid_text(path, &amount.to_string(), "must be positive"));
@@ -273,7 +273,7 @@ fn check_rules(rules: &Value, path: &str, errors: &mut Vec<FieldError>) {
         let period = number("periodSeconds");
         check_number(period, (1, MAX_PERIOD_SECONDS), at("periodSeconds"), errors);
     }
-    if let Some(tolerance) = quantity(rules, "tolerance").filter(|value| value.nano < 0) {
+    if let Some(tolerance) = quantity_field(rules, "tolerance").filter(|value| value.nano < 0) {
         let detail = "must be greater than or equal to 0";
         let path = format!("{path}.tolerance");
         errors.push(FieldError::invalid_text(path, &tolerance.to_string(), detail));
@@ -294,7 +294,7 @@ fn check_number(value: i64, bounds: (i64, i64), path: String, errors: &mut Vec<F
     errors.push(FieldError::invalid(path, value.to_string(), &detail));
 }
 
-fn quantity(parent: &Value, field: &str) -> Option<Quantity> {
+fn quantity_field(parent: &Value, field: &str) -> Option<Quantity> {
     serde_json::from_value(parent.get(field)?.clone()).ok()
 }
 
@@ -308,7 +308,7 @@ mod tests {
         scaler.spec.scale_target_ref.name = "web".into();
         let validate = |scaler: &HorizontalPodAutoscaler| {
             let mut errors = Vec::new();
-            check(scaler, &mut errors);
+            check_autoscaler(scaler, &mut errors);
             errors.len()
         };
         assert_eq!(validate(&scaler), 1);
@@ -326,7 +326,7 @@ mod tests {
         };
         let validate = |target: Value| {
             let mut errors = Vec::new();
-            check(&scaler(target), &mut errors);
+            check_autoscaler(&scaler(target), &mut errors);
             errors.iter().map(ToString::to_string).collect::<Vec<_>>()
         };
         let no_group = |version: &str| {

@@ -44,7 +44,7 @@ pub(crate) fn check_config_map(map: &ConfigMap, errors: &mut Vec<FieldError>) {
     }
 }
 
-/// Also rejects changes to an immutable ConfigMap.
+/// Validates a ConfigMap update, rejecting changes to an immutable ConfigMap.
 pub(crate) fn check_config_map_update(
     new: &ConfigMap,
     old: &ConfigMap,
@@ -120,7 +120,7 @@ pub(crate) fn check_secret(secret: &Secret, errors: &mut Vec<FieldError>) {
     }
 }
 
-/// Also rejects a change of type, and changes to an immutable Secret.
+/// Validates a Secret update, rejecting a change of type and changes to an immutable Secret.
 pub(crate) fn check_secret_update(new: &Secret, old: &Secret, errors: &mut Vec<FieldError>) {
     check_secret(new, errors);
     if new.kind != old.kind {
@@ -134,7 +134,7 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    fn paths(errors: &[FieldError]) -> Vec<&str> {
+    fn error_paths(errors: &[FieldError]) -> Vec<&str> {
         errors.iter().map(|error| error.path.as_str()).collect()
     }
 
@@ -143,7 +143,7 @@ mod tests {
         let map = serde_json::from_value(json!({"data": {"a/b": "1", "..": "2", "app.conf": "3"}}));
         let mut errors = Vec::new();
         check_config_map(&map.expect("a ConfigMap"), &mut errors);
-        assert_eq!(paths(&errors), ["data[..]", "data[a/b]"]);
+        assert_eq!(error_paths(&errors), ["data[..]", "data[a/b]"]);
     }
 
     #[test]
@@ -151,7 +151,7 @@ mod tests {
         let secret = json!({"type": "kubernetes.io/tls", "data": {"tls.crt": ""}});
         let mut errors = Vec::new();
         check_secret(&serde_json::from_value(secret).expect("a Secret"), &mut errors);
-        assert_eq!(paths(&errors), ["data[tls.key]"]);
+        assert_eq!(error_paths(&errors), ["data[tls.key]"]);
     }
 
     #[test]
@@ -168,6 +168,6 @@ mod tests {
         };
         let mut errors = Vec::new();
         check_config_map_update(&read("2"), &read("1"), &mut errors);
-        assert_eq!(paths(&errors), ["data"]);
+        assert_eq!(error_paths(&errors), ["data"]);
     }
 }

@@ -208,7 +208,7 @@ mod tests {
 
     use crate::api::{Kind, Object, validation};
 
-    fn errors_for(spec: &Value, field: &str, value: Value) -> Vec<String> {
+    fn validation_errors(spec: &Value, field: &str, value: Value) -> Vec<String> {
         let mut container = json!({"name": "c", "image": "x"});
         container[field] = value;
         let mut spec = spec.clone();
@@ -238,10 +238,10 @@ mod tests {
             ("resizePolicy", resize, "must be 'NotRequired' when `restartPolicy` is 'Never'"),
             ("resources", json!({"claims": [{"name": "gpu"}]}), "which is empty"),
         ] {
-            let errors = errors_for(&spec, field, value);
+            let errors = validation_errors(&spec, field, value);
             assert!(errors.len() == 1 && errors[0].contains(expected), "{field}: {errors:?}");
         }
-        assert_eq!(errors_for(&spec, "readinessProbe", get(json!("http"))), [""; 0]);
-        assert_eq!(errors_for(&spec, "startupProbe", get(json!(8080))), [""; 0]);
+        assert_eq!(validation_errors(&spec, "readinessProbe", get(json!("http"))), [""; 0]);
+        assert_eq!(validation_errors(&spec, "startupProbe", get(json!(8080))), [""; 0]);
     }
 }

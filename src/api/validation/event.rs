@@ -12,10 +12,11 @@ use super::object_meta::{check_dns_subdomain, check_label_key};
 /// The API version with stricter Event validation.
 pub(super) const STRICT_API_VERSION: &str = "events.k8s.io/v1";
 
-/// The validation shared by both API versions. An Event with an `eventTime` is new-style.
+/// Applies the rules shared by both API versions. An Event with an `eventTime` is validated as a new-style
+/// Event.
 ///
 /// Source: `legacyValidateEvent`.
-pub(crate) fn check(event: &Event, errors: &mut Vec<FieldError>) {
+pub(crate) fn check_event(event: &Event, errors: &mut Vec<FieldError>) {
     let (rest, namespace) = (&event.metadata.rest, event.metadata.namespace.as_str());
     let (object_ns, is_new_style) =
         (&event.involved_object.namespace, rest.get("eventTime").is_some());

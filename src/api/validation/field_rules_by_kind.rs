@@ -48,7 +48,7 @@ const TABLES: &[(Kind, &[RuleRow])] = &[
 ];
 
 /// Validates an object against the rule table of its kind, if there is one.
-pub(super) fn check(object: &Object, errors: &mut Vec<FieldError>) {
+pub(super) fn check_field_rules(object: &Object, errors: &mut Vec<FieldError>) {
     if let Some((_, rows)) = TABLES.iter().find(|(kind, _)| *kind == object.kind()) {
         check_table(&object.to_json(), "", rows, errors);
     }
@@ -108,7 +108,7 @@ const ENDPOINTS: &[RuleRow] = &[
 ];
 
 const RUNTIME_CLASS: &[RuleRow] = &[
-    ("overhead.podFixed", &[Custom(check_pod_fixed)]),
+    ("overhead.podFixed", &[Custom(check_pod_overhead)]),
     ("scheduling.nodeSelector", &[Custom(check_raw_labels)]),
     ("scheduling.tolerations", &[Unique("")]),
     ("scheduling", &[Custom(check_tolerations)]),
@@ -124,7 +124,7 @@ fn parse_or_report<'j, T: serde::Deserialize<'j>>(
     json_deserializer::read(value).map_err(|error| errors.push(invalid(error))).ok()
 }
 
-fn check_pod_fixed(amounts: &Value, path: &str, errors: &mut Vec<FieldError>) {
+fn check_pod_overhead(amounts: &Value, path: &str, errors: &mut Vec<FieldError>) {
     if let Some(amounts) = parse_or_report::<ResourceList>(amounts, path, errors) {
         check_overhead(&amounts, path, errors);
     }

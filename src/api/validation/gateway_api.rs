@@ -243,7 +243,7 @@ mod tests {
     use crate::api::{Kind, Object};
     use serde_json::json;
 
-    fn errors_for(kind: Kind, json: Value) -> Vec<String> {
+    fn validation_errors(kind: Kind, json: Value) -> Vec<String> {
         let Ok(Object::Stored(object)) = Object::from_json(kind, json) else { panic!("{kind}") };
         let mut errors = Vec::new();
         check_gateway(&object, &mut errors);
@@ -252,7 +252,7 @@ mod tests {
 
     #[test]
     fn route_errors_match_the_crd_messages() {
-        let check = |rule: Value| errors_for(HTTP_ROUTE, json!({"spec": {"rules": [rule]}}));
+        let check = |rule: Value| validation_errors(HTTP_ROUTE, json!({"spec": {"rules": [rule]}}));
         let valid = json!({"matches": [{"path": {"type": "PathPrefix", "value": "/cart"}}],
             "backendRefs": [{"name": "cart", "port": 80, "weight": 90}]});
         assert_eq!(check(valid), [""; 0]);
@@ -281,7 +281,10 @@ mod tests {
     #[test]
     fn gateway_listeners_must_be_present_and_unique() {
         let check = |listeners: Value| {
-            errors_for(GATEWAY, json!({"spec": {"gatewayClassName": "c", "listeners": listeners}}))
+            validation_errors(
+                GATEWAY,
+                json!({"spec": {"gatewayClassName": "c", "listeners": listeners}}),
+            )
         };
         let web = json!({"name": "web", "port": 80, "protocol": "HTTP"});
         let shop = json!({"name": "shop", "port": 80, "protocol": "HTTP", "hostname": "a.example"});

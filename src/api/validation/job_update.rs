@@ -16,7 +16,7 @@ use super::workloads::check_immutable;
 const IMMUTABLE: &str = "field is immutable";
 
 /// Rejects changes to the immutable fields of a Job.
-pub(crate) fn check(job: &Job, stored: &Job, errors: &mut Vec<FieldError>) {
+pub(crate) fn check_job_update(job: &Job, stored: &Job, errors: &mut Vec<FieldError>) {
     let (new, old) = (&job.spec, &stored.spec);
     check_completions(new, old, errors);
     check_immutable("selector", &new.selector, &old.selector, errors);

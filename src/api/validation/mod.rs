@@ -101,7 +101,7 @@ use super::Object;
 
 pub use field_error::{ErrorType, FieldError};
 pub use older_version_rules::{ValidationGates, validate_for_older_version};
-pub use pod_resize::resize;
+pub use pod_resize::validate_resize;
 pub use security_annotations::APP_ARMOR;
 
 #[doc(hidden)]
@@ -110,10 +110,10 @@ pub use crate::aliases::validation::*;
 /// Returns all validation errors of a new object.
 pub fn validate_create(object: &Object) -> Vec<FieldError> {
     let mut errors = Vec::new();
-    object_meta::check(object, &mut errors);
+    object_meta::check_metadata(object, &mut errors);
     object.check(&mut errors);
-    persistent_storage::check(object, &mut errors);
-    field_rules_by_kind::check(object, &mut errors);
+    persistent_storage::check_volume_or_claim(object, &mut errors);
+    field_rules_by_kind::check_field_rules(object, &mut errors);
     webhook_configurations::check_reserved_name(object, &mut errors);
     errors
 }
@@ -135,7 +135,7 @@ pub fn validate_update(object: &Object, stored: &Object) -> Vec<FieldError> {
     persistent_storage::check_update(object, stored, &mut errors);
     // Simplified: updates of typed kinds skip the field rule tables.
     if matches!(object, Object::Stored(_)) {
-        field_rules_by_kind::check(object, &mut errors);
+        field_rules_by_kind::check_field_rules(object, &mut errors);
     }
     ratcheting::drop_ratcheted_errors(stored, &mut errors);
     errors

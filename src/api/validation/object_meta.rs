@@ -63,7 +63,7 @@ fn push_invalid(path: &str, text: &str, details: &[String], errors: &mut Vec<Fie
 }
 
 /// Checks the metadata of a new object.
-pub(super) fn check(object: &Object, errors: &mut Vec<FieldError>) {
+pub(super) fn check_metadata(object: &Object, errors: &mut Vec<FieldError>) {
     let (kind, meta) = (object.kind(), object.meta());
     check_name(kind, meta, errors);
     if kind.is_namespaced() {
@@ -293,7 +293,7 @@ mod tests {
 
     fn error_paths(object: impl Into<Object>) -> Vec<String> {
         let mut errors = Vec::new();
-        check(&object.into(), &mut errors);
+        check_metadata(&object.into(), &mut errors);
         errors.into_iter().map(|error| error.path).collect()
     }
 

@@ -57,7 +57,7 @@ fn check_class_and_mode(class: &str, mode: &str, errors: &mut Vec<FieldError>) {
 }
 
 /// Validates a PersistentVolume or PersistentVolumeClaim. Ignores other kinds.
-pub(super) fn check(object: &Object, errors: &mut Vec<FieldError>) {
+pub(super) fn check_volume_or_claim(object: &Object, errors: &mut Vec<FieldError>) {
     check_claim_spec(object, false, errors);
     if let Some(volume) = PersistentVolume::of(object) {
         check_volume(object, volume, errors);
@@ -199,7 +199,7 @@ mod tests {
     use crate::api::validation::{validate_create, validate_update};
     use crate::api::{Kind, Object};
 
-    fn volume(changes: &[(&str, Value)]) -> Object {
+    fn make_volume(changes: &[(&str, Value)]) -> Object {
         let mut spec = json!({"capacity": {"storage": "1Gi"}, "accessModes": ["ReadWriteOnce"],
             "csi": {"driver": "d.example", "volumeHandle": "one"}, "volumeMode": "Filesystem"});
         for (field, value) in changes {
@@ -211,8 +211,8 @@ mod tests {
 
     #[test]
     fn csi_volume_requires_a_volume_handle() {
-        assert_eq!(validate_create(&volume(&[])), []);
-        let errors = validate_create(&volume(&[("csi", json!({"driver": "d.example"}))]));
+        assert_eq!(validate_create(&make_volume(&[])), []);
+        let errors = validate_create(&make_volume(&[("csi", json!({"driver": "d.example"}))]));
         assert_eq!(errors[0].to_string(), "spec.csi.volumeHandle: Required value");
         assert_eq!(errors.len(), 1);
     }
@@ -232,7 +232,10 @@ mod tests {
         };
         let secret = json!({"controllerExpandSecretRef": {"name": "s", "namespace": "n"}});
         let errors = |new: &[(&str, Value)], old: &[(&str, Value)]| -> Vec<String> {
-            validate_update(&volume(new), &volume(old)).iter().map(ToString::to_string).collect()
+            validate_update(&make_volume(new), &make_volume(old))
+                .iter()
+                .map(ToString::to_string)
+                .collect()
         };
         let source = ["spec.persistentvolumesource: Forbidden: spec.persistentvolumesource is \
                        immutable after creation"];

@@ -39,7 +39,7 @@ pub(super) const MIRROR: &str = "kubernetes.io/config.mirror";
 /// Pods with a lower deletion cost are deleted first.
 const DELETION_COST: &str = "controller.kubernetes.io/pod-deletion-cost";
 
-pub(crate) fn check(pod: &Pod, errors: &mut Vec<FieldError>) {
+pub(crate) fn check_pod(pod: &Pod, errors: &mut Vec<FieldError>) {
     check_annotations(pod, errors);
     check_profiles(&pod.metadata.annotations, &pod.spec, "metadata.annotations", errors);
     check_spec(&pod.spec, "spec", errors);
@@ -168,7 +168,7 @@ pub(crate) fn check_spec(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError
     for (index, toleration) in spec.tolerations.iter().enumerate() {
         check_toleration(toleration, (path, index), errors);
     }
-    pod_level_fields::check(spec, path, errors);
+    pod_level_fields::check_pod_level_fields(spec, path, errors);
     check_topology_spread(spec, path, errors);
     check_affinity(spec, path, errors);
     check_security_contexts(spec, path, errors);
@@ -351,20 +351,20 @@ pub(crate) fn check_taints(taints: &[Taint], errors: &mut Vec<FieldError>) {
 mod tests {
     use super::*;
 
-    fn pod(spec: Value) -> Pod {
+    fn make_pod(spec: Value) -> Pod {
         serde_json::from_value(json!({"spec": spec})).expect("a pod")
     }
 
-    fn errors_for(spec: Value) -> Vec<String> {
+    fn validation_errors(spec: Value) -> Vec<String> {
         let mut errors = Vec::new();
-        check(&pod(spec), &mut errors);
+        check_pod(&make_pod(spec), &mut errors);
         errors.iter().map(ToString::to_string).collect()
     }
 
     #[test]
     fn reports_all_pod_errors_at_once() {
-        assert_eq!(errors_for(json!({})), ["spec.containers: Required value"]);
-        let errors = errors_for(json!({"containers": [
+        assert_eq!(validation_errors(json!({})), ["spec.containers: Required value"]);
+        let errors = validation_errors(json!({"containers": [
             {"name": "c", "image": " nginx ", "ports": [{"containerPort": 70000}]},
             {"name": "c", "resources": {"requests": {"cpu": "2"}, "limits": {"cpu": "1"}}},
         ]}));
@@ -383,7 +383,7 @@ mod tests {
     #[test]
     fn rejects_invalid_tolerations() {
         let containers = json!([{"name": "c", "image": "x"}]);
-        let errors = errors_for(json!({"containers": containers, "tolerations": [
+        let errors = validation_errors(json!({"containers": containers, "tolerations": [
             {"operator": "Equal"}, {"key": "k", "operator": "Exists", "value": "v"},
             {"key": "k", "tolerationSeconds": 5, "effect": "NoSchedule"},
         ]}));

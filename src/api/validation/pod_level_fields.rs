@@ -21,7 +21,7 @@ const HUGE_PAGES_PREFIX: &str = "hugepages-";
 const POD_LEVEL_RESOURCES: [&str; 3] = ["cpu", HUGE_PAGES_PREFIX, "memory"];
 
 /// Validates the names in a pod spec and its pod-level resources.
-pub(super) fn check(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
+pub(super) fn check_pod_level_fields(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
     let names = [
         ("serviceAccountName", spec.service_account_name.as_str()),
         ("priorityClassName", spec.priority_class_name.as_str()),

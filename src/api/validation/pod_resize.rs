@@ -13,16 +13,16 @@ const ONLY_CPU_AND_MEMORY: &str = "only cpu and memory resources are mutable";
 const INIT_RESOURCES_IMMUTABLE: &str = "resources for non-sidecar init containers are immutable";
 
 /// Validates a pod resize and returns all errors.
-pub fn resize(object: &Object, stored: &Object) -> Vec<FieldError> {
+pub fn validate_resize(object: &Object, stored: &Object) -> Vec<FieldError> {
     let mut errors = Vec::new();
     object_meta::check_update(object.meta(), stored.meta(), &mut errors);
     if let (Some(pod), Some(stored)) = (Pod::of(object), Pod::of(stored)) {
-        check(pod, stored, &mut errors);
+        check_pod_resize(pod, stored, &mut errors);
     }
     errors
 }
 
-fn check(pod: &Pod, stored: &Pod, errors: &mut Vec<FieldError>) {
+fn check_pod_resize(pod: &Pod, stored: &Pod, errors: &mut Vec<FieldError>) {
     if stored.metadata.annotations.get(MIRROR).is_some() {
         errors.push(FieldError::forbidden("", "static pods cannot be resized"));
         return;

@@ -193,13 +193,13 @@ mod tests {
 
     use super::*;
 
-    fn pod(spec: Value) -> Pod {
+    fn make_pod(spec: Value) -> Pod {
         serde_json::from_value(json!({"spec": spec})).expect("a pod")
     }
 
     fn count_errors(new: Value, old: &Value) -> usize {
         let mut errors = Vec::new();
-        check_update(&pod(new), &pod(old.clone()), &mut errors);
+        check_update(&make_pod(new), &make_pod(old.clone()), &mut errors);
         errors.len()
     }
 

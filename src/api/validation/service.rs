@@ -24,7 +24,7 @@ const HINT_RULES: &[RuleRow] = &[
     ("forNodes[].name", &[FieldRule::Subdomain]),
 ];
 
-pub(crate) fn check(service: &Service, errors: &mut Vec<FieldError>) {
+pub(crate) fn check_service(service: &Service, errors: &mut Vec<FieldError>) {
     let spec = &service.spec;
     let is_external_name = spec.kind == ServiceType::ExternalName;
     if is_external_name && spec.external_name.is_empty() {
@@ -192,13 +192,13 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    fn service(spec: serde_json::Value) -> Service {
+    fn make_service(spec: serde_json::Value) -> Service {
         serde_json::from_value(json!({"spec": spec})).expect("a service")
     }
 
     fn validate(spec: serde_json::Value) -> Vec<String> {
         let mut errors = Vec::new();
-        check(&service(spec), &mut errors);
+        check_service(&make_service(spec), &mut errors);
         errors.iter().map(ToString::to_string).collect()
     }
 
@@ -225,8 +225,8 @@ mod tests {
 
     #[test]
     fn cluster_ip_is_immutable() {
-        let old = service(json!({"clusterIP": "10.96.0.10", "ports": [{"port": 80}]}));
-        let new = service(json!({"clusterIP": "10.96.0.11", "ports": [{"port": 80}]}));
+        let old = make_service(json!({"clusterIP": "10.96.0.10", "ports": [{"port": 80}]}));
+        let new = make_service(json!({"clusterIP": "10.96.0.11", "ports": [{"port": 80}]}));
         let mut errors = Vec::new();
         check_update(&new, &old, &mut errors);
         assert_eq!(errors[0].path, "spec.clusterIPs[0]");

@@ -175,25 +175,25 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    fn errors_for(spec: serde_json::Value) -> Vec<String> {
+    fn validation_errors(spec: serde_json::Value) -> Vec<String> {
         let deployment = serde_json::from_value(json!({"spec": spec})).expect("a deployment");
         let mut errors = Vec::new();
         check_deployment(&deployment, &mut errors);
         errors.iter().map(ToString::to_string).collect()
     }
 
-    fn template(app: &str) -> serde_json::Value {
+    fn pod_template(app: &str) -> serde_json::Value {
         json!({"metadata": {"labels": {"app": app}}, "spec": {"containers": [{"name": "c", "image": "x"}]}})
     }
 
     #[test]
     fn selector_must_match_template_labels() {
         let spec = json!({
-            "selector": {"matchLabels": {"app": "web"}}, "template": template("other"),
+            "selector": {"matchLabels": {"app": "web"}}, "template": pod_template("other"),
             "strategy": {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": "0%"}},
         });
         assert_eq!(
-            errors_for(spec),
+            validation_errors(spec),
             [
                 "spec.template.metadata.labels: Invalid value: {\"app\":\"other\"}: `selector` does not match template `labels`",
                 "spec.strategy.rollingUpdate.maxUnavailable: Invalid value: \"0%\": may not be 0 when `maxSurge` is 0",
@@ -203,8 +203,8 @@ mod tests {
 
     #[test]
     fn rejects_an_empty_selector() {
-        let spec = json!({"template": template("web"), "strategy": {"type": "Recreate"}});
+        let spec = json!({"template": pod_template("web"), "strategy": {"type": "Recreate"}});
         let want = "spec.selector: Invalid value: {}: empty selector is invalid for deployment";
-        assert_eq!(errors_for(spec), [want]);
+        assert_eq!(validation_errors(spec), [want]);
     }
 }

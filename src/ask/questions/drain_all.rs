@@ -28,7 +28,7 @@ pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     about: AskQuestionText::DrainAll,
     options: &["selector", "in-place", "force"],
     failure_is_risk: true,
-    ask,
+    ask: answer_question,
 };
 
 /// The time that a node is unavailable during an in-place upgrade.
@@ -45,7 +45,7 @@ struct Upgrade {
     downtime: Option<Span>,
 }
 
-fn ask(study: &Study, _: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
+fn answer_question(study: &Study, _: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
     let options = &study.options;
     // An upgrade that cordons every node permanently cannot pass, so the full report uses an in-place
     // upgrade.
@@ -118,7 +118,7 @@ fn plan_upgrade(
 }
 
 impl Upgrade {
-    fn summary(
+    fn format_summary(
         &self,
         trial: &AskTrial,
         outcome: &ExperimentOutcome,
@@ -160,8 +160,12 @@ impl Upgrade {
                 && trial.watch.serving_count(&workload.owner)
                     < workload.required_pods(trial.model())
         };
-        let short: Vec<String> =
-            trial.survey.evaluated().filter(is_short).map(SurveyedWorkload::name).collect();
+        let short: Vec<String> = trial
+            .survey
+            .evaluated_workloads()
+            .filter(is_short)
+            .map(SurveyedWorkload::name)
+            .collect();
         let degraded = outcome.rows.iter().filter(|row| short.contains(&row.object));
         let degraded: Vec<String> =
             degraded.map(|row| format!("{} {}/{}", row.object, row.ready, row.desired)).collect();
@@ -208,19 +212,19 @@ impl Experiment for Upgrade {
         let names: Vec<Str> = self.nodes.iter().map(|node| node.metadata.name.clone()).collect();
         let (mut done, mut stuck) = (0, None);
         for node in &self.nodes {
-            stuck = drains::drain(study, &mut trial, &node.metadata.name)?;
+            stuck = drains::drain_node(study, &mut trial, &node.metadata.name)?;
             if stuck.is_some() {
                 break;
             }
             done += 1;
             if let Some(downtime) = self.downtime.filter(|_| !node.spec.unschedulable) {
-                trial.wait(Span::secs(downtime.as_secs()).saturating_sub(TICK));
+                trial.run_for(Span::secs(downtime.as_secs()).saturating_sub(TICK));
                 trial.schedule_step(
                     study,
                     format!("uncordon({})", quote(&node.metadata.name)),
                     String::new(),
                 )?;
-                trial.wait(TICK);
+                trial.run_for(TICK);
             }
         }
         let elapsed = trial.elapsed_at(trial.now());
@@ -233,7 +237,7 @@ impl Experiment for Upgrade {
             if self.downtime.is_some() { rest.get(..1).unwrap_or_default() } else { rest };
         drains::explain_failure(&trial, &mut outcome, stuck.as_ref(), upcoming, lang);
         let end = stuck.as_ref().map_or(Ok(elapsed), |stuck| Err((done, stuck)));
-        outcome.summary = self.summary(&trial, &outcome, end, lang);
+        outcome.summary = self.format_summary(&trial, &outcome, end, lang);
         outcome.measure =
             stuck.is_none().then(|| (OutcomeMetric::DurationSeconds, elapsed.as_secs()));
         if self.downtime.is_none() && self.selector.is_none() {
@@ -261,7 +265,7 @@ impl Experiment for Upgrade {
             ),
             afterwards,
         ];
-        assumptions.extend(drains::assumptions(study));
+        assumptions.extend(drains::drain_assumptions(study));
         assumptions
     }
 }

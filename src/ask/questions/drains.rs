@@ -8,7 +8,7 @@ use crate::ask::capacity::is_daemon;
 use crate::ask::outcome::{
     ExperimentOutcome, WorkloadImpact, recovery_expectations, with_pending_pods_check,
 };
-use crate::ask::remedy::{RemedyChange, RemedyPlanner, scale_remedy};
+use crate::ask::remedy::{ProposedRemedy, RemedyPlanner, propose_scaling};
 use crate::ask::script::quote;
 use crate::ask::study::{AskError, Study};
 use crate::ask::survey::{SurveyedWorkload, WorkloadClass, owner_of};
@@ -41,7 +41,7 @@ fn drain_command(node: &str) -> String {
 }
 
 /// Drains a node and waits until the drain finishes or stops making progress.
-pub(super) fn drain(
+pub(super) fn drain_node(
     study: &Study,
     trial: &mut AskTrial,
     node: &Str,
@@ -51,7 +51,7 @@ pub(super) fn drain(
     let (skip, started_at, command) =
         (trial.result_count(), trial.now() + TICK, drain_command(node));
     trial.schedule_step(study, step, String::new())?;
-    trial.settle((QUIET_PERIOD, MAX_WAIT), &mut |trial| {
+    trial.run_until_done_or_idle((QUIET_PERIOD, MAX_WAIT), &mut |trial| {
         trial.command_results(skip, &command).next().is_some()
     });
     Ok(match trial.command_results(skip, &command).next() {
@@ -102,7 +102,7 @@ pub(super) fn evaluate_drains(
     let expectation = |node: &Str, condition: &str| {
         (
             CheckSubject::Command,
-            trial.expectation(
+            trial.format_expectation(
                 "eventually",
                 condition,
                 &localize!(lang, AnswerNoteText::Drained, node = node),
@@ -150,8 +150,11 @@ pub(super) fn explain_failure(
     lang: Lang,
 ) {
     let (model, mut planner) = (trial.model(), RemedyPlanner::default());
-    let failed: Vec<&SurveyedWorkload> =
-        trial.survey.evaluated().filter(|workload| outcome.has_failed_workload(workload)).collect();
+    let failed: Vec<&SurveyedWorkload> = trial
+        .survey
+        .evaluated_workloads()
+        .filter(|workload| outcome.has_failed_workload(workload))
+        .collect();
     for workload in failed {
         let shortage = outcome.record_shortage(trial, workload, lang);
         let pods = shortage::active_pods(workload, model);
@@ -194,21 +197,21 @@ fn explain_stuck_drain(
         let (key, status) = (budget.metadata.key(), &budget.status);
         let is_degraded =
             trial.watch.serving_count(&workload.owner) < workload.required_pods(model);
-        let shortage = shortage::diagnose(trial, workload, lang)
+        let shortage = shortage::diagnose_shortage(trial, workload, lang)
             .filter(|_| status.current_healthy < status.expected_pods);
         // Relaxing the budget would allow evicting the only pod.
         let scale_up = (workload.desired == 1
             && matches!(budget.spec.min_available, Some(IntOrString::Int(1))))
-        .then(|| scale_remedy(workload, 2, model))
+        .then(|| propose_scaling(workload, 2, model))
         .flatten();
         let is_on_node = |pod: &&Arc<Pod>| pod.spec.node_name == stuck.node;
         let pods = shortage::active_pods(workload, model);
         if pods.into_iter().filter(is_on_node).any(|pod| !pod.is_ready()) {
-            planner.push([RemedyChange::EvictUnhealthy { key: key.clone() }]);
+            planner.push([ProposedRemedy::EvictUnhealthy { key: key.clone() }]);
         } else if !is_degraded {
             let max_unavailable = (status.expected_pods - status.current_healthy).max(0) + 1;
             planner.push(
-                scale_up.or(Some(RemedyChange::Budget { key: key.clone(), max_unavailable })),
+                scale_up.or(Some(ProposedRemedy::Budget { key: key.clone(), max_unavailable })),
             );
         }
         let (healthy, needed) = (status.current_healthy, status.desired_healthy);
@@ -244,11 +247,11 @@ pub(super) fn describe_interruptions(outcome: &ExperimentOutcome, lang: Lang) ->
 }
 
 /// The assumptions that all drains share.
-pub(super) fn assumptions(study: &Study) -> Vec<AnswerAssumption> {
+pub(super) fn drain_assumptions(study: &Study) -> Vec<AnswerAssumption> {
     let text =
         if study.options.force { AssumptionText::DrainForced } else { AssumptionText::DrainFlags };
     let mut assumptions = vec![AnswerAssumption::new(localize!(study.lang, text), "--force")];
-    if study.count(Kind::PodDisruptionBudget) == 0 {
+    if study.count_objects(Kind::PodDisruptionBudget) == 0 {
         assumptions
             .push(AnswerAssumption::new(localize!(study.lang, AssumptionText::NoBudgets), "--how"));
     }

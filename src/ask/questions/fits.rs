@@ -10,7 +10,7 @@ use crate::ask::outcome::{
     ExperimentOutcome, WorkloadImpact, WorkloadResult, recovery_expectations,
     with_pending_pods_check, workload_row,
 };
-use crate::ask::remedy::{RemedyPlanner, find_hpa, quota_remedies};
+use crate::ask::remedy::{RemedyPlanner, find_hpa, propose_quota_increases};
 use crate::ask::script::{ScenarioScript, ScriptAction, ScriptStep, object_ref, quote};
 use crate::ask::study::{AskError, Study};
 use crate::ask::survey::{self, SCALABLE, SurveyedWorkload, WorkloadClass};
@@ -34,7 +34,7 @@ pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     about: AskQuestionText::Fits,
     options: &[],
     failure_is_risk: true,
-    ask,
+    ask: answer_question,
 };
 
 const APPLY: &str = "kubectl apply ";
@@ -52,7 +52,7 @@ struct FitExperiment {
     unsimulated: Vec<ObjectKey>,
 }
 
-fn ask(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
+fn answer_question(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
     let step = |file: &String| ScriptStep {
         at: APPLY_AT,
         action: ScriptAction::Apply(file.clone()),
@@ -61,7 +61,7 @@ fn ask(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskEr
     let steps = study.inputs.manifests.iter().map(step).collect();
     // Add an expectation, because a plan without one gets the caveats for a different verdict type.
     let expect = vec!["eventually(that: leader(etcd))".to_owned()];
-    let plan = study.plan(&ScenarioScript { steps, expect, ..study.base.clone() })?;
+    let plan = study.load_plan(&ScenarioScript { steps, expect, ..study.base.clone() })?;
     let objects: Vec<Object> = plan.steps.iter().flat_map(|step| step.objects.clone()).collect();
     let custom = plan
         .doubts
@@ -145,7 +145,7 @@ impl FitExperiment {
     }
 
     /// Applies the manifests, runs until the cluster has settled, and returns the commands' errors.
-    fn apply(&self, study: &Study, trial: &mut AskTrial) -> Result<Vec<Str>, AskError> {
+    fn apply_manifests(&self, study: &Study, trial: &mut AskTrial) -> Result<Vec<Str>, AskError> {
         let skip = trial.result_count();
         let mut steps = Vec::new();
         if !self.stubs.is_empty() {
@@ -160,8 +160,8 @@ impl FitExperiment {
         }
         let files = study.inputs.manifests.iter().cloned().map(ScriptAction::Apply);
         let count = steps.len() + study.inputs.manifests.len();
-        trial.apply(study, steps.into_iter().chain(files).collect())?;
-        trial.settle((MAX_WAIT, Span::mins(5)), &mut |trial| {
+        trial.apply_manifests(study, steps.into_iter().chain(files).collect())?;
+        trial.run_until_done_or_idle((MAX_WAIT, Span::mins(5)), &mut |trial| {
             trial.command_results(skip, APPLY).count() >= count
         });
         for object in self.objects.iter().filter(|object| object.kind() == Kind::CronJob) {
@@ -171,14 +171,14 @@ impl FitExperiment {
             trial.schedule_step(study, format!("kubectl({})", quote(&command)), String::new())?;
         }
         let pause = self.objects.iter().map(min_ready_duration).max().unwrap_or(Span::ZERO);
-        trial.settle((QUIET_PERIOD + pause, MAX_WAIT), &mut |_| false);
+        trial.run_until_done_or_idle((QUIET_PERIOD + pause, MAX_WAIT), &mut |_| false);
         let errors =
             trial.command_results(skip, APPLY).chain(trial.command_results(skip, CREATE_JOB));
         let errors = errors.filter_map(|result| result.as_ref().err());
         Ok(errors.map(|text| redact_values(text, &self.objects).into()).collect())
     }
 
-    fn expectations(
+    fn build_expectations(
         &self,
         trial: &AskTrial,
         workloads: &[SurveyedWorkload],
@@ -192,7 +192,7 @@ impl FitExperiment {
         let accepted = format!("all([{}])", parts.join(", "));
         let note = localize!(lang, AnswerNoteText::Accepted, object = self.name);
         let mut expectations =
-            vec![(CheckSubject::Command, trial.expectation("settles", &accepted, &note))];
+            vec![(CheckSubject::Command, trial.format_expectation("settles", &accepted, &note))];
         for workload in workloads {
             let owner = object_ref(workload.owner.0, &workload.owner.1);
             let condition = if workload.class == WorkloadClass::Batch {
@@ -213,7 +213,7 @@ impl FitExperiment {
             let note = localize!(lang, AnswerNoteText::IsPlaced, object = workload.name());
             expectations.push((
                 CheckSubject::Workload(workload.owner.clone()),
-                trial.expectation("settles", &condition, &note),
+                trial.format_expectation("settles", &condition, &note),
             ));
         }
         for key in &self.unsimulated {
@@ -221,7 +221,7 @@ impl FitExperiment {
                 format!("pods(of: {}, phase: Pending, exactly: 0)", quote(&format!("pod/{key}-*")));
             expectations.push((
                 CheckSubject::Command,
-                trial.expectation(
+                trial.format_expectation(
                     "settles",
                     &condition,
                     &localize!(lang, AnswerNoteText::IsPlaced, object = key),
@@ -248,8 +248,9 @@ impl FitExperiment {
             let problem = localize!(lang, ProblemText::ApplyRefused);
             let subject = (trial.start, self.name.clone());
             outcome.record_failure(trial, subject, problem, truncate_lines(line));
-            let namespace = self.namespace_of_refused(line).into_iter();
-            planner.push(namespace.flat_map(|namespace| quota_remedies(line, namespace, 1)));
+            let namespace = self.rejected_object_namespace(line).into_iter();
+            planner
+                .push(namespace.flat_map(|namespace| propose_quota_increases(line, namespace, 1)));
         }
         let is_reported = |workload: &&SurveyedWorkload| {
             model.get(workload.owner.0, &workload.owner.1).is_some()
@@ -274,7 +275,7 @@ impl FitExperiment {
                 continue;
             }
             let (shortage, desired) = (
-                shortage::diagnose(trial, workload, lang)
+                shortage::diagnose_shortage(trial, workload, lang)
                     .unwrap_or_else(|| shortage::from_past_events(trial, workload)),
                 survey::desired_replicas(&workload.owner, model),
             );
@@ -295,7 +296,7 @@ impl FitExperiment {
         }
         let others = trial
             .survey
-            .evaluated()
+            .evaluated_workloads()
             .filter(|workload| workloads.iter().all(|other| other.owner != workload.owner));
         for workload in
             others.filter(|workload| outcome.has_failed_workload(workload)).collect::<Vec<_>>()
@@ -309,7 +310,7 @@ impl FitExperiment {
     }
 
     /// The namespace of the object that an error line names.
-    fn namespace_of_refused(&self, line: &str) -> Option<&Str> {
+    fn rejected_object_namespace(&self, line: &str) -> Option<&Str> {
         let named = self.objects.iter().find(|object| {
             let suffix = if object.kind() == Kind::CronJob { "-manual" } else { "" };
             ["", suffix]
@@ -322,7 +323,7 @@ impl FitExperiment {
 
 /// Builds a row for each workload that lost pods to preemption.
 fn preemption_rows(trial: &AskTrial, lang: Lang) -> impl Iterator<Item = WorkloadResult> {
-    let affected = trial.watch.records().filter(|(_, record)| !record.preempted.is_empty());
+    let affected = trial.watch.histories().filter(|(_, record)| !record.preempted.is_empty());
     affected.map(move |(owner, record)| {
         let (count, pods) = (record.preempted.len(), format_names(&record.preempted, lang));
         let text = localize!(lang, ProblemText::Preempted, count = count, pods = pods);
@@ -336,7 +337,7 @@ fn preemption_rows(trial: &AskTrial, lang: Lang) -> impl Iterator<Item = Workloa
 }
 
 /// Returns the workload's spec if it was already missing pods in the dump.
-fn spec_if_impaired(trial: &AskTrial, workload: &SurveyedWorkload) -> Option<Value> {
+fn spec_if_degraded(trial: &AskTrial, workload: &SurveyedWorkload) -> Option<Value> {
     trial.survey.workloads.get(&workload.owner)?.impaired?;
     trial.model().get(workload.owner.0, &workload.owner.1)?.to_json().get("spec").cloned()
 }
@@ -365,7 +366,7 @@ fn measure_headroom(
     if let Some(hpa) = find_hpa(&workload.owner, model) {
         let hpa = object_ref(Kind::HorizontalPodAutoscaler, &hpa.metadata.key());
         fork.schedule_step(study, format!("delete({hpa})"), String::new())?;
-        fork.wait(TICK + TICK);
+        fork.run_for(TICK + TICK);
     }
     fork.schedule_step(
         study,
@@ -373,15 +374,15 @@ fn measure_headroom(
         String::new(),
     )?;
     let victims = |trial: &AskTrial| {
-        trial.watch.records().map(|(_, record)| record.preempted.len()).sum::<usize>()
+        trial.watch.histories().map(|(_, record)| record.preempted.len()).sum::<usize>()
     };
-    fork.settle((QUIET_PERIOD, MAX_WAIT), &mut |fork| {
+    fork.run_until_done_or_idle((QUIET_PERIOD, MAX_WAIT), &mut |fork| {
         let preempts = victims(fork) > victims(trial);
         count = if preempts { count } else { placed(fork) };
         preempts || count >= desired + capacity
     });
     let count = count.saturating_sub(desired);
-    let reason = shortage::diagnose(&fork, workload, lang)
+    let reason = shortage::diagnose_shortage(&fork, workload, lang)
         .filter(|_| count < capacity)
         .map(|shortage| shortage.text);
     Ok(Some(match reason {
@@ -411,15 +412,15 @@ impl Experiment for FitExperiment {
     fn run(&self, study: &Study, mut trial: AskTrial) -> Result<ExperimentOutcome, AskError> {
         let (lang, workloads) = (study.lang, self.workloads());
         let before: Vec<_> =
-            workloads.iter().map(|workload| spec_if_impaired(&trial, workload)).collect();
-        let errors = self.apply(study, &mut trial)?;
+            workloads.iter().map(|workload| spec_if_degraded(&trial, workload)).collect();
+        let errors = self.apply_manifests(study, &mut trial)?;
         // Do not blame a manifest for an already broken workload that it leaves unchanged.
         let is_changed = |(workload, before): &(SurveyedWorkload, Option<Value>)| {
-            before.is_none() || *before != spec_if_impaired(&trial, workload)
+            before.is_none() || *before != spec_if_degraded(&trial, workload)
         };
         let changed = workloads.into_iter().zip(before).filter(is_changed);
         let workloads: Vec<SurveyedWorkload> = changed.map(|(workload, _)| workload).collect();
-        trial.set_expectations(study, self.expectations(&trial, &workloads, lang))?;
+        trial.set_expectations(study, self.build_expectations(&trial, &workloads, lang))?;
         let mut outcome = ExperimentOutcome::from_trial(&trial, lang);
         outcome.add_affected_workloads(&trial, None, lang);
         let failed: Vec<String> = workloads
@@ -431,7 +432,7 @@ impl Experiment for FitExperiment {
         self.explain_failure(&trial, (&workloads, &errors), &mut outcome, lang);
         let affected = trial
             .survey
-            .evaluated()
+            .evaluated_workloads()
             .filter(|workload| outcome.has_failed_workload(workload))
             .map(SurveyedWorkload::name);
         let (affected, victims) =
@@ -477,7 +478,7 @@ impl Experiment for FitExperiment {
         stubs
             .into_iter()
             .chain([localize!(study.lang, AssumptionText::NoWebhooks)])
-            .map(AnswerAssumption::fixed)
+            .map(AnswerAssumption::without_flag)
             .collect()
     }
 }

@@ -27,7 +27,7 @@ pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     about: AskQuestionText::LoseNode,
     options: &["classes"],
     failure_is_risk: true,
-    ask,
+    ask: answer_question,
 };
 
 /// The default number of node classes to simulate.
@@ -58,7 +58,7 @@ struct NodeLossRisk {
     pods: usize,
 }
 
-fn ask(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
+fn answer_question(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
     let Some(name) = arguments.first() else { return ask_for_all_nodes(study) };
     let Some(node) = study.nodes().find(|node| node.metadata.name == name.as_str()) else {
         let names = study.nodes().map(|node| node.metadata.name.to_string()).collect();
@@ -78,7 +78,8 @@ fn ask_for_all_nodes(study: &Study) -> Result<Vec<QuestionAnswer>, AskError> {
     classes.sort_by_key(|(risk, _)| Reverse(*risk));
     let limit =
         usize::try_from(study.options.classes.unwrap_or(DEFAULT_CLASS_LIMIT)).unwrap_or(usize::MAX);
-    // A "yes" requires simulating every class in which a workload could go down.
+    // Before reporting that any node can be lost safely, simulate every node class whose loss could take a
+    // workload down.
     let is_decided = classes.first().is_some_and(|(risk, _)| risk.sole_host_count > 0);
     let risky = classes
         .iter()
@@ -124,7 +125,7 @@ fn ask_for_all_nodes(study: &Study) -> Result<Vec<QuestionAnswer>, AskError> {
 /// Groups equivalent nodes. Each class is represented by the loss of its first node.
 fn node_classes(study: &Study, survey: &WorkloadSurvey) -> Vec<(NodeLossRisk, NodeLoss)> {
     let lowest = survey
-        .evaluated()
+        .evaluated_workloads()
         .flat_map(|workload| &workload.serving)
         .map(|pod| pod.spec.priority)
         .min();
@@ -144,7 +145,7 @@ fn node_classes(study: &Study, survey: &WorkloadSurvey) -> Vec<(NodeLossRisk, No
             risk.may_preempt |= !workload.is_bound_to_nodes()
                 && lowest.is_some_and(|lowest| pod.spec.priority > lowest);
             risk.pods += pods.len();
-            footprints.push(footprint(workload, (pod, pods.len()), is_sole_host));
+            footprints.push(workload_footprint(workload, (pod, pods.len()), is_sole_host));
         }
     }
     let mut nodes: Vec<&Arc<Node>> = study.nodes().filter(|node| is_ready(node)).collect();
@@ -174,7 +175,7 @@ fn node_classes(study: &Study, survey: &WorkloadSurvey) -> Vec<(NodeLossRisk, No
     classes
 }
 
-fn footprint(
+fn workload_footprint(
     workload: &SurveyedWorkload,
     (pod, pods_on_node): (&Pod, usize),
     loses_all_pods: bool,

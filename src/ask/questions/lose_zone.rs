@@ -20,10 +20,10 @@ pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     about: AskQuestionText::LoseZone,
     options: &[],
     failure_is_risk: true,
-    ask,
+    ask: answer_question,
 };
 
-fn ask(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
+fn answer_question(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
     let mut zones: OrderedMap<&Str, Vec<Arc<Node>>> = OrderedMap::new();
     for (zone, node) in study.nodes().filter_map(|node| Some((zone_of(node)?, node))) {
         zones.entry(zone).or_default().push(node.clone());

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::api::{Kind, Node, ObjectKey, Pod, Resource as _, Str};
 use crate::ask::answer::{AnswerAssumption, Experiment};
 use crate::ask::outcome::{ExperimentOutcome, OutcomeMetric, WorkloadImpact};
-use crate::ask::remedy::{RemedyPlanner, scale_remedy};
+use crate::ask::remedy::{RemedyPlanner, propose_scaling};
 use crate::ask::script::{ScenarioScript, object_ref, quote, time_literal};
 use crate::ask::study::{AskError, Study};
 use crate::ask::survey::{SurveyedWorkload, WorkloadId, is_control_plane, is_ready, nodes};
@@ -38,7 +38,7 @@ pub(super) fn loses_all_pods(workload: &SurveyedWorkload, is_lost: impl Fn(&Str)
 }
 
 /// Builds the predicate that a workload has a ready pod on a surviving node where it has none now.
-fn serves_elsewhere(
+fn ready_on_other_node_predicate(
     trial: &AskTrial,
     workload: &SurveyedWorkload,
     lost: &OrderedSet<Str>,
@@ -68,9 +68,10 @@ impl NodeLoss {
         self.zone.clone().or_else(|| self.node_names().into_iter().next()).unwrap_or_default()
     }
 
-    /// A pod on a dead node counts as ready until the loss is detected. So `strict`, and workloads whose pods
-    /// are never replaced, must already have a pod elsewhere at the time of the loss.
-    fn expectations(
+    /// Builds the expectations for the node loss. A pod on a failed node counts as ready until the failure is
+    /// detected. Therefore the `strict` workload, and workloads whose pods are never replaced, must already
+    /// have a pod on another node.
+    fn build_expectations(
         &self,
         trial: &AskTrial,
         (lost, strict): (&OrderedSet<Str>, Option<&WorkloadId>),
@@ -78,7 +79,7 @@ impl NodeLoss {
     ) -> Vec<TrialExpectation> {
         let keeps_serving = |workload: &SurveyedWorkload| {
             let condition = if strict == Some(&workload.owner) {
-                serves_elsewhere(trial, workload, lost)
+                ready_on_other_node_predicate(trial, workload, lost)
             } else if !workload.has_workload_object()
                 && loses_all_pods(workload, |node| lost.contains(node))
             {
@@ -88,7 +89,7 @@ impl NodeLoss {
                 format!("not({})", workload.combine_pod_predicates("all", is_on_node))
             } else {
                 let note = localize!(lang, AnswerNoteText::KeepsServing, object = workload.name());
-                return trial.expectation("always", &workload.any_ready_predicate(), &note);
+                return trial.format_expectation("always", &workload.any_ready_predicate(), &note);
             };
             let note = quote(&localize!(
                 lang,
@@ -99,7 +100,7 @@ impl NodeLoss {
             let (from, until) = (time_literal(trial.start), time_literal(trial.start + TICK));
             format!("always(that: {condition}, from: {from}, until: {until}, note: {note})")
         };
-        let workloads = trial.survey.evaluated();
+        let workloads = trial.survey.evaluated_workloads();
         let mut expectations: Vec<TrialExpectation> = workloads
             .map(|workload| {
                 (CheckSubject::Workload(workload.owner.clone()), keeps_serving(workload))
@@ -108,7 +109,7 @@ impl NodeLoss {
         let mut expect = |operator, condition: &str, note| {
             expectations.push((
                 CheckSubject::ControlPlane,
-                trial.expectation(operator, condition, &localize!(lang, note)),
+                trial.format_expectation(operator, condition, &localize!(lang, note)),
             ));
         };
         if let Some(node) = self.monitored_node() {
@@ -140,7 +141,7 @@ impl NodeLoss {
             let ready = node.and_then(|node| node.status.conditions.get("Ready"));
             ready.is_some_and(|condition| condition.status == crate::api::ConditionStatus::Unknown)
         };
-        trial.settle((OBSERVATION_TIMEOUT, OBSERVATION_TIMEOUT), &mut |trial| {
+        trial.run_until_done_or_idle((OBSERVATION_TIMEOUT, OBSERVATION_TIMEOUT), &mut |trial| {
             is_detected(trial)
                 || trial.elapsed_at(trial.now()) > FAILOVER_TIMEOUT
                     && control_plane_outage(&trial.run).is_some()
@@ -168,12 +169,12 @@ impl NodeLoss {
         {
             trial.schedule_step(study, format!("crash({target})"), String::new())?;
         }
-        trial.set_expectations(study, self.expectations(&trial, (&lost, strict), lang))?;
+        trial.set_expectations(study, self.build_expectations(&trial, (&lost, strict), lang))?;
         trial.mark_nodes_lost(&names);
         let detected = self.wait_for_detection(&mut trial);
         if detected.is_some() {
             let limit = OBSERVATION_TIMEOUT + Span::secs(10).saturating_mul(names.len() as u64);
-            trial.settle((QUIET_PERIOD, limit), &mut |_| false);
+            trial.run_until_done_or_idle((QUIET_PERIOD, limit), &mut |_| false);
         }
         let mut outcome = ExperimentOutcome::from_trial(&trial, lang);
         let until_back = if self.zone.is_some() {
@@ -183,7 +184,7 @@ impl NodeLoss {
         };
         outcome.add_affected_workloads(&trial, Some(until_back), lang);
         self.explain_failure(&trial, &lost, &mut outcome, lang);
-        let mut serving = trial.survey.evaluated().flat_map(|workload| &workload.serving);
+        let mut serving = trial.survey.evaluated_workloads().flat_map(|workload| &workload.serving);
         if let Some(span) =
             detected.filter(|_| serving.any(|pod| lost.contains(&pod.spec.node_name)))
         {
@@ -197,7 +198,7 @@ impl NodeLoss {
         let longest = outcome.rows.iter().filter_map(|row| row.down_for).max();
         outcome.measure =
             longest.map(|span| (OutcomeMetric::OutageSeconds, span.as_millis().div_ceil(1_000)));
-        outcome.summary = summary(&outcome, lang);
+        outcome.summary = format_summary(&outcome, lang);
         Ok(outcome)
     }
 
@@ -214,17 +215,18 @@ impl NodeLoss {
             outcome.has_failed_workload(workload)
                 || loses_all_pods(workload, |node| lost.contains(node))
         };
-        let failed: Vec<&SurveyedWorkload> = trial.survey.evaluated().filter(fails).collect();
+        let failed: Vec<&SurveyedWorkload> =
+            trial.survey.evaluated_workloads().filter(fails).collect();
         // Among workloads that fail at the same time, report one that stays down.
         let (down, recovered): (Vec<_>, Vec<_>) = failed
             .into_iter()
             .partition(|workload| trial.watch.serving_count(&workload.owner) == 0);
         for workload in down.into_iter().chain(recovered) {
-            let record = trial.watch.record(&workload.owner).cloned().unwrap_or_default();
-            let shortage =
-                shortage::diagnose(trial, workload, lang).filter(|_| record.serving.is_empty());
+            let record = trial.watch.history(&workload.owner).cloned().unwrap_or_default();
+            let shortage = shortage::diagnose_shortage(trial, workload, lang)
+                .filter(|_| record.serving.is_empty());
             let cause = if loses_all_pods(workload, |node| lost.contains(node)) {
-                planner.push(scale_remedy(workload, workload.desired + 1, trial.model()));
+                planner.push(propose_scaling(workload, workload.desired + 1, trial.model()));
                 let nodes: OrderedSet<&Str> =
                     workload.serving.iter().map(|pod| &pod.spec.node_name).collect();
                 let nodes = format_names(nodes, lang);
@@ -303,7 +305,7 @@ impl Experiment for NodeLoss {
     fn run(&self, study: &Study, trial: AskTrial) -> Result<ExperimentOutcome, AskError> {
         let (names, survey) = (self.node_names(), trial.survey.clone());
         let mut victims = survey
-            .evaluated()
+            .evaluated_workloads()
             .filter(|workload| loses_all_pods(workload, |node| names.contains(node)));
         let Some(victim) = victims.find(|workload| workload.has_workload_object()) else {
             return self.crash_nodes(study, trial, None);
@@ -323,11 +325,14 @@ impl Experiment for NodeLoss {
             (!study.nodes().any(|node| is_control_plane(node)))
                 .then_some(AssumptionText::ManagedPlane),
         );
-        texts.into_iter().map(|text| AnswerAssumption::fixed(localize!(study.lang, text))).collect()
+        texts
+            .into_iter()
+            .map(|text| AnswerAssumption::without_flag(localize!(study.lang, text)))
+            .collect()
     }
 }
 
-fn summary(outcome: &ExperimentOutcome, lang: Lang) -> String {
+fn format_summary(outcome: &ExperimentOutcome, lang: Lang) -> String {
     let describe = |text, names: Vec<&str>| {
         (!names.is_empty())
             .then(|| localize!(lang, text, count = names.len(), names = format_names(&names, lang)))

@@ -12,7 +12,7 @@ use crate::ask::capacity::{self, MilliResources};
 use crate::ask::outcome::{
     ExperimentOutcome, OutcomeMetric, WorkloadImpact, must_recover, workload_row,
 };
-use crate::ask::remedy::RemedyChange;
+use crate::ask::remedy::ProposedRemedy;
 use crate::ask::script::quote;
 use crate::ask::study::{AskError, Study};
 use crate::ask::survey::{self, WorkloadClass, is_control_plane, is_ready, natural_sort_key};
@@ -34,7 +34,7 @@ pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     about: AskQuestionText::RemoveNodes,
     options: &["selector", "force"],
     failure_is_risk: false,
-    ask,
+    ask: answer_question,
 };
 
 /// The annotations and values with which a node or pod opts out of scale-down.
@@ -54,7 +54,7 @@ struct NodeRemoval {
     nodes: Vec<Str>,
 }
 
-fn ask(study: &Study, _: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
+fn answer_question(study: &Study, _: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
     let trial = study.settled_trial(1)?;
     let (model, selector) = (trial.model(), study.options.selector.as_ref());
     let opts_out = |meta: &crate::api::ObjectMeta| {
@@ -64,7 +64,8 @@ fn ask(study: &Study, _: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
     };
     let is_candidate = |node: &&Arc<Node>| {
         let name = &node.metadata.name;
-        let mut bound = trial.survey.evaluated().filter(|workload| workload.is_bound_to_nodes());
+        let mut bound =
+            trial.survey.evaluated_workloads().filter(|workload| workload.is_bound_to_nodes());
         is_ready(node)
             && !is_control_plane(node)
             && selector.is_none_or(|selector| selector.matches(&node.metadata.labels))
@@ -123,7 +124,7 @@ fn has_recovered(trial: &AskTrial, study: &Study) -> bool {
     let model = trial.model();
     let mut workloads = trial
         .survey
-        .evaluated()
+        .evaluated_workloads()
         .filter(|workload| !(study.options.force && workload.class == WorkloadClass::Bare));
     let is_old =
         |pod: &Pod| trial.watch.initially_unready.contains(&pod.metadata.uid) || pod.is_terminal();
@@ -133,16 +134,18 @@ fn has_recovered(trial: &AskTrial, study: &Study) -> bool {
     }) && model.pods_on(&Str::new()).all(is_old)
 }
 
-/// Drains a node in a fork. The flag is true if all its pods were rescheduled.
+/// Drains a node in a copy of the simulation. The returned flag is true if all its pods were rescheduled.
 fn try_drain(
     study: &Study,
     trial: &AskTrial,
     node: &Str,
 ) -> Result<(AskTrial, Option<StuckDrain>, bool), AskError> {
     let mut fork = trial.clone();
-    let stuck = drains::drain(study, &mut fork, node)?;
+    let stuck = drains::drain_node(study, &mut fork, node)?;
     let succeeded = stuck.is_none()
-        && fork.settle((QUIET_PERIOD, MAX_WAIT), &mut |fork| has_recovered(fork, study))
+        && fork.run_until_done_or_idle((QUIET_PERIOD, MAX_WAIT), &mut |fork| {
+            has_recovered(fork, study)
+        })
         && evictable_pods(node, fork.model()).is_empty();
     Ok((fork, stuck, succeeded))
 }
@@ -152,7 +155,7 @@ fn hosts_last_pod(node: &Str, removed: &[Str], trial: &AskTrial) -> bool {
     let is_removed = |other: &Str| other == node || removed.contains(other);
     trial
         .survey
-        .evaluated()
+        .evaluated_workloads()
         .any(|workload| workload.is_bound_to_nodes() && loses_all_pods(workload, is_removed))
 }
 
@@ -168,7 +171,7 @@ fn remove_batch(
     let apply_step = |trial: &mut AskTrial, step: &str, nodes: &[Str]| -> Result<(), AskError> {
         for node in nodes.iter().filter(|node| schedulable.contains(node)) {
             trial.schedule_step(study, format!("{step}({})", quote(node)), String::new())?;
-            trial.wait(TICK);
+            trial.run_for(TICK);
         }
         Ok(())
     };
@@ -183,13 +186,14 @@ fn remove_batch(
     }
     let (removed, rest) = nodes.split_at(count);
     apply_step(&mut trial, "uncordon", rest)?;
-    trial.wait(TICK);
+    trial.run_for(TICK);
     Ok((trial, removed.to_vec()))
 }
 
 impl NodeRemoval {
-    /// Returns the leading candidates whose pods' requests fit on the last candidates.
-    fn likely_removable(&self, trial: &AskTrial) -> Vec<Str> {
+    /// Estimates which nodes can be removed: the least utilized candidates, as long as their pods fit on the
+    /// most utilized ones.
+    fn estimate_removable_nodes(&self, trial: &AskTrial) -> Vec<Str> {
         let model = trial.model();
         let spare = |node| (node, MilliResources::free_on(node, model, |_| true));
         let mut others: Vec<(&Node, MilliResources)> =
@@ -239,7 +243,7 @@ impl NodeRemoval {
             )));
         }
         drains::explain_failure(&trial, &mut outcome, stuck.as_ref(), &[], lang);
-        outcome.remedies.retain(|remedy| !matches!(remedy, RemedyChange::Nodes { .. }));
+        outcome.remedies.retain(|remedy| !matches!(remedy, ProposedRemedy::Nodes { .. }));
         outcome.summary = localize!(lang, AnswerSummaryText::NoneRemovable, node = node);
         outcome.measure = Some((OutcomeMetric::NodesRemoved, 0));
         Ok(outcome)
@@ -257,7 +261,7 @@ impl Experiment for NodeRemoval {
 
     fn run(&self, study: &Study, mut trial: AskTrial) -> Result<ExperimentOutcome, AskError> {
         let (lang, mut removed) = (study.lang, Vec::<Str>::new());
-        let likely = self.likely_removable(&trial);
+        let likely = self.estimate_removable_nodes(&trial);
         if likely.len() >= MIN_BATCH_SIZE {
             (trial, removed) = remove_batch(study, trial, &likely)?;
         }
@@ -301,7 +305,7 @@ impl Experiment for NodeRemoval {
         let text = localize!(study.lang, AssumptionText::Candidates, count = self.nodes.len());
         [AnswerAssumption::new(text, "--selector")]
             .into_iter()
-            .chain(drains::assumptions(study))
+            .chain(drains::drain_assumptions(study))
             .collect()
     }
 }

@@ -3,7 +3,7 @@
 use crate::api::{IntOrString, Kind, Object, Pod};
 use crate::ask::answer::{AnswerAssumption, Experiment, QuestionAnswer, answer_experiments};
 use crate::ask::outcome::{ExperimentOutcome, OutcomeMetric};
-use crate::ask::remedy::{RemedyChange, RemedyPlanner, scale_remedy};
+use crate::ask::remedy::{ProposedRemedy, RemedyPlanner, propose_scaling};
 use crate::ask::script::{ScenarioScript, object_ref, quote, time_literal};
 use crate::ask::study::{AskError, Study};
 use crate::ask::survey::{self, SurveyedWorkload, WorkloadId};
@@ -12,7 +12,7 @@ use crate::ask::{format_duration, localize, shortage};
 use crate::kernel::{SimTime, Span};
 use crate::lab::holds;
 use crate::narration::shorten_messages::truncate_lines;
-use crate::scenario::load::predicate;
+use crate::scenario::load::parse_predicate;
 use crate::texts::Lang;
 use crate::texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskQuestionText, AssumptionText, ProblemText,
@@ -26,7 +26,7 @@ pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     about: AskQuestionText::Rollout,
     options: &["rate"],
     failure_is_risk: true,
-    ask,
+    ask: answer_question,
 };
 
 const COMMAND: &str = "kubectl rollout restart ";
@@ -56,7 +56,7 @@ struct RolloutObservation {
     error: Option<String>,
 }
 
-fn ask(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
+fn answer_question(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
     let name = arguments.first().map_or("", String::as_str);
     let workload =
         study.find_workload(name, &[Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet])?;
@@ -96,7 +96,7 @@ impl RolloutExperiment {
         format!("all([rolled_out({owner}), pods(of: {owner}, phase: Pending, exactly: 0)])")
     }
 
-    fn expectations(
+    fn build_expectations(
         &self,
         trial: &AskTrial,
         workload: &SurveyedWorkload,
@@ -108,11 +108,11 @@ impl RolloutExperiment {
         let mut expectations = vec![
             (
                 CheckSubject::Command,
-                trial.expectation("eventually", &accepted, &note(AnswerNoteText::Accepted)),
+                trial.format_expectation("eventually", &accepted, &note(AnswerNoteText::Accepted)),
             ),
             (
                 CheckSubject::Command,
-                trial.expectation(
+                trial.format_expectation(
                     "settles",
                     &self.completion_predicate(),
                     &note(AnswerNoteText::RollsOut),
@@ -120,9 +120,10 @@ impl RolloutExperiment {
             ),
         ];
         // The new pods may preempt another workload's last pod.
-        for other in trial.survey.evaluated() {
+        for other in trial.survey.evaluated_workloads() {
             let note = localize!(lang, AnswerNoteText::KeepsServing, object = other.name());
-            let expectation = trial.expectation("always", &other.any_ready_predicate(), &note);
+            let expectation =
+                trial.format_expectation("always", &other.any_ready_predicate(), &note);
             expectations.push((CheckSubject::Workload(other.owner.clone()), expectation));
         }
         if has_clients {
@@ -140,10 +141,10 @@ impl RolloutExperiment {
         let (skip, mut observed) = (trial.result_count(), RolloutObservation::default());
         let quiet = QUIET_PERIOD
             + trial.model().get(self.owner.0, &self.owner.1).map_or(Span::ZERO, min_ready_duration);
-        let is_done = predicate(&self.completion_predicate(), Lang::En).ok();
-        trial.wait(TICK);
+        let is_done = parse_predicate(&self.completion_predicate(), Lang::En).ok();
+        trial.run_for(TICK);
         let before = request_counts(trial);
-        trial.settle((quiet, MAX_WAIT), &mut |trial| {
+        trial.run_until_done_or_idle((quiet, MAX_WAIT), &mut |trial| {
             let is_finished =
                 is_done.as_ref().is_some_and(|predicate| holds(predicate, trial.observation()).0);
             observed.finished = observed.finished.or(Some(trial.now())).filter(|_| is_finished);
@@ -175,7 +176,7 @@ impl RolloutExperiment {
             ["strategy", "updateStrategy"].map(|field| strategy["spec"][field]["type"].as_str());
         let strategy = strategy.into_iter().flatten().next().unwrap_or("RollingUpdate");
         if outcome.is_violated(&CheckSubject::Command) {
-            let shortage = shortage::diagnose(trial, workload, lang);
+            let shortage = shortage::diagnose_shortage(trial, workload, lang);
             let at = shortage.as_ref().and_then(|shortage| shortage.since).unwrap_or(trial.start);
             let cause =
                 observed.error.clone().or(shortage.as_ref().map(|shortage| shortage.text.clone()));
@@ -192,12 +193,15 @@ impl RolloutExperiment {
                 .iter()
                 .for_each(|shortage| planner.add_shortage(trial, (&self.owner, shortage), 1));
         }
-        let failed: Vec<&SurveyedWorkload> =
-            trial.survey.evaluated().filter(|other| outcome.has_failed_workload(other)).collect();
+        let failed: Vec<&SurveyedWorkload> = trial
+            .survey
+            .evaluated_workloads()
+            .filter(|other| outcome.has_failed_workload(other))
+            .collect();
         for other in failed {
             let at = trial
                 .watch
-                .record(&other.owner)
+                .history(&other.owner)
                 .and_then(|record| record.first_down)
                 .unwrap_or(trial.start);
             let text = if other.owner == self.owner {
@@ -213,7 +217,7 @@ impl RolloutExperiment {
                 cause,
             );
             planner.push(
-                scale_remedy(other, other.desired + 1, model).filter(|_| strategy != "Recreate"),
+                propose_scaling(other, other.desired + 1, model).filter(|_| strategy != "Recreate"),
             );
         }
         if let Some(at) =
@@ -231,7 +235,7 @@ impl RolloutExperiment {
         (workload, at): (&SurveyedWorkload, SimTime),
         outcome: &mut ExperimentOutcome,
         lang: Lang,
-    ) -> RemedyChange {
+    ) -> ProposedRemedy {
         let containers = workload
             .pods
             .first()
@@ -259,7 +263,7 @@ impl RolloutExperiment {
         } else {
             hookless
         };
-        RemedyChange::PreStop { owner: self.owner.clone(), containers }
+        ProposedRemedy::PreStop { owner: self.owner.clone(), containers }
     }
 }
 
@@ -284,8 +288,8 @@ impl Experiment for RolloutExperiment {
 
     fn run(&self, study: &Study, mut trial: AskTrial) -> Result<ExperimentOutcome, AskError> {
         let (lang, before, earlier) = (study.lang, request_counts(&trial), trial.survey.clone());
-        trial.wait(BASELINE);
-        trial.prepare(study, Some(&earlier));
+        trial.run_for(BASELINE);
+        trial.prepare_experiment(study, Some(&earlier));
         let after = request_counts(&trial);
         let has_clients = after.0 > before.0 && after.1 == before.1;
         let survey = trial.survey.clone();
@@ -300,7 +304,10 @@ impl Experiment for RolloutExperiment {
         // Evaluate requests even if they failed before: there is then no evidence that the rollout loses
         // none.
         let has_service = self.service.is_some();
-        trial.set_expectations(study, self.expectations(&trial, workload, has_service, lang))?;
+        trial.set_expectations(
+            study,
+            self.build_expectations(&trial, workload, has_service, lang),
+        )?;
         let mut observed = self.observe_rollout(&mut trial, has_service);
         observed.first_loss = observed.first_loss.filter(|_| has_clients);
         let mut outcome = ExperimentOutcome::from_trial(&trial, lang);
@@ -359,7 +366,10 @@ impl Experiment for RolloutExperiment {
         };
         let assumptions = clients.chain(self.is_proxy_busy.then(busy));
         assumptions
-            .chain([AnswerAssumption::fixed(localize!(study.lang, AssumptionText::SameVersion))])
+            .chain([AnswerAssumption::without_flag(localize!(
+                study.lang,
+                AssumptionText::SameVersion
+            ))])
             .collect()
     }
 }

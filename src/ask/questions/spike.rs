@@ -11,7 +11,7 @@ use crate::ask::answer::{AnswerAssumption, Experiment, QuestionAnswer, answer_ex
 use crate::ask::outcome::{
     ExperimentOutcome, OutcomeMetric, recovery_expectations, with_pending_pods_check,
 };
-use crate::ask::remedy::{RemedyChange, RemedyPlanner, find_hpa, scale_remedy};
+use crate::ask::remedy::{ProposedRemedy, RemedyPlanner, find_hpa, propose_scaling};
 use crate::ask::script::patch_step;
 use crate::ask::study::{AskError, Study};
 use crate::ask::survey::{self, SCALABLE, SurveyedWorkload, WorkloadId};
@@ -22,7 +22,7 @@ use crate::scenario::scalar_types::Rps;
 use crate::texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskCommandText, AskQuestionText, AssumptionText, ProblemText,
 };
-use crate::texts::{Lang, decimal};
+use crate::texts::{Lang, localize_decimal};
 
 use super::QuestionSpec;
 
@@ -32,7 +32,7 @@ pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     about: AskQuestionText::Spike,
     options: &["load"],
     failure_is_risk: true,
-    ask,
+    ask: answer_question,
 };
 
 /// The maximum load factor, in thousandths.
@@ -66,7 +66,7 @@ struct AutoscalerInfo {
     pause: Span,
 }
 
-fn ask(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
+fn answer_question(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
     let lang = study.lang;
     let [name, factor] = [0, 1].map(|index| arguments.get(index).map_or("", String::as_str));
     let normalized = factor.trim_end_matches(['x', '×']).replace(',', ".");
@@ -244,7 +244,7 @@ impl Spike {
             let value = reported(trial);
             trial.schedule_step(study, format!("set_metric(\"load\", {value})"), String::new())?;
             let quiet = QUIET_PERIOD + QUIET_PERIOD + hpa.pause;
-            let progressed = trial.settle((quiet, MAX_WAIT), &mut |trial| {
+            let progressed = trial.run_until_done_or_idle((quiet, MAX_WAIT), &mut |trial| {
                 is_enough(trial) || reported(trial) != value
             });
             if !progressed || is_enough(trial) || trial.elapsed_at(trial.now()) > MAX_WAIT {
@@ -264,7 +264,7 @@ impl Spike {
             (trial.model(), RemedyPlanner::default(), self.pods_needed(100));
         if outcome.has_failed_workload(workload) {
             let desired = survey::desired_replicas(&self.owner, model).unwrap_or(0);
-            let shortage = shortage::diagnose(trial, workload, lang)
+            let shortage = shortage::diagnose_shortage(trial, workload, lang)
                 .filter(|_| trial.watch.serving_count(&self.owner) < desired);
             let max = find_hpa(&self.owner, model)
                 .map_or(0, |hpa| usize::try_from(hpa.spec.max_replicas).unwrap_or(0));
@@ -273,7 +273,7 @@ impl Spike {
             match &self.hpa {
                 Err(reason) => {
                     causes.push(reason.clone());
-                    planner.push(scale_remedy(workload, ideal, model));
+                    planner.push(propose_scaling(workload, ideal, model));
                 }
                 Ok(hpa) if max < self.pods_needed(TOLERATED_PERCENT) => {
                     causes.push(localize!(
@@ -283,7 +283,7 @@ impl Spike {
                         count = max
                     ));
                     planner
-                        .push([RemedyChange::MaxReplicas { hpa: hpa.key.clone(), count: ideal }]);
+                        .push([ProposedRemedy::MaxReplicas { hpa: hpa.key.clone(), count: ideal }]);
                 }
                 Ok(hpa) if causes.is_empty() => {
                     causes.push(localize!(lang, ProblemText::ScalerIdle, scaler = hpa.key))
@@ -291,7 +291,7 @@ impl Spike {
                 Ok(_) => {}
             }
             let (ready, record) =
-                (trial.watch.serving_count(&self.owner), trial.watch.record(&self.owner));
+                (trial.watch.serving_count(&self.owner), trial.watch.history(&self.owner));
             shortage.iter().for_each(|shortage| {
                 planner.add_shortage(trial, (&self.owner, shortage), ideal.saturating_sub(ready))
             });
@@ -313,7 +313,7 @@ impl Spike {
         }
         let others = trial
             .survey
-            .evaluated()
+            .evaluated_workloads()
             .filter(|other| other.owner != self.owner && outcome.has_failed_workload(other));
         for other in others.collect::<Vec<_>>() {
             let shortage = outcome.record_shortage(trial, other, lang);
@@ -329,7 +329,7 @@ impl Experiment for Spike {
             lang,
             AskQuestionText::SpikeTitle,
             object = survey::workload_name(&self.owner),
-            factor = decimal(lang, &self.factor)
+            factor = localize_decimal(lang, &self.factor)
         )
     }
 
@@ -355,7 +355,7 @@ impl Experiment for Spike {
             localize!(lang, AnswerNoteText::CarriesLoad, object = workload.name(), count = needed);
         let mut expectations = vec![(
             CheckSubject::Workload(self.owner.clone()),
-            trial.expectation("settles", &condition, &note),
+            trial.format_expectation("settles", &condition, &note),
         )];
         expectations.extend(recovery_expectations(
             &trial,
@@ -417,7 +417,7 @@ impl Experiment for Spike {
         };
         vec![
             AnswerAssumption::new(text, "--load"),
-            AnswerAssumption::fixed(localize!(lang, AssumptionText::SurvivesOverload)),
+            AnswerAssumption::without_flag(localize!(lang, AssumptionText::SurvivesOverload)),
         ]
     }
 }

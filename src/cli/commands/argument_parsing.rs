@@ -8,8 +8,8 @@ use crate::cli::commands::usage_errors::report_clap_error;
 use crate::cli::commands::{SUBCOMMANDS, SubcommandSpec, command_tree};
 use crate::cli::environment::env_var;
 use crate::cli::exit_codes::CliExit;
-use crate::cli::output::console::{Colour, OutputOptions};
-use crate::cli::shared_options::{is_set, text};
+use crate::cli::output::console::{ColourMode, OutputOptions};
+use crate::cli::shared_options::{is_set, string_value};
 
 pub(crate) struct ParsedCommandLine {
     /// The `--catalog` directories.
@@ -40,12 +40,12 @@ pub(crate) fn parse_command_line(
         None => ("run", &matches),
     };
     let command = SUBCOMMANDS.iter().find(|command| command.name == name).ok_or(CliExit::Usage)?;
-    let course = text(sub_matches, "course").or_else(|| text(&matches, "course"));
+    let course = string_value(sub_matches, "course").or_else(|| string_value(&matches, "course"));
     Ok(ParsedCommandLine {
         command,
         matches: sub_matches.clone(),
         output: output_options(sub_matches),
-        catalog: crate::cli::catalog_option::folders(&matches),
+        catalog: crate::cli::catalog_option::catalog_dirs(&matches),
         course: course.or_else(|| env_var("PROVA_COURSE")),
     })
 }
@@ -59,10 +59,10 @@ fn is_interactive(matches: &ArgMatches) -> bool {
 
 fn output_options(matches: &ArgMatches) -> OutputOptions {
     let flag = |name: &str| is_set(matches, name);
-    let colour = match text(matches, "color").as_deref() {
-        Some("always" | "her-zaman") => Colour::Always,
-        Some("never" | "asla") => Colour::Never,
-        _ => Colour::Auto,
+    let colour = match string_value(matches, "color").as_deref() {
+        Some("always" | "her-zaman") => ColourMode::Always,
+        Some("never" | "asla") => ColourMode::Never,
+        _ => ColourMode::Auto,
     };
     OutputOptions { colour, plain: flag("plain"), quiet: flag("quiet"), verbose: flag("verbose") }
 }
@@ -72,7 +72,7 @@ mod tests {
     use super::*;
     use crate::cli::environment::detect_language;
 
-    fn args(line: &str) -> Vec<String> {
+    fn split_args(line: &str) -> Vec<String> {
         line.split(' ').map(str::to_owned).collect()
     }
 
@@ -84,17 +84,18 @@ mod tests {
 
     #[test]
     fn global_options_accept_turkish_aliases() {
-        let parsed = parse_command_line(&args("prova denetle a.ron --duz --renk asla"), Lang::En)
-            .expect("valid");
+        let parsed =
+            parse_command_line(&split_args("prova denetle a.ron --duz --renk asla"), Lang::En)
+                .expect("valid");
         assert_eq!(
             (parsed.command.name, parsed.output.plain, parsed.output.colour),
-            ("check", true, Colour::Never)
+            ("check", true, ColourMode::Never)
         );
     }
 
     #[test]
     fn last_language_option_wins() {
-        assert_eq!(detect_language(&args("prova --lang en run x")), Lang::En);
-        assert_eq!(detect_language(&args("prova run x --dil=en --lang=tr")), Lang::Tr);
+        assert_eq!(detect_language(&split_args("prova --lang en run x")), Lang::En);
+        assert_eq!(detect_language(&split_args("prova run x --dil=en --lang=tr")), Lang::Tr);
     }
 }

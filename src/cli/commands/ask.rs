@@ -47,7 +47,7 @@ const DUMP_COMMAND: &str = "kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     if matches.get_flag("how") {
-        screen.line(&format!(
+        screen.write_line(&format!(
             "{DUMP_COMMAND} {}",
             if screen.lang == Lang::Tr { "kume.yaml" } else { "cluster.yaml" }
         ));
@@ -55,13 +55,13 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     }
     let result = match arguments::parse(matches, screen.lang) {
         Ok(args) if args.junit.is_some() => ask_with_junit(&args, screen),
-        Ok(args) => ask(&args, screen).map(|report| report.exit_code()),
-        Err(text) => Err(fail(&text, CliExit::Usage, screen)),
+        Ok(args) => answer_questions(&args, screen).map(|report| report.exit_code()),
+        Err(text) => Err(print_error(&text, CliExit::Usage, screen)),
     };
     result.unwrap_or_else(|exit| exit)
 }
 
-fn fail(text: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
+fn print_error(text: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
     screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
     exit
 }
@@ -71,8 +71,8 @@ fn ask_with_junit(args: &AskArgs, screen: &mut CliScreen) -> Result<CliExit, Cli
     let name = args.junit.as_deref().unwrap_or_default();
     let inputs: Vec<String> = [args.dump.clone()].into_iter().chain(args.manifests()).collect();
     let mut file = output_files::open_junit_file(name, &inputs, screen)?;
-    let (exit, xml) = match ask(args, screen) {
-        Ok(report) => (report.exit_code(), report.junit()),
+    let (exit, xml) = match answer_questions(args, screen) {
+        Ok(report) => (report.exit_code(), report.to_junit_xml()),
         Err(exit) => (exit, junit::error_report("prova ask", &inputs, exit, &screen.errors)),
     };
     match file.write_all(xml.as_bytes()).and_then(|()| file.commit()) {
@@ -87,9 +87,9 @@ fn ask_with_junit(args: &AskArgs, screen: &mut CliScreen) -> Result<CliExit, Cli
 fn report_error(error: AskError, args: &AskArgs, screen: &mut CliScreen) -> CliExit {
     match error {
         AskError::Usage(text) | AskError::NotApplicable(text) => {
-            fail(&text, CliExit::Usage, screen)
+            print_error(&text, CliExit::Usage, screen)
         }
-        AskError::CannotSimulate(text) => fail(&text, CliExit::Invalid, screen),
+        AskError::CannotSimulate(text) => print_error(&text, CliExit::Invalid, screen),
         AskError::Invalid(diagnostics, files) => {
             show_errors(&diagnostics, &files, args.format == AskFormat::Json, screen);
             CliExit::Invalid
@@ -110,9 +110,14 @@ fn load_inputs(args: &AskArgs, screen: &mut CliScreen) -> Result<LoadedAskInputs
     let mut resolve =
         |paths: &[String]| sources.resolve(&windows_support::input_files(paths), lang);
     let names = resolve(std::slice::from_ref(&args.dump)).and_then(|names| {
-        Ok((names, resolve(&args.manifests())?, catalog_option::files(&screen.catalog, lang)?))
+        Ok((
+            names,
+            resolve(&args.manifests())?,
+            catalog_option::list_catalog_files(&screen.catalog, lang)?,
+        ))
     });
-    let (names, manifests, catalog) = names.map_err(|error| fail(&error.0, CliExit::Io, screen))?;
+    let (names, manifests, catalog) =
+        names.map_err(|error| print_error(&error.0, CliExit::Io, screen))?;
     let mut inputs = AskInputs { manifests, catalog, ..AskInputs::default() };
     for name in inputs.manifests.iter().chain(&inputs.catalog) {
         // The loader reports missing files later.
@@ -132,7 +137,7 @@ fn load_inputs(args: &AskArgs, screen: &mut CliScreen) -> Result<LoadedAskInputs
         });
     };
     if let Some((file, line)) = find_truncated_list(&loaded.files) {
-        return Err(fail(
+        return Err(print_error(
             &localize!(lang, AskCommandText::Truncated, file = file, line = line),
             CliExit::Invalid,
             screen,
@@ -147,7 +152,7 @@ fn load_inputs(args: &AskArgs, screen: &mut CliScreen) -> Result<LoadedAskInputs
         format_remarks(diagnostics.collect(), &loaded.files, lang)
             .iter()
             .for_each(|line| screen.error(line));
-        return Err(fail(
+        return Err(print_error(
             &localize!(lang, AskCommandText::NoPods, file = args.dump),
             CliExit::Invalid,
             screen,
@@ -194,8 +199,8 @@ fn progress_bar(screen: &CliScreen) -> ProgressBar {
     bar
 }
 
-/// Errors: the exit code, after printing the error.
-fn ask(args: &AskArgs, screen: &mut CliScreen) -> Result<AskReport, CliExit> {
+/// Answers the questions and builds the report. On failure, prints the error and returns the exit code.
+fn answer_questions(args: &AskArgs, screen: &mut CliScreen) -> Result<AskReport, CliExit> {
     let LoadedAskInputs { dump, inputs, remarks, sources } = load_inputs(args, screen)?;
     let saver = args
         .keep
@@ -212,10 +217,10 @@ fn ask(args: &AskArgs, screen: &mut CliScreen) -> Result<AskReport, CliExit> {
     let study = Study::new(dump, inputs, args.options.clone(), progress);
     let study = study.map_err(|error| report_error(error, args, screen))?;
     let mut report = AskReport::new(&args.dump, &study, screen.lang);
-    report.remarks = remarks.into_iter().map(AnswerAssumption::fixed).collect();
+    report.remarks = remarks.into_iter().map(AnswerAssumption::without_flag).collect();
     let mut pool = |threads| {
         let built = rayon::ThreadPoolBuilder::new().num_threads(threads).build();
-        built.map_err(|error| fail(&error.to_string(), CliExit::Bug, screen))
+        built.map_err(|error| print_error(&error.to_string(), CliExit::Bug, screen))
     };
     let pools = (&pool(args.threads)?, &pool(1)?);
     let defaults = QUESTIONS.iter().filter(|question| question.required_arg_count() == 0);
@@ -258,7 +263,7 @@ fn ask(args: &AskArgs, screen: &mut CliScreen) -> Result<AskReport, CliExit> {
         AskFormat::Markdown => {
             screen.write(&markdown::render_markdown(&report, screen.options.verbose))
         }
-        AskFormat::Json => screen.line(&json::report_json(&report).to_string()),
+        AskFormat::Json => screen.write_line(&json::report_json(&report).to_string()),
     }
     Ok(report)
 }

@@ -14,9 +14,9 @@ use crate::texts::book_command::{BookMessage, SiteMessage};
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
-use crate::cli::clap_command_tree::{choices, subcommand, value_name};
+use crate::cli::clap_command_tree::{possible_values, subcommand, value_name};
 use crate::cli::exit_codes::CliExit;
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::output::file_error::write_error;
 use crate::cli::{number_format, shared_options};
 
@@ -35,7 +35,7 @@ struct BookArgs {
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let task = Arg::new("task").value_name("check|build|serve").help(BookMessage::Task.text(lang));
-    let tasks = choices(lang, &["check", "build", "serve"], &["denetle", "kur", "sun"]);
+    let tasks = possible_values(lang, &["check", "build", "serve"], &["denetle", "kur", "sun"]);
     let port = Arg::new("port").long("port").value_name("N");
     let only = Arg::new("only").long("only").value_name("N,…").value_delimiter(',');
     let outputs = Arg::new("outputs").long("outputs").action(ArgAction::SetTrue);
@@ -56,13 +56,14 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
-    let task = match shared_options::text(matches, "task").as_deref() {
+    let task = match shared_options::string_value(matches, "task").as_deref() {
         Some("build" | "kur") => BookTask::Build,
         Some("serve" | "sun") => BookTask::Serve,
         _ => BookTask::Check,
     };
-    let (only, outputs) = (shared_options::texts(matches, "only"), matches.get_flag("outputs"));
-    let edition = shared_options::text(matches, "edition");
+    let (only, outputs) =
+        (shared_options::string_values(matches, "only"), matches.get_flag("outputs"));
+    let edition = shared_options::string_value(matches, "edition");
     let edition = edition.map(|code| if code == "en" { Lang::En } else { Lang::Tr });
     if edition.is_some() && task != BookTask::Check {
         screen.error(BookMessage::EditionNeedsCheck.text(screen.lang));
@@ -76,7 +77,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
         screen.error(&SiteMessage::NeedsBuild.fill(screen.lang, &[("option", option)]));
         return CliExit::Usage;
     }
-    check(&args, screen, |_, _, _| CliExit::Success)
+    check_book(&args, screen, |_, _, _| CliExit::Success)
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -97,13 +98,14 @@ pub(super) fn is_checkout() -> bool {
 /// Runs `prova book build` and `prova book serve`.
 #[cfg(feature = "book")]
 fn build(args: &BookArgs, matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
-    let [out, engine] = ["out", "engine"].map(|name| shared_options::text(matches, name));
+    let [out, engine] = ["out", "engine"].map(|name| shared_options::string_value(matches, name));
     let site = match super::book_site::Site::prepare(out.as_deref(), engine.as_deref(), screen) {
         Ok(site) => site,
         Err(exit) => return exit,
     };
     // The unpacked book is removed before serving starts, because only a signal stops the server.
-    let exit = check(args, screen, |root, editions, screen| site.build(root, editions, screen));
+    let exit =
+        check_book(args, screen, |root, editions, screen| site.build(root, editions, screen));
     if exit != CliExit::Success || args.task != BookTask::Serve {
         return exit;
     }
@@ -112,14 +114,14 @@ fn build(args: &BookArgs, matches: &ArgMatches, screen: &mut CliScreen) -> CliEx
 
 #[cfg(not(feature = "book"))]
 fn build(args: &BookArgs, _matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
-    check(args, screen, |_, _, screen| {
+    check_book(args, screen, |_, _, screen| {
         screen.error(BookMessage::NeedsFeature.text(screen.lang));
         CliExit::Usage
     })
 }
 
 /// Runs and checks the book. If there are no errors, calls `on_success` with its root and editions.
-fn check(
+fn check_book(
     args: &BookArgs,
     screen: &mut CliScreen,
     on_success: impl FnOnce(&Path, &[&BookSources], &mut CliScreen) -> CliExit,
@@ -196,12 +198,12 @@ fn print_outputs(book: &BookSources, screen: &mut CliScreen) {
     let mut transcripts: Vec<_> = book.played.transcripts.iter().collect();
     transcripts.sort_by_key(|((page, _), transcript)| (page, transcript.line));
     for ((page, _), transcript) in transcripts {
-        screen.line(&format!("book/src/{page}:{}", transcript.line));
+        screen.write_line(&format!("book/src/{page}:{}", transcript.line));
         for (command, output) in &transcript.commands {
-            screen.line(&format!("$ {command}"));
-            output.lines().for_each(|line| screen.line(line));
+            screen.write_line(&format!("$ {command}"));
+            output.lines().for_each(|line| screen.write_line(line));
         }
-        screen.line("");
+        screen.write_line("");
     }
     screen.flush();
 }
@@ -215,7 +217,7 @@ fn print_english_report(english: &BookSources, report: &BookCheckReport, screen:
         .chain(english.appendices.iter().map(|page| &page.file));
     let pages = files.filter(|file| english.is_selected(file)).count();
     let args = [("pages", pages.to_string()), ("faults", report.faults.len().to_string())];
-    screen.line(&BookMessage::English.fill(screen.lang, &args));
+    screen.write_line(&BookMessage::English.fill(screen.lang, &args));
 }
 
 fn print_report(
@@ -228,8 +230,9 @@ fn print_report(
     for error in &report.faults {
         screen.error(&error.to_string());
     }
-    let count =
-        |number: usize| number_format::count(lang, u64::try_from(number).unwrap_or(u64::MAX));
+    let count = |number: usize| {
+        number_format::format_count(lang, u64::try_from(number).unwrap_or(u64::MAX))
+    };
     let args = [
         (
             "chapters",
@@ -238,9 +241,9 @@ fn print_report(
         ("claims", count(report.proven)),
         ("faults", count(report.faults.len())),
     ];
-    screen.line(&BookMessage::Checked.fill(lang, &args));
+    screen.write_line(&BookMessage::Checked.fill(lang, &args));
     if !book.only.is_empty() {
-        screen.line(&BookMessage::Partial.fill(lang, &[("pages", book.only.join(", "))]));
+        screen.write_line(&BookMessage::Partial.fill(lang, &[("pages", book.only.join(", "))]));
     }
     if is_brief || !book.only.is_empty() {
         return;
@@ -251,7 +254,7 @@ fn print_report(
         screen.write_wrapped(
             "  ",
             &format!("{}: {}", chapter.front.name(lang), rows.join(" ")),
-            Paint::Plain,
+            CliTextStyle::Plain,
             4,
         );
     }
@@ -261,14 +264,14 @@ fn print_report(
     });
     let finished = format!("{}/{}", report.finished, book.chapters.len());
     let args = [("finished", finished), ("named", topics), ("wrong", corrections)];
-    screen.line(&BookMessage::Taught.fill(lang, &args));
+    screen.write_line(&BookMessage::Taught.fill(lang, &args));
     let (text_only, demonstrated): (Vec<_>, Vec<_>) =
         book.rows.iter().partition(|row| row.scenario.is_empty());
     let text_only: Vec<&str> = text_only.iter().map(|row| row.id.as_str()).collect();
     let args = [("shown", count(demonstrated.len())), ("told", text_only.join(" "))];
-    screen.line(&BookMessage::Shown.fill(lang, &args));
+    screen.write_line(&BookMessage::Shown.fill(lang, &args));
     if !report.uncovered.is_empty() {
         let args = [("rows", report.uncovered.join(" "))];
-        screen.line(&BookMessage::Uncovered.fill(lang, &args));
+        screen.write_line(&BookMessage::Uncovered.fill(lang, &args));
     }
 }

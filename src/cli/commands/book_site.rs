@@ -42,7 +42,7 @@ impl Site {
         screen: &mut CliScreen,
     ) -> Result<Site, CliExit> {
         let name = out.unwrap_or(DEFAULT_OUT).to_owned();
-        let folder = std::path::absolute(&name).map(|path| normalized(&path));
+        let folder = std::path::absolute(&name).map(|path| resolve_path(&path));
         let folder = folder.map_err(|error| write_error(&name)(error).report(screen))?;
         let mut site = Site { name, folder: atomic_write::resolve_symlinks(&folder), engine: None };
         let found = site.check_folder(screen.lang).and_then(|()| find_engine(engine, screen.lang));
@@ -97,7 +97,7 @@ impl Site {
         }
         let edition = self.edition_path(screen.lang).trim_end_matches('/');
         let folder = format!("{}{edition}", self.name.trim_end_matches(['/', '\\']));
-        screen.line(&BookMessage::Built.fill(screen.lang, &[("folder", folder)]));
+        screen.write_line(&BookMessage::Built.fill(screen.lang, &[("folder", folder)]));
         if self.engine.is_none() {
             screen.info(SiteMessage::NoEngine.text(screen.lang));
         }
@@ -123,7 +123,7 @@ impl Site {
     /// Serves the built site until the process ends.
     pub(super) fn serve(&self, port: u16, screen: &mut CliScreen) -> CliExit {
         let args = [("port", &*port.to_string()), ("path", self.edition_path(screen.lang))];
-        screen.line(&BookMessage::Serving.fill(screen.lang, &args));
+        screen.write_line(&BookMessage::Serving.fill(screen.lang, &args));
         screen.flush();
         match crate::book::serve::serve(&self.folder, port) {
             Ok(()) => CliExit::Success,
@@ -137,7 +137,7 @@ impl Site {
 
 /// Returns an absolute path without `..` or symbolic links, even if parts of it do not exist yet. Otherwise
 /// `new/../docs` would look like a new directory but resolve to `docs` once `new` exists.
-fn normalized(path: &Path) -> PathBuf {
+fn resolve_path(path: &Path) -> PathBuf {
     path.components().fold(PathBuf::new(), |mut result, part| {
         if part == Component::ParentDir {
             result.pop();

@@ -7,7 +7,7 @@ use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
-use crate::cli::clap_command_tree::{flag, positional, subcommand};
+use crate::cli::clap_command_tree::{flag, positional_arg, subcommand};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::prepared_run::PreparedPlan;
@@ -25,7 +25,7 @@ struct CheckArgs {
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     subcommand(lang, names, HelpText::Check, "DOSYA…")
         .arg(
-            positional(lang, "files", "DOSYA", HelpText::Files)
+            positional_arg(lang, "files", "DOSYA", HelpText::Files)
                 .num_args(1..)
                 .required_unless_present("kustomize"),
         )
@@ -34,14 +34,14 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
-    check(
-        &CheckArgs { files: shared_options::files(matches), json: matches.get_flag("json") },
+    check_files(
+        &CheckArgs { files: shared_options::input_paths(matches), json: matches.get_flag("json") },
         screen,
     )
 }
 
 /// Checks each scenario separately and all manifests together.
-fn check(args: &CheckArgs, screen: &mut CliScreen) -> CliExit {
+fn check_files(args: &CheckArgs, screen: &mut CliScreen) -> CliExit {
     let inputs = crate::cli::windows_support::input_files(&args.files);
     let is_scenario = |name: &&String| name.ends_with(".ron");
     let scenarios: Vec<Vec<String>> =
@@ -67,7 +67,7 @@ fn print_success(prepared: &PreparedPlan, as_json: bool, screen: &mut CliScreen)
             "steps": plan.steps.len(), "expectations": plan.expect.len(),
             "remarks": prepared.remarks,
         });
-        screen.line(&value.to_string());
+        screen.write_line(&value.to_string());
         return;
     }
     let args = [
@@ -77,8 +77,8 @@ fn print_success(prepared: &PreparedPlan, as_json: bool, screen: &mut CliScreen)
         ("steps", plan.steps.len().to_string()),
         ("expects", plan.expect.len().to_string()),
     ];
-    screen.line(&CliMessage::CheckedScenario.fill(lang, &args));
+    screen.write_line(&CliMessage::CheckedScenario.fill(lang, &args));
     for remark in &prepared.remarks {
-        screen.line(&format!("  {remark}"));
+        screen.write_line(&format!("  {remark}"));
     }
 }

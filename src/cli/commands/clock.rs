@@ -13,11 +13,11 @@ use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use super::serve::{kubeconfig_arg, speed_arg};
-use crate::cli::clap_command_tree::{choices, flag, positional, subcommand};
+use crate::cli::clap_command_tree::{flag, positional_arg, possible_values, subcommand};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::io_error_messages::describe_io_error;
-use crate::cli::serving::boot_served_cluster::fail;
+use crate::cli::serving::boot_served_cluster::report_failure;
 use crate::cli::serving::clock_endpoints::CLOCK_PATH;
 use crate::cli::serving::kubeconfig_location;
 use crate::cli::serving::real_time_pacing::Speed;
@@ -47,12 +47,12 @@ const COMMANDS: [ClockSubcommand; 8] = [
 ];
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let commands = choices(
+    let commands = possible_values(
         lang,
         &COMMANDS.map(|command| command.name),
         &COMMANDS.map(|command| command.alias),
     );
-    let command = positional(lang, "command", "KOMUT", ServeCommandText::ClockCommand);
+    let command = positional_arg(lang, "command", "KOMUT", ServeCommandText::ClockCommand);
     subcommand(
         lang,
         names,
@@ -60,7 +60,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         "[status|pause|play|back 30s|forward 30s|goto 2m|do …|save DOSYA]",
     )
     .arg(command.value_parser(commands).hide_possible_values(true))
-    .arg(positional(lang, "value", "…", ServeCommandText::ClockValue))
+    .arg(positional_arg(lang, "value", "…", ServeCommandText::ClockValue))
     .arg(speed_arg(lang))
     .arg(kubeconfig_arg(lang, ServeCommandText::KubeconfigToRead))
     .arg(flag(lang, "json", None, HelpText::Json))
@@ -69,20 +69,22 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let lang = screen.lang;
     let reply = build_request(matches, lang).map_err(|error| (error, CliExit::Usage));
-    match reply.and_then(|request| send(&request, matches, lang)) {
-        Ok(reply) if matches.get_flag("json") => screen.line(&reply.to_string()),
+    match reply.and_then(|request| send_request(&request, matches, lang)) {
+        Ok(reply) if matches.get_flag("json") => screen.write_line(&reply.to_string()),
         Ok(reply) => match reply.get("files").map(Vec::<SavedScenarioFile>::deserialize) {
-            Some(saved) => saved.iter().flatten().for_each(|saved| screen.line(&saved.text(lang))),
-            None => screen.line(&format_status(&reply, lang)),
+            Some(saved) => {
+                saved.iter().flatten().for_each(|saved| screen.write_line(&saved.text(lang)))
+            }
+            None => screen.write_line(&format_status(&reply, lang)),
         },
-        Err((error, exit)) => return fail(screen, &error, exit),
+        Err((error, exit)) => return report_failure(screen, &error, exit),
     }
     CliExit::Success
 }
 
-/// Errors: a usage message.
+/// Builds the HTTP request for a clock command. Returns a usage message if the arguments are invalid.
 fn build_request(matches: &ArgMatches, lang: Lang) -> Result<Request, String> {
-    let input = shared_options::text(matches, "command").unwrap_or_default();
+    let input = shared_options::string_value(matches, "command").unwrap_or_default();
     let command = COMMANDS.iter().find(|command| command.name == input || command.alias == input);
     let ClockSubcommand { name, value, .. } = command.unwrap_or(&COMMANDS[0]);
     let speed = matches.get_one::<Speed>("speed").map(Speed::to_string);
@@ -90,7 +92,7 @@ fn build_request(matches: &ArgMatches, lang: Lang) -> Result<Request, String> {
         return Err(CliMessage::Conflict.fill(lang, &[("word", "--speed"), ("other", *name)]));
     }
     let mut body = json!({"lang": if lang == Lang::En { "en" } else { "tr" }, "speed": speed});
-    match (value, shared_options::text(matches, "value")) {
+    match (value, shared_options::string_value(matches, "value")) {
         // The server may run in another folder.
         (Some(("file", _)), Some(file)) => {
             let path = std::path::absolute(&file).unwrap_or_else(|_| file.into());
@@ -112,8 +114,14 @@ fn build_request(matches: &ArgMatches, lang: Lang) -> Result<Request, String> {
 /// Sends the request and returns the response body.
 ///
 /// Errors: a message and the exit code.
-fn send(request: &Request, matches: &ArgMatches, lang: Lang) -> Result<Value, (String, CliExit)> {
-    let config = kubeconfig_location::find(shared_options::text(matches, "kubeconfig").as_deref());
+fn send_request(
+    request: &Request,
+    matches: &ArgMatches,
+    lang: Lang,
+) -> Result<Value, (String, CliExit)> {
+    let config = kubeconfig_location::find_kubeconfig(
+        shared_options::string_value(matches, "kubeconfig").as_deref(),
+    );
     let config = config
         .ok_or_else(|| (ServeCommandText::NoKubeconfig.text(lang).to_owned(), CliExit::Io))?;
     let unreachable = |key: ServeCommandText, error: std::io::Error| {
@@ -127,7 +135,7 @@ fn send(request: &Request, matches: &ArgMatches, lang: Lang) -> Result<Value, (S
             error,
         )
     })?;
-    // A jump takes as long as the simulation needs.
+    // Disable the timeout, because advancing the clock can take arbitrarily long.
     client.timeout = None;
     let response =
         client.send(request).map_err(|error| unreachable(ServeCommandText::Unreachable, error))?;
@@ -144,7 +152,7 @@ fn send(request: &Request, matches: &ArgMatches, lang: Lang) -> Result<Value, (S
 
 fn format_status(reply: &Value, lang: Lang) -> String {
     let [now, furthest] = ["now_ns", "furthest_ns"].map(|name| reply[name].as_u64().unwrap_or(0));
-    let moment = |nanos: u64| number_format::timestamp(lang, SimTime::from_nanos(nanos));
+    let moment = |nanos: u64| number_format::format_timestamp(lang, SimTime::from_nanos(nanos));
     let speed = reply["speed"].as_str().unwrap_or_default().to_owned();
     let state =
         if reply["paused"] == true { ServeCommandText::IsPaused } else { ServeCommandText::Plays };

@@ -15,9 +15,9 @@ use crate::texts::verdict::{ComparisonText, VerdictStatusText};
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
-use crate::cli::clap_command_tree::{flag, positional, subcommand};
+use crate::cli::clap_command_tree::{flag, positional_arg, subcommand};
 use crate::cli::exit_codes::CliExit;
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::output::progress::ProgressIndicator;
 use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::run_summary;
@@ -37,18 +37,18 @@ struct CompareArgs {
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     subcommand(lang, names, HelpText::Compare, "DOSYA DOSYA")
-        .arg(positional(lang, "files", "DOSYA", HelpText::Files).num_args(2).required(true))
+        .arg(positional_arg(lang, "files", "DOSYA", HelpText::Files).num_args(2).required(true))
         .args(shared_options::override_args(lang))
         .arg(flag(lang, "json", None, HelpText::Json))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let args = CompareArgs {
-        files: shared_options::texts(matches, "files"),
-        overrides: shared_options::overrides(matches),
+        files: shared_options::string_values(matches, "files"),
+        overrides: shared_options::parse_overrides(matches),
         json: matches.get_flag("json"),
     };
-    compare(&args, screen)
+    compare_scenarios(&args, screen)
 }
 
 /// A scenario that has run to completion.
@@ -61,10 +61,10 @@ struct ComparedRun {
 }
 
 /// Runs both scenarios and prints their costs.
-fn compare(args: &CompareArgs, screen: &mut CliScreen) -> CliExit {
+fn compare_scenarios(args: &CompareArgs, screen: &mut CliScreen) -> CliExit {
     let mut sides = Vec::new();
     for file in &args.files {
-        match run_side(file, args, screen) {
+        match run_scenario(file, args, screen) {
             Ok(side) => sides.push(side),
             Err(exit) => return exit,
         }
@@ -72,7 +72,7 @@ fn compare(args: &CompareArgs, screen: &mut CliScreen) -> CliExit {
     let [left, right] = sides.as_slice() else { return CliExit::Usage };
     let differing = differing_conditions(&left.prepared.plan, &right.prepared.plan);
     if args.json {
-        screen.line(&to_json(&sides, &differing, screen.lang).to_string());
+        screen.write_line(&to_json(&sides, &differing, screen.lang).to_string());
     } else {
         print_table((left, right), screen);
         let is_manual = [left, right].map(|side| side.prepared.plan.by_hand.is_some());
@@ -84,7 +84,7 @@ fn compare(args: &CompareArgs, screen: &mut CliScreen) -> CliExit {
     worse.map_or(CliExit::Success, |verdict| run_summary::exit_code(verdict))
 }
 
-fn run_side(
+fn run_scenario(
     file: &String,
     args: &CompareArgs,
     screen: &mut CliScreen,
@@ -121,7 +121,7 @@ fn differing_conditions(left: &Plan, right: &Plan) -> Vec<ComparisonText> {
 fn print_table((left, right): (&ComparedRun, &ComparedRun), screen: &mut CliScreen) {
     let lang = screen.lang;
     let number = |metric: fn(&OperatingCost) -> u64| {
-        [left, right].map(|side| number_format::count(lang, metric(&side.cost)))
+        [left, right].map(|side| number_format::format_count(lang, metric(&side.cost)))
     };
     let mut rows = vec![
         (
@@ -154,12 +154,12 @@ fn print_table((left, right): (&ComparedRun, &ComparedRun), screen: &mut CliScre
     let line = |head: &str, cells: &[String; 2]| {
         format!("{head:<first$}  {:>2$}  {:>3$}", cells[0], cells[1], widths[0], widths[1])
     };
-    screen.line(&screen.styled(&line("", &titles), Paint::Bold));
+    screen.write_line(&screen.styled(&line("", &titles), CliTextStyle::Bold));
     for (index, (key, cells)) in rows.iter().enumerate() {
-        let paint = if index < 3 { Paint::Plain } else { Paint::Dim };
-        screen.line(&screen.styled(&line(key.text(lang), cells), paint));
+        let paint = if index < 3 { CliTextStyle::Plain } else { CliTextStyle::Dim };
+        screen.write_line(&screen.styled(&line(key.text(lang), cells), paint));
     }
-    screen.line(&line(VerdictStatusText::VerdictText.text(lang), &statuses));
+    screen.write_line(&line(VerdictStatusText::Verdict.text(lang), &statuses));
 }
 
 /// Prints the reasons for failures and the verdicts' assumptions.
@@ -169,7 +169,7 @@ fn print_reasons(sides: &[ComparedRun], screen: &mut CliScreen) {
             screen.write_wrapped(
                 "",
                 &format!("{}: {reason}", side.prepared.plan.title),
-                Paint::Plain,
+                CliTextStyle::Plain,
                 2,
             );
         }
@@ -177,7 +177,7 @@ fn print_reasons(sides: &[ComparedRun], screen: &mut CliScreen) {
     let lang = screen.lang;
     let assumptions = sides.iter().flat_map(|side| run_summary::assumptions(&side.verdict, lang));
     for assumption in &assumptions.collect::<OrderedSet<String>>() {
-        screen.write_wrapped("", assumption, Paint::Dim, 2);
+        screen.write_wrapped("", assumption, CliTextStyle::Dim, 2);
     }
 }
 
@@ -189,24 +189,24 @@ fn print_condition_note(
     screen: &mut CliScreen,
 ) {
     let lang = screen.lang;
-    screen.line("");
+    screen.write_line("");
     if differing.is_empty() {
         let same = if is_managed_differently {
             ComparisonText::Same.pair()
         } else {
             VerdictStatusText::SameConditions.pair()
         };
-        screen.write_wrapped("", same.template(lang), Paint::Dim, 0);
+        screen.write_wrapped("", same.template(lang), CliTextStyle::Dim, 0);
         return;
     }
     let aspects: Vec<&str> = differing.iter().map(|key| key.text(lang)).collect();
     let text = ComparisonText::Differs.fill(lang, &[("what", aspects.join(", "))]);
-    screen.write_wrapped("", &text, Paint::Bad, 0);
+    screen.write_wrapped("", &text, CliTextStyle::Bad, 0);
 }
 
 /// Formats the number of worker nodes plus control plane nodes.
 fn format_machine_count(lang: Lang, plan: &Plan) -> String {
-    let nodes = number_format::count(lang, plan.cluster.nodes.len() as u64);
+    let nodes = number_format::format_count(lang, plan.cluster.nodes.len() as u64);
     match plan.cluster.control_planes {
         0 => nodes,
         planes => format!("{nodes} + {planes}"),

@@ -7,7 +7,7 @@ use crate::texts::Lang;
 use crate::texts::cli::HelpText;
 
 use super::{SubcommandSpec, command_tree};
-use crate::cli::clap_command_tree::{positional, subcommand};
+use crate::cli::clap_command_tree::{positional_arg, subcommand};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 
@@ -15,7 +15,7 @@ pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "completions", alias: "tamamla", define, run };
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let shell = positional(lang, "shell", "KABUK", HelpText::Shell).required(true);
+    let shell = positional_arg(lang, "shell", "KABUK", HelpText::Shell).required(true);
     subcommand(lang, names, HelpText::Completions, "KABUK")
         .arg(shell.value_parser(clap::value_parser!(Shell)).hide_possible_values(true))
 }

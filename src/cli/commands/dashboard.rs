@@ -6,7 +6,7 @@ use crate::texts::Lang;
 use crate::texts::cli::HelpText;
 
 use super::SubcommandSpec;
-use crate::cli::clap_command_tree::{positional, subcommand};
+use crate::cli::clap_command_tree::{positional_arg, subcommand};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::tui::event_loop::DashboardArgs;
@@ -17,7 +17,7 @@ pub(super) const VERB: SubcommandSpec =
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     subcommand(lang, names, HelpText::Dashboard, "[DOSYA…]")
-        .arg(positional(lang, "files", "DOSYA", HelpText::DashboardFiles).num_args(1..))
+        .arg(positional_arg(lang, "files", "DOSYA", HelpText::DashboardFiles).num_args(1..))
         .arg(shared_options::kustomize_arg(lang))
         .args(shared_options::override_args(lang))
         .args(shared_options::display_args(lang))
@@ -26,17 +26,20 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 
 pub(super) fn parse(matches: &ArgMatches) -> DashboardArgs {
     DashboardArgs {
-        files: shared_options::files(matches),
-        overrides: shared_options::overrides(matches),
-        at: shared_options::text(matches, "at"),
-        theme: shared_options::text(matches, "theme"),
+        files: shared_options::input_paths(matches),
+        overrides: shared_options::parse_overrides(matches),
+        at: shared_options::string_value(matches, "at"),
+        theme: shared_options::string_value(matches, "theme"),
         ascii: shared_options::is_set(matches, "ascii"),
-        mouse: !matches!(shared_options::text(matches, "mouse").as_deref(), Some("off" | "kapali")),
-        lesson: shared_options::text(matches, "lesson"),
+        mouse: !matches!(
+            shared_options::string_value(matches, "mouse").as_deref(),
+            Some("off" | "kapali")
+        ),
+        lesson: shared_options::string_value(matches, "lesson"),
         size: None,
     }
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
-    tui::event_loop::dashboard(&parse(matches), screen)
+    tui::event_loop::run_dashboard(&parse(matches), screen)
 }

@@ -18,13 +18,13 @@ use crate::texts::verdict::ExplainText;
 use crate::texts::{Key as _, Lang, diagnostics};
 
 use super::SubcommandSpec;
-use crate::cli::clap_command_tree::{flag, option, positional, subcommand};
+use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand};
 use crate::cli::commands::explain_audit_log::AuditLogQuery;
 use crate::cli::commands::explain_etcd_keys;
 use crate::cli::commands::explain_network::NetworkQuery;
 use crate::cli::commands::explain_who_can::PermissionQuery;
 use crate::cli::exit_codes::CliExit;
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::output::progress::ProgressIndicator;
 use crate::cli::reports::run_summary;
 use crate::cli::run_playback_loop::advance_run;
@@ -46,8 +46,8 @@ struct ExplainArgs {
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     subcommand(lang, names, HelpText::Explain, "DOSYA --at 2m NESNE | P0201")
-        .arg(positional(lang, "what", "DOSYA", HelpText::ExplainWhat).required(true))
-        .arg(positional(lang, "object", "NESNE", HelpText::ExplainObject))
+        .arg(positional_arg(lang, "what", "DOSYA", HelpText::ExplainWhat).required(true))
+        .arg(positional_arg(lang, "object", "NESNE", HelpText::ExplainObject))
         .arg(option(lang, ("at", "an"), "2m30s", HelpText::At))
         .args(shared_options::override_args(lang))
         .arg(flag(lang, "json", None, HelpText::Json))
@@ -55,10 +55,10 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let args = ExplainArgs {
-        subject: shared_options::text(matches, "what").unwrap_or_default(),
-        object: shared_options::text(matches, "object"),
-        at: shared_options::text(matches, "at"),
-        overrides: shared_options::overrides(matches),
+        subject: shared_options::string_value(matches, "what").unwrap_or_default(),
+        object: shared_options::string_value(matches, "object"),
+        at: shared_options::string_value(matches, "at"),
+        overrides: shared_options::parse_overrides(matches),
         json: matches.get_flag("json"),
     };
     explain(&args, screen)
@@ -91,8 +91,8 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
     if at > prepared.plan.until {
         let (lang, end) = (screen.lang, prepared.plan.until);
         let params = [
-            ("end", number_format::timestamp(lang, end)),
-            ("at", number_format::timestamp(lang, at)),
+            ("end", number_format::format_timestamp(lang, end)),
+            ("at", number_format::format_timestamp(lang, at)),
         ];
         return usage_error(&CliMessage::AfterEnd.fill(lang, &params), screen);
     }
@@ -116,7 +116,7 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
         return audit.print(&run, args.json, screen);
     }
     match prefix {
-        Some(prefix) => explain_etcd_keys::show(&run, &prefix, args.json, screen),
+        Some(prefix) => explain_etcd_keys::print_key_or_prefix(&run, &prefix, args.json, screen),
         None => explain_object(&run, &query, args.json, screen),
     }
 }
@@ -145,7 +145,7 @@ fn print_diagnostic_page(code: &str, screen: &mut CliScreen) -> CliExit {
         return usage_error(&text, screen);
     };
     for line in diagnostics::page(entry, lang).lines() {
-        screen.write_wrapped("", line, Paint::Plain, 0);
+        screen.write_wrapped("", line, CliTextStyle::Plain, 0);
     }
     CliExit::Success
 }
@@ -195,7 +195,8 @@ fn explain_object(
     let Some(observation) = run.seen() else { return CliExit::Success };
     let keys = find_matching_objects(&query.object, observation);
     let Some(key) = keys.first().cloned() else {
-        let args = [("at", number_format::timestamp(lang, run.now())), ("word", query.arg.clone())];
+        let args =
+            [("at", number_format::format_timestamp(lang, run.now())), ("word", query.arg.clone())];
         let mut text = CliMessage::UnknownObject.fill(lang, &args);
         let similar = similar_objects(&query.object, observation);
         if !similar.is_empty() {
@@ -214,7 +215,7 @@ fn explain_object(
     }
     if as_json {
         let causes = extend_with_scaling_causes(run, &reasons, Lang::En);
-        screen.line(&to_json((kind, &key), run.now(), observation, &causes).to_string());
+        screen.write_line(&to_json((kind, &key), run.now(), observation, &causes).to_string());
         return CliExit::Success;
     }
     if keys.len() > 1 {
@@ -282,27 +283,29 @@ fn print_explanation(
     screen: &mut CliScreen,
 ) {
     let lang = screen.lang;
-    let args =
-        [("object", object_state::name(kind, key)), ("at", number_format::timestamp(lang, at))];
+    let args = [
+        ("object", object_state::name(kind, key)),
+        ("at", number_format::format_timestamp(lang, at)),
+    ];
     let title = ExplainText::State.fill(lang, &args);
-    screen.line(&screen.styled(&title, Paint::Bold));
+    screen.write_line(&screen.styled(&title, CliTextStyle::Bold));
     match observation.model.get(kind, key) {
-        None => screen.line(&format!("  {}", ExplainText::Gone.text(lang))),
+        None => screen.write_line(&format!("  {}", ExplainText::Gone.text(lang))),
         Some(object) => {
             for (label, text) in object_state::rows(object, &observation.model, lang) {
                 screen.write_wrapped(
                     &format!("  {label:LABEL_WIDTH$} "),
                     &text,
-                    Paint::Plain,
+                    CliTextStyle::Plain,
                     LABEL_WIDTH + 3,
                 );
             }
         }
     }
-    screen.line("");
-    screen.line(&screen.styled(ExplainText::Why.text(lang), Paint::Bold));
+    screen.write_line("");
+    screen.write_line(&screen.styled(ExplainText::Why.text(lang), CliTextStyle::Bold));
     if causes.is_empty() {
-        screen.line(&format!("  {}", ExplainText::NoCause.text(lang)));
+        screen.write_line(&format!("  {}", ExplainText::NoCause.text(lang)));
     }
     let mut depth = None;
     for cause in informative_causes(causes, observation) {
@@ -314,10 +317,10 @@ fn print_explanation(
             Some(_) => ExplainText::Because.text(lang),
         };
         depth = Some(reason.depth);
-        let stamp = screen.styled(&number_format::log_prefix(lang, time), Paint::Dim);
+        let stamp = screen.styled(&number_format::log_prefix(lang, time), CliTextStyle::Dim);
         let head = format!("  {stamp} {connector:<8} ");
         let indent = 2 + number_format::log_prefix(lang, time).chars().count() + 10;
-        screen.write_wrapped(&head, &text, Paint::Plain, indent);
+        screen.write_wrapped(&head, &text, CliTextStyle::Plain, indent);
     }
 }
 

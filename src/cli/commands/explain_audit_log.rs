@@ -12,7 +12,7 @@ use crate::wire::audit_event::AuditEvent;
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::number_format;
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 
 /// The keyword that starts an audit query.
 const AUDIT: &str = "audit";
@@ -72,22 +72,25 @@ impl AuditLogQuery {
         let entries: Vec<_> =
             observation.trail.iter().filter(|(_, event)| self.matches(event)).collect();
         if as_json {
-            entries.iter().for_each(|(at, event)| screen.line(&audit_json(*at, event).to_string()));
+            entries
+                .iter()
+                .for_each(|(at, event)| screen.write_line(&audit_json(*at, event).to_string()));
             return CliExit::Success;
         }
         let lang = screen.lang;
         let args = [
-            ("at", number_format::timestamp(lang, run.now())),
-            ("count", number_format::count(lang, entries.len() as u64)),
+            ("at", number_format::format_timestamp(lang, run.now())),
+            ("count", number_format::format_count(lang, entries.len() as u64)),
         ];
-        screen.line(&screen.styled(&AuditLogText::Title.fill(lang, &args), Paint::Bold));
+        screen
+            .write_line(&screen.styled(&AuditLogText::Title.fill(lang, &args), CliTextStyle::Bold));
         if entries.is_empty() {
             let reason = if observation.trail.is_empty() {
                 AuditLogText::NoPolicy
             } else {
                 AuditLogText::Nothing
             };
-            screen.write_wrapped("  ", reason.text(lang), Paint::Plain, 2);
+            screen.write_wrapped("  ", reason.text(lang), CliTextStyle::Plain, 2);
         }
         let width =
             entries.iter().map(|(_, event)| format_user(event).chars().count()).max().unwrap_or(0);
@@ -107,7 +110,7 @@ fn print_entry((at, event): (SimTime, &AuditEvent), width: usize, screen: &mut C
         if event.part.is_empty() { String::new() } else { format!("/{}", event.part) };
     let namespace = &event.key.namespace;
     let prefix = if namespace.is_empty() { String::new() } else { format!("{namespace}/") };
-    let stamp = screen.styled(&number_format::log_prefix(screen.lang, at), Paint::Dim);
+    let stamp = screen.styled(&number_format::log_prefix(screen.lang, at), CliTextStyle::Dim);
     let code = if event.code == 0 { String::new() } else { event.code.to_string() };
     let head = format!(
         "  {stamp} {:width$}  {:6} {}{subresource} {prefix}{}  {code}",
@@ -118,7 +121,7 @@ fn print_entry((at, event): (SimTime, &AuditEvent), width: usize, screen: &mut C
     );
     let denial = event.refused.as_ref().map_or("", |(_, message)| message.as_str());
     let reason = if denial.is_empty() { event.allowed_by.as_str() } else { denial };
-    screen.write_wrapped(&format!("{head}  "), reason, Paint::Plain, 12);
+    screen.write_wrapped(&format!("{head}  "), reason, CliTextStyle::Plain, 12);
 }
 
 #[cfg(test)]

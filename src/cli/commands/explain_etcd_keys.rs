@@ -12,29 +12,34 @@ use crate::wire::etcd::{KeyValue, NO_LEASE, stored_bytes};
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::number_format;
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 
 /// A directory with more keys than this is collapsed to one line, unless it is the requested one.
 const MAX_EXPANDED_KEYS: usize = 12;
 
 /// Prints the value of a key, or the keys under a prefix.
-pub(crate) fn show(run: &Run, prefix: &str, as_json: bool, screen: &mut CliScreen) -> CliExit {
+pub(crate) fn print_key_or_prefix(
+    run: &Run,
+    prefix: &str,
+    as_json: bool,
+    screen: &mut CliScreen,
+) -> CliExit {
     let folder = prefix.trim_end_matches('/');
     let pairs = etcd_key_tree::filter_by_folder(run.sim().world().stored_pairs(folder), folder);
     if as_json {
-        screen.line(&to_json(&pairs, run).to_string());
+        screen.write_line(&to_json(&pairs, run).to_string());
         return CliExit::Success;
     }
     let lang = screen.lang;
-    let at = ("at", number_format::timestamp(lang, run.now()));
+    let at = ("at", number_format::format_timestamp(lang, run.now()));
     if pairs.is_empty() {
         let text = EtcdKeysText::Nothing.fill(lang, &[at, ("key", prefix.to_owned())]);
-        screen.line(&text);
+        screen.write_line(&text);
         return CliExit::Success;
     }
-    let count = ("count", number_format::count(lang, pairs.len() as u64));
+    let count = ("count", number_format::format_count(lang, pairs.len() as u64));
     let title = EtcdKeysText::Title.fill(lang, &[at, count, ("key", prefix.to_owned())]);
-    screen.line(&screen.styled(&title, Paint::Bold));
+    screen.write_line(&screen.styled(&title, CliTextStyle::Bold));
     if let [pair] = pairs.as_slice() {
         print_value(pair, screen);
     } else {
@@ -51,30 +56,33 @@ fn print_tree_line(line: &etcd_key_tree::KeyTreeLine<'_>, screen: &mut CliScreen
     let (indent, name) = ("  ".repeat(line.depth + 1), line.name);
     let detail = match line.what {
         KeyTreeNode::Folder { is_open: true, .. } => {
-            return screen.line(&format!("{indent}{name}/"));
+            return screen.write_line(&format!("{indent}{name}/"));
         }
         KeyTreeNode::Folder { pairs, .. } => EtcdKeysText::Count
-            .fill(lang, &[("count", number_format::count(lang, pairs.len() as u64))]),
+            .fill(lang, &[("count", number_format::format_count(lang, pairs.len() as u64))]),
         KeyTreeNode::Key(pair) => EtcdKeysText::Revision.fill(lang, &revision_args(pair)),
     };
     let slash = if matches!(line.what, KeyTreeNode::Folder { .. }) { "/" } else { "" };
-    screen.line(&format!("{indent}{name}{slash}  {}", screen.styled(&detail, Paint::Dim)));
+    screen.write_line(&format!(
+        "{indent}{name}{slash}  {}",
+        screen.styled(&detail, CliTextStyle::Dim)
+    ));
 }
 
 /// Prints a key with its revisions and stored bytes.
 fn print_value(pair: &KeyValue, screen: &mut CliScreen) {
     let lang = screen.lang;
-    screen.line(&format!("  {}", pair.key));
+    screen.write_line(&format!("  {}", pair.key));
     let mut args = revision_args(pair);
     args.push(("create", pair.create_revision.to_string()));
-    screen.line(&format!("  {}", EtcdKeysText::Numbers.fill(lang, &args)));
+    screen.write_line(&format!("  {}", EtcdKeysText::Numbers.fill(lang, &args)));
     if pair.lease != NO_LEASE {
         let lease = [("lease", format!("{:x}", pair.lease))];
-        screen.line(&format!("  {}", EtcdKeysText::Lease.fill(lang, &lease)));
+        screen.write_line(&format!("  {}", EtcdKeysText::Lease.fill(lang, &lease)));
     }
-    screen.line("");
-    screen.line(&screen.styled(EtcdKeysText::Bytes.text(lang), Paint::Bold));
-    screen.write_wrapped("  ", &stored_bytes(pair), Paint::Plain, 2);
+    screen.write_line("");
+    screen.write_line(&screen.styled(EtcdKeysText::Bytes.text(lang), CliTextStyle::Bold));
+    screen.write_wrapped("  ", &stored_bytes(pair), CliTextStyle::Plain, 2);
 }
 
 fn revision_args(pair: &KeyValue) -> Vec<(&'static str, String)> {

@@ -12,7 +12,7 @@ use crate::texts::{Key as _, Lang};
 use crate::wire::dns;
 
 use crate::cli::exit_codes::CliExit;
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum NetworkQuery {
@@ -58,16 +58,21 @@ impl NetworkQuery {
             let entries =
                 sections.iter().map(|(title, lines)| json!({"title": title, "lines": lines}));
             let (entries, at) = (entries.collect::<Vec<_>>(), run.now().as_nanos());
-            screen.line(
+            screen.write_line(
                 &json!({"schema": "prova.network/1", "at_ns": at, "told": entries}).to_string(),
             );
             return CliExit::Success;
         }
         for (title, lines) in &sections {
-            screen.line(&screen.styled(title, Paint::Bold));
+            screen.write_line(&screen.styled(title, CliTextStyle::Bold));
             let width = lines.iter().map(|(label, _)| label.chars().count()).max().unwrap_or(0);
             for (label, text) in lines {
-                screen.write_wrapped(&format!("  {label:width$}  "), text, Paint::Plain, width + 4);
+                screen.write_wrapped(
+                    &format!("  {label:width$}  "),
+                    text,
+                    CliTextStyle::Plain,
+                    width + 4,
+                );
             }
         }
         CliExit::Success
@@ -84,7 +89,7 @@ fn dns_section(
     let title = if records.is_empty() { W::NoRecords } else { W::Records };
     let lines = records
         .iter()
-        .map(|record| (record.name.clone(), request_network_path::record(record, ttl)))
+        .map(|record| (record.name.clone(), request_network_path::format_dns_record(record, ttl)))
         .collect();
     (title.fill(lang, &[("name", name.as_str()), ("service", service.name.as_str())]), lines)
 }

@@ -11,7 +11,7 @@ use crate::texts::verdict::ExplainText;
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::number_format;
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 
 /// The keywords that start a permission query.
 const WHO_CAN: &str = "who-can";
@@ -59,7 +59,7 @@ impl PermissionQuery {
                 AccessCheck { user, verb, resource, namespace, groups, name: String::new() };
             let (allowed, message) = check_access(&access, &observation.model);
             let json = json!({"schema": "prova.can-i/1", "allowed": allowed, "said": message});
-            screen.line(&if as_json { json.to_string() } else { message });
+            screen.write_line(&if as_json { json.to_string() } else { message });
             return CliExit::Success;
         }
         let policy = policy_of(&observation.model);
@@ -73,7 +73,7 @@ impl PermissionQuery {
                 .map(|(subject, binding)| json!({"who": subject, "by": binding.to_string()}));
             let grants: Vec<_> = grants.collect();
             let at = run.now().since(SimTime::ZERO).as_nanos();
-            screen.line(
+            screen.write_line(
                 &json!({"schema": "prova.who-can/1", "at_ns": at, "who": grants}).to_string(),
             );
             return CliExit::Success;
@@ -85,16 +85,16 @@ impl PermissionQuery {
                 "namespace",
                 if self.namespace.is_empty() { "*".into() } else { self.namespace.clone() },
             ),
-            ("at", number_format::timestamp(screen.lang, run.now())),
+            ("at", number_format::format_timestamp(screen.lang, run.now())),
         ];
         let title = ExplainText::WhoCan.fill(screen.lang, &args);
-        screen.line(&screen.styled(&title, Paint::Bold));
+        screen.write_line(&screen.styled(&title, CliTextStyle::Bold));
         let width = grants.iter().map(|(subject, _)| subject.chars().count()).max().unwrap_or(0);
         for (subject, binding) in &grants {
-            screen.line(&format!("  {subject:width$}  {binding}"));
+            screen.write_line(&format!("  {subject:width$}  {binding}"));
         }
         if grants.is_empty() {
-            screen.line(&format!("  {}", ExplainText::Nobody.text(screen.lang)));
+            screen.write_line(&format!("  {}", ExplainText::Nobody.text(screen.lang)));
         }
         CliExit::Success
     }

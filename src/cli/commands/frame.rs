@@ -14,10 +14,10 @@ use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::{Key as _, Lang};
 
 use super::{SubcommandSpec, dashboard};
-use crate::cli::clap_command_tree::{choices, option, positional, subcommand};
+use crate::cli::clap_command_tree::{option, positional_arg, possible_values, subcommand};
 use crate::cli::exercises::learner_workspace::load_keymap;
 use crate::cli::exit_codes::CliExit;
-use crate::cli::output::console::{CliScreen, Colour};
+use crate::cli::output::console::{CliScreen, ColourMode};
 use crate::cli::output::progress::ProgressIndicator;
 use crate::cli::shared_options;
 use crate::cli::tui::colour_depth::{ColourDepth, colour_depth};
@@ -46,10 +46,10 @@ enum FrameFormat {
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let format = option(lang, ("form", "bicim"), "text|ansi|svg|plain", HelpText::FrameForm)
-        .value_parser(choices(lang, &["text", "ansi", "svg", "plain"], &["metin", "duz"]))
+        .value_parser(possible_values(lang, &["text", "ansi", "svg", "plain"], &["metin", "duz"]))
         .hide_possible_values(true);
     subcommand(lang, names, HelpText::Frame, "[DOSYA…]")
-        .arg(positional(lang, "files", "DOSYA", HelpText::Files).num_args(1..))
+        .arg(positional_arg(lang, "files", "DOSYA", HelpText::Files).num_args(1..))
         .arg(shared_options::kustomize_arg(lang))
         .args(shared_options::override_args(lang))
         .args(shared_options::display_args(lang))
@@ -62,26 +62,26 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(format)
 }
 
-/// Errors: the message for an invalid size or view.
+/// Parses the arguments. Returns an error message if the size or view is invalid.
 fn parse(matches: &ArgMatches, lang: Lang) -> Result<FrameArgs, String> {
     let mut dashboard = dashboard::parse(matches);
     // A lesson without a scenario opens its guided path.
     if dashboard.lesson.is_none() {
         dashboard.files = shared_options::files_or_default(matches);
     }
-    if let Some(text) = shared_options::text(matches, "size") {
+    if let Some(text) = shared_options::string_value(matches, "size") {
         dashboard.size = Some(
             parse_size(&text).ok_or_else(|| CliMessage::BadSize.fill(lang, &[("word", &text)]))?,
         );
     }
-    let format = match shared_options::text(matches, "form").as_deref() {
+    let format = match shared_options::string_value(matches, "form").as_deref() {
         Some("ansi") => FrameFormat::Ansi,
         Some("svg") => FrameFormat::Svg,
         Some("plain" | "duz") => FrameFormat::Plain,
         _ => FrameFormat::Text,
     };
-    let mut keys = shared_options::text(matches, "keys").unwrap_or_default();
-    if let Some(view) = shared_options::text(matches, "view") {
+    let mut keys = shared_options::string_value(matches, "keys").unwrap_or_default();
+    if let Some(view) = shared_options::string_value(matches, "view") {
         let index = find_view(&view).ok_or_else(|| {
             let names: Vec<&str> = VIEWS.iter().map(|view| view.id).collect();
             let args = [("option", "--view"), ("word", view.as_str())];
@@ -113,8 +113,8 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 
 fn print_frame(args: &FrameArgs, screen: &mut CliScreen) -> CliExit {
     // An SVG is always colored, whatever the terminal supports.
-    if args.format == FrameFormat::Svg && screen.options.colour == Colour::Auto {
-        screen.options.colour = Colour::Always;
+    if args.format == FrameFormat::Svg && screen.options.colour == ColourMode::Auto {
+        screen.options.colour = ColourMode::Always;
     }
     let mut app = match create_app(&args.dashboard, screen) {
         Ok(app) => app,
@@ -150,7 +150,7 @@ fn print_frame(args: &FrameArgs, screen: &mut CliScreen) -> CliExit {
         }
         FrameFormat::Svg => screen.write(&svg(&content, theme)),
         FrameFormat::Plain => {
-            numbered_sentences(&content).iter().for_each(|sentence| screen.line(sentence))
+            numbered_sentences(&content).iter().for_each(|sentence| screen.write_line(sentence))
         }
     }
     CliExit::Success

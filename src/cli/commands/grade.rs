@@ -15,7 +15,7 @@ use crate::texts::grade_command::GradeCommandText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
-use crate::cli::clap_command_tree::{flag, option, positional, subcommand};
+use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand};
 use crate::cli::exercises::{grade_workspace, learn_subcommands};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
@@ -35,9 +35,9 @@ struct StudentGrades {
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let exercises = positional(lang, "exercises", "ALIŞTIRMA", GradeCommandText::Exercises);
+    let exercises = positional_arg(lang, "exercises", "ALIŞTIRMA", GradeCommandText::Exercises);
     subcommand(lang, names, GradeCommandText::About, "KLASÖR [ALIŞTIRMA]...")
-        .arg(positional(lang, "folder", "KLASÖR", GradeCommandText::Folder).required(true))
+        .arg(positional_arg(lang, "folder", "KLASÖR", GradeCommandText::Folder).required(true))
         .arg(exercises.action(ArgAction::Append))
         .arg(option(lang, ("class", "sinif"), "AD", HelpText::LearnClass))
         .arg(flag(
@@ -51,14 +51,14 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
-    grade(matches, screen).unwrap_or_else(|exit| exit)
+    grade_submissions(matches, screen).unwrap_or_else(|exit| exit)
 }
 
 /// The exit code reflects whether the table was produced, not the students' results.
-fn grade(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
+fn grade_submissions(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let lang = screen.lang;
-    let folder = shared_options::text(matches, "folder").unwrap_or_default();
-    let students = students::find(Path::new(&folder)).map_err(|error| {
+    let folder = shared_options::string_value(matches, "folder").unwrap_or_default();
+    let students = students::find_students(Path::new(&folder)).map_err(|error| {
         report_error(
             &format!("{folder}: {}", io_error_messages::describe_io_error(&error, lang)),
             CliExit::Io,
@@ -69,11 +69,12 @@ fn grade(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
         let text = GradeCommandText::NoStudents.fill(lang, &[("folder", &folder)]);
         return Err(report_error(&text, CliExit::Io, screen));
     }
-    let ids = select_exercises(&shared_options::texts(matches, "exercises"), &students, screen)?;
+    let ids =
+        select_exercises(&shared_options::string_values(matches, "exercises"), &students, screen)?;
     let exercises = ids.iter().map(|id| learn_subcommands::load_exercise(id, screen));
     let exercises = exercises.collect::<Result<Vec<_>, CliExit>>()?;
-    let class =
-        shared_options::text(matches, "class").or_else(|| env_var(grade_workspace::CLASS_ENV_VAR));
+    let class = shared_options::string_value(matches, "class")
+        .or_else(|| env_var(grade_workspace::CLASS_ENV_VAR));
     let runs_programs = matches.get_flag("run-programs");
     let grader = SubprocessGrader { class, course: screen.course.clone(), runs_programs, lang };
     let progress = match screen.options.quiet || screen.options.plain {
@@ -88,11 +89,11 @@ fn grade(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
     let rows: Vec<StudentGrades> = students.into_iter().map(row).collect();
     progress.finish_and_clear();
     if matches.get_flag("json") {
-        screen.line(&table::json(&ids, &rows, grader.class.is_some()).to_string());
+        screen.write_line(&table::to_json(&ids, &rows, grader.class.is_some()).to_string());
     } else if matches.get_flag("csv") {
-        screen.write(&table::csv(&ids, &rows));
+        screen.write(&table::to_csv(&ids, &rows));
     } else {
-        table::print(&ids, &rows, screen);
+        table::print_table(&ids, &rows, screen);
     }
     Ok(CliExit::Success)
 }

@@ -6,7 +6,7 @@ use crate::texts::Lang;
 use crate::texts::minor_commands::MinorCommandText;
 
 use super::{SubcommandSpec, command_tree};
-use crate::cli::clap_command_tree::{positional, subcommand};
+use crate::cli::clap_command_tree::{positional_arg, subcommand};
 use crate::cli::commands::usage_errors::report_clap_error;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
@@ -15,7 +15,7 @@ pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "help", alias: "yardim", define, run };
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    subcommand(lang, names, MinorCommandText::Help, "[KOMUT]").arg(positional(
+    subcommand(lang, names, MinorCommandText::Help, "[KOMUT]").arg(positional_arg(
         lang,
         "topic",
         "KOMUT",

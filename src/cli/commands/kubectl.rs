@@ -11,10 +11,10 @@ use crate::texts::serve::ServeCommandText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
-use crate::cli::clap_command_tree::{option, positional, subcommand};
+use crate::cli::clap_command_tree::{option, positional_arg, subcommand};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, print_stderr};
-use crate::cli::serving::boot_served_cluster::{self, fail};
+use crate::cli::serving::boot_served_cluster::{self, report_failure};
 use crate::cli::serving::kubectl_driver::{read_manifests, run_session};
 use crate::cli::serving::real_time_pacing::time_after;
 use crate::cli::shared_options;
@@ -27,9 +27,9 @@ const DEFAULT_TIMEOUT: Span = Span::mins(15);
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let span =
         |arg: Arg| arg.value_parser(|text: &str| text.parse::<Span>().map_err(|_| text.to_owned()));
-    let args = positional(lang, "words", "KOMUT", ServeCommandText::KubectlArgs);
+    let args = positional_arg(lang, "words", "KOMUT", ServeCommandText::KubectlArgs);
     subcommand(lang, names, ServeCommandText::KubectlAbout, "[DOSYA…] [--at 2m] -- get pods")
-        .arg(positional(lang, "files", "DOSYA", ServeCommandText::Files).num_args(1..))
+        .arg(positional_arg(lang, "files", "DOSYA", ServeCommandText::Files).num_args(1..))
         .arg(args.num_args(1..).last(true))
         .arg(span(option(lang, ("at", "an"), "2m30s", HelpText::At)))
         .arg(span(option(lang, ("limit", "sinir"), "15m", ServeCommandText::KubectlLimit)))
@@ -37,9 +37,13 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
-    let args = shared_options::texts(matches, "words");
+    let args = shared_options::string_values(matches, "words");
     if args.is_empty() {
-        return fail(screen, ServeCommandText::KubectlUsage.text(screen.lang), CliExit::Usage);
+        return report_failure(
+            screen,
+            ServeCommandText::KubectlUsage.text(screen.lang),
+            CliExit::Usage,
+        );
     }
     let mut session = match KubectlSession::new(&args) {
         Ok(session) => session,
@@ -48,7 +52,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
             return CliExit::Failed;
         }
     };
-    let (prepared, mut timeline) = match boot_served_cluster::open(matches, screen) {
+    let (prepared, mut timeline) = match boot_served_cluster::load_timeline(matches, screen) {
         Ok(opened) => opened,
         Err(exit) => return exit,
     };

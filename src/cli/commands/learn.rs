@@ -14,7 +14,7 @@ use crate::texts::incidents::IncidentText;
 use crate::texts::{Key as _, Lang};
 
 use super::{SubcommandSpec, dashboard};
-use crate::cli::clap_command_tree::{flag, number, option, positional, subcommand};
+use crate::cli::clap_command_tree::{flag, number_option, option, positional_arg, subcommand};
 use crate::cli::environment::env_var;
 use crate::cli::exercises::learn_subcommands::{
     GradingOptions, grade_and_save, load_exercise, print_list, print_next_hint, print_solution,
@@ -72,8 +72,12 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let actions =
         ["list", "verify", "hint", "solution", "reset", "skip", "once", "repair", "serve", "words"];
     subcommand(lang, names, HelpText::Learn, "[ALIŞTIRMA] [-- get pods]")
-        .arg(positional(lang, "id", "ALIŞTIRMA", HelpText::LearnId))
-        .arg(positional(lang, "words", "KOMUT", IncidentText::CommandHelp).num_args(1..).last(true))
+        .arg(positional_arg(lang, "id", "ALIŞTIRMA", HelpText::LearnId))
+        .arg(
+            positional_arg(lang, "words", "KOMUT", IncidentText::CommandHelp)
+                .num_args(1..)
+                .last(true),
+        )
         .arg(flag(lang, "serve", Some("sun"), IncidentText::ServeHelp))
         .arg(flag(lang, "list", Some("liste"), HelpText::LearnList))
         .arg(flag(lang, "hint", Some("ipucu"), HelpText::LearnHint))
@@ -86,7 +90,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(flag(lang, "line", Some("satir"), HelpText::LearnLine))
         .arg(flag(lang, "repair", Some("onar"), HelpText::LearnRepair).conflicts_with("id"))
         .arg(flag(lang, "verify", Some("sina"), HelpText::LearnVerify))
-        .arg(number(lang, ("seeds", "tohumlar"), HelpText::LearnSeeds).requires("verify"))
+        .arg(number_option(lang, ("seeds", "tohumlar"), HelpText::LearnSeeds).requires("verify"))
         .args(shared_options::theme_args(lang))
         .arg(shared_options::mouse_arg(lang))
         .group(clap::ArgGroup::new("wish").args(actions))
@@ -94,31 +98,31 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let args = LearnArgs {
-        id: shared_options::text(matches, "id"),
+        id: shared_options::string_value(matches, "id"),
         list: matches.get_flag("list"),
         verify: matches.get_flag("verify"),
-        seeds: shared_options::integer(matches, "seeds"),
+        seeds: shared_options::integer_value(matches, "seeds"),
         hint: matches.get_flag("hint"),
         solution: matches.get_flag("solution"),
         reset: matches.get_flag("reset"),
         skip: matches.get_flag("skip"),
         once: matches.get_flag("once"),
         json: matches.get_flag("json"),
-        class: shared_options::text(matches, "class")
+        class: shared_options::string_value(matches, "class")
             .or_else(|| env_var(grade_workspace::CLASS_ENV_VAR)),
         line_mode: matches.get_flag("line"),
         repair: matches.get_flag("repair"),
-        kubectl_args: shared_options::texts(matches, "words"),
+        kubectl_args: shared_options::string_values(matches, "words"),
         serve: matches.get_flag("serve"),
         dashboard: dashboard::parse(matches),
     };
-    learn(&args, screen)
+    run_learn(&args, screen)
 }
 
 /// The default number of seeds for `--verify`.
 const VERIFY_SEEDS: u64 = 100;
 
-fn learn(args: &LearnArgs, screen: &mut CliScreen) -> CliExit {
+fn run_learn(args: &LearnArgs, screen: &mut CliScreen) -> CliExit {
     dispatch(args, screen).unwrap_or_else(|exit| exit)
 }
 
@@ -128,10 +132,10 @@ fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit
     }
     if args.json {
         let ids = exercises_with_prefix(args.id.as_deref(), screen)?;
-        return grade_workspace::grade(&ids, args.class.as_deref(), screen);
+        return grade_workspace::grade_exercises(&ids, args.class.as_deref(), screen);
     }
     if args.repair {
-        return repair_progress::repair(screen);
+        return repair_progress::repair_progress(screen);
     }
     let (mut progress, warning) = learner_workspace::load_progress(screen)?;
     if args.list {
@@ -141,7 +145,7 @@ fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit
     let Some(id) = select_exercise(args.id.as_deref(), &progress, screen)? else {
         let none = embedded_assets::exercise_ids().is_empty();
         let text = if none { CourseMessage::NoExercises } else { CourseMessage::AllDone };
-        screen.line(text.text(screen.lang));
+        screen.write_line(text.text(screen.lang));
         return Ok(CliExit::Success);
     };
     let exercise = load_exercise(id, screen)?;
@@ -150,7 +154,7 @@ fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit
             progress.of(id).state = ExerciseState::Skipped;
         }
         learner_workspace::save_record(&progress, id).map_err(|error| error.report(screen))?;
-        screen.line(&CourseMessage::WasSkipped.fill(screen.lang, &[("id", id)]));
+        screen.write_line(&CourseMessage::WasSkipped.fill(screen.lang, &[("id", id)]));
         return Ok(CliExit::Success);
     }
     if args.reset {
@@ -167,7 +171,7 @@ fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit
     }
     let attempt = GradingOptions { is_attempt: true, line_mode: false };
     if args.serve {
-        incident_shell::serve(&exercise, screen)?;
+        incident_shell::serve_incident(&exercise, screen)?;
         return grade_and_save(&exercise, &mut progress, attempt, screen);
     }
     if let Some(part) = &exercise.program {
@@ -176,7 +180,12 @@ fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit
         return grade_and_save(&exercise, &mut progress, attempt, screen);
     }
     if !args.once && !args.line_mode && !screen.options.plain && is_terminal() {
-        return Ok(event_loop::learn(&exercise.id, warning, &args.dashboard, screen));
+        return Ok(event_loop::run_exercise_dashboard(
+            &exercise.id,
+            warning,
+            &args.dashboard,
+            screen,
+        ));
     }
     let is_interactive = std::io::stdin().is_terminal();
     if !args.once && (args.line_mode || is_interactive) {
@@ -253,7 +262,7 @@ fn exercises_with_prefix(
 fn verify_all(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let seeds = args.seeds.unwrap_or(VERIFY_SEEDS);
     if seeds > limits::SEEDS {
-        let params = [("most", number_format::count(screen.lang, limits::SEEDS))];
+        let params = [("most", number_format::format_count(screen.lang, limits::SEEDS))];
         let text = CliMessage::TooManySeeds.fill(screen.lang, &params);
         screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
         return Err(CliExit::Usage);
@@ -262,13 +271,13 @@ fn verify_all(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliEx
     let mut errors = exercise_author_checks::verify_custom_lessons(screen.lang);
     errors.extend(exercise_author_checks::verify(&ids, seeds, screen.lang));
     for text in &errors {
-        screen.line(text);
+        screen.write_line(text);
     }
     let (key, count) = if errors.is_empty() {
         (CourseMessage::Verified, ids.len())
     } else {
         (CourseMessage::NotVerified, errors.len())
     };
-    screen.line(&key.fill(screen.lang, &[("count", count.to_string())]));
+    screen.write_line(&key.fill(screen.lang, &[("count", count.to_string())]));
     Ok(if errors.is_empty() { CliExit::Success } else { CliExit::Failed })
 }

@@ -38,12 +38,12 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     if matches.get_flag("json") {
         let entries: Vec<Value> =
             scenarios.iter().map(|(name, title)| json!({"name": name, "title": title})).collect();
-        screen.line(&json!({"schema": "prova.list/1", "scenarios": entries}).to_string());
+        screen.write_line(&json!({"schema": "prova.list/1", "scenarios": entries}).to_string());
         return CliExit::Success;
     }
     let width = scenarios.iter().map(|(name, _)| name.len()).max().unwrap_or(0);
     for (name, title) in &scenarios {
-        screen.line(&format!("{name:width$}  {title}"));
+        screen.write_line(&format!("{name:width$}  {title}"));
     }
     screen.info(MinorCommandText::ListHint.text(screen.lang));
     CliExit::Success

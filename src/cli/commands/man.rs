@@ -19,7 +19,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 }
 
 fn run(_: &ArgMatches, screen: &mut CliScreen) -> CliExit {
-    screen.line(&render_page(screen.lang).join("\n"));
+    screen.write_line(&render_page(screen.lang).join("\n"));
     CliExit::Success
 }
 
@@ -31,7 +31,7 @@ fn render_page(lang: Lang) -> Vec<String> {
         section(MinorCommandText::ManName.text(lang)),
         escape_roff(&format!("prova - {}", MinorCommandText::ManSummary.text(lang))),
         section(MinorCommandText::ManSynopsis.text(lang)),
-        usage(&root),
+        render_usage(&root),
         section(MinorCommandText::ManDescription.text(lang)),
     ];
     lines.extend(render_description(&root));
@@ -41,14 +41,14 @@ fn render_page(lang: Lang) -> Vec<String> {
     let is_local =
         |arg: &&clap::Arg| root.get_arguments().all(|global| global.get_id() != arg.get_id());
     for command in root.get_subcommands() {
-        lines.push(format!(".SS {}", usage(command)));
+        lines.push(format!(".SS {}", render_usage(command)));
         lines.extend(render_description(command));
         lines.extend(command.get_arguments().filter(is_local).map(render_argument));
     }
     lines
 }
 
-fn usage(command: &clap::Command) -> String {
+fn render_usage(command: &clap::Command) -> String {
     let line = command.clone().render_usage().to_string();
     escape_roff(line.trim_start_matches("Usage:").trim())
 }
@@ -88,7 +88,7 @@ fn escape_roff(text: &str) -> String {
             '"' => out.push_str("\\(dq"),
             '\'' => out.push_str("\\(aq"),
             '`' => out.push_str("\\(ga"),
-            // A dot at the start of a line would begin a request.
+            // In roff, a dot at the start of a line would be interpreted as a command.
             '.' if out.is_empty() || out.ends_with('\n') => out.push_str("\\&."),
             _ if ch.is_ascii() => out.push(ch),
             _ => out.push_str(&format!("\\[u{:04X}]", u32::from(ch))),

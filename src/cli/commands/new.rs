@@ -19,7 +19,7 @@ use crate::texts::output_files::OutputFileText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
-use crate::cli::clap_command_tree::{flag, option, positional, subcommand};
+use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::{built_in_path, check_extension, not_found_error};
 use crate::cli::output::atomic_write;
@@ -44,7 +44,7 @@ struct NewArgs {
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     subcommand(lang, names, HelpText::New, "DOSYA")
-        .arg(positional(lang, "file", "DOSYA", HelpText::NewFile).required(true))
+        .arg(positional_arg(lang, "file", "DOSYA", HelpText::NewFile).required(true))
         .arg(
             option(lang, ("from", "senaryodan"), "node-failure", HelpText::FromScenario)
                 .conflicts_with_all(["from-session", "from-cluster"]),
@@ -59,15 +59,15 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 /// Writes a scenario. An existing file is never overwritten.
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let args = NewArgs {
-        file: shared_options::text(matches, "file").unwrap_or_default(),
-        from: shared_options::text(matches, "from"),
+        file: shared_options::string_value(matches, "file").unwrap_or_default(),
+        from: shared_options::string_value(matches, "from"),
         from_session: matches.get_flag("from-session"),
-        from_cluster: shared_options::text(matches, "from-cluster"),
+        from_cluster: shared_options::string_value(matches, "from-cluster"),
     };
-    create(&args, screen).err().unwrap_or(CliExit::Success)
+    create_scenario(&args, screen).err().unwrap_or(CliExit::Success)
 }
 
-fn create(args: &NewArgs, screen: &mut CliScreen) -> Result<(), CliExit> {
+fn create_scenario(args: &NewArgs, screen: &mut CliScreen) -> Result<(), CliExit> {
     let file = normalize_path(&args.file);
     let (lang, file) = (screen.lang, file.as_str());
     if let Some(error) = check_extension(file, lang) {
@@ -86,7 +86,7 @@ fn create(args: &NewArgs, screen: &mut CliScreen) -> Result<(), CliExit> {
     };
     let manifests = write_all(file, &text, &siblings, screen)?;
     for name in std::iter::once(file).chain(manifests.iter().map(String::as_str)) {
-        screen.line(&CliMessage::Wrote.fill(lang, &[("file", name)]));
+        screen.write_line(&CliMessage::Wrote.fill(lang, &[("file", name)]));
     }
     // A name that begins with a dash would be taken for an option.
     let argument = if file.starts_with('-') { format!("./{file}") } else { file.to_owned() };
@@ -99,7 +99,7 @@ fn create(args: &NewArgs, screen: &mut CliScreen) -> Result<(), CliExit> {
     Ok(())
 }
 
-/// Writes a scenario and its manifests, all or none. Returns the names of the manifests.
+/// Writes a scenario and its manifests, rolling back if any write fails. Returns the names of the manifests.
 ///
 /// Errors: the exit code, after printing the error.
 fn write_all(

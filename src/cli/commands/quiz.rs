@@ -16,16 +16,16 @@ use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::chapter_argument::{chapter_ids, find_chapter, report_unknown_id};
-use crate::cli::clap_command_tree::{positional, subcommand};
+use crate::cli::clap_command_tree::{positional_arg, subcommand};
 use crate::cli::exercises::lesson_progress_file;
 use crate::cli::exit_codes::CliExit;
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "quiz", alias: "sinama", define, run };
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    subcommand(lang, names, HelpText::Quiz, "[BÖLÜM]").arg(positional(
+    subcommand(lang, names, HelpText::Quiz, "[BÖLÜM]").arg(positional_arg(
         lang,
         "chapter",
         "BÖLÜM",
@@ -60,16 +60,16 @@ fn chapters_with_quiz() -> Vec<String> {
 /// Prints each chapter that has a quiz, with its number of questions.
 fn list_quizzes(screen: &mut CliScreen) {
     let lang = screen.lang;
-    let head = screen.styled(CourseMessage::QuizList.text(lang), Paint::Bold);
-    screen.line(&head);
+    let head = screen.styled(CourseMessage::QuizList.text(lang), CliTextStyle::Bold);
+    screen.write_line(&head);
     for id in chapters_with_quiz() {
         let count = chapter_quiz(&id)
             .and_then(|loaded| loaded.value)
             .map_or(0, |questions| questions.len());
         let count = CourseMessage::QuizCount.fill(lang, &[("count", count.to_string())]);
-        screen.line(&format!("  {id:<30} {count}"));
+        screen.write_line(&format!("  {id:<30} {count}"));
     }
-    screen.line(CourseMessage::QuizHow.text(lang));
+    screen.write_line(CourseMessage::QuizHow.text(lang));
 }
 
 /// Asks every question and prints the score.
@@ -79,14 +79,14 @@ fn run_quiz(id: &str, questions: &[Quiz], screen: &mut CliScreen) -> CliExit {
     let parsed = localized_chapter(id, lang).and_then(|loaded| loaded.value);
     let title = parsed.map_or_else(|| id.to_owned(), |chapter| chapter.head.name(lang).to_owned());
     let args = [("title", title), ("count", total.to_string())];
-    let head = screen.styled(&CourseMessage::QuizHead.fill(lang, &args), Paint::Bold);
-    screen.line(&head);
+    let head = screen.styled(&CourseMessage::QuizHead.fill(lang, &args), CliTextStyle::Bold);
+    screen.write_line(&head);
     let (mut correct, mut progress) = (0, LessonProgress::default());
     for (number, question) in questions.iter().enumerate() {
         print_question((number + 1, total), question, screen);
         let Some(answer) = read_answer(question, screen) else {
-            screen.line("");
-            screen.line(CourseMessage::QuizEnded.text(lang));
+            screen.write_line("");
+            screen.write_line(CourseMessage::QuizEnded.text(lang));
             break;
         };
         let is_correct = print_feedback(question, &answer, screen);
@@ -102,19 +102,19 @@ fn run_quiz(id: &str, questions: &[Quiz], screen: &mut CliScreen) -> CliExit {
     {
         screen.info(&error.text(lang));
     }
-    let paint = if correct == total { Paint::Good } else { Paint::Bad };
+    let paint = if correct == total { CliTextStyle::Good } else { CliTextStyle::Bad };
     let args = [("right", correct.to_string()), ("all", total.to_string())];
     let score = screen.styled(&CourseMessage::QuizScore.fill(lang, &args), paint);
-    screen.line("");
-    screen.line(&score);
+    screen.write_line("");
+    screen.write_line(&score);
     if correct == total { CliExit::Success } else { CliExit::Failed }
 }
 
 fn print_question((number, total): (usize, usize), question: &Quiz, screen: &mut CliScreen) {
-    screen.line("");
-    screen.write_wrapped("", &format!("{number}/{total} {}", question.ask), Paint::Bold, 4);
+    screen.write_line("");
+    screen.write_wrapped("", &format!("{number}/{total} {}", question.ask), CliTextStyle::Bold, 4);
     for (index, option) in question.options().iter().enumerate() {
-        screen.write_wrapped("  ", &format!("{}) {option}", index + 1), Paint::Plain, 5);
+        screen.write_wrapped("  ", &format!("{}) {option}", index + 1), CliTextStyle::Plain, 5);
     }
     let prompt = match &question.kind {
         QuizKind::Choice(choice)
@@ -149,7 +149,7 @@ fn read_answer(question: &Quiz, screen: &mut CliScreen) -> Option<String> {
         }
         if !is_interactive {
             // Echo piped input, which the terminal does not show.
-            screen.line(line.trim());
+            screen.write_line(line.trim());
         }
         let line = line.trim().to_owned();
         if line.is_empty() || !is_interactive || is_well_formed(question, &line) {
@@ -180,24 +180,24 @@ fn print_feedback(question: &Quiz, answer: &str, screen: &mut CliScreen) -> bool
     let lang = screen.lang;
     let is_correct = question.accepts(answer);
     let key = if is_correct { CourseMessage::QuizRight } else { CourseMessage::QuizWrong };
-    let paint = if is_correct { Paint::Good } else { Paint::Bad };
+    let paint = if is_correct { CliTextStyle::Good } else { CliTextStyle::Bad };
     let verdict = screen.styled(key.text(lang), paint);
-    // In plain output the mark would only repeat the verdict.
+    // Plain output omits the symbol, because the text already says whether the answer is correct.
     let sign = if screen.options.plain {
         String::new()
     } else {
         format!("{} ", screen.status_mark(is_correct))
     };
-    screen.line(&format!("  {sign}{verdict}"));
+    screen.write_line(&format!("  {sign}{verdict}"));
     if !is_correct {
         for note in question.notes(answer) {
             let text = CourseMessage::Note.fill(lang, &[("note", note)]);
-            screen.write_wrapped("    ", &text, Paint::Warning, 10);
+            screen.write_wrapped("    ", &text, CliTextStyle::Warning, 10);
         }
         let text = CourseMessage::QuizAnswer.fill(lang, &[("answer", question.solution(lang))]);
-        screen.write_wrapped("    ", &text, Paint::Plain, 10);
+        screen.write_wrapped("    ", &text, CliTextStyle::Plain, 10);
     }
     let explanation = CourseMessage::QuizWhy.fill(lang, &[("why", question.why.as_str())]);
-    screen.write_wrapped("    ", &explanation, Paint::Plain, 10);
+    screen.write_wrapped("    ", &explanation, CliTextStyle::Plain, 10);
     is_correct
 }

@@ -15,11 +15,11 @@ use crate::texts::version_compatibility::Compatibility;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
-use crate::cli::clap_command_tree::{flag, positional, subcommand};
+use crate::cli::clap_command_tree::{flag, positional_arg, subcommand};
 use crate::cli::engine_fingerprint::BuildIdentity;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::InputSources;
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::output::progress::ProgressIndicator;
 use crate::cli::reports::recording_format::ParsedRecording;
@@ -38,12 +38,12 @@ struct ReplayArgs {
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     subcommand(lang, names, HelpText::Replay, "DOSYA")
-        .arg(positional(lang, "file", "DOSYA", HelpText::Recording).required(true))
+        .arg(positional_arg(lang, "file", "DOSYA", HelpText::Recording).required(true))
         .arg(flag(lang, "json", None, HelpText::Json))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
-    let file = shared_options::text(matches, "file").unwrap_or_default();
+    let file = shared_options::string_value(matches, "file").unwrap_or_default();
     replay(&ReplayArgs { file, json: matches.get_flag("json") }, screen)
 }
 
@@ -86,8 +86,8 @@ fn replay(args: &ReplayArgs, screen: &mut CliScreen) -> CliExit {
     };
     let header = &recording.header;
     let recorded = BuildIdentity { version: header.version.clone(), engine: header.engine.clone() };
-    let caveat = recorded.caveat(lang);
-    let mut sources = InputSources::sealed(header.texts.clone());
+    let caveat = recorded.mismatch_warning(lang);
+    let mut sources = InputSources::from_recorded_texts(header.texts.clone());
     sources.catalog.clone_from(&header.catalog);
     let loaded =
         load_resolved(header.files.clone(), &header.overrides(), sources, args.json, screen);
@@ -124,21 +124,21 @@ fn replay(args: &ReplayArgs, screen: &mut CliScreen) -> CliExit {
         value["replayed_by"] = json!(BuildIdentity::current());
         value["other_engine"] = json!(caveat.is_some());
         value["remarks"] = json!(caveat.as_slice());
-        screen.line(&value.to_string());
+        screen.write_line(&value.to_string());
     } else if same {
         print_match(&run, &comparer, screen);
     } else {
         print_mismatch(difference.as_ref(), &comparer, screen);
     }
     if let Some(caveat) = caveat.filter(|_| !args.json) {
-        screen.write_wrapped("  ", &caveat, Paint::Warning, 4);
+        screen.write_wrapped("  ", &caveat, CliTextStyle::Warning, 4);
     }
     if same { CliExit::Success } else { CliExit::Mismatch }
 }
 
 fn read_recording(file: &str, lang: Lang) -> Result<ParsedRecording, (String, CliExit)> {
     let bytes = if file == "-" {
-        crate::cli::read_text_file::stdin().map(|input| input.text.into_bytes())
+        crate::cli::read_text_file::read_stdin().map(|input| input.text.into_bytes())
     } else {
         crate::cli::read_text_file::read(file).map(String::into_bytes)
     };
@@ -183,11 +183,16 @@ fn print_match(run: &Run, comparer: &ReplayComparer, screen: &mut CliScreen) {
     let lang = screen.lang;
     let args = [
         ("count", comparer.checkpoints.len().to_string()),
-        ("end", number_format::timestamp(lang, run.now())),
+        ("end", number_format::format_timestamp(lang, run.now())),
         ("digest", run.sim().digest().to_string()),
     ];
     let sign = screen.status_mark(true);
-    screen.write_wrapped(&format!("{sign} "), &ReplayText::Same.fill(lang, &args), Paint::Plain, 2);
+    screen.write_wrapped(
+        &format!("{sign} "),
+        &ReplayText::Same.fill(lang, &args),
+        CliTextStyle::Plain,
+        2,
+    );
 }
 
 fn print_mismatch(
@@ -197,30 +202,35 @@ fn print_mismatch(
 ) {
     let lang = screen.lang;
     let sign = screen.status_mark(false);
-    screen.write_wrapped(&format!("{sign} "), ReplayText::Differs.text(lang), Paint::Bad, 2);
+    screen.write_wrapped(&format!("{sign} "), ReplayText::Differs.text(lang), CliTextStyle::Bad, 2);
     if let Some(diff) = diff {
         let args = [
-            ("after", number_format::timestamp(lang, time_from_nanos(diff.after_ns))),
-            ("at", number_format::timestamp(lang, time_from_nanos(diff.at_ns))),
+            ("after", number_format::format_timestamp(lang, time_from_nanos(diff.after_ns))),
+            ("at", number_format::format_timestamp(lang, time_from_nanos(diff.at_ns))),
         ];
-        screen.write_wrapped("  ", &ReplayText::Between.fill(lang, &args), Paint::Plain, 4);
+        screen.write_wrapped("  ", &ReplayText::Between.fill(lang, &args), CliTextStyle::Plain, 4);
         for (label, checkpoint) in
             [(ReplayText::Recorded, &diff.recorded), (ReplayText::Found, &diff.found)]
         {
             let args = [
                 ("digest", checkpoint.digest.clone()),
-                ("delivered", number_format::count(lang, checkpoint.delivered)),
+                ("delivered", number_format::format_count(lang, checkpoint.delivered)),
             ];
             let text =
                 format!("{}: {}", label.text(lang), ReplayText::Checkpoint.fill(lang, &args));
-            screen.write_wrapped("    ", &text, Paint::Plain, 6);
+            screen.write_wrapped("    ", &text, CliTextStyle::Plain, 6);
         }
     }
     if let Some((recorded, actual)) = &comparer.mismatch {
-        screen.write_wrapped("  ", ReplayText::FirstLine.text(lang), Paint::Plain, 4);
+        screen.write_wrapped("  ", ReplayText::FirstLine.text(lang), CliTextStyle::Plain, 4);
         for (label, line) in [(ReplayText::Recorded, recorded), (ReplayText::Found, actual)] {
             let line = line.as_deref().unwrap_or(ReplayText::Missing.text(lang));
-            screen.write_wrapped("    ", &format!("{}: {line}", label.text(lang)), Paint::Plain, 6);
+            screen.write_wrapped(
+                "    ",
+                &format!("{}: {line}", label.text(lang)),
+                CliTextStyle::Plain,
+                6,
+            );
         }
     }
 }

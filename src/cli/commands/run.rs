@@ -14,7 +14,7 @@ use crate::texts::minor_commands::MinorCommandText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
-use crate::cli::clap_command_tree::{flag, option, positional, subcommand, value_name};
+use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand, value_name};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::io_error_messages::describe_io_error;
@@ -34,7 +34,7 @@ pub(super) const VERB: SubcommandSpec =
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let junit = Arg::new("junit").long("junit").value_name(value_name(lang, "DOSYA"));
     subcommand(lang, names, HelpText::Run, "DOSYA…")
-        .arg(positional(lang, "files", "DOSYA", HelpText::Files).num_args(1..))
+        .arg(positional_arg(lang, "files", "DOSYA", HelpText::Files).num_args(1..))
         .arg(shared_options::kustomize_arg(lang))
         .args(shared_options::override_args(lang))
         .arg(option(lang, ("trace", "iz"), "DOSYA", HelpText::Trace))
@@ -46,10 +46,10 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 fn parse(matches: &ArgMatches) -> RunArgs {
     RunArgs {
         files: shared_options::files_or_default(matches),
-        overrides: shared_options::overrides(matches),
-        trace: shared_options::text(matches, "trace"),
-        record: shared_options::text(matches, "record"),
-        junit: shared_options::text(matches, "junit"),
+        overrides: shared_options::parse_overrides(matches),
+        trace: shared_options::string_value(matches, "trace"),
+        record: shared_options::string_value(matches, "record"),
+        junit: shared_options::string_value(matches, "junit"),
         json: shared_options::is_set(matches, "json"),
     }
 }
@@ -106,7 +106,7 @@ fn run_and_report(
     let mut writers =
         output_files::open_recording_writers(args, prepared, run.sim().seed(), screen)?;
     // Free the source texts: only a recording's header needs them, and a dump is large.
-    prepared.sources.release();
+    prepared.sources.clear_cached_texts();
     let started = Instant::now();
     run_with_readers(prepared, &mut run, args, &mut writers, screen);
     if run.needs_pruned_facts() {
@@ -123,7 +123,7 @@ fn run_and_report(
     let report = run.report();
     if args.json {
         let value = run_summary::to_json(prepared, &run, &report, screen.lang);
-        screen.line(&value.to_string());
+        screen.write_line(&value.to_string());
     } else if !screen.is_closed() {
         print_verdict::print_report(prepared, &run, &report, screen);
     }
@@ -182,8 +182,8 @@ fn run_with_readers(
 
 fn print_elapsed(run: &Run, real: Span, screen: &mut CliScreen) {
     let lang = screen.lang;
-    let simulated = number_format::span(lang, run.now().since(SimTime::ZERO));
-    let args = [("virtual", simulated), ("real", number_format::span(lang, real))];
+    let simulated = number_format::format_span(lang, run.now().since(SimTime::ZERO));
+    let args = [("virtual", simulated), ("real", number_format::format_span(lang, real))];
     screen.info(&CliMessage::Took.fill(lang, &args));
 }
 

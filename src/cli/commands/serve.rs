@@ -12,11 +12,11 @@ use crate::texts::serve::ServeCommandText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
-use crate::cli::clap_command_tree::{flag, option, positional, subcommand, value_name};
+use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand, value_name};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::io_error_messages::describe_io_error;
-use crate::cli::serving::boot_served_cluster::{self, fail};
+use crate::cli::serving::boot_served_cluster::{self, report_failure};
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed};
 use crate::cli::serving::save_as_scenario::ServedSession;
 use crate::cli::serving::shutdown_signals::catch_signals;
@@ -28,7 +28,7 @@ pub(super) const VERB: SubcommandSpec = SubcommandSpec { name: "serve", alias: "
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let port = Arg::new("port").long("port").value_name("N").value_parser(value_parser!(u16));
     subcommand(lang, names, ServeCommandText::About, "[DOSYA…]")
-        .arg(positional(lang, "files", "DOSYA", ServeCommandText::Files).num_args(1..))
+        .arg(positional_arg(lang, "files", "DOSYA", ServeCommandText::Files).num_args(1..))
         .args(boot_served_cluster::scenario_args(lang))
         .arg(speed_arg(lang))
         .arg(flag(lang, "paused", Some("duraklat"), ServeCommandText::Paused))
@@ -56,21 +56,26 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 
 fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let lang = screen.lang;
-    let name = shared_options::text(matches, "kubeconfig");
-    let path = kubeconfig_location::destination(
+    let name = shared_options::string_value(matches, "kubeconfig");
+    let path = kubeconfig_location::resolve_destination(
         name.as_deref().unwrap_or(kubeconfig_location::DEFAULT_PATH),
         lang,
     )
-    .map_err(|error| fail(screen, &error, CliExit::Io))?;
-    let (prepared, mut timeline) = boot_served_cluster::open(matches, screen)?;
-    let (session, save) = (ServedSession::new(&prepared), shared_options::text(matches, "save"));
-    match session.check(&timeline, &save.clone().unwrap_or_else(|| session.unused_name()), lang) {
-        Err(error) if save.is_some() => return Err(fail(screen, &error, CliExit::Io)),
+    .map_err(|error| report_failure(screen, &error, CliExit::Io))?;
+    let (prepared, mut timeline) = boot_served_cluster::load_timeline(matches, screen)?;
+    let (session, save) =
+        (ServedSession::new(&prepared), shared_options::string_value(matches, "save"));
+    match session.check_can_save(
+        &timeline,
+        &save.clone().unwrap_or_else(|| session.unused_name()),
+        lang,
+    ) {
+        Err(error) if save.is_some() => return Err(report_failure(screen, &error, CliExit::Io)),
         Err(error) => screen.info(&error),
         Ok(()) => {}
     }
     prepared.remarks.iter().for_each(|remark| screen.info(remark));
-    boot_served_cluster::boot(&mut timeline);
+    boot_served_cluster::boot_cluster(&mut timeline);
 
     let speed = matches.get_one::<Speed>("speed").copied().unwrap_or(Speed::Times(1));
     let clock = PacingClock::new(speed, matches.get_flag("paused"));
@@ -78,11 +83,11 @@ fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
     let (mut server, config) =
         TimelineServer::start(port, &timeline, clock, session).map_err(|error| {
             let args = [("port", port.to_string()), ("reason", describe_io_error(&error, lang))];
-            fail(screen, &ServeCommandText::CannotListen.fill(lang, &args), CliExit::Io)
+            report_failure(screen, &ServeCommandText::CannotListen.fill(lang, &args), CliExit::Io)
         })?;
     let shutdown = catch_signals();
     kubeconfig_location::write(&path, &config, lang)
-        .map_err(|error| fail(screen, &error, CliExit::Io))?;
+        .map_err(|error| report_failure(screen, &error, CliExit::Io))?;
     let json = matches.get_flag("json");
     print_connection_info(&config, &path, json, screen);
 
@@ -107,10 +112,10 @@ fn print_connection_info(config: &Kubeconfig, path: &Path, json: bool, screen: &
             "kubeconfig": path.to_string_lossy(),
             "contexts": contexts,
         });
-        screen.line(&ready.to_string());
+        screen.write_line(&ready.to_string());
     } else {
         screen.info(&ServeCommandText::Ready.fill(screen.lang, &[("server", &config.server)]));
-        kubeconfig_location::export_commands(path).iter().for_each(|line| screen.line(line));
+        kubeconfig_location::export_commands(path).iter().for_each(|line| screen.write_line(line));
         screen.info(ServeCommandText::Hints.text(screen.lang));
     }
     screen.flush();
@@ -134,7 +139,7 @@ fn save_on_exit(
                 saved.iter().for_each(|saved| screen.info(&saved.text(lang)));
                 break;
             }
-            Err(error) => exit = fail(screen, &error, CliExit::Io),
+            Err(error) => exit = report_failure(screen, &error, CliExit::Io),
         }
     }
     exit

@@ -11,9 +11,9 @@ use crate::texts::settings_command::SettingsCommandText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
-use crate::cli::clap_command_tree::{flag, positional, subcommand};
+use crate::cli::clap_command_tree::{flag, positional_arg, subcommand};
 use crate::cli::exit_codes::CliExit;
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::shared_options;
 
 pub(super) const VERB: SubcommandSpec =
@@ -27,12 +27,12 @@ struct SettingsArgs {
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     subcommand(lang, names, SettingsCommandText::About, "[SÜZGEÇ]")
-        .arg(positional(lang, "filter", "SÜZGEÇ", SettingsCommandText::Filter))
+        .arg(positional_arg(lang, "filter", "SÜZGEÇ", SettingsCommandText::Filter))
         .arg(flag(lang, "json", None, HelpText::Json))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
-    let filter = shared_options::text(matches, "filter");
+    let filter = shared_options::string_value(matches, "filter");
     list_settings(&SettingsArgs { filter, json: matches.get_flag("json") }, screen)
 }
 
@@ -40,11 +40,11 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 /// JSON.
 fn list_settings(args: &SettingsArgs, screen: &mut CliScreen) -> CliExit {
     let filter = args.filter.as_deref().unwrap_or_default();
-    let simulated = printed_catalog::simulated(filter);
+    let simulated = printed_catalog::simulated_settings(filter);
     let with_others = args.json || args.filter.is_some();
-    let others = if with_others { printed_catalog::not_simulated(filter) } else { Vec::new() };
+    let others = if with_others { printed_catalog::unsimulated_names(filter) } else { Vec::new() };
     if args.json {
-        screen.line(&as_json(&simulated, &others).to_string());
+        screen.write_line(&as_json(&simulated, &others).to_string());
     } else if simulated.is_empty() && others.is_empty() {
         print_no_matches(filter, screen);
     } else {
@@ -54,14 +54,14 @@ fn list_settings(args: &SettingsArgs, screen: &mut CliScreen) -> CliExit {
         print_not_simulated(&others, screen);
         let prova_only = simulated
             .iter()
-            .filter(|setting| printed_catalog::origin(setting) == SettingOrigin::Prova)
+            .filter(|setting| printed_catalog::setting_origin(setting) == SettingOrigin::Prova)
             .count();
         let args = [
             ("count", simulated.len().to_string()),
             ("own", prova_only.to_string()),
-            ("version", printed_catalog::version()),
+            ("version", printed_catalog::kubernetes_version()),
         ];
-        screen.line(&SettingsCommandText::Summary.fill(screen.lang, &args));
+        screen.write_line(&SettingsCommandText::Summary.fill(screen.lang, &args));
     }
     CliExit::Success
 }
@@ -70,28 +70,28 @@ fn as_json(simulated: &[SettingInfo], others: &[UpstreamName]) -> Value {
     let setting = |setting: &SettingInfo| {
         json!({
             "component": setting.component, "name": setting.flag, "default": printed_catalog::display_default(setting),
-            "kind": printed_catalog::origin_id(printed_catalog::origin(setting)), "source": setting.source,
+            "kind": printed_catalog::origin_id(printed_catalog::setting_origin(setting)), "source": setting.source,
             "aliases": aliases(setting),
         })
     };
     let other = |flag: &UpstreamName| json!({"component": flag.component, "name": flag.name, "kind": printed_catalog::origin_id(flag.origin)});
     json!({
-        "schema": "prova.settings/1", "kubernetes": printed_catalog::version(),
+        "schema": "prova.settings/1", "kubernetes": printed_catalog::kubernetes_version(),
         "settings": simulated.iter().map(setting).collect::<Vec<_>>(),
         "not_simulated": others.iter().map(other).collect::<Vec<_>>(),
     })
 }
 
 fn aliases(setting: &SettingInfo) -> Vec<&'static str> {
-    printed_catalog::names(setting).into_iter().skip(1).collect()
+    printed_catalog::names_and_aliases(setting).into_iter().skip(1).collect()
 }
 
-fn cells(setting: &SettingInfo, lang: Lang) -> [String; 4] {
+fn row_cells(setting: &SettingInfo, lang: Lang) -> [String; 4] {
     let default = Some(printed_catalog::display_default(setting)).filter(|text| !text.is_empty());
     [
         setting.flag.to_owned(),
         default.unwrap_or_else(|| "\"\"".to_owned()),
-        printed_catalog::origin(setting).text(lang).to_owned(),
+        printed_catalog::setting_origin(setting).text(lang).to_owned(),
         setting.source.to_owned(),
     ]
 }
@@ -107,31 +107,33 @@ fn print_table(settings: &[SettingInfo], screen: &mut CliScreen) {
         SettingsCommandText::Source,
     ];
     let head = head.map(|label| label.text(lang).to_owned());
-    let rows: Vec<[String; 4]> = settings.iter().map(|setting| cells(setting, lang)).collect();
+    let rows: Vec<[String; 4]> = settings.iter().map(|setting| row_cells(setting, lang)).collect();
     let [names, defaults, kinds] = [0, 1, 2].map(|column| {
         rows.iter().chain([&head]).map(|row| row[column].chars().count()).max().unwrap_or(0)
     });
     let line = |[name, default, kind, source]: &[String; 4]| {
         format!("  {name:names$}  {default:defaults$}  {kind:kinds$}  {source}")
     };
-    screen.line(&screen.styled(first.component, Paint::Bold));
-    screen.line(&screen.styled(&line(&head), Paint::Dim));
+    screen.write_line(&screen.styled(first.component, CliTextStyle::Bold));
+    screen.write_line(&screen.styled(&line(&head), CliTextStyle::Dim));
     for (setting, row) in settings.iter().zip(&rows) {
-        screen.line(&line(row));
+        screen.write_line(&line(row));
         let aliases = aliases(setting);
         if !aliases.is_empty() {
             let also = SettingsCommandText::Also.fill(lang, &[("names", aliases.join(", "))]);
-            screen.line(&format!("    {}", screen.styled(&also, Paint::Dim)));
+            screen.write_line(&format!("    {}", screen.styled(&also, CliTextStyle::Dim)));
         }
     }
-    screen.line("");
+    screen.write_line("");
 }
 
 fn print_not_simulated(names: &[UpstreamName], screen: &mut CliScreen) {
     if names.is_empty() {
         return;
     }
-    screen.line(&screen.styled(SettingsCommandText::NotSimulated.text(screen.lang), Paint::Bold));
+    screen.write_line(
+        &screen.styled(SettingsCommandText::NotSimulated.text(screen.lang), CliTextStyle::Bold),
+    );
     let same_group = |prev: &UpstreamName, next: &UpstreamName| {
         (prev.component, prev.origin) == (next.component, next.origin)
     };
@@ -140,16 +142,18 @@ fn print_not_simulated(names: &[UpstreamName], screen: &mut CliScreen) {
         let names: Vec<&str> = group.iter().map(|flag| flag.name).collect();
         let kind = first.origin.text(screen.lang);
         let text = format!("{} ({kind}): {}", first.component, names.join(", "));
-        screen.write_wrapped("  ", &text, Paint::Plain, 4);
+        screen.write_wrapped("  ", &text, CliTextStyle::Plain, 4);
     }
-    screen.line("");
+    screen.write_line("");
 }
 
 fn print_no_matches(filter: &str, screen: &mut CliScreen) {
-    screen.line(&SettingsCommandText::Nothing.fill(screen.lang, &[("filter", filter)]));
+    screen.write_line(&SettingsCommandText::Nothing.fill(screen.lang, &[("filter", filter)]));
     if let Err(SettingLookupError::Unknown(similar)) = find(filter)
         && !similar.is_empty()
     {
-        screen.line(&CliMessage::DidYouMean.fill(screen.lang, &[("names", similar.join(", "))]));
+        screen.write_line(
+            &CliMessage::DidYouMean.fill(screen.lang, &[("names", similar.join(", "))]),
+        );
     }
 }

@@ -17,7 +17,7 @@ use crate::texts::storm::StormText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
-use crate::cli::clap_command_tree::{flag, number, option, positional, subcommand};
+use crate::cli::clap_command_tree::{flag, number_option, option, positional_arg, subcommand};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::{atomic_write, io_error_messages};
@@ -50,19 +50,19 @@ fn kind_names() -> String {
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let help = format!("{}: {}", StormText::KindHelp.text(lang), kind_names());
-    let kind = positional(lang, "kind", "AD", StormText::KindHelp).help(help);
+    let kind = positional_arg(lang, "kind", "AD", StormText::KindHelp).help(help);
     let bug = shared_options::override_args(lang).into_iter().filter(|arg| arg.get_id() == "bug");
     let job_args = [
-        number(lang, ("runs", "kosu"), StormText::RunsHelp),
-        number(lang, ("seed", "tohum"), StormText::SeedHelp),
+        number_option(lang, ("runs", "kosu"), StormText::RunsHelp),
+        number_option(lang, ("seed", "tohum"), StormText::SeedHelp),
         option(lang, ("time", "sure"), "60s", StormText::TimeHelp),
     ];
     subcommand(lang, names, StormText::About, "AD")
         .arg(kind)
         .args(job_args.into_iter().chain(bug))
         .arg(option(lang, ("out", "cikti"), "KLASÖR", StormText::OutHelp))
-        .args(shards::args(lang))
-        .arg(number(lang, ("threads", "iplik"), HelpText::Threads))
+        .args(shards::shard_args(lang))
+        .arg(number_option(lang, ("threads", "iplik"), HelpText::Threads))
         .arg(flag(lang, "json", None, HelpText::Json).conflicts_with("shard"))
 }
 
@@ -73,7 +73,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 fn run_and_report(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let requested = parse_job(matches, screen.lang)
         .map_err(|text| report_error(&text, CliExit::Usage, screen))?;
-    let threads = shared_options::integer(matches, "threads");
+    let threads = shared_options::integer_value(matches, "threads");
     let run_seeds =
         |job: &ShardedJob<StormParameters>, seeds: RangeInclusive<u64>, screen: &mut CliScreen| {
             let storm = job.description.to_storm(screen)?;
@@ -87,29 +87,29 @@ fn run_and_report(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExi
             })
         };
     let (job, results): (_, Vec<Option<StormSeedResult>>) =
-        match (shards::mode(matches, screen)?, requested) {
+        match (shards::parse_shard_mode(matches, screen)?, requested) {
             (ShardMode::Merge(folder), requested) => {
-                shards::merge(VERB.name, &folder, requested.as_ref(), screen)?
+                shards::merge_shards(VERB.name, &folder, requested.as_ref(), screen)?
             }
-            (ShardMode::JobShard(shard, folder), Some(job)) => {
+            (ShardMode::Shard(shard, folder), Some(job)) => {
                 let run_seeds = |seeds, screen: &mut CliScreen| run_seeds(&job, seeds, screen);
-                return Ok(shards::run(&job, (shard, &folder), screen, run_seeds));
+                return Ok(shards::run_shard(&job, (shard, &folder), screen, run_seeds));
             }
             (ShardMode::Unsharded, Some(job)) => {
                 let results = run_seeds(&job, job.seeds.clone(), screen)?;
                 (job, results)
             }
             // `parse_job` has already rejected a missing kind.
-            (ShardMode::JobShard(..) | ShardMode::Unsharded, None) => return Err(CliExit::Usage),
+            (ShardMode::Shard(..) | ShardMode::Unsharded, None) => return Err(CliExit::Usage),
         };
     let storm = job.description.to_storm(screen)?;
     let summary = StormSummary::new(&job, &storm, results);
-    let folder = shared_options::text(matches, "out").unwrap_or_default();
+    let folder = shared_options::string_value(matches, "out").unwrap_or_default();
     let violation =
-        summary.violating_seed.map(|seed| shrink(&storm, &job, (seed, &folder), screen));
+        summary.violating_seed.map(|seed| shrink_and_save(&storm, &job, (seed, &folder), screen));
     let violation = violation.transpose()?;
     if matches.get_flag("json") {
-        screen.line(&summary.to_json(violation.as_ref(), screen.lang).to_string());
+        screen.write_line(&summary.to_json(violation.as_ref(), screen.lang).to_string());
     } else {
         summary.print(violation.as_ref(), screen);
     }
@@ -121,7 +121,7 @@ fn parse_job(
     matches: &ArgMatches,
     lang: Lang,
 ) -> Result<Option<ShardedJob<StormParameters>>, String> {
-    let Some(text) = shared_options::text(matches, "kind") else {
+    let Some(text) = shared_options::string_value(matches, "kind") else {
         let has_job_options =
             ["runs", "seed", "time", "bug"].iter().any(|id| matches.contains_id(id));
         let is_merge_alone = matches.contains_id("merge") && !has_job_options;
@@ -130,30 +130,30 @@ fn parse_job(
     };
     let unknown = || StormText::BadKind.fill(lang, &[("word", &text), ("names", &kind_names())]);
     let kind = storm::find_kind(&text).ok_or_else(unknown)?;
-    let first = shared_options::integer(matches, "seed").unwrap_or(1);
-    let runs = shared_options::integer(matches, "runs").unwrap_or(DEFAULT_RUNS);
+    let first = shared_options::integer_value(matches, "seed").unwrap_or(1);
+    let runs = shared_options::integer_value(matches, "runs").unwrap_or(DEFAULT_RUNS);
     let last =
         runs.checked_sub(1).filter(|_| runs <= SEEDS).and_then(|more| first.checked_add(more));
-    let max = number_format::count(lang, SEEDS);
+    let max = number_format::format_count(lang, SEEDS);
     let last = last.ok_or_else(|| StormText::BadRuns.fill(lang, &[("most", max)]))?;
-    let time = shared_options::text(matches, "time").map_or(Ok(kind.time), |text| {
+    let time = shared_options::string_value(matches, "time").map_or(Ok(kind.time), |text| {
         let time = text.parse().ok().filter(|time| (Span::secs(1)..=MAX_TIME).contains(time));
         time.ok_or_else(|| {
             StormText::BadTime.fill(lang, &[("word", text), ("most", MAX_TIME.to_string())])
         })
     })?;
-    let bugs = shared_options::texts(matches, "bug");
+    let bugs = shared_options::string_values(matches, "bug");
     check_bugs(kind.name, &bugs, lang)?;
     let description =
         StormParameters { kind: kind.name.to_owned(), time_ms: time.as_millis(), bugs };
-    let command = description.command(first, runs);
+    let command = description.command_line(first, runs);
     Ok(Some(ShardedJob { verb: VERB.name, command, seeds: first..=last, description }))
 }
 
-/// Rejects bugs that would have no effect, because the storm would pass falsely.
+/// Rejects injected bugs that would have no effect, because a passing result would be misleading.
 fn check_bugs(kind: &str, bugs: &[String], lang: Lang) -> Result<(), String> {
     let sets = |name: &str, prefix| {
-        bug_option::setting(name).is_some_and(|setting| setting.starts_with(prefix))
+        bug_option::setting_for_bug(name).is_some_and(|setting| setting.starts_with(prefix))
     };
     let mut etcd_bugs = bugs.iter().filter(|name| sets(name, "etcd.bug="));
     if let Some(first) = etcd_bugs.next()
@@ -169,7 +169,7 @@ fn check_bugs(kind: &str, bugs: &[String], lang: Lang) -> Result<(), String> {
 
 impl StormParameters {
     /// The command line that executes `runs` runs starting at `seed`.
-    fn command(&self, seed: u64, runs: u64) -> String {
+    fn command_line(&self, seed: u64, runs: u64) -> String {
         let (kind, time) = (&self.kind, Span::millis(self.time_ms));
         let is_default = storm::find_kind(kind).is_some_and(|kind| kind.time == time);
         let time = if is_default { String::new() } else { format!(" --time {time}") };
@@ -180,7 +180,7 @@ impl StormParameters {
     /// Errors: the exit code, if the parameters from a shard directory are not recognized.
     fn to_storm(&self, screen: &mut CliScreen) -> Result<Storm, CliExit> {
         let bugs: Option<Vec<String>> =
-            self.bugs.iter().map(|name| bug_option::setting(name)).collect();
+            self.bugs.iter().map(|name| bug_option::setting_for_bug(name)).collect();
         let kind = storm::find_kind(&self.kind).filter(|_| self.time_ms <= MAX_TIME.as_millis());
         let (kind, bugs) = kind.zip(bugs).ok_or_else(|| {
             report_error(
@@ -194,18 +194,18 @@ impl StormParameters {
 }
 
 /// Shrinks the violation of a seed, and writes its scenario into a folder.
-fn shrink(
+fn shrink_and_save(
     storm: &Storm,
     job: &ShardedJob<StormParameters>,
     (seed, folder): (u64, &str),
     screen: &mut CliScreen,
 ) -> Result<ShrunkViolation, CliExit> {
-    let (lang, command) = (screen.lang, job.description.command(seed, 1));
-    let Some(example) = workers::shrink(storm, (seed, &command), screen) else {
+    let (lang, command) = (screen.lang, job.description.command_line(seed, 1));
+    let Some(example) = workers::shrink_with_progress(storm, (seed, &command), screen) else {
         let text = StormText::NotRepeated.fill(lang, &[("seed", seed.to_string())]);
         return Err(report_error(&text, CliExit::Mismatch, screen));
     };
-    let text = example.scenario(&command, lang);
+    let text = example.render_scenario(&command, lang);
     let path = unused_path(Path::new(folder), &format!("storm-{}-{seed}", storm.kind.name), &text);
     let file = path.display().to_string();
     if let Err(error) = atomic_write::replace(&path, text.as_bytes()) {

@@ -26,7 +26,7 @@ use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{
-    flag, number, option, positional, repeatable, subcommand, value_name,
+    flag, number_option, option, positional_arg, repeatable_option, subcommand, value_name,
 };
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
@@ -46,7 +46,7 @@ pub(super) const VERB: SubcommandSpec =
 struct SweepArgs {
     files: Vec<String>,
     overrides: Overrides,
-    /// One setting per series.
+    /// The values of `--vary`. Each one produces a separate series of runs.
     vary: Vec<String>,
     /// The unparsed seed range, such as `1..1000`.
     seeds: String,
@@ -57,7 +57,7 @@ struct SweepArgs {
     /// Whether to minimize the steps of the first failure.
     shrink: bool,
     format: SweepFormat,
-    /// `--plot` without a file.
+    /// Whether to draw the plot in the terminal, because `--plot` was given without a file.
     terminal_plot: bool,
     /// The output file of `--plot`.
     svg: Option<String>,
@@ -75,26 +75,26 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     subcommand(lang, names, HelpText::Sweep, "DOSYA")
         .after_help(HelpText::Measures.fill(lang, &[("names", measures.join(", "))]))
         .arg(
-            positional(lang, "files", "DOSYA", HelpText::Files)
+            positional_arg(lang, "files", "DOSYA", HelpText::Files)
                 .num_args(1..)
                 .required_unless_present_any(["kustomize", "merge", "plot"]),
         )
         .arg(option(lang, ("seeds", "tohumlar"), "1..1000", HelpText::Seeds))
-        .arg(repeatable(lang, ("measure", "olcu"), "AD", HelpText::Measure))
+        .arg(repeatable_option(lang, ("measure", "olcu"), "AD", HelpText::Measure))
         .arg(shared_options::kustomize_arg(lang))
         .args(shared_options::override_args(lang))
         .arg(
-            repeatable(lang, ("vary", "degistir"), "AD=DEĞER", SweepPlotText::VaryHelp)
+            repeatable_option(lang, ("vary", "degistir"), "AD=DEĞER", SweepPlotText::VaryHelp)
                 .allow_hyphen_values(true),
         )
         .arg(option(lang, ("plot", "ciz"), "DOSYA.svg", SweepPlotText::PlotHelp).num_args(0..=1))
-        .args(shards::args(lang))
+        .args(shards::shard_args(lang))
         .arg(
             option(lang, ("out", "cikti"), "KLASÖR", ShardText::OutHelp)
                 .requires("shard")
                 .conflicts_with("merge"),
         )
-        .arg(number(lang, ("threads", "iplik"), HelpText::Threads))
+        .arg(number_option(lang, ("threads", "iplik"), HelpText::Threads))
         .arg(flag(lang, "json", None, HelpText::Json))
         .arg(flag(lang, "shrink", Some("kucult"), HelpText::Shrink).conflicts_with("csv"))
         .arg(flag(lang, "csv", None, HelpText::Csv).conflicts_with("json"))
@@ -108,14 +108,14 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     } else {
         SweepFormat::Text
     };
-    let svg = shared_options::text(matches, "plot");
+    let svg = shared_options::string_value(matches, "plot");
     let args = SweepArgs {
-        files: shared_options::files(matches),
-        overrides: shared_options::overrides(matches),
-        vary: shared_options::texts(matches, "vary"),
-        seeds: shared_options::text(matches, "seeds").unwrap_or_else(|| "1..20".to_owned()),
-        measures: shared_options::texts(matches, "measure"),
-        threads: shared_options::integer(matches, "threads")
+        files: shared_options::input_paths(matches),
+        overrides: shared_options::parse_overrides(matches),
+        vary: shared_options::string_values(matches, "vary"),
+        seeds: shared_options::string_value(matches, "seeds").unwrap_or_else(|| "1..20".to_owned()),
+        measures: shared_options::string_values(matches, "measure"),
+        threads: shared_options::integer_value(matches, "threads")
             .and_then(|count| usize::try_from(count).ok()),
         shrink: matches.get_flag("shrink"),
         format,
@@ -126,9 +126,9 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
         return report_error(&text, CliExit::Usage, screen);
     }
     screen.is_json = format != SweepFormat::Text;
-    let result = shards::mode(matches, screen).and_then(|mode| match mode {
+    let result = shards::parse_shard_mode(matches, screen).and_then(|mode| match mode {
         ShardMode::Unsharded => run_unsharded(&args, screen),
-        ShardMode::JobShard(shard, folder) => run_shard(&args, (shard, &folder), screen),
+        ShardMode::Shard(shard, folder) => run_shard(&args, (shard, &folder), screen),
         ShardMode::Merge(folder) => merge_shards(&args, &folder, screen),
     });
     result.unwrap_or_else(|exit| exit)
@@ -177,7 +177,7 @@ fn run_unsharded(args: &SweepArgs, screen: &mut CliScreen) -> Result<CliExit, Cl
     for series in &mut all_series {
         series.seeds = run_series(&series.prepared, seeds.clone(), &measures, args, screen)?;
     }
-    report(all_series, &measures, args, file, screen)
+    report_results(all_series, &measures, args, file, screen)
 }
 
 /// Runs one shard. Each seed's result is a list with one entry per series.
@@ -187,7 +187,7 @@ fn run_shard(
     screen: &mut CliScreen,
 ) -> Result<CliExit, CliExit> {
     let (job, measures) = build_job(args, screen)?;
-    let exit = shards::run(&job, target, screen, |seeds, screen| {
+    let exit = shards::run_shard(&job, target, screen, |seeds, screen| {
         let mut rows: Vec<Vec<SeedResult>> = seeds.clone().map(|_| Vec::new()).collect();
         for series in job.description.load(screen)? {
             let column = run_series(&series.prepared, seeds.clone(), &measures, args, screen)?;
@@ -219,7 +219,7 @@ fn merge_shards(
     let lang = screen.lang;
     let expected = if args.files.is_empty() { None } else { Some(build_job(args, screen)?.0) };
     let (job, rows): (ShardedJob<SweepInput>, Vec<Vec<SeedResult>>) =
-        shards::merge(VERB.name, folder, expected.as_ref(), screen)?;
+        shards::merge_shards(VERB.name, folder, expected.as_ref(), screen)?;
     let measures = resolve_measures(&job.description.measures, lang);
     let measures = measures.map_err(|text| report_error(&text, CliExit::Io, screen))?;
     let mut all_series = job.description.load(screen)?;
@@ -227,7 +227,7 @@ fn merge_shards(
         all_series.iter_mut().zip(row).for_each(|(series, result)| series.seeds.push(result));
     }
     let file = open_plot_file(args, screen)?;
-    report(all_series, &measures, args, file, screen)
+    report_results(all_series, &measures, args, file, screen)
 }
 
 fn load(
@@ -264,7 +264,7 @@ fn run_series(
 /// Finds the minimal steps that cause the first failure. Its seed is rerun, since shards do not store
 /// verdicts.
 fn shrink_first_failure(series: &SweepSeries) -> Result<Option<Vec<usize>>, String> {
-    let (prepared, Some(first)) = (&series.prepared, series.failed().next()) else {
+    let (prepared, Some(first)) = (&series.prepared, series.failed_seeds().next()) else {
         return Ok(None);
     };
     panic_hook::set_sweep_input(&prepared.names, &prepared.overrides);
@@ -283,7 +283,7 @@ fn open_plot_file(
     args.svg.as_ref().map(|name| output_files::open_plot(name, screen)).transpose()
 }
 
-fn report(
+fn report_results(
     mut all_series: Vec<SweepSeries>,
     measures: &[&SweepMeasure],
     args: &SweepArgs,
@@ -298,7 +298,7 @@ fn report(
         SweepFormat::Text => {
             for (index, series) in all_series.iter().enumerate() {
                 if index > 0 {
-                    screen.line("");
+                    screen.write_line("");
                 }
                 text_report::print_distributions(series, measures, screen);
                 if args.terminal_plot && all_series.len() == 1 {
@@ -307,12 +307,12 @@ fn report(
                 text_report::print_verdicts(series, screen);
             }
             if args.terminal_plot && all_series.len() > 1 {
-                screen.line("");
+                screen.write_line("");
                 plot::to_terminal(&all_series, measures, screen);
             }
         }
         SweepFormat::Json => {
-            screen.line(&export::to_json(&all_series, measures, screen.lang).to_string())
+            screen.write_line(&export::to_json(&all_series, measures, screen.lang).to_string())
         }
         SweepFormat::Csv => export::to_csv(&all_series, measures, screen),
     }
@@ -347,9 +347,8 @@ fn parse_seeds(text: &str, lang: Lang) -> Result<RangeInclusive<u64>, String> {
         return Err(bad());
     }
     if last - first >= MAX_SEEDS {
-        return Err(
-            CliMessage::TooManySeeds.fill(lang, &[("most", number_format::count(lang, MAX_SEEDS))])
-        );
+        return Err(CliMessage::TooManySeeds
+            .fill(lang, &[("most", number_format::format_count(lang, MAX_SEEDS))]));
     }
     Ok(first..=last)
 }

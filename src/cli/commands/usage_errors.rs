@@ -22,7 +22,7 @@ pub(crate) fn report_clap_error(error: &clap::Error, args: &[String], lang: Lang
         vec![format!("{}: {}", CliMessage::Error.text(lang), error_message(error, lang))];
     match apply_hint(error, args, lang) {
         Some(hint) => lines.push(format!("  {hint}")),
-        None => lines.extend(hints(error, lang)),
+        None => lines.extend(usage_hints(error, lang)),
     }
     let command = find_subcommand(args).map(|name| format!("{name} ")).unwrap_or_default();
     lines.push(format!("  {}", CliMessage::SeeHelp.fill(lang, &[("command", command)])));
@@ -98,7 +98,7 @@ fn apply_hint(error: &clap::Error, args: &[String], lang: Lang) -> Option<String
 }
 
 /// Suggests similar arguments, and `prova run` for a file given without a subcommand.
-fn hints(error: &clap::Error, lang: Lang) -> Vec<String> {
+fn usage_hints(error: &clap::Error, lang: Lang) -> Vec<String> {
     let mut hints = Vec::new();
     let kinds =
         [ContextKind::SuggestedArg, ContextKind::SuggestedSubcommand, ContextKind::SuggestedValue];

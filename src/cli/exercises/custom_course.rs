@@ -1,4 +1,4 @@
-//! `--course FOLDER`: a teacher's own lessons and exercises, in addition to the built-in ones.
+//! Loads a teacher's custom lessons and exercises from the directory passed to `--course`.
 
 use std::path::Path;
 
@@ -19,7 +19,7 @@ const EXTENSIONS: [&str; 7] = ["sh", "ron", "md", "yaml", "yml", "json", "rs"];
 /// Loads a course directory in addition to the embedded assets.
 ///
 /// Errors: the exit code, after reporting an unreadable file or an empty course.
-pub(crate) fn open(folder: &str, screen: &mut CliScreen) -> Result<(), CliExit> {
+pub(crate) fn load_course(folder: &str, screen: &mut CliScreen) -> Result<(), CliExit> {
     let mut texts = OrderedMap::new();
     for dir in embedded_assets::COURSE_DIRS {
         if Path::new(folder).join(dir).is_dir() {

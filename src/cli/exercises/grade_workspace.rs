@@ -41,7 +41,7 @@ impl Sources for ExerciseDirSources {
 /// Grades the exercises and prints `prova.grade/1`. Succeeds if all passed.
 ///
 /// Errors: the exit code, after reporting an invalid exercise.
-pub(crate) fn grade(
+pub(crate) fn grade_exercises(
     ids: &[&str],
     class: Option<&str>,
     screen: &mut CliScreen,
@@ -60,7 +60,7 @@ pub(crate) fn grade(
         "schema": "prova.grade/1", "version": env!("CARGO_PKG_VERSION"),
         "passed": passed, "of": grades.len(), "class": class.is_some(), "exercises": grades,
     });
-    screen.line(&grade.to_string());
+    screen.write_line(&grade.to_string());
     Ok(if passed == ids.len() { CliExit::Success } else { CliExit::Failed })
 }
 
@@ -111,7 +111,7 @@ fn grade_readable_file(
     Ok(grade)
 }
 
-/// Errors: the grade for a missing or unreadable submission.
+/// Errors: if the submission is missing or unreadable, returns the grade to report for it.
 fn read_submission(exercise: &Exercise, lang: Lang) -> Result<Submission, Value> {
     let invalid = |error: String| json!({"result": "invalid", "why": error});
     let program = exercise.program.as_ref().map(|_| learner_program_runner::source_path(exercise));

@@ -1,6 +1,6 @@
 //! Runs kubectl commands or a server for an exercise, outside the dashboard.
 //!
-//! Each command of an incident replays the journal and extends it, so no other state is kept.
+//! Each command replays the incident's journal and then appends to it, so no other state needs to be stored.
 
 use std::io::ErrorKind;
 use std::path::Path;
@@ -27,7 +27,7 @@ use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::write_error;
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::read_text_file;
-use crate::cli::serving::boot_served_cluster::fail;
+use crate::cli::serving::boot_served_cluster::report_failure;
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed, time_after};
 use crate::cli::serving::{
     TimelineServer, kubeconfig_location, kubectl_driver, save_as_scenario, shutdown_signals,
@@ -41,7 +41,7 @@ struct ExerciseCluster<'e> {
     exercise: &'e Exercise,
     timeline: Timeline,
     journal: String,
-    /// The journal's clock.
+    /// The simulated time that is recorded in the journal.
     clock: SimTime,
     /// How many of the timeline's actions are in the journal.
     recorded: usize,
@@ -62,7 +62,7 @@ impl<'e> ExerciseCluster<'e> {
             Some(Submission::Scenario(scenario)) => &scenario.0,
             Some(Submission::Answers(_)) => {
                 let text = IncidentText::NoCluster.fill(lang, &[("id", &exercise.id)]);
-                return Err(fail(screen, &text, CliExit::Usage));
+                return Err(report_failure(screen, &text, CliExit::Usage));
             }
             None => {
                 screen.error(&ron_loader::errors(&loaded, lang));
@@ -80,7 +80,7 @@ impl<'e> ExerciseCluster<'e> {
     ///
     /// If another process has changed the journal, it is left alone. The new requests are saved to a separate
     /// file, an error is printed, and `false` is returned.
-    fn record(&mut self, command: &str, screen: &mut CliScreen) -> Result<bool, CliExit> {
+    fn update_journal(&mut self, command: &str, screen: &mut CliScreen) -> Result<bool, CliExit> {
         if self.exercise.incident.is_none() {
             return Ok(true);
         }
@@ -96,7 +96,7 @@ impl<'e> ExerciseCluster<'e> {
             return Ok(true);
         };
         let args = [("file", file), ("own", copy)];
-        fail(screen, &IncidentText::OtherWindow.fill(screen.lang, &args), CliExit::Io);
+        report_failure(screen, &IncidentText::OtherWindow.fill(screen.lang, &args), CliExit::Io);
         Ok(false)
     }
 }
@@ -151,21 +151,25 @@ pub(crate) fn run_command(
         _ => args,
     };
     if cluster.clock >= MAX_TIME {
-        return Ok(fail(screen, &incident_journal::time_limit_message(lang), CliExit::Failed));
+        return Ok(report_failure(
+            screen,
+            &incident_journal::time_limit_message(lang),
+            CliExit::Failed,
+        ));
     }
     let (exit, duration) = match args {
         [sleep, span @ ..] if sleep == "sleep" => {
             match incident_journal::parse_sleep_duration(&span.concat()) {
                 Some(span) if span < MAX_TIME.since(cluster.clock) => (CliExit::Success, span),
                 Some(_) => {
-                    return Ok(fail(
+                    return Ok(report_failure(
                         screen,
                         &incident_journal::time_limit_message(lang),
                         CliExit::Usage,
                     ));
                 }
                 None => {
-                    return Ok(fail(
+                    return Ok(report_failure(
                         screen,
                         GradingMessage::InvalidDuration.text(lang),
                         CliExit::Usage,
@@ -198,7 +202,7 @@ pub(crate) fn run_command(
         }
     };
     cluster.timeline.seek(time_after(&cluster.timeline, duration));
-    let is_recorded = cluster.record(&format!("kubectl {}", args.join(" ")), screen)?;
+    let is_recorded = cluster.update_journal(&format!("kubectl {}", args.join(" ")), screen)?;
     Ok(if is_recorded { exit } else { CliExit::Io })
 }
 
@@ -221,7 +225,7 @@ pub(crate) fn run_line(
     match prova_kubectl::split(line) {
         Ok(args) if args.is_empty() => Ok(CliExit::Success),
         Ok(args) => run_command(exercise, &args, Some(&input), screen),
-        Err(error) => Ok(fail(screen, &error, CliExit::Usage)),
+        Err(error) => Ok(report_failure(screen, &error, CliExit::Usage)),
     }
 }
 
@@ -229,20 +233,20 @@ pub(crate) fn run_line(
 ///
 /// Errors: the exit code, after reporting that the exercise is not an incident, a server or file error, or a
 /// concurrent change to the journal.
-pub(crate) fn serve(exercise: &Exercise, screen: &mut CliScreen) -> Result<(), CliExit> {
+pub(crate) fn serve_incident(exercise: &Exercise, screen: &mut CliScreen) -> Result<(), CliExit> {
     let lang = screen.lang;
     if exercise.incident.is_none() {
         let text = IncidentText::NoIncident.fill(lang, &[("id", &exercise.id)]);
-        return Err(fail(screen, &text, CliExit::Usage));
+        return Err(report_failure(screen, &text, CliExit::Usage));
     }
-    let path = kubeconfig_location::destination(kubeconfig_location::DEFAULT_PATH, lang)
-        .map_err(|error| fail(screen, &error, CliExit::Io))?;
+    let path = kubeconfig_location::resolve_destination(kubeconfig_location::DEFAULT_PATH, lang)
+        .map_err(|error| report_failure(screen, &error, CliExit::Io))?;
     let mut cluster = ExerciseCluster::open(exercise, screen)?;
     let session = save_as_scenario::unsavable_session(&exercise.desk_file(), &cluster.timeline);
     let clock = PacingClock::new(Speed::Times(1), false);
     let (mut server, config) = TimelineServer::start(0, &cluster.timeline, clock, session)
         .map_err(|error| {
-            fail(
+            report_failure(
                 screen,
                 &KubectlPromptText::CannotListen
                     .fill(lang, &[("reason", describe_io_error(&error, lang))]),
@@ -251,8 +255,8 @@ pub(crate) fn serve(exercise: &Exercise, screen: &mut CliScreen) -> Result<(), C
         })?;
     let shutdown = shutdown_signals::catch_signals();
     kubeconfig_location::write(&path, &config, lang)
-        .map_err(|error| fail(screen, &error, CliExit::Io))?;
-    kubeconfig_location::export_commands(&path).iter().for_each(|line| screen.line(line));
+        .map_err(|error| report_failure(screen, &error, CliExit::Io))?;
+    kubeconfig_location::export_commands(&path).iter().for_each(|line| screen.write_line(line));
     screen.flush();
     screen.info(&IncidentText::Served.fill(lang, &[("file", exercise.desk_file())]));
     while !shutdown.load(Ordering::SeqCst) {
@@ -264,9 +268,11 @@ pub(crate) fn serve(exercise: &Exercise, screen: &mut CliScreen) -> Result<(), C
             cluster.timeline.seek(cluster.clock);
             server.on_rewind(&cluster.timeline);
         }
-        if cluster.timeline.actions().len() > cluster.recorded && !cluster.record("", screen)? {
+        if cluster.timeline.actions().len() > cluster.recorded
+            && !cluster.update_journal("", screen)?
+        {
             return Err(CliExit::Io);
         }
     }
-    cluster.record("", screen)?.then_some(()).ok_or(CliExit::Io)
+    cluster.update_journal("", screen)?.then_some(()).ok_or(CliExit::Io)
 }

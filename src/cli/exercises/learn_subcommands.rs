@@ -1,5 +1,5 @@
-//! `prova learn`: the exercises. On a terminal they open in the dashboard; this file has the
-//! one-word subcommands (list, hint, reset …) and the text verdict, which the line mode also shows.
+//! The subcommands of `prova learn` (list, hint, reset and others) and the text output of grading results,
+//! which line mode also uses.
 
 use crate::course;
 use crate::course::embedded_assets::{self, WorkspaceSources};
@@ -20,7 +20,7 @@ use crate::cli::exercises::print_verdict::{
 use crate::cli::exercises::{learner_program_runner, learner_workspace, started_revision};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::InputSources;
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 
 /// Loads an exercise in the user's language.
 ///
@@ -52,13 +52,13 @@ pub(crate) fn state_label(state: ExerciseState) -> CourseMessage {
 pub(crate) fn print_list(progress: &LearnerProgress, screen: &mut CliScreen) {
     let (lang, ids) = (screen.lang, embedded_assets::exercise_ids());
     if ids.is_empty() {
-        screen.line(CourseMessage::NoExercises.text(lang));
+        screen.write_line(CourseMessage::NoExercises.text(lang));
         return;
     }
     let done = ids.iter().filter(|id| progress.state(id) == ExerciseState::Done).count();
     let args = [("done", done.to_string()), ("all", ids.len().to_string())];
-    let head = screen.styled(&CourseMessage::ListHead.fill(lang, &args), Paint::Bold);
-    screen.line(&head);
+    let head = screen.styled(&CourseMessage::ListHead.fill(lang, &args), CliTextStyle::Bold);
+    screen.write_line(&head);
     let mut chapter = String::new();
     for id in ids {
         let Some(exercise) = localized_exercise(id, lang).and_then(|loaded| loaded.value) else {
@@ -69,12 +69,12 @@ pub(crate) fn print_list(progress: &LearnerProgress, screen: &mut CliScreen) {
             let head = course::chapter(&chapter).and_then(|loaded| loaded.value);
             let name =
                 head.filter(|_| lang == Lang::En).map(|chapter| chapter.head.name(lang).to_owned());
-            screen.line(&format!("  {}", name.as_ref().unwrap_or(&chapter)));
+            screen.write_line(&format!("  {}", name.as_ref().unwrap_or(&chapter)));
         }
         let state = state_label(progress.state(id)).text(lang);
         let minutes =
             CourseMessage::Minutes.fill(lang, &[("minutes", exercise.minutes.to_string())]);
-        screen.line(&format!("    {state:<8} {id:<34} {} ({minutes})", exercise.title));
+        screen.write_line(&format!("    {state:<8} {id:<34} {} ({minutes})", exercise.title));
     }
 }
 
@@ -93,7 +93,12 @@ pub(crate) fn print_next_hint(
             ("all", total.to_string()),
             ("hint", hint.clone()),
         ];
-        screen.write_wrapped("", &CourseMessage::Hint.fill(screen.lang, &args), Paint::Plain, 2);
+        screen.write_wrapped(
+            "",
+            &CourseMessage::Hint.fill(screen.lang, &args),
+            CliTextStyle::Plain,
+            2,
+        );
     }
     Ok(CliExit::Success)
 }
@@ -109,7 +114,7 @@ pub(crate) fn reset(exercise: &Exercise, screen: &mut CliScreen) -> Result<CliEx
         old = learner_program_runner::reset(exercise).map_err(|error| error.report(screen))?;
     }
     let args = [("file", file), ("old", old.unwrap_or_else(|| "-".to_owned()))];
-    screen.line(&CourseMessage::WasReset.fill(screen.lang, &args));
+    screen.write_line(&CourseMessage::WasReset.fill(screen.lang, &args));
     Ok(CliExit::Success)
 }
 
@@ -120,7 +125,7 @@ pub(crate) fn print_solution(
     screen: &mut CliScreen,
 ) -> CliExit {
     if !matches!(progress.state(&exercise.id), ExerciseState::Done | ExerciseState::Skipped) {
-        screen.line(CourseMessage::SolutionLater.text(screen.lang));
+        screen.write_line(CourseMessage::SolutionLater.text(screen.lang));
         return CliExit::Failed;
     }
     let program = embedded_assets::text(&embedded_assets::path_of(&exercise.id, "solution.rs"));
@@ -137,32 +142,32 @@ pub(crate) fn print_task(exercise: &Exercise, screen: &mut CliScreen) {
         ("title", exercise.title.clone()),
         ("minutes", exercise.minutes.to_string()),
     ];
-    let head = screen.styled(&CourseMessage::Head.fill(lang, &args), Paint::Bold);
-    screen.line(&head);
+    let head = screen.styled(&CourseMessage::Head.fill(lang, &args), CliTextStyle::Bold);
+    screen.write_line(&head);
     for line in exercise.text().lines() {
-        screen.line(&format!("  {line}"));
+        screen.write_line(&format!("  {line}"));
     }
     let program = exercise.program.is_some().then(|| learner_program_runner::source_path(exercise));
     let files = exercise.learner_paths();
     if exercise.incident.is_none() {
-        screen.line(
+        screen.write_line(
             &CourseMessage::Edit
                 .fill(lang, &[("file", program.unwrap_or_else(|| files.join(", ")))]),
         );
     }
     let handouts: Vec<String> =
-        exercise.handouts().into_iter().skip(files.len()).map(|handout| handout.0).collect();
+        exercise.starter_files().into_iter().skip(files.len()).map(|handout| handout.0).collect();
     if !handouts.is_empty() {
-        screen.line(&IncidentText::ToRead.fill(lang, &[("files", handouts.join(", "))]));
+        screen.write_line(&IncidentText::ToRead.fill(lang, &[("files", handouts.join(", "))]));
     }
-    screen.line("");
+    screen.write_line("");
 }
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct GradingOptions {
     /// Whether this counts as an attempt, because the file changed since the last verdict.
     pub(crate) is_attempt: bool,
-    /// Whether line mode is active, where a letter requests a hint.
+    /// Whether line mode is active, in which the learner requests a hint by typing a shortcut letter.
     pub(crate) line_mode: bool,
 }
 
@@ -181,7 +186,7 @@ pub(crate) fn grade_and_save(
     let revision =
         started_revision::read_revision(exercise).with_work(exercise, loaded.value.as_ref());
     if let Some(notice) = exercise.legacy_format_notice(&disk) {
-        screen.write_wrapped("", &notice, Paint::Warning, 0);
+        screen.write_wrapped("", &notice, CliTextStyle::Warning, 0);
     }
     let Some(submission) = &loaded.value else {
         started_revision::print_change_notice(revision, &exercise.id, options.line_mode, screen);
@@ -206,7 +211,7 @@ pub(crate) fn grade_and_save(
     }
     if !verdict.open.is_empty() {
         let names: Vec<&str> = verdict.open.iter().map(|name| exercise.shown_name(name)).collect();
-        screen.line(&CourseMessage::Open.fill(lang, &[("names", names.join(", "))]));
+        screen.write_line(&CourseMessage::Open.fill(lang, &[("names", names.join(", "))]));
         learner_workspace::save_record(progress, &exercise.id)
             .map_err(|error| error.report(screen))?;
         return Ok(CliExit::Failed);
@@ -237,7 +242,7 @@ pub(crate) fn grade_and_save(
         } else {
             CourseMessage::HintHow.pair()
         };
-        screen.line(&tip.fill(lang, &[("id", exercise.id.as_str())]));
+        screen.write_line(&tip.fill(lang, &[("id", exercise.id.as_str())]));
     }
     learner_workspace::save_record(progress, &exercise.id).map_err(|error| error.report(screen))?;
     Ok(if solved { CliExit::Success } else { CliExit::Failed })

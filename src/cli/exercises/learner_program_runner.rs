@@ -36,15 +36,15 @@ pub(crate) fn run_with_messages(
 ) -> Result<(), CliExit> {
     let lang = screen.lang;
     let source = source_path(exercise);
-    screen.line(&LearnerProgramMessage::Builds.fill(lang, &[("file", source.as_str())]));
+    screen.write_line(&LearnerProgramMessage::Builds.fill(lang, &[("file", source.as_str())]));
     screen.flush();
     build_and_run(exercise, part, lang).map_err(|(text, exit)| {
         screen.error(&format!("{}: {text}", CliMessage::Error.text(lang)));
         exit
     })?;
-    screen.line(&LearnerProgramMessage::Wrote.fill(lang, &[("file", exercise.desk_file())]));
+    screen.write_line(&LearnerProgramMessage::Wrote.fill(lang, &[("file", exercise.desk_file())]));
     let args = [("file", source), ("id", exercise.id.clone())];
-    screen.line(&LearnerProgramMessage::Edit.fill(lang, &args));
+    screen.write_line(&LearnerProgramMessage::Edit.fill(lang, &args));
     Ok(())
 }
 
@@ -57,12 +57,12 @@ pub(crate) fn build_and_run(
     lang: Lang,
 ) -> Result<(), (String, CliExit)> {
     create_package(exercise).map_err(|error| (error.text(lang), CliExit::Io))?;
-    let folder = folder(exercise);
+    let folder = package_dir(exercise);
     build(&folder, lang).map_err(|text| (text, CliExit::Invalid))?;
     let binary = format!("{folder}/target/debug/program{}", std::env::consts::EXE_SUFFIX);
     let mut program =
         LearnerProcess::spawn(&binary).map_err(|error| (error.to_string(), CliExit::Io))?;
-    let mut ask = |question: &str| program.ask(question, lang);
+    let mut ask = |question: &str| program.send_query(question, lang);
     let text =
         run_with_program(exercise, part, &mut ask, lang).map_err(|text| (text, CliExit::Failed))?;
     let file = exercise.desk_file();
@@ -70,12 +70,12 @@ pub(crate) fn build_and_run(
         .map_err(|error| (file_error::write_error(&file)(error).text(lang), CliExit::Io))
 }
 
-fn folder(exercise: &Exercise) -> String {
+fn package_dir(exercise: &Exercise) -> String {
     format!("{}/{}", embedded_assets::WORKSPACE_DIR, exercise.id)
 }
 
 pub(crate) fn source_path(exercise: &Exercise) -> String {
-    format!("{}/src/main.rs", folder(exercise))
+    format!("{}/src/main.rs", package_dir(exercise))
 }
 
 /// Restores the starter program. Returns the name of the backup of the learner's version.
@@ -98,16 +98,16 @@ fn create_package(exercise: &Exercise) -> Result<(), file_error::FileAccessError
             write(&name, text)?;
         }
     }
-    crate::cli::exercises::started_revision::record(
+    crate::cli::exercises::started_revision::record_started_revision(
         exercise,
         &source_path(exercise),
-        &format!("{}/Cargo.toml", folder(exercise)),
+        &format!("{}/Cargo.toml", package_dir(exercise)),
     );
     let template = if exercise.lang == Lang::En { "main.en.rs" } else { "main.rs" };
     let starter = embedded_assets::text(&embedded_assets::path_of(&exercise.id, template))
         .unwrap_or_default();
     for (file, text) in [("Cargo.toml", MANIFEST), ("src/main.rs", starter)] {
-        let name = format!("{}/{file}", folder(exercise));
+        let name = format!("{}/{file}", package_dir(exercise));
         if !Path::new(&name).exists() {
             write(&name, text)?;
         }
@@ -173,7 +173,7 @@ impl LearnerProcess {
         Ok(LearnerProcess { child, stdin, lines })
     }
 
-    fn ask(&mut self, question: &str, lang: Lang) -> Result<Vec<String>, String> {
+    fn send_query(&mut self, question: &str, lang: Lang) -> Result<Vec<String>, String> {
         let ended =
             || LearnerProgramMessage::Ended.fill(lang, &[("question", question.trim_end())]);
         let stdin = self.stdin.as_mut().ok_or_else(ended)?;

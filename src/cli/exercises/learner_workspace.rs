@@ -159,7 +159,7 @@ pub(crate) fn load_progress(
 ) -> Result<(LearnerProgress, Option<String>), CliExit> {
     let (mut progress, backup) = load_or_recover().map_err(|error| error.report(screen))?;
     if !atomic_write::is_taken(Path::new(PROGRESS_FILE)) {
-        progress = user_data::progress();
+        progress = user_data::load_progress();
     }
     let warning = backup.map(|backup| {
         CourseMessage::SetAside
@@ -234,12 +234,12 @@ pub(crate) fn load_keymap(screen: &mut CliScreen) -> (Keymap, Option<String>) {
 
 /// Updates the progress file under the lock, so that concurrent processes do not overwrite each other's
 /// changes.
-fn update(change: impl FnOnce(&mut LearnerProgress)) -> Result<(), FileAccessError> {
+fn update_progress(change: impl FnOnce(&mut LearnerProgress)) -> Result<(), FileAccessError> {
     let lock = atomic_write::lock().map_err(write_error(PROGRESS_FILE))?;
     let (mut stored, _) = load_or_recover_locked(&lock)?;
     change(&mut stored);
     if !atomic_write::is_taken(Path::new(PROGRESS_FILE)) {
-        stored.merge(&user_data::progress());
+        stored.merge(&user_data::load_progress());
     }
     let result = write_file(PROGRESS_FILE, &stored.to_text()).map_err(write_error(PROGRESS_FILE));
     // The data directory may be this directory, and the lock is not reentrant.
@@ -250,12 +250,12 @@ fn update(change: impl FnOnce(&mut LearnerProgress)) -> Result<(), FileAccessErr
 
 /// Merges the record of one exercise into the progress on the disk.
 pub(crate) fn save_record(progress: &LearnerProgress, id: &str) -> Result<(), FileAccessError> {
-    update(|stored| hosting::merge_record(stored, progress, id))
+    update_progress(|stored| hosting::merge_record(stored, progress, id))
 }
 
 /// Merges these records into the progress file, keeping the better of each.
 pub(crate) fn merge_progress(progress: &LearnerProgress) -> Result<(), FileAccessError> {
-    update(|stored| stored.merge(progress))
+    update_progress(|stored| stored.merge(progress))
 }
 
 /// Atomically replaces a file under the current directory.

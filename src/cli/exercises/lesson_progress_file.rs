@@ -29,13 +29,13 @@ pub(crate) fn read() -> LessonProgress {
 /// Errors: the folder's file cannot be written.
 pub(crate) fn save(progress: &LessonProgress) -> Result<(), FileAccessError> {
     let mut merged = progress.clone();
-    let result = user_data::update(Path::new(LESSONS_FILE), LessonProgress::parse, |stored| {
+    let result = user_data::update_file(Path::new(LESSONS_FILE), LessonProgress::parse, |stored| {
         merged = stored.unwrap_or_else(read_user_copy);
         merged.take(progress);
         merged.to_text()
     });
     if let Some(path) = user_data::copy_path(FILE_NAME) {
-        let _ = user_data::update(&path, LessonProgress::parse, |stored| {
+        let _ = user_data::update_file(&path, LessonProgress::parse, |stored| {
             let mut stored = stored.unwrap_or_default();
             stored.take(&merged);
             stored.to_text()

@@ -14,12 +14,12 @@ use crate::texts::course::CourseMessage;
 use crate::texts::incidents::IncidentText;
 use crate::texts::learn_line_mode::LineModeText;
 use crate::texts::learner_program::LearnerProgramMessage;
-use crate::texts::{Key as _, Lang, fold};
+use crate::texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use crate::cli::exercises::learn_subcommands::{self, GradingOptions};
 use crate::cli::exercises::{incident_shell, learner_workspace, watcher};
 use crate::cli::exit_codes::CliExit;
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 
 /// How often the learner's file is checked for changes.
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
@@ -46,7 +46,7 @@ struct LineCommand {
     help: LineModeText,
 }
 
-const fn command(
+const fn line_command(
     action: LineAction,
     shortcuts: &'static [&'static str],
     word: LineModeText,
@@ -57,25 +57,30 @@ const fn command(
 
 /// All commands, in the order of the help.
 const COMMANDS: [LineCommand; 9] = [
-    command(LineAction::Hint, &["h"], LineModeText::HintWord, LineModeText::HintHelp),
-    command(LineAction::Task, &["t", "g"], LineModeText::TaskWord, LineModeText::TaskHelp),
-    command(LineAction::Verdict, &["v"], LineModeText::VerdictWord, LineModeText::VerdictHelp),
-    command(LineAction::Next, &["n"], LineModeText::NextWord, LineModeText::NextHelp),
-    command(LineAction::List, &["l"], LineModeText::ListWord, LineModeText::ListHelp),
-    command(LineAction::Solution, &["s"], LineModeText::SolutionWord, LineModeText::SolutionHelp),
-    command(LineAction::Reset, &["r"], LineModeText::ResetWord, LineModeText::ResetHelp),
-    command(LineAction::Help, &["?"], LineModeText::HelpWord, LineModeText::HelpHelp),
-    command(LineAction::Quit, &["q"], LineModeText::QuitWord, LineModeText::QuitHelp),
+    line_command(LineAction::Hint, &["h"], LineModeText::HintWord, LineModeText::HintHelp),
+    line_command(LineAction::Task, &["t", "g"], LineModeText::TaskWord, LineModeText::TaskHelp),
+    line_command(LineAction::Verdict, &["v"], LineModeText::VerdictWord, LineModeText::VerdictHelp),
+    line_command(LineAction::Next, &["n"], LineModeText::NextWord, LineModeText::NextHelp),
+    line_command(LineAction::List, &["l"], LineModeText::ListWord, LineModeText::ListHelp),
+    line_command(
+        LineAction::Solution,
+        &["s"],
+        LineModeText::SolutionWord,
+        LineModeText::SolutionHelp,
+    ),
+    line_command(LineAction::Reset, &["r"], LineModeText::ResetWord, LineModeText::ResetHelp),
+    line_command(LineAction::Help, &["?"], LineModeText::HelpWord, LineModeText::HelpHelp),
+    line_command(LineAction::Quit, &["q"], LineModeText::QuitWord, LineModeText::QuitHelp),
 ];
 
 /// Parses an input line. An empty line requests the verdict.
 fn parse_action(line: &str) -> Option<LineAction> {
-    let input = fold(line.trim());
+    let input = fold_case_and_diacritics(line.trim());
     if input.is_empty() || input == "check" {
         return Some(LineAction::Verdict);
     }
     let matches_word = |word: LineModeText| {
-        [Lang::Tr, Lang::En].iter().any(|lang| fold(word.text(*lang)) == input)
+        [Lang::Tr, Lang::En].iter().any(|lang| fold_case_and_diacritics(word.text(*lang)) == input)
     };
     let is_match = |command: &&LineCommand| {
         command.shortcuts.contains(&input.as_str()) || matches_word(command.word)
@@ -83,8 +88,8 @@ fn parse_action(line: &str) -> Option<LineAction> {
     COMMANDS.iter().find(is_match).map(|command| command.action)
 }
 
-/// The first open exercise after `id`, wrapping around at the end.
-fn next_open(id: &str, progress: &LearnerProgress) -> Option<&'static str> {
+/// Returns the first unfinished exercise after `id`, wrapping around at the end.
+fn next_unfinished_exercise(id: &str, progress: &LearnerProgress) -> Option<&'static str> {
     let ids = embedded_assets::exercise_ids();
     let start = ids.iter().position(|other| *other == id).map_or(0, |at| at + 1);
     let rotated = ids.iter().cycle().skip(start).take(ids.len());
@@ -103,7 +108,7 @@ pub(crate) struct LineModeSession<'p> {
     exit: CliExit,
     /// Whether input comes from a terminal, where quitting without an attempt is not a failure.
     is_interactive: bool,
-    /// Whether the previous line requested a reset, which a repetition confirms.
+    /// Whether the previous input line requested a reset. Repeating the request confirms it.
     confirm_reset: bool,
 }
 
@@ -126,7 +131,7 @@ impl<'p> LineModeSession<'p> {
             is_interactive,
             confirm_reset,
         };
-        session.open(screen)?;
+        session.open_exercise(screen)?;
         Ok(session)
     }
 
@@ -140,7 +145,12 @@ impl<'p> LineModeSession<'p> {
         screen: &mut CliScreen,
     ) -> Result<CliExit, CliExit> {
         if self.exercise.incident.is_none() {
-            screen.write_wrapped("", CourseMessage::Watching.text(screen.lang), Paint::Plain, 2);
+            screen.write_wrapped(
+                "",
+                CourseMessage::Watching.text(screen.lang),
+                CliTextStyle::Plain,
+                2,
+            );
         }
         let mut ended = false;
         while !ended {
@@ -164,7 +174,7 @@ impl<'p> LineModeSession<'p> {
             // and at the end of a script.
             let is_due = self.exercise.incident.is_none() || ended && !self.is_interactive;
             if is_due && stamp.is_some() && stamp != self.last_graded {
-                screen.line("");
+                screen.write_line("");
                 self.grade(screen)?;
             }
         }
@@ -195,7 +205,7 @@ impl<'p> LineModeSession<'p> {
             LineAction::Task => learn_subcommands::print_task(&self.exercise, screen),
             LineAction::Verdict => self.grade(screen)?,
             LineAction::List => learn_subcommands::print_list(self.progress, screen),
-            LineAction::Next => self.next(screen)?,
+            LineAction::Next => self.open_next_exercise(screen)?,
             LineAction::Reset if confirm_reset => self.reset(screen)?,
             LineAction::Reset => {
                 self.confirm_reset = true;
@@ -203,7 +213,7 @@ impl<'p> LineModeSession<'p> {
                 screen.write_wrapped(
                     "",
                     &LineModeText::Sure.fill(screen.lang, &args),
-                    Paint::Plain,
+                    CliTextStyle::Plain,
                     2,
                 );
             }
@@ -216,14 +226,14 @@ impl<'p> LineModeSession<'p> {
         Ok(false)
     }
 
-    fn open(&mut self, screen: &mut CliScreen) -> Result<(), CliExit> {
+    fn open_exercise(&mut self, screen: &mut CliScreen) -> Result<(), CliExit> {
         learner_workspace::create_files(&self.exercise).map_err(|error| error.report(screen))?;
         learn_subcommands::print_task(&self.exercise, screen);
         // Opening an exercise does not count as an attempt.
         self.last_graded = watcher::file_stamp(&self.exercise);
         if self.exercise.incident.is_some() {
-            screen.line(IncidentText::AtPrompt.text(screen.lang));
-            screen.line(IncidentText::InLines.text(screen.lang));
+            screen.write_line(IncidentText::AtPrompt.text(screen.lang));
+            screen.write_line(IncidentText::InLines.text(screen.lang));
             self.exit = CliExit::Failed;
         }
         if self.exercise.incident.is_none() || learner_workspace::is_edited(&self.exercise) {
@@ -243,34 +253,34 @@ impl<'p> LineModeSession<'p> {
         self.exit =
             learn_subcommands::grade_and_save(&self.exercise, self.progress, options, screen)?;
         if self.exit == CliExit::Success {
-            let text = match next_open(&self.exercise.id, self.progress) {
+            let text = match next_unfinished_exercise(&self.exercise.id, self.progress) {
                 Some(id) => LineModeText::NextOffer.fill(screen.lang, &[("id", id)]),
                 None => CourseMessage::AllDone.text(screen.lang).to_owned(),
             };
-            screen.line(&text);
+            screen.write_line(&text);
         }
         Ok(())
     }
 
-    fn next(&mut self, screen: &mut CliScreen) -> Result<(), CliExit> {
-        let Some(id) = next_open(&self.exercise.id, self.progress) else {
+    fn open_next_exercise(&mut self, screen: &mut CliScreen) -> Result<(), CliExit> {
+        let Some(id) = next_unfinished_exercise(&self.exercise.id, self.progress) else {
             let is_open = self.progress.state(&self.exercise.id) != ExerciseState::Done;
             let text = if is_open {
                 LineModeText::NoOther.text(screen.lang)
             } else {
                 CourseMessage::AllDone.text(screen.lang)
             };
-            screen.line(text);
+            screen.write_line(text);
             return Ok(());
         };
         let next = learn_subcommands::load_exercise(id, screen)?;
         if next.program.is_some() {
-            screen.line(&LearnerProgramMessage::InTerminal.fill(screen.lang, &[("id", id)]));
+            screen.write_line(&LearnerProgramMessage::InTerminal.fill(screen.lang, &[("id", id)]));
             return Ok(());
         }
         self.exercise = next;
-        screen.line("");
-        self.open(screen)
+        screen.write_line("");
+        self.open_exercise(screen)
     }
 
     fn reset(&mut self, screen: &mut CliScreen) -> Result<(), CliExit> {
@@ -285,7 +295,7 @@ fn print_help(screen: &mut CliScreen) {
     let lang = screen.lang;
     for command in &COMMANDS {
         let head = format!("  {:<6}{:<10}", command.shortcuts.join(", "), command.word.text(lang));
-        screen.write_wrapped(&head, command.help.text(lang), Paint::Plain, 18);
+        screen.write_wrapped(&head, command.help.text(lang), CliTextStyle::Plain, 18);
     }
 }
 
@@ -332,12 +342,14 @@ mod tests {
     }
 
     #[test]
-    fn no_two_commands_share_a_letter_or_a_word() {
+    fn command_names_and_shortcuts_are_unique() {
         let mut names: Vec<String> = Vec::new();
         for command in &COMMANDS {
             names.extend(command.shortcuts.iter().map(|shortcut| (*shortcut).to_owned()));
-            // A word may be spelt alike in both languages.
-            let mut words = [Lang::Tr, Lang::En].map(|lang| fold(command.word.text(lang))).to_vec();
+            // A command may have the same name in both languages.
+            let mut words = [Lang::Tr, Lang::En]
+                .map(|lang| fold_case_and_diacritics(command.word.text(lang)))
+                .to_vec();
             words.dedup();
             names.extend(words);
         }
@@ -348,18 +360,22 @@ mod tests {
     }
 
     #[test]
-    fn next_open_skips_finished_exercises_and_wraps_around() {
+    fn next_exercise_skips_finished_ones_and_wraps_around() {
         let ids = embedded_assets::exercise_ids();
         let mut progress = LearnerProgress::default();
-        assert_eq!(next_open(ids[0], &progress), Some(ids[1]));
-        assert_eq!(next_open(ids[ids.len() - 1], &progress), Some(ids[0]));
+        assert_eq!(next_unfinished_exercise(ids[0], &progress), Some(ids[1]));
+        assert_eq!(next_unfinished_exercise(ids[ids.len() - 1], &progress), Some(ids[0]));
         progress.of(ids[1]).state = ExerciseState::Skipped;
         progress.of(ids[2]).state = ExerciseState::Tried;
-        assert_eq!(next_open(ids[0], &progress), Some(ids[2]));
+        assert_eq!(next_unfinished_exercise(ids[0], &progress), Some(ids[2]));
         for id in &ids[1..] {
             progress.of(id).state = ExerciseState::Done;
         }
-        assert_eq!(next_open(ids[0], &progress), None, "the current exercise is skipped");
-        assert_eq!(next_open(ids[3], &progress), Some(ids[0]));
+        assert_eq!(
+            next_unfinished_exercise(ids[0], &progress),
+            None,
+            "the current exercise is skipped"
+        );
+        assert_eq!(next_unfinished_exercise(ids[3], &progress), Some(ids[0]));
     }
 }

@@ -1,4 +1,4 @@
-//! The verdict on an exercise as lines of text, and its debrief.
+//! Prints the grading result of an exercise and the explanation of its solution.
 
 use crate::course::exercise_attempt::MORE_SEEDS;
 use crate::course::{CheckResult, Exercise, GradeReport};
@@ -8,7 +8,7 @@ use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::texts::incidents::IncidentText;
 
 use crate::cli::number_format;
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 
 /// Prints why the solution works and how it applies to real clusters.
 pub(super) fn print_debrief(exercise: &Exercise, verdict: &GradeReport, screen: &mut CliScreen) {
@@ -18,9 +18,9 @@ pub(super) fn print_debrief(exercise: &Exercise, verdict: &GradeReport, screen: 
         (ExercisePanelText::WhyItWorked, explanation.as_str()),
         (ExercisePanelText::InRealClusters, real),
     ] {
-        let head = screen.styled(key.text(lang), Paint::Bold);
-        screen.line(&format!("  {head}"));
-        screen.write_wrapped("    ", text, Paint::Plain, 4);
+        let head = screen.styled(key.text(lang), CliTextStyle::Bold);
+        screen.write_line(&format!("  {head}"));
+        screen.write_wrapped("    ", text, CliTextStyle::Plain, 4);
     }
 }
 
@@ -38,12 +38,12 @@ pub(super) fn print_seed_results(
         ("seed", failed_seed.map(|seed| seed.to_string()).unwrap_or_default()),
     ];
     let (key, paint) = match failed_seed {
-        Some(_) => (CourseMessage::BrokenSeed, Paint::Bad),
-        None if !exercise.needs_more_seeds() => (CourseMessage::Passed, Paint::Good),
-        None => (CourseMessage::PassedSeeds, Paint::Good),
+        Some(_) => (CourseMessage::BrokenSeed, CliTextStyle::Bad),
+        None if !exercise.needs_more_seeds() => (CourseMessage::Passed, CliTextStyle::Good),
+        None => (CourseMessage::PassedSeeds, CliTextStyle::Good),
     };
     let text = screen.styled(&key.fill(lang, &args), paint);
-    screen.line(&text);
+    screen.write_line(&text);
 }
 
 /// Prints the verdict: the note on a known misconception, if any, then each check.
@@ -61,12 +61,12 @@ pub(super) fn print_exercise_verdict(
             ("held", passed.to_string()),
             ("all", verdict.lines.len().to_string()),
         ];
-        let head = screen.styled(&CourseMessage::NotPassed.fill(lang, &args), Paint::Bad);
-        screen.line(&head);
+        let head = screen.styled(&CourseMessage::NotPassed.fill(lang, &args), CliTextStyle::Bad);
+        screen.write_line(&head);
     }
     if let Some((_, note)) = &verdict.note {
         let text = CourseMessage::Note.fill(lang, &[("note", note.as_str())]);
-        screen.write_wrapped("  ", &text, Paint::Warning, 4);
+        screen.write_wrapped("  ", &text, CliTextStyle::Warning, 4);
     }
     for line in &verdict.lines {
         print_check(line, screen);
@@ -80,7 +80,9 @@ pub(super) fn print_exercise_verdict(
         };
         let is_at_prompt = line_mode && exercise.incident.is_some();
         if !verdict.passed() && !is_at_prompt {
-            key.fill(lang, &[("id", &exercise.id)]).lines().for_each(|line| screen.line(line));
+            key.fill(lang, &[("id", &exercise.id)])
+                .lines()
+                .for_each(|line| screen.write_line(line));
         }
     } else if let (Some(at), false) = (failed_at, exercise.kind.answers()) {
         let args = [
@@ -88,18 +90,20 @@ pub(super) fn print_exercise_verdict(
             ("at", format!("{}ms", at.as_nanos().div_ceil(1_000_000))),
         ];
         let text = CourseMessage::GoThere.fill(lang, &args);
-        screen.write_wrapped("  ", &text, Paint::Plain, 4);
+        screen.write_wrapped("  ", &text, CliTextStyle::Plain, 4);
     }
 }
 
 fn print_check(line: &CheckResult, screen: &mut CliScreen) {
     let lang = screen.lang;
     let sign = screen.status_mark(line.held);
-    let paint = if line.held { Paint::Plain } else { Paint::Bad };
+    let paint = if line.held { CliTextStyle::Plain } else { CliTextStyle::Bad };
     let at = line.at.filter(|_| line.held && line.sides.is_none());
-    let at = at.map(|at| format!(" ({})", number_format::timestamp(lang, at))).unwrap_or_default();
+    let at = at
+        .map(|at| format!(" ({})", number_format::format_timestamp(lang, at)))
+        .unwrap_or_default();
     screen.write_wrapped(&format!("  {sign} "), &format!("{}{at}", line.demand), paint, 4);
-    let mut detail = |text: String| screen.write_wrapped("      ", &text, Paint::Plain, 16);
+    let mut detail = |text: String| screen.write_wrapped("      ", &text, CliTextStyle::Plain, 16);
     if line.sides.is_some() {
         detail(line.seen.clone());
         return;
@@ -112,7 +116,8 @@ fn print_check(line: &CheckResult, screen: &mut CliScreen) {
     }
     match line.at {
         Some(at) => {
-            let args = [("at", number_format::timestamp(lang, at)), ("seen", line.seen.clone())];
+            let args =
+                [("at", number_format::format_timestamp(lang, at)), ("seen", line.seen.clone())];
             detail(CourseMessage::Seen.fill(lang, &args));
         }
         None if line.seen.is_empty() => {}
@@ -122,7 +127,7 @@ fn print_check(line: &CheckResult, screen: &mut CliScreen) {
         detail(CourseMessage::About.fill(lang, &[("object", object.as_str())]));
     }
     if let Some((at, cause)) = &line.cause {
-        let args = [("at", number_format::timestamp(lang, *at)), ("cause", cause.clone())];
+        let args = [("at", number_format::format_timestamp(lang, *at)), ("cause", cause.clone())];
         detail(CourseMessage::Cause.fill(lang, &args));
     }
 }

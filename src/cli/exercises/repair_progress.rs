@@ -19,7 +19,7 @@ use crate::cli::exercises::learn_subcommands::state_label;
 use crate::cli::exercises::learner_workspace::{self, PROGRESS_FILE};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::InputSources;
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 
 /// The source of a recovered record.
 enum RecordSource {
@@ -40,7 +40,7 @@ struct RepairedProgress {
 
 impl RepairedProgress {
     /// Recovers the readable records from a backup.
-    fn salvage(&mut self, name: &str, bytes: &[u8]) {
+    fn recover_from_backup(&mut self, name: &str, bytes: &[u8]) {
         let salvaged = recover(name, bytes);
         for (id, record) in salvaged.progress.exercises {
             if self.progress.take_better(&id, record) {
@@ -74,7 +74,7 @@ impl RepairedProgress {
 /// Rebuilds the progress file.
 ///
 /// Errors: the exit code, after reporting a file error.
-pub(crate) fn repair(screen: &mut CliScreen) -> Result<CliExit, CliExit> {
+pub(crate) fn repair_progress(screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let lang = screen.lang;
     let (progress, backup) =
         learner_workspace::load_or_recover().map_err(|error| error.report(screen))?;
@@ -91,7 +91,7 @@ pub(crate) fn repair(screen: &mut CliScreen) -> Result<CliExit, CliExit> {
                 .map(|()| bytes)
         };
         match learner_workspace::read_bytes(&name).and_then(readable) {
-            Ok(bytes) => repaired.salvage(&name, &bytes),
+            Ok(bytes) => repaired.recover_from_backup(&name, &bytes),
             // Continue: other backups may have the same records.
             Err(error) => {
                 error.report(screen);
@@ -166,13 +166,13 @@ fn print_summary(repaired: &RepairedProgress, existing: &LearnerProgress, screen
             ("state", state_label(state).text(lang)),
             ("file", file.as_str()),
         ];
-        screen.write_wrapped("", &key.fill(lang, &args), Paint::Plain, 2);
+        screen.write_wrapped("", &key.fill(lang, &args), CliTextStyle::Plain, 2);
     }
     // A record is not lost if another source provided it.
     let missing = |(id, _): &&(String, String)| !repaired.progress.exercises.contains_key(id);
     for (id, file) in repaired.lost.iter().filter(missing) {
         let args = [("id", id.as_str()), ("file", file.as_str())];
-        screen.write_wrapped("", &LineModeText::Lost.fill(lang, &args), Paint::Warning, 2);
+        screen.write_wrapped("", &LineModeText::Lost.fill(lang, &args), CliTextStyle::Warning, 2);
     }
     let unchanged_count =
         existing.exercises.keys().filter(|id| !repaired.origins.contains_key(*id)).count();
@@ -182,10 +182,10 @@ fn print_summary(repaired: &RepairedProgress, existing: &LearnerProgress, screen
         ("file", PROGRESS_FILE.to_owned()),
     ];
     let (key, paint) = if repaired.origins.is_empty() {
-        (LineModeText::NothingToRestore, Paint::Plain)
+        (LineModeText::NothingToRestore, CliTextStyle::Plain)
     } else {
-        (LineModeText::Restored, Paint::Good)
+        (LineModeText::Restored, CliTextStyle::Good)
     };
     let text = screen.styled(&key.fill(lang, &args), paint);
-    screen.line(&text);
+    screen.write_line(&text);
 }

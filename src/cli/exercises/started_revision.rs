@@ -8,10 +8,10 @@ use crate::texts::version_compatibility::Compatibility;
 
 use crate::cli::exercises::learner_workspace::WorkspaceDir;
 use crate::cli::input_sources::InputSources;
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 
-/// [`hosting::record_revision`] in the current folder.
-pub(crate) fn record(exercise: &Exercise, file: &str, companion: &str) {
+/// Calls [`hosting::record_revision`] for the workspace in the current directory.
+pub(crate) fn record_started_revision(exercise: &Exercise, file: &str, companion: &str) {
     hosting::record_revision(exercise, file, companion, &mut WorkspaceDir::for_exercise(exercise));
 }
 
@@ -29,6 +29,6 @@ pub(crate) fn print_change_notice(
 ) {
     let Some(notice) = revision.notice() else { return };
     let hint = if line_mode { Compatibility::ResetLine } else { Compatibility::ResetCommand };
-    screen.write_wrapped("", notice.text(screen.lang), Paint::Warning, 0);
-    screen.line(&hint.fill(screen.lang, &[("id", id)]));
+    screen.write_wrapped("", notice.text(screen.lang), CliTextStyle::Warning, 0);
+    screen.write_line(&hint.fill(screen.lang, &[("id", id)]));
 }

@@ -34,7 +34,8 @@ fn data_dir() -> Option<PathBuf> {
     Some(env_path("XDG_DATA_HOME").or_else(default)?.join("prova"))
 }
 
-/// The path of a copy. `None` if `PROVA_CLASS` is set, because a teacher works in students' directories.
+/// Returns the path of a file in the user's data directory. Returns `None` if `PROVA_CLASS` is set, because a
+/// teacher is then working in students' directories.
 pub(crate) fn copy_path(name: &str) -> Option<PathBuf> {
     data_dir().filter(|_| env_var(CLASS_ENV_VAR).is_none()).map(|folder| folder.join(name))
 }
@@ -42,7 +43,7 @@ pub(crate) fn copy_path(name: &str) -> Option<PathBuf> {
 /// Updates a file with `change` while holding its lock. A corrupt file is backed up.
 ///
 /// Errors: the file cannot be read or written, or has a newer format version.
-pub(crate) fn update<T>(
+pub(crate) fn update_file<T>(
     path: &Path,
     parse: impl Fn(&str) -> Option<T>,
     change: impl FnOnce(Option<T>) -> String,
@@ -71,7 +72,7 @@ pub(crate) fn update<T>(
 }
 
 /// The readable part of the user's copy of the exercise progress.
-pub(crate) fn progress() -> LearnerProgress {
+pub(crate) fn load_progress() -> LearnerProgress {
     let text = copy_path(PROGRESS_FILE).and_then(|path| read_text_file::read(path).ok());
     text.map(|text| recover(PROGRESS_FILE, text.as_bytes()).progress).unwrap_or_default()
 }
@@ -80,15 +81,15 @@ pub(crate) fn progress() -> LearnerProgress {
 pub(crate) fn save_progress(local: &LearnerProgress) {
     let Some(path) = copy_path(PROGRESS_FILE) else { return };
     let merged = |stored: Option<LearnerProgress>| {
-        let mut stored = stored.unwrap_or_else(progress);
+        let mut stored = stored.unwrap_or_else(load_progress);
         stored.merge(local);
         stored.to_text()
     };
-    let _ = update(&path, |text| parse(PROGRESS_FILE, text).value, merged);
+    let _ = update_file(&path, |text| parse(PROGRESS_FILE, text).value, merged);
 }
 
 /// The language that was last chosen in the dashboard.
-pub(crate) fn language() -> Option<Lang> {
+pub(crate) fn load_language() -> Option<Lang> {
     Lang::from_code(read_text_file::read(data_dir()?.join(LANGUAGE_FILE)).ok()?.trim())
 }
 

@@ -217,7 +217,8 @@ impl GradingJob {
         let (exercise, lang) = (&self.exercise, self.lang);
         // Ignore send errors: the receiver may have been dropped.
         let send = |event: GradingUpdate| drop(sender.send((self.number, event)));
-        let (event, passing) = hosting::grade(exercise, &InputSources::new(lang), lang, self.saved);
+        let (event, passing) =
+            hosting::grade_learner_files(exercise, &InputSources::new(lang), lang, self.saved);
         send(event);
         let Some(submission) = passing else { return };
         let is_current = || latest_job.load(Ordering::SeqCst) == self.number;

@@ -11,7 +11,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 /// The lock file that guards the progress and the sessions. It is never removed, because two processes could
 /// then lock different files.
 const LOCK_FILE: &str = ".prova/lock";
-/// Linux has the same limit on a chain of symbolic links.
+/// The maximum number of symbolic links to follow, which is the same limit as on Linux.
 const MAX_SYMLINKS: usize = 40;
 
 /// A temporary file, removed unless it was renamed.
@@ -173,7 +173,7 @@ pub(crate) fn lock() -> io::Result<Lock> {
 /// Errors: the folder cannot be written to.
 pub(crate) fn lock_at(path: &Path) -> io::Result<Lock> {
     let file = with_parent_dirs(path, || match File::create_new(path) {
-        // Not `create`, which would follow a link that leads out of the folder.
+        // Avoid `create`, which would follow a symbolic link that points outside the directory.
         Err(error) if error.kind() == ErrorKind::AlreadyExists => {
             OpenOptions::new().write(true).open(path).or_else(|_| File::open(path))
         }

@@ -33,8 +33,8 @@ static MARKER: LazyLock<String> =
 
 /// When to use colour.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Colour {
-    /// On a terminal, unless `NO_COLOR` is set.
+pub(crate) enum ColourMode {
+    /// Use colour when writing to a terminal, unless `NO_COLOR` is set.
     #[default]
     Auto,
     Always,
@@ -43,7 +43,7 @@ pub(crate) enum Colour {
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct OutputOptions {
-    pub(crate) colour: Colour,
+    pub(crate) colour: ColourMode,
     /// Use words instead of symbols.
     pub(crate) plain: bool,
     /// Print only the result.
@@ -54,7 +54,7 @@ pub(crate) struct OutputOptions {
 
 /// A text style. Color is never the only way that information is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Paint {
+pub(crate) enum CliTextStyle {
     Plain,
     Good,
     Warning,
@@ -63,16 +63,16 @@ pub(crate) enum Paint {
     Bold,
 }
 
-impl Paint {
+impl CliTextStyle {
     /// The ANSI code. Blue, orange and red differ for every kind of colour blindness.
-    fn code(self) -> &'static str {
+    fn ansi_code(self) -> &'static str {
         match self {
-            Paint::Plain => "",
-            Paint::Good => "94",
-            Paint::Warning => "33",
-            Paint::Bad => "1;91",
-            Paint::Dim => "2",
-            Paint::Bold => "1",
+            CliTextStyle::Plain => "",
+            CliTextStyle::Good => "94",
+            CliTextStyle::Warning => "33",
+            CliTextStyle::Bad => "1;91",
+            CliTextStyle::Dim => "2",
+            CliTextStyle::Bold => "1",
         }
     }
 }
@@ -86,7 +86,7 @@ pub(crate) struct CliScreen {
     pub(crate) errors: Vec<String>,
     /// The `--catalog` directories, which apply to every command.
     pub(crate) catalog: Vec<String>,
-    /// The folder of `--course`.
+    /// The directory that was passed to `--course`.
     pub(crate) course: Option<String>,
     /// Whether the result is printed as JSON.
     pub(crate) is_json: bool,
@@ -105,7 +105,7 @@ pub(crate) struct CliScreen {
 impl CliScreen {
     pub(crate) fn new(lang: Lang, options: OutputOptions) -> Self {
         let out = std::io::stdout();
-        let (colour, width) = (has_colour(options, &out), width(terminal_size_of(&out)));
+        let (colour, width) = (has_colour(options, &out), terminal_width(terminal_size_of(&out)));
         let out = BufWriter::new(out);
         CliScreen {
             lang,
@@ -127,7 +127,8 @@ impl CliScreen {
     pub(crate) fn redirect_to_stderr(&mut self) {
         self.flush();
         let out = std::io::stderr();
-        (self.colour, self.width) = (has_colour(self.options, &out), width(terminal_size_of(&out)));
+        (self.colour, self.width) =
+            (has_colour(self.options, &out), terminal_width(terminal_size_of(&out)));
         self.uses_stderr = true;
     }
 
@@ -179,18 +180,24 @@ impl CliScreen {
         }
     }
 
-    pub(crate) fn line(&mut self, text: &str) {
+    pub(crate) fn write_line(&mut self, text: &str) {
         self.write(&format!("{text}\n"));
     }
 
     /// Writes a line, wrapped at the terminal's width with a hanging indent.
-    pub(crate) fn write_wrapped(&mut self, head: &str, text: &str, paint: Paint, indent: usize) {
+    pub(crate) fn write_wrapped(
+        &mut self,
+        head: &str,
+        text: &str,
+        paint: CliTextStyle,
+        indent: usize,
+    ) {
         let max_width = self.width.map_or(usize::MAX, |width| width.saturating_sub(indent).max(20));
         let mut first = true;
         for part in wrap_words(text, max_width) {
             let painted = self.styled(&part, paint);
             let prefix = if first { head.to_owned() } else { " ".repeat(indent) };
-            self.line(&format!("{prefix}{painted}"));
+            self.write_line(&format!("{prefix}{painted}"));
             first = false;
         }
     }
@@ -198,9 +205,9 @@ impl CliScreen {
     /// A pass or fail symbol, or a word in plain output.
     pub(crate) fn status_mark(&self, passed: bool) -> String {
         let (sign, word, paint) = if passed {
-            ("✔", VerdictText::Held, Paint::Good)
+            ("✔", VerdictText::Held, CliTextStyle::Good)
         } else {
-            ("✖", VerdictText::NotHeld, Paint::Bad)
+            ("✖", VerdictText::NotHeld, CliTextStyle::Bad)
         };
         let text = if self.options.plain { word.text(self.lang) } else { sign };
         self.styled(text, paint)
@@ -214,9 +221,9 @@ impl CliScreen {
     }
 
     /// Applies a style if color is enabled. Only this module can write the result.
-    pub(crate) fn styled(&self, text: &str, paint: Paint) -> String {
-        if self.colour && paint != Paint::Plain && !text.is_empty() {
-            format!("{marker}{}m{text}{marker}0m", paint.code(), marker = *MARKER)
+    pub(crate) fn styled(&self, text: &str, paint: CliTextStyle) -> String {
+        if self.colour && paint != CliTextStyle::Plain && !text.is_empty() {
+            format!("{marker}{}m{text}{marker}0m", paint.ansi_code(), marker = *MARKER)
         } else {
             text.to_owned()
         }
@@ -255,14 +262,14 @@ fn has_colour(options: OutputOptions, out: &impl IsTerminal) -> bool {
     // Always call this: it enables escape sequences on a Windows console.
     let is_supported = crate::cli::windows_support::has_colour_console() || !cfg!(windows);
     let enabled = match options.colour {
-        Colour::Always => true,
-        Colour::Never => false,
-        Colour::Auto => is_supported && out.is_terminal() && !no_colour(),
+        ColourMode::Always => true,
+        ColourMode::Never => false,
+        ColourMode::Auto => is_supported && out.is_terminal() && !no_colour(),
     };
     enabled && !options.plain
 }
 
-fn width(size: Option<(Width, Height)>) -> Option<usize> {
+fn terminal_width(size: Option<(Width, Height)>) -> Option<usize> {
     size.map(|(columns, _)| usize::from(columns.0))
 }
 

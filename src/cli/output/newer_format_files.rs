@@ -12,7 +12,8 @@ use crate::texts::{Key as _, Lang};
 use crate::cli::output::file_error;
 use crate::cli::output::file_error::FileAccessError;
 
-/// Wrapped in an I/O error, so that it aborts any operation that opens the file.
+/// The error for a file with a newer format version. It is wrapped in an I/O error, so that it aborts any
+/// operation that opens the file.
 #[derive(Debug)]
 struct NewerFormatError(NewerFormatVersion);
 
@@ -37,12 +38,12 @@ pub(crate) fn describe_error(error: &Error, lang: Lang) -> Option<String> {
     Some(error.get_ref()?.downcast_ref::<NewerFormatError>()?.text(lang))
 }
 
-/// Errors: `bytes` is a progress file of a newer version.
+/// Returns an error if `bytes` is a progress file with a newer format version.
 pub(crate) fn check_progress_version(name: &str, bytes: &[u8]) -> Result<(), FileAccessError> {
     check_version(name, bytes, learner_progress::VERSION)
 }
 
-/// Errors: `bytes` is a session file of a newer version.
+/// Returns an error if `bytes` is a session file with a newer format version.
 pub(crate) fn check_session_version(name: &str, bytes: &[u8]) -> Result<(), FileAccessError> {
     check_version(name, bytes, LANGUAGE_VERSION.into())
 }

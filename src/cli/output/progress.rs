@@ -71,7 +71,7 @@ impl ProgressIndicator {
     pub(crate) fn show_time(&self, now: SimTime, end: SimTime) {
         let Some(bar) = &self.line.0 else { return };
         self.line.set_progress(now.as_nanos(), end.as_nanos());
-        let [now, end] = [now, end].map(|time| number_format::timestamp(self.lang, time));
+        let [now, end] = [now, end].map(|time| number_format::format_timestamp(self.lang, time));
         bar.set_message(CliMessage::RunProgress.fill(self.lang, &[("now", now), ("end", end)]));
     }
 }

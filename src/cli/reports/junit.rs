@@ -21,7 +21,7 @@ const SKIPPED: &str = "skipped";
 
 struct TestCase {
     name: String,
-    /// The child element and its text, unless it passed.
+    /// The name and text of the XML child element, or `None` if the test case passed.
     problem: Option<(&'static str, String)>,
 }
 

@@ -43,11 +43,11 @@ const DESCRIPTOR_PREFIXES: [&str; 3] = ["/dev/fd", "/dev/stderr", "/proc"];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum OutputFileFormat {
-    /// `--trace` and `--record`.
+    /// The recording format written by `--trace` and `--record`.
     Recording,
-    /// `--junit`.
+    /// The XML report written by `--junit`.
     Junit,
-    /// `--plot`.
+    /// The plot written by `--plot`.
     Plot,
 }
 

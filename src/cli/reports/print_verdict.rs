@@ -16,7 +16,7 @@ use crate::texts::cli::CliMessage;
 use crate::texts::etcd_properties::EtcdRunMessage;
 use crate::texts::verdict::{ComparisonText, VerdictStatusText, VerdictText};
 
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::run_summary;
 use crate::cli::{expectations, number_format, observed_values};
@@ -31,7 +31,7 @@ const MAX_LINES: usize = 12;
 pub(crate) fn print_header(prepared: &PreparedPlan, seed: u64, screen: &mut CliScreen) {
     let (lang, plan) = (screen.lang, &prepared.plan);
     let title = VerdictText::Scenario.fill(lang, &[("title", plan.title.as_str())]);
-    screen.write_wrapped("", &title, Paint::Bold, 0);
+    screen.write_wrapped("", &title, CliTextStyle::Bold, 0);
     let args = [
         ("version", plan.cluster.kubernetes.to_string()),
         ("planes", plan.cluster.control_planes.to_string()),
@@ -41,19 +41,19 @@ pub(crate) fn print_header(prepared: &PreparedPlan, seed: u64, screen: &mut CliS
     ];
     let setup = if plan.by_hand.is_some() { VerdictText::PlainStage } else { VerdictText::Stage };
     let setup = if plan.is_etcd_alone() { EtcdRunMessage::Header.pair() } else { setup.pair() };
-    screen.write_wrapped("", &setup.fill(lang, &args), Paint::Dim, 0);
+    screen.write_wrapped("", &setup.fill(lang, &args), CliTextStyle::Dim, 0);
     for line in plan.notes.trim().lines() {
         let prefix = if line.trim().is_empty() { "" } else { "  " };
         let indent = if line.trim().starts_with(['*', '-']) { 4 } else { 2 };
-        screen.write_wrapped(prefix, line.trim(), Paint::Plain, indent);
+        screen.write_wrapped(prefix, line.trim(), CliTextStyle::Plain, indent);
     }
     if !prepared.remarks.is_empty() {
-        screen.line(&screen.styled(CliMessage::Remarks.text(lang), Paint::Dim));
+        screen.write_line(&screen.styled(CliMessage::Remarks.text(lang), CliTextStyle::Dim));
         for remark in &prepared.remarks {
-            screen.write_wrapped("  · ", remark, Paint::Dim, 4);
+            screen.write_wrapped("  · ", remark, CliTextStyle::Dim, 4);
         }
     }
-    screen.line("");
+    screen.write_line("");
 }
 
 pub(crate) fn print_report(
@@ -76,7 +76,7 @@ pub(crate) fn print_report(
     }
     print_bookmarks(plan, report, screen);
     let command = prepared.rerun_command(report.seed);
-    screen.line("");
+    screen.write_line("");
     print_row(screen, VerdictText::Digest.text(screen.lang), &report.digest.to_string());
     print_row(screen, VerdictText::Again.text(screen.lang), &command);
     if report.verdict.found_a_bug() {
@@ -87,17 +87,17 @@ pub(crate) fn print_report(
 
 fn print_headline(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     let paint = if report.verdict.status == VerdictStatus::Failed {
-        Paint::Bad
+        CliTextStyle::Bad
     } else if report.verdict.status == VerdictStatus::Passed && !report.outcomes.is_empty() {
-        Paint::Good
+        CliTextStyle::Good
     } else {
-        Paint::Bold
+        CliTextStyle::Bold
     };
     if !screen.options.quiet {
-        screen.line("");
+        screen.write_line("");
     }
     let text = words::headline(run, report, screen.lang);
-    screen.line(&screen.styled(&text, paint));
+    screen.write_line(&screen.styled(&text, paint));
 }
 
 /// Limits the number of lines printed for each status.
@@ -114,14 +114,14 @@ impl LineLimiter {
         }
     }
 
-    fn admit(&mut self, status: VerdictStatus) -> bool {
+    fn try_add_line(&mut self, status: VerdictStatus) -> bool {
         let count = self.counts.entry(status).or_default();
         *count += 1;
         *count <= self.max
     }
 
     /// Prints the number of omitted lines.
-    fn finish(self, screen: &mut CliScreen) {
+    fn print_omitted_counts(self, screen: &mut CliScreen) {
         for (status, count) in self.counts.into_iter().filter(|(_, count)| *count > self.max) {
             let count = [("count", (count - self.max).to_string())];
             print_status_line(
@@ -136,10 +136,10 @@ impl LineLimiter {
 /// Prints a line prefixed with its status symbol.
 fn print_status_line(status: VerdictStatus, text: &str, screen: &mut CliScreen) {
     if status == VerdictStatus::Inconclusive {
-        return screen.write_wrapped("  ? ", text, Paint::Plain, 4);
+        return screen.write_wrapped("  ? ", text, CliTextStyle::Plain, 4);
     }
     let has_passed = status == VerdictStatus::Passed;
-    let paint = if has_passed { Paint::Plain } else { Paint::Bad };
+    let paint = if has_passed { CliTextStyle::Plain } else { CliTextStyle::Bad };
     screen.write_wrapped(&format!("  {} ", screen.status_mark(has_passed)), text, paint, 4);
 }
 
@@ -151,19 +151,19 @@ fn print_expectations(run: &Run, report: &RunReport, screen: &mut CliScreen) {
         run.plan().expect.iter().zip(&report.outcomes).enumerate()
     {
         let status = report.verdict.expectation(number);
-        if !limiter.admit(status) {
+        if !limiter.try_add_line(status) {
             continue;
         }
         let mut title = expectations::title(&expectation.value, lang);
         if let (VerdictStatus::Passed, ExpectationOutcome::Held(Some(at))) = (status, outcome) {
-            title = format!("{title} ({})", number_format::timestamp(lang, *at));
+            title = format!("{title} ({})", number_format::format_timestamp(lang, *at));
         }
         print_status_line(status, &title, screen);
         if let (VerdictStatus::Failed, ExpectationOutcome::Broken(violation)) = (status, outcome) {
             print_violation(&expectation.value, violation, run, screen);
         }
     }
-    limiter.finish(screen);
+    limiter.print_omitted_counts(screen);
 }
 
 /// Prints the verdict's other reasons, then its remarks and assumptions.
@@ -171,18 +171,18 @@ fn print_other_reasons(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     let (lang, verbose) = (screen.lang, screen.options.verbose);
     let mut limiter = LineLimiter::new(!verbose);
     for (status, text) in words::reason_lines(run, report, lang, verbose) {
-        if limiter.admit(status) {
+        if limiter.try_add_line(status) {
             print_status_line(status, &text, screen);
         }
     }
-    limiter.finish(screen);
+    limiter.print_omitted_counts(screen);
     let remarks = &report.verdict.remarks;
     let visible = if verbose { remarks.len() } else { remarks.len().min(MAX_LINES) };
     for remark in &remarks[..visible] {
         screen.write_wrapped(
             "  · ",
             &words::describe_cause(remark, run, report, lang),
-            Paint::Warning,
+            CliTextStyle::Warning,
             4,
         );
     }
@@ -191,12 +191,17 @@ fn print_other_reasons(run: &Run, report: &RunReport, screen: &mut CliScreen) {
         screen.write_wrapped(
             "  · ",
             &VerdictStatusText::MoreLines.fill(lang, &count),
-            Paint::Warning,
+            CliTextStyle::Warning,
             4,
         );
     }
     for assumption in &report.verdict.assumptions {
-        screen.write_wrapped("  · ", &words::describe_assumption(assumption, lang), Paint::Dim, 4);
+        screen.write_wrapped(
+            "  · ",
+            &words::describe_assumption(assumption, lang),
+            CliTextStyle::Dim,
+            4,
+        );
     }
 }
 
@@ -216,7 +221,7 @@ fn print_violation(
         );
     }
     let observed = observed_values::describe_observed(&violation.seen, lang);
-    let args = [("seen", observed), ("at", number_format::timestamp(lang, violation.at))];
+    let args = [("seen", observed), ("at", number_format::format_timestamp(lang, violation.at))];
     print_detail(screen, VerdictText::Seen.text(lang), &VerdictText::SeenAt.fill(lang, &args));
     let Some(observation) = run.seen() else { return };
     let cause = run_summary::nearest_cause(
@@ -227,7 +232,7 @@ fn print_violation(
     if let Some((at, text)) =
         cause.and_then(|id| run_summary::describe_cause(id, observation, lang))
     {
-        let args = [("at", number_format::timestamp(lang, at)), ("cause", text)];
+        let args = [("at", number_format::format_timestamp(lang, at)), ("cause", text)];
         print_detail(
             screen,
             VerdictText::Cause.text(lang),
@@ -237,22 +242,22 @@ fn print_violation(
 }
 
 fn print_detail(screen: &mut CliScreen, label: &str, text: &str) {
-    let head = format!("      {}: ", padded(label, 15));
-    screen.write_wrapped(&head, text, Paint::Plain, 8 + 15);
+    let head = format!("      {}: ", pad_label(label, 15));
+    screen.write_wrapped(&head, text, CliTextStyle::Plain, 8 + 15);
 }
 
 fn print_row(screen: &mut CliScreen, label: &str, text: &str) {
-    let head = format!("  {} ", screen.styled(&padded(label, LABEL_WIDTH), Paint::Dim));
+    let head = format!("  {} ", screen.styled(&pad_label(label, LABEL_WIDTH), CliTextStyle::Dim));
     let indent = 3 + LABEL_WIDTH.max(label.width());
-    screen.write_wrapped(&head, text, Paint::Plain, indent);
+    screen.write_wrapped(&head, text, CliTextStyle::Plain, indent);
 }
 
-fn padded(label: &str, width: usize) -> String {
+fn pad_label(label: &str, width: usize) -> String {
     format!("{label}{}", " ".repeat(width.saturating_sub(label.width())))
 }
 
 fn print_heading(screen: &mut CliScreen, text: &str) {
-    screen.line(&screen.styled(text, Paint::Bold));
+    screen.write_line(&screen.styled(text, CliTextStyle::Bold));
 }
 
 /// Prints the pods that are not ready at the end, with their status. Per-node system pods on unreachable
@@ -275,10 +280,10 @@ fn print_unready_pods(observation: &Observation, screen: &mut CliScreen) {
         let reason = crate::cli::object_state::why_not_ready(pod, &observation.model);
         let name = crate::cli::object_state::name(Kind::Pod, &pod.metadata.key());
         let prefix = if screen.options.plain { "  " } else { "  ○ " };
-        screen.write_wrapped(prefix, &format!("{name}: {reason}"), Paint::Plain, 4);
+        screen.write_wrapped(prefix, &format!("{name}: {reason}"), CliTextStyle::Plain, 4);
     }
     if unready.len() > MAX_LISTED_PODS {
-        screen.line("  …");
+        screen.write_line("  …");
     }
 }
 
@@ -302,17 +307,17 @@ fn print_counts(
     screen: &mut CliScreen,
 ) {
     let lang = screen.lang;
-    let number = |number: u64| number_format::count(lang, number);
+    let number = |number: u64| number_format::format_count(lang, number);
     print_heading(screen, VerdictText::Counts.text(lang));
     print_row(
         screen,
         VerdictText::VirtualTime.text(lang),
-        &number_format::timestamp(lang, report.end),
+        &number_format::format_timestamp(lang, report.end),
     );
     print_row(screen, VerdictText::Delivered.text(lang), &number(report.delivered));
     if plan.by_hand.is_some() {
         print_row(screen, ComparisonText::Actions.text(lang), &number(observation.upkeep.actions));
-        let downtime = number_format::span(lang, observation.upkeep.downtime(report.end));
+        let downtime = number_format::format_span(lang, observation.upkeep.downtime(report.end));
         print_row(screen, ComparisonText::Downtime.text(lang), &downtime);
     } else {
         if !plan.is_etcd_alone() {
@@ -328,7 +333,7 @@ fn print_counts(
     let is_shared = observation.metrics.clients.len() > observation.metrics.requests.len();
     let rows: Vec<_> = if is_shared { by_client.collect() } else { by_service.collect() };
     for (name, counts) in rows {
-        let share = number_format::percent(lang, counts.availability());
+        let share = number_format::format_percent(lang, counts.availability());
         let args = [
             ("served", number(counts.served)),
             ("lost", number(counts.lost())),
@@ -341,7 +346,7 @@ fn print_counts(
 
 fn print_pod_counts(observation: &Observation, screen: &mut CliScreen) {
     let lang = screen.lang;
-    let number = |number: u64| number_format::count(lang, number);
+    let number = |number: u64| number_format::format_count(lang, number);
     let (total, ready) = run_summary::pod_counts(observation, false);
     let pod_count = |counts: &crate::kernel::OrderedMap<Kind, u64>| {
         counts.get(&Kind::Pod).copied().unwrap_or(0)
@@ -366,16 +371,16 @@ fn print_pod_counts(observation: &Observation, screen: &mut CliScreen) {
 
 fn print_etcd_counts(observation: &Observation, now: SimTime, screen: &mut CliScreen) {
     let lang = screen.lang;
-    let number = |number: u64| number_format::count(lang, number);
+    let number = |number: u64| number_format::format_count(lang, number);
     let leaderless: Span = run_summary::leaderless_time(observation, now);
     let args = [
         ("revisions", number(u64::try_from(observation.model.writes()).unwrap_or(0))),
         ("elections", number(observation.metrics.elections)),
-        ("leaderless", number_format::span(lang, leaderless)),
+        ("leaderless", number_format::format_span(lang, leaderless)),
     ];
     print_row(screen, VerdictText::Writes.text(lang), &VerdictText::WritesText.fill(lang, &args));
     let Some(checks) = observation.etcd_checks() else { return };
-    let requests = checks.requests();
+    let requests = checks.request_counts();
     if requests.answered + requests.failed > 0 {
         let args = [("answered", number(requests.answered)), ("failed", number(requests.failed))];
         print_row(
@@ -398,7 +403,7 @@ fn print_bookmarks(plan: &Plan, report: &RunReport, screen: &mut CliScreen) {
     }
     print_heading(screen, VerdictText::Bookmarks.text(lang));
     for (number, mark) in plan.bookmarks.iter().enumerate() {
-        let at = report.bookmarks.get(&number).map(|at| number_format::timestamp(lang, *at));
+        let at = report.bookmarks.get(&number).map(|at| number_format::format_timestamp(lang, *at));
         let at = at.unwrap_or_else(|| VerdictText::NotReached.text(lang).to_owned());
         print_row(screen, &mark.name.value, &format!("{at:>11}  {}", mark.note));
     }

@@ -45,16 +45,16 @@ pub(crate) struct RecordingHeader {
     /// The names of the input files.
     pub(crate) files: Vec<String>,
     pub(crate) seed: u64,
-    /// `--nodes`.
+    /// The value of the `--nodes` option.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) nodes: Option<u32>,
-    /// `--until`.
+    /// The value of the `--until` option.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) until: Option<String>,
-    /// `--set`.
+    /// The values of the `--set` options.
     #[serde(default)]
     pub(crate) set: Vec<String>,
-    /// `--create-namespace`.
+    /// Whether `--create-namespace` was passed.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) create_namespace: bool,
     /// The directories whose manifests were all given.

@@ -23,7 +23,7 @@ const EMPTY_SCENARIO: (&str, &str) =
     ("serve.ron", "(\n    title: \"prova serve\",\n    until: \"6s\",\n    cluster: (),\n)\n");
 /// Serving starts a second after the plan's manifests are applied.
 const START: SimTime = SimTime::from_secs(6);
-/// A cluster that is not ready by then is served as it is.
+/// The deadline for the cluster to become ready. After it, the server starts anyway.
 const BOOT_DEADLINE: SimTime = SimTime::from_secs(60);
 /// A hundred years: effectively forever, while no timer can overflow the clock.
 const END: SimTime = SimTime::from_secs(100 * 365 * 24 * 3600);
@@ -38,14 +38,15 @@ pub(crate) fn scenario_args(lang: Lang) -> impl Iterator<Item = Arg> {
 /// Loads the files on the command line and returns a timeline at time zero.
 ///
 /// Errors: the exit code, after printing the error.
-pub(crate) fn open(
+pub(crate) fn load_timeline(
     matches: &ArgMatches,
     screen: &mut CliScreen,
 ) -> Result<(PreparedPlan, Timeline), CliExit> {
-    let (files, overrides) = (shared_options::files(matches), shared_options::overrides(matches));
+    let (files, overrides) =
+        (shared_options::input_paths(matches), shared_options::parse_overrides(matches));
     let prepared = if files.is_empty() {
         let (name, text) = (EMPTY_SCENARIO.0.to_owned(), EMPTY_SCENARIO.1.to_owned());
-        let sources = InputSources::sealed(OrderedMap::from([(name.clone(), text)]));
+        let sources = InputSources::from_recorded_texts(OrderedMap::from([(name.clone(), text)]));
         load_resolved(vec![name], &overrides, sources, false, screen)?
     } else {
         load_inputs(&files, &overrides, false, screen)?
@@ -58,13 +59,13 @@ pub(crate) fn open(
         Err(error) => {
             let reason =
                 CliMessage::CannotBuild.fill(screen.lang, &[("reason", error.to_string())]);
-            Err(fail(screen, &reason, CliExit::Invalid))
+            Err(report_failure(screen, &reason, CliExit::Invalid))
         }
     }
 }
 
 /// Runs until the cluster is usable, but stops before the scenario's later steps.
-pub(crate) fn boot(timeline: &mut Timeline) {
+pub(crate) fn boot_cluster(timeline: &mut Timeline) {
     let steps = timeline.run().plan().steps.iter().map(|step| step.at);
     let latest = steps.filter(|at| *at > START).fold(BOOT_DEADLINE, SimTime::min);
     let mut at = START;
@@ -89,7 +90,7 @@ fn is_ready(run: &Run) -> bool {
 }
 
 /// Reports an error and returns `exit`.
-pub(crate) fn fail(screen: &mut CliScreen, text: &str, exit: CliExit) -> CliExit {
+pub(crate) fn report_failure(screen: &mut CliScreen, text: &str, exit: CliExit) -> CliExit {
     screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
     exit
 }

@@ -34,7 +34,8 @@ fn bad_request(message: String) -> Response {
 }
 
 impl TimelineServer {
-    /// Handles a request under the control prefix. A forward jump is answered when it completes.
+    /// Handles a request to a clock control endpoint. For a forward jump, the response is sent when the jump
+    /// completes.
     pub(super) fn handle_control_request(
         &mut self,
         id: u64,

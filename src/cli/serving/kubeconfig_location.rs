@@ -24,7 +24,7 @@ pub(crate) const DEFAULT_PATH: &str = ".prova/kubeconfig";
 ///
 /// Errors: the path is kubectl's default config, a file that Prova did not write, or in use by a running
 /// server.
-pub(crate) fn destination(name: &str, lang: Lang) -> Result<PathBuf, String> {
+pub(crate) fn resolve_destination(name: &str, lang: Lang) -> Result<PathBuf, String> {
     let refuse = |message: ServeCommandText| Err(message.fill(lang, &[("file", name)]));
     let absolute =
         std::path::absolute(name).map_err(|error| write_error(name)(error).text(lang))?;
@@ -57,7 +57,7 @@ fn is_server_running(kubeconfig: &Kubeconfig) -> bool {
     })
 }
 
-/// Writes a kubeconfig to its [`destination`].
+/// Writes a kubeconfig to its [`resolve_destination`].
 ///
 /// Errors: a message with the I/O error.
 pub(crate) fn write(path: &Path, kubeconfig: &Kubeconfig, lang: Lang) -> Result<(), String> {
@@ -66,7 +66,7 @@ pub(crate) fn write(path: &Path, kubeconfig: &Kubeconfig, lang: Lang) -> Result<
 }
 
 /// Reads the given kubeconfig, or else the first Prova one in `KUBECONFIG`, or else the default.
-pub(crate) fn find(explicit: Option<&str>) -> Option<Kubeconfig> {
+pub(crate) fn find_kubeconfig(explicit: Option<&str>) -> Option<Kubeconfig> {
     if let Some(name) = explicit {
         return read(Path::new(name));
     }
@@ -87,7 +87,7 @@ fn read(path: &Path) -> Option<Kubeconfig> {
 
 /// The lines that set `KUBECONFIG`, one for each shell that the user may be in.
 pub(crate) fn export_commands(path: &Path) -> Vec<String> {
-    let [sh, powershell, cmd] = assignments(&path.to_string_lossy());
+    let [sh, powershell, cmd] = shell_assignments(&path.to_string_lossy());
     if cfg!(windows) && env_var("SHELL").is_none() {
         vec![powershell, cmd]
     } else if !cfg!(windows) && env_var("PSModulePath").is_some() {
@@ -98,7 +98,7 @@ pub(crate) fn export_commands(path: &Path) -> Vec<String> {
 }
 
 /// The commands that set `KUBECONFIG` in sh, PowerShell and cmd.
-fn assignments(path: &str) -> [String; 3] {
+fn shell_assignments(path: &str) -> [String; 3] {
     [
         format!("export KUBECONFIG='{}'", path.replace('\'', r"'\''")),
         format!("$env:KUBECONFIG = '{}'", path.replace('\'', "''").replace('’', "’’")),
@@ -109,12 +109,12 @@ fn assignments(path: &str) -> [String; 3] {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn each_shell_gets_its_own_quoting() {
+    fn kubeconfig_path_is_quoted_for_each_shell() {
         let expected = [
             r"export KUBECONFIG='/Ali'\''nin $i & k'",
             "$env:KUBECONFIG = '/Ali''nin $i & k'",
             "set \"KUBECONFIG=/Ali'nin $i & k\"",
         ];
-        assert_eq!(super::assignments("/Ali'nin $i & k"), expected);
+        assert_eq!(super::shell_assignments("/Ali'nin $i & k"), expected);
     }
 }

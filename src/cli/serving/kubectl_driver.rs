@@ -12,7 +12,7 @@ use crate::texts::serve::ServeCommandText;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::kubectl_files::{KubectlFileResult, edit_text, read_file};
 use crate::cli::output::console::CliScreen;
-use crate::cli::serving::boot_served_cluster::fail;
+use crate::cli::serving::boot_served_cluster::report_failure;
 use crate::cli::serving::real_time_pacing::time_after;
 use crate::cli::{kubectl_files, read_text_file};
 
@@ -40,13 +40,13 @@ pub(crate) fn run_session(
             KubectlProgress::Exited(code) => {
                 return CliExit::Kubectl(u8::try_from(code).unwrap_or(1));
             }
-            KubectlProgress::NeedsManifests(name) => session.provide(read(&name)),
-            KubectlProgress::NeedsFile(name) => session.provide(read_file(&name)),
-            KubectlProgress::NeedsEdit(text) => session.provide(edit_text(&text)),
+            KubectlProgress::NeedsManifests(name) => session.provide_files(read(&name)),
+            KubectlProgress::NeedsFile(name) => session.provide_files(read_file(&name)),
+            KubectlProgress::NeedsEdit(text) => session.provide_files(edit_text(&text)),
             KubectlProgress::Waiting if timeline.run().now() >= deadline => {
                 let text =
                     ServeCommandText::StillWaits.fill(screen.lang, &[("limit", limit.to_string())]);
-                return fail(screen, &text, CliExit::Failed);
+                return report_failure(screen, &text, CliExit::Failed);
             }
             KubectlProgress::Waiting => {
                 timeline.seek(time_after(timeline, POLL_INTERVAL).min(deadline))
@@ -60,7 +60,7 @@ pub(crate) fn read_manifests(name: &str) -> KubectlFileResult {
     if name != "-" {
         return kubectl_files::read_manifest_files(name);
     }
-    let input =
-        read_text_file::stdin().map_err(|error| kubectl_files::read_error_message(name, &error))?;
+    let input = read_text_file::read_stdin()
+        .map_err(|error| kubectl_files::read_error_message(name, &error))?;
     Ok(vec![("STDIN".to_owned(), input.text.into_bytes())])
 }

@@ -66,7 +66,7 @@ pub(super) struct TimelineServer {
 struct OpenRequest {
     since: Instant,
     is_stream: bool,
-    /// The parameter `timeoutSeconds`.
+    /// The timeout from the `timeoutSeconds` query parameter.
     stream_timeout: Option<Duration>,
 }
 
@@ -80,7 +80,7 @@ impl TimelineServer {
         clock: PacingClock,
         session: ServedSession,
     ) -> std::io::Result<(TimelineServer, Kubeconfig)> {
-        let users = prova_rest::contexts(timeline.run().plan());
+        let users = prova_rest::kubeconfig_users(timeline.run().plan());
         let (server, kubeconfig) = HttpServer::start_https(port, &users)?;
         let mut started = TimelineServer {
             clock,
@@ -132,7 +132,7 @@ impl TimelineServer {
         self.expire_requests();
     }
 
-    /// Must be called after the cursor has gone back or to another branch.
+    /// Must be called after the timeline is rewound or switches to another branch.
     pub(super) fn on_rewind(&mut self, timeline: &Timeline) {
         self.clients.mark_rewound();
         self.update_time_offset(timeline);
@@ -171,9 +171,9 @@ impl TimelineServer {
                     self.open.entry(id).and_modify(|open| open.is_stream = true);
                     self.server.begin_stream(id, head);
                 }
-                ClientOutput::Data(bytes) => self.server.stream(id, bytes),
+                ClientOutput::Data(bytes) => self.server.send_chunk(id, bytes),
                 ClientOutput::End => self.server.end_stream(id),
-                ClientOutput::Refused => self.server.refuse(id),
+                ClientOutput::Refused => self.server.abort_connection(id),
             }
         }
         for branch in self.clients.take_branches() {

@@ -87,11 +87,18 @@ impl ServedSession {
     /// Checks that a session can be saved under this name.
     ///
     /// Errors: a localized message.
-    pub(crate) fn check(&self, timeline: &Timeline, file: &str, lang: Lang) -> Result<(), String> {
+    pub(crate) fn check_can_save(
+        &self,
+        timeline: &Timeline,
+        file: &str,
+        lang: Lang,
+    ) -> Result<(), String> {
         if let Some(error) = check_extension(file, lang) {
             return Err(error);
         }
-        if let Some(file) = self.files(file).find(|file| atomic_write::is_taken(Path::new(file))) {
+        if let Some(file) =
+            self.file_names(file).find(|file| atomic_write::is_taken(Path::new(file)))
+        {
             return Err(CliMessage::FileThere.fill(lang, &[("file", file)]));
         }
         self.scenario_text(timeline.known(), file, lang).map(drop)
@@ -99,8 +106,9 @@ impl ServedSession {
 
     /// An unused file name under `.prova`.
     pub(crate) fn unused_name(&self) -> String {
-        let is_free =
-            |name: &String| !self.files(name).any(|file| atomic_write::is_taken(Path::new(&file)));
+        let is_free = |name: &String| {
+            !self.file_names(name).any(|file| atomic_write::is_taken(Path::new(&file)))
+        };
         let mut names = (1..=u32::MAX).map(|number| format!(".prova/serve-{number}.ron"));
         names.find(is_free).unwrap_or_default()
     }
@@ -115,10 +123,10 @@ impl ServedSession {
         file: &str,
         lang: Lang,
     ) -> Result<Vec<SavedScenarioFile>, String> {
-        self.check(timeline, file, lang)?;
+        self.check_can_save(timeline, file, lang)?;
         let runs = std::iter::once(timeline.known()).chain(&self.branches);
         let mut saved_files = Vec::new();
-        for (run, file) in runs.zip(self.files(file)) {
+        for (run, file) in runs.zip(self.file_names(file)) {
             let text = self.scenario_text(run, &file, lang)?;
             owner_only_file::create(Path::new(&file), text.as_bytes()).map_err(|error| {
                 if error.kind() == ErrorKind::AlreadyExists {
@@ -132,7 +140,7 @@ impl ServedSession {
         // Running to the end can be slow, so all files are written first.
         let saved = |(run, file, text): (&Run, String, String)| {
             let mut run = run.clone();
-            run.play_until(self.end(&run));
+            run.play_until(self.end_time(&run));
             let valid = is_valid_scenario(&relative_to_cwd(&file), &text, lang);
             SavedScenarioFile { file, digest: run.sim().digest().to_string(), valid }
         };
@@ -140,14 +148,14 @@ impl ServedSession {
     }
 
     /// The names of the session and of its branches.
-    fn files(&self, file: &str) -> impl Iterator<Item = String> + use<> {
+    fn file_names(&self, file: &str) -> impl Iterator<Item = String> + use<> {
         let stem = Path::new(file).with_extension("").to_string_lossy().into_owned();
         let branches =
             (1..=self.branches.len()).map(move |number| format!("{stem}-branch-{number}.ron"));
         std::iter::once(file.to_owned()).chain(branches)
     }
 
-    fn end(&self, run: &Run) -> SimTime {
+    fn end_time(&self, run: &Run) -> SimTime {
         run.actions().iter().map(|(at, _)| at).fold(run.now().max(self.until), SimTime::max)
     }
 
@@ -155,7 +163,7 @@ impl ServedSession {
     fn scenario_text(&self, run: &Run, file: &str, lang: Lang) -> Result<String, String> {
         let unsavable = || ServeCommandText::Unsavable.text(lang).to_owned();
         let ScenarioSource { name, text } = self.scenario.as_ref().ok_or_else(unsavable)?;
-        let until = format!("\"{}\"", self.end(run).since(SimTime::ZERO));
+        let until = format!("\"{}\"", self.end_time(run).since(SimTime::ZERO));
         let text = with_field(text, &["until"], &until);
         let text = text.and_then(|text| run.actions().written_into(&text)).ok_or_else(unsavable)?;
         let file = relative_to_cwd(file);
@@ -194,7 +202,10 @@ pub(crate) fn unsavable_session(name: &str, timeline: &Timeline) -> ServedSessio
         plan: timeline.run().plan().clone(),
         names: vec![name.to_owned()],
         overrides: Overrides::default(),
-        sources: InputSources::sealed(OrderedMap::from([(name.to_owned(), String::new())])),
+        sources: InputSources::from_recorded_texts(OrderedMap::from([(
+            name.to_owned(),
+            String::new(),
+        )])),
         remarks: Vec::new(),
     })
 }

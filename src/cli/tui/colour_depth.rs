@@ -1,6 +1,6 @@
 //! Detects the terminal's color depth.
 
-use crate::cli::output::console::{CliScreen, Colour, no_colour};
+use crate::cli::output::console::{CliScreen, ColourMode, no_colour};
 use crate::cli::windows_support::has_colour_console;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -18,10 +18,10 @@ pub(crate) enum ColourDepth {
 /// The color depth to use, given `--color` and the environment.
 pub(crate) fn colour_depth(screen: &CliScreen) -> ColourDepth {
     match screen.options.colour {
-        Colour::Always => ColourDepth::TrueColour,
-        Colour::Never => ColourDepth::None,
-        Colour::Auto if no_colour() => ColourDepth::None,
-        Colour::Auto => {
+        ColourMode::Always => ColourDepth::TrueColour,
+        ColourMode::Never => ColourDepth::None,
+        ColourMode::Auto if no_colour() => ColourDepth::None,
+        ColourMode::Auto => {
             detect_depth(|name| std::env::var_os(name)?.into_string().ok(), has_colour_console())
         }
     }

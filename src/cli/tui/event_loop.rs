@@ -17,7 +17,7 @@ use ratatui_crossterm::CrosstermBackend;
 use crate::dashboard::app::{App, DisplayOptions, LoadedScenario};
 use crate::dashboard::cells::{Hit, draw};
 use crate::dashboard::default_key_bindings::Command;
-use crate::dashboard::hosting::click;
+use crate::dashboard::hosting::handle_click;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::theme::{THEMES, Theme};
@@ -46,7 +46,7 @@ use crate::cli::tui::terminal_setup::{TerminalGuard, convert_key};
 
 /// The arguments of `dashboard`, which `frame` and `learn` share.
 pub(crate) struct DashboardArgs {
-    /// If empty, the guided path opens.
+    /// The input files. If there are none, the dashboard opens the interactive course.
     pub(crate) files: Vec<String>,
     pub(crate) overrides: Overrides,
     /// The start time, unparsed.
@@ -72,7 +72,7 @@ const IDLE_TIMEOUT: Duration = Duration::from_millis(500);
 const SERVER_POLL_INTERVAL: Duration = Duration::from_millis(4);
 
 /// Opens the dashboard.
-pub(crate) fn dashboard(args: &DashboardArgs, screen: &mut CliScreen) -> CliExit {
+pub(crate) fn run_dashboard(args: &DashboardArgs, screen: &mut CliScreen) -> CliExit {
     use_remembered_language(screen);
     let mut app = match create_app(args, screen) {
         Ok(app) => app,
@@ -87,12 +87,12 @@ pub(crate) fn dashboard(args: &DashboardArgs, screen: &mut CliScreen) -> CliExit
 /// `--lang` and `PROVA_LANG` take precedence over the language last chosen in the dashboard.
 fn use_remembered_language(screen: &mut CliScreen) {
     if explicit_language(&command_line_args()).is_none() {
-        screen.lang = user_data::language().unwrap_or(screen.lang);
+        screen.lang = user_data::load_language().unwrap_or(screen.lang);
     }
 }
 
-/// Opens the dashboard at an exercise.
-pub(crate) fn learn(
+/// Starts the dashboard and opens the exercise with the given ID.
+pub(crate) fn run_exercise_dashboard(
     id: &str,
     warning: Option<String>,
     args: &DashboardArgs,
@@ -366,7 +366,7 @@ impl EventLoopState {
         } else if mouse.kind == MouseEventKind::ScrollUp {
             app.command(Command::Up);
         } else if is_drag || mouse.kind == MouseEventKind::Down(MouseButton::Left) {
-            click(app, &self.hits, (mouse.column, mouse.row), is_drag);
+            handle_click(app, &self.hits, (mouse.column, mouse.row), is_drag);
         }
     }
 }

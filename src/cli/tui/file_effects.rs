@@ -52,11 +52,11 @@ pub(crate) struct TerminalHost {
     /// Watches the learner's files.
     pub(crate) watch: ExerciseWatcher,
     pub(crate) session: SessionAutosave,
-    /// The server of `:serve`.
+    /// The API server that the `:serve` command starts.
     pub(crate) server: DashboardServer,
     /// The writes that failed and did not succeed later.
     failed: BTreeMap<WriteTarget, FileAccessError>,
-    /// [`App::done`] when the session was saved by name.
+    /// The session state, as returned by [`App::done`], when the user last saved it to a named file.
     saved: Option<[usize; 3]>,
     /// Whether the user was warned that lesson progress cannot be saved.
     has_warned: bool,
@@ -154,7 +154,7 @@ impl TerminalHost {
             }
             Ok(_) | Err(_) => {}
         }
-        for file in self.session.moved() {
+        for file in self.session.moved_files() {
             screen.info(&OutputFileText::FormerSession.fill(lang, &[("file", file)]));
         }
         for error in self.failed.values() {

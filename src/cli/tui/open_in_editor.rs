@@ -6,7 +6,7 @@ use crate::texts::Key as _;
 use crate::texts::cli::IoErrorText;
 use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 
-use crate::cli::editor_command::command;
+use crate::cli::editor_command::build_editor_command;
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::tui::terminal_setup::TerminalGuard;
 
@@ -36,7 +36,7 @@ pub(crate) fn edit(app: &mut App, file: &str, terminal: &TerminalGuard) -> std::
         app.tell(Role::Unknown, ExercisePanelText::NoEditor.fill(lang, &[("file", file)]));
         return Ok(());
     };
-    let result = terminal.with_released(|| command(&editor, file).status())?;
+    let result = terminal.with_released(|| build_editor_command(&editor, file).status())?;
     let message = match result {
         Ok(status) => match LAUNCH_FAILURES.iter().find(|(code, _)| status.code() == Some(*code)) {
             Some((_, error)) => format!("{editor}: {}", error.text(lang)),
@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     fn editor_output(editor: &str) -> String {
-        let output = command(editor, "a b.ron").output().expect("a shell exists");
+        let output = build_editor_command(editor, "a b.ron").output().expect("a shell exists");
         String::from_utf8_lossy(&output.stdout).trim().to_owned()
     }
 
@@ -69,7 +69,8 @@ mod tests {
         assert_eq!(editor_output("echo"), "a b.ron");
         assert_eq!(editor_output("echo --wait"), "--wait a b.ron");
         assert_eq!(editor_output("'echo' 'x  y'"), "x  y a b.ron");
-        let missing = command("no-such-editor-here", "a").output().expect("a shell exists");
+        let missing =
+            build_editor_command("no-such-editor-here", "a").output().expect("a shell exists");
         assert_eq!(missing.status.code(), Some(127));
     }
 }

@@ -17,10 +17,10 @@ use crate::kernel::Span;
 use crate::texts::cli::CliMessage;
 use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::texts::dashboard::kubectl::KubectlPromptText;
-use crate::texts::{Key as _, fold};
+use crate::texts::{Key as _, fold_case_and_diacritics};
 
 use crate::cli::exit_codes::CliExit;
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::tui::file_effects::{HostAction, TerminalHost};
 
 /// The real time that one tick represents, since there is no animation.
@@ -30,7 +30,7 @@ const TICK_DURATION: Span = Span::millis(1_000);
 pub(crate) fn run_plain_mode(app: &mut App, screen: &mut CliScreen) -> CliExit {
     app.resize(80, 24);
     print_screen(app, screen);
-    screen.write_wrapped("", &app.words().text(CliMessage::PlainHow), Paint::Plain, 2);
+    screen.write_wrapped("", &app.words().text(CliMessage::PlainHow), CliTextStyle::Plain, 2);
     let mut views_listed = print_key_help(app, screen);
     screen.flush();
     let mut host = TerminalHost::new();
@@ -101,7 +101,7 @@ fn execute_effects(app: &mut App, host: &mut TerminalHost) -> bool {
 /// Prints the available keys. Returns whether the list included any views.
 fn print_key_help(app: &mut App, screen: &mut CliScreen) -> bool {
     let content = app.screen();
-    screen.write_wrapped("", &keys(&content), Paint::Plain, 2);
+    screen.write_wrapped("", &keys(&content), CliTextStyle::Plain, 2);
     !content.tabs.is_empty()
 }
 
@@ -112,9 +112,9 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
     {
         let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
         let number = rest.trim().parse::<usize>();
-        if let ("sec" | "select", Ok(number)) = (fold(word).as_str(), number) {
+        if let ("sec" | "select", Ok(number)) = (fold_case_and_diacritics(word).as_str(), number) {
             select_item(app, number, screen);
-        } else if line.is_empty() || fold(line) == "esc" {
+        } else if line.is_empty() || fold_case_and_diacritics(line) == "esc" {
             app.press(KeyPress::of(Key::Esc));
         } else if parse_key_sequence(line).iter().all(|press| press.typed().is_none()) {
             parse_key_sequence(line).into_iter().for_each(|press| app.press(press));
@@ -141,9 +141,9 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
         return;
     }
     if let Some(console) = console {
-        if fold(line) == "enter" {
+        if fold_case_and_diacritics(line) == "enter" {
             return app.press(KeyPress::of(Key::Enter));
-        } else if line.is_empty() || fold(line) == "esc" {
+        } else if line.is_empty() || fold_case_and_diacritics(line) == "esc" {
             return app.press(KeyPress::of(Key::Esc));
         }
         // While a command is running, a line is read as keys.
@@ -153,7 +153,9 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
         }
     }
     let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
-    if let ("sec" | "select", Ok(number)) = (fold(word).as_str(), rest.trim().parse::<usize>()) {
+    if let ("sec" | "select", Ok(number)) =
+        (fold_case_and_diacritics(word).as_str(), rest.trim().parse::<usize>())
+    {
         select_item(app, number, screen);
         return;
     }
@@ -189,10 +191,10 @@ fn print_screen(app: &mut App, screen: &mut CliScreen) {
         let is_code = content.lesson.is_some() && sentence.contains('│');
         if is_code || content.console.is_some() && content.overlay.is_none() {
             // The columns and the indentation of manifests and of kubectl's output carry meaning.
-            screen.line(&sentence);
+            screen.write_line(&sentence);
         } else {
-            screen.write_wrapped("", &sentence, Paint::Plain, 4);
+            screen.write_wrapped("", &sentence, CliTextStyle::Plain, 4);
         }
     }
-    screen.line("");
+    screen.write_line("");
 }

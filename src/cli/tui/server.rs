@@ -80,11 +80,11 @@ fn listen(app: &mut App) -> Result<Option<TimelineServer>, String> {
     let lang = app.look().lang;
     let Some((name, timeline)) = app.timeline() else { return Ok(None) };
     let mut file = kubeconfig_location::DEFAULT_PATH.to_owned();
-    let mut path = kubeconfig_location::destination(&file, lang);
+    let mut path = kubeconfig_location::resolve_destination(&file, lang);
     for number in 2..=MAX_KUBECONFIGS {
         if path.is_err() {
             file = format!("{}-{number}", kubeconfig_location::DEFAULT_PATH);
-            path = kubeconfig_location::destination(&file, lang);
+            path = kubeconfig_location::resolve_destination(&file, lang);
         }
     }
     let path = path?;

@@ -1,4 +1,4 @@
-//! Sessions of the dashboard on disk.
+//! Saves dashboard sessions to disk.
 //!
 //! `.prova/oturum.ron` holds the most recently changed session. The session that it replaces is moved to
 //! `.prova/oturum-N.ron`, even if its dashboard is still open.
@@ -17,9 +17,9 @@ pub(crate) const SESSION_FILE: &str = ".prova/oturum.ron";
 /// The autosave state of one dashboard's session.
 #[derive(Debug, Default)]
 pub(crate) struct SessionAutosave {
-    /// [`App::done`] at the last attempt to write.
+    /// The session state, as returned by [`App::done`], at the last write attempt.
     saved_version: Option<[usize; 3]>,
-    /// The text that the next write supersedes.
+    /// The session text that was last written to disk.
     written: Option<String>,
     /// The files that other sessions were moved to.
     moved: Vec<String>,
@@ -54,7 +54,7 @@ impl SessionAutosave {
     }
 
     /// The files of the sessions that this one displaced.
-    pub(crate) fn moved(&self) -> impl Iterator<Item = &String> {
+    pub(crate) fn moved_files(&self) -> impl Iterator<Item = &String> {
         self.moved.iter().filter(|name| Path::new(name).exists())
     }
 

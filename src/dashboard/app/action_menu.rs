@@ -204,7 +204,8 @@ mod tests {
         }
         assert_eq!(verbs.len(), 10, "{verbs:?}");
 
-        let action = crate::scenario::load::action("create_job(\"cronjob/shop/mail\")", Lang::En);
+        let action =
+            crate::scenario::load::parse_action("create_job(\"cronjob/shop/mail\")", Lang::En);
         let line =
             kubectl_equivalent(&action.expect("a step"), session.observation()).expect("a line");
         assert_eq!(line, "kubectl -n shop create job mail-manual --from=cronjob/mail");

@@ -55,8 +55,8 @@ impl UiState {
         let Some(session) = &self.session else { return };
         let now = session.now();
         let text = |key: DashboardText| Text::plain(key.text(lang));
-        let label =
-            DashboardText::ForkHere.fill(lang, &[("at", number_format::timestamp(lang, now))]);
+        let label = DashboardText::ForkHere
+            .fill(lang, &[("at", number_format::format_timestamp(lang, now))]);
         let same = MenuAction::Fork(label.clone(), Box::new(ForkChange::Nothing));
         let mut items = vec![
             MenuItem::new(
@@ -71,7 +71,8 @@ impl UiState {
             ),
         ];
         let mut add_removal = |at: SimTime, word: &str, description: &str, change: ForkChange| {
-            let args = [("at", number_format::timestamp(lang, at)), ("step", word.to_owned())];
+            let args =
+                [("at", number_format::format_timestamp(lang, at)), ("step", word.to_owned())];
             let name = DashboardText::ForkWithout.fill(lang, &args);
             let on_select = MenuAction::Fork(name.clone(), Box::new(change));
             items.push(MenuItem::new(
@@ -222,7 +223,8 @@ impl UiState {
             let is_current = number == session.current;
             let role = if is_current { Role::Strong } else { Role::Plain };
             let description = if is_current { DashboardText::BranchHere.text(lang) } else { "" };
-            let description = format!("{}  {description}", number_format::timestamp(lang, at));
+            let description =
+                format!("{}  {description}", number_format::format_timestamp(lang, at));
             MenuItem::new(
                 Text::new(role, self.branch_name(number)),
                 Text::plain(description),
@@ -264,7 +266,7 @@ impl UiState {
                 MarkKind::Bookmark | MarkKind::Own => Role::Mark,
                 MarkKind::Step | MarkKind::Action => Role::Act,
             };
-            let at = number_format::timestamp(lang, mark.at);
+            let at = number_format::format_timestamp(lang, mark.at);
             let description = Text::new(role, format!("{at}  {}", mark.note));
             let name = mark_name(&mark, lang).to_owned();
             let item = Text::plain(name.as_str());
@@ -286,7 +288,7 @@ impl UiState {
     }
 
     pub(super) fn compare_with_moment(&mut self, name: &str, at: SimTime) {
-        let name = format!("{name} ({})", number_format::timestamp(self.display.lang, at));
+        let name = format!("{name} ({})", number_format::format_timestamp(self.display.lang, at));
         let Some(session) = &mut self.session else { return };
         session.stop();
         let probe = Box::new(session.timeline().scout(at));

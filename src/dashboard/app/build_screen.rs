@@ -79,8 +79,11 @@ impl App {
         let requests =
             observation.map(|observation| observation.flow.seconds().collect()).unwrap_or_default();
         let overlay = self.ui.overlay.as_ref().map(|overlay| self.build_overlay(overlay));
-        let console =
-            self.kubectl.console(&self.ui, self.output_rows(), self.lessons.placeholder(&self.ui));
+        let console = self.kubectl.build_console_view(
+            &self.ui,
+            self.output_rows(),
+            self.lessons.placeholder(&self.ui),
+        );
         let status = self
             .exercises
             .seed_check_status(&self.ui)
@@ -94,13 +97,13 @@ impl App {
             headline,
             requests,
             title: self.title(),
-            motion: self.ui.motion(),
+            motion: self.ui.animation_state(),
             tabs: self.tabs(),
             panels,
             strip: self.ui.session.as_ref().filter(|_| !self.exercises.are_views_locked()).map(
                 |session| {
                     let mut strip = build_timeline_strip(session, options.lang);
-                    strip.marks.extend(self.exercises.violations(&self.ui));
+                    strip.marks.extend(self.exercises.violation_markers(&self.ui));
                     strip.marks.sort_by_key(|mark| mark.at);
                     strip
                 },
@@ -131,12 +134,12 @@ impl App {
     pub(super) fn focused_page(&mut self) -> Arc<Page> {
         let default = if self.exercises.is_open() { Focus::Task } else { Focus::Main };
         let focus = self.ui.session.as_ref().map_or(default, |session| session.focus);
-        self.page(focus)
+        self.cached_page(focus)
     }
 
     /// The main view's selection, regardless of focus.
     pub(super) fn main_selection(&mut self) -> Option<Target> {
-        let page = self.page(Focus::Main);
+        let page = self.cached_page(Focus::Main);
         let session = self.ui.session.as_ref()?;
         session.pane_of(Focus::Main).selection(&page)?.target().cloned()
     }
@@ -171,7 +174,7 @@ impl App {
         {
             return vec![focus];
         }
-        let main = self.page(Focus::Main);
+        let main = self.cached_page(Focus::Main);
         let selection = self
             .ui
             .session
@@ -232,7 +235,7 @@ impl App {
 
     /// Whether the causes panel has any content.
     fn has_causes(&mut self) -> bool {
-        has_cause_chain(&self.page(Focus::Why))
+        has_cause_chain(&self.cached_page(Focus::Why))
     }
 
     /// The next panel in focus order, or `None` if there is only one.
@@ -258,7 +261,7 @@ impl App {
 
     fn build_panel(&mut self, focus: Focus) -> Panel {
         let lang = self.ui.display.lang;
-        let page = self.page(focus);
+        let page = self.cached_page(focus);
         let (name, pane, active) = match &self.ui.session {
             None if focus == Focus::Task => {
                 let pane = self.exercises.task_pane().unwrap_or(&self.ui.home);
@@ -306,14 +309,14 @@ impl App {
     }
 
     /// Returns a panel's page, rebuilding it only if its cache key has changed.
-    pub(super) fn page(&mut self, focus: Focus) -> Arc<Page> {
+    pub(super) fn cached_page(&mut self, focus: Focus) -> Arc<Page> {
         // The task page is short and its content comes from the host, so it is not cached.
         if focus == Focus::Task {
             return Arc::new(self.exercises.task_page(&self.ui));
         }
         if focus == Focus::Why && tier(self.ui.display.size) >= SizeTier::Wide {
             // The causes page takes its target from the main page, so build that first.
-            self.page(Focus::Main);
+            self.cached_page(Focus::Main);
         }
         let Some(key) = self.page_key(focus) else {
             return Arc::new(self.lessons.home_page(&self.ui, &self.exercises));
@@ -334,7 +337,7 @@ impl App {
         let pane = session.pane_of(focus);
         let cursor = session.timeline().cursor();
         let why_target = match focus {
-            Focus::Why => self.why_target(session),
+            Focus::Why => self.causes_panel_target(session),
             Focus::Main | Focus::Lesson | Focus::Task => None,
         };
         // The lesson page depends on how far the user has watched and on their predictions.
@@ -395,7 +398,7 @@ impl App {
             },
             Focus::Why => {
                 let target = self
-                    .why_target(session)
+                    .causes_panel_target(session)
                     .filter(|_| session.explained.is_some() || !session.playing);
                 let has_column = self.has_causes_column(session);
                 let mut page = match &target {
@@ -418,7 +421,7 @@ impl App {
     }
 
     /// The target whose causes are shown. On a wide screen it defaults to the current selection.
-    fn why_target(&self, session: &OpenScenario) -> Option<Target> {
+    fn causes_panel_target(&self, session: &OpenScenario) -> Option<Target> {
         let selection = || {
             let (_, _, page) =
                 self.ui.cache.pages.iter().find(|(panel, ..)| *panel == Focus::Main)?;
@@ -440,7 +443,7 @@ impl App {
         other: &ComparisonBase,
         cx: &ViewContext<'_>,
     ) -> Page {
-        let now = number_format::timestamp(self.ui.display.lang, session.now());
+        let now = number_format::format_timestamp(self.ui.display.lang, session.now());
         if let Some(other) = session.outcome_comparison_branch() {
             return self.ui.outcome_comparison_page(session, other);
         }

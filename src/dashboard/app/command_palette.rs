@@ -5,7 +5,7 @@ use crate::dashboard::effective_keymap::MessageFormatter;
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::views::{VIEWS, find_view};
 use crate::texts::dashboard::general::DashboardText;
-use crate::texts::{Lang, fold};
+use crate::texts::{Lang, fold_case_and_diacritics};
 
 use super::prompt_actions::MenuAction;
 use super::prompt_overlay::{MenuItem, PromptKind};
@@ -57,11 +57,12 @@ impl UiState {
     }
 }
 
-/// Matches the name in either language.
+/// Finds a command by its English or Turkish name.
 pub(super) fn find_command_by_name(line: &str) -> Option<Command> {
-    let query = fold(line.trim());
-    let matches =
-        |name: &crate::texts::LocalizedText| fold(name.tr) == query || fold(name.en) == query;
+    let query = fold_case_and_diacritics(line.trim());
+    let matches = |name: &crate::texts::LocalizedText| {
+        fold_case_and_diacritics(name.tr) == query || fold_case_and_diacritics(name.en) == query
+    };
     let view = find_view(line.trim()).map(Command::View);
     let row = BINDINGS.iter().find(|row| matches(&row.name)).map(|row| row.command);
     row.or(view)

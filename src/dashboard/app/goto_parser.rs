@@ -6,10 +6,10 @@ use crate::kernel::{SimTime, Span};
 use crate::lab::{MarkKind, TimeMarker};
 use crate::narration::fact_sentence;
 use crate::scenario::expect::predicate::Predicate;
-use crate::scenario::load::predicate as read_predicate;
+use crate::scenario::load::parse_predicate as read_predicate;
 use crate::scenario::steps::action_label;
 use crate::texts::dashboard::general::DashboardText;
-use crate::texts::{Key as _, Lang, fold};
+use crate::texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use super::open_scenario_state::OpenScenario;
 
@@ -35,9 +35,10 @@ pub(super) fn parse_goto_target(
 ) -> Result<GotoTarget, String> {
     let input = input.trim();
     // Match bookmarks first, since a name can start with a keyword: `ilk büyüme`.
-    let query = fold(input);
-    let names =
-        |mark: &TimeMarker| [mark.name.as_str(), &mark.alias, mark_name(mark, lang)].map(fold);
+    let query = fold_case_and_diacritics(input);
+    let names = |mark: &TimeMarker| {
+        [mark.name.as_str(), &mark.alias, mark_name(mark, lang)].map(fold_case_and_diacritics)
+    };
     let has_name = |mark: &&TimeMarker| !query.is_empty() && names(mark).contains(&query);
     let named = marks.iter().find(has_name);
     if let Some(mark) = named {
@@ -51,7 +52,7 @@ pub(super) fn parse_goto_target(
         return Ok(GotoTarget::Time(at));
     }
     if let Some((keyword, rest)) = input.split_once(char::is_whitespace) {
-        match fold(keyword).as_str() {
+        match fold_case_and_diacritics(keyword).as_str() {
             "ilk" | "first" => {
                 return parse_predicate(rest, selected, lang)
                     .map(|condition| GotoTarget::First(Box::new(condition)));
@@ -82,12 +83,12 @@ pub(super) fn mark_name(mark: &TimeMarker, lang: Lang) -> &str {
 fn parse_step_number(input: &str) -> Option<u64> {
     let rest = input.strip_prefix('#').or_else(|| {
         let (word, rest) = input.split_once(char::is_whitespace)?;
-        ["adim", "step"].contains(&fold(word).as_str()).then_some(rest)
+        ["adim", "step"].contains(&fold_case_and_diacritics(word).as_str()).then_some(rest)
     })?;
     parse_integer(rest.trim())
 }
 
-/// Accepts thousands separators, as shown in the top bar.
+/// Parses an integer that may contain thousands separators.
 fn parse_integer(input: &str) -> Option<u64> {
     let groups: Vec<&str> = input.split('.').collect();
     let digits = |group: &&str| !group.is_empty() && group.chars().all(|c| c.is_ascii_digit());
@@ -110,7 +111,7 @@ fn parse_time(input: &str) -> Option<SimTime> {
         }
         let tail = rest[end..].trim_start();
         let unit_end = tail.find(|c: char| !c.is_alphabetic()).unwrap_or(tail.len());
-        let unit: u64 = match fold(&tail[..unit_end]).as_str() {
+        let unit: u64 = match fold_case_and_diacritics(&tail[..unit_end]).as_str() {
             "ns" => 1,
             "us" | "µs" => 1_000,
             "ms" => 1_000_000,
@@ -160,7 +161,7 @@ pub(super) fn parse_predicate(
             ("", None) => return Err(DashboardText::NoObjectForCondition.text(lang).to_owned()),
             (object, _) => object.to_owned(),
         };
-        let value = match fold(value).as_str() {
+        let value = match fold_case_and_diacritics(value).as_str() {
             "true" | "dogru" => "True",
             "false" | "yanlis" => "False",
             "unknown" | "bilinmiyor" => "Unknown",
@@ -180,7 +181,7 @@ mod tests {
     use super::*;
     use crate::api::{Kind, ObjectKey};
 
-    fn marks() -> Vec<TimeMarker> {
+    fn sample_markers() -> Vec<TimeMarker> {
         let mark = |secs, name: &str| TimeMarker {
             at: SimTime::from_secs(secs),
             kind: MarkKind::Bookmark,
@@ -199,7 +200,7 @@ mod tests {
 
     #[test]
     fn parses_times_steps_and_bookmarks() {
-        let parse = |input: &str| parse_goto_target(input, &marks(), None, Lang::Tr);
+        let parse = |input: &str| parse_goto_target(input, &sample_markers(), None, Lang::Tr);
         for (input, expected) in [
             ("12,5s", time_target(12_500)),
             ("12.5 s", time_target(12_500)),

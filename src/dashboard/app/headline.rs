@@ -19,7 +19,7 @@ impl App {
             .or_else(|| self.ui.prediction_headline())
     }
 
-    /// The headline must not reveal an answer while an exercise's questions are shown.
+    /// Returns a headline that does not reveal the answers while an exercise's questions are shown.
     fn unanswered_exercise_headline(&self) -> Option<Headline> {
         let session = self.ui.session.as_deref()?;
         let text = self.words().text(ViewHeadline::AwaitingAnswers);
@@ -52,7 +52,7 @@ impl App {
         };
         let has_picture = panels.iter().any(|panel| panel.page.picture().is_some());
         let focus = if focus == Focus::Why && !has_picture { Focus::Why } else { Focus::Main };
-        let page = self.page(focus);
+        let page = self.cached_page(focus);
         if let Some((_, cached)) =
             self.ui.cache.headline.as_ref().filter(|entry| Arc::ptr_eq(&entry.0, &page))
         {
@@ -61,8 +61,8 @@ impl App {
         let Some(session) = self.ui.session.as_deref() else { return Headline::default() };
         let cx = self.ui.view_context(session, focus);
         let mut result = match (focus, &session.comparison) {
-            (Focus::Why, _) => headline::for_causes(&cx, &page),
-            (_, Some(_)) => headline::for_page(&page),
+            (Focus::Why, _) => headline::headline_for_causal_chain(&cx, &page),
+            (_, Some(_)) => headline::headline_for_page(&page),
             (_, None) => VIEWS[session.view].headline(&cx, &page),
         };
         // Views have no access to the user's key bindings.

@@ -11,7 +11,7 @@ use crate::lab::{
 };
 use crate::observe::Observation;
 use crate::texts::dashboard::general::DashboardText;
-use crate::texts::{Lang, fold};
+use crate::texts::{Lang, fold_case_and_diacritics};
 
 use super::App;
 use super::goto_parser::{self, GotoTarget};
@@ -23,7 +23,7 @@ use super::ui_state::UiState;
 /// The steps run per key press in a small cluster: more than the checkpoint interval of a million-step run,
 /// but too few for a noticeable delay.
 const FIRST_BATCH_STEPS: u64 = 10 * BATCH_STEPS;
-/// Up to this size, `FIRST_BATCH_STEPS` steps take at most a frame or two.
+/// The maximum node count at which running `FIRST_BATCH_STEPS` steps takes no more than a frame or two.
 const SMALL_CLUSTER_MAX_NODES: usize = 20;
 
 /// A seek in progress.
@@ -233,15 +233,20 @@ impl OpenScenario {
         marks: &[TimeMarker],
         allow_prefix: bool,
     ) -> bool {
-        let folded = fold(query.trim());
+        let folded = fold_case_and_diacritics(query.trim());
         let timeline = self.timeline();
-        let is_reached =
-            marks.iter().any(|mark| fold(&mark.name) == folded || fold(&mark.alias) == folded);
+        let is_reached = marks.iter().any(|mark| {
+            fold_case_and_diacritics(&mark.name) == folded
+                || fold_case_and_diacritics(&mark.alias) == folded
+        });
         let reached = timeline.known().bookmarks();
         let names = timeline.known().plan().bookmarks.iter().enumerate();
         let mut pending = names.filter(|(number, _)| !reached.contains_key(number));
         let matches = pending.any(|(_, bookmark)| {
-            let names = [fold(&bookmark.name.value), fold(&bookmark.alias)];
+            let names = [
+                fold_case_and_diacritics(&bookmark.name.value),
+                fold_case_and_diacritics(&bookmark.alias),
+            ];
             names.iter().any(|name| {
                 *name == folded && !is_reached || allow_prefix && name.starts_with(&folded)
             })

@@ -12,7 +12,7 @@ use super::lessons::{KeyOutcome, Lessons};
 use super::prompt_overlay::{PromptKind, PromptOverlay};
 use super::{App, Effect};
 
-/// In projector mode the arrow keys alone are enough to present a run.
+/// Maps an arrow key to its command in projector mode, where the arrow keys alone control the presentation.
 const fn projector_arrow_command(press: KeyPress) -> Option<Command> {
     match press.key {
         Key::Right => Some(Command::NextFact),

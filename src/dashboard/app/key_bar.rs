@@ -165,7 +165,7 @@ impl App {
         }
     }
 
-    /// Only the arrow keys, play and exit.
+    /// Returns the key hints for projector mode, which are only the arrow keys, play and exit.
     fn projector_key_hints(&self) -> Vec<KeyHint> {
         let arrows = [
             ("←→", command_labels::FACT_BAR),

@@ -78,7 +78,7 @@ pub(super) fn kubectl_equivalent(action: &Action, observation: &Observation) -> 
     })
 }
 
-/// Uses POSIX quoting, which the prompt expects on every platform.
+/// Quotes an argument with POSIX shell rules, which the prompt uses on every platform.
 fn shell_quote(word: &str) -> String {
     if word.chars().all(|ch| ch.is_alphanumeric() || "-_./=:@".contains(ch)) {
         word.to_owned()

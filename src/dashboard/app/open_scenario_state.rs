@@ -129,7 +129,7 @@ pub(super) struct OpenScenario {
     pub(super) lesson_source: (Option<String>, Lang),
     /// The headline while a prediction is shown and future events must stay hidden.
     pub(super) prediction_headline: Option<String>,
-    /// The guided path stops the run here.
+    /// The time at which the current lesson step pauses playback.
     pub(super) stop_at: Option<SimTime>,
     /// Whether this is a throwaway run for trying commands, which is not simulated ahead.
     pub(super) is_scratch: bool,
@@ -391,7 +391,7 @@ impl OpenScenario {
         was_selected
     }
 
-    /// Fact and message ids differ between branches, so closes everything that refers to them.
+    /// Closes everything that refers to a fact or message ID, because these IDs differ between branches.
     pub(super) fn clear_branch_specific_targets(&mut self) {
         let numbered = |target: &Target| {
             matches!(target, Target::Fact(_) | Target::Message(_) | Target::Call(_))

@@ -21,7 +21,7 @@ pub(super) const BATCH_STEPS: u64 = 4_000;
 const LARGE_CLUSTER_BATCH_STEPS: u64 = 500;
 /// The real time between facts in fact-by-fact playback.
 const FACT_INTERVAL: Span = Span::millis(1_500);
-/// Longer idle periods are fast-forwarded instead of skipped.
+/// The idle time above which playback fast-forwards instead of skipping.
 const IDLE_THRESHOLD: Span = Span::secs(3);
 /// The real time that playback spends on an idle period, whatever its length.
 const FAST_FORWARD_DURATION: Span = Span::millis(2_500);
@@ -80,7 +80,8 @@ impl OpenScenario {
         self.playing || self.is_seeking() || self.should_simulate_ahead()
     }
 
-    /// A served run is not simulated ahead, because each client write would discard the result.
+    /// Whether to simulate ahead of the cursor. This is disabled while API clients are served, because each
+    /// write would discard the result.
     fn should_simulate_ahead(&self) -> bool {
         let is_wanted = !self.is_large() && !self.is_served && !self.is_scratch;
         let is_allowed =
@@ -359,7 +360,7 @@ impl OpenScenario {
         self.go_to_time(end);
     }
 
-    /// `share` ranges from 0 to 10,000.
+    /// Seeks to a fraction of the timeline. `share` ranges from 0 (the start) to 10,000 (the end).
     pub(super) fn go_to_fraction(&mut self, share: u64) {
         let end = self.timeline().end().as_nanos();
         let nanos = u128::from(end) * u128::from(share.min(10_000)) / 10_000;
@@ -379,7 +380,7 @@ impl OpenScenario {
         };
     }
 
-    /// Every mark of the current branch.
+    /// Returns all timeline markers of the current branch.
     pub(super) fn marks(&self) -> Vec<TimeMarker> {
         self.timeline().marks()
     }

@@ -12,7 +12,7 @@ use crate::scenario::source::Sources;
 use crate::scenario::steps::Action;
 use crate::scenario::{action_with_objects, parse_live_action, settings};
 use crate::texts::dashboard::general::DashboardText;
-use crate::texts::{Key as _, fold};
+use crate::texts::{Key as _, fold_case_and_diacritics};
 
 use super::incremental_seek::Seek;
 use super::prompt_overlay::{MenuItem, PromptKind};
@@ -68,8 +68,10 @@ impl UiState {
                 }
             }
             let bar: String = bar.into_iter().collect();
-            let args =
-                [("seed", line.seed.to_string()), ("held", number_format::span(lang, total))];
+            let args = [
+                ("seed", line.seed.to_string()),
+                ("held", number_format::format_span(lang, total)),
+            ];
             let description = Text::new(Role::Accent, bar)
                 .and(Role::Plain, format!(" {}", DashboardText::SeedHeld.fill(lang, &args)));
             let name = DashboardText::BranchSeed.fill(lang, &[("seed", line.seed.to_string())]);
@@ -144,7 +146,7 @@ impl App {
             session.show_kind(kind, rest);
             return Ok(true);
         }
-        let kind = match fold(word).as_str() {
+        let kind = match fold_case_and_diacritics(word).as_str() {
             "git" | "goto" | "go" => PromptKind::Goto,
             "suzgec" | "filter" => PromptKind::Filter,
             "eylem" | "do" => PromptKind::Action,

@@ -13,7 +13,7 @@ use crate::dashboard::selectable_lines::LineSelection;
 use crate::kernel::SimTime;
 use crate::narration::number_format;
 use crate::texts::dashboard::general::DashboardText;
-use crate::texts::{Key as _, fold};
+use crate::texts::{Key as _, fold_case_and_diacritics};
 
 use super::App;
 use super::prompt_actions::MenuAction;
@@ -34,15 +34,15 @@ pub(super) enum PromptKind {
     Menu,
     /// An action in scenario syntax.
     Action,
-    /// A bookmark's name.
+    /// Prompts for the name of a new bookmark.
     Mark,
-    /// A bookmark to go to.
+    /// Prompts for a bookmark to jump to.
     Marks,
     /// The change to make in a new branch.
     Fork,
     /// The flag to override.
     Settings,
-    /// The value of this flag.
+    /// Prompts for a new value for the named flag.
     Setting(String),
     Seed,
     Compare,
@@ -109,7 +109,11 @@ impl MenuItem {
     }
 
     fn search_text(&self) -> String {
-        fold(&format!("{} {}", self.columns[0].letters(), self.columns[1].letters()))
+        fold_case_and_diacritics(&format!(
+            "{} {}",
+            self.columns[0].letters(),
+            self.columns[1].letters()
+        ))
     }
 }
 
@@ -132,7 +136,8 @@ pub(super) struct PromptOverlay {
 impl PromptOverlay {
     /// The items that match the input, with their indices.
     pub(super) fn matching_items(&self) -> Vec<(usize, &MenuItem)> {
-        let words: Vec<String> = self.typed.split_whitespace().map(fold).collect();
+        let words: Vec<String> =
+            self.typed.split_whitespace().map(fold_case_and_diacritics).collect();
         // A filter is free text, so it does not narrow the suggestions.
         let words = if self.kind == PromptKind::Filter { Vec::new() } else { words };
         let matches = |item: &MenuItem| {
@@ -142,7 +147,8 @@ impl PromptOverlay {
         self.items.iter().enumerate().filter(|(_, item)| matches(item)).collect()
     }
 
-    /// A prompt about the current view must not cover it.
+    /// Whether the prompt is shown at the bottom of the screen, so that it does not cover the view it refers
+    /// to.
     pub(super) fn is_docked_at_bottom(&self) -> bool {
         matches!(self.kind, PromptKind::Prediction(_))
     }
@@ -350,10 +356,10 @@ impl UiState {
 
     pub(super) fn format_current_time(&self) -> String {
         let now = self.session.as_ref().map_or(SimTime::ZERO, |session| session.now());
-        number_format::timestamp(self.display.lang, now)
+        number_format::format_timestamp(self.display.lang, now)
     }
 
-    /// A hint must not cover the explanation of a solved exercise or an error in the file.
+    /// Closes the hint if it would cover the explanation of a solved exercise or an error in the file.
     pub(super) fn close_hint(&mut self, covers: bool) {
         self.overlay =
             self.overlay.take().filter(|overlay| !covers || overlay.kind != PromptKind::Hint);

@@ -37,7 +37,7 @@ impl App {
             Some(hundredths) => format_speed(hundredths, lang),
         };
         let args = [
-            ("at", number_format::timestamp(lang, session.now())),
+            ("at", number_format::format_timestamp(lang, session.now())),
             (
                 "end",
                 number_format::compact_duration(
@@ -106,7 +106,7 @@ impl App {
 /// Formats a speed given in hundredths of real time: `0,10×`, `30×`.
 pub(super) fn format_speed(hundredths: u64, lang: Lang) -> String {
     if hundredths < 100 {
-        format!("{}×", crate::texts::decimal(lang, &format!("0.{hundredths:02}")))
+        format!("{}×", crate::texts::localize_decimal(lang, &format!("0.{hundredths:02}")))
     } else {
         format!("{}×", hundredths / 100)
     }

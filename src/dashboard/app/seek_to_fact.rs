@@ -60,7 +60,7 @@ fn fact_matches_filter(
 }
 
 impl OpenScenario {
-    /// A small cluster scans all facts at once.
+    /// Returns the number of facts to scan per batch. In a small cluster, all facts are scanned at once.
     pub(super) fn fact_batch_size(&self) -> u32 {
         if self.is_large() { FACT_BATCH_SIZE } else { u32::MAX }
     }

@@ -79,7 +79,7 @@ impl Pane {
 }
 
 impl App {
-    /// A negative `delta` moves up.
+    /// Moves the selection down by `delta` rows, or up if `delta` is negative.
     pub(super) fn move_selection(&mut self, delta: i64) {
         let page = self.focused_page();
         let rows = selectable_lines(&page);

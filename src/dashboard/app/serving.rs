@@ -22,7 +22,7 @@ use super::{App, Effect};
 /// A served run is extended when it gets this close to its end, so that a write can still complete.
 const END_MARGIN: Span = Span::secs(1);
 const MIN_EXTENSION: Span = Span::mins(10);
-/// Limited because the dashboard keeps all observations in memory.
+/// The latest end time of a served run. It is limited because the dashboard keeps all observations in memory.
 const MAX_END_TIME: SimTime = SimTime::from_secs(4 * 3600);
 
 #[derive(Debug)]
@@ -94,7 +94,7 @@ impl App {
         let name = KubectlPromptText::ClientsBranch.text(self.ui.display.lang);
         let Some(session) = &mut self.ui.session else { return false };
         session.is_served = true;
-        let is_extended = session.extend(name);
+        let is_extended = session.extend_run(name);
         let changes = session.with_timeline_mut(name, |timeline| {
             pump(timeline, is_rewound);
             None
@@ -128,7 +128,7 @@ impl App {
         }
     }
 
-    /// For example, `serving 127.0.0.1:40123`.
+    /// Returns the server's status label, such as `serving 127.0.0.1:40123`.
     pub(super) fn server_status_text(&self) -> Option<String> {
         let address = self.ui.server.as_ref()?.server.trim_start_matches("https://");
         Some(KubectlPromptText::Serving.fill(self.ui.display.lang, &[("address", address)]))
@@ -160,7 +160,7 @@ impl OpenScenario {
 
     /// Doubles the length of a run that is about to end, by replaying it with its user actions. An original
     /// run keeps its end and verdict, and continues as a branch called `name`.
-    pub(super) fn extend(&mut self, name: &str) -> bool {
+    pub(super) fn extend_run(&mut self, name: &str) -> bool {
         let end = self.timeline().end();
         if !self.can_extend() || end.since(self.now()) >= END_MARGIN {
             return false;

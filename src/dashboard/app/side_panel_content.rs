@@ -88,7 +88,7 @@ fn selection_preview(session: &OpenScenario, panel: &Panel, cx: &ViewContext<'_>
     None
 }
 
-/// Returns `None` if the panel already shows the machines.
+/// Builds a page that lists the machines, or returns `None` if the panel already shows them.
 fn machine_list_page(panel: &Panel, cx: &ViewContext<'_>) -> Option<Page> {
     let list = Target::Named(VIEWS[0].list?.to_owned());
     let mut page = VIEWS[0].page(&ViewContext { inside: Some(&list), ..*cx });

@@ -82,7 +82,7 @@ impl OpenScenario {
 
 impl UiState {
     /// The current animation state.
-    pub(super) fn motion(&self) -> AnimationState {
+    pub(super) fn animation_state(&self) -> AnimationState {
         let Some(session) = &self.session else { return AnimationState::default() };
         let animation = &session.animation;
         let stepped = animation.stepped && !session.playing;

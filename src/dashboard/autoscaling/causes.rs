@@ -13,7 +13,7 @@ use crate::texts::dashboard::views::chart::ScalingCauseText;
 use crate::texts::{Key as _, Lang};
 use crate::wire::Note;
 
-use super::decision::{ScalingDecision, decisions, replica_change};
+use super::decision::{ScalingDecision, decision_history, replica_change};
 use super::load::ClientLoad;
 use super::scale_target;
 
@@ -73,14 +73,16 @@ fn find_decision<'a>(
         && reason.depth == 0
     {
         let scaler = scalers.find(|scaler| scaler.key() == change.key)?;
-        let decision =
-            decisions(run, scaler).into_iter().find(|decision| decision.fact == reason.fact)?;
+        let decision = decision_history(run, scaler)
+            .into_iter()
+            .find(|decision| decision.fact == reason.fact)?;
         return Some((scaler, decision));
     }
     let change = replica_change(&fact.what)?;
     scalers.filter(|scaler| is_about_scale_target(scaler, fact)).find_map(|scaler| {
-        let next =
-            decisions(run, scaler).into_iter().find(|decision| decision.fact >= reason.fact)?;
+        let next = decision_history(run, scaler)
+            .into_iter()
+            .find(|decision| decision.fact >= reason.fact)?;
         (next.rescaled && (next.current, next.desired) == change)
             .then_some((scaler, ScalingDecision { at: fact.at, ..next }))
     })
@@ -123,7 +125,7 @@ fn describe_decision(
     let shares: Vec<String> = shares
         .map(|(name, share)| format!("{} {}", client_name(lang, name), rate(share)))
         .collect();
-    let trend = load.trend(decision.at, is_above);
+    let trend = load.find_trend_start(decision.at, is_above);
     let (since, before) = trend.unwrap_or((decision.at, 0));
     let args = [
         ("rate", rate(load.total_rate(decision.at))),

@@ -76,13 +76,16 @@ impl ScalingDecision {
     }
 
     /// The replica count used in the formula, at least 1.
-    pub(super) fn pods(&self) -> u64 {
+    pub(super) fn formula_replicas(&self) -> u64 {
         self.current.max(1)
     }
 }
 
 /// Returns an autoscaler's decisions so far, oldest first.
-pub(crate) fn decisions(run: &Run, scaler: &HorizontalPodAutoscaler) -> Vec<ScalingDecision> {
+pub(crate) fn decision_history(
+    run: &Run,
+    scaler: &HorizontalPodAutoscaler,
+) -> Vec<ScalingDecision> {
     let key = scaler.metadata.key();
     let mut history = recorded_decisions(run, &key);
     history.extend(pending_decision(run, scaler, &history));
@@ -202,7 +205,8 @@ impl ScalingDecision {
             self.current > 0 && reading.ratio().is_some_and(|ratio| near.contains(&ratio))
         };
         let proposals = self.readings.iter().enumerate().filter_map(|(index, reading)| {
-            let (result, near) = (reading.replicas(self.pods())?, is_near(reading));
+            let (result, near) =
+                (reading.desired_replicas(self.formula_replicas())?, is_near(reading));
             Some((if near { self.current } else { result }, (index, result), near))
         });
         // The first proposal wins a tie.
@@ -293,10 +297,12 @@ impl ScalingDecision {
         (is_reported || self.rescaled && within.any(holds)).then_some(limit)
     }
 
-    /// Used when no condition explains the difference.
+    /// Returns the limit to report when no status condition explains the difference from the formula's
+    /// result.
     fn fallback_limit(&self) -> ScalingLimit {
         let ratio = self.deciding_metric().and_then(MetricReading::ratio).unwrap_or(0.0);
-        let is_rounded = ((ratio * self.pods() as f64).ceil() - self.desired as f64).abs() < 0.5;
+        let is_rounded =
+            ((ratio * self.formula_replicas() as f64).ceil() - self.desired as f64).abs() < 0.5;
         if is_rounded { ScalingLimit::Rounding } else { ScalingLimit::UnmeasuredPods }
     }
 }

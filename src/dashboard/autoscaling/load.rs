@@ -89,7 +89,7 @@ impl ClientLoad {
 
     /// The time and rate at the start of the last rise (or fall) before `at`. `None` if the last change was
     /// in the other direction.
-    pub(super) fn trend(&self, at: SimTime, rises: bool) -> Option<(SimTime, u64)> {
+    pub(super) fn find_trend_start(&self, at: SimTime, rises: bool) -> Option<(SimTime, u64)> {
         let mut later = self.total_rate(at);
         let mut start = None;
         for second in (0..at.as_secs()).rev().take(TREND_SECS).map(SimTime::from_secs) {

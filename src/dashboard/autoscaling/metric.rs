@@ -78,7 +78,7 @@ impl MetricReading {
         }
     }
 
-    /// Ignores the targets.
+    /// Whether both readings are for the same metric, ignoring their target values.
     pub(crate) fn is_same_metric(&self, other: &MetricReading) -> bool {
         (&self.name, &self.container, self.source, self.field)
             == (&other.name, &other.container, other.source, other.field)
@@ -109,8 +109,8 @@ impl MetricReading {
         Some(self.value? as f64 / self.target as f64)
     }
 
-    /// `ceil(pods × value / target)`.
-    pub(super) fn replicas(&self, pods: u64) -> Option<u64> {
+    /// Computes the desired replica count as `ceil(pods × value / target)`.
+    pub(super) fn desired_replicas(&self, pods: u64) -> Option<u64> {
         let sum = self.value?.saturating_mul(pods);
         // The controller divides the total, and the status shows each pod's share rounded up.
         let is_share = self.field == AVERAGE && matches!(self.source, "object" | "external");

@@ -18,7 +18,7 @@ mod metric;
 mod sentences;
 
 pub use causes::{CausalLink, extend_with_scaling_causes};
-pub(crate) use decision::{ScalingDecision, decisions};
+pub(crate) use decision::{ScalingDecision, decision_history};
 pub(crate) use load::ClientLoad;
 pub(crate) use metric::MetricReading;
 

@@ -23,7 +23,7 @@ impl ScalingDecision {
             };
             terms = vec![
                 (FormulaTerm::Sign, "ceil(".to_owned()),
-                (FormulaTerm::Replicas, pods(self.pods())),
+                (FormulaTerm::Replicas, pods(self.formula_replicas())),
                 (FormulaTerm::Sign, " × ".to_owned()),
                 (used, format!("{} {value}", reading.label(lang))),
                 (FormulaTerm::Sign, " / ".to_owned()),

@@ -6,7 +6,7 @@ use crate::dashboard::selectable_lines::LineSelection;
 use super::page_to_lines::LayoutOptions;
 use super::styled_line::{StyledLine, StyledSpan, truncate, truncate_text, width};
 
-/// On wide screens each machine is drawn in a box.
+/// Renders the cluster map as lines of text. On wide screens, each machine is drawn in a box.
 pub(super) fn map_lines(map: &MachineMap, layout: LayoutOptions) -> Vec<StyledLine> {
     let boxed = layout.boxed;
     let mut out = Vec::new();

@@ -7,7 +7,8 @@ use crate::dashboard::selectable_lines::LineSelection;
 use super::page_to_lines::LayoutOptions;
 use super::styled_line::{StyledLine, truncate, truncate_text, width, wrap};
 
-/// Fixed, so that the content below does not move when another path is shown.
+/// The number of rows in a box. It is fixed, so that the content below does not move when another path is
+/// shown.
 const BOX_ROWS: usize = 3;
 /// Below this width only the stage names are shown.
 const MIN_WIDTH_FOR_BOXES: usize = 66;
@@ -46,7 +47,7 @@ pub(super) fn diagram_lines(diagram: &Diagram, layout: LayoutOptions) -> Vec<Sty
 }
 
 /// The connector between two stages.
-fn arrow(before: &FlowStage, layout: LayoutOptions) -> String {
+fn format_arrow(before: &FlowStage, layout: LayoutOptions) -> String {
     let length = if layout.width < WIDE_LAYOUT_WIDTH { 2 } else { 4 };
     match before.passing {
         StageOutcome::Stops | StageOutcome::Unreached => " ".repeat(length),
@@ -67,7 +68,7 @@ fn name_only_lines(stages: &[FlowStage], layout: LayoutOptions) -> Vec<StyledLin
         let (sign, role) = stage.passing.look();
         let name = format!("{sign}{}", stage.name);
         if index > 0 {
-            line.push(Role::Faint, format!("{} ", arrow(&stages[index - 1], layout)));
+            line.push(Role::Faint, format!("{} ", format_arrow(&stages[index - 1], layout)));
         }
         if line.width() + width(&name) > layout.width {
             out.push(std::mem::take(&mut line));
@@ -82,7 +83,8 @@ fn name_only_lines(stages: &[FlowStage], layout: LayoutOptions) -> Vec<StyledLin
 /// Returns the width of each box and their inner padding, or `None` if boxes don't fit. Space goes to names
 /// first, then statuses, then details.
 fn box_widths(stages: &[FlowStage], layout: LayoutOptions) -> Option<(Vec<usize>, usize)> {
-    let arrows: usize = stages.iter().skip(1).map(|stage| width(&arrow(stage, layout))).sum();
+    let arrows: usize =
+        stages.iter().skip(1).map(|stage| width(&format_arrow(stage, layout))).sum();
     let free = layout.width.checked_sub(arrows).filter(|_| layout.width >= MIN_WIDTH_FOR_BOXES)?;
     let mut widths: Vec<usize> = stages.iter().map(|stage| width(&stage.name).max(6) + 4).collect();
     let mut left = free.checked_sub(widths.iter().sum())?;
@@ -107,7 +109,8 @@ fn box_widths(stages: &[FlowStage], layout: LayoutOptions) -> Option<(Vec<usize>
     Some((widths, margin))
 }
 
-/// A stage's inner widths: the minimum, enough for all its text, and a generous one.
+/// Returns three inner widths for a stage's box: the minimum, the width that fits all its text, and a width
+/// with extra space.
 fn preferred_widths(stage: &FlowStage) -> [usize; 3] {
     let word = width(stage.passing.look().0) + width(&stage.word);
     let more = stage.more.iter().map(|line| width(line)).max().unwrap_or(0);
@@ -115,7 +118,7 @@ fn preferred_widths(stage: &FlowStage) -> [usize; 3] {
     [minimum, word.max(more), MAX_WORD_WIDTH + 2]
 }
 
-/// Wraps long lines only if every line still gets a row.
+/// Returns the lines inside a stage's box. Long lines are wrapped only if all lines still fit.
 fn box_contents(stage: &FlowStage, max_width: usize) -> Vec<Text> {
     let (sign, role) = stage.passing.look();
     let word = Text::new(role, format!("{sign}{}", stage.word));
@@ -174,7 +177,7 @@ fn box_lines(
         }
         out[BOX_ROWS + 1].push(edge, format!("{left}{}{right}", line.repeat(box_width - 2)));
         if index + 1 < stages.len() {
-            out[BOX_ROWS.div_ceil(2)].push(Role::Good, arrow(stage, layout));
+            out[BOX_ROWS.div_ceil(2)].push(Role::Good, format_arrow(stage, layout));
         }
     }
     out

@@ -5,14 +5,14 @@ use ratatui::style::Modifier;
 use ratatui::widgets::{Clear, Widget as _};
 
 use crate::dashboard::lesson_card::{CardPlacement, LessonCard, LessonRow, Paragraph};
-use crate::dashboard::lesson_panel::sentences;
+use crate::dashboard::lesson_panel::split_sentences;
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::picture::Picture;
 
 use super::ScreenRenderer;
 use super::styled_line::{StyledLine, width, wrap};
 
-/// Longer lines are hard to read.
+/// The maximum width of the lesson text, because longer lines are hard to read.
 const TEXT_COLUMNS: u16 = 92;
 const MARGIN: u16 = 2;
 /// The height of the page header: title, step indicator and separator.
@@ -32,7 +32,7 @@ fn card_rows(rows: u16) -> (u16, bool) {
     }
 }
 
-/// Always returns at least one page.
+/// Splits paragraphs into pages. The result always has at least one page.
 pub(crate) fn paginate(
     paragraphs: &[Paragraph],
     placement: CardPlacement,
@@ -87,7 +87,7 @@ fn split_at_sentences(
     let with_text =
         |text: String| Paragraph { text: Text::new(span.role, text), ..paragraph.clone() };
     let mut parts: Vec<Paragraph> = Vec::new();
-    for sentence in sentences(&span.text) {
+    for sentence in split_sentences(&span.text) {
         let longer =
             parts.last().map(|last| with_text(format!("{} {sentence}", last.text.letters())));
         let longer = longer.filter(fits);
@@ -181,7 +181,8 @@ impl ScreenRenderer<'_> {
         self.draw_notice(area);
     }
 
-    /// Brackets mark the current part, so that it is visible without colours.
+    /// Draws the lesson's step indicator. The current part is in brackets, so that it is visible without
+    /// colours.
     fn draw_step_indicator(&mut self, card: &LessonCard, area: Rect) {
         let line = |show_all: bool| {
             let mut text = Text::default();

@@ -17,7 +17,7 @@ pub(super) struct LayoutOptions {
     pub(super) ascii: bool,
 }
 
-/// Excludes the title, which the panel draws.
+/// Lays out a page as styled lines. The title is excluded, because the panel draws it.
 pub(super) fn layout_page(page: &Page, layout: LayoutOptions) -> Vec<StyledLine> {
     let mut out: Vec<StyledLine> = Vec::new();
     for (number, block) in page.blocks.iter().enumerate() {

@@ -86,7 +86,7 @@ impl ScreenRenderer<'_> {
         self.hits.push(Hit { area, what: HitTarget::Strip });
     }
 
-    /// Hints that don't fit are replaced by the help key.
+    /// Draws the bar of key hints. Hints that do not fit are replaced by the help key.
     pub(super) fn draw_key_bar(&mut self, area: Rect) {
         let (hints, more) = (&self.screen.bar, &self.screen.more);
         let available_width = usize::from(area.width);

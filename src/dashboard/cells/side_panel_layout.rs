@@ -11,17 +11,18 @@ use super::page_to_lines::LayoutOptions;
 use super::styled_line::{StyledLine, truncate_text, width};
 use super::{ScreenRenderer, page_to_lines};
 
-/// A smaller spare area is left empty.
+/// The minimum height that unused space must have to show an extra page.
 const MIN_ROWS: u16 = 5;
 const MIN_COLUMNS: u16 = 48;
-/// Smaller, because a page with a diagram has no other spare area.
+/// The minimum width of the unused space below a diagram. It is lower than `MIN_COLUMNS`, because such a page
+/// has no other unused space.
 const MIN_COLUMNS_BELOW_DIAGRAM: u16 = 40;
 
 fn is_truncated(line: &StyledLine) -> bool {
     line.spans.iter().any(|span| span.text.contains('…'))
 }
 
-/// Excludes trailing whitespace.
+/// Returns the width of a line, excluding trailing whitespace.
 fn content_width(line: &StyledLine) -> u16 {
     let text: String = line.spans.iter().map(|span| span.text.as_str()).collect();
     u16::try_from(width(text.trim_end())).unwrap_or(u16::MAX)

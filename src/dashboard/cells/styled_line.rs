@@ -20,7 +20,7 @@ pub(super) struct StyledLine {
     pub(super) selection: Option<LineSelection>,
     /// Whether this is a table header.
     pub(super) is_header: bool,
-    /// Selected prose is highlighted only in the margin.
+    /// Whether the line is prose, whose selection is highlighted only in the margin.
     pub(super) is_prose: bool,
     /// The index of the line's block.
     pub(super) block: usize,
@@ -71,7 +71,7 @@ impl StyledLine {
     }
 }
 
-/// Ends with an ellipsis if the text was shortened.
+/// Truncates text to `max_width` columns, ending it with an ellipsis if it was shortened.
 pub(super) fn truncate(text: &str, max_width: usize) -> String {
     if width(text) <= max_width {
         return text.to_owned();

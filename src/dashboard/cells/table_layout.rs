@@ -8,7 +8,8 @@ use super::styled_line::{StyledLine, truncate_text, width, wrap};
 
 /// Spaces between two columns.
 const GAP: usize = 2;
-/// Narrower columns are truncated, which reads better than split words.
+/// The minimum column width for wrapping. Text in narrower columns is truncated, which is more readable than
+/// split words.
 const MIN_WRAP_WIDTH: usize = 20;
 
 pub(super) fn table_lines(number: usize, table: &Table, layout: LayoutOptions) -> Vec<StyledLine> {

@@ -6,7 +6,7 @@ use crate::course::learner_answers::LearnerAnswer;
 use crate::course::{ExerciseAttempt, ExerciseState};
 use crate::narration::number_format;
 use crate::texts::dashboard::exercise_panel::ExercisePanelText;
-use crate::texts::{Key as _, decimal};
+use crate::texts::{Key as _, localize_decimal};
 
 use super::super::page_model::{Block, ChainLink, Role, Text};
 use super::{SeedResults, TaskItem, TaskPanel, fails_on_one_value};
@@ -63,7 +63,9 @@ impl TaskPanel<'_> {
             let answer = answers.get(&question.name)?;
             match answer {
                 LearnerAnswer::Hole => None,
-                LearnerAnswer::Number(_) => Some(decimal(self.words.lang, &answer.shown())),
+                LearnerAnswer::Number(_) => {
+                    Some(localize_decimal(self.words.lang, &answer.shown()))
+                }
                 LearnerAnswer::Text(_) | LearnerAnswer::List(_) => Some(answer.shown()),
             }
         };
@@ -104,7 +106,7 @@ impl TaskPanel<'_> {
             at: String::new(),
             text,
         };
-        let at = line.at.map(|at| number_format::timestamp(lang, at));
+        let at = line.at.map(|at| number_format::format_timestamp(lang, at));
         let expectation = match &at {
             Some(at) if line.held && line.sides.is_none() => {
                 let args = [("demand", line.demand.as_str()), ("at", at.as_str())];
@@ -118,7 +120,7 @@ impl TaskPanel<'_> {
             under(line.seen.clone());
             let first = self.record.first.get(&line.name);
             // The stored number uses a decimal point, and the displayed answer includes its unit.
-            let first = first.map(|first| decimal(lang, first));
+            let first = first.map(|first| localize_decimal(lang, first));
             if let Some(first) = first.filter(|first| !submitted.starts_with(first.as_str())) {
                 let question =
                     self.exercise.questions.iter().find(|question| question.name == line.name);
@@ -147,7 +149,8 @@ impl TaskPanel<'_> {
             under(ExercisePanelText::About.fill(lang, &[("object", object.as_str())]));
         }
         if let Some((at, cause)) = &line.cause {
-            let args = [("at", number_format::timestamp(lang, *at)), ("cause", cause.clone())];
+            let args =
+                [("at", number_format::format_timestamp(lang, *at)), ("cause", cause.clone())];
             under(ExercisePanelText::Cause.fill(lang, &args));
         }
         links

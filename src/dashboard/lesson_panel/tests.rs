@@ -5,7 +5,7 @@ use crate::course::chapter;
 use crate::dashboard::effective_keymap::Keymap;
 use crate::lab::MarkKind;
 
-fn mark(secs: u64, name: &str) -> TimeMarker {
+fn make_marker(secs: u64, name: &str) -> TimeMarker {
     let (at, name) = (SimTime::from_secs(secs), name.to_owned());
     TimeMarker {
         at,
@@ -35,7 +35,8 @@ fn with_lesson_at(
         &crate::scenario::Overrides::default(),
         &crate::course::embedded_assets::EmbeddedSources,
     );
-    let marks = [mark(60, "çökme"), mark(108, "fark edildi"), mark(408, "tahliye")];
+    let marks =
+        [make_marker(60, "çökme"), make_marker(108, "fark edildi"), make_marker(408, "tahliye")];
     let now = SimTime::from_secs(now);
     verify(LessonPanel {
         lesson: &lesson,
@@ -79,7 +80,11 @@ fn future_passages_are_hidden_behind_a_prediction() {
 #[test]
 fn branch_shows_its_times_beside_the_original_ones() {
     with_lesson_at(140, &OrderedMap::new(), |panel| {
-        let current = [mark(60, "çökme"), mark(108, "fark edildi"), mark(138, "tahliye")];
+        let current = [
+            make_marker(60, "çökme"),
+            make_marker(108, "fark edildi"),
+            make_marker(138, "tahliye"),
+        ];
         let page = LessonPanel { original: Some(panel.marks), marks: &current, ..panel }.page();
         let text = page_text(&page);
         assert!(text.contains("408,000 s") && text.contains("138,000 s"), "{text}");

@@ -72,13 +72,13 @@ pub struct Plot {
 pub struct StepCurve {
     /// The formatted current value.
     pub label: String,
-    /// In time order. Each value applies until the next point, and `None` means unknown.
+    /// The data points in time order. Each value applies until the next point, and `None` means unknown.
     pub points: Vec<(SimTime, Option<u64>)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ValueUnit {
-    /// Pods, or a custom metric.
+    /// A plain count, used for pods and custom metrics.
     Count,
     /// Requests per second.
     Rate,
@@ -122,9 +122,9 @@ impl ValueUnit {
     /// Formats a value with its unit: `%60`, `150m`, `256Mi`, `0,5`.
     pub fn format_value(self, lang: Lang, thousandths: u64) -> String {
         let number = |thousandths: u64| match thousandths {
-            1..100 => number_format::cores(lang, i64::try_from(thousandths).unwrap_or(0)),
-            ..100_000 => number_format::tenths(lang, (thousandths + 50) / 100),
-            _ => number_format::count(lang, thousandths.saturating_add(500) / 1_000),
+            1..100 => number_format::format_cores(lang, i64::try_from(thousandths).unwrap_or(0)),
+            ..100_000 => number_format::format_tenths(lang, (thousandths + 50) / 100),
+            _ => number_format::format_count(lang, thousandths.saturating_add(500) / 1_000),
         };
         match self {
             ValueUnit::Rate if thousandths >= 10_000 => {
@@ -200,7 +200,8 @@ fn format_seconds(at: SimTime) -> String {
 const HOUR: u64 = 3_600;
 
 impl MetricsChart {
-    /// The axis grows in coarse steps, so that the elapsed time fills most of it.
+    /// Returns the end of the time axis, which grows in coarse steps so that the elapsed time fills most of
+    /// it.
     pub fn axis_end(now: SimTime, until: SimTime) -> SimTime {
         let min = now.as_secs() + now.as_secs() / 16 + 1;
         let steps = [60, 120, 180, 300, 420, 600, 900, 1_200, 1_800, 2_700].into_iter();

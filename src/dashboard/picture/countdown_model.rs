@@ -42,7 +42,7 @@ pub struct Countdown {
 
 impl Countdown {
     /// The remaining seconds, rounded up so that zero means expired.
-    pub fn secs(&self) -> u64 {
+    pub fn remaining_secs(&self) -> u64 {
         self.remaining.as_nanos().div_ceil(1_000_000_000)
     }
 }

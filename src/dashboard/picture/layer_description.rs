@@ -36,7 +36,7 @@ impl Countdown {
             TimeoutKind::BackOff => LayerHeadline::RestartIn,
             TimeoutKind::Detach => LayerHeadline::DetachIn,
         };
-        key.fill(lang, &[("name", self.name.clone()), ("secs", self.secs().to_string())])
+        key.fill(lang, &[("name", self.name.clone()), ("secs", self.remaining_secs().to_string())])
     }
 }
 
@@ -156,11 +156,12 @@ fn describe_startup_steps(startup: &PodStartup, lang: Lang) -> String {
 fn describe_route(route: &ClientRoute, lang: Lang) -> String {
     let hops: Vec<&str> = route.hops.iter().map(|(name, _)| name.as_str()).collect();
     let path = format!("{} → {}", route.name, hops.join(" → "));
-    let rate = PictureLabel::Rate.fill(lang, &[("rate", number_format::rate(lang, route.rate))]);
+    let rate =
+        PictureLabel::Rate.fill(lang, &[("rate", number_format::format_rate(lang, route.rate))]);
     let broken = route.breaks_at.and_then(|index| hops.get(index));
     let broken = broken.map(|name| W::BreaksAt.fill(lang, &[("name", name)])).unwrap_or_default();
     let is_over = route.state < ElementState::Degraded && route.lost > 0;
     let lost = if is_over { W::LostEarlier.pair() } else { PictureLabel::Lost.pair() };
-    let lost = lost.fill(lang, &[("count", number_format::count(lang, route.lost))]);
+    let lost = lost.fill(lang, &[("count", number_format::format_count(lang, route.lost))]);
     join_parts([path.as_str(), &rate, route.outcome().text(lang), &broken, &lost])
 }

@@ -20,7 +20,7 @@ pub enum LayerKind {
 }
 
 impl LayerKind {
-    /// In the order that the layer key cycles through them.
+    /// All layers, in the order in which the user cycles through them.
     pub const ALL: [LayerKind; 5] = [
         LayerKind::Machines,
         LayerKind::Components,
@@ -93,7 +93,7 @@ pub enum ElementState {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Chains {
     pub subject: LayerKind,
-    /// Sorted by name.
+    /// The chains, sorted by name.
     pub all: Vec<Chain>,
     /// The number of chains omitted.
     pub hidden: usize,
@@ -140,14 +140,14 @@ impl Chain {
 pub struct Card {
     pub target: Option<Target>,
     pub kind: String,
-    /// The most important line comes first.
+    /// The text lines of the card, with the most important first.
     pub lines: Vec<String>,
     /// A short location or status.
     pub footer: String,
     pub state: ElementState,
 }
 
-/// A pod or a client, as one line.
+/// A pod or a client that is drawn as a single line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Tile {
     pub target: Option<Target>,

@@ -8,9 +8,9 @@ use crate::kernel::SimTime;
 #[derive(Clone, Debug)]
 pub struct ProcessView {
     pub role: ActorRole,
-    /// For example, `scheduler-1` or `kubelet@n2`.
+    /// The process name, such as `scheduler-1` or `kubelet@n2`.
     pub name: Str,
-    /// Empty for a process outside the cluster.
+    /// The machine that runs the process, or an empty string if it is outside the cluster.
     pub machine: Str,
     pub is_running: bool,
     /// When the process's last message reached the API server (for a runtime, the kubelet), if recent.

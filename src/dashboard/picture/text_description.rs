@@ -99,8 +99,8 @@ fn describe_cluster<'a>(
     describe_rollout_and_autoscaler(cluster, lang, out);
     super::layer_description::describe(cluster, lang, out);
     if let Some(clients) = cluster.customers {
-        let rate = number_format::rate(lang, clients.rate);
-        let lost = number_format::count(lang, clients.lost);
+        let rate = number_format::format_rate(lang, clients.rate);
+        let lost = number_format::format_count(lang, clients.lost);
         // Skip the incomplete current second.
         let last = cluster.seconds.iter().rev().nth(1).copied().unwrap_or_default();
         let text = format!(
@@ -201,7 +201,7 @@ fn describe_zones<'a>(cluster: &'a ClusterPicture, lang: Lang, out: &mut Vec<Pic
         ] {
             let count = zone.nodes.iter().filter(|node| node.belief == state).count();
             if count > 0 {
-                let count = number_format::count(lang, u64::try_from(count).unwrap_or(0));
+                let count = number_format::format_count(lang, u64::try_from(count).unwrap_or(0));
                 parts.push(format!("{count} {}", status_label(state, lang)));
             }
         }
@@ -253,7 +253,7 @@ fn describe_comparison<'a>(
     }
     out.extend(comparison.gain.iter().map(|gain| (None, gain.text.clone())));
     for (at, name) in &comparison.marks {
-        let args = [("at", number_format::timestamp(lang, *at)), ("name", name.clone())];
+        let args = [("at", number_format::format_timestamp(lang, *at)), ("name", name.clone())];
         out.push((None, BranchOutcomeText::Both.fill(lang, &args)));
     }
     out.extend(comparison.why.iter().map(|text| (None, text.clone())));
@@ -271,14 +271,14 @@ fn describe_branch(side: &BranchOutcome, lang: Lang, out: &mut Vec<PictureSenten
             let mut args = vec![
                 side,
                 name,
-                ("from", number_format::timestamp(lang, gap.from)),
+                ("from", number_format::format_timestamp(lang, gap.from)),
                 ("works", gap.works.to_string()),
                 ("wanted", gap.wanted.to_string()),
             ];
             let key = match gap.until {
                 Some(until) => {
-                    args.push(("until", number_format::timestamp(lang, until)));
-                    args.push(("span", number_format::span(lang, until.since(gap.from))));
+                    args.push(("until", number_format::format_timestamp(lang, until)));
+                    args.push(("span", number_format::format_span(lang, until.since(gap.from))));
                     BranchOutcomeText::Missing
                 }
                 None => BranchOutcomeText::MissingOn,
@@ -286,12 +286,13 @@ fn describe_branch(side: &BranchOutcome, lang: Lang, out: &mut Vec<PictureSenten
             out.push((None, key.fill(lang, &args)));
         }
     }
-    let args = [("side", side.name.clone()), ("lost", number_format::count(lang, side.lost))];
+    let args =
+        [("side", side.name.clone()), ("lost", number_format::format_count(lang, side.lost))];
     out.push((None, BranchOutcomeText::LostOf.fill(lang, &args)));
     for (at, name) in &side.marks {
         let args = [
             ("side", side.name.clone()),
-            ("at", number_format::timestamp(lang, *at)),
+            ("at", number_format::format_timestamp(lang, *at)),
             ("name", name.clone()),
         ];
         out.push((None, BranchOutcomeText::At.fill(lang, &args)));

@@ -24,11 +24,12 @@ const MAX_ROWS: usize = 200;
 /// How long a user's call stays highlighted despite later calls from components.
 const HIGHLIGHT_DURATION: Span = Span::secs(10);
 
-pub(super) const VIEW: View = View::new("request", Some('8'), (words::NAME, words::HINT), page)
-    .with_selection_highlight()
-    .requiring_kubernetes();
+pub(super) const VIEW: View =
+    View::new("request", Some('8'), (words::NAME, words::HINT), build_page)
+        .with_selection_highlight()
+        .requiring_kubernetes();
 
-fn page(cx: &ViewContext<'_>) -> Page {
+fn build_page(cx: &ViewContext<'_>) -> Page {
     let label = |key: W| key.text(cx.lang);
     let columns = vec![
         column(label(W::Time), SizeTier::Small, 10, 0),
@@ -73,12 +74,12 @@ fn page(cx: &ViewContext<'_>) -> Page {
     } else {
         W::NothingFits.fill(cx.lang, &[("filter", cx.filter.text.as_str())])
     };
-    let args = [("shown", number_format::count(cx.lang, rows.len() as u64))];
+    let args = [("shown", number_format::format_count(cx.lang, rows.len() as u64))];
     let prose = Text::new(Role::Faint, label(W::HowToRead));
     let list = [Block::Prose(vec![prose]), Block::Table(Table { columns, rows, empty })];
     let mut title = Text::new(Role::Faint, W::Shown.fill(cx.lang, &args));
     if renewals > 1 {
-        let args = [("count", number_format::count(cx.lang, renewals - 1))];
+        let args = [("count", number_format::format_count(cx.lang, renewals - 1))];
         title = title.and(Role::Faint, format!(" · {}", W::Folded.fill(cx.lang, &args)));
     }
     Page { title, blocks: diagram.map(Block::Diagram).into_iter().chain(list).collect() }
@@ -108,18 +109,18 @@ fn call_row(cx: &ViewContext<'_>, call: &LoggedCall) -> PageRow {
         _ => object_name(cx, note),
     };
     let cells = vec![
-        Text::new(Role::Faint, number_format::timestamp(cx.lang, call.at)),
+        Text::new(Role::Faint, number_format::format_timestamp(cx.lang, call.at)),
         Text::plain(api_call_diagram::short_user_name(&note.user)),
         Text::plain(note.verb),
         Text::plain(kind_with_subresource(note)),
         Text::plain(name),
         outcome_in_list(cx, note),
-        Text::plain(number_format::span(cx.lang, note.took)),
+        Text::plain(number_format::format_span(cx.lang, note.took)),
     ];
     row(Target::Call(note.request), cells)
 }
 
-/// Includes the subresource, since creating an eviction does not create a pod.
+/// Formats the call's kind with its subresource, so that an eviction is not mistaken for a pod creation.
 fn kind_with_subresource(note: &CallNote) -> String {
     match note.part {
         "" => note.kind.name().to_owned(),
@@ -206,14 +207,14 @@ fn rejection_details(note: &CallNote) -> Vec<(W, Text)> {
 
 fn call_properties(cx: &ViewContext<'_>, call: &LoggedCall) -> Vec<(String, Text)> {
     let note = &call.note;
-    let moment = |at| Text::plain(number_format::timestamp(cx.lang, at));
+    let moment = |at| Text::plain(number_format::format_timestamp(cx.lang, at));
     let mut pairs = vec![
         (W::Outcome, outcome_text(cx, note)),
         (W::User, Text::plain(note.user.as_str())),
         (W::Server, Text::plain(cx.seen.directory.name(call.server).as_str())),
         (W::Arrived, moment(call.at.saturating_sub(note.took))),
         (W::Answered, moment(call.at)),
-        (W::Took, Text::plain(number_format::span(cx.lang, note.took))),
+        (W::Took, Text::plain(number_format::format_span(cx.lang, note.took))),
     ];
     // On a small screen, omit the server and arrival time to fit the stages.
     if cx.tier < SizeTier::Wide {
@@ -256,7 +257,7 @@ fn related_links(cx: &ViewContext<'_>, call: &LoggedCall) -> Vec<ChainLink> {
     let link = |target: Target, at, text: String| ChainLink {
         target: Some(target),
         depth: 0,
-        at: number_format::timestamp(cx.lang, at),
+        at: number_format::format_timestamp(cx.lang, at),
         text: Text::plain(text),
     };
     let message = W::ItsMessage.text(cx.lang).to_owned();
@@ -379,7 +380,7 @@ fn admission_plugin_table(cx: &ViewContext<'_>, note: &CallNote) -> Block {
     Block::Table(Table { columns, rows: rows.collect(), empty: String::new() })
 }
 
-/// The last stage gets the time that the earlier stages don't account for.
+/// Returns the time that a call spent in a stage. Any time not accounted for is attributed to the last stage.
 fn stage_duration(note: &CallNote, stage: CallStage, last: CallStage) -> Span {
     let duration_of = |stage: CallStage| {
         let found = note.stages.iter().find(|(name, _)| *name == stage.code());
@@ -404,8 +405,10 @@ fn stage_table(cx: &ViewContext<'_>, note: &CallNote) -> Block {
     let rows = CallStage::ALL.into_iter().map(|stage| {
         let (name, description) = stage.labels();
         let (verdict, duration) = stage_result(cx, note, (stage, refused));
-        let duration = duration
-            .map_or_else(|| "-".to_owned(), |duration| number_format::span(cx.lang, duration));
+        let duration = duration.map_or_else(
+            || "-".to_owned(),
+            |duration| number_format::format_span(cx.lang, duration),
+        );
         let name = Text::new(Role::Strong, label(name));
         let cells = vec![
             name.and(Role::Faint, format!("  {}", stage.code())),

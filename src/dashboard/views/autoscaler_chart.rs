@@ -2,7 +2,7 @@
 
 use crate::api::{HorizontalPodAutoscaler, Kind, ObjectKey, Pod, Resource as _};
 use crate::dashboard::autoscaling::{
-    ClientLoad, MetricReading, ScalingDecision, decisions, scale_target,
+    ClientLoad, MetricReading, ScalingDecision, decision_history, scale_target,
 };
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
@@ -14,7 +14,7 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::chart::{ChartHeadline, ChartLabel as W, ScalingDecisionText};
 
 use super::shared_helpers::display_key;
-use super::time_series::{SAMPLES, empty_chart, plot, pod_plots};
+use super::time_series::{SAMPLES, empty_chart, new_plot, pod_plots};
 
 const MAX_AUTOSCALERS: usize = 50;
 /// The `maxReplicas` line is omitted if it exceeds the peak pod count by this factor, since it would flatten
@@ -27,7 +27,7 @@ pub(super) fn build_autoscaler_chart(cx: &ViewContext<'_>) -> Option<MetricsChar
     let scalers = autoscalers_in_manifest_order(cx);
     let scaler = *scalers.iter().find(|hpa| is_selected(cx, hpa)).or(scalers.first())?;
     let (kind, key) = scale_target(scaler);
-    let history = decisions(cx.run, scaler);
+    let history = decision_history(cx.run, scaler);
     let latest = history.last();
     let mut chart = empty_chart(cx);
     let load = ClientLoad::for_workload(cx.run, (kind, &key));
@@ -67,12 +67,12 @@ pub(super) fn build_autoscaler_chart(cx: &ViewContext<'_>) -> Option<MetricsChar
         shown: hpa.key() == scaler.key(),
     };
     chart.choices = scalers.iter().map(choice).collect();
-    chart.new_pod = new_pod(cx, (kind, &key), &history)
+    chart.new_pod = find_scale_up_pod(cx, (kind, &key), &history)
         .map(|pod| (Target::Object(Kind::Pod, pod.key()), pod.metadata.name.to_string()));
     Some(chart)
 }
 
-/// Manifest authors put the most relevant autoscaler first.
+/// Returns the autoscalers in manifest order, because authors put the most relevant one first.
 fn autoscalers_in_manifest_order<'a>(cx: &ViewContext<'a>) -> Vec<&'a HorizontalPodAutoscaler> {
     let planned = cx.run.plan().objects.iter();
     let planned = planned.filter(|object| object.kind() == Kind::HorizontalPodAutoscaler);
@@ -104,7 +104,10 @@ fn load_plot(cx: &ViewContext<'_>, load: &ClientLoad, end: SimTime) -> Plot {
     let points = moments.map(|at| (at, Some(load.total_rate(at)))).collect();
     let label =
         W::Rate.fill(lang, &[("rate", ValueUnit::Rate.format_value(lang, load.total_rate(now)))]);
-    Plot { rank: 1, ..plot(PlotKind::Requests, W::Load.text(lang), StepCurve { label, points }) }
+    Plot {
+        rank: 1,
+        ..new_plot(PlotKind::Requests, W::Load.text(lang), StepCurve { label, points })
+    }
 }
 
 fn usage_plot(cx: &ViewContext<'_>, reading: &MetricReading, history: &[ScalingDecision]) -> Plot {
@@ -121,7 +124,7 @@ fn usage_plot(cx: &ViewContext<'_>, reading: &MetricReading, history: &[ScalingD
     let curve = StepCurve { label, points: history.iter().map(point).collect() };
     let target = W::Target.fill(lang, &[("value", unit.format_value(lang, reading.target))]);
     let rule = Some((reading.target, target));
-    Plot { unit, rule, ..plot(PlotKind::Usage, &reading.label(lang), curve) }
+    Plot { unit, rule, ..new_plot(PlotKind::Usage, &reading.label(lang), curve) }
 }
 
 /// The current load and pod counts, for the second line of the headline.
@@ -147,7 +150,7 @@ fn summary(cx: &ViewContext<'_>, workload: &ObjectKey, plots: &[Plot]) -> String
 }
 
 /// The first pod created by the latest rescale, if that was a scale-up.
-fn new_pod<'a>(
+fn find_scale_up_pod<'a>(
     cx: &ViewContext<'a>,
     (kind, key): (Kind, &ObjectKey),
     history: &[ScalingDecision],

@@ -85,7 +85,7 @@ pub(super) fn request_diagram(cx: &ViewContext<'_>, trace: &RequestPath) -> Diag
     let (lang, end) = (cx.lang, &trace.end);
     let client =
         FlowStage::new(W::Client.text(lang), StageOutcome::Plain, client_name(lang, &end.client));
-    let mut stations = vec![client.and(&number_format::timestamp(lang, trace.at))];
+    let mut stations = vec![client.and(&number_format::format_timestamp(lang, trace.at))];
     // A DNS or policy failure belongs to no Service, so show the individual stages.
     let is_of_service = matches!(
         failed_stage(trace),
@@ -99,7 +99,11 @@ pub(super) fn request_diagram(cx: &ViewContext<'_>, trace: &RequestPath) -> Diag
     let answer = RequestPathText::Answer.text(lang);
     stations.push(match failed_stage(trace) {
         Some(_) => FlowStage::new(answer, StageOutcome::Unreached, W::NotCome.text(lang)),
-        None => FlowStage::new(answer, StageOutcome::Passes, &number_format::span(lang, end.took)),
+        None => FlowStage::new(
+            answer,
+            StageOutcome::Passes,
+            &number_format::format_span(lang, end.took),
+        ),
     });
     Diagram { target: None, says: summarize_request(cx, trace), stations }
 }
@@ -309,7 +313,7 @@ pub(super) fn summarize_request(cx: &ViewContext<'_>, trace: &RequestPath) -> Te
         Some(ClientRequestStage::Pod) => (Role::Bad, W::SaysPod),
     };
     let reason = end.lost.map_or("", |reason| loss_reason_text(loss_reason_name(reason), lang));
-    let duration = number_format::span(lang, end.took);
+    let duration = number_format::format_span(lang, end.took);
     let args = [
         ("why", reason),
         ("took", &duration),

@@ -123,7 +123,7 @@ fn summary(cx: &ViewContext<'_>) -> String {
     ClusterMapText::Summary.fill(cx.lang, &args)
 }
 
-/// Includes only worker nodes. Control plane nodes have their own group.
+/// Groups the worker nodes by zone. Control plane nodes are listed separately.
 fn nodes_by_zone<'a>(cx: &ViewContext<'a>) -> OrderedMap<Str, Vec<&'a Node>> {
     let mut zones: OrderedMap<Str, Vec<&Node>> = OrderedMap::new();
     for node in cx.seen.model.of::<Node>() {
@@ -279,7 +279,7 @@ fn pod_cell(cx: &ViewContext<'_>, pod: &Pod) -> Cell {
     }
 }
 
-/// Shows only counts if there are many pending pods.
+/// Builds the group of pending pods. If there are many, only their counts are shown.
 fn pending_pod_group(cx: &ViewContext<'_>) -> Option<MachineGroup> {
     let groups = cx.seen.model.tally().on("");
     let count: usize = groups.iter().map(|group| group.pods).sum();

@@ -24,7 +24,7 @@ pub fn compare_page(
     let args = [
         ("left", left.to_owned()),
         ("right", right.to_owned()),
-        ("count", number_format::count(cx.lang, visible.len() as u64)),
+        ("count", number_format::format_count(cx.lang, visible.len() as u64)),
     ];
     let title = Text::plain(W::Between.fill(cx.lang, &args));
     let select = |predicate: fn(&ObjectDiffKind) -> bool| -> Vec<&ObjectDifference> {
@@ -43,7 +43,7 @@ pub fn compare_page(
     Page { title, blocks }
 }
 
-/// Matches the object's name and its changed fields.
+/// Whether the filter matches the object's name or its changed fields.
 fn matches_filter(cx: &ViewContext<'_>, diff: &ObjectDifference) -> bool {
     let mut text = fact_sentence::object_name(diff.kind, &diff.key);
     if let ObjectDiffKind::Changed(fields) = &diff.difference {
@@ -127,7 +127,7 @@ fn changed_object_row(cx: &ViewContext<'_>, diff: &ObjectDifference) -> Block {
 /// Shows timestamps as simulated time, like the rest of the dashboard.
 fn format_value(cx: &ViewContext<'_>, text: &str) -> String {
     Time::parse(text)
-        .map_or_else(|| text.to_owned(), |time| number_format::timestamp(cx.lang, time.0))
+        .map_or_else(|| text.to_owned(), |time| number_format::format_timestamp(cx.lang, time.0))
 }
 
 /// The time and description of the latest fact about the object.
@@ -136,7 +136,7 @@ fn describe_cause(cx: &ViewContext<'_>, diff: &ObjectDifference) -> Text {
     let fact =
         diff.why.and_then(|id| facts.get(id)).filter(|fact| fact.is_about(diff.kind, &diff.key));
     let Some(fact) = fact else { return Text::default() };
-    let at = format!("{} ", number_format::timestamp(cx.lang, fact.at));
+    let at = format!("{} ", number_format::format_timestamp(cx.lang, fact.at));
     let mut text = Text::new(Role::Faint, at);
     text.0.extend(fact_summary(fact, cx).0);
     text

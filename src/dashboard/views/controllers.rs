@@ -19,12 +19,13 @@ use super::View;
 use super::shared_helpers::{column, format_age, is_alive, numeric_column, row};
 use super::work_queue_diagram::{self, ControllerSnapshot};
 
-pub(super) const VIEW: View = View::new("controllers", None, (words::NAME, words::HINT), page)
-    .with_detail_page(controller_detail_page)
-    .with_selection_highlight()
-    .requiring_kubernetes();
+pub(super) const VIEW: View =
+    View::new("controllers", None, (words::NAME, words::HINT), build_page)
+        .with_detail_page(controller_detail_page)
+        .with_selection_highlight()
+        .requiring_kubernetes();
 
-/// Followed by the controller's name in a row's target.
+/// The prefix that precedes the controller's name in a row's selection target.
 const TARGET_PREFIX: &str = "controller:";
 /// The number of keys listed for each queue state.
 const MAX_KEYS: usize = 50;
@@ -62,7 +63,7 @@ fn find_controller(cx: &ViewContext<'_>, target: &str) -> Option<ControllerSnaps
     list_controllers(cx, MAX_KEYS).into_iter().find(|controller| controller.name == name)
 }
 
-fn page(cx: &ViewContext<'_>) -> Page {
+fn build_page(cx: &ViewContext<'_>) -> Page {
     let label = |key: W| key.text(cx.lang);
     let title = match &active_manager(cx) {
         Some((name, _)) => Text::state(Role::Leader, name, cx.ascii),
@@ -90,7 +91,7 @@ fn page(cx: &ViewContext<'_>) -> Page {
     let rows = visible.iter().map(|controller| {
         let count = |count: usize| {
             let role = if count == 0 { Role::Faint } else { Role::Good };
-            Text::new(role, work_queue_diagram::count_bar(count, cx.lang))
+            Text::new(role, work_queue_diagram::format_count_bar(count, cx.lang))
         };
         let [last, when] = last_sync_cells(cx, &controller.queue);
         let cells = vec![
@@ -145,7 +146,7 @@ fn controller_detail_page(cx: &ViewContext<'_>, opened: &Target) -> Option<Page>
     let working = controller.queue.working.iter().map(|key| line(key, label(W::IsWorking)));
     let waiting = controller.queue.waiting.iter().map(|key| line(key, label(W::IsWaiting)));
     let later = controller.queue.delayed.iter().map(|(at, key)| {
-        line(key, W::Later.fill(cx.lang, &[("at", number_format::timestamp(cx.lang, *at))]))
+        line(key, W::Later.fill(cx.lang, &[("at", number_format::format_timestamp(cx.lang, *at))]))
     });
     let columns =
         [W::Key, W::State].map(|head| column(&label(head), SizeTier::Small, 24, 1)).into();

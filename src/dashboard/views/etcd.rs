@@ -18,7 +18,7 @@ use crate::wire::etcd::{KeyValue, NO_LEASE, stored_bytes};
 use super::View;
 use super::shared_helpers::{column, number_text, numeric_column, row, status_line};
 
-pub(super) const VIEW: View = View::new("etcd", None, (words::NAME, words::HINT), page)
+pub(super) const VIEW: View = View::new("etcd", None, (words::NAME, words::HINT), build_page)
     .with_detail_page(detail_page)
     .requiring_kubernetes();
 
@@ -28,15 +28,15 @@ const REGISTRY_PREFIX: &str = "/registry";
 const SECRETS_PREFIX: &str = "/registry/secrets";
 /// The keys per cell of a folder's bar, and the maximum number of cells.
 const BAR_SCALE: (usize, usize) = (5, 20);
-/// Followed by the path in a row's target.
+/// The prefix that precedes the key path in a row's selection target.
 const TARGET_PREFIX: &str = "key:";
-/// To find a key among thousands, the user opens its folder or filters.
+/// The maximum number of lines on a page. The user can open a folder or set a filter to find other keys.
 const MAX_LINES: usize = 200;
 /// Subfolders are expanded as long as the page stays within this many lines.
 const MAX_EXPANDED_LINES: usize = 125;
-/// For a folder with more keys, precomputed counts are shown instead.
+/// The maximum number of keys to read from a folder. Larger folders show precomputed counts instead.
 const MAX_KEYS_READ: usize = 15_000;
-/// Chosen so that a value fits on one line beside its key.
+/// Returns the maximum width of a value preview, so that it fits on one line beside its key.
 const fn value_preview_width(tier: SizeTier) -> usize {
     match tier {
         SizeTier::Small | SizeTier::Normal => 34,
@@ -45,7 +45,7 @@ const fn value_preview_width(tier: SizeTier) -> usize {
     }
 }
 
-fn page(cx: &ViewContext<'_>) -> Page {
+fn build_page(cx: &ViewContext<'_>) -> Page {
     let load_prefix = crate::wire::etcd_load_messages::KEY_PREFIX.trim_end_matches('/');
     folder_page(cx, if cx.run.plan().is_etcd_alone() { load_prefix } else { REGISTRY_PREFIX })
 }
@@ -139,8 +139,8 @@ fn folder_table_page(
 ) -> Page {
     let lang = cx.lang;
     let revision = cx.run.sim().world().etcd_revision();
-    let revision = number_format::count(lang, u64::try_from(revision).unwrap_or(0));
-    let count = number_format::count(lang, count as u64);
+    let revision = number_format::format_count(lang, u64::try_from(revision).unwrap_or(0));
+    let count = number_format::format_count(lang, count as u64);
     let args = [("path", path), ("count", &count), ("revision", &revision)];
     let title = Text::plain(W::Title.fill(lang, &args));
     let label = |key: W| key.text(lang);
@@ -154,7 +154,7 @@ fn folder_table_page(
     let summary = match readable {
         0 => Text::new(Role::Strong, StorageFlowText::SaysTree.text(lang)),
         _ => {
-            let args = [("count", number_format::count(lang, readable as u64))];
+            let args = [("count", number_format::format_count(lang, readable as u64))];
             status_line(cx, Role::Warning, &StorageFlowText::SaysSecrets.fill(lang, &args))
         }
     };
@@ -207,7 +207,7 @@ fn collapsed_folder_cells(
     PrefixStats { keys, sealed: encrypted, newest }: PrefixStats,
 ) -> Vec<Text> {
     let lang = cx.lang;
-    let count = |count: usize| [("count", number_format::count(lang, count as u64))];
+    let count = |count: usize| [("count", number_format::format_count(lang, count as u64))];
     let bar = "■".repeat(keys.div_ceil(BAR_SCALE.0).min(BAR_SCALE.1));
     let keys = Text::new(Role::Good, bar)
         .and(Role::Faint, format!(" {}", W::Count.fill(lang, &count(keys))));

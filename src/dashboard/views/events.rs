@@ -23,17 +23,18 @@ use super::shared_helpers::{
 use super::system_objects::{collapsed_row, is_system};
 use super::{View, why};
 
-/// To see older rows, the user rewinds.
+/// The maximum number of rows in the event log. To see older rows, the user rewinds the simulation.
 const MAX_ROWS: usize = 500;
 /// Limits how many collapsed lines are scanned.
 const MAX_COLLAPSED_LINES: usize = 2_000;
 const MAX_LOSS_GROUPS: usize = 12;
 
 pub(super) const VIEW: View =
-    View::new("events", Some('3'), (words::NAME, words::HINT), page).with_headline(headline);
+    View::new("events", Some('3'), (words::NAME, words::HINT), build_page)
+        .with_headline(build_headline);
 
-/// Reports the latest event in the map's log.
-fn headline(cx: &ViewContext<'_>) -> Headline {
+/// Builds a headline from the latest entry in the cluster map's event log.
+fn build_headline(cx: &ViewContext<'_>) -> Headline {
     let Some(last) = super::map::recent_events::latest_entries(cx, 1).pop() else {
         return super::headline::new(ViewHeadline::Quiet.text(cx.lang), "");
     };
@@ -45,7 +46,7 @@ fn headline(cx: &ViewContext<'_>) -> Headline {
     super::headline::new(summary, fact.map(ago).unwrap_or_default())
 }
 
-fn page(cx: &ViewContext<'_>) -> Page {
+fn build_page(cx: &ViewContext<'_>) -> Page {
     let facts = &cx.seen.facts;
     let label = |key: EventLogText| key.text(cx.lang);
     let mut rows: Vec<PageRow> = Vec::new();
@@ -88,7 +89,7 @@ fn page(cx: &ViewContext<'_>) -> Page {
         column(label(EventLogText::What), SizeTier::Small, 30, 1),
     ];
     let mut blocks = vec![Block::Table(Table { columns, rows, empty })];
-    let count = number_format::count(cx.lang, system as u64);
+    let count = number_format::format_count(cx.lang, system as u64);
     let text = CollapsedRowText::Lines.fill(cx.lang, &[("count", count)]);
     blocks.extend((system > 0).then(|| collapsed_row("log", text)));
     Page { title: Text::default(), blocks }
@@ -131,8 +132,8 @@ fn drain_loss_rows(cx: &ViewContext<'_>, streak: &mut Vec<LossGroup<'_>>) -> Vec
         let mut row = fact_rows(cx, id, fact).into_iter().next()?;
         if let Some(text) = row.cells.pop_if(|_| count > 1) {
             let args = [
-                ("count", number_format::count(cx.lang, count)),
-                ("last", number_format::timestamp(cx.lang, last)),
+                ("count", number_format::format_count(cx.lang, count)),
+                ("last", number_format::format_timestamp(cx.lang, last)),
             ];
             row.cells.push(
                 text.and(Role::Strong, format!("  {}", EventLogText::Times.fill(cx.lang, &args))),
@@ -156,7 +157,10 @@ fn fact_rows(cx: &ViewContext<'_>, id: FactId, fact: &Fact) -> Vec<PageRow> {
         let line = format!("{} {object} {}", text.letters(), entry.what);
         cx.filter.lets_through(&line).then(|| PageRow {
             target: Some(Target::Fact(id)),
-            cells: vec![Text::new(Role::Faint, number_format::timestamp(cx.lang, fact.at)), text],
+            cells: vec![
+                Text::new(Role::Faint, number_format::format_timestamp(cx.lang, fact.at)),
+                text,
+            ],
             now: false,
         })
     });
@@ -178,7 +182,7 @@ pub(super) fn fact_detail_page(cx: &ViewContext<'_>, id: FactId) -> Page {
     let mut pairs = vec![
         (
             label(EventLogText::At).to_owned(),
-            Text::plain(number_format::timestamp(cx.lang, fact.at)),
+            Text::plain(number_format::format_timestamp(cx.lang, fact.at)),
         ),
         (label(EventLogText::Actor).to_owned(), Text::plain(actor)),
         (label(EventLogText::Event).to_owned(), Text::plain(fact.event.0.to_string())),
@@ -203,7 +207,7 @@ pub(super) fn fact_detail_page(cx: &ViewContext<'_>, id: FactId) -> Page {
         .map(|(next, fact)| ChainLink {
             target: Some(Target::Fact(next)),
             depth: 0,
-            at: number_format::timestamp(cx.lang, fact.at),
+            at: number_format::format_timestamp(cx.lang, fact.at),
             text: fact_summary(fact, cx),
         })
         .collect();
@@ -212,5 +216,5 @@ pub(super) fn fact_detail_page(cx: &ViewContext<'_>, id: FactId) -> Page {
     } else {
         Block::Chain(links)
     });
-    Page { title: Text::plain(number_format::timestamp(cx.lang, fact.at)), blocks }
+    Page { title: Text::plain(number_format::format_timestamp(cx.lang, fact.at)), blocks }
 }

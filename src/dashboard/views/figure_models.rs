@@ -14,7 +14,8 @@ use crate::runtime::Runtime;
 
 use super::{api_call_diagram, autoscaler_chart, map, raft_election, time_series};
 
-/// Returns `None` if a scenario without Kubernetes has too many machines to draw.
+/// Builds the cluster map model. Returns `None` if a scenario without Kubernetes has too many machines to
+/// draw.
 pub fn cluster_model(cx: &ViewContext<'_>, layer: LayerKind) -> Option<ClusterPicture> {
     map::build_picture(cx, Some(layer))
 }
@@ -40,7 +41,7 @@ fn recent_deliveries<'s>(
 pub fn raft_messages(cx: &ViewContext<'_>, span: Span) -> Vec<(SimTime, ElectionMessage)> {
     let slots = raft_election::member_slots(cx);
     let to_message = |delivery: &Delivery| {
-        Some((delivery.at, raft_election::to_drawn_message(delivery, &slots, 1_000)?))
+        Some((delivery.at, raft_election::to_election_message(delivery, &slots, 1_000)?))
     };
     recent_deliveries(cx, span).filter_map(to_message).collect()
 }
@@ -65,7 +66,7 @@ pub fn last_user_call<'s>(cx: &ViewContext<'s>) -> Option<(&'s LoggedCall, Diagr
 }
 
 /// Returns every process with its messages in the last `span`.
-pub fn processes(cx: &ViewContext<'_>, span: Span) -> Vec<ProcessView> {
+pub fn collect_processes(cx: &ViewContext<'_>, span: Span) -> Vec<ProcessView> {
     let (sim, directory) = (cx.run.sim(), &cx.seen.directory);
     let deliveries: Vec<&Delivery> =
         recent_deliveries(cx, span).filter(|delivery| delivery.lost.is_none()).collect();

@@ -47,7 +47,7 @@ const FIELD_LABELS: &[(&str, F)] = &[
     ("wanted", F::Wanted),
 ];
 
-/// Prova's own values, which are translated, unlike Kubernetes terms.
+/// Translated labels for the field values that Prova defines. Kubernetes terms are not translated.
 const VALUE_LABELS: &[(&str, &str, F)] = &[
     ("cordoned", "true", F::Yes),
     ("cordoned", "false", F::No),

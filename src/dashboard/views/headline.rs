@@ -18,13 +18,13 @@ use crate::texts::etcd_properties::EtcdRunMessage;
 
 use super::View;
 use super::shared_helpers::{
-    availability, display_key, fact_summary, format_age, natural_sort_key, node_state, pod_state,
-    process_name,
+    available_and_desired_replicas, display_key, fact_summary, format_age, natural_sort_key,
+    node_state, pod_state, process_name,
 };
 
 const MAX_NAMED_OBJECTS: usize = 3;
 
-/// The second sentence may be empty.
+/// Creates a headline from two sentences. The second may be empty.
 pub(super) fn new(summary: impl Into<String>, more: impl Into<String>) -> Headline {
     Headline { says: summary.into(), more: more.into(), ..Headline::default() }
 }
@@ -44,13 +44,13 @@ impl View {
             _ if page.picture().is_some() => None,
             None | Some(Target::Moment(_)) => from_view(),
             Some(_) if has_diagram => None,
-            // The list form of a picture uses the picture's headline.
+            // When a picture is shown as a list, the list reuses the picture's headline.
             Some(Target::Named(_)) => {
                 from_view().or_else(|| Some((self.page)(cx).picture()?.head().clone()))
             }
-            Some(target) => for_target(cx, target),
+            Some(target) => headline_for_target(cx, target),
         };
-        found.unwrap_or_else(|| for_page(page))
+        found.unwrap_or_else(|| headline_for_page(page))
     }
 }
 
@@ -80,7 +80,7 @@ fn violated_guarantee_text(cx: &ViewContext<'_>) -> Option<String> {
         };
         let args = [
             ("property", guarantee.name.value.clone()),
-            ("at", number_format::timestamp(lang, found.at)),
+            ("at", number_format::format_timestamp(lang, found.at)),
             ("seen", observed_values::describe_observed(&found.seen, lang)),
         ];
         (run.now() < found.at + Span::secs(1)).then(|| EtcdRunMessage::Violated.fill(lang, &args))
@@ -88,7 +88,7 @@ fn violated_guarantee_text(cx: &ViewContext<'_>) -> Option<String> {
 }
 
 /// Takes the headline from the page's picture, diagram, title or first paragraph.
-pub(crate) fn for_page(page: &Page) -> Headline {
+pub(crate) fn headline_for_page(page: &Page) -> Headline {
     let title = text_without_icon(&page.title);
     match page.blocks.first() {
         Some(Block::Picture(picture)) => picture.head().clone(),
@@ -101,7 +101,7 @@ pub(crate) fn for_page(page: &Page) -> Headline {
 }
 
 /// Names the root cause and the effect of a causal chain.
-pub(crate) fn for_causes(cx: &ViewContext<'_>, page: &Page) -> Headline {
+pub(crate) fn headline_for_causal_chain(cx: &ViewContext<'_>, page: &Page) -> Headline {
     let lang = cx.lang;
     match page.blocks.first() {
         Some(Block::Chain(links)) => match links.as_slice() {
@@ -110,12 +110,12 @@ pub(crate) fn for_causes(cx: &ViewContext<'_>, page: &Page) -> Headline {
                 W::Effect.fill(lang, &[("what", text_without_icon(&effect.text))]),
             ),
             [only] => new(text_without_icon(&only.text), W::NoCause.text(lang)),
-            [] => for_page(page),
+            [] => headline_for_page(page),
         },
         Some(Block::Prose(texts)) => {
             new(texts.first().map(text_without_icon).unwrap_or_default(), "")
         }
-        Some(_) | None => for_page(page),
+        Some(_) | None => headline_for_page(page),
     }
 }
 
@@ -126,10 +126,10 @@ pub(super) fn text_without_icon(text: &Text) -> String {
     strip_icon(false).or_else(|| strip_icon(true)).unwrap_or(&plain).trim().to_owned()
 }
 
-fn for_target(cx: &ViewContext<'_>, target: &Target) -> Option<Headline> {
+fn headline_for_target(cx: &ViewContext<'_>, target: &Target) -> Option<Headline> {
     let lang = cx.lang;
     match target {
-        Target::Object(kind, key) => Some(for_object(cx, *kind, key)),
+        Target::Object(kind, key) => Some(headline_for_object(cx, *kind, key)),
         Target::Fact(id) => {
             Some(new(text_without_icon(&fact_summary(cx.seen.facts.get(*id)?, cx)), ""))
         }
@@ -141,12 +141,12 @@ fn for_target(cx: &ViewContext<'_>, target: &Target) -> Option<Headline> {
             };
             Some(new(key.fill(lang, &[("name", cx.seen.directory.name(*slot))]), ""))
         }
-        Target::Message(id) => for_message(cx, *id),
+        Target::Message(id) => headline_for_message(cx, *id),
         Target::Call(_) | Target::Moment(_) | Target::Named(_) => None,
     }
 }
 
-fn for_message(cx: &ViewContext<'_>, id: EventId) -> Option<Headline> {
+fn headline_for_message(cx: &ViewContext<'_>, id: EventId) -> Option<Headline> {
     let delivery = cx.seen.tape.delivery(id)?;
     let key = match delivery.lost {
         Some(_) => W::MessageLost,
@@ -157,7 +157,7 @@ fn for_message(cx: &ViewContext<'_>, id: EventId) -> Option<Headline> {
     Some(new(key.fill(cx.lang, &[("from", name(delivery.from)), ("to", name(delivery.to))]), ""))
 }
 
-fn for_object(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Headline {
+fn headline_for_object(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Headline {
     let (lang, model) = (cx.lang, &cx.seen.model);
     let name = fact_sentence::object_name(kind, key);
     let Some(object) = model.get(kind, key) else {
@@ -181,13 +181,13 @@ fn status_text(cx: &ViewContext<'_>, object: &Object) -> Option<String> {
     if let Object::Node(node) = object {
         return Some(node_state(node).1.to_owned());
     }
-    let (available, desired) = availability(object)?;
+    let (available, desired) = available_and_desired_replicas(object)?;
     let args = [("ready", available.to_string()), ("wanted", desired.to_string())];
     Some(W::ReadyOf.fill(cx.lang, &args))
 }
 
 /// Lists the nodes, workloads and pods that are not in their desired state, system objects last.
-pub(super) fn for_unhealthy_objects(cx: &ViewContext<'_>) -> Headline {
+pub(super) fn headline_for_unhealthy_objects(cx: &ViewContext<'_>) -> Headline {
     let (lang, model) = (cx.lang, &cx.seen.model);
     let mut nodes: Vec<&Node> =
         model.of::<Node>().filter(|node| node_state(node).1 != "Ready").collect();
@@ -195,7 +195,8 @@ pub(super) fn for_unhealthy_objects(cx: &ViewContext<'_>) -> Headline {
     let nodes = nodes.iter().filter_map(|node| model.get(Kind::Node, &node.metadata.key()));
     let kinds = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
     let is_short = |object: &&Object| {
-        availability(object).is_some_and(|(available, desired)| available < desired)
+        available_and_desired_replicas(object)
+            .is_some_and(|(available, desired)| available < desired)
     };
     let (system, workloads): (Vec<&Object>, Vec<&Object>) = (kinds.into_iter())
         .flat_map(|kind| model.all(kind))

@@ -24,10 +24,11 @@ const LOST_WEIGHT: usize = 3;
 const CAUSES_MAX: usize = 10;
 const CONSEQUENCES_MAX: usize = 40;
 
-pub(super) const VIEW: View = View::new("messages", Some('4'), (words::NAME, words::HINT), page)
-    .with_selection_highlight()
-    .with_list(object_story::ALL_MESSAGES_PAGE)
-    .with_headline(headline);
+pub(super) const VIEW: View =
+    View::new("messages", Some('4'), (words::NAME, words::HINT), build_page)
+        .with_selection_highlight()
+        .with_list(object_story::ALL_MESSAGES_PAGE)
+        .with_headline(build_headline);
 
 /// Whether to show one object's history. Filtering or selecting a message switches to all messages.
 fn shows_object_history(cx: &ViewContext<'_>) -> bool {
@@ -35,7 +36,7 @@ fn shows_object_history(cx: &ViewContext<'_>) -> bool {
     cx.inside.is_none() && cx.filter.is_empty() && !is_message_selected
 }
 
-fn headline(cx: &ViewContext<'_>) -> Headline {
+fn build_headline(cx: &ViewContext<'_>) -> Headline {
     let (lang, new) = (cx.lang, super::headline::new);
     let tr = |key: ObjectHistoryText| key.text(lang).to_owned();
     if cx.seen.tape.deliveries().next().is_none() {
@@ -61,14 +62,14 @@ fn index_deliveries<'a>(cx: &ViewContext<'a>) -> DeliveryIndex<'a> {
     cx.seen.tape.deliveries().map(|delivery| (delivery.id, delivery)).collect()
 }
 
-fn page(cx: &ViewContext<'_>) -> Page {
+fn build_page(cx: &ViewContext<'_>) -> Page {
     let paragraph = |key: W| Block::Prose(vec![Text::plain(key.text(cx.lang))]);
     if cx.seen.tape.deliveries().next().is_none() {
         let key = if cx.run.now() == SimTime::ZERO { W::Nothing } else { W::Brief };
         return Page { title: Text::default(), blocks: vec![paragraph(key)] };
     }
     if shows_object_history(cx) {
-        return object_story::page(cx);
+        return object_story::build_page(cx);
     }
     let lanes = busiest_lanes(cx);
     if lanes.is_empty() {
@@ -95,7 +96,7 @@ fn page(cx: &ViewContext<'_>) -> Page {
 }
 
 /// The maximum number of lanes that is readable at this screen size.
-const fn lanes_max(tier: SizeTier) -> usize {
+const fn max_lanes(tier: SizeTier) -> usize {
     match tier {
         SizeTier::Small | SizeTier::Normal => 6,
         SizeTier::Wide => 10,
@@ -103,7 +104,7 @@ const fn lanes_max(tier: SizeTier) -> usize {
     }
 }
 
-/// The busiest lanes among the latest messages that match the filter, in slot order.
+/// Returns the processes that are most active in the latest messages matching the filter, sorted by slot.
 fn busiest_lanes(cx: &ViewContext<'_>) -> Vec<Slot> {
     let mut counts: OrderedMap<Slot, usize> = OrderedMap::new();
     let matching = cx.seen.tape.deliveries().rev();
@@ -115,7 +116,7 @@ fn busiest_lanes(cx: &ViewContext<'_>) -> Vec<Slot> {
     }
     let mut lanes: Vec<(Slot, usize)> = counts.into_iter().collect();
     lanes.sort_by_key(|(slot, count)| (std::cmp::Reverse(*count), *slot));
-    lanes.truncate(lanes_max(cx.tier));
+    lanes.truncate(max_lanes(cx.tier));
     let mut lanes: Vec<Slot> = lanes.into_iter().map(|(slot, _)| slot).collect();
     lanes.sort_unstable();
     lanes
@@ -186,7 +187,7 @@ fn object_name(delivery: &Delivery) -> Option<String> {
 fn build_arrows(cx: &ViewContext<'_>, lanes: &[Slot], window: &[&Delivery]) -> Vec<LaneArrow> {
     let by_id = index_deliveries(cx);
     let highlighted = match cx.chosen {
-        Some(Target::Message(id)) => causally_related(cx, &by_id, *id),
+        Some(Target::Message(id)) => causally_related_deliveries(cx, &by_id, *id),
         Some(
             Target::Object(..)
             | Target::Fact(_)
@@ -209,7 +210,7 @@ fn build_arrows(cx: &ViewContext<'_>, lanes: &[Slot], window: &[&Delivery]) -> V
             timer_groups.remove(&to);
         } else if let Some((arrow, count)) = timer_groups.get_mut(&from) {
             *count += 1;
-            let total = number_format::count(cx.lang, *count);
+            let total = number_format::format_count(cx.lang, *count);
             arrows[*arrow].label = W::Locals.fill(cx.lang, &[("count", total)]);
             arrows[*arrow].lit |= highlighted;
             continue;
@@ -218,7 +219,7 @@ fn build_arrows(cx: &ViewContext<'_>, lanes: &[Slot], window: &[&Delivery]) -> V
         }
         arrows.push(LaneArrow {
             target: Some(Target::Message(delivery.id)),
-            at: number_format::timestamp(cx.lang, delivery.at),
+            at: number_format::format_timestamp(cx.lang, delivery.at),
             from,
             to,
             label: delivery_label(cx, delivery),
@@ -243,11 +244,11 @@ fn format_latency(cx: &ViewContext<'_>, by_id: &DeliveryIndex<'_>, delivery: &De
     if delivery.lost.is_some() && span.is_zero() {
         return String::new();
     }
-    number_format::span(cx.lang, span)
+    number_format::format_span(cx.lang, span)
 }
 
 /// Returns a delivery together with its causes and effects.
-fn causally_related(
+fn causally_related_deliveries(
     cx: &ViewContext<'_>,
     by_id: &DeliveryIndex<'_>,
     id: EventId,
@@ -258,12 +259,12 @@ fn causally_related(
             forward.insert(delivery.id);
         }
     }
-    forward.extend(causes(by_id, id).iter().map(|delivery| delivery.id));
+    forward.extend(causal_ancestors(by_id, id).iter().map(|delivery| delivery.id));
     forward
 }
 
-/// Sorted with the most direct cause first.
-fn causes<'a>(by_id: &DeliveryIndex<'a>, id: EventId) -> Vec<&'a Delivery> {
+/// Returns the deliveries that led to event `id`, starting with its direct cause.
+fn causal_ancestors<'a>(by_id: &DeliveryIndex<'a>, id: EventId) -> Vec<&'a Delivery> {
     let mut causes: Vec<&Delivery> = Vec::new();
     let mut next = by_id.get(&id).map(|delivery| delivery.cause);
     while let Some(cause) = next.and_then(|id| by_id.get(&id)) {
@@ -286,7 +287,7 @@ pub(super) fn message_page(cx: &ViewContext<'_>, id: EventId) -> Page {
     let mut blocks = vec![Block::Pairs(detail_fields(cx, &by_id, delivery))];
     if cx.seen.tape.call(id).is_some() {
         let text = Text::plain(W::ItsCall.text(cx.lang));
-        let at = number_format::timestamp(cx.lang, delivery.at);
+        let at = number_format::format_timestamp(cx.lang, delivery.at);
         blocks.push(Block::Chain(vec![ChainLink {
             target: Some(Target::Call(id)),
             depth: 0,
@@ -295,7 +296,7 @@ pub(super) fn message_page(cx: &ViewContext<'_>, id: EventId) -> Page {
         }]));
     }
     blocks.push(heading(W::Causes));
-    let causes = causes(&by_id, id);
+    let causes = causal_ancestors(&by_id, id);
     let links: Vec<ChainLink> = (0..)
         .zip(causes.iter().take(CAUSES_MAX))
         .map(|(n, cause)| cause_link(cx, n, cause))
@@ -315,7 +316,7 @@ fn detail_fields(
     delivery: &Delivery,
 ) -> Vec<(String, Text)> {
     let name = |slot: Slot| Text::plain(process_name(cx, slot));
-    let moment = |at: SimTime| Text::plain(number_format::timestamp(cx.lang, at));
+    let moment = |at: SimTime| Text::plain(number_format::format_timestamp(cx.lang, at));
     let mut pairs = vec![
         (W::State, delivery_status(cx, delivery)),
         (W::From, name(delivery.from)),
@@ -360,7 +361,7 @@ fn cause_link(cx: &ViewContext<'_>, depth: u32, delivery: &Delivery) -> ChainLin
     ChainLink {
         target: Some(Target::Message(delivery.id)),
         depth,
-        at: number_format::timestamp(cx.lang, delivery.at),
+        at: number_format::format_timestamp(cx.lang, delivery.at),
         text: text.and(Role::Plain, format!("  {}", delivery_label(cx, delivery))),
     }
 }
@@ -384,7 +385,7 @@ fn consequences_table(cx: &ViewContext<'_>, by_id: &DeliveryIndex<'_>, id: Event
             None => Text::plain(delivery_label(cx, delivery)),
         };
         let cells = vec![
-            Text::new(Role::Faint, number_format::timestamp(cx.lang, delivery.at)),
+            Text::new(Role::Faint, number_format::format_timestamp(cx.lang, delivery.at)),
             Text::plain(format_route(cx, delivery)),
             text,
             Text::plain(format_latency(cx, by_id, delivery)),

@@ -26,10 +26,11 @@ use super::{View, autoscaler_chart, time_series};
 pub(super) const WORKLOAD_KINDS: [Kind; 3] = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
 const ROWS_MAX: usize = 200;
 
-pub(super) const VIEW: View = View::new("metrics", Some('9'), (words::NAME, words::HINT), page)
-    .with_detail_page(detail_page)
-    .with_list(LIST_PAGE)
-    .with_selection_highlight();
+pub(super) const VIEW: View =
+    View::new("metrics", Some('9'), (words::NAME, words::HINT), build_page)
+        .with_detail_page(detail_page)
+        .with_list(LIST_PAGE)
+        .with_selection_highlight();
 
 const LIST_PAGE: &str = "figures";
 
@@ -41,7 +42,7 @@ pub(crate) fn is_autoscaling_scenario(plan: &Plan) -> bool {
         && plan.steps.iter().all(|step| matches!(step.action.value, Action::LoadChange(_)))
 }
 
-fn page(cx: &ViewContext<'_>) -> Page {
+fn build_page(cx: &ViewContext<'_>) -> Page {
     let mut chart = autoscaler_chart::build_autoscaler_chart(cx)
         .unwrap_or_else(|| time_series::build_chart(cx));
     super::verdict::add_to_headline(&mut chart.head, cx);
@@ -139,8 +140,8 @@ fn request_cells(lang: Lang, name: &str, counts: &RequestCounts) -> Vec<Text> {
     let percentile = |percent: u64| Text::plain(format_percentile(&counts.latency, percent, lang));
     vec![
         Text::new(Role::Strong, client_name(lang, name)),
-        Text::plain(number_format::count(lang, counts.served)),
-        Text::new(lost, number_format::count(lang, counts.lost())),
+        Text::plain(number_format::format_count(lang, counts.served)),
+        Text::new(lost, number_format::format_count(lang, counts.lost())),
         Text::plain(format_percent(lang, counts.availability())),
         percentile(50),
         percentile(90),
@@ -151,7 +152,7 @@ fn request_cells(lang: Lang, name: &str, counts: &RequestCounts) -> Vec<Text> {
 fn format_percentile(latency: &Latency, percent: u64, lang: Lang) -> String {
     latency
         .percentile(percent)
-        .map_or_else(|| "-".to_owned(), |span| number_format::span(lang, span))
+        .map_or_else(|| "-".to_owned(), |span| number_format::format_span(lang, span))
 }
 
 fn summary_statistics(cx: &ViewContext<'_>) -> Vec<(String, Text)> {
@@ -170,7 +171,7 @@ fn summary_statistics(cx: &ViewContext<'_>) -> Vec<(String, Text)> {
                 lang,
                 &[
                     ("code", format_status_code(*code)),
-                    ("count", number_format::count(lang, *count)),
+                    ("count", number_format::format_count(lang, *count)),
                 ],
             )
         })
@@ -194,9 +195,9 @@ fn summary_statistics(cx: &ViewContext<'_>) -> Vec<(String, Text)> {
         (W::ControllerQueue, format_controller_queues(cx)),
         (W::Refused, Text::plain(refused)),
         (W::Writes, Text::plain(write_latency)),
-        (W::WriteGap, Text::plain(number_format::span(lang, metrics.write_gap()))),
+        (W::WriteGap, Text::plain(number_format::format_span(lang, metrics.write_gap()))),
         (W::Commands, number_text(sim.world().kubectl_busy())),
-        (W::Queue, Text::plain(number_format::count(lang, sim.pending() as u64))),
+        (W::Queue, Text::plain(number_format::format_count(lang, sim.pending() as u64))),
     ];
     rows.into_iter().map(|(key, text)| (key.text(lang).to_owned(), text)).collect()
 }
@@ -237,14 +238,14 @@ fn format_leaderless_time(cx: &ViewContext<'_>) -> Text {
     let (lang, metrics) = (cx.lang, &cx.seen.metrics);
     let periods: Vec<Span> = metrics.leaderless_until(cx.run.now()).map(|(_, span)| span).collect();
     let args = [
-        ("total", number_format::span(lang, periods.iter().copied().sum())),
+        ("total", number_format::format_span(lang, periods.iter().copied().sum())),
         ("count", periods.len().to_string()),
     ];
     let text = Text::plain(W::LeaderlessText.fill(lang, &args));
     match metrics.leaderless_since {
         Some(since) => {
-            let message =
-                W::NoLeaderSince.fill(lang, &[("at", number_format::timestamp(lang, since))]);
+            let message = W::NoLeaderSince
+                .fill(lang, &[("at", number_format::format_timestamp(lang, since))]);
             let state = Text::state(Role::Bad, message, cx.ascii).letters();
             text.and(Role::Plain, "; ").and(Role::Bad, state)
         }

@@ -110,7 +110,7 @@ pub struct View {
     headline: Option<fn(&ViewContext<'_>) -> picture::Headline>,
     /// Whether the page depends on the selected line.
     pub lights_choice: bool,
-    /// The name of the equivalent list page, for views that are pictures.
+    /// For a graphical view, the name of the page that shows the same data as a list.
     pub list: Option<&'static str>,
     /// Whether the view is empty in scenarios without Kubernetes.
     needs_kubernetes: bool,
@@ -213,8 +213,8 @@ impl View {
             return page;
         }
         match target {
-            Target::Object(kind, key) => object_detail::page(cx, *kind, key),
-            Target::Process(slot) => process_detail::page(cx, *slot),
+            Target::Object(kind, key) => object_detail::build_page(cx, *kind, key),
+            Target::Process(slot) => process_detail::build_page(cx, *slot),
             Target::Fact(id) => events::fact_detail_page(cx, *id),
             Target::Message(id) => messages::message_page(cx, *id),
             Target::Call(id) => api_requests::call_detail_page(cx, *id),
@@ -225,22 +225,22 @@ impl View {
 
 /// Draws the etcd members, whether or not an election is in progress.
 pub fn raft_page(cx: &ViewContext<'_>) -> Page {
-    raft_election::page(cx)
+    raft_election::build_page(cx)
 }
 
 /// Draws the etcd members if an election is in progress.
 pub fn election_page(cx: &ViewContext<'_>) -> Option<Page> {
-    raft_election::is_election_in_progress(cx).then(|| raft_election::page(cx))
+    raft_election::is_election_in_progress(cx).then(|| raft_election::build_page(cx))
 }
 
 /// Finds a view's index by shortcut key, ID or name in either language.
 pub fn find_view(query: &str) -> Option<usize> {
-    let folded = crate::texts::fold(query);
+    let folded = crate::texts::fold_case_and_diacritics(query);
     let is_match = |view: &View| {
         view.key.is_some_and(|key| folded == key.to_string())
             || [view.id, view.name.tr, view.name.en]
                 .iter()
-                .any(|name| crate::texts::fold(name) == folded)
+                .any(|name| crate::texts::fold_case_and_diacritics(name) == folded)
     };
     VIEWS.iter().position(is_match)
 }

@@ -36,7 +36,7 @@ const ROWS_MAX: usize = 200;
 /// checked when opened.
 const PAIRS_MAX: usize = 10_000;
 
-pub(super) const VIEW: View = View::new("net", Some('7'), (words::NAME, words::HINT), page)
+pub(super) const VIEW: View = View::new("net", Some('7'), (words::NAME, words::HINT), build_page)
     .with_detail_page(detail_page)
     .with_headline(traffic_state::headline);
 
@@ -53,7 +53,7 @@ fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
     Some(Page { title, blocks })
 }
 
-fn page(cx: &ViewContext<'_>) -> Page {
+fn build_page(cx: &ViewContext<'_>) -> Page {
     let keys: Vec<ObjectKey> = cx
         .seen
         .model
@@ -71,21 +71,21 @@ fn page(cx: &ViewContext<'_>) -> Page {
             VerdictText::DnsAssumed.text(cx.lang),
         )]));
     }
-    if has_paths(cx) {
+    if shows_client_paths(cx) {
         blocks.extend([
             client_table(cx),
-            heading(TrafficHeadline::Services.text(cx.lang)),
+            heading_block(TrafficHeadline::Services.text(cx.lang)),
             service_table(cx, None),
         ]);
     } else {
         blocks.extend([
             service_table(cx, None),
-            heading(W::Requests.text(cx.lang)),
+            heading_block(W::Requests.text(cx.lang)),
             client_table(cx),
         ]);
     }
     if !cx.seen.metrics.ways.is_empty() {
-        blocks.extend([heading(ingress_heading(cx)), ingress_table(cx)]);
+        blocks.extend([heading_block(ingress_heading(cx)), ingress_table(cx)]);
     }
     if keys.len() <= EXPANDED_SERVICES_MAX {
         let matches_filter = |key: &&ObjectKey| cx.filter.lets_through(&display_key(key));
@@ -97,7 +97,7 @@ fn page(cx: &ViewContext<'_>) -> Page {
     Page { title: Text::default(), blocks }
 }
 
-fn heading(text: impl Into<String>) -> Block {
+fn heading_block(text: impl Into<String>) -> Block {
     Block::Heading(Text::new(Role::Title, text))
 }
 
@@ -168,15 +168,15 @@ fn service_row(cx: &ViewContext<'_>, service: &Service, checks_rules: bool) -> P
         Text::plain(service.spec.cluster_ip.as_str()),
         Text::new(role, format!("{ready}/{}", endpoints.len())),
         rules,
-        Text::plain(number_format::count(cx.lang, served)),
-        Text::new(lost_role, number_format::count(cx.lang, lost)),
+        Text::plain(number_format::format_count(cx.lang, served)),
+        Text::new(lost_role, number_format::format_count(cx.lang, lost)),
     ];
     row(Target::Object(Kind::Service, key), cells)
 }
 
 /// Whether there are several clients, which the diagram cannot all show. The client table then comes first
 /// and includes each path.
-fn has_paths(cx: &ViewContext<'_>) -> bool {
+fn shows_client_paths(cx: &ViewContext<'_>) -> bool {
     let mut paths = cx.seen.metrics.clients.keys().filter_map(|name| cx.seen.ways.of(name));
     paths.nth(1).is_some()
 }
@@ -184,7 +184,7 @@ fn has_paths(cx: &ViewContext<'_>) -> bool {
 /// Builds a table of request counts and loss reasons per client.
 fn client_table(cx: &ViewContext<'_>) -> Block {
     let tr = |key: W| key.text(cx.lang);
-    let has_paths = has_paths(cx);
+    let has_paths = shows_client_paths(cx);
     let mut columns = vec![
         column(tr(W::Client), SizeTier::Small, 12, 0),
         numeric_column(tr(W::Won), SizeTier::Small, 6),
@@ -203,8 +203,8 @@ fn client_table(cx: &ViewContext<'_>) -> Block {
         let share = format_percent(cx.lang, counts.availability());
         let mut cells = vec![
             Text::new(Role::Strong, client_name(cx.lang, name)),
-            Text::plain(number_format::count(cx.lang, counts.served)),
-            Text::new(lost_role, number_format::count(cx.lang, counts.lost())),
+            Text::plain(number_format::format_count(cx.lang, counts.served)),
+            Text::new(lost_role, number_format::format_count(cx.lang, counts.lost())),
             Text::plain(share),
             Text::plain(format_loss_reasons(cx, counts)),
         ];
@@ -245,21 +245,21 @@ fn ingress_table(cx: &ViewContext<'_>) -> Block {
             Text::new(Role::Strong, rule),
             Text::plain(display_key(route)),
             Text::plain(display_key(service)),
-            Text::plain(number_format::count(cx.lang, counts.served)),
-            Text::new(lost_role, number_format::count(cx.lang, counts.lost())),
+            Text::plain(number_format::format_count(cx.lang, counts.served)),
+            Text::new(lost_role, number_format::format_count(cx.lang, counts.lost())),
         ];
         row(Target::Object(Kind::Service, service.clone()), cells)
     });
     Block::Table(Table { columns, rows: rows.collect(), empty: String::new() })
 }
 
-/// For example, `yanıt gelmedi: 12, …`.
+/// Formats the number of lost requests for each reason, as a list of `reason: count` entries.
 fn format_loss_reasons(cx: &ViewContext<'_>, counts: &RequestCounts) -> String {
     let parts = counts.lost.iter().map(|(reason, count)| {
         format!(
             "{}: {}",
             loss_reason_text(loss_reason_name(*reason), cx.lang),
-            number_format::count(cx.lang, *count)
+            number_format::format_count(cx.lang, *count)
         )
     });
     parts.collect::<Vec<_>>().join(", ")
@@ -269,9 +269,9 @@ fn format_loss_reasons(cx: &ViewContext<'_>, counts: &RequestCounts) -> String {
 fn service_blocks(cx: &ViewContext<'_>, key: &ObjectKey) -> Vec<Block> {
     let args = [("service", display_key(key))];
     vec![
-        heading(W::Endpoints.fill(cx.lang, &args)),
+        heading_block(W::Endpoints.fill(cx.lang, &args)),
         endpoint_table(cx, key),
-        heading(W::RulesOf.fill(cx.lang, &args)),
+        heading_block(W::RulesOf.fill(cx.lang, &args)),
         rules_table(cx, key),
     ]
 }
@@ -313,7 +313,7 @@ fn endpoint_table(cx: &ViewContext<'_>, service: &ObjectKey) -> Block {
             Text::plain(endpoint.addresses.first().map(Str::as_str).unwrap_or_default()),
             Text::plain(endpoint.node_name.as_str()),
             Text::state(role, label, cx.ascii),
-            Text::plain(number_format::count(cx.lang, count)),
+            Text::plain(number_format::format_count(cx.lang, count)),
         ];
         PageRow { target: pod.map(|pod| Target::Object(Kind::Pod, pod)), cells, now: false }
     });
@@ -325,7 +325,7 @@ fn endpoint_table(cx: &ViewContext<'_>, service: &ObjectKey) -> Block {
 enum ProxyRuleState {
     /// The rules route to exactly the ready pods.
     Fresh(usize),
-    /// The rules route to these unready pods, in addition to this many ready ones.
+    /// The rules still route to unready pods. Holds those pods and the number of ready pods in the rules.
     Stale(Vec<ObjectKey>, usize),
     /// The rules omit some ready pods.
     Behind(usize, usize),

@@ -12,7 +12,7 @@ use super::object_table;
 use super::objects::ROWS_MAX;
 use super::shared_helpers::{column, format_age, pod_state, row};
 
-pub(super) fn page(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Page {
+pub(super) fn build_page(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Page {
     let title = Text::new(Role::Strong, fact_sentence::object_name(kind, key));
     let mut blocks = Vec::new();
     match cx.seen.model.get(kind, key) {
@@ -35,7 +35,7 @@ pub(super) fn page(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Page {
 
 /// A page that shows only the object's YAML.
 pub(super) fn yaml_page(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Page {
-    let Some(object) = cx.seen.model.get(kind, key) else { return page(cx, kind, key) };
+    let Some(object) = cx.seen.model.get(kind, key) else { return build_page(cx, kind, key) };
     let title = Text::new(Role::Strong, fact_sentence::object_name(kind, key));
     let title = title.and(Role::Faint, format!("  {}", W::Raw.text(cx.lang)));
     let raw = yaml_blocks(cx, object).into_iter().filter(|block| matches!(block, Block::Prose(_)));
@@ -63,7 +63,7 @@ fn summary_fields(cx: &ViewContext<'_>, object: &Object) -> Vec<(String, Text)> 
     push(W::Uid, meta.uid.to_string());
     if let Some((at, revision)) = cx.seen.model.changed(object.kind(), &meta.key()) {
         push(W::Revision, revision.to_string());
-        push(W::LastChange, number_format::timestamp(lang, at));
+        push(W::LastChange, number_format::format_timestamp(lang, at));
     }
     pairs
 }
@@ -107,7 +107,7 @@ fn dependent_blocks(cx: &ViewContext<'_>, kind: Kind, object: &Object) -> Vec<Bl
         return Vec::new();
     }
     let title = format!("{}: {}", W::Owned.text(cx.lang), dependent_kind.name());
-    let columns = object_table::columns(cx, dependent_kind);
+    let columns = object_table::build_columns(cx, dependent_kind);
     let table = Table { columns, rows, empty: String::new() };
     vec![Block::Heading(Text::new(Role::Title, title)), Block::Table(table)]
 }
@@ -144,8 +144,8 @@ fn condition_blocks(cx: &ViewContext<'_>, object: &Object) -> Vec<Block> {
     vec![Block::Heading(Text::new(Role::Title, tr(W::Conditions))), Block::Table(table)]
 }
 
-/// Sorted oldest first.
-fn events_about<'s>(cx: &ViewContext<'s>, kind: Kind, key: &ObjectKey) -> Vec<&'s Event> {
+/// Returns the Events for an object, oldest first.
+fn events_for_object<'s>(cx: &ViewContext<'s>, kind: Kind, key: &ObjectKey) -> Vec<&'s Event> {
     let events =
         cx.seen.model.of::<Event>().filter(|event| {
             event.involved_object.kind == kind && event.involved_object.key() == *key
@@ -158,7 +158,7 @@ fn events_about<'s>(cx: &ViewContext<'s>, kind: Kind, key: &ObjectKey) -> Vec<&'
 /// The latest Events about an object, one per line, for the side panel of a list.
 pub(super) fn last_events(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<Block> {
     const EVENTS_MAX: usize = 5;
-    let events = events_about(cx, kind, key);
+    let events = events_for_object(cx, kind, key);
     let lines: Vec<Text> =
         events.iter().rev().take(EVENTS_MAX).map(|event| event_line(cx, event, "")).collect();
     if lines.is_empty() {
@@ -211,7 +211,7 @@ pub(super) fn recent_events(cx: &ViewContext<'_>, max: usize) -> Vec<Text> {
 }
 
 fn event_blocks(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<Block> {
-    let events = events_about(cx, kind, key);
+    let events = events_for_object(cx, kind, key);
     let rows: Vec<_> = events
         .into_iter()
         .map(|event| object_table::object_row(cx, &Object::Event(event.clone().into())))
@@ -220,7 +220,7 @@ fn event_blocks(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<Block>
         return Vec::new();
     }
     let empty = W::NoEvents.text(cx.lang).to_owned();
-    let table = Table { columns: object_table::columns(cx, Kind::Event), rows, empty };
+    let table = Table { columns: object_table::build_columns(cx, Kind::Event), rows, empty };
     vec![Block::Heading(Text::new(Role::Title, W::Events.text(cx.lang))), Block::Table(table)]
 }
 

@@ -20,7 +20,7 @@ use super::shared_helpers::{fact_fields, fact_summary, fact_text};
 use super::system_objects::is_system;
 
 pub(super) const ALL_MESSAGES_PAGE: &str = "all";
-/// Enough arrows to show the startup of a pod.
+/// The maximum number of arrows in the diagram, which is enough to show a pod's startup.
 const ARROWS_MAX: usize = 6;
 /// The maximum number of recent facts to scan.
 const FACTS_MAX: usize = 50_000;
@@ -40,14 +40,14 @@ enum Participant {
 }
 
 struct SequenceStep {
-    /// `None` for a watch event.
+    /// The recorded fact that this step shows, or `None` for a watch event.
     fact: Option<FactId>,
     from: Participant,
     to: Participant,
     label: String,
 }
 
-/// Sorted newest first.
+/// Iterates over the most recently recorded facts, newest first.
 fn latest_facts<'s>(cx: &ViewContext<'s>) -> impl Iterator<Item = (FactId, &'s Fact)> {
     let facts = &cx.seen.facts;
     let count = u32::try_from(facts.len()).unwrap_or(u32::MAX);
@@ -81,7 +81,7 @@ pub(super) fn focused_object(cx: &ViewContext<'_>) -> Option<(Kind, ObjectKey)> 
 }
 
 /// Shows the latest steps of the focused object, with a link to all messages.
-pub(super) fn page(cx: &ViewContext<'_>) -> Page {
+pub(super) fn build_page(cx: &ViewContext<'_>) -> Page {
     let lang = cx.lang;
     let mut steps =
         focused_object(cx).map(|(kind, key)| object_steps(cx, kind, &key)).unwrap_or_default();
@@ -95,7 +95,7 @@ pub(super) fn page(cx: &ViewContext<'_>) -> Page {
         let at = step.fact.and_then(|id| cx.seen.facts.get(id)).map(|fact| fact.at);
         LaneArrow {
             target: step.fact.map(Target::Fact),
-            at: at.map(|at| number_format::timestamp(lang, at)).unwrap_or_default(),
+            at: at.map(|at| number_format::format_timestamp(lang, at)).unwrap_or_default(),
             from: lane(&step.from),
             to: lane(&step.to),
             label: step.label.clone(),
@@ -152,7 +152,7 @@ fn object_steps(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<Sequen
             || matches!(&fact.what, FactKind::Changed(change) if is_event(change) || is_dependent(change))
     };
     let mut facts: Vec<(FactId, &Fact)> = latest_facts(cx).filter(is_related).collect();
-    let node = node_of(kind, key, &facts);
+    let node = node_name_for_object(kind, key, &facts);
     let fault = cx.seen.facts.fault_on(&node).filter(|id| {
         // Ignore faults that predate the pod.
         kind == Kind::Node || facts.last().is_some_and(|(first, _)| first < id)
@@ -186,7 +186,7 @@ fn object_steps(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<Sequen
 }
 
 /// The name of a Node, or of a pod's node. Empty for other kinds.
-fn node_of(kind: Kind, key: &ObjectKey, newest_first: &[(FactId, &Fact)]) -> Str {
+fn node_name_for_object(kind: Kind, key: &ObjectKey, newest_first: &[(FactId, &Fact)]) -> Str {
     if kind == Kind::Node {
         return key.name.clone();
     }
@@ -282,7 +282,7 @@ fn step_from_fact(
                     text_without_icon(&fact_text(fields, cx)),
                 ));
             }
-            _ => status_step(fields, change, kubelet())?,
+            _ => step_from_status_update(fields, change, kubelet())?,
         };
         let mut args: Vec<(&str, String)> = fields.fields.clone();
         args.push(("object", object_name(change.kind, &change.key)));
@@ -290,8 +290,8 @@ fn step_from_fact(
     })
 }
 
-/// Converts a report by the scheduler, kubelet or node controller to an arrow.
-fn status_step(
+/// Converts an update by the scheduler, kubelet or node controller into an arrow of the sequence diagram.
+fn step_from_status_update(
     fields: &FactFields,
     change: &ObjectChange,
     kubelet: Participant,

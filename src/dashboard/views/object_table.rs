@@ -15,10 +15,10 @@ use super::shared_helpers::{
     ready_containers, restart_count, row,
 };
 
-use Width::{Count, Fixed, Growing};
+use ColumnWidth::{Count, Fixed, Growing};
 
 #[derive(Clone, Copy)]
-enum Width {
+enum ColumnWidth {
     /// A right-aligned number.
     Count,
     /// The minimum width.
@@ -30,7 +30,7 @@ enum Width {
 /// The columns between name and age, each with its name in the API, its translated heading and the
 /// smallest screen that shows it. `None` for a kind that has the default columns of `kubectl get`.
 #[expect(clippy::wildcard_enum_match_arm, reason = "all others are shown as kubectl shows them")]
-fn layout(kind: Kind) -> Option<&'static [(&'static str, W, SizeTier, Width)]> {
+fn column_layout(kind: Kind) -> Option<&'static [(&'static str, W, SizeTier, ColumnWidth)]> {
     Some(match kind {
         Kind::Pod => &[
             ("Ready", W::Ready, Small, Fixed(5)),
@@ -84,9 +84,9 @@ fn layout(kind: Kind) -> Option<&'static [(&'static str, W, SizeTier, Width)]> {
     })
 }
 
-pub(super) fn columns(cx: &ViewContext<'_>, kind: Kind) -> Vec<Column> {
+pub(super) fn build_columns(cx: &ViewContext<'_>, kind: Kind) -> Vec<Column> {
     let mut columns = vec![column(W::Name.text(cx.lang), SizeTier::Small, 20, 2)];
-    match layout(kind) {
+    match column_layout(kind) {
         Some(layout) => columns.extend(layout.iter().map(|&(_, label, tier, width)| match width {
             Count => numeric_column(label.text(cx.lang), tier, 5),
             Fixed(min) => column(label.text(cx.lang), tier, min, 0),
@@ -120,7 +120,7 @@ fn object_cells(cx: &ViewContext<'_>, object: &Object) -> Vec<Text> {
         return event_cells(cx, recorded);
     }
     let (kind, values) = (object.kind(), object.cells(Time(cx.run.now())));
-    let Some(layout) = layout(kind) else {
+    let Some(layout) = column_layout(kind) else {
         let values = extra_columns(kind).filter_map(|(index, _)| values.get(index));
         return values.map(|value| Text::plain(value.as_str())).collect();
     };
@@ -129,7 +129,7 @@ fn object_cells(cx: &ViewContext<'_>, object: &Object) -> Vec<Text> {
         let found = headings.iter().zip(&values).find(|(heading, _)| heading.name == name);
         found.map_or("", |(_, value)| value.as_str())
     };
-    layout.iter().map(|(name, ..)| cell(cx, object, name, value_of(name))).collect()
+    layout.iter().map(|(name, ..)| format_cell(cx, object, name, value_of(name))).collect()
 }
 
 /// The index and name of each `kubectl get` column other than name and age.
@@ -141,7 +141,7 @@ fn extra_columns(kind: Kind) -> impl Iterator<Item = (usize, &'static str)> {
 }
 
 /// Formats a printer column's value. Some columns are coloured, shortened or translated.
-fn cell(cx: &ViewContext<'_>, object: &Object, column_name: &str, value: &str) -> Text {
+fn format_cell(cx: &ViewContext<'_>, object: &Object, column_name: &str, value: &str) -> Text {
     match (object, column_name) {
         (Object::Pod(pod), "Ready") => Text::plain(ready_containers(pod)),
         (Object::Pod(pod), "Restarts") => number_text(restart_count(pod)),
@@ -156,9 +156,9 @@ fn cell(cx: &ViewContext<'_>, object: &Object, column_name: &str, value: &str) -
             Text::new(Role::Warning, value)
         }
         (Object::Service(service), "Port(s)") => service_ports(service),
-        (Object::EndpointSlice(slice), "Endpoints") => endpoints(slice),
+        (Object::EndpointSlice(slice), "Endpoints") => format_endpoints(slice),
         (Object::HorizontalPodAutoscaler(autoscaler), "Targets") => {
-            Text::plain(utilization(autoscaler).as_deref().unwrap_or(value))
+            Text::plain(format_utilization(autoscaler).as_deref().unwrap_or(value))
         }
         (Object::Lease(lease), "Renewed") => {
             Text::plain(format_age(lease.spec.renew_time.map(|Time(at)| at), cx))
@@ -175,7 +175,7 @@ fn node_status(cx: &ViewContext<'_>, node: &Node) -> Text {
     if node.spec.unschedulable { status.and(Role::Warning, ",SchedulingDisabled") } else { status }
 }
 
-/// Omits node ports.
+/// Formats a Service's ports, without the node ports.
 fn service_ports(service: &Service) -> Text {
     let ports = service.spec.ports.iter().map(|port| {
         let protocol = if port.protocol.is_empty() { "TCP" } else { port.protocol.as_str() };
@@ -185,7 +185,7 @@ fn service_ports(service: &Service) -> Text {
 }
 
 /// Lists all endpoints, with unready ones in parentheses.
-fn endpoints(slice: &EndpointSlice) -> Text {
+fn format_endpoints(slice: &EndpointSlice) -> Text {
     slice.endpoints.iter().fold(Text::default(), |text, endpoint| {
         let gap = if text.0.is_empty() { "" } else { "," };
         let role = if endpoint.conditions.ready { Role::Plain } else { Role::Faint };
@@ -197,7 +197,7 @@ fn endpoints(slice: &EndpointSlice) -> Text {
 }
 
 /// Formats utilization as `23%/80%`, if resource utilization is the only metric.
-fn utilization(autoscaler: &HorizontalPodAutoscaler) -> Option<String> {
+fn format_utilization(autoscaler: &HorizontalPodAutoscaler) -> Option<String> {
     let [metric] = &autoscaler.spec.metrics[..] else { return None };
     let target = metric.resource.as_ref()?.target.average_utilization?;
     let current = autoscaler.status.utilization().map(|percent| format!("{percent}%"));

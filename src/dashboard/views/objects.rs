@@ -12,7 +12,7 @@ use crate::observe::{PodStateGroup, is_system_pod};
 use crate::texts::dashboard::views::headlines::CollapsedRowText;
 use crate::texts::dashboard::views::objects as words;
 use crate::texts::dashboard::views::objects::ObjectViewText;
-use crate::texts::{Key as _, fold};
+use crate::texts::{Key as _, fold_case_and_diacritics};
 
 use super::shared_helpers::{
     StateCounts, column, count_all_pod_states, node_state, numeric_column, row,
@@ -23,13 +23,15 @@ use super::{View, object_table};
 /// The maximum number of rows in a list. Use the filter to find other objects.
 pub(super) const ROWS_MAX: usize = 500;
 
-/// Up to this many objects, the filter searches every row. Above it, only candidates are searched.
+/// The maximum number of objects for which the filter searches every row. With more objects, it searches only
+/// the results of `filter_candidates`.
 const FULL_SEARCH_MAX: usize = 6_000;
 const CANDIDATES_MAX: usize = 200;
 
-pub(super) const VIEW: View = View::new("objects", Some('2'), (words::NAME, words::HINT), page)
-    .with_detail_page(detail_page)
-    .with_headline(super::headline::for_unhealthy_objects);
+pub(super) const VIEW: View =
+    View::new("objects", Some('2'), (words::NAME, words::HINT), build_page)
+        .with_detail_page(detail_page)
+        .with_headline(super::headline::headline_for_unhealthy_objects);
 
 /// Lists the objects of one kind.
 fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
@@ -46,7 +48,8 @@ fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
     Some(page)
 }
 
-/// Collapses the rows of system objects into one. When they are expanded, selects the first instead.
+/// Collapses the rows of system objects into a single row. If the user has expanded them, selects the first
+/// of those rows instead.
 fn collapse_system_rows(cx: &ViewContext<'_>, (kind, is_unfolded): (Kind, bool), page: &mut Page) {
     let Some(Block::Table(table)) = page.blocks.first_mut() else { return };
     let fold = SystemObjectFilter::new(cx);
@@ -65,7 +68,7 @@ fn collapse_system_rows(cx: &ViewContext<'_>, (kind, is_unfolded): (Kind, bool),
 }
 
 /// Lists the kinds that have at least one object.
-fn page(cx: &ViewContext<'_>) -> Page {
+fn build_page(cx: &ViewContext<'_>) -> Page {
     let tr = |key: ObjectViewText| key.text(cx.lang);
     let columns = vec![
         column(tr(ObjectViewText::Kind), SizeTier::Small, 14, 0),
@@ -78,7 +81,7 @@ fn page(cx: &ViewContext<'_>) -> Page {
         .filter(|(kind, count)| *count > 0 && cx.filter.lets_through(kind.name()))
         .map(|(kind, count)| {
             let target = Target::Named(format!("kind/{kind}"));
-            let count = number_format::count(cx.lang, count as u64);
+            let count = number_format::format_count(cx.lang, count as u64);
             let name = Text::new(Role::Strong, kind.name());
             row(target, vec![name, Text::plain(count), state_summary(cx, kind)])
         });
@@ -134,14 +137,14 @@ fn kind_page(cx: &ViewContext<'_>, kind: Kind) -> Page {
     let empty = ObjectViewText::Empty.text(cx.lang).to_owned();
     let count = if prefilters { format!(" ({total}+)") } else { format!(" ({total})") };
     let title = Text::new(Role::Strong, kind.name()).and(Role::Faint, count);
-    let table = Table { columns: object_table::columns(cx, kind), rows, empty };
+    let table = Table { columns: object_table::build_columns(cx, kind), rows, empty };
     let mut blocks = vec![Block::Table(table)];
     if prefilters {
-        let args = [("count", number_format::count(cx.lang, CANDIDATES_MAX as u64))];
+        let args = [("count", number_format::format_count(cx.lang, CANDIDATES_MAX as u64))];
         let hint = Text::new(Role::Faint, ObjectViewText::Sifted.fill(cx.lang, &args));
         blocks.insert(0, Block::Prose(vec![hint]));
     } else if total > ROWS_MAX {
-        let args = [("count", number_format::count(cx.lang, (total - ROWS_MAX) as u64))];
+        let args = [("count", number_format::format_count(cx.lang, (total - ROWS_MAX) as u64))];
         let more = Text::new(Role::Faint, ObjectViewText::More.fill(cx.lang, &args));
         blocks.push(Block::Prose(vec![more]));
     }
@@ -153,7 +156,8 @@ fn kind_page(cx: &ViewContext<'_>, kind: Kind) -> Page {
 fn filter_candidates<'s>(cx: &ViewContext<'s>, kind: Kind) -> OrderedSet<&'s ObjectKey> {
     let model = &cx.seen.model;
     let mut words = cx.filter.text.split_whitespace();
-    let word = fold(words.find(|word| !word.starts_with('!')).unwrap_or_default());
+    let word =
+        fold_case_and_diacritics(words.find(|word| !word.starts_with('!')).unwrap_or_default());
     let parts = word.split_once('/');
     // Keys are sorted by namespace, so each namespace is checked once.
     let mut last: (&str, bool) = ("", word.is_empty());
@@ -164,7 +168,7 @@ fn filter_candidates<'s>(cx: &ViewContext<'s>, kind: Kind) -> OrderedSet<&'s Obj
         if !std::ptr::eq(last.0, key.namespace.as_str()) {
             last = (key.namespace.as_str(), key.namespace.contains(&word));
         }
-        last.1 || contains_short(&key.name, &word)
+        last.1 || contains_substring(&key.name, &word)
     };
     let matches_state =
         |group: &PodStateGroup| group.state.word.to_ascii_lowercase().contains(&word);
@@ -176,7 +180,7 @@ fn filter_candidates<'s>(cx: &ViewContext<'s>, kind: Kind) -> OrderedSet<&'s Obj
 }
 
 /// A substring search that avoids the setup cost of `str::contains`, which dominates for short strings.
-fn contains_short(name: &str, word: &str) -> bool {
+fn contains_substring(name: &str, word: &str) -> bool {
     let Some((first, rest)) = word.as_bytes().split_first() else { return true };
     let mut windows = name.as_bytes().windows(word.len());
     windows.any(|window| window[0] == *first && window[1..].iter().eq(rest))

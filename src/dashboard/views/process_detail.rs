@@ -95,7 +95,7 @@ fn etcd_status(cx: &ViewContext<'_>, number: u32) -> (Role, String) {
 }
 
 /// Shows the state and latest actions of a process.
-pub(super) fn page(cx: &ViewContext<'_>, slot: Slot) -> Page {
+pub(super) fn build_page(cx: &ViewContext<'_>, slot: Slot) -> Page {
     let directory = &cx.seen.directory;
     let (role, status) = process_status(cx, slot);
     let label = |key: ClusterMapText| key.text(cx.lang).to_owned();
@@ -113,7 +113,7 @@ pub(super) fn page(cx: &ViewContext<'_>, slot: Slot) -> Page {
         .map(|(id, fact)| ChainLink {
             target: Some(Target::Fact(id)),
             depth: 0,
-            at: number_format::timestamp(cx.lang, fact.at),
+            at: number_format::format_timestamp(cx.lang, fact.at),
             text: fact_summary(fact, cx),
         })
         .collect();

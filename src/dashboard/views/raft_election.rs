@@ -16,7 +16,7 @@ use crate::texts::dashboard::views::cluster_picture::PictureHeadline as W;
 use crate::texts::{Key as _, Lang};
 use crate::wire::etcd::member_number;
 
-use super::map::{is_partitioned, last_step_sentence, leader, member_role, recent_events};
+use super::map::{current_leader, is_partitioned, last_step_sentence, member_role, recent_events};
 
 /// The number of log entries shown per member.
 const LOG_ENTRIES: u64 = 9;
@@ -25,7 +25,7 @@ const LOOKAHEAD: Span = Span::millis(20);
 /// The maximum number of steps simulated ahead to find in-flight messages.
 const LOOKAHEAD_STEPS_MAX: usize = 600;
 
-pub(super) fn page(cx: &ViewContext<'_>) -> Page {
+pub(super) fn build_page(cx: &ViewContext<'_>) -> Page {
     let picture = build_picture(cx);
     let title = Text::plain(picture.head.says.as_str());
     Page { title, blocks: vec![Block::Picture(Picture::Ballot(Box::new(picture)))] }
@@ -79,10 +79,10 @@ pub(super) fn build_picture(cx: &ViewContext<'_>) -> ElectionPicture {
         seats: members.collect(),
         majority,
         first,
-        events: recent_events::entries(cx),
+        events: recent_events::recent_entries(cx),
         messages: in_flight_messages(cx, &slots),
     };
-    picture.head = headline(&picture, cx.lang);
+    picture.head = build_headline(&picture, cx.lang);
     picture.head.step = last_step_sentence::describe_last_step(cx);
     picture
 }
@@ -94,7 +94,7 @@ fn member_state(
     window: RangeInclusive<Index>,
 ) -> ElectionMember {
     let (node, directory) = (member.node(), &cx.seen.directory);
-    let role = member_role(cx, (slot, member), leader(cx));
+    let role = member_role(cx, (slot, member), current_leader(cx));
     let time_left = node.election_timeout().filter(|timeout| *timeout > 0).map(|timeout| {
         let left = u64::from(timeout.saturating_sub(node.election_elapsed()));
         left * 1_000 / u64::from(timeout)
@@ -119,7 +119,7 @@ fn member_state(
     }
 }
 
-fn headline(picture: &ElectionPicture, lang: Lang) -> Headline {
+fn build_headline(picture: &ElectionPicture, lang: Lang) -> Headline {
     let find = |role| picture.seats.iter().find(|member| member.standing == role);
     let (summary, detail) = if let Some(member) = find(EtcdMemberState::Candidate) {
         let is_voter = |member: &&ElectionMember| {
@@ -151,7 +151,7 @@ fn in_flight_messages(cx: &ViewContext<'_>, slots: &[Slot]) -> Vec<ElectionMessa
     let now = cx.run.now();
     let mut found: Vec<ElectionMessage> = Vec::new();
     let arrived = cx.seen.tape.deliveries().next_back().filter(|last| last.at == now);
-    found.extend(arrived.and_then(|delivery| to_drawn_message(delivery, slots, 1_000)));
+    found.extend(arrived.and_then(|delivery| to_election_message(delivery, slots, 1_000)));
     if !cx.run.is_large() {
         let mut ahead = cx.run.clone();
         for _ in 0..LOOKAHEAD_STEPS_MAX {
@@ -162,7 +162,7 @@ fn in_flight_messages(cx: &ViewContext<'_>, slots: &[Slot]) -> Vec<ElectionMessa
         let observation = ahead.seen();
         let deliveries = observation.iter().flat_map(|observation| observation.tape.deliveries());
         for delivery in deliveries.filter(|delivery| delivery.at >= now) {
-            let Some(mut message) = to_drawn_message(delivery, slots, 0) else { continue };
+            let Some(mut message) = to_election_message(delivery, slots, 0) else { continue };
             // A message is in flight if a past event sent it and it has not arrived.
             let history = &cx.seen.tape;
             let Some(sent) = history.sent_at(delivery) else { continue };
@@ -193,7 +193,7 @@ fn progress_permille(now: SimTime, sent: SimTime, arrives: SimTime) -> u64 {
     now.since(sent).as_nanos().saturating_mul(1_000) / total
 }
 
-pub(super) fn to_drawn_message(
+pub(super) fn to_election_message(
     delivery: &Delivery,
     slots: &[Slot],
     progress: u64,

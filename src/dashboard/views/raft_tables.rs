@@ -21,14 +21,14 @@ use super::{View, raft_election};
 const TIMER_WIDTH: u32 = 6;
 
 pub(super) const VIEW: View =
-    View::new("raft", Some('5'), (words::NAME, words::HINT), raft_election::page)
+    View::new("raft", Some('5'), (words::NAME, words::HINT), raft_election::build_page)
         .with_detail_page(detail_page)
         .with_list("members")
         .requiring_kubernetes();
 
 /// Opens the tables of timers, logs and replication progress.
 fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
-    (*target == Target::Named("members".to_owned())).then(|| page(cx))
+    (*target == Target::Named("members".to_owned())).then(|| build_page(cx))
 }
 
 /// The state of a member at the playback position.
@@ -120,7 +120,7 @@ fn member_name(members: &[MemberSnapshot], id: NodeId) -> String {
     found.map_or_else(|| number(id.0).to_string(), |member| member.name.clone())
 }
 
-fn page(cx: &ViewContext<'_>) -> Page {
+fn build_page(cx: &ViewContext<'_>) -> Page {
     let members = member_snapshots(cx);
     let leader = current_leader(&members);
     let heading = |text: String| Block::Heading(Text::new(Role::Title, text));
@@ -385,14 +385,14 @@ fn quorum_summary(cx: &ViewContext<'_>, members: &[MemberSnapshot]) -> Vec<(Stri
     };
     let mut pairs = vec![(W::Majority, quorum)];
     if let Some(since) = metrics.leaderless_since {
-        let span = number_format::span(lang, cx.run.now().since(since));
-        let args = [("at", number_format::timestamp(lang, since)), ("span", span)];
+        let span = number_format::format_span(lang, cx.run.now().since(since));
+        let args = [("at", number_format::format_timestamp(lang, since)), ("span", span)];
         let text = W::LeaderlessFor.fill(lang, &args);
         pairs.push((W::NoLeader, Text::state(Role::Bad, text, cx.ascii)));
     }
     let periods: Vec<Span> = metrics.leaderless_until(cx.run.now()).map(|(_, span)| span).collect();
     let args = [
-        ("total", number_format::span(lang, periods.iter().copied().sum())),
+        ("total", number_format::format_span(lang, periods.iter().copied().sum())),
         ("count", periods.len().to_string()),
     ];
     pairs.push((W::LeaderlessTotal, Text::plain(W::LeaderlessText.fill(lang, &args))));

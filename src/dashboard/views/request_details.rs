@@ -20,7 +20,7 @@ use super::client_request_diagram;
 use super::shared_helpers::{column, display_key, status_line};
 use super::traffic_state::CLIENT_IDLE_TIMEOUT;
 
-/// The prefix that distinguishes the target name of a client's diagram from that of its table row.
+/// The prefix of a link target that refers to a client's request diagram rather than to its table row.
 const TARGET_PREFIX: &str = "way:";
 /// The maximum number of recent facts searched for a lost request.
 const SCANNED_FACTS_MAX: usize = 100_000;
@@ -100,7 +100,7 @@ pub(super) fn dns_record_blocks(cx: &ViewContext<'_>, service: &ObjectKey) -> Ve
     let records = cx.seen.model.records(service);
     let lines = records
         .iter()
-        .map(|record| (record.name.clone(), request_network_path::record(record, ttl)));
+        .map(|record| (record.name.clone(), request_network_path::format_dns_record(record, ttl)));
     let title = W::Records.fill(cx.lang, &[("service", display_key(service))]);
     if records.is_empty() { Vec::new() } else { section_blocks((title, lines.collect())).into() }
 }

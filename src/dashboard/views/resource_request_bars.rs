@@ -4,7 +4,7 @@ use crate::api::quantity::Format;
 use crate::api::{Node, Quantity};
 use crate::dashboard::page_model::Bar;
 use crate::observe::RequestTotals;
-use crate::texts::{Lang, decimal};
+use crate::texts::{Lang, localize_decimal};
 
 /// Builds CPU, memory and pod count bars that compare requests with the nodes' total allocatable resources.
 pub(super) fn resource_bars(nodes: &[&Node], requested: RequestTotals, lang: Lang) -> Vec<Bar> {
@@ -19,23 +19,23 @@ pub(super) fn resource_bars(nodes: &[&Node], requested: RequestTotals, lang: Lan
     let (memory, memory_total) = (requested.memory, allocatable("memory"));
     let (count, max) = (requested.pods, allocatable("pods"));
     vec![
-        bar(
+        build_usage_bar(
             "cpu",
             cpu,
             cpu_total,
             format!("{} / {}", format_cores(cpu, lang), format_cores(cpu_total, lang)),
         ),
-        bar(
+        build_usage_bar(
             "memory",
             memory,
             memory_total,
             format!("{} / {}", format_bytes(memory), format_bytes(memory_total)),
         ),
-        bar("pods", count, max, format!("{count} / {max}")),
+        build_usage_bar("pods", count, max, format!("{count} / {max}")),
     ]
 }
 
-fn bar(name: &str, used: i64, total: i64, label: String) -> Bar {
+fn build_usage_bar(name: &str, used: i64, total: i64, label: String) -> Bar {
     let (used, total) = (u64::try_from(used).unwrap_or(0), u64::try_from(total).unwrap_or(0));
     Bar { name: name.to_owned(), used, of: total, words: label }
 }
@@ -43,7 +43,7 @@ fn bar(name: &str, used: i64, total: i64, label: String) -> Bar {
 /// Formats millicores as cores, such as `1,5` or `0,25`.
 fn format_cores(milli: i64, lang: Lang) -> String {
     let text = format!("{}.{:03}", milli / 1_000, milli % 1_000);
-    decimal(lang, text.trim_end_matches('0').trim_end_matches('.'))
+    localize_decimal(lang, text.trim_end_matches('0').trim_end_matches('.'))
 }
 
 /// Formats memory such as `512Mi`, rounding values above 1 MiB down to whole MiB.

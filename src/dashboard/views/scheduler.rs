@@ -81,7 +81,7 @@ fn main_filter_reason(cx: &ViewContext<'_>, pod: &ObjectKey) -> Option<String> {
     for (_, _, reason) in &note.filtered {
         *reasons.entry(reason).or_default() += 1;
     }
-    // The control plane taint appears in every failure, so rank it last.
+    // The control plane taint appears in every scheduling failure, so that reason is ranked last.
     let weight = |(reason, count): &(&str, usize)| (!reason.contains("control-plane"), *count);
     let (reason, _) = reasons.into_iter().max_by_key(weight)?;
     Some(SchedulerHeadline::Unschedulable.fill(cx.lang, &[("why", reason)]))
@@ -162,7 +162,7 @@ fn queue_summary(cx: &ViewContext<'_>) -> Vec<(String, Text)> {
 
 fn decision_table(cx: &ViewContext<'_>, decisions: &[(FactId, &Fact, &DecisionNote)]) -> Block {
     let tr = |key: W| key.text(cx.lang);
-    let columns = vec![
+    let score_table_columns = vec![
         column(tr(W::Time), SizeTier::Small, 10, 0),
         column(tr(W::Pod), SizeTier::Small, 16, 1),
         column(tr(W::Outcome), SizeTier::Small, 12, 0),
@@ -171,7 +171,7 @@ fn decision_table(cx: &ViewContext<'_>, decisions: &[(FactId, &Fact, &DecisionNo
     ];
     let rows = decisions.iter().enumerate().map(|(index, (id, fact, note))| {
         let cells = vec![
-            Text::new(Role::Faint, number_format::timestamp(cx.lang, fact.at)),
+            Text::new(Role::Faint, number_format::format_timestamp(cx.lang, fact.at)),
             Text::plain(display_key(&note.pod)),
             match &note.node {
                 Some(node) => Text::state(Role::Good, node, cx.ascii),
@@ -187,14 +187,14 @@ fn decision_table(cx: &ViewContext<'_>, decisions: &[(FactId, &Fact, &DecisionNo
     } else {
         W::NothingFits.fill(cx.lang, &[("filter", cx.filter.text.as_str())])
     };
-    Block::Table(Table { columns, rows: rows.collect(), empty })
+    Block::Table(Table { columns: score_table_columns, rows: rows.collect(), empty })
 }
 
 fn decision_page(cx: &ViewContext<'_>, fact: &Fact, note: &DecisionNote) -> Page {
     let pod = ChainLink {
         target: Some(Target::Object(Kind::Pod, note.pod.clone())),
         depth: 0,
-        at: number_format::timestamp(cx.lang, fact.at),
+        at: number_format::format_timestamp(cx.lang, fact.at),
         text: fact_summary(fact, cx),
     };
     let mut blocks = vec![Block::Chain(vec![pod])];
@@ -239,12 +239,13 @@ fn score_blocks(cx: &ViewContext<'_>, note: &DecisionNote) -> Vec<Block> {
         .first()
         .map(|score| score.plugins.iter().map(|(name, _)| *name).collect())
         .unwrap_or_default();
-    let columns = columns(cx, &plugins);
-    let width = columns.len();
+    let score_table_columns = score_table_columns(cx, &plugins);
+    let width = score_table_columns.len();
     let mut rows: Vec<PageRow> =
         outcomes.iter().take(NODES_MAX).map(|outcome| node_row(cx, outcome, &plugins)).collect();
     if outcomes.len() > NODES_MAX {
-        let args = [("count", number_format::count(cx.lang, (outcomes.len() - NODES_MAX) as u64))];
+        let args =
+            [("count", number_format::format_count(cx.lang, (outcomes.len() - NODES_MAX) as u64))];
         let mut cells = vec![Text::new(Role::Faint, W::More.fill(cx.lang, &args))];
         cells.resize(width, Text::default());
         rows.push(PageRow { target: None, cells, now: false });
@@ -255,7 +256,7 @@ fn score_blocks(cx: &ViewContext<'_>, note: &DecisionNote) -> Vec<Block> {
         prose.push(Text::state(Role::Bad, &note.message, cx.ascii));
     }
     prose.push(Text::new(Role::Faint, W::HowToRead.text(cx.lang)));
-    vec![Block::Table(Table { columns, rows, empty }), Block::Prose(prose)]
+    vec![Block::Table(Table { columns: score_table_columns, rows, empty }), Block::Prose(prose)]
 }
 
 /// Whether the screen is wide enough for one column per plugin.
@@ -263,24 +264,24 @@ fn is_wide(cx: &ViewContext<'_>) -> bool {
     cx.tier >= SizeTier::Wide
 }
 
-fn columns(cx: &ViewContext<'_>, plugins: &[&'static str]) -> Vec<Column> {
+fn score_table_columns(cx: &ViewContext<'_>, plugins: &[&'static str]) -> Vec<Column> {
     let tr = |key: W| key.text(cx.lang);
-    let mut columns = vec![
+    let mut score_table_columns = vec![
         column(tr(W::Node), SizeTier::Small, 6, 0),
         column(tr(W::Verdict), SizeTier::Small, 9, 0),
         numeric_column(tr(W::Total), SizeTier::Small, 6),
     ];
     if is_wide(cx) {
-        columns.extend(
+        score_table_columns.extend(
             plugins
                 .iter()
                 .map(|plugin| numeric_column(short_plugin_name(plugin), SizeTier::Wide, 5)),
         );
-        columns.push(column(tr(W::Why), SizeTier::Small, 20, 1));
+        score_table_columns.push(column(tr(W::Why), SizeTier::Small, 20, 1));
     } else {
-        columns.push(column(tr(W::Scores), SizeTier::Small, 24, 1));
+        score_table_columns.push(column(tr(W::Scores), SizeTier::Small, 24, 1));
     }
-    columns
+    score_table_columns
 }
 
 /// Abbreviates a plugin's name for a column header.

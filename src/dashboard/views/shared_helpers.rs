@@ -80,7 +80,7 @@ pub(super) fn process_name(cx: &ViewContext<'_>, slot: crate::kernel::Slot) -> S
     client_names::process_name(cx.lang, &cx.seen.directory.name(slot))
 }
 
-/// The fields that describe a fact, with localized client names.
+/// Returns the fields that describe a recorded fact, with client names translated into the display language.
 pub(super) fn fact_fields(fact: &Fact, cx: &ViewContext<'_>) -> Vec<FactFields> {
     let mut entries = describe_fact(fact, &cx.seen.directory);
     let fields = entries.iter_mut().flat_map(|entry| &mut entry.fields);
@@ -106,7 +106,7 @@ pub(super) fn format_age(since: Option<SimTime>, cx: &ViewContext<'_>) -> String
             0 => format!("{} {}", secs / 60, minutes_unit(cx)),
             rest => format!("{} {} {rest} s", secs / 60, minutes_unit(cx)),
         },
-        secs => format!("{} {}", number_format::count(cx.lang, secs / 60), minutes_unit(cx)),
+        secs => format!("{} {}", number_format::format_count(cx.lang, secs / 60), minutes_unit(cx)),
     }
 }
 
@@ -116,7 +116,7 @@ fn minutes_unit(cx: &ViewContext<'_>) -> &'static str {
 
 /// Formats parts per 100,000 as a localized percentage. Rounds down, so only the full amount shows as 100.
 pub(super) fn format_percent(lang: Lang, of_100_000: u64) -> String {
-    let number = number_format::tenths(lang, of_100_000 / 100);
+    let number = number_format::format_tenths(lang, of_100_000 / 100);
     match lang {
         Lang::Tr => format!("%{number}"),
         Lang::En => format!("{number}%"),
@@ -148,7 +148,7 @@ pub(super) fn pod_state(pod: &Pod, model: &CommittedState) -> (Role, String) {
 }
 
 /// The available and desired replicas of a workload.
-pub(super) fn availability(object: &Object) -> Option<(i32, i32)> {
+pub(super) fn available_and_desired_replicas(object: &Object) -> Option<(i32, i32)> {
     if let Object::Deployment(deployment) = object {
         return Some((deployment.status.available_replicas, deployment.spec.replicas));
     }

@@ -6,7 +6,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::observe::{FactKind, PodState};
 use crate::wire::Note;
 
-use super::shared_helpers::{availability, pod_state};
+use super::shared_helpers::{available_and_desired_replicas, pod_state};
 
 /// The name suffix of a page that shows system objects.
 pub(super) const EXPANDED_SUFFIX: &str = "/system";
@@ -46,17 +46,17 @@ impl<'s> SystemObjectFilter<'s> {
     }
 
     /// Whether an object is a healthy system object that is irrelevant to the scenario.
-    pub(super) fn hides(&self, object: &Object) -> bool {
+    pub(super) fn should_hide_object(&self, object: &Object) -> bool {
         let key = object.key();
         let is_role = object.kind().group() == crate::api::Kind::Role.group();
         let is_builtin = is_system(&key) || is_role && rbac::is_default_object(object.kind(), &key);
         is_builtin && self.is_healthy(object) && !self.is_relevant_to_scenario(object)
     }
 
-    /// Like `hides`, for the target of a row or cell.
+    /// Whether the object that a row or cell links to should be hidden. See `should_hide_object`.
     pub(super) fn hides_target(&self, target: Option<&Target>) -> bool {
         matches!(target, Some(Target::Object(kind, key))
-            if self.cx.seen.model.get(*kind, key).is_some_and(|object| self.hides(object)))
+            if self.cx.seen.model.get(*kind, key).is_some_and(|object| self.should_hide_object(object)))
     }
 
     fn is_healthy(&self, object: &Object) -> bool {
@@ -64,7 +64,8 @@ impl<'s> SystemObjectFilter<'s> {
             let role = pod_state(pod, &self.cx.seen.model).0;
             return role == Role::Good || role != Role::Bad && PodState::of(pod).ended;
         }
-        availability(object).is_none_or(|(available, desired)| available >= desired)
+        available_and_desired_replicas(object)
+            .is_none_or(|(available, desired)| available >= desired)
     }
 
     /// Whether the scenario mentions the object or its workload, or the object is a pod created after a

@@ -33,7 +33,7 @@ pub(super) fn empty_chart(cx: &ViewContext<'_>) -> MetricsChart {
     }
 }
 
-pub(super) fn plot(subject: PlotKind, title: &str, actual: StepCurve) -> Plot {
+pub(super) fn new_plot(subject: PlotKind, title: &str, actual: StepCurve) -> Plot {
     Plot {
         subject,
         title: title.to_owned(),
@@ -53,11 +53,11 @@ pub(super) fn build_chart(cx: &ViewContext<'_>) -> MetricsChart {
     let (served, lost) = cx.seen.metrics.all_requests();
     if served + lost > 0 {
         let curve = request_rate_curve(cx, chart.end, |counts| counts.served);
-        chart.plots.push(plot(PlotKind::Requests, W::Answered.text(lang), curve));
+        chart.plots.push(new_plot(PlotKind::Requests, W::Answered.text(lang), curve));
     }
     if lost > 0 {
         let curve = request_rate_curve(cx, chart.end, |counts| counts.lost);
-        chart.plots.push(plot(PlotKind::Losses, W::Lost.text(lang), curve));
+        chart.plots.push(new_plot(PlotKind::Losses, W::Lost.text(lang), curve));
     }
     let objects = WORKLOAD_KINDS.into_iter().flat_map(|kind| cx.seen.model.all(kind));
     let workloads = objects.filter(|object| object.meta().namespace != NS_KUBE_SYSTEM);
@@ -73,7 +73,7 @@ pub(super) fn build_chart(cx: &ViewContext<'_>) -> MetricsChart {
     chart.head.says = key.fill(lang, &[("count", missing.to_string())]);
     if served + lost > 0 {
         let counts = [("served", served), ("lost", lost)];
-        let counts = counts.map(|(name, count)| (name, number_format::count(lang, count)));
+        let counts = counts.map(|(name, count)| (name, number_format::format_count(lang, count)));
         chart.head.more = W::Totals.fill(lang, &counts);
     }
     if workloads.len() > WORKLOADS_MAX {
@@ -146,7 +146,10 @@ pub(super) fn pod_plots(cx: &ViewContext<'_>, workloads: &[(Kind, ObjectKey)]) -
         };
         let title = W::PodsOf.fill(lang, &[("name", display_key(key))]);
         let desired = Some(curve(W::Wanted, |[_, desired]| desired));
-        Some(Plot { desired, ..plot(PlotKind::Pods, &title, curve(W::Ready, |[ready, _]| ready)) })
+        Some(Plot {
+            desired,
+            ..new_plot(PlotKind::Pods, &title, curve(W::Ready, |[ready, _]| ready))
+        })
     };
     workloads.iter().zip(histories).filter_map(to_plot).collect()
 }

@@ -40,7 +40,7 @@ pub(super) fn visited_services(path: &RequestPath) -> Vec<&ObjectKey> {
     services
 }
 
-/// For example, `✔ frontend → ✔ backend → ✖ database`.
+/// Formats the Services that a request visited, such as `✔ frontend → ✔ backend → ✖ database`.
 pub(super) fn format_path(path: &RequestPath) -> Text {
     let services = visited_services(path);
     services.iter().enumerate().fold(Text::default(), |text, (index, service)| {
@@ -51,7 +51,7 @@ pub(super) fn format_path(path: &RequestPath) -> Text {
     })
 }
 
-/// Describes the failing clients first, then the others.
+/// Builds the traffic headline, which lists failing clients before the others.
 pub(super) fn headline(cx: &ViewContext<'_>) -> Headline {
     let lang = cx.lang;
     let clients = cx.seen.metrics.clients.keys();
@@ -74,7 +74,9 @@ pub(super) fn headline(cx: &ViewContext<'_>) -> Headline {
     let history = match cx.seen.metrics.all_requests() {
         (0, 0) => String::new(),
         (_, 0) => W::NoneLost.text(lang).to_owned(),
-        (_, lost) => W::LostBefore.fill(lang, &[("count", number_format::count(lang, lost))]),
+        (_, lost) => {
+            W::LostBefore.fill(lang, &[("count", number_format::format_count(lang, lost))])
+        }
     };
     match (recent.lost, recent.served) {
         (1.., _) => new(W::Losing.text(lang), history),

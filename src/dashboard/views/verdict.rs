@@ -1,4 +1,4 @@
-//! The verdict view, and the verdict in the map's headline.
+//! The view that shows a run's verdict. Also adds the verdict to the headline of the cluster map.
 
 use crate::dashboard::page_model::{Block, Page, Role, Text};
 use crate::dashboard::picture::Headline;

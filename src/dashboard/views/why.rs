@@ -7,7 +7,9 @@ use crate::dashboard::picture::RecentEvent;
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{KernelNote, Slot};
 use crate::narration::{fact_sentence, number_format, object_state};
-use crate::observe::{CausalChainEntry, Fact, FactId, FactKind, chain, explain_with_blocker};
+use crate::observe::{
+    CausalChainEntry, Fact, FactId, FactKind, build_causal_chain, explain_with_blocker,
+};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::why::CauseViewText;
 use crate::wire::Note;
@@ -26,7 +28,7 @@ pub fn causes_page(cx: &ViewContext<'_>, target: &Target) -> Page {
         }
         Target::Fact(id) => (String::new(), fact_causes(cx, Some(*id))),
         Target::Process(slot) => {
-            (process_name(cx, *slot), fact_causes(cx, key_fact_of_process(cx, *slot)))
+            (process_name(cx, *slot), fact_causes(cx, most_relevant_process_fact(cx, *slot)))
         }
         Target::Message(event) | Target::Call(event) => {
             (String::new(), fact_causes(cx, facts.behind(*event)))
@@ -104,7 +106,7 @@ pub fn side_panel_blocks(cx: &ViewContext<'_>, target: Option<&Target>) -> Vec<B
     blocks
 }
 
-/// Enough lines to fill any page.
+/// The maximum number of lines to list. It is large enough to fill any page.
 const LINES_MAX: usize = 40;
 
 /// A page of the cluster's latest Events, or `None` if there are none.
@@ -128,8 +130,8 @@ pub fn recent_activity_page(cx: &ViewContext<'_>) -> Option<Page> {
     (!links.is_empty()).then(|| Page { title, blocks: vec![Block::Chain(links)] })
 }
 
-/// The causes of an object's state. A Node does not reflect a recent machine fault yet, so a fault newer than
-/// its last change is used instead.
+/// Returns the causes of an object's state. If a Node's machine had a fault after the Node last changed, the
+/// causes of that fault are returned instead.
 fn object_causes(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<CausalChainEntry> {
     let (facts, now) = (&cx.seen.facts, cx.run.now());
     let reasons = explain_with_blocker(cx.seen, (kind, key), now);
@@ -139,7 +141,7 @@ fn object_causes(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<Causa
         let since = at(*id);
         since <= Some(now) && since > reasons.first().and_then(|newest| at(newest.fact))
     });
-    unreported.map_or(reasons, |id| chain(facts, id))
+    unreported.map_or(reasons, |id| build_causal_chain(facts, id))
 }
 
 /// A fact's causal chain for embedding in another page.
@@ -151,11 +153,11 @@ pub(super) fn fact_cause_chain(cx: &ViewContext<'_>, id: FactId) -> Block {
 fn fact_causes(cx: &ViewContext<'_>, id: Option<FactId>) -> Vec<CausalChainEntry> {
     let facts = &cx.seen.facts;
     let id = id.filter(|id| facts.get(*id).is_some());
-    id.map_or_else(Vec::new, |id| chain(facts, id))
+    id.map_or_else(Vec::new, |id| build_causal_chain(facts, id))
 }
 
 /// The newest fact about a process's lifecycle, host fault or Raft role. Falls back to its last action.
-fn key_fact_of_process(cx: &ViewContext<'_>, slot: Slot) -> Option<FactId> {
+fn most_relevant_process_fact(cx: &ViewContext<'_>, slot: Slot) -> Option<FactId> {
     let facts = &cx.seen.facts;
     let is_lifecycle = |kind: &FactKind| match kind {
         FactKind::Noted(Note::Kernel(
@@ -185,14 +187,14 @@ fn cause_links(cx: &ViewContext<'_>, reasons: &[CausalChainEntry]) -> Vec<ChainL
         Some(ChainLink {
             target: Some(Target::Fact(reason.fact)),
             depth: reason.depth,
-            at: number_format::timestamp(cx.lang, fact.at),
+            at: number_format::format_timestamp(cx.lang, fact.at),
             text: fact_summary(fact, cx),
         })
     };
     let to_links = |CausalLink { reason, description }: CausalLink| match description {
         None => [to_link(&reason), missed_heartbeats_link(cx, &reason)],
         Some((at, text)) => {
-            let at = number_format::timestamp(cx.lang, at);
+            let at = number_format::format_timestamp(cx.lang, at);
             [
                 Some(ChainLink { target: None, depth: reason.depth, at, text: Text::plain(text) }),
                 None,
@@ -222,13 +224,13 @@ fn missed_heartbeats_link(cx: &ViewContext<'_>, reason: &CausalChainEntry) -> Op
     let last = last_heartbeat(cx, &node.metadata.name).filter(|last| *last < fact.at)?;
     let grace = cx.run.sim().world().silence_allowed()?;
     let args = [
-        ("span", number_format::span(cx.lang, fact.at.since(last))),
+        ("span", number_format::format_span(cx.lang, fact.at.since(last))),
         ("grace", number_format::compact_duration(cx.lang, grace)),
     ];
     Some(ChainLink {
         target: None,
         depth: reason.depth + 1,
-        at: number_format::timestamp(cx.lang, last),
+        at: number_format::format_timestamp(cx.lang, last),
         text: Text::new(Role::Warning, CauseViewText::Silence.fill(cx.lang, &args)),
     })
 }

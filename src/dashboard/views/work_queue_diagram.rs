@@ -81,12 +81,12 @@ pub(super) fn format_queue_key(key: &str, lang: Lang) -> String {
 }
 
 /// Draws one cell per key, followed by the count.
-pub(super) fn count_bar(count: usize, lang: Lang) -> String {
+pub(super) fn format_count_bar(count: usize, lang: Lang) -> String {
     let cells = "■".repeat(count.min(CELLS_MAX));
-    format!("{cells} {}", number_format::count(lang, count as u64)).trim_start().to_owned()
+    format!("{cells} {}", number_format::format_count(lang, count as u64)).trim_start().to_owned()
 }
 
-/// Draws the flow of a key through a controller.
+/// Builds the diagram that shows how a work queue key moves through a controller.
 pub(super) fn build_diagram(cx: &ViewContext<'_>, controller: &ControllerSnapshot) -> Diagram {
     let (lang, queue) = (cx.lang, &controller.queue);
     let first =
@@ -95,12 +95,12 @@ pub(super) fn build_diagram(cx: &ViewContext<'_>, controller: &ControllerSnapsho
         0 => {
             FlowStage::new(name.text(lang), StageOutcome::Plain, &format!("□ {}", none.text(lang)))
         }
-        _ => FlowStage::new(name.text(lang), StageOutcome::Plain, &count_bar(count, lang)),
+        _ => FlowStage::new(name.text(lang), StageOutcome::Plain, &format_count_bar(count, lang)),
     };
     let later = queue
         .delayed
         .first()
-        .map(|(at, _)| W::Later.fill(lang, &[("at", number_format::timestamp(lang, *at))]));
+        .map(|(at, _)| W::Later.fill(lang, &[("at", number_format::format_timestamp(lang, *at))]));
     let last = W::Last.text(lang);
     let last = match &queue.last {
         None => FlowStage::new(last, StageOutcome::Skipped, ControllerViewText::Never.text(lang)),

@@ -51,7 +51,7 @@ pub struct ApiServer {
     pub(super) config: Config,
     pub(super) tolerations: Tolerations,
     pub(super) etcd: EtcdClient,
-    /// Indexed by [`Kind::index`]. Entries for uncached kinds stay empty.
+    /// The watch caches, indexed by [`Kind::index`]. Entries for uncached kinds stay empty.
     pub(super) caches: Vec<KindCache>,
     pub(super) calls: InFlightRequests,
     pub(super) connections: ClientConnections,
@@ -65,7 +65,7 @@ pub struct ApiServer {
     pub(super) next_stream_seq: Option<u32>,
     /// When the etcd watches were last created.
     pub(super) stream_since: SimTime,
-    /// Whether recreating the watches is scheduled after a switch to another member.
+    /// Whether a timer is set to recreate the watches after switching to another etcd member.
     pub(super) rewatch_armed: bool,
     /// Whether a progress request to etcd is scheduled for waiting reads.
     pub(super) progress_armed: bool,
@@ -81,9 +81,9 @@ pub struct ApiServer {
     pub(super) authz_cache: AuthzWebhookCache,
     /// Requests waiting for the authorization webhook, by review ID.
     pub(super) parked: OrderedMap<u64, PendingAccessReview>,
-    /// The peers that the server can call.
+    /// The network through which the server calls webhooks.
     pub(super) network: WebhookNetwork,
-    /// The denied components and reasons that were already reported to observers.
+    /// The denials that were already reported to observers, as pairs of component and reason.
     pub(super) reported_denials: OrderedSet<(Str, StatusReason)>,
     /// The registered admission webhooks and policies.
     pub(super) registrations: Arc<Registrations>,
@@ -154,10 +154,10 @@ impl ApiServer {
         for kind in self.watched_kinds() {
             self.list_kind(cx, kind);
         }
-        cx.after(HOUSEKEEPING_PERIOD, timer(ApiServerTimer::Housekeeping));
+        cx.after(HOUSEKEEPING_PERIOD, timer_message(ApiServerTimer::Housekeeping));
         self.arm_endpoint_lease(cx);
         if !self.config.etcd_compaction_interval.is_zero() {
-            cx.after(self.config.etcd_compaction_interval, timer(ApiServerTimer::Compact));
+            cx.after(self.config.etcd_compaction_interval, timer_message(ApiServerTimer::Compact));
         }
     }
 
@@ -312,7 +312,7 @@ impl ApiServer {
     }
 
     fn run_housekeeping(&mut self, cx: &mut Cx<'_>) {
-        cx.after(HOUSEKEEPING_PERIOD, timer(ApiServerTimer::Housekeeping));
+        cx.after(HOUSEKEEPING_PERIOD, timer_message(ApiServerTimer::Housekeeping));
         self.round = self.round.wrapping_add(1);
         for client in self.connections.close_idle(cx.now()) {
             self.remove_client_watches(client);
@@ -353,7 +353,7 @@ impl ApiServer {
     }
 
     /// Reloads the admission or flow control configuration after objects of `kind` changed.
-    pub(super) fn registrations_changed(&mut self, kind: Kind) {
+    pub(super) fn reload_dynamic_configuration(&mut self, kind: Kind) {
         if REGISTRATIONS.contains(&kind) {
             let models = &self.config.webhooks;
             self.registrations = Arc::new(Registrations::from_caches(&self.caches, models));
@@ -407,7 +407,7 @@ pub(super) const fn is_cached(kind: Kind) -> bool {
 }
 
 /// Wraps a timer in a message to this server.
-pub(super) const fn timer(timer: ApiServerTimer) -> Msg {
+pub(super) const fn timer_message(timer: ApiServerTimer) -> Msg {
     Msg::ApiServer(ApiServerIn::Timer(timer))
 }
 

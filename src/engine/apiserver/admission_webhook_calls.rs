@@ -1,4 +1,4 @@
-//! In-flight admission webhook calls: the write waits until each has answered or timed out.
+//! In-flight admission webhook calls. A write request waits until every webhook has responded or timed out.
 //!
 //! Source: kubernetes/apiserver:pkg/util/webhook/client.go; the reasons are those of Go's `net/http`.
 
@@ -12,7 +12,7 @@ use crate::wire::apiserver_messages::ApiServerTimer;
 use crate::wire::node_machine_messages::{RuntimeIn, TargetEndpoint};
 use crate::wire::pod_network_routes::Routes;
 
-use super::actor::{ApiServer, timer};
+use super::actor::{ApiServer, timer_message};
 use super::admission::WebhookCall;
 use super::in_flight_requests::{InFlightRequest, RequestState};
 
@@ -50,7 +50,7 @@ impl ApiServer {
             } else if latency < webhook.duration {
                 (webhook.duration, webhook.error) = (latency, None);
             }
-            cx.after(webhook.duration, timer(ApiServerTimer::WebhookDeadline(id)));
+            cx.after(webhook.duration, timer_message(ApiServerTimer::WebhookDeadline(id)));
         }
         call.step = RequestState::Webhooks(since, webhooks);
     }

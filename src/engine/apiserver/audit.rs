@@ -176,7 +176,7 @@ pub(super) type AuditedResult<'a> = Option<&'a Result<ApiOk, Status>>;
 
 impl ApiServer {
     /// Records an audit event if the policy requires one.
-    pub(super) fn audit(
+    pub(super) fn record_audit_event(
         &mut self,
         cx: &mut Cx<'_>,
         call: &InFlightRequest,
@@ -275,7 +275,7 @@ impl ApiServer {
             subresource: attrs.subresource,
             name: &attrs.key.name,
         };
-        let caller = identity.caller();
+        let caller = identity.as_rbac_user();
         let binding = policy.allows(caller, &attrs.key.namespace, (attrs.verb, target));
         binding.map_or_else(Str::new, |binding| {
             arcstr::format!("RBAC: allowed by {}", binding.given_to(caller))
@@ -293,7 +293,7 @@ fn new_audit_event(
         level,
         stage,
         user: attrs.identity.user.clone(),
-        groups: attrs.identity.caller().groups.to_vec(),
+        groups: attrs.identity.as_rbac_user().groups.to_vec(),
         acts_as: None,
         verb: attrs.verb,
         kind: attrs.kind,

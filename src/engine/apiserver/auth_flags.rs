@@ -32,7 +32,7 @@ pub struct AuthFlags {
     pub policy_file: AbacPolicyFile,
     /// The requests that the authorization webhook allows, in ABAC format. Default: none.
     pub webhook_policy: AbacPolicyFile,
-    /// How long an allow from the webhook is cached. Default: 5 min.
+    /// How long an "allowed" response from the authorization webhook is cached. Default: 5 min.
     pub webhook_allowed_ttl: Span,
     /// How long a denial from the webhook is cached. Default: 30 s.
     pub webhook_denied_ttl: Span,
@@ -108,7 +108,7 @@ pub struct StaticToken {
     pub groups: Vec<Str>,
 }
 
-fn is_word(text: &str) -> bool {
+fn is_valid_flag_value(text: &str) -> bool {
     text.chars().all(|ch| ch.is_ascii_graphic() && ch != ',')
 }
 
@@ -116,7 +116,7 @@ impl SettingValue for FlagValue {
     const EXPECTED: &'static str = "a word without spaces";
 
     fn read(text: &str) -> Option<Self> {
-        is_word(text).then(|| FlagValue(text.into()))
+        is_valid_flag_value(text).then(|| FlagValue(text.into()))
     }
 
     fn write(&self) -> String {
@@ -129,7 +129,10 @@ impl SettingValue for FlagList {
 
     fn read(text: &str) -> Option<Self> {
         let words = text.split(',').map(str::trim).filter(|word| !word.is_empty());
-        words.map(|word| is_word(word).then(|| word.into())).collect::<Option<_>>().map(FlagList)
+        words
+            .map(|word| is_valid_flag_value(word).then(|| word.into()))
+            .collect::<Option<_>>()
+            .map(FlagList)
     }
 
     fn write(&self) -> String {

@@ -91,7 +91,7 @@ impl UserIdentity {
     }
 
     /// The name and groups for the authorizer.
-    pub(super) fn caller(&self) -> RbacUser<'_> {
+    pub(super) fn as_rbac_user(&self) -> RbacUser<'_> {
         RbacUser { name: &self.user, groups: &self.groups }
     }
 
@@ -110,20 +110,21 @@ impl UserIdentity {
     }
 
     /// Namespace and name of a service account.
-    pub(super) fn account(&self) -> Option<(&str, &str)> {
+    pub(super) fn service_account(&self) -> Option<(&str, &str)> {
         self.user.strip_prefix(ACCOUNT_PREFIX)?.split_once(':')
     }
 
     /// Whether this is a component whose permissions all come from the bootstrap roles.
     pub(super) fn uses_bootstrap_roles(&self) -> bool {
-        let is_builtin = self.account().map_or(self.user != COMPONENTS[0], |(namespace, name)| {
-            namespace == NS_KUBE_SYSTEM && is_controller(name)
-        });
+        let is_builtin =
+            self.service_account().map_or(self.user != COMPONENTS[0], |(namespace, name)| {
+                namespace == NS_KUBE_SYSTEM && is_controller(name)
+            });
         self.class == UserClass::Component && is_builtin
     }
 
     /// The node name, if this is a node identity.
-    pub(super) fn node(&self) -> Option<&str> {
+    pub(super) fn node_name(&self) -> Option<&str> {
         if self.class == UserClass::Node { self.user.strip_prefix(NODE_PREFIX) } else { None }
     }
 
@@ -140,7 +141,7 @@ pub(super) fn common_name(subject: &Str) -> Str {
     name.map_or_else(|| subject.clone(), Str::from)
 }
 
-/// `account` has the form `NAMESPACE:NAME`.
+/// Returns the groups of a service account, given as `NAMESPACE:NAME`.
 fn account_groups(account: &str) -> [Str; 2] {
     let namespace = account.split(':').next().unwrap_or_default();
     ["system:serviceaccounts".into(), arcstr::format!("system:serviceaccounts:{namespace}")]
@@ -194,7 +195,7 @@ pub(super) fn authenticate_login(
             ..identity
         }),
     };
-    result.map_err(|log| AuthenticationFailure { status: unauthorized(), log })
+    result.map_err(|log| AuthenticationFailure { status: unauthorized_status(), log })
 }
 
 impl AuthContext<'_> {
@@ -246,7 +247,7 @@ impl AuthContext<'_> {
 }
 
 /// Source: kubernetes/apiserver:pkg/endpoints/filters/authentication.go `Unauthorized`.
-fn unauthorized() -> Status {
+fn unauthorized_status() -> Status {
     error_status(StatusReason::Unauthorized, arcstr::literal!("Unauthorized"))
 }
 
@@ -266,7 +267,7 @@ pub(super) fn authenticate(subject: &Str) -> Result<UserIdentity, Status> {
         groups = part("O=").map(Str::from).collect();
     }
     let class = if user.is_empty() {
-        return Err(unauthorized());
+        return Err(unauthorized_status());
     } else if is_distinguished
         && (user.starts_with(NODE_PREFIX) || COMPONENTS.contains(&user.as_str()))
     {
@@ -311,13 +312,13 @@ mod tests {
     fn certificate_organizations_become_groups() {
         let identity = authenticate(&"/O=dev/O=ops/CN=ayse".into()).expect("a name");
         assert_eq!(identity.user, "ayse");
-        assert_eq!(identity.caller().groups, ["dev", "ops", "system:authenticated"]);
+        assert_eq!(identity.as_rbac_user().groups, ["dev", "ops", "system:authenticated"]);
     }
 
     #[test]
     fn kubelet_identity_has_its_node_name() {
         let kubelet = authenticate(&"system:node:n1".into()).expect("a kubelet");
-        assert_eq!(kubelet.node(), Some("n1"));
+        assert_eq!(kubelet.node_name(), Some("n1"));
         assert!(kubelet.reads_from_cache());
     }
 }

@@ -150,7 +150,7 @@ pub(super) fn authorize(
     attrs: &AuthzAttributes<'_>,
     authz: &AuthzContext<'_>,
 ) -> Result<(), Status> {
-    let is_master = || identity.caller().groups.iter().any(|group| group == MASTERS_GROUP);
+    let is_master = || identity.as_rbac_user().groups.iter().any(|group| group == MASTERS_GROUP);
     let allows = authz.run_chain(identity, attrs).any(|(_, decision)| decision == Decision::Allow);
     if allows || is_master() { Ok(()) } else { Err(forbidden_status(identity, attrs, authz)) }
 }
@@ -224,7 +224,7 @@ fn denial_reason(
     match authorizer {
         "Node" => node::denial_reason(identity, attrs, authz),
         "RBAC" => {
-            match authz.policy?.missing_roles(identity.caller(), attrs.namespace).as_slice() {
+            match authz.policy?.missing_roles(identity.as_rbac_user(), attrs.namespace).as_slice() {
                 [] => None,
                 [role] => Some(format!("RBAC: {role}")),
                 roles => Some(format!("RBAC: [{}]", roles.join(", "))),
@@ -254,7 +254,7 @@ fn authorize_rbac(
     authz: &AuthzContext<'_>,
 ) -> Decision {
     let allows = |policy: &RbacPolicy| {
-        policy.allows(identity.caller(), attrs.namespace, rbac_request(attrs)).is_some()
+        policy.allows(identity.as_rbac_user(), attrs.namespace, rbac_request(attrs)).is_some()
     };
     let allowed = if identity.class == UserClass::Component {
         debug_assert!(

@@ -10,7 +10,7 @@ use crate::wire::api::{WatchId, WatchStart};
 use crate::wire::apiserver_messages::ApiServerTimer;
 use crate::wire::authorization_webhook_messages::{AccessReview, AuthorizerIn};
 
-use super::actor::{ApiServer, timer};
+use super::actor::{ApiServer, timer_message};
 use super::authorize::AccessReviewResult;
 use super::in_flight_requests::InFlightRequest;
 
@@ -50,7 +50,7 @@ impl ApiServer {
         if let Some(service) = self.network.authorizer {
             cx.stream(service, AuthorizerIn::Review { number, question: review });
         }
-        cx.after(TIMEOUT, timer(ApiServerTimer::AuthorizerDeadline(number)));
+        cx.after(TIMEOUT, timer_message(ApiServerTimer::AuthorizerDeadline(number)));
     }
 
     /// Resumes a request after the webhook responded or failed.

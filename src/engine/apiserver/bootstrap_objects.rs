@@ -24,7 +24,7 @@ use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, ApiRequest, Status, StatusReason};
 use crate::wire::apiserver_messages::ApiServerTimer;
 
-use super::actor::{ApiServer, timer};
+use super::actor::{ApiServer, timer_message};
 use super::config::Config;
 use super::watch_cache_sync::BOOT;
 use super::{endpoint_leases, flow_control};
@@ -90,7 +90,7 @@ impl ApiServer {
         self.boot.busy = false;
         match result {
             Err(status) if status.reason != StatusReason::AlreadyExists => {
-                cx.after(RETRY_DELAY, timer(ApiServerTimer::Retry(BOOT)));
+                cx.after(RETRY_DELAY, timer_message(ApiServerTimer::Retry(BOOT)));
             }
             Ok(_) | Err(_) => {
                 self.boot.next += 1;

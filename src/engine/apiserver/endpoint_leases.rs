@@ -23,7 +23,7 @@ use crate::wire::etcd::{
     PutRequest, RangeRequest, RequestOp, ResponseOp, TxnRequest,
 };
 
-use super::actor::{ApiServer, timer};
+use super::actor::{ApiServer, timer_message};
 use super::bootstrap_objects::SERVICE;
 use super::etcd_client::EtcdRequester;
 
@@ -64,7 +64,7 @@ impl ApiServer {
     /// Schedules the next renewal.
     pub(super) fn arm_endpoint_lease(&self, cx: &mut Cx<'_>) {
         if self.config.servers.len() > 1 {
-            cx.after(INTERVAL, timer(ApiServerTimer::RenewEndpoint));
+            cx.after(INTERVAL, timer_message(ApiServerTimer::RenewEndpoint));
         }
     }
 

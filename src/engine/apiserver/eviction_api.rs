@@ -32,8 +32,10 @@ pub(super) fn check_eviction(call: &Attributes<'_>, pod: &Pod) -> Result<(), Adm
     if ignores_budget {
         return Ok(());
     }
-    let budgets: Vec<&Arc<PodDisruptionBudget>> =
-        call.in_namespace::<PodDisruptionBudget>().filter(|budget| budget.selects(pod)).collect();
+    let budgets: Vec<&Arc<PodDisruptionBudget>> = call
+        .list_in_namespace::<PodDisruptionBudget>()
+        .filter(|budget| budget.selects(pod))
+        .collect();
     let budget = match budgets.as_slice() {
         [] => return Ok(()),
         [budget] => *budget,

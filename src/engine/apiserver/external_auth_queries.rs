@@ -33,7 +33,7 @@ impl ApiServer {
             }
             identity = UserIdentity::authenticated(target.user.clone(), target.groups.clone());
         }
-        Ok(UserInfo { groups: identity.caller().groups.to_vec(), name: identity.user })
+        Ok(UserInfo { groups: identity.as_rbac_user().groups.to_vec(), name: identity.user })
     }
 
     /// Authorizes a request.
@@ -69,7 +69,8 @@ impl ApiServer {
     ) -> Result<(), Status> {
         let allows_all =
             self.config.access.authorization_mode.0.iter().any(|mode| mode == "AlwaysAllow");
-        let binding = || policy.allows(identity.caller(), "", (verb, RequestTarget::Url(path)));
+        let binding =
+            || policy.allows(identity.as_rbac_user(), "", (verb, RequestTarget::Url(path)));
         if allows_all || identity.is_in_group(MASTERS_GROUP) || binding().is_some() {
             return Ok(());
         }

@@ -141,7 +141,10 @@ impl ApiServer {
         let attributes = Attributes { key: &key, ..self.admission_attributes(cx, call, None) };
         custom_resource_validation::prune_and_default(&attributes, &mut object)?;
         if let (Object::Stored(stored), Some(user)) = (&mut object, attributes.user) {
-            certificate_signing_request::set_requester(stored, (&user.user, user.caller().groups));
+            certificate_signing_request::set_requester(
+                stored,
+                (&user.user, user.as_rbac_user().groups),
+            );
         }
         let mut notes = call.admission_notes(cx);
         let admitted = admission::admit(&attributes, Some(&mut object), &mut notes);

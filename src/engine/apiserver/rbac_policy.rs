@@ -149,7 +149,7 @@ fn confirm_no_escalation(
     if stored.is_some_and(|stored| only_gc_fields_changed(object, stored)) {
         return Ok(());
     }
-    let (meta, caller) = (object.meta(), identity.caller());
+    let (meta, caller) = (object.meta(), identity.as_rbac_user());
     let is_allowed = |verb: &str, kind: Kind, name: &str| {
         let (group, resource) = (kind.group(), kind.plural());
         let target = RequestTarget::Resource { group, resource, subresource: "", name };

@@ -24,7 +24,7 @@ impl ApiServer {
         let kind = call.request.call.kind();
         let cache = &self.caches[kind.index()];
         let is_node_read = kind == Kind::Node
-            && call.identity.as_ref().is_some_and(|identity| identity.node().is_some());
+            && call.identity.as_ref().is_some_and(|identity| identity.node_name().is_some());
         if is_node_read && let Some(entry) = cache.get(&call.key) {
             return Some(Ok(ApiOk::Object(entry.object.clone())));
         }

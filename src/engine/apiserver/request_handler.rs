@@ -12,7 +12,7 @@ use crate::wire::audit_event::AuditStage;
 use crate::wire::etcd::{EtcdRequest, EtcdResponse, EtcdResult, Key};
 use crate::wire::{Cx, Note};
 
-use super::actor::{ApiServer, timer};
+use super::actor::{ApiServer, timer_message};
 use super::awaiting_authorization_webhook::AuthzWaiter;
 use super::etcd_client::EtcdRequester;
 use super::in_flight_requests::{FlowDecision, InFlightRequest, RequestStage, RequestState};
@@ -48,7 +48,7 @@ impl ApiServer {
             }
             result => result,
         };
-        self.audit(cx, &call, AuditStage::RequestReceived, None);
+        self.record_audit_event(cx, &call, AuditStage::RequestReceived, None);
         if let Err(status) = identified {
             return self.respond(cx, call, Err(status));
         }
@@ -63,7 +63,7 @@ impl ApiServer {
             FlowDecision::Execute => self.start_processing(cx, id),
             FlowDecision::Queue => {
                 let wait = Span::nanos(self.config.request_timeout.as_nanos() / QUEUE_WAIT_DIVISOR);
-                cx.after(wait.min(QUEUE_WAIT_MAX), timer(ApiServerTimer::GiveUp(id)));
+                cx.after(wait.min(QUEUE_WAIT_MAX), timer_message(ApiServerTimer::GiveUp(id)));
             }
             FlowDecision::Reject => {
                 if let Some(call) = self.calls.take(id) {
@@ -94,7 +94,7 @@ impl ApiServer {
         let now = cx.now();
         let wait = Span::secs(self.calls.retry_after(now, &call));
         let refused = Err(status_errors::too_many_requests());
-        self.audit(cx, &call, AuditStage::ResponseComplete, Some(&refused));
+        self.record_audit_event(cx, &call, AuditStage::ResponseComplete, Some(&refused));
         let status = status_errors::too_many_requests();
         self.note_call(cx, &call, Some(&status));
         if call.external.is_some() {
@@ -116,7 +116,7 @@ impl ApiServer {
         let mutating = call.request.call.is_mutating();
         let cost = if mutating { self.config.write_cost } else { self.config.read_cost };
         let cost = cost + self.config.object_cost * call.objects as u64;
-        cx.after(cost, timer(ApiServerTimer::Proceed(id)));
+        cx.after(cost, timer_message(ApiServerTimer::Proceed(id)));
     }
 
     /// Executes a request once its processing time has elapsed.
@@ -161,7 +161,7 @@ impl ApiServer {
         result: Result<ApiOk, Status>,
     ) {
         let now = cx.now();
-        self.audit(cx, &call, AuditStage::ResponseComplete, Some(&result));
+        self.record_audit_event(cx, &call, AuditStage::ResponseComplete, Some(&result));
         call.report_warnings(cx);
         self.note_call(cx, &call, result.as_ref().err());
         self.calls

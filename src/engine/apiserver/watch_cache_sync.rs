@@ -9,7 +9,7 @@ use crate::wire::etcd::{
     EtcdRequest, EtcdResponse, EtcdResult, KeyRange, RangeRequest, WatchRequest,
 };
 
-use super::actor::{ApiServer, timer};
+use super::actor::{ApiServer, timer_message};
 use super::etcd_client::EtcdRequester;
 use super::watchcache::CacheSyncState;
 use super::write_txn::resource_version;
@@ -60,7 +60,7 @@ impl ApiServer {
         self.watching.remove_ended(&closed);
         cache.replace(&range.kvs, resource_version(range.header.revision));
         self.invalidate_policy(kind);
-        self.registrations_changed(kind);
+        self.reload_dynamic_configuration(kind);
         self.start_cache_watch(cx, kind);
         self.serve_waiting_reads(cx, kind);
         if self.is_ready() {
@@ -71,7 +71,7 @@ impl ApiServer {
     fn schedule_relist(&mut self, cx: &mut Cx<'_>, kind: Kind) {
         self.caches[kind.index()].sync = CacheSyncState::Idle;
         let task = u8::try_from(kind.index()).unwrap_or(u8::MAX);
-        cx.after(LIST_RETRY, timer(ApiServerTimer::Retry(task)));
+        cx.after(LIST_RETRY, timer_message(ApiServerTimer::Retry(task)));
     }
 
     /// Fails over from a member that responds but cannot serve, for example because it has no leader.
@@ -135,7 +135,7 @@ impl ApiServer {
     fn schedule_rewatch(&mut self, cx: &mut Cx<'_>) {
         if !self.rewatch_armed {
             self.rewatch_armed = true;
-            cx.after(REWATCH_DELAY, timer(ApiServerTimer::Retry(REWATCH)));
+            cx.after(REWATCH_DELAY, timer_message(ApiServerTimer::Retry(REWATCH)));
         }
     }
 
@@ -192,7 +192,7 @@ impl ApiServer {
             if self.next_stream_seq.is_some() {
                 self.etcd.send_watch_request(cx, WatchRequest::Progress);
             }
-            cx.after(PROGRESS_PERIOD, timer(ApiServerTimer::Retry(PROGRESS)));
+            cx.after(PROGRESS_PERIOD, timer_message(ApiServerTimer::Retry(PROGRESS)));
         }
     }
 
@@ -214,7 +214,7 @@ impl ApiServer {
 
     /// Tries to claim this compaction round and schedules the next.
     pub(super) fn try_compact(&mut self, cx: &mut Cx<'_>) {
-        cx.after(self.config.etcd_compaction_interval, timer(ApiServerTimer::Compact));
+        cx.after(self.config.etcd_compaction_interval, timer_message(ApiServerTimer::Compact));
         let request = self.compactor.claim_request();
         self.etcd.send_request(cx, EtcdRequester::CompactClaim, request);
     }

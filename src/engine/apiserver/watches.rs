@@ -293,7 +293,7 @@ impl ApiServer {
                 kind,
                 keys.filter_map(|event| etcd_keys::parse_key(kind, &event.kv.key)),
             );
-            self.registrations_changed(kind);
+            self.reload_dynamic_configuration(kind);
         }
         self.serve_waiting_reads(cx, kind);
     }

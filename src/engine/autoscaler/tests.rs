@@ -6,7 +6,7 @@ use super::clusterstate::is_starting;
 use super::scheduling_simulation::{try_schedule, unbound_copy};
 use super::*;
 use crate::api::{Object, ObjectKey, Pod};
-use crate::client::testing::{BALANCER, ClientHarness, TestComponent, write};
+use crate::client::testing::{BALANCER, ClientHarness, TestComponent, modify_store};
 use crate::kernel::Span;
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::wire::Msg;
@@ -117,8 +117,9 @@ fn reprovisioning_a_machine_deletes_its_old_node() {
     let (name, boots_in) = ("yedek".into(), Span::secs(60));
     let group = NodeGroup { name, boots_in, available: None, machines };
     let cloud = SimulatedCloud::new(Arc::new([group]), Vec::new(), BALANCER);
-    let mut sim = ClientHarness::run(1, vec![cloud], |reply| CloudIn::Api(reply).into());
-    write(&mut sim, |store| drop(store.put(Node::clone(&node("yedek1")).into())));
+    let mut sim =
+        ClientHarness::start_simulation(1, vec![cloud], |reply| CloudIn::Api(reply).into());
+    modify_store(&mut sim, |store| drop(store.put(Node::clone(&node("yedek1")).into())));
     sim.run_for(Span::secs(1));
     let slot = sim.world().component_slot(0);
     sim.inject(slot, CloudIn::Increase { group: 0, by: 1, pod: Arc::default() });

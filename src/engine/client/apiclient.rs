@@ -6,8 +6,8 @@ use std::sync::Arc;
 use crate::api::{Kind, Resource, Str};
 use crate::kernel::{SimTime, Slot};
 use crate::wire::api::{
-    ApiCall, ApiOk, ApiReply, ApiRequest, CallId, ClientTimer, Scope, Spelling, Status,
-    StatusReason, WatchPace,
+    ApiCall, ApiOk, ApiReply, ApiRequest, CallId, ClientTimer, Scope, Status, StatusReason,
+    VerbAndSubresource, WatchPace,
 };
 use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::credentials::Login;
@@ -72,7 +72,7 @@ struct QueuedCall<T> {
     options: CallOptions,
     /// Overrides the client's identity for this call.
     signer: Option<Signer>,
-    spelling: Option<Spelling>,
+    spelling: Option<VerbAndSubresource>,
 }
 
 /// The API client of one component.
@@ -127,13 +127,13 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
 
     /// Discards all in-memory state. Informers must be registered again.
     pub fn crash(&mut self) {
-        self.connection.crash();
+        self.connection.reset_after_crash();
         self.bucket = TokenBucket::new(self.config.qps, self.config.burst);
         self.pending.clear();
         self.limited.clear();
         self.unlimited.clear();
         for reflector in &mut self.reflectors {
-            reflector.retire();
+            reflector.stop_after_crash();
         }
         self.incoming.clear();
         self.send_timer.stop();

@@ -142,7 +142,7 @@ impl ExponentialBackoff {
         self.last = now;
         let delay = self.delay;
         self.delay = (delay * u64::from(self.config.factor)).min(self.config.cap);
-        jitter(delay, self.config.jitter_permille, rng)
+        add_jitter(delay, self.config.jitter_permille, rng)
     }
 
     /// Resets the delay to its initial value.
@@ -155,7 +155,7 @@ impl ExponentialBackoff {
 ///
 /// Source: kubernetes/apimachinery:pkg/util/wait/wait.go `Jitter`.
 #[must_use]
-pub fn jitter(span: Span, permille: u32, rng: &mut Stream) -> Span {
+pub fn add_jitter(span: Span, permille: u32, rng: &mut Stream) -> Span {
     let max = span.scaled(u64::from(permille), 1000);
     span + Span::nanos(rng.below(max.as_nanos()))
 }
@@ -184,7 +184,7 @@ mod tests {
 
     /// Source: kubernetes/client-go:util/flowcontrol/backoff_test.go `TestSlowBackoff`.
     #[test]
-    fn consecutive_failures_match_upstream_delays() {
+    fn backoff_delays_match_client_go_after_consecutive_failures() {
         let mut back_off = BackOff::new(Span::secs(1), Span::secs(50));
         let delays = (0..10).map(|n| {
             let (now, before) = (SimTime::from_secs(n), back_off.get(&"c").as_secs());
@@ -225,7 +225,7 @@ mod tests {
     fn jitter_only_increases_the_delay() {
         let mut rng = Stream::new(1, Slot(0), Purpose::named("jitter"));
         for _ in 0..100 {
-            let delay = jitter(Span::secs(2), 1200, &mut rng);
+            let delay = add_jitter(Span::secs(2), 1200, &mut rng);
             assert!((Span::secs(2)..Span::millis(4400)).contains(&delay));
         }
     }

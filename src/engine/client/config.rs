@@ -49,7 +49,7 @@ pub struct ClientConfig {
 }
 
 impl ClientConfig {
-    /// The defaults for `user`.
+    /// Creates the default client configuration for `user`.
     pub fn new(user: impl Into<Str>) -> Self {
         ClientConfig { user: user.into(), ..ClientConfig::default() }
     }
@@ -98,17 +98,18 @@ impl Default for ClientConfig {
     }
 }
 
-/// The identity for individual calls, when several programs share one client.
+/// The user identity attached to an individual API request. It lets several components share one client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Signer {
     /// The user name.
     pub user: Str,
-    /// The credentials. With `None`, the user name is trusted.
+    /// The user's credentials. If `None`, the API server trusts the user name.
     pub login: Option<Arc<Login>>,
 }
 
 impl Signer {
-    /// A service account with a cluster-issued token, given its full user name.
+    /// Creates the identity of a service account with a cluster-issued token. `user` is the account's full
+    /// user name.
     pub fn issued(user: Str) -> Self {
         Signer { user, login: Some(Arc::new(Login::issued())) }
     }

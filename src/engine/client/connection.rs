@@ -16,7 +16,7 @@ const BUSY_PING_FACTOR: u64 = 2;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum DialState {
-    /// Not started, or waiting for the next attempt.
+    /// The client has not started connecting, or is waiting to retry.
     Down,
     /// Waiting for the load balancer to pick a server.
     Resolving,
@@ -108,7 +108,7 @@ impl ServerConnection {
             ApiReply::Pong(counts) if self.state == DialState::Open(from) => {
                 self.on_pong(cx, *counts)
             }
-            ApiReply::Refused(slot) => self.on_refused(cx, *slot),
+            ApiReply::Refused(slot) => self.on_connection_refused(cx, *slot),
             ApiReply::Response(_) | ApiReply::Watch(_) => self.on_data(cx, from),
             ApiReply::Opened | ApiReply::Pong(_) => ConnectionEvent::None,
         }
@@ -152,7 +152,7 @@ impl ServerConnection {
         if was_pinged && !counts_match { ConnectionEvent::Lost } else { ConnectionEvent::None }
     }
 
-    fn on_refused(&mut self, cx: &mut Cx<'_>, slot: Slot) -> ConnectionEvent {
+    fn on_connection_refused(&mut self, cx: &mut Cx<'_>, slot: Slot) -> ConnectionEvent {
         match self.state {
             DialState::Open(server) if server == slot => ConnectionEvent::Lost,
             DialState::Opening(server) if server == slot => self.fail_attempt(cx),
@@ -163,7 +163,7 @@ impl ServerConnection {
         }
     }
 
-    /// Counts a received message. A message on an abandoned connection is answered with `Close`, like a TCP
+    /// Counts a received message. If it arrived on an abandoned connection, responds with `Close`, like a TCP
     /// reset.
     fn on_data(&mut self, cx: &mut Cx<'_>, from: Slot) -> ConnectionEvent {
         match self.state {
@@ -256,7 +256,7 @@ impl ServerConnection {
     }
 
     /// Resets the connection after a process crash.
-    pub(super) fn crash(&mut self) {
+    pub(super) fn reset_after_crash(&mut self) {
         self.state = DialState::Down;
         self.redial.reset();
         self.attempt.stop();

@@ -35,7 +35,7 @@ impl DeadlineTimer {
         }
     }
 
-    /// Returns whether `ticket` is the current one, and disarms the timer if so.
+    /// Returns whether the token belongs to the currently scheduled timer, and disarms the timer if so.
     pub fn rings(&mut self, ticket: TimerToken) -> bool {
         self.timer.rings(ticket)
     }

@@ -5,16 +5,16 @@
 //! Source: kubernetes/client-go:tools/record/events_cache.go.
 
 use crate::api::{EventType, Kind, ObjectReference, Str};
-use crate::kernel::{Digest, Few, SimTime, Span};
+use crate::kernel::{Digest, SharedList, SimTime, Span};
 
 use super::event_recorder::EventDetails;
 use super::lru::Lru;
 use super::ratelimit::TokenBucket;
-use super::recent_texts::RecentTexts;
+use super::recent_texts::StringInterner;
 
 const COMBINED_PREFIX: &str = "(combined from similar events): ";
 
-/// The number of distinct messages with one reason at which aggregation starts.
+/// Events with the same reason are aggregated once they have this many distinct messages.
 pub(super) const AGGREGATE_THRESHOLD: usize = 10;
 
 /// The settings for Event aggregation and rate limiting.
@@ -48,7 +48,7 @@ struct AggregateRecord {
     last: SimTime,
     first_message: Option<u32>,
     /// Additional message hashes. Usually empty.
-    more_messages: Few<u32>,
+    more_messages: SharedList<u32>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -80,7 +80,7 @@ pub(super) struct Correlator {
     seen: Lru<SeenEvent>,
     rate_limits: Lru<Option<TokenBucket>>,
     /// Interns message strings, because etcd keeps Events for an hour and most are identical.
-    pub(super) texts: RecentTexts,
+    pub(super) texts: StringInterner,
 }
 
 impl Correlator {
@@ -91,7 +91,7 @@ impl Correlator {
             similar: Lru::new(max),
             seen: Lru::new(max),
             rate_limits: Lru::new(max),
-            texts: RecentTexts::default(),
+            texts: StringInterner::default(),
         }
     }
 
@@ -121,7 +121,8 @@ impl Correlator {
             seen.first = now;
         }
         let (count, first) = (seen.count, seen.first);
-        // If the first occurrence was rate-limited, it was counted but has no name.
+        // If the rate limiter dropped the first occurrence, the Event was counted but no Event object exists
+        // yet.
         let name = Some(seen.name.clone()).filter(|name| !name.is_empty());
         let bucket = self.rate_limits.entry(object);
         let (refill, burst) = (self.config.refill, self.config.burst);
@@ -180,32 +181,38 @@ fn object_digest(involved: &ObjectReference) -> Digest {
 mod tests {
     use super::*;
 
-    fn web_reference() -> ObjectReference {
+    fn sample_object_reference() -> ObjectReference {
         ObjectReference { name: "web".into(), ..ObjectReference::default() }
     }
 
-    fn unlimited_correlator() -> Correlator {
+    fn correlator_without_rate_limit() -> Correlator {
         Correlator::new(CorrelateConfig { burst: 1000, ..CorrelateConfig::default() })
     }
 
     #[test]
-    fn equal_events_are_counted_under_one_name() {
-        let mut correlator = unlimited_correlator();
+    fn identical_events_increment_the_count_of_one_event_object() {
+        let mut correlator = correlator_without_rate_limit();
         let event = EventDetails::warning("BackOff", "again");
-        let first = correlator.correlate(&web_reference(), &event, SimTime::from_secs(1)).unwrap();
+        let first = correlator
+            .correlate(&sample_object_reference(), &event, SimTime::from_secs(1))
+            .unwrap();
         assert_eq!((first.count, first.name.clone()), (1, None));
         correlator.set_event_name(first.key, "web.1".into());
-        let second = correlator.correlate(&web_reference(), &event, SimTime::from_secs(9)).unwrap();
+        let second = correlator
+            .correlate(&sample_object_reference(), &event, SimTime::from_secs(9))
+            .unwrap();
         assert_eq!((second.count, second.name), (2, Some("web.1".into())));
         assert_eq!(second.first, SimTime::from_secs(1));
     }
 
     #[test]
     fn similar_events_are_aggregated_from_the_tenth_message() {
-        let mut correlator = unlimited_correlator();
+        let mut correlator = correlator_without_rate_limit();
         let mut record = |n: u32, at| {
             let event = EventDetails::normal("Pulled", format!("image {n}"));
-            correlator.correlate(&web_reference(), &event, SimTime::from_secs(at)).unwrap()
+            correlator
+                .correlate(&sample_object_reference(), &event, SimTime::from_secs(at))
+                .unwrap()
         };
         for n in 0..9 {
             assert_eq!(record(n, 1).message, format!("image {n}"));
@@ -220,8 +227,11 @@ mod tests {
     fn events_are_limited_to_a_burst_then_one_per_five_minutes() {
         let mut correlator = Correlator::new(CorrelateConfig::default());
         let event = EventDetails::warning("Unhealthy", "probe failed");
-        let mut record =
-            |at| correlator.correlate(&web_reference(), &event, SimTime::from_secs(at)).is_some();
+        let mut record = |at| {
+            correlator
+                .correlate(&sample_object_reference(), &event, SimTime::from_secs(at))
+                .is_some()
+        };
         assert_eq!((0..100).filter(|_| record(1)).count(), 25);
         assert!(!record(300));
         assert!(record(301));

@@ -33,7 +33,8 @@ pub enum EventsInput {
 }
 
 impl EventsInput {
-    /// The lane of the recorder that this input is for. `None` for timers, which go to all recorders.
+    /// The ID of the recorder that should receive this input. Returns `None` for timers, which are passed to
+    /// all recorders.
     pub const fn lane(&self) -> Option<u64> {
         match self {
             EventsInput::Answer(number, _) => Some(*number >> LANE_BITS),
@@ -42,7 +43,7 @@ impl EventsInput {
     }
 }
 
-/// The low bits of a write ID hold a counter, and the rest hold the lane.
+/// The number of low bits of a write ID that hold a counter. The remaining bits identify the recorder.
 const LANE_BITS: u32 = 48;
 
 /// The type, reason and message of an Event.
@@ -164,8 +165,8 @@ impl EventRecorder {
         }
     }
 
-    /// Sets the lane, which lets several recorders share a client. Route responses by [`EventsInput::lane`]
-    /// and pass timers to all recorders. Default: 0.
+    /// Sets the ID that distinguishes this recorder from others sharing the same client. Route responses by
+    /// [`EventsInput::lane`] and pass timers to all recorders. Default: 0.
     #[must_use]
     pub const fn in_lane(mut self, lane: u8) -> Self {
         self.last_write_id = (lane as u64) << LANE_BITS;
@@ -261,8 +262,8 @@ impl EventRecorder {
             message: self.correlator.texts.intern(message),
             kind: details.kind,
             count,
-            first_timestamp: Some(whole_seconds(first)),
-            last_timestamp: Some(whole_seconds(cx.now())),
+            first_timestamp: Some(truncate_to_seconds(first)),
+            last_timestamp: Some(truncate_to_seconds(cx.now())),
             source: self.config.source.clone(),
         }
     }
@@ -321,7 +322,7 @@ impl EventRecorder {
             cx.note_in_detail(|| Note::Because(cause));
         }
         let call = if event.count > 1 && !write.recreate {
-            let patch = Box::new(Patch::Merge(repeat_patch(event)));
+            let patch = Box::new(Patch::Merge(patch_for_repeated_event(event)));
             ApiCall::Patch { kind: Kind::Event, key: event.key(), patch }
         } else {
             ApiCall::Create { object: Arc::clone(event).into_object() }
@@ -370,7 +371,7 @@ impl EventRecorder {
 }
 
 /// The merge patch for a repeated Event.
-fn repeat_patch(event: &Event) -> serde_json::Value {
+fn patch_for_repeated_event(event: &Event) -> serde_json::Value {
     serde_json::json!({
         "count": event.count,
         "message": event.message.as_str(),
@@ -379,7 +380,7 @@ fn repeat_patch(event: &Event) -> serde_json::Value {
 }
 
 /// Event timestamps have one-second precision in the API.
-fn whole_seconds(at: SimTime) -> Time {
+fn truncate_to_seconds(at: SimTime) -> Time {
     Time(SimTime::from_secs(at.as_secs()))
 }
 

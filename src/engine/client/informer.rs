@@ -124,19 +124,19 @@ impl<R: Resource> Informer<R> {
         match feed {
             InformerUpdate::Change(WatchChange::Several(changes)) => {
                 let changes = changes.iter().cloned();
-                Deltas::many(changes.filter_map(|change| self.apply_change(change)).collect())
+                Deltas::from_vec(changes.filter_map(|change| self.apply_change(change)).collect())
             }
             InformerUpdate::Change(change) => Deltas::single(self.apply_change(change)),
-            InformerUpdate::Replace { items, .. } => Deltas::many(self.replace(&items)),
+            InformerUpdate::Replace { items, .. } => Deltas::from_vec(self.replace_store(&items)),
             InformerUpdate::Resync => {
-                Deltas::many(self.lister.iter().map(Delta::unchanged).collect())
+                Deltas::from_vec(self.lister.iter().map(Delta::unchanged).collect())
             }
         }
     }
 
     /// Clears the store after a process crash.
     pub fn crash(&mut self) {
-        drop(self.lister.take());
+        drop(self.lister.take_all());
         self.synced = false;
     }
 
@@ -159,10 +159,10 @@ impl<R: Resource> Informer<R> {
     }
 
     /// Replaces the store with a list and returns the differences in key order.
-    fn replace(&mut self, items: &[Object]) -> Vec<Delta<R>> {
+    fn replace_store(&mut self, items: &[Object]) -> Vec<Delta<R>> {
         self.synced = true;
         let mut deltas = Vec::new();
-        let mut before = self.lister.take().peekable();
+        let mut before = self.lister.take_all().peekable();
         // Both are sorted by key, so a single pass finds all differences.
         for new in items.iter().filter_map(R::of) {
             let key = new.key();
@@ -208,7 +208,7 @@ impl<R> Deltas<R> {
         Deltas { first: delta, rest: Vec::new().into_iter() }
     }
 
-    fn many(deltas: Vec<Delta<R>>) -> Self {
+    fn from_vec(deltas: Vec<Delta<R>>) -> Self {
         Deltas { first: None, rest: deltas.into_iter() }
     }
 }

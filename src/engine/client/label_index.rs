@@ -26,7 +26,7 @@ pub(crate) fn shared_labels(labels: &Labels) -> Labels {
     shared
 }
 
-/// An index term for label sets.
+/// A key of the inverted index under which label sets are stored.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum LabelTerm {
     /// Every label set of a namespace.
@@ -45,11 +45,12 @@ fn index_terms(namespace: &Str, labels: &Labels) -> impl Iterator<Item = LabelTe
     std::iter::once(LabelTerm::Any(namespace.clone())).chain(labels.iter().flat_map(label_terms))
 }
 
-/// Entries by term. An empty bucket is removed.
+/// An inverted index that maps each `LabelTerm` to its entries. A term is removed when it has no entries
+/// left.
 #[derive(Clone, Debug)]
-struct Buckets<K, V>(SharedMap<LabelTerm, Shared<OrderedMap<K, V>>>);
+struct InvertedIndex<K, V>(SharedMap<LabelTerm, Shared<OrderedMap<K, V>>>);
 
-impl<K: Ord + Clone, V: Clone> Buckets<K, V> {
+impl<K: Ord + Clone, V: Clone> InvertedIndex<K, V> {
     fn insert(&mut self, term: &LabelTerm, key: K, value: V) {
         self.0.get_or_default(term).insert(key, value);
     }
@@ -62,12 +63,12 @@ impl<K: Ord + Clone, V: Clone> Buckets<K, V> {
         }
     }
 
-    fn count(&self, terms: &[LabelTerm]) -> usize {
+    fn count_entries(&self, terms: &[LabelTerm]) -> usize {
         terms.iter().filter_map(|term| self.0.get(term)).map(|bucket| bucket.len()).sum()
     }
 
-    /// The sorted keys under `terms` whose values match.
-    fn find(
+    /// Returns the keys that are indexed under `terms` and whose values satisfy `matches`, in sorted order.
+    fn find_matching_keys(
         &self,
         terms: impl Iterator<Item = LabelTerm>,
         matches: impl Fn(&V) -> bool,
@@ -85,7 +86,7 @@ impl<K: Ord + Clone, V: Clone> Buckets<K, V> {
 
     /// The terms of the selector's most selective requirement. Every matching label set has one of them, and
     /// widely shared labels are avoided.
-    fn narrowest_terms(&self, namespace: &Str, selector: Requirements<'_>) -> Vec<LabelTerm> {
+    fn most_selective_terms(&self, namespace: &Str, selector: Requirements<'_>) -> Vec<LabelTerm> {
         let pair =
             |key: &Str, value: &Str| LabelTerm::Pair(namespace.clone(), key.clone(), value.clone());
         let expression_terms =
@@ -98,7 +99,7 @@ impl<K: Ord + Clone, V: Clone> Buckets<K, V> {
             };
         let pairs = selector.0.iter().map(|(key, value)| vec![pair(key, value)]);
         let choices = pairs.chain(selector.1.iter().filter_map(expression_terms));
-        let best = choices.min_by_key(|terms| self.count(terms));
+        let best = choices.min_by_key(|terms| self.count_entries(terms));
         best.unwrap_or_else(|| vec![LabelTerm::Any(namespace.clone())])
     }
 }
@@ -106,17 +107,17 @@ impl<K: Ord + Clone, V: Clone> Buckets<K, V> {
 /// A selector's `matchLabels` and `matchExpressions`.
 pub(crate) type Requirements<'s> = (&'s Labels, &'s [LabelRequirement]);
 
-pub(crate) fn requirements(selector: &LabelSelector) -> Requirements<'_> {
+pub(crate) fn selector_requirements(selector: &LabelSelector) -> Requirements<'_> {
     (&selector.match_labels, &selector.match_expressions)
 }
 
 /// Finds the keys whose labels match a selector.
 #[derive(Clone, Debug)]
-pub(crate) struct LabelIndex<K>(Buckets<K, Labels>);
+pub(crate) struct LabelIndex<K>(InvertedIndex<K, Labels>);
 
 impl<K> Default for LabelIndex<K> {
     fn default() -> Self {
-        LabelIndex(Buckets(SharedMap::default()))
+        LabelIndex(InvertedIndex(SharedMap::default()))
     }
 }
 
@@ -142,32 +143,38 @@ impl<K: Ord + Clone> LabelIndex<K> {
             labels.contains_all(selector.0)
                 && selector.1.iter().all(|requirement| requirement.matches(labels))
         };
-        self.0.find(self.0.narrowest_terms(namespace, selector).into_iter(), matches)
+        self.0.find_matching_keys(
+            self.0.most_selective_terms(namespace, selector).into_iter(),
+            matches,
+        )
     }
 
     /// The number of label sets that [`Self::matching_keys`] must test.
     pub(crate) fn candidate_count(&self, namespace: &Str, selector: Requirements<'_>) -> usize {
-        self.0.count(&self.0.narrowest_terms(namespace, selector))
+        self.0.count_entries(&self.0.most_selective_terms(namespace, selector))
     }
 }
 
 /// Finds the keys whose selectors match a label set.
 #[derive(Clone, Debug)]
 pub(crate) struct SelectorIndex<K> {
-    buckets: Buckets<K, LabelSelector>,
+    buckets: InvertedIndex<K, LabelSelector>,
     /// Each selector, with the terms that it is indexed under.
     entries: SharedMap<(Str, K), (LabelSelector, Vec<LabelTerm>)>,
 }
 
 impl<K> Default for SelectorIndex<K> {
     fn default() -> Self {
-        SelectorIndex { buckets: Buckets(SharedMap::default()), entries: SharedMap::default() }
+        SelectorIndex {
+            buckets: InvertedIndex(SharedMap::default()),
+            entries: SharedMap::default(),
+        }
     }
 }
 
 impl<K: Ord + Clone + std::hash::Hash> SelectorIndex<K> {
     /// Sets or removes the selector of a key. Returns whether that changed anything.
-    pub(crate) fn set(
+    pub(crate) fn set_selector(
         &mut self,
         namespace: &Str,
         key: K,
@@ -181,7 +188,8 @@ impl<K: Ord + Clone + std::hash::Hash> SelectorIndex<K> {
             terms.iter().for_each(|term| self.buckets.remove(term, &entry_key.1));
         }
         if let Some(selector) = selector {
-            let terms = self.buckets.narrowest_terms(namespace, requirements(selector));
+            let terms =
+                self.buckets.most_selective_terms(namespace, selector_requirements(selector));
             for term in &terms {
                 self.buckets.insert(term, entry_key.1.clone(), selector.clone());
             }
@@ -196,7 +204,8 @@ impl<K: Ord + Clone + std::hash::Hash> SelectorIndex<K> {
 
     /// The sorted keys in a namespace whose selectors match `labels`.
     pub(crate) fn matching_selectors(&self, namespace: &Str, labels: &Labels) -> Vec<&K> {
-        self.buckets.find(index_terms(namespace, labels), |selector| selector.matches(labels))
+        self.buckets
+            .find_matching_keys(index_terms(namespace, labels), |selector| selector.matches(labels))
     }
 }
 
@@ -206,32 +215,34 @@ mod tests {
 
     use super::*;
 
-    fn word() -> impl Strategy<Value = Str> {
+    fn arb_label_string() -> impl Strategy<Value = Str> {
         prop::sample::select(vec!["a", "b", "1", "2"]).prop_map(Str::from)
     }
 
-    fn labels(max: usize) -> impl Strategy<Value = Labels> {
-        prop::collection::vec((word(), word()), 0..=max).prop_map(Labels::from_iter)
+    fn arb_labels(max: usize) -> impl Strategy<Value = Labels> {
+        prop::collection::vec((arb_label_string(), arb_label_string()), 0..=max)
+            .prop_map(Labels::from_iter)
     }
 
-    fn selector() -> impl Strategy<Value = LabelSelector> {
+    fn arb_selector() -> impl Strategy<Value = LabelSelector> {
         use Operator::{DoesNotExist, Exists, Gt, In, Lt, NotIn};
         let operator = prop::sample::select(vec![In, NotIn, Exists, DoesNotExist, Gt, Lt]);
-        let expression = (word(), operator, prop::collection::vec(word(), 0..4))
-            .prop_map(|(key, operator, values)| LabelRequirement { key, operator, values });
-        (labels(1), prop::collection::vec(expression, 0..3)).prop_map(
+        let expression =
+            (arb_label_string(), operator, prop::collection::vec(arb_label_string(), 0..4))
+                .prop_map(|(key, operator, values)| LabelRequirement { key, operator, values });
+        (arb_labels(1), prop::collection::vec(expression, 0..3)).prop_map(
             |(match_labels, match_expressions)| LabelSelector { match_labels, match_expressions },
         )
     }
 
-    fn namespaced_key() -> impl Strategy<Value = (Str, u8)> {
+    fn arb_namespaced_key() -> impl Strategy<Value = (Str, u8)> {
         (prop::sample::select(vec!["x", "y"]).prop_map(Str::from), 0u8..6)
     }
 
     proptest! {
         #[test]
         fn label_index_matches_a_full_scan(
-            steps in prop::collection::vec((namespaced_key(), prop::option::of(labels(4)), selector()), 0..30)
+            steps in prop::collection::vec((arb_namespaced_key(), prop::option::of(arb_labels(4)), arb_selector()), 0..30)
         ) {
             let (mut index, mut model) = (LabelIndex::default(), OrderedMap::new());
             for ((namespace, key), labels, selector) in steps {
@@ -244,7 +255,7 @@ mod tests {
                 }
                 let scan = model.iter().filter(|(key, labels)| key.0 == namespace && selector.matches(labels));
                 let scan: Vec<&u8> = scan.map(|(key, _)| &key.1).collect();
-                prop_assert_eq!(index.matching_keys(&namespace, requirements(&selector)), scan);
+                prop_assert_eq!(index.matching_keys(&namespace, selector_requirements(&selector)), scan);
             }
             model.iter().for_each(|((namespace, key), labels)| index.remove(namespace, key, labels));
             prop_assert!(index.0.0.is_empty());
@@ -252,19 +263,19 @@ mod tests {
 
         #[test]
         fn selector_index_matches_a_full_scan(
-            steps in prop::collection::vec((namespaced_key(), prop::option::of(selector()), labels(4)), 0..30)
+            steps in prop::collection::vec((arb_namespaced_key(), prop::option::of(arb_selector()), arb_labels(4)), 0..30)
         ) {
             let (mut index, mut model) = (SelectorIndex::default(), OrderedMap::new());
             for ((namespace, key), selector, labels) in steps {
                 let old = model.remove(&(namespace.clone(), key));
-                prop_assert_eq!(index.set(&namespace, key, selector.as_ref()), old != selector);
+                prop_assert_eq!(index.set_selector(&namespace, key, selector.as_ref()), old != selector);
                 model.extend(selector.map(|selector| ((namespace.clone(), key), selector)));
                 let scan = model.iter().filter(|(key, selector)| key.0 == namespace && selector.matches(&labels));
                 let scan: Vec<&u8> = scan.map(|(key, _)| &key.1).collect();
                 prop_assert_eq!(index.matching_selectors(&namespace, &labels), scan);
             }
             for (namespace, key) in model.keys() {
-                index.set(namespace, *key, None);
+                index.set_selector(namespace, *key, None);
             }
             prop_assert!(index.buckets.0.is_empty() && index.entries.is_empty());
         }
@@ -278,10 +289,10 @@ mod tests {
         let (mut sets, mut selectors) = (LabelIndex::default(), SelectorIndex::default());
         for app in 0..1000 {
             sets.insert(&namespace, &app, &app_labels(app));
-            selectors.set(&namespace, app, Some(&LabelSelector::of(app_labels(app))));
+            selectors.set_selector(&namespace, app, Some(&LabelSelector::of(app_labels(app))));
         }
         assert_eq!(sets.candidate_count(&namespace, (&app_labels(7), &[])), 1);
         let terms: Vec<LabelTerm> = index_terms(&namespace, &app_labels(7)).collect();
-        assert!(selectors.buckets.count(&terms) <= 2);
+        assert!(selectors.buckets.count_entries(&terms) <= 2);
     }
 }

@@ -15,7 +15,7 @@ use crate::wire::api::{ApiCall, ApiOk, ClientTimer, ObjectPart, Status, StatusRe
 use crate::wire::{Cx, Note};
 
 use super::apiclient::{ApiClient, CallOrigin};
-use super::backoff::jitter;
+use super::backoff::add_jitter;
 use super::config::CallOptions;
 use super::deadline_timer::DeadlineTimer;
 
@@ -80,7 +80,7 @@ pub enum LeadershipChange {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ElectorPhase {
-    /// Not started, or leadership was lost.
+    /// The elector has not started, or has lost leadership.
     Stopped,
     /// Waiting for the next attempt.
     Idle,
@@ -321,24 +321,32 @@ impl LeaderElector {
         let next = if won { Span::ZERO } else { self.config.retry_period };
         self.retry_at = Some(now + next);
         self.deadline = Some(now + next + self.config.renew_deadline);
-        if won { self.report(cx, LeadershipChange::Won) } else { LeadershipChange::Unchanged }
+        if won {
+            self.report_leadership_change(cx, LeadershipChange::Won)
+        } else {
+            LeadershipChange::Unchanged
+        }
     }
 
     fn schedule_retry(&mut self, cx: &mut Cx<'_>) {
         self.phase = ElectorPhase::Idle;
         let mut wait = self.config.retry_period;
         if !self.is_leader {
-            wait = jitter(wait, JITTER_PERMILLE, cx.chance(Purpose::named("client.leader")));
+            wait = add_jitter(wait, JITTER_PERMILLE, cx.chance(Purpose::named("client.leader")));
         }
         self.retry_at = Some(cx.now() + wait);
     }
 
     fn step_down(&mut self, cx: &mut Cx<'_>) -> LeadershipChange {
         self.crash();
-        self.report(cx, LeadershipChange::Lost)
+        self.report_leadership_change(cx, LeadershipChange::Lost)
     }
 
-    fn report(&self, cx: &mut Cx<'_>, leadership: LeadershipChange) -> LeadershipChange {
+    fn report_leadership_change(
+        &self,
+        cx: &mut Cx<'_>,
+        leadership: LeadershipChange,
+    ) -> LeadershipChange {
         cx.note(|| Note::Leading {
             lease: self.config.lease.name.clone(),
             identity: self.identity.clone(),

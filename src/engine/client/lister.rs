@@ -79,7 +79,7 @@ impl<R: Resource> Lister<R> {
 
     /// The keys of an index, sorted.
     pub fn keys_of(&self, index: IndexId) -> impl Iterator<Item = &IndexKey> {
-        self.store.keys_of(index)
+        self.store.list_index_keys(index)
     }
 
     /// Adds an index. The store must be empty.
@@ -113,8 +113,8 @@ impl<R: Resource> Lister<R> {
     }
 
     /// Removes and returns all objects in key order, clearing the indexes.
-    pub(super) fn take(&mut self) -> impl Iterator<Item = Arc<R>> + use<R> {
-        self.store.take().into_iter().filter_map(R::out_of)
+    pub(super) fn take_all(&mut self) -> impl Iterator<Item = Arc<R>> + use<R> {
+        self.store.take_all().into_iter().filter_map(R::out_of)
     }
 }
 
@@ -127,12 +127,12 @@ mod tests {
 
     const BY_NODE: IndexId = IndexId(0);
 
-    fn node(pod: &Pod) -> Option<IndexKey> {
+    fn node_index_key(pod: &Pod) -> Option<IndexKey> {
         let node = &pod.spec.node_name;
         (!node.is_empty()).then(|| IndexKey::Name(node.clone()))
     }
 
-    fn pod(name: u8, node: u8) -> Arc<Pod> {
+    fn make_pod(name: u8, node: u8) -> Arc<Pod> {
         let mut pod = Pod::default();
         pod.metadata.name = format!("p{name}").into();
         pod.metadata.namespace = format!("ns{}", name % 2).into();
@@ -148,9 +148,9 @@ mod tests {
             ops in prop::collection::vec((0u8..8, 0u8..4, any::<bool>()), 0..80)
         ) {
             let mut lister = Lister::default();
-            lister.add_index(node);
+            lister.add_index(node_index_key);
             for (name, node_id, keep) in ops {
-                let pod = pod(name, node_id);
+                let pod = make_pod(name, node_id);
                 if keep {
                     lister.insert(&pod);
                 } else {
@@ -160,7 +160,7 @@ mod tests {
                     let key = IndexKey::Name(format!("n{node_id}").into());
                     let indexed: Vec<_> = lister.by(BY_NODE, &key).cloned().collect();
                     let searched: Vec<_> =
-                        lister.iter().filter(|pod| node(pod) == Some(key.clone())).cloned().collect();
+                        lister.iter().filter(|pod| node_index_key(pod) == Some(key.clone())).cloned().collect();
                     prop_assert_eq!(lister.count(BY_NODE, &key), searched.len());
                     prop_assert_eq!(indexed, searched);
                 }

@@ -37,7 +37,7 @@ impl<V: Default> Lru<V> {
                 self.unlink(index);
                 index
             }
-            None => self.allocate(key),
+            None => self.allocate_entry(key),
         };
         self.link_as_newest(index);
         &mut self.entries[index as usize].value
@@ -53,7 +53,7 @@ impl<V: Default> Lru<V> {
     }
 
     /// Stores a new, unlinked entry, evicting the oldest if the cache is full.
-    fn allocate(&mut self, key: u64) -> u32 {
+    fn allocate_entry(&mut self, key: u64) -> u32 {
         let entry = LruEntry { key, value: V::default(), newer: NONE, older: NONE };
         let index = if self.entries.len() < self.max {
             self.entries.push(entry);

@@ -101,14 +101,16 @@ mod volume_index;
 mod workqueue;
 
 pub use apiclient::{ApiClient, Incoming};
-pub use backoff::{BackOff, BackOffEntry, ExponentialBackoff, ExponentialBackoffConfig, jitter};
+pub use backoff::{
+    BackOff, BackOffEntry, ExponentialBackoff, ExponentialBackoffConfig, add_jitter,
+};
 pub use config::{CallOptions, ClientConfig, Signer};
 pub use deadline_timer::DeadlineTimer;
 pub use event_correlator::CorrelateConfig;
 pub use event_recorder::{EventDetails, EventRecorder, EventsConfig, EventsInput};
 pub use informer::{Delta, Deltas, Informer, InformerId, InformerUpdate};
 pub(crate) use label_index::{
-    LabelIndex, PER_POD_LABELS, SelectorIndex, requirements, shared_labels,
+    LabelIndex, PER_POD_LABELS, SelectorIndex, selector_requirements, shared_labels,
 };
 pub use leader_election::{LeaderConfig, LeaderElector, LeaderInput, LeadershipChange};
 pub use lister::{IndexFn, IndexId, IndexKey, Lister};

@@ -6,14 +6,15 @@ use crate::kernel::Digest;
 /// The cache size. A kubelet emits six distinct strings for each pod that it starts.
 const SLOTS: usize = 8;
 
-/// The most recent distinct strings. Their hashes avoid comparing strings that do not match.
+/// A small cache of the most recently used strings. Each string's hash is stored to skip most string
+/// comparisons.
 #[derive(Clone, Debug, Default)]
-pub(super) struct RecentTexts {
+pub(super) struct StringInterner {
     /// Ordered from most to least recently used.
     texts: [(u64, Str); SLOTS],
 }
 
-impl RecentTexts {
+impl StringInterner {
     /// Returns a recent equal string if there is one, so that the allocation is shared.
     pub(super) fn intern(&mut self, text: Str) -> Str {
         let mut digest = Digest::default();
@@ -34,7 +35,7 @@ mod tests {
 
     #[test]
     fn frequently_used_text_stays_interned() {
-        let mut recent = RecentTexts::default();
+        let mut recent = StringInterner::default();
         let first = recent.intern("Started".into());
         for number in 0..100 {
             let other = format!("pod-{number}");

@@ -20,7 +20,8 @@ const MAX_STALE_LISTS: u8 = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ReflectorPhase {
-    /// Left over from before a crash. Only its timer tickets still matter.
+    /// The reflector was stopped by a process crash. It is kept only so that its outdated timer tokens can be
+    /// recognized.
     Retired,
     Disconnected,
     Listing,
@@ -70,7 +71,7 @@ pub(super) struct Reflector {
     phase: ReflectorPhase,
     /// The store's resource version, or `None` if a list is needed.
     version: Option<u64>,
-    /// A list with a lower version than this is stale.
+    /// The highest resource version seen so far. A list response with a lower version is stale.
     highest_version: u64,
     stale_lists: u8,
     backoff: ExponentialBackoff,
@@ -100,7 +101,7 @@ impl Reflector {
     }
 
     /// Stops the reflector after a process crash.
-    pub(super) fn retire(&mut self) {
+    pub(super) fn stop_after_crash(&mut self) {
         self.phase = ReflectorPhase::Retired;
         self.retry_alarm.stop();
         self.resync_alarm.stop();
@@ -110,14 +111,15 @@ impl Reflector {
         self.phase == ReflectorPhase::Retired
     }
 
-    /// Takes over a retired reflector's timers, so that their stale tickets are not mistaken for new ones.
+    /// Takes over the timers of a reflector that was stopped by a crash, so that outdated timer tokens are
+    /// not mistaken for new ones.
     pub(super) fn inherit_timers(&mut self, retired: &Reflector) {
         assert!(retired.is_retired(), "an informer registers once per start");
         self.retry_alarm = retired.retry_alarm;
         self.resync_alarm = retired.resync_alarm;
     }
 
-    /// Lists if the store has no version, and watches otherwise.
+    /// Returns a list request if the store has no resource version yet, and a watch request otherwise.
     pub(super) const fn next_request(&self) -> ReflectorRequest {
         match self.version {
             Some(version) => ReflectorRequest::Watch(version),

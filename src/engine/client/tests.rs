@@ -11,7 +11,7 @@ use crate::wire::scheduler_messages::SchedulerIn;
 use crate::wire::{Cx, Msg};
 
 use super::testing::{
-    BALANCER, ClientHarness, MessageCounts, TestComponent, partition_component, write,
+    BALANCER, ClientHarness, MessageCounts, TestComponent, modify_store, partition_component,
 };
 use super::{ApiClient, ClientConfig, Delta, Incoming, IndexId, IndexKey, Informer, InformerId};
 
@@ -21,7 +21,7 @@ const BY_NODE: IndexId = IndexId(0);
 
 /// A component that rebuilds the set of pods from deltas alone, and validates each delta.
 #[derive(Clone, Debug)]
-struct Mirror {
+struct PodWatcher {
     client: ApiClient<u32>,
     pods: Informer<Pod>,
     nodes: Informer<Node>,
@@ -34,10 +34,10 @@ fn node_index_key(pod: &Pod) -> Option<IndexKey> {
     Some(IndexKey::Name(pod.spec.node_name.clone())).filter(|_| !pod.spec.node_name.is_empty())
 }
 
-impl Mirror {
+impl PodWatcher {
     fn new() -> Self {
         let wrap = |timer: ClientTimer| Msg::from(SchedulerIn::Client(timer));
-        Mirror {
+        PodWatcher {
             client: ApiClient::new(ClientConfig::new("mirror"), BALANCER, wrap),
             pods: Informer::new(PODS).index(node_index_key),
             nodes: Informer::new(NODES),
@@ -58,7 +58,7 @@ impl Mirror {
         };
     }
 
-    fn drain(&mut self, now: SimTime) {
+    fn process_client_output(&mut self, now: SimTime) {
         while let Some(incoming) = self.client.next() {
             match incoming {
                 Incoming::Answer { tag, result } => {
@@ -77,7 +77,7 @@ impl Mirror {
     }
 }
 
-impl TestComponent for Mirror {
+impl TestComponent for PodWatcher {
     fn start(&mut self, cx: &mut Cx<'_>, _: StartReason) {
         self.client.start(cx);
         self.client.inform(cx, &self.pods);
@@ -95,7 +95,7 @@ impl TestComponent for Mirror {
             let tag = u32::try_from(self.responses.len()).unwrap();
             self.client.call(cx, tag, ApiCall::Get { kind: Kind::Pod, key });
         }
-        self.drain(cx.now());
+        self.process_client_output(cx.now());
     }
 
     fn crash(&mut self) {
@@ -106,9 +106,9 @@ impl TestComponent for Mirror {
     }
 }
 
-fn setup(servers: usize) -> Sim<ClientHarness<Mirror>> {
+fn setup(servers: usize) -> Sim<ClientHarness<PodWatcher>> {
     let reply = |reply: ApiReply| Msg::from(SchedulerIn::Api(reply));
-    let mut sim = ClientHarness::run(servers, vec![Mirror::new()], reply);
+    let mut sim = ClientHarness::start_simulation(servers, vec![PodWatcher::new()], reply);
     for n in 0..5 {
         put_pod(&mut sim, n, "n1");
     }
@@ -116,27 +116,27 @@ fn setup(servers: usize) -> Sim<ClientHarness<Mirror>> {
     sim
 }
 
-fn put_pod(sim: &mut Sim<ClientHarness<Mirror>>, n: usize, node: &'static str) {
+fn put_pod(sim: &mut Sim<ClientHarness<PodWatcher>>, n: usize, node: &'static str) {
     let mut pod = Pod::default();
     pod.metadata.name = format!("web-{n}").into();
     pod.metadata.namespace = "default".into();
     pod.spec.node_name = node.into();
-    write(sim, |store| drop(store.put(Object::from(pod))));
+    modify_store(sim, |store| drop(store.put(Object::from(pod))));
 }
 
-fn remove_pod(sim: &mut Sim<ClientHarness<Mirror>>, n: usize) {
-    write(sim, |store| {
+fn remove_pod(sim: &mut Sim<ClientHarness<PodWatcher>>, n: usize) {
+    modify_store(sim, |store| {
         store.remove(Kind::Pod, &ObjectKey::new("default", format!("web-{n}"))).unwrap();
     });
 }
 
-fn mirror(sim: &Sim<ClientHarness<Mirror>>) -> &Mirror {
+fn pod_watcher(sim: &Sim<ClientHarness<PodWatcher>>) -> &PodWatcher {
     &sim.world().components[0]
 }
 
-/// Whether the mirror, the informer's cache and the servers' store are equal.
-fn is_in_sync(sim: &Sim<ClientHarness<Mirror>>) -> bool {
-    let component = mirror(sim);
+/// Whether the pods rebuilt from deltas, the informer's cache and the servers' store are all equal.
+fn is_in_sync(sim: &Sim<ClientHarness<PodWatcher>>) -> bool {
+    let component = pod_watcher(sim);
     let expected: OrderedMap<ObjectKey, u64> = sim
         .world()
         .store
@@ -147,7 +147,7 @@ fn is_in_sync(sim: &Sim<ClientHarness<Mirror>>) -> bool {
     component.mirror == expected && listed.collect::<OrderedMap<_, _>>() == expected
 }
 
-fn trigger_call(sim: &mut Sim<ClientHarness<Mirror>>) {
+fn trigger_call(sim: &mut Sim<ClientHarness<PodWatcher>>) {
     let slot = sim.world().component_slot(0);
     sim.inject(slot, BalancerIn::Connect);
 }
@@ -155,13 +155,17 @@ fn trigger_call(sim: &mut Sim<ClientHarness<Mirror>>) {
 #[test]
 fn informer_lists_then_applies_watch_events() {
     let mut sim = setup(1);
-    assert!(is_in_sync(&sim) && mirror(&sim).pods.has_synced() && mirror(&sim).nodes.has_synced());
+    assert!(
+        is_in_sync(&sim)
+            && pod_watcher(&sim).pods.has_synced()
+            && pod_watcher(&sim).nodes.has_synced()
+    );
     put_pod(&mut sim, 7, "n2");
     remove_pod(&mut sim, 0);
     put_pod(&mut sim, 1, "n2");
     sim.run_for(Span::millis(10));
     assert!(is_in_sync(&sim));
-    let lister = mirror(&sim).pods.lister();
+    let lister = pod_watcher(&sim).pods.lister();
     let pods_on = |node: &'static str| {
         let key = IndexKey::Name(node.into());
         lister.by(BY_NODE, &key).map(|pod| pod.metadata.name.to_string()).collect::<Vec<_>>()
@@ -170,7 +174,7 @@ fn informer_lists_then_applies_watch_events() {
     assert_eq!(pods_on("n1"), ["web-2", "web-3", "web-4"]);
     assert_eq!(lister.in_namespace("default").count(), 5);
     assert_eq!(lister.in_namespace("defaul").count(), 0);
-    assert_eq!(mirror(&sim).deltas, 8, "one delta for each difference");
+    assert_eq!(pod_watcher(&sim).deltas, 8, "one delta for each difference");
 }
 
 #[test]
@@ -196,33 +200,33 @@ fn informer_recovers_from_a_partition_without_lost_or_duplicate_deltas() {
 #[test]
 fn unresponsive_connection_is_dropped_after_45_seconds() {
     let mut sim = setup(2);
-    let before = mirror(&sim).client.server();
+    let before = pod_watcher(&sim).client.server();
     partition_component(&mut sim, 0);
     sim.run_for(Span::secs(44));
-    assert_eq!(mirror(&sim).client.server(), before);
+    assert_eq!(pod_watcher(&sim).client.server(), before);
     sim.run_for(Span::secs(2));
-    assert_eq!(mirror(&sim).client.server(), None);
+    assert_eq!(pod_watcher(&sim).client.server(), None);
 }
 
 #[test]
 fn client_fails_over_when_its_server_crashes() {
     let mut sim = setup(2);
-    let first = mirror(&sim).client.server().unwrap();
+    let first = pod_watcher(&sim).client.server().unwrap();
     sim.world_mut().healthy[first.index() - 1] = false;
     sim.crash(first);
     put_pod(&mut sim, 6, "n1");
     trigger_call(&mut sim);
     sim.run_for(Span::secs(1));
-    let second = mirror(&sim).client.server().unwrap();
+    let second = pod_watcher(&sim).client.server().unwrap();
     assert_ne!(first, second);
     assert!(is_in_sync(&sim), "it learned of the crash by its call, and watches again");
-    assert_eq!(mirror(&sim).responses[0].2, Err(StatusReason::ConnectionLost));
+    assert_eq!(pod_watcher(&sim).responses[0].2, Err(StatusReason::ConnectionLost));
 }
 
 #[test]
 fn ping_detects_a_server_restart() {
     let mut sim = setup(1);
-    let server = mirror(&sim).client.server().unwrap();
+    let server = pod_watcher(&sim).client.server().unwrap();
     sim.crash(server);
     sim.restart(server);
     put_pod(&mut sim, 6, "n1");
@@ -245,38 +249,38 @@ fn expired_watch_relists_and_detects_missed_deletions() {
     sim.links_mut().heal_all();
     sim.run_for(Span::secs(20));
     assert!(is_in_sync(&sim));
-    assert_eq!(mirror(&sim).deltas, 5 + 4, "two gone, one new, one changed, and no more");
+    assert_eq!(pod_watcher(&sim).deltas, 5 + 4, "two gone, one new, one changed, and no more");
 }
 
 #[test]
-fn unanswered_call_times_out() {
+fn request_times_out_when_the_server_does_not_respond() {
     let mut sim = setup(1);
     sim.world_mut().servers[0].unresponsive = true;
     trigger_call(&mut sim);
     sim.run_for(Span::secs(59));
-    assert!(mirror(&sim).responses.is_empty());
+    assert!(pod_watcher(&sim).responses.is_empty());
     sim.run_for(Span::secs(2));
-    assert_eq!(mirror(&sim).responses.len(), 1);
-    let (at, _, result) = mirror(&sim).responses[0];
+    assert_eq!(pod_watcher(&sim).responses.len(), 1);
+    let (at, _, result) = pod_watcher(&sim).responses[0];
     assert_eq!(result, Err(StatusReason::ConnectionLost));
     assert_eq!(at, SimTime::from_secs(61));
-    assert!(mirror(&sim).client.server().is_some(), "the connection is healthy");
+    assert!(pod_watcher(&sim).client.server().is_some(), "the connection is healthy");
 }
 
 #[test]
-fn without_any_server_calls_fail_and_the_client_keeps_trying() {
+fn requests_fail_and_client_keeps_reconnecting_when_all_servers_are_down() {
     let mut sim = setup(2);
     for n in 0..2 {
-        sim.crash(ClientHarness::<Mirror>::server_slot(n));
+        sim.crash(ClientHarness::<PodWatcher>::server_slot(n));
         sim.world_mut().healthy[n] = false;
     }
     trigger_call(&mut sim);
     sim.run_for(Span::secs(1));
     trigger_call(&mut sim);
     sim.run_for(Span::secs(30));
-    let failed: Vec<_> = mirror(&sim).responses.iter().map(|(_, _, result)| *result).collect();
+    let failed: Vec<_> = pod_watcher(&sim).responses.iter().map(|(_, _, result)| *result).collect();
     assert_eq!(failed, [Err(StatusReason::ConnectionLost); 2]);
-    sim.restart(ClientHarness::<Mirror>::server_slot(1));
+    sim.restart(ClientHarness::<PodWatcher>::server_slot(1));
     sim.world_mut().healthy[1] = true;
     put_pod(&mut sim, 3, "n9");
     sim.run_for(Span::secs(12));
@@ -292,7 +296,7 @@ fn calls_are_limited_to_the_burst_and_qps() {
     let begin = sim.now();
     sim.run_for(Span::secs(10));
     let times: Vec<u64> =
-        mirror(&sim).responses.iter().map(|(at, _, _)| at.since(begin).as_millis()).collect();
+        pod_watcher(&sim).responses.iter().map(|(at, _, _)| at.since(begin).as_millis()).collect();
     assert_eq!(times.len(), 30);
     assert_eq!(times.iter().filter(|at| **at < 100).count(), 10, "the burst");
     assert!((3900..=4100).contains(times.last().unwrap()), "20 more at 5 a second: {times:?}");
@@ -325,7 +329,7 @@ fn informer_converges_after_random_faults() {
         let mut sim = setup(3);
         let mut rng = Stream::new(seed, Slot(99), Purpose::named("storm"));
         for _ in 0..60 {
-            let server = ClientHarness::<Mirror>::server_slot(rng.index(3));
+            let server = ClientHarness::<PodWatcher>::server_slot(rng.index(3));
             let pod = rng.index(12);
             match rng.below(9) {
                 0 => sim.crash(server),
@@ -344,7 +348,7 @@ fn informer_converges_after_random_faults() {
         }
         sim.links_mut().heal_all();
         for n in 0..3 {
-            sim.restart(ClientHarness::<Mirror>::server_slot(n));
+            sim.restart(ClientHarness::<PodWatcher>::server_slot(n));
         }
         sim.run_for(Span::secs(120));
         assert!(is_in_sync(&sim), "seed {seed}");

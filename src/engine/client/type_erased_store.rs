@@ -66,7 +66,7 @@ impl ErasedStore {
     }
 
     /// The keys of an index, sorted.
-    pub(super) fn keys_of(&self, index: IndexId) -> impl Iterator<Item = &IndexKey> {
+    pub(super) fn list_index_keys(&self, index: IndexId) -> impl Iterator<Item = &IndexKey> {
         self.indexes.get(index.0).into_iter().flat_map(|index| index.keys.keys())
     }
 
@@ -116,7 +116,7 @@ impl ErasedStore {
 
     /// Removes and returns all objects in key order, clearing the indexes.
     #[inline(never)]
-    pub(super) fn take(&mut self) -> Vec<Object> {
+    pub(super) fn take_all(&mut self) -> Vec<Object> {
         let objects = self.list(None).cloned().collect();
         *self = ErasedStore {
             indexes: vec![StoreIndex::default(); self.indexes.len()],

@@ -7,7 +7,7 @@ use crate::api::persistent_volume::AVAILABLE;
 use crate::api::{ObjectKey, PersistentVolume, PersistentVolumeClaim, ResourceList, Str};
 use crate::kernel::{OrderedMap, Shared, SharedMap};
 
-use super::label_index::{LabelIndex, requirements};
+use super::label_index::{LabelIndex, selector_requirements};
 
 /// Searching by label is faster than by size if the selector has at most this many candidates.
 const SELECTOR_SCAN_MAX: usize = 64;
@@ -84,7 +84,7 @@ impl VolumeIndex {
 
     /// The volumes that `fit` a claim, sorted by name: all that are reserved for it, and at least the `max`
     /// smallest free ones for each combination of access modes and node affinity.
-    pub(crate) fn candidates(
+    pub(crate) fn find_candidate_volumes(
         &self,
         claim: &PersistentVolumeClaim,
         max: usize,
@@ -94,7 +94,7 @@ impl VolumeIndex {
         let reserved = self.reserved.get(&claim.metadata.key()).into_iter().flatten();
         let mut found: Vec<_> = reserved.filter(fits).collect();
         let class = Str::from(claim.class());
-        let selector = claim.spec.selector.as_ref().map(requirements);
+        let selector = claim.spec.selector.as_ref().map(selector_requirements);
         if let Some(narrow) = selector
             .filter(|selector| self.labels.candidate_count(&class, *selector) <= SELECTOR_SCAN_MAX)
         {
@@ -124,7 +124,7 @@ mod tests {
     use crate::api::persistent_volume::best_match;
 
     /// Generates the spec fields shared by volumes and claims.
-    fn spec() -> impl Strategy<Value = (Value, Value)> {
+    fn arb_storage_spec() -> impl Strategy<Value = (Value, Value)> {
         let modes = prop::sample::subsequence(vec!["ReadWriteOnce", "ReadOnlyMany"], 1..=2);
         (modes, 0..2, 1..4).prop_map(|(modes, class, size)| {
             let spec = json!({"accessModes": modes, "storageClassName": format!("c{class}")});
@@ -132,8 +132,8 @@ mod tests {
         })
     }
 
-    fn volume() -> impl Strategy<Value = Arc<PersistentVolume>> {
-        (0..8, spec(), 0..6, 0..2).prop_map(|(name, (mut spec, size), state, disk)| {
+    fn arb_volume() -> impl Strategy<Value = Arc<PersistentVolume>> {
+        (0..8, arb_storage_spec(), 0..6, 0..2).prop_map(|(name, (mut spec, size), state, disk)| {
             spec["capacity"] = size;
             if state < 2 {
                 spec["claimRef"] = json!({"namespace": "default", "name": format!("c{state}")});
@@ -145,8 +145,8 @@ mod tests {
         })
     }
 
-    fn claim() -> impl Strategy<Value = PersistentVolumeClaim> {
-        (spec(), any::<bool>()).prop_map(|((mut spec, size), selects)| {
+    fn arb_claim() -> impl Strategy<Value = PersistentVolumeClaim> {
+        (arb_storage_spec(), any::<bool>()).prop_map(|((mut spec, size), selects)| {
             spec["resources"] = json!({"requests": size});
             if selects {
                 spec["selector"] = json!({"matchLabels": {"disk": "d0"}});
@@ -158,14 +158,14 @@ mod tests {
 
     proptest! {
         #[test]
-        fn the_best_volume_is_among_the_candidates(
-            steps in prop::collection::vec((volume(), claim()), 0..16)
+        fn candidate_volumes_include_the_best_match_for_a_claim(
+            steps in prop::collection::vec((arb_volume(), arb_claim()), 0..16)
         ) {
             let (mut index, mut volumes) = (VolumeIndex::default(), OrderedMap::new());
             for (volume, claim) in steps {
                 let old = volumes.insert(volume.metadata.name.clone(), volume.clone());
                 index.update(old.as_ref(), Some(&volume));
-                let candidates = index.candidates(&claim, 1, |volume| volume.fits(&claim));
+                let candidates = index.find_candidate_volumes(&claim, 1, |volume| volume.fits(&claim));
                 let best = best_match(&claim, candidates.into_iter(), false);
                 prop_assert_eq!(best, best_match(&claim, volumes.values(), false));
             }

@@ -33,7 +33,7 @@ pub enum ActorRole {
     Runtime(u32),
     /// A kube-proxy, by node index.
     Proxy(u32),
-    /// A Service client, by zero-based index.
+    /// A client that sends requests to a Service, identified by its zero-based index.
     Traffic(u32),
     /// The cluster autoscaler.
     Autoscaler,
@@ -97,42 +97,42 @@ pub struct ActorCounts {
 const SINGLETON_SLOTS: u32 = 3;
 
 impl ActorCounts {
-    fn api_server_base(self) -> u32 {
+    fn first_api_server_slot(self) -> u32 {
         SINGLETON_SLOTS
     }
 
-    fn etcd_base(self) -> u32 {
-        self.api_server_base() + self.control_planes
+    fn first_etcd_slot(self) -> u32 {
+        self.first_api_server_slot() + self.control_planes
     }
 
-    fn scheduler_base(self) -> u32 {
-        self.etcd_base() + self.etcd_members
+    fn first_scheduler_slot(self) -> u32 {
+        self.first_etcd_slot() + self.etcd_members
     }
 
-    fn controller_base(self) -> u32 {
-        self.scheduler_base() + self.control_planes
+    fn first_controller_manager_slot(self) -> u32 {
+        self.first_scheduler_slot() + self.control_planes
     }
 
-    fn node_base(self) -> u32 {
-        self.controller_base() + self.control_planes
+    fn first_node_slot(self) -> u32 {
+        self.first_controller_manager_slot() + self.control_planes
     }
 
-    fn client_base(self) -> u32 {
-        self.node_base() + 3 * self.nodes
+    fn first_client_slot(self) -> u32 {
+        self.first_node_slot() + 3 * self.nodes
     }
 
     /// Optional actors come last, so they do not shift other slots.
-    fn cloud_base(self) -> u32 {
-        self.client_base() + self.clients
+    fn first_cloud_slot(self) -> u32 {
+        self.first_client_slot() + self.clients
     }
 
-    fn authorizer_base(self) -> u32 {
-        self.cloud_base() + 2 * self.clouds
+    fn first_authorizer_slot(self) -> u32 {
+        self.first_cloud_slot() + 2 * self.clouds
     }
 
     /// The total number of slots.
     pub fn total(self) -> u32 {
-        self.authorizer_base() + self.authorizers
+        self.first_authorizer_slot() + self.authorizers
     }
 
     /// The slot of a component.
@@ -141,42 +141,51 @@ impl ActorCounts {
             ActorRole::Kubectl => 0,
             ActorRole::Balancer => 1,
             ActorRole::Metrics => 2,
-            ActorRole::ApiServer(number) => self.api_server_base() + number,
-            ActorRole::Etcd(number) => self.etcd_base() + number,
-            ActorRole::Scheduler(number) => self.scheduler_base() + number,
-            ActorRole::Controllers(number) => self.controller_base() + number,
-            ActorRole::Kubelet(number) => self.node_base() + 3 * number,
-            ActorRole::Runtime(number) => self.node_base() + 3 * number + 1,
-            ActorRole::Proxy(number) => self.node_base() + 3 * number + 2,
-            ActorRole::Traffic(number) => self.client_base() + number,
-            ActorRole::Autoscaler => self.cloud_base(),
-            ActorRole::Cloud => self.cloud_base() + 1,
-            ActorRole::Authorizer => self.authorizer_base(),
+            ActorRole::ApiServer(number) => self.first_api_server_slot() + number,
+            ActorRole::Etcd(number) => self.first_etcd_slot() + number,
+            ActorRole::Scheduler(number) => self.first_scheduler_slot() + number,
+            ActorRole::Controllers(number) => self.first_controller_manager_slot() + number,
+            ActorRole::Kubelet(number) => self.first_node_slot() + 3 * number,
+            ActorRole::Runtime(number) => self.first_node_slot() + 3 * number + 1,
+            ActorRole::Proxy(number) => self.first_node_slot() + 3 * number + 2,
+            ActorRole::Traffic(number) => self.first_client_slot() + number,
+            ActorRole::Autoscaler => self.first_cloud_slot(),
+            ActorRole::Cloud => self.first_cloud_slot() + 1,
+            ActorRole::Authorizer => self.first_authorizer_slot(),
         })
     }
 
-    /// The component in a slot.
+    /// Returns the component that is assigned to the given actor slot.
     pub fn role(self, slot: Slot) -> Option<ActorRole> {
         let Slot(number) = slot;
         Some(match number {
             0 => ActorRole::Kubectl,
             1 => ActorRole::Balancer,
             2 => ActorRole::Metrics,
-            n if n < self.etcd_base() => ActorRole::ApiServer(n - self.api_server_base()),
-            n if n < self.scheduler_base() => ActorRole::Etcd(n - self.etcd_base()),
-            n if n < self.controller_base() => ActorRole::Scheduler(n - self.scheduler_base()),
-            n if n < self.node_base() => ActorRole::Controllers(n - self.controller_base()),
-            n if n < self.client_base() => {
-                let (node, process) = ((n - self.node_base()) / 3, (n - self.node_base()) % 3);
+            n if n < self.first_etcd_slot() => {
+                ActorRole::ApiServer(n - self.first_api_server_slot())
+            }
+            n if n < self.first_scheduler_slot() => ActorRole::Etcd(n - self.first_etcd_slot()),
+            n if n < self.first_controller_manager_slot() => {
+                ActorRole::Scheduler(n - self.first_scheduler_slot())
+            }
+            n if n < self.first_node_slot() => {
+                ActorRole::Controllers(n - self.first_controller_manager_slot())
+            }
+            n if n < self.first_client_slot() => {
+                let (node, process) =
+                    ((n - self.first_node_slot()) / 3, (n - self.first_node_slot()) % 3);
                 match process {
                     0 => ActorRole::Kubelet(node),
                     1 => ActorRole::Runtime(node),
                     _ => ActorRole::Proxy(node),
                 }
             }
-            n if n < self.cloud_base() => ActorRole::Traffic(n - self.client_base()),
-            n if n < self.authorizer_base() && n == self.cloud_base() => ActorRole::Autoscaler,
-            n if n < self.authorizer_base() => ActorRole::Cloud,
+            n if n < self.first_cloud_slot() => ActorRole::Traffic(n - self.first_client_slot()),
+            n if n < self.first_authorizer_slot() && n == self.first_cloud_slot() => {
+                ActorRole::Autoscaler
+            }
+            n if n < self.first_authorizer_slot() => ActorRole::Cloud,
             n if n < self.total() => ActorRole::Authorizer,
             _ => return None,
         })
@@ -235,7 +244,7 @@ impl Directory {
         self.counts().slot(role)
     }
 
-    /// The component in a slot.
+    /// Returns the component that is assigned to the given actor slot.
     pub fn role(&self, slot: Slot) -> Option<ActorRole> {
         self.counts().role(slot)
     }
@@ -255,7 +264,7 @@ impl Directory {
         &self.inner.names
     }
 
-    /// The machine that hosts a slot.
+    /// Returns the machine on which the actor in `slot` runs.
     pub fn machine_of(&self, slot: Slot) -> Option<&ClusterMachine> {
         let number = *self.inner.machine_of.get(slot.index())?;
         self.inner.machines.get(number as usize)

@@ -16,7 +16,7 @@ use crate::metrics::MetricsServer;
 use crate::proxy::CacheUpdateMemo;
 use crate::scheduler::Scheduler;
 use crate::traffic::{ClientOrigin, TrafficClient, TrafficGenerator};
-use crate::user_commands::Kubectl;
+use crate::user_commands::UserCommands;
 use crate::wire::node_machine_messages::EntryPoint;
 
 use super::actor_directory::{ActorCounts, ActorRole, ClusterMachine, Directory};
@@ -102,7 +102,8 @@ pub fn build(spec: &ClusterSpec, seed: u64) -> Result<Sim<Cluster>, BuildError> 
     Ok(sim)
 }
 
-/// The user names of the snapshot's pods, if the snapshot lacks any RBAC kind.
+/// Returns the user names to trust when the imported snapshot lacks one of the RBAC kinds: those of the
+/// snapshot's pods.
 fn trusted_users(spec: &ClusterSpec) -> OrderedSet<Str> {
     let roles = [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding];
     let is_incomplete = !roles.iter().all(|kind| snapshot_has_kind(spec, *kind));
@@ -288,8 +289,8 @@ impl ActorBuilder<'_> {
         let planes = 0..counts.control_planes;
         let kubelets = slots(counts.nodes, ActorRole::Kubelet);
         let metrics = &self.configs.metrics;
-        let routes = self.routes();
-        let nodes = self.node_actors(balancer, &routes);
+        let routes = self.build_routes();
+        let nodes = self.build_node_actors(balancer, &routes);
         let network = |n: u32| WebhookNetwork {
             routes: routes.clone(),
             address: nodes[n as usize].kubelet.facts().address.clone(),
@@ -300,7 +301,7 @@ impl ActorBuilder<'_> {
             provisioning: Provisioning::new(self.spec, scaling, (self.nodes, &nodes)),
             authorizer: WebhookService::of(&self.configs.apiserver),
             directory: self.directory.clone(),
-            kubectl: Kubectl::new(balancer),
+            kubectl: UserCommands::new(balancer),
             balancer: ApiLoadBalancer::new(
                 self.configs.balancer.clone(),
                 &slots(counts.control_planes, ActorRole::ApiServer),
@@ -311,7 +312,7 @@ impl ActorBuilder<'_> {
                 .then(|| MetricsServer::new(metrics.clone(), kubelets)),
             api_servers: planes
                 .clone()
-                .map(|n| self.api_server(n, &members).in_network(network(n)))
+                .map(|n| self.build_api_server(n, &members).in_network(network(n)))
                 .map(Shared::new)
                 .collect(),
             etcd: MemberSet::new(
@@ -322,18 +323,20 @@ impl ActorBuilder<'_> {
             schedulers: planes
                 .clone()
                 .map(|n| Scheduler::new(self.configs.scheduler.clone(), balancer, identity(n)))
-                .map(|scheduler| scheduler.with_hidden_taints(self.spec.kubernetes.hides_taints()))
+                .map(|scheduler| {
+                    scheduler.with_hidden_taints(self.spec.kubernetes.omits_taint_names_in_events())
+                })
                 .map(Shared::new)
                 .collect(),
             controllers: planes
-                .map(|n| self.controller_manager(n, balancer))
+                .map(|n| self.build_controller_manager(n, balancer))
                 .map(Shared::new)
                 .collect(),
             nodes,
             proxy_cache: CacheUpdateMemo::default(),
             assumes_dns: false,
             clients: self.build_clients()?,
-            hosts: self.manual_hosts(),
+            hosts: self.build_manual_hosts(),
         })
     }
 
@@ -344,7 +347,7 @@ impl ActorBuilder<'_> {
     }
 
     /// The manually administered hosts of a scenario without Kubernetes.
-    fn manual_hosts(&self) -> Option<Hosts> {
+    fn build_manual_hosts(&self) -> Option<Hosts> {
         let mut plan = self.spec.by_hand.clone()?;
         // A service that another program calls must be in the address table.
         let clients = &self.spec.traffic;
@@ -367,7 +370,7 @@ impl ActorBuilder<'_> {
     }
 
     /// Builds an API server that prefers its local etcd member, or uses external members round-robin.
-    fn api_server(&self, n: u32, members: &Arc<[Slot]>) -> ApiServer {
+    fn build_api_server(&self, n: u32, members: &Arc<[Slot]>) -> ApiServer {
         let mut order = members.to_vec();
         let first = n as usize % order.len();
         order.rotate_left(first);
@@ -375,7 +378,7 @@ impl ActorBuilder<'_> {
         if self.spec.external_etcd { server.with_external_etcd() } else { server }
     }
 
-    fn controller_manager(&self, n: u32, balancer: Slot) -> ControllerManager {
+    fn build_controller_manager(&self, n: u32, balancer: Slot) -> ControllerManager {
         let identity = self.nodes[n as usize].name.clone();
         let metrics = self.spec.metrics_server.then(|| self.counts.slot(ActorRole::Metrics));
         ControllerManager::new(self.configs.controllers.clone(), balancer, identity)

@@ -19,7 +19,7 @@ pub(super) struct Provisioning {
 }
 
 impl Provisioning {
-    /// Returns `None` if the specification has no node groups.
+    /// Creates the cloud provider and its autoscaler. Returns `None` if the specification has no node groups.
     pub(super) fn new(
         spec: &ClusterSpec,
         (counts, config): (ActorCounts, &Config),
@@ -93,7 +93,12 @@ impl Cluster {
     }
 
     /// Clears the disk state of a newly provisioned machine.
-    pub(super) fn wipe_if_fresh(&mut self, cx: &Cx<'_>, slot: Slot, start: StartReason) {
+    pub(super) fn clear_disk_if_newly_provisioned(
+        &mut self,
+        cx: &Cx<'_>,
+        slot: Slot,
+        start: StartReason,
+    ) {
         let is_fresh = |provider: &Provisioning, now: SimTime| provider.cloud.is_fresh(slot, now);
         let provider = self.provisioning.as_ref().filter(|_| start == StartReason::Restart);
         if !provider.is_some_and(|provider| is_fresh(provider, cx.now())) {

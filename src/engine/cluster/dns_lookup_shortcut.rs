@@ -15,7 +15,7 @@ use crate::wire::node_machine_messages::DialRequest;
 use super::actor_directory::ActorRole;
 use super::message_dispatch::Cluster;
 
-/// A client would notice any higher latency to a DNS pod.
+/// The highest latency to a DNS pod that is small enough for clients not to notice.
 const NEGLIGIBLE_LATENCY: Span = Span::millis(5);
 
 impl Cluster {

@@ -51,7 +51,8 @@ impl Cluster {
         server.map(|server| missing_providers(&newest, server.encryption())).unwrap_or_default()
     }
 
-    /// The on-disk pairs with this key prefix, in key order. Empty if all members have lost their disks.
+    /// Returns the key-value pairs on disk that have this key prefix, in key order. Empty if all members have
+    /// lost their disks.
     pub fn stored_pairs(&self, prefix: &str) -> Vec<Arc<KeyValue>> {
         if self.etcd.iter().all(|member| member.disk().is_lost()) {
             return Vec::new();
@@ -86,7 +87,7 @@ impl Cluster {
         self.etcd.copy_disk(member);
     }
 
-    /// Whether the slot is an etcd member that has lost its data directory.
+    /// Whether the actor at `slot` is an etcd member that has lost its data directory.
     pub fn has_lost_its_disk(&self, slot: Slot) -> bool {
         self.member_at(slot).is_some_and(|(_, member)| member.disk().is_lost())
     }

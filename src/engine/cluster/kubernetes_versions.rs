@@ -36,7 +36,7 @@ const POD_SECURITY: &str = "kube-apiserver.pod-security-version";
 const POD_SECURITY_SOURCE: &str = "kubernetes/pod-security-admission:policy/check_*.go";
 
 /// A feature gate that is enabled by default from version `since`.
-const fn gate(since: u8, setting: &'static str) -> ChangedDefault {
+const fn feature_gate_enabled_since(since: u8, setting: &'static str) -> ChangedDefault {
     ChangedDefault {
         since: KubernetesVersion(since),
         setting,
@@ -59,17 +59,17 @@ pub const CHANGED_DEFAULTS: &[ChangedDefault] = &[
         before: "40s",
         source: "kubernetes/kubernetes pull 126287",
     },
-    gate(33, "kube-scheduler.SchedulerPopFromBackoffQ"),
-    gate(33, "kube-apiserver.InPlacePodVerticalScaling"),
+    feature_gate_enabled_since(33, "kube-scheduler.SchedulerPopFromBackoffQ"),
+    feature_gate_enabled_since(33, "kube-apiserver.InPlacePodVerticalScaling"),
     ChangedDefault {
         since: KubernetesVersion(34),
         setting: POD_SECURITY,
         before: "33",
         source: POD_SECURITY_SOURCE,
     },
-    gate(34, "kube-apiserver.PodLevelResources"),
-    gate(34, "kube-apiserver.DynamicResourceAllocation"),
-    gate(34, "kube-apiserver.VolumeAttributesClass"),
+    feature_gate_enabled_since(34, "kube-apiserver.PodLevelResources"),
+    feature_gate_enabled_since(34, "kube-apiserver.DynamicResourceAllocation"),
+    feature_gate_enabled_since(34, "kube-apiserver.VolumeAttributesClass"),
     ChangedDefault {
         since: KubernetesVersion(35),
         setting: POD_SECURITY,
@@ -94,22 +94,22 @@ pub const CHANGED_DEFAULTS: &[ChangedDefault] = &[
         before: "0",
         source: "kubernetes/kubernetes pull 134711",
     },
-    gate(35, "kube-apiserver.HPAConfigurableTolerance"),
-    gate(35, "kube-apiserver.ContainerRestartRules"),
-    gate(36, "kube-apiserver.RelaxedServiceNameValidation"),
-    gate(36, "kube-scheduler.DRAExtendedResource"),
-    gate(36, "kube-scheduler.NodeDeclaredFeatures"),
-    gate(36, "kubelet.NodeDeclaredFeatures"),
-    gate(36, "kube-apiserver.RestartAllContainersOnContainerExits"),
-    gate(36, "kube-apiserver.MutatingAdmissionPolicy"),
+    feature_gate_enabled_since(35, "kube-apiserver.HPAConfigurableTolerance"),
+    feature_gate_enabled_since(35, "kube-apiserver.ContainerRestartRules"),
+    feature_gate_enabled_since(36, "kube-apiserver.RelaxedServiceNameValidation"),
+    feature_gate_enabled_since(36, "kube-scheduler.DRAExtendedResource"),
+    feature_gate_enabled_since(36, "kube-scheduler.NodeDeclaredFeatures"),
+    feature_gate_enabled_since(36, "kubelet.NodeDeclaredFeatures"),
+    feature_gate_enabled_since(36, "kube-apiserver.RestartAllContainersOnContainerExits"),
+    feature_gate_enabled_since(36, "kube-apiserver.MutatingAdmissionPolicy"),
     ChangedDefault {
         since: KubernetesVersion(37),
         setting: POD_SECURITY,
         before: "36",
         source: POD_SECURITY_SOURCE,
     },
-    gate(37, "kube-apiserver.HPAScaleToZero"),
-    gate(37, "kube-controller-manager.MaxUnavailableStatefulSet"),
+    feature_gate_enabled_since(37, "kube-apiserver.HPAScaleToZero"),
+    feature_gate_enabled_since(37, "kube-controller-manager.MaxUnavailableStatefulSet"),
     // Feature gate `StorageCapacityScoring`.
     ChangedDefault {
         since: KubernetesVersion(37),
@@ -117,8 +117,8 @@ pub const CHANGED_DEFAULTS: &[ChangedDefault] = &[
         before: "0",
         source: GATES_SOURCE,
     },
-    gate(37, "kube-apiserver.ClusterTrustBundle"),
-    gate(37, "kube-apiserver.PodCertificateRequest"),
+    feature_gate_enabled_since(37, "kube-apiserver.ClusterTrustBundle"),
+    feature_gate_enabled_since(37, "kube-apiserver.PodCertificateRequest"),
 ];
 
 impl KubernetesVersion {
@@ -137,7 +137,7 @@ impl KubernetesVersion {
     /// Simplified: the real 1.37 omits them too. Here it includes them, because it is the default version and
     /// scenarios written for Prova 0.1.0 expect the names.
     /// Source: kubernetes/kubernetes pulls 134740 and 135023.
-    pub(super) const fn hides_taints(self) -> bool {
+    pub(super) const fn omits_taint_names_in_events(self) -> bool {
         matches!(self.0, 34..=36)
     }
 

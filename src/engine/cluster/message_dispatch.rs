@@ -11,7 +11,7 @@ use crate::proxy::{CacheUpdateMemo, Proxy};
 use crate::runtime::Runtime;
 use crate::scheduler::Scheduler;
 use crate::traffic::TrafficGenerator;
-use crate::user_commands::Kubectl;
+use crate::user_commands::UserCommands;
 use crate::wire::api::ApiReply;
 use crate::wire::apiserver_balancer_messages::BalancerIn;
 use crate::wire::apiserver_messages::ApiServerIn;
@@ -38,7 +38,7 @@ use super::cloud_provider_wiring::Provisioning;
 #[derive(Clone, Debug)]
 pub struct Cluster {
     pub(super) directory: Directory,
-    pub(super) kubectl: Kubectl,
+    pub(super) kubectl: UserCommands,
     pub(super) balancer: ApiLoadBalancer,
     pub(super) metrics: Option<MetricsServer>,
     pub(super) api_servers: Vec<Shared<ApiServer>>,
@@ -83,12 +83,12 @@ impl Cluster {
         self.api_servers.iter_mut().for_each(|server| server.watch_flow_control());
     }
 
-    fn role(&self, slot: Slot) -> ActorRole {
+    fn actor_role(&self, slot: Slot) -> ActorRole {
         self.directory.role(slot).expect("messages are for slots that were built")
     }
 
-    /// Delivers a message in a scenario without Kubernetes. The administrator uses kubectl's slot and Docker
-    /// uses the kubelet's.
+    /// Delivers a message in a scenario without Kubernetes. The simulated administrator uses kubectl's actor
+    /// address, and Docker uses the kubelet's.
     fn deliver_without_kubernetes(
         &mut self,
         cx: &mut Cx<'_>,
@@ -111,7 +111,7 @@ impl Cluster {
 
     /// Delivers an API reply to the client in the current slot.
     fn deliver_api(&mut self, cx: &mut Cx<'_>, from: Slot, reply: ApiReply) {
-        match self.role(cx.me()) {
+        match self.actor_role(cx.me()) {
             ActorRole::Kubectl => self.kubectl.handle(cx, from, KubectlIn::Api(reply)),
             ActorRole::Scheduler(n) => {
                 self.schedulers[n as usize].handle(cx, from, SchedulerIn::Api(reply));
@@ -147,7 +147,7 @@ impl Cluster {
             | ActorRole::Etcd(_)
             | ActorRole::Runtime(_)
             | ActorRole::Traffic(_) => {
-                unreachable!("{:?} is not an API client", self.role(cx.me()))
+                unreachable!("{:?} is not an API client", self.actor_role(cx.me()))
             }
         }
     }
@@ -159,7 +159,7 @@ impl World for Cluster {
 
     fn deliver(&mut self, cx: &mut Cx<'_>, event: Event<Msg>) {
         let from = event.from.slot;
-        match (event.msg, self.role(event.to.slot)) {
+        match (event.msg, self.actor_role(event.to.slot)) {
             (msg, role @ (ActorRole::Kubectl | ActorRole::Kubelet(_))) if self.hosts.is_some() => {
                 self.deliver_without_kubernetes(cx, from, (msg, role));
             }
@@ -206,7 +206,8 @@ impl World for Cluster {
             }
             (Msg::Kubectl(msg), ActorRole::Kubectl) => self.kubectl.handle(cx, from, msg),
             (Msg::Proxy(mut msg), ActorRole::Proxy(n)) => {
-                // Skip CoreDNS's API calls while its role is intact, because their results are known.
+                // Skip CoreDNS's API calls while its RBAC role is unchanged, because their results are
+                // known.
                 if let ProxyIn::Carry(request) = &mut msg
                     && request.user == COREDNS_USER
                     && !self.misses_roles()
@@ -233,7 +234,7 @@ impl World for Cluster {
     }
 
     fn start(&mut self, cx: &mut Cx<'_>, slot: Slot, start: StartReason) {
-        let role = self.role(slot);
+        let role = self.actor_role(slot);
         if let Some(hosts) = &mut self.hosts {
             match role {
                 ActorRole::Runtime(_) | ActorRole::Traffic(_) => {}
@@ -259,7 +260,7 @@ impl World for Cluster {
         {
             return;
         }
-        self.wipe_if_fresh(cx, slot, start);
+        self.clear_disk_if_newly_provisioned(cx, slot, start);
         match role {
             ActorRole::Kubectl => self.kubectl.start(cx, start),
             ActorRole::Balancer => self.balancer.start(cx, start),
@@ -296,7 +297,7 @@ impl World for Cluster {
     }
 
     fn crash(&mut self, slot: Slot) {
-        let role = self.role(slot);
+        let role = self.actor_role(slot);
         if let Some(hosts) = &mut self.hosts {
             if role == ActorRole::Kubectl {
                 hosts.crash_person();

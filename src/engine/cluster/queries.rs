@@ -73,7 +73,8 @@ impl Cluster {
         pairs.filter_map(|pair| pair.value.object_at(pair.mod_revision)).collect()
     }
 
-    /// All stored keys as a single revision, used to initialize observers of a pre-existing cluster.
+    /// Returns all keys in etcd as a single revision, which is used to initialize the observers of a
+    /// pre-existing cluster.
     pub fn everything(&self) -> AppliedRevision {
         let range = KeyRange::from_key("\0");
         let pairs = self.etcd.newest().newest(&range);

@@ -1,4 +1,5 @@
-//! Tests that shared state does not change behavior: etcd members' versions, and proxies' caches.
+//! Tests that the simulation behaves the same when etcd members share their key history and proxies share
+//! their caches.
 
 mod default_rbac_roles;
 
@@ -12,7 +13,7 @@ use crate::etcd::{EtcdConfig, Member, MemberSet};
 use crate::kernel::{Digest, Sim, Slot, Span};
 use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
 
-fn application(name: &str, replicas: i32) -> Object {
+fn make_deployment(name: &str, replicas: i32) -> Object {
     let labels = Labels::from_iter([("app", name)]);
     let mut deployment =
         Deployment { metadata: ObjectMeta::named("default", name), ..Deployment::default() };
@@ -48,7 +49,7 @@ fn run_with_etcd_crashes(seed: u64, unshared: bool) -> (Digest, Sim<Cluster>) {
     sim.run_for(Span::secs(5));
     let kubectl = sim.world().directory().slot(ActorRole::Kubectl);
     for (number, name) in ["a", "b", "c"].into_iter().enumerate() {
-        let command = KubectlCommand::Apply(vec![application(name, 3)]);
+        let command = KubectlCommand::Apply(vec![make_deployment(name, 3)]);
         sim.inject(kubectl, KubectlIn::Do(Box::new(command)));
         let member = u32::try_from(number).expect("there are three");
         let victim = sim.world().directory().slot(ActorRole::Etcd(member));
@@ -82,7 +83,7 @@ fn run_with_proxy_faults(seed: u64, unshared: bool) -> (Digest, Sim<Cluster>) {
     let proxy =
         |sim: &Sim<Cluster>, node| sim.world().directory().slot(ActorRole::Proxy(first + node));
     for (step, replicas) in [3, 40, 7, 0, 12].into_iter().enumerate() {
-        apply(&mut sim, application("a", replicas));
+        apply(&mut sim, make_deployment("a", replicas));
         sim.run_for(Span::millis(1500));
         let (dead, hung) = (proxy(&sim, 0), proxy(&sim, 1));
         let site = sim.links().site_of(proxy(&sim, 2));
@@ -102,7 +103,7 @@ fn run_with_proxy_faults(seed: u64, unshared: bool) -> (Digest, Sim<Cluster>) {
 }
 
 #[test]
-fn sharing_proxy_caches_does_not_change_the_run() {
+fn simulation_is_identical_with_shared_and_separate_proxy_caches() {
     for seed in 1..=3 {
         let ((shared, shared_sim), (unshared, unshared_sim)) =
             (run_with_proxy_faults(seed, false), run_with_proxy_faults(seed, true));
@@ -126,7 +127,7 @@ fn sharing_proxy_caches_does_not_change_the_run() {
 }
 
 #[test]
-fn sharing_etcd_versions_does_not_change_the_run() {
+fn simulation_is_identical_with_shared_and_separate_etcd_storage() {
     for seed in 1..=3 {
         let ((shared, shared_sim), (unshared, unshared_sim)) =
             (run_with_etcd_crashes(seed, false), run_with_etcd_crashes(seed, true));

@@ -1,4 +1,5 @@
-//! Wakes a node's sleeping probes when it is paused, and switches sleeping off for tests.
+//! Resumes a node's suspended probe timers before the node is paused, and lets tests disable timer
+//! suspension.
 
 use crate::kernel::{Sim, Slot};
 use crate::wire::Cx;
@@ -8,8 +9,8 @@ use super::actor_directory::ActorRole;
 use super::message_dispatch::Cluster;
 
 impl Cluster {
-    /// Pauses an actor. Unlike [`Sim::pause`], it first wakes the sleeping probes of a kubelet or runtime,
-    /// because a pause delays their timers and shifts their ticks.
+    /// Pauses an actor. Unlike [`Sim::pause`], it first resumes the suspended probe timers of a kubelet or
+    /// runtime, because a pause delays those timers and shifts the probe schedule.
     #[doc(hidden)]
     pub fn pause(sim: &mut Sim<Cluster>, slot: Slot) {
         let world = sim.world();
@@ -17,7 +18,7 @@ impl Cluster {
             world.directory.role(slot)
             && world.nodes[node as usize].kubelet.has_steady_probes()
         {
-            // A paused kubelet handles no messages, so kubectl's slot arms the timers for it.
+            // A paused kubelet handles no messages, so the timers are set from the kubectl actor instead.
             let operator = world.directory.slot(ActorRole::Kubectl);
             sim.inject(operator, KubeletIn::WakeProbes(node));
         }
@@ -31,7 +32,7 @@ impl Cluster {
 
     /// Simulates every tick of every probe. Must be called before the first event.
     #[doc(hidden)]
-    pub fn keep_probes_awake(&mut self) {
+    pub fn disable_probe_suspension(&mut self) {
         for node in &mut self.nodes {
             node.kubelet.keep_probes_awake();
             node.runtime.keep_probes_awake();

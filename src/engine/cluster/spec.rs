@@ -46,7 +46,7 @@ pub struct ClusterSpec {
     pub images: OrderedMap<Str, ImageSpec>,
     /// The catalog of program behaviors. Default: the built-in entries.
     pub catalog: crate::programs::Catalog,
-    /// Clients of Services.
+    /// The simulated clients that send requests to Services.
     pub traffic: Vec<TrafficSpec>,
     /// Setting overrides, by upstream flag name.
     pub settings: Vec<(Str, Str)>,
@@ -121,7 +121,7 @@ pub struct GroupSpec {
     pub boots_in: Span,
     /// The cloud's capacity for this machine type. Default: unlimited.
     pub available: Option<u32>,
-    /// The names of the group's workers, including spares. Must not be empty.
+    /// The names of the group's worker machines, including those not provisioned yet. Must not be empty.
     pub machines: Vec<Str>,
 }
 
@@ -158,9 +158,9 @@ pub enum ClientLocation {
     Anywhere,
     /// Outside the cluster, regardless of the Service type.
     Outside,
-    /// Outside the cluster, calling only this node's port.
+    /// The client is outside the cluster and sends requests only to the node port of the named node.
     OutsideAt(Str),
-    /// On this node.
+    /// The client runs on the named node.
     Node(Str),
 }
 

@@ -187,6 +187,7 @@ pub(crate) mod daemonset_plan_pod_changes {
 }
 
 pub(crate) mod deployment_proportional_scaling {
+    pub use crate::controllers::deployment::proportional_scaling::plan_scale_operations as scale;
     pub use crate::controllers::deployment::proportional_scaling::{
         ScaleOperation as Resize, replica_set_fraction as fraction,
         replica_set_proportion as proportion,
@@ -290,6 +291,7 @@ pub(crate) mod hpa_scaling_behavior {
 
 pub(crate) mod hpa_stabilization {
     pub use crate::controllers::hpa::stabilization::StabilizationWindows as Windows;
+    pub use crate::controllers::hpa::stabilization::stabilize_recommendation as stabilize;
 }
 
 pub(crate) mod informers {

@@ -1,7 +1,7 @@
 //! APIService availability controller: sets the condition Available of every APIService from the
 //! Service and the endpoints behind it.
 //!
-//! Soft state: none.
+//! Soft state: none. The controller keeps nothing in memory between syncs.
 //!
 //! Simplified: upstream runs this inside the API server and also calls the discovery endpoint. Here a ready
 //! endpoint is assumed to respond, and the aggregated API is not served.

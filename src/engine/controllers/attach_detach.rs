@@ -5,8 +5,8 @@
 //! its volumes are force-detached after six minutes, or immediately if it has the out-of-service taint. A
 //! terminating pod on a failed node still needs its volume.
 //!
-//! Soft state: when each attachment became unused, which attachments had a pod deleted while running, and
-//! which pods got a Multi-Attach warning.
+//! Soft state: the controller tracks in memory when each attachment became unused, which attachments had a
+//! pod deleted while running, and which pods got a Multi-Attach warning.
 //!
 //! Simplified: also does the work of the CSI attachers. Upstream reads the mount state from
 //! `Node.status.volumesInUse`; here it is inferred from how the pod terminated.
@@ -109,7 +109,7 @@ impl SyncActions {
         self.requeue_after = Some(self.requeue_after.map_or(span, |current| current.min(span)));
     }
 
-    fn patch(&mut self, attachment: &VolumeAttachment, patch: Patch) {
+    fn patch_attachment(&mut self, attachment: &VolumeAttachment, patch: Patch) {
         let (kind, key) = (Kind::VolumeAttachment, attachment.key());
         self.calls.push(ApiCall::Patch { kind, key, patch: Box::new(patch) });
     }
@@ -137,7 +137,7 @@ impl AttachDetachController {
         }
         let status = VolumeAttachmentStatus { attached: true };
         let attached = VolumeAttachment { status, ..attachment.clone() };
-        actions.patch(attachment, Patch::Status(attached.into()));
+        actions.patch_attachment(attachment, Patch::Status(attached.into()));
         for pod in pods {
             self.warned_pods.remove(&(volume.clone(), pod.metadata.uid));
             let involved = ObjectReference::to(Kind::Pod, &pod.metadata);
@@ -155,7 +155,7 @@ impl AttachDetachController {
         if let Some(since) = attachment.metadata.deletion_timestamp {
             let remaining = ATTACH_DETACH_DURATION.saturating_sub(view.now.0.since(since.0));
             if remaining.is_zero() {
-                actions.patch(
+                actions.patch_attachment(
                     attachment,
                     Patch::RemoveFinalizers(attachment.metadata.finalizers.to_vec()),
                 );
@@ -346,12 +346,12 @@ impl Controller for AttachDetachController {
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_harness::{Harness, key};
+    use super::super::test_harness::{Harness, default_namespace_key};
     use super::*;
     use crate::api::{Object, Taint, TaintEffect};
     use serde_json::{Value, json};
 
-    fn harness() -> Harness {
+    fn harness_with_volume() -> Harness {
         let mut harness = Harness::with_controller::<AttachDetachController>();
         let mut create = |kind: Kind, json: Value| {
             harness.create(Object::from_json(kind, json).expect("an object"));
@@ -384,7 +384,7 @@ mod tests {
     }
 
     fn attached_nodes(harness: &Harness) -> Vec<String> {
-        let attachments = harness.all::<VolumeAttachment>();
+        let attachments = harness.list_objects::<VolumeAttachment>();
         attachments
             .iter()
             .filter(|attachment| attachment.status.attached)
@@ -398,7 +398,7 @@ mod tests {
 
     #[test]
     fn volume_is_force_detached_from_a_failed_node_after_six_minutes() {
-        let mut harness = harness();
+        let mut harness = harness_with_volume();
         create_running_pod(&mut harness, "a", "n1");
         harness.advance(Span::secs(10));
         assert_eq!(attached_nodes(&harness), ["n1"]);
@@ -412,7 +412,7 @@ mod tests {
                 "Multi-Attach error for volume \"disk\" Volume is already used by pod(s) a"
             )
         );
-        harness.remove(Kind::Pod, &key("a"));
+        harness.remove(Kind::Pod, &default_namespace_key("a"));
         harness.advance(Span::mins(5));
         assert_eq!(attached_nodes(&harness), ["n1"]);
         harness.advance(Span::mins(2));
@@ -421,7 +421,7 @@ mod tests {
 
     #[test]
     fn volume_is_detached_immediately_from_an_out_of_service_node() {
-        let mut harness = harness();
+        let mut harness = harness_with_volume();
         create_running_pod(&mut harness, "a", "n1");
         harness.advance(Span::secs(10));
         fail_node(&mut harness, "n1");
@@ -429,7 +429,7 @@ mod tests {
             let effect = TaintEffect::NoExecute;
             node.spec.taints.push(Taint { key: TAINT_OUT_OF_SERVICE, effect, ..Taint::default() });
         });
-        harness.remove(Kind::Pod, &key("a"));
+        harness.remove(Kind::Pod, &default_namespace_key("a"));
         create_running_pod(&mut harness, "b", "n2");
         harness.advance(Span::secs(10));
         assert_eq!(attached_nodes(&harness), ["n2"]);

@@ -16,7 +16,7 @@ use crate::api::certificate_signing_request::{
 };
 use crate::api::{Kind, Object, ObjectKey, Time, Unstructured};
 use crate::kernel::Span;
-use crate::wire::api::{ApiCall, Spelling};
+use crate::wire::api::{ApiCall, VerbAndSubresource};
 
 use super::config::Config;
 use super::controller_trait::{
@@ -69,7 +69,7 @@ impl Controller for CertificateApprover {
         WORKERS
     }
 
-    fn spelled(_call: &ApiCall) -> Option<Spelling> {
+    fn spelled(_call: &ApiCall) -> Option<VerbAndSubresource> {
         Some(("update", "approval"))
     }
 

@@ -1,7 +1,7 @@
 //! The controller manager's configuration: the real flags with their real defaults.
 
 use crate::api::meta::EPOCH_UNIX_SECS;
-use crate::api::time_zone::{UnixSeconds, date, days};
+use crate::api::time_zone::{UnixSeconds, date_from_days, days_since_epoch};
 use crate::kernel::Span;
 use crate::setting;
 use crate::wire::setting_definition::{Setting, SettingValue};
@@ -128,7 +128,7 @@ impl SettingValue for WallClock {
     fn read(text: &str) -> Option<Self> {
         let number = |range: std::ops::Range<usize>| text.get(range)?.parse::<i64>().ok();
         let (year, month, day) = (number(0..4)?, number(5..7)?, number(8..10)?);
-        let days = days(year, month, day);
+        let days = days_since_epoch(year, month, day);
         let (hour, minute) = (number(11..13)?, number(14..16)?);
         let has_seconds = text.get(16..17) == Some(":");
         let second = if has_seconds { number(17..19)? } else { 0 };
@@ -142,12 +142,13 @@ impl SettingValue for WallClock {
             }
             _ => return None,
         };
-        let valid = date(days) == (year, month, day) && hour < 24 && minute < 60 && second < 60;
+        let valid =
+            date_from_days(days) == (year, month, day) && hour < 24 && minute < 60 && second < 60;
         valid.then_some(WallClock(days * 86_400 + hour * 3600 + minute * 60 + second - offset))
     }
 
     fn write(&self) -> String {
-        let (year, month, day) = date(self.0.div_euclid(86_400));
+        let (year, month, day) = date_from_days(self.0.div_euclid(86_400));
         let second = self.0.rem_euclid(86_400);
         let (hour, minute, second) = (second / 3600, second / 60 % 60, second % 60);
         format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}Z")

@@ -51,7 +51,7 @@ pub enum RevisionLookup {
     Failed,
 }
 
-/// The purpose of the in-flight API call.
+/// The ControllerRevision operation that is waiting for an API response.
 #[derive(Clone, Debug)]
 pub enum PendingRevisionCall {
     /// Giving an old revision a new number.
@@ -116,23 +116,26 @@ impl RevisionSearch {
         if !owner.releases {
             claims.owned.append(&mut claims.release);
         }
-        RevisionSearch::on_claimed(AdoptionState::begin(claims, (owner.kind, owner.meta)), owner)
+        RevisionSearch::on_revisions_claimed(
+            AdoptionState::begin(claims, (owner.kind, owner.meta)),
+            owner,
+        )
     }
 
     /// Continues with the API responses.
     pub fn answered(self, owner: &RevisionOwner<'_>, answers: &[CallResult]) -> RevisionSearchStep {
         match self {
-            RevisionSearch::Claim(claiming) => RevisionSearch::on_claimed(
+            RevisionSearch::Claim(claiming) => RevisionSearch::on_revisions_claimed(
                 claiming.answered((owner.kind, owner.meta), answers),
                 owner,
             ),
             RevisionSearch::Seek(revisions, pending) => {
-                RevisionSearch::on_lookup(revisions, pending.answered(answers))
+                RevisionSearch::on_revision_lookup_result(revisions, pending.answered(answers))
             }
         }
     }
 
-    fn on_claimed(
+    fn on_revisions_claimed(
         claimed: AdoptionProgress<ControllerRevision>,
         owner: &RevisionOwner<'_>,
     ) -> RevisionSearchStep {
@@ -147,10 +150,10 @@ impl RevisionSearch {
         let lookup =
             DesiredRevision::new((owner.kind, owner.meta), owner.template, owner.collisions)
                 .find(&revisions);
-        RevisionSearch::on_lookup(revisions, lookup)
+        RevisionSearch::on_revision_lookup_result(revisions, lookup)
     }
 
-    fn on_lookup(
+    fn on_revision_lookup_result(
         revisions: Vec<Arc<ControllerRevision>>,
         lookup: RevisionLookup,
     ) -> RevisionSearchStep {
@@ -207,11 +210,11 @@ impl DesiredRevision {
                 let call = ApiCall::Update { object: renumbered.into(), part: ObjectPart::Main };
                 RevisionLookup::Asks(call, Box::new(PendingRevisionCall::Renumber(self)))
             }
-            (None, _) => self.create(),
+            (None, _) => self.request_revision_creation(),
         }
     }
 
-    fn create(self) -> RevisionLookup {
+    fn request_revision_creation(self) -> RevisionLookup {
         let call = ApiCall::Create { object: self.object().into() };
         RevisionLookup::Asks(call, Box::new(PendingRevisionCall::Create(self)))
     }
@@ -263,7 +266,7 @@ impl PendingRevisionCall {
             }
             (PendingRevisionCall::Compare(mut desired), Some(_)) => {
                 desired.collisions += 1;
-                desired.create()
+                desired.request_revision_creation()
             }
             (PendingRevisionCall::Renumber(_) | PendingRevisionCall::Compare(_), None) => {
                 RevisionLookup::Failed

@@ -26,7 +26,7 @@ use crate::api::{
 };
 use crate::client::{RetryLimit, WorkQueue};
 use crate::kernel::{EventId, SimTime, Span};
-use crate::wire::api::{ApiCall, ApiOk, ObjectPart, Spelling, Status, StatusReason};
+use crate::wire::api::{ApiCall, ApiOk, ObjectPart, Status, StatusReason, VerbAndSubresource};
 use crate::wire::metrics_server_messages::{MetricsResponse, PodLocation};
 
 use super::api_service_availability::ApiServiceController;
@@ -148,15 +148,15 @@ pub trait Controller: Clone + Debug + Send + Sync + 'static {
         1
     }
 
-    /// The user name for a call that another component makes in a real cluster. `None` means
-    /// [`Controller::ACCOUNT`].
+    /// Returns the user name to use if, in a real cluster, a different component would make this call. `None`
+    /// means [`Controller::ACCOUNT`].
     fn caller(&self, call: &ApiCall) -> Option<Str> {
         let _ = call;
         None
     }
 
     /// The verb and subresource that the upstream controller uses for this call, if they differ.
-    fn spelled(call: &ApiCall) -> Option<Spelling> {
+    fn spelled(call: &ApiCall) -> Option<VerbAndSubresource> {
         let _ = call;
         None
     }

@@ -1,7 +1,8 @@
 //! Device taint eviction controller: evicts pods whose claims hold a device with a NoExecute taint,
 //! when the claims' tolerations expire.
 //!
-//! Soft state: the eviction time of each such claim. The timers restart with the controller manager.
+//! Soft state: the eviction time of each affected claim is kept only in memory, so the timers start over when
+//! the controller manager restarts.
 //!
 //! Simplified: a taint without `timeAdded` counts from when it is first seen on a claim. Rules get no
 //! `EvictionInProgress` condition, and no Event reports a cancelled eviction.
@@ -39,7 +40,7 @@ pub struct DeviceTaintEvictionController {
 }
 
 /// Whether the object is a DeviceTaintRule or a ResourceSlice with a tainted device.
-fn taints_devices(object: &Object) -> bool {
+fn has_device_taints(object: &Object) -> bool {
     let devices = object.meta().rest.at("/spec/devices").and_then(Value::as_array);
     object.kind() == Kind::DeviceTaintRule
         || devices
@@ -120,7 +121,7 @@ impl Controller for DeviceTaintEvictionController {
         change: &InformerEvent,
         queue: &mut QueueHandle<'_, ObjectKey>,
     ) {
-        self.has_seen_taints |= change.new.iter().any(taints_devices);
+        self.has_seen_taints |= change.new.iter().any(has_device_taints);
         if !self.has_seen_taints {
             return;
         }

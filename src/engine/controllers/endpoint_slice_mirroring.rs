@@ -3,7 +3,8 @@
 //!
 //! The slices are owned by the Endpoints, so the garbage collector deletes them with it.
 //!
-//! Soft state: created slices that are not yet in the cache.
+//! Soft state: the controller tracks in memory the slices that it has created but that are not yet in the
+//! cache.
 //!
 //! Simplified: no Event is recorded for skipped addresses.
 //! Source: kubernetes/kubernetes:pkg/controller/endpointslicemirroring.
@@ -43,9 +44,9 @@ pub(super) struct EndpointSliceMirroringController {
 }
 
 impl Controller for EndpointSliceMirroringController {
-    /// An Endpoints object, and the Service of the same name.
+    /// The key shared by an Endpoints object and its Service.
     type Key = ObjectKey;
-    /// The number of creates at the start of the in-flight calls.
+    /// The number of create requests, which come first in the list of pending API calls.
     type Progress = usize;
 
     const NAME: &'static str = "endpointslice-mirroring-controller";

@@ -3,7 +3,7 @@
 //!
 //! If a claim of that name exists and the pod does not own it, it is not modified and the pod stays pending.
 //!
-//! Soft state: none.
+//! Soft state: none. The controller keeps nothing in memory between syncs.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/volume/ephemeral/controller.go.
 
@@ -113,10 +113,10 @@ impl Controller for EphemeralVolumeController {
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_harness::{Harness, key};
+    use super::super::test_harness::{Harness, default_namespace_key};
     use super::*;
 
-    fn pod() -> Object {
+    fn pod_with_ephemeral_volume() -> Object {
         let template = json!({"metadata": {"labels": {"of": "cache"}}, "spec": {
             "accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}});
         let volume = json!({"name": "data", "ephemeral": {"volumeClaimTemplate": template}});
@@ -128,10 +128,10 @@ mod tests {
     #[test]
     fn claim_is_created_and_recreated_after_deletion() {
         let mut harness = Harness::with_controller::<EphemeralVolumeController>();
-        harness.create(pod());
+        harness.create(pod_with_ephemeral_volume());
         harness.run_until_idle();
         assert_eq!(harness.take_writes(), ["create PersistentVolumeClaim"]);
-        let claim = harness.all::<PersistentVolumeClaim>().remove(0);
+        let claim = harness.list_objects::<PersistentVolumeClaim>().remove(0);
         let meta = &claim.metadata;
         assert_eq!(
             (meta.name.as_str(), meta.labels.get("of").map(|value| value.as_str())),
@@ -140,7 +140,7 @@ mod tests {
         assert!(
             meta.controller().is_some_and(|owner| owner.kind == Kind::Pod && owner.name == "web")
         );
-        harness.remove(Kind::PersistentVolumeClaim, &key("web-data"));
+        harness.remove(Kind::PersistentVolumeClaim, &default_namespace_key("web-data"));
         harness.run_until_idle();
         assert_eq!(harness.take_writes(), ["create PersistentVolumeClaim"]);
     }
@@ -150,7 +150,7 @@ mod tests {
         let mut harness = Harness::with_controller::<EphemeralVolumeController>();
         let foreign = json!({"metadata": {"name": "web-data", "namespace": "default"}});
         harness.create(Object::from_json(Kind::PersistentVolumeClaim, foreign).expect("a claim"));
-        harness.create(pod());
+        harness.create(pod_with_ephemeral_volume());
         harness.run_until_idle();
         assert_eq!(harness.take_writes(), [""; 0]);
     }

@@ -10,7 +10,8 @@
 //! All kinds are collected, including custom resources. An owner reference is valid only within the
 //! dependent's namespace. References to kinds that are not served are left unchanged.
 //!
-//! Soft state: a cache of absent owners. UIDs are never reused, so it only saves requests.
+//! Soft state: owners known to be absent are cached in memory. UIDs are never reused, so the cache only saves
+//! requests.
 //!
 //! Simplified: upstream also keeps virtual nodes for unobserved objects. Custom resources are deleted after
 //! their CRD; upstream makes the CRD wait for them.
@@ -62,12 +63,12 @@ pub enum GcTask {
     Remove(ObjectIdentity),
 }
 
-/// The purpose of the in-flight calls.
+/// The step of the sync that is waiting for API responses.
 #[derive(Clone, Debug)]
 pub enum GcPhase {
     /// Re-reading the object.
     Fresh,
-    /// Re-reading its owners.
+    /// Re-reading the object's owners from the API server.
     Owners {
         /// The latest version of the object.
         latest: Object,
@@ -165,7 +166,7 @@ impl Controller for GarbageCollector {
                 if cached.as_ref().is_some_and(is_deleting) {
                     return ReconcilePlan::done();
                 }
-                ReconcilePlan::then(vec![get(id.kind, id.key.clone())], GcPhase::Fresh)
+                ReconcilePlan::then(vec![build_get_call(id.kind, id.key.clone())], GcPhase::Fresh)
             }
             GcTask::Orphan(id) => {
                 let dependents = view.caches.dependents(id.uid);
@@ -201,7 +202,7 @@ impl Controller for GarbageCollector {
             }
             GcPhase::Orphaning => ReconcilePlan::last(vec![remove_finalizer(id, FINALIZER_ORPHAN)]),
             GcPhase::Unblocking(latest) => {
-                ReconcilePlan::last(vec![delete(&latest, Propagation::Foreground)])
+                ReconcilePlan::last(vec![build_delete_call(&latest, Propagation::Foreground)])
             }
         }
     }
@@ -252,7 +253,7 @@ impl GarbageCollector {
             if self.absent.contains(&(kind, key.clone(), owner.uid)) {
                 absent.push(owner);
             } else {
-                calls.push(get(kind, key));
+                calls.push(build_get_call(kind, key));
                 requested.push(owner);
             }
         }
@@ -262,8 +263,8 @@ impl GarbageCollector {
         )
     }
 
-    /// Classifies the owners: solid ones keep the object, dangling ones are dropped, and waiting ones require
-    /// it to be deleted first.
+    /// Handles the fetched owners. An existing owner keeps the object alive, references to missing owners are
+    /// removed, and an owner in foreground deletion requires the object to be deleted first.
     fn on_owners_fetched(
         &mut self,
         view: &ControllerView<'_>,
@@ -281,7 +282,7 @@ impl GarbageCollector {
                 None => {
                     if let Some((kind, key)) = resolve_owner(view, latest.meta(), &owner) {
                         events.extend(invalid_namespace_event(view, latest, (kind, &owner)));
-                        self.remember_absent((kind, key, owner.uid));
+                        self.cache_absent_owner((kind, key, owner.uid));
                     }
                     dangling.push(owner);
                 }
@@ -314,10 +315,10 @@ impl GarbageCollector {
         } else {
             Propagation::Background
         };
-        ReconcilePlan::last(vec![delete(latest, propagation)]).saying(events)
+        ReconcilePlan::last(vec![build_delete_call(latest, propagation)]).saying(events)
     }
 
-    fn remember_absent(&mut self, owner: OwnerIdentity) {
+    fn cache_absent_owner(&mut self, owner: OwnerIdentity) {
         if self.absent.insert(owner.clone()) {
             self.absent_in_order.push_back(owner);
         }
@@ -419,11 +420,11 @@ fn awaits_finalizer(meta: &ObjectMeta, finalizer: &Str) -> bool {
     meta.is_terminating() && has_finalizer(meta, finalizer)
 }
 
-fn get(kind: Kind, key: ObjectKey) -> ApiCall {
+fn build_get_call(kind: Kind, key: ObjectKey) -> ApiCall {
     ApiCall::Get { kind, key }
 }
 
-fn delete(object: &Object, propagation: Propagation) -> ApiCall {
+fn build_delete_call(object: &Object, propagation: Propagation) -> ApiCall {
     let options =
         DeleteOptions { uid: Some(object.meta().uid), propagation, ..DeleteOptions::default() };
     ApiCall::Delete { kind: object.kind(), key: object.key(), options }

@@ -37,7 +37,7 @@ pub use crate::controllers::aliases::gateway::*;
 
 /// Updates the status of Gateway API objects.
 ///
-/// Soft state: the parsed Gateway API objects.
+/// Soft state: the parsed Gateway API objects are cached in memory.
 #[derive(Clone, Debug, Default)]
 pub struct GatewayController {
     table: GatewayTable,

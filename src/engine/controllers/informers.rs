@@ -48,14 +48,14 @@ const ORPHANS: IndexId = IndexId(1);
 const BY_NODE: IndexId = IndexId(2);
 /// Indexes pods under [`TERMINATED`] or [`TERMINATING`].
 const BY_TERMINATION: IndexId = IndexId(3);
-/// Indexes Job pods by Job UID. Succeeded pods that are already counted and have that UID as a label are
-/// indexed by its string form.
+/// Indexes Job pods by Job UID. Succeeded pods that are already counted and have that UID as a label use a
+/// separate key: the UID as a string.
 const BY_JOB: IndexId = IndexId(4);
 /// Indexes VolumeAttachments by volume name.
 const BY_VOLUME: IndexId = IndexId(2);
 /// Indexes token Secrets by ServiceAccount.
 const BY_ACCOUNT: IndexId = IndexId(2);
-/// Indexes the Services that have node ports, all under the empty name.
+/// Indexes the Services that have node ports. They all share the empty string as their key.
 const EXPOSED: IndexId = IndexId(2);
 
 /// Pods whose phase is Succeeded or Failed.
@@ -90,8 +90,8 @@ macro_rules! caches {
             balancer_addresses: BalancerAddresses,
             /// Pods by the PersistentVolumeClaims they reference.
             claim_users: PodsByPvc,
-            /// Dependents by owner UID that the informer indexes do not cover: non-controller references and
-            /// metadata-only kinds.
+            /// Maps an owner UID to the dependents that the informer indexes miss: those with non-controller
+            /// references and those in the metadata cache.
             further_owners: OrderedMap<Uid, OrderedSet<(Kind, ObjectKey)>>,
         }
 
@@ -99,7 +99,7 @@ macro_rules! caches {
             pub fn new() -> Self {
                 let others = Kind::ALL.into_iter().filter(|kind| uses_metadata_cache(*kind));
                 let mut caches = Caches {
-                    $($field: informer(),)*
+                    $($field: new_indexed_informer(),)*
                     others: MetadataCache::new(others),
                     labels: LabelIndexes::default(),
                     volume_index: VolumeIndex::default(),
@@ -112,10 +112,10 @@ macro_rules! caches {
                     claim_users: PodsByPvc::default(),
                     further_owners: OrderedMap::new(),
                 };
-                caches.pods = informer().index(node_key).index(termination_key).index(job_key);
-                caches.attachments = informer().index(volume_key);
-                caches.secrets = informer().index(account_key);
-                caches.services = informer().index(exposed_key);
+                caches.pods = new_indexed_informer().index(node_key).index(termination_key).index(job_key);
+                caches.attachments = new_indexed_informer().index(volume_key);
+                caches.secrets = new_indexed_informer().index(account_key);
+                caches.services = new_indexed_informer().index(node_port_index_key);
                 caches
             }
 
@@ -152,7 +152,7 @@ macro_rules! caches {
                     }
                     return;
                 })*
-                for change in self.others.apply(id, feed) {
+                for change in self.others.apply_update(id, feed) {
                     self.update_indexes(&change);
                     each(self, &change);
                 }
@@ -254,7 +254,7 @@ fn uses_metadata_cache(kind: Kind) -> bool {
     !has_informer(kind) && kind != Kind::Event && !UNWATCHED.contains(&kind)
 }
 
-/// Kinds that only users create in the simulator.
+/// The kinds that are not watched, because only users create them in the simulator.
 ///
 /// Simplified: upstream's garbage collector watches these too; here they outlive their owner and namespace.
 /// DeviceTaintRules are watched once a ResourceClaim exists.
@@ -266,7 +266,7 @@ const UNWATCHED: &[Kind] = &[
 ];
 
 /// Creates an informer with the indexes common to all kinds.
-fn informer<R: Resource>() -> Informer<R> {
+fn new_indexed_informer<R: Resource>() -> Informer<R> {
     Informer::new(builtin_informer_id(R::KIND)).index(controller_key).index(orphan_key)
 }
 
@@ -306,7 +306,7 @@ fn account_key(secret: &Secret) -> Option<IndexKey> {
     super::service_account_token::token_account_key(secret).map(IndexKey::Object)
 }
 
-fn exposed_key(service: &Service) -> Option<IndexKey> {
+fn node_port_index_key(service: &Service) -> Option<IndexKey> {
     service.is_on_nodes().then(|| IndexKey::Name(Str::new()))
 }
 
@@ -344,8 +344,8 @@ impl Caches {
         self.others.custom_kinds()
     }
 
-    /// Resolves a referenced kind, which for a custom resource is only a name. Returns `None` if it is not
-    /// served.
+    /// Resolves a kind from an object reference, which identifies a custom kind by name only. Returns `None`
+    /// if the API server does not serve it.
     pub fn served(&self, kind: Kind) -> Option<Kind> {
         if matches!(kind, Kind::Custom(_)) {
             return self.custom_kinds().find(|custom| *custom == kind);

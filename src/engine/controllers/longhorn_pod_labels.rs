@@ -1,7 +1,7 @@
 //! Longhorn manager: labels its pods once they are listening, so that Longhorn's Services select them. The
 //! pod manifests do not contain these labels.
 //!
-//! Soft state: none.
+//! Soft state: none. The controller keeps nothing in memory between syncs.
 //!
 //! Simplified: upstream, each manager pod labels itself. Here the controller manager labels the ready pods,
 //! using their service account. Nothing else of Longhorn is simulated.
@@ -11,7 +11,7 @@
 use crate::api::service_account::user_of_pods;
 use crate::api::{DaemonSet, Kind, Labels, Object, ObjectKey, Pod, Str};
 use crate::programs::reference::repository;
-use crate::wire::api::{ApiCall, Patch, Spelling};
+use crate::wire::api::{ApiCall, Patch, VerbAndSubresource};
 
 use super::config::Config;
 use super::controller_trait::{Controller, ControllerView, QueueHandle, ReconcilePlan};
@@ -52,7 +52,7 @@ impl Controller for LonghornManager {
         LonghornManager::default()
     }
 
-    fn spelled(call: &ApiCall) -> Option<Spelling> {
+    fn spelled(call: &ApiCall) -> Option<VerbAndSubresource> {
         super::patch_as_update(call)
     }
 

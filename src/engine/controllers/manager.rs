@@ -44,7 +44,7 @@ pub struct ControllerManager {
     elector: LeaderElector,
     /// One recorder per controller, since each has its own Event source.
     recorders: Vec<EventRecorder>,
-    /// The credentials of each controller. `None` means the manager's.
+    /// The credentials of each controller. `None` means that the controller uses the manager's credentials.
     signers: Arc<[Option<Signer>]>,
     caches: Caches,
     runners: Vec<Box<dyn DynRunner>>,
@@ -181,18 +181,19 @@ impl ControllerManager {
     fn on_timer(&mut self, cx: &mut Cx<'_>, timer: ControllersTimer) {
         match timer {
             ControllersTimer::Work { controller, worker } => {
-                self.note_cause(cx, usize::from(controller), worker);
+                self.report_sync_cause(cx, usize::from(controller), worker);
                 self.run_controller(cx, usize::from(controller), |runner, view| {
                     runner.work(view, worker)
                 });
-                self.dispatch(cx, usize::from(controller));
+                self.dispatch_work(cx, usize::from(controller));
             }
             ControllersTimer::Tick { controller, ticket } => {
-                self.tick(cx, usize::from(controller), ticket);
+                self.on_periodic_tick(cx, usize::from(controller), ticket);
             }
             ControllersTimer::Wake(ticket) => {
                 if self.wake.rings(ticket) {
-                    (0..self.runners.len()).for_each(|controller| self.dispatch(cx, controller));
+                    (0..self.runners.len())
+                        .for_each(|controller| self.dispatch_work(cx, controller));
                 }
             }
             ControllersTimer::Restart(ticket) => {
@@ -222,7 +223,7 @@ impl ControllerManager {
                     });
                     self.caches.follow_found(cx, &mut self.client);
                     if running {
-                        self.dispatch_each(cx, busy);
+                        self.dispatch_work_for_controllers(cx, busy);
                     } else if self.caches.have_synced() {
                         self.start_controllers(cx);
                     }
@@ -263,12 +264,12 @@ impl ControllerManager {
             notify_controllers((runners, &self.listeners), &view, change);
         });
         for controller in 0..self.runners.len() {
-            self.arm_tick(cx, controller);
-            self.dispatch(cx, controller);
+            self.schedule_tick(cx, controller);
+            self.dispatch_work(cx, controller);
         }
     }
 
-    fn arm_tick(&mut self, cx: &mut Cx<'_>, controller: usize) {
+    fn schedule_tick(&mut self, cx: &mut Cx<'_>, controller: usize) {
         let Some(period) = self.runners[controller].period(&self.config) else { return };
         let number = to_controller_id(controller);
         self.ticks[controller].arm(cx, period, |ticket| {
@@ -276,18 +277,18 @@ impl ControllerManager {
         });
     }
 
-    fn tick(&mut self, cx: &mut Cx<'_>, controller: usize, ticket: TimerToken) {
+    fn on_periodic_tick(&mut self, cx: &mut Cx<'_>, controller: usize, ticket: TimerToken) {
         if !self.ticks.get_mut(controller).is_some_and(|timer| timer.rings(ticket)) {
             return;
         }
-        // A periodic tick has no causing event.
+        // A periodic tick is not caused by any earlier event.
         cx.note_in_detail(|| Note::Because(EventId::NONE));
         self.run_controller(cx, controller, |runner, view| {
             runner.tick(view);
             Vec::new()
         });
-        self.arm_tick(cx, controller);
-        self.dispatch(cx, controller);
+        self.schedule_tick(cx, controller);
+        self.dispatch_work(cx, controller);
     }
 
     fn on_response(&mut self, cx: &mut Cx<'_>, tag: ControllerCallTag, answer: CallResult) {
@@ -295,7 +296,7 @@ impl ControllerManager {
         self.run_controller(cx, controller, |runner, view| {
             runner.answer(view, tag.call_id, answer)
         });
-        self.dispatch(cx, controller);
+        self.dispatch_work(cx, controller);
     }
 
     /// Runs `action` on one controller, then sends its metrics queries and records its Events.
@@ -331,22 +332,22 @@ impl ControllerManager {
         for runner in &mut self.runners {
             runner.told(&view, usage.id, Some(usage));
         }
-        (0..self.runners.len()).for_each(|controller| self.dispatch(cx, controller));
+        (0..self.runners.len()).for_each(|controller| self.dispatch_work(cx, controller));
     }
 
     /// Reports the cause of a worker's sync to the observers.
-    fn note_cause(&self, cx: &mut Cx<'_>, controller: usize, worker: u16) {
+    fn report_sync_cause(&self, cx: &mut Cx<'_>, controller: usize, worker: u16) {
         if let Some(cause) = self.runners.get(controller).and_then(|runner| runner.cause(worker)) {
             cx.note_in_detail(|| Note::Because(cause));
         }
     }
 
-    fn dispatch_each(&mut self, cx: &mut Cx<'_>, busy: u64) {
-        set_bits(busy).for_each(|controller| self.dispatch(cx, controller));
+    fn dispatch_work_for_controllers(&mut self, cx: &mut Cx<'_>, busy: u64) {
+        set_bit_indexes(busy).for_each(|controller| self.dispatch_work(cx, controller));
     }
 
     /// Assigns keys to idle workers, sends the calls that the rate limit allows, and sets the wake-up timer.
-    fn dispatch(&mut self, cx: &mut Cx<'_>, controller: usize) {
+    fn dispatch_work(&mut self, cx: &mut Cx<'_>, controller: usize) {
         let now = cx.now();
         let controller_id = to_controller_id(controller);
         let runner = &mut self.runners[controller];
@@ -386,14 +387,14 @@ fn notify_controllers(
     let mask = u64::MAX >> (64 - runners.len());
     let listeners = listeners.get(change.kind().index()).copied().unwrap_or(mask);
     let mut busy = 0;
-    for index in set_bits(listeners) {
+    for index in set_bit_indexes(listeners) {
         busy |= u64::from(runners[index].observe(view, change)) << index;
     }
     busy
 }
 
 /// The indexes of the set bits, in ascending order.
-fn set_bits(mut bits: u64) -> impl Iterator<Item = usize> {
+fn set_bit_indexes(mut bits: u64) -> impl Iterator<Item = usize> {
     std::iter::from_fn(move || {
         let lowest = (bits != 0).then_some(bits.trailing_zeros() as usize);
         bits &= bits.wrapping_sub(1);

@@ -120,16 +120,21 @@ impl MetadataCache {
     }
 
     /// Applies a list or watch update and returns the changes.
-    pub(super) fn apply(&mut self, id: InformerId, feed: InformerUpdate) -> Vec<InformerEvent> {
+    pub(super) fn apply_update(
+        &mut self,
+        id: InformerId,
+        feed: InformerUpdate,
+    ) -> Vec<InformerEvent> {
         let Some(store) = self.stores.get_mut(&id) else { return Vec::new() };
-        let changes = store.apply(feed);
+        let changes = store.apply_update(feed);
         for change in &changes {
             self.discover_kinds(change);
         }
         changes
     }
 
-    /// Adds a store for each new CRD, and one for DeviceTaintRules at the first ResourceClaim.
+    /// Adds a store for each new CRD. Also adds a store for DeviceTaintRules when the first ResourceClaim is
+    /// observed.
     fn discover_kinds(&mut self, change: &InformerEvent) {
         let rules = builtin_informer_id(Kind::DeviceTaintRule);
         if change.kind() == Kind::ResourceClaim && !self.stores.contains_key(&rules) {
@@ -153,7 +158,7 @@ fn empty_store(kind: Kind) -> MetadataStore {
 }
 
 impl MetadataStore {
-    fn apply(&mut self, feed: InformerUpdate) -> Vec<InformerEvent> {
+    fn apply_update(&mut self, feed: InformerUpdate) -> Vec<InformerEvent> {
         match feed {
             InformerUpdate::Change(WatchChange::Added(new) | WatchChange::Modified(new)) => {
                 let old = self.objects.insert(new.key(), new.clone());
@@ -165,7 +170,7 @@ impl MetadataStore {
             }
             InformerUpdate::Change(WatchChange::Several(changes)) => changes
                 .iter()
-                .flat_map(|change| self.apply(InformerUpdate::Change(change.clone())))
+                .flat_map(|change| self.apply_update(InformerUpdate::Change(change.clone())))
                 .collect(),
             InformerUpdate::Replace { items, .. } => self.replace(&items),
             InformerUpdate::Resync

@@ -78,15 +78,15 @@ pub mod work_queue_runner;
 #[doc(hidden)]
 pub use crate::controllers::aliases::root::*;
 
-use crate::wire::api::{ApiCall, Spelling, Status, StatusReason};
+use crate::wire::api::{ApiCall, Status, StatusReason, VerbAndSubresource};
 
 pub use config::{Config, SETTINGS, SIGNING_DURATION, WallClock};
 use controller_trait::CallResult;
 pub use manager::ControllerManager;
 pub use work_queue_runner::QueueStatus;
 
-/// Ends a sync after creates. Retries on errors other than `AlreadyExists`, `NotFound` or a terminating
-/// namespace.
+/// Finishes a sync once its create requests have returned. Retries on errors other than `AlreadyExists`,
+/// `NotFound` or a terminating namespace.
 fn finish_after_create<P>(answers: &[CallResult]) -> controller_trait::ReconcilePlan<P> {
     let is_benign = |status: &Status| {
         status.reason == StatusReason::AlreadyExists
@@ -103,6 +103,6 @@ fn finish_after_create<P>(answers: &[CallResult]) -> controller_trait::Reconcile
 }
 
 /// Reports a patch as an update, for upstream controllers that write the whole object.
-fn patch_as_update(call: &ApiCall) -> Option<Spelling> {
+fn patch_as_update(call: &ApiCall) -> Option<VerbAndSubresource> {
     matches!(call, ApiCall::Patch { .. }).then(|| ("update", call.subresource()))
 }

@@ -5,7 +5,7 @@
 //! While an APIService is unavailable its kinds cannot be listed, so the namespace stays Terminating after
 //! the rest is deleted.
 //!
-//! Soft state: none.
+//! Soft state: none. The controller keeps nothing in memory between syncs.
 //!
 //! Simplified: objects are deleted one by one; upstream uses `deletecollection`.
 //! Source: kubernetes/kubernetes:pkg/controller/namespace/{namespace_controller.go,
@@ -16,7 +16,9 @@ pub use crate::api::small_core_kinds::FINALIZER_KUBERNETES;
 use crate::api::{Condition, Kind, Namespace, Object, ObjectKey, Str, Time};
 use crate::client::RetryLimit;
 use crate::kernel::{OrderedMap, Span};
-use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, ObjectPart, Patch, Scope, Spelling};
+use crate::wire::api::{
+    ApiCall, ApiOk, DeleteOptions, ObjectPart, Patch, Scope, VerbAndSubresource,
+};
 
 use super::api_service_availability;
 use super::config::Config;
@@ -40,14 +42,14 @@ const RETRY_MAX: Span = Span::secs(60);
 #[derive(Clone, Debug)]
 pub struct NamespaceController;
 
-/// The purpose of the in-flight calls.
+/// The step of the sync that is waiting for API responses.
 #[derive(Clone, Debug)]
 pub enum NamespaceSyncPhase {
     /// Re-reading the namespace.
     Fresh,
-    /// Listing its contents.
+    /// Listing the objects in the namespace.
     List(Object),
-    /// Deleting its contents.
+    /// Deleting the objects in the namespace.
     Delete(Object),
     /// Listing the remaining contents.
     Count(Object),
@@ -72,7 +74,7 @@ impl Controller for NamespaceController {
         RetryLimit { max: RETRY_MAX, qps: 0, ..RetryLimit::default() }
     }
 
-    fn spelled(call: &ApiCall) -> Option<Spelling> {
+    fn spelled(call: &ApiCall) -> Option<VerbAndSubresource> {
         super::patch_as_update(call)
     }
 
@@ -119,7 +121,7 @@ impl Controller for NamespaceController {
                 Some(_) | None => ReconcilePlan::done(),
             },
             NamespaceSyncPhase::List(namespace) => {
-                let calls = listed_objects(&results).map(delete).collect();
+                let calls = listed_objects(&results).map(build_delete_call).collect();
                 ReconcilePlan::then(calls, NamespaceSyncPhase::Delete(namespace))
             }
             NamespaceSyncPhase::Delete(namespace) => ReconcilePlan::then(
@@ -154,7 +156,7 @@ fn listed_objects(results: &[CallResult]) -> impl Iterator<Item = &Object> {
     })
 }
 
-fn delete(object: &Object) -> ApiCall {
+fn build_delete_call(object: &Object) -> ApiCall {
     let options = DeleteOptions { uid: Some(object.meta().uid), ..DeleteOptions::default() };
     ApiCall::Delete { kind: object.kind(), key: object.key(), options }
 }
@@ -283,7 +285,7 @@ mod tests {
     use crate::api::{ConfigMap, ObjectMeta, Pod, ReplicaSet};
 
     #[test]
-    fn namespace_is_removed_after_its_contents() {
+    fn namespace_is_removed_after_its_contents_are_deleted() {
         let mut harness = Harness::with_controller::<NamespaceController>();
         let mut namespace = Namespace::default();
         namespace.metadata.name = "default".into();
@@ -307,10 +309,16 @@ mod tests {
         assert_eq!(harness.take_writes(), [""; 0]);
         harness.advance(Span::secs(2));
         // Only the pod remains, because of its grace period.
-        assert_eq!((harness.all::<ReplicaSet>().len(), harness.all::<ConfigMap>().len()), (0, 1));
-        assert_eq!((harness.all::<Pod>().len(), harness.all::<Namespace>().len()), (1, 1));
+        assert_eq!(
+            (harness.list_objects::<ReplicaSet>().len(), harness.list_objects::<ConfigMap>().len()),
+            (0, 1)
+        );
+        assert_eq!(
+            (harness.list_objects::<Pod>().len(), harness.list_objects::<Namespace>().len()),
+            (1, 1)
+        );
         harness.remove(Kind::Pod, &pod.key());
         harness.advance(Span::secs(16));
-        assert!(harness.all::<Namespace>().is_empty());
+        assert!(harness.list_objects::<Namespace>().is_empty());
     }
 }

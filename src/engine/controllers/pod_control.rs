@@ -160,7 +160,7 @@ pub fn affected_owners<O: Cached>(
             && old.metadata.owner_references == pod.metadata.owner_references
     };
     if !pod.metadata.is_terminating() && !old.is_some_and(is_unchanged) {
-        let candidates = view.caches.objects_selecting::<O>(&pod.metadata);
+        let candidates = view.caches.objects_with_matching_selector::<O>(&pod.metadata);
         keys.extend(
             candidates.filter(|owner| !selector(owner).is_empty()).map(|owner| owner.key()),
         );

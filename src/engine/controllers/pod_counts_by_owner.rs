@@ -10,7 +10,7 @@ use crate::kernel::SharedMap;
 #[doc(hidden)]
 pub use crate::controllers::aliases::pod_counts_by_owner::*;
 
-/// A pod's labels without the per-pod ones.
+/// Returns a pod's labels, excluding those whose values differ between the pods of a workload.
 pub fn shared_labels(labels: &Labels) -> Labels {
     crate::client::shared_labels(labels)
 }
@@ -60,7 +60,7 @@ impl PodSelector for LabelSelector {
     }
 
     fn requirements(&self) -> Option<(&Labels, &[LabelRequirement])> {
-        Some(crate::client::requirements(self))
+        Some(crate::client::selector_requirements(self))
     }
 }
 
@@ -72,7 +72,7 @@ pub fn uses_per_pod_labels(selector: &impl PodSelector) -> bool {
 /// Active pods with the same labels and the same controller.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PodGroupCounts {
-    /// The shared labels.
+    /// The labels that all pods in the group have in common.
     pub labels: Labels,
     /// The number of active pods.
     pub active: i32,

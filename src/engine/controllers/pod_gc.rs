@@ -5,7 +5,7 @@
 //! unscheduled terminating pods. Each pod is marked Failed, so that its controller can count it, and then
 //! force-deleted.
 //!
-//! Soft state: when each node was first found missing.
+//! Soft state: the time at which each node was first found missing is kept only in memory.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/podgc/gc_controller.go.
 
@@ -42,7 +42,7 @@ pub struct PodGarbageCollector {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PodGcKey;
 
-/// The purpose of the in-flight calls.
+/// The step of the sync that is waiting for API responses.
 #[derive(Clone, Debug)]
 pub enum PodGcPhase {
     /// Confirming that the missing nodes were deleted.
@@ -244,11 +244,11 @@ fn force_delete((key, uid): PodToDelete) -> ApiCall {
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_harness::{Harness, key};
+    use super::super::test_harness::{Harness, default_namespace_key};
     use super::*;
     use crate::api::{ObjectMeta, Taint};
 
-    fn harness() -> Harness {
+    fn new_harness() -> Harness {
         Harness::with_controller::<PodGarbageCollector>()
     }
 
@@ -260,12 +260,12 @@ mod tests {
     }
 
     fn remaining_pods(harness: &Harness) -> Vec<Str> {
-        harness.all::<Pod>().iter().map(|pod| pod.metadata.name.clone()).collect()
+        harness.list_objects::<Pod>().iter().map(|pod| pod.metadata.name.clone()).collect()
     }
 
     #[test]
     fn pods_of_a_deleted_node_are_collected_after_the_quarantine() {
-        let mut harness = harness();
+        let mut harness = new_harness();
         create_pod(&mut harness, "lost", |pod| pod.spec.node_name = "n1".into());
         harness.tick();
         harness.advance(Span::secs(20));
@@ -279,7 +279,7 @@ mod tests {
 
     #[test]
     fn node_missing_only_from_the_cache_keeps_its_pods() {
-        let mut harness = harness();
+        let mut harness = new_harness();
         harness.watching = false;
         let mut node = Node::default();
         node.metadata.name = "n1".into();
@@ -296,7 +296,7 @@ mod tests {
 
     #[test]
     fn unscheduled_terminating_pod_is_force_deleted() {
-        let mut harness = harness();
+        let mut harness = new_harness();
         let now = Time(harness.now);
         create_pod(&mut harness, "stuck", |pod| pod.metadata.deletion_timestamp = Some(now));
         create_pod(&mut harness, "pending", |_| {});
@@ -306,7 +306,7 @@ mod tests {
 
     #[test]
     fn terminating_pod_on_an_out_of_service_node_is_force_deleted() {
-        let mut harness = harness();
+        let mut harness = new_harness();
         let mut node = Node::default();
         node.metadata.name = "n1".into();
         harness.create(node);
@@ -328,7 +328,7 @@ mod tests {
 
     #[test]
     fn terminated_pods_beyond_the_threshold_are_deleted_oldest_first() {
-        let mut harness = harness();
+        let mut harness = new_harness();
         harness.config.terminated_pod_gc_threshold = 1;
         for name in ["first", "second", "third"] {
             create_pod(&mut harness, name, |pod| pod.status.phase = PodPhase::Succeeded);
@@ -337,6 +337,6 @@ mod tests {
         harness.tick();
         assert_eq!(remaining_pods(&harness), ["third"]);
         assert_eq!(harness.take_writes(), ["delete Pod", "delete Pod"]);
-        assert!(harness.get::<Pod>(&key("third")).unwrap().is_terminal());
+        assert!(harness.get::<Pod>(&default_namespace_key("third")).unwrap().is_terminal());
     }
 }

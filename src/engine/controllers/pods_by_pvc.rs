@@ -52,7 +52,7 @@ mod tests {
     use crate::api::Uid;
     use serde_json::json;
 
-    fn pod(name: &str, uid: u64, claims: &[&str]) -> Pod {
+    fn pod_with_claims(name: &str, uid: u64, claims: &[&str]) -> Pod {
         let volume =
             |claim: &&str| json!({"name": claim, "persistentVolumeClaim": {"claimName": claim}});
         let volumes: Vec<_> = claims.iter().map(volume).collect();
@@ -71,7 +71,8 @@ mod tests {
         let pods_using = |users: &PodsByPvc, claim: &str| -> Vec<String> {
             users.pods_using(&ObjectKey::new("default", claim)).map(ToString::to_string).collect()
         };
-        let (first, second) = (pod("a", 1, &["x", "y"]), pod("b", 2, &["x"]));
+        let (first, second) =
+            (pod_with_claims("a", 1, &["x", "y"]), pod_with_claims("b", 2, &["x"]));
         users.update(None, Some(&first));
         users.update(None, Some(&second));
         assert_eq!(
@@ -79,7 +80,7 @@ mod tests {
             (vec!["a".into(), "b".into()], vec!["a".into()])
         );
         // The pod was recreated and its deletion was not observed.
-        let next = pod("a", 3, &["z"]);
+        let next = pod_with_claims("a", 3, &["z"]);
         users.update(Some(&first), Some(&next));
         assert_eq!(
             (pods_using(&users, "x"), pods_using(&users, "z")),

@@ -3,7 +3,7 @@
 //!
 //! Like any operator, it is an ordinary controller for a custom resource.
 //!
-//! Soft state: the operator Deployments that have a ready pod.
+//! Soft state: the controller tracks in memory which operator Deployments have a ready pod.
 //!
 //! Simplified: the controller manager does this on behalf of the operator pod, using its service account. The
 //! server configuration, the governing Service and the status are not created.
@@ -24,7 +24,7 @@ use super::config::Config;
 use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
 use super::informers::InformerEvent;
 
-pub use stateful_set::{key as set_of, stateful_set, unknown_fields};
+pub use stateful_set::{stateful_set, stateful_set_key as set_of, unknown_fields};
 
 #[doc(hidden)]
 pub use crate::controllers::aliases::prometheus_operator::*;
@@ -45,7 +45,7 @@ pub struct PrometheusOperator {
 }
 
 impl Controller for PrometheusOperator {
-    /// A StatefulSet, such as `prometheus-k8s` for the Prometheus `k8s`.
+    /// The key of the StatefulSet to sync, such as `prometheus-k8s` for the Prometheus resource named `k8s`.
     type Key = ObjectKey;
     type Progress = ();
 
@@ -75,10 +75,10 @@ impl Controller for PrometheusOperator {
                 let resources = prometheus_operator::KINDS
                     .iter()
                     .flat_map(|kind| view.caches.all_stored(*kind));
-                resources.for_each(|resource| queue.add(stateful_set::key(resource)));
+                resources.for_each(|resource| queue.add(stateful_set::stateful_set_key(resource)));
             }
         } else if change.kind() != Kind::StatefulSet {
-            queue.add(stateful_set::key(change.object()));
+            queue.add(stateful_set::stateful_set_key(change.object()));
         } else if owning_resource(view, &change.key()).is_some() {
             queue.add(change.key());
         }

@@ -2,14 +2,14 @@
 //!
 //! It removes the finalizer that the `StorageObjectInUseProtection` admission plugin adds.
 //!
-//! Soft state: none.
+//! Soft state: none. The controller keeps nothing in memory between syncs.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/volume/pvprotection/pv_protection_controller.go.
 
 use crate::api::persistent_volume::BOUND;
 use crate::api::well_known_constants::FINALIZER_PV_PROTECTION;
 use crate::api::{Kind, ObjectKey, PersistentVolume};
-use crate::wire::api::{ApiCall, Patch, Spelling};
+use crate::wire::api::{ApiCall, Patch, VerbAndSubresource};
 
 use super::config::Config;
 use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
@@ -30,7 +30,7 @@ impl Controller for PvProtectionController {
         PvProtectionController
     }
 
-    fn spelled(call: &ApiCall) -> Option<Spelling> {
+    fn spelled(call: &ApiCall) -> Option<VerbAndSubresource> {
         super::patch_as_update(call)
     }
 

@@ -2,7 +2,7 @@
 //!
 //! It removes the finalizer that the `StorageObjectInUseProtection` admission plugin adds.
 //!
-//! Soft state: none.
+//! Soft state: none. The controller keeps nothing in memory between syncs.
 //!
 //! Simplified: the finalizer is not added to existing claims, and the cache is not double-checked against the
 //! API server.
@@ -10,7 +10,7 @@
 
 use crate::api::well_known_constants::FINALIZER_PVC_PROTECTION;
 use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Pod};
-use crate::wire::api::{ApiCall, Patch, Spelling};
+use crate::wire::api::{ApiCall, Patch, VerbAndSubresource};
 
 use super::config::Config;
 use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
@@ -32,7 +32,7 @@ impl Controller for PvcProtectionController {
         PvcProtectionController
     }
 
-    fn spelled(call: &ApiCall) -> Option<Spelling> {
+    fn spelled(call: &ApiCall) -> Option<VerbAndSubresource> {
         super::patch_as_update(call)
     }
 
@@ -84,12 +84,12 @@ impl Controller for PvcProtectionController {
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_harness::{Harness, key};
+    use super::super::test_harness::{Harness, default_namespace_key};
     use super::*;
     use crate::api::Object;
 
     #[test]
-    fn deleted_claim_is_removed_after_its_last_pod() {
+    fn terminating_claim_is_removed_once_no_pod_uses_it() {
         let mut harness = Harness::with_controller::<PvcProtectionController>();
         let object =
             |kind: Kind, json: serde_json::Value| Object::from_json(kind, json).expect("an object");
@@ -107,14 +107,14 @@ mod tests {
         });
         harness.create(object(Kind::Pod, pod));
         harness.create(object(Kind::PersistentVolumeClaim, claim));
-        harness.modify::<PersistentVolumeClaim>(&key("data"), |claim| {
+        harness.modify::<PersistentVolumeClaim>(&default_namespace_key("data"), |claim| {
             claim.metadata.deletion_timestamp = Some(crate::api::Time::default());
         });
         harness.run_until_idle();
         assert_eq!(harness.take_writes(), [""; 0]);
-        harness.remove(Kind::Pod, &key("db"));
+        harness.remove(Kind::Pod, &default_namespace_key("db"));
         harness.run_until_idle();
         assert_eq!(harness.take_writes(), ["patch PersistentVolumeClaim"]);
-        assert!(harness.all::<PersistentVolumeClaim>().is_empty());
+        assert!(harness.list_objects::<PersistentVolumeClaim>().is_empty());
     }
 }

@@ -1,7 +1,7 @@
 //! ResourceClaim controller: creates a claim for each pod that names a ResourceClaimTemplate, and
 //! deallocates a claim whose pods are done.
 //!
-//! Soft state: none.
+//! Soft state: none. The controller keeps nothing in memory between syncs.
 //!
 //! Simplified: no finalizer protects a claim in use; it is deleted with its pod or manually.
 //! Source: kubernetes/kubernetes:pkg/controller/resourceclaim/controller.go.

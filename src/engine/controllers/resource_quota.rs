@@ -2,7 +2,7 @@
 //!
 //! New objects are counted by the API server during admission.
 //!
-//! Soft state: none.
+//! Soft state: none. The controller keeps nothing in memory between syncs.
 //!
 //! Simplified: changes to Leases and Events are counted only at the next full resync.
 //! Source: kubernetes/kubernetes:pkg/controller/resourcequota/{resource_quota_controller,
@@ -106,11 +106,11 @@ impl Controller for ResourceQuotaController {
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_harness::{Harness, key};
+    use super::super::test_harness::{Harness, default_namespace_key};
     use super::*;
     use serde_json::json;
 
-    fn create(harness: &mut Harness, kind: Kind, json: serde_json::Value) {
+    fn create_from_json(harness: &mut Harness, kind: Kind, json: serde_json::Value) {
         harness.create(Object::from_json(kind, json).expect("an object"));
         harness.run_until_idle();
     }
@@ -120,7 +120,7 @@ mod tests {
         let mut harness = Harness::with_controller::<ResourceQuotaController>();
         for name in ["a", "b"] {
             let container = json!({"name": "c", "resources": {"requests": {"cpu": "300m"}}});
-            create(
+            create_from_json(
                 &mut harness,
                 Kind::Pod,
                 json!({"metadata": {"name": name, "namespace": "default"},
@@ -128,19 +128,20 @@ mod tests {
             );
         }
         let hard = json!({"requests.cpu": "1", "pods": 5, "count/secrets": 3});
-        create(
+        create_from_json(
             &mut harness,
             Kind::ResourceQuota,
             json!({"metadata": {"name": "cap", "namespace": "default"},
             "spec": {"hard": hard}}),
         );
         let used = |harness: &Harness| {
-            let quota = harness.get::<ResourceQuota>(&key("cap")).expect("a quota");
+            let quota =
+                harness.get::<ResourceQuota>(&default_namespace_key("cap")).expect("a quota");
             ["requests.cpu", "pods", "count/secrets"]
                 .map(|name| quota.status.used[name].to_string())
         };
         assert_eq!(used(&harness), ["600m", "2", "0"]);
-        harness.remove(Kind::Pod, &key("a"));
+        harness.remove(Kind::Pod, &default_namespace_key("a"));
         harness.run_until_idle();
         assert_eq!(used(&harness), ["300m", "1", "0"]);
     }

@@ -1,7 +1,7 @@
 //! Root CA publisher: maintains the `kube-root-ca.crt` ConfigMap in every namespace. Pods use it to verify
 //! the API server.
 //!
-//! Soft state: none.
+//! Soft state: none. The controller keeps nothing in memory between syncs.
 //!
 //! Simplified: the certificate is a placeholder, since it is never verified.
 //! Source: kubernetes/kubernetes:pkg/controller/certificates/rootcacertpublisher/publisher.go.

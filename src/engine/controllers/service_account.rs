@@ -1,7 +1,7 @@
 //! ServiceAccount controller: creates the account `default` in every namespace, and those of the
 //! system components in `kube-system`.
 //!
-//! Soft state: none.
+//! Soft state: none. The controller keeps nothing in memory between syncs.
 //!
 //! Simplified: upstream, each controller creates its account on first use, and kubeadm creates those of
 //! CoreDNS and kube-proxy.

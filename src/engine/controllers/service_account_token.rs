@@ -3,7 +3,7 @@
 //!
 //! Since Kubernetes 1.24 only clients outside the cluster need such Secrets.
 //!
-//! Soft state: none.
+//! Soft state: none. The controller keeps nothing in memory between syncs.
 //!
 //! Simplified: the token is a placeholder, since it is never verified.
 //! Source: kubernetes/kubernetes:pkg/controller/serviceaccount/tokens_controller.go.
@@ -81,7 +81,7 @@ impl ServiceAccountTokenController {
         )
     }
 
-    fn delete(secret: &Secret) -> ReconcilePlan<TokenSyncPhase> {
+    fn delete_secret(secret: &Secret) -> ReconcilePlan<TokenSyncPhase> {
         let uid = Some(secret.metadata.uid);
         let options = DeleteOptions { uid, ..DeleteOptions::default() };
         let (kind, key) = (Kind::Secret, secret.metadata.key());
@@ -152,7 +152,7 @@ impl Controller for ServiceAccountTokenController {
             (TokenSyncPhase::FetchAccount, Err(status))
                 if status.reason == StatusReason::NotFound =>
             {
-                Self::delete(secret)
+                Self::delete_secret(secret)
             }
             (TokenSyncPhase::WriteSecret, Err(status))
                 if status.reason == StatusReason::NotFound =>
@@ -168,7 +168,7 @@ impl Controller for ServiceAccountTokenController {
                     Some(account) if matches_account_uid(secret, account) => {
                         Self::populate_secret(secret, account)
                     }
-                    Some(_) => Self::delete(secret),
+                    Some(_) => Self::delete_secret(secret),
                     None => ReconcilePlan::retry(),
                 }
             }
@@ -178,7 +178,7 @@ impl Controller for ServiceAccountTokenController {
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_harness::{Harness, key};
+    use super::super::test_harness::{Harness, default_namespace_key};
     use super::*;
     use crate::api::{Labels, ObjectMeta};
 
@@ -195,7 +195,7 @@ mod tests {
         harness.create(ServiceAccount { metadata: ObjectMeta::named("default", "robot") });
         harness.run_until_idle();
         create_token_secret(&mut harness);
-        let secret = harness.get::<Secret>(&key("token")).expect("it stays");
+        let secret = harness.get::<Secret>(&default_namespace_key("token")).expect("it stays");
         let has_key = |key| secret.data.get(key).or(secret.string_data.get(key)).is_some();
         assert!(has_key("token") && has_key("ca.crt") && has_key("namespace"));
     }
@@ -206,17 +206,17 @@ mod tests {
         let account = || ServiceAccount { metadata: ObjectMeta::named("default", "robot") };
         harness.create(account());
         create_token_secret(&mut harness);
-        assert!(harness.get::<Secret>(&key("token")).is_some());
-        harness.remove(Kind::ServiceAccount, &key("robot"));
+        assert!(harness.get::<Secret>(&default_namespace_key("token")).is_some());
+        harness.remove(Kind::ServiceAccount, &default_namespace_key("robot"));
         harness.create(account());
         harness.run_until_idle();
-        assert!(harness.get::<Secret>(&key("token")).is_none());
+        assert!(harness.get::<Secret>(&default_namespace_key("token")).is_none());
     }
 
     #[test]
     fn token_without_an_account_is_deleted() {
         let mut harness = Harness::with_controller::<ServiceAccountTokenController>();
         create_token_secret(&mut harness);
-        assert!(harness.get::<Secret>(&key("token")).is_none());
+        assert!(harness.get::<Secret>(&default_namespace_key("token")).is_none());
     }
 }

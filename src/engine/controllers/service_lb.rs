@@ -4,7 +4,7 @@
 //! It runs only with `cloud-provider`. Otherwise no address is assigned, and kubectl shows `<pending>`
 //! forever.
 //!
-//! Soft state: when each load balancer was requested.
+//! Soft state: the time at which each load balancer was requested is kept only in memory.
 //!
 //! Simplified: provisioning never fails, and load balancers track nodes automatically. Upstream, this
 //! controller runs in `cloud-controller-manager`.
@@ -16,7 +16,7 @@ use std::sync::Arc;
 use crate::api::service::ServiceType;
 use crate::api::{Kind, ObjectKey, Service, Str, Time};
 use crate::kernel::{OrderedMap, Span};
-use crate::wire::api::{ApiCall, ObjectPart, Patch, Spelling};
+use crate::wire::api::{ApiCall, ObjectPart, Patch, VerbAndSubresource};
 
 use super::config::Config;
 use super::controller_trait::{
@@ -67,7 +67,7 @@ impl Controller for ServiceLbController {
 
     /// Source: kubernetes/cloud-provider:service/helpers/helper.go `PatchService`, which also patches the
     /// finalizer.
-    fn spelled(_call: &ApiCall) -> Option<Spelling> {
+    fn spelled(_call: &ApiCall) -> Option<VerbAndSubresource> {
         Some(("patch", "status"))
     }
 
@@ -78,7 +78,9 @@ impl Controller for ServiceLbController {
         queue: &mut QueueHandle<'_, ObjectKey>,
     ) {
         let Some((_, Some(service))) = change.of::<Service>() else { return };
-        if view.config.cloud.is_there && (wants_balancer(service) || has_balancer(service)) {
+        if view.config.cloud.is_there
+            && (wants_load_balancer(service) || has_load_balancer(service))
+        {
             queue.add(change.key());
         }
     }
@@ -92,9 +94,9 @@ impl Controller for ServiceLbController {
             self.requested_at.remove(key);
             return ReconcilePlan::done();
         };
-        if !wants_balancer(service) {
+        if !wants_load_balancer(service) {
             self.requested_at.remove(key);
-            return if has_balancer(service) {
+            return if has_load_balancer(service) {
                 delete_load_balancer(service)
             } else {
                 ReconcilePlan::done()
@@ -110,7 +112,7 @@ impl Controller for ServiceLbController {
             events.say("EnsuringLoadBalancer", "Ensuring load balancer");
             let mut updated = Service::clone(service);
             updated.metadata.set_finalizer(&FINALIZER, true);
-            let calls = vec![update(updated, ObjectPart::Main)];
+            let calls = vec![build_update_call(updated, ObjectPart::Main)];
             return ReconcilePlan::then(calls, Some(delay)).saying(events.take());
         };
         let elapsed = view.now.0.since(requested_at.0);
@@ -120,7 +122,7 @@ impl Controller for ServiceLbController {
         let mut provisioned = Service::clone(service);
         provisioned.set_ingress(Some(&view.caches.free_balancer_address()));
         events.say("EnsuredLoadBalancer", "Ensured load balancer");
-        ReconcilePlan::then(vec![update(provisioned, ObjectPart::Status)], None)
+        ReconcilePlan::then(vec![build_update_call(provisioned, ObjectPart::Status)], None)
             .saying(events.take())
     }
 
@@ -142,19 +144,19 @@ impl Controller for ServiceLbController {
     }
 }
 
-fn update(service: Service, part: ObjectPart) -> ApiCall {
+fn build_update_call(service: Service, part: ObjectPart) -> ApiCall {
     ApiCall::Update { object: Arc::new(service).into(), part }
 }
 
 /// Services with a `loadBalancerClass` belong to another controller.
-fn wants_balancer(service: &Service) -> bool {
+fn wants_load_balancer(service: &Service) -> bool {
     let class = service.metadata.rest.at("/spec/loadBalancerClass");
     service.spec.kind == ServiceType::LoadBalancer
         && class.is_none()
         && !service.metadata.is_terminating()
 }
 
-fn has_balancer(service: &Service) -> bool {
+fn has_load_balancer(service: &Service) -> bool {
     service.metadata.finalizers.contains(&FINALIZER)
 }
 
@@ -163,7 +165,7 @@ fn delete_load_balancer(service: &Arc<Service>) -> ReconcilePlan<Option<Span>> {
     if service.ingress().next().is_some() && !service.metadata.is_terminating() {
         let mut cleared = Service::clone(service);
         cleared.set_ingress(None);
-        return ReconcilePlan::last(vec![update(cleared, ObjectPart::Status)]);
+        return ReconcilePlan::last(vec![build_update_call(cleared, ObjectPart::Status)]);
     }
     let mut events = EventBuilder::about(Kind::Service, &service.metadata);
     events.say("DeletingLoadBalancer", "Deleting load balancer");
@@ -175,10 +177,10 @@ fn delete_load_balancer(service: &Arc<Service>) -> ReconcilePlan<Option<Span>> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_harness::{Harness, key};
+    use super::super::test_harness::{Harness, default_namespace_key};
     use super::*;
 
-    fn harness() -> Harness {
+    fn harness_with_cloud_provider() -> Harness {
         let mut harness = Harness::with_controller::<ServiceLbController>();
         harness.config.cloud.is_there = true;
         harness
@@ -191,39 +193,45 @@ mod tests {
         harness.create(service);
     }
 
-    fn address(harness: &Harness, name: &str) -> Option<String> {
-        harness.get::<Service>(&key(name))?.ingress().next().map(str::to_owned)
+    fn load_balancer_address(harness: &Harness, name: &str) -> Option<String> {
+        harness.get::<Service>(&default_namespace_key(name))?.ingress().next().map(str::to_owned)
     }
 
     #[test]
     fn each_service_gets_a_distinct_address_after_provisioning() {
-        let mut harness = harness();
+        let mut harness = harness_with_cloud_provider();
         create_service(&mut harness, "a");
         create_service(&mut harness, "b");
         harness.advance(Span::secs(29));
-        assert_eq!((address(&harness, "a"), address(&harness, "b")), (None, None));
+        assert_eq!(
+            (load_balancer_address(&harness, "a"), load_balancer_address(&harness, "b")),
+            (None, None)
+        );
         harness.advance(Span::secs(2));
-        assert_eq!(address(&harness, "a").as_deref(), Some("203.0.113.1"));
-        assert_eq!(address(&harness, "b").as_deref(), Some("203.0.113.2"));
+        assert_eq!(load_balancer_address(&harness, "a").as_deref(), Some("203.0.113.1"));
+        assert_eq!(load_balancer_address(&harness, "b").as_deref(), Some("203.0.113.2"));
         assert_eq!(harness.event_messages().len(), 4, "{:?}", harness.event_messages());
     }
 
     #[test]
     fn deleted_service_is_removed_after_load_balancer_cleanup() {
-        let mut harness = harness();
+        let mut harness = harness_with_cloud_provider();
         create_service(&mut harness, "a");
         harness.advance(Span::secs(31));
-        harness.modify::<Service>(&key("a"), |service| {
+        harness.modify::<Service>(&default_namespace_key("a"), |service| {
             service.metadata.deletion_timestamp = Some(Time::default());
         });
-        assert!(address(&harness, "a").is_some(), "the finalizer keeps the Service");
+        assert!(load_balancer_address(&harness, "a").is_some(), "the finalizer keeps the Service");
         let mut states = Vec::new();
         harness.run_until_idle_with(&mut |harness| {
             let balancer_exists = !harness
                 .event_messages()
                 .iter()
                 .any(|event| event.starts_with("DeletedLoadBalancer"));
-            states.push((balancer_exists, harness.get::<Service>(&key("a")).is_some()));
+            states.push((
+                balancer_exists,
+                harness.get::<Service>(&default_namespace_key("a")).is_some(),
+            ));
         });
         assert!(!states.contains(&(true, false)), "the balancer outlived the Service: {states:?}");
         assert_eq!(states.last(), Some(&(false, false)));
@@ -234,6 +242,6 @@ mod tests {
         let mut harness = Harness::with_controller::<ServiceLbController>();
         create_service(&mut harness, "a");
         harness.advance(Span::hours(1));
-        assert_eq!((address(&harness, "a"), harness.take_writes()), (None, vec![]));
+        assert_eq!((load_balancer_address(&harness, "a"), harness.take_writes()), (None, vec![]));
     }
 }

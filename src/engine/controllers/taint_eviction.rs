@@ -11,7 +11,7 @@
 //!
 //! The timers are implemented as delayed work queue keys.
 //!
-//! Soft state: the timers, which restart with the controller manager.
+//! Soft state: the timers are kept only in memory, so they start over when the controller manager restarts.
 //!
 //! Simplified: upstream abandons a deletion after five attempts 10 ms apart; here it is retried with backoff.
 //!
@@ -63,7 +63,7 @@ enum TaintEvictionState {
     Scheduled(EvictionTimer),
     /// Evict immediately. The Event has not been recorded yet.
     Due,
-    /// The pod is being marked and deleted.
+    /// The controller is adding the DisruptionTarget condition and deleting the pod.
     Deleting,
     /// The pod is terminating. No new timer is started.
     Deleted,
@@ -91,7 +91,8 @@ pub enum TimerDecision {
 }
 
 impl EvictionTimer {
-    /// Decides from the pod's toleration time and its running timer, if any.
+    /// Decides how to update the eviction timer, given the pod's toleration time and its running timer, if
+    /// any.
     ///
     /// Source: kubernetes/kubernetes:pkg/controller/tainteviction/taint_eviction.go
     /// `processPodOnNode`.

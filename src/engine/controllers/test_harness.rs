@@ -76,7 +76,7 @@ impl Harness {
 
     /// Creates an object and returns the stored version.
     pub(super) fn create(&mut self, object: impl Into<Object>) -> Object {
-        let result = self.store.call(ApiCall::Create { object: object.into() }, self.now);
+        let result = self.store.handle_call(ApiCall::Create { object: object.into() }, self.now);
         let Ok(ApiOk::Object(object)) = result else { panic!("not made: {result:?}") };
         object
     }
@@ -99,7 +99,7 @@ impl Harness {
     }
 
     /// All objects of one kind.
-    pub(super) fn all<R: Resource>(&self) -> Vec<Arc<R>> {
+    pub(super) fn list_objects<R: Resource>(&self) -> Vec<Arc<R>> {
         self.store.objects.values().filter_map(R::of).cloned().collect()
     }
 
@@ -175,7 +175,7 @@ impl Harness {
             if call.is_mutating() {
                 self.writes.push(call.clone());
             }
-            let result = self.store.call(call, self.now);
+            let result = self.store.handle_call(call, self.now);
             let view = ControllerView {
                 now: Time(self.now),
                 event: None,
@@ -249,7 +249,7 @@ impl Harness {
     }
 }
 
-/// A pod's usage over the last 15 s, all attributed to the container `app`.
+/// Returns a pod's resource usage over the last 15 s, all attributed to the container `app`.
 fn sample_usage(
     cpu: &OrderedMap<Str, u64>,
     now: SimTime,
@@ -262,7 +262,7 @@ fn sample_usage(
     Some(TimestampedSample { at: Time(now), sample })
 }
 
-/// The Deployment `default/web`.
+/// Builds a Deployment named `web` in the `default` namespace.
 pub(super) fn web_deployment(replicas: i32, image: &str) -> Deployment {
     let mut deployment = Deployment::default();
     deployment.metadata.name = "web".into();
@@ -304,7 +304,7 @@ pub(super) fn make_ready(harness: &mut Harness, key: &ObjectKey) {
 
 /// Removes terminating pods and marks the others ready. Returns whether anything changed.
 pub(super) fn simulate_kubelet(harness: &mut Harness) -> bool {
-    let pods = harness.all::<Pod>();
+    let pods = harness.list_objects::<Pod>();
     let mut acted = false;
     for pod in pods {
         if pod.metadata.is_terminating() {
@@ -319,6 +319,6 @@ pub(super) fn simulate_kubelet(harness: &mut Harness) -> bool {
 }
 
 /// The key of an object in the namespace `default`.
-pub(super) fn key(name: &str) -> ObjectKey {
+pub(super) fn default_namespace_key(name: &str) -> ObjectKey {
     ObjectKey::new("default", name)
 }

@@ -3,7 +3,7 @@
 //! A claim is bound to the smallest matching volume. If there is none, the provisioner of its StorageClass is
 //! asked to create one. `WaitForFirstConsumer` claims are left to the scheduler.
 //!
-//! Soft state: none.
+//! Soft state: none. The controller keeps nothing in memory between syncs.
 //!
 //! Simplified: a volume whose binding was interrupted is not unbound.
 //! Source: kubernetes/kubernetes:pkg/controller/volume/persistentvolume/pv_controller.go.
@@ -25,7 +25,7 @@ use crate::api::{
     Str,
 };
 use crate::kernel::Span;
-use crate::wire::api::{ApiCall, ObjectPart, Patch, Spelling};
+use crate::wire::api::{ApiCall, ObjectPart, Patch, VerbAndSubresource};
 
 use super::config::Config;
 use super::controller_trait::{
@@ -45,21 +45,21 @@ pub const SYNC_PERIOD: Span = Span::secs(15);
 #[derive(Clone, Debug)]
 pub struct VolumeBinderController;
 
-/// A claim or a volume.
+/// A work queue key that identifies a claim or a volume.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum VolumeBinderKey {
     Claim(ObjectKey),
     Volume(ObjectKey),
 }
 
-/// The purpose of the in-flight call.
+/// The step of the sync that is waiting for an API response.
 #[derive(Clone, Debug)]
 pub enum VolumeBinderPhase {
     /// Binding a claim and a volume, one write at a time.
     Join(Arc<PersistentVolumeClaim>, Arc<PersistentVolume>),
     /// Re-reading the volume's claim.
     Ask(Arc<PersistentVolume>),
-    /// The final write.
+    /// Waiting for the last API write of the sync.
     End,
 }
 
@@ -76,7 +76,7 @@ impl Controller for VolumeBinderController {
         VolumeBinderController
     }
 
-    fn spelled(call: &ApiCall) -> Option<Spelling> {
+    fn spelled(call: &ApiCall) -> Option<VerbAndSubresource> {
         super::patch_as_update(call)
     }
 
@@ -146,7 +146,7 @@ impl Controller for VolumeBinderController {
                 if let Some(updated) = PersistentVolume::of(object) {
                     volume = updated.clone();
                 }
-                bind(claim, volume)
+                bind_claim_to_volume(claim, volume)
             }
             VolumeBinderPhase::Ask(_) | VolumeBinderPhase::End if is_failure(answer) => {
                 ReconcilePlan::retry()
@@ -167,7 +167,7 @@ impl Controller for VolumeBinderController {
 }
 
 /// Performs the next step of binding a claim and a volume.
-fn bind(
+fn bind_claim_to_volume(
     claim: Arc<PersistentVolumeClaim>,
     volume: Arc<PersistentVolume>,
 ) -> ReconcilePlan<VolumeBinderPhase> {
@@ -177,8 +177,8 @@ fn bind(
     }
 }
 
-/// The next missing write, in order: the volume's `claimRef`, its status, the claim's `volumeName`, its
-/// status.
+/// Returns the next write needed to complete a binding. The order is: the volume's `claimRef`, its status,
+/// the claim's `volumeName`, its status.
 fn next_binding_write(claim: &PersistentVolumeClaim, volume: &PersistentVolume) -> Option<ApiCall> {
     let meta = &claim.metadata;
     let owner = ClaimReference {
@@ -256,7 +256,7 @@ fn sync_volume(
                 VolumeBinderPhase::Ask(volume.clone()),
             )
         }
-        _ => reclaim::reclaim(volume),
+        _ => reclaim::reclaim_volume(volume),
     }
 }
 
@@ -293,7 +293,7 @@ fn sync_bound_claim(
         Some(volume)
             if volume.spec.claim_ref.as_ref().is_none_or(|claim_ref| claim_ref.uid == uid) =>
         {
-            bind(claim.clone(), volume.clone())
+            bind_claim_to_volume(claim.clone(), volume.clone())
         }
         Some(_) => lost(
             "ClaimMisbound",
@@ -321,15 +321,15 @@ fn sync_unbound_claim(
             let message = format!("Cannot bind to requested volume \"{name}\": {mismatch}");
             events.warn("VolumeMismatch", message);
         } else {
-            return bind(claim.clone(), volume.clone());
+            return bind_claim_to_volume(claim.clone(), volume.clone());
         }
         return keep_pending(view, claim, events);
     }
     let class = view.caches.get::<StorageClass>(&ObjectKey::new("", claim.class()));
     let delay_binding = class.is_some_and(|class| class.waits());
     // With delayed binding, the scheduler picks a volume that suits the pod's node.
-    if let Some(volume) = view.caches.best_volume(claim, delay_binding) {
-        return bind(claim.clone(), volume.clone());
+    if let Some(volume) = view.caches.find_best_volume_for_claim(claim, delay_binding) {
+        return bind_claim_to_volume(claim.clone(), volume.clone());
     }
     if !claim.names_class()
         && let Some(class) = default_class(view.caches.all::<StorageClass>().iter())

@@ -2,7 +2,7 @@
 //!
 //! It simulates the provisioner that a StorageClass names. Creating and deleting a volume take time.
 //!
-//! Soft state: when each operation started.
+//! Soft state: the start time of each operation is kept only in memory.
 //!
 //! Simplified: upstream, each driver runs in its own pod. Here one controller serves all drivers and only
 //! distinguishes node-local directories, zonal disks and file servers. Capacity is unlimited unless a
@@ -83,7 +83,7 @@ pub enum ProvisionerKey {
     Volume(ObjectKey),
 }
 
-/// The purpose of the in-flight calls.
+/// The step of the sync that is waiting for API responses.
 #[derive(Clone, Debug)]
 pub enum ProvisionerPhase {
     /// Updating the CSIStorageCapacity. Holds the follow-up calls and the UID of the volume they delete, if
@@ -94,7 +94,7 @@ pub enum ProvisionerPhase {
 }
 
 /// Sends the capacity update first, if any, and then `calls`.
-fn after_capacity_update(
+fn plan_calls_after_capacity_update(
     capacity_call: Option<ApiCall>,
     calls: Vec<ApiCall>,
     deleted: Option<Uid>,
@@ -122,7 +122,7 @@ impl VolumeProvisioner {
         delay
     }
 
-    fn provision(
+    fn provision_volume(
         &mut self,
         view: &ControllerView<'_>,
         claim: &PersistentVolumeClaim,
@@ -173,8 +173,12 @@ impl VolumeProvisioner {
             };
         self.delays.remove(&meta.uid);
         events.say("ProvisioningSucceeded", format!("Successfully provisioned volume {name}"));
-        after_capacity_update(capacity_call, vec![ApiCall::Create { object: volume.into() }], None)
-            .saying(events.take())
+        plan_calls_after_capacity_update(
+            capacity_call,
+            vec![ApiCall::Create { object: volume.into() }],
+            None,
+        )
+        .saying(events.take())
     }
 
     /// If the driver has no capacity for the selected node, clears the selection so that the pod is
@@ -235,10 +239,10 @@ impl VolumeProvisioner {
         let mut volume = PersistentVolume::clone(volume);
         volume.spec.capacity.insert(arcstr::literal!("storage"), requested);
         let call = ApiCall::Update { object: volume.into(), part: ObjectPart::Main };
-        after_capacity_update(None, vec![call], None).saying(events.take())
+        plan_calls_after_capacity_update(None, vec![call], None).saying(events.take())
     }
 
-    fn delete(
+    fn delete_volume(
         &mut self,
         view: &ControllerView<'_>,
         volume: &PersistentVolume,
@@ -265,7 +269,11 @@ impl VolumeProvisioner {
             let patch = Box::new(Patch::RemoveFinalizers(vec![FINALIZER]));
             calls.push(ApiCall::Patch { kind, key, patch });
         }
-        after_capacity_update(capacity::release_capacity(view, volume), calls, Some(meta.uid))
+        plan_calls_after_capacity_update(
+            capacity::release_capacity(view, volume),
+            calls,
+            Some(meta.uid),
+        )
     }
 }
 
@@ -379,7 +387,7 @@ fn choose_zone(
         return node.metadata.labels.get(&LABEL_ZONE).cloned();
     }
     let zones: OrderedSet<&Str> = if class.allowed_topologies.is_empty() {
-        view.caches.zones().names().collect()
+        view.caches.zone_totals().zone_names().collect()
     } else {
         let nodes = view.caches.all::<Node>().iter().map(|node| &node.metadata.labels);
         let allowed = nodes.filter(|labels| class.allows(labels));
@@ -447,11 +455,11 @@ impl Controller for VolumeProvisioner {
         match key {
             ProvisionerKey::Claim(key) => match view.caches.get::<PersistentVolumeClaim>(key) {
                 Some(claim) if claim.is_bound() => self.expand_volume(view, claim),
-                Some(claim) => self.provision(view, claim),
+                Some(claim) => self.provision_volume(view, claim),
                 None => ReconcilePlan::done(),
             },
             ProvisionerKey::Volume(key) => match view.caches.get::<PersistentVolume>(key) {
-                Some(volume) => self.delete(view, volume),
+                Some(volume) => self.delete_volume(view, volume),
                 None => ReconcilePlan::done(),
             },
         }
@@ -469,7 +477,7 @@ impl Controller for VolumeProvisioner {
         }
         match phase {
             ProvisionerPhase::Room(calls, deleted) => {
-                return after_capacity_update(None, calls, deleted);
+                return plan_calls_after_capacity_update(None, calls, deleted);
             }
             ProvisionerPhase::Volume(Some(uid)) => drop(self.started_at.remove(&uid)),
             ProvisionerPhase::Volume(None) => {}

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use crate::api::{Kind, Str};
 use crate::client::{TokenBucket, WorkQueue};
 use crate::kernel::{EventId, SimTime, Span};
-use crate::wire::api::{ApiCall, Spelling};
+use crate::wire::api::{ApiCall, VerbAndSubresource};
 use crate::wire::metrics_server_messages::MetricsResponse;
 
 use super::config::Config;
@@ -81,8 +81,9 @@ pub trait DynRunner: Send + Sync {
     fn told(&mut self, view: &ControllerView<'_>, id: u64, usage: Option<&Arc<MetricsResponse>>);
     /// The next call that the rate limiter allows.
     fn send(&mut self, now: SimTime) -> Option<(WorkerCallId, ApiCall)>;
-    /// The user and verb for this call in a real cluster, if they differ.
-    fn in_life(&self, call: &ApiCall) -> (Option<Str>, Option<Spelling>);
+    /// Returns the user and verb that a real cluster would use for this call, if they differ from the
+    /// simulated ones.
+    fn in_life(&self, call: &ApiCall) -> (Option<Str>, Option<VerbAndSubresource>);
     /// When the next delayed key or throttled call is due.
     fn next_due(&self, now: SimTime) -> Option<SimTime>;
     /// The numbers of queued keys and busy workers.
@@ -144,7 +145,7 @@ pub struct Runner<C: Controller> {
 struct ActiveSync<C: Controller> {
     key: C::Key,
     cause: Option<EventId>,
-    /// The step after the responses arrive. `None` before the first reconcile.
+    /// The step to run once the API responses arrive. `None` before the first reconcile.
     next: Option<NextStep<C::Progress>>,
     results: Vec<Option<CallResult>>,
     outstanding: usize,
@@ -244,7 +245,7 @@ impl<C: Controller> Runner<C> {
 
 #[derive(Clone, Copy, Debug)]
 enum SyncOutcome {
-    /// Holds the optional requeue delay.
+    /// The sync succeeded. If a delay is given, the key is requeued after it.
     Succeeded(Option<Span>),
     /// The key must be retried.
     Failed,
@@ -372,7 +373,7 @@ impl<C: Controller> DynRunner for Runner<C> {
         self.outbox.pop_front()
     }
 
-    fn in_life(&self, call: &ApiCall) -> (Option<Str>, Option<Spelling>) {
+    fn in_life(&self, call: &ApiCall) -> (Option<Str>, Option<VerbAndSubresource>) {
         (self.controller.caller(call), C::spelled(call))
     }
 

@@ -23,7 +23,8 @@ pub enum EtcdBug {
     FollowerExpiresLeases,
     /// The leader serves reads from its lease instead of a quorum. Safe only with accurate clocks.
     LeaseReads,
-    /// A member with an empty disk trusts any peer, even a dead one, that reports it as never started.
+    /// A member with an empty disk joins if any peer reports that it has never started, even if that peer is
+    /// down.
     JoinTrustsDeadMember,
 }
 

@@ -15,7 +15,7 @@ pub(super) struct MemberClock {
     /// Before this simulation time, the clock is stopped at `reading`.
     running_since: SimTime,
     reading: SimTime,
-    /// In parts per million of the nominal rate.
+    /// The clock speed, in parts per million of the nominal rate.
     rate: u32,
     /// The wall clock's offset from the monotonic clock, in milliseconds.
     wall_ahead_ms: i64,
@@ -57,22 +57,23 @@ impl MemberClock {
     /// The wall clock's offset from simulation time.
     pub(super) fn skew_ms(&self, now: SimTime) -> i64 {
         let reading = self.monotonic_at(now);
-        self.wall_ahead_ms.saturating_add(millis(reading.since(now)) - millis(now.since(reading)))
+        self.wall_ahead_ms
+            .saturating_add(span_to_millis(reading.since(now)) - span_to_millis(now.since(reading)))
     }
 
     pub(super) fn set_rate(&mut self, rate: u32, now: SimTime) {
-        self.rebase(now);
+        self.reset_reference_time(now);
         self.rate = rate;
     }
 
     pub(super) fn shift_wall_clock(&mut self, offset: Span, back: bool) {
-        let offset = if back { -millis(offset) } else { millis(offset) };
+        let offset = if back { -span_to_millis(offset) } else { span_to_millis(offset) };
         self.wall_ahead_ms = self.wall_ahead_ms.saturating_add(offset);
     }
 
     /// A monotonic clock cannot go backwards, so a backward jump pauses it instead.
-    pub(super) fn jump(&mut self, offset: Span, back: bool, now: SimTime) {
-        self.rebase(now);
+    pub(super) fn shift_monotonic_clock(&mut self, offset: Span, back: bool, now: SimTime) {
+        self.reset_reference_time(now);
         if back {
             self.running_since += offset;
         } else {
@@ -80,11 +81,11 @@ impl MemberClock {
         }
     }
 
-    fn rebase(&mut self, now: SimTime) {
+    fn reset_reference_time(&mut self, now: SimTime) {
         (self.reading, self.running_since) = (self.monotonic_at(now), self.running_since.max(now));
     }
 }
 
-fn millis(span: Span) -> i64 {
+fn span_to_millis(span: Span) -> i64 {
     i64::try_from(span.as_millis()).unwrap_or(i64::MAX)
 }

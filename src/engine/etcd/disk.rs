@@ -121,7 +121,7 @@ impl MemberDisk {
         let PendingFsync { mut write, messages } = self.flush.take()?;
         let number = write.number;
         let snapshot = write.snapshot.as_mut().map(|snapshot| {
-            // The backend takes the data; the log keeps only the position.
+            // The snapshot data moves to the backend. The log keeps only the snapshot's position.
             (snapshot.position.index, snapshot.data.take())
         });
         self.log.save(&write);
@@ -132,7 +132,7 @@ impl MemberDisk {
     /// comes after them and is lost. A snapshot is a separate file and is discarded if incomplete.
     ///
     /// Source: etcd-io/etcd:server/storage/wal/wal.go, `Save`.
-    pub(super) fn tear_write(&mut self, stream: &mut Stream) {
+    pub(super) fn simulate_torn_write(&mut self, stream: &mut Stream) {
         let Some(PendingFsync { mut write, .. }) = self.flush.take() else { return };
         let records = write.entries.len() + usize::from(write.hard_state.take().is_some());
         if write.snapshot.is_none() && records > 0 {
@@ -147,7 +147,7 @@ impl MemberDisk {
     /// Truncates a torn last record and returns whether there was one.
     ///
     /// Source: etcd-io/etcd:server/storage/wal/repair.go.
-    pub(super) fn repair(&mut self) -> bool {
+    pub(super) fn repair_wal(&mut self) -> bool {
         let is_torn = self.damage == WalDamage::Torn;
         if is_torn {
             self.damage = WalDamage::None;
@@ -155,7 +155,7 @@ impl MemberDisk {
         is_torn
     }
 
-    pub(super) fn corrupt(&mut self) {
+    pub(super) fn corrupt_wal(&mut self) {
         self.damage = WalDamage::Corrupt;
     }
 

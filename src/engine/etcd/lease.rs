@@ -36,7 +36,7 @@ pub struct Lease {
     ttl: i64,
     /// The expiry time on the leader's clock. `None` on followers.
     expiry: Option<SimTime>,
-    /// The lease's time in the expiry queue.
+    /// The time of this lease's next expiry check, which is its key in the expiry queue.
     check_at: Option<SimTime>,
 }
 
@@ -66,7 +66,7 @@ pub struct Lessor {
     leases: OrderedMap<LeaseId, Lease>,
     /// The leases ordered by their next expiry check.
     expiry_queue: OrderedSet<(SimTime, LeaseId)>,
-    /// Whether this member manages expiry, which the leader does.
+    /// Whether this member manages lease expiry. Only the leader does.
     primary: bool,
 }
 
@@ -138,7 +138,7 @@ impl Lessor {
     }
 
     /// Every lease's ID and granted TTL in seconds.
-    pub(super) fn ttls(&self) -> impl Iterator<Item = (LeaseId, i64)> {
+    pub(super) fn granted_ttls(&self) -> impl Iterator<Item = (LeaseId, i64)> {
         self.leases.iter().map(|(id, lease)| (*id, lease.ttl))
     }
 
@@ -266,62 +266,69 @@ fn ttl_span(ttl: i64) -> Span {
 mod tests {
     use super::*;
 
-    fn at(seconds: u64) -> SimTime {
+    fn time_at_secs(seconds: u64) -> SimTime {
         SimTime::from_secs(seconds)
     }
 
     fn primary_lessor() -> Lessor {
         let mut lessor = Lessor::new(2);
-        lessor.promote(Span::ZERO, at(0));
+        lessor.promote(Span::ZERO, time_at_secs(0));
         lessor
     }
 
     #[test]
     fn lease_expires_unless_renewed() {
         let mut lessor = primary_lessor();
-        assert_eq!(lessor.grant(7, 10, at(0)), Ok(10));
-        assert_eq!(lessor.renew(7, at(9)), Ok(10));
-        assert_eq!(lessor.take_expired(at(18), 10), Vec::<LeaseId>::new());
-        assert_eq!(lessor.take_expired(at(19), 10), [7]);
-        assert_eq!(lessor.renew(7, at(19)), Err(EtcdError::LeaseNotFound));
+        assert_eq!(lessor.grant(7, 10, time_at_secs(0)), Ok(10));
+        assert_eq!(lessor.renew(7, time_at_secs(9)), Ok(10));
+        assert_eq!(lessor.take_expired(time_at_secs(18), 10), Vec::<LeaseId>::new());
+        assert_eq!(lessor.take_expired(time_at_secs(19), 10), [7]);
+        assert_eq!(lessor.renew(7, time_at_secs(19)), Err(EtcdError::LeaseNotFound));
         assert_eq!(
-            lessor.take_expired(at(20), 10),
+            lessor.take_expired(time_at_secs(20), 10),
             Vec::<LeaseId>::new(),
             "its revocation is in flight"
         );
-        assert_eq!(lessor.take_expired(at(22), 10), [7], "it is still there, so once more");
+        assert_eq!(
+            lessor.take_expired(time_at_secs(22), 10),
+            [7],
+            "it is still there, so once more"
+        );
         assert!(lessor.revoke(7).is_ok() && lessor.next_expiry().is_none());
     }
 
     #[test]
     fn promotion_resets_and_extends_every_lease() {
         let mut lessor = Lessor::new(2);
-        assert_eq!(lessor.grant(1, 5, at(0)), Ok(5));
+        assert_eq!(lessor.grant(1, 5, time_at_secs(0)), Ok(5));
         assert_eq!(lessor.next_expiry(), None, "a follower's clock decides nothing");
-        assert_eq!(lessor.renew(1, at(1)), Err(EtcdError::NotLeader));
-        lessor.promote(Span::secs(1), at(100));
-        assert_eq!(lessor.next_expiry(), Some(at(106)));
+        assert_eq!(lessor.renew(1, time_at_secs(1)), Err(EtcdError::NotLeader));
+        lessor.promote(Span::secs(1), time_at_secs(100));
+        assert_eq!(lessor.next_expiry(), Some(time_at_secs(106)));
         lessor.demote();
-        assert_eq!(lessor.take_expired(at(1000), 10), Vec::<LeaseId>::new());
+        assert_eq!(lessor.take_expired(time_at_secs(1000), 10), Vec::<LeaseId>::new());
     }
 
     #[test]
     fn grant_enforces_ttl_bounds_and_unique_ids() {
         let mut lessor = primary_lessor();
-        assert_eq!(lessor.grant(1, 0, at(0)), Ok(2));
-        assert_eq!(lessor.grant(1, 5, at(0)), Err(EtcdError::LeaseExists));
-        assert_eq!(lessor.grant(2, MAX_LEASE_TTL + 1, at(0)), Err(EtcdError::LeaseTtlTooLarge));
-        assert_eq!(lessor.grant(NO_LEASE, 5, at(0)), Err(EtcdError::LeaseNotFound));
+        assert_eq!(lessor.grant(1, 0, time_at_secs(0)), Ok(2));
+        assert_eq!(lessor.grant(1, 5, time_at_secs(0)), Err(EtcdError::LeaseExists));
+        assert_eq!(
+            lessor.grant(2, MAX_LEASE_TTL + 1, time_at_secs(0)),
+            Err(EtcdError::LeaseTtlTooLarge)
+        );
+        assert_eq!(lessor.grant(NO_LEASE, 5, time_at_secs(0)), Err(EtcdError::LeaseNotFound));
     }
 
     #[test]
     fn simultaneous_expiries_are_spread_out() {
         let mut lessor = Lessor::new(2);
         for id in 1..=5000 {
-            assert_eq!(lessor.grant(id, 10, at(0)), Ok(10));
+            assert_eq!(lessor.grant(id, 10, time_at_secs(0)), Ok(10));
         }
-        lessor.promote(Span::secs(1), at(0));
-        let mut now = at(11);
+        lessor.promote(Span::secs(1), time_at_secs(0));
+        let mut now = time_at_secs(11);
         let mut worst = 0;
         while !lessor.is_empty() {
             let expired = lessor.take_expired(now, usize::MAX);

@@ -46,7 +46,7 @@ use crate::wire::etcd::{
 };
 
 use bugs::BugState;
-use deadline_timer::{RaftDeadlineTimer, jitter};
+use deadline_timer::{RaftDeadlineTimer, election_timeout_jitter};
 use defragment::Defragmentation;
 use election_trial::ElectionTrialState;
 pub use injected_faults::MemberFault;
@@ -58,11 +58,11 @@ use pending_requests::PendingRequests;
 use process_exit::MemberExitReason;
 use watch_streams::{LeaderMonitor, send_watch_responses};
 
-/// Randomness for election timeouts.
+/// The random stream used for election timeouts.
 const ELECTION: Purpose = Purpose::named("etcd.election");
-/// Randomness for fsync durations.
+/// The random stream used for fsync durations.
 const FSYNC: Purpose = Purpose::named("etcd.fsync");
-/// The phase offset of a member's ticks.
+/// The random stream used for the phase offset of a member's ticks.
 const PHASE: Purpose = Purpose::named("etcd.phase");
 
 /// One member of an etcd cluster.
@@ -70,7 +70,7 @@ const PHASE: Purpose = Purpose::named("etcd.phase");
 pub struct Member {
     config: EtcdConfig,
     id: NodeId,
-    /// The members' slots, ordered by host number.
+    /// The actor addresses of all members, ordered by host number.
     peers: Arc<[Slot]>,
     disk: MemberDisk,
     store: MvccStore,
@@ -186,7 +186,7 @@ impl Member {
         self.open_wal(cx);
         if self.exit.is_some() {
             // A process can exit only from an event handler.
-            return cx.after(Span::ZERO, timer(EtcdTimer::Stop));
+            return cx.after(Span::ZERO, timer_msg(EtcdTimer::Stop));
         }
         self.requests.init_ids(self.id, cx.now());
         let interval = self.config.heartbeat_interval;
@@ -198,9 +198,9 @@ impl Member {
             .raft
             .election_timeout
             .map(|_| RaftDeadlineTimer::starting_at(self.next_tick));
-        cx.after(phase, timer(EtcdTimer::Tick));
-        cx.after(PROGRESS_REPORT_INTERVAL, timer(EtcdTimer::WatchProgress));
-        self.connect(cx);
+        cx.after(phase, timer_msg(EtcdTimer::Tick));
+        cx.after(PROGRESS_REPORT_INTERVAL, timer_msg(EtcdTimer::WatchProgress));
+        self.connect_to_peers(cx);
         self.start_read_batch(cx);
         self.process_ready(cx);
         self.set_deadline(cx);
@@ -210,7 +210,7 @@ impl Member {
     pub fn crash(&mut self) {
         self.disk.crash();
         self.store.lessor_mut().demote();
-        self.bug_crash();
+        self.inject_bugs_on_crash();
         (self.node, self.exit) = restart_raft_node(&self.config, self.id, &self.disk, &self.store);
         self.requests = PendingRequests::default();
         self.reads = LinearizableReads::default();
@@ -244,14 +244,14 @@ impl Member {
             return startup_queue.push((from, message));
         }
         self.catch_up_ticks(cx);
-        self.dispatch(cx, from, message);
+        self.dispatch_message(cx, from, message);
         self.process_ready(cx);
         if !self.removed && !self.exit_if_due(cx) {
             self.set_deadline(cx);
         }
     }
 
-    fn dispatch(&mut self, cx: &mut Cx<'_>, from: Slot, message: EtcdIn) {
+    fn dispatch_message(&mut self, cx: &mut Cx<'_>, from: Slot, message: EtcdIn) {
         if let Some(defrag) = &mut self.defragmentation
             && matches!(message, EtcdIn::Client { .. } | EtcdIn::Watch(_))
         {
@@ -264,7 +264,7 @@ impl Member {
                 // A lagging peer may still address this host's previous member.
                 if !self.reject_removed_peer(cx, (from, message.from)) && message.to == self.id {
                     self.connections.record_activity(message.from, self.now(cx));
-                    if !self.rejects_acknowledged(&message) {
+                    if !self.is_rejection_of_acknowledged_entry(&message) {
                         self.node.step(*message);
                     }
                 }
@@ -288,7 +288,7 @@ impl Member {
     /// Source: etcd-io/etcd:server/embed/serve.go, `serve`; server/etcdserver/server.go, `publishV3`.
     fn start_serving(&mut self, cx: &mut Cx<'_>) {
         for (from, message) in self.startup_queue.take().unwrap_or_default() {
-            self.dispatch(cx, from, message);
+            self.dispatch_message(cx, from, message);
         }
     }
 
@@ -300,14 +300,14 @@ impl Member {
             EtcdTimer::ReadRetry(number) => self.retry_read(cx, number),
             EtcdTimer::Leases => self.revoke_expired_leases(cx),
             EtcdTimer::WatchProgress => {
-                cx.after(PROGRESS_REPORT_INTERVAL, timer(EtcdTimer::WatchProgress));
+                cx.after(PROGRESS_REPORT_INTERVAL, timer_msg(EtcdTimer::WatchProgress));
                 let out = self.watch_hub.report_progress(&self.store);
                 send_watch_responses(cx, &mut self.watch_hub, out);
             }
             EtcdTimer::ServeAnyway | EtcdTimer::Deadline => {}
             EtcdTimer::Trial => self.on_trial_timer(cx),
             EtcdTimer::LinkHeartbeat => self.send_link_heartbeats(cx, false),
-            EtcdTimer::PeersConnected => self.advance_if_connected(cx),
+            EtcdTimer::PeersConnected => self.advance_election_ticks_if_connected(cx),
             EtcdTimer::Delayed(number) => self.send_delayed(cx, number),
             EtcdTimer::Stop => self.stop(cx),
             EtcdTimer::Defragmented => self.finish_defragmentation(cx),
@@ -317,7 +317,7 @@ impl Member {
 
     fn tick(&mut self, cx: &mut Cx<'_>) {
         if self.deadline.is_none() {
-            self.node.tick(|bound| jitter(cx, bound));
+            self.node.tick(|bound| election_timeout_jitter(cx, bound));
         }
     }
 
@@ -328,21 +328,24 @@ impl Member {
         if is_due {
             self.next_tick = now + interval;
         }
-        cx.after(self.clock.time_until(self.next_tick, cx.now(), interval), timer(EtcdTimer::Tick));
+        cx.after(
+            self.clock.time_until(self.next_tick, cx.now(), interval),
+            timer_msg(EtcdTimer::Tick),
+        );
         if !is_due {
             return;
         }
         self.tick(cx);
-        self.send_forwards(cx);
+        self.send_forwarded_requests(cx);
         self.monitor_leader(cx);
-        self.bug_tick(now);
+        self.inject_bugs_on_tick(now);
         if self.is_new {
-            self.publish();
+            self.publish_member_started();
         }
     }
 
     /// Sends a response to a client, or to the peer that forwarded the request.
-    fn reply(&self, cx: &mut Cx<'_>, (client, id): (Slot, u64), mut result: EtcdResult) {
+    fn send_response(&self, cx: &mut Cx<'_>, (client, id): (Slot, u64), mut result: EtcdResult) {
         if let Ok(response) = &mut result {
             let header = response.header_mut();
             header.member_id = self.host_number();
@@ -468,7 +471,7 @@ fn host_index(id: NodeId) -> Option<usize> {
     usize::try_from(member_number(id.0).checked_sub(1)?).ok()
 }
 
-fn timer(timer: EtcdTimer) -> EtcdIn {
+fn timer_msg(timer: EtcdTimer) -> EtcdIn {
     EtcdIn::Timer(timer)
 }
 

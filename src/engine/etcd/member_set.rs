@@ -24,7 +24,7 @@ pub struct MemberSet {
     versions: Shared<KeyVersions>,
     /// The members that have their own copy of the versions.
     unshared: FixedMap<usize, ()>,
-    /// Whether sharing is enabled.
+    /// Whether the members share one copy of the key versions.
     share: bool,
     /// Whether an injected bug or an old disk may make members apply different or duplicate commands.
     may_diverge: bool,
@@ -175,7 +175,7 @@ impl MemberSet {
         let is_unshared = |index: &usize| !self.shares_versions(*index);
         let applied = |index: &usize| self.members[*index].store().applied();
         let newest = (0..self.members.len()).filter(is_unshared).max_by_key(applied);
-        let common = self.versions.applied().filter(|_| self.share);
+        let common = self.versions.applied_count().filter(|_| self.share);
         match newest {
             Some(newest) if common.is_none_or(|common| common < applied(&newest)) => {
                 self.members[newest].store().versions()
@@ -184,7 +184,7 @@ impl MemberSet {
         }
     }
 
-    /// Runs `action` on a member, lending it the shared versions.
+    /// Runs `action` on a member, which has access to the shared key versions during the call.
     pub fn with(&mut self, index: usize, action: impl FnOnce(&mut Member)) {
         self.with_versions(index, action);
         if !self.may_diverge {
@@ -241,7 +241,7 @@ impl MemberSet {
     /// Lets a member that has caught up share the versions again.
     fn resume_sharing(&mut self, index: usize) {
         let applied = self.members[index].store().applied();
-        if !self.shares_versions(index) && self.versions.applied() == Some(applied) {
+        if !self.shares_versions(index) && self.versions.applied_count() == Some(applied) {
             self.unshared.remove(&index);
             *self.members[index].store_mut().versions_mut() = Shared::default();
         }

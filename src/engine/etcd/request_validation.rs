@@ -178,19 +178,19 @@ mod tests {
     use super::*;
     use crate::wire::etcd::DeleteRangeRequest;
 
-    fn put(key: &str) -> RequestOp {
+    fn put_op(key: &str) -> RequestOp {
         RequestOp::Put(PutRequest::new(key, "v"))
     }
 
-    fn delete(range: KeyRange) -> RequestOp {
+    fn delete_op(range: KeyRange) -> RequestOp {
         RequestOp::DeleteRange(DeleteRangeRequest::new(range))
     }
 
-    fn nested(success: Vec<RequestOp>, failure: Vec<RequestOp>) -> RequestOp {
+    fn nested_txn_op(success: Vec<RequestOp>, failure: Vec<RequestOp>) -> RequestOp {
         RequestOp::Txn(TxnRequest { compare: Vec::new(), success, failure })
     }
 
-    fn check(success: Vec<RequestOp>) -> Result<(), EtcdError> {
+    fn validate_txn(success: Vec<RequestOp>) -> Result<(), EtcdError> {
         let request = TxnRequest { compare: Vec::new(), success, failure: Vec::new() };
         RequestLimits::default().check(&EtcdRequest::Txn(request))
     }
@@ -198,12 +198,18 @@ mod tests {
     #[test]
     fn duplicate_put_is_rejected_at_any_nesting_depth() {
         let duplicate = Err(EtcdError::DuplicateKey);
-        assert_eq!(check(vec![put("a"), put("b")]), Ok(()));
-        assert_eq!(check(vec![put("a"), put("a")]), duplicate);
-        assert_eq!(check(vec![put("a"), nested(vec![put("a")], vec![])]), duplicate);
-        assert_eq!(check(vec![nested(vec![put("a")], vec![put("a")])]), Ok(()));
+        assert_eq!(validate_txn(vec![put_op("a"), put_op("b")]), Ok(()));
+        assert_eq!(validate_txn(vec![put_op("a"), put_op("a")]), duplicate);
         assert_eq!(
-            check(vec![nested(vec![put("a")], vec![]), nested(vec![], vec![put("a")])]),
+            validate_txn(vec![put_op("a"), nested_txn_op(vec![put_op("a")], vec![])]),
+            duplicate
+        );
+        assert_eq!(validate_txn(vec![nested_txn_op(vec![put_op("a")], vec![put_op("a")])]), Ok(()));
+        assert_eq!(
+            validate_txn(vec![
+                nested_txn_op(vec![put_op("a")], vec![]),
+                nested_txn_op(vec![], vec![put_op("a")])
+            ]),
             duplicate
         );
     }
@@ -211,25 +217,34 @@ mod tests {
     #[test]
     fn put_and_delete_of_the_same_key_is_rejected() {
         let duplicate = Err(EtcdError::DuplicateKey);
-        assert_eq!(check(vec![put("k1"), delete(KeyRange::prefix("k"))]), duplicate);
-        assert_eq!(check(vec![put("k1"), delete(KeyRange::until("a", "k1"))]), Ok(()));
-        assert_eq!(check(vec![put("k1"), delete(KeyRange::from_key("a"))]), Ok(()));
+        assert_eq!(validate_txn(vec![put_op("k1"), delete_op(KeyRange::prefix("k"))]), duplicate);
+        assert_eq!(validate_txn(vec![put_op("k1"), delete_op(KeyRange::until("a", "k1"))]), Ok(()));
+        assert_eq!(validate_txn(vec![put_op("k1"), delete_op(KeyRange::from_key("a"))]), Ok(()));
         assert_eq!(
-            check(vec![nested(vec![delete(KeyRange::single("a"))], vec![]), put("a")]),
+            validate_txn(vec![
+                nested_txn_op(vec![delete_op(KeyRange::single("a"))], vec![]),
+                put_op("a")
+            ]),
             duplicate
         );
         assert_eq!(
-            check(vec![delete(KeyRange::single("a")), delete(KeyRange::from_key("a"))]),
+            validate_txn(vec![
+                delete_op(KeyRange::single("a")),
+                delete_op(KeyRange::from_key("a"))
+            ]),
             Ok(())
         );
     }
 
     #[test]
     fn nested_transactions_share_the_limit_of_operations() {
-        let many = |n: usize| (0..n).map(|i| put(&format!("k{i}"))).collect::<Vec<_>>();
-        assert_eq!(check(many(128)), Ok(()));
-        assert_eq!(check(many(129)), Err(EtcdError::TooManyOps));
-        assert_eq!(check(vec![nested(many(127), vec![])]), Ok(()));
-        assert_eq!(check(vec![nested(many(128), vec![])]), Err(EtcdError::TooManyOps));
+        let many = |n: usize| (0..n).map(|i| put_op(&format!("k{i}"))).collect::<Vec<_>>();
+        assert_eq!(validate_txn(many(128)), Ok(()));
+        assert_eq!(validate_txn(many(129)), Err(EtcdError::TooManyOps));
+        assert_eq!(validate_txn(vec![nested_txn_op(many(127), vec![])]), Ok(()));
+        assert_eq!(
+            validate_txn(vec![nested_txn_op(many(128), vec![])]),
+            Err(EtcdError::TooManyOps)
+        );
     }
 }

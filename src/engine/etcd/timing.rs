@@ -19,7 +19,7 @@ pub(super) struct TimeoutRange {
     pub(super) longest: Span,
 }
 
-/// The number of whole fine ticks in `span`.
+/// Converts a duration to a whole number of `FINE_TICK` intervals.
 pub(super) fn fine_ticks(span: Span) -> u32 {
     u32::try_from(span.as_nanos() / FINE_TICK.as_nanos()).unwrap_or(u32::MAX)
 }

@@ -454,7 +454,8 @@ fn matching_prefixes<'a>(
     })
 }
 
-/// In sorted order it is enough to compare adjacent entries.
+/// Returns whether one watched prefix starts with another. The map is sorted, so only adjacent entries are
+/// compared.
 fn has_nested_prefixes(prefixes: &OrderedMap<Key, Vec<WatcherIndex>>) -> bool {
     prefixes.keys().zip(prefixes.keys().skip(1)).any(|(prefix, next)| next.starts_with(&**prefix))
 }

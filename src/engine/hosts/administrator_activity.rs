@@ -18,9 +18,9 @@ pub struct AdminActivity {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CurrentAdminTask {
-    /// Starting this container.
+    /// The administrator is starting the named container.
     Starts(Str),
-    /// Copying the address table to this machine.
+    /// The administrator is copying the address table to the named machine.
     Copies(Str),
 }
 

@@ -111,7 +111,7 @@ impl Docker {
     }
 
     pub(super) fn start(&mut self, cx: &mut Cx<'_>) {
-        self.arm_cron(cx);
+        self.schedule_restart_script(cx);
     }
 
     pub(super) fn crash(&mut self) {
@@ -146,7 +146,7 @@ impl Docker {
             }
             HostsIn::Timer(HostsTimer::Script(ticket)) if self.cron.rings(ticket) => {
                 self.run_script(cx);
-                self.arm_cron(cx);
+                self.schedule_restart_script(cx);
             }
             HostsIn::Listed(_) | HostsIn::Timer(_) => {}
         }
@@ -163,7 +163,7 @@ impl Docker {
             .any(|entry| entry.running.is_some() && entry.current_address() == *address)
     }
 
-    fn arm_cron(&mut self, cx: &mut Cx<'_>) {
+    fn schedule_restart_script(&mut self, cx: &mut Cx<'_>) {
         if let Some(script) = &self.script {
             self.cron
                 .arm(cx, script.every, |ticket| HostsIn::Timer(HostsTimer::Script(ticket)).into());
@@ -203,7 +203,7 @@ impl Docker {
         cx.hand_over(self.runtime, Span::ZERO, RuntimeIn::Cri(call));
     }
 
-    fn find(&mut self, pod: Uid) -> Option<&mut DockerContainer> {
+    fn find_container_mut(&mut self, pod: Uid) -> Option<&mut DockerContainer> {
         self.containers.iter_mut().find(|entry| entry.pod.metadata.uid == pod)
     }
 
@@ -211,19 +211,22 @@ impl Docker {
     pub(super) fn on_runtime_reply(&mut self, cx: &mut Cx<'_>, reply: RuntimeReply) {
         match reply {
             RuntimeReply::Sandbox { pod, sandbox, ip } => {
-                let Some(entry) = self.find(pod) else { return };
+                let Some(entry) = self.find_container_mut(pod) else { return };
                 (entry.sandbox, entry.address) = (Some(sandbox), ip);
                 let image = entry.config.image.clone();
                 self.call_runtime(cx, CriCall::ImageStatus { pod, index: SOLE_CONTAINER, image });
             }
             RuntimeReply::Image { pod, present: None, .. } => {
-                let Some(entry) = self.find(pod) else { return };
+                let Some(entry) = self.find_container_mut(pod) else { return };
                 let image = entry.config.image.clone();
                 self.call_runtime(cx, CriCall::PullImage { pod, index: SOLE_CONTAINER, image });
             }
             RuntimeReply::Image { pod, present: Some(_), .. }
             | RuntimeReply::Pulled { pod, result: Ok(_), .. } => {
-                let Some(sandbox) = self.find(pod).and_then(|entry| entry.sandbox) else { return };
+                let Some(sandbox) = self.find_container_mut(pod).and_then(|entry| entry.sandbox)
+                else {
+                    return;
+                };
                 let (index, attempt) = (SOLE_CONTAINER, 0);
                 self.call_runtime(
                     cx,
@@ -234,7 +237,7 @@ impl Docker {
                 self.call_runtime(cx, CriCall::StartContainer(container));
             }
             RuntimeReply::Started { pod, container, error } if error.is_empty() => {
-                if let Some(entry) = self.find(pod) {
+                if let Some(entry) = self.find_container_mut(pod) {
                     entry.running = Some(container);
                 }
                 self.update_name_resolution(cx);

@@ -278,7 +278,7 @@ impl Administrator {
         self.start_next_task(cx);
     }
 
-    /// Returns `false` if the task is already queued.
+    /// Adds a task to the queue. Returns `false` if it is already queued.
     fn enqueue_task(&mut self, task: AdminTask) -> bool {
         let new = !self.tasks.contains(&task);
         if new {

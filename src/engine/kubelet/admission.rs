@@ -14,9 +14,9 @@ use super::compute_pod_phase::is_sidecar;
 /// The total resource requests of a pod.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct AdmissionRequests {
-    /// In millicores.
+    /// The CPU request in millicores.
     pub cpu_milli: i64,
-    /// In bytes.
+    /// The memory request in bytes.
     pub memory: i64,
     /// The number of pods; 1 for a single pod.
     pub pods: i64,
@@ -25,7 +25,7 @@ pub struct AdmissionRequests {
 /// The reason why the kubelet rejected a pod.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AdmissionRejection {
-    /// `OutOfcpu`, `NodeAffinity`, …
+    /// The machine-readable reason, such as `OutOfcpu` or `NodeAffinity`.
     pub reason: Str,
     /// A human-readable explanation.
     pub message: Str,
@@ -157,7 +157,7 @@ fn predicate_failure(name: &'static str, message: &str) -> AdmissionRejection {
     AdmissionRejection { reason: Str::from(name), message: Str::from(message) }
 }
 
-/// Errors: the first insufficient resource.
+/// Checks that the requests fit on the node. The error names the first insufficient resource.
 pub(super) fn check_resources(
     requests: AdmissionRequests,
     allocatable: &ResourceList,
@@ -215,7 +215,7 @@ mod tests {
     use super::*;
     use crate::api::{Container, Labels, Quantity, Toleration};
 
-    fn container(cpu_milli: i64) -> Container {
+    fn make_container(cpu_milli: i64) -> Container {
         let mut container = Container::default();
         container
             .resources
@@ -224,24 +224,24 @@ mod tests {
         container
     }
 
-    fn node() -> Node {
+    fn make_node() -> Node {
         let mut node = Node::default();
         node.metadata.labels = Labels::default().with("disk", "ssd");
         node.status.allocatable.insert(well_known_constants::CPU, Quantity::from_milli(1000));
         node
     }
 
-    fn pod(cpu_milli: i64) -> Pod {
+    fn make_pod(cpu_milli: i64) -> Pod {
         let mut pod = Pod::default();
-        pod.spec.containers = vec![container(cpu_milli)].into();
+        pod.spec.containers = vec![make_container(cpu_milli)].into();
         pod
     }
 
     #[test]
     fn pod_that_does_not_fit_is_rejected_with_the_upstream_message() {
         let used = AdmissionRequests { cpu_milli: 600, ..AdmissionRequests::default() };
-        assert_eq!(admit(&pod(400), &node(), used), Ok(()));
-        let rejection = admit(&pod(500), &node(), used).expect_err("it does not fit");
+        assert_eq!(admit(&make_pod(400), &make_node(), used), Ok(()));
+        let rejection = admit(&make_pod(500), &make_node(), used).expect_err("it does not fit");
         assert_eq!(rejection.reason, "OutOfcpu");
         let expected =
             "Node didn't have enough resource: cpu, requested: 500, used: 600, capacity: 1000";
@@ -250,17 +250,17 @@ mod tests {
 
     #[test]
     fn selector_mismatch_and_untolerated_taint_reject_the_pod() {
-        let mut selective = pod(1);
+        let mut selective = make_pod(1);
         selective.spec.node_selector = Labels::default().with("disk", "hdd");
         let none = AdmissionRequests::default();
         let reason =
             |pod: &Pod, node: &Node| admit(pod, node, none).map_err(|rejection| rejection.reason);
-        assert_eq!(reason(&selective, &node()), Err("NodeAffinity".into()));
-        let mut tainted = node();
+        assert_eq!(reason(&selective, &make_node()), Err("NodeAffinity".into()));
+        let mut tainted = make_node();
         let taint = Taint { key: "k".into(), effect: TaintEffect::NoExecute, ..Taint::default() };
         tainted.spec.taints.push(taint);
-        assert_eq!(reason(&pod(1), &tainted), Err("TaintToleration".into()));
-        let mut tolerant = pod(1);
+        assert_eq!(reason(&make_pod(1), &tainted), Err("TaintToleration".into()));
+        let mut tolerant = make_pod(1);
         let exists = Toleration { operator: "Exists".into(), ..Toleration::default() };
         tolerant.spec.tolerations = vec![exists].into();
         assert_eq!(reason(&tolerant, &tainted), Ok(()));
@@ -295,10 +295,10 @@ mod tests {
     fn init_container_requests_include_earlier_sidecars() {
         let sidecar = Container {
             restart_policy: Some(crate::api::pod::RestartPolicy::Always),
-            ..container(100)
+            ..make_container(100)
         };
-        let mut pod = pod(200);
-        pod.spec.init_containers = vec![sidecar, container(500)].into();
+        let mut pod = make_pod(200);
+        pod.spec.init_containers = vec![sidecar, make_container(500)].into();
         assert_eq!(AdmissionRequests::of(&pod.spec).cpu_milli, 600);
     }
 }

@@ -50,14 +50,17 @@ pub fn pod_phase(
     for container in &*spec.init_containers {
         let status = find_status(&statuses.init_container_statuses, container);
         if is_sidecar(container) {
-            counts.add_sidecar(status);
+            counts.count_sidecar(status);
         } else {
-            counts.add_init(status, &|code| restarts_after_exit(spec, container, code));
+            counts.count_init_container(status, &|code| restarts_after_exit(spec, container, code));
         }
     }
     for container in &*spec.containers {
         let restarts = |code| restarts_after_exit(spec, container, code);
-        counts.add(find_status(&statuses.container_statuses, container), &restarts);
+        counts.count_regular_container(
+            find_status(&statuses.container_statuses, container),
+            &restarts,
+        );
     }
     counts.phase(terminal, initialized)
 }
@@ -70,7 +73,11 @@ fn find_status<'s>(
 }
 
 impl PhaseCounts {
-    fn add_init(&mut self, status: Option<&ContainerStatus>, restarts: &dyn Fn(i32) -> bool) {
+    fn count_init_container(
+        &mut self,
+        status: Option<&ContainerStatus>,
+        restarts: &dyn Fn(i32) -> bool,
+    ) {
         let Some(ContainerStatus { state, last_state, .. }) = status else {
             self.pending_init += 1;
             return;
@@ -91,7 +98,7 @@ impl PhaseCounts {
         }
     }
 
-    fn add_sidecar(&mut self, status: Option<&ContainerStatus>) {
+    fn count_sidecar(&mut self, status: Option<&ContainerStatus>) {
         let Some(ContainerStatus { state, last_state, started, .. }) = status else {
             self.unknown += 1;
             return;
@@ -112,7 +119,11 @@ impl PhaseCounts {
         }
     }
 
-    fn add(&mut self, status: Option<&ContainerStatus>, restarts: &dyn Fn(i32) -> bool) {
+    fn count_regular_container(
+        &mut self,
+        status: Option<&ContainerStatus>,
+        restarts: &dyn Fn(i32) -> bool,
+    ) {
         let Some(ContainerStatus { state, last_state, .. }) = status else {
             self.unknown += 1;
             return;

@@ -190,12 +190,12 @@ pub struct NodeFacts {
     /// CPU, memory, pods and other resources.
     pub capacity: ResourceList,
     pub address: Str,
-    /// For example `10.244.3.0/24`.
+    /// The node's pod CIDR, such as `10.244.3.0/24`.
     pub pod_cidr: Str,
     pub runtime: Slot,
-    /// For example `containerd://2.1.0`.
+    /// The container runtime version, such as `containerd://2.1.0`.
     pub runtime_version: Str,
-    /// For example `v1.37.0`.
+    /// The kubelet version, such as `v1.37.0`.
     pub kubelet_version: Str,
     /// The Node registered before the run began, or `None` for a new machine.
     pub known: Option<Arc<Node>>,

@@ -93,7 +93,12 @@ impl ConfigCache {
 impl WorkerContext {
     /// Fetches an object for a pod. Returns false if no API server is reachable, in which case the cache is
     /// used.
-    pub(super) fn read_source(&mut self, cx: &mut Cx<'_>, pod: Uid, source: ConfigRef) -> bool {
+    pub(super) fn fetch_config_object(
+        &mut self,
+        cx: &mut Cx<'_>,
+        pod: Uid,
+        source: ConfigRef,
+    ) -> bool {
         if self.client.server().is_none() {
             self.sources.record_read(source, None, (pod, cx.now()));
             return false;
@@ -178,7 +183,7 @@ impl<'s> ConfigCacheView<'s> {
     /// The object called `name`, or `None` if it is missing and optional.
     ///
     /// Errors: the object has not been read yet, or is missing and required.
-    pub(super) fn object(
+    pub(super) fn get_object(
         &self,
         (kind, name): (Kind, &Str),
         optional: Option<bool>,

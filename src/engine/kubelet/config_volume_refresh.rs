@@ -60,7 +60,7 @@ fn cached_version(sources: &ConfigCache, source: &ConfigRef) -> Option<u64> {
 }
 
 impl MountedFiles {
-    /// Returns `None` if the pod mounts no ConfigMap or Secret.
+    /// Records the ConfigMaps and Secrets that a pod mounts. Returns `None` if there are none.
     fn for_pod(pod: &Pod, sources: &ConfigCache, resync_at: SimTime) -> Option<Self> {
         let namespace = &pod.metadata.namespace;
         let mount = |volume: &Volume, (kind, name): (Kind, &Str)| {
@@ -121,7 +121,7 @@ impl WorkerContext {
         sources.dedup();
         for source in sources {
             if self.sources.get(&source, since).is_none() {
-                self.read_source(cx, worker.uid(), source);
+                self.fetch_config_object(cx, worker.uid(), source);
             }
         }
         let resync_at = now + RESYNC.0 + self.random_delay(cx, RESYNC.1);

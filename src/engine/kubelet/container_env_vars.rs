@@ -17,17 +17,17 @@ use super::run_as_non_root;
 
 /// Checks that all sources of a container's environment exist, in the kubelet's resolution order.
 ///
-/// Errors: the first source that is unread or missing.
+/// Errors: a referenced ConfigMap or Secret is missing or has not been fetched yet.
 fn check_env_sources(
     view: ConfigCacheView<'_>,
     container: &Container,
 ) -> Result<(), ConfigLookupError> {
     for from in &container.env_from {
         if let Some(map) = &from.config_map_ref {
-            view.object((Kind::ConfigMap, &map.name), map.optional)?;
+            view.get_object((Kind::ConfigMap, &map.name), map.optional)?;
         }
         if let Some(secret) = &from.secret_ref {
-            view.object((Kind::Secret, &secret.name), secret.optional)?;
+            view.get_object((Kind::Secret, &secret.name), secret.optional)?;
         }
     }
     for from in container.env.iter().filter_map(|var| var.value_from.as_ref()) {
@@ -47,7 +47,7 @@ fn check_key(
     from: &KeySelector,
 ) -> Result<(), ConfigLookupError> {
     let KeySelector { name, key, optional } = from;
-    let Some(object) = view.object((kind, name), *optional)? else { return Ok(()) };
+    let Some(object) = view.get_object((kind, name), *optional)? else { return Ok(()) };
     if has_text_key(object, key) || *optional == Some(true) {
         return Ok(());
     }
@@ -96,12 +96,12 @@ impl WorkerContext {
             };
             match check_env_sources(view, container).and_then(|()| user()) {
                 Ok(()) => {
-                    let find = |kind, name: &Str| view.object((kind, name), Some(true)).ok()?;
+                    let find = |kind, name: &Str| view.get_object((kind, name), Some(true)).ok()?;
                     let resolved = Some(Arc::new(container.with_values(&find)));
                     return self.create_container(cx, worker, (index, resolved));
                 }
                 Err(ConfigLookupError::Unread(source)) => {
-                    if self.read_source(cx, worker.uid(), source) {
+                    if self.fetch_config_object(cx, worker.uid(), source) {
                         worker.step = SyncStep::Configure(index);
                         return;
                     }
@@ -128,7 +128,7 @@ mod tests {
     use crate::api::{ConfigMap, Labels, ObjectKey, Uid};
     use crate::kernel::SimTime;
 
-    fn container(json: serde_json::Value) -> Container {
+    fn container_from_json(json: serde_json::Value) -> Container {
         serde_json::from_value(json).expect("a container")
     }
 
@@ -162,7 +162,7 @@ mod tests {
     fn missing_object_or_key_gives_the_upstream_message() {
         let from = |kind: &str, name: &str, key: &str| {
             let source = serde_json::json!({ kind: {"name": name, "key": key} });
-            container(serde_json::json!({"env": [{"name": "X", "valueFrom": source}]}))
+            container_from_json(serde_json::json!({"env": [{"name": "X", "valueFrom": source}]}))
         };
         let rows = [
             (from("configMapKeyRef", "c", "a"), None),
@@ -177,7 +177,7 @@ mod tests {
 
     #[test]
     fn optional_references_may_be_missing() {
-        let all = container(serde_json::json!({
+        let all = container_from_json(serde_json::json!({
             "envFrom": [{"secretRef": {"name": "s", "optional": true}}],
             "env": [
                 {"name": "X", "valueFrom": {"configMapKeyRef": {"name": "c", "key": "b", "optional": true}}},
@@ -185,7 +185,8 @@ mod tests {
             ],
         }));
         assert_eq!(env_error(&all), None);
-        let needed = container(serde_json::json!({"envFrom": [{"secretRef": {"name": "s"}}]}));
+        let needed =
+            container_from_json(serde_json::json!({"envFrom": [{"secretRef": {"name": "s"}}]}));
         assert_eq!(env_error(&needed).as_deref(), Some("secret \"s\" not found"));
     }
 }

@@ -69,7 +69,7 @@ impl Kubelet {
         let Kubelet { worker_cx, .. } = self;
         let threshold = worker_cx.pressure.observe(&worker_cx.config, usage, now);
         worker_cx.report_pressure(cx);
-        if self.evict_over_limits(cx, usage) {
+        if self.evict_pods_over_storage_limits(cx, usage) {
             return;
         }
         let Some(threshold) = threshold else {
@@ -91,7 +91,7 @@ impl Kubelet {
     }
 
     /// Immediately evicts every pod that exceeds its storage limits.
-    fn evict_over_limits(&mut self, cx: &mut Cx<'_>, usage: &NodeStats) -> bool {
+    fn evict_pods_over_storage_limits(&mut self, cx: &mut Cx<'_>, usage: &NodeStats) -> bool {
         let violations = usage.pods.iter().filter_map(|used| {
             let worker =
                 self.pods.get(&used.pod).filter(|worker| worker.stage == PodStage::Active)?;

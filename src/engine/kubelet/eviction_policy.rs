@@ -37,7 +37,7 @@ impl EvictionResource {
         }
     }
 
-    /// In bytes, or a count for inodes and PIDs.
+    /// Returns a pod's usage of this resource, in bytes or as a count of inodes or PIDs.
     fn pod_usage(self, usage: &PodStats) -> u64 {
         match self {
             EvictionResource::Memory => usage.memory(),
@@ -164,7 +164,7 @@ impl Pressure {
         last.is_some_and(|last| now.since(last) < config.eviction_pressure_transition_period)
     }
 
-    /// Returns `None` if there is no current or recent pressure.
+    /// Returns the time of the next eviction check, or `None` if there is no current or recent pressure.
     pub(super) fn next_check_at(&self, config: &Config, now: SimTime) -> Option<SimTime> {
         let all = [self.memory, self.disk, self.pids];
         if all.iter().any(|history| history.since.is_some()) {
@@ -213,7 +213,7 @@ pub fn rank(candidates: &mut [EvictionCandidate]) {
     });
 }
 
-fn amount(list: &ResourceList, name: &str) -> u64 {
+fn resource_amount(list: &ResourceList, name: &str) -> u64 {
     list.get(name).map_or(0, |amount| u64::try_from(amount.value()).unwrap_or(0))
 }
 
@@ -226,11 +226,12 @@ fn pod_request(resource: EvictionResource, spec: &PodSpec) -> u64 {
         return 0;
     }
     let name = resource.name();
-    let (total, overhead) = (amount(&spec.requests(), &name), amount(&spec.overhead, &name));
+    let (total, overhead) =
+        (resource_amount(&spec.requests(), &name), resource_amount(&spec.overhead, &name));
     if total == overhead { 0 } else { total }
 }
 
-fn bytes(amount: u64) -> Quantity {
+fn bytes_to_quantity(amount: u64) -> Quantity {
     Quantity::from_units(i64::try_from(amount).unwrap_or(i64::MAX), Format::BinarySI)
 }
 
@@ -243,7 +244,8 @@ pub(super) fn eviction_message(
     used: Option<&PodStats>,
 ) -> String {
     let name = crossed.resource.name();
-    let (threshold, available) = (bytes(crossed.threshold), bytes(crossed.available));
+    let (threshold, available) =
+        (bytes_to_quantity(crossed.threshold), bytes_to_quantity(crossed.available));
     let mut message = format!(
         "The node was low on resource: {name}. Threshold quantity: {threshold}, available: {available}. "
     );
@@ -255,11 +257,11 @@ pub(super) fn eviction_message(
             EvictionResource::Inodes | EvictionResource::Pids => continue,
         };
         let request = container.resources.requests.get(&name).copied().unwrap_or_default();
-        if used > amount(&container.resources.requests, &name) {
+        if used > resource_amount(&container.resources.requests, &name) {
             message.push_str(&format!(
                 "Container {} was using {}, request is {request}, has larger consumption of {name}. ",
                 container.name,
-                bytes(used)
+                bytes_to_quantity(used)
             ));
         }
     }
@@ -273,7 +275,7 @@ pub(super) fn storage_limit_violation(spec: &PodSpec, used: &PodStats) -> Option
     for (name, size) in &used.volumes {
         let volume = spec.volumes.iter().find(|volume| volume.name == *name)?;
         let limit = volume.empty_dir.as_ref().and_then(|dir| dir.size_limit);
-        if let Some(limit) = limit.filter(|limit| exceeds(*size, *limit)) {
+        if let Some(limit) = limit.filter(|limit| exceeds_limit(*size, *limit)) {
             return Some(format!(
                 "Usage of EmptyDir volume \"{name}\" exceeds the limit \"{limit}\". "
             ));
@@ -284,20 +286,20 @@ pub(super) fn storage_limit_violation(spec: &PodSpec, used: &PodStats) -> Option
     };
     let limits = spec.containers.iter().filter_map(limit_of);
     let total = limits.reduce(Quantity::plus);
-    if let Some(limit) = total.filter(|limit| exceeds(used.disk(), *limit)) {
+    if let Some(limit) = total.filter(|limit| exceeds_limit(used.disk(), *limit)) {
         return Some(format!(
             "Pod ephemeral local storage usage exceeds the total limit of containers {limit}. "
         ));
     }
     used.containers.iter().find_map(|stats| {
         let container = stats.index.of(spec)?;
-        let limit = limit_of(container).filter(|limit| exceeds(stats.disk, *limit))?;
+        let limit = limit_of(container).filter(|limit| exceeds_limit(stats.disk, *limit))?;
         let name = &container.name;
         Some(format!("Container {name} exceeded its local ephemeral storage limit \"{limit}\". "))
     })
 }
 
-fn exceeds(size: u64, limit: Quantity) -> bool {
+fn exceeds_limit(size: u64, limit: Quantity) -> bool {
     let limit = u64::try_from(limit.value()).unwrap_or(0);
     limit > 0 && size > limit
 }
@@ -308,18 +310,18 @@ mod tests {
     use crate::wire::cri::ContainerIndex;
     use crate::wire::stats_summary::ContainerStats;
 
-    fn candidate(pod: u64, priority: i32, used: u64, requested: u64) -> EvictionCandidate {
+    fn make_candidate(pod: u64, priority: i32, used: u64, requested: u64) -> EvictionCandidate {
         EvictionCandidate { pod: Uid::new(pod), priority, used: Some(used), requested }
     }
 
     #[test]
     fn pods_that_exceed_their_requests_are_evicted_first() {
         let mut all = [
-            candidate(1, 0, 100, 200),
-            candidate(2, 100, 900, 100),
-            candidate(3, 0, 300, 100),
-            candidate(4, 0, 500, 200),
-            candidate(5, -5, 50, 60),
+            make_candidate(1, 0, 100, 200),
+            make_candidate(2, 100, 900, 100),
+            make_candidate(3, 0, 300, 100),
+            make_candidate(4, 0, 500, 200),
+            make_candidate(5, -5, 50, 60),
         ];
         rank(&mut all);
         assert_eq!(all.map(|candidate| candidate.pod.bits()), [4, 3, 2, 5, 1]);

@@ -12,7 +12,7 @@ const CRASH_REASON: &str = "CrashLoopBackOff";
 const IMAGE_REASONS: [&str; 2] = ["ImagePullBackOff", "ErrImagePull"];
 
 /// Enough doublings for any initial backoff to reach its maximum.
-const DOUBLINGS: usize = 32;
+const MAX_BACKOFF_DOUBLINGS: usize = 32;
 
 impl WorkerContext {
     /// Restores a container's backoff from its status.
@@ -28,10 +28,10 @@ impl WorkerContext {
             worker.reported_container_status(index).and_then(|status| status.state.waiting.clone());
         let Some(waiting) = waiting else { return };
         let (now, config) = (cx.now(), &self.config);
-        let record = worker.record_mut(index);
+        let record = worker.container_record_mut(index);
         if waiting.reason == CRASH_REASON {
             let limits = (config.crash_back_off_initial, config.crash_back_off_max);
-            for _ in 0..DOUBLINGS {
+            for _ in 0..MAX_BACKOFF_DOUBLINGS {
                 record.crashes.next(limits, now, now);
                 let text = format!("back-off {} ", record.crashes.delay().to_go_string());
                 if waiting.message.contains(&text) {
@@ -40,7 +40,7 @@ impl WorkerContext {
             }
         } else if IMAGE_REASONS.contains(&waiting.reason.as_str()) {
             let limits = (config.image_back_off_initial, config.image_back_off_max);
-            (0..DOUBLINGS).for_each(|_| record.pulls.next(limits, now, now));
+            (0..MAX_BACKOFF_DOUBLINGS).for_each(|_| record.pulls.next(limits, now, now));
             record.pull_failed = now;
         } else {
             return;

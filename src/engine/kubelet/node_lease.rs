@@ -9,14 +9,14 @@ use crate::api::small_core_kinds::LeaseSpec;
 use crate::api::{
     Kind, Lease, Object, ObjectKey, ObjectMeta, OwnerReference, Time, well_known_constants,
 };
-use crate::client::{CallOptions, jitter};
+use crate::client::{CallOptions, add_jitter};
 use crate::kernel::{Span, TimerToken};
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, ObjectPart, Status, StatusReason};
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
 use super::node_registration::{MAX_ATTEMPTS, NodeTag, next_retry_delay};
-use super::pod_worker_context::{KubeletRequestTag, SPREAD, WorkerContext};
+use super::pod_worker_context::{JITTER_STREAM, KubeletRequestTag, WorkerContext};
 
 /// Heartbeat jitter of up to 4 %. Source: `leaseControllerJitter`.
 const RENEW_JITTER_PERMILLE: u32 = 40;
@@ -24,12 +24,12 @@ const RENEW_JITTER_PERMILLE: u32 = 40;
 impl WorkerContext {
     pub(super) fn on_lease_timer(&mut self, cx: &mut Cx<'_>, ticket: TimerToken) {
         if self.node.renew.rings(ticket) {
-            self.renew(cx);
+            self.renew_lease(cx);
         }
     }
 
     /// Renews the Lease, fetching it first if it is not cached.
-    pub(super) fn renew(&mut self, cx: &mut Cx<'_>) {
+    pub(super) fn renew_lease(&mut self, cx: &mut Cx<'_>) {
         let now = Time(cx.now());
         let (tag, call) = match &self.node.lease {
             None => {
@@ -89,11 +89,11 @@ impl WorkerContext {
                 self.node.lease = Some(lease);
                 self.node.ensure_tries = 0;
                 if tag == NodeTag::LeaseFetch {
-                    self.renew(cx);
+                    self.renew_lease(cx);
                 } else {
                     self.node.renew_tries = 0;
                     let wait = self.next_renew_delay(cx);
-                    self.arm_renew(cx, wait);
+                    self.schedule_lease_renewal(cx, wait);
                 }
             }
             Err(status)
@@ -106,7 +106,7 @@ impl WorkerContext {
             }
             Ok(_) | Err(_) => {
                 let wait = next_retry_delay(&mut self.node.ensure_tries);
-                self.arm_renew(cx, wait);
+                self.schedule_lease_renewal(cx, wait);
             }
         }
     }
@@ -122,12 +122,12 @@ impl WorkerContext {
         if tries >= 2 * MAX_ATTEMPTS {
             self.node.renew_tries = 0;
             let wait = self.next_renew_delay(cx);
-            return self.arm_renew(cx, wait);
+            return self.schedule_lease_renewal(cx, wait);
         }
         if conflict || tries == MAX_ATTEMPTS {
             self.node.lease = None;
         }
-        self.renew(cx);
+        self.renew_lease(cx);
     }
 
     /// The first delay after startup is random within the interval, so that nodes that start together do not
@@ -135,13 +135,13 @@ impl WorkerContext {
     fn next_renew_delay(&mut self, cx: &mut Cx<'_>) -> Span {
         let interval = self.config.lease_renew_interval();
         if std::mem::replace(&mut self.node.renewed, true) {
-            jitter(interval, RENEW_JITTER_PERMILLE, cx.chance(SPREAD))
+            add_jitter(interval, RENEW_JITTER_PERMILLE, cx.chance(JITTER_STREAM))
         } else {
             self.random_delay(cx, interval)
         }
     }
 
-    fn arm_renew(&mut self, cx: &mut Cx<'_>, wait: Span) {
+    fn schedule_lease_renewal(&mut self, cx: &mut Cx<'_>, wait: Span) {
         self.node
             .renew
             .arm(cx, wait, |ticket| KubeletIn::Timer(KubeletTimer::Lease(ticket)).into());

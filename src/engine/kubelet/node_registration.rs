@@ -78,10 +78,10 @@ impl WorkerContext {
     /// Schedules registration after a random delay within `start_spread`.
     pub(super) fn schedule_startup(&mut self, cx: &mut Cx<'_>) {
         let wait = self.random_delay(cx, self.config.start_spread);
-        self.arm_register(cx, wait);
+        self.schedule_registration(cx, wait);
     }
 
-    fn arm_register(&mut self, cx: &mut Cx<'_>, wait: Span) {
+    fn schedule_registration(&mut self, cx: &mut Cx<'_>, wait: Span) {
         self.node
             .register
             .arm(cx, wait, |ticket| KubeletIn::Timer(KubeletTimer::Register(ticket)).into());
@@ -99,7 +99,7 @@ impl WorkerContext {
             if !self.is_preexisting || self.facts.known.is_none() {
                 self.record_node_event(cx, EventDetails::normal("Starting", "Starting kubelet."));
             }
-            self.renew(cx);
+            self.renew_lease(cx);
         }
         let node = self.initial_node(Time(cx.now()));
         self.send_node_request(cx, NodeTag::Register, ApiCall::Create { object: node.into() });
@@ -123,8 +123,8 @@ impl WorkerContext {
             capacity: facts.capacity.clone(),
             allocatable: self.config.allocatable(&facts.capacity),
             addresses: vec![
-                address("InternalIP", &facts.address),
-                address("Hostname", &facts.name),
+                node_address("InternalIP", &facts.address),
+                node_address("Hostname", &facts.name),
             ],
             node_info: NodeSystemInfo {
                 kubelet_version: facts.kubelet_version.clone(),
@@ -215,13 +215,13 @@ impl WorkerContext {
             }
             Ok(_) | Err(_) => {
                 let wait = next_retry_delay(&mut self.node.register_tries);
-                self.arm_register(cx, wait);
+                self.schedule_registration(cx, wait);
             }
         }
     }
 }
 
-fn address(kind: &'static str, address: &Str) -> NodeAddress {
+fn node_address(kind: &'static str, address: &Str) -> NodeAddress {
     NodeAddress { kind: Str::from(kind), address: address.clone() }
 }
 

@@ -113,7 +113,7 @@ impl Kubelet {
             });
         }
         if phase != ShutdownPhase::Done {
-            self.worker_cx.arm_shutdown(cx);
+            self.worker_cx.arm_shutdown_timer(cx);
         }
     }
 
@@ -126,7 +126,7 @@ impl Kubelet {
             is_in_phase(phase, &worker.pod) && worker.stage != PodStage::Stopped
         };
         if cx.now() < deadline && self.pods.values().any(|worker| runs(worker)) {
-            return self.worker_cx.arm_shutdown(cx);
+            return self.worker_cx.arm_shutdown_timer(cx);
         }
         self.start_shutdown_phase(
             cx,
@@ -149,7 +149,7 @@ fn is_in_phase(phase: ShutdownPhase, pod: &Pod) -> bool {
 }
 
 impl WorkerContext {
-    fn arm_shutdown(&mut self, cx: &mut Cx<'_>) {
+    fn arm_shutdown_timer(&mut self, cx: &mut Cx<'_>) {
         self.shutdown.timer.arm(cx, POLL_INTERVAL, |ticket| {
             KubeletIn::Timer(KubeletTimer::ShutDown(ticket)).into()
         });

@@ -122,7 +122,7 @@ impl WorkerContext {
         if self.node.runtime_down_since.is_none() {
             self.node.runtime_down_since = Some(cx.now());
             let wait = self.config.runtime_grace;
-            self.arm_node_status(cx, wait);
+            self.arm_node_status_timer(cx, wait);
         }
     }
 
@@ -133,21 +133,21 @@ impl WorkerContext {
         self.call_runtime(cx, CriCall::ListPodSandbox);
         self.resume_monitoring(cx);
         if self.node.was_ready == Some(false) {
-            self.arm_node_status(cx, Span::ZERO);
+            self.arm_node_status_timer(cx, Span::ZERO);
         }
     }
 
     /// Writes the node status at the next regular sync.
     pub(super) fn schedule_node_status_update(&mut self, cx: &mut Cx<'_>) {
         let wait = self.random_delay(cx, self.config.node_status_update_frequency);
-        self.arm_node_status(cx, wait);
+        self.arm_node_status_timer(cx, wait);
     }
 
     pub(super) fn update_node_status_now(&mut self, cx: &mut Cx<'_>) {
-        self.arm_node_status(cx, Span::ZERO);
+        self.arm_node_status_timer(cx, Span::ZERO);
     }
 
-    fn arm_node_status(&mut self, cx: &mut Cx<'_>, wait: Span) {
+    fn arm_node_status_timer(&mut self, cx: &mut Cx<'_>, wait: Span) {
         self.node.sync_scheduled = false;
         self.node
             .status
@@ -168,7 +168,7 @@ impl WorkerContext {
         self.node.was_ready = Some(node.status.conditions.is_true(&well_known_constants::READY));
         if !self.node.sync_scheduled {
             let wait = self.random_delay(cx, self.config.node_status_update_frequency);
-            self.arm_node_status(cx, wait);
+            self.arm_node_status_timer(cx, wait);
             self.node.sync_scheduled = true;
         }
     }
@@ -219,9 +219,9 @@ impl WorkerContext {
         // do not stay in lockstep.
         let spread = if changed { self.random_delay(cx, period) } else { period / 2 };
         if ready {
-            self.arm_node_status(cx, period / 2 + spread);
+            self.arm_node_status_timer(cx, period / 2 + spread);
         } else {
-            self.arm_node_status(cx, period);
+            self.arm_node_status_timer(cx, period);
         }
     }
 
@@ -242,7 +242,7 @@ impl WorkerContext {
             // `registrationCompleted`.
             Err(status) if status.reason == StatusReason::NotFound => {
                 let wait = self.config.node_status_update_frequency;
-                self.arm_node_status(cx, wait);
+                self.arm_node_status_timer(cx, wait);
             }
             Err(_) => {
                 self.node.status_tries += 1;
@@ -253,7 +253,7 @@ impl WorkerContext {
                 } else {
                     self.node.status_tries = 0;
                     let wait = self.config.node_status_update_frequency;
-                    self.arm_node_status(cx, wait);
+                    self.arm_node_status_timer(cx, wait);
                 }
             }
         }

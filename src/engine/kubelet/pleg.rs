@@ -82,13 +82,13 @@ impl WorkerContext {
         let started = spec.startup_probe.is_none();
         let ready = spec.readiness_probe.is_none();
         let id = self.container_name(container);
-        let record = worker.record_mut(index);
+        let record = worker.container_record_mut(index);
         if record.launched {
             (record.launched, record.reset) = (false, record.reset && record.force_restart);
             record.observed.before = record.last_exit();
             record.observed.attempt = record.next_attempt;
             record.observed.id = id;
-        } else if record.exit().is_some() {
+        } else if record.exit_time_and_code().is_some() {
             return;
         }
         record.observed.newest = LastRun::Known(state);

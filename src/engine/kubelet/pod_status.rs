@@ -8,7 +8,7 @@ use crate::api::pod_resize::is_resize_condition;
 use crate::api::{Container, Pod, PodPhase, PodSpec, Str, Time, well_known_constants};
 
 use super::compute_pod_phase::is_sidecar;
-use super::go_list_format::go_list;
+use super::go_list_format::format_go_list;
 
 const CONTAINERS_NOT_READY: Str = arcstr::literal!("ContainersNotReady");
 const CONTAINERS_NOT_INITIALIZED: Str = arcstr::literal!("ContainersNotInitialized");
@@ -96,10 +96,10 @@ fn find_status<'s>(
 fn false_condition(kind: Str, reason: Str, unknown: &[&str], bad: (&str, &[&str])) -> Condition {
     let mut parts = Vec::new();
     if !unknown.is_empty() {
-        parts.push(format!("containers with unknown status: {}", go_list(unknown)));
+        parts.push(format!("containers with unknown status: {}", format_go_list(unknown)));
     }
     if !bad.1.is_empty() {
-        parts.push(format!("containers with {} status: {}", bad.0, go_list(bad.1)));
+        parts.push(format!("containers with {} status: {}", bad.0, format_go_list(bad.1)));
     }
     Condition::new(kind, false, reason, Str::from(parts.join(", ")))
 }

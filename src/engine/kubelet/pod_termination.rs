@@ -35,7 +35,8 @@ pub(super) struct PendingStop {
 }
 
 impl PendingStop {
-    /// Hook time is rounded down to whole seconds.
+    /// Returns the remaining grace period. The time spent in the preStop hook is rounded down to whole
+    /// seconds.
     fn remaining_grace(&self, now: SimTime) -> Span {
         let elapsed = Span::secs(now.since(self.since).as_secs());
         self.grace.saturating_sub(elapsed).max(MIN_GRACE)
@@ -71,11 +72,11 @@ impl WorkerContext {
     /// Stops the remaining containers, then the sandbox.
     pub(super) fn continue_termination(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
         let runs = |index: &ContainerIndex| {
-            let record = worker.record(*index);
+            let record = worker.container_record(*index);
             record.is_up() && !record.stopping
         };
         let (sidecars, others): (Vec<_>, Vec<_>) =
-            worker.indexes().filter(runs).partition(|index| worker.is_sidecar(*index));
+            worker.container_indexes().filter(runs).partition(|index| worker.is_sidecar(*index));
         for index in others.into_iter().chain(sidecars) {
             let message = format!("Stopping container {}", container_name_at(worker, index));
             self.kill_container(cx, worker, index, (effective_grace_period(worker), message));
@@ -102,7 +103,7 @@ impl WorkerContext {
         index: ContainerIndex,
         (grace, message): (Span, String),
     ) {
-        let record = worker.record_mut(index);
+        let record = worker.container_record_mut(index);
         let Some(container) = record.container else { return };
         record.stopping = true;
         self.wake_probes(cx, Some(worker.uid()));
@@ -125,7 +126,8 @@ impl WorkerContext {
     /// Signals the containers whose hooks have finished. Sidecars stop last, in reverse start order.
     fn send_stop_signals(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
         let Some(extra) = &worker.extra else { return };
-        let up = || worker.indexes().filter(|index| worker.record(*index).is_up());
+        let up =
+            || worker.container_indexes().filter(|index| worker.container_record(*index).is_up());
         let others = up().any(|index| !worker.is_sidecar(index));
         let last = up().next_back();
         let is_next = |stop: &&PendingStop| {
@@ -190,7 +192,7 @@ impl WorkerContext {
         worker.stage = PodStage::Stopped;
         worker.step = SyncStep::Idle;
         self.report_status(cx, worker, true);
-        self.remove_if_done(cx, worker);
+        self.delete_pod_if_terminated(cx, worker);
     }
 }
 

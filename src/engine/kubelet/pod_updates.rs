@@ -54,7 +54,7 @@ impl Kubelet {
         for info in &sandboxes {
             match self.pods.get_mut(&info.pod) {
                 Some(worker) if info.ready && needs_adoption(worker) => {
-                    self.worker_cx.adopt(cx, worker, info)
+                    self.worker_cx.adopt_sandbox(cx, worker, info)
                 }
                 Some(_) => {}
                 None => {
@@ -67,7 +67,7 @@ impl Kubelet {
         for uid in uids {
             if !was_live && self.pods.get(&uid).is_some_and(|worker| needs_adoption(worker)) {
                 self.requests_upper_bound = None;
-                self.admit(cx, uid);
+                self.admit_pod(cx, uid);
             }
             self.with_worker(cx, uid, WorkerContext::sync);
         }
@@ -102,12 +102,12 @@ impl Kubelet {
             return;
         }
         self.pods.insert(uid, Shared::new(PodWorker::new(pod, cx.now())));
-        self.admit(cx, uid);
+        self.admit_pod(cx, uid);
         self.with_worker(cx, uid, WorkerContext::sync);
     }
 
     /// Checks whether a new pod can run alongside the pods already admitted.
-    pub(super) fn admit(&mut self, cx: &mut Cx<'_>, uid: Uid) {
+    pub(super) fn admit_pod(&mut self, cx: &mut Cx<'_>, uid: Uid) {
         let others = || {
             self.pods.iter().filter(|(id, worker)| {
                 **id != uid && worker.stage != PodStage::Stopped && !worker.is_terminal()
@@ -167,19 +167,24 @@ impl WorkerContext {
                 if foreign && !worker.is_terminal() {
                     self.report_status(cx, worker, true);
                 }
-                self.remove_if_done(cx, worker);
+                self.delete_pod_if_terminated(cx, worker);
             }
         }
     }
 
     /// Adopts a sandbox and containers that predate this kubelet process.
-    pub(super) fn adopt(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker, info: &SandboxInfo) {
+    pub(super) fn adopt_sandbox(
+        &mut self,
+        cx: &mut Cx<'_>,
+        worker: &mut PodWorker,
+        info: &SandboxInfo,
+    ) {
         worker.sandbox = Some((info.id, info.ip.clone()));
         self.track_mounted_files(cx, worker);
         for container in &info.containers {
             self.adopt_container(worker, container);
         }
-        for index in worker.indexes() {
+        for index in worker.container_indexes() {
             // Before 1.35, a restarted kubelet resets readiness, which briefly removes pods with probes from
             // their Services. Source: kubernetes/kubernetes: pkg/kubelet/prober/prober_manager.go,
             // `ChangeContainerStatusOnKubeletRestart`.
@@ -194,18 +199,18 @@ impl WorkerContext {
                 .map_or((false, false), |status| (status.started == Some(true), status.ready));
             let (started, ready) = if restarted && resets {
                 unprobed
-            } else if restarted || worker.record(index).launched {
+            } else if restarted || worker.container_record(index).launched {
                 // The status may be older than the container, and no probe would correct it.
                 (reported.0 || unprobed.0, reported.1 || unprobed.1)
             } else {
                 reported
             };
-            let record = worker.record_mut(index);
+            let record = worker.container_record_mut(index);
             record.launched = false;
             if self.is_preexisting {
                 self.restore_backoff(cx, worker, index);
             }
-            let record = worker.record_mut(index);
+            let record = worker.container_record_mut(index);
             if record.is_running() && !record.started {
                 (record.started, record.ready) = (started, ready);
             }
@@ -220,7 +225,7 @@ impl WorkerContext {
             return;
         }
         let id = self.container_name(container.id);
-        let record = worker.record_mut(container.index);
+        let record = worker.container_record_mut(container.index);
         if record.container.is_some_and(|id| id > container.id) {
             return;
         }

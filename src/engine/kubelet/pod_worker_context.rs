@@ -43,7 +43,7 @@ pub(super) enum KubeletRequestTag {
 pub(super) const CRI_LATENCY: Span = Span::micros(500);
 
 /// The random stream for jitter.
-pub(super) const SPREAD: Purpose = Purpose::named("spread");
+pub(super) const JITTER_STREAM: Purpose = Purpose::named("spread");
 
 /// The backoff after a failed pod start, and its maximum jitter.
 /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet.go `backOffPeriod`,
@@ -64,7 +64,7 @@ pub(super) struct WorkerContext {
     pub(super) pulls: PullQueue,
     pub(super) relist: Relist,
     pub(super) probes: ProbeSchedule,
-    /// When false, `probes` stays empty.
+    /// Whether probes that cannot fail may be skipped. If false, `probes` stays empty.
     pub(super) lets_probes_sleep: bool,
     pub(super) sources: ConfigCache,
     pub(super) pressure: Pressure,
@@ -83,7 +83,7 @@ pub(super) struct WorkerContext {
     pub(super) network_is_set_up: bool,
     /// Set when the network becomes ready, so that waiting pods are synced.
     pub(super) network_became_ready: bool,
-    /// Probes get a random initial delay only shortly after the kubelet starts.
+    /// When the kubelet started. Probes get a random initial delay only shortly after this time.
     pub(super) started_at: SimTime,
 }
 
@@ -150,7 +150,7 @@ impl WorkerContext {
 
     /// A uniformly random duration below `span`.
     pub(super) fn random_delay(&self, cx: &mut Cx<'_>, span: Span) -> Span {
-        Span::nanos(cx.chance(SPREAD).below(span.as_nanos()))
+        Span::nanos(cx.chance(JITTER_STREAM).below(span.as_nanos()))
     }
 
     /// The delay before a failed pod start is retried.

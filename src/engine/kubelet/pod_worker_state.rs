@@ -31,7 +31,7 @@ pub(super) struct PodWorker {
     /// Whether the pod was removed from the API server.
     pub(super) deleted: bool,
     pub(super) sandbox: Option<(SandboxId, Str)>,
-    /// One per container, init containers first.
+    /// The state of each container, with init containers first.
     pub(super) records: Box<[ContainerRecord]>,
     pub(super) patch: StatusPatch,
     /// Whether the final delete request was sent.
@@ -178,7 +178,7 @@ impl PodWorker {
         message: Str,
     ) {
         if let Some(index) = self.index_of(container) {
-            self.record_mut(index).observed.last_words = Some(Box::new((code, message)));
+            self.container_record_mut(index).observed.last_words = Some(Box::new((code, message)));
         }
     }
 
@@ -249,22 +249,25 @@ impl PodWorker {
         Time(self.seen_at)
     }
 
-    pub(super) fn indexes(&self) -> impl DoubleEndedIterator<Item = ContainerIndex> + use<> {
+    pub(super) fn container_indexes(
+        &self,
+    ) -> impl DoubleEndedIterator<Item = ContainerIndex> + use<> {
         let count = u16::try_from(self.records.len()).unwrap_or(u16::MAX);
         (0..count).map(ContainerIndex)
     }
 
-    pub(super) fn record(&self, index: ContainerIndex) -> &ContainerRecord {
+    pub(super) fn container_record(&self, index: ContainerIndex) -> &ContainerRecord {
         &self.records[usize::from(index.0)]
     }
 
-    pub(super) fn record_mut(&mut self, index: ContainerIndex) -> &mut ContainerRecord {
+    pub(super) fn container_record_mut(&mut self, index: ContainerIndex) -> &mut ContainerRecord {
         &mut self.records[usize::from(index.0)]
     }
 
     /// The index of the container whose newest run has this ID.
     pub(super) fn index_of(&self, container: ContainerId) -> Option<ContainerIndex> {
-        self.indexes().find(|index| self.record(*index).container == Some(container))
+        self.container_indexes()
+            .find(|index| self.container_record(*index).container == Some(container))
     }
 
     pub(super) fn is_sidecar(&self, index: ContainerIndex) -> bool {
@@ -305,7 +308,7 @@ impl ContainerRecord {
     }
 
     /// The exit time and exit code of the most recent run.
-    pub(super) fn exit(&self) -> Option<(SimTime, i32)> {
+    pub(super) fn exit_time_and_code(&self) -> Option<(SimTime, i32)> {
         if let LastRun::Known(RunState::Exited { at, code, .. }) = self.observed.newest {
             Some((at, code))
         } else {

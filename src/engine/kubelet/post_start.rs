@@ -11,7 +11,7 @@ use crate::kernel::{SimTime, Span};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ContainerIndex, CriCall, HookKind, ProbeOutcome, RunState};
 
-use super::go_list_format::go_list;
+use super::go_list_format::format_go_list;
 use super::pod_termination::effective_grace_period;
 use super::pod_worker_context::WorkerContext;
 use super::pod_worker_state::{PodWorker, SyncStep};
@@ -103,7 +103,7 @@ fn hook_error_message(
     match hook {
         Some(LifecycleHandler { exec: Some(exec), .. }) => {
             let command: Vec<&str> = exec.command.iter().map(Str::as_str).collect();
-            let command = go_list(&command);
+            let command = format_go_list(&command);
             format!(
                 "Exec lifecycle hook ({command}) {subject} failed - error: command terminated with exit code 1, message: \"\""
             )

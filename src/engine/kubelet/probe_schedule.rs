@@ -1,5 +1,5 @@
-//! The ticks of all probes of a node, in the order in which their timers would fire if no probe were
-//! sleeping.
+//! The schedule of a node's probes. It preserves their order even when some are suspended (sleeping) because
+//! they cannot fail.
 //!
 //! Probes of one pod tick at the same instants, as do all probes of a node after a pause, and their order
 //! determines the order of Events. The event queue orders timers by when they were armed, which is too late
@@ -24,7 +24,7 @@ pub(super) struct Prober {
     pub(super) cause: EventId,
 }
 
-/// The sort key of a tick.
+/// The key that orders scheduled probe executions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct TickOrder {
     due: SimTime,
@@ -127,7 +127,7 @@ impl ProbeSchedule {
         }
     }
 
-    /// Suspends the probe from this tick on, if it is steady.
+    /// Suspends the probe from this execution on, if it is expected to keep succeeding.
     pub(super) fn try_sleep(&mut self, tick: Tick) -> bool {
         let Some(index) = self.steady.iter().position(|key| *key == tick.prober.key) else {
             return false;
@@ -137,8 +137,8 @@ impl ProbeSchedule {
         true
     }
 
-    /// Whether any probe is sleeping or marked as steady.
-    pub(super) const fn has_steady(&self) -> bool {
+    /// Returns whether any probe is suspended or expected to keep succeeding.
+    pub(super) const fn has_steady_probes(&self) -> bool {
         !self.asleep.is_empty() || !self.steady.is_empty()
     }
 

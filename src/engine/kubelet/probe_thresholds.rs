@@ -69,7 +69,7 @@ impl Thresholds {
 mod tests {
     use super::*;
 
-    fn results(kind: ProbeKind, probe: &Probe, outcomes: &str) -> String {
+    fn results_for_outcomes(kind: ProbeKind, probe: &Probe, outcomes: &str) -> String {
         let mut thresholds = Thresholds::default();
         let observe = |outcome| {
             thresholds.observe(kind, probe, outcome == '+');
@@ -81,18 +81,21 @@ mod tests {
     #[test]
     fn result_changes_after_enough_consecutive_outcomes() {
         let probe = Probe { success_threshold: 2, failure_threshold: 3, ..Probe::default() };
-        assert_eq!(results(ProbeKind::Readiness, &probe, "+++--+---+-++"), "nyyyyyyynnnny");
+        assert_eq!(
+            results_for_outcomes(ProbeKind::Readiness, &probe, "+++--+---+-++"),
+            "nyyyyyyynnnny"
+        );
         let probe = Probe::default();
-        assert_eq!(results(ProbeKind::Readiness, &probe, "-+--+---+"), "nyyyyyyny");
-        assert_eq!(results(ProbeKind::Liveness, &probe, "--+---"), "yyyyyn");
-        assert_eq!(results(ProbeKind::Startup, &probe, "--+"), "nny");
+        assert_eq!(results_for_outcomes(ProbeKind::Readiness, &probe, "-+--+---+"), "nyyyyyyny");
+        assert_eq!(results_for_outcomes(ProbeKind::Liveness, &probe, "--+---"), "yyyyyn");
+        assert_eq!(results_for_outcomes(ProbeKind::Startup, &probe, "--+"), "nny");
     }
 
     #[test]
     fn result_is_final_after_a_kill_or_successful_startup() {
         let probe = Probe { failure_threshold: 1, ..Probe::default() };
-        assert_eq!(results(ProbeKind::Liveness, &probe, "+-+"), "ynn");
-        assert_eq!(results(ProbeKind::Startup, &probe, "-+"), "nn");
-        assert_eq!(results(ProbeKind::Startup, &probe, "+-"), "yy");
+        assert_eq!(results_for_outcomes(ProbeKind::Liveness, &probe, "+-+"), "ynn");
+        assert_eq!(results_for_outcomes(ProbeKind::Startup, &probe, "-+"), "nn");
+        assert_eq!(results_for_outcomes(ProbeKind::Startup, &probe, "+-"), "yy");
     }
 }

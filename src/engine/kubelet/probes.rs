@@ -46,8 +46,8 @@ impl WorkerContext {
             return;
         }
         self.wake_probes(cx, Some(worker.uid()));
-        worker.record_mut(index).probes = Some(Box::<ProbeCounters>::default());
-        if worker.record(index).started {
+        worker.container_record_mut(index).probes = Some(Box::<ProbeCounters>::default());
+        if worker.container_record(index).started {
             self.begin_readiness_and_liveness_probes(cx, worker, index);
         } else {
             self.schedule_first_probe(cx, worker, (index, ProbeKind::Startup));
@@ -60,11 +60,11 @@ impl WorkerContext {
         worker: &mut PodWorker,
         index: ContainerIndex,
     ) {
-        let record = worker.record(index);
+        let record = worker.container_record(index);
         let Some(container) = record.container else { return };
         // Also run the readiness probe immediately, so that traffic is not delayed.
         if let (Some(probe), Some(since)) =
-            (self.probe(worker, index, ProbeKind::Readiness), running_since(record))
+            (self.probe_spec(worker, index, ProbeKind::Readiness), running_since(record))
             && cx.now() >= since + seconds(probe.initial_delay_seconds)
         {
             self.run_probe(cx, container, (ProbeKind::Readiness, probe));
@@ -73,7 +73,7 @@ impl WorkerContext {
         self.schedule_first_probe(cx, worker, (index, ProbeKind::Liveness));
     }
 
-    fn probe<'w>(
+    fn probe_spec<'w>(
         &self,
         worker: &'w PodWorker,
         index: ContainerIndex,
@@ -121,8 +121,8 @@ impl WorkerContext {
         worker: &mut PodWorker,
         (index, kind): (ContainerIndex, ProbeKind),
     ) {
-        let Some(probe) = self.probe(worker, index, kind) else { return };
-        let record = worker.record(index);
+        let Some(probe) = self.probe_spec(worker, index, kind) else { return };
+        let record = worker.container_record(index);
         let (Some(container), Some(since)) = (record.container, running_since(record)) else {
             return;
         };
@@ -139,10 +139,10 @@ impl WorkerContext {
             let key = (worker.uid(), container, kind);
             self.probes.add(Prober { key, period, timeout, cause: cx.event() }, now, at);
         }
-        self.schedule(cx, worker, (container, kind), at.since(now));
+        self.schedule_probe(cx, worker, (container, kind), at.since(now));
     }
 
-    fn schedule(
+    fn schedule_probe(
         &self,
         cx: &mut Cx<'_>,
         worker: &PodWorker,
@@ -160,8 +160,8 @@ impl WorkerContext {
         tick: Option<Tick>,
     ) {
         let Some(index) = worker.index_of(container) else { return };
-        let Some(probe) = self.probe(worker, index, kind) else { return };
-        let record = worker.record(index);
+        let Some(probe) = self.probe_spec(worker, index, kind) else { return };
+        let record = worker.container_record(index);
         let finished = kind == ProbeKind::Startup && record.started;
         // Only the readiness probe runs during termination.
         let stopping = record.stopping || worker.stage != PodStage::Active;
@@ -172,7 +172,7 @@ impl WorkerContext {
             return;
         }
         self.run_probe(cx, container, (kind, probe));
-        self.schedule(cx, worker, (container, kind), seconds(probe.period_seconds.max(1)));
+        self.schedule_probe(cx, worker, (container, kind), seconds(probe.period_seconds.max(1)));
     }
 
     pub(super) fn on_probe_result(
@@ -182,8 +182,8 @@ impl WorkerContext {
         (container, kind, outcome): (ContainerId, ProbeKind, ProbeOutcome),
     ) {
         let Some(index) = worker.index_of(container) else { return };
-        let Some(probe) = self.probe(worker, index, kind).cloned() else { return };
-        let record = worker.record_mut(index);
+        let Some(probe) = self.probe_spec(worker, index, kind).cloned() else { return };
+        let record = worker.container_record_mut(index);
         let finished = kind == ProbeKind::Startup && record.started;
         if !record.is_running() || finished || record.stopping && kind != ProbeKind::Readiness {
             return;
@@ -203,14 +203,14 @@ impl WorkerContext {
         match (kind, result) {
             (_, None) | (ProbeKind::Liveness, Some(true)) => {}
             (ProbeKind::Readiness, Some(ready)) => {
-                let record = worker.record_mut(index);
+                let record = worker.container_record_mut(index);
                 if record.ready != ready {
                     record.ready = ready;
                     self.report_status(cx, worker, worker.stage == PodStage::Stopped);
                 }
             }
             (ProbeKind::Startup, Some(true)) => {
-                worker.record_mut(index).started = true;
+                worker.container_record_mut(index).started = true;
                 self.begin_readiness_and_liveness_probes(cx, worker, index);
                 self.sync(cx, worker);
             }
@@ -230,7 +230,7 @@ impl WorkerContext {
         if worker.stage != PodStage::Active {
             return;
         }
-        let spec = self.probe(worker, index, kind);
+        let spec = self.probe_spec(worker, index, kind);
         let period = spec.and_then(|probe| probe.termination_grace_period_seconds);
         let period = period.and_then(|seconds| u64::try_from(seconds).ok()).map(Span::secs);
         // The deletion grace period takes precedence for a pod that is being deleted.

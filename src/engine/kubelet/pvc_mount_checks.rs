@@ -40,7 +40,7 @@ pub(super) fn check_claim(
     let failed = |reason: &str| {
         ConfigLookupError::Failed(format!("error processing PVC {namespace}/{claim}: {reason}"))
     };
-    let pvc = view.object((Kind::PersistentVolumeClaim, claim), None);
+    let pvc = view.get_object((Kind::PersistentVolumeClaim, claim), None);
     let pvc = pvc.map_err(|error| match error {
         ConfigLookupError::Failed(_) => failed(&format!(
             "failed to fetch PVC from API server: persistentvolumeclaims \"{claim}\" not found"
@@ -59,7 +59,7 @@ pub(super) fn check_claim(
     let name = &pvc.spec.volume_name;
     let cluster = ConfigCacheView { namespace: &Str::new(), ..view };
     let object = |kind: Kind, name: &Str| -> Result<Option<Object>, ConfigLookupError> {
-        match cluster.object((kind, name), Some(true)) {
+        match cluster.get_object((kind, name), Some(true)) {
             Ok(object) => Ok(object.cloned()),
             Err(error) => Err(error),
         }
@@ -143,7 +143,7 @@ impl WorkerContext {
                 since,
             };
             let object = |view: ConfigCacheView<'_>, kind: Kind, name: &Str| {
-                view.object((kind, name), Some(true)).ok().flatten().cloned()
+                view.get_object((kind, name), Some(true)).ok().flatten().cloned()
             };
             let claim = volume.claim_of(&pod.metadata.name);
             let claim = claim.and_then(|name| object(view, Kind::PersistentVolumeClaim, &name));

@@ -129,11 +129,11 @@ impl ResizeState {
 }
 
 impl PodWorker {
-    pub(super) fn resize(&self) -> Option<&ResizeState> {
+    pub(super) fn resize_state(&self) -> Option<&ResizeState> {
         self.extra.as_ref()?.resize.as_deref()
     }
 
-    fn resize_mut(&mut self) -> Option<&mut ResizeState> {
+    fn resize_state_mut(&mut self) -> Option<&mut ResizeState> {
         self.extra.as_mut()?.resize.as_deref_mut()
     }
 
@@ -174,7 +174,7 @@ impl PodWorker {
     /// Whether the desired resources differ from the allocated ones.
     pub(super) fn wants_resize(&self) -> bool {
         let spec = &self.pod.spec;
-        self.resize().is_some_and(|resize| {
+        self.resize_state().is_some_and(|resize| {
             resize.allocated != container_resources(spec)
                 || resize.pod_level[0] != pod_level_resources(spec)
         })
@@ -182,7 +182,7 @@ impl PodWorker {
 
     /// The pod with its allocated resources.
     pub(super) fn allocated_pod(&self) -> Arc<Pod> {
-        match self.resize() {
+        match self.resize_state() {
             Some(resize) if self.wants_resize() => {
                 let spec = resize.allocated_spec(&self.pod.spec).into();
                 Arc::new(Pod { spec, ..Pod::clone(&self.pod) })
@@ -192,13 +192,13 @@ impl PodWorker {
     }
 
     /// Applies the allocated resources to a container that is about to be created.
-    pub(super) fn with_allocated(
+    pub(super) fn with_allocated_resources(
         &mut self,
         index: ContainerIndex,
         container: Option<Arc<Container>>,
     ) -> Option<Arc<Container>> {
         let position = usize::from(index.0);
-        let Some(resize) = self.resize_mut() else { return container };
+        let Some(resize) = self.resize_state_mut() else { return container };
         resize.actual[position] = resize.allocated[position].clone();
         let resources = resize.allocated[position].clone();
         container.map(|container| Arc::new(Container { resources, ..Container::clone(&container) }))
@@ -240,7 +240,8 @@ fn resize_priority(worker: &PodWorker) -> (bool, std::cmp::Reverse<i32>, bool) {
     (grows, std::cmp::Reverse(spec.priority), spec.qos_class() != QosClass::Guaranteed)
 }
 
-/// Errors: the reason and message of an infeasible or deferred resize.
+/// Checks that a resize fits on the node. The error has the reason and message for an infeasible or deferred
+/// resize.
 fn check_resize_fits(
     desired: AdmissionRequests,
     used: AdmissionRequests,
@@ -293,7 +294,7 @@ impl WorkerContext {
         let pod = worker.pod.clone();
         let terminating = worker.is_deleting() || worker.stage != PodStage::Active;
         let reverted = !worker.wants_resize();
-        let Some(resize) = worker.resize_mut() else {
+        let Some(resize) = worker.resize_state_mut() else {
             self.resizes.remove(&uid);
             return;
         };
@@ -343,34 +344,34 @@ impl WorkerContext {
     pub(super) fn continue_resize(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) -> bool {
         let Some((sandbox, _)) = worker.sandbox else { return false };
         let due = |resize: &&ResizeState| resize.progress.is_some() && resize.retry_at <= cx.now();
-        let Some(resize) = worker.resize().filter(due).cloned() else { return false };
+        let Some(resize) = worker.resize_state().filter(due).cloned() else { return false };
         let differs = |index: &ContainerIndex| {
             let position = usize::from(index.0);
             resize.allocated[position] != resize.actual[position]
                 || resize.pod_level[0] != resize.pod_level[1]
         };
-        let changed: Vec<ContainerIndex> = worker.indexes().filter(differs).collect();
+        let changed: Vec<ContainerIndex> = worker.container_indexes().filter(differs).collect();
         if changed.is_empty() {
             self.finish_resize(cx, worker);
             return false;
         }
         // Containers that are stopping or starting are resized afterwards.
         let waits = |index: &ContainerIndex| {
-            let record = worker.record(*index);
+            let record = worker.container_record(*index);
             record.launched || record.is_running() && record.stopping
         };
         if changed.iter().all(waits) {
             return false;
         }
         let is_in_place = |index: &ContainerIndex| {
-            worker.record(*index).is_running()
+            worker.container_record(*index).is_running()
                 && !waits(index)
                 && !needs_restart(&worker.pod.spec, &resize, *index)
         };
         let in_place: Vec<ContainerIndex> = changed.iter().copied().filter(is_in_place).collect();
         for index in changed {
-            let (position, is_up) = (usize::from(index.0), worker.record(index).is_up());
-            if let Some(resize) = worker.resize_mut().filter(|_| !is_up) {
+            let (position, is_up) = (usize::from(index.0), worker.container_record(index).is_up());
+            if let Some(resize) = worker.resize_state_mut().filter(|_| !is_up) {
                 resize.actual[position] = resize.allocated[position].clone();
             }
         }
@@ -389,7 +390,7 @@ impl WorkerContext {
             return;
         }
         let retry_at = cx.now() + self.back_off_period(cx);
-        let Some(resize) = worker.resize_mut() else { return };
+        let Some(resize) = worker.resize_state_mut() else { return };
         if !error.is_empty() {
             resize.retry_at = retry_at;
             let before = resize.progress.replace(error.clone());
@@ -407,17 +408,17 @@ impl WorkerContext {
         resize.progress = Some(Str::new());
         resize.pod_level[1] = resize.pod_level[0].clone();
         let resize = resize.clone();
-        for index in worker.indexes() {
-            if !worker.record(index).is_running() {
+        for index in worker.container_indexes() {
+            if !worker.container_record(index).is_running() {
                 continue;
             }
             let position = usize::from(index.0);
             if !needs_restart(&worker.pod.spec, &resize, index) {
-                if let Some(resize) = worker.resize_mut() {
+                if let Some(resize) = worker.resize_state_mut() {
                     resize.actual[position] = resize.allocated[position].clone();
                 }
-            } else if !worker.record(index).stopping {
-                worker.record_mut(index).force_restart = true;
+            } else if !worker.container_record(index).stopping {
+                worker.container_record_mut(index).force_restart = true;
                 let message = format!(
                     "Container {} resize requires restart",
                     container_name_at(worker, index)
@@ -429,7 +430,7 @@ impl WorkerContext {
     }
 
     fn finish_resize(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
-        if let Some(resize) = worker.resize_mut() {
+        if let Some(resize) = worker.resize_state_mut() {
             resize.progress = None;
         }
         let allocated = worker.allocated_pod();

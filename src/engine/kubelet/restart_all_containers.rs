@@ -17,15 +17,15 @@ use super::restart_policy::matching_rule_action;
 use super::sync_pod::container_name_at;
 
 impl WorkerContext {
-    /// Restarts all containers if an exit matches such a rule. Returns whether any container is still
-    /// stopping.
+    /// Restarts all containers if an exit code matches a `RestartAllContainers` rule. Returns whether any
+    /// container is still stopping.
     pub(super) fn restart_all_if_triggered(
         &mut self,
         cx: &mut Cx<'_>,
         worker: &mut PodWorker,
     ) -> bool {
-        if worker.indexes().any(|index| triggers_restart_all(worker, index)) {
-            for index in worker.indexes() {
+        if worker.container_indexes().any(|index| triggers_restart_all(worker, index)) {
+            for index in worker.container_indexes() {
                 self.reset_container(cx, worker, index);
             }
         }
@@ -33,7 +33,7 @@ impl WorkerContext {
     }
 
     fn reset_container(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker, index: ContainerIndex) {
-        let record = worker.record_mut(index);
+        let record = worker.container_record_mut(index);
         let Some(container) = record.container else { return };
         (record.reset, record.force_restart) = (true, true);
         if record.is_up() {
@@ -47,8 +47,8 @@ impl WorkerContext {
 
 /// Whether the container has just exited with a code that matches a `RestartAllContainers` rule.
 fn triggers_restart_all(worker: &PodWorker, index: ContainerIndex) -> bool {
-    let (spec, record) = (&worker.pod.spec, worker.record(index));
-    let ended = record.exit().filter(|_| !record.reset && !record.launched);
+    let (spec, record) = (&worker.pod.spec, worker.container_record(index));
+    let ended = record.exit_time_and_code().filter(|_| !record.reset && !record.launched);
     ended.zip(index.of(spec)).is_some_and(|((_, code), container)| {
         matching_rule_action(spec, container, code) == Some("RestartAllContainers")
     })

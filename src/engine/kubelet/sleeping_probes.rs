@@ -18,7 +18,7 @@ use super::pod_worker_context::{CRI_LATENCY, WorkerContext};
 use super::pod_worker_state::PodWorker;
 use super::probe_schedule::{ProbeKey, Prober, Tick};
 
-/// The position of a wake-up among the events at the same instant.
+/// When suspended probes resume, relative to other events at the same simulated time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum WakeOrder {
     /// Before probe ticks and before probe calls reach the runtime.
@@ -46,7 +46,7 @@ impl WorkerContext {
         (worker, index): (&PodWorker, ContainerIndex),
         tick: Tick,
     ) -> bool {
-        let (record, (.., kind)) = (worker.record(index), tick.prober.key);
+        let (record, (.., kind)) = (worker.container_record(index), tick.prober.key);
         let is_settled =
             record.probes.as_ref().is_some_and(|counters| counters.is_stable_success(kind))
                 && (record.ready || kind == ProbeKind::Liveness);
@@ -81,7 +81,7 @@ impl WorkerContext {
         slot: Slot,
         (pod, order): (Option<Uid>, WakeOrder),
     ) {
-        if !self.probes.has_steady() {
+        if !self.probes.has_steady_probes() {
             return;
         }
         let now = cx.now();
@@ -131,12 +131,12 @@ impl Kubelet {
         self.worker_cx.wake_probes_with_order(cx, slot, (None, WakeOrder::First));
     }
 
-    /// Whether any probe is sleeping or marked as steady.
+    /// Returns whether any probe is suspended or expected to keep succeeding.
     pub(crate) const fn has_steady_probes(&self) -> bool {
-        self.worker_cx.probes.has_steady()
+        self.worker_cx.probes.has_steady_probes()
     }
 
-    /// Disables sleeping, so that tests can compare both modes.
+    /// Disables the skipping of probes, so that tests can compare runs with and without it.
     pub(crate) const fn keep_probes_awake(&mut self) {
         self.worker_cx.lets_probes_sleep = false;
     }

@@ -24,7 +24,7 @@ enum PullPolicy {
     Never,
 }
 
-/// Defaults to `Always` for `:latest` and untagged images.
+/// Returns the image pull policy, which defaults to `Always` for `:latest` and untagged images.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go `SetDefaults_Container`.
 fn pull_policy(container: &Container) -> PullPolicy {
@@ -62,7 +62,7 @@ impl WorkerContext {
     ) {
         let Some(container) = index.of(&worker.pod.spec) else { return };
         let image = container.image.clone();
-        if let Err(error) = reference::check(&image) {
+        if let Err(error) = reference::validate_reference(&image) {
             let error = format!(
                 "Failed to apply default image tag \"{image}\": couldn't parse image name \"{image}\": {error}"
             );
@@ -119,7 +119,7 @@ impl WorkerContext {
         (index, image): (ContainerIndex, Str),
     ) {
         let now = cx.now();
-        let record = worker.record_mut(index);
+        let record = worker.container_record_mut(index);
         if record.pulls.holds(self.config.image_back_off_max, record.pull_failed, now) {
             let retry = record.pull_failed + record.pulls.delay();
             let message = format!("Back-off pulling image \"{image}\"");
@@ -147,7 +147,8 @@ impl WorkerContext {
         let Some(image) = index.of(&worker.pod.spec).map(|spec| spec.image.clone()) else { return };
         match result {
             Ok(PulledImage { size, took: elapsed }) => {
-                let total = now.since(worker.record(index).pull_requested_at).to_go_string();
+                let total =
+                    now.since(worker.container_record(index).pull_requested_at).to_go_string();
                 let elapsed = elapsed.to_go_string();
                 let message = format!(
                     "Successfully pulled image \"{image}\" in {elapsed} ({total} including waiting). Image size: {size} bytes."
@@ -157,7 +158,7 @@ impl WorkerContext {
             }
             Err(error) => {
                 let limits = (self.config.image_back_off_initial, self.config.image_back_off_max);
-                let record = worker.record_mut(index);
+                let record = worker.container_record_mut(index);
                 record.pulls.next(limits, now, now);
                 record.pull_failed = now;
                 let message = format!("Failed to pull image \"{image}\": {error}");
@@ -198,7 +199,7 @@ impl WorkerContext {
         (index, retry_at): (ContainerIndex, SimTime),
         (reason, message): (&'static str, String),
     ) {
-        let record = worker.record_mut(index);
+        let record = worker.container_record_mut(index);
         let (reason, message) = (Str::from(reason), Str::from(message));
         record.observed.held_back = Some(ContainerStateWaiting { reason, message });
         record.retry_at = retry_at;
@@ -217,8 +218,8 @@ impl WorkerContext {
         let restarts =
             worker.reported_container_status(index).map_or(0, |status| status.restart_count);
         let limits = (self.config.crash_back_off_initial, self.config.crash_back_off_max);
-        let record = worker.record_mut(index);
-        if let Some((ended, _)) = record.exit() {
+        let record = worker.container_record_mut(index);
+        if let Some((ended, _)) = record.exit_time_and_code() {
             record.crashes.next(limits, ended, cx.now());
         }
         let attempt = match record.container {
@@ -227,7 +228,7 @@ impl WorkerContext {
         };
         record.next_attempt = attempt;
         worker.step = SyncStep::Create(index);
-        let resolved = worker.with_allocated(index, resolved);
+        let resolved = worker.with_allocated_resources(index, resolved);
         self.call_runtime(
             cx,
             CriCall::CreateContainer { sandbox, index, attempt, given: resolved },
@@ -243,7 +244,7 @@ impl WorkerContext {
         if worker.step != SyncStep::Create(index) {
             return;
         }
-        let record = worker.record_mut(index);
+        let record = worker.container_record_mut(index);
         if let Some(oldest) = record.previous.take() {
             self.call_runtime(cx, CriCall::RemoveContainer(oldest));
         }
@@ -276,7 +277,7 @@ impl WorkerContext {
             )
         };
         self.record_event(cx, &worker.pod, event);
-        let record = worker.record_mut(index);
+        let record = worker.container_record_mut(index);
         record.observed.held_back = None;
         record.retry_at = SimTime::ZERO;
         let hook = index.of(&worker.pod.spec).and_then(|spec| spec.post_start());

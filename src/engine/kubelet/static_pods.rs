@@ -153,12 +153,12 @@ impl Kubelet {
         }
         for info in &running {
             if let Some(worker) = self.pods.get_mut(&info.pod) {
-                self.worker_cx.adopt(cx, worker, info);
+                self.worker_cx.adopt_sandbox(cx, worker, info);
             }
         }
         let uids: Vec<Uid> = self.manifests.values().map(|pod| pod.metadata.uid).collect();
         for uid in uids {
-            self.admit(cx, uid);
+            self.admit_pod(cx, uid);
             self.with_worker(cx, uid, WorkerContext::sync);
         }
     }
@@ -191,7 +191,7 @@ impl Kubelet {
                 let uid = worker.uid();
                 self.pods.insert(uid, Shared::new(worker));
                 self.requests_upper_bound = None;
-                self.admit(cx, uid);
+                self.admit_pod(cx, uid);
                 self.with_worker(cx, uid, WorkerContext::sync);
             }
         }

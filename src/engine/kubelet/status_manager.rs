@@ -66,7 +66,7 @@ impl WorkerContext {
         };
         // Every pod version retains its list, so avoid excess capacity.
         status.container_statuses.reserve_exact(pod.spec.containers.len());
-        for index in worker.indexes() {
+        for index in worker.container_indexes() {
             self.add_container_status(worker, index, &mut status);
         }
         status.phase = pod_phase(&pod.spec, &status, terminal, has_started(&status));
@@ -105,7 +105,7 @@ impl WorkerContext {
                     (termination.reason.clone(), termination.message.clone());
             }
         }
-        if let Some(resize) = worker.resize() {
+        if let Some(resize) = worker.resize_state() {
             resize.set_conditions(&mut status.conditions, now);
         }
         let sandbox = worker.sandbox.is_some() && worker.stage != PodStage::Stopped;
@@ -125,7 +125,7 @@ impl WorkerContext {
             deleting: worker.is_deleting(),
             has_init: !spec.init_containers.is_empty(),
         };
-        let record = worker.record(index);
+        let record = worker.container_record(index);
         let previous = worker.reported_container_status(index);
         let mut current = container_status(container, previous, &record.observed, pod);
         let is_init = index.is_init(spec);
@@ -136,7 +136,7 @@ impl WorkerContext {
         } else {
             running && record.started && record.ready
         };
-        match (worker.resize(), previous) {
+        match (worker.resize_state(), previous) {
             (Some(resize), _) => resize.write_container_status(index, &mut current),
             (None, Some(before)) => {
                 current.allocated_resources = before.allocated_resources.clone();
@@ -231,11 +231,11 @@ impl WorkerContext {
         if worker.stage == PodStage::Active && worker.is_deleting() {
             self.sync(cx, worker);
         }
-        self.remove_if_done(cx, worker);
+        self.delete_pod_if_terminated(cx, worker);
     }
 
     /// Deletes a terminating pod once its final status is written.
-    pub(super) fn remove_if_done(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
+    pub(super) fn delete_pod_if_terminated(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
         let is_synced = matches!(worker.patch, StatusPatch::None);
         let done = worker.stage == PodStage::Stopped && is_synced && !worker.deleted;
         if done && !worker.removing && worker.pod.metadata.is_terminating() {
@@ -308,7 +308,7 @@ impl Kubelet {
                     self.worker_cx.report_status(cx, worker, false);
                 }
             }
-            self.worker_cx.remove_if_done(cx, worker);
+            self.worker_cx.delete_pod_if_terminated(cx, worker);
         }
     }
 }

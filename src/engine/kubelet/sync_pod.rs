@@ -21,7 +21,7 @@ impl WorkerContext {
     /// Reports a pod's status and starts its next action.
     pub(super) fn sync(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
         match worker.stage {
-            PodStage::Stopped => return self.remove_if_done(cx, worker),
+            PodStage::Stopped => return self.delete_pod_if_terminated(cx, worker),
             PodStage::Stopping => return self.continue_termination(cx, worker),
             PodStage::Active => {}
         }
@@ -42,7 +42,7 @@ impl WorkerContext {
             return;
         }
         let finished = is_terminal_phase(phase) || only_sidecars_remain(worker);
-        if finished || self.is_past_deadline(cx, worker) {
+        if finished || self.enforce_active_deadline(cx, worker) {
             return self.begin_termination(cx, worker);
         }
         for record in &mut worker.records {
@@ -65,7 +65,7 @@ impl WorkerContext {
         }
         let mut backing_off = false;
         while let Some(index) = next_container_to_start(worker) {
-            worker.record_mut(index).tried = true;
+            worker.container_record_mut(index).tried = true;
             if self.apply_crash_backoff(cx, worker, index) {
                 backing_off = true;
             } else {
@@ -104,8 +104,8 @@ impl WorkerContext {
         index: ContainerIndex,
     ) -> bool {
         let (now, max) = (cx.now(), self.config.crash_back_off_max);
-        let record = worker.record(index);
-        let Some((ended, _)) = record.exit() else { return false };
+        let record = worker.container_record(index);
+        let Some((ended, _)) = record.exit_time_and_code() else { return false };
         if !record.crashes.holds(max, ended, now) {
             return false;
         }
@@ -123,7 +123,7 @@ impl WorkerContext {
             pod.name, pod.namespace, pod.uid
         );
         self.record_event(cx, &worker.pod, EventDetails::warning("BackOff", text));
-        let record = worker.record_mut(index);
+        let record = worker.container_record_mut(index);
         let reason = arcstr::literal!("CrashLoopBackOff");
         record.observed.held_back = Some(ContainerStateWaiting { reason, message });
         record.retry_at = ended + delay;
@@ -139,8 +139,8 @@ impl WorkerContext {
         let mounts =
             worker.extra.iter().flat_map(|extra| &extra.mounts).map(|mount| mount.retry_at);
         let files = worker.extra.iter().filter_map(|extra| Some(extra.files.as_ref()?.resync_at));
-        let resize = worker.resize().and_then(ResizeState::retry_at);
-        let others = mounts.chain(files).chain(resize).chain(deadline(worker));
+        let resize = worker.resize_state().and_then(ResizeState::retry_at);
+        let others = mounts.chain(files).chain(resize).chain(active_deadline(worker));
         let Some(at) = retries.chain(others).min() else {
             worker.wake.stop();
             return;
@@ -154,8 +154,8 @@ impl WorkerContext {
     /// Fails the pod and returns true if it has exceeded `activeDeadlineSeconds`.
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/active_deadline.go.
-    fn is_past_deadline(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) -> bool {
-        let past = deadline(worker).is_some_and(|at| at <= cx.now());
+    fn enforce_active_deadline(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) -> bool {
+        let past = active_deadline(worker).is_some_and(|at| at <= cx.now());
         if past {
             let text = "Pod was active on the node longer than the specified deadline";
             let (reason, message) = ("DeadlineExceeded", Str::from(text));
@@ -175,10 +175,10 @@ impl WorkerContext {
 /// (`keepCount`).
 fn only_sidecars_remain(worker: &PodWorker) -> bool {
     let spec = &worker.pod.spec;
-    let mut others = worker.indexes().filter(|index| !index.is_init(spec));
+    let mut others = worker.container_indexes().filter(|index| !index.is_init(spec));
     others.all(|index| {
-        let record = worker.record(index);
-        record.exit().is_some()
+        let record = worker.container_record(index);
+        record.exit_time_and_code().is_some()
             && !record.is_up()
             && !record.force_restart
             && !should_restart(record.observed.newest, restart_policy_of(worker, index), false)
@@ -186,7 +186,7 @@ fn only_sidecars_remain(worker: &PodWorker) -> bool {
 }
 
 /// When `activeDeadlineSeconds` expires, if set.
-fn deadline(worker: &PodWorker) -> Option<SimTime> {
+fn active_deadline(worker: &PodWorker) -> Option<SimTime> {
     let seconds = u64::try_from(worker.pod.spec.active_deadline_seconds?).ok()?;
     Some(worker.seen_at + crate::kernel::Span::secs(seconds))
 }
@@ -195,28 +195,29 @@ pub(super) fn container_name_at(worker: &PodWorker, index: ContainerIndex) -> St
     index.of(&worker.pod.spec).map(|container| container.name.clone()).unwrap_or_default()
 }
 
-/// Skips the containers already tried in this sync.
+/// Returns the next container to start, skipping those already tried in this sync.
 fn next_container_to_start(worker: &PodWorker) -> Option<ContainerIndex> {
     let spec = &worker.pod.spec;
     let is_init = |index: &ContainerIndex| index.is_init(spec);
     let should_start = |index: &ContainerIndex, policy: RestartPolicy| {
-        let record = worker.record(*index);
+        let record = worker.container_record(*index);
         !record.is_up()
             && (record.force_restart || should_restart(record.observed.newest, policy, false))
     };
-    let mut indexes = worker.indexes();
+    let mut indexes = worker.container_indexes();
     let was_created = |index: ContainerIndex| {
-        let record = worker.record(index);
+        let record = worker.container_record(index);
         record.container.is_some() && !(record.reset && record.force_restart)
     };
-    let initialized = worker.indexes().any(|index| !is_init(&index) && was_created(index));
+    let initialized =
+        worker.container_indexes().any(|index| !is_init(&index) && was_created(index));
     if !initialized {
-        for index in worker.indexes().filter(is_init) {
-            let record = worker.record(index);
+        for index in worker.container_indexes().filter(is_init) {
+            let record = worker.container_record(index);
             let done = if worker.is_sidecar(index) {
                 record.is_running() && record.started
             } else {
-                !record.reset && record.exit().is_some_and(|(_, code)| code == 0)
+                !record.reset && record.exit_time_and_code().is_some_and(|(_, code)| code == 0)
             };
             if !done {
                 let policy = restart_policy_of(worker, index);
@@ -227,7 +228,7 @@ fn next_container_to_start(worker: &PodWorker) -> Option<ContainerIndex> {
     indexes.find(|index| {
         let is_long_running = !is_init(index) || worker.is_sidecar(*index);
         is_long_running
-            && !worker.record(*index).tried
+            && !worker.container_record(*index).tried
             && should_start(index, restart_policy_of(worker, *index))
     })
 }
@@ -235,7 +236,7 @@ fn next_container_to_start(worker: &PodWorker) -> Option<ContainerIndex> {
 /// A container's effective restart policy. Not used for init containers that succeeded.
 fn restart_policy_of(worker: &PodWorker, index: ContainerIndex) -> RestartPolicy {
     let spec = &worker.pod.spec;
-    let code = worker.record(index).exit().map(|(_, code)| code);
+    let code = worker.container_record(index).exit_time_and_code().map(|(_, code)| code);
     index
         .of(spec)
         .map_or(spec.restart_policy, |container| effective_restart_policy(spec, container, code))

@@ -116,7 +116,7 @@ mod tests {
     use crate::api::{Kind, Object};
     use serde_json::json;
 
-    fn spec(spec: Value) -> PodSpec {
+    fn pod_spec_from_json(spec: Value) -> PodSpec {
         let pod =
             json!({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p"}, "spec": spec});
         let pod = Object::from_json(Kind::Pod, pod).expect("a pod");
@@ -125,8 +125,9 @@ mod tests {
 
     #[test]
     fn non_linux_pods_and_unsafe_sysctls_are_rejected() {
-        let reason =
-            |json: Value| check_os_and_sysctls(&spec(json)).map(|reason| reason.reason.to_string());
+        let reason = |json: Value| {
+            check_os_and_sysctls(&pod_spec_from_json(json)).map(|reason| reason.reason.to_string())
+        };
         let sysctl =
             |name: &str| json!({"securityContext": {"sysctls": [{"name": name, "value": "1"}]}});
         assert_eq!(
@@ -141,7 +142,7 @@ mod tests {
 
     #[test]
     fn volumes_without_an_installed_driver_fail_to_mount() {
-        let pod = spec(json!({"volumes": [
+        let pod = pod_spec_from_json(json!({"volumes": [
             {"name": "a", "emptyDir": {}}, {"name": "b", "csi": {"driver": "x.example.com"}},
             {"name": "c", "awsElasticBlockStore": {"volumeID": "v"}}, {"name": "d", "gitRepo": {"repository": "r"}},
             {"name": "e", "hostPath": {"path": "/var/log"}}, {"name": "f", "glusterfs": {"path": "p"}},

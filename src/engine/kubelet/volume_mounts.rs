@@ -85,29 +85,34 @@ fn check_volume(
     node: &NodeFacts,
 ) -> Result<bool, ConfigLookupError> {
     if let Some(map) = &volume.config_map {
-        check_items(view, (Kind::ConfigMap, &map.name), &map.items, map.optional)?;
+        check_volume_items(view, (Kind::ConfigMap, &map.name), &map.items, map.optional)?;
     }
     if let Some(claim) = volume.claim_of(&pod.metadata.name) {
         let owner = Some(pod).filter(|_| !volume.ephemeral.is_none());
         return pvc_mount_checks::check_claim(view, (&claim, owner), node);
     }
     if let Some(secret) = &volume.secret {
-        check_items(view, (Kind::Secret, &secret.secret_name), &secret.items, secret.optional)?;
+        check_volume_items(
+            view,
+            (Kind::Secret, &secret.secret_name),
+            &secret.items,
+            secret.optional,
+        )?;
     }
     volume
         .projected
         .as_deref()
-        .map_or(Ok(()), |projected| check_projected(view, projected))
+        .map_or(Ok(()), |projected| check_projected_volume(view, projected))
         .map(|()| true)
 }
 
-fn check_items(
+fn check_volume_items(
     view: ConfigCacheView<'_>,
     (kind, name): (Kind, &Str),
     items: &[KeyToPath],
     optional: Option<bool>,
 ) -> Result<(), ConfigLookupError> {
-    let object = view.object((kind, name), optional)?;
+    let object = view.get_object((kind, name), optional)?;
     let key_exists = |item: &&KeyToPath| object.is_some_and(|object| has_key(object, &item.key));
     let missing = items.iter().find(|item| !key_exists(item)).filter(|_| optional != Some(true));
     let Some(KeyToPath { key, .. }) = missing else { return Ok(()) };
@@ -119,7 +124,7 @@ fn check_items(
 }
 
 /// Reports all errors of a projected volume together.
-fn check_projected(
+fn check_projected_volume(
     view: ConfigCacheView<'_>,
     projected: &ProjectedVolumeSource,
 ) -> Result<(), ConfigLookupError> {
@@ -129,7 +134,7 @@ fn check_projected(
         for (kind, projection) in
             maps.chain(source.secret.iter().map(|projection| (Kind::Secret, projection)))
         {
-            match check_items(
+            match check_volume_items(
                 view,
                 (kind, &projection.name),
                 &projection.items,
@@ -194,7 +199,7 @@ impl WorkerContext {
             match unsupported.map_or_else(|| check_volume(view, (&pod, volume), &self.facts), Err) {
                 Ok(true) => drop(worker.extra_mut().mounts.remove(index)),
                 Err(ConfigLookupError::Unread(source)) => {
-                    if self.read_source(cx, worker.uid(), source) {
+                    if self.fetch_config_object(cx, worker.uid(), source) {
                         worker.step = SyncStep::Mount;
                         return;
                     }

@@ -42,7 +42,7 @@ pub struct MetricsServer {
     scrape_timer: Timer,
     /// Custom and external metrics. They are stored outside the cluster and survive restarts.
     custom_metrics: Arc<OrderedMap<Str, i64>>,
-    /// The workload loads from a cluster dump, by namespace. They also survive restarts.
+    /// The CPU load of each workload imported from a cluster dump, by namespace. It survives restarts.
     loads: Arc<OrderedMap<Str, Vec<WorkloadLoad>>>,
 }
 
@@ -66,7 +66,7 @@ impl MetricsServer {
         }
     }
 
-    /// Registers loads that are divided among the pods of each workload.
+    /// Registers the total CPU load of workloads. Each load is divided among the workload's pods.
     pub(crate) fn add_workload_loads(&mut self, loads: Vec<WorkloadLoad>) {
         let by_namespace = Arc::make_mut(&mut self.loads);
         for load in loads {
@@ -145,7 +145,7 @@ impl MetricsServer {
         if let Some(loads) =
             pods.first().and_then(|location| self.loads.get(&location.pod.namespace))
         {
-            shared_workload_cpu::add_shares(loads, &mut samples);
+            shared_workload_cpu::distribute_load_across_pods(loads, &mut samples);
         }
         MetricsResponse { id, samples: samples.into(), served: Arc::clone(&self.custom_metrics) }
     }
@@ -162,15 +162,15 @@ mod tests {
     use crate::api::ObjectKey;
     use crate::kernel::Span;
 
-    fn location(pod: &str, node: &str) -> PodLocation {
+    fn pod_location(pod: &str, node: &str) -> PodLocation {
         let pod = ObjectKey { namespace: "shop".into(), name: pod.into() };
         PodLocation { pod, node: node.into() }
     }
 
-    fn server() -> MetricsServer {
+    fn server_with_samples() -> MetricsServer {
         let mut server = MetricsServer::new(Config::default(), vec![Slot(1)]);
         let sample = |name: &str, cpu_milli| PodSample {
-            pod: location(name, "").pod,
+            pod: pod_location(name, "").pod,
             cpu_milli,
             memory_bytes: 1,
             window: Span::secs(15),
@@ -183,8 +183,8 @@ mod tests {
 
     #[test]
     fn query_returns_only_the_requested_pods() {
-        let pods = [location("b", "n1"), location("c", "n1"), location("a", "n2")];
-        let usage = server().usage(SimTime::from_secs(40), 7, &pods);
+        let pods = [pod_location("b", "n1"), pod_location("c", "n1"), pod_location("a", "n2")];
+        let usage = server_with_samples().usage(SimTime::from_secs(40), 7, &pods);
         assert_eq!(usage.id, 7);
         let cpu = |measured: &TimestampedSample| (measured.at, measured.sample.cpu_milli);
         let cpu: Vec<(Time, u64)> = usage.samples.iter().map(cpu).collect();
@@ -193,16 +193,19 @@ mod tests {
 
     #[test]
     fn samples_of_an_unresponsive_node_expire() {
-        let pods = [location("a", "n1")];
-        let count = |secs| server().usage(SimTime::from_secs(secs), 1, &pods).samples.len();
+        let pods = [pod_location("a", "n1")];
+        let count =
+            |secs| server_with_samples().usage(SimTime::from_secs(secs), 1, &pods).samples.len();
         assert_eq!(count(55), 1, "the round that missed it has not ended");
         assert_eq!(count(56), 0);
     }
 
     #[test]
     fn restart_discards_all_samples() {
-        let mut server = server();
+        let mut server = server_with_samples();
         server.crash();
-        assert!(server.usage(SimTime::from_secs(31), 1, &[location("a", "n1")]).samples.is_empty());
+        assert!(
+            server.usage(SimTime::from_secs(31), 1, &[pod_location("a", "n1")]).samples.is_empty()
+        );
     }
 }

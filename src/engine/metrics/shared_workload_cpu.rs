@@ -23,14 +23,15 @@ pub(crate) struct WorkloadLoad {
 #[derive(Clone, Debug)]
 pub(crate) struct ContainerLoad {
     pub(crate) name: Str,
-    /// In millicores.
+    /// The total CPU usage in millicores.
     pub(crate) total_milli: u64,
     /// The limit per pod, in millicores.
     pub(crate) limit_milli: u64,
 }
 
 impl WorkloadLoad {
-    /// Matches by name, because a query includes neither labels nor owners.
+    /// Returns whether a pod belongs to this workload, judging by its name, because a metrics query includes
+    /// neither labels nor owners.
     fn matches_pod_name(&self, pod: &str) -> bool {
         let name = self.key.name.as_str();
         if pod.len() == MAX_NAME_LENGTHS.1
@@ -48,7 +49,10 @@ impl WorkloadLoad {
 }
 
 /// Adds an equal share of the workload's load to each pod's sample, if the workload is in `loads`.
-pub(super) fn add_shares(loads: &[WorkloadLoad], samples: &mut [TimestampedSample]) {
+pub(super) fn distribute_load_across_pods(
+    loads: &[WorkloadLoad],
+    samples: &mut [TimestampedSample],
+) {
     let matches = |load: &&WorkloadLoad| {
         samples.iter().any(|measured| load.matches_pod_name(&measured.sample.pod.name))
     };

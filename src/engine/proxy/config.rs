@@ -3,7 +3,7 @@
 use crate::kernel::Span;
 use crate::setting;
 use crate::wire::kube_proxy_messages::{Balancing, ProxyMode};
-use crate::wire::setting_definition::{Setting, SettingValue, read_from};
+use crate::wire::setting_definition::{Setting, SettingValue, parse_with_minimum};
 
 /// The configuration of all proxies.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -80,9 +80,9 @@ impl Default for Config {
 }
 
 impl Config {
-    /// Applies only if the proxy runs in `mode`, since upstream has a separate field per mode.
+    /// Sets `minSyncPeriod` if the proxy runs in `mode`. Upstream has a separate field for each mode.
     fn set_min_sync_period(&mut self, mode: ProxyMode, text: &str) -> Result<(), &'static str> {
-        let period = read_from(text, "at least 0s", &[])?;
+        let period = parse_with_minimum(text, "at least 0s", &[])?;
         if self.balancing.mode == mode {
             self.min_sync_period = period;
         }

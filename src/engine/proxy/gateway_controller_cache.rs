@@ -20,7 +20,7 @@ pub(super) const KINDS: [(InformerId, Kind); 4] = [
     (InformerId(9), HTTP_ROUTE),
     (InformerId(10), REFERENCE_GRANT),
 ];
-/// Needed because a listener can select routes by namespace labels.
+/// The Namespace informer, which is needed because a listener can select routes by namespace labels.
 const NAMESPACES: InformerId = InformerId(11);
 
 pub(super) fn is_gateway_informer(informer: InformerId) -> bool {
@@ -30,7 +30,7 @@ pub(super) fn is_gateway_informer(informer: InformerId) -> bool {
 #[derive(Clone, Debug)]
 pub(super) struct GatewayCache {
     pub(super) namespaces: Informer<Namespace>,
-    /// In the order of [`KINDS`].
+    /// One version tracker per kind, in the order of [`KINDS`].
     trackers: [VersionTracker; KINDS.len()],
     /// The routing table derived from the objects.
     pub(super) table: Arc<GatewayTable>,
@@ -51,7 +51,7 @@ impl GatewayCache {
         self.namespaces.has_synced() && self.trackers.iter().all(VersionTracker::has_synced)
     }
 
-    /// Whether no list has arrived yet.
+    /// Returns true if no informer has received its initial list yet.
     pub(super) fn is_unsynced(&self) -> bool {
         !self.namespaces.has_synced() && !self.trackers.iter().any(VersionTracker::has_synced)
     }

@@ -26,7 +26,7 @@ impl IngressCache {
         self.ingresses.has_synced() && self.classes.has_synced()
     }
 
-    /// Whether no list has arrived yet.
+    /// Returns true if no informer has received its initial list yet.
     pub(super) fn is_unsynced(&self) -> bool {
         !self.ingresses.has_synced() && !self.classes.has_synced()
     }

@@ -70,7 +70,7 @@ impl CacheUpdateMemo {
     }
 }
 
-/// Compares by pointer identity.
+/// Returns whether two informer updates are identical, comparing by pointer.
 fn is_same_update(
     left: &(InformerId, InformerUpdate),
     right: &(InformerId, InformerUpdate),

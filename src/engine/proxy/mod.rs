@@ -52,11 +52,11 @@ pub use crate::aliases::proxy::*;
 const ACCOUNT: &str = "kube-proxy";
 
 /// The random stream for jitter.
-const SPREAD: Purpose = Purpose::named("spread");
+const JITTER_STREAM: Purpose = Purpose::named("spread");
 
 /// A rate-limit delay below this is added to the sync duration instead of using a timer. Such delays arise
 /// because the API server batches changes at the same rate and the network adds jitter.
-const SHORT_WAIT: Span = Span::millis(10);
+const MIN_TIMER_DELAY: Span = Span::millis(10);
 
 /// The kube-proxy actor of one node.
 #[derive(Clone, Debug)]
@@ -133,7 +133,7 @@ impl Proxy {
 
     /// Starts the proxy after a random delay within `start_spread`.
     pub fn start(&mut self, cx: &mut Cx<'_>, _start: StartReason) {
-        let wait = cx.chance(SPREAD).below(self.config.start_spread.as_nanos());
+        let wait = cx.chance(JITTER_STREAM).below(self.config.start_spread.as_nanos());
         self.arm_sync_timer(cx, Span::nanos(wait));
     }
 
@@ -269,7 +269,7 @@ impl Proxy {
         let slack =
             self.config.min_sync_period.saturating_mul(self.config.sync_burst.saturating_sub(1));
         let wait = self.next_paced_sync.since(cx.now()).saturating_sub(slack);
-        if wait > SHORT_WAIT {
+        if wait > MIN_TIMER_DELAY {
             self.arm_sync_timer(cx, wait);
         } else {
             self.sync_rules(cx, wait);

@@ -41,7 +41,7 @@ impl NetworkPolicyCache {
         self.tracker.has_synced() && self.pods.has_synced() && self.namespaces.has_synced()
     }
 
-    /// Whether no list has arrived yet.
+    /// Returns true if no informer has received its initial list yet.
     pub(super) fn is_unsynced(&self) -> bool {
         !self.tracker.has_synced() && !self.pods.has_synced() && !self.namespaces.has_synced()
     }
@@ -92,7 +92,7 @@ impl NetworkPolicyCache {
     }
 }
 
-/// Returns 0 for a missing object.
+/// Returns the object's resource version, or 0 if the object is missing.
 pub(super) fn resource_version<R: Resource>(object: Option<&R>) -> u64 {
     object.map_or(0, |object| object.meta().resource_version)
 }

@@ -10,7 +10,8 @@ use crate::wire::api::WatchChange;
 pub(super) struct VersionFingerprint(pub(super) u64);
 
 impl VersionFingerprint {
-    /// Version 0 means that the object does not exist.
+    /// Replaces an object's old version with its new one in the hash. Version 0 means that the object does
+    /// not exist.
     pub(super) fn replace_version(&mut self, old: u64, new: u64) {
         self.0 = self.0.wrapping_sub(hash_version(old)).wrapping_add(hash_version(new));
     }

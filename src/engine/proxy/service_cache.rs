@@ -23,7 +23,7 @@ pub(super) const SLICES: InformerId = InformerId(1);
 pub(super) struct ProxyCache {
     pub(super) services: Informer<Service>,
     pub(super) slices: Informer<EndpointSlice>,
-    /// Sorted by name. Includes slices whose Service does not exist.
+    /// The EndpointSlices of each Service, sorted by name. Includes slices whose Service does not exist.
     slices_by_service: SortedMap<ObjectKey, Shared<Vec<Arc<EndpointSlice>>>>,
     pub(super) agent: Shared<NetworkPolicyCache>,
     pub(super) ingresses: Shared<IngressCache>,
@@ -35,7 +35,7 @@ pub(super) struct ProxyCache {
 /// The rules affected by a cache update.
 #[derive(Clone, Debug, Default)]
 pub(super) struct RuleChanges {
-    /// In sorted order.
+    /// The keys of the changed Services, in sorted order.
     pub(super) services: Vec<ObjectKey>,
     /// The total number of endpoints of these Services.
     pub(super) endpoints: usize,
@@ -69,7 +69,7 @@ impl ProxyCache {
         self.services.has_synced() && self.slices.has_synced()
     }
 
-    /// Whether no list has arrived yet.
+    /// Returns true if no informer has received its initial list yet.
     pub(super) fn is_unsynced(&self) -> bool {
         !self.services.has_synced()
             && !self.slices.has_synced()
@@ -183,7 +183,7 @@ impl ProxyCache {
         services.insert(service);
     }
 
-    /// Returns `None` if the Service does not exist.
+    /// Builds the proxy rules for a Service, or returns `None` if it does not exist.
     ///
     /// Simplified: real headless and ExternalName Services have no rules and are resolved by DNS. Here rules
     /// model that lookup.

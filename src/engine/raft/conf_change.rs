@@ -106,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_single_automatic_change_avoids_the_joint_configuration() {
+    fn joint_consensus_is_skipped_only_for_a_single_auto_transition_change() {
         let add = [AddVoter(NodeId(4)), AddVoter(NodeId(5))];
         let rows = [
             (Transition::Auto, 1, (false, false)),
@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn a_joint_decision_needs_a_majority_of_each_half() {
+    fn joint_quorum_requires_majorities_of_old_and_new_voters() {
         let joint = VoterSet::new([3, 4, 5].map(NodeId)).joint_with(three_voters().ids(), false);
         assert_eq!(joint.committed(|id| id.0), 2);
         assert_eq!(joint.committed(|id| 6 - id.0), 2);

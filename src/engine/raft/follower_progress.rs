@@ -161,7 +161,7 @@ impl Progress {
         }
     }
 
-    /// A follower can only commit up to the last entry it was sent.
+    /// Records the commit index sent to the follower, capped at the last entry that it was sent.
     pub(super) fn record_sent_commit(&mut self, commit: Index) {
         self.sent_commit = self.sent_commit.max(commit.min(self.next - 1));
     }
@@ -240,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    fn a_probe_pauses_after_one_append_and_replication_when_the_window_is_full() {
+    fn appends_pause_after_one_probe_or_when_the_inflight_window_is_full() {
         let mut progress = Progress::new(4, 2);
         progress.record_sent_entries(0, 0);
         assert!(!progress.is_paused(), "an empty probe costs nothing");

@@ -112,7 +112,7 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
         self.floor.index + 1
     }
 
-    pub(super) fn last(&self) -> Position {
+    pub(super) fn last_position(&self) -> Position {
         self.entries.back().map_or(self.floor, Entry::position)
     }
 
@@ -149,7 +149,7 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
         self.entries.get(usize::try_from(index.checked_sub(self.first_index())?).ok()?)
     }
 
-    pub(super) fn delivered(&self) -> Index {
+    pub(super) fn delivered_index(&self) -> Index {
         self.delivered
     }
 
@@ -161,13 +161,13 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
     ///
     /// Source: Raft paper 5.4.1: the later last term wins, then the longer log.
     pub(super) fn is_up_to_date(&self, other: Position) -> bool {
-        let last = self.last();
+        let last = self.last_position();
         (other.term, other.index) >= (last.term, last.index)
     }
 
     /// Appends an entry to the leader's own log.
     pub(super) fn append(&mut self, term: Term, payload: Payload<D>) -> Index {
-        let index = self.last().index + 1;
+        let index = self.last_position().index + 1;
         self.entries.push_back(Entry { term, index, payload });
         index
     }
@@ -188,7 +188,7 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
         let existing = entries.iter().take_while(|entry| self.matches(entry.position())).count();
         let mut outcome = AppendOutcome { matched, truncated: None, first_new: None };
         if let Some(first) = entries.get(existing) {
-            if first.index <= self.last().index {
+            if first.index <= self.last_position().index {
                 self.truncate(first.index);
                 outcome.truncated = Some(first.index);
             }
@@ -225,7 +225,7 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
 
     /// Copies up to `max` bytes of entries starting at `from`, but at least one entry.
     pub(super) fn slice(&self, from: Index, max: Bytes) -> Entries<D> {
-        if from > self.last().index {
+        if from > self.last_position().index {
             return Arc::from([]);
         }
         let start = self.offset(from);
@@ -260,13 +260,13 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
         if index <= self.committed {
             return false;
         }
-        assert!(index <= self.last().index, "only what the log holds can be committed");
+        assert!(index <= self.last_position().index, "only what the log holds can be committed");
         self.committed = index;
         true
     }
 
     pub(super) fn has_unwritten(&self) -> bool {
-        self.handed < self.last().index || self.incoming == IncomingSnapshot::Unwritten
+        self.handed < self.last_position().index || self.incoming == IncomingSnapshot::Unwritten
     }
 
     /// Returns the snapshot and the entries that must be persisted next.
@@ -278,17 +278,17 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
             None
         };
         let start = self.offset(self.handed + 1);
-        self.handed = self.last().index;
+        self.handed = self.last_position().index;
         (snapshot, self.entries.range(start..).cloned().collect())
     }
 
     /// Marks the entries up to `index` as persisted.
     pub(super) fn stable_to(&mut self, index: Index) {
-        self.stable = self.stable.max(index.min(self.last().index));
+        self.stable = self.stable.max(index.min(self.last_position().index));
     }
 
     /// Marks the leader's snapshot at `index` as persisted.
-    pub(super) fn snapshot_stable(&mut self, index: Index) {
+    pub(super) fn mark_snapshot_persisted(&mut self, index: Index) {
         let latest = self.snapshot.as_ref().map(|snapshot| snapshot.position.index);
         if self.incoming == IncomingSnapshot::Writing && latest == Some(index) {
             self.incoming = IncomingSnapshot::Nothing;
@@ -296,12 +296,12 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
         self.stable_to(index);
     }
 
-    fn deliverable(&self) -> Index {
+    fn max_deliverable_index(&self) -> Index {
         if self.awaits_snapshot() { self.delivered } else { self.committed.min(self.stable) }
     }
 
     pub(super) fn has_committed(&self) -> bool {
-        self.deliverable() > self.delivered
+        self.max_deliverable_index() > self.delivered
     }
 
     /// Returns the next committed entries to apply, about `max` bytes.
@@ -312,7 +312,7 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
             return Vec::new();
         }
         let start = self.offset(self.delivered + 1);
-        let end = self.limit_by_size(start, self.offset(self.deliverable() + 1), max);
+        let end = self.limit_by_size(start, self.offset(self.max_deliverable_index() + 1), max);
         let taken: Vec<Entry<D>> = self.entries.range(start..end).cloned().collect();
         self.delivered += taken.len() as Index;
         taken

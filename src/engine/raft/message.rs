@@ -5,7 +5,8 @@
 
 use super::log_value_types::{Entries, Index, NodeId, Position, Snapshot, Term};
 
-/// The caller's ID for a read request. In heartbeats, the leader's request count.
+/// Identifies a read request. In a heartbeat, it holds the number of read requests that the leader has
+/// received.
 ///
 /// A caller may reuse an ID to retry. Each attempt gets a response, and every response is fresh enough for
 /// the first attempt.

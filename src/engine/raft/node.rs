@@ -177,7 +177,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         }
     }
 
-    /// Chosen lazily for the current term and role.
+    /// Returns the randomized election timeout, which is chosen on first use in each term and role.
     fn randomized_election_timeout(&mut self, jitter: impl FnOnce(u32) -> u32) -> u32 {
         let election_tick = self.config.election_tick;
         let draw = || {
@@ -211,7 +211,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             }
             Body::Heartbeat { commit, context } => {
                 if self.accept_leader(from) {
-                    self.commit_to(self.bug_commit_own_tail(commit, commit));
+                    self.commit_to(self.bug_commit_unmatched_entries(commit, commit));
                     self.send(from, Body::HeartbeatResponse { context });
                 }
             }
@@ -220,8 +220,10 @@ impl<D: Data, S: Clone> Node<D, S> {
                     self.handle_snapshot(from, snapshot);
                 }
             }
-            Body::AppendAccepted { index } => self.handle_accepted(from, index),
-            Body::AppendRejected { rejected, hint } => self.handle_rejected(from, rejected, hint),
+            Body::AppendAccepted { index } => self.handle_append_accepted(from, index),
+            Body::AppendRejected { rejected, hint } => {
+                self.handle_append_rejected(from, rejected, hint)
+            }
             Body::HeartbeatResponse { context } => self.handle_heartbeat_response(from, context),
             Body::TimeoutNow => self.handle_timeout_now(),
             Body::TransferLeader { to } => self.transfer_leader(to),
@@ -302,7 +304,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         self.record_role_change(role, leader, old_term);
     }
 
-    /// Records a fact if the role, term or leader changed.
+    /// Reports a change of role, term or leader to observers.
     fn record_role_change(&mut self, role: Role, leader: Option<NodeId>, term: Term) {
         if (self.role(), self.term) != (role, term) {
             self.record_fact(Fact::BecameRole { role: self.role(), term: self.term });

@@ -26,7 +26,8 @@ pub enum ElectionTimer {
     /// Source: etcd-io/raft:raft.go `reset`.
     #[default]
     Etcd,
-    /// No other events, so a candidate with a short log cannot delay others. Every reset draws a new timeout.
+    /// Follows the Raft paper: no other event resets the timer, so a candidate with a short log cannot delay
+    /// others. Every reset picks a new random timeout.
     ///
     /// Source: Raft paper, figure 2.
     Paper,

@@ -102,7 +102,7 @@ mod tests {
     use super::*;
     use crate::raft::log_value_types::Payload;
 
-    fn write(number: u64, first: Index, term: u64, count: u64) -> Write<u64, ()> {
+    fn make_write(number: u64, first: Index, term: u64, count: u64) -> Write<u64, ()> {
         let entries = (first..first + count)
             .map(|index| Entry { term, index, payload: Payload::Normal(index) })
             .collect();
@@ -110,10 +110,10 @@ mod tests {
     }
 
     #[test]
-    fn later_entries_replace_the_tail_on_disk() {
+    fn saving_overlapping_entries_overwrites_the_log_tail() {
         let mut disk = Storage::new(VoterSet::default());
-        disk.save(&write(1, 1, 1, 4));
-        disk.save(&write(2, 3, 2, 1));
+        disk.save(&make_write(1, 1, 1, 4));
+        disk.save(&make_write(2, 3, 2, 1));
         let terms: Vec<_> = disk.entries().iter().map(|entry| entry.term).collect();
         assert_eq!(terms, [1, 1, 2]);
     }
@@ -122,6 +122,6 @@ mod tests {
     #[should_panic(expected = "a log on disk has no gap")]
     fn out_of_order_write_panics() {
         let mut disk = Storage::new(VoterSet::default());
-        disk.save(&write(1, 5, 1, 1));
+        disk.save(&make_write(1, 5, 1, 1));
     }
 }

@@ -78,7 +78,7 @@ impl VoterSet {
         self.joint.as_ref().is_some_and(|joint| joint.auto_leave)
     }
 
-    /// Lists the voters of both halves in ascending order.
+    /// Lists the incoming and outgoing voters in ascending order.
     pub fn all_voters(&self) -> Vec<NodeId> {
         Self::new(self.ids.iter().chain(self.outgoing()).copied()).ids
     }
@@ -103,7 +103,7 @@ impl VoterSet {
         &self.ids
     }
 
-    /// Whether `id` is a voter in either half.
+    /// Returns whether `id` is an incoming or outgoing voter.
     pub fn contains(&self, id: NodeId) -> bool {
         self.ids.binary_search(&id).is_ok() || self.outgoing().contains(&id)
     }
@@ -140,7 +140,8 @@ impl VoterSet {
         }
     }
 
-    /// Whether the members that satisfy `agrees` are a majority of each half.
+    /// Returns whether the members that satisfy `agrees` are a majority of the voters, and also of the
+    /// outgoing voters in a joint configuration.
     pub fn is_quorum(&self, agrees: impl Fn(NodeId) -> bool) -> bool {
         let has_majority =
             |half: &[NodeId]| half.iter().filter(|id| agrees(**id)).count() > half.len() / 2;
@@ -184,7 +185,7 @@ impl Votes {
 mod tests {
     use super::*;
 
-    fn voters(count: u64) -> VoterSet {
+    fn make_voter_set(count: u64) -> VoterSet {
         VoterSet::new((1..=count).map(NodeId))
     }
 
@@ -200,7 +201,7 @@ mod tests {
             (&[1, 2, 3, 4, 5, 6, 7], 4),
         ];
         for (acked, expect) in rows {
-            let set = voters(u64::try_from(acked.len()).unwrap());
+            let set = make_voter_set(u64::try_from(acked.len()).unwrap());
             let lookup = |id: NodeId| acked[usize::try_from(id.0).unwrap() - 1];
             assert_eq!(set.committed(lookup), expect, "{acked:?}");
         }
@@ -208,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_is_lost_as_soon_as_it_cannot_be_won() {
+    fn election_is_lost_once_a_majority_is_impossible() {
         let rows: [(&[Option<bool>], Tally); 6] = [
             (&[Some(true), None, None], Tally::Pending),
             (&[Some(true), None, Some(true)], Tally::Won),
@@ -218,7 +219,7 @@ mod tests {
             (&[Some(true), Some(true), None, Some(true), None], Tally::Won),
         ];
         for (answers, expect) in rows {
-            let set = voters(u64::try_from(answers.len()).unwrap());
+            let set = make_voter_set(u64::try_from(answers.len()).unwrap());
             let lookup = |id: NodeId| answers[usize::try_from(id.0).unwrap() - 1];
             assert_eq!(set.tally(lookup), expect, "{answers:?}");
         }

@@ -13,11 +13,11 @@ use super::sandbox::Sandbox;
 /// The actual state of a pod's processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PodActivity {
-    /// Pulling an image, with the progress \[thousandths\].
+    /// An image is being pulled. The value is the progress, from 0 to 1000.
     Fetches(u64),
-    /// Running but not yet ready, with the progress \[thousandths\].
+    /// The pod is running but not yet ready. The value is the startup progress, from 0 to 1000.
     Starts(u64),
-    /// Serving, with the current queueing delay.
+    /// The pod is serving requests. The value is the current queueing delay.
     Works(Span),
     /// Serving, with added latency on every response.
     Lags,
@@ -65,7 +65,7 @@ impl Runtime {
         if !sandbox.extra_latency.is_zero() {
             return PodActivity::Lags;
         }
-        let backlog = running.iter().map(|process| process.backlog(now)).max();
+        let backlog = running.iter().map(|process| process.queueing_delay(now)).max();
         PodActivity::Works(backlog.unwrap_or_default())
     }
 }

@@ -32,7 +32,7 @@ impl Runtime {
         self.find_target_container(target).is_some_and(|(_, _, process)| process.is_listening(now))
     }
 
-    /// Returns `None` if the API server gets no response.
+    /// Returns the next state of an admission review, or `None` if the API server gets no response.
     fn next_review_state(&self, now: SimTime, review: &Review) -> Option<ReviewState> {
         let target = &review.target;
         if let ReviewState::Taken(id) = review.state {

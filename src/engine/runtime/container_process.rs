@@ -160,7 +160,7 @@ impl ContainerProcess {
         }
     }
 
-    /// In bytes; `u64::MAX` if there is no limit.
+    /// Returns the container's memory limit in bytes, or `u64::MAX` if it has none.
     pub(super) fn memory_limit_of(spec: &Container) -> u64 {
         let limit = spec.resources.limits.get(&well_known_constants::MEMORY);
         let limit = limit.and_then(|bytes| u64::try_from(bytes.value()).ok());
@@ -177,7 +177,7 @@ impl ContainerProcess {
     pub(super) fn set_limits(&mut self, now: SimTime, spec: &Container, machine_milli: u64) {
         self.memory_limit = ContainerProcess::memory_limit_of(spec);
         let before = self.work.drain_rate();
-        self.work.background_used = self.work.background_up_to(now);
+        self.work.background_used = self.work.background_cpu_time(now);
         self.work.background_since = now;
         self.work.capacity = cpu_capacity(spec, machine_milli);
         let after = self.work.drain_rate();
@@ -193,7 +193,7 @@ impl ContainerProcess {
         matches!(self.state, RunState::Running { .. })
     }
 
-    pub(super) fn run(&mut self, since: SimTime) {
+    pub(super) fn mark_running(&mut self, since: SimTime) {
         self.state = RunState::Running { since };
         self.work.background_since = since;
         self.work.last_reported_at = since;
@@ -215,8 +215,8 @@ impl ContainerProcess {
         })
     }
 
-    /// Uses the image's configuration or the manifest. If unknown, the port is assumed open, and the manifest
-    /// notes flag the guess.
+    /// Returns whether the process listens on a port, according to the image's configuration or the manifest.
+    /// If neither says, the port is assumed open and this assumption is reported.
     pub(super) fn listens_on_port(
         &self,
         catalog: &Catalog,
@@ -236,7 +236,7 @@ impl ContainerProcess {
 
     /// Sets the extra background load to `milli` thousandths of a CPU.
     pub(super) fn set_background_cpu(&mut self, now: SimTime, milli: u64) {
-        self.work.background_used = self.work.background_up_to(now);
+        self.work.background_used = self.work.background_cpu_time(now);
         self.work.background_since = now;
         self.work.background = milli + self.model.idle_cpu_milli;
     }
@@ -294,23 +294,23 @@ impl ContainerProcess {
     }
 
     /// When the last failure of this probe reaches the kubelet.
-    pub(super) const fn failed_until(&self, probe: ProbeKind) -> SimTime {
+    pub(super) const fn last_failure_delivery_time(&self, probe: ProbeKind) -> SimTime {
         self.failures_due[probe as usize]
     }
 
-    /// `due` is when the failure reaches the kubelet.
+    /// Records a probe failure that reaches the kubelet at `due`.
     pub(super) fn record_probe_failure(&mut self, probe: ProbeKind, due: SimTime) {
-        self.failures_due[probe as usize] = due.max(self.failed_until(probe));
+        self.failures_due[probe as usize] = due.max(self.last_failure_delivery_time(probe));
     }
 
     /// The queueing delay for a new request.
-    pub(super) fn backlog(&self, now: SimTime) -> Span {
+    pub(super) fn queueing_delay(&self, now: SimTime) -> Span {
         self.work.busy_until.since(now)
     }
 
     /// The CPU time used and the time elapsed since the last measurement.
     pub(super) fn measure_cpu(&mut self, now: SimTime) -> (Span, Span) {
-        let used = self.work.used(now);
+        let used = self.work.total_cpu_time(now);
         let sample =
             (used.saturating_sub(self.work.last_reported), now.since(self.work.last_reported_at));
         (self.work.last_reported, self.work.last_reported_at) = (used, now);
@@ -341,15 +341,15 @@ impl CpuUsage {
     }
 
     /// Background CPU time up to `now`, capped by the limit.
-    fn background_up_to(&self, now: SimTime) -> Span {
+    fn background_cpu_time(&self, now: SimTime) -> Span {
         let rate = self.background.min(self.capacity);
         self.background_used + now.since(self.background_since).scaled(rate, 1000)
     }
 
     /// All CPU time used up to `now`.
-    fn used(&self, now: SimTime) -> Span {
+    fn total_cpu_time(&self, now: SimTime) -> Span {
         let ahead = self.busy_until.since(now).scaled(self.drain_rate(), 1000);
-        self.requested.saturating_sub(ahead) + self.background_up_to(now)
+        self.requested.saturating_sub(ahead) + self.background_cpu_time(now)
     }
 }
 
@@ -358,7 +358,7 @@ mod tests {
     use super::*;
     use crate::api::Quantity;
 
-    fn process(limit_milli: i64) -> ContainerProcess {
+    fn process_with_cpu_limit(limit_milli: i64) -> ContainerProcess {
         let mut spec = Container::default();
         spec.resources.limits.insert(well_known_constants::CPU, Quantity::from_milli(limit_milli));
         let model = AppModel {
@@ -369,7 +369,7 @@ mod tests {
         let ids = (Uid::new(1), SandboxId(1), ContainerIndex(0));
         let mut process =
             ContainerProcess::new(ids, 0, Arc::new(model), (&spec, 4000), Catalog::built_in());
-        process.run(SimTime::ZERO);
+        process.mark_running(SimTime::ZERO);
         process
     }
 
@@ -384,7 +384,7 @@ mod tests {
 
     #[test]
     fn cpu_usage_reflects_the_requests_served() {
-        let mut process = process(1000);
+        let mut process = process_with_cpu_limit(1000);
         process.measure_cpu(SimTime::from_secs(2));
         send_requests(&mut process, Span::millis(20)); // 50 requests of 10 ms
         let (used, elapsed) = process.measure_cpu(SimTime::from_secs(3));
@@ -393,7 +393,7 @@ mod tests {
 
     #[test]
     fn requests_wait_when_the_cpu_limit_is_reached() {
-        let mut process = process(100); // 10 requests per second at most
+        let mut process = process_with_cpu_limit(100); // 10 requests per second at most
         process.measure_cpu(SimTime::from_secs(2));
         send_requests(&mut process, Span::millis(50)); // 20 per second
         let now = SimTime::from_secs(3);
@@ -408,23 +408,23 @@ mod tests {
 
     #[test]
     fn raising_the_cpu_limit_speeds_up_queued_requests() {
-        let mut process = process(100);
+        let mut process = process_with_cpu_limit(100);
         send_requests(&mut process, Span::millis(50));
         let now = SimTime::from_secs(3);
         let last = |process: &ContainerProcess| {
             process.queue.back().expect("a request").done_at.since(now)
         };
-        let (before, delay) = (last(&process), process.backlog(now));
+        let (before, delay) = (last(&process), process.queueing_delay(now));
         let mut spec = Container::default();
         spec.resources.limits.insert(well_known_constants::CPU, Quantity::from_milli(1000));
         process.set_limits(now, &spec, 4000);
         assert_eq!(last(&process), before.scaled(100, 1000));
-        assert_eq!(process.backlog(now), delay.scaled(100, 1000));
+        assert_eq!(process.queueing_delay(now), delay.scaled(100, 1000));
     }
 
     #[test]
     fn process_listens_before_it_becomes_ready() {
-        let process = process(1000);
+        let process = process_with_cpu_limit(1000);
         let outcome_at = |at, probe| {
             let request = (probe, Span::secs(1));
             process.probe(SimTime::ZERO + Span::millis(at), request, (Span::ZERO, false)).1

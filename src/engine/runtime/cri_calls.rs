@@ -55,7 +55,7 @@ impl Runtime {
                 self.resize(cx, sandbox, (&spec, &now));
             }
             CriCall::Probe { container, probe, timeout } => {
-                self.probe(cx, container, (probe, timeout));
+                self.run_probe(cx, container, (probe, timeout));
             }
             CriCall::RunHook { container, hook, timeout } => {
                 self.run_hook(cx, container, (hook, timeout));
@@ -164,7 +164,7 @@ impl Runtime {
         self.wake_pod_probes(cx, id);
         let Some(process) = self.containers.get_mut(&id) else { return };
         let since = cx.now() + self.config.start_container;
-        process.run(since);
+        process.mark_running(since);
         let pod = process.pod;
         self.check_port_conflict(id);
         self.schedule_natural_exit(cx, id, since);
@@ -231,11 +231,11 @@ impl Runtime {
         };
         // A second call can only shorten the wait.
         if process.end.is_none_or(|planned| end.at < planned.at) {
-            self.schedule_end(cx, id, end);
+            self.schedule_exit(cx, id, end);
         }
     }
 
-    pub(super) fn schedule_end(&mut self, cx: &mut Cx<'_>, id: ContainerId, end: PlannedExit) {
+    pub(super) fn schedule_exit(&mut self, cx: &mut Cx<'_>, id: ContainerId, end: PlannedExit) {
         if let Some(process) = self.containers.get_mut(&id) {
             process.end = Some(end);
             let wait = end.at.since(cx.now());
@@ -251,7 +251,7 @@ impl Runtime {
             && let Some(end) = process.end
         {
             let sandbox = process.sandbox;
-            self.revoke_steady(cx, sandbox, true);
+            self.notify_probes_may_fail(cx, sandbox, true);
             self.end_process(cx, id, end);
         }
     }

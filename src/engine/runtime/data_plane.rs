@@ -172,7 +172,7 @@ impl Runtime {
                 RuntimeIn::Timer(RuntimeTimer::Done(id, ticket)).into()
             });
         }
-        if process.backlog(now) + slow > MAX_STEADY_LATENCY {
+        if process.queueing_delay(now) + slow > MAX_STEADY_LATENCY {
             let sandbox = process.sandbox;
             self.wake_probes(cx, sandbox);
         }

@@ -88,7 +88,7 @@ fn linked_service(rules: &ProxyRules, pod: &Pod, name: &str) -> Option<Arc<Servi
     local.or_else(|| if name == API_SERVICE.1 { lookup(API_SERVICE.0) } else { None })
 }
 
-/// False until the first rules are written.
+/// Returns whether kube-proxy has written its first Service rules.
 fn has_service_rules(rules: &ProxyRules) -> bool {
     const KEY: ObjectKey = ObjectKey {
         namespace: arcstr::literal!(API_SERVICE.0),
@@ -436,9 +436,9 @@ impl Runtime {
         if process.is_out_of_memory() {
             let end =
                 PlannedExit { at: since + full, code: super::cri_calls::SIGKILLED, oom: true };
-            self.schedule_end(cx, id, end);
+            self.schedule_exit(cx, id, end);
         } else if let Some(runs_for) = runs_for {
-            self.schedule_end(cx, id, PlannedExit { at: since + runs_for, code, oom: false });
+            self.schedule_exit(cx, id, PlannedExit { at: since + runs_for, code, oom: false });
         } else if !process.terminating {
             process.exit.stop();
             process.end = None;

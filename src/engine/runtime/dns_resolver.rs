@@ -26,7 +26,7 @@ use super::endpoint_selection::EndpointSelection;
 use super::service_routing::uses_dns;
 
 /// The random stream for choosing a DNS pod.
-const SERVER: Purpose = Purpose::named("name server");
+const DNS_SERVER_STREAM: Purpose = Purpose::named("name server");
 /// The maximum length of a CNAME chain.
 /// Source: coredns/coredns:plugin/pkg/upstream, `maxDepth` of CNAME chains.
 const MAX_CNAME_DEPTH: usize = 8;
@@ -79,13 +79,13 @@ impl Runtime {
 
     /// Whether a DNS pod on this machine would respond without delay.
     pub fn answers_at_once(&self, now: SimTime, server: &TargetEndpoint) -> bool {
-        self.name_server(now, server).is_some_and(|(slow, hangs, rules)| {
+        self.dns_server_state(now, server).is_some_and(|(slow, hangs, rules)| {
             slow.is_zero() && !hangs && std::ptr::eq(rules, &*self.rules)
         })
     }
 
     /// The added latency, hang state and cached rules of the DNS pod at `server`.
-    pub(super) fn name_server(
+    pub(super) fn dns_server_state(
         &self,
         now: SimTime,
         server: &TargetEndpoint,
@@ -94,7 +94,7 @@ impl Runtime {
         let rules = process
             .informers
             .first()
-            .map_or(Some(&*self.rules), |informer| informer.rules(&self.rules))?;
+            .map_or(Some(&*self.rules), |informer| informer.cached_rules(&self.rules))?;
         (process.is_listening(now) || process.terminating).then_some((
             sandbox.extra_latency,
             process.hangs,
@@ -135,7 +135,9 @@ impl Runtime {
             );
         };
         let servers = EndpointSelection::for_port(servers, 0);
-        let Some((server, node)) = servers.pick(cx.chance(SERVER).index(servers.count)) else {
+        let Some((server, node)) =
+            servers.endpoint_at(cx.chance(DNS_SERVER_STREAM).index(servers.count))
+        else {
             return self.record_dns_answer(cx.now(), &dial.service, (DnsAnswer::NoServer, None));
         };
         let Some(machine) = self.machine.routes.machine_of(node) else {
@@ -159,7 +161,7 @@ impl Runtime {
     }
 
     pub(super) fn serve_dns_query(&self, cx: &mut Cx<'_>, mut query: Box<DnsQuery>) {
-        query.answer = match self.name_server(cx.now(), &query.server) {
+        query.answer = match self.dns_server_state(cx.now(), &query.server) {
             None => DnsAnswer::NoServer,
             Some((_, true, _)) => return,
             Some((slow, false, _)) if !slow.is_zero() && !query.has_waited => {

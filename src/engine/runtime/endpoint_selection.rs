@@ -46,7 +46,7 @@ impl<'r> EndpointSelection<'r> {
     /// The endpoints reachable from `origin`. `external` marks traffic from outside the cluster.
     ///
     /// Source: kubernetes/kubernetes:pkg/proxy/topology.go `CategorizeEndpoints`.
-    pub(super) fn reachable(
+    pub(super) fn reachable_from(
         rules: &'r ServiceRules,
         number: i32,
         (origin, external): (NodeTopology<'r>, bool),
@@ -122,26 +122,26 @@ impl<'r> EndpointSelection<'r> {
     }
 
     pub(super) fn targets(&self) -> impl Iterator<Item = TargetEndpoint> {
-        self.iter().filter_map(target).map(|(target, _)| target)
+        self.iter().filter_map(to_target_endpoint).map(|(target, _)| target)
     }
 
     pub(super) fn targets_with_nodes(self) -> impl Iterator<Item = (TargetEndpoint, &'r Str)> {
-        self.iter().filter_map(target)
+        self.iter().filter_map(to_target_endpoint)
     }
 
     /// The endpoint at `index` and its node name.
-    pub(super) fn pick(&self, index: usize) -> Option<(TargetEndpoint, &'r Str)> {
-        self.iter().nth(index).and_then(target)
+    pub(super) fn endpoint_at(&self, index: usize) -> Option<(TargetEndpoint, &'r Str)> {
+        self.iter().nth(index).and_then(to_target_endpoint)
     }
 
     pub(super) fn find_by_address(&self, address: &str) -> Option<(TargetEndpoint, &'r Str)> {
         let has_address =
             |endpoint: &Endpoint| endpoint.addresses.first().is_some_and(|first| first == address);
-        self.iter().find(|(endpoint, _)| has_address(endpoint)).and_then(target)
+        self.iter().find(|(endpoint, _)| has_address(endpoint)).and_then(to_target_endpoint)
     }
 
     /// Describes a selected endpoint and the component that selected it.
-    pub(super) fn choice(
+    pub(super) fn describe_choice(
         &self,
         method: SelectionMethod,
         found: Option<(TargetEndpoint, &Str)>,
@@ -172,7 +172,7 @@ impl<'r> EndpointSelection<'r> {
     }
 }
 
-fn target<'r>(
+fn to_target_endpoint<'r>(
     (endpoint, port): (&'r Endpoint, &EndpointPort),
 ) -> Option<(TargetEndpoint, &'r Str)> {
     let pod = endpoint.target_ref.as_ref().map_or_else(ObjectKey::default, |pod| pod.key());
@@ -191,7 +191,7 @@ mod tests {
     const ORIGIN: NodeTopology<'static> = NodeTopology { node: "n1", zone: "a" };
 
     /// Builds the rules of a Service whose ready pods have these nodes and zones.
-    fn rules(spec: Value, pods: &[(&str, &str)]) -> ServiceRules {
+    fn make_service_rules(spec: Value, pods: &[(&str, &str)]) -> ServiceRules {
         let mut json = json!({"spec": spec});
         json["spec"]["ports"] = json!([{"port": 80}]);
         let service = Object::from_json(Kind::Service, json).expect("a Service");
@@ -209,10 +209,10 @@ mod tests {
         ServiceRules::new(service, vec![Arc::new(slice)])
     }
 
-    fn nodes(rules: &ServiceRules, external: bool) -> Vec<String> {
-        let endpoints = EndpointSelection::reachable(rules, 0, (ORIGIN, external));
+    fn selected_node_names(rules: &ServiceRules, external: bool) -> Vec<String> {
+        let endpoints = EndpointSelection::reachable_from(rules, 0, (ORIGIN, external));
         (0..endpoints.count)
-            .filter_map(|index| Some(endpoints.pick(index)?.1.to_string()))
+            .filter_map(|index| Some(endpoints.endpoint_at(index)?.1.to_string()))
             .collect()
     }
 
@@ -220,19 +220,32 @@ mod tests {
     fn local_traffic_policy_selects_only_pods_on_the_node() {
         let pods = [("n1", "a"), ("n2", "a")];
         let external = json!({"type": "NodePort", "externalTrafficPolicy": "Local"});
-        let external = rules(external, &pods);
-        assert_eq!((nodes(&external, true).len(), nodes(&external, false).len()), (1, 2));
-        let internal_local = rules(json!({"internalTrafficPolicy": "Local"}), &pods);
-        assert_eq!(nodes(&internal_local, false), ["n1"]);
+        let external = make_service_rules(external, &pods);
+        assert_eq!(
+            (
+                selected_node_names(&external, true).len(),
+                selected_node_names(&external, false).len()
+            ),
+            (1, 2)
+        );
+        let internal_local = make_service_rules(json!({"internalTrafficPolicy": "Local"}), &pods);
+        assert_eq!(selected_node_names(&internal_local, false), ["n1"]);
         assert!(
-            nodes(&rules(json!({"internalTrafficPolicy": "Local"}), &pods[1..]), false).is_empty()
+            selected_node_names(
+                &make_service_rules(json!({"internalTrafficPolicy": "Local"}), &pods[1..]),
+                false
+            )
+            .is_empty()
         );
     }
 
     #[test]
     fn hints_prefer_the_same_node_then_the_same_zone_then_any() {
         let nodes_for = |distribution: &str, pods: &[(&str, &str)]| {
-            nodes(&rules(json!({"trafficDistribution": distribution}), pods), false)
+            selected_node_names(
+                &make_service_rules(json!({"trafficDistribution": distribution}), pods),
+                false,
+            )
         };
         let all = [("n1", "a"), ("n2", "a"), ("n3", "b")];
         assert_eq!(nodes_for("PreferSameNode", &all), ["n1"]);

@@ -21,7 +21,7 @@ impl Runtime {
         Some((process, self.sandboxes.get(&process.sandbox)?))
     }
 
-    pub(super) fn probe(
+    pub(super) fn run_probe(
         &mut self,
         cx: &mut Cx<'_>,
         container: ContainerId,
@@ -63,8 +63,8 @@ impl Runtime {
             && port.is_some_and(|port| !self.is_port_open((process, sandbox), port));
         let spec: &PodSpec = &sandbox.pod.spec;
         let refused = || {
-            let probe =
-                handler_specs::probe(container?, request.0).filter(|_| !process.known_healthy)?;
+            let probe = handler_specs::probe_spec(container?, request.0)
+                .filter(|_| !process.known_healthy)?;
             let age = now.since(process.running_since()?);
             shell::known_probe_failure(&self.config.catalog, (spec, process.index), probe).or_else(
                 || {
@@ -81,8 +81,9 @@ impl Runtime {
             (Span::ZERO, ProbeOutcome::Refused)
         } else {
             let result = process.probe(now, request, (sandbox.extra_latency, sandbox.not_ready));
-            let command = container
-                .and_then(|container| handler_specs::probe(container, request.0)?.exec.as_ref());
+            let command = container.and_then(|container| {
+                handler_specs::probe_spec(container, request.0)?.exec.as_ref()
+            });
             let forced_unready = sandbox.not_ready && request.0 == ProbeKind::Readiness;
             match command.filter(|_| !forced_unready && !process.known_healthy) {
                 Some(exec) => {
@@ -142,26 +143,30 @@ impl Runtime {
             HookKind::PostStart => program_files(&self.config.catalog, process, spec, cx.now()),
             HookKind::PreStop => container_files(&self.config.catalog, process, spec, cx.now()),
         };
-        let (duration, outcome) =
-            match handler_specs::hook(&self.config.catalog, (spec, process.index), hook, files) {
-                None => (Span::ZERO, ProbeOutcome::Success),
-                Some(HookAction::Sleep(span)) => (span, ProbeOutcome::Success),
-                Some(HookAction::Exec(span, true)) if process.is_running() => {
-                    (span, ProbeOutcome::Success)
-                }
-                Some(HookAction::Exec(span, false)) if process.is_running() => {
-                    (span, ProbeOutcome::Unhealthy)
-                }
-                Some(HookAction::Exec(..)) => (Span::ZERO, ProbeOutcome::Unhealthy),
-                Some(HookAction::HttpGet(port)) => {
-                    let opens = process.index.of(spec).is_some_and(|container| {
-                        process.listens_on_port(&self.config.catalog, container, port)
-                    });
-                    let request = (ProbeKind::Liveness, timeout);
-                    let result = process.probe(cx.now(), request, (sandbox.extra_latency, false));
-                    if opens { result } else { (Span::ZERO, ProbeOutcome::Refused) }
-                }
-            };
+        let (duration, outcome) = match handler_specs::hook_action(
+            &self.config.catalog,
+            (spec, process.index),
+            hook,
+            files,
+        ) {
+            None => (Span::ZERO, ProbeOutcome::Success),
+            Some(HookAction::Sleep(span)) => (span, ProbeOutcome::Success),
+            Some(HookAction::Exec(span, true)) if process.is_running() => {
+                (span, ProbeOutcome::Success)
+            }
+            Some(HookAction::Exec(span, false)) if process.is_running() => {
+                (span, ProbeOutcome::Unhealthy)
+            }
+            Some(HookAction::Exec(..)) => (Span::ZERO, ProbeOutcome::Unhealthy),
+            Some(HookAction::HttpGet(port)) => {
+                let opens = process.index.of(spec).is_some_and(|container| {
+                    process.listens_on_port(&self.config.catalog, container, port)
+                });
+                let request = (ProbeKind::Liveness, timeout);
+                let result = process.probe(cx.now(), request, (sandbox.extra_latency, false));
+                if opens { result } else { (Span::ZERO, ProbeOutcome::Refused) }
+            }
+        };
         let late = duration > timeout;
         let (duration, outcome) =
             if late { (timeout, ProbeOutcome::TimedOut) } else { (duration, outcome) };

@@ -9,7 +9,7 @@ use crate::programs::rules::probe_port;
 use crate::programs::shell::{self, FileChanges};
 use crate::wire::cri::{ContainerIndex, HookKind, ProbeKind};
 
-pub(super) fn probe(container: &Container, kind: ProbeKind) -> Option<&Probe> {
+pub(super) fn probe_spec(container: &Container, kind: ProbeKind) -> Option<&Probe> {
     match kind {
         ProbeKind::Startup => container.startup_probe.as_ref(),
         ProbeKind::Readiness => container.readiness_probe.as_ref(),
@@ -19,7 +19,7 @@ pub(super) fn probe(container: &Container, kind: ProbeKind) -> Option<&Probe> {
 
 /// The port that a probe targets: `None` if it has no port, 0 if the named port does not exist.
 pub(super) fn probed_port(container: &Container, kind: ProbeKind) -> Option<i32> {
-    probe_port(container, probe(container, kind)?)
+    probe_port(container, probe_spec(container, kind)?)
 }
 
 /// Whether no container declares a port, so that the open ports are unknown.
@@ -38,7 +38,7 @@ pub(super) enum HookAction {
     Sleep(Span),
 }
 
-pub(super) fn hook(
+pub(super) fn hook_action(
     catalog: &Catalog,
     (spec, index): (&PodSpec, ContainerIndex),
     kind: HookKind,

@@ -29,7 +29,7 @@ impl Runtime {
             RuntimeFault::SetModel { image, model } => {
                 self.models.insert(image, model);
             }
-            RuntimeFault::Daemon { up } => self.set_daemon(cx, up),
+            RuntimeFault::Daemon { up } => self.set_containerd_running(cx, up),
             RuntimeFault::Write { pod, container, path, text } => {
                 if let Some(container) = self.running_container_name(&pod, container.as_ref()) {
                     cx.note(|| Note::Wrote { pod, container, path, text });
@@ -128,7 +128,7 @@ impl Runtime {
     }
 
     /// Stops or restarts containerd. Events from the outage are delivered on restart.
-    fn set_daemon(&mut self, cx: &mut Cx<'_>, up: bool) {
+    fn set_containerd_running(&mut self, cx: &mut Cx<'_>, up: bool) {
         if self.daemon_up == up {
             return;
         }

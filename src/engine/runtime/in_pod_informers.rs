@@ -25,7 +25,7 @@ use super::endpoint_selection::EndpointSelection;
 use super::watches_required_by_image::{NGINX, WatchSpec, required_watches};
 
 /// The random stream for watch timeouts.
-const WATCH_END: Purpose = Purpose::named("watch end");
+const WATCH_TIMEOUT_STREAM: Purpose = Purpose::named("watch end");
 /// A watch lasts between one and two times this duration.
 /// Source: kubernetes/client-go:tools/cache/reflector.go `defaultMinWatchTimeout`.
 const MIN_WATCH_TIMEOUT: Span = Span::mins(5);
@@ -59,7 +59,7 @@ pub(super) struct InPodInformers {
 
 impl InPodInformers {
     /// The program's view of the node's `current` rules, or `None` if its cache is empty.
-    pub(super) fn rules<'r>(&'r self, current: &'r ProxyRules) -> Option<&'r ProxyRules> {
+    pub(super) fn cached_rules<'r>(&'r self, current: &'r ProxyRules) -> Option<&'r ProxyRules> {
         match &self.state {
             InformerSyncState::Failed => None,
             InformerSyncState::Stale(stale) => Some(stale),
@@ -186,7 +186,8 @@ impl Runtime {
         let Some(informers) = self.informers_mut((id, role)) else { return };
         if listing == ListOutcome::Whole {
             (informers.state, informers.backoff) = (InformerSyncState::Synced, BACKOFF_RANGE.0);
-            let jitter = Span::nanos(cx.chance(WATCH_END).below(MIN_WATCH_TIMEOUT.as_nanos()));
+            let jitter =
+                Span::nanos(cx.chance(WATCH_TIMEOUT_STREAM).below(MIN_WATCH_TIMEOUT.as_nanos()));
             return informers.schedule_relist(cx, id, MIN_WATCH_TIMEOUT + jitter);
         }
         match informers.state {
@@ -206,7 +207,7 @@ impl Runtime {
             .get(&id)
             .and_then(|process| process.running_since())
             .unwrap_or_default();
-        self.schedule_end(
+        self.schedule_exit(
             cx,
             id,
             PlannedExit { at: cx.now().max(began) + backoff, code: FATAL_EXIT_CODE, oom: false },

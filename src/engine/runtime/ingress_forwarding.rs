@@ -15,9 +15,9 @@ use super::Runtime;
 use super::endpoint_selection::EndpointSelection;
 
 /// The random stream for choosing an upstream pod.
-const UPSTREAM: Purpose = Purpose::named("upstream");
+const UPSTREAM_POD_STREAM: Purpose = Purpose::named("upstream");
 /// The random stream for choosing a rule's backend.
-const BACKEND: Purpose = Purpose::named("backend");
+const BACKEND_STREAM: Purpose = Purpose::named("backend");
 
 /// How a pod's program handles an HTTP request.
 pub(super) enum IngressRouting {
@@ -50,7 +50,7 @@ impl Runtime {
                 .clone()
                 .flat_map(|process| &process.informers)
                 .find(|informer| informer.spec.role == role)?;
-            Some((informer, informer.rules(rules)?))
+            Some((informer, informer.cached_rules(rules)?))
         };
         let images = spec.containers.iter().map(|container| container.image.as_str());
         let Some(program) = images.into_iter().find_map(controller_for_image) else {
@@ -76,7 +76,7 @@ impl Runtime {
     }
 }
 
-/// Returns `None` if the program does not implement the Gateway API.
+/// Routes a request by the Gateway API rules. Returns `None` if the program does not implement that API.
 fn route_by_gateway(
     cx: &mut Cx<'_>,
     rules: &ProxyRules,
@@ -84,7 +84,7 @@ fn route_by_gateway(
 ) -> Option<IngressRouting> {
     let table = rules.gateways()?;
     let program = GatewayProgram::of(spec)?;
-    Some(match table.lead(&program, url, |sum| cx.chance(BACKEND).below(sum)) {
+    Some(match table.lead(&program, url, |sum| cx.chance(BACKEND_STREAM).below(sum)) {
         None => IngressRouting::Error(None, RequestLost::NoRule),
         Some(RouteDecision::Elsewhere) => IngressRouting::Respond,
         // Source: traefik/traefik:pkg/server/service/loadbalancer/wrr/wrr.go `errNoAvailableServer`.
@@ -118,8 +118,8 @@ fn pick_upstream(
     else {
         return IngressRouting::Error(Some(route), RequestLost::Unavailable);
     };
-    let index = cx.chance(UPSTREAM).index(endpoints.count);
-    match endpoints.choice(SelectionMethod::Controller, endpoints.pick(index)) {
+    let index = cx.chance(UPSTREAM_POD_STREAM).index(endpoints.count);
+    match endpoints.describe_choice(SelectionMethod::Controller, endpoints.endpoint_at(index)) {
         Some(choice) => IngressRouting::Forward(route, choice),
         None => IngressRouting::Error(Some(route), RequestLost::Unavailable),
     }

@@ -125,9 +125,9 @@ pub struct MachineSpec {
 pub struct Runtime {
     config: Arc<Config>,
     machine: MachineSpec,
-    /// Persisted on disk.
+    /// The pulled images, which are persisted on disk.
     images: ImageStore,
-    /// Persisted, so that IDs are never reused.
+    /// The last allocated ID. It survives restarts, so IDs are never reused.
     last_id: u32,
     /// Models set by faults, which override the configuration.
     models: OrderedMap<Str, Arc<AppModel>>,
@@ -137,7 +137,7 @@ pub struct Runtime {
     containers: OrderedMap<ContainerId, Shared<ContainerProcess>>,
     /// Containers that wait for a Service to become reachable.
     awaiting_service: OrderedSet<ContainerId>,
-    /// Sandboxes with a probe reported as steady, and their pods.
+    /// The sandboxes that have a probe that is expected to keep succeeding, with their pod UIDs.
     steady: OrderedMap<SandboxId, Uid>,
     lets_probes_sleep: bool,
     last_host: u8,

@@ -142,7 +142,8 @@ impl Runtime {
             .and_then(|volume| volume.empty_dir.as_ref())
             .filter(|dir| dir.medium == "Memory");
         if let (Some(volume), Some(source)) = (volume, in_memory) {
-            let size = tmpfs_size::size(source, &current.spec, self.machine.stock.memory);
+            let size =
+                tmpfs_size::tmpfs_size_bytes(source, &current.spec, self.machine.stock.memory);
             let tmpfs = (&volume.name, size);
             let bytes = sandbox.write_to_tmpfs(tmpfs, process.index, write.bytes);
             // tmpfs pages are charged to the writing container.

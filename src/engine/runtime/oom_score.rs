@@ -24,8 +24,8 @@ pub(super) fn oom_score_adj(pod: &Pod, container: ContainerIndex, memory: u64) -
     }
 }
 
-/// In bytes. A sidecar counts at least the smallest request of the regular containers, and the remaining
-/// pod-level request is shared equally.
+/// Returns the memory request in bytes that determines a container's OOM score. A sidecar gets at least the
+/// smallest request of the regular containers, and the remaining pod-level request is shared equally.
 fn effective_memory_request(pod: &Pod, container: &Container) -> u64 {
     let spec = &pod.spec;
     let request_of = |container: &Container| {
@@ -56,32 +56,47 @@ mod tests {
     use crate::api::{Kind, Object, Resource as _};
     use serde_json::{Value, json};
 
-    fn score(spec: Value, container: u16) -> i64 {
+    fn oom_score_for_spec(spec: Value, container: u16) -> i64 {
         let object = Object::from_json(Kind::Pod, json!({"spec": spec})).expect("an object");
         oom_score_adj(Pod::of(&object).expect("a pod"), ContainerIndex(container), 1000 << 20)
     }
 
-    fn requesting(name: &str, memory: &str) -> Value {
+    fn container_with_memory_request(name: &str, memory: &str) -> Value {
         json!({"name": name, "resources": {"requests": {"memory": memory}}})
     }
 
     /// Source: kubernetes/kubernetes:pkg/kubelet/qos/policy_test.go.
     #[test]
     fn larger_memory_request_lowers_the_oom_score() {
-        assert_eq!(score(json!({"containers": [{"name": "a"}]}), 0), 1000);
-        assert_eq!(score(json!({"containers": [requesting("a", "100Mi")]}), 0), 900);
-        assert_eq!(score(json!({"containers": [requesting("a", "1")]}), 0), 999);
-        assert_eq!(score(json!({"containers": [requesting("a", "5000Mi")]}), 0), 3);
+        assert_eq!(oom_score_for_spec(json!({"containers": [{"name": "a"}]}), 0), 1000);
+        assert_eq!(
+            oom_score_for_spec(
+                json!({"containers": [container_with_memory_request("a", "100Mi")]}),
+                0
+            ),
+            900
+        );
+        assert_eq!(
+            oom_score_for_spec(json!({"containers": [container_with_memory_request("a", "1")]}), 0),
+            999
+        );
+        assert_eq!(
+            oom_score_for_spec(
+                json!({"containers": [container_with_memory_request("a", "5000Mi")]}),
+                0
+            ),
+            3
+        );
         let all = json!({"cpu": "1", "memory": "100Mi"});
         let guaranteed = json!({"name": "a", "resources": {"requests": all, "limits": all}});
-        assert_eq!(score(json!({"containers": [guaranteed]}), 0), -997);
+        assert_eq!(oom_score_for_spec(json!({"containers": [guaranteed]}), 0), -997);
     }
 
     #[test]
     fn only_node_critical_pods_score_like_guaranteed_pods() {
         let score_for = |class: &str| {
             let priority = 2_000_000_000;
-            score(
+            oom_score_for_spec(
                 json!({"containers": [{"name": "a"}], "priority": priority,
                 "priorityClassName": class}),
                 0,
@@ -93,17 +108,21 @@ mod tests {
 
     #[test]
     fn sidecar_scores_no_higher_than_regular_containers() {
-        let mut sidecar = requesting("s", "10Mi");
-        let spec = |sidecar: &Value| json!({"initContainers": [sidecar], "containers": [requesting("a", "300Mi"), requesting("b", "200Mi")]});
-        assert_eq!(score(spec(&sidecar), 0), 990, "an init container has only its own");
+        let mut sidecar = container_with_memory_request("s", "10Mi");
+        let spec = |sidecar: &Value| json!({"initContainers": [sidecar], "containers": [container_with_memory_request("a", "300Mi"), container_with_memory_request("b", "200Mi")]});
+        assert_eq!(
+            oom_score_for_spec(spec(&sidecar), 0),
+            990,
+            "an init container has only its own"
+        );
         sidecar["restartPolicy"] = json!("Always");
-        assert_eq!(score(spec(&sidecar), 0), 800);
+        assert_eq!(oom_score_for_spec(spec(&sidecar), 0), 800);
     }
 
     #[test]
     fn pod_level_request_is_shared_among_containers() {
         let spec = json!({"resources": {"requests": {"memory": "500Mi"}},
-            "containers": [requesting("a", "100Mi"), {"name": "b"}]});
-        assert_eq!((score(spec.clone(), 0), score(spec, 1)), (700, 800));
+            "containers": [container_with_memory_request("a", "100Mi"), {"name": "b"}]});
+        assert_eq!((oom_score_for_spec(spec.clone(), 0), oom_score_for_spec(spec, 1)), (700, 800));
     }
 }

@@ -103,7 +103,7 @@ impl Runtime {
         port: i32,
     ) -> Option<Vec<(TargetEndpoint, Str)>> {
         let origin = NodeTopology { node: &self.machine.node, zone: &self.machine.zone };
-        let endpoints = EndpointSelection::reachable(rules, port, (origin, false));
+        let endpoints = EndpointSelection::reachable_from(rules, port, (origin, false));
         let is_dropped = endpoints.count == 0 && EndpointSelection::for_port(rules, port).count > 0;
         (!is_dropped).then(|| {
             endpoints.targets_with_nodes().map(|(target, node)| (target, node.clone())).collect()
@@ -122,7 +122,7 @@ impl Runtime {
     /// The Services cached by a local DNS pod, or `None` if it does not respond.
     #[doc(hidden)]
     pub fn dns_view(&self, now: SimTime, server: &TargetEndpoint) -> Option<&ProxyRules> {
-        let (_, hangs, rules) = self.name_server(now, server)?;
+        let (_, hangs, rules) = self.dns_server_state(now, server)?;
         (!hangs).then_some(rules)
     }
 

@@ -111,7 +111,7 @@ mod tests {
 
     const FIRST: ContainerIndex = ContainerIndex(0);
 
-    fn pod(container: &Value) -> Pod {
+    fn pod_with_container(container: &Value) -> Pod {
         serde_json::from_value(json!({"spec": {"containers": [container]}})).expect("a pod")
     }
 
@@ -124,17 +124,21 @@ mod tests {
 
     #[test]
     fn cache_hits_only_for_identical_containers() {
-        let web = pod(&json!({"name": "c", "image": "shop/web:v1"}));
+        let web = pod_with_container(&json!({"name": "c", "image": "shop/web:v1"}));
         let programs = cache_with(&web, ServiceLookupLog::default());
         let is_cached = |start: ProgramKey<'_>| programs.get(start, |_| false).is_some();
         assert!(is_cached((&web.clone(), FIRST, true)));
         assert!(!is_cached((&web, FIRST, false)) && !is_cached((&web, ContainerIndex(1), true)));
-        assert!(!is_cached((&pod(&json!({"name": "c", "image": "shop/web:v2"})), FIRST, true)));
+        assert!(!is_cached((
+            &pod_with_container(&json!({"name": "c", "image": "shop/web:v2"})),
+            FIRST,
+            true
+        )));
 
         let var = json!({"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}});
         for json in [json!({"name": "c", "env": [var]}), json!({"name": "c", "args": ["hostname"]})]
         {
-            let replica = pod(&json);
+            let replica = pod_with_container(&json);
             let programs = cache_with(&replica, ServiceLookupLog::default());
             assert!(
                 programs.get((&replica, FIRST, true), |_| false).is_none(),
@@ -145,7 +149,7 @@ mod tests {
 
     #[test]
     fn cache_misses_if_a_referenced_service_exists() {
-        let web = pod(&json!({"name": "c", "image": "shop/web:v1"}));
+        let web = pod_with_container(&json!({"name": "c", "image": "shop/web:v1"}));
         let lookups = ServiceLookupLog::default();
         lookups.record_missing("flower");
         let programs = cache_with(&web, lookups);

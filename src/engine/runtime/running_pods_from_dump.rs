@@ -43,7 +43,7 @@ impl Runtime {
 
     /// The node reported no memory pressure, so the restored containers must fit. If their estimated memory
     /// is too high, scales it down to three quarters of the eviction threshold.
-    pub(crate) fn fit_memory(&mut self) {
+    pub(crate) fn scale_memory_usage_to_fit(&mut self) {
         let (used, max) = (self.used_memory(), self.machine.stock.memory_watched);
         if used <= max {
             return;
@@ -100,7 +100,7 @@ impl Runtime {
             process.mark_known_healthy();
         }
         match state {
-            RunState::Running { since } => process.run(since),
+            RunState::Running { since } => process.mark_running(since),
             RunState::Created | RunState::Exited { .. } => process.state = state,
         }
         let id = ContainerId(self.next_id());
@@ -136,7 +136,7 @@ fn status_of(pod: &Pod, index: ContainerIndex) -> Option<&ContainerStatus> {
     all.iter().find(|container| container.name == *name)
 }
 
-/// Returns `None` if the container was never started.
+/// Returns the state of the container's last run, or `None` if it was never started.
 fn last_run_state(status: &ContainerStatus) -> Option<RunState> {
     let ContainerState { running, terminated, .. } = &status.state;
     if let Some(running) = running {

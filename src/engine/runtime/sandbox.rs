@@ -62,7 +62,7 @@ impl Runtime {
         let (ip, host) = if pod.spec.host_network {
             (self.machine.address.clone(), 0)
         } else {
-            let host = self.next_host()?;
+            let host = self.allocate_host_octet()?;
             (Str::from(format!("{}{host}", self.machine.pod_prefix)), host)
         };
         Some((self.insert_sandbox(pod, ip.clone(), host), ip))
@@ -98,7 +98,7 @@ impl Runtime {
     /// Allocates round-robin, so that addresses are reused as late as possible and stale rules rarely hit
     /// another pod.
     /// Source: containernetworking/plugins:plugins/ipam/host-local.
-    fn next_host(&mut self) -> Option<u8> {
+    fn allocate_host_octet(&mut self) -> Option<u8> {
         let taken =
             |host| self.sandboxes.values().any(|sandbox| sandbox.ready && sandbox.host == host);
         let candidates = (self.last_host + 1..=LAST_HOST).chain(2..=self.last_host);

@@ -15,7 +15,7 @@ use super::endpoint_selection::{EndpointSelection, NodeTopology};
 use super::{MachineSpec, Runtime};
 
 /// The random stream for choosing an endpoint.
-const ENDPOINT: Purpose = Purpose::named("endpoint");
+const ENDPOINT_STREAM: Purpose = Purpose::named("endpoint");
 
 pub(super) enum ConnectionRoute {
     To(EndpointChoice),
@@ -104,8 +104,11 @@ impl Runtime {
         (target, dial): (&ServiceRules, &DialRequest),
         external: bool,
     ) -> ConnectionRoute {
-        let endpoints =
-            EndpointSelection::reachable(target, dial.port, (topology_of(&self.machine), external));
+        let endpoints = EndpointSelection::reachable_from(
+            target,
+            dial.port,
+            (topology_of(&self.machine), external),
+        );
         if endpoints.count == 0 {
             // Packets are dropped if policy `Local` excludes all existing endpoints.
             // Source: kubernetes/kubernetes:pkg/proxy/iptables/proxier.go `has no local endpoints`.
@@ -119,7 +122,8 @@ impl Runtime {
         let balancing = self.config.balancing;
         let choose = |state: &mut LoadBalancingState, cx: &mut Cx<'_>| {
             let index = state.pick_index(cx, balancing.scheduler(), dial, endpoints.count);
-            endpoints.choice(SelectionMethod::Rules(balancing), endpoints.pick(index))
+            endpoints
+                .describe_choice(SelectionMethod::Rules(balancing), endpoints.endpoint_at(index))
         };
         let Some(timeout) = target.service.affinity() else {
             return route_to(choose(&mut self.balancer_state, cx));
@@ -130,7 +134,7 @@ impl Runtime {
             .affinity_address(&client, (cx.now(), timeout))
             .and_then(|address| endpoints.find_by_address(&address));
         let found = endpoints
-            .choice(SelectionMethod::Affinity, sticky)
+            .describe_choice(SelectionMethod::Affinity, sticky)
             .or_else(|| choose(&mut self.balancer_state, cx));
         if let Some(choice) = &found {
             self.balancer_state.clients.insert(client, (choice.target.address.clone(), cx.now()));
@@ -147,7 +151,7 @@ impl Runtime {
         let target = self.rules.get(service)?;
         let balanced = target.service.ingress().next().is_some();
         let endpoints =
-            || EndpointSelection::reachable(target, 0, (topology_of(&self.machine), true));
+            || EndpointSelection::reachable_from(target, 0, (topology_of(&self.machine), true));
         let is_open = !target.service.is_on_nodes() || !target.service.keeps_outside_local() || {
             let endpoints = endpoints();
             endpoints.count > 0 && !endpoints.is_terminating_only()
@@ -163,9 +167,9 @@ fn route_headless(cx: &mut Cx<'_>, answer: &ServiceRules, dial: &DialRequest) ->
     if endpoints.count == 0 || endpoints.is_terminating_only() {
         return ConnectionRoute::Rejected(RequestLost::NoEndpoint);
     }
-    let found = endpoints.choice(
+    let found = endpoints.describe_choice(
         SelectionMethod::Client,
-        endpoints.pick(cx.chance(ENDPOINT).index(endpoints.count)),
+        endpoints.endpoint_at(cx.chance(ENDPOINT_STREAM).index(endpoints.count)),
     );
     route_to(found.map(|mut choice| {
         choice.target.port = endpoints.service_port().unwrap_or(choice.target.port);
@@ -186,7 +190,7 @@ impl LoadBalancingState {
         count: usize,
     ) -> usize {
         match scheduler {
-            None => cx.chance(ENDPOINT).index(count),
+            None => cx.chance(ENDPOINT_STREAM).index(count),
             Some(IpvsScheduler::RoundRobin) => {
                 let turn = self.round_robin.entry((dial.service.clone(), dial.port)).or_default();
                 let index = *turn % count;
@@ -241,7 +245,7 @@ mod tests {
     use serde_json::{Value, json};
     use std::sync::Arc;
 
-    fn service(name: &str, spec: Value) -> Arc<Service> {
+    fn make_service(name: &str, spec: Value) -> Arc<Service> {
         let json = json!({"metadata": {"namespace": "default", "name": name}, "spec": spec});
         let object = Object::from_json(Kind::Service, json).expect("a Service");
         object.as_kind::<Service>().expect("a Service").clone()
@@ -249,8 +253,9 @@ mod tests {
 
     #[test]
     fn only_exposed_services_accept_external_clients() {
-        let check =
-            |kind: &str, entry| is_external_traffic(&service("a", json!({"type": kind})), entry);
+        let check = |kind: &str, entry| {
+            is_external_traffic(&make_service("a", json!({"type": kind})), entry)
+        };
         assert_eq!(check("ClusterIP", EntryPoint::Outside), Err(RequestLost::Closed));
         assert_eq!(check("ClusterIP", EntryPoint::Any), Ok(false), "it starts inside then");
         assert_eq!(check("NodePort", EntryPoint::Outside), Ok(true));
@@ -262,7 +267,9 @@ mod tests {
     fn external_name_resolves_to_another_service_in_the_cluster() {
         let mut rules = ProxyRules::default();
         let alias = json!({"type": "ExternalName", "externalName": "db.default.svc.cluster.local"});
-        for entry in [service("old", alias), service("db", json!({"ports": [{"port": 1}]}))] {
+        for entry in
+            [make_service("old", alias), make_service("db", json!({"ports": [{"port": 1}]}))]
+        {
             let key = entry.metadata.key();
             rules.set(&key, Some(ServiceRules::new(entry, Vec::new())));
         }

@@ -32,14 +32,18 @@ impl Runtime {
             process.probe(now, request, (sandbox.extra_latency, sandbox.not_ready));
         let is_healthy = outcome == ProbeOutcome::Success && delay <= MAX_STEADY_LATENCY;
         let is_last = kind == ProbeKind::Startup || process.terminating;
-        if !self.lets_probes_sleep || !is_healthy || is_last || process.failed_until(kind) >= now {
+        if !self.lets_probes_sleep
+            || !is_healthy
+            || is_last
+            || process.last_failure_delivery_time(kind) >= now
+        {
             return false;
         }
         if process.known_healthy {
             return true;
         }
         let Some(container) = process.index.of(&sandbox.pod.spec) else { return false };
-        let Some(probe) = handler_specs::probe(container, kind) else { return false };
+        let Some(probe) = handler_specs::probe_spec(container, kind) else { return false };
         if probe.exec.is_some() {
             let age = now.since(process.running_since().unwrap_or(now));
             return process
@@ -68,7 +72,7 @@ impl Runtime {
 
     /// Notifies the kubelet that the results of a sandbox's probes may change.
     pub(super) fn wake_probes(&mut self, cx: &mut Cx<'_>, sandbox: SandboxId) {
-        self.revoke_steady(cx, sandbox, false);
+        self.notify_probes_may_fail(cx, sandbox, false);
     }
 
     /// Wakes all probes of a container's sandbox, since containers share ports.
@@ -83,8 +87,9 @@ impl Runtime {
         all.into_iter().for_each(|sandbox| self.wake_probes(cx, sandbox));
     }
 
-    /// With `before_calls`, the change was queued before the probes that arrive at this instant.
-    pub(super) fn revoke_steady(
+    /// Notifies the kubelet that a sandbox's probes may fail again. `before_calls` means that the change
+    /// precedes the probe calls that arrive at the same time.
+    pub(super) fn notify_probes_may_fail(
         &mut self,
         cx: &mut Cx<'_>,
         sandbox: SandboxId,
@@ -95,7 +100,7 @@ impl Runtime {
         }
     }
 
-    /// Disables steady-probe reports.
+    /// Stops reporting which probes can be skipped, so that the kubelet runs all of them.
     pub(crate) const fn keep_probes_awake(&mut self) {
         self.lets_probes_sleep = false;
     }

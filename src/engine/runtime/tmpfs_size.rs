@@ -7,7 +7,7 @@ use crate::api::pod_volumes::EmptyDirVolumeSource;
 /// volume's size limit. Writes beyond it fail but cause no eviction.
 ///
 /// Source: kubernetes/kubernetes:pkg/volume/emptydir/empty_dir.go `calculateEmptyDirMemorySize`.
-pub(super) fn size(volume: &EmptyDirVolumeSource, spec: &PodSpec, machine: u64) -> u64 {
+pub(super) fn tmpfs_size_bytes(volume: &EmptyDirVolumeSource, spec: &PodSpec, machine: u64) -> u64 {
     let bounds = [spec.memory_bound(), volume.size_limit];
     let bounds = bounds.iter().flatten().filter_map(|limit| u64::try_from(limit.value()).ok());
     bounds.filter(|limit| *limit > 0).fold(machine, u64::min)
@@ -28,7 +28,7 @@ mod tests {
             let containers: Vec<_> = limits.iter().map(container).collect();
             let spec = serde_json::from_value(json!({"containers": containers})).expect("a spec");
             let volume = json!({"medium": "Memory", "sizeLimit": size_limit});
-            size(&serde_json::from_value(volume).expect("a volume"), &spec, 1000)
+            tmpfs_size_bytes(&serde_json::from_value(volume).expect("a volume"), &spec, 1000)
         };
         assert_eq!(size_for(["", ""], None), 1000);
         assert_eq!(size_for(["100", ""], None), 1000, "one container has no bound");

@@ -9,7 +9,7 @@
 
 use crate::api::gateway::{GATEWAY, GATEWAY_CLASS, HTTP_ROUTE, REFERENCE_GRANT};
 use crate::api::{Container, Kind, Pod, Str};
-use crate::programs::reference::{repository, tag, version};
+use crate::programs::reference::{parse_tag_version, repository, tag};
 use crate::wire::pod_api_calls::InformerGroup;
 
 use super::dns_resolver::is_cluster_dns;
@@ -64,7 +64,7 @@ impl CommandFlags {
     }
 
     /// Whether any flag has this prefix and the prefix flag itself is not `false`.
-    fn has(&self, prefix: &str) -> bool {
+    fn is_prefix_enabled(&self, prefix: &str) -> bool {
         self.0.iter().any(|(flag, _)| flag.starts_with(prefix))
             && self.value(prefix) != Some("false")
     }
@@ -88,8 +88,8 @@ impl CommandFlags {
 /// Returns an empty list for unrecognized programs.
 pub(super) fn required_watches(pod: &Pod, container: &Container) -> Vec<WatchSpec> {
     let watch = |(role, unsynced), kinds: &[Kind], slices_since, namespaces| {
-        let slices =
-            (version(tag(&container.image)) >= slices_since).then_some(Kind::EndpointSlice);
+        let slices = (parse_tag_version(tag(&container.image)) >= slices_since)
+            .then_some(Kind::EndpointSlice);
         let kinds = kinds.iter().copied().chain(slices).chain([Kind::Service]).collect();
         WatchSpec { role, unsynced, kinds, namespaces }
     };
@@ -110,16 +110,18 @@ pub(super) fn required_watches(pod: &Pod, container: &Container) -> Vec<WatchSpe
             };
             let is_local = ["disableingressclasslookup", "disableclusterscoperesources"]
                 .iter()
-                .any(|name| options.has(&format!("{INGRESS}.{name}")));
+                .any(|name| options.is_prefix_enabled(&format!("{INGRESS}.{name}")));
             let kinds =
                 &[Kind::Ingress, Kind::Secret, Kind::IngressClass][..if is_local { 2 } else { 3 }];
             // Without provider flags, the providers are configured in a file.
-            let serves_ingress = options.has(INGRESS) || !options.has("providers.");
+            let serves_ingress =
+                options.is_prefix_enabled(INGRESS) || !options.is_prefix_enabled("providers.");
             let routes = [GATEWAY_CLASS, GATEWAY, HTTP_ROUTE, REFERENCE_GRANT, Kind::Secret];
             let ingresses =
                 serves_ingress.then(|| provider(InformerGroup::Ingresses, INGRESS, kinds));
-            let gateways =
-                options.has(ROUTES).then(|| provider(InformerGroup::Gateways, ROUTES, &routes));
+            let gateways = options
+                .is_prefix_enabled(ROUTES)
+                .then(|| provider(InformerGroup::Gateways, ROUTES, &routes));
             ingresses.into_iter().chain(gateways).collect()
         }
         name if name.ends_with("coredns") && is_cluster_dns(pod) => {

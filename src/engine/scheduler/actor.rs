@@ -25,7 +25,7 @@ use super::node_info::PodInfo;
 use super::nominator::Nominator;
 use super::owner_informers::OwnerInformers;
 use super::pods_awaiting_volumes::PodsAwaitingVolumes;
-use super::prebind_devices::{DEVICES, ReservingPods};
+use super::prebind_devices::{FIRST_DEVICE_INFORMER_ID, ReservingPods};
 use super::preemption_executor::{PreemptionResult, Preemptions};
 use super::profiles::{InactiveProfile, inactive_profiles};
 use super::queue::SchedulingQueue;
@@ -38,14 +38,14 @@ const REPLICA_SETS: InformerId = InformerId(3);
 const NAMESPACES: InformerId = InformerId(4);
 const CLAIMS: InformerId = InformerId(5);
 const VOLUMES: InformerId = InformerId(6);
-/// Numbered after the informers of `owners`.
+/// The StorageClass informer. Its ID is above the range that `OwnerInformers` uses.
 const CLASSES: InformerId = InformerId(101);
 const DRIVERS: InformerId = InformerId(102);
-/// Numbered after the informers of `owners`.
+/// The PodDisruptionBudget informer. Its ID is above the range that `OwnerInformers` uses.
 const BUDGETS: InformerId = InformerId(100);
 
 /// The random stream for breaking ties between nodes with equal scores.
-const TIE: Purpose = Purpose::named("scheduler-tie");
+const TIE_BREAK_STREAM: Purpose = Purpose::named("scheduler-tie");
 
 /// Identifies the purpose of a scheduler API request.
 #[derive(Clone, Debug)]
@@ -253,12 +253,12 @@ impl Scheduler {
             .queue
             .next_flush(cx.now())
             .into_iter()
-            .chain(self.awaiting_volumes.next_due())
+            .chain(self.awaiting_volumes.next_deadline())
             .min();
         self.flush.set_if(cx, due, |ticket| SchedulerIn::Flush(ticket).into());
     }
 
-    /// Always true without leader election.
+    /// Returns whether this scheduler is the leader. Always true if leader election is disabled.
     pub const fn is_leader(&self) -> bool {
         !self.config.elects_leader() || self.elector.is_leader()
     }
@@ -278,12 +278,12 @@ impl Scheduler {
             Incoming::Answer { tag, result } => self.on_api_response(cx, tag, result),
             Incoming::Feed(PODS, feed) => {
                 for delta in self.pods.apply(feed) {
-                    self.on_pod(delta.old, delta.new, cx.now());
+                    self.on_pod_event(delta.old, delta.new, cx.now());
                 }
             }
             Incoming::Feed(NODES, feed) => {
                 for delta in self.nodes.apply(feed) {
-                    self.on_node(delta.old, delta.new, cx.now());
+                    self.on_node_event(delta.old, delta.new, cx.now());
                 }
             }
             Incoming::Feed(SERVICES, feed) => {
@@ -304,17 +304,17 @@ impl Scheduler {
             }
             Incoming::Feed(CLAIMS, feed) => {
                 for delta in self.claims.apply(feed) {
-                    self.on_claim(delta.key(), delta.new, cx.now());
+                    self.on_claim_event(delta.key(), delta.new, cx.now());
                 }
             }
             Incoming::Feed(VOLUMES, feed) => {
                 for delta in self.volumes.apply(feed) {
-                    self.on_volume(&delta.key().name, delta.new, cx.now());
+                    self.on_volume_event(&delta.key().name, delta.new, cx.now());
                 }
             }
             Incoming::Feed(CLASSES, feed) => {
                 for delta in self.classes.apply(feed) {
-                    self.on_class(&delta.key().name, delta.new, cx.now());
+                    self.on_storage_class_event(&delta.key().name, delta.new, cx.now());
                 }
             }
             Incoming::Feed(DRIVERS, feed) => {
@@ -323,8 +323,8 @@ impl Scheduler {
                 }
             }
             Incoming::Feed(BUDGETS, feed) => drop(self.budgets.apply(feed)),
-            Incoming::Feed(InformerId(number @ DEVICES..), feed) => {
-                self.on_devices(cx, number, feed);
+            Incoming::Feed(InformerId(number @ FIRST_DEVICE_INFORMER_ID..), feed) => {
+                self.on_device_or_capacity_update(cx, number, feed);
             }
             Incoming::Feed(id, feed) => {
                 self.owners.apply(id, feed, &mut self.snapshot.selectors);
@@ -395,7 +395,9 @@ impl Scheduler {
                     Some(node) if algorithm.suits_nominated(profile, &pod, snapshot, node) => {
                         ScheduleResult::Node(node)
                     }
-                    _ => algorithm.schedule(profile, &pod, snapshot, || cx.chance(TIE)),
+                    _ => {
+                        algorithm.schedule(profile, &pod, snapshot, || cx.chance(TIE_BREAK_STREAM))
+                    }
                 });
             let victims = self.find_victims(cx, &pod, &mut outcome);
             self.record_decision(cx, &pod, &outcome);

@@ -7,7 +7,7 @@ use crate::api::{
     Event, Kind, Node, Object, ObjectKey, ObjectMeta, PersistentVolumeClaim, Pod, Quantity,
     ResourceList, Str, Taint, TaintEffect,
 };
-use crate::client::testing::{ClientHarness, TestComponent, partition_component, write};
+use crate::client::testing::{ClientHarness, TestComponent, modify_store, partition_component};
 use crate::kernel::{Sim, Slot, Span, StartReason};
 use crate::scheduler::{Config, Scheduler};
 use crate::wire::scheduler_messages::SchedulerIn;
@@ -36,7 +36,7 @@ fn start_sim(schedulers: usize) -> TestSim {
     let scheduler = |number| {
         Scheduler::new(Config::default(), crate::client::testing::BALANCER, format!("m{number}"))
     };
-    ClientHarness::run(1, (0..schedulers).map(scheduler).collect(), |reply| {
+    ClientHarness::start_simulation(1, (0..schedulers).map(scheduler).collect(), |reply| {
         SchedulerIn::Api(reply).into()
     })
 }
@@ -48,7 +48,7 @@ fn resource_list(cpu: i64, pods: i64) -> ResourceList {
     list
 }
 
-fn node(name: &str, cpu: i64, taints: &[(&str, TaintEffect)]) -> Object {
+fn make_node(name: &str, cpu: i64, taints: &[(&str, TaintEffect)]) -> Object {
     let mut node = Node { metadata: ObjectMeta::named("", name), ..Node::default() };
     node.metadata.labels = [(LABEL_ZONE, "z")].into_iter().collect();
     node.status.allocatable = resource_list(cpu, 110);
@@ -59,7 +59,7 @@ fn node(name: &str, cpu: i64, taints: &[(&str, TaintEffect)]) -> Object {
     node.into()
 }
 
-fn pod(name: &str, cpu: i64) -> Object {
+fn make_pod(name: &str, cpu: i64) -> Object {
     let requests = [("cpu".into(), Quantity::from_milli(cpu))].into();
     let resources = ResourceRequirements { requests, ..ResourceRequirements::default() };
     let container = Container { resources, ..Container::default() };
@@ -75,7 +75,7 @@ fn stored_pod(run: &TestSim, name: &str) -> Pod {
 }
 
 /// Formats every Event as `reason: message (count)`.
-fn events(run: &TestSim) -> Vec<String> {
+fn event_messages(run: &TestSim) -> Vec<String> {
     let all = run.world().store.list(Kind::Event).filter_map(Object::as_kind::<Event>);
     all.map(|event| format!("{}: {}", event.reason, event.message)).collect()
 }
@@ -83,30 +83,30 @@ fn events(run: &TestSim) -> Vec<String> {
 #[test]
 fn pod_is_bound_to_the_least_allocated_node_with_an_event() {
     let mut run = start_sim(1);
-    write(&mut run, |store| {
-        store.put(node("n1", 1000, &[]));
-        store.put(node("n2", 4000, &[]));
-        store.put(pod("web", 500));
+    modify_store(&mut run, |store| {
+        store.put(make_node("n1", 1000, &[]));
+        store.put(make_node("n2", 4000, &[]));
+        store.put(make_pod("web", 500));
     });
     run.run_for(Span::secs(5));
     assert_eq!(stored_pod(&run, "web").spec.node_name, "n2");
-    assert_eq!(events(&run), ["Scheduled: Successfully assigned default/web to n2"]);
+    assert_eq!(event_messages(&run), ["Scheduled: Successfully assigned default/web to n2"]);
     assert_eq!(run.world().components[0].queue().sizes(), Default::default());
 }
 
 #[test]
 fn unschedulable_pod_gets_the_upstream_message_and_is_retried_when_space_frees() {
     let mut run = start_sim(1);
-    write(&mut run, |store| {
-        store.put(node("n1", 1000, &[]));
-        store.put(node("n2", 2000, &[]));
-        store.put(node("n3", 4000, &[(TAINT_UNREACHABLE.as_str(), TaintEffect::NoSchedule)]));
-        store.put(pod("first", 1500));
+    modify_store(&mut run, |store| {
+        store.put(make_node("n1", 1000, &[]));
+        store.put(make_node("n2", 2000, &[]));
+        store.put(make_node("n3", 4000, &[(TAINT_UNREACHABLE.as_str(), TaintEffect::NoSchedule)]));
+        store.put(make_pod("first", 1500));
     });
     run.run_for(Span::secs(5));
     assert_eq!(stored_pod(&run, "first").spec.node_name, "n2");
-    write(&mut run, |store| {
-        store.put(pod("second", 1500));
+    modify_store(&mut run, |store| {
+        store.put(make_pod("second", 1500));
     });
     run.run_for(Span::secs(60));
     let message = "0/3 nodes are available: 1 node(s) had untolerated taint \
@@ -116,10 +116,10 @@ fn unschedulable_pod_gets_the_upstream_message_and_is_retried_when_space_frees()
     let conditions = stored_pod(&run, "second").status.conditions;
     let condition = conditions.get(&POD_SCHEDULED).expect("the condition was written");
     assert_eq!((condition.reason.as_str(), condition.message.as_str()), ("Unschedulable", message));
-    assert_eq!(events(&run)[1..], [format!("FailedScheduling: {message}")]);
+    assert_eq!(event_messages(&run)[1..], [format!("FailedScheduling: {message}")]);
     assert_eq!(run.world().components[0].queue().sizes().unschedulable, 1);
 
-    write(&mut run, |store| {
+    modify_store(&mut run, |store| {
         store.remove(Kind::Pod, &ObjectKey::new("default", "first"));
     });
     run.run_for(Span::secs(2));
@@ -129,15 +129,15 @@ fn unschedulable_pod_gets_the_upstream_message_and_is_retried_when_space_frees()
 #[test]
 fn empty_cluster_reports_no_nodes_available() {
     let mut run = start_sim(1);
-    write(&mut run, |store| {
-        store.put(pod("web", 500));
+    modify_store(&mut run, |store| {
+        store.put(make_pod("web", 500));
     });
     run.run_for(Span::secs(3));
     let conditions = stored_pod(&run, "web").status.conditions;
     let message = conditions.get(&POD_SCHEDULED).map(|condition| condition.message.to_string());
     assert_eq!(message.as_deref(), Some("no nodes available to schedule pods"));
-    write(&mut run, |store| {
-        store.put(node("n1", 1000, &[]));
+    modify_store(&mut run, |store| {
+        store.put(make_node("n1", 1000, &[]));
     });
     run.run_for(Span::secs(11));
     assert_eq!(stored_pod(&run, "web").spec.node_name, "n1");
@@ -146,16 +146,16 @@ fn empty_cluster_reports_no_nodes_available() {
 #[test]
 fn standby_scheduler_takes_over_from_a_partitioned_leader() {
     let mut run = start_sim(2);
-    write(&mut run, |store| {
-        store.put(node("n1", 10_000, &[]));
+    modify_store(&mut run, |store| {
+        store.put(make_node("n1", 10_000, &[]));
     });
     run.run_for(Span::secs(10));
     let leads: Vec<bool> = run.world().components.iter().map(Scheduler::is_leader).collect();
     assert_eq!(leads.iter().filter(|leads| **leads).count(), 1, "one leads");
     let leader = leads.iter().position(|leads| *leads).expect("one leads");
     partition_component(&mut run, leader);
-    write(&mut run, |store| {
-        store.put(pod("web", 500));
+    modify_store(&mut run, |store| {
+        store.put(make_pod("web", 500));
     });
     run.run_for(Span::secs(25));
     assert_eq!(stored_pod(&run, "web").spec.node_name, "n1");
@@ -165,15 +165,15 @@ fn standby_scheduler_takes_over_from_a_partitioned_leader() {
 #[test]
 fn restarted_scheduler_accounts_for_existing_pods() {
     let mut run = start_sim(1);
-    write(&mut run, |store| {
-        store.put(node("n1", 1000, &[]));
-        store.put(pod("one", 600));
+    modify_store(&mut run, |store| {
+        store.put(make_node("n1", 1000, &[]));
+        store.put(make_pod("one", 600));
     });
     run.run_for(Span::secs(5));
     let slot = run.world().component_slot(0);
     run.crash(slot);
-    write(&mut run, |store| {
-        store.put(pod("two", 600));
+    modify_store(&mut run, |store| {
+        store.put(make_pod("two", 600));
     });
     run.run_for(Span::secs(5));
     run.restart(slot);
@@ -185,12 +185,12 @@ fn restarted_scheduler_accounts_for_existing_pods() {
 #[test]
 fn concurrent_bindings_do_not_overcommit_nodes() {
     let mut run = start_sim(1);
-    write(&mut run, |store| {
+    modify_store(&mut run, |store| {
         for number in 0..10 {
-            store.put(node(&format!("n{number}"), 2000, &[]));
+            store.put(make_node(&format!("n{number}"), 2000, &[]));
         }
         for number in 0..100 {
-            store.put(pod(&format!("p{number}"), 200));
+            store.put(make_pod(&format!("p{number}"), 200));
         }
     });
     run.run_for(Span::secs(20));
@@ -218,9 +218,9 @@ fn required_pod_affinity_and_anti_affinity_are_enforced() {
         }]})
     };
     let mut run = start_sim(1);
-    write(&mut run, |store| {
+    modify_store(&mut run, |store| {
         for name in ["n1", "n2"] {
-            let mut node = node(name, 4000, &[]);
+            let mut node = make_node(name, 4000, &[]);
             let labels = &node.meta().labels;
             node.meta_mut().labels = labels.with("name", name);
             store.put(node);
@@ -243,7 +243,7 @@ fn required_pod_affinity_and_anti_affinity_are_enforced() {
     assert_eq!(kites, ["", "n1", "n2"]);
     assert_eq!(node_of("lonely"), "");
     assert!(!node_of("first").is_empty() && node_of("first") == node_of("second"));
-    let text = events(&run).join("\n");
+    let text = event_messages(&run).join("\n");
     assert!(text.contains("2 node(s) didn't match pod anti-affinity rules"), "{text}");
     assert!(text.contains("2 node(s) didn't match pod affinity rules"), "{text}");
 }
@@ -251,8 +251,8 @@ fn required_pod_affinity_and_anti_affinity_are_enforced() {
 #[test]
 fn gated_pod_is_not_scheduled() {
     let mut run = start_sim(1);
-    write(&mut run, |store| {
-        store.put(node("n1", 4000, &[]));
+    modify_store(&mut run, |store| {
+        store.put(make_node("n1", 4000, &[]));
         let json = serde_json::json!({
             "metadata": {"name": "gated", "namespace": "default"},
             "spec": {"containers": [{"name": "c"}], "schedulingGates": [{"name": "a.b/c"}]},
@@ -260,16 +260,19 @@ fn gated_pod_is_not_scheduled() {
         store.put(Object::from_json(Kind::Pod, json).expect("a pod"));
     });
     run.run_for(Span::secs(5));
-    assert_eq!((stored_pod(&run, "gated").spec.node_name.as_str(), events(&run).len()), ("", 0));
+    assert_eq!(
+        (stored_pod(&run, "gated").spec.node_name.as_str(), event_messages(&run).len()),
+        ("", 0)
+    );
 }
 
 /// Two nodes and a pod with a `WaitForFirstConsumer` claim.
 fn cluster_with_claim() -> TestSim {
     let mut run = start_sim(1);
     let object = |kind: Kind, json: Value| Object::from_json(kind, json).expect("an object");
-    write(&mut run, |store| {
-        store.put(node("n1", 1000, &[]));
-        store.put(node("n2", 1000, &[]));
+    modify_store(&mut run, |store| {
+        store.put(make_node("n1", 1000, &[]));
+        store.put(make_node("n2", 1000, &[]));
         let class = json!({"metadata": {"name": "fast"}, "provisioner": "disk.example.com",
             "volumeBindingMode": "WaitForFirstConsumer"});
         store.put(object(Kind::StorageClass, class));
@@ -286,14 +289,14 @@ fn cluster_with_claim() -> TestSim {
 }
 
 fn change_claim(run: &mut TestSim, change: impl FnOnce(&mut PersistentVolumeClaim)) {
-    let mut claim = claim(run);
+    let mut claim = stored_claim(run);
     change(&mut claim);
-    write(run, |store| {
+    modify_store(run, |store| {
         store.put(claim.into());
     });
 }
 
-fn claim(run: &TestSim) -> PersistentVolumeClaim {
+fn stored_claim(run: &TestSim) -> PersistentVolumeClaim {
     let key = ObjectKey::new("default", "data");
     let object = run.world().store.get(Kind::PersistentVolumeClaim, &key);
     let claim = object.and_then(Object::as_kind::<PersistentVolumeClaim>);
@@ -301,7 +304,7 @@ fn claim(run: &TestSim) -> PersistentVolumeClaim {
 }
 
 fn node_of_claim(run: &TestSim) -> Option<Str> {
-    claim(run).metadata.annotations.get(&SELECTED_NODE).cloned()
+    stored_claim(run).metadata.annotations.get(&SELECTED_NODE).cloned()
 }
 
 #[test]
@@ -312,7 +315,11 @@ fn pod_is_retried_after_provisioning_fails_and_bound_once_it_succeeds() {
     change_claim(&mut run, |claim| claim.metadata.annotations = Default::default());
     run.run_for(Span::millis(500));
     let text = "running PreBind plugin \"VolumeBinding\": binding volumes: provisioning failed for PVC \"data\"";
-    assert!(events(&run).iter().any(|event| event.ends_with(text)), "{:?}", events(&run));
+    assert!(
+        event_messages(&run).iter().any(|event| event.ends_with(text)),
+        "{:?}",
+        event_messages(&run)
+    );
     assert_eq!(node_of_claim(&run), None);
     run.run_for(Span::secs(5));
     let node = node_of_claim(&run).expect("it is tried again");
@@ -325,26 +332,26 @@ fn pod_is_retried_after_provisioning_fails_and_bound_once_it_succeeds() {
 }
 
 #[test]
-fn a_pod_waits_ten_minutes_for_its_volume() {
+fn volume_binding_times_out_after_ten_minutes() {
     let mut run = cluster_with_claim();
     let timed_out = |run: &TestSim| {
-        events(run).iter().any(|event| event.ends_with("context deadline exceeded"))
+        event_messages(run).iter().any(|event| event.ends_with("context deadline exceeded"))
     };
     run.run_for(Span::secs(595));
     assert!(!timed_out(&run));
     run.run_for(Span::secs(10));
-    assert!(timed_out(&run), "{:?}", events(&run));
+    assert!(timed_out(&run), "{:?}", event_messages(&run));
 }
 
 /// A cluster of `nodes` nodes, each filled by four low-priority pods.
 fn full_cluster(nodes: usize) -> TestSim {
     let mut run = start_sim(1);
-    write(&mut run, |store| {
+    modify_store(&mut run, |store| {
         for number in 0..nodes {
-            store.put(node(&format!("n{number}"), 2000, &[]));
+            store.put(make_node(&format!("n{number}"), 2000, &[]));
         }
         for number in 0..nodes * 4 {
-            store.put(pod(&format!("small-{number}"), 500));
+            store.put(make_pod(&format!("small-{number}"), 500));
         }
     });
     run.run_for(Span::secs(60));
@@ -352,7 +359,7 @@ fn full_cluster(nodes: usize) -> TestSim {
 }
 
 fn high_priority_pod(name: &str, cpu: i64) -> Object {
-    let mut object = pod(name, cpu);
+    let mut object = make_pod(name, cpu);
     if let Object::Pod(pod) = &mut object {
         std::sync::Arc::make_mut(pod).spec.priority = 1000;
     }
@@ -362,7 +369,7 @@ fn high_priority_pod(name: &str, cpu: i64) -> Object {
 #[test]
 fn preemption_proceeds_at_the_client_rate_limit() {
     let mut run = full_cluster(20);
-    write(&mut run, |store| {
+    modify_store(&mut run, |store| {
         for number in 0..40 {
             store.put(high_priority_pod(&format!("big-{number}"), 1000));
         }
@@ -382,7 +389,7 @@ fn preemption_proceeds_at_the_client_rate_limit() {
 #[test]
 fn preemptor_is_bound_to_its_nominated_node() {
     let mut run = full_cluster(3);
-    write(&mut run, |store| {
+    modify_store(&mut run, |store| {
         store.put(high_priority_pod("big", 1000));
     });
     run.run_for(Span::millis(30));

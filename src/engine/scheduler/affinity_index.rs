@@ -6,7 +6,9 @@
 use std::sync::Arc;
 
 use crate::api::{LabelSelector, Labels, Pod, Str};
-use crate::client::{LabelIndex, PER_POD_LABELS, SelectorIndex, requirements, shared_labels};
+use crate::client::{
+    LabelIndex, PER_POD_LABELS, SelectorIndex, selector_requirements, shared_labels,
+};
 use crate::kernel::{OrderedMap, OrderedSet, Shared, SharedMap};
 
 use super::node_info::NodeId;
@@ -31,12 +33,12 @@ pub(super) struct AffinityIndex {
     classes: SharedMap<u64, Shared<AffinityClass>>,
     last_id: u64,
     labels: LabelIndex<u64>,
-    /// Keyed by class and by the index in [`selectors`].
+    /// The selectors of all affinity terms, keyed by class ID and selector index.
     terms: SelectorIndex<(u64, usize)>,
 }
 
 /// The selector of each term of a pod, once for every namespace in which it may match.
-fn selectors(pod: &Pod) -> Vec<(Str, &LabelSelector)> {
+fn affinity_term_selectors(pod: &Pod) -> Vec<(Str, &LabelSelector)> {
     let mut all = Vec::new();
     for term in all_terms(pod) {
         let Some(selector) = &term.label_selector else { continue };
@@ -73,11 +75,11 @@ impl AffinityIndex {
     }
 
     /// Whether the classes distinguish all labels that the terms of `pod` use.
-    pub(super) fn supports(&self, pod: &Pod) -> bool {
+    pub(super) fn supports_pod_terms(&self, pod: &Pod) -> bool {
         self.uses_per_pod_labels || !references_per_pod_labels(pod)
     }
 
-    fn key(&self, pod: &Pod) -> (Str, Labels) {
+    fn class_key(&self, pod: &Pod) -> (Str, Labels) {
         let labels = &pod.metadata.labels;
         let labels = if self.uses_per_pod_labels { labels.clone() } else { shared_labels(labels) };
         (pod.metadata.namespace.clone(), labels)
@@ -90,7 +92,7 @@ impl AffinityIndex {
 
     /// Adds a pod on `node`. Returns its class ID, for `remove`.
     pub(super) fn add(&mut self, pod: &Arc<Pod>, node: NodeId) -> u64 {
-        let key = self.key(pod);
+        let key = self.class_key(pod);
         let id = self.class_of(&key, pod).unwrap_or_else(|| {
             self.last_id += 1;
             let id = self.last_id;
@@ -99,8 +101,10 @@ impl AffinityIndex {
                 .insert(id, AffinityClass { pod: pod.clone(), nodes: OrderedMap::new() }.into());
             self.labels.insert(&key.0, &id, &key.1);
             self.labels.insert(&ALL_NAMESPACES, &id, &key.1);
-            for (index, (namespace, selector)) in selectors(pod).into_iter().enumerate() {
-                self.terms.set(&namespace, (id, index), Some(selector));
+            for (index, (namespace, selector)) in
+                affinity_term_selectors(pod).into_iter().enumerate()
+            {
+                self.terms.set_selector(&namespace, (id, index), Some(selector));
             }
             id
         });
@@ -122,7 +126,7 @@ impl AffinityIndex {
             return;
         }
         let pod = class.pod.clone();
-        let key = self.key(&pod);
+        let key = self.class_key(&pod);
         self.classes.remove(&id);
         let ids = self.ids.get_or_default(&key);
         ids.retain(|other| *other != id);
@@ -131,17 +135,20 @@ impl AffinityIndex {
         }
         self.labels.remove(&key.0, &id, &key.1);
         self.labels.remove(&ALL_NAMESPACES, &id, &key.1);
-        for (index, (namespace, _)) in selectors(&pod).into_iter().enumerate() {
-            self.terms.set(&namespace, (id, index), None);
+        for (index, (namespace, _)) in affinity_term_selectors(&pod).into_iter().enumerate() {
+            self.terms.set_selector(&namespace, (id, index), None);
         }
     }
 
-    /// The classes that a term of `pod` may match, and those with a term that may match `pod`.
+    /// Returns the pod classes that may match an affinity term of `pod`, or whose own terms may match `pod`.
     pub(super) fn related_classes(&self, pod: &Pod) -> Vec<Shared<AffinityClass>> {
         let mut ids: OrderedSet<u64> = OrderedSet::new();
-        for (namespace, selector) in selectors(pod) {
+        for (namespace, selector) in affinity_term_selectors(pod) {
             ids.extend(
-                self.labels.matching_keys(&namespace, requirements(selector)).into_iter().copied(),
+                self.labels
+                    .matching_keys(&namespace, selector_requirements(selector))
+                    .into_iter()
+                    .copied(),
             );
         }
         for namespace in [&pod.metadata.namespace, &ALL_NAMESPACES] {

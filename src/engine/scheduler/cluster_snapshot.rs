@@ -235,7 +235,7 @@ impl Snapshot {
     /// Builds or refines the affinity index if the terms of `pod` require it. This happens at most twice.
     fn index_affinity_for(&mut self, pod: &Pod) {
         if all_terms(pod).next().is_none()
-            || self.affinity.as_ref().is_some_and(|index| index.supports(pod))
+            || self.affinity.as_ref().is_some_and(|index| index.supports_pod_terms(pod))
         {
             return;
         }
@@ -249,13 +249,15 @@ impl Snapshot {
         self.affinity = Some(index);
     }
 
-    /// The pods on nodes that a term of `pod` may match, and those with a term that may match `pod`.
+    /// Returns the assigned pods that may match an affinity term of `pod`, or whose own terms may match
+    /// `pod`.
     pub(super) fn related_by_affinity(&mut self, pod: &Pod) -> Vec<Shared<AffinityClass>> {
         self.index_affinity_for(pod);
         self.affinity.as_ref().map(|index| index.related_classes(pod)).unwrap_or_default()
     }
 
-    /// The topology value, if any, and the pod count for each existing node with pods of a class.
+    /// For each existing node with pods of an affinity class, returns its topology value (if any) and the
+    /// number of those pods.
     pub(super) fn topology_counts<'s>(
         &'s self,
         class: &'s AffinityClass,
@@ -427,11 +429,11 @@ impl Snapshot {
 
     /// The group of pods of `namespace` that `selector` selects.
     pub fn spread_group(&mut self, namespace: &Str, selector: &LabelSelector) -> GroupId {
-        self.spread.group(namespace, selector, &self.nodes)
+        self.spread.get_or_insert_group(namespace, selector, &self.nodes)
     }
 
     /// The group's pod count for each value of the topology key, across existing nodes.
     pub fn spread_by_value(&mut self, group: GroupId, key: KeyId) -> &[u32] {
-        self.spread.by_value(group, key, &self.nodes)
+        self.spread.counts_by_topology_value(group, key, &self.nodes)
     }
 }

@@ -45,7 +45,7 @@ impl SpreadSelectors {
     pub fn set_service(&mut self, key: &ObjectKey, service: Option<&Service>) {
         let selector = service.map(|service| &service.spec.selector).filter(|s| !s.is_empty());
         let selector = selector.cloned().map(LabelSelector::of);
-        if self.services.set(&key.namespace, key.name.clone(), selector.as_ref()) {
+        if self.services.set_selector(&key.namespace, key.name.clone(), selector.as_ref()) {
             self.services_version += 1;
         }
     }

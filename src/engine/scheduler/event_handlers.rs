@@ -23,7 +23,8 @@ enum SchedulingState {
     Ignored,
 }
 
-/// `serves` is whether this scheduler is responsible for the pod.
+/// Classifies a pod as pending, assigned or ignored. `serves` is true if this scheduler is responsible for
+/// the pod.
 fn scheduling_state(pod: &Pod, serves: bool) -> SchedulingState {
     if pod.is_terminal() {
         SchedulingState::Ignored
@@ -37,18 +38,23 @@ fn scheduling_state(pod: &Pod, serves: bool) -> SchedulingState {
 }
 
 impl Scheduler {
-    pub(super) fn on_pod(&mut self, old: Option<Arc<Pod>>, new: Option<Arc<Pod>>, now: SimTime) {
+    pub(super) fn on_pod_event(
+        &mut self,
+        old: Option<Arc<Pod>>,
+        new: Option<Arc<Pod>>,
+        now: SimTime,
+    ) {
         if let (Some(before), Some(after)) = (&old, &new)
             && before.metadata.uid != after.metadata.uid
         {
             // The pod was recreated, and the deletion was missed.
-            self.on_pod(old, None, now);
-            self.on_pod(None, new, now);
+            self.on_pod_event(old, None, now);
+            self.on_pod_event(None, new, now);
             return;
         }
         let uid = new.as_ref().or(old.as_ref()).map(|pod| pod.metadata.uid);
         if let Some(uid) = uid {
-            self.awaiting_volumes.touch(uid);
+            self.awaiting_volumes.mark_for_recheck(uid);
         }
         let old_state = old.as_deref().map_or(SchedulingState::Ignored, |pod| {
             scheduling_state(pod, self.is_responsible_for(pod))
@@ -137,7 +143,7 @@ impl Scheduler {
     }
 
     /// Updates a PersistentVolumeClaim and requeues the pods that wait for it.
-    pub(super) fn on_claim(
+    pub(super) fn on_claim_event(
         &mut self,
         key: ObjectKey,
         claim: Option<Arc<PersistentVolumeClaim>>,
@@ -145,13 +151,13 @@ impl Scheduler {
     ) {
         let exists = claim.is_some();
         self.snapshot.claims.set_claim(key.clone(), claim);
-        self.awaiting_volumes.touch_claim(&key);
+        self.awaiting_volumes.recheck_pods_with_claim(&key);
         if exists {
             self.queue.on_event(&ClusterEvent::Storage(Some(key)), &self.profile, now);
         }
     }
 
-    pub(super) fn on_volume(
+    pub(super) fn on_volume_event(
         &mut self,
         name: &Str,
         volume: Option<Arc<PersistentVolume>>,
@@ -164,7 +170,12 @@ impl Scheduler {
         }
     }
 
-    pub(super) fn on_class(&mut self, name: &Str, class: Option<Arc<StorageClass>>, now: SimTime) {
+    pub(super) fn on_storage_class_event(
+        &mut self,
+        name: &Str,
+        class: Option<Arc<StorageClass>>,
+        now: SimTime,
+    ) {
         let exists = class.is_some();
         self.reserving.capacities.is_requested |=
             class.as_ref().is_some_and(|class| class.waits() && class.has_csi_driver());
@@ -174,7 +185,12 @@ impl Scheduler {
         }
     }
 
-    pub(super) fn on_node(&mut self, old: Option<Arc<Node>>, new: Option<Arc<Node>>, now: SimTime) {
+    pub(super) fn on_node_event(
+        &mut self,
+        old: Option<Arc<Node>>,
+        new: Option<Arc<Node>>,
+        now: SimTime,
+    ) {
         let event = match (old, new) {
             (Some(old), Some(new)) => {
                 self.snapshot.set_node(Arc::clone(&new));
@@ -186,7 +202,7 @@ impl Scheduler {
             }
             (Some(old), None) => {
                 self.snapshot.remove_node(&old.metadata.name);
-                self.awaiting_volumes.touch_node(&old.metadata.name);
+                self.awaiting_volumes.recheck_pods_on_node(&old.metadata.name);
                 Some(ClusterEvent::NodeDeleted(old))
             }
             (None, None) => None,

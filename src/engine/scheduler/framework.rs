@@ -261,7 +261,7 @@ macro_rules! filters {
     };
 }
 
-// In evaluation order; the first rejection wins.
+// The filter plugins run in this order and stop at the first rejection.
 filters! {
     node_unschedulable: NodeUnschedulable,
     node_name: NodeName,
@@ -335,7 +335,7 @@ impl ScoreTable {
         &self.columns[..self.used]
     }
 
-    fn column(&mut self, plugin: PluginId) -> &mut Vec<i64> {
+    fn add_plugin_column(&mut self, plugin: PluginId) -> &mut Vec<i64> {
         if self.used == self.columns.len() {
             self.columns.push(PluginScores { plugin, scores: Vec::new() });
         }
@@ -372,7 +372,7 @@ macro_rules! scores {
                     && let Some(state) = self.$field.pre_score(pod, nodes, snapshot)
                 {
                     let mut totals = std::mem::take(&mut table.totals);
-                    let column = table.column(PluginId::$plugin);
+                    let column = table.add_plugin_column(PluginId::$plugin);
                     let same = self.$field.same_for_all(&state, snapshot);
                     if let Some(score) = same {
                         column.resize(nodes.len(), score);

@@ -40,7 +40,7 @@ impl ImageIndex {
         for image in old.iter().flat_map(|node| &node.status.images) {
             for name in &image.names {
                 if let Some(state) = self.by_name.get_mut(name) {
-                    state.set(id, false);
+                    state.set_present_on_node(id, false);
                     if state.nodes == 0 {
                         self.by_name.remove(name);
                     }
@@ -54,7 +54,7 @@ impl ImageIndex {
                 }
                 if let Some(state) = self.by_name.get_mut(name) {
                     state.size = image.size_bytes;
-                    state.set(id, true);
+                    state.set_present_on_node(id, true);
                 }
             }
         }
@@ -69,7 +69,7 @@ impl ImageState {
         word >> (node.index() % 64) & 1 == 1
     }
 
-    fn set(&mut self, node: NodeId, present: bool) {
+    fn set_present_on_node(&mut self, node: NodeId, present: bool) {
         if self.is_on(node) == present {
             return;
         }

@@ -112,7 +112,7 @@ fn host_ports(spec: &PodSpec) -> Vec<HostPort> {
 #[derive(Clone, Debug)]
 pub struct NodeInfo {
     pub id: NodeId,
-    /// `None` while pods refer to a node that is not in the cache.
+    /// The Node object, or `None` while pods refer to a node that is not in the cache.
     pub node: Option<Arc<Node>>,
     pub name: Str,
     /// Whether the node is cordoned.

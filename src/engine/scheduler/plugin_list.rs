@@ -83,57 +83,67 @@ pub use crate::aliases::scheduler_plugin_list::*;
 /// `preemption`.
 /// Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/default_plugins.go.
 pub const PLUGINS: &[PluginEntry] = &[
-    entry(PluginId::PrioritySort, "PrioritySort", 0, &[QueueSort]),
-    entry(PluginId::NodeUnschedulable, "NodeUnschedulable", 0, &[Filter]),
-    entry(PluginId::NodeName, "NodeName", 0, &[Filter]),
-    entry(
+    plugin_entry(PluginId::PrioritySort, "PrioritySort", 0, &[QueueSort]),
+    plugin_entry(PluginId::NodeUnschedulable, "NodeUnschedulable", 0, &[Filter]),
+    plugin_entry(PluginId::NodeName, "NodeName", 0, &[Filter]),
+    plugin_entry(
         PluginId::TaintToleration,
         "TaintToleration",
         3,
         &[Filter, PreScore, Score, NormalizeScore],
     ),
-    entry(
+    plugin_entry(
         PluginId::NodeAffinity,
         "NodeAffinity",
         2,
         &[PreFilter, Filter, PreScore, Score, NormalizeScore],
     ),
-    entry(PluginId::NodePorts, "NodePorts", 0, &[PreFilter, Filter]),
-    entry(PluginId::NodeResourcesFit, "NodeResourcesFit", 1, &[PreFilter, Filter, PreScore, Score]),
-    entry(PluginId::VolumeRestrictions, "VolumeRestrictions", 0, &[PreFilter, Filter]),
-    entry(PluginId::NodeVolumeLimits, "NodeVolumeLimits", 0, &[PreFilter, Filter]),
-    entry(PluginId::VolumeBinding, "VolumeBinding", 1, &[PreFilter, Filter, PreScore, Score]),
-    entry(PluginId::VolumeZone, "VolumeZone", 0, &[PreFilter, Filter]),
-    entry(
+    plugin_entry(PluginId::NodePorts, "NodePorts", 0, &[PreFilter, Filter]),
+    plugin_entry(
+        PluginId::NodeResourcesFit,
+        "NodeResourcesFit",
+        1,
+        &[PreFilter, Filter, PreScore, Score],
+    ),
+    plugin_entry(PluginId::VolumeRestrictions, "VolumeRestrictions", 0, &[PreFilter, Filter]),
+    plugin_entry(PluginId::NodeVolumeLimits, "NodeVolumeLimits", 0, &[PreFilter, Filter]),
+    plugin_entry(
+        PluginId::VolumeBinding,
+        "VolumeBinding",
+        1,
+        &[PreFilter, Filter, PreScore, Score],
+    ),
+    plugin_entry(PluginId::VolumeZone, "VolumeZone", 0, &[PreFilter, Filter]),
+    plugin_entry(
         PluginId::PodTopologySpread,
         "PodTopologySpread",
         2,
         &[PreFilter, Filter, PreScore, Score, NormalizeScore],
     ),
-    entry(
+    plugin_entry(
         PluginId::InterPodAffinity,
         "InterPodAffinity",
         2,
         &[PreFilter, Filter, PreScore, Score, NormalizeScore],
     ),
-    entry(
+    plugin_entry(
         PluginId::DynamicResources,
         "DynamicResources",
         2,
         &[PreFilter, Filter, Score, NormalizeScore],
     ),
-    entry(
+    plugin_entry(
         PluginId::NodeResourcesBalancedAllocation,
         "NodeResourcesBalancedAllocation",
         1,
         &[PreScore, Score],
     ),
-    entry(PluginId::ImageLocality, "ImageLocality", 1, &[Score]),
-    entry(PluginId::DefaultBinder, "DefaultBinder", 0, &[Bind]),
-    entry(PluginId::NodeDeclaredFeatures, "NodeDeclaredFeatures", 0, &[PreFilter, Filter]),
+    plugin_entry(PluginId::ImageLocality, "ImageLocality", 1, &[Score]),
+    plugin_entry(PluginId::DefaultBinder, "DefaultBinder", 0, &[Bind]),
+    plugin_entry(PluginId::NodeDeclaredFeatures, "NodeDeclaredFeatures", 0, &[PreFilter, Filter]),
 ];
 
-const fn entry(
+const fn plugin_entry(
     id: PluginId,
     name: &'static str,
     weight: i64,

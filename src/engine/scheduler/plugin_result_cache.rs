@@ -1,4 +1,4 @@
-//! Caches the results of node-local plugins for pods of the same shape.
+//! Caches per-node plugin results for pods with the same requests and tolerations (the same "shape").
 //!
 //! Pods from one template have the same requests, and nodes change rarely, so most results can be reused.
 //! They are stored compactly, whereas the nodes do not fit in the CPU cache. This keeps cycles cheap in a
@@ -15,7 +15,7 @@ use super::node_info::{NodeId, PodInfo};
 use super::plugin_list::{PLUGINS, PluginId};
 use super::resource_amounts::PodRequests;
 
-/// The number of cached shapes, with LRU eviction.
+/// The maximum number of `PodShape` entries in the cache. The least recently used one is evicted first.
 const MAX_SHAPES: usize = 4;
 
 /// A node generation (0 if empty) and the score computed at it.
@@ -37,12 +37,12 @@ struct PodShape {
     last_used: u64,
     /// The generation at which each node was last feasible.
     feasible_at: Vec<u32>,
-    /// Indexed by plugin.
+    /// The cached node scores, indexed by plugin.
     scores: Vec<Vec<CachedScore>>,
 }
 
 impl PluginResultCache {
-    /// Makes the pod's shape current, inserting it if needed.
+    /// Selects the cache entry for the pod's requests and tolerations, creating it if needed.
     pub(super) fn select_shape(&mut self, pod: &PodInfo, nodes: usize) {
         self.clock += 1;
         let tolerations = &pod.pod.spec.tolerations;
@@ -93,7 +93,7 @@ impl PluginResultCache {
     }
 }
 
-/// The scores of one plugin for pods of one shape.
+/// One plugin's cached node scores for pods with equal requests and tolerations.
 pub(super) struct Scores<'a>(&'a mut [CachedScore]);
 
 impl Scores<'_> {
@@ -122,40 +122,40 @@ mod tests {
     use super::*;
     use crate::api::Pod;
 
-    fn pod(milli_cpu: i64) -> PodInfo {
+    fn pod_with_cpu_request(milli_cpu: i64) -> PodInfo {
         let mut info = PodInfo::of(Arc::new(Pod::default()));
         info.requests.requested.milli_cpu = milli_cpu;
         info
     }
 
     #[test]
-    fn results_are_cached_per_shape_until_the_node_changes() {
+    fn equivalent_pods_reuse_cached_results_until_the_node_changes() {
         let mut cache = PluginResultCache::default();
         let node = NodeId(3);
-        cache.select_shape(&pod(100), 5);
+        cache.select_shape(&pod_with_cpu_request(100), 5);
         assert!(!cache.is_known_feasible(node, 1));
         cache.mark_feasible(node, 1);
         let fit = PluginId::NodeResourcesFit;
         assert_eq!(cache.plugin_scores(fit).get(node, 1, || 70), 70);
-        cache.select_shape(&pod(200), 5);
+        cache.select_shape(&pod_with_cpu_request(200), 5);
         assert!(!cache.is_known_feasible(node, 1));
         assert_eq!(cache.plugin_scores(fit).get(node, 1, || 60), 60);
-        cache.select_shape(&pod(100), 5);
+        cache.select_shape(&pod_with_cpu_request(100), 5);
         assert!(cache.is_known_feasible(node, 1) && !cache.is_known_feasible(node, 2));
         assert_eq!(cache.plugin_scores(fit).get(node, 1, || 0), 70);
         assert_eq!(cache.plugin_scores(fit).get(node, 2, || 50), 50);
     }
 
     #[test]
-    fn least_recently_used_shape_is_evicted() {
+    fn least_recently_used_cache_entry_is_evicted() {
         let mut cache = PluginResultCache::default();
         for milli_cpu in [1, 2, 3, 4, 1, 5] {
-            cache.select_shape(&pod(milli_cpu), 1);
+            cache.select_shape(&pod_with_cpu_request(milli_cpu), 1);
             cache.mark_feasible(NodeId(0), 1);
         }
-        cache.select_shape(&pod(1), 1);
+        cache.select_shape(&pod_with_cpu_request(1), 1);
         assert!(cache.is_known_feasible(NodeId(0), 1));
-        cache.select_shape(&pod(2), 1);
+        cache.select_shape(&pod_with_cpu_request(2), 1);
         assert!(!cache.is_known_feasible(NodeId(0), 1));
     }
 }

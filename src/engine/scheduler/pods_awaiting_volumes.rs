@@ -73,32 +73,32 @@ impl PodsAwaitingVolumes {
     }
 
     /// Marks a pod for rechecking.
-    pub(super) fn touch(&mut self, pod: Uid) -> Option<&mut PodAwaitingVolumes> {
+    pub(super) fn mark_for_recheck(&mut self, pod: Uid) -> Option<&mut PodAwaitingVolumes> {
         let entry = self.pods.get_mut(&pod)?;
         self.touched.insert(pod);
         Some(entry)
     }
 
     /// Marks the pods that wait for this claim.
-    pub(super) fn touch_claim(&mut self, claim: &ObjectKey) {
+    pub(super) fn recheck_pods_with_claim(&mut self, claim: &ObjectKey) {
         self.touched.extend(self.waiting.get(claim).into_iter().flatten().copied());
     }
 
     /// Marks the pods assigned to a deleted node.
-    pub(super) fn touch_node(&mut self, node: &Str) {
+    pub(super) fn recheck_pods_on_node(&mut self, node: &Str) {
         let on_node = self.pods.iter().filter(|(_, entry)| entry.node == *node);
         self.touched.extend(on_node.map(|(uid, _)| *uid));
     }
 
-    /// Returns the marked and the expired pods.
-    pub(super) fn take_touched(&mut self, now: SimTime) -> OrderedSet<Uid> {
+    /// Returns the pods that are marked for a recheck or whose deadline has passed.
+    pub(super) fn take_pods_to_recheck(&mut self, now: SimTime) -> OrderedSet<Uid> {
         let mut touched = std::mem::take(&mut self.touched);
         touched.extend(self.due.iter().take_while(|(at, _)| *at <= now).map(|(_, uid)| *uid));
         touched
     }
 
     /// The earliest deadline.
-    pub(super) fn next_due(&self) -> Option<SimTime> {
+    pub(super) fn next_deadline(&self) -> Option<SimTime> {
         self.due.first().map(|(at, _)| *at)
     }
 }
@@ -109,7 +109,7 @@ mod tests {
     use crate::api::Pod;
     use serde_json::json;
 
-    fn entry(uid: u64, claim: &str, deadline: u64) -> PodAwaitingVolumes {
+    fn make_waiting_pod(uid: u64, claim: &str, deadline: u64) -> PodAwaitingVolumes {
         let volumes = json!([{"name": "v", "persistentVolumeClaim": {"claimName": claim}}]);
         let pod = json!({"metadata": {"name": claim, "namespace": "default"},
             "spec": {"containers": [], "volumes": volumes}});
@@ -128,20 +128,20 @@ mod tests {
     #[test]
     fn only_changed_or_expired_pods_are_rechecked() {
         let mut pods = PodsAwaitingVolumes::default();
-        pods.insert(entry(1, "a", 100));
-        pods.insert(entry(2, "b", 200));
+        pods.insert(make_waiting_pod(1, "a", 100));
+        pods.insert(make_waiting_pod(2, "b", 200));
         let recheck = |pods: &mut PodsAwaitingVolumes, at| -> Vec<Uid> {
-            pods.take_touched(SimTime::from_secs(at)).into_iter().collect()
+            pods.take_pods_to_recheck(SimTime::from_secs(at)).into_iter().collect()
         };
         assert_eq!(recheck(&mut pods, 1), [Uid::new(1), Uid::new(2)], "first check");
         assert_eq!(recheck(&mut pods, 1), [], "nothing happened");
-        pods.touch_claim(&ObjectKey::new("default", "b"));
+        pods.recheck_pods_with_claim(&ObjectKey::new("default", "b"));
         assert_eq!(recheck(&mut pods, 1), [Uid::new(2)]);
-        assert_eq!(pods.next_due(), Some(SimTime::from_secs(100)));
+        assert_eq!(pods.next_deadline(), Some(SimTime::from_secs(100)));
         assert_eq!(recheck(&mut pods, 100), [Uid::new(1)], "it has expired");
         pods.remove(Uid::new(1));
-        pods.touch_claim(&ObjectKey::new("default", "a"));
+        pods.recheck_pods_with_claim(&ObjectKey::new("default", "a"));
         assert_eq!(recheck(&mut pods, 100), []);
-        assert_eq!(pods.next_due(), Some(SimTime::from_secs(200)));
+        assert_eq!(pods.next_deadline(), Some(SimTime::from_secs(200)));
     }
 }

@@ -19,9 +19,9 @@ use super::node_info::PodInfo;
 use super::volume_binder::CAPACITY_KINDS;
 
 /// The first informer ID for devices. Only capacities have higher IDs.
-pub(super) const DEVICES: u16 = 110;
+pub(super) const FIRST_DEVICE_INFORMER_ID: u16 = 110;
 /// The first informer ID for storage capacities.
-const CAPACITIES: u16 = 120;
+const FIRST_CAPACITY_INFORMER_ID: u16 = 120;
 
 /// A pod whose claims are being written.
 #[derive(Clone, Debug)]
@@ -62,9 +62,10 @@ impl Scheduler {
     /// needs them.
     pub(super) fn watch_devices(&mut self, cx: &mut Cx<'_>) {
         let ReservingPods { devices, capacities, .. } = &mut self.reserving;
-        for (watch, kinds, first) in
-            [(devices, &KINDS[..], DEVICES), (capacities, &CAPACITY_KINDS[..], CAPACITIES)]
-        {
+        for (watch, kinds, first) in [
+            (devices, &KINDS[..], FIRST_DEVICE_INFORMER_ID),
+            (capacities, &CAPACITY_KINDS[..], FIRST_CAPACITY_INFORMER_ID),
+        ] {
             if watch.is_requested && !std::mem::replace(&mut watch.is_started, true) {
                 for (kind, number) in kinds.iter().zip(first..) {
                     self.client.follow(cx, InformerId(number), *kind);
@@ -81,16 +82,26 @@ impl Scheduler {
     }
 
     /// Applies watch events for devices or storage capacities.
-    pub(super) fn on_devices(&mut self, cx: &mut Cx<'_>, number: u16, feed: InformerUpdate) {
-        let (kinds, first, cache, event) = if number >= CAPACITIES {
+    pub(super) fn on_device_or_capacity_update(
+        &mut self,
+        cx: &mut Cx<'_>,
+        number: u16,
+        feed: InformerUpdate,
+    ) {
+        let (kinds, first, cache, event) = if number >= FIRST_CAPACITY_INFORMER_ID {
             (
                 &CAPACITY_KINDS[..],
-                CAPACITIES,
+                FIRST_CAPACITY_INFORMER_ID,
                 &mut self.snapshot.claims.capacities,
                 ClusterEvent::Storage(None),
             )
         } else {
-            (&KINDS[..], DEVICES, &mut self.snapshot.devices.objects, ClusterEvent::Devices)
+            (
+                &KINDS[..],
+                FIRST_DEVICE_INFORMER_ID,
+                &mut self.snapshot.devices.objects,
+                ClusterEvent::Devices,
+            )
         };
         if let (Some(kind), false) =
             (kinds.get(usize::from(number - first)), matches!(feed, InformerUpdate::Resync))

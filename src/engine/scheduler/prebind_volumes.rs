@@ -66,7 +66,7 @@ impl Scheduler {
     }
 
     pub(super) fn on_volume_written(&mut self, pod: Uid, result: Result<ApiOk, Status>) {
-        let Some(entry) = self.awaiting_volumes.touch(pod) else { return };
+        let Some(entry) = self.awaiting_volumes.mark_for_recheck(pod) else { return };
         match result {
             Ok(ApiOk::Object(object)) => {
                 if let Some(claim) = object.as_kind::<PersistentVolumeClaim>() {
@@ -80,7 +80,7 @@ impl Scheduler {
 
     /// Binds the pods whose volumes are ready and fails those with errors.
     pub(super) fn check_pending_volumes(&mut self, cx: &mut Cx<'_>) {
-        for uid in self.awaiting_volumes.take_touched(cx.now()) {
+        for uid in self.awaiting_volumes.take_pods_to_recheck(cx.now()) {
             let Some(pending) = self.awaiting_volumes.get(uid) else { continue };
             let status = self.check_bindings(pending, cx.now());
             if matches!(status, VolumeBindStatus::Pending) {

@@ -53,7 +53,7 @@ pub struct VictimPolicy<E, O> {
 ///
 /// The search continues while all candidates violate a PodDisruptionBudget.
 /// Source: preemption.go, `DryRunPreemption`.
-pub fn candidates<E: Fn(&PodInfo) -> bool, O: Fn(&Pod, &Pod) -> Ordering>(
+pub fn find_candidates<E: Fn(&PodInfo) -> bool, O: Fn(&Pod, &Pod) -> Ordering>(
     (profile, pod): (&Profile, &PodInfo),
     snapshot: &mut Snapshot,
     (nodes, start, enough): (&[NodeId], usize, usize),
@@ -81,7 +81,7 @@ pub fn candidates<E: Fn(&PodInfo) -> bool, O: Fn(&Pod, &Pod) -> Ordering>(
         } else {
             PreemptionDryRun::Cluster(&mut *snapshot, *node)
         };
-        // Keep at most `enough` violating candidates.
+        // Keep at most `enough` candidates that violate a PodDisruptionBudget.
         let may_violate =
             found.iter().filter(|candidate| candidate.violations > 0).count() < enough;
         let budgets = (budgets, may_violate);
@@ -121,7 +121,9 @@ impl PreemptionDryRun<'_> {
     fn fits(&mut self, (profile, pod): (&Profile, &PodInfo)) -> bool {
         match self {
             PreemptionDryRun::Node(node, states) => profile.filter(states, pod, node).is_ok(),
-            PreemptionDryRun::Cluster(snapshot, node) => fits((profile, pod), snapshot, *node),
+            PreemptionDryRun::Cluster(snapshot, node) => {
+                pod_fits_node((profile, pod), snapshot, *node)
+            }
         }
     }
 }
@@ -159,7 +161,7 @@ fn select_victims_on_node(
 }
 
 /// Whether the pod currently passes all filters on the node.
-pub(super) fn fits(
+pub(super) fn pod_fits_node(
     (profile, pod): (&Profile, &PodInfo),
     snapshot: &mut Snapshot,
     node: NodeId,
@@ -211,7 +213,7 @@ fn split_by_pdb_violation(
 /// Picks by fewest PDB violations, then lowest victim priority, then fewest victims, then latest start time.
 ///
 /// Source: preemption.go, `pickOneNodeForPreemption`.
-pub fn best(candidates: Vec<Candidate>) -> Option<Candidate> {
+pub fn select_best_candidate(candidates: Vec<Candidate>) -> Option<Candidate> {
     let cost = |candidate: &Candidate| {
         let victims = &candidate.victims;
         let highest = victims.first().map(|victim| victim.pod.spec.priority);
@@ -247,7 +249,8 @@ mod tests {
             victims: vec![Arc::clone(victim)],
             violations: 0,
         };
-        let chosen = best(vec![candidate(0, &runs), candidate(1, &waits)]).expect("a candidate");
+        let chosen = select_best_candidate(vec![candidate(0, &runs), candidate(1, &waits)])
+            .expect("a candidate");
         assert_eq!(chosen.node.index(), 1);
     }
 }

@@ -18,8 +18,8 @@ use super::fit_error::FilterRejection;
 use super::framework::PluginSet;
 use super::node_info::{NodeId, PodInfo};
 use super::preemption::{
-    Candidate, MIN_CANDIDATE_NODES_ABSOLUTE, MIN_CANDIDATE_NODES_PERCENTAGE, VictimPolicy, best,
-    by_importance, candidates, candidates_to_find,
+    Candidate, MIN_CANDIDATE_NODES_ABSOLUTE, MIN_CANDIDATE_NODES_PERCENTAGE, VictimPolicy,
+    by_importance, candidates_to_find, find_candidates, select_best_candidate,
 };
 use super::scheduling_cycle::ScheduleResult;
 
@@ -35,7 +35,7 @@ pub(super) enum PreemptionResult {
 }
 
 /// The random stream for the first candidate node.
-const OFFSET: Purpose = Purpose::named("scheduler-preemption");
+const CANDIDATE_OFFSET_STREAM: Purpose = Purpose::named("scheduler-preemption");
 
 /// The preemptions in progress, by preemptor. Deletions may be queued in the client for a long time.
 ///
@@ -111,7 +111,7 @@ impl Scheduler {
         if nodes.is_empty() {
             return PreemptionResult::NoCandidate;
         }
-        let start = cx.chance(OFFSET).index(nodes.len());
+        let start = cx.chance(CANDIDATE_OFFSET_STREAM).index(nodes.len());
         let enough = candidates_to_find(
             nodes.len(),
             MIN_CANDIDATE_NODES_PERCENTAGE,
@@ -122,9 +122,11 @@ impl Scheduler {
         let found = nominated.respected(pod, snapshot, |snapshot| {
             let less = |other: &PodInfo| other.pod.spec.priority < priority;
             let rules = VictimPolicy { may_go: less, order: by_importance };
-            candidates((&*profile, pod), snapshot, (&nodes, start, enough), &budgets, &rules)
+            find_candidates((&*profile, pod), snapshot, (&nodes, start, enough), &budgets, &rules)
         });
-        let Some(chosen) = best(found) else { return PreemptionResult::NoCandidate };
+        let Some(chosen) = select_best_candidate(found) else {
+            return PreemptionResult::NoCandidate;
+        };
         error.post_filter.clear();
         PreemptionResult::Found(chosen)
     }

@@ -38,7 +38,7 @@ pub struct Profiles(Vec<ProfileSpec>);
 
 impl ProfileSpec {
     /// Builds the profile, or returns `None` if a setting is invalid.
-    fn profile(&self) -> Option<Profile> {
+    fn build_profile(&self) -> Option<Profile> {
         let mut config = Config::default();
         let mut disabled = PluginSet::default();
         for (name, value) in &self.settings {
@@ -74,7 +74,7 @@ impl SettingValue for Profiles {
             if !is_new || !is_dns1123_subdomain(&spec.name) {
                 return None;
             }
-            spec.profile()?;
+            spec.build_profile()?;
             all.push(spec);
         }
         Some(Profiles(all))
@@ -100,7 +100,7 @@ pub(super) struct InactiveProfile {
 pub(super) fn inactive_profiles(config: &Config) -> Vec<InactiveProfile> {
     let idle = |spec: &ProfileSpec| InactiveProfile {
         name: spec.name.clone(),
-        profile: spec.profile().unwrap_or_default(),
+        profile: spec.build_profile().unwrap_or_default(),
         algorithm: Algorithm::new(config.percentage_of_nodes_to_score),
     };
     config.profiles.0.iter().map(idle).collect()
@@ -144,7 +144,7 @@ mod tests {
                     ImageLocality.weight=5 disabled=PodTopologySpread; plain:";
         let read = Profiles::read(text).expect("two profiles");
         assert_eq!((read.0.len(), Profiles::read(&read.write())), (2, Some(read.clone())));
-        let tight = read.0[0].profile().expect("a profile");
+        let tight = read.0[0].build_profile().expect("a profile");
         assert_eq!(tight.weights.image_locality, 5);
         assert!(
             !tight.is_enabled(PluginId::PodTopologySpread)

@@ -79,7 +79,8 @@ enum SubQueue {
     /// Backoff after an error, which is never popped early.
     ErrorBackoff(SimTime),
     Unschedulable(PluginSet),
-    /// Being scheduled since the event with this number.
+    /// The pod is being scheduled. The value is the sequence number of the cluster event at which the attempt
+    /// began.
     InFlight(u64),
 }
 
@@ -169,7 +170,7 @@ impl SchedulingQueue {
             return;
         }
         let location = entry.location;
-        self.detach(uid);
+        self.remove_from_sub_queue(uid);
         if let Some(entry) = self.pods.get_mut(&uid) {
             entry.info = info;
             entry.changed = true;
@@ -180,14 +181,14 @@ impl SchedulingQueue {
             | SubQueue::Backoff(_)
             | SubQueue::ErrorBackoff(_)
             | SubQueue::InFlight(_) => {
-                self.attach(uid, location);
+                self.add_to_sub_queue(uid, location);
             }
         }
     }
 
     /// Removes a pod that was deleted or bound.
     pub fn remove(&mut self, uid: Uid) {
-        self.detach(uid);
+        self.remove_from_sub_queue(uid);
         self.pods.remove(&uid);
         self.forget_old_events();
     }
@@ -197,13 +198,13 @@ impl SchedulingQueue {
         let first = self.active.first().map(|(.., uid)| *uid);
         let early = || self.backoff.first().map(|(_, (.., uid))| *uid);
         let uid = first.or_else(|| if self.config.pop_from_backoff { early() } else { None })?;
-        self.detach(uid);
+        self.remove_from_sub_queue(uid);
         let entry = self.pods.get_mut(&uid).expect("a queued pod has an entry");
         entry.attempts += 1;
         entry.changed = false;
         let info = Arc::clone(&entry.info);
         let event = self.first_event + self.events.len() as u64;
-        self.attach(uid, SubQueue::InFlight(event));
+        self.add_to_sub_queue(uid, SubQueue::InFlight(event));
         Some(info)
     }
 
@@ -228,11 +229,11 @@ impl SchedulingQueue {
         entry.since = now;
         let info = Arc::clone(&entry.info);
         let changed = entry.changed;
-        self.detach(uid);
+        self.remove_from_sub_queue(uid);
         if refused_by.is_empty() {
             let until = self.backoff_end(uid);
             let expired = until <= floor_to_second(now);
-            self.attach(
+            self.add_to_sub_queue(
                 uid,
                 if expired { SubQueue::Active } else { SubQueue::ErrorBackoff(until) },
             );
@@ -242,7 +243,7 @@ impl SchedulingQueue {
             if changed || self.events.iter().skip(offset).any(helps) {
                 self.requeue(uid, now);
             } else {
-                self.attach(uid, SubQueue::Unschedulable(refused_by));
+                self.add_to_sub_queue(uid, SubQueue::Unschedulable(refused_by));
             }
         }
         self.forget_old_events();
@@ -264,7 +265,7 @@ impl SchedulingQueue {
             }
         }
         for uid in helped {
-            self.detach(uid);
+            self.remove_from_sub_queue(uid);
             self.requeue(uid, now);
         }
     }
@@ -278,8 +279,8 @@ impl SchedulingQueue {
         let mut due = expired(&self.backoff);
         due.extend(expired(&self.error_backoff));
         for uid in due {
-            self.detach(uid);
-            self.attach(uid, SubQueue::Active);
+            self.remove_from_sub_queue(uid);
+            self.add_to_sub_queue(uid, SubQueue::Active);
         }
         let limit = self.config.max_in_unschedulable;
         let old: Vec<Uid> = self
@@ -289,7 +290,7 @@ impl SchedulingQueue {
             .map(|(_, uid)| *uid)
             .collect();
         for uid in old {
-            self.detach(uid);
+            self.remove_from_sub_queue(uid);
             self.requeue(uid, now);
         }
     }
@@ -314,7 +315,10 @@ impl SchedulingQueue {
     fn requeue(&mut self, uid: Uid, now: SimTime) {
         let until = self.backoff_end(uid);
         let expired = until <= floor_to_second(now);
-        self.attach(uid, if expired { SubQueue::Active } else { SubQueue::Backoff(until) });
+        self.add_to_sub_queue(
+            uid,
+            if expired { SubQueue::Active } else { SubQueue::Backoff(until) },
+        );
     }
 
     fn backoff_end(&self, uid: Uid) -> SimTime {
@@ -324,7 +328,7 @@ impl SchedulingQueue {
         })
     }
 
-    fn attach(&mut self, uid: Uid, location: SubQueue) {
+    fn add_to_sub_queue(&mut self, uid: Uid, location: SubQueue) {
         let Some(entry) = self.pods.get_mut(&uid) else { return };
         entry.location = location;
         let key = sort_key(&entry.info.pod, entry.since, entry.number);
@@ -348,7 +352,7 @@ impl SchedulingQueue {
     }
 
     /// Removes the pod from its sub-queue but keeps its entry.
-    fn detach(&mut self, uid: Uid) {
+    fn remove_from_sub_queue(&mut self, uid: Uid) {
         let Some(entry) = self.pods.get(&uid) else { return };
         let key = sort_key(&entry.info.pod, entry.since, entry.number);
         match entry.location {

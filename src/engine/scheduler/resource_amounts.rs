@@ -208,7 +208,7 @@ mod tests {
     use super::*;
     use crate::api::pod::ResourceRequirements;
 
-    fn container(cpu: i64, restart: Option<RestartPolicy>) -> Container {
+    fn make_container(cpu: i64, restart: Option<RestartPolicy>) -> Container {
         let requests = [(well_known_constants::CPU, Quantity::from_milli(cpu))].into();
         let resources = ResourceRequirements { requests, ..ResourceRequirements::default() };
         Container { resources, restart_policy: restart, ..Container::default() }
@@ -218,9 +218,13 @@ mod tests {
     fn request_is_the_peak_of_init_and_running_phases_plus_overhead() {
         let always = Some(RestartPolicy::Always);
         let spec = PodSpec {
-            init_containers: [container(100, always), container(500, None), container(50, always)]
-                .into(),
-            containers: [container(200, None)].into(),
+            init_containers: [
+                make_container(100, always),
+                make_container(500, None),
+                make_container(50, always),
+            ]
+            .into(),
+            containers: [make_container(200, None)].into(),
             overhead: [(well_known_constants::CPU, Quantity::from_milli(7))].into(),
             ..PodSpec::default()
         };
@@ -235,7 +239,7 @@ mod tests {
         assert_eq!(requests.non_zero_milli_cpu, DEFAULT_MILLI_CPU_REQUEST);
         assert_eq!(requests.non_zero_memory, DEFAULT_MEMORY_REQUEST);
         assert_eq!(requests.requested, Resources::default());
-        let zero = PodSpec { containers: [container(0, None)].into(), ..PodSpec::default() };
+        let zero = PodSpec { containers: [make_container(0, None)].into(), ..PodSpec::default() };
         assert_eq!(PodRequests::of(&zero).non_zero_milli_cpu, 0);
     }
 

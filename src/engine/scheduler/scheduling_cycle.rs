@@ -13,7 +13,7 @@ use super::framework::{
 };
 use super::node_info::{NodeId, PodInfo};
 use super::plugin_result_cache::PluginResultCache;
-use super::preemption::fits;
+use super::preemption::pod_fits_node;
 
 #[doc(hidden)]
 pub use crate::aliases::scheduler_scheduling_cycle::*;
@@ -85,7 +85,8 @@ pub fn nodes_to_find(percentage: u32, nodes: usize) -> usize {
 }
 
 impl Algorithm {
-    /// A percentage of 0 adapts to the cluster size.
+    /// Creates the scheduling algorithm. If `percentage_of_nodes_to_score` is 0, it adapts to the cluster
+    /// size.
     pub fn new(percentage_of_nodes_to_score: u32) -> Self {
         Algorithm { percentage_of_nodes_to_score, ..Algorithm::default() }
     }
@@ -117,7 +118,11 @@ impl Algorithm {
         self.cache.select_shape(pod, snapshot.places());
         self.find_feasible_nodes(profile, pod, snapshot, (&states, only));
         match self.feasible.as_slice() {
-            [] => self.diagnose(nodes, narrowed.map(|(_, plugins)| plugins), snapshot.hides_taints),
+            [] => self.diagnose_failure(
+                nodes,
+                narrowed.map(|(_, plugins)| plugins),
+                snapshot.hides_taints,
+            ),
             [only] => ScheduleResult::Node(*only),
             _ => {
                 let into = (&mut self.table, &mut self.cache);
@@ -141,7 +146,8 @@ impl Algorithm {
         snapshot: &mut Snapshot,
         node: NodeId,
     ) -> bool {
-        let suits = snapshot.node(node).node.is_some() && fits((profile, pod), snapshot, node);
+        let suits =
+            snapshot.node(node).node.is_some() && pod_fits_node((profile, pod), snapshot, node);
         if suits {
             self.feasible = vec![node];
             self.rejected.clear();
@@ -212,7 +218,7 @@ impl Algorithm {
         self.feasible[chosen]
     }
 
-    fn diagnose(
+    fn diagnose_failure(
         &self,
         nodes: usize,
         narrowed_by: Option<PluginSet>,
@@ -295,7 +301,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn large_clusters_are_only_partially_evaluated() {
+    fn feasible_node_search_stops_early_in_large_clusters() {
         for (percentage, nodes, expected) in [
             (0, 10, 10),
             (0, 1_000, 420),

@@ -7,7 +7,7 @@
 //! Terminating pods are excluded, since they do not count for spreading.
 
 use crate::api::{LabelSelector, Labels, Str};
-use crate::client::{LabelIndex, SelectorIndex, requirements};
+use crate::client::{LabelIndex, SelectorIndex, selector_requirements};
 use crate::kernel::{FixedMap, OrderedMap};
 
 use super::node_info::{NodeId, NodeInfo};
@@ -60,7 +60,7 @@ pub struct SpreadIndex {
 impl SpreadIndex {
     /// Counts a pod on `node`. Returns its class, for `remove`.
     pub(super) fn add(&mut self, namespace: &Str, labels: &Labels, node: &NodeInfo) -> ClassId {
-        let id = self.class(namespace, labels);
+        let id = self.get_or_insert_class(namespace, labels);
         let class = &mut self.classes[id.0 as usize];
         class.pods += 1;
         *class.nodes.entry(node.id).or_insert(0) += 1;
@@ -87,7 +87,7 @@ impl SpreadIndex {
         }
     }
 
-    /// Adds or subtracts a node's pods in its topology values.
+    /// Adds a node's pods to the counts of its topology domains, or subtracts them.
     pub(super) fn count_node(&mut self, node: &NodeInfo, added: bool) {
         for group in &mut self.groups {
             let pods = group.by_node.get(node.id.index()).copied().unwrap_or(0);
@@ -98,7 +98,7 @@ impl SpreadIndex {
     }
 
     /// Returns the selector's group, creating and counting it if needed.
-    pub(super) fn group(
+    pub(super) fn get_or_insert_group(
         &mut self,
         namespace: &Str,
         selector: &LabelSelector,
@@ -117,7 +117,7 @@ impl SpreadIndex {
         } else {
             self.groups[id.0 as usize] = group;
         }
-        self.group_selectors.set(namespace, id, Some(selector));
+        self.group_selectors.set_selector(namespace, id, Some(selector));
         self.by_age.insert(self.clock, id);
         self.group_ids.insert(key, id);
         id
@@ -136,7 +136,12 @@ impl SpreadIndex {
     }
 
     /// The group's pod count for each value of a topology key, across existing nodes.
-    pub(super) fn by_value(&mut self, group: GroupId, key: KeyId, nodes: &[NodeInfo]) -> &[u32] {
+    pub(super) fn counts_by_topology_value(
+        &mut self,
+        group: GroupId,
+        key: KeyId,
+        nodes: &[NodeInfo],
+    ) -> &[u32] {
         let group = &mut self.groups[group.0 as usize];
         let index = match group.by_value.iter().position(|(existing, _)| *existing == key) {
             Some(index) => index,
@@ -145,7 +150,7 @@ impl SpreadIndex {
                 for node in nodes.iter().filter(|node| node.node.is_some()) {
                     let pods = group.by_node.get(node.id.index()).copied().unwrap_or(0);
                     if pods > 0 {
-                        *slot(&mut counts, node.value(key).index()) += pods;
+                        *counter_mut(&mut counts, node.value(key).index()) += pods;
                     }
                 }
                 group.by_value.push((key, counts));
@@ -155,7 +160,7 @@ impl SpreadIndex {
         &group.by_value[index].1
     }
 
-    fn class(&mut self, namespace: &Str, labels: &Labels) -> ClassId {
+    fn get_or_insert_class(&mut self, namespace: &Str, labels: &Labels) -> ClassId {
         let key = (namespace.clone(), labels.clone());
         if let Some(existing) = self.class_ids.get(&key) {
             return *existing;
@@ -208,8 +213,10 @@ impl SpreadIndex {
         };
         let old = &self.groups[id.0 as usize];
         self.group_ids.remove(&(old.namespace.clone(), old.selector.clone()));
-        self.group_selectors.set(&old.namespace, id, None);
-        for class in self.class_labels.matching_keys(&old.namespace, requirements(&old.selector)) {
+        self.group_selectors.set_selector(&old.namespace, id, None);
+        for class in
+            self.class_labels.matching_keys(&old.namespace, selector_requirements(&old.selector))
+        {
             self.classes[class.0 as usize].groups.retain(|other| *other != id);
         }
         id
@@ -222,11 +229,11 @@ impl SpreadIndex {
         nodes: usize,
     ) -> SelectorGroup {
         let mut by_node = vec![0; nodes];
-        for class in self.class_labels.matching_keys(&namespace, requirements(&selector)) {
+        for class in self.class_labels.matching_keys(&namespace, selector_requirements(&selector)) {
             let class = &mut self.classes[class.0 as usize];
             class.groups.push(id);
             for (node, pods) in &class.nodes {
-                *slot(&mut by_node, node.index()) += pods;
+                *counter_mut(&mut by_node, node.index()) += pods;
             }
         }
         SelectorGroup { namespace, selector, by_node, by_value: Vec::new(), used: self.clock }
@@ -235,7 +242,7 @@ impl SpreadIndex {
 
 impl SelectorGroup {
     fn update_count(&mut self, node: &NodeInfo, added: bool) {
-        let count = slot(&mut self.by_node, node.id.index());
+        let count = counter_mut(&mut self.by_node, node.id.index());
         *count = if added { *count + 1 } else { *count - 1 };
         if node.node.is_some() {
             self.update_value_counts(node, 1, added);
@@ -244,14 +251,14 @@ impl SelectorGroup {
 
     fn update_value_counts(&mut self, node: &NodeInfo, pods: u32, added: bool) {
         for (key, counts) in &mut self.by_value {
-            let count = slot(counts, node.value(*key).index());
+            let count = counter_mut(counts, node.value(*key).index());
             *count = if added { *count + pods } else { *count - pods };
         }
     }
 }
 
 /// The counter at `index`, growing the vector if needed.
-fn slot(counts: &mut Vec<u32>, index: usize) -> &mut u32 {
+fn counter_mut(counts: &mut Vec<u32>, index: usize) -> &mut u32 {
     if index >= counts.len() {
         counts.resize(index + 1, 0);
     }

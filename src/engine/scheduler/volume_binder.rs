@@ -186,7 +186,7 @@ impl DelayedClaim {
         }
         let fits =
             |index: usize| self.volumes.get(index).filter(free).filter(is_reachable).is_some();
-        self.volumes.get(self.by_node.first(labels, fits)?)
+        self.volumes.get(self.by_node.find_first_matching(labels, fits)?)
     }
 }
 
@@ -293,15 +293,17 @@ impl StorageCache {
         if unbound { Err(PodClaimError::Unbound) } else { Ok(needs) }
     }
 
-    /// `max` exceeds the number of candidate volumes that the pod's other claims can take.
+    /// Collects the candidate volumes for an unbound `WaitForFirstConsumer` claim. `max` must exceed the
+    /// number of volumes that the pod's other claims can take.
     fn delayed_claim(
         &self,
         claim: &Arc<PersistentVolumeClaim>,
         class: &Arc<StorageClass>,
         max: usize,
     ) -> DelayedClaim {
-        let fitting =
-            self.volume_index.candidates(claim, max, |volume| volume.is_for_waiting(claim));
+        let fitting = self
+            .volume_index
+            .find_candidate_volumes(claim, max, |volume| volume.is_for_waiting(claim));
         let mut volumes: Vec<Arc<PersistentVolume>> = fitting.into_iter().cloned().collect();
         let size = |volume: &PersistentVolume| {
             volume.spec.capacity.get("storage").map(|amount| amount.nano)

@@ -39,7 +39,11 @@ impl VolumesByNode {
     }
 
     /// The first index that `fits` among the volumes that the node may reach.
-    pub(super) fn first(&self, labels: &Labels, fits: impl Fn(usize) -> bool) -> Option<usize> {
+    pub(super) fn find_first_matching(
+        &self,
+        labels: &Labels,
+        fits: impl Fn(usize) -> bool,
+    ) -> Option<usize> {
         let groups =
             self.by_label.iter().filter_map(|(key, by_value)| by_value.get(labels.get(key)?));
         let groups = groups.chain([&self.others]);

@@ -130,7 +130,7 @@ impl TrafficGenerator {
     /// Starts sending requests.
     pub fn start(&mut self, cx: &mut Cx<'_>, _start: StartReason) {
         self.curve_start = cx.now();
-        self.remaining = self.draw_gap(cx);
+        self.remaining = self.sample_arrival_gap(cx);
         self.schedule_arrival(cx);
         self.check_health(cx);
     }
@@ -138,7 +138,7 @@ impl TrafficGenerator {
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: TrafficIn) {
         match msg {
             TrafficIn::Routed { request, pod } => {
-                if let Some(pending) = self.request(request) {
+                if let Some(pending) = self.pending_request_mut(request) {
                     pending.pod = Some(*pod);
                 }
             }
@@ -148,23 +148,24 @@ impl TrafficGenerator {
                 }
             }
             TrafficIn::Refused { request, why: reason, led: route } => {
-                if let Some(pending) = self.request(request).filter(|_| route.is_some()) {
+                if let Some(pending) = self.pending_request_mut(request).filter(|_| route.is_some())
+                {
                     pending.route = route;
                 }
                 self.finish_request(cx, request, Some(reason));
             }
             TrafficIn::Led { request, way: route } => {
-                if let Some(pending) = self.request(request) {
+                if let Some(pending) = self.pending_request_mut(request) {
                     pending.route = Some(route);
                 }
             }
             TrafficIn::Barred { request, by } => {
-                if let Some(pending) = self.request(request) {
+                if let Some(pending) = self.pending_request_mut(request) {
                     pending.denial = Some(by);
                 }
             }
             TrafficIn::Resolving { request, server } => {
-                if let Some(pending) = self.request(request) {
+                if let Some(pending) = self.pending_request_mut(request) {
                     pending.name_server = server;
                 }
             }
@@ -223,7 +224,7 @@ impl TrafficGenerator {
     }
 
     /// Draws the gap until the next request.
-    fn draw_gap(&self, cx: &mut Cx<'_>) -> u64 {
+    fn sample_arrival_gap(&self, cx: &mut Cx<'_>) -> u64 {
         if self.client.curve.even {
             return ONE_REQUEST;
         }
@@ -231,7 +232,7 @@ impl TrafficGenerator {
         Dist::Exponential { mean }.draw(cx.chance(ARRIVALS)).as_nanos().max(1)
     }
 
-    /// Subtracts the elapsed time at the current rate.
+    /// Reduces the wait for the next request by the elapsed time, scaled by the current request rate.
     fn advance(&mut self, now: SimTime) {
         let passed = u128::from(now.since(self.updated_at).as_nanos()) * u128::from(self.rate);
         self.remaining = self.remaining.saturating_sub(u64::try_from(passed).unwrap_or(u64::MAX));
@@ -256,17 +257,17 @@ impl TrafficGenerator {
         }
         self.advance(cx.now());
         if self.remaining == 0 {
-            self.remaining = self.draw_gap(cx);
-            self.send(cx);
+            self.remaining = self.sample_arrival_gap(cx);
+            self.send_request(cx);
         }
         self.schedule_arrival(cx);
     }
 
-    fn send(&mut self, cx: &mut Cx<'_>) {
+    fn send_request(&mut self, cx: &mut Cx<'_>) {
         let (number, sent) = (self.next, cx.now());
         self.next += 1;
         self.stats.sent += 1;
-        let found = self.machine(cx);
+        let found = self.select_routing_machine(cx);
         let machine = found.unwrap_or(Slot::OUTSIDE);
         self.pending.push_back(PendingRequest {
             number,
@@ -304,7 +305,8 @@ impl TrafficGenerator {
     fn forward_to_next_service(&mut self, cx: &mut Cx<'_>, from: Slot, number: u64) -> bool {
         let (through, url) = (self.client.through.clone(), self.client.url.clone());
         let entry = self.client.service.clone();
-        let Some(request) = self.request(number).filter(|request| !request.finished) else {
+        let Some(request) = self.pending_request_mut(number).filter(|request| !request.finished)
+        else {
             return false;
         };
         let (service, url) = match url {
@@ -332,20 +334,22 @@ impl TrafficGenerator {
     }
 
     /// The machine that routes the next request, if any.
-    fn machine(&self, cx: &mut Cx<'_>) -> Option<Slot> {
+    fn select_routing_machine(&self, cx: &mut Cx<'_>) -> Option<Slot> {
         match (&self.client.origin, &self.balancer) {
             (ClientOrigin::Machine(machine), _) => Some(*machine),
-            (ClientOrigin::Outside(_), balancer) => balancer.as_ref()?.choose(cx, self.client.door),
+            (ClientOrigin::Outside(_), balancer) => {
+                balancer.as_ref()?.choose_backend(cx, self.client.door)
+            }
         }
     }
 
     fn check_health(&mut self, cx: &mut Cx<'_>) {
         if let Some(balancer) = &mut self.balancer {
-            balancer.check(cx, &self.client.service, &self.config);
+            balancer.run_health_checks(cx, &self.client.service, &self.config);
         }
     }
 
-    fn request(&mut self, number: u64) -> Option<&mut PendingRequest> {
+    fn pending_request_mut(&mut self, number: u64) -> Option<&mut PendingRequest> {
         let first = self.pending.front()?.number;
         let index = usize::try_from(number.checked_sub(first)?).ok()?;
         self.pending.get_mut(index)
@@ -354,7 +358,8 @@ impl TrafficGenerator {
     /// Records a request as served or lost.
     fn finish_request(&mut self, cx: &mut Cx<'_>, number: u64, lost: Option<RequestLost>) {
         let now = cx.now();
-        let Some(request) = self.request(number).filter(|request| !request.finished) else {
+        let Some(request) = self.pending_request_mut(number).filter(|request| !request.finished)
+        else {
             return;
         };
         request.finished = true;

@@ -16,7 +16,7 @@ use crate::wire::traffic_client_messages::{TrafficIn, TrafficTimer};
 use super::config::Config;
 
 /// The random stream for choosing a node.
-const BALANCE: Purpose = Purpose::named("balance");
+const NODE_CHOICE_STREAM: Purpose = Purpose::named("balance");
 
 /// The maximum number of backends. Larger clusters are sampled evenly.
 /// Simplified: clouds have such limits too, from 25 machines (GKE) to some hundreds.
@@ -66,7 +66,12 @@ impl NodeLoadBalancer {
     }
 
     /// Evaluates the last round of health checks and starts the next.
-    pub(super) fn check(&mut self, cx: &mut Cx<'_>, service: &ObjectKey, config: &Config) {
+    pub(super) fn run_health_checks(
+        &mut self,
+        cx: &mut Cx<'_>,
+        service: &ObjectKey,
+        config: &Config,
+    ) {
         for backend in &mut self.backends {
             if !std::mem::take(&mut backend.answered) {
                 backend.missed += 1;
@@ -98,7 +103,8 @@ impl NodeLoadBalancer {
         }
     }
 
-    /// Marks a machine for removal, or cancels that; it then returns at the next check.
+    /// Starts or stops draining a machine. Once draining stops, the machine gets traffic again after the next
+    /// health check.
     ///
     /// Source: kubernetes/cloud-provider:controllers/service/controller.go `nodeUntaintedPredicate`.
     pub(super) fn set_draining(&mut self, machine: Slot, draining: bool) {
@@ -112,7 +118,7 @@ impl NodeLoadBalancer {
 
     /// Picks a machine for a new connection, if there is any. Fails open if none is healthy, since the checks
     /// may be wrong.
-    pub(super) fn choose(&self, cx: &mut Cx<'_>, entry: EntryPoint) -> Option<Slot> {
+    pub(super) fn choose_backend(&self, cx: &mut Cx<'_>, entry: EntryPoint) -> Option<Slot> {
         let unchecked = match entry {
             EntryPoint::Inside | EntryPoint::Any => false,
             EntryPoint::Outside => !self.balanced,
@@ -123,7 +129,7 @@ impl NodeLoadBalancer {
         if count == 0 {
             return None;
         }
-        let index = cx.chance(BALANCE).index(count);
+        let index = cx.chance(NODE_CHOICE_STREAM).index(count);
         self.backends
             .iter()
             .filter(|backend| all || backend.healthy)
@@ -137,7 +143,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn undrained_machine_becomes_healthy_again() {
+    fn backend_becomes_healthy_again_when_draining_is_cancelled() {
         let machine = Slot(1);
         let mut balancer = NodeLoadBalancer::new(&[machine]);
         for (draining, healthy) in [(false, 1), (true, 0), (false, 1)] {

@@ -35,7 +35,7 @@ impl Default for Stats {
 impl Stats {
     pub(super) fn record_success(&mut self, latency: Span) {
         self.served += 1;
-        self.latencies[bucket(latency)] += 1;
+        self.latencies[bucket_index(latency)] += 1;
     }
 
     pub(super) fn record_loss(&mut self, reason: RequestLost) {
@@ -71,7 +71,7 @@ impl Stats {
     }
 }
 
-fn bucket(span: Span) -> usize {
+fn bucket_index(span: Span) -> usize {
     let micros = span.as_nanos() / 1_000;
     if micros < u64::from(SUB_BUCKETS) {
         return usize::try_from(micros).unwrap_or(0);
@@ -108,6 +108,6 @@ mod tests {
             assert!(got >= want && got <= want + want / 8 + Span::micros(1), "{permille}: {got}");
         }
         assert_eq!(Stats::default().latency(500), None);
-        assert!(upper_bound(bucket(Span::hours(5))) > Span::mins(30));
+        assert!(upper_bound(bucket_index(Span::hours(5))) > Span::mins(30));
     }
 }

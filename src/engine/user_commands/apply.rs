@@ -242,13 +242,13 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    fn check(live: Value, last: Value, now: Value, want: Option<Value>) {
+    fn assert_merge_patch(live: Value, last: Value, now: Value, want: Option<Value>) {
         let next = MergeStrategy::TYPED.merged(&live, &last, &now);
         assert_eq!(merge_patch(&live, &next), want);
     }
 
     #[test]
-    fn unserved_crd_version_is_not_mapped() {
+    fn apply_skips_objects_whose_crd_version_is_not_served() {
         let json = json!({"metadata": {"name": "shops.example.com"}, "spec": {"group": "example.com",
             "names": {"kind": "Shop", "plural": "shops"}, "scope": "Namespaced", "versions": [
                 {"name": "v1", "served": true}, {"name": "v1beta1", "served": false}]}});
@@ -271,51 +271,51 @@ mod tests {
     #[test]
     fn three_way_merge_keeps_overrides_and_removes_fields() {
         // Replicas set by an HPA are kept if the manifest omits them.
-        check(
+        assert_merge_patch(
             json!({"replicas": 5, "a": 1}),
             json!({"a": 1}),
             json!({"a": 2}),
             Some(json!({"a": 2})),
         );
         // A value in the manifest takes precedence.
-        check(
+        assert_merge_patch(
             json!({"replicas": 5}),
             json!({"replicas": 1}),
             json!({"replicas": 1}),
             Some(json!({"replicas": 1})),
         );
         // A field removed from the manifest is deleted.
-        check(
+        assert_merge_patch(
             json!({"a": 1, "b": 2}),
             json!({"a": 1, "b": 2}),
             json!({"a": 1}),
             Some(json!({"b": null})),
         );
-        check(
+        assert_merge_patch(
             json!({"a": {"b": 1, "c": 2}}),
             json!({"a": {"b": 1}}),
             json!({"a": {}}),
             Some(json!({"a": {"b": null}})),
         );
-        check(json!({"a": 1}), json!({"a": 1}), json!({"a": 1}), None);
+        assert_merge_patch(json!({"a": 1}), json!({"a": 1}), json!({"a": 1}), None);
     }
 
     #[test]
     fn retain_keys_clears_the_other_union_fields() {
         let rolling = json!({"type": "RollingUpdate", "rollingUpdate": {"maxSurge": "25%"}});
-        check(
+        assert_merge_patch(
             json!({"strategy": rolling}),
             json!({}),
             json!({"strategy": {"type": "Recreate"}}),
             Some(json!({"strategy": {"type": "Recreate", "rollingUpdate": null}})),
         );
-        check(
+        assert_merge_patch(
             json!({"strategy": rolling}),
             json!({}),
             json!({"strategy": {"type": "RollingUpdate"}}),
             Some(json!({"strategy": {"rollingUpdate": null}})),
         );
-        check(
+        assert_merge_patch(
             json!({"volumes": [{"name": "v", "emptyDir": {}}]}),
             json!({}),
             json!({"volumes": [{"name": "v", "configMap": {"name": "m"}}]}),
@@ -327,8 +327,8 @@ mod tests {
     fn server_defaulted_port_fields_are_kept() {
         let port = json!({"port": 80, "protocol": "TCP", "nodePort": 30080});
         let (last, now) = (json!({"ports": [{"port": 80}]}), json!({"ports": [{"port": 80}]}));
-        check(json!({"ports": [port]}), last.clone(), now, None);
-        check(
+        assert_merge_patch(json!({"ports": [port]}), last.clone(), now, None);
+        assert_merge_patch(
             json!({"ports": [port]}),
             last,
             json!({"ports": [{"port": 8080}]}),
@@ -338,7 +338,7 @@ mod tests {
 
     #[test]
     fn containers_are_merged_by_name() {
-        check(
+        assert_merge_patch(
             json!({"containers": [{"name": "a", "image": "1", "tty": true}, {"name": "sidecar"}, {"name": "old"}]}),
             json!({"containers": [{"name": "a", "image": "1"}, {"name": "old"}]}),
             json!({"containers": [{"name": "a", "image": "2"}]}),

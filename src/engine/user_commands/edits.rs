@@ -11,7 +11,7 @@ use crate::wire::api::Patch;
 /// A read-modify-write change to a workload.
 #[derive(Clone, Debug)]
 pub(super) enum WorkloadEdit {
-    /// An empty `container` means all.
+    /// Sets a container's image, or every container's if `container` is empty.
     Image {
         container: Str,
         image: Str,
@@ -31,7 +31,8 @@ pub(super) enum EditOutcome {
 }
 
 impl WorkloadEdit {
-    /// `replica_sets` are those of the workload's namespace; only an undo needs them.
+    /// Applies the edit to a workload. `replica_sets` are the ReplicaSets in its namespace, which only
+    /// `rollout undo` needs.
     ///
     /// Errors: kubectl's error message.
     pub(super) fn apply(
@@ -49,7 +50,8 @@ impl WorkloadEdit {
                 pod_template::set_image(json.at_mut("spec.template.spec"), pattern, image)?;
             }
             WorkloadEdit::Undo { revision } => {
-                let revisions = rollout::revisions(&json, replica_sets.iter().map(Object::to_json));
+                let revisions =
+                    rollout::owned_revisions(&json, replica_sets.iter().map(Object::to_json));
                 let target =
                     rollout::undo_target(&json, &revisions, *revision).map_err(format_error)?;
                 if let Some(text) =
@@ -93,7 +95,8 @@ pub(super) fn job_from_cron_job(cron_job: &Object) -> Result<Object, Str> {
 pub(super) fn patch_error(object: &Object, patch: &Patch) -> Option<Str> {
     if let Patch::Taints { add, remove } = patch {
         let as_json = |list: &[Taint]| list.iter().map(|taint| json!(taint)).collect::<Vec<_>>();
-        let errors = taints::update(&object.to_json(), (&as_json(add), &as_json(remove)), false);
+        let errors =
+            taints::update_taints(&object.to_json(), (&as_json(add), &as_json(remove)), false);
         return errors.err().map(|errors| format_error(errors.join(", ")));
     }
     let Patch::Labels(changes) = patch else { return None };

@@ -1,4 +1,4 @@
-//! A client load on etcd: concurrent clients on the workstation that bypass the API server.
+//! The etcd load generator: concurrent clients that send requests directly to etcd, bypassing the API server.
 //!
 //! The load is open-loop: operations arrive at their rate regardless of responses, so a partitioned member
 //! still gets requests. No request is retried, and every written value is unique.
@@ -17,7 +17,7 @@ use crate::wire::{Cx, Note};
 
 use watchers::LoadWatcher;
 
-const CHOICES: Purpose = Purpose::named("etcd.load");
+const LOAD_RANDOM_STREAM: Purpose = Purpose::named("etcd.load");
 
 /// Request, lease and watch IDs hold the load's index plus one above this bit. `etcdctl` shares the
 /// connections and uses lower IDs.
@@ -25,14 +25,14 @@ const LOAD_SHIFT: u32 = 40;
 
 /// All etcd load generators of a run, in start order.
 #[derive(Clone, Debug, Default)]
-pub(super) struct EtcdLoads {
-    loads: Vec<RunningLoad>,
+pub(super) struct EtcdLoadGenerators {
+    loads: Vec<LoadGenerator>,
     /// The expected sequence number on each member's watch stream.
     next_sequence: OrderedMap<Slot, u32>,
 }
 
 #[derive(Clone, Debug)]
-struct RunningLoad {
+struct LoadGenerator {
     number: u32,
     load: Load,
     ends_at: SimTime,
@@ -40,7 +40,7 @@ struct RunningLoad {
     clients: Vec<LoadClient>,
     watchers: Vec<LoadWatcher>,
     last_id: u64,
-    /// Keyed by request ID, which is also deadline order.
+    /// The in-flight requests by ID. Ascending IDs are also in deadline order.
     pending: OrderedMap<u64, PendingLoadRequest>,
 }
 
@@ -85,12 +85,12 @@ enum ResponseAction {
     Lock(LeaseId),
 }
 
-impl EtcdLoads {
+impl EtcdLoadGenerators {
     pub(super) fn handle(&mut self, cx: &mut Cx<'_>, message: LoadIn) {
         match message {
             LoadIn::Start(load) => {
                 let number = u32::try_from(self.loads.len()).unwrap_or(u32::MAX);
-                self.loads.push(RunningLoad::start(cx, number, *load));
+                self.loads.push(LoadGenerator::start(cx, number, *load));
             }
             LoadIn::Arrival(load) => self.with_load(load, |running| running.on_arrival(cx)),
             LoadIn::Renew(load, client) => {
@@ -121,24 +121,24 @@ impl EtcdLoads {
         false
     }
 
-    fn with_load(&mut self, load: u32, action: impl FnOnce(&mut RunningLoad)) {
+    fn with_load(&mut self, load: u32, action: impl FnOnce(&mut LoadGenerator)) {
         if let Some(running) = self.loads.get_mut(load as usize) {
             action(running);
         }
     }
 }
 
-impl RunningLoad {
-    fn start(cx: &mut Cx<'_>, number: u32, load: Load) -> RunningLoad {
+impl LoadGenerator {
+    fn start(cx: &mut Cx<'_>, number: u32, load: Load) -> LoadGenerator {
         let routings = [Routing::Random, Routing::FailOver, Routing::Pinned].into_iter().cycle();
         let clients = routings.take(load.clients as usize).map(|routing| LoadClient {
             routing,
-            member: cx.chance(CHOICES).index(load.members.len()),
+            member: cx.chance(LOAD_RANDOM_STREAM).index(load.members.len()),
             revision: 0,
             mod_revisions: OrderedMap::new(),
             lease: None,
         });
-        let mut running = RunningLoad {
+        let mut running = LoadGenerator {
             number,
             clients: clients.collect(),
             ends_at: cx.now() + load.duration,
@@ -158,7 +158,7 @@ impl RunningLoad {
         let pause = if cx.now() < self.ends_at {
             self.start_random_operation(cx);
             let longest = self.load.interval.saturating_mul(2).as_nanos().max(2);
-            Span::nanos(cx.chance(CHOICES).between(1, longest))
+            Span::nanos(cx.chance(LOAD_RANDOM_STREAM).between(1, longest))
         } else if self.pending.is_empty() {
             return;
         } else {
@@ -181,13 +181,13 @@ impl RunningLoad {
     ) {
         let Some(sender) = self.clients.get(client) else { return };
         let member = match sender.routing {
-            Routing::Random => cx.chance(CHOICES).index(self.load.members.len()),
+            Routing::Random => cx.chance(LOAD_RANDOM_STREAM).index(self.load.members.len()),
             Routing::FailOver | Routing::Pinned => sender.member,
         };
         let Some(to) = self.load.members.get(member).copied() else { return };
         let (id, deadline) = (self.next_id(), cx.now() + self.load.timeout);
         self.pending.insert(id, PendingLoadRequest { client, member, deadline, purpose });
-        note(cx, || ClientNote::Sent(id, to, request.clone()));
+        record_client_event(cx, || ClientNote::Sent(id, to, request.clone()));
         cx.stream(to, EtcdIn::Client { id, request: Box::new(request) });
     }
 
@@ -199,7 +199,7 @@ impl RunningLoad {
             .is_some_and(|(_, request)| request.deadline <= cx.now())
         {
             let Some((id, pending)) = self.pending.pop_first() else { return };
-            note(cx, || ClientNote::Ended(id, None));
+            record_client_event(cx, || ClientNote::Ended(id, None));
             self.on_failure(pending);
         }
     }
@@ -207,7 +207,7 @@ impl RunningLoad {
     fn on_response(&mut self, cx: &mut Cx<'_>, id: u64, result: &EtcdResult) {
         self.expire_requests(cx);
         let Some(pending) = self.pending.remove(&id) else { return };
-        note(cx, || ClientNote::Ended(id, Some(result.clone())));
+        record_client_event(cx, || ClientNote::Ended(id, Some(result.clone())));
         let Ok(response) = result else { return self.on_failure(pending) };
         let Some(client) = self.clients.get_mut(pending.client) else { return };
         client.revision = response.header().revision;
@@ -238,6 +238,6 @@ fn load_index(id: u64) -> Option<u32> {
     u32::try_from((id >> LOAD_SHIFT).checked_sub(1)?).ok()
 }
 
-fn note(cx: &mut Cx<'_>, note: impl FnOnce() -> ClientNote) {
+fn record_client_event(cx: &mut Cx<'_>, note: impl FnOnce() -> ClientNote) {
     cx.note(|| Note::EtcdClient(Box::new(note())));
 }

@@ -51,7 +51,7 @@ struct PendingCommand {
 impl Etcdctl {
     pub(super) fn begin(&mut self, cx: &mut Cx<'_>, id: u64, command: KubectlCommand) {
         let text: Str = command.to_string().into();
-        print(cx, &text, None);
+        record_command_output(cx, &text, None);
         let (endpoints, mut request) = if let KubectlCommand::Etcdctl { to, request, .. } = command
         {
             (vec![(to, Str::new())], EtcdctlRequest::Plain(*request))
@@ -63,12 +63,16 @@ impl Etcdctl {
         if endpoints.is_empty()
             && let Err(error) = text.parse::<etcdctl_commands::Etcdctl>()
         {
-            return print(cx, &text, Some(Err(arcstr::format!("Error: {}", error))));
+            return record_command_output(
+                cx,
+                &text,
+                Some(Err(arcstr::format!("Error: {}", error))),
+            );
         }
         if self.resolve_lease_ids(&mut request).is_none() {
             let error =
                 "Error: bad lease ID arg (no such lease was granted yet), expecting ID in Hex";
-            return print(cx, &text, Some(Err(error.into())));
+            return record_command_output(cx, &text, Some(Err(error.into())));
         }
         let slots = endpoints.iter().map(|(slot, _)| *slot).collect();
         match request {
@@ -88,7 +92,7 @@ impl Etcdctl {
                 self.keep_alives.insert(id, running);
             }
             EtcdctlRequest::CompactAll => {
-                print(cx, &text, Some(Err("Error: $rev is not set".into())));
+                record_command_output(cx, &text, Some(Err("Error: $rev is not set".into())));
             }
         }
     }
@@ -201,7 +205,7 @@ impl Etcdctl {
 
     fn finish(&mut self, cx: &mut Cx<'_>, id: u64, outcome: Result<Str, Str>) {
         if let Some(command) = self.waiting.remove(&id) {
-            print(cx, &command.text, Some(outcome));
+            record_command_output(cx, &command.text, Some(outcome));
         }
     }
 
@@ -225,6 +229,6 @@ fn send(cx: &mut Cx<'_>, to: Slot, id: u64, request: EtcdRequest) {
 }
 
 /// Records the start of a command, or its output.
-fn print(cx: &mut Cx<'_>, command: &Str, outcome: Option<Result<Str, Str>>) {
+fn record_command_output(cx: &mut Cx<'_>, command: &Str, outcome: Option<Result<Str, Str>>) {
     cx.note(|| Note::Kubectl { command: command.clone(), outcome });
 }

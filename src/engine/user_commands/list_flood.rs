@@ -8,7 +8,7 @@ use crate::wire::api::{ApiCall, Scope};
 use crate::wire::kubectl_messages::ListFlood;
 use crate::wire::{Cx, Note};
 
-use super::Kubectl;
+use super::UserCommands;
 
 #[derive(Clone, Debug)]
 pub(super) struct RunningFlood {
@@ -19,7 +19,7 @@ pub(super) struct RunningFlood {
     in_flight: u32,
 }
 
-impl Kubectl {
+impl UserCommands {
     pub(super) fn start_flood(&mut self, cx: &mut Cx<'_>, flood: ListFlood, text: Str) {
         let (id, in_flight, ends_at) = (self.last_id, flood.at_once, cx.now() + flood.lasting);
         self.floods.insert(id, RunningFlood { flood, text, ends_at, in_flight });

@@ -54,28 +54,28 @@ const BURST: u32 = 300;
 
 /// The actor that runs the user's kubectl commands.
 #[derive(Clone, Debug)]
-pub struct Kubectl {
+pub struct UserCommands {
     client: ApiClient<u64>,
     jobs: OrderedMap<u64, CommandStateMachine>,
-    /// Keyed by job ID.
+    /// The API calls that are waiting to be sent after a delay, by job ID.
     delayed_calls: OrderedMap<u64, ApiCall>,
     etcdctl: Etcdctl,
     floods: OrderedMap<u64, RunningFlood>,
-    loads: etcd_load::EtcdLoads,
+    loads: etcd_load::EtcdLoadGenerators,
     last_id: u64,
 }
 
-impl Kubectl {
+impl UserCommands {
     /// Creates a kubectl that reaches the API servers through `balancer`.
     pub fn new(balancer: Slot) -> Self {
         let config = ClientConfig::new("kubernetes-admin").limited_to(QPS, BURST);
-        Kubectl {
+        UserCommands {
             client: ApiClient::new(config, balancer, |timer| KubectlIn::Client(timer).into()),
             jobs: OrderedMap::new(),
             delayed_calls: OrderedMap::new(),
             etcdctl: Etcdctl::default(),
             floods: OrderedMap::new(),
-            loads: etcd_load::EtcdLoads::default(),
+            loads: etcd_load::EtcdLoadGenerators::default(),
             last_id: 0,
         }
     }

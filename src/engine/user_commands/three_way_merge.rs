@@ -118,7 +118,7 @@ impl MergeStrategy<'_> {
         Value::Object(next)
     }
 
-    /// Returns `None` if the list is replaced as a whole.
+    /// Returns the key by which a list's items are merged, or `None` if the list is replaced as a whole.
     fn merge_key(&self, name: &str, [live, last, desired]: [&[Value]; 3]) -> Option<MergeKey<'_>> {
         if self.sets.contains(&name) {
             return Some(MergeKey::Itself);

@@ -43,7 +43,7 @@ pub struct Review {
     pub call: u64,
     /// When the server called the webhooks for this write.
     pub since: SimTime,
-    /// The index of this webhook among them.
+    /// The index of this webhook among those called for the write.
     pub place: usize,
     pub target: TargetEndpoint,
     /// The webhook's processing time.

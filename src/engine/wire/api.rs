@@ -41,11 +41,11 @@ pub struct ApiRequest {
     pub call: ApiCall,
     /// The verb and subresource that the real client uses, if they differ from `call`. RBAC and auditing use
     /// these.
-    pub spelled: Option<Spelling>,
+    pub spelled: Option<VerbAndSubresource>,
 }
 
 /// An RBAC verb and subresource: `("update", "scale")`.
-pub type Spelling = (&'static str, &'static str);
+pub type VerbAndSubresource = (&'static str, &'static str);
 
 /// An API operation.
 #[derive(Clone, Debug)]
@@ -181,7 +181,7 @@ pub enum Propagation {
 pub struct WatchStart {
     pub watch: WatchId,
     pub user: Str,
-    /// As in [`ApiRequest`].
+    /// The caller's credentials, as in [`ApiRequest`].
     pub login: Option<Arc<Login>>,
     pub kind: Kind,
     pub scope: Scope,

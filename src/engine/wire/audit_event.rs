@@ -52,7 +52,7 @@ pub struct AuditEvent {
     pub kind: Kind,
     /// The subresource, such as `scale` or `status`, or empty.
     pub part: &'static str,
-    /// The name is empty for a collection.
+    /// The namespace and name of the object. The name is empty for a collection.
     pub key: ObjectKey,
     pub received: SimTime,
     /// The HTTP status code, or 0 before the response.
@@ -63,8 +63,8 @@ pub struct AuditEvent {
     pub allowed_by: Str,
     /// Audit annotations from admission plugins.
     pub annotations: Vec<(&'static str, Str)>,
-    /// Set at level `Request` and above.
+    /// The request, which is logged at audit level `Request` and above.
     pub request: Option<ApiCall>,
-    /// Set at level `RequestResponse`.
+    /// The response object, which is logged at audit level `RequestResponse`.
     pub response: Option<Object>,
 }

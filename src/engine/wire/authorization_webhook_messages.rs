@@ -33,9 +33,9 @@ pub struct AccessReview {
     pub resource: Str,
     /// `status`, `scale` …; empty for the object itself.
     pub subresource: Str,
-    /// Empty for all namespaces.
+    /// The namespace, or empty for all namespaces.
     pub namespace: Str,
-    /// Empty for a collection.
+    /// The object name, or empty for a collection.
     pub name: Str,
 }
 

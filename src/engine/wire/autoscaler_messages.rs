@@ -10,7 +10,7 @@ use super::cloud_provider_messages::NodeGroupInfo;
 /// A message to the cluster autoscaler.
 #[derive(Clone, Debug)]
 pub enum AutoscalerIn {
-    /// From the API server or the balancer.
+    /// A reply from the API server or its load balancer.
     Api(ApiReply),
     /// A timer of the API client (see `client`).
     Client(ClientTimer),

@@ -13,7 +13,7 @@ pub use crate::aliases::wire_cloud_provider_messages::*;
 /// A message to the cloud provider.
 #[derive(Clone, Debug)]
 pub enum CloudIn {
-    /// From the API server or the balancer.
+    /// A reply from the API server or its load balancer.
     Api(ApiReply),
     /// A timer of the API client (see `client`).
     Client(ClientTimer),
@@ -68,7 +68,7 @@ pub struct NodeGroupInfo {
 /// A machine as reported by the cloud provider.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CloudInstanceInfo {
-    /// Also the name of its node.
+    /// The name of the machine, which is also its node name.
     pub name: Str,
     /// When the machine was provisioned.
     pub since: SimTime,

@@ -10,7 +10,7 @@ use super::metrics_server_messages::MetricsResponse;
 /// A message to a controller manager.
 #[derive(Clone, Debug)]
 pub enum ControllersIn {
-    /// From the API server or the balancer.
+    /// A reply from the API server or its load balancer.
     Api(ApiReply),
     /// A timer of the API client (see `client`).
     Client(ClientTimer),

@@ -91,9 +91,9 @@ pub struct ActsAs {
 /// Source: kubernetes/api:authentication/v1/types.go `TokenRequestSpec`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct TokenRequest {
-    /// Empty means the API server.
+    /// The token's intended audiences. If empty, the audience is the API server.
     pub audiences: Vec<Str>,
-    /// At least 10 min. Default: 1 h.
+    /// The token's lifetime, which must be at least 10 min. Default: 1 h.
     pub lifetime: Option<Span>,
     /// The pod to bind the token to.
     pub pod: Option<Str>,

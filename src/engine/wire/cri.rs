@@ -37,7 +37,7 @@ pub enum CriCall {
     RemovePodSandbox(SandboxId),
     /// Checks whether an image is present. The reply is [`RuntimeReply::Image`].
     ImageStatus { pod: Uid, index: ContainerIndex, image: Str },
-    /// Fetch an image; the answer is [`RuntimeReply::Pulled`].
+    /// Pulls an image. The reply is [`RuntimeReply::Pulled`].
     PullImage { pod: Uid, index: ContainerIndex, image: Str },
     /// Creates a container. The reply is [`RuntimeReply::Created`].
     CreateContainer {
@@ -48,7 +48,7 @@ pub enum CriCall {
         /// The container with its environment resolved, if that differs from the spec.
         given: Option<Arc<Container>>,
     },
-    /// Start its process; the answer is [`RuntimeReply::Started`].
+    /// Starts a container's process. The reply is [`RuntimeReply::Started`].
     StartContainer(ContainerId),
     /// Sends SIGTERM, then SIGKILL after `timeout`. [`RuntimeReply::Changed`] reports the exit.
     StopContainer {
@@ -113,7 +113,7 @@ pub enum RunState {
     Exited {
         /// The start time.
         since: SimTime,
-        /// When it ended.
+        /// The time at which the container exited.
         at: SimTime,
         code: i32,
         /// Whether it was killed for using too much memory.
@@ -121,7 +121,7 @@ pub enum RunState {
     },
 }
 
-/// A container, in the answer to [`CriCall::ListPodSandbox`].
+/// A container in the response to [`CriCall::ListPodSandbox`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ContainerInfo {
     pub id: ContainerId,
@@ -131,7 +131,7 @@ pub struct ContainerInfo {
     pub state: RunState,
 }
 
-/// A sandbox, in the answer to [`CriCall::ListPodSandbox`].
+/// A sandbox in the response to [`CriCall::ListPodSandbox`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SandboxInfo {
     pub id: SandboxId,
@@ -199,7 +199,7 @@ pub enum RuntimeReply {
     /// The result of a resource update.
     Resized {
         pod: Uid,
-        /// Empty on success.
+        /// The error message, or empty on success.
         error: Str,
     },
     /// The result of a probe.

@@ -114,7 +114,7 @@ mod tests {
     use super::*;
     use crate::api::{Kind, Object};
 
-    fn lines(spec: Value) -> Vec<String> {
+    fn formatted_records(spec: Value) -> Vec<String> {
         let read = |kind, json| Object::from_json(kind, json).expect("an object");
         let meta = json!({"namespace": "shop", "name": "db"});
         let service = read(Kind::Service, json!({"metadata": meta, "spec": spec}));
@@ -131,14 +131,15 @@ mod tests {
     #[test]
     fn records_cover_cluster_ip_headless_and_external_name_services() {
         let ports = json!([{"name": "sql", "port": 80}]);
-        let normal = lines(json!({"clusterIP": "10.96.0.7", "ports": ports}));
+        let normal = formatted_records(json!({"clusterIP": "10.96.0.7", "ports": ports}));
         assert_eq!(normal, ["db A 10.96.0.7", "_sql._tcp.db SRV 80 db"]);
-        let headless = lines(json!({"clusterIP": "None", "ports": ports}));
+        let headless = formatted_records(json!({"clusterIP": "None", "ports": ports}));
         assert_eq!(
             headless,
             ["db A 10.1.0.2", "db-0.db A 10.1.0.2", "_sql._tcp.db SRV 5432 db-0.db"]
         );
-        let alias = lines(json!({"type": "ExternalName", "externalName": "db.example.com"}));
+        let alias =
+            formatted_records(json!({"type": "ExternalName", "externalName": "db.example.com"}));
         assert_eq!(alias, ["db CNAME db.example.com"]);
     }
 }

@@ -1,4 +1,4 @@
-//! The messages of a client load on etcd, and what its clients report to the observers.
+//! Messages of the etcd load generator, and the events that its clients report to observers.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use crate::kernel::{Digest, Slot, Span};
 
 use super::etcd::{EtcdRequest, EtcdResult, WatchCreate, WatchId, WatchResponse};
 
-/// Every key that a load writes begins with this.
+/// The prefix of all keys that the load generator writes.
 pub const KEY_PREFIX: &str = "/load/";
 
 /// Clients that send requests straight to the members of etcd.
@@ -16,13 +16,13 @@ pub struct Load {
     pub members: Vec<Slot>,
     /// How many clients send requests.
     pub clients: u32,
-    /// How many further clients watch.
+    /// The number of additional clients that watch keys.
     pub watchers: u32,
-    /// How many keys they share.
+    /// The number of keys that the clients share.
     pub keys: u32,
     /// The mean time between two operations of all clients together.
     pub interval: Span,
-    /// How long a client waits for an answer.
+    /// The client request timeout.
     pub timeout: Span,
     pub duration: Span,
     /// The operations with their weights.
@@ -38,7 +38,7 @@ pub enum Operation {
     /// Reads the member's own state.
     SerializableGet,
     Delete,
-    /// Writes or deletes a key if it is as the client last saw it, as the API server does.
+    /// Writes or deletes a key if it is unchanged since the client last read it, as the API server does.
     Txn,
     /// Takes a lock with a lease, renews it, and releases or abandons it.
     Lock,
@@ -46,10 +46,10 @@ pub enum Operation {
     Compact,
 }
 
-/// The inbox of the loads. Timers name a load, and a client or watcher of it, by number.
+/// A message to the etcd load generators. Timers identify a generator and its client or watcher by index.
 #[derive(Clone, Debug)]
 pub enum LoadIn {
-    /// From outside: start this load.
+    /// Starts a load generator with this configuration.
     Start(Box<Load>),
     /// The next operation is due.
     Arrival(u32),
@@ -72,12 +72,12 @@ impl LoadIn {
     }
 }
 
-/// One step of the client history.
+/// An event in the recorded history of etcd client operations.
 #[derive(Clone, Debug)]
 pub enum ClientNote {
     /// A client sent the request with this number to a member.
     Sent(u64, Slot, EtcdRequest),
-    /// The request ended: with the member's answer, or with none in time.
+    /// The request completed with this response, or timed out (`None`).
     Ended(u64, Option<EtcdResult>),
     /// A client asked for a watch; it resumes an earlier one if it names a start revision.
     Watches(WatchCreate),

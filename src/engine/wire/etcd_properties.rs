@@ -52,7 +52,7 @@ properties! {
     LeaseAtomicity "lease-atomicity",
     /// No member exits on a failed internal assertion.
     NoPanic "no-panic",
-    /// Every operation takes effect once, between its request and its answer.
+    /// Every operation takes effect exactly once, between its request and its response.
     Linearizability "linearizability",
     /// A serializable or historical read returns the state at its revision.
     SerializableReads "serializable-reads",

@@ -11,7 +11,7 @@ use super::etcd::{
 };
 use crate::kernel::Span;
 
-use arguments::{Arguments, Error, lease_id};
+use arguments::{Arguments, Error, parse_lease_id};
 
 /// The placeholder for `$lease`, the most recently granted lease. `$lease1`, the first lease, is one less,
 /// and so on.
@@ -36,9 +36,9 @@ pub struct Etcdctl {
 pub enum Endpoints {
     /// The first available member, or the leader for membership and leadership changes.
     First,
-    /// These, numbered from 1: `--endpoints=etcd-1,etcd-3`.
+    /// The listed members, numbered from 1, as in `--endpoints=etcd-1,etcd-3`.
     Members(Vec<u32>),
-    /// All: `--cluster`.
+    /// All members of the cluster (`--cluster`).
     All,
 }
 
@@ -74,19 +74,19 @@ impl FromStr for Etcdctl {
         let request = match words.as_slice() {
             ["compact" | "compaction", "$rev"] => EtcdctlRequest::CompactAll,
             ["watch", keys @ ..] => {
-                EtcdctlRequest::Watch(flags.watch(keys)?, flags.take_duration()?)
+                EtcdctlRequest::Watch(flags.parse_watch(keys)?, flags.take_duration()?)
             }
             ["lease", "keep-alive", id] if !flags.take_flag("--once") => {
-                EtcdctlRequest::KeepAlive(lease_id(id)?, flags.take_duration()?)
+                EtcdctlRequest::KeepAlive(parse_lease_id(id)?, flags.take_duration()?)
             }
             ["txn"] => {
-                let lines = txn::lines(input);
+                let lines = txn::split_lines(input);
                 text = format!("{text} <<< {}", lines.join("; "));
                 EtcdctlRequest::Plain(EtcdRequest::Txn(txn::parse(&lines)?))
             }
             words => EtcdctlRequest::Plain(parse_request(words, &mut flags)?),
         };
-        flags.finish()?;
+        flags.reject_unknown_flags()?;
         Ok(Etcdctl { text, endpoints, request })
     }
 }
@@ -108,10 +108,10 @@ fn parse_request(words: &[&str], flags: &mut Arguments) -> Result<EtcdRequest, E
             let ttl = ttl.parse().map_err(|_| "a TTL is a number of seconds")?;
             EtcdRequest::LeaseGrant(LeaseGrantRequest { ttl, id: NO_LEASE })
         }
-        ["lease", "revoke", id] => EtcdRequest::LeaseRevoke(lease_id(id)?),
-        ["lease", "keep-alive", id] => EtcdRequest::LeaseKeepAlive(lease_id(id)?),
+        ["lease", "revoke", id] => EtcdRequest::LeaseRevoke(parse_lease_id(id)?),
+        ["lease", "keep-alive", id] => EtcdRequest::LeaseKeepAlive(parse_lease_id(id)?),
         ["lease", "timetolive", id] => {
-            let (id, keys) = (lease_id(id)?, flags.take_flag("--keys"));
+            let (id, keys) = (parse_lease_id(id)?, flags.take_flag("--keys"));
             EtcdRequest::LeaseTimeToLive(LeaseTimeToLiveRequest { id, keys })
         }
         ["lease", "list"] => EtcdRequest::LeaseLeases,
@@ -144,7 +144,7 @@ fn alarm_request(action: AlarmAction) -> EtcdRequest {
     EtcdRequest::Alarm(AlarmRequest { action, member_id: 0, alarm: None })
 }
 
-/// `etcd-2`, `2` or `https://etcd-2:2379`.
+/// Parses a member number from `etcd-2`, `2` or `https://etcd-2:2379`.
 fn parse_member_number(member: &str) -> Result<u32, &'static str> {
     let member = member.split_once("://").map_or(member, |(_, host)| host);
     let member = member.strip_suffix(":2379").unwrap_or(member);
@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn a_transaction_is_the_same_in_one_line_and_as_a_here_document() {
+    fn single_line_txn_and_heredoc_txn_parse_identically() {
         let read = |text: &str| text.parse::<Etcdctl>();
         let line = read("txn <<< value(k) = 1; ; put k 2; ; get k").expect("a good line");
         for (start, end) in [("<<EOF", "\nEOF"), ("<< 'END'", "\n\nEND"), ("<<-EOF", "")] {

@@ -13,7 +13,8 @@ use super::api::{ApiOk, ApiRequest, Status};
 /// The API server calls it again after each conflict in etcd.
 /// Source: kubernetes/apiserver:pkg/registry/rest/rest.go `UpdatedObjectInfo`.
 pub trait UpdatedObject: Debug + Send + Sync {
-    /// The desired object. For a deletion only the error counts: it is a failed precondition.
+    /// Returns the desired object. For a deletion, only the error is used; it indicates a failed
+    /// precondition.
     ///
     /// Errors: the request does not apply to `current`.
     fn updated(&self, current: &Object, now: SimTime) -> Result<Object, Status>;
@@ -28,8 +29,8 @@ pub struct ExternalWrite {
     pub request: ApiRequest,
     /// Replaces the object of an update, which then only names the target.
     pub updated: Option<Arc<dyn UpdatedObject>>,
-    /// Whether the desired object's status counts although the main resource is written: a custom
-    /// kind without the `status` subresource.
+    /// Whether a write to the main resource also updates the status, as for a custom resource without a
+    /// `status` subresource.
     pub includes_status: bool,
     /// `dryRun=All`: everything happens but the write to etcd.
     pub dry_run: bool,
@@ -63,7 +64,7 @@ pub struct RequestAttributes<'a> {
     /// `get`, `list`, `create` …
     pub verb: &'a str,
     pub group: &'a str,
-    /// The plural; empty for a non-resource URL.
+    /// The plural resource name, or empty for a non-resource URL.
     pub resource: &'a str,
     /// The subresource, or empty.
     pub subresource: &'a str,

@@ -116,7 +116,7 @@ pub struct GatewayTable {
     /// The controller of each class.
     classes: OrderedMap<Str, Str>,
     gateways: OrderedMap<ObjectKey, Arc<GatewayRules>>,
-    /// The oldest first.
+    /// The routes, sorted from oldest to newest.
     routes: OrderedMap<(Option<Time>, ObjectKey), Arc<RouteRules>>,
     grants: OrderedMap<ObjectKey, Arc<ReferenceGrantSpec>>,
     namespaces: OrderedMap<Str, Labels>,
@@ -124,7 +124,7 @@ pub struct GatewayTable {
 
 #[derive(Clone, Debug)]
 pub enum RouteDecision<'t> {
-    /// To this backend of the route.
+    /// Forward the request to this backend of the matched route.
     To(MatchedRoute, &'t HttpBackendRef),
     /// A redirect.
     Elsewhere,
@@ -179,7 +179,7 @@ impl GatewayTable {
         &'t self,
         controller: &'t str,
     ) -> impl Iterator<Item = &'t GatewayRules> {
-        let is_controlled = move |gateway: &&GatewayRules| self.controls(controller, gateway);
+        let is_controlled = move |gateway: &&GatewayRules| self.is_managed_by(controller, gateway);
         self.gateways.values().map(AsRef::as_ref).filter(is_controlled)
     }
 
@@ -188,7 +188,7 @@ impl GatewayTable {
         self.routes.values().map(AsRef::as_ref)
     }
 
-    fn controls(&self, controller: &str, gateway: &GatewayRules) -> bool {
+    fn is_managed_by(&self, controller: &str, gateway: &GatewayRules) -> bool {
         self.classes.get(&gateway.class).is_some_and(|name| name == controller)
     }
 
@@ -199,7 +199,7 @@ impl GatewayTable {
         (route, parent): (&RouteRules, &Parent),
     ) -> Option<&GatewayRules> {
         let gateway = self.gateways.get(&parent.gateway(&route.key.namespace)?)?;
-        self.controls(controller, gateway).then_some(gateway.as_ref())
+        self.is_managed_by(controller, gateway).then_some(gateway.as_ref())
     }
 
     /// The hosts for which a program serves a route at one listener.
@@ -263,7 +263,8 @@ impl GatewayTable {
         Some(RouteDecision::To(MatchedRoute { kind: HTTP_ROUTE, by, rule, service }, backend))
     }
 
-    /// The hosts for which a program serves a route, at all listeners that take it.
+    /// Returns the hostnames for which a controller serves a route, across all listeners that accept the
+    /// route.
     pub fn hosts(&self, program: &GatewayProgram, route: &RouteRules) -> Vec<Str> {
         let mut hosts = Vec::new();
         for parent in &route.parents {
@@ -290,13 +291,13 @@ mod tests {
     use crate::api::Object;
     use serde_json::{Value, json};
 
-    fn set(table: &mut GatewayTable, kind: Kind, key: (&str, &str), spec: Value) {
+    fn insert_object(table: &mut GatewayTable, kind: Kind, key: (&str, &str), spec: Value) {
         let json = json!({"metadata": {"namespace": key.0, "name": key.1}, "spec": spec});
         let Ok(Object::Stored(object)) = Object::from_json(kind, json) else { panic!("{kind}") };
         table.set(kind, &ObjectKey::new(key.0, key.1), Some(&object));
     }
 
-    fn program(args: &[&str]) -> Option<GatewayProgram> {
+    fn traefik_with_args(args: &[&str]) -> Option<GatewayProgram> {
         let containers = json!([{"name": "t", "image": "traefik:v3.5", "args": args}]);
         let pod = Object::from_json(Kind::Pod, json!({"spec": {"containers": containers}}));
         GatewayProgram::of(pod.expect("a pod").pod_spec().expect("a pod"))
@@ -304,28 +305,30 @@ mod tests {
 
     #[test]
     fn traefik_gateway_support_requires_the_provider_flag() {
-        assert_eq!(program(&[]), None);
-        assert_eq!(program(&["--providers.kubernetesGateway=false"]), None);
-        let default = program(&["--providers.kubernetesGateway"]).expect("it acts on them");
+        assert_eq!(traefik_with_args(&[]), None);
+        assert_eq!(traefik_with_args(&["--providers.kubernetesGateway=false"]), None);
+        let default =
+            traefik_with_args(&["--providers.kubernetesGateway"]).expect("it acts on them");
         assert_eq!(default.ports, [80]);
         let args = ["--entryPoints.web.address=:8000/tcp", "--providers.kubernetesgateway=true"];
-        assert_eq!(program(&args).expect("it acts on them").ports, [8000]);
+        assert_eq!(traefik_with_args(&args).expect("it acts on them").ports, [8000]);
     }
 
     #[test]
     fn oldest_best_matching_route_wins() {
         let mut table = GatewayTable::default();
-        set(&mut table, GATEWAY_CLASS, ("", "c"), json!({"controllerName": TRAEFIK}));
+        insert_object(&mut table, GATEWAY_CLASS, ("", "c"), json!({"controllerName": TRAEFIK}));
         let listeners = json!([{"name": "web", "port": 80, "protocol": "HTTP"}]);
         let gateway = json!({"gatewayClassName": "c", "listeners": listeners});
         let route = |path: &str, to: &str| {
             json!({"parentRefs": [{"name": "g"}], "rules": [{"matches": [{"path": {"value": path}}],
                 "backendRefs": [{"name": to, "port": 80}]}]})
         };
-        set(&mut table, HTTP_ROUTE, ("shop", "b"), route("/", "late"));
-        set(&mut table, HTTP_ROUTE, ("shop", "a"), route("/", "first"));
-        set(&mut table, HTTP_ROUTE, ("shop", "z"), route("/cart", "cart"));
-        let program = program(&["--providers.kubernetesGateway"]).expect("it acts on them");
+        insert_object(&mut table, HTTP_ROUTE, ("shop", "b"), route("/", "late"));
+        insert_object(&mut table, HTTP_ROUTE, ("shop", "a"), route("/", "first"));
+        insert_object(&mut table, HTTP_ROUTE, ("shop", "z"), route("/cart", "cart"));
+        let program =
+            traefik_with_args(&["--providers.kubernetesGateway"]).expect("it acts on them");
         let to = |table: &GatewayTable, url: &str| {
             let url = Url::read(url).expect("an address");
             match table.lead(&program, &url, |_| 0)? {
@@ -334,7 +337,7 @@ mod tests {
             }
         };
         assert_eq!(to(&table, "a.example/"), None, "there is no such Gateway");
-        set(&mut table, GATEWAY, ("shop", "g"), gateway);
+        insert_object(&mut table, GATEWAY, ("shop", "g"), gateway);
         assert_eq!(to(&table, "a.example/").as_deref(), Some("first"));
         assert_eq!(to(&table, "a.example/cart/7").as_deref(), Some("cart"));
     }

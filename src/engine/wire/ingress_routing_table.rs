@@ -75,7 +75,7 @@ pub struct MatchedRoute {
 /// The ingress controllers' cache of Ingresses and IngressClasses.
 #[derive(Clone, Debug, Default)]
 pub struct IngressTable {
-    /// The oldest first.
+    /// The Ingresses, sorted from oldest to newest.
     ingresses: OrderedMap<(Option<Time>, ObjectKey), Arc<IngressRules>>,
     classes: OrderedMap<Str, IngressClassInfo>,
 }
@@ -150,7 +150,7 @@ mod tests {
     use crate::api::Object;
     use serde_json::{Value, json};
 
-    fn stored(kind: Kind, json: Value) -> Arc<Unstructured> {
+    fn unstructured_from_json(kind: Kind, json: Value) -> Arc<Unstructured> {
         let Ok(Object::Stored(object)) = Object::from_json(kind, json) else { panic!("{kind}") };
         object
     }
@@ -167,13 +167,13 @@ mod tests {
     fn controller_routes_only_ingresses_of_its_class() {
         let mut table = IngressTable::default();
         let class = |controller: &str| {
-            stored(
+            unstructured_from_json(
                 Kind::IngressClass,
                 json!({"metadata": {"name": "c"}, "spec": {"controller": controller}}),
             )
         };
         let backend = json!({"service": {"name": "web", "port": {"number": 80}}});
-        let ingress = stored(
+        let ingress = unstructured_from_json(
             Kind::Ingress,
             json!({"metadata": {"namespace": "shop", "name": "i"},
                 "spec": {"ingressClassName": "c", "defaultBackend": backend}}),

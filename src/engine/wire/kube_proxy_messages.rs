@@ -6,10 +6,10 @@ use super::api::{ApiReply, ClientTimer};
 use super::pod_api_calls::PodCalls;
 use super::setting_definition::SettingValue;
 
-/// The inbox of a node's kube-proxy.
+/// A message to a node's kube-proxy.
 #[derive(Clone, Debug)]
 pub enum ProxyIn {
-    /// From the API server or the balancer.
+    /// A reply from the API server or its load balancer.
     Api(ApiReply),
     /// A timer of the API client (see `client`).
     Client(ClientTimer),
@@ -28,7 +28,7 @@ pub enum ProxyIn {
 }
 
 impl ProxyIn {
-    /// The message's name, as traces and diagrams show it.
+    /// The message name shown in traces and diagrams.
     pub fn label(&self) -> &'static str {
         match self {
             ProxyIn::Api(reply) => reply.label(),
@@ -86,10 +86,10 @@ pub enum ProxyMode {
 /// Simplified: least-connection schedulers are omitted, because each connection carries one request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum IpvsScheduler {
-    /// `rr`: one after the other.
+    /// Round-robin scheduling (`rr`).
     #[default]
     RoundRobin,
-    /// `sh`: by the client's address.
+    /// Source hashing (`sh`), which selects an endpoint by the client's address.
     SourceHashing,
 }
 

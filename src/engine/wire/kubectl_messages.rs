@@ -16,10 +16,10 @@ use super::etcdctl_commands::EtcdctlRequest;
 #[doc(hidden)]
 pub use crate::aliases::wire_kubectl_messages::*;
 
-/// The inbox of kubectl.
+/// A message to kubectl.
 #[derive(Clone, Debug)]
 pub enum KubectlIn {
-    /// From the API server or the balancer.
+    /// A reply from the API server or its load balancer.
     Api(ApiReply),
     /// A timer of the API client (see `client`).
     Client(ClientTimer),
@@ -92,7 +92,7 @@ pub enum KubectlCommand {
         kind: Kind,
         key: ObjectKey,
         label: Str,
-        /// The value; none removes it.
+        /// The label value, or `None` to remove the label.
         value: Option<Str>,
     },
     /// `kubectl config use-context`: runs later commands as another user.
@@ -126,7 +126,7 @@ pub enum KubectlCommand {
     CreateToken { account: ObjectKey, request: TokenRequest },
     /// `kubectl get -o json | kubectl replace -f -`: rewrites the object unchanged.
     Replace { kind: Kind, key: ObjectKey },
-    /// `etcdctl`: one command, to the first of these members that answers.
+    /// Sends an `etcdctl` command to the first of these members that responds.
     EtcdctlAt {
         /// The `etcdctl` arguments.
         text: Str,
@@ -325,7 +325,7 @@ fn write_taint_command(
 }
 
 impl KubectlIn {
-    /// The message's name, as traces and diagrams show it.
+    /// The message name shown in traces and diagrams.
     pub fn label(&self) -> &'static str {
         match self {
             KubectlIn::Api(reply) => reply.label(),

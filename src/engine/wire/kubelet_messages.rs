@@ -6,10 +6,10 @@ use crate::kernel::{Digest, TimerToken};
 use super::api::{ApiReply, ClientTimer};
 use super::cri::{ContainerId, ProbeKind, RuntimeReply};
 
-/// The inbox of a kubelet.
+/// A message to a kubelet.
 #[derive(Clone, Debug)]
 pub enum KubeletIn {
-    /// From the API server or the balancer.
+    /// A reply from the API server or its load balancer.
     Api(ApiReply),
     /// A timer of the API client (see `client`).
     Client(ClientTimer),
@@ -52,7 +52,7 @@ pub enum KubeletTimer {
 }
 
 impl KubeletIn {
-    /// The message's name, as traces and diagrams show it.
+    /// The message name shown in traces and diagrams.
     pub fn label(&self) -> &'static str {
         match self {
             KubeletIn::Api(reply) => reply.label(),

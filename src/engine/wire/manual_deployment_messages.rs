@@ -20,7 +20,7 @@ pub enum HostsIn {
     Start(Str, ManualAction),
     /// To a machine: replace its address table.
     Table(Arc<AddressTable>),
-    /// To a machine: `docker ps -a`; the answer is [`HostsIn::Listed`].
+    /// Lists a machine's containers, like `docker ps -a`. The reply is [`HostsIn::Listed`].
     List,
     /// To the administrator: a machine's containers.
     Listed(Box<[ContainerListEntry]>),
@@ -42,7 +42,7 @@ pub struct Address {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ContainerListEntry {
     pub container: Str,
-    /// Empty unless the container is running.
+    /// The container's IP address, or empty if it is not running.
     pub address: Str,
 }
 
@@ -113,7 +113,7 @@ impl ManualAction {
 }
 
 impl HostsIn {
-    /// The message's name, as traces and diagrams show it.
+    /// The message name shown in traces and diagrams.
     pub const fn label(&self) -> &'static str {
         match self {
             HostsIn::Start(..) => "DockerStart",

@@ -10,10 +10,10 @@ use super::api::{ApiReply, ClientTimer};
 #[doc(hidden)]
 pub use crate::aliases::wire_metrics_server_messages::*;
 
-/// The inbox of the metrics server.
+/// A message to the metrics server.
 #[derive(Clone, Debug)]
 pub enum MetricsIn {
-    /// From the API server or the balancer.
+    /// A reply from the API server or its load balancer.
     Api(ApiReply),
     /// A timer of the API client (see `client`).
     Client(ClientTimer),
@@ -90,7 +90,7 @@ pub struct ContainerSample {
 }
 
 impl MetricsIn {
-    /// The message's name, as traces and diagrams show it.
+    /// The message name shown in traces and diagrams.
     pub fn label(&self) -> &'static str {
         match self {
             MetricsIn::Api(reply) => reply.label(),

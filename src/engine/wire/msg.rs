@@ -40,7 +40,7 @@ macro_rules! inboxes {
         }
 
         impl Msg {
-            /// The message's name, as traces and diagrams show it.
+            /// The message name shown in traces and diagrams.
             pub fn label(&self) -> &'static str {
                 match self {
                     $(Msg::$name(inbox) => inbox.label(),)*

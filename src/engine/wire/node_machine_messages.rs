@@ -28,10 +28,10 @@ pub use app_model::{AppModel, AppModelOverrides};
 #[doc(hidden)]
 pub use crate::aliases::wire_runtime::*;
 
-/// The inbox of a node's machine.
+/// A message to a node's machine.
 #[derive(Clone, Debug)]
 pub enum RuntimeIn {
-    /// A CRI call of the node's kubelet; the answers are `cri::RuntimeReply`.
+    /// A CRI call from the node's kubelet. The reply is a `cri::RuntimeReply`.
     Cri(CriCall),
     /// The node's proxy writes packet rules.
     Rules(Arc<ProxyRules>),
@@ -218,7 +218,7 @@ pub enum RuntimeFault {
     /// Containers exit immediately.
     CrashContainer {
         pod: ObjectKey,
-        /// `None` means all containers except init containers.
+        /// The container to crash, or `None` for all containers except init containers.
         container: Option<Str>,
         code: i32,
         /// Whether they are killed for using too much memory.
@@ -226,7 +226,7 @@ pub enum RuntimeFault {
     },
     /// Image pulls start or stop failing.
     PullFails {
-        /// `None` means all images.
+        /// The affected image, or `None` for all images.
         image: Option<Str>,
         fails: bool,
     },
@@ -245,7 +245,7 @@ pub enum RuntimeFault {
     /// A program writes a file.
     Write {
         pod: ObjectKey,
-        /// `None` means the first container.
+        /// The container that writes the file, or `None` for the first container.
         container: Option<Str>,
         /// The path inside the container.
         path: Str,
@@ -279,7 +279,7 @@ pub enum BehaviorChange {
 pub enum RuntimeTimer {
     /// A container's process exits, if the token is still valid.
     Exit(ContainerId, TimerToken),
-    /// Requests in a container are done.
+    /// One or more of a container's queued requests have completed.
     Done(ContainerId, TimerToken),
     Pulled(u32),
     /// A program relists, because its watches ended or a list failed.
@@ -287,7 +287,7 @@ pub enum RuntimeTimer {
 }
 
 impl RuntimeIn {
-    /// The message's name, as traces and diagrams show it.
+    /// The message name shown in traces and diagrams.
     pub fn label(&self) -> &'static str {
         match self {
             RuntimeIn::Cri(call) => call.label(),

@@ -31,7 +31,7 @@ pub enum Note {
     /// An etcd load client sent a request or received a response.
     #[doc(hidden)]
     EtcdClient(Box<super::etcd_load_messages::ClientNote>),
-    /// An API server answered a call.
+    /// An API server responded to a request.
     Call(Box<CallNote>),
     /// The scheduler decided on a pod.
     Decision(Box<DecisionNote>),
@@ -202,7 +202,7 @@ pub enum RaftRole {
     Leader,
 }
 
-/// A revision, as one member applied it.
+/// The changes of one revision, as applied by an etcd member.
 #[derive(Clone, Debug)]
 pub struct AppliedRevision {
     /// The member's Raft id.
@@ -212,7 +212,7 @@ pub struct AppliedRevision {
     pub changes: Vec<(Key, Option<Value>)>,
 }
 
-/// One call, seen from the API server.
+/// The API server's record of one request.
 #[derive(Clone, Debug)]
 pub struct CallNote {
     pub user: Str,
@@ -231,7 +231,7 @@ pub struct CallNote {
     /// The stages that the request passed, with their timings: `authenticate`, `authorize`, …
     pub stages: Vec<(&'static str, Span)>,
     /// The actions of the admission plugins, in order. Plugins that did nothing are omitted.
-    pub admitted: Vec<PluginNote>,
+    pub admitted: Vec<AdmissionPluginResult>,
     /// The submitted or previously stored object, and the newly stored one. `None` if nothing was written.
     pub change: Option<Arc<(Object, Object)>>,
     /// The reason and message, if the request was rejected.
@@ -263,7 +263,7 @@ pub struct Denial {
 
 /// The effect of one admission plugin on a write.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct PluginNote {
+pub struct AdmissionPluginResult {
     pub plugin: &'static str,
     /// The fields that the plugin set, with their new values, and its messages.
     pub did: Vec<Str>,
@@ -284,7 +284,7 @@ pub enum AdmissionNotice {
 #[derive(Clone, Debug)]
 pub struct DecisionNote {
     pub pod: ObjectKey,
-    /// The node, when one was found.
+    /// The selected node, if any.
     pub node: Option<Str>,
     /// Nodes that were ruled out, with the plugin and its reason.
     pub filtered: Vec<(Str, &'static str, Str)>,
@@ -343,7 +343,7 @@ pub enum RequestLost {
     NoEndpoint,
     /// Connection refused: the pod is gone but its node is up.
     Refused,
-    /// No answer in time: the node is down, cut off, or the pod too slow.
+    /// The request timed out because the node is down or partitioned, or the pod is too slow.
     TimedOut,
     /// The client is external and the Service is not exposed.
     Closed,

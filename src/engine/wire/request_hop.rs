@@ -45,13 +45,13 @@ pub struct EndpointChoice {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SelectionMethod {
-    /// The rules in the machine's kernel.
+    /// kube-proxy's packet rules selected the endpoint.
     Rules(Balancing),
     /// The same endpoint as for the client's previous request (`sessionAffinity`).
     Affinity,
-    /// The client, among the addresses of a headless Service.
+    /// The client selected the endpoint from the DNS records of a headless Service.
     Client,
-    /// An ingress controller.
+    /// An ingress controller selected the endpoint.
     Controller,
 }
 

@@ -4,10 +4,10 @@ use crate::kernel::{Digest, TimerToken};
 
 use super::api::{ApiReply, ClientTimer};
 
-/// The inbox of a scheduler.
+/// A message to a scheduler.
 #[derive(Clone, Debug)]
 pub enum SchedulerIn {
-    /// From the API server or the balancer.
+    /// A reply from the API server or its load balancer.
     Api(ApiReply),
     /// A timer of the API client (see `client`).
     Client(ClientTimer),
@@ -18,7 +18,7 @@ pub enum SchedulerIn {
 }
 
 impl SchedulerIn {
-    /// The message's name, as traces and diagrams show it.
+    /// The message name shown in traces and diagrams.
     pub fn label(&self) -> &'static str {
         match self {
             SchedulerIn::Api(reply) => reply.label(),

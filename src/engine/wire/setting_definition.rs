@@ -6,6 +6,9 @@
 
 use crate::kernel::Span;
 
+#[doc(hidden)]
+pub use crate::aliases::wire_setting_definition::*;
+
 /// An overridable default of the configuration `C`.
 #[derive(Clone, Copy, Debug)]
 pub struct Setting<C: 'static> {
@@ -67,7 +70,7 @@ macro_rules! setting {
         $min:literal $(| $off:literal)? $(,)?
     ) => {
         $crate::setting!(@ $config, $($field).+, $name, $source, |text: &str| {
-            $crate::wire::setting_definition::read_from(text, concat!("at least ", $min), &[$($off)?])
+            $crate::wire::setting_definition::parse_with_minimum(text, concat!("at least ", $min), &[$($off)?])
         })
     };
     (@ $config:ty, $($field:ident).+, $name:literal, $source:expr, $read:expr) => {
@@ -95,7 +98,7 @@ pub fn read<V: SettingValue>(text: &str) -> Result<V, &'static str> {
 
 /// Parses a numeric value. `min` is [`AT_LEAST`] followed by the minimum; the values in `off` are exempt from
 /// it.
-pub fn read_from<V: SettingValue + PartialOrd>(
+pub fn parse_with_minimum<V: SettingValue + PartialOrd>(
     text: &str,
     min: &'static str,
     off: &[&str],

@@ -1,4 +1,4 @@
-//! Subresources, as URL paths and RBAC rules spell them.
+//! The names of subresources in URL paths and RBAC rules.
 
 use crate::api::Kind;
 
@@ -62,7 +62,7 @@ impl ApiCall {
 impl super::api::ApiRequest {
     /// The verb and subresource used for authorization.
     #[must_use]
-    pub fn spelling(&self) -> super::api::Spelling {
+    pub fn spelling(&self) -> super::api::VerbAndSubresource {
         self.spelled.unwrap_or_else(|| (self.call.verb(), self.call.subresource()))
     }
 }

@@ -7,7 +7,7 @@ use super::ingress_routing_table::MatchedRoute;
 use super::network_policy_table::PolicyDenial;
 use super::observer_notes::RequestLost;
 
-/// The inbox of a client of Services.
+/// A message to a client of Services.
 #[derive(Clone, Debug)]
 pub enum TrafficIn {
     /// The node's rules routed a request to this pod.
@@ -135,7 +135,7 @@ fn interpolate(low: u64, high: u64, elapsed: u64, total: u64) -> u64 {
 }
 
 impl TrafficIn {
-    /// The message's name, as traces and diagrams show it.
+    /// The message name shown in traces and diagrams.
     pub fn label(&self) -> &'static str {
         match self {
             TrafficIn::Routed { .. } => "Routed",

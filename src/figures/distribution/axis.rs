@@ -46,13 +46,13 @@ impl Axis {
         }
     }
 
-    /// The cell of a value, on an axis of the cells 0 to `last`.
-    pub(super) fn cell(&self, value: f64, last: i32) -> i32 {
+    /// Returns the index of the cell that contains `value`, when the axis is divided into cells `0..=last`.
+    pub(super) fn cell_index(&self, value: f64, last: i32) -> i32 {
         round_to_i32(self.position(value) * f64::from(last))
     }
 }
 
-/// 1, 2, 5, 10, 20, … to beyond any `u64`.
+/// Yields the tick values 1, 2, 5, 10, 20, … until they exceed `u64::MAX`.
 fn round_numbers() -> impl Iterator<Item = f64> {
     let powers = std::iter::successors(Some(1.0), |power| Some(power * 10.0));
     powers.take(21).flat_map(|power| [power, power * 2.0, power * 5.0])

@@ -33,10 +33,10 @@ const DASHES: [&str; 5] = ["none", "9 4", "2 3", "10 3 2 3", "5 5"];
 pub fn render_svg(title: &str, charts: &[DistributionChart], narrow: bool, lang: Lang) -> String {
     let mut canvas = SvgCanvas::new(RenderOptions { lang, narrow, reserved_height: 0 }, Vec::new());
     let page = canvas.page.inset(10);
-    let mut y = canvas.wrapped_text("s", (page.x, 24), page.w * 7 / 8, title);
+    let mut y = canvas.draw_wrapped_text("s", (page.x, 24), page.w * 7 / 8, title);
     let mut sentences = vec![SweepPlotText::HowToRead.text(lang).to_owned()];
     for chart in charts {
-        y = draw_panel(&mut canvas, chart, page.row(y + 10, 0), &mut sentences);
+        y = draw_panel(&mut canvas, chart, page.with_y_and_height(y + 10, 0), &mut sentences);
     }
     let (w, h) = (canvas.page.w + 4, y);
     format!(
@@ -46,13 +46,13 @@ pub fn render_svg(title: &str, charts: &[DistributionChart], narrow: bool, lang:
         if lang == Lang::Tr { "tr" } else { "en" },
         escape(title),
         escape(&sentences.join(" ")),
-        style(),
+        build_stylesheet(),
         canvas.into_elements(),
     )
 }
 
-/// Avoids CSS custom properties, which converters such as librsvg do not support.
-fn style() -> String {
+/// Builds the stylesheet. It avoids CSS custom properties, which converters such as librsvg do not support.
+fn build_stylesheet() -> String {
     let rule = |selector: &str, body: &str| format!(".prova-plot {selector}{{{body}}}");
     let theme = |dark: usize, [background, grid, wire, text, quiet]: [&str; 5]| {
         let mut rules = vec![
@@ -96,12 +96,12 @@ fn draw_panel(
     sentences: &mut Vec<String>,
 ) -> i32 {
     let (lang, curves) = (canvas.lang, chart.sorted_curves());
-    let axis = chart.axis(&curves);
+    let axis = chart.build_axis(&curves);
     let heading = chart.heading(axis.as_ref(), lang);
-    let mut y = canvas.wrapped_text("", (page.x, page.y), page.w, &heading);
+    let mut y = canvas.draw_wrapped_text("", (page.x, page.y), page.w, &heading);
     sentences.push(format!("{heading}."));
     if let Some(axis) = &axis {
-        canvas.text("q", (page.x, y), page.w, SweepPlotText::Share.text(lang));
+        canvas.draw_text("q", (page.x, y), page.w, SweepPlotText::Share.text(lang));
         let rect = Rect::new(page.x + 44, y + 16, page.w - 68, PLOT_HEIGHT);
         draw_grid(canvas, chart, axis, rect);
         chart.references.iter().for_each(|reference| draw_reference(canvas, reference, axis, rect));
@@ -113,14 +113,18 @@ fn draw_panel(
     let mut entry = |canvas: &mut SvgCanvas, y: &mut i32, parts: Vec<String>| {
         let available_width = page.w - LEGEND_SAMPLE_WIDTH;
         for line in pack_lines(&parts, " · ", |line| text_width(line, false) <= available_width) {
-            *y =
-                canvas.wrapped_text("", (page.x + LEGEND_SAMPLE_WIDTH, *y), available_width, &line);
+            *y = canvas.draw_wrapped_text(
+                "",
+                (page.x + LEGEND_SAMPLE_WIDTH, *y),
+                available_width,
+                &line,
+            );
         }
         *y += LINE_HEIGHT / 4;
         sentences.push(format!("{}.", parts.join(", ")));
     };
     for (number, curve) in curves.iter().enumerate() {
-        canvas.line(
+        canvas.draw_line(
             &line_class(number),
             (page.x, y - 4),
             (page.x + LEGEND_SAMPLE_WIDTH - 8, y - 4),
@@ -129,7 +133,7 @@ fn draw_panel(
     }
     for reference in &chart.references {
         let class = reference_colour(reference);
-        canvas.line(
+        canvas.draw_line(
             &format!("given {class}"),
             (page.x, y - 4),
             (page.x + LEGEND_SAMPLE_WIDTH - 8, y - 4),
@@ -140,16 +144,16 @@ fn draw_panel(
     y
 }
 
-fn colour(number: usize) -> String {
+fn colour_class(number: usize) -> String {
     format!("c{}", number % COLOURS.len())
 }
 
 fn reference_colour(reference: &ReferenceCurve) -> String {
-    reference.colour_index.map_or_else(|| "rule".to_owned(), colour)
+    reference.colour_index.map_or_else(|| "rule".to_owned(), colour_class)
 }
 
 fn line_class(number: usize) -> String {
-    format!("curve {} d{}", colour(number), number % DASHES.len())
+    format!("curve {} d{}", colour_class(number), number % DASHES.len())
 }
 
 fn y_for_fraction(rect: Rect, share: f64) -> i32 {
@@ -160,24 +164,28 @@ fn draw_grid(canvas: &mut SvgCanvas, chart: &DistributionChart, axis: &Axis, rec
     let mut free = i32::MIN;
     for tick in &axis.ticks {
         let (x, label) =
-            (rect.x + axis.cell(*tick, rect.w), chart.format_value(*tick, canvas.lang));
-        canvas.line("grid", (x, rect.y), (x, rect.bottom() + 4));
+            (rect.x + axis.cell_index(*tick, rect.w), chart.format_value(*tick, canvas.lang));
+        canvas.draw_line("grid", (x, rect.y), (x, rect.bottom() + 4));
         let half = text_width(&label, false) / 2;
         let middle = x.min(canvas.page.right() - half);
         if middle - half >= free {
-            canvas.text("m q", (middle, rect.bottom() + 18), 2 * half + 2, &label);
+            canvas.draw_text("m q", (middle, rect.bottom() + 18), 2 * half + 2, &label);
             free = middle + half + 6;
         }
     }
     for percent in [0, 25, 50, 75, 90, 100] {
         let y = y_for_fraction(rect, f64::from(percent) / 100.0);
-        canvas.line(if percent == 0 { "rule" } else { "grid" }, (rect.x, y), (rect.right(), y));
+        canvas.draw_line(
+            if percent == 0 { "rule" } else { "grid" },
+            (rect.x, y),
+            (rect.right(), y),
+        );
         let label = SweepPlotText::Percent.fill(canvas.lang, &[("percent", percent.to_string())]);
-        canvas.text("e q", (rect.x - 6, y + 4), 44, &label);
+        canvas.draw_text("e q", (rect.x - 6, y + 4), 44, &label);
     }
 }
 
-/// At most one step per pixel, however many values there are; dots at the median and at p90.
+/// Draws a cumulative curve with at most one step per pixel, and marks the median and p90 with dots.
 fn draw_curve(
     canvas: &mut SvgCanvas,
     (number, curve): (usize, &SortedCurve<'_>),
@@ -185,7 +193,7 @@ fn draw_curve(
     rect: Rect,
 ) {
     let Some(shape) = &curve.stats else { return };
-    let (first, last) = (axis.cell(shape.min, rect.w), axis.cell(shape.max, rect.w));
+    let (first, last) = (axis.cell_index(shape.min, rect.w), axis.cell_index(shape.max, rect.w));
     let mut y = rect.bottom();
     let mut path = format!("M{} {y}", rect.x + first);
     for cell in first..=last {
@@ -196,27 +204,28 @@ fn draw_curve(
             y = next;
         }
     }
-    canvas.path(&line_class(number), &format!("{path}H{}", rect.x + last));
+    canvas.draw_path(&line_class(number), &format!("{path}H{}", rect.x + last));
     for (share, value) in [(0.5, shape.median), (0.9, shape.p90)] {
-        let point = (rect.x + axis.cell(value, rect.w), y_for_fraction(rect, share));
-        canvas.circle(&format!("dot {}", colour(number)), point, 3);
+        let point = (rect.x + axis.cell_index(value, rect.w), y_for_fraction(rect, share));
+        canvas.draw_circle(&format!("dot {}", colour_class(number)), point, 3);
     }
 }
 
-/// Only the squares are data, so the line between them is faint.
+/// Draws a reference distribution's quantiles as squares. The connecting line is faint because it is not
+/// measured data.
 fn draw_reference(canvas: &mut SvgCanvas, reference: &ReferenceCurve, axis: &Axis, rect: Rect) {
     let point = |(percent, value)| {
-        (rect.x + axis.cell(value, rect.w), y_for_fraction(rect, percent / 100.0))
+        (rect.x + axis.cell_index(value, rect.w), y_for_fraction(rect, percent / 100.0))
     };
     let (points, class) =
         (reference.points().map(point).collect::<Vec<_>>(), reference_colour(reference));
     let path: Vec<String> = points.iter().map(|(x, y)| format!("{x} {y}")).collect();
     if !path.is_empty() {
-        canvas.path(&format!("given {class}"), &format!("M{}", path.join("L")));
+        canvas.draw_path(&format!("given {class}"), &format!("M{}", path.join("L")));
     }
     points.into_iter().for_each(|point| draw_square(canvas, &class, point));
 }
 
 fn draw_square(canvas: &mut SvgCanvas, colour: &str, (x, y): Point) {
-    canvas.path(&format!("mark {colour}"), &format!("M{} {}h8v8h-8z", x - 4, y - 4));
+    canvas.draw_path(&format!("mark {colour}"), &format!("M{} {}h8v8h-8z", x - 4, y - 4));
 }

@@ -17,10 +17,10 @@ const CURVE_MARKERS: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 struct Glyphs {
     curve: char,
     guide: char,
-    /// The left edge, the same with a label, the corner, the axis and its tick.
+    /// The frame characters: left edge, labelled left edge, corner, axis line and tick.
     frame: [char; 5],
     pointer: char,
-    /// From empty to full, in eighths of a row.
+    /// The bar characters from empty to full, in steps of one eighth.
     bars: [char; 9],
     separator: &'static str,
 }
@@ -43,7 +43,7 @@ const ASCII: Glyphs = Glyphs {
     separator: ", ",
 };
 
-/// The cells 0 to `last` of the axis, as one line.
+/// One row of characters in a terminal plot.
 #[derive(Clone)]
 struct CellRow(Vec<char>);
 
@@ -52,12 +52,12 @@ impl CellRow {
         CellRow((0..=last).map(|_| fill).collect())
     }
 
-    fn cell(&mut self, cell: i32) -> Option<&mut char> {
+    fn cell_mut(&mut self, cell: i32) -> Option<&mut char> {
         self.0.get_mut(usize::try_from(cell).ok()?)
     }
 
     /// Writes a label if it fits with a space on each side. Returns whether it was written.
-    fn label(&mut self, first: i32, text: &str) -> bool {
+    fn try_write_label(&mut self, first: i32, text: &str) -> bool {
         let Ok(first) = usize::try_from(first) else { return false };
         let end = first + text.chars().count();
         let mut around = self.0.iter().take(end + 1).skip(first.saturating_sub(1));
@@ -68,7 +68,7 @@ impl CellRow {
         fits
     }
 
-    fn line(&self, label: &str, edge: char) -> String {
+    fn format_line(&self, label: &str, edge: char) -> String {
         let cells: String = self.0.iter().collect();
         format!("{label:>room$}{edge}{cells}", room = GUTTER - 1).trim_end().to_owned()
     }
@@ -92,7 +92,7 @@ pub fn render_terminal(
     let (width, glyphs) =
         (width.clamp(WIDTH_RANGE.0, WIDTH_RANGE.1), if ascii { &ASCII } else { &UNICODE });
     let curves = chart.sorted_curves();
-    let axis = chart.axis(&curves);
+    let axis = chart.build_axis(&curves);
     let last = i32::try_from(width - GUTTER - 1).unwrap_or(1);
     let drawing = axis.as_ref().map(|axis| TextPlot { chart, axis, glyphs, last, lang });
     let signs: Vec<char> = match curves.len() {
@@ -114,7 +114,7 @@ pub fn render_terminal(
     for (curve, sign) in curves.iter().zip(&signs) {
         lines.extend(entry(*sign, &chart.legend(curve, lang)));
         let rows = if curves.len() == 1 { 5 } else { 3 };
-        lines.extend(drawing.iter().flat_map(|plot| plot.histogram(curve, rows)));
+        lines.extend(drawing.iter().flat_map(|plot| plot.render_histogram(curve, rows)));
     }
     for reference in &chart.references {
         lines.extend(entry('x', &chart.reference_legend(reference, lang)));
@@ -141,14 +141,14 @@ impl TextPlot<'_> {
             (0..=10).map(|row| CellRow::new(self.last, blank(row))).collect();
         let mut put = |cell: i32, row: i32, sign: char| {
             let row = usize::try_from(row).ok().and_then(|row| rows.get_mut(row));
-            if let Some(ch) = row.and_then(|row| row.cell(cell)) {
+            if let Some(ch) = row.and_then(|row| row.cell_mut(cell)) {
                 *ch = if [' ', guide, sign].contains(ch) { sign } else { '*' };
             }
         };
         for (curve, sign) in curves.iter().zip(signs) {
             let Some(shape) = &curve.stats else { continue };
             let mut before = -1;
-            for cell in self.cell(shape.min)..=self.cell(shape.max) {
+            for cell in self.cell_index(shape.min)..=self.cell_index(shape.max) {
                 let row =
                     round_to_i32(curve.cumulative_fraction(self.axis, cell, self.last) * 10.0);
                 (row.min(before + 1)..=row).for_each(|row| put(cell, row, *sign));
@@ -156,20 +156,20 @@ impl TextPlot<'_> {
             }
         }
         for (percent, value) in self.chart.references.iter().flat_map(|curve| curve.points()) {
-            put(self.cell(value), round_to_i32(percent / 10.0), 'x');
+            put(self.cell_index(value), round_to_i32(percent / 10.0), 'x');
         }
         let line = |(number, row): (usize, &CellRow)| match number {
             0 | 5 | 9 | 10 => {
                 let percent = [("percent", (number * 10).to_string())];
-                row.line(&SweepPlotText::Percent.fill(self.lang, &percent), labelled)
+                row.format_line(&SweepPlotText::Percent.fill(self.lang, &percent), labelled)
             }
-            _ => row.line("", edge),
+            _ => row.format_line("", edge),
         };
         rows.iter().enumerate().rev().map(line).collect()
     }
 
-    fn cell(&self, value: f64) -> i32 {
-        self.axis.cell(value, self.last)
+    fn cell_index(&self, value: f64) -> i32 {
+        self.axis.cell_index(value, self.last)
     }
 
     /// The axis and its labels. A tick whose label has no room is left out.
@@ -177,19 +177,21 @@ impl TextPlot<'_> {
         let [.., corner, line, tick] = self.glyphs.frame;
         let (mut axis, mut labels) = (CellRow::new(self.last, line), CellRow::new(self.last, ' '));
         for value in &self.axis.ticks {
-            let (cell, text) = (self.cell(*value), self.chart.format_value(*value, self.lang));
+            let (cell, text) =
+                (self.cell_index(*value), self.chart.format_value(*value, self.lang));
             let len = i32::try_from(text.len()).unwrap_or(0);
-            let is_labelled = labels.label((cell - len / 2).min(self.last + 1 - len).max(0), &text);
-            if let Some(ch) = axis.cell(cell).filter(|_| is_labelled) {
+            let is_labelled =
+                labels.try_write_label((cell - len / 2).min(self.last + 1 - len).max(0), &text);
+            if let Some(ch) = axis.cell_mut(cell).filter(|_| is_labelled) {
                 *ch = tick;
             }
         }
-        [axis.line("", corner), labels.line("", ' ')]
+        [axis.format_line("", corner), labels.format_line("", ' ')]
     }
 
     /// The bin of an axis position. Bins are at least two cells wide. On a linear axis each covers the same
     /// number of integers, to avoid aliasing.
-    fn bin(&self, position: f64) -> f64 {
+    fn bin_index(&self, position: f64) -> f64 {
         let max = f64::from(self.last) / 2.0;
         if self.axis.is_logarithmic {
             return (position * max).floor();
@@ -199,12 +201,12 @@ impl TextPlot<'_> {
     }
 
     /// The histogram bars, labelled with the peak count, and the quantile markers below.
-    fn histogram(&self, curve: &SortedCurve<'_>, rows: usize) -> Vec<String> {
+    fn render_histogram(&self, curve: &SortedCurve<'_>, rows: usize) -> Vec<String> {
         let Some(shape) = &curve.stats else { return Vec::new() };
         let Glyphs { bars, pointer, frame: [edge, labelled, ..], .. } = *self.glyphs;
-        let bin_of = |value: &u64| self.bin(self.axis.position(*value as f64));
+        let bin_of = |value: &u64| self.bin_index(self.axis.position(*value as f64));
         let count = |cell: i32| {
-            let bin = self.bin(f64::from(cell) / f64::from(self.last));
+            let bin = self.bin_index(f64::from(cell) / f64::from(self.last));
             curve.values.partition_point(|value| bin_of(value) <= bin)
                 - curve.values.partition_point(|value| bin_of(value) < bin)
         };
@@ -215,14 +217,18 @@ impl TextPlot<'_> {
             let eighths = |count: &usize| (count * rows * 8).div_ceil(peak).saturating_sub(row * 8);
             let bar = |count: &usize| bars.get(eighths(count).min(8)).copied().unwrap_or(' ');
             let cells = CellRow(counts.iter().map(bar).collect());
-            if row + 1 == rows { cells.line(&top, labelled) } else { cells.line("", edge) }
+            if row + 1 == rows {
+                cells.format_line(&top, labelled)
+            } else {
+                cells.format_line("", edge)
+            }
         };
         let mut marks = CellRow::new(self.last, ' ');
         for (name, value) in [("p50", shape.median), ("p90", shape.p90), ("p99", shape.p99)] {
-            if !marks.label(self.cell(value), &format!("{pointer}{name}")) {
-                marks.label(self.cell(value) - 3, &format!("{name}{pointer}"));
+            if !marks.try_write_label(self.cell_index(value), &format!("{pointer}{name}")) {
+                marks.try_write_label(self.cell_index(value) - 3, &format!("{name}{pointer}"));
             }
         }
-        (0..rows).rev().map(line).chain([marks.line("", ' ')]).collect()
+        (0..rows).rev().map(line).chain([marks.format_line("", ' ')]).collect()
     }
 }

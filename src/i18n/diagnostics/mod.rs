@@ -141,7 +141,7 @@ mod tests {
     use crate::texts::{assert_complete, assert_pair};
 
     #[test]
-    fn every_code_has_both_languages_and_a_page() {
+    fn every_diagnostic_has_a_message_and_explanation_in_english_and_turkish() {
         for entry in all() {
             assert_pair(entry.code, entry.message);
             assert_pair(entry.code, entry.page);

@@ -330,7 +330,8 @@ impl Caveat {
         !excluded.contains(&self.turn)
     }
 
-    /// Whether the caveat could change the result of an expectation that passed or `failed`.
+    /// Whether this caveat could change the result of `expectation`. `failed` says whether the expectation
+    /// failed.
     ///
     /// A failed expectation is affected if it refers to anything in the namespace, or to no object. A passed
     /// one must refer to the object, its pods, or something it controls.
@@ -437,12 +438,12 @@ impl Caveat {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::load::manifests;
+    use crate::scenario::load::load_manifests;
     use crate::scenario::source::InMemorySources;
 
     pub(super) fn caveats_in(text: String) -> Vec<Caveat> {
         let sources = InMemorySources::new().with("a.yaml", text);
-        let read = manifests(&["a.yaml"], &sources).value.expect("manifests");
+        let read = load_manifests(&["a.yaml"], &sources).value.expect("manifests");
         find_caveats(Catalog::built_in(), &read.iter().collect::<Vec<_>>())
     }
 

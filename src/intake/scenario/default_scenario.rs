@@ -77,7 +77,7 @@ pub(crate) fn default_scenario(
         .filter_map(|item| default_expectation(catalog, &item.object, Some(&all)));
     let expect = expect.map(Spanned::bare).collect();
     Scenario {
-        title: title(names),
+        title: title_from_file_names(names),
         notes: String::new(),
         version: Spanned::bare(crate::scenario::schema::LANGUAGE_VERSION),
         seed: 1,
@@ -197,7 +197,7 @@ fn last_predicted_event(catalog: &Catalog, object: &Object) -> Option<TimeSpan> 
 }
 
 /// The file names, or the first one and a count if there are many.
-fn title(names: &[&str]) -> String {
+fn title_from_file_names(names: &[&str]) -> String {
     match names {
         [first, _, _, _, ..] => format!("{first} … (+{})", names.len() - 1),
         few => few.join(", "),
@@ -306,8 +306,8 @@ fn has_idle_pods_only(object: &Object, all: &ObjectIndex<'_>) -> bool {
     !backends.is_empty() && !backends.into_iter().any(should_have_pods)
 }
 
-/// False for servers and for programs that wait for a missing Service. If `all` is `None`, every Service is
-/// assumed to exist.
+/// Whether the Job can complete. It cannot if it runs a server or waits for a missing Service. If `all` is
+/// `None`, every Service is assumed to exist.
 fn job_can_finish(catalog: &Catalog, job: &Job, all: Option<&ObjectIndex<'_>>) -> bool {
     let spec = &job.spec.template.spec;
     let meta = &job.metadata;
@@ -362,7 +362,7 @@ fn job_complete_or_running(of: Spanned<ObjectRef>, has_ttl: bool, can_finish: bo
     Predicate::Any(vec![done, progressing])
 }
 
-/// These expectations have already caused a warning and could never be evaluated.
+/// Removes expectations that start after the run ends. A warning has already been reported for them.
 pub(crate) fn drop_expectations_after_end(scenario: &mut Scenario) {
     let until = scenario.until.value;
     scenario.expect.retain(|expectation| {

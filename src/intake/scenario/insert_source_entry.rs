@@ -91,7 +91,7 @@ pub fn with_setting(text: &str, name: &str, value: &str) -> Option<String> {
         });
     };
     let root = parse_tree(text)?;
-    let set = field(&root, "cluster").and_then(|cluster| field(cluster, "settings"));
+    let set = find_field(&root, "cluster").and_then(|cluster| find_field(cluster, "settings"));
     let set = set.map(SyntaxNode::entries).unwrap_or_default();
     let same = |key: &str| settings::find(key).is_ok_and(|setting| setting.full_name() == full);
     let existing = set.iter().find(|entry| same(&entry.key));
@@ -104,7 +104,7 @@ pub fn with_setting(text: &str, name: &str, value: &str) -> Option<String> {
 pub fn with_nodes(text: &str, count: u32) -> Option<String> {
     let text = strip_bom(text);
     let root = parse_tree(text)?;
-    let groups = field(&root, "cluster").and_then(|cluster| field(cluster, "nodes"));
+    let groups = find_field(&root, "cluster").and_then(|cluster| find_field(cluster, "nodes"));
     let first = match groups.map(|groups| &groups.value) {
         Some(Value::Seq(groups)) => groups.first(),
         Some(_) => return None,
@@ -117,7 +117,7 @@ pub fn with_nodes(text: &str, count: u32) -> Option<String> {
     with_field(text, &["cluster", "nodes"], &format!("[{counted}]"))
 }
 
-fn field<'n>(node: &'n SyntaxNode, name: &str) -> Option<&'n SyntaxNode> {
+fn find_field<'n>(node: &'n SyntaxNode, name: &str) -> Option<&'n SyntaxNode> {
     node.entries().iter().find(|entry| entry.key == name).map(|entry| &entry.value)
 }
 
@@ -171,7 +171,7 @@ pub fn is_valid_ron(text: &str) -> bool {
     parse_tree(text).is_some()
 }
 
-/// Spans do not count the byte order mark.
+/// Strips the byte order mark, because span offsets do not include it.
 pub(super) fn strip_bom(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }
@@ -279,7 +279,7 @@ fn without_comment(line: &str) -> &str {
 mod tests {
     use super::*;
 
-    fn check(text: &str, expect: &str) {
+    fn assert_appended_entry(text: &str, expect: &str) {
         let edited = with_entry(text, "steps", "x()").expect("a scenario");
         let flat: String = edited.split_whitespace().collect();
         assert_eq!(flat, expect, "{edited}");
@@ -287,12 +287,15 @@ mod tests {
 
     #[test]
     fn entry_is_appended_and_missing_list_is_created() {
-        check("(title: \"a\", steps: [])", "(title:\"a\",steps:[x(),])");
-        check("(title: \"a\", steps: [y()])", "(title:\"a\",steps:[y(),x(),])");
-        check("(steps: [y(),], title: \"a\")", "(steps:[y(),x(),],title:\"a\")");
-        check("(title: \"a\")", "(title:\"a\",steps:[x(),],)");
-        check("(title: \"a\", // steps: [\n)", "(title:\"a\",//steps:[steps:[x(),],)");
-        check("(title: \"http://a\")", "(title:\"http://a\",steps:[x(),],)");
+        assert_appended_entry("(title: \"a\", steps: [])", "(title:\"a\",steps:[x(),])");
+        assert_appended_entry("(title: \"a\", steps: [y()])", "(title:\"a\",steps:[y(),x(),])");
+        assert_appended_entry("(steps: [y(),], title: \"a\")", "(steps:[y(),x(),],title:\"a\")");
+        assert_appended_entry("(title: \"a\")", "(title:\"a\",steps:[x(),],)");
+        assert_appended_entry(
+            "(title: \"a\", // steps: [\n)",
+            "(title:\"a\",//steps:[steps:[x(),],)",
+        );
+        assert_appended_entry("(title: \"http://a\")", "(title:\"http://a\",steps:[x(),],)");
     }
 
     #[test]
@@ -334,7 +337,7 @@ mod tests {
     }
 
     #[test]
-    fn settings_keep_their_spelling_and_nodes_copy_the_first_group() {
+    fn edits_reuse_the_existing_setting_name_and_first_node_group() {
         let flat =
             |text: Option<String>| text.expect("a scenario").split_whitespace().collect::<String>();
         let flag = "kube-controller-manager.node-monitor-grace-period";
@@ -367,7 +370,7 @@ mod tests {
     }
 
     #[test]
-    fn invalid_scenario_returns_none() {
+    fn editing_an_invalid_scenario_returns_none() {
         assert_eq!(with_entry("[1, 2]", "steps", "x()"), None);
         assert_eq!(with_entry("(title: ", "steps", "x()"), None);
     }

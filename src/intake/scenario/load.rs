@@ -29,7 +29,7 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::{caveats, check, default_scenario, manifest, overrides, ron};
 use crate::texts::diagnostics::{unknown_names, unreadable_files as file_texts};
 
-pub use fragments::{action, action_with_objects, parse_live_action, predicate};
+pub use fragments::{action_with_objects, parse_action, parse_live_action, parse_predicate};
 #[doc(hidden)]
 pub use loaded_dump::LoadedDump;
 
@@ -153,7 +153,7 @@ pub fn check_with_extras(
 }
 
 /// Reads Kubernetes manifests: every object of every file, checked one by one and together.
-pub fn manifests(names: &[&str], sources: &dyn Sources) -> Loaded<Vec<Manifest>> {
+pub fn load_manifests(names: &[&str], sources: &dyn Sources) -> Loaded<Vec<Manifest>> {
     let mut loader = ScenarioLoader::new(sources);
     let loaded = loader.load_manifests(names, &Overrides::default());
     loader.finish(Some(loaded))
@@ -188,7 +188,7 @@ impl<'s> ScenarioLoader<'s> {
     }
 
     /// Reads a file, reporting a diagnostic on failure.
-    fn fetch(&mut self, name: &str) -> Option<String> {
+    fn read_or_report(&mut self, name: &str) -> Option<String> {
         match self.read(name) {
             Ok(text) => Some(text),
             Err(error) => {
@@ -255,7 +255,7 @@ impl<'s> ScenarioLoader<'s> {
         self.apply_dump_defaults(&mut scenario.cluster);
         let file = self.apply_overrides(&mut scenario, overrides);
         let later = self.add_generated_secrets(&catalog, &mut scenario, &manifests);
-        self.check(&scenario, &manifests, &later, file.unwrap_or_default());
+        self.validate_scenario(&scenario, &manifests, &later, file.unwrap_or_default());
         let all: Vec<&Manifest> = manifests.iter().chain(later.values().flatten()).collect();
         manifest::note_stored_only(&all, &mut self.diagnostics);
         let mut caveats = caveats::find_caveats(&catalog, &all);
@@ -274,7 +274,7 @@ impl<'s> ScenarioLoader<'s> {
         let all: Vec<&Manifest> = manifests.iter().collect();
         let mut later = OrderedMap::new();
         for secret in caveats::predict_generated_secrets::generated_secrets(catalog, &all) {
-            let text = secret.manifest();
+            let text = secret.to_manifest();
             let manifest = self.read_manifest(secret.name.clone(), text.clone());
             later.insert(scenario.steps.len(), vec![manifest]);
             scenario.steps.push(default_scenario::generated_object_step(
@@ -286,7 +286,7 @@ impl<'s> ScenarioLoader<'s> {
     }
 
     fn load_scenario(&mut self, name: &str, more: &[&str], overrides: &Overrides) -> Option<Plan> {
-        let text = self.fetch(name)?;
+        let text = self.read_or_report(name)?;
         let id = self.files.add(name, text);
         let file = self.files.get(id)?.clone();
         let root = ron::read(&file, id, &mut self.diagnostics)?;
@@ -295,7 +295,7 @@ impl<'s> ScenarioLoader<'s> {
         // For a newer format version, report the version instead of the parse errors.
         let later = NewerFormatVersion::from_tree(&root, LANGUAGE_VERSION);
         if let Some(later) = later.filter(|_| cx.found.has_errors()) {
-            self.diagnostics.push(later.error(&unknown_names::LANGUAGE_VERSION, id));
+            self.diagnostics.push(later.to_diagnostic(&unknown_names::LANGUAGE_VERSION, id));
             return None;
         }
         self.diagnostics
@@ -332,7 +332,7 @@ impl<'s> ScenarioLoader<'s> {
         self.check_together(&manifests);
         self.apply_overrides(&mut scenario, overrides);
         self.shortened = overrides.until.is_some();
-        self.check(&scenario, &manifests, &later, id);
+        self.validate_scenario(&scenario, &manifests, &later, id);
         self.report_invisible_character(id);
         let is_bare = scenario.expect.is_empty();
         default_scenario::drop_expectations_after_end(&mut scenario);
@@ -383,7 +383,7 @@ impl<'s> ScenarioLoader<'s> {
         overrides::apply_overrides(scenario, overrides, (&mut self.files, &mut self.diagnostics))
     }
 
-    fn check(
+    fn validate_scenario(
         &mut self,
         scenario: &Scenario,
         manifests: &[Manifest],

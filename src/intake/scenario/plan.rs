@@ -56,7 +56,8 @@ pub struct Plan {
     /// The indexes in `objects` that start a new `kubectl apply`, because they depend on an earlier CRD or
     /// webhook.
     pub further: Vec<usize>,
-    /// Whether there are no explicit expectations. Then everything must be accepted, and be up at the end.
+    /// Whether the plan has no explicit expectations. In that case every object must be accepted and be
+    /// running at the end.
     pub is_bare: bool,
     /// Unsimulated behavior that could change the verdict.
     pub doubts: Vec<Caveat>,
@@ -216,7 +217,7 @@ impl Plan {
     ) -> Plan {
         let definitions =
             CustomKinds::from_manifests(manifests.iter().chain(later.values().flatten()));
-        let objects_of = |manifest: &Manifest| definitions.objects(manifest);
+        let objects_of = |manifest: &Manifest| definitions.resolved_objects(manifest);
         let mut steps: Vec<PlannedStep> = Vec::new();
         for (number, step) in scenario.steps.into_iter().enumerate() {
             let objects = later.get(&number).into_iter().flatten().flat_map(objects_of).collect();
@@ -321,7 +322,7 @@ impl ClusterPlan {
                 groups.push(GroupPlan { name: group.name.value, sizes, there: names, spares });
             }
         }
-        let mut changed = settings::values(&cluster.settings);
+        let mut changed = settings::engine_values(&cluster.settings);
         // Unknown versions were rejected during validation.
         let kubernetes: KubernetesVersion = cluster.kubernetes.value.parse().unwrap_or_default();
         for (name, value) in kubernetes.older_defaults() {

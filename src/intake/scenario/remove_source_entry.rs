@@ -116,7 +116,7 @@ fn after_comma(text: &str, end: usize) -> (usize, bool) {
 mod tests {
     use super::*;
 
-    fn check(text: &str, number: usize, expect: &str) {
+    fn assert_entry_removed(text: &str, number: usize, expect: &str) {
         assert_eq!(without_entry(text, "steps", number).as_deref(), Some(expect), "{text}");
     }
 
@@ -139,15 +139,19 @@ mod tests {
     ],
 )";
         let without = |part: &str| text.replace(part, "");
-        check(text, 0, &without("        // Of the first.\n        x(1), // of its line\n"));
+        assert_entry_removed(
+            text,
+            0,
+            &without("        // Of the first.\n        x(1), // of its line\n"),
+        );
         let second = r#"        // Of the second,
         // in two lines.
         y(
             "// no comment", // inside
         ),
 "#;
-        check(text, 1, &without(second));
-        check(text, 2, &without("        z(3) // no comma\n"));
+        assert_entry_removed(text, 1, &without(second));
+        assert_entry_removed(text, 2, &without("        z(3) // no comma\n"));
         assert_eq!(without_entry(text, "steps", 3), None);
         assert_eq!(without_entry(text, "expect", 0), None);
         assert_eq!(without_entry("(title: ", "steps", 0), None);
@@ -155,13 +159,13 @@ mod tests {
 
     #[test]
     fn entries_on_one_line_are_removed_individually() {
-        check("(steps: [x(1), y(2), z(3)])", 0, "(steps: [y(2), z(3)])");
-        check("(steps: [x(1), y(2), z(3)])", 1, "(steps: [x(1), z(3)])");
-        check("(steps: [x(1), y(2), z(3)])", 2, "(steps: [x(1), y(2), ])");
-        check("(steps: [x(1)])", 0, "(steps: [])");
-        check("(steps: [x(1) /* a, b */ , y(2)])", 0, "(steps: [y(2)])");
-        check("(steps: [x(1), // first\n  y(2)])", 0, "(steps: [\n  y(2)])");
-        check("(steps: [x(1), // first\n  y(2)])", 1, "(steps: [x(1), // first\n])");
+        assert_entry_removed("(steps: [x(1), y(2), z(3)])", 0, "(steps: [y(2), z(3)])");
+        assert_entry_removed("(steps: [x(1), y(2), z(3)])", 1, "(steps: [x(1), z(3)])");
+        assert_entry_removed("(steps: [x(1), y(2), z(3)])", 2, "(steps: [x(1), y(2), ])");
+        assert_entry_removed("(steps: [x(1)])", 0, "(steps: [])");
+        assert_entry_removed("(steps: [x(1) /* a, b */ , y(2)])", 0, "(steps: [y(2)])");
+        assert_entry_removed("(steps: [x(1), // first\n  y(2)])", 0, "(steps: [\n  y(2)])");
+        assert_entry_removed("(steps: [x(1), // first\n  y(2)])", 1, "(steps: [x(1), // first\n])");
     }
 
     #[test]
@@ -176,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn steps_are_counted_in_the_order_of_time() {
+    fn without_step_indexes_steps_chronologically() {
         let text = "(title: \"a\", steps: [(at: \"9s\", do: heal()), (at: \"3s\", do: heal())])";
         let first = without_step(text, 0).expect("a scenario");
         assert!(first.contains("9s") && !first.contains("3s"), "{first}");

@@ -34,10 +34,11 @@ use crate::wire::setting_definition::AT_LEAST;
 
 pub(crate) use conflicts::{Conflict, find_conflicts};
 pub(crate) use resolve_assignments::{
-    EffectiveSetting, ScenarioSettings, effective, is_known, overlay, resolve, split, values,
+    EffectiveSetting, ScenarioSettings, effective_settings, engine_values, is_known,
+    override_setting, resolve, split_assignment,
 };
 #[doc(hidden)]
-pub use resolve_assignments::{assign, check_assignment};
+pub use resolve_assignments::{assign_setting, check_assignment};
 use value_conversion::AT_MOST;
 
 #[doc(hidden)]
@@ -109,8 +110,10 @@ impl SettingInfo {
     pub fn as_read(&self, text: &str) -> String {
         if !YAML_FILE_SETTINGS.contains(&self.flag) {
             // Invariant: a value that the engine already accepts is not changed.
-            let translated =
-                self.read(text).err().and_then(|_| value_conversion::translate(self, text));
+            let translated = self
+                .validate_raw_value(text)
+                .err()
+                .and_then(|_| value_conversion::convert_value(self, text));
             return translated.unwrap_or_else(|| text.to_owned());
         }
         if text.trim().is_empty() || text.trim_start().starts_with('{') {
@@ -132,12 +135,13 @@ impl SettingInfo {
     /// Errors: a description of the expected format.
     pub fn accepts(&self, text: &str) -> Result<(), &'static str> {
         let value = self.as_read(text);
-        self.read(&value).map_err(|expected| value_conversion::expected_format(self, expected))?;
+        self.validate_raw_value(&value)
+            .map_err(|expected| value_conversion::expected_format(self, expected))?;
         value_conversion::check_limit(self, &value)
     }
 
     /// Checks whether the engine accepts the text without conversion.
-    fn read(&self, text: &str) -> Result<(), &'static str> {
+    fn validate_raw_value(&self, text: &str) -> Result<(), &'static str> {
         match Configs::default().set(&self.full_name(), text) {
             Err(cluster::SettingError::Value(_, _, expected)) => Err(expected),
             Ok(())
@@ -217,7 +221,7 @@ pub fn find(name: &str) -> Result<SettingInfo, SettingLookupError> {
     }
 }
 
-/// The settings that have this name, or else this alias.
+/// Returns the settings with this name or, if there are none, the settings with this alias.
 fn settings_named(name: &str) -> Vec<&'static SettingInfo> {
     let (component, flag) = split_component(name);
     let candidates =
@@ -248,7 +252,7 @@ fn suggest_names(name: &str) -> Vec<String> {
     }
     let mut candidates = Vec::new();
     for setting in ALL.iter() {
-        for flag in printed_catalog::names(setting) {
+        for flag in printed_catalog::names_and_aliases(setting) {
             candidates.extend([flag.to_owned(), format!("{}.{flag}", setting.component)]);
         }
     }
@@ -279,7 +283,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_setting_is_found_by_its_full_name_and_takes_its_default() {
+    fn every_setting_resolves_by_full_name_and_accepts_its_default() {
         for setting in all() {
             assert_eq!(find(&setting.full_name()).as_ref(), Ok(&setting));
             assert_eq!(setting.accepts(&setting.default), Ok(()), "{}", setting.full_name());
@@ -305,7 +309,7 @@ mod tests {
     }
 
     #[test]
-    fn a_flag_of_several_components_needs_its_component() {
+    fn flag_shared_by_components_is_ambiguous_without_a_prefix() {
         assert!(
             matches!(find("kube-api-qps"), Err(SettingLookupError::Ambiguous(names)) if names.len() > 2)
         );

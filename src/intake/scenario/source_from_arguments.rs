@@ -167,7 +167,7 @@ fn apply_overrides(text: String, overrides: &Overrides) -> Option<String> {
         None => text,
     };
     overrides.settings.iter().try_fold(text, |text, setting| {
-        let (name, value) = settings::split(setting);
+        let (name, value) = settings::split_assignment(setting);
         with_setting(&text, name, value)
     })
 }

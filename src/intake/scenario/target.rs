@@ -51,11 +51,11 @@ pub enum FaultTarget {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Election {
-    /// The etcd members, by Raft.
+    /// The etcd members, which elect a leader with Raft.
     Etcd,
-    /// The schedulers, by Lease.
+    /// The schedulers, which elect a leader with a Lease.
     Scheduler,
-    /// The controller managers, by Lease.
+    /// The controller managers, which elect a leader with a Lease.
     ControllerManager,
 }
 

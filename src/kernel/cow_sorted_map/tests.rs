@@ -6,13 +6,13 @@ use proptest::prelude::*;
 
 use super::*;
 
-fn pairs(map: &SortedMap<String, u16>) -> Vec<(String, u16)> {
+fn collect_entries(map: &SortedMap<String, u16>) -> Vec<(String, u16)> {
     map.iter().map(|(key, value)| (key.to_string(), *value)).collect()
 }
 
 proptest! {
     #[test]
-    fn matches_a_btree_map(
+    fn sorted_map_behaves_like_btree_map(
         steps in proptest::collection::vec((any::<bool>(), 0..400_u16), 0..1500),
     ) {
         let mut map = SortedMap::default();
@@ -20,7 +20,7 @@ proptest! {
         let (mut snapshot, mut snapshot_pairs) = (SortedMap::default(), Vec::new());
         for (step, (insert, n)) in steps.iter().enumerate() {
             let key = format!("{n}");
-            // The first half grows, the second half shrinks.
+            // The map grows during the first half of the steps and shrinks during the second half.
             if *insert || step < 500 {
                 let number = u16::try_from(step).unwrap_or(u16::MAX);
                 if n % 3 == 0 && !model.contains_key(&key) {
@@ -39,11 +39,11 @@ proptest! {
             }
             model.entry(format!("{}", n / 2)).and_modify(|value| *value /= 2);
             if step == 700 {
-                (snapshot, snapshot_pairs) = (map.clone(), pairs(&map));
+                (snapshot, snapshot_pairs) = (map.clone(), collect_entries(&map));
             }
         }
         prop_assert_eq!(map.len(), model.len());
-        prop_assert_eq!(pairs(&map), model.clone().into_iter().collect::<Vec<_>>());
+        prop_assert_eq!(collect_entries(&map), model.clone().into_iter().collect::<Vec<_>>());
         for start in ["1", "15", "2x", "399"] {
             prop_assert_eq!(map.get(start), model.get(start));
         }
@@ -52,7 +52,7 @@ proptest! {
             let expected = model.range(start.to_owned()..);
             prop_assert_eq!(actual, expected.map(|(k, v)| (k.clone(), *v)).collect::<Vec<_>>());
         }
-        prop_assert_eq!(pairs(&snapshot), snapshot_pairs, "a clone stays as it was");
+        prop_assert_eq!(collect_entries(&snapshot), snapshot_pairs, "a clone stays as it was");
     }
 }
 

@@ -8,7 +8,7 @@ use super::*;
 const HOP: LinkSpec = LinkSpec::clean(Span::millis(1), Span::ZERO);
 
 /// Two zones with one host each, running actors 0 and 1.
-fn two_zones() -> (Links, [SiteId; 4]) {
+fn two_zone_network() -> (Links, [SiteId; 4]) {
     let mut links = Links::default();
     let (za, zb) = (links.add_site(None), links.add_site(None));
     let (ha, hb) = (links.add_site(Some((za, HOP))), links.add_site(Some((zb, HOP))));
@@ -20,7 +20,7 @@ fn two_zones() -> (Links, [SiteId; 4]) {
 
 #[test]
 fn latency_adds_up_along_the_path() {
-    let (mut links, _) = two_zones();
+    let (mut links, _) = two_zone_network();
     let mut rng = RandomStreams::new(1);
     let delivery = links.send_datagram(&mut rng, Slot(0), Slot(1));
     assert_eq!(delivery, DeliveryOutcome::Arrives(Span::millis(3)));
@@ -28,7 +28,7 @@ fn latency_adds_up_along_the_path() {
 
 #[test]
 fn one_way_zone_partition_blocks_hosts_in_one_direction() {
-    let (mut links, [za, zb, ..]) = two_zones();
+    let (mut links, [za, zb, ..]) = two_zone_network();
     let cut = links.cut(&[za], &[zb], false);
     assert!(links.is_cut(Slot(0), Slot(1)) && !links.is_cut(Slot(1), Slot(0)));
     assert!(links.severs(Slot(0), Slot(1)) && links.severs(Slot(1), Slot(0)));
@@ -38,7 +38,7 @@ fn one_way_zone_partition_blocks_hosts_in_one_direction() {
 
 #[test]
 fn slow_link_adds_latency_until_healed() {
-    let (mut links, [_, _, ha, hb]) = two_zones();
+    let (mut links, [_, _, ha, hb]) = two_zone_network();
     let mut rng = RandomStreams::new(1);
     let slow = links.slow(&[ha], &[hb], LinkSpec::clean(Span::millis(80), Span::ZERO));
     let delivery = links.send_datagram(&mut rng, Slot(0), Slot(1));
@@ -51,7 +51,7 @@ fn slow_link_adds_latency_until_healed() {
 
 #[test]
 fn a_stream_keeps_its_order_over_a_lossy_jittery_link() {
-    let (mut links, [za, zb, ..]) = two_zones();
+    let (mut links, [za, zb, ..]) = two_zone_network();
     let bad = LinkSpec {
         latency: Span::millis(1),
         jitter: Span::millis(50),
@@ -103,7 +103,7 @@ const HEAL_TIME: SimTime = SimTime::from_secs(20);
 fn a_healed_stream_delivers_its_backlog_promptly_and_in_order() {
     let lossy = LinkSpec { loss_ppm: 900_000, ..HOP };
     for fault in [lossy, LinkSpec::clean(Span::secs(90), Span::secs(9))] {
-        let (mut links, [za, zb, ..]) = two_zones();
+        let (mut links, [za, zb, ..]) = two_zone_network();
         let (mut rng, slow) = (RandomStreams::new(1), links.slow(&[za], &[zb], fault));
         let mut queue = build_backlog(&mut links, &mut rng);
         let pending = queue.len() as u64;
@@ -121,7 +121,7 @@ fn a_healed_stream_delivers_its_backlog_promptly_and_in_order() {
 
 #[test]
 fn backlog_waits_until_all_faults_on_its_route_are_healed() {
-    let (mut links, [za, zb, ha, hb]) = two_zones();
+    let (mut links, [za, zb, ha, hb]) = two_zone_network();
     let slow = links.slow(&[za], &[zb], LinkSpec::clean(Span::secs(90), Span::ZERO));
     let mut rng = RandomStreams::new(1);
     let mut queue = build_backlog(&mut links, &mut rng);

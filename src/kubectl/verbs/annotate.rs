@@ -28,7 +28,7 @@ fn run(cx: &mut Context<'_>) -> Result {
              {conflicts}"
         ));
     }
-    let selection = cx.select(SelectOptions::by_name(objects))?;
+    let selection = cx.select_objects(SelectOptions::by_name(objects))?;
     if !selection.is_single && args.get("resource-version").is_some() {
         return fail("--resource-version may only be used with a single resource");
     }

@@ -41,25 +41,25 @@ fn run_api_versions(cx: &mut Context<'_>) -> Result {
 
 fn run_api_resources(cx: &mut Context<'_>) -> Result {
     reject_operands(cx)?;
-    let (args, output) = (cx.args, cx.args.text("output"));
+    let (args, output) = (cx.args, cx.args.get_str("output"));
     if !["", "wide", "name"].contains(&output) {
         return fail(not_built_in_message(&format!("kubectl api-resources -o {output}")));
-    } else if !["", "name", "kind"].contains(&args.text("sort-by")) {
+    } else if !["", "name", "kind"].contains(&args.get_str("sort-by")) {
         return fail("--sort-by accepts only name or kind");
     }
     let discovery = cx.discovery()?;
     let mut resources = discovery.preferred_resources();
     let has_all = |flag, values: &[String]| {
-        args.list(flag).iter().all(|filter| values.iter().any(|v| v == filter))
+        args.get_list(flag).iter().all(|filter| values.iter().any(|v| v == filter))
     };
     resources.retain(|r| {
         !r.verbs.is_empty()
             && args.get("api-group").is_none_or(|group| group == r.group)
-            && args.boolean("namespaced").is_none_or(|filter| filter == r.is_namespaced)
+            && args.get_bool("namespaced").is_none_or(|filter| filter == r.is_namespaced)
             && has_all("verbs", &r.verbs)
             && has_all("categories", &r.categories)
     });
-    resources.sort_by_key(|r| match args.text("sort-by") {
+    resources.sort_by_key(|r| match args.get_str("sort-by") {
         "name" => (&r.plural, &r.plural),
         "kind" => (&r.kind, &r.plural),
         _ => (&r.group, &r.plural),

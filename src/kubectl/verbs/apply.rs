@@ -1,4 +1,4 @@
-//! `kubectl apply`, on the client and on the server.
+//! Implements `kubectl apply`, both client-side and server-side.
 
 use prova_protocol::{merge_patch, strategic_merge};
 use serde_json::{Value, json};
@@ -11,7 +11,7 @@ use crate::json_field_access::{Json, go_json, is_empty};
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, PrintFormat, Printer};
 use crate::verbs::mutation_helpers::{LAST_APPLIED, require_files, with_last_applied};
-use crate::verbs::{FILES, VALIDATE, Verb, WRITE};
+use crate::verbs::{FILE_FLAGS, VALIDATE_FLAG, Verb, WRITE_FLAGS};
 
 pub(super) const VERB: Verb = Verb {
     name: "apply",
@@ -19,9 +19,9 @@ pub(super) const VERB: Verb = Verb {
     usage: "-f FILE",
     summary: "Apply a configuration to a resource by file name",
     flags: &[
-        FILES,
-        WRITE,
-        VALIDATE,
+        FILE_FLAGS,
+        WRITE_FLAGS,
+        VALIDATE_FLAG,
         output_formats::FLAGS,
         "l/selector= server-side force-conflicts !subresource= !all !cascade=?background !force \
          !grace-period= !openapi-patch !overwrite !prune !prune-allowlist= !timeout= !wait !record",
@@ -58,7 +58,8 @@ fn run(cx: &mut Context<'_>) -> Result {
             "--dry-run=client doesn't work with --server-side (did you mean --dry-run=server instead?)",
         );
     }
-    let selection = cx.select(SelectOptions { is_offline: true, ..SelectOptions::default() })?;
+    let selection =
+        cx.select_objects(SelectOptions { is_offline: true, ..SelectOptions::default() })?;
     if selection.items.is_empty() && selection.errors.is_empty() {
         return fail("no objects passed to apply");
     }
@@ -78,7 +79,7 @@ fn run(cx: &mut Context<'_>) -> Result {
             }
             return Ok(Some(()));
         };
-        match apply(cx, &printer, item).catch_failure()? {
+        match apply_object(cx, &printer, item).catch_failure()? {
             Ok((object, _)) if prints_objects => objects.push(object),
             Ok((object, operation)) => printer.print(cx, &object, operation)?,
             Err(error) => errors.push(error),
@@ -88,7 +89,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     })
 }
 
-fn apply(
+fn apply_object(
     cx: &mut Context<'_>,
     printer: &Printer,
     item: &ResourceInfo,
@@ -138,7 +139,7 @@ fn client_side_apply(
         remove_nulls(&mut modified);
         if !printer.is_client_dry_run() {
             modified.remove("metadata", "resourceVersion");
-            let created = cx.write("POST", &item.collection(), CLIENT_SIDE_MANAGER, &modified);
+            let created = cx.write("POST", &item.collection_path(), CLIENT_SIDE_MANAGER, &modified);
             modified = created.map_err(|error| error.with_source("creating", &item.source))?;
         }
         return Ok((modified, "created"));
@@ -163,7 +164,9 @@ fn client_side_apply(
         }
         match cx.patch(&item.path(), CLIENT_SIDE_MANAGER, patch_type, &patch).catch_failure()? {
             Ok(object) => return Ok((object, "configured")),
-            Err(error) if error.code() == 409 && retries < 5 => current = cx.get(&item.path())?,
+            Err(error) if error.status_code() == 409 && retries < 5 => {
+                current = cx.get(&item.path())?
+            }
             Err(error) => {
                 let action = format!(
                     "applying patch:\n{}\nto:\n{}\nfor:",
@@ -192,10 +195,11 @@ fn three_way_patch(
         .as_bytes(),
     )?;
     Ok(match item.schema() {
-        Some(schema) => {
-            (STRATEGIC_PATCH, strategic_merge::three_way(&schema, &original, modified, current)?)
-        }
-        None => (MERGE_PATCH, merge_patch::three_way(&original, modified, current)),
+        Some(schema) => (
+            STRATEGIC_PATCH,
+            strategic_merge::create_three_way_patch(&schema, &original, modified, current)?,
+        ),
+        None => (MERGE_PATCH, merge_patch::create_three_way_patch(&original, modified, current)),
     })
 }
 
@@ -214,7 +218,7 @@ fn server_side_apply(cx: &mut Context<'_>, item: &ResourceInfo) -> Result<Value>
     let force = cx.args.is_on("force-conflicts").to_string();
     let target = with_query(&item.path(), &[("force", &force)]);
     let applied = cx.patch(&target, "kubectl", APPLY_PATCH, &item.object).map_err(|error| {
-        match error.code() {
+        match error.status_code() {
             409 => Error::Message(format!("{error}\n{CONFLICT_ADVICE}")),
             _ => error,
         }

@@ -84,17 +84,17 @@ fn run_can_i(cx: &mut Context<'_>) -> Result {
 fn resource_attributes(cx: &mut Context<'_>, verb: &str, target: &str) -> Result<Value> {
     let (kind, name) = target.split_once('/').unwrap_or((target, ""));
     let mut attributes = json!({"verb": verb, "resource": kind});
-    attributes.set_unless_empty("namespace", cx.args.scope());
-    attributes.set_unless_empty("subresource", cx.args.text("subresource"));
+    attributes.set_unless_empty("namespace", cx.args.list_namespace());
+    attributes.set_unless_empty("subresource", cx.args.get_str("subresource"));
     attributes.set_unless_empty("name", name);
     let in_group = |group: &str| {
         if group.is_empty() { "\n".to_owned() } else { format!(" in group '{group}'\n") }
     };
-    match cx.discovery()?.find(kind) {
+    match cx.discovery()?.find_resource(kind) {
         Ok(resource) => {
             attributes.set("resource", resource.plural.as_str());
             attributes.set_unless_empty("group", resource.group.as_str());
-            if !resource.is_namespaced && !cx.args.scope().is_empty() {
+            if !resource.is_namespaced && !cx.args.list_namespace().is_empty() {
                 cx.warn(&format!(
                     "resource '{}' is not namespace scoped{}",
                     resource.plural,
@@ -149,7 +149,7 @@ fn list_permissions(cx: &mut Context<'_>) -> Result {
 }
 
 fn run_whoami(cx: &mut Context<'_>) -> Result {
-    let printer = Printer::typed(cx)?;
+    let printer = Printer::for_typed_objects(cx)?;
     let review = create_review(cx, "authentication", "SelfSubjectReview", Value::Null)?;
     if printer.format != PrintFormat::Report {
         return printer.print(cx, &review, "");

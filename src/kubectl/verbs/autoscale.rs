@@ -10,7 +10,7 @@ use crate::output_formats::{self, Printer};
 use crate::quantity::{Quantity, QuantityExt};
 use crate::resource_discovery;
 use crate::verbs::mutation_helpers::with_saved_config;
-use crate::verbs::{FILES, Verb, WRITE};
+use crate::verbs::{FILE_FLAGS, Verb, WRITE_FLAGS};
 
 pub(super) const VERB: Verb = Verb {
     name: "autoscale",
@@ -18,8 +18,8 @@ pub(super) const VERB: Verb = Verb {
     usage: "(TYPE NAME | TYPE/NAME | -f FILE) [--min=COUNT] --max=COUNT [--cpu=TARGET]",
     summary: "Auto-scale a deployment, replica set or stateful set",
     flags: &[
-        FILES,
-        WRITE,
+        FILE_FLAGS,
+        WRITE_FLAGS,
         output_formats::FLAGS,
         "min=int max=int cpu= memory= cpu-percent=int name= save-config !record",
     ],
@@ -34,11 +34,13 @@ fn run(cx: &mut Context<'_>) -> Result {
              quantity format (e.g., '70%' for utilization or '500m' for milliCPU).",
         );
     }
-    args.require(&["max"])?;
-    let printer = Printer::typed(cx)?;
-    let (min, max) = (args.int("min").unwrap_or(-1), args.int("max").unwrap_or(-1));
-    let percent =
-        args.int("cpu-percent").filter(|percent| *percent > 0).map(|percent| format!("{percent}%"));
+    args.require_flags(&["max"])?;
+    let printer = Printer::for_typed_objects(cx)?;
+    let (min, max) = (args.get_int("min").unwrap_or(-1), args.get_int("max").unwrap_or(-1));
+    let percent = args
+        .get_int("cpu-percent")
+        .filter(|percent| *percent > 0)
+        .map(|percent| format!("{percent}%"));
     if max < 1 {
         return fail(format!("--max=MAXPODS is required and must be at least 1, max: {max}"));
     } else if max < min {
@@ -56,7 +58,7 @@ fn run(cx: &mut Context<'_>) -> Result {
         .into_iter()
         .filter_map(|(name, target, unit)| Some(resource_metric(name, target?, unit)));
     let metrics = metrics.collect::<Result<Vec<_>>>()?;
-    let selection = cx.select(SelectOptions::by_name(&args.operands))?;
+    let selection = cx.select_objects(SelectOptions::by_name(&args.operands))?;
     cx.visit(&selection, |cx, item| {
         let (kind, api_version) = (&item.resource.kind, item.resource.api_version());
         if !item.resource.has_scale {
@@ -77,13 +79,14 @@ fn run(cx: &mut Context<'_>) -> Result {
         if printer.is_client_dry_run() {
             return printer.print(cx, &autoscaler, "created");
         }
-        let path = resource_discovery::path("autoscaling/v2", "horizontalpodautoscalers", &item.namespace, "");
+        let path = resource_discovery::resource_path("autoscaling/v2", "horizontalpodautoscalers", &item.namespace, "");
         let created = cx.write("POST", &path, "kubectl-autoscale", &with_saved_config(args, &autoscaler))?;
         printer.print(cx, &created, "autoscaled")
     })
 }
 
-/// A target is a percentage or a quantity; a bare number has `unit`.
+/// Builds an HPA resource metric from a percentage or a quantity. A number without a suffix is given the unit
+/// `unit`.
 fn resource_metric(name: &str, text: &str, unit: &str) -> Result<Value> {
     let target = if let Some(percent) = text.strip_suffix('%') {
         let percent: u32 =

@@ -9,7 +9,7 @@ use crate::error::{Catch, Result, aggregate_errors, fail};
 use crate::json_field_access::Json;
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::verbs::mutation_helpers::reject_all_with_selector;
-use crate::verbs::{FILES, Verb, wait};
+use crate::verbs::{FILE_FLAGS, Verb, wait};
 
 pub(super) const VERB: Verb = Verb {
     name: "delete",
@@ -17,7 +17,7 @@ pub(super) const VERB: Verb = Verb {
     usage: "(TYPE [NAME... | -l SELECTOR | --all] | TYPE/NAME... | -f FILE)",
     summary: "Delete resources",
     flags: &[
-        FILES,
+        FILE_FLAGS,
         FLAGS,
         "all A/all-namespaces l/selector= field-selector= dry-run=?unchanged ignore-not-found now \
          o/output= !i/interactive !raw=",
@@ -39,12 +39,14 @@ fn run(cx: &mut Context<'_>) -> Result {
              --cascade={new}."
         ));
     }
-    let selection =
-        cx.select(SelectOptions { is_offline: true, ..SelectOptions::by_name(&args.operands) })?;
-    if !["", "name"].contains(&args.text("output")) {
+    let selection = cx.select_objects(SelectOptions {
+        is_offline: true,
+        ..SelectOptions::by_name(&args.operands)
+    })?;
+    if !["", "name"].contains(&args.get_str("output")) {
         return fail(format!(
             "unexpected -o output mode: {}. We only support '-o name'",
-            args.text("output")
+            args.get_str("output")
         ));
     }
     if options["gracePeriodSeconds"] == 0 {
@@ -55,7 +57,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     }
     let selects =
         args.is_on("all") || args.get("selector").or(args.get("field-selector")).is_some();
-    let ignores_missing = args.boolean("ignore-not-found").unwrap_or(selects);
+    let ignores_missing = args.get_bool("ignore-not-found").unwrap_or(selects);
     if selection.items.is_empty() {
         aggregate_errors(selection.errors.clone())?;
         return cx.println("No resources found");
@@ -76,7 +78,7 @@ pub(super) fn delete_options(args: &KubectlArgs) -> Result<Value> {
         }
     };
     let mut options = json!({"propagationPolicy": policy});
-    let grace = args.int("grace-period").filter(|seconds| *seconds >= 0);
+    let grace = args.get_int("grace-period").filter(|seconds| *seconds >= 0);
     if args.is_on("now") && grace.is_some() {
         return fail("--now and --grace-period cannot be specified together");
     }
@@ -108,9 +110,10 @@ pub(super) fn delete_all(
             return aggregate_errors(errors.clone())
                 .map(|()| Some(std::sync::Arc::new(uids.clone())));
         };
-        let result = delete(cx, item, options).catch_failure()?;
+        let result = delete_object(cx, item, options).catch_failure()?;
         uids.push(result.as_ref().cloned().unwrap_or_default());
-        errors.extend(result.err().filter(|error| !(ignores_missing && error.code() == 404)));
+        errors
+            .extend(result.err().filter(|error| !(ignores_missing && error.status_code() == 404)));
         Ok(None)
     })?;
     if args.is_off("wait") || dry_run != DryRun::None {
@@ -122,12 +125,12 @@ pub(super) fn delete_all(
     let mut errors =
         cx.for_each(&deleted, |cx, (item, uid)| wait::wait_for_deletion(cx, item, uid, deadline))?;
     // Ignore wait errors for users who may delete but not watch.
-    errors.retain(|error| !matches!(error.code(), 403 | 405));
+    errors.retain(|error| !matches!(error.status_code(), 403 | 405));
     aggregate_errors(errors)
 }
 
 /// Returns the UID of the deleted object.
-fn delete(cx: &mut Context<'_>, item: &ResourceInfo, options: &Value) -> Result<String> {
+fn delete_object(cx: &mut Context<'_>, item: &ResourceInfo, options: &Value) -> Result<String> {
     let (args, dry_run) = (cx.args, cx.args.dry_run()?);
     if item.name.is_empty() {
         return fail("resource name may not be empty");
@@ -150,7 +153,7 @@ fn delete(cx: &mut Context<'_>, item: &ResourceInfo, options: &Value) -> Result<
     } else {
         String::new()
     };
-    match args.text("output") {
+    match args.get_str("output") {
         "name" => cx.println(format!("{kind}/{name}"))?,
         _ => cx.println(format!("{kind} \"{name}\" {force}deleted{scope}{}", dry_run.suffix()))?,
     }

@@ -42,7 +42,7 @@ struct PodToEvict {
 
 impl PodToEvict {
     fn path(&self) -> String {
-        resource_discovery::path("v1", "pods", &self.namespace, &self.name)
+        resource_discovery::resource_path("v1", "pods", &self.namespace, &self.name)
     }
 }
 
@@ -61,7 +61,7 @@ fn run(cx: &mut Context<'_>) -> Result {
             let Some(node) = nodes.items.get(*index) else {
                 return Ok(Some((errors.clone(), failed.clone())));
             };
-            match drain(cx, &node.name).catch_failure()? {
+            match drain_node(cx, &node.name).catch_failure()? {
                 Ok(()) => cx.println(format!("node/{} drained{suffix}", node.name))?,
                 Err(error) => {
                     let name = quote(&node.name);
@@ -84,7 +84,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     Err(Error::Many(errors))
 }
 
-fn drain(cx: &mut Context<'_>, node: &str) -> Result {
+fn drain_node(cx: &mut Context<'_>, node: &str) -> Result {
     let plan = cx.run_once(|cx| plan_drain(cx, node))?;
     aggregate_errors(plan.filter.errors().into_iter().map(Error::from).collect())?;
     if let Some(warning) = plan.filter.warning() {
@@ -118,7 +118,7 @@ fn plan_drain(cx: &mut Context<'_>, node: &str) -> Result<DrainPlan> {
         force: args.is_on("force"),
     });
     let pods = cx.run_once(|cx| {
-        cx.list("/api/v1/pods", args.text("pod-selector"), &format!("spec.nodeName={node}"))
+        cx.list("/api/v1/pods", args.get_str("pod-selector"), &format!("spec.nodeName={node}"))
     })?;
     let mut evictions = Vec::new();
     for pod in pods.iter() {
@@ -137,10 +137,10 @@ fn plan_drain(cx: &mut Context<'_>, node: &str) -> Result<DrainPlan> {
 
 fn lookup_daemon_set(cx: &mut Context<'_>, pod: &Value) -> Result<Option<DaemonSetLookup>> {
     let Some(name) = daemon_set_of(pod) else { return Ok(None) };
-    let path = resource_discovery::path("apps/v1", "daemonsets", pod.namespace(), name);
+    let path = resource_discovery::resource_path("apps/v1", "daemonsets", pod.namespace(), name);
     Ok(Some(match cx.get(&path).catch_failure()? {
         Ok(_) => DaemonSetLookup::Found,
-        Err(error) if error.code() == 404 => DaemonSetLookup::NotFound(error.to_string()),
+        Err(error) if error.status_code() == 404 => DaemonSetLookup::NotFound(error.to_string()),
         Err(error) => DaemonSetLookup::Unreadable(error.to_string()),
     }))
 }
@@ -164,7 +164,7 @@ fn evict_all(cx: &mut Context<'_>, evictions: &[PodToEvict]) -> Result {
             let is_done = if pod.is_evicted {
                 poll_deleted(cx, pod, timed_out)
             } else {
-                evict(cx, pod, timed_out)
+                evict_pod(cx, pod, timed_out)
             }
             .catch_failure()?;
             if !matches!(is_done, Ok(false)) {
@@ -176,13 +176,13 @@ fn evict_all(cx: &mut Context<'_>, evictions: &[PodToEvict]) -> Result {
     )
 }
 
-/// Returns whether nothing is left to do for the pod.
-fn evict(cx: &mut Context<'_>, pod: &mut PodToEvict, timed_out: bool) -> Result<bool> {
+/// Tries to evict the pod. Returns `true` if it needs no further retries or polling.
+fn evict_pod(cx: &mut Context<'_>, pod: &mut PodToEvict, timed_out: bool) -> Result<bool> {
     let (args, dry_run) = (cx.args, cx.args.dry_run()?);
     let subject =
         format!("error when evicting pods/{} -n {}", quote(&pod.name), quote(&pod.namespace));
     let mut options = json!({});
-    if let Some(seconds) = args.int("grace-period").filter(|seconds| *seconds >= 0) {
+    if let Some(seconds) = args.get_int("grace-period").filter(|seconds| *seconds >= 0) {
         options.set("gracePeriodSeconds", seconds);
     }
     if dry_run == DryRun::Server {
@@ -202,8 +202,8 @@ fn evict(cx: &mut Context<'_>, pod: &mut PodToEvict, timed_out: bool) -> Result<
     }
     match cx.send(request).catch_failure()? {
         Ok(_) => (pod.is_evicted, pod.due_nanos) = (true, cx.now_nanos),
-        Err(error) if error.code() == 404 => return Ok(true),
-        Err(error) if error.code() == 429 => {
+        Err(error) if error.status_code() == 404 => return Ok(true),
+        Err(error) if error.status_code() == 429 => {
             cx.eprintln(format!("{subject} (will retry after {RETRY_SECONDS}s): {error}"));
             pod.due_nanos = cx.now_nanos.saturating_add(i64::from(RETRY_SECONDS) * SECOND_NANOS);
         }

@@ -13,7 +13,7 @@ use crate::json_field_access::{Json, go_json};
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, PrintFormat, Printer};
 use crate::verbs::mutation_helpers::{LAST_APPLIED, two_way_patch, with_last_applied};
-use crate::verbs::{FILES, VALIDATE, Verb};
+use crate::verbs::{FILE_FLAGS, VALIDATE_FLAG, Verb};
 
 pub(super) const VERB: Verb = Verb {
     name: "edit",
@@ -21,8 +21,8 @@ pub(super) const VERB: Verb = Verb {
     usage: "(TYPE [NAME...] | TYPE/NAME... | -f FILE)",
     summary: "Edit a resource on the server",
     flags: &[
-        FILES,
-        VALIDATE,
+        FILE_FLAGS,
+        VALIDATE_FLAG,
         "o/output= field-manager= output-patch save-config subresource= !show-managed-fields \
          !windows-line-endings !template= !allow-missing-template-keys !record",
     ],
@@ -38,7 +38,7 @@ const HEADER: &str = "\
 
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    if !["", "yaml", "json"].contains(&args.text("output")) {
+    if !["", "yaml", "json"].contains(&args.get_str("output")) {
         return fail("the flag 'output' must be one of yaml|json");
     }
     let mut items = cx.select_all(SelectOptions::by_name_or_all(&args.operands))?.items.clone();
@@ -50,7 +50,7 @@ fn run(cx: &mut Context<'_>) -> Result {
         [item] => item.object.clone(),
         _ => output_formats::to_list_object(items.iter().map(|item| item.object.clone()).collect()),
     };
-    let text = match args.text("output") {
+    let text = match args.get_str("output") {
         "json" => output_formats::to_pretty_json(&original, false),
         _ => format!("{HEADER}{}", yaml::to_string(&original)),
     };
@@ -96,7 +96,7 @@ fn save_edit(
     if args.is_on("output-patch") {
         cx.println(format!("Patch: {}", go_json(&patch)))?;
     }
-    let target = format!("{}/{}", item.path(), args.text("subresource"));
+    let target = format!("{}/{}", item.path(), args.get_str("subresource"));
     let patched = cx.patch(target.trim_end_matches('/'), "kubectl-edit", patch_type, &patch)?;
     printer.print(cx, &patched, "edited")
 }

@@ -29,20 +29,20 @@ pub(super) const VERB: Verb = Verb {
 
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    let printer = Printer::typed(cx)?;
+    let printer = Printer::for_typed_objects(cx)?;
     let fields = field_selector(cx)?;
-    let types: Vec<String> = args.list("types").into_iter().map(str::to_lowercase).collect();
+    let types: Vec<String> = args.get_list("types").into_iter().map(str::to_lowercase).collect();
     if types.iter().any(|name| name != "normal" && name != "warning") {
         return fail("valid --types are Normal or Warning");
     }
     let matches_type =
         |event: &Value| types.is_empty() || types.contains(&event.text("type").to_lowercase());
-    let namespace = if args.scope().is_empty() { "NAMESPACE\t" } else { "" };
+    let namespace = if args.list_namespace().is_empty() { "NAMESPACE\t" } else { "" };
     let header = match args.is_on("no-headers") {
         true => String::new(),
         false => format!("{namespace}LAST SEEN\tTYPE\tREASON\tOBJECT\tMESSAGE\n"),
     };
-    let path = resource_discovery::path("v1", "events", args.scope(), "");
+    let path = resource_discovery::resource_path("v1", "events", args.list_namespace(), "");
     if args.is_on("watch") {
         let url = with_query(&path, &[("fieldSelector", &fields), ("watch", "true")]);
         let request = Request::new("GET", url);
@@ -80,7 +80,7 @@ fn run(cx: &mut Context<'_>) -> Result {
             non_empty_or(event.text("lastTimestamp"), event.text("eventTime")),
         ))
     });
-    match args.scope() {
+    match args.list_namespace() {
         "" if events.is_empty() => cx.eprintln("No events found."),
         namespace if events.is_empty() => {
             cx.eprintln(format!("No events found in {namespace} namespace."))
@@ -100,19 +100,19 @@ fn run(cx: &mut Context<'_>) -> Result {
 }
 
 fn field_selector(cx: &mut Context<'_>) -> Result<String> {
-    let (kind, name) = match cx.args.text("for") {
+    let (kind, name) = match cx.args.get_str("for") {
         "" => return Ok(String::new()),
         object if object.contains('/') => split_type_and_name(object)?,
         _ => return fail("--for must be in resource/name form"),
     };
-    let resource = cx.discovery()?.find(kind)?;
+    let resource = cx.discovery()?.find_resource(kind)?;
     let (kind, version) = (&resource.kind, resource.api_version());
     Ok(format!(
         "involvedObject.kind={kind},involvedObject.apiVersion={version},involvedObject.name={name}"
     ))
 }
 
-/// As in `5s (x3 over 2m)`.
+/// Formats an event's age and repeat count, such as `5s (x3 over 2m)`.
 pub(super) fn format_interval(event: &Value, now_nanos: i64) -> String {
     let first =
         format_age(non_empty_or(event.text("eventTime"), event.text("firstTimestamp")), now_nanos);
@@ -125,8 +125,11 @@ pub(super) fn format_interval(event: &Value, now_nanos: i64) -> String {
 }
 
 fn format_event_row(cx: &Context<'_>, event: &Value) -> String {
-    let namespace =
-        if cx.args.scope().is_empty() { format!("{}\t", event.namespace()) } else { String::new() };
+    let namespace = if cx.args.list_namespace().is_empty() {
+        format!("{}\t", event.namespace())
+    } else {
+        String::new()
+    };
     let [event_type, reason, kind, name, message] =
         ["type", "reason", "involvedObject.kind", "involvedObject.name", "message"]
             .map(|path| event.text(path).trim());

@@ -44,7 +44,7 @@ fn run(cx: &mut Context<'_>) -> Result {
             "cannot exec into a container in a completed pod; current phase is {phase}"
         ));
     }
-    let container = match args.text("container") {
+    let container = match args.get_str("container") {
         "" => target_pod::default_container(cx, &pod, args.is_on("quiet")),
         name => name,
     };
@@ -54,7 +54,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     let params: Vec<_> = command.iter().map(|arg| format!("command={}", url_encode(arg))).collect();
     let path = format!(
         "{}/exec?{}",
-        resource_discovery::path("v1", "pods", pod.namespace(), pod.name()),
+        resource_discovery::resource_path("v1", "pods", pod.namespace(), pod.name()),
         params.join("&")
     );
     let target =

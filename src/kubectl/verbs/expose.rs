@@ -11,7 +11,7 @@ use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
 use crate::resource_discovery::qualified_name;
 use crate::verbs::mutation_helpers::{apply_overrides, int_or_string};
-use crate::verbs::{FILES, Verb, WRITE, create, target_pod};
+use crate::verbs::{FILE_FLAGS, Verb, WRITE_FLAGS, create, target_pod};
 
 pub(super) const VERB: Verb = Verb {
     name: "expose",
@@ -19,8 +19,8 @@ pub(super) const VERB: Verb = Verb {
     usage: "(TYPE NAME | TYPE/NAME | -f FILE) [--port=PORT] [--target-port=PORT] [--type=TYPE]",
     summary: "Expose a deployment, replica set, service or pod as a new service",
     flags: &[
-        FILES,
-        WRITE,
+        FILE_FLAGS,
+        WRITE_FLAGS,
         output_formats::FLAGS,
         "port= target-port= protocol= name= type= l/labels= selector= cluster-ip= external-ip= \
          load-balancer-ip= session-affinity= overrides= override-type= save-config !record",
@@ -30,9 +30,9 @@ pub(super) const VERB: Verb = Verb {
 
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    let printer = Printer::typed(cx)?;
+    let printer = Printer::for_typed_objects(cx)?;
     let is_offline = args.get("filename").is_some();
-    let selection = cx.select(SelectOptions {
+    let selection = cx.select_objects(SelectOptions {
         is_offline,
         ignores_selector: true,
         ..SelectOptions::by_name(&args.operands)
@@ -40,7 +40,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     cx.visit(&selection, |cx, item| {
         let mut service = build_service(cx, item)?;
         apply_overrides(args, &mut service)?;
-        let service = create::submit(cx, &printer, "services", "kubectl-expose", service)?;
+        let service = create::create_object(cx, &printer, "services", "kubectl-expose", service)?;
         printer.print(cx, &service, "exposed")
     })
 }
@@ -57,7 +57,7 @@ fn build_service(cx: &Context<'_>, item: &ResourceInfo) -> Result<Value> {
         }
     };
     let problem = "couldn't retrieve selectors via --selector flag or introspection";
-    let selector = match args.text("selector") {
+    let selector = match args.get_str("selector") {
         "" if object.has("spec.selector.matchExpressions") => {
             return fail(format!(
                 "{problem}: couldn't convert expressions to map-based selector format"
@@ -74,7 +74,7 @@ fn build_service(cx: &Context<'_>, item: &ResourceInfo) -> Result<Value> {
         "" => default_selector.clone(),
         text => label_selector_text::parse_labels(text)?,
     };
-    let name: String = non_empty_or(args.text("name"), &item.name).chars().take(63).collect();
+    let name: String = non_empty_or(args.get_str("name"), &item.name).chars().take(63).collect();
     let mut service = create::new_service(&name);
     service.set("spec.selector", selector);
     let labels = args.get("labels").map(label_selector_text::parse_labels).transpose()?;
@@ -84,12 +84,12 @@ fn build_service(cx: &Context<'_>, item: &ResourceInfo) -> Result<Value> {
     );
     service.set_unless_empty("spec.ports", service_ports(cx, object)?);
     service.set_unless_empty("spec.externalIPs", Vec::from_iter(args.get("external-ip")));
-    service.set_unless_empty("spec.type", args.text("type"));
-    service.set_unless_empty("spec.clusterIP", args.text("cluster-ip"));
-    if args.text("type") == "LoadBalancer" {
-        service.set_unless_empty("spec.loadBalancerIP", args.text("load-balancer-ip"));
+    service.set_unless_empty("spec.type", args.get_str("type"));
+    service.set_unless_empty("spec.clusterIP", args.get_str("cluster-ip"));
+    if args.get_str("type") == "LoadBalancer" {
+        service.set_unless_empty("spec.loadBalancerIP", args.get_str("load-balancer-ip"));
     }
-    match args.text("session-affinity") {
+    match args.get_str("session-affinity") {
         affinity @ ("" | "None" | "ClientIP") => {
             service.set_unless_empty("spec.sessionAffinity", affinity)
         }
@@ -112,7 +112,7 @@ fn service_ports(cx: &Context<'_>, object: &Value) -> Result<Vec<Value>> {
         })
         .collect();
     let mut numbers = Vec::new();
-    for text in args.list("port") {
+    for text in args.get_list("port") {
         numbers.push(
             text.parse()
                 .map_err(|_| format!("strconv.Atoi: parsing {}: invalid syntax", quote(text)))?,
@@ -122,7 +122,7 @@ fn service_ports(cx: &Context<'_>, object: &Value) -> Result<Vec<Value>> {
         numbers.extend(declared.iter().map(|(number, _)| *number));
         numbers.dedup();
     }
-    if numbers.is_empty() && args.text("cluster-ip") != "None" {
+    if numbers.is_empty() && args.get_str("cluster-ip") != "None" {
         return fail("couldn't find port via --port flag or introspection");
     }
     let mut ports = Vec::new();
@@ -130,7 +130,7 @@ fn service_ports(cx: &Context<'_>, object: &Value) -> Result<Vec<Value>> {
         let mut protocols: Vec<&str> =
             declared.iter().filter(|(n, _)| n == number).map(|(_, protocol)| *protocol).collect();
         if protocols.is_empty() || args.get("protocol").is_some() {
-            protocols = vec![non_empty_or(args.text("protocol"), "TCP")];
+            protocols = vec![non_empty_or(args.get_str("protocol"), "TCP")];
         }
         for protocol in &protocols {
             let target = args.get("target-port").map_or((*number).into(), int_or_string);

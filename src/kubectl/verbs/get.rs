@@ -12,7 +12,7 @@ use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, PrintFormat, Printer};
 use crate::tab_writer::{self, TabWriter};
 use crate::table_output::{self, TablePrinter};
-use crate::verbs::{FILES, Verb};
+use crate::verbs::{FILE_FLAGS, Verb};
 
 pub(super) const VERB: Verb = Verb {
     name: "get",
@@ -20,7 +20,7 @@ pub(super) const VERB: Verb = Verb {
     usage: "(TYPE [NAME...] | TYPE/NAME... | -f FILE)",
     summary: "Display one or many resources",
     flags: &[
-        FILES,
+        FILE_FLAGS,
         output_formats::FLAGS,
         "A/all-namespaces l/selector= field-selector= L/label-columns= show-labels show-kind \
          no-headers sort-by= ignore-not-found raw= subresource= w/watch watch-only \
@@ -38,8 +38,8 @@ enum GetOutput {
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     let is_watch = args.is_on("watch") || args.is_on("watch-only");
-    let format = args.text("output");
-    if !args.text("raw").is_empty() {
+    let format = args.get_str("output");
+    if !args.get_str("raw").is_empty() {
         return get_raw(cx, is_watch);
     }
     if !is_watch && args.operands.is_empty() && args.get("filename").is_none() {
@@ -49,7 +49,7 @@ fn run(cx: &mut Context<'_>) -> Result {
              description of that resource (e.g. kubectl explain pods).",
         );
     }
-    let as_table = format == "wide" || format.is_empty() && args.text("template").is_empty();
+    let as_table = format == "wide" || format.is_empty() && args.get_str("template").is_empty();
     if args.is_on("show-labels") && !as_table {
         return fail(format!("--show-labels option cannot be used with {format} printer"));
     }
@@ -61,9 +61,9 @@ fn run(cx: &mut Context<'_>) -> Result {
         keeps_lists: as_table || is_watch,
         ..SelectOptions::by_name_or_all(&args.operands)
     };
-    let selection = cx.select(select)?;
+    let selection = cx.select_objects(select)?;
     let mut errors = selection.errors.clone();
-    errors.retain(|error| !(args.is_on("ignore-not-found") && error.code() == 404));
+    errors.retain(|error| !(args.is_on("ignore-not-found") && error.status_code() == 404));
     let output = match table_output::parse_custom_columns(cx)? {
         Some(columns) => GetOutput::Columns(columns),
         None if as_table => GetOutput::Table,
@@ -80,7 +80,7 @@ fn run(cx: &mut Context<'_>) -> Result {
         return aggregate_errors(errors);
     }
     let mut objects: Vec<Value> = selection.items.iter().map(|item| item.object.clone()).collect();
-    table_output::sort_by(&mut objects, "", args.text("sort-by"))?;
+    table_output::sort_by(&mut objects, "", args.get_str("sort-by"))?;
     match (&output, &objects[..]) {
         (GetOutput::Objects(printer), [object]) if selection.is_single => {
             printer.print(cx, object, "")?
@@ -103,7 +103,7 @@ pub(super) const MISSING_TYPE: &str = "You must specify the type of resource to 
                                        resources.";
 
 pub(super) fn print_no_resources(cx: &mut Context<'_>, is_namespaced: bool) {
-    match cx.args.scope() {
+    match cx.args.list_namespace() {
         namespace if is_namespaced && !namespace.is_empty() => {
             cx.eprintln(format!("No resources found in {namespace} namespace."));
         }
@@ -112,15 +112,15 @@ pub(super) fn print_no_resources(cx: &mut Context<'_>, is_namespaced: bool) {
 }
 
 fn get_raw(cx: &mut Context<'_>, is_watch: bool) -> Result {
-    let (args, target) = (cx.args, cx.args.text("raw"));
+    let (args, target) = (cx.args, cx.args.get_str("raw"));
     if !args.operands.is_empty() {
         return fail("arguments may not be passed when --raw is specified");
-    } else if is_watch || !args.text("selector").is_empty() {
+    } else if is_watch || !args.get_str("selector").is_empty() {
         return fail(
             "--raw may not be specified with other flags that filter the server request or alter \
              the output",
         );
-    } else if !args.text("output").is_empty() {
+    } else if !args.get_str("output").is_empty() {
         return fail("--raw and --output are mutually exclusive");
     } else if !target.starts_with('/') {
         let target = crate::go_formatting::quote(target);
@@ -150,7 +150,8 @@ fn sorted_table(cx: &Context<'_>, response: &Value) -> Value {
     let mut table = table_output::as_table(response, cx.now_nanos);
     let rows = table.list_mut("rows");
     // kubectl prints a table that it cannot sort as an empty one.
-    if rows.len() > 1 && table_output::sort_by(rows, "object", cx.args.text("sort-by")).is_err() {
+    if rows.len() > 1 && table_output::sort_by(rows, "object", cx.args.get_str("sort-by")).is_err()
+    {
         table.remove("", "rows");
     }
     table
@@ -252,7 +253,7 @@ fn watch(
     let watcher = (*cx.run_once(|cx| {
         let table = table_printer(cx, item, false);
         let mut watcher = WatchPrinter { table, tabs: TabWriter::for_table(), has_printed: false };
-        if !args.text("sort-by").is_empty() {
+        if !args.get_str("sort-by").is_empty() {
             cx.eprintln(
                 "warning: --watch requested, --sort-by will be ignored for watch events received",
             );
@@ -272,16 +273,18 @@ fn watch(
     let by_name = format!("metadata.name={}", item.name);
     // A single-object watch first sends the current object, which was already printed.
     let (fields, version, skips_first) = match item.name.is_empty() {
-        true => (args.text("field-selector"), item.object.text("metadata.resourceVersion"), false),
+        true => {
+            (args.get_str("field-selector"), item.object.text("metadata.resourceVersion"), false)
+        }
         false => (by_name.as_str(), "0", true),
     };
     let query = [
         ("fieldSelector", fields),
-        ("labelSelector", args.text("selector")),
+        ("labelSelector", args.get_str("selector")),
         ("resourceVersion", version),
         ("watch", "true"),
     ];
-    let request = cx.read_request(select, &with_query(&item.collection(), &query));
+    let request = cx.read_request(select, &with_query(&item.collection_path(), &query));
     cx.stream_lines(&request, None, (watcher, skips_first), |cx, (watcher, skips), line| {
         let event = decode(line)?;
         if event["type"] == "ERROR" {

@@ -13,7 +13,7 @@ use crate::json_field_access::Json;
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
 use crate::verbs::mutation_helpers::split_objects_and_changes;
-use crate::verbs::{FILES, Verb, WRITE};
+use crate::verbs::{FILE_FLAGS, Verb, WRITE_FLAGS};
 
 pub(super) const VERB: Verb = Verb {
     name: "label",
@@ -25,8 +25,8 @@ pub(super) const VERB: Verb = Verb {
 };
 
 pub(super) const FLAGS: &[&str] = &[
-    FILES,
-    WRITE,
+    FILE_FLAGS,
+    WRITE_FLAGS,
     output_formats::FLAGS,
     "all A/all-namespaces l/selector= field-selector= list overwrite resource-version= !local \
      !record",
@@ -65,7 +65,7 @@ pub(super) fn parse_changes<'a>(
     if changes.is_empty() && !args.is_on("list") {
         return fail(format!("at least one {noun} update is required"));
     }
-    if args.is_on("list") && !args.text("output").is_empty() {
+    if args.is_on("list") && !args.get_str("output").is_empty() {
         return fail("--list and --output may not be specified together");
     }
     Ok((objects, changes))
@@ -109,8 +109,8 @@ pub(super) fn update_metadata(
     if printer.is_client_dry_run() || args.is_on("list") {
         return Ok((changed.clone(), changed));
     }
-    let mut patch = merge_patch::two_way(&item.object, &changed);
-    patch.set_unless_empty("metadata.resourceVersion", args.text("resource-version"));
+    let mut patch = merge_patch::create_two_way_patch(&item.object, &changed);
+    patch.set_unless_empty("metadata.resourceVersion", args.get_str("resource-version"));
     let stored = cx.patch(&item.path(), &format!("kubectl-{}", args.path), MERGE_PATCH, &patch)?;
     Ok((changed, stored))
 }
@@ -151,7 +151,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     if !conflicting_keys(&changes).is_empty() {
         return fail("can not both modify and remove a label in the same command");
     }
-    let selection = cx.select(SelectOptions::by_name(objects))?;
+    let selection = cx.select_objects(SelectOptions::by_name(objects))?;
     if !selection.is_single && args.get("resource-version").is_some() {
         return fail("--resource-version may only be used with a single resource");
     }

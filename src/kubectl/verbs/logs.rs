@@ -36,7 +36,7 @@ fn named_container(args: &KubectlArgs) -> Option<&str> {
 }
 
 fn validate_args(args: &KubectlArgs) -> Result {
-    let has_selector = !args.text("selector").is_empty();
+    let has_selector = !args.get_str("selector").is_empty();
     match args.operands.len() {
         1.. if has_selector => {
             return args.usage_error("only a selector (-l) or a POD name is allowed");
@@ -57,11 +57,11 @@ fn validate_args(args: &KubectlArgs) -> Result {
         fail("at most one of `sinceTime` or `sinceSeconds` may be specified")
     } else if let Some(name) = named_container(args).filter(|_| args.is_on("all-containers")) {
         fail(format!("--all-containers=true should not be specified with container name {name}"))
-    } else if args.int("limit-bytes").is_some_and(i64::is_negative) {
+    } else if args.get_int("limit-bytes").is_some_and(i64::is_negative) {
         fail("--limit-bytes must be greater than 0")
     } else if args.duration_nanos("since").is_some_and(i64::is_negative) {
         fail("--since must be greater than 0")
-    } else if args.int("tail").is_some_and(|lines| lines < -1) {
+    } else if args.get_int("tail").is_some_and(|lines| lines < -1) {
         fail("--tail must be greater than or equal to -1")
     } else {
         Ok(())
@@ -107,13 +107,15 @@ fn find_pods(cx: &mut Context<'_>) -> Result<Vec<Value>> {
     let operands =
         args.operands.first().map_or(["pods".to_owned()], |word| target_pod::pod_operand(word));
     let selection =
-        cx.select_all(SelectOptions::by_name(&operands)).map_err(|error| match error.code() {
-            404 => format!(
-                "error from server (NotFound): {error} in namespace {}",
-                quote(args.namespace())
-            )
-            .into(),
-            _ => error,
+        cx.select_all(SelectOptions::by_name(&operands)).map_err(|error| {
+            match error.status_code() {
+                404 => format!(
+                    "error from server (NotFound): {error} in namespace {}",
+                    quote(args.namespace())
+                )
+                .into(),
+                _ => error,
+            }
         })?;
     match &selection.items[..] {
         [] => get::print_no_resources(cx, true),
@@ -133,22 +135,23 @@ fn find_pods(cx: &mut Context<'_>) -> Result<Vec<Value>> {
 fn log_source(args: &KubectlArgs, pod: &Value, container: &str) -> LogSource {
     let switch = |name| if args.is_on(name) { "true" } else { "" };
     let number = |number: Option<i64>| number.map(|number| number.to_string()).unwrap_or_default();
-    let tail = args.int("tail").or(args.get("selector").map(|_| 10)).filter(|lines| *lines >= 0);
+    let tail =
+        args.get_int("tail").or(args.get("selector").map(|_| 10)).filter(|lines| *lines >= 0);
     let since = args
         .duration_nanos("since")
         .map(|nanos| nanos.saturating_add(SECOND_NANOS / 2) / SECOND_NANOS);
     let query = [
         ("container", container),
         ("follow", switch("follow")),
-        ("limitBytes", &number(args.int("limit-bytes").filter(|bytes| *bytes > 0))),
+        ("limitBytes", &number(args.get_int("limit-bytes").filter(|bytes| *bytes > 0))),
         ("previous", switch("previous")),
         ("sinceSeconds", &number(since.filter(|seconds| *seconds > 0))),
-        ("sinceTime", args.text("since-time")),
+        ("sinceTime", args.get_str("since-time")),
         ("tailLines", &number(tail)),
         ("timestamps", switch("timestamps")),
     ];
     let target = with_query(
-        &(resource_discovery::path("v1", "pods", pod.namespace(), pod.name()) + "/log"),
+        &(resource_discovery::resource_path("v1", "pods", pod.namespace(), pod.name()) + "/log"),
         &query,
     );
     let has_prefix = args.is_on("prefix") || args.is_on("all-pods");

@@ -1,4 +1,4 @@
-//! The list of verbs. It drives parsing, help and completion.
+//! The table of kubectl subcommands, used for argument parsing, help and completion.
 
 mod annotate;
 mod api_resources;
@@ -43,7 +43,7 @@ pub(crate) struct Verb {
     /// The operand syntax. A leading `TYPE`, `POD` or `NODE` selects the completions.
     pub(crate) usage: &'static str,
     pub(crate) summary: &'static str,
-    /// Lists in the notation of [`crate::argument_parser::Flag`].
+    /// The accepted flags, in the notation of [`crate::argument_parser::Flag`].
     pub(crate) flags: &'static [&'static str],
     pub(crate) run: fn(&mut Context<'_>) -> Result,
 }
@@ -138,13 +138,13 @@ pub(crate) const UNSUPPORTED: &[&str] = &[
 ];
 
 /// The flags of a verb that reads manifests.
-const FILES: &str = "f/filename= !k/kustomize= !R/recursive";
+const FILE_FLAGS: &str = "f/filename= !k/kustomize= !R/recursive";
 
-/// The flags of a verb that writes.
-const WRITE: &str = "dry-run=?unchanged field-manager=";
+/// The flags shared by subcommands that modify objects.
+const WRITE_FLAGS: &str = "dry-run=?unchanged field-manager=";
 
 /// The flag of a verb whose writes are checked for unknown fields.
-const VALIDATE: &str = "validate=?strict";
+const VALIDATE_FLAG: &str = "validate=?strict";
 
 pub(crate) fn find(path: &str) -> Option<&'static Verb> {
     VERBS.iter().find(|verb| verb.name == path)

@@ -35,10 +35,11 @@ pub(super) fn two_way_patch(
     changed: &Value,
 ) -> Result<Option<(&'static str, Value)>> {
     let (patch_type, patch) = match item.schema() {
-        Some(schema) => {
-            (STRATEGIC_PATCH, strategic_merge::two_way(&schema, &item.object, changed)?)
-        }
-        None => (MERGE_PATCH, merge_patch::two_way(&item.object, changed)),
+        Some(schema) => (
+            STRATEGIC_PATCH,
+            strategic_merge::create_two_way_patch(&schema, &item.object, changed)?,
+        ),
+        None => (MERGE_PATCH, merge_patch::create_two_way_patch(&item.object, changed)),
     };
     Ok((!is_empty(&patch)).then_some((patch_type, patch)))
 }
@@ -82,7 +83,7 @@ pub(super) fn split_objects_and_changes<'a>(
 }
 
 pub(super) fn reject_all_with_selector(args: &KubectlArgs) -> Result {
-    match ["selector", "field-selector"].into_iter().find(|flag| !args.text(flag).is_empty()) {
+    match ["selector", "field-selector"].into_iter().find(|flag| !args.get_str(flag).is_empty()) {
         Some(flag) if args.is_on("all") => {
             fail(format!("cannot set --all and --{flag} at the same time"))
         }
@@ -115,10 +116,10 @@ pub(super) fn parse_json(flag: &str, text: &str) -> Result<Value> {
 
 /// Applies `--overrides` to a generated object.
 pub(super) fn apply_overrides(args: &KubectlArgs, object: &mut Value) -> Result {
-    if args.text("overrides").is_empty() {
+    if args.get_str("overrides").is_empty() {
         return Ok(());
     }
-    let patch = parse_json("overrides", args.text("overrides"))?;
+    let patch = parse_json("overrides", args.get_str("overrides"))?;
     let schema = prova_protocol::schema::Schema::built_in("v1", object.text("kind"));
     *object = super::patch::apply_locally(
         args.get("override-type").unwrap_or("merge"),

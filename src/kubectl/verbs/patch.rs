@@ -12,7 +12,7 @@ use crate::invocation_state_machine::IoRequest;
 use crate::object_selection::SelectOptions;
 use crate::output_formats::{self, Printer};
 use crate::verbs::mutation_helpers::parse_json;
-use crate::verbs::{FILES, Verb, WRITE};
+use crate::verbs::{FILE_FLAGS, Verb, WRITE_FLAGS};
 
 pub(super) const VERB: Verb = Verb {
     name: "patch",
@@ -20,8 +20,8 @@ pub(super) const VERB: Verb = Verb {
     usage: "(TYPE NAME | TYPE/NAME | -f FILE) (-p PATCH | --patch-file FILE)",
     summary: "Update fields of a resource",
     flags: &[
-        FILES,
-        WRITE,
+        FILE_FLAGS,
+        WRITE_FLAGS,
         output_formats::FLAGS,
         "p/patch= patch-file= type= subresource= !local !record",
     ],
@@ -31,7 +31,7 @@ pub(super) const VERB: Verb = Verb {
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     let printer = Printer::new(cx)?;
-    let patch = match (args.text("patch"), args.text("patch-file")) {
+    let patch = match (args.get_str("patch"), args.get_str("patch-file")) {
         ("", "") => {
             return fail(
                 "must specify --patch or --patch-file containing the contents of the patch",
@@ -54,15 +54,15 @@ fn run(cx: &mut Context<'_>) -> Result {
             ));
         }
     };
-    let selection = cx.select(SelectOptions::by_name(&args.operands))?;
+    let selection = cx.select_objects(SelectOptions::by_name(&args.operands))?;
     cx.visit(&selection, |cx, item| {
         let patched = if printer.is_client_dry_run() {
             apply_locally(&name.to_lowercase(), item.schema().as_ref(), &item.object, &patch)?
         } else {
-            let target = format!("{}/{}", item.path(), args.text("subresource"));
+            let target = format!("{}/{}", item.path(), args.get_str("subresource"));
             let result =
                 cx.patch(target.trim_end_matches('/'), "kubectl-patch", patch_type, &patch);
-            result.map_err(|error| match error.code() {
+            result.map_err(|error| match error.status_code() {
                 415 => format!(
                     "{patch_type} is not supported by {}: {error}",
                     item.resource.format_gvk()
@@ -79,7 +79,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     })
 }
 
-/// JSON is parsed here; YAML by the driver.
+/// Reads a patch file. JSON is parsed here, while YAML parsing is delegated to the I/O driver.
 fn read_patch(cx: &mut Context<'_>, file: &str) -> Result<Value> {
     if let Ok(patch) = serde_json::from_slice(&cx.read_file(file)?) {
         return Ok(patch);

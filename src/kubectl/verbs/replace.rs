@@ -9,7 +9,7 @@ use crate::output_formats::{self, Printer};
 use crate::verbs::mutation_helpers::{
     LAST_APPLIED, require_files, with_last_applied, with_saved_config,
 };
-use crate::verbs::{FILES, VALIDATE, Verb, WRITE, delete};
+use crate::verbs::{FILE_FLAGS, VALIDATE_FLAG, Verb, WRITE_FLAGS, delete};
 
 pub(super) const VERB: Verb = Verb {
     name: "replace",
@@ -17,9 +17,9 @@ pub(super) const VERB: Verb = Verb {
     usage: "-f FILE",
     summary: "Replace a resource by file name",
     flags: &[
-        FILES,
-        WRITE,
-        VALIDATE,
+        FILE_FLAGS,
+        WRITE_FLAGS,
+        VALIDATE_FLAG,
         output_formats::FLAGS,
         delete::FLAGS,
         "save-config !raw= !subresource= !record",
@@ -42,7 +42,8 @@ fn run(cx: &mut Context<'_>) -> Result {
     if is_forced && printer.dry_run != DryRun::None {
         return fail("--dry-run can not be used when --force is set");
     }
-    let selection = cx.select(SelectOptions { is_offline: true, ..SelectOptions::default() })?;
+    let selection =
+        cx.select_objects(SelectOptions { is_offline: true, ..SelectOptions::default() })?;
     if is_forced {
         let mut options = delete::delete_options(args)?;
         if args.get("grace-period").is_none() {
@@ -70,7 +71,7 @@ fn replace(
     }
     if cx.args.is_on("force") {
         object.remove("metadata", "resourceVersion");
-        return cx.write("POST", &item.collection(), MANAGER, &object);
+        return cx.write("POST", &item.collection_path(), MANAGER, &object);
     }
     if object.text("metadata.resourceVersion").is_empty()
         && let Ok(current) = cx.get(&item.path()).catch_failure()?

@@ -10,7 +10,7 @@ use crate::json_field_access::Json;
 use crate::label_selector_text;
 use crate::output_formats::{self, PrintFormat, Printer};
 use crate::verbs::mutation_helpers::apply_overrides;
-use crate::verbs::{Verb, WRITE, create};
+use crate::verbs::{Verb, WRITE_FLAGS, create};
 
 pub(super) const VERB: Verb = Verb {
     name: "run",
@@ -18,7 +18,7 @@ pub(super) const VERB: Verb = Verb {
     usage: "NAME --image=IMAGE [--command] [-- ARGUMENT...]",
     summary: "Run a particular image on the cluster",
     flags: &[
-        WRITE,
+        WRITE_FLAGS,
         output_formats::FLAGS,
         "image= image-pull-policy= env= port= l/labels= annotations= restart= command expose \
          privileged overrides= override-type= save-config !attach !i/stdin !t/tty !rm !q/quiet \
@@ -32,8 +32,8 @@ const MANAGER: &str = "kubectl-run";
 
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    args.require(&["image"])?;
-    let printer = Printer::typed(cx)?;
+    args.require_flags(&["image"])?;
+    let printer = Printer::for_typed_objects(cx)?;
     let Some(name) = args.split_at_dash().0.first() else {
         return args.usage_error("NAME is required for run");
     };
@@ -59,14 +59,14 @@ fn run(cx: &mut Context<'_>) -> Result {
         pod.insert("metadata.annotations", key, value);
     }
     apply_overrides(args, &mut pod)?;
-    let pod = create::submit(cx, &printer, "pods", MANAGER, pod)?;
+    let pod = create::create_object(cx, &printer, "pods", MANAGER, pod)?;
     if args.is_on("expose") {
         let mut service = create::new_service(name);
         service.set("spec", json!({"selector": labels, "ports": [{"port": port, "protocol": "TCP", "targetPort": port}]}));
         if args.get("labels").is_some() {
             service.set("metadata.labels", labels);
         }
-        let service = create::submit(cx, &printer, "services", MANAGER, service)?;
+        let service = create::create_object(cx, &printer, "services", MANAGER, service)?;
         printer.print(cx, &service, "created")?;
         cx.print(if printer.format == PrintFormat::Yaml { "---\n" } else { "" })?;
     }
@@ -74,7 +74,7 @@ fn run(cx: &mut Context<'_>) -> Result {
 }
 
 fn build_container(args: &KubectlArgs, name: &str) -> Result<Value> {
-    let image = args.text("image");
+    let image = args.get_str("image");
     let repository =
         image.rsplit('/').next().and_then(|last| last.split([':', '@']).next()).unwrap_or_default();
     if image.is_empty() {
@@ -86,7 +86,7 @@ fn build_container(args: &KubectlArgs, name: &str) -> Result<Value> {
         return fail(format!("Invalid image name {}: invalid reference format", quote(image)));
     }
     let mut container = json!({"name": name, "image": image, "resources": {}});
-    match args.text("image-pull-policy") {
+    match args.get_str("image-pull-policy") {
         policy @ ("" | "Always" | "IfNotPresent" | "Never") => {
             container.set_unless_empty("imagePullPolicy", policy)
         }

@@ -10,7 +10,7 @@ use crate::go_formatting::quote;
 use crate::json_field_access::Json;
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
-use crate::verbs::{FILES, Verb};
+use crate::verbs::{FILE_FLAGS, Verb};
 
 pub(super) const VERB: Verb = Verb {
     name: "scale",
@@ -18,7 +18,7 @@ pub(super) const VERB: Verb = Verb {
     usage: "(TYPE NAME... | TYPE/NAME... | -f FILE) --replicas=COUNT",
     summary: "Set a new size for a deployment, replica set or stateful set",
     flags: &[
-        FILES,
+        FILE_FLAGS,
         output_formats::FLAGS,
         "all l/selector= dry-run=?unchanged replicas=int current-replicas=int resource-version= \
          timeout=duration !record",
@@ -28,16 +28,16 @@ pub(super) const VERB: Verb = Verb {
 
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    args.require(&["replicas"])?;
+    args.require_flags(&["replicas"])?;
     let printer = Printer::new(cx)?;
-    let Some(replicas) = args.int("replicas").filter(|count| *count >= 0) else {
+    let Some(replicas) = args.get_int("replicas").filter(|count| *count >= 0) else {
         return fail(
             "The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0",
         );
     };
     let is_offline = args.get("filename").is_some();
     let selection =
-        cx.select(SelectOptions { is_offline, ..SelectOptions::by_name(&args.operands) })?;
+        cx.select_objects(SelectOptions { is_offline, ..SelectOptions::by_name(&args.operands) })?;
     if selection.items.len() > 1 && args.get("resource-version").is_some() {
         return fail("cannot use --resource-version with multiple resources");
     }
@@ -60,7 +60,7 @@ fn run(cx: &mut Context<'_>) -> Result {
 fn scale(cx: &mut Context<'_>, item: &ResourceInfo, replicas: i64) -> Result {
     let (args, target) = (cx.args, format!("{}/scale", item.path()));
     let (expected, version) =
-        (args.int("current-replicas").filter(|n| *n >= 0), args.text("resource-version"));
+        (args.get_int("current-replicas").filter(|n| *n >= 0), args.get_str("resource-version"));
     if expected.is_none() && version.is_empty() {
         cx.patch(&target, "", MERGE_PATCH, &json!({"spec": {"replicas": replicas}}))?;
     } else {

@@ -9,20 +9,20 @@ use crate::go_formatting::join;
 use crate::json_field_access::Json;
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
-use crate::verbs::{VALIDATE, Verb, WRITE, label, mutation_helpers};
+use crate::verbs::{VALIDATE_FLAG, Verb, WRITE_FLAGS, label, mutation_helpers};
 
 pub(super) const VERB: Verb = Verb {
     name: "taint",
     aliases: &[],
     usage: "TYPE NAME... (KEY[=VALUE]:EFFECT | KEY[:EFFECT]-)...",
     summary: "Update the taints on one or more nodes",
-    flags: &[WRITE, VALIDATE, output_formats::FLAGS, "all l/selector= overwrite"],
+    flags: &[WRITE_FLAGS, VALIDATE_FLAG, output_formats::FLAGS, "all l/selector= overwrite"],
     run,
 };
 
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    let printer = Printer::typed(cx)?;
+    let printer = Printer::for_typed_objects(cx)?;
     let is_taint = |arg: &String| arg.contains(['=', ':']) || arg.ends_with('-');
     let count = args.operands.iter().position(is_taint).unwrap_or(args.operands.len());
     let (objects, specs) = args.operands.split_at(count);
@@ -42,7 +42,7 @@ fn run(cx: &mut Context<'_>) -> Result {
             .or_else(|problem| args.usage_error(problem.to_string()))?;
         if arg.ends_with('-') { &mut removed } else { &mut added }.push(taint);
     }
-    if cx.discovery()?.find(kind)?.kind != "Node" {
+    if cx.discovery()?.find_resource(kind)?.kind != "Node" {
         return fail(format!("invalid resource type {kind}, only node types are supported"));
     }
     let conflicts = removed.iter().filter(|old| added.iter().any(|new| matches_taint(old, new)));
@@ -61,7 +61,7 @@ fn run(cx: &mut Context<'_>) -> Result {
             "at least one resource name must be specified since 'all' parameter is not set",
         );
     }
-    let selection = cx.select(SelectOptions::by_name(objects))?;
+    let selection = cx.select_objects(SelectOptions::by_name(objects))?;
     cx.visit(&selection, |cx, node| update_taints(cx, &printer, node, &added, &removed))
 }
 
@@ -94,7 +94,7 @@ fn update_taints(
     added: &[Value],
     removed: &[Value],
 ) -> Result {
-    let updated = taints::update(&node.object, (added, removed), cx.args.is_on("overwrite"));
+    let updated = taints::update_taints(&node.object, (added, removed), cx.args.is_on("overwrite"));
     let (taints, operation) = match updated {
         Ok(updated) => updated,
         Err(errors) => return aggregate_errors(errors.into_iter().map(Error::from).collect()),

@@ -2,7 +2,9 @@
 
 use std::cmp::Reverse;
 
-pub(super) use prova_protocol::kubectl_rules::{controller, is_controlled_by, is_finished};
+pub(super) use prova_protocol::kubectl_rules::{
+    controller_reference, is_controlled_by, is_finished,
+};
 use serde_json::Value;
 
 use crate::context::Context;
@@ -37,7 +39,7 @@ pub(super) fn go_type(object: &Value) -> String {
     )
 }
 
-/// `POD` or `TYPE/NAME` as an operand of a selection.
+/// Converts a `POD` or `TYPE/NAME` argument to an operand for object selection.
 pub(super) fn pod_operand(arg: &str) -> [String; 1] {
     [if arg.contains('/') { arg.to_owned() } else { format!("pods/{arg}") }]
 }
@@ -65,7 +67,7 @@ pub(super) fn find_pods(
     let timeout =
         cx.args.duration_nanos("pod-running-timeout").unwrap_or(timeout_seconds * SECOND_NANOS);
     let deadline = cx.now_nanos.saturating_add(timeout);
-    let path = resource_discovery::path("v1", "pods", object.namespace(), "");
+    let path = resource_discovery::resource_path("v1", "pods", object.namespace(), "");
     let mut pods = cx.repeat((), |cx, ()| match cx.list(&path, &selector, "")? {
         pods if !pods.is_empty() => Ok(Some(pods)),
         _ if cx.now_nanos >= deadline => fail(super::wait::TIMED_OUT),

@@ -42,13 +42,16 @@ fn get_or_list(
 ) -> Result<Vec<Value>> {
     let args = cx.args;
     match args.operands.first() {
-        Some(name) => {
-            Ok(vec![cx.get(&resource_discovery::path(api_version, plural, namespace, name))?])
-        }
+        Some(name) => Ok(vec![cx.get(&resource_discovery::resource_path(
+            api_version,
+            plural,
+            namespace,
+            name,
+        ))?]),
         None => cx.list(
-            &resource_discovery::path(api_version, plural, namespace, ""),
-            args.text("selector"),
-            args.text("field-selector"),
+            &resource_discovery::resource_path(api_version, plural, namespace, ""),
+            args.get_str("selector"),
+            args.get_str("field-selector"),
         ),
     }
 }
@@ -62,7 +65,7 @@ fn fetch_metrics(
     let args = cx.args;
     if args.operands.len() > 1 {
         return args.usage_error(format!("{} [NAME | -l label]", plural.trim_end_matches('s')));
-    } else if !["", "cpu", "memory"].contains(&args.text("sort-by")) {
+    } else if !["", "cpu", "memory"].contains(&args.get_str("sort-by")) {
         return fail("--sort-by accepts only cpu or memory");
     } else if !args.operands.is_empty()
         && args.get("selector").or(args.get("field-selector")).is_some()
@@ -72,7 +75,7 @@ fn fetch_metrics(
         return fail("Metrics API not available");
     }
     let mut metrics = get_or_list(cx, METRICS, plural, namespace)?;
-    sort_by_usage(&mut metrics, args.text("sort-by"));
+    sort_by_usage(&mut metrics, args.get_str("sort-by"));
     Ok(metrics)
 }
 
@@ -144,11 +147,12 @@ fn run_top_nodes(cx: &mut Context<'_>) -> Result {
 
 fn run_top_pods(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    let mut metrics = fetch_metrics(cx, "pods", args.scope(), "selector")?;
+    let mut metrics = fetch_metrics(cx, "pods", args.list_namespace(), "selector")?;
     if metrics.is_empty() {
         return explain_missing_metrics(cx);
     }
-    let (with_namespace, with_containers) = (args.scope().is_empty(), args.is_on("containers"));
+    let (with_namespace, with_containers) =
+        (args.list_namespace().is_empty(), args.is_on("containers"));
     let leading = [(with_namespace, "NAMESPACE\t"), (with_containers, "POD\t")];
     let leading: Vec<_> = leading
         .iter()
@@ -165,7 +169,7 @@ fn run_top_pods(cx: &mut Context<'_>) -> Result {
             text += &format!("{start}{}\n", usage_cells(&[pod]).concat());
             continue;
         }
-        sort_by_usage(pod.list_mut("containers"), args.text("sort-by"));
+        sort_by_usage(pod.list_mut("containers"), args.get_str("sort-by"));
         for container in pod.list("containers") {
             text += &format!(
                 "{start}{}\t{}\n",

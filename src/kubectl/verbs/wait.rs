@@ -47,7 +47,7 @@ impl WaitCondition {
                 })
             }
             Some(("jsonpath", "")) => fail("jsonpath expression cannot be empty"),
-            // `==` belongs to a filter of the path.
+            // A `==` is part of a JSONPath filter, so it does not separate the path from the value.
             Some(("jsonpath", rest)) => match rest
                 .replace("==", "\0")
                 .split('=')
@@ -107,12 +107,12 @@ impl WaitCondition {
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     let printer = Printer::new(cx)?;
-    let condition = WaitCondition::parse(args.text("for"))?;
+    let condition = WaitCondition::parse(args.get_str("for"))?;
     let timeout = args.duration_nanos("timeout").unwrap_or(30 * SECOND_NANOS);
     let deadline = Some(cx.now_nanos.saturating_add(timeout)).filter(|_| timeout >= 0);
     let selection = cx.repeat((), |cx, ()| {
-        let selection = cx.select(SelectOptions::by_name(&args.operands))?;
-        let is_missing = selection.errors.iter().all(|error| error.code() == 404)
+        let selection = cx.select_objects(SelectOptions::by_name(&args.operands))?;
+        let is_missing = selection.errors.iter().all(|error| error.status_code() == 404)
             && (selection.items.is_empty() || !selection.errors.is_empty());
         if !(matches!(condition, WaitCondition::Created) && is_missing) {
             return Ok(Some(selection));
@@ -124,7 +124,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     })?;
     let is_deletion = matches!(condition, WaitCondition::Deleted);
     let mut errors = selection.errors.clone();
-    errors.retain(|error| !(is_deletion && error.code() == 404));
+    errors.retain(|error| !(is_deletion && error.status_code() == 404));
     if selection.items.is_empty() && errors.is_empty() && !is_deletion {
         return fail("no matching resources found");
     }
@@ -137,7 +137,7 @@ fn run(cx: &mut Context<'_>) -> Result {
             return printer.print(cx, &item.object, "condition met");
         }
         let is_met =
-            cx.await_object(&item.collection(), &item.name, deadline, &mut |cx, current| {
+            cx.await_object(&item.collection_path(), &item.name, deadline, &mut |cx, current| {
                 let Some(current) = current else { return Ok(false) };
                 let met = condition.is_met(current)?;
                 if met {
@@ -161,9 +161,12 @@ pub(super) fn wait_for_deletion(
         object.is_none_or(|o| !uid.is_empty() && o.text("metadata.uid") != uid)
     };
     if is_deleted(cx.get(&item.path()).ignore_not_found()?.as_ref())
-        || cx.await_object(&item.collection(), &item.name, deadline_nanos, &mut |_, object| {
-            Ok(is_deleted(object))
-        })?
+        || cx.await_object(
+            &item.collection_path(),
+            &item.name,
+            deadline_nanos,
+            &mut |_, object| Ok(is_deleted(object)),
+        )?
     {
         return Ok(());
     }

@@ -23,7 +23,8 @@ use super::{EtcdChecks, member_name};
 
 #[derive(Clone, Debug)]
 struct InFlightOperation {
-    /// A single operation is a transaction without comparisons; a request about a lease is empty.
+    /// The request as a transaction. A single operation has no comparisons, and a lease request is an empty
+    /// transaction.
     txn: TxnRequest,
     sent: SimTime,
     /// The latest revision returned to any client when this request was sent.
@@ -64,7 +65,7 @@ impl ClientHistory {
                 findings.mark_reached(Situation::TimedOutWriteApplied);
             }
             if let Some(first) = attempt.revision.replace(store.revision) {
-                findings.report(
+                findings.report_violation(
                     Evidence::WrittenTwice,
                     None,
                     &[("key", &pair.key), ("first", &first), ("second", &store.revision)],
@@ -120,7 +121,7 @@ impl EtcdChecks {
         }
         let Some(read) = as_single_read(&pending.txn) else { return };
         if error == Some(&EtcdError::Compacted) && read.revision >= self.store.compacted {
-            self.results.report(
+            self.results.report_violation(
                 Evidence::WrongSnapshotRead,
                 None,
                 &[("member", &"etcd"), ("key", &read.range.key), ("revision", &read.revision)],
@@ -155,8 +156,8 @@ impl EtcdChecks {
             self.results.mark_reached(Situation::TxnConflict);
         }
         if wrote && !self.revision_matches_write(pending, revision, answer.0) {
-            self.results.report(Evidence::AcknowledgedWriteUnknown, None, &values);
-            self.results.report(Evidence::WrongAnswer, None, &values);
+            self.results.report_violation(Evidence::AcknowledgedWriteUnknown, None, &values);
+            self.results.report_violation(Evidence::WrongAnswer, None, &values);
         } else if state > revision
             || revision > self.store.revision
             || state >= self.store.base && !matches_model(&self.store, &pending.txn, state, answer)
@@ -164,7 +165,7 @@ impl EtcdChecks {
             let is_snapshot = is_serializable || at.is_some();
             let evidence =
                 if is_snapshot { Evidence::WrongSnapshotRead } else { Evidence::WrongAnswer };
-            self.results.report(evidence, None, &values);
+            self.results.report_violation(evidence, None, &values);
         }
         if is_serializable {
             if revision < pending.min_revision {
@@ -175,7 +176,7 @@ impl EtcdChecks {
         if revision < pending.min_revision {
             let lease = self.lease_reads.filter(|_| !wrote && self.has_uneven_ticks);
             let exemption = self.state_loss_fault(header.raft_term).or(lease);
-            self.results.report(Evidence::StaleAnswer, exemption, &values);
+            self.results.report_violation(Evidence::StaleAnswer, exemption, &values);
         }
         self.history.min_revision = self.history.min_revision.max(revision);
         if wrote {

@@ -33,7 +33,7 @@ impl EtcdChecks {
             let exemption = self.member_by_id(member).and_then(|view| view.state_loss_since(term));
             let (member, first, second) =
                 (member_name(member), member_name(first), member_name(candidate));
-            self.results.report(
+            self.results.report_violation(
                 Evidence::TwoVotes,
                 exemption,
                 &[("member", &member), ("term", &term), ("first", &first), ("second", &second)],
@@ -138,7 +138,7 @@ impl EtcdChecks {
         if new_disk.term < old_disk.term || new.durable_last < old.durable_last.min(old.applied) {
             let before = format!("{}/{}", old_disk.term, old.durable_last);
             let after = format!("{}/{}", new_disk.term, new.durable_last);
-            self.results.report(
+            self.results.report_violation(
                 Evidence::DiskWentBack,
                 damage,
                 &[("member", &member), ("before", &before), ("after", &after)],
@@ -152,7 +152,7 @@ impl EtcdChecks {
         if let Some((counter, before, after)) =
             counters.iter().find(|counter| !is_new && counter.2 < counter.1)
         {
-            self.results.report(
+            self.results.report_violation(
                 Evidence::MarkWentBack,
                 None,
                 &[("member", &member), ("mark", counter), ("before", before), ("after", after)],
@@ -187,7 +187,7 @@ impl EtcdChecks {
                     .join(", ")
             };
             let (before, after) = (names(&before), names(voters));
-            self.results.report(
+            self.results.report_violation(
                 Evidence::DisjointQuorums,
                 None,
                 &[("before", &before), ("after", &after)],
@@ -196,7 +196,7 @@ impl EtcdChecks {
     }
 }
 
-/// Tries every split of the members common to both configurations.
+/// Whether two voter sets have non-overlapping quorums, found by trying every split of their common members.
 fn have_disjoint_quorums(a: &VoterSet, b: &VoterSet) -> bool {
     let mut shared = a.everybody();
     shared.retain(|id| b.is_member(*id));

@@ -69,7 +69,7 @@ impl LeaseChecker {
         }
         if let Some((early, exemption)) = self.early.remove(&(entry.index, entry.term)) {
             let (lease, early) = (format!("{lease:016x}"), early.as_millis());
-            findings.report(
+            findings.report_violation(
                 Evidence::LeaseEndedEarly,
                 exemption,
                 &[("lease", &lease), ("ms", &early)],

@@ -13,7 +13,7 @@ use super::member_state::{InspectMember, ObservedMemberState};
 use super::violations::{Evidence, Situation};
 use super::{EtcdChecks, member_name};
 
-/// An entry as it was first seen.
+/// A Raft log entry, recorded when it was first observed on any member.
 #[derive(Clone, Debug)]
 struct CreatedEntry {
     previous: Term,
@@ -150,7 +150,7 @@ impl EtcdChecks {
         if let Some(other) =
             earlier.find(|other| other.data().is_some_and(|command| changes_configuration(command)))
         {
-            self.results.report(
+            self.results.report_violation(
                 Evidence::TwoPendingChanges,
                 None,
                 &[
@@ -176,7 +176,7 @@ impl EtcdChecks {
         let is_leader =
             |state: &ObservedMemberState| state.role == Role::Leader && state.term == new.term;
         if is_leader(old) && is_leader(new) && old.last.index >= new.first {
-            self.results.report(
+            self.results.report_violation(
                 Evidence::LeaderTruncated,
                 None,
                 &[
@@ -198,7 +198,7 @@ impl EtcdChecks {
         });
         if let Some((index, term)) = committed {
             let exemption = self.state_loss_fault(term);
-            self.results.report(
+            self.results.report_violation(
                 Evidence::CommittedEntryDropped,
                 exemption,
                 &[("member", &member_name(new.id)), ("index", &index)],
@@ -251,7 +251,7 @@ impl EtcdChecks {
         );
         let retained = self.logs.get(index - 1).map_or(0, |entry| entry.revision);
         if self.history.last_write > retained {
-            self.results.report(
+            self.results.report_violation(
                 Evidence::AcknowledgedWriteLost,
                 exemption,
                 &[("member", &member), ("revision", &self.history.last_write)],
@@ -268,7 +268,7 @@ impl EtcdChecks {
         let (index, last) = (state.commit.max(state.applied), self.logs.last_index());
         let Some(term) = member.term_at(index) else {
             let exemption = self.member_by_id(state.id).and_then(|view| view.disk_fault);
-            self.results.report(
+            self.results.report_violation(
                 Evidence::CommitBeyondLog,
                 exemption,
                 &[
@@ -293,11 +293,11 @@ impl EtcdChecks {
             self.needs_reset = true;
             return None;
         }
-        path.into_iter().rev().skip(1).for_each(|entry| self.commit(entry, state.term));
+        path.into_iter().rev().skip(1).for_each(|entry| self.record_commit(entry, state.term));
         Some(end)
     }
 
-    fn commit(&mut self, entry: Position, term: Term) {
+    fn record_commit(&mut self, entry: Position, term: Term) {
         if entry.term < term {
             self.results.mark_reached(Situation::OldTermCommitted);
         }

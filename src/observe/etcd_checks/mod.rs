@@ -165,7 +165,7 @@ impl EtcdChecks {
         self.served == (true, true)
     }
 
-    pub fn requests(&self) -> LoadCounts {
+    pub fn request_counts(&self) -> LoadCounts {
         self.requests
     }
 
@@ -214,7 +214,7 @@ impl EtcdChecks {
         let exemption =
             self.views.get(index).and_then(|view| view.state_loss_since(view.state?.term));
         let member = MemberName(index as u64 + 1);
-        self.results.report(
+        self.results.report_violation(
             Evidence::Panicked,
             exemption,
             &[("member", &member), ("reason", &reason)],
@@ -247,7 +247,7 @@ impl EtcdChecks {
     }
 
     /// Checks the changes in a member's state since its last inspection.
-    pub fn inspect<'m, M: InspectMember + 'm>(
+    pub fn inspect_member<'m, M: InspectMember + 'm>(
         &mut self,
         index: usize,
         members: &impl Fn(usize) -> Option<&'m M>,
@@ -320,7 +320,7 @@ impl EtcdChecks {
                 })
         };
         if !sets.into_iter().flatten().any(|voters| voters.is_quorum(has_entry)) {
-            self.results.report(
+            self.results.report_violation(
                 Evidence::NotOnQuorum,
                 None,
                 &[

@@ -119,7 +119,7 @@ impl EtcdChecks {
         if had_fault {
             self.inspect_all(world);
         } else if let Some(index) = active {
-            self.inspect(index, &|index| world.etcd_member(index));
+            self.inspect_member(index, &|index| world.etcd_member(index));
         }
         for record in notes {
             if let Note::Applied(applied) = &record.note {
@@ -135,7 +135,7 @@ impl EtcdChecks {
 
     fn inspect_all(&mut self, world: &Cluster) {
         for index in 0..world.etcd().len() {
-            self.inspect::<Member>(index, &|index| world.etcd_member(index));
+            self.inspect_member::<Member>(index, &|index| world.etcd_member(index));
         }
         self.update_convergence();
     }

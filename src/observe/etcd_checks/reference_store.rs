@@ -84,8 +84,8 @@ impl ReferenceStore {
         txn.compare.iter().all(|compare| {
             let mut pairs = self.range(&compare.range, at).peekable();
             match pairs.peek() {
-                None => satisfies(compare, None),
-                Some(_) => pairs.all(|pair| satisfies(compare, Some(pair))),
+                None => evaluate_comparison(compare, None),
+                Some(_) => pairs.all(|pair| evaluate_comparison(compare, Some(pair))),
             }
         })
     }
@@ -108,7 +108,7 @@ impl ReferenceStore {
             Mutation::LeaseGrant { id, ttl } if *ttl <= MAX_TTL => {
                 self.leases.get_or_default(id);
             }
-            Mutation::LeaseRevoke(id) => self.revoke(*id),
+            Mutation::LeaseRevoke(id) => self.revoke_lease(*id),
             Mutation::Put(_)
             | Mutation::Compact(_)
             | Mutation::LeaseGrant { .. }
@@ -176,7 +176,7 @@ impl ReferenceStore {
         keys.into_iter().for_each(|key| self.record_change(KeyValue::tombstone(key, revision)));
     }
 
-    fn revoke(&mut self, lease: LeaseId) {
+    fn revoke_lease(&mut self, lease: LeaseId) {
         let Some(attached) = self.leases.remove(&lease) else { return };
         let is_attached =
             |key: &&Key| self.get(key, self.revision).is_some_and(|pair| pair.lease == lease);
@@ -217,7 +217,7 @@ fn version_at(versions: &Chunks<KeyValueRef, 16>, at: Revision) -> Option<&KeyVa
     versions.get(count.checked_sub(1)?).filter(|pair| !pair.is_tombstone())
 }
 
-fn satisfies(compare: &Compare, pair: Option<&KeyValueRef>) -> bool {
+fn evaluate_comparison(compare: &Compare, pair: Option<&KeyValueRef>) -> bool {
     let number = |field: fn(&KeyValue) -> i64| pair.map_or(0, |pair| field(pair));
     let order = match (&compare.target, pair) {
         (CompareTarget::Version(other), _) => number(|pair| pair.version).cmp(other),

@@ -71,7 +71,7 @@ pub struct BrokenProperty {
 
 macro_rules! situations {
     ($($(#[$doc:meta])+ $variant:ident $name:literal,)+) => {
-        /// A rare situation, which a thorough set of runs should reach.
+        /// A rare Raft or etcd condition, tracked to measure how well a set of runs covers edge cases.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         #[non_exhaustive]
         pub enum Situation {
@@ -139,7 +139,7 @@ pub(super) struct CheckResults {
 
 impl CheckResults {
     /// Keeps the first violation of each property, and the first one without an exemption.
-    pub(super) fn report(
+    pub(super) fn report_violation(
         &mut self,
         evidence: Evidence,
         exemption: Exemption,
@@ -170,7 +170,7 @@ impl CheckResults {
         exemption: Exemption,
         values: &[(&'static str, &dyn Display)],
     ) {
-        self.report(evidence, exemption, values);
+        self.report_violation(evidence, exemption, values);
         self.fork = self.fork.or(exemption);
     }
 

@@ -51,7 +51,7 @@ impl WatchChecker {
             None
         } else if response.canceled && response.compact_revision == 0 {
             // Like a progress notification, a cancellation follows all events up to its revision.
-            watch.deliver(response, store)
+            watch.check_delivery(response, store)
         } else if response.canceled {
             let compacted = response.compact_revision;
             let is_compacted = watch.next < compacted && compacted <= store.compacted;
@@ -68,17 +68,17 @@ impl WatchChecker {
             {
                 findings.mark_reached(Situation::WatchResumed);
             }
-            watch.deliver(response, store)
+            watch.check_delivery(response, store)
         };
         if let Some((evidence, key, revision)) = violation {
-            findings.report(evidence, None, &[("key", &key), ("revision", &revision)]);
+            findings.report_violation(evidence, None, &[("key", &key), ("revision", &revision)]);
         }
     }
 }
 
 impl TrackedWatch {
     /// Checks a batch of events, or a progress notification, which guarantees delivery up to its revision.
-    fn deliver(
+    fn check_delivery(
         &mut self,
         response: &WatchResponse,
         store: &ReferenceStore,

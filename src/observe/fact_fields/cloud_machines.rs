@@ -12,9 +12,9 @@ pub(super) fn describe_machine_note(note: &MachineNote) -> FactFields {
         MachineEventKind::Booted => "machine.booted",
         MachineEventKind::Returned => "machine.returned",
         MachineEventKind::Exhausted => {
-            return FactFields::new("machine.exhausted").with("group", &note.group);
+            return FactFields::new("machine.exhausted").with_field("group", &note.group);
         }
     };
     let node = ObjectKey::new("", note.machine.clone());
-    FactFields::for_object(name, Kind::Node, &node).with("group", &note.group)
+    FactFields::for_object(name, Kind::Node, &node).with_field("group", &note.group)
 }

@@ -1,4 +1,4 @@
-//! The fields of facts that come from the notes of components.
+//! Converts the notes that components emit into structured fields for traces and narration.
 
 use crate::api::{Kind, Str};
 use crate::cluster::Directory;
@@ -15,63 +15,64 @@ pub(super) fn describe_note(note: &Note, directory: &Directory) -> Option<FactFi
     Some(match note {
         Note::Kernel(kernel) => return describe_kernel_note(*kernel, directory),
         Note::Raft(RaftNote::Role { member, term, role, leader }) => FactFields::new("raft.role")
-            .with("member", member_name(*member))
-            .with("term", term)
-            .with("role", role_name(*role))
-            .with("leader", if *leader == 0 { Str::new() } else { member_name(*leader) }),
+            .with_field("member", member_name(*member))
+            .with_field("term", term)
+            .with_field("role", role_name(*role))
+            .with_field("leader", if *leader == 0 { Str::new() } else { member_name(*leader) }),
         Note::Decision(decision) => {
             FactFields::for_object("scheduler.decision", Kind::Pod, &decision.pod)
-                .with("node", decision.node.clone().unwrap_or_default())
-                .with("filtered", decision.filtered.len())
-                .with("scored", decision.scored.len())
-                .with("message", &decision.message)
+                .with_field("node", decision.node.clone().unwrap_or_default())
+                .with_field("filtered", decision.filtered.len())
+                .with_field("scored", decision.scored.len())
+                .with_field("message", &decision.message)
         }
         Note::Leading { lease, identity, leads } => FactFields::new("lease.leader")
-            .with("lease", lease)
-            .with("identity", identity)
-            .with("leads", leads),
+            .with_field("lease", lease)
+            .with_field("identity", identity)
+            .with_field("leads", leads),
         Note::Rules { node, service, endpoints } => {
             FactFields::for_object("proxy.rules", Kind::Service, service)
-                .with("node", node)
-                .with("endpoints", endpoints)
+                .with_field("node", node)
+                .with_field("endpoints", endpoints)
         }
         Note::Files { pod, volume, source: (kind, key) } => {
             let source = format!("{}/{}", kind.name().to_ascii_lowercase(), key.name);
             FactFields::for_object("pod.files", Kind::Pod, pod)
-                .with("volume", volume)
-                .with("source", source)
+                .with_field("volume", volume)
+                .with_field("source", source)
         }
         Note::Waits { pod, container, service, barred } => {
             let fields = FactFields::for_object("pod.waits", Kind::Pod, pod)
-                .with("container", container)
-                .with("service", &service.name);
+                .with_field("container", container)
+                .with_field("service", &service.name);
             network_rules::with_blocking_policy(fields, barred.as_deref())
         }
         Note::Request(request) => {
+            let pod = request.pod.as_ref().map(ToString::to_string).unwrap_or_default();
             let fields = FactFields::for_object("request.lost", Kind::Service, request.told_of())
-                .with("client", &request.client)
-                .with("pod", request.pod.as_ref().map(ToString::to_string).unwrap_or_default())
-                .with("node", entry_node_name(request, directory))
-                .with("reason", request.lost.map_or("", loss_reason_name));
+                .with_field("client", &request.client)
+                .with_field("pod", pod)
+                .with_field("node", entry_node_name(request, directory))
+                .with_field("reason", request.lost.map_or("", loss_reason_name));
             let fields = network_rules::with_routing_rule(fields, request.led.as_deref());
             network_rules::with_blocking_policy(fields, request.barred.as_deref())
         }
         Note::Kubectl { command, outcome } => describe_command(command, outcome.as_ref()),
         Note::Hand(action) => FactFields::new(manual_action_name(action.what))
-            .with("machine", &action.machine)
-            .with("container", &action.container)
-            .with("count", action.count),
+            .with_field("machine", &action.machine)
+            .with_field("container", &action.container)
+            .with_field("count", action.count),
         Note::Machine(machine) => cloud_machines::describe_machine_note(machine),
         Note::EvictionRefused { pod, why } => {
-            FactFields::for_object("pod.held", Kind::Pod, pod).with("message", why)
+            FactFields::for_object("pod.held", Kind::Pod, pod).with_field("message", why)
         }
         Note::Denied(denial) => describe_denial(denial),
-        Note::Warned(text) => FactFields::new("access.warned").with("message", text),
+        Note::Warned(text) => FactFields::new("access.warned").with_field("message", text),
         Note::Fault { name, target, .. } => {
-            FactFields::new("fault").with("name", name).with("target", target)
+            FactFields::new("fault").with_field("name", name).with_field("target", target)
         }
         Note::Restored(restored) => etcd_restore_losses::describe_restore(restored),
-        Note::Bookmark(name) => FactFields::new("bookmark").with("name", name),
+        Note::Bookmark(name) => FactFields::new("bookmark").with_field("name", name),
         Note::Raft(_)
         | Note::Applied(_)
         | Note::Call(_)
@@ -90,26 +91,26 @@ fn member_name(id: u64) -> Str {
 
 /// Describes a command or its result.
 fn describe_command(command: &Str, outcome: Option<&Result<Str, Str>>) -> FactFields {
-    let fields = FactFields::new("kubectl").with("command", command);
+    let fields = FactFields::new("kubectl").with_field("command", command);
     match outcome {
         None => fields,
-        Some(Ok(text)) => fields.with("answer", text),
-        Some(Err(text)) => fields.with("error", text),
+        Some(Ok(text)) => fields.with_field("answer", text),
+        Some(Err(text)) => fields.with_field("error", text),
     }
 }
 
 fn describe_denial(denial: &Denial) -> FactFields {
     let fields = FactFields::new("access.denied")
-        .with("user", &denial.user)
-        .with("code", denial.reason.code())
-        .with("message", &denial.log);
+        .with_field("user", &denial.user)
+        .with_field("code", denial.reason.code())
+        .with_field("message", &denial.log);
     if denial.by_password {
-        return fields.with("shown", "password");
+        return fields.with_field("shown", "password");
     }
     if denial.enough.is_empty() {
         return fields;
     }
-    fields.with("rules", denial.rules.len()).with("enough", &denial.enough)
+    fields.with_field("rules", denial.rules.len()).with_field("enough", &denial.enough)
 }
 
 fn manual_action_name(action: ManualAction) -> &'static str {
@@ -142,7 +143,7 @@ fn describe_kernel_note(note: KernelNote, directory: &Directory) -> Option<FactF
         KernelNote::Resumed(slot) => ("process.resumed", slot),
         KernelNote::Lost { .. } | KernelNote::Held { .. } => return None,
     };
-    Some(FactFields::new(name).with("process", directory.name(slot)))
+    Some(FactFields::new(name).with_field("process", directory.name(slot)))
 }
 
 /// The role's name in the Raft paper.

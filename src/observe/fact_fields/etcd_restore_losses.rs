@@ -18,11 +18,11 @@ pub(super) fn describe_restore(restored: &Restored) -> FactFields {
     };
     let losses = &restored.forgotten;
     FactFields::new("etcd.restored")
-        .with("saved_ns", restored.saved.as_nanos())
-        .with("revision", restored.revision)
-        .with("made", losses.made.len())
-        .with("made_names", names(&losses.made))
-        .with("deleted", losses.deleted.len())
-        .with("deleted_names", names(&losses.deleted))
-        .with("changed", losses.changed.len())
+        .with_field("saved_ns", restored.saved.as_nanos())
+        .with_field("revision", restored.revision)
+        .with_field("made", losses.made.len())
+        .with_field("made_names", names(&losses.made))
+        .with_field("deleted", losses.deleted.len())
+        .with_field("deleted_names", names(&losses.deleted))
+        .with_field("changed", losses.changed.len())
 }

@@ -12,7 +12,7 @@ pub(super) fn with_routing_rule(fields: FactFields, routing: Option<&MatchedRout
     match routing {
         Some(routing) => {
             let key = if routing.kind == Kind::Ingress { "ingress" } else { "route" };
-            fields.with(key, &routing.by).with("rule", &routing.rule)
+            fields.with_field(key, &routing.by).with_field("rule", &routing.rule)
         }
         None => fields,
     }
@@ -28,6 +28,6 @@ pub(super) fn with_blocking_policy(
         PolicyDirection::Ingress => "Ingress",
         PolicyDirection::Egress => "Egress",
     };
-    let fields = fields.with("policy", policy).with("direction", direction);
-    if *by_name { fields.with("asks", "dns") } else { fields }
+    let fields = fields.with_field("policy", policy).with_field("direction", direction);
+    if *by_name { fields.with_field("asks", "dns") } else { fields }
 }

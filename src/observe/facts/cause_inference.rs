@@ -15,8 +15,8 @@ use crate::observe::notable_changes::is_node_ready;
 
 const KUBELET_USER_PREFIX: &str = "system:node:";
 
-/// A word shared by more simultaneous commands is assumed to be a verb or kind, not an object name. Prova's
-/// own choice.
+/// If more simultaneous commands than this share a word, it is assumed to be a verb or kind rather than an
+/// object name. The limit is a Prova heuristic.
 const MAX_COMMANDS_PER_WORD: usize = 16;
 
 /// Splits a command line at spaces and slashes.
@@ -26,9 +26,9 @@ fn command_words(line: &str) -> impl Iterator<Item = &str> {
 
 /// How the cause of a note is determined.
 pub(super) enum CauseSource {
-    /// From the event in which the note was emitted.
+    /// The cause is inherited from the event in which the note was emitted.
     Inherited,
-    /// From the history of the note's subject; `None` if the cause is unknown.
+    /// The cause is looked up in the history of the note's subject. `None` means that it is unknown.
     Explicit(Option<FactId>),
 }
 
@@ -116,7 +116,7 @@ impl Facts {
                 if let Some(fault) =
                     members.find_map(|slot| self.active_faults.process_fault_since(slot, record.at))
                 {
-                    self.link(fault, id);
+                    self.link_cause(fault, id);
                 }
             }
         }
@@ -177,7 +177,7 @@ impl Facts {
             self.graph.remove_edge(cause, id);
         }
         if let Some(cause) = cause {
-            self.link(cause, id);
+            self.link_cause(cause, id);
         }
     }
 
@@ -217,7 +217,7 @@ impl Facts {
             self.graph.remove_edge(stale, id);
         }
         if let Some(cause) = cause {
-            self.link(cause, id);
+            self.link_cause(cause, id);
         }
     }
 

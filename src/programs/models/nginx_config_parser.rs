@@ -85,7 +85,7 @@ fn directive_args<'t>(text: &'t str, name: &str) -> Vec<&'t str> {
 /// The hosts that nginx resolves at startup. Names in variables are resolved later.
 ///
 /// Source: nginx.org/en/docs/http/ngx_http_proxy_module.html `proxy_pass`.
-pub fn upstreams(text: &str) -> Vec<String> {
+pub fn upstream_hosts(text: &str) -> Vec<String> {
     let groups = directive_args(text, "upstream");
     let mut hosts: Vec<String> = Vec::new();
     for target in proxy_targets(text) {

@@ -4,7 +4,7 @@ use super::postgres_settings_table::{
     ADDED_IN, BOOL_SETTINGS, ENUM_SETTINGS, INTEGER_SETTINGS, NumericSettings, READ_ONLY_SETTINGS,
     REAL_SETTINGS, REMOVED_IN,
 };
-use crate::reference::{contains_word, is_typo_of, version};
+use crate::reference::{contains_word, is_typo_of, parse_tag_version};
 use crate::word_list::WordList;
 
 /// The oldest PostgreSQL version whose settings are all in the catalogue.
@@ -82,7 +82,7 @@ fn major_version(tag: &str) -> Option<u32> {
     let mut parts = tag.split(['-', '.']);
     let explicit = parts.find_map(|part| part.strip_prefix("pg")?.parse::<u32>().ok());
     // A colon indicates a digest, which has no version.
-    explicit.or_else(|| (!tag.contains(':')).then(|| version(tag).0))
+    explicit.or_else(|| (!tag.contains(':')).then(|| parse_tag_version(tag).0))
 }
 
 fn is_setting_rejected(
@@ -175,7 +175,7 @@ fn parse_number_prefix(text: &str) -> Option<(f64, &str)> {
 mod tests {
     use super::*;
 
-    fn settings() -> &'static WordList {
+    fn postgres_settings() -> &'static WordList {
         crate::Catalog::built_in().program("postgres").settings.as_ref().expect("settings")
     }
 
@@ -247,7 +247,7 @@ mod tests {
     #[test]
     fn setting_validation_matches_real_postgres() {
         for (tag, args, bad) in CASES {
-            assert_eq!(has_bad_setting(settings(), tag, args), *bad, "{tag} {args:?}");
+            assert_eq!(has_bad_setting(postgres_settings(), tag, args), *bad, "{tag} {args:?}");
         }
     }
 
@@ -258,7 +258,7 @@ mod tests {
         let enums = ENUM_SETTINGS.iter().map(|(_, names)| *names);
         let lists = rows.chain(versions).chain(enums).chain([READ_ONLY_SETTINGS, BOOL_SETTINGS]);
         for name in lists.flat_map(|names| names.split(' ')) {
-            assert!(settings().has(name), "{name}");
+            assert!(postgres_settings().has(name), "{name}");
         }
     }
 }

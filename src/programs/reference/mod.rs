@@ -4,7 +4,7 @@
 
 mod validate_image_reference;
 
-pub use validate_image_reference::check;
+pub use validate_image_reference::validate_reference;
 
 #[doc(hidden)]
 pub use crate::aliases::reference::*;
@@ -166,7 +166,7 @@ pub fn permanent_pull_error(image: &str) -> Option<String> {
 }
 
 /// Parses a tag into (major, minor). `latest` sorts after all versions, and `8` after every `8.x`.
-pub fn version(tag: &str) -> (u32, u32) {
+pub fn parse_tag_version(tag: &str) -> (u32, u32) {
     let mut numbers = tag.trim_start_matches('v').split(['.', '-']).map(str::parse::<u32>);
     let mut next = || numbers.next().and_then(Result::ok).unwrap_or(u32::MAX);
     let first = next();
@@ -249,7 +249,7 @@ fn has_schema1_manifest(host: &str, repository: &str, tag: &str) -> bool {
         } else {
             is_k8s_registry && last_part == *name
         };
-        name_matches && (version(tag) <= *until || is_k8s_registry && tag == "latest")
+        name_matches && (parse_tag_version(tag) <= *until || is_k8s_registry && tag == "latest")
     })
 }
 
@@ -263,14 +263,14 @@ pub fn is_suspicious(image: &str) -> bool {
     // Whether a `.local` name resolves depends on the network (RFC 6762).
     let is_mdns = host.split(':').next().is_some_and(|server| server.ends_with(".local"));
     is_mdns
-        || is_too_old(repository, tag)
+        || uses_obsolete_image_format(repository, tag)
         || PLACEHOLDERS.iter().any(|marker| lower.contains(marker))
 }
 
 /// Whether an image was pushed in a format that containerd 2.1 does not read any more.
 ///
 /// Source: kubernetes/registry.k8s.io issue 295; containerd/containerd:RELEASES.md.
-fn is_too_old(repository: &str, tag: &str) -> bool {
+fn uses_obsolete_image_format(repository: &str, tag: &str) -> bool {
     let mut numbers = tag.split(['.', '-']).map(|part| part.parse::<u32>().unwrap_or(u32::MAX));
     let version = (numbers.next().unwrap_or(u32::MAX), numbers.next().unwrap_or(u32::MAX));
     let last = match repository {
@@ -379,9 +379,12 @@ mod tests {
 
     #[test]
     fn tags_are_ordered_by_version() {
-        assert!(version("8.4.2") < version("9") && version("9.1") < version("latest"));
-        assert!(version("8.4-oracle") == (8, 4) && version("8") > (8, 4));
-        assert!(version("v1.30") == (1, 30));
+        assert!(
+            parse_tag_version("8.4.2") < parse_tag_version("9")
+                && parse_tag_version("9.1") < parse_tag_version("latest")
+        );
+        assert!(parse_tag_version("8.4-oracle") == (8, 4) && parse_tag_version("8") > (8, 4));
+        assert!(parse_tag_version("v1.30") == (1, 30));
     }
 
     #[test]

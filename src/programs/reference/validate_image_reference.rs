@@ -17,7 +17,7 @@ const ALGORITHMS: [(&str, usize); 3] = [("sha256", 64), ("sha384", 96), ("sha512
 /// Validates an image reference with an optional tag and digest.
 ///
 /// Errors: the upstream library's error message.
-pub fn check(image: &str) -> Result<(), String> {
+pub fn validate_reference(image: &str) -> Result<(), String> {
     let is_hex = |text: &str| text.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
     if image.len() == 64 && is_hex(image) {
         return Err(format!(
@@ -149,13 +149,13 @@ mod tests {
             // The registry does not count toward the length limit.
             &format!("registry.example.com/{}", "a".repeat(MAX_NAME_LEN)),
         ] {
-            assert_eq!(check(image), Ok(()), "{image}");
+            assert_eq!(validate_reference(image), Ok(()), "{image}");
         }
     }
 
     #[test]
     fn digest_must_be_lowercase_and_of_the_right_length() {
-        let check = |digest: &str, hex: &str| check(&format!("web:1@{digest}:{hex}"));
+        let check = |digest: &str, hex: &str| validate_reference(&format!("web:1@{digest}:{hex}"));
         let (good, short) = ("0a".repeat(32), "0a".repeat(20));
         assert_eq!(check("sha256", &good), Ok(()));
         for (algorithm, hex, message) in [
@@ -186,7 +186,7 @@ mod tests {
             ("web..x", format.to_owned()),
             ("web@sha256:12", format.to_owned()),
         ] {
-            assert_eq!(check(image), Err(message), "{image}");
+            assert_eq!(validate_reference(image), Err(message), "{image}");
         }
     }
 }

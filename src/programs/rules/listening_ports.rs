@@ -193,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn settings_may_open_other_ports() {
+    fn container_configuration_can_open_undeclared_ports() {
         let check = |image: &str, listed: i32, port: i32, extra: serde_json::Value| {
             let mut json = serde_json::json!({
                 "image": image, "ports": [{"containerPort": listed}],

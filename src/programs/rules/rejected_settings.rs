@@ -3,7 +3,7 @@
 use crate::Program;
 use crate::ProgramModel;
 use crate::models::{postgres_argument_checks, redis_argument_checks};
-use crate::reference::{tag, version};
+use crate::reference::{parse_tag_version, tag};
 use crate::word_list::ContainsName as _;
 
 impl Program {
@@ -27,7 +27,11 @@ impl Program {
         };
         let has_bad_setting = |settings| {
             self.is(ProgramModel::Redis)
-                && redis_argument_checks::has_bad_setting(settings, version(tag(image)), &options)
+                && redis_argument_checks::has_bad_setting(
+                    settings,
+                    parse_tag_version(tag(image)),
+                    &options,
+                )
                 || self.is(ProgramModel::PostgresSettings)
                     && postgres_argument_checks::has_bad_setting(settings, tag(image), &options)
         };

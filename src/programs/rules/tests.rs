@@ -62,7 +62,7 @@ fn removed_executables_are_missing_from_newer_images() {
 }
 
 #[test]
-fn heap_counts_only_when_pretouched() {
+fn jvm_heap_counts_as_startup_memory_only_when_pretouched() {
     let rows = [
         ("elasticsearch:8.14.0", "-Xms1g -Xmx1g", Some(1 << 30)),
         ("eclipse-temurin:21", "-Xms2g -XX:+AlwaysPreTouch", Some(2 << 30)),

@@ -4,7 +4,7 @@ use crate::Catalog;
 use crate::ProgramModel;
 use crate::catalog_rule_types::{OptionStyle, OptionsRule};
 use crate::models::traefik_known_settings;
-use crate::reference::{is_typo_of, tag, version};
+use crate::reference::{is_typo_of, parse_tag_version, tag};
 use crate::word_list::ContainsName as _;
 
 /// Prefixes that MySQL allows before an option name.
@@ -44,7 +44,7 @@ pub(crate) fn main_args_offset(
 /// result is unknown.
 pub(crate) fn bad_option_exit_code(catalog: &Catalog, image: &str, words: &[&str]) -> Option<i32> {
     let program = catalog.program(image).options.as_ref()?;
-    let version = version(tag(image));
+    let version = parse_tag_version(tag(image));
     let is_unknown = |word: &&&str| !word.starts_with('-') && !program.subcommands.has(word);
     let has_bad_subcommand =
         !program.subcommands.is_empty() && words.first().filter(is_unknown).is_some();
@@ -66,7 +66,7 @@ pub(crate) fn bad_option_exit_code(catalog: &Catalog, image: &str, words: &[&str
 pub(crate) fn is_invalid_variable(catalog: &Catalog, image: &str, variable: &str) -> bool {
     let Some(name) = variable.strip_prefix("TRAEFIK_") else { return false };
     let name = name.to_ascii_lowercase().replace('_', ".");
-    let version = version(tag(image));
+    let version = parse_tag_version(tag(image));
     let first = name.split('.').next().unwrap_or_default();
     catalog.program(image).is(ProgramModel::Traefik)
         && version >= (2, 0)

@@ -93,8 +93,8 @@ impl Interpreter<'_> {
                 }
                 return self.run_script(&text.unwrap_or_default().join(" "), position);
             }
-            "wait" => return self.wait(arguments, position),
-            "kill" if self.kill(arguments) => return self.apply_errexit(position),
+            "wait" => return self.run_wait(arguments, position),
+            "kill" if self.run_kill(arguments) => return self.apply_errexit(position),
             "let" => return self.run_let(arguments, position),
             _ => return self.run_builtin(name, arguments, position),
         }
@@ -128,7 +128,7 @@ impl Interpreter<'_> {
                 return self.apply_errexit(position);
             }
             "export" | "local" | "declare" | "readonly" | "typeset" => {
-                // `export $(cat file)`
+                // An unknown argument, as in `export $(cat file)`, may define any variable.
                 self.has_more |= arguments.contains(&None);
                 for set in arguments.iter().flatten().filter_map(|arg| arg.split_once('=')) {
                     self.set_variable(set.0, Some(set.1.to_owned()));

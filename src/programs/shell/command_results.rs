@@ -7,7 +7,7 @@ use super::command_duration_models::{
     Argument, CommandModel, contains_word, may_create_files, model_command,
 };
 use super::container_filesystem::{ContainerFs, is_invalid_program_name};
-use super::daemonizing_servers::{Daemonizes, daemonizes, listen_port};
+use super::daemonizing_servers::{Daemonizes, daemon_behavior, listen_port};
 use super::interpreter::{CommandPosition, Interpreter, ShellFlow, ShellOptions, Termination};
 use super::lexer::is_name_char;
 use super::parser::parse_script;
@@ -86,7 +86,7 @@ impl Interpreter<'_> {
             self.status = Some(1);
             return self.apply_errexit(position);
         }
-        match daemonizes(name, arguments, self.fs) {
+        match daemon_behavior(name, arguments, self.fs) {
             Some(Daemonizes::Yes) => {
                 if port.is_none() {
                     self.start_listening(None);
@@ -195,7 +195,7 @@ impl Interpreter<'_> {
                 };
             }
             CommandModel::Wraps(first, timeout) => {
-                // `env NAME=value program`
+                // Apply the variable assignments in `env NAME=value program`.
                 let assignments =
                     arguments.iter().take(first).flatten().filter_map(|arg| arg.split_once('='));
                 for (name, value) in assignments.filter(|(name, _)| name.chars().all(is_name_char))

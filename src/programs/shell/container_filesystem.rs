@@ -1,6 +1,6 @@
 //! The file system that a command sees: the image's executables and files, and the mounts.
 //!
-//! The contents of other than well-known images are unknown, so their programs are assumed to exist.
+//! Only the contents of well-known images are known. In any other image, every program is assumed to exist.
 
 use crate::Catalog;
 use crate::ImageUserSpec;
@@ -364,7 +364,7 @@ impl<'s> ContainerFs<'s> {
 mod tests {
     use super::*;
 
-    fn spec(container: serde_json::Value, volumes: serde_json::Value) -> PodSpec {
+    fn make_pod_spec(container: serde_json::Value, volumes: serde_json::Value) -> PodSpec {
         let json = serde_json::json!({"containers": [container], "volumes": volumes});
         serde_json::from_value(json).expect("a pod's spec")
     }
@@ -397,7 +397,7 @@ mod tests {
             ("nginx", "./server", None),
         ];
         for (image, program, exists) in rows {
-            let spec = spec(serde_json::json!({"image": image}), serde_json::json!([]));
+            let spec = make_pod_spec(serde_json::json!({"image": image}), serde_json::json!([]));
             let fs = ContainerFs::new(Catalog::built_in(), &spec, ContainerIndex(0))
                 .expect("a container");
             assert_eq!(fs.has_program(program), exists, "{image} {program}");
@@ -412,7 +412,7 @@ mod tests {
         let volumes = serde_json::json!([
             {"name": "map", "configMap": {"name": "m"}}, {"name": "own", "emptyDir": {}},
         ]);
-        let spec = spec(container, volumes);
+        let spec = make_pod_spec(container, volumes);
         let fs =
             ContainerFs::new(Catalog::built_in(), &spec, ContainerIndex(0)).expect("a container");
         let rows = [

@@ -102,7 +102,7 @@ impl Interpreter<'_> {
             }
             if self.steps > MAX_STEPS {
                 self.uncertain = true;
-                self.record(CommandEffect::Truncated);
+                self.record_effect(CommandEffect::Truncated);
                 return ShellFlow::End(Termination::Never);
             }
         }
@@ -143,8 +143,8 @@ impl Interpreter<'_> {
         (self.status, self.assumes_success) = (None, false);
         let run_arm = |shell: &mut Self| {
             let flow = shell.run_node(body, position);
-            // A failing default arm is treated as a guard. A failing explicit arm makes the result
-            // uncertain.
+            // A failing default arm is assumed to be an input check that is not reached. A failing explicit
+            // arm makes the result uncertain.
             shell.uncertain |=
                 matches!(flow, ShellFlow::End(Termination::Exits(code)) if code != 0);
             flow
@@ -158,7 +158,7 @@ impl Interpreter<'_> {
     fn matches_any(&mut self, value: &Argument, patterns: &[ShellWord]) -> Option<bool> {
         let mut result = Some(false);
         for pattern in patterns {
-            let pattern = self.expand(pattern);
+            let pattern = self.expand_word(pattern);
             if pattern.as_deref() == Some("*") {
                 return Some(true);
             }

@@ -66,7 +66,7 @@ pub(super) enum Daemonizes {
 }
 
 /// Returns `None` if the program is not a server or stays in the foreground.
-pub(super) fn daemonizes(
+pub(super) fn daemon_behavior(
     name: &str,
     arguments: &[Argument],
     fs: Option<ContainerFs<'_>>,

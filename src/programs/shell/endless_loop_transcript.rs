@@ -1,4 +1,4 @@
-//! Runs an infinite loop for the time period that a transcript covers.
+//! Simulates an infinite shell loop for as long as needed to record the container's output.
 
 use super::control_flow::LoopControl;
 use super::interpreter::{CommandPosition, Interpreter, ShellFlow, Termination};
@@ -39,7 +39,7 @@ impl Interpreter<'_> {
         while self.elapsed <= recorder.until {
             let (start, changes, before) = (self.elapsed, self.changes, recorder.counts.get());
             if before.steps > MAX_STEPS || instant_iterations > MAX_INSTANT_ITERATIONS {
-                self.record(CommandEffect::Truncated);
+                self.record_effect(CommandEffect::Truncated);
                 return never;
             }
             self.steps = 0;
@@ -64,7 +64,7 @@ impl Interpreter<'_> {
             instant_iterations = if period.is_zero() { instant_iterations + 1 } else { 0 };
             let left = (recorder.until - self.elapsed).as_nanos().checked_div(period.as_nanos());
             if let Some(left) = left.filter(|left| is_periodic && *left > MAX_RECORDED_ITERATIONS) {
-                self.record(CommandEffect::Truncated);
+                self.record_effect(CommandEffect::Truncated);
                 self.elapsed += period.saturating_mul(left - MAX_RECORDED_ITERATIONS);
             }
         }

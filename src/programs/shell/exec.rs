@@ -11,7 +11,7 @@ use super::environment::{Environment, host_name};
 use super::interpreter::Interpreter;
 use super::parser::{ShellNode, SimpleCommand, parse_script};
 use super::script_stdout::{echo_output, fully_known};
-use super::transcript::{TargetContainer, printf};
+use super::transcript::{TargetContainer, format_printf};
 use super::{FileChanges, ServiceDependency, ServiceLinks, service_env_vars};
 
 /// The maximum number of syntax nodes to run, counting each iteration.
@@ -54,7 +54,7 @@ impl ExecOutput {
 pub type ClusterCommandRunner<'h> = &'h dyn Fn(&str, &[&str]) -> Result<ExecOutput, String>;
 
 struct Shell<'s> {
-    /// Expands words.
+    /// The interpreter used for shell word expansion.
     interpreter: Interpreter<'s>,
     host: ClusterCommandRunner<'s>,
     environment: OrderedMap<String, Argument>,
@@ -77,7 +77,7 @@ pub fn execute(
 ) -> Result<ExecOutput, String> {
     let TargetContainer { catalog, spec, index, meta, services } = subject;
     let fs = ContainerFs::new(catalog, spec, index).ok_or("this container")?;
-    let find = |name: &str| subject.service(name);
+    let find = |name: &str| subject.find_service(name);
     let links: ServiceLinks<'_> = &find;
     let env = Environment::for_container(catalog, fs.container, (meta, spec), Some(links));
     let host_name = host_name(meta, spec).unwrap_or_else(|| spec.node_name.to_string());
@@ -240,15 +240,15 @@ impl Shell<'_> {
                 let code = code.parse::<u8>().map_err(|_| format!("exit {code}"))?;
                 Ok(ExecOutput::failure(code.into(), ""))
             }
-            ("echo", ..) => echo(arguments),
+            ("echo", ..) => run_echo(arguments),
             ("printf", ..) => {
-                Ok(ExecOutput::success(printf(arguments).ok_or("this format of printf")?))
+                Ok(ExecOutput::success(format_printf(arguments).ok_or("this format of printf")?))
             }
             ("hostname", [], _) => Ok(ExecOutput::success(format!("{}\n", self.host_name))),
             ("env", [], _) | ("printenv", ..) => Ok(self.print_environment(arguments)),
             ("sh" | "ash" | "bash" | "dash", ["-c", script], _) => self.run_script(script),
             ("sh" | "ash" | "bash" | "dash", ..) => Err("a shell without -c".to_owned()),
-            ("grep", _, Some(input)) => grep(arguments, input),
+            ("grep", _, Some(input)) => run_grep(arguments, input),
             _ => (self.host)(name, arguments),
         }
     }
@@ -290,7 +290,7 @@ impl Shell<'_> {
     }
 }
 
-fn echo(arguments: &[&str]) -> Result<ExecOutput, String> {
+fn run_echo(arguments: &[&str]) -> Result<ExecOutput, String> {
     let has_option = arguments.first().is_some_and(|arg| contains_word("-e -E -ne -en", arg));
     if has_option || arguments.iter().any(|arg| arg.contains(['\\', '*'])) {
         return Err("echo with escapes or patterns".to_owned());
@@ -300,7 +300,7 @@ fn echo(arguments: &[&str]) -> Result<ExecOutput, String> {
 }
 
 /// Runs `grep [-i] TEXT` on piped input.
-fn grep(arguments: &[&str], input: &str) -> Result<ExecOutput, String> {
+fn run_grep(arguments: &[&str], input: &str) -> Result<ExecOutput, String> {
     let (ignores_case, pattern) = match arguments {
         [pattern] => (false, *pattern),
         ["-i", pattern] => (true, *pattern),

@@ -20,7 +20,7 @@ const POSTGRES_DATA_DIR_ERROR: &str =
 
 /// Servers whose options are also checked in unofficial images.
 const KNOWN_SERVERS: [&str; 2] = ["postgres", "prometheus"];
-/// Simplified: one typical value for all programs.
+/// The time until a misconfigured program exits. Simplified: one typical value is used for all programs.
 const TIME_TO_EXIT: Span = Span::secs(1);
 
 /// The behavior of a server with a rejected or missing setting.

@@ -26,7 +26,7 @@ const BYTES_PER_STEP: usize = 4 << 10;
 
 impl Interpreter<'_> {
     /// The value of a word, if it is known.
-    pub(super) fn expand(&mut self, word: &ShellWord) -> Argument {
+    pub(super) fn expand_word(&mut self, word: &ShellWord) -> Argument {
         let mut text = String::new();
         for part in &word.parts {
             match part {
@@ -39,7 +39,8 @@ impl Interpreter<'_> {
                     text.push_str(&value);
                 }
                 WordPart::Trimmed { name, pattern, at_end, longest } => {
-                    let (value, pattern) = (self.expand_variable(name, None), self.expand(pattern));
+                    let (value, pattern) =
+                        (self.expand_variable(name, None), self.expand_word(pattern));
                     match trim_pattern((fully_known(&value), pattern), *at_end, *longest) {
                         Some(rest) => text.push_str(&rest),
                         None => return self.record_unknown_value(format!("${name}")),
@@ -101,7 +102,7 @@ impl Interpreter<'_> {
                 None
             }
             None | Some(Some(_)) => {
-                let value = self.expand(&default.word);
+                let value = self.expand_word(&default.word);
                 if default.assigns {
                     self.set_variable(name, value.clone());
                 }
@@ -135,7 +136,7 @@ impl Interpreter<'_> {
     pub(super) fn expand_fields(&mut self, word: &ShellWord, into: &mut Vec<Argument>) {
         let is_split =
             !word.quoted && word.parts.iter().any(|part| !matches!(part, WordPart::Text(_)));
-        match self.expand(word) {
+        match self.expand_word(word) {
             Some(text) if is_split => {
                 into.extend(text.split_whitespace().map(|word| Some(word.to_owned())));
             }
@@ -162,7 +163,7 @@ impl Interpreter<'_> {
         }
         let [ShellNode::SimpleCommand(command)] = nodes.as_slice() else { return None };
         let words: Option<Vec<String>> =
-            command.words.iter().map(|word| self.expand(word)).collect();
+            command.words.iter().map(|word| self.expand_word(word)).collect();
         let words = words?;
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         match words.as_slice() {
@@ -196,7 +197,8 @@ impl Interpreter<'_> {
             _ => return None,
         };
         let ShellNode::SimpleCommand(command) = first else { return None };
-        let words: Vec<Argument> = command.words.iter().map(|word| self.expand(word)).collect();
+        let words: Vec<Argument> =
+            command.words.iter().map(|word| self.expand_word(word)).collect();
         let (Some(name), arguments) = words.split_first()? else { return None };
         let prints_code = script.contains("%{http_code}") || script.contains("%{response_code}");
         let prints_second = is_piped && script.contains("HTTP") && script.contains("$2");
@@ -216,7 +218,7 @@ impl Interpreter<'_> {
     pub(super) fn expand_loop_items(&mut self, words: &[ShellWord]) -> Vec<Argument> {
         let mut items = Vec::new();
         for word in words {
-            let Some(text) = self.expand(word) else {
+            let Some(text) = self.expand_word(word) else {
                 items.push(None);
                 continue;
             };

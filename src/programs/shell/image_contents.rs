@@ -126,7 +126,7 @@ impl ImageContents {
 
     /// Whether the image contains a program, if known.
     pub(super) fn has_executable(&self, tag: &str, program: &str) -> Option<bool> {
-        // `python3.12`, `pip3`
+        // Strip the version suffix from names such as `python3.12` and `pip3`.
         let unversioned = program.trim_end_matches(|ch: char| ch.is_ascii_digit() || ch == '.');
         if self.executables.has(program)
             || self.executables.has(unversioned)

@@ -246,7 +246,8 @@ impl<'s> Interpreter<'s> {
             ShellNode::SimpleCommand(command) => self.run_simple_command(command, position),
             ShellNode::Test(words) => {
                 self.clear_unknown_inputs();
-                let words: Vec<Argument> = words.iter().map(|word| self.expand(word)).collect();
+                let words: Vec<Argument> =
+                    words.iter().map(|word| self.expand_word(word)).collect();
                 self.status = self.eval_test(&words);
                 self.apply_errexit(position)
             }
@@ -291,7 +292,7 @@ impl<'s> Interpreter<'s> {
                 self.run_for_each(name, words, (body, CommandPosition { last: false, ..position }))
             }
             ShellNode::Case { word, arms } => {
-                let value = self.expand(word);
+                let value = self.expand_word(word);
                 self.run_case(&value, arms, position)
             }
             ShellNode::Function { name, body } => {
@@ -433,12 +434,12 @@ impl<'s> Interpreter<'s> {
         self.steps += 1;
         self.clear_unknown_inputs();
         for (name, value) in &command.assignments {
-            let value = self.expand(value);
+            let value = self.expand_word(value);
             self.set_variable(name, value);
         }
         let mut writes_message = false;
         for file in &command.writes {
-            if let Some(file) = self.expand(file) {
+            if let Some(file) = self.expand_word(file) {
                 if self.cannot_create_file(&file) {
                     // The redirection fails, so the command does not run.
                     self.status = Some(1);

@@ -6,7 +6,7 @@ use crate::ProgramModel;
 use crate::api::Container;
 use crate::api::pod_env::REDACTED_VALUE;
 use crate::api::pod_probes::HttpGetAction;
-use crate::reference::{tag, version};
+use crate::reference::{parse_tag_version, tag};
 
 const KEYCLOAK_CONFIG_DIR: &str = "/opt/keycloak/conf";
 /// The first Keycloak version that serves health checks on management port 9000.
@@ -97,7 +97,7 @@ fn traefik_opens_internal_port(container: &Container) -> Option<bool> {
     let Container { image, command, args, env, .. } = container;
     let has_only_args = !may_have_external_config(container, "/etc/traefik")
         && !env.iter().any(|var| var.name.starts_with("TRAEFIK_"));
-    if !has_only_args || version(tag(image)) < (2, 0) {
+    if !has_only_args || parse_tag_version(tag(image)) < (2, 0) {
         return None;
     }
     let words = command.iter().chain(args).flat_map(|arg| arg.split_whitespace());
@@ -157,7 +157,8 @@ pub(super) fn health_check_returns_404(
             setting_value(container, name).is_some_and(|value| value == word || value.is_empty())
         })
     };
-    let has_management_port = version(tag(&container.image)) >= KEYCLOAK_MANAGEMENT_PORT_SINCE
+    let has_management_port = parse_tag_version(tag(&container.image))
+        >= KEYCLOAK_MANAGEMENT_PORT_SINCE
         && !is_set_to(KEYCLOAK_MAIN_PORT_SETTINGS[0], "false")
         && !is_set_to(KEYCLOAK_MAIN_PORT_SETTINGS[1], "true");
     has_management_port || !is_set_to(&KEYCLOAK_HEALTH_SETTINGS, "true")
@@ -196,7 +197,7 @@ mod tests {
     use super::*;
     use serde_json::{Value, json};
 
-    fn container(image: &str, extra: &Value) -> Container {
+    fn make_container(image: &str, extra: &Value) -> Container {
         let mut all = json!({"name": "c", "image": image});
         let fields = extra.as_object().expect("fields").clone();
         all.as_object_mut().expect("fields").extend(fields);
@@ -215,7 +216,7 @@ mod tests {
         ] {
             let found = is_port_opened_by_options(
                 Catalog::built_in(),
-                &container(image, &json!({"args": args})),
+                &make_container(image, &json!({"args": args})),
                 port,
             );
             assert_eq!(found, open, "{image} {args} {port}");
@@ -248,7 +249,7 @@ mod tests {
             ("shop/web", json!({}), 8081, None),
         ] {
             assert_eq!(
-                serves_health_checks(Catalog::built_in(), &container(image, &extra), port),
+                serves_health_checks(Catalog::built_in(), &make_container(image, &extra), port),
                 open,
                 "{image} {extra} {port}"
             );
@@ -265,7 +266,7 @@ mod tests {
             (json!(["--ping", "--entryPoints.traefik.address=:9000"]), None),
             (json!(["--providers.kubernetesingress"]), Some(false)),
         ] {
-            let traefik = container("traefik:v3.0", &json!({"args": args}));
+            let traefik = make_container("traefik:v3.0", &json!({"args": args}));
             assert_eq!(
                 is_port_opened_by_options(Catalog::built_in(), &traefik, 8080),
                 open,
@@ -277,7 +278,7 @@ mod tests {
                 "{args}"
             );
         }
-        let other = container("nginx", &json!({"args": ["--ping"]}));
+        let other = make_container("nginx", &json!({"args": ["--ping"]}));
         assert_eq!(is_port_opened_by_options(Catalog::built_in(), &other, 8080), None);
     }
 
@@ -289,7 +290,7 @@ mod tests {
             (json!(["--api.insecure=true", "--entrypoints.traefik.address=:8080"]), false),
         ] {
             let get = serde_json::from_value(json!({"path": "/ping", "port": 8080}));
-            let traefik = container("traefik:v3.0", &json!({"args": args}));
+            let traefik = make_container("traefik:v3.0", &json!({"args": args}));
             assert_eq!(
                 health_check_returns_404(Catalog::built_in(), &traefik, &get.expect("a request")),
                 expected,
@@ -304,7 +305,7 @@ mod tests {
             (json!(["server", "/data", "--console-address", ":9001"]), Some(true)),
             (json!(["server", "/data", "--address", ":9100"]), None),
         ] {
-            let minio = container("minio/minio", &json!({"args": args}));
+            let minio = make_container("minio/minio", &json!({"args": args}));
             assert_eq!(
                 is_port_opened_by_options(Catalog::built_in(), &minio, 9000),
                 open,
@@ -336,7 +337,7 @@ mod tests {
             let get = serde_json::from_value(json!({"path": path, "port": port}));
             let get: HttpGetAction = get.expect("a request");
             let found =
-                health_check_returns_404(Catalog::built_in(), &container(image, &extra), &get);
+                health_check_returns_404(Catalog::built_in(), &make_container(image, &extra), &get);
             assert_eq!(found, expected, "{image} {extra} {path} {port}");
         }
     }

@@ -18,9 +18,9 @@ pub(super) enum WordPart {
         at_end: bool,
         longest: bool,
     },
-    /// `$(…)` or `` `…` ``.
+    /// A command substitution, written with `$(…)` or backticks.
     CommandSubstitution(String),
-    /// `$((…))`.
+    /// An arithmetic expansion: `$((…))`.
     Arithmetic(String),
     Unsupported,
 }
@@ -47,16 +47,16 @@ pub(super) struct ShellWord {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum ShellToken {
-    ShellWord(ShellWord),
+    Word(ShellWord),
     /// `;` (also for the end of a line), `;;`, `&`, `&&`, `|`, `||`, `(`, `)`.
     Operator(&'static str),
     /// A redirection to a file: (target, is stdout, appends).
     Redirect(ShellWord, bool, bool),
-    /// `>&2`.
+    /// Redirects stdout to stderr: `>&2`.
     StdoutToStderr,
-    /// `2>&1`.
+    /// Redirects stderr to stdout: `2>&1`.
     StderrToStdout,
-    /// `((…))`.
+    /// An arithmetic command: `((…))`.
     Arithmetic(String),
 }
 
@@ -172,7 +172,7 @@ impl ShellLexer {
                         .is_some_and(|text| text.bytes().all(|ch| ch.is_ascii_digit()));
                     // In `2>file`, the number is a file descriptor, not an argument.
                     if !(number && matches!(self.peek(0), Some('<' | '>'))) {
-                        return Some(Some(ShellToken::ShellWord(word)));
+                        return Some(Some(ShellToken::Word(word)));
                     }
                     self.is_other_stream = word.as_literal() != Some("1");
                 }

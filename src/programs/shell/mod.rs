@@ -241,11 +241,11 @@ pub fn predict_behavior_with_links(
     meta: &ObjectMeta,
     (lookup, links): (ServiceLookup<'_>, Option<ServiceLinks<'_>>),
 ) -> Option<CommandBehavior> {
-    interpret(catalog, (spec, index), meta, (lookup, links), None)
+    interpret_command(catalog, (spec, index), meta, (lookup, links), None)
 }
 
 /// Interprets a container's command, sending its output and file writes to `recorder`.
-fn interpret(
+fn interpret_command(
     catalog: &Catalog,
     (spec, index): (&PodSpec, ContainerIndex),
     meta: &ObjectMeta,

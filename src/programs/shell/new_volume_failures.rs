@@ -7,7 +7,7 @@
 use crate::ProgramModel;
 use crate::api::{Container, Str};
 use crate::kernel::Span;
-use crate::reference::{tag, version};
+use crate::reference::{parse_tag_version, tag};
 
 use super::container_filesystem::ContainerFs;
 use super::known_health_ports::setting_value;
@@ -17,7 +17,7 @@ use super::{CommandBehavior, ProcessEnd, exits_without_command};
 const MYSQL_IGNORE_OPTION: &str = "ignore-db-dir";
 const MYSQL_CONFIG_PATHS: [&str; 3] = ["/etc/my.cnf", "/etc/my.cnf.d", "/etc/mysql"];
 const ENTRYPOINT_SCRIPT: &str = "docker-entrypoint.sh";
-/// Simplified: one typical value for all programs.
+/// The time until the program exits. Simplified: one typical value is used for all programs.
 const TIME_TO_EXIT: Span = Span::secs(1);
 
 /// The behavior of a program whose new volume is not writable or not empty.
@@ -60,7 +60,7 @@ fn fails_on_lost_and_found(fs: ContainerFs<'_>) -> bool {
 fn database_version(tag: &str) -> (u32, u32) {
     let mut parts = tag.split(['.', '-']);
     let number = parts.find_map(|part| part.strip_prefix("pg")?.parse().ok());
-    number.map_or_else(|| version(tag), |number| (number, u32::MAX))
+    number.map_or_else(|| parse_tag_version(tag), |number| (number, u32::MAX))
 }
 
 /// Whether a container runs its image's main program, directly or through the entrypoint.

@@ -9,13 +9,13 @@ use super::lexer::{ShellToken, ShellWord, WordPart, is_name_char, tokenize};
 /// A node in the syntax tree of a script.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum ShellNode {
-    /// A program, a function, or only assignments.
+    /// A call to a program or function, or a command that consists only of variable assignments.
     SimpleCommand(SimpleCommand),
-    /// `[[ … ]]`.
+    /// A conditional expression: `[[ … ]]`.
     Test(Vec<ShellWord>),
     /// Commands that run in sequence.
     List(Vec<ShellNode>),
-    /// `((…))`.
+    /// An arithmetic command: `((…))`.
     Arithmetic(String),
     /// `a && b || c`. The flag of each later command is true for `&&`.
     Chain(Box<ShellNode>, Vec<(bool, ShellNode)>),
@@ -84,7 +84,7 @@ impl ShellParser {
 
     fn peek_keyword(&self) -> Option<&str> {
         match self.tokens.get(self.position) {
-            Some(ShellToken::ShellWord(word)) => word.as_literal(),
+            Some(ShellToken::Word(word)) => word.as_literal(),
             _ => None,
         }
     }
@@ -96,7 +96,7 @@ impl ShellParser {
     }
 
     fn next_word(&mut self) -> Option<ShellWord> {
-        let Some(ShellToken::ShellWord(word)) = self.tokens.get(self.position) else { return None };
+        let Some(ShellToken::Word(word)) = self.tokens.get(self.position) else { return None };
         self.position += 1;
         Some(word.clone())
     }
@@ -184,7 +184,7 @@ impl ShellParser {
             let mut words = Vec::new();
             while !self.eat_keyword("]]") {
                 match self.tokens.get(self.position)? {
-                    ShellToken::ShellWord(word) => words.push(word.clone()),
+                    ShellToken::Word(word) => words.push(word.clone()),
                     // An operator makes the result of the test unknown.
                     ShellToken::Operator(_)
                     | ShellToken::Redirect(..)
@@ -315,7 +315,7 @@ impl ShellParser {
         let mut command = SimpleCommand::default();
         loop {
             match self.tokens.get(self.position) {
-                Some(ShellToken::ShellWord(word)) => {
+                Some(ShellToken::Word(word)) => {
                     match parse_assignment(word).filter(|_| command.words.is_empty()) {
                         Some(set) => command.assignments.push(set),
                         None => command.words.push(word.clone()),
@@ -350,7 +350,7 @@ impl ShellParser {
     }
 }
 
-/// `NAME=value`.
+/// Parses a word as a variable assignment of the form `NAME=value`.
 fn parse_assignment(word: &ShellWord) -> Option<(String, ShellWord)> {
     let Some(WordPart::Text(first)) = word.parts.first() else { return None };
     let (name, value) = first.split_once('=')?;

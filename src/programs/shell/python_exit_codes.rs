@@ -78,7 +78,7 @@ impl Interpreter<'_> {
         Some(0)
     }
 
-    /// `os.getenv("A") == "b"`, `int(os.getenv("A")) % 2 == 0`.
+    /// Evaluates a Python condition such as `os.getenv("A") == "b"` or `int(os.getenv("A")) % 2 == 0`.
     fn eval_python_condition(&mut self, test: &str) -> Option<bool> {
         let (test, is_number) =
             test.strip_prefix("int(").map_or((test, false), |inner| (inner, true));

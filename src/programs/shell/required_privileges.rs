@@ -10,7 +10,7 @@ use crate::api::{Container, PodSpec};
 use crate::catalog_rule_types::StartupWrites;
 use crate::container_index::ContainerIndex;
 use crate::kernel::Span;
-use crate::reference::{tag, version};
+use crate::reference::{parse_tag_version, tag};
 
 use super::command_duration_models::Argument;
 use super::container_filesystem::ContainerFs;
@@ -88,7 +88,7 @@ pub(super) fn privilege_failure(
 
 /// Whether volumes cover every path that the program writes, or a mounted file may configure other paths.
 fn has_writable_mounts(writes: &StartupWrites, fs: ContainerFs<'_>) -> bool {
-    // `/var/run` is `/run`.
+    // `/var/run` is a symlink to `/run`.
     let is_covered = |path: &String| {
         let path = path_with_override(fs.container, (path, &writes.moved_by));
         let other = path.strip_prefix("/var").unwrap_or(path);
@@ -107,7 +107,7 @@ fn has_writable_mounts(writes: &StartupWrites, fs: ContainerFs<'_>) -> bool {
 fn is_pgdata_root_owned(container: &Container, fs: ContainerFs<'_>) -> bool {
     let mut env = container.env.iter().rev();
     let configured = env.find(|var| var.name == "PGDATA").map(|var| var.value.as_str());
-    let has_legacy_path = version(tag(&container.image)) < (18, 0);
+    let has_legacy_path = parse_tag_version(tag(&container.image)) < (18, 0);
     let Some(folder) = configured.or(has_legacy_path.then_some("/var/lib/postgresql/data")) else {
         return false;
     };
@@ -153,7 +153,7 @@ mod tests {
     use super::*;
 
     /// Test cases: image, security context, mount paths, and whether the container fails.
-    const ROWS: &[(&str, &str, &str, bool)] = &[
+    const PRIVILEGE_CASES: &[(&str, &str, &str, bool)] = &[
         ("nginx", r#"{"runAsUser": 1000}"#, "[]", true),
         ("nginx", r#"{"runAsUser": 0}"#, "[]", false),
         ("nginx", r#"{"readOnlyRootFilesystem": true}"#, "[]", true),
@@ -278,7 +278,7 @@ mod tests {
 
     #[test]
     fn official_images_fail_without_required_privileges() {
-        for &(image, context, mounts, fails) in ROWS {
+        for &(image, context, mounts, fails) in PRIVILEGE_CASES {
             let [context, mounts]: [Value; 2] =
                 [context, mounts].map(|text| serde_json::from_str(text).expect("JSON"));
             let paths = mounts.as_array().into_iter().flatten();

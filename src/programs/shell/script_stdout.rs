@@ -180,7 +180,7 @@ impl Interpreter<'_> {
             return None;
         }
         let words: Vec<String> =
-            command.words.iter().map(|word| self.expand(word)).collect::<Option<_>>()?;
+            command.words.iter().map(|word| self.expand_word(word)).collect::<Option<_>>()?;
         let first =
             |line: &str| format!("{}\n", line.split_whitespace().next().unwrap_or_default());
         match words.concat().replace(' ', "").as_str() {

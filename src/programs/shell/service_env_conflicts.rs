@@ -23,7 +23,7 @@ static CELERY_FLOWER_CONFLICT: LazyLock<ServiceConflict> = LazyLock::new(|| Serv
     ..ServiceConflict::default()
 });
 
-fn conflicts(program: &Program) -> impl Iterator<Item = &ServiceConflict> {
+fn service_conflicts(program: &Program) -> impl Iterator<Item = &ServiceConflict> {
     program.service_conflicts.iter().chain([&*CELERY_FLOWER_CONFLICT])
 }
 
@@ -31,7 +31,10 @@ fn conflicts(program: &Program) -> impl Iterator<Item = &ServiceConflict> {
 pub(super) fn conflicting_variables(program: &Program) -> impl Iterator<Item = &str> {
     let conditions = program.requires.iter().flat_map(|rule| &rule.when);
     let conditions = conditions.filter(|name| service_env_vars::may_be_service_variable(name));
-    conflicts(program).map(|conflict| &conflict.variable).chain(conditions).map(String::as_str)
+    service_conflicts(program)
+        .map(|conflict| &conflict.variable)
+        .chain(conditions)
+        .map(String::as_str)
 }
 
 /// The exit code if the program misreads a Service variable as one of its settings.
@@ -39,7 +42,7 @@ pub(super) fn conflict_exit_code(
     fs: ContainerFs<'_>,
     invocation: &ProgramInvocation<'_>,
 ) -> Option<i32> {
-    let found = conflicts(fs.program())
+    let found = service_conflicts(fs.program())
         .find(|conflict| conflict.applies_to(&fs.container.image, invocation));
     found.map(|conflict| conflict.exit_code.into())
 }

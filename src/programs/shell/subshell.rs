@@ -12,7 +12,7 @@ use super::script_stdout::CapturedOutput;
 const KILLED: i32 = 137;
 
 /// Whether the command is `grep` without `-v`, which fails on empty input.
-fn is_positive_grep(node: &ShellNode) -> bool {
+fn is_non_inverted_grep(node: &ShellNode) -> bool {
     let ShellNode::SimpleCommand(command) = node else { return false };
     let mut words = command.words.iter().map(ShellWord::as_literal);
     let is_search =
@@ -72,7 +72,7 @@ impl Interpreter<'_> {
                 end = end.max(self.elapsed);
             }
             // Without a response, `grep` finds no match: `redis-cli ping | grep PONG`.
-            if self.status.is_none() && is_silent && is_positive_grep(node) {
+            if self.status.is_none() && is_silent && is_non_inverted_grep(node) {
                 self.status = Some(1);
             }
             is_silent = self.missing_service.is_some() && self.status.is_some_and(|code| code != 0);
@@ -113,8 +113,12 @@ impl Interpreter<'_> {
         ShellFlow::Next
     }
 
-    /// `wait`, `wait $!`, `wait -n`.
-    pub(super) fn wait(&mut self, arguments: &[Argument], position: CommandPosition) -> ShellFlow {
+    /// Runs the `wait` builtin in the forms `wait`, `wait $!` and `wait -n`.
+    pub(super) fn run_wait(
+        &mut self,
+        arguments: &[Argument],
+        position: CommandPosition,
+    ) -> ShellFlow {
         // Traps run immediately during `wait`.
         self.longest = super::Span::ZERO;
         self.status = Some(0);
@@ -162,7 +166,7 @@ impl Interpreter<'_> {
     }
 
     /// Runs `kill $!` or `kill -0 $!`. Returns false if the target is not a background job.
-    pub(super) fn kill(&mut self, arguments: &[Argument]) -> bool {
+    pub(super) fn run_kill(&mut self, arguments: &[Argument]) -> bool {
         let words = || arguments.iter().flatten().map(String::as_str);
         let pid = words().next_back().and_then(|arg| arg.parse::<usize>().ok());
         let job = self.jobs.iter_mut().find(|job| Some(job.pid) == pid);

@@ -9,7 +9,7 @@ mod value_dependent_exits;
 
 const MINUTE: Span = Span::secs(60);
 
-fn meta() -> ObjectMeta {
+fn make_metadata() -> ObjectMeta {
     ObjectMeta { name: "a".into(), namespace: "shop".into(), ..ObjectMeta::default() }
 }
 
@@ -21,7 +21,7 @@ fn behavior_of(
 ) -> CommandBehavior {
     let json = serde_json::json!({"containers": [container], "restartPolicy": policy});
     let spec: PodSpec = serde_json::from_value(json).expect("a pod's spec");
-    predict_behavior(Catalog::built_in(), (&spec, ContainerIndex(0)), &meta(), lookup)
+    predict_behavior(Catalog::built_in(), (&spec, ContainerIndex(0)), &make_metadata(), lookup)
         .expect("a valid command")
 }
 
@@ -30,7 +30,7 @@ fn run_script(script: &str, policy: &str) -> CommandBehavior {
     behavior_of(container, policy, &|_| Some(true))
 }
 
-fn exits(seconds: u64, code: i32) -> ProcessEnd {
+fn exits_after(seconds: u64, code: i32) -> ProcessEnd {
     ProcessEnd::Exits(Span::secs(seconds), code)
 }
 
@@ -64,20 +64,20 @@ pub(super) fn exit_code(
 #[test]
 fn simple_commands_have_expected_duration_and_exit_code() {
     let rows = [
-        (vec!["true"], exits(0, 0)),
-        (vec!["false"], exits(0, 1)),
-        (vec!["/bin/sleep", "5"], exits(5, 0)),
-        (vec!["sleep", "1m", "30"], exits(90, 0)),
+        (vec!["true"], exits_after(0, 0)),
+        (vec!["false"], exits_after(0, 1)),
+        (vec!["/bin/sleep", "5"], exits_after(5, 0)),
+        (vec!["sleep", "1m", "30"], exits_after(90, 0)),
         (vec!["sleep", "infinity"], ProcessEnd::Never),
         (vec!["sleep", "99999999999999999999d"], ProcessEnd::Never),
-        (vec!["sleep", "soon"], exits(0, 1)),
+        (vec!["sleep", "soon"], exits_after(0, 1)),
         (vec!["tail", "-f", "/dev/null"], ProcessEnd::Never),
-        (vec!["ping", "-c", "4", "10.0.0.1"], exits(3, 0)),
-        (vec!["bash", "-ec", "false; sleep 9"], exits(0, 1)),
-        (vec!["timeout", "3", "sleep", "9"], exits(3, 124)),
+        (vec!["ping", "-c", "4", "10.0.0.1"], exits_after(3, 0)),
+        (vec!["bash", "-ec", "false; sleep 9"], exits_after(0, 1)),
+        (vec!["timeout", "3", "sleep", "9"], exits_after(3, 124)),
         (vec!["/app/server", "--port=80"], ProcessEnd::Unknown(Span::ZERO)),
-        (vec!["tini", "--", "sleep", "2"], exits(2, 0)),
-        (vec!["env", "A=b", "sh", "-c", "exit 4"], exits(0, 4)),
+        (vec!["tini", "--", "sleep", "2"], exits_after(2, 0)),
+        (vec!["env", "A=b", "sh", "-c", "exit 4"], exits_after(0, 4)),
     ];
     for (command, end) in rows {
         let container = serde_json::json!({"image": "shop/web", "command": command});
@@ -88,33 +88,36 @@ fn simple_commands_have_expected_duration_and_exit_code() {
 #[test]
 fn scripts_have_expected_duration_and_exit_code() {
     let rows = [
-        ("exit 3", exits(0, 3)),
-        ("sleep 10; exit 1", exits(10, 1)),
-        ("echo hello && sleep 3600", exits(3600, 0)),
-        ("echo 'a; exit 9' \"b || exit 8\" # exit 7", exits(0, 0)),
-        ("false || exit 5", exits(0, 5)),
-        ("true && false; echo $?", exits(0, 0)),
-        ("true && false", exits(0, 1)),
-        ("! true", exits(0, 1)),
+        ("exit 3", exits_after(0, 3)),
+        ("sleep 10; exit 1", exits_after(10, 1)),
+        ("echo hello && sleep 3600", exits_after(3600, 0)),
+        ("echo 'a; exit 9' \"b || exit 8\" # exit 7", exits_after(0, 0)),
+        ("false || exit 5", exits_after(0, 5)),
+        ("true && false; echo $?", exits_after(0, 0)),
+        ("true && false", exits_after(0, 1)),
+        ("! true", exits_after(0, 1)),
         ("while true; do echo x; sleep 1; done", ProcessEnd::Never),
         ("while :\ndo\n  date >> /log\n  sleep 5\ndone;", ProcessEnd::Never),
         ("i=0; while true; do echo \"$i: $(date)\"; i=$((i+1)); sleep 1; done", ProcessEnd::Never),
-        ("i=0; while [ $i -lt 3 ]; do sleep 2; i=$((i + 1)); done", exits(6, 0)),
-        ("for i in 1 2 3; do sleep 1; done; exit 2", exits(3, 2)),
-        ("for i in $(seq 1 4); do if [ $i = 3 ]; then exit 7; fi; sleep 1; done", exits(2, 7)),
-        ("for i in {1..5}; do sleep 1; done", exits(5, 0)),
+        ("i=0; while [ $i -lt 3 ]; do sleep 2; i=$((i + 1)); done", exits_after(6, 0)),
+        ("for i in 1 2 3; do sleep 1; done; exit 2", exits_after(3, 2)),
+        (
+            "for i in $(seq 1 4); do if [ $i = 3 ]; then exit 7; fi; sleep 1; done",
+            exits_after(2, 7),
+        ),
+        ("for i in {1..5}; do sleep 1; done", exits_after(5, 0)),
         ("until false; do sleep 1; done", ProcessEnd::Never),
-        ("(exit 4); echo on", exits(0, 0)),
-        ("(exit 4)", exits(0, 4)),
-        ("f() { sleep 2; return 6; }\nf", exits(2, 6)),
-        ("case $X in a) exit 1;; *) exit 2;; esac", exits(0, 2)),
-        ("set -e\nsleep 1\nfalse\nsleep 5", exits(1, 1)),
-        ("exec sleep 4", exits(4, 0)),
-        ("sleep 3 & sleep 1", exits(1, 0)),
-        ("sleep 3 & sleep 1; wait; exit 1", exits(3, 1)),
-        ("cat <<END > /file\nexit 9\nEND\nsleep 2", exits(2, 0)),
+        ("(exit 4); echo on", exits_after(0, 0)),
+        ("(exit 4)", exits_after(0, 4)),
+        ("f() { sleep 2; return 6; }\nf", exits_after(2, 6)),
+        ("case $X in a) exit 1;; *) exit 2;; esac", exits_after(0, 2)),
+        ("set -e\nsleep 1\nfalse\nsleep 5", exits_after(1, 1)),
+        ("exec sleep 4", exits_after(4, 0)),
+        ("sleep 3 & sleep 1", exits_after(1, 0)),
+        ("sleep 3 & sleep 1; wait; exit 1", exits_after(3, 1)),
+        ("cat <<END > /file\nexit 9\nEND\nsleep 2", exits_after(2, 0)),
         ("tail -f /log | grep x", ProcessEnd::Never),
-        ("yes | head -n 1 2>&1 >/dev/null", exits(0, 0)),
+        ("yes | head -n 1 2>&1 >/dev/null", exits_after(0, 0)),
         ("sleep 5; /app/server --x", ProcessEnd::Unknown(Span::secs(5))),
         ("cat /config && exec java -jar app.jar", ProcessEnd::Unknown(Span::ZERO)),
         ("./prepare && exec java -jar app.jar", ProcessEnd::Unknown(Span::secs(1))),
@@ -128,23 +131,23 @@ fn scripts_have_expected_duration_and_exit_code() {
 #[test]
 fn errexit_stops_at_the_first_failure() {
     let rows = [
-        ("set -e; set +e; false; sleep 2", exits(2, 0)),
-        ("set -o errexit; false; sleep 2", exits(0, 1)),
-        ("set -e; set +o errexit; false; sleep 2", exits(2, 0)),
-        ("set -e; (exit 4); sleep 2", exits(0, 4)),
-        ("set -e; f() { return 5; }; f; sleep 2", exits(0, 5)),
-        ("set -e; sh -c 'exit 3'; sleep 2", exits(0, 3)),
-        ("set -e; [[ a = b ]]; sleep 2", exits(0, 1)),
-        ("set -e; false | cat; sleep 2", exits(2, 0)),
-        ("set -e; cat | false; sleep 2", exits(0, 1)),
-        ("set -eo pipefail; false | cat; sleep 2", exits(0, 1)),
-        ("set -o pipefail; false | cat", exits(0, 1)),
-        ("set -e; false || true; (false) || sleep 1; ! true; sleep 2", exits(3, 0)),
+        ("set -e; set +e; false; sleep 2", exits_after(2, 0)),
+        ("set -o errexit; false; sleep 2", exits_after(0, 1)),
+        ("set -e; set +o errexit; false; sleep 2", exits_after(2, 0)),
+        ("set -e; (exit 4); sleep 2", exits_after(0, 4)),
+        ("set -e; f() { return 5; }; f; sleep 2", exits_after(0, 5)),
+        ("set -e; sh -c 'exit 3'; sleep 2", exits_after(0, 3)),
+        ("set -e; [[ a = b ]]; sleep 2", exits_after(0, 1)),
+        ("set -e; false | cat; sleep 2", exits_after(2, 0)),
+        ("set -e; cat | false; sleep 2", exits_after(0, 1)),
+        ("set -eo pipefail; false | cat; sleep 2", exits_after(0, 1)),
+        ("set -o pipefail; false | cat", exits_after(0, 1)),
+        ("set -e; false || true; (false) || sleep 1; ! true; sleep 2", exits_after(3, 0)),
         (
             "set -e; if (exit 3); then sleep 9; fi; f() { false; sleep 1; }; f && sleep 2",
-            exits(3, 0),
+            exits_after(3, 0),
         ),
-        ("(set -e; false; sleep 9); sleep 2", exits(2, 0)),
+        ("(set -e; false; sleep 9); sleep 2", exits_after(2, 0)),
     ];
     for (script, end) in rows {
         assert_eq!(run_script(script, "Never").end, end, "{script}");
@@ -154,22 +157,25 @@ fn errexit_stops_at_the_first_failure() {
 #[test]
 fn bash_extensions_are_supported() {
     let rows = [
-        ("function f { sleep 2; }; f", exits(2, 0)),
-        ("function f() { exit 3; }\nf", exits(0, 3)),
-        ("i=0; while [ $i -lt 3 ]; do sleep 1; ((i++)); done; exit 1", exits(3, 1)),
-        ("i=0; while ((i < 3)); do sleep 1; ((i += 1)); done; exit 1", exits(3, 1)),
-        ("i=0; until (( i >= 3 )); do sleep 1; let i=i+1; done; exit 1", exits(3, 1)),
-        ("for ((i=0; i<4; i++)); do sleep 1; done; exit 1", exits(4, 1)),
+        ("function f { sleep 2; }; f", exits_after(2, 0)),
+        ("function f() { exit 3; }\nf", exits_after(0, 3)),
+        ("i=0; while [ $i -lt 3 ]; do sleep 1; ((i++)); done; exit 1", exits_after(3, 1)),
+        ("i=0; while ((i < 3)); do sleep 1; ((i += 1)); done; exit 1", exits_after(3, 1)),
+        ("i=0; until (( i >= 3 )); do sleep 1; let i=i+1; done; exit 1", exits_after(3, 1)),
+        ("for ((i=0; i<4; i++)); do sleep 1; done; exit 1", exits_after(4, 1)),
         ("for ((;;)); do sleep 1; done", ProcessEnd::Never),
-        ("while true; do while true; do break 2; done; sleep 1; done; exit 1", exits(0, 1)),
-        ("for i in 1 2; do for j in 1 2; do continue 2; done; sleep 9; done; exit 1", exits(0, 1)),
-        ("CMD='sleep 5'; $CMD", exits(5, 0)),
-        ("sh -c 'exit 3' & wait $!", exits(0, 3)),
-        ("sleep 2 & one=$!; false & wait $one; exit $?", exits(2, 0)),
-        ("sleep 9 & sleep 1; kill $!; wait $!", exits(1, 143)),
-        ("sleep 3 & while kill -0 $!; do sleep 1; done; exit 6", exits(3, 6)),
-        ("a=1; a+=2; exit $a", exits(0, 12)),
-        ("((echo x); exit 3)", exits(0, 3)),
+        ("while true; do while true; do break 2; done; sleep 1; done; exit 1", exits_after(0, 1)),
+        (
+            "for i in 1 2; do for j in 1 2; do continue 2; done; sleep 9; done; exit 1",
+            exits_after(0, 1),
+        ),
+        ("CMD='sleep 5'; $CMD", exits_after(5, 0)),
+        ("sh -c 'exit 3' & wait $!", exits_after(0, 3)),
+        ("sleep 2 & one=$!; false & wait $one; exit $?", exits_after(2, 0)),
+        ("sleep 9 & sleep 1; kill $!; wait $!", exits_after(1, 143)),
+        ("sleep 3 & while kill -0 $!; do sleep 1; done; exit 6", exits_after(3, 6)),
+        ("a=1; a+=2; exit $a", exits_after(0, 12)),
+        ("((echo x); exit 3)", exits_after(0, 3)),
     ];
     for (script, end) in rows {
         let behavior = run_script(script, "Never");
@@ -183,18 +189,21 @@ fn bash_extensions_are_supported() {
 
 #[test]
 fn truncated_hostname_has_no_trailing_dash() {
-    let meta = ObjectMeta { name: format!("{}-0", "a".repeat(62)).into(), ..meta() };
+    let meta = ObjectMeta { name: format!("{}-0", "a".repeat(62)).into(), ..make_metadata() };
     let name = environment::host_name(&meta, &PodSpec::default());
     assert_eq!(name, Some("a".repeat(62)));
 }
 
 #[test]
-fn unknown_guards_and_retries_are_assumed_to_succeed() {
+fn script_checks_with_unknown_results_are_assumed_to_succeed() {
     let rows = [
-        ("[[ $HOSTNAME =~ -([0-9]+)$ ]] || exit 1\nsleep 2", exits(2, 0)),
-        ("if [ ! -f /config ]; then echo missing; exit 1; fi; sleep 2", exits(2, 0)),
-        ("for i in 1 2 3; do if grep -q x /f; then exit 0; fi; sleep 1; done; exit 1", exits(0, 0)),
-        ("until [ -f /ready ]; do sleep 2; done", exits(2, 0)),
+        ("[[ $HOSTNAME =~ -([0-9]+)$ ]] || exit 1\nsleep 2", exits_after(2, 0)),
+        ("if [ ! -f /config ]; then echo missing; exit 1; fi; sleep 2", exits_after(2, 0)),
+        (
+            "for i in 1 2 3; do if grep -q x /f; then exit 0; fi; sleep 1; done; exit 1",
+            exits_after(0, 0),
+        ),
+        ("until [ -f /ready ]; do sleep 2; done", exits_after(2, 0)),
     ];
     for (script, end) in rows {
         let behavior = run_script(script, "Never");
@@ -203,7 +212,7 @@ fn unknown_guards_and_retries_are_assumed_to_succeed() {
 }
 
 #[test]
-fn unknown_conditions_make_long_running_containers_uncertain() {
+fn exit_prediction_is_uncertain_when_a_condition_is_unknown() {
     for (script, sure) in [
         ("sleep 10; exit 1", true),
         ("while true; do sleep 1; done", true),
@@ -240,7 +249,7 @@ fn script_reads_container_environment() {
         "image": "busybox", "command": ["sh", "-c", "sleep $(WAIT); exit ${CODE:-9}"],
         "env": [{"name": "WAIT", "value": "7"}, {"name": "CODE", "value": "3"}],
     });
-    assert_eq!(behavior_of(container, "Never", &|_| Some(true)).end, exits(7, 3));
+    assert_eq!(behavior_of(container, "Never", &|_| Some(true)).end, exits_after(7, 3));
 }
 
 #[test]
@@ -251,15 +260,15 @@ fn variable_expansion_matches_the_kubelet() {
         {"name": "D", "value": "$$(A)"}, {"name": "E", "valueFrom": from}, {"name": "F", "value": ""},
     ]);
     let rows = [
-        ("exit $C", exits(0, 3), true),
-        ("[ \"$B\" = '$(A)' ] && exit 2", exits(0, 1), true),
-        ("[ $C = 3 ] && exit 2", exits(0, 2), true),
-        ("exit $(A)$(C)", exits(0, 33), true),
-        ("sleep ${X:-$A}", exits(3, 0), true),
-        ("sleep ${X:-\"7\"}", exits(7, 0), true),
-        ("sleep ${F:-5}; sleep ${X:=2}; sleep $X", exits(9, 0), true),
-        ("sleep ${X:-${Y:-${A:-9}}}", exits(3, 0), true),
-        ("exit ${E:-1}", exits(0, 0), false),
+        ("exit $C", exits_after(0, 3), true),
+        ("[ \"$B\" = '$(A)' ] && exit 2", exits_after(0, 1), true),
+        ("[ $C = 3 ] && exit 2", exits_after(0, 2), true),
+        ("exit $(A)$(C)", exits_after(0, 33), true),
+        ("sleep ${X:-$A}", exits_after(3, 0), true),
+        ("sleep ${X:-\"7\"}", exits_after(7, 0), true),
+        ("sleep ${F:-5}; sleep ${X:=2}; sleep $X", exits_after(9, 0), true),
+        ("sleep ${X:-${Y:-${A:-9}}}", exits_after(3, 0), true),
+        ("exit ${E:-1}", exits_after(0, 0), false),
     ];
     for (script, end, sure) in rows {
         let container = serde_json::json!({
@@ -272,7 +281,7 @@ fn variable_expansion_matches_the_kubelet() {
         "image": "busybox", "envFrom": [{"configMapRef": {"name": "c"}}],
         "command": ["sh", "-c", "[ ${MODE:-dev} = prod ] || exit 1; sleep 2"],
     });
-    assert_eq!(behavior_of(container, "Never", &|_| Some(true)).end, exits(2, 0));
+    assert_eq!(behavior_of(container, "Never", &|_| Some(true)).end, exits_after(2, 0));
 }
 
 #[test]
@@ -398,7 +407,7 @@ fn pathological_scripts_do_not_hang_or_panic() {
     let container = serde_json::json!({
         "image": "busybox", "command": ["sh", "-c", "echo $(A59); sleep 1"], "env": env,
     });
-    assert_eq!(behavior_of(container, "Never", &|_| Some(true)).end, exits(1, 0));
+    assert_eq!(behavior_of(container, "Never", &|_| Some(true)).end, exits_after(1, 0));
     // Truncated scripts must not panic.
     let script = "f() { a=${B:-c}; }\nif [ \"$a\" = 'b' ]; then f | g >>h 2>&1; else for i in `seq 3`; do echo $((i*2)); done; fi <<E\nx\nE\ncase $x in a|b) exit 1;; esac; trap 'exit 0' TERM; { sleep 1 & wait; }";
     for end in 0..=script.len() {

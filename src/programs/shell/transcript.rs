@@ -38,7 +38,7 @@ pub struct TargetContainer<'s> {
 }
 
 impl TargetContainer<'_> {
-    pub(super) fn service(&self, name: &str) -> Option<Arc<Service>> {
+    pub(super) fn find_service(&self, name: &str) -> Option<Arc<Service>> {
         self.services.iter().rev().find(|service| service.metadata.name == name).cloned()
     }
 }
@@ -107,7 +107,7 @@ impl Recorder<'_> {
         self.next.set(Some(self.next.get().map_or(at, |next| next.min(at))));
     }
 
-    fn add(&self, at: Span, effect: CommandEffect) {
+    fn add_effect(&self, at: Span, effect: CommandEffect) {
         let bytes = self.counts.get().bytes;
         if bytes > MAX_TRANSCRIPT_BYTES {
             return;
@@ -162,10 +162,10 @@ pub fn record_transcript(
         });
         found
     };
-    let find = |name: &str| subject.service(name);
+    let find = |name: &str| subject.find_service(name);
     let links: ServiceLinks<'_> = &find;
     let container = (subject.spec, subject.index);
-    let behavior = super::interpret(
+    let behavior = super::interpret_command(
         subject.catalog,
         container,
         subject.meta,
@@ -173,11 +173,11 @@ pub fn record_transcript(
         Some(&recorder),
     );
     if !recorder.has_command.get() {
-        recorder.add(Span::ZERO, CommandEffect::PrintsUnknown);
+        recorder.add_effect(Span::ZERO, CommandEffect::PrintsUnknown);
         if let Some(behavior) = behavior
             && let (ProcessEnd::Exits(after, _), Some(words)) = (behavior.end, &behavior.last_words)
         {
-            recorder.add(
+            recorder.add_effect(
                 after,
                 CommandEffect::Prints(words.trim_end_matches(UNKNOWN_OUTPUT).to_owned()),
             );
@@ -195,7 +195,7 @@ impl Interpreter<'_> {
         self.output.as_ref().is_some_and(|output| output.is_log)
     }
 
-    pub(super) fn record(&self, effect: CommandEffect) {
+    pub(super) fn record_effect(&self, effect: CommandEffect) {
         let Some(recorder) = self.recorder else { return };
         let effect = match effect {
             CommandEffect::Prints(_) if self.forks > 0 => CommandEffect::PrintsUnknown,
@@ -206,21 +206,21 @@ impl Interpreter<'_> {
             | CommandEffect::Writes { .. }
             | CommandEffect::Alters(_) => effect,
         };
-        recorder.add(self.elapsed, effect);
+        recorder.add_effect(self.elapsed, effect);
     }
 
     pub(super) fn record_print(&self, text: &str) {
         if text.chars().eq([UNKNOWN_OUTPUT]) {
-            self.record(CommandEffect::PrintsUnknown);
+            self.record_effect(CommandEffect::PrintsUnknown);
         } else {
-            self.record(CommandEffect::Prints(text.replace(UNKNOWN_WORD, "…")));
+            self.record_effect(CommandEffect::Prints(text.replace(UNKNOWN_WORD, "…")));
         }
     }
 
     /// Records that any file whose path starts with `prefix` may change.
     pub(super) fn record_change(&self, prefix: &str) {
         if self.recorder.is_some() {
-            self.record(CommandEffect::Alters(prefix.to_owned()));
+            self.record_effect(CommandEffect::Alters(prefix.to_owned()));
         }
     }
 
@@ -245,7 +245,7 @@ impl Interpreter<'_> {
             return self.record_change("/");
         }
         let text = (command.to_file && command.writes.len() == 1).then(String::new);
-        self.record(CommandEffect::Writes {
+        self.record_effect(CommandEffect::Writes {
             path: file.to_owned(),
             text,
             appends: command.appends,
@@ -260,7 +260,7 @@ impl Interpreter<'_> {
         position: CommandPosition,
     ) -> ShellFlow {
         let file = match command.writes.as_slice() {
-            [file] if command.to_file && self.recorder.is_some() => self.expand(file),
+            [file] if command.to_file && self.recorder.is_some() => self.expand_word(file),
             _ => None,
         };
         let Some(path) = file.filter(|path| path.starts_with('/') && !path.starts_with("/dev/"))
@@ -272,7 +272,7 @@ impl Interpreter<'_> {
         let text = std::mem::replace(&mut self.output, outer).map(|output| output.text);
         let is_exec = words.first().is_some_and(|arg| arg.as_deref() == Some("exec"));
         let text = text.filter(|text| !is_exec && !text.contains([UNKNOWN_OUTPUT, UNKNOWN_WORD]));
-        self.record(CommandEffect::Writes { path, text, appends: true });
+        self.record_effect(CommandEffect::Writes { path, text, appends: true });
         flow
     }
 
@@ -282,14 +282,14 @@ impl Interpreter<'_> {
         match (name, words) {
             ("date", []) => Some(format!("{}\n", (recorder.date)(self.elapsed))),
             ("hostname", []) => Some(format!("{}\n", self.variables.get("HOSTNAME")?.as_ref()?)),
-            ("printf", _) => printf(&words.iter().copied().collect::<Option<Vec<&str>>>()?),
+            ("printf", _) => format_printf(&words.iter().copied().collect::<Option<Vec<&str>>>()?),
             _ => None,
         }
     }
 }
 
 /// Formats like `printf`. Returns `None` for anything other than `%s`, `%d`, `%%`, `\n`, `\t` and `\\`.
-pub(super) fn printf(words: &[&str]) -> Option<String> {
+pub(super) fn format_printf(words: &[&str]) -> Option<String> {
     let (format, mut values) =
         words.split_first().filter(|(format, _)| !format.starts_with('-'))?;
     let mut text = String::new();

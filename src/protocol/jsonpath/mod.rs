@@ -22,7 +22,7 @@ const MAX_RANGE_DEPTH: usize = 32;
 ///
 /// # Errors
 /// client-go's message.
-pub fn check(template: &str) -> Result<(), String> {
+pub fn check_syntax(template: &str) -> Result<(), String> {
     parse::parse_template(template).map(drop)
 }
 
@@ -46,7 +46,7 @@ pub fn find<'a>(path: &str, object: &'a Value) -> Result<Vec<&'a Value>, String>
     let mut evaluator = JsonPathEvaluator { allow_missing: true, budget: WORK_BUDGET };
     let mut values = vec![object];
     for step in parse::parse_template(&braced)?.first().into_iter().flatten() {
-        values = evaluator.select(step, &values)?;
+        values = evaluator.apply_step(step, &values)?;
     }
     Ok(values)
 }
@@ -54,7 +54,7 @@ pub fn find<'a>(path: &str, object: &'a Value) -> Result<Vec<&'a Value>, String>
 /// Formats one result: strings without quotes, collections as JSON.
 pub fn to_text(value: &Value) -> String {
     if value.is_string() || value.is_number() {
-        go_formatting::print(value)
+        go_formatting::format_value(value)
     } else {
         go_formatting::to_json(value)
     }
@@ -65,7 +65,7 @@ struct JsonPathEvaluator {
     budget: usize,
 }
 
-fn after_keyword<'a>(action: &'a [JsonPathStep], keyword: &str) -> Option<&'a [JsonPathStep]> {
+fn strip_keyword<'a>(action: &'a [JsonPathStep], keyword: &str) -> Option<&'a [JsonPathStep]> {
     let (first, rest) = action.split_first()?;
     matches!(first, JsonPathStep::Identifier(name) if name == keyword).then_some(rest)
 }
@@ -89,10 +89,10 @@ impl JsonPathEvaluator {
     ) -> Result<(), String> {
         while let Some((action, rest)) = actions.split_first() {
             actions = rest;
-            if after_keyword(action, "end").is_some() {
+            if strip_keyword(action, "end").is_some() {
                 return Err("not in range, nothing to end".to_owned());
             }
-            let Some(path) = after_keyword(action, "range") else {
+            let Some(path) = strip_keyword(action, "range") else {
                 for (index, value) in self.evaluate(action, current)?.into_iter().enumerate() {
                     let printed = to_text(value);
                     self.consume_budget(printed.len() / 4 + 1)?;
@@ -106,8 +106,8 @@ impl JsonPathEvaluator {
             }
             let mut open = 1;
             let end = rest.iter().position(|action| {
-                open += i64::from(after_keyword(action, "range").is_some());
-                open -= i64::from(after_keyword(action, "end").is_some());
+                open += i64::from(strip_keyword(action, "range").is_some());
+                open -= i64::from(strip_keyword(action, "end").is_some());
                 open == 0
             });
             let (body, after) = rest.split_at(end.unwrap_or(rest.len()));
@@ -134,13 +134,13 @@ impl JsonPathEvaluator {
             } else if let JsonPathStep::Constant(constant) = step {
                 vec![constant; values.len()]
             } else {
-                self.select(step, &values)?
+                self.apply_step(step, &values)?
             };
         }
         Ok(values)
     }
 
-    fn select<'a>(
+    fn apply_step<'a>(
         &mut self,
         step: &JsonPathStep,
         input: &[&'a Value],
@@ -151,7 +151,7 @@ impl JsonPathEvaluator {
             for path in paths {
                 let mut values = input.to_vec();
                 for step in path {
-                    values = self.select(step, &values)?;
+                    values = self.apply_step(step, &values)?;
                 }
                 found.extend(values);
             }
@@ -169,16 +169,16 @@ impl JsonPathEvaluator {
                 JsonPathStep::Recursive => collect_descendants(value, &mut found),
                 JsonPathStep::Index(index) => {
                     let end = Some(index.saturating_add(1)).filter(|end| *end != 0);
-                    found.extend(slice(value, Some(*index), end, None)?);
+                    found.extend(slice_array(value, Some(*index), end, None)?);
                 }
                 JsonPathStep::Slice(start, end, stride) => {
-                    found.extend(slice(value, *start, *end, *stride)?)
+                    found.extend(slice_array(value, *start, *end, *stride)?)
                 }
                 JsonPathStep::Filter(left, operator, right) => {
                     let not_list = || {
                         format!(
                             "{} is not array or slice and cannot be filtered",
-                            go_formatting::print(value)
+                            go_formatting::format_value(value)
                         )
                     };
                     for item in value.as_array().ok_or_else(not_list)? {
@@ -226,11 +226,15 @@ impl JsonPathEvaluator {
             ">=" => Ordering::is_ge,
             _ => return Err(format!("unrecognized filter operator {operator}")),
         };
-        Ok(test(compare(left, right, operator.ends_with("==") || operator == "!=")?))
+        Ok(test(compare_scalars(left, right, operator.ends_with("==") || operator == "!=")?))
     }
 }
 
-fn compare(left: &Value, right: &Value, is_equality: bool) -> Result<Ordering, &'static str> {
+fn compare_scalars(
+    left: &Value,
+    right: &Value,
+    is_equality: bool,
+) -> Result<Ordering, &'static str> {
     let is_scalar = |value: &Value| value.is_string() || value.is_number() || value.is_boolean();
     match (left, right) {
         (Value::String(a), Value::String(b)) => Ok(a.cmp(b)),
@@ -259,7 +263,7 @@ fn collect_descendants<'a>(value: &'a Value, found: &mut Vec<&'a Value>) {
     }
 }
 
-fn slice(
+fn slice_array(
     value: &Value,
     start: Option<i64>,
     end: Option<i64>,

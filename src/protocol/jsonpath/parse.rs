@@ -21,7 +21,8 @@ pub(super) enum JsonPathStep {
     /// Start, end and stride.
     Slice(Option<i64>, Option<i64>, Option<i64>),
     Union(Vec<Vec<JsonPathStep>>),
-    /// Without an operator, it tests whether the left side exists.
+    /// A filter with a left operand, an operator and a right operand. If the operator is empty, it tests
+    /// whether the left operand exists.
     Filter(Vec<JsonPathStep>, String, Vec<JsonPathStep>),
 }
 

@@ -4,7 +4,7 @@
 
 use serde_json::Value;
 
-use super::{controller, is_finished};
+use super::{controller_reference, is_finished};
 use crate::json_field_access::Json;
 
 /// The delay before retrying an eviction that returned 429.
@@ -38,7 +38,8 @@ pub enum DaemonSetLookup {
 
 /// The name of the DaemonSet that controls a running pod.
 pub fn daemon_set_of(pod: &Value) -> Option<&str> {
-    let owner = controller(pod).filter(|owner| owner["kind"] == "DaemonSet" && !is_finished(pod));
+    let owner =
+        controller_reference(pod).filter(|owner| owner["kind"] == "DaemonSet" && !is_finished(pod));
     owner.map(|owner| owner.text("name"))
 }
 
@@ -94,7 +95,7 @@ impl DrainFilter {
             _ if is_local && !flags.delete_emptydir_data => {
                 "Pods with local storage (use --delete-emptydir-data to override)".to_owned()
             }
-            _ if controller(pod).is_some() => return true,
+            _ if controller_reference(pod).is_some() => return true,
             _ if flags.force => {
                 self.warnings.add("deleting Pods that declare no controller", pod);
                 return true;

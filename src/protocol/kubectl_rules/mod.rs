@@ -32,11 +32,12 @@ pub fn is_finished(pod: &Value) -> bool {
 }
 
 /// The owner reference of the object's controller.
-pub fn controller(object: &Value) -> Option<&Value> {
+pub fn controller_reference(object: &Value) -> Option<&Value> {
     object.list("metadata.ownerReferences").iter().find(|owner| owner.is_true("controller"))
 }
 
 /// Whether `owner` is the controller of `object`.
 pub fn is_controlled_by(object: &Value, owner: &Value) -> bool {
-    controller(object).is_some_and(|reference| reference["uid"] == *owner.at("metadata.uid"))
+    controller_reference(object)
+        .is_some_and(|reference| reference["uid"] == *owner.at("metadata.uid"))
 }

@@ -7,7 +7,8 @@ use serde_json::Value;
 use crate::go_formatting::quote;
 use crate::json_field_access::Json;
 
-/// Calls `change` for the containers whose name matches a pattern with `*`. Returns whether any did.
+/// Calls `change` for each container whose name matches a wildcard pattern. Returns whether any container
+/// matched.
 ///
 /// Errors: the first error from `change`.
 pub fn update_matching_containers<E>(

@@ -80,7 +80,7 @@ pub fn apply_change(
 }
 
 /// The ReplicaSets or ControllerRevisions controlled by a workload, keyed by revision.
-pub fn revisions(
+pub fn owned_revisions(
     workload: &Value,
     candidates: impl IntoIterator<Item = Value>,
 ) -> BTreeMap<i64, Value> {

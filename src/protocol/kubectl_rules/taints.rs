@@ -1,4 +1,4 @@
-//! The taints of a node after `kubectl taint`.
+//! Computes a node's new taints for `kubectl taint`.
 //!
 //! Source: kubernetes/kubectl:pkg/cmd/taint/taint.go, utils.go `reorganizeTaints`.
 
@@ -16,7 +16,7 @@ pub fn matches_taint(pattern: &Value, taint: &Value) -> bool {
 /// Returns the node's new taints and the operation name to print.
 ///
 /// Errors: a taint would be replaced without `overwrites`, or a taint to remove does not exist.
-pub fn update(
+pub fn update_taints(
     node: &Value,
     (added, removed): (&[Value], &[Value]),
     overwrites: bool,

@@ -20,7 +20,7 @@ const MAX_NAME_LEN: usize = 512;
 pub(super) struct ManagerKey {
     name: String,
     is_update: bool,
-    /// Empty for an apply, which has one entry for all versions.
+    /// The API version of an Update entry. It is empty for Apply, which uses one entry for all versions.
     api_version: String,
     subresource: String,
 }

@@ -34,9 +34,10 @@ const MAX_CONFLICT_BYTES: usize = 256 << 10;
 pub struct Manager {
     /// The parameter `fieldManager`, or the start of the user agent.
     pub name: String,
-    /// The version of the object, also for a write to its scale.
+    /// The API version of the object. A write to the `scale` subresource uses the parent object's version.
     pub api_version: String,
-    /// Empty, `status` or `scale`. For `scale`, callers pass the parent object.
+    /// The subresource being written: `status`, `scale`, or empty for the main resource. For `scale`, callers
+    /// pass the parent object.
     pub subresource: String,
     /// The time of the write, in RFC 3339.
     pub time: String,
@@ -54,7 +55,7 @@ pub enum ApplyError {
         /// The message and the field of each cause of type `FieldManagerConflict`.
         causes: Vec<(String, String)>,
     },
-    /// Status 400.
+    /// The request is malformed (HTTP 400).
     BadRequest(String),
     /// The configuration does not match the schema: status 500.
     Undeclared(String),
@@ -81,7 +82,7 @@ pub fn apply(
     {
         let name = "before-first-apply".to_owned();
         let first = Manager { name, ..manager.clone() };
-        record_update(&mut entries, &compare(schema, &empty, live, &first), &first);
+        record_update(&mut entries, &compare_objects(schema, &empty, live, &first), &first);
     }
     let (live, owner) = (live.unwrap_or(&empty), ManagerKey::from_manager(manager, false));
     let last = entries.remove(&owner).unwrap_or_default();
@@ -138,7 +139,7 @@ pub fn update(schema: &Schema, live: Option<&Value>, new: &mut Value, manager: &
         entries = live.map(entries::read).unwrap_or_default();
     }
     if live.is_none() || !entries.is_empty() {
-        let comparison = compare(schema, live.unwrap_or(&json!({})), new, manager);
+        let comparison = compare_objects(schema, live.unwrap_or(&json!({})), new, manager);
         record_update(&mut entries, &comparison, manager);
     }
     entries::write(new, &entries);
@@ -165,23 +166,29 @@ fn validate_apply(
     applied: &Value,
     manager: &Manager,
 ) -> Result<(), ApplyError> {
-    fn text(value: &Value) -> &str {
+    fn str_or_empty(value: &Value) -> &str {
         value.as_str().unwrap_or_default()
     }
-    let (api_version, metadata) = (text(&applied["apiVersion"]), &applied["metadata"]);
+    let (api_version, metadata) = (str_or_empty(&applied["apiVersion"]), &applied["metadata"]);
     let slash = if api_version.contains('/') { "" } else { "/" };
-    let kind = format!("{slash}{api_version}, Kind={}", text(&applied["kind"]));
+    let kind = format!("{slash}{api_version}, Kind={}", str_or_empty(&applied["kind"]));
     let is_other_kind =
         live.and_then(|live| live.get("kind")).is_some_and(|kind| *kind != applied["kind"]);
-    if api_version != manager.api_version || is_other_kind || text(&applied["kind"]).is_empty() {
+    if api_version != manager.api_version
+        || is_other_kind
+        || str_or_empty(&applied["kind"]).is_empty()
+    {
         return Err(ApplyError::BadRequest(format!("invalid object type: {kind}")));
     }
     if !metadata["managedFields"].is_null() {
         return Err(ApplyError::BadRequest("metadata.managedFields must be nil".to_owned()));
     }
     validate_applied_config::validate(schema.root(), applied).map_err(|error| {
-        let object =
-            format!("{}/{}; {kind}", text(&metadata["namespace"]), text(&metadata["name"]));
+        let object = format!(
+            "{}/{}; {kind}",
+            str_or_empty(&metadata["namespace"]),
+            str_or_empty(&metadata["name"])
+        );
         ApplyError::Undeclared(format!("failed to create typed patch object ({object}): {error}"))
     })
 }
@@ -194,7 +201,7 @@ fn normalized(schema: &Schema, object: &Value) -> Value {
     object
 }
 
-fn compare(schema: &Schema, old: &Value, new: &Value, manager: &Manager) -> Comparison {
+fn compare_objects(schema: &Schema, old: &Value, new: &Value, manager: &Manager) -> Comparison {
     compare_normalized(schema, &normalized(schema, old), &normalized(schema, new), manager)
 }
 
@@ -212,26 +219,26 @@ fn compare_normalized(schema: &Schema, old: &Value, new: &Value, manager: &Manag
 /// Source: kubernetes/kubernetes:pkg/registry, the strategies' `GetResetFields`.
 fn strip_ignored(set: &mut Set, schema: &Schema, object: &Value, manager: &Manager) {
     if manager.subresource == "status" {
-        let (status, mut metadata) = (set.take("f:status"), set.take("f:metadata"));
+        let (status, mut metadata) = (set.take_child("f:status"), set.take_child("f:metadata"));
         if object["kind"] == "Deployment" {
-            metadata.take("f:labels");
+            metadata.take_child("f:labels");
         }
         *set = Set::new(false);
-        set.put("f:status", status);
-        set.put("f:metadata", if schema.is_custom() { Set::new(false) } else { metadata });
+        set.set_child("f:status", status);
+        set.set_child("f:metadata", if schema.is_custom() { Set::new(false) } else { metadata });
     } else if manager.has_status_subresource {
-        set.take("f:status");
+        set.take_child("f:status");
     }
 }
 
 fn strip_unowned(set: &mut Set) {
     set.is_member = false;
-    set.take("f:apiVersion");
-    set.take("f:kind");
-    let mut metadata = set.take("f:metadata");
+    set.take_child("f:apiVersion");
+    set.take_child("f:kind");
+    let mut metadata = set.take_child("f:metadata");
     metadata.is_member = false;
-    UNOWNED_METADATA.split(' ').for_each(|element| drop(metadata.take(element)));
-    set.put("f:metadata", metadata);
+    UNOWNED_METADATA.split(' ').for_each(|element| drop(metadata.take_child(element)));
+    set.set_child("f:metadata", metadata);
 }
 
 /// Removes changed and deleted fields from their previous managers.
@@ -259,9 +266,9 @@ fn record_update(entries: &mut ManagerEntries, comparison: &Comparison, manager:
 fn fields_to_prune(shape: SchemaCursor<'_>, merged: &Value, last: &Set, owned: &Set) -> Set {
     let (last, mut owned) = (last.clone(), owned.clone());
     // Never prune `metadata` itself, because it holds unowned fields such as the name.
-    let mut metadata = owned.take("f:metadata");
+    let mut metadata = owned.take_child("f:metadata");
     metadata.is_member = true;
-    owned.put("f:metadata", metadata);
+    owned.set_child("f:metadata", metadata);
     let fields_of = |value: &Value| field_set(shape, value).with_named_parents(shape);
     let (all, last) = (fields_of(merged), last.with_named_parents(shape));
     let lost_without = |set: &Set| {

@@ -37,7 +37,7 @@ impl Set {
     }
 
     /// Replaces the subtree at `element`.
-    pub(super) fn put(&mut self, element: &str, child: Set) {
+    pub(super) fn set_child(&mut self, element: &str, child: Set) {
         if child.is_empty() {
             self.children.remove(element);
         } else {
@@ -46,7 +46,7 @@ impl Set {
     }
 
     /// Removes and returns the subtree at `element`.
-    pub(super) fn take(&mut self, element: &str) -> Set {
+    pub(super) fn take_child(&mut self, element: &str) -> Set {
         self.children.remove(element).unwrap_or_default()
     }
 
@@ -68,7 +68,7 @@ impl Set {
     pub(super) fn intersection(&self, other: &Set) -> Set {
         let mut both = Set::new(self.is_member && other.is_member);
         for (element, child) in &self.children {
-            both.put(
+            both.set_child(
                 element,
                 other.child(element).map(|other| child.intersection(other)).unwrap_or_default(),
             );
@@ -131,7 +131,7 @@ impl Set {
                 }
                 _ => continue,
             };
-            set.put(&element, Set::from_json(child)?);
+            set.set_child(&element, Set::from_json(child)?);
         }
         Some(set)
     }

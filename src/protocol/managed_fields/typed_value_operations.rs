@@ -10,7 +10,7 @@ use super::set::Set;
 use crate::go_formatting;
 use crate::schema::{ListType, SchemaCursor};
 
-/// The path element of an item of a list that is not atomic.
+/// Returns the FieldsV1 path element that identifies an item in a non-atomic list.
 pub(super) fn list_item_path_element(
     list: SchemaCursor<'_>,
     item: &Value,
@@ -23,8 +23,10 @@ pub(super) fn list_item_path_element(
         return Err(format!("associative list with keys may not have {found}"));
     }
     let key = |name: &&str| {
-        let value =
-            item.get(name).cloned().or_else(|| list.item().child_or_unknown(name).default())?;
+        let value = item
+            .get(name)
+            .cloned()
+            .or_else(|| list.item().child_or_unknown(name).default_value())?;
         Some(((*name).to_owned(), value))
     };
     let keys: Map<_, _> = names.iter().filter_map(key).collect();
@@ -42,7 +44,7 @@ pub(super) fn list_item_path_element(
 /// A field or list item that can be owned separately.
 struct ChildValue<'a> {
     shape: SchemaCursor<'a>,
-    /// More than one if list items share a key; they are then owned together.
+    /// The child's values. List items that share a key are grouped here and owned together.
     values: Vec<&'a Value>,
     is_declared: bool,
 }
@@ -92,14 +94,14 @@ pub(super) fn field_set(shape: SchemaCursor<'_>, value: &Value) -> Set {
         let mut child =
             if let [only] = part.values[..] { field_set(part.shape, only) } else { Set::new(true) };
         child.is_member |= !part.is_declared;
-        set.put(&element, child);
+        set.set_child(&element, child);
     }
     set
 }
 
 #[derive(Default)]
 pub(super) struct Comparison {
-    /// Added or modified.
+    /// The fields that were added or modified.
     pub(super) changed: Set,
     pub(super) removed: Set,
 }
@@ -124,16 +126,16 @@ pub(super) fn compare(
     {
         let [old, new] = [&old_parts, &new_parts]
             .map(|parts| parts.get(element).map_or(&[][..], |part| &part.values));
-        let mut inner = compare(part.shape, single(old), single(new));
+        let mut inner = compare(part.shape, single_value(old), single_value(new));
         inner.changed.is_member |= new.len() > 1 && old != new;
         inner.removed.is_member |= old.len() > 1 && new.len() <= 1;
-        result.changed.put(element, inner.changed);
-        result.removed.put(element, inner.removed);
+        result.changed.set_child(element, inner.changed);
+        result.removed.set_child(element, inner.removed);
     }
     result
 }
 
-fn single<'a>(values: &[&'a Value]) -> Option<&'a Value> {
+fn single_value<'a>(values: &[&'a Value]) -> Option<&'a Value> {
     if let [only] = values { Some(only) } else { None }
 }
 

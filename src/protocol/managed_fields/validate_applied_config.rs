@@ -27,7 +27,7 @@ struct AppliedConfigValidator {
 }
 
 impl AppliedConfigValidator {
-    fn fail(&mut self, step: &str, message: &str) {
+    fn add_error(&mut self, step: &str, message: &str) {
         if is_below_error_limit(&self.errors) {
             self.errors.push(format!("{}{step}: {message}", self.path));
         }
@@ -35,14 +35,14 @@ impl AppliedConfigValidator {
 
     fn visit(&mut self, shape: SchemaCursor<'_>, step: &str, value: &Value) {
         if let Some(message) = type_mismatch(shape.json_type(), value) {
-            return self.fail(step, &message);
+            return self.add_error(step, &message);
         }
         let length = self.path.len();
         self.path.push_str(step);
         if let Value::Object(map) = value {
             for (key, value) in map {
                 let Some(child) = shape.child(key) else {
-                    self.fail(&format!(".{key}"), "field not declared in schema");
+                    self.add_error(&format!(".{key}"), "field not declared in schema");
                     break;
                 };
                 self.visit(child, &format!(".{key}"), value);
@@ -59,10 +59,12 @@ impl AppliedConfigValidator {
             let step = match is_associative(shape).then(|| list_item_path_element(shape, item)) {
                 None => format!("[{index}]"),
                 Some(Ok(element)) => format_path_element(&element),
-                Some(Err(message)) => return self.fail("", &format!("element {index}: {message}")),
+                Some(Err(message)) => {
+                    return self.add_error("", &format!("element {index}: {message}"));
+                }
             };
             if !seen.insert(step.clone()) {
-                self.fail("", &format!("duplicate entries for key {step}"));
+                self.add_error("", &format!("duplicate entries for key {step}"));
             }
             self.visit(shape.item(), &step, item);
         }
@@ -70,7 +72,7 @@ impl AppliedConfigValidator {
 }
 
 fn type_mismatch(json_type: &str, value: &Value) -> Option<String> {
-    let printed = || format!("&{{{}}}", go_formatting::print(value));
+    let printed = || format!("&{{{}}}", go_formatting::format_value(value));
     Some(match json_type {
         _ if value.is_null() => return None,
         "integer" | "number" if !value.is_number() => {

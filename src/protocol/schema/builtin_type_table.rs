@@ -67,7 +67,7 @@ pub enum BuiltinType {
     Map(Box<BuiltinType>),
     /// A reference to a struct in the table.
     Struct(&'static str),
-    /// The first type if the value is an object, otherwise the second.
+    /// A union type. The first type applies if the value is a JSON object, and the second otherwise.
     Either(Box<BuiltinType>, Box<BuiltinType>),
 }
 
@@ -124,13 +124,13 @@ impl StructField {
         Some(StructField { name, shape: BuiltinType::parse(shape), numbers, marks })
     }
 
-    /// Whether the field has a mark such as `required`.
-    pub(crate) fn has_mark(&self, flag: &str) -> bool {
+    /// Whether the field has a marker such as `required`.
+    pub(crate) fn has_marker(&self, flag: &str) -> bool {
         self.marks.split(';').any(|mark| mark == flag)
     }
 
-    /// The value of a mark such as `by=name`.
-    pub(crate) fn mark(&self, name: &str) -> Option<&'static str> {
+    /// Returns the value of a marker such as `by=name`.
+    pub(crate) fn marker_value(&self, name: &str) -> Option<&'static str> {
         self.marks.split(';').find_map(|mark| mark.strip_prefix(name)?.strip_prefix('='))
     }
 }

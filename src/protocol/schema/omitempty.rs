@@ -27,7 +27,7 @@ pub(super) fn normalize(shape: &BuiltinType, value: &mut Value) {
 fn normalize_field(field: &StructField, map: &mut Map<String, Value>) {
     // Without a protobuf number, the Go declaration is unknown.
     let is_declared = !field.numbers.is_empty();
-    let is_value = is_declared && !field.has_mark("pointer");
+    let is_value = is_declared && !field.has_marker("pointer");
     // `omitempty` has no effect on a Go struct.
     let is_go_struct = matches!(
         field.shape,
@@ -38,7 +38,7 @@ fn normalize_field(field: &StructField, map: &mut Map<String, Value>) {
             | BuiltinType::Any
     );
     let is_printed =
-        field.has_mark("always") || (is_value && is_go_struct && !field.has_mark("omitzero"));
+        field.has_marker("always") || (is_value && is_go_struct && !field.has_marker("omitzero"));
     if is_printed && map.get(field.name).is_none_or(Value::is_null) {
         map.insert(
             field.name.to_owned(),

@@ -85,18 +85,19 @@ impl<'a> SchemaCursor<'a> {
         }
     }
 
-    fn mark(self, name: &str) -> Option<&'static str> {
-        if let SchemaCursor::BuiltIn(_, field) = self { field?.mark(name) } else { None }
+    fn marker_value(self, name: &str) -> Option<&'static str> {
+        if let SchemaCursor::BuiltIn(_, field) = self { field?.marker_value(name) } else { None }
     }
 
     /// Whether strategic merge patches use a strategy here: `merge`, `replace` or `retainKeys`.
     pub(crate) fn has_strategy(self, strategy: &str) -> bool {
-        self.mark("patch").is_some_and(|all| all.split([',', '|']).any(|name| name == strategy))
+        self.marker_value("patch")
+            .is_some_and(|all| all.split([',', '|']).any(|name| name == strategy))
     }
 
     /// The field that identifies a list's items in strategic merge patches.
     pub(crate) fn merge_key(self) -> Option<&'static str> {
-        self.mark("by")
+        self.marker_value("by")
     }
 
     /// Source: kubernetes/kube-openapi:pkg/schemaconv/smd.go `getListElementRelationship`.
@@ -105,9 +106,9 @@ impl<'a> SchemaCursor<'a> {
             let keys = schema["x-kubernetes-list-map-keys"].as_array().into_iter().flatten();
             (schema["x-kubernetes-list-type"].as_str(), keys.filter_map(Value::as_str).collect())
         } else {
-            let keys = self.mark("keys").or(self.merge_key());
+            let keys = self.marker_value("keys").or(self.merge_key());
             let implied = if keys.is_some() { "map" } else { "set" };
-            let name = self.mark("list").or(self.has_strategy("merge").then_some(implied));
+            let name = self.marker_value("list").or(self.has_strategy("merge").then_some(implied));
             (name, keys.into_iter().flat_map(|keys| keys.split(',')).collect())
         };
         match name {
@@ -120,7 +121,7 @@ impl<'a> SchemaCursor<'a> {
     /// Whether server-side apply treats this map or struct as a single value.
     pub(crate) fn is_atomic_map(self) -> bool {
         match self {
-            SchemaCursor::BuiltIn(ty, _) => self.mark("map").map_or_else(
+            SchemaCursor::BuiltIn(ty, _) => self.marker_value("map").map_or_else(
                 || ty.as_struct().is_some_and(|def| def.is_atomic),
                 |name| name == "atomic",
             ),
@@ -129,12 +130,12 @@ impl<'a> SchemaCursor<'a> {
         }
     }
 
-    /// The default of a field that is a list's key.
-    pub(crate) fn default(self) -> Option<Value> {
+    /// Returns the default value of a field that is used as a list's merge key.
+    pub(crate) fn default_value(self) -> Option<Value> {
         if let SchemaCursor::Custom(schema, _) = self {
             return schema.get("default").cloned();
         }
-        serde_json::from_str(self.mark("default")?).ok()
+        serde_json::from_str(self.marker_value("default")?).ok()
     }
 
     /// The OpenAPI type; empty where several are allowed.

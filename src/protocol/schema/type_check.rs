@@ -54,13 +54,13 @@ fn visit(
                 path if path.is_empty() => "value".to_owned(),
                 path => format!("struct field {owner}.{path}"),
             };
-            let (found, expected) = (describe(shape, value), go_type(shape));
+            let (found, expected) = (describe_value(shape, value), go_type(shape));
             Err(format!("json: cannot unmarshal {found} into Go {location} of type {expected}"))
         }
     }
 }
 
-fn describe(shape: &BuiltinType, value: &Value) -> String {
+fn describe_value(shape: &BuiltinType, value: &Value) -> String {
     let is_integer =
         matches!(shape, BuiltinType::Int32 | BuiltinType::Int64 | BuiltinType::IntOrText);
     match value {

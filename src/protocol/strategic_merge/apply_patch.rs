@@ -35,7 +35,7 @@ impl MergeMode {
             *target = match directive.as_str() {
                 Some("replace") => patch.clone(),
                 Some("delete") => Object::new(),
-                _ => return Err(unknown_directive(directive, &patch.clone().into())),
+                _ => return Err(unknown_directive_error(directive, &patch.clone().into())),
             };
             target.remove(PATCH);
             return Ok(());
@@ -136,7 +136,7 @@ impl MergeMode {
         Ok(())
     }
 
-    /// Returns the order of the items before the merge.
+    /// Merges two lists and returns the positions that the items had before the merge.
     fn merge_lists(
         self,
         shape: SchemaCursor<'_>,
@@ -153,7 +153,7 @@ impl MergeMode {
                 Some(directive) if directive == "merge" => {
                     return Err("merging lists cannot yet be specified in the patch".to_owned());
                 }
-                Some(directive) => return Err(unknown_directive(directive, item)),
+                Some(directive) => return Err(unknown_directive_error(directive, item)),
             }
         }
         if replaces {
@@ -205,7 +205,7 @@ pub(super) fn merge_key(
         return Err("lists of lists are not supported".to_owned());
     }
     if items.any(|item| discriminant(item) != discriminant(first)) {
-        let (left, right) = (go_formatting::print_list(left), go_formatting::print_list(right));
+        let (left, right) = (go_formatting::format_list(left), go_formatting::format_list(right));
         return Err(format!("list element types are not identical: [{left} {right}]"));
     }
     if !first.is_object() {
@@ -218,11 +218,11 @@ fn is_directive(key: &str) -> bool {
     key == RETAIN_KEYS || key.starts_with(SET_ORDER) || key.starts_with(DELETE_FROM_LIST)
 }
 
-fn unknown_directive(directive: &Value, map: &Value) -> String {
+fn unknown_directive_error(directive: &Value, map: &Value) -> String {
     format!(
         "unknown patch type: {} in map: {}",
-        go_formatting::print(directive),
-        go_formatting::print(map)
+        go_formatting::format_value(directive),
+        go_formatting::format_value(map)
     )
 }
 
@@ -248,7 +248,7 @@ fn check_order(patch: &[Value], order: &[Value], key: Option<&str>) -> Result<()
         let id = identity(item, key)?;
         if !rest.any(|other| identity(other, key).is_ok_and(|other| other == id)) {
             let (patch, order) =
-                (go_formatting::print_list(patch), go_formatting::print_list(order));
+                (go_formatting::format_list(patch), go_formatting::format_list(order));
             return Err(format!(
                 "The order in patch list:\n{patch}\n doesn't match $setElementOrder list:\n{order}\n"
             ));

@@ -13,7 +13,7 @@ use crate::schema::SchemaCursor;
 /// Selects which differences the patch includes.
 #[derive(Clone, Copy)]
 pub(super) struct Diff {
-    /// Additions count as changes.
+    /// Whether the patch includes added and modified fields.
     pub(super) has_changes: bool,
     pub(super) has_deletions: bool,
 }
@@ -69,7 +69,7 @@ impl Diff {
         Ok(patch)
     }
 
-    /// The patch's items, the scalars to delete, and the new order.
+    /// Compares two lists. Returns the items for the patch, the scalars to delete, and the new order.
     fn diff_lists(
         self,
         shape: SchemaCursor<'_>,
@@ -112,7 +112,7 @@ impl Diff {
             // apply` prints "configured". A two-way patch also includes the one reordering that this
             // comparison would miss.
             let mut sorted = old.to_vec();
-            sorted.sort_by_cached_key(go_formatting::print);
+            sorted.sort_by_cached_key(go_formatting::format_value);
             is_reordered = sorted != new || (is_reordered && self.has_deletions);
         }
         let order = positions(new, key)?;
@@ -120,7 +120,9 @@ impl Diff {
         let name = |item: &Value| key.map_or(item.clone(), |key| json!({key: item[key]}));
         let removed = unpaired.into_values().flatten().filter(|_| self.has_deletions);
         let mut removed: Vec<_> = removed.map(name).collect();
-        removed.sort_by_cached_key(|item| go_formatting::print(key.map_or(item, |key| &item[key])));
+        removed.sort_by_cached_key(|item| {
+            go_formatting::format_value(key.map_or(item, |key| &item[key]))
+        });
         let has_order =
             !items.is_empty() || !removed.is_empty() || (self.has_changes && is_reordered);
         if let Some(key) = key {

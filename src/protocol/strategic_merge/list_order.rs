@@ -14,7 +14,10 @@ pub(super) type Positions = BTreeMap<String, usize>;
 pub(super) fn identity(item: &Value, key: Option<&str>) -> Result<String, String> {
     let Some(key) = key else { return Ok(item.to_string()) };
     let missing = || {
-        format!("map: {} does not contain declared merge key: {key}", go_formatting::print(item))
+        format!(
+            "map: {} does not contain declared merge key: {key}",
+            go_formatting::format_value(item)
+        )
     };
     item.get(key).map(Value::to_string).ok_or_else(missing)
 }

@@ -33,7 +33,11 @@ pub fn apply(schema: &Schema, current: &Value, patch: &Value) -> Result<Value, S
 ///
 /// # Errors
 /// A list item lacks its merge key.
-pub fn two_way(schema: &Schema, original: &Value, modified: &Value) -> Result<Value, String> {
+pub fn create_two_way_patch(
+    schema: &Schema,
+    original: &Value,
+    modified: &Value,
+) -> Result<Value, String> {
     let diff = Diff { has_changes: true, has_deletions: true };
     Ok(diff.diff_maps(schema.root(), &to_object(original)?, &to_object(modified)?, false)?.into())
 }
@@ -43,7 +47,7 @@ pub fn two_way(schema: &Schema, original: &Value, modified: &Value) -> Result<Va
 ///
 /// # Errors
 /// A list item lacks its merge key.
-pub fn three_way(
+pub fn create_three_way_patch(
     schema: &Schema,
     original: &Value,
     modified: &Value,

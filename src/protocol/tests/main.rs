@@ -13,23 +13,23 @@ use prova_protocol::schema::Schema;
 use serde_json::Value;
 
 /// Parses the test cases recorded by `.ci/protocol-records`.
-fn cases(lines: &str) -> Vec<Value> {
+fn parse_cases(lines: &str) -> Vec<Value> {
     let cases: Vec<Value> = lines.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     assert!(!cases.is_empty());
     cases
 }
 
-fn text(value: &Value) -> &str {
+fn str_or_empty(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
 /// The schema of an object's kind, which is `custom` unless the kind is built in.
 fn schema_of(object: &Value, custom: &Value) -> Schema {
-    Schema::built_in(text(&object["apiVersion"]), text(&object["kind"]))
+    Schema::built_in(str_or_empty(&object["apiVersion"]), str_or_empty(&object["kind"]))
         .unwrap_or_else(|| Schema::custom(Some(custom)))
 }
 
-fn unhex(text: &str) -> Vec<u8> {
+fn decode_hex(text: &str) -> Vec<u8> {
     let byte = |at| u8::from_str_radix(&text[at..at + 2], 16).unwrap();
     (0..text.len()).step_by(2).map(byte).collect()
 }

@@ -4,7 +4,7 @@ use prova_protocol::managed_fields::{self, ApplyError, Manager};
 use prova_protocol::schema::Schema;
 use serde_json::{Value, json};
 
-use super::{Differences, cases, schema_of, text};
+use super::{Differences, parse_cases, schema_of, str_or_empty};
 
 /// Fields that the API server fills in after the merge.
 const DEFAULTED: &str = "imagePullPolicy terminationMessagePath terminationMessagePolicy dnsPolicy \
@@ -23,7 +23,7 @@ fn without_defaults(value: &mut Value) {
 }
 
 /// The part of an object that the endpoint writes, with the entries by position.
-fn comparable(schema: &Schema, mut object: Value, subresource: &str) -> Value {
+fn normalize_for_comparison(schema: &Schema, mut object: Value, subresource: &str) -> Value {
     schema.normalize(&mut object);
     without_defaults(&mut object);
     let entries = object["metadata"]["managedFields"].take();
@@ -34,23 +34,25 @@ fn comparable(schema: &Schema, mut object: Value, subresource: &str) -> Value {
     object
 }
 
-fn manager(step: &Value, live: &Value) -> Manager {
+fn manager_for_step(step: &Value, live: &Value) -> Manager {
     let entries = &step["after"]["metadata"]["managedFields"];
-    let latest = entries.as_array().into_iter().flatten().map(|entry| text(&entry["time"])).max();
+    let latest =
+        entries.as_array().into_iter().flatten().map(|entry| str_or_empty(&entry["time"])).max();
     // A distinctive time reveals whether a no-op write updates the timestamp.
     let time = latest.filter(|_| step["after"] != *live).unwrap_or("2099-01-01T00:00:00Z");
     let object = if live.is_null() { &step["body"] } else { live };
     Manager {
-        name: text(&step["manager"]).to_owned(),
-        api_version: text(&object["apiVersion"]).to_owned(),
-        subresource: text(&step["subresource"]).to_owned(),
+        name: str_or_empty(&step["manager"]).to_owned(),
+        api_version: str_or_empty(&object["apiVersion"]).to_owned(),
+        subresource: str_or_empty(&step["subresource"]).to_owned(),
         time: time.to_owned(),
         has_status_subresource: object["kind"] != "PodTemplate",
     }
 }
 
 fn replay_step(schema: &Schema, step: &Value, live: &Value) -> Result<Value, ApplyError> {
-    let (manager, live) = (manager(step, live), Some(live).filter(|value| !value.is_null()));
+    let (manager, live) =
+        (manager_for_step(step, live), Some(live).filter(|value| !value.is_null()));
     if step["verb"] == "apply" || step["verb"] == "force" {
         return managed_fields::apply(
             schema,
@@ -67,7 +69,7 @@ fn replay_step(schema: &Schema, step: &Value, live: &Value) -> Result<Value, App
 }
 
 /// The real API server lists causes from several managers in random order.
-fn sorted(causes: &Value) -> Vec<Value> {
+fn sorted_causes(causes: &Value) -> Vec<Value> {
     let mut causes = causes.as_array().unwrap().clone();
     causes.sort_by_key(|cause| cause["message"].to_string());
     causes
@@ -84,7 +86,7 @@ fn error_to_json(error: ApplyError) -> Value {
     match error {
         ApplyError::Conflict { message, causes } => {
             let cause = |(message, field)| json!({"reason": "FieldManagerConflict", "message": message, "field": field});
-            json!([409, message, sorted(&causes.into_iter().map(cause).collect())])
+            json!([409, message, sorted_causes(&causes.into_iter().map(cause).collect())])
         }
         ApplyError::BadRequest(message) => json!([400, message, []]),
         ApplyError::Undeclared(message) => json!([500, sorted_lines(&message), []]),
@@ -95,7 +97,9 @@ fn error_to_json(error: ApplyError) -> Value {
 fn objects_owners_and_conflicts_match_a_real_api_server() {
     let mut differences = Differences::default();
     let (mut custom, mut live) = (Value::Null, Value::Null);
-    for (index, step) in cases(include_str!("records/managed_fields.jsonl")).iter().enumerate() {
+    for (index, step) in
+        parse_cases(include_str!("records/managed_fields.jsonl")).iter().enumerate()
+    {
         if let Some(schema) = step.get("schema") {
             (custom, live) = (schema.clone(), Value::Null);
             continue;
@@ -110,12 +114,15 @@ fn objects_owners_and_conflicts_match_a_real_api_server() {
             );
             continue;
         }
-        let comparable = |object| comparable(&schema, object, text(&step["subresource"]));
+        let comparable =
+            |object| normalize_for_comparison(&schema, object, str_or_empty(&step["subresource"]));
         let actual = replay_step(&schema, step, &live).map_or_else(error_to_json, comparable);
         let real = match step.get("after") {
             Some(after) => comparable(after.clone()),
-            None if step["code"] == 500 => json!([500, sorted_lines(text(&step["error"])), []]),
-            None => json!([step["code"], step["error"], sorted(&step["causes"])]),
+            None if step["code"] == 500 => {
+                json!([500, sorted_lines(str_or_empty(&step["error"])), []])
+            }
+            None => json!([step["code"], step["error"], sorted_causes(&step["causes"])]),
         };
         differences.compare(&format!("line {}", index + 1), &actual, &real);
         live = step.get("after").cloned().unwrap_or(live);

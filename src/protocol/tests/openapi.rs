@@ -4,7 +4,7 @@ use prova_protocol::openapi::{self, OpenApiResource};
 use prova_protocol::schema::builtin_type_table;
 use serde_json::{Value, json};
 
-fn resource(api_version: &str, kind: &str) -> OpenApiResource {
+fn make_resource(api_version: &str, kind: &str) -> OpenApiResource {
     let (group, version) = api_version.split_once('/').unwrap_or(("", api_version));
     OpenApiResource {
         group: group.to_owned(),
@@ -20,7 +20,7 @@ fn resource(api_version: &str, kind: &str) -> OpenApiResource {
 #[test]
 fn every_reference_of_every_kind_resolves() {
     for kind in builtin_type_table::kinds() {
-        let resources = [resource(kind.api_version, kind.kind)];
+        let resources = [make_resource(kind.api_version, kind.kind)];
         let document =
             openapi::document(&resources[0].group, &resources[0].version, &resources).unwrap();
         for rest in document.to_string().split("\"#/components/schemas/").skip(1) {
@@ -32,7 +32,8 @@ fn every_reference_of_every_kind_resolves() {
 
 #[test]
 fn fields_have_merge_key_extensions() {
-    let document = openapi::document("apps", "v1", &[resource("apps/v1", "Deployment")]).unwrap();
+    let document =
+        openapi::document("apps", "v1", &[make_resource("apps/v1", "Deployment")]).unwrap();
     let container = &document["components"]["schemas"]["io.k8s.api.core.v1.Container"];
     assert_eq!(container["required"], json!(["name"]));
     let ports = &container["properties"]["ports"];
@@ -43,7 +44,7 @@ fn fields_have_merge_key_extensions() {
 #[test]
 fn only_built_in_kinds_offer_strategic_merge_patches() {
     let offers = |group: &str, kind: &str| {
-        let resources = [resource(&format!("{group}/v1"), kind)];
+        let resources = [make_resource(&format!("{group}/v1"), kind)];
         let document = openapi::document(group, "v1", &resources).unwrap();
         let path =
             format!("/apis/{group}/v1/namespaces/{{namespace}}/{}/{{name}}", resources[0].plural);
@@ -63,16 +64,16 @@ fn only_built_in_kinds_offer_strategic_merge_patches() {
 }
 
 #[test]
-fn a_changed_schema_changes_only_its_own_hash() {
+fn schema_change_affects_only_the_hash_of_its_group_version() {
     let paths = |custom_schema: Option<Value>| {
-        let widget = OpenApiResource { custom_schema, ..resource("example.com/v1", "Widget") };
-        openapi::index(&[resource("v1", "Pod"), widget])["paths"].take()
+        let widget = OpenApiResource { custom_schema, ..make_resource("example.com/v1", "Widget") };
+        openapi::index(&[make_resource("v1", "Pod"), widget])["paths"].take()
     };
     let (old, new) = (paths(None), paths(Some(json!({"type": "object"}))));
     assert!(old["api/v1"].is_object() && old["api/v1"] == new["api/v1"]);
     assert_ne!(old["apis/example.com/v1"], new["apis/example.com/v1"]);
     assert_eq!(
-        openapi::document("example.com", "v2", &[resource("example.com/v1", "Widget")]),
+        openapi::document("example.com", "v2", &[make_resource("example.com/v1", "Widget")]),
         None
     );
 }

@@ -3,13 +3,13 @@
 use prova_protocol::{jsonpath, time, yaml};
 use serde_json::json;
 
-use super::{Differences, cases, text};
+use super::{Differences, parse_cases, str_or_empty};
 
 #[test]
 fn yaml_output_matches_kubectl() {
     let mut differences = Differences::default();
-    for case in cases(include_str!("records/yaml.jsonl")) {
-        let (actual, real) = (yaml::to_string(&case["object"]), text(&case["output"]));
+    for case in parse_cases(include_str!("records/yaml.jsonl")) {
+        let (actual, real) = (yaml::to_string(&case["object"]), str_or_empty(&case["output"]));
         for (actual, real) in actual.split('\n').zip(real.split('\n')) {
             differences.compare("a line", &actual.into(), &real.into());
         }
@@ -21,12 +21,12 @@ fn yaml_output_matches_kubectl() {
 #[test]
 fn jsonpath_output_and_errors_match_kubectl() {
     let mut differences = Differences::default();
-    let cases = cases(include_str!("records/jsonpath.jsonl"));
+    let cases = parse_cases(include_str!("records/jsonpath.jsonl"));
     for case in &cases[1..] {
-        let template = text(&case["template"]);
+        let template = str_or_empty(&case["template"]);
         match jsonpath::render(template, &cases[0]["object"], case["strict"] == false) {
             Ok(output) => differences.compare(template, &output.into(), &case["output"]),
-            Err(error) if text(&case["error"]).contains(&error) => {}
+            Err(error) if str_or_empty(&case["error"]).contains(&error) => {}
             Err(error) => differences.compare(template, &error.into(), case),
         }
     }
@@ -34,7 +34,7 @@ fn jsonpath_output_and_errors_match_kubectl() {
 }
 
 #[test]
-fn a_path_finds_values_with_or_without_braces() {
+fn jsonpath_find_accepts_paths_with_or_without_braces() {
     let object = json!({"a": [{"b": 1}, {"b": 2}, {}]});
     for path in [".a[*].b", "{.a[*].b}"] {
         assert_eq!(jsonpath::find(path, &object).unwrap(), [&json!(1), &json!(2)]);
@@ -69,7 +69,7 @@ fn timestamps_round_trip() {
 }
 
 #[test]
-fn ages_lose_precision_as_they_grow() {
+fn human_duration_uses_coarser_units_for_longer_durations() {
     let seconds =
         [-2, -1, 119, 120, 599, 600, 10_799, 10_860, 28_800, 176_400, 691_200, 63_158_400];
     let expected = "<invalid> 0s 119s 2m 9m59s 10m 179m 3h1m 8h 2d1h 8d 2y1d";

@@ -3,12 +3,14 @@
 use prova_protocol::{merge_patch, strategic_merge};
 use serde_json::{Value, json};
 
-use super::{Differences, cases, schema_of};
+use super::{Differences, parse_cases, schema_of};
 
 #[test]
 fn strategic_merge_patches_apply_as_on_a_real_api_server() {
     let mut differences = Differences::default();
-    for (index, case) in cases(include_str!("records/strategic_merge.jsonl")).iter().enumerate() {
+    for (index, case) in
+        parse_cases(include_str!("records/strategic_merge.jsonl")).iter().enumerate()
+    {
         let schema = schema_of(&case["before"], &Value::Null);
         let label = format!("line {}", index + 1);
         match strategic_merge::apply(&schema, &case["before"], &case["patch"]) {
@@ -25,16 +27,19 @@ fn strategic_merge_patches_apply_as_on_a_real_api_server() {
 #[test]
 fn created_patches_match_kubectl_apply_and_edit() {
     let mut differences = Differences::default();
-    for (index, case) in cases(include_str!("records/created_patches.jsonl")).iter().enumerate() {
+    for (index, case) in
+        parse_cases(include_str!("records/created_patches.jsonl")).iter().enumerate()
+    {
         let (original, modified, current) =
             (&case["original"], &case["modified"], &case["current"]);
         let schema = schema_of(modified, &Value::Null);
         let patch = match schema.is_custom() {
             _ if current.is_null() => {
-                strategic_merge::two_way(&schema, original, modified).unwrap()
+                strategic_merge::create_two_way_patch(&schema, original, modified).unwrap()
             }
-            true => merge_patch::three_way(original, modified, current),
-            false => strategic_merge::three_way(&schema, original, modified, current).unwrap(),
+            true => merge_patch::create_three_way_patch(original, modified, current),
+            false => strategic_merge::create_three_way_patch(&schema, original, modified, current)
+                .unwrap(),
         };
         differences.compare(&format!("line {}", index + 1), &patch, &case["patch"]);
     }

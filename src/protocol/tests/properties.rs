@@ -4,7 +4,7 @@ use prova_protocol::managed_fields::{self, Manager};
 use prova_protocol::{jsonpath, merge_patch, openapi, protobuf, strategic_merge, time, yaml};
 use serde_json::{Value, json};
 
-use super::{cases, schema_of, text, unhex};
+use super::{decode_hex, parse_cases, schema_of, str_or_empty};
 
 const KEYS: &str = "$patch $retainKeys $setElementOrder/env $setElementOrder/finalizers name env \
     $deleteFromPrimitiveList/finalizers metadata managedFields annotations . k:{ f: properties items";
@@ -13,7 +13,7 @@ const KEYS: &str = "$patch $retainKeys $setElementOrder/env $setElementOrder/fin
 struct Random(u64);
 
 impl Random {
-    fn below(&mut self, limit: usize) -> usize {
+    fn next_index(&mut self, limit: usize) -> usize {
         self.0 ^= self.0 << 13;
         self.0 ^= self.0 >> 7;
         self.0 ^= self.0 << 17;
@@ -21,16 +21,16 @@ impl Random {
     }
 
     fn pick<'a, T>(&mut self, items: &'a [T]) -> &'a T {
-        &items[self.below(items.len())]
+        &items[self.next_index(items.len())]
     }
 
     /// Replaces, adds or duplicates a random value.
     fn mutate(&mut self, value: &mut Value) {
         let replacement = json!([null, 1, -0.5, "", "delete", "replace", true, [], {}, [[]], [null], [{}], ["a", 1], [{"name": {}}]]);
         let replacement = self.pick(replacement.as_array().unwrap()).clone();
-        let choice = self.below(10);
+        let choice = self.next_index(10);
         if let (Value::Object(map), 1..) = (&mut *value, choice) {
-            let index = self.below(map.len());
+            let index = self.next_index(map.len());
             match map.values_mut().nth(index).filter(|_| choice > 1) {
                 Some(child) => self.mutate(child),
                 None => drop(map.insert(
@@ -39,7 +39,7 @@ impl Random {
                 )),
             }
         } else if let (Value::Array(items), 1..) = (&mut *value, choice) {
-            let index = self.below(items.len());
+            let index = self.next_index(items.len());
             match items.get_mut(index).filter(|_| choice > 2) {
                 Some(child) => self.mutate(child),
                 None => items
@@ -51,26 +51,26 @@ impl Random {
     }
 
     fn mutate_bytes(&mut self, bytes: &mut Vec<u8>, alphabet: &[u8]) {
-        for _ in 0..=self.below(3) {
-            let (at, byte) = (self.below(bytes.len()), *self.pick(alphabet));
-            let end = (at + self.below(2)).min(bytes.len());
-            bytes.splice(at..end, std::iter::repeat_n(byte, self.below(3)));
+        for _ in 0..=self.next_index(3) {
+            let (at, byte) = (self.next_index(bytes.len()), *self.pick(alphabet));
+            let end = (at + self.next_index(2)).min(bytes.len());
+            bytes.splice(at..end, std::iter::repeat_n(byte, self.next_index(3)));
         }
     }
 }
 
 #[test]
 fn a_two_way_patch_turns_the_original_into_the_modified_object() {
-    let cases = cases(include_str!("records/created_patches.jsonl"));
+    let cases = parse_cases(include_str!("records/created_patches.jsonl"));
     let mut random = Random(1);
     for _ in 0..2000 {
         let (original, modified) =
             (&random.pick(&cases)["original"], &random.pick(&cases)["modified"]);
         let mut merged = original.clone();
-        merge_patch::apply(&mut merged, &merge_patch::two_way(original, modified));
+        merge_patch::apply(&mut merged, &merge_patch::create_two_way_patch(original, modified));
         assert_eq!(merged, *modified);
         let schema = schema_of(original, &Value::Null);
-        let patch = strategic_merge::two_way(&schema, original, modified).unwrap();
+        let patch = strategic_merge::create_two_way_patch(&schema, original, modified).unwrap();
         assert_eq!(
             strategic_merge::apply(&schema, original, &patch).as_ref(),
             Ok(modified),
@@ -81,15 +81,15 @@ fn a_two_way_patch_turns_the_original_into_the_modified_object() {
 
 #[test]
 fn mutated_protobuf_does_not_panic() {
-    let cases = cases(include_str!("records/protobuf.jsonl"));
-    let bodies: Vec<_> = cases.iter().map(|case| unhex(text(&case["body"]))).collect();
+    let cases = parse_cases(include_str!("records/protobuf.jsonl"));
+    let bodies: Vec<_> = cases.iter().map(|case| decode_hex(str_or_empty(&case["body"]))).collect();
     let (mut random, mut decoded, alphabet) = (Random(2), 0, Vec::from_iter(0..=255));
     for round in 0..6000 {
         let mut body = random.pick(&bodies).clone();
         if round % 4 == 0 {
             random.mutate_bytes(&mut body, &alphabet);
         } else {
-            let at = random.below(body.len());
+            let at = random.next_index(body.len());
             body[at] = *random.pick(&alphabet);
         }
         decoded += usize::from(protobuf::decode(&body).is_ok());
@@ -99,7 +99,7 @@ fn mutated_protobuf_does_not_panic() {
 
 #[test]
 fn mutated_patches_do_not_panic() {
-    let cases = cases(include_str!("records/strategic_merge.jsonl"));
+    let cases = parse_cases(include_str!("records/strategic_merge.jsonl"));
     let (mut random, mut applied) = (Random(3), 0);
     for _ in 0..3000 {
         let case = random.pick(&cases);
@@ -108,8 +108,8 @@ fn mutated_patches_do_not_panic() {
         random.mutate(&mut before);
         (0..2).for_each(|_| random.mutate(&mut patch));
         applied += usize::from(strategic_merge::apply(&schema, &before, &patch).is_ok());
-        drop(strategic_merge::three_way(&schema, &case["before"], &patch, &before));
-        drop(merge_patch::three_way(&case["before"], &patch, &before));
+        drop(strategic_merge::create_three_way_patch(&schema, &case["before"], &patch, &before));
+        drop(merge_patch::create_three_way_patch(&case["before"], &patch, &before));
         drop((schema.check_types(&patch), schema.prune(&mut before), yaml::to_string(&patch)));
     }
     assert!((300..2700).contains(&applied), "{applied}");
@@ -117,7 +117,7 @@ fn mutated_patches_do_not_panic() {
 
 #[test]
 fn mutated_apply_inputs_do_not_panic() {
-    let steps = cases(include_str!("records/managed_fields.jsonl"));
+    let steps = parse_cases(include_str!("records/managed_fields.jsonl"));
     let widget =
         steps.iter().map(|step| &step["schema"]).find(|schema| schema.is_object()).unwrap();
     let steps: Vec<_> = steps.iter().filter(|step| step["after"].is_object()).collect();
@@ -125,11 +125,11 @@ fn mutated_apply_inputs_do_not_panic() {
     for _ in 0..1000 {
         let step = *random.pick(&steps);
         let mut values = [step["after"].clone(), step["body"].clone(), widget.clone()];
-        let index = random.below(3);
+        let index = random.next_index(3);
         (0..2).for_each(|_| random.mutate(&mut values[index]));
         let [live, mut body, custom] = values;
         let schema = schema_of(&step["after"], &custom);
-        let api_version = text(&step["after"]["apiVersion"]).to_owned();
+        let api_version = str_or_empty(&step["after"]["apiVersion"]).to_owned();
         let name = (*random.pick(&["a", "kubectl"])).to_owned();
         let manager = Manager { name, api_version, ..Manager::default() };
         applied +=
@@ -144,7 +144,7 @@ fn mutated_apply_inputs_do_not_panic() {
 
 #[test]
 fn mutated_templates_and_timestamps_do_not_panic() {
-    let cases = cases(include_str!("records/jsonpath.jsonl"));
+    let cases = parse_cases(include_str!("records/jsonpath.jsonl"));
     let (mut random, mut rendered) = (Random(5), 0);
     let mutated = |random: &mut Random, text: &str| {
         let mut bytes = text.as_bytes().to_vec();
@@ -152,7 +152,7 @@ fn mutated_templates_and_timestamps_do_not_panic() {
         String::from_utf8_lossy(&bytes).into_owned()
     };
     for _ in 0..10_000 {
-        let template = text(&random.pick(&cases)["template"]);
+        let template = str_or_empty(&random.pick(&cases)["template"]);
         let template = mutated(&mut random, template);
         rendered += usize::from(jsonpath::render(&template, &cases[0]["object"], true).is_ok());
         let stamp = mutated(&mut random, "2026-01-02T03:04:05.678+09:00");

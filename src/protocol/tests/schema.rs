@@ -4,19 +4,19 @@ use prova_protocol::protobuf;
 use prova_protocol::schema::Schema;
 use serde_json::{Value, json};
 
-use super::{Differences, cases, schema_of, text, unhex};
+use super::{Differences, decode_hex, parse_cases, schema_of, str_or_empty};
 
 #[test]
 fn protobuf_decodes_to_the_json_that_go_prints() {
     let mut differences = Differences::default();
-    for mut case in cases(include_str!("records/protobuf.jsonl")) {
-        let mut actual = protobuf::decode(&unhex(text(&case["body"]))).unwrap();
+    for mut case in parse_cases(include_str!("records/protobuf.jsonl")) {
+        let mut actual = protobuf::decode(&decode_hex(str_or_empty(&case["body"]))).unwrap();
         if case["ignores_managed_fields"] == true {
             // The two encodings come from two requests, whose times may differ.
             actual["metadata"]["managedFields"] = Value::Null;
             case["json"]["metadata"]["managedFields"] = Value::Null;
         }
-        differences.compare(text(&actual["kind"]), &actual, &case["json"]);
+        differences.compare(str_or_empty(&actual["kind"]), &actual, &case["json"]);
     }
     differences.assert_none();
 }
@@ -31,7 +31,7 @@ fn delete_options_decode_in_any_version() {
 #[test]
 fn unknown_field_and_type_errors_match_a_real_api_server() {
     let mut differences = Differences::default();
-    for mut case in cases(include_str!("records/decoding.jsonl")) {
+    for mut case in parse_cases(include_str!("records/decoding.jsonl")) {
         let schema = schema_of(&case["body"], &case["schema"]);
         let error = schema.check_types(&case["body"]).err().or_else(|| {
             let unknown = schema.prune(&mut case["body"]);
@@ -40,15 +40,15 @@ fn unknown_field_and_type_errors_match_a_real_api_server() {
             assert_eq!(schema.prune(&mut case["body"]).len(), 0);
             (!unknown.is_empty()).then(|| format!("strict decoding error: {}", unknown.join(", ")))
         });
-        let real = text(&case["error"]).split_once("cannot be handled as a ");
+        let real = str_or_empty(&case["error"]).split_once("cannot be handled as a ");
         let real = real.and_then(|(_, rest)| rest.split_once(": ")).map(|(_, cause)| cause);
-        differences.compare(text(&case["body"]["kind"]), &error.into(), &real.into());
+        differences.compare(str_or_empty(&case["body"]["kind"]), &error.into(), &real.into());
     }
     differences.assert_none();
 }
 
 #[test]
-fn only_timestamps_are_visited() {
+fn visit_times_skips_non_timestamp_fields() {
     let mut lease = json!({
         "metadata": {"creationTimestamp": "a", "labels": {"creationTimestamp": "b"}, "managedFields": [{"time": "c"}]},
         "spec": {"holderIdentity": "d", "renewTime": "e"},

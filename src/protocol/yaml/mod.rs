@@ -14,7 +14,7 @@ use string_quoting::{QuoteStyle, is_break, is_printable};
 /// Past this column a scalar is folded at its next space.
 const WIDTH: usize = 80;
 
-/// The longest key that needs no `? `, in bytes.
+/// The maximum length in bytes of a key that can be written without the explicit key indicator `? `.
 const MAX_SIMPLE_KEY_LEN: usize = 128;
 
 /// Prints one document, with a final newline.
@@ -65,7 +65,7 @@ impl YamlWriter {
         match value {
             Value::Object(map) if !map.is_empty() => {
                 let mut entries: Vec<_> = map.iter().collect();
-                sort(&mut entries);
+                sort_entries(&mut entries);
                 entries.into_iter().for_each(|(key, value)| self.write_entry(key, value, column));
             }
             Value::Array(items) if !items.is_empty() => {
@@ -170,13 +170,13 @@ fn escape(ch: char) -> String {
 }
 
 /// Uses merge sort, because the key order is not always transitive and `sort_by` could panic.
-fn sort(entries: &mut Vec<(&String, &Value)>) {
+fn sort_entries(entries: &mut Vec<(&String, &Value)>) {
     if entries.len() < 2 {
         return;
     }
     let mut right = entries.split_off(entries.len() / 2);
-    sort(entries);
-    sort(&mut right);
+    sort_entries(entries);
+    sort_entries(&mut right);
     let mut right = right.into_iter().peekable();
     for left in std::mem::take(entries) {
         entries.extend(std::iter::from_fn(|| {

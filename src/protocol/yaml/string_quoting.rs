@@ -74,7 +74,7 @@ fn resolves_to_non_string(text: &str) -> bool {
         || is_timestamp(text)
 }
 
-/// Numbers such as `12:30:45.5`.
+/// Whether the text is a YAML 1.1 base-60 number, such as `12:30:45.5`.
 fn is_sexagesimal(text: &str) -> bool {
     let text = text.strip_prefix(['+', '-']).unwrap_or(text);
     let (integer, fraction) = text.split_once('.').unwrap_or((text, ""));
@@ -90,7 +90,7 @@ fn parse_two_digit_number(text: &str) -> Option<i64> {
     text.parse().ok().filter(|_| text.len() <= 2 && is_digits(text))
 }
 
-/// A date, with or without a time; all parts but the year may have one digit.
+/// Whether the text is a date with an optional time. Every component except the year may be a single digit.
 fn is_timestamp(text: &str) -> bool {
     let (date, clock) = text.split_once(['T', 't', ' ']).unwrap_or((text, "0:0:0Z"));
     let (clock, rest) =

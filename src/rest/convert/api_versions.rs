@@ -45,7 +45,7 @@ pub(super) fn to_served(resource: &ServedResource, json: &mut Value) {
     if is_autoscaler_v1(resource) {
         autoscaler_to_v1(json);
     } else if is_events_v1(resource) {
-        rename(json, EVENT_FIELDS);
+        rename_fields(json, EVENT_FIELDS);
     }
 }
 
@@ -54,12 +54,12 @@ pub(super) fn from_served(resource: &ServedResource, json: &mut Value) -> Result
     if is_autoscaler_v1(resource) {
         autoscaler_from_v1(json)?;
     } else if is_events_v1(resource) {
-        rename(json, EVENT_FIELDS.map(|(stored, served)| (served, stored)));
+        rename_fields(json, EVENT_FIELDS.map(|(stored, served)| (served, stored)));
     }
     Ok(())
 }
 
-fn rename(json: &mut Value, names: [(&str, &str); 7]) {
+fn rename_fields(json: &mut Value, names: [(&str, &str); 7]) {
     let Some(fields) = json.as_object_mut() else { return };
     for (from, to) in names {
         if let Some(value) = fields.remove(from) {
@@ -72,7 +72,7 @@ fn object_at<'a>(json: &'a mut Value, pointer: &str) -> Option<&'a mut Map<Strin
     json.pointer_mut(pointer)?.as_object_mut()
 }
 
-fn take(json: &mut Value, part: &str, field: &str) -> Option<Value> {
+fn take_field(json: &mut Value, part: &str, field: &str) -> Option<Value> {
     json.get_mut(part)?.as_object_mut()?.remove(field)
 }
 
@@ -96,12 +96,12 @@ fn autoscaler_to_v1(json: &mut Value) {
     }
     if let Some(percent) = first_cpu(&json["spec"]["metrics"], "target") {
         if json["spec"]["metrics"] == json!([cpu_metric(&percent)]) {
-            take(json, "spec", "metrics");
+            take_field(json, "spec", "metrics");
         }
         json["spec"][TARGET_CPU] = percent;
     }
     for (part, field, annotation) in ROUND_TRIP_ANNOTATIONS {
-        if let Some(value) = take(json, part, field).filter(|value| *value != json!([])) {
+        if let Some(value) = take_field(json, part, field).filter(|value| *value != json!([])) {
             json["metadata"]["annotations"][annotation] = value.to_string().into();
         }
     }
@@ -118,8 +118,8 @@ fn autoscaler_from_v1(json: &mut Value) -> Result<(), String> {
             fields.insert(field.to_owned(), value);
         }
     }
-    take(json, "status", CURRENT_CPU);
-    let cpu_target = take(json, "spec", TARGET_CPU).map(|percent| cpu_metric(&percent));
+    take_field(json, "status", CURRENT_CPU);
+    let cpu_target = take_field(json, "spec", TARGET_CPU).map(|percent| cpu_metric(&percent));
     let Some(spec) = object_at(json, "/spec") else { return Ok(()) };
     let Value::Array(metrics) = spec.entry("metrics").or_insert_with(|| json!([])) else {
         return Ok(());

@@ -62,7 +62,7 @@ fn pod_spec_pointer(kind: Kind) -> Option<&'static str> {
 }
 
 /// Adds each default that is missing.
-pub(super) fn fill(kind: Kind, json: &mut Value) {
+pub(super) fn fill_defaults(kind: Kind, json: &mut Value) {
     for_each_default(kind, json, &Value::Null, |fields, _, name, default| {
         fields.entry(name).or_insert(default);
     });
@@ -102,7 +102,7 @@ pub(crate) fn align(json: &mut Value, stored: &Object, revisions: &[Object]) {
         }
     });
     if let Some(at) = pointer {
-        visit(json, &model, at, &mut align_service_account);
+        visit_path(json, &model, at, &mut align_service_account);
     }
 }
 
@@ -131,7 +131,7 @@ fn normalize_pod_spec(spec: &Value) -> Option<Value> {
     let mut pod = Object::from_json(Kind::Pod, json).ok()?;
     pod.complete();
     let mut json = pod.to_json();
-    fill(Kind::Pod, &mut json);
+    fill_defaults(Kind::Pod, &mut json);
     Some(json)
 }
 
@@ -146,7 +146,7 @@ fn for_each_default(
     let mut apply = |base: &str, rules: &[DefaultRule]| {
         for (path, name, default) in rules {
             let path = format!("{base}/{path}");
-            visit(json, stored, &path, &mut |fields, stored| {
+            visit_path(json, stored, &path, &mut |fields, stored| {
                 callback(fields, stored, name, default())
             });
         }
@@ -167,7 +167,7 @@ fn for_each_default(
 }
 
 /// Follows a path in both values. Items of lists correspond by name, or without one by position.
-fn visit(json: &mut Value, stored: &Value, path: &str, callback: Visit<'_>) {
+fn visit_path(json: &mut Value, stored: &Value, path: &str, callback: Visit<'_>) {
     let path = path.trim_start_matches('/');
     let (step, rest) = path.split_once('/').unwrap_or((path, ""));
     if step.is_empty() {
@@ -182,9 +182,9 @@ fn visit(json: &mut Value, stored: &Value, path: &str, callback: Visit<'_>) {
         for (index, item) in json.as_array_mut().into_iter().flatten().enumerate() {
             let same_index = stored_items.get(index).filter(|entry| entry["name"] == item["name"]);
             let named = item["name"].as_str().and_then(|name| by_name.get(name).copied());
-            visit(item, same_index.or(named).unwrap_or(&Value::Null), rest, callback);
+            visit_path(item, same_index.or(named).unwrap_or(&Value::Null), rest, callback);
         }
     } else if let Some(inner) = json.get_mut(step) {
-        visit(inner, &stored[step], rest, callback);
+        visit_path(inner, &stored[step], rest, callback);
     }
 }

@@ -76,7 +76,7 @@ fn omit_zeros(direction: ConversionDirection, json: &mut Value) {
 }
 
 /// The text at a pointer, unless it is empty.
-fn text(json: &Value, pointer: &str) -> Option<String> {
+fn non_empty_string_at(json: &Value, pointer: &str) -> Option<String> {
     json.pointer(pointer)?.as_str().filter(|text| !text.is_empty()).map(str::to_owned)
 }
 
@@ -86,7 +86,7 @@ fn convert_pod(direction: ConversionDirection, json: &mut Value) {
         direction.apply_to_items(json, list, "imageID", &"".into());
     }
     for (address, list) in [("/status/podIP", "podIPs"), ("/status/hostIP", "hostIPs")] {
-        if let Some(address) = text(json, address) {
+        if let Some(address) = non_empty_string_at(json, address) {
             direction.apply_field(json, "/status", list, json!([{"ip": address}]));
         }
     }
@@ -94,18 +94,20 @@ fn convert_pod(direction: ConversionDirection, json: &mut Value) {
 
 /// Source: kubernetes/api:core/v1/types.go `NodeSystemInfo`, whose fields are all required.
 fn convert_node(direction: ConversionDirection, json: &mut Value) {
-    if let Some(range) = text(json, "/spec/podCIDR") {
+    if let Some(range) = non_empty_string_at(json, "/spec/podCIDR") {
         direction.apply_field(json, "/spec", "podCIDRs", json!([range]));
     }
-    let os_image = text(json, "/status/nodeInfo/osImage");
+    let os_image = non_empty_string_at(json, "/status/nodeInfo/osImage");
     let is_simulated = match direction {
         ConversionDirection::Fill => {
-            os_image.is_none() && text(json, "/status/nodeInfo/kubeletVersion").is_some()
+            os_image.is_none()
+                && non_empty_string_at(json, "/status/nodeInfo/kubeletVersion").is_some()
         }
         ConversionDirection::Strip => os_image.as_deref() == Some(OS_IMAGE),
     };
-    let uid = text(json, "/metadata/uid").unwrap_or_default();
-    let label = |name: &str| text(json, &format!("/metadata/labels/kubernetes.io~1{name}"));
+    let uid = non_empty_string_at(json, "/metadata/uid").unwrap_or_default();
+    let label =
+        |name: &str| non_empty_string_at(json, &format!("/metadata/labels/kubernetes.io~1{name}"));
     let info = [
         ("architecture", label("arch").unwrap_or_default()),
         ("operatingSystem", label("os").unwrap_or_default()),
@@ -128,8 +130,8 @@ fn convert_node(direction: ConversionDirection, json: &mut Value) {
 /// pkg/registry/core/service/storage/alloc.go `initIPFamilies`.
 fn convert_service(direction: ConversionDirection, json: &mut Value) {
     load_balancer_status(direction, json);
-    let kind = text(json, "/spec/type").unwrap_or_default();
-    let address = text(json, "/spec/clusterIP");
+    let kind = non_empty_string_at(json, "/spec/type").unwrap_or_default();
+    let address = non_empty_string_at(json, "/spec/clusterIP");
     let mut rules = Vec::new();
     if let Some(address) = &address {
         rules.push(("clusterIPs", json!([address])));
@@ -162,13 +164,13 @@ fn load_balancer_status(direction: ConversionDirection, json: &mut Value) {
 /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet.go `nodeRef`.
 fn convert_event(direction: ConversionDirection, json: &mut Value) {
     if json["involvedObject"]["kind"] == "Node" {
-        let name = text(json, "/involvedObject/name").unwrap_or_default();
+        let name = non_empty_string_at(json, "/involvedObject/name").unwrap_or_default();
         direction.apply_field(json, "/involvedObject", "uid", name.into());
     }
     for (name, source) in
         [("reportingComponent", "/source/component"), ("reportingInstance", "/source/host")]
     {
-        let value = text(json, source).unwrap_or_default();
+        let value = non_empty_string_at(json, source).unwrap_or_default();
         direction.apply_field(json, "", name, value.into());
     }
     direction.apply_field(json, "", "eventTime", Value::Null);
@@ -180,7 +182,7 @@ fn convert_event(direction: ConversionDirection, json: &mut Value) {
 
 /// Source: kubernetes/apiextensions-apiserver:pkg/apis/apiextensions/v1/defaults.go.
 fn convert_crd(direction: ConversionDirection, json: &mut Value) {
-    let kind = text(json, "/spec/names/kind").unwrap_or_default();
+    let kind = non_empty_string_at(json, "/spec/names/kind").unwrap_or_default();
     for names in ["/spec/names", "/status/acceptedNames"] {
         direction.apply_field(json, names, "singular", kind.to_ascii_lowercase().into());
         direction.apply_field(json, names, "listKind", format!("{kind}List").into());

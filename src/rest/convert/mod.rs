@@ -74,7 +74,7 @@ fn normalize_status(schema: &Schema, json: &mut Value) {
 pub(crate) fn to_served(resource: &ServedResource, object: &Object, time_offset: i64) -> Value {
     let mut json = object.to_json();
     derived_fields::apply(resource.kind, ConversionDirection::Fill, &mut json);
-    defaults::fill(resource.kind, &mut json);
+    defaults::fill_defaults(resource.kind, &mut json);
     api_versions::to_served(resource, &mut json);
     json["apiVersion"] = resource.api_version().into();
     shift_times(&resource.schema, &mut json, time_offset);

@@ -2,7 +2,7 @@
 
 use super::*;
 
-fn stored(kind: Kind, json: Value) -> Object {
+fn make_stored_object(kind: Kind, json: Value) -> Object {
     let mut object = Object::from_json(kind, json).expect("an object");
     object.complete();
     object
@@ -46,7 +46,8 @@ fn a_served_object_converts_back_to_the_stored_one() {
     ];
     for (kind, api_version, mut json) in cases {
         json["metadata"] = metadata.clone();
-        let (resource, object) = (ServedResource::from_kind(kind, api_version), stored(kind, json));
+        let (resource, object) =
+            (ServedResource::from_kind(kind, api_version), make_stored_object(kind, json));
         let mut served = to_served(&resource, &object, 0);
         align_defaults(&mut served, &object, &[]);
         let mut restored = from_served(&resource, served.clone()).expect("a served object");

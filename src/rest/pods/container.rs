@@ -46,14 +46,17 @@ pub(super) enum Unreachable {
     MachineDown,
     /// The machine is up but its kubelet is not running.
     KubeletDown,
-    /// A partition, or a kubelet that hangs.
+    /// The connection times out because of a network partition or an unresponsive kubelet.
     ///
     /// Simplified: the error is returned immediately, not after the dial timeout.
     TimedOut,
 }
 
 /// The runtime of a pod's node, if the API server reaches its kubelet.
-pub(super) fn connect<'a>(env: RestContext<'a>, pod: &Pod) -> Result<&'a Runtime, Unreachable> {
+pub(super) fn connect_to_kubelet<'a>(
+    env: RestContext<'a>,
+    pod: &Pod,
+) -> Result<&'a Runtime, Unreachable> {
     let (cluster, node) = (env.sim.world(), pod.spec.node_name.as_str());
     let machine =
         cluster.runtime_of(node).filter(|slot| env.sim.state(*slot) != ActorState::Crashed);
@@ -101,7 +104,7 @@ pub(super) fn backend_error(message: &str) -> Response {
 }
 
 /// The runs of one container, newest first.
-pub(super) fn runs<'a>(
+pub(super) fn container_runs<'a>(
     runtime: &'a Runtime,
     pod: &Pod,
     index: ContainerIndex,

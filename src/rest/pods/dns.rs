@@ -70,7 +70,7 @@ fn dns_server_rules<'a>(context: &ExecContext<'a>) -> Option<&'a ProxyRules> {
 }
 
 /// The A and CNAME records of a fully qualified name.
-fn records(rules: &ProxyRules, name: &str) -> Option<Vec<DnsRecord>> {
+fn lookup_records(rules: &ProxyRules, name: &str) -> Option<Vec<DnsRecord>> {
     let mut labels = name.strip_suffix(ZONE)?.rsplit('.');
     let (namespace, service) = (labels.next()?, labels.next()?);
     let entry = rules.get(&ObjectKey::new(namespace, service))?;
@@ -79,7 +79,7 @@ fn records(rules: &ProxyRules, name: &str) -> Option<Vec<DnsRecord>> {
     (!records.is_empty()).then_some(records)
 }
 
-/// Errors: a description of the unsupported feature.
+/// Resolves a host name from inside the container. The error describes a feature that is not simulated.
 pub(super) fn resolve(context: &ExecContext<'_>, name: &str) -> Result<Resolution, String> {
     if !uses_cluster_dns(context) || context.pod.spec.rest.get("hostAliases").is_some() {
         return Err("name resolution with this dnsPolicy, dnsConfig or hostAliases".to_owned());
@@ -95,7 +95,7 @@ pub(super) fn resolve(context: &ExecContext<'_>, name: &str) -> Result<Resolutio
             name.clone(),
         ],
     };
-    let Some(mut found) = candidates.iter().find_map(|fqdn| records(rules, fqdn)) else {
+    let Some(mut found) = candidates.iter().find_map(|fqdn| lookup_records(rules, fqdn)) else {
         return if is_internal(context, rules, name.trim_end_matches('.')) {
             Ok(Resolution::NoName)
         } else {
@@ -104,7 +104,7 @@ pub(super) fn resolve(context: &ExecContext<'_>, name: &str) -> Result<Resolutio
     };
     for _ in 0..MAX_CNAME_CHAIN {
         let Some(alias) = found.last().filter(|record| record.kind == "CNAME") else { break };
-        let Some(more) = records(rules, alias.data.trim_end_matches('.')) else { break };
+        let Some(more) = lookup_records(rules, alias.data.trim_end_matches('.')) else { break };
         found.extend(more);
     }
     Ok(Resolution::Records(found))

@@ -39,7 +39,7 @@ pub(super) fn handle(
             "pod {name} does not have a host assigned"
         )));
     }
-    let command: Vec<&str> = query.all("command").collect();
+    let command: Vec<&str> = query.get_all("command").collect();
     if command.is_empty() {
         return Err(status_responses::bad_request(
             "you must specify at least one command for the container",
@@ -47,16 +47,16 @@ pub(super) fn handle(
     }
     // Some clients always attach standard input. No simulated command reads it.
     if query.flag("tty") == Some(true) {
-        return Err(not_simulated("a session with a terminal (-t)"));
+        return Err(not_simulated_response("a session with a terminal (-t)"));
     }
     let endpoint = container::kubelet_endpoint(env, pod)?;
-    let runtime = container::connect(env, pod).map_err(|reason| {
+    let runtime = container::connect_to_kubelet(env, pod).map_err(|reason| {
         container::backend_error(&format!(
             "error dialing backend: {}",
             reason.dial_error(&endpoint)
         ))
     })?;
-    let mut runs = container::runs(runtime, pod, index).into_iter();
+    let mut runs = container::container_runs(runtime, pod, index).into_iter();
     let run = runs.find(|run| matches!(run.state, RunState::Running { .. }) && runtime.daemon_up());
     let inputs = run
         .and_then(|run| ContainerInputs::new(env, pod, run))
@@ -68,13 +68,14 @@ pub(super) fn handle(
     let context = ExecContext { env, pod, runtime, inputs, connections, files };
     let host = |name: &str, arguments: &[&str]| context.run(name, arguments);
     let result = shell::execute(context.inputs.target_container(), changes, &command, &host);
-    let ExecOutput { stdout, stderr, code } = result.map_err(|part| not_simulated(&part))?;
+    let ExecOutput { stdout, stderr, code } =
+        result.map_err(|part| not_simulated_response(&part))?;
     let response =
         Response::json(200, &json!({"stdout": stdout, "stderr": stderr, "exitCode": code}));
     Ok(Response { content_type: EXEC_RESULT.to_owned(), ..response })
 }
 
-fn not_simulated(part: &str) -> Response {
+fn not_simulated_response(part: &str) -> Response {
     status_responses::bad_request(&format!(
         "{part} is not simulated: Prova runs no real containers. exec can run env, printenv, \
          hostname, echo, printf, cat and ls of mounted files, nslookup, wget and curl, also \
@@ -89,7 +90,7 @@ impl ExecContext<'_> {
         match name {
             "cat" => files().cat(arguments),
             "ls" => files().list(arguments),
-            "date" => self.date(arguments),
+            "date" => self.run_date(arguments),
             "nslookup" => dns::nslookup(self, arguments),
             "wget" => http_clients::wget(self, arguments),
             "curl" => http_clients::curl(self, arguments),
@@ -98,7 +99,7 @@ impl ExecContext<'_> {
     }
 
     /// Simplified: always uses UTC and ignores `TZ`.
-    fn date(&self, arguments: &[&str]) -> Result<ExecOutput, String> {
+    fn run_date(&self, arguments: &[&str]) -> Result<ExecOutput, String> {
         let now = unix_seconds(self.env, self.env.sim.now());
         match arguments {
             [] | ["-u"] => Ok(ExecOutput::success(format!("{}\n", format_date(now)))),

@@ -56,10 +56,12 @@ pub(super) fn normalize(path: &str) -> String {
 
 impl FileSystem {
     pub(super) fn for_container(context: &ExecContext<'_>) -> FileSystem {
-        let mut system =
-            FileSystem { files: written_files::collect(context), mounts: BTreeMap::new() };
+        let mut system = FileSystem {
+            files: written_files::collect_written_files(context),
+            mounts: BTreeMap::new(),
+        };
         system.files.insert("/etc/resolv.conf".to_owned(), dns::resolv_conf(context));
-        if let Some(files) = volumes::service_account(context) {
+        if let Some(files) = volumes::service_account_files(context) {
             let (name, mount_path) = ("".into(), volumes::SERVICE_ACCOUNT.into());
             system.mount(&VolumeMount { name, mount_path, ..VolumeMount::default() }, Some(files));
         }
@@ -67,12 +69,12 @@ impl FileSystem {
         let mut mounts: Vec<&VolumeMount> = container.volume_mounts.iter().collect();
         mounts.sort_by_key(|mount| mount.mount_path.len());
         for mount in mounts {
-            system.mount(mount, volumes::files(context, container, mount));
+            system.mount(mount, volumes::volume_files(context, container, mount));
         }
         system
     }
 
-    /// `files`: all files of the volume, if they are known.
+    /// Adds a volume mount. `files` holds the volume's contents, or `None` if they are unknown.
     fn mount(&mut self, mount: &VolumeMount, files: Option<FileContents>) {
         let path = normalize(&mount.mount_path);
         self.mounts.insert(path.clone(), files.is_some());
@@ -100,7 +102,7 @@ impl FileSystem {
 
     pub(super) fn cat(&self, arguments: &[&str]) -> Result<ExecOutput, String> {
         let mut result = ExecOutput::default();
-        for (arg, path) in operands("cat", arguments)? {
+        for (arg, path) in parse_path_operands("cat", arguments)? {
             let error = match (self.files.get(&path), self.is_complete(&path)) {
                 (Some(Some(text)), _) => {
                     result.stdout.push_str(text);
@@ -124,7 +126,7 @@ impl FileSystem {
 
     pub(super) fn list(&self, arguments: &[&str]) -> Result<ExecOutput, String> {
         let arguments: Vec<&str> = arguments.iter().copied().filter(|arg| *arg != "-1").collect();
-        let operands = operands("ls", &arguments)?;
+        let operands = parse_path_operands("ls", &arguments)?;
         let [(arg, path)] = operands.as_slice() else {
             return Err("ls of several paths".to_owned());
         };
@@ -146,7 +148,10 @@ impl FileSystem {
 }
 
 /// Returns each path argument in its original and normalized form.
-fn operands<'w>(program: &str, arguments: &[&'w str]) -> Result<Vec<(&'w str, String)>, String> {
+fn parse_path_operands<'w>(
+    program: &str,
+    arguments: &[&'w str],
+) -> Result<Vec<(&'w str, String)>, String> {
     if arguments.is_empty() || arguments.len() > MAX_OPERANDS {
         return Err(format!("{program} with {} paths", arguments.len()));
     }

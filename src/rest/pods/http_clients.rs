@@ -101,13 +101,13 @@ impl HttpClientFlags {
         let [url] = urls[..] else {
             return Err(format!("{} without exactly one URL", self.program));
         };
-        let (host, port) = authority(url).ok_or_else(|| format!("the URL {url}"))?;
+        let (host, port) = parse_host_and_port(url).ok_or_else(|| format!("the URL {url}"))?;
         Ok(HttpClientArgs { host, port, switches })
     }
 }
 
 /// The host and the port of a URL.
-fn authority(url: &str) -> Option<(&str, i32)> {
+fn parse_host_and_port(url: &str) -> Option<(&str, i32)> {
     let (default, rest) = match url.split_once("://") {
         None => ("80", url),
         Some(("http", rest)) => ("80", rest),

@@ -50,34 +50,34 @@ pub(super) fn handle(
     let (mut format, tail) = parse_options(env, query)?;
     let (index, name) = container::select_container(pod, query)?;
     if pod.spec.node_name.is_empty() {
-        return Ok(RequestOutcome::Response(status_responses::text(200, "")));
+        return Ok(RequestOutcome::Response(status_responses::text_response(200, "")));
     }
     let endpoint = container::kubelet_endpoint(env, pod)?;
-    let runtime = container::connect(env, pod).map_err(|reason| {
+    let runtime = container::connect_to_kubelet(env, pod).map_err(|reason| {
         let (meta, reason) = (&pod.metadata, reason.dial_error(&endpoint));
         let url =
             format!("https://{endpoint}/containerLogs/{}/{}/{name}", meta.namespace, meta.name);
         container::backend_error(&format!("Get {url:?}: {reason}"))
     })?;
     let (attempt, id) = select_attempt(pod, name, query.flag("previous") == Some(true))?;
-    let runs = container::runs(runtime, pod, index).into_iter();
+    let runs = container::container_runs(runtime, pod, index).into_iter();
     let mut runs = runs.filter(|run| i64::from(run.attempt) <= attempt && runtime.daemon_up());
     let Some(inputs) = runs.find_map(|run| ContainerInputs::new(env, pod, run)) else {
         let message = format!("unable to retrieve container logs for {id}");
-        return Ok(RequestOutcome::Response(status_responses::text(200, message)));
+        return Ok(RequestOutcome::Response(status_responses::text_response(200, message)));
     };
     let ContainerLog { mut lines, closing, next, .. } = ContainerLog::from_inputs(env, &inputs);
     let has_ended = !closing.is_empty();
     lines.extend(closing);
     let bytes = format.write(env, &lines, tail);
-    let head = status_responses::text(200, "");
+    let head = status_responses::text_response(200, "");
     if query.flag("follow") != Some(true) {
         return Ok(RequestOutcome::Response(Response { body: bytes, ..head }));
     }
     let backlog = Some(StreamChunk { bytes, is_last: has_ended || format.bytes_left == 0 });
     let (run, sent_until) = (inputs.run.id, env.sim.now());
     let follow = LogFollower { pod: pod.clone(), run, format, backlog, sent_until, next };
-    Ok(RequestOutcome::ResponseStream(head, ResponseStream(StreamSource::Log(Box::new(follow)))))
+    Ok(RequestOutcome::Stream(head, ResponseStream(StreamSource::Log(Box::new(follow)))))
 }
 
 /// Returns the log format and `tailLines`.
@@ -206,7 +206,7 @@ impl LogFollower {
             return backlog;
         }
         let end = StreamChunk { bytes: Vec::new(), is_last: true };
-        let runs = match container::connect(env, &self.pod) {
+        let runs = match container::connect_to_kubelet(env, &self.pod) {
             Ok(runtime) => runtime.container_runs(&self.pod),
             Err(Unreachable::TimedOut) => return StreamChunk::default(),
             Err(Unreachable::MachineDown | Unreachable::KubeletDown) => return end,

@@ -56,8 +56,10 @@ impl ContainerLog {
         for (age, effect) in transcript.effects {
             let at = inputs.started + age;
             match effect {
-                CommandEffect::Prints(text) => self.print(at, &text),
-                CommandEffect::PrintsUnknown if !self.partial.is_empty() => self.print(at, "…\n"),
+                CommandEffect::Prints(text) => self.append_output(at, &text),
+                CommandEffect::PrintsUnknown if !self.partial.is_empty() => {
+                    self.append_output(at, "…\n")
+                }
                 CommandEffect::PrintsUnknown => self.push_notice(at, UNKNOWN),
                 CommandEffect::Truncated => self.push_notice(at, OMITTED),
                 CommandEffect::Writes { .. } | CommandEffect::Alters(_) => {}
@@ -65,7 +67,7 @@ impl ContainerLog {
         }
     }
 
-    fn print(&mut self, at: SimTime, text: &str) {
+    fn append_output(&mut self, at: SimTime, text: &str) {
         for part in text.split_inclusive('\n') {
             self.partial.push_str(part);
             if part.ends_with('\n') {

@@ -24,7 +24,7 @@ pub(super) enum ConnectOutcome {
     TimedOut,
 }
 
-/// Errors: a description of the unsupported feature.
+/// Simulates a TCP connection to `host` and `port`. The error describes a feature that is not simulated.
 pub(super) fn connect(
     context: &ExecContext<'_>,
     host: &str,
@@ -34,7 +34,7 @@ pub(super) fn connect(
     let pod_ip = context.inputs.run.address.as_str();
     let is_loopback = matches!(host, "localhost" | "127.0.0.1");
     if is_loopback || host == pod_ip {
-        let local = target(context.pod, pod_ip, port);
+        let local = target_endpoint(context.pod, pod_ip, port);
         let address = if is_loopback { "127.0.0.1" } else { host };
         return deliver(context, address, (local, context.pod.spec.node_name.clone()));
     }
@@ -45,11 +45,12 @@ pub(super) fn connect(
         return Ok(ConnectOutcome::NoAddress);
     };
     records.retain(|record| record.kind == "A");
-    let record = choose(context, records, false).ok_or("a connection out of the cluster")?;
+    let record =
+        choose_by_hash(context, records, false).ok_or("a connection out of the cluster")?;
     connect_to_address(context, &record.data, port)
 }
 
-fn target(pod: &Pod, address: &str, port: i32) -> TargetEndpoint {
+fn target_endpoint(pod: &Pod, address: &str, port: i32) -> TargetEndpoint {
     TargetEndpoint {
         address: address.into(),
         port,
@@ -59,7 +60,7 @@ fn target(pod: &Pod, address: &str, port: i32) -> TargetEndpoint {
 }
 
 /// Picks an item by hash. With `is_sticky`, a client always gets the same item.
-fn choose<T>(context: &ExecContext<'_>, all: Vec<T>, is_sticky: bool) -> Option<T> {
+fn choose_by_hash<T>(context: &ExecContext<'_>, all: Vec<T>, is_sticky: bool) -> Option<T> {
     let moment = if is_sticky {
         (0, 0)
     } else {
@@ -90,7 +91,7 @@ fn connect_to_address(
     // A terminated pod keeps its IP in its status, although a newer pod may have reused it.
     let pod = holders.max_by_key(|pod| pod.metadata.creation_timestamp.map(|created| created.0));
     let pod = pod.ok_or_else(|| format!("the address {address}, which no pod or Service has,"))?;
-    deliver(context, address, (target(pod, address, port), pod.spec.node_name.clone()))
+    deliver(context, address, (target_endpoint(pod, address, port), pod.spec.node_name.clone()))
 }
 
 fn connect_via_service(
@@ -112,7 +113,7 @@ fn connect_via_service(
     let Some(endpoints) = context.runtime.reachable_endpoints(rules, port) else {
         return Ok(ConnectOutcome::TimedOut);
     };
-    match choose(context, endpoints, rules.service.affinity().is_some()) {
+    match choose_by_hash(context, endpoints, rules.service.affinity().is_some()) {
         Some(endpoint) => deliver(context, &spec.cluster_ip, endpoint),
         None => Ok(ConnectOutcome::Refused(spec.cluster_ip.to_string())),
     }

@@ -15,7 +15,7 @@ use crate::etcd_reads::{self, EtcdReader};
 pub(super) const SERVICE_ACCOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 /// The files that admission mounts at [`SERVICE_ACCOUNT`], unless automounting is disabled.
-pub(super) fn service_account(context: &ExecContext<'_>) -> Option<FileContents> {
+pub(super) fn service_account_files(context: &ExecContext<'_>) -> Option<FileContents> {
     const FIELD: &str = "automountServiceAccountToken";
     let (spec, namespace) = (&context.pod.spec, context.pod.metadata.namespace.as_str());
     let from_account = || {
@@ -29,7 +29,7 @@ pub(super) fn service_account(context: &ExecContext<'_>) -> Option<FileContents>
 }
 
 /// The files in a mount's volume, by relative path, or `None` if unknown.
-pub(super) fn files(
+pub(super) fn volume_files(
     context: &ExecContext<'_>,
     container: &Container,
     mount: &VolumeMount,

@@ -19,7 +19,7 @@ const MAX_PATHS: usize = 256;
 const MAX_RUNS: usize = 16;
 
 /// The files that are known to exist, with their contents if known.
-pub(super) fn collect(context: &ExecContext<'_>) -> FileContents {
+pub(super) fn collect_written_files(context: &ExecContext<'_>) -> FileContents {
     let runs = context.runtime.container_runs(context.pod);
     if runs.len() > MAX_RUNS {
         return FileContents::new();

@@ -19,7 +19,7 @@ pub(super) fn create(
     route: &ResourceRoute,
     mut json: Value,
 ) -> Result<WriteRequest, Response> {
-    let refuse = |status: Status| response::failure(&status, route);
+    let refuse = |status: Status| response::failure_response(&status, route);
     request_body::match_url(route, &mut json).map_err(refuse)?;
     let warnings = request_body::validate_fields(route, &mut json).map_err(|reason| {
         refuse(Status::new(
@@ -33,13 +33,13 @@ pub(super) fn create(
         &route.resource.schema,
         None,
         &mut defaulted,
-        &manager(route, env.sim.now()),
+        &field_manager(route, env.sim.now()),
     );
     copy_managed_fields(&mut object, &defaulted);
-    Ok(WriteRequest { warnings, ..write_for_create(object) })
+    Ok(WriteRequest { warnings, ..build_create_request(object) })
 }
 
-pub(super) fn write_for_create(object: Object) -> WriteRequest {
+pub(super) fn build_create_request(object: Object) -> WriteRequest {
     WriteRequest {
         calls: vec![WriteCall::new(ApiCall::Create { object })],
         ..WriteRequest::default()
@@ -54,7 +54,7 @@ pub(super) fn with_defaults(route: &ResourceRoute, object: &Object) -> Value {
 }
 
 /// The field manager of a request at `now`.
-pub(super) fn manager(route: &ResourceRoute, now: SimTime) -> Manager {
+pub(super) fn field_manager(route: &ResourceRoute, now: SimTime) -> Manager {
     Manager {
         name: route.query.get("fieldManager").unwrap_or("unknown").to_owned(),
         api_version: route.resource.api_version(),

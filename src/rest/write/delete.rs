@@ -64,7 +64,7 @@ pub(super) fn delete(
     } else {
         let user = auth::authenticate(env, &request.caller)?;
         auth::authorize(env, &user, &super::access_attributes(route, &request.method))?;
-        let objects = read::select(env, route)?;
+        let objects = read::list_matching_objects(env, route)?;
         objects.iter().map(|object| call(object.key(), Some(("deletecollection", "")))).collect()
     };
     Ok(WriteRequest { calls, dry_run, warnings: Vec::new() })

@@ -24,7 +24,7 @@ mod update;
 
 use std::sync::Arc;
 
-use prova_engine::wire::api::{ApiCall, Spelling};
+use prova_engine::wire::api::{ApiCall, VerbAndSubresource};
 use prova_engine::wire::external_writes::UpdatedObject;
 use prova_protocol::message::{Request, Response};
 use serde_json::Value;
@@ -35,7 +35,7 @@ use crate::status_responses::{bad_request, method_not_allowed};
 use crate::{RestContext, convert};
 
 pub use in_flight::{InFlight, PreparedWrite, prepare};
-pub use request_body::documents;
+pub use request_body::parse_documents;
 pub use response::CompletedWrite;
 
 /// One API call of a write request.
@@ -43,14 +43,15 @@ pub use response::CompletedWrite;
 struct WriteCall {
     call: ApiCall,
     /// Overrides the verb and subresource for authorization and audit.
-    verb_override: Option<Spelling>,
+    verb_override: Option<VerbAndSubresource>,
     updated: Option<Arc<dyn UpdatedObject>>,
 }
 
 /// The API calls and options of a write request.
 #[derive(Clone, Debug, Default)]
 struct WriteRequest {
-    /// One call, or one for each object of a collection.
+    /// The API calls to make. A request for a collection has one per object; any other request has exactly
+    /// one.
     calls: Vec<WriteCall>,
     dry_run: bool,
     warnings: Vec<String>,

@@ -56,7 +56,7 @@ pub(super) fn decode(request: &Request) -> Result<(&'static str, Option<Value>),
     let json = match media_type {
         PROTOBUF => protobuf::decode(&request.body),
         YAML | APPLY_PATCH => as_json().or_else(|_| {
-            let documents = documents("body", request.body.clone())?;
+            let documents = parse_documents("body", request.body.clone())?;
             documents.into_iter().next().ok_or_else(|| "the body is empty".to_owned())
         }),
         _ => as_json(),
@@ -77,7 +77,7 @@ pub(super) fn unsupported_media_type(accepted: &[&str]) -> Response {
 /// The documents of a YAML or JSON file, without the empty ones.
 ///
 /// Errors: the first syntax error, with its location.
-pub fn documents(name: &str, bytes: Vec<u8>) -> Result<Vec<Value>, String> {
+pub fn parse_documents(name: &str, bytes: Vec<u8>) -> Result<Vec<Value>, String> {
     let mut files = SourceFiles::new();
     let id = files.add(name, text_encoding::decode(bytes).text);
     let Some(file) = files.get(id) else { return Ok(Vec::new()) };

@@ -220,7 +220,7 @@ fn render(
             status["code"] = 201.into();
             Response::json(201, &status)
         }
-        RestWriteOutcome::Failure(status) => failure(status, route),
+        RestWriteOutcome::Failure(status) => failure_response(status, route),
     }
 }
 
@@ -244,8 +244,8 @@ fn token_request(
 }
 
 /// The `Status` of a failed write. A conflict between field managers lists its causes.
-pub(super) fn failure(failure: &Status, route: &ResourceRoute) -> Response {
-    let response = status_responses::response(failure, route);
+pub(super) fn failure_response(failure: &Status, route: &ResourceRoute) -> Response {
+    let response = status_responses::error_response(failure, route);
     let causes = serde_json::from_str::<Value>(&failure.cause).ok();
     let Some(causes) = causes.filter(|_| failure.reason == StatusReason::Conflict) else {
         return response;

@@ -16,10 +16,10 @@ use crate::resource_routing::ResourceRoute;
 /// Source: kubernetes/kubernetes:pkg/apis/authentication/validation/validation.go.
 const MAX_TOKEN_SECONDS: u64 = 1 << 32;
 
-type Create = fn(&ResourceRoute, &Value) -> Result<WriteRequest, Response>;
+type SubresourceHandler = fn(&ResourceRoute, &Value) -> Result<WriteRequest, Response>;
 
-/// The handler of the route's subresource, if it is one of these.
-pub(super) fn subresource_handler(route: &ResourceRoute) -> Option<Create> {
+/// Returns the handler if the route is for the `eviction`, `binding` or `token` subresource.
+pub(super) fn subresource_handler(route: &ResourceRoute) -> Option<SubresourceHandler> {
     match route.subresource.as_str() {
         "eviction" => Some(create_eviction),
         "binding" => Some(create_binding),

@@ -14,7 +14,7 @@ use prova_protocol::schema::Schema;
 use prova_protocol::{merge_patch, strategic_merge};
 use serde_json::{Value, json};
 
-use super::create::{self, copy_managed_fields, manager, with_defaults};
+use super::create::{self, copy_managed_fields, field_manager, with_defaults};
 use super::request_body::{self, APPLY_PATCH, JSON_PATCH, MERGE_PATCH, STRATEGIC_MERGE_PATCH};
 use super::{WriteCall, WriteRequest, bad_request, response};
 use crate::resource_routing::ResourceRoute;
@@ -68,7 +68,7 @@ pub(super) fn update(
     (content_type, json): (&str, Value),
 ) -> Result<WriteRequest, Response> {
     let (subresource, part) = target_part(route)?;
-    let refuse = |status: Status| response::failure(&status, route);
+    let refuse = |status: Status| response::failure_response(&status, route);
     let change = parse_update_body(route, content_type, json)?;
     let current = env.sim.world().find(route.resource.kind, &route.key());
     let workload = current.as_ref().filter(|_| subresource.is_empty());
@@ -85,7 +85,7 @@ pub(super) fn update(
         if let UpdateBody::Apply(applied) = &update.change {
             let json = update.apply(None, applied, env.sim.now()).map_err(refuse)?;
             return request_body::to_object(route, json)
-                .map(create::write_for_create)
+                .map(create::build_create_request)
                 .map_err(refuse);
         }
         if let UpdateBody::Replace(json) = &update.change
@@ -177,7 +177,7 @@ fn parse_update_body(
     let is_full_object = content_type == APPLY_PATCH || content_type == JSON;
     if is_full_object && route.subresource != "scale" {
         request_body::match_url(route, &mut json)
-            .map_err(|status| response::failure(&status, route))?;
+            .map_err(|status| response::failure_response(&status, route))?;
     }
     Ok(match content_type {
         APPLY_PATCH => UpdateBody::Apply(json),
@@ -209,7 +209,7 @@ impl UpdatedObject for Update {
         let mut defaulted = with_defaults(route, &object);
         if !matches!(self.change, UpdateBody::Apply(_)) && self.is_tracked(&live) {
             let schema = &route.resource.schema;
-            managed_fields::update(schema, Some(&live), &mut defaulted, &manager(route, now));
+            managed_fields::update(schema, Some(&live), &mut defaulted, &field_manager(route, now));
             copy_managed_fields(&mut object, &defaulted);
         }
         let is_unchanged = without_manager_times(defaulted) == without_manager_times(live);
@@ -256,7 +256,7 @@ impl Update {
                     request_body::decode_error_message(route, &detail),
                 )
             } else {
-                self.invalid("patch", &format!("Invalid value: \"\": {detail}"))
+                self.invalid_field_status("patch", &format!("Invalid value: \"\": {detail}"))
             }
         })?;
         Ok((self.reset_fields(live, desired), warnings))
@@ -302,7 +302,7 @@ impl Update {
     fn apply(&self, live: Option<&Value>, applied: &Value, now: SimTime) -> Result<Value, Status> {
         let force =
             self.route.query.get("force").is_some_and(|value| value.eq_ignore_ascii_case("true"));
-        let (schema, manager) = (&self.route.resource.schema, manager(&self.route, now));
+        let (schema, manager) = (&self.route.resource.schema, field_manager(&self.route, now));
         managed_fields::apply(schema, live, applied, &manager, force).map_err(|error| match error {
             ApplyError::Conflict { message, causes } => {
                 let cause = |(message, field): &(String, String)| json!({"reason": "FieldManagerConflict", "message": message, "field": field});
@@ -327,7 +327,7 @@ impl Update {
         let replicas = scale["spec"]["replicas"].as_i64().unwrap_or(0);
         if replicas < 0 {
             let detail = format!("Invalid value: {replicas}: must be greater than or equal to 0");
-            return Err(self.invalid("spec.replicas", &detail));
+            return Err(self.invalid_field_status("spec.replicas", &detail));
         }
         let path = self.replicas_path();
         let steps = path.rsplit('.').filter(|step| !step.is_empty()).take(MAX_DEPTH);
@@ -347,7 +347,7 @@ impl Update {
         Ok(scaled)
     }
 
-    fn invalid(&self, field: &str, detail: &str) -> Status {
+    fn invalid_field_status(&self, field: &str, detail: &str) -> Status {
         let (kind, name) = (&self.route.resource.kind_name, &self.route.name);
         invalid_status(kind, name, &[cause("FieldValueInvalid", field, detail)])
     }
@@ -369,7 +369,7 @@ fn apply_json_patch(object: &mut Value, operations: &[json_patch::PatchOperation
             Operation::Remove(_) | Operation::Test(_) => ("", &Value::Null),
         };
         copied += value.to_string().len();
-        if copied > MAX_COPY_BYTES || path.matches('/').count() + depth(value) > MAX_DEPTH {
+        if copied > MAX_COPY_BYTES || path.matches('/').count() + nesting_depth(value) > MAX_DEPTH {
             return None;
         }
         json_patch::patch(object, std::slice::from_ref(operation)).ok()?;
@@ -377,10 +377,10 @@ fn apply_json_patch(object: &mut Value, operations: &[json_patch::PatchOperation
     Some(())
 }
 
-fn depth(value: &Value) -> usize {
+fn nesting_depth(value: &Value) -> usize {
     let items = value.as_array().into_iter().flatten();
     let fields = value.as_object().into_iter().flat_map(|fields| fields.values());
-    items.chain(fields).map(|inner| 1 + depth(inner)).max().unwrap_or(0)
+    items.chain(fields).map(|inner| 1 + nesting_depth(inner)).max().unwrap_or(0)
 }
 
 fn copy_field(into: &mut Value, from: &Value, field: &str) {

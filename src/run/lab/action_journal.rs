@@ -52,11 +52,11 @@ impl UserActions {
 
     /// Iterates over the actions and their times, in insertion order.
     pub fn iter(&self) -> impl Iterator<Item = (SimTime, &UserAction)> {
-        self.since(0).map(|(_, at, action)| (at, action))
+        self.iter_from(0).map(|(_, at, action)| (at, action))
     }
 
     /// The actions from index `number` on, with their indices and times.
-    pub(super) fn since(
+    pub(super) fn iter_from(
         &self,
         number: usize,
     ) -> impl Iterator<Item = (usize, SimTime, &UserAction)> {
@@ -73,7 +73,7 @@ impl UserActions {
     }
 
     /// The actions that take effect at `at` or before.
-    pub(super) fn until(&self, at: SimTime) -> UserActions {
+    pub(super) fn actions_until(&self, at: SimTime) -> UserActions {
         let mut earlier = UserActions::default();
         let all = self.list.iter().filter(|(time, _)| *time <= at);
         all.for_each(|entry| earlier.list.push(entry.clone()));
@@ -81,7 +81,7 @@ impl UserActions {
     }
 
     /// A copy without the action at index `number`.
-    pub(super) fn without(&self, number: usize) -> UserActions {
+    pub(super) fn without_action(&self, number: usize) -> UserActions {
         let mut rest = UserActions::default();
         let all = self.list.iter().enumerate().filter(|(index, _)| *index != number);
         all.for_each(|(_, entry)| rest.list.push(entry.clone()));

@@ -67,7 +67,8 @@ impl Clients {
         self.is_rewound = true;
     }
 
-    /// Takes the branches that writes in the past have abandoned since the last call.
+    /// Returns the timeline branches abandoned since the last call. A write after a rewind abandons the
+    /// previous branch.
     pub fn take_branches(&mut self) -> Vec<Timeline> {
         std::mem::take(&mut self.branches)
     }
@@ -85,7 +86,7 @@ impl Clients {
                 }
                 RequestOutcome::Refused => outputs.push((id, ClientOutput::Refused)),
                 RequestOutcome::Hangs => self.queued.push((id, request)),
-                RequestOutcome::ResponseStream(head, stream) => {
+                RequestOutcome::Stream(head, stream) => {
                     outputs.push((id, ClientOutput::Head(head)));
                     self.streams.insert(id, stream);
                 }

@@ -241,7 +241,7 @@ fn headers(config: &Traffic) -> Vec<(Str, Str)> {
     all.map(|(name, value)| (name.to_ascii_lowercase().into(), value.into())).collect()
 }
 
-/// `frontend` or `shop/frontend`.
+/// Parses a Service reference such as `frontend` or `shop/frontend`.
 pub(super) fn service_key(text: &str) -> ObjectKey {
     let text = text.strip_prefix("service/").unwrap_or(text);
     let (namespace, name) = text.split_once('/').unwrap_or(("default", text));

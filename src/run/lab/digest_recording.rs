@@ -108,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_difference_is_found() {
+    fn first_difference_finds_the_first_mismatched_digest() {
         let left = [new_checkpoint(1, "a"), new_checkpoint(2, "b"), new_checkpoint(3, "c")];
         let right = [new_checkpoint(1, "a"), new_checkpoint(2, "x"), new_checkpoint(3, "y")];
         let found = first_difference(&left, &right).map(|found| (found.after_ns, found.at_ns));

@@ -38,7 +38,7 @@ impl Run {
         self.etcd_checks().map_or(&[], EtcdChecks::violations)
     }
 
-    /// The rare situations of etcd that the run has reached so far.
+    /// Returns the rare etcd states (coverage targets) that the run has reached so far.
     pub fn reached_situations(&self) -> Vec<Situation> {
         self.etcd_checks().into_iter().flat_map(EtcdChecks::reached_situations).collect()
     }
@@ -63,7 +63,7 @@ pub(super) fn plan_needs_checks(plan: &Plan) -> bool {
 }
 
 /// The setting that lets leaders serve reads without a quorum, if the plan enables it and injects no bug.
-pub(super) fn lease_reads(plan: &Plan) -> Option<&'static str> {
+pub(super) fn lease_read_setting(plan: &Plan) -> Option<&'static str> {
     let is_set =
         plan.cluster.settings.get("etcd.raft.read_only").is_some_and(|value| value == "lease");
     (is_set && !has_bug(plan)).then_some("raft.read_only=lease")
@@ -123,7 +123,7 @@ fn leaf_predicates(plan: &Plan) -> Vec<(&Predicate, bool)> {
 }
 
 /// Property violations that the scenario does not explain, which indicate bugs in Prova.
-pub(super) fn violations(run: &Run) -> impl Iterator<Item = InvariantViolation> {
+pub(super) fn unexplained_violations(run: &Run) -> impl Iterator<Item = InvariantViolation> {
     let is_prova_bug = !run.broken_properties().is_empty() && !is_scenario_induced(run);
     let all = run
         .broken_properties()
@@ -139,7 +139,7 @@ pub(super) fn violations(run: &Run) -> impl Iterator<Item = InvariantViolation> 
 
 /// The remaining violations. They do not fail the run if they are excused or if the scenario expects a
 /// violation.
-pub(super) fn causes(run: &Run) -> Vec<(VerdictStatus, VerdictCause)> {
+pub(super) fn verdict_causes(run: &Run) -> Vec<(VerdictStatus, VerdictCause)> {
     if run.broken_properties().is_empty() {
         return Vec::new();
     }

@@ -47,7 +47,7 @@ const JOB_START_TIMEOUT: Span = Span::secs(60);
 pub enum UnhealthyReason {
     /// This pod is unhealthy; its status has the reason.
     Pod(ObjectKey),
-    /// A container of this pod restarted and has not yet outlasted its previous run.
+    /// A container of this pod has restarted and has not yet run for longer than it did before the restart.
     Again(ObjectKey),
     /// This pod is reported ready, but its node or process is down.
     Unnoticed(ObjectKey),
@@ -254,7 +254,7 @@ fn is_blocked(pod: &Pod) -> bool {
         || scheduled.is_some_and(|condition| condition.reason == "Unschedulable")
 }
 
-/// Whether a restarted container has not yet outlasted its previous run.
+/// Whether a container has restarted and has not yet run for longer than it did before the restart.
 fn restarted_recently(container: &ContainerStatus, now: SimTime) -> bool {
     let ContainerState { running: Some(runs), .. } = &container.state else { return false };
     let Some(end) = &container.last_state.terminated else { return false };

@@ -45,7 +45,7 @@ impl Timeline {
     pub(super) fn drop_later_actions(&mut self) -> Option<Timeline> {
         let cursor = self.cursor();
         let first_later = self.actions().iter().position(|(at, _)| at > cursor.at)?;
-        let (previous, earlier) = (self.clone(), self.actions().until(cursor.at));
+        let (previous, earlier) = (self.clone(), self.actions().actions_until(cursor.at));
         let is_before =
             |run: &Run| run.steps() <= cursor.step && run.actions().len() <= first_later;
         let mut start = self.checkpoints.last_matching(is_before).clone();
@@ -83,7 +83,11 @@ impl Timeline {
             ForkChange::Nothing => Ok(self.clone()),
             ForkChange::Setting(name, value) => {
                 let mut changed = Plan::clone(plan);
-                crate::scenario::settings::assign(&mut changed.cluster.settings, &name, &value);
+                crate::scenario::settings::assign_setting(
+                    &mut changed.cluster.settings,
+                    &name,
+                    &value,
+                );
                 self.restart_with(Arc::new(changed), actions, seed)
             }
             ForkChange::Seed(seed) => self.restart_with(plan.clone(), actions, seed),
@@ -95,7 +99,7 @@ impl Timeline {
                 self.restart_with(Arc::new(changed), actions, seed)
             }
             ForkChange::WithoutAction(number) => {
-                self.restart_with(plan.clone(), &actions.without(number), seed)
+                self.restart_with(plan.clone(), &actions.without_action(number), seed)
             }
             ForkChange::Act(action) => {
                 let mut forked = self.clone();

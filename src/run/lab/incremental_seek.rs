@@ -146,7 +146,7 @@ impl Timeline {
             SeekTarget::Time(at) => self.advance_to_time(at, steps),
             SeekTarget::Step(step) => {
                 if self.cursor.steps() != step {
-                    // The frontier's clock may have advanced past the time of its last step.
+                    // The clock of the furthest simulated state may be ahead of the time of its last step.
                     self.restore_nearest_state(
                         |run| run.steps() <= step,
                         |furthest| furthest.steps() < step,

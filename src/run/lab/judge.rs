@@ -77,7 +77,7 @@ impl DependencyIndex {
     fn new(cases: &[ExpectationState]) -> DependencyIndex {
         let mut index = DependencyIndex::default();
         for (number, case) in cases.iter().enumerate() {
-            index.edges.extend(case.edges().map(|(at, edge)| (at, edge, number)));
+            index.edges.extend(case.window_boundaries().map(|(at, edge)| (at, edge, number)));
             for (watch, leaves) in case.predicates.iter().map(|cached| &cached.leaves).enumerate() {
                 for (leaf, entry) in leaves.iter().enumerate() {
                     for topic in predicate_dependencies::topics_read_by(&entry.predicate) {
@@ -92,7 +92,7 @@ impl DependencyIndex {
     }
 
     /// The leaves affected by a journal entry, without duplicates.
-    fn readers_of(&self, entry: &JournalEntry, observation: &Observation) -> Vec<LeafId> {
+    fn affected_leaves(&self, entry: &JournalEntry, observation: &Observation) -> Vec<LeafId> {
         let mut found = Vec::new();
         let mut add =
             |topic: StateTopic| found.extend(self.readers.get(&topic).into_iter().flatten());
@@ -149,7 +149,7 @@ impl ExpectationEvaluator {
         let mut stale = Vec::new();
         if let Some(entries) = observation.journal().since(self.position) {
             for entry in entries {
-                for (number, watch, leaf) in self.index.readers_of(entry, observation) {
+                for (number, watch, leaf) in self.index.affected_leaves(entry, observation) {
                     let case = &mut self.cases[number];
                     if case.is_watching()
                         && case.predicates[watch].leaves[leaf].on_entry(entry, &observation.model)
@@ -183,7 +183,7 @@ impl ExpectationEvaluator {
         while self.next_edge <= next {
             let Some(&(_, edge, number)) = self.index.edges.get(self.edges_passed) else { return };
             self.evaluations += 1;
-            self.cases[number].cross_edge(edge, observation);
+            self.cases[number].on_window_boundary(edge, observation);
             self.edges_passed += 1;
             self.next_edge = self.index.edge_at(self.edges_passed);
         }
@@ -203,7 +203,7 @@ impl ExpectationEvaluator {
     }
 
     /// The number of expectation evaluations so far.
-    pub(super) fn evaluations(&self) -> u64 {
+    pub(super) fn evaluation_count(&self) -> u64 {
         self.evaluations
     }
 

@@ -105,7 +105,7 @@ impl KubectlSession {
     }
 
     /// Supplies the named files that the last poll requested, or the read error.
-    pub fn provide(&mut self, files: Result<Vec<(String, Vec<u8>)>, String>) {
+    pub fn provide_files(&mut self, files: Result<Vec<(String, Vec<u8>)>, String>) {
         let answer = match &self.state {
             SessionState::Blocked(KubectlProgress::NeedsFile(_)) => files.map(|files| {
                 IoReply::Bytes(files.into_iter().next().map(|(_, bytes)| bytes).unwrap_or_default())
@@ -127,7 +127,7 @@ impl KubectlSession {
         (std::mem::take(&mut self.stdout), std::mem::take(&mut self.stderr))
     }
 
-    /// Takes the branches abandoned by writes in the past.
+    /// Returns the timeline branches that were abandoned because the command wrote after a rewind.
     pub fn take_branches(&mut self) -> Vec<Timeline> {
         self.clients.take_branches()
     }
@@ -169,7 +169,7 @@ impl KubectlSession {
 fn parse_documents(files: Vec<(String, Vec<u8>)>) -> Result<IoReply, String> {
     let mut all = Vec::new();
     for (name, bytes) in files {
-        let documents = prova_rest::documents(&name, bytes);
+        let documents = prova_rest::parse_documents(&name, bytes);
         let documents = documents.map_err(|error| format!("error parsing {name}: {error}"))?;
         all.extend(documents.into_iter().map(|document| (name.clone(), document)));
     }

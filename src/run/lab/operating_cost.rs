@@ -14,7 +14,7 @@ const _: () = assert!(APPLY_AT.as_nanos() == SET_UP_AT.as_nanos());
 /// The operating cost of a run so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OperatingCost {
-    /// The total downtime of the shop.
+    /// The total downtime of the simulated online shop.
     pub downtime: Span,
     /// The number of lost orders.
     pub lost: u64,

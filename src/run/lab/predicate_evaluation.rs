@@ -21,7 +21,7 @@ use crate::wire::audit_event::AuditEvent;
 
 use super::cluster_spec::service_key;
 use incremental_counts::MatchCount;
-use short_labels::label;
+use short_labels::predicate_label;
 
 /// Whether a predicate holds, and the observed value.
 pub(super) type Evaluation = (bool, String);
@@ -77,24 +77,25 @@ pub fn holds(predicate: &Predicate, observation: &Observation) -> (bool, String)
         Predicate::Etcd(state) => super::etcd_properties::evaluate_state(*state, observation),
         Predicate::Audited(spec) => check_audited(spec, observation),
         Predicate::All(_) | Predicate::Any(_) | Predicate::Not(_) => {
-            combine(predicate, &mut |leaf| holds(leaf, observation))
+            evaluate_composite(predicate, &mut |leaf| holds(leaf, observation))
         }
     }
 }
 
 /// Evaluates `all`, `any` and `not`, and reports the operands that determine the result. `leaf` is called
 /// once per leaf predicate, from left to right.
-pub(super) fn combine(
+pub(super) fn evaluate_composite(
     predicate: &Predicate,
     leaf: &mut dyn FnMut(&Predicate) -> Evaluation,
 ) -> Evaluation {
     if let Predicate::Not(part) = predicate {
-        let (is_met, text) = combine(part, leaf);
+        let (is_met, text) = evaluate_composite(part, leaf);
         return (!is_met, text);
     }
     let (Predicate::All(parts) | Predicate::Any(parts)) = predicate else { return leaf(predicate) };
-    let results: Vec<Evaluation> = parts.iter().map(|part| combine(part, leaf)).collect();
-    let named = |(part, (_, text)): (&Predicate, &Evaluation)| match label(part) {
+    let results: Vec<Evaluation> =
+        parts.iter().map(|part| evaluate_composite(part, leaf)).collect();
+    let named = |(part, (_, text)): (&Predicate, &Evaluation)| match predicate_label(part) {
         Some(label) => format!("`{label}`: {text}"),
         None => text.clone(),
     };
@@ -242,7 +243,8 @@ fn get_node<'a>(name: &str, model: &'a CommittedState) -> Option<&'a Node> {
 fn check_replicas(spec: &Replicas, model: &CommittedState, available: bool) -> Evaluation {
     let target = &spec.of.value;
     if matches!(target.kind, Kind::Pod | Kind::Node) {
-        return MatchCount::from_objects(matching_objects(target, model), is_ready).ready(spec);
+        return MatchCount::from_objects(matching_objects(target, model), is_ready)
+            .evaluate_readiness(spec);
     }
     let counts = |object: &Object| {
         let (ready, num_available, expected) = if let Object::Deployment(deployment) = object {

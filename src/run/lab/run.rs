@@ -41,7 +41,7 @@ use scheduled_actions::{AgendaEntry, AgendaPriority};
 /// exhaust memory.
 pub(super) const LARGE_CLUSTER: usize = 500;
 
-/// The number of steps between sorts of new keys in a displayed run.
+/// How often, in steps, newly added etcd keys are sorted while the run is displayed.
 const SORT_INTERVAL_STEPS: u64 = 256;
 
 /// Options for starting a run.
@@ -76,7 +76,8 @@ pub struct Run {
     requests: InFlightSteps,
     /// The cached final report.
     final_report: OnceLock<Arc<RunReport>>,
-    /// The number of agenda entries and deliveries so far, which identifies this state.
+    /// The number of scheduled actions and events processed so far. It uniquely identifies this state within
+    /// the run.
     steps: u64,
 }
 
@@ -139,7 +140,7 @@ impl Run {
         }
         if let Some(observation) = observation.as_mut().filter(|_| spec.etcd_members > 0) {
             observation.know(&sim.world().everything());
-            observation.allow_lease_reads(etcd_properties::lease_reads(&plan));
+            observation.allow_lease_reads(etcd_properties::lease_read_setting(&plan));
             if etcd_properties::plan_needs_checks(&plan) {
                 observation.enable_etcd_checks(sim.world());
             }
@@ -231,7 +232,7 @@ impl Run {
         self.sim.now() >= self.plan.until || self.sim.standstill().is_some()
     }
 
-    /// Executes one agenda entry or event. Returns `false` at the end of the plan.
+    /// Executes the next scheduled action or event. Returns `false` at the end of the plan.
     pub fn step(&mut self) -> bool {
         self.step_until(self.plan.until)
     }
@@ -279,8 +280,8 @@ impl Run {
 
     /// The number of expectation evaluations so far.
     #[doc(hidden)]
-    pub fn evaluations(&self) -> u64 {
-        self.evaluator.evaluations()
+    pub fn evaluation_count(&self) -> u64 {
+        self.evaluator.evaluation_count()
     }
 
     fn make_report(&self) -> RunReport {
@@ -290,7 +291,7 @@ impl Run {
             .as_ref()
             .map(|observation| observation.invariants.violations().to_vec());
         let mut violations = violations.unwrap_or_default();
-        violations.extend(etcd_properties::violations(self));
+        violations.extend(etcd_properties::unexplained_violations(self));
         violations.extend(self.sim.standstill().map(|found| self.livelock_violation(found)));
         RunReport {
             verdict: Arc::new(Verdict::evaluate(self, &outcomes, &violations)),
@@ -312,7 +313,7 @@ impl Run {
         InvariantViolation { law: "time goes on", at: found.at, event, seen: observed }
     }
 
-    /// The number of agenda entries and deliveries processed so far.
+    /// The number of scheduled actions and events processed so far.
     pub fn steps(&self) -> u64 {
         self.steps
     }
@@ -339,7 +340,7 @@ impl Run {
         if actions.len() == scheduled {
             return;
         }
-        for (number, at, _) in actions.since(scheduled) {
+        for (number, at, _) in actions.iter_from(scheduled) {
             assert!(at > self.sim.now(), "checkpoints beyond a user action are forgotten");
             self.schedule(at, AgendaEntry::Action(number));
         }
@@ -456,7 +457,7 @@ impl Run {
     /// Runs every probe tick, to test that skipping idle ticks changes nothing. Call before the first step.
     #[doc(hidden)]
     pub fn disable_probe_skipping(&mut self) {
-        self.sim.world_mut().keep_probes_awake();
+        self.sim.world_mut().disable_probe_suspension();
     }
 
     /// Records a no-op intervention, to test that it changes the digest.
@@ -470,6 +471,6 @@ impl Run {
 const _: fn() = || {
     fn is_send<T: Send>() {}
     is_send::<Run>();
-    fn observes<T: Observer<Cluster>>() {}
-    observes::<Observation>();
+    fn assert_observer<T: Observer<Cluster>>() {}
+    assert_observer::<Observation>();
 };

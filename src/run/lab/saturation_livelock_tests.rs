@@ -44,7 +44,7 @@ struct SaturationLoad {
     seed: u64,
 }
 
-fn loads() -> impl Strategy<Value = SaturationLoad> {
+fn load_strategy() -> impl Strategy<Value = SaturationLoad> {
     let limits =
         LIMITS.map(|(_, enough)| prop_oneof![3 => Just(1), 1 => Just(2), 2 => Just(enough)]);
     let sizes = (2u32..7, 1u32..9, 0u32..70, 0u32..4, 1u32..6);
@@ -67,7 +67,7 @@ fn loads() -> impl Strategy<Value = SaturationLoad> {
 }
 
 impl SaturationLoad {
-    fn scenario(&self) -> String {
+    fn scenario_text(&self) -> String {
         let limits = LIMITS.iter().zip(&self.limits);
         let settings: String =
             limits.map(|((name, _), value)| format!("\"{name}\": {value}, ")).collect();
@@ -124,7 +124,7 @@ impl SaturationLoad {
 impl Sources for SaturationLoad {
     fn read(&self, name: &str) -> Result<String, ReadError> {
         match name {
-            "t.ron" => Ok(self.scenario()),
+            "t.ron" => Ok(self.scenario_text()),
             "all.yaml" => Ok(self.manifest()),
             _ => Err(ReadError::NotFound),
         }
@@ -134,7 +134,7 @@ impl Sources for SaturationLoad {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 10, max_shrink_iters: 40, ..ProptestConfig::default() })]
     #[test]
-    fn saturation_causes_no_livelock(workload in loads()) {
+    fn saturation_causes_no_livelock(workload in load_strategy()) {
         let loaded = load(&["t.ron"], &Overrides::default(), &workload);
         let found: Vec<String> = loaded.diagnostics.iter().map(|diagnostic| format!("{diagnostic:?}")).collect();
         let plan = loaded.value.unwrap_or_else(|| panic!("{}", found.join("\n")));

@@ -159,7 +159,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_unique() {
+    fn measure_names_are_unique() {
         let mut names: Vec<&str> = MEASURES.iter().map(|measure| measure.name).collect();
         names.sort_unstable();
         names.dedup();

@@ -30,7 +30,7 @@ pub struct TimelinePosition {
     pub at: SimTime,
 }
 
-/// The kind of a timeline mark.
+/// The kind of a timeline marker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum MarkKind {
     /// A step of the plan: a fault, a command.
@@ -46,9 +46,9 @@ pub enum MarkKind {
 /// A named point in time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct TimeMarker {
-    /// The time of the mark.
+    /// The time of the marker.
     pub at: SimTime,
-    /// The kind of mark.
+    /// The kind of marker.
     pub kind: MarkKind,
     /// The bookmark name, or the step's keyword.
     pub name: String,
@@ -61,7 +61,7 @@ pub struct TimeMarker {
 }
 
 impl TimeMarker {
-    /// Whether the mark has this name in either language.
+    /// Whether this is the marker's English or Turkish name.
     pub fn is_called(&self, name: &str) -> bool {
         self.name == name || !name.is_empty() && self.alias == name
     }
@@ -126,7 +126,8 @@ impl Timeline {
         self.known().is_over()
     }
 
-    /// Advances the frontier by at most `steps` steps. Returns `false` at the end of the plan.
+    /// Simulates up to `steps` steps beyond the furthest simulated state. Returns `false` at the end of the
+    /// plan.
     pub fn explore(&mut self, steps: u64) -> bool {
         let end = self.end();
         let cursor = &self.cursor;
@@ -142,7 +143,7 @@ impl Timeline {
         true
     }
 
-    /// Advances the frontier to the end of the plan.
+    /// Simulates ahead to the end of the plan.
     pub fn explore_all(&mut self) {
         while self.explore(u64::MAX) {}
     }
@@ -265,7 +266,7 @@ impl Timeline {
         }
     }
 
-    /// All marks, sorted by time.
+    /// Returns all timeline markers, sorted by time.
     pub fn marks(&self) -> Vec<TimeMarker> {
         let plan = self.known().plan();
         let mut marks: Vec<TimeMarker> = Vec::new();

@@ -79,7 +79,7 @@ pub enum VerdictCause {
     ControlPlane(ControlPlaneOutage),
     /// A feature that is not simulated.
     Caveat(Caveat),
-    /// The run was not observed ([`Options::observe`](super::Options::observe)).
+    /// The run was not observed ([`RunOptions::observe`](super::RunOptions::observe)).
     NotObserved,
 }
 
@@ -136,7 +136,7 @@ impl Verdict {
         violations: &[InvariantViolation],
     ) -> Verdict {
         let (reasons, remarks) = (Vec::new(), Vec::new());
-        let assumptions = assumptions::collect(run);
+        let assumptions = assumptions::collect_assumptions(run);
         let mut verdict = Verdict { status: VerdictStatus::Passed, reasons, remarks, assumptions };
         let mut unanswered = OrderedMap::new();
         let mut unknown = OrderedSet::new();
@@ -169,7 +169,7 @@ impl Verdict {
         for violation in violations {
             verdict.add(VerdictStatus::Failed, VerdictCause::Invariant(violation.clone()));
         }
-        for (status, cause) in super::etcd_properties::causes(run) {
+        for (status, cause) in super::etcd_properties::verdict_causes(run) {
             if status == VerdictStatus::Passed {
                 verdict.remarks.push(cause);
             } else {

@@ -25,7 +25,7 @@ pub(super) fn describe_restore(fact: &FactFields, lang: Lang) -> (LineSeverity, 
         part(RestoreMessage::Old, "changed", ""),
     ];
     let parts: Vec<String> = parts.into_iter().flatten().collect();
-    let at = ("at", number_format::timestamp(lang, saved));
+    let at = ("at", number_format::format_timestamp(lang, saved));
     if parts.is_empty() {
         return (LineSeverity::Act, RestoreMessage::Same.fill(lang, &[at]));
     }

@@ -157,7 +157,7 @@ fn describe_bounds([min, max, exactly]: [Option<u64>; 3], lang: Lang) -> String 
     let parts: Vec<String> = words
         .into_iter()
         .filter_map(|(bound, key)| {
-            Some(key.fill(lang, &[("count", number_format::count(lang, bound?))]))
+            Some(key.fill(lang, &[("count", number_format::format_count(lang, bound?))]))
         })
         .collect();
     if parts.is_empty() { ExpectationText::Any.text(lang).to_owned() } else { parts.join(", ") }
@@ -177,7 +177,7 @@ fn describe_event(filter: &EventFilter, lang: Lang) -> String {
 
 fn describe_upkeep(spec: &Upkeep, lang: Lang) -> String {
     let number = |key: ExpectationText, bound: Option<u64>| {
-        bound.map(|number| key.fill(lang, &[("count", number_format::count(lang, number))]))
+        bound.map(|number| key.fill(lang, &[("count", number_format::format_count(lang, number))]))
     };
     let span = |key: ExpectationText, bound: Option<Duration>| {
         bound.map(|span| key.fill(lang, &[("span", number_format::compact_duration(lang, span.0))]))
@@ -196,7 +196,7 @@ fn describe_upkeep(spec: &Upkeep, lang: Lang) -> String {
 
 fn describe_requests(spec: &Requests, lang: Lang) -> String {
     let mut parts = Vec::new();
-    let number = |number: u64| [("count", number_format::count(lang, number))];
+    let number = |number: u64| [("count", number_format::format_count(lang, number))];
     parts.extend(spec.lost_at_most.map(|max| ExpectationText::LostAtMost.fill(lang, &number(max))));
     parts.extend(
         spec.lost_at_least.map(|min| ExpectationText::LostAtLeast.fill(lang, &number(min))),
@@ -206,7 +206,7 @@ fn describe_requests(spec: &Requests, lang: Lang) -> String {
         spec.pods_at_least.map(|min| ExpectationText::PodsAtLeast.fill(lang, &number(min))),
     );
     let percent = |share: Ratio| {
-        let share = number_format::percent(lang, u64::from(share.0) / 10);
+        let share = number_format::format_percent(lang, u64::from(share.0) / 10);
         [("percent", VerdictText::Percent.fill(lang, &[("number", share)]))]
     };
     parts.extend(

@@ -1,18 +1,18 @@
 //! Formats times and numbers for each language.
 
 use crate::kernel::{SimTime, Span};
-use crate::texts::{Lang, decimal};
+use crate::texts::{Lang, localize_decimal};
 
 #[doc(hidden)]
 pub use crate::aliases::narration_number_format::*;
 
 /// Formats a point in time: `62,500 s`.
-pub fn timestamp(lang: Lang, at: SimTime) -> String {
+pub fn format_timestamp(lang: Lang, at: SimTime) -> String {
     format_seconds(lang, at.as_nanos())
 }
 
 /// Formats a duration: `62,500 s`, `4 ms` or `250 µs`.
-pub fn span(lang: Lang, span: Span) -> String {
+pub fn format_span(lang: Lang, span: Span) -> String {
     match span.as_nanos() {
         0 => "0 s".to_owned(),
         nanos if nanos < 1_000_000 => format!("{} µs", nanos / 1_000),
@@ -22,17 +22,17 @@ pub fn span(lang: Lang, span: Span) -> String {
 }
 
 /// Formats a per-second rate given in thousandths: `20`, `0,5`.
-pub fn rate(lang: Lang, thousandths: u64) -> String {
+pub fn format_rate(lang: Lang, thousandths: u64) -> String {
     match thousandths {
-        0 | 1_000.. => count(lang, thousandths / 1_000),
-        fraction => tenths(lang, fraction / 100),
+        0 | 1_000.. => format_count(lang, thousandths / 1_000),
+        fraction => format_tenths(lang, fraction / 100),
     }
 }
 
 /// Formats millicores as cores: `2`, `0,25`.
-pub fn cores(lang: Lang, milli: i64) -> String {
+pub fn format_cores(lang: Lang, milli: i64) -> String {
     let text = format!("{}.{:03}", milli / 1_000, milli % 1_000);
-    decimal(lang, text.trim_end_matches('0').trim_end_matches('.'))
+    localize_decimal(lang, text.trim_end_matches('0').trim_end_matches('.'))
 }
 
 /// Formats a duration in coarse units: `2 h 14 min`, `14 min`, `50 s`.
@@ -55,22 +55,22 @@ pub fn compact_duration(lang: Lang, span: Span) -> String {
     if span.as_nanos().is_multiple_of(1_000_000_000) {
         format!("{} s", span.as_secs())
     } else {
-        self::span(lang, span)
+        self::format_span(lang, span)
     }
 }
 
 fn format_seconds(lang: Lang, nanos: u64) -> String {
     let (secs, millis) = (nanos / 1_000_000_000, nanos / 1_000_000 % 1_000);
-    format!("{} s", decimal(lang, &format!("{secs}.{millis:03}")))
+    format!("{} s", localize_decimal(lang, &format!("{secs}.{millis:03}")))
 }
 
 /// Formats the right-aligned timestamp that starts a log line.
 pub fn log_prefix(lang: Lang, at: SimTime) -> String {
-    format!("[{:>10}]", timestamp(lang, at))
+    format!("[{:>10}]", format_timestamp(lang, at))
 }
 
 /// Formats an integer with thousands separators: `12.345` in Turkish, `12,345` in English.
-pub fn count(lang: Lang, number: u64) -> String {
+pub fn format_count(lang: Lang, number: u64) -> String {
     let digits = number.to_string();
     let mut out = String::new();
     for (index, digit) in digits.chars().enumerate() {
@@ -86,22 +86,26 @@ pub fn count(lang: Lang, number: u64) -> String {
 }
 
 /// Formats parts per 100,000 as a percentage: `97,321`.
-pub fn percent(lang: Lang, of_100_000: u64) -> String {
+pub fn format_percent(lang: Lang, of_100_000: u64) -> String {
     let text = format!("{}.{:03}", of_100_000 / 1_000, of_100_000 % 1_000);
-    decimal(lang, &text)
+    localize_decimal(lang, &text)
 }
 
 /// Formats tenths as a decimal, omitting a zero fraction: `71,8`, `100`.
-pub fn tenths(lang: Lang, tenths: u64) -> String {
+pub fn format_tenths(lang: Lang, tenths: u64) -> String {
     match tenths % 10 {
-        0 => count(lang, tenths / 10),
-        rest => decimal(lang, &format!("{}.{rest}", tenths / 10)),
+        0 => format_count(lang, tenths / 10),
+        rest => localize_decimal(lang, &format!("{}.{rest}", tenths / 10)),
     }
 }
 
 /// Formats a value with one decimal place, or none if it is an integer.
-pub fn number(lang: Lang, value: f64) -> String {
-    if value.fract() == 0.0 { format!("{value:.0}") } else { decimal(lang, &format!("{value:.1}")) }
+pub fn format_number(lang: Lang, value: f64) -> String {
+    if value.fract() == 0.0 {
+        format!("{value:.0}")
+    } else {
+        localize_decimal(lang, &format!("{value:.1}"))
+    }
 }
 
 #[cfg(test)]
@@ -111,13 +115,13 @@ mod tests {
     #[test]
     fn turkish_uses_decimal_comma_and_dot_separators() {
         let at = SimTime::ZERO + Span::millis(62_500);
-        assert_eq!(timestamp(Lang::Tr, at), "62,500 s");
-        assert_eq!(timestamp(Lang::En, at), "62.500 s");
-        assert_eq!(count(Lang::Tr, 1_234_567), "1.234.567");
-        assert_eq!(count(Lang::En, 999), "999");
-        assert_eq!(percent(Lang::Tr, 97_321), "97,321");
-        assert_eq!(span(Lang::Tr, Span::micros(250)), "250 µs");
+        assert_eq!(format_timestamp(Lang::Tr, at), "62,500 s");
+        assert_eq!(format_timestamp(Lang::En, at), "62.500 s");
+        assert_eq!(format_count(Lang::Tr, 1_234_567), "1.234.567");
+        assert_eq!(format_count(Lang::En, 999), "999");
+        assert_eq!(format_percent(Lang::Tr, 97_321), "97,321");
+        assert_eq!(format_span(Lang::Tr, Span::micros(250)), "250 µs");
         assert_eq!(compact_duration(Lang::Tr, Span::secs(60)), "60 s");
-        assert_eq!(number(Lang::Tr, 2.5), "2,5");
+        assert_eq!(format_number(Lang::Tr, 2.5), "2,5");
     }
 }

@@ -150,7 +150,7 @@ fn describe_containers(pod: &Pod, lang: Lang) -> impl Iterator<Item = String> {
     })
 }
 
-/// `OOMKilled, 137`; `Error, 1, "no database"`.
+/// Formats a container's termination, such as `OOMKilled, 137` or `Error, 1, "no database"`.
 fn describe_termination(end: &ContainerStateTerminated) -> String {
     match end.message.trim() {
         "" => format!("{}, {}", end.reason, end.exit_code),

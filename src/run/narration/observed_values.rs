@@ -46,7 +46,8 @@ fn describe_labeled_parts(parts: &str, lang: Lang) -> String {
     parts.split("; `").map(part).collect::<Vec<_>>().join("; ")
 }
 
-/// `ready 2/3`, `0 ready endpoints`, `4 pods`, `taints [a, b]`, a bare number of Events.
+/// Describes an observed value such as `ready 2/3`, `0 ready endpoints`, `4 pods`, `taints [a, b]` or an
+/// Event count.
 fn describe_count(observed: &str, lang: Lang) -> Option<String> {
     for (word, key) in
         [("ready ", ObservationText::Ready), ("available ", ObservationText::Available)]
@@ -73,17 +74,17 @@ fn describe_count(observed: &str, lang: Lang) -> Option<String> {
     ] {
         if let Some(count) = observed.strip_suffix(word).and_then(|count| count.parse::<u64>().ok())
         {
-            return Some(key.fill(lang, &[("count", number_format::count(lang, count))]));
+            return Some(key.fill(lang, &[("count", number_format::format_count(lang, count))]));
         }
     }
     None
 }
 
-/// `first: 258.688s, then: -`.
+/// Describes an observed ordering such as `first: 258.688s, then: -`.
 fn describe_order(observed: &str, lang: Lang) -> Option<String> {
     let (first, second) = observed.strip_prefix("first: ")?.split_once(", then: ")?;
     let moment = |text: &str| match text.strip_suffix('s') {
-        Some(seconds) => format!("{} s", crate::texts::decimal(lang, seconds)),
+        Some(seconds) => format!("{} s", crate::texts::localize_decimal(lang, seconds)),
         None => ObservationText::NeverCame.text(lang).to_owned(),
     };
     Some(ObservationText::Order.fill(lang, &[("first", moment(first)), ("then", moment(second))]))
@@ -96,11 +97,12 @@ fn describe_requests(observed: &str, lang: Lang) -> Option<String> {
     let (latency, near) = latency.split_once(", near ").unwrap_or((latency, ""));
     let (latency, pods) = latency.split_once(", pods ").unwrap_or((latency, ""));
     let count = |text: &str| {
-        text.parse().map_or_else(|_| text.to_owned(), |number| number_format::count(lang, number))
+        text.parse()
+            .map_or_else(|_| text.to_owned(), |number| number_format::format_count(lang, number))
     };
     let latency = latency
         .parse::<Span>()
-        .map_or_else(|_| latency.to_owned(), |span| number_format::span(lang, span));
+        .map_or_else(|_| latency.to_owned(), |span| number_format::format_span(lang, span));
     let args = [("served", count(served)), ("lost", count(lost)), ("latency", latency)];
     let mut message = ObservationText::Requests.fill(lang, &args);
     if !pods.is_empty() {

@@ -34,7 +34,7 @@ pub fn sections(
     let requests = paths.into_iter().filter_map(|(title, path)| {
         let path = path.as_ref()?;
         Some((
-            title.fill(lang, &[("at", number_format::timestamp(lang, path.at))]),
+            title.fill(lang, &[("at", number_format::format_timestamp(lang, path.at))]),
             describe_path(path, observation, lang),
         ))
     });
@@ -44,7 +44,7 @@ pub fn sections(
 }
 
 /// Formats a DNS record like `dig`, without its name.
-pub fn record(record: &DnsRecord, ttl: Span) -> String {
+pub fn format_dns_record(record: &DnsRecord, ttl: Span) -> String {
     format!("{} IN {} {}", ttl.as_secs(), record.kind, record.data)
 }
 
@@ -61,7 +61,7 @@ fn histogram(client: &ClientRequestPaths, (lang, ascii): (Lang, bool)) -> Vec<(S
     let line = |(name, count): (String, u64)| {
         let length = usize::try_from((count * MAX_BAR_WIDTH).div_ceil(max)).unwrap_or(0);
         let bar = if ascii { "#" } else { "█" }.repeat(length);
-        (name, format!("{bar} {}", number_format::count(lang, count)))
+        (name, format!("{bar} {}", number_format::format_count(lang, count)))
     };
     pods.into_iter().map(line).collect()
 }
@@ -110,7 +110,7 @@ fn describe_path(
     let reason = end
         .lost
         .map_or("", |reason| fact_sentence::loss_reason_text(loss_reason_name(reason), lang));
-    let args = [("took", number_format::span(lang, end.took)), ("why", reason.to_owned())];
+    let args = [("took", number_format::format_span(lang, end.took)), ("why", reason.to_owned())];
     lines.push((W::Answer, if end.lost.is_some() { W::Failed } else { W::Came }.fill(lang, &args)));
     lines.into_iter().map(|(word, text)| (word.text(lang).to_owned(), text)).collect()
 }

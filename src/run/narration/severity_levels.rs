@@ -10,7 +10,7 @@ pub enum LineSeverity {
     Good,
     /// Informational.
     Neutral,
-    /// Less important.
+    /// A low-priority message.
     Faint,
     /// A warning.
     Warning,

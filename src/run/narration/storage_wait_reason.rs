@@ -130,7 +130,7 @@ fn unreachable_reason(
     Some(StorageStatusText::OutOfReach.fill(lang, &args))
 }
 
-/// `topology.kubernetes.io/zone=a`.
+/// Formats a node selector, such as `topology.kubernetes.io/zone=a`.
 fn format_node_selector(selector: &NodeSelector) -> String {
     let all = selector.node_selector_terms.iter().flat_map(|term| &term.match_expressions);
     let terms = all.map(|expr| format!("{}={}", expr.key, expr.values.join("|")));

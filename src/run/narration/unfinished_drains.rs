@@ -9,7 +9,7 @@ pub use crate::lab::unfinished_drains::{DrainStatus, UnfinishedDrain, unfinished
 pub use crate::aliases::narration_unfinished_drains::*;
 
 impl UnfinishedDrain {
-    /// `drain n1 has not ended: the budget web allows no disruption`.
+    /// Describes the drain, for example `drain n1 has not ended: the budget web allows no disruption`.
     pub fn text(&self, lang: Lang) -> String {
         let node = ("node", self.node.as_str());
         match &self.why {

@@ -37,7 +37,7 @@ pub fn headline(run: &Run, report: &RunReport, lang: Lang) -> String {
     if verdict.status == VerdictStatus::Inconclusive && verdict.caveats().next().is_none() {
         return format!(
             "{}: {}",
-            VerdictStatusText::VerdictText.text(lang),
+            VerdictStatusText::Verdict.text(lang),
             status_label(verdict.status, lang)
         );
     }
@@ -208,7 +208,7 @@ pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang:
 pub fn describe_broken_property(broken: &BrokenProperty, lang: Lang) -> String {
     let args = [
         ("property", broken.property.name().to_owned()),
-        ("at", number_format::timestamp(lang, broken.at)),
+        ("at", number_format::format_timestamp(lang, broken.at)),
         ("seen", crate::lab::etcd_properties::describe_violation(broken, lang)),
     ];
     let text = EtcdRunMessage::Violated.fill(lang, &args);

@@ -37,7 +37,7 @@ spec:
     spec: {containers: [{name: main, image: "shop/canary:v1"}]}
 "#))"##;
 
-pub(super) fn build_ending(
+pub(super) fn build_recovery_phase(
     topology: &ClusterTopology,
     steps: &[StormStep],
     timeout: ConvergenceTimeout,
@@ -52,7 +52,11 @@ pub(super) fn build_ending(
             first + REPEAT_AFTER + LONG_TIMEOUT
         }
     };
-    RecoveryPhase { steps: healing, checks: checks(steps, settled), until: settled + STABLE_FOR }
+    RecoveryPhase {
+        steps: healing,
+        checks: build_property_checks(steps, settled),
+        until: settled + STABLE_FOR,
+    }
 }
 
 fn repair_steps(topology: &ClusterTopology, steps: &[StormStep], at: Span) -> Vec<StormStep> {
@@ -69,8 +73,9 @@ fn repair_steps(topology: &ClusterTopology, steps: &[StormStep], at: Span) -> Ve
         repairs.extend(
             has_step(format!("scale({target:?}")).then(|| format!("scale({target:?}, {replicas})")),
         );
-        repairs
-            .extend(workload.has(WorkloadFeature::Finalizer).then(|| remove_finalizer(workload)));
+        repairs.extend(
+            workload.has_feature(WorkloadFeature::Finalizer).then(|| remove_finalizer(workload)),
+        );
     }
     // A paused member handles SIGTERM on resume, possibly after the step's `for` has elapsed.
     if has_step("stop_member".into()) && has_step("pause(".into()) {
@@ -88,7 +93,7 @@ fn repair_steps(topology: &ClusterTopology, steps: &[StormStep], at: Span) -> Ve
     repairs
 }
 
-fn checks(steps: &[StormStep], settled: Span) -> Vec<PropertyCheck> {
+fn build_property_checks(steps: &[StormStep], settled: Span) -> Vec<PropertyCheck> {
     let is_fault = |step: &&StormStep| step.fault.is_some() || step.source.starts_with("etcdctl(");
     let healthy_until = steps.iter().find(is_fault).map(|step| step.at);
     let guarantee = |property: &Property| {

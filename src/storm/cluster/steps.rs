@@ -122,7 +122,7 @@ fn random_workload_action(rng: &mut Stream, workload: &StormWorkload) -> String 
         let cascade = one_of(rng, ["background", "foreground"]);
         format!("kubectl(\"delete {target} --cascade={cascade} --wait=false\")")
     };
-    if workload.has(WorkloadFeature::Finalizer) && with_probability(rng, 25) {
+    if workload.has_feature(WorkloadFeature::Finalizer) && with_probability(rng, 25) {
         return remove_finalizer(workload);
     }
     if matches!(shape, StormWorkloadKind::Pod | StormWorkloadKind::Job) {

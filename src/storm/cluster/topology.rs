@@ -38,7 +38,7 @@ pub(super) struct ClusterTopology {
     zones: usize,
     /// Whether etcd's heartbeat interval is five times longer. Heartbeats are most of a run's events.
     slow_heartbeats: bool,
-    /// Entries of [`SETTINGS`]: the names and their value.
+    /// The names and values of the settings chosen from [`SETTINGS`].
     settings: Vec<(&'static [&'static str], &'static str)>,
     pub(super) workloads: Vec<StormWorkload>,
 }
@@ -106,7 +106,8 @@ impl StormSetup for ClusterTopology {
         ];
         fields.extend(self.external_etcd.then(|| "external_etcd: true".to_owned()));
         fields.extend([format!("nodes: [{nodes}\n        ]"), "addons: []".to_owned()]);
-        let images: Vec<String> = self.workloads.iter().filter_map(StormWorkload::image).collect();
+        let images: Vec<String> =
+            self.workloads.iter().filter_map(StormWorkload::image_entry).collect();
         let images: String = images.iter().map(|image| format!("\n            {image},")).collect();
         fields.extend((!images.is_empty()).then(|| format!("images: {{{images}\n        }}")));
         fields
@@ -123,7 +124,7 @@ impl StormSetup for ClusterTopology {
     }
 
     fn load_fields(&self) -> Vec<String> {
-        let yaml = workloads::manifests(&self.workloads);
+        let yaml = workloads::render_manifests(&self.workloads);
         (!yaml.is_empty())
             .then(|| format!("apply: [inline(r#\"\n{yaml}\"#)]"))
             .into_iter()
@@ -135,7 +136,7 @@ impl StormSetup for ClusterTopology {
     }
 
     fn recovery_phase(&self, steps: &[StormStep], timeout: ConvergenceTimeout) -> RecoveryPhase {
-        super::ending::build_ending(self, steps, timeout)
+        super::ending::build_recovery_phase(self, steps, timeout)
     }
 
     fn shrink_candidates(&self) -> Vec<Arc<dyn StormSetup>> {

@@ -27,7 +27,7 @@ pub(super) enum WorkloadFeature {
     Finalizer,
     /// A StatefulSet's claim of a local volume, which ties each pod to its node.
     Volume,
-    /// A StatefulSet's `podManagementPolicy: Parallel`, a Deployment's `Recreate`.
+    /// Uses `podManagementPolicy: Parallel` for a StatefulSet, or the `Recreate` strategy for a Deployment.
     OtherStrategy,
     /// The program takes several seconds to stop.
     SlowStop,
@@ -94,7 +94,7 @@ pub(super) fn generate(rng: &mut Stream) -> Vec<StormWorkload> {
             .filter(|(_, share)| with_probability(rng, *share))
             .map(|entry| entry.0)
             .collect();
-        // The Eviction API refuses a pod with two budgets.
+        // The Eviction API rejects evictions of a pod that has two PodDisruptionBudgets.
         if features.contains(&WorkloadFeature::MinAvailable) {
             features.retain(|feature| *feature != WorkloadFeature::MaxUnavailable);
         }
@@ -118,7 +118,7 @@ pub(super) fn generate(rng: &mut Stream) -> Vec<StormWorkload> {
 
 /// Renders all workloads as YAML. Pods pinned to one node get a higher priority, so that they can preempt
 /// others.
-pub(super) fn manifests(workloads: &[StormWorkload]) -> String {
+pub(super) fn render_manifests(workloads: &[StormWorkload]) -> String {
     let classes = workloads.iter().filter_map(|workload| {
         let (name, value) = (workload.name, workload.priority()?);
         let head = manifest_header("scheduling.k8s.io/v1", "PriorityClass", name);
@@ -139,7 +139,7 @@ fn indented(text: &str, depth: usize) -> String {
 }
 
 impl StormWorkload {
-    pub(super) fn has(&self, extra: WorkloadFeature) -> bool {
+    pub(super) fn has_feature(&self, extra: WorkloadFeature) -> bool {
         self.features.contains(&extra)
     }
 
@@ -148,7 +148,7 @@ impl StormWorkload {
         format!("{:?}", self.shape).to_lowercase()
     }
 
-    /// `deployment/web`.
+    /// Returns the kubectl reference, such as `deployment/web`.
     pub(super) fn reference(&self) -> String {
         format!("{}/{}", self.kind(), self.name)
     }
@@ -170,7 +170,7 @@ impl StormWorkload {
 
     /// The CPU requested by pods that volumes may pin to one node.
     pub(super) fn pinned_cpu(&self) -> u64 {
-        if self.has(WorkloadFeature::Volume) { self.replicas * self.cpu } else { 0 }
+        if self.has_feature(WorkloadFeature::Volume) { self.replicas * self.cpu } else { 0 }
     }
 
     pub(super) fn daemon_cpu(&self) -> u64 {
@@ -189,14 +189,14 @@ impl StormWorkload {
     }
 
     /// The workload's entry in the scenario's `images`.
-    pub(super) fn image(&self) -> Option<String> {
+    pub(super) fn image_entry(&self) -> Option<String> {
         let behavior = match self.shape {
             StormWorkloadKind::Job => "runs_for: \"20s\"",
             StormWorkloadKind::Deployment
             | StormWorkloadKind::StatefulSet
             | StormWorkloadKind::DaemonSet
             | StormWorkloadKind::Pod => {
-                self.has(WorkloadFeature::SlowStop).then_some("stop: \"6s\"")?
+                self.has_feature(WorkloadFeature::SlowStop).then_some("stop: \"6s\"")?
             }
         };
         Some(format!("\"shop/{}\": ({behavior})", self.name))
@@ -211,7 +211,7 @@ impl StormWorkload {
     }
 
     fn text_if(&self, extra: WorkloadFeature, text: &'static str) -> &'static str {
-        if self.has(extra) { text } else { "" }
+        if self.has_feature(extra) { text } else { "" }
     }
 
     fn pod_spec(&self) -> String {
@@ -240,7 +240,7 @@ impl StormWorkload {
     fn workload_yaml(&self) -> String {
         let StormWorkload { name, replicas, .. } = self;
         let metadata = self
-            .has(WorkloadFeature::Finalizer)
+            .has_feature(WorkloadFeature::Finalizer)
             .then(|| format!("{name}, finalizers: [{FINALIZER}]"));
         let head = |version| {
             manifest_header(
@@ -286,16 +286,17 @@ impl StormWorkload {
         let headless =
             if self.shape == StormWorkloadKind::StatefulSet { "clusterIP: None, " } else { "" };
         let spec = format!("{{{headless}selector: {{app: {name}}}, ports: [{{port: 8080}}]}}");
-        self.has(WorkloadFeature::Service)
+        self.has_feature(WorkloadFeature::Service)
             .then(|| format!("{}spec: {spec}\n", manifest_header("v1", "Service", name)))
     }
 
     fn budget_yaml(&self) -> Option<String> {
         let name = self.name;
-        let bound = if self.has(WorkloadFeature::MinAvailable) {
+        let bound = if self.has_feature(WorkloadFeature::MinAvailable) {
             format!("minAvailable: {}", self.replicas - 1)
         } else {
-            self.has(WorkloadFeature::MaxUnavailable).then(|| "maxUnavailable: 1".to_owned())?
+            self.has_feature(WorkloadFeature::MaxUnavailable)
+                .then(|| "maxUnavailable: 1".to_owned())?
         };
         let head = manifest_header("policy/v1", "PodDisruptionBudget", name);
         Some(format!("{head}spec: {{{bound}, selector: {{matchLabels: {{app: {name}}}}}}}\n"))

@@ -44,7 +44,7 @@ pub(super) fn build_recovery_phase(
     let destroyed: OrderedSet<u64> = steps.iter().filter_map(destroyed_member).collect();
     let touched: OrderedSet<u64> =
         steps.iter().filter_map(|step| destroyed_member(step).or(changed_member(step))).collect();
-    let is_resized = touched.iter().any(|member| !topology.minority().contains(member));
+    let is_resized = touched.iter().any(|member| !topology.minority_members().contains(member));
     // A two-member cluster can stall permanently when one leaves:
     // `scenarios/raft/leader-removes-itself.ron`. After shrinking, the members with data may also no longer
     // form a quorum.
@@ -53,7 +53,7 @@ pub(super) fn build_recovery_phase(
         return RecoveryPhase { until: faults_end + window, ..phases.ending };
     }
     phases.restart_stopped(topology, steps);
-    let has_minority = !topology.minority().is_empty();
+    let has_minority = !topology.minority_members().is_empty();
     if is_resized {
         phases.restore_cluster_size(&touched);
     } else {
@@ -62,7 +62,7 @@ pub(super) fn build_recovery_phase(
         }
         phases.replace_members(&destroyed, &touched);
     }
-    phases.eventually(CONVERGENCE, "all([etcd(converged), etcd(serving)])");
+    phases.expect_eventually(CONVERGENCE, "all([etcd(converged), etcd(serving)])");
     phases.check_members_rejoined(topology, &touched);
     // Without pre-vote, a rejoining member disrupts the leader, as in real etcd.
     if let Some(isolated) = topology.isolated_member.filter(|_| has_minority && topology.pre_vote) {
@@ -89,13 +89,13 @@ impl RecoveryBuilder {
         self.ending.steps.push(StormStep::new(self.ending.until, source));
     }
 
-    fn etcdctl(&mut self, command: &str) {
+    fn push_etcdctl_step(&mut self, command: &str) {
         self.push_step(format!("etcdctl({command:?})"));
         self.ending.until += self.pause;
     }
 
     /// Adds a check that `predicate` becomes true within the timeout.
-    fn eventually(&mut self, property: &'static str, predicate: &str) {
+    fn expect_eventually(&mut self, property: &'static str, predicate: &str) {
         let (from, within) =
             (self.ending.until + SETTLE_DELAY, self.window.saturating_sub(SETTLE_DELAY));
         let call =
@@ -122,23 +122,23 @@ impl RecoveryBuilder {
 
     /// Members that lost their data stay down. In an outage, the whole minority stays down.
     fn check_majority_progress(&mut self, topology: &EtcdTopology, destroyed: &OrderedSet<u64>) {
-        for member in topology.minority() {
+        for member in topology.minority_members() {
             if destroyed.contains(&member) {
                 self.push_step(format!("crash({})", etcd_target(member)));
             } else if topology.has_outage {
                 self.push_step(format!("crash({}, for: \"{}\")", etcd_target(member), self.window));
             }
         }
-        self.eventually(MAJORITY_PROGRESS, "etcd(serving)");
+        self.expect_eventually(MAJORITY_PROGRESS, "etcd(serving)");
     }
 
     /// Which membership changes succeeded is unknown, so existing members may be added again, to no effect.
     fn replace_members(&mut self, destroyed: &OrderedSet<u64>, touched: &OrderedSet<u64>) {
         for member in destroyed.iter() {
-            self.etcdctl(&format!("member remove etcd-{member}"));
+            self.push_etcdctl_step(&format!("member remove etcd-{member}"));
         }
         for member in touched.iter() {
-            self.etcdctl(&format!("member add etcd-{member}"));
+            self.push_etcdctl_step(&format!("member add etcd-{member}"));
             self.push_step(format!("recover({})", etcd_target(*member)));
         }
     }
@@ -164,7 +164,7 @@ impl RecoveryBuilder {
             is_liveness: true,
         });
         // The last member is never removed, so it is not a learner, which would reject the request.
-        self.etcdctl(&format!("member list --endpoints=etcd-{}", topology.members));
+        self.push_etcdctl_step(&format!("member list --endpoints=etcd-{}", topology.members));
     }
 
     /// Starts the members that were added, and adds the others, each once the cluster is healthy.
@@ -173,9 +173,9 @@ impl RecoveryBuilder {
             .iter()
             .for_each(|member| self.push_step(format!("recover({})", etcd_target(*member))));
         // A removal that has timed out may still be committed in this phase.
-        self.eventually(MAJORITY_PROGRESS, "etcd(serving)");
+        self.expect_eventually(MAJORITY_PROGRESS, "etcd(serving)");
         for member in touched.iter() {
-            self.etcdctl(&format!("member add etcd-{member}"));
+            self.push_etcdctl_step(&format!("member add etcd-{member}"));
             self.push_step(format!("recover({})", etcd_target(*member)));
             self.ending.until += HEALTHY_AT;
         }
@@ -187,14 +187,14 @@ impl RecoveryBuilder {
     /// Source: Ongaro, "Consensus: Bridging Theory and Practice" (2014), 6.2 and 9.6.
     fn check_one_way_partition(&mut self, topology: &EtcdTopology, isolated: IsolatedRole) {
         if isolated == IsolatedRole::Leader {
-            self.etcdctl("move-leader etcd-1");
+            self.push_etcdctl_step("move-leader etcd-1");
         }
         let others = format_member_list(&(2..=topology.members).collect::<Vec<_>>());
         self.push_step(format!(
             "partition({others}, [etcd(1)], one_way: true, for: \"{}\")",
             self.window
         ));
-        self.eventually(ONE_WAY_PROGRESS, "etcd(serving)");
+        self.expect_eventually(ONE_WAY_PROGRESS, "etcd(serving)");
         let (property, from) = (LEADER_STABILITY, self.ending.until);
         let call = format!("always(that: leader(etcd), note: {property:?}");
         self.ending.checks.push(PropertyCheck {

@@ -15,13 +15,13 @@ pub(super) const PATTERNS: &[(FaultPattern, usize)] = &[
     (slow_disks, 3),
     (failing_disk, 2),
     (clock_fault, 2),
-    (maintenance, 2),
+    (schedule_maintenance, 2),
 ];
 
 /// The patterns that need at least two members.
 pub(super) const NETWORK_PATTERNS: &[(FaultPattern, usize)] = &[
-    (partition, 4),
-    (flapping, 2),
+    (inject_partition, 4),
+    (inject_flapping_partition, 2),
     (slow_links, 3),
     (message_faults, 2),
     (fault_each_new_leader, 4),
@@ -32,14 +32,14 @@ pub(super) const NETWORK_PATTERNS: &[(FaultPattern, usize)] = &[
 fn process_fault(schedule: &mut FaultSchedule<'_>) {
     let word = one_of(schedule.rng, ["crash", "crash", "pause", "pause", "stop_member"]);
     let target = schedule.random_target();
-    schedule.fault_for(word, &target, (20, 700));
+    schedule.push_random_duration_fault(word, &target, (20, 700));
 }
 
 /// Members restart before any timeout fires, losing their unsynced data.
 fn quick_restarts(schedule: &mut FaultSchedule<'_>) {
     for _ in 0..schedule.rng.between(2, 6) {
         let target = schedule.random_target();
-        schedule.fault_for("crash", &target, (1, 10));
+        schedule.push_random_duration_fault("crash", &target, (1, 10));
         schedule.wait(2, 100);
     }
 }
@@ -48,7 +48,7 @@ fn quick_restarts(schedule: &mut FaultSchedule<'_>) {
 fn power_loss(schedule: &mut FaultSchedule<'_>) {
     let is_torn = with_probability(schedule.rng, 30);
     for member in schedule.topology.all_members() {
-        schedule.fault_for(
+        schedule.push_random_duration_fault(
             if is_torn { "torn_write" } else { "crash" },
             &etcd_target(member),
             (10, 300),
@@ -74,7 +74,7 @@ fn slow_disks(schedule: &mut FaultSchedule<'_>) {
 fn failing_disk(schedule: &mut FaultSchedule<'_>) {
     let (word, target) =
         (one_of(schedule.rng, ["torn_write", "full_etcd_disk"]), schedule.random_target());
-    schedule.fault_for(word, &target, (30, 500));
+    schedule.push_random_duration_fault(word, &target, (30, 500));
 }
 
 fn clock_fault(schedule: &mut FaultSchedule<'_>) {
@@ -82,7 +82,11 @@ fn clock_fault(schedule: &mut FaultSchedule<'_>) {
     if with_probability(schedule.rng, 60) {
         let direction = one_of(schedule.rng, ["faster", "slower"]);
         let share = one_of(schedule.rng, ["0.05", "0.5", "0.9"]);
-        schedule.fault_for("clock_drift", &format!("{target}, {direction}: {share}"), (200, 1_500));
+        schedule.push_random_duration_fault(
+            "clock_drift",
+            &format!("{target}, {direction}: {share}"),
+            (200, 1_500),
+        );
     } else {
         let (back, monotonic) =
             (with_probability(schedule.rng, 50), with_probability(schedule.rng, 70));
@@ -93,12 +97,12 @@ fn clock_fault(schedule: &mut FaultSchedule<'_>) {
     }
 }
 
-fn maintenance(schedule: &mut FaultSchedule<'_>) {
+fn schedule_maintenance(schedule: &mut FaultSchedule<'_>) {
     let member = schedule.random_member();
     match schedule.rng.below(4) {
-        0 => schedule.etcdctl(&format!("defrag --endpoints=etcd-{member}")),
-        1 => schedule.etcdctl("compact $rev"),
-        _ => schedule.etcdctl(&format!("move-leader etcd-{member}")),
+        0 => schedule.push_etcdctl_step(&format!("defrag --endpoints=etcd-{member}")),
+        1 => schedule.push_etcdctl_step("compact $rev"),
+        _ => schedule.push_etcdctl_step(&format!("move-leader etcd-{member}")),
     }
 }
 
@@ -129,12 +133,12 @@ fn with_random_direction(schedule: &mut FaultSchedule<'_>, left: &str, right: &s
     }
 }
 
-fn partition(schedule: &mut FaultSchedule<'_>) {
+fn inject_partition(schedule: &mut FaultSchedule<'_>) {
     let cut = random_partition(schedule);
-    schedule.fault_for("partition", &cut, (100, 1_000));
+    schedule.push_random_duration_fault("partition", &cut, (100, 1_000));
 }
 
-fn flapping(schedule: &mut FaultSchedule<'_>) {
+fn inject_flapping_partition(schedule: &mut FaultSchedule<'_>) {
     let (cut, period) = (random_partition(schedule), schedule.random_duration(40, 300));
     for _ in 0..schedule.rng.between(3, 6) {
         schedule.timed_fault("partition", &cut, period);
@@ -189,7 +193,11 @@ fn fault_each_new_leader(schedule: &mut FaultSchedule<'_>) {
     let members = format_member_list(&schedule.topology.all_members());
     for _ in 0..schedule.rng.between(2, 5) {
         let cut = with_random_direction(schedule, &format!("[{LEADER}]"), &members);
-        schedule.fault_for(word, if word == "partition" { &cut } else { LEADER }, (150, 400));
+        schedule.push_random_duration_fault(
+            word,
+            if word == "partition" { &cut } else { LEADER },
+            (150, 400),
+        );
         schedule.wait(150, 350);
     }
 }
@@ -200,11 +208,11 @@ fn slow_election(schedule: &mut FaultSchedule<'_>) {
     schedule.reserve_time(duration);
     let delay = schedule.random_duration(80, 200);
     schedule.timed_fault("reorder_messages", &format!("share: 1, delay: \"{delay}\""), duration);
-    schedule.fault_for("crash", LEADER, (1, 10));
+    schedule.push_random_duration_fault("crash", LEADER, (1, 10));
     schedule.wait(80, 150);
     for _ in 0..schedule.rng.between(4, 12) {
         let member = schedule.random_member();
-        schedule.fault_for("crash", &etcd_target(member), (1, 4));
+        schedule.push_random_duration_fault("crash", &etcd_target(member), (1, 4));
         schedule.wait(5, 70);
     }
 }
@@ -216,11 +224,13 @@ pub(super) fn one_way_isolated_leader(schedule: &mut FaultSchedule<'_>) {
         (schedule.random_duration(400, 700), schedule.random_duration(400, 600));
     schedule.reserve_time(delay + duration);
     let leader = schedule.topology.members;
-    schedule.etcdctl(&format!("move-leader etcd-{leader}"));
+    schedule.push_etcdctl_step(&format!("move-leader etcd-{leader}"));
     schedule.timed_fault("duplicate_messages", &format!("share: 1, delay: \"{delay}\""), duration);
     schedule.wait(150, 300);
-    let (isolated, minority) =
-        (format_member_list(&[leader]), schedule.topology.minority().rev().collect::<Vec<_>>());
+    let (isolated, minority) = (
+        format_member_list(&[leader]),
+        schedule.topology.minority_members().rev().collect::<Vec<_>>(),
+    );
     let others = format_member_list(&schedule.other_members(leader));
     schedule.timed_fault("partition", &format!("{isolated}, {others}, one_way: true"), duration);
     if !minority.is_empty() {
@@ -236,8 +246,8 @@ pub(super) fn one_way_isolated_leader(schedule: &mut FaultSchedule<'_>) {
 pub(super) fn paused_leader(schedule: &mut FaultSchedule<'_>) {
     schedule.wait(100, 300);
     let members = format_member_list(&schedule.topology.all_members());
-    schedule.fault_for("partition", &format!("[{LEADER}], {members}"), (500, 600));
-    schedule.fault_for("pause", LEADER, (200, 400));
+    schedule.push_random_duration_fault("partition", &format!("[{LEADER}], {members}"), (500, 600));
+    schedule.push_random_duration_fault("pause", LEADER, (200, 400));
 }
 
 /// Isolates two members alternately while the others catch up slowly, so that each becomes leader with
@@ -252,7 +262,7 @@ pub(super) fn alternating_leaders(schedule: &mut FaultSchedule<'_>) {
     let slow: Vec<u64> =
         schedule.other_members(first).into_iter().filter(|member| *member != second).collect();
     let fsync = schedule.random_duration(8, 25);
-    schedule.etcdctl(&format!("move-leader etcd-{first}"));
+    schedule.push_etcdctl_step(&format!("move-leader etcd-{first}"));
     for member in slow {
         schedule.timed_fault("slow_disk", &format!("{}, \"{fsync}\"", etcd_target(member)), length);
     }

@@ -8,9 +8,9 @@ use super::schedule::{FaultPattern, FaultSchedule, etcd_target, format_member_li
 
 /// The membership patterns with their weights.
 pub(super) const PATTERNS: &[(FaultPattern, usize)] =
-    &[(replace_member, 5), (simultaneous_changes, 2), (old_disk, 2)];
+    &[(replace_member, 5), (simultaneous_changes, 2), (restore_stale_disk, 2)];
 
-/// etcd refuses most changes until its members have been connected for five seconds.
+/// etcd rejects most membership changes until its members have been connected for five seconds.
 pub(super) const HEALTHY_AT: Span = Span::secs(6);
 
 /// The faults after which a member must be replaced.
@@ -32,15 +32,15 @@ fn digit_after(source: &str, start: &str) -> Option<u64> {
 }
 
 fn random_minority_member(schedule: &mut FaultSchedule<'_>) -> u64 {
-    schedule.rng.between(1, *schedule.topology.minority().end())
+    schedule.rng.between(1, *schedule.topology.minority_members().end())
 }
 
 /// Makes a member a learner as early as etcd allows.
 pub(super) fn begin_with_a_learner(schedule: &mut FaultSchedule<'_>) {
     schedule.now = HEALTHY_AT;
-    schedule.etcdctl("member remove etcd-1");
+    schedule.push_etcdctl_step("member remove etcd-1");
     schedule.now += Span::millis(200);
-    schedule.etcdctl("member add etcd-1 --learner");
+    schedule.push_etcdctl_step("member add etcd-1 --learner");
     schedule.now += Span::millis(200);
     schedule.push_action("recover(etcd(1))".to_owned());
 }
@@ -56,9 +56,9 @@ fn replace_member(schedule: &mut FaultSchedule<'_>) {
         schedule.push_fault(&format!("{word}({})", etcd_target(member)));
         schedule.wait(50, 300);
     }
-    schedule.etcdctl(&format!("member remove etcd-{member}"));
+    schedule.push_etcdctl_step(&format!("member remove etcd-{member}"));
     schedule.wait(10, 150);
-    schedule.etcdctl(&format!(
+    schedule.push_etcdctl_step(&format!(
         "member add etcd-{member}{}",
         if as_learner { " --learner" } else { "" }
     ));
@@ -79,7 +79,7 @@ fn replace_member(schedule: &mut FaultSchedule<'_>) {
     schedule.push_action(format!("recover({})", etcd_target(member)));
     schedule.wait(50, 250);
     if as_learner {
-        schedule.etcdctl(&format!("member promote etcd-{member}"));
+        schedule.push_etcdctl_step(&format!("member promote etcd-{member}"));
     }
     if with_probability(schedule.rng, 50) {
         schedule.wait(20, 200);
@@ -90,21 +90,21 @@ fn replace_member(schedule: &mut FaultSchedule<'_>) {
 }
 
 /// The cluster shrinks to two members or to one, and grows again, one member at a time.
-pub(super) fn resize(schedule: &mut FaultSchedule<'_>) {
+pub(super) fn resize_cluster(schedule: &mut FaultSchedule<'_>) {
     let leaving = 1..=schedule.topology.members.saturating_sub(one_of(schedule.rng, [1, 2, 2]));
     schedule.now = HEALTHY_AT;
     for member in leaving.clone() {
-        schedule.etcdctl(&format!("member remove etcd-{member}"));
+        schedule.push_etcdctl_step(&format!("member remove etcd-{member}"));
         schedule.wait(1, 100);
     }
     for member in leaving.rev() {
         let learner = one_of(schedule.rng, ["", " --learner"]);
-        schedule.etcdctl(&format!("member add etcd-{member}{learner}"));
+        schedule.push_etcdctl_step(&format!("member add etcd-{member}{learner}"));
         schedule.wait(1, 100);
         schedule.push_action(format!("recover({})", etcd_target(member)));
         schedule.wait(20, 100);
         if !learner.is_empty() {
-            schedule.etcdctl(&format!("member promote etcd-{member}"));
+            schedule.push_etcdctl_step(&format!("member promote etcd-{member}"));
         }
         schedule.now += Span::secs(one_of(schedule.rng, [0, 5, 5]));
     }
@@ -116,7 +116,7 @@ fn simultaneous_changes(schedule: &mut FaultSchedule<'_>) {
     let members = [random_minority_member(schedule), random_minority_member(schedule)];
     for change in ["remove", "add"] {
         for member in members {
-            schedule.etcdctl(&format!("member {change} etcd-{member}"));
+            schedule.push_etcdctl_step(&format!("member {change} etcd-{member}"));
             schedule.now += Span::millis(one_of(schedule.rng, [0, 1, 5]));
         }
         schedule.wait(50, 300);
@@ -128,7 +128,7 @@ fn simultaneous_changes(schedule: &mut FaultSchedule<'_>) {
 
 /// Restores a stale disk. This is outside Raft's fault model, so the checks tolerate its consequences, and
 /// only those.
-fn old_disk(schedule: &mut FaultSchedule<'_>) {
+fn restore_stale_disk(schedule: &mut FaultSchedule<'_>) {
     let (member, after) = (random_minority_member(schedule), schedule.random_duration(20, 500));
     schedule.reserve_time(after);
     schedule.push_fault(&format!("old_disk({}, after: \"{after}\")", etcd_target(member)));

@@ -48,7 +48,7 @@ pub(super) fn generate_steps(
         patterns.extend(faults::NETWORK_PATTERNS);
     }
     if members == MembershipMode::Resized {
-        membership::resize(&mut schedule);
+        membership::resize_cluster(&mut schedule);
     } else if topology.members >= 3 {
         patterns.extend(membership::PATTERNS);
         if with_probability(schedule.rng, 10) {
@@ -173,7 +173,7 @@ impl FaultSchedule<'_> {
         self.steps.extend((self.now < self.end).then(|| StormStep::new(self.now, source)));
     }
 
-    pub(super) fn etcdctl(&mut self, command: &str) {
+    pub(super) fn push_etcdctl_step(&mut self, command: &str) {
         self.push_action(format!("etcdctl({command:?})"));
     }
 
@@ -190,7 +190,12 @@ impl FaultSchedule<'_> {
     }
 
     /// Adds a fault that lasts `min` to `max` percent of the election timeout.
-    pub(super) fn fault_for(&mut self, word: &str, arguments: &str, (min, max): (u64, u64)) {
+    pub(super) fn push_random_duration_fault(
+        &mut self,
+        word: &str,
+        arguments: &str,
+        (min, max): (u64, u64),
+    ) {
         let duration = self.random_duration(min, max);
         self.timed_fault(word, arguments, duration);
     }

@@ -9,7 +9,7 @@ use crate::storm::plan::{ConvergenceTimeout, RecoveryPhase, StormSetup, StormSte
 
 use super::START;
 
-/// etcd's default.
+/// etcd's default election timeout.
 const ELECTION_TIMEOUT: Span = Span::secs(1);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,11 +19,11 @@ pub(super) struct EtcdTopology {
     pub(super) election_timeout: Span,
     pub(super) pre_vote: bool,
     advances_ticks: bool,
-    /// `raft.read_only=lease`.
+    /// Whether the leader serves lease-based reads (`raft.read_only=lease`).
     pub(super) lease_reads: bool,
-    /// `snapshot-count` and `snapshot-catchup-entries`.
+    /// The values of the `snapshot-count` and `snapshot-catchup-entries` settings.
     snapshots: Option<(u64, u64)>,
-    /// `raft.max_size_per_msg` and `raft.max_inflight_msgs`.
+    /// The values of the `raft.max_size_per_msg` and `raft.max_inflight_msgs` settings.
     pub(super) flow_limits: Option<(u64, u64)>,
     /// Whether the minority stays down for a while after the faults.
     pub(super) has_outage: bool,
@@ -66,7 +66,7 @@ impl EtcdTopology {
     /// The members that may lose their data or be removed.
     ///
     /// Invariant: the others are a quorum of every configuration, so the cluster can always recover.
-    pub(super) fn minority(&self) -> RangeInclusive<u64> {
+    pub(super) fn minority_members(&self) -> RangeInclusive<u64> {
         1..=(self.members - 1) / 2
     }
 

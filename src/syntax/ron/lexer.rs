@@ -39,7 +39,7 @@ pub(super) fn tokenize(
     diagnostics: &mut Diagnostics,
 ) -> Option<Vec<RonToken>> {
     if let Some(at) = file.text.find('\0') {
-        diagnostics.extend(lookalike_characters::error('\0', (id, at)));
+        diagnostics.extend(lookalike_characters::lookalike_error('\0', (id, at)));
         return None;
     }
     let mut lexer = Lexer {
@@ -54,7 +54,7 @@ pub(super) fn tokenize(
     let mut tokens = Vec::new();
     while lexer.errors < limits::DOCUMENT_ERRORS {
         lexer.skip_trivia();
-        let token = lexer.token();
+        let token = lexer.next_token();
         if tokens.len() == limits::RON_TOKENS {
             let long = Diagnostic::error(
                 &input::RON_TOO_LONG,
@@ -105,11 +105,13 @@ impl<'t> Lexer<'t, '_> {
 
     fn report_lookalike(&mut self, at: usize) {
         let ch = self.text[at..].chars().next();
-        self.report_once(ch.and_then(|ch| lookalike_characters::error(ch, (self.id, at))));
+        self.report_once(
+            ch.and_then(|ch| lookalike_characters::lookalike_error(ch, (self.id, at))),
+        );
     }
 
     /// Lexes a string that starts with a curly quote, up to the next quote of any kind.
-    fn curly_string(&mut self, start: usize) -> RonTokenKind {
+    fn lex_curly_quoted_string(&mut self, start: usize) -> RonTokenKind {
         self.report_lookalike(start);
         let rest = self.rest();
         let is_single = self.text[start..].starts_with(|first| first < '“');
@@ -178,7 +180,7 @@ impl<'t> Lexer<'t, '_> {
         self.report(&ron_syntax::RON_COMMENT, Span::new(start, start + 2));
     }
 
-    fn token(&mut self) -> RonToken {
+    fn next_token(&mut self) -> RonToken {
         let start = self.offset;
         let Some(first) = self.rest().chars().next() else {
             return RonToken { kind: RonTokenKind::End, span: Span::new(start, start) };
@@ -189,12 +191,14 @@ impl<'t> Lexer<'t, '_> {
             ')' | ']' | '}' => RonTokenKind::Close(first),
             ',' => RonTokenKind::Comma,
             ':' => RonTokenKind::Colon,
-            '"' => self.string(start),
-            '\'' => self.single_quote(start),
-            'r' if self.raw_hashes().is_some() => self.raw_string(start),
-            '0'..='9' | '+' | '-' | '.' => self.number(start),
-            _ if is_word_start(first) => self.word(start),
-            _ if Lookalike::from_char(first) == Some(Lookalike::Quote) => self.curly_string(start),
+            '"' => self.lex_string(start),
+            '\'' => self.lex_single_quoted(start),
+            'r' if self.raw_string_hash_count().is_some() => self.lex_raw_string(start),
+            '0'..='9' | '+' | '-' | '.' => self.lex_number(start),
+            _ if is_word_start(first) => self.lex_identifier(start),
+            _ if Lookalike::from_char(first) == Some(Lookalike::Quote) => {
+                self.lex_curly_quoted_string(start)
+            }
             _ => {
                 self.report(&ron_syntax::RON_CHARACTER, Span::new(start, self.offset));
                 RonTokenKind::Bad
@@ -203,7 +207,7 @@ impl<'t> Lexer<'t, '_> {
         RonToken { kind, span: Span::new(start, self.offset) }
     }
 
-    fn word(&mut self, start: usize) -> RonTokenKind {
+    fn lex_identifier(&mut self, start: usize) -> RonTokenKind {
         let rest = self.rest();
         let ends = |ch| !is_word(ch) && !is_invisible(ch);
         self.offset += rest.find(ends).unwrap_or(rest.len());
@@ -215,7 +219,7 @@ impl<'t> Lexer<'t, '_> {
     }
 
     /// Lexes a double-quoted string, which may span lines.
-    fn string(&mut self, start: usize) -> RonTokenKind {
+    fn lex_string(&mut self, start: usize) -> RonTokenKind {
         let mut out = String::new();
         loop {
             let Some(ch) = self.rest().chars().next() else {
@@ -231,7 +235,7 @@ impl<'t> Lexer<'t, '_> {
                     return RonTokenKind::Bad;
                 }
                 '"' => return RonTokenKind::Str(out),
-                '\\' => self.escape(&mut out),
+                '\\' => self.lex_escape(&mut out),
                 _ => out.push(ch),
             }
         }
@@ -251,7 +255,7 @@ impl<'t> Lexer<'t, '_> {
         }
     }
 
-    fn escape(&mut self, out: &mut String) {
+    fn lex_escape(&mut self, out: &mut String) {
         let start = self.offset - 1;
         let Some(ch) = self.rest().chars().next() else { return };
         self.offset += ch.len_utf8();
@@ -294,13 +298,13 @@ impl<'t> Lexer<'t, '_> {
     }
 
     /// The number of `#` characters, if a raw string starts here.
-    fn raw_hashes(&self) -> Option<usize> {
+    fn raw_string_hash_count(&self) -> Option<usize> {
         let hashes = self.rest().bytes().take_while(|byte| *byte == b'#').count();
         self.rest()[hashes..].starts_with('"').then_some(hashes)
     }
 
-    fn raw_string(&mut self, start: usize) -> RonTokenKind {
-        let hashes = self.raw_hashes().unwrap_or(0);
+    fn lex_raw_string(&mut self, start: usize) -> RonTokenKind {
+        let hashes = self.raw_string_hash_count().unwrap_or(0);
         self.offset += hashes + 1;
         let closing = format!("\"{}", "#".repeat(hashes));
         let Some(end) = self.rest().find(&closing) else {
@@ -313,7 +317,7 @@ impl<'t> Lexer<'t, '_> {
     }
 
     /// `'x'` is a char in RON. `'text'` is reported and treated as a string.
-    fn single_quote(&mut self, start: usize) -> RonTokenKind {
+    fn lex_single_quoted(&mut self, start: usize) -> RonTokenKind {
         let end = self.rest().find(['\'', '\n']);
         let Some(end) = end.filter(|end| self.rest()[*end..].starts_with('\'')) else {
             self.report_unclosed_string(start);
@@ -327,7 +331,7 @@ impl<'t> Lexer<'t, '_> {
         RonTokenKind::Str(text)
     }
 
-    fn number(&mut self, start: usize) -> RonTokenKind {
+    fn lex_number(&mut self, start: usize) -> RonTokenKind {
         let rest = self.rest();
         let mut end = 0;
         let mut before = self.text[start..self.offset].chars().next().unwrap_or('0');

@@ -39,7 +39,7 @@ pub fn read(file: &SourceFile, id: FileId, diagnostics: &mut Diagnostics) -> Opt
         parser.diagnostics.push(empty.arg("file", file.name.as_str()));
         return None;
     }
-    let root = parser.value();
+    let root = parser.parse_value();
     if parser.peek() != &RonTokenKind::End && root.is_some() {
         let span = parser.span();
         let location = SourceLocation { file: id, span };
@@ -99,7 +99,7 @@ impl RonParser<'_> {
         self.diagnostics.push(Diagnostic::error(code, SourceLocation { file: self.id, span }));
     }
 
-    fn node(&mut self, span: Span, value: Value) -> Option<SyntaxNode> {
+    fn new_node(&mut self, span: Span, value: Value) -> Option<SyntaxNode> {
         self.ids += 1;
         Some(SyntaxNode { id: self.ids, span, value })
     }
@@ -110,24 +110,24 @@ impl RonParser<'_> {
     }
 
     /// Parses a value. Returns `None` after reporting an error.
-    fn value(&mut self) -> Option<SyntaxNode> {
+    fn parse_value(&mut self) -> Option<SyntaxNode> {
         let (kind, span) = (self.peek().clone(), self.span());
         match kind {
-            RonTokenKind::Open('(') => self.tuple_or_struct(None),
-            RonTokenKind::Open('[') => self.list(),
-            RonTokenKind::Open(_) => self.map(),
-            RonTokenKind::Word(word) => self.word(word, span),
+            RonTokenKind::Open('(') => self.parse_tuple_or_struct(None),
+            RonTokenKind::Open('[') => self.parse_list(),
+            RonTokenKind::Open(_) => self.parse_map(),
+            RonTokenKind::Word(word) => self.parse_identifier(word, span),
             RonTokenKind::Str(text) => {
                 self.next();
-                self.node(span, Value::Str(text))
+                self.new_node(span, Value::Str(text))
             }
             RonTokenKind::Int(number) => {
                 self.next();
-                self.node(span, Value::Int(number))
+                self.new_node(span, Value::Int(number))
             }
             RonTokenKind::Float(number) => {
                 self.next();
-                self.node(span, Value::Float(number))
+                self.new_node(span, Value::Float(number))
             }
             RonTokenKind::Bad => {
                 self.next();
@@ -160,21 +160,21 @@ impl RonParser<'_> {
             .push(error.arg("expected", Arg::Words(expected.pair())).arg("found", found));
     }
 
-    fn word(&mut self, word: String, span: Span) -> Option<SyntaxNode> {
+    fn parse_identifier(&mut self, word: String, span: Span) -> Option<SyntaxNode> {
         self.next();
         if *self.peek() == RonTokenKind::Open('(') {
-            return self.tuple_or_struct(Some(Identifier { text: word, span }));
+            return self.parse_tuple_or_struct(Some(Identifier { text: word, span }));
         }
         let value = match word.as_str() {
             "true" => Value::Bool(true),
             "false" => Value::Bool(false),
             _ => Value::Word(word),
         };
-        self.node(span, value)
+        self.new_node(span, value)
     }
 
     /// Enters a bracket; `None` when it is too deep.
-    fn enter(&mut self) -> Option<Span> {
+    fn enter_bracket(&mut self) -> Option<Span> {
         let (kind, open) = self.next();
         if let RonTokenKind::Open(ch) = kind {
             self.open.push(closing_bracket(ch));
@@ -209,7 +209,7 @@ impl RonParser<'_> {
             }
             RonTokenKind::Colon => {
                 self.report_unexpected(Word::CommaOrBracket);
-                self.skip();
+                self.skip_to_delimiter();
                 true
             }
             RonTokenKind::Open(_)
@@ -257,7 +257,7 @@ impl RonParser<'_> {
     }
 
     /// Skips to the next comma or closing bracket of this level.
-    fn skip(&mut self) {
+    fn skip_to_delimiter(&mut self) {
         let mut depth = 0usize;
         loop {
             match self.peek() {

@@ -159,7 +159,7 @@ impl<'n, 'p, 't> NodeDeserializer<'n, 'p, 't> {
         report_type_mismatch(self.cx, (self.node, self.path), Arg::from(expected))
     }
 
-    fn integer<V: Visitor<'n>>(
+    fn deserialize_bounded_integer<V: Visitor<'n>>(
         self,
         visitor: V,
         (min, max): (i128, i128),
@@ -189,7 +189,7 @@ macro_rules! integers {
     ($($method:ident: $type:ty),+ $(,)?) => {
         $(
             fn $method<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
-                self.integer(visitor, (<$type>::MIN.into(), <$type>::MAX.into()))
+                self.deserialize_bounded_integer(visitor, (<$type>::MIN.into(), <$type>::MAX.into()))
             }
         )+
     };
@@ -213,7 +213,9 @@ impl<'n> de::Deserializer<'n> for NodeDeserializer<'n, '_, '_> {
             }
             Value::Null => reader.visit_scalar(|| visitor.visit_unit()),
             Value::Bool(value) => reader.visit_scalar(|| visitor.visit_bool(*value)),
-            Value::Int(_) => reader.integer(visitor, (i64::MIN.into(), i64::MAX.into())),
+            Value::Int(_) => {
+                reader.deserialize_bounded_integer(visitor, (i64::MIN.into(), i64::MAX.into()))
+            }
             Value::Float(number) => reader.visit_scalar(|| visitor.visit_f64(*number)),
             Value::Str(text) => reader.visit_scalar(|| visitor.visit_str(text)),
         }

@@ -42,7 +42,7 @@ pub enum Value {
     Float(f64),
     /// A string.
     Str(String),
-    /// `[a, b]` or `- a`.
+    /// A sequence, written as `[a, b]` or `- a`.
     Seq(Vec<SyntaxNode>),
     /// `{a: 1}`: a map with user-defined keys, or an object in YAML.
     Map(Vec<MapEntry>),

@@ -31,7 +31,7 @@ pub(super) struct Scanner<'t> {
 impl<'t> Scanner<'t> {
     /// The byte at an offset; zero after the end.
     #[inline(always)]
-    pub(super) fn byte(&self, pos: usize) -> u8 {
+    pub(super) fn byte_at(&self, pos: usize) -> u8 {
         let bytes = self.text.as_bytes();
         if pos < bytes.len() { bytes[pos] } else { 0 }
     }
@@ -47,17 +47,17 @@ impl<'t> Scanner<'t> {
 
     #[inline(always)]
     pub(super) fn is_line_end(&self, pos: usize) -> bool {
-        matches!(self.byte(pos), b'\n' | b'\r' | 0)
+        matches!(self.byte_at(pos), b'\n' | b'\r' | 0)
     }
 
     #[inline(always)]
     fn is_separator(&self, pos: usize) -> bool {
-        self.byte(pos) == b' ' || self.is_line_end(pos)
+        self.byte_at(pos) == b' ' || self.is_line_end(pos)
     }
 
     /// Whether an item of a sequence begins here.
     pub(super) fn is_at_dash(&self) -> bool {
-        self.byte(self.pos) == b'-' && self.is_separator(self.pos + 1)
+        self.byte_at(self.pos) == b'-' && self.is_separator(self.pos + 1)
     }
 
     /// Skips the indentation of the line that starts at `line`.
@@ -71,7 +71,7 @@ impl<'t> Scanner<'t> {
 
     /// Moves to the next line; `None` unless the current one ends at `end`.
     pub(super) fn end_line(&mut self, end: usize) -> Option<()> {
-        let length = match self.byte(end) {
+        let length = match self.byte_at(end) {
             b'\n' => 1,
             b'\r' => 2,
             0 => 0,
@@ -94,13 +94,13 @@ impl<'t> Scanner<'t> {
         let (column, start) = (self.column(), self.pos);
         let colon = self.find_key_colon()?;
         let span = Span { start, end: colon };
-        if matches!(self.byte(start), b'"' | b'\'') {
+        if matches!(self.byte_at(start), b'"' | b'\'') {
             let (text, style) = (self.text.get(start + 1..colon - 1)?, self.quote_style());
             self.push_scalar(Cow::Borrowed(text), style, span);
         } else {
             self.push_scalar(Cow::Borrowed(self.text.get(start..colon)?), ScalarStyle::Plain, span);
         }
-        if self.byte(colon + 1) == b' ' {
+        if self.byte_at(colon + 1) == b' ' {
             self.pos = colon + 2;
             return self.scan_leaf(column);
         }
@@ -119,7 +119,7 @@ impl<'t> Scanner<'t> {
     /// Reads a dash and its value.
     pub(super) fn scan_item(&mut self, depth: usize) -> Option<()> {
         let column = self.column();
-        if self.byte(self.pos + 1) != b' ' {
+        if self.byte_at(self.pos + 1) != b' ' {
             return None;
         }
         self.pos += 2;
@@ -156,10 +156,10 @@ impl<'t> Scanner<'t> {
 
     /// The offset of the colon, if a key starts at the current position.
     fn find_key_colon(&self) -> Option<usize> {
-        let (first, mut end) = (self.byte(self.pos), self.pos + 1);
+        let (first, mut end) = (self.byte_at(self.pos), self.pos + 1);
         if matches!(first, b'"' | b'\'') {
-            while self.byte(end) != first {
-                if matches!(self.byte(end), b'\\' | ..b' ') {
+            while self.byte_at(end) != first {
+                if matches!(self.byte_at(end), b'\\' | ..b' ') {
                     return None;
                 }
                 end += 1;
@@ -170,12 +170,12 @@ impl<'t> Scanner<'t> {
         } else {
             return None;
         }
-        let is_key = self.byte(end) == b':' && self.is_separator(end + 1);
+        let is_key = self.byte_at(end) == b':' && self.is_separator(end + 1);
         (is_key && end - self.pos <= MAX_KEY_BYTES).then_some(end)
     }
 
     fn can_start_plain_scalar(&self) -> bool {
-        match self.byte(self.pos) {
+        match self.byte_at(self.pos) {
             b'-' => !self.is_separator(self.pos + 1),
             ..=b' ' | b'?' | b':' | b',' | b'[' | b']' | b'{' | b'}' | b'#' | b'&' | b'*' => false,
             b'!' | b'|' | b'>' | b'\'' | b'"' | b'%' | b'@' | b'`' => false,
@@ -191,18 +191,18 @@ impl<'t> Scanner<'t> {
             if byte == b':' && self.is_separator(end + 1) || byte == b'\n' || byte == b'\r' {
                 break;
             }
-            if byte <= b' ' && (byte != b' ' || self.byte(end + 1) == b'#') {
+            if byte <= b' ' && (byte != b' ' || self.byte_at(end + 1) == b'#') {
                 return None;
             }
             end += 1;
         }
-        (end > self.pos && self.byte(end - 1) != b' ').then_some(end)
+        (end > self.pos && self.byte_at(end - 1) != b' ').then_some(end)
     }
 
     /// Reads a value with no nested block. `parent` is the column of its key or dash.
     fn scan_leaf(&mut self, parent: usize) -> Option<()> {
         let start = self.pos;
-        let (first, last) = match (self.byte(start), self.byte(start + 1)) {
+        let (first, last) = match (self.byte_at(start), self.byte_at(start + 1)) {
             (b'"' | b'\'', _) => return self.scan_quoted(parent),
             (b'|', _) => return self.scan_literal(parent),
             (b'{', b'}') => (Event::MappingStart(0, None), Event::MappingEnd),
@@ -220,7 +220,7 @@ impl<'t> Scanner<'t> {
         let mut text = Cow::Borrowed(self.text.get(start..end)?);
         self.end_line(end)?;
         while self.column() > parent {
-            end = self.plain_scalar_end().filter(|_| self.byte(self.pos) != b'#')?;
+            end = self.plain_scalar_end().filter(|_| self.byte_at(self.pos) != b'#')?;
             text.to_mut().extend([" ", self.text.get(self.pos..end)?]);
             self.end_line(end)?;
         }
@@ -229,7 +229,7 @@ impl<'t> Scanner<'t> {
     }
 
     fn quote_style(&self) -> ScalarStyle {
-        if self.byte(self.pos) == b'"' {
+        if self.byte_at(self.pos) == b'"' {
             ScalarStyle::DoubleQuoted
         } else {
             ScalarStyle::SingleQuoted
@@ -237,17 +237,20 @@ impl<'t> Scanner<'t> {
     }
 
     fn scan_quoted(&mut self, parent: usize) -> Option<()> {
-        let (start, quote, style) = (self.pos, self.byte(self.pos), self.quote_style());
+        let (start, quote, style) = (self.pos, self.byte_at(self.pos), self.quote_style());
         let escape = if quote == b'"' { b'\\' } else { quote };
         let (mut text, mut from) = (String::new(), start + 1);
         loop {
             let mut end = from;
-            while self.byte(end) >= b' ' && self.byte(end) != quote && self.byte(end) != escape {
+            while self.byte_at(end) >= b' '
+                && self.byte_at(end) != quote
+                && self.byte_at(end) != escape
+            {
                 end += 1;
             }
             text.push_str(self.text.get(from..end)?);
             from = end + 2;
-            match (self.byte(end), self.byte(end + 1)) {
+            match (self.byte_at(end), self.byte_at(end + 1)) {
                 (b'\'', b'\'') => text.push('\''),
                 (b'"' | b'\'', _) => {
                     self.push_scalar(Cow::Owned(text), style, Span { start, end: end + 1 });
@@ -258,7 +261,7 @@ impl<'t> Scanner<'t> {
                 (b'\\', b'r') => text.push('\r'),
                 (b'\\', b't') => text.push('\t'),
                 (b'\\', _) => from = self.continue_on_next_line(end + 1, parent)?,
-                _ if self.byte(end - 1) == b' ' => return None,
+                _ if self.byte_at(end - 1) == b' ' => return None,
                 _ => {
                     from = self.continue_on_next_line(end, parent)?;
                     text.push(' ');
@@ -270,15 +273,15 @@ impl<'t> Scanner<'t> {
     /// Returns the offset where a quoted scalar continues after the line break at `end`.
     fn continue_on_next_line(&mut self, end: usize, parent: usize) -> Option<usize> {
         self.end_line(end)?;
-        (self.column() > parent && self.byte(self.pos) > b' ').then_some(self.pos)
+        (self.column() > parent && self.byte_at(self.pos) > b' ').then_some(self.pos)
     }
 
     /// Reads a block after `|` or `|-`.
     fn scan_literal(&mut self, parent: usize) -> Option<()> {
-        let strips = self.byte(self.pos + 1) == b'-';
+        let strips = self.byte_at(self.pos + 1) == b'-';
         self.end_line(self.pos + 1 + usize::from(strips))?;
         let (start, indent) = (self.pos, self.column());
-        (indent > parent && self.byte(start) > b' ').then_some(())?;
+        (indent > parent && self.byte_at(start) > b' ').then_some(())?;
         let (mut text, mut content_len) = (String::new(), 0);
         while !self.is_at_end() && (self.column() >= indent || self.is_line_end(self.pos)) {
             let rest = self.text.get(self.pos.min(self.line + indent)..)?;

@@ -81,7 +81,7 @@ impl SectionReader<'_, '_> {
     }
 
     fn is_at_comment_or_blank(&self) -> bool {
-        matches!(self.scanner.byte(self.scanner.pos), b'#' | b'\n' | b'\r')
+        matches!(self.scanner.byte_at(self.scanner.pos), b'#' | b'\n' | b'\r')
     }
 
     fn skip_comments(&mut self) {
@@ -115,7 +115,7 @@ impl SectionReader<'_, '_> {
     fn continues_section(&self, section: SectionKind, column: usize) -> bool {
         self.scanner.column() > column
             || self.is_at_comment_or_blank()
-            || self.scanner.byte(self.scanner.pos) == b'\t'
+            || self.scanner.byte_at(self.scanner.pos) == b'\t'
             || section == SectionKind::Entry && self.scanner.is_at_dash()
     }
 

@@ -9,7 +9,7 @@ use crate::syntax_tree::{MapEntry, SyntaxNode, Value};
 pub(super) const MERGE_KEY: &str = "<<";
 
 /// Expands merge keys. A merge key whose value is not a mapping or a list of mappings is left unchanged.
-pub(super) fn expand(entries: Vec<MapEntry>) -> Vec<MapEntry> {
+pub(super) fn expand_merge_keys(entries: Vec<MapEntry>) -> Vec<MapEntry> {
     let (merges, mut merged): (Vec<MapEntry>, Vec<MapEntry>) =
         entries.into_iter().partition(|entry| entry.key == MERGE_KEY && is_mergeable(&entry.value));
     let mut keys: OrderedSet<String> = merged.iter().map(|entry| entry.key.clone()).collect();

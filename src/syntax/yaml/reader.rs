@@ -39,7 +39,8 @@ pub fn read(
 ) -> Vec<YamlDocument> {
     let text = file.slice(Span::new(0, part.end));
     let start = part.start.min(text.len());
-    let nul_error = || lookalike_characters::error('\0', (id, start + text[start..].find('\0')?));
+    let nul_error =
+        || lookalike_characters::lookalike_error('\0', (id, start + text[start..].find('\0')?));
     if let Some(error) = text_prescan::check_limits(text, (id, start)).or_else(nul_error) {
         diagnostics.push(error);
         return Vec::new();
@@ -165,7 +166,7 @@ struct CollectionFrame {
 
 enum PartialCollection {
     Seq(Vec<SyntaxNode>),
-    /// `keys` stays empty while the keys are few and all different.
+    /// A mapping. The `keys` index is only built once there are many keys or a duplicate.
     Map {
         entries: Vec<MapEntry>,
         keys: OrderedMap<String, Span>,
@@ -273,7 +274,7 @@ impl<'t> TreeBuilder<'t> {
                     let node = SyntaxNode { span, ..self.anchors[&anchor].0.clone() };
                     self.attach_value(node);
                 } else {
-                    // An anchor that is still open: `a: &x [*x]`.
+                    // The alias refers to an anchor whose value is still being parsed, as in `a: &x [*x]`.
                     self.diagnostics.push(Diagnostic::error(
                         &yaml_syntax::YAML_UNKNOWN_ANCHOR,
                         self.location(span),
@@ -286,7 +287,7 @@ impl<'t> TreeBuilder<'t> {
                 if text.len() > limits::SCALAR_BYTES {
                     let error = Diagnostic::error(&input::VALUE_TOO_LONG, self.location(span));
                     self.diagnostics
-                        .push(error.arg("most", limits::mebibytes(limits::SCALAR_BYTES)));
+                        .push(error.arg("most", limits::format_mebibytes(limits::SCALAR_BYTES)));
                     return Err(span.start);
                 }
                 self.check_object_limits(ExpandedSize::scalar(text.len()), span)?;
@@ -399,7 +400,11 @@ impl<'t> TreeBuilder<'t> {
                     // For duplicate keys, the last one wins.
                     entries.retain(|entry| keys.get(&entry.key) == Some(&entry.key_span));
                 }
-                Value::Map(if frame.has_merge_key { merge_keys::expand(entries) } else { entries })
+                Value::Map(if frame.has_merge_key {
+                    merge_keys::expand_merge_keys(entries)
+                } else {
+                    entries
+                })
             }
         };
         let mut node = self.new_node(Span::new(frame.start, end), value);

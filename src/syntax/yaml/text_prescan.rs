@@ -81,8 +81,8 @@ pub(super) fn object_too_large_error(location: SourceLocation) -> Diagnostic {
     Diagnostic::error(&yaml_syntax::YAML_TOO_BIG, location)
         .arg("depth", limits::DEPTH.to_string())
         .arg("values", limits::OBJECT_VALUES.to_string())
-        .arg("bytes", limits::mebibytes(OBJECT_BYTES))
-        .arg("aliases", limits::mebibytes(limits::ALIAS_BYTES))
+        .arg("bytes", limits::format_mebibytes(OBJECT_BYTES))
+        .arg("aliases", limits::format_mebibytes(limits::ALIAS_BYTES))
 }
 
 pub(super) fn too_many_documents_error(location: SourceLocation) -> Diagnostic {

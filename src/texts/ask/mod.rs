@@ -12,7 +12,7 @@ mod tests {
     use crate::texts::assert_complete;
 
     #[test]
-    fn both_languages_are_complete() {
+    fn all_messages_have_english_and_turkish_text() {
         assert_complete::<AskQuestionText>();
         assert_complete::<AssumptionText>();
         assert_complete::<RemedyText>();

@@ -2,7 +2,7 @@
 
 use crate::texts::LocalizedText;
 
-const fn pair(tr: &'static str, en: &'static str) -> LocalizedText {
+const fn localized(tr: &'static str, en: &'static str) -> LocalizedText {
     LocalizedText { tr, en }
 }
 
@@ -11,7 +11,7 @@ macro_rules! commands {
         $(
             $(#[$meta])*
             #[doc = $en_help]
-            pub const $name: (LocalizedText, LocalizedText) = (pair($tr, $en), pair($tr_help, $en_help));
+            pub const $name: (LocalizedText, LocalizedText) = (localized($tr, $en), localized($tr_help, $en_help));
         )+
     };
 }
@@ -72,64 +72,64 @@ commands! {
 }
 
 /// The key bar label for playing.
-pub const PLAY_BAR: LocalizedText = pair("oynat", "play");
+pub const PLAY_BAR: LocalizedText = localized("oynat", "play");
 /// The key bar label for pausing.
-pub const PAUSE_BAR: LocalizedText = pair("durdur", "pause");
+pub const PAUSE_BAR: LocalizedText = localized("durdur", "pause");
 /// The key bar label for stepping.
-pub const STEP_BAR: LocalizedText = pair("adım", "step");
+pub const STEP_BAR: LocalizedText = localized("adım", "step");
 /// The key bar label for jumping between events.
-pub const FACT_BAR: LocalizedText = pair("olay", "event");
+pub const FACT_BAR: LocalizedText = localized("olay", "event");
 /// The key bar label for seeking.
-pub const GOTO_BAR: LocalizedText = pair("git", "go");
+pub const GOTO_BAR: LocalizedText = localized("git", "go");
 /// The key bar label for showing causes.
-pub const WHY_BAR: LocalizedText = pair("neden?", "why?");
+pub const WHY_BAR: LocalizedText = localized("neden?", "why?");
 /// The key bar label for forking.
-pub const FORK_BAR: LocalizedText = pair("çatalla", "fork");
+pub const FORK_BAR: LocalizedText = localized("çatalla", "fork");
 /// The key bar label for comparing.
-pub const COMPARE_BAR: LocalizedText = pair("fark", "compare");
+pub const COMPARE_BAR: LocalizedText = localized("fark", "compare");
 /// The key bar label for the action menu.
-pub const MENU_BAR: LocalizedText = pair("eylemler", "actions");
+pub const MENU_BAR: LocalizedText = localized("eylemler", "actions");
 /// The key bar label for switching panels.
-pub const PANEL_BAR: LocalizedText = pair("bölme", "panel");
+pub const PANEL_BAR: LocalizedText = localized("bölme", "panel");
 /// The key bar label for switching to the view panel.
-pub const VIEW_PANEL_BAR: LocalizedText = pair("görünüm", "view");
+pub const VIEW_PANEL_BAR: LocalizedText = localized("görünüm", "view");
 /// The key bar label for switching to the lesson panel.
-pub const LESSON_PANEL_BAR: LocalizedText = pair("ders", "lesson");
+pub const LESSON_PANEL_BAR: LocalizedText = localized("ders", "lesson");
 /// The key bar label for switching to the task panel.
-pub const TASK_PANEL_BAR: LocalizedText = pair("görev", "task");
+pub const TASK_PANEL_BAR: LocalizedText = localized("görev", "task");
 /// The key bar label for list mode.
-pub const LIST_BAR: LocalizedText = pair("liste", "list");
-pub const LAYER_BAR: LocalizedText = pair("katman", "layer");
+pub const LIST_BAR: LocalizedText = localized("liste", "list");
+pub const LAYER_BAR: LocalizedText = localized("katman", "layer");
 /// The key bar label for opening the selection.
-pub const IN_BAR: LocalizedText = pair("aç", "open");
+pub const IN_BAR: LocalizedText = localized("aç", "open");
 /// The key bar label for closing.
-pub const OUT_BAR: LocalizedText = pair("kapat", "close");
+pub const OUT_BAR: LocalizedText = localized("kapat", "close");
 /// The key bar label for filtering.
-pub const FILTER_BAR: LocalizedText = pair("süzgeç", "filter");
+pub const FILTER_BAR: LocalizedText = localized("süzgeç", "filter");
 /// The key bar label for the bookmark list.
-pub const MARKS_BAR: LocalizedText = pair("yer imleri", "bookmarks");
+pub const MARKS_BAR: LocalizedText = localized("yer imleri", "bookmarks");
 /// The key bar label for the command palette.
-pub const PALETTE_BAR: LocalizedText = pair("komutlar", "commands");
-pub const KUBECTL_BAR: LocalizedText = pair("kubectl", "kubectl");
+pub const PALETTE_BAR: LocalizedText = localized("komutlar", "commands");
+pub const KUBECTL_BAR: LocalizedText = localized("kubectl", "kubectl");
 /// The key bar label for hints.
-pub const HINT_BAR: LocalizedText = pair("ipucu", "hint");
+pub const HINT_BAR: LocalizedText = localized("ipucu", "hint");
 /// The key bar label for the exercise list.
-pub const EXERCISES_BAR: LocalizedText = pair("alıştırmalar", "exercises");
+pub const EXERCISES_BAR: LocalizedText = localized("alıştırmalar", "exercises");
 /// The key bar label for editing an exercise.
-pub const EDIT_BAR: LocalizedText = pair("düzenle", "edit");
+pub const EDIT_BAR: LocalizedText = localized("düzenle", "edit");
 /// The key bar label for answering a question.
-pub const ANSWER_BAR: LocalizedText = pair("yanıtla", "answer");
+pub const ANSWER_BAR: LocalizedText = localized("yanıtla", "answer");
 /// The key bar label for leaving projector mode.
-pub const PROJECTOR_BAR: LocalizedText = pair("bitir", "end");
+pub const PROJECTOR_BAR: LocalizedText = localized("bitir", "end");
 /// The key bar label for the next exercise.
-pub const NEXT_BAR: LocalizedText = pair("sıradaki", "next");
+pub const NEXT_BAR: LocalizedText = localized("sıradaki", "next");
 /// The key bar label for showing the solution.
-pub const SOLUTION_BAR: LocalizedText = pair("çözüm", "solution");
+pub const SOLUTION_BAR: LocalizedText = localized("çözüm", "solution");
 /// The key bar label for restarting an exercise.
-pub const AGAIN_BAR: LocalizedText = pair("baştan", "again");
+pub const AGAIN_BAR: LocalizedText = localized("baştan", "again");
 /// The key bar label for jumping to a violation.
-pub const VIOLATION_BAR: LocalizedText = pair("o ana git", "go there");
+pub const VIOLATION_BAR: LocalizedText = localized("o ana git", "go there");
 /// The key bar label for quitting.
-pub const QUIT_BAR: LocalizedText = pair("çık", "quit");
+pub const QUIT_BAR: LocalizedText = localized("çık", "quit");
 /// The key bar label for the commands that do not fit.
-pub const MORE_BAR: LocalizedText = pair("diğer", "more");
+pub const MORE_BAR: LocalizedText = localized("diğer", "more");

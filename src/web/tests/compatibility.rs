@@ -13,41 +13,41 @@ fn repository_file(path: &str) -> String {
     std::fs::read_to_string(format!("{}/../../{path}", env!("CARGO_MANIFEST_DIR"))).expect(path)
 }
 
-fn sample(name: &str) -> StoredFiles {
+fn load_fixture(name: &str) -> StoredFiles {
     let text = repository_file(&format!("tests/compatibility/0.2.0/browser/{name}"));
     serde_json::from_str(&text).expect("a JSON object of strings")
 }
 
 /// Opens a link and confirms the version mismatch notice.
 fn open_link(name: &str) -> TestPage {
-    let mut page = TestPage::open(&sample("links.json")[name]);
+    let mut page = TestPage::open(&load_fixture("links.json")[name]);
     if page.frame["run"].is_null() {
-        let fragment = page.output("message")["anyway"].clone();
+        let fragment = page.take_output("message")["anyway"].clone();
         page.send(json!({"link": {"fragment": fragment, "anyway": true}}));
     }
     page
 }
 
 fn stored_files() -> StoredFiles {
-    let entries = sample("local-storage.json").into_iter();
+    let entries = load_fixture("local-storage.json").into_iter();
     entries.map(|(key, text)| (key.replacen(KEY_PREFIX, "", 1), text)).collect()
 }
 
 #[track_caller]
 fn assert_prints(page: &mut TestPage, command: &str, expected: &str) {
-    page.enter(command);
+    page.enter_line(command);
     assert!(page.screen().contains(expected), "{}", page.screen());
 }
 
 #[test]
 fn a_link_to_a_built_in_scenario_restores_its_seed_view_and_steps() {
     let mut page = open_link("built-in");
-    let link = page.link();
+    let link = page.share_link();
     // The exact time is not compared: it depends on how many steps the engine takes.
     for part in ["&scenario=first-pod&", "&seed=7&", "&view=objects&"] {
         assert!(link.contains(part), "{part}: {link}");
     }
-    page.button("kubectl");
+    page.press_button("kubectl");
     assert_prints(&mut page, "get node n1", "SchedulingDisabled");
     assert_prints(&mut page, "get configmap note -o yaml", "color: blue");
 }
@@ -67,8 +67,8 @@ fn browser_storage_restores_the_lesson_the_progress_and_the_edited_file() {
     assert_eq!(lesson.files, stored_files());
 
     let mut page = TestPage::with_files(stored_files(), "exercise=09-a");
-    page.button("edit");
-    assert!(page.output("edit")["files"].to_string().contains("app: my-guess"));
+    page.press_button("edit");
+    assert!(page.take_output("edit")["files"].to_string().contains("app: my-guess"));
     let progress = learner_progress::parse(PROGRESS_FILE, &page.files[PROGRESS_FILE]).value;
     assert_eq!(progress.expect("valid progress").state("09-a-bos-rehber"), ExerciseState::Tried);
 }
@@ -78,6 +78,6 @@ fn a_session_in_browser_storage_replays_its_request() {
     let mut page = TestPage::with_files(stored_files(), "home");
     let session = upload(SESSION, &page.files[SESSION]);
     page.send(json!({"add": {"files": [session], "purpose": "open"}}));
-    page.enter(":goto 25s");
+    page.enter_line(":goto 25s");
     assert_prints(&mut page, ":kubectl get pods --show-labels", "color=blue");
 }

@@ -9,7 +9,7 @@ use prova_run::scenario::{Overrides, load};
 use prova_web::Engine;
 use serde_json::{Value, json};
 
-use crate::page::{MANIFEST, StoredFiles, TestPage, text, upload};
+use crate::page::{MANIFEST, StoredFiles, TestPage, expect_string, upload};
 
 fn text_fragment(scenario: &str) -> String {
     let packed = miniz_oxide::deflate::compress_to_vec_zlib(scenario.as_bytes(), 6);
@@ -19,27 +19,31 @@ fn text_fragment(scenario: &str) -> String {
 /// A run with another seed, a fault and a kubectl write, paused between events of the same time.
 fn modified_run() -> TestPage {
     let mut page = TestPage::open("scenario=first-pod&at=20s&view=objects");
-    page.enter(":seed 7");
-    page.enter(":crash(node(\"n1\"))");
-    page.enter(":kubectl create configmap mine --from-literal=a=b");
-    page.enter(":goto 25s");
-    page.button("step");
+    page.enter_line(":seed 7");
+    page.enter_line(":crash(node(\"n1\"))");
+    page.enter_line(":kubectl create configmap mine --from-literal=a=b");
+    page.enter_line(":goto 25s");
+    page.press_button("step");
     page
 }
 
 #[test]
-fn a_link_replays_forks_faults_and_kubectl_to_the_same_digest_and_stores_nothing() {
+fn shared_link_reproduces_the_digest_without_writing_to_storage() {
     let mut page = modified_run();
-    let link = page.link();
+    let link = page.share_link();
     assert!(
         link.contains("&scenario=first-pod&seed=7&do=") && link.contains("view=objects"),
         "{link}"
     );
     let mut opened = TestPage::open(&link);
     assert_eq!(opened.digest(), page.digest());
-    assert!(text(&opened.frame["notice"]).contains("the same digest"));
+    assert!(expect_string(&opened.frame["notice"]).contains("the same digest"));
     assert_eq!(opened.files, StoredFiles::new());
-    assert_eq!(TestPage::open(&opened.link()).digest(), page.digest(), "it can be shared again");
+    assert_eq!(
+        TestPage::open(&opened.share_link()).digest(),
+        page.digest(),
+        "it can be shared again"
+    );
     assert_ne!(TestPage::open("scenario=first-pod&seed=7&at=25s").digest(), page.digest());
 }
 
@@ -47,10 +51,10 @@ fn a_link_replays_forks_faults_and_kubectl_to_the_same_digest_and_stores_nothing
 fn downloaded_and_stored_sessions_replay_to_the_same_digest() {
     let mut page = modified_run();
     page.send(json!({"add": {"files": [upload("my pod.yaml", MANIFEST)], "purpose": "keep"}}));
-    page.enter(":apply(\"my pod.yaml\")");
+    page.enter_line(":apply(\"my pod.yaml\")");
     page.send(json!({"input": {"scrub": 10_000}}));
     page.send(json!("download"));
-    let downloaded = text(&page.output("download")["text"]);
+    let downloaded = expect_string(&page.take_output("download")["text"]);
     for (name, session) in
         [("s.ron", &downloaded), (".prova/oturum.ron", &page.files[".prova/oturum.ron"])]
     {
@@ -61,7 +65,7 @@ fn downloaded_and_stored_sessions_replay_to_the_same_digest() {
         let report = Run::new(plan.into(), RunOptions::default()).expect("a cluster").finish();
         assert_eq!(report.digest.to_string(), page.digest(), "{name}");
     }
-    assert_eq!(TestPage::open(&page.link()).digest(), page.digest());
+    assert_eq!(TestPage::open(&page.share_link()).digest(), page.digest());
 }
 
 #[test]
@@ -71,8 +75,8 @@ fn cli_session_opens_with_its_referenced_files() {
     let mut page = TestPage::open("home");
     page.send(json!({"add": {"files": [upload("mine.yaml", MANIFEST)], "purpose": "keep"}}));
     page.send(json!({"add": {"files": files, "purpose": "drop"}}));
-    page.enter(":goto 20s");
-    assert_eq!(TestPage::open(&page.link()).digest(), page.digest());
+    page.enter_line(":goto 20s");
+    assert_eq!(TestPage::open(&page.share_link()).digest(), page.digest());
 }
 
 #[test]
@@ -82,23 +86,26 @@ fn a_dropped_scenario_with_its_manifests_applies_each_once() {
     let mut page = TestPage::open("home");
     page.send(json!({"add": {"files": files, "purpose": "drop"}}));
     page.send(json!("download"));
-    assert_eq!(text(&page.output("download")["text"]).matches("name: mine").count(), 1);
+    assert_eq!(
+        expect_string(&page.take_output("download")["text"]).matches("name: mine").count(),
+        1
+    );
 }
 
 #[test]
 fn link_embeds_a_pasted_manifest() {
     let mut page = TestPage::open("home");
     page.send(json!({"add": {"files": [upload("pasted.yaml", MANIFEST)], "purpose": "drop"}}));
-    page.enter(":goto 20s");
-    let mut opened = TestPage::open(&page.link());
+    page.enter_line(":goto 20s");
+    let mut opened = TestPage::open(&page.share_link());
     assert_eq!(opened.digest(), page.digest());
-    opened.enter(":kubectl get pods");
+    opened.enter_line(":kubectl get pods");
     assert!(opened.screen().contains("mine "), "{}", opened.screen());
 }
 
 #[test]
 fn truncated_or_modified_link_reports_an_error() {
-    let link = modified_run().link();
+    let link = modified_run().share_link();
     for end in (link.find('&').expect("a version") + 1..link.len()).step_by(7) {
         let message = TestPage::open(&link[..end]).message();
         assert!(message.contains("damaged"), "{end}: {message}");
@@ -117,14 +124,14 @@ fn truncated_or_modified_link_reports_an_error() {
 #[test]
 fn link_from_another_version_requires_confirmation() {
     let mut page = TestPage::open("v=9.9.9-12345678&scenario=first-pod&new=1&at=5s");
-    let message = page.output("message");
-    assert!(text(&message["text"]).contains("9.9.9") && page.frame["run"].is_null());
+    let message = page.take_output("message");
+    assert!(expect_string(&message["text"]).contains("9.9.9") && page.frame["run"].is_null());
     page.send(json!({"link": {"fragment": message["anyway"], "anyway": true}}));
     assert_eq!(page.digest(), TestPage::open("scenario=first-pod&at=5s").digest());
 }
 
 #[test]
-fn a_link_is_bounded_in_length_size_machines_and_time() {
+fn link_is_rejected_when_over_size_machine_or_duration_limits() {
     let long = format!("scenario={}", "a".repeat(40_000));
     for fragment in [long, text_fragment(&" ".repeat(2 << 20))] {
         assert!(TestPage::open(&fragment).message().contains("too large"));
@@ -141,7 +148,7 @@ fn a_link_is_bounded_in_length_size_machines_and_time() {
 }
 
 #[test]
-fn a_link_is_bounded_in_objects_replicas_steps_and_requests() {
+fn link_is_rejected_when_over_object_replica_step_or_rate_limits() {
     let shop = r#"apply: ["scenarios/manifests/shop/frontend.yaml"]"#;
     let step = |action: &str| format!(r#"(at: "10s", do: {action}),"#);
     let client =
@@ -188,7 +195,7 @@ fn link_stops_at_the_step_limit_with_a_warning() {
     for at in ["86000s", "first%20NodeNotReady"] {
         let mut page = TestPage::start(StoredFiles::new(), &format!("{day}&at={at}"), Some(45_000));
         assert_eq!(page.state["seeking"], true, "{at}: the first response does not wait for it");
-        page.settle();
+        page.tick_until_idle();
         assert!(page.message().contains("not reached in 45000 simulation steps"), "{at}");
         let tick = json!({"dashboard": {"tick": {"millis": 0, "idle": true}}});
         (0..3).for_each(|_| page.call(&tick));
@@ -197,7 +204,7 @@ fn link_stops_at_the_step_limit_with_a_warning() {
 }
 
 #[test]
-fn stop_cancels_a_link_seek() {
+fn stop_input_cancels_seeking_while_a_link_opens() {
     let link = text_fragment(r#"(title: "t", until: "24h")"#) + "&at=86000s";
     let mut page = TestPage::start(StoredFiles::new(), &link, None);
     page.call(&json!({"dashboard": {"input": "stop"}}));
@@ -211,7 +218,7 @@ fn figure_link_includes_its_version_and_opens() {
         json!({"scenario": "first-pod", "kind": "map", "from": 0, "until": 20_000, "pace": 1_000});
     let request = json!({"figure": {"spec": spec, "at": 10_000}}).to_string();
     let frame: Value = serde_json::from_str(&Engine::new().call(&request)).expect("JSON");
-    let link = text(&frame["link"]);
+    let link = expect_string(&frame["link"]);
     let page = TestPage::open(&link);
     assert_eq!(page.digest(), TestPage::open("scenario=first-pod&at=10s").digest());
     assert!(page.outputs.is_empty(), "{:?}", page.outputs);
@@ -229,17 +236,17 @@ fn dump_secrets_are_redacted_in_links_storage_and_downloads() {
     let add = json!({"add": {"files": [upload("s.yaml", &export)], "purpose": "keep"}});
     let mut page = TestPage::open("scenario=first-pod&at=20s");
     page.send(add.clone());
-    page.enter(":apply(\"s.yaml\")");
+    page.enter_line(":apply(\"s.yaml\")");
     // Adding the file again must not bring its secrets back.
     page.send(add);
-    page.enter(":crash(node(\"n1\"))");
-    page.enter(":goto 25s");
-    let link = page.link();
+    page.enter_line(":crash(node(\"n1\"))");
+    page.enter_line(":goto 25s");
+    let link = page.share_link();
     let packed = link.split('&').find_map(|pair| pair.strip_prefix("text=")).expect("a text");
     let packed = URL_SAFE_NO_PAD.decode(packed).expect("Base64");
     let linked = miniz_oxide::inflate::decompress_to_vec_zlib(&packed).expect("zlib");
     page.send(json!("download"));
-    let downloaded = text(&page.output("download")["text"]);
+    let downloaded = expect_string(&page.take_output("download")["text"]);
     let stored = page.files.values().cloned().collect();
     for exported in [String::from_utf8(linked).expect("text"), downloaded, stored] {
         assert!(exported.contains("name: exported") && !exported.contains(MARKED), "{exported}");
@@ -248,14 +255,14 @@ fn dump_secrets_are_redacted_in_links_storage_and_downloads() {
 }
 
 #[test]
-fn a_link_reads_no_stored_file() {
+fn link_cannot_read_files_from_browser_storage() {
     let files = StoredFiles::from([("alistirmalar/x/own.yaml".to_owned(), MANIFEST.to_owned())]);
     let link = text_fragment(r#"(title: "t", until: "1m", apply: ["alistirmalar/x/own.yaml"])"#);
     assert!(TestPage::with_files(files, &link).message().contains("cannot be loaded"));
 }
 
 #[test]
-fn links_to_lessons_quizzes_and_exercises_open_them_and_store_nothing() {
+fn course_links_open_their_target_without_writing_to_storage() {
     for (fragment, expected) in
         [("lesson=3", "How a Pod Is Born"), ("quiz=3", "1) "), ("exercise=09-a", "Service")]
     {

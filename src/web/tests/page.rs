@@ -28,7 +28,7 @@ impl TestPage {
 
     pub(crate) fn with_files(files: StoredFiles, fragment: &str) -> TestPage {
         let mut page = TestPage::start(files, fragment, None);
-        page.settle();
+        page.tick_until_idle();
         page
     }
 
@@ -45,11 +45,11 @@ impl TestPage {
 
     pub(crate) fn send(&mut self, request: Value) {
         self.call(&json!({ "dashboard": request }));
-        self.settle();
+        self.tick_until_idle();
     }
 
     /// Ticks until seeking and foreground grading have finished.
-    pub(crate) fn settle(&mut self) {
+    pub(crate) fn tick_until_idle(&mut self) {
         let tick = json!({"dashboard": {"tick": {"millis": 0, "idle": false}}});
         while self.state["seeking"] == true || self.state["grading"]["awaited"] == true {
             self.call(&tick);
@@ -72,48 +72,49 @@ impl TestPage {
         self.state = response;
     }
 
-    pub(crate) fn button(&mut self, name: &str) {
+    pub(crate) fn press_button(&mut self, name: &str) {
         self.send(json!({"input": {"button": name}}));
     }
 
-    pub(crate) fn key(&mut self, name: &str) {
+    pub(crate) fn press_key(&mut self, name: &str) {
         self.send(json!({"input": {"key": name}}));
     }
 
     /// Types a line and presses Enter.
-    pub(crate) fn enter(&mut self, line: &str) {
+    pub(crate) fn enter_line(&mut self, line: &str) {
         self.send(json!({"input": {"type": line}}));
-        self.key("Enter");
+        self.press_key("Enter");
     }
 
     /// Takes the latest output of this kind.
-    pub(crate) fn output(&mut self, kind: &str) -> Value {
+    pub(crate) fn take_output(&mut self, kind: &str) -> Value {
         let index = self.outputs.iter().rposition(|output| output["do"] == kind);
         self.outputs.remove(index.unwrap_or_else(|| panic!("no {kind} in {:?}", self.outputs)))
     }
 
     pub(crate) fn message(&mut self) -> String {
-        text(&self.output("message")["text"])
+        expect_string(&self.take_output("message")["text"])
     }
 
-    pub(crate) fn link(&mut self) -> String {
+    pub(crate) fn share_link(&mut self) -> String {
         self.send(json!("share"));
-        let shared = self.output("share");
+        let shared = self.take_output("share");
         shared["moment"].as_str().unwrap_or_else(|| panic!("{shared}")).to_owned()
     }
 
     pub(crate) fn digest(&self) -> String {
-        text(&self.frame["run"]["digest"])
+        expect_string(&self.frame["run"]["digest"])
     }
 
     pub(crate) fn screen(&self) -> String {
         let all = |list: &Value| list.as_array().cloned().unwrap_or_default().into_iter();
-        let row = |row: Value| all(&row).map(|run| text(&run[0])).collect::<String>() + "\n";
+        let row =
+            |row: Value| all(&row).map(|run| expect_string(&run[0])).collect::<String>() + "\n";
         all(&self.frame["rows"]).map(row).collect()
     }
 }
 
-pub(crate) fn text(value: &Value) -> String {
+pub(crate) fn expect_string(value: &Value) -> String {
     value.as_str().unwrap_or_else(|| panic!("{value} is not text")).to_owned()
 }
 

@@ -6,12 +6,12 @@ use prova_course::{ExerciseState, LearnerProgress, embedded_assets};
 use prova_dashboard::hosting::{LESSONS_FILE, PROGRESS_FILE};
 use serde_json::json;
 
-use crate::page::{MANIFEST, StoredFiles, TestPage, text, upload};
+use crate::page::{MANIFEST, StoredFiles, TestPage, expect_string, upload};
 
 const EXERCISE: &str = "09-a-bos-rehber";
 const FILE: &str = "alistirmalar/09-a-bos-rehber/servis.yaml";
 
-fn asset(id: &str, file: &str) -> &'static str {
+fn exercise_file(id: &str, file: &str) -> &'static str {
     embedded_assets::text(&embedded_assets::path_of(id, file)).expect("a file of the exercise")
 }
 
@@ -28,14 +28,14 @@ fn solved_progress(id: &str) -> String {
 #[test]
 fn an_exercise_is_solved_in_the_editor_and_stays_solved() {
     let mut page = TestPage::open("exercise=09-a");
-    page.button("edit");
-    let edit = page.output("edit");
+    page.press_button("edit");
+    let edit = page.take_output("edit");
     assert!(
         edit["files"].as_array().is_some_and(|files| files.iter().any(|file| file["name"] == FILE))
     );
-    let solution = asset(EXERCISE, "solution/servis.yaml");
+    let solution = exercise_file(EXERCISE, "solution/servis.yaml");
     page.send(json!({"check": {"name": FILE, "text": solution.replace("port: 80", "port: x")}}));
-    assert_eq!(page.output("diagnostics")["found"][0]["line"], 9);
+    assert_eq!(page.take_output("diagnostics")["found"][0]["line"], 9);
     page.send(json!({"save": {"name": FILE, "text": solution.replace("app: vitrin", "app: x")}}));
     assert_eq!(stored_progress(&page).state(EXERCISE), ExerciseState::Tried);
     page.send(json!({"save": {"name": FILE, "text": solution}}));
@@ -44,46 +44,47 @@ fn an_exercise_is_solved_in_the_editor_and_stays_solved() {
 
     let mut reloaded = TestPage::with_files(page.files.clone(), "exercise=09-a");
     assert_eq!(reloaded.files, page.files);
-    reloaded.button("begin again");
-    reloaded.key("down");
-    reloaded.key("Enter");
+    reloaded.press_button("begin again");
+    reloaded.press_key("down");
+    reloaded.press_key("Enter");
     assert_eq!(reloaded.files[&format!("{FILE}.eski")], solution, "a reset keeps the old file");
 }
 
 #[test]
-fn an_incident_is_solved_at_the_prompt() {
+fn incident_exercise_can_be_solved_from_the_kubectl_prompt() {
     let id = "05-x-geri-gelen-pod";
     let mut page = TestPage::open("exercise=05-x");
-    for line in asset(id, "solution.sh").lines().filter(|line| line.starts_with(['k', 's'])) {
-        page.enter(line);
+    for line in exercise_file(id, "solution.sh").lines().filter(|line| line.starts_with(['k', 's']))
+    {
+        page.enter_line(line);
     }
-    page.enter("check");
+    page.enter_line("check");
     assert_eq!(stored_progress(&page).state(id), ExerciseState::Done, "{}", page.screen());
 }
 
 #[test]
 fn kubectl_applies_a_dropped_file_and_edits_an_object() {
     let mut page = TestPage::open("scenario=first-pod&at=20s");
-    page.button("kubectl");
-    page.enter("apply -f mine.yaml");
+    page.press_button("kubectl");
+    page.enter_line("apply -f mine.yaml");
     assert!(page.screen().contains("does not exist"), "{}", page.screen());
     page.send(json!({"add": {"files": [upload("mine.yaml", MANIFEST)], "purpose": "drop"}}));
-    page.enter("apply -f .");
+    page.enter_line("apply -f .");
     assert!(page.screen().contains("pod/mine created"), "{}", page.screen());
-    page.enter("edit pod mine");
-    let object = text(&page.output("edit_object")["text"]);
+    page.enter_line("edit pod mine");
+    let object = expect_string(&page.take_output("edit_object")["text"]);
     page.send(json!({"check": {"name": "kubectl-edit.yaml", "text": object}}));
-    assert_eq!(page.output("diagnostics")["found"], json!([]));
+    assert_eq!(page.take_output("diagnostics")["found"], json!([]));
     page.send(json!({"edited": object.replace("image: nginx:1.27", "image: nginx:1.28")}));
     assert!(page.screen().contains("pod/mine edited"), "{}", page.screen());
-    page.enter(":serve");
-    assert!(text(&page.frame["notice"]).contains("installed program"));
+    page.enter_line(":serve");
+    assert!(expect_string(&page.frame["notice"]).contains("installed program"));
 }
 
 #[test]
 fn lesson_position_survives_a_reload() {
     let mut page = TestPage::open("lesson=2");
-    page.key("x");
+    page.press_key("x");
     assert!(page.files[LESSONS_FILE].contains("step: 1"), "{:?}", page.files);
     assert_eq!(TestPage::with_files(page.files.clone(), "").screen(), page.screen());
 }
@@ -103,7 +104,7 @@ fn progress_from_another_tab_and_from_an_import_is_merged() {
 }
 
 #[test]
-fn an_import_overwrites_nothing() {
+fn import_does_not_overwrite_existing_files() {
     let mut page =
         TestPage::with_files(StoredFiles::from([(FILE.to_owned(), "mine".to_owned())]), "home");
     page.send(json!({"import": [upload(&format!("work/{FILE}"), "theirs"), upload("a.txt", "")]}));
@@ -133,7 +134,7 @@ fn corrupt_progress_is_backed_up_and_newer_version_is_untouched() {
 const CHAPTER: &str = "03-bir-podun-dogusu";
 
 /// Serialized lesson progress at step 2 of chapter 3.
-fn lessons(guesses: &[(&str, usize)]) -> String {
+fn serialized_lesson_progress(guesses: &[(&str, usize)]) -> String {
     let mut lessons = LessonProgress { last: CHAPTER.to_owned(), ..LessonProgress::default() };
     let record = lessons.of(CHAPTER);
     (record.step, record.reached) = (2, 2);
@@ -148,11 +149,11 @@ fn stored_lessons(page: &TestPage) -> LessonProgress {
 #[test]
 fn opening_a_quiz_keeps_the_lesson_position() {
     let mut page = TestPage::with_files(
-        StoredFiles::from([(LESSONS_FILE.to_owned(), lessons(&[]))]),
+        StoredFiles::from([(LESSONS_FILE.to_owned(), serialized_lesson_progress(&[]))]),
         "quiz=3",
     );
     page.send(json!({"link": {"fragment": "lesson=4", "anyway": false}}));
-    page.key("x");
+    page.press_key("x");
     let stored = stored_lessons(&page);
     assert!(stored.last.starts_with("04"), "{stored:?}");
     assert_eq!((stored.chapters[CHAPTER].step, stored.chapters[CHAPTER].reached), (2, 2));
@@ -161,26 +162,26 @@ fn opening_a_quiz_keeps_the_lesson_position() {
 #[test]
 fn import_keeps_local_predictions() {
     let mut page = TestPage::with_files(
-        StoredFiles::from([(LESSONS_FILE.to_owned(), lessons(&[("a", 1)]))]),
+        StoredFiles::from([(LESSONS_FILE.to_owned(), serialized_lesson_progress(&[("a", 1)]))]),
         "home",
     );
-    page.send(json!({"import": [upload("dersler.ron", &lessons(&[("a", 0), ("b", 2)]))]}));
+    page.send(json!({"import": [upload("dersler.ron", &serialized_lesson_progress(&[("a", 0), ("b", 2)]))]}));
     let guesses = &stored_lessons(&page).chapters[CHAPTER].guesses;
     assert_eq!([guesses["a"], guesses["b"]], [1, 2]);
 }
 
 #[test]
-fn a_session_too_large_to_store_warns_once_and_is_at_risk_until_downloaded() {
+fn oversized_session_warns_once_and_stays_unsaved_until_downloaded() {
     let large = format!("{MANIFEST}{}", "# padding\n".repeat(14_000));
     let mut page = TestPage::open("home");
     page.send(json!({"add": {"files": [upload("large.yaml", &large)], "purpose": "open"}}));
     assert_eq!(page.state["unstored"], false, "nothing was changed yet");
-    page.enter(":crash(node(\"n1\"))");
-    assert!(text(&page.output("unstored")["text"]).contains("larger than 128 KiB"));
+    page.enter_line(":crash(node(\"n1\"))");
+    assert!(expect_string(&page.take_output("unstored")["text"]).contains("larger than 128 KiB"));
     assert!(page.state["unstored"] == true && page.files.is_empty());
     page.send(json!("download"));
     assert_eq!(page.state["unstored"], false);
-    page.enter(":crash(node(\"n2\"))");
+    page.enter_line(":crash(node(\"n2\"))");
     assert_eq!(page.state["unstored"], true);
     assert!(page.outputs.iter().all(|output| output["do"] != "unstored"));
 }

@@ -40,7 +40,7 @@ pub(super) fn pod_spec(name: &str, cpu: &str) -> Value {
 }
 
 impl Dump {
-    /// Nodes of 4 cores, each with its zone.
+    /// Creates a dump with one 4-core node for each (name, zone) pair.
     pub(super) fn with_nodes(nodes: &[(&str, &str)]) -> Dump {
         let mut dump = Dump::default();
         for (name, zone) in nodes {
@@ -76,7 +76,7 @@ impl Dump {
         );
     }
 
-    pub(super) fn pod(&mut self, (name, node): (&str, &str), spec: &Value, metadata: Value) {
+    pub(super) fn add_pod(&mut self, (name, node): (&str, &str), spec: &Value, metadata: Value) {
         let tolerates = |key: &str| json!({"key": format!("node.kubernetes.io/{key}"), "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 300});
         let mut spec = spec.clone();
         merge(
@@ -96,7 +96,7 @@ impl Dump {
     }
 
     /// A Deployment with a Service, and a pod on each of these nodes.
-    pub(super) fn deployment(
+    pub(super) fn add_deployment(
         &mut self,
         (name, cpu): (&str, &str),
         nodes: &[&str],
@@ -119,7 +119,7 @@ impl Dump {
             self.add(("apps/v1", "ReplicaSet", &format!("{name}-h")), workload(&labels, metadata));
         for (number, node) in nodes.iter().enumerate() {
             let metadata = json!({"labels": labels, "ownerReferences": owner_references(&set)});
-            self.pod((&format!("{name}-h-{number}"), node), &spec, metadata);
+            self.add_pod((&format!("{name}-h-{number}"), node), &spec, metadata);
         }
         let spec = json!({"clusterIP": format!("10.96.1.{}", self.0.len()), "selector": {"app": name},
             "ports": [{"port": 80, "protocol": "TCP", "targetPort": 8080}]});
@@ -127,13 +127,13 @@ impl Dump {
     }
 
     /// A DaemonSet with a Service, in a cluster of one node.
-    pub(super) fn daemon_set(&mut self, name: &str, node: &str) {
+    pub(super) fn add_daemon_set(&mut self, name: &str, node: &str) {
         let (labels, spec) = (json!({"app": name}), pod_spec(name, "500m"));
         let template = json!({"metadata": {"labels": labels}, "spec": spec});
         let rest = json!({"spec": {"selector": {"matchLabels": labels}, "template": template}});
         let set = self.add(("apps/v1", "DaemonSet", name), rest);
         let metadata = json!({"labels": labels, "ownerReferences": owner_references(&set)});
-        self.pod((&format!("{name}-0"), node), &spec, metadata);
+        self.add_pod((&format!("{name}-0"), node), &spec, metadata);
         let spec = json!({"clusterIP": "10.96.2.1", "selector": labels, "ports": [{"port": 8080}]});
         self.add(("v1", "Service", name), json!({ "spec": spec }));
     }
@@ -148,25 +148,26 @@ impl Dump {
         );
     }
 
-    pub(super) fn budget(&mut self, name: &str, mut spec: Value) {
+    pub(super) fn add_pdb(&mut self, name: &str, mut spec: Value) {
         spec["selector"] = json!({"matchLabels": {"app": name}});
         self.add(("policy/v1", "PodDisruptionBudget", name), json!({ "spec": spec }));
     }
 
-    pub(super) fn text(&self) -> String {
+    pub(super) fn to_json_string(&self) -> String {
         serde_json::to_string_pretty(&json!({"apiVersion": "v1", "kind": "List", "items": self.0}))
             .unwrap()
     }
 }
 
-/// Six old nodes, each with a large pod under a budget, and only two new ones.
+/// Builds a cluster with six old nodes and two new ones. Each old node runs a large pod protected by a
+/// PodDisruptionBudget.
 pub(super) fn upgrade_cluster() -> Dump {
     let old = ["old-1", "old-2", "old-3", "old-4", "old-5", "old-6"];
     let nodes: Vec<(&str, &str)> =
         old.iter().chain(&["new-1", "new-2"]).map(|name| (*name, "a")).collect();
     let mut dump = Dump::with_nodes(&nodes);
-    dump.deployment(("checkout", "2500m"), &old, &json!({}));
-    dump.budget("checkout", json!({"maxUnavailable": 1}));
+    dump.add_deployment(("checkout", "2500m"), &old, &json!({}));
+    dump.add_pdb("checkout", json!({"maxUnavailable": 1}));
     dump
 }
 
@@ -174,11 +175,15 @@ pub(super) fn upgrade_cluster() -> Dump {
 /// constraint.
 pub(super) fn three_zone_cluster() -> Dump {
     let mut dump = Dump::with_nodes(&[("a-1", "a"), ("b-1", "b"), ("b-2", "b"), ("c-1", "c")]);
-    dump.deployment(("payments", "1"), &["b-1", "b-2"], &json!({"nodeSelector": {"pool": "b"}}));
-    dump.deployment(("search", "500m"), &["b-1", "b-2"], &json!({}));
+    dump.add_deployment(
+        ("payments", "1"),
+        &["b-1", "b-2"],
+        &json!({"nodeSelector": {"pool": "b"}}),
+    );
+    dump.add_deployment(("search", "500m"), &["b-1", "b-2"], &json!({}));
     let rule = json!({"maxSkew": 1, "topologyKey": "topology.kubernetes.io/zone", "whenUnsatisfiable": "DoNotSchedule",
         "labelSelector": {"matchLabels": {"app": "web"}}});
-    dump.deployment(
+    dump.add_deployment(
         ("web", "250m"),
         &["a-1", "b-1", "c-1"],
         &json!({"topologySpreadConstraints": [rule]}),
@@ -186,10 +191,10 @@ pub(super) fn three_zone_cluster() -> Dump {
     dump
 }
 
-/// Two nodes with two pods of `web`, whose autoscaler measures half of its target.
+/// Builds a cluster with two nodes and two `web` pods, whose HPA metric is at half of its target.
 pub(super) fn two_node_cluster() -> Dump {
     let mut dump = Dump::with_nodes(&[("n-1", "a"), ("n-2", "a")]);
-    dump.deployment(("web", "500m"), &["n-1", "n-2"], &json!({}));
+    dump.add_deployment(("web", "500m"), &["n-1", "n-2"], &json!({}));
     let cpu = |field: &str, value: Value| json!([{"type": "Resource", "resource": {"name": "cpu", field: value}}]);
     dump.add(("autoscaling/v2", "HorizontalPodAutoscaler", "web-scaler"), json!({
         "spec": {"minReplicas": 2, "maxReplicas": 4, "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"},

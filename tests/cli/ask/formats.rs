@@ -39,7 +39,7 @@ fn full_report_is_turkish_and_independent_of_thread_count() {
 fn names_from_the_dump_are_escaped_in_every_format() {
     let zone = "<b>|*x*\"\u{1b}[1m\n# @all";
     let mut dump = Dump::with_nodes(&[("n-1", zone), ("n-2", "a")]);
-    dump.pod(("alone", "n-1"), &pod_spec("alone", "1"), json!({}));
+    dump.add_pod(("alone", "n-1"), &pod_spec("alone", "1"), json!({}));
     let dir = dir_with_dump("names", &dump);
     let args = ["ask", "dump.json", "lose-zone", zone, "--seeds", "1", "--lang", "en"];
     let markdown =
@@ -71,7 +71,7 @@ fn input_is_not_copied_and_unrelated_files_are_not_overwritten() {
 }
 
 #[test]
-fn fits_errors_show_the_location_but_not_the_value() {
+fn fits_query_errors_show_the_location_without_leaking_values() {
     let dir = dir_with_dump("values", &two_node_cluster());
     let pod = |env: &str| {
         format!(
@@ -97,7 +97,7 @@ fn fits_errors_show_the_location_but_not_the_value() {
 #[test]
 fn full_report_drains_a_pool_that_has_a_replacement() {
     let mut dump = Dump::with_nodes(&[("old-1", "a"), ("old-2", "a"), ("new-1", "a")]);
-    dump.deployment(("web", "3"), &["old-1", "old-2"], &json!({}));
+    dump.add_deployment(("web", "3"), &["old-1", "old-2"], &json!({}));
     dump.patch("new-1", &json!({"metadata": {"creationTimestamp": "2026-05-02T00:00:00Z"}}));
     let text = out(&run_in_english(
         "ask dump.json --seeds 1 --node-time 5s -q",
@@ -114,12 +114,12 @@ fn full_report_drains_a_pool_that_has_a_replacement() {
 fn bad_input_is_reported_with_a_location_or_hint() {
     let dir = dir_with_dump("errors", &two_node_cluster());
     let shop = include_str!("../../../scenarios/dumps/shop.yaml");
-    let dump = two_node_cluster().text();
+    let dump = two_node_cluster().to_json_string();
     for (name, text) in [
         ("cut.json", &dump[..dump.rfind(CANARY).unwrap() + CANARY.len()]),
         ("cut.yaml", &shop[..shop.rfind("- apiVersion").unwrap()]),
         ("foreign.yaml", &format!("password: {CANARY}\n")),
-        ("nodes.json", &Dump::with_nodes(&[("n-1", "a")]).text()),
+        ("nodes.json", &Dump::with_nodes(&[("n-1", "a")]).to_json_string()),
     ] {
         std::fs::write(dir.join(name), text).unwrap();
         let output = run_in_english(&format!("ask {name}"), &dir);

@@ -13,7 +13,7 @@ mod formats;
 fn dir_with_dump(name: &str, dump: &Dump) -> PathBuf {
     let name = format!("ask-{name}");
     std::fs::remove_dir_all(folder(&name)).unwrap();
-    crate::dir_with_file(&name, "dump.json", &dump.text())
+    crate::dir_with_file(&name, "dump.json", &dump.to_json_string())
 }
 
 fn run_in_english(line: &str, dir: &PathBuf) -> std::process::Output {
@@ -22,7 +22,7 @@ fn run_in_english(line: &str, dir: &PathBuf) -> std::process::Output {
 
 /// Returns the first answer. Asserts that `prova run` gives the saved scenario the same verdict, and passes
 /// the scenario with the suggested change.
-fn ask(question: &str, status: &str, dir: &PathBuf) -> Value {
+fn ask_and_verify(question: &str, status: &str, dir: &PathBuf) -> Value {
     let exit = ["passed", "failed", "inconclusive"]
         .iter()
         .zip([0, 1, 7])
@@ -46,7 +46,7 @@ fn ask(question: &str, status: &str, dir: &PathBuf) -> Value {
     answer
 }
 
-fn changes(answer: &Value) -> Vec<&str> {
+fn suggested_changes(answer: &Value) -> Vec<&str> {
     assert_eq!(answer["change"]["state"], "confirmed", "{answer:#}");
     assert!(
         answer["change"]["scenario"].is_string()
@@ -60,7 +60,7 @@ fn changes(answer: &Value) -> Vec<&str> {
         .collect()
 }
 
-fn workload<'a>(answer: &'a Value, name: &str) -> &'a Value {
+fn find_workload<'a>(answer: &'a Value, name: &str) -> &'a Value {
     let mut all = answer["workloads"].as_array().unwrap().iter();
     all.find(|workload| workload["object"] == name)
         .unwrap_or_else(|| panic!("no {name} in {answer:#}"))
@@ -84,19 +84,22 @@ fn write_deployment(dir: &std::path::Path, (replicas, cpu): (u32, &str), more: &
 
 #[test]
 fn pdb_blocks_the_fourth_drain_and_four_more_nodes_are_suggested() {
-    let answer =
-        ask("drain-all --selector pool=old", "failed", &dir_with_dump("drain", &upgrade_cluster()));
+    let answer = ask_and_verify(
+        "drain-all --selector pool=old",
+        "failed",
+        &dir_with_dump("drain", &upgrade_cluster()),
+    );
     assert_eq!(answer["first_break"]["object"], "node/old-4");
     assert_contains(&answer["first_break"]["text"], "shop/checkout");
     assert_contains(&answer["first_break"]["cause"], "Insufficient cpu");
-    assert_eq!(changes(&answer), ["add 4 nodes like new-1"]);
+    assert_eq!(suggested_changes(&answer), ["add 4 nodes like new-1"]);
     assert_contains(&answer["change"]["with_fewer_nodes"], "3 nodes are too few: It takes");
     assert_contains(&answer["change"]["with_fewer_nodes"], "deployment/shop/checkout 5/6");
 }
 
 #[test]
 fn in_place_upgrade_finishes() {
-    let answer = ask(
+    let answer = ask_and_verify(
         "drain-all --selector pool=old --in-place --node-time 5s",
         "passed",
         &dir_with_dump("in-place", &upgrade_cluster()),
@@ -106,9 +109,10 @@ fn in_place_upgrade_finishes() {
 
 #[test]
 fn lose_zone_reports_down_interrupted_and_degraded_workloads() {
-    let answer = ask("lose-zone b", "failed", &dir_with_dump("zone", &three_zone_cluster()));
+    let answer =
+        ask_and_verify("lose-zone b", "failed", &dir_with_dump("zone", &three_zone_cluster()));
     let [payments, search, web] = ["payments", "search", "web"]
-        .map(|name| workload(&answer, &format!("deployment/shop/{name}")));
+        .map(|name| find_workload(&answer, &format!("deployment/shop/{name}")));
     assert_eq!(
         [&payments["state"], &search["state"], &web["state"]],
         ["down", "interrupted", "short"]
@@ -116,18 +120,21 @@ fn lose_zone_reports_down_interrupted_and_degraded_workloads() {
     assert_contains(&payments["text"], "the pod needs pool=b");
     assert!((340..380).contains(&search["down_seconds"].as_u64().unwrap()), "{search}");
     assert_contains(&web["text"], "DoNotSchedule");
-    assert!(changes(&answer).contains(&"add 1 node like b-1, but in zone a"), "{answer:#}");
+    assert!(
+        suggested_changes(&answer).contains(&"add 1 node like b-1, but in zone a"),
+        "{answer:#}"
+    );
 }
 
 #[test]
 fn lose_node_reports_the_worst_node_and_suggests_a_second_replica() {
     let mut dump = Dump::with_nodes(&[("n-1", "a"), ("n-2", "a"), ("n-3", "a")]);
-    dump.deployment(("web", "500m"), &["n-1", "n-2", "n-3"], &json!({}));
-    dump.deployment(("db", "500m"), &["n-3"], &json!({}));
+    dump.add_deployment(("web", "500m"), &["n-1", "n-2", "n-3"], &json!({}));
+    dump.add_deployment(("db", "500m"), &["n-3"], &json!({}));
     let dir = dir_with_dump("node", &dump);
-    let answer = ask("lose-node", "failed", &dir);
+    let answer = ask_and_verify("lose-node", "failed", &dir);
     assert_eq!(answer["arguments"], json!(["n-3"]));
-    assert_eq!(changes(&answer), ["scale deployment/shop/db to 2 replicas"]);
+    assert_eq!(suggested_changes(&answer), ["scale deployment/shop/db to 2 replicas"]);
     assert!(
         dir.join("kept/lose-node-n-1.ron").exists() && !dir.join("kept/lose-node-n-2.ron").exists()
     );
@@ -144,13 +151,13 @@ fn losing_the_only_control_plane_node_fails() {
         "n-1",
         &json!({"metadata": {"labels": {"node-role.kubernetes.io/control-plane": ""}}}),
     );
-    let answer = ask("lose-node n-1", "failed", &dir_with_dump("plane", &dump));
+    let answer = ask_and_verify("lose-node n-1", "failed", &dir_with_dump("plane", &dump));
     assert_contains(&answer["summary"], "The control plane stops");
     assert_eq!(answer["change"]["state"], "none-found");
 }
 
 #[test]
-fn fits_reports_an_exceeded_quota_and_suggests_raising_it() {
+fn fits_query_suggests_raising_an_exceeded_quota() {
     let mut dump = two_node_cluster();
     let hard = json!({"requests.cpu": "2"});
     let quota =
@@ -158,25 +165,28 @@ fn fits_reports_an_exceeded_quota_and_suggests_raising_it() {
     dump.add(("v1", "ResourceQuota", "team"), quota);
     let dir = dir_with_dump("quota", &dump);
     write_deployment(&dir, (3, "1"), "");
-    let answer = ask("fits new.yaml", "failed", &dir);
+    let answer = ask_and_verify("fits new.yaml", "failed", &dir);
     assert_contains(&answer["first_break"]["cause"], "exceeded quota: team");
-    assert_eq!(changes(&answer), ["raise requests.cpu of quota shop/team to 4"]);
+    assert_eq!(suggested_changes(&answer), ["raise requests.cpu of quota shop/team to 4"]);
 }
 
 #[test]
-fn fits_reports_headroom_or_preemption_victims() {
+fn fits_query_reports_headroom_or_preemption_victims() {
     let dir = dir_with_dump("fits", &two_node_cluster());
     let monitor = "apiVersion: example.com/v1\nkind: Monitor\nmetadata: {name: new, namespace: shop}\nspec: {path: /}\n";
     write_deployment(&dir, (2, "1"), monitor);
-    assert_contains(&ask("fits new.yaml", "passed", &dir)["notes"], "4 more replicas would fit");
+    assert_contains(
+        &ask_and_verify("fits new.yaml", "passed", &dir)["notes"],
+        "4 more replicas would fit",
+    );
     write_deployment(
         &dir,
         (2, "4"),
         "apiVersion: scheduling.k8s.io/v1\nkind: PriorityClass\nmetadata: {name: high}\nvalue: 9\n",
     );
-    let answer = ask("fits new.yaml", "failed", &dir);
+    let answer = ask_and_verify("fits new.yaml", "failed", &dir);
     assert_contains(&answer["summary"], "It preempts pods of deployment/shop/web");
-    assert_eq!(changes(&answer), ["add 1 node like n-1"]);
+    assert_eq!(suggested_changes(&answer), ["add 1 node like n-1"]);
 }
 
 #[test]
@@ -188,43 +198,59 @@ fn a_cron_job_fits_if_the_pod_of_one_run_is_scheduled() {
         let job = json!({"apiVersion": "batch/v1", "kind": "CronJob", "metadata": {"name": "report", "namespace": "shop"},
             "spec": {"schedule": "0 3 1 7 *", "jobTemplate": {"spec": {"template": {"spec": spec}}}}});
         std::fs::write(dir.join("job.json"), job.to_string()).unwrap();
-        ask("fits job.json", status, &dir);
+        ask_and_verify("fits job.json", status, &dir);
     }
 }
 
 #[test]
 fn a_rollout_loses_requests_until_it_has_a_pre_stop_sleep() {
-    let answer = ask("rollout shop/web", "failed", &dir_with_dump("rollout", &two_node_cluster()));
+    let answer = ask_and_verify(
+        "rollout shop/web",
+        "failed",
+        &dir_with_dump("rollout", &two_node_cluster()),
+    );
     assert_eq!(answer["first_break"]["object"], "service/shop/web");
-    assert_eq!(changes(&answer), ["give deployment/shop/web a preStop hook that sleeps for 5 s"]);
+    assert_eq!(
+        suggested_changes(&answer),
+        ["give deployment/shop/web a preStop hook that sleeps for 5 s"]
+    );
 }
 
 #[test]
 fn spike_scales_up_to_max_replicas() {
     let dir = dir_with_dump("spike", &two_node_cluster());
-    assert_contains(&ask("spike shop/web 4", "passed", &dir)["summary"], "from 2 to 4 pods");
-    let answer = ask("spike shop/web 6", "failed", &dir);
+    assert_contains(
+        &ask_and_verify("spike shop/web 4", "passed", &dir)["summary"],
+        "from 2 to 4 pods",
+    );
+    let answer = ask_and_verify("spike shop/web 6", "failed", &dir);
     assert_contains(&answer["first_break"]["cause"], "maxReplicas 4");
-    assert_eq!(changes(&answer), ["raise maxReplicas of autoscaler shop/web-scaler to 6"]);
+    assert_eq!(
+        suggested_changes(&answer),
+        ["raise maxReplicas of autoscaler shop/web-scaler to 6"]
+    );
 }
 
 #[test]
-fn a_spike_waits_for_the_nodes_of_an_autoscaler() {
+fn load_spike_passes_when_the_autoscaler_adds_nodes() {
     let mut dump = two_node_cluster();
     dump.patch("web-scaler", &json!({"spec": {"maxReplicas": 40}}));
-    let answer =
-        ask("spike shop/web 20 --autoscale 2", "passed", &dir_with_dump("autoscale", &dump));
+    let answer = ask_and_verify(
+        "spike shop/web 20 --autoscale 2",
+        "passed",
+        &dir_with_dump("autoscale", &dump),
+    );
     assert!(answer["measure"]["value"].as_u64().unwrap() > 90, "a node boots in 90 s: {answer:#}");
 }
 
 #[test]
 fn node_is_removable_unless_a_pdb_blocks_eviction() {
     let mut dump = two_node_cluster();
-    let answer = ask("remove-nodes", "passed", &dir_with_dump("remove", &dump));
-    assert_eq!(workload(&answer, "deployment/shop/web")["text"], "1 pod: n-1 → n-2");
-    dump.budget("web", json!({"minAvailable": 2}));
-    let answer = ask("remove-nodes", "failed", &dir_with_dump("remove", &dump));
-    assert_eq!(changes(&answer), ["set budget shop/web to maxUnavailable: 1"]);
+    let answer = ask_and_verify("remove-nodes", "passed", &dir_with_dump("remove", &dump));
+    assert_eq!(find_workload(&answer, "deployment/shop/web")["text"], "1 pod: n-1 → n-2");
+    dump.add_pdb("web", json!({"minAvailable": 2}));
+    let answer = ask_and_verify("remove-nodes", "failed", &dir_with_dump("remove", &dump));
+    assert_eq!(suggested_changes(&answer), ["set budget shop/web to maxUnavailable: 1"]);
 }
 
 #[test]
@@ -232,21 +258,21 @@ fn relevant_unsimulated_objects_make_the_answer_inconclusive() {
     let mut dump = two_node_cluster();
     let operator = json!([{"apiVersion": "example.com/v1", "kind": "Database", "name": "db", "controller": true,
         "uid": "b0000000-0000-4000-8000-000000000001"}]);
-    dump.pod(("db-1", "n-1"), &pod_spec("db", "1"), json!({ "ownerReferences": operator }));
+    dump.add_pod(("db-1", "n-1"), &pod_spec("db", "1"), json!({ "ownerReferences": operator }));
     dump.patch("n-2", &json!({"metadata": {"labels": {"karpenter.sh/nodepool": "default"}}}));
     let dir = dir_with_dump("open", &dump);
     assert_contains(
-        &ask("drain-all --in-place", "inconclusive", &dir)["not_simulated"],
+        &ask_and_verify("drain-all --in-place", "inconclusive", &dir)["not_simulated"],
         "Pod/shop/db-1",
     );
-    // The clients call no pod of the operator.
+    // The clients send no requests to pods that the operator manages.
     let rollout = run_in_english("ask dump.json rollout shop/web --seeds 1 -q", &dir);
     assert_eq!(code(&rollout), 1, "{}", out(&rollout));
     // No operator could keep its only pod from going down with its node.
-    ask("lose-node n-1", "failed", &dir);
+    ask_and_verify("lose-node n-1", "failed", &dir);
     write_deployment(&dir, (9, "1"), "");
     assert_contains(
-        &ask("fits new.yaml", "inconclusive", &dir)["not_simulated"],
+        &ask_and_verify("fits new.yaml", "inconclusive", &dir)["not_simulated"],
         "node autoscaler",
     );
     write_deployment(
@@ -254,20 +280,23 @@ fn relevant_unsimulated_objects_make_the_answer_inconclusive() {
         (1, "1"),
         "apiVersion: example.com/v1\nkind: Cache\nmetadata: {name: c, namespace: shop}\nspec: {replicas: 9}\n",
     );
-    assert_contains(&ask("fits new.yaml", "inconclusive", &dir)["not_simulated"], "Cache/shop/c");
+    assert_contains(
+        &ask_and_verify("fits new.yaml", "inconclusive", &dir)["not_simulated"],
+        "Cache/shop/c",
+    );
 }
 
 #[test]
 fn existing_problems_in_the_dump_are_reported_separately() {
     let mut dump = Dump::with_nodes(&[("n-1", "a"), ("n-2", "a"), ("n-3", "a")]);
-    dump.deployment(("web", "500m"), &["n-1", "n-2"], &json!({}));
-    dump.deployment(("bad", "500m"), &["n-1"], &json!({}));
+    dump.add_deployment(("web", "500m"), &["n-1", "n-2"], &json!({}));
+    dump.add_deployment(("bad", "500m"), &["n-1"], &json!({}));
     dump.set_crash_looping("bad-h-0");
     let not_ready = json!([{"type": "Ready", "status": "False"}]);
     dump.patch("n-3", &json!({"status": {"conditions": not_ready}}));
-    dump.deployment(("stray", "500m"), &["gone"], &json!({}));
+    dump.add_deployment(("stray", "500m"), &["gone"], &json!({}));
     let dir = dir_with_dump("broken", &dump);
-    ask("lose-node n-1", "passed", &dir);
+    ask_and_verify("lose-node n-1", "passed", &dir);
     write_deployment(&dir, (1, "4"), "");
     let text = out(&run_in_english("ask dump.json fits new.yaml --seeds 1", &dir));
     for part in [
@@ -284,13 +313,13 @@ fn existing_problems_in_the_dump_are_reported_separately() {
 #[test]
 fn always_allow_is_suggested_when_a_pdb_blocks_a_crashing_pod() {
     let mut dump = two_node_cluster();
-    dump.deployment(("bad", "500m"), &["n-1"], &json!({}));
+    dump.add_deployment(("bad", "500m"), &["n-1"], &json!({}));
     dump.set_crash_looping("bad-h-0");
-    dump.budget("bad", json!({"minAvailable": 1}));
+    dump.add_pdb("bad", json!({"minAvailable": 1}));
     let dir = dir_with_dump("unhealthy", &dump);
-    let answer = ask("drain-all --in-place --node-time 5s", "failed", &dir);
+    let answer = ask_and_verify("drain-all --in-place --node-time 5s", "failed", &dir);
     assert_eq!(
-        changes(&answer),
+        suggested_changes(&answer),
         ["set budget shop/bad to unhealthyPodEvictionPolicy: AlwaysAllow"]
     );
     // Its new pods would not crash in the simulation.
@@ -305,8 +334,8 @@ fn anti_affinity_limits_the_number_of_removable_nodes() {
         Dump::with_nodes(&names.iter().map(|name| (name.as_str(), "a")).collect::<Vec<_>>());
     let term = json!({"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "web"}}});
     let apart = json!({"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}});
-    dump.deployment(("web", "500m"), &["n-1", "n-2", "n-3"], &apart);
-    let answer = ask("remove-nodes", "passed", &dir_with_dump("together", &dump));
+    dump.add_deployment(("web", "500m"), &["n-1", "n-2", "n-3"], &apart);
+    let answer = ask_and_verify("remove-nodes", "passed", &dir_with_dump("together", &dump));
     assert_contains(&answer["summary"], "5 of 8 nodes can go together");
 }
 
@@ -316,14 +345,14 @@ fn saved_lose_node_scenario_passes_once_a_pod_runs_elsewhere() {
     for more in [json!({}), json!({"schedulerName": "other"})] {
         let dump = |nodes: &[&str]| {
             let mut dump = Dump::with_nodes(&[("n-1", "a"), ("n-2", "a")]);
-            dump.deployment(("db", "500m"), nodes, &more);
+            dump.add_deployment(("db", "500m"), nodes, &more);
             dump
         };
         let dir = dir_with_dump("cure", &dump(&["n-1", "n-1"]));
-        let answer = ask("lose-node n-1", "failed", &dir);
+        let answer = ask_and_verify("lose-node n-1", "failed", &dir);
         assert_contains(&answer["first_break"]["cause"], "all its 2 ready pods run on n-1");
         for (nodes, is_fixed) in [(&["n-1", "n-2"][..], true), (&["n-1", "n-1", "n-1"], false)] {
-            std::fs::write(dir.join("dump.json"), dump(nodes).text()).unwrap();
+            std::fs::write(dir.join("dump.json"), dump(nodes).to_json_string()).unwrap();
             let run = run_in_english("run kept/lose-node-n-1.ron -q", &dir);
             assert_eq!(code(&run), i32::from(!is_fixed), "{more} {nodes:?}: {}", out(&run));
         }
@@ -331,33 +360,33 @@ fn saved_lose_node_scenario_passes_once_a_pod_runs_elsewhere() {
 }
 
 #[test]
-fn a_budget_that_waits_for_a_slow_start_does_not_block_a_drain() {
+fn drain_succeeds_when_a_pdb_waits_for_slow_starting_pods() {
     let mut dump = Dump::with_nodes(&[("n-1", "a"), ("n-2", "a"), ("n-3", "a")]);
     let mut spec = pod_spec("web", "500m");
     spec["containers"][0]["readinessProbe"]["initialDelaySeconds"] = 480.into();
-    dump.deployment(("web", "500m"), &["n-1", "n-1"], &spec);
-    dump.budget("web", json!({"maxUnavailable": 1}));
+    dump.add_deployment(("web", "500m"), &["n-1", "n-1"], &spec);
+    dump.add_pdb("web", json!({"maxUnavailable": 1}));
     let args = "drain-all --selector kubernetes.io/hostname=n-1";
-    let answer = ask(args, "passed", &dir_with_dump("slow", &dump));
+    let answer = ask_and_verify(args, "passed", &dir_with_dump("slow", &dump));
     assert!(answer["measure"]["value"].as_u64().unwrap() > 480, "{answer:#}");
 }
 
 #[test]
-fn fits_fails_if_it_preempts_a_daemon_set_with_clients() {
+fn fits_query_fails_when_a_daemon_set_behind_a_service_is_preempted() {
     let mut dump = Dump::with_nodes(&[("n-1", "a")]);
-    dump.daemon_set("ingress", "n-1");
+    dump.add_daemon_set("ingress", "n-1");
     let dir = dir_with_dump("daemon", &dump);
     let class =
         "apiVersion: scheduling.k8s.io/v1\nkind: PriorityClass\nmetadata: {name: high}\nvalue: 9\n";
     write_deployment(&dir, (1, "4"), class);
     assert_eq!(
-        ask("fits new.yaml", "failed", &dir)["first_break"]["object"],
+        ask_and_verify("fits new.yaml", "failed", &dir)["first_break"]["object"],
         "daemonset/shop/ingress"
     );
 }
 
 #[test]
-fn a_job_that_is_refused_or_deleted_before_it_gets_a_node_does_not_fit() {
+fn fits_query_fails_when_a_job_is_rejected_or_never_scheduled() {
     let job = |cpu| {
         let mut spec = pod_spec("report", cpu);
         spec["restartPolicy"] = "Never".into();
@@ -370,10 +399,10 @@ fn a_job_that_is_refused_or_deleted_before_it_gets_a_node_does_not_fit() {
     let mut dump = two_node_cluster();
     let dir = dir_with_dump("deadline", &dump);
     write(&dir, "Job", job("1"));
-    ask("fits job.json", "passed", &dir);
+    ask_and_verify("fits job.json", "passed", &dir);
     write(&dir, "Job", job("9"));
     assert_contains(
-        &ask("fits job.json", "failed", &dir)["first_break"]["cause"],
+        &ask_and_verify("fits job.json", "failed", &dir)["first_break"]["cause"],
         "Insufficient cpu",
     );
     let none = json!({"count/jobs.batch": "0"});
@@ -381,19 +410,19 @@ fn a_job_that_is_refused_or_deleted_before_it_gets_a_node_does_not_fit() {
     dump.add(("v1", "ResourceQuota", "team"), quota);
     let dir = dir_with_dump("deadline", &dump);
     write(&dir, "CronJob", json!({"schedule": "0 3 1 7 *", "jobTemplate": {"spec": job("1")}}));
-    let answer = ask("fits job.json", "failed", &dir);
-    assert_eq!(changes(&answer), ["raise count/jobs.batch of quota shop/team to 1"]);
+    let answer = ask_and_verify("fits job.json", "failed", &dir);
+    assert_eq!(suggested_changes(&answer), ["raise count/jobs.batch of quota shop/team to 1"]);
 }
 
 #[test]
-fn fits_passes_if_a_broken_workload_is_unchanged() {
+fn fits_query_passes_when_a_broken_workload_is_unchanged() {
     let mut dump = two_node_cluster();
     let mut spec = pod_spec("bad", "500m");
     spec["containers"][0]
         .as_object_mut()
         .unwrap()
         .retain(|name, _| name != "env" && name != "args");
-    dump.deployment(("bad", "500m"), &["n-1"], &spec);
+    dump.add_deployment(("bad", "500m"), &["n-1"], &spec);
     dump.set_crash_looping("bad-h-0");
     let dir = dir_with_dump("unchanged", &dump);
     let labels = json!({"app": "bad"});

@@ -1,16 +1,19 @@
 //! Controller behavior on rejected requests, missing dependencies and manually created objects.
 
-use super::{POD_SPEC, apply, at, core_object, deployment, event, field, run_scenario, step};
+use super::{
+    POD_SPEC, apply_step, core_object, deployment_manifest, expect_at, expect_event,
+    field_predicate, run_scenario, step,
+};
 
 #[test]
 fn job_retries_a_rejected_pod_with_backoff_and_reports_its_name_prefix() {
     let job = "{apiVersion: batch/v1, kind: Job, metadata: {name: batch}, spec: {template: {spec: \
                {restartPolicy: Never, priorityClassName: none, containers: [{name: c, image: 'app:1'}]}}}}";
-    let steps = [apply(10, &[job.to_owned()])];
+    let steps = [apply_step(10, &[job.to_owned()])];
     let refusals = "event(about: \"job/batch\", reason: \"FailedCreate\")";
     let expect = [
-        event("job/batch", "FailedCreate", "pods \"batch-\" is forbidden: no PriorityClass"),
-        // After 0, 1, 3, 7 and 15 s.
+        expect_event("job/batch", "FailedCreate", "pods \"batch-\" is forbidden: no PriorityClass"),
+        // The controller tries to create the pod after 0, 1, 3, 7 and 15 s.
         format!("count(of: {refusals}, at_least: 5, until: \"35s\")"),
         format!("count(of: {refusals}, at_most: 6, until: \"35s\")"),
     ];
@@ -18,15 +21,15 @@ fn job_retries_a_rejected_pod_with_backoff_and_reports_its_name_prefix() {
 }
 
 #[test]
-fn the_replica_failure_of_a_deployment_has_an_update_time() {
+fn deployment_replica_failure_condition_has_last_update_time() {
     let spec = POD_SPEC.replacen('{', "{serviceAccountName: none, ", 1);
     let has_time = |index: u32| {
         let path = format!("status.conditions[{index}].lastUpdateTime");
-        at(30, &format!("not({})", field("deployment/web", &path, "null")))
+        expect_at(30, &format!("not({})", field_predicate("deployment/web", &path, "null")))
     };
     let failure = "condition(of: \"deployment/web\", kind: \"ReplicaFailure\", is: True)";
-    let expect = [at(30, failure), has_time(0), has_time(1), has_time(2)];
-    run_scenario("replica-failure", &[apply(10, &[deployment("", &spec)])], &expect);
+    let expect = [expect_at(30, failure), has_time(0), has_time(1), has_time(2)];
+    run_scenario("replica-failure", &[apply_step(10, &[deployment_manifest("", &spec)])], &expect);
 }
 
 #[test]
@@ -43,18 +46,19 @@ fn endpoints_are_mirrored_while_their_service_has_no_selector() {
         )
     };
     let steps = [
-        apply(10, &[endpoints("{ip: 192.0.2.1}")]),
-        apply(20, &[service("")]),
-        apply(30, &[endpoints("{ip: 192.0.2.1}, {ip: 192.0.2.2}")]),
+        apply_step(10, &[endpoints("{ip: 192.0.2.1}")]),
+        apply_step(20, &[service("")]),
+        apply_step(30, &[endpoints("{ip: 192.0.2.1}, {ip: 192.0.2.2}")]),
         step(40, "delete(\"endpointslice/db-*\")"),
-        apply(50, &[service("selector: {app: none},")]),
-        apply(60, &[service("")]),
+        apply_step(50, &[service("selector: {app: none},")]),
+        apply_step(60, &[service("")]),
         step(70, "delete(\"endpoints/db\")"),
     ];
-    let ready =
-        |at_s, count: u32| at(at_s, &format!("endpoints(service: \"db\", exactly: {count})"));
+    let ready = |at_s, count: u32| {
+        expect_at(at_s, &format!("endpoints(service: \"db\", exactly: {count})"))
+    };
     let expect = [
-        at(15, "not(exists(\"endpointslice/db-*\"))"),
+        expect_at(15, "not(exists(\"endpointslice/db-*\"))"),
         ready(25, 1),
         ready(35, 2),
         ready(45, 2),
@@ -89,15 +93,19 @@ fn a_released_volume_fails_when_nothing_can_reclaim_it() {
         let spec = format!("spec: {{{common}, resources: {{requests: {{storage: 1Gi}}}}}}");
         objects.push(core_object("PersistentVolumeClaim", &format!("c-{name}"), &spec));
         let volume = format!("persistentvolume/{name}");
-        expect.push(at(35, &field(&volume, "status.phase", "Bound")));
+        expect.push(expect_at(35, &field_predicate(&volume, "status.phase", "Bound")));
         let deleted = format!("not(exists({volume:?}))");
-        let end = if phase.is_empty() { deleted } else { field(&volume, "status.phase", phase) };
-        expect.push(at(60, &end));
+        let end = if phase.is_empty() {
+            deleted
+        } else {
+            field_predicate(&volume, "status.phase", phase)
+        };
+        expect.push(expect_at(60, &end));
         if !message.is_empty() {
-            expect.push(event(&volume, &format!("VolumeFailed{policy}"), message));
+            expect.push(expect_event(&volume, &format!("VolumeFailed{policy}"), message));
         }
     }
-    let steps = [apply(10, &objects), step(40, "delete(\"persistentvolumeclaim/c-*\")")];
+    let steps = [apply_step(10, &objects), step(40, "delete(\"persistentvolumeclaim/c-*\")")];
     run_scenario("reclaim", &steps, &expect);
 }
 
@@ -113,20 +121,21 @@ fn unavailable_api_service_blocks_namespace_deletion() {
             .to_owned(),
     ];
     let steps = [
-        apply(10, &objects),
+        apply_step(10, &objects),
         step(15, "delete(\"namespace/old\")"),
-        apply(40, &[deployment("", POD_SPEC)]),
+        apply_step(40, &[deployment_manifest("", POD_SPEC)]),
     ];
-    let reason =
-        |expected| field("apiservice/v1.shop.example", "status.conditions[0].reason", expected);
+    let reason = |expected| {
+        field_predicate("apiservice/v1.shop.example", "status.conditions[0].reason", expected)
+    };
     let blocked = "condition(of: \"namespace/old\", kind: \"NamespaceDeletionDiscoveryFailure\", \
                 is: True, reason: \"DiscoveryFailed\")";
     let expect = [
-        at(39, &reason("MissingEndpoints")),
-        at(39, blocked),
-        at(39, "not(exists(\"configmap/old/c\"))"),
-        at(115, &reason("Passed")),
-        at(115, "not(exists(\"namespace/old\"))"),
+        expect_at(39, &reason("MissingEndpoints")),
+        expect_at(39, blocked),
+        expect_at(39, "not(exists(\"configmap/old/c\"))"),
+        expect_at(115, &reason("Passed")),
+        expect_at(115, "not(exists(\"namespace/old\"))"),
     ];
     run_scenario("api-service", &steps, &expect);
 }
@@ -149,18 +158,24 @@ fn event_messages_match_kubernetes() {
         scaler.to_owned(),
         pod.to_owned(),
     ];
-    let steps =
-        [step(8, "taint(node: \"n1\", key: \"busy\", effect: NoSchedule)"), apply(10, &objects)];
+    let steps = [
+        step(8, "taint(node: \"n1\", key: \"busy\", effect: NoSchedule)"),
+        apply_step(10, &objects),
+    ];
     let several = "Pod \"default\"/\"p\" matches multiple PodDisruptionBudgets.  Chose \"a\"";
     let by_label = "(selector: &LabelSelector{MatchLabels:map[string]string{app: p,},\
                     MatchExpressions:[]LabelSelectorRequirement{},})";
     let by_expression = "{LabelSelectorRequirement{Key:app,Operator:In,Values:[p q],},},})";
     let expect = [
-        event("pod/p", "MultiplePodDisruptionBudgets", several),
-        event("pod/p", "FailedScheduling", "2 node(s) had untolerated taint(s)"),
-        event("poddisruptionbudget/a", "UnmanagedPods", by_label),
-        event("poddisruptionbudget/b", "UnmanagedPods", by_expression),
-        event("horizontalpodautoscaler/h", "FailedGetScale", "replicasets.apps \"none\" not found"),
+        expect_event("pod/p", "MultiplePodDisruptionBudgets", several),
+        expect_event("pod/p", "FailedScheduling", "2 node(s) had untolerated taint(s)"),
+        expect_event("poddisruptionbudget/a", "UnmanagedPods", by_label),
+        expect_event("poddisruptionbudget/b", "UnmanagedPods", by_expression),
+        expect_event(
+            "horizontalpodautoscaler/h",
+            "FailedGetScale",
+            "replicasets.apps \"none\" not found",
+        ),
     ];
     run_scenario("wording", &steps, &expect);
 }

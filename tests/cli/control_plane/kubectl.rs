@@ -1,6 +1,9 @@
 //! kubectl's precondition errors, `rollout undo`, and clearing fields with `null`.
 
-use super::{POD_SPEC, apply, at, core_object, deployment, field, run_scenario, step};
+use super::{
+    POD_SPEC, apply_step, core_object, deployment_manifest, expect_at, field_predicate,
+    run_scenario, step,
+};
 
 const WEB: &str = "deployment/web";
 const REVISION: &str = "metadata.annotations['deployment.kubernetes.io/revision']";
@@ -11,7 +14,7 @@ fn command_in_the_wrong_state_fails_without_changes() {
         format!("taint(node: \"n1\", key: \"busy\", value: \"{value}\", effect: PreferNoSchedule)")
     };
     let steps = [
-        apply(10, &[deployment("", POD_SPEC)]),
+        apply_step(10, &[deployment_manifest("", POD_SPEC)]),
         step(20, "rollback(\"deployment/web\")"),
         step(22, "resume_rollout(\"deployment/web\")"),
         step(25, "restart(\"deployment/web\")"),
@@ -25,8 +28,8 @@ fn command_in_the_wrong_state_fails_without_changes() {
         step(62, &taint("two")),
     ];
     let expect = [
-        at(90, &field(WEB, REVISION, "2")),
-        at(90, &field("node/n1", "spec.taints[0].value", "one")),
+        expect_at(90, &field_predicate(WEB, REVISION, "2")),
+        expect_at(90, &field_predicate("node/n1", "spec.taints[0].value", "one")),
     ];
     let output = run_scenario("wrong-state", &steps, &expect);
     for refusal in [
@@ -46,18 +49,21 @@ fn command_in_the_wrong_state_fails_without_changes() {
 fn an_undo_restores_the_annotations_of_its_revision() {
     let second = POD_SPEC.replace("app:1", "app:2");
     let steps = [
-        apply(10, &[deployment("kubernetes.io/change-cause: first", POD_SPEC)]),
-        apply(30, &[deployment("kubernetes.io/change-cause: second, ticket: t2", &second)]),
+        apply_step(10, &[deployment_manifest("kubernetes.io/change-cause: first", POD_SPEC)]),
+        apply_step(
+            30,
+            &[deployment_manifest("kubernetes.io/change-cause: second, ticket: t2", &second)],
+        ),
         step(50, "rollback(\"deployment/web\")"),
         step(70, "rollback(\"deployment/web\")"),
     ];
     let cause = "metadata.annotations['kubernetes.io/change-cause']";
     let expect = [
-        at(65, &field(WEB, cause, "first")),
-        at(65, &field(WEB, "metadata.annotations.ticket", "null")),
-        at(85, &field(WEB, cause, "second")),
-        at(85, &field(WEB, "metadata.annotations.ticket", "t2")),
-        at(85, &field(WEB, REVISION, "4")),
+        expect_at(65, &field_predicate(WEB, cause, "first")),
+        expect_at(65, &field_predicate(WEB, "metadata.annotations.ticket", "null")),
+        expect_at(85, &field_predicate(WEB, cause, "second")),
+        expect_at(85, &field_predicate(WEB, "metadata.annotations.ticket", "t2")),
+        expect_at(85, &field_predicate(WEB, REVISION, "4")),
     ];
     run_scenario("undo", &steps, &expect);
 }
@@ -66,26 +72,26 @@ fn an_undo_restores_the_annotations_of_its_revision() {
 fn null_clears_a_field_that_was_never_applied() {
     let node = "{apiVersion: v1, kind: Node, metadata: {name: n1, labels: {kubernetes.io/arch: null}}, \
                 spec: {unschedulable: null, taints: null}}";
-    let cleared = deployment("", POD_SPEC)
+    let cleared = deployment_manifest("", POD_SPEC)
         .replace("spec: {selector", "spec: {replicas: null, selector")
         .replace("{metadata: {labels", "{metadata: {annotations: null, labels");
     let steps = [
-        apply(10, &[deployment("", POD_SPEC)]),
+        apply_step(10, &[deployment_manifest("", POD_SPEC)]),
         step(20, "cordon(\"n1\")"),
         step(21, "taint(node: \"n1\", key: \"busy\", effect: NoSchedule)"),
         step(22, "scale(\"deployment/web\", 3)"),
         step(23, "restart(\"deployment/web\")"),
-        apply(60, &[node.to_owned(), cleared]),
+        apply_step(60, &[node.to_owned(), cleared]),
     ];
     let arch = "metadata.labels['kubernetes.io/arch']";
     let expect = [
-        at(55, &field("node/n1", arch, "amd64")),
-        at(55, &field(WEB, "spec.replicas", "3")),
-        at(70, "not(cordoned(\"n1\"))"),
-        at(70, &field("node/n1", "spec.taints", "null")),
-        at(61, &field("node/n1", arch, "null")),
-        at(70, &field(WEB, "spec.replicas", "1")),
-        at(70, &field(WEB, "spec.template.metadata.annotations", "null")),
+        expect_at(55, &field_predicate("node/n1", arch, "amd64")),
+        expect_at(55, &field_predicate(WEB, "spec.replicas", "3")),
+        expect_at(70, "not(cordoned(\"n1\"))"),
+        expect_at(70, &field_predicate("node/n1", "spec.taints", "null")),
+        expect_at(61, &field_predicate("node/n1", arch, "null")),
+        expect_at(70, &field_predicate(WEB, "spec.replicas", "1")),
+        expect_at(70, &field_predicate(WEB, "spec.template.metadata.annotations", "null")),
     ];
     run_scenario("null-clears", &steps, &expect);
 }
@@ -100,16 +106,25 @@ fn null_in_a_map_or_list_is_treated_as_unset() {
     };
     let map = |data: &str| core_object("ConfigMap", "c", &format!("data: {{{data}}}"));
     let steps = [
-        apply(10, &[deployment("note: null", &pod_spec("a")), map("one: x, two: z, three: null")]),
-        apply(30, &[deployment("note: null", &pod_spec("b")), map("one: x, two: null")]),
+        apply_step(
+            10,
+            &[
+                deployment_manifest("note: null", &pod_spec("a")),
+                map("one: x, two: z, three: null"),
+            ],
+        ),
+        apply_step(
+            30,
+            &[deployment_manifest("note: null", &pod_spec("b")), map("one: x, two: null")],
+        ),
     ];
     let limits = "spec.template.spec.containers[0].resources.limits";
     let expect = [
-        at(20, &field("configmap/c", "data", r#"{"one":"x","two":"z"}"#)),
-        at(20, &field(WEB, limits, r#"{"memory":"64Mi"}"#)),
-        at(40, &field("configmap/c", "data", r#"{"one":"x"}"#)),
-        at(40, &field(WEB, "spec.template.spec.tolerations[0].key", "b")),
-        at(40, &field(WEB, "metadata.annotations.note", "")),
+        expect_at(20, &field_predicate("configmap/c", "data", r#"{"one":"x","two":"z"}"#)),
+        expect_at(20, &field_predicate(WEB, limits, r#"{"memory":"64Mi"}"#)),
+        expect_at(40, &field_predicate("configmap/c", "data", r#"{"one":"x"}"#)),
+        expect_at(40, &field_predicate(WEB, "spec.template.spec.tolerations[0].key", "b")),
+        expect_at(40, &field_predicate(WEB, "metadata.annotations.note", "")),
     ];
     run_scenario("null-inside", &steps, &expect);
 }

@@ -9,7 +9,7 @@ mod stored_fields;
 const POD_SPEC: &str = "{containers: [{name: c, image: 'app:1'}]}";
 
 /// A Deployment `web` with these annotations and this pod spec.
-fn deployment(annotations: &str, pod_spec: &str) -> String {
+fn deployment_manifest(annotations: &str, pod_spec: &str) -> String {
     format!(
         "{{apiVersion: apps/v1, kind: Deployment, metadata: {{name: web, annotations: {{{annotations}}}}}, \
          spec: {{selector: {{matchLabels: {{app: web}}}}, \
@@ -17,7 +17,7 @@ fn deployment(annotations: &str, pod_spec: &str) -> String {
     )
 }
 
-/// An object of the core group; `body` is everything beside its name.
+/// Builds the manifest of a core API object. `body` holds the fields other than the name.
 fn core_object(kind: &str, name: &str, body: &str) -> String {
     format!("{{apiVersion: v1, kind: {kind}, metadata: {{name: {name}}}, {body}}}")
 }
@@ -27,22 +27,22 @@ fn step(at_s: u32, action: &str) -> String {
 }
 
 /// A step that applies these objects.
-fn apply(at_s: u32, objects: &[String]) -> String {
+fn apply_step(at_s: u32, objects: &[String]) -> String {
     step(at_s, &format!("apply(inline(r#\"{}\"#))", objects.join("\n---\n")))
 }
 
-fn field(object: &str, path: &str, expected: &str) -> String {
+fn field_predicate(object: &str, path: &str, expected: &str) -> String {
     format!("field(of: {object:?}, path: {path:?}, is: {expected:?})")
 }
 
-fn event(object: &str, reason: &str, contains: &str) -> String {
+fn expect_event(object: &str, reason: &str, contains: &str) -> String {
     format!(
         "eventually(that: event(about: {object:?}, reason: {reason:?}, contains: {contains:?}))"
     )
 }
 
 /// An expectation that `predicate` holds at `at_s` seconds.
-fn at(at_s: u32, predicate: &str) -> String {
+fn expect_at(at_s: u32, predicate: &str) -> String {
     format!("eventually(that: {predicate}, from: \"{at_s}s\", within: \"500ms\")")
 }
 

@@ -3,7 +3,7 @@
 use prova::api::{Kind, Object};
 use serde_json::json;
 
-use super::{POD_SPEC, apply, at, core_object, field, run_scenario};
+use super::{POD_SPEC, apply_step, core_object, expect_at, field_predicate, run_scenario};
 
 #[test]
 fn pods_jobs_and_volumes_get_their_defaults() {
@@ -31,7 +31,7 @@ fn pods_jobs_and_volumes_get_their_defaults() {
         pod("dnsPolicy: ClusterFirst,"),
     ];
     // Removing a field that had its default value does not change the pod's spec.
-    let steps = [apply(10, &objects), apply(30, &[pod("activeDeadlineSeconds: 900,")])];
+    let steps = [apply_step(10, &objects), apply_step(30, &[pod("activeDeadlineSeconds: 900,")])];
     let by_controller = "metadata.annotations['pv.kubernetes.io/bound-by-controller']";
     let expect = [
         ("pod/db-0", "status.phase", "Running"),
@@ -49,7 +49,7 @@ fn pods_jobs_and_volumes_get_their_defaults() {
     run_scenario(
         "defaults",
         &steps,
-        &expect.map(|(object, path, value)| at(60, &field(object, path, value))),
+        &expect.map(|(object, path, value)| expect_at(60, &field_predicate(object, path, value))),
     );
 }
 
@@ -59,11 +59,11 @@ fn the_defaults_of_a_service_follow_its_type() {
         core_object("Service", "s", &format!("spec: {{{more}, ports: [{{port: 80}}]}}"))
     };
     let steps = [
-        apply(10, &[service("type: LoadBalancer, sessionAffinity: ClientIP")]),
-        apply(20, &[service("externalIPs: [192.0.2.1]")]),
-        apply(30, &[service("type: ClusterIP")]),
-        apply(40, &[service("type: ExternalName, externalName: shop.example")]),
-        apply(50, &[service("clusterIP: None")]),
+        apply_step(10, &[service("type: LoadBalancer, sessionAffinity: ClientIP")]),
+        apply_step(20, &[service("externalIPs: [192.0.2.1]")]),
+        apply_step(30, &[service("type: ClusterIP")]),
+        apply_step(40, &[service("type: ExternalName, externalName: shop.example")]),
+        apply_step(50, &[service("clusterIP: None")]),
     ];
     let expect = [
         (15, "ipFamilyPolicy", "SingleStack"),
@@ -83,9 +83,14 @@ fn the_defaults_of_a_service_follow_its_type() {
         (55, "clusterIPs", r#"["None"]"#),
         (55, "ipFamilyPolicy", "RequireDualStack"),
     ];
-    let holds = |(at_s, path, value)| at(at_s, &field("service/s", &format!("spec.{path}"), value));
+    let holds = |(at_s, path, value)| {
+        expect_at(at_s, &field_predicate("service/s", &format!("spec.{path}"), value))
+    };
     let mut expect = expect.map(holds).to_vec();
-    expect.push(at(15, &format!("not({})", field("service/s", "spec.clusterIPs[0]", "null"))));
+    expect.push(expect_at(
+        15,
+        &format!("not({})", field_predicate("service/s", "spec.clusterIPs[0]", "null")),
+    ));
     run_scenario("service-defaults", &steps, &expect);
 }
 
@@ -106,8 +111,10 @@ fn workloads_omit_the_counters_that_are_zero() {
 
 #[test]
 fn an_expectation_reads_an_omitted_counter_as_zero() {
-    let steps = [apply(10, &[super::deployment("", POD_SPEC)])];
-    let unavailable = |value| field("deployment/web", "status.unavailableReplicas", value);
-    let expect = [format!("eventually(that: {})", unavailable("1")), at(60, &unavailable("0"))];
+    let steps = [apply_step(10, &[super::deployment_manifest("", POD_SPEC)])];
+    let unavailable =
+        |value| field_predicate("deployment/web", "status.unavailableReplicas", value);
+    let expect =
+        [format!("eventually(that: {})", unavailable("1")), expect_at(60, &unavailable("0"))];
     run_scenario("omitted-counter", &steps, &expect);
 }

@@ -7,7 +7,7 @@ fn assert_passes(name: &str, scenario: &str) -> String {
     run_ok(&["run", "a.ron"], &dir_with_file(name, "a.ron", scenario))
 }
 
-/// A webhook in a pod on `n1` that needs a second for every ConfigMap.
+/// An admission webhook that runs in a pod on `n1` and takes one second to review each ConfigMap.
 const WEBHOOK: &str = r#"
 {apiVersion: v1, kind: Pod, metadata: {name: guard, labels: {app: guard}},
  spec: {restartPolicy: Never, containers: [{name: c, image: "a/guard:1", ports: [{containerPort: 8443}]}]}}

@@ -32,7 +32,7 @@ fn numbered_documents(count: usize, template: &str) -> String {
 }
 
 #[test]
-fn a_cluster_of_one_node_becomes_a_scenario_that_passes() {
+fn scenario_generated_from_a_single_node_dump_passes() {
     let dir = dir_with_file("cures-new", "dump.yaml", DUMP);
     drop(std::fs::remove_file(dir.join("own.ron")));
     run_ok(&["new", "own.ron", "--from-cluster", "dump.yaml"], &dir);

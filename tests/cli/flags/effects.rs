@@ -1,4 +1,4 @@
-//! Settings change what the components do.
+//! Tests that settings change the behavior of the components.
 
 use crate::{MANIFEST, code, dir_with_file, out, prova};
 
@@ -15,7 +15,7 @@ fn exit_codes(name: &str, scenario: &str, options: &[&str]) -> [i32; 2] {
 }
 
 #[test]
-fn a_scheduler_without_leader_election_waits_for_no_lease() {
+fn scheduler_does_not_wait_for_a_lease_when_leader_election_is_off() {
     let scenario = format!(
         r##"(title: "t", until: "40s", cluster: (control_planes: 3, nodes: [(name: "n")]),
             apply: [inline(r#"{MANIFEST}"#)],

@@ -22,7 +22,7 @@ fn full_name(entry: &Value) -> String {
 }
 
 #[test]
-fn every_setting_is_listed_with_its_source_and_a_default_that_changes_nothing() {
+fn every_setting_is_listed_with_its_source_and_actual_default() {
     let catalog = catalog();
     assert_eq!(catalog["schema"], "prova.settings/1");
     let settings = catalog["settings"].as_array().unwrap();
@@ -92,7 +92,7 @@ fn manual_matches_the_settings_output() {
 
 #[test]
 fn settings_tables_in_the_manual_are_correct() {
-    // From there on the tables give defaults and the names of bugs.
+    // Skip the tables after this heading, which list defaults and bug names.
     let (spellings, _) = MANUAL.split_once("## Raft and its bugs").unwrap();
     let rows = spellings.lines().filter(|line| line.starts_with("| `"));
     let rows: Vec<Vec<&str>> =

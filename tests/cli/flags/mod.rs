@@ -36,12 +36,12 @@ fn load(in_file: &str, options: &[&str]) -> (Option<Plan>, Vec<String>) {
 }
 
 /// `name=value` options as the entries of a scenario.
-fn entries(options: &[&str]) -> String {
+fn format_setting_entries(options: &[&str]) -> String {
     let pairs = options.iter().map(|option| option.split_once('=').unwrap());
     pairs.map(|(name, value)| format!("{name:?}: {value:?},")).collect()
 }
 
-fn configs(in_file: &str, options: &[&str]) -> Configs {
+fn load_configs(in_file: &str, options: &[&str]) -> Configs {
     let (plan, diagnostics) = load(in_file, options);
     assert_eq!(diagnostics, [""; 0], "{in_file} {options:?}");
     Configs::of(&build_cluster_spec(&plan.unwrap())).unwrap()
@@ -49,8 +49,9 @@ fn configs(in_file: &str, options: &[&str]) -> Configs {
 
 /// The settings that these options change. Asserts that a scenario file gives the same result.
 fn changed_settings(options: &[&str]) -> String {
-    let [set, from_file] = [configs("", options), configs(&entries(options), &[])]
-        .map(|configs| prova::cluster::settings(&configs));
+    let [set, from_file] =
+        [load_configs("", options), load_configs(&format_setting_entries(options), &[])]
+            .map(|configs| prova::cluster::settings(&configs));
     assert_eq!(set, from_file, "{options:?}");
     let defaults = prova::cluster::settings(&Configs::default());
     let changed = set.iter().filter(|setting| !defaults.contains(setting));
@@ -60,18 +61,18 @@ fn changed_settings(options: &[&str]) -> String {
 
 #[test]
 fn command_line_overrides_the_file_for_any_alias() {
-    let pods = configs(r#""maxPods": 7"#, &["kubelet.max-pods=9"]).kubelet.max_pods;
+    let pods = load_configs(r#""maxPods": 7"#, &["kubelet.max-pods=9"]).kubelet.max_pods;
     assert_eq!(pods, 9);
     let list = r#""eviction-hard": "memory.available<1Gi,nodefs.available<20%""#;
-    let kubelet = configs(list, &["evictionHard.nodefs.available=30%"]).kubelet;
+    let kubelet = load_configs(list, &["evictionHard.nodefs.available=30%"]).kubelet;
     assert_eq!((kubelet.eviction_hard_memory, kubelet.eviction_hard_nodefs), (1 << 30, 30));
-    let fixed = configs(r#""podInitialBackoffSeconds": 20"#, &["podMaxBackoffSeconds=30"]);
+    let fixed = load_configs(r#""podInitialBackoffSeconds": 20"#, &["podMaxBackoffSeconds=30"]);
     assert_eq!(fixed.scheduler.pod_max_backoff_seconds, 30);
 }
 
 #[test]
 fn boolean_flag_without_a_value_is_true() {
-    assert!(configs(r#""pre-vote": false"#, &["--pre-vote"]).etcd.pre_vote);
+    assert!(load_configs(r#""pre-vote": false"#, &["--pre-vote"]).etcd.pre_vote);
 }
 
 #[test]

@@ -1,26 +1,26 @@
 //! Invalid and unsupported settings are rejected with a specific reason.
 
-use super::{entries, load};
+use super::{format_setting_entries, load};
 use crate::{code, err, folder, out, prova};
 
 /// The only diagnostic for these options. Asserts that a scenario file gives the same one.
-fn diagnostic(options: &[&str], is_refused: bool) -> String {
+fn single_diagnostic(options: &[&str], is_refused: bool) -> String {
     let (plan, found) = load("", options);
-    assert_eq!(found, load(&entries(options), &[]).1);
+    assert_eq!(found, load(&format_setting_entries(options), &[]).1);
     assert_eq!((plan.is_none(), found.len()), (is_refused, 1), "{options:?}: {found:?}");
     found.concat()
 }
 
-fn assert_refused(cases: &[(&str, &str)]) {
+fn assert_rejected(cases: &[(&str, &str)]) {
     for (options, expected) in cases {
-        let found = diagnostic(&options.split(' ').collect::<Vec<_>>(), true);
+        let found = single_diagnostic(&options.split(' ').collect::<Vec<_>>(), true);
         assert!(found.contains(expected), "{options}: {found}");
     }
 }
 
 #[test]
 fn unsupported_upstream_setting_is_reported_as_not_simulated() {
-    assert_refused(&[
+    assert_rejected(&[
         ("audit-log-path=-", "P0457 `audit-log-path` is a real flag of kube-apiserver, but"),
         ("--auto-compaction-mode=periodic", "real flag of etcd,"),
         ("etcd.max-learners=2", "real flag of etcd,"),
@@ -51,7 +51,7 @@ fn unsupported_upstream_setting_is_reported_as_not_simulated() {
 
 #[test]
 fn a_typo_gets_a_suggestion() {
-    assert_refused(&[
+    assert_rejected(&[
         (
             "max-requests-inflght=1",
             "P0451 there is no setting called `max-requests-inflght` [\"max-requests-inflight\"",
@@ -74,7 +74,7 @@ fn a_typo_gets_a_suggestion() {
 
 #[test]
 fn unsupported_upstream_value_is_reported_as_not_simulated() {
-    assert_refused(&[
+    assert_rejected(&[
         ("eviction-hard=memory.available<5%", "P0458"),
         ("eviction-hard=pid.available<50", "P0458"),
         ("evictionHard.pid.available=1000", "P0458"),
@@ -88,7 +88,7 @@ fn unsupported_upstream_value_is_reported_as_not_simulated() {
 
 #[test]
 fn values_that_fail_upstream_validation_are_rejected() {
-    assert_refused(&[
+    assert_rejected(&[
         ("election-timeout=60s", "P0460 `election-timeout` can be no more than 50s"),
         ("election-timeout=50001", "P0460"),
         ("crashLoopBackOff.maxContainerRestartPeriod=301s", "P0460"),
@@ -119,7 +119,7 @@ fn values_that_fail_upstream_validation_are_rejected() {
 }
 
 #[test]
-fn a_value_that_has_no_effect_or_another_meaning_gets_a_warning() {
+fn ineffective_or_misleading_setting_produces_a_warning() {
     for (option, expected) in [
         (
             "ipvs-min-sync-period=5s",
@@ -128,14 +128,14 @@ fn a_value_that_has_no_effect_or_another_meaning_gets_a_warning() {
         ("systemReserved.cpu=2", "P0464"),
         ("heartbeat-interval=500", "P0477"),
     ] {
-        assert!(diagnostic(&[option], false).starts_with(expected), "{option}");
+        assert!(single_diagnostic(&[option], false).starts_with(expected), "{option}");
     }
     let (_, found) = load(r#""max-pods": 5, "maxPods": 6"#, &[]);
     assert_eq!(found, ["P0463 `max-pods` has no effect with `maxPods=6` []"]);
 }
 
 #[test]
-fn the_command_line_shows_the_option_that_is_refused() {
+fn cli_error_shows_the_rejected_option() {
     let args = ["run", "node-failure", "--lang", "en", "--set", "--podInitialBackoffSeconds=11"];
     let refused = prova(&args, &folder("flags"));
     assert_eq!(code(&refused), 3);

@@ -1,6 +1,6 @@
 //! Names and values are accepted as the real components spell them.
 
-use super::{changed_settings, configs};
+use super::{changed_settings, load_configs};
 
 #[test]
 fn values_are_parsed_as_upstream_does() {
@@ -59,7 +59,7 @@ fn first_release_setting_syntax_still_works() {
 }
 
 #[test]
-fn a_flag_and_its_configuration_field_are_one_setting() {
+fn flag_and_config_field_are_aliases_for_the_same_setting() {
     for (option, changed) in [
         ("kubelet.event-qps=5", "kubelet.eventRecordQPS=5"),
         ("kubelet.--max-pods=5", "kubelet.maxPods=5"),
@@ -70,7 +70,7 @@ fn a_flag_and_its_configuration_field_are_one_setting() {
     ] {
         assert_eq!(changed_settings(&[option]), changed);
     }
-    let period = |options: &[&str]| configs("", options).proxy.min_sync_period.as_millis();
+    let period = |options: &[&str]| load_configs("", options).proxy.min_sync_period.as_millis();
     assert_eq!(period(&["iptables-min-sync-period=5s"]), 5000);
     assert_eq!(period(&["ipvs-min-sync-period=7s", "proxy-mode=ipvs"]), 7000);
 }
@@ -78,7 +78,7 @@ fn a_flag_and_its_configuration_field_are_one_setting() {
 #[test]
 fn eviction_hard_list_disables_omitted_thresholds() {
     let kubelet =
-        configs("", &["eviction-hard=memory.available<1Gi, nodefs.inodesFree<7%"]).kubelet;
+        load_configs("", &["eviction-hard=memory.available<1Gi, nodefs.inodesFree<7%"]).kubelet;
     assert_eq!((kubelet.eviction_hard_memory, kubelet.eviction_hard_inodes), (1 << 30, 7));
     assert_eq!((kubelet.eviction_hard_nodefs, kubelet.eviction_hard_imagefs), (0, 0));
     let soft =
@@ -113,10 +113,10 @@ fn feature_gate_applies_to_the_selected_components() {
 }
 
 #[test]
-fn a_list_of_enabled_plugins_replaces_that_of_kubeadm() {
+fn enable_admission_plugins_replaces_the_kubeadm_default() {
     assert_eq!(changed_settings(&["enable-admission-plugins=NodeRestriction,LimitRanger"]), "");
     let options = ["enable-admission-plugins=LimitRanger", "disable-admission-plugins=Priority"];
-    let disabled = configs("", &options).apiserver.disabled_plugins;
+    let disabled = load_configs("", &options).apiserver.disabled_plugins;
     assert!(disabled.contains("NodeRestriction") && disabled.contains("Priority"));
     assert!(!disabled.contains("LimitRanger"));
 }

@@ -9,13 +9,13 @@ use serde_json::json;
 use super::{CONFIG_MAP, WEB, check_files, check_manifest, parse_documents};
 use crate::{code, err, folder, out, prova};
 
-fn utf16(text: &str, unit: fn(u16) -> [u8; 2]) -> Vec<u8> {
+fn encode_utf16(text: &str, unit: fn(u16) -> [u8; 2]) -> Vec<u8> {
     text.encode_utf16().flat_map(unit).collect()
 }
 
 /// Encodes text like Windows PowerShell's `>`.
 fn powershell_encode(text: &str) -> Vec<u8> {
-    utf16(&format!("\u{feff}{}", text.replace('\n', "\r\n")), u16::to_le_bytes)
+    encode_utf16(&format!("\u{feff}{}", text.replace('\n', "\r\n")), u16::to_le_bytes)
 }
 
 #[test]
@@ -28,11 +28,11 @@ fn every_encoding_gives_the_same_text() {
         (text.as_bytes().to_vec(), None),
         (with_bom.as_bytes().to_vec(), None),
         (text.replace('\n', "\r").into_bytes(), None),
-        (utf16(&with_bom, u16::to_le_bytes), None),
-        (utf16(&with_bom, u16::to_be_bytes), None),
+        (encode_utf16(&with_bom, u16::to_le_bytes), None),
+        (encode_utf16(&with_bom, u16::to_be_bytes), None),
         (with_bom.chars().flat_map(|ch| u32::from(ch).to_le_bytes()).collect(), None),
-        (utf16(text, u16::to_le_bytes), Some("UTF-16")),
-        (utf16(text, u16::to_be_bytes), Some("UTF-16")),
+        (encode_utf16(text, u16::to_le_bytes), Some("UTF-16")),
+        (encode_utf16(text, u16::to_be_bytes), Some("UTF-16")),
         (windows.to_vec(), Some("Windows-1254")),
     ];
     for (bytes, guessed) in rows {
@@ -43,7 +43,7 @@ fn every_encoding_gives_the_same_text() {
 }
 
 #[test]
-fn a_guessed_encoding_is_named_and_a_mixed_one_is_refused() {
+fn guessed_encoding_is_reported_and_mixed_encoding_is_rejected() {
     let dir = folder("input-encodings");
     let check = |bytes: &[u8]| {
         std::fs::write(dir.join("a.yaml"), bytes).unwrap();
@@ -52,9 +52,10 @@ fn a_guessed_encoding_is_named_and_a_mixed_one_is_refused() {
     };
     let (exit, printed) = check(&[b"# ma\xf0aza\n", CONFIG_MAP.as_bytes()].concat());
     assert!(exit == 0 && printed.contains("read as Windows-1254"), "{printed}");
-    let (exit, printed) = check(&utf16(WEB, u16::to_le_bytes));
+    let (exit, printed) = check(&encode_utf16(WEB, u16::to_le_bytes));
     assert!(exit == 0 && printed.contains("read as UTF-16"), "{printed}");
-    let (exit, printed) = check(&[CONFIG_MAP.as_bytes(), &utf16(WEB, u16::to_le_bytes)].concat());
+    let (exit, printed) =
+        check(&[CONFIG_MAP.as_bytes(), &encode_utf16(WEB, u16::to_le_bytes)].concat());
     assert!(exit == 3 && printed.contains("P0009") && printed.contains("a.yaml:4:2"), "{printed}");
 }
 

@@ -35,7 +35,7 @@ fn file_limits_allow_the_largest_supported_cluster() {
 }
 
 #[test]
-fn the_limits_of_an_object_apply_to_each_item_of_a_list() {
+fn object_size_limits_apply_per_list_item() {
     let count = 20;
     let (text, values) =
         ("x".repeat(OBJECT_BYTES / (count - 1)), vec![1; OBJECT_VALUES / (count - 1)]);
@@ -83,7 +83,7 @@ fn input_over_a_limit_gets_one_diagnostic_with_its_line() {
 }
 
 #[test]
-fn a_file_that_is_too_large_or_endless_is_not_read() {
+fn oversized_or_infinite_file_is_rejected() {
     let dir = folder("input-large");
     let sparse = std::fs::File::create(dir.join("a.yaml")).unwrap();
     sparse.set_len(FILE_BYTES as u64 + 1).unwrap();

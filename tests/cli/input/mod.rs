@@ -44,7 +44,7 @@ fn parse_documents(text: &str) -> (Vec<Value>, Vec<&'static str>) {
 
 struct CheckResult {
     is_accepted: bool,
-    /// `P0116 8:12`: code, line and column.
+    /// The code, line and column of each diagnostic, such as `P0116 8:12`.
     diagnostics: Vec<String>,
     rendered: String,
 }

@@ -44,7 +44,7 @@ fn controller_cannot_create_or_delete_without_its_role() {
 }
 
 #[test]
-fn pods_outlive_their_set_when_the_garbage_collector_has_no_role() {
+fn garbage_collector_cannot_delete_pods_without_its_role() {
     let step = r#"(at: "25s", do: delete("replicaset/a"))"#;
     assert_requires_binding(
         "system:controller:generic-garbage-collector",

@@ -130,5 +130,8 @@ spec: {containers: [{name: operator, image: "example/operator"}]}
 "#)])"##;
     let dir = dir_with_file("brings", "a.ron", text);
     let output = prova(&["run", "a.ron", "--lang", "en"], &dir);
-    assert_eq!(Inconclusive("Service/default/shop: spec.selector").mismatch(&output), None);
+    assert_eq!(
+        Inconclusive("Service/default/shop: spec.selector").describe_mismatch(&output),
+        None
+    );
 }

@@ -21,7 +21,7 @@ pub(super) enum Expected {
 
 impl Expected {
     /// Describes how the output differs from this result, if it does.
-    pub(super) fn mismatch(self, output: &Output) -> Option<String> {
+    pub(super) fn describe_mismatch(self, output: &Output) -> Option<String> {
         let (exit_code, marker, cause) = match self {
             Expected::Passed => (PASSED, "", ""),
             Expected::Failed(cause) => (FAILED, "", cause),

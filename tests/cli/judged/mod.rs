@@ -36,7 +36,7 @@ fn exit_code_mismatch(name: &str, file: &str, text: &str, expected: Expected) ->
     let dir = dir_with_file(name, file, text);
     let mut args = vec!["run", file, "--nodes", "2", "--lang", "en", "--plain"];
     args.extend(matches!(expected, Expected::FailedProbe(_)).then_some("-v"));
-    expected.mismatch(&prova(&args, &dir)).map(|mismatch| format!("{text}\n{mismatch}"))
+    expected.describe_mismatch(&prova(&args, &dir)).map(|mismatch| format!("{text}\n{mismatch}"))
 }
 
 /// Runs each manifest and reports all unexpected exit codes.
@@ -114,7 +114,7 @@ fn nodes_have_a_zone_label_only_if_configured() {
 }
 
 #[test]
-fn a_volume_belongs_to_one_claim() {
+fn persistent_volume_binds_to_only_one_claim() {
     let volume = "{apiVersion: v1, kind: PersistentVolume, metadata: {name: pv}, spec: {storageClassName: manual, \
                   capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /d}}}";
     let claim = |name: &str| {
@@ -177,7 +177,7 @@ fn verdict_reflects_job_outcomes() {
 }
 
 #[test]
-fn a_service_needs_a_port_that_its_pods_have() {
+fn service_target_port_must_match_a_pod_port() {
     let service = |port: &str| {
         format!(
             "{}---\n{{apiVersion: v1, kind: Service, metadata: {{name: s}}, \
@@ -301,6 +301,6 @@ fn sweep_gives_the_same_verdict_as_a_single_run() {
     ] {
         let dir = dir_with_file("judged-sweep", "m.yaml", &text);
         let output = prova(&["sweep", "m.yaml", "--seeds", "1..2", "--lang", "en"], &dir);
-        assert_eq!(expected.mismatch(&output), None, "{text}");
+        assert_eq!(expected.describe_mismatch(&output), None, "{text}");
     }
 }

@@ -6,7 +6,7 @@ use super::assert_exit_codes;
 const DEFINITION: &str = include_str!("../../../scenarios/manifests/prometheus-definition.yaml");
 const OPERATOR: &str = include_str!("../../../scenarios/manifests/prometheus-operator.yaml");
 
-fn service(selector: &str, port: &str) -> String {
+fn service_manifest(selector: &str, port: &str) -> String {
     format!(
         "{{apiVersion: v1, kind: Service, metadata: {{name: s}}, \
          spec: {{selector: {{{selector}}}, ports: [{{port: 80, targetPort: {port}}}]}}}}"
@@ -22,7 +22,7 @@ fn run_prometheus(operator: &str, fields: &str, more: &str, expected: Expected) 
     );
     std::fs::write(dir.join("b.yaml"), manifest).expect("a file in the test's folder");
     let args = ["run", "a.yaml", "b.yaml", "--nodes", "2", "--lang", "en", "--plain"];
-    assert_eq!(expected.mismatch(&super::prova(&args, &dir)), None, "{fields}");
+    assert_eq!(expected.describe_mismatch(&super::prova(&args, &dir)), None, "{fields}");
 }
 
 #[test]
@@ -33,7 +33,11 @@ fn prometheus_verdict_depends_on_its_pods() {
         )
     };
     let rows = [
-        (Passed, "replicas: 2, ruleSelector: {}".to_owned(), service("prometheus: p", "web")),
+        (
+            Passed,
+            "replicas: 2, ruleSelector: {}".to_owned(),
+            service_manifest("prometheus: p", "web"),
+        ),
         (Passed, claim(""), String::new()),
         (
             Failed("storageclass…\"none\" not found"),
@@ -89,7 +93,7 @@ fn longhorn_managers_label_their_own_pods() {
              {{apiVersion: apps/v1, kind: DaemonSet, metadata: {{name: m}}, spec: {{selector: {{matchLabels: {{a: b}}}}, \
              template: {{metadata: {{labels: {{a: b}}}}, spec: {{containers: [{{name: m, image: \
              \"longhornio/longhorn-manager:v1.10.0\", ports: [{{containerPort: 9502}}]}}]}}}}}}}}\n---\n{}",
-            service("longhorn.io/admission-webhook: longhorn-admission-webhook", "9502")
+            service_manifest("longhorn.io/admission-webhook: longhorn-admission-webhook", "9502")
         )
     };
     assert_exit_codes(

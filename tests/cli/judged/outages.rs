@@ -64,7 +64,7 @@ fn snapshot_restore_needs_a_majority_of_members() {
 }
 
 #[test]
-fn without_controllers_the_pods_of_a_workload_are_counted() {
+fn health_check_counts_pods_when_controllers_are_down() {
     let set = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: a}, spec: {replicas: 2, selector: \
         {matchLabels: {app: p}}, template: {metadata: {labels: {app: p}}, spec: {containers: [{name: c, image: nginx}]}}}}";
     let rows = [

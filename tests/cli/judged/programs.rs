@@ -3,7 +3,7 @@
 use super::Expected::{Failed, FailedProbe, Inconclusive, Passed};
 use super::{assert_exit_codes, pod};
 
-fn job(command: &str) -> String {
+fn job_manifest(command: &str) -> String {
     format!(
         "{{apiVersion: batch/v1, kind: Job, metadata: {{name: j}}, spec: {{backoffLimit: 0, template: {{spec: \
          {{restartPolicy: Never, containers: [{{name: c, image: \"busybox:1.36\", command: {command}}}]}}}}}}}}\n"
@@ -22,27 +22,37 @@ fn job_with_an_unknown_outcome_is_inconclusive() {
     let rows = [
         (
             Inconclusive("command ($(date +%u))"),
-            job(r#"[sh, -c, "[ $(date +%u) = 7 ] || exit 1"]"#),
+            job_manifest(r#"[sh, -c, "[ $(date +%u) = 7 ] || exit 1"]"#),
         ),
         (
             Inconclusive("command (python3)"),
-            job(r#"[python3, -c, "import x\nif x.y(): exit(1)"]"#)
+            job_manifest(r#"[python3, -c, "import x\nif x.y(): exit(1)"]"#)
                 .replace("busybox:1.36", "shop/tool"),
         ),
         (
             Failed("job/j…BackoffLimitExceeded"),
-            job(r#"[python3, -c, "import sys; sys.exit(3)"]"#).replace("busybox:1.36", "shop/tool"),
+            job_manifest(r#"[python3, -c, "import sys; sys.exit(3)"]"#)
+                .replace("busybox:1.36", "shop/tool"),
         ),
-        (Failed("job/j…BackoffLimitExceeded"), job(r#"[sh, -c, "[ -n \"$MODE\" ] || exit 1"]"#)),
-        (Passed, job(r#"[sh, -c, "date; sleep 5"]"#)),
-        (Passed, job(r#"[sh, -c, "[ -n \"$MODE\" ] || exit 1"], env: [{name: MODE, value: a}]"#)),
+        (
+            Failed("job/j…BackoffLimitExceeded"),
+            job_manifest(r#"[sh, -c, "[ -n \"$MODE\" ] || exit 1"]"#),
+        ),
+        (Passed, job_manifest(r#"[sh, -c, "date; sleep 5"]"#)),
         (
             Passed,
-            job(r#"[python3, -c, "import sys; sys.exit(0)"]"#).replace("busybox:1.36", "shop/tool"),
+            job_manifest(
+                r#"[sh, -c, "[ -n \"$MODE\" ] || exit 1"], env: [{name: MODE, value: a}]"#,
+            ),
+        ),
+        (
+            Passed,
+            job_manifest(r#"[python3, -c, "import sys; sys.exit(0)"]"#)
+                .replace("busybox:1.36", "shop/tool"),
         ),
         (
             Inconclusive("serviceAccountName (default: pods)"),
-            job("[kubectl, get, pods]").replace("busybox:1.36", "bitnami/kubectl"),
+            job_manifest("[kubectl, get, pods]").replace("busybox:1.36", "bitnami/kubectl"),
         ),
     ];
     assert_exit_codes("judged-ends", &rows);
@@ -290,7 +300,7 @@ fn autoscaler_that_can_never_scale_fails() {
             Failed("could not find the requested resource"),
             daemons.clone() + &hpa("a", "apiVersion: apps/v1, kind: DaemonSet"),
         ),
-        // There is no such Deployment, but something else of that name.
+        // No Deployment has this name, but an object of another kind does.
         (
             Failed("failed: horizontalpodautoscaler/a…deployment/web"),
             daemons + &hpa("a", "apiVersion: apps/v1, kind: Deployment"),
@@ -310,7 +320,7 @@ fn autoscaler_that_can_never_scale_fails() {
 }
 
 #[test]
-fn configuration_in_the_manifests_is_read() {
+fn verdict_reflects_config_files_defined_in_manifests() {
     let web = |text: &str, port: i32| {
         let mounts = format!(
             "readinessProbe: {{httpGet: {{path: /, port: {port}}}}}, volumeMounts: [{{name: v, mountPath: /etc/nginx/conf.d}}]"

@@ -4,7 +4,7 @@ use super::Expected::{Failed, Inconclusive, Passed};
 use super::{assert_exit_codes, dir_with_file, out, pod, pod_with_volume, prova};
 
 /// A claim with these fields in its metadata and in its spec.
-fn claim(meta: &str, spec: &str) -> String {
+fn claim_manifest(meta: &str, spec: &str) -> String {
     format!(
         "{{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {{name: c, {meta}}}, spec: {{{spec} \
          accessModes: [ReadWriteOnce], resources: {{requests: {{storage: 2Gi}}}}}}}}"
@@ -12,14 +12,14 @@ fn claim(meta: &str, spec: &str) -> String {
 }
 
 /// A statically provisioned volume.
-fn volume(meta: &str, spec: &str, size: &str) -> String {
+fn volume_manifest(meta: &str, spec: &str, size: &str) -> String {
     format!(
         "{{apiVersion: v1, kind: PersistentVolume, metadata: {{name: pv, {meta}}}, spec: {{{spec} \
          accessModes: [ReadWriteOnce], capacity: {{storage: {size}}}, hostPath: {{path: /d}}}}}}"
     )
 }
 
-fn class(name: &str, provisioner: &str) -> String {
+fn storage_class_manifest(name: &str, provisioner: &str) -> String {
     format!(
         "{{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {{name: {name}}}, provisioner: {provisioner}}}"
     )
@@ -38,18 +38,21 @@ fn beta_storage_class_annotation_takes_precedence() {
     let rows = [
         (
             Failed("storageclass…\"typo\" not found"),
-            join_documents(&[claim(&old("typo"), ""), user.clone()]),
+            join_documents(&[claim_manifest(&old("typo"), ""), user.clone()]),
         ),
         (
             Failed("storageclass…\"typo\" not found"),
-            join_documents(&[claim(&old("typo"), "storageClassName: standard,"), user.clone()]),
+            join_documents(&[
+                claim_manifest(&old("typo"), "storageClassName: standard,"),
+                user.clone(),
+            ]),
         ),
-        (Passed, join_documents(&[claim(&old("standard"), ""), user.clone()])),
+        (Passed, join_documents(&[claim_manifest(&old("standard"), ""), user.clone()])),
         (
             Passed,
             join_documents(&[
-                volume(&old("manual"), "", "2Gi"),
-                claim("", "storageClassName: manual,"),
+                volume_manifest(&old("manual"), "", "2Gi"),
+                claim_manifest("", "storageClassName: manual,"),
                 user,
             ]),
         ),
@@ -66,18 +69,21 @@ fn claim_unsupported_by_the_provisioner_gets_no_volume() {
     );
     let selects = "selector: {matchLabels: {disk: ssd}},";
     let rows = [
-        (Passed, join_documents(&[claim("", ""), user.clone()])),
+        (Passed, join_documents(&[claim_manifest("", ""), user.clone()])),
         (
             Failed("does not support block volume"),
-            join_documents(&[claim("", "volumeMode: Block,"), raw]),
+            join_documents(&[claim_manifest("", "volumeMode: Block,"), raw]),
         ),
-        (Failed("Selector is not supported"), join_documents(&[claim("", selects), user.clone()])),
+        (
+            Failed("Selector is not supported"),
+            join_documents(&[claim_manifest("", selects), user.clone()]),
+        ),
         // The local-path provisioner needs a scheduled pod, but this class binds immediately.
         (
             Failed("no node was specified"),
             join_documents(&[
-                class("fast", "rancher.io/local-path"),
-                claim("", "storageClassName: fast,"),
+                storage_class_manifest("fast", "rancher.io/local-path"),
+                claim_manifest("", "storageClassName: fast,"),
                 user,
             ]),
         ),
@@ -87,29 +93,35 @@ fn claim_unsupported_by_the_provisioner_gets_no_volume() {
 
 #[test]
 fn unused_unbound_claim_is_reported() {
-    let typo = claim("", "storageClassName: typo,");
-    let manual = claim("", "storageClassName: manual,");
+    let typo = claim_manifest("", "storageClassName: typo,");
+    let manual = claim_manifest("", "storageClassName: manual,");
     let rows = [
         // The claim waits for its first consumer.
-        (Passed, claim("", "")),
+        (Passed, claim_manifest("", "")),
         // If other classes exist, the name is probably a typo.
         (
             Failed("failed: persistentvolumeclaim/c…\"typo\" not found"),
-            join_documents(&[class("fast", "disk.example.com"), typo.clone()]),
+            join_documents(&[storage_class_manifest("fast", "disk.example.com"), typo.clone()]),
         ),
         // The class's provisioner is not in the manifests.
         (
             Inconclusive("StorageClass/fast: provisioner"),
             join_documents(&[
-                class("fast", "disk.example.com"),
-                claim("", "storageClassName: fast,"),
+                storage_class_manifest("fast", "disk.example.com"),
+                claim_manifest("", "storageClassName: fast,"),
             ]),
         ),
         (
             Failed("failed: persistentvolumeclaim/c…\"manual\" not found"),
-            join_documents(&[volume("", "storageClassName: manual,", "1Gi"), manual.clone()]),
+            join_documents(&[
+                volume_manifest("", "storageClassName: manual,", "1Gi"),
+                manual.clone(),
+            ]),
         ),
-        (Passed, join_documents(&[volume("", "storageClassName: manual,", "2Gi"), manual])),
+        (
+            Passed,
+            join_documents(&[volume_manifest("", "storageClassName: manual,", "2Gi"), manual]),
+        ),
         // The class may be defined elsewhere, so it only gets a note.
         (Passed, typo.clone()),
     ];

@@ -3,7 +3,7 @@
 use super::Expected::{self, Inconclusive, Passed};
 use super::{exit_code_mismatch, pod};
 
-fn service(name: &str, fields: &str, port: &str) -> String {
+fn service_manifest(name: &str, fields: &str, port: &str) -> String {
     format!(
         "---\n{{apiVersion: v1, kind: Service, metadata: {{name: {name}}}, \
          spec: {{{fields} selector: {{app: p}}, ports: [{{port: 80, {port}}}]}}}}\n"
@@ -12,7 +12,7 @@ fn service(name: &str, fields: &str, port: &str) -> String {
 
 #[test]
 fn unsimulated_network_restrictions_are_inconclusive() {
-    let two = format!("{}{}", service("a", "", ""), service("b", "", ""));
+    let two = format!("{}{}", service_manifest("a", "", ""), service_manifest("b", "", ""));
     let through = r#"through: ["b"]"#;
     let balancer = "type: LoadBalancer, loadBalancerSourceRanges: [10.9.0.0/24],";
     let rows = [
@@ -22,13 +22,13 @@ fn unsimulated_network_restrictions_are_inconclusive() {
         (Inconclusive("spec.dnsPolicy"), pod("hostNetwork: true,", "") + &two, through, ""),
         (
             Inconclusive("spec.ports[].protocol"),
-            pod("", "") + &service("a", "", "protocol: UDP"),
+            pod("", "") + &service_manifest("a", "", "protocol: UDP"),
             "",
             "",
         ),
         (
             Inconclusive("spec.loadBalancerSourceRanges"),
-            pod("", "") + &service("a", balancer, ""),
+            pod("", "") + &service_manifest("a", balancer, ""),
             "",
             "",
         ),
@@ -73,7 +73,7 @@ fn ingress_with_a_source_denylist_is_inconclusive() {
             traffic: [(name: "c", service: "a", from: outside, rate: constant(2), start: "30s")],
             expect: [requests(lost_at_most: 0)])"##,
             pod("", ""),
-            service("a", "", "")
+            service_manifest("a", "", "")
         );
         assert_eq!(exit_code_mismatch("judged-guard", "s.ron", &text, expected), None);
     }

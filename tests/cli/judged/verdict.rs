@@ -34,7 +34,7 @@ fn run(folder: &str, file: &str, text: &str, more: &[&str]) -> (i32, String) {
 #[track_caller]
 fn assert_result(folder: &str, file: &str, text: &str, flags: &[&str], expected: Expected) {
     let args = [&["run", file, "-q", "--plain", "--lang", "en"], flags].concat();
-    assert_eq!(expected.mismatch(&prova(&args, &dir_with_file(folder, file, text))), None);
+    assert_eq!(expected.describe_mismatch(&prova(&args, &dir_with_file(folder, file, text))), None);
 }
 
 fn scenario(cluster: &str, expect: &str) -> String {
@@ -102,7 +102,7 @@ fn failure_takes_precedence_over_inconclusive_in_a_comparison() {
     let dir = dir_with_file("verdict-compare", "b.yaml", &failing);
     let output = prova(&["compare", "a.yaml", "b.yaml", "--until", "40s", "--lang", "en"], &dir);
     for cause in ["a.yaml: Pod/default/p: spec.volumes[v].nfs", "b.yaml: …pod/p ready"] {
-        assert_eq!(Failed(cause).mismatch(&output), None);
+        assert_eq!(Failed(cause).describe_mismatch(&output), None);
     }
 }
 
@@ -144,7 +144,7 @@ fn every_predicate_accepts_name_patterns() {
 }
 
 #[test]
-fn a_predicate_that_can_never_hold_is_refused() {
+fn unsatisfiable_predicate_is_rejected() {
     let predicates = [
         ("P0410…serviceaccount/default", r#"ready("serviceaccount/default")"#),
         ("P0410…configmap/", r#"pods(of: "configmap/kube-root-ca.crt", at_least: 1)"#),
@@ -192,7 +192,7 @@ fn repeated_messages_are_collapsed_unless_verbose() {
 }
 
 #[test]
-fn objects_that_were_never_created_get_one_line_and_no_caveat() {
+fn failed_creations_are_reported_once_without_caveats() {
     let copy = |number| {
         let name = format!("name: p{number}, namespace: shop,");
         pod_with_volume("nfs: {server: 10.0.0.9, path: /}").replace("name: p,", &name) + "---\n"

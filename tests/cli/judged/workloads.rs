@@ -17,7 +17,7 @@ fn assert_passes(name: &str, manifests: &[&str], fields: &str) {
     assert!(output.status.success(), "{text}\n{}\n{}", out(&output), super::super::err(&output));
 }
 
-fn hpa(metric: &str) -> String {
+fn hpa_manifest(metric: &str) -> String {
     format!(
         "{{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {{name: web}}, spec: {{scaleTargetRef: \
          {{apiVersion: apps/v1, kind: Deployment, name: web}}, maxReplicas: 8, metrics: [{metric}], behavior: \
@@ -43,7 +43,7 @@ fn autoscaler_scales_on_pod_and_object_metrics() {
                 always(that: pods(of: "deployment/web", exactly: {low}), from: "200s"),
             ]"#
         );
-        assert_passes("served-metrics", &[WEB, &hpa(&metric)], &fields);
+        assert_passes("served-metrics", &[WEB, &hpa_manifest(&metric)], &fields);
     }
 }
 
@@ -52,7 +52,7 @@ fn autoscaler_scales_on_container_cpu() {
     let service = "{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}";
     let hpa_for = |container: &str| {
         let target = "target: {type: Utilization, averageUtilization: 50}";
-        hpa(&format!(
+        hpa_manifest(&format!(
             "{{type: ContainerResource, containerResource: {{name: cpu, container: {container}, {target}}}}}"
         ))
     };
@@ -181,7 +181,7 @@ fn same_named_image_in_another_registry_may_differ_from_the_official_one() {
 }
 
 #[test]
-fn a_script_that_looks_up_a_service_for_each_replica_needs_them_all() {
+fn script_fails_when_a_per_replica_service_is_missing() {
     let script = r#"own() { getent hosts db-${1}; }\nIP=$(own ${HOSTNAME##*-} | awk '{ print $1 }')\n[ -n \"$IP\" ] || exit 1"#;
     let manifests = |services: u32| {
         let service = |number| {

@@ -5,13 +5,13 @@ use std::path::Path;
 use super::{READMES, manual_pages, pages, read, root};
 
 /// A page without its code blocks.
-fn prose(page: &str) -> String {
+fn strip_code_blocks(page: &str) -> String {
     page.split("```").step_by(2).collect()
 }
 
 /// The targets of a page's links and images, other than URLs.
-fn targets(page: &str) -> Vec<String> {
-    let outside_code: String = prose(page).split('`').step_by(2).collect();
+fn link_targets(page: &str) -> Vec<String> {
+    let outside_code: String = strip_code_blocks(page).split('`').step_by(2).collect();
     let all = outside_code.split("](").skip(1).filter_map(|rest| rest.split(')').next());
     all.filter(|target| !target.contains("://")).map(str::to_owned).collect()
 }
@@ -22,10 +22,10 @@ fn anchors(page: &str) -> Vec<String> {
         let title = heading.trim_start_matches('#').trim().to_lowercase().replace(' ', "-");
         title.replace(|c: char| !c.is_alphanumeric() && c != '-' && c != '_', "")
     };
-    prose(page).lines().filter(|line| line.starts_with('#')).map(anchor).collect()
+    strip_code_blocks(page).lines().filter(|line| line.starts_with('#')).map(anchor).collect()
 }
 
-fn resolves(page: &str, target: &str) -> bool {
+fn link_resolves(page: &str, target: &str) -> bool {
     let (file, anchor) = target.split_once('#').unwrap_or((target, ""));
     let page = root().join(page);
     let file = if file.is_empty() { page } else { page.parent().unwrap().join(Path::new(file)) };
@@ -37,8 +37,8 @@ fn resolves(page: &str, target: &str) -> bool {
 fn every_relative_link_resolves() {
     let mut broken = Vec::new();
     for page in pages() {
-        let targets = targets(&read(&page));
-        let missing = targets.iter().filter(|target| !resolves(&page, target));
+        let targets = link_targets(&read(&page));
+        let missing = targets.iter().filter(|target| !link_resolves(&page, target));
         broken.extend(missing.map(|target| format!("{page}: {target}")));
     }
     assert!(broken.is_empty(), "broken links:\n{}", broken.join("\n"));
@@ -46,7 +46,7 @@ fn every_relative_link_resolves() {
 
 #[test]
 fn the_index_links_every_page() {
-    let targets = targets(&read("book/manual/README.md"));
+    let targets = link_targets(&read("book/manual/README.md"));
     for page in manual_pages().iter().filter(|page| *page != "README.md") {
         assert!(targets.contains(page), "the index does not link {page}");
     }
@@ -57,7 +57,7 @@ fn the_readmes_link_every_section_of_the_index() {
     let sections = &anchors(&read("book/manual/README.md"))[1..];
     assert_eq!(sections, ["start", "guides", "reference", "internals"]);
     for readme in READMES {
-        let targets = targets(&read(readme));
+        let targets = link_targets(&read(readme));
         for section in sections {
             let link = format!("book/manual/README.md#{section}");
             assert!(targets.contains(&link), "{readme} does not link {link}");
@@ -67,12 +67,12 @@ fn the_readmes_link_every_section_of_the_index() {
 
 #[test]
 fn the_ci_readme_links_every_script() {
-    let targets = targets(&read(".ci/README.md"));
+    let targets = link_targets(&read(".ci/README.md"));
     for entry in std::fs::read_dir(root().join(".ci")).unwrap() {
         let name = entry.unwrap().file_name().to_string_lossy().into_owned();
         assert!(name == "README.md" || targets.contains(&name), ".ci/README.md lacks {name}");
     }
     for target in targets {
-        assert!(resolves(".ci/README.md", &target), "broken link: {target}");
+        assert!(link_resolves(".ci/README.md", &target), "broken link: {target}");
     }
 }

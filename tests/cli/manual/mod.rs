@@ -90,7 +90,7 @@ fn the_example_scenarios_pass_without_a_warning() {
 }
 
 #[test]
-fn the_command_line_page_names_every_command_and_option() {
+fn cli_manual_documents_every_command_and_option() {
     let page = read("book/manual/command-line.md");
     let help = |args: &[&str]| out(&prova(&[args, &["--lang", "en", "--help"]].concat(), &root()));
     let overview = help(&[]);
@@ -119,14 +119,14 @@ fn the_command_line_page_names_every_command_and_option() {
 }
 
 #[test]
-fn the_dashboard_page_names_every_view() {
+fn dashboard_manual_documents_every_view() {
     let page = read("book/manual/dashboard.md");
     for view in prova::dashboard::views::VIEWS {
         assert!(page.contains(&format!("| `{}` |", view.id)), "dashboard.md lacks `{}`", view.id);
     }
 }
 
-/// `.ci/test-double` runs the files.
+/// Checks the example files shown in the manual. The `.ci/test-double` script runs them.
 #[test]
 fn the_test_double_page_lists_its_example_files() {
     let page = read("book/manual/test-double.md");

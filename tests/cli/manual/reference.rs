@@ -133,7 +133,7 @@ impl ReferenceEntry {
 }
 
 /// Adds the entries below `path` in `T`; `word` is the variant that `path` ends with.
-fn walk<T: DeserializeOwned>(
+fn collect_entries<T: DeserializeOwned>(
     path: &[&'static str],
     word: Option<&'static str>,
     entries: &mut Vec<ReferenceEntry>,
@@ -150,7 +150,7 @@ fn walk<T: DeserializeOwned>(
                 }),
             );
             for &field in fields {
-                walk::<T>(&[path, &[field]].concat(), None, entries);
+                collect_entries::<T>(&[path, &[field]].concat(), None, entries);
             }
         }
         // Predicates are recursive, so a variant that is already on the path is skipped.
@@ -158,7 +158,7 @@ fn walk<T: DeserializeOwned>(
         Some(TypeShape::Enum(variants)) => {
             for &variant in variants {
                 entries.push(ReferenceEntry::Word(variant));
-                walk::<T>(&[path, &[variant]].concat(), Some(variant), entries);
+                collect_entries::<T>(&[path, &[variant]].concat(), Some(variant), entries);
             }
         }
     }
@@ -167,9 +167,9 @@ fn walk<T: DeserializeOwned>(
 /// The entries that a page lacks. A `?` after a name marks it as optional and is ignored.
 fn missing_entries(page: &str) -> Vec<ReferenceEntry> {
     let mut entries = Vec::new();
-    walk::<Scenario>(&[], None, &mut entries);
+    collect_entries::<Scenario>(&[], None, &mut entries);
     // A manifest may be a bare string, which hides its other forms from the walk.
-    walk::<Many>(&[], Some("many"), &mut entries);
+    collect_entries::<Many>(&[], Some("many"), &mut entries);
     entries.extend(["file", "inline"].map(ReferenceEntry::Word));
     let page = page.replace('?', "");
     let mut missing = Vec::new();
@@ -206,7 +206,7 @@ fn the_catalogue_page_has_every_field_and_keyword_of_an_entry() {
         assert!(page.contains(&format!("\n| `{field}` |")), "{field}");
         // `variants` is recursive.
         if field != "variants" {
-            walk::<Program>(&[field], None, &mut entries);
+            collect_entries::<Program>(&[field], None, &mut entries);
         }
     }
     assert!(entries.contains(&ReferenceEntry::Word("pflag")));

@@ -6,7 +6,7 @@
 use super::{code_blocks, pages, read, root};
 use crate::{code, err, out, prova};
 
-fn is_blessing() -> bool {
+fn should_update_snapshots() -> bool {
     std::env::var_os("PROVA_BLESS").is_some()
 }
 
@@ -38,7 +38,7 @@ fn manual_samples_are_real_output() {
                 let real = command_output(command);
                 let real = if info == "shortened" { shorten_output(&real) } else { real };
                 assert!(
-                    is_blessing() || documented == real,
+                    should_update_snapshots() || documented == real,
                     "{name}: `prova {command}` prints\n{real}"
                 );
                 regenerated.extend([before, fence.as_str(), real.as_str()]);
@@ -67,7 +67,7 @@ fn manual_samples_include_current_unclipped_pictures() {
         for (command, link) in pictures {
             let file = root().join(&name).parent().unwrap().join(link);
             let svg = command_output(command);
-            if is_blessing() {
+            if should_update_snapshots() {
                 std::fs::write(&file, &svg).unwrap();
             }
             assert!(read(&file) == svg, "{link} is not what `prova {command}` draws");

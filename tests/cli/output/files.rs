@@ -1,7 +1,7 @@
 //! Invalid destinations and write failures for recordings, new scenarios and stdout.
 
 use super::{
-    MANIFEST, assert_exit_code, err, file_contains, file_names, out, read, start, test_dir,
+    MANIFEST, assert_exit_code, err, file_contains, file_names, out, read, spawn_shell, test_dir,
     wait_until, write_file,
 };
 
@@ -33,7 +33,7 @@ fn recording_never_overwrites_other_file_types() {
 }
 
 #[test]
-fn a_recording_replaces_a_recording_or_an_empty_file_and_keeps_links_and_permissions() {
+fn overwriting_a_recording_preserves_symlinks_and_permissions() {
     let dir = test_dir("own-kind");
     assert_exit_code(
         0,
@@ -111,7 +111,7 @@ fn killed_run_keeps_the_previous_recording_and_leaves_no_files() {
     let dir = test_dir("killed");
     assert_exit_code(0, "prova run -q green.ron --record t && touch said", &dir);
     let before = (file_names(&dir), read(&dir, "t"));
-    let mut run = start("exec prova run green.ron --until 20h --trace t >said", &dir);
+    let mut run = spawn_shell("exec prova run green.ron --until 20h --trace t >said", &dir);
     wait_until(|| file_contains(&dir, "said", "web"));
     run.kill().unwrap();
     run.wait().unwrap();
@@ -150,7 +150,7 @@ fn closed_pipe_does_not_change_the_exit_code() {
     let dir = test_dir("closed");
     for (expected, args) in [(1, "run red.ron"), (1, "run red.ron --json"), (0, "run green.ron")] {
         // The program starts after the pipe is closed.
-        let mut child = start(&format!("read; prova {args}"), &dir);
+        let mut child = spawn_shell(&format!("read; prova {args}"), &dir);
         drop(child.stdout.take());
         assert_eq!(child.wait_with_output().unwrap().status.code(), Some(expected), "{args}");
     }

@@ -42,21 +42,21 @@ fn file_names(folder: &Path) -> Vec<String> {
 }
 
 /// Spawns a bash command line with `prova` on the `PATH`, set to English.
-fn start(line: &str, dir: &Path) -> Child {
+fn spawn_shell(line: &str, dir: &Path) -> Child {
     let folder = Path::new(env!("CARGO_BIN_EXE_prova")).parent().unwrap();
-    let mut command = crate::program::isolated("bash");
+    let mut command = crate::program::isolated_command("bash");
     command.args(["-o", "pipefail", "-c", &format!("PATH=\"$0:$PATH\"; {line}")]).arg(folder);
     command.current_dir(dir).env("PROVA_LANG", "en").env_remove("PROVA_COURSE");
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap()
 }
 
-fn shell(line: &str, dir: &Path) -> Output {
-    start(line, dir).wait_with_output().unwrap()
+fn run_shell(line: &str, dir: &Path) -> Output {
+    spawn_shell(line, dir).wait_with_output().unwrap()
 }
 
 #[track_caller]
 fn assert_exit_code(expected: i32, line: &str, dir: &Path) -> Output {
-    let output = shell(line, dir);
+    let output = run_shell(line, dir);
     assert_eq!(code(&output), expected, "{line}\n{}{}", out(&output), err(&output));
     output
 }

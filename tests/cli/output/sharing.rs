@@ -4,7 +4,7 @@ use prova::course::embedded_assets::exercise_ids;
 use prova::course::learner_progress::{LearnerProgress, parse};
 
 use super::{
-    assert_exit_code, code, err, file_contains, file_names, read, start, test_dir, type_into,
+    assert_exit_code, code, err, file_contains, file_names, read, spawn_shell, test_dir, type_into,
     wait_until, write_file,
 };
 
@@ -21,7 +21,7 @@ fn concurrent_processes_keep_all_progress_records() {
     let dir = test_dir("race");
     let ids = &exercise_ids()[..16];
     let all: Vec<_> =
-        ids.iter().map(|id| start(&format!("prova learn {id} --hint"), &dir)).collect();
+        ids.iter().map(|id| spawn_shell(&format!("prova learn {id} --hint"), &dir)).collect();
     for child in all {
         let output = child.wait_with_output().unwrap();
         assert_eq!(code(&output), 0, "{}", err(&output));
@@ -32,9 +32,9 @@ fn concurrent_processes_keep_all_progress_records() {
 }
 
 #[test]
-fn an_exercise_that_is_open_twice_loses_no_hint() {
+fn hint_progress_is_kept_when_two_processes_open_an_exercise() {
     let dir = test_dir("twice");
-    let mut open = start(&format!("prova learn {EXERCISE} --line"), &dir);
+    let mut open = spawn_shell(&format!("prova learn {EXERCISE} --line"), &dir);
     wait_until(|| file_contains(&dir, PROGRESS, EXERCISE));
     assert_exit_code(0, &format!("for _ in 1 2 3; do prova learn {EXERCISE} --hint; done"), &dir);
     type_into(&mut open, "h\nq\n");
@@ -59,7 +59,8 @@ fn previous_session_is_kept_and_converts_to_a_scenario() {
 #[test]
 fn two_open_dashboards_keep_one_session_each() {
     let dir = test_dir("side-by-side");
-    let mut both = [0, 1].map(|_| start("exec prova dashboard green.ron --at 9s >/dev/null", &dir));
+    let mut both =
+        [0, 1].map(|_| spawn_shell("exec prova dashboard green.ron --at 9s >/dev/null", &dir));
     for (index, step) in [
         (0, r#"cordon("n1")"#),
         (1, r#"cordon("n2")"#),
@@ -90,7 +91,7 @@ fn a_signal_ends_the_dashboard_with_the_terminal_restored() {
                      echo $? >exit; stty -g >after\n";
         write_file(&dir, "in-terminal", lines);
         // `script` of util-linux provides the pseudo-terminal.
-        let terminal = start("script -qfc 'sh in-terminal' /dev/null >screen", &dir);
+        let terminal = spawn_shell("script -qfc 'sh in-terminal' /dev/null >screen", &dir);
         wait_until(|| file_contains(&dir, "screen", "deneme"));
         assert_exit_code(0, &format!("kill -{signal} $(cat pid)"), &dir);
         wait_until(|| file_contains(&dir, "after", "\n"));

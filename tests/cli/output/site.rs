@@ -75,7 +75,7 @@ fn invalid_directory_is_rejected_and_left_unchanged() {
 }
 
 #[test]
-fn commands_and_exercises_become_links_and_a_failed_build_leaves_the_site() {
+fn book_build_links_commands_and_keeps_the_old_site_on_failure() {
     let dir = test_dir("site-links");
     let root = env!("CARGO_MANIFEST_DIR");
     assert_exit_code(0, &format!("cp -r '{root}/book' . && ln -s '{root}/scenarios' ."), &dir);

@@ -7,7 +7,7 @@ use prova::texts::escaping::{escape_unprintable, shell_quote, unescape_printable
 use prova::texts::output_files::OutputFileText;
 use serde_json::{Value, json};
 
-use super::{assert_exit_code, err, file_names, out, read, shell, test_dir, write_file};
+use super::{assert_exit_code, err, file_names, out, read, run_shell, test_dir, write_file};
 
 /// A window title, one of our own colours, the one-character CSI, DEL, a carriage return, a
 /// bidirectional override and isolate, a line separator, and a character that XML forbids.
@@ -68,7 +68,7 @@ fn control_characters_from_files_never_reach_the_output() {
         assert_escaped(&(out(&output) + &err(&output)), args);
     }
     for args in ["run \"$(echo file*)x\"", "\"$(echo file*)\"", "new file*"] {
-        let stderr = err(&shell(&format!("prova {args}"), &dir));
+        let stderr = err(&run_shell(&format!("prova {args}"), &dir));
         assert!(stderr.contains(r"\u001b"), "{stderr}");
         assert_escaped(&stderr, args);
     }
@@ -83,7 +83,7 @@ fn color_codes_are_escaped_only_if_they_come_from_input() {
 }
 
 #[test]
-fn json_and_recordings_keep_the_values_that_they_escape() {
+fn escaped_control_characters_round_trip_in_json_and_recordings() {
     let dir = dir_with_control_chars("json");
     let report = out(&assert_exit_code(0, "prova run nasty.ron --json --trace t", &dir));
     assert_eq!(serde_json::from_str::<Value>(&report).unwrap()["title"], CONTROL_CHARS);
@@ -107,13 +107,13 @@ fn suggested_command_can_be_pasted_into_a_shell() {
         ("'a b;c.ron'", "prova run 'a b;c.ron'"),
         ("run 'https://example.invalid/a?b&c'", "curl -L 'https://example.invalid/a?b&c' |"),
     ] {
-        let stderr = err(&shell(&format!("prova {args}"), &dir));
+        let stderr = err(&run_shell(&format!("prova {args}"), &dir));
         assert!(stderr.contains(proposed), "{stderr}");
     }
 }
 
 /// A course with a copy of a built-in exercise in another folder and with another id.
-fn course(dir: &Path, folder: &str, id: &str) {
+fn write_course(dir: &Path, folder: &str, id: &str) {
     let built_in = "14-b-alarmi-kisalt";
     for file in ["exercise.ron", "start.ron", "solution.ron", "text.md"] {
         let text = embedded_assets::text(&embedded_assets::path_of(built_in, file))
@@ -127,7 +127,7 @@ fn course(dir: &Path, folder: &str, id: &str) {
 #[test]
 fn exercise_directory_does_not_depend_on_its_id() {
     let dir = test_dir("ids");
-    course(&dir, "99-a b;c", "../../outside");
+    write_course(&dir, "99-a b;c", "../../outside");
     write_file(&dir, "desk/.keep", "");
     let before = file_names(&dir);
     let learn = "cd desk && prova learn --course ../course 99-a";

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use prova::kernel::{Purpose, Slot, Stream};
 use prova_http::LoopbackClient;
-use prova_http::server_limits::{ANONYMOUS_REQUESTS, BODY_BYTES, HEAD_BYTES};
+use prova_http::server_limits::{MAX_ANONYMOUS_REQUESTS, MAX_BODY_BYTES, MAX_HEAD_BYTES};
 use prova_protocol::message::Request;
 
 use super::{CONFIG_MAPS, ServerProcess, empty_dir};
@@ -19,7 +19,7 @@ use super::{CONFIG_MAPS, ServerProcess, empty_dir};
 const PRIVATE: &str = "private-value";
 /// How much the server's peak memory may grow in one test.
 const GROWTH_MAX_KIB: u64 = 128 << 10;
-/// Mutated requests that are in flight together.
+/// The number of mutated requests that are sent concurrently.
 const BATCH: u64 = 16;
 const POLL: Duration = Duration::from_millis(2);
 
@@ -45,14 +45,14 @@ fn send_with_long_timeout(client: &LoopbackClient, bytes: &[u8]) -> impl Read + 
     send(client, bytes, Duration::from_secs(60))
 }
 
-fn post(headers: &str, body: &str) -> String {
+fn build_post_request(headers: &str, body: &str) -> String {
     format!(
         "POST {CONFIG_MAPS} HTTP/1.1\r\nConnection: close\r\nContent-Type: application/json\r\n\
          {headers}\r\n{body}"
     )
 }
 
-fn bearer(server: &ServerProcess) -> String {
+fn authorization_header(server: &ServerProcess) -> String {
     format!("Authorization: Bearer {}\r\n", server.client.token)
 }
 
@@ -68,7 +68,7 @@ fn peak_kib(server: &ServerProcess) -> u64 {
 
 /// Asserts that the server still accepts writes, has bounded memory growth, and exits without a panic.
 fn assert_healthy(server: ServerProcess, kib_before: u64) {
-    server.create("afterwards", "1");
+    server.create_config_map("afterwards", "1");
     let growth = peak_kib(&server).saturating_sub(kib_before);
     eprintln!("peak memory grew by {growth} KiB");
     assert!(growth < GROWTH_MAX_KIB);
@@ -79,8 +79,10 @@ fn assert_healthy(server: ServerProcess, kib_before: u64) {
 #[test]
 fn malformed_and_oversized_requests_get_the_right_status() {
     let server = ServerProcess::start(empty_dir("raw-framing"), &["--paused"]);
-    let (before, kib, bearer) = (server.clock(&[]), peak_kib(&server), bearer(&server));
-    let with = |headers: &str, body: &str| post(&format!("{bearer}{headers}\r\n"), body);
+    let (before, kib, bearer) =
+        (server.run_clock_command(&[]), peak_kib(&server), authorization_header(&server));
+    let with =
+        |headers: &str, body: &str| build_post_request(&format!("{bearer}{headers}\r\n"), body);
     let sized = |body: &str| with(&format!("Content-Length: {}", body.len()), body);
     let chunked = |body: &str| with("Transfer-Encoding: chunked", body);
     let chunk = format!("10000\r\n{}\r\n", "x".repeat(0x10000));
@@ -95,10 +97,10 @@ fn malformed_and_oversized_requests_get_the_right_status() {
         ("chunk size overflow", chunked("fffffffffffffffff\r\n"), 400),
         ("deep nesting", sized(&"[".repeat(100_000)), 400),
         ("many headers", with(&format!("{}A: b", "A: b\r\n".repeat(500)), ""), 431),
-        ("large body", sized(&"x".repeat(BODY_BYTES + 1)), 413),
+        ("large body", sized(&"x".repeat(MAX_BODY_BYTES + 1)), 413),
         ("large chunked body", chunked(&format!("{}0\r\n\r\n", chunk.repeat(64))), 413),
-        ("no credentials", post("Content-Length: 2\r\n", "{}"), 403),
-        ("unknown token", post("Authorization: Bearer x\r\n", ""), 401),
+        ("no credentials", build_post_request("Content-Length: 2\r\n", "{}"), 403),
+        ("unknown token", build_post_request("Authorization: Bearer x\r\n", ""), 401),
     ] {
         let response = receive(&mut send_with_long_timeout(&server.client, request.as_bytes()));
         assert_eq!(
@@ -108,10 +110,10 @@ fn malformed_and_oversized_requests_get_the_right_status() {
         );
     }
     // The server stops reading, so the connection reset may arrive before the response.
-    let endless = with(&format!("A: {}", "x".repeat(256 * HEAD_BYTES)), "");
+    let endless = with(&format!("A: {}", "x".repeat(256 * MAX_HEAD_BYTES)), "");
     let response = receive(&mut send_with_long_timeout(&server.client, endless.as_bytes()));
     assert!(response.as_ref().is_none_or(|(status, _)| *status == 431), "{response:?}");
-    assert_eq!(server.clock(&[]), before);
+    assert_eq!(server.run_clock_command(&[]), before);
     assert_healthy(server, kib);
 }
 
@@ -123,7 +125,8 @@ fn slow_senders_do_not_block_authenticated_clients() {
     let _heads: Vec<_> =
         (0..50).map(|_| send_with_long_timeout(client, b"GET /version HTTP/1.1\r\nA")).collect();
     // The interim response shows that the request occupies a slot.
-    let unfinished = post("Expect: 100-continue\r\nContent-Length: 1000000000000\r\n", "");
+    let unfinished =
+        build_post_request("Expect: 100-continue\r\nContent-Length: 1000000000000\r\n", "");
     let hold = |_| {
         let (mut stream, mut line) =
             (send_with_long_timeout(client, unfinished.as_bytes()), [0; 12]);
@@ -131,13 +134,16 @@ fn slow_senders_do_not_block_authenticated_clients() {
         assert_eq!(&line, b"HTTP/1.1 100");
         stream
     };
-    let _bodies: Vec<_> = (0..ANONYMOUS_REQUESTS).map(hold).collect();
+    let _bodies: Vec<_> = (0..MAX_ANONYMOUS_REQUESTS).map(hold).collect();
     let mut anonymous = client.clone();
     anonymous.token.clear();
     assert_eq!(anonymous.send(&Request::new("GET", "/version")).unwrap().status, 429);
 
     let body = r#"{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"slow"}}"#;
-    let request = post(&format!("{}Content-Length: {}\r\n", bearer(&server), body.len()), body);
+    let request = build_post_request(
+        &format!("{}Content-Length: {}\r\n", authorization_header(&server), body.len()),
+        body,
+    );
     let mut slow = send_with_long_timeout(client, b"");
     for (sent, byte) in request.bytes().enumerate() {
         slow.write_all(&[byte]).and_then(|()| slow.flush()).unwrap();
@@ -149,8 +155,8 @@ fn slow_senders_do_not_block_authenticated_clients() {
     assert_healthy(server, kib);
 }
 
-/// Well-formed requests, each with these header lines.
-fn corpus(headers: &str) -> Vec<String> {
+/// Returns well-formed HTTP requests that each include the given header lines.
+fn valid_requests(headers: &str) -> Vec<String> {
     let map = r#"{"apiVersion":"v1","kind":"ConfigMap","metadata":{"generateName":"a"}}"#;
     let request = |line: &str, rest: &str| format!("{line} HTTP/1.1\r\nHost: a\r\n{headers}{rest}");
     let patch = "Content-Type: application/apply-patch+yaml\r\nContent-Length: 31\r\n\r\n\
@@ -168,8 +174,8 @@ fn corpus(headers: &str) -> Vec<String> {
         request(&format!("DELETE {CONFIG_MAPS}/private"), "\r\n"),
         request(&format!("PATCH {CONFIG_MAPS}/private?fieldManager=a"), patch),
         request(exec, upgrade),
-        post(&format!("{headers}Content-Length: {}\r\n", map.len()), map),
-        post(&format!("{headers}Transfer-Encoding: chunked\r\n"), &chunks),
+        build_post_request(&format!("{headers}Content-Length: {}\r\n", map.len()), map),
+        build_post_request(&format!("{headers}Transfer-Encoding: chunked\r\n"), &chunks),
     ]
 }
 
@@ -212,7 +218,7 @@ fn send_mutated(server: &ServerProcess, headers: &str, check: impl Fn(&str) -> b
     let number = |name: &str, default: u64| {
         std::env::var(name).map_or(default, |value| value.parse().expect(name))
     };
-    let (count, corpus) = (number("PROVA_REQUESTS", 1_000) / 2, corpus(headers));
+    let (count, corpus) = (number("PROVA_REQUESTS", 1_000) / 2, valid_requests(headers));
     let mut random = Stream::new(number("PROVA_SEED", 1), Slot(0), Purpose::named("raw requests"));
     let mut statuses: BTreeMap<u16, u64> = BTreeMap::new();
     for _ in 0..count.div_ceil(BATCH) {
@@ -232,14 +238,14 @@ fn send_mutated(server: &ServerProcess, headers: &str, check: impl Fn(&str) -> b
 }
 
 #[test]
-fn mutated_requests_change_and_reveal_nothing_without_credentials_and_never_stop_the_server() {
+fn fuzzed_requests_do_not_bypass_authentication_or_crash_the_server() {
     let server = ServerProcess::start(empty_dir("raw-mutated"), &["--paused"]);
-    server.clock(&["goto", "30s"]);
-    server.create("private", PRIVATE);
-    let (before, kib) = (server.clock(&[]), peak_kib(&server));
+    server.run_clock_command(&["goto", "30s"]);
+    server.create_config_map("private", PRIVATE);
+    let (before, kib) = (server.run_clock_command(&[]), peak_kib(&server));
     send_mutated(&server, "", |text| !text.contains(PRIVATE) && !text.contains("prova.clock/1"));
-    assert_eq!(server.clock(&[]), before);
-    send_mutated(&server, &bearer(&server), |text| !text.starts_with("HTTP/1.1 5"));
-    assert_ne!(server.clock(&[])["steps"], before["steps"]);
+    assert_eq!(server.run_clock_command(&[]), before);
+    send_mutated(&server, &authorization_header(&server), |text| !text.starts_with("HTTP/1.1 5"));
+    assert_ne!(server.run_clock_command(&[])["steps"], before["steps"]);
     assert_healthy(server, kib);
 }

@@ -13,14 +13,14 @@ mod shards;
 const SHORT: &str = r#"(title: "short", until: "3s", cluster: (nodes: [(name: "n1")]),
     expect: [eventually(that: leader(etcd))])"#;
 
-/// An empty folder with the scenario `a.ron`.
+/// Creates a test directory that contains only the scenario file `a.ron`.
 fn dir_with_scenario(name: &str, scenario: &str) -> PathBuf {
     std::fs::remove_dir_all(folder(name)).unwrap();
     crate::dir_with_file(name, "a.ron", scenario)
 }
 
-/// `prova sweep`, in English unless the line names a language.
-fn sweep(line: &str, dir: &PathBuf) -> Output {
+/// Runs `prova sweep`, in English unless `line` contains `--lang`.
+fn run_sweep(line: &str, dir: &PathBuf) -> Output {
     let lang = if line.contains("--lang") { "" } else { "--lang en" };
     prova(&format!("sweep {lang} {line}").split_whitespace().collect::<Vec<_>>(), dir)
 }
@@ -28,7 +28,7 @@ fn sweep(line: &str, dir: &PathBuf) -> Output {
 /// Asserts the exit code and the parts of stderr, and that no result was printed.
 #[track_caller]
 fn assert_stderr(line: &str, dir: &PathBuf, expected: i32, parts: &[&str]) -> String {
-    let output = sweep(line, dir);
+    let output = run_sweep(line, dir);
     let stderr = err(&output);
     assert_eq!((code(&output), out(&output).as_str()), (expected, ""), "{line}\n{stderr}");
     for part in parts {

@@ -9,10 +9,10 @@ use prova::texts::Lang;
 use serde_json::Value;
 use unicode_width::UnicodeWidthStr as _;
 
-use super::{SHORT, assert_stderr, dir_with_scenario, sweep};
+use super::{SHORT, assert_stderr, dir_with_scenario, run_sweep};
 use crate::{code, out};
 
-fn chart(curves: &[(&str, Vec<u64>)]) -> DistributionChart {
+fn make_chart(curves: &[(&str, Vec<u64>)]) -> DistributionChart {
     let curve = |(label, values): &(&str, Vec<u64>)| SampleCurve {
         label: (*label).into(),
         values: values.clone(),
@@ -24,7 +24,7 @@ fn chart(curves: &[(&str, Vec<u64>)]) -> DistributionChart {
 #[test]
 fn terminal_plot_aligns_values_with_the_axis() {
     let lines = render_terminal(
-        &chart(&[("", vec![0, 10, 10, 10, 10, 10, 10, 10, 30, 30])]),
+        &make_chart(&[("", vec![0, 10, 10, 10, 10, 10, 10, 10, 30, 30])]),
         38,
         true,
         Lang::En,
@@ -64,7 +64,8 @@ fn plot_fits_any_width_for_any_values_and_labels() {
     for values in
         [vec![], vec![0], vec![5, 5], vec![1, 1, 900_000], vec![u64::MAX], vec![0, u64::MAX]]
     {
-        let chart = chart(&[(&long, values.clone()), ("b\n\u{1b}c", values), ("none", vec![])]);
+        let chart =
+            make_chart(&[(&long, values.clone()), ("b\n\u{1b}c", values), ("none", vec![])]);
         for width in [20, 47, 120] {
             for line in render_terminal(&chart, width, false, Lang::Tr) {
                 assert!(
@@ -78,19 +79,20 @@ fn plot_fits_any_width_for_any_values_and_labels() {
 }
 
 #[test]
-fn a_long_tail_gets_a_logarithmic_axis_unless_a_value_is_zero() {
-    let plot = |values| render_terminal(&chart(&[("", values)]), 80, true, Lang::En).join("\n");
+fn long_tailed_data_uses_a_log_axis_unless_it_contains_zero() {
+    let plot =
+        |values| render_terminal(&make_chart(&[("", values)]), 80, true, Lang::En).join("\n");
     let tail = plot(vec![10, 100, 100, 10_000]);
     assert!(tail.starts_with("gap (logarithmic axis)"), "{tail}");
-    // Three decades in 72 cells.
+    // The axis spans three powers of ten in 72 terminal cells.
     assert!(tail.contains(&format!("+{}+\n", format!("+{}", "-".repeat(23)).repeat(3))), "{tail}");
     assert!(!plot(vec![0, 100, 100, 10_000]).contains("logarithmic"));
     assert!(!plot(vec![10, 100, 100, 900]).contains("logarithmic"));
 }
 
 #[test]
-fn a_reference_is_drawn_at_its_quantiles_and_widens_the_axis() {
-    let mut chart = chart(&[("ours", (100..=200).collect())]);
+fn reference_curve_is_drawn_from_its_quantiles_and_extends_the_axis() {
+    let mut chart = make_chart(&[("ours", (100..=200).collect())]);
     let quantiles = vec![(0.0, 100.0), (50.0, 287.3), (f64::NAN, 1.0), (100.0, 500.0)];
     chart.references.push(ReferenceCurve {
         label: "paper".into(),
@@ -112,9 +114,9 @@ fn a_reference_is_drawn_at_its_quantiles_and_widens_the_axis() {
 fn svg_plot_is_accessible_and_escaped_and_does_not_change_json() {
     let dir = dir_with_scenario("plots-svg", &SHORT.replace("short", r"</title><script>&\u{1b}"));
     let job = "a.ron --seeds 1..3 --measure events-delivered --json";
-    let json = out(&sweep(job, &dir));
+    let json = out(&run_sweep(job, &dir));
     for _ in 0..2 {
-        let output = sweep(&format!("{job} --plot p.svg"), &dir);
+        let output = run_sweep(&format!("{job} --plot p.svg"), &dir);
         assert_eq!((code(&output), &out(&output)), (0, &json));
     }
     let json: Value = serde_json::from_str(&json).unwrap();

@@ -23,7 +23,7 @@ fn manual_page_includes_the_recipe_files() {
 }
 
 #[test]
-fn every_index_of_the_job_completes_although_a_node_dies() {
+fn indexed_job_completes_despite_a_node_failure() {
     let (exit, output) = simulate_job("recipe-job", JOB);
     assert!(exit == 0 && output.contains("✔ Every index completes"), "{output}");
 }

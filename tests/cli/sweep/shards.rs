@@ -3,10 +3,11 @@
 use std::fs;
 use std::process::Stdio;
 
-use super::{SHORT, assert_stderr, dir_with_scenario, sweep};
+use super::{SHORT, assert_stderr, dir_with_scenario, run_sweep};
 use crate::{FAILING, code, err, out, scenario};
 
-/// Compares each output format of an unsharded run with a merge that has only the shard directory.
+/// Asserts that merging from the shard directory alone gives the same output as an unsharded run, in each
+/// format.
 fn assert_merge_matches_unsharded(
     name: &str,
     text: &str,
@@ -16,14 +17,14 @@ fn assert_merge_matches_unsharded(
 ) -> String {
     let dir = dir_with_scenario(name, text);
     let unsharded: Vec<_> =
-        forms.iter().map(|form| sweep(&format!("{job} {form}"), &dir)).collect();
-    // Indexes from 0, in another language than the merge.
+        forms.iter().map(|form| run_sweep(&format!("{job} {form}"), &dir)).collect();
+    // Run the shards with zero-based indexes and in a different language than the merge.
     for index in 0..2 {
         assert_stderr(&format!("{job} --shard {index}/2 --out o --lang tr"), &dir, 0, &["yazıldı"]);
     }
     fs::remove_file(dir.join("a.ron")).unwrap();
     for (form, unsharded) in forms.iter().zip(&unsharded) {
-        let merged = sweep(&format!("--merge o {form}"), &dir);
+        let merged = run_sweep(&format!("--merge o {form}"), &dir);
         assert_eq!(
             (code(unsharded), code(&merged)),
             (expected, expected),
@@ -51,7 +52,7 @@ fn merged_series_match_an_unsharded_run_in_every_format() {
 }
 
 #[test]
-fn merge_fails_and_shrinks_like_an_unsharded_run() {
+fn merged_shards_report_the_same_failure_as_an_unsharded_run() {
     let (text, forms) = (scenario(FAILING), ["--shrink", "--json"]);
     let all =
         assert_merge_matches_unsharded("shards-failed", &text, "a.ron --seeds 1..2", &forms, 1);
@@ -60,7 +61,7 @@ fn merge_fails_and_shrinks_like_an_unsharded_run() {
 }
 
 #[test]
-fn merge_is_inconclusive_like_an_unsharded_run() {
+fn merged_shards_report_the_same_inconclusive_result_as_an_unsharded_run() {
     let volume =
         "      volumes: [{name: v, hostPath: {path: /d, type: Directory}}]\n      containers:";
     let text = scenario(FAILING).replace("      containers:", volume);
@@ -108,7 +109,7 @@ fn unusable_shards_are_reported_with_commands_to_rerun_them() {
     for command in stderr.lines().filter_map(|line| line.trim().strip_prefix("prova sweep ")) {
         assert_stderr(command, &dir, 0, &["written"]);
     }
-    let merged = sweep(&format!("{job} --merge o --csv"), &dir);
+    let merged = run_sweep(&format!("{job} --merge o --csv"), &dir);
     assert_eq!((code(&merged), out(&merged).lines().count()), (0, 8), "{}", err(&merged));
     fs::write(file("o", 1), text(1).replace(r#""values":[[1]]"#, r#""values":[[2]]"#)).unwrap();
     assert_stderr("--merge o", &dir, 6, &["not finished: 1\n", "damaged"]);
@@ -126,11 +127,11 @@ fn concurrent_shards_share_a_new_directory() {
         assert!(child.wait().unwrap().success());
     }
     assert_eq!(fs::read_dir(dir.join("new/o")).unwrap().count(), 4);
-    assert!(out(&sweep("--merge new/o", &dir)).contains("3 seeds: 1 – 3"));
+    assert!(out(&run_sweep("--merge new/o", &dir)).contains("3 seeds: 1 – 3"));
 }
 
 #[test]
-fn a_folder_of_another_job_or_version_is_refused() {
+fn shard_directory_from_another_job_or_version_is_rejected() {
     let dir = dir_with_scenario("shards-other", SHORT);
     let job = "a.ron --seeds 1 --shard 1/1 --out o";
     assert_stderr(&format!("{job} --json"), &dir, 0, &["prova sweep --merge o --json"]);
@@ -154,11 +155,11 @@ fn a_folder_of_another_job_or_version_is_refused() {
         assert_stderr("--merge o", &dir, 6, &[part]);
     }
     assert_stderr(job, &dir, 0, &["skipped"]);
-    assert_eq!(code(&sweep("--merge o", &dir)), 0);
+    assert_eq!(code(&run_sweep("--merge o", &dir)), 0);
 }
 
 #[test]
-fn wrong_shard_options_are_refused_and_write_nothing() {
+fn invalid_shard_options_are_rejected_without_writing_files() {
     let dir = dir_with_scenario("shards-usage", SHORT);
     for word in ["3", "5/4", "0/0", "/4", "a/b", "1/100001", "1/2/3"] {
         assert_stderr(&format!("a.ron --out o --shard {word}"), &dir, 2, &[word, "INDEX/COUNT"]);

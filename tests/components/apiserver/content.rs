@@ -62,12 +62,12 @@ fn harness_with_service_account() -> ApiServerHarness {
     let mut harness = start_cluster(1, 1);
     let metadata = prova::api::ObjectMeta::named("default", "default");
     let account = ServiceAccount { metadata };
-    put(&mut harness, ApiCall::Create { object: account.into() });
+    call_for_object(&mut harness, ApiCall::Create { object: account.into() });
     harness
 }
 
 /// Calls the server and returns the object in the response.
-fn put(harness: &mut ApiServerHarness, call: ApiCall) -> Object {
+fn call_for_object(harness: &mut ApiServerHarness, call: ApiCall) -> Object {
     match harness.call((0, 0), ADMIN, call) {
         Some(Ok(ApiOk::Object(object))) => object,
         other => panic!("refused: {other:?}"),
@@ -75,7 +75,7 @@ fn put(harness: &mut ApiServerHarness, call: ApiCall) -> Object {
 }
 
 fn get_json(harness: &mut ApiServerHarness, object: &Object) -> Value {
-    put(harness, ApiCall::Get { kind: object.kind(), key: object.key() }).to_json()
+    call_for_object(harness, ApiCall::Get { kind: object.kind(), key: object.key() }).to_json()
 }
 
 /// Collects the values of `expected` that are not in `found`. Quantities are compared by value, since the API
@@ -117,7 +117,7 @@ fn applied_objects_round_trip() {
         if object.kind().is_namespaced() && object.key().namespace != "default" {
             continue;
         }
-        put(&mut harness, ApiCall::Create { object: object.clone() });
+        call_for_object(&mut harness, ApiCall::Create { object: object.clone() });
         let found = get_json(&mut harness, &object);
         collect_differences(&found, &expected, &object.kind().to_string(), &mut lost);
         kinds.insert(object.kind().name());
@@ -143,11 +143,11 @@ fn running_pod_round_trips() {
     let expected = running_pod();
     let mut object = Object::from_json(Kind::Pod, expected.clone()).expect("a pod");
     object.meta_mut().resource_version = 0;
-    let created = put(&mut harness, ApiCall::Create { object: object.clone() });
+    let created = call_for_object(&mut harness, ApiCall::Create { object: object.clone() });
     // The status is a subresource.
     let mut reported = object.clone();
     reported.meta_mut().uid = created.meta().uid;
-    put(&mut harness, ApiCall::Update { object: reported, part: ObjectPart::Status });
+    call_for_object(&mut harness, ApiCall::Update { object: reported, part: ObjectPart::Status });
     let found = without_server_fields(get_json(&mut harness, &object));
     let expected = without_server_fields(expected);
     let mut differences = Vec::new();
@@ -230,13 +230,14 @@ fn run_digest(harness: &ApiServerHarness, object: Object) -> Digest {
 }
 
 /// Strings over a small alphabet, so that near-duplicates are common.
-fn word() -> impl Strategy<Value = Str> {
+fn string_strategy() -> impl Strategy<Value = Str> {
     "[ab\0]{0,9}".prop_map(Str::from)
 }
 
-fn command() -> impl Strategy<Value = KubectlCommand> {
+fn command_strategy() -> impl Strategy<Value = KubectlCommand> {
     let key = || {
-        (word(), word()).prop_map(|(namespace, name)| prova::api::ObjectKey::new(namespace, name))
+        (string_strategy(), string_strategy())
+            .prop_map(|(namespace, name)| prova::api::ObjectKey::new(namespace, name))
     };
     let kind = || prop::sample::select(vec![Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet]);
     prop_oneof![
@@ -248,9 +249,11 @@ fn command() -> impl Strategy<Value = KubectlCommand> {
             key,
             replicas
         }),
-        (kind(), key(), word(), word()).prop_map(|(kind, key, container, image)| {
-            KubectlCommand::SetImage { of: (kind, key), container, image }
-        }),
+        (kind(), key(), string_strategy(), string_strategy()).prop_map(
+            |(kind, key, container, image)| {
+                KubectlCommand::SetImage { of: (kind, key), container, image }
+            }
+        ),
         (key(), 0i64..3).prop_map(|(deployment, revision)| KubectlCommand::RolloutUndo {
             deployment,
             revision
@@ -258,9 +261,9 @@ fn command() -> impl Strategy<Value = KubectlCommand> {
         (key(), any::<bool>())
             .prop_map(|(deployment, paused)| KubectlCommand::RolloutPause { deployment, paused }),
         (kind(), key()).prop_map(|target| KubectlCommand::RolloutRestart { of: target }),
-        (word(), any::<bool>())
+        (string_strategy(), any::<bool>())
             .prop_map(|(node, unschedulable)| KubectlCommand::Cordon { node, unschedulable }),
-        (word(), any::<(bool, bool)>(), prop::option::of(0i64..3)).prop_map(
+        (string_strategy(), any::<(bool, bool)>(), prop::option::of(0i64..3)).prop_map(
             |(node, (force, disable_eviction), grace_period_seconds)| {
                 let flags = DrainFlags {
                     force,
@@ -271,43 +274,46 @@ fn command() -> impl Strategy<Value = KubectlCommand> {
                 KubectlCommand::Drain { node, flags }
             }
         ),
-        (kind(), key(), word(), prop::option::of(word())).prop_map(|(kind, key, label, value)| {
-            KubectlCommand::Label { kind, key, label, value }
-        }),
+        (kind(), key(), string_strategy(), prop::option::of(string_strategy())).prop_map(
+            |(kind, key, label, value)| { KubectlCommand::Label { kind, key, label, value } }
+        ),
     ]
 }
 
-fn patch() -> impl Strategy<Value = Patch> {
-    let pairs = || prop::collection::vec((word(), prop::option::of(word())), 0..3);
+fn patch_strategy() -> impl Strategy<Value = Patch> {
+    let pairs =
+        || prop::collection::vec((string_strategy(), prop::option::of(string_strategy())), 0..3);
     prop_oneof![
-        (word(), word()).prop_map(|(name, value)| {
+        (string_strategy(), string_strategy()).prop_map(|(name, value)| {
             Patch::Merge(json!({"metadata": {"labels": {name.as_str(): value.as_str()}}}))
         }),
-        word()
+        string_strategy()
             .prop_map(|node| Patch::Unscheduled { conditions: Vec::new(), nominated: Some(node) }),
         pairs().prop_map(Patch::Labels),
         pairs().prop_map(Patch::Annotations),
         (0..3).prop_map(Patch::Scale),
         any::<bool>().prop_map(Patch::Unschedulable),
-        prop::collection::vec(word(), 0..3).prop_map(Patch::RemoveFinalizers),
-        (word(), any::<bool>()).prop_map(|(reason, flag)| {
+        prop::collection::vec(string_strategy(), 0..3).prop_map(Patch::RemoveFinalizers),
+        (string_strategy(), any::<bool>()).prop_map(|(reason, flag)| {
             let status = if flag { "True" } else { "False" };
             Patch::Conditions(vec![read(
                 json!({"type": "Ready", "status": status, "reason": reason.as_str()}),
             )])
         }),
-        (word(), word(), any::<bool>()).prop_map(|(key, value, adds)| {
+        (string_strategy(), string_strategy(), any::<bool>()).prop_map(|(key, value, adds)| {
             let taint =
                 json!({"key": key.as_str(), "value": value.as_str(), "effect": "NoSchedule"});
             let (some, none) = (vec![read(taint)], Vec::new());
             let (add, remove) = if adds { (some, none) } else { (none, some) };
             Patch::Taints { add, remove }
         }),
-        (word(), any::<bool>(), prop::option::of(word())).prop_map(|(name, adopt, finalizer)| {
-            let owner = read(json!({"apiVersion": "apps/v1", "kind": "ReplicaSet",
+        (string_strategy(), any::<bool>(), prop::option::of(string_strategy())).prop_map(
+            |(name, adopt, finalizer)| {
+                let owner = read(json!({"apiVersion": "apps/v1", "kind": "ReplicaSet",
                 "name": name.as_str(), "uid": UID}));
-            Patch::Owner { owner, adopt, uid: read(json!(UID)), finalizer }
-        }),
+                Patch::Owner { owner, adopt, uid: read(json!(UID)), finalizer }
+            }
+        ),
     ]
 }
 
@@ -318,8 +324,8 @@ fn read<T: serde::de::DeserializeOwned>(json: Value) -> T {
 }
 
 /// A patch, delete or evict call.
-fn change() -> impl Strategy<Value = (String, ApiCall)> {
-    let call = (word(), patch(), prop::option::of(0i64..2), 0..3).prop_map(
+fn mutating_call_strategy() -> impl Strategy<Value = (String, ApiCall)> {
+    let call = (string_strategy(), patch_strategy(), prop::option::of(0i64..2), 0..3).prop_map(
         |(name, patch, grace_period_seconds, which)| {
             let key = prova::api::ObjectKey::new("default", name);
             let options = DeleteOptions { grace_period_seconds, ..DeleteOptions::default() };
@@ -353,12 +359,12 @@ proptest! {
     }
 
     #[test]
-    fn different_commands_have_different_digests(first in command(), other in command()) {
+    fn different_commands_have_different_digests(first in command_strategy(), other in command_strategy()) {
         prop_assert_eq!(first == other, command_digest(first) == command_digest(other));
     }
 
     #[test]
-    fn different_calls_have_different_digests(first in change(), other in change()) {
+    fn different_calls_have_different_digests(first in mutating_call_strategy(), other in mutating_call_strategy()) {
         let same = first.0 == other.0;
         let [first, other] = [first, other].map(|(_, call)| {
             let request = prova::wire::api::ApiRequest { id: 1, user: ADMIN.into(), login: None, call, spelled: None };

@@ -4,9 +4,9 @@ use prova::api::{Kind, Object, ObjectKey};
 use prova::wire::api::{ApiCall, Patch};
 use serde_json::{Value, json};
 
-use super::{ADMIN, code, start_cluster};
+use super::{ADMIN, start_cluster, status_code};
 
-fn shop(name: &str, spec: Value) -> ApiCall {
+fn create_custom_resource_call(name: &str, spec: Value) -> ApiCall {
     let json = json!({"metadata": {"name": name, "namespace": "default"}, "spec": spec});
     let kind = Kind::in_version("example.com/v1", "Shop");
     ApiCall::Create { object: Object::from_json(kind, json).expect("an object") }
@@ -15,7 +15,7 @@ fn shop(name: &str, spec: Value) -> ApiCall {
 #[test]
 fn custom_resource_is_validated_against_its_crd() {
     let mut harness = start_cluster(1, 1);
-    let mut send = |call: ApiCall| code(harness.call((0, 0), ADMIN, call));
+    let mut send = |call: ApiCall| status_code(harness.call((0, 0), ADMIN, call));
     let definition = json!({"metadata": {"name": "shops.example.com"}, "spec": {"group": "example.com",
         "scope": "Namespaced", "names": {"kind": "Shop", "plural": "shops"}, "versions": [
             {"name": "v1", "served": true, "storage": true, "schema": {"openAPIV3Schema": {
@@ -25,10 +25,13 @@ fn custom_resource_is_validated_against_its_crd() {
                         "most": {"type": "integer", "maximum": 10}}}}}}}]}});
     let object = Object::from_json(Kind::CustomResourceDefinition, definition);
     assert_eq!(send(ApiCall::Create { object: object.expect("a definition") }), 200);
-    assert_eq!(send(shop("good", json!({"most": 3}))), 200);
-    assert_eq!(send(shop("upside-down", json!({"least": 5, "most": 3}))), 422);
-    assert_eq!(send(shop("large", json!({"most": 30}))), 422);
-    assert_eq!(send(shop("typo", json!({"mots": 3, "most": 3}))), 400);
+    assert_eq!(send(create_custom_resource_call("good", json!({"most": 3}))), 200);
+    assert_eq!(
+        send(create_custom_resource_call("upside-down", json!({"least": 5, "most": 3}))),
+        422
+    );
+    assert_eq!(send(create_custom_resource_call("large", json!({"most": 30}))), 422);
+    assert_eq!(send(create_custom_resource_call("typo", json!({"mots": 3, "most": 3}))), 400);
     let mut change = |spec: Value| {
         let (kind, key) =
             (Kind::in_version("example.com/v1", "Shop"), ObjectKey::new("default", "good"));
@@ -42,7 +45,7 @@ fn custom_resource_is_validated_against_its_crd() {
 #[test]
 fn each_version_has_its_own_schema() {
     let mut harness = start_cluster(1, 1);
-    let mut send = |call: ApiCall| code(harness.call((0, 0), ADMIN, call));
+    let mut send = |call: ApiCall| status_code(harness.call((0, 0), ADMIN, call));
     let version = |name: &str, field: &str| {
         json!({"name": name, "served": name != "v1alpha1", "storage": name == "v1",
             "schema": {"openAPIV3Schema": {"type": "object", "required": ["status"], "properties": {

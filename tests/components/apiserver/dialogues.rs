@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use super::dialogue;
-use super::harness::{ApiServerHarness, describe};
+use super::harness::{ApiServerHarness, format_watch_change};
 use prova::api::{Kind, LabelSelector, Object, ObjectKey, Uid};
 use prova::apiserver::Config;
 use prova::kernel::Span;
@@ -47,11 +47,11 @@ impl<'a> CommandArgs<'a> {
     }
 
     fn key(&self) -> ObjectKey {
-        key(self.positional[2])
+        parse_object_key(self.positional[2])
     }
 }
 
-fn key(text: &str) -> ObjectKey {
+fn parse_object_key(text: &str) -> ObjectKey {
     match text.split_once('/') {
         Some((namespace, name)) => ObjectKey::new(namespace, name),
         None => ObjectKey::new("", text),
@@ -116,7 +116,7 @@ fn execute(state: &mut DialogueState, line: &str) -> String {
             state.harness.send((0, 0), &state.user, call);
             String::new()
         }
-        "repeat" => repeat(state, &args),
+        "repeat" => patch_repeatedly(state, &args),
         "watch" => {
             let from = args.named.get("from").map_or(0, |text| text.parse().expect("a number"));
             let number = args.positional[2].parse().expect("a number");
@@ -141,8 +141,9 @@ fn execute(state: &mut DialogueState, line: &str) -> String {
 }
 
 /// `repeat N KIND KEY`: patches one object N times.
-fn repeat(state: &mut DialogueState, args: &CommandArgs<'_>) -> String {
-    let (kind, key) = (args.positional[2].parse().expect("a kind"), key(args.positional[3]));
+fn patch_repeatedly(state: &mut DialogueState, args: &CommandArgs<'_>) -> String {
+    let (kind, key) =
+        (args.positional[2].parse().expect("a kind"), parse_object_key(args.positional[3]));
     for n in 0..args.positional[1].parse().expect("a number") {
         let patch = Box::new(Patch::Merge(json!({"data": {"n": format!("again {n}")}})));
         let call = ApiCall::Patch { kind, key: key.clone(), patch };
@@ -155,7 +156,7 @@ fn repeat(state: &mut DialogueState, args: &CommandArgs<'_>) -> String {
 fn format_watch_events(state: &mut DialogueState) -> String {
     let mut out = String::new();
     for event in state.harness.take_watch_events(0) {
-        let change = describe(&event.change);
+        let change = format_watch_change(&event.change);
         writeln!(out, "watch {} #{}: {change}", event.watch, event.place).expect("text");
     }
     if out.is_empty() { "nothing\n".to_owned() } else { out }
@@ -193,8 +194,8 @@ fn build_call(state: &DialogueState, args: &CommandArgs<'_>) -> ApiCall {
             ApiCall::Patch { kind, key, patch: Box::new(Patch::Scale(replicas)) }
         }
         "update" => build_update(state, args, (kind, key)),
-        "delete" => ApiCall::Delete { kind, key, options: options(args) },
-        "evict" => ApiCall::Evict { pod: key, options: options(args) },
+        "delete" => ApiCall::Delete { kind, key, options: parse_delete_options(args) },
+        "evict" => ApiCall::Evict { pod: key, options: parse_delete_options(args) },
         "bind" => {
             let uid = if args.named.contains_key("uid") { Uid::new(1) } else { Uid::new(0) };
             ApiCall::Bind { pod: key, uid, node: args.positional[3].into() }
@@ -203,7 +204,7 @@ fn build_call(state: &DialogueState, args: &CommandArgs<'_>) -> ApiCall {
     }
 }
 
-/// The object of a `create`: its key, and the rest as JSON.
+/// Builds the object for a `create` command from its key and JSON arguments.
 fn build_object(args: &CommandArgs<'_>) -> Object {
     let mut json = args.json.clone();
     let fields = json.as_object_mut().expect("an object");
@@ -238,7 +239,7 @@ fn merge(target: &mut Value, change: &Value) {
     }
 }
 
-fn options(args: &CommandArgs<'_>) -> DeleteOptions {
+fn parse_delete_options(args: &CommandArgs<'_>) -> DeleteOptions {
     DeleteOptions {
         grace_period_seconds: args.named.get("grace").and_then(|text| text.parse().ok()),
         uid: args.named.get("uid").map(|_| Uid::new(1)),

@@ -21,7 +21,8 @@ use prova::wire::{Msg, Note};
 
 const CLIENTS: usize = 3;
 
-/// All actors. Slots: members, then servers, then the balancer, then clients.
+/// Holds all simulated actors. Slots are assigned in order to etcd members, API servers, the load balancer
+/// and clients.
 #[derive(Clone)]
 pub(crate) struct TestWorld {
     pub(crate) members: Vec<Member>,
@@ -232,7 +233,7 @@ impl ApiServerHarness {
         id
     }
 
-    /// Sends a call and waits up to a minute for its answer.
+    /// Sends an API call and waits up to a minute for the response.
     pub(crate) fn call(
         &mut self,
         (client, server): (usize, usize),
@@ -306,7 +307,7 @@ impl ApiServerHarness {
 }
 
 /// Formats a change as one line.
-pub(crate) fn describe(change: &WatchChange) -> String {
+pub(crate) fn format_watch_change(change: &WatchChange) -> String {
     let object = |word: &str, object: &Object| {
         let meta = object.meta();
         format!("{word} {} {} v={}", object.kind(), object.key(), meta.resource_version)
@@ -315,7 +316,9 @@ pub(crate) fn describe(change: &WatchChange) -> String {
         WatchChange::Added(value) => object("ADDED", value),
         WatchChange::Modified(value) => object("MODIFIED", value),
         WatchChange::Deleted(value) => object("DELETED", value),
-        WatchChange::Several(all) => all.iter().map(describe).collect::<Vec<_>>().join(", "),
+        WatchChange::Several(all) => {
+            all.iter().map(format_watch_change).collect::<Vec<_>>().join(", ")
+        }
         WatchChange::Bookmark(version) => format!("BOOKMARK v={version}"),
         WatchChange::Expired => "EXPIRED".to_owned(),
         WatchChange::Closed => "CLOSED".to_owned(),

@@ -11,7 +11,7 @@ mod rbac;
 
 use std::collections::BTreeMap;
 
-use harness::{ApiServerHarness, describe};
+use harness::{ApiServerHarness, format_watch_change};
 use proptest::prelude::*;
 use prova::api::{ConfigMap, Kind, Object, ObjectKey, ObjectMeta, Pod, Uid};
 use prova::apiserver::Config;
@@ -40,17 +40,17 @@ fn config_map(name: &str) -> Object {
     ConfigMap { metadata, ..ConfigMap::default() }.into()
 }
 
-fn create(name: &str) -> ApiCall {
+fn create_call(name: &str) -> ApiCall {
     ApiCall::Create { object: config_map(name) }
 }
 
-fn annotate(name: &str, value: &str) -> ApiCall {
+fn annotate_call(name: &str, value: &str) -> ApiCall {
     let changes = vec![("note".into(), Some(value.into()))];
     let patch = Box::new(Patch::Annotations(changes));
     ApiCall::Patch { kind: Kind::ConfigMap, key: ObjectKey::new("default", name), patch }
 }
 
-fn code(result: Option<Result<ApiOk, prova::wire::api::Status>>) -> u16 {
+fn status_code(result: Option<Result<ApiOk, prova::wire::api::Status>>) -> u16 {
     match result {
         None => 0,
         Some(Ok(_)) => 200,
@@ -69,8 +69,8 @@ fn list(harness: &mut ApiServerHarness, server: usize, kind: Kind) -> (Vec<Objec
 #[test]
 fn concurrent_create_succeeds_on_exactly_one_server() {
     let mut harness = start_cluster(1, 2);
-    let first = harness.send((0, 0), ADMIN, create("a"));
-    let second = harness.send((1, 1), ADMIN, create("a"));
+    let first = harness.send((0, 0), ADMIN, create_call("a"));
+    let second = harness.send((1, 1), ADMIN, create_call("a"));
     let answer = |harness: &mut ApiServerHarness, client: usize, id: u64| {
         harness.wait(client, |_, reply| match reply {
             ApiReply::Response(response) if response.id == id => Some(response.result.is_ok()),
@@ -79,7 +79,7 @@ fn concurrent_create_succeeds_on_exactly_one_server() {
     };
     let won = [answer(&mut harness, 0, first), answer(&mut harness, 1, second)];
     assert_eq!(won.iter().filter(|result| **result == Some(true)).count(), 1, "{won:?}");
-    assert_eq!(code(harness.call((1, 1), ADMIN, annotate("a", "x"))), 200);
+    assert_eq!(status_code(harness.call((1, 1), ADMIN, annotate_call("a", "x"))), 200);
 }
 
 #[test]
@@ -87,7 +87,7 @@ fn user_reads_are_consistent_across_servers() {
     let mut harness = start_cluster(3, 2);
     for round in 0..20 {
         let name = format!("a{round}");
-        assert_eq!(code(harness.call((0, 0), ADMIN, create(&name))), 200);
+        assert_eq!(status_code(harness.call((0, 0), ADMIN, create_call(&name))), 200);
         let (items, _) = list(&mut harness, 1, Kind::ConfigMap);
         assert!(items.iter().any(|object| object.meta().name == name), "round {round}");
     }
@@ -98,12 +98,12 @@ fn watch_survives_a_crash_of_the_preferred_member() {
     let mut harness = start_cluster(3, 1);
     let (_, version) = list(&mut harness, 0, Kind::ConfigMap);
     harness.watch((0, 0), ADMIN, (1, Kind::ConfigMap, version), Scope::default());
-    assert_eq!(code(harness.call((0, 0), ADMIN, create("before"))), 200);
+    assert_eq!(status_code(harness.call((0, 0), ADMIN, create_call("before"))), 200);
     harness.sim.crash(Slot(0));
     let mut created = 0;
     for round in 0..40 {
-        let result = harness.call((0, 0), ADMIN, create(&format!("after-{round}")));
-        created += usize::from(code(result) == 200);
+        let result = harness.call((0, 0), ADMIN, create_call(&format!("after-{round}")));
+        created += usize::from(status_code(result) == 200);
         harness.run_with_keepalive(0, Span::millis(250));
     }
     assert!(created > 20, "the next members serve: {created}");
@@ -122,10 +122,10 @@ fn server_switches_etcd_member_after_one_timeout() {
     let (member, server) = (harness.sites[0], harness.sites[3]);
     harness.sim.links_mut().cut(&[member], &[server], true);
     let sent_at = harness.sim.now();
-    assert_eq!(code(harness.call((0, 0), ADMIN, create("a"))), 504);
+    assert_eq!(status_code(harness.call((0, 0), ADMIN, create_call("a"))), 504);
     assert!(harness.sim.now().since(sent_at) < Span::secs(36));
     harness.run(Span::secs(1));
-    let result = code(harness.call((0, 0), ADMIN, create("a")));
+    let result = status_code(harness.call((0, 0), ADMIN, create_call("a")));
     assert!(result == 200 || result == 409, "the write itself may have happened: {result}");
     let (items, _) = list(&mut harness, 0, Kind::ConfigMap);
     assert_eq!(items.len(), 1);
@@ -148,12 +148,12 @@ fn cache_catches_up_after_a_partition() {
         harness.sim.links_mut().cut(&[member], &[server], true);
         for n in 0..5 {
             let name = format!("m{round}-{n}");
-            assert_eq!(code(harness.call((1, 1), ADMIN, create(&name))), 200);
+            assert_eq!(status_code(harness.call((1, 1), ADMIN, create_call(&name))), 200);
             harness.run(Span::millis(200));
         }
         harness.run_with_keepalive(0, Span::secs(seconds));
         harness.sim.links_mut().heal_all();
-        harness.call((1, 1), ADMIN, create(&format!("late-{round}")));
+        harness.call((1, 1), ADMIN, create_call(&format!("late-{round}")));
         harness.run_with_keepalive(0, Span::secs(20));
         harness.open(0, 0);
         harness.open(1, 1);
@@ -162,12 +162,12 @@ fn cache_catches_up_after_a_partition() {
 }
 
 #[test]
-fn cache_stays_current_after_an_unnoticed_member_restart() {
+fn watch_cache_stays_current_after_an_undetected_etcd_restart() {
     let mut harness = start_cluster(3, 2);
     harness.sim.crash(Slot(0));
     harness.sim.restart(Slot(0));
     for n in 0..5 {
-        assert_eq!(code(harness.call((1, 1), ADMIN, create(&format!("m{n}")))), 200);
+        assert_eq!(status_code(harness.call((1, 1), ADMIN, create_call(&format!("m{n}")))), 200);
     }
     harness.run(Span::secs(10));
     assert_eq!(cached_count(&mut harness, 0), 5);
@@ -183,7 +183,7 @@ fn retries_to_a_crashed_member_are_rate_limited() {
     assert!(delivered < 4_500, "{delivered} deliveries in 30 s");
     harness.sim.restart(Slot(0));
     harness.run_with_keepalive(0, Span::secs(10));
-    assert_eq!(code(harness.call((0, 0), ADMIN, create("a"))), 200);
+    assert_eq!(status_code(harness.call((0, 0), ADMIN, create_call("a"))), 200);
     harness.run(Span::millis(50));
     assert_eq!(cached_count(&mut harness, 0), 1);
 }
@@ -204,28 +204,28 @@ fn quorum_loss_fails_writes_and_leaves_no_healthy_backend() {
     harness.sim.crash(Slot(1));
     harness.sim.crash(Slot(2));
     let sent_at = harness.sim.now();
-    let result = code(harness.call((0, 0), ADMIN, create("a")));
+    let result = status_code(harness.call((0, 0), ADMIN, create_call("a")));
     assert!([500, 503, 504].contains(&result), "{result}");
     assert!(harness.sim.now().since(sent_at) <= Span::secs(61));
-    harness.send((0, 0), ADMIN, create("b"));
+    harness.send((0, 0), ADMIN, create_call("b"));
     harness.run_with_keepalive(0, Span::secs(15));
     harness.send_message(1, balancer, BalancerIn::Connect);
     assert_eq!(connected(&mut harness), Some(None));
     harness.sim.restart(Slot(1));
     harness.run_with_keepalive(0, Span::secs(60));
-    assert_eq!(code(harness.call((0, 0), ADMIN, create("c"))), 200);
+    assert_eq!(status_code(harness.call((0, 0), ADMIN, create_call("c"))), 200);
 }
 
 #[test]
 fn restarted_server_keeps_objects_but_drops_connections() {
     let mut harness = start_cluster(1, 1);
-    assert_eq!(code(harness.call((0, 0), ADMIN, create("a"))), 200);
+    assert_eq!(status_code(harness.call((0, 0), ADMIN, create_call("a"))), 200);
     let server = harness.sim.world().server_slot(0);
     harness.sim.crash(server);
     harness.run(Span::secs(1));
     harness.sim.restart(server);
     harness.wait_until_ready();
-    harness.send((0, 0), ADMIN, create("b"));
+    harness.send((0, 0), ADMIN, create_call("b"));
     let refused = harness.wait(0, |_, reply| match reply {
         ApiReply::Refused(slot) => Some(*slot),
         _ => None,
@@ -237,8 +237,11 @@ fn restarted_server_keeps_objects_but_drops_connections() {
     // The restarted server's watch history begins at its first list.
     harness.watch((0, 0), ADMIN, (1, Kind::ConfigMap, 1), Scope::default());
     harness.watch((0, 0), ADMIN, (2, Kind::ConfigMap, version), Scope::default());
-    let events: Vec<String> =
-        harness.take_watch_events(0).iter().map(|event| describe(&event.change)).collect();
+    let events: Vec<String> = harness
+        .take_watch_events(0)
+        .iter()
+        .map(|event| format_watch_change(&event.change))
+        .collect();
     assert_eq!(events, ["EXPIRED"]);
 }
 
@@ -255,7 +258,7 @@ fn pod_change_is_sent_only_to_its_kubelet() {
         "spec": {"containers": [{"name": "c", "image": "nginx"}]}});
     let pod: Pod = serde_json::from_value(json).expect("a pod");
     for _ in 0..5 {
-        harness.call((0, 0), ADMIN, create("filler"));
+        harness.call((0, 0), ADMIN, create_call("filler"));
         harness.call(
             (0, 0),
             ADMIN,
@@ -266,10 +269,13 @@ fn pod_change_is_sent_only_to_its_kubelet() {
             },
         );
     }
-    assert_eq!(code(harness.call((0, 0), ADMIN, ApiCall::Create { object: pod.into() })), 200);
+    assert_eq!(
+        status_code(harness.call((0, 0), ADMIN, ApiCall::Create { object: pod.into() })),
+        200
+    );
     let key = ObjectKey::new("default", "web");
     let bind = ApiCall::Bind { pod: key, uid: Uid::default(), node: "n7".into() };
-    assert_eq!(code(harness.call((0, 0), ADMIN, bind)), 200);
+    assert_eq!(status_code(harness.call((0, 0), ADMIN, bind)), 200);
     harness.run(Span::millis(100));
     let events = harness.take_watch_events(0);
     assert_eq!(events.len(), 1);
@@ -283,11 +289,11 @@ fn rate_limited_watch_batches_changes_without_loss() {
     harness.pace = Some(WatchPace { period: Span::secs(1), burst: 2 });
     harness.watch((0, 0), ADMIN, (1, Kind::ConfigMap, version), Scope::default());
     for name in ["a", "b", "c", "d"] {
-        harness.call((0, 0), ADMIN, create(name));
+        harness.call((0, 0), ADMIN, create_call(name));
     }
     // A watch that starts while changes are pending receives them immediately, and only once.
     harness.watch((0, 0), ADMIN, (2, Kind::ConfigMap, version), Scope::default());
-    harness.call((0, 0), ADMIN, create("e"));
+    harness.call((0, 0), ADMIN, create_call("e"));
     harness.run(Span::secs(2));
     let events = harness.take_watch_events(0);
     let events_for = |watch: u32| {
@@ -308,7 +314,7 @@ fn excess_writes_are_queued_then_rejected() {
     let server = harness.sim.world().server_slot(0);
     let total = 7_000;
     for n in 0..total {
-        harness.send((0, 0), ADMIN, create(&format!("m{n}")));
+        harness.send((0, 0), ADMIN, create_call(&format!("m{n}")));
     }
     harness.run(Span::secs(20));
     let mut codes: BTreeMap<u16, usize> = BTreeMap::new();
@@ -334,11 +340,11 @@ fn excess_writes_are_queued_then_rejected() {
 }
 
 #[test]
-fn observers_see_the_stages_of_a_call() {
+fn observer_records_each_stage_of_an_api_request() {
     let mut harness = start_cluster(1, 1);
     harness.recorder.0.clear();
-    harness.call((0, 0), ADMIN, create("a"));
-    harness.call((0, 0), "system:anonymous", create("b"));
+    harness.call((0, 0), ADMIN, create_call("a"));
+    harness.call((0, 0), "system:anonymous", create_call("b"));
     let calls: Vec<_> = harness
         .recorder
         .0
@@ -357,7 +363,7 @@ fn observers_see_the_stages_of_a_call() {
 fn etcd_compaction_preserves_objects() {
     let mut harness = start_cluster(1, 2);
     for n in 0..20 {
-        harness.call((0, 0), ADMIN, create(&format!("m{n}")));
+        harness.call((0, 0), ADMIN, create_call(&format!("m{n}")));
     }
     harness.run_with_keepalive(0, Span::mins(16));
     assert!(harness.sim.world().members[0].store().compacted() >= 20);
@@ -379,7 +385,7 @@ enum WatchTestOp {
     Wait(u16),
 }
 
-fn operations() -> impl Strategy<Value = Vec<WatchTestOp>> {
+fn operations_strategy() -> impl Strategy<Value = Vec<WatchTestOp>> {
     let operation = prop_oneof![
         4 => (0..6_u8).prop_map(WatchTestOp::Create),
         6 => (0..6_u8, any::<u8>()).prop_map(|(name, value)| WatchTestOp::Change(name, value)),
@@ -456,8 +462,10 @@ fn execute(harness: &mut ApiServerHarness, operation: &WatchTestOp, server: usiz
     let name = |number: &u8| format!("m{number}");
     let mut call = |call: ApiCall| drop(harness.call((server, server), ADMIN, call));
     match operation {
-        WatchTestOp::Create(number) => call(create(&name(number))),
-        WatchTestOp::Change(number, value) => call(annotate(&name(number), &value.to_string())),
+        WatchTestOp::Create(number) => call(create_call(&name(number))),
+        WatchTestOp::Change(number, value) => {
+            call(annotate_call(&name(number), &value.to_string()))
+        }
         WatchTestOp::Delete(number) => call(ApiCall::Delete {
             kind: Kind::ConfigMap,
             key: ObjectKey::new("default", name(number)),
@@ -481,7 +489,7 @@ proptest! {
 
     /// Under any etcd fault, a watcher's state eventually equals a fresh list.
     #[test]
-    fn list_and_watch_converges_to_a_fresh_list(operations in operations()) {
+    fn list_and_watch_converges_to_a_fresh_list(operations in operations_strategy()) {
         let mut harness = start_cluster(3, 2);
         let mut informers = [TestInformer::default(), TestInformer::default()];
         for (server, informer) in informers.iter_mut().enumerate() {

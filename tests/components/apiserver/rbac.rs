@@ -7,12 +7,12 @@ use prova::wire::api::{ApiCall, ApiOk, ObjectPart, Patch, Scope};
 use serde_json::{Value, json};
 
 use super::harness::ApiServerHarness;
-use super::{ADMIN, code, start_cluster};
+use super::{ADMIN, start_cluster, status_code};
 
 /// A user who is `admin` only in the namespace `default`.
 const AYSE: &str = "/O=dev/CN=ayse";
 
-fn object(kind: Kind, name: &str, mut json: Value) -> Object {
+fn make_object(kind: Kind, name: &str, mut json: Value) -> Object {
     json["metadata"]["name"] = json!(name);
     if kind.is_namespaced() {
         json["metadata"]["namespace"] = json!("default");
@@ -25,25 +25,26 @@ fn rules(resource: &str, verb: &str) -> Value {
 }
 
 /// A cluster with the role binding for `AYSE`.
-fn cluster() -> ApiServerHarness {
+fn cluster_with_namespace_admin() -> ApiServerHarness {
     let mut harness = start_cluster(1, 1);
     let binding = json!({"roleRef": {"kind": "ClusterRole", "name": "admin"},
         "subjects": [{"kind": "User", "name": "ayse"}]});
-    let object = object(Kind::RoleBinding, "ayse", binding);
-    assert_eq!(code(harness.call((0, 0), ADMIN, ApiCall::Create { object })), 200);
+    let object = make_object(Kind::RoleBinding, "ayse", binding);
+    assert_eq!(status_code(harness.call((0, 0), ADMIN, ApiCall::Create { object })), 200);
     harness
 }
 
 #[test]
 fn user_cannot_escalate_privileges_by_editing_a_role() {
-    let mut harness = cluster();
-    let mut send = |user: &'static str, call: ApiCall| code(harness.call((0, 0), user, call));
+    let mut harness = cluster_with_namespace_admin();
+    let mut send =
+        |user: &'static str, call: ApiCall| status_code(harness.call((0, 0), user, call));
     let change = |json: Value| ApiCall::Patch {
         kind: Kind::Role,
         key: ObjectKey::new("default", "own"),
         patch: Box::new(Patch::Merge(json)),
     };
-    let role = |rules: Value| object(Kind::Role, "own", rules);
+    let role = |rules: Value| make_object(Kind::Role, "own", rules);
     assert_eq!(send(AYSE, ApiCall::Create { object: role(rules("nodes", "get")) }), 403);
     assert_eq!(send(AYSE, ApiCall::Create { object: role(rules("pods", "get")) }), 200);
     assert_eq!(send(AYSE, change(rules("nodes", "get"))), 403);
@@ -58,16 +59,17 @@ fn user_cannot_escalate_privileges_by_editing_a_role() {
 
 #[test]
 fn labeled_cluster_role_is_aggregated() {
-    let mut harness = cluster();
-    let mut send = |user: &'static str, call: ApiCall| code(harness.call((0, 0), user, call));
+    let mut harness = cluster_with_namespace_admin();
+    let mut send =
+        |user: &'static str, call: ApiCall| status_code(harness.call((0, 0), user, call));
     let range = || {
-        let object = object(Kind::LimitRange, "all", json!({"spec": {"limits": []}}));
+        let object = make_object(Kind::LimitRange, "all", json!({"spec": {"limits": []}}));
         ApiCall::Create { object }
     };
     assert_eq!(send(AYSE, range()), 403);
     let mut part = rules("limitranges", "create");
     part["metadata"]["labels"] = json!({"rbac.authorization.k8s.io/aggregate-to-edit": "true"});
-    let object = object(Kind::ClusterRole, "ranges", part);
+    let object = make_object(Kind::ClusterRole, "ranges", part);
     assert_eq!(send(ADMIN, ApiCall::Create { object }), 200);
     assert_eq!(send(AYSE, range()), 200);
 }
@@ -88,5 +90,5 @@ fn server_creates_missing_default_roles() {
     let defaults = rbac::bootstrap_objects().iter().filter(|role| role.kind() == Kind::ClusterRole);
     assert_eq!(items.len(), defaults.count());
     // kubeadm creates the cluster admin binding, and has not run here.
-    assert_eq!(code(harness.call((0, 0), ADMIN, list())), 403);
+    assert_eq!(status_code(harness.call((0, 0), ADMIN, list())), 403);
 }

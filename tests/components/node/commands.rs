@@ -4,11 +4,11 @@ use prova::api::pod::{ContainerStatus, RestartPolicy};
 use prova::api::{Container, Pod, PodPhase, Str};
 use prova::kernel::Span;
 
-use super::harness::{NodeHarness, pod, web_service};
+use super::harness::{NodeHarness, make_pod, web_service};
 use super::log_times;
 
 fn pod_with_script(name: &str, script: &str, policy: RestartPolicy) -> Pod {
-    pod(name, |pod, container| {
+    make_pod(name, |pod, container| {
         pod.spec.restart_policy = policy;
         container.command = ["sh", "-c", script].map(Str::from).to_vec();
     })
@@ -47,7 +47,7 @@ fn exiting_container_is_restarted_with_backoff() {
 
 /// A pod that waits for the Service `web` before it starts.
 fn pod_waiting_for_service() -> Pod {
-    pod("shop", |pod, container| {
+    make_pod("shop", |pod, container| {
         let mut waits = container.clone();
         waits.name = "waits".into();
         let script = "until nslookup web; do echo waiting; sleep 2; done";
@@ -71,7 +71,7 @@ fn service_added_during_container_creation_is_resolved() {
 #[test]
 fn program_exits_if_its_port_is_in_use() {
     let mut harness = NodeHarness::new(0);
-    harness.create(pod("two", |pod, container| {
+    harness.create(make_pod("two", |pod, container| {
         container.image = "nginx:1.27".into();
         let mut other = container.clone();
         other.name = "other".into();
@@ -101,7 +101,7 @@ fn init_container_waits_until_its_service_exists() {
 #[test]
 fn liveness_probe_fails_after_its_file_is_removed() {
     let mut harness = NodeHarness::new(0);
-    harness.create(pod("patient", |_, container| {
+    harness.create(make_pod("patient", |_, container| {
         let script = "touch /tmp/healthy; sleep 30; rm -f /tmp/healthy; sleep 600";
         container.args = ["/bin/sh", "-c", script].map(Str::from).to_vec();
         container.liveness_probe = serde_json::from_value(serde_json::json!({
@@ -123,7 +123,7 @@ fn liveness_probe_fails_after_its_file_is_removed() {
 #[test]
 fn restart_does_not_reset_the_probe_timer() {
     let mut harness = NodeHarness::new(0);
-    harness.create(pod("ill", |pod, container| {
+    harness.create(make_pod("ill", |pod, container| {
         pod.spec.termination_grace_period_seconds = 1;
         container.args = ["/bin/sh", "-c", "rm -f /tmp/healthy; sleep 900"].map(Str::from).to_vec();
         container.liveness_probe = serde_json::from_value(serde_json::json!({

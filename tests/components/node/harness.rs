@@ -84,15 +84,15 @@ impl FakeApi {
             ApiServerIn::Open => {
                 *tally = ConnectionCounters::default();
                 self.watches.retain(|watch| watch.client != from);
-                cx.stream(from, wrap(from, ApiReply::Opened));
+                cx.stream(from, wrap_reply(from, ApiReply::Opened));
             }
             ApiServerIn::Ping => {
                 let tally = *tally;
-                cx.stream(from, wrap(from, ApiReply::Pong(tally)));
+                cx.stream(from, wrap_reply(from, ApiReply::Pong(tally)));
             }
             ApiServerIn::Request(request) => {
                 tally.received += 1;
-                self.request(cx, from, *request);
+                self.handle_request(cx, from, *request);
             }
             ApiServerIn::Watch(start) => {
                 tally.received += 1;
@@ -112,11 +112,11 @@ impl FakeApi {
     fn send(&mut self, cx: &mut Cx<'_>, to: Slot, reply: ApiReply) {
         if to != Slot::OUTSIDE {
             self.counters.entry(to).or_default().sent += 1;
-            cx.stream(to, wrap(to, reply));
+            cx.stream(to, wrap_reply(to, reply));
         }
     }
 
-    fn request(&mut self, cx: &mut Cx<'_>, from: Slot, request: ApiRequest) {
+    fn handle_request(&mut self, cx: &mut Cx<'_>, from: Slot, request: ApiRequest) {
         let result = self.call(cx, request.call);
         let reply =
             ApiReply::Response(Box::new(ApiResponse { retry: None, id: request.id, result }));
@@ -305,7 +305,7 @@ fn format_time(now: SimTime) -> String {
     format!("{:>3}.{:03}", millis / 1000, millis % 1000)
 }
 
-fn wrap(to: Slot, reply: ApiReply) -> Msg {
+fn wrap_reply(to: Slot, reply: ApiReply) -> Msg {
     if to == PROXY { ProxyIn::Api(reply).into() } else { KubeletIn::Api(reply).into() }
 }
 
@@ -316,7 +316,7 @@ impl World for NodeWorld {
     fn deliver(&mut self, cx: &mut Cx<'_>, event: Event<Msg>) {
         let from = event.from.slot;
         match event.msg {
-            Msg::Balancer(_) => cx.stream(from, wrap(from, ApiReply::Connected(Some(API)))),
+            Msg::Balancer(_) => cx.stream(from, wrap_reply(from, ApiReply::Connected(Some(API)))),
             Msg::ApiServer(msg) => self.api.handle(cx, from, msg),
             Msg::Kubelet(msg) => self.kubelet.handle(cx, from, msg),
             Msg::Runtime(msg) => self.machine.handle(cx, from, msg),
@@ -435,7 +435,7 @@ impl NodeHarness {
         });
     }
 
-    pub(crate) fn fault(&mut self, fault: RuntimeFault) {
+    pub(crate) fn inject_fault(&mut self, fault: RuntimeFault) {
         self.sim.inject(MACHINE, RuntimeIn::Fault(Box::new(fault)));
     }
 
@@ -467,7 +467,7 @@ impl NodeHarness {
 }
 
 /// A pod on the node with one container.
-pub(crate) fn pod(name: &str, change: impl FnOnce(&mut Pod, &mut Container)) -> Pod {
+pub(crate) fn make_pod(name: &str, change: impl FnOnce(&mut Pod, &mut Container)) -> Pod {
     let mut container =
         Container { name: "app".into(), image: "shop/web:1".into(), ..Container::default() };
     let mut pod = Pod::default();
@@ -479,7 +479,7 @@ pub(crate) fn pod(name: &str, change: impl FnOnce(&mut Pod, &mut Container)) -> 
     pod
 }
 
-/// The Service `web` and a slice with these pods.
+/// Builds the Service `web` and an EndpointSlice that lists the given pods.
 pub(crate) fn web_service(pods: &[&Pod]) -> (Service, EndpointSlice) {
     use prova::api::service::{
         Endpoint, EndpointConditions, EndpointPort, SERVICE_NAME_LABEL, ServicePort,

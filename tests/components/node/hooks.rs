@@ -3,11 +3,11 @@
 use prova::api::{Container, Pod};
 use serde_json::{Value, json};
 
-use super::harness::{NodeHarness, pod};
+use super::harness::{NodeHarness, make_pod};
 use super::{log_times, without_times};
 
 fn pod_with_hooks(name: &str, lifecycle: Value, grace: i64) -> Pod {
-    pod(name, |pod, container| {
+    make_pod(name, |pod, container| {
         pod.spec.termination_grace_period_seconds = grace;
         let value = serde_json::to_value(&*container).unwrap();
         let mut fields = value.as_object().unwrap().clone();

@@ -10,7 +10,7 @@ mod starting;
 
 use std::sync::Arc;
 
-use harness::{KUBELET, MACHINE, NodeHarness, PROXY, pod, web_service};
+use harness::{KUBELET, MACHINE, NodeHarness, PROXY, make_pod, web_service};
 use prova::api::pod::{Probe, RestartPolicy};
 use prova::api::{
     ConditionStatus, Container, Kind, Node, Object, Pod, PodPhase, Quantity, well_known_constants,
@@ -33,7 +33,7 @@ fn without_times(lines: &[String]) -> Vec<&str> {
     lines.iter().map(|line| line.trim_start().split_once(' ').unwrap().1).collect()
 }
 
-fn every_second() -> Probe {
+fn one_second_probe() -> Probe {
     Probe { period_seconds: 1, ..Probe::default() }
 }
 
@@ -45,7 +45,7 @@ fn key(name: &str) -> prova::api::ObjectKey {
 fn pod_lifecycle_events_match_upstream() {
     let mut harness = NodeHarness::new(0);
     harness.run_until(10);
-    harness.create(pod("web", |_, _| {}));
+    harness.create(make_pod("web", |_, _| {}));
     harness.run_until(20);
     harness.delete("web", None);
     harness.run_until(30);
@@ -65,9 +65,9 @@ fn pod_lifecycle_events_match_upstream() {
 #[test]
 fn second_pod_uses_the_cached_image() {
     let mut harness = NodeHarness::new(0);
-    harness.create(pod("one", |_, _| {}));
+    harness.create(make_pod("one", |_, _| {}));
     harness.run_until(10);
-    harness.create(pod("two", |_, _| {}));
+    harness.create(make_pod("two", |_, _| {}));
     harness.run_until(20);
     let lines = harness.take_log(&["two Pul"]);
     let expected = ["two Pulled: Container image \"shop/web:1\" already present on machine"];
@@ -77,12 +77,12 @@ fn second_pod_uses_the_cached_image() {
 #[test]
 fn readiness_follows_probe_thresholds() {
     let mut harness = NodeHarness::new(0);
-    harness.create(pod("web", |_, app| app.readiness_probe = Some(every_second())));
+    harness.create(make_pod("web", |_, app| app.readiness_probe = Some(one_second_probe())));
     harness.run_until(10);
     assert!(harness.pod("web").unwrap().is_ready());
     harness.take_log(&[]);
     let change = BehaviorChange::NotReady(true);
-    harness.fault(RuntimeFault::Behave { pod: key("web"), change });
+    harness.inject_fault(RuntimeFault::Behave { pod: key("web"), change });
     harness.run_until(20);
     let expected = "Readiness probe failed: HTTP probe failed with statuscode: 503";
     let unhealthy = harness.take_log(&["Unhealthy", " is "]);
@@ -95,8 +95,10 @@ fn readiness_follows_probe_thresholds() {
         .iter()
         .find(|line| line.contains("is Running [PodReadyToStartContainers Initialized]"));
     assert!(not_ready.is_some_and(|line| line.starts_with(" 12.")), "{unhealthy:?}");
-    harness
-        .fault(RuntimeFault::Behave { pod: key("web"), change: BehaviorChange::NotReady(false) });
+    harness.inject_fault(RuntimeFault::Behave {
+        pod: key("web"),
+        change: BehaviorChange::NotReady(false),
+    });
     harness.run_until(22);
     assert!(harness.pod("web").unwrap().is_ready());
 }
@@ -104,13 +106,14 @@ fn readiness_follows_probe_thresholds() {
 #[test]
 fn hung_process_is_killed_and_restarted() {
     let mut harness = NodeHarness::new(0);
-    harness.create(pod("web", |pod, app| {
+    harness.create(make_pod("web", |pod, app| {
         pod.spec.termination_grace_period_seconds = 5;
-        app.liveness_probe = Some(every_second());
+        app.liveness_probe = Some(one_second_probe());
     }));
     harness.run_until(10);
     harness.take_log(&[]);
-    harness.fault(RuntimeFault::Behave { pod: key("web"), change: BehaviorChange::Hang(true) });
+    harness
+        .inject_fault(RuntimeFault::Behave { pod: key("web"), change: BehaviorChange::Hang(true) });
     harness.run_until(40);
     let lines = harness.take_log(&["Killing", "restarts=1", "Started"]);
     let messages = without_times(&lines);
@@ -125,10 +128,13 @@ fn hung_process_is_killed_and_restarted() {
 fn startup_probe_delays_readiness() {
     let mut harness = NodeHarness::new(0);
     let model = AppModel { ready_after: Span::secs(20), ..AppModel::default() };
-    harness.fault(RuntimeFault::SetModel { image: "shop/web:1".into(), model: Arc::new(model) });
-    harness.create(pod("web", |_, app| {
-        app.startup_probe = Some(Probe { failure_threshold: 30, ..every_second() });
-        app.readiness_probe = Some(every_second());
+    harness.inject_fault(RuntimeFault::SetModel {
+        image: "shop/web:1".into(),
+        model: Arc::new(model),
+    });
+    harness.create(make_pod("web", |_, app| {
+        app.startup_probe = Some(Probe { failure_threshold: 30, ..one_second_probe() });
+        app.readiness_probe = Some(one_second_probe());
     }));
     harness.run_until(20);
     let started =
@@ -144,8 +150,11 @@ fn startup_probe_delays_readiness() {
 fn crash_loop_backoff_doubles_from_ten_seconds() {
     let mut harness = NodeHarness::new(0);
     let model = AppModel { runs_for: Some(Span::secs(1)), exit_code: 1, ..AppModel::default() };
-    harness.fault(RuntimeFault::SetModel { image: "shop/web:1".into(), model: Arc::new(model) });
-    harness.create(pod("web", |_, _| {}));
+    harness.inject_fault(RuntimeFault::SetModel {
+        image: "shop/web:1".into(),
+        model: Arc::new(model),
+    });
+    harness.create(make_pod("web", |_, _| {}));
     harness.run_until(700);
     let reported = harness.pod("web").unwrap().status.clone();
     // Use status updates: the event spam filter drops most events after the first 25.
@@ -167,8 +176,8 @@ fn crash_loop_backoff_doubles_from_ten_seconds() {
 #[test]
 fn failed_image_pull_backs_off_and_recovers() {
     let mut harness = NodeHarness::new(0);
-    harness.fault(RuntimeFault::PullFails { image: None, fails: true });
-    harness.create(pod("web", |_, _| {}));
+    harness.inject_fault(RuntimeFault::PullFails { image: None, fails: true });
+    harness.create(make_pod("web", |_, _| {}));
     harness.run_until(5);
     let lines = harness.take_log(&["web Pul", "web Fail", "web Back"]);
     let reasons: Vec<&str> =
@@ -176,15 +185,15 @@ fn failed_image_pull_backs_off_and_recovers() {
     assert_eq!(reasons, ["web Pulling", "web Failed", "web Failed", "web BackOff", "web Failed"]);
     let state = harness.pod("web").unwrap().status.container_statuses[0].state.clone();
     assert_eq!(state.waiting.unwrap().reason, "ImagePullBackOff");
-    harness.fault(RuntimeFault::PullFails { image: None, fails: false });
+    harness.inject_fault(RuntimeFault::PullFails { image: None, fails: false });
     harness.run_until(30);
     assert!(harness.pod("web").unwrap().is_ready());
 }
 
 #[test]
-fn a_restarted_kubelet_finds_its_pods_running() {
+fn kubelet_restart_does_not_affect_running_pods() {
     let mut harness = NodeHarness::new(0);
-    harness.create(pod("web", |_, app| app.readiness_probe = Some(every_second())));
+    harness.create(make_pod("web", |_, app| app.readiness_probe = Some(one_second_probe())));
     harness.run_until(10);
     let before = harness.pod("web").unwrap();
     harness.take_log(&[]);
@@ -201,9 +210,9 @@ fn a_restarted_kubelet_finds_its_pods_running() {
 }
 
 #[test]
-fn a_machine_that_lost_power_starts_its_pods_again() {
+fn pods_restart_after_node_power_loss() {
     let mut harness = NodeHarness::new(0);
-    harness.create(pod("web", |_, _| {}));
+    harness.create(make_pod("web", |_, _| {}));
     harness.run_until(10);
     for slot in [KUBELET, MACHINE, PROXY] {
         harness.sim.crash(slot);
@@ -226,10 +235,10 @@ fn a_machine_that_lost_power_starts_its_pods_again() {
 #[test]
 fn kubelet_restarts_lost_containers() {
     let mut harness = NodeHarness::new(0);
-    harness.create(pod("web", |_, _| {}));
+    harness.create(make_pod("web", |_, _| {}));
     harness.run_until(10);
     harness.sim.crash(MACHINE);
-    harness.create(pod("two", |_, _| {}));
+    harness.create(make_pod("two", |_, _| {}));
     harness.run_until(20);
     harness.sim.restart(MACHINE);
     harness.run_until(30);
@@ -244,7 +253,7 @@ fn kubelet_restarts_lost_containers() {
 #[test]
 fn init_containers_run_in_order_and_sidecars_stop_last() {
     let mut harness = NodeHarness::new(0);
-    harness.create(pod("web", |pod, _| {
+    harness.create(make_pod("web", |pod, _| {
         let named = |name: &str| Container {
             name: name.into(),
             image: "shop/tool:1".into(),
@@ -274,8 +283,11 @@ fn init_containers_run_in_order_and_sidecars_stop_last() {
 fn sidecar_stops_after_the_main_containers_exit() {
     let mut harness = NodeHarness::new(0);
     let model = AppModel { runs_for: Some(Span::secs(2)), ..AppModel::default() };
-    harness.fault(RuntimeFault::SetModel { image: "shop/web:1".into(), model: Arc::new(model) });
-    harness.create(pod("once", |pod, _| {
+    harness.inject_fault(RuntimeFault::SetModel {
+        image: "shop/web:1".into(),
+        model: Arc::new(model),
+    });
+    harness.create(make_pod("once", |pod, _| {
         pod.spec.restart_policy = RestartPolicy::Never;
         pod.spec.init_containers = vec![Container {
             name: "log".into(),
@@ -296,9 +308,11 @@ fn restart_never_pod_terminates_when_its_containers_exit() {
         let mut harness = NodeHarness::new(0);
         let model =
             AppModel { runs_for: Some(Span::secs(2)), exit_code: code, ..AppModel::default() };
-        harness
-            .fault(RuntimeFault::SetModel { image: "shop/web:1".into(), model: Arc::new(model) });
-        harness.create(pod("once", |pod, _| pod.spec.restart_policy = RestartPolicy::Never));
+        harness.inject_fault(RuntimeFault::SetModel {
+            image: "shop/web:1".into(),
+            model: Arc::new(model),
+        });
+        harness.create(make_pod("once", |pod, _| pod.spec.restart_policy = RestartPolicy::Never));
         harness.run_until(20);
         let status = harness.pod("once").unwrap().status.clone();
         assert_eq!(status.phase, phase);
@@ -311,14 +325,17 @@ fn restart_never_pod_terminates_when_its_containers_exit() {
 fn process_ignoring_sigterm_is_killed_after_the_grace_period() {
     let mut harness = NodeHarness::new(0);
     let model = AppModel { ignores_sigterm: true, ..AppModel::default() };
-    harness.fault(RuntimeFault::SetModel { image: "shop/web:1".into(), model: Arc::new(model) });
-    harness.create(pod("web", |pod, _| pod.spec.termination_grace_period_seconds = 7));
+    harness.inject_fault(RuntimeFault::SetModel {
+        image: "shop/web:1".into(),
+        model: Arc::new(model),
+    });
+    harness.create(make_pod("web", |pod, _| pod.spec.termination_grace_period_seconds = 7));
     harness.run_until(10);
     harness.delete("web", None);
     harness.run_until(30);
     assert!(log_times(&mut harness, "removed")[0] / 1000 == 17);
     // A force-deleted pod is removed immediately; its processes stop later.
-    harness.create(pod("two", |_, _| {}));
+    harness.create(make_pod("two", |_, _| {}));
     harness.run_until(40);
     harness.delete("two", Some(0));
     harness.run_until(41);
@@ -331,7 +348,7 @@ fn process_ignoring_sigterm_is_killed_after_the_grace_period() {
 #[test]
 fn kubelet_rejects_a_pod_that_does_not_fit() {
     let mut harness = NodeHarness::new(0);
-    harness.create(pod("big", |_, app| {
+    harness.create(make_pod("big", |_, app| {
         app.resources.requests.insert(well_known_constants::CPU, Quantity::from_milli(3000));
     }));
     harness.run_until(5);
@@ -403,16 +420,16 @@ fn failed_lease_renewal_has_bounded_retries() {
 #[test]
 fn containerd_crash_marks_the_node_not_ready_but_keeps_pods() {
     let mut harness = NodeHarness::new(0);
-    harness.create(pod("web", |_, _| {}));
+    harness.create(make_pod("web", |_, _| {}));
     harness.run_until(10);
-    harness.fault(RuntimeFault::Daemon { up: false });
+    harness.inject_fault(RuntimeFault::Daemon { up: false });
     harness.run_until(45);
     assert!(!node(&harness).status.conditions.is_true("Ready"));
     assert_eq!(harness.sim.world().machine.running(), 1);
     harness.delete("web", None);
     harness.run_until(60);
     assert!(harness.pod("web").is_some(), "nobody can stop it");
-    harness.fault(RuntimeFault::Daemon { up: true });
+    harness.inject_fault(RuntimeFault::Daemon { up: true });
     harness.run_until(90);
     assert!(node(&harness).status.conditions.is_true("Ready"));
     assert!(harness.pod("web").is_none());
@@ -421,7 +438,7 @@ fn containerd_crash_marks_the_node_not_ready_but_keeps_pods() {
 /// A node whose pod `web` serves the Service `web`.
 fn node_with_traffic(rate: u64) -> NodeHarness {
     let mut harness = NodeHarness::new(0);
-    harness.create(pod("web", |_, app| {
+    harness.create(make_pod("web", |_, app| {
         app.resources.limits.insert(well_known_constants::CPU, Quantity::from_milli(500));
     }));
     harness.run_until(10);
@@ -498,14 +515,14 @@ fn runs_and_clones_are_deterministic() {
 }
 
 #[test]
-fn a_killed_container_shows_its_reason() {
+fn oom_killed_container_reports_exit_code_and_reason() {
     let mut harness = NodeHarness::new(0);
-    harness.create(pod("web", |_, app| {
+    harness.create(make_pod("web", |_, app| {
         app.resources.limits.insert(well_known_constants::MEMORY, "64Mi".parse().unwrap());
     }));
     harness.run_until(10);
     let change = BehaviorChange::Memory(100 << 20);
-    harness.fault(RuntimeFault::Behave { pod: key("web"), change });
+    harness.inject_fault(RuntimeFault::Behave { pod: key("web"), change });
     harness.run_until(15);
     let end = |pod: &Pod| pod.status.container_statuses[0].last_state.terminated.clone().unwrap();
     let pod = harness.pod("web").unwrap();

@@ -7,12 +7,12 @@ use prova::wire::node_machine_messages::RuntimeFault;
 use prova::wire::{Msg, Note};
 use serde_json::{Value, json};
 
-use super::harness::{API, KUBELET, NodeHarness, NodeWorld, pod};
+use super::harness::{API, KUBELET, NodeHarness, NodeWorld, make_pod};
 use super::{log_times, without_times};
 
 /// A pod with extra container `fields` and the given `volumes`.
 fn pod_with(name: &str, fields: Value, volumes: Value) -> prova::api::Pod {
-    pod(name, |pod, container| {
+    make_pod(name, |pod, container| {
         let mut json = serde_json::to_value(&*container).unwrap();
         json.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
         *container = serde_json::from_value::<Container>(json).unwrap();
@@ -58,7 +58,12 @@ fn container_restarts_from_a_cached_configmap_without_an_api_server() {
     harness.sim.crash(API);
     harness.run_until(12);
     let pod = prova::api::ObjectKey::new("default", "oven");
-    harness.fault(RuntimeFault::CrashContainer { pod, container: None, code: 1, oom: false });
+    harness.inject_fault(RuntimeFault::CrashContainer {
+        pod,
+        container: None,
+        code: 1,
+        oom: false,
+    });
     harness.run_until(20);
     assert_eq!(harness.sim.world().machine.running(), 1);
 }
@@ -126,7 +131,7 @@ fn a_pod_that_waits_for_a_volume_can_be_deleted() {
 #[test]
 fn placeholder_image_is_never_pulled() {
     let mut harness = NodeHarness::new(0);
-    harness.create(pod("web", |_, app| app.image = "<your-private-image>".into()));
+    harness.create(make_pod("web", |_, app| app.image = "<your-private-image>".into()));
     harness.run_until(120);
     let state = waiting_state(&harness, "web").unwrap();
     assert_eq!(state.reason, "InvalidImageName");
@@ -137,7 +142,7 @@ fn placeholder_image_is_never_pulled() {
 #[test]
 fn short_lived_program_over_its_memory_limit_is_oom_killed() {
     let mut harness = NodeHarness::new(0);
-    harness.create(pod("barn", |pod, _| {
+    harness.create(make_pod("barn", |pod, _| {
         let limits = json!({"name": "sweep", "image": "sweep:1", "resources": {"limits": {"memory": "1Mi"}}});
         pod.spec.init_containers = [serde_json::from_value(limits).unwrap()].into();
     }));

@@ -15,24 +15,25 @@ use prova::observe::Observation;
 use prova::texts::Lang;
 
 use stage::{
-    ViewSelection, assert_contains, calls, cells, default_selection, deliveries, detail_of,
-    filtered, lanes, millis, page, page_text, rows, run_at, run_with_steps, secs, tables,
+    ViewSelection, assert_contains, calls, cells, default_selection, deliveries, detail_of, lanes,
+    millis, page_text, render_page, rows, run_at, run_with_steps, secs, selection_with_filter,
+    tables,
 };
 
 /// The members' states, by name.
-fn states(page: &Page) -> Vec<(String, String)> {
+fn member_states(page: &Page) -> Vec<(String, String)> {
     let rows = rows(page, "Üye").into_iter();
     rows.map(|row| (row.cells[0].letters(), row.cells[1].letters())).collect()
 }
 
 fn leader_count(page: &Page) -> usize {
-    states(page).iter().filter(|(_, state)| state.starts_with('★')).count()
+    member_states(page).iter().filter(|(_, state)| state.starts_with('★')).count()
 }
 
 #[test]
-fn raft_view_shows_no_leader_after_a_crash_and_then_one() {
+fn raft_view_shows_no_leader_after_a_crash_until_a_new_one_is_elected() {
     let mut run = run_at("leader-election", secs(59));
-    let before = page(&run, "raft", &default_selection());
+    let before = render_page(&run, "raft", &default_selection());
     assert_eq!(leader_count(&before), 1);
     assert_contains(
         &before,
@@ -41,9 +42,9 @@ fn raft_view_shows_no_leader_after_a_crash_and_then_one() {
     let mut last = 1;
     for at in (60_000..66_000).step_by(50) {
         run.play_until(millis(at));
-        let raft = page(&run, "raft", &default_selection());
+        let raft = render_page(&run, "raft", &default_selection());
         last = leader_count(&raft);
-        assert!(last <= 1, "{at}: {:?}", states(&raft));
+        assert!(last <= 1, "{at}: {:?}", member_states(&raft));
         if at == 60_500 {
             assert_eq!(last, 0);
             assert_contains(&raft, &["✖ lider yok", "✖ 60,000 s anından beri lidersiz (500 ms)"]);
@@ -54,12 +55,12 @@ fn raft_view_shows_no_leader_after_a_crash_and_then_one() {
         }
     }
     assert_eq!(last, 1);
-    let after = page(&run, "raft", &default_selection());
+    let after = render_page(&run, "raft", &default_selection());
     let crashed: Vec<_> =
-        states(&after).into_iter().filter(|(_, entry)| entry == "✖ çöktü").collect();
+        member_states(&after).into_iter().filter(|(_, entry)| entry == "✖ çöktü").collect();
     assert_eq!(crashed.len(), 1);
     assert_contains(&after, &["geçmişte lidersiz kalınan süre", "1 kez", "✔ işlendi", "- yok"]);
-    let ascii = page(&run, "raft", &ViewSelection { ascii: true, ..default_selection() });
+    let ascii = render_page(&run, "raft", &ViewSelection { ascii: true, ..default_selection() });
     assert!(page_text(&ascii, Lang::Tr).contains("L lider"), "{}", page_text(&ascii, Lang::Tr));
 }
 
@@ -69,7 +70,7 @@ fn raft_view_counts_votes_during_an_election() {
     let mut vote_lines = BTreeSet::new();
     for at in (60_000..61_500).step_by(10) {
         run.play_until(millis(at));
-        let raft = page(&run, "raft", &default_selection());
+        let raft = render_page(&run, "raft", &default_selection());
         assert!(leader_count(&raft) <= 1);
         let text = page_text(&raft, Lang::Tr);
         vote_lines
@@ -86,11 +87,12 @@ fn stale_leader_is_not_marked_as_leader() {
     let cut = r#"(at: "30s", do: partition(a: [etcd(3)], b: [etcd(1), etcd(2)], name: "p"))"#;
     let mut run = run_with_steps(r#""check-quorum": false, "pre-vote": false"#, cut);
     run.play_until(secs(29));
-    assert_contains(&page(&run, "raft", &default_selection()), &["★ etcd-3 lider"]);
+    assert_contains(&render_page(&run, "raft", &default_selection()), &["★ etcd-3 lider"]);
     run.play_until(secs(45));
-    let raft = page(&run, "raft", &default_selection());
-    assert_eq!(leader_count(&raft), 1, "{:?}", states(&raft));
-    let old: Vec<_> = states(&raft).into_iter().filter(|(name, _)| name == "etcd-3").collect();
+    let raft = render_page(&run, "raft", &default_selection());
+    assert_eq!(leader_count(&raft), 1, "{:?}", member_states(&raft));
+    let old: Vec<_> =
+        member_states(&raft).into_iter().filter(|(name, _)| name == "etcd-3").collect();
     assert_eq!(old, [("etcd-3".to_owned(), "▲ eski lider".to_owned())]);
     // The isolated member's new entries conflict with the other logs.
     assert_contains(&raft, &["▲ çelişiyor", "Sesi: ✖ yok"]);
@@ -98,28 +100,28 @@ fn stale_leader_is_not_marked_as_leader() {
     let pause = r#"(at: "30s", do: pause(target: etcd(3), for: "30s"))"#;
     let mut run = run_with_steps("", pause);
     run.play_until(secs(45));
-    let raft = page(&run, "raft", &default_selection());
-    assert_eq!(leader_count(&raft), 1, "{:?}", states(&raft));
+    let raft = render_page(&run, "raft", &default_selection());
+    assert_eq!(leader_count(&raft), 1, "{:?}", member_states(&raft));
     assert_contains(&raft, &["✖ donduruldu (lider olduğunu sanıyor)"]);
 }
 
-/// The messages view with every message, as its key opens it.
+/// Returns the selection that makes the messages view list every message.
 fn all_messages() -> ViewSelection {
     detail_of(Target::Named("all".to_owned()))
 }
 
 /// The leader election scenario, just after etcd has replicated a write.
-fn after_a_write() -> Run {
+fn run_until_write_replicated() -> Run {
     run_at("leader-election", prova::kernel::SimTime::from_nanos(58_390_000_000))
 }
 
 #[test]
 fn sequence_diagram_is_bounded_and_matches_deliveries() {
-    let run = after_a_write();
+    let run = run_until_write_replicated();
     for (tier, max) in
         [(SizeTier::Small, 6), (SizeTier::Normal, 6), (SizeTier::Wide, 10), (SizeTier::Huge, 14)]
     {
-        let messages = page(&run, "messages", &ViewSelection { tier, ..all_messages() });
+        let messages = render_page(&run, "messages", &ViewSelection { tier, ..all_messages() });
         let lanes = lanes(&messages);
         assert!(lanes.lanes.len() <= max && lanes.lanes.len() > 2, "{:?}", lanes.lanes);
         let sent = |arrow: &&LaneArrow| arrow.from != arrow.to;
@@ -135,25 +137,32 @@ fn sequence_diagram_is_bounded_and_matches_deliveries() {
         }
     }
     assert_contains(
-        &page(&run, "messages", &all_messages()),
+        &render_page(&run, "messages", &all_messages()),
         &["yerel olay", "AppendEntries", "µs)"],
     );
-    let only = page(&run, "messages", &filtered("etcd-1 AppendEntries"));
+    let only = render_page(&run, "messages", &selection_with_filter("etcd-1 AppendEntries"));
     assert!(lanes(&only).arrows.iter().all(|arrow| arrow.label.starts_with("AppendEntries")));
     assert!(lanes(&only).lanes.contains(&"etcd-1".to_owned()));
-    assert_contains(&page(&run, "messages", &filtered("yokböyle")), &["uyan ileti yok: yokböyle"]);
-    let start = Run::new(common::plan("first-pod"), RunOptions::default()).expect("a plan");
-    assert_contains(&page(&start, "messages", &default_selection()), &["Henüz hiç ileti yok."]);
+    assert_contains(
+        &render_page(&run, "messages", &selection_with_filter("yokböyle")),
+        &["uyan ileti yok: yokböyle"],
+    );
+    let start =
+        Run::new(common::load_builtin_plan("first-pod"), RunOptions::default()).expect("a plan");
+    assert_contains(
+        &render_page(&start, "messages", &default_selection()),
+        &["Henüz hiç ileti yok."],
+    );
 }
 
 #[test]
 fn selection_highlights_only_causes_and_effects() {
-    let run = after_a_write();
+    let run = run_until_write_replicated();
     let history = deliveries(&run);
     let append = history.iter().rev().filter(|entry| entry.word == "AppendEntries").nth(3);
     let chosen = append.expect("an append").id;
     let choice = ViewSelection { selected: Some(Target::Message(chosen)), ..default_selection() };
-    let messages = page(&run, "messages", &choice);
+    let messages = render_page(&run, "messages", &choice);
     let lit: BTreeSet<EventId> = lanes(&messages)
         .arrows
         .iter()
@@ -177,10 +186,10 @@ fn selection_highlights_only_causes_and_effects() {
         false
     };
     assert!(lit.iter().all(|id| reaches(*id, chosen) || reaches(chosen, *id)));
-    let dark = page(&run, "messages", &all_messages());
+    let dark = render_page(&run, "messages", &all_messages());
     assert!(lanes(&dark).arrows.iter().all(|arrow| !arrow.lit));
 
-    let detail = page(&run, "messages", &detail_of(Target::Message(chosen)));
+    let detail = render_page(&run, "messages", &detail_of(Target::Message(chosen)));
     assert_contains(
         &detail,
         &["ileti adı: AppendEntries", "durum: ● ulaştı", "gönderildi: ", "yolda: "],
@@ -190,18 +199,19 @@ fn selection_highlights_only_causes_and_effects() {
         detail.targets().into_iter().filter(|entry| matches!(entry, Target::Message(_))).count();
     assert!(causes >= 2, "{}", page_text(&detail, Lang::Tr));
     let missing = Target::Message(EventId(1));
-    assert_contains(&page(&run, "messages", &detail_of(missing)), &["artık saklanmıyor"]);
+    assert_contains(&render_page(&run, "messages", &detail_of(missing)), &["artık saklanmıyor"]);
 }
 
 #[test]
 fn diagram_shows_messages_lost_in_a_partition() {
     let run = run_at("partition", secs(100));
-    let messages = page(&run, "messages", &filtered("kayıp"));
+    let messages = render_page(&run, "messages", &selection_with_filter("kayıp"));
     let arrows = &lanes(&messages).arrows;
     assert!(!arrows.is_empty() && arrows.iter().all(|arrow| arrow.lost), "{arrows:?}");
     assert!(arrows.iter().any(|arrow| arrow.label.starts_with("ileti")), "{arrows:?}");
     assert_contains(&messages, &["yolda kayboldu"]);
-    let detail = page(&run, "messages", &detail_of(arrows[0].target.clone().expect("a target")));
+    let detail =
+        render_page(&run, "messages", &detail_of(arrows[0].target.clone().expect("a target")));
     assert_contains(&detail, &["durum: ✖ kayboldu: ağ bölünmesi yolu kesti", "kayboldu: 9"]);
 }
 
@@ -212,14 +222,14 @@ fn scheduler_view_shows_the_chosen_node_and_filter_reasons() {
     let key = ObjectKey::new("default", "ilk-pod");
     let pod = seen.model.of::<prova::api::Pod>().find(|pod| pod.metadata.key() == key);
     let node = pod.expect("the pod").spec.node_name.clone();
-    let scheduler = page(&run, "scheduler", &default_selection());
+    let scheduler = render_page(&run, "scheduler", &default_selection());
     assert_contains(&scheduler, &["etkin zamanlayıcı: ★ scheduler-1", &format!("Karar: ● {node}")]);
     let decided = rows(&scheduler, "Zaman");
     assert_eq!(decided.len(), 1);
     let Some(fact @ Target::Fact(_)) = decided[0].target.clone() else { panic!("a fact") };
     for tier in [SizeTier::Small, SizeTier::Normal, SizeTier::Wide, SizeTier::Huge] {
         let choice = ViewSelection { opened: Some(fact.clone()), tier, ..ViewSelection::default() };
-        let decision = page(&run, "scheduler", &choice);
+        let decision = render_page(&run, "scheduler", &choice);
         let rows = rows(&decision, "Düğüm");
         assert_eq!(rows.len(), 3);
         let winners: Vec<_> = rows.iter().filter(|row| row.now).map(|row| cells(row)).collect();
@@ -241,8 +251,11 @@ fn scheduler_view_shows_the_chosen_node_and_filter_reasons() {
             &["cp-1", "✖ elendi", "TaintToleration: ", "Zamanlayıcı önce eler"],
         );
     }
-    assert_contains(&page(&run, "scheduler", &filtered("yokböyle")), &["uyan karar yok: yokböyle"]);
-    let pod = page(&run, "scheduler", &detail_of(Target::Object(Kind::Pod, key)));
+    assert_contains(
+        &render_page(&run, "scheduler", &selection_with_filter("yokböyle")),
+        &["uyan karar yok: yokböyle"],
+    );
+    let pod = render_page(&run, "scheduler", &detail_of(Target::Object(Kind::Pod, key)));
     assert_contains(&pod, &["YAML"]);
 }
 
@@ -253,7 +266,7 @@ fn pod_create_request_passes_all_stages() {
         call.note.verb == "create" && call.note.kind == Kind::Pod && call.note.refused.is_none()
     });
     let id = created.expect("the pod was created").note.request;
-    let request = page(&run, "request", &detail_of(Target::Call(id)));
+    let request = render_page(&run, "request", &detail_of(Target::Call(id)));
     let stages: Vec<_> = rows(&request, "Aşama").into_iter().map(cells).collect();
     assert_eq!(stages.len(), 6);
     assert!(stages.iter().all(|stage| stage[1] == "✔ geçti"), "{stages:?}");
@@ -269,12 +282,12 @@ fn pod_create_request_passes_all_stages() {
         fields.iter().any(|row| row == &["spec.serviceAccountName", "-", "default"]),
         "{fields:?}"
     );
-    let list = page(&run, "request", &filtered("create Pod ilk-pod"));
+    let list = render_page(&run, "request", &selection_with_filter("create Pod ilk-pod"));
     assert!(rows(&list, "Zaman").iter().any(|row| row.target == Some(Target::Call(id))));
     assert_contains(&list, &["✔ tamam"]);
-    let message = page(&run, "request", &detail_of(Target::Message(id)));
+    let message = render_page(&run, "request", &detail_of(Target::Message(id)));
     assert!(message.targets().contains(&&Target::Call(id)), "{}", page_text(&message, Lang::Tr));
-    let missing = page(&run, "request", &detail_of(Target::Call(EventId(1))));
+    let missing = render_page(&run, "request", &detail_of(Target::Call(EventId(1))));
     assert_contains(&missing, &["artık saklanmıyor"]);
 }
 
@@ -285,7 +298,7 @@ fn rejected_call_does_not_reach_later_stages() {
         let run = run_at(name, secs(at));
         for call in calls(&run) {
             let choice = detail_of(Target::Call(call.note.request));
-            let request = page(&run, "request", &choice);
+            let request = render_page(&run, "request", &choice);
             let stages: Vec<_> = rows(&request, "Aşama").into_iter().map(cells).collect();
             let count =
                 |sign: char| stages.iter().filter(|entry| entry[1].starts_with(sign)).count();
@@ -308,11 +321,11 @@ fn detail_pages_have_well_formed_tables() {
         let run = run_at(name, secs(at));
         for (id, lang) in ids.iter().flat_map(|id| [(id, Lang::Tr), (id, Lang::En)]) {
             let choice = ViewSelection { lang, ..default_selection() };
-            let outer = page(&run, id, &choice);
+            let outer = render_page(&run, id, &choice);
             assert_well_formed(&outer, id);
             for target in outer.targets().into_iter().take(25) {
                 let choice = ViewSelection { opened: Some(target.clone()), ..choice.clone() };
-                let inner = page(&run, id, &choice);
+                let inner = render_page(&run, id, &choice);
                 assert_ne!(inner, outer, "{id}: {target:?} opens nothing");
                 assert_well_formed(&inner, id);
             }
@@ -321,7 +334,7 @@ fn detail_pages_have_well_formed_tables() {
 }
 
 #[test]
-fn views_report_missing_detail_for_a_brief_observation() {
+fn views_show_a_notice_when_details_were_not_recorded() {
     let run = run_at("first-pod", secs(10));
     let directory = run.seen().expect("the run is observed").directory.clone();
     let brief = Observation::new(directory, Detail::Brief);
@@ -361,7 +374,7 @@ fn every_scenario_has_well_formed_tables_at_the_largest_size() {
                     ascii: true,
                     ..ViewSelection::default()
                 };
-                assert_well_formed(&page(&run, id, &choice), id);
+                assert_well_formed(&render_page(&run, id, &choice), id);
             }
         }
     }

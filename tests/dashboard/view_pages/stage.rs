@@ -16,7 +16,8 @@ use prova::texts::Lang;
 use super::common;
 
 pub(crate) fn run_at(name: &str, at: SimTime) -> Run {
-    let mut run = Run::new(common::plan(name), RunOptions::default()).expect("a checked plan");
+    let mut run =
+        Run::new(common::load_builtin_plan(name), RunOptions::default()).expect("a checked plan");
     run.play_until(at);
     run
 }
@@ -51,7 +52,7 @@ pub(crate) struct ViewSelection {
     pub(crate) ascii: bool,
 }
 
-pub(crate) fn page(run: &Run, id: &str, choice: &ViewSelection) -> Page {
+pub(crate) fn render_page(run: &Run, id: &str, choice: &ViewSelection) -> Page {
     let view = VIEWS.iter().find(|view| view.id == id).expect("a view of that name");
     let seen = run.seen().expect("the run is observed");
     // Pictures are tested separately, so use the list form.
@@ -91,7 +92,7 @@ pub(crate) fn detail_of(target: Target) -> ViewSelection {
     ViewSelection { opened: Some(target), ..default_selection() }
 }
 
-pub(crate) fn filtered(text: &str) -> ViewSelection {
+pub(crate) fn selection_with_filter(text: &str) -> ViewSelection {
     ViewSelection { filter: TextFilter { text: text.to_owned() }, ..default_selection() }
 }
 

@@ -7,12 +7,12 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     let (kind, fields, update): (ResourceKind, fn(&mut SplitMix64) -> Value, Value) =
         match rng.variant(3) {
             0 => (CONFIG_MAP, config_map, json!({"data": {"a": "edited"}})),
-            1 => (SERVICE, service, json!({"metadata": {"labels": {"tier": "edited"}}})),
+            1 => (SERVICE, random_service, json!({"metadata": {"labels": {"tier": "edited"}}})),
             _ => (DEPLOYMENT, deployment, json!({"spec": {"replicas": 9}})),
         };
     for round in 0..7 {
         let manager = if round == 0 { "alice" } else { rng.pick(&["alice", "bob"]) };
-        let options = match if round == 0 { 0 } else { rng.below(12) } {
+        let options = match if round == 0 { 0 } else { rng.next_below(12) } {
             1..=3 => "&force=true",
             4 => "&force=true&dryRun=All",
             5 if kind == DEPLOYMENT => {
@@ -38,8 +38,8 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.send("GET", kind, "web", Value::Null);
 }
 
-/// Some of three keys, each with one of two values.
-fn data(rng: &mut SplitMix64) -> Value {
+/// Returns a map with a random subset of three keys, each set to one of two values.
+fn random_data(rng: &mut SplitMix64) -> Value {
     let mut map = json!({});
     let certain = rng.pick(&["a", "b", "c"]);
     for key in ["a", "b", "c"] {
@@ -50,19 +50,19 @@ fn data(rng: &mut SplitMix64) -> Value {
     map
 }
 
-fn metadata(rng: &mut SplitMix64) -> Value {
+fn random_metadata(rng: &mut SplitMix64) -> Value {
     rng.pick_json(json!([{}, {"labels": {"tier": "front"}}, {"labels": {"tier": "back"}}, {"labels": {"team": "shop"}}]))
 }
 
 fn config_map(rng: &mut SplitMix64) -> Value {
-    let mut metadata = metadata(rng);
+    let mut metadata = random_metadata(rng);
     if rng.one_in(3) {
         metadata["finalizers"] = json!([rng.pick(&[FINALIZER, "example.com/audit"])]);
     }
-    json!({"metadata": metadata, "data": data(rng)})
+    json!({"metadata": metadata, "data": random_data(rng)})
 }
 
-fn service(rng: &mut SplitMix64) -> Value {
+fn random_service(rng: &mut SplitMix64) -> Value {
     let port = rng.pick_json(json!([
         {"name": "http", "port": 80, "targetPort": 8080},
         {"name": "http", "port": 80, "targetPort": 9090},
@@ -73,14 +73,14 @@ fn service(rng: &mut SplitMix64) -> Value {
         // A selector is atomic: it has one owner, unlike labels.
         spec["selector"] = rng.pick_json(json!([{"app": "web"}, {"tier": "front"}]));
     }
-    json!({"metadata": metadata(rng), "spec": spec})
+    json!({"metadata": random_metadata(rng), "spec": spec})
 }
 
 /// A paused Deployment, so that its controller writes only the status.
 fn deployment(rng: &mut SplitMix64) -> Value {
-    let mut template = pod("web", rng.pick(&[1, 1, 2]), true);
+    let mut template = make_pod("web", rng.pick(&[1, 1, 2]), true);
     let container = &mut template["spec"]["containers"][0];
-    match rng.below(4) {
+    match rng.next_below(4) {
         0 => container["name"] = json!("proxy"),
         1 => {
             container["env"] =
@@ -92,7 +92,7 @@ fn deployment(rng: &mut SplitMix64) -> Value {
     let mut spec =
         json!({"paused": true, "selector": {"matchLabels": {"app": "web"}}, "template": template});
     if rng.one_in(2) {
-        spec["replicas"] = json!(2 + rng.below(2));
+        spec["replicas"] = json!(2 + rng.next_below(2));
     }
     json!({"spec": spec})
 }

@@ -4,21 +4,21 @@ use super::*;
 
 pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     let is_managed = rng.variant(3) != 0;
-    let replicas = 2 + rng.below(2);
+    let replicas = 2 + rng.next_below(2);
     let has_unready = rng.one_in(2);
     if is_managed {
-        situation.create(REPLICA_SET, "web", workload(replicas, pod("web", 1, true)));
+        situation.create(REPLICA_SET, "web", make_workload(replicas, make_pod("web", 1, true)));
         situation.settle();
         // Replacements never get ready, so each eviction uses up the budget for good.
-        let spec = json!({"template": pod("web", 2, false), "replicas": replicas + usize::from(has_unready)});
+        let spec = json!({"template": make_pod("web", 2, false), "replicas": replicas + usize::from(has_unready)});
         set_spec(situation, REPLICA_SET, "web", spec);
     } else {
         for name in &["alpha", "beta", "gamma"][..replicas] {
-            situation.create(POD, name, pod("web", 1, !has_unready || *name != "beta"));
+            situation.create(POD, name, make_pod("web", 1, !has_unready || *name != "beta"));
         }
     }
     situation.settle();
-    let mut spec = limit(rng);
+    let mut spec = random_pdb_spec(rng);
     spec["selector"] = rng.pick_json(json!([{"matchLabels": {"app": "web"}}, {"matchLabels": {"app": "web"}}, {"matchLabels": {"app": "web"}}, {}]));
     if rng.one_in(3) {
         spec["unhealthyPodEvictionPolicy"] = json!("AlwaysAllow");
@@ -27,10 +27,10 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.settle();
     for round in 0..3 {
         if round == 2 && rng.one_in(2) {
-            set_spec(situation, BUDGET, "web", limit(rng));
+            set_spec(situation, BUDGET, "web", random_pdb_spec(rng));
             situation.settle();
         }
-        evict(situation, rng.below(4), if rng.one_in(6) { "?dryRun=All" } else { "" });
+        evict(situation, rng.next_below(4), if rng.one_in(6) { "?dryRun=All" } else { "" });
         situation.settle();
     }
     if rng.one_in(4) {
@@ -44,7 +44,7 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     }
 }
 
-fn limit(rng: &mut SplitMix64) -> Value {
+fn random_pdb_spec(rng: &mut SplitMix64) -> Value {
     let mut spec = json!({"minAvailable": null, "maxUnavailable": null});
     let field = rng.pick(&["minAvailable", "maxUnavailable"]);
     spec[field] = rng.pick_json(json!([0, 1, 1, 1, 2, "34%", "50%", "100%"]));

@@ -6,7 +6,7 @@ use crate::situation::{APPLY, STRATEGIC, object};
 const NAME: &str = "widgets.$NS.example.com";
 
 pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
-    situation.create(CRD, NAME, definition(rng));
+    situation.create(CRD, NAME, random_crd(rng));
     situation.settle();
     situation.create(
         WIDGET,
@@ -14,13 +14,13 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
         json!({"spec": {"size": 2, "owner": "ayse"}, "status": {"phase": "New"}}),
     );
     for _ in 0..7 {
-        match rng.below(10) {
+        match rng.next_below(10) {
             0 | 1 => situation.create(
                 WIDGET,
                 rng.pick(&["beta", "gamma", "delta?fieldValidation=Strict"]),
-                json!({"spec": spec(rng)}),
+                json!({"spec": random_spec(rng)}),
             ),
-            2..=4 => set_spec(situation, WIDGET, "alpha", spec(rng)),
+            2..=4 => set_spec(situation, WIDGET, "alpha", random_spec(rng)),
             5 => {
                 let patch = json!({"spec": {"size": 3}, "status": {"phase": "Ready", "size": 2}});
                 situation.merge(WIDGET, rng.pick(&["alpha", "alpha/status"]), patch);
@@ -58,7 +58,7 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
 }
 
 /// A spec with at most one validation error, since the order of several is undefined.
-fn spec(rng: &mut SplitMix64) -> Value {
+fn random_spec(rng: &mut SplitMix64) -> Value {
     rng.pick_json(json!([
         {"size": 5, "color": "red"},
         {"size": 11},
@@ -75,7 +75,7 @@ fn spec(rng: &mut SplitMix64) -> Value {
     ]))
 }
 
-fn definition(rng: &mut SplitMix64) -> Value {
+fn random_crd(rng: &mut SplitMix64) -> Value {
     let part = json!({"type": "object", "required": ["name"], "properties": {"name": {"type": "string"}, "count": {"type": "integer", "default": 1}}});
     let mut spec = json!({"type": "object", "required": ["size"], "properties": {
         "size": {"type": "integer", "minimum": 0, "maximum": 10},

@@ -3,7 +3,7 @@
 use super::*;
 
 pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
-    let mut template = pod("agent", 1, true);
+    let mut template = make_pod("agent", 1, true);
     set_placement(&mut template, rng.variant(5));
     let selector = json!({"matchLabels": {"app": "agent"}});
     let strategy = rng.pick_json(json!([
@@ -20,20 +20,20 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     // A partial update reaches arbitrary nodes, so the placement is not changed during one.
     let mut is_mixed = false;
     for round in 0..3 {
-        match rng.below(7) {
+        match rng.next_below(7) {
             0 | 1 if !is_mixed => {
-                set_placement(&mut template, rng.below(5));
+                set_placement(&mut template, rng.next_below(5));
                 set_spec(situation, DAEMON_SET, "agent", json!({"template": template}));
                 is_mixed = !is_rolling;
             }
             2 if is_rolling || round == 0 => {
-                situation.pick(POD, "app=agent", rng.below(3)).delete(POD, "$NAME")
+                situation.pick(POD, "app=agent", rng.next_below(3)).delete(POD, "$NAME")
             }
             action => {
                 let version = if action == 3 && round > 0 { 1 } else { round + 2 };
                 let gets_ready = action < 5;
                 template["spec"]["containers"] =
-                    pod("agent", version, gets_ready)["spec"]["containers"].take();
+                    make_pod("agent", version, gets_ready)["spec"]["containers"].take();
                 set_spec(situation, DAEMON_SET, "agent", json!({"template": template}));
                 is_mixed = !gets_ready || !is_rolling;
             }

@@ -7,15 +7,15 @@ const POLICIES: [&str; 3] = ["Background", "Foreground", "Orphan"];
 pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     let policy = POLICIES[rng.variant(12) / 4];
     match rng.variant(4) {
-        0 => deployment(situation, rng, policy),
-        1 => chain(situation, rng, policy),
+        0 => deployment_deletion_steps(situation, rng, policy),
+        1 => owner_chain_steps(situation, rng, policy),
         2 => two_owners(situation, rng, policy),
-        _ => namespace(situation, rng),
+        _ => namespace_deletion_steps(situation, rng),
     }
 }
 
-fn deployment(situation: &mut TestCase, rng: &mut SplitMix64, policy: &str) {
-    let deployment = workload(1 + rng.below(2), pod("web", 1, true));
+fn deployment_deletion_steps(situation: &mut TestCase, rng: &mut SplitMix64, policy: &str) {
+    let deployment = make_workload(1 + rng.next_below(2), make_pod("web", 1, true));
     situation.create(DEPLOYMENT, "web", deployment.clone());
     situation.settle();
     let with_finalizer = rng.pick(&[POD, REPLICA_SET]);
@@ -38,19 +38,19 @@ fn create_named(situation: &mut TestCase, name: &str, mut metadata: Value) {
     situation.create(CONFIG_MAP, name, json!({"metadata": metadata}));
 }
 
-/// A reference to the ConfigMap that the request has picked.
-fn owner(blocks: bool) -> Value {
+/// Builds an owner reference to the ConfigMap selected for the request.
+fn owner_references(blocks: bool) -> Value {
     json!([{"apiVersion": "v1", "kind": "ConfigMap", "name": "$NAME", "uid": "$UID", "blockOwnerDeletion": blocks}])
 }
 
-fn chain(situation: &mut TestCase, rng: &mut SplitMix64, policy: &str) {
+fn owner_chain_steps(situation: &mut TestCase, rng: &mut SplitMix64, policy: &str) {
     let names = ["top", "middle", "bottom"];
     let with_finalizer = rng.pick(&["top", "middle", "bottom", "bottom"]);
     for (index, name) in names.into_iter().enumerate() {
         let mut metadata =
             if name == with_finalizer { json!({"finalizers": [FINALIZER]}) } else { json!({}) };
         if index > 0 {
-            metadata["ownerReferences"] = owner(!rng.one_in(4));
+            metadata["ownerReferences"] = owner_references(!rng.one_in(4));
             situation.pick(CONFIG_MAP, &format!("name={}", names[index - 1]), 0);
         }
         create_named(situation, name, metadata);
@@ -69,7 +69,7 @@ fn two_owners(situation: &mut TestCase, rng: &mut SplitMix64, policy: &str) {
     create_named(situation, "right", json!({}));
     create_named(situation, "shared", json!({}));
     for name in ["name=left", "name=right"] {
-        let patch = json!({"metadata": {"ownerReferences": owner(rng.one_in(2))}});
+        let patch = json!({"metadata": {"ownerReferences": owner_references(rng.one_in(2))}});
         situation.pick(CONFIG_MAP, name, 0).patch(
             crate::situation::STRATEGIC,
             CONFIG_MAP,
@@ -77,7 +77,7 @@ fn two_owners(situation: &mut TestCase, rng: &mut SplitMix64, policy: &str) {
             patch,
         );
     }
-    let mut missing_owner = owner(false);
+    let mut missing_owner = owner_references(false);
     missing_owner[0]["name"] = json!(rng.pick(&["left", "nobody"]));
     missing_owner[0]["uid"] = json!("00000000-0000-4000-8000-000000000000");
     create_named(situation, "dangling", json!({"ownerReferences": missing_owner}));
@@ -88,14 +88,18 @@ fn two_owners(situation: &mut TestCase, rng: &mut SplitMix64, policy: &str) {
     situation.settle();
 }
 
-fn namespace(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn namespace_deletion_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let is_held = !rng.one_in(3);
     let finalizers =
-        &[FINALIZER, "example.com/audit"][..if is_held { 1 + rng.below(2) } else { 0 }];
+        &[FINALIZER, "example.com/audit"][..if is_held { 1 + rng.next_below(2) } else { 0 }];
     create_named(situation, "settings", json!({"finalizers": finalizers}));
     situation.create(SECRET, "password", json!({}));
     if rng.one_in(2) {
-        situation.create(REPLICA_SET, "web", workload(1 + rng.below(2), pod("web", 1, true)));
+        situation.create(
+            REPLICA_SET,
+            "web",
+            make_workload(1 + rng.next_below(2), make_pod("web", 1, true)),
+        );
     }
     situation.settle();
     situation.delete(NAMESPACE, "$NS");

@@ -3,9 +3,9 @@
 use super::*;
 
 pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
-    let mut replicas = 1 + rng.below(4);
-    let mut versions = vec![pod("web", 1, !rng.one_in(6))];
-    let mut deployment = workload(replicas, versions[0].clone());
+    let mut replicas = 1 + rng.next_below(4);
+    let mut versions = vec![make_pod("web", 1, !rng.one_in(6))];
+    let mut deployment = make_workload(replicas, versions[0].clone());
     deployment["spec"]["strategy"] = strategy(rng);
     deployment["spec"]["progressDeadlineSeconds"] = json!(2 * NEVER);
     deployment["spec"]["revisionHistoryLimit"] = json!(rng.pick(&[0, 1, 10, 10]));
@@ -13,9 +13,9 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.settle();
     let mut is_paused = false;
     for round in 0..4 {
-        match if round == 0 { rng.variant(3) } else { rng.below(11) } {
+        match if round == 0 { rng.variant(3) } else { rng.next_below(11) } {
             action @ (0 | 1 | 3) => {
-                let template = pod("web", versions.len() + 1, action != 0);
+                let template = make_pod("web", versions.len() + 1, action != 0);
                 let mut patch = json!({"spec": {"template": template}});
                 if rng.one_in(2) {
                     let cause = format!("release {}", versions.len() + 1);
@@ -30,13 +30,13 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
                 set_spec(situation, DEPLOYMENT, "web", json!({"template": earlier}));
             }
             6 => set_spec(situation, DEPLOYMENT, "web", json!({"strategy": strategy(rng)})),
-            7 => situation.pick(POD, "app=web", rng.below(4)).delete(POD, "$NAME"),
+            7 => situation.pick(POD, "app=web", rng.next_below(4)).delete(POD, "$NAME"),
             action if action == 2 || (is_paused && action >= 9) => {
                 is_paused = !is_paused;
                 set_spec(situation, DEPLOYMENT, "web", json!({"paused": is_paused}));
             }
             _ => {
-                replicas = (replicas + 1 + rng.below(5)) % 6;
+                replicas = (replicas + 1 + rng.next_below(5)) % 6;
                 scale(situation, DEPLOYMENT, "web", replicas);
             }
         }

@@ -19,8 +19,8 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.settle();
 }
 
-fn job(seconds: u32, exit_code: u32, mut spec: Value) -> Value {
-    let mut template = pod("work", 1, true);
+fn make_job(seconds: u32, exit_code: u32, mut spec: Value) -> Value {
+    let mut template = make_pod("work", 1, true);
     template["spec"]["containers"][0]["command"] =
         json!(["sh", "-c", format!("sleep {seconds}; exit {exit_code}")]);
     template["spec"]["restartPolicy"] = json!("Never");
@@ -33,43 +33,43 @@ fn wait_until_finished(situation: &mut TestCase) {
     situation.wait_until(JOB, "work", "/status/conditions/1/status", json!("True"));
 }
 
-fn mode(rng: &mut SplitMix64) -> &'static str {
+fn random_completion_mode(rng: &mut SplitMix64) -> &'static str {
     rng.pick(&["NonIndexed", "Indexed"])
 }
 
 fn success_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
-    let mut spec = json!({"parallelism": 1 + rng.below(3)});
+    let mut spec = json!({"parallelism": 1 + rng.next_below(3)});
     if !rng.one_in(4) {
-        spec["completions"] = json!(1 + rng.below(3));
-        spec["completionMode"] = json!(mode(rng));
+        spec["completions"] = json!(1 + rng.next_below(3));
+        spec["completionMode"] = json!(random_completion_mode(rng));
     }
-    situation.create(JOB, "work", job(2, 0, spec));
+    situation.create(JOB, "work", make_job(2, 0, spec));
     wait_until_finished(situation);
-    situation.pick(POD, "app=work", rng.below(3)).delete(POD, "$NAME");
+    situation.pick(POD, "app=work", rng.next_below(3)).delete(POD, "$NAME");
     set_spec(situation, JOB, "work", json!({"completions": 5}));
     situation.settle();
 }
 
 fn failure_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
-    let spec = match rng.below(3) {
+    let spec = match rng.next_below(3) {
         0 => {
-            json!({"completions": 1 + rng.below(2), "completionMode": "Indexed", "backoffLimitPerIndex": rng.below(2)})
+            json!({"completions": 1 + rng.next_below(2), "completionMode": "Indexed", "backoffLimitPerIndex": rng.next_below(2)})
         }
         1 => {
-            json!({"completions": 3, "completionMode": "Indexed", "backoffLimitPerIndex": 0, "maxFailedIndexes": rng.below(2)})
+            json!({"completions": 3, "completionMode": "Indexed", "backoffLimitPerIndex": 0, "maxFailedIndexes": rng.next_below(2)})
         }
         _ => {
-            json!({"completions": 1 + rng.below(2), "completionMode": mode(rng), "backoffLimit": rng.below(3)})
+            json!({"completions": 1 + rng.next_below(2), "completionMode": random_completion_mode(rng), "backoffLimit": rng.next_below(3)})
         }
     };
-    situation.create(JOB, "work", job(1, rng.pick(&[1, 3]), spec));
+    situation.create(JOB, "work", make_job(1, rng.pick(&[1, 3]), spec));
     wait_until_finished(situation);
 }
 
 fn suspend_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let starts_suspended = rng.one_in(2);
-    let spec = json!({"suspend": starts_suspended, "parallelism": 1 + rng.below(2), "completions": 2, "completionMode": mode(rng)});
-    situation.create(JOB, "work", job(NEVER, 0, spec));
+    let spec = json!({"suspend": starts_suspended, "parallelism": 1 + rng.next_below(2), "completions": 2, "completionMode": random_completion_mode(rng)});
+    situation.create(JOB, "work", make_job(NEVER, 0, spec));
     situation.settle();
     set_spec(situation, JOB, "work", json!({"suspend": !starts_suspended}));
     situation.settle();
@@ -78,22 +78,25 @@ fn suspend_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
 }
 
 fn running_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
-    let spec =
-        json!({"parallelism": 2, "completions": 3, "completionMode": mode(rng), "backoffLimit": 0});
-    situation.create(JOB, "work", job(NEVER, 0, spec));
+    let spec = json!({"parallelism": 2, "completions": 3, "completionMode": random_completion_mode(rng), "backoffLimit": 0});
+    situation.create(JOB, "work", make_job(NEVER, 0, spec));
     situation.settle();
     set_spec(situation, JOB, "work", json!({"parallelism": rng.pick(&[3, 5])}));
     situation.settle();
     if rng.one_in(2) {
         set_spec(situation, JOB, "work", json!({"activeDeadlineSeconds": 1}));
     } else {
-        situation.pick(POD, "app=work", rng.below(3)).delete(POD, "$NAME");
+        situation.pick(POD, "app=work", rng.next_below(3)).delete(POD, "$NAME");
     }
     wait_until_finished(situation);
 }
 
 fn rejection_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
-    let mut job = job(1, 0, json!({"completions": 1 + rng.below(2), "completionMode": mode(rng)}));
+    let mut job = make_job(
+        1,
+        0,
+        json!({"completions": 1 + rng.next_below(2), "completionMode": random_completion_mode(rng)}),
+    );
     job["spec"]["template"]["spec"]["serviceAccountName"] = json!("robot");
     situation.create(JOB, "work", job);
     situation.settle();
@@ -105,7 +108,7 @@ fn policy_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let mut spec = json!({"completions": 2, "completionMode": "Indexed"});
     let on_exit = json!({"operator": rng.pick(&["In", "NotIn"]), "values": [42]});
     let mut exit_code = rng.pick(&[42, 7]);
-    match rng.below(3) {
+    match rng.next_below(3) {
         0 => {
             spec["backoffLimit"] = json!(1);
             spec["podFailurePolicy"] =
@@ -122,6 +125,6 @@ fn policy_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
             exit_code = 0;
         }
     }
-    situation.create(JOB, "work", job(1, exit_code, spec));
+    situation.create(JOB, "work", make_job(1, exit_code, spec));
     wait_until_finished(situation);
 }

@@ -86,7 +86,7 @@ pub(crate) fn find(name: &str) -> Result<&'static Generator> {
 }
 
 impl Generator {
-    pub(crate) fn situation(&self, seed: u32) -> TestCase {
+    pub(crate) fn generate_test_case(&self, seed: u32) -> TestCase {
         let mut situation = TestCase::new(self.name, seed, self.observed, self.detail);
         let state = self
             .name
@@ -104,7 +104,7 @@ struct SplitMix64 {
 }
 
 impl SplitMix64 {
-    fn below(&mut self, limit: usize) -> usize {
+    fn next_below(&mut self, limit: usize) -> usize {
         self.state = self.state.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mixed = (self.state ^ (self.state >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
@@ -112,16 +112,16 @@ impl SplitMix64 {
     }
 
     fn one_in(&mut self, count: usize) -> bool {
-        self.below(count) == 0
+        self.next_below(count) == 0
     }
 
     fn pick<T: Clone>(&mut self, choices: &[T]) -> T {
-        choices[self.below(choices.len())].clone()
+        choices[self.next_below(choices.len())].clone()
     }
 
     /// Picks a random element of a JSON array.
     fn pick_json(&mut self, choices: Value) -> Value {
-        self.pick(crate::elements(&choices))
+        self.pick(crate::array_or_empty(&choices))
     }
 
     /// Cycles through `count` variants by seed, so that a few consecutive seeds cover them all.
@@ -136,7 +136,7 @@ const FINALIZER: &str = "example.com/hold";
 const HOSTNAME: &str = "kubernetes.io/hostname";
 
 /// A pod or pod template with the label `app`. Unless `gets_ready`, its readiness probe never runs.
-fn pod(app: &str, version: usize, gets_ready: bool) -> Value {
+fn make_pod(app: &str, version: usize, gets_ready: bool) -> Value {
     let mut container = json!({"name": "main", "image": format!("app:v{version}")});
     if !gets_ready {
         container["readinessProbe"] =
@@ -145,8 +145,8 @@ fn pod(app: &str, version: usize, gets_ready: bool) -> Value {
     json!({"metadata": {"labels": {"app": app}}, "spec": {"containers": [container]}})
 }
 
-/// A workload that selects its template's label `app`.
-fn workload(replicas: usize, template: Value) -> Value {
+/// Builds a workload whose selector matches the `app` label of its pod template.
+fn make_workload(replicas: usize, template: Value) -> Value {
     let selector = json!({"matchLabels": {"app": template["metadata"]["labels"]["app"]}});
     json!({"spec": {"replicas": replicas, "selector": selector, "template": template}})
 }

@@ -13,7 +13,7 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
 
 /// The Deployment is paused, so its controller writes only the status.
 fn deployment_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
-    let mut template = pod("web", 1, true);
+    let mut template = make_pod("web", 1, true);
     template["spec"] = json!({
         "containers": [
             {"name": "main", "image": "app:v1", "args": ["-a", "-b"], "ports": [{"containerPort": 80}],
@@ -23,12 +23,12 @@ fn deployment_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
         "volumes": [{"name": "data", "configMap": {"name": "settings"}}],
         "tolerations": [{"key": "a", "operator": "Exists"}],
     });
-    let mut deployment = workload(1, template);
+    let mut deployment = make_workload(1, template);
     deployment["spec"]["paused"] = json!(true);
     deployment["metadata"] = json!({"labels": {"app": "web"}, "finalizers": [FINALIZER]});
     situation.create(DEPLOYMENT, "web", deployment);
     for _ in 0..6 {
-        let (content_type, patch) = match rng.below(7) {
+        let (content_type, patch) = match rng.next_below(7) {
             0 | 1 => (JSON_PATCH, json_patch(rng)),
             2 => (MERGE, plain_patch(rng)),
             3 | 4 => (STRATEGIC, plain_patch(rng)),
@@ -106,7 +106,7 @@ fn config_map_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
         let config_map = |metadata: Value| {
             object(CONFIG_MAP, name, json!({"metadata": metadata, "data": {"c": "3"}}))
         };
-        match rng.below(11) {
+        match rng.next_below(11) {
             0 => situation.send("PUT", CONFIG_MAP, name, config_map(json!({}))),
             1 => {
                 situation.send("PUT", CONFIG_MAP, name, config_map(json!({"resourceVersion": "1"})))

@@ -12,7 +12,7 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
 }
 
 fn pod_with_resources(resources: Value) -> Value {
-    let mut pod = pod("web", 1, true);
+    let mut pod = make_pod("web", 1, true);
     pod["spec"]["containers"][0]["resources"] = resources;
     pod
 }
@@ -31,9 +31,9 @@ fn random_resources(rng: &mut SplitMix64) -> Value {
 /// A ReplicaSet's pods are rejected until the cause is removed. The controller notices that only when it
 /// retries.
 fn retry_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
-    let replicas = 2 + rng.below(2);
+    let replicas = 2 + rng.next_below(2);
     let mut template = pod_with_resources(json!({"requests": {"cpu": "10m"}}));
-    let obstacle = rng.below(4);
+    let obstacle = rng.next_below(4);
     match obstacle {
         0 => situation.create(QUOTA, "team", json!({"spec": {"hard": {"pods": "1"}}})),
         1 => situation.create(QUOTA, "team", json!({"spec": {"hard": {"limits.memory": "1Gi"}}})),
@@ -46,7 +46,7 @@ fn retry_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     }
     situation.settle();
     let kind = rng.pick(&[REPLICA_SET, DEPLOYMENT]);
-    situation.create(kind, "web", workload(replicas, template));
+    situation.create(kind, "web", make_workload(replicas, template));
     situation.settle();
     match obstacle {
         0 => set_spec(situation, QUOTA, "team", json!({"hard": {"pods": "5"}})),
@@ -70,9 +70,13 @@ fn object_count_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
         (CONFIG_MAP, json!({}), json!({"count/configmaps": "3"})),
         (SERVICE, node_port, json!({"services": "5", "services.nodeports": "2"})),
         (CLAIM, unbound, json!({"persistentvolumeclaims": "4", "requests.storage": "5Gi"})),
-        (REPLICA_SET, workload(0, pod("web", 1, true)), json!({"count/replicasets.apps": "2"})),
+        (
+            REPLICA_SET,
+            make_workload(0, make_pod("web", 1, true)),
+            json!({"count/replicasets.apps": "2"}),
+        ),
     ]);
-    let before = rng.below(4);
+    let before = rng.next_below(4);
     let names = ["alpha", "beta", "gamma", "delta"];
     for name in &names[..before] {
         situation.create(kind, name, body.clone());

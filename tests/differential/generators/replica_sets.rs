@@ -3,15 +3,15 @@
 use super::*;
 
 pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
-    let orphans = &["alpha", "beta", "gamma"][..1 + rng.below(3)];
+    let orphans = &["alpha", "beta", "gamma"][..1 + rng.next_below(3)];
     for (index, name) in orphans.iter().enumerate() {
         let cost = [-20, 30, -10][index];
-        situation.create(POD, name, with_deletion_cost(pod("web", 9, !rng.one_in(4)), cost));
+        situation.create(POD, name, with_deletion_cost(make_pod("web", 9, !rng.one_in(4)), cost));
     }
-    situation.create(POD, "other", with_deletion_cost(pod("other", 9, true), 40));
+    situation.create(POD, "other", with_deletion_cost(make_pod("other", 9, true), 40));
     situation.settle();
-    let mut replicas = 1 + rng.below(4);
-    let mut set = workload(replicas, template(1, true));
+    let mut replicas = 1 + rng.next_below(4);
+    let mut set = make_workload(replicas, template(1, true));
     if rng.one_in(3) {
         set["spec"]["selector"] = json!({"matchExpressions": [{"key": "app", "operator": "In", "values": ["web", "api"]}]});
     }
@@ -21,14 +21,14 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.create(REPLICA_SET, "web", set.clone());
     situation.settle();
     for round in 0..3 {
-        match if round == 0 { rng.variant(6) } else { rng.below(8) } {
-            0 => situation.pick(POD, "app=web", rng.below(4)).merge(
+        match if round == 0 { rng.variant(6) } else { rng.next_below(8) } {
+            0 => situation.pick(POD, "app=web", rng.next_below(4)).merge(
                 POD,
                 "$NAME",
                 app_label_patch(rng.pick(&["api", "debug"])),
             ),
             1 => situation.merge(POD, "other", app_label_patch("web")),
-            2 => situation.pick(POD, "app=web", rng.below(4)).delete(POD, "$NAME"),
+            2 => situation.pick(POD, "app=web", rng.next_below(4)).delete(POD, "$NAME"),
             3 => {
                 let template = template(round + 2, rng.one_in(2));
                 replicas += 1;
@@ -45,15 +45,15 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
                 situation.create(REPLICA_SET, "web", set.clone());
             }
             5 if round == 0 => {
-                situation.create(REPLICA_SET, "rival", workload(1, template(7, true)))
+                situation.create(REPLICA_SET, "rival", make_workload(1, template(7, true)))
             }
             4 => {
                 let patch =
                     json!({"metadata": {"ownerReferences": null, "labels": {"app": "debug"}}});
-                situation.pick(POD, "app=web", rng.below(4)).merge(POD, "$NAME", patch);
+                situation.pick(POD, "app=web", rng.next_below(4)).merge(POD, "$NAME", patch);
             }
             _ => {
-                replicas = (replicas + 1 + rng.below(4)) % 5;
+                replicas = (replicas + 1 + rng.next_below(4)) % 5;
                 scale(situation, REPLICA_SET, "web", replicas);
             }
         }
@@ -62,7 +62,10 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
 }
 
 fn template(version: usize, gets_ready: bool) -> Value {
-    with_deletion_cost(pod("web", version, gets_ready), i32::try_from(version).unwrap_or_default())
+    with_deletion_cost(
+        make_pod("web", version, gets_ready),
+        i32::try_from(version).unwrap_or_default(),
+    )
 }
 
 fn with_deletion_cost(mut pod: Value, cost: i32) -> Value {

@@ -25,7 +25,7 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
 
 /// A pod that fits on at most one node.
 fn pinned_pod(app: &str, mut spec: Value) -> Value {
-    let mut pod = pod(app, 1, true);
+    let mut pod = make_pod(app, 1, true);
     spec["containers"] = pod["spec"]["containers"].take();
     pod["spec"] = spec;
     pod["metadata"]["labels"]["pinned"] = json!("yes");
@@ -75,7 +75,7 @@ fn affinity_steps(situation: &mut TestCase, rng: &mut SplitMix64, node: &str) {
 }
 
 fn topology_spread_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
-    let mut pod = pod("web", 1, true);
+    let mut pod = make_pod("web", 1, true);
     let selector = json!({"matchLabels": {"app": "web"}});
     if rng.one_in(3) {
         pod["spec"]["affinity"] = json!({"podAntiAffinity": {REQUIRED: [{"labelSelector": selector, "topologyKey": HOSTNAME}]}});
@@ -87,9 +87,9 @@ fn topology_spread_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
             "nodeTaintsPolicy": rng.pick(&["Honor", "Ignore"]),
         }]);
     }
-    situation.create(REPLICA_SET, "web", workload(3, pod));
+    situation.create(REPLICA_SET, "web", make_workload(3, pod));
     situation.settle();
-    scale(situation, REPLICA_SET, "web", 4 + rng.below(2));
+    scale(situation, REPLICA_SET, "web", 4 + rng.next_below(2));
 }
 
 fn scheduling_gate_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
@@ -101,7 +101,7 @@ fn scheduling_gate_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
         situation,
         POD,
         "gated",
-        json!({"nodeSelector": {HOSTNAME: node}, "schedulingGates": [gates[rng.below(2)]]}),
+        json!({"nodeSelector": {HOSTNAME: node}, "schedulingGates": [gates[rng.next_below(2)]]}),
     );
     situation.settle();
     set_spec(situation, POD, "gated", json!({"schedulingGates": gates}));

@@ -12,7 +12,7 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
 
 fn with_selector(situation: &mut TestCase, rng: &mut SplitMix64) {
     for (name, app) in [("alpha", "web"), ("beta", "web"), ("gamma", "api")] {
-        let mut pod = pod(app, 1, name == "alpha" || rng.one_in(2));
+        let mut pod = make_pod(app, 1, name == "alpha" || rng.one_in(2));
         if !rng.one_in(4) {
             pod["spec"]["containers"][0]["ports"] =
                 json!([{"name": "http", "containerPort": rng.pick(&[8080, 8080, 9090])}]);
@@ -33,7 +33,7 @@ fn with_selector(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.settle();
     for _ in 0..3 {
         let name = rng.pick(&["alpha", "beta", "gamma"]);
-        match rng.below(8) {
+        match rng.next_below(8) {
             0 => set_spec(situation, SERVICE, "web", json!({"selector": {"app": rng.pick(&["api", "nothing"])}})),
             1 => set_spec(situation, SERVICE, "web", json!({"publishNotReadyAddresses": true})),
             2 => set_spec(situation, SERVICE, "web", json!({"ports": random_ports(rng)})),
@@ -68,7 +68,7 @@ fn without_selector(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.merge(ENDPOINTS, "db", json!({"subsets": random_subsets(rng)}));
     situation.settle();
     let label = |name: &str, value: &str| json!({"metadata": {"labels": {name: value}}});
-    match rng.below(5) {
+    match rng.next_below(5) {
         0 => situation.merge(
             ENDPOINTS,
             "db",
@@ -99,7 +99,7 @@ fn without_selector(situation: &mut TestCase, rng: &mut SplitMix64) {
 fn random_subsets(rng: &mut SplitMix64) -> Value {
     let address = |host: usize| json!({"ip": format!("192.0.2.{host}")});
     let ports = |port: u16| json!([{"name": "sql", "port": port}]);
-    let ready: Vec<Value> = (1..=1 + rng.below(2)).map(address).collect();
+    let ready: Vec<Value> = (1..=1 + rng.next_below(2)).map(address).collect();
     let mut subsets = vec![json!({"addresses": ready, "ports": ports(5432)})];
     if rng.one_in(2) {
         subsets[0]["notReadyAddresses"] = json!([address(5)]);

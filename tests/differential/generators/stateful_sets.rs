@@ -4,8 +4,8 @@ use super::*;
 
 pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     let has_claims = rng.variant(4) == 0;
-    let mut replicas = if has_claims { 2 } else { 1 + rng.below(3) };
-    let mut set = workload(replicas, pod("db", 1, has_claims || !rng.one_in(6)));
+    let mut replicas = if has_claims { 2 } else { 1 + rng.next_below(3) };
+    let mut set = make_workload(replicas, make_pod("db", 1, has_claims || !rng.one_in(6)));
     set["spec"]["serviceName"] = json!("db");
     set["spec"]["podManagementPolicy"] = json!(rng.pick(&["OrderedReady", "Parallel"]));
     if has_claims {
@@ -15,9 +15,9 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.create(STATEFUL_SET, "db", set.clone());
     situation.settle();
     for round in 0..4 {
-        match if round == 0 { rng.below(2) } else { rng.below(9) } {
+        match if round == 0 { rng.next_below(2) } else { rng.next_below(9) } {
             action @ (0 | 1) => {
-                let template = pod("db", round + 2, action == 1);
+                let template = make_pod("db", round + 2, action == 1);
                 set_spec(situation, STATEFUL_SET, "db", json!({"template": template}));
             }
             2 => set_spec(
@@ -32,15 +32,15 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
                 "db",
                 json!({"updateStrategy": random_strategy(rng)}),
             ),
-            4 | 5 => situation.pick(POD, "app=db", rng.below(3)).delete(POD, "$NAME"),
+            4 | 5 => situation.pick(POD, "app=db", rng.next_below(3)).delete(POD, "$NAME"),
             6 => set_spec(
                 situation,
                 STATEFUL_SET,
                 "db",
-                json!({"ordinals": {"start": 1 + rng.below(2)}}),
+                json!({"ordinals": {"start": 1 + rng.next_below(2)}}),
             ),
             _ => {
-                replicas = (replicas + 1 + rng.below(3)) % 4;
+                replicas = (replicas + 1 + rng.next_below(3)) % 4;
                 scale(situation, STATEFUL_SET, "db", replicas);
             }
         }
@@ -49,7 +49,7 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
 }
 
 fn random_strategy(rng: &mut SplitMix64) -> Value {
-    match rng.below(5) {
+    match rng.next_below(5) {
         0 => json!({"type": "OnDelete", "rollingUpdate": null}),
         choice => {
             json!({"type": "RollingUpdate", "rollingUpdate": {"partition": choice.saturating_sub(2)}})

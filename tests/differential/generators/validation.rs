@@ -15,10 +15,10 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.create(kind, "valid", valid.clone());
     // Let the controllers finish writing before the object is patched.
     situation.settle();
-    let mut changes = crate::elements(&changes).to_vec();
+    let mut changes = crate::array_or_empty(&changes).to_vec();
     for _ in 0..5 {
-        let change = changes.swap_remove(rng.below(changes.len()));
-        let (pointer, value) = (crate::text(&change[0]), change[1].clone());
+        let change = changes.swap_remove(rng.next_below(changes.len()));
+        let (pointer, value) = (crate::str_or_empty(&change[0]), change[1].clone());
         if rng.one_in(3) {
             let patch = json!([{"op": "add", "path": pointer, "value": value}]);
             situation.patch(crate::situation::JSON_PATCH, kind, "valid?dryRun=All", patch);
@@ -34,11 +34,11 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.create(kind, rng.pick(&["Upper", "under_score", "valid", ""]), valid);
 }
 
-/// A kind, a valid object, and pairs of a JSON pointer and a value.
+/// Validation test data: a resource kind, a valid object, and the (JSON pointer, value) changes to try on it.
 type Cases = (ResourceKind, Value, Value);
 
 fn pod_cases() -> Cases {
-    let mut valid = pod("web", 1, true);
+    let mut valid = make_pod("web", 1, true);
     valid["spec"]["schedulerName"] = json!("nobody");
     let changes = json!([
         ["/spec/containers/0/name", "Main"],
@@ -58,7 +58,7 @@ fn pod_cases() -> Cases {
 }
 
 fn deployment_cases() -> Cases {
-    let mut valid = workload(1, pod("web", 1, true));
+    let mut valid = make_workload(1, make_pod("web", 1, true));
     valid["spec"]["paused"] = json!(true);
     let changes = json!([
         ["/spec/replicas", -1],
@@ -85,11 +85,11 @@ fn stateful_set_cases() -> Cases {
         ["/spec/persistentVolumeClaimRetentionPolicy", {"whenScaled": "Delete"}],
         ["/spec/minReadySeconds", -5],
     ]);
-    (STATEFUL_SET, workload(0, pod("db", 1, true)), changes)
+    (STATEFUL_SET, make_workload(0, make_pod("db", 1, true)), changes)
 }
 
 fn job_spec() -> Value {
-    let mut template = pod("work", 1, true);
+    let mut template = make_pod("work", 1, true);
     template["spec"]["restartPolicy"] = json!("Never");
     json!({"suspend": true, "template": template})
 }

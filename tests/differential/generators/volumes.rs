@@ -11,7 +11,7 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
 }
 
 fn pod_with_claim(name: &str) -> Value {
-    let mut pod = pod("db", 1, true);
+    let mut pod = make_pod("db", 1, true);
     pod["spec"]["volumes"] =
         json!([{"name": "data", "persistentVolumeClaim": {"claimName": name}}]);
     pod
@@ -35,7 +35,7 @@ fn matching_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     for (name, size) in [("small", "1Gi"), ("medium", "3Gi"), ("large", "8Gi")] {
         let mut volume = volume(name, size);
         volume["metadata"] = json!({"labels": {"size": name}});
-        match rng.below(7) {
+        match rng.next_below(7) {
             0 => volume["spec"]["accessModes"] = json!(["ReadWriteOnce", "ReadWriteMany"]),
             1 => {
                 volume["spec"]["claimRef"] =
@@ -49,7 +49,7 @@ fn matching_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.settle();
     for name in ["first", "second", "for-medium"] {
         let mut claim = claim(rng.pick(&["500Mi", "1Gi", "2Gi", "5Gi", "20Gi"]));
-        match rng.below(7) {
+        match rng.next_below(7) {
             0 => claim["spec"]["accessModes"] = json!(["ReadWriteMany"]),
             1 => claim["spec"]["selector"] = json!({"matchLabels": {"size": "large"}}),
             2 => claim["spec"]["volumeName"] = json!("$NS-medium"),

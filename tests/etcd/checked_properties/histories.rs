@@ -67,7 +67,7 @@ fn violations_after(action: impl FnOnce(&mut CheckHarness)) -> Vec<String> {
 }
 
 #[test]
-fn only_serializable_reads_may_be_stale_and_no_read_may_be_wrong() {
+fn checker_allows_stale_reads_only_if_serializable_and_rejects_wrong_values() {
     let read = |serializable, revision, value_revision| {
         violations_after(|harness| {
             harness.send_get(serializable);
@@ -89,7 +89,7 @@ fn only_serializable_reads_may_be_stale_and_no_read_may_be_wrong() {
 }
 
 #[test]
-fn a_write_takes_effect_once_and_is_never_lost() {
+fn checker_detects_duplicated_and_lost_writes() {
     assert_eq!(violations_after(|harness| harness.commit(&put(KEY, "v3"))), ["linearizability"]);
     let uncommitted = violations_after(|harness| {
         harness.send_put(5);
@@ -117,7 +117,7 @@ fn long_history_with_timed_out_writes_is_fully_checked() {
         harness.send_get(false);
         harness.respond_to_get(revision, revision);
     }
-    let requests = harness.checks.requests();
+    let requests = harness.checks.request_counts();
     assert_eq!((requests.answered + requests.failed, requests.failed), (10_000, 1_667));
     assert_eq!(harness.violations(), NO_VIOLATIONS);
     assert!(
@@ -205,7 +205,7 @@ fn missed_events_are_detected_when_a_watch_is_cancelled() {
 }
 
 #[test]
-fn each_guarantee_of_a_watch_is_checked() {
+fn checker_detects_violations_of_each_watch_guarantee() {
     let violations = |responses: &[&[i64]]| {
         watch_violations(
             responses

@@ -95,7 +95,7 @@ fn committed_entry_must_be_durable_on_a_quorum() {
 }
 
 #[test]
-fn commit_index_may_decrease_only_on_restart_and_term_never() {
+fn commit_index_decreases_only_on_restart_and_term_never_decreases() {
     assert_eq!(
         violations_after(|harness| harness.update_member(0, |first| first.commit = 0)),
         ["monotonic-state"]
@@ -114,7 +114,7 @@ fn commit_index_may_decrease_only_on_restart_and_term_never() {
 }
 
 #[test]
-fn configurations_change_by_one_member_at_a_time() {
+fn checker_rejects_changing_more_than_one_voter_at_a_time() {
     let switch = |ids: &[u64]| {
         let voters = VoterSet::new(ids.iter().copied().map(NodeId));
         violations_after(|harness| {
@@ -183,7 +183,7 @@ fn keys_of_a_lease_must_be_deleted_atomically() {
 }
 
 #[test]
-fn old_disk_fault_exempts_only_violations_caused_by_lost_state() {
+fn disk_rollback_excuses_only_violations_caused_by_lost_state() {
     let forget = |harness: &mut CheckHarness| {
         harness.checks.on_fault(1, "old_disk");
         harness.checks.on_restart(1);

@@ -119,7 +119,7 @@ impl CheckHarness {
     /// Modifies a member and runs the checks on it.
     fn update_member(&mut self, index: usize, action: impl FnOnce(&mut FakeMember)) {
         action(&mut self.members[index]);
-        self.checks.inspect(index, &|index| self.members.get(index));
+        self.checks.inspect_member(index, &|index| self.members.get(index));
     }
 
     /// Commits a command on the leader and the second member, but not on the third.

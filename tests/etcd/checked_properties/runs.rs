@@ -53,7 +53,7 @@ fn load_with_crashes_and_partitions_converges_without_violations() {
 }
 
 #[test]
-fn member_lagging_behind_a_compaction_serves_no_partial_history() {
+fn lagging_member_returns_consistent_reads_during_compaction() {
     let steps = r#"(at: "1s", do: slow_disk(etcd(2), "300ms")),
         (at: "2s", do: etcd_load("8s", rate: 100, mix: (put: 1, serializable_get: 8, compact: 1)))"#;
     let run = run_to_end(load_scenario("control_planes: 0, etcd: 3, nodes: []", steps, ""), 1);
@@ -91,7 +91,7 @@ fn expectation_fails_at_the_time_of_a_double_vote() {
 }
 
 #[test]
-fn a_bug_switch_fails_the_run_unless_the_scenario_expects_it() {
+fn injected_bug_fails_the_run_unless_the_violation_is_expected() {
     let cluster = format!(r#"{ETCD_ONLY}, settings: {{"etcd.bug": "watch-skips-revision"}}"#);
     let run = |expect| {
         run_to_end(load_scenario(&cluster, r#"(at: "2s", do: etcd_load("15s"))"#, expect), 1)

@@ -3,7 +3,7 @@
 use super::run_steps;
 
 #[test]
-fn a_txn_reads_its_three_parts_and_prints_the_branch_that_ran() {
+fn txn_parses_compare_success_and_failure_and_prints_the_executed_branch() {
     let swap = r#"$ txn <<< value("k") = "a; b"; ; put k 2; del gone; ; get k"#;
     let steps = [
         (4, "$ put k 'a; b'"),

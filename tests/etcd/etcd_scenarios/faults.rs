@@ -47,7 +47,7 @@ fn lease_read_is_stale_when_the_leader_clock_stalls() {
 }
 
 #[test]
-fn a_deposed_leader_with_a_stalled_disk_revokes_no_lease_that_is_kept_alive() {
+fn stale_leader_with_a_stalled_disk_does_not_revoke_renewed_leases() {
     let steps = [
         (4, "$ lease grant 5"),
         (5, "$ put k v --lease=$lease"),
@@ -105,7 +105,7 @@ fn member_with_a_corrupted_disk_must_be_replaced() {
 }
 
 #[test]
-fn member_with_an_old_disk_exits_and_catches_up_under_a_new_leader() {
+fn member_with_a_rolled_back_disk_exits_then_recovers_under_a_new_leader() {
     let steps = [
         (4, r#"old_disk(etcd(3), after: "2s")"#),
         (5, "$ put k 1"),
@@ -195,7 +195,7 @@ fn each_injected_bug_shows_its_symptom_only_when_enabled() {
 }
 
 #[test]
-fn join_trusts_dead_member_bug_panics_after_disk_loss() {
+fn injected_join_bug_causes_a_panic_after_disk_loss() {
     let steps = [
         (6, "lose_disk(etcd(5))"),
         (7, "$ member remove etcd-5"),

@@ -53,7 +53,7 @@ fn member_add_requires_a_connected_quorum_of_the_new_cluster() {
 }
 
 #[test]
-fn a_follower_that_has_lost_a_peer_does_not_remove_a_working_member() {
+fn follower_rejects_removing_a_healthy_member_while_a_peer_is_unreachable() {
     let steps = [
         (4, "partition(a: [etcd(3)], b: [etcd(1), etcd(2)])"),
         (11, "$ member remove etcd-1 --endpoints=etcd-2"),
@@ -78,7 +78,7 @@ fn api_server_keeps_writing_when_an_external_member_stops() {
 }
 
 #[test]
-fn the_shortest_lease_is_one_and_a_half_election_timeouts() {
+fn minimum_lease_ttl_is_one_and_a_half_election_timeouts() {
     let config = EtcdConfig { election_timeout: Span::secs(3), ..EtcdConfig::default() };
     let mut harness = EtcdHarness::new(1, config, 1);
     harness.wait_for_leader();
@@ -101,7 +101,7 @@ fn in_memory_log_is_compacted_every_100_entries() {
 }
 
 #[test]
-fn ticks_are_advanced_only_when_two_peers_are_connected() {
+fn election_ticks_fast_forward_only_with_two_connected_peers() {
     for (dead, is_advanced) in [(1, true), (2, false)] {
         let mut harness = EtcdHarness::new(4, EtcdConfig::default(), 1);
         (1..=dead).for_each(|slot| harness.sim.crash(Slot(slot)));

@@ -22,13 +22,13 @@ use etcd_harness::EtcdHarness;
 struct TestRng(u64);
 
 impl TestRng {
-    fn below(&mut self, bound: u64) -> u64 {
+    fn next_below(&mut self, bound: u64) -> u64 {
         self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963);
         (self.0 >> 33) % bound
     }
 
-    fn index(&mut self, count: usize) -> usize {
-        usize::try_from(self.below(count as u64)).expect("few members")
+    fn random_index(&mut self, count: usize) -> usize {
+        usize::try_from(self.next_below(count as u64)).expect("few members")
     }
 }
 
@@ -160,11 +160,11 @@ impl Storm {
     /// The response must not be older than the latest revision acknowledged so far.
     fn send_random_request(&mut self) {
         let members = self.harness.sim.world().members.len();
-        let index = self.rng.index(members);
+        let index = self.rng.random_index(members);
         let min_revision = self.acknowledged.values().copied().max().unwrap_or(0);
         self.request_count += 1;
         let key = format!("k{:05}", self.request_count);
-        let request = match self.rng.below(8) {
+        let request = match self.rng.next_below(8) {
             0 | 1 => EtcdRequest::Range(RangeRequest::new(KeyRange::prefix("k"))),
             2 => EtcdRequest::LeaseGrant(LeaseGrantRequest { ttl: 5, id: 0 }),
             _ => EtcdRequest::Put(PutRequest::new(key.as_str(), "v")),
@@ -175,13 +175,13 @@ impl Storm {
 
     fn random_slot(&mut self) -> Slot {
         let members = self.harness.sim.world().members.len();
-        Slot(u32::try_from(self.rng.index(members)).expect("few members"))
+        Slot(u32::try_from(self.rng.random_index(members)).expect("few members"))
     }
 
     fn inject_random_fault(&mut self) {
         let members = self.harness.sim.world().members.len();
         let slot = self.random_slot();
-        match self.rng.below(10) {
+        match self.rng.next_below(10) {
             0 | 1 => self.harness.sim.crash(slot),
             2..=4 => {
                 for index in 0..members {
@@ -194,7 +194,7 @@ impl Storm {
             6 => self.harness.partition(&[slot.index()]),
             7 | 8 => self.harness.heal(),
             _ => {
-                let span = Span::millis(1 + self.rng.below(60));
+                let span = Span::millis(1 + self.rng.next_below(60));
                 let member = &mut self.harness.sim.world_mut().members[slot.index()];
                 member.disk_mut().set_fsync(Dist::Constant(span));
             }
@@ -236,13 +236,13 @@ impl Storm {
 fn run_storm(members: usize, seed: u64) -> (u64, usize, usize) {
     let mut storm = Storm::new(members, seed);
     for _ in 0..150 {
-        for _ in 0..storm.rng.below(4) {
+        for _ in 0..storm.rng.next_below(4) {
             storm.send_random_request();
         }
-        if storm.rng.below(4) == 0 {
+        if storm.rng.next_below(4) == 0 {
             storm.inject_random_fault();
         }
-        let span = Span::millis(1 + storm.rng.below(400));
+        let span = Span::millis(1 + storm.rng.next_below(400));
         storm.run(span);
     }
     storm.heal_and_verify();

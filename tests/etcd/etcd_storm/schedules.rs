@@ -47,7 +47,7 @@ fn run_seeds(members: u32, steps: &[(&str, &str)], expect: &str) -> Vec<Run> {
     (1..=4).map(run).collect()
 }
 
-/// The expectation that a `get` at 80 s is answered, or fails.
+/// Builds the expectation that a `get` at 80 s succeeds, or fails if `failed` is set.
 fn expect_last_get(failed: bool) -> String {
     let answer = format!(r#"answer(to: "etcdctl get last", failed: {failed})"#);
     format!(r#"eventually(that: {answer}, from: "80s", within: "6s")"#)
@@ -66,7 +66,7 @@ fn stopped_members(run: &Run) -> Vec<String> {
 }
 
 #[test]
-fn a_deposed_leader_with_late_acknowledgements_gives_no_stale_value() {
+fn deposed_leader_does_not_serve_stale_reads_after_delayed_acks() {
     let steps = [
         ("12s", "put price 10"),
         ("13s", "crash(apiserver(1))"),

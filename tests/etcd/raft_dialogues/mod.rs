@@ -52,7 +52,7 @@ impl CommandArgs<'_> {
         self.0.iter().filter(|word| !word.contains('=')).nth(index).copied()
     }
 
-    fn named<T: std::str::FromStr>(&self, name: &str) -> Option<T> {
+    fn named_arg<T: std::str::FromStr>(&self, name: &str) -> Option<T> {
         let value_of = |word: &&str| {
             word.split_once('=').filter(|(key, _)| *key == name).map(|p| p.1.to_owned())
         };
@@ -85,7 +85,7 @@ impl RaftGroup {
         match args.positional(0)? {
             "add-nodes" => self.add_nodes(id?, args),
             "jitter" => self.member(id?)?.jitter = u32::try_from(args.number(2)?).ok()?,
-            "tick" => self.tick(id?, args.named("times").unwrap_or(1))?,
+            "tick" => self.tick(id?, args.named_arg("times").unwrap_or(1))?,
             "tick-election" => {
                 let ticks = self.config.as_ref()?.election_tick;
                 self.tick(id?, ticks)?;
@@ -110,7 +110,7 @@ impl RaftGroup {
                 self.node(id?)?.report_snapshot(NodeId(args.number(2)?), delivered);
             }
             "compact" => self.compact(id?, args.number(2)?)?,
-            "ready" => self.ready(id?)?,
+            "ready" => self.handle_ready(id?)?,
             "persist" => self.persist(id?)?,
             "process" => self.process(id?)?,
             "deliver" => self.deliver(args)?,
@@ -141,10 +141,10 @@ impl RaftGroup {
 
     fn add_nodes(&mut self, count: u64, args: &CommandArgs<'_>) {
         let mut config = Config::new(NodeId(1));
-        config.pre_vote = args.named("pre-vote").unwrap_or(config.pre_vote);
-        config.check_quorum = args.named("check-quorum").unwrap_or(config.check_quorum);
-        config.max_inflight_msgs = args.named("inflight").unwrap_or(config.max_inflight_msgs);
-        config.max_size_per_msg = args.named("size").unwrap_or(config.max_size_per_msg);
+        config.pre_vote = args.named_arg("pre-vote").unwrap_or(config.pre_vote);
+        config.check_quorum = args.named_arg("check-quorum").unwrap_or(config.check_quorum);
+        config.max_inflight_msgs = args.named_arg("inflight").unwrap_or(config.max_inflight_msgs);
+        config.max_size_per_msg = args.named_arg("size").unwrap_or(config.max_size_per_msg);
         let voters = VoterSet::new((1..=count).map(NodeId));
         for id in 1..=count {
             let disk = Storage::new(voters.clone());
@@ -178,7 +178,7 @@ impl RaftGroup {
     }
 
     /// Handles the node's `Ready`. Writes and the messages that depend on them wait for `persist`.
-    fn ready(&mut self, id: u64) -> Option<()> {
+    fn handle_ready(&mut self, id: u64) -> Option<()> {
         let node = self.node(id)?;
         if !node.has_ready() {
             return Some(());
@@ -228,7 +228,7 @@ impl RaftGroup {
             if idle && member.pending.is_empty() {
                 return Some(());
             }
-            self.ready(id)?;
+            self.handle_ready(id)?;
             while !self.member(id)?.pending.is_empty() {
                 self.persist(id)?;
             }
@@ -246,8 +246,8 @@ impl RaftGroup {
 
     /// Removes the messages that match the optional filters `to=`, `from=` and `type=`.
     fn take_matching(&mut self, args: &CommandArgs<'_>) -> Vec<Packet> {
-        let (to, from) = (args.named("to"), args.named("from"));
-        let name: Option<String> = args.named("type");
+        let (to, from) = (args.named_arg("to"), args.named_arg("from"));
+        let name: Option<String> = args.named_arg("type");
         let matches = |message: &Packet| {
             to.is_none_or(|to| message.to == NodeId(to))
                 && from.is_none_or(|from| message.from == NodeId(from))
@@ -259,7 +259,7 @@ impl RaftGroup {
     }
 
     fn deliver(&mut self, args: &CommandArgs<'_>) -> Option<()> {
-        let keep: bool = args.named("keep").unwrap_or(false);
+        let keep: bool = args.named_arg("keep").unwrap_or(false);
         for message in self.take_matching(args) {
             writeln!(self.out, "{}", describe_message(&message)).ok()?;
             if keep {
@@ -321,8 +321,11 @@ impl RaftGroup {
             .zip(&terms)
             .map(|(index, term)| Entry { term: *term, index, payload: Payload::Empty })
             .collect();
-        let hard_state =
-            HardState { term: args.named("term")?, vote: None, commit: args.named("commit")? };
+        let hard_state = HardState {
+            term: args.named_arg("term")?,
+            vote: None,
+            commit: args.named_arg("commit")?,
+        };
         let write = Write {
             number: 0,
             hard_state: Some(hard_state),

@@ -77,7 +77,7 @@ fn upstream_interaction_files_give_the_same_transcripts() {
 }
 
 #[test]
-fn the_comparison_ignores_log_lines_and_notices_any_other_difference() {
+fn transcript_comparison_ignores_only_log_lines() {
     let file = "add-nodes 2 voters=(1,2) index=4\n----\nINFO started\n\n\
         campaign 2\n----\nok\n\n\
         process-ready 2\n----\nReady MustSync=true:\nLead:0 State:StateCandidate\n\

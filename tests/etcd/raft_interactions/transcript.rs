@@ -67,7 +67,7 @@ fn is_noise(line: &str) -> bool {
         || ["DEBUG ", "INFO ", "WARN ", "ERROR "].iter().any(|level| line.starts_with(level))
 }
 
-/// ` name:value`, or nothing for zero.
+/// Formats a field as ` name:value`, or returns an empty string if the value is zero.
 pub(super) fn format_field(name: &str, value: u64) -> String {
     if value == 0 { String::new() } else { format!(" {name}:{value}") }
 }

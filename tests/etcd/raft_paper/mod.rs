@@ -13,8 +13,8 @@ use prova::raft::{
 mod node;
 
 use node::{
-    Raft, append, config, drain_messages, elect, message_from, new_node, node_with_log, position,
-    responses_to, terms, vote, vote_request,
+    Raft, append_request, config, drain_messages, elect, message_from, new_node, node_with_log,
+    position, responses_to, terms, vote_request, vote_response,
 };
 
 /// 5.1: a server that sees a larger term adopts it; a candidate or leader becomes a follower.
@@ -25,7 +25,7 @@ fn any_role_becomes_follower_on_a_higher_term() {
     let mut candidate = new_node(1, 3);
     candidate.campaign();
     for mut node in [leader, candidate, new_node(1, 3)] {
-        node.step(message_from(2, 9, append(position(0, 0), &[], 0)));
+        node.step(message_from(2, 9, append_request(position(0, 0), &[], 0)));
         assert_eq!((node.role(), node.term(), node.leader()), (Role::Follower, 9, Some(NodeId(2))));
     }
 }
@@ -34,14 +34,15 @@ fn any_role_becomes_follower_on_a_higher_term() {
 #[test]
 fn a_stale_append_changes_nothing() {
     let (mut node, _) = node_with_log((1, 3), 5, &[5]);
-    let responses = responses_to(&mut node, message_from(2, 4, append(position(1, 5), &[4], 1)));
+    let responses =
+        responses_to(&mut node, message_from(2, 4, append_request(position(1, 5), &[4], 1)));
     assert!(responses.is_empty());
     assert_eq!((terms(&node), node.leader(), node.commit()), (vec![5], None, 0));
 }
 
 /// 5.2: when servers start up, they begin as followers.
 #[test]
-fn a_server_starts_as_a_follower_also_after_a_crash() {
+fn server_starts_and_restarts_as_a_follower() {
     assert_eq!(new_node(1, 3).role(), Role::Follower);
     assert_eq!(node_with_log((1, 1), 4, &[4]).0.role(), Role::Follower);
 }
@@ -86,7 +87,7 @@ fn heartbeat_resets_the_election_timeout() {
 /// 5.2: a candidate wins with the votes of a majority of the full cluster in one term.
 #[test]
 fn candidate_wins_only_with_a_majority() {
-    // (members, yes, no) -> role
+    // Each row has the member count, votes granted, votes rejected and the expected role.
     let rows: [(u64, u64, u64, Role); 9] = [
         (1, 0, 0, Role::Leader),
         (3, 1, 0, Role::Leader),
@@ -102,8 +103,9 @@ fn candidate_wins_only_with_a_majority() {
         let mut node = new_node(1, count);
         node.campaign();
         drain_messages(&mut node);
-        (2..2 + yes).for_each(|voter| node.step(message_from(voter, 1, vote(true))));
-        (2 + yes..2 + yes + no).for_each(|voter| node.step(message_from(voter, 1, vote(false))));
+        (2..2 + yes).for_each(|voter| node.step(message_from(voter, 1, vote_response(true))));
+        (2 + yes..2 + yes + no)
+            .for_each(|voter| node.step(message_from(voter, 1, vote_response(false))));
         assert_eq!(node.role(), expect, "{count} {yes} {no}");
     }
 }
@@ -113,14 +115,18 @@ fn candidate_wins_only_with_a_majority() {
 fn one_vote_per_term() {
     let mut node = new_node(1, 3);
     let request = |candidate, term| message_from(candidate, term, vote_request(position(0, 0)));
-    assert_eq!(responses_to(&mut node, request(2, 1)), [vote(true)]);
-    assert_eq!(responses_to(&mut node, request(3, 1)), [vote(false)]);
+    assert_eq!(responses_to(&mut node, request(2, 1)), [vote_response(true)]);
+    assert_eq!(responses_to(&mut node, request(3, 1)), [vote_response(false)]);
     assert_eq!(
         responses_to(&mut node, request(2, 1)),
-        [vote(true)],
+        [vote_response(true)],
         "the same answer to the same question"
     );
-    assert_eq!(responses_to(&mut node, request(3, 2)), [vote(true)], "a new term, a new vote");
+    assert_eq!(
+        responses_to(&mut node, request(3, 2)),
+        [vote_response(true)],
+        "a new term, a new vote"
+    );
 }
 
 /// Figure 2: term, vote and log are on stable storage before any response is sent.
@@ -133,7 +139,7 @@ fn responses_are_sent_only_after_state_is_persisted() {
     assert!(write.must_sync && ready.messages.is_empty());
     assert_eq!(write.hard_state.and_then(|state| state.vote), Some(NodeId(2)));
     assert_eq!(ready.messages_after_write.len(), 1);
-    node.step(message_from(2, 1, append(position(0, 0), &[1], 0)));
+    node.step(message_from(2, 1, append_request(position(0, 0), &[1], 0)));
     let ready = node.ready();
     assert!(ready.write.is_some_and(|write| write.entries.len() == 1));
     assert_eq!((ready.messages.len(), ready.messages_after_write.len()), (0, 1));
@@ -141,11 +147,11 @@ fn responses_are_sent_only_after_state_is_persisted() {
 
 /// 5.2: a candidate becomes a follower on a message from a leader with an equal or higher term.
 #[test]
-fn a_candidate_yields_to_a_leader_of_its_term() {
+fn candidate_becomes_follower_on_append_from_the_current_leader() {
     for term in [1, 2] {
         let mut node = new_node(1, 3);
         node.campaign();
-        node.step(message_from(2, term, append(position(0, 0), &[], 0)));
+        node.step(message_from(2, term, append_request(position(0, 0), &[], 0)));
         assert_eq!((node.role(), node.leader()), (Role::Follower, Some(NodeId(2))));
     }
 }
@@ -155,7 +161,7 @@ fn a_candidate_yields_to_a_leader_of_its_term() {
 fn a_candidate_ignores_a_leader_of_an_older_term() {
     let (mut node, _) = node_with_log((1, 3), 4, &[]);
     node.campaign();
-    node.step(message_from(2, 4, append(position(0, 0), &[], 0)));
+    node.step(message_from(2, 4, append_request(position(0, 0), &[], 0)));
     assert_eq!((node.role(), node.term()), (Role::Candidate, 5));
 }
 
@@ -165,7 +171,7 @@ fn candidate_retries_in_a_new_term_after_a_split_vote() {
     let mut node = new_node(1, 4);
     node.campaign();
     drain_messages(&mut node);
-    node.step(message_from(2, 1, vote(false)));
+    node.step(message_from(2, 1, vote_response(false)));
     (0..10).for_each(|_| node.tick(|_| 0));
     assert_eq!((node.role(), node.term()), (Role::Candidate, 2));
 }
@@ -190,7 +196,7 @@ fn election_timeout_is_randomized_up_to_twice_the_base() {
     node.tick(|_| 3);
     assert_eq!(node.election_timeout(), Some(13));
     node.tick(|_| unreachable!("drawn once per election"));
-    node.step(message_from(2, 1, append(position(0, 0), &[], 0)));
+    node.step(message_from(2, 1, append_request(position(0, 0), &[], 0)));
     node.tick(|_| 7);
     assert_eq!(node.election_timeout(), Some(17));
 }
@@ -218,7 +224,7 @@ fn a_proposal_is_appended_and_sent() {
 /// 5.3: an entry is committed once its leader has replicated it on a majority.
 #[test]
 fn current_term_entry_is_committed_by_a_majority() {
-    // (members, acknowledgements of others) -> committed
+    // Each row has the member count, the follower acknowledgements and whether the entry is committed.
     let rows = [(1, 0, true), (3, 0, false), (3, 1, true), (5, 1, false), (5, 2, true)];
     for (count, acks, committed) in rows {
         let mut node = new_node(1, count);
@@ -236,7 +242,7 @@ fn leader_counts_itself_only_for_persisted_entries() {
     let mut node = new_node(1, 3);
     node.campaign();
     drain_messages(&mut node);
-    node.step(message_from(2, 1, vote(true)));
+    node.step(message_from(2, 1, vote_response(true)));
     let ready = node.ready();
     assert_eq!(ready.messages.len(), 2, "the appends do not wait for the own disk");
     node.step(message_from(2, 1, Body::AppendAccepted { index: 1 }));
@@ -258,7 +264,7 @@ fn commit_includes_all_preceding_entries() {
 #[test]
 fn follower_applies_entries_up_to_the_leader_commit_index() {
     let mut node = new_node(1, 3);
-    node.step(message_from(2, 1, append(position(0, 0), &[1, 1, 1], 2)));
+    node.step(message_from(2, 1, append_request(position(0, 0), &[1, 1, 1], 2)));
     let ready = node.ready();
     assert!(ready.committed.is_empty(), "nothing before it is on the own disk");
     node.persisted(ready.number);
@@ -275,7 +281,7 @@ fn append_is_rejected_without_a_matching_previous_entry() {
         (position(2, 1), position(1, 1)),
     ] {
         let (mut node, _) = node_with_log((1, 3), 3, &[1, 2]);
-        let responses = responses_to(&mut node, message_from(2, 3, append(prev, &[3], 0)));
+        let responses = responses_to(&mut node, message_from(2, 3, append_request(prev, &[3], 0)));
         assert_eq!(responses, [Body::AppendRejected { rejected: prev.index, hint }]);
         assert_eq!(terms(&node), [1, 2]);
     }
@@ -298,7 +304,7 @@ fn figure_7_follower_logs_converge_to_the_leader_log() {
         let (mut follower, _) = node_with_log((2, 3), 7, log);
         leader.campaign();
         drain_messages(&mut leader);
-        leader.step(message_from(3, 8, vote(true)));
+        leader.step(message_from(3, 8, vote_response(true)));
         let mut rounds = 0;
         while leader.commit() < 11 {
             rounds += 1;
@@ -319,8 +325,9 @@ fn figure_7_follower_logs_converge_to_the_leader_log() {
 #[test]
 fn a_reordered_append_does_not_shorten_the_log() {
     let mut node = new_node(1, 3);
-    responses_to(&mut node, message_from(2, 1, append(position(0, 0), &[1, 1, 1], 0)));
-    let responses = responses_to(&mut node, message_from(2, 1, append(position(0, 0), &[1], 0)));
+    responses_to(&mut node, message_from(2, 1, append_request(position(0, 0), &[1, 1, 1], 0)));
+    let responses =
+        responses_to(&mut node, message_from(2, 1, append_request(position(0, 0), &[1], 0)));
     assert_eq!(responses, [Body::AppendAccepted { index: 1 }]);
     assert_eq!(terms(&node), [1, 1, 1]);
 }
@@ -330,14 +337,14 @@ fn a_reordered_append_does_not_shorten_the_log() {
 #[test]
 fn commit_index_is_capped_at_the_last_matched_entry() {
     let (mut node, _) = node_with_log((1, 3), 2, &[1, 1, 1]);
-    responses_to(&mut node, message_from(2, 2, append(position(1, 1), &[], 3)));
+    responses_to(&mut node, message_from(2, 2, append_request(position(1, 1), &[], 3)));
     assert_eq!(node.commit(), 1, "2 and 3 may be a deposed leader's");
 }
 
 /// 5.4.1: a voter refuses a candidate whose log is less up to date than its own.
 #[test]
 fn a_vote_needs_a_log_at_least_as_up_to_date() {
-    // (voter's log, candidate's last entry) -> granted
+    // Each row has the voter's log, the candidate's last entry and whether the vote is granted.
     let rows: [(&[Term], Position, bool); 7] = [
         (&[1], position(1, 1), true),
         (&[1], position(2, 1), true),
@@ -350,13 +357,13 @@ fn a_vote_needs_a_log_at_least_as_up_to_date() {
     for (log, last, granted) in rows {
         let (mut node, _) = node_with_log((1, 3), 3, log);
         let responses = responses_to(&mut node, message_from(2, 4, vote_request(last)));
-        assert_eq!(responses, [vote(granted)], "{log:?} {last:?}");
+        assert_eq!(responses, [vote_response(granted)], "{log:?} {last:?}");
     }
 }
 
 /// 5.4.2 and figure 8: a leader does not commit an entry of an older term by counting.
 #[test]
-fn figure_8_an_old_entry_is_committed_only_through_a_new_one() {
+fn figure_8_old_term_entry_commits_only_with_a_current_term_entry() {
     let (mut node, _) = node_with_log((1, 3), 4, &[1, 2]);
     elect(&mut node);
     node.step(message_from(2, 5, Body::AppendAccepted { index: 2 }));
@@ -369,7 +376,7 @@ fn figure_8_an_old_entry_is_committed_only_through_a_new_one() {
 #[test]
 fn messages_are_idempotent() {
     let mut node = new_node(1, 3);
-    let message = message_from(2, 1, append(position(0, 0), &[1, 1], 0));
+    let message = message_from(2, 1, append_request(position(0, 0), &[1, 1], 0));
     let first = responses_to(&mut node, message.clone());
     let before = (terms(&node), node.commit());
     let second = responses_to(&mut node, message);
@@ -390,7 +397,7 @@ fn vote_and_log_survive_a_restart() {
     );
     assert_eq!(
         responses_to(&mut restarted, message_from(3, 2, vote_request(position(1, 1)))),
-        [vote(false)]
+        [vote_response(false)]
     );
 }
 
@@ -399,7 +406,7 @@ fn vote_and_log_survive_a_restart() {
 fn follower_with_an_active_leader_ignores_vote_requests() {
     let disk = Storage::new(VoterSet::new((1..=3).map(NodeId)));
     let mut node: Raft = Node::start(Config::new(NodeId(1)), &disk).expect("a good disk");
-    node.step(message_from(2, 1, append(position(0, 0), &[], 0)));
+    node.step(message_from(2, 1, append_request(position(0, 0), &[], 0)));
     drain_messages(&mut node);
     (0..9).for_each(|_| node.tick(|_| 5));
     assert!(responses_to(&mut node, message_from(3, 9, vote_request(position(9, 9)))).is_empty());
@@ -407,7 +414,7 @@ fn follower_with_an_active_leader_ignores_vote_requests() {
     node.tick(|_| 5);
     assert_eq!(
         responses_to(&mut node, message_from(3, 9, vote_request(position(9, 9)))),
-        [vote(true)]
+        [vote_response(true)]
     );
 }
 
@@ -450,7 +457,7 @@ fn a_new_leader_begins_with_an_empty_entry() {
 
 /// 8: before a read the leader must know its commit index and prove that it still leads.
 #[test]
-fn a_read_waits_for_the_first_commit_and_for_a_majority() {
+fn read_index_waits_for_a_current_term_commit_and_a_quorum() {
     let mut node = new_node(1, 3);
     elect(&mut node);
     assert_eq!(node.read_index(ReadContext(7)), Ok(()));
@@ -465,7 +472,7 @@ fn a_read_waits_for_the_first_commit_and_for_a_majority() {
 
 /// diss 3.10: the leader rejects proposals during a transfer, which is aborted after a timeout.
 #[test]
-fn a_transfer_stops_proposals_until_it_times_out() {
+fn leader_transfer_blocks_proposals_until_it_times_out() {
     let mut node = new_node(1, 3);
     elect(&mut node);
     node.transfer_leader(NodeId(2));

@@ -42,7 +42,7 @@ pub(crate) fn message_from(sender: u64, term: Term, body: Body<u64, ()>) -> Pack
     Message { from: NodeId(sender), to: NodeId(1), term, body }
 }
 
-pub(crate) fn append(prev: Position, terms: &[Term], commit: Index) -> Body<u64, ()> {
+pub(crate) fn append_request(prev: Position, terms: &[Term], commit: Index) -> Body<u64, ()> {
     let entries: Entries<u64> =
         (prev.index + 1..).zip(terms).map(|(index, term)| entry(index, *term)).collect();
     Body::Append { prev, entries, commit }
@@ -52,7 +52,7 @@ pub(crate) fn vote_request(last: Position) -> Body<u64, ()> {
     Body::Vote { kind: VoteKind::Vote, last, transfer: false }
 }
 
-pub(crate) fn vote(granted: bool) -> Body<u64, ()> {
+pub(crate) fn vote_response(granted: bool) -> Body<u64, ()> {
     Body::VoteResponse { kind: VoteKind::Vote, granted }
 }
 
@@ -84,7 +84,7 @@ pub(crate) fn elect(node: &mut Raft) {
     drain_messages(node);
     for voter in node.voters().ids().to_vec() {
         if voter != node.id() {
-            node.step(message_from(voter.0, node.term(), vote(true)));
+            node.step(message_from(voter.0, node.term(), vote_response(true)));
         }
     }
     drain_messages(node);

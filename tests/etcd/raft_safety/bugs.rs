@@ -44,7 +44,7 @@ impl RaftCluster {
 }
 
 #[test]
-fn committing_an_old_term_by_counting_loses_the_entry() {
+fn committing_an_old_term_entry_by_replica_count_violates_leader_completeness() {
     // Figure 8 of the paper with three members.
     assert_bug_causes(Bug::CommitOldTerm, "4 leader completeness", |options| {
         let mut cluster = RaftCluster::with_leader((3, 3), options);
@@ -84,7 +84,7 @@ fn a_vote_that_is_not_persisted_elects_two_leaders() {
 }
 
 #[test]
-fn without_the_log_check_a_leader_lacks_a_committed_entry() {
+fn voting_without_the_log_check_violates_leader_completeness() {
     assert_bug_causes(Bug::NoLogCheck, "4 leader completeness", |options| {
         let mut cluster = RaftCluster::with_leader((3, 3), options);
         cluster.propose(0);
@@ -94,7 +94,7 @@ fn without_the_log_check_a_leader_lacks_a_committed_entry() {
 }
 
 #[test]
-fn a_read_without_a_quorum_is_stale_at_a_deposed_leader() {
+fn skipping_the_read_quorum_check_causes_a_stale_read() {
     assert_bug_causes(Bug::ReadWithoutQuorum, "a read would miss", |options| {
         let mut cluster = RaftCluster::with_leader((3, 3), options);
         cluster.elect_among(&[2, 3]);
@@ -104,7 +104,7 @@ fn a_read_without_a_quorum_is_stale_at_a_deposed_leader() {
 }
 
 #[test]
-fn a_read_before_the_first_commit_misses_the_last_write_of_the_old_leader() {
+fn reading_before_the_first_commit_of_a_term_causes_a_stale_read() {
     assert_bug_causes(Bug::ReadBeforeCommit, "a read would miss", |options| {
         let mut cluster = RaftCluster::with_leader((3, 3), options);
         cluster.propose(0);
@@ -130,7 +130,7 @@ fn truncating_at_every_append_lets_an_old_message_delete_a_committed_entry() {
 }
 
 #[test]
-fn committing_beyond_the_match_applies_the_entry_of_a_deposed_leader() {
+fn committing_past_the_match_index_violates_state_machine_safety() {
     assert_bug_causes(Bug::CommitBeyondMatch, "5 state machine safety", |options| {
         let mut cluster = RaftCluster::with_leader((3, 3), options);
         cluster.propose(0);
@@ -190,7 +190,7 @@ fn a_repeated_snapshot_overwrites_committed_entries() {
 }
 
 #[test]
-fn a_reused_read_context_lets_a_late_acknowledgement_confirm_a_stale_read() {
+fn reusing_a_read_context_causes_a_stale_read() {
     assert_bug_causes(Bug::ReusedReadContext, "a read would miss", |options| {
         let mut cluster = RaftCluster::with_leader((3, 3), options);
         cluster.read(0);
@@ -206,7 +206,7 @@ fn a_reused_read_context_lets_a_late_acknowledgement_confirm_a_stale_read() {
 }
 
 #[test]
-fn a_member_that_lost_acknowledged_entries_stops_with_a_reason() {
+fn member_fails_with_an_error_after_losing_acknowledged_entries() {
     let mut cluster = RaftCluster::with_leader((3, 3), Options::default());
     cluster.checker.is_disabled = true;
     cluster.members[1].disk = Storage::new(cluster.node(0).voters().clone());

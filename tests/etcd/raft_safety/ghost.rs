@@ -68,7 +68,7 @@ impl RaftCluster {
         let id = NodeId(slot as u64 + 1);
         let first = *self.checker.leaders.entry(term).or_insert(id);
         assert_eq!(first, id, "1 election safety in term {term}");
-        self.checker.vote(id, term, id);
+        self.checker.record_vote(id, term, id);
         let Some(node) = &self.members[slot].node else { return };
         for (index, (entry_term, seen_in)) in &self.checker.committed {
             if *seen_in < term && *index >= node.first_index() {
@@ -131,7 +131,7 @@ impl RaftCluster {
 }
 
 impl SafetyChecker {
-    pub(super) fn vote(&mut self, voter: NodeId, term: Term, candidate: NodeId) {
+    pub(super) fn record_vote(&mut self, voter: NodeId, term: Term, candidate: NodeId) {
         let first = *self.votes.entry((voter, term)).or_insert(candidate);
         assert!(first == candidate || self.is_disabled, "7 {voter} votes twice in term {term}");
     }

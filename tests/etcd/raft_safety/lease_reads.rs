@@ -1,10 +1,11 @@
-//! Lease reads: no round of heartbeats, safe with equal clocks, stale with a paused leader.
+//! Tests that lease reads need no heartbeat round, are safe while clocks agree, and can be stale if the
+//! leader is paused.
 
 use prova::raft::ReadOnly;
 
 use super::*;
 
-/// Member 1 leads and holds a lease.
+/// Creates a cluster in which member 1 is the leader and holds a read lease.
 fn cluster_with_lease() -> RaftCluster {
     let mut options = Options::default();
     options.read_only = ReadOnly::Lease;

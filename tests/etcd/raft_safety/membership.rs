@@ -90,7 +90,8 @@ impl RaftCluster {
         })
     }
 
-    /// Without pre-vote and check-quorum; member 1 leads, and its first entry is applied.
+    /// Creates a cluster without pre-vote or check-quorum in which member 1 is the leader and has applied its
+    /// first entry.
     pub(super) fn with_leader(size: (u64, u64), options: Options) -> Self {
         let mut cluster =
             Self::with_options(size, random_scripts::small_limits_config((false, false)), options);
@@ -112,7 +113,7 @@ fn add_two_remove_one(transition: Transition) -> TestCommand {
 }
 
 #[test]
-fn a_leader_leaves_an_automatic_joint_configuration_by_itself() {
+fn leader_exits_joint_consensus_automatically_with_auto_transition() {
     let mut cluster = RaftCluster::with_leader((3, 5), Options::default());
     cluster.submit(0, add_two_remove_one(Transition::Auto));
     cluster.run_rounds(16);
@@ -220,7 +221,7 @@ fn forwarded_read_is_answered_to_the_original_requester() {
 }
 
 #[test]
-fn election_timeouts_cover_exactly_the_range_of_the_options() {
+fn election_timeouts_span_the_configured_range() {
     for (max, expect) in [(None, 19), (Some(10), 10), (Some(45), 45)] {
         let mut options = Options::default();
         options.max_election_tick = max;

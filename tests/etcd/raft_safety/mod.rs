@@ -88,7 +88,7 @@ impl RaftCluster {
         Self::with_options((count, count), config, Options::default())
     }
 
-    /// Of `count` machines the first `voters` form the cluster; the others wait to be added.
+    /// Creates `count` nodes. The first `voters` form the initial cluster, and the rest can be added later.
     fn with_options((voters, count): (u64, u64), config: Config, options: Options) -> Self {
         let voters = VoterSet::new((1..=voters).map(NodeId));
         let members = (1..=count)
@@ -184,7 +184,7 @@ impl RaftCluster {
     fn send(&mut self, index: usize, messages: Vec<Packet>) {
         for message in messages {
             if let Body::VoteResponse { kind: VoteKind::Vote, granted: true } = message.body {
-                self.checker.vote(message.from, message.term, message.to);
+                self.checker.record_vote(message.from, message.term, message.to);
             }
             if self.members[index].isolated || self.members[member_index(message.to)].isolated {
                 self.report_snapshot_status(&message, false);

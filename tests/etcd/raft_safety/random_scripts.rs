@@ -2,7 +2,7 @@
 
 use super::*;
 
-/// Small messages and windows, so that short scripts reach the limits.
+/// Returns a config with small message and in-flight limits, so that short scripts reach them.
 pub(super) fn small_limits_config((pre_vote, check_quorum): (bool, bool)) -> Config {
     Config {
         pre_vote,
@@ -62,7 +62,7 @@ proptest! {
 }
 
 #[test]
-fn votes_requested_before_a_crash_do_not_count_for_a_shorter_log() {
+fn candidate_ignores_pre_crash_votes_after_losing_log_entries() {
     // A candidate with an unpersisted entry requests votes, crashes, and campaigns again in the same term
     // without that entry. Then the old responses arrive.
     let script = [[2, 20, 55], [162, 31, 13], [114, 4, 37], [83, 0, 0], [98, 4, 0]];

@@ -2,7 +2,8 @@
 
 use super::*;
 
-/// Member 1 leads and has answered one read; the network still holds member 2's acknowledgement.
+/// Creates a cluster in which leader 1 has served one read, and returns it with member 2's undelivered
+/// acknowledgement.
 fn cluster_with_delayed_ack() -> (RaftCluster, Packet) {
     let config = Config { pre_vote: false, check_quorum: false, ..Config::new(NodeId(1)) };
     let mut cluster = RaftCluster::new(3, config);
@@ -28,7 +29,7 @@ fn depose_first_member(cluster: &mut RaftCluster) {
 }
 
 #[test]
-fn a_late_acknowledgement_does_not_confirm_a_read_before_a_repeated_context() {
+fn delayed_ack_does_not_confirm_a_new_read_when_a_context_is_reused() {
     let (mut cluster, late) = cluster_with_delayed_ack();
     depose_first_member(&mut cluster);
     cluster.read(0);

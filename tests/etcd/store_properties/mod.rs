@@ -29,21 +29,21 @@ enum HistoryStep {
 
 const KEYS: [&str; 8] = ["a", "ab", "b", "k/1", "k/2", "k/22", "k0", "z"];
 
-fn key() -> impl Strategy<Value = &'static str> {
+fn key_strategy() -> impl Strategy<Value = &'static str> {
     prop::sample::select(KEYS.to_vec())
 }
 
-fn interval() -> impl Strategy<Value = KeyRange> {
+fn key_range_strategy() -> impl Strategy<Value = KeyRange> {
     prop_oneof![
-        4 => key().prop_map(KeyRange::single),
-        2 => (key(), key()).prop_map(|(first, second)| KeyRange::until(first, second)),
+        4 => key_strategy().prop_map(KeyRange::single),
+        2 => (key_strategy(), key_strategy()).prop_map(|(first, second)| KeyRange::until(first, second)),
         2 => prop::sample::select(vec!["", "k", "k/", "a", "y"]).prop_map(KeyRange::prefix),
-        1 => key().prop_map(KeyRange::from_key),
+        1 => key_strategy().prop_map(KeyRange::from_key),
     ]
 }
 
-fn put() -> impl Strategy<Value = PutRequest> {
-    (key(), "[xyz]{0,2}", prop_oneof![6 => Just(0_i64), 1 => 1..4_i64]).prop_map(
+fn put_strategy() -> impl Strategy<Value = PutRequest> {
+    (key_strategy(), "[xyz]{0,2}", prop_oneof![6 => Just(0_i64), 1 => 1..4_i64]).prop_map(
         |(key, value, lease)| {
             let mut put = PutRequest::new(key, value.as_str());
             put.lease = lease;
@@ -52,7 +52,7 @@ fn put() -> impl Strategy<Value = PutRequest> {
     )
 }
 
-fn compare() -> impl Strategy<Value = Compare> {
+fn compare_strategy() -> impl Strategy<Value = Compare> {
     use CompareOp::{Equal, Greater, Less, NotEqual};
     let op = prop::sample::select(vec![Equal, NotEqual, Greater, Less]);
     let target = prop_oneof![
@@ -62,21 +62,25 @@ fn compare() -> impl Strategy<Value = Compare> {
         (0..4_i64).prop_map(CompareTarget::Lease),
         "[xyz]{0,2}".prop_map(|text| CompareTarget::Value(text.into())),
     ];
-    (interval(), op, target).prop_map(|(range, op, target)| Compare { range, op, target })
+    (key_range_strategy(), op, target).prop_map(|(range, op, target)| Compare { range, op, target })
 }
 
-fn operation() -> impl Strategy<Value = RequestOp> {
+fn operation_strategy() -> impl Strategy<Value = RequestOp> {
     prop_oneof![
-        3 => put().prop_map(RequestOp::Put),
-        2 => interval().prop_map(|r| RequestOp::DeleteRange(DeleteRangeRequest::new(r))),
-        1 => (interval(), 0..20_i64).prop_map(|(range, revision)| {
+        3 => put_strategy().prop_map(RequestOp::Put),
+        2 => key_range_strategy().prop_map(|r| RequestOp::DeleteRange(DeleteRangeRequest::new(r))),
+        1 => (key_range_strategy(), 0..20_i64).prop_map(|(range, revision)| {
             RequestOp::Range(RangeRequest { revision, ..RangeRequest::new(range) })
         }),
     ]
 }
 
-fn transaction() -> impl Strategy<Value = TxnRequest> {
-    (vec(compare(), 0..3), vec(operation(), 0..4), vec(operation(), 0..4))
+fn txn_strategy() -> impl Strategy<Value = TxnRequest> {
+    (
+        vec(compare_strategy(), 0..3),
+        vec(operation_strategy(), 0..4),
+        vec(operation_strategy(), 0..4),
+    )
         .prop_map(|(compare, success, failure)| TxnRequest { compare, success, failure })
         .prop_filter("a shape that the server accepts", |txn| {
             RequestLimits::default().check(&EtcdRequest::Txn(txn.clone())).is_ok()
@@ -85,11 +89,11 @@ fn transaction() -> impl Strategy<Value = TxnRequest> {
 
 fn step() -> impl Strategy<Value = HistoryStep> {
     prop_oneof![
-        6 => put().prop_map(|put| HistoryStep::Change(Mutation::Put(Arc::new(put)))),
-        3 => interval().prop_map(|range| {
+        6 => put_strategy().prop_map(|put| HistoryStep::Change(Mutation::Put(Arc::new(put)))),
+        3 => key_range_strategy().prop_map(|range| {
             HistoryStep::Change(Mutation::DeleteRange(Arc::new(DeleteRangeRequest::new(range))))
         }),
-        3 => transaction().prop_map(|txn| HistoryStep::Change(Mutation::Txn(Arc::new(txn)))),
+        3 => txn_strategy().prop_map(|txn| HistoryStep::Change(Mutation::Txn(Arc::new(txn)))),
         1 => (1..4_i64).prop_map(|id| HistoryStep::Change(Mutation::LeaseGrant { id, ttl: 10 })),
         1 => (1..4_i64).prop_map(|id| HistoryStep::Change(Mutation::LeaseRevoke(id))),
         1 => (-1..6_i64).prop_map(HistoryStep::Compact),
@@ -108,8 +112,8 @@ fn read() -> impl Strategy<Value = RangeRequest> {
         ]),
         Just((SortOrder::None, SortTarget::Key)),
     ];
-    (interval(), -1..30_i64, 0..5_i64, order, any::<bool>(), (0..9_i64, 0..9_i64)).prop_map(
-        |(range, revision, limit, (sort_order, sort_target), count_only, (min, max))| {
+    (key_range_strategy(), -1..30_i64, 0..5_i64, order, any::<bool>(), (0..9_i64, 0..9_i64))
+        .prop_map(|(range, revision, limit, (sort_order, sort_target), count_only, (min, max))| {
             RangeRequest {
                 revision,
                 limit,
@@ -123,8 +127,7 @@ fn read() -> impl Strategy<Value = RangeRequest> {
                 },
                 ..RangeRequest::new(range)
             }
-        },
-    )
+        })
 }
 
 fn mutation(step: &HistoryStep, now: Revision) -> Mutation {
@@ -204,8 +207,8 @@ proptest! {
     }
 
     #[test]
-    fn a_watch_from_any_readable_revision_replays_exactly_the_differences(
-        steps in vec(step(), 0..40), range in interval(),
+    fn watch_from_an_uncompacted_revision_returns_all_later_changes(
+        steps in vec(step(), 0..40), range in key_range_strategy(),
     ) {
         let (store, model, live) = run_history(&steps)?;
         let mut watches = WatchHub::default();
@@ -258,8 +261,8 @@ proptest! {
     }
 
     #[test]
-    fn equal_histories_have_equal_hashes_and_others_do_not(
-        steps in vec(step(), 0..30), more in put(),
+    fn store_hashes_match_only_for_equal_histories(
+        steps in vec(step(), 0..30), more in put_strategy(),
     ) {
         let (mut first, ..) = run_history(&steps)?;
         let (second, ..) = run_history(&steps)?;

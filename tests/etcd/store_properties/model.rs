@@ -142,7 +142,7 @@ impl StoreModel {
     }
 }
 
-/// Implemented independently of the code under test.
+/// Returns whether `key` is in `range`, without using the code under test.
 fn in_range(range: &KeyRange, key: &str) -> bool {
     use prova::wire::etcd::RangeEnd::{FromKey, Prefix, Single, Until};
     let key = key.as_bytes();

@@ -7,7 +7,7 @@ use super::{CORE, GEARS, ReadCluster, body, items};
 
 const AUTHORIZATION: &str = "/apis/authorization.k8s.io/v1";
 
-fn jane() -> Caller {
+fn impersonated_caller() -> Caller {
     Caller { impersonate_user: "jane".to_owned(), ..Caller::default() }
 }
 
@@ -15,7 +15,7 @@ fn status_for(cluster: &ReadCluster, caller: &Caller, target: &str) -> u16 {
     cluster.send(&Request { caller: caller.clone(), ..Request::new("GET", target) }).status
 }
 
-fn review(cluster: &ReadCluster, caller: Caller, target: &str, spec: &Value) -> Value {
+fn post_review(cluster: &ReadCluster, caller: Caller, target: &str, spec: &Value) -> Value {
     let request = Request::new("POST", target).with_body(JSON, &json!({"spec": spec}));
     let response = cluster.send(&Request { caller, ..request });
     assert_eq!(response.status, 201, "{}", body(&response));
@@ -46,7 +46,7 @@ fn resource_name_rule_allows_lists_that_select_that_name() {
         ("?fieldSelector=metadata.name!=one", 403),
     ] {
         assert_eq!(
-            status_for(&cluster, &jane(), &format!("{CORE}/configmaps{rest}")),
+            status_for(&cluster, &impersonated_caller(), &format!("{CORE}/configmaps{rest}")),
             expected,
             "{rest}"
         );
@@ -62,27 +62,31 @@ fn access_reviews_agree_with_the_authorizer() {
         let self_spec = json!({"resourceAttributes": attributes});
         let user_spec = json!({"user": "jane", "resourceAttributes": attributes});
         for (caller, path, spec) in [
-            (jane(), "selfsubjectaccessreviews", &self_spec),
+            (impersonated_caller(), "selfsubjectaccessreviews", &self_spec),
             (Caller::default(), "subjectaccessreviews", &user_spec),
             (Caller::default(), "namespaces/default/localsubjectaccessreviews", &user_spec),
         ] {
-            let status = review(&cluster, caller, &format!("{AUTHORIZATION}/{path}"), spec);
+            let status = post_review(&cluster, caller, &format!("{AUTHORIZATION}/{path}"), spec);
             assert_eq!(status["allowed"], allowed, "{path} {name}");
         }
     }
 }
 
 #[test]
-fn a_caller_can_review_its_rules_its_identity_and_a_token() {
+fn rules_review_self_subject_review_and_token_review_succeed() {
     let cluster = ReadCluster::new();
     let target = format!("{AUTHORIZATION}/selfsubjectrulesreviews");
-    let rules = review(&cluster, jane(), &target, &json!({"namespace": "default"}));
+    let rules =
+        post_review(&cluster, impersonated_caller(), &target, &json!({"namespace": "default"}));
     assert!(
         items(&rules["resourceRules"]).iter().any(|rule| rule["resourceNames"] == json!(["one"]))
     );
     let target = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
-    assert_eq!(review(&cluster, jane(), target, &json!({}))["userInfo"]["username"], "jane");
+    assert_eq!(
+        post_review(&cluster, impersonated_caller(), target, &json!({}))["userInfo"]["username"],
+        "jane"
+    );
     let target = "/apis/authentication.k8s.io/v1/tokenreviews";
-    let token = review(&cluster, Caller::default(), target, &json!({"token": "forged"}));
+    let token = post_review(&cluster, Caller::default(), target, &json!({"token": "forged"}));
     assert_eq!(token, json!({"user": {}, "error": "invalid bearer token"}));
 }

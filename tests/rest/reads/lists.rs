@@ -29,7 +29,7 @@ fn label_and_field_selectors_filter_lists() {
 }
 
 #[test]
-fn pages_come_from_one_revision_until_it_is_compacted() {
+fn paginated_list_uses_one_revision_until_compaction() {
     let steps =
         r#"(at: "55s", do: delete("configmap/two")), (at: "70s", do: etcdctl("compact $rev"))"#;
     let mut cluster = ReadCluster::with_scenario("", steps);
@@ -53,7 +53,7 @@ fn pages_come_from_one_revision_until_it_is_compacted() {
 }
 
 #[test]
-fn a_page_without_selectors_counts_the_remaining_items() {
+fn paginated_list_without_selectors_reports_remaining_item_count() {
     let page = ReadCluster::new().get(&format!("{CORE}/pods?limit=1"));
     assert_eq!((names(&page).len(), &page["metadata"]["remainingItemCount"]), (1, &json!(2)));
 }

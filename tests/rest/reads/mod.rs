@@ -89,9 +89,7 @@ impl ReadCluster {
 
     fn watch_as(&self, target: &str, accept: &str) -> ResponseStream {
         let handled = handle(self.env(), &request_with_accept(target, accept));
-        let RequestOutcome::ResponseStream(_, stream) = handled else {
-            panic!("{target}: {handled:?}")
-        };
+        let RequestOutcome::Stream(_, stream) = handled else { panic!("{target}: {handled:?}") };
         stream
     }
 
@@ -99,7 +97,7 @@ impl ReadCluster {
         self.watch_as(target, "application/json")
     }
 
-    /// The events that are ready, and whether the watch ends with them.
+    /// Returns the pending watch events and whether the watch has ended.
     fn events(&self, stream: &mut ResponseStream) -> (Vec<Value>, bool) {
         let mut events = Vec::new();
         loop {

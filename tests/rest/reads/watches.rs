@@ -7,7 +7,7 @@ use super::{CORE, GEARS, ReadCluster, TABLE, text};
 const RELABEL: &str =
     r#"(at: "55s", do: apply("relabel.yaml")), (at: "60s", do: delete("configmap/two"))"#;
 
-fn summary(events: &[Value]) -> Vec<String> {
+fn summarize_events(events: &[Value]) -> Vec<String> {
     let name =
         |event: &Value| event["object"]["metadata"]["name"].as_str().unwrap_or("-").to_owned();
     events.iter().map(|event| format!("{} {}", text(&event["type"]), name(event))).collect()
@@ -18,14 +18,14 @@ fn resource_version(object: &Value) -> u64 {
 }
 
 #[test]
-fn objects_that_enter_and_leave_a_selector_are_added_and_deleted() {
+fn watch_sends_added_and_deleted_when_objects_start_or_stop_matching() {
     let mut cluster = ReadCluster::with_scenario("", RELABEL);
     let mut watch = cluster.watch(&format!("{CORE}/configmaps?watch=1&labelSelector=tier=a"));
-    assert_eq!(summary(&cluster.events(&mut watch).0), ["ADDED one"]);
+    assert_eq!(summarize_events(&cluster.events(&mut watch).0), ["ADDED one"]);
     assert_eq!(cluster.events(&mut watch), (Vec::new(), false));
     cluster.run_until(65);
     let (events, is_over) = cluster.events(&mut watch);
-    assert_eq!(summary(&events), ["DELETED one", "ADDED two", "DELETED two"]);
+    assert_eq!(summarize_events(&events), ["DELETED one", "ADDED two", "DELETED two"]);
     assert!(
         !is_over
             && events.is_sorted_by(|previous, next| resource_version(&previous["object"])
@@ -41,31 +41,31 @@ fn watch_from_a_list_version_has_no_gaps_or_duplicates() {
     cluster.run_until(65);
     let mut watch = cluster.watch(&format!("{list}&watch=true&resourceVersion={from}"));
     assert_eq!(
-        summary(&cluster.events(&mut watch).0),
+        summarize_events(&cluster.events(&mut watch).0),
         ["MODIFIED one", "MODIFIED two", "DELETED two"]
     );
 }
 
 #[test]
-fn bookmarks_end_the_initial_events_and_then_report_progress() {
+fn watch_sends_bookmarks_after_initial_events_and_on_progress() {
     let mut cluster = ReadCluster::new();
     let options =
         "sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true";
     let mut watch = cluster.watch(&format!("{GEARS}?watch=true&{options}"));
     let (initial, _) = cluster.events(&mut watch);
-    assert_eq!(summary(&initial), ["ADDED small", "BOOKMARK -"]);
+    assert_eq!(summarize_events(&initial), ["ADDED small", "BOOKMARK -"]);
     assert_eq!(
         initial[1]["object"]["metadata"]["annotations"]["k8s.io/initial-events-end"],
         "true"
     );
     cluster.run_until(115);
     let (later, _) = cluster.events(&mut watch);
-    assert_eq!(summary(&later), ["BOOKMARK -"]);
+    assert_eq!(summarize_events(&later), ["BOOKMARK -"]);
     assert_eq!(resource_version(&later[0]["object"]), resource_version(&cluster.get(GEARS)));
 }
 
 #[test]
-fn only_the_first_table_of_a_watch_defines_columns() {
+fn table_watch_sends_column_definitions_only_in_the_first_event() {
     let cluster = ReadCluster::new();
     let mut watch = cluster.watch_as(&format!("{CORE}/pods?watch=true"), TABLE);
     let (events, _) = cluster.events(&mut watch);
@@ -87,7 +87,7 @@ fn a_compacted_or_future_revision_ends_a_watch_with_410() {
     for (events, is_over) in [cluster.events(&mut cluster.watch(&target)), past.events(&mut ahead)]
     {
         assert!(is_over);
-        assert_eq!(summary(&events), ["ERROR -"]);
+        assert_eq!(summarize_events(&events), ["ERROR -"]);
         assert_eq!(events[0]["object"]["code"], 410);
     }
 }

@@ -27,7 +27,7 @@ impl ConformanceCase {
         text_or(&self.raw, "id", text_or(&self.raw, "name", "unnamed"))
     }
 
-    /// Empty if the file has only one kind of case.
+    /// Returns the case's `kind`, which is empty if the file has only one kind of case.
     pub(crate) fn kind(&self) -> &str {
         text_or(&self.raw, "kind", "")
     }

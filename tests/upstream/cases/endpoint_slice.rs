@@ -95,7 +95,7 @@ fn parse_object<R: Resource>(kind: Kind, json: &Value) -> Result<Arc<R>, String>
     object.as_kind::<R>().cloned().ok_or_else(|| format!("not a {kind}"))
 }
 
-/// `[zone, node, ready, hint?]`
+/// Parses an endpoint from a `[zone, node, ready, hint?]` array.
 fn parse_endpoint(value: &Value) -> Endpoint {
     let mut endpoint =
         Endpoint { zone: text(&value[0]), node_name: text(&value[1]), ..Endpoint::default() };
@@ -106,7 +106,7 @@ fn parse_endpoint(value: &Value) -> Endpoint {
     endpoint
 }
 
-/// `[[zones], [nodes]]`; null: none.
+/// Converts topology hints to `[[zones], [nodes]]`, or to null if there are none.
 fn hints_to_json(hints: &Hints) -> Value {
     let names = |targets: &[HintTarget]| -> Vec<String> {
         targets.iter().map(|hint| hint.name.to_string()).collect()

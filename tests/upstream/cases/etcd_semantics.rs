@@ -60,7 +60,7 @@ fn execute_step(server: &mut ReplayServer, op: &str, args: &Value) -> Result<Val
     match op {
         "sleep" => server.sleep(args["ms"].as_u64().ok_or("sleep needs ms")?),
         "restart" => return server.restart(args["member"].as_str()),
-        "cluster" => return server.cluster(args),
+        "cluster" => return server.start_cluster(args),
         "pause" => return server.pause(args),
         "resume" => return server.resume(args["member"].as_str()),
         "start" => return server.start(args["member"].as_str()),
@@ -74,16 +74,16 @@ fn execute_step(server: &mut ReplayServer, op: &str, args: &Value) -> Result<Val
         "status" => return server.status(args["member"].as_str()),
         "move_leader" => {
             let result = server.move_leader(args)?;
-            return Ok(show::result(&result, server.leases()));
+            return Ok(show::result_to_json(&result, server.leases()));
         }
         "member_list" | "member_add" | "member_remove" | "member_promote" => {
             let request = server.member_request(op, args)?;
-            let index = server.member(args["via"].as_str())?;
+            let index = server.member_index(args["via"].as_str())?;
             let result = server.call(index, request);
             if op == "member_add" && result.is_ok() {
                 server.name_new_member(args["as_"].as_str());
             }
-            return Ok(show::result(&result, server.leases()));
+            return Ok(show::result_to_json(&result, server.leases()));
         }
         "watch_open" => return server.watch_open(text_or(args, "name", ""), args),
         "watch_read" => {
@@ -91,12 +91,12 @@ fn execute_step(server: &mut ReplayServer, op: &str, args: &Value) -> Result<Val
             return server.watch_read(text_or(args, "name", ""), events);
         }
         "watch_cancel" => return server.watch_cancel(text_or(args, "name", "")),
-        "fill" => return fill(server, args),
+        "fill" => return put_until_rejected(server, args),
         _ => {
-            let request = parse::request(op, args, server.leases())?;
-            let index = server.member(args["member"].as_str())?;
+            let request = parse::parse_request(op, args, server.leases())?;
+            let index = server.member_index(args["member"].as_str())?;
             let result = server.call(index, request);
-            return Ok(show::result(&result, server.leases()));
+            return Ok(show::result_to_json(&result, server.leases()));
         }
     }
     Ok(json!({"ok": true}))
@@ -113,7 +113,7 @@ fn restore_quorum(server: &mut ReplayServer, args: &Value) -> Result<Value, Stri
 }
 
 /// Puts large values until the server rejects one.
-fn fill(server: &mut ReplayServer, args: &Value) -> Result<Value, String> {
+fn put_until_rejected(server: &mut ReplayServer, args: &Value) -> Result<Value, String> {
     let size = usize::try_from(args["size"].as_u64().ok_or("fill needs size")?)
         .map_err(|e| e.to_string())?;
     let mut last = json!({"ok": true});

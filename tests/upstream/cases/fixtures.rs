@@ -53,7 +53,7 @@ pub(crate) fn resources(value: &Value) -> Result<ResourceList, String> {
     pairs(value).map(convert).collect()
 }
 
-/// Containers from a list of request lists.
+/// Builds one container for each list of resource requests.
 pub(crate) fn containers(value: &Value) -> Result<Arc<[Container]>, String> {
     let convert = |requests: &Value| {
         let restart = requests.get("restartPolicy").or_else(|| requests.get("restart_policy"));
@@ -120,17 +120,19 @@ fn taint(taint: &Value) -> Result<Taint, String> {
             (key.into(), value.into(), effect.into())
         }
         Value::Object(_) => (text(&taint["key"]), text(&taint["value"]), text(&taint["effect"])),
-        Value::Array(parts) if parts.len() == 2 && effect(&parts[1]).is_ok_and(|e| e.is_some()) => {
+        Value::Array(parts)
+            if parts.len() == 2 && parse_taint_effect(&parts[1]).is_ok_and(|e| e.is_some()) =>
+        {
             (text(&parts[0]), Str::new(), text(&parts[1]))
         }
         Value::Array(_) => (text(&taint[0]), text(&taint[1]), text(&taint[2])),
         Value::Null | Value::Bool(_) | Value::Number(_) => return Err(format!("a taint: {taint}")),
     };
-    let effect = effect(&Value::from(last.as_str()))?.unwrap_or_default();
+    let effect = parse_taint_effect(&Value::from(last.as_str()))?.unwrap_or_default();
     Ok(Taint { key, value, effect, time_added: None })
 }
 
-fn effect(value: &Value) -> Result<Option<TaintEffect>, String> {
+fn parse_taint_effect(value: &Value) -> Result<Option<TaintEffect>, String> {
     match value.as_str().unwrap_or("") {
         "" => Ok(None),
         "NoSchedule" => Ok(Some(TaintEffect::NoSchedule)),
@@ -147,7 +149,7 @@ pub(crate) fn tolerations(value: &Value) -> Result<Vec<Toleration>, String> {
             key: text(&toleration["key"]),
             operator: text(&toleration["op"]),
             value: text(&toleration["value"]),
-            effect: effect(&toleration["effect"])?,
+            effect: parse_taint_effect(&toleration["effect"])?,
             toleration_seconds: None,
         })
     };
@@ -166,7 +168,7 @@ pub(crate) fn requirement(
 }
 
 /// A term with `expressions` and `fields`, each `[key, operator, values]`.
-pub(crate) fn term(value: &Value) -> Result<NodeSelectorTerm, String> {
+pub(crate) fn parse_selector_term(value: &Value) -> Result<NodeSelectorTerm, String> {
     let all = |part: &Value| -> Result<Vec<LabelRequirement>, String> {
         let convert = |item: &Value| requirement((&item[0], &item[1], &item[2]), "");
         list(part).map(|item| convert(item).map_err(|e| format!("{e:?}"))).collect()
@@ -178,15 +180,15 @@ pub(crate) fn term(value: &Value) -> Result<NodeSelectorTerm, String> {
 /// Parses a list of terms. A null or missing list means no selector.
 pub(crate) fn selector(value: Option<&Value>) -> Result<Option<NodeSelector>, String> {
     let Some(terms) = value.filter(|value| value.is_array()) else { return Ok(None) };
-    let node_selector_terms = list(terms).map(term).collect::<Result<_, _>>()?;
+    let node_selector_terms = list(terms).map(parse_selector_term).collect::<Result<_, _>>()?;
     Ok(Some(NodeSelector { node_selector_terms }))
 }
 
 /// Preferred terms as `[weight, term]`.
-pub(crate) fn preferred(value: &Value) -> Result<Vec<PreferredSchedulingTerm>, String> {
+pub(crate) fn parse_preferred_terms(value: &Value) -> Result<Vec<PreferredSchedulingTerm>, String> {
     let convert = |item: &Value| {
         let weight = i32::try_from(number(&item[0])?).map_err(|e| e.to_string())?;
-        Ok(PreferredSchedulingTerm { weight, preference: term(&item[1])? })
+        Ok(PreferredSchedulingTerm { weight, preference: parse_selector_term(&item[1])? })
     };
     list(value).map(convert).collect()
 }

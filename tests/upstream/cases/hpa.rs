@@ -15,13 +15,15 @@ use prova::controllers::hpa::scaling_behavior::{
     BehaviorRules, DirectionRules, PolicyAmount, RatePolicy, ReplicaRange, ScaleEvent, ScaleEvents,
     SelectPolicy, apply_limits, replica_change_in_period,
 };
-use prova::controllers::hpa::stabilization::{Recommendation, StabilizationWindows, stabilize};
+use prova::controllers::hpa::stabilization::{
+    Recommendation, StabilizationWindows, stabilize_recommendation,
+};
 use prova::kernel::{SimTime, Span};
 use serde_json::Value;
 
 use super::case::{ConformanceCase, check_eq, text_or};
 
-/// Late enough that any age can be subtracted.
+/// The current time in the tests, large enough that subtracting an age cannot underflow.
 const NOW: SimTime = SimTime::from_secs(1_000_000);
 
 pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
@@ -102,7 +104,7 @@ fn samples(values: &Value, factor: i64) -> PodMetricMap {
     values.enumerate().map(sample).collect()
 }
 
-/// `tolerances: [down, up]`; missing means the controller's.
+/// Parses `tolerances: [down, up]`, defaulting to the controller's configured tolerance.
 fn tolerances(input: &Value, config: &Config) -> Tolerances {
     let tolerance = |index: usize| input["tolerances"][index].as_f64().unwrap_or(config.tolerance);
     Tolerances { down: tolerance(0), up: tolerance(1) }
@@ -168,8 +170,8 @@ fn check_proposal(result: Result<ReplicaProposal, Str>, expect: &Value) -> Resul
     }
 }
 
-/// The rules of one direction, or the defaults.
-fn rules(raw: &Value, mut defaults: DirectionRules) -> DirectionRules {
+/// Parses the scale-up or scale-down rules, falling back to `defaults`.
+fn parse_scaling_rules(raw: &Value, mut defaults: DirectionRules) -> DirectionRules {
     if raw.is_null() {
         return defaults;
     }
@@ -208,8 +210,8 @@ fn spread_events(raw: &Value) -> Vec<ScaleEvent> {
 
 fn behavior_rate(input: &Value, expect: &Value) -> Result<(), String> {
     let directions = BehaviorRules {
-        up: rules(&input["up"], DirectionRules::default_up()),
-        down: rules(&input["down"], DirectionRules::default_down()),
+        up: parse_scaling_rules(&input["up"], DirectionRules::default_up()),
+        down: parse_scaling_rules(&input["down"], DirectionRules::default_down()),
     };
     let events = ScaleEvents {
         up: spread_events(&input["up_events"]),
@@ -232,7 +234,7 @@ fn check_stabilization(input: &Value, expect: &Value) -> Result<(), String> {
         down: secs(&input["down_window_s"]),
     };
     let numbers = (int(&input["current"]), int(&input["desired"]));
-    let (replicas, reason, _) = stabilize(&mut past, numbers, windows, Time(NOW));
+    let (replicas, reason, _) = stabilize_recommendation(&mut past, numbers, windows, Time(NOW));
     check_eq("replicas", &replicas, &int(&expect["replicas"]))?;
     if let Some(expected) = expect["condition"].as_str() {
         check_eq("condition", &reason.as_str(), &expected)?;

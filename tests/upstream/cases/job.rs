@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 use super::case::{ConformanceCase, check_eq, first_field, text_or};
 use super::fixtures::list;
 
-/// Late enough that any age can be subtracted.
+/// The current time in the tests, large enough that subtracting an age cannot underflow.
 const NOW: Time = Time(SimTime::from_secs(1_000_000));
 
 pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
@@ -55,7 +55,7 @@ fn int(value: &Value) -> i32 {
     value.as_i64().and_then(|number| i32::try_from(number).ok()).unwrap_or(0)
 }
 
-fn optional(value: &Value) -> Option<i32> {
+fn optional_int(value: &Value) -> Option<i32> {
     (!value.is_null()).then(|| int(value))
 }
 
@@ -182,7 +182,7 @@ fn intervals(value: &Value) -> Vec<(i32, i32)> {
 fn check_succeeded_indexes(input: &Value, expect: &Value) -> Result<(), String> {
     let mut job = Job::default();
     job.spec.completion_mode = CompletionMode::Indexed;
-    job.spec.completions = optional(&input["completions"]);
+    job.spec.completions = optional_int(&input["completions"]);
     job.status.completed_indexes = text_or(input, "completedIndexes", "").into();
     let (before, all) = sync_plan::succeeded_indexes(&job, &pods(&input["pods"]));
     check_eq("from the status", &before.intervals().to_vec(), &intervals(&expect["from_status"]))?;

@@ -37,7 +37,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
             check_match(&selector, &input["labels"], expect)
         }
         "requirement_equal" => {
-            let read = |side: &str| build_requirement(&input[side], &texts(&input[side][2]));
+            let read = |side: &str| build_requirement(&input[side], &string_list(&input[side][2]));
             check_eq("equal", &Some(read("a")? == read("b")?), &expect["equal"].as_bool())
         }
         _ => case.unknown_kind(),
@@ -72,15 +72,15 @@ fn check_match(selector: &Selector, labels: &Value, expect: &Value) -> Result<()
     check_eq("match", &Some(selector.matches(&labels)), &expect["match"].as_bool())
 }
 
-/// One requirement from the fields `op` and `values`.
+/// Builds a selector requirement from the `op` and `values` fields.
 fn requirement(key: &str, fields: &Value) -> Result<SelectorRequirement, RequirementError> {
-    SelectorRequirement::new(key, text_or(fields, "op", ""), &texts(&fields["values"]))
+    SelectorRequirement::new(key, text_or(fields, "op", ""), &string_list(&fields["values"]))
 }
 
 /// Parses `[key, op, [values]]` lists. Values are sorted and deduplicated, because upstream's tests use sets.
 fn parse_requirements(list: &Value) -> Result<Vec<SelectorRequirement>, String> {
     let convert = |item: &Value| {
-        let values: BTreeSet<Str> = texts(&item[2]).into_iter().collect();
+        let values: BTreeSet<Str> = string_list(&item[2]).into_iter().collect();
         build_requirement(item, &values.into_iter().collect::<Vec<_>>())
     };
     list.as_array().into_iter().flatten().map(convert).collect()
@@ -94,7 +94,7 @@ fn build_requirement(item: &Value, values: &[Str]) -> Result<SelectorRequirement
 }
 
 /// Accepts a string or a list of strings.
-fn texts(list: &Value) -> Vec<Str> {
+fn string_list(list: &Value) -> Vec<Str> {
     let alone = list.as_str().map(Str::from);
     let listed = list.as_array().into_iter().flatten().filter_map(Value::as_str).map(Str::from);
     alone.into_iter().chain(listed).collect()

@@ -20,17 +20,17 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     match case.kind() {
         "match" => check_match(case),
         "selector_error" => selector_error(case),
-        "preferred_raw" => preferred_raw(case),
+        "preferred_raw" => check_raw_preferred_score(case),
         "score" => score(case),
-        "requirements" => requirements(case),
-        "requeue" => requeue(case),
+        "requirements" => check_requirements(case),
+        "requeue" => check_requeue(case),
         _ => case.unknown_kind(),
     }
 }
 
 fn pod(input: &Value) -> Result<Pod, String> {
     let required = fixtures::selector(input.get("required"))?;
-    let preferred = fixtures::preferred(&input["preferred"])?;
+    let preferred = fixtures::parse_preferred_terms(&input["preferred"])?;
     let spec = PodSpec {
         node_selector: fixtures::labels(&input["nodeSelector"]),
         affinity: Some(fixtures::affinity(required, preferred)),
@@ -63,15 +63,15 @@ fn check_errors(actual: &[NodeSelectorError], expected: &Value) -> Result<(), St
 
 fn selector_error(case: &ConformanceCase) -> Result<(), String> {
     let input = case.input();
-    let mut actual = preferred_errors(&fixtures::preferred(&input["preferred"])?);
+    let mut actual = preferred_errors(&fixtures::parse_preferred_terms(&input["preferred"])?);
     if let Some(selector) = fixtures::selector(input.get("required"))? {
         actual.extend(selector.errors());
     }
     check_errors(&actual, &case.expect()["errors"])
 }
 
-fn preferred_raw(case: &ConformanceCase) -> Result<(), String> {
-    let terms = fixtures::preferred(&case.input()["preferred"])?;
+fn check_raw_preferred_score(case: &ConformanceCase) -> Result<(), String> {
+    let terms = fixtures::parse_preferred_terms(&case.input()["preferred"])?;
     if let Some(expected) = case.expect().get("errors") {
         return check_errors(&preferred_errors(&terms), expected);
     }
@@ -86,7 +86,9 @@ fn plugin(input: &Value) -> Result<NodeAffinity, String> {
         required_during_scheduling_ignored_during_execution: fixtures::selector(
             input.get("added_required"),
         )?,
-        preferred_during_scheduling_ignored_during_execution: fixtures::preferred(&input["added"])?,
+        preferred_during_scheduling_ignored_during_execution: fixtures::parse_preferred_terms(
+            &input["added"],
+        )?,
     };
     Ok(NodeAffinity { added: (added != Affinity::default()).then(|| Arc::new(added)) })
 }
@@ -109,7 +111,7 @@ fn score(case: &ConformanceCase) -> Result<(), String> {
     fixtures::check_scores(&snapshot, &ids, &scores, &expect["scores"])
 }
 
-fn requirements(case: &ConformanceCase) -> Result<(), String> {
+fn check_requirements(case: &ConformanceCase) -> Result<(), String> {
     let expect = case.expect();
     let read = |(i, item): (usize, &Value)| {
         let path = format!("root[{i}]");
@@ -137,7 +139,7 @@ fn requirements(case: &ConformanceCase) -> Result<(), String> {
     check_eq("selector", &Selector::of(actual).to_string(), &expected.to_string())
 }
 
-fn requeue(case: &ConformanceCase) -> Result<(), String> {
+fn check_requeue(case: &ConformanceCase) -> Result<(), String> {
     let input = case.input();
     let node = |field: &str| {
         let labels = input.get(field).filter(|labels| labels.is_object());

@@ -31,15 +31,15 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     match case.kind() {
         "zone_state" => zone_state(input, expect),
-        "monitor" => monitor(input, expect),
+        "monitor" => check_node_monitor(input, expect),
         "pods_not_ready" => pods_not_ready(input, expect),
         "evict" => evict(input, expect),
         "evict_update" if input.get("taint_steps").is_some() => evict_steps(input, expect),
         "evict_update" => evict_update(input, expect),
         "evict_many" => evict_many(input, expect),
         "evict_steps" => evict_steps(input, expect),
-        "delay" => delay(input, expect),
-        kind if kind.contains("event") => event(case),
+        "delay" => check_eviction_delay(input, expect),
+        kind if kind.contains("event") => check_pod_event(case),
         _ => case.unknown_kind(),
     }
 }
@@ -165,7 +165,7 @@ fn run_monitor_passes(input: &Value) -> Option<(Conditions, bool, u64)> {
     last_write
 }
 
-fn monitor(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_node_monitor(input: &Value, expect: &Value) -> Result<(), String> {
     let last_write = run_monitor_passes(input);
     if expect["change"] == "none" {
         return check_eq("written", &last_write.map(|(conditions, ..)| conditions), &None);
@@ -350,7 +350,7 @@ fn collect_strings<'a>(value: &'a Value, name: &'a str, found: &mut Vec<(&'a str
 }
 
 /// Checks the fields of the pod's Event.
-fn event(case: &ConformanceCase) -> Result<(), String> {
+fn check_pod_event(case: &ConformanceCase) -> Result<(), String> {
     let input = case.input();
     let mut fields = vec![("test", text_or(case.raw(), "test", "")), ("kind", case.kind())];
     collect_strings(input, "input", &mut fields);
@@ -394,7 +394,7 @@ fn evict_many(input: &Value, expect: &Value) -> Result<(), String> {
     Ok(())
 }
 
-fn delay(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_eviction_delay(input: &Value, expect: &Value) -> Result<(), String> {
     let times: Vec<Option<i64>> =
         list(&input["tolerationSeconds"]).iter().map(Value::as_i64).collect();
     let expected = match expect["delay_s"].as_u64() {

@@ -10,7 +10,8 @@ use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::framework::Profile;
 use prova::scheduler::node_info::{NodeId, PodInfo};
 use prova::scheduler::preemption::{
-    Candidate, VictimPolicy, best, by_importance, candidates, candidates_to_find,
+    Candidate, VictimPolicy, by_importance, candidates_to_find, find_candidates,
+    select_best_candidate,
 };
 use serde_json::{Value, json};
 
@@ -20,7 +21,7 @@ use super::fixtures;
 pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     let mut snapshot = build_snapshot(input)?;
-    let found = find_candidates(input, &mut snapshot)?;
+    let found = case_candidates(input, &mut snapshot)?;
     let name = |candidate: &Candidate| snapshot.node(candidate.node).name.to_string();
     match case.kind() {
         "custom_ordering" if expect["victims"].is_array() => {
@@ -56,7 +57,9 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
             Ok(())
         }
         "select" => {
-            let chosen = best(found.clone()).map(|candidate| name(&candidate)).unwrap_or_default();
+            let chosen = select_best_candidate(found.clone())
+                .map(|candidate| name(&candidate))
+                .unwrap_or_default();
             let any = fixtures::list(&expect["node_any_of"]).any(|node| *node == *chosen);
             if any { Ok(()) } else { Err(format!("chosen: {chosen}")) }
         }
@@ -128,7 +131,7 @@ fn pod(raw: &Value, node: &str, uid: u64) -> Result<Pod, String> {
     Ok(pod)
 }
 
-fn find_candidates(input: &Value, snapshot: &mut Snapshot) -> Result<Vec<Candidate>, String> {
+fn case_candidates(input: &Value, snapshot: &mut Snapshot) -> Result<Vec<Candidate>, String> {
     let mut preemptor = pod(&input["preemptor"], "", 1)?;
     let constraint = |raw: &Value| {
         json!({"maxSkew": raw["maxSkew"], "topologyKey": raw["key"], "whenUnsatisfiable": raw["when"],
@@ -168,14 +171,15 @@ fn find_candidates(input: &Value, snapshot: &mut Snapshot) -> Result<Vec<Candida
     let start = usize::try_from(start).unwrap_or(0) % nodes.len().max(1);
     let rule = text_or(input, "rule", "");
     let may_go = |other: &PodInfo| is_eligible(rule, &preemptor.pod, &other.pod);
-    let rules = VictimPolicy { may_go, order: order(text_or(input, "more_important", rule)) };
+    let rules =
+        VictimPolicy { may_go, order: pod_comparator(text_or(input, "more_important", rule)) };
     let profile = Profile::default();
     let all = (&nodes[..], start, enough);
-    Ok(candidates((&profile, &preemptor), snapshot, all, &budgets, &rules))
+    Ok(find_candidates((&profile, &preemptor), snapshot, all, &budgets, &rules))
 }
 
 /// Returns the comparator for pod importance. Cases describe custom rules in prose.
-fn order(rule: &str) -> fn(&Pod, &Pod) -> Ordering {
+fn pod_comparator(rule: &str) -> fn(&Pod, &Pod) -> Ordering {
     let mentions = |words: &[&str]| words.iter().any(|word| rule.contains(word));
     if mentions(&["name", "alphabet"]) {
         |a, b| a.metadata.name.cmp(&b.metadata.name)

@@ -6,7 +6,7 @@ use prova::api::pod::{
 };
 use prova::api::{Container, PodPhase, PodSpec, PodStatus};
 use prova::client::{BackOff, requeue_delay};
-use prova::kernel::{Few, SimTime, Span};
+use prova::kernel::{SharedList, SimTime, Span};
 use prova::kubelet::{
     LastRun, ObservedContainer, PodStatusContext, Thresholds, container_status, has_started,
     pod_phase, should_restart,
@@ -71,7 +71,7 @@ fn status(name: &str, word: &str) -> Result<Option<ContainerStatus>, String> {
 }
 
 /// Containers and their statuses, from `[[name, state, "sidecar"?], …]`.
-fn containers(list: &Value) -> Result<(Vec<Container>, Few<ContainerStatus>), String> {
+fn containers(list: &Value) -> Result<(Vec<Container>, SharedList<ContainerStatus>), String> {
     let (mut specs, mut statuses) = (Vec::new(), Vec::new());
     for row in list.as_array().map_or(&[][..], Vec::as_slice) {
         let word = |index: usize| row.get(index).and_then(Value::as_str);

@@ -14,7 +14,7 @@ use serde_json::Value;
 
 use super::case::{ConformanceCase, check_eq, text_or};
 
-/// Late enough that any age can be subtracted.
+/// The current time in the tests, large enough that subtracting an age cannot underflow.
 const NOW: Time = Time(SimTime::from_secs(4_000_000_000));
 
 pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {

@@ -17,7 +17,7 @@ use serde_json::Value;
 
 use super::case::{ConformanceCase, check_eq, text_or};
 
-/// Late enough that any age can be subtracted.
+/// The current time in the tests, large enough that subtracting an age cannot underflow.
 const NOW: Time = Time(SimTime::from_secs(1_000_000));
 
 pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
@@ -59,7 +59,7 @@ fn int(value: &Value) -> i32 {
     value.as_i64().and_then(|number| i32::try_from(number).ok()).unwrap_or(0)
 }
 
-fn bound(value: &Value) -> Option<IntOrString> {
+fn parse_int_or_string(value: &Value) -> Option<IntOrString> {
     let text = value.as_str().map(|text| IntOrString::String(text.into()));
     text.or_else(|| (!value.is_null()).then(|| IntOrString::Int(int(value))))
 }
@@ -71,7 +71,7 @@ fn deployment(input: &Value, replicas: &str) -> Deployment {
     if text_or(input, "strategy", "RollingUpdate") == "Recreate" {
         deployment.spec.strategy.kind = StrategyType::Recreate;
     }
-    let bound_of = |field: &str| bound(&input[field]).unwrap_or(IntOrString::Int(0));
+    let bound_of = |field: &str| parse_int_or_string(&input[field]).unwrap_or(IntOrString::Int(0));
     let bounds = RollingUpdate {
         max_surge: bound_of("maxSurge"),
         max_unavailable: bound_of("maxUnavailable"),
@@ -101,7 +101,8 @@ fn parse_status(value: &Value) -> DeploymentStatus {
 }
 
 fn check_fenceposts(input: &Value, expect: &Value) -> Result<(), String> {
-    let (surge, unavailable) = (bound(&input["maxSurge"]), bound(&input["maxUnavailable"]));
+    let (surge, unavailable) =
+        (parse_int_or_string(&input["maxSurge"]), parse_int_or_string(&input["maxUnavailable"]));
     let got = replica_counts::resolve_fenceposts(
         surge.as_ref(),
         unavailable.as_ref(),
@@ -168,7 +169,7 @@ fn annotated_replica_set(item: &Value, input: &Value, age: u64) -> Arc<ReplicaSe
     rs.status.available_replicas = int(&item[2]["available"]);
     let desired = &input["annotated_desired_override"][name];
     let desired = int(if desired.is_null() { &input["old_size"] } else { desired });
-    let surge = bound(&input["old_maxSurge"]).unwrap_or(IntOrString::Int(0));
+    let surge = parse_int_or_string(&input["old_maxSurge"]).unwrap_or(IntOrString::Int(0));
     let surge = surge.scaled(int(&input["old_size"]), true).unwrap_or(0);
     replica_counts::set_replicas_annotations(&mut rs, desired, desired + surge);
     Arc::new(rs)
@@ -177,14 +178,15 @@ fn annotated_replica_set(item: &Value, input: &Value, age: u64) -> Arc<ReplicaSe
 fn check_scale(input: &Value, expect: &Value) -> Result<(), String> {
     let mut deployment = deployment(input, "new_size");
     if let Some(bounds) = &mut deployment.spec.strategy.rolling_update {
-        bounds.max_surge = bound(&input["new_maxSurge"]).unwrap_or(IntOrString::Int(0));
+        bounds.max_surge =
+            parse_int_or_string(&input["new_maxSurge"]).unwrap_or(IntOrString::Int(0));
     }
     let new =
         (!input["new_rs"].is_null()).then(|| annotated_replica_set(&input["new_rs"], input, 0));
     let items = input["old_rs_newest_first"].as_array().cloned().unwrap_or_default();
     let old: Vec<Arc<ReplicaSet>> =
         items.iter().zip(1..).map(|(item, age)| annotated_replica_set(item, input, age)).collect();
-    let steps = proportional_scaling::scale(&deployment, new.as_ref(), &old);
+    let steps = proportional_scaling::plan_scale_operations(&deployment, new.as_ref(), &old);
     let mut all: Vec<Arc<ReplicaSet>> = old.iter().chain(new.as_ref()).cloned().collect();
     steps.iter().for_each(|step| step.apply(&mut all));
     let size = |rs: &Arc<ReplicaSet>| {

@@ -58,7 +58,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
         "ready" => {
             let set = stateful_set("foo", 3);
             let mut pod = pod_identity::new_pod(&set, &set.spec.template, 1);
-            pod.status.phase = phase(text_or(input, "phase", ""));
+            pod.status.phase = parse_phase(text_or(input, "phase", ""));
             if let Some(ready) = input["Ready"].as_str() {
                 set_ready(&mut pod, ready == "True");
             }
@@ -84,7 +84,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     }
 }
 
-fn phase(text: &str) -> PodPhase {
+fn parse_phase(text: &str) -> PodPhase {
     serde_json::from_value(json!(text)).unwrap_or_default()
 }
 
@@ -216,7 +216,7 @@ impl StatefulSetHarness {
     }
 
     /// Finds, creates or renumbers the template's revision, as the controller does.
-    fn revision(&mut self) -> Result<(Arc<ControllerRevision>, i32), String> {
+    fn get_or_create_revision(&mut self) -> Result<(Arc<ControllerRevision>, i32), String> {
         controller_revisions::sort_revisions(&mut self.revisions);
         let collisions = self.set.status.collision_count;
         let owner = (Kind::StatefulSet, &self.set.metadata);
@@ -240,7 +240,7 @@ impl StatefulSetHarness {
 
     /// Runs one sync and applies its actions. Returns whether anything changed.
     fn sync(&mut self) -> Result<bool, String> {
-        let (update, collisions) = self.revision()?;
+        let (update, collisions) = self.get_or_create_revision()?;
         let name = &self.set.status.current_revision;
         let current = self
             .revisions
@@ -296,7 +296,7 @@ impl StatefulSetHarness {
         Ok(acted)
     }
 
-    fn settle(&mut self) -> Result<(), String> {
+    fn sync_until_stable(&mut self) -> Result<(), String> {
         for _ in 0..MAX_SYNCS {
             if !self.sync()? {
                 return Ok(());
@@ -308,7 +308,7 @@ impl StatefulSetHarness {
     fn scale(&mut self, replicas: i32) -> Result<(), String> {
         self.set.spec.replicas = replicas;
         self.set.metadata.generation += 1;
-        self.settle()
+        self.sync_until_stable()
     }
 
     fn images(&self) -> Vec<(i32, String)> {
@@ -341,7 +341,7 @@ fn check_deletion_order(input: &Value) -> Result<(), String> {
     // Lexical and numeric order differ only with two-digit ordinals.
     for replicas in [count, count.max(12)] {
         let mut harness = StatefulSetHarness::new(input, replicas)?;
-        harness.settle()?;
+        harness.sync_until_stable()?;
         harness.pods.sort_by(|a, b| a.metadata.name.cmp(&b.metadata.name));
         harness.pods.rotate_left(usize::try_from(replicas / 3).unwrap_or(0));
         harness.set.spec.replicas = 0;
@@ -357,7 +357,7 @@ fn check_deletion_order(input: &Value) -> Result<(), String> {
 fn check_update(input: &Value, expect: &Value) -> Result<(), String> {
     let (before, after) = (number(&input["replicas"][0]), number(&input["replicas"][1]));
     let mut harness = StatefulSetHarness::new(input, before)?;
-    harness.settle()?;
+    harness.sync_until_stable()?;
     set_image(&mut harness.set, "new");
     harness.scale(after)?;
     check_images("images", &harness, &expect["images"])?;
@@ -369,7 +369,7 @@ fn check_update(input: &Value, expect: &Value) -> Result<(), String> {
     }
     if !expect["after_rollback"].is_null() {
         set_image(&mut harness.set, "old");
-        harness.settle()?;
+        harness.sync_until_stable()?;
         check_images("after rollback", &harness, &expect["after_rollback"])?;
     }
     Ok(())
@@ -433,7 +433,7 @@ fn check_ordered_ready(
 fn check_history_limit(input: &Value, expect: &Value) -> Result<(), String> {
     let mut harness = StatefulSetHarness::new(input, 3)?;
     harness.set.spec.revision_history_limit = number(&input["revisionHistoryLimit"]);
-    harness.settle()?;
+    harness.sync_until_stable()?;
     let mut max = harness.revisions.len();
     for update in 0..number(&input["updates"]) {
         set_image(&mut harness.set, &format!("v{update}"));

@@ -88,7 +88,8 @@ fn candidates(input: &Value, snapshot: &Snapshot) -> Result<Vec<NodeId>, String>
     names.map(|name| Ok(snapshot.find(name).ok_or("a node is missing")?.id)).collect()
 }
 
-/// Nodes, the other nodes, the existing pods, and a Service for pods without constraints.
+/// Builds a scheduler snapshot with all nodes, the existing pods and, for a pod without constraints, a
+/// Service.
 fn build_snapshot(input: &Value) -> Result<Snapshot, String> {
     let mut nodes: Vec<Node> = Vec::new();
     for (name, value) in
@@ -120,7 +121,7 @@ fn build_snapshot(input: &Value) -> Result<Snapshot, String> {
 
 fn pod(input: &Value) -> Result<Pod, String> {
     let constraints: Result<Vec<_>, String> =
-        fixtures::list(&input["constraints"]).map(constraint).collect();
+        fixtures::list(&input["constraints"]).map(parse_constraint).collect();
     let mut expressions = Vec::new();
     for item in fixtures::list(&input["nodeAffinity"]) {
         let parts = (&item["key"], &item["op"], &item["values"]);
@@ -141,7 +142,7 @@ fn pod(input: &Value) -> Result<Pod, String> {
     Ok(pod)
 }
 
-fn constraint(value: &Value) -> Result<TopologySpreadConstraint, String> {
+fn parse_constraint(value: &Value) -> Result<TopologySpreadConstraint, String> {
     let int = |value: &Value| i32::try_from(fixtures::number(value)?).map_err(|e| e.to_string());
     let policy = |field: &str| value.get(field).and_then(Value::as_str).map(Str::from);
     let min_domains = value.get("minDomains").filter(|v| !v.is_null()).map(int);

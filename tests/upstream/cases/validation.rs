@@ -72,7 +72,7 @@ fn int_or_percent(input: &Value, expect: &Value) -> Result<(), String> {
 }
 
 /// The base object into which a case's fragment is merged.
-fn base(kind: &str) -> Value {
+fn base_object(kind: &str) -> Value {
     match kind {
         "Pod" => json!({
             "metadata": {"name": "123", "namespace": "ns"},
@@ -98,7 +98,7 @@ fn check_object(input: &Value, expect: &Value) -> Result<(), String> {
     let name = text_or(input, "kind", "");
     let kind: Kind = name.parse().map_err(|()| format!("unknown kind {name}"))?;
     let read = |fragment: &Value, is_complete: bool| {
-        let mut json = if is_complete { json!({}) } else { base(name) };
+        let mut json = if is_complete { json!({}) } else { base_object(name) };
         merge_into(&mut json, fragment);
         Object::from_json(kind, json)
     };

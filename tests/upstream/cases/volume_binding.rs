@@ -20,11 +20,14 @@ use super::world::ControllerHarness;
 pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     let volumes: Result<Vec<Arc<PersistentVolume>>, String> = list(&input["volumes"])
-        .map(|raw| parse_object(Kind::PersistentVolume, volume(raw)))
+        .map(|raw| parse_object(Kind::PersistentVolume, volume_json(raw)))
         .collect();
     let volumes = volumes?;
     let read_claim = || {
-        parse_object::<PersistentVolumeClaim>(Kind::PersistentVolumeClaim, claim(&input["claim"]))
+        parse_object::<PersistentVolumeClaim>(
+            Kind::PersistentVolumeClaim,
+            claim_json(&input["claim"]),
+        )
     };
     match case.kind() {
         "match" => {
@@ -49,8 +52,8 @@ fn parse_object<R: Resource>(kind: Kind, json: Value) -> Result<Arc<R>, String> 
     object.as_kind::<R>().cloned().ok_or_else(|| format!("not a {kind}"))
 }
 
-/// A list of access modes by their short names.
-fn modes(value: &Value) -> Vec<&str> {
+/// Expands abbreviated access modes such as `RWO` to their full names.
+fn parse_access_modes(value: &Value) -> Vec<&str> {
     let long = |short: &Value| match short.as_str() {
         Some("RWO") => "ReadWriteOnce",
         Some("ROX") => "ReadOnlyMany",
@@ -82,7 +85,7 @@ fn without_nulls(json: Value) -> Value {
 
 /// `{name, size, modes?, class?, block?, labels?, claim?: [name, uid?], phase?, near?: {label: value},
 /// attributes?, leaving?}`
-fn volume(value: &Value) -> Value {
+fn volume_json(value: &Value) -> Value {
     let near = value["near"].as_object().map(|near| {
         let convert = |(key, value): (&String, &Value)| {
             json!({"key": key, "operator": "In", "values": [value]})
@@ -96,7 +99,7 @@ fn volume(value: &Value) -> Value {
     let deleted_at = (value["leaving"] == true).then_some("2026-01-01T00:00:00Z");
     without_nulls(json!({
         "metadata": {"name": value["name"], "labels": value["labels"], "deletionTimestamp": deleted_at},
-        "spec": {"capacity": {"storage": value["size"]}, "accessModes": modes(&value["modes"]),
+        "spec": {"capacity": {"storage": value["size"]}, "accessModes": parse_access_modes(&value["modes"]),
             "storageClassName": value["class"], "claimRef": owner, "nodeAffinity": near,
             "volumeMode": (value["block"] == true).then_some("Block"),
             "volumeAttributesClassName": value["attributes"]},
@@ -106,14 +109,14 @@ fn volume(value: &Value) -> Value {
 
 /// `{name, uid?, size, modes?, class?, block?, selector?: {label: value}, volume?, complete?, phase?,
 /// selected_node?, attributes?}`
-fn claim(value: &Value) -> Value {
+fn claim_json(value: &Value) -> Value {
     let selector = value["selector"].as_object().map(|labels| json!({"matchLabels": labels}));
     let complete = (value["complete"] == true).then_some("yes");
     without_nulls(json!({
         "metadata": {"namespace": "myns", "name": value["name"], "uid": uid(&value["uid"]),
             "annotations": {"pv.kubernetes.io/bind-completed": complete,
                 "volume.kubernetes.io/selected-node": value["selected_node"]}},
-        "spec": {"accessModes": modes(&value["modes"]), "storageClassName": value["class"],
+        "spec": {"accessModes": parse_access_modes(&value["modes"]), "storageClassName": value["class"],
             "resources": {"requests": {"storage": value["size"]}}, "selector": selector,
             "volumeName": value["volume"], "volumeAttributesClassName": value["attributes"],
             "volumeMode": (value["block"] == true).then_some("Block")},
@@ -121,8 +124,8 @@ fn claim(value: &Value) -> Value {
     }))
 }
 
-/// `{name, provisioner?, waits?, only?: {label: [values]}}`
-fn class(value: &Value) -> Value {
+/// Builds a StorageClass from the shorthand `{name, provisioner?, waits?, only?: {label: [values]}}`.
+fn storage_class_json(value: &Value) -> Value {
     let only = value["only"].as_object().map(|only| {
         let convert = |(key, values): (&String, &Value)| json!({"key": key, "values": values});
         json!([{"matchLabelExpressions": only.iter().map(convert).collect::<Vec<_>>()}])
@@ -145,11 +148,13 @@ fn check_pod_filter(
         snapshot.claims.set_volume(&volume.metadata.name.clone(), Some(volume));
     }
     for raw in list(&input["classes"]) {
-        let storage_class = parse_object::<StorageClass>(Kind::StorageClass, class(raw))?;
+        let storage_class =
+            parse_object::<StorageClass>(Kind::StorageClass, storage_class_json(raw))?;
         snapshot.claims.set_class(&storage_class.metadata.name.clone(), Some(storage_class));
     }
     for raw in list(&input["claims"]) {
-        let pvc = parse_object::<PersistentVolumeClaim>(Kind::PersistentVolumeClaim, claim(raw))?;
+        let pvc =
+            parse_object::<PersistentVolumeClaim>(Kind::PersistentVolumeClaim, claim_json(raw))?;
         snapshot.claims.set_claim(pvc.metadata.key(), Some(pvc));
     }
     let mounted = if input["mounts"].is_null() { &input["claims"] } else { &input["mounts"] };
@@ -195,11 +200,12 @@ fn sync(input: &Value, volumes: Vec<Arc<PersistentVolume>>, expect: &Value) -> R
     let first = volumes.first().map(|volume| volume.metadata.name.clone()).unwrap_or_default();
     volumes.into_iter().for_each(|volume| world.put(Object::PersistentVolume(volume)));
     for raw in list(&input["classes"]) {
-        world.put(Object::StorageClass(parse_object(Kind::StorageClass, class(raw))?));
+        world.put(Object::StorageClass(parse_object(Kind::StorageClass, storage_class_json(raw))?));
     }
     let mut sync_key = VolumeBinderKey::Volume(ObjectKey::new("", first));
     for raw in list(&input["claims"]) {
-        let pvc = parse_object::<PersistentVolumeClaim>(Kind::PersistentVolumeClaim, claim(raw))?;
+        let pvc =
+            parse_object::<PersistentVolumeClaim>(Kind::PersistentVolumeClaim, claim_json(raw))?;
         if text_or(input, "look_at", "claim") == "claim" {
             sync_key = VolumeBinderKey::Claim(pvc.metadata.key());
         }

@@ -3,7 +3,7 @@
 use crate::api::{Kind, Object, Uid};
 use serde_json::{Value, json};
 
-fn job(spec: &Value, policy: &str) -> Object {
+fn make_job(spec: &Value, policy: &str) -> Object {
     let pod = json!({"restartPolicy": policy, "containers": [{"name": "c", "image": "x:1"}]});
     let mut manifest = json!({"metadata": {"name": "once", "namespace": "default"},
         "spec": {"template": {"spec": pod}}});
@@ -25,7 +25,7 @@ fn validation_errors(object: &Object) -> Vec<String> {
 
 #[test]
 fn job_gets_defaults_and_a_generated_selector() {
-    let once = job(&json!({}), "Never");
+    let once = make_job(&json!({}), "Never");
     assert_eq!(validation_errors(&once), Vec::<String>::new());
     let json = once.to_json();
     assert_eq!(
@@ -34,7 +34,7 @@ fn job_gets_defaults_and_a_generated_selector() {
     );
     let uid = &json["spec"]["selector"]["matchLabels"]["batch.kubernetes.io/controller-uid"];
     assert_eq!(*uid, json!(Uid::new(7).to_string()));
-    let queue = job(&json!({"parallelism": 3}), "Never").to_json();
+    let queue = make_job(&json!({"parallelism": 3}), "Never").to_json();
     assert_eq!(queue["spec"]["completions"], Value::Null);
 }
 
@@ -42,11 +42,11 @@ fn job_gets_defaults_and_a_generated_selector() {
 fn rejects_selector_and_labels_that_were_not_generated() {
     let selector = json!({"matchLabels": {"a": "b"}});
     let want = "spec.selector: Invalid value: ";
-    let errors = validation_errors(&job(&json!({"selector": selector}), "Never"));
+    let errors = validation_errors(&make_job(&json!({"selector": selector}), "Never"));
     assert!(errors[0].starts_with(want) && errors[0].ends_with("`selector` not auto-generated"));
     // A Job exported from a cluster and created again.
     let old = json!({"controller-uid": "b52bf7a7-8a1b-4a6e-9d67-1ad4ee7d4a40"});
-    let mut recreated = job(&json!({}), "Never").to_json();
+    let mut recreated = make_job(&json!({}), "Never").to_json();
     recreated["spec"]["template"]["metadata"]["labels"] = old;
     let mut recreated = Object::from_json(Kind::Job, recreated).expect("a Job");
     recreated.meta_mut().uid = Uid::new(8);
@@ -62,15 +62,19 @@ fn rejects_selector_and_labels_that_were_not_generated() {
 fn rejects_invalid_restart_policy_and_completion_settings() {
     let want =
         "spec.template.spec.restartPolicy: Required value: valid values: \"OnFailure\", \"Never\"";
-    assert_eq!(validation_errors(&job(&json!({}), "Always")), [want]);
+    assert_eq!(validation_errors(&make_job(&json!({}), "Always")), [want]);
     assert_eq!(
-        validation_errors(&job(&json!({"completionMode": "Indexed", "parallelism": 2}), "Never"))
-            .len(),
+        validation_errors(&make_job(
+            &json!({"completionMode": "Indexed", "parallelism": 2}),
+            "Never"
+        ))
+        .len(),
         1
     );
-    assert_eq!(validation_errors(&job(&json!({"backoffLimitPerIndex": 2}), "Never")).len(), 1);
+    assert_eq!(validation_errors(&make_job(&json!({"backoffLimitPerIndex": 2}), "Never")).len(), 1);
     assert_eq!(
-        validation_errors(&job(&json!({"podFailurePolicy": {"rules": []}}), "OnFailure")).len(),
+        validation_errors(&make_job(&json!({"podFailurePolicy": {"rules": []}}), "OnFailure"))
+            .len(),
         1
     );
 }
@@ -82,7 +86,7 @@ fn validates_indexed_job_limits() {
         for (name, value) in extra.as_object().into_iter().flatten() {
             spec[name] = value.clone();
         }
-        validation_errors(&job(&spec, "Never")).join("; ")
+        validation_errors(&make_job(&spec, "Never")).join("; ")
     };
     assert_eq!(errors_for(100_000, &json!({"parallelism": 100_000})), "");
     let want = "spec.parallelism: Invalid value: 100001: must be less than or equal to 100000 when completion mode is Indexed";
@@ -101,7 +105,7 @@ fn validates_indexed_job_limits() {
 fn indexed_job_name_must_fit_the_index_suffix() {
     let name_errors = |length: usize, completions: i32, mode: &str| {
         let spec = json!({"completionMode": mode, "completions": completions});
-        let mut job = job(&spec, "Never");
+        let mut job = make_job(&spec, "Never");
         job.meta_mut().name = "a".repeat(length).into();
         validation_errors(&job).iter().filter(|error| error.starts_with("metadata.name")).count()
     };
@@ -113,7 +117,7 @@ fn indexed_job_name_must_fit_the_index_suffix() {
 fn validates_pod_failure_policy_rules() {
     let errors_for = |rule: &Value| {
         let spec = json!({"podFailurePolicy": {"rules": [rule]}});
-        validation_errors(&job(&spec, "Never"))
+        validation_errors(&make_job(&spec, "Never"))
             .join("; ")
             .replace("spec.podFailurePolicy.rules[0]", "")
     };
@@ -149,7 +153,7 @@ fn validates_success_policy_indexes_and_count() {
     let errors_for = |rule: &Value| {
         let spec = json!({"completionMode": "Indexed", "completions": 8,
             "successPolicy": {"rules": [rule]}});
-        validation_errors(&job(&spec, "Never"))
+        validation_errors(&make_job(&spec, "Never"))
             .join("; ")
             .replace("spec.successPolicy.rules[0]", "")
     };
@@ -182,7 +186,9 @@ fn validates_success_policy_indexes_and_count() {
     assert_eq!(count(Some("0,2-4"), 5), want);
     assert!(count(None, 9).ends_with("8 (the number of specified completions)"));
     assert!(errors_for(&json!({})).starts_with(": Required value: at least one of succeededCount"));
-    let none =
-        job(&json!({"completionMode": "Indexed", "completions": 8, "successPolicy": {}}), "Never");
+    let none = make_job(
+        &json!({"completionMode": "Indexed", "completions": 8, "successPolicy": {}}),
+        "Never",
+    );
     assert!(validation_errors(&none)[0].starts_with("spec.successPolicy.rules: Required value"));
 }

@@ -139,7 +139,7 @@ impl<'a> RegexTranslator<'a> {
         self.push_atom(&quote_char(ch), 1);
     }
 
-    /// `counts` holds the minimum and maximum of a `{n,m}` operator.
+    /// Parses a repetition operator. For `{n,m}`, `counts` holds the minimum and maximum.
     fn parse_repeat(
         &mut self,
         before: Option<&'a str>,

@@ -120,7 +120,7 @@ pub fn backend_ref_error(
 #[cfg(test)]
 mod tests {
     use super::super::REFERENCE_GRANT;
-    use super::super::tests::unstructured;
+    use super::super::tests::make_unstructured;
     use super::*;
     use crate::api::{Kind, Object};
     use serde_json::{Value, json};
@@ -129,7 +129,7 @@ mod tests {
     fn reference_grant_matches_source_and_target() {
         let check = |kind: &str, namespace: &str, to: Value| {
             let from = json!([{"group": GROUP, "kind": kind, "namespace": namespace}]);
-            let grant = unstructured(REFERENCE_GRANT, "g", json!({"from": from, "to": to}));
+            let grant = make_unstructured(REFERENCE_GRANT, "g", json!({"from": from, "to": to}));
             ReferenceGrantSpec::of(&grant).expect("a grant").allows("shop", "cart")
         };
         let services = json!([{"group": "", "kind": "Service"}]);

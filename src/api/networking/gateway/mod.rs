@@ -339,14 +339,14 @@ mod tests {
     use crate::api::{KindSupport, Object};
     use std::sync::Arc;
 
-    pub(super) fn unstructured(kind: Kind, name: &str, spec: Value) -> Arc<Unstructured> {
+    pub(super) fn make_unstructured(kind: Kind, name: &str, spec: Value) -> Arc<Unstructured> {
         let json = json!({"metadata": {"namespace": "shop", "name": name}, "spec": spec});
         let Ok(Object::Stored(object)) = Object::from_json(kind, json) else { panic!("{kind}") };
         object
     }
 
-    pub(super) fn route(spec: Value) -> RouteRules {
-        RouteRules::of(&unstructured(HTTP_ROUTE, "r", spec)).expect("a route")
+    pub(super) fn make_route(spec: Value) -> RouteRules {
+        RouteRules::of(&make_unstructured(HTTP_ROUTE, "r", spec)).expect("a route")
     }
 
     #[test]
@@ -365,7 +365,7 @@ mod tests {
     fn backends_are_selected_by_weight() {
         let backends = json!([{"name": "old", "port": 80, "weight": 9}, {"name": "off", "port": 80,
             "weight": 0}, {"name": "new", "port": 80}]);
-        let weighted = route(json!({"rules": [{"backendRefs": backends}]}));
+        let weighted = make_route(json!({"rules": [{"backendRefs": backends}]}));
         let at =
             |offset| weighted.rules[0].backend_at(offset).map(|backend| backend.name.to_string());
         assert_eq!(weighted.rules[0].weight(), 10);

@@ -84,13 +84,13 @@ pub(super) fn matches_wildcard(host: &str, pattern: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::super::tests::route;
+    use super::super::tests::make_route;
     use super::*;
     use serde_json::{Value, json};
 
-    fn attach(listener: Value, spec: Value) -> Result<String, AttachmentError> {
+    fn attach_route(listener: Value, spec: Value) -> Result<String, AttachmentError> {
         let listener: Listener = serde_json::from_value(listener).expect("a listener");
-        let route = route(spec);
+        let route = make_route(spec);
         let labels = Labels::from_iter([("door", "open")]);
         accepted_hostnames(("infra", &listener), (&route, &route.parents[0]), &labels)
             .map(|hosts| hosts.join(" "))
@@ -100,7 +100,7 @@ mod tests {
     fn listener_accepts_only_same_namespace_routes_by_default() {
         let check = |from: Value| {
             let listener = json!({"protocol": "HTTP", "allowedRoutes": {"namespaces": from}});
-            attach(listener, json!({"parentRefs": [{"name": "g"}]}))
+            attach_route(listener, json!({"parentRefs": [{"name": "g"}]}))
         };
         assert_eq!(check(json!({})), Err(AttachmentError::NotAllowedByListeners));
         assert_eq!(check(json!({"from": "All"})), Ok(String::new()));
@@ -115,7 +115,7 @@ mod tests {
         let check = |host: &str, hosts: Value| {
             let all = json!({"namespaces": {"from": "All"}});
             let listener = json!({"protocol": "HTTP", "hostname": host, "allowedRoutes": all});
-            attach(listener, json!({"parentRefs": [{"name": "g"}], "hostnames": hosts}))
+            attach_route(listener, json!({"parentRefs": [{"name": "g"}], "hostnames": hosts}))
         };
         assert_eq!(check("*.shop.example", json!([])).as_deref(), Ok("*.shop.example"));
         let hosts = json!(["a.b.shop.example", "shop.example"]);
@@ -131,7 +131,7 @@ mod tests {
         let all = json!({"namespaces": {"from": "All"}});
         let check = |protocol: &str, section: &str| {
             let listener = json!({"name": "web", "protocol": protocol, "allowedRoutes": all});
-            attach(listener, json!({"parentRefs": [{"name": "g", "sectionName": section}]}))
+            attach_route(listener, json!({"parentRefs": [{"name": "g", "sectionName": section}]}))
         };
         assert_eq!(check("HTTP", "web"), Ok(String::new()));
         assert_eq!(check("HTTP", "admin"), Err(AttachmentError::NoMatchingParent));

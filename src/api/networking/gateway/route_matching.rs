@@ -102,9 +102,10 @@ impl LazyRegex {
 }
 
 impl HttpPathMatch {
-    /// The precedence of the path type. That of regular expressions is implementation-specific.
+    /// Returns the precedence of the path type. The precedence of regular expressions is
+    /// implementation-specific.
     /// Source: traefik/traefik:pkg/provider/kubernetes/gateway/httproute.go `buildPathRule`.
-    fn rank(&self) -> u8 {
+    fn precedence(&self) -> u8 {
         match self.kind {
             PathMatchType::Exact => 3,
             PathMatchType::PathPrefix if self.value != "/" => 2,
@@ -143,7 +144,7 @@ impl HttpRouteMatch {
             && self.method.as_ref().is_none_or(|method| method == "GET")
             && self.headers.iter().all(|header| header.matches(request.headers))
             && self.query_params.is_empty();
-        let (rank, length) = (self.path.rank(), self.path.value.len());
+        let (rank, length) = (self.path.precedence(), self.path.value.len());
         matched.then(|| (rank, length, self.method.is_some(), self.headers.len()))
     }
 }
@@ -186,7 +187,7 @@ mod tests {
     use super::*;
     use serde_json::{Value, json};
 
-    fn score(hosts: &[&str], matches: Value) -> Option<MatchScore> {
+    fn score_rule(hosts: &[&str], matches: Value) -> Option<MatchScore> {
         let rule: HttpRouteRule =
             serde_json::from_value(json!({"matches": matches})).expect("a rule");
         let hosts: Vec<Str> = hosts.iter().copied().map(Str::from).collect();
@@ -199,16 +200,16 @@ mod tests {
     fn more_specific_rules_score_higher() {
         let path = |kind: &str, value: &str| json!({"path": {"type": kind, "value": value}});
         let best_first = [
-            score(&["a.shop.example"], json!([path("PathPrefix", "/")])),
-            score(&["*.shop.example"], json!([path("Exact", "/cart/7")])),
-            score(&["*.example"], json!([path("Exact", "/cart/7")])),
-            score(&[""], json!([path("Exact", "/cart/7")])),
-            score(&[""], json!([path("PathPrefix", "/cart/")])),
-            score(&[""], json!([path("PathPrefix", "/cart")])),
-            score(&[""], json!([path("RegularExpression", "/cart/[0-9]+")])),
-            score(&[""], json!([{"method": "GET"}])),
-            score(&[""], json!([{"headers": [{"name": "Version", "value": "two"}]}])),
-            score(&[""], json!([])),
+            score_rule(&["a.shop.example"], json!([path("PathPrefix", "/")])),
+            score_rule(&["*.shop.example"], json!([path("Exact", "/cart/7")])),
+            score_rule(&["*.example"], json!([path("Exact", "/cart/7")])),
+            score_rule(&[""], json!([path("Exact", "/cart/7")])),
+            score_rule(&[""], json!([path("PathPrefix", "/cart/")])),
+            score_rule(&[""], json!([path("PathPrefix", "/cart")])),
+            score_rule(&[""], json!([path("RegularExpression", "/cart/[0-9]+")])),
+            score_rule(&[""], json!([{"method": "GET"}])),
+            score_rule(&[""], json!([{"headers": [{"name": "Version", "value": "two"}]}])),
+            score_rule(&[""], json!([])),
         ];
         assert!(best_first.iter().all(Option::is_some), "{best_first:?}");
         assert!(best_first.is_sorted_by(|a, b| a > b), "{best_first:?}");
@@ -217,12 +218,17 @@ mod tests {
     #[test]
     fn all_conditions_of_a_match_must_be_met() {
         let header = |kind: &str, value: &str| json!([{"headers": [{"type": kind, "name": "version", "value": value}]}]);
-        assert!(score(&[""], header("Exact", "one")).is_none());
-        assert!(score(&[""], header("RegularExpression", "^t.o$")).is_some());
-        assert!(score(&["shop.example"], json!([])).is_none());
-        assert!(score(&["*.a.shop.example"], json!([])).is_none());
-        assert!(score(&[""], json!([{"path": {"value": "/car"}}])).is_none(), "by segment");
-        assert!(score(&[""], json!([{"queryParams": [{"name": "a", "value": "b"}]}])).is_none());
-        assert!(score(&[""], json!([{"path": {"value": "/x"}}, {}])).is_some(), "one is enough");
+        assert!(score_rule(&[""], header("Exact", "one")).is_none());
+        assert!(score_rule(&[""], header("RegularExpression", "^t.o$")).is_some());
+        assert!(score_rule(&["shop.example"], json!([])).is_none());
+        assert!(score_rule(&["*.a.shop.example"], json!([])).is_none());
+        assert!(score_rule(&[""], json!([{"path": {"value": "/car"}}])).is_none(), "by segment");
+        assert!(
+            score_rule(&[""], json!([{"queryParams": [{"name": "a", "value": "b"}]}])).is_none()
+        );
+        assert!(
+            score_rule(&[""], json!([{"path": {"value": "/x"}}, {}])).is_some(),
+            "one is enough"
+        );
     }
 }

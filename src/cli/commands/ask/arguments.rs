@@ -5,9 +5,9 @@ use clap::{Arg, ArgMatches};
 use crate::api::label_selector_parser::Selector;
 use crate::ask::{AskOptions, QUESTIONS, QuestionSpec, Study, localize};
 use crate::cli::clap_command_tree::{
-    flag, number, option, positional, repeatable, subcommand, value_name,
+    flag, number_option, option, positional_arg, repeatable_option, subcommand, value_name,
 };
-use crate::cli::shared_options::{integer, is_set, text, texts};
+use crate::cli::shared_options::{integer_value, is_set, string_value, string_values};
 use crate::kernel::Span;
 use crate::scenario::did_you_mean::nearest;
 use crate::texts::ask::AskCommandText;
@@ -15,7 +15,7 @@ use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::minor_commands::MinorCommandText;
 use crate::texts::{Key as _, Lang};
 
-/// More threads for each core would only cost memory.
+/// The maximum number of threads per core. More would only use extra memory.
 const THREADS_PER_CORE_MAX: usize = 4;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -27,7 +27,7 @@ pub(super) enum AskFormat {
 
 pub(super) struct AskArgs {
     pub(super) dump: String,
-    /// `None` means the full report.
+    /// The question to answer, or `None` for the full report.
     pub(super) question: Option<&'static QuestionSpec>,
     pub(super) arguments: Vec<String>,
     pub(super) options: AskOptions,
@@ -48,15 +48,15 @@ impl AskArgs {
 }
 
 /// Selects the Turkish or English placeholder for the help text.
-fn localized(lang: Lang, turkish: &'static str, english: &'static str) -> &'static str {
+fn select_by_language(lang: Lang, turkish: &'static str, english: &'static str) -> &'static str {
     if lang == Lang::Tr { turkish } else { english }
 }
 
 /// Formats a usage line such as `spike NAME FACTOR`.
-fn usage(question: &QuestionSpec, lang: Lang) -> String {
+fn format_usage(question: &QuestionSpec, lang: Lang) -> String {
     let argument = |name: &&'static str| match *name {
-        "[AD]" => localized(lang, "[AD]", "[NAME]"),
-        "KAT" => localized(lang, "KAT", "FACTOR"),
+        "[AD]" => select_by_language(lang, "[AD]", "[NAME]"),
+        "KAT" => select_by_language(lang, "KAT", "FACTOR"),
         other => value_name(lang, other),
     };
     [question.name]
@@ -67,29 +67,35 @@ fn usage(question: &QuestionSpec, lang: Lang) -> String {
 }
 
 pub(super) fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let line =
-        |spec: &QuestionSpec| format!("\n  {:<19}{}", usage(spec, lang), spec.about.text(lang));
+    let line = |spec: &QuestionSpec| {
+        format!("\n  {:<19}{}", format_usage(spec, lang), spec.about.text(lang))
+    };
     let questions: String = QUESTIONS.iter().map(line).collect();
     let junit = Arg::new("junit").long("junit").value_name(value_name(lang, "DOSYA"));
-    let dump = positional(lang, "dump", localized(lang, "DÖKÜM", "DUMP"), AskCommandText::Dump);
-    let arguments = positional(
+    let dump = positional_arg(
+        lang,
+        "dump",
+        select_by_language(lang, "DÖKÜM", "DUMP"),
+        AskCommandText::Dump,
+    );
+    let arguments = positional_arg(
         lang,
         "arguments",
-        localized(lang, "ARGÜMAN", "ARGUMENT"),
+        select_by_language(lang, "ARGÜMAN", "ARGUMENT"),
         AskCommandText::Arguments,
     );
     subcommand(
         lang,
         names,
         AskCommandText::About,
-        localized(lang, "DÖKÜM [SORU]", "DUMP [QUESTION]"),
+        select_by_language(lang, "DÖKÜM [SORU]", "DUMP [QUESTION]"),
     )
     .after_help(format!("{}{questions}", AskCommandText::Questions.text(lang)))
     .arg(dump.required_unless_present("how"))
-    .arg(positional(
+    .arg(positional_arg(
         lang,
         "question",
-        localized(lang, "SORU", "QUESTION"),
+        select_by_language(lang, "SORU", "QUESTION"),
         AskCommandText::Question,
     ))
     .arg(arguments.num_args(1..))
@@ -98,7 +104,7 @@ pub(super) fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::C
         option(
             lang,
             ("selector", "secici"),
-            localized(lang, "ETİKETLER", "LABELS"),
+            select_by_language(lang, "ETİKETLER", "LABELS"),
             AskCommandText::Selector,
         )
         .short('l'),
@@ -107,24 +113,27 @@ pub(super) fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::C
     .arg(flag(lang, "force", Some("zorla"), AskCommandText::Force))
     .arg(option(lang, ("node-time", "dugum-suresi"), "5m", AskCommandText::NodeTime))
     .arg(option(lang, ("start-time", "acilis-suresi"), "30s", AskCommandText::StartTime))
-    .arg(number(lang, ("autoscale", "olcekle"), AskCommandText::Autoscale))
-    .arg(number(lang, ("rate", "istek-hizi"), AskCommandText::Rate))
-    .arg(number(lang, ("load", "yuk"), AskCommandText::Load))
-    .arg(number(lang, ("seeds", "tohumlar"), AskCommandText::Seeds))
-    .arg(number(lang, ("classes", "siniflar"), AskCommandText::Classes))
-    .arg(repeatable(lang, ("ignore", "yok-say"), "AD", AskCommandText::Ignore))
-    .arg(repeatable(lang, ("set", "ayar"), "AD=DEĞER", HelpText::Set).allow_hyphen_values(true))
+    .arg(number_option(lang, ("autoscale", "olcekle"), AskCommandText::Autoscale))
+    .arg(number_option(lang, ("rate", "istek-hizi"), AskCommandText::Rate))
+    .arg(number_option(lang, ("load", "yuk"), AskCommandText::Load))
+    .arg(number_option(lang, ("seeds", "tohumlar"), AskCommandText::Seeds))
+    .arg(number_option(lang, ("classes", "siniflar"), AskCommandText::Classes))
+    .arg(repeatable_option(lang, ("ignore", "yok-say"), "AD", AskCommandText::Ignore))
+    .arg(
+        repeatable_option(lang, ("set", "ayar"), "AD=DEĞER", HelpText::Set)
+            .allow_hyphen_values(true),
+    )
     .arg(option(lang, ("keep", "sakla"), "KLASÖR", AskCommandText::Keep))
-    .arg(number(lang, ("threads", "iplik"), HelpText::Threads))
+    .arg(number_option(lang, ("threads", "iplik"), HelpText::Threads))
     .arg(flag(lang, "markdown", None, AskCommandText::Markdown).conflicts_with("json"))
     .arg(flag(lang, "json", None, HelpText::Json))
     .arg(junit.help(MinorCommandText::Junit.text(lang)))
 }
 
-/// Errors: the message for the first invalid argument.
+/// Parses the arguments. On failure, returns a message about the first invalid argument.
 pub(super) fn parse(matches: &ArgMatches, lang: Lang) -> Result<AskArgs, String> {
-    let arguments = texts(matches, "arguments");
-    let question = text(matches, "question")
+    let arguments = string_values(matches, "arguments");
+    let question = string_value(matches, "question")
         .map(|name| find_question(&name, arguments.len(), lang))
         .transpose()?;
     let is_given =
@@ -149,16 +158,16 @@ pub(super) fn parse(matches: &ArgMatches, lang: Lang) -> Result<AskArgs, String>
     }
     let options = parse_options(matches, lang)?;
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
-    let threads =
-        integer(matches, "threads").map_or(0, |count| usize::try_from(count).unwrap_or(usize::MAX));
+    let threads = integer_value(matches, "threads")
+        .map_or(0, |count| usize::try_from(count).unwrap_or(usize::MAX));
     let formats = [("json", AskFormat::Json), ("markdown", AskFormat::Markdown)];
     let args = AskArgs {
-        dump: text(matches, "dump").unwrap_or_default(),
+        dump: string_value(matches, "dump").unwrap_or_default(),
         question,
         arguments,
         options,
-        keep: text(matches, "keep"),
-        junit: text(matches, "junit"),
+        keep: string_value(matches, "keep"),
+        junit: string_value(matches, "junit"),
         threads: threads.min(cores * THREADS_PER_CORE_MAX),
         format: formats
             .into_iter()
@@ -187,7 +196,11 @@ fn find_question(
         ));
     };
     if !(spec.required_arg_count()..=spec.arguments.len()).contains(&arguments) {
-        return Err(localize!(lang, AskCommandText::WrongArguments, usage = usage(spec, lang)));
+        return Err(localize!(
+            lang,
+            AskCommandText::WrongArguments,
+            usage = format_usage(spec, lang)
+        ));
     }
     Ok(spec)
 }
@@ -202,7 +215,7 @@ fn parse_options(matches: &ArgMatches, lang: Lang) -> Result<AskOptions, String>
             expected = expected
         )
     };
-    let count = |name: &str, max: u64| match integer(matches, name) {
+    let count = |name: &str, max: u64| match integer_value(matches, name) {
         Some(count) if !(1..=max).contains(&count) => {
             Err(invalid(name, &count.to_string(), &format!("1 … {max}")))
         }
@@ -216,19 +229,19 @@ fn parse_options(matches: &ArgMatches, lang: Lang) -> Result<AskOptions, String>
                 .filter(|span| (Span::secs(1)..=Span::hours(1)).contains(span));
             span.ok_or_else(|| invalid(name, &value, "1s … 1h"))
         };
-        text(matches, name).map(read).transpose()
+        string_value(matches, name).map(read).transpose()
     };
     let selector = |value: String| {
         value.parse::<Selector>().map_err(|_| invalid("selector", &value, "pool=old,zone!=a"))
     };
-    let ignore = texts(matches, "ignore");
+    let ignore = string_values(matches, "ignore");
     if let Some(name) = ignore.iter().find(|name| name.split('/').count() != 2) {
         return Err(invalid("ignore", name, "shop/web, shop/*"));
     }
     Ok(AskOptions {
         lang,
-        selector: text(matches, "selector").map(selector).transpose()?,
-        is_full_report: text(matches, "question").is_none(),
+        selector: string_value(matches, "selector").map(selector).transpose()?,
+        is_full_report: string_value(matches, "question").is_none(),
         in_place: is_set(matches, "in-place"),
         force: is_set(matches, "force"),
         node_time: span("node-time")?,
@@ -239,6 +252,6 @@ fn parse_options(matches: &ArgMatches, lang: Lang) -> Result<AskOptions, String>
         seeds: count("seeds", Study::MAX_SEEDS)?,
         classes: count("classes", 100_000)?,
         ignore,
-        settings: texts(matches, "set"),
+        settings: string_values(matches, "set"),
     })
 }

@@ -19,7 +19,7 @@ use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::source::{Sources as _, join};
 use crate::texts::ask::AskCommandText;
 
-use super::fail;
+use super::print_error;
 use crate::cli::output::file_error::write_error;
 
 /// The first line of a copied dump.
@@ -43,7 +43,7 @@ pub(super) struct ScenarioSaver {
 }
 
 impl ScenarioSaver {
-    /// Errors: the exit code, after printing the error.
+    /// Creates the saver. On failure, prints the error and returns the exit code.
     pub(super) fn new(
         folder: &str,
         (dump, inputs): (&LoadedDump, &AskInputs),
@@ -55,7 +55,7 @@ impl ScenarioSaver {
             |name: &String| dump.names() == [name.clone()] && built_in_path(name).is_some();
         let mut names = dump.names().iter().chain(&inputs.manifests);
         if names.any(|name| !is_file(name) && !is_built_in(name)) {
-            return Err(fail(
+            return Err(print_error(
                 &localize!(screen.lang, AskCommandText::KeepPiped),
                 CliExit::Usage,
                 screen,
@@ -111,7 +111,7 @@ impl ScenarioSaver {
         let read = std::fs::File::open(path)
             .and_then(|file| file.take(signature.len() as u64).read_to_end(&mut head));
         if path.symlink_metadata().is_ok() && (read.is_err() || head != signature.as_bytes()) {
-            return Err(fail(
+            return Err(print_error(
                 &localize!(screen.lang, AskCommandText::ForeignFile, file = name),
                 CliExit::Io,
                 screen,
@@ -122,7 +122,7 @@ impl ScenarioSaver {
         Ok(name)
     }
 
-    /// Errors: the exit code, after printing the error.
+    /// Saves the scenarios of one answer. On failure, prints the error and returns the exit code.
     pub(super) fn save(
         &mut self,
         answer: &QuestionAnswer,

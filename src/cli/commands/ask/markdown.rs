@@ -32,7 +32,7 @@ pub(super) fn render_markdown(report: &AskReport, is_verbose: bool) -> String {
     for entry in &report.entries {
         let (icon, title) =
             (status_icon(entry.answer.outcome.status).0, escape_markdown(&entry.answer.title));
-        let verdict = escape_markdown(&entry.verdict(lang));
+        let verdict = escape_markdown(&entry.format_verdict(lang));
         if entry.answer.is_brief && !is_verbose {
             blocks.push(format!("{icon} **{title}** {verdict}"));
             continue;
@@ -42,7 +42,7 @@ pub(super) fn render_markdown(report: &AskReport, is_verbose: bool) -> String {
             let lines: Vec<String> = lines.iter().map(|line| escape_markdown(line)).collect();
             format!("- **{}:** {}", label.text(lang), lines.join("<br>"))
         };
-        let parts = entry.failure_details(lang).into_iter().chain(entry.remarks(lang));
+        let parts = entry.failure_details(lang).into_iter().chain(entry.additional_details(lang));
         blocks.push(parts.map(item).collect::<Vec<_>>().join("\n"));
         let (rows, more) = truncate_rows(&entry.answer.outcome.rows, is_verbose, report);
         if !rows.is_empty() {

@@ -39,8 +39,8 @@ impl AskReport {
         AskReport {
             lang,
             dump: dump.to_owned(),
-            nodes: study.count(Kind::Node),
-            pods: study.count(Kind::Pod),
+            nodes: study.count_objects(Kind::Node),
+            pods: study.count_objects(Kind::Pod),
             already_broken: study.existing_problems(),
             remarks: Vec::new(),
             entries: Vec::new(),
@@ -93,7 +93,7 @@ impl AskReport {
         }
         let seeds = || self.entries.iter().map(|entry| entry.answer.seeds);
         if let Some((min, max)) = seeds().min().zip(seeds().max()) {
-            let seeds = AnswerAssumption::seeds(min, max, self.lang);
+            let seeds = AnswerAssumption::for_seed_count(min, max, self.lang);
             unique.retain(|assumption| assumption.flag != seeds.flag);
             unique.push(seeds);
         }
@@ -121,11 +121,13 @@ impl AskReport {
     }
 
     /// Renders JUnit XML with a test case for each answer that affects the exit code.
-    pub(super) fn junit(&self) -> String {
+    pub(super) fn to_junit_xml(&self) -> String {
         let case = |entry: &AnswerEntry| {
-            let mut lines = vec![entry.verdict(self.lang)];
-            let parts =
-                entry.failure_details(self.lang).into_iter().chain(entry.remarks(self.lang));
+            let mut lines = vec![entry.format_verdict(self.lang)];
+            let parts = entry
+                .failure_details(self.lang)
+                .into_iter()
+                .chain(entry.additional_details(self.lang));
             lines.extend(parts.map(|(label, text)| {
                 format!("{}: {}", localize!(self.lang, label), text.join("; "))
             }));
@@ -151,7 +153,7 @@ pub(super) type LabeledLines = (AskReportLabel, Vec<String>);
 
 impl AnswerEntry {
     /// Formats a verdict such as `No. 2 workloads go down: …`.
-    pub(super) fn verdict(&self, lang: Lang) -> String {
+    pub(super) fn format_verdict(&self, lang: Lang) -> String {
         let outcome = &self.answer.outcome;
         let labels = [
             (VerdictStatus::Passed, AskReportLabel::Yes),
@@ -208,7 +210,7 @@ impl AnswerEntry {
     }
 
     /// The variation between seeds, the notes, and the commands that open the saved scenarios.
-    pub(super) fn remarks(&self, lang: Lang) -> Vec<LabeledLines> {
+    pub(super) fn additional_details(&self, lang: Lang) -> Vec<LabeledLines> {
         let open = |file: &Option<String>| {
             file.iter().map(|name| format!("prova dashboard {}", shell_quote(name))).collect()
         };

@@ -3,7 +3,7 @@
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::ask::{AnswerAssumption, WorkloadImpact, WorkloadResult, localize};
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::lab::VerdictStatus;
 use crate::texts::Key as _;
 use crate::texts::ask::AskReportLabel;
@@ -29,24 +29,27 @@ pub(super) fn truncate_rows<'t, T>(
     )
 }
 
-pub(super) fn status_icon(status: VerdictStatus) -> (&'static str, Paint) {
+pub(super) fn status_icon(status: VerdictStatus) -> (&'static str, CliTextStyle) {
     let icons = [
-        (VerdictStatus::Passed, ("✔", Paint::Good)),
-        (VerdictStatus::Inconclusive, ("?", Paint::Warning)),
+        (VerdictStatus::Passed, ("✔", CliTextStyle::Good)),
+        (VerdictStatus::Inconclusive, ("?", CliTextStyle::Warning)),
     ];
-    icons.into_iter().find(|entry| entry.0 == status).map_or(("✖", Paint::Bad), |entry| entry.1)
+    icons
+        .into_iter()
+        .find(|entry| entry.0 == status)
+        .map_or(("✖", CliTextStyle::Bad), |entry| entry.1)
 }
 
-pub(super) fn row_icon(row: &WorkloadResult) -> (&'static str, Paint) {
+pub(super) fn row_icon(row: &WorkloadResult) -> (&'static str, CliTextStyle) {
     match row.state {
-        WorkloadImpact::Down | WorkloadImpact::Interrupted => ("✖", Paint::Bad),
-        WorkloadImpact::Degraded | WorkloadImpact::Preempted => ("▲", Paint::Warning),
-        WorkloadImpact::Moved | WorkloadImpact::Placed => ("●", Paint::Good),
+        WorkloadImpact::Down | WorkloadImpact::Interrupted => ("✖", CliTextStyle::Bad),
+        WorkloadImpact::Degraded | WorkloadImpact::Preempted => ("▲", CliTextStyle::Warning),
+        WorkloadImpact::Moved | WorkloadImpact::Placed => ("●", CliTextStyle::Good),
     }
 }
 
 /// An icon and a space. Plain output omits it, since the text has the same information.
-fn icon_prefix((icon, paint): (&str, Paint), screen: &CliScreen) -> String {
+fn icon_prefix((icon, paint): (&str, CliTextStyle), screen: &CliScreen) -> String {
     if screen.options.plain { String::new() } else { format!("{} ", screen.styled(icon, paint)) }
 }
 
@@ -56,13 +59,13 @@ pub(super) fn one_line(text: &str) -> String {
 }
 
 fn print_item(head: &str, text: &str, screen: &mut CliScreen) {
-    screen.write_wrapped(head, &one_line(text), Paint::Plain, 4);
+    screen.write_wrapped(head, &one_line(text), CliTextStyle::Plain, 4);
 }
 
 /// Prints the dump's summary and existing problems.
 fn print_header(report: &AskReport, screen: &mut CliScreen) {
     if !screen.options.quiet {
-        screen.line(&screen.styled(&one_line(&report.title()), Paint::Bold));
+        screen.write_line(&screen.styled(&one_line(&report.title()), CliTextStyle::Bold));
         print_already_broken(report, screen);
     }
 }
@@ -76,17 +79,17 @@ pub(super) fn print_answers(report: &AskReport, from: usize, screen: &mut CliScr
     for entry in report.entries.iter().skip(from) {
         let is_brief = screen.options.quiet || entry.answer.is_brief && !screen.options.verbose;
         if !(screen.options.quiet || is_brief && follows_brief) {
-            screen.line("");
+            screen.write_line("");
         }
         follows_brief = is_brief;
         let prefix = icon_prefix(status_icon(entry.answer.outcome.status), screen);
         let (title, verdict) =
-            (one_line(&entry.answer.title), one_line(&entry.verdict(report.lang)));
+            (one_line(&entry.answer.title), one_line(&entry.format_verdict(report.lang)));
         if is_brief {
-            screen.write_wrapped(&prefix, &format!("{title} {verdict}"), Paint::Plain, 2);
+            screen.write_wrapped(&prefix, &format!("{title} {verdict}"), CliTextStyle::Plain, 2);
         } else {
-            screen.write_wrapped(&prefix, &title, Paint::Bold, 2);
-            screen.write_wrapped("  ", &verdict, Paint::Plain, 2);
+            screen.write_wrapped(&prefix, &title, CliTextStyle::Bold, 2);
+            screen.write_wrapped("  ", &verdict, CliTextStyle::Plain, 2);
             print_details(report, entry, screen);
         }
     }
@@ -96,19 +99,19 @@ pub(super) fn print_answers(report: &AskReport, from: usize, screen: &mut CliScr
 fn print_already_broken(report: &AskReport, screen: &mut CliScreen) {
     let (visible, more) = truncate_rows(&report.already_broken, screen.options.verbose, report);
     if !visible.is_empty() {
-        screen.line(&format!(
+        screen.write_line(&format!(
             "\n{}",
-            screen.styled(AskReportLabel::AlreadyBroken.text(report.lang), Paint::Bold)
+            screen.styled(AskReportLabel::AlreadyBroken.text(report.lang), CliTextStyle::Bold)
         ));
     }
     for (object, text) in visible {
         print_item(
-            &format!("  {}", icon_prefix(("▲", Paint::Warning), screen)),
+            &format!("  {}", icon_prefix(("▲", CliTextStyle::Warning), screen)),
             &format!("{object}: {text}"),
             screen,
         );
     }
-    more.iter().for_each(|line| screen.line(&format!("  {line}")));
+    more.iter().for_each(|line| screen.write_line(&format!("  {line}")));
 }
 
 fn print_details(report: &AskReport, entry: &AnswerEntry, screen: &mut CliScreen) {
@@ -117,8 +120,8 @@ fn print_details(report: &AskReport, entry: &AnswerEntry, screen: &mut CliScreen
             let mut label = label.text(report.lang);
             for line in lines {
                 let pad = " ".repeat(LABEL_WIDTH.saturating_sub(label.width()));
-                let head = format!("  {}{pad}", screen.styled(label, Paint::Dim));
-                screen.write_wrapped(&head, &one_line(&line), Paint::Plain, LABEL_WIDTH + 2);
+                let head = format!("  {}{pad}", screen.styled(label, CliTextStyle::Dim));
+                screen.write_wrapped(&head, &one_line(&line), CliTextStyle::Plain, LABEL_WIDTH + 2);
                 label = "";
             }
         }
@@ -129,8 +132,8 @@ fn print_details(report: &AskReport, entry: &AnswerEntry, screen: &mut CliScreen
         let head = format!("  {}", icon_prefix(row_icon(row), screen));
         print_item(&head, &format!("{}: {}", row.object, row.text), screen);
     }
-    more.iter().for_each(|line| screen.line(&format!("  {line}")));
-    print(entry.remarks(report.lang), screen);
+    more.iter().for_each(|line| screen.write_line(&format!("  {line}")));
+    print(entry.additional_details(report.lang), screen);
 }
 
 pub(super) fn with_flag(assumption: &AnswerAssumption, text: &str, mark: &str) -> String {
@@ -144,22 +147,27 @@ pub(super) fn print_footer(report: &AskReport, screen: &mut CliScreen) {
         return;
     }
     for (question, reason) in &report.skipped {
-        screen.line("");
+        screen.write_line("");
         screen.write_wrapped(
             "",
             &localize!(lang, AskReportLabel::Skipped, question = question, why = reason),
-            Paint::Dim,
+            CliTextStyle::Dim,
             0,
         );
     }
-    screen
-        .line(&format!("\n{}", screen.styled(AskReportLabel::Assumptions.text(lang), Paint::Bold)));
+    screen.write_line(&format!(
+        "\n{}",
+        screen.styled(AskReportLabel::Assumptions.text(lang), CliTextStyle::Bold)
+    ));
     let bullet = if screen.options.plain { "  " } else { "  · " };
     for assumption in report.assumptions() {
         print_item(bullet, &with_flag(&assumption, &assumption.text, ""), screen);
     }
     if report.entries.len() > 1 {
-        screen.line(&format!("\n{}", screen.styled(&report.format_totals(), Paint::Bold)));
+        screen.write_line(&format!(
+            "\n{}",
+            screen.styled(&report.format_totals(), CliTextStyle::Bold)
+        ));
     }
     if report.status() != VerdictStatus::Passed
         && report.entries.iter().all(|entry| entry.saved.scenario.is_none())

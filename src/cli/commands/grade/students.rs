@@ -17,7 +17,8 @@ use crate::texts::{Key as _, Lang};
 
 use crate::cli::exercises::grade_workspace;
 
-/// Unpacked archives add a folder or two around a student's work.
+/// How many directory levels are searched. Unpacked archives often nest a student's work one or two levels
+/// deep.
 const MAX_DEPTH: usize = 3;
 
 /// The timeout for grading one exercise.
@@ -37,7 +38,7 @@ impl Student {
 }
 
 /// Returns one student per subdirectory, sorted by name.
-pub(super) fn find(folder: &Path) -> io::Result<Vec<Student>> {
+pub(super) fn find_students(folder: &Path) -> io::Result<Vec<Student>> {
     let student = |path: PathBuf| Student {
         name: path.file_name().unwrap_or_default().to_string_lossy().into_owned(),
         workspace: find_workspace(&path, MAX_DEPTH),
@@ -98,7 +99,7 @@ impl SubprocessGrader {
     fn run(&self, folder: &Path, id: &str) -> io::Result<Value> {
         let (mut output, writer) = io::pipe()?;
         let mut child =
-            self.command(folder, id)?.stdout(writer.try_clone()?).stderr(writer).spawn()?;
+            self.build_command(folder, id)?.stdout(writer.try_clone()?).stderr(writer).spawn()?;
         let (sender, receiver) = mpsc::channel();
         std::thread::spawn(move || {
             let mut bytes = Vec::new();
@@ -120,7 +121,7 @@ impl SubprocessGrader {
         grade.cloned().ok_or_else(|| io::Error::other(text.trim().to_owned()))
     }
 
-    fn command(&self, folder: &Path, id: &str) -> io::Result<Command> {
+    fn build_command(&self, folder: &Path, id: &str) -> io::Result<Command> {
         let mut command = Command::new(std::env::current_exe()?);
         let lang = if self.lang == Lang::En { "en" } else { "tr" };
         command.args(["learn", id, "--once", "--json", "--lang", lang]);

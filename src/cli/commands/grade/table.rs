@@ -12,16 +12,16 @@ use crate::cli::output::console::CliScreen;
 /// The number of exercise columns in a text table. Further exercises go into another table.
 const EXERCISES_PER_TABLE: usize = 10;
 
-fn result(grade: &Value) -> &str {
+fn grade_result(grade: &Value) -> &str {
     grade["result"].as_str().unwrap_or_default()
 }
 
 fn passed_count(row: &StudentGrades) -> usize {
-    row.grades.iter().filter(|grade| result(grade) == "passed").count()
+    row.grades.iter().filter(|grade| grade_result(grade) == "passed").count()
 }
 
 /// Formats the grades in the `prova.class/1` schema.
-pub(super) fn json(ids: &[&str], rows: &[StudentGrades], has_class_seeds: bool) -> Value {
+pub(super) fn to_json(ids: &[&str], rows: &[StudentGrades], has_class_seeds: bool) -> Value {
     let student = |row: &StudentGrades| {
         json!({
             "name": row.student.name, "handed_in": row.student.workspace.is_some(),
@@ -35,7 +35,7 @@ pub(super) fn json(ids: &[&str], rows: &[StudentGrades], has_class_seeds: bool) 
 }
 
 /// Formats the grades as CSV with a byte order mark, which Excel needs to read UTF-8.
-pub(super) fn csv(ids: &[&str], rows: &[StudentGrades]) -> String {
+pub(super) fn to_csv(ids: &[&str], rows: &[StudentGrades]) -> String {
     let line = |cells: Vec<&str>| {
         cells.into_iter().map(escape_csv_cell).collect::<Vec<_>>().join(",") + "\n"
     };
@@ -43,7 +43,7 @@ pub(super) fn csv(ids: &[&str], rows: &[StudentGrades]) -> String {
     for row in rows {
         let (passed, total) = (passed_count(row).to_string(), ids.len().to_string());
         let start = [row.student.name.as_str(), &passed, &total];
-        text += &line(start.into_iter().chain(row.grades.iter().map(result)).collect());
+        text += &line(start.into_iter().chain(row.grades.iter().map(grade_result)).collect());
     }
     text
 }
@@ -67,7 +67,7 @@ fn one_line(text: &str) -> String {
 }
 
 /// Prints the table, its legend, and the reasons for missing grades.
-pub(super) fn print(ids: &[&str], rows: &[StudentGrades], screen: &mut CliScreen) {
+pub(super) fn print_table(ids: &[&str], rows: &[StudentGrades], screen: &mut CliScreen) {
     let lang = screen.lang;
     let (heading, total) =
         (GradeCommandText::Student.text(lang), GradeCommandText::Passed.text(lang));
@@ -79,32 +79,37 @@ pub(super) fn print(ids: &[&str], rows: &[StudentGrades], screen: &mut CliScreen
     for start in (0..ids.len().max(1)).step_by(EXERCISES_PER_TABLE) {
         let labels: Vec<String> =
             ids.iter().skip(start).take(EXERCISES_PER_TABLE).map(|id| short(id)).collect();
-        screen.line(&format!("{}  {}  {}", pad(heading, width), pad(total, 6), labels.join(" ")));
+        screen.write_line(&format!(
+            "{}  {}  {}",
+            pad(heading, width),
+            pad(total, 6),
+            labels.join(" ")
+        ));
         for (row, name) in rows.iter().zip(&names) {
             let score = format!("{}/{}", passed_count(row), ids.len());
             let mut line = format!("{}  {}  ", pad(name, width), pad(&score, 6));
             for (grade, label) in row.grades.iter().skip(start).zip(&labels) {
-                line += &(result_mark(result(grade), screen) + &" ".repeat(label.width()));
+                line += &(result_symbol(grade_result(grade), screen) + &" ".repeat(label.width()));
             }
-            screen.line(line.trim_end());
+            screen.write_line(line.trim_end());
         }
-        screen.line("");
+        screen.write_line("");
     }
-    let marks = ["passed", "failed"].map(|result| (result, result_mark(result, screen)));
-    screen.line(&GradeCommandText::Legend.fill(lang, &marks));
+    let marks = ["passed", "failed"].map(|result| (result, result_symbol(result, screen)));
+    screen.write_line(&GradeCommandText::Legend.fill(lang, &marks));
     for (row, name) in rows.iter().zip(&names) {
         if row.student.workspace.is_none() {
-            screen.line(&format!("{name}: {}", GradeCommandText::NoWork.text(lang)));
+            screen.write_line(&format!("{name}: {}", GradeCommandText::NoWork.text(lang)));
         }
         for (grade, id) in row.grades.iter().zip(ids) {
             if let Some(reason) = grade["why"].as_str().and_then(|reason| reason.lines().next()) {
-                screen.line(&format!("{name}, {}: {}", short(id), one_line(reason)));
+                screen.write_line(&format!("{name}, {}: {}", short(id), one_line(reason)));
             }
         }
     }
 }
 
-fn result_mark(result: &str, screen: &CliScreen) -> String {
+fn result_symbol(result: &str, screen: &CliScreen) -> String {
     match result {
         "passed" if screen.options.plain => "+".to_owned(),
         "failed" if screen.options.plain => "x".to_owned(),

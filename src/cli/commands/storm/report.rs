@@ -10,10 +10,10 @@ use crate::texts::{Key as _, Lang};
 
 use super::StormParameters;
 use crate::cli::number_format;
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::shards::ShardedJob;
 
-/// The runs up to and including the first violation.
+/// A summary of the randomized runs, up to and including the first one that violates a property.
 pub(super) struct StormSummary<'j> {
     job: &'j ShardedJob<StormParameters>,
     runs: u64,
@@ -70,11 +70,11 @@ impl<'j> StormSummary<'j> {
         if !screen.options.quiet {
             self.print_header(screen);
             self.print_situations(screen);
-            screen.line("");
+            screen.write_line("");
         }
         match violation {
             Some(violation) => violation.print(screen),
-            None => screen.line(&format!(
+            None => screen.write_line(&format!(
                 "{} {}",
                 screen.status_mark(true),
                 StormText::Clean.text(screen.lang)
@@ -90,18 +90,18 @@ impl<'j> StormSummary<'j> {
             ("last", seeds.end().to_string()),
             ("time", number_format::compact_duration(lang, Span::millis(description.time_ms))),
             ("names", description.bugs.join(", ")),
-            ("runs", number_format::count(lang, self.runs)),
-            ("faults", number_format::count(lang, self.faults)),
-            ("seconds", number_format::count(lang, self.virtual_ms / 1_000)),
+            ("runs", number_format::format_count(lang, self.runs)),
+            ("faults", number_format::format_count(lang, self.faults)),
+            ("seconds", number_format::format_count(lang, self.virtual_ms / 1_000)),
         ];
-        screen.line(&screen.styled(&StormText::Title.fill(lang, &args), Paint::Bold));
+        screen.write_line(&screen.styled(&StormText::Title.fill(lang, &args), CliTextStyle::Bold));
         if !description.bugs.is_empty() {
-            screen.line(&StormText::Bugs.fill(lang, &args));
+            screen.write_line(&StormText::Bugs.fill(lang, &args));
         }
-        screen.line(&StormText::Totals.fill(lang, &args));
+        screen.write_line(&StormText::Totals.fill(lang, &args));
         if self.excused > 0 {
-            let runs = number_format::count(lang, self.excused);
-            screen.line(&StormText::Excused.fill(lang, &[("runs", runs)]));
+            let runs = number_format::format_count(lang, self.excused);
+            screen.write_line(&StormText::Excused.fill(lang, &[("runs", runs)]));
         }
     }
 
@@ -115,12 +115,12 @@ impl<'j> StormSummary<'j> {
             self.situations.iter().map(|(situation, _)| situation.name.len()).max().unwrap_or(0);
         for (title, rows) in [(StormText::Reached, reached), (StormText::NotReached, missed)] {
             if !rows.is_empty() {
-                screen.line("");
-                screen.line(&screen.styled(&title.fill(lang, &args), Paint::Bold));
+                screen.write_line("");
+                screen.write_line(&screen.styled(&title.fill(lang, &args), CliTextStyle::Bold));
             }
             for (RareSituation { name, text, .. }, runs) in rows {
-                let runs = number_format::count(lang, runs);
-                screen.line(&format!("{runs:>7}  {name:width$}  {}", text.template(lang)));
+                let runs = number_format::format_count(lang, runs);
+                screen.write_line(&format!("{runs:>7}  {name:width$}  {}", text.template(lang)));
             }
         }
     }
@@ -148,7 +148,7 @@ impl<'j> StormSummary<'j> {
 
 impl ShrunkViolation {
     /// The commands that run the scenario and that open it at the violation.
-    fn commands(&self, lang: Lang) -> [String; 2] {
+    fn reproduction_commands(&self, lang: Lang) -> [String; 2] {
         let (file, bookmark) = (shell_quote(&self.file), StormScenarioText::Bookmark.text(lang));
         [format!("prova run {file}"), format!("prova dashboard {file} --at {bookmark}")]
     }
@@ -162,26 +162,27 @@ impl ShrunkViolation {
             ("after", plan.step_count().to_string()),
             ("faults_before", original.fault_count().to_string()),
             ("faults_after", plan.fault_count().to_string()),
-            ("at", number_format::timestamp(lang, SimTime::from_nanos(violation.at_ns))),
+            ("at", number_format::format_timestamp(lang, SimTime::from_nanos(violation.at_ns))),
             ("seen", violation.localized_evidence(lang).to_owned()),
         ];
-        let title = screen.styled(&StormText::Violated.fill(lang, &args), Paint::Bad);
-        screen.line(&format!("{} {title}", screen.status_mark(false)));
-        screen.line(&format!("  {}", StormText::Shrunk.fill(lang, &args)));
+        let title = screen.styled(&StormText::Violated.fill(lang, &args), CliTextStyle::Bad);
+        screen.write_line(&format!("{} {title}", screen.status_mark(false)));
+        screen.write_line(&format!("  {}", StormText::Shrunk.fill(lang, &args)));
         for step in plan.formatted_steps() {
-            screen.line(&format!("    {step}"));
+            screen.write_line(&format!("    {step}"));
         }
-        screen.write_wrapped("  ", &StormText::Observed.fill(lang, &args), Paint::Plain, 4);
-        for (key, command) in
-            [StormText::Repeat, StormText::InspectHint].into_iter().zip(self.commands(lang))
+        screen.write_wrapped("  ", &StormText::Observed.fill(lang, &args), CliTextStyle::Plain, 4);
+        for (key, command) in [StormText::Repeat, StormText::InspectHint]
+            .into_iter()
+            .zip(self.reproduction_commands(lang))
         {
-            screen.line(&format!("  {}", key.fill(lang, &[("command", command)])));
+            screen.write_line(&format!("  {}", key.fill(lang, &[("command", command)])));
         }
     }
 
     fn to_json(&self, lang: Lang) -> Value {
         let Counterexample { original, plan, violation, trials } = &self.example;
-        let [run, dashboard] = self.commands(lang);
+        let [run, dashboard] = self.reproduction_commands(lang);
         json!({
             "seed": self.seed,
             "property": violation.property,

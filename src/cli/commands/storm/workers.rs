@@ -18,7 +18,7 @@ use crate::texts::{Key as _, Lang};
 use super::StormParameters;
 use crate::cli::output::console::CliScreen;
 
-/// More threads per core would only cost memory.
+/// The maximum number of threads per core. More would only use extra memory.
 const MAX_THREADS_PER_CORE: usize = 4;
 
 thread_local! {
@@ -74,7 +74,7 @@ pub(super) fn run_seeds(
     pool.build().map_err(|error| error.to_string())?.broadcast(|_| {
         while let Some(seed) = next() {
             let result =
-                with_current_seed(seed, description.command(seed, 1), || storm.run_seed(seed));
+                with_current_seed(seed, description.command_line(seed, 1), || storm.run_seed(seed));
             let mut queue = lock();
             queue.is_stopped |= result.violation.is_some();
             queue.reached.extend(result.situations.iter().cloned());
@@ -91,7 +91,7 @@ pub(super) fn run_seeds(
     Ok(seeds.map(|seed| results.remove(&seed).filter(|_| is_included(seed))).collect())
 }
 
-pub(super) fn shrink(
+pub(super) fn shrink_with_progress(
     storm: &Storm,
     (seed, command): (u64, &str),
     screen: &CliScreen,

@@ -26,7 +26,7 @@ fn series_json(series: &SweepSeries, measures: &[&SweepMeasure], lang: Lang) -> 
         json!({"seed": sample.seed, "steps": steps.collect::<Vec<_>>()})
     });
     let failed: Vec<Value> = series
-        .failed()
+        .failed_seeds()
         .map(|sample| {
             let broken = sample.broken.iter().filter_map(|number| prepared.plan.expect.get(*number));
             let broken: Vec<String> = broken.map(|check| expectations::title(&check.value, lang)).collect();
@@ -45,7 +45,7 @@ fn series_json(series: &SweepSeries, measures: &[&SweepMeasure], lang: Lang) -> 
             "seeds": series.seeds.len(),
             "status": series.status().word(),
             "failed": failed,
-            "inconclusive": series.inconclusive(),
+            "inconclusive": series.inconclusive_seeds(),
             "assumptions": series.assumptions(lang),
             "remarks": remark.as_slice(),
         });
@@ -70,7 +70,7 @@ fn distribution_json(stats: &DistributionSummary) -> Value {
     })
 }
 
-/// One line per value. With `--vary`, a last column names the setting.
+/// Prints the results as CSV, one line per value. With `--vary`, an extra column names the setting.
 pub(super) fn to_csv(
     all_series: &[SweepSeries],
     measures: &[&SweepMeasure],
@@ -78,7 +78,7 @@ pub(super) fn to_csv(
 ) {
     let last =
         if all_series.iter().any(|series| series.setting.is_some()) { ",setting" } else { "" };
-    screen.line(&format!("seed,measure,unit,value,expectations_broken,digest{last}"));
+    screen.write_line(&format!("seed,measure,unit,value,expectations_broken,digest{last}"));
     all_series.iter().for_each(|series| csv_lines(series, measures, screen));
 }
 
@@ -88,7 +88,7 @@ fn csv_lines(series: &SweepSeries, measures: &[&SweepMeasure], screen: &mut CliS
     for sample in &series.seeds {
         for (index, measure) in measures.iter().enumerate() {
             for value in sample.values.get(index).into_iter().flatten() {
-                screen.line(&format!(
+                screen.write_line(&format!(
                     "{},{},{},{value},{},{}{last}",
                     sample.seed,
                     measure.name,

@@ -89,7 +89,7 @@ impl SweepInput {
     pub(super) fn load(&self, screen: &mut CliScreen) -> Result<Vec<SweepSeries>, CliExit> {
         let varied = self.vary.iter().map(Some);
         let load_series = |setting: Option<&String>| {
-            let mut sources = InputSources::sealed(self.texts.clone());
+            let mut sources = InputSources::from_recorded_texts(self.texts.clone());
             sources.catalog.clone_from(&self.catalog);
             let overrides = with_setting(&self.overrides(), setting);
             let prepared =

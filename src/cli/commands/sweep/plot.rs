@@ -11,7 +11,7 @@ use crate::cli::output::console::CliScreen;
 /// The chart width when the output is a pipe or a file.
 const DEFAULT_WIDTH: usize = 80;
 
-fn charts(
+fn build_charts(
     all_series: &[SweepSeries],
     measures: &[&SweepMeasure],
     lang: Lang,
@@ -40,16 +40,18 @@ pub(super) fn to_terminal(
     let (width, lang) = (screen.width().unwrap_or(DEFAULT_WIDTH), screen.lang);
     let has_values =
         |chart: &&DistributionChart| chart.curves.iter().any(|curve| !curve.values.is_empty());
-    for chart in charts(all_series, measures, lang).iter().filter(has_values) {
+    for chart in build_charts(all_series, measures, lang).iter().filter(has_values) {
         render_terminal(chart, width, screen.options.plain, lang)
             .iter()
-            .for_each(|line| screen.line(line));
-        screen.line("");
+            .for_each(|line| screen.write_line(line));
+        screen.write_line("");
     }
 }
 
 pub(super) fn to_svg(all_series: &[SweepSeries], measures: &[&SweepMeasure], lang: Lang) -> String {
-    let title =
-        all_series.first().map(|series| text_report::title(series, lang)).unwrap_or_default();
-    render_svg(&title, &charts(all_series, measures, lang), false, lang)
+    let title = all_series
+        .first()
+        .map(|series| text_report::format_title(series, lang))
+        .unwrap_or_default();
+    render_svg(&title, &build_charts(all_series, measures, lang), false, lang)
 }

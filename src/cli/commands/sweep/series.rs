@@ -67,7 +67,7 @@ impl SeedResult {
             SeedResult {
                 seed: sample.seed,
                 digest: sample.digest.to_string(),
-                outcome: outcome(&sample),
+                outcome: seed_outcome(&sample),
                 failed: sample.failed_expectations().collect(),
                 down: sample.down,
                 violations: sample.violations,
@@ -81,7 +81,7 @@ impl SeedResult {
     }
 }
 
-fn outcome(sample: &Sample) -> SeedOutcome {
+fn seed_outcome(sample: &Sample) -> SeedOutcome {
     if sample.verdict.found_a_bug() {
         SeedOutcome::InvariantViolated
     } else if sample.verdict.status == VerdictStatus::Passed {
@@ -129,11 +129,11 @@ impl SweepSeries {
         }
     }
 
-    pub(super) fn failed(&self) -> impl Iterator<Item = &SeedResult> {
+    pub(super) fn failed_seeds(&self) -> impl Iterator<Item = &SeedResult> {
         self.seeds.iter().filter(|result| result.outcome >= SeedOutcome::Failed)
     }
 
-    pub(super) fn inconclusive(&self) -> Vec<u64> {
+    pub(super) fn inconclusive_seeds(&self) -> Vec<u64> {
         let results =
             self.seeds.iter().filter(|result| result.outcome == SeedOutcome::Inconclusive);
         results.map(|result| result.seed).collect()
@@ -141,13 +141,13 @@ impl SweepSeries {
 
     /// The first failing seed and the minimal steps that reproduce it.
     pub(super) fn shrunk_failure(&self) -> Option<(&SeedResult, &[usize])> {
-        self.failed().next().zip(self.minimal_steps.as_deref())
+        self.failed_seeds().next().zip(self.minimal_steps.as_deref())
     }
 
     /// If no seed failed, reruns the first inconclusive one to obtain its reasons.
     pub(super) fn rerun_inconclusive(&self) -> Option<(Run, RunReport)> {
         let seed = *self
-            .inconclusive()
+            .inconclusive_seeds()
             .first()
             .filter(|_| self.worst_outcome() == SeedOutcome::Inconclusive)?;
         let options = RunOptions { seed: Some(seed), observe: true };

@@ -7,7 +7,7 @@ use crate::texts::{Key as _, Lang};
 
 use super::describe_measure;
 use super::series::{SeedResult, SweepSeries};
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::print_verdict;
 use crate::cli::{expectations, number_format};
@@ -23,8 +23,8 @@ pub(super) fn print_distributions(
     let lang = screen.lang;
     let setting =
         series.setting.as_ref().map(|setting| format!(" · {setting}")).unwrap_or_default();
-    let title = title(series, lang) + &setting;
-    screen.line(&screen.styled(&title, Paint::Bold));
+    let title = format_title(series, lang) + &setting;
+    screen.write_line(&screen.styled(&title, CliTextStyle::Bold));
     for (index, measure) in measures.iter().enumerate() {
         let values = series.values(index);
         // Show seconds unless most values are below one second. `--json` and `--csv` keep the original unit.
@@ -32,22 +32,22 @@ pub(super) fn print_distributions(
         let in_seconds = measure.unit == "ms" && short * 2 <= values.len();
         let (unit, divisor) = if in_seconds { ("s", 1_000.0) } else { (measure.unit, 1.0) };
         let unit = if unit == "1" { String::new() } else { format!(" [{unit}]") };
-        screen.line("");
-        screen.line(&format!(
+        screen.write_line("");
+        screen.write_line(&format!(
             "{}{unit}: {}",
-            screen.styled(measure.name, Paint::Bold),
+            screen.styled(measure.name, CliTextStyle::Bold),
             describe_measure(measure, lang)
         ));
         match quantiles(&values) {
             Some(stats) => print_quantiles(&stats, divisor, screen),
-            None => screen.line(&format!("  {}", SweepText::NoValues.text(lang))),
+            None => screen.write_line(&format!("  {}", SweepText::NoValues.text(lang))),
         }
     }
-    screen.line("");
+    screen.write_line("");
 }
 
 /// Formats the scenario's title and the seed range.
-pub(super) fn title(series: &SweepSeries, lang: Lang) -> String {
+pub(super) fn format_title(series: &SweepSeries, lang: Lang) -> String {
     let seed = |result: Option<&SeedResult>| {
         result.map(|result| result.seed.to_string()).unwrap_or_default()
     };
@@ -62,14 +62,14 @@ pub(super) fn title(series: &SweepSeries, lang: Lang) -> String {
 /// Prints the seeds that did not pass, with the reasons.
 pub(super) fn print_verdicts(series: &SweepSeries, screen: &mut CliScreen) {
     let (lang, prepared) = (screen.lang, &series.prepared);
-    let inconclusive = series.inconclusive();
+    let inconclusive = series.inconclusive_seeds();
     if !inconclusive.is_empty() {
         let args =
             [("count", inconclusive.len().to_string()), ("seeds", format_seeds(&inconclusive))];
         screen.write_wrapped(
             "? ",
             &VerdictStatusText::InconclusiveSeeds.fill(lang, &args),
-            Paint::Plain,
+            CliTextStyle::Plain,
             2,
         );
     }
@@ -85,7 +85,7 @@ pub(super) fn print_verdicts(series: &SweepSeries, screen: &mut CliScreen) {
 /// Prints the distribution on two lines, with each value divided by `divisor`.
 fn print_quantiles(stats: &DistributionSummary, divisor: f64, screen: &mut CliScreen) {
     let lang = screen.lang;
-    let number = |value: f64| number_format::number(lang, value / divisor);
+    let number = |value: f64| number_format::format_number(lang, value / divisor);
     let n = stats.n.to_string();
     let cells = [
         (SweepText::Count.text(lang), n),
@@ -102,7 +102,7 @@ fn print_quantiles(stats: &DistributionSummary, divisor: f64, screen: &mut CliSc
     for half in cells.chunks(5) {
         let line: Vec<String> =
             half.iter().map(|(name, value)| format!("{name:>8} {value:<8}")).collect();
-        screen.line(line.concat().trim_end());
+        screen.write_line(line.concat().trim_end());
     }
 }
 
@@ -110,17 +110,17 @@ fn print_quantiles(stats: &DistributionSummary, divisor: f64, screen: &mut CliSc
 fn print_failures(prepared: &PreparedPlan, series: &SweepSeries, screen: &mut CliScreen) {
     let lang = screen.lang;
     for assumption in series.assumptions(lang) {
-        screen.write_wrapped("· ", &assumption, Paint::Dim, 2);
+        screen.write_wrapped("· ", &assumption, CliTextStyle::Dim, 2);
     }
-    let failed: Vec<&SeedResult> = series.failed().collect();
+    let failed: Vec<&SeedResult> = series.failed_seeds().collect();
     if failed.is_empty() {
         let sign = screen.status_mark(true);
-        screen.line(&format!("{sign} {}", SweepText::AllHeld.text(lang)));
+        screen.write_line(&format!("{sign} {}", SweepText::AllHeld.text(lang)));
         return;
     }
     let text = SweepText::BrokenSeeds.fill(lang, &[("count", failed.len().to_string())]);
     let sign = screen.status_mark(false);
-    screen.line(&format!("{sign} {}", screen.styled(&text, Paint::Bad)));
+    screen.write_line(&format!("{sign} {}", screen.styled(&text, CliTextStyle::Bad)));
     for (number, expectation) in prepared.plan.expect.iter().enumerate() {
         let seeds: Vec<u64> = failed
             .iter()
@@ -130,11 +130,16 @@ fn print_failures(prepared: &PreparedPlan, series: &SweepSeries, screen: &mut Cl
         if !seeds.is_empty() {
             let title = expectations::title(&expectation.value, lang);
             let args = [("count", seeds.len().to_string()), ("what", title)];
-            screen.write_wrapped("  ", &SweepText::BrokenOne.fill(lang, &args), Paint::Plain, 4);
+            screen.write_wrapped(
+                "  ",
+                &SweepText::BrokenOne.fill(lang, &args),
+                CliTextStyle::Plain,
+                4,
+            );
             screen.write_wrapped(
                 "    ",
                 &SweepText::Seeds.fill(lang, &[("seeds", format_seeds(&seeds))]),
-                Paint::Dim,
+                CliTextStyle::Dim,
                 6,
             );
         }
@@ -144,19 +149,19 @@ fn print_failures(prepared: &PreparedPlan, series: &SweepSeries, screen: &mut Cl
     if !down.is_empty() {
         let title = VerdictText::Up.text(lang).to_owned();
         let args = [("count", down.len().to_string()), ("what", title)];
-        screen.write_wrapped("  ", &SweepText::BrokenOne.fill(lang, &args), Paint::Plain, 4);
+        screen.write_wrapped("  ", &SweepText::BrokenOne.fill(lang, &args), CliTextStyle::Plain, 4);
     }
     let bugs: Vec<u64> =
         failed.iter().filter(|result| result.violations > 0).map(|result| result.seed).collect();
     if !bugs.is_empty() {
         let args = [("count", bugs.len().to_string()), ("seeds", format_seeds(&bugs))];
-        screen.write_wrapped("  ", &SweepText::Violations.fill(lang, &args), Paint::Bad, 4);
+        screen.write_wrapped("  ", &SweepText::Violations.fill(lang, &args), CliTextStyle::Bad, 4);
     }
     let command = prepared.rerun_command(failed[0].seed);
     screen.write_wrapped(
         "  ",
         &SweepText::Look.fill(lang, &[("command", command)]),
-        Paint::Plain,
+        CliTextStyle::Plain,
         4,
     );
 }
@@ -175,14 +180,19 @@ fn print_counterexample(
         ("all", plan.steps.len().to_string()),
     ];
     let head = if steps.is_empty() { SweepText::ShrunkToNothing } else { SweepText::Shrunk };
-    screen.line("");
-    screen.write_wrapped("", &head.fill(lang, &args), Paint::Bold, 2);
+    screen.write_line("");
+    screen.write_wrapped("", &head.fill(lang, &args), CliTextStyle::Bold, 2);
     for number in steps {
-        screen.line(&format!("  {},", step_source(prepared, *number)));
+        screen.write_line(&format!("  {},", step_source(prepared, *number)));
     }
     if let Some(broken) = sample.failed.first().and_then(|number| plan.expect.get(*number)) {
         let params = [("what", expectations::title(&broken.value, lang))];
-        screen.write_wrapped("  ", &SweepText::StillBroken.fill(lang, &params), Paint::Plain, 4);
+        screen.write_wrapped(
+            "  ",
+            &SweepText::StillBroken.fill(lang, &params),
+            CliTextStyle::Plain,
+            4,
+        );
     }
 }
 

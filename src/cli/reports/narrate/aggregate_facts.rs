@@ -28,7 +28,7 @@ const MAX_GROUP_AGE: Span = Span::secs(20);
 const FLUSH_INTERVAL: Span = Span::millis(200);
 /// A repeat of an Event within this time is suppressed.
 const EVENT_DEDUP_WINDOW: Span = Span::secs(60);
-/// Above this many objects, all workloads are reported together.
+/// If the cluster has more objects than this, all workloads are summarized together.
 const LARGE_CLUSTER_OBJECTS: usize = 120;
 /// The end of the boot phase, whose node and leader changes are summarized in one line.
 const BOOT_END: SimTime = SimTime::from_secs(5);
@@ -115,15 +115,15 @@ impl FactAggregator {
             "node.tainted" | "node.untainted" => {
                 self.on_taint_change(buffer, at, (fact, name), observation)
             }
-            machine if machine.starts_with("machine.") => self.emit(buffer, at, fact),
+            machine if machine.starts_with("machine.") => self.emit_fact(buffer, at, fact),
             "pod.held" | "node.pressure" | "access.denied" | "access.warned" | "etcd.restored" => {
-                self.emit(buffer, at, fact);
+                self.emit_fact(buffer, at, fact);
             }
             "node.cordoned" | "deployment.template" => {
                 if fact.what == "deployment.template" {
                     self.rolling.insert(name);
                 }
-                self.emit(buffer, at, fact);
+                self.emit_fact(buffer, at, fact);
             }
             "raft.role" if matches!(field(fact, "role"), "leader" | "candidate") => {
                 self.on_leader_change(buffer, at, fact)
@@ -132,7 +132,7 @@ impl FactAggregator {
             "object.scaled"
                 if fact.object.as_ref().is_some_and(|(kind, _)| *kind != Kind::ReplicaSet) =>
             {
-                self.emit(buffer, at, fact);
+                self.emit_fact(buffer, at, fact);
             }
             "deployment.progress" if self.rolling.contains(&name) => {
                 self.on_rollout_progress(buffer, at, fact)
@@ -215,14 +215,14 @@ impl FactAggregator {
         }
     }
 
-    fn emit(&self, buffer: &mut OrderedLineBuffer, at: SimTime, fact: &FactFields) {
+    fn emit_fact(&self, buffer: &mut OrderedLineBuffer, at: SimTime, fact: &FactFields) {
         let (tone, text) = format_fact(fact, self.lang);
         buffer.push(NarrationLine { at, tone, text, note: String::new() });
     }
 
     fn on_leader_change(&mut self, buffer: &mut OrderedLineBuffer, at: SimTime, fact: &FactFields) {
         if at > BOOT_END {
-            self.emit(buffer, at, fact);
+            self.emit_fact(buffer, at, fact);
         }
     }
 
@@ -462,7 +462,7 @@ impl FactAggregator {
             .collect();
         for group in done {
             if let Some(state) = self.groups.remove(&group) {
-                let line = state.line(self.lang, &group);
+                let line = state.summary_line(self.lang, &group);
                 buffer.fill(state.slot, line);
             }
         }

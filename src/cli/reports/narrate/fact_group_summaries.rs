@@ -58,7 +58,7 @@ impl FactGroup {
     }
 
     /// The summary line, or `None` if there was no net change.
-    pub(super) fn line(&self, lang: Lang, group: &FactGroupKey) -> Option<NarrationLine> {
+    pub(super) fn summary_line(&self, lang: Lang, group: &FactGroupKey) -> Option<NarrationLine> {
         let (tone, text) = summarize(lang, group, self)?;
         Some(NarrationLine { at: self.started_at, tone, text, note: String::new() })
     }
@@ -160,7 +160,7 @@ fn pods_summary_with_reason(
     if state.members.len() == 1 || state.last.since(state.started_at) < MIN_REPORTED_SPREAD {
         return (tone, text);
     }
-    let args = [("text", text), ("at", number_format::timestamp(lang, state.last))];
+    let args = [("text", text), ("at", number_format::format_timestamp(lang, state.last))];
     (tone, Narration::LastAt.fill(lang, &args))
 }
 

@@ -1,4 +1,5 @@
-//! Collapses the same change to many objects: the first few get a line each, and the rest share one.
+//! Collapses repeated output when many objects have the same change. The first few are printed separately,
+//! and the rest are summarized in one line.
 
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::narration::LineSeverity;

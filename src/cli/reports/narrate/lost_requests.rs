@@ -1,4 +1,4 @@
-//! Narrates lost requests as episodes with a start and an end.
+//! Reports the start and end of each period in which a Service loses requests.
 
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::observe::FactFields;
@@ -18,20 +18,20 @@ const RECURRENCE_WINDOW: Span = Span::secs(60);
 
 /// A period in which a Service loses requests.
 #[derive(Clone, Debug)]
-struct LossEpisode {
+struct RequestLossPeriod {
     from: SimTime,
     last: SimTime,
     count: u64,
     /// For recurring losses, the slot of their summary line and the number of recurrences.
     recurrence: Option<(LineSlot, u64)>,
-    /// Whether the end of the episode was reported.
+    /// Whether the end of the period has been reported.
     is_closed: bool,
 }
 
-/// Tracks the loss episodes of each Service.
+/// Tracks the periods in which each Service loses requests.
 pub(super) struct RequestLossTracker {
     lang: Lang,
-    episodes: OrderedMap<String, LossEpisode>,
+    episodes: OrderedMap<String, RequestLossPeriod>,
 }
 
 impl RequestLossTracker {
@@ -48,8 +48,10 @@ impl RequestLossTracker {
         if let Some(episode) = self.episodes.get_mut(&service) {
             if episode.is_closed {
                 // Losses resumed after the end was reported. Summarize all further ones in one line.
-                *episode =
-                    LossEpisode { recurrence: Some((buffer.reserve(), 0)), ..LossEpisode::new(at) };
+                *episode = RequestLossPeriod {
+                    recurrence: Some((buffer.reserve(), 0)),
+                    ..RequestLossPeriod::new(at)
+                };
             }
             if at.since(episode.last) > episode.recovery_time() || episode.count == 0 {
                 episode.recurrence = episode.recurrence.map(|(slot, times)| (slot, times + 1));
@@ -62,7 +64,7 @@ impl RequestLossTracker {
         let args = [("service", service.clone()), ("why", reason)];
         let text = Narration::RequestsLost.fill(self.lang, &args);
         buffer.push(NarrationLine { at, tone: LineSeverity::Bad, text, note: String::new() });
-        self.episodes.insert(service, LossEpisode { count: 1, ..LossEpisode::new(at) });
+        self.episodes.insert(service, RequestLossPeriod { count: 1, ..RequestLossPeriod::new(at) });
     }
 
     /// Closes every episode that has been idle for long enough at `now`.
@@ -77,9 +79,9 @@ impl RequestLossTracker {
             episode.is_closed = true;
             let args = [
                 ("service", service.clone()),
-                ("count", number_format::count(lang, episode.count)),
-                ("from", number_format::timestamp(lang, episode.from)),
-                ("to", number_format::timestamp(lang, episode.last)),
+                ("count", number_format::format_count(lang, episode.count)),
+                ("from", number_format::format_timestamp(lang, episode.from)),
+                ("to", number_format::format_timestamp(lang, episode.last)),
                 ("times", episode.recurrence.map_or(1, |(_, times)| times).to_string()),
             ];
             let line = |at, tone, key: Narration| NarrationLine {
@@ -109,9 +111,9 @@ impl RequestLossTracker {
     }
 }
 
-impl LossEpisode {
+impl RequestLossPeriod {
     fn new(at: SimTime) -> Self {
-        LossEpisode { from: at, last: at, count: 0, recurrence: None, is_closed: false }
+        RequestLossPeriod { from: at, last: at, count: 0, recurrence: None, is_closed: false }
     }
 
     /// The time without losses after which the episode is closed.

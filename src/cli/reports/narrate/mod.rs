@@ -30,20 +30,20 @@ use crate::scenario::Plan;
 use crate::wire::Note;
 
 use crate::cli::number_format;
-use crate::cli::output::console::{CliScreen, Paint};
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::run_playback_loop::RunReader;
 
 use aggregate_facts::FactAggregator;
 use ordered_line_buffer::{NarrationLine, OrderedLineBuffer};
 
-fn tone_style(tone: LineSeverity) -> Paint {
+fn tone_style(tone: LineSeverity) -> CliTextStyle {
     match tone {
-        LineSeverity::Good | LineSeverity::Lead => Paint::Good,
-        LineSeverity::Neutral => Paint::Plain,
-        LineSeverity::Faint => Paint::Dim,
-        LineSeverity::Warning => Paint::Warning,
-        LineSeverity::Bad => Paint::Bad,
-        LineSeverity::Act | LineSeverity::Mark => Paint::Bold,
+        LineSeverity::Good | LineSeverity::Lead => CliTextStyle::Good,
+        LineSeverity::Neutral => CliTextStyle::Plain,
+        LineSeverity::Faint => CliTextStyle::Dim,
+        LineSeverity::Warning => CliTextStyle::Warning,
+        LineSeverity::Bad => CliTextStyle::Bad,
+        LineSeverity::Act | LineSeverity::Mark => CliTextStyle::Bold,
     }
 }
 
@@ -122,19 +122,19 @@ impl RunReader for Narrator<'_> {
 pub(crate) fn print_line(screen: &mut CliScreen, line: &NarrationLine) {
     let lang = screen.lang;
     if screen.options.plain {
-        let at = number_format::timestamp(lang, line.at);
-        screen.line(&format!("{at} {}: {}", line.tone.word(lang), line.text));
+        let at = number_format::format_timestamp(lang, line.at);
+        screen.write_line(&format!("{at} {}: {}", line.tone.word(lang), line.text));
         if !line.note.is_empty() {
-            screen.line(&format!("  {}", line.note));
+            screen.write_line(&format!("  {}", line.note));
         }
         return;
     }
-    let stamp = screen.styled(&number_format::log_prefix(lang, line.at), Paint::Dim);
+    let stamp = screen.styled(&number_format::log_prefix(lang, line.at), CliTextStyle::Dim);
     let sign = screen.styled(line.tone.sign(), tone_style(line.tone));
     let head = format!("{stamp} {sign} ");
     let indent = number_format::log_prefix(lang, line.at).chars().count() + 3;
     screen.write_wrapped(&head, &line.text, tone_style(line.tone), indent);
     if !line.note.is_empty() {
-        screen.write_wrapped(&" ".repeat(indent), &line.note, Paint::Dim, indent);
+        screen.write_wrapped(&" ".repeat(indent), &line.note, CliTextStyle::Dim, indent);
     }
 }

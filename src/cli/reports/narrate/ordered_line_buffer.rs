@@ -80,7 +80,7 @@ impl OrderedLineBuffer {
 mod tests {
     use super::*;
 
-    fn line(text: &str) -> NarrationLine {
+    fn make_line(text: &str) -> NarrationLine {
         NarrationLine {
             at: SimTime::ZERO,
             tone: LineSeverity::Neutral,
@@ -92,14 +92,14 @@ mod tests {
     #[test]
     fn lines_wait_for_earlier_reserved_slots() {
         let mut buffer = OrderedLineBuffer::default();
-        buffer.push(line("a"));
+        buffer.push(make_line("a"));
         let slot = buffer.reserve();
         let other = buffer.reserve();
-        buffer.push(line("c"));
-        assert_eq!(buffer.take_finished(), [line("a")]);
+        buffer.push(make_line("c"));
+        assert_eq!(buffer.take_finished(), [make_line("a")]);
         buffer.fill(other, None);
         assert!(buffer.take_finished().is_empty());
-        buffer.fill(slot, Some(line("b")));
-        assert_eq!(buffer.take_finished(), [line("b"), line("c")]);
+        buffer.fill(slot, Some(make_line("b")));
+        assert_eq!(buffer.take_finished(), [make_line("b"), make_line("c")]);
     }
 }

@@ -88,7 +88,8 @@ impl Exercises {
         ui.notify(Role::Unknown, message.text(ui.display.lang));
     }
 
-    /// Handles `g` in the task panel. If the check has no time to jump to, shows a notice and returns `None`.
+    /// Jumps to the time of the selected check (the `g` key). If the check has no time, shows a notice and
+    /// returns `None`.
     pub(crate) fn go_to_selected_check(&self, ui: &mut UiState) -> Option<(SimTime, CheckResult)> {
         let lang = ui.display.lang;
         let Some((seed, line)) = self.selected_check(ui) else {
@@ -118,12 +119,12 @@ impl Exercises {
             }
         }
         let detail = if line.sides.is_some() || line.held { &line.demand } else { &line.seen };
-        let args = [("at", number_format::timestamp(lang, at)), ("seen", detail.clone())];
+        let args = [("at", number_format::format_timestamp(lang, at)), ("seen", detail.clone())];
         ui.notify(Role::Mark, ExercisePanelText::WentTo.fill(lang, &args));
         Some((at, line))
     }
 
-    /// Handles `w` in the task panel.
+    /// Shows the causes of the selected check's result (the `w` key).
     pub(crate) fn explain_selected_check(&self, ui: &mut UiState) {
         let Some((at, line)) = self.go_to_selected_check(ui) else { return };
         let Some(session) = &mut ui.session else { return };
@@ -142,7 +143,7 @@ impl Exercises {
     }
 
     /// The violations in the current run, as timeline marks.
-    pub(crate) fn violations(&self, ui: &UiState) -> Vec<TimelineMark> {
+    pub(crate) fn violation_markers(&self, ui: &UiState) -> Vec<TimelineMark> {
         let (Some(exercise_session), Some(session)) = (&self.exercise_session, &ui.session) else {
             return Vec::new();
         };

@@ -17,11 +17,12 @@ use crate::dashboard::picture::Headline;
 use crate::dashboard::screen_model::Focus;
 use crate::kernel::{SimTime, Span};
 use crate::texts::incidents::IncidentText;
-use crate::texts::{Key as _, fold};
+use crate::texts::{Key as _, fold_case_and_diacritics};
 
 use super::Exercises;
 
-/// The views reveal the cause, so they stay locked until this hint level.
+/// The hint level that unlocks the dashboard views. They are locked until then because they reveal the
+/// incident's cause.
 const UNLOCK_VIEWS_HINT_LEVEL: u64 = 3;
 /// The run is extended when it reaches this length.
 const INITIAL_RUN_LENGTH: Span = Span::mins(30);
@@ -210,7 +211,7 @@ impl Exercises {
         }
         self.resume_incident(ui);
         let (lang, (word, rest)) = (ui.display.lang, line.split_once(' ').unwrap_or((line, "")));
-        let word = fold(word);
+        let word = fold_case_and_diacritics(word);
         if !["check", "denetle", "hint", "ipucu", "task", "gorev", "sleep"].contains(&word.as_str())
         {
             self.exercise_session
@@ -249,7 +250,7 @@ impl Exercises {
         ui.set_playing(true);
     }
 
-    /// A new write must not precede the writes already in the journal.
+    /// Seeks to the end of the journal, so that new writes come after the recorded ones.
     pub(crate) fn seek_to_journal_end(&self, ui: &mut UiState) {
         let (Some(session), Some(exercise_session)) = (&mut ui.session, &self.exercise_session)
         else {
@@ -276,7 +277,7 @@ impl Exercises {
         }
         // Like a served run, an incident is not simulated ahead and is extended on demand.
         (session.is_served, session.saved) = (true, true);
-        session.extend("");
+        session.extend_run("");
         if are_views_locked {
             session.focus = Focus::Task;
         }

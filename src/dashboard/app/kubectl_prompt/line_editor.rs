@@ -72,17 +72,18 @@ impl LineEditor {
         let Some(index) = current.checked_sub(1) else { return };
         let recalled = self.recalled.take();
         let typed = self.take();
-        self.recall(index, recalled.map_or(typed, |(_, draft)| draft));
+        self.recall_history_entry(index, recalled.map_or(typed, |(_, draft)| draft));
     }
 
     fn recall_newer(&mut self) {
         if let Some((index, draft)) = self.recalled.take() {
-            self.recall(index + 1, draft);
+            self.recall_history_entry(index + 1, draft);
         }
     }
 
-    /// An index past the newest entry restores the draft.
-    fn recall(&mut self, index: usize, draft: String) {
+    /// Loads a history entry into the input line. An index past the newest entry restores the line that was
+    /// being typed.
+    fn recall_history_entry(&mut self, index: usize, draft: String) {
         self.after.clear();
         (self.before, self.recalled) = match self.history.get(index) {
             Some(line) => (line.clone(), Some((index, draft))),

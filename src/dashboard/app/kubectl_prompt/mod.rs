@@ -56,7 +56,7 @@ pub(super) enum PromptRequest {
 struct RunningCommand {
     session: KubectlSession,
     branch_name: String,
-    /// None before the first poll.
+    /// The timeline position at the last poll, or `None` before the first poll.
     position: Option<ClientPosition>,
     /// Whether the command is waiting for [`App::provide`].
     needs_host: bool,
@@ -169,7 +169,7 @@ impl KubectlPrompt {
 
     pub(super) fn provide_files(&mut self, files: Result<Vec<(String, Vec<u8>)>, String>) {
         if let Some(running) = &mut self.running {
-            running.session.provide(files);
+            running.session.provide_files(files);
             running.needs_host = false;
         }
     }
@@ -314,7 +314,7 @@ impl KubectlPrompt {
     }
 
     /// Builds the prompt's view model.
-    pub(super) fn console(
+    pub(super) fn build_console_view(
         &mut self,
         ui: &UiState,
         height: usize,

@@ -94,7 +94,7 @@ impl Scrollback {
     }
 }
 
-/// Always returns at least one row.
+/// Wraps a line to the given width. The result always has at least one row.
 fn wrap_line(line: &str, columns: usize) -> Vec<&str> {
     let (mut rows, mut start, mut used) = (Vec::new(), 0, 0);
     for (offset, ch) in line.char_indices() {

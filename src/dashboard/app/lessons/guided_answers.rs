@@ -139,7 +139,7 @@ impl Lessons {
         exercises: &Exercises,
     ) -> Option<(AnswerInput, usize)> {
         let guide = self.guide.as_ref().filter(|_| !exercises.is_open())?;
-        match guide.current() {
+        match guide.current_step() {
             LessonStep::Predict(prediction) if !prediction.options.is_empty() => {
                 Some((AnswerInput::SingleChoice, prediction.options.len()))
             }
@@ -151,7 +151,7 @@ impl Lessons {
             }
             LessonStep::Read(_)
             | LessonStep::Predict(_)
-            | LessonStep::WatchStep(_)
+            | LessonStep::Watch(_)
             | LessonStep::Kubectl(_)
             | LessonStep::Question(_)
             | LessonStep::Summary => None,
@@ -289,7 +289,7 @@ impl Lessons {
     }
 }
 
-/// Lets a learner who only presses Enter get past an exercise.
+/// Offers to skip the exercise, so that a learner who only presses Enter can continue.
 fn offer_to_skip(ui: &mut UiState) {
     let lang = ui.display.lang;
     let item = |label: GuidedPathText, action| {

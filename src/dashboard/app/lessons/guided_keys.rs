@@ -42,7 +42,7 @@ impl Lessons {
         let Some(guide) = &self.guide else { return KeyOutcome::Ignored };
         let (command, is_watching) = (cx.ui.keys.command_of(press), guide.phase.is_watching());
         let is_kubectl =
-            matches!(guide.current(), LessonStep::Kubectl(_)) && cx.ui.session.is_some();
+            matches!(guide.current_step(), LessonStep::Kubectl(_)) && cx.ui.session.is_some();
         if cx.exercises.is_open() {
             return self.handle_exercise_key(cx, press);
         } else if self.is_in_kubectl_step(cx.ui, cx.kubectl) {
@@ -121,17 +121,17 @@ impl Lessons {
         let (input, has_run) = (self.current_answer_input(ui, exercises), ui.session.is_some());
         let is_answered =
             input.is_some_and(|(kind, count)| guide.form.answer(kind, count).is_some());
-        let enter = match guide.current() {
+        let enter = match guide.current_step() {
             _ if input.is_some() && !is_answered && guide.form.is_warned => GuidedPathText::BarPass,
             LessonStep::Predict(_) => GuidedPathText::BarWatch,
             LessonStep::Question(_) if input.is_some() => GuidedPathText::BarAnswer,
-            LessonStep::WatchStep(_) if guide.phase.is_watching() => GuidedPathText::BarForward,
+            LessonStep::Watch(_) if guide.phase.is_watching() => GuidedPathText::BarForward,
             LessonStep::Kubectl(_) if has_run => GuidedPathText::BarPrompt,
             LessonStep::Summary if self.chapter_at_offset(1).is_some() => {
                 GuidedPathText::BarNextChapter
             }
             LessonStep::Read(_)
-            | LessonStep::WatchStep(_)
+            | LessonStep::Watch(_)
             | LessonStep::Kubectl(_)
             | LessonStep::Exercise(_)
             | LessonStep::Question(_)

@@ -43,7 +43,7 @@ pub(super) struct KubectlStepState {
 
 impl Lessons {
     fn step_commands(&self) -> Option<&CommandsStep> {
-        let step = self.guide.as_ref()?.current();
+        let step = self.guide.as_ref()?.current_step();
         if let LessonStep::Kubectl(commands) = step { Some(commands) } else { None }
     }
 
@@ -189,7 +189,7 @@ impl Lessons {
     /// Returns the chapter's manifest with this file name.
     fn manifest(&self, name: &str) -> Option<String> {
         let count = self.step_commands().map_or(usize::MAX, |commands| commands.manifests);
-        self.guide.as_ref()?.lesson.manifest(name, count).map(str::to_owned)
+        self.guide.as_ref()?.lesson.find_manifest(name, count).map(str::to_owned)
     }
 
     /// Answers kubectl's file requests from the chapter's manifests.
@@ -250,7 +250,7 @@ fn play_at_speed(ui: &mut UiState, speed: u32) {
     }
 }
 
-/// The prompt already displays `kubectl`.
+/// Removes the leading `kubectl` from a command, because the prompt already displays it.
 fn strip_kubectl_prefix(line: &str) -> &str {
     let line = line.trim_start();
     line.strip_prefix("kubectl ").or_else(|| line.strip_prefix("k ")).unwrap_or(line)

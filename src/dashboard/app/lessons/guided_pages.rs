@@ -74,7 +74,7 @@ impl Lessons {
         step_parts.extend(
             steps
                 .iter()
-                .any(|step| matches!(step, LessonStep::WatchStep(_)))
+                .any(|step| matches!(step, LessonStep::Watch(_)))
                 .then_some(GuidedPathText::PartWatch),
         );
         let parts = PARTS.iter().filter(|part| step_parts.contains(part));
@@ -106,7 +106,7 @@ impl Lessons {
     }
 
     fn card_heading(&self, ui: &UiState, guide: &GuidedPath) -> Text {
-        let (lang, LessonStep::WatchStep(watch)) = (ui.display.lang, guide.current()) else {
+        let (lang, LessonStep::Watch(watch)) = (ui.display.lang, guide.current_step()) else {
             return Text::default();
         };
         if guide.phase.is_watching() {
@@ -141,14 +141,14 @@ impl Lessons {
         let error = guide.error.as_ref().and_then(|error| error.lines().next());
         let mut paragraphs: Vec<Paragraph> =
             error.map(|error| Paragraph::new(Text::new(Role::Bad, error))).into_iter().collect();
-        let is_read = matches!(guide.current(), LessonStep::Read(_));
+        let is_read = matches!(guide.current_step(), LessonStep::Read(_));
         if guide.lesson.lang != ui.display.lang && is_read {
             paragraphs.push(message_paragraph(ui, Role::Warning, GuidedPathText::Untranslated));
         }
-        paragraphs.extend(match guide.current() {
+        paragraphs.extend(match guide.current_step() {
             LessonStep::Read(blocks) => blocks_to_paragraphs(blocks, ui.display.size.0),
             LessonStep::Predict(prediction) => prediction_text(ui, guide, prediction),
-            LessonStep::WatchStep(watch) => self.watch_text(ui, guide, watch, placement),
+            LessonStep::Watch(watch) => self.watch_text(ui, guide, watch, placement),
             LessonStep::Kubectl(_) if ui.session.is_none() => Vec::new(),
             LessonStep::Kubectl(_) => {
                 vec![message_paragraph(ui, Role::Plain, GuidedPathText::PromptClosed)]

@@ -25,7 +25,7 @@ use super::{LessonContext, Lessons};
 pub(super) struct GuidedPath {
     pub(super) lesson: Arc<Lesson>,
     pub(super) step: usize,
-    /// An index past the end means the last page.
+    /// The index of the current page. An index past the end selects the last page.
     pub(super) page: usize,
     pub(super) form: AnswerForm,
     pub(super) phase: WatchPhase,
@@ -52,7 +52,7 @@ pub(super) enum EntryDirection {
 }
 
 impl GuidedPath {
-    pub(super) fn current(&self) -> &LessonStep {
+    pub(super) fn current_step(&self) -> &LessonStep {
         self.lesson.steps.get(self.step).unwrap_or(&LessonStep::Summary)
     }
 
@@ -61,7 +61,7 @@ impl GuidedPath {
         let before = self.lesson.steps.iter().take(index).rev();
         let mut answered = before.filter_map(|step| match step {
             LessonStep::Predict(_) => Some(false),
-            LessonStep::WatchStep(watch) => watch.answers.as_ref().map(|_| true),
+            LessonStep::Watch(watch) => watch.answers.as_ref().map(|_| true),
             LessonStep::Read(_)
             | LessonStep::Kubectl(_)
             | LessonStep::Exercise(_)
@@ -70,14 +70,12 @@ impl GuidedPath {
         });
         let is_answered = answered.next() == Some(true);
         match self.lesson.steps.get(index) {
-            Some(LessonStep::WatchStep(watch)) if watch.answers.is_some() => {
-                GuidedPathText::PartResult
-            }
-            Some(LessonStep::Read(_) | LessonStep::WatchStep(_)) if is_answered => {
+            Some(LessonStep::Watch(watch)) if watch.answers.is_some() => GuidedPathText::PartResult,
+            Some(LessonStep::Read(_) | LessonStep::Watch(_)) if is_answered => {
                 GuidedPathText::PartExplanation
             }
             Some(LessonStep::Read(_)) => GuidedPathText::PartRead,
-            Some(LessonStep::WatchStep(_)) => GuidedPathText::PartWatch,
+            Some(LessonStep::Watch(_)) => GuidedPathText::PartWatch,
             Some(LessonStep::Predict(_)) => GuidedPathText::PartPredict,
             Some(LessonStep::Kubectl(_)) => GuidedPathText::PartKubectl,
             Some(LessonStep::Exercise(_)) => GuidedPathText::PartExercise,
@@ -126,7 +124,7 @@ impl Lessons {
     pub(crate) fn open_chapter(&mut self, cx: &mut LessonContext<'_>, id: &str) {
         let step = self.lessons.chapters.get(id).map_or(0, |record| record.step);
         self.open_lesson(cx, id, step, EntryDirection::Forward);
-        if self.guide.as_ref().is_some_and(|guide| *guide.current() == LessonStep::Summary) {
+        if self.guide.as_ref().is_some_and(|guide| *guide.current_step() == LessonStep::Summary) {
             self.go_to_step(cx, 0, EntryDirection::Forward);
         }
     }
@@ -171,7 +169,7 @@ impl Lessons {
         let has_same_steps = lesson.steps.len() == guide.lesson.steps.len();
         guide.lesson = Arc::new(lesson);
         // Switching languages must not discard work in an exercise or the prompt.
-        if !has_same_steps || matches!(guide.current(), LessonStep::WatchStep(_)) {
+        if !has_same_steps || matches!(guide.current_step(), LessonStep::Watch(_)) {
             let before = self.unsaved;
             self.open_lesson(cx, &id, step, EntryDirection::Forward);
             self.unsaved = before;
@@ -182,7 +180,7 @@ impl Lessons {
     fn close_step(&mut self, cx: &mut LessonContext<'_>) {
         let session = cx.ui.session.take();
         if let Some(guide) = &mut self.guide
-            && let (LessonStep::WatchStep(_), Some(mut session)) = (guide.current(), session)
+            && let (LessonStep::Watch(_), Some(mut session)) = (guide.current_step(), session)
         {
             session.stop();
             guide.cached_session =
@@ -224,7 +222,7 @@ impl Lessons {
                 let guess = record.guesses.get(&prediction.name).copied();
                 guide.form.cursor = guess.filter(|guess| *guess < prediction.options.len());
             }
-            Some(LessonStep::WatchStep(watch)) => self.begin_watching(cx.ui, watch, direction),
+            Some(LessonStep::Watch(watch)) => self.begin_watching(cx.ui, watch, direction),
             Some(LessonStep::Kubectl(commands)) => {
                 self.begin_kubectl_step(cx.ui, cx.kubectl, commands)
             }
@@ -254,7 +252,7 @@ impl Lessons {
         if is_text(step) && !is_text(step + 1) {
             self.lessons.of(&guide.lesson.front_matter.id).is_read = true;
         }
-        if *guide.current() != LessonStep::Summary {
+        if *guide.current_step() != LessonStep::Summary {
             return self.go_to_step(cx, step + 1, EntryDirection::Forward);
         }
         match self.chapter_at_offset(1) {
@@ -289,9 +287,11 @@ impl Lessons {
         ids.get(current.checked_add_signed(offset)?).copied()
     }
 
-    /// An unsolved exercise is recorded as skipped.
+    /// Skips the current step. If it is an unsolved exercise, records it as skipped.
     pub(crate) fn skip_step(&mut self, cx: &mut LessonContext<'_>) {
-        if let Some(LessonStep::Exercise(id)) = self.guide.as_ref().map(|guide| guide.current()) {
+        if let Some(LessonStep::Exercise(id)) =
+            self.guide.as_ref().map(|guide| guide.current_step())
+        {
             cx.exercises.mark_skipped(cx.ui, id);
         }
         self.next_step(cx);
@@ -304,7 +304,7 @@ impl Lessons {
         let headings = step_headings(&guide.lesson, reached, lang);
         let item = |(index, step): (usize, &LessonStep)| {
             let description = match step {
-                LessonStep::Read(_) | LessonStep::WatchStep(WatchStep { answers: None, .. }) => {
+                LessonStep::Read(_) | LessonStep::Watch(WatchStep { answers: None, .. }) => {
                     headings.get(index).cloned().unwrap_or_default()
                 }
                 LessonStep::Kubectl(commands) => {
@@ -312,7 +312,7 @@ impl Lessons {
                 }
                 LessonStep::Exercise(id)
                 | LessonStep::Question(crate::course::quiz::Quiz { id, .. }) => id.clone(),
-                LessonStep::Predict(_) | LessonStep::WatchStep(_) | LessonStep::Summary => {
+                LessonStep::Predict(_) | LessonStep::Watch(_) | LessonStep::Summary => {
                     String::new()
                 }
             };
@@ -336,7 +336,7 @@ impl Lessons {
         let Some(guide) = &self.guide else { return false };
         if let Some(open_id) = cx.exercises.open_exercise() {
             // Opening another exercise leaves the guided path.
-            if !matches!(guide.current(), LessonStep::Exercise(id) if id == open_id) {
+            if !matches!(guide.current_step(), LessonStep::Exercise(id) if id == open_id) {
                 self.guide = None;
             }
             return false;
@@ -362,7 +362,7 @@ impl Lessons {
 fn step_headings(lesson: &Lesson, reached: usize, lang: Lang) -> Vec<String> {
     let (mut current, mut is_answer) = (lesson.front_matter.name(lang).to_owned(), false);
     let heading_for = |(index, step): (usize, &LessonStep)| {
-        if matches!(step, LessonStep::WatchStep(WatchStep { answers: Some(_), .. })) {
+        if matches!(step, LessonStep::Watch(WatchStep { answers: Some(_), .. })) {
             is_answer = index > reached;
         } else if let LessonStep::Read(blocks) = step
             && let Some(ProseBlock::Heading(level, heading)) = blocks.first()

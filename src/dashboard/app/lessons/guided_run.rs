@@ -142,10 +142,10 @@ impl Lessons {
         self.record_prediction();
     }
 
-    /// Only the first prediction whose result was shown is recorded.
+    /// Records the result of the learner's prediction, unless an earlier result was already recorded.
     fn record_prediction(&mut self) {
         let Some(guide) = &self.guide else { return };
-        let LessonStep::WatchStep(WatchStep { answers: Some(prediction), .. }) = guide.current()
+        let LessonStep::Watch(WatchStep { answers: Some(prediction), .. }) = guide.current_step()
         else {
             return;
         };
@@ -163,7 +163,9 @@ impl Lessons {
         let (Some(guide), Some(session)) = (&mut self.guide, &mut ui.session) else { return false };
         let before = guide.phase;
         guide.phase = match before {
-            WatchPhase::Finding { plays } => resolve_step_time(session, guide.current(), plays),
+            WatchPhase::Finding { plays } => {
+                resolve_step_time(session, guide.current_step(), plays)
+            }
             WatchPhase::Seeking { .. } | WatchPhase::Playing { .. } if session.seek.is_some() => {
                 before
             }
@@ -193,7 +195,7 @@ impl Lessons {
         };
         let has_changed = guide.phase != before;
         if has_changed && guide.phase == WatchPhase::Idle {
-            // "The run is over" would cover the text.
+            // Clear the "The run is over" notice, which would cover the lesson text.
             ui.notice = None;
             self.record_prediction();
         }
@@ -204,7 +206,7 @@ impl Lessons {
 /// Finds the step's target time, and starts seeking once it is known.
 fn resolve_step_time(session: &mut OpenScenario, step: &LessonStep, plays: bool) -> WatchPhase {
     let (name, from, is_result) = match step {
-        LessonStep::WatchStep(watch) => (watch.to.as_deref(), watch.from, watch.answers.is_some()),
+        LessonStep::Watch(watch) => (watch.to.as_deref(), watch.from, watch.answers.is_some()),
         LessonStep::Kubectl(commands) => (Some(commands.moment.bookmark.as_str()), None, false),
         LessonStep::Read(_)
         | LessonStep::Predict(_)

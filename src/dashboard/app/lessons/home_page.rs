@@ -208,7 +208,7 @@ fn format_progress(ui: &UiState, (done, total): (usize, usize)) -> Text {
 
 /// The chapters in order. Cached, because loading them takes longer than a frame.
 pub(super) fn chapter_outlines() -> &'static [ChapterOutline] {
-    fn outline(id: &str) -> Option<ChapterOutline> {
+    fn load_outline(id: &str) -> Option<ChapterOutline> {
         let head = chapter(id)?.value?.head;
         let translated = localized_chapter(id, Lang::En).and_then(|loaded| loaded.value);
         let english_title =
@@ -227,12 +227,12 @@ pub(super) fn chapter_outlines() -> &'static [ChapterOutline] {
     static OUTLINES: LazyLock<Vec<ChapterOutline>> = LazyLock::new(|| {
         let paths = embedded_assets::chapters();
         let ids = paths.iter().filter_map(|path| path.rsplit('/').next()?.strip_suffix(".md"));
-        ids.filter_map(outline).collect()
+        ids.filter_map(load_outline).collect()
     });
     &OUTLINES
 }
 
-/// Runs at startup, so only files that contain "incident" are parsed.
+/// Whether an exercise is an incident. To keep startup fast, only files that contain "incident" are parsed.
 fn is_incident(id: &str) -> bool {
     let text = embedded_assets::text(&embedded_assets::path_of(id, "exercise.ron"));
     text.is_some_and(|text| text.contains("incident"))
@@ -247,7 +247,7 @@ pub(super) fn chapter_number(id: &str) -> &str {
     number.strip_prefix('0').unwrap_or(number)
 }
 
-/// For example, `14 Arıza Günü`.
+/// Formats a chapter's number and title, such as `14 Arıza Günü`.
 fn numbered_title(outline: &ChapterOutline, lang: Lang) -> String {
     format!("{:>2} {}", chapter_number(&outline.head.id), outline.title(lang))
 }

@@ -55,7 +55,7 @@ impl UiState {
                 .and(Role::Faint, if detail.is_empty() { "" } else { "  " })
                 .and(Role::Plain, detail);
             MenuItem::new(
-                Text::plain(number_format::timestamp(lang, mark.at)),
+                Text::plain(number_format::format_timestamp(lang, mark.at)),
                 description,
                 MenuAction::GoTo(mark.at),
             )

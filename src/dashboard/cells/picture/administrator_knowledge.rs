@@ -24,7 +24,7 @@ pub(super) fn draw_administrator(
     draw_activity(canvas, (x + 3, y + 1), total_width.saturating_sub(6), person);
 }
 
-/// Uses the warning colour while the administrator is asleep.
+/// Draws the administrator's current activity, in the warning colour while they are asleep.
 fn draw_activity(
     canvas: &mut PictureCanvas<'_>,
     (x, y): (usize, usize),

@@ -16,7 +16,7 @@ const RECENT_HEARTBEAT_AGE: Span = Span::secs(1);
 /// The number of frames that a message is in flight.
 const TRAVEL_FRAMES: usize = 4;
 
-/// Draws in the rows between `top` and the machines.
+/// Draws each machine's connection to the API server in the rows between `top` and the machines.
 pub(super) fn draw_connections(
     canvas: &mut PictureCanvas<'_>,
     top: usize,
@@ -103,7 +103,7 @@ fn draw_healthy_connection(
     }
 }
 
-/// The heartbeat moves upward. Without animation, a recent one is drawn halfway.
+/// Draws a heartbeat moving up toward the API server. Without animation, a recent heartbeat is drawn halfway.
 fn draw_heartbeat(
     canvas: &mut PictureCanvas<'_>,
     (top, end): (usize, usize),

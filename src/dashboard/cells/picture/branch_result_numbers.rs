@@ -28,8 +28,8 @@ pub(super) fn result_rows(lang: Lang, comparison: &BranchComparison, max: usize)
         let label = W::LostRequests.text(lang).to_owned();
         rows.push([
             label,
-            number_format::count(lang, old.lost),
-            number_format::count(lang, new.lost),
+            number_format::format_count(lang, old.lost),
+            number_format::format_count(lang, new.lost),
         ]);
     }
     // Omit a table that has only its header.
@@ -47,7 +47,7 @@ fn format_recovery_time(lang: Lang, row: &WorkloadAvailability) -> String {
     }
 }
 
-/// Highlights the values that differ.
+/// Draws the results of both branches as a table, highlighting the values that differ.
 pub(super) fn draw_result_table(canvas: &mut PictureCanvas<'_>, top: usize, results: &[ResultRow]) {
     let column_width =
         |index: usize| results.iter().map(|row| width(&row[index])).max().unwrap_or(0);

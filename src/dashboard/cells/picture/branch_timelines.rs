@@ -17,7 +17,7 @@ use super::branch_result_numbers::{draw_result_table, result_rows};
 use super::canvas::PictureCanvas;
 use super::time_axis;
 
-/// The limit for each branch.
+/// The maximum number of workloads shown for each branch.
 const MAX_WORKLOADS: usize = 4;
 const MAX_ROWS_PER_WORKLOAD: usize = 4;
 
@@ -124,7 +124,7 @@ fn draw_branch(
         row += layout.step;
     }
     if layout.losses {
-        let lost = number_format::count(canvas.lang, side.lost);
+        let lost = number_format::format_count(canvas.lang, side.lost);
         let tint = if side.lost > 0 { Tint::Lost } else { Tint::Quiet };
         let text = PictureLabel::Lost.fill(canvas.lang, &[("count", lost)]);
         canvas.draw_text(4, row, &text, tint);
@@ -142,7 +142,7 @@ fn draw_branch(
     }
 }
 
-/// The bar is full height if no pod was available, and half height if some were.
+/// Draws an outage as a bar, at full height if no pod was available and at half height if some were.
 fn draw_outage_bar(
     canvas: &mut PictureCanvas<'_>,
     y: usize,
@@ -178,7 +178,7 @@ fn draw_outage_bar(
 /// Rounds to whole seconds, unless the duration is under a second.
 fn format_seconds(canvas: &PictureCanvas<'_>, span: Span) -> String {
     match span.as_secs() {
-        0 => number_format::span(canvas.lang, span),
+        0 => number_format::format_span(canvas.lang, span),
         _ => format!("{} s", (span.as_nanos() + 500_000_000) / 1_000_000_000),
     }
 }
@@ -239,7 +239,7 @@ fn draw_time_axis(
     canvas.hits.push(Hit { area, what: HitTarget::Strip });
 }
 
-/// Omits labels that don't fit.
+/// Draws the labels of the timeline markers, omitting those that do not fit.
 fn draw_mark_labels<'n>(
     canvas: &mut PictureCanvas<'_>,
     (mut free, y): (usize, usize),

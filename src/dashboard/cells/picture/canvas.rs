@@ -42,7 +42,7 @@ impl PictureCanvas<'_> {
         usize::from(self.area.height)
     }
 
-    /// Keeps the existing background. Returns the column after the text.
+    /// Draws text over the existing background and returns the column after the text.
     pub(super) fn draw_text(&mut self, x: usize, y: usize, text: &str, tint: Tint) -> usize {
         self.write((x, y), text, tint, None)
     }
@@ -57,7 +57,7 @@ impl PictureCanvas<'_> {
         self.write((x, y), text, tint, Some(background))
     }
 
-    /// The text ends just before column `x`.
+    /// Draws text so that it ends just before column `x`.
     pub(super) fn draw_right_aligned(&mut self, x: usize, y: usize, text: &str, tint: Tint) {
         self.draw_text(x.saturating_sub(width(text)), y, text, tint);
     }

@@ -19,7 +19,7 @@ use super::request_routes::{client_rows, draw_clients};
 use super::small_cluster_layout::{draw_write_barrier, machine_columns};
 use super::view_frame::PictureBounds;
 
-/// In ascending order.
+/// The possible card heights in rows, in ascending order.
 const CARD_HEIGHTS: [usize; 4] = [1, 3, 5, 7];
 const MAX_STACKED_TILES: usize = 7;
 

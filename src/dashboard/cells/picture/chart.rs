@@ -13,7 +13,7 @@ use super::view_frame::PictureBounds;
 
 /// The width reserved for the labels of the value axis.
 const GUTTER: usize = 14;
-/// Excludes the title.
+/// The minimum height of a plot, excluding its title.
 const MIN_PLOT_ROWS: usize = 2;
 const MAX_ROWS_PER_WEIGHT: usize = 4;
 /// The minimum height for spacing rows and bookmark names.
@@ -52,7 +52,7 @@ pub(super) fn draw_chart(
         }
         chart_plot::draw_plot(canvas, (y + marks, rows - marks), plot, scale);
         for row in y..y + rows {
-            canvas.draw_text(scale.cursor(), row, "│", Tint::Text);
+            canvas.draw_text(scale.cursor_column(), row, "│", Tint::Text);
         }
         y += rows;
     }
@@ -132,7 +132,7 @@ fn draw_time_axis(
         let start = start.min(canvas.width().saturating_sub(width(&label) + 1));
         canvas.draw_text(start, y + 1, &label, Tint::Quiet);
     }
-    canvas.draw_text(scale.cursor(), y, "◉", Tint::Loud);
+    canvas.draw_text(scale.cursor_column(), y, "◉", Tint::Loud);
 }
 
 /// Draws only past bookmarks, because future ones would reveal the answer to a prediction.
@@ -145,7 +145,7 @@ fn draw_bookmarks(
     let mut free = 0;
     for mark in strip.marks.iter().filter(|mark| mark.at <= scale.now) {
         let x = scale.screen_column(mark.at).max(scale.left);
-        if x < scale.cursor() {
+        if x < scale.cursor_column() {
             canvas.draw_text(x, y, "◆", Tint::Text);
         }
         if named && x >= free && x + width(&mark.name) + 2 < canvas.width() {

@@ -36,13 +36,13 @@ impl TimeScale {
         saturating_usize(column).min(self.columns.saturating_sub(1))
     }
 
-    /// Time zero is on the value axis.
+    /// Returns the screen column for a time. Time zero is on the value axis.
     pub(super) fn screen_column(self, at: SimTime) -> usize {
         if at == SimTime::ZERO { self.left - 1 } else { self.left + self.column(at) }
     }
 
     /// The screen column just after the current time.
-    pub(super) fn cursor(self) -> usize {
+    pub(super) fn cursor_column(self) -> usize {
         self.left + self.column(self.now) + 1
     }
 
@@ -87,7 +87,7 @@ impl ValueScale {
     }
 
     /// The height of a value in eighths of a row, at least 1 for a nonzero value.
-    fn eighths(self, value: u64) -> usize {
+    fn height_in_eighths(self, value: u64) -> usize {
         let twice = mul_div(value, self.top, self.rows as u64 * 16);
         saturating_usize(twice.div_ceil(2)).max(usize::from(value > 0)).min(self.rows * 8)
     }
@@ -166,9 +166,10 @@ pub(super) fn draw_scaling_events(
         };
         let after = canvas.draw_text(*x, y, sign, Tint::Loud);
         if numbered {
-            let overlaps_cursor = (after..after + width(&label(*pods))).contains(&scale.cursor());
+            let overlaps_cursor =
+                (after..after + width(&label(*pods))).contains(&scale.cursor_column());
             canvas.draw_text(
-                if overlaps_cursor { scale.cursor() + 1 } else { after },
+                if overlaps_cursor { scale.cursor_column() + 1 } else { after },
                 y,
                 &label(*pods),
                 Tint::Text,
@@ -238,8 +239,9 @@ fn draw_bar(
 ) {
     let is_excess = plot.rule.as_ref().is_some_and(|(target, _)| value > *target);
     let excess_from = scale.target.filter(|_| is_excess);
-    let height = scale.eighths(value).max(excess_from.map_or(0, |rows| rows * 8 + 1));
-    let desired = if desired > value { scale.eighths(desired).max(height + 1) } else { 0 };
+    let height = scale.height_in_eighths(value).max(excess_from.map_or(0, |rows| rows * 8 + 1));
+    let desired =
+        if desired > value { scale.height_in_eighths(desired).max(height + 1) } else { 0 };
     let has_colours = canvas.palette.is_some() && !canvas.ascii;
     for row in 0..scale.rows {
         let y = bottom - row;

@@ -24,7 +24,7 @@ use super::view_frame::PictureBounds;
 
 pub(super) const MIN_ROWS: usize = 9;
 
-/// In top-to-bottom order.
+/// The height of each section of the diagram, from top to bottom.
 #[derive(Clone, Copy, Debug)]
 struct SectionHeights {
     programs: usize,

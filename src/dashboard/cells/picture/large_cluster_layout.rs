@@ -68,12 +68,12 @@ fn draw_zone_header(
     let (ready, unknown) = (count(ReportedStatus::Ready), count(ReportedStatus::Unknown));
     let name = canvas.draw_text(x, y, &zone.name, Tint::Text);
     let start = if zone.name.is_empty() { x } else { name + 1 };
-    let number = number_format::count(lang, ready);
+    let number = number_format::format_count(lang, ready);
     let label = format!("{number} Ready");
     let fits = start + width(&label) <= x + available_width;
     canvas.draw_text(start, y, if fits { &label } else { &number }, Tint::Quiet);
     if unknown > 0 {
-        let args = [("count", number_format::count(lang, unknown))];
+        let args = [("count", number_format::format_count(lang, unknown))];
         let full = format!("{} Unknown", args[0].1);
         let short = PictureLabel::GivenUp.fill(lang, &args);
         let text = if width(&full) <= available_width { full } else { short };
@@ -81,7 +81,7 @@ fn draw_zone_header(
     }
 }
 
-/// Drawn as blocked if most of the zone's machines are partitioned.
+/// Draws a zone's connection, which is shown as blocked if most of its machines are partitioned.
 fn draw_zone_connection(
     canvas: &mut PictureCanvas<'_>,
     (x, y): (usize, usize),
@@ -218,7 +218,7 @@ fn draw_dots(
     }
 }
 
-/// Higher values are worse.
+/// Ranks a colour by the severity of the state that it represents. Higher values are more severe.
 const fn severity(tint: Tint) -> u8 {
     if matches!(tint, Tint::Lost) {
         3

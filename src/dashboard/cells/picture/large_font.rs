@@ -34,7 +34,7 @@ const GLYPHS: &[(char, [u8; 5])] = &[
     ('Ü', [0b101, 0b000, 0b101, 0b101, 0b111]),
 ];
 
-/// Returns `None` if a character has no glyph.
+/// Renders a word in the large font, or returns `None` if a character has no glyph.
 fn render_word(word: &str) -> Option<[String; 3]> {
     let mut rows = [String::new(), String::new(), String::new()];
     for ch in word.chars() {

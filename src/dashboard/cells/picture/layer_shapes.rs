@@ -7,17 +7,17 @@ use crate::dashboard::picture::{Card, ElementState, Tile, WireState};
 use super::canvas::PictureCanvas;
 use super::machine_with_pods::CellRect;
 
-/// Horizontal, vertical, and the corners clockwise from the top left.
+/// The characters of a box border: horizontal, vertical, and the corners clockwise from the top left.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct BorderChars([char; 6]);
 
 impl BorderChars {
     pub(super) const THIN: BorderChars = BorderChars(['─', '│', '╭', '╮', '╯', '╰']);
-    /// For an active element.
+    /// The border of an active element.
     pub(super) const HEAVY: BorderChars = BorderChars(['━', '┃', '┏', '┓', '┛', '┗']);
-    /// For a data store.
+    /// The border of a data store.
     pub(super) const DOUBLE: BorderChars = BorderChars(['═', '║', '╔', '╗', '╝', '╚']);
-    /// For a missing element.
+    /// The border of a missing element.
     pub(super) const DASHED: BorderChars = BorderChars(['╌', '╎', '╭', '╮', '╯', '╰']);
 }
 

@@ -197,7 +197,7 @@ fn draw_pod_tile(
         name = format!("{} {version}", truncate(&name, columns.saturating_sub(3 + width(version))));
     }
     let end = match wait {
-        Some(wait) => format!(" {} s", wait.secs()),
+        Some(wait) => format!(" {} s", wait.remaining_secs()),
         None if count > 1 => format!(" ×{count}"),
         None => String::new(),
     };
@@ -218,12 +218,12 @@ fn draw_pod_tile(
     canvas.add_target((x, y), (columns, 1), &pod.target);
 }
 
-/// Marks a dead machine.
+/// Draws a cross over a machine that is down.
 fn draw_cross(canvas: &mut PictureCanvas<'_>, rect: CellRect) {
     draw_large_icon(canvas, rect, ["▀▄ ▄▀", "  █  ", "▄▀ ▀▄"], Tint::Lost);
 }
 
-/// Marks a frozen machine.
+/// Draws a pause icon over a frozen machine.
 fn draw_pause_icon(canvas: &mut PictureCanvas<'_>, rect: CellRect) {
     draw_large_icon(canvas, rect, ["██ ██", "██ ██", "██ ██"], Tint::Wait);
 }

@@ -63,13 +63,13 @@ pub(super) fn draw_medium_cluster(
     draw_clients(canvas, frame.bottom, cluster);
 }
 
-/// Wide enough for all zone names, up to a quarter of the screen.
+/// Returns a left margin that fits all zone names, limited to a quarter of the screen width.
 fn left_margin(width: usize, zones: &[ZoneView]) -> usize {
     let longest = zones.iter().map(|zone| self::width(&zone.name)).max().unwrap_or(0);
     (longest + 4).clamp(MIN_LEFT_MARGIN, (width / 4).max(MIN_LEFT_MARGIN))
 }
 
-/// Truncates at the start, because zone names differ in their suffixes.
+/// Draws a zone's name. A long name is truncated at the start, because zone names differ in their suffixes.
 fn draw_zone_name(canvas: &mut PictureCanvas<'_>, y: usize, left: usize, zone: &ZoneView) {
     let available_width = left.saturating_sub(3);
     let mut name = zone.name.to_string();
@@ -120,7 +120,7 @@ pub(super) fn draw_status_summary(
         let text = format!(
             "{}: {} s → {}",
             countdown.name,
-            countdown.secs(),
+            countdown.remaining_secs(),
             countdown.timeout.label().text(canvas.lang)
         );
         canvas.draw_text(x + 1, y, &text, Tint::Wait);
@@ -141,7 +141,8 @@ pub(super) fn draw_pending_count(
         PendingReason::Cpu | PendingReason::Memory => PictureLabel::NoFit,
         PendingReason::Match => PictureLabel::NoMatch,
     };
-    let count = number_format::count(canvas.lang, u64::try_from(cluster.queue).unwrap_or(u64::MAX));
+    let count =
+        number_format::format_count(canvas.lang, u64::try_from(cluster.queue).unwrap_or(u64::MAX));
     let text = format!(" ○ {count} pod: {} ", key.text(canvas.lang));
     match reason {
         None => canvas.draw_text(x, y, &text, Tint::Text),

@@ -49,9 +49,9 @@ pub(super) use view_frame::{Footer, draw_frame};
 
 /// Pod names are shown for up to this many machines.
 const MAX_DETAILED_MACHINES: usize = 6;
-/// A narrower screen always shows the machines layer.
+/// The minimum screen width for showing a map layer other than the machines layer.
 const MIN_LAYER_WIDTH: usize = 60;
-/// A smaller screen gets the text fallback.
+/// The minimum screen size for the cluster diagram. Smaller screens show text instead.
 const MIN_PICTURE_SIZE: (usize, usize) = (72, 21);
 
 pub(super) fn draw(canvas: &mut PictureCanvas<'_>, screen: &Screen, picture: &Picture) {
@@ -73,7 +73,7 @@ pub(super) fn draw(canvas: &mut PictureCanvas<'_>, screen: &Screen, picture: &Pi
             let is_tall = canvas.height() >= MIN_PICTURE_SIZE.1
                 || count <= MAX_DETAILED_MACHINES
                     && !canvas.large
-                    && small_cluster_layout::fits(frame, cluster);
+                    && small_cluster_layout::layout_fits(frame, cluster);
             let fits = canvas.width() >= MIN_PICTURE_SIZE.0 && is_tall;
             match (fits, count) {
                 (true, 0..=MAX_DETAILED_MACHINES) => {

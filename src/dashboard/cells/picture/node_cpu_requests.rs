@@ -62,7 +62,7 @@ pub(super) fn draw_cpu_requests(canvas: &mut PictureCanvas<'_>, rect: CellRect, 
 /// Draws the longest caption that fits beside the machine's name.
 fn draw_cpu_caption(canvas: &mut PictureCanvas<'_>, rect: CellRect, node: &NodeView) {
     let lang = canvas.lang;
-    let free = [("free", number_format::cores(lang, (node.cpu - node.taken).max(0)))];
+    let free = [("free", number_format::format_cores(lang, (node.cpu - node.taken).max(0)))];
     // A cordoned node's label fills the name row, so the caption goes at the bottom.
     let (y, taken) =
         if node.cordoned { (rect.y + rect.height - 1, 2) } else { (rect.y, width(&node.name) + 4) };

@@ -46,7 +46,7 @@ pub(super) fn draw_status_band(
     draw_rollout_or_autoscaler(canvas, y, (left + 3, right), cluster);
 }
 
-/// Used when there is no space for the members' boxes.
+/// Draws the etcd members as icons when there is no space for their boxes.
 pub(super) fn draw_etcd_icons(
     canvas: &mut PictureCanvas<'_>,
     (x, y): (usize, usize),
@@ -75,7 +75,7 @@ pub(super) const fn member_icon(state: EtcdMemberState) -> (&'static str, Tint) 
     }
 }
 
-/// Draws nothing if there is no space.
+/// Draws the status of the rollout or the autoscaler, if there is space for it.
 fn draw_rollout_or_autoscaler(
     canvas: &mut PictureCanvas<'_>,
     y: usize,
@@ -168,11 +168,11 @@ pub(super) fn draw_countdown(
 ) {
     let waits = cluster.countdowns.iter().filter(|countdown| countdown.target == node.target);
     let Some(countdown) = waits.min_by_key(|countdown| countdown.remaining) else { return };
-    let secs = format!(" {} s", countdown.secs());
+    let secs = format!(" {} s", countdown.remaining_secs());
     let long = format!("{secs} → {}", countdown.timeout.label().text(canvas.lang));
     let end = if width(&long) <= available_width + 1 { long } else { secs };
     let bar = available_width.saturating_sub(width(&end));
-    let cells = u64::try_from(bar).unwrap_or(0).saturating_mul(countdown.secs());
+    let cells = u64::try_from(bar).unwrap_or(0).saturating_mul(countdown.remaining_secs());
     let left =
         usize::try_from(cells.div_ceil(countdown.total.as_secs().max(1))).unwrap_or(bar).min(bar);
     let next_x = canvas.draw_text(x, y, &"━".repeat(left), Tint::Wait);

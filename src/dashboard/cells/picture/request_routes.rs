@@ -11,7 +11,7 @@ use crate::texts::{Key as _, Lang};
 use super::canvas::PictureCanvas;
 use super::view_frame::draw_client_summary;
 
-/// With more routes, the last row shows a summary.
+/// The maximum number of route rows. If there are more routes, the last row shows a summary.
 const MAX_ROUTES: usize = 3;
 const MAX_NAME_WIDTH: usize = 14;
 
@@ -65,7 +65,7 @@ fn format_route(
     lang: Lang,
 ) -> Vec<TintedText> {
     let rate = |route: &ClientRoute| {
-        let rate = number_format::rate(lang, route.rate);
+        let rate = number_format::format_rate(lang, route.rate);
         match form {
             0 | 1 => PictureLabel::Rate.fill(lang, &[("rate", rate)]),
             2 | 3 => format!("{rate}/s"),
@@ -102,7 +102,7 @@ fn format_route(
     }
     let is_failing = route.state >= ElementState::Degraded;
     let lost = if is_failing { PictureLabel::Lost.pair() } else { LayerLabel::LostEarlier.pair() };
-    let lost = lost.fill(lang, &[("count", number_format::count(lang, route.lost))]);
+    let lost = lost.fill(lang, &[("count", number_format::format_count(lang, route.lost))]);
     let (sign, tint) = if is_failing { ("✖", Tint::Lost) } else { ("✔", Tint::Live) };
     // A shorter route has space to spell out its outcome.
     let is_short = routes.iter().any(|other| other.hops.len() > route.hops.len());

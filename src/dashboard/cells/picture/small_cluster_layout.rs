@@ -99,7 +99,7 @@ pub(super) fn machine_columns(
 }
 
 /// Whether the status band, one row of connections, minimal machines and the clients fit.
-pub(super) fn fits(frame: PictureBounds, cluster: &ClusterPicture) -> bool {
+pub(super) fn layout_fits(frame: PictureBounds, cluster: &ClusterPicture) -> bool {
     frame.bottom >= frame.top + 8 + client_rows(cluster).max(1)
 }
 

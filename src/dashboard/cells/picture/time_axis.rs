@@ -81,7 +81,7 @@ fn draw_request_bars(
     }
 }
 
-/// Uses each column's maximum, so that a short burst of losses stays visible.
+/// Returns the peak request counts for each column, so that a short burst of losses stays visible.
 pub(super) fn peaks_per_column(
     track: AxisRange,
     (strip, seconds): (&TimelineStrip, &[ResponseCounts]),
@@ -108,7 +108,7 @@ fn millis_per_column(strip: &TimelineStrip, track: AxisRange) -> u64 {
     strip.end.as_nanos() / 1_000_000 / columns
 }
 
-/// Future marks are hidden, because they would reveal the answer to a prediction.
+/// Draws the time axis. Future markers are hidden, because they would reveal the answer to a prediction.
 fn draw_axis(canvas: &mut PictureCanvas<'_>, y: usize, track: AxisRange, strip: &TimelineStrip) {
     let now = column_at(strip.now, strip, track);
     canvas.draw_text(track.from, y, &"━".repeat(now), Tint::Quiet);

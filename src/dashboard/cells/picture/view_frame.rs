@@ -106,7 +106,7 @@ fn split_into_two_rows(text: &str, available_width: usize) -> (String, &str) {
 
 /// Trims trailing zeros but keeps at least one decimal: `62,5 s`.
 fn format_clock(lang: Lang, at: SimTime) -> String {
-    let text = crate::narration::number_format::timestamp(lang, at);
+    let text = crate::narration::number_format::format_timestamp(lang, at);
     let number = text.trim_end_matches(" s");
     let short = number.trim_end_matches('0');
     let short = if short.ends_with([',', '.']) { format!("{short}0") } else { short.to_owned() };
@@ -204,7 +204,7 @@ pub(super) fn draw_client_summary(
     let width = canvas.width().saturating_sub(4);
     canvas.fill((2, y), (width, 1), Tint::Band);
     let x = canvas.draw_text(4, y, PictureLabel::Customers.text(canvas.lang), Tint::Quiet);
-    let rate = crate::narration::number_format::rate(canvas.lang, clients.rate);
+    let rate = crate::narration::number_format::format_rate(canvas.lang, clients.rate);
     let x = canvas.draw_text(
         x + 2,
         y,
@@ -212,7 +212,7 @@ pub(super) fn draw_client_summary(
         Tint::Text,
     );
     if clients.lost > 0 {
-        let count = crate::narration::number_format::count(canvas.lang, clients.lost);
+        let count = crate::narration::number_format::format_count(canvas.lang, clients.lost);
         let text = format!("✖ {}", PictureLabel::Lost.fill(canvas.lang, &[("count", count)]));
         // Highlight only ongoing losses.
         let tint = if clients.late.lost > 0 { Tint::Lost } else { Tint::Quiet };

@@ -52,7 +52,7 @@ fn flag_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchDifferen
     names.into_iter().filter_map(describe).collect()
 }
 
-/// Adds a unit to durations.
+/// Formats a flag's value, adding a unit if it is a duration.
 fn format_flag_value(flag: &str, value: &str, lang: Lang) -> String {
     if flag.ends_with("-seconds") {
         return format!("{value} s");
@@ -75,8 +75,10 @@ fn step_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchDifferen
             let name = action_label(step.action.value.word(), lang);
             let has_note = !step.note.is_empty() && lang == Lang::Tr;
             let label = if has_note { step.note.as_str() } else { name };
-            let args =
-                [("at", number_format::timestamp(lang, step.at)), ("what", label.to_owned())];
+            let args = [
+                ("at", number_format::format_timestamp(lang, step.at)),
+                ("what", label.to_owned()),
+            ];
             BranchDifference { summary: key.fill(lang, &args), notes: Default::default() }
         };
         missing.map(describe).collect()
@@ -91,7 +93,7 @@ fn user_action_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchD
     let describe_actions = |run: &Run| -> Vec<(String, String)> {
         let actions = run.actions().iter();
         actions
-            .map(|(at, action)| (number_format::timestamp(lang, at), action.words.clone()))
+            .map(|(at, action)| (number_format::format_timestamp(lang, at), action.words.clone()))
             .collect()
     };
     let (old, new) = (describe_actions(first), describe_actions(second));

@@ -81,7 +81,7 @@ pub fn branch_comparison_page(
     comparison.gain = verdict.time_difference;
     comparison.why.extend(summary_sentence::explain_losses([old, new], &comparison, lang));
     if frontier < end {
-        let at = crate::narration::number_format::timestamp(lang, frontier);
+        let at = crate::narration::number_format::format_timestamp(lang, frontier);
         comparison.why.push(W::SoFar.fill(lang, &[("at", at)]));
     }
     let title = Text::plain(comparison.head.says.as_str());
@@ -113,14 +113,14 @@ fn availability_rows(
     }
     pairs.push(observations.map(|observation| write_outage_row(observation, lang)));
     pairs.retain(|pair| pair.iter().any(|row| !row.gaps.is_empty()));
-    pairs.sort_by_cached_key(|pair| std::cmp::Reverse(significance(pair, end)));
+    pairs.sort_by_cached_key(|pair| std::cmp::Reverse(difference_rank(pair, end)));
     let (old, new): (Vec<WorkloadAvailability>, Vec<WorkloadAvailability>) =
         pairs.into_iter().map(|[old, new]| (old, new)).unzip();
     [old, new]
 }
 
 /// Ranks by the difference in downtime, with a bonus for a total outage.
-fn significance(pair: &[WorkloadAvailability; 2], end: SimTime) -> (Span, Span) {
+fn difference_rank(pair: &[WorkloadAvailability; 2], end: SimTime) -> (Span, Span) {
     let [old, new] = [pair[0].long(end), pair[1].long(end)];
     let differs = old.max(new).as_nanos() - old.min(new).as_nanos();
     // Differences under 100 ms are noise.

@@ -26,12 +26,12 @@ fn time_between(first: SimTime, second: SimTime) -> Span {
     Span::nanos(first.as_nanos().abs_diff(second.as_nanos()))
 }
 
-/// Rounds to whole seconds from 10 s up.
+/// Formats a duration, rounding it to whole seconds if it is at least 10 s.
 fn format_rounded_duration(lang: Lang, span: Span) -> String {
     match span.as_nanos() {
-        nanos if nanos < 1_000_000_000 => number_format::span(lang, span),
+        nanos if nanos < 1_000_000_000 => number_format::format_span(lang, span),
         nanos if nanos < 10_000_000_000 => {
-            format!("{} s", number_format::tenths(lang, (nanos + 50_000_000) / 100_000_000))
+            format!("{} s", number_format::format_tenths(lang, (nanos + 50_000_000) / 100_000_000))
         }
         nanos => format!("{} s", (nanos + 500_000_000) / 1_000_000_000),
     }
@@ -63,13 +63,13 @@ pub(super) fn summarize_outcome(comparison: &BranchComparison, lang: Lang) -> Ou
     }
 }
 
-/// Returns `None` if there are no clients.
+/// Compares the lost requests of the two branches, or returns `None` if there are no clients.
 fn compare_losses(comparison: &BranchComparison, lang: Lang) -> Option<String> {
     let [old, new] = &comparison.sides;
     if old.seconds.is_empty() && new.seconds.is_empty() {
         return None;
     }
-    let count = |number: u64| number_format::count(lang, number);
+    let count = |number: u64| number_format::format_count(lang, number);
     Some(match (old.lost, new.lost) {
         (0, 0) => W::NoneLost.text(lang).to_owned(),
         (lost, other) if lost == other => W::SameLost.fill(lang, &[("lost", count(lost))]),

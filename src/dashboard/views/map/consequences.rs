@@ -25,7 +25,7 @@ pub(super) fn headline_without_pod_failures(
     orders.or_else(|| rest.into_iter().find_map(Clone::clone)).unwrap_or(fallback)
 }
 
-/// Also mentions whether pages still load.
+/// Describes the failing order requests, and mentions whether page requests still succeed.
 fn describe_failing_orders(cluster: &ClusterPicture, lang: Lang) -> Option<String> {
     let route = cluster
         .routes

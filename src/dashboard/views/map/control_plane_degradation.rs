@@ -15,22 +15,22 @@ use crate::wire::api::StatusReason;
 /// How long a server counts as overloaded after it throttles a request.
 const THROTTLE_WINDOW: Span = Span::secs(5);
 
-/// Sorted from most to least severe.
+/// Collects the control plane's current problems, from most to least severe.
 pub(super) fn collect_degradations(
     cx: &ViewContext<'_>,
     members: &[EtcdMemberView],
 ) -> Vec<Degradation> {
     let candidates = [
-        unauthorized_component(cx),
-        forbidden_component(cx),
-        api_servers_down(cx),
+        detect_unauthorized_component(cx),
+        detect_forbidden_component(cx),
+        detect_api_servers_down(cx),
         throttled_api_server(cx),
-        slow_disks(cx, members),
+        detect_slow_disks(cx, members),
     ];
     candidates.into_iter().flatten().collect()
 }
 
-fn degradation(
+fn build_degradation(
     cx: &ViewContext<'_>,
     target: Target,
     (label, summary, detail): (PictureLabel, W, W),
@@ -41,11 +41,11 @@ fn degradation(
 }
 
 /// Detects a rejected scheduler or controller manager certificate.
-pub(super) fn unauthorized_component(cx: &ViewContext<'_>) -> Option<Degradation> {
+pub(super) fn detect_unauthorized_component(cx: &ViewContext<'_>) -> Option<Degradation> {
     let mut calls = cx.seen.tape.calls().rev().map(|call| &call.note);
     let newest = calls.find(|note| note.user.starts_with("system:kube-"))?;
     newest.denial.as_ref().filter(|denial| denial.reason == StatusReason::Unauthorized)?;
-    Some(degradation(
+    Some(build_degradation(
         cx,
         Target::Call(newest.request),
         (PictureLabel::Unauthorized, W::Expired, W::IdleMore),
@@ -54,7 +54,7 @@ pub(super) fn unauthorized_component(cx: &ViewContext<'_>) -> Option<Degradation
 }
 
 /// Detects a system component that was denied access since the last RBAC change.
-fn forbidden_component(cx: &ViewContext<'_>) -> Option<Degradation> {
+fn detect_forbidden_component(cx: &ViewContext<'_>) -> Option<Degradation> {
     if !cx.run.sim().world().misses_roles() {
         return None;
     }
@@ -76,7 +76,7 @@ fn forbidden_component(cx: &ViewContext<'_>) -> Option<Degradation> {
             .or(user.starts_with("kube-").then_some(user))?;
         Some((id, name.to_owned()))
     })?;
-    Some(degradation(
+    Some(build_degradation(
         cx,
         Target::Fact(id),
         (PictureLabel::Forbidden, W::NoRole, W::NoRoleMore),
@@ -84,7 +84,7 @@ fn forbidden_component(cx: &ViewContext<'_>) -> Option<Degradation> {
     ))
 }
 
-fn api_servers_down(cx: &ViewContext<'_>) -> Option<Degradation> {
+fn detect_api_servers_down(cx: &ViewContext<'_>) -> Option<Degradation> {
     let (sim, directory) = (cx.run.sim(), &cx.seen.directory);
     let total = directory.counts().control_planes;
     let slots = (0..total).map(|number| directory.slot(ActorRole::ApiServer(number)));
@@ -93,7 +93,7 @@ fn api_servers_down(cx: &ViewContext<'_>) -> Option<Degradation> {
     let args =
         [("count", down.len().to_string()), ("up", up.to_string()), ("all", total.to_string())];
     let messages = (PictureLabel::Servers, W::ServersDown, W::ServersDownMore);
-    Some(degradation(cx, Target::Process(*down.first()?), messages, &args))
+    Some(build_degradation(cx, Target::Process(*down.first()?), messages, &args))
 }
 
 /// Detects an API server that is over its concurrency limit.
@@ -110,14 +110,14 @@ fn throttled_api_server(cx: &ViewContext<'_>) -> Option<Degradation> {
         is_full && call.note.part != "eviction"
     })?;
     let messages = (PictureLabel::Throttled, W::Throttled, W::ThrottledMore);
-    Some(degradation(cx, Target::Call(rejected.note.request), messages, &[]))
+    Some(build_degradation(cx, Target::Call(rejected.note.request), messages, &[]))
 }
 
-fn slow_disks(cx: &ViewContext<'_>, members: &[EtcdMemberView]) -> Option<Degradation> {
+fn detect_slow_disks(cx: &ViewContext<'_>, members: &[EtcdMemberView]) -> Option<Degradation> {
     let slow: Vec<&EtcdMemberView> =
         members.iter().filter(|member| member.is_slow && !member.standing.is_down()).collect();
     let messages = (PictureLabel::SlowDisk, W::SlowDisks, W::SlowDisksMore);
-    Some(degradation(
+    Some(build_degradation(
         cx,
         slow.first()?.target.clone(),
         messages,

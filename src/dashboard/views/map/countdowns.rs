@@ -40,8 +40,9 @@ pub(super) fn collect_countdowns(cx: &ViewContext<'_>, cluster: &ClusterPicture)
             (TimeoutKind::Detach, (!is_crowded).then(|| next_forced_detach(cx, object)).flatten()),
         ];
         for (timeout, wait) in waits {
-            result
-                .extend(wait.map(|wait| countdown(cx, timeout, (&node.target, &node.name), wait)));
+            result.extend(
+                wait.map(|wait| build_countdown(cx, timeout, (&node.target, &node.name), wait)),
+            );
         }
         result.extend(pod_countdowns(cx, node));
     }
@@ -51,7 +52,7 @@ pub(super) fn collect_countdowns(cx: &ViewContext<'_>, cluster: &ClusterPicture)
 /// A timeout's deadline and total duration.
 type TimeoutWindow = (SimTime, Span);
 
-fn countdown(
+fn build_countdown(
     cx: &ViewContext<'_>,
     timeout: TimeoutKind,
     (at, name): (&Target, &str),
@@ -115,7 +116,8 @@ fn next_forced_detach(cx: &ViewContext<'_>, node: &NodeObject) -> Option<Timeout
     model.of::<VolumeAttachment>().filter(is_on_node).filter_map(wait).min()
 }
 
-/// Grace periods and back-offs, only for a Ready node, since the kubelet enforces them.
+/// Returns the countdowns for pod grace periods and restart back-offs. The node must be Ready, because its
+/// kubelet enforces them.
 fn pod_countdowns(cx: &ViewContext<'_>, node: &NodeView) -> Vec<Countdown> {
     let pods = node
         .pods
@@ -134,7 +136,8 @@ fn pod_countdowns(cx: &ViewContext<'_>, node: &NodeView) -> Vec<Countdown> {
                 (TimeoutKind::BackOff, statuses.filter_map(parse_back_off).min()?)
             }
         };
-        (wait.0 > cx.run.now()).then(|| countdown(cx, timeout, (&view.target, &view.name), wait))
+        (wait.0 > cx.run.now())
+            .then(|| build_countdown(cx, timeout, (&view.target, &view.name), wait))
     });
     waiting.collect()
 }

@@ -10,9 +10,9 @@ use crate::raft::{Role as RaftRole, VoterSet};
 use crate::wire::etcd::AlarmType;
 
 /// The actual state of each etcd member.
-pub(super) fn members(cx: &ViewContext<'_>) -> Vec<EtcdMemberView> {
+pub(super) fn collect_member_states(cx: &ViewContext<'_>) -> Vec<EtcdMemberView> {
     let (world, directory) = (cx.run.sim().world(), &cx.seen.directory);
-    let leader = leader(cx);
+    let leader = current_leader(cx);
     let member = |(number, index): (u32, usize)| {
         let member = world.etcd_member(index)?;
         let slot = directory.slot(ActorRole::Etcd(number));
@@ -20,7 +20,7 @@ pub(super) fn members(cx: &ViewContext<'_>) -> Vec<EtcdMemberView> {
             target: Target::Process(slot),
             name: directory.name(slot),
             standing: member_role(cx, (slot, member), leader),
-            votes: membership(cx).is_none_or(|voters| voters.contains(member.node().id())),
+            votes: current_voters(cx).is_none_or(|voters| voters.contains(member.node().id())),
             is_cut: is_partitioned(cx, slot),
             is_slow: member.disk().fsync() != member.config().fsync,
         })
@@ -29,7 +29,7 @@ pub(super) fn members(cx: &ViewContext<'_>) -> Vec<EtcdMemberView> {
 }
 
 /// The live leader with the highest term.
-pub(in crate::dashboard::views) fn leader(cx: &ViewContext<'_>) -> Option<Slot> {
+pub(in crate::dashboard::views) fn current_leader(cx: &ViewContext<'_>) -> Option<Slot> {
     cx.run.sim().world().leader(ElectionGroup::Etcd, |slot| is_alive(cx, slot))
 }
 
@@ -46,7 +46,7 @@ pub(in crate::dashboard::views) fn is_partitioned(cx: &ViewContext<'_>, slot: Sl
 }
 
 /// The cluster membership according to the member with the highest applied index.
-fn membership<'s>(cx: &ViewContext<'s>) -> Option<&'s VoterSet> {
+fn current_voters<'s>(cx: &ViewContext<'s>) -> Option<&'s VoterSet> {
     let nodes = cx.run.sim().world().etcd().map(crate::etcd::Member::node);
     let newest = nodes.max_by_key(|node| node.applied_index())?;
     Some(newest.voters()).filter(|voters| !voters.ids().is_empty())
@@ -59,7 +59,7 @@ pub(in crate::dashboard::views) fn member_role(
     (slot, member): (Slot, &crate::etcd::Member),
     leader: Option<Slot>,
 ) -> EtcdMemberState {
-    let (id, voters) = (member.node().id(), membership(cx));
+    let (id, voters) = (member.node().id(), current_voters(cx));
     match (cx.run.sim().state(slot), member.node().role()) {
         _ if voters.is_some_and(|voters| !voters.is_member(id)) => EtcdMemberState::Removed,
         (ActorState::Running, _) if voters.is_some_and(|voters| !voters.contains(id)) => {

@@ -33,7 +33,7 @@ pub(super) fn build_headline(
         describe_etcd_partition,
         describe_node_pressure,
         describe_unscheduled_pods,
-        describe_idle_component,
+        describe_leaderless_component,
     ])
     .or_else(|| concerns.data.clone().filter(|_| first(&[describe_failing_pod]).is_none()))
     .or_else(|| {
@@ -81,8 +81,8 @@ pub(super) fn build_headline(
         // Always report a blocked drain, because a user is waiting for it.
         detail = drain;
     }
-    if describe_idle_component(cluster, lang).is_some_and(|(idle, _)| idle == summary)
-        && super::control_plane_degradation::unauthorized_component(cx).is_some()
+    if describe_leaderless_component(cluster, lang).is_some_and(|(idle, _)| idle == summary)
+        && super::control_plane_degradation::detect_unauthorized_component(cx).is_some()
     {
         W::Expired.text(lang).clone_into(&mut detail);
     }
@@ -148,7 +148,7 @@ fn format_node_names(nodes: &[&NodeView]) -> String {
 }
 
 fn format_count(lang: Lang, count: usize) -> String {
-    number_format::count(lang, u64::try_from(count).unwrap_or(u64::MAX))
+    number_format::format_count(lang, u64::try_from(count).unwrap_or(u64::MAX))
 }
 
 fn format_secs(span: Option<Span>) -> String {
@@ -215,7 +215,7 @@ fn describe_down_nodes(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineT
         (_, _) => W::Heard,
     };
     let detail = if detected > 0 {
-        // Pods are not collected in large clusters.
+        // In a large cluster, the map model does not include individual pods.
         if cluster.is_crowded() {
             W::HeardMore.text(lang).to_owned()
         } else {
@@ -328,7 +328,7 @@ fn describe_unscheduled_pods(cluster: &ClusterPicture, lang: Lang) -> Option<Hea
     }
     let attempted =
         cluster.waiting.iter().find(|pod| pod.lack != PendingReason::Look).unwrap_or(first);
-    let cpu = number_format::cores(lang, attempted.cpu);
+    let cpu = number_format::format_cores(lang, attempted.cpu);
     Some(match attempted.lack {
         PendingReason::Look => (W::Placing.fill(lang, &count), String::new()),
         PendingReason::Memory => (W::NoMemory.fill(lang, &count), String::new()),
@@ -340,7 +340,7 @@ fn describe_unscheduled_pods(cluster: &ClusterPicture, lang: Lang) -> Option<Hea
     })
 }
 
-fn describe_idle_component(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineText> {
+fn describe_leaderless_component(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineText> {
     let key = match cluster.idle.first()? {
         ElectedComponent::Scheduler => W::IdleScheduler,
         ElectedComponent::Controllers => W::IdleControllers,
@@ -454,7 +454,7 @@ fn describe_healthy_cluster(cluster: &ClusterPicture, lang: Lang) -> HeadlineTex
     let desired = pods.saturating_add(cluster.missing);
     let count = [("pods", desired.to_string()), ("ready", ready.to_string())];
     if ready < desired {
-        // Pods are not collected in large clusters.
+        // In a large cluster, the map model does not include individual pods.
         let detail = if cluster.is_crowded() && pods == 0 {
             String::new()
         } else {

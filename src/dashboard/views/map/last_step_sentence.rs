@@ -17,7 +17,7 @@ use super::{message_sentences, recent_events};
 /// Describes the step that led to the current state. Returns an empty string if nothing happened at this
 /// instant.
 pub(in crate::dashboard::views) fn describe_last_step(cx: &ViewContext<'_>) -> String {
-    if let Some(text) = describe_key_fact(cx) {
+    if let Some(text) = describe_last_step_fact(cx) {
         return text;
     }
     let last = cx.seen.tape.deliveries().next_back();
@@ -26,7 +26,7 @@ pub(in crate::dashboard::views) fn describe_last_step(cx: &ViewContext<'_>) -> S
 }
 
 /// Describes a fact produced by the last step, which is more informative than the message that caused it.
-fn describe_key_fact(cx: &ViewContext<'_>) -> Option<String> {
+fn describe_last_step_fact(cx: &ViewContext<'_>) -> Option<String> {
     let (facts, now) = (&cx.seen.facts, cx.run.now());
     // Skip dropped messages: the step sent them and did not handle them.
     let handled = cx.seen.tape.deliveries().rev().find(|delivery| !delivery.word.is_empty());
@@ -126,7 +126,7 @@ fn actor_name(cx: &ViewContext<'_>, slot: Slot, is_recipient: bool) -> String {
 }
 
 fn describe_delivery(cx: &ViewContext<'_>, delivery: &Delivery) -> String {
-    let key = message_sentences::sentence_for(&cx.seen.directory, delivery);
+    let key = message_sentences::description_for_delivery(&cx.seen.directory, delivery);
     let object_name = delivery.object.as_ref().map(|(kind, key)| match key.name.is_empty() {
         true => kind.name().to_owned(),
         false => object_name(*kind, key),

@@ -6,7 +6,7 @@ use crate::kernel::Slot;
 use crate::observe::Delivery;
 use crate::texts::dashboard::views::last_step_sentences::StepDescriptionText as W;
 
-pub(super) fn sentence_for(directory: &Directory, delivery: &Delivery) -> W {
+pub(super) fn description_for_delivery(directory: &Directory, delivery: &Delivery) -> W {
     let role = |slot: Slot| directory.role(slot);
     let object = delivery.object.as_ref();
     let from_node = matches!(role(delivery.from), Some(ActorRole::Kubelet(_)));
@@ -215,7 +215,7 @@ mod tests {
     use crate::scenario::{Overrides, load};
 
     #[test]
-    fn every_message_and_timer_has_a_specific_sentence() {
+    fn no_message_or_timer_falls_back_to_the_generic_description() {
         for name in ["first-pod", "leader-election", "node-shutdown", "scale-up", "runtime-stopped"]
         {
             let file = format!("scenarios/{name}.ron");
@@ -230,7 +230,7 @@ mod tests {
                     continue;
                 }
                 last = Some(delivery.id);
-                let sentence = sentence_for(&observation.directory, delivery);
+                let sentence = description_for_delivery(&observation.directory, delivery);
                 assert!(!matches!(sentence, W::Other | W::OnTimer), "{name}: {delivery:?}");
             }
         }

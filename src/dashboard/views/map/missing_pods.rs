@@ -26,7 +26,7 @@ fn replica_counts(cx: &ViewContext<'_>, object: &Object) -> Option<[u64; 2]> {
 }
 
 /// The non-system workloads, with their actual and desired pod counts.
-pub(super) fn workloads<'s>(
+pub(super) fn workloads_with_replica_counts<'s>(
     cx: &ViewContext<'s>,
 ) -> impl Iterator<Item = (&'s Object, [u64; 2])> + use<'s> {
     let cx = *cx;
@@ -44,8 +44,9 @@ pub(super) fn workloads<'s>(
 
 /// Counts the desired pods that do not exist, excluding system pods.
 pub(super) fn count_missing(cx: &ViewContext<'_>) -> usize {
-    let missing: u64 =
-        workloads(cx).map(|(_, [actual, desired])| desired.saturating_sub(actual)).sum();
+    let missing: u64 = workloads_with_replica_counts(cx)
+        .map(|(_, [actual, desired])| desired.saturating_sub(actual))
+        .sum();
     usize::try_from(missing + count_awaiting_operator(cx)).unwrap_or(usize::MAX)
 }
 

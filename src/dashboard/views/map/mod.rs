@@ -46,13 +46,13 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::texts::dashboard::views::cluster_map as words;
 
-pub(super) use etcd_member_state::{is_partitioned, leader, member_role};
+pub(super) use etcd_member_state::{current_leader, is_partitioned, member_role};
 pub(super) use tables_without_kubernetes::explanation_page as why_by_hand;
 
 use super::shared_helpers::is_alive;
 use super::{View, cluster_map_list};
 
-pub(super) const VIEW: View = View::new("map", Some('1'), (words::NAME, words::HINT), page)
+pub(super) const VIEW: View = View::new("map", Some('1'), (words::NAME, words::HINT), build_page)
     .with_detail_page(detail_page)
     .with_list("machines");
 
@@ -68,21 +68,22 @@ fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
     cluster_map_list::list_page_by_name(cx, name)
 }
 
-fn page(cx: &ViewContext<'_>) -> Page {
+fn build_page(cx: &ViewContext<'_>) -> Page {
     page_for_topic(cx, None)
 }
 
 /// Builds the map with the given layer, or selects a layer automatically.
 fn page_for_topic(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> Page {
     let Some(mut cluster) = build_picture(cx, subject) else {
-        return tables_without_kubernetes::page(cx);
+        return tables_without_kubernetes::build_page(cx);
     };
     super::verdict::add_to_headline(&mut cluster.head, cx);
     let title = Text::plain(cluster.head.says.as_str());
     Page { title, blocks: vec![Block::Picture(Picture::Cluster(Box::new(cluster)))] }
 }
 
-/// Returns `None` if a scenario without Kubernetes has too many machines to draw.
+/// Builds the cluster map model. Returns `None` if a scenario without Kubernetes has too many machines to
+/// draw.
 pub(super) fn build_picture(
     cx: &ViewContext<'_>,
     subject: Option<LayerKind>,
@@ -98,7 +99,7 @@ fn build_cluster(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> ClusterPic
         cx.run.plan().cluster.nodes.len() > MAX_NODE_CARDS,
     );
     let versions = workload_state::version_labels(&sets);
-    let etcd = etcd_member_state::members(cx);
+    let etcd = etcd_member_state::collect_member_states(cx);
     let outage = etcd_member_state::write_outage(cx, &etcd);
     let (queue, waiting) = pod_states::unscheduled_pods(cx);
     let mut cluster = ClusterPicture {
@@ -110,7 +111,7 @@ fn build_cluster(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> ClusterPic
         rollout: workload_state::first_rollout(cx, &sets, &versions),
         customers: client_totals(cx),
         seconds: cx.seen.flow.seconds().collect(),
-        log: recent_events::entries(cx),
+        log: recent_events::recent_entries(cx),
         etcd,
         shut: outage,
         ..ClusterPicture::default()
@@ -124,7 +125,7 @@ fn build_cluster(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> ClusterPic
     cluster.scaler = workload_state::relevant_autoscaler(cx, overloaded.as_deref());
     // Leases cannot be renewed during a write outage, so a lost Lease is not reported separately.
     if cluster.shut.is_none() {
-        cluster.idle = idle_components(cx);
+        cluster.idle = leaderless_components(cx);
         cluster.strains = control_plane_degradation::collect_degradations(cx, &cluster.etcd);
     }
     if cluster.customers.is_some_and(|customers| customers.late.lost > 0) {
@@ -134,7 +135,7 @@ fn build_cluster(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> ClusterPic
     cluster.countdowns = countdowns::collect_countdowns(cx, &cluster);
     let (layer, concerns) = layers::build_layer(cx, &cluster, subject);
     cluster.layer = layer;
-    cluster.news = recent_events::highlights(cx, &cluster);
+    cluster.news = recent_events::entries_to_highlight(cx, &cluster);
     cluster.head = headline::build_headline(cx, &cluster, concerns);
     cluster.head.step = last_step_sentence::describe_last_step(cx);
     cluster
@@ -146,7 +147,7 @@ fn first_overloaded_workload(cluster: &ClusterPicture) -> Option<String> {
 }
 
 /// The leader-elected components that had a leader and now have none.
-fn idle_components(cx: &ViewContext<'_>) -> Vec<ElectedComponent> {
+fn leaderless_components(cx: &ViewContext<'_>) -> Vec<ElectedComponent> {
     let world = cx.run.sim().world();
     let has_lease = |lease: &'static str| {
         let key = ObjectKey::new(well_known_constants::NS_KUBE_SYSTEM, lease);

@@ -34,7 +34,8 @@ struct NodeScanContext {
 /// Every planned machine has a fixed position, so nodes do not move when others register or are deleted.
 pub(super) fn build_zones(cx: &ViewContext<'_>, versions: &VersionLabels) -> Vec<ZoneView> {
     let zones = workers_by_zone(cx);
-    let shared = scan_context(cx, zones.values().map(Vec::len).sum::<usize>() > MAX_NODE_CARDS);
+    let shared =
+        build_scan_context(cx, zones.values().map(Vec::len).sum::<usize>() > MAX_NODE_CARDS);
     let booting = cx.run.sim().world().booting();
     let zone = |(name, mut workers): (&str, Vec<(&str, Option<&NodeText>)>)| {
         workers.sort_by_cached_key(|(name, _)| natural_sort_key(name));
@@ -106,7 +107,7 @@ fn zone_of(plan: &NodePlan) -> &str {
     plan.zone.as_ref().or(label).map_or("", String::as_str)
 }
 
-fn scan_context(cx: &ViewContext<'_>, is_large: bool) -> NodeScanContext {
+fn build_scan_context(cx: &ViewContext<'_>, is_large: bool) -> NodeScanContext {
     let sim = cx.run.sim();
     let world = sim.world();
     let slots = (0..cx.seen.directory.counts().control_planes)

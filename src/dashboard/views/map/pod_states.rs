@@ -91,7 +91,7 @@ fn stuck_reason(cx: &ViewContext<'_>, object: &PodText) -> Option<String> {
     STUCK_REASONS.contains(&last.reason.as_str()).then(|| last.reason.to_string())
 }
 
-/// Returns `None` for a pod that has finished.
+/// Returns the state to display for a pod, or `None` if the pod has finished.
 fn display_state(object: &PodText, activity: PodActivity) -> Option<PodDisplayState> {
     let state = PodState::of(object);
     Some(match activity {

@@ -15,11 +15,11 @@ use crate::wire::Note;
 const ENTRIES_MAX: usize = 3;
 const SCANNED_FACTS_MAX: usize = 3_000;
 const HIGHLIGHT_DURATION: Span = Span::secs(1);
-/// Lost requests closer together than this form one streak. Only its first loss is reported.
+/// Lost requests that are less than this far apart are grouped, and only the first of each group is reported.
 const LOSS_STREAK_GAP: Span = Span::secs(10);
 
 /// The latest events that changed the map, oldest first.
-pub(in crate::dashboard::views) fn entries(cx: &ViewContext<'_>) -> Vec<RecentEvent> {
+pub(in crate::dashboard::views) fn recent_entries(cx: &ViewContext<'_>) -> Vec<RecentEvent> {
     latest_entries(cx, ENTRIES_MAX)
 }
 
@@ -29,7 +29,7 @@ pub(in crate::dashboard::views) fn latest_entries(
     max: usize,
 ) -> Vec<RecentEvent> {
     let mut found: Vec<(FactId, RecentEvent)> = Vec::new();
-    // The earliest loss found so far in the current streak.
+    // The earliest lost request found so far in the current group of consecutive losses.
     let mut lost: Option<(SimTime, (FactId, RecentEvent))> = None;
     let total = u32::try_from(cx.seen.facts.len()).unwrap_or(u32::MAX);
     for id in (0..total).rev().take(SCANNED_FACTS_MAX).map(FactId) {
@@ -46,7 +46,7 @@ pub(in crate::dashboard::views) fn latest_entries(
         else {
             continue;
         };
-        let at = number_format::timestamp(cx.lang, fact.at);
+        let at = number_format::format_timestamp(cx.lang, fact.at);
         let entry = RecentEvent { target: Target::Fact(id), at, text };
         if is_loss {
             lost = Some((fact.at, (id, entry)));
@@ -84,7 +84,7 @@ pub(super) fn find_newest_fact(
 
 /// The entries to highlight, newest first, each with the affected target if it is on the map. Lost requests
 /// are skipped, because they result from an earlier failure.
-pub(super) fn highlights(
+pub(super) fn entries_to_highlight(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,
 ) -> Vec<(Option<Target>, Target)> {
@@ -200,8 +200,8 @@ pub(super) fn describe_fault(
     text.strip_prefix(&format!("{}: ", W::Fault.text(cx.lang))).unwrap_or(&text).to_owned()
 }
 
-/// The note of the plan step that caused a fault. Among simultaneous faults, those from plan steps come
-/// first, in plan order.
+/// Returns the note of the scenario step that injected a fault. When several faults occur at once, those
+/// injected by steps are recorded first, in step order.
 fn step_note<'s>(
     cx: &ViewContext<'s>,
     (id, fact): (FactId, &Fact),

@@ -29,7 +29,7 @@ pub(super) fn detail_page(
     target: &Target,
 ) -> Option<Page> {
     match target {
-        Target::Named(name) => (name == "machines").then(|| page(cx)),
+        Target::Named(name) => (name == "machines").then(|| build_page(cx)),
         Target::Object(Kind::Node, key) => Some(machine_page(cx, plan, &key.name)),
         Target::Object(_, key) => {
             let container = plan.containers.iter().find(|container| container.name == key.name)?;
@@ -43,8 +43,9 @@ pub(super) fn detail_page(
     }
 }
 
-/// The actual state of all machines, an overview that the simulated administrator does not have.
-pub(super) fn page(cx: &ViewContext<'_>) -> Page {
+/// Builds a page with the actual state of all machines. The simulated administrator cannot see this
+/// information.
+pub(super) fn build_page(cx: &ViewContext<'_>) -> Page {
     let lang = cx.lang;
     let text = |key: ManualHostsText| key.text(lang);
     let machines = cx.run.plan().cluster.nodes.iter();
@@ -269,7 +270,7 @@ pub(in crate::dashboard::views) fn explanation_page(
     let links = history.into_iter().rev().take(HISTORY_MAX).map(|(id, fact)| ChainLink {
         target: Some(Target::Fact(id)),
         depth: 0,
-        at: number_format::timestamp(lang, fact.at),
+        at: number_format::format_timestamp(lang, fact.at),
         text: fact_summary(fact, cx),
     });
     let heading = Block::Heading(Text::new(Role::Title, W::Happened.text(lang)));

@@ -35,7 +35,7 @@ pub(super) fn build_picture(cx: &ViewContext<'_>, plan: &ManualDeployment) -> Cl
         zones,
         customers: client_totals(cx),
         seconds: cx.seen.flow.seconds().collect(),
-        log: recent_events::entries(cx),
+        log: recent_events::recent_entries(cx),
         ..ClusterPicture::default()
     };
     let stale: Vec<usize> =
@@ -48,10 +48,10 @@ pub(super) fn build_picture(cx: &ViewContext<'_>, plan: &ManualDeployment) -> Cl
         sum: format_container_totals(cx, &cluster),
         knows: knowledge.collect(),
     };
-    let mut head = headline(cx, (&cluster, &watch), stale.iter().sum());
+    let mut head = build_headline(cx, (&cluster, &watch), stale.iter().sum());
     head.step = last_step_sentence::describe_last_step(cx);
     (cluster.person, cluster.head) = (Some(person), head);
-    cluster.news = recent_events::highlights(cx, &cluster);
+    cluster.news = recent_events::entries_to_highlight(cx, &cluster);
     cluster
 }
 
@@ -135,8 +135,8 @@ fn build_container(
     PodView {
         target: Target::Object(Kind::Pod, ObjectKey::new("default", spec.name.clone())),
         name: spec.service.to_string(),
-        // The order count reveals databases that have diverged.
-        version: orders.map(|orders| number_format::count(cx.lang, orders)),
+        // Show the number of stored orders, so that the user can see when databases have diverged.
+        version: orders.map(|orders| number_format::format_count(cx.lang, orders)),
         new: false,
         look: display,
         word: W::Down.text(cx.lang).to_owned(),
@@ -230,7 +230,7 @@ fn format_container_totals(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> St
 }
 
 /// Describes the most important condition and its consequence.
-fn headline(
+fn build_headline(
     cx: &ViewContext<'_>,
     (cluster, watch): (&ClusterPicture, &AdminActivity),
     stale: usize,
@@ -292,7 +292,7 @@ fn all_running_headline(cx: &ViewContext<'_>, cluster: &ClusterPicture, stale: u
     let mut databases: Vec<u64> = cx.seen.disks.databases();
     databases.sort_unstable_by(|left, right| right.cmp(left));
     let orders: Vec<String> =
-        databases.iter().map(|count| number_format::count(lang, *count)).collect();
+        databases.iter().map(|count| number_format::format_count(lang, *count)).collect();
     let diverged = W::Drifts
         .fill(lang, &[("count", databases.len().to_string()), ("orders", orders.join(", "))]);
     let served = recent.served.to_string();
@@ -304,8 +304,10 @@ fn all_running_headline(cx: &ViewContext<'_>, cluster: &ClusterPicture, stale: u
         };
         (summary, detail)
     } else {
-        let rate =
-            number_format::rate(lang, cluster.customers.map_or(0, |customers| customers.rate));
+        let rate = number_format::format_rate(
+            lang,
+            cluster.customers.map_or(0, |customers| customers.rate),
+        );
         let healthy = PictureHeadline::CalmServed.fill(lang, &[("rate", rate)]);
         (
             PictureHeadline::Calm.text(lang).to_owned(),

@@ -53,7 +53,7 @@ impl Plugin for MutatingAdmissionWebhook {
             if !call.should_invoke(name, current) || !webhook.matches_write(call, current)? {
                 continue;
             }
-            mutate(call, webhook, object.as_deref_mut())?;
+            apply_mutating_webhook(call, webhook, object.as_deref_mut())?;
             if webhook.is_reinvoked {
                 call.register_reinvocation(name, object.as_deref());
             }
@@ -71,7 +71,7 @@ impl Plugin for MutatingAdmissionWebhook {
 }
 
 /// Applies one mutating webhook to an object.
-fn mutate(
+fn apply_mutating_webhook(
     call: &Attributes<'_>,
     webhook: &RegisteredWebhook,
     object: Option<&mut Object>,

@@ -34,7 +34,7 @@ const LIST_MAP_KEYS: &[(&str, &[&str])] = &[
 /// Errors: the result is not a valid object of its kind.
 pub(super) fn apply_configuration(object: &Object, desired: &Value) -> Result<Object, String> {
     let mut json = object.to_json();
-    merge(&mut json, desired, "");
+    merge_json(&mut json, desired, "");
     parse_mutated(object, json)
 }
 
@@ -105,12 +105,12 @@ fn parse_mutated(before: &Object, json: Value) -> Result<Object, String> {
     Ok(next)
 }
 
-fn merge(target: &mut Value, desired: &Value, field: &str) {
+fn merge_json(target: &mut Value, desired: &Value, field: &str) {
     match (target, desired) {
         (Value::Object(fields), Value::Object(desired)) => {
             for (name, value) in desired {
                 if let Some(existing) = fields.get_mut(name) {
-                    merge(existing, value, name);
+                    merge_json(existing, value, name);
                 } else {
                     fields.insert(name.clone(), value.clone());
                 }
@@ -122,10 +122,11 @@ fn merge(target: &mut Value, desired: &Value, field: &str) {
                 return;
             };
             for value in desired {
-                let is_same =
-                    |entry: &&mut Value| keys.iter().all(|key| same_key(entry, value, key));
+                let is_same = |entry: &&mut Value| {
+                    keys.iter().all(|key| merge_key_matches(entry, value, key))
+                };
                 match items.iter_mut().find(is_same) {
-                    Some(entry) => merge(entry, value, ""),
+                    Some(entry) => merge_json(entry, value, ""),
                     None => items.push(value.clone()),
                 }
             }
@@ -171,7 +172,7 @@ fn collect_changes(before: &Value, after: &Value, path: &str, changes: &mut Vec<
 }
 
 /// Compares one merge key. A missing port protocol equals `TCP`.
-fn same_key(left: &Value, right: &Value, key: &str) -> bool {
+fn merge_key_matches(left: &Value, right: &Value, key: &str) -> bool {
     let key_value = |entry: &Value| entry.get(key).cloned().filter(|value| *value != "TCP");
     key_value(left) == key_value(right)
 }
@@ -184,7 +185,7 @@ mod tests {
 
     use super::*;
 
-    fn pod() -> Object {
+    fn make_pod() -> Object {
         let json = json!({"metadata": {"name": "web", "namespace": "shop"}, "spec": {"containers": [
             {"name": "a", "image": "a:1", "env": [{"name": "X", "value": "1"}]}, {"name": "b", "image": "b:1"}]}});
         Object::from_json(Kind::Pod, json).expect("a pod")
@@ -194,7 +195,7 @@ mod tests {
     fn list_items_are_merged_by_key() {
         let desired = json!({"metadata": {"labels": {"team": "shop"}}, "spec": {"containers": [
             {"name": "a", "env": [{"name": "Y", "value": "2"}]}, {"name": "c", "image": "c:1"}]}});
-        let json = apply_configuration(&pod(), &desired).expect("a pod").to_json();
+        let json = apply_configuration(&make_pod(), &desired).expect("a pod").to_json();
         let names: Vec<&str> =
             (0..3).filter_map(|index| json["spec"]["containers"][index]["name"].as_str()).collect();
         assert_eq!(names, ["a", "b", "c"]);
@@ -204,15 +205,16 @@ mod tests {
     }
 
     #[test]
-    fn json_patch_applies_and_distinguishes_failed_tests() {
+    fn json_patch_reports_failed_test_operations_separately_from_other_errors() {
         let patch = json!([{"op": "replace", "path": "/spec/containers/1/image", "value": "b:2"}]);
-        let json = apply_json_patch(&pod(), &patch).expect("a pod").to_json();
+        let json = apply_json_patch(&make_pod(), &patch).expect("a pod").to_json();
         assert_eq!(json["spec"]["containers"][1]["image"], "b:2");
         let patch = json!([{"op": "replace", "path": "/metadata/labels", "value": {"a": "1"}}]);
-        let json = apply_json_patch(&pod(), &patch).expect("a pod").to_json();
+        let json = apply_json_patch(&make_pod(), &patch).expect("a pod").to_json();
         assert_eq!(json["metadata"]["labels"]["a"], "1");
-        let is_test =
-            |patch: Value| apply_json_patch(&pod(), &patch).map_err(|error| error.is_test).err();
+        let is_test = |patch: Value| {
+            apply_json_patch(&make_pod(), &patch).map_err(|error| error.is_test).err()
+        };
         assert_eq!(is_test(json!([{"op": "remove", "path": "/spec/nothing"}])), Some(false));
         let end = json!([{"op": "replace", "path": "/spec/containers/-", "value": {}}]);
         assert_eq!(is_test(end), Some(false));

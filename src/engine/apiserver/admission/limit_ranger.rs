@@ -25,7 +25,7 @@ impl Plugin for LimitRanger {
         if let Some(Object::Pod(pod)) = object
             && call.creates_object()
         {
-            call.in_namespace::<LimitRange>().for_each(|range| range.complete_pod(pod));
+            call.list_in_namespace::<LimitRange>().for_each(|range| range.complete_pod(pod));
         }
         Ok(())
     }
@@ -47,7 +47,7 @@ impl Plugin for LimitRanger {
         if !matches!(object, Object::Pod(_) | Object::PersistentVolumeClaim(_)) {
             return Ok(());
         }
-        match call.in_namespace::<LimitRange>().find_map(|range| range.refusal(object)) {
+        match call.list_in_namespace::<LimitRange>().find_map(|range| range.refusal(object)) {
             Some(reason) => Err(forbidden(call.kind, &call.key.name, &reason).into()),
             None => Ok(()),
         }

@@ -35,7 +35,7 @@ use std::sync::{Arc, LazyLock};
 use crate::api::{Kind, Object, ObjectKey, Resource, Str, Time};
 use crate::kernel::Span;
 use crate::wire::api::{ApiCall, Status};
-use crate::wire::observer_notes::{AdmissionNotice, PluginNote};
+use crate::wire::observer_notes::{AdmissionNotice, AdmissionPluginResult};
 
 use super::authenticate::UserIdentity;
 use super::authorize::AuthzContext;
@@ -172,7 +172,7 @@ trait Plugin: Sync {
 
 type NamedPlugin = (&'static str, &'static dyn Plugin);
 
-/// Names and order match upstream.
+/// All admission plugins, with the same names and order as in kube-apiserver.
 const PLUGINS: &[NamedPlugin] = &[
     ("NamespaceLifecycle", &namespace_lifecycle::NamespaceLifecycle),
     ("LimitRanger", &limit_ranger::LimitRanger),
@@ -216,7 +216,7 @@ fn enabled_plugins(call: &Attributes<'_>) -> impl Iterator<Item = &'static Named
 }
 
 /// Plugin notes for observers, or `None` if the request is not traced.
-pub(super) type PluginTrace = Option<Vec<PluginNote>>;
+pub(super) type PluginTrace = Option<Vec<AdmissionPluginResult>>;
 
 /// Runs the mutating phase of admission.
 ///
@@ -254,7 +254,11 @@ fn admit_once(
             let remarks = if is_dynamic { plugin.remarks(call, current) } else { Vec::new() };
             let changes =
                 change.map(|(before, current)| apply_mutations::changed_fields(before, current));
-            trace.extend(plugin_note(name, &verdict, (changes.unwrap_or_default(), remarks)));
+            trace.extend(record_plugin_actions(
+                name,
+                &verdict,
+                (changes.unwrap_or_default(), remarks),
+            ));
         }
         verdict?;
     }
@@ -274,27 +278,28 @@ pub(super) fn validate(
         if let Some(trace) = trace {
             let is_dynamic = plugin.is_dynamic_mutator();
             let remarks = if is_dynamic { Vec::new() } else { plugin.remarks(call, object) };
-            let note = plugin_note(name, &verdict, (Vec::new(), remarks));
-            trace.extend(
-                note.map(|note| PluginNote { notices: plugin.notices(call, object), ..note }),
-            );
+            let note = record_plugin_actions(name, &verdict, (Vec::new(), remarks));
+            trace.extend(note.map(|note| AdmissionPluginResult {
+                notices: plugin.notices(call, object),
+                ..note
+            }));
         }
         verdict
     })
 }
 
 /// Records a plugin's actions, or returns `None` if there were none.
-fn plugin_note(
+fn record_plugin_actions(
     plugin: &'static str,
     verdict: &Result<(), AdmissionStop>,
     (changes, remarks): (Vec<String>, Vec<String>),
-) -> Option<PluginNote> {
+) -> Option<AdmissionPluginResult> {
     let refused = matches!(verdict, Err(AdmissionStop::Denied(_)));
     if !refused && changes.is_empty() && remarks.is_empty() {
         return None;
     }
     let actions = changes.into_iter().chain(remarks).map(Str::from).collect();
-    Some(PluginNote { plugin, did: actions, notices: Vec::new(), refused })
+    Some(AdmissionPluginResult { plugin, did: actions, notices: Vec::new(), refused })
 }
 
 impl Operation {
@@ -324,7 +329,7 @@ impl Attributes<'_> {
         let is_due = || {
             self.reinvocations
                 .zip(object)
-                .is_some_and(|(tracker, current)| tracker.is_due(name, current))
+                .is_some_and(|(tracker, current)| tracker.needs_reinvocation(name, current))
         };
         !self.is_reinvocation || is_due()
     }
@@ -345,7 +350,10 @@ impl Attributes<'_> {
     /// Gets an object from the cache. Falls back to etcd on a miss, because the cache may lag.
     ///
     /// Errors: the object must be read from etcd first.
-    fn find<R: Resource>(&self, key: ObjectKey) -> Result<Option<Arc<R>>, AdmissionStop> {
+    fn get_from_cache_or_etcd<R: Resource>(
+        &self,
+        key: ObjectKey,
+    ) -> Result<Option<Arc<R>>, AdmissionStop> {
         if let Some(found) = self.get_cached::<R>(&key) {
             return Ok(Some(found.clone()));
         }
@@ -379,7 +387,7 @@ impl Attributes<'_> {
 
     /// The cached objects of a kind in the request's namespace, replaced by newer versions that the request
     /// has read.
-    pub(super) fn in_namespace<R: Resource>(&self) -> impl Iterator<Item = &Arc<R>> {
+    pub(super) fn list_in_namespace<R: Resource>(&self) -> impl Iterator<Item = &Arc<R>> {
         let objects = self.context.caches[R::KIND.index()].in_namespace(&self.key.namespace);
         objects.filter_map(R::of).filter_map(|object| {
             let version = |object: &R| object.meta().resource_version;
@@ -426,7 +434,7 @@ impl AdmissionSideEffects {
 mod tests {
     use super::*;
 
-    /// Calls `test` with the attributes of a create, with empty caches.
+    /// Calls `test` with the admission attributes of a create request. The caches are empty.
     pub(super) fn with_create_attributes<T>(
         kind: Kind,
         test: impl FnOnce(Attributes<'_>) -> T,

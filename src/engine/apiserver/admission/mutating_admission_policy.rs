@@ -10,7 +10,8 @@ use crate::wire::api::StatusReason;
 use super::super::status_errors::error_status;
 use super::apply_mutations::{apply_configuration, apply_json_patch};
 use super::registrations::{
-    AdmissionCelInput, AdmissionPolicy, AdmissionPolicyBinding, Budget, PolicyMutation, is_exempt,
+    AdmissionCelInput, AdmissionPolicy, AdmissionPolicyBinding, CelCostBudget, PolicyMutation,
+    is_exempt,
 };
 use super::{AdmissionStop, Attributes, Plugin};
 
@@ -88,7 +89,7 @@ fn apply_policy(
                 continue;
             }
             let activation = input.bind(params, &policy.variables);
-            let evaluated = Budget::new().evaluate(expression, &activation);
+            let evaluated = CelCostBudget::new().evaluate(expression, &activation);
             let next =
                 evaluated.and_then(|value| apply_mutation(object, mutation, &value.to_json()));
             match next {

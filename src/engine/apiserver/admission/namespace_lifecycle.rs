@@ -26,7 +26,8 @@ impl Plugin for NamespaceLifecycle {
         let ObjectKey { namespace, name } = call.key;
         match call.operation {
             Operation::Create if call.kind.is_namespaced() && !namespace.is_empty() => {
-                let found = call.find::<Namespace>(ObjectKey::new("", namespace.clone()))?;
+                let found = call
+                    .get_from_cache_or_etcd::<Namespace>(ObjectKey::new("", namespace.clone()))?;
                 Ok(check_create(call.kind, call.key, found.as_deref())?)
             }
             Operation::Delete if call.kind == Kind::Namespace => Ok(check_delete(name)?),

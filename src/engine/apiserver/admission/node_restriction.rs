@@ -43,7 +43,7 @@ impl Plugin for NodeRestriction {
         object: Option<&mut Object>,
     ) -> Result<(), AdmissionStop> {
         let Some((identity, node)) =
-            call.user.and_then(|identity| Some((identity, identity.node()?)))
+            call.user.and_then(|identity| Some((identity, identity.node_name()?)))
         else {
             return Ok(());
         };

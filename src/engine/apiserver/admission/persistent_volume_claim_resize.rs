@@ -27,7 +27,7 @@ impl Plugin for PersistentVolumeClaimResize {
         if call.operation != Operation::Update || size(new) == size(old) {
             return Ok(());
         }
-        let class = call.find::<StorageClass>(ObjectKey::new("", old.class()))?;
+        let class = call.get_from_cache_or_etcd::<StorageClass>(ObjectKey::new("", old.class()))?;
         if class.is_some_and(|class| class.allow_volume_expansion) {
             return Ok(());
         }

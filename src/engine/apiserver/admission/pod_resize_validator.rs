@@ -26,7 +26,9 @@ impl Plugin for PodResizeValidator {
             return Ok(());
         }
         let name = &pod.metadata.name;
-        let Some(node) = call.find::<Node>(ObjectKey::new("", pod.spec.node_name.clone()))? else {
+        let Some(node) =
+            call.get_from_cache_or_etcd::<Node>(ObjectKey::new("", pod.spec.node_name.clone()))?
+        else {
             let reason = format!("node {:?} not found", pod.spec.node_name);
             return Err(forbidden(Kind::Pod, name, &reason).into());
         };

@@ -139,7 +139,7 @@ fn namespace_policy(
     namespace: &Str,
 ) -> Result<NamespacePolicy, AdmissionStop> {
     let key = ObjectKey { namespace: Str::new(), name: namespace.clone() };
-    let namespace = call.find::<Namespace>(key)?;
+    let namespace = call.get_from_cache_or_etcd::<Namespace>(key)?;
     Ok(namespace
         .map(|namespace| NamespacePolicy::read(&namespace.metadata.labels).0)
         .unwrap_or_default())
@@ -156,7 +156,8 @@ fn join_violations(violations: &[PodSecurityViolation]) -> String {
     violations.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
 }
 
-/// Errors: `Invalid`, unless the old labels had the same errors.
+/// Validates a namespace's Pod Security labels. Returns `Invalid` for bad labels, unless the old labels had
+/// the same errors.
 fn check_labels(call: &Attributes<'_>, labels: &Labels) -> Result<(), AdmissionStop> {
     let errors = pod_security::label_errors(labels, call.old.map(|old| &old.meta().labels));
     if errors.is_empty() {
@@ -193,7 +194,7 @@ mod tests {
     use super::super::tests::with_create_attributes;
     use super::*;
 
-    fn labels(pairs: &[(&str, &str)]) -> Labels {
+    fn pod_security_labels(pairs: &[(&str, &str)]) -> Labels {
         pairs.iter().fold(Labels::default(), |labels, (name, value)| {
             labels.with(format!("pod-security.kubernetes.io/{name}"), *value)
         })
@@ -202,8 +203,9 @@ mod tests {
     #[test]
     fn invalid_level_and_version_labels_are_rejected() {
         let error_for = |pairs: &[(&str, &str)]| {
-            let result =
-                with_create_attributes(Kind::Namespace, |call| check_labels(&call, &labels(pairs)));
+            let result = with_create_attributes(Kind::Namespace, |call| {
+                check_labels(&call, &pod_security_labels(pairs))
+            });
             match result {
                 Err(AdmissionStop::Denied(status)) => status.message.to_string(),
                 _ => String::new(),

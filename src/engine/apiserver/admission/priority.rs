@@ -71,7 +71,7 @@ fn resolve_priority(call: &Attributes<'_>, pod: &mut Arc<Pod>) -> Result<(), Adm
         default_class(call).cloned()
     } else {
         let key = ObjectKey { namespace: Str::new(), name: name.clone() };
-        let Some(class) = call.find::<PriorityClass>(key)? else {
+        let Some(class) = call.get_from_cache_or_etcd::<PriorityClass>(key)? else {
             let reason = format!("no PriorityClass with name {name} was found");
             return Err(forbidden(Kind::Pod, &pod.metadata.name, &reason).into());
         };

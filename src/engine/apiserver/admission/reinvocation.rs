@@ -23,12 +23,12 @@ impl ReinvocationTracker {
     }
 
     /// Whether the object has changed since this mutator ran.
-    pub(super) fn is_due(&self, name: MutatorName<'_>, object: &Object) -> bool {
+    pub(super) fn needs_reinvocation(&self, name: MutatorName<'_>, object: &Object) -> bool {
         let entries = self.0.take();
         let mut matching =
             entries.iter().filter(|((first, second), _)| (first.as_str(), second.as_str()) == name);
-        let is_due = matching.any(|(_, previous)| previous != object);
+        let needs_reinvocation = matching.any(|(_, previous)| previous != object);
         self.0.set(entries);
-        is_due
+        needs_reinvocation
     }
 }

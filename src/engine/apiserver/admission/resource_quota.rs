@@ -39,7 +39,7 @@ impl Plugin for ResourceQuotaPlugin {
             return Ok(());
         }
         let mut first = None;
-        for quota in call.in_namespace::<ResourceQuota>() {
+        for quota in call.list_in_namespace::<ResourceQuota>() {
             if call.is_written(Kind::ResourceQuota, &quota.metadata.name) {
                 continue;
             }

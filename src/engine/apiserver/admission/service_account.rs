@@ -53,7 +53,9 @@ fn resolve_account(call: &Attributes<'_>, pod: &mut Arc<Pod>) -> Result<(), Admi
     }
     let meta = &pod.metadata;
     let key = ObjectKey { namespace: meta.namespace.clone(), name: account.clone() };
-    if account == DEFAULT_SERVICE_ACCOUNT || call.find::<ServiceAccount>(key)?.is_some() {
+    if account == DEFAULT_SERVICE_ACCOUNT
+        || call.get_from_cache_or_etcd::<ServiceAccount>(key)?.is_some()
+    {
         return Ok(());
     }
     let reason = format!(

@@ -51,7 +51,7 @@ impl Plugin for ValidatingAdmissionPolicy {
         let mut remarks = Vec::new();
         let result = for_each_violation(call, object, &mut |violation| {
             if violation.binding.has_action("Warn") || violation.binding.has_action("Audit") {
-                remarks.push(violation.warning());
+                remarks.push(violation.warning_message());
             }
         });
         if result.is_ok() { remarks } else { Vec::new() }
@@ -61,7 +61,7 @@ impl Plugin for ValidatingAdmissionPolicy {
         let (mut notices, mut failures) = (Vec::new(), Vec::new());
         let result = for_each_violation(call, object, &mut |violation| {
             if violation.binding.has_action("Warn") {
-                notices.push(AdmissionNotice::Warning(violation.warning().into()));
+                notices.push(AdmissionNotice::Warning(violation.warning_message().into()));
             }
             if violation.binding.has_action("Audit") && !violation.is_misconfigured {
                 failures.push(violation.audit_entry());
@@ -96,7 +96,7 @@ impl PolicyViolation<'_> {
         )
     }
 
-    fn warning(&self) -> String {
+    fn warning_message(&self) -> String {
         format!(
             "Validation failed for ValidatingAdmissionPolicy '{}' with binding '{}': {}",
             self.policy.name, self.binding.name, self.message
@@ -150,7 +150,7 @@ fn for_each_violation(
                 None => AdmissionCelInput::new(call, object)?,
             };
             for params in &params {
-                let failures = policy.violations(&cached.bind(params, &policy.variables));
+                let failures = policy.find_violations(&cached.bind(params, &policy.variables));
                 failures.into_iter().for_each(|failure| report(violation(failure, false)));
             }
             input = Some(cached);
@@ -171,7 +171,7 @@ mod tests {
     use super::*;
 
     /// Evaluates a policy with one binding against a Deployment with seven replicas.
-    fn evaluate(spec: Value, actions: &[&str]) -> (u16, String, Vec<String>) {
+    fn evaluate_policy(spec: Value, actions: &[&str]) -> (u16, String, Vec<String>) {
         let read = |kind: Kind, json: Value| Object::from_json(kind, json).expect("an object");
         let policy = json!({"metadata": {"name": "limit"}, "spec": spec});
         let binding = json!({"metadata": {"name": "here"},
@@ -205,7 +205,7 @@ mod tests {
         })
     }
 
-    fn spec(validation: Value) -> Value {
+    fn make_policy_spec(validation: Value) -> Value {
         json!({"validations": [validation], "matchConstraints": {"resourceRules": [
             {"operations": ["CREATE"], "apiGroups": ["apps"], "apiVersions": ["v1"], "resources": ["deployments"]}]}})
     }
@@ -213,7 +213,7 @@ mod tests {
     #[test]
     fn failed_validation_is_denied_with_upstream_message() {
         let rule = json!({"expression": "object.spec.replicas <= 5"});
-        let (code, message, _) = evaluate(spec(rule.clone()), &["Deny"]);
+        let (code, message, _) = evaluate_policy(make_policy_spec(rule.clone()), &["Deny"]);
         assert_eq!(code, 422);
         assert_eq!(
             message,
@@ -222,18 +222,18 @@ mod tests {
         );
         let rule = json!({"expression": "object.spec.replicas <= 5", "reason": "Forbidden",
             "messageExpression": "string(object.spec.replicas) + ' are too many'"});
-        let (code, message, _) = evaluate(spec(rule), &["Deny"]);
+        let (code, message, _) = evaluate_policy(make_policy_spec(rule), &["Deny"]);
         assert!(code == 403 && message.ends_with("denied request: 7 are too many"), "{message}");
         let rule = json!({"expression": "object.spec.size <= 5"});
-        let (code, message, _) = evaluate(spec(rule), &["Deny"]);
+        let (code, message, _) = evaluate_policy(make_policy_spec(rule), &["Deny"]);
         let expected = "expression 'object.spec.size <= 5' resulted in error: no such key: size";
         assert!(code == 422 && message.ends_with(expected), "{message}");
     }
 
     #[test]
     fn policy_denies_only_matching_requests() {
-        let rule = || spec(json!({"expression": "false", "message": "never"}));
-        let (code, _, remarks) = evaluate(rule(), &["Warn"]);
+        let rule = || make_policy_spec(json!({"expression": "false", "message": "never"}));
+        let (code, _, remarks) = evaluate_policy(rule(), &["Warn"]);
         assert_eq!((code, remarks.len()), (201, 1));
         for (field, value, expected) in [
             (
@@ -250,31 +250,31 @@ mod tests {
         ] {
             let mut policy = rule();
             policy[field] = value;
-            assert_eq!(evaluate(policy, &["Deny"]).0, expected, "{field}");
+            assert_eq!(evaluate_policy(policy, &["Deny"]).0, expected, "{field}");
         }
         let mut policy = rule();
         policy["matchConstraints"]["namespaceSelector"] = json!({"matchLabels": {"env": "live"}});
-        assert_eq!(evaluate(policy, &["Deny"]).0, 201);
+        assert_eq!(evaluate_policy(policy, &["Deny"]).0, 201);
     }
 
     #[test]
     fn cost_limits_apply_per_expression_and_per_policy() {
         let expensive = json!({"expression": "lists.range(720).distinct().size() > 0"});
-        let (code, message, _) = evaluate(spec(expensive.clone()), &["Deny"]);
+        let (code, message, _) = evaluate_policy(make_policy_spec(expensive.clone()), &["Deny"]);
         let expected = "resulted in error: operation cancelled: actual cost limit exceeded";
         assert!(code == 422 && message.ends_with(expected), "{message}");
-        let mut policy = spec(expensive.clone());
+        let mut policy = make_policy_spec(expensive.clone());
         policy["validations"] = vec![expensive.clone(); 10].into();
-        let (_, message, _) = evaluate(policy, &["Deny"]);
+        let (_, message, _) = evaluate_policy(policy, &["Deny"]);
         let expected = "denied request: validation failed due to running out of cost budget, no further \
                       validation rules will be run";
         assert!(message.ends_with(expected), "{message}");
         // An unused variable costs nothing.
-        let mut policy = spec(json!({"expression": "variables.b && !variables.c"}));
+        let mut policy = make_policy_spec(json!({"expression": "variables.b && !variables.c"}));
         policy["variables"] = json!([
             {"name": "a", "expression": expensive["expression"]},
             {"name": "b", "expression": "true"},
             {"name": "c", "expression": "!variables.b"}]);
-        assert_eq!(evaluate(policy, &["Deny"]).0, 201);
+        assert_eq!(evaluate_policy(policy, &["Deny"]).0, 201);
     }
 }

@@ -219,7 +219,9 @@ mod tests {
         let caches: Vec<KindCache> = Kind::ALL.into_iter().map(KindCache::new).collect();
         let auth = AuthContext { access, caches: &caches, now: SimTime::ZERO + Span::hours(1) };
         let found = auth.authenticate_credential(&credential).map_err(|log| log.to_string());
-        found.map(|identity| format!("{}: {}", identity.user, identity.caller().groups.join(" ")))
+        found.map(|identity| {
+            format!("{}: {}", identity.user, identity.as_rbac_user().groups.join(" "))
+        })
     }
 
     fn at(minutes: u64) -> SimTime {

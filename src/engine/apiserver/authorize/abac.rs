@@ -70,7 +70,7 @@ impl AbacPolicyFile {
 
 impl AbacPolicySpec {
     fn matches_subject(&self, identity: &UserIdentity) -> bool {
-        let caller = identity.caller();
+        let caller = identity.as_rbac_user();
         let user = self.user == "*" || self.user == caller.name;
         let group = self.group == "*" || caller.groups.contains(&self.group);
         (!self.user.is_empty() || !self.group.is_empty())

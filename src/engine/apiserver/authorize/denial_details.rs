@@ -21,7 +21,7 @@ pub(in super::super) fn add_denial_details(
         .map(|(name, decision)| (name, decision.as_str()))
         .collect();
     if let Some(policy) = authz.policy {
-        let rules = policy.rules(identity.caller(), attrs.namespace);
+        let rules = policy.rules(identity.as_rbac_user(), attrs.namespace);
         let rules =
             rules.map(|(binding, rule)| (binding.to_string().into(), rule.to_string().into()));
         denial.rules = rules.collect();

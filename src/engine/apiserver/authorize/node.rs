@@ -37,7 +37,7 @@ pub(super) fn authorize_node(
     attrs: &AuthzAttributes<'_>,
     authz: &AuthzContext<'_>,
 ) -> Decision {
-    match identity.node().map(|node| check_request((identity, node), attrs, authz)) {
+    match identity.node_name().map(|node| check_request((identity, node), attrs, authz)) {
         Some(Ok(())) => Decision::Allow,
         Some(Err(_)) | None => Decision::NoOpinion,
     }
@@ -49,7 +49,7 @@ pub(super) fn denial_reason(
     attrs: &AuthzAttributes<'_>,
     authz: &AuthzContext<'_>,
 ) -> Option<String> {
-    check_request((identity, identity.node()?), attrs, authz)
+    check_request((identity, identity.node_name()?), attrs, authz)
         .err()
         .filter(|reason| !reason.is_empty())
 }

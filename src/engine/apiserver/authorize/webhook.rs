@@ -27,7 +27,7 @@ pub(in super::super) struct AuthzWebhookCache {
 pub(super) fn access_review(identity: &UserIdentity, attrs: &AuthzAttributes<'_>) -> AccessReview {
     AccessReview {
         user: identity.user.clone(),
-        groups: identity.caller().groups.to_vec(),
+        groups: identity.as_rbac_user().groups.to_vec(),
         verb: attrs.verb.into(),
         group: attrs.resource.group.into(),
         resource: attrs.resource.plural.into(),

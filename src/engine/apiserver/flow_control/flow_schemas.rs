@@ -169,7 +169,7 @@ impl FlowSubject {
             return user.name == WILDCARD || user.name == identity.user;
         }
         let Some(account) = &self.service_account else { return false };
-        let Some((namespace, name)) = identity.account() else { return false };
+        let Some((namespace, name)) = identity.service_account() else { return false };
         account.namespace == namespace && (account.name == WILDCARD || account.name == name)
     }
 }

@@ -135,7 +135,7 @@ pub(super) fn finish_update(
     }
     if part != ObjectPart::Status {
         let resizes = part == ObjectPart::Resize;
-        let check = if resizes { validation::resize } else { validation::validate_update };
+        let check = if resizes { validation::validate_resize } else { validation::validate_update };
         let errors = check(&next, current);
         if !errors.is_empty() {
             return Err(invalid(current.kind(), &current.meta().name, &errors));

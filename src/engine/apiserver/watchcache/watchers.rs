@@ -11,7 +11,7 @@ use crate::wire::api::{
 };
 use crate::wire::apiserver_messages::ApiServerTimer;
 
-use super::super::actor::timer;
+use super::super::actor::timer_message;
 use super::super::client_connections::ClientConnections;
 use super::batching::{WatchBatch, combine_changes};
 use super::history::CacheEvent;
@@ -242,7 +242,7 @@ impl Watchers {
             let object = change.new.as_ref().or(change.old.as_ref());
             let kind = object.and_then(|object| u8::try_from(object.kind().index()).ok());
             if let Some(kind) = kind.filter(|_| !wait.is_zero()) {
-                cx.after(wait, timer(ApiServerTimer::Gathered(kind)));
+                cx.after(wait, timer_message(ApiServerTimer::Gathered(kind)));
             }
         }
         if due {

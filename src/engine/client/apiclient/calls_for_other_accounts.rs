@@ -2,7 +2,7 @@
 //! rate limit.
 
 use crate::wire::Cx;
-use crate::wire::api::{ApiCall, Spelling};
+use crate::wire::api::{ApiCall, VerbAndSubresource};
 
 use super::super::config::{CallOptions, Signer};
 use super::{ApiClient, CallOrigin, QueuedCall};
@@ -14,7 +14,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         &mut self,
         cx: &mut Cx<'_>,
         (tag, signer): (T, Option<Signer>),
-        (call, spelled): (ApiCall, Option<Spelling>),
+        (call, spelled): (ApiCall, Option<VerbAndSubresource>),
     ) {
         self.call_unlimited(cx, (CallOrigin::Caller(tag), signer), (call, spelled));
     }
@@ -24,7 +24,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         &mut self,
         cx: &mut Cx<'_>,
         (origin, signer): (CallOrigin<T>, Option<Signer>),
-        (call, spelling): (ApiCall, Option<Spelling>),
+        (call, spelling): (ApiCall, Option<VerbAndSubresource>),
     ) {
         let options = CallOptions { timeout: None, unlimited: true };
         self.send_or_queue(cx, QueuedCall { origin, call, options, signer, spelling });

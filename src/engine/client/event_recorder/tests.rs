@@ -54,12 +54,12 @@ fn setup() -> Sim<ClientHarness<EventEmitter>> {
         next: (Str::new(), EventDetails::normal("", "")),
     };
     let reply = |reply: ApiReply| Msg::from(SchedulerIn::Api(reply));
-    let mut sim = ClientHarness::run(1, vec![emitter], reply);
+    let mut sim = ClientHarness::start_simulation(1, vec![emitter], reply);
     sim.run_for(Span::secs(1));
     sim
 }
 
-fn record(
+fn record_event(
     sim: &mut Sim<ClientHarness<EventEmitter>>,
     involved: impl Into<Str>,
     details: EventDetails,
@@ -78,7 +78,7 @@ fn stored_events(sim: &Sim<ClientHarness<EventEmitter>>) -> Vec<Arc<Event>> {
 fn repeated_event_increments_the_count() {
     let mut sim = setup();
     for _ in 0..3 {
-        record(&mut sim, "web", EventDetails::warning("BackOff", "Back-off restarting"));
+        record_event(&mut sim, "web", EventDetails::warning("BackOff", "Back-off restarting"));
         sim.run_for(Span::secs(10));
     }
     let events = stored_events(&sim);
@@ -91,10 +91,14 @@ fn repeated_event_increments_the_count() {
 }
 
 #[test]
-fn different_events_have_different_names_even_within_one_instant() {
+fn events_recorded_at_the_same_time_get_unique_names() {
     let mut sim = setup();
     for n in 0..9 {
-        record(&mut sim, format!("web-{}", n / 3), EventDetails::normal("Made", format!("{n}")));
+        record_event(
+            &mut sim,
+            format!("web-{}", n / 3),
+            EventDetails::normal("Made", format!("{n}")),
+        );
     }
     sim.run_for(Span::secs(10));
     assert_eq!(stored_events(&sim).len(), 9);
@@ -103,11 +107,11 @@ fn different_events_have_different_names_even_within_one_instant() {
 #[test]
 fn expired_event_is_recreated_with_its_count() {
     let mut sim = setup();
-    record(&mut sim, "web", EventDetails::normal("Pulled", "again"));
+    record_event(&mut sim, "web", EventDetails::normal("Pulled", "again"));
     sim.run_for(Span::secs(1));
     let key = stored_events(&sim)[0].key();
     sim.world_mut().store.remove(Kind::Event, &key);
-    record(&mut sim, "web", EventDetails::normal("Pulled", "again"));
+    record_event(&mut sim, "web", EventDetails::normal("Pulled", "again"));
     sim.run_for(Span::secs(1));
     assert_eq!(stored_events(&sim)[0].count, 2);
 }
@@ -117,7 +121,7 @@ fn events_are_queued_during_a_partition_and_overflow_is_dropped() {
     let mut sim = setup();
     partition_component(&mut sim, 0);
     for n in 0..1100 {
-        record(&mut sim, format!("web-{n}"), EventDetails::normal("Made", "so"));
+        record_event(&mut sim, format!("web-{n}"), EventDetails::normal("Made", "so"));
     }
     assert_eq!(sim.world().components[0].recorder.dropped(), 1100 - 1 - 1000);
     sim.run_for(Span::secs(60));

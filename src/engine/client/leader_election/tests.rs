@@ -8,7 +8,7 @@ use crate::wire::Msg;
 use crate::wire::api::ApiReply;
 use crate::wire::scheduler_messages::SchedulerIn;
 
-/// A component that only runs leader election and records its terms.
+/// A test component that only runs leader election and records the periods in which it was the leader.
 #[derive(Clone, Debug)]
 struct ElectionCandidate {
     client: ApiClient<()>,
@@ -70,10 +70,10 @@ fn setup() -> Sim<ClientHarness<ElectionCandidate>> {
     let reply = |reply: ApiReply| Msg::from(SchedulerIn::Api(reply));
     let candidates =
         vec![ElectionCandidate::new("a"), ElectionCandidate::new("b"), ElectionCandidate::new("c")];
-    ClientHarness::run(1, candidates, reply)
+    ClientHarness::start_simulation(1, candidates, reply)
 }
 
-fn leaders(sim: &Sim<ClientHarness<ElectionCandidate>>) -> Vec<usize> {
+fn current_leaders(sim: &Sim<ClientHarness<ElectionCandidate>>) -> Vec<usize> {
     let candidates = &sim.world().components;
     (0..candidates.len()).filter(|n| candidates[*n].elector.is_leader()).collect()
 }
@@ -82,10 +82,10 @@ fn leaders(sim: &Sim<ClientHarness<ElectionCandidate>>) -> Vec<usize> {
 fn exactly_one_candidate_becomes_and_stays_leader() {
     let mut sim = setup();
     sim.run_for(Span::secs(3));
-    let first = leaders(&sim);
+    let first = current_leaders(&sim);
     assert_eq!(first.len(), 1);
     sim.run_for(Span::mins(10));
-    assert_eq!(leaders(&sim), first);
+    assert_eq!(current_leaders(&sim), first);
     let key = ObjectKey::new("kube-system", "kube-scheduler");
     let lease = sim.world().store.get(Kind::Lease, &key).and_then(Lease::of).unwrap();
     let holder = sim.world().components[first[0]].elector.identity();
@@ -98,13 +98,13 @@ fn exactly_one_candidate_becomes_and_stays_leader() {
 fn new_leader_is_elected_after_a_crashed_leaders_lease_expires() {
     let mut sim = setup();
     sim.run_for(Span::secs(60));
-    let old = leaders(&sim)[0];
+    let old = current_leaders(&sim)[0];
     let slot = sim.world().component_slot(old);
     sim.crash(slot);
     sim.run_for(Span::secs(12));
-    assert!(leaders(&sim).is_empty(), "the Lease still runs");
+    assert!(current_leaders(&sim).is_empty(), "the Lease still runs");
     sim.run_for(Span::millis(15_000 + 4_400 * 2 - 12_000));
-    let new = leaders(&sim);
+    let new = current_leaders(&sim);
     assert!(new.len() == 1 && new[0] != old, "{new:?}");
 }
 
@@ -112,29 +112,29 @@ fn new_leader_is_elected_after_a_crashed_leaders_lease_expires() {
 fn partitioned_leader_steps_down_before_another_takes_over() {
     let mut sim = setup();
     sim.run_for(Span::secs(60));
-    let old = leaders(&sim)[0];
+    let old = current_leaders(&sim)[0];
     partition_component(&mut sim, old);
     let cut = sim.now();
     sim.run_for(Span::secs(60));
     let ended = sim.world().components[old].terms[0].1.unwrap();
     assert!((Span::secs(9)..=Span::secs(12)).contains(&ended.since(cut)), "{ended}");
-    let new = leaders(&sim)[0];
+    let new = current_leaders(&sim)[0];
     let began = sim.world().components[new].terms[0].0;
     assert!(began > ended, "{began} is not after {ended}");
     sim.links_mut().heal_all();
     sim.run_for(Span::secs(60));
-    assert_eq!(leaders(&sim), [new], "the old one came back as a follower");
+    assert_eq!(current_leaders(&sim), [new], "the old one came back as a follower");
 }
 
 #[test]
 fn leader_survives_a_short_partition() {
     let mut sim = setup();
     sim.run_for(Span::secs(60));
-    let old = leaders(&sim);
+    let old = current_leaders(&sim);
     partition_component(&mut sim, old[0]);
     sim.run_for(Span::secs(4));
     sim.links_mut().heal_all();
     sim.run_for(Span::secs(60));
-    assert_eq!(leaders(&sim), old);
+    assert_eq!(current_leaders(&sim), old);
     assert_eq!(sim.world().components[old[0]].terms.len(), 1);
 }

@@ -82,12 +82,15 @@ impl FakeServer {
         match msg {
             ApiServerIn::Request(_) if self.unresponsive => {}
             ApiServerIn::Request(request) => {
-                let response =
-                    ApiResponse { id: request.id, result: store.call(request.call), retry: None };
+                let response = ApiResponse {
+                    id: request.id,
+                    result: store.handle_request(request.call),
+                    retry: None,
+                };
                 connection.counts.sent += 1;
                 cx.stream(from, ApiReply::Response(Box::new(response)));
             }
-            ApiServerIn::Watch(start) => connection.watch(cx, (from, *start), store),
+            ApiServerIn::Watch(start) => connection.start_watch(cx, (from, *start), store),
             ApiServerIn::StopWatch(watch) => drop(connection.watches.remove(&watch)),
             ApiServerIn::Ping => cx.stream(from, ApiReply::Pong(connection.counts)),
             ApiServerIn::Open
@@ -116,7 +119,12 @@ impl FakeServer {
 }
 
 impl FakeConnection {
-    fn watch(&mut self, cx: &mut Cx<'_>, (from, start): (Slot, WatchStart), store: &FakeStore) {
+    fn start_watch(
+        &mut self,
+        cx: &mut Cx<'_>,
+        (from, start): (Slot, WatchStart),
+        store: &FakeStore,
+    ) {
         let Some(changes) = store.changes_since(start.from) else {
             let event = WatchEvent { watch: start.watch, place: 0, change: WatchChange::Expired };
             self.counts.sent += 1;

@@ -67,8 +67,8 @@ impl FakeStore {
         (from >= self.compacted).then(|| &self.history[first..])
     }
 
-    /// Answers a call as an API server would.
-    pub fn call(&mut self, call: ApiCall) -> Result<ApiOk, Status> {
+    /// Handles an API request as a real API server would.
+    pub fn handle_request(&mut self, call: ApiCall) -> Result<ApiOk, Status> {
         match call {
             ApiCall::Get { kind, key } => {
                 self.get(kind, &key).cloned().map(ApiOk::Object).ok_or_else(not_found)
@@ -92,7 +92,7 @@ impl FakeStore {
             ApiCall::Delete { kind, key, .. } => {
                 self.remove(kind, &key).map(ApiOk::Object).ok_or_else(not_found)
             }
-            ApiCall::Bind { pod, uid, node } => self.bind(&pod, uid, node),
+            ApiCall::Bind { pod, uid, node } => self.bind_pod(&pod, uid, node),
             ApiCall::Token { .. } => Err(error_status(StatusReason::BadRequest, "no tokens here")),
         }
     }
@@ -106,7 +106,7 @@ impl FakeStore {
         Ok(ApiOk::Object(self.put(object)))
     }
 
-    fn bind(&mut self, key: &ObjectKey, uid: Uid, node: Str) -> Result<ApiOk, Status> {
+    fn bind_pod(&mut self, key: &ObjectKey, uid: Uid, node: Str) -> Result<ApiOk, Status> {
         let pod = self.get(Kind::Pod, key).and_then(Object::as_kind::<Pod>);
         let mut pod = Pod::clone(pod.ok_or_else(not_found)?);
         if pod.metadata.uid != uid || !pod.spec.node_name.is_empty() {

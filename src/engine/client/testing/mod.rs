@@ -1,8 +1,8 @@
 //! A test harness: a load balancer, fake API servers over one shared store, and components.
 //!
-//! The servers implement the protocol (connections, watch sequence numbers, message counts, 410) but have no
-//! admission, etcd or processing time. Other modules can test a single component with
-//! `ClientHarness::run(servers, components, reply)`.
+//! The servers implement the protocol (connections, watch sequence numbers, message counts, 410 Gone) but
+//! have no admission, etcd or processing time. Other modules can test a single component with
+//! `ClientHarness::start_simulation(servers, components, reply)`.
 
 use crate::kernel::{
     Event, LinkSpec, Links, NoteRecord, Observer, OrderedMap, Sim, SiteId, Slot, Span, StartReason,
@@ -30,7 +30,8 @@ pub trait TestComponent: Clone + std::fmt::Debug {
 
 pub const BALANCER: Slot = Slot(0);
 
-/// The simulated world. Its slots are the load balancer, then the servers, then the components.
+/// The simulated world for client tests. Actor slots are assigned to the load balancer first, then the API
+/// servers, then the components.
 #[derive(Clone, Debug)]
 pub struct ClientHarness<C> {
     /// The store shared by all servers, in place of etcd.
@@ -47,7 +48,7 @@ pub struct ClientHarness<C> {
 impl<C: TestComponent> ClientHarness<C> {
     /// Boots a simulation with `servers` API servers and these components, each on a separate site, 1 ms
     /// apart.
-    pub fn run(
+    pub fn start_simulation(
         servers: usize,
         components: Vec<C>,
         reply: fn(ApiReply) -> Msg,
@@ -81,7 +82,7 @@ impl<C: TestComponent> ClientHarness<C> {
         Slot(u32::try_from(1 + self.servers.len() + index).unwrap())
     }
 
-    fn refuse(&self, cx: &mut Cx<'_>, to: Slot, dead: Slot) {
+    fn send_connection_refused(&self, cx: &mut Cx<'_>, to: Slot, dead: Slot) {
         if to != Slot::OUTSIDE && to.index() > self.servers.len() {
             cx.stream(to, ApiReply::Refused(dead));
         }
@@ -134,7 +135,7 @@ impl<C: TestComponent> World for ClientHarness<C> {
     }
 
     fn refused(&mut self, cx: &mut Cx<'_>, event: &Event<Msg>) {
-        self.refuse(cx, event.from.slot, event.to.slot);
+        self.send_connection_refused(cx, event.from.slot, event.to.slot);
     }
 }
 
@@ -147,7 +148,7 @@ fn notify_servers(cx: &mut Cx<'_>, servers: usize) {
 }
 
 /// Modifies the store directly and notifies the servers.
-pub fn write<C: TestComponent>(
+pub fn modify_store<C: TestComponent>(
     sim: &mut Sim<ClientHarness<C>>,
     change: impl FnOnce(&mut FakeStore),
 ) {

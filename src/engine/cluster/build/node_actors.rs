@@ -17,14 +17,18 @@ use super::super::spec::{NodeSpec, PODS_MAX};
 use super::ActorBuilder;
 
 impl ActorBuilder<'_> {
-    pub(super) fn routes(&self) -> Arc<Routes> {
+    pub(super) fn build_routes(&self) -> Arc<Routes> {
         let machines = (0u32..)
             .zip(self.nodes)
             .map(|(n, node)| (node.name.clone(), self.counts.slot(ActorRole::Runtime(n))));
         Arc::new(Routes::to(machines))
     }
 
-    pub(super) fn node_actors(&self, balancer: Slot, routes: &Arc<Routes>) -> Vec<NodeActors> {
+    pub(super) fn build_node_actors(
+        &self,
+        balancer: Slot,
+        routes: &Arc<Routes>,
+    ) -> Vec<NodeActors> {
         let cert_duration = self.configs.controllers.cluster_signing_duration;
         let kubelet_config = Arc::new(crate::kubelet::Config {
             certificate_life: (cert_duration < SIGNING_DURATION).then_some(cert_duration),

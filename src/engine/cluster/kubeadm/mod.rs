@@ -68,11 +68,11 @@ const DNS_IP_OFFSET: u32 = 10;
 /// The top-level `kube-system` objects, as defined by their manifests.
 pub fn kube_system(version: KubernetesVersion) -> Vec<Object> {
     vec![
-        objects::kube_proxy(version).into(),
-        objects::kindnet().into(),
-        objects::coredns().into(),
-        objects::corefile().into(),
-        objects::kube_dns(&Str::new()).into(),
+        objects::kube_proxy_daemon_set(version).into(),
+        objects::kindnet_daemon_set().into(),
+        objects::coredns_deployment().into(),
+        objects::coredns_config_map().into(),
+        objects::kube_dns_service(&Str::new()).into(),
     ]
 }
 
@@ -128,17 +128,17 @@ pub(super) fn install_system_workloads(
     // A controller creates kubeadm's service accounts. The network agent's comes from its manifest.
     let mut account = ObjectMeta::named(well_known_constants::NS_KUBE_SYSTEM, "kindnet");
     assign_identity(&mut account, Kind::ServiceAccount);
-    let mut corefile = objects::corefile();
+    let mut corefile = objects::coredns_config_map();
     assign_identity(&mut Arc::make_mut(&mut corefile).metadata, Kind::ConfigMap);
     let mut objects = vec![
-        Object::from(objects::kube_dns(&address)),
+        Object::from(objects::kube_dns_service(&address)),
         Object::from(corefile),
         Object::from(ServiceAccount { metadata: account }),
     ];
-    for set in [objects::kube_proxy(version), objects::kindnet()] {
+    for set in [objects::kube_proxy_daemon_set(version), objects::kindnet_daemon_set()] {
         add_daemon_set(set, &machines, &mut objects);
     }
-    add_coredns(objects::coredns(), &machines[..planes as usize], configs, &mut objects);
+    add_coredns(objects::coredns_deployment(), &machines[..planes as usize], configs, &mut objects);
     InitialSnapshot { objects, ..InitialSnapshot::default() }.restore_into(cluster, bootstrap);
 }
 
@@ -191,7 +191,7 @@ fn add_coredns(
 ) {
     let coredns = Arc::make_mut(&mut deployment);
     assign_identity(&mut coredns.metadata, Kind::Deployment);
-    let set = Arc::new(replica_set(coredns));
+    let set = Arc::new(build_replica_set(coredns));
     coredns.status =
         rollout_status(coredns, std::slice::from_ref(&set), Some(&set), Time::default());
     let template = &set.spec.template;
@@ -231,7 +231,7 @@ fn add_coredns(
 }
 
 /// Builds a Deployment's only ReplicaSet, with all replicas available.
-fn replica_set(deployment: &Deployment) -> ReplicaSet {
+fn build_replica_set(deployment: &Deployment) -> ReplicaSet {
     let hash = compute_hash(&deployment.spec.template, None);
     let replicas = deployment.spec.replicas;
     let mut template = deployment.spec.template.clone();

@@ -39,7 +39,7 @@ pub(super) fn priority_of(class: &str) -> i32 {
 /// The DaemonSet `kube-proxy`.
 ///
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/proxy/manifests.go.
-pub(super) fn kube_proxy(version: KubernetesVersion) -> Arc<DaemonSet> {
+pub(super) fn kube_proxy_daemon_set(version: KubernetesVersion) -> Arc<DaemonSet> {
     let command = ["/usr/local/bin/kube-proxy", "--config=/var/lib/kube-proxy/config.conf"];
     let container = json!({
         "name": "kube-proxy",
@@ -54,7 +54,7 @@ pub(super) fn kube_proxy(version: KubernetesVersion) -> Arc<DaemonSet> {
 /// The DaemonSet of the network agent, which provides pod networking on each node.
 ///
 /// Source: kubernetes-sigs/kind:pkg/build/nodeimage/const_cni.go. Flannel has the same requests.
-pub(super) fn kindnet() -> Arc<DaemonSet> {
+pub(super) fn kindnet_daemon_set() -> Arc<DaemonSet> {
     let size = json!({"cpu": "100m", "memory": "50Mi"});
     let container = json!({
         "name": "kindnet-cni",
@@ -91,7 +91,7 @@ fn node_daemon_set(name: &str, labels: Value, container: &Value) -> Arc<DaemonSe
 /// The Deployment `coredns`.
 ///
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/dns/manifests.go.
-pub(super) fn coredns() -> Arc<Deployment> {
+pub(super) fn coredns_deployment() -> Arc<Deployment> {
     let labels = json!({"k8s-app": "kube-dns"});
     let probe = |path: &str, port: i32| json!({"httpGet": {"path": path, "port": port}});
     let mut liveness = probe("/health", 8080);
@@ -152,7 +152,7 @@ pub(super) fn coredns() -> Arc<Deployment> {
 /// The ConfigMap with CoreDNS's configuration.
 ///
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/dns/manifests.go.
-pub(super) fn corefile() -> Arc<ConfigMap> {
+pub(super) fn coredns_config_map() -> Arc<ConfigMap> {
     let plugins =
         ["errors", "health", "ready", "kubernetes cluster.local", "forward . /etc/resolv.conf"];
     let file = format!(".:53 {{\n    {}\n}}\n", plugins.join("\n    "));
@@ -163,7 +163,7 @@ pub(super) fn corefile() -> Arc<ConfigMap> {
 /// The `kube-dns` Service, which pods use as their name server.
 ///
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/dns/manifests.go.
-pub(super) fn kube_dns(address: &Str) -> Arc<Service> {
+pub(super) fn kube_dns_service(address: &Str) -> Arc<Service> {
     let port = |name: &str, port: i32, protocol: &str| json!({"name": name, "port": port, "protocol": protocol, "targetPort": port});
     let labels = json!({
         "k8s-app": "kube-dns",

@@ -1,10 +1,11 @@
-//! Tests that the default RBAC roles are objects and govern the cluster's own components.
+//! Tests that the default RBAC roles are stored as API objects and are enforced for the cluster's own
+//! components.
 
 use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-use super::application;
+use super::make_deployment;
 use crate::api::{Kind, Object, ObjectKey, Pod, PodPhase, Resource as _, Str, rbac};
 use crate::cluster::{ActorRole, Cluster, ClusterSpec, InitialSnapshot, build};
 use crate::kernel::{Detail, Event, NoteRecord, Observer, OrderedSet, Sim, Span};
@@ -42,12 +43,12 @@ fn run_command(sim: &mut Sim<Cluster>, command: KubectlCommand, span: Span) -> O
     denied.0
 }
 
-fn delete(kind: Kind, name: &'static str) -> KubectlCommand {
+fn delete_command(kind: Kind, name: &'static str) -> KubectlCommand {
     KubectlCommand::Delete { kind, key: ObjectKey::new("", name), grace_period_seconds: None }
 }
 
 /// Counts the running pods in `default`.
-fn running_pods(sim: &Sim<Cluster>) -> usize {
+fn count_running_pods(sim: &Sim<Cluster>) -> usize {
     let pods = sim.world().stored(Kind::Pod);
     let in_default =
         pods.iter().filter_map(Pod::of).filter(|pod| pod.metadata.namespace == "default");
@@ -75,7 +76,8 @@ fn bootstrap_roles_allow_all_component_requests() {
     let mut sim = boot_cluster();
     // Delete an unused binding, so that RBAC is evaluated for every later request.
     let unused = "system:controller:clusterrole-aggregation-controller";
-    let mut denied = run_command(&mut sim, delete(Kind::ClusterRoleBinding, unused), Span::secs(2));
+    let mut denied =
+        run_command(&mut sim, delete_command(Kind::ClusterRoleBinding, unused), Span::secs(2));
     let template = |policy: &str| {
         json!({"metadata": {"labels": {"app": "x"}}, "spec": {"restartPolicy": policy,
             "containers": [{"name": "c", "image": "web:1",
@@ -91,7 +93,7 @@ fn bootstrap_roles_allow_all_component_requests() {
     };
     let selector = json!({"matchLabels": {"app": "x"}});
     let objects = vec![
-        application("a", 2),
+        make_deployment("a", 2),
         object(
             Kind::StatefulSet,
             "s",
@@ -112,7 +114,7 @@ fn bootstrap_roles_allow_all_component_requests() {
         object(Kind::PodDisruptionBudget, "b", json!({"minAvailable": 1, "selector": selector})),
     ];
     denied.extend(run_command(&mut sim, KubectlCommand::Apply(objects), Span::secs(100)));
-    assert!(running_pods(&sim) >= 2, "{}", running_pods(&sim));
+    assert!(count_running_pods(&sim) >= 2, "{}", count_running_pods(&sim));
     let key = ObjectKey::new("default", "s");
     let command =
         KubectlCommand::Delete { kind: Kind::StatefulSet, key, grace_period_seconds: None };
@@ -123,35 +125,39 @@ fn bootstrap_roles_allow_all_component_requests() {
 #[test]
 fn scheduler_is_denied_until_a_restart_restores_its_binding() {
     let mut sim = boot_cluster();
-    run_command(&mut sim, delete(Kind::ClusterRoleBinding, "system:kube-scheduler"), Span::secs(2));
+    run_command(
+        &mut sim,
+        delete_command(Kind::ClusterRoleBinding, "system:kube-scheduler"),
+        Span::secs(2),
+    );
     let denied =
-        run_command(&mut sim, KubectlCommand::Apply(vec![application("a", 2)]), Span::secs(30));
+        run_command(&mut sim, KubectlCommand::Apply(vec![make_deployment("a", 2)]), Span::secs(30));
     assert!(denied.contains("system:kube-scheduler"), "{denied:?}");
-    assert_eq!(running_pods(&sim), 0);
+    assert_eq!(count_running_pods(&sim), 0);
     let server = sim.world().directory().slot(ActorRole::ApiServer(0));
     sim.crash(server);
     sim.run_for(Span::secs(2));
     sim.restart(server);
     sim.run_for(Span::mins(6));
-    assert_eq!(running_pods(&sim), 2);
+    assert_eq!(count_running_pods(&sim), 2);
 }
 
 #[test]
 fn deleting_a_controller_binding_blocks_only_that_controller() {
     let mut sim = boot_cluster();
     let binding = "system:controller:replicaset-controller";
-    run_command(&mut sim, delete(Kind::ClusterRoleBinding, binding), Span::secs(2));
+    run_command(&mut sim, delete_command(Kind::ClusterRoleBinding, binding), Span::secs(2));
     let denied =
-        run_command(&mut sim, KubectlCommand::Apply(vec![application("a", 2)]), Span::secs(30));
+        run_command(&mut sim, KubectlCommand::Apply(vec![make_deployment("a", 2)]), Span::secs(30));
     let account = "system:serviceaccount:kube-system:replicaset-controller";
     assert!(denied.contains(account), "{denied:?}");
     let sets = sim.world().stored(Kind::ReplicaSet);
     assert!(sets.iter().any(|set| set.meta().namespace == "default"));
-    assert_eq!(running_pods(&sim), 0);
+    assert_eq!(count_running_pods(&sim), 0);
 }
 
 #[test]
-fn deleted_binding_takes_effect_in_a_snapshot_cluster() {
+fn deleting_role_binding_denies_scheduler_in_cluster_loaded_from_snapshot() {
     let old = boot_cluster();
     let kinds = [Kind::Namespace, Kind::Node, Kind::ClusterRole, Kind::ClusterRoleBinding];
     let objects = kinds.into_iter().flat_map(|kind| old.world().stored(kind)).collect();
@@ -162,29 +168,29 @@ fn deleted_binding_takes_effect_in_a_snapshot_cluster() {
     sim.boot();
     sim.run_for(Span::secs(10));
     let denied =
-        run_command(&mut sim, KubectlCommand::Apply(vec![application("a", 2)]), Span::secs(30));
-    assert_eq!((denied, running_pods(&sim)), (OrderedSet::new(), 2));
-    let command = delete(Kind::ClusterRoleBinding, "system:kube-scheduler");
+        run_command(&mut sim, KubectlCommand::Apply(vec![make_deployment("a", 2)]), Span::secs(30));
+    assert_eq!((denied, count_running_pods(&sim)), (OrderedSet::new(), 2));
+    let command = delete_command(Kind::ClusterRoleBinding, "system:kube-scheduler");
     let mut denied = run_command(&mut sim, command, Span::secs(2));
     denied.extend(run_command(
         &mut sim,
-        KubectlCommand::Apply(vec![application("b", 2)]),
+        KubectlCommand::Apply(vec![make_deployment("b", 2)]),
         Span::secs(30),
     ));
     assert!(denied.contains("system:kube-scheduler"), "{denied:?}");
-    assert_eq!(running_pods(&sim), 2);
+    assert_eq!(count_running_pods(&sim), 2);
 }
 
 #[test]
-fn component_denial_is_reported_again_after_roles_change() {
+fn rbac_denial_is_reported_again_after_roles_change() {
     let mut sim = boot_cluster();
     let changes = [
-        ("a", delete(Kind::ClusterRoleBinding, "system:kube-scheduler")),
-        ("b", delete(Kind::ClusterRole, "system:heapster")),
+        ("a", delete_command(Kind::ClusterRoleBinding, "system:kube-scheduler")),
+        ("b", delete_command(Kind::ClusterRole, "system:heapster")),
     ];
     for (name, change) in changes {
         let mut denied = run_command(&mut sim, change, Span::secs(2));
-        let apply = KubectlCommand::Apply(vec![application(name, 2)]);
+        let apply = KubectlCommand::Apply(vec![make_deployment(name, 2)]);
         denied.extend(run_command(&mut sim, apply, Span::secs(30)));
         assert!(denied.contains("system:kube-scheduler"), "{name}: {denied:?}");
     }

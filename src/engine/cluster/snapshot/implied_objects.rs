@@ -202,7 +202,7 @@ fn controller_revisions(objects: &[Object]) -> Vec<ControllerRevision> {
                 current: reported.unwrap_or_else(|| current_revision_hash(owned, total)),
                 name_prefix: "",
             };
-            created.extend(history.revisions());
+            created.extend(history.build_revisions());
         } else if let Some(set) = DaemonSet::of(object) {
             let has_status = set.status.desired_number_scheduled > 0;
             let updated = if has_status { set.status.updated_number_scheduled } else { total };
@@ -213,7 +213,7 @@ fn controller_revisions(objects: &[Object]) -> Vec<ControllerRevision> {
                 current: current_revision_hash(owned, updated),
                 name_prefix: &format!("{}-", meta.name),
             };
-            created.extend(history.revisions());
+            created.extend(history.build_revisions());
         }
     }
     created
@@ -248,7 +248,7 @@ struct InferredHistory<'a> {
 
 impl InferredHistory<'_> {
     /// Builds one revision per distinct pod label, with the current one last.
-    fn revisions(&self) -> Vec<ControllerRevision> {
+    fn build_revisions(&self) -> Vec<ControllerRevision> {
         let outdated = self.pods.iter().filter_map(|pod| {
             let label = pod.metadata.labels.get(&LABEL_REVISION)?;
             (*label != self.current).then_some((label, *pod))
@@ -256,15 +256,15 @@ impl InferredHistory<'_> {
         let old: OrderedMap<&Str, &Arc<Pod>> = outdated.collect();
         let mut created: Vec<ControllerRevision> = Vec::new();
         for (label, pod) in old {
-            created.push(self.revision(label, &self.infer_old_template(pod), created.len()));
+            created.push(self.build_revision(label, &self.infer_old_template(pod), created.len()));
         }
         if !self.current.is_empty() {
-            created.push(self.revision(&self.current, self.template, created.len()));
+            created.push(self.build_revision(&self.current, self.template, created.len()));
         }
         created
     }
 
-    fn revision(
+    fn build_revision(
         &self,
         label: &Str,
         template: &PodTemplateSpec,

@@ -86,7 +86,7 @@ impl InitialSnapshot {
             let has_no_pressure =
                 !node.status.conditions.is_true(&well_known_constants::MEMORY_PRESSURE);
             if let Some(index) = indexes.get(&node.metadata.name).filter(|_| has_no_pressure) {
-                cluster.nodes[*index].runtime.fit_memory();
+                cluster.nodes[*index].runtime.scale_memory_usage_to_fit();
             }
         }
         // Trust only the pods of a real dump, not a new cluster's system pods. Only a dump has Nodes.

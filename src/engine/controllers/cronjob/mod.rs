@@ -2,7 +2,7 @@
 //!
 //! A Job's name contains its scheduled minute, which prevents duplicates.
 //!
-//! Soft state: none.
+//! Soft state: none. The controller keeps nothing in memory between syncs.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -103,7 +103,7 @@ impl Controller for CronJobController {
         key: &ObjectKey,
     ) -> ReconcilePlan<Box<CronJobSync>> {
         match view.caches.get::<CronJob>(key) {
-            Some(cron) => CronJobSync::begin(view, cron),
+            Some(cron) => CronJobSync::start_sync(view, cron),
             None => ReconcilePlan::done(),
         }
     }
@@ -115,7 +115,7 @@ impl Controller for CronJobController {
         sync: Box<CronJobSync>,
         results: Vec<CallResult>,
     ) -> ReconcilePlan<Box<CronJobSync>> {
-        sync.resume(view, &results)
+        sync.resume_sync(view, &results)
     }
 }
 

@@ -30,9 +30,9 @@ pub enum MissedSchedules {
     /// No schedule was missed, other than the one that is due now.
     #[default]
     None,
-    /// Up to a hundred.
+    /// At most 100 scheduled start times were missed.
     Few,
-    /// More than a hundred.
+    /// More than 100 scheduled start times were missed.
     Many,
 }
 

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use crate::api::cron_job::ConcurrencyPolicy;
 use crate::api::cron_schedule::wrap_like_go_duration;
 use crate::api::job::{COMPLETE, FAILED};
-use crate::api::time_zone::{TimeZone, UnixSeconds, date, weekday};
+use crate::api::time_zone::{TimeZone, UnixSeconds, date_from_days, weekday};
 use crate::api::{
     CronJob, Job, Kind, Object, ObjectKey, ObjectMeta, ObjectReference, Resource, Str, Uid,
 };
@@ -60,7 +60,7 @@ enum CronJobPhase {
 type CronJobPlan = ReconcilePlan<Box<CronJobSync>>;
 
 impl CronJobSync {
-    pub(super) fn begin(view: &ControllerView<'_>, cron: &Arc<CronJob>) -> CronJobPlan {
+    pub(super) fn start_sync(view: &ControllerView<'_>, cron: &Arc<CronJob>) -> CronJobPlan {
         let jobs: Vec<Arc<Job>> =
             view.caches.controlled_by::<Job>(cron.metadata.uid).cloned().collect();
         let mut sync = Box::new(CronJobSync {
@@ -122,7 +122,7 @@ impl CronJobSync {
         ApiCall::Delete { kind: Kind::Job, key, options: DeleteOptions::default() }
     }
 
-    pub(super) fn resume(
+    pub(super) fn resume_sync(
         mut self: Box<Self>,
         view: &ControllerView<'_>,
         results: &[CallResult],
@@ -137,7 +137,7 @@ impl CronJobSync {
             CronJobPhase::Compare(at) => self.on_existing_job_fetched(view, at, results),
             CronJobPhase::UpdateStatus => {
                 let failed = self.failed || results.iter().any(Result::is_err);
-                self.finish(failed)
+                self.finish_sync(failed)
             }
         }
     }
@@ -360,13 +360,13 @@ impl CronJobSync {
     fn update_status(self: Box<Self>, _view: &ControllerView<'_>) -> CronJobPlan {
         if self.cron.status == self.cached.status {
             let failed = self.failed;
-            return self.finish(failed);
+            return self.finish_sync(failed);
         }
         let call = ApiCall::Update { object: self.cron.clone().into(), part: ObjectPart::Status };
         self.send_calls(vec![call], CronJobPhase::UpdateStatus)
     }
 
-    fn finish(self: Box<Self>, failed: bool) -> CronJobPlan {
+    fn finish_sync(self: Box<Self>, failed: bool) -> CronJobPlan {
         if failed {
             return ReconcilePlan::retry().saying(self.events.said);
         }
@@ -427,7 +427,7 @@ fn format_rfc1123(at: UnixSeconds) -> String {
         usize::try_from(index).ok().and_then(|index| names.get(index).copied()).unwrap_or_default()
     };
     let (days, second) = (at.div_euclid(86_400), at.rem_euclid(86_400));
-    let (year, month, day) = date(days);
+    let (year, month, day) = date_from_days(days);
     let (weekday, month) = (name(&DAYS, weekday(days)), name(&MONTHS, month - 1));
     let (hour, minute, second) = (second / 3600, second / 60 % 60, second % 60);
     format!("{weekday}, {day:02} {month} {year:04} {hour:02}:{minute:02}:{second:02} +0000")
@@ -436,7 +436,7 @@ fn format_rfc1123(at: UnixSeconds) -> String {
 /// RFC 3339 with the offset of the zone.
 fn format_rfc3339(at: UnixSeconds, zone: &TimeZone) -> String {
     let (local, offset) = (zone.local(at), zone.at(at).seconds / 60);
-    let (year, month, day) = date(local.div_euclid(86_400));
+    let (year, month, day) = date_from_days(local.div_euclid(86_400));
     let second = local.rem_euclid(86_400);
     let (hour, minute, second) = (second / 3600, second / 60 % 60, second % 60);
     let sign = if offset < 0 { '-' } else { '+' };

@@ -7,11 +7,11 @@ use crate::api::cron_job::ConcurrencyPolicy;
 use crate::api::job::{COMPLETE, FAILED};
 use crate::api::pod::RestartPolicy;
 
-use super::super::test_harness::{Harness, key};
+use super::super::test_harness::{Harness, default_namespace_key};
 use super::*;
 
 /// The harness starts at 1000 s, which is 00:16:40.
-fn harness(schedule: &str, change: impl FnOnce(&mut CronJob)) -> Harness {
+fn harness_with_cron_job(schedule: &str, change: impl FnOnce(&mut CronJob)) -> Harness {
     let mut cron = CronJob::default();
     cron.metadata.name = "nightly".into();
     cron.metadata.namespace = "default".into();
@@ -24,13 +24,13 @@ fn harness(schedule: &str, change: impl FnOnce(&mut CronJob)) -> Harness {
     harness
 }
 
-fn jobs(harness: &Harness) -> Vec<Arc<Job>> {
-    harness.all::<Job>()
+fn list_jobs(harness: &Harness) -> Vec<Arc<Job>> {
+    harness.list_objects::<Job>()
 }
 
 fn finish_jobs(harness: &mut Harness, kind: &crate::api::Str) {
     let now = Time(harness.now);
-    for job in jobs(harness).iter().filter(|job| !job.is_finished()) {
+    for job in list_jobs(harness).iter().filter(|job| !job.is_finished()) {
         harness.modify::<Job>(&crate::api::Resource::key(job.as_ref()), |job| {
             let condition = Condition::new(kind.clone(), true, "".into(), "".into());
             job.status.conditions.set(condition, now);
@@ -43,12 +43,12 @@ fn finish_jobs(harness: &mut Harness, kind: &crate::api::Str) {
 
 #[test]
 fn creates_jobs_on_schedule_and_prunes_history() {
-    let mut harness = harness("*/10 * * * *", |_| {});
+    let mut harness = harness_with_cron_job("*/10 * * * *", |_| {});
     harness.advance(Span::secs(199));
-    assert_eq!(jobs(&harness).len(), 0);
+    assert_eq!(list_jobs(&harness).len(), 0);
     harness.advance(Span::secs(2));
-    let created = jobs(&harness);
-    // 2026-01-01T00:20:00Z in minutes.
+    let created = list_jobs(&harness);
+    // The name suffix is 2026-01-01T00:20:00Z in minutes since the Unix epoch.
     assert_eq!(created[0].metadata.name, "nightly-29453780");
     let stamp = created[0].metadata.annotations.iter().next().unwrap().1.clone();
     assert_eq!(stamp, "2026-01-01T00:20:00Z");
@@ -56,7 +56,7 @@ fn creates_jobs_on_schedule_and_prunes_history() {
         finish_jobs(&mut harness, &COMPLETE);
         harness.advance(Span::mins(10));
     }
-    assert_eq!(jobs(&harness).len(), 4);
+    assert_eq!(list_jobs(&harness).len(), 4);
     let events = harness.event_messages();
     assert!(events.contains(
         &"SawCompletedJob: Saw completed job: nightly-29453780, condition: Complete".to_owned()
@@ -71,24 +71,29 @@ fn concurrency_policy_allows_forbids_or_replaces_jobs() {
         (ConcurrencyPolicy::Forbid, 1),
         (ConcurrencyPolicy::Replace, 1),
     ] {
-        let mut harness = harness("*/10 * * * *", |cron| cron.spec.concurrency_policy = policy);
+        let mut harness =
+            harness_with_cron_job("*/10 * * * *", |cron| cron.spec.concurrency_policy = policy);
         harness.advance(Span::mins(25));
-        assert_eq!(jobs(&harness).len(), count, "{policy:?}");
-        let first = jobs(&harness)[0].metadata.name == "nightly-29453780";
+        assert_eq!(list_jobs(&harness).len(), count, "{policy:?}");
+        let first = list_jobs(&harness)[0].metadata.name == "nightly-29453780";
         assert_eq!(first, policy != ConcurrencyPolicy::Replace);
-        assert_eq!(harness.get::<CronJob>(&key("nightly")).unwrap().status.active.len(), count);
+        assert_eq!(
+            harness.get::<CronJob>(&default_namespace_key("nightly")).unwrap().status.active.len(),
+            count
+        );
     }
 }
 
 #[test]
 fn schedule_respects_the_time_zone() {
-    let mut harness =
-        harness("0 3 * * *", |cron| cron.spec.time_zone = Some("Europe/Istanbul".into()));
+    let mut harness = harness_with_cron_job("0 3 * * *", |cron| {
+        cron.spec.time_zone = Some("Europe/Istanbul".into())
+    });
     // Istanbul is UTC+3, so 03:00 there is midnight UTC, which has just passed.
     harness.advance(Span::hours(23));
-    assert_eq!(jobs(&harness).len(), 0);
+    assert_eq!(list_jobs(&harness).len(), 0);
     harness.advance(Span::hours(1));
-    assert_eq!(jobs(&harness).len(), 1);
+    assert_eq!(list_jobs(&harness).len(), 1);
 }
 
 #[test]
@@ -96,23 +101,24 @@ fn missed_schedule_runs_only_within_the_starting_deadline() {
     for (deadline, count) in
         [(None, 1), (Some(300), 0), (Some(2_000), 1), (Some(9_223_372_036), 1), (Some(i64::MAX), 0)]
     {
-        let mut harness = harness("0 * * * *", |cron| {
+        let mut harness = harness_with_cron_job("0 * * * *", |cron| {
             cron.spec.suspend = true;
             cron.spec.starting_deadline_seconds = deadline;
         });
         harness.advance(Span::mins(60));
-        harness.modify::<CronJob>(&key("nightly"), |cron| cron.spec.suspend = false);
+        harness
+            .modify::<CronJob>(&default_namespace_key("nightly"), |cron| cron.spec.suspend = false);
         harness.run_until_idle();
-        assert_eq!(jobs(&harness).len(), count, "{deadline:?}");
+        assert_eq!(list_jobs(&harness).len(), count, "{deadline:?}");
     }
 }
 
 #[test]
 fn failed_jobs_have_a_separate_history_limit() {
-    let mut harness = harness("*/10 * * * *", |_| {});
+    let mut harness = harness_with_cron_job("*/10 * * * *", |_| {});
     for _ in 0..5 {
         harness.advance(Span::mins(10));
         finish_jobs(&mut harness, &FAILED);
     }
-    assert_eq!(jobs(&harness).len(), 1);
+    assert_eq!(list_jobs(&harness).len(), 1);
 }

@@ -4,8 +4,8 @@
 //! current revision, creates and deletes pods, advances any rolling update, prunes the history and updates
 //! the status.
 //!
-//! Soft state: expectations, the backoff of failed pods, and cached status counts. A restarted controller
-//! starts from a fresh list.
+//! Soft state: the expectations, the backoff of failed pods and the cached status counts are kept only in
+//! memory. A restarted controller starts from a fresh list.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -37,7 +37,7 @@ use super::informers::InformerEvent;
 use super::pod_control::{affected_owners, is_relevant_pod_change, owner_of};
 
 use node_eligibility::NodeEligibility;
-use sync::DaemonSetSoftState;
+use sync::DaemonSetControllerState;
 pub use sync::DaemonSetSync;
 
 #[doc(hidden)]
@@ -50,7 +50,7 @@ const FAILED_POD_BACKOFF: (Span, Span) = (Span::secs(1), Span::mins(15));
 
 #[derive(Clone, Debug)]
 pub struct DaemonSetController {
-    state: DaemonSetSoftState,
+    state: DaemonSetControllerState,
 }
 
 impl Controller for DaemonSetController {
@@ -65,7 +65,7 @@ impl Controller for DaemonSetController {
         let failed_pods_backoff = BackOff::new(FAILED_POD_BACKOFF.0, FAILED_POD_BACKOFF.1);
         let (expectations, status_caches) = (Expectations::default(), OrderedMap::new());
         DaemonSetController {
-            state: DaemonSetSoftState { expectations, failed_pods_backoff, status_caches },
+            state: DaemonSetControllerState { expectations, failed_pods_backoff, status_caches },
         }
     }
 
@@ -106,7 +106,7 @@ impl Controller for DaemonSetController {
         key: &ObjectKey,
     ) -> ReconcilePlan<Box<DaemonSetSync>> {
         match view.caches.get::<DaemonSet>(key) {
-            Some(set) => DaemonSetSync::begin(view, &mut self.state, set),
+            Some(set) => DaemonSetSync::start_sync(view, &mut self.state, set),
             None => {
                 self.state.expectations.forget(key);
                 ReconcilePlan::done()
@@ -121,7 +121,7 @@ impl Controller for DaemonSetController {
         sync: Box<DaemonSetSync>,
         answers: Vec<CallResult>,
     ) -> ReconcilePlan<Box<DaemonSetSync>> {
-        sync.resume(view, &mut self.state, &answers)
+        sync.resume_sync(view, &mut self.state, &answers)
     }
 }
 
@@ -149,7 +149,7 @@ impl DaemonSetController {
         if let Some((pod, cache)) =
             new.and_then(|pod| Some((pod, self.state.status_caches.get_mut(&owner_uid(pod)?)?)))
         {
-            cache.add(pod);
+            cache.add_pod(pod);
         }
         if let Some(pod) = new.or(old)
             && let Some(key) = owner_of::<DaemonSet>(view, &pod.metadata)

@@ -34,7 +34,7 @@ pub(super) struct DaemonNodeState {
 
 impl NodeCounts {
     /// Replaces one node's contribution to the sum.
-    pub(super) const fn replace(&mut self, old: NodeCounts, new: NodeCounts) {
+    pub(super) const fn replace_node_counts(&mut self, old: NodeCounts, new: NodeCounts) {
         self.desired += new.desired - old.desired;
         self.current += new.current - old.current;
         self.ready += new.ready - old.ready;
@@ -44,7 +44,7 @@ impl NodeCounts {
     }
 
     /// Builds the status. `observedGeneration` advances only if `generation_observed` is set.
-    pub(super) fn status(
+    pub(super) fn to_status(
         self,
         set: &DaemonSet,
         collisions: i32,

@@ -18,7 +18,7 @@ use super::per_node_status::{DaemonNodeState, NodeCounts};
 pub use crate::controllers::aliases::daemonset_plan_pod_changes::*;
 
 /// A node's pod of the current revision and its pod of an older one.
-type NewAndOld = (Option<Arc<Pod>>, Option<Arc<Pod>>);
+type NewAndOldPods = (Option<Arc<Pod>>, Option<Arc<Pod>>);
 
 /// A pod and its target node.
 type NodePod<'a> = (&'a Str, &'a Arc<Pod>);
@@ -48,7 +48,7 @@ pub struct DaemonPodChanges {
 
 impl DaemonPodChanges {
     /// The changes as names only, for comparisons that ignore pod contents.
-    pub(super) fn names(&self) -> [Vec<Str>; 3] {
+    pub(super) fn node_and_pod_names(&self) -> [Vec<Str>; 3] {
         let names = |pods: &[Arc<Pod>]| pods.iter().map(|pod| pod.metadata.name.clone()).collect();
         [self.create.clone(), names(&self.delete), names(&self.ended)]
     }
@@ -98,7 +98,7 @@ impl<'a> DaemonSetSnapshot<'a> {
         })
     }
 
-    fn is_new(&self, pod: &Pod) -> bool {
+    fn has_current_revision(&self, pod: &Pod) -> bool {
         pod.metadata.labels.get(&LABEL_REVISION) == Some(&self.hash)
     }
 
@@ -107,12 +107,12 @@ impl<'a> DaemonSetSnapshot<'a> {
     }
 
     /// The resolved `maxSurge` and `maxUnavailable`.
-    fn update_bounds(&self) -> (usize, usize) {
+    fn rolling_update_bounds(&self) -> (usize, usize) {
         let desired = self.nodes.iter().filter(|(_, eligible)| eligible.run).count();
-        self.bounds_for(i32::try_from(desired).unwrap_or(i32::MAX))
+        self.rolling_update_bounds_for(i32::try_from(desired).unwrap_or(i32::MAX))
     }
 
-    fn bounds_for(&self, desired: i32) -> (usize, usize) {
+    fn rolling_update_bounds_for(&self, desired: i32) -> (usize, usize) {
         let defaults = RollingUpdateDaemonSet::default();
         let strategy = &self.set.spec.update_strategy;
         let bounds = strategy.rolling_update.as_ref().unwrap_or(&defaults);
@@ -127,10 +127,10 @@ impl<'a> DaemonSetSnapshot<'a> {
     /// Source: kubernetes/kubernetes:pkg/controller/daemon/util/daemonset_util.go `AllowsSurge`.
     fn allows_surge(&self) -> bool {
         self.set.spec.update_strategy.kind == UpdateStrategyType::RollingUpdate
-            && self.bounds_for(1).0 > 0
+            && self.rolling_update_bounds_for(1).0 > 0
     }
 
-    /// Plans one pod on every eligible node and none elsewhere.
+    /// Plans the changes needed to run one pod on every eligible node and none on the other nodes.
     pub fn manage(&self) -> DaemonPodChanges {
         let mut changes = DaemonPodChanges::default();
         let surges = self.allows_surge();
@@ -177,7 +177,8 @@ impl<'a> DaemonSetSnapshot<'a> {
             changes.create.extend((running.is_empty() && refills).then(|| node.clone()));
             return;
         }
-        let (new, old): (Vec<_>, Vec<_>) = running.into_iter().partition(|pod| self.is_new(pod));
+        let (new, old): (Vec<_>, Vec<_>) =
+            running.into_iter().partition(|pod| self.has_current_revision(pod));
         let excess = new.iter().skip(1).chain(old.iter().skip(1));
         changes.delete.extend(excess.map(|pod| Arc::clone(pod)));
         if let (Some(new), Some(old)) = (new.first(), old.first())
@@ -188,10 +189,10 @@ impl<'a> DaemonSetSnapshot<'a> {
     }
 
     /// Returns `None` if the node has more than one new or old pod.
-    fn new_and_old_pod(&self, pods: &[NodePod<'a>]) -> Option<NewAndOld> {
+    fn new_and_old_pod(&self, pods: &[NodePod<'a>]) -> Option<NewAndOldPods> {
         let (mut new, mut old) = (None, None);
         for (_, pod) in pods.iter().filter(|(_, pod)| !pod.metadata.is_terminating()) {
-            let slot = if self.is_new(pod) { &mut new } else { &mut old };
+            let slot = if self.has_current_revision(pod) { &mut new } else { &mut old };
             if slot.replace(Arc::clone(pod)).is_some() {
                 return None;
             }
@@ -199,7 +200,8 @@ impl<'a> DaemonSetSnapshot<'a> {
         Some((new, old))
     }
 
-    /// The nodes that have or should have a pod, sorted by name, each with whether it should.
+    /// Returns the nodes that have or should have a daemon pod, sorted by name. The flag is `true` if the
+    /// node should run the pod.
     fn target_nodes(&self) -> Vec<(Str, bool)> {
         let desired = self.nodes.iter().filter(|(_, eligible)| eligible.run);
         let desired = desired.map(|(node, _)| (node.metadata.name.clone(), true));
@@ -212,10 +214,10 @@ impl<'a> DaemonSetSnapshot<'a> {
 
     /// Plans the next step of a rolling update.
     pub fn update(&self) -> DaemonPodChanges {
-        if self.pods.iter().all(|(_, pod)| self.is_new(pod)) {
+        if self.pods.iter().all(|(_, pod)| self.has_current_revision(pod)) {
             return DaemonPodChanges::default();
         }
-        match self.update_bounds() {
+        match self.rolling_update_bounds() {
             (0, max) => self.plan_replacement(max),
             (surge, _) => self.plan_surge(surge),
         }
@@ -276,9 +278,9 @@ impl<'a> DaemonSetSnapshot<'a> {
     pub fn status(&self, collisions: i32, generation_observed: bool) -> DaemonSetStatus {
         let mut sum = NodeCounts::default();
         for (_, eligible, pods) in self.nodes_with_pods() {
-            sum.replace(NodeCounts::default(), self.node_counts(eligible, pods));
+            sum.replace_node_counts(NodeCounts::default(), self.node_counts(eligible, pods));
         }
-        sum.status(self.set, collisions, generation_observed)
+        sum.to_status(self.set, collisions, generation_observed)
     }
 
     /// One node's contribution to the status, based on its oldest pod.
@@ -294,7 +296,7 @@ impl<'a> DaemonSetSnapshot<'a> {
             current: 1,
             ready: i32::from(pod.is_ready()),
             available: i32::from(self.is_available(pod)),
-            updated: i32::from(self.is_new(pod)),
+            updated: i32::from(self.has_current_revision(pod)),
             misscheduled: 0,
         }
     }
@@ -314,7 +316,7 @@ impl<'a> DaemonSetSnapshot<'a> {
         DaemonNodeState {
             counts: eligible.map(|eligible| self.node_counts(eligible, pods)).unwrap_or_default(),
             needs_sync: !is_settled,
-            is_outdated: pods.iter().any(|(_, pod)| !self.is_new(pod)),
+            is_outdated: pods.iter().any(|(_, pod)| !self.has_current_revision(pod)),
             awaits_min_ready: pods.iter().any(|(_, pod)| pod.is_ready() && !self.is_available(pod)),
         }
     }

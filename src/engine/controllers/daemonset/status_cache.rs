@@ -57,7 +57,7 @@ impl StatusCache {
             outdated: OrderedSet::new(),
             has_unmatched_pods: false,
         };
-        view.caches.controlled_by::<Pod>(set.metadata.uid).for_each(|pod| cache.add(pod));
+        view.caches.controlled_by::<Pod>(set.metadata.uid).for_each(|pod| cache.add_pod(pod));
         cache
     }
 
@@ -71,7 +71,7 @@ impl StatusCache {
     }
 
     /// Adds a new pod, or the new version of a pod after [`StatusCache::remove`].
-    pub(super) fn add(&mut self, pod: &Arc<Pod>) {
+    pub(super) fn add_pod(&mut self, pod: &Arc<Pod>) {
         if !self.set.spec.selector.matches(&pod.metadata.labels) {
             self.has_unmatched_pods = true;
         } else if let Some(node) = target_node(pod) {
@@ -93,13 +93,16 @@ impl StatusCache {
     }
 
     /// Recounts the stale nodes.
-    pub(super) fn refresh(&mut self, view: &ControllerView<'_>) {
+    pub(super) fn recount_stale_nodes(&mut self, view: &ControllerView<'_>) {
         let stale = std::mem::take(&mut self.stale);
-        let snapshot = self.snapshot(view, &stale);
+        let snapshot = self.snapshot_of_nodes(view, &stale);
         let states: Vec<_> = stale.iter().map(|node| snapshot.node_state(node)).collect();
         for (node, state) in stale.iter().zip(states) {
             let entry = self.nodes.entry(node.clone()).or_default();
-            self.sum.replace(std::mem::replace(&mut entry.counts, state.counts), state.counts);
+            self.sum.replace_node_counts(
+                std::mem::replace(&mut entry.counts, state.counts),
+                state.counts,
+            );
             if entry.pods.is_empty() && state.counts == NodeCounts::default() {
                 self.nodes.remove(node);
             }
@@ -118,7 +121,7 @@ impl StatusCache {
         }
     }
 
-    fn snapshot<'a>(
+    fn snapshot_of_nodes<'a>(
         &'a self,
         view: &ControllerView<'a>,
         names: &OrderedSet<Str>,
@@ -135,20 +138,20 @@ impl StatusCache {
         &'a self,
         view: &ControllerView<'a>,
     ) -> DaemonSetSnapshot<'a> {
-        self.snapshot(view, &self.needs_sync)
+        self.snapshot_of_nodes(view, &self.needs_sync)
     }
 
     pub(super) fn has_old_pods(&self) -> bool {
         !self.outdated.is_empty()
     }
 
-    /// See [`NodeCounts::status`].
-    pub(super) fn status(
+    /// See [`NodeCounts::to_status`].
+    pub(super) fn compute_status(
         &self,
         set: &DaemonSet,
         collisions: i32,
         generation_observed: bool,
     ) -> DaemonSetStatus {
-        self.sum.status(set, collisions, generation_observed)
+        self.sum.to_status(set, collisions, generation_observed)
     }
 }

@@ -34,7 +34,7 @@ const BURST_REPLICAS: usize = 250;
 
 /// The state that the controller keeps between syncs.
 #[derive(Clone, Debug)]
-pub(super) struct DaemonSetSoftState {
+pub(super) struct DaemonSetControllerState {
     pub(super) expectations: Expectations,
     /// Keyed by DaemonSet UID, generation and node.
     pub(super) failed_pods_backoff: BackOff<(Uid, i64, Str)>,
@@ -75,9 +75,9 @@ enum DaemonSetPhase {
 type DaemonSetPlan = ReconcilePlan<Box<DaemonSetSync>>;
 
 impl DaemonSetSync {
-    pub(super) fn begin(
+    pub(super) fn start_sync(
         view: &ControllerView<'_>,
-        state: &mut DaemonSetSoftState,
+        state: &mut DaemonSetControllerState,
         set: &Arc<DaemonSet>,
     ) -> DaemonSetPlan {
         let mut sync = Box::new(DaemonSetSync {
@@ -122,10 +122,10 @@ impl DaemonSetSync {
         ReconcilePlan::then(calls, self).saying(events)
     }
 
-    pub(super) fn resume(
+    pub(super) fn resume_sync(
         mut self: Box<Self>,
         view: &ControllerView<'_>,
-        state: &mut DaemonSetSoftState,
+        state: &mut DaemonSetControllerState,
         results: &[CallResult],
     ) -> DaemonSetPlan {
         let set = self.set.clone();
@@ -153,7 +153,7 @@ impl DaemonSetSync {
     fn on_pods_claimed(
         self: Box<Self>,
         view: &ControllerView<'_>,
-        state: &mut DaemonSetSoftState,
+        state: &mut DaemonSetControllerState,
         claimed: AdoptionProgress<Pod>,
     ) -> DaemonSetPlan {
         match claimed {
@@ -171,7 +171,7 @@ impl DaemonSetSync {
     fn on_revision_step(
         mut self: Box<Self>,
         view: &ControllerView<'_>,
-        state: &mut DaemonSetSoftState,
+        state: &mut DaemonSetControllerState,
         step: RevisionSearchStep,
     ) -> DaemonSetPlan {
         match step {
@@ -187,7 +187,9 @@ impl DaemonSetSync {
         }
         let mut changes = self.status_cache(view, state).snapshot_of_pending_nodes(view).manage();
         debug_assert!(
-            is_large_cluster(view) || changes.names() == self.snapshot(view).manage().names()
+            is_large_cluster(view)
+                || changes.node_and_pod_names()
+                    == self.full_snapshot(view).manage().node_and_pod_names()
         );
         self.delete_terminated_pods(view, state, &mut changes);
         self.sync_nodes(view, state, changes)
@@ -197,7 +199,7 @@ impl DaemonSetSync {
     fn status_cache<'m>(
         &self,
         view: &ControllerView<'_>,
-        state: &'m mut DaemonSetSoftState,
+        state: &'m mut DaemonSetControllerState,
     ) -> &'m StatusCache {
         let (set, hash) = (&self.set, controller_revisions::revision_hash(&self.history.present));
         let cached = state
@@ -205,12 +207,12 @@ impl DaemonSetSync {
             .remove(&set.metadata.uid)
             .filter(|cache| cache.is_valid_for(set, &hash));
         let mut cache = cached.unwrap_or_else(|| StatusCache::new(view, set, hash));
-        cache.refresh(view);
+        cache.recount_stale_nodes(view);
         state.status_caches.entry(set.metadata.uid).or_insert(cache)
     }
 
     /// A snapshot of all nodes and pods, which a rolling update needs.
-    fn snapshot<'a>(&'a self, view: &ControllerView<'a>) -> DaemonSetSnapshot<'a> {
+    fn full_snapshot<'a>(&'a self, view: &ControllerView<'a>) -> DaemonSetSnapshot<'a> {
         let set = &self.set;
         let pods = view.caches.controlled_by::<Pod>(set.metadata.uid);
         let pods = pods.filter(|pod| set.spec.selector.matches(&pod.metadata.labels));
@@ -222,7 +224,7 @@ impl DaemonSetSync {
     fn delete_terminated_pods(
         &mut self,
         view: &ControllerView<'_>,
-        state: &mut DaemonSetSoftState,
+        state: &mut DaemonSetControllerState,
         changes: &mut DaemonPodChanges,
     ) {
         let (now, set) = (view.now.0, self.set.clone());
@@ -256,7 +258,7 @@ impl DaemonSetSync {
     fn sync_nodes(
         mut self: Box<Self>,
         view: &ControllerView<'_>,
-        state: &mut DaemonSetSoftState,
+        state: &mut DaemonSetControllerState,
         changes: DaemonPodChanges,
     ) -> DaemonSetPlan {
         let DaemonPodChanges { mut create, mut delete, .. } = changes;
@@ -274,7 +276,7 @@ impl DaemonSetSync {
     fn create_next_batch(
         mut self: Box<Self>,
         view: &ControllerView<'_>,
-        state: &mut DaemonSetSoftState,
+        state: &mut DaemonSetControllerState,
     ) -> DaemonSetPlan {
         if self.create.is_empty() {
             let calls: Vec<ApiCall> = self.delete.iter().map(delete_pod).collect();
@@ -300,7 +302,7 @@ impl DaemonSetSync {
     fn on_pods_created(
         mut self: Box<Self>,
         view: &ControllerView<'_>,
-        state: &mut DaemonSetSoftState,
+        state: &mut DaemonSetControllerState,
         results: &[CallResult],
     ) -> DaemonSetPlan {
         let mut missing = record_pod_creations(&mut self.events, results).len();
@@ -316,7 +318,7 @@ impl DaemonSetSync {
     fn on_pods_deleted(
         mut self: Box<Self>,
         view: &ControllerView<'_>,
-        state: &mut DaemonSetSoftState,
+        state: &mut DaemonSetControllerState,
         results: &[CallResult],
     ) -> DaemonSetPlan {
         let pods = std::mem::take(&mut self.delete);
@@ -330,7 +332,7 @@ impl DaemonSetSync {
     fn on_nodes_synced(
         mut self: Box<Self>,
         view: &ControllerView<'_>,
-        state: &mut DaemonSetSoftState,
+        state: &mut DaemonSetControllerState,
     ) -> DaemonSetPlan {
         if self.failed {
             return self.update_status(view, state, false);
@@ -340,8 +342,11 @@ impl DaemonSetSync {
         if is_rolling && satisfied && !self.updating {
             self.updating = true;
             let has_work = self.status_cache(view, state).has_old_pods();
-            let changes =
-                if has_work { self.snapshot(view).update() } else { DaemonPodChanges::default() };
+            let changes = if has_work {
+                self.full_snapshot(view).update()
+            } else {
+                DaemonPodChanges::default()
+            };
             return self.sync_nodes(view, state, changes);
         }
         let calls = self.prune_revisions(view);
@@ -378,18 +383,21 @@ impl DaemonSetSync {
     fn update_status(
         self: Box<Self>,
         view: &ControllerView<'_>,
-        state: &mut DaemonSetSoftState,
+        state: &mut DaemonSetControllerState,
         is_retry: bool,
     ) -> DaemonSetPlan {
         let (collisions, generation_observed) = (self.history.collisions, self.generation_observed);
-        let status =
-            self.status_cache(view, state).status(&self.set, collisions, generation_observed);
+        let status = self.status_cache(view, state).compute_status(
+            &self.set,
+            collisions,
+            generation_observed,
+        );
         debug_assert!(
             is_large_cluster(view)
-                || status == self.snapshot(view).status(collisions, generation_observed)
+                || status == self.full_snapshot(view).status(collisions, generation_observed)
         );
         if status == self.set.status {
-            return self.finish(view);
+            return self.finish_sync(view);
         }
         let mut set = DaemonSet::clone(&self.set);
         set.status = status;
@@ -404,7 +412,7 @@ impl DaemonSetSync {
         results: &[CallResult],
     ) -> DaemonSetPlan {
         if results.iter().all(Result::is_ok) {
-            return self.finish(view);
+            return self.finish_sync(view);
         }
         if is_retry {
             return ReconcilePlan::retry().saying(self.events.said);
@@ -416,7 +424,7 @@ impl DaemonSetSync {
     fn on_refetched(
         mut self: Box<Self>,
         view: &ControllerView<'_>,
-        state: &mut DaemonSetSoftState,
+        state: &mut DaemonSetControllerState,
         results: &[CallResult],
     ) -> DaemonSetPlan {
         let Some(fresh) = refetched_object(results, self.set.as_ref()) else {
@@ -430,7 +438,7 @@ impl DaemonSetSync {
     }
 
     /// Retries on failure. Otherwise requeues for when a pod becomes available or its backoff expires.
-    fn finish(self: Box<Self>, view: &ControllerView<'_>) -> DaemonSetPlan {
+    fn finish_sync(self: Box<Self>, view: &ControllerView<'_>) -> DaemonSetPlan {
         if self.failed {
             return ReconcilePlan::retry().saying(self.events.said);
         }

@@ -4,7 +4,7 @@ use crate::api::daemon_set::RollingUpdateDaemonSet;
 use crate::api::stateful_set::UpdateStrategyType;
 use crate::api::{IntOrString, PodPhase, Taint, TaintEffect};
 
-use super::super::test_harness::{Harness, key, make_ready, set_image};
+use super::super::test_harness::{Harness, default_namespace_key, make_ready, set_image};
 use super::node_eligibility::target_node;
 use super::*;
 
@@ -25,7 +25,7 @@ fn add_node(harness: &mut Harness, name: &str) {
     harness.create(node);
 }
 
-fn harness(nodes: &[&str], set: DaemonSet) -> Harness {
+fn harness_with_daemon_set(nodes: &[&str], set: DaemonSet) -> Harness {
     let mut harness = Harness::with_controller::<DaemonSetController>();
     nodes.iter().for_each(|name| add_node(&mut harness, name));
     harness.create(set);
@@ -40,7 +40,7 @@ fn pod_summary(harness: &Harness) -> String {
         let node = target_node(pod).unwrap();
         format!("{node}:{}{mark}", pod.spec.containers[0].image)
     };
-    let mut entries: Vec<String> = harness.all::<Pod>().iter().map(describe).collect();
+    let mut entries: Vec<String> = harness.list_objects::<Pod>().iter().map(describe).collect();
     entries.sort();
     entries.join(" ")
 }
@@ -48,7 +48,7 @@ fn pod_summary(harness: &Harness) -> String {
 /// Acts as scheduler and kubelet: binds pods, marks them ready, and removes terminating ones.
 fn simulate_node_step(harness: &mut Harness, broken: &str) -> bool {
     let mut acted = false;
-    for pod in harness.all::<Pod>() {
+    for pod in harness.list_objects::<Pod>() {
         if pod.metadata.is_terminating() {
             harness.remove(Kind::Pod, &pod.key());
             acted = true;
@@ -63,7 +63,7 @@ fn simulate_node_step(harness: &mut Harness, broken: &str) -> bool {
     acted
 }
 
-fn converge(harness: &mut Harness, broken: &str) {
+fn run_until_converged(harness: &mut Harness, broken: &str) {
     for _ in 0..100 {
         if !simulate_node_step(harness, broken) {
             return;
@@ -73,7 +73,7 @@ fn converge(harness: &mut Harness, broken: &str) {
 }
 
 fn update_daemon_set(harness: &mut Harness, change: impl FnOnce(&mut DaemonSet)) {
-    harness.modify::<DaemonSet>(&key("log"), |set| {
+    harness.modify::<DaemonSet>(&default_namespace_key("log"), |set| {
         change(set);
         set.metadata.generation += 1;
     });
@@ -81,7 +81,7 @@ fn update_daemon_set(harness: &mut Harness, change: impl FnOnce(&mut DaemonSet))
 }
 
 fn status_counts(harness: &Harness) -> [i32; 6] {
-    let status = &harness.get::<DaemonSet>(&key("log")).unwrap().status;
+    let status = &harness.get::<DaemonSet>(&default_namespace_key("log")).unwrap().status;
     [
         status.desired_number_scheduled,
         status.current_number_scheduled,
@@ -94,13 +94,13 @@ fn status_counts(harness: &Harness) -> [i32; 6] {
 
 #[test]
 fn existing_and_new_nodes_get_a_pod() {
-    let mut harness = harness(&["n1", "n2"], daemon_set());
+    let mut harness = harness_with_daemon_set(&["n1", "n2"], daemon_set());
     assert_eq!(pod_summary(&harness), "n1:v1 n2:v1");
     assert_eq!(status_counts(&harness), [2, 2, 0, 2, 0, 0]);
     add_node(&mut harness, "n3");
-    converge(&mut harness, "");
+    run_until_converged(&mut harness, "");
     harness.run_until_idle();
-    converge(&mut harness, "");
+    run_until_converged(&mut harness, "");
     assert_eq!(pod_summary(&harness), "n1:v1 n2:v1 n3:v1");
     assert_eq!(status_counts(&harness), [3, 3, 3, 3, 3, 0]);
     assert!(harness.event_messages()[0].starts_with("SuccessfulCreate: Created pod: log-"));
@@ -108,15 +108,15 @@ fn existing_and_new_nodes_get_a_pod() {
 
 #[test]
 fn cordon_keeps_pods_and_untolerated_no_execute_taint_evicts_them() {
-    let mut harness = harness(&["n1", "n2"], daemon_set());
-    converge(&mut harness, "");
+    let mut harness = harness_with_daemon_set(&["n1", "n2"], daemon_set());
+    run_until_converged(&mut harness, "");
     let taint = |harness: &mut Harness, key: &str, effect| {
         let taint = Taint { key: key.into(), effect, ..Taint::default() };
         let name = crate::api::ObjectKey::new("", "n1");
         harness.modify::<Node>(&name, |node| node.spec.taints = vec![taint]);
-        converge(harness, "");
+        run_until_converged(harness, "");
         harness.run_until_idle();
-        converge(harness, "");
+        run_until_converged(harness, "");
     };
     taint(&mut harness, "node.kubernetes.io/unschedulable", TaintEffect::NoSchedule);
     assert_eq!((pod_summary(&harness).as_str(), status_counts(&harness)[0]), ("n1:v1 n2:v1", 2));
@@ -129,27 +129,27 @@ fn cordon_keeps_pods_and_untolerated_no_execute_taint_evicts_them() {
 
 #[test]
 fn rolling_update_replaces_one_pod_at_a_time() {
-    let mut harness = harness(&["n1", "n2", "n3"], daemon_set());
-    converge(&mut harness, "");
+    let mut harness = harness_with_daemon_set(&["n1", "n2", "n3"], daemon_set());
+    run_until_converged(&mut harness, "");
     update_daemon_set(&mut harness, |set| set_image(set, "v2"));
     assert_eq!(pod_summary(&harness), "n1:v1! n2:v1 n3:v1");
     simulate_node_step(&mut harness, "");
     assert_eq!(pod_summary(&harness), "n1:v2 n2:v1 n3:v1");
-    converge(&mut harness, "");
+    run_until_converged(&mut harness, "");
     assert_eq!(pod_summary(&harness), "n1:v2 n2:v2 n3:v2");
     assert_eq!(status_counts(&harness), [3, 3, 3, 3, 3, 0]);
 }
 
 #[test]
-fn a_bad_update_stops_at_the_first_node() {
-    let mut harness = harness(&["n1", "n2", "n3"], daemon_set());
-    converge(&mut harness, "");
+fn rolling_update_stops_at_the_first_node_when_the_image_is_broken() {
+    let mut harness = harness_with_daemon_set(&["n1", "n2", "n3"], daemon_set());
+    run_until_converged(&mut harness, "");
     update_daemon_set(&mut harness, |set| set_image(set, "bad"));
-    converge(&mut harness, "bad");
+    run_until_converged(&mut harness, "bad");
     assert_eq!(pod_summary(&harness), "n1:bad n2:v1 n3:v1");
     // A rollback recovers automatically.
     update_daemon_set(&mut harness, |set| set_image(set, "v1"));
-    converge(&mut harness, "bad");
+    run_until_converged(&mut harness, "bad");
     assert_eq!(pod_summary(&harness), "n1:v1 n2:v1 n3:v1");
 }
 
@@ -161,13 +161,13 @@ fn surge_starts_the_new_pod_before_deleting_the_old_one() {
         max_surge: IntOrString::Int(1),
     };
     set.spec.update_strategy.rolling_update = Some(bounds);
-    let mut harness = harness(&["n1", "n2"], set);
-    converge(&mut harness, "");
+    let mut harness = harness_with_daemon_set(&["n1", "n2"], set);
+    run_until_converged(&mut harness, "");
     update_daemon_set(&mut harness, |set| set_image(set, "v2"));
     assert_eq!(pod_summary(&harness), "n1:v1 n1:v2 n2:v1");
     simulate_node_step(&mut harness, "");
     assert_eq!(pod_summary(&harness), "n1:v1! n1:v2 n2:v1 n2:v2");
-    converge(&mut harness, "");
+    run_until_converged(&mut harness, "");
     assert_eq!(pod_summary(&harness), "n1:v2 n2:v2");
 }
 
@@ -175,12 +175,13 @@ fn surge_starts_the_new_pod_before_deleting_the_old_one() {
 fn on_delete_strategy_replaces_only_deleted_pods() {
     let mut set = daemon_set();
     set.spec.update_strategy.kind = UpdateStrategyType::OnDelete;
-    let mut harness = harness(&["n1", "n2"], set);
-    converge(&mut harness, "");
+    let mut harness = harness_with_daemon_set(&["n1", "n2"], set);
+    run_until_converged(&mut harness, "");
     update_daemon_set(&mut harness, |set| set_image(set, "v2"));
-    converge(&mut harness, "");
+    run_until_converged(&mut harness, "");
     assert_eq!(pod_summary(&harness), "n1:v1 n2:v1");
-    let first = harness.all::<Pod>().iter().find(|pod| pod.spec.node_name == "n1").unwrap().key();
+    let first =
+        harness.list_objects::<Pod>().iter().find(|pod| pod.spec.node_name == "n1").unwrap().key();
     harness.remove(Kind::Pod, &first);
     harness.run_until_idle();
     assert_eq!(pod_summary(&harness), "n1:v2 n2:v1");
@@ -188,15 +189,15 @@ fn on_delete_strategy_replaces_only_deleted_pods() {
 
 #[test]
 fn failed_pod_is_replaced_with_backoff() {
-    let mut harness = harness(&["n1"], daemon_set());
+    let mut harness = harness_with_daemon_set(&["n1"], daemon_set());
     let fail = |harness: &mut Harness| {
-        let pod = harness.all::<Pod>()[0].clone();
+        let pod = harness.list_objects::<Pod>()[0].clone();
         harness.modify::<Pod>(&pod.key(), |pod| {
             pod.spec.node_name = "n1".into();
             pod.status.phase = PodPhase::Failed;
         });
         harness.run_until_idle();
-        let pods = harness.all::<Pod>();
+        let pods = harness.list_objects::<Pod>();
         let marked =
             pods.iter().any(|other| other.key() == pod.key() && other.metadata.is_terminating());
         marked || !pods.iter().any(|other| other.key() == pod.key())
@@ -205,7 +206,7 @@ fn failed_pod_is_replaced_with_backoff() {
     simulate_node_step(&mut harness, "v1");
     assert!(!fail(&mut harness));
     harness.advance(Span::secs(2));
-    assert!(harness.all::<Pod>()[0].metadata.is_terminating());
+    assert!(harness.list_objects::<Pod>()[0].metadata.is_terminating());
     let events = harness.event_messages();
     let failures: Vec<&String> =
         events.iter().filter(|event| event.starts_with("FailedDaemonPod")).collect();
@@ -214,7 +215,7 @@ fn failed_pod_is_replaced_with_backoff() {
 
 #[test]
 fn pending_pod_of_a_removed_node_is_deleted() {
-    let mut harness = harness(&["n1", "n2"], daemon_set());
+    let mut harness = harness_with_daemon_set(&["n1", "n2"], daemon_set());
     harness.remove(Kind::Node, &crate::api::ObjectKey::new("", "n2"));
     harness.run_until_idle();
     assert_eq!(pod_summary(&harness), "n1:v1");

@@ -3,7 +3,7 @@
 //! The controller never modifies pods. It creates one ReplicaSet per template and, one step per sync, scales
 //! the new one up and the old ones down. Each ReplicaSet status update triggers the next sync.
 //!
-//! Soft state: none.
+//! Soft state: none. The controller keeps nothing in memory between syncs.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -87,7 +87,7 @@ impl Controller for DeploymentController {
         key: &ObjectKey,
     ) -> ReconcilePlan<DeploymentSync> {
         match view.caches.get::<Deployment>(key) {
-            Some(deployment) => DeploymentSync::begin(view, deployment),
+            Some(deployment) => DeploymentSync::start_sync(view, deployment),
             None => ReconcilePlan::done(),
         }
     }
@@ -99,7 +99,7 @@ impl Controller for DeploymentController {
         progress: DeploymentSync,
         answers: Vec<CallResult>,
     ) -> ReconcilePlan<DeploymentSync> {
-        progress.resume(view, answers)
+        progress.resume_sync(view, answers)
     }
 }
 
@@ -127,7 +127,7 @@ fn on_replica_set_changed(
         return;
     }
     view.caches
-        .objects_selecting::<Deployment>(&rs.metadata)
+        .objects_with_matching_selector::<Deployment>(&rs.metadata)
         .for_each(|owner| queue.add(owner.key()));
 }
 

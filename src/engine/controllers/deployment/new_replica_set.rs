@@ -132,7 +132,7 @@ impl DeploymentSync {
         }
         let status = &mut Arc::make_mut(&mut self.deployment).status;
         status.collision_count = Some(status.collision_count.unwrap_or(0).saturating_add(1));
-        self.fail(view)
+        self.fail_sync(view)
     }
 
     fn on_create_failed(
@@ -153,11 +153,11 @@ impl DeploymentSync {
         }
         let reason_and_message = (reason::FAILED_CREATE, message);
         self.set_progressing(view, ConditionStatus::False, reason_and_message);
-        self.fail(view)
+        self.fail_sync(view)
     }
 
     /// Writes the status, then fails the sync.
-    fn fail(mut self, view: &ControllerView<'_>) -> ReconcilePlan<DeploymentSync> {
+    fn fail_sync(mut self, view: &ControllerView<'_>) -> ReconcilePlan<DeploymentSync> {
         self.steps.clear();
         self.steps.push_front(DeploymentStep::Fail);
         self.continue_sync(view)

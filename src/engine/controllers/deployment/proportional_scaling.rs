@@ -49,7 +49,7 @@ pub fn is_scaling_event(deployment: &Deployment, sets: &[Arc<ReplicaSet>]) -> bo
 }
 
 /// The scale operations for a Deployment that was scaled or is paused.
-pub fn scale(
+pub fn plan_scale_operations(
     deployment: &Deployment,
     new_rs: Option<&Arc<ReplicaSet>>,
     old: &[Arc<ReplicaSet>],

@@ -18,7 +18,8 @@ pub use crate::controllers::aliases::deployment_replica_counts::*;
 /// The annotation that records the Deployment's replica count when it last scaled this ReplicaSet.
 pub const ANNOTATION_DESIRED_REPLICAS: Str =
     arcstr::literal!("deployment.kubernetes.io/desired-replicas");
-/// The annotation that records the replica count plus `maxSurge` at that time.
+/// The annotation that records the Deployment's replica count plus `maxSurge` when it last scaled this
+/// ReplicaSet.
 pub const ANNOTATION_MAX_REPLICAS: Str = arcstr::literal!("deployment.kubernetes.io/max-replicas");
 
 /// Resolves the two bounds of a rolling update for `desired` replicas: `(surge, unavailable)`.
@@ -42,7 +43,7 @@ pub fn resolve_fenceposts(
 }
 
 /// The Deployment's resolved bounds. Validation rejects invalid percentages, so errors map to zero.
-fn fenceposts(deployment: &Deployment) -> (i32, i32) {
+fn rolling_update_bounds(deployment: &Deployment) -> (i32, i32) {
     let defaults = RollingUpdate::default();
     let bounds = deployment.spec.strategy.rolling_update.as_ref().unwrap_or(&defaults);
     let (surge, unavailable) = (Some(&bounds.max_surge), Some(&bounds.max_unavailable));
@@ -55,7 +56,7 @@ pub fn is_rolling_update(deployment: &Deployment) -> bool {
 
 /// The number of pods allowed above the replica count during a rollout.
 pub fn max_surge(deployment: &Deployment) -> i32 {
-    if is_rolling_update(deployment) { fenceposts(deployment).0 } else { 0 }
+    if is_rolling_update(deployment) { rolling_update_bounds(deployment).0 } else { 0 }
 }
 
 /// The number of pods that may be unavailable during a rollout, capped at the replica count.
@@ -63,7 +64,7 @@ pub fn max_unavailable(deployment: &Deployment) -> i32 {
     if !is_rolling_update(deployment) || deployment.spec.replicas == 0 {
         return 0;
     }
-    fenceposts(deployment).1.min(deployment.spec.replicas)
+    rolling_update_bounds(deployment).1.min(deployment.spec.replicas)
 }
 
 /// The minimum number of available pods during a rollout.

@@ -116,7 +116,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_rollback_gives_a_new_revision_and_remembers_the_old_one() {
+    fn rollback_assigns_a_new_revision_and_adds_the_old_one_to_the_history() {
         let deployment = Deployment::default();
         let mut rs = ReplicaSet::default();
         assert!(set_new_annotations(&deployment, &mut rs, 1, true));
@@ -137,6 +137,6 @@ mod tests {
         ]);
         let mut rs = ReplicaSet::default();
         assert!(set_new_annotations(&deployment, &mut rs, 1, false));
-        assert_eq!(rs.metadata.annotations.len(), 4); // cause, revision, desired, max
+        assert_eq!(rs.metadata.annotations.len(), 4); // The annotations are change-cause, revision, desired-replicas and max-replicas.
     }
 }

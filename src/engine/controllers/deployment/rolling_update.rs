@@ -51,7 +51,7 @@ pub fn reconcile_old(
         return Vec::new();
     }
     let min_available = deployment.spec.replicas - max_unavailable(deployment);
-    // Unavailable new pods may still fail, so keep as many old pods.
+    // New pods that are not available yet may still fail, so keep one old pod for each of them.
     let new_unavailable = new_rs.spec.replicas - new_rs.status.available_replicas;
     let max_scaled_down = replica_count(sets) - min_available - new_unavailable;
     if max_scaled_down <= 0 {

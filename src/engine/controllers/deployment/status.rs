@@ -203,7 +203,7 @@ pub fn is_timed_out(deployment: &Deployment, status: &DeploymentStatus, now: Tim
         return false;
     }
     let since = now.0.since(existing.last_heartbeat_time.unwrap_or_default().0);
-    existing.reason == reason::TIMED_OUT || since > deadline(deployment)
+    existing.reason == reason::TIMED_OUT || since > progress_deadline(deployment)
 }
 
 /// The delay after which to check whether the rollout has exceeded its deadline.
@@ -216,10 +216,10 @@ pub fn requeue_after(deployment: &Deployment, now: Time) -> Option<Span> {
     }
     let since = now.0.since(existing.last_heartbeat_time.unwrap_or_default().0);
     // Add a second to make sure that the deadline has passed.
-    Some(deadline(deployment).saturating_sub(since) + Span::secs(1))
+    Some(progress_deadline(deployment).saturating_sub(since) + Span::secs(1))
 }
 
-fn deadline(deployment: &Deployment) -> Span {
+fn progress_deadline(deployment: &Deployment) -> Span {
     let seconds = u64::try_from(deployment.spec.progress_deadline_seconds).unwrap_or(0);
     Span::secs(seconds)
 }

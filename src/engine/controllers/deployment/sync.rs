@@ -82,7 +82,7 @@ pub(super) enum DeploymentStep {
 }
 
 impl DeploymentSync {
-    pub(super) fn begin(
+    pub(super) fn start_sync(
         view: &ControllerView<'_>,
         deployment: &Arc<Deployment>,
     ) -> ReconcilePlan<DeploymentSync> {
@@ -108,7 +108,7 @@ impl DeploymentSync {
                 message,
             ));
             sync.steps = VecDeque::from([DeploymentStep::SelectingAll]);
-            return sync.run(view);
+            return sync.run_steps(view);
         }
         if meta.is_terminating() {
             sync.steps.pop_front();
@@ -124,11 +124,11 @@ impl DeploymentSync {
         } else {
             sync.steps.push_front(DeploymentStep::Recheck(claims));
         }
-        sync.run(view)
+        sync.run_steps(view)
     }
 
     /// Executes steps until one makes a call or none remain.
-    fn run(mut self, view: &ControllerView<'_>) -> ReconcilePlan<DeploymentSync> {
+    fn run_steps(mut self, view: &ControllerView<'_>) -> ReconcilePlan<DeploymentSync> {
         while let Some(step) = self.steps.pop_front() {
             let calls = self.execute_step(view, &step);
             if !calls.is_empty() {
@@ -154,23 +154,23 @@ impl DeploymentSync {
             DeploymentStep::Claim(claims) => {
                 claims.patches(Kind::Deployment, &self.deployment.metadata)
             }
-            DeploymentStep::SelectingAll => self.observe_empty_selector(),
+            DeploymentStep::SelectingAll => self.handle_empty_selector(),
             DeploymentStep::Pause => self.sync_paused_condition(view),
             DeploymentStep::Revision { create } => self.sync_revision(view, *create),
             DeploymentStep::Create => vec![self.create_replica_set()],
             DeploymentStep::WriteRevision | DeploymentStep::Fail => vec![self.write_status()],
             DeploymentStep::ChooseStrategy => self.choose_strategy(),
             DeploymentStep::Roll => self.plan_rolling_update(),
-            DeploymentStep::RecreateDown => self.recreate_down(view),
-            DeploymentStep::RecreateUp => self.recreate_up(),
+            DeploymentStep::RecreateDown => self.scale_down_for_recreate(view),
+            DeploymentStep::RecreateUp => self.scale_up_for_recreate(),
             DeploymentStep::Resize(resize) => self.scale_replica_set(resize).into_iter().collect(),
-            DeploymentStep::CleanUp => self.clean_up(),
+            DeploymentStep::CleanUp => self.delete_old_replica_sets(),
             DeploymentStep::UpdateStatus { rollout } => self.update_status(view, *rollout),
         }
     }
 
     /// Continues with the results of the current step's calls.
-    pub(super) fn resume(
+    pub(super) fn resume_sync(
         mut self,
         view: &ControllerView<'_>,
         results: Vec<CallResult>,
@@ -185,7 +185,7 @@ impl DeploymentSync {
                     return ReconcilePlan::retry();
                 }
                 self.steps.push_front(DeploymentStep::Claim(claims));
-                return self.run(view);
+                return self.run_steps(view);
             }
             DeploymentStep::Claim(claims) => {
                 if results.iter().any(is_failure) {
@@ -194,12 +194,12 @@ impl DeploymentSync {
                 self.sets = claims.owned;
                 let adopted = results.iter().take(claims.adopt.len()).filter_map(response_object);
                 self.sets.extend(adopted.filter_map(Object::as_kind).cloned());
-                return self.run(view);
+                return self.run_steps(view);
             }
             DeploymentStep::Create => return self.on_replica_set_created(view, results),
             DeploymentStep::CleanUp => {
                 let failed = results.iter().any(is_failure);
-                return if failed { ReconcilePlan::retry() } else { self.run(view) };
+                return if failed { ReconcilePlan::retry() } else { self.run_steps(view) };
             }
             DeploymentStep::Fail => return ReconcilePlan::retry().saying(self.events),
             DeploymentStep::Resize(resize) => {
@@ -223,11 +223,11 @@ impl DeploymentSync {
                 None => return ReconcilePlan::retry().saying(self.events),
             }
         }
-        self.run(view)
+        self.run_steps(view)
     }
 
     pub(super) fn continue_sync(self, view: &ControllerView<'_>) -> ReconcilePlan<DeploymentSync> {
-        self.run(view)
+        self.run_steps(view)
     }
 
     fn store_written_object(&mut self, object: &Object) {
@@ -269,7 +269,7 @@ impl DeploymentSync {
         status::set_condition(&mut deployment.status.conditions, condition);
     }
 
-    fn observe_empty_selector(&mut self) -> Vec<ApiCall> {
+    fn handle_empty_selector(&mut self) -> Vec<ApiCall> {
         let generation = self.deployment.metadata.generation;
         if self.deployment.status.observed_generation >= generation {
             return Vec::new();
@@ -302,7 +302,8 @@ impl DeploymentSync {
             self.steps.push_back(DeploymentStep::UpdateStatus { rollout: false });
         } else if paused || proportional_scaling::is_scaling_event(deployment, &self.sets) {
             let (new_rs, old) = self.split_new_and_old();
-            let resizes = proportional_scaling::scale(deployment, new_rs.as_ref(), &old);
+            let resizes =
+                proportional_scaling::plan_scale_operations(deployment, new_rs.as_ref(), &old);
             self.steps.extend(resizes.into_iter().map(DeploymentStep::Resize));
             self.steps.extend(paused.then_some(DeploymentStep::CleanUp));
             self.steps.push_back(DeploymentStep::UpdateStatus { rollout: false });
@@ -330,7 +331,7 @@ impl DeploymentSync {
         Vec::new()
     }
 
-    fn recreate_down(&mut self, view: &ControllerView<'_>) -> Vec<ApiCall> {
+    fn scale_down_for_recreate(&mut self, view: &ControllerView<'_>) -> Vec<ApiCall> {
         let (new_rs, old) = self.split_new_and_old();
         let resizes = recreate::scale_down_old(&old);
         let is_new = |rs: &Arc<ReplicaSet>| {
@@ -351,7 +352,7 @@ impl DeploymentSync {
         Vec::new()
     }
 
-    fn recreate_up(&mut self) -> Vec<ApiCall> {
+    fn scale_up_for_recreate(&mut self) -> Vec<ApiCall> {
         if let (Some(new_rs), _) = self.split_new_and_old() {
             let resize = ScaleOperation::of(&new_rs, self.deployment.spec.replicas);
             self.steps.extend(resize.map(DeploymentStep::Resize));
@@ -394,7 +395,7 @@ impl DeploymentSync {
         ));
     }
 
-    fn clean_up(&self) -> Vec<ApiCall> {
+    fn delete_old_replica_sets(&self) -> Vec<ApiCall> {
         let delete = |rs: &Arc<ReplicaSet>| ApiCall::Delete {
             kind: Kind::ReplicaSet,
             key: rs.key(),

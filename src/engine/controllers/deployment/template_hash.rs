@@ -1,4 +1,4 @@
-//! Matches ReplicaSets to pod templates: the template hash in the name, and comparison ignoring it.
+//! Computes the pod template hash used in ReplicaSet names, and finds the ReplicaSet that matches a template.
 
 use std::sync::Arc;
 
@@ -43,11 +43,11 @@ pub fn hash(json: &[u8], collisions: Option<i32>) -> Str {
 ///
 /// The label is ignored because the Deployment's template does not have it.
 pub fn equal_ignore_hash(a: &PodTemplateSpec, b: &PodTemplateSpec) -> bool {
-    fn labels(template: &PodTemplateSpec) -> impl Iterator<Item = (&Str, &Str)> {
+    fn labels_without_hash(template: &PodTemplateSpec) -> impl Iterator<Item = (&Str, &Str)> {
         let labels = template.metadata.labels.iter();
         labels.filter(|(key, _)| **key != LABEL_POD_TEMPLATE_HASH)
     }
-    let same_labels = labels(a).eq(labels(b));
+    let same_labels = labels_without_hash(a).eq(labels_without_hash(b));
     same_labels && a.metadata.annotations == b.metadata.annotations && a.spec == b.spec
 }
 
@@ -76,7 +76,7 @@ mod tests {
     use super::*;
     use crate::api::Labels;
 
-    fn template(image: &str) -> PodTemplateSpec {
+    fn template_with_image(image: &str) -> PodTemplateSpec {
         let container = crate::api::Container { image: image.into(), ..Default::default() };
         let mut template = PodTemplateSpec::default();
         template.metadata.labels = Labels::from_iter([("app", "web")]);
@@ -86,23 +86,23 @@ mod tests {
 
     #[test]
     fn hash_depends_on_template_and_collision_count() {
-        let hash = compute_hash(&template("a"), None);
-        assert_eq!(hash, compute_hash(&template("a"), None));
-        assert_ne!(hash, compute_hash(&template("b"), None));
-        assert_ne!(hash, compute_hash(&template("a"), Some(1)));
+        let hash = compute_hash(&template_with_image("a"), None);
+        assert_eq!(hash, compute_hash(&template_with_image("a"), None));
+        assert_ne!(hash, compute_hash(&template_with_image("b"), None));
+        assert_ne!(hash, compute_hash(&template_with_image("a"), Some(1)));
         assert!(hash.bytes().all(|byte| SAFE_ALPHABET.contains(&byte)), "{hash}");
     }
 
     #[test]
-    fn digits_are_encoded_as_upstream_encodes_them() {
+    fn safe_encode_matches_upstream_for_digits() {
         assert_eq!(safe_encode("0123456789"), "456789bcdf");
     }
 
     #[test]
     fn template_comparison_ignores_the_hash_label() {
-        let mut stamped = template("a");
+        let mut stamped = template_with_image("a");
         stamped.metadata.labels = stamped.metadata.labels.with(LABEL_POD_TEMPLATE_HASH, "x");
-        assert!(equal_ignore_hash(&template("a"), &stamped));
-        assert!(!equal_ignore_hash(&template("b"), &stamped));
+        assert!(equal_ignore_hash(&template_with_image("a"), &stamped));
+        assert!(!equal_ignore_hash(&template_with_image("b"), &stamped));
     }
 }

@@ -10,23 +10,23 @@ use crate::kernel::Span;
 use super::super::replicaset::ReplicaSetController;
 use super::super::replicaset::deletion_order::is_active;
 use super::super::test_harness::{
-    Harness, key, make_ready, set_image, simulate_kubelet, web_deployment,
+    Harness, default_namespace_key, make_ready, set_image, simulate_kubelet, web_deployment,
 };
 use super::super::work_queue_runner::Runner;
 use super::replica_counts::{max_replicas, max_unavailable, min_available};
 use super::revision_history::{ANNOTATION_REVISION_HISTORY, revision};
 use super::*;
 
-fn harness() -> Harness {
+fn new_harness() -> Harness {
     Harness::new(&[Runner::<DeploymentController>::ENTRY, Runner::<ReplicaSetController>::ENTRY])
 }
 
-fn deployment(harness: &Harness) -> Arc<Deployment> {
-    harness.get::<Deployment>(&key("web")).unwrap()
+fn get_deployment(harness: &Harness) -> Arc<Deployment> {
+    harness.get::<Deployment>(&default_namespace_key("web")).unwrap()
 }
 
 /// Alternates between controllers and kubelets until both are idle.
-fn converge(harness: &mut Harness) {
+fn run_until_converged(harness: &mut Harness) {
     for _ in 0..1_000 {
         harness.run_until_idle();
         if !simulate_kubelet(harness) {
@@ -38,38 +38,38 @@ fn converge(harness: &mut Harness) {
 
 /// A harness in which `web` runs `replicas` pods of image `a`.
 fn harness_with_running_deployment(replicas: i32) -> Harness {
-    let mut harness = harness();
+    let mut harness = new_harness();
     harness.create(web_deployment(replicas, "a"));
-    converge(&mut harness);
+    run_until_converged(&mut harness);
     harness
 }
 
-fn update(harness: &mut Harness, change: impl FnOnce(&mut Deployment)) {
-    harness.modify::<Deployment>(&key("web"), |deployment| {
+fn update_deployment(harness: &mut Harness, change: impl FnOnce(&mut Deployment)) {
+    harness.modify::<Deployment>(&default_namespace_key("web"), |deployment| {
         change(deployment);
         deployment.metadata.generation += 1;
     });
 }
 
 fn condition_reason(harness: &Harness, condition: &str) -> (ConditionStatus, Str) {
-    let existing = deployment(harness).status.conditions.get(condition).cloned().unwrap();
+    let existing = get_deployment(harness).status.conditions.get(condition).cloned().unwrap();
     (existing.status, existing.reason)
 }
 
 /// The active ReplicaSets as `(image, size)`.
-fn active_sizes(harness: &Harness) -> Vec<(Str, i32)> {
+fn active_replica_set_sizes(harness: &Harness) -> Vec<(Str, i32)> {
     let image = |rs: &ReplicaSet| rs.spec.template.spec.containers[0].image.clone();
-    let sets = harness.all::<ReplicaSet>();
+    let sets = harness.list_objects::<ReplicaSet>();
     let active = sets.iter().filter(|rs| rs.spec.replicas > 0);
     active.map(|rs| (image(rs), rs.spec.replicas)).collect()
 }
 
 #[test]
 fn new_deployment_creates_a_replica_set_and_pods() {
-    let mut harness = harness();
+    let mut harness = new_harness();
     harness.create(web_deployment(3, "a"));
     harness.run_until_idle();
-    let name = harness.all::<ReplicaSet>()[0].metadata.name.clone();
+    let name = harness.list_objects::<ReplicaSet>()[0].metadata.name.clone();
     let events = harness.event_messages();
     let first = format!("ScalingReplicaSet: Scaled up replica set {name} from 0 to 3");
     assert_eq!(events[0], first);
@@ -78,22 +78,22 @@ fn new_deployment_creates_a_replica_set_and_pods() {
         "{events:?}"
     );
     assert_eq!(events.len(), 4);
-    let status = deployment(&harness).status.clone();
+    let status = get_deployment(&harness).status.clone();
     assert_eq!(
         (status.observed_generation, status.replicas, status.unavailable_replicas),
         (1, 3, 3)
     );
     let minimum = (ConditionStatus::False, status::reason::MINIMUM_UNAVAILABLE);
     assert_eq!(condition_reason(&harness, &AVAILABLE), minimum);
-    assert_eq!(revision(&deployment(&harness).metadata.annotations), 1);
+    assert_eq!(revision(&get_deployment(&harness).metadata.annotations), 1);
 
-    converge(&mut harness);
+    run_until_converged(&mut harness);
     let available = (ConditionStatus::True, status::reason::MINIMUM_AVAILABLE);
     assert_eq!(condition_reason(&harness, &AVAILABLE), available);
     let complete = (ConditionStatus::True, status::reason::NEW_REPLICA_SET_AVAILABLE);
     assert_eq!(condition_reason(&harness, &PROGRESSING), complete);
     let message = format!("ReplicaSet \"{name}\" has successfully progressed.");
-    let status = deployment(&harness).status.clone();
+    let status = get_deployment(&harness).status.clone();
     assert_eq!(status.conditions.get(&PROGRESSING).unwrap().message, message);
 }
 
@@ -101,7 +101,7 @@ fn new_deployment_creates_a_replica_set_and_pods() {
 fn converged_deployment_causes_no_extra_writes() {
     let mut harness = harness_with_running_deployment(3);
     harness.take_writes();
-    update(&mut harness, |deployment| {
+    update_deployment(&mut harness, |deployment| {
         deployment.metadata.labels = deployment.metadata.labels.with("team", "shop");
     });
     harness.run_until_idle();
@@ -112,69 +112,72 @@ fn converged_deployment_causes_no_extra_writes() {
 }
 
 #[test]
-fn a_rollback_finds_the_old_replica_set_and_gives_it_a_new_revision() {
+fn rollback_reuses_the_old_replica_set_with_a_new_revision() {
     let mut harness = harness_with_running_deployment(2);
-    update(&mut harness, |deployment| set_image(deployment, "b"));
-    converge(&mut harness);
-    assert_eq!(active_sizes(&harness), [("b".into(), 2)]);
-    update(&mut harness, |deployment| set_image(deployment, "a"));
-    converge(&mut harness);
-    assert_eq!(active_sizes(&harness), [("a".into(), 2)]);
-    assert_eq!(harness.all::<ReplicaSet>().len(), 2);
-    let sets = harness.all::<ReplicaSet>();
+    update_deployment(&mut harness, |deployment| set_image(deployment, "b"));
+    run_until_converged(&mut harness);
+    assert_eq!(active_replica_set_sizes(&harness), [("b".into(), 2)]);
+    update_deployment(&mut harness, |deployment| set_image(deployment, "a"));
+    run_until_converged(&mut harness);
+    assert_eq!(active_replica_set_sizes(&harness), [("a".into(), 2)]);
+    assert_eq!(harness.list_objects::<ReplicaSet>().len(), 2);
+    let sets = harness.list_objects::<ReplicaSet>();
     let active = sets.iter().find(|rs| rs.spec.replicas > 0).unwrap();
     assert_eq!(revision(&active.metadata.annotations), 3);
     assert_eq!(active.metadata.annotations.get(&ANNOTATION_REVISION_HISTORY).unwrap(), "1");
-    assert_eq!(revision(&deployment(&harness).metadata.annotations), 3);
+    assert_eq!(revision(&get_deployment(&harness).metadata.annotations), 3);
 }
 
 #[test]
 fn replica_sets_beyond_the_history_limit_are_deleted() {
     let mut harness = harness_with_running_deployment(1);
-    update(&mut harness, |deployment| deployment.spec.revision_history_limit = 2);
+    update_deployment(&mut harness, |deployment| deployment.spec.revision_history_limit = 2);
     for image in ["b", "c", "d", "e"] {
-        update(&mut harness, |deployment| set_image(deployment, image));
-        converge(&mut harness);
+        update_deployment(&mut harness, |deployment| set_image(deployment, image));
+        run_until_converged(&mut harness);
     }
-    let revisions: Vec<i64> =
-        harness.all::<ReplicaSet>().iter().map(|rs| revision(&rs.metadata.annotations)).collect();
+    let revisions: Vec<i64> = harness
+        .list_objects::<ReplicaSet>()
+        .iter()
+        .map(|rs| revision(&rs.metadata.annotations))
+        .collect();
     assert_eq!(revisions.len(), 3);
     assert!(revisions.iter().all(|revision| *revision >= 3), "{revisions:?}");
 }
 
 #[test]
-fn a_paused_deployment_scales_but_does_not_roll() {
+fn paused_deployment_scales_but_does_not_start_a_rollout() {
     let mut harness = harness_with_running_deployment(4);
-    update(&mut harness, |deployment| deployment.spec.paused = true);
-    update(&mut harness, |deployment| set_image(deployment, "b"));
-    update(&mut harness, |deployment| deployment.spec.replicas = 6);
-    converge(&mut harness);
-    assert_eq!(active_sizes(&harness), [("a".into(), 6)]);
+    update_deployment(&mut harness, |deployment| deployment.spec.paused = true);
+    update_deployment(&mut harness, |deployment| set_image(deployment, "b"));
+    update_deployment(&mut harness, |deployment| deployment.spec.replicas = 6);
+    run_until_converged(&mut harness);
+    assert_eq!(active_replica_set_sizes(&harness), [("a".into(), 6)]);
     assert_eq!(condition_reason(&harness, &PROGRESSING).1, status::reason::PAUSED);
-    update(&mut harness, |deployment| deployment.spec.paused = false);
-    converge(&mut harness);
-    assert_eq!(active_sizes(&harness), [("b".into(), 6)]);
+    update_deployment(&mut harness, |deployment| deployment.spec.paused = false);
+    run_until_converged(&mut harness);
+    assert_eq!(active_replica_set_sizes(&harness), [("b".into(), 6)]);
 }
 
 #[test]
 fn paused_rollout_scales_proportionally_and_suspends_the_deadline() {
     let mut harness = harness_with_running_deployment(10);
-    update(&mut harness, |deployment| set_image(deployment, "broken"));
+    update_deployment(&mut harness, |deployment| set_image(deployment, "broken"));
     harness.run_until_idle();
     let sorted = |harness: &Harness| {
-        let mut active_sizes = active_sizes(harness);
+        let mut active_sizes = active_replica_set_sizes(harness);
         active_sizes.sort();
         active_sizes
     };
     assert_eq!(sorted(&harness), [("a".into(), 8), ("broken".into(), 5)]);
-    update(&mut harness, |deployment| deployment.spec.paused = true);
-    update(&mut harness, |deployment| deployment.spec.replicas = 20);
+    update_deployment(&mut harness, |deployment| deployment.spec.paused = true);
+    update_deployment(&mut harness, |deployment| deployment.spec.replicas = 20);
     harness.run_until_idle();
     assert_eq!(sorted(&harness), [("a".into(), 15), ("broken".into(), 10)]);
     harness.advance(Span::hours(1));
     let paused = (ConditionStatus::Unknown, status::reason::PAUSED);
     assert_eq!(condition_reason(&harness, &PROGRESSING), paused);
-    update(&mut harness, |deployment| deployment.spec.paused = false);
+    update_deployment(&mut harness, |deployment| deployment.spec.paused = false);
     harness.advance(Span::secs(590));
     assert_ne!(condition_reason(&harness, &PROGRESSING).1, status::reason::TIMED_OUT);
     harness.advance(Span::secs(20));
@@ -184,7 +187,7 @@ fn paused_rollout_scales_proportionally_and_suspends_the_deadline() {
 #[test]
 fn stalled_rollout_exceeds_the_progress_deadline() {
     let mut harness = harness_with_running_deployment(2);
-    update(&mut harness, |deployment| set_image(deployment, "broken"));
+    update_deployment(&mut harness, |deployment| set_image(deployment, "broken"));
     harness.advance(Span::secs(590));
     assert_eq!(condition_reason(&harness, &PROGRESSING).1, status::reason::REPLICA_SET_UPDATED);
     harness.advance(Span::secs(20));
@@ -194,7 +197,7 @@ fn stalled_rollout_exceeds_the_progress_deadline() {
     harness.advance(Span::hours(1));
     assert_eq!(harness.take_writes(), [""; 0]);
     // The rollout is not abandoned: it continues once the pods become ready.
-    converge(&mut harness);
+    run_until_converged(&mut harness);
     assert_eq!(
         condition_reason(&harness, &PROGRESSING).1,
         status::reason::NEW_REPLICA_SET_AVAILABLE
@@ -202,24 +205,24 @@ fn stalled_rollout_exceeds_the_progress_deadline() {
 }
 
 #[test]
-fn recreate_waits_for_the_last_old_pod() {
-    let mut harness = harness();
+fn recreate_strategy_waits_until_all_old_pods_are_deleted() {
+    let mut harness = new_harness();
     let mut recreate = web_deployment(2, "a");
     recreate.spec.strategy.kind = StrategyType::Recreate;
     harness.create(recreate);
-    converge(&mut harness);
-    update(&mut harness, |deployment| set_image(deployment, "b"));
+    run_until_converged(&mut harness);
+    update_deployment(&mut harness, |deployment| set_image(deployment, "b"));
     harness.run_until_idle();
     // The old pods are still terminating.
-    assert_eq!(active_sizes(&harness), []);
-    assert_eq!(harness.all::<Pod>().len(), 2);
-    converge(&mut harness);
-    assert_eq!(active_sizes(&harness), [("b".into(), 2)]);
+    assert_eq!(active_replica_set_sizes(&harness), []);
+    assert_eq!(harness.list_objects::<Pod>().len(), 2);
+    run_until_converged(&mut harness);
+    assert_eq!(active_replica_set_sizes(&harness), [("b".into(), 2)]);
 }
 
 #[test]
 fn hash_collision_increments_the_collision_count() {
-    let mut harness = harness();
+    let mut harness = new_harness();
     let colliding = {
         let mut other = super::super::test_harness::replica_set("x", 0);
         let hash = template_hash::compute_hash(&web_deployment(1, "a").spec.template, None);
@@ -229,13 +232,13 @@ fn hash_collision_increments_the_collision_count() {
     harness.create(colliding);
     harness.create(web_deployment(1, "a"));
     harness.advance(Span::secs(1));
-    assert_eq!(deployment(&harness).status.collision_count, Some(1));
-    assert_eq!(active_sizes(&harness), [("a".into(), 1)]);
+    assert_eq!(get_deployment(&harness).status.collision_count, Some(1));
+    assert_eq!(active_replica_set_sizes(&harness), [("a".into(), 1)]);
 }
 
 #[test]
-fn a_key_that_always_fails_is_dropped_after_fifteen_retries() {
-    let mut harness = harness();
+fn failing_deployment_is_dropped_from_the_queue_after_fifteen_retries() {
+    let mut harness = new_harness();
     harness.store.failing.push(("create", Kind::ReplicaSet, 1_000));
     harness.create(web_deployment(1, "a"));
     harness.advance(Span::hours(1));
@@ -252,21 +255,21 @@ fn a_key_that_always_fails_is_dropped_after_fifteen_retries() {
 #[test]
 fn an_orphaned_replica_set_is_adopted() {
     let mut harness = harness_with_running_deployment(2);
-    let name = harness.all::<ReplicaSet>()[0].key();
+    let name = harness.list_objects::<ReplicaSet>()[0].key();
     harness.modify::<ReplicaSet>(&name, |rs| rs.metadata.owner_references.clear());
     harness.run_until_idle();
     let rs = harness.get::<ReplicaSet>(&name).unwrap();
     let owner = rs.metadata.controller().unwrap();
-    assert_eq!(owner.uid, deployment(&harness).metadata.uid);
+    assert_eq!(owner.uid, get_deployment(&harness).metadata.uid);
 }
 
 /// Asserts that the rollout respects `maxSurge` and `maxUnavailable`. Assumes that pods never fail.
 fn assert_within_bounds(harness: &Harness) {
-    let deployment = deployment(harness);
-    let sets = harness.all::<ReplicaSet>();
+    let deployment = get_deployment(harness);
+    let sets = harness.list_objects::<ReplicaSet>();
     let desired: i32 = sets.iter().map(|rs| rs.spec.replicas).sum();
     assert!(desired <= max_replicas(&deployment), "{desired} pods are too many");
-    let pods = harness.all::<Pod>();
+    let pods = harness.list_objects::<Pod>();
     let available = pods.iter().filter(|pod| is_active(pod) && pod.is_ready()).count();
     let min = min_available(&deployment);
     assert!(i32::try_from(available).unwrap() >= min, "{available} < {min} available");
@@ -283,20 +286,20 @@ proptest! {
         bounds in (0..5i32, 0..5i32),
         choices in proptest::collection::vec(any::<u16>(), 1..64),
     ) {
-        let mut harness = harness();
+        let mut harness = new_harness();
         let mut first = web_deployment(replicas, "a");
         let (surge, unavailable) = (IntOrString::Int(bounds.0), IntOrString::Int(bounds.1));
         first.spec.strategy.rolling_update =
             Some(RollingUpdate { max_surge: surge, max_unavailable: unavailable });
         harness.create(first);
-        converge(&mut harness);
-        update(&mut harness, |deployment| set_image(deployment, "b"));
+        run_until_converged(&mut harness);
+        update_deployment(&mut harness, |deployment| set_image(deployment, "b"));
         let mut turns = choices.iter().cycle();
         for turn in 0..2_000 {
             let choice = usize::from(*turns.next().unwrap());
             harness.watching = turn >= 1_000 || !choice.is_multiple_of(5);
             harness.run_until_idle_with(&mut assert_within_bounds);
-            let pods = harness.all::<Pod>();
+            let pods = harness.list_objects::<Pod>();
             let idle: Vec<_> =
                 pods.iter().filter(|pod| pod.metadata.is_terminating() || !pod.is_ready()).collect();
             match idle.get(choice % idle.len().max(1)) {
@@ -306,9 +309,9 @@ proptest! {
                 None => {}
             }
         }
-        converge(&mut harness);
-        prop_assert_eq!(active_sizes(&harness), [(Str::from("b"), replicas)]);
-        let deployment = deployment(&harness);
+        run_until_converged(&mut harness);
+        prop_assert_eq!(active_replica_set_sizes(&harness), [(Str::from("b"), replicas)]);
+        let deployment = get_deployment(&harness);
         prop_assert!(status::is_complete(&deployment, &deployment.status));
         prop_assert!(max_unavailable(&deployment) <= replicas);
         harness.take_writes();
@@ -323,14 +326,14 @@ proptest! {
         let mut harness = harness_with_running_deployment(3);
         for (action, number, turns) in actions {
             match action {
-                0 => update(&mut harness, |deployment| deployment.spec.replicas = number),
-                1 => update(&mut harness, |deployment| {
+                0 => update_deployment(&mut harness, |deployment| deployment.spec.replicas = number),
+                1 => update_deployment(&mut harness, |deployment| {
                     set_image(deployment, ["a", "b", "c"][usize::try_from(number % 3).unwrap()]);
                 }),
-                2 => update(&mut harness, |deployment| deployment.spec.paused = number % 2 == 0),
+                2 => update_deployment(&mut harness, |deployment| deployment.spec.paused = number % 2 == 0),
                 3 => harness.store.failing.push(("create", Kind::Pod, 3)),
                 4 => {
-                    let pods = harness.all::<Pod>();
+                    let pods = harness.list_objects::<Pod>();
                     if let Some(pod) = pods.first() {
                         harness.remove(Kind::Pod, &pod.key());
                     }
@@ -342,16 +345,16 @@ proptest! {
                 simulate_kubelet(&mut harness);
             }
         }
-        update(&mut harness, |deployment| deployment.spec.paused = false);
+        update_deployment(&mut harness, |deployment| deployment.spec.paused = false);
         harness.store.failing.clear();
         harness.advance(Span::hours(1));
-        converge(&mut harness);
+        run_until_converged(&mut harness);
         harness.advance(Span::hours(1));
-        let deployment = deployment(&harness);
+        let deployment = get_deployment(&harness);
         let replicas = deployment.spec.replicas;
         let image = deployment.spec.template.spec.containers[0].image.clone();
         let desired = if replicas > 0 { vec![(image, replicas)] } else { Vec::new() };
-        prop_assert_eq!(active_sizes(&harness), desired);
-        prop_assert_eq!(i32::try_from(harness.all::<Pod>().len()).unwrap(), replicas);
+        prop_assert_eq!(active_replica_set_sizes(&harness), desired);
+        prop_assert_eq!(i32::try_from(harness.list_objects::<Pod>().len()).unwrap(), replicas);
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! The API server enforces that number when it handles an eviction.
 //!
-//! Soft state: none.
+//! Soft state: none. The controller keeps nothing in memory between syncs.
 //!
 //! Simplified: stale DisruptionTarget conditions are not cleaned up, since an eviction here sets the
 //! condition and deletes the pod atomically.
@@ -28,14 +28,15 @@ use super::controller_trait::{
 };
 use super::informers::InformerEvent;
 
-/// Marks a queue key as a pod. Budget names cannot contain a slash.
+/// The prefix of work queue keys that refer to pods. It is unambiguous because PodDisruptionBudget names
+/// cannot contain a slash.
 const POD_KEY_PREFIX: &str = "pod/";
 
 #[derive(Clone, Debug)]
 pub struct DisruptionController;
 
 impl Controller for DisruptionController {
-    /// A budget, or a pod selected by several budgets (prefixed with `pod/`).
+    /// The key of a PodDisruptionBudget, or of a pod that several budgets select (prefixed with `pod/`).
     type Key = ObjectKey;
     type Progress = ();
 
@@ -61,8 +62,9 @@ impl Controller for DisruptionController {
         }
         let namespace = change.key().namespace;
         let sides = [change.old.as_ref(), change.new.as_ref()];
-        let selecting =
-            |pod: &Object| view.caches.objects_selecting::<PodDisruptionBudget>(pod.meta());
+        let selecting = |pod: &Object| {
+            view.caches.objects_with_matching_selector::<PodDisruptionBudget>(pod.meta())
+        };
         let budgets: OrderedSet<ObjectKey> =
             sides.into_iter().flatten().flat_map(selecting).map(|budget| budget.key()).collect();
         budgets.iter().for_each(|budget| queue.add(budget.clone()));
@@ -131,7 +133,8 @@ impl Controller for DisruptionController {
 /// Source: as above, `getPdbForPod`.
 fn warn_of_multiple_budgets(view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<()> {
     let Some(pod) = view.caches.get::<Pod>(key) else { return ReconcilePlan::done() };
-    let mut budgets = view.caches.objects_selecting::<PodDisruptionBudget>(&pod.metadata);
+    let mut budgets =
+        view.caches.objects_with_matching_selector::<PodDisruptionBudget>(&pod.metadata);
     let (Some(chosen), Some(_)) = (budgets.next(), budgets.next()) else {
         return ReconcilePlan::done();
     };

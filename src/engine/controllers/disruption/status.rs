@@ -90,7 +90,7 @@ pub(super) fn status_from_counts(
 ) -> Option<(ExpectedPodCounts, (PodDisruptionBudgetStatus, Option<Span>))> {
     let counts = caches.budget_counts(&budget.key())?;
     let scale = |pod: &Pod, owner: &OwnerReference| controller_scale(caches, pod, owner);
-    let mut expected = expected_pod_counts(budget, &counts.samples(), scale).ok()?;
+    let mut expected = expected_pod_counts(budget, &counts.sample_pod_per_owner(), scale).ok()?;
     let spec = &budget.spec;
     if spec.max_unavailable.is_none() && matches!(spec.min_available, Some(IntOrString::Int(_))) {
         expected.pods = counts.pods;
@@ -105,7 +105,8 @@ pub(super) fn status_from_counts(
     Some((expected, status))
 }
 
-/// Builds the status from `pods` plus `healthy_others` healthy, undisrupted pods.
+/// Builds the budget's status from `pods`. `healthy_others` is the number of additional healthy, undisrupted
+/// pods that are not in that list.
 fn build_status(
     budget: &PodDisruptionBudget,
     (pods, healthy_others): (&[&Arc<Pod>], i32),
@@ -143,7 +144,7 @@ fn build_status(
     (next.status, requeue_after)
 }
 
-/// The status after counting failed: no disruptions are allowed.
+/// Returns the status to use when the pods could not be counted. It allows no disruptions.
 ///
 /// Source: as above, `failSafe`.
 pub fn fail_safe_status(

@@ -3,17 +3,24 @@
 use crate::api::{LabelSelector, ObjectMeta, ReplicaSet};
 use crate::controllers::deployment::DeploymentController;
 use crate::controllers::replicaset::ReplicaSetController;
-use crate::controllers::test_harness::{Harness, key, simulate_kubelet, web_deployment};
+use crate::controllers::test_harness::{
+    Harness, default_namespace_key, simulate_kubelet, web_deployment,
+};
 use crate::controllers::work_queue_runner::Runner;
 use crate::kernel::Span;
 
 use super::*;
 
-/// The expected, desired healthy and allowed counts of a budget over a ready Deployment.
+/// Returns the expected pods, desired healthy pods and allowed disruptions of a budget that selects a ready
+/// Deployment.
 fn budget_counts(replicas: i32, spec: serde_json::Value) -> (i32, i32, i32) {
     let mut harness = harness_with_budget(replicas, spec);
     harness.run_until_idle();
-    let status = harness.get::<PodDisruptionBudget>(&key("web")).expect("a budget").status.clone();
+    let status = harness
+        .get::<PodDisruptionBudget>(&default_namespace_key("web"))
+        .expect("a budget")
+        .status
+        .clone();
     (status.expected_pods, status.desired_healthy, status.disruptions_allowed)
 }
 
@@ -52,15 +59,19 @@ fn percentages_use_the_owner_replica_count_and_round_up() {
 #[test]
 fn disrupted_pod_entry_expires_after_two_minutes() {
     let mut harness = harness_with_budget(3, serde_json::json!({"maxUnavailable": 1}));
-    let pod = harness.all::<Pod>()[0].metadata.name.clone();
+    let pod = harness.list_objects::<Pod>()[0].metadata.name.clone();
     let now = crate::api::Time(harness.now);
-    harness.modify::<PodDisruptionBudget>(&key("web"), |budget| {
+    harness.modify::<PodDisruptionBudget>(&default_namespace_key("web"), |budget| {
         budget.status.disruptions_allowed = 0;
         budget.status.disrupted_pods.insert(pod, now);
     });
     harness.run_until_idle();
     let allowed = |harness: &Harness| {
-        harness.get::<PodDisruptionBudget>(&key("web")).expect("it").status.disruptions_allowed
+        harness
+            .get::<PodDisruptionBudget>(&default_namespace_key("web"))
+            .expect("it")
+            .status
+            .disruptions_allowed
     };
     assert_eq!(allowed(&harness), 0);
     harness.advance(Span::mins(3));

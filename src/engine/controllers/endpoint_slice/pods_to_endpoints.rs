@@ -102,7 +102,7 @@ pub fn endpoint_ports(service: &Service, pod: &Pod) -> Vec<EndpointPort> {
 /// The pod's `spec.hostname` if its subdomain is the Service, otherwise empty.
 ///
 /// Source: util/controller_utils.go `ShouldSetHostname`.
-fn hostname(service: &Service, pod: &Pod) -> Str {
+fn endpoint_hostname(service: &Service, pod: &Pod) -> Str {
     let spec_field =
         |field: &str| pod.spec.rest.get(field).and_then(Value::as_str).unwrap_or_default();
     let (service_meta, pod_meta) = (&service.metadata, &pod.metadata);
@@ -122,7 +122,7 @@ pub fn pod_to_endpoint(service: &Service, pod: &Pod, node: Option<&Node>) -> End
     let mut endpoint = Endpoint {
         addresses: vec![pod.status.pod_ip.clone()],
         conditions: EndpointConditions { ready, serving, terminating },
-        hostname: hostname(service, pod),
+        hostname: endpoint_hostname(service, pod),
         node_name: pod.spec.node_name.clone(),
         zone: zone.cloned().unwrap_or_default(),
         target_ref: Some(ObjectReference::to(Kind::Pod, &pod.metadata)),
@@ -156,7 +156,7 @@ impl ServiceSelectors {
             let Some((first, _)) = labels.iter().next() else { continue };
             let selector = is_current.then(|| LabelSelector::of(labels.clone()));
             let key = (first.clone(), meta.name.clone());
-            self.services.set(&meta.namespace, key, selector.as_ref());
+            self.services.set_selector(&meta.namespace, key, selector.as_ref());
         }
     }
 

@@ -70,7 +70,7 @@ pub fn plan_slice_changes(
         packer.update_existing(group, &labels, scope);
         packer.fill_changed();
         packer.assign_remaining(&empty);
-        packer.finish(&mut changes);
+        packer.collect_changes(&mut changes);
     }
     if existing.len() == changes.delete.len() && changes.create.is_empty() {
         keep_placeholder(&mut changes, new_slice(service, &labels, &[]));
@@ -237,7 +237,7 @@ impl SlicePacker {
         while !self.unassigned.is_empty() {
             let size = self.unassigned.len();
             if size < self.max
-                && let Some(index) = self.best_fit(size)
+                && let Some(index) = self.find_best_fit_slice(size)
             {
                 let (slice, changed) = &mut self.slices[index];
                 let slice = changed.insert(EndpointSlice::clone(slice));
@@ -251,7 +251,7 @@ impl SlicePacker {
     }
 
     /// The unchanged slice that comes closest to full when `size` endpoints are added.
-    fn best_fit(&self, size: usize) -> Option<usize> {
+    fn find_best_fit_slice(&self, size: usize) -> Option<usize> {
         let unchanged = self
             .slices
             .iter()
@@ -266,7 +266,7 @@ impl SlicePacker {
             .map(|(_, index)| index)
     }
 
-    fn finish(self, changes: &mut SliceChanges) {
+    fn collect_changes(self, changes: &mut SliceChanges) {
         for (index, (slice, changed)) in self.slices.into_iter().enumerate() {
             if self.emptied.contains(&index) {
                 changes.delete.push(slice);

@@ -1,4 +1,4 @@
-//! Property tests of packing, and tests of whole Services.
+//! Property tests for distributing endpoints among slices, and tests of the EndpointSlice controller.
 
 use proptest::prelude::*;
 
@@ -11,7 +11,7 @@ use crate::api::service::{Endpoint, EndpointPort, ServicePort};
 use crate::api::{Container, IntOrString, ObjectMeta};
 use crate::kernel::OrderedMap;
 
-fn service(name: &str) -> Service {
+fn make_service(name: &str) -> Service {
     let mut service =
         Service { metadata: ObjectMeta::named("default", name), ..Default::default() };
     service.spec.selector = [("app", name)].into_iter().collect();
@@ -21,7 +21,7 @@ fn service(name: &str) -> Service {
     service
 }
 
-fn pod(name: &str, app: &str, port: i32) -> Pod {
+fn make_pod(name: &str, app: &str, port: i32) -> Pod {
     let mut pod = Pod { metadata: ObjectMeta::named("default", name), ..Default::default() };
     pod.metadata.labels = [("app", app)].into_iter().collect();
     let port = crate::api::pod::ContainerPort {
@@ -33,7 +33,7 @@ fn pod(name: &str, app: &str, port: i32) -> Pod {
     pod
 }
 
-fn harness() -> Harness {
+fn harness_with_node() -> Harness {
     let mut harness = Harness::with_controller::<EndpointSliceController>();
     let mut node = Node { metadata: ObjectMeta::named("", "n1"), ..Default::default() };
     node.metadata.labels = [("topology.kubernetes.io/zone", "a")].into_iter().collect();
@@ -53,11 +53,11 @@ fn run_pod(harness: &mut Harness, pod: Pod, ip: &str) -> ObjectKey {
     key
 }
 
-/// Ports, and the addresses with their readiness.
+/// The ports of an EndpointSlice, and each of its addresses with a ready flag.
 type SliceSummary = (Vec<i32>, Vec<(Str, bool)>);
 
-fn addresses(harness: &Harness) -> Vec<SliceSummary> {
-    let slices = harness.all::<EndpointSlice>();
+fn slice_summaries(harness: &Harness) -> Vec<SliceSummary> {
+    let slices = harness.list_objects::<EndpointSlice>();
     let summarize = |slice: &Arc<EndpointSlice>| {
         let ports = slice.ports.iter().map(|port| port.port).collect();
         let endpoint =
@@ -69,21 +69,21 @@ fn addresses(harness: &Harness) -> Vec<SliceSummary> {
 
 #[test]
 fn placeholder_slice_is_reused_for_the_first_endpoint() {
-    let mut harness = harness();
-    harness.create(service("web"));
+    let mut harness = harness_with_node();
+    harness.create(make_service("web"));
     harness.run_until_idle();
     assert_eq!(harness.take_writes(), ["create EndpointSlice"]);
-    assert_eq!(addresses(&harness), [(vec![], vec![])]);
-    let key = run_pod(&mut harness, pod("p1", "web", 8080), "10.0.0.1");
+    assert_eq!(slice_summaries(&harness), [(vec![], vec![])]);
+    let key = run_pod(&mut harness, make_pod("p1", "web", 8080), "10.0.0.1");
     assert_eq!(harness.take_writes(), ["update EndpointSlice"], "the empty slice is taken");
-    assert_eq!(addresses(&harness), [(vec![8080], vec![("10.0.0.1".into(), true)])]);
-    let slice = harness.all::<EndpointSlice>()[0].clone();
+    assert_eq!(slice_summaries(&harness), [(vec![8080], vec![("10.0.0.1".into(), true)])]);
+    let slice = harness.list_objects::<EndpointSlice>()[0].clone();
     assert_eq!(slice.endpoints[0].zone, "a");
     assert_eq!(slice.metadata.labels.get(&SERVICE_NAME_LABEL), Some(&"web".into()));
     assert!(slice.metadata.controller().is_some_and(|owner| owner.kind == Kind::Service));
     harness.modify::<Pod>(&key, |pod| pod.status.phase = PodPhase::Failed);
     harness.advance(Span::secs(10));
-    assert_eq!(addresses(&harness), [(vec![], vec![])], "the placeholder is back");
+    assert_eq!(slice_summaries(&harness), [(vec![], vec![])], "the placeholder is back");
     harness.take_writes();
     harness.advance(Span::secs(10));
     assert_eq!(harness.take_writes(), [""; 0]);
@@ -91,52 +91,52 @@ fn placeholder_slice_is_reused_for_the_first_endpoint() {
 
 #[test]
 fn pods_with_different_ports_get_separate_slices() {
-    let mut harness = harness();
-    harness.create(service("web"));
-    run_pod(&mut harness, pod("p1", "web", 8080), "10.0.0.1");
-    run_pod(&mut harness, pod("p2", "web", 9090), "10.0.0.2");
+    let mut harness = harness_with_node();
+    harness.create(make_service("web"));
+    run_pod(&mut harness, make_pod("p1", "web", 8080), "10.0.0.1");
+    run_pod(&mut harness, make_pod("p2", "web", 9090), "10.0.0.2");
     let mut ports: Vec<Vec<i32>> =
-        addresses(&harness).into_iter().map(|(ports, _)| ports).collect();
+        slice_summaries(&harness).into_iter().map(|(ports, _)| ports).collect();
     ports.sort();
     assert_eq!(ports, [[8080], [9090]]);
 }
 
 #[test]
 fn irrelevant_pod_changes_cause_no_writes() {
-    let mut harness = harness();
-    harness.create(service("web"));
-    let key = run_pod(&mut harness, pod("p1", "web", 8080), "10.0.0.1");
+    let mut harness = harness_with_node();
+    harness.create(make_service("web"));
+    let key = run_pod(&mut harness, make_pod("p1", "web", 8080), "10.0.0.1");
     harness.take_writes();
     harness.modify::<Pod>(&key, |pod| pod.status.message = "still here".into());
     harness.modify::<Pod>(&key, |pod| pod.metadata.deletion_timestamp = Some(Default::default()));
     harness.advance(Span::secs(10));
     assert_eq!(harness.take_writes(), ["update EndpointSlice"]);
-    let conditions = harness.all::<EndpointSlice>()[0].endpoints[0].conditions;
+    let conditions = harness.list_objects::<EndpointSlice>()[0].endpoints[0].conditions;
     assert_eq!((conditions.ready, conditions.serving, conditions.terminating), (false, true, true));
     harness
         .modify::<Pod>(&key, |pod| pod.metadata.labels = [("app", "other")].into_iter().collect());
     harness.advance(Span::secs(10));
-    assert_eq!(addresses(&harness), [(vec![], vec![])]);
+    assert_eq!(slice_summaries(&harness), [(vec![], vec![])]);
 }
 
 #[test]
 fn deleted_slice_is_recreated() {
-    let mut harness = harness();
-    harness.create(service("web"));
-    run_pod(&mut harness, pod("p1", "web", 8080), "10.0.0.1");
-    let slice = harness.all::<EndpointSlice>()[0].clone();
+    let mut harness = harness_with_node();
+    harness.create(make_service("web"));
+    run_pod(&mut harness, make_pod("p1", "web", 8080), "10.0.0.1");
+    let slice = harness.list_objects::<EndpointSlice>()[0].clone();
     harness.remove(Kind::EndpointSlice, &slice.key());
     harness.advance(Span::secs(2));
-    assert_eq!(addresses(&harness).len(), 1);
+    assert_eq!(slice_summaries(&harness).len(), 1);
 }
 
 #[test]
 fn selectorless_and_external_name_services_are_ignored() {
-    let mut harness = harness();
-    let mut no_selector = service("bare");
+    let mut harness = harness_with_node();
+    let mut no_selector = make_service("bare");
     no_selector.spec.selector = Default::default();
     harness.create(no_selector);
-    let mut external = service("external");
+    let mut external = make_service("external");
     external.spec.kind = crate::api::service::ServiceType::ExternalName;
     harness.create(external);
     harness.run_until_idle();
@@ -146,10 +146,10 @@ fn selectorless_and_external_name_services_are_ignored() {
 #[test]
 fn pod_must_match_every_selector_label() {
     let mut selectors = ServiceSelectors::default();
-    let mut both = service("both");
+    let mut both = make_service("both");
     both.spec.selector = [("app", "web"), ("tier", "front")].into_iter().collect();
     selectors.change(None, Some(&both));
-    selectors.change(None, Some(&service("web")));
+    selectors.change(None, Some(&make_service("web")));
     let names = |labels: &[(&str, &str)]| -> Vec<Str> {
         let labels = labels.iter().copied().collect();
         let namespace = Str::from("default");
@@ -167,7 +167,7 @@ fn apply_pod_action(harness: &mut Harness, (number, action): (u8, u8)) {
     match (harness.get::<Pod>(&key), action) {
         (None, _) => {
             let port = 8080 + i32::from(number % 2);
-            harness.create(pod(&name, "web", port));
+            harness.create(make_pod(&name, "web", port));
             make_ready(harness, &key);
             harness.modify::<Pod>(&key, |pod| pod.status.pod_ip = address.into());
         }
@@ -197,10 +197,10 @@ proptest! {
     fn incremental_sync_matches_full_sync(
         steps in prop::collection::vec(prop::collection::vec((0u8..12, 0u8..6), 1..5), 1..12)
     ) {
-        let [mut incremental, mut full] = [harness(), harness()];
+        let [mut incremental, mut full] = [harness_with_node(), harness_with_node()];
         for harness in [&mut incremental, &mut full] {
             harness.config.max_endpoints_per_slice = 3;
-            harness.create(service("web"));
+            harness.create(make_service("web"));
             harness.advance(Span::secs(10));
         }
         for (number, step) in steps.into_iter().enumerate() {
@@ -213,14 +213,14 @@ proptest! {
             });
             incremental.advance(Span::secs(100));
             full.advance(Span::secs(100));
-            prop_assert_eq!(addresses(&incremental), addresses(&full));
+            prop_assert_eq!(slice_summaries(&incremental), slice_summaries(&full));
         }
     }
 }
 
 const MAX_PER_SLICE: usize = 4;
 
-fn group(endpoints: &OrderedMap<u8, bool>) -> EndpointGroup {
+fn make_endpoint_group(endpoints: &OrderedMap<u8, bool>) -> EndpointGroup {
     let endpoint = |(number, ready): (&u8, &bool)| {
         let mut endpoint =
             Endpoint { addresses: vec![number.to_string().into()], ..Default::default() };
@@ -231,7 +231,7 @@ fn group(endpoints: &OrderedMap<u8, bool>) -> EndpointGroup {
 }
 
 /// Reconciles `slices` to `endpoints`. Returns the new slices and the numbers created and updated.
-fn pack(
+fn reconcile_slices(
     slices: &[Arc<EndpointSlice>],
     endpoints: &OrderedMap<u8, bool>,
 ) -> (Vec<Arc<EndpointSlice>>, usize, usize) {
@@ -239,11 +239,11 @@ fn pack(
     let groups = if endpoints.is_empty() {
         OrderedMap::new()
     } else {
-        OrderedMap::from([(ports, group(endpoints))])
+        OrderedMap::from([(ports, make_endpoint_group(endpoints))])
     };
     let desired = DesiredEndpoints { groups, misses_node: false };
     let changes =
-        plan_slice_changes(&service("web"), slices, (desired, &SyncScope::All), MAX_PER_SLICE);
+        plan_slice_changes(&make_service("web"), slices, (desired, &SyncScope::All), MAX_PER_SLICE);
     let (created, updated) = (changes.create.len(), changes.update.len());
     let mut after: OrderedMap<Str, Arc<EndpointSlice>> =
         slices.iter().map(|slice| (slice.metadata.name.clone(), slice.clone())).collect();
@@ -271,24 +271,24 @@ fn all_endpoints(slices: &[Arc<EndpointSlice>]) -> Vec<Endpoint> {
 
 proptest! {
     #[test]
-    fn packing_yields_desired_endpoints_with_few_writes(
+    fn slice_reconciler_produces_desired_endpoints_with_bounded_writes(
         histories in prop::collection::vec(prop::collection::btree_map(0u8..20, any::<bool>(), 0..16), 1..8)
     ) {
         let mut slices: Vec<Arc<EndpointSlice>> = Vec::new();
         for desired in histories {
             let desired = &desired.into_iter().collect();
             let before = all_endpoints(&slices);
-            let group = group(desired);
+            let group = make_endpoint_group(desired);
             let is_desired = |endpoint: &Endpoint| group.get(&endpoint_id(endpoint)) == Some(endpoint);
             let touched = slices.iter().filter(|s| !s.endpoints.iter().all(is_desired)).count();
             let new = group.keys().filter(|key| !before.iter().any(|old| endpoint_id(old) == **key)).count();
-            let (after, created, updated) = pack(&slices, desired);
+            let (after, created, updated) = reconcile_slices(&slices, desired);
             prop_assert_eq!(all_endpoints(&after), group.into_values().collect::<Vec<_>>());
             prop_assert!(after.iter().all(|slice| slice.endpoints.len() <= MAX_PER_SLICE));
             prop_assert!(!after.is_empty(), "at least the placeholder stays");
             // Adding or removing the placeholder costs one extra write.
             prop_assert!(created + updated <= touched + new.div_ceil(MAX_PER_SLICE) + 1);
-            let (repacked, created, updated) = pack(&after, desired);
+            let (repacked, created, updated) = reconcile_slices(&after, desired);
             prop_assert_eq!((created, updated), (0, 0), "a settled Service is left alone");
             prop_assert_eq!(repacked.len(), after.len());
             slices = after;

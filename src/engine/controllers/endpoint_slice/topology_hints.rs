@@ -27,7 +27,7 @@ const EXCLUDED_NODE_LABELS: [&str; 2] =
 const ENABLED: Str = arcstr::literal!("TopologyAwareHintsEnabled");
 const DISABLED: Str = arcstr::literal!("TopologyAwareHintsDisabled");
 
-/// An amount for each zone.
+/// Maps each zone name to a quantity, such as CPU or a number of endpoints.
 pub type ZoneAmounts = OrderedMap<Str, i128>;
 
 /// Adds or removes zone hints according to the Service's topology mode, and returns the resulting Events.
@@ -48,7 +48,7 @@ pub(super) fn update_hints(
             .into_iter()
             .collect();
     }
-    let outcome = add_hints(changes, existing, view.caches.zones().cpu());
+    let outcome = add_hints(changes, existing, view.caches.zone_totals().cpu_by_zone());
     *has_zone_hints = outcome.is_ok();
     match outcome {
         Ok(()) if before => Vec::new(),
@@ -70,7 +70,7 @@ pub(super) fn update_hints(
 /// Source: topologycache.go `SetNodes`.
 pub fn cpu_by_zone<'n>(nodes: impl Iterator<Item = &'n Arc<Node>>) -> Option<ZoneAmounts> {
     let mut zones = ZoneAmounts::new();
-    for node in nodes.filter(|node| counts_for_hints(node)) {
+    for node in nodes.filter(|node| is_eligible_for_hints(node)) {
         let (zone, cpu) = zone_and_cpu(node)?;
         *zones.entry(zone.clone()).or_default() += cpu;
     }
@@ -78,7 +78,7 @@ pub fn cpu_by_zone<'n>(nodes: impl Iterator<Item = &'n Arc<Node>>) -> Option<Zon
 }
 
 /// Whether the node is ready and not part of the control plane.
-pub(crate) fn counts_for_hints(node: &Node) -> bool {
+pub(crate) fn is_eligible_for_hints(node: &Node) -> bool {
     let is_excluded =
         EXCLUDED_NODE_LABELS.iter().any(|key| node.metadata.labels.get(key).is_some());
     !is_excluded && node.status.conditions.is_true(&READY)
@@ -244,7 +244,8 @@ fn hints_by_zone(
     hinted.iter().all(may_stay).then_some(hinted)
 }
 
-/// How many endpoints each zone gives and receives. In `desired`, one endpoint equals `unit`.
+/// Computes how many endpoints each zone must give up or receive. The values in `desired` are endpoint counts
+/// multiplied by `unit`.
 ///
 /// Source: utils.go `getGivingAndReceivingZones`.
 pub fn giving_and_receiving_zones(
@@ -276,7 +277,7 @@ pub fn giving_and_receiving_zones(
     (gives, gets)
 }
 
-/// Moves hints from giving zones to receiving zones.
+/// Reassigns hints from zones with too many endpoints to zones with too few.
 ///
 /// Source: utils.go `redistributeHints`.
 fn redistribute_hints(

@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::super::controller_ref_manager::owner_reference;
-use super::super::test_harness::{Harness, key, replica_set};
+use super::super::test_harness::{Harness, default_namespace_key, replica_set};
 use super::*;
 use crate::api::{ConfigMap, Pod, ReplicaSet, Time};
 use crate::kernel::Span;
@@ -25,7 +25,7 @@ fn replica_set_with_two_pods() -> (Harness, Uid) {
 
 fn start_deletion(harness: &mut Harness, finalizer: Str) {
     let now = Time(harness.now);
-    harness.modify::<ReplicaSet>(&key("web"), |rs| {
+    harness.modify::<ReplicaSet>(&default_namespace_key("web"), |rs| {
         rs.metadata.deletion_timestamp = Some(now);
         rs.metadata.finalizers.push(finalizer);
     });
@@ -34,10 +34,10 @@ fn start_deletion(harness: &mut Harness, finalizer: Str) {
 #[test]
 fn background_deletion_removes_dependents_after_the_owner() {
     let (mut harness, _) = replica_set_with_two_pods();
-    harness.remove(Kind::ReplicaSet, &key("web"));
+    harness.remove(Kind::ReplicaSet, &default_namespace_key("web"));
     harness.run_until_idle();
     assert_eq!(harness.take_writes(), ["delete Pod", "delete Pod"]);
-    assert!(harness.all::<Pod>().is_empty());
+    assert!(harness.list_objects::<Pod>().is_empty());
 }
 
 #[test]
@@ -46,7 +46,7 @@ fn foreground_deletion_removes_dependents_first() {
     start_deletion(&mut harness, FINALIZER_FOREGROUND);
     harness.run_until_idle();
     assert_eq!(harness.take_writes(), ["delete Pod", "delete Pod", "patch ReplicaSet"]);
-    assert!(harness.all::<ReplicaSet>().is_empty());
+    assert!(harness.list_objects::<ReplicaSet>().is_empty());
 }
 
 #[test]
@@ -54,8 +54,8 @@ fn orphan_deletion_keeps_dependents() {
     let (mut harness, _) = replica_set_with_two_pods();
     start_deletion(&mut harness, FINALIZER_ORPHAN);
     harness.run_until_idle();
-    assert!(harness.all::<ReplicaSet>().is_empty());
-    let pods = harness.all::<Pod>();
+    assert!(harness.list_objects::<ReplicaSet>().is_empty());
+    let pods = harness.list_objects::<Pod>();
     assert_eq!(pods.len(), 2);
     assert!(pods.iter().all(|pod| pod.metadata.owner_references.is_empty()));
 }
@@ -64,22 +64,22 @@ fn orphan_deletion_keeps_dependents() {
 fn dependents_survive_when_the_owner_is_missing_only_from_the_cache() {
     let (mut harness, uid) = replica_set_with_two_pods();
     // Remove the owner from the cache but not from the API server.
-    let owner = harness.get::<ReplicaSet>(&key("web")).unwrap();
+    let owner = harness.get::<ReplicaSet>(&default_namespace_key("web")).unwrap();
     harness.inject_deletion(owner.into());
     harness.run_until_idle();
     assert_eq!(harness.take_writes(), [""; 0]);
-    assert_eq!(harness.all::<Pod>().len(), 2);
+    assert_eq!(harness.list_objects::<Pod>().len(), 2);
     assert!(!uid.is_unset());
 }
 
 #[test]
-fn recreated_owner_with_a_new_uid_does_not_keep_dependents() {
+fn dependents_are_deleted_when_owner_is_recreated_with_a_new_uid() {
     let (mut harness, _) = replica_set_with_two_pods();
-    harness.remove(Kind::ReplicaSet, &key("web"));
+    harness.remove(Kind::ReplicaSet, &default_namespace_key("web"));
     harness.create(replica_set("web", 2));
     harness.run_until_idle();
-    assert!(harness.all::<Pod>().is_empty());
-    assert_eq!(harness.all::<ReplicaSet>().len(), 1);
+    assert!(harness.list_objects::<Pod>().is_empty());
+    assert_eq!(harness.list_objects::<ReplicaSet>().len(), 1);
 }
 
 #[test]
@@ -88,15 +88,17 @@ fn dependent_survives_until_its_last_owner_is_deleted() {
     let second = harness.create(replica_set("other", 0));
     let mut reference = owner_reference(Kind::ReplicaSet, second.meta());
     reference.controller = false;
-    harness.modify::<Pod>(&key("web-1"), |pod| pod.metadata.owner_references.push(reference));
-    harness.remove(Kind::ReplicaSet, &key("web"));
+    harness.modify::<Pod>(&default_namespace_key("web-1"), |pod| {
+        pod.metadata.owner_references.push(reference)
+    });
+    harness.remove(Kind::ReplicaSet, &default_namespace_key("web"));
     harness.run_until_idle();
-    let pods = harness.all::<Pod>();
+    let pods = harness.list_objects::<Pod>();
     assert_eq!(pods.len(), 1);
     assert_eq!(pods[0].metadata.owner_references.len(), 1);
-    harness.remove(Kind::ReplicaSet, &key("other"));
+    harness.remove(Kind::ReplicaSet, &default_namespace_key("other"));
     harness.run_until_idle();
-    assert!(harness.all::<Pod>().is_empty());
+    assert!(harness.list_objects::<Pod>().is_empty());
 }
 
 /// Creates an object of a kind that has no controller.
@@ -112,7 +114,7 @@ fn create_unstructured(harness: &mut Harness, version: &str, kind: &str, name: &
 }
 
 /// Creates a CRD for `Policy`, which has an irregular plural.
-fn define_policies(harness: &mut Harness) {
+fn create_policy_crd(harness: &mut Harness) {
     let json = json!({"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
         "metadata": {"name": "policies.example.com"},
         "spec": {"group": "example.com", "scope": "Namespaced", "versions": [{"name": "v1"}],
@@ -135,7 +137,7 @@ fn count_objects(harness: &Harness, kind: &str) -> usize {
 #[test]
 fn dependents_of_any_kind_are_collected() {
     let mut harness = Harness::with_controller::<GarbageCollector>();
-    define_policies(&mut harness);
+    create_policy_crd(&mut harness);
     let owner = create_unstructured(&mut harness, "apps/v1", "StatefulSet", "db");
     let claim = create_unstructured(&mut harness, "v1", "PersistentVolumeClaim", "data");
     let policy = create_unstructured(&mut harness, "example.com/v1", "Policy", "strict");
@@ -146,7 +148,7 @@ fn dependents_of_any_kind_are_collected() {
     set_owner(&mut harness, config, &policy);
     harness.run_until_idle();
     assert_eq!(harness.take_writes(), [""; 0]);
-    harness.remove(Kind::StatefulSet, &key("db"));
+    harness.remove(Kind::StatefulSet, &default_namespace_key("db"));
     harness.run_until_idle();
     assert_eq!(
         ["PersistentVolumeClaim", "Policy", "ConfigMap"].map(|kind| count_objects(&harness, kind)),
@@ -158,7 +160,7 @@ fn dependents_of_any_kind_are_collected() {
 fn custom_resource_supports_foreground_and_orphan_deletion() {
     for (finalizer, left) in [(FINALIZER_FOREGROUND, 0), (FINALIZER_ORPHAN, 1)] {
         let mut harness = Harness::with_controller::<GarbageCollector>();
-        define_policies(&mut harness);
+        create_policy_crd(&mut harness);
         let mut owner = create_unstructured(&mut harness, "example.com/v1", "Policy", "strict");
         let claim = create_unstructured(&mut harness, "v1", "PersistentVolumeClaim", "data");
         set_owner(&mut harness, claim, &owner);
@@ -186,7 +188,7 @@ fn dependent_is_kept_until_the_owner_kind_is_served() {
     harness.advance(Span::mins(5));
     assert_eq!(count_objects(&harness, "ConfigMap"), 1);
     // Once the kind is served, the owner is found to be absent.
-    define_policies(&mut harness);
+    create_policy_crd(&mut harness);
     harness.advance(Span::mins(10));
     assert_eq!(count_objects(&harness, "ConfigMap"), 0);
 }
@@ -202,7 +204,7 @@ fn cross_namespace_owner_counts_as_absent() {
         harness.run_until_idle();
     }
     // The owner is absent in one namespace but present in the other.
-    assert!(harness.get::<ConfigMap>(&key("near")).is_some());
+    assert!(harness.get::<ConfigMap>(&default_namespace_key("near")).is_some());
     assert_eq!(count_objects(&harness, "ConfigMap"), 1);
     let events = harness.event_messages();
     assert!(
@@ -219,7 +221,7 @@ fn cluster_scoped_object_with_a_namespaced_owner_is_kept() {
         "kind": "PersistentVolume", "metadata": {"name": "disk"}}));
     let volume = harness.create(volume.expect("a volume"));
     set_owner(&mut harness, volume, &owner);
-    harness.remove(Kind::ReplicaSet, &key("web"));
+    harness.remove(Kind::ReplicaSet, &default_namespace_key("web"));
     harness.advance(Span::mins(5));
     assert_eq!(count_objects(&harness, "PersistentVolume"), 1);
 }
@@ -245,20 +247,22 @@ fn new_dependent_does_not_block_foreground_deletion() {
     let (mut harness, _) = replica_set_with_two_pods();
     harness.watching = false;
     start_deletion(&mut harness, FINALIZER_FOREGROUND);
-    let owner = harness.get::<ReplicaSet>(&key("web")).expect("it waits");
+    let owner = harness.get::<ReplicaSet>(&default_namespace_key("web")).expect("it waits");
     harness.watching = true;
     harness.deliver_one_change();
     let metadata = ObjectMeta::named("default", "late");
     let late = harness.create(Pod { metadata, ..Pod::default() });
     set_owner(&mut harness, late, &owner.into());
     harness.run_until_idle();
-    assert!(harness.all::<ReplicaSet>().is_empty() && harness.all::<Pod>().is_empty());
+    assert!(
+        harness.list_objects::<ReplicaSet>().is_empty() && harness.list_objects::<Pod>().is_empty()
+    );
 }
 
 #[test]
 fn custom_resources_are_deleted_with_their_crd() {
     let mut harness = Harness::with_controller::<GarbageCollector>();
-    define_policies(&mut harness);
+    create_policy_crd(&mut harness);
     create_unstructured(&mut harness, "example.com/v1", "Policy", "strict");
     create_unstructured(&mut harness, "v1", "PersistentVolumeClaim", "data");
     harness.run_until_idle();

@@ -54,7 +54,7 @@ impl GatewayStatusBuilder<'_> {
         };
         let existing = object.at("/status/conditions");
         json!({
-            "addresses": self.addresses(),
+            "addresses": self.gateway_addresses(),
             "conditions": [
                 self.build_condition((object, existing), "Accepted", accepted),
                 self.build_condition((object, existing), "Programmed", programmed),
@@ -64,7 +64,7 @@ impl GatewayStatusBuilder<'_> {
     }
 
     /// The Gateway addresses, if the controller is configured to publish any.
-    fn addresses(&self) -> Vec<Value> {
+    fn gateway_addresses(&self) -> Vec<Value> {
         let address = |kind: &str, value: &str| json!({"type": kind, "value": value});
         match &self.program.address {
             None => Vec::new(),
@@ -105,7 +105,7 @@ impl GatewayStatusBuilder<'_> {
             let mut parents = route.parents.iter().filter(|parent| {
                 parent.gateway(&route.key.namespace).is_some_and(|key| key == gateway.key)
             });
-            // Routes count even if the listener itself is not accepted.
+            // A route counts as attached even if the listener itself is not accepted.
             // Source: apis/v1/gateway_types.go `ListenerStatus.AttachedRoutes`.
             let attach = |parent| self.table.attach(self.program, target, (route, parent));
             parents.any(|parent| !matches!(attach(parent), Err(Some(_))))

@@ -1,4 +1,4 @@
-//! Replica proposals from the metrics that an adapter serves: Pods, Object and External.
+//! Computes replica counts from the metric types that a metrics adapter serves: Pods, Object and External.
 //!
 //! Simplified: adapters identify a metric by name only, ignoring its selector and object. A Pods metric is
 //! stored as a total and split evenly among the ready pods.
@@ -60,7 +60,8 @@ pub(super) fn propose_replicas(
     let metric = CustomMetric { metric_type, source: &raw[&field], namespace };
     let served = workload.usage.ok().and_then(|usage| usage.served.get(metric.name()).copied());
     let value = served.ok_or_else(|| metric.to_error(&metric.unavailable_message()))?;
-    let proposal = metric.calculate(workload, value).map_err(|error| metric.to_error(&error))?;
+    let proposal =
+        metric.calculate_replicas(workload, value).map_err(|error| metric.to_error(&error))?;
     let measure = if metric.average_target().is_some() { "averageValue" } else { "value" };
     let mut status = metric.source.clone();
     if let Some(fields) = status.as_object_mut() {
@@ -91,7 +92,11 @@ impl CustomMetric<'_> {
         self.target_milli("averageValue").filter(|_| !is_total)
     }
 
-    fn calculate(&self, workload: &TargetState<'_>, value: i64) -> Result<ReplicaProposal, Str> {
+    fn calculate_replicas(
+        &self,
+        workload: &TargetState<'_>,
+        value: i64,
+    ) -> Result<ReplicaProposal, Str> {
         let cx = &workload.scene;
         match (self.metric_type, self.average_target(), self.target_milli("value")) {
             (MetricType::Pods, Some(target), _) => replica_calculator::average_value_replicas(

@@ -17,7 +17,7 @@ use super::replicas_from_resource_metrics::{MetricError, ResourceMetricSource};
 use super::scaling_behavior::{
     BehaviorRules, LimitedReplicas, ReplicaRange, ScaleEvents, apply_default_limits, apply_limits,
 };
-use super::stabilization::{Recommendation, stabilize, stabilize_down};
+use super::stabilization::{Recommendation, stabilize_down, stabilize_recommendation};
 
 #[doc(hidden)]
 pub use crate::controllers::aliases::hpa_desired_replicas::*;
@@ -175,7 +175,8 @@ pub fn report_ambiguous_selector(
     decision.desired = decision.scaler.status.desired_replicas;
 }
 
-/// Computes the replica count from metrics. Without any, `status.desiredReplicas` is unchanged.
+/// Computes the replica count from metrics. If no metrics are available, `status.desiredReplicas` is left
+/// unchanged.
 ///
 /// Source: as above, `setCurrentReplicasAndMetricsInStatus`.
 pub fn decide_from_metrics(
@@ -279,7 +280,7 @@ fn normalize_replicas(
     let rules = decision.scaler.spec.behavior.as_ref().map(BehaviorRules::of);
     let past = &mut history.recommendations;
     let (stable, reason, message) = match &rules {
-        Some(rules) => stabilize(past, (current, desired), rules.windows(down), now),
+        Some(rules) => stabilize_recommendation(past, (current, desired), rules.windows(down), now),
         None => stabilize_down(past, desired, down, now),
     };
     let reason_and_message = if stable == desired {

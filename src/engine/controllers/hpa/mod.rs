@@ -14,8 +14,8 @@
 //! of all metrics, applies stabilization and limits, and writes the result to the target's `scale`. Three
 //! conditions report the outcome.
 //!
-//! Soft state: recent recommendations and scale events. After a restart the current replica count is the only
-//! recommendation, which blocks scale-down for one stabilization window.
+//! Soft state: recent recommendations and scale events are kept only in memory. After a restart the current
+//! replica count is the only recommendation, which blocks scale-down for one stabilization window.
 //!
 //! Simplified: the target's scale is read from the cache; the condition ScaledToZero is written in all
 //! versions.
@@ -44,7 +44,7 @@ use crate::api::{
 };
 use crate::client::SelectorIndex;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
-use crate::wire::api::{ApiCall, ObjectPart, Patch, Spelling};
+use crate::wire::api::{ApiCall, ObjectPart, Patch, VerbAndSubresource};
 use crate::wire::metrics_server_messages::{MetricsResponse, PodLocation};
 
 use super::controller_trait::{
@@ -86,11 +86,11 @@ enum MetricsQueryState {
     Idle,
     /// The send time and ID of the query.
     Pending(Time, u64),
-    /// Holds `None` if there is no metrics server.
+    /// The query has completed. The response is `None` if there is no metrics server.
     Completed(Option<Arc<MetricsResponse>>),
 }
 
-/// The purpose of the in-flight call.
+/// The step of the sync that is waiting for an API response.
 #[derive(Clone, Debug)]
 pub enum HpaPhase {
     /// Scaling the target.
@@ -116,7 +116,7 @@ impl Controller for HorizontalPodAutoscalerController {
         config.hpa.concurrent_syncs
     }
 
-    fn spelled(call: &ApiCall) -> Option<Spelling> {
+    fn spelled(call: &ApiCall) -> Option<VerbAndSubresource> {
         super::patch_as_update(call)
     }
 
@@ -131,7 +131,7 @@ impl Controller for HorizontalPodAutoscalerController {
         } else {
             let key = change.key();
             self.states.remove(&key);
-            self.selectors.set(&key.namespace, key.name, None);
+            self.selectors.set_selector(&key.namespace, key.name, None);
         }
     }
 
@@ -171,8 +171,8 @@ impl Controller for HorizontalPodAutoscalerController {
         let selector: &LabelSelector = &scale.selector;
         let pods: Vec<Arc<Pod>> =
             view.caches.pods_with(&key.namespace, selector).cloned().collect();
-        self.selectors.set(&key.namespace, key.name.clone(), Some(selector));
-        let conflicting = self.selecting_hpas(&key.namespace, &pods);
+        self.selectors.set_selector(&key.namespace, key.name.clone(), Some(selector));
+        let conflicting = self.find_hpas_selecting_pods(&key.namespace, &pods);
         let Some(state) = self.states.get_mut(key) else { return ReconcilePlan::done() };
         if conflicting.len() > 1 {
             state.query = MetricsQueryState::Idle;
@@ -297,7 +297,7 @@ impl HorizontalPodAutoscalerController {
     /// Up to two HPAs that select any of these pods.
     ///
     /// Source: kubernetes/kubernetes:pkg/controller/util/selectors/bimultimap.go.
-    fn selecting_hpas(&self, namespace: &Str, pods: &[Arc<Pod>]) -> Vec<ObjectKey> {
+    fn find_hpas_selecting_pods(&self, namespace: &Str, pods: &[Arc<Pod>]) -> Vec<ObjectKey> {
         // Most pods of a target have the same labels.
         let mut labels: Vec<&Labels> = pods.iter().map(|pod| &pod.metadata.labels).collect();
         labels.dedup();

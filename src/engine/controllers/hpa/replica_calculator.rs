@@ -102,7 +102,7 @@ pub type CalculatorError = Str;
 
 const NO_PODS: Str =
     arcstr::literal!("no pods returned by selector while calculating replica count");
-/// There are samples, but none for an eligible pod.
+/// The error returned when none of the samples belongs to an eligible pod.
 pub(super) const NO_METRICS: Str =
     arcstr::literal!("did not receive metrics for targeted pods (pods might be unready)");
 /// The metrics API returned no samples.
@@ -144,10 +144,11 @@ pub fn utilization_replicas(
     require_samples(resource, &metrics)?;
     let groups = retain_usable_metrics(cx, Some(resource), &mut metrics)?;
     let requests = calculate_requests(cx.pods, (resource, container))?;
-    let (ratio, usage, raw) = utilization(&metrics, &requests, target)?;
+    let (ratio, usage, raw) = calculate_utilization(&metrics, &requests, target)?;
     let full = i64::from(target.max(100));
     let fallback = |pod: &Str| requests.get(pod).copied().unwrap_or(0).saturating_mul(full) / 100;
-    let recompute = |metrics: &PodMetricMap| Ok(utilization(metrics, &requests, target)?.0);
+    let recompute =
+        |metrics: &PodMetricMap| Ok(calculate_utilization(metrics, &requests, target)?.0);
     let replicas = conservative_replicas(cx, &groups, (ratio, metrics), (&fallback, &recompute))?;
     Ok(ReplicaProposal { replicas, usage: i64::from(usage), raw })
 }
@@ -180,9 +181,9 @@ pub fn total_value_replicas(
     target: i64,
     usage: i64,
 ) -> Result<ReplicaProposal, CalculatorError> {
-    let ratio = ratio(usage, target);
+    let ratio = usage_to_target_ratio(usage, target);
     let replicas = if cx.current == 0 {
-        ceil(ratio)
+        ceil_to_i32(ratio)
     } else if cx.tolerances.is_within(ratio) {
         cx.current
     } else {
@@ -190,7 +191,7 @@ pub fn total_value_replicas(
             return Err(format!("unable to calculate ready pods: {NO_PODS}").into());
         }
         let ready = |pod: &&Arc<Pod>| pod.status.phase == PodPhase::Running && pod.is_ready();
-        ceil(ratio * count_as_f64(cx.pods.iter().filter(ready).count()))
+        ceil_to_i32(ratio * count_as_f64(cx.pods.iter().filter(ready).count()))
     };
     Ok(ReplicaProposal { replicas, usage, raw: usage })
 }
@@ -203,8 +204,11 @@ pub fn per_pod_value_replicas(
     usage: i64,
 ) -> ReplicaProposal {
     let ratio = usage as f64 / (target as f64 * f64::from(existing));
-    let replicas =
-        if cx.tolerances.is_within(ratio) { existing } else { ceil(usage as f64 / target as f64) };
+    let replicas = if cx.tolerances.is_within(ratio) {
+        existing
+    } else {
+        ceil_to_i32(usage as f64 / target as f64)
+    };
     // With no pods, report the total instead of an average.
     #[expect(clippy::cast_possible_truncation, reason = "the cast keeps within the bounds of i64")]
     let usage = (usage as f64 / f64::from(existing.max(1))).ceil() as i64;
@@ -277,7 +281,7 @@ fn is_starting(cx: &CalculatorContext<'_>, pod: &Pod, metric: &PodMetric) -> boo
 
 /// Returns the usage ratio, the utilization percentage and the per-pod average. Ignores samples of unknown
 /// pods.
-fn utilization(
+fn calculate_utilization(
     metrics: &PodMetricMap,
     requests: &OrderedMap<Str, i64>,
     target: i32,
@@ -301,10 +305,11 @@ fn utilization(
 fn average_usage_ratio(metrics: &PodMetricMap, target: i64) -> (f64, i64) {
     let count = i64::try_from(metrics.len()).unwrap_or(i64::MAX).max(1);
     let mean = metrics.values().fold(0i64, |sum, metric| sum.saturating_add(metric.value)) / count;
-    (ratio(mean, target), mean)
+    (usage_to_target_ratio(mean, target), mean)
 }
 
-/// Functions for the assumed usage of a pod without a sample on scale-down, and for recomputing the ratio.
+/// Two callbacks: one returns the usage to assume on scale-down for a pod without a sample, and the other
+/// recomputes the usage ratio.
 type FallbackFns<'a> =
     (&'a dyn Fn(&Str) -> i64, &'a dyn Fn(&PodMetricMap) -> Result<f64, CalculatorError>);
 
@@ -318,7 +323,7 @@ fn conservative_replicas(
     let up_with_unready = !groups.unready.is_empty() && ratio > 1.0;
     if !up_with_unready && groups.missing.is_empty() {
         let same = cx.tolerances.is_within(ratio);
-        return Ok(if same { cx.current } else { ceil(ratio * f64::from(groups.ready)) });
+        return Ok(if same { cx.current } else { ceil_to_i32(ratio * f64::from(groups.ready)) });
     }
     let guess = |value| PodMetric { at: cx.now, window: Span::ZERO, value };
     for pod in &groups.missing {
@@ -338,13 +343,13 @@ fn conservative_replicas(
     if cx.tolerances.is_within(new) || reversed {
         return Ok(cx.current);
     }
-    let replicas = ceil(new * count_as_f64(metrics.len()));
+    let replicas = ceil_to_i32(new * count_as_f64(metrics.len()));
     let wrong_direction =
         (new < 1.0 && replicas > cx.current) || (new > 1.0 && replicas < cx.current);
     Ok(if wrong_direction { cx.current } else { replicas })
 }
 
-fn ratio(usage: i64, target: i64) -> f64 {
+fn usage_to_target_ratio(usage: i64, target: i64) -> f64 {
     usage as f64 / target as f64
 }
 
@@ -354,7 +359,7 @@ fn count_as_f64(pods: usize) -> f64 {
 
 /// Rounds up, saturating at the bounds of `i32`.
 #[expect(clippy::cast_possible_truncation, reason = "the cast keeps within the bounds of i32")]
-pub(super) fn ceil(number: f64) -> i32 {
+pub(super) fn ceil_to_i32(number: f64) -> i32 {
     number.ceil() as i32
 }
 
@@ -364,7 +369,7 @@ mod tests {
     use crate::api::{Container, ObjectMeta, Quantity};
 
     #[test]
-    fn maximum_request_does_not_overflow() {
+    fn utilization_does_not_overflow_with_maximum_memory_request() {
         let memory = arcstr::literal!("memory");
         let pod = |name: &str| {
             let mut container = Container::default();

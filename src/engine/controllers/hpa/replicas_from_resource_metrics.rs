@@ -160,7 +160,7 @@ impl<'a> ResourceMetricSource<'a> {
     }
 }
 
-/// A single pod without the container invalidates the metric.
+/// Builds the error for a pod that lacks the container. One such pod invalidates the whole metric.
 fn missing_container_error((resource, container): (&Str, &Str), pod: &ObjectKey) -> Str {
     let message = format!("container {container} not present in metrics for pod {pod}");
     replica_calculator::no_metrics_error(

@@ -8,13 +8,13 @@ use crate::api::horizontal_pod_autoscaler::{ScalingBehavior, ScalingRules};
 use crate::api::{Str, Time};
 use crate::kernel::Span;
 
-use super::replica_calculator::ceil;
+use super::replica_calculator::ceil_to_i32;
 use super::stabilization::StabilizationWindows;
 
 #[doc(hidden)]
 pub use crate::controllers::aliases::hpa_scaling_behavior::*;
 
-/// Selects among several policies.
+/// Determines which scaling policy applies when there are several.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum SelectPolicy {
     /// Use the policy that allows the largest change.
@@ -47,7 +47,8 @@ pub struct RatePolicy {
 pub struct DirectionRules {
     pub select: SelectPolicy,
     pub policies: Vec<RatePolicy>,
-    /// The stabilization window. For scale-down, `None` means the controller's flag.
+    /// The stabilization window. For scale-down, `None` means that the controller's configured default
+    /// applies.
     pub window: Option<Span>,
 }
 
@@ -77,7 +78,7 @@ impl DirectionRules {
             _ => self.select,
         };
         if let Some(seconds) = overrides.stabilization_window_seconds {
-            self.window = Some(secs(seconds));
+            self.window = Some(span_from_secs(seconds));
         }
         if let Some(policies) = &overrides.policies {
             let policy =
@@ -87,7 +88,7 @@ impl DirectionRules {
                     } else {
                         PolicyAmount::Percent(policy.value)
                     },
-                    period: secs(policy.period_seconds),
+                    period: span_from_secs(policy.period_seconds),
                 };
             self.policies = policies.iter().map(policy).collect();
         }
@@ -99,7 +100,7 @@ impl DirectionRules {
     }
 }
 
-fn secs(seconds: i32) -> Span {
+fn span_from_secs(seconds: i32) -> Span {
     Span::secs(u64::try_from(seconds).unwrap_or(0))
 }
 
@@ -206,11 +207,11 @@ fn scale_down_rate_bound(limit: i32) -> ReplicaBound {
     (limit, arcstr::literal!("ScaleDownLimit"), message.into())
 }
 
-fn limited_by((replicas, reason, message): ReplicaBound) -> LimitedReplicas {
+fn replicas_limited_by((replicas, reason, message): ReplicaBound) -> LimitedReplicas {
     LimitedReplicas { replicas, reason, message }
 }
 
-fn within_range(replicas: i32) -> LimitedReplicas {
+fn replicas_within_range(replicas: i32) -> LimitedReplicas {
     let message = arcstr::literal!("the desired count is within the acceptable range");
     LimitedReplicas { replicas, reason: arcstr::literal!("DesiredWithinRange"), message }
 }
@@ -230,7 +231,7 @@ pub fn apply_limits(
             max_replicas_bound(range.max)
         };
         if desired > bound.0 {
-            return limited_by(bound);
+            return replicas_limited_by(bound);
         }
     } else if desired < current {
         let rate_limit = scale_down_limit(current, &rules.down, events, now).min(current);
@@ -240,10 +241,10 @@ pub fn apply_limits(
             min_replicas_bound(range.min)
         };
         if desired < bound.0 {
-            return limited_by(bound);
+            return replicas_limited_by(bound);
         }
     }
-    within_range(desired)
+    replicas_within_range(desired)
 }
 
 /// Limits an HPA without `behavior` to twice the current replicas or 4, whichever is larger.
@@ -255,11 +256,11 @@ pub fn apply_default_limits(current: i32, desired: i32, range: ReplicaRange) -> 
         max_replicas_bound(range.max)
     };
     if desired < range.min {
-        limited_by(min_replicas_bound(range.min))
+        replicas_limited_by(min_replicas_bound(range.min))
     } else if desired > upper.0 {
-        limited_by(upper)
+        replicas_limited_by(upper)
     } else {
-        within_range(desired)
+        replicas_within_range(desired)
     }
 }
 
@@ -275,7 +276,7 @@ fn scale_up_limit(current: i32, rules: &DirectionRules, events: &ScaleEvents, no
         match policy.amount {
             PolicyAmount::Pods(pods) => start.saturating_add(pods),
             PolicyAmount::Percent(percent) => {
-                ceil(f64::from(start) * (1.0 + f64::from(percent) / 100.0))
+                ceil_to_i32(f64::from(start) * (1.0 + f64::from(percent) / 100.0))
             }
         }
     });
@@ -292,7 +293,7 @@ fn scale_down_limit(current: i32, rules: &DirectionRules, events: &ScaleEvents, 
         match policy.amount {
             PolicyAmount::Pods(pods) => start.saturating_sub(pods),
             PolicyAmount::Percent(percent) => {
-                floor(f64::from(start) * (1.0 - f64::from(percent) / 100.0))
+                truncate_to_i32(f64::from(start) * (1.0 - f64::from(percent) / 100.0))
             }
         }
     });
@@ -305,6 +306,6 @@ fn scale_down_limit(current: i32, rules: &DirectionRules, events: &ScaleEvents, 
 
 /// Truncates, saturating at the bounds of `i32`.
 #[expect(clippy::cast_possible_truncation, reason = "truncation is intended")]
-fn floor(number: f64) -> i32 {
+fn truncate_to_i32(number: f64) -> i32 {
     number as i32
 }

@@ -38,7 +38,7 @@ const RECENT_LOWER: Str = arcstr::literal!(
 
 /// Returns the stabilized replica count, with the reason and message to use if it differs from `desired`.
 /// Stores the new recommendation, reusing an expired slot if possible.
-pub fn stabilize(
+pub fn stabilize_recommendation(
     recommendations: &mut Vec<Recommendation>,
     (current, desired): (i32, i32),
     windows: StabilizationWindows,

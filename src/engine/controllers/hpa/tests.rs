@@ -1,6 +1,6 @@
 //! Tests of HorizontalPodAutoscalers, with a metrics server that answers immediately.
 
-use super::super::test_harness::{Harness, key, make_ready, web_deployment};
+use super::super::test_harness::{Harness, default_namespace_key, make_ready, web_deployment};
 use super::*;
 use crate::api::horizontal_pod_autoscaler::{
     MetricSpec, MetricTarget, ResourceMetric, ScalingBehavior, ScalingPolicy, ScalingRules,
@@ -10,8 +10,9 @@ use crate::api::{Container, Deployment, Object, ObjectMeta, Quantity, Replicatio
 use crate::kernel::OrderedSet;
 use serde_json::{Value, json};
 
-/// `default/web` with pods that request 500m each, and an HPA with a 50% target.
-fn harness(replicas: i32) -> Harness {
+/// Creates a harness with the Deployment `default/web`, whose pods request 500m CPU each, and an HPA with a
+/// 50% target.
+fn harness_with_hpa(replicas: i32) -> Harness {
     let mut harness = Harness::with_controller::<HorizontalPodAutoscalerController>();
     harness.create(web_deployment(replicas, "app:1"));
     let mut scaler = HorizontalPodAutoscaler {
@@ -35,7 +36,7 @@ fn harness(replicas: i32) -> Harness {
 
 /// Replaces the pods with `count` long-running ones that each use `milli` millicores.
 fn set_pods(harness: &mut Harness, count: i32, milli: u64) {
-    for pod in harness.all::<Pod>() {
+    for pod in harness.list_objects::<Pod>() {
         harness.remove(Kind::Pod, &pod.key());
     }
     harness.cpu.clear();
@@ -55,12 +56,12 @@ fn set_pods(harness: &mut Harness, count: i32, milli: u64) {
     harness.run_until_idle();
 }
 
-fn replicas(harness: &Harness) -> i32 {
-    harness.get::<Deployment>(&key("web")).map_or(-1, |web| web.spec.replicas)
+fn deployment_replicas(harness: &Harness) -> i32 {
+    harness.get::<Deployment>(&default_namespace_key("web")).map_or(-1, |web| web.spec.replicas)
 }
 
-fn condition(harness: &Harness, kind: &Str) -> (ConditionStatus, Str) {
-    let scaler = harness.get::<HorizontalPodAutoscaler>(&key("web"));
+fn hpa_condition(harness: &Harness, kind: &Str) -> (ConditionStatus, Str) {
+    let scaler = harness.get::<HorizontalPodAutoscaler>(&default_namespace_key("web"));
     let condition = scaler.and_then(|scaler| scaler.status.conditions.get(kind).cloned());
     condition.map_or((ConditionStatus::Unknown, Str::new()), |condition| {
         (condition.status, condition.reason)
@@ -76,13 +77,13 @@ fn take_unique_events(harness: &mut Harness) -> Vec<String> {
 
 fn set_scale_target(harness: &mut Harness, api_version: &str, kind: &str) {
     let target = json!({"apiVersion": api_version, "kind": kind, "name": "web"});
-    harness.modify::<HorizontalPodAutoscaler>(&key("web"), |scaler| {
+    harness.modify::<HorizontalPodAutoscaler>(&default_namespace_key("web"), |scaler| {
         scaler.spec.scale_target_ref = serde_json::from_value(target).expect("a target");
     });
 }
 
 fn set_metrics(harness: &mut Harness, metrics: Value) {
-    harness.modify::<HorizontalPodAutoscaler>(&key("web"), |scaler| {
+    harness.modify::<HorizontalPodAutoscaler>(&default_namespace_key("web"), |scaler| {
         scaler.spec.metrics = serde_json::from_value(metrics).expect("metrics");
     });
 }
@@ -94,43 +95,46 @@ fn container_metric(container: &str) -> Value {
 }
 
 #[test]
-fn load_at_the_target_does_not_scale() {
-    let mut harness = harness(3);
+fn hpa_does_not_scale_when_usage_equals_the_target() {
+    let mut harness = harness_with_hpa(3);
     harness.advance(Span::secs(16));
     assert_eq!(harness.take_writes(), ["update HorizontalPodAutoscaler"]);
-    assert_eq!(condition(&harness, &ABLE_TO_SCALE).1, "ReadyForNewScale");
-    assert_eq!(condition(&harness, &desired_replicas::SCALING_ACTIVE).1, "ValidMetricFound");
-    assert_eq!(condition(&harness, &desired_replicas::SCALING_LIMITED).0, ConditionStatus::False);
+    assert_eq!(hpa_condition(&harness, &ABLE_TO_SCALE).1, "ReadyForNewScale");
+    assert_eq!(hpa_condition(&harness, &desired_replicas::SCALING_ACTIVE).1, "ValidMetricFound");
+    assert_eq!(
+        hpa_condition(&harness, &desired_replicas::SCALING_LIMITED).0,
+        ConditionStatus::False
+    );
     harness.advance(Span::secs(60));
     assert_eq!(harness.take_writes(), [""; 0], "nothing changed, nothing is written");
 }
 
 #[test]
 fn doubled_load_doubles_replicas_at_the_next_sync() {
-    let mut harness = harness(3);
+    let mut harness = harness_with_hpa(3);
     set_pods(&mut harness, 3, 500);
     harness.advance(Span::secs(14));
-    assert_eq!(replicas(&harness), 3);
+    assert_eq!(deployment_replicas(&harness), 3);
     harness.advance(Span::secs(2));
-    assert_eq!(replicas(&harness), 6);
+    assert_eq!(deployment_replicas(&harness), 6);
     let reason = "cpu resource utilization (percentage of request) above target";
     assert_eq!(
         harness.event_messages(),
         [format!("SuccessfulRescale: New size: 6; reason: {reason}")]
     );
-    assert_eq!(condition(&harness, &ABLE_TO_SCALE).1, "SucceededRescale");
+    assert_eq!(hpa_condition(&harness, &ABLE_TO_SCALE).1, "SucceededRescale");
 }
 
 #[test]
 fn scale_down_waits_for_the_stabilization_window() {
-    let mut harness = harness(6);
+    let mut harness = harness_with_hpa(6);
     harness.advance(Span::secs(20));
     set_pods(&mut harness, 6, 50);
     harness.advance(Span::secs(280));
-    assert_eq!(replicas(&harness), 6);
-    assert_eq!(condition(&harness, &ABLE_TO_SCALE).1, "ScaleDownStabilized");
+    assert_eq!(deployment_replicas(&harness), 6);
+    assert_eq!(hpa_condition(&harness, &ABLE_TO_SCALE).1, "ScaleDownStabilized");
     harness.advance(Span::secs(45));
-    assert_eq!(replicas(&harness), 2);
+    assert_eq!(deployment_replicas(&harness), 2);
     assert_eq!(
         harness.event_messages(),
         ["SuccessfulRescale: New size: 2; reason: All metrics below target"]
@@ -139,10 +143,10 @@ fn scale_down_waits_for_the_stabilization_window() {
 
 #[test]
 fn missing_metrics_prevent_scaling_and_record_events() {
-    let mut harness = harness(3);
+    let mut harness = harness_with_hpa(3);
     harness.cpu.clear();
     harness.advance(Span::secs(16));
-    assert_eq!(replicas(&harness), 3);
+    assert_eq!(deployment_replicas(&harness), 3);
     let no_metrics = "failed to get cpu utilization: unable to get metrics for resource cpu: no \
                       metrics returned from resource metrics API";
     assert_eq!(
@@ -155,65 +159,67 @@ fn missing_metrics_prevent_scaling_and_record_events() {
             )
         ]
     );
-    let (status, reason) = condition(&harness, &desired_replicas::SCALING_ACTIVE);
+    let (status, reason) = hpa_condition(&harness, &desired_replicas::SCALING_ACTIVE);
     assert_eq!((status, reason.as_str()), (ConditionStatus::False, "FailedGetResourceMetric"));
 }
 
 #[test]
 fn policy_limits_the_scale_up_rate() {
-    let mut harness = harness(2);
-    harness.modify::<HorizontalPodAutoscaler>(&key("web"), |scaler| {
+    let mut harness = harness_with_hpa(2);
+    harness.modify::<HorizontalPodAutoscaler>(&default_namespace_key("web"), |scaler| {
         let policy = ScalingPolicy { kind: "Pods".into(), value: 1, period_seconds: 60 };
         let up = ScalingRules { policies: Some(vec![policy]), ..Default::default() };
         scaler.spec.behavior = Some(ScalingBehavior { scale_up: Some(up), scale_down: None });
     });
     set_pods(&mut harness, 2, 500);
     harness.advance(Span::secs(16));
-    assert_eq!(replicas(&harness), 3, "one pod a minute");
-    assert_eq!(condition(&harness, &desired_replicas::SCALING_LIMITED).1, "ScaleUpLimit");
+    assert_eq!(deployment_replicas(&harness), 3, "one pod a minute");
+    assert_eq!(hpa_condition(&harness, &desired_replicas::SCALING_LIMITED).1, "ScaleUpLimit");
     set_pods(&mut harness, 3, 500);
     harness.advance(Span::secs(45));
-    assert_eq!(replicas(&harness), 3);
+    assert_eq!(deployment_replicas(&harness), 3);
     harness.advance(Span::secs(30));
-    assert_eq!(replicas(&harness), 4);
+    assert_eq!(deployment_replicas(&harness), 4);
 }
 
 #[test]
 fn behavior_overrides_the_default_tolerance() {
-    let mut harness = harness(3);
-    harness.modify::<HorizontalPodAutoscaler>(&key("web"), |scaler| {
+    let mut harness = harness_with_hpa(3);
+    harness.modify::<HorizontalPodAutoscaler>(&default_namespace_key("web"), |scaler| {
         let up = ScalingRules { tolerance: Some(Quantity::from_milli(500)), ..Default::default() };
         scaler.spec.behavior = Some(ScalingBehavior { scale_up: Some(up), scale_down: None });
     });
     set_pods(&mut harness, 3, 350);
     harness.advance(Span::secs(16));
-    assert_eq!(replicas(&harness), 3, "40 % above the target");
+    assert_eq!(deployment_replicas(&harness), 3, "40 % above the target");
     set_pods(&mut harness, 3, 400);
     harness.advance(Span::secs(35));
-    assert_eq!(replicas(&harness), 5, "60 % above the target");
+    assert_eq!(deployment_replicas(&harness), 5, "60 % above the target");
 }
 
 #[test]
 fn replica_bounds_apply_without_metrics() {
-    let mut harness = harness(3);
-    harness.modify::<HorizontalPodAutoscaler>(&key("web"), |scaler| scaler.spec.max_replicas = 2);
+    let mut harness = harness_with_hpa(3);
+    harness.modify::<HorizontalPodAutoscaler>(&default_namespace_key("web"), |scaler| {
+        scaler.spec.max_replicas = 2
+    });
     harness.advance(Span::secs(16));
-    assert_eq!(replicas(&harness), 2);
+    assert_eq!(deployment_replicas(&harness), 2);
     assert_eq!(
         harness.event_messages(),
         [
             "SuccessfulRescale: New size: 2; reason: Current number of replicas above Spec.MaxReplicas"
         ]
     );
-    harness.modify::<Deployment>(&key("web"), |web| web.spec.replicas = 0);
+    harness.modify::<Deployment>(&default_namespace_key("web"), |web| web.spec.replicas = 0);
     harness.advance(Span::secs(16));
-    assert_eq!(replicas(&harness), 0, "a target of zero is left alone");
-    assert_eq!(condition(&harness, &desired_replicas::SCALING_ACTIVE).1, "ScalingDisabled");
+    assert_eq!(deployment_replicas(&harness), 0, "a target of zero is left alone");
+    assert_eq!(hpa_condition(&harness, &desired_replicas::SCALING_ACTIVE).1, "ScalingDisabled");
 }
 
 #[test]
 fn target_in_another_api_group_is_not_scaled() {
-    let mut harness = harness(3);
+    let mut harness = harness_with_hpa(3);
     set_pods(&mut harness, 3, 500);
     for (version, kind, message) in [
         ("", "Deployment", "no matches for kind \"Deployment\" in group \"\""),
@@ -227,20 +233,20 @@ fn target_in_another_api_group_is_not_scaled() {
     ] {
         set_scale_target(&mut harness, version, kind);
         harness.advance(Span::secs(16));
-        assert_eq!(replicas(&harness), 3);
+        assert_eq!(deployment_replicas(&harness), 3);
         assert_eq!(take_unique_events(&mut harness), [format!("FailedGetScale: {message}")]);
-        let (status, reason) = condition(&harness, &ABLE_TO_SCALE);
+        let (status, reason) = hpa_condition(&harness, &ABLE_TO_SCALE);
         assert_eq!((status, reason.as_str()), (ConditionStatus::False, "FailedGetScale"));
     }
     // The API version is ignored; only the group must match.
     set_scale_target(&mut harness, "apps/v1beta1", "Deployment");
     harness.advance(Span::secs(16));
-    assert_eq!(replicas(&harness), 6);
+    assert_eq!(deployment_replicas(&harness), 6);
 }
 
 #[test]
 fn replication_controller_can_be_scaled() {
-    let mut harness = harness(3);
+    let mut harness = harness_with_hpa(3);
     let metadata = ObjectMeta::named("default", "web");
     let mut old = ReplicationController { metadata, ..ReplicationController::default() };
     old.spec.replicas = 3;
@@ -249,14 +255,14 @@ fn replication_controller_can_be_scaled() {
     set_scale_target(&mut harness, "v1", "ReplicationController");
     set_pods(&mut harness, 3, 500);
     harness.advance(Span::secs(16));
-    let old = harness.get::<ReplicationController>(&key("web"));
+    let old = harness.get::<ReplicationController>(&default_namespace_key("web"));
     assert_eq!(old.map(|old| old.spec.replicas), Some(6));
 }
 
 #[test]
 fn container_metric_uses_the_container_request() {
-    let mut harness = harness(2);
-    for pod in harness.all::<Pod>() {
+    let mut harness = harness_with_hpa(2);
+    for pod in harness.list_objects::<Pod>() {
         harness.modify::<Pod>(&pod.key(), |pod| {
             let mut app = Container { name: "app".into(), ..Container::default() };
             app.resources.requests.insert(CPU, Quantity::from_milli(250));
@@ -266,7 +272,7 @@ fn container_metric_uses_the_container_request() {
     }
     set_metrics(&mut harness, container_metric("app"));
     harness.advance(Span::secs(16));
-    assert_eq!(replicas(&harness), 4, "250m of 250m are twice the target");
+    assert_eq!(deployment_replicas(&harness), 4, "250m of 250m are twice the target");
     let reason = "cpu container resource utilization (percentage of request) above target";
     assert_eq!(
         take_unique_events(&mut harness),
@@ -275,7 +281,7 @@ fn container_metric_uses_the_container_request() {
 
     set_metrics(&mut harness, container_metric("proxy"));
     harness.advance(Span::secs(16));
-    assert_eq!(replicas(&harness), 4);
+    assert_eq!(deployment_replicas(&harness), 4);
     let message = "failed to get cpu utilization: unable to get metrics for resource cpu: failed to get \
                container metrics: container proxy not present in metrics for pod default/web-0";
     let full_message = format!("failed to get proxy container metric value: {message}");
@@ -291,7 +297,7 @@ fn container_metric_uses_the_container_request() {
 
 #[test]
 fn unavailable_metric_blocks_scale_down_but_not_scale_up() {
-    let mut harness = harness(3);
+    let mut harness = harness_with_hpa(3);
     let target = json!({"type": "Value", "value": 5});
     let cpu = json!({"name": "cpu", "target": {"type": "Utilization", "averageUtilization": 50}});
     let queue = json!({"metric": {"name": "queue"}, "target": target});
@@ -311,30 +317,32 @@ fn unavailable_metric_blocks_scale_down_but_not_scale_up() {
                resource (get queue.external.metrics.k8s.io)";
     set_pods(&mut harness, 3, 50);
     harness.advance(Span::mins(6));
-    assert_eq!(replicas(&harness), 3, "fewer might not be enough");
+    assert_eq!(deployment_replicas(&harness), 3, "fewer might not be enough");
     assert_eq!(take_unique_events(&mut harness).first().map(String::as_str), Some(message));
     set_pods(&mut harness, 3, 500);
     harness.advance(Span::secs(16));
-    assert_eq!(replicas(&harness), 6);
+    assert_eq!(deployment_replicas(&harness), 6);
 }
 
 #[test]
 fn overlapping_hpas_disable_scaling() {
-    let mut harness = harness(3);
-    let first = harness.get::<HorizontalPodAutoscaler>(&key("web")).expect("an autoscaler");
+    let mut harness = harness_with_hpa(3);
+    let first = harness
+        .get::<HorizontalPodAutoscaler>(&default_namespace_key("web"))
+        .expect("an autoscaler");
     let mut second = HorizontalPodAutoscaler::clone(&first);
     second.metadata = ObjectMeta::named("default", "second");
     harness.create(second);
     harness.advance(Span::secs(31));
     set_pods(&mut harness, 3, 500);
     harness.advance(Span::mins(1));
-    assert_eq!(replicas(&harness), 3);
-    let (status, reason) = condition(&harness, &desired_replicas::SCALING_ACTIVE);
+    assert_eq!(deployment_replicas(&harness), 3);
+    let (status, reason) = hpa_condition(&harness, &desired_replicas::SCALING_ACTIVE);
     assert_eq!((status, reason), (ConditionStatus::False, desired_replicas::AMBIGUOUS_SELECTOR));
     let message = "AmbiguousSelector: pods by selector app=web are controlled by more than one HPA \
                (e.g. [default/second default/web])";
     assert!(take_unique_events(&mut harness).iter().any(|event| event == message));
-    harness.remove(Kind::HorizontalPodAutoscaler, &key("second"));
+    harness.remove(Kind::HorizontalPodAutoscaler, &default_namespace_key("second"));
     harness.advance(Span::secs(31));
-    assert_eq!(replicas(&harness), 6);
+    assert_eq!(deployment_replicas(&harness), 6);
 }

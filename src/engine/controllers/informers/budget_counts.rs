@@ -25,7 +25,7 @@ fn is_healthy(pod: &Pod) -> bool {
 
 impl BudgetCounts {
     /// One sample pod per owner, plus one for unowned pods. Only their owner references are current.
-    pub(crate) fn samples(&self) -> Vec<&Arc<Pod>> {
+    pub(crate) fn sample_pod_per_owner(&self) -> Vec<&Arc<Pod>> {
         self.owners.values().map(|(_, pod)| pod).collect()
     }
 
@@ -68,7 +68,10 @@ impl Caches {
         {
             for (pod, delta) in [(new, 1), (old, -1)] {
                 let Some(pod) = pod else { continue };
-                for name in self.labels.selecting_names(Kind::PodDisruptionBudget, &pod.metadata) {
+                for name in self
+                    .labels
+                    .names_with_matching_selector(Kind::PodDisruptionBudget, &pod.metadata)
+                {
                     let key = ObjectKey::new(pod.metadata.namespace.clone(), name.clone());
                     if let Some(counts) = self.budget_counts.get_mut(&key) {
                         counts.add_pod(pod, delta);

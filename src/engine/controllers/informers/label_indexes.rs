@@ -5,7 +5,7 @@ use crate::api::{
     DaemonSet, Deployment, Job, Kind, LabelSelector, Labels, Object, ObjectKey, ObjectMeta,
     PodDisruptionBudget, ReplicaSet, ReplicationController, Resource as _, StatefulSet, Str,
 };
-use crate::client::{LabelIndex, SelectorIndex, requirements};
+use crate::client::{LabelIndex, SelectorIndex, selector_requirements};
 use crate::controllers::pod_counts_by_owner::{
     PodSelector, per_pod_labels, shared_labels, uses_per_pod_labels,
 };
@@ -23,7 +23,7 @@ pub(super) struct LabelIndexes {
     groups: SharedMap<(Str, Labels), Shared<OrderedSet<Str>>>,
     /// Indexes `groups` by label.
     group_labels: LabelIndex<Labels>,
-    /// Pods and their group, indexed by their per-pod labels.
+    /// Indexes each pod's shared labels and name by the labels that are specific to that pod.
     per_pod_labels: LabelIndex<(Labels, Str)>,
     /// The names of objects that could be adopted.
     orphans: OrderedMap<Kind, LabelIndex<Str>>,
@@ -75,7 +75,11 @@ impl LabelIndexes {
         let [before, after] =
             [&change.old, &change.new].map(|object| object.as_ref().and_then(object_selector));
         if before != after {
-            self.selectors.entry(kind).or_default().set(namespace, name.clone(), after.as_ref());
+            self.selectors.entry(kind).or_default().set_selector(
+                namespace,
+                name.clone(),
+                after.as_ref(),
+            );
         }
     }
 
@@ -110,7 +114,7 @@ impl LabelIndexes {
 
     /// Candidate pod names, grouped by shared labels. A selector on per-pod labels may match only part of a
     /// group.
-    pub(super) fn groups<'a>(
+    pub(super) fn candidate_pod_groups<'a>(
         &'a self,
         namespace: &'a Str,
         selector: &'a impl PodSelector,
@@ -125,9 +129,9 @@ impl LabelIndexes {
             .map(|names| &**names)
     }
 
-    /// If the selector requires per-pod labels, the names of the pods that have them, in the order of
-    /// [`Self::groups`].
-    pub(super) fn by_per_pod_labels(
+    /// Returns the names of the pods that have the pod-specific labels required by the selector, if it
+    /// requires any. The order is that of [`Self::groups`].
+    pub(super) fn find_by_per_pod_labels(
         &self,
         namespace: &Str,
         selector: &impl PodSelector,
@@ -139,7 +143,7 @@ impl LabelIndexes {
     }
 
     /// The sorted names of the orphans that match a selector.
-    pub(super) fn orphans(
+    pub(super) fn matching_orphan_names(
         &self,
         kind: Kind,
         namespace: &Str,
@@ -147,12 +151,12 @@ impl LabelIndexes {
     ) -> Vec<&Str> {
         let index = self.orphans.get(&kind);
         index
-            .map(|index| index.matching_keys(namespace, requirements(selector)))
+            .map(|index| index.matching_keys(namespace, selector_requirements(selector)))
             .unwrap_or_default()
     }
 
     /// The sorted names of the objects of `kind` whose selector matches `meta`.
-    pub(super) fn selecting_names(&self, kind: Kind, meta: &ObjectMeta) -> Vec<&Str> {
+    pub(super) fn names_with_matching_selector(&self, kind: Kind, meta: &ObjectMeta) -> Vec<&Str> {
         let index = self.selectors.get(&kind);
         index
             .map(|index| index.matching_selectors(&meta.namespace, &meta.labels))

@@ -1,4 +1,4 @@
-//! The controllers' cache queries, each answered from an index.
+//! Indexed lookups that the controllers run against the informer caches.
 
 use std::sync::Arc;
 
@@ -64,7 +64,7 @@ impl Caches {
     }
 
     /// The node count and total CPU per zone.
-    pub(crate) const fn zones(&self) -> &ZoneTotals {
+    pub(crate) const fn zone_totals(&self) -> &ZoneTotals {
         &self.zones
     }
 
@@ -83,15 +83,21 @@ impl Caches {
         namespace: &Str,
         selector: &LabelSelector,
     ) -> impl Iterator<Item = &'a Arc<R>> + use<'a, R> {
-        self.get_by_names(namespace.clone(), self.labels.orphans(R::KIND, namespace, selector))
+        self.get_by_names(
+            namespace.clone(),
+            self.labels.matching_orphan_names(R::KIND, namespace, selector),
+        )
     }
 
     /// The workloads or budgets whose selector matches `meta`, sorted by name.
-    pub(crate) fn objects_selecting<'a, R: Cached>(
+    pub(crate) fn objects_with_matching_selector<'a, R: Cached>(
         &'a self,
         meta: &ObjectMeta,
     ) -> impl Iterator<Item = &'a Arc<R>> + use<'a, R> {
-        self.get_by_names(meta.namespace.clone(), self.labels.selecting_names(R::KIND, meta))
+        self.get_by_names(
+            meta.namespace.clone(),
+            self.labels.names_with_matching_selector(R::KIND, meta),
+        )
     }
 
     fn get_by_names<'a, R: Cached>(
@@ -104,14 +110,15 @@ impl Caches {
     }
 
     /// The best volume for an unbound claim. With `delay_binding`, only pre-bound volumes qualify.
-    pub(crate) fn best_volume(
+    pub(crate) fn find_best_volume_for_claim(
         &self,
         claim: &PersistentVolumeClaim,
         delay_binding: bool,
     ) -> Option<&Arc<PersistentVolume>> {
         let fits =
             |volume: &PersistentVolume| volume.fits(claim) && !volume.metadata.is_terminating();
-        let candidates = self.volume_index.candidates(claim, usize::from(!delay_binding), fits);
+        let candidates =
+            self.volume_index.find_candidate_volumes(claim, usize::from(!delay_binding), fits);
         best_match(claim, candidates.into_iter(), delay_binding)
     }
 
@@ -174,9 +181,10 @@ impl Caches {
     ) -> impl Iterator<Item = &'a Arc<Pod>> {
         let per_pod = uses_per_pod_labels(selector);
         let candidates =
-            if per_pod { self.labels.by_per_pod_labels(namespace, selector) } else { None };
-        let groups =
-            candidates.is_none().then(|| self.labels.groups(namespace, selector).flatten());
+            if per_pod { self.labels.find_by_per_pod_labels(namespace, selector) } else { None };
+        let groups = candidates
+            .is_none()
+            .then(|| self.labels.candidate_pod_groups(namespace, selector).flatten());
         candidates
             .into_iter()
             .flatten()
@@ -192,6 +200,6 @@ impl Caches {
         if uses_per_pod_labels(selector) {
             return self.pods_with(namespace, selector).count();
         }
-        self.labels.groups(namespace, selector).map(OrderedSet::len).sum()
+        self.labels.candidate_pod_groups(namespace, selector).map(OrderedSet::len).sum()
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::api::well_known_constants::LABEL_ZONE;
 use crate::api::{Node, Str};
 use crate::controllers::endpoint_slice::topology_hints::{
-    ZoneAmounts, counts_for_hints, zone_and_cpu,
+    ZoneAmounts, is_eligible_for_hints, zone_and_cpu,
 };
 use crate::kernel::OrderedMap;
 
@@ -15,11 +15,11 @@ pub(crate) struct ZoneTotals {
     nodes: ZoneAmounts,
     /// The total CPU of the nodes that are eligible for topology hints.
     cpu: ZoneAmounts,
-    /// The number of such nodes that lack a zone or CPU.
+    /// The number of nodes that are eligible for topology hints but have no zone or CPU information.
     unknown: i128,
 }
 
-fn add(sums: &mut OrderedMap<Str, i128>, zone: &Str, amount: i128) {
+fn add_to_zone_total(sums: &mut OrderedMap<Str, i128>, zone: &Str, amount: i128) {
     let sum = sums.entry(zone.clone()).or_default();
     *sum += amount;
     if *sum == 0 {
@@ -35,23 +35,23 @@ impl ZoneTotals {
 
     fn add_node(&mut self, node: &Node, delta: i128) {
         if let Some(zone) = node.metadata.labels.get(&LABEL_ZONE) {
-            add(&mut self.nodes, zone, delta);
+            add_to_zone_total(&mut self.nodes, zone, delta);
         }
-        if counts_for_hints(node) {
+        if is_eligible_for_hints(node) {
             match zone_and_cpu(node) {
-                Some((zone, cpu)) => add(&mut self.cpu, zone, cpu * delta),
+                Some((zone, cpu)) => add_to_zone_total(&mut self.cpu, zone, cpu * delta),
                 None => self.unknown += delta,
             }
         }
     }
 
     /// The zones that have nodes, sorted.
-    pub(crate) fn names(&self) -> impl Iterator<Item = &Str> {
+    pub(crate) fn zone_names(&self) -> impl Iterator<Item = &Str> {
         self.nodes.keys()
     }
 
     /// Equivalent to `topology_hints::cpu_by_zone` over all nodes.
-    pub(crate) fn cpu(&self) -> Option<&ZoneAmounts> {
+    pub(crate) fn cpu_by_zone(&self) -> Option<&ZoneAmounts> {
         (self.unknown == 0 && self.cpu.len() > 1).then_some(&self.cpu)
     }
 }

@@ -1,5 +1,5 @@
-//! Per-index failure counts (`backoffLimitPerIndex`): a pod carries its index's count, so a failed
-//! pod is kept until its replacement has inherited it.
+//! Per-index failure counts (`backoffLimitPerIndex`). The count is stored in a pod annotation, so a failed
+//! pod is kept until the count has been copied to its replacement.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/job/{indexed_job_utils,backoff_utils}.go.
 
@@ -46,8 +46,8 @@ pub(super) fn failed_indexes(job: &Job, pods: &[Arc<Pod>]) -> IndexIntervals {
     IndexIntervals::parse(&text, completions).with(new)
 }
 
-/// The last failed pod of each index to retry. Pods in `handled` have had their finalizer removed and are
-/// already replaced.
+/// Returns the last failed pod of each completion index that will be retried. Pods in `handled` have had
+/// their finalizer removed and are already replaced.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/job/indexed_job_utils.go
 /// `getPodsWithDelayedDeletionPerIndex`.
@@ -81,7 +81,7 @@ pub(super) fn pods_awaiting_replacement(
     last
 }
 
-/// How long an index must wait after its last failed pod.
+/// Returns the remaining backoff before the last failed pod of a completion index may be replaced.
 pub fn remaining_backoff(last: Option<&Arc<Pod>>, delays: (Span, Span), now: Time) -> Span {
     let Some(pod) = last else { return Span::ZERO };
     let before = annotation_count(pod, &FAILURE_COUNT) + annotation_count(pod, &IGNORED_COUNT);

@@ -46,7 +46,7 @@ impl IndexIntervals {
         }
     }
 
-    /// The union with `more`.
+    /// Returns the union of this set and the given indexes.
     #[must_use]
     pub fn with(&self, more: impl IntoIterator<Item = i32>) -> Self {
         let more = more.into_iter().map(|index| (index, index));
@@ -166,7 +166,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn index_sets_parse_and_format() {
+    fn index_intervals_are_parsed_and_formatted() {
         let check = |text: &str, expected: &str| {
             assert_eq!(IndexIntervals::parse(text, 20).to_string(), expected, "{text}");
         };

@@ -1,7 +1,7 @@
 //! Job controller: runs pods to completion until enough of them have succeeded.
 //!
-//! Soft state: expectations for creations, deletions and finalizer removals, and the failure count since the
-//! last success. A restart shortens the next backoff.
+//! Soft state: the expectations for creations, deletions and finalizer removals, and the failure count since
+//! the last success, are kept only in memory. A restart therefore shortens the next backoff.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -43,7 +43,7 @@ use super::informers::InformerEvent;
 use super::pod_control::{is_relevant_pod_change, owner_of};
 
 pub use sync::JobSync;
-use sync::{JobSoftState, remove_tracking_finalizer};
+use sync::{JobControllerState, remove_tracking_finalizer};
 use sync_plan::has_tracking_finalizer;
 
 /// How long pod changes are batched before their Job is synced.
@@ -64,7 +64,7 @@ pub enum JobQueueKey {
 
 #[derive(Clone, Debug, Default)]
 pub struct JobController {
-    state: JobSoftState,
+    state: JobControllerState,
 }
 
 impl Controller for JobController {
@@ -116,7 +116,7 @@ impl Controller for JobController {
             JobQueueKey::Orphan(key) => return sync_orphan_pod(view, key),
         };
         let Some(job) = view.caches.get::<Job>(key) else {
-            self.state.forget(key);
+            self.state.forget_job(key);
             return ReconcilePlan::done();
         };
         if job.spec.managed_by.as_ref().is_some_and(|name| *name != MANAGED_BY) {
@@ -126,7 +126,7 @@ impl Controller for JobController {
             self.state.failures.remove(key);
             return ReconcilePlan::done();
         }
-        JobSync::begin(view, &mut self.state, job)
+        JobSync::start_sync(view, &mut self.state, job)
     }
 
     fn resume(
@@ -136,7 +136,7 @@ impl Controller for JobController {
         sync: Box<JobSync>,
         answers: Vec<CallResult>,
     ) -> ReconcilePlan<Box<JobSync>> {
-        sync.resume(view, &mut self.state, &answers)
+        sync.resume_sync(view, &mut self.state, &answers)
     }
 }
 
@@ -155,7 +155,7 @@ impl JobController {
             if new.is_some_and(|pod| has_tracking_finalizer(pod)) {
                 queue.add(JobQueueKey::Orphan(pod.key()));
             } else if new.is_some() && pod.metadata.controller().is_none() {
-                jobs_selecting(view, pod)
+                jobs_matching_pod(view, pod)
                     .for_each(|job| queue.add_after(JobQueueKey::Job(job.key()), BATCH_PERIOD));
             }
             return;
@@ -174,12 +174,12 @@ impl JobController {
 }
 
 /// The Jobs that could adopt a pod.
-fn jobs_selecting<'a>(
+fn jobs_matching_pod<'a>(
     view: &'a ControllerView<'_>,
     pod: &'a Pod,
 ) -> impl Iterator<Item = &'a Arc<Job>> {
     let is_narrow = |selector: &LabelSelector| !selector.is_empty();
-    let jobs = view.caches.objects_selecting::<Job>(&pod.metadata);
+    let jobs = view.caches.objects_with_matching_selector::<Job>(&pod.metadata);
     jobs.filter(move |job| job.spec.selector.as_ref().is_some_and(is_narrow))
 }
 

@@ -57,8 +57,8 @@ impl BackoffRecord {
     }
 }
 
-/// The latest container finish time. Sidecars count even if a main container has none. `None` while a sidecar
-/// is running.
+/// Returns the latest container finish time, or `None` while a sidecar is running. Sidecars are considered
+/// even if a main container has no finish time.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/job/backoff_utils.go `getFinishTimeFromContainers`.
 fn container_finish_time(pod: &Pod) -> Option<Time> {

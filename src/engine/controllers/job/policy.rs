@@ -30,7 +30,8 @@ pub fn replaces_only_failed(job: &Job) -> bool {
         || job.spec.pod_failure_policy.is_some()
 }
 
-/// Whether a pod counts as failed. A terminating pod does if it is replaced immediately.
+/// Whether a pod counts as failed. A terminating pod counts as failed if the Job replaces such pods
+/// immediately.
 pub fn is_failed(pod: &Pod, job: &Job) -> bool {
     let terminating = pod.metadata.is_terminating() && pod.status.phase != PodPhase::Succeeded;
     pod.status.phase == PodPhase::Failed || terminating && !replaces_only_failed(job)

@@ -23,17 +23,17 @@ use super::sync_plan::{
 
 /// The state that the controller keeps between syncs.
 #[derive(Clone, Debug, Default)]
-pub(super) struct JobSoftState {
+pub(super) struct JobControllerState {
     pub(super) expectations: Expectations,
     /// Failures since the last success, by Job.
     pub(super) failures: OrderedMap<ObjectKey, BackoffRecord>,
-    /// Pods whose finalizer removal the cache does not show yet, by Job.
+    /// For each Job, the pods whose finalizer was removed but still appears in the cache.
     pub(super) removed_finalizers: OrderedMap<ObjectKey, OrderedSet<Uid>>,
 }
 
-impl JobSoftState {
+impl JobControllerState {
     /// Drops the state of a deleted or finished Job.
-    pub(super) fn forget(&mut self, key: &ObjectKey) {
+    pub(super) fn forget_job(&mut self, key: &ObjectKey) {
         self.expectations.forget(key);
         self.failures.remove(key);
         self.removed_finalizers.remove(key);
@@ -81,9 +81,9 @@ enum JobPhase {
 type JobStep = ReconcilePlan<Box<JobSync>>;
 
 impl JobSync {
-    pub(super) fn begin(
+    pub(super) fn start_sync(
         view: &ControllerView<'_>,
-        state: &mut JobSoftState,
+        state: &mut JobControllerState,
         job: &Arc<Job>,
     ) -> JobStep {
         let sync = Box::new(JobSync {
@@ -116,10 +116,10 @@ impl JobSync {
         ReconcilePlan::then(calls, self).saying(events)
     }
 
-    pub(super) fn resume(
+    pub(super) fn resume_sync(
         mut self: Box<Self>,
         view: &ControllerView<'_>,
-        state: &mut JobSoftState,
+        state: &mut JobControllerState,
         results: &[CallResult],
     ) -> JobStep {
         match std::mem::replace(&mut self.phase, JobPhase::Flush) {
@@ -140,7 +140,7 @@ impl JobSync {
     fn on_pods_claimed(
         mut self: Box<Self>,
         view: &ControllerView<'_>,
-        state: &mut JobSoftState,
+        state: &mut JobControllerState,
         claimed: AdoptionProgress<Pod>,
     ) -> JobStep {
         let pods = match claimed {
@@ -196,7 +196,7 @@ impl JobSync {
         self.create_next_batch(state)
     }
 
-    fn create_next_batch(mut self: Box<Self>, state: &mut JobSoftState) -> JobStep {
+    fn create_next_batch(mut self: Box<Self>, state: &mut JobControllerState) -> JobStep {
         if self.create.is_empty() {
             return self.flush_status(state);
         }
@@ -209,7 +209,7 @@ impl JobSync {
 
     fn on_pods_created(
         mut self: Box<Self>,
-        state: &mut JobSoftState,
+        state: &mut JobControllerState,
         results: &[CallResult],
     ) -> JobStep {
         self.outcome.made += count_i32(results.iter().filter(|result| result.is_ok()));
@@ -226,7 +226,7 @@ impl JobSync {
     /// Pods whose finalizer could not be removed are not deleted.
     fn on_excess_pods_released(
         mut self: Box<Self>,
-        state: &mut JobSoftState,
+        state: &mut JobControllerState,
         results: &[CallResult],
     ) -> JobStep {
         let JobAction::Shrink(pods) = &mut self.action else { return self.flush_status(state) };
@@ -245,7 +245,7 @@ impl JobSync {
         self.delete_pods(state)
     }
 
-    fn delete_pods(self: Box<Self>, state: &mut JobSoftState) -> JobStep {
+    fn delete_pods(self: Box<Self>, state: &mut JobControllerState) -> JobStep {
         let (JobAction::End(pods) | JobAction::Shrink(pods)) = &self.action else {
             return self.flush_status(state);
         };
@@ -263,7 +263,7 @@ impl JobSync {
 
     fn on_pods_deleted(
         mut self: Box<Self>,
-        state: &mut JobSoftState,
+        state: &mut JobControllerState,
         results: &[CallResult],
     ) -> JobStep {
         let (JobAction::End(pods) | JobAction::Shrink(pods)) = self.action.clone() else {
@@ -278,7 +278,7 @@ impl JobSync {
     }
 
     /// Writes any status change before finalizers are removed.
-    fn flush_status(mut self: Box<Self>, state: &mut JobSoftState) -> JobStep {
+    fn flush_status(mut self: Box<Self>, state: &mut JobControllerState) -> JobStep {
         let Some(plan) = &mut self.plan else { return ReconcilePlan::retry() };
         let event = plan.worked(&self.action, self.outcome);
         self.release = plan.count();
@@ -306,7 +306,7 @@ impl JobSync {
 
     fn on_status_flushed(
         mut self: Box<Self>,
-        state: &mut JobSoftState,
+        state: &mut JobControllerState,
         results: &[CallResult],
     ) -> JobStep {
         if !self.store_updated_job(results) {
@@ -315,7 +315,7 @@ impl JobSync {
         self.remove_finalizers(state)
     }
 
-    fn remove_finalizers(self: Box<Self>, state: &mut JobSoftState) -> JobStep {
+    fn remove_finalizers(self: Box<Self>, state: &mut JobControllerState) -> JobStep {
         let key = self.job.key();
         if let Some(plan) = &self.plan {
             state.failures.insert(key.clone(), plan.failures);
@@ -331,7 +331,7 @@ impl JobSync {
 
     fn on_finalizers_removed(
         mut self: Box<Self>,
-        state: &mut JobSoftState,
+        state: &mut JobControllerState,
         results: &[CallResult],
     ) -> JobStep {
         let key = self.job.key();
@@ -355,7 +355,7 @@ impl JobSync {
         let events = if self.finalizer_failed { Vec::new() } else { plan.counted(&released) };
         match self.update_status_if_changed() {
             Some(call) => self.send_calls(vec![call], JobPhase::Finish(events)),
-            None => self.finish(),
+            None => self.finish_sync(),
         }
     }
 
@@ -368,10 +368,10 @@ impl JobSync {
             return ReconcilePlan::retry().saying(self.events.said);
         }
         events.into_iter().for_each(|event| self.record_event(event));
-        self.finish()
+        self.finish_sync()
     }
 
-    fn finish(self: Box<Self>) -> JobStep {
+    fn finish_sync(self: Box<Self>) -> JobStep {
         if self.failed || self.finalizer_failed {
             return ReconcilePlan::retry().saying(self.events.said);
         }

@@ -210,7 +210,7 @@ impl SyncPlan {
         self.job.spec.completion_mode == CompletionMode::Indexed
     }
 
-    fn fail(&mut self, reason: &str, message: &str) {
+    fn mark_job_failed(&mut self, reason: &str, message: &str) {
         self.finished = Some(new_condition(FAILURE_TARGET, reason, message, self.now));
     }
 
@@ -234,12 +234,12 @@ impl SyncPlan {
         let failed = self.pods.iter().filter(|pod| rules.is_some() && is_failed(pod, &self.job));
         let by_rule = failed.filter_map(|pod| match_failure_policy(rules, pod).fails_job).next();
         if let Some(message) = by_rule {
-            return self.fail("PodFailurePolicy", &message);
+            return self.mark_job_failed("PodFailurePolicy", &message);
         }
         let limit = spec.backoff_limit.unwrap_or(6);
-        if self.failed > limit || self.restarts_exceed(limit) {
+        if self.failed > limit || self.restarts_reached_limit(limit) {
             let message = "Job has reached the specified backoff limit";
-            return self.fail("BackoffLimitExceeded", message);
+            return self.mark_job_failed("BackoffLimitExceeded", message);
         }
         let deadline = spec.active_deadline_seconds.filter(|_| !spec.suspend);
         if let (Some(seconds), Some(start)) = (deadline, self.job.status.start_time) {
@@ -247,14 +247,14 @@ impl SyncPlan {
             let remaining = allowed.saturating_sub(self.now.0.since(start.0));
             if remaining.is_zero() {
                 let message = "Job was active longer than specified deadline";
-                return self.fail("DeadlineExceeded", message);
+                return self.mark_job_failed("DeadlineExceeded", message);
             }
             self.after = Some(remaining);
         }
     }
 
     /// Whether container restarts under `OnFailure` have reached the backoff limit.
-    fn restarts_exceed(&self, limit: i32) -> bool {
+    fn restarts_reached_limit(&self, limit: i32) -> bool {
         if self.job.spec.template.spec.restart_policy != RestartPolicy::OnFailure {
             return false;
         }
@@ -280,12 +280,12 @@ impl SyncPlan {
             let max = self.job.spec.max_failed_indexes;
             if self.finished.is_none() && max.is_some_and(|max| count > max) {
                 let message = "Job has exceeded the specified maximal number of failed indexes";
-                self.fail("MaxFailedIndexesExceeded", message);
+                self.mark_job_failed("MaxFailedIndexesExceeded", message);
             } else if self.finished.is_none()
                 && count > 0
                 && count + self.done.total() >= completions
             {
-                self.fail("FailedIndexes", "Job has failed indexes");
+                self.mark_job_failed("FailedIndexes", "Job has failed indexes");
             }
             let pods = (&self.pods[..], &self.handled);
             self.replaced = backoff_per_index::pods_awaiting_replacement(

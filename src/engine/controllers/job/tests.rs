@@ -8,7 +8,7 @@ use crate::api::job_policy::{
 use crate::api::pod::{ContainerState, ContainerStateTerminated, ContainerStatus, RestartPolicy};
 use crate::api::{Object, PodPhase, Time};
 
-use super::super::test_harness::{Harness, key, make_ready};
+use super::super::test_harness::{Harness, default_namespace_key, make_ready};
 use super::super::work_queue_runner::Runner;
 use super::completion_indexes::completion_index;
 use super::*;
@@ -33,12 +33,12 @@ fn harness_with_job(change: impl FnOnce(&mut Job)) -> Harness {
 }
 
 fn get_job(harness: &Harness) -> Arc<Job> {
-    harness.get::<Job>(&key("sum")).unwrap()
+    harness.get::<Job>(&default_namespace_key("sum")).unwrap()
 }
 
 fn active_pods(harness: &Harness) -> Vec<Arc<Pod>> {
     harness
-        .all::<Pod>()
+        .list_objects::<Pod>()
         .into_iter()
         .filter(|pod| !pod.is_terminal() && !pod.metadata.is_terminating())
         .collect()
@@ -68,7 +68,7 @@ fn finish_all_pods(harness: &mut Harness, exit_code: i32) {
     harness.advance(Span::secs(2));
 }
 
-fn counts(harness: &Harness) -> (i32, i32, i32) {
+fn status_pod_counts(harness: &Harness) -> (i32, i32, i32) {
     let status = &get_job(harness).status;
     (status.active, status.succeeded, status.failed)
 }
@@ -79,16 +79,16 @@ fn job_respects_parallelism_until_completions_are_reached() {
         job.spec.parallelism = Some(2);
         job.spec.completions = Some(5);
     });
-    assert_eq!((active_pods(&harness).len(), counts(&harness)), (2, (2, 0, 0)));
+    assert_eq!((active_pods(&harness).len(), status_pod_counts(&harness)), (2, (2, 0, 0)));
     finish_all_pods(&mut harness, 0);
-    assert_eq!((active_pods(&harness).len(), counts(&harness)), (2, (2, 2, 0)));
+    assert_eq!((active_pods(&harness).len(), status_pod_counts(&harness)), (2, (2, 2, 0)));
     finish_all_pods(&mut harness, 0);
-    assert_eq!((active_pods(&harness).len(), counts(&harness)), (1, (1, 4, 0)));
+    assert_eq!((active_pods(&harness).len(), status_pod_counts(&harness)), (1, (1, 4, 0)));
     finish_all_pods(&mut harness, 0);
-    assert_eq!(counts(&harness), (0, 5, 0));
+    assert_eq!(status_pod_counts(&harness), (0, 5, 0));
     let done = get_job(&harness);
     assert!(done.status.conditions.is_true(&COMPLETE) && done.status.completion_time.is_some());
-    assert!(harness.all::<Pod>().iter().all(|pod| !has_tracking_finalizer(pod)));
+    assert!(harness.list_objects::<Pod>().iter().all(|pod| !has_tracking_finalizer(pod)));
     assert_eq!(harness.event_messages().last().unwrap(), "Completed: Job completed");
 }
 
@@ -106,7 +106,7 @@ fn failed_pod_is_retried_with_backoff_up_to_the_limit() {
     finish_all_pods(&mut harness, 1);
     let finished = get_job(&harness);
     assert!(finished.status.conditions.is_true(&FAILED));
-    assert_eq!((counts(&harness), active_pods(&harness).len()), ((0, 0, 3), 0));
+    assert_eq!((status_pod_counts(&harness), active_pods(&harness).len()), ((0, 0, 3), 0));
     let want = "BackoffLimitExceeded: Job has reached the specified backoff limit";
     assert_eq!(harness.event_messages().last().unwrap(), want);
 }
@@ -141,7 +141,7 @@ fn indexed_job_completes_when_every_index_succeeds() {
 }
 
 #[test]
-fn backoff_limit_per_index_fails_only_that_index() {
+fn exceeding_backoff_limit_per_index_does_not_fail_other_indexes() {
     let mut harness = harness_with_job(|job| {
         job.spec.completion_mode = CompletionMode::Indexed;
         job.spec.parallelism = Some(2);
@@ -179,7 +179,7 @@ fn pod_failure_policy_fails_the_job_or_ignores_the_failure() {
     });
     finish_all_pods(&mut harness, 3);
     harness.advance(Span::secs(60));
-    assert_eq!((counts(&harness), active_pods(&harness).len()), ((1, 0, 0), 1));
+    assert_eq!((status_pod_counts(&harness), active_pods(&harness).len()), ((1, 0, 0), 1));
     finish_all_pods(&mut harness, 42);
     assert!(get_job(&harness).status.conditions.is_true(&FAILED));
     let events = harness.event_messages();
@@ -189,7 +189,7 @@ fn pod_failure_policy_fails_the_job_or_ignores_the_failure() {
 }
 
 #[test]
-fn success_policy_completes_the_job_after_one_index() {
+fn success_policy_completes_the_job_when_one_index_succeeds() {
     let mut harness = harness_with_job(|job| {
         job.spec.completion_mode = CompletionMode::Indexed;
         job.spec.parallelism = Some(3);
@@ -203,8 +203,11 @@ fn success_policy_completes_the_job_after_one_index() {
     finish_pod(&mut harness, &leader, 0);
     for _ in 0..3 {
         harness.advance(Span::secs(2));
-        let terminating: Vec<_> =
-            harness.all::<Pod>().into_iter().filter(|pod| pod.metadata.is_terminating()).collect();
+        let terminating: Vec<_> = harness
+            .list_objects::<Pod>()
+            .into_iter()
+            .filter(|pod| pod.metadata.is_terminating())
+            .collect();
         terminating.iter().for_each(|pod| harness.remove(Kind::Pod, &pod.key()));
     }
     let finished = get_job(&harness);
@@ -217,7 +220,7 @@ fn job_can_be_suspended_and_resumed() {
     let mut harness = harness_with_job(|job| job.spec.suspend = true);
     assert_eq!(active_pods(&harness).len(), 0);
     let set_suspend = |harness: &mut Harness, suspend| {
-        harness.modify::<Job>(&key("sum"), |job| {
+        harness.modify::<Job>(&default_namespace_key("sum"), |job| {
             job.spec.suspend = suspend;
             job.metadata.generation += 1;
         });
@@ -226,7 +229,7 @@ fn job_can_be_suspended_and_resumed() {
     set_suspend(&mut harness, false);
     assert_eq!(active_pods(&harness).len(), 1);
     set_suspend(&mut harness, true);
-    assert_eq!((active_pods(&harness).len(), counts(&harness)), (0, (0, 0, 0)));
+    assert_eq!((active_pods(&harness).len(), status_pod_counts(&harness)), (0, (0, 0, 0)));
     let events: Vec<String> =
         harness.event_messages().into_iter().filter(|event| !event.starts_with("Succ")).collect();
     assert_eq!(
@@ -236,7 +239,7 @@ fn job_can_be_suspended_and_resumed() {
 }
 
 #[test]
-fn adopted_pod_is_tracked_and_released_pod_is_not() {
+fn tracking_finalizer_is_added_on_adoption_and_removed_on_release() {
     let mut harness = harness_with_job(|job| {
         job.spec.parallelism = Some(2);
         job.spec.completions = Some(2);
@@ -254,7 +257,7 @@ fn adopted_pod_is_tracked_and_released_pod_is_not() {
     assert!(!has_tracking_finalizer(&released) && released.metadata.controller().is_none());
     finish_pod(&mut harness, &adopted, 0);
     harness.advance(Span::secs(2));
-    assert_eq!(counts(&harness), (1, 1, 0));
+    assert_eq!(status_pod_counts(&harness), (1, 1, 0));
     assert!(!has_tracking_finalizer(&harness.get::<Pod>(&adopted.key()).unwrap()));
 }
 
@@ -303,8 +306,8 @@ fn deleted_pod_counts_as_failed_and_job_deletion_removes_finalizers() {
     let now = Time(harness.now);
     harness.modify::<Pod>(&pod.key(), |pod| pod.metadata.deletion_timestamp = Some(now));
     harness.advance(Span::secs(15));
-    assert_eq!((active_pods(&harness).len(), counts(&harness)), (1, (1, 0, 1)));
-    harness.remove(Kind::Job, &key("sum"));
+    assert_eq!((active_pods(&harness).len(), status_pod_counts(&harness)), (1, (1, 0, 1)));
+    harness.remove(Kind::Job, &default_namespace_key("sum"));
     harness.run_until_idle();
-    assert!(harness.all::<Pod>().iter().all(|pod| !has_tracking_finalizer(pod)));
+    assert!(harness.list_objects::<Pod>().iter().all(|pod| !has_tracking_finalizer(pod)));
 }

@@ -48,7 +48,7 @@ impl TaintChange {
     }
 }
 
-fn taint(key: Str, effect: TaintEffect, now: Time) -> Taint {
+fn new_taint(key: Str, effect: TaintEffect, now: Time) -> Taint {
     Taint { key, value: Str::new(), effect, time_added: Some(now) }
 }
 
@@ -63,7 +63,7 @@ pub fn no_schedule_changes(node: &Node, now: Time) -> TaintChange {
     let mut reconcile = |key: Str, desired: bool| {
         let is_tainted = has_taint(node, &key, effect);
         if desired && !is_tainted {
-            change.add.push(taint(key, effect, now));
+            change.add.push(new_taint(key, effect, now));
         } else if is_tainted && !desired {
             change.remove.push(Taint { key, effect, ..Taint::default() });
         }
@@ -104,7 +104,7 @@ pub fn no_execute_action(node: &Node, ready: ConditionStatus, now: Time) -> NoEx
     if has_taint(node, &forbidden, effect) {
         let remove = vec![Taint { key: forbidden, effect, ..Taint::default() }];
         return NoExecuteAction::Now(TaintChange {
-            add: vec![taint(desired, effect, now)],
+            add: vec![new_taint(desired, effect, now)],
             remove,
         });
     }
@@ -120,7 +120,7 @@ pub fn eviction_taint_change(node: &Node, now: Time) -> Option<TaintChange> {
         effect,
         ..Taint::default()
     });
-    let add = vec![taint(desired, effect, now)];
+    let add = vec![new_taint(desired, effect, now)];
     Some(TaintChange { add, remove: forbidden.into_iter().collect() })
 }
 
@@ -147,7 +147,7 @@ mod tests {
     use super::*;
     use crate::api::conditions::Condition;
 
-    fn node(ready: ConditionStatus, taints: &[(Str, TaintEffect)]) -> Node {
+    fn make_node(ready: ConditionStatus, taints: &[(Str, TaintEffect)]) -> Node {
         let mut node = Node::default();
         node.status.conditions.0.push(Condition::new(READY, ready, Str::new(), Str::new()));
         let taint = |(key, effect): &(Str, TaintEffect)| Taint {
@@ -159,7 +159,7 @@ mod tests {
         node
     }
 
-    fn keys(taints: &[Taint]) -> Vec<&str> {
+    fn taint_keys(taints: &[Taint]) -> Vec<&str> {
         taints.iter().map(|taint| taint.key.as_str()).collect()
     }
 
@@ -167,28 +167,29 @@ mod tests {
     fn no_schedule_taints_match_conditions_and_other_taints_are_kept() {
         let foreign = (Str::from("dedicated"), TaintEffect::NoSchedule);
         let stale = (TAINT_NOT_READY, TaintEffect::NoSchedule);
-        let mut node = node(ConditionStatus::Unknown, &[foreign, stale]);
+        let mut node = make_node(ConditionStatus::Unknown, &[foreign, stale]);
         node.spec.unschedulable = true;
         let change = no_schedule_changes(&node, Time::default());
-        assert_eq!(keys(&change.add), [TAINT_UNREACHABLE, TAINT_UNSCHEDULABLE]);
-        assert_eq!(keys(&change.remove), [TAINT_NOT_READY]);
+        assert_eq!(taint_keys(&change.add), [TAINT_UNREACHABLE, TAINT_UNSCHEDULABLE]);
+        assert_eq!(taint_keys(&change.remove), [TAINT_NOT_READY]);
     }
 
     #[test]
-    fn first_no_execute_taint_is_queued_but_a_swap_is_immediate() {
+    fn adding_no_execute_taint_is_rate_limited_but_replacing_it_is_immediate() {
         let now = Time::default();
-        let untainted = node(ConditionStatus::Unknown, &[]);
+        let untainted = make_node(ConditionStatus::Unknown, &[]);
         assert_eq!(
             no_execute_action(&untainted, ConditionStatus::Unknown, now),
             NoExecuteAction::Wait
         );
-        let other = node(ConditionStatus::Unknown, &[(TAINT_NOT_READY, TaintEffect::NoExecute)]);
+        let other =
+            make_node(ConditionStatus::Unknown, &[(TAINT_NOT_READY, TaintEffect::NoExecute)]);
         let NoExecuteAction::Now(change) = no_execute_action(&other, ConditionStatus::Unknown, now)
         else {
             unreachable!("the taints are swapped at once")
         };
         assert_eq!(
-            (keys(&change.add), keys(&change.remove)),
+            (taint_keys(&change.add), taint_keys(&change.remove)),
             (vec![TAINT_UNREACHABLE.as_str()], vec![TAINT_NOT_READY.as_str()],)
         );
         let mut same = other.clone();

@@ -1,4 +1,4 @@
-//! The updates after a node health check: the node's status, its taints, and marking its pods not
+//! Applies the result of a node health check: updates the node's status and taints, and marks its pods as not
 //! ready.
 
 use std::sync::Arc;

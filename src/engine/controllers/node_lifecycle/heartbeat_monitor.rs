@@ -151,23 +151,23 @@ mod tests {
     use super::*;
     use crate::kernel::SimTime;
 
-    fn at(secs: u64) -> Time {
+    fn time_at_secs(secs: u64) -> Time {
         Time(SimTime::from_secs(secs))
     }
 
-    fn node(heartbeat: u64) -> Node {
+    fn node_with_heartbeat(heartbeat: u64) -> Node {
         let mut node = Node::default();
         let (reason, message) = ("KubeletReady".into(), Str::new());
         let mut ready = Condition::new(READY, true, reason, message);
-        ready.last_heartbeat_time = Some(at(heartbeat));
-        ready.last_transition_time = Some(at(0));
+        ready.last_heartbeat_time = Some(time_at_secs(heartbeat));
+        ready.last_transition_time = Some(time_at_secs(0));
         node.status.conditions.0.push(ready);
         node
     }
 
-    fn lease(renewed: u64) -> Lease {
+    fn lease_renewed_at(renewed: u64) -> Lease {
         let mut lease = Lease::default();
-        lease.spec.renew_time = Some(at(renewed));
+        lease.spec.renew_time = Some(time_at_secs(renewed));
         lease
     }
 
@@ -175,29 +175,40 @@ mod tests {
     fn heartbeat_timeout_uses_the_controller_clock() {
         // The kubelet's clock is far behind; only changes to its timestamps matter.
         let config = Config::default();
-        let first = NodeHealthData::look(None, &node(0), Some(&lease(3)), at(1000));
-        assert!(!first.is_silent(&config, at(1050)));
-        assert!(first.is_silent(&config, at(1051)));
-        let second = NodeHealthData::look(Some(first), &node(0), Some(&lease(13)), at(1045));
-        assert!(!second.is_silent(&config, at(1095)));
-        assert!(second.is_silent(&config, at(1096)));
+        let first = NodeHealthData::look(
+            None,
+            &node_with_heartbeat(0),
+            Some(&lease_renewed_at(3)),
+            time_at_secs(1000),
+        );
+        assert!(!first.is_silent(&config, time_at_secs(1050)));
+        assert!(first.is_silent(&config, time_at_secs(1051)));
+        let second = NodeHealthData::look(
+            Some(first),
+            &node_with_heartbeat(0),
+            Some(&lease_renewed_at(13)),
+            time_at_secs(1045),
+        );
+        assert!(!second.is_silent(&config, time_at_secs(1095)));
+        assert!(second.is_silent(&config, time_at_secs(1096)));
     }
 
     #[test]
     fn status_update_counts_as_a_heartbeat() {
         let config = Config::default();
-        let first = NodeHealthData::look(None, &node(0), None, at(0));
-        let second = NodeHealthData::look(Some(first), &node(40), None, at(40));
-        assert!(!second.is_silent(&config, at(90)));
-        assert_eq!(second.ready_transition, at(0), "the status is the same as before");
+        let first = NodeHealthData::look(None, &node_with_heartbeat(0), None, time_at_secs(0));
+        let second =
+            NodeHealthData::look(Some(first), &node_with_heartbeat(40), None, time_at_secs(40));
+        assert!(!second.is_silent(&config, time_at_secs(90)));
+        assert_eq!(second.ready_transition, time_at_secs(0), "the status is the same as before");
     }
 
     #[test]
     fn conditions_are_set_to_unknown_only_once() {
-        let mut silent = node(0);
-        let conditions = unknown_conditions(&silent, at(60));
+        let mut silent = node_with_heartbeat(0);
+        let conditions = unknown_conditions(&silent, time_at_secs(60));
         silent.status.conditions = conditions.unwrap_or_default();
         assert_eq!(silent.status.conditions.status(&READY), Some(ConditionStatus::Unknown));
-        assert_eq!(unknown_conditions(&silent, at(65)), None);
+        assert_eq!(unknown_conditions(&silent, time_at_secs(65)), None);
     }
 }

@@ -14,8 +14,8 @@
 //! node per 10 s per zone, and the taint eviction controller then evicts the pods as their tolerations
 //! expire. The steps communicate only through API objects.
 //!
-//! Soft state: each node's last heartbeat, the registered nodes, pending pod updates, and the zone states.
-//! After a restart every node gets a full grace period.
+//! Soft state: each node's last heartbeat, the registered nodes, pending pod updates and the zone states are
+//! kept only in memory. After a restart every node gets a full grace period.
 //!
 //! Simplified: one worker pool replaces upstream's three (8 for nodes, 4 for pods, 30 for the monitor). A
 //! failed status write is requeued rather than retried five times inline. OS and architecture labels are not
@@ -35,7 +35,7 @@ use crate::api::conditions::ConditionStatus;
 use crate::api::well_known_constants::{NS_KUBE_NODE_LEASE, READY};
 use crate::api::{Kind, Lease, Node, ObjectKey, Pod, Resource, Str, Uid};
 use crate::kernel::{OrderedMap, Span};
-use crate::wire::api::{ApiCall, Spelling};
+use crate::wire::api::{ApiCall, VerbAndSubresource};
 
 use super::controller_trait::{
     CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan, is_failure,
@@ -95,7 +95,7 @@ pub enum NodeLifecycleKey {
     Pod(ObjectKey),
 }
 
-/// The purpose of the in-flight calls.
+/// The step of the sync that is waiting for API responses.
 #[derive(Clone, Debug)]
 pub enum NodeLifecyclePhase {
     /// Writing the node's conditions. Holds the previous Ready status.
@@ -103,7 +103,7 @@ pub enum NodeLifecyclePhase {
     /// Marking pods as not ready.
     Mark {
         pods: Vec<Arc<Pod>>,
-        /// The index of the first pod call.
+        /// The index of the first API call that updates a pod.
         first: usize,
     },
     /// Adding a node's NoExecute taint.
@@ -131,7 +131,7 @@ impl Controller for NodeLifecycleController {
         Some(config.node_lifecycle.monitor_period)
     }
 
-    fn spelled(call: &ApiCall) -> Option<Spelling> {
+    fn spelled(call: &ApiCall) -> Option<VerbAndSubresource> {
         super::patch_as_update(call).filter(|_| call.kind() == Kind::Pod)
     }
 

@@ -1,7 +1,7 @@
 //! Tests of node failures, step by step, together with the taint eviction controller.
 
 use super::super::taint_eviction::TaintEvictionController;
-use super::super::test_harness::{Harness, key};
+use super::super::test_harness::{Harness, default_namespace_key};
 use super::super::work_queue_runner::Runner;
 use super::*;
 use crate::api::conditions::Condition;
@@ -9,7 +9,7 @@ use crate::api::pod::Toleration;
 use crate::api::well_known_constants::{LABEL_ZONE, TAINT_NOT_READY, TAINT_UNREACHABLE};
 use crate::api::{ObjectMeta, TaintEffect, Time};
 
-fn harness() -> Harness {
+fn new_harness() -> Harness {
     Harness::new(&[
         Runner::<NodeLifecycleController>::ENTRY,
         Runner::<TaintEvictionController>::ENTRY,
@@ -52,7 +52,7 @@ fn add_pod(harness: &mut Harness, name: &str, node: &str, tolerated: Option<i64>
 }
 
 /// Ticks every 5 s for `secs`. The nodes in `alive` renew their Leases before each tick.
-fn run(harness: &mut Harness, secs: u64, alive: &[&str]) {
+fn run_with_heartbeats(harness: &mut Harness, secs: u64, alive: &[&str]) {
     for _ in 0..secs / 5 {
         for name in alive {
             let now = Time(harness.now);
@@ -65,7 +65,7 @@ fn run(harness: &mut Harness, secs: u64, alive: &[&str]) {
     }
 }
 
-fn taints(harness: &Harness, name: &str) -> Vec<String> {
+fn node_taints(harness: &Harness, name: &str) -> Vec<String> {
     let node = harness.get::<Node>(&node_key(name)).unwrap();
     let text = |taint: &crate::api::Taint| format!("{}:{}", taint.key, taint.effect.name());
     let mut texts: Vec<String> = node.spec.taints.iter().map(text).collect();
@@ -73,7 +73,7 @@ fn taints(harness: &Harness, name: &str) -> Vec<String> {
     texts
 }
 
-fn post_ready(harness: &mut Harness, name: &str, status: bool) {
+fn set_node_ready_status(harness: &mut Harness, name: &str, status: bool) {
     let now = Time(harness.now);
     harness.modify::<Node>(&node_key(name), |node| {
         let mut ready = Condition::new(READY, status, "Kubelet".into(), Str::new());
@@ -85,10 +85,10 @@ fn post_ready(harness: &mut Harness, name: &str, status: bool) {
 
 #[test]
 fn unresponsive_node_is_marked_unknown_tainted_and_its_pods_evicted() {
-    let mut harness = harness();
+    let mut harness = new_harness();
     ["n1", "n2", "n3"].iter().for_each(|name| add_node(&mut harness, name, "a"));
     add_pod(&mut harness, "p", "n1", Some(300));
-    run(&mut harness, 10, &["n1", "n2", "n3"]);
+    run_with_heartbeats(&mut harness, 10, &["n1", "n2", "n3"]);
     let registered = "RegisteredNode: Node n1 event: Registered Node n1 in Controller";
     assert!(
         harness.event_messages().contains(&registered.to_owned()),
@@ -98,12 +98,12 @@ fn unresponsive_node_is_marked_unknown_tainted_and_its_pods_evicted() {
     harness.events.clear();
     harness.take_writes();
     // The last renewal was observed 5 s ago, so the grace period expires at the first check after 45 s.
-    run(&mut harness, 50, &["n2", "n3"]);
+    run_with_heartbeats(&mut harness, 50, &["n2", "n3"]);
     assert_eq!(harness.take_writes(), [""; 0], "nothing changed, nothing is written");
-    run(&mut harness, 5, &["n2", "n3"]);
+    run_with_heartbeats(&mut harness, 5, &["n2", "n3"]);
     assert_eq!(harness.take_writes(), ["update Node", "patch Pod", "patch Node", "patch Node"]);
     assert_eq!(
-        taints(&harness, "n1"),
+        node_taints(&harness, "n1"),
         ["node.kubernetes.io/unreachable:NoExecute", "node.kubernetes.io/unreachable:NoSchedule"]
     );
     assert_eq!(
@@ -114,9 +114,13 @@ fn unresponsive_node_is_marked_unknown_tainted_and_its_pods_evicted() {
     let condition = condition.status.conditions.get(&READY).cloned().unwrap();
     assert_eq!(condition.message, "Kubelet stopped posting node status.");
     harness.events.clear();
-    run(&mut harness, 290, &["n2", "n3"]);
-    assert!(harness.get::<Pod>(&key("p")).is_some_and(|pod| !pod.metadata.is_terminating()));
-    run(&mut harness, 10, &["n2", "n3"]);
+    run_with_heartbeats(&mut harness, 290, &["n2", "n3"]);
+    assert!(
+        harness
+            .get::<Pod>(&default_namespace_key("p"))
+            .is_some_and(|pod| !pod.metadata.is_terminating())
+    );
+    run_with_heartbeats(&mut harness, 10, &["n2", "n3"]);
     assert_eq!(
         harness.event_messages(),
         ["TaintManagerEviction: Marking for deletion Pod default/p"]
@@ -126,88 +130,97 @@ fn unresponsive_node_is_marked_unknown_tainted_and_its_pods_evicted() {
 
 #[test]
 fn node_that_recovers_in_time_keeps_its_pods() {
-    let mut harness = harness();
+    let mut harness = new_harness();
     ["n1", "n2"].iter().for_each(|name| add_node(&mut harness, name, "a"));
     add_pod(&mut harness, "p", "n1", Some(300));
-    run(&mut harness, 5, &["n1", "n2"]);
-    run(&mut harness, 100, &["n2"]);
-    assert_eq!(taints(&harness, "n1").len(), 2);
-    post_ready(&mut harness, "n1", true);
-    assert_eq!(taints(&harness, "n1").len(), 1, "NoSchedule goes at once");
+    run_with_heartbeats(&mut harness, 5, &["n1", "n2"]);
+    run_with_heartbeats(&mut harness, 100, &["n2"]);
+    assert_eq!(node_taints(&harness, "n1").len(), 2);
+    set_node_ready_status(&mut harness, "n1", true);
+    assert_eq!(node_taints(&harness, "n1").len(), 1, "NoSchedule goes at once");
     harness.events.clear();
-    run(&mut harness, 5, &["n1", "n2"]);
-    assert_eq!(taints(&harness, "n1"), [""; 0], "NoExecute goes with the next look");
+    run_with_heartbeats(&mut harness, 5, &["n1", "n2"]);
+    assert_eq!(node_taints(&harness, "n1"), [""; 0], "NoExecute goes with the next look");
     assert_eq!(
         harness.event_messages(),
         ["TaintManagerEviction: Cancelling deletion of Pod default/p"]
     );
-    run(&mut harness, 400, &["n1", "n2"]);
-    assert!(harness.get::<Pod>(&key("p")).is_some_and(|pod| !pod.metadata.is_terminating()));
+    run_with_heartbeats(&mut harness, 400, &["n1", "n2"]);
+    assert!(
+        harness
+            .get::<Pod>(&default_namespace_key("p"))
+            .is_some_and(|pod| !pod.metadata.is_terminating())
+    );
 }
 
 #[test]
-fn zone_taints_one_node_every_ten_seconds() {
-    let mut harness = harness();
+fn controller_taints_one_node_per_zone_every_ten_seconds() {
+    let mut harness = new_harness();
     let names = ["n1", "n2", "n3", "n4", "n5"];
     names.iter().for_each(|name| add_node(&mut harness, name, "a"));
-    run(&mut harness, 5, &names);
+    run_with_heartbeats(&mut harness, 5, &names);
     // Two unready nodes never count as a partial disruption.
-    run(&mut harness, 55, &names[2..]);
+    run_with_heartbeats(&mut harness, 55, &names[2..]);
     let tainted_count = |harness: &Harness| {
-        let has_taint =
-            |name: &&&str| taints(harness, name).iter().any(|taint| taint.ends_with("NoExecute"));
+        let has_taint = |name: &&&str| {
+            node_taints(harness, name).iter().any(|taint| taint.ends_with("NoExecute"))
+        };
         names.iter().filter(has_taint).count()
     };
     assert_eq!(tainted_count(&harness), 1);
-    run(&mut harness, 10, &names[2..]);
+    run_with_heartbeats(&mut harness, 10, &names[2..]);
     assert_eq!(tainted_count(&harness), 2);
 }
 
 #[test]
 fn no_pod_is_evicted_when_all_zones_are_unreachable() {
-    let mut harness = harness();
+    let mut harness = new_harness();
     add_node(&mut harness, "n1", "a");
     add_node(&mut harness, "n2", "b");
     add_pod(&mut harness, "p", "n1", Some(0));
-    run(&mut harness, 5, &["n1", "n2"]);
-    run(&mut harness, 600, &[]);
-    assert_eq!(taints(&harness, "n1"), ["node.kubernetes.io/unreachable:NoSchedule"]);
-    assert!(harness.get::<Pod>(&key("p")).is_some_and(|pod| !pod.metadata.is_terminating()));
-    assert!(harness.get::<Pod>(&key("p")).is_some_and(|pod| !pod.is_ready()));
+    run_with_heartbeats(&mut harness, 5, &["n1", "n2"]);
+    run_with_heartbeats(&mut harness, 600, &[]);
+    assert_eq!(node_taints(&harness, "n1"), ["node.kubernetes.io/unreachable:NoSchedule"]);
+    assert!(
+        harness
+            .get::<Pod>(&default_namespace_key("p"))
+            .is_some_and(|pod| !pod.metadata.is_terminating())
+    );
+    assert!(harness.get::<Pod>(&default_namespace_key("p")).is_some_and(|pod| !pod.is_ready()));
 }
 
 #[test]
 fn cordon_adds_and_uncordon_removes_the_unschedulable_taint() {
-    let mut harness = harness();
+    let mut harness = new_harness();
     add_node(&mut harness, "n1", "a");
     harness.modify::<Node>(&node_key("n1"), |node| node.spec.unschedulable = true);
     harness.run_until_idle();
-    assert_eq!(taints(&harness, "n1"), ["node.kubernetes.io/unschedulable:NoSchedule"]);
+    assert_eq!(node_taints(&harness, "n1"), ["node.kubernetes.io/unschedulable:NoSchedule"]);
     harness.modify::<Node>(&node_key("n1"), |node| node.spec.unschedulable = false);
     harness.run_until_idle();
-    assert_eq!(taints(&harness, "n1"), [""; 0]);
+    assert_eq!(node_taints(&harness, "n1"), [""; 0]);
 }
 
 #[test]
 fn not_ready_status_replaces_the_unreachable_taints() {
-    let mut harness = harness();
+    let mut harness = new_harness();
     ["n1", "n2"].iter().for_each(|name| add_node(&mut harness, name, "a"));
-    run(&mut harness, 5, &["n1", "n2"]);
-    run(&mut harness, 60, &["n2"]);
-    post_ready(&mut harness, "n1", false);
-    run(&mut harness, 5, &["n1", "n2"]);
+    run_with_heartbeats(&mut harness, 5, &["n1", "n2"]);
+    run_with_heartbeats(&mut harness, 60, &["n2"]);
+    set_node_ready_status(&mut harness, "n1", false);
+    run_with_heartbeats(&mut harness, 5, &["n1", "n2"]);
     assert_eq!(
-        taints(&harness, "n1"),
+        node_taints(&harness, "n1"),
         ["node.kubernetes.io/not-ready:NoExecute", "node.kubernetes.io/not-ready:NoSchedule"]
     );
 }
 
 #[test]
 fn stale_cache_does_not_waste_a_rate_limit_token() {
-    let mut harness = harness();
+    let mut harness = new_harness();
     ["n1", "n2"].iter().for_each(|name| add_node(&mut harness, name, "a"));
-    run(&mut harness, 5, &["n1", "n2"]);
-    run(&mut harness, 50, &["n2"]);
+    run_with_heartbeats(&mut harness, 5, &["n1", "n2"]);
+    run_with_heartbeats(&mut harness, 50, &["n2"]);
     let now = Time(harness.now);
     let key = ObjectKey::new(NS_KUBE_NODE_LEASE, "n2");
     harness.modify::<Lease>(&key, |lease| lease.spec.renew_time = Some(now));
@@ -215,20 +228,21 @@ fn stale_cache_does_not_waste_a_rate_limit_token() {
     harness.watching = false;
     harness.tick();
     harness.advance(Span::millis(50));
-    assert_eq!(taints(&harness, "n1"), [""; 0]);
+    assert_eq!(node_taints(&harness, "n1"), [""; 0]);
     harness.watching = true;
     harness.run_until_idle();
-    assert_eq!(taints(&harness, "n1").len(), 2);
+    assert_eq!(node_taints(&harness, "n1").len(), 2);
 }
 
-/// Pod `p` with a 300 s toleration, on node `n1`, which has been unreachable for about 45 s.
+/// Creates a harness in which pod `p`, with a 300 s toleration, runs on node `n1`, which has been unreachable
+/// for about 45 s.
 fn pod_on_unreachable_node() -> Harness {
-    let mut harness = harness();
+    let mut harness = new_harness();
     ["n1", "n2"].iter().for_each(|name| add_node(&mut harness, name, "a"));
     add_pod(&mut harness, "p", "n1", Some(300));
-    run(&mut harness, 5, &["n1", "n2"]);
-    run(&mut harness, 100, &["n2"]);
-    assert_eq!(taints(&harness, "n1").len(), 2);
+    run_with_heartbeats(&mut harness, 5, &["n1", "n2"]);
+    run_with_heartbeats(&mut harness, 100, &["n2"]);
+    assert_eq!(node_taints(&harness, "n1").len(), 2);
     harness.events.clear();
     harness
 }
@@ -239,17 +253,17 @@ const MARKING: &str = "TaintManagerEviction: Marking for deletion Pod default/p"
 #[test]
 fn deleting_a_pod_cancels_its_pending_eviction() {
     let mut harness = pod_on_unreachable_node();
-    harness.remove(Kind::Pod, &key("p"));
+    harness.remove(Kind::Pod, &default_namespace_key("p"));
     harness.run_until_idle();
     assert_eq!(harness.event_messages(), [CANCELLING]);
-    run(&mut harness, 400, &["n2"]);
+    run_with_heartbeats(&mut harness, 400, &["n2"]);
     assert_eq!(harness.event_messages(), [CANCELLING], "nothing is left to be ended");
 }
 
 #[test]
 fn removing_the_toleration_evicts_the_pod_immediately() {
     let mut harness = pod_on_unreachable_node();
-    harness.modify::<Pod>(&key("p"), |pod| pod.spec.tolerations = [].into());
+    harness.modify::<Pod>(&default_namespace_key("p"), |pod| pod.spec.tolerations = [].into());
     harness.run_until_idle();
     assert_eq!(harness.event_messages(), [CANCELLING, MARKING]);
 }
@@ -257,26 +271,33 @@ fn removing_the_toleration_evicts_the_pod_immediately() {
 #[test]
 fn longer_toleration_does_not_extend_a_running_timer() {
     let mut harness = pod_on_unreachable_node();
-    harness.modify::<Pod>(&key("p"), |pod| {
+    harness.modify::<Pod>(&default_namespace_key("p"), |pod| {
         let longer = |toleration: &Toleration| Toleration {
             toleration_seconds: Some(3_000),
             ..toleration.clone()
         };
         pod.spec.tolerations = pod.spec.tolerations.iter().map(longer).collect();
     });
-    run(&mut harness, 300, &["n2"]);
+    run_with_heartbeats(&mut harness, 300, &["n2"]);
     assert_eq!(harness.event_messages(), [MARKING]);
 }
 
 #[test]
 fn terminating_pod_gets_no_second_eviction_timer() {
     let mut harness = pod_on_unreachable_node();
-    run(&mut harness, 300, &["n2"]);
-    assert!(harness.get::<Pod>(&key("p")).is_some_and(|pod| pod.metadata.is_terminating()));
-    post_ready(&mut harness, "n1", false);
-    run(&mut harness, 10, &["n1", "n2"]);
-    assert_eq!(taints(&harness, "n1").first().unwrap(), "node.kubernetes.io/not-ready:NoExecute");
-    harness.remove(Kind::Pod, &key("p"));
+    run_with_heartbeats(&mut harness, 300, &["n2"]);
+    assert!(
+        harness
+            .get::<Pod>(&default_namespace_key("p"))
+            .is_some_and(|pod| pod.metadata.is_terminating())
+    );
+    set_node_ready_status(&mut harness, "n1", false);
+    run_with_heartbeats(&mut harness, 10, &["n1", "n2"]);
+    assert_eq!(
+        node_taints(&harness, "n1").first().unwrap(),
+        "node.kubernetes.io/not-ready:NoExecute"
+    );
+    harness.remove(Kind::Pod, &default_namespace_key("p"));
     harness.run_until_idle();
     assert_eq!(
         harness.event_messages().iter().filter(|event| event.starts_with("Taint")).count(),

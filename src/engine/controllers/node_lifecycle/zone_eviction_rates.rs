@@ -185,7 +185,7 @@ fn eviction_rate(state: ZoneState, count: ReadyCounts, config: &Config) -> f64 {
 #[derive(Clone, Debug)]
 pub struct TaintQueue {
     waiting: VecDeque<Str>,
-    /// `false` for nodes that have been processed.
+    /// Whether each node is still queued. The value is `false` once the node has been processed.
     is_queued: OrderedMap<Str, bool>,
     rate: f64,
     /// When the next token is available.
@@ -224,7 +224,7 @@ impl TaintQueue {
         new
     }
 
-    /// Lets a processed node that still lacks its taint be queued again.
+    /// Allows a node to be queued again if it was processed but still has no taint.
     pub fn lacks_taint(&mut self, node: &Str) {
         if self.is_queued.get(node) == Some(&false) {
             self.is_queued.remove(node);
@@ -292,11 +292,11 @@ fn token_interval(rate: f64) -> Option<Span> {
 mod tests {
     use super::*;
 
-    fn at(secs: u64) -> SimTime {
+    fn time_at_secs(secs: u64) -> SimTime {
         SimTime::from_secs(secs)
     }
 
-    fn counts(zones: &[(&str, u32, u32)]) -> OrderedMap<NodeZone, ReadyCounts> {
+    fn ready_counts_by_zone(zones: &[(&str, u32, u32)]) -> OrderedMap<NodeZone, ReadyCounts> {
         let zone = |name: &str| NodeZone { region: "r".into(), zone: name.into() };
         let count = |ready, not_ready| ReadyCounts { ready, not_ready };
         zones
@@ -305,15 +305,15 @@ mod tests {
             .collect()
     }
 
-    fn zones() -> (ZoneTracker, Config) {
+    fn tracker_with_two_zones() -> (ZoneTracker, Config) {
         let (mut zones, config) = (ZoneTracker::default(), Config::default());
-        for zone in counts(&[("a", 1, 0), ("b", 1, 0)]).keys() {
+        for zone in ready_counts_by_zone(&[("a", 1, 0), ("b", 1, 0)]).keys() {
             zones.ensure(zone, &config);
         }
         (zones, config)
     }
 
-    fn rate_of(zones: &mut ZoneTracker, name: &str) -> f64 {
+    fn zone_eviction_rate(zones: &mut ZoneTracker, name: &str) -> f64 {
         let zone = NodeZone { region: "r".into(), zone: name.into() };
         zones.queue(&zone).map_or(-1.0, |queue| queue.rate)
     }
@@ -339,29 +339,33 @@ mod tests {
 
     #[test]
     fn partial_disruption_stops_evictions_in_small_zones_and_slows_large_ones() {
-        let (mut zones, config) = zones();
-        zones.judge(&counts(&[("a", 1, 4), ("b", 10, 41)]), &config, at(0));
-        assert_eq!(rate_of(&mut zones, "a"), 0.0);
-        assert_eq!(rate_of(&mut zones, "b"), 0.01);
-        zones.judge(&counts(&[("a", 0, 5), ("b", 51, 0)]), &config, at(5));
-        assert_eq!(rate_of(&mut zones, "a"), 0.1, "one zone alone may be down");
-        assert_eq!(rate_of(&mut zones, "b"), 0.1);
+        let (mut zones, config) = tracker_with_two_zones();
+        zones.judge(&ready_counts_by_zone(&[("a", 1, 4), ("b", 10, 41)]), &config, time_at_secs(0));
+        assert_eq!(zone_eviction_rate(&mut zones, "a"), 0.0);
+        assert_eq!(zone_eviction_rate(&mut zones, "b"), 0.01);
+        zones.judge(&ready_counts_by_zone(&[("a", 0, 5), ("b", 51, 0)]), &config, time_at_secs(5));
+        assert_eq!(zone_eviction_rate(&mut zones, "a"), 0.1, "one zone alone may be down");
+        assert_eq!(zone_eviction_rate(&mut zones, "b"), 0.1);
     }
 
     #[test]
     fn evictions_stop_when_all_zones_are_down() {
-        let (mut zones, config) = zones();
-        let down = counts(&[("a", 0, 5), ("b", 0, 5)]);
+        let (mut zones, config) = tracker_with_two_zones();
+        let down = ready_counts_by_zone(&[("a", 0, 5), ("b", 0, 5)]);
         assert_eq!(
-            zones.judge(&counts(&[("a", 5, 0), ("b", 5, 0)]), &config, at(0)),
+            zones.judge(
+                &ready_counts_by_zone(&[("a", 5, 0), ("b", 5, 0)]),
+                &config,
+                time_at_secs(0)
+            ),
             DisruptionChange::None
         );
-        assert_eq!(zones.judge(&down, &config, at(5)), DisruptionChange::AllDown);
-        assert_eq!(rate_of(&mut zones, "a"), 0.0);
-        assert_eq!(zones.judge(&down, &config, at(10)), DisruptionChange::None);
-        let up = counts(&[("a", 1, 4), ("b", 0, 5)]);
-        assert_eq!(zones.judge(&up, &config, at(15)), DisruptionChange::Recovered);
-        assert_eq!(rate_of(&mut zones, "b"), 0.1);
+        assert_eq!(zones.judge(&down, &config, time_at_secs(5)), DisruptionChange::AllDown);
+        assert_eq!(zone_eviction_rate(&mut zones, "a"), 0.0);
+        assert_eq!(zones.judge(&down, &config, time_at_secs(10)), DisruptionChange::None);
+        let up = ready_counts_by_zone(&[("a", 1, 4), ("b", 0, 5)]);
+        assert_eq!(zones.judge(&up, &config, time_at_secs(15)), DisruptionChange::Recovered);
+        assert_eq!(zone_eviction_rate(&mut zones, "b"), 0.1);
     }
 
     #[test]
@@ -369,12 +373,16 @@ mod tests {
         let mut queue = TaintQueue::new(0.1);
         assert!(queue.add(&"n1".into()));
         assert!(!queue.add(&"n1".into()));
-        assert_eq!(queue.take(at(100)), TokenResult::Taken);
-        assert_eq!(queue.take(at(103)), TokenResult::In(Span::secs(7)));
-        assert_eq!(queue.take(at(110)), TokenResult::Taken);
-        queue.set_rate(0.0, at(111));
-        assert_eq!(queue.take(at(500)), TokenResult::Never);
-        queue.set_rate(0.1, at(500));
-        assert_eq!(queue.take(at(500)), TokenResult::In(Span::secs(10)), "the new bucket is empty");
+        assert_eq!(queue.take(time_at_secs(100)), TokenResult::Taken);
+        assert_eq!(queue.take(time_at_secs(103)), TokenResult::In(Span::secs(7)));
+        assert_eq!(queue.take(time_at_secs(110)), TokenResult::Taken);
+        queue.set_rate(0.0, time_at_secs(111));
+        assert_eq!(queue.take(time_at_secs(500)), TokenResult::Never);
+        queue.set_rate(0.1, time_at_secs(500));
+        assert_eq!(
+            queue.take(time_at_secs(500)),
+            TokenResult::In(Span::secs(10)),
+            "the new bucket is empty"
+        );
     }
 }

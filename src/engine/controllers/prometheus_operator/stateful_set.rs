@@ -78,7 +78,7 @@ fn server_profile(kind: Kind) -> &'static ServerProfile {
 }
 
 /// The key of a custom resource's StatefulSet.
-pub fn key(owner: &Object) -> ObjectKey {
+pub fn stateful_set_key(owner: &Object) -> ObjectKey {
     let meta = owner.meta();
     ObjectKey::new(
         meta.namespace.clone(),
@@ -171,7 +171,7 @@ pub fn stateful_set(owner: &Object, operator: &Container) -> Option<StatefulSet>
     }
     let mut labels = spec["podMetadata"]["labels"].as_object().cloned().unwrap_or_default();
     labels.extend(selector.as_object().cloned().unwrap_or_default());
-    let ObjectKey { namespace, name } = key(owner);
+    let ObjectKey { namespace, name } = stateful_set_key(owner);
     let (data, mut volumes, claims) = data_storage(&spec["storage"], &format!("{name}-db"));
     volumes.extend(extra_volumes(&spec));
     let mut pod = json!({

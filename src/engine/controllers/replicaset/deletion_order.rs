@@ -54,18 +54,18 @@ impl DeletionOrder {
             .then_with(|| cost(a).cmp(&cost(b)))
             .then_with(|| rank_b.cmp(rank_a))
             .then_with(|| match both_ready {
-                true => self.younger_first((a, ready_time(a)), (b, ready_time(b))),
+                true => self.compare_newest_first((a, ready_time(a)), (b, ready_time(b))),
                 false => Ordering::Equal,
             })
             .then_with(|| Reverse(max_restarts(a)).cmp(&Reverse(max_restarts(b))))
             .then_with(|| {
                 let created = |pod: &Pod| pod.metadata.creation_timestamp;
-                self.younger_first((a, created(a)), (b, created(b)))
+                self.compare_newest_first((a, created(a)), (b, created(b)))
             })
     }
 
     /// A missing time sorts first, then the more recent one. Times in the same bucket are ordered by UID.
-    fn younger_first(&self, a: (&Pod, Option<Time>), b: (&Pod, Option<Time>)) -> Ordering {
+    fn compare_newest_first(&self, a: (&Pod, Option<Time>), b: (&Pod, Option<Time>)) -> Ordering {
         match (a.1, b.1) {
             (Some(time_a), Some(time_b)) if time_a == time_b => Ordering::Equal,
             (Some(time_a), Some(time_b)) if !self.logarithmic => time_b.cmp(&time_a),

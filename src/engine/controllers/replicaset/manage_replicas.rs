@@ -96,7 +96,7 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
         let related = related_sets(view, &sync.rs);
         let related =
             related.iter().flat_map(|rs| view.caches.controlled_by::<Pod>(rs.metadata.uid));
-        let pods = pods_to_delete(sync.pods.listed(), related, count, ranking);
+        let pods = pods_to_delete(sync.pods.as_pod_slice(), related, count, ranking);
         let uids = pods.iter().map(|pod| pod.metadata.uid);
         self.expectations.expect_deletions(&sync.rs.key(), uids, view.now);
         let delete = |pod: &Arc<Pod>| ApiCall::Delete {

@@ -3,8 +3,8 @@
 //! A sync claims pods, creates or deletes the difference, and updates the status. Creations and deletions are
 //! recorded as expectations, and no more are made until the cache shows them.
 //!
-//! Soft state: the expectations. After a restart the controller at worst creates an extra pod and deletes it
-//! again.
+//! Soft state: the expectations are kept only in memory. After a restart the controller at worst creates an
+//! extra pod and deletes it again.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -49,7 +49,8 @@ use deletion_order::is_active;
 use manage_replicas::SlowStartBatch;
 use status::ReplicaCounts;
 
-/// The ReplicaSet controller. `O` makes it serve ReplicationControllers too.
+/// The ReplicaSet controller. It is generic over the owner kind `O`, so that it also handles
+/// ReplicationControllers.
 #[derive(Clone, Debug)]
 pub struct ReplicaSetController<O = ReplicaSet> {
     expectations: Expectations,
@@ -72,7 +73,7 @@ pub struct ReplicaSetSync {
 #[derive(Clone, Debug)]
 enum ActivePods {
     Listed(Vec<Arc<Pod>>),
-    /// Sufficient when no pod is adopted, released or deleted.
+    /// Only the pod counts, which are sufficient when no pod needs to be adopted, released or deleted.
     Counted(ReplicaCounts),
 }
 
@@ -84,7 +85,7 @@ impl ActivePods {
         }
     }
 
-    fn listed(&self) -> &[Arc<Pod>] {
+    fn as_pod_slice(&self) -> &[Arc<Pod>] {
         match self {
             ActivePods::Listed(pods) => pods,
             ActivePods::Counted(_) => &[],
@@ -92,7 +93,7 @@ impl ActivePods {
     }
 }
 
-/// The purpose of the in-flight calls.
+/// The step of the sync that is waiting for API responses.
 #[derive(Clone, Debug)]
 enum ReplicaSetPhase {
     /// Re-reading the owner before adopting.
@@ -101,7 +102,7 @@ enum ReplicaSetPhase {
     Claim(OwnershipClaims<Pod>),
     Create(SlowStartBatch),
     Delete(Vec<Arc<Pod>>),
-    /// Holds `true` on the second attempt.
+    /// Updating the status. The flag is `true` on the second attempt.
     UpdateStatus(bool),
     /// Re-reading the ReplicaSet after a failed status update.
     Reread,
@@ -252,7 +253,7 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
                 };
                 if pod.metadata.controller().is_none() && !old.is_some_and(same) {
                     view.caches
-                        .objects_selecting::<O>(&pod.metadata)
+                        .objects_with_matching_selector::<O>(&pod.metadata)
                         .for_each(|rs| queue.add(rs.key()));
                 }
             }
@@ -310,7 +311,7 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
         let counts = sync.pods.counts(&sync.rs, view.now);
         let status = status::calculate_status(&sync.rs, counts, sync.failure.clone(), view.now);
         if status == sync.rs.status {
-            return Self::finish(view, &sync);
+            return Self::finish_sync(view, &sync);
         }
         let mut rs = ReplicaSet::clone(&sync.rs);
         rs.status = status;
@@ -326,7 +327,7 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
         results: &[CallResult],
     ) -> ReconcilePlan<ReplicaSetSync> {
         if results.iter().all(Result::is_ok) {
-            return Self::finish(view, &sync);
+            return Self::finish_sync(view, &sync);
         }
         if is_retry {
             return ReconcilePlan::retry();
@@ -354,14 +355,17 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
     }
 
     /// Retries after a failure. Otherwise requeues for when the next ready pod becomes available.
-    fn finish(view: &ControllerView<'_>, sync: &ReplicaSetSync) -> ReconcilePlan<ReplicaSetSync> {
+    fn finish_sync(
+        view: &ControllerView<'_>,
+        sync: &ReplicaSetSync,
+    ) -> ReconcilePlan<ReplicaSetSync> {
         if sync.failure.is_some() {
             return ReconcilePlan::retry();
         }
         let min_ready = sync.rs.spec.min_ready_seconds;
         let waits = |pod: &Arc<Pod>| status::time_until_available(pod, min_ready, view.now);
         // Without `minReadySeconds`, ready pods are available immediately.
-        let pods = if min_ready > 0 { sync.pods.listed() } else { &[] };
+        let pods = if min_ready > 0 { sync.pods.as_pod_slice() } else { &[] };
         let after = pods.iter().filter_map(waits).filter(|span| *span > Span::ZERO).min();
         ReconcilePlan { calls: Vec::new(), events: Vec::new(), next: NextStep::Done { after } }
     }

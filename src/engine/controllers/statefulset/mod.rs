@@ -3,7 +3,8 @@
 //! A sync claims pods and revisions, finds the template's revision, plans the changes ([`plan_pod_changes`]),
 //! executes them phase by phase, updates the status and prunes old revisions.
 //!
-//! Soft state: the pods that need no action. Pod names are deterministic, so no pod is created twice.
+//! Soft state: the controller caches in memory which pods need no action. Pod names are deterministic, so no
+//! pod is created twice.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -30,7 +31,7 @@ mod tests;
 
 use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Pod, StatefulSet};
 use crate::kernel::OrderedMap;
-use crate::wire::api::{ApiCall, Spelling};
+use crate::wire::api::{ApiCall, VerbAndSubresource};
 
 use super::config::Config;
 use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
@@ -64,7 +65,7 @@ impl Controller for StatefulSetController {
         config.concurrent_statefulset_syncs
     }
 
-    fn spelled(call: &ApiCall) -> Option<Spelling> {
+    fn spelled(call: &ApiCall) -> Option<VerbAndSubresource> {
         super::patch_as_update(call).filter(|_| call.kind() == Kind::PersistentVolumeClaim)
     }
 
@@ -121,7 +122,7 @@ impl Controller for StatefulSetController {
     ) -> ReconcilePlan<Box<StatefulSetSync>> {
         let mut settled = self.settled.remove(key);
         let Some(set) = view.caches.get::<StatefulSet>(key) else { return ReconcilePlan::done() };
-        let plan = StatefulSetSync::begin(view, set, &mut settled);
+        let plan = StatefulSetSync::start_sync(view, set, &mut settled);
         self.settled.extend(settled.map(|settled| (key.clone(), settled)));
         plan
     }
@@ -133,6 +134,6 @@ impl Controller for StatefulSetController {
         sync: Box<StatefulSetSync>,
         answers: Vec<CallResult>,
     ) -> ReconcilePlan<Box<StatefulSetSync>> {
-        sync.resume(view, answers)
+        sync.resume_sync(view, answers)
     }
 }

@@ -99,7 +99,8 @@ pub fn plan_operations(state: &StatefulSetSnapshot<'_>) -> OperationPhases {
     )
 }
 
-/// Plans for a snapshot and `ordinals` from which the settled pods are omitted.
+/// Plans the pod operations for the given `ordinals`. Pods that need no action may be left out of both the
+/// snapshot and `ordinals`.
 ///
 /// Invariant: the snapshot includes every pod that affects the rolling update's next deletion.
 pub(super) fn plan_for_ordinals(

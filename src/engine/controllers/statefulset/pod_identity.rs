@@ -19,7 +19,7 @@ pub use crate::controllers::aliases::statefulset_pod_identity::*;
 /// The label that holds the pod's name, so that a Service can select a single pod.
 /// Source: kubernetes/api:apps/v1/types.go `StatefulSetPodNameLabel`.
 pub const LABEL_POD_NAME: Str = arcstr::literal!("statefulset.kubernetes.io/pod-name");
-/// Label: the pod's ordinal. Source: as above, `PodIndexLabel`.
+/// The label that holds the pod's ordinal. Source: as above, `PodIndexLabel`.
 pub const LABEL_POD_INDEX: Str = arcstr::literal!("apps.kubernetes.io/pod-index");
 
 /// Splits a pod name into StatefulSet name and ordinal. Returns `("", -1)` if there is no ordinal.

@@ -14,14 +14,16 @@ use super::plan_pod_changes::{StatefulSetSnapshot, max_unavailable};
 use super::pod_identity::{self, parent_and_ordinal, revision_of};
 use super::status;
 
-/// A pod this far above the highest settled ordinal stays unsettled, which bounds the size of `gaps`.
+/// A pod whose ordinal is this far above the highest cached ordinal is not cached, which bounds the size of
+/// `gaps`.
 const MAX_ORDINAL_GAP: i32 = 10_000;
 
 /// A pod's contribution to `replicas`, `readyReplicas`, `availableReplicas`, `currentReplicas` and
 /// `updatedReplicas`.
 type StatusCounters = [i32; 5];
 
-/// The settled pods of one StatefulSet, valid while its spec and revisions are unchanged.
+/// A cache of the pods of one StatefulSet that need no action. It is valid while the spec and revisions are
+/// unchanged.
 #[derive(Clone, Debug)]
 pub(super) struct SettledPods {
     set: Arc<StatefulSet>,
@@ -29,24 +31,24 @@ pub(super) struct SettledPods {
     revisions: [Str; 2],
     /// The pods that need no action, by ordinal.
     settled: Shared<OrderedMap<i32, (Arc<Pod>, StatusCounters)>>,
-    /// The in-range ordinals of unavailable settled pods.
+    /// The ordinals, within the desired range, of the cached pods that are unavailable.
     unavailable: Shared<OrderedSet<i32>>,
-    /// The in-range ordinals of available but outdated settled pods.
+    /// The ordinals, within the desired range, of the cached pods that are available but outdated.
     outdated: Shared<OrderedSet<i32>>,
-    /// The number of settled pods per revision.
+    /// The number of cached pods per revision.
     by_revision: OrderedMap<Str, usize>,
-    /// The summed counters of the settled pods.
+    /// The sum of the status counters of all cached pods.
     total: StatusCounters,
-    /// The names of unsettled pods, including those changed since the last sync.
+    /// The names of the pods that the next sync must evaluate, including those changed since the last sync.
     unsettled: OrderedSet<Str>,
-    /// The in-range ordinals below `settled_end` that have no settled pod.
+    /// The ordinals in the desired range, below `settled_end`, that have no cached pod.
     gaps: OrderedSet<i32>,
-    /// An exclusive upper bound on the in-range settled ordinals.
+    /// An exclusive upper bound on the ordinals of the cached pods in the desired range.
     settled_end: i32,
 }
 
 impl SettledPods {
-    /// Starts with all pods unsettled.
+    /// Creates an empty cache, so that every pod must be evaluated.
     pub(super) fn new(
         view: &ControllerView<'_>,
         set: &Arc<StatefulSet>,
@@ -94,10 +96,11 @@ impl SettledPods {
         }
     }
 
-    /// Re-evaluates the unsettled pods and returns those that are still unsettled, sorted by name.
+    /// Re-evaluates the pods that are not cached and returns those that may still need action, sorted by
+    /// name.
     ///
     /// Returns `None` if a pod is misnamed or no longer matches the selector, which requires a full sync.
-    pub(super) fn refresh(
+    pub(super) fn reevaluate_pods(
         &mut self,
         view: &ControllerView<'_>,
         state: &StatefulSetSnapshot<'_>,
@@ -157,8 +160,8 @@ impl SettledPods {
         }
     }
 
-    /// The settled pods that the rolling update must consider: all unavailable ones and the highest
-    /// `maxUnavailable` outdated ones.
+    /// Returns the cached pods that the rolling update must consider: all unavailable pods, and the
+    /// `maxUnavailable` outdated pods with the highest ordinals.
     pub(super) fn rolling_update_candidates(
         &self,
         state: &StatefulSetSnapshot<'_>,
@@ -183,12 +186,12 @@ impl SettledPods {
             .collect()
     }
 
-    /// Whether a settled pod has this revision.
+    /// Whether any cached pod uses this revision.
     pub(super) fn uses_revision(&self, revision: &Str) -> bool {
         self.by_revision.contains_key(revision)
     }
 
-    /// The in-range ordinals without a settled pod, ascending.
+    /// Returns the ordinals in the desired range that have no cached pod, in ascending order.
     pub(super) fn unsettled_ordinals(&self) -> impl Iterator<Item = i32> {
         let in_range = |ordinal: &i32| pod_identity::is_in_range(&self.set.spec, *ordinal);
         let rest = (self.settled_end..=i32::MAX).take_while(in_range);
@@ -196,7 +199,7 @@ impl SettledPods {
         self.gaps.iter().copied().chain(rest.filter(is_open))
     }
 
-    /// Adds the settled pods' counts to a status computed from the unsettled pods.
+    /// Adds the counts of the cached pods to a status that was computed from the other pods.
     pub(super) fn add_to_status(&self, status: &mut StatefulSetStatus) {
         let [replicas, ready, available, current, updated] = self.total;
         status.replicas += replicas;

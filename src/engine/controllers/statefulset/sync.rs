@@ -3,6 +3,8 @@
 //! Source: kubernetes/kubernetes:pkg/controller/statefulset/stateful_set{,_control}.go and
 //! stateful_pod_control.go (the Events).
 
+mod status_update;
+
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -12,31 +14,33 @@ use crate::api::{
     Str,
 };
 use crate::kernel::{OrderedSet, Span};
-use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart, Status, StatusReason};
+use crate::wire::api::{ApiCall, DeleteOptions, Status, StatusReason};
 
 use super::super::controller_ref_manager::claim_objects;
+use super::super::controller_revisions;
 use super::super::controller_revisions::{
-    self, RevisionHistory, RevisionOwner, RevisionSearch, RevisionSearchStep,
+    RevisionHistory, RevisionOwner, RevisionSearch, RevisionSearchStep,
 };
 use super::super::controller_trait::{
-    CallResult, ControllerView, EventBuilder, NextStep, ReconcilePlan, is_failure, refetched_object,
+    CallResult, ControllerView, EventBuilder, NextStep, ReconcilePlan, is_failure,
 };
 use super::super::pod_control::{AdoptionProgress, AdoptionState};
 use super::super::replicaset::status::time_until_available;
 use super::plan_pod_changes::{
-    self, MAX_BATCH_SIZE, PodOperation, PodOperationKind, StatefulSetSnapshot,
+    MAX_BATCH_SIZE, PodOperation, PodOperationKind, StatefulSetSnapshot,
 };
-use super::pod_identity::{self, TemplateRevision, revision_of};
+use super::pod_identity::{TemplateRevision, revision_of};
 use super::settled_pods::SettledPods;
-use super::status;
+use super::{plan_pod_changes, pod_identity, status};
 
 /// The state of one StatefulSet sync.
 #[derive(Clone, Debug)]
 pub struct StatefulSetSync {
     set: Arc<StatefulSet>,
-    /// The StatefulSet's pods. Settled pods may be omitted.
+    /// The pods of the StatefulSet. An incremental sync omits the pods that need no changes.
     pods: Vec<Arc<Pod>>,
-    /// The revision history, oldest first. Revisions used by settled pods may be omitted.
+    /// The revision history, oldest first. It may exclude revisions used by pods that an incremental sync
+    /// skips.
     revisions: Vec<Arc<ControllerRevision>>,
     /// The remaining operations, grouped by phase.
     phases: VecDeque<VecDeque<PodOperation>>,
@@ -52,14 +56,14 @@ pub struct StatefulSetSync {
     phase: StatefulSetPhase,
 }
 
-/// The purpose of the in-flight calls.
+/// The step of the sync that is waiting for API responses.
 #[derive(Clone, Debug)]
 enum StatefulSetPhase {
     ClaimPods(AdoptionState<Pod>),
     FindRevision(RevisionSearch),
     CreatePvcs(Vec<PodOperation>),
     ApplyOperations(Vec<PodOperation>),
-    /// Holds `true` on the second attempt.
+    /// Updating the status. The flag is `true` on the second attempt.
     UpdateStatus(bool),
     Reread,
     CleanUp,
@@ -67,7 +71,7 @@ enum StatefulSetPhase {
 }
 
 impl StatefulSetSync {
-    pub(super) fn begin(
+    pub(super) fn start_sync(
         view: &ControllerView<'_>,
         set: &Arc<StatefulSet>,
         cache: &mut Option<SettledPods>,
@@ -88,7 +92,7 @@ impl StatefulSetSync {
         let meta = &set.metadata;
         let orphans = view.caches.adoptable_orphans::<Pod>(&meta.namespace, &set.spec.selector);
         let mut orphans = orphans.filter(|pod| pod_identity::is_member_of(set, pod)).peekable();
-        if orphans.peek().is_none() && sync.plan_unsettled(view, cache).is_some() {
+        if orphans.peek().is_none() && sync.plan_incremental_sync(view, cache).is_some() {
             return sync.run_next_batch(view);
         }
         let owned = view.caches.controlled_by::<Pod>(meta.uid);
@@ -97,9 +101,9 @@ impl StatefulSetSync {
         sync.on_pods_claimed(view, claimed)
     }
 
-    /// Plans from the unsettled pods only. Returns `None` if a full sync is needed to write revisions or
-    /// release a pod.
-    fn plan_unsettled(
+    /// Plans a sync that skips the pods known to need no changes. Returns `None` if a full sync is needed to
+    /// write revisions or release a pod.
+    fn plan_incremental_sync(
         &mut self,
         view: &ControllerView<'_>,
         cache: &mut Option<SettledPods>,
@@ -115,7 +119,7 @@ impl StatefulSetSync {
         let settled = cache.get_or_insert_with(|| SettledPods::new(view, set, &live));
         let claim = claim_finder(view, set);
         let without_pods = snapshot_without_pods(view, set, (&current, &update), &claim);
-        let pods = settled.refresh(view, &without_pods)?;
+        let pods = settled.reevaluate_pods(view, &without_pods)?;
         let mut candidates = settled.rolling_update_candidates(&without_pods, &pods);
         candidates.extend(pods.iter().cloned());
         let state = StatefulSetSnapshot { pods: &candidates, ..without_pods };
@@ -139,7 +143,7 @@ impl StatefulSetSync {
         ReconcilePlan::then(calls, self).saying(events)
     }
 
-    pub(super) fn resume(
+    pub(super) fn resume_sync(
         mut self: Box<Self>,
         view: &ControllerView<'_>,
         results: Vec<CallResult>,
@@ -165,7 +169,7 @@ impl StatefulSetSync {
             StatefulSetPhase::Reread => self.on_refetched(view, &results),
             StatefulSetPhase::CleanUp | StatefulSetPhase::Idle => {
                 self.failed |= results.iter().any(is_failure);
-                self.finish(view)
+                self.finish_sync(view)
             }
         }
     }
@@ -285,7 +289,7 @@ impl StatefulSetSync {
         self.apply_operations(view, ready)
     }
 
-    /// Applies operations whose claims already exist.
+    /// Applies pod operations whose PersistentVolumeClaims already exist.
     fn apply_operations(
         self: Box<Self>,
         view: &ControllerView<'_>,
@@ -347,63 +351,25 @@ impl StatefulSetSync {
         }
     }
 
-    /// Writes the status if it changed.
-    fn update_status(
+    /// Deletes unused revisions beyond the history limit.
+    fn delete_old_revisions(
         self: Box<Self>,
         view: &ControllerView<'_>,
-        is_retry: bool,
     ) -> ReconcilePlan<Box<StatefulSetSync>> {
-        if self.status == self.set.status {
-            return self.clean_up(view);
-        }
-        let mut set = StatefulSet::clone(&self.set);
-        set.status = self.status.clone();
-        let call = ApiCall::Update { object: set.into(), part: ObjectPart::Status };
-        self.send_calls(vec![call], StatefulSetPhase::UpdateStatus(is_retry))
-    }
-
-    fn on_status_updated(
-        mut self: Box<Self>,
-        view: &ControllerView<'_>,
-        is_retry: bool,
-        results: &[CallResult],
-    ) -> ReconcilePlan<Box<StatefulSetSync>> {
-        if results.iter().all(Result::is_ok) {
-            return self.clean_up(view);
-        }
-        if is_retry {
-            self.failed = true;
-            return self.finish(view);
-        }
-        let call = ApiCall::Get { kind: Kind::StatefulSet, key: self.set.key() };
-        self.send_calls(vec![call], StatefulSetPhase::Reread)
-    }
-
-    fn on_refetched(
-        mut self: Box<Self>,
-        view: &ControllerView<'_>,
-        results: &[CallResult],
-    ) -> ReconcilePlan<Box<StatefulSetSync>> {
-        let Some(fresh) = refetched_object(results, self.set.as_ref()) else {
-            return ReconcilePlan::retry().saying(self.events.said);
-        };
-        self.set = fresh.clone();
-        self.update_status(view, true)
-    }
-
-    /// Deletes unused revisions beyond the history limit.
-    fn clean_up(self: Box<Self>, view: &ControllerView<'_>) -> ReconcilePlan<Box<StatefulSetSync>> {
         let live = [self.live[0].as_str(), self.live[1].as_str()];
         let calls = truncate_history(&self.set, &self.revisions, &self.pods, live);
         if calls.is_empty() {
-            self.finish(view)
+            self.finish_sync(view)
         } else {
             self.send_calls(calls, StatefulSetPhase::CleanUp)
         }
     }
 
     /// Retries after a failure. Otherwise requeues for when the next ready pod becomes available.
-    fn finish(self: Box<Self>, view: &ControllerView<'_>) -> ReconcilePlan<Box<StatefulSetSync>> {
+    fn finish_sync(
+        self: Box<Self>,
+        view: &ControllerView<'_>,
+    ) -> ReconcilePlan<Box<StatefulSetSync>> {
         if self.failed {
             return ReconcilePlan::retry().saying(self.events.said);
         }

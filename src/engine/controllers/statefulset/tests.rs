@@ -10,7 +10,9 @@ use crate::api::stateful_set::{
 use crate::api::{ControllerRevision, IntOrString, Resource, Str};
 use crate::kernel::Span;
 
-use super::super::test_harness::{Harness, key, make_ready, set_image, simulate_kubelet};
+use super::super::test_harness::{
+    Harness, default_namespace_key, make_ready, set_image, simulate_kubelet,
+};
 use super::plan_pod_changes::StatefulSetSnapshot;
 use super::pod_identity::{LABEL_POD_INDEX, TemplateRevision, revision_of};
 use super::*;
@@ -28,7 +30,7 @@ fn stateful_set(replicas: i32) -> StatefulSet {
     set
 }
 
-fn harness(set: StatefulSet) -> Harness {
+fn harness_with_stateful_set(set: StatefulSet) -> Harness {
     let mut harness = Harness::with_controller::<StatefulSetController>();
     harness.create(set);
     harness.run_until_idle();
@@ -36,25 +38,25 @@ fn harness(set: StatefulSet) -> Harness {
 }
 
 fn pod_names(harness: &Harness) -> Vec<Str> {
-    harness.all::<Pod>().iter().map(|pod| pod.metadata.name.clone()).collect()
+    harness.list_objects::<Pod>().iter().map(|pod| pod.metadata.name.clone()).collect()
 }
 
 /// The pods' images in order. `!` marks a terminating pod.
-fn images(harness: &Harness) -> String {
+fn format_pod_images(harness: &Harness) -> String {
     let describe = |pod: &Arc<Pod>| {
         let mark = if pod.metadata.is_terminating() { "!" } else { "" };
         format!("{}{mark}", pod.spec.containers[0].image)
     };
-    harness.all::<Pod>().iter().map(describe).collect::<Vec<_>>().join(" ")
+    harness.list_objects::<Pod>().iter().map(describe).collect::<Vec<_>>().join(" ")
 }
 
 /// Runs the kubelets and the controller until nothing changes. Pods with the `broken` image never become
 /// ready.
-fn converge(harness: &mut Harness, broken: &str) {
+fn run_until_converged(harness: &mut Harness, broken: &str) {
     for _ in 0..200 {
         harness.run_until_idle();
         let mut acted = false;
-        for pod in harness.all::<Pod>() {
+        for pod in harness.list_objects::<Pod>() {
             if pod.metadata.is_terminating() {
                 harness.remove(Kind::Pod, &pod.key());
                 acted = true;
@@ -71,7 +73,7 @@ fn converge(harness: &mut Harness, broken: &str) {
 }
 
 fn update_stateful_set(harness: &mut Harness, change: impl FnOnce(&mut StatefulSet)) {
-    harness.modify::<StatefulSet>(&key("db"), |set| {
+    harness.modify::<StatefulSet>(&default_namespace_key("db"), |set| {
         change(set);
         set.metadata.generation += 1;
     });
@@ -79,20 +81,20 @@ fn update_stateful_set(harness: &mut Harness, change: impl FnOnce(&mut StatefulS
 
 #[test]
 fn ordered_pod_is_created_after_its_predecessor_is_ready() {
-    let mut harness = harness(stateful_set(3));
+    let mut harness = harness_with_stateful_set(stateful_set(3));
     assert_eq!(pod_names(&harness), ["db-0"]);
-    let first = harness.get::<Pod>(&key("db-0")).unwrap();
+    let first = harness.get::<Pod>(&default_namespace_key("db-0")).unwrap();
     assert_eq!(first.metadata.labels.get(&LABEL_POD_INDEX).unwrap(), "0");
     assert_eq!(first.spec.rest.get("subdomain").unwrap(), "db");
     assert_eq!(
         harness.event_messages(),
         ["SuccessfulCreate: create Pod db-0 in StatefulSet db successful"]
     );
-    make_ready(&mut harness, &key("db-0"));
+    make_ready(&mut harness, &default_namespace_key("db-0"));
     harness.run_until_idle();
     assert_eq!(pod_names(&harness), ["db-0", "db-1"]);
-    converge(&mut harness, "");
-    let status = harness.get::<StatefulSet>(&key("db")).unwrap().status.clone();
+    run_until_converged(&mut harness, "");
+    let status = harness.get::<StatefulSet>(&default_namespace_key("db")).unwrap().status.clone();
     assert_eq!((status.replicas, status.ready_replicas, status.current_replicas), (3, 3, 3));
     assert_eq!(status.current_revision, status.update_revision);
 }
@@ -102,19 +104,19 @@ fn parallel_pods_are_created_together_from_the_start_ordinal() {
     let mut set = stateful_set(3);
     set.spec.pod_management_policy = PodManagementPolicy::Parallel;
     set.spec.ordinals = Some(crate::api::stateful_set::StatefulSetOrdinals { start: 5 });
-    let mut harness = harness(set);
+    let mut harness = harness_with_stateful_set(set);
     assert_eq!(pod_names(&harness), ["db-5", "db-6", "db-7"]);
     update_stateful_set(&mut harness, |set| set.spec.ordinals = None);
     harness.run_until_idle();
     assert_eq!(pod_names(&harness).len(), 3, "{:?}", pod_names(&harness));
-    converge(&mut harness, "");
+    run_until_converged(&mut harness, "");
     assert_eq!(pod_names(&harness), ["db-0", "db-1", "db-2"]);
 }
 
 #[test]
 fn sync_cost_does_not_depend_on_the_replica_count() {
-    let mut ordered = harness(stateful_set(i32::MAX));
-    make_ready(&mut ordered, &key("db-0"));
+    let mut ordered = harness_with_stateful_set(stateful_set(i32::MAX));
+    make_ready(&mut ordered, &default_namespace_key("db-0"));
     ordered.run_until_idle();
     assert_eq!(pod_names(&ordered), ["db-0", "db-1"]);
     let mut parallel = stateful_set(i32::MAX);
@@ -145,101 +147,103 @@ fn sync_cost_does_not_depend_on_the_replica_count() {
 }
 
 #[test]
-fn parallel_pods_beyond_one_batch_are_all_created() {
+fn parallel_policy_creates_all_pods_when_replicas_exceed_batch_size() {
     let mut set = stateful_set(1_100);
     set.spec.pod_management_policy = PodManagementPolicy::Parallel;
-    let harness = harness(set);
+    let harness = harness_with_stateful_set(set);
     assert_eq!(pod_names(&harness).len(), 1_100);
 }
 
 #[test]
 fn scale_down_deletes_pods_one_by_one_in_reverse_order() {
-    let mut harness = harness(stateful_set(3));
-    converge(&mut harness, "");
+    let mut harness = harness_with_stateful_set(stateful_set(3));
+    run_until_converged(&mut harness, "");
     update_stateful_set(&mut harness, |set| set.spec.replicas = 1);
     harness.run_until_idle();
-    assert_eq!(images(&harness), "v1 v1 v1!");
-    converge(&mut harness, "");
+    assert_eq!(format_pod_images(&harness), "v1 v1 v1!");
+    run_until_converged(&mut harness, "");
     assert_eq!(pod_names(&harness), ["db-0"]);
 }
 
 #[test]
 fn rolling_update_proceeds_in_reverse_ordinal_order() {
-    let mut harness = harness(stateful_set(3));
-    converge(&mut harness, "");
+    let mut harness = harness_with_stateful_set(stateful_set(3));
+    run_until_converged(&mut harness, "");
     update_stateful_set(&mut harness, |set| set_image(set, "v2"));
     harness.run_until_idle();
-    assert_eq!(images(&harness), "v1 v1 v1!");
-    harness.remove(Kind::Pod, &key("db-2"));
+    assert_eq!(format_pod_images(&harness), "v1 v1 v1!");
+    harness.remove(Kind::Pod, &default_namespace_key("db-2"));
     harness.run_until_idle();
-    assert_eq!(images(&harness), "v1 v1 v2");
-    make_ready(&mut harness, &key("db-2"));
+    assert_eq!(format_pod_images(&harness), "v1 v1 v2");
+    make_ready(&mut harness, &default_namespace_key("db-2"));
     harness.run_until_idle();
-    assert_eq!(images(&harness), "v1 v1! v2");
-    converge(&mut harness, "");
-    assert_eq!(images(&harness), "v2 v2 v2");
-    let status = harness.get::<StatefulSet>(&key("db")).unwrap().status.clone();
+    assert_eq!(format_pod_images(&harness), "v1 v1! v2");
+    run_until_converged(&mut harness, "");
+    assert_eq!(format_pod_images(&harness), "v2 v2 v2");
+    let status = harness.get::<StatefulSet>(&default_namespace_key("db")).unwrap().status.clone();
     assert_eq!((status.updated_replicas, status.current_replicas), (3, 3));
     assert_eq!(status.current_revision, status.update_revision);
-    assert_eq!(harness.all::<ControllerRevision>().len(), 2);
+    assert_eq!(harness.list_objects::<ControllerRevision>().len(), 2);
 }
 
 #[test]
 fn update_with_a_bad_image_stays_stuck_after_rollback() {
-    let mut harness = harness(stateful_set(3));
-    converge(&mut harness, "");
+    let mut harness = harness_with_stateful_set(stateful_set(3));
+    run_until_converged(&mut harness, "");
     update_stateful_set(&mut harness, |set| set_image(set, "bad"));
-    converge(&mut harness, "bad");
-    assert_eq!(images(&harness), "v1 v1 bad");
+    run_until_converged(&mut harness, "bad");
+    assert_eq!(format_pod_images(&harness), "v1 v1 bad");
     update_stateful_set(&mut harness, |set| set_image(set, "v1"));
-    converge(&mut harness, "bad");
-    assert_eq!(images(&harness), "v1 v1 bad");
+    run_until_converged(&mut harness, "bad");
+    assert_eq!(format_pod_images(&harness), "v1 v1 bad");
     // The broken pod must be deleted manually.
-    harness.remove(Kind::Pod, &key("db-2"));
-    converge(&mut harness, "bad");
-    assert_eq!(images(&harness), "v1 v1 v1");
+    harness.remove(Kind::Pod, &default_namespace_key("db-2"));
+    run_until_converged(&mut harness, "bad");
+    assert_eq!(format_pod_images(&harness), "v1 v1 v1");
     // The old ControllerRevision is renumbered, not recreated.
-    let revisions = harness.all::<ControllerRevision>();
+    let revisions = harness.list_objects::<ControllerRevision>();
     assert_eq!(revisions.iter().map(|revision| revision.revision).max(), Some(3));
     assert_eq!(revisions.len(), 2);
 }
 
 #[test]
 fn pod_stuck_terminating_is_not_replaced() {
-    let mut harness = harness(stateful_set(2));
-    converge(&mut harness, "");
+    let mut harness = harness_with_stateful_set(stateful_set(2));
+    run_until_converged(&mut harness, "");
     let now = crate::api::Time(harness.now);
-    harness.modify::<Pod>(&key("db-0"), |pod| pod.metadata.deletion_timestamp = Some(now));
+    harness.modify::<Pod>(&default_namespace_key("db-0"), |pod| {
+        pod.metadata.deletion_timestamp = Some(now)
+    });
     harness.advance(Span::mins(60));
-    assert_eq!(images(&harness), "v1! v1");
-    harness.remove(Kind::Pod, &key("db-0"));
+    assert_eq!(format_pod_images(&harness), "v1! v1");
+    harness.remove(Kind::Pod, &default_namespace_key("db-0"));
     harness.run_until_idle();
-    assert_eq!(images(&harness), "v1 v1");
+    assert_eq!(format_pod_images(&harness), "v1 v1");
 }
 
 #[test]
 fn partition_and_on_delete_limit_which_pods_are_updated() {
-    let mut harness = harness(stateful_set(3));
-    converge(&mut harness, "");
+    let mut harness = harness_with_stateful_set(stateful_set(3));
+    run_until_converged(&mut harness, "");
     update_stateful_set(&mut harness, |set| {
         set_image(set, "v2");
         let bounds = RollingUpdateStatefulSet { partition: 2, max_unavailable: None };
         set.spec.update_strategy.rolling_update = Some(bounds);
     });
-    converge(&mut harness, "");
-    assert_eq!(images(&harness), "v1 v1 v2");
-    harness.remove(Kind::Pod, &key("db-0"));
-    converge(&mut harness, "");
-    assert_eq!(images(&harness), "v1 v1 v2");
+    run_until_converged(&mut harness, "");
+    assert_eq!(format_pod_images(&harness), "v1 v1 v2");
+    harness.remove(Kind::Pod, &default_namespace_key("db-0"));
+    run_until_converged(&mut harness, "");
+    assert_eq!(format_pod_images(&harness), "v1 v1 v2");
     update_stateful_set(&mut harness, |set| {
         set.spec.update_strategy.kind = UpdateStrategyType::OnDelete;
         set.spec.update_strategy.rolling_update = None;
     });
-    converge(&mut harness, "");
-    assert_eq!(images(&harness), "v1 v1 v2");
-    harness.remove(Kind::Pod, &key("db-0"));
-    converge(&mut harness, "");
-    assert_eq!(images(&harness), "v2 v1 v2");
+    run_until_converged(&mut harness, "");
+    assert_eq!(format_pod_images(&harness), "v1 v1 v2");
+    harness.remove(Kind::Pod, &default_namespace_key("db-0"));
+    run_until_converged(&mut harness, "");
+    assert_eq!(format_pod_images(&harness), "v2 v1 v2");
 }
 
 #[test]
@@ -249,20 +253,20 @@ fn rolling_update_honors_max_unavailable() {
     let two = IntOrString::Int(2);
     let bounds = RollingUpdateStatefulSet { partition: 0, max_unavailable: Some(two) };
     set.spec.update_strategy.rolling_update = Some(bounds);
-    let mut harness = harness(set);
-    converge(&mut harness, "");
+    let mut harness = harness_with_stateful_set(set);
+    run_until_converged(&mut harness, "");
     // Without the feature gate, `maxUnavailable` is ignored.
     harness.config.max_unavailable_stateful_set = false;
     update_stateful_set(&mut harness, |set| set_image(set, "v2"));
     harness.run_until_idle();
-    assert_eq!(images(&harness), "v1 v1 v1 v1 v1!");
-    converge(&mut harness, "");
+    assert_eq!(format_pod_images(&harness), "v1 v1 v1 v1 v1!");
+    run_until_converged(&mut harness, "");
     harness.config.max_unavailable_stateful_set = true;
     update_stateful_set(&mut harness, |set| set_image(set, "v3"));
     harness.run_until_idle();
-    assert_eq!(images(&harness), "v2 v2 v2 v2! v2!");
-    converge(&mut harness, "");
-    assert_eq!(images(&harness), "v3 v3 v3 v3 v3");
+    assert_eq!(format_pod_images(&harness), "v2 v2 v2 v2! v2!");
+    run_until_converged(&mut harness, "");
+    assert_eq!(format_pod_images(&harness), "v3 v3 v3 v3 v3");
 }
 
 #[test]
@@ -271,25 +275,25 @@ fn claims_are_created_first_and_follow_the_retention_policy() {
     let spec = json!({"accessModes": ["ReadWriteOnce"]});
     set.spec.volume_claim_templates = vec![json!({"metadata": {"name": "data"}, "spec": spec})];
     set.spec.persistent_volume_claim_retention_policy.when_scaled = ClaimRetention::Delete;
-    let mut harness = harness(set);
-    converge(&mut harness, "");
-    let claim = harness.get::<PersistentVolumeClaim>(&key("data-db-1")).unwrap();
+    let mut harness = harness_with_stateful_set(set);
+    run_until_converged(&mut harness, "");
+    let claim = harness.get::<PersistentVolumeClaim>(&default_namespace_key("data-db-1")).unwrap();
     assert_eq!(claim.metadata.labels.get("app").unwrap(), "db");
     assert_eq!(claim.spec.access_modes, ["ReadWriteOnce"]);
     assert!(claim.metadata.owner_references.is_empty());
-    let pod = harness.get::<Pod>(&key("db-1")).unwrap();
+    let pod = harness.get::<Pod>(&default_namespace_key("db-1")).unwrap();
     let volume = pod.spec.volumes[0].persistent_volume_claim.clone().unwrap();
     assert_eq!(volume.claim_name, "data-db-1");
     update_stateful_set(&mut harness, |set| set.spec.replicas = 1);
     harness.run_until_idle();
-    let claim = harness.get::<PersistentVolumeClaim>(&key("data-db-1")).unwrap();
+    let claim = harness.get::<PersistentVolumeClaim>(&default_namespace_key("data-db-1")).unwrap();
     assert_eq!(claim.metadata.owner_references[0].uid, pod.metadata.uid);
     // The pod is not recreated until its old claim is deleted.
-    harness.remove(Kind::Pod, &key("db-1"));
+    harness.remove(Kind::Pod, &default_namespace_key("db-1"));
     update_stateful_set(&mut harness, |set| set.spec.replicas = 2);
     harness.run_until_idle();
     assert_eq!(pod_names(&harness), ["db-0"]);
-    harness.remove(Kind::PersistentVolumeClaim, &key("data-db-1"));
+    harness.remove(Kind::PersistentVolumeClaim, &default_namespace_key("data-db-1"));
     harness.run_until_idle();
     assert_eq!(pod_names(&harness), ["db-0", "db-1"]);
 }
@@ -298,19 +302,22 @@ fn claims_are_created_first_and_follow_the_retention_policy() {
 fn revisions_beyond_the_history_limit_are_deleted() {
     let mut set = stateful_set(1);
     set.spec.revision_history_limit = 2;
-    let mut harness = harness(set);
+    let mut harness = harness_with_stateful_set(set);
     for version in 2..8 {
         update_stateful_set(&mut harness, |set| set_image(set, &format!("v{version}")));
-        converge(&mut harness, "");
+        run_until_converged(&mut harness, "");
     }
-    let mut revisions: Vec<i64> =
-        harness.all::<ControllerRevision>().iter().map(|revision| revision.revision).collect();
+    let mut revisions: Vec<i64> = harness
+        .list_objects::<ControllerRevision>()
+        .iter()
+        .map(|revision| revision.revision)
+        .collect();
     revisions.sort_unstable();
     assert!(revisions.len() <= 4 && revisions.last() == Some(&7), "{revisions:?}");
-    let pod = harness.get::<Pod>(&key("db-0")).unwrap();
+    let pod = harness.get::<Pod>(&default_namespace_key("db-0")).unwrap();
     assert!(
         harness
-            .all::<ControllerRevision>()
+            .list_objects::<ControllerRevision>()
             .iter()
             .any(|revision| revision.metadata.name == revision_of(&pod))
     );
@@ -318,19 +325,28 @@ fn revisions_beyond_the_history_limit_are_deleted() {
 
 #[test]
 fn failed_pod_is_recreated_and_unrelated_pod_is_not_adopted() {
-    let mut harness = harness(stateful_set(1));
-    converge(&mut harness, "");
+    let mut harness = harness_with_stateful_set(stateful_set(1));
+    run_until_converged(&mut harness, "");
     let mut unrelated = Pod::default();
     unrelated.metadata.name = "other-7".into();
     unrelated.metadata.namespace = "default".into();
     unrelated.metadata.labels = [("app", "db")].into_iter().collect();
     harness.create(unrelated);
-    let uid = harness.get::<Pod>(&key("db-0")).unwrap().metadata.uid;
-    harness.modify::<Pod>(&key("db-0"), |pod| pod.status.phase = crate::api::PodPhase::Failed);
+    let uid = harness.get::<Pod>(&default_namespace_key("db-0")).unwrap().metadata.uid;
+    harness.modify::<Pod>(&default_namespace_key("db-0"), |pod| {
+        pod.status.phase = crate::api::PodPhase::Failed
+    });
     for _ in 0..3 {
         harness.run_until_idle();
         simulate_kubelet(&mut harness);
     }
-    assert!(harness.get::<Pod>(&key("db-0")).unwrap().metadata.uid != uid);
-    assert!(harness.get::<Pod>(&key("other-7")).unwrap().metadata.owner_references.is_empty());
+    assert!(harness.get::<Pod>(&default_namespace_key("db-0")).unwrap().metadata.uid != uid);
+    assert!(
+        harness
+            .get::<Pod>(&default_namespace_key("other-7"))
+            .unwrap()
+            .metadata
+            .owner_references
+            .is_empty()
+    );
 }

@@ -64,7 +64,7 @@ impl FakeApiServer {
         }
     }
 
-    pub(super) fn call(&mut self, call: ApiCall, now: SimTime) -> CallResult {
+    pub(super) fn handle_call(&mut self, call: ApiCall, now: SimTime) -> CallResult {
         let (verb, kind) = (call.verb(), call.kind());
         for (failing, failing_kind, remaining) in &mut self.failing {
             if (*failing, *failing_kind) == (verb, kind) && *remaining > 0 {
@@ -172,7 +172,7 @@ impl FakeApiServer {
             }
             Patch::Conditions(new) => patch_conditions(&mut object, new),
             Patch::Taints { add, remove } => {
-                let Object::Node(node) = &mut object else { return unknown_patch() };
+                let Object::Node(node) = &mut object else { return unsupported_patch_error() };
                 let taints = &mut Arc::make_mut(node).spec.taints;
                 let same = |a: &Taint, b: &Taint| a.key == b.key && a.effect == b.effect;
                 let replaced =
@@ -185,7 +185,7 @@ impl FakeApiServer {
             | Patch::Unscheduled { .. }
             | Patch::Labels(_)
             | Patch::Resize { .. }
-            | Patch::Unschedulable(_) => return unknown_patch(),
+            | Patch::Unschedulable(_) => return unsupported_patch_error(),
         }
         Ok(ApiOk::Object(self.replace(object)))
     }
@@ -226,7 +226,7 @@ fn patch_scale(object: &mut Object, replicas: i32) {
     object.meta_mut().generation += 1;
 }
 
-fn unknown_patch() -> CallResult {
+fn unsupported_patch_error() -> CallResult {
     api_error(StatusReason::BadRequest, "no controller patches so")
 }
 

@@ -18,14 +18,14 @@ pub(super) const FAILED: Str = arcstr::literal!("Failed");
 const FAILED_DELETE: &str = "VolumeFailedDelete";
 
 /// Applies the reclaim policy of a volume whose claim was deleted.
-pub(super) fn reclaim(volume: &PersistentVolume) -> ReconcilePlan<VolumeBinderPhase> {
+pub(super) fn reclaim_volume(volume: &PersistentVolume) -> ReconcilePlan<VolumeBinderPhase> {
     let spec = &volume.spec;
     let policy = spec.persistent_volume_reclaim_policy.as_str();
     let is_provisioned = volume.metadata.annotations.get(&PROVISIONED_BY).is_some();
     if volume.metadata.is_terminating() {
         ReconcilePlan::done()
     } else if policy == "Delete" && !is_provisioned {
-        delete(volume)
+        delete_volume(volume)
     } else if policy == "Recycle" && spec.host_path.is_none() && spec.nfs.is_none() {
         mark_failed(
             volume,
@@ -38,7 +38,7 @@ pub(super) fn reclaim(volume: &PersistentVolume) -> ReconcilePlan<VolumeBinderPh
 }
 
 /// The controller manager can only delete `hostPath` volumes under `/tmp`.
-fn delete(volume: &PersistentVolume) -> ReconcilePlan<VolumeBinderPhase> {
+fn delete_volume(volume: &PersistentVolume) -> ReconcilePlan<VolumeBinderPhase> {
     let (meta, spec) = (&volume.metadata, &volume.spec);
     if let Some(source) = &spec.host_path {
         let path = &source.path;

@@ -1,6 +1,6 @@
 //! Tests of binding claims to volumes.
 
-use super::super::test_harness::{Harness, key};
+use super::super::test_harness::{Harness, default_namespace_key};
 use super::*;
 use serde_json::{Value, json};
 
@@ -10,7 +10,7 @@ fn object_from_json(kind: Kind, json: Value) -> Object {
     object
 }
 
-fn claim(name: &str, class: Option<&str>) -> Object {
+fn make_claim(name: &str, class: Option<&str>) -> Object {
     object_from_json(
         Kind::PersistentVolumeClaim,
         json!({
@@ -21,7 +21,7 @@ fn claim(name: &str, class: Option<&str>) -> Object {
     )
 }
 
-fn volume(name: &str, size: &str) -> Object {
+fn make_volume(name: &str, size: &str) -> Object {
     let spec = json!({"capacity": {"storage": size}, "accessModes": ["ReadWriteOnce"],
         "hostPath": {"path": "/data"}});
     object_from_json(Kind::PersistentVolume, json!({"metadata": {"name": name}, "spec": spec}))
@@ -31,29 +31,31 @@ fn volume(name: &str, size: &str) -> Object {
 fn claim_binds_the_smallest_matching_volume_and_releases_it_on_deletion() {
     let mut harness = Harness::with_controller::<VolumeBinderController>();
     for (name, size) in [("large", "9Gi"), ("small", "1Gi"), ("fits", "3Gi")] {
-        harness.create(volume(name, size));
+        harness.create(make_volume(name, size));
     }
     harness.run_until_idle();
-    harness.create(claim("data", Some("")));
+    harness.create(make_claim("data", Some("")));
     harness.run_until_idle();
     let phase = |harness: &Harness, name: &str| {
         let volume = harness.get::<PersistentVolume>(&ObjectKey::new("", name)).expect("there");
         volume.status.phase.to_string()
     };
-    let bound = harness.get::<PersistentVolumeClaim>(&key("data")).expect("the claim");
+    let bound =
+        harness.get::<PersistentVolumeClaim>(&default_namespace_key("data")).expect("the claim");
     assert!(bound.is_bound());
     assert_eq!(
         (bound.spec.volume_name.as_str(), phase(&harness, "fits").as_str()),
         ("fits", "Bound")
     );
     assert_eq!(phase(&harness, "large"), "Available");
-    harness.remove(Kind::PersistentVolumeClaim, &key("data"));
+    harness.remove(Kind::PersistentVolumeClaim, &default_namespace_key("data"));
     harness.run_until_idle();
     assert_eq!(phase(&harness, "fits"), "Released");
     // A Released volume is not bound again.
-    harness.create(claim("other", Some("")));
+    harness.create(make_claim("other", Some("")));
     harness.run_until_idle();
-    let bound = harness.get::<PersistentVolumeClaim>(&key("other")).expect("the claim");
+    let bound =
+        harness.get::<PersistentVolumeClaim>(&default_namespace_key("other")).expect("the claim");
     assert_eq!(bound.spec.volume_name, "large");
 }
 
@@ -70,7 +72,7 @@ fn unbound_claim_records_the_reason_in_an_event() {
     for (name, class) in
         [("a", Some("")), ("b", Some("none")), ("c", Some("by-hand")), ("d", Some("waits"))]
     {
-        harness.create(claim(name, class));
+        harness.create(make_claim(name, class));
     }
     harness.run_until_idle();
     let events = harness.event_messages().join("\n");

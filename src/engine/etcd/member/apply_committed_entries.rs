@@ -1,11 +1,12 @@
-//! Applies committed entries: store, watches, responses, leases, snapshots.
+//! Applies committed entries to the store, notifies watchers and clients, and manages lease expiry and
+//! snapshots.
 //!
 //! Source: etcd-io/etcd:server/etcdserver/server.go `applyAll`, `applyEntryNormal`, `snapshot`.
 
 use std::sync::Arc;
 
 use super::membership_changes::is_member_change;
-use super::{Member, send_watch_responses, timer};
+use super::{Member, send_watch_responses, timer_msg};
 use crate::etcd::lease::{LEASE_CHECK_INTERVAL, LEASE_REVOKE_RATE};
 use crate::raft::{Entry, Index, Payload, ProgressState, Snapshot};
 use crate::wire::Cx;
@@ -21,7 +22,7 @@ const MEMORY_SNAPSHOT_COUNT: Index = 100;
 
 impl Member {
     /// Applies entries in order and responds to the clients waiting for them.
-    pub(super) fn apply(&mut self, cx: &mut Cx<'_>, entries: Vec<Entry<Arc<Command>>>) {
+    pub(super) fn apply_entries(&mut self, cx: &mut Cx<'_>, entries: Vec<Entry<Arc<Command>>>) {
         let Some(last) = entries.last().map(|entry| entry.index) else { return };
         if let Some(defrag) = &mut self.defragmentation {
             return defrag.committed.extend(entries);
@@ -30,7 +31,7 @@ impl Member {
         while let Some(Entry { index, term, payload }) = entries.next() {
             let member = self.id.0;
             let note = || Note::Raft(RaftNote::AppliedEntry { member, index, term });
-            // By log matching, the last entry of a term implies all earlier ones.
+            // By Raft's Log Matching property, the last entry of a term determines all earlier entries.
             if entries.peek().is_none_or(|next| next.term != term) {
                 cx.note(note);
             } else {
@@ -66,7 +67,7 @@ impl Member {
             send_watch_responses(cx, &mut self.watch_hub, out);
         }
         if let Some(client) = self.requests.take_client(command.id) {
-            self.reply(cx, client, applied.result());
+            self.send_response(cx, client, applied.result());
         }
         if is_member_change(command) {
             self.on_members_changed();
@@ -83,9 +84,9 @@ impl Member {
         self.store.lessor_mut().promote(self.config.election_timeout, now);
         if !self.lease_timer {
             self.lease_timer = true;
-            cx.after(LEASE_CHECK_INTERVAL, timer(EtcdTimer::Leases));
+            cx.after(LEASE_CHECK_INTERVAL, timer_msg(EtcdTimer::Leases));
         }
-        self.send_forwards(cx);
+        self.send_forwarded_requests(cx);
     }
 
     /// Proposes the revocation of expired leases.
@@ -99,8 +100,8 @@ impl Member {
             self.lease_timer = false;
             return;
         }
-        cx.after(LEASE_CHECK_INTERVAL, timer(EtcdTimer::Leases));
-        // Two checks per second share the rate limit.
+        cx.after(LEASE_CHECK_INTERVAL, timer_msg(EtcdTimer::Leases));
+        // This check runs twice per second, so each run may use half of the rate limit.
         let now = self.now(cx);
         let expired = self.store.lessor_mut().take_expired(now, LEASE_REVOKE_RATE / 2);
         for id in expired {
@@ -116,8 +117,8 @@ impl Member {
         }));
     }
 
-    /// Snapshots and compacts the log: frequently in memory, which determines the followers that need a
-    /// snapshot, and rarely on disk.
+    /// Takes a snapshot and compacts the log when due. The in-memory log is compacted often and determines
+    /// which followers need a snapshot. The on-disk log is compacted rarely.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/server.go, `snapshotIfNeededAndCompactRaftLog`.
     fn snapshot_if_due(&mut self) {

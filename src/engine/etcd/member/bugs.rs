@@ -1,6 +1,6 @@
 //! Implements the member's injectable bugs (`EtcdBug`). None of this is etcd behavior.
 //!
-//! The correct code calls the `bug_` functions, which do nothing unless their bug is enabled.
+//! The regular code calls these hooks, which do nothing unless the corresponding bug is enabled.
 
 use std::sync::Arc;
 
@@ -31,7 +31,7 @@ impl Member {
         self.config.bug == Some(bug)
     }
 
-    pub(super) fn bug_tick(&mut self, now: SimTime) {
+    pub(super) fn inject_bugs_on_tick(&mut self, now: SimTime) {
         self.bugs.saved_index = self.disk.consistent_index();
         if self.has_bug(EtcdBug::RetryWithoutId) {
             self.propose_again(now);
@@ -42,7 +42,7 @@ impl Member {
     }
 
     /// Rolls the applied index back to its last saved value, but keeps the data.
-    pub(super) fn bug_crash(&mut self) {
+    pub(super) fn inject_bugs_on_crash(&mut self) {
         if self.has_bug(EtcdBug::AppliedIndexNotAtomic) {
             let snapshot = self.disk.log().snapshot().map_or(0, |snapshot| snapshot.position.index);
             let saved = self.bugs.saved_index.max(snapshot);
@@ -51,7 +51,7 @@ impl Member {
         self.bugs = BugState { saved_index: self.disk.consistent_index(), ..BugState::default() };
     }
 
-    pub(super) fn bug_acknowledge_early(
+    pub(super) fn inject_early_ack_bug(
         &mut self,
         cx: &mut Cx<'_>,
         deferred: &mut Vec<PeerMessage>,
@@ -64,14 +64,14 @@ impl Member {
         }
     }
 
-    pub(super) fn bug_remember_proposal(&mut self, command: &Arc<Command>, now: SimTime) {
+    pub(super) fn record_proposal_for_retry_bug(&mut self, command: &Arc<Command>, now: SimTime) {
         if self.has_bug(EtcdBug::RetryWithoutId) && !matches!(command.mutation, Mutation::Member(_))
         {
             self.bugs.proposed.push((now + RETRY_AFTER, Arc::clone(command)));
         }
     }
 
-    pub(super) fn bug_skip_revision(&self, request: WatchCreate) -> WatchCreate {
+    pub(super) fn inject_skipped_revision_bug(&self, request: WatchCreate) -> WatchCreate {
         let skips = self.has_bug(EtcdBug::WatchSkipsRevision) && request.start_revision > 0;
         WatchCreate {
             start_revision: request.start_revision.saturating_add(skips.into()),
@@ -80,7 +80,7 @@ impl Member {
     }
 
     /// The member's part of [`raft::Bug::ReusedReadContext`]: a retry reuses the first attempt's context.
-    pub(super) fn bug_reuses_read_context(&self) -> bool {
+    pub(super) fn has_reused_read_context_bug(&self) -> bool {
         self.has_bug(EtcdBug::Raft(raft::Bug::ReusedReadContext))
     }
 
@@ -111,7 +111,7 @@ impl Member {
         if self.is_leader() {
             return;
         }
-        let leases: Vec<(LeaseId, i64)> = self.store.lessor().ttls().collect();
+        let leases: Vec<(LeaseId, i64)> = self.store.lessor().granted_ttls().collect();
         for (id, ttl) in leases {
             let duration = Span::secs(1).saturating_mul(ttl.unsigned_abs());
             let expiry = before.get(&id).copied().unwrap_or(now + duration);

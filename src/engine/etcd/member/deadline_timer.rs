@@ -2,7 +2,7 @@
 //!
 //! Elapsed ticks are delivered before each event. Afterwards the timer is set to the node's next deadline.
 
-use super::{ELECTION, Member, timer};
+use super::{ELECTION, Member, timer_msg};
 use crate::etcd::timing::{FINE_TICK, fine_ticks};
 use crate::kernel::{SimTime, Span};
 use crate::wire::Cx;
@@ -10,7 +10,7 @@ use crate::wire::etcd::EtcdTimer;
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct RaftDeadlineTimer {
-    /// The member clock time up to which ticks were delivered.
+    /// The time, on the member's clock, up to which ticks have been delivered to Raft.
     ticked: SimTime,
     /// When the earliest timer fires, in simulation time. Later timers have no effect.
     fires_at: SimTime,
@@ -23,7 +23,7 @@ impl RaftDeadlineTimer {
 }
 
 /// The random part of an election timeout, in ticks.
-pub(super) fn jitter(cx: &mut Cx<'_>, bound: u32) -> u32 {
+pub(super) fn election_timeout_jitter(cx: &mut Cx<'_>, bound: u32) -> u32 {
     let value = cx.chance(ELECTION).below(u64::from(bound));
     u32::try_from(value).expect("the value is in range")
 }
@@ -33,17 +33,17 @@ impl Member {
         let Some(deadline) = &mut self.deadline else { return };
         let elapsed = self.clock.monotonic_at(cx.now()).since(deadline.ticked);
         deadline.ticked += FINE_TICK * (elapsed.as_nanos() / FINE_TICK.as_nanos());
-        self.node.advance(fine_ticks(elapsed), |bound| jitter(cx, bound));
+        self.node.advance(fine_ticks(elapsed), |bound| election_timeout_jitter(cx, bound));
     }
 
     pub(super) fn set_deadline(&mut self, cx: &mut Cx<'_>) {
         let Some(deadline) = &mut self.deadline else { return };
-        let ticks = self.node.ticks_until_due(|bound| jitter(cx, bound));
+        let ticks = self.node.ticks_until_due(|bound| election_timeout_jitter(cx, bound));
         let due = deadline.ticked + FINE_TICK * u64::from(ticks);
         let wait = self.clock.time_until(due, cx.now(), Span::mins(1));
         if deadline.fires_at <= cx.now() || cx.now() + wait < deadline.fires_at {
             deadline.fires_at = cx.now() + wait;
-            cx.after(wait, timer(EtcdTimer::Deadline));
+            cx.after(wait, timer_msg(EtcdTimer::Deadline));
         }
     }
 }

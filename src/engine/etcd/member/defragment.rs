@@ -8,13 +8,13 @@
 use std::sync::Arc;
 
 use super::pending_requests::ReplyAddress;
-use super::{FSYNC, Member, timer};
+use super::{FSYNC, Member, timer_msg};
 use crate::kernel::{Slot, Span};
 use crate::raft::Entry;
 use crate::wire::Cx;
 use crate::wire::etcd::{Command, EtcdIn, EtcdResponse, EtcdTimer, ResponseHeader};
 
-/// Ten seconds per gigabyte.
+/// The time needed to copy one byte, equivalent to ten seconds per gigabyte.
 ///
 /// Simplified: all disks have the same speed.
 const COPY_TIME_PER_BYTE: Span = Span::nanos(10);
@@ -36,7 +36,7 @@ impl Member {
         let syncs = fsync.draw(cx.chance(FSYNC)) + fsync.draw(cx.chance(FSYNC));
         cx.after(
             syncs + COPY_TIME_PER_BYTE * self.store.db_size_in_use(),
-            timer(EtcdTimer::Defragmented),
+            timer_msg(EtcdTimer::Defragmented),
         );
         self.defragmentation =
             Some(Defragmentation { client, queued_messages: Vec::new(), committed: Vec::new() });
@@ -51,13 +51,13 @@ impl Member {
         };
         self.store.defragment();
         let header = ResponseHeader::at(self.store.revision());
-        self.reply(cx, client, Ok(EtcdResponse::Defragment(header)));
+        self.send_response(cx, client, Ok(EtcdResponse::Defragment(header)));
         // A snapshot from the leader may already cover some entries.
         committed.retain(|entry| entry.index > self.disk.consistent_index());
-        self.apply(cx, committed);
+        self.apply_entries(cx, committed);
         self.serve_ready_reads(cx);
         for (from, message) in queued_messages {
-            self.dispatch(cx, from, message);
+            self.dispatch_message(cx, from, message);
         }
     }
 }

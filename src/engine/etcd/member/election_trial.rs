@@ -4,13 +4,13 @@
 //! timers start together, and then stops sending. The other members behave normally.
 //! Source: Raft paper 9.3; dissertation 9.4.
 
-use super::{Member, MemberExitReason, timer};
+use super::{Member, MemberExitReason, timer_msg};
 use crate::kernel::{Dist, Purpose, Span};
 use crate::raft::{Body, Index, NodeId, Position};
 use crate::wire::Cx;
 use crate::wire::etcd::{EtcdTimer, PeerMessage};
 
-/// Randomness for the followers' log lengths and the crash time.
+/// The random stream used to choose the followers' log lengths and the crash time.
 const TRIAL: Purpose = Purpose::named("etcd.trial");
 
 #[derive(Debug, Clone)]
@@ -100,7 +100,7 @@ impl Member {
                 if !batch.is_empty() {
                     let high = self.config.heartbeat_interval;
                     let delay = Dist::Uniform { low: Span::ZERO, high }.draw(cx.chance(TRIAL));
-                    cx.after(trial.crash_after.unwrap_or(delay), timer(EtcdTimer::Trial));
+                    cx.after(trial.crash_after.unwrap_or(delay), timer_msg(EtcdTimer::Trial));
                     trial.phase = TrialPhase::Silent;
                 }
             }

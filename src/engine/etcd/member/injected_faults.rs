@@ -1,14 +1,14 @@
 //! Faults of a member's host: clock, disk and outgoing messages.
 
 use super::process_exit::MemberExitReason;
-use super::{ElectionTrialState, Member, peer_msg, timer};
+use super::{ElectionTrialState, Member, peer_msg, timer_msg};
 use crate::etcd::clock::NOMINAL_RATE;
 use crate::kernel::{Dist, OrderedMap, Purpose, SimTime, Slot, Span};
 use crate::raft::Body;
 use crate::wire::etcd::{EtcdTimer, PeerMessage};
 use crate::wire::{Cx, FaultEffect};
 
-/// Randomness for duplicated and delayed messages and for torn writes.
+/// The random stream used for message duplication, message delays and torn writes.
 const FAULTS: Purpose = Purpose::named("etcd.faults");
 
 /// Source: etcd-io/etcd:server/etcdserver/raft.go, `start`.
@@ -67,12 +67,14 @@ impl Member {
                 self.clock
                     .set_rate(NOMINAL_RATE.saturating_add(faster).saturating_sub(slower), now);
             }
-            MemberFault::ClockJump { by, back, monotonic: true } => self.clock.jump(by, back, now),
+            MemberFault::ClockJump { by, back, monotonic: true } => {
+                self.clock.shift_monotonic_clock(by, back, now)
+            }
             MemberFault::ClockJump { by, back, monotonic: false } => {
                 self.clock.shift_wall_clock(by, back)
             }
             MemberFault::TornWrite(tears) => self.faults.tears_next_write = tears,
-            MemberFault::CorruptDisk => self.disk.corrupt(),
+            MemberFault::CorruptDisk => self.disk.corrupt_wal(),
             MemberFault::FullDisk(is_full) => self.faults.is_full = is_full,
             MemberFault::Duplicate(ppm, delay) => self.faults.duplicate = (ppm, delay),
             MemberFault::Reorder(ppm, delay) => self.faults.reorder = (ppm, delay),
@@ -88,7 +90,7 @@ impl Member {
     pub(super) fn open_wal(&mut self, cx: &mut Cx<'_>) {
         if self.disk.is_corrupt() {
             self.exit = Some(MemberExitReason::Fatal(BAD_CHECKSUM));
-        } else if self.disk.repair() {
+        } else if self.disk.repair_wal() {
             self.report_fault(cx, ("log_repaired", FaultEffect::Changes), None);
         }
     }
@@ -103,12 +105,13 @@ impl Member {
         !self.faults.is_full
     }
 
-    /// Fails the power during the current fsync if that fault is set, and returns whether it did.
+    /// Simulates a power failure during the current fsync if the torn-write fault is set. Returns whether it
+    /// did.
     pub(super) fn inject_torn_write(&mut self, cx: &mut Cx<'_>) -> bool {
         let tears = std::mem::take(&mut self.faults.tears_next_write);
         if tears {
-            self.disk.tear_write(cx.chance(FAULTS));
-            self.note_persisted(cx);
+            self.disk.simulate_torn_write(cx.chance(FAULTS));
+            self.report_persisted_state(cx);
             self.exit = Some(MemberExitReason::TornWrite);
         }
         tears
@@ -118,7 +121,7 @@ impl Member {
     ///
     /// Forwarded proposals are never duplicated: Raft would append the write twice, and etcd relies on TCP to
     /// prevent that.
-    pub(super) fn transmit(&mut self, cx: &mut Cx<'_>, to: Slot, message: PeerMessage) {
+    pub(super) fn send_peer_message(&mut self, cx: &mut Cx<'_>, to: Slot, message: PeerMessage) {
         let HostFaults { duplicate, reorder, .. } = self.faults;
         let is_proposal = matches!(message.body, Body::Propose { .. });
         if duplicate.0 > 0 && !is_proposal && cx.chance(FAULTS).happens(duplicate.0) {
@@ -136,7 +139,7 @@ impl Member {
     ///
     /// Simplified: upstream resends the append immediately and indefinitely, so duplicates would multiply.
     /// Here it is resent with the next heartbeat.
-    pub(super) fn rejects_acknowledged(&self, message: &PeerMessage) -> bool {
+    pub(super) fn is_rejection_of_acknowledged_entry(&self, message: &PeerMessage) -> bool {
         let Body::AppendRejected { rejected, .. } = message.body else { return false };
         let mut followers = self.node.progress().iter();
         message.term == self.node.term()
@@ -147,7 +150,7 @@ impl Member {
         let span = Dist::Uniform { low: Span::ZERO, high: max }.draw(cx.chance(FAULTS));
         self.delayed.last += 1;
         self.delayed.messages.insert(self.delayed.last, envelope);
-        cx.after(span, timer(EtcdTimer::Delayed(self.delayed.last)));
+        cx.after(span, timer_msg(EtcdTimer::Delayed(self.delayed.last)));
     }
 
     pub(super) fn send_delayed(&mut self, cx: &mut Cx<'_>, number: u64) {

@@ -49,16 +49,16 @@ impl Member {
         let id = self.requests.next_id();
         self.forwards.pending.insert(id, ForwardedRequest { client, request, sent_to: None });
         self.set_request_deadline(cx, PendingRequestId::Forward(id));
-        self.send_forwards(cx);
+        self.send_forwarded_requests(cx);
     }
 
     /// Sends the current leader the requests that it has not received yet.
-    pub(super) fn send_forwards(&mut self, cx: &mut Cx<'_>) {
+    pub(super) fn send_forwarded_requests(&mut self, cx: &mut Cx<'_>) {
         if self.forwards.pending.is_empty() {
             return;
         }
         if self.store.lessor().is_primary() && self.is_leader() {
-            return self.serve_forwards_locally(cx);
+            return self.serve_forwarded_requests_locally(cx);
         }
         let Some(leader) = self.node.leader().filter(|leader| *leader != self.id) else { return };
         let Some(slot) = self.slot_of(leader) else { return };
@@ -72,7 +72,7 @@ impl Member {
     }
 
     /// Serves the pending requests when this member is the leader.
-    fn serve_forwards_locally(&mut self, cx: &mut Cx<'_>) {
+    fn serve_forwarded_requests_locally(&mut self, cx: &mut Cx<'_>) {
         for forward in std::mem::take(&mut self.forwards.pending).into_values() {
             self.serve_as_leader(cx, forward.client, &forward.request);
         }
@@ -82,7 +82,7 @@ impl Member {
         if let EtcdRequest::Member(change) = request {
             self.change_members(cx, client, *change);
         } else if let Some(result) = self.store.answer(request, self.now(cx)) {
-            self.reply(cx, client, result);
+            self.send_response(cx, client, result);
         }
     }
 
@@ -95,7 +95,7 @@ impl Member {
         if self.store.lessor().is_primary() && self.is_leader() {
             self.serve_as_leader(cx, peer, request);
         } else {
-            self.reply(cx, peer, Err(EtcdError::NotLeader));
+            self.send_response(cx, peer, Err(EtcdError::NotLeader));
         }
     }
 
@@ -106,7 +106,7 @@ impl Member {
                 forward.sent_to = None;
             }
         } else if let Some(client) = self.forwards.remove(id) {
-            self.reply(cx, client, result);
+            self.send_response(cx, client, result);
         }
     }
 }

@@ -5,7 +5,7 @@
 //! Source: etcd-io/etcd:server/etcdserver/read/read.go `LinearizableReadLoop`.
 
 use super::pending_requests::{PendingRequestId, ReplyAddress};
-use super::{Member, timer};
+use super::{Member, timer_msg};
 use crate::raft::{Index, ReadContext, ReadState};
 use crate::wire::Cx;
 use crate::wire::etcd::{EtcdError, EtcdRequest, EtcdTimer};
@@ -67,9 +67,9 @@ impl Member {
     ///
     /// Source: etcd-io/etcd:server/etcdserver/read/read.go `RequestCurrentIndex`.
     fn request_read_index(&mut self, cx: &mut Cx<'_>, number: u64) {
-        let reuses = self.bug_reuses_read_context();
+        let reuses = self.has_reused_read_context_bug();
         let Some(batch) = &mut self.reads.batch else { return };
-        cx.after(self.config.read_index_retry, timer(EtcdTimer::ReadRetry(number)));
+        cx.after(self.config.read_index_retry, timer_msg(EtcdTimer::ReadRetry(number)));
         let is_first = batch.contexts.is_empty() || reuses;
         let context = ReadContext(if is_first { number } else { self.requests.next_id() });
         // Without a leader the request is not sent, and is retried when the timer fires.
@@ -101,7 +101,7 @@ impl Member {
         let Some(batch) = self.reads.batch.take_if(is_applied) else { return };
         for (client, request) in batch.reads {
             if let Some(result) = self.store.answer(&request, self.now(cx)) {
-                self.reply(cx, client, result);
+                self.send_response(cx, client, result);
             }
         }
         self.start_serving(cx);
@@ -123,7 +123,7 @@ impl Member {
 
     fn fail_read_batch(&mut self, cx: &mut Cx<'_>, batch: ReadBatch, error: EtcdError) {
         for (client, _) in batch.reads {
-            self.reply(cx, client, Err(error));
+            self.send_response(cx, client, Err(error));
         }
         self.start_read_batch(cx);
     }

@@ -23,13 +23,13 @@ impl Member {
             self.defragment(cx, client);
         } else {
             let status = self.status();
-            self.reply(cx, client, Ok(EtcdResponse::Status(status)));
+            self.send_response(cx, client, Ok(EtcdResponse::Status(status)));
         }
     }
 
     pub(super) fn reply_transferred(&mut self, cx: &mut Cx<'_>, client: ReplyAddress) {
         let header = ResponseHeader::at(self.store.revision());
-        self.reply(cx, client, Ok(EtcdResponse::MoveLeader(header)));
+        self.send_response(cx, client, Ok(EtcdResponse::MoveLeader(header)));
     }
 
     fn status(&self) -> StatusResponse {

@@ -42,7 +42,7 @@ impl Member {
         };
         match self.check_member_change(change, self.now(cx)) {
             Ok(()) => self.propose(cx, client, Mutation::Member(change)),
-            Err(error) => self.reply(cx, client, Err(error)),
+            Err(error) => self.send_response(cx, client, Err(error)),
         }
     }
 
@@ -117,7 +117,7 @@ impl Member {
     /// The number of voters connected for the health interval, including this member, and the total.
     fn active_voters(&self, now: SimTime) -> (usize, usize) {
         let since = now.saturating_sub(HEALTH_INTERVAL);
-        (self.connected_since(self.voter_ids(), since, now), self.voter_ids().count())
+        (self.count_connected_since(self.voter_ids(), since, now), self.voter_ids().count())
     }
 
     pub(super) fn voter_ids(&self) -> impl Iterator<Item = u64> {
@@ -131,7 +131,7 @@ impl Member {
     }
 
     /// Proposes marking this new member as started, once there is a leader.
-    pub(super) fn publish(&mut self) {
+    pub(super) fn publish_member_started(&mut self) {
         let entry = self.store.member(self.id.0).copied();
         if entry.is_some_and(|member| member.started) {
             self.is_new = false;

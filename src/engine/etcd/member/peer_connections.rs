@@ -5,7 +5,7 @@
 //! Simplified: a peer counts as connected while its messages arrive, even if the reverse direction is broken.
 //! Source: etcd-io/etcd:server/etcdserver/api/rafthttp/{stream,peer_status,probing_status}.go.
 
-use super::{Member, host_index, timer};
+use super::{Member, host_index, timer_msg};
 use crate::kernel::{SimTime, Slot, Span};
 use crate::raft::{NodeId, ReadOnly};
 use crate::wire::etcd::{EtcdIn, EtcdTimer};
@@ -16,7 +16,7 @@ use crate::wire::{Cx, FaultEffect};
 /// Source: etcd-io/etcd:server/etcdserver/api/rafthttp/peer.go, `DefaultConnReadTimeout`.
 const READ_TIMEOUT: Span = Span::secs(5);
 
-/// A third of [`READ_TIMEOUT`].
+/// The interval between keep-alive messages to a peer: a third of [`READ_TIMEOUT`].
 ///
 /// Source: etcd-io/etcd:server/etcdserver/api/rafthttp/stream.go, `streamWriter.run`.
 const LINK_HEARTBEAT_INTERVAL: Span = Span::millis(1667);
@@ -33,7 +33,8 @@ const MAX_CLOCK_SKEW_MS: u64 = 1000;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct PeerConnections {
-    /// By host index, the times of the first and the latest message. `None` if disconnected.
+    /// The times of the first and the latest message from each peer, indexed by host. `None` if the peer is
+    /// disconnected.
     streams: Vec<Option<(SimTime, SimTime)>>,
     started: SimTime,
     has_warned: bool,
@@ -67,7 +68,7 @@ impl PeerConnections {
 
 impl Member {
     /// Dials the peers at startup.
-    pub(super) fn connect(&mut self, cx: &mut Cx<'_>) {
+    pub(super) fn connect_to_peers(&mut self, cx: &mut Cx<'_>) {
         let (streams, started) = (vec![None; self.peers.len()], self.now(cx));
         self.connections = PeerConnections { streams, started, ..self.connections };
         if self.peers.len() > 1 {
@@ -79,7 +80,7 @@ impl Member {
         if self.store.members().count() == 1 {
             self.advance_ticks(cx, 1);
         } else if self.config.initial_election_tick_advance && !may_owe_lease {
-            cx.after(PEER_CHECK_INTERVAL, timer(EtcdTimer::PeersConnected));
+            cx.after(PEER_CHECK_INTERVAL, timer_msg(EtcdTimer::PeersConnected));
         }
     }
 
@@ -87,13 +88,13 @@ impl Member {
     /// receive an existing leader's heartbeat.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/server.go, `adjustTicks`.
-    pub(super) fn advance_if_connected(&mut self, cx: &mut Cx<'_>) {
+    pub(super) fn advance_election_ticks_if_connected(&mut self, cx: &mut Cx<'_>) {
         let now = self.now(cx);
         let is_active = |number: &u64| self.connections.active_since(*number, now).is_some();
         if (1..=self.peers.len() as u64).filter(is_active).count() > 1 {
             self.advance_ticks(cx, 2);
         } else if now.since(self.connections.started) < READ_TIMEOUT {
-            cx.after(PEER_CHECK_INTERVAL, timer(EtcdTimer::PeersConnected));
+            cx.after(PEER_CHECK_INTERVAL, timer_msg(EtcdTimer::PeersConnected));
         }
     }
 
@@ -104,7 +105,7 @@ impl Member {
     }
 
     pub(super) fn send_link_heartbeats(&mut self, cx: &mut Cx<'_>, dials: bool) {
-        cx.after(LINK_HEARTBEAT_INTERVAL, timer(EtcdTimer::LinkHeartbeat));
+        cx.after(LINK_HEARTBEAT_INTERVAL, timer_msg(EtcdTimer::LinkHeartbeat));
         // A joining member has no member list yet, only the addresses from its flags.
         let has_no_members = self.store.members().next().is_none();
         for (number, peer) in (1..).zip(self.peers.iter()) {
@@ -150,7 +151,7 @@ impl Member {
     /// How many of `members` connected before `since`. This member always counts.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/util.go, `numConnectedSince`.
-    pub(super) fn connected_since(
+    pub(super) fn count_connected_since(
         &self,
         members: impl Iterator<Item = u64>,
         since: SimTime,

@@ -7,7 +7,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use super::{Member, timer};
+use super::{Member, timer_msg};
 use crate::etcd::request_routing::RequestRoute;
 use crate::kernel::{FixedMap, SimTime, Slot};
 use crate::raft::{NodeId, ProposalDropped};
@@ -75,10 +75,10 @@ impl Member {
         request: EtcdRequest,
     ) {
         if self.is_unsupported_on_learner(&request) {
-            return self.reply(cx, client, Err(EtcdError::NotSupportedForLearner));
+            return self.send_response(cx, client, Err(EtcdError::NotSupportedForLearner));
         }
         if let Err(error) = self.config.limits.check(&request) {
-            return self.reply(cx, client, Err(error));
+            return self.send_response(cx, client, Err(error));
         }
         let requests = &mut self.requests;
         let lease_id = || LeaseId::try_from(requests.next_id()).unwrap_or(LeaseId::MAX);
@@ -87,7 +87,7 @@ impl Member {
             RequestRoute::Linearizable(read) => self.queue_read(cx, client, read),
             RequestRoute::Local(read) => {
                 if let Some(result) = self.store.answer(&read, self.now(cx)) {
-                    self.reply(cx, client, result);
+                    self.send_response(cx, client, result);
                 }
             }
             RequestRoute::Leader(request) => self.forward_to_leader(cx, client, request),
@@ -97,16 +97,16 @@ impl Member {
 
     pub(super) fn propose(&mut self, cx: &mut Cx<'_>, client: ReplyAddress, mutation: Mutation) {
         if let Err(error) = self.check_proposal(&mutation) {
-            return self.reply(cx, client, Err(error));
+            return self.send_response(cx, client, Err(error));
         }
         let id = self.requests.next_id();
         let command = Arc::new(Command::new(id, mutation));
-        self.bug_remember_proposal(&command, self.now(cx));
+        self.record_proposal_for_retry_bug(&command, self.now(cx));
         match self.node.propose(Arc::clone(&command)) {
             Ok(_) => {}
             Err(ProposalDropped::NoLeader) => self.requests.awaiting_leader.push_back(command),
             Err(ProposalDropped::TransferInProgress | ProposalDropped::UncommittedLimit) => {
-                return self.reply(cx, client, Err(EtcdError::ProposalDropped));
+                return self.send_response(cx, client, Err(EtcdError::ProposalDropped));
             }
         }
         self.requests.proposals.insert(id, client);
@@ -151,10 +151,10 @@ impl Member {
         to: NodeId,
     ) {
         if !self.is_leader() {
-            return self.reply(cx, client, Err(EtcdError::NotLeader));
+            return self.send_response(cx, client, Err(EtcdError::NotLeader));
         }
         if !self.node.voters().contains(to) {
-            return self.reply(cx, client, Err(EtcdError::BadLeaderTransferee));
+            return self.send_response(cx, client, Err(EtcdError::BadLeaderTransferee));
         }
         let number = self.requests.next_id();
         self.requests.transfers.push((number, client, to));
@@ -182,7 +182,7 @@ impl Member {
         if self.requests.deadlines.is_empty() {
             cx.after(
                 self.clock.time_until(deadline, cx.now(), timeout),
-                timer(EtcdTimer::Requests),
+                timer_msg(EtcdTimer::Requests),
             );
         }
         self.requests.deadlines.push_back((deadline, pending));
@@ -194,12 +194,15 @@ impl Member {
         while let Some((at, pending)) = self.requests.deadlines.front().copied() {
             if at > now && self.is_pending(pending) {
                 // Re-arm the timer for the next deadline.
-                cx.after(self.clock.time_until(at, cx.now(), timeout), timer(EtcdTimer::Requests));
+                cx.after(
+                    self.clock.time_until(at, cx.now(), timeout),
+                    timer_msg(EtcdTimer::Requests),
+                );
                 return;
             }
             self.requests.deadlines.pop_front();
             if at <= now {
-                self.expire(cx, pending);
+                self.expire_request(cx, pending);
             }
         }
     }
@@ -215,7 +218,7 @@ impl Member {
         }
     }
 
-    fn expire(&mut self, cx: &mut Cx<'_>, pending: PendingRequestId) {
+    fn expire_request(&mut self, cx: &mut Cx<'_>, pending: PendingRequestId) {
         match pending {
             PendingRequestId::Proposal(id) => {
                 if let Some(client) = self.requests.proposals.remove(&id) {
@@ -228,7 +231,7 @@ impl Member {
                     } else {
                         self.timeout_error(cx)
                     };
-                    self.reply(cx, client, Err(error));
+                    self.send_response(cx, client, Err(error));
                 }
             }
             PendingRequestId::Read(batch) => self.expire_read(cx, batch),
@@ -237,14 +240,14 @@ impl Member {
                     // Source: etcd-io/etcd:server/etcdserver/v3_server.go, `waitLeader`.
                     let error =
                         self.node.leader().map_or(EtcdError::NoLeader, |_| EtcdError::Timeout);
-                    self.reply(cx, client, Err(error));
+                    self.send_response(cx, client, Err(error));
                 }
             }
             PendingRequestId::Transfer(number) => {
                 let transfers = &mut self.requests.transfers;
                 if let Some(index) = transfers.iter().position(|t| t.0 == number) {
                     let (_, client, _) = transfers.remove(index);
-                    self.reply(cx, client, Err(EtcdError::TimeoutLeaderTransfer));
+                    self.send_response(cx, client, Err(EtcdError::TimeoutLeaderTransfer));
                 }
             }
         }
@@ -265,9 +268,9 @@ impl Member {
         let was_connected = match self.node.leader() {
             None => true,
             Some(_) if self.is_leader() => {
-                2 * self.connected_since(members(), started, now) > members().count()
+                2 * self.count_connected_since(members(), started, now) > members().count()
             }
-            Some(leader) => self.connected_since([leader.0].into_iter(), started, now) == 1,
+            Some(leader) => self.count_connected_since([leader.0].into_iter(), started, now) == 1,
         };
         if was_connected { EtcdError::Timeout } else { EtcdError::TimeoutDueToConnectionLost }
     }

@@ -2,7 +2,7 @@
 //!
 //! The process is not restarted automatically; that needs a scenario step.
 
-use super::{Member, timer};
+use super::{Member, timer_msg};
 use crate::kernel::KernelNote;
 use crate::raft::NodeId;
 use crate::wire::etcd::EtcdTimer;
@@ -14,7 +14,7 @@ pub(super) enum MemberExitReason {
     Stopped,
     /// The power failed in the middle of a write.
     TornWrite,
-    /// The planned crash of an election trial.
+    /// The member crashed as planned during a leader election experiment.
     Trial,
     /// A fatal disk or configuration error.
     Fatal(&'static str),
@@ -35,13 +35,13 @@ impl Member {
                 self.transferee = Some(transferee);
                 self.node.transfer_leader(transferee);
                 // The same timer aborts a transfer that takes too long.
-                cx.after(self.config.request_timeout(), timer(EtcdTimer::Stop));
+                cx.after(self.config.request_timeout(), timer_msg(EtcdTimer::Stop));
             }
             None => self.exit = Some(MemberExitReason::Stopped),
         }
     }
 
-    /// Exits if there is a reason to, and returns whether it did.
+    /// Exits the process if an exit is pending. Returns whether it exited.
     pub(super) fn exit_if_due(&mut self, cx: &mut Cx<'_>) -> bool {
         let transferred = self.transferee.is_some() && self.node.leader() == self.transferee;
         let exit = self.exit.or(self.node.failure().map(MemberExitReason::Panic));

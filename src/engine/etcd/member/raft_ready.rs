@@ -1,4 +1,4 @@
-//! Processes Raft's output: messages to peers, disk writes, facts for observers.
+//! Processes Raft's output: sends messages to peers, writes to disk and reports state changes to observers.
 //!
 //! As in etcd, a leader sends messages in parallel with its fsync, while other members send only after theirs
 //! completes. A vote therefore costs one fsync.
@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use super::{FSYNC, Member, MemberExitReason, send_watch_responses, timer};
+use super::{FSYNC, Member, MemberExitReason, send_watch_responses, timer_msg};
 use crate::kernel::Slot;
 use crate::raft::{Body, Fact, Index, NodeId, ProgressState, Ready, Role, Snapshot};
 use crate::wire::Cx;
@@ -42,9 +42,9 @@ impl Member {
                 if !self.has_space() {
                     return;
                 }
-                self.bug_acknowledge_early(cx, &mut after);
+                self.inject_early_ack_bug(cx, &mut after);
                 let span = self.disk.begin_fsync(write, after, cx.chance(FSYNC));
-                cx.after(span, timer(EtcdTimer::Synced));
+                cx.after(span, timer_msg(EtcdTimer::Synced));
             }
             Some(write) => {
                 self.disk.save(&write);
@@ -56,7 +56,7 @@ impl Member {
         for read in ready.reads {
             self.on_read_index(read);
         }
-        self.apply(cx, ready.committed);
+        self.apply_entries(cx, ready.committed);
         self.handle_leader_change(cx);
         self.serve_ready_reads(cx);
     }
@@ -77,11 +77,11 @@ impl Member {
         }
         self.node.persisted(flushed.number);
         self.node.applied(self.disk.consistent_index());
-        self.note_persisted(cx);
+        self.report_persisted_state(cx);
         self.send_all(cx, flushed.messages);
     }
 
-    pub(super) fn note_persisted(&self, cx: &mut Cx<'_>) {
+    pub(super) fn report_persisted_state(&self, cx: &mut Cx<'_>) {
         let (member, last) = (self.id.0, self.disk.log().last_index());
         let term = self.node.term_at(last).unwrap_or(0);
         cx.note(|| Note::Raft(RaftNote::Persisted { member, index: last, term }));
@@ -93,9 +93,12 @@ impl Member {
             let Some(to) = self.slot_of(message.to) else { continue };
             if let Body::Snapshot(snapshot) = &mut message.body {
                 self.fill_snapshot(snapshot);
-                cx.after(self.config.snapshot_timeout, timer(EtcdTimer::Snapshot(message.to.0)));
+                cx.after(
+                    self.config.snapshot_timeout,
+                    timer_msg(EtcdTimer::Snapshot(message.to.0)),
+                );
             }
-            self.transmit(cx, to, message);
+            self.send_peer_message(cx, to, message);
         }
     }
 
@@ -148,7 +151,7 @@ impl Member {
             self.propose_queued();
             self.finish_transfers(cx);
         }
-        self.send_forwards(cx);
+        self.send_forwarded_requests(cx);
     }
 
     /// Reports Raft state changes to the observers, if there are any.

@@ -41,7 +41,7 @@ impl Member {
                 self.watch_hub.reject_without_leader(&self.store, client, &create)
             }
             WatchRequest::Create(create) => {
-                let create = self.bug_skip_revision(create);
+                let create = self.inject_skipped_revision_bug(create);
                 self.watch_hub.create(&self.store, client, create)
             }
             WatchRequest::Cancel(id) => self.watch_hub.cancel(&self.store, client, id),
@@ -76,11 +76,11 @@ impl Member {
 /// reset.
 pub(super) fn send_watch_responses(
     cx: &mut Cx<'_>,
-    worker_cx: &mut WatchHub<Slot>,
+    watch_hub: &mut WatchHub<Slot>,
     out: WatchResponses<Slot>,
 ) {
     for (client, mut response) in out {
-        let reply = match worker_cx.next_place(client) {
+        let reply = match watch_hub.next_place(client) {
             Some(sequence) => {
                 Arc::make_mut(&mut response).place = sequence;
                 EtcdReply::Watch(response)

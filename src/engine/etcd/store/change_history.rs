@@ -32,7 +32,7 @@ impl ChangeHistory {
     }
 
     /// The retained changes at `revision` or later.
-    pub(super) fn since(&self, revision: Revision) -> impl Iterator<Item = &Arc<KeyValue>> {
+    pub(super) fn changes_since(&self, revision: Revision) -> impl Iterator<Item = &Arc<KeyValue>> {
         let ends_before = |chunk: &Shared<Vec<Arc<KeyValue>>>| {
             chunk.last().is_none_or(|kv| kv.mod_revision < revision)
         };
@@ -61,31 +61,31 @@ impl ChangeHistory {
 mod tests {
     use super::*;
 
-    fn change(revision: Revision) -> Arc<KeyValue> {
+    fn make_tombstone(revision: Revision) -> Arc<KeyValue> {
         Arc::new(KeyValue::tombstone("k".into(), revision))
     }
 
     #[test]
-    fn since_finds_the_first_change_of_a_revision_in_any_chunk() {
+    fn changes_since_starts_at_the_requested_revision_in_any_chunk() {
         let mut history = ChangeHistory::default();
         for revision in 2..1002 {
-            history.push(change(revision));
-            history.push(change(revision));
+            history.push(make_tombstone(revision));
+            history.push(make_tombstone(revision));
         }
         for revision in [2, 3, 129, 130, 131, 500, 1001] {
-            let found: Vec<_> = history.since(revision).map(|kv| kv.mod_revision).collect();
+            let found: Vec<_> = history.changes_since(revision).map(|kv| kv.mod_revision).collect();
             assert_eq!(found.first(), Some(&revision));
             assert_eq!(found.len() as i64, 2 * (1002 - revision));
         }
-        assert_eq!(history.since(1002).count(), 0);
+        assert_eq!(history.changes_since(1002).count(), 0);
     }
 
     #[test]
     fn compaction_keeps_changes_at_or_after_the_compact_revision() {
         let mut history = ChangeHistory::default();
-        (2..2000).for_each(|revision| history.push(change(revision)));
+        (2..2000).for_each(|revision| history.push(make_tombstone(revision)));
         history.compact(1500);
-        assert_eq!(history.since(1500).count(), 500);
+        assert_eq!(history.changes_since(1500).count(), 500);
         assert!(history.chunks.len() <= 3, "whole chunks below the floor are gone");
     }
 }

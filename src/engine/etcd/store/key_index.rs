@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use rustc_hash::FxHasher;
 
-use crate::kernel::{Few, FixedMap, Shared, SortedMap};
+use crate::kernel::{FixedMap, Shared, SharedList, SortedMap};
 use crate::wire::etcd::{Key, KeyRange, KeyValue, RangeEnd, Revision};
 
 /// The number of entries per block.
@@ -21,12 +21,12 @@ type EntryId = u32;
 /// The versions of one key. The newest is stored separately, because most reads need it.
 #[derive(Debug, Clone)]
 struct KeyEntry {
-    /// Duplicated here so that lookups need not dereference a version.
+    /// A copy of the key, so that lookups do not have to dereference a version.
     key: Key,
     /// The newest version; a tombstone once the key is deleted.
     latest: Arc<KeyValue>,
     /// Uncompacted earlier versions, including tombstones, oldest first.
-    older: Few<Arc<KeyValue>>,
+    older: SharedList<Arc<KeyValue>>,
     /// The next entry with the same hash.
     next: Option<EntryId>,
 }
@@ -136,7 +136,7 @@ impl KeyIndex {
                 let entry = self.entries.get_mut(id);
                 entry.older.drain(..obsolete).for_each(|kv| on_removed(&kv));
                 if entry.older.is_empty() {
-                    entry.older = Few::default();
+                    entry.older = SharedList::default();
                 }
             }
             if dead {
@@ -174,7 +174,8 @@ impl KeyIndex {
 
     fn insert(&mut self, kv: Arc<KeyValue>) {
         let key = kv.key.clone();
-        let entry = KeyEntry { key: key.clone(), latest: kv, older: Few::default(), next: None };
+        let entry =
+            KeyEntry { key: key.clone(), latest: kv, older: SharedList::default(), next: None };
         let id = self.entries.add(entry);
         let same_hash = self.by_hash.insert(hash(&key), id);
         self.entries.get_mut(id).next = same_hash;
@@ -207,7 +208,7 @@ impl KeyIndex {
     }
 }
 
-/// The hash is used only for lookup, never for ordering. Unit tests shorten it to force collisions.
+/// Hashes a key for lookups, never for ordering. Unit tests truncate the hash to force collisions.
 fn hash(key: &str) -> u64 {
     let mut hasher = FxHasher::default();
     key.hash(&mut hasher);
@@ -236,12 +237,12 @@ impl EntrySlab {
         self.try_get(id).expect("an occupied slot has an entry")
     }
 
-    fn slot(&mut self, id: EntryId) -> &mut Option<KeyEntry> {
+    fn slot_mut(&mut self, id: EntryId) -> &mut Option<KeyEntry> {
         &mut self.blocks[id as usize / BLOCK_SIZE][id as usize % BLOCK_SIZE]
     }
 
     fn get_mut(&mut self, id: EntryId) -> &mut KeyEntry {
-        self.slot(id).as_mut().expect("an occupied slot has an entry")
+        self.slot_mut(id).as_mut().expect("an occupied slot has an entry")
     }
 
     fn add(&mut self, entry: KeyEntry) -> EntryId {
@@ -252,13 +253,13 @@ impl EntrySlab {
             self.used += 1;
             EntryId::try_from(self.used - 1).expect("fewer than 2^32 keys")
         });
-        *self.slot(id) = Some(entry);
+        *self.slot_mut(id) = Some(entry);
         id
     }
 
     fn take(&mut self, id: EntryId) -> KeyEntry {
         self.free.push(id);
-        self.slot(id).take().expect("an occupied slot has an entry")
+        self.slot_mut(id).take().expect("an occupied slot has an entry")
     }
 }
 

@@ -27,7 +27,7 @@ impl MvccStore {
     }
 
     /// Lists, activates or deactivates alarms.
-    pub(super) fn alarm(&mut self, request: &AlarmRequest) -> EtcdResult {
+    pub(super) fn handle_alarm_request(&mut self, request: &AlarmRequest) -> EtcdResult {
         let matches = |alarm: &AlarmMember| {
             request.alarm.is_none_or(|kind| kind == alarm.alarm)
                 && (request.member_id == 0 || request.member_id == alarm.member_id)
@@ -136,11 +136,11 @@ mod tests {
         store.apply(&mutation, SimTime::ZERO).result()
     }
 
-    fn put(key: &str, value: &str) -> Mutation {
+    fn put_mutation(key: &str, value: &str) -> Mutation {
         Mutation::Put(Arc::new(PutRequest::new(key, value)))
     }
 
-    fn alarm(action: AlarmAction, alarm: AlarmType) -> Mutation {
+    fn alarm_mutation(action: AlarmAction, alarm: AlarmType) -> Mutation {
         Mutation::Alarm(AlarmRequest { action, member_id: 1, alarm: Some(alarm) })
     }
 
@@ -149,25 +149,31 @@ mod tests {
         let config = StoreConfig { quota_bytes: 2000, ..StoreConfig::default() };
         let mut store = MvccStore::new(config);
         let large = "x".repeat(1000);
-        assert!(apply(&mut store, put("a", &large)).is_ok());
-        assert!(!store.fits(&put("b", &large)));
-        assert!(apply(&mut store, alarm(AlarmAction::Activate, AlarmType::NoSpace)).is_ok());
-        assert_eq!(apply(&mut store, put("b", "")), Err(EtcdError::NoSpace));
+        assert!(apply(&mut store, put_mutation("a", &large)).is_ok());
+        assert!(!store.fits(&put_mutation("b", &large)));
+        assert!(
+            apply(&mut store, alarm_mutation(AlarmAction::Activate, AlarmType::NoSpace)).is_ok()
+        );
+        assert_eq!(apply(&mut store, put_mutation("b", "")), Err(EtcdError::NoSpace));
         let delete = Mutation::DeleteRange(Arc::new(DeleteRangeRequest::new(KeyRange::all())));
         assert!(apply(&mut store, delete).is_ok());
         let revision = store.revision();
         assert!(store.compact(revision).result.is_ok());
-        assert!(!store.fits(&put("b", &large)), "the file is as large as ever");
+        assert!(!store.fits(&put_mutation("b", &large)), "the file is as large as ever");
         store.defragment();
-        assert!(apply(&mut store, alarm(AlarmAction::Deactivate, AlarmType::NoSpace)).is_ok());
-        assert!(apply(&mut store, put("b", &large)).is_ok());
+        assert!(
+            apply(&mut store, alarm_mutation(AlarmAction::Deactivate, AlarmType::NoSpace)).is_ok()
+        );
+        assert!(apply(&mut store, put_mutation("b", &large)).is_ok());
     }
 
     #[test]
     fn corrupt_alarm_rejects_all_writes() {
         let mut store = MvccStore::new(StoreConfig::default());
-        assert!(apply(&mut store, alarm(AlarmAction::Activate, AlarmType::Corrupt)).is_ok());
-        assert_eq!(apply(&mut store, put("a", "")), Err(EtcdError::Corrupt));
+        assert!(
+            apply(&mut store, alarm_mutation(AlarmAction::Activate, AlarmType::Corrupt)).is_ok()
+        );
+        assert_eq!(apply(&mut store, put_mutation("a", "")), Err(EtcdError::Corrupt));
         assert_eq!(apply(&mut store, Mutation::LeaseRevoke(1)), Err(EtcdError::Corrupt));
     }
 
@@ -176,7 +182,7 @@ mod tests {
         let hash = |pairs: [(&str, &str); 2]| {
             let mut store = MvccStore::new(StoreConfig::default());
             for (key, value) in pairs {
-                assert!(apply(&mut store, put(key, value)).is_ok());
+                assert!(apply(&mut store, put_mutation(key, value)).is_ok());
             }
             store.hash_kv(0).map(|response| response.hash)
         };

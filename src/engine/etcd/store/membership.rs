@@ -7,7 +7,7 @@ use crate::kernel::OrderedMap;
 use crate::raft::{NodeId, VoterSet};
 use crate::wire::etcd::{
     EtcdError, EtcdResponse, EtcdResult, MemberChange, MemberInfo, MembersResponse, ResponseHeader,
-    admitted_after, member_id, member_number,
+    applied_count_when_added, member_id, member_number,
 };
 
 /// The maximum number of learners.
@@ -28,7 +28,7 @@ impl MvccStore {
     pub fn know_members(&mut self, members: impl IntoIterator<Item = MemberInfo>) {
         self.members.members = members.into_iter().map(|member| (member.id, member)).collect();
         let initial_ids =
-            self.members().map(|member| member.id).filter(|id| admitted_after(*id) == 0);
+            self.members().map(|member| member.id).filter(|id| applied_count_when_added(*id) == 0);
         self.members.max_initial_id = initial_ids.fold(self.members.max_initial_id, u64::max);
     }
 
@@ -55,7 +55,7 @@ impl MvccStore {
     ///
     /// An ID encodes when it was added, so this also works after restoring a snapshot.
     pub fn was_removed(&self, id: u64) -> bool {
-        let was_admitted = match admitted_after(id) {
+        let was_admitted = match applied_count_when_added(id) {
             0 => (1..=self.members.max_initial_id).contains(&id),
             applied => applied < self.applied,
         };

@@ -79,7 +79,7 @@ impl Default for StoreConfig {
 
 impl StoreConfig {
     /// Source: etcd-io/etcd:server/storage/quota.go, `NewBackendQuota`: 0 asks for the default.
-    const fn quota(self) -> u64 {
+    const fn effective_quota_bytes(self) -> u64 {
         if self.quota_bytes == 0 { DEFAULT_QUOTA_BYTES } else { self.quota_bytes }
     }
 }
@@ -131,7 +131,8 @@ pub struct MvccStore {
     applied: u64,
     revision: Revision,
     compacted: Revision,
-    /// May be shared with members that are ahead of this one, so every read specifies a revision.
+    /// The key versions. They may be shared with members that are ahead of this one, so every read specifies
+    /// a revision.
     versions: Shared<KeyVersions>,
     /// The lowest revision at which another member reads these versions.
     min_peer_revision: Revision,
@@ -193,7 +194,7 @@ impl MvccStore {
                 CommandResult::new(Ok(EtcdResponse::DeleteRange(response)), write.finish())
             }
             Mutation::Txn(txn) => {
-                let (result, events) = self.txn(txn);
+                let (result, events) = self.execute_txn(txn);
                 CommandResult::new(result.map(EtcdResponse::Txn), events)
             }
             Mutation::Compact(compact) => self.compact(compact.revision),
@@ -201,7 +202,9 @@ impl MvccStore {
                 CommandResult::without_events(self.lease_grant(*id, *ttl, now))
             }
             Mutation::LeaseRevoke(id) => self.lease_revoke(*id),
-            Mutation::Alarm(alarm) => CommandResult::without_events(self.alarm(alarm)),
+            Mutation::Alarm(alarm) => {
+                CommandResult::without_events(self.handle_alarm_request(alarm))
+            }
             Mutation::Member(change) => CommandResult::without_events(self.change_members(*change)),
         }
     }
@@ -215,7 +218,7 @@ impl MvccStore {
             Mutation::LeaseGrant { id, ttl } => drop(self.lease_grant(*id, *ttl, now)),
             Mutation::LeaseRevoke(id) => drop(self.lessor.revoke(*id)),
             Mutation::Compact(compact) => self.compacted = compact.revision,
-            Mutation::Alarm(alarm) => drop(self.alarm(alarm)),
+            Mutation::Alarm(alarm) => drop(self.handle_alarm_request(alarm)),
             Mutation::Member(change) => drop(self.change_members(*change)),
             Mutation::Put(_) | Mutation::DeleteRange(_) | Mutation::Txn(_) => {}
         }
@@ -233,7 +236,7 @@ impl MvccStore {
             None
         } else if self.has_alarm(AlarmType::Corrupt) {
             Some(EtcdError::Corrupt)
-        } else if self.has_alarm(AlarmType::NoSpace) && space_quota::cost(mutation) > 0 {
+        } else if self.has_alarm(AlarmType::NoSpace) && space_quota::mutation_cost(mutation) > 0 {
             Some(EtcdError::NoSpace)
         } else {
             None
@@ -244,11 +247,13 @@ impl MvccStore {
     /// [`AlarmType::NoSpace`] if not.
     pub fn fits(&self, mutation: &Mutation) -> bool {
         // Skip computing the cost when far below the quota.
-        if self.space.size().saturating_add(space_quota::MAX_COST) < self.config.quota() {
+        if self.space.size().saturating_add(space_quota::MAX_COST)
+            < self.config.effective_quota_bytes()
+        {
             return true;
         }
-        let cost = space_quota::cost(mutation);
-        cost == 0 || self.space.size() + cost < self.config.quota()
+        let cost = space_quota::mutation_cost(mutation);
+        cost == 0 || self.space.size() + cost < self.config.effective_quota_bytes()
     }
 
     pub fn revision(&self) -> Revision {
@@ -308,7 +313,7 @@ impl MvccStore {
         revision: Revision,
         range: &'a KeyRange,
     ) -> impl Iterator<Item = Event> + 'a {
-        let changes = self.versions.history.since(revision);
+        let changes = self.versions.history.changes_since(revision);
         let changes = changes.take_while(|kv| kv.mod_revision <= self.revision);
         changes.filter(|kv| range.contains(&kv.key)).map(|kv| {
             let prev_kv = self

@@ -29,7 +29,7 @@ impl MvccStore {
         let mut response =
             RangeResponse { header: ResponseHeader::at(current), ..RangeResponse::default() };
         if request.count_only {
-            response.count = count(self.versions.index.range(&request.range, at).count());
+            response.count = count_to_i64(self.versions.index.range(&request.range, at).count());
             return Ok(response);
         }
         let limit = usize::try_from(request.limit).unwrap_or(0);
@@ -37,9 +37,9 @@ impl MvccStore {
         let needs_all = request.sort_order != SortOrder::None || !request.filter.is_none();
         let fetch = if limit == 0 || needs_all { usize::MAX } else { limit.saturating_add(1) };
         let (mut kvs, total) = self.fetch_range(&request.range, at, fetch);
-        response.count = count(total);
+        response.count = count_to_i64(total);
         kvs.retain(|kv| matches_filter(&request.filter, kv));
-        sort(&mut kvs, request.sort_order, request.sort_target);
+        sort_key_values(&mut kvs, request.sort_order, request.sort_target);
         if limit > 0 && kvs.len() > limit {
             kvs.truncate(limit);
             response.more = true;
@@ -92,7 +92,7 @@ fn matches_filter(filter: &RangeFilter, kv: &KeyValue) -> bool {
 /// Stably sorts pairs that are in key order.
 ///
 /// Simplified: etcd's sort is unstable.
-fn sort(kvs: &mut [Arc<KeyValue>], order: SortOrder, target: SortTarget) {
+fn sort_key_values(kvs: &mut [Arc<KeyValue>], order: SortOrder, target: SortTarget) {
     let compare: fn(&KeyValue, &KeyValue) -> Ordering = match target {
         SortTarget::Key => |a, b| a.key.cmp(&b.key),
         SortTarget::Version => |a, b| a.version.cmp(&b.version),
@@ -113,6 +113,6 @@ fn drop_value(kv: &mut Arc<KeyValue>) {
     }
 }
 
-fn count(n: usize) -> i64 {
+fn count_to_i64(n: usize) -> i64 {
     i64::try_from(n).expect("fewer than 2^63 keys")
 }

@@ -46,7 +46,8 @@ pub struct KeyVersions {
     /// The keys attached to each lease, in attachment order. Some may since have been deleted or moved to
     /// another lease.
     pub(super) lease_keys: OrderedMap<LeaseId, Chunks<Key>>,
-    /// May have been set by a member that is ahead of the reader.
+    /// The revision of the last compaction, which may have been applied by a member that is ahead of the
+    /// reader.
     pub(super) compact_revision: Option<Revision>,
     log: Option<ResultLog>,
 }
@@ -75,7 +76,7 @@ impl KeyVersions {
         KeyVersions { log: Some(log), ..self.clone() }
     }
 
-    /// Does nothing for [`NO_LEASE`].
+    /// Attaches a key to a lease. Does nothing for [`NO_LEASE`].
     pub(super) fn attach_to_lease(&mut self, lease: LeaseId, key: &Key) {
         if lease != NO_LEASE {
             self.lease_keys.entry(lease).or_default().push(key.clone());
@@ -100,20 +101,22 @@ impl KeyVersions {
     }
 
     /// Whether these versions can serve a store that has applied `applied` commands.
-    pub(super) fn covers(&self, applied: u64) -> bool {
-        self.log.as_ref().is_some_and(|log| log.first <= applied && applied <= log.end())
+    pub(super) fn covers_applied_count(&self, applied: u64) -> bool {
+        self.log
+            .as_ref()
+            .is_some_and(|log| log.first <= applied && applied <= log.next_command_number())
     }
 
     /// The number of commands applied, if the versions are shared.
-    pub(in crate::etcd) fn applied(&self) -> Option<u64> {
-        self.log.as_ref().map(ResultLog::end)
+    pub(in crate::etcd) fn applied_count(&self) -> Option<u64> {
+        self.log.as_ref().map(ResultLog::next_command_number)
     }
 
     pub(in crate::etcd) fn cached_count(&self) -> usize {
         self.log.as_ref().map_or(0, |log| log.results.len())
     }
 
-    /// Call once every member has applied `applied` commands.
+    /// Drops the cached results of the first `applied` commands. Every member must already have applied them.
     pub(in crate::etcd) fn drop_results_before(&mut self, applied: u64) {
         if let Some(log) = &mut self.log {
             while log.first < applied && log.results.pop_front().is_some() {
@@ -176,12 +179,12 @@ impl KeyVersions {
     /// All changes since an uncompacted revision, in order. Deletions appear as tombstones.
     #[doc(hidden)]
     pub fn changes_since(&self, revision: Revision) -> impl Iterator<Item = &Arc<KeyValue>> {
-        self.history.since(revision)
+        self.history.changes_since(revision)
     }
 }
 
 impl ResultLog {
-    fn end(&self) -> u64 {
+    fn next_command_number(&self) -> u64 {
         self.first + self.results.len() as u64
     }
 }

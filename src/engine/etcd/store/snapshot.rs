@@ -70,11 +70,11 @@ impl MvccStore {
             history: self
                 .versions
                 .history
-                .since(self.compacted)
+                .changes_since(self.compacted)
                 .filter(is_visible)
                 .cloned()
                 .collect(),
-            leases: self.lessor.ttls().collect(),
+            leases: self.lessor.granted_ttls().collect(),
             alarms: self.alarms.iter().copied().collect(),
             members: self.members().copied().collect(),
             file_bytes: self.space.size(),
@@ -90,7 +90,7 @@ impl MvccStore {
 
     /// Replaces the contents with a snapshot. Shared versions are reused if they already cover it.
     pub fn restore(&mut self, image: &StoreImage) {
-        if !self.versions.covers(image.applied) {
+        if !self.versions.covers_applied_count(image.applied) {
             self.versions = Shared::new(KeyVersions::from_image(image));
         }
         (self.applied, self.revision) = (image.applied, image.revision);

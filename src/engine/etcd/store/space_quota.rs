@@ -69,7 +69,7 @@ pub(super) fn version_size(kv: &KeyValue) -> u64 {
 /// The maximum bytes that a command can add. Commands that cost 0 are allowed even when the store is full.
 ///
 /// Source: etcd-io/etcd:server/storage/quota.go, `Cost`.
-pub(super) fn cost(mutation: &Mutation) -> u64 {
+pub(super) fn mutation_cost(mutation: &Mutation) -> u64 {
     match mutation {
         Mutation::Put(request) => put_cost(request),
         Mutation::Txn(request) => txn_cost(request),

@@ -24,7 +24,7 @@ impl MvccStore {
         self.check_branch(request, &path)?;
         let succeeded = path.first().copied().unwrap_or(true);
         let mut responses = Vec::new();
-        for op in branch(request, succeeded) {
+        for op in branch_ops(request, succeeded) {
             match op {
                 RequestOp::Range(read) => responses.push(ResponseOp::Range(self.range(read)?)),
                 RequestOp::Put(_) | RequestOp::DeleteRange(_) | RequestOp::Txn(_) => {
@@ -36,7 +36,7 @@ impl MvccStore {
     }
 
     /// Runs a transaction and returns the response and the events.
-    pub(super) fn txn(
+    pub(super) fn execute_txn(
         &mut self,
         request: &TxnRequest,
     ) -> (Result<TxnResponse, EtcdError>, Vec<Event>) {
@@ -61,7 +61,7 @@ impl MvccStore {
     fn extend_path(&self, request: &TxnRequest, path: &mut Vec<bool>) {
         let succeeded = request.compare.iter().all(|compare| self.evaluate_compare(compare));
         path.push(succeeded);
-        for op in branch(request, succeeded) {
+        for op in branch_ops(request, succeeded) {
             if let RequestOp::Txn(nested) = op {
                 self.extend_path(nested, path);
             }
@@ -71,13 +71,13 @@ impl MvccStore {
     /// Whether a comparison holds for every key in its range.
     fn evaluate_compare(&self, compare: &Compare) -> bool {
         if compare.range.is_single() {
-            return satisfies(compare, self.get(&compare.range.key).map(AsRef::as_ref));
+            return satisfies_comparison(compare, self.get(&compare.range.key).map(AsRef::as_ref));
         }
         let mut keys = self.versions.index.range(&compare.range, self.revision).peekable();
         if keys.peek().is_none() {
-            return satisfies(compare, None);
+            return satisfies_comparison(compare, None);
         }
-        keys.all(|kv| satisfies(compare, Some(kv)))
+        keys.all(|kv| satisfies_comparison(compare, Some(kv)))
     }
 
     /// Validates the operations of the chosen branches: first all writes, then all reads.
@@ -112,7 +112,7 @@ impl WriteTxn<'_> {
     /// Executes the chosen branches, which must have been validated.
     fn run(&mut self, request: &TxnRequest, path: &mut dyn Iterator<Item = bool>) -> TxnResponse {
         let succeeded = path.next().expect("the path has a step for every transaction on it");
-        let ops = branch(request, succeeded);
+        let ops = branch_ops(request, succeeded);
         let mut responses = Vec::with_capacity(ops.len());
         for op in ops {
             responses.push(match op {
@@ -137,7 +137,7 @@ impl WriteTxn<'_> {
     }
 }
 
-fn branch(request: &TxnRequest, succeeded: bool) -> &[RequestOp] {
+fn branch_ops(request: &TxnRequest, succeeded: bool) -> &[RequestOp] {
     if succeeded { &request.success } else { &request.failure }
 }
 
@@ -148,7 +148,7 @@ fn for_each_op(
     visit: &mut dyn FnMut(&RequestOp) -> Result<(), EtcdError>,
 ) -> Result<(), EtcdError> {
     let succeeded = path.next().expect("the path has a step for every transaction on it");
-    for op in branch(request, succeeded) {
+    for op in branch_ops(request, succeeded) {
         match op {
             RequestOp::Txn(nested) => for_each_op(nested, path, visit)?,
             RequestOp::Range(_) | RequestOp::Put(_) | RequestOp::DeleteRange(_) => visit(op)?,
@@ -158,7 +158,7 @@ fn for_each_op(
 }
 
 /// Whether a key, which may be absent, satisfies a comparison.
-fn satisfies(compare: &Compare, kv: Option<&KeyValue>) -> bool {
+fn satisfies_comparison(compare: &Compare, kv: Option<&KeyValue>) -> bool {
     let number = |field: fn(&KeyValue) -> i64| kv.map_or(0, field);
     let ordering = match &compare.target {
         CompareTarget::Version(expected) => number(|kv| kv.version).cmp(expected),
@@ -185,32 +185,34 @@ mod tests {
     use crate::etcd::store::StoreConfig;
     use crate::wire::etcd::{DeleteRangeRequest, KeyRange, RangeRequest};
 
-    fn put(key: &str) -> RequestOp {
+    fn put_op(key: &str) -> RequestOp {
         RequestOp::Put(PutRequest::new(key, "v"))
     }
 
-    fn delete(key: &str) -> RequestOp {
+    fn delete_op(key: &str) -> RequestOp {
         RequestOp::DeleteRange(DeleteRangeRequest::new(KeyRange::single(key)))
     }
 
-    fn unconditional(success: Vec<RequestOp>) -> TxnRequest {
+    fn unconditional_txn(success: Vec<RequestOp>) -> TxnRequest {
         TxnRequest { success, ..TxnRequest::default() }
     }
 
     fn run(store: &mut MvccStore, txn: TxnRequest) -> (Result<TxnResponse, EtcdError>, Vec<Event>) {
-        store.txn(&txn)
+        store.execute_txn(&txn)
     }
 
     fn write(store: &mut MvccStore, ops: Vec<RequestOp>) {
-        assert!(run(store, unconditional(ops)).0.is_ok());
+        assert!(run(store, unconditional_txn(ops)).0.is_ok());
     }
 
     #[test]
     fn nested_comparisons_see_the_state_before_the_transaction() {
         let mut store = MvccStore::new(StoreConfig::default());
         let absent = Compare::new("a", CompareOp::Equal, CompareTarget::Version(0));
-        let nested = TxnRequest { compare: vec![absent], success: vec![put("b")], failure: vec![] };
-        let (result, _) = run(&mut store, unconditional(vec![put("a"), RequestOp::Txn(nested)]));
+        let nested =
+            TxnRequest { compare: vec![absent], success: vec![put_op("b")], failure: vec![] };
+        let (result, _) =
+            run(&mut store, unconditional_txn(vec![put_op("a"), RequestOp::Txn(nested)]));
         let inner = result.map(|response| response.responses[1].clone());
         assert!(matches!(inner, Ok(ResponseOp::Txn(TxnResponse { succeeded: true, .. }))));
         assert!(store.get("b").is_some());
@@ -220,9 +222,10 @@ mod tests {
     fn sibling_transactions_can_put_and_delete_the_same_key() {
         // etcd's validation allows this, so the store must handle it.
         let mut store = MvccStore::new(StoreConfig::default());
-        write(&mut store, vec![put("a")]);
-        let siblings = [put("a"), delete("a")].map(|op| RequestOp::Txn(unconditional(vec![op])));
-        let (_, events) = run(&mut store, unconditional(siblings.to_vec()));
+        write(&mut store, vec![put_op("a")]);
+        let siblings =
+            [put_op("a"), delete_op("a")].map(|op| RequestOp::Txn(unconditional_txn(vec![op])));
+        let (_, events) = run(&mut store, unconditional_txn(siblings.to_vec()));
         assert_eq!(events.len(), 2);
         let before = events.iter().map(|e| e.prev_kv.as_ref().map(|kv| kv.mod_revision));
         assert_eq!(before.collect::<Vec<_>>(), [Some(2), Some(2)], "before the revision");
@@ -234,7 +237,7 @@ mod tests {
     #[test]
     fn invalid_operation_aborts_the_whole_transaction() {
         let mut store = MvccStore::new(StoreConfig::default());
-        write(&mut store, vec![put("a")]);
+        write(&mut store, vec![put_op("a")]);
         let mut orphan = PutRequest::new("c", "v");
         orphan.lease = 7;
         let mut ignoring = PutRequest::new("c", "");
@@ -243,7 +246,8 @@ mod tests {
             (RequestOp::Put(orphan), EtcdError::LeaseNotFound),
             (RequestOp::Put(ignoring), EtcdError::KeyNotFound),
         ] {
-            let (result, events) = run(&mut store, unconditional(vec![put("b"), delete("a"), bad]));
+            let (result, events) =
+                run(&mut store, unconditional_txn(vec![put_op("b"), delete_op("a"), bad]));
             assert_eq!(result.err(), Some(error));
             assert!(events.is_empty() && store.revision() == 2);
             assert!(store.get("a").is_some() && store.get("b").is_none());
@@ -253,8 +257,8 @@ mod tests {
     #[test]
     fn range_comparison_must_hold_for_every_key() {
         let mut store = MvccStore::new(StoreConfig::default());
-        write(&mut store, vec![put("k1"), put("k2")]);
-        write(&mut store, vec![put("k2")]);
+        write(&mut store, vec![put_op("k1"), put_op("k2")]);
+        write(&mut store, vec![put_op("k2")]);
         let guard = |prefix: &str, op, target| TxnRequest {
             compare: vec![Compare { range: KeyRange::prefix(prefix), op, target }],
             ..TxnRequest::default()

@@ -105,7 +105,7 @@ impl<'a> WriteTxn<'a> {
         if old_lease != lease {
             self.store.versions.attach_to_lease(lease, &kv.key);
         }
-        self.record(kv, before);
+        self.record_change(kv, before);
         live
     }
 
@@ -114,11 +114,11 @@ impl<'a> WriteTxn<'a> {
         let revision = self.start_revision + 1;
         let (kv, _) =
             self.store.versions.index.write(&live.key, |key, _| KeyValue::tombstone(key, revision));
-        self.record(kv, Some(live.clone()));
+        self.record_change(kv, Some(live.clone()));
     }
 
     /// Records a change. `before` is the key's previous version, possibly a tombstone.
-    fn record(&mut self, kv: Arc<KeyValue>, before: Option<Arc<KeyValue>>) {
+    fn record_change(&mut self, kv: Arc<KeyValue>, before: Option<Arc<KeyValue>>) {
         self.store.space.add(&kv);
         self.store.versions.history.push(kv.clone());
         // A transaction can modify a key twice in one revision. Watchers get the value from before that

@@ -22,13 +22,13 @@ fn watch_all(start_revision: Revision) -> WatchCreate {
 #[test]
 fn filtered_events_produce_no_response() {
     let mut store = MvccStore::new(StoreConfig::default());
-    let mut worker_cx = WatchHub::default();
+    let mut watch_hub = WatchHub::default();
     let filters = WatchFilters { no_put: true, no_delete: false };
-    worker_cx.create(&store, 1_u8, WatchCreate { filters, ..watch_all(0) });
+    watch_hub.create(&store, 1_u8, WatchCreate { filters, ..watch_all(0) });
     let events = put(&mut store, "a");
-    assert!(worker_cx.notify(store.revision(), &events).is_empty());
+    assert!(watch_hub.notify(store.revision(), &events).is_empty());
     let events = delete(&mut store, KeyRange::all());
-    assert_eq!(worker_cx.notify(store.revision(), &events).len(), 1);
+    assert_eq!(watch_hub.notify(store.revision(), &events).len(), 1);
 }
 
 #[test]
@@ -45,36 +45,36 @@ fn catch_up_batches_never_split_a_revision() {
 }
 
 #[test]
-fn ids_are_unique_on_a_stream_but_not_between_streams() {
+fn watch_ids_are_unique_only_within_a_stream() {
     let store = MvccStore::new(StoreConfig::default());
-    let mut worker_cx = WatchHub::default();
+    let mut watch_hub = WatchHub::default();
     let request = WatchCreate { watch_id: 1, ..watch_all(0) };
     let ids = |out: WatchResponses<u8>| out[0].1.watch_id;
-    assert_eq!(ids(worker_cx.create(&store, 1, request.clone())), 1);
-    assert_eq!(ids(worker_cx.create(&store, 2, request.clone())), 1);
-    assert_eq!(ids(worker_cx.create(&store, 1, watch_all(0))), 0);
-    assert_eq!(ids(worker_cx.create(&store, 1, watch_all(0))), 2, "1 is taken");
-    let refused = worker_cx.create(&store, 1, request);
+    assert_eq!(ids(watch_hub.create(&store, 1, request.clone())), 1);
+    assert_eq!(ids(watch_hub.create(&store, 2, request.clone())), 1);
+    assert_eq!(ids(watch_hub.create(&store, 1, watch_all(0))), 0);
+    assert_eq!(ids(watch_hub.create(&store, 1, watch_all(0))), 2, "1 is taken");
+    let refused = watch_hub.create(&store, 1, request);
     assert_eq!(refused[0].1.cancel_reason, Some(EtcdError::DuplicateWatchId));
     let empty = WatchCreate::new(KeyRange::until("b", "a"));
-    let refused = worker_cx.create(&store, 1, empty);
+    let refused = watch_hub.create(&store, 1, empty);
     assert_eq!(refused[0].1.cancel_reason, Some(EtcdError::EmptyWatcherRange));
-    worker_cx.close(1);
-    assert_eq!(worker_cx.len(), 1, "the other stream's");
-    assert!(worker_cx.cancel(&store, 2, 1)[0].1.canceled && worker_cx.is_empty());
+    watch_hub.close(1);
+    assert_eq!(watch_hub.len(), 1, "the other stream's");
+    assert!(watch_hub.cancel(&store, 2, 1)[0].1.canceled && watch_hub.is_empty());
 }
 
 #[test]
 fn progress_is_sent_only_to_idle_watchers_that_request_it() {
     let mut store = MvccStore::new(StoreConfig::default());
-    let mut worker_cx = WatchHub::default();
-    worker_cx.create(&store, 1_u8, WatchCreate { progress_notify: true, ..watch_all(0) });
-    worker_cx.create(&store, 1_u8, watch_all(0));
-    assert_eq!(worker_cx.report_progress(&store).len(), 1);
+    let mut watch_hub = WatchHub::default();
+    watch_hub.create(&store, 1_u8, WatchCreate { progress_notify: true, ..watch_all(0) });
+    watch_hub.create(&store, 1_u8, watch_all(0));
+    assert_eq!(watch_hub.report_progress(&store).len(), 1);
     let events = put(&mut store, "a");
-    worker_cx.notify(store.revision(), &events);
-    assert!(worker_cx.report_progress(&store).is_empty(), "it has just got an event");
-    let report = worker_cx.report_progress(&store);
+    watch_hub.notify(store.revision(), &events);
+    assert!(watch_hub.report_progress(&store).is_empty(), "it has just got an event");
+    let report = watch_hub.report_progress(&store);
     assert!(report[0].1.is_progress() && report[0].1.revision == 2);
 }
 
@@ -82,17 +82,17 @@ fn progress_is_sent_only_to_idle_watchers_that_request_it() {
 fn resync_sends_missed_events_or_the_compact_revision() {
     let mut leader = MvccStore::new(StoreConfig::default());
     put(&mut leader, "a");
-    let mut worker_cx = WatchHub::default();
-    worker_cx.create(&leader, 1_u8, watch_all(0));
+    let mut watch_hub = WatchHub::default();
+    watch_hub.create(&leader, 1_u8, watch_all(0));
     let events = put(&mut leader, "b");
-    worker_cx.notify(leader.revision(), &events);
+    watch_hub.notify(leader.revision(), &events);
     put(&mut leader, "c");
     put(&mut leader, "d");
-    let mut resynced = worker_cx.clone();
+    let mut resynced = watch_hub.clone();
     let missed: Vec<_> = resynced.resync(&leader).iter().flat_map(|o| o.1.events.clone()).collect();
     assert_eq!(missed.iter().map(|e| &*e.kv.key).collect::<Vec<_>>(), ["c", "d"]);
     assert!(resynced.resync(&leader).is_empty(), "only once");
     let compact = CompactRequest { revision: 5, physical: true };
     leader.apply(&Mutation::Compact(compact), SimTime::ZERO);
-    assert_eq!(worker_cx.resync(&leader)[0].1.compact_revision, 5);
+    assert_eq!(watch_hub.resync(&leader)[0].1.compact_revision, 5);
 }

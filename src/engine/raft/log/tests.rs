@@ -2,16 +2,16 @@
 
 use super::*;
 
-fn log(terms: &[Term]) -> RaftLog<u64, ()> {
-    let entries = (1..).zip(terms).map(|(index, term)| entry(index, *term)).collect();
+fn log_with_terms(terms: &[Term]) -> RaftLog<u64, ()> {
+    let entries = (1..).zip(terms).map(|(index, term)| make_entry(index, *term)).collect();
     RaftLog::restart(None, entries, 0, 0).unwrap()
 }
 
-fn entry(index: Index, term: Term) -> Entry<u64> {
+fn make_entry(index: Index, term: Term) -> Entry<u64> {
     Entry { term, index, payload: Payload::Normal(index) }
 }
 
-fn terms(log: &RaftLog<u64, ()>) -> Vec<Term> {
+fn entry_terms(log: &RaftLog<u64, ()>) -> Vec<Term> {
     log.entries().map(|entry| entry.term).collect()
 }
 
@@ -20,12 +20,12 @@ fn append(
     prev: (Index, Term),
     terms: &[Term],
 ) -> Option<AppendOutcome> {
-    let entries = (prev.0 + 1..).zip(terms).map(|(index, term)| entry(index, *term)).collect();
+    let entries = (prev.0 + 1..).zip(terms).map(|(index, term)| make_entry(index, *term)).collect();
     log.try_append(Position { index: prev.0, term: prev.1 }, &entries)
 }
 
 #[test]
-fn an_append_needs_its_predecessor_and_truncates_only_at_a_conflict() {
+fn append_requires_a_matching_previous_entry_and_truncates_only_on_conflict() {
     type Case<'a> =
         (&'a [Term], (Index, Term), &'a [Term], Option<(Index, Option<Index>)>, &'a [Term]);
     let rows: [Case<'_>; 7] = [
@@ -38,24 +38,24 @@ fn an_append_needs_its_predecessor_and_truncates_only_at_a_conflict() {
         (&[1, 1, 2, 2], (1, 1), &[1, 2, 3], Some((4, Some(4))), &[1, 1, 2, 3]),
     ];
     for (initial, prev, new, expect, after) in rows {
-        let mut log = log(initial);
+        let mut log = log_with_terms(initial);
         let got = append(&mut log, prev, new);
         assert_eq!(got.map(|e| (e.matched, e.truncated)), expect, "{initial:?} {prev:?} {new:?}");
-        assert_eq!(terms(&log), after, "{initial:?} {prev:?} {new:?}");
+        assert_eq!(entry_terms(&log), after, "{initial:?} {prev:?} {new:?}");
     }
 }
 
 #[test]
 #[should_panic(expected = "a committed entry is never truncated")]
 fn conflict_with_a_committed_entry_panics() {
-    let mut log = log(&[1, 1]);
+    let mut log = log_with_terms(&[1, 1]);
     log.commit_to(2);
     append(&mut log, (1, 1), &[2]);
 }
 
 #[test]
 fn is_up_to_date_compares_term_then_length() {
-    let log = log(&[1, 2, 2]);
+    let log = log_with_terms(&[1, 2, 2]);
     let rows = [((3, 2), true), ((2, 2), false), ((4, 2), true), ((9, 1), false), ((1, 3), true)];
     for ((index, term), expect) in rows {
         assert_eq!(log.is_up_to_date(Position { index, term }), expect, "{index} {term}");
@@ -63,8 +63,8 @@ fn is_up_to_date_compares_term_then_length() {
 }
 
 #[test]
-fn the_hint_skips_terms_that_cannot_match() {
-    let log = log(&[1, 3, 3, 4, 4, 5]);
+fn find_conflict_by_term_skips_entries_with_higher_terms() {
+    let log = log_with_terms(&[1, 3, 3, 4, 4, 5]);
     let rows = [((6, 3), (3, 3)), ((6, 2), (1, 1)), ((5, 9), (5, 4)), ((6, 0), (0, 0))];
     for ((index, term), (at, expected)) in rows {
         assert_eq!(log.find_conflict_by_term(index, term), Position { index: at, term: expected });
@@ -72,19 +72,19 @@ fn the_hint_skips_terms_that_cannot_match() {
 }
 
 #[test]
-fn a_truncated_entry_is_written_again_before_it_counts_as_stable() {
-    let mut log = log(&[1]);
+fn truncation_lowers_the_stable_index_until_new_entries_are_persisted() {
+    let mut log = log_with_terms(&[1]);
     append(&mut log, (1, 1), &[1, 1]);
     assert_eq!(log.take_unwritten().1.len(), 2);
     log.stable_to(3);
     append(&mut log, (1, 1), &[2]);
     assert_eq!(log.stable(), 1);
-    assert_eq!(log.take_unwritten().1, [entry(2, 2)]);
+    assert_eq!(log.take_unwritten().1, [make_entry(2, 2)]);
 }
 
 #[test]
 fn committed_entries_are_delivered_once_and_only_when_stable() {
-    let mut log = log(&[1]);
+    let mut log = log_with_terms(&[1]);
     append(&mut log, (1, 1), &[1, 1]);
     log.commit_to(3);
     assert_eq!(log.take_committed(Bytes::MAX).len(), 1);
@@ -97,7 +97,7 @@ fn committed_entries_are_delivered_once_and_only_when_stable() {
 
 #[test]
 fn compaction_stops_at_the_snapshot_and_keeps_the_last_compacted_term() {
-    let mut log = log(&[1, 2, 3]);
+    let mut log = log_with_terms(&[1, 2, 3]);
     log.commit_to(3);
     log.take_committed(Bytes::MAX);
     log.applied_to(2);
@@ -115,10 +115,10 @@ fn restart_keeps_entries_older_than_the_snapshot() {
         voters: VoterSet::default(),
         data: (),
     };
-    let entries = VecDeque::from([entry(2, 1), entry(3, 2), entry(4, 2)]);
+    let entries = VecDeque::from([make_entry(2, 1), make_entry(3, 2), make_entry(4, 2)]);
     let log = RaftLog::restart(Some(snapshot.clone()), entries, 4, 0).unwrap();
     assert_eq!((log.first_index(), log.applied(), log.committed()), (3, 3, 4));
-    let gap = VecDeque::from([entry(5, 2)]);
+    let gap = VecDeque::from([make_entry(5, 2)]);
     assert!(RaftLog::<u64, ()>::restart(Some(snapshot), gap, 0, 0).is_err());
     assert!(RaftLog::<u64, ()>::restart(None, VecDeque::new(), 1, 0).is_err());
 }

@@ -19,7 +19,8 @@ impl<D: Data, S: Clone> Node<D, S> {
     }
 
     pub(super) fn bug_truncate_after(&mut self, prev: Position) {
-        let has_tail = prev.index >= self.log.committed() && prev.index < self.log.last().index;
+        let has_tail =
+            prev.index >= self.log.committed() && prev.index < self.log.last_position().index;
         if self.has_bug(Bug::TruncateOnAppend) && has_tail && self.log.matches(prev) {
             let from = prev.index + 1;
             self.log.truncate(from);
@@ -28,14 +29,20 @@ impl<D: Data, S: Clone> Node<D, S> {
         }
     }
 
-    /// Leader side: heartbeats carry the uncapped commit index.
+    /// If the bug is enabled, makes the leader's heartbeats carry a commit index that is not capped at the
+    /// follower's match index.
     pub(super) fn bug_announce_commit(&self, correct: Index) -> Index {
         if self.has_bug(Bug::CommitBeyondMatch) { self.log.committed() } else { correct }
     }
 
-    /// Follower side: commits up to the end of its log, whether or not it matches.
-    pub(super) fn bug_commit_own_tail(&self, correct: Index, leader_commit: Index) -> Index {
-        let unverified = leader_commit.min(self.log.last().index);
+    /// If the bug is enabled, makes a follower commit up to the end of its log, even if it does not match the
+    /// leader's.
+    pub(super) fn bug_commit_unmatched_entries(
+        &self,
+        correct: Index,
+        leader_commit: Index,
+    ) -> Index {
+        let unverified = leader_commit.min(self.log.last_position().index);
         if self.has_bug(Bug::CommitBeyondMatch) { unverified } else { correct }
     }
 
@@ -45,7 +52,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         }
     }
 
-    /// Heartbeats carry the caller's context of the newest read.
+    /// If the bug is enabled, makes heartbeats reuse the caller's context from the newest read request.
     pub(super) fn bug_send_context(&self, correct: Option<ReadContext>) -> Option<ReadContext> {
         if self.has_bug(Bug::ReusedReadContext)
             && let RoleState::Leader(lead) = &self.state

@@ -13,7 +13,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         self.campaign_as(kind, false);
     }
 
-    /// `transfer` marks an election requested by the current leader.
+    /// Starts a pre-vote or an election. `transfer` is true if the current leader requested it.
     pub(super) fn campaign_as(&mut self, kind: VoteKind, transfer: bool) {
         if matches!(self.state, RoleState::Leader(_))
             || !self.is_promotable()
@@ -26,7 +26,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             VoteKind::PreVote => self.become_pre_candidate(),
             VoteKind::Vote => self.become_candidate(),
         }
-        let last = self.log.last();
+        let last = self.log.last_position();
         for to in self.voters.all_voters() {
             if to != self.config.id {
                 self.send_with_term(term, to, Body::Vote { kind, last, transfer });
@@ -35,7 +35,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         self.tally_votes();
     }
 
-    /// Leaves the term, vote and timers unchanged.
+    /// Switches to the pre-candidate role without changing the term, vote or timers.
     fn become_pre_candidate(&mut self) {
         let (role, leader, term) = (self.role(), self.leader(), self.term);
         let mut votes = Votes::default();

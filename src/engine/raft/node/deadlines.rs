@@ -4,7 +4,8 @@ use super::{Node, RoleState};
 use crate::raft::log_value_types::Data;
 
 impl<D: Data, S: Clone> Node<D, S> {
-    /// At least 1. For `jitter`, see [`Node::tick`].
+    /// Returns the number of ticks until the next timer fires, which is at least 1. For `jitter`, see
+    /// [`Node::tick`].
     pub(crate) fn ticks_until_due(&mut self, jitter: impl FnOnce(u32) -> u32) -> u32 {
         let left = if matches!(self.state, RoleState::Leader(_)) {
             let heartbeat = self.config.heartbeat_tick.saturating_sub(self.clock.heartbeat_elapsed);

@@ -44,10 +44,10 @@ impl<D: Data, S: Clone> Node<D, S> {
         } else if let Some(outcome) = self.log.try_append(prev, entries) {
             self.record_append(outcome, entries);
             // Commit only up to the match index, since later entries may be from a deposed leader.
-            self.commit_to(self.bug_commit_own_tail(commit.min(outcome.matched), commit));
+            self.commit_to(self.bug_commit_unmatched_entries(commit.min(outcome.matched), commit));
             self.send(from, Body::AppendAccepted { index: outcome.matched });
         } else {
-            let index = prev.index.min(self.log.last().index);
+            let index = prev.index.min(self.log.last_position().index);
             let hint = self.log.find_conflict_by_term(index, prev.term);
             self.send(from, Body::AppendRejected { rejected: prev.index, hint });
         }
@@ -79,7 +79,7 @@ impl<D: Data, S: Clone> Node<D, S> {
     }
 
     pub(super) fn commit_to(&mut self, index: Index) {
-        if index > self.log.last().index {
+        if index > self.log.last_position().index {
             self.fail("the leader commits entries that this member acknowledged and no longer has");
         } else if self.log.commit_to(index) {
             self.record_fact(Fact::Committed { to: index });

@@ -13,7 +13,7 @@ use super::read_index::ReadQueue;
 /// The state that a leader keeps for one term.
 #[derive(Debug, Clone)]
 pub(super) struct LeaderState {
-    /// Sorted by member ID, and including the leader.
+    /// The replication progress of every member, including the leader, sorted by member ID.
     pub(super) progress: Vec<(NodeId, Progress)>,
     pub(super) reads: ReadQueue,
     /// The target of a leadership transfer. Proposals are dropped while it is set.
@@ -42,7 +42,7 @@ impl LeaderState {
         self.progress.iter_mut().find(|(other, _)| *other == id).map(|(_, progress)| progress)
     }
 
-    fn matched(&self, id: NodeId) -> Index {
+    fn match_index(&self, id: NodeId) -> Index {
         let entry = self.progress.iter().find(|(other, _)| *other == id);
         entry.map_or(0, |(_, progress)| progress.matched)
     }
@@ -67,7 +67,7 @@ impl<D: Data, S: Clone> Node<D, S> {
     ///
     /// Entries from earlier terms can only be committed through this entry. Source: Raft paper 5.4.2 and 8.
     pub(super) fn become_leader(&mut self) {
-        let last = self.log.last().index;
+        let last = self.log.last_position().index;
         let mut lead = LeaderState::new(&self.voters, last, self.config.max_inflight_msgs);
         let stable = self.log.stable();
         if let Some(progress) = lead.progress_mut(self.config.id) {
@@ -123,7 +123,7 @@ impl<D: Data, S: Clone> Node<D, S> {
     pub(super) fn maybe_commit(&mut self) -> bool {
         let any_term = self.has_bug(Bug::CommitOldTerm);
         let RoleState::Leader(lead) = &mut self.state else { return false };
-        let index = self.voters.committed(|id| lead.matched(id));
+        let index = self.voters.committed(|id| lead.match_index(id));
         let can_commit = self.log.term(index).is_some_and(|term| term == self.term || any_term);
         if !can_commit || !self.log.commit_to(index) {
             return false;
@@ -145,7 +145,7 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     pub(super) fn tick_leader(&mut self) {
         self.clock.heartbeat_elapsed += 1;
-        self.age_read_lease();
+        self.tick_read_lease();
         if self.clock.election_elapsed >= self.config.election_tick {
             self.clock.election_elapsed = 0;
             if self.config.check_quorum && !self.check_quorum() {
@@ -176,7 +176,7 @@ impl<D: Data, S: Clone> Node<D, S> {
     /// Sends a heartbeat with the current read count to every member.
     pub(super) fn broadcast_heartbeat(&mut self) {
         let RoleState::Leader(lead) = &self.state else { return };
-        let context = self.bug_send_context(lead.reads.latest());
+        let context = self.bug_send_context(lead.reads.next_heartbeat_context());
         for index in 0..lead.progress.len() {
             let RoleState::Leader(lead) = &mut self.state else { return };
             let (to, progress) = &mut lead.progress[index];

@@ -35,7 +35,10 @@ impl<D: Data, S: Clone> Node<D, S> {
             return;
         }
         lead.transferee = Some(to);
-        if lead.progress_mut(to).is_some_and(|progress| progress.matched < self.log.last().index) {
+        if lead
+            .progress_mut(to)
+            .is_some_and(|progress| progress.matched < self.log.last_position().index)
+        {
             lead.schedule_append(to, AppendDue::Always);
         }
         self.clock.election_elapsed = 0;
@@ -44,7 +47,7 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// Sends `TimeoutNow` once the transferee has caught up.
     pub(super) fn continue_transfer(&mut self, follower: NodeId) {
-        let last = self.log.last().index;
+        let last = self.log.last_position().index;
         let RoleState::Leader(lead) = &mut self.state else { return };
         let is_transferee = lead.transferee == Some(follower);
         if is_transferee

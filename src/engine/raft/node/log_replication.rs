@@ -77,11 +77,11 @@ impl<D: Data, S: Clone> Node<D, S> {
     }
 
     /// Handles a follower's acknowledgement of the entries up to `index`.
-    pub(super) fn handle_accepted(&mut self, from: NodeId, index: Index) {
+    pub(super) fn handle_append_accepted(&mut self, from: NodeId, index: Index) {
         let first = self.log.first_index();
         let RoleState::Leader(lead) = &mut self.state else { return };
         let Some(progress) = lead.progress_mut(from) else { return };
-        if index > self.log.last().index {
+        if index > self.log.last_position().index {
             return self.fail("a follower acknowledges entries that its leader does not have");
         }
         progress.recent_active = true;
@@ -113,7 +113,7 @@ impl<D: Data, S: Clone> Node<D, S> {
     }
 
     /// Probes an earlier index after a rejection, skipping terms that cannot match.
-    pub(super) fn handle_rejected(&mut self, from: NodeId, rejected: Index, hint: Position) {
+    pub(super) fn handle_append_rejected(&mut self, from: NodeId, rejected: Index, hint: Position) {
         let RoleState::Leader(lead) = &mut self.state else { return };
         let Some(progress) = lead.progress_mut(from) else { return };
         progress.recent_active = true;
@@ -131,7 +131,7 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// Marks the follower as active, and resends if it lags.
     pub(super) fn handle_heartbeat_response(&mut self, from: NodeId, context: Option<ReadContext>) {
-        let last = self.log.last().index;
+        let last = self.log.last_position().index;
         let RoleState::Leader(lead) = &mut self.state else { return };
         let Some(progress) = lead.progress_mut(from) else { return };
         progress.recent_active = true;

@@ -38,7 +38,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             return self.become_follower(self.term, None);
         }
         // The first probe carries the last entry, so it need not wait for a heartbeat.
-        let before_last = self.log.last().index.saturating_sub(1);
+        let before_last = self.log.last_position().index.saturating_sub(1);
         lead.progress.retain(|(id, _)| self.voters.is_member(*id));
         let tracked: Vec<NodeId> = lead.progress.iter().map(|(id, _)| *id).collect();
         for id in self.voters.everybody().into_iter().filter(|id| !tracked.contains(id)) {

@@ -52,12 +52,12 @@ pub(super) struct PendingRead {
 
 impl ReadQueue {
     /// The count for the next heartbeat, or `None` if no read or lease needs it.
-    pub(super) fn latest(&self) -> Option<ReadContext> {
+    pub(super) fn next_heartbeat_context(&self) -> Option<ReadContext> {
         let is_needed = !self.confirming.is_empty() || !self.recent_ticks.is_empty();
         is_needed.then_some(ReadContext(self.count))
     }
 
-    /// Lasts for the rest of the term, since `TimeoutNow` may be delayed indefinitely.
+    /// Disables lease reads for the rest of the term, because `TimeoutNow` may be delayed indefinitely.
     pub(super) fn give_up_lease(&mut self) {
         self.lease_given_up = true;
     }
@@ -74,7 +74,7 @@ impl ReadQueue {
         }
     }
 
-    fn acknowledged(&self, member: NodeId) -> u64 {
+    fn acknowledged_count(&self, member: NodeId) -> u64 {
         self.acks.iter().find(|(id, _)| *id == member).map_or(0, |(_, count)| *count)
     }
 }
@@ -148,7 +148,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         let RoleState::Leader(lead) = &self.state else { return 0 };
         let (reads, local_id) = (&lead.reads, self.config.id);
         self.voters
-            .committed(|id| if id == local_id { reads.count } else { reads.acknowledged(id) })
+            .committed(|id| if id == local_id { reads.count } else { reads.acknowledged_count(id) })
     }
 
     /// Whether this leader may serve reads without a round of heartbeats.
@@ -159,7 +159,7 @@ impl<D: Data, S: Clone> Node<D, S> {
     }
 
     /// Advances the read lease by one tick.
-    pub(super) fn age_read_lease(&mut self) {
+    pub(super) fn tick_read_lease(&mut self) {
         if self.options.read_only == ReadOnly::Lease
             && let RoleState::Leader(lead) = &mut self.state
         {

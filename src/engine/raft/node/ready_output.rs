@@ -100,7 +100,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         self.writes.issued += 1;
         self.writes.in_flight.push_back(InFlightWrite {
             number: self.writes.issued,
-            last: self.log.last().index,
+            last: self.log.last_position().index,
             snapshot: snapshot.as_ref().map(|snapshot| snapshot.position.index),
             vote: (hard_state.term, hard_state.vote),
         });
@@ -120,7 +120,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         while self.writes.in_flight.front().is_some_and(|write| write.number <= number) {
             let Some(write) = self.writes.in_flight.pop_front() else { break };
             if let Some(index) = write.snapshot {
-                self.log.snapshot_stable(index);
+                self.log.mark_snapshot_persisted(index);
             }
             self.log.stable_to(write.last);
             self.writes.durable_vote = write.vote;
@@ -134,7 +134,7 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// Reports that the state machine has applied the entries up to `index`.
     pub fn applied(&mut self, index: Index) {
-        if index > self.log.delivered() {
+        if index > self.log.delivered_index() {
             return self
                 .fail("the state machine has applied entries that the log has not committed");
         }

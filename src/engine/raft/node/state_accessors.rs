@@ -96,7 +96,7 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// The position of the last log entry.
     pub fn last(&self) -> Position {
-        self.log.last()
+        self.log.last_position()
     }
 
     /// The term of the entry at `index`, unless it is compacted or missing.

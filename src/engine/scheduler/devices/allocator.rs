@@ -11,7 +11,7 @@ use crate::api::resource_claims::DeviceId;
 use crate::api::{Object, Str};
 
 use super::Device;
-use super::requests::{Alternative, DeviceCount, DeviceRequest, attribute_of};
+use super::requests::{DeviceCount, DeviceRequest, DeviceSubRequest, attribute_of};
 
 /// The maximum number of devices per claim.
 /// Source: kubernetes/api:resource/v1/types.go `AllocationResultsMaxSize`.
@@ -76,7 +76,7 @@ struct DeviceSearch<'d> {
 /// Allocates devices for a claim. Returns `None` if its requests cannot all be satisfied.
 ///
 /// Errors: upstream's message if a CEL expression fails.
-pub(super) fn search(
+pub(super) fn allocate_devices(
     claim: &Object,
     requests: &[DeviceRequest],
     devices: &[Device],
@@ -109,7 +109,7 @@ impl<'d> DeviceSearch<'d> {
                 DeviceCount::All if matching.is_empty() => continue,
                 DeviceCount::All => matching.len(),
             };
-            if self.pick((alternative, count), &matching, rest)? {
+            if self.pick_devices((alternative, count), &matching, rest)? {
                 return Ok(true);
             }
         }
@@ -117,9 +117,9 @@ impl<'d> DeviceSearch<'d> {
     }
 
     /// Picks `count` matching devices, then allocates the remaining requests.
-    fn pick(
+    fn pick_devices(
         &mut self,
-        (alternative, count): (&Alternative, usize),
+        (alternative, count): (&DeviceSubRequest, usize),
         matching: &[&'d Device],
         rest: &[DeviceRequest],
     ) -> Result<bool, String> {
@@ -148,7 +148,7 @@ impl<'d> DeviceSearch<'d> {
                 is_admin: alternative.is_admin,
                 tolerations: alternative.tolerations.clone(),
             });
-            if self.pick((alternative, count - 1), &matching[index + 1..], rest)? {
+            if self.pick_devices((alternative, count - 1), &matching[index + 1..], rest)? {
                 return Ok(true);
             }
             self.picked.pop();

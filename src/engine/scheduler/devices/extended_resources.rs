@@ -60,7 +60,7 @@ impl DeviceCache {
             resource.strip_prefix(IMPLICIT_RESOURCE_PREFIX) == Some(meta.name.as_str())
                 || meta.rest.at("/spec/extendedResourceName").is_some_and(|name| name == resource)
         };
-        let classes = self.all(Kind::DeviceClass).filter(serves).map(Object::meta);
+        let classes = self.objects_of_kind(Kind::DeviceClass).filter(serves).map(Object::meta);
         classes
             .max_by_key(|meta| (meta.creation_timestamp, Reverse(&meta.name)))
             .map(|meta| &meta.name)
@@ -83,7 +83,7 @@ impl DeviceCache {
         needs: &mut DeviceRequirements,
     ) -> Result<(), String> {
         if let Some(existing) =
-            self.all(Kind::ResourceClaim).find(|claim| is_extended_claim_of(claim, pod))
+            self.objects_of_kind(Kind::ResourceClaim).find(|claim| is_extended_claim_of(claim, pod))
         {
             return self.add_claim(existing, pod, needs);
         }
@@ -93,7 +93,7 @@ impl DeviceCache {
             let exactly = json!({"deviceClassName": self.class_for_resource(resource), "allocationMode": "ExactCount", "count": count});
             let json = json!({"name": format!("container-{container}-request-{index}"), "exactly": exactly});
             let Some(single) = claim_with_requests(pod, &[&json]) else { continue };
-            for request in self.requests(&single)? {
+            for request in self.parse_claim_requests(&single)? {
                 needs.extended.push(ExtendedRequest {
                     resource: resource.clone(),
                     json: json.clone(),

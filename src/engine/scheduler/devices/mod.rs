@@ -86,11 +86,11 @@ impl DeviceCache {
         self.objects.get(Kind::ResourceClaim, key)
     }
 
-    fn all(&self, kind: Kind) -> impl Iterator<Item = &Object> {
+    fn objects_of_kind(&self, kind: Kind) -> impl Iterator<Item = &Object> {
         self.objects.all(kind)
     }
 
-    fn requests(&self, claim: &Object) -> Result<Vec<DeviceRequest>, String> {
+    fn parse_claim_requests(&self, claim: &Object) -> Result<Vec<DeviceRequest>, String> {
         DeviceRequest::from_claim(claim, |class| {
             self.objects.get(Kind::DeviceClass, &ObjectKey::new("", class.clone()))
         })
@@ -112,7 +112,7 @@ impl DeviceCache {
                 return Err("resourceclaim in use".to_owned());
             }
             Some(allocation) => needs.allocated.push((claim.clone(), allocation)),
-            None => needs.unallocated.push((claim.clone(), self.requests(claim)?)),
+            None => needs.unallocated.push((claim.clone(), self.parse_claim_requests(claim)?)),
         }
         Ok(())
     }
@@ -138,7 +138,7 @@ impl DeviceCache {
                 })?,
                 None => {
                     let generated = self
-                        .all(Kind::ResourceClaim)
+                        .objects_of_kind(Kind::ResourceClaim)
                         .find(|claim| is_generated_for(claim, pod, entry));
                     generated.ok_or_else(|| {
                         format!(
@@ -164,13 +164,13 @@ impl DeviceCache {
 
     fn published_devices(&self) -> Vec<Device> {
         let mut taken = OrderedSet::new();
-        for allocation in self.all(Kind::ResourceClaim).filter_map(claim_allocation) {
+        for allocation in self.objects_of_kind(Kind::ResourceClaim).filter_map(claim_allocation) {
             let results = allocation.devices.results.into_iter();
             taken.extend(results.filter(|result| !result.admin_access).map(|result| result.id));
         }
-        let rules: Vec<&Object> = self.all(Kind::DeviceTaintRule).collect();
+        let rules: Vec<&Object> = self.objects_of_kind(Kind::DeviceTaintRule).collect();
         let mut devices = Vec::new();
-        for slice in self.all(Kind::ResourceSlice) {
+        for slice in self.objects_of_kind(Kind::ResourceSlice) {
             let at = |pointer: &str| slice.meta().rest.at(pointer);
             let text = |pointer: &str| at(pointer).and_then(Value::as_str).map(Str::from);
             let (driver, pool) = (text("/spec/driver"), text("/spec/pool/name"));
@@ -209,7 +209,7 @@ impl DeviceRequirements {
         let mut reachable: Vec<Device> = all.iter().chain(local).cloned().collect();
         let mut all = Vec::with_capacity(self.unallocated.len());
         for (claim, requests) in &self.unallocated {
-            let Some(picks) = allocator::search(claim, requests, &reachable)? else {
+            let Some(picks) = allocator::allocate_devices(claim, requests, &reachable)? else {
                 return Ok(None);
             };
             for pick in picks.iter().filter(|pick| !pick.is_admin) {
@@ -277,7 +277,7 @@ impl DeviceRequirements {
         let settled = settled.map(|(claim, _)| reserve(claim, None));
         let new = self.unallocated.iter().zip(chosen).map(|((claim, _), picks)| {
             let bound = picks.iter().any(|pick| self.is_local_to(&pick.id, node));
-            reserve(claim, Some(allocation(picks, bound.then_some(node))))
+            reserve(claim, Some(build_allocation_status(picks, bound.then_some(node))))
         });
         settled.chain(new).collect()
     }
@@ -290,7 +290,7 @@ impl DeviceRequirements {
 }
 
 /// Builds `status.allocation`. `node` is set if the devices are node-local.
-fn allocation(picks: &[Pick], node: Option<&str>) -> Value {
+fn build_allocation_status(picks: &[Pick], node: Option<&str>) -> Value {
     let results = picks.iter().map(|pick| {
         let DeviceId { driver, pool, device } = &pick.id;
         let mut result = json!({"request": pick.request.as_str(), "driver": driver.as_str(),

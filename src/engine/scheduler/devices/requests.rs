@@ -14,12 +14,12 @@ use super::Device;
 /// A device request. The first alternative that can be satisfied is used.
 #[derive(Clone, Debug)]
 pub(in crate::scheduler) struct DeviceRequest {
-    pub(super) alternatives: Vec<Alternative>,
+    pub(super) alternatives: Vec<DeviceSubRequest>,
 }
 
 /// Selects the devices of a class that match all the CEL selectors.
 #[derive(Clone, Debug)]
-pub(super) struct Alternative {
+pub(super) struct DeviceSubRequest {
     /// The request name, such as `gpu`, or `gpu/large` for a subrequest.
     pub(super) name: Str,
     selectors: Vec<Expression>,
@@ -51,11 +51,15 @@ impl DeviceRequest {
                 json["firstAvailable"].as_array().map(Vec::as_slice).unwrap_or_default();
             let mut alternatives = Vec::new();
             if !json["exactly"].is_null() {
-                alternatives.push(Alternative::from_json(name.into(), &json["exactly"], &class)?);
+                alternatives.push(DeviceSubRequest::from_json(
+                    name.into(),
+                    &json["exactly"],
+                    &class,
+                )?);
             }
             for part in subrequests {
                 let name = format!("{name}/{}", part["name"].as_str().unwrap_or_default());
-                alternatives.push(Alternative::from_json(name.into(), part, &class)?);
+                alternatives.push(DeviceSubRequest::from_json(name.into(), part, &class)?);
             }
             all.push(DeviceRequest { alternatives });
         }
@@ -63,12 +67,12 @@ impl DeviceRequest {
     }
 }
 
-impl Alternative {
+impl DeviceSubRequest {
     fn from_json<'o>(
         name: Str,
         json: &Json,
         class: &impl Fn(&Str) -> Option<&'o Object>,
-    ) -> Result<Alternative, String> {
+    ) -> Result<DeviceSubRequest, String> {
         let class_name: Str = json["deviceClassName"].as_str().unwrap_or_default().into();
         let class = class(&class_name)
             .ok_or_else(|| format!("request {name}: device class {class_name} does not exist"))?;
@@ -93,7 +97,7 @@ impl Alternative {
             DeviceCount::Exactly(count.unwrap_or(1))
         };
         let (is_admin, tolerations) = (json["adminAccess"] == true, DeviceToleration::of(json));
-        Ok(Alternative { name, selectors, count, is_admin, tolerations })
+        Ok(DeviceSubRequest { name, selectors, count, is_admin, tolerations })
     }
 
     /// Whether a device matches all selectors.
@@ -119,7 +123,7 @@ impl Variables for DeviceVariables {
     }
 }
 
-fn map(pairs: impl IntoIterator<Item = (String, Value)>) -> Value {
+fn cel_map(pairs: impl IntoIterator<Item = (String, Value)>) -> Value {
     let pairs = pairs.into_iter().map(|(key, value)| (MapKey::Text(key.into()), value));
     Value::Map(Arc::new(pairs.collect()))
 }
@@ -140,23 +144,23 @@ fn device_value(device: &Device) -> Value {
                 domains.entry(domain.to_owned()).or_default().insert(name.to_owned(), value);
             }
         }
-        map(domains.into_iter().map(|(domain, values)| (domain, map(values))))
+        cel_map(domains.into_iter().map(|(domain, values)| (domain, cel_map(values))))
     };
-    map([
+    cel_map([
         ("driver".to_owned(), Value::text(driver)),
-        ("attributes".to_owned(), by_domain("attributes", attribute)),
-        ("capacity".to_owned(), by_domain("capacity", capacity)),
+        ("attributes".to_owned(), by_domain("attributes", attribute_to_cel)),
+        ("capacity".to_owned(), by_domain("capacity", capacity_to_cel)),
         ("allowMultipleAllocations".to_owned(), Value::Bool(false)),
     ])
 }
 
 /// Converts `{"string": "a100"}`, `{"int": 4}`, `{"bool": true}` or `{"version": "1.2.3"}` to a CEL value.
-fn attribute(value: &Json) -> Option<Value> {
+fn attribute_to_cel(value: &Json) -> Option<Value> {
     value.as_object()?.values().next().map(Value::from)
 }
 
 /// Converts a capacity such as `{"value": "40Gi"}` to a CEL value.
-fn capacity(value: &Json) -> Option<Value> {
+fn capacity_to_cel(value: &Json) -> Option<Value> {
     let amount: Quantity = value["value"].as_str()?.parse().ok()?;
     Some(Value::Quantity(amount))
 }

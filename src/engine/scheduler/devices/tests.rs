@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::*;
 
-fn object(kind: Kind, json: Value) -> Object {
+fn object_from_json(kind: Kind, json: Value) -> Object {
     Object::from_json(kind, json).expect("an object")
 }
 
@@ -15,7 +15,7 @@ fn cache_with(claims: &[Value]) -> DeviceCache {
             "capacity": {"memory": {"value": memory}}})
     };
     let slice = |node: &str, devices: Value| {
-        object(
+        object_from_json(
             Kind::ResourceSlice,
             json!({"metadata": {"name": node}, "spec": {"driver": "gpu.example.com",
                 "nodeName": node, "pool": {"name": node}, "devices": devices}}),
@@ -24,7 +24,7 @@ fn cache_with(claims: &[Value]) -> DeviceCache {
     let expression = json!({"cel": {"expression": "device.driver == 'gpu.example.com'"}});
     let class = json!({"metadata": {"name": "gpu"}, "spec": {"selectors": [expression]}});
     let mut devices = DeviceCache::default();
-    devices.objects.replace(Kind::DeviceClass, &[object(Kind::DeviceClass, class)]);
+    devices.objects.replace(Kind::DeviceClass, &[object_from_json(Kind::DeviceClass, class)]);
     devices.objects.replace(Kind::DeviceTaintRule, &[]);
     let small = [card("gpu-0", "16Gi", 1), card("gpu-1", "16Gi", 2), card("gpu-2", "40Gi", 2)];
     let slices = [slice("a", json!(small)), slice("b", json!([card("gpu-0", "40Gi", 1)]))];
@@ -34,26 +34,29 @@ fn cache_with(claims: &[Value]) -> DeviceCache {
         .zip(1..)
         .map(|(spec, number)| {
             let meta = json!({"name": format!("c{number}"), "namespace": "default"});
-            object(Kind::ResourceClaim, json!({"metadata": meta, "spec": {"devices": spec}}))
+            object_from_json(
+                Kind::ResourceClaim,
+                json!({"metadata": meta, "spec": {"devices": spec}}),
+            )
         })
         .collect();
     devices.objects.replace(Kind::ResourceClaim, &claims);
     devices
 }
 
-fn pod(claims: usize) -> Pod {
+fn pod_with_claims(claims: usize) -> Pod {
     let needs = (1..=claims).map(
         |number| json!({"name": format!("w{number}"), "resourceClaimName": format!("c{number}")}),
     );
     let needs: Vec<Value> = needs.collect();
     let pod = json!({"metadata": {"name": "p", "namespace": "default"},
         "spec": {"containers": [], "resourceClaims": needs}});
-    object(Kind::Pod, pod).as_kind::<Pod>().expect("a pod").as_ref().clone()
+    object_from_json(Kind::Pod, pod).as_kind::<Pod>().expect("a pod").as_ref().clone()
 }
 
 /// The allocation on a node, formatted as `gpu=gpu-0 gpu=gpu-1`.
 fn allocate(claims: &[Value], node: &str) -> String {
-    let needs = cache_with(claims).wishes(&pod(claims.len()));
+    let needs = cache_with(claims).wishes(&pod_with_claims(claims.len()));
     let needs = match needs {
         Ok(needs) => needs.expect("the pod has claims"),
         Err(error) => return error,
@@ -117,7 +120,7 @@ fn claim_gets_the_first_devices_that_satisfy_its_requests() {
 fn allocated_device_is_exclusive_and_local_to_its_node() {
     let single = json!({"requests": [{"name": "gpu", "exactly": {"deviceClassName": "gpu"}}]});
     let mut devices = cache_with(&[single.clone(), single]);
-    let first = pod(1);
+    let first = pod_with_claims(1);
     let needs = devices.wishes(&first).expect("it is available").expect("a claim");
     let chosen = needs.choose("b").expect("no error").expect("a device");
     for claim in needs.reserved(&first, "b", &chosen) {
@@ -127,7 +130,7 @@ fn allocated_device_is_exclusive_and_local_to_its_node() {
     assert!(
         reloaded.are_near("b", &Labels::default()) && !reloaded.are_near("a", &Labels::default())
     );
-    let both = devices.wishes(&pod(2)).expect("it is available").expect("claims");
+    let both = devices.wishes(&pod_with_claims(2)).expect("it is available").expect("claims");
     assert_eq!(both.choose("b"), Ok(None));
 }
 
@@ -136,9 +139,12 @@ fn tainted_device_requires_a_toleration() {
     let first = |selector: Value, effect: &str, request: Value| {
         let mut devices = cache_with(&[json!({"requests": [{"name": "gpu", "exactly": request}]})]);
         let spec = json!({"deviceSelector": selector, "taint": {"key": "hot", "effect": effect}});
-        let rule = object(Kind::DeviceTaintRule, json!({"metadata": {"name": "r"}, "spec": spec}));
+        let rule = object_from_json(
+            Kind::DeviceTaintRule,
+            json!({"metadata": {"name": "r"}, "spec": spec}),
+        );
         devices.objects.replace(Kind::DeviceTaintRule, &[rule]);
-        let needs = devices.wishes(&pod(1)).expect("it is available").expect("a claim");
+        let needs = devices.wishes(&pod_with_claims(1)).expect("it is available").expect("a claim");
         let chosen = needs.choose("a").expect("no error");
         chosen.map_or_else(|| "nothing".into(), |all| all[0][0].id.device.clone())
     };

@@ -24,7 +24,7 @@ const NO_DEVICE: &str = "cannot allocate all claims";
 #[derive(Clone, Copy, Debug, Default)]
 pub struct DynamicResources;
 
-fn rejection(reason: FilterReason) -> FilterRejection {
+fn unresolvable_rejection(reason: FilterReason) -> FilterRejection {
     FilterRejection::unresolvable(PluginId::DynamicResources, reason)
 }
 
@@ -35,7 +35,9 @@ impl FilterPlugin for DynamicResources {
         match snapshot.devices.wishes(&info.pod) {
             Ok(None) => PreFiltered::Skip,
             Ok(Some(needs)) => PreFiltered::Ready(needs),
-            Err(error) => PreFiltered::Rejected(rejection(FilterReason::Text(error.into()))),
+            Err(error) => {
+                PreFiltered::Rejected(unresolvable_rejection(FilterReason::Text(error.into())))
+            }
         }
     }
 
@@ -45,15 +47,17 @@ impl FilterPlugin for DynamicResources {
         pod: &PodInfo,
         info: &NodeInfo,
     ) -> Result<(), FilterRejection> {
-        let Some(node) = &info.node else { return Err(rejection(FilterReason::Plain(NO_DEVICE))) };
+        let Some(node) = &info.node else {
+            return Err(unresolvable_rejection(FilterReason::Plain(NO_DEVICE)));
+        };
         let meta = &node.metadata;
         if !needs.are_near(&meta.name, &meta.labels) {
-            return Err(rejection(FilterReason::Plain(UNREACHABLE)));
+            return Err(unresolvable_rejection(FilterReason::Plain(UNREACHABLE)));
         }
         match needs.on(&pod.pod, &info.allocatable).choose(&meta.name) {
             Ok(Some(_)) => Ok(()),
-            Ok(None) => Err(rejection(FilterReason::Plain(NO_DEVICE))),
-            Err(error) => Err(rejection(FilterReason::Text(error.into()))),
+            Ok(None) => Err(unresolvable_rejection(FilterReason::Plain(NO_DEVICE))),
+            Err(error) => Err(unresolvable_rejection(FilterReason::Text(error.into()))),
         }
     }
 

@@ -29,7 +29,7 @@ pub(crate) fn truncate_to_i64(value: f64) -> i64 {
     value as i64
 }
 
-/// Loses precision above 2^53, as upstream does.
+/// Converts an amount to `f64`. As upstream, precision is lost above 2^53.
 #[expect(clippy::cast_precision_loss, reason = "a ratio needs no more digits")]
 pub(crate) fn to_f64(amount: i64) -> f64 {
     amount as f64

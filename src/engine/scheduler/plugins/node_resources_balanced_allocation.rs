@@ -73,7 +73,8 @@ impl ScorePlugin for NodeResourcesBalancedAllocation {
     }
 }
 
-/// Deterministic, since square roots are identical on every platform, unlike logarithms.
+/// Computes the standard deviation. The result is deterministic because square roots are identical on every
+/// platform.
 fn standard_deviation(values: &[f64]) -> f64 {
     match values {
         [] | [_] => 0.0,

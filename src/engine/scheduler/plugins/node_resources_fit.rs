@@ -186,7 +186,7 @@ impl NodeResourcesFit {
         Err(FilterRejection { plugin: PluginId::NodeResourcesFit, resolvable, reason })
     }
 
-    fn node_change_helps(&self, pod: &PodInfo, old: Option<&Node>, new: &Node) -> bool {
+    fn may_fit_after_node_change(&self, pod: &PodInfo, old: Option<&Node>, new: &Node) -> bool {
         let available = Resources::of(&new.status.allocatable);
         let pods = |node: &Node| node.status.allocatable.get("pods").map_or(0, |p| p.value());
         if self.exceeds_allocatable(pod, &available, &[]) || pods(new) < 1 {
@@ -231,7 +231,9 @@ impl FilterPlugin for NodeResourcesFit {
 
     fn hint(&self, pod: &PodInfo, event: &ClusterEvent) -> bool {
         match event {
-            ClusterEvent::Node { old, new } => self.node_change_helps(pod, old.as_deref(), new),
+            ClusterEvent::Node { old, new } => {
+                self.may_fit_after_node_change(pod, old.as_deref(), new)
+            }
             ClusterEvent::PodDeleted(_) | ClusterEvent::PodScaledDown => true,
             ClusterEvent::NodeDeleted(_)
             | ClusterEvent::PodAdded(_)

@@ -21,8 +21,9 @@ pub struct NodeVolumeLimits;
 /// A CSI driver name and volume handle.
 type AttachedDisk = (Str, Str);
 
-/// A pod's disks. Unprovisioned ones are identified by their claim.
-fn disks(claims: &StorageCache, pod: &Pod) -> OrderedSet<AttachedDisk> {
+/// Returns the disks that a pod needs attached. A disk that is not provisioned yet is identified by its
+/// claim.
+fn pod_disks(claims: &StorageCache, pod: &Pod) -> OrderedSet<AttachedDisk> {
     let existing = claims.volumes_of(pod).filter_map(|volume| match volume.medium() {
         StorageMedium::Disk { driver, handle } => Some((driver, handle)),
         StorageMedium::Machine(_) | StorageMedium::Server(_) => None,
@@ -50,7 +51,7 @@ fn exceeds_attach_limit(
     }
     let pods = node_info.pods.iter().filter_map(|uid| snapshot.pod(*uid));
     let existing: OrderedSet<AttachedDisk> =
-        pods.flat_map(|info| disks(&snapshot.claims, &info.pod)).collect();
+        pods.flat_map(|info| pod_disks(&snapshot.claims, &info.pod)).collect();
     limits.iter().any(|(driver, max)| {
         let new = required.difference(&existing).filter(|(owner, _)| owner == *driver).count();
         let old = existing.iter().filter(|(owner, _)| owner == *driver).count();
@@ -67,7 +68,7 @@ impl FilterPlugin for NodeVolumeLimits {
         if claims.drivers().is_empty() || claim_names(&info.pod).next().is_none() {
             return PreFiltered::Skip;
         }
-        let required = disks(claims, &info.pod);
+        let required = pod_disks(claims, &info.pod);
         let mut full = OrderedSet::new();
         for (name, node) in claims.drivers() {
             let limited = node.spec.drivers.iter().filter_map(|driver| {
@@ -119,24 +120,24 @@ mod tests {
     use super::*;
     use crate::api::{CSINode, Node, ObjectKey, PersistentVolume, PersistentVolumeClaim};
 
-    fn read<T: serde::de::DeserializeOwned>(json: serde_json::Value) -> T {
+    fn from_json<T: serde::de::DeserializeOwned>(json: serde_json::Value) -> T {
         serde_json::from_value(json).expect("an object")
     }
 
     #[test]
     fn node_is_rejected_at_the_driver_attach_limit() {
         let mut snapshot = Snapshot::default();
-        let node: Node = read(serde_json::json!({"metadata": {"name": "n1"}}));
+        let node: Node = from_json(serde_json::json!({"metadata": {"name": "n1"}}));
         snapshot.set_node(Arc::new(node));
-        let drivers: CSINode = read(serde_json::json!({
+        let drivers: CSINode = from_json(serde_json::json!({
             "spec": {"drivers": [{"name": "disk.example.com", "allocatable": {"count": 1}}]},
         }));
         snapshot.claims.set_drivers(&"n1".into(), Some(Arc::new(drivers)));
         let mut pod = |name: &str, node: &str| -> Arc<Pod> {
-            let claim: PersistentVolumeClaim = read(serde_json::json!({
+            let claim: PersistentVolumeClaim = from_json(serde_json::json!({
                 "spec": {"volumeName": name}, "status": {"phase": "Bound"},
             }));
-            let volume: PersistentVolume = read(serde_json::json!({
+            let volume: PersistentVolume = from_json(serde_json::json!({
                 "metadata": {"name": name},
                 "spec": {"csi": {"driver": "disk.example.com", "volumeHandle": name}},
             }));
@@ -146,7 +147,7 @@ mod tests {
                 {"name": "v", "persistentVolumeClaim": {"claimName": name}},
             ]);
             let uid = crate::api::Uid::new(name.len() as u64).to_string();
-            Arc::new(read(serde_json::json!({
+            Arc::new(from_json(serde_json::json!({
                 "metadata": {"name": name, "uid": uid},
                 "spec": {"nodeName": node, "volumes": volumes},
             })))

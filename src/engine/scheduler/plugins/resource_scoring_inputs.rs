@@ -13,7 +13,7 @@ pub use crate::aliases::scheduler_plugins_resource_scoring_inputs::*;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WeightedResource {
     pub name: Str,
-    /// In the range 1 ..= 100.
+    /// The weight of the resource, from 1 to 100.
     pub weight: i64,
 }
 
@@ -29,7 +29,7 @@ pub fn default_resources() -> Vec<WeightedResource> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ConfigError {
     pub field: String,
-    /// `Invalid`, `Required`, `Duplicate`.
+    /// The error type: `Invalid`, `Required` or `Duplicate`.
     pub kind: &'static str,
 }
 

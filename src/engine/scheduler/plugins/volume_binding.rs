@@ -27,7 +27,7 @@ const PV_MISSING: &str =
 #[derive(Clone, Copy, Debug, Default)]
 pub struct VolumeBinding;
 
-fn rejection(reason: FilterReason) -> FilterRejection {
+fn unresolvable_rejection(reason: FilterReason) -> FilterRejection {
     FilterRejection::unresolvable(PluginId::VolumeBinding, reason)
 }
 
@@ -71,7 +71,7 @@ impl FilterPlugin for VolumeBinding {
                 .into(),
             ),
         };
-        PreFiltered::Rejected(rejection(reason))
+        PreFiltered::Rejected(unresolvable_rejection(reason))
     }
 
     fn filter(
@@ -80,7 +80,9 @@ impl FilterPlugin for VolumeBinding {
         _: &PodInfo,
         info: &NodeInfo,
     ) -> Result<(), FilterRejection> {
-        let Some(node) = &info.node else { return Err(rejection(FilterReason::Plain(NO_VOLUME))) };
+        let Some(node) = &info.node else {
+            return Err(unresolvable_rejection(FilterReason::Plain(NO_VOLUME)));
+        };
         let meta = &node.metadata;
         let is_reachable = needs.are_near(&meta.name, &meta.labels);
         let choices = needs.choose(&meta.name, &meta.labels);
@@ -96,7 +98,7 @@ impl FilterPlugin for VolumeBinding {
             (true, false, true) => FilterReason::Several(&[NO_VOLUME, PV_MISSING]),
             (true, true, true) => FilterReason::Plain(PV_MISSING),
         };
-        Err(rejection(reason))
+        Err(unresolvable_rejection(reason))
     }
 
     fn hint(&self, info: &PodInfo, event: &ClusterEvent) -> bool {
@@ -155,12 +157,12 @@ mod tests {
         Labels, Node, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass,
     };
 
-    fn read<T: serde::de::DeserializeOwned>(json: serde_json::Value) -> T {
+    fn from_json<T: serde::de::DeserializeOwned>(json: serde_json::Value) -> T {
         serde_json::from_value(json).expect("an object")
     }
 
-    fn pod() -> PodInfo {
-        let pod: Pod = read(serde_json::json!({
+    fn pod_with_claim() -> PodInfo {
+        let pod: Pod = from_json(serde_json::json!({
             "metadata": {"namespace": "default"},
             "spec": {"volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "disk"}}]},
         }));
@@ -168,8 +170,8 @@ mod tests {
     }
 
     #[test]
-    fn a_pod_waits_for_its_claim_and_for_its_volume() {
-        let info = pod();
+    fn prefilter_rejects_a_pod_until_its_claim_exists_and_is_bound() {
+        let info = pod_with_claim();
         let mut snapshot = Snapshot::default();
         let reason = |snapshot: &mut Snapshot| match VolumeBinding.pre_filter(&info, snapshot) {
             PreFiltered::Rejected(refusal) => refusal.reason.texts().join(""),
@@ -181,7 +183,7 @@ mod tests {
         let other = ObjectKey::new("default", "other");
         assert!(!VolumeBinding.hint(&info, &ClusterEvent::Storage(Some(other))));
 
-        let mut claim: PersistentVolumeClaim = read(serde_json::json!({
+        let mut claim: PersistentVolumeClaim = from_json(serde_json::json!({
             "spec": {"storageClassName": "", "resources": {"requests": {"storage": "1Gi"}}},
         }));
         snapshot.claims.set_claim(key.clone(), Some(Arc::new(claim.clone())));
@@ -194,14 +196,14 @@ mod tests {
 
     #[test]
     fn delayed_claim_needs_a_reachable_volume_or_an_allowed_topology() {
-        let info = pod();
+        let info = pod_with_claim();
         let class = |topologies: serde_json::Value, provisioner: &str| -> StorageClass {
-            read(serde_json::json!({
+            from_json(serde_json::json!({
                 "metadata": {"name": "zonal"}, "provisioner": provisioner,
                 "volumeBindingMode": "WaitForFirstConsumer", "allowedTopologies": topologies,
             }))
         };
-        let claim: PersistentVolumeClaim = read(serde_json::json!({
+        let claim: PersistentVolumeClaim = from_json(serde_json::json!({
             "metadata": {"namespace": "default", "name": "disk"},
             "spec": {"storageClassName": "zonal", "resources": {"requests": {"storage": "1Gi"}}},
         }));
@@ -209,7 +211,7 @@ mod tests {
             let expression = serde_json::json!({"key": "zone", "operator": "In", "values": [name]});
             serde_json::json!({"matchExpressions": [expression]})
         };
-        let volume: PersistentVolume = read(serde_json::json!({
+        let volume: PersistentVolume = from_json(serde_json::json!({
             "metadata": {"name": "v"},
             "spec": {"capacity": {"storage": "5Gi"}, "storageClassName": "zonal",
                 "nodeAffinity": {"required": {"nodeSelectorTerms": [zone("b")]}}},

@@ -9,10 +9,10 @@ use super::{SchedulingQueue, SubQueue};
 impl SchedulingQueue {
     /// Moves a popped pod to the unschedulable pool without counting an attempt.
     pub fn hold_back(&mut self, uid: Uid, refused_by: PluginSet) {
-        self.detach(uid);
+        self.remove_from_sub_queue(uid);
         if let Some(entry) = self.pods.get_mut(&uid) {
             entry.attempts = entry.attempts.saturating_sub(1);
-            self.attach(uid, SubQueue::Unschedulable(refused_by));
+            self.add_to_sub_queue(uid, SubQueue::Unschedulable(refused_by));
         }
         self.forget_old_events();
     }
@@ -24,7 +24,7 @@ impl SchedulingQueue {
             .get(&uid)
             .is_some_and(|entry| matches!(entry.location, SubQueue::Unschedulable(_)))
         {
-            self.detach(uid);
+            self.remove_from_sub_queue(uid);
             self.requeue(uid, now);
         }
     }

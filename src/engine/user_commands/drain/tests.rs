@@ -3,7 +3,7 @@
 use super::*;
 use serde_json::{Value, json};
 
-fn pod(name: &str, owner: Option<&str>, spec: Value) -> Object {
+fn make_pod(name: &str, owner: Option<&str>, spec: Value) -> Object {
     let owners: Vec<Value> = owner
         .map(|kind| json!({"kind": kind, "name": "x", "uid": Uid::new(7), "controller": true}))
         .into_iter()
@@ -47,14 +47,14 @@ fn run_drain(
 }
 
 #[test]
-fn pods_that_need_a_flag_block_the_whole_drain() {
+fn drain_fails_when_a_pod_requires_a_missing_flag() {
     let local = json!({"volumes": [{"name": "tmp", "emptyDir": {}}]});
     let pods = || {
         vec![
-            pod("web", Some("ReplicaSet"), json!({})),
-            pod("bare", None, json!({})),
-            pod("log", Some("DaemonSet"), json!({})),
-            pod("cache", Some("ReplicaSet"), local.clone()),
+            make_pod("web", Some("ReplicaSet"), json!({})),
+            make_pod("bare", None, json!({})),
+            make_pod("log", Some("DaemonSet"), json!({})),
+            make_pod("cache", Some("ReplicaSet"), local.clone()),
         ]
     };
     let (outcome, _) = run_drain(DrainFlags::default(), pods(), |_| panic!("none may go"));
@@ -90,7 +90,7 @@ fn blocked_eviction_is_retried_every_five_seconds_until_the_timeout() {
             }
         }
     };
-    let pods = || vec![pod("web", Some("ReplicaSet"), json!({}))];
+    let pods = || vec![make_pod("web", Some("ReplicaSet"), json!({}))];
     let (outcome, elapsed) = run_drain(DrainFlags::default(), pods(), blocked_until(12));
     assert_eq!((outcome.is_ok(), elapsed), (true, 15));
     let flags = DrainFlags { timeout: Some(Span::secs(90)), ..DrainFlags::default() };

@@ -11,12 +11,12 @@ use crate::wire::etcd_load_messages::{KEY_PREFIX, LoadIn};
 use crate::wire::kubectl_messages::KubectlIn;
 
 use super::requests::optimistic_txn;
-use super::{CHOICES, ResponseAction, RunningLoad};
+use super::{LOAD_RANDOM_STREAM, LoadGenerator, ResponseAction};
 
 /// The lease TTL in seconds.
 const TTL: i64 = 3;
 
-/// A third of the TTL.
+/// The interval between lease renewals, which is a third of the TTL.
 ///
 /// Source: etcd-io/etcd:client/v3/lease.go, `recvKeepAlive`.
 const RENEW_INTERVAL: Span = Span::secs(1);
@@ -24,7 +24,7 @@ const RENEW_INTERVAL: Span = Span::secs(1);
 /// The mean number of renewals before a holder stops.
 const RENEWALS: u64 = 6;
 
-impl RunningLoad {
+impl LoadGenerator {
     pub(super) fn begin_lock(&mut self, cx: &mut Cx<'_>, client: usize) {
         let id = self.next_id().cast_signed();
         let Some(state) = self.clients.get_mut(client).filter(|state| state.lease.is_none()) else {
@@ -38,7 +38,9 @@ impl RunningLoad {
     /// Takes the lock if it is free. Called once the lease is granted.
     pub(super) fn acquire(&mut self, cx: &mut Cx<'_>, client: usize, lease: LeaseId) {
         let keys = ["lock", "lock-holder"].map(|name| arcstr::format!("{KEY_PREFIX}{name}"));
-        let puts = keys.clone().map(|key| RequestOp::Put(PutRequest { lease, ..self.put(key) }));
+        let puts = keys
+            .clone()
+            .map(|key| RequestOp::Put(PutRequest { lease, ..self.unique_put_request(key) }));
         let [lock, _] = keys;
         let request = optimistic_txn(lock, CompareTarget::Create(0), puts.into());
         self.send(cx, client, request, ResponseAction::Lock(lease));
@@ -61,7 +63,7 @@ impl RunningLoad {
     pub(super) fn renew(&mut self, cx: &mut Cx<'_>, client: usize) {
         let Some(state) = self.clients.get_mut(client) else { return };
         let Some(lease) = state.lease else { return };
-        let roll = cx.chance(CHOICES).below(2 * RENEWALS);
+        let roll = cx.chance(LOAD_RANDOM_STREAM).below(2 * RENEWALS);
         if roll > 1 && cx.now() < self.ends_at {
             self.send(cx, client, EtcdRequest::LeaseKeepAlive(lease), ResponseAction::Nothing);
             return self.schedule_renewal(cx, client);

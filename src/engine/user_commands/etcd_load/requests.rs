@@ -9,7 +9,7 @@ use crate::wire::etcd::{
 };
 use crate::wire::etcd_load_messages::{KEY_PREFIX, Operation};
 
-use super::{CHOICES, ResponseAction, RunningLoad};
+use super::{LOAD_RANDOM_STREAM, LoadGenerator, ResponseAction};
 
 /// Prefix reads are only issued if there are at most this many keys.
 const MAX_LISTED_KEYS: usize = 64;
@@ -17,9 +17,9 @@ const MAX_LISTED_KEYS: usize = 64;
 /// The exclusive bound on how many revisions historical reads and compactions go back.
 const REVISIONS_BACK: u64 = 20;
 
-impl RunningLoad {
+impl LoadGenerator {
     pub(super) fn start_random_operation(&mut self, cx: &mut Cx<'_>) {
-        let rng = cx.chance(CHOICES);
+        let rng = cx.chance(LOAD_RANDOM_STREAM);
         let Some(operation) = pick_operation(&self.load.mix, rng) else { return };
         let (client, number) = (rng.index(self.clients.len()), rng.index(self.keys.len()));
         let (Some(state), Some(key)) = (self.clients.get(client), self.keys.get(number).cloned())
@@ -30,9 +30,11 @@ impl RunningLoad {
         let recent = (state.revision - rng.below(REVISIONS_BACK).cast_signed()).max(1);
         let variant = rng.below(5);
         let (request, purpose) = match operation {
-            Operation::Put => (EtcdRequest::Put(self.put(key)), ResponseAction::Key(number)),
+            Operation::Put => {
+                (EtcdRequest::Put(self.unique_put_request(key)), ResponseAction::Key(number))
+            }
             Operation::Delete => {
-                (EtcdRequest::DeleteRange(delete(key)), ResponseAction::Key(number))
+                (EtcdRequest::DeleteRange(delete_request(key)), ResponseAction::Key(number))
             }
             Operation::Get | Operation::SerializableGet => {
                 let mut read = RangeRequest::new(KeyRange::single(key));
@@ -50,8 +52,8 @@ impl RunningLoad {
             }
             Operation::Txn => {
                 let change = match variant {
-                    0 => RequestOp::DeleteRange(delete(key.clone())),
-                    _ => RequestOp::Put(self.put(key.clone())),
+                    0 => RequestOp::DeleteRange(delete_request(key.clone())),
+                    _ => RequestOp::Put(self.unique_put_request(key.clone())),
                 };
                 (
                     optimistic_txn(key, CompareTarget::Mod(last_revision), vec![change]),
@@ -68,7 +70,7 @@ impl RunningLoad {
     }
 
     /// A put of a value that is unique in the run.
-    pub(super) fn put(&mut self, key: Key) -> PutRequest {
+    pub(super) fn unique_put_request(&mut self, key: Key) -> PutRequest {
         let count = self.next_id() & ((1 << super::LOAD_SHIFT) - 1);
         PutRequest { prev_kv: true, ..PutRequest::new(key, format!("v{}.{count}", self.number)) }
     }
@@ -84,7 +86,7 @@ fn pick_operation(mix: &[(Operation, u32)], rng: &mut Stream) -> Option<Operatio
     })
 }
 
-fn delete(key: Key) -> DeleteRangeRequest {
+fn delete_request(key: Key) -> DeleteRangeRequest {
     DeleteRangeRequest { range: KeyRange::single(key), prev_kv: true }
 }
 

@@ -1,4 +1,5 @@
-//! The watchers of a load: each moves from member to member and resumes after its last revision.
+//! The watch clients of the etcd load generator. Each regularly reconnects to another member and resumes
+//! after the last revision that it received.
 //!
 //! A crashed member sends nothing, so every connection also ends after a few seconds. The history records
 //! responses until the cancellation is confirmed, which shows whether the watch had stalled.
@@ -13,7 +14,7 @@ use crate::wire::etcd::{EtcdIn, KeyRange, WatchCreate, WatchId, WatchRequest, Wa
 use crate::wire::etcd_load_messages::{ClientNote, KEY_PREFIX, LoadIn};
 use crate::wire::kubectl_messages::KubectlIn;
 
-use super::{CHOICES, RunningLoad, note};
+use super::{LOAD_RANDOM_STREAM, LoadGenerator, record_client_event};
 
 /// The minimum and maximum lifetime of a connection.
 const CONNECTION_LIFETIME_MS: (u64, u64) = (500, 6_000);
@@ -28,7 +29,7 @@ pub(super) struct LoadWatcher {
     closing: Option<(Slot, WatchId)>,
 }
 
-impl RunningLoad {
+impl LoadGenerator {
     /// Half of the watchers watch a single key, and the rest watch all keys.
     pub(super) fn start_watchers(&mut self, cx: &mut Cx<'_>) {
         for number in 0..self.load.watchers {
@@ -55,16 +56,17 @@ impl RunningLoad {
             return;
         }
         let members = &self.load.members;
-        let offset = cx.chance(CHOICES).index(members.len());
+        let offset = cx.chance(LOAD_RANDOM_STREAM).index(members.len());
         let mut candidates = members.iter().copied().cycle().skip(offset).take(members.len());
         let Some(to) = candidates.find(|other| Some(*other) != previous).or(previous) else {
             return;
         };
         (watcher.member, watcher.request.watch_id) = (Some(to), id);
-        note(cx, || ClientNote::Watches(watcher.request.clone()));
+        record_client_event(cx, || ClientNote::Watches(watcher.request.clone()));
         cx.stream(to, EtcdIn::Watch(Box::new(WatchRequest::Create(watcher.request.clone()))));
         let lifetime = Span::millis(
-            cx.chance(CHOICES).between(CONNECTION_LIFETIME_MS.0, CONNECTION_LIFETIME_MS.1),
+            cx.chance(LOAD_RANDOM_STREAM)
+                .between(CONNECTION_LIFETIME_MS.0, CONNECTION_LIFETIME_MS.1),
         );
         cx.after(lifetime, KubectlIn::EtcdLoad(LoadIn::Reconnect(self.number, number)));
     }
@@ -76,7 +78,10 @@ impl RunningLoad {
         self.watchers.iter_mut().filter(is_affected).for_each(|watcher| watcher.disconnect(cx));
         let closes =
             |watcher: &&mut LoadWatcher| watcher.closing.is_some_and(|(at, _)| at == member);
-        self.watchers.iter_mut().filter(closes).for_each(|watcher| watcher.forget_closing(cx));
+        self.watchers
+            .iter_mut()
+            .filter(closes)
+            .for_each(|watcher| watcher.forget_cancelled_watch(cx));
     }
 
     pub(super) fn on_watch_response(
@@ -87,7 +92,7 @@ impl RunningLoad {
     ) {
         let id = response.watch_id;
         if self.watchers.iter().any(|watcher| watcher.closing == Some((from, id))) {
-            note(cx, || ClientNote::Heard(Arc::clone(response)));
+            record_client_event(cx, || ClientNote::Heard(Arc::clone(response)));
         }
         let has_id =
             |watcher: &&mut LoadWatcher| watcher.member.is_some() && watcher.request.watch_id == id;
@@ -102,7 +107,7 @@ impl RunningLoad {
         if !watcher.is_created {
             return watcher.disconnect(cx);
         }
-        note(cx, || ClientNote::Heard(Arc::clone(response)));
+        record_client_event(cx, || ClientNote::Heard(Arc::clone(response)));
         let next = &mut watcher.request.start_revision;
         if let Some(last) = response.events.last() {
             *next = last.kv.mod_revision + 1;
@@ -118,24 +123,24 @@ impl RunningLoad {
 impl LoadWatcher {
     /// Cancels the watch, but keeps receiving its responses until the member confirms.
     fn close(&mut self, cx: &mut Cx<'_>) {
-        self.forget_closing(cx);
+        self.forget_cancelled_watch(cx);
         let Some(member) = self.member.take() else { return };
         let id = self.request.watch_id;
         self.closing = Some((member, id));
         if !std::mem::take(&mut self.is_created) {
-            self.forget_closing(cx);
+            self.forget_cancelled_watch(cx);
         }
         cx.stream(member, EtcdIn::Watch(Box::new(WatchRequest::Cancel(id))));
     }
 
     fn disconnect(&mut self, cx: &mut Cx<'_>) {
         self.close(cx);
-        self.forget_closing(cx);
+        self.forget_cancelled_watch(cx);
     }
 
-    fn forget_closing(&mut self, cx: &mut Cx<'_>) {
+    fn forget_cancelled_watch(&mut self, cx: &mut Cx<'_>) {
         if let Some((_, id)) = self.closing.take() {
-            note(cx, || ClientNote::Unwatches(id));
+            record_client_event(cx, || ClientNote::Unwatches(id));
         }
     }
 }

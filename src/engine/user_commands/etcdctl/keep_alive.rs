@@ -2,7 +2,7 @@
 //!
 //! Source: etcd-io/etcd:client/v3/lease.go, `recvKeepAlive`, `sendKeepAliveLoop`, `deadlineLoop`.
 
-use super::{COMMAND_TIMEOUT, output, print, send};
+use super::{COMMAND_TIMEOUT, output, record_command_output, send};
 use crate::api::Str;
 use crate::kernel::{SimTime, Slot, Span};
 use crate::wire::Cx;
@@ -16,7 +16,7 @@ const INTERVAL: Span = Span::millis(500);
 pub(super) struct KeepAlive {
     id: u64,
     text: Str,
-    /// The current endpoint is first.
+    /// The etcd members to connect to, starting with the one in use.
     endpoints: Vec<Slot>,
     lease: LeaseId,
     next_renewal: SimTime,
@@ -75,13 +75,13 @@ impl KeepAlive {
         let ttl = Span::secs(1).saturating_mul(renewed.ttl.unsigned_abs());
         (self.next_renewal, self.deadline) = (cx.now() + ttl.scaled(1, 3), cx.now() + ttl);
         self.is_unanswered = false;
-        print(cx, &self.text, Some(Ok(output::format_keep_alive(renewed).into())));
+        record_command_output(cx, &self.text, Some(Ok(output::format_keep_alive(renewed).into())));
         true
     }
 
     fn report_expired(&self, cx: &mut Cx<'_>) -> bool {
         let text = arcstr::format!("lease {:016x} expired or revoked.", self.lease);
-        print(cx, &self.text, Some(Ok(text)));
+        record_command_output(cx, &self.text, Some(Ok(text)));
         false
     }
 }

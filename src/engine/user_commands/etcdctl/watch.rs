@@ -2,7 +2,7 @@
 //!
 //! Source: etcd-io/etcd:etcdctl/ctlv3/command/watch_command.go; client/v3/watch.go.
 
-use super::{output, print};
+use super::{output, record_command_output};
 use crate::api::Str;
 use crate::kernel::{OrderedMap, SimTime, Slot, Span};
 use crate::wire::Cx;
@@ -28,11 +28,11 @@ pub(super) struct WatchCommands {
 #[derive(Clone, Debug)]
 struct WatchCommand {
     text: Str,
-    /// The current endpoint is first.
+    /// The etcd members to connect to, starting with the one in use.
     endpoints: Vec<Slot>,
     /// The start revision is the first revision not yet printed.
     request: WatchCreate,
-    /// `None` if a message on the stream was lost.
+    /// When the last response arrived, or `None` if a message on the stream was lost.
     last_response_at: Option<SimTime>,
     /// Whether the member has confirmed the watch.
     is_created: bool,
@@ -137,15 +137,19 @@ impl WatchCommand {
             let error = arcstr::format!(
                 "watch was canceled ({reason}); Error: watch is canceled by the server"
             );
-            print(cx, &self.text, Some(Err(error)));
+            record_command_output(cx, &self.text, Some(Err(error)));
             return false;
         }
         if let Some(last) = response.events.last() {
             self.request.start_revision = last.kv.mod_revision + 1;
-            print(cx, &self.text, Some(Ok(output::format_events(&response.events).into())));
+            record_command_output(
+                cx,
+                &self.text,
+                Some(Ok(output::format_events(&response.events).into())),
+            );
         } else if response.is_progress() {
             let text = arcstr::format!("progress notify: {}", response.revision);
-            print(cx, &self.text, Some(Ok(text)));
+            record_command_output(cx, &self.text, Some(Ok(text)));
         } else if self.request.start_revision == 0 {
             self.request.start_revision = response.revision + 1;
         }

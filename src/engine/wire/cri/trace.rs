@@ -61,7 +61,7 @@ impl CriCall {
 }
 
 impl RuntimeReply {
-    /// The message's name, as traces and diagrams show it.
+    /// The message name shown in traces and diagrams.
     pub const fn label(&self) -> &'static str {
         match self {
             RuntimeReply::Sandbox { .. } => "SandboxRunning",

@@ -46,7 +46,7 @@ impl Code {
     }
 }
 
-/// Why a request was refused. `Display` gives etcd's text.
+/// An error returned by etcd. `Display` prints etcd's error message.
 ///
 /// Source: etcd-io/etcd:api/v3rpc/rpctypes/error.go; the two last ones from
 /// server/storage/mvcc/watcher.go.
@@ -59,7 +59,7 @@ pub enum EtcdError {
     ValueProvided,
     /// `ignore_lease` together with a lease.
     LeaseProvided,
-    /// More than 128 operations or guards in a transaction.
+    /// A transaction has more than 128 operations or comparisons.
     TooManyOps,
     /// A transaction would change one key twice.
     DuplicateKey,
@@ -90,15 +90,15 @@ pub enum EtcdError {
     Stopped,
     /// The request was not applied in time.
     Timeout,
-    /// As `Timeout`, and a leader was lost meanwhile.
+    /// The request timed out, and the leader failed while it was pending.
     TimeoutDueToLeaderFail,
-    /// As `Timeout`, and the connection to the leader was lost meanwhile.
+    /// The request timed out, and the connection to the leader was lost while it was pending.
     TimeoutDueToConnectionLost,
     /// The leadership transfer timed out.
     TimeoutLeaderTransfer,
     /// No leader was available before the deadline.
     DeadlineExceeded,
-    /// The cluster has not enough healthy members.
+    /// The cluster does not have enough healthy members.
     Unhealthy,
     MemberNotFound,
     /// The peer URL belongs to an existing member.

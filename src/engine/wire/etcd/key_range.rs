@@ -5,12 +5,12 @@ use super::kv::Key;
 /// The end of a key range.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Default, Hash)]
 pub enum RangeEnd {
-    /// The one key alone (an empty `range_end` on the wire).
+    /// The range contains only the start key (an empty `range_end` on the wire).
     #[default]
     Single,
     /// An exclusive end. The range is empty unless it is greater than the start.
     Until(Key),
-    /// Every key that begins with the start's text; the empty text means every key.
+    /// The range contains every key that has the start key as a prefix. An empty prefix matches all keys.
     Prefix,
     /// Every key from the start on (`range_end` = `\0` on the wire).
     FromKey,
@@ -87,7 +87,7 @@ impl KeyRange {
         self.key.is_empty() && matches!(self.end, RangeEnd::Single | RangeEnd::Until(_))
     }
 
-    /// The length of the end in etcd's wire form. Unit: bytes.
+    /// The length of the encoded `range_end` field in bytes.
     pub fn end_size(&self) -> usize {
         match &self.end {
             RangeEnd::Single => 0,
@@ -103,7 +103,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_interval_is_half_open_and_ordered_by_bytes() {
+    fn key_range_includes_its_start_and_excludes_its_end() {
         let range = KeyRange::until("b", "d");
         assert!(range.contains("b") && range.contains("c~"));
         assert!(!range.contains("d") && !range.contains("a"));

@@ -112,7 +112,8 @@ impl Value {
         }
     }
 
-    /// The object, where the value is one. An Event lacks its version; see [`Self::object_at`].
+    /// Returns the Kubernetes object, if the value holds one. An Event has no resource version set; see
+    /// [`Self::object_at`].
     pub fn as_object(&self) -> Option<&Object> {
         match self {
             Value::Text(_) => None,
@@ -174,13 +175,13 @@ impl From<String> for Value {
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct KeyValue {
     pub key: Key,
-    /// Empty in a tombstone.
+    /// The value, which is empty in a tombstone.
     pub value: Value,
     /// The revision at which the key was last created. 0 in a tombstone.
     pub create_revision: Revision,
     /// The revision of the last change of the key.
     pub mod_revision: Revision,
-    /// How many changes since the creation, which counts as the first. A deletion resets it to 0.
+    /// The key's version, which is 1 on creation and increases with each change. A deletion resets it to 0.
     pub version: i64,
     /// The attached lease, or [`NO_LEASE`].
     pub lease: LeaseId,

@@ -30,7 +30,7 @@ pub struct StoreImage {
     /// The leases and their granted TTLs in seconds.
     pub leases: Vec<(LeaseId, i64)>,
     pub alarms: Vec<AlarmMember>,
-    /// Empty if the snapshot bootstraps a cluster.
+    /// The cluster members. Empty if the snapshot bootstraps a new cluster.
     pub members: Vec<MemberInfo>,
     /// The size of the store's file. Unit: bytes.
     pub file_bytes: u64,
@@ -66,9 +66,9 @@ pub enum EtcdTimer {
     Leases,
     /// Report progress to quiet watchers.
     WatchProgress,
-    /// Not used: a member waits for its cluster without a limit.
+    /// Unused, because a member waits indefinitely for its cluster.
     ServeAnyway,
-    /// The store's file is rewritten.
+    /// Defragmentation of the database file has finished.
     Defragmented,
     /// A snapshot to the member with this Raft id should have arrived by now.
     Snapshot(u64),
@@ -78,15 +78,15 @@ pub enum EtcdTimer {
     PeersConnected,
     /// Send a message that a fault delayed or duplicated.
     Delayed(u64),
-    /// SIGTERM, or the end of the hand-over that follows it.
+    /// The member received SIGTERM, or the leadership transfer that follows it timed out.
     Stop,
-    /// A timer of Raft may be due, where the election time-out is a range.
+    /// A Raft timer may have expired. Used only if the election timeout is configured as a range.
     Deadline,
     /// An election trial begins, or its leader crashes.
     Trial,
 }
 
-pub(super) fn digest(message: &PeerMessage, digest: &mut Digest) {
+pub(super) fn digest_peer_message(message: &PeerMessage, digest: &mut Digest) {
     use crate::raft::Body;
     digest.fold(message.term << 8 | 3);
     let (tag, first, second) = match &message.body {

@@ -15,21 +15,21 @@ pub(crate) const fn member_id(number: u64, applied: u64) -> u64 {
     applied << NUMBER_BITS | member_number(number)
 }
 
-/// The number of the machine, from 1, of the member with a Raft id: the 2 of `etcd-2`.
+/// Extracts the 1-based machine number from a Raft ID, such as 2 for `etcd-2`.
 #[doc(hidden)]
 pub const fn member_number(id: u64) -> u64 {
     id & ((1 << NUMBER_BITS) - 1)
 }
 
-/// How many commands had been applied when the member with a Raft id was admitted.
-pub(crate) const fn admitted_after(id: u64) -> u64 {
+/// Extracts from a Raft ID the number of commands that had been applied when the member was added.
+pub(crate) const fn applied_count_when_added(id: u64) -> u64 {
     id >> NUMBER_BITS
 }
 
 /// A membership change.
 ///
-/// Simplified: clients name a member by the number of its machine, in requests and in answers. The
-/// Raft id, which is new each time a member is added, stays among the members.
+/// Simplified: client requests and responses identify a member by its machine number. The Raft ID, which
+/// changes each time a member is added, is only used between members.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum MemberChange {
     /// Adds a member with no data.
@@ -47,7 +47,7 @@ pub enum MemberChange {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct MemberInfo {
-    /// Its Raft id; in an answer to a client, the number of its machine.
+    /// The member's Raft ID, or its machine number in a response to a client.
     pub id: u64,
     pub learner: bool,
     /// Whether it has ever started.

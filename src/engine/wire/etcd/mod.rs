@@ -26,7 +26,7 @@ pub use member_messages::{EtcdTimer, Image, PeerMessage, StoreImage};
 #[doc(hidden)]
 pub use membership::member_number;
 pub use membership::{MemberChange, MemberInfo, MembersResponse};
-pub(crate) use membership::{admitted_after, member_id};
+pub(crate) use membership::{applied_count_when_added, member_id};
 pub use raft_log_command::{Command, Mutation};
 pub use request::{
     AlarmAction, AlarmRequest, AlarmType, CompactRequest, DeleteRangeRequest, EtcdRequest,
@@ -45,7 +45,7 @@ pub use watch::{
     WatchResponse,
 };
 
-/// The inbox of an etcd member.
+/// A message to an etcd member.
 #[derive(Debug, Clone)]
 pub enum EtcdIn {
     /// A unary request. The [`EtcdReply::Response`] echoes the client-chosen `id`.
@@ -63,7 +63,7 @@ pub enum EtcdIn {
         from: u64,
         /// How far the sender's wall clock is ahead of the true time. Unit: milliseconds.
         skew_ms: i64,
-        /// Whether the sender has just started, and wants an answer.
+        /// Whether the sender has just started and expects a reply.
         dials: bool,
     },
     /// A follower forwards a request to the leader.
@@ -71,7 +71,7 @@ pub enum EtcdIn {
         id: u64,
         request: Box<EtcdRequest>,
     },
-    /// The leader's answer to [`EtcdIn::Forward`].
+    /// The leader's response to [`EtcdIn::Forward`].
     Forwarded {
         id: u64,
         result: Box<EtcdResult>,
@@ -86,7 +86,7 @@ pub enum EtcdIn {
 /// A message to an etcd client.
 #[derive(Debug, Clone)]
 pub enum EtcdReply {
-    /// The answer to the request that carried this `id`.
+    /// The response to the request with this `id`.
     Response {
         id: u64,
         result: Box<EtcdResult>,
@@ -97,7 +97,7 @@ pub enum EtcdReply {
 }
 
 impl EtcdIn {
-    /// The message's name, as traces and diagrams show it.
+    /// The message name shown in traces and diagrams.
     pub fn label(&self) -> &'static str {
         match self {
             EtcdIn::Client { .. } => "EtcdRequest",
@@ -121,7 +121,7 @@ impl EtcdIn {
                 digest.fold_content(request);
             }
             EtcdIn::Watch(_) => digest.fold(2),
-            EtcdIn::Peer(message) => member_messages::digest(message, digest),
+            EtcdIn::Peer(message) => member_messages::digest_peer_message(message, digest),
             EtcdIn::Forward { id, .. } => digest.fold(id << 8 | 4),
             EtcdIn::Forwarded { id, result } => {
                 digest.fold(id << 8 | 6 | u64::from(result.is_ok()));

@@ -41,7 +41,7 @@ pub enum Mutation {
     Compact(CompactRequest),
     /// Create the lease with exactly this id.
     LeaseGrant {
-        /// Never 0.
+        /// The lease ID, which is never 0.
         id: LeaseId,
         /// The requested TTL in seconds.
         ttl: i64,
@@ -74,95 +74,101 @@ mod size {
 
     pub(super) fn mutation_size(mutation: &Mutation) -> usize {
         match mutation {
-            Mutation::Put(put) => self::put(put),
-            Mutation::DeleteRange(delete) => self::delete(delete),
-            Mutation::Txn(txn) => self::txn(txn),
-            Mutation::Compact(compact) => number(compact.revision) + flag(compact.physical),
-            Mutation::LeaseGrant { id, ttl } => number(*ttl) + number(*id),
-            Mutation::LeaseRevoke(id) => number(*id),
-            Mutation::Alarm(alarm) => 4 + varint(alarm.member_id),
-            // Its ID and its addresses.
+            Mutation::Put(put) => self::put_size(put),
+            Mutation::DeleteRange(delete) => self::delete_size(delete),
+            Mutation::Txn(txn) => self::txn_size(txn),
+            Mutation::Compact(compact) => {
+                int_field_size(compact.revision) + bool_field_size(compact.physical)
+            }
+            Mutation::LeaseGrant { id, ttl } => int_field_size(*ttl) + int_field_size(*id),
+            Mutation::LeaseRevoke(id) => int_field_size(*id),
+            Mutation::Alarm(alarm) => 4 + varint_size(alarm.member_id),
+            // An estimate for the member's ID and addresses.
             Mutation::Member(_) => 64,
         }
     }
 
-    fn put(put: &PutRequest) -> usize {
-        bytes(put.key.len())
-            + bytes(put.value.size())
-            + number(put.lease)
-            + flag(put.prev_kv)
-            + flag(put.ignore_value)
-            + flag(put.ignore_lease)
+    fn put_size(put: &PutRequest) -> usize {
+        bytes_field_size(put.key.len())
+            + bytes_field_size(put.value.size())
+            + int_field_size(put.lease)
+            + bool_field_size(put.prev_kv)
+            + bool_field_size(put.ignore_value)
+            + bool_field_size(put.ignore_lease)
     }
 
-    fn delete(delete: &DeleteRangeRequest) -> usize {
-        key_range(&delete.range) + flag(delete.prev_kv)
+    fn delete_size(delete: &DeleteRangeRequest) -> usize {
+        key_range_size(&delete.range) + bool_field_size(delete.prev_kv)
     }
 
-    fn range(range: &RangeRequest) -> usize {
+    fn range_request_size(range: &RangeRequest) -> usize {
         let filter = &range.filter;
-        key_range(&range.range)
-            + number(range.limit)
-            + number(range.revision)
+        key_range_size(&range.range)
+            + int_field_size(range.limit)
+            + int_field_size(range.revision)
             + 4
-            + flag(range.serializable)
-            + flag(range.keys_only)
-            + flag(range.count_only)
-            + number(filter.min_mod_revision)
-            + number(filter.max_mod_revision)
-            + number(filter.min_create_revision)
-            + number(filter.max_create_revision)
+            + bool_field_size(range.serializable)
+            + bool_field_size(range.keys_only)
+            + bool_field_size(range.count_only)
+            + int_field_size(filter.min_mod_revision)
+            + int_field_size(filter.max_mod_revision)
+            + int_field_size(filter.min_create_revision)
+            + int_field_size(filter.max_create_revision)
     }
 
-    fn txn(txn: &TxnRequest) -> usize {
-        let compares: usize = txn.compare.iter().map(|c| message(compare(c))).sum();
-        let ops: usize =
-            txn.success.iter().chain(&txn.failure).map(|op| message(self::op(op))).sum();
+    fn txn_size(txn: &TxnRequest) -> usize {
+        let compares: usize = txn.compare.iter().map(|c| message_field_size(compare_size(c))).sum();
+        let ops: usize = txn
+            .success
+            .iter()
+            .chain(&txn.failure)
+            .map(|op| message_field_size(self::op_size(op)))
+            .sum();
         compares + ops
     }
 
-    fn op(op: &RequestOp) -> usize {
-        message(match op {
-            RequestOp::Range(request) => range(request),
-            RequestOp::Put(request) => put(request),
-            RequestOp::DeleteRange(request) => delete(request),
-            RequestOp::Txn(request) => txn(request),
+    fn op_size(op: &RequestOp) -> usize {
+        message_field_size(match op {
+            RequestOp::Range(request) => range_request_size(request),
+            RequestOp::Put(request) => put_size(request),
+            RequestOp::DeleteRange(request) => delete_size(request),
+            RequestOp::Txn(request) => txn_size(request),
         })
     }
 
-    fn compare(compare: &Compare) -> usize {
+    fn compare_size(compare: &Compare) -> usize {
         let target = match &compare.target {
             CompareTarget::Version(n)
             | CompareTarget::Create(n)
             | CompareTarget::Mod(n)
-            | CompareTarget::Lease(n) => 1 + varint(n.cast_unsigned()),
-            CompareTarget::Value(value) => message(value.size()),
+            | CompareTarget::Lease(n) => 1 + varint_size(n.cast_unsigned()),
+            CompareTarget::Value(value) => message_field_size(value.size()),
         };
-        4 + key_range(&compare.range) + target
+        4 + key_range_size(&compare.range) + target
     }
 
-    fn key_range(range: &KeyRange) -> usize {
-        bytes(range.key.len()) + bytes(range.end_size())
+    fn key_range_size(range: &KeyRange) -> usize {
+        bytes_field_size(range.key.len()) + bytes_field_size(range.end_size())
     }
 
-    fn bytes(length: usize) -> usize {
-        if length == 0 { 0 } else { message(length) }
+    fn bytes_field_size(length: usize) -> usize {
+        if length == 0 { 0 } else { message_field_size(length) }
     }
 
-    fn message(length: usize) -> usize {
-        1 + varint(length as u64) + length
+    fn message_field_size(length: usize) -> usize {
+        1 + varint_size(length as u64) + length
     }
 
-    fn number(value: i64) -> usize {
-        if value == 0 { 0 } else { 1 + varint(value.cast_unsigned()) }
+    fn int_field_size(value: i64) -> usize {
+        if value == 0 { 0 } else { 1 + varint_size(value.cast_unsigned()) }
     }
 
-    fn flag(value: bool) -> usize {
+    fn bool_field_size(value: bool) -> usize {
         if value { 2 } else { 0 }
     }
 
-    /// Seven bits a byte.
-    fn varint(value: u64) -> usize {
+    /// Returns the encoded size of a varint, which stores seven bits per byte.
+    fn varint_size(value: u64) -> usize {
         (64 - (value | 1).leading_zeros()).div_ceil(7) as usize
     }
 
@@ -172,7 +178,10 @@ mod size {
 
         #[test]
         fn varint_uses_one_byte_per_seven_bits() {
-            assert_eq!([0, 127, 128, 16_383, 16_384, u64::MAX].map(varint), [1, 1, 2, 2, 3, 10]);
+            assert_eq!(
+                [0, 127, 128, 16_383, 16_384, u64::MAX].map(varint_size),
+                [1, 1, 2, 2, 3, 10]
+            );
         }
 
         #[test]
@@ -180,7 +189,7 @@ mod size {
             // tag, length, "key"; tag, two length bytes, 200 bytes; tag, lease 300 in two bytes
             let mut put = PutRequest::new("key", "x".repeat(200));
             put.lease = 300;
-            assert_eq!(super::put(&put), 5 + 203 + 3);
+            assert_eq!(super::put_size(&put), 5 + 203 + 3);
         }
     }
 }

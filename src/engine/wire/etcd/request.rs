@@ -88,7 +88,7 @@ pub struct RangeRequest {
     pub sort_order: SortOrder,
     /// Targets other than the key default to ascending order.
     pub sort_target: SortTarget,
-    /// Answer from the member's own state, which may be stale, without asking the leader.
+    /// Whether to read the member's local, possibly stale state without contacting the leader.
     pub serializable: bool,
     /// Leave the values out.
     pub keys_only: bool,
@@ -99,7 +99,7 @@ pub struct RangeRequest {
 }
 
 impl RangeRequest {
-    /// A linearizable read of the whole interval, now, in key order.
+    /// Creates a linearizable read of the whole range at the current revision, sorted by key.
     pub fn new(range: KeyRange) -> Self {
         RangeRequest {
             range,
@@ -117,14 +117,14 @@ impl RangeRequest {
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct PutRequest {
-    /// The key. An empty one is refused.
+    /// The key, which must not be empty.
     pub key: Key,
     pub value: Value,
     /// The lease to attach the key to. [`NO_LEASE`] detaches it from any.
     pub lease: LeaseId,
-    /// Return the pair that was there before.
+    /// Whether to return the previous key-value pair.
     pub prev_kv: bool,
-    /// Keep the value (which must then not be given) and change only the rest.
+    /// Whether to keep the key's current value. If set, `value` must be empty.
     pub ignore_value: bool,
     /// Keep the lease (which must then not be given).
     pub ignore_lease: bool,
@@ -177,7 +177,7 @@ pub struct LeaseGrantRequest {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct LeaseTimeToLiveRequest {
     pub id: LeaseId,
-    /// List its keys, too.
+    /// Whether to also list the keys attached to the lease.
     pub keys: bool,
 }
 

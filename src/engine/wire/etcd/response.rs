@@ -16,7 +16,7 @@ pub type EtcdResult = Result<EtcdResponse, EtcdError>;
 pub struct ResponseHeader {
     /// The store's revision when the request was applied. 0 in the header of a nested transaction.
     pub revision: Revision,
-    /// The Raft id of the member that answers.
+    /// The Raft ID of the responding member.
     pub member_id: u64,
     pub raft_term: u64,
 }
@@ -117,13 +117,13 @@ pub struct DeleteRangeResponse {
     pub prev_kvs: Vec<Arc<KeyValue>>,
 }
 
-/// The answer to one operation of a transaction.
+/// The response to one operation of a transaction.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ResponseOp {
     Range(RangeResponse),
     Put(PutResponse),
     DeleteRange(DeleteRangeResponse),
-    /// To a nested transaction, whose header is empty.
+    /// The response to a nested transaction. Its header is empty.
     Txn(TxnResponse),
 }
 
@@ -132,7 +132,7 @@ pub struct TxnResponse {
     pub header: ResponseHeader,
     /// Whether all comparisons succeeded.
     pub succeeded: bool,
-    /// One answer per operation of the chosen branch.
+    /// One response for each operation of the executed branch.
     pub responses: Vec<ResponseOp>,
 }
 
@@ -198,7 +198,7 @@ pub struct StatusResponse {
     pub header: ResponseHeader,
     /// Size of the store's file. Unit: bytes.
     pub db_size: u64,
-    /// In bytes.
+    /// The number of bytes of the database file that are in use.
     pub db_size_in_use: u64,
     /// The leader known to this member, or 0.
     pub leader: u64,

@@ -13,7 +13,7 @@ pub enum CompareOp {
     NotEqual,
 }
 
-/// Which field of a pair is compared, and with what.
+/// The field of a key-value pair to compare, and the value to compare it with.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub enum CompareTarget {
     /// The version; 0 for a key that is not there.
@@ -38,7 +38,7 @@ pub struct Compare {
 }
 
 impl Compare {
-    /// A guard on a single key.
+    /// Creates a comparison on a single key.
     pub fn new(key: impl Into<Key>, op: CompareOp, target: CompareTarget) -> Self {
         Compare { range: KeyRange { key: key.into(), end: RangeEnd::Single }, op, target }
     }
@@ -54,7 +54,8 @@ pub enum RequestOp {
     Txn(TxnRequest),
 }
 
-/// If all guards hold then `success`, else `failure`; all changes share one revision.
+/// A transaction. It runs `success` if all comparisons are true, and `failure` otherwise. All changes share
+/// one revision.
 ///
 /// Source: etcd-io/etcd:api/etcdserverpb/rpc.proto, `TxnRequest`.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Hash)]

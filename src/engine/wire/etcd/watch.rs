@@ -9,7 +9,7 @@ use super::kv::{KeyValue, Revision};
 /// The number of a watcher on its client's stream.
 pub type WatchId = i64;
 
-/// The watch id of a progress answer that concerns the whole stream.
+/// The watch ID of a progress notification that applies to the whole stream.
 ///
 /// Source: etcd-io/etcd:server/etcdserver/api/v3rpc/watch.go.
 pub const PROGRESS_WATCH_ID: WatchId = -1;
@@ -19,9 +19,9 @@ pub const PROGRESS_WATCH_ID: WatchId = -1;
 pub enum WatchRequest {
     Create(WatchCreate),
     Cancel(WatchId),
-    /// Ask up to which revision everything has been sent.
+    /// Requests a progress notification with the revision up to which all events have been sent.
     Progress,
-    /// The client closes the stream with all its watchers. No answer.
+    /// Closes the stream and all its watchers. There is no response.
     CloseStream,
 }
 
@@ -73,7 +73,7 @@ pub enum EventType {
 pub struct Event {
     /// The pair after the change. In a deletion: key and `mod_revision` only.
     pub kv: Arc<KeyValue>,
-    /// The pair before, if it was asked for, existed, and has not been compacted away.
+    /// The previous key-value pair, if it was requested, existed and has not been compacted.
     pub prev_kv: Option<Arc<KeyValue>>,
 }
 
@@ -87,7 +87,7 @@ impl Event {
     }
 }
 
-/// A message from the member on the stream. A revision is never split over two of them.
+/// A response on a watch stream. The events of one revision are never split across responses.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct WatchResponse {
     /// The watcher it belongs to, or [`PROGRESS_WATCH_ID`].

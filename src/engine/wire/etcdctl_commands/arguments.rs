@@ -63,7 +63,7 @@ impl Arguments {
         value_of(&self.flags.remove(index))
     }
 
-    pub(super) fn finish(&self) -> Result<(), Error> {
+    pub(super) fn reject_unknown_flags(&self) -> Result<(), Error> {
         if self.flags.is_empty() { Ok(()) } else { Err("this flag is not known here") }
     }
 
@@ -73,17 +73,17 @@ impl Arguments {
         text.map(|text| text.parse().map_err(|_| "--for is a duration such as 20s")).transpose()
     }
 
-    /// `get`, `put` or `del`.
+    /// Parses a `get`, `put` or `del` operation.
     pub(super) fn parse_operation(&mut self, words: &[&str]) -> Result<RequestOp, Error> {
         Ok(match words {
-            ["get", keys @ ..] => RequestOp::Range(self.get(keys)?),
-            ["put", key, value] => RequestOp::Put(self.put(key, value)?),
+            ["get", keys @ ..] => RequestOp::Range(self.parse_get(keys)?),
+            ["put", key, value] => RequestOp::Put(self.parse_put(key, value)?),
             ["put", key] if self.take_flag("--ignore-value") => {
-                RequestOp::Put(PutRequest { ignore_value: true, ..self.put(key, "")? })
+                RequestOp::Put(PutRequest { ignore_value: true, ..self.parse_put(key, "")? })
             }
             ["put", ..] => return Err("put needs a key and a value"),
             ["del", keys @ ..] => {
-                let (range, prev_kv) = (self.range(keys)?, self.take_flag("--prev-kv"));
+                let (range, prev_kv) = (self.parse_key_range(keys)?, self.take_flag("--prev-kv"));
                 RequestOp::DeleteRange(DeleteRangeRequest { range, prev_kv })
             }
             _ => return Err("a request in a txn is get, put or del"),
@@ -91,13 +91,13 @@ impl Arguments {
     }
 
     /// Source: etcd-io/etcd:etcdctl/ctlv3/command/watch_command.go, `getWatchChan`.
-    pub(super) fn watch(&mut self, keys: &[&str]) -> Result<WatchCreate, Error> {
+    pub(super) fn parse_watch(&mut self, keys: &[&str]) -> Result<WatchCreate, Error> {
         Ok(WatchCreate {
             start_revision: self.take_number("--rev", "a revision is a number")?,
             prev_kv: self.take_flag("--prev-kv"),
             progress_notify: self.take_flag("--progress-notify"),
             require_leader: true,
-            ..WatchCreate::new(self.range(keys)?)
+            ..WatchCreate::new(self.parse_key_range(keys)?)
         })
     }
 
@@ -105,7 +105,7 @@ impl Arguments {
         self.take_value(name).map_or(Ok(0), |text| text.parse().map_err(|_| error))
     }
 
-    fn range(&mut self, keys: &[&str]) -> Result<KeyRange, Error> {
+    fn parse_key_range(&mut self, keys: &[&str]) -> Result<KeyRange, Error> {
         match (keys, self.take_flag("--prefix"), self.take_flag("--from-key")) {
             ([key], false, false) => Ok(KeyRange::single(*key)),
             ([key], true, false) => Ok(KeyRange::prefix(*key)),
@@ -115,8 +115,8 @@ impl Arguments {
         }
     }
 
-    fn get(&mut self, keys: &[&str]) -> Result<RangeRequest, Error> {
-        let mut request = RangeRequest::new(self.range(keys)?);
+    fn parse_get(&mut self, keys: &[&str]) -> Result<RangeRequest, Error> {
+        let mut request = RangeRequest::new(self.parse_key_range(keys)?);
         request.keys_only = self.take_flag("--keys-only");
         request.count_only = self.take_flag("--count-only");
         request.revision = self.take_number("--rev", "a revision is a number")?;
@@ -129,9 +129,9 @@ impl Arguments {
         Ok(request)
     }
 
-    fn put(&mut self, key: &str, value: &str) -> Result<PutRequest, Error> {
+    fn parse_put(&mut self, key: &str, value: &str) -> Result<PutRequest, Error> {
         Ok(PutRequest {
-            lease: self.take_value("--lease").map_or(Ok(NO_LEASE), |id| lease_id(&id))?,
+            lease: self.take_value("--lease").map_or(Ok(NO_LEASE), |id| parse_lease_id(&id))?,
             prev_kv: self.take_flag("--prev-kv"),
             ignore_lease: self.take_flag("--ignore-lease"),
             ..PutRequest::new(key, value)
@@ -147,7 +147,7 @@ fn is_output_flag(word: &str) -> bool {
 }
 
 /// A lease's ID in hexadecimal, `$lease` for the newest, or `$lease1` for the first.
-pub(super) fn lease_id(text: &str) -> Result<LeaseId, Error> {
+pub(super) fn parse_lease_id(text: &str) -> Result<LeaseId, Error> {
     let id = match text.strip_prefix("$lease") {
         Some("") => Some(LAST_LEASE),
         Some(nth) => nth.parse::<u32>().ok().map(|nth| LAST_LEASE - LeaseId::from(nth)),
@@ -156,7 +156,7 @@ pub(super) fn lease_id(text: &str) -> Result<LeaseId, Error> {
     id.ok_or("a lease is an ID in hex, $lease for the newest, or $lease1 for the first")
 }
 
-/// Splits a line at white space; a word that begins with a quote ends with the same one.
+/// Splits a command line at whitespace. A quoted argument extends to the matching closing quote.
 ///
 /// Source: etcd-io/etcd:etcdctl/ctlv3/command/util.go, `Argify`.
 pub(super) fn split_words(line: &str) -> Result<Vec<String>, Error> {

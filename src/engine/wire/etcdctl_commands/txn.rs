@@ -1,15 +1,16 @@
 //! The standard input of `etcdctl txn`: comparisons, requests on success, requests on failure.
 //!
-//! An empty line ends each of the three parts. So that it fits in one line, `;` ends a line too.
+//! An empty line ends each of the three sections. `;` also acts as a line break, so a transaction can be
+//! written on one line.
 //! Source: etcd-io/etcd:etcdctl/ctlv3/command/txn_command.go.
 
-use super::arguments::{Arguments, Error, lease_id, next_word, split_words};
+use super::arguments::{Arguments, Error, next_word, parse_lease_id, split_words};
 use crate::wire::etcd::{Compare, CompareOp, CompareTarget, RequestOp, TxnRequest};
 
 const MALFORMED: Error =
     "a comparison is value(KEY) = TEXT, or the same with version, create, mod or lease";
 
-/// Takes a here-document apart: the command line before `<<WORD`, and the lines up to `WORD`.
+/// Splits a heredoc into the command before `<<WORD` and the body up to `WORD`.
 pub(super) fn split_heredoc(text: &str) -> Option<(&str, &str)> {
     let (first, rest) = text.split_once('\n')?;
     let (line, mark) = first.split_once("<<").filter(|(_, mark)| !mark.starts_with('<'))?;
@@ -19,7 +20,7 @@ pub(super) fn split_heredoc(text: &str) -> Option<(&str, &str)> {
 }
 
 /// The lines of the input, without the empty ones at its end.
-pub(super) fn lines(input: &str) -> Vec<&str> {
+pub(super) fn split_lines(input: &str) -> Vec<&str> {
     let (mut quote, mut is_escaped, mut begins_word) = (None, false, true);
     let ends_line = |ch: char| {
         let ends = ch == '\n' || ch == ';' && quote.is_none();
@@ -78,7 +79,7 @@ fn parse_compare(line: &str) -> Result<Compare, Error> {
         "c" | "create" => CompareTarget::Create(number()?),
         "m" | "mod" => CompareTarget::Mod(number()?),
         "val" | "value" => CompareTarget::Value(value.as_str().into()),
-        "lease" => CompareTarget::Lease(lease_id(value)?),
+        "lease" => CompareTarget::Lease(parse_lease_id(value)?),
         _ => return Err(MALFORMED),
     };
     Ok(Compare::new(key.as_str(), relation, target))
@@ -88,5 +89,5 @@ fn parse_request(line: &str) -> Result<RequestOp, Error> {
     let (words, mut flags) = Arguments::parse(line)?;
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     let request = flags.parse_operation(&words)?;
-    flags.finish().map(|()| request)
+    flags.reject_unknown_flags().map(|()| request)
 }

@@ -9,7 +9,7 @@ use crate::api::cel::Expression;
 use crate::api::{Kind, LabelSelector, Labels, Object};
 use crate::scenario::manifest::rules_match_create;
 
-/// Objects of the manifests that a webhook or a policy of the manifests could refuse.
+/// Returns caveats for objects that an admission webhook or policy in the manifests could reject.
 ///
 /// Source: kubernetes/apiserver:pkg/admission/plugin/webhook/predicates/rules/rules.go.
 pub(super) fn admission_caveats(objects: &ObjectIndex<'_>) -> Vec<Caveat> {

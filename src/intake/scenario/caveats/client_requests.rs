@@ -43,7 +43,7 @@ pub(in crate::scenario) fn request_caveats(
             {
                 add_caveat(object, "spec.ports[].protocol");
             }
-            // Its pods call the next Service by name.
+            // The pods behind this Service call the next Service by its DNS name.
             let callers =
                 objects.iter().filter(|object| index + 1 < chain.len() && selects(service, object));
             for caller in

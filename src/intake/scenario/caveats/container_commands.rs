@@ -62,7 +62,7 @@ pub(super) fn command_caveats(
                 let lookup = |need: &ServiceDependency| {
                     is_resolvable(need, &meta.namespace, objects).then_some(true)
                 };
-                for meta in with_ordinals(object, meta) {
+                for meta in sample_pod_metadata(object, meta) {
                     let behavior =
                         shell::predict_behavior(catalog, (&effective, index), &meta, &lookup);
                     caveats.extend(behavior.and_then(|behavior| {
@@ -235,9 +235,9 @@ fn is_resolvable(need: &ServiceDependency, namespace: &str, objects: &ObjectInde
     is_built_in_name(&need.service) || service.is_some_and(is_sure)
 }
 
-/// For a StatefulSet, the first few pods and the last, since a script may depend on the ordinal. Otherwise
-/// just `first`.
-fn with_ordinals(object: &Object, first: &ObjectMeta) -> Vec<ObjectMeta> {
+/// Returns the metadata of the pods to check. For a StatefulSet these are the first few pods and the last
+/// one, since a script may depend on the ordinal. For other kinds it is just `first`.
+fn sample_pod_metadata(object: &Object, first: &ObjectMeta) -> Vec<ObjectMeta> {
     let Object::StatefulSet(set) = object else { return vec![first.clone()] };
     let named = |number| ObjectMeta {
         name: format!("{}-{number}", set.metadata.name).into(),
@@ -267,7 +267,7 @@ fn behavior_caveat(
     }
 }
 
-/// One pod of the workload, or several for an Indexed Job.
+/// Returns one representative pod of the workload, or several for an Indexed Job.
 fn sample_pods(object: &Object, spec: &PodSpec) -> Vec<(ObjectMeta, PodSpec)> {
     let meta = object.meta();
     let (labels, annotations) =

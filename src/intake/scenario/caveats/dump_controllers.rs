@@ -21,7 +21,7 @@ const AUTOSCALER: &str = "node autoscaler";
 const CUSTOM_WORKLOAD: &str = "custom workload";
 
 /// The message for each caveat field.
-const TEXTS: [(&str, Text); 5] = [
+const CAVEAT_MESSAGES: [(&str, Text); 5] = [
     (OPERATOR, Text::Operator),
     (SCHEDULER, Text::Scheduler),
     (GATES, Text::Gates),
@@ -37,7 +37,7 @@ const NODE_POOL: &str = "karpenter.sh/nodepool";
 const POD_FIELDS: [&str; 6] =
     ["replicas", "instances", "containers", "template", "resources", "image"];
 /// No controller can change the outcome within a window this short.
-const INSTANT: Span = Span::secs(1);
+const MIN_CONTROLLER_REACTION_TIME: Span = Span::secs(1);
 
 /// The caveats of a plan that starts from a dump.
 pub(in crate::scenario) fn dump_caveats(plan: &Plan) -> Vec<Caveat> {
@@ -130,12 +130,14 @@ impl Caveat {
         failed: bool,
     ) -> Option<bool> {
         let field = self.field.as_str();
-        TEXTS.iter().find(|(name, _)| self.turn == CaveatKind::Brings && *name == field)?;
+        CAVEAT_MESSAGES
+            .iter()
+            .find(|(name, _)| self.turn == CaveatKind::Brings && *name == field)?;
         if self.client.is_some() {
             return None;
         }
         if matches!(expectation, Expectation::Requests(_)) {
-            // Called pods have a separate caveat per client.
+            // Pods that receive client requests get a separate caveat for each client.
             return Some(false);
         }
         if [AUTOSCALER, CUSTOM_WORKLOAD].contains(&field) {
@@ -153,14 +155,14 @@ impl Caveat {
             return None;
         };
         let length = check.until.as_ref()?.value.0.saturating_sub(check.from.value.0);
-        (length <= INSTANT).then_some(false)
+        (length <= MIN_CONTROLLER_REACTION_TIME).then_some(false)
     }
 
     /// The message for a dump controller caveat; `None` for other caveats.
     #[doc(hidden)]
     pub fn dump_controller_text(&self, objects: &str, lang: Lang) -> Option<String> {
         let has_field = |field: &str| self.turn == CaveatKind::Brings && self.field == field;
-        let (_, text) = TEXTS.iter().find(|(field, _)| has_field(field))?;
+        let (_, text) = CAVEAT_MESSAGES.iter().find(|(field, _)| has_field(field))?;
         Some(text.fill(lang, &[("object", objects)]))
     }
 }

@@ -102,16 +102,16 @@ pub(super) fn invalid_mounts(cx: MountContext<'_, '_>, container: &Container) ->
     let mut found = Vec::new();
     for mount in &container.volume_mounts {
         let path = mount.mount_path.trim_end_matches('/');
-        let parent = |mount: &&VolumeMount| is_below(path, &mount.mount_path);
+        let parent = |mount: &&VolumeMount| is_subpath_of(path, &mount.mount_path);
         let parent = container.volume_mounts.iter().filter(parent);
-        let files = cx.files(mount);
+        let files = cx.mounted_files(mount);
         let part = files.as_ref().filter(|files| !mount.sub_path.is_empty() && files.are_known());
         let part = part.map(|files| files.path_kind(&mount.sub_path));
         let form = || part.unwrap_or_else(|| cx.mounted_path_kind(mount, container));
         if part == Some(None) {
             found.push(format!("subPath {}", mount.sub_path));
         } else if let Some(parent) = parent.max_by_key(|mount| mount.mount_path.len()) {
-            let is_filled = parent.sub_path.is_empty() && cx.files(parent).is_some();
+            let is_filled = parent.sub_path.is_empty() && cx.mounted_files(parent).is_some();
             if is_filled && form() == Some(FsEntryKind::File) {
                 found.push(mount.mount_path.to_string());
             }
@@ -126,7 +126,7 @@ pub(super) fn invalid_mounts(cx: MountContext<'_, '_>, container: &Container) ->
     found
 }
 
-pub(super) fn is_below(path: &str, other: &str) -> bool {
+pub(super) fn is_subpath_of(path: &str, other: &str) -> bool {
     let other = other.trim_end_matches('/');
     path.strip_prefix(other).is_some_and(|rest| rest.starts_with('/'))
 }
@@ -141,12 +141,12 @@ fn conflicts_with_image(form: FsEntryKind, program: &Program, path: &str) -> boo
         }
         FsEntryKind::File => image_paths
             .chain(STANDARD_DIRS)
-            .any(|entry| is_below(entry, path) || entry == path && !is_in_image),
+            .any(|entry| is_subpath_of(entry, path) || entry == path && !is_in_image),
     }
 }
 
 impl<'m> MountContext<'m, '_> {
-    fn volume(&self, mount: &VolumeMount) -> Option<&'m Volume> {
+    fn find_volume(&self, mount: &VolumeMount) -> Option<&'m Volume> {
         self.spec.volumes.iter().find(|volume| volume.name == mount.name)
     }
 
@@ -155,8 +155,8 @@ impl<'m> MountContext<'m, '_> {
         self.objects.find_by_name(kind, (&self.object.meta().namespace, name))
     }
 
-    fn files(&self, mount: &VolumeMount) -> Option<VolumeFiles<'m>> {
-        let volume = self.volume(mount)?;
+    fn mounted_files(&self, mount: &VolumeMount) -> Option<VolumeFiles<'m>> {
+        let volume = self.find_volume(mount)?;
         let map =
             volume.config_map.as_ref().map(|mount| (Kind::ConfigMap, &mount.name, &mount.items));
         let secret = volume.secret.as_ref();
@@ -169,7 +169,7 @@ impl<'m> MountContext<'m, '_> {
     /// Whether `path` is inside a ConfigMap or Secret mount that does not provide it.
     pub(super) fn is_missing_from_mount(&self, container: &Container, path: &str) -> bool {
         let is_in = |mount: &&VolumeMount| {
-            mount.mount_path.trim_end_matches('/') == path || is_below(path, &mount.mount_path)
+            mount.mount_path.trim_end_matches('/') == path || is_subpath_of(path, &mount.mount_path)
         };
         let mounts = container.volume_mounts.iter().filter(is_in);
         let Some(mount) = mounts.max_by_key(|mount| mount.mount_path.len()) else { return false };
@@ -177,12 +177,12 @@ impl<'m> MountContext<'m, '_> {
         let full_path = format!("{}{inner}", mount.sub_path);
         let part = full_path.trim_matches('/');
         let lacks = |files: &VolumeFiles<'_>| files.are_known() && files.path_kind(part).is_none();
-        !part.is_empty() && self.files(mount).as_ref().is_some_and(lacks)
+        !part.is_empty() && self.mounted_files(mount).as_ref().is_some_and(lacks)
     }
 
     /// Whether a mounted ConfigMap or Secret of the manifests has a file.
     pub(super) fn has_file(&self, mount: &VolumeMount, name: &str) -> bool {
-        self.files(mount).is_some_and(|files| {
+        self.mounted_files(mount).is_some_and(|files| {
             files.are_known() && files.path_kind(name) == Some(FsEntryKind::File)
         })
     }
@@ -221,7 +221,7 @@ impl<'m> MountContext<'m, '_> {
     fn hides_token(&self, path: &str) -> bool {
         // In most images `/var/run` is a link to `/run`.
         let linked = TOKEN_MOUNT_PATH.strip_prefix("/var").unwrap_or(TOKEN_MOUNT_PATH);
-        if !is_below(linked, path) {
+        if !is_subpath_of(linked, path) {
             return false;
         }
         let field = "automountServiceAccountToken";
@@ -235,7 +235,7 @@ impl<'m> MountContext<'m, '_> {
 
     /// Whether a volume is certainly empty when the container starts.
     fn starts_empty(&self, mount: &VolumeMount, container: &Container) -> bool {
-        let volume = self.volume(mount);
+        let volume = self.find_volume(mount);
         let all = self.spec.init_containers.iter().chain(self.spec.containers.iter());
         let mut others = all.filter(|other| other.name != container.name);
         let shares =
@@ -277,7 +277,7 @@ impl<'m> MountContext<'m, '_> {
 mod tests {
     use crate::scenario::caveats::tests::caveats_in;
 
-    const OTHERS: &str = r#"
+    const SUPPORTING_MANIFESTS: &str = r#"
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: m}
@@ -298,7 +298,7 @@ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
              {{name: m, configMap: {{name: m}}}}, {{name: d, persistentVolumeClaim: {{claimName: disk}}}}, \
              {{name: h, hostPath: {{path: /etc/localtime}}}}]\n"
         );
-        let found = caveats_in(format!("{OTHERS}{pod}"));
+        let found = caveats_in(format!("{SUPPORTING_MANIFESTS}{pod}"));
         let fields =
             found.iter().filter_map(|caveat| caveat.field.strip_prefix("spec.containers[c].v"));
         fields.map(|field| field.trim_start_matches("olumeMounts ").to_owned()).collect()

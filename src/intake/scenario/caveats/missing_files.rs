@@ -2,7 +2,7 @@
 //! that a ConfigMap or Secret fills, or located in another directory.
 
 use super::container_commands::script_file;
-use super::impossible_mounts::{FILE_EXTENSIONS, MountContext, is_below};
+use super::impossible_mounts::{FILE_EXTENSIONS, MountContext, is_subpath_of};
 use crate::api::pod_volumes::VolumeMount;
 use crate::api::{Container, Str};
 
@@ -76,8 +76,11 @@ fn script_required_paths(script: &str) -> Vec<&str> {
         let words: Vec<&str> = words.collect();
         let is_optional = tolerates_missing_files(statement, &words, rest);
         for (index, word) in words.iter().enumerate().filter(|(_, word)| is_path(word)) {
-            let list =
-                if is_optional || is_tested(&words[..index]) { &mut optional } else { &mut needed };
+            let list = if is_optional || follows_file_test(&words[..index]) {
+                &mut optional
+            } else {
+                &mut needed
+            };
             list.push(word.trim_end_matches(['/', '.']));
         }
     }
@@ -87,7 +90,7 @@ fn script_required_paths(script: &str) -> Vec<&str> {
 }
 
 /// Whether the next word is the operand of a file test.
-fn is_tested(before: &[&str]) -> bool {
+fn follows_file_test(before: &[&str]) -> bool {
     let [.., first, second] = before else { return false };
     FILE_TESTS.contains(second) && TEST_PREFIXES.contains(first)
 }
@@ -149,7 +152,7 @@ fn is_in_wrong_directory(cx: MountContext<'_, '_>, container: &Container, path: 
         [Some(path), linked]
             .into_iter()
             .flatten()
-            .any(|path| path == mount || is_below(path, mount))
+            .any(|path| path == mount || is_subpath_of(path, mount))
     };
     let mounts = &container.volume_mounts;
     // A command that also uses the mounted path probably copies the file.

@@ -153,7 +153,7 @@ fn kubectl_requests(text: &str) -> Vec<(&'static [&'static str], Kind)> {
     let commands = text.split(COMMAND_SEPARATORS).filter_map(|command| {
         let mut words = command.split_whitespace().skip_while(|word| !is_kubectl(word)).skip(1);
         let plain = |word: &&str| !word.starts_with('-');
-        // Flags before it may have values: `-n shop`.
+        // The subcommand may be preceded by flags with values, such as `-n shop`.
         let verbs = words.find_map(|word| VERBS.iter().find(|(command, _)| *command == word))?.1;
         let kind = words.filter(plain).find_map(|word| word.split(['/', ',']).next()?.parse().ok());
         Some((verbs, kind?))

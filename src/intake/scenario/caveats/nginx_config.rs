@@ -7,7 +7,7 @@ use crate::api::pod_volumes::Volume;
 use crate::api::{Container, Kind, Object, PodSpec, Str};
 use crate::programs::models::nginx_config_parser::{
     self, DirectiveContext, find_syntax_error, listen_ports, localhost_targets, strip_comments,
-    upstreams,
+    upstream_hosts,
 };
 
 /// Caveats for configuration errors that could keep nginx from serving.
@@ -34,7 +34,7 @@ pub(super) fn nginx_caveats(
                 add_caveat(&reason, CaveatKind::Unready);
                 continue;
             }
-            for host in upstreams(text) {
+            for host in upstream_hosts(text) {
                 let is_alias = || {
                     let names = spec.rest.get("hostAliases").map(ToString::to_string);
                     names.is_some_and(|aliases| aliases.contains(&format!("\"{host}\"")))
@@ -151,7 +151,7 @@ mod tests {
         let text = "upstream php { server 127.0.0.1:9000; } server { listen 80; location / { \
             fastcgi_pass php; } location /a { proxy_pass http://localhost:8080/b; } }";
         assert_eq!(localhost_targets(text), ["localhost:8080", "127.0.0.1:9000"]);
-        assert!(upstreams(text).is_empty());
+        assert!(upstream_hosts(text).is_empty());
         let pod = |image: &str| -> PodSpec {
             let web = serde_json::json!({"name": "w", "image": "nginx",
                 "volumeMounts": [{"name": "v", "mountPath": "/etc/nginx/conf.d"}]});

@@ -36,7 +36,7 @@ pub(in crate::scenario) struct GeneratedSecret {
 
 impl GeneratedSecret {
     /// The Secret as a manifest.
-    pub(in crate::scenario) fn manifest(&self) -> String {
+    pub(in crate::scenario) fn to_manifest(&self) -> String {
         let data: String =
             self.keys.iter().map(|key| format!("  {key:?}: {PLACEHOLDER_DATA}\n")).collect();
         let data = if data.is_empty() { format!("  made: {PLACEHOLDER_DATA}\n") } else { data };
@@ -48,8 +48,8 @@ impl GeneratedSecret {
     }
 }
 
-/// The required Secrets that no manifest defines but that a container with permission to create Secrets
-/// mentions.
+/// Predicts which Secrets are created at run time. A Secret counts if a pod requires it, no manifest defines
+/// it, and a container that may create Secrets mentions its name.
 ///
 /// Simplified: the creating program is assumed to succeed.
 pub(in crate::scenario) fn generated_secrets(
@@ -229,7 +229,7 @@ fn collect_secret_keys(node: &SyntaxNode, secret: &str, found: &mut OrderedSet<S
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::load::manifests;
+    use crate::scenario::load::load_manifests;
     use crate::scenario::source::InMemorySources;
 
     const CONTOUR: &str = r"
@@ -267,7 +267,7 @@ spec:
         let generated = |account: &str| -> Vec<String> {
             let sources =
                 InMemorySources::new().with("a.yaml", CONTOUR.replace("ACCOUNT", account));
-            let read = manifests(&["a.yaml"], &sources).value.expect("manifests");
+            let read = load_manifests(&["a.yaml"], &sources).value.expect("manifests");
             generated_secrets(Catalog::built_in(), &read.iter().collect::<Vec<_>>())
                 .into_iter()
                 .map(|secret| secret.name)
@@ -311,7 +311,7 @@ spec:
         let generated = |issuer: &str| {
             let sources =
                 InMemorySources::new().with("a.yaml", CERTIFICATE.replace("ISSUER", issuer));
-            let read = manifests(&["a.yaml"], &sources).value.expect("manifests");
+            let read = load_manifests(&["a.yaml"], &sources).value.expect("manifests");
             generated_secrets(Catalog::built_in(), &read.iter().collect::<Vec<_>>()).len()
         };
         assert_eq!(generated("selfSigned: {}"), 1);

@@ -60,13 +60,13 @@ fn parse_size(text: &str) -> Option<i128> {
     number.checked_shl(shift)
 }
 
-fn bytes(size: &Quantity) -> i128 {
+fn quantity_to_bytes(size: &Quantity) -> i128 {
     i128::from(size.value())
 }
 
 /// The maximum heap size, if it exceeds the container's memory limit.
 fn heap_over_limit<'c>(catalog: &Catalog, container: &'c Container) -> Option<&'c str> {
-    let limit = bytes(container.resources.limits.get("memory")?);
+    let limit = quantity_to_bytes(container.resources.limits.get("memory")?);
     // An initial heap above the limit is a certain failure, not a caveat.
     if pretouched_heap(catalog, &container.image, args_and_env(container))
         .is_some_and(|size| i128::from(size) > limit)
@@ -112,13 +112,13 @@ fn exceeded_storage_limits(container: &Container, spec: &PodSpec) -> Vec<String>
         });
         let volume =
             mount.and_then(|mount| spec.volumes.iter().find(|volume| volume.name == mount.name));
-        let bound = |dir: &EmptyDirVolumeSource| dir.size_limit.as_ref().map(bytes);
+        let bound = |dir: &EmptyDirVolumeSource| dir.size_limit.as_ref().map(quantity_to_bytes);
         let empty = volume.and_then(|volume| volume.empty_dir.as_deref());
         if let Some(volume) = volume.filter(|_| empty.and_then(bound).is_some_and(|max| size > max))
         {
             found.push(format!("volumes[{}].emptyDir.sizeLimit", volume.name));
         }
-        let limit = container.resources.limits.get("ephemeral-storage").map(bytes);
+        let limit = container.resources.limits.get("ephemeral-storage").map(quantity_to_bytes);
         let counts = volume.is_none() || empty.is_some_and(|dir| dir.medium != "Memory");
         if counts && limit.is_some_and(|max| size > max) {
             found.push("resources.limits.ephemeral-storage".to_owned());

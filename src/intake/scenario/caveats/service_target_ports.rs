@@ -14,7 +14,7 @@ const PRIVILEGED_MAX: i32 = 1023;
 const LOCAL_HOSTS: [&str; 7] = ["", "*", "0.0.0.0", "127.0.0.1", "::", "[::]", "localhost"];
 
 /// Whether a container appears not to listen on `port`, based on its image, its spec and the mounted `texts`.
-fn is_closed(
+fn is_port_closed(
     catalog: &Catalog,
     (object, spec): (&Object, &PodSpec),
     container: &Container,
@@ -179,7 +179,7 @@ pub(super) fn target_port_caveats(
             let all_closed = |port: i32, texts: &[String]| {
                 let mut all = spec.containers.iter();
                 all.all(|container| {
-                    is_closed(objects.catalog, (object, spec), container, port, texts)
+                    is_port_closed(objects.catalog, (object, spec), container, port, texts)
                 })
             };
             // Mounted files can only add ports, so they are read last.
@@ -203,14 +203,14 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn known_peer_ports_need_no_declaration() {
+    fn well_known_peer_port_counts_as_open_when_undeclared() {
         let closed = |image: &str, port: i32| {
             let container = json!({"name": "c", "image": image, "ports": [{"containerPort": 5672}],
                 "volumeMounts": [{"name": "v", "mountPath": "/etc/rabbitmq"}]});
             let pod = json!({"metadata": {"name": "p"}, "spec": {"containers": [container]}});
             let pod = Object::from_json(Kind::Pod, pod).expect("a pod");
             let spec = pod.pod_spec().expect("a pod");
-            is_closed(Catalog::built_in(), (&pod, spec), &spec.containers[0], port, &[])
+            is_port_closed(Catalog::built_in(), (&pod, spec), &spec.containers[0], port, &[])
         };
         assert!(!closed("rabbitmq:3.13-management", 25672));
         assert!(closed("rabbitmq:3.13-management", 8080));
@@ -256,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn a_known_program_with_arguments_opens_no_other_port() {
+    fn known_image_listens_only_on_its_default_or_configured_port() {
         let rows = [
             ("redis:7", json!(["--appendonly", "yes"]), 6380, true),
             ("redis:7", json!(["--appendonly", "yes"]), 6379, false),

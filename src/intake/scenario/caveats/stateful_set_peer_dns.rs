@@ -52,8 +52,8 @@ fn extract_host(part: &str) -> &str {
     rest.unwrap_or(part).split('/').next().unwrap_or_default()
 }
 
-/// The Service in the name of a pod: `headless` of `db-0.headless`, `db-0.headless.shop` and
-/// `db-0.headless.shop.svc.cluster.local`.
+/// Extracts the Service name from a pod's DNS name. For example, `db-0.headless`, `db-0.headless.shop` and
+/// `db-0.headless.shop.svc.cluster.local` all give `headless`.
 fn service_in_pod_name<'n>(name: &'n str, set: &str, namespace: &str) -> Option<&'n str> {
     let mut labels = name.trim_end_matches('.').split('.');
     let number = labels.next()?.strip_prefix(set)?.strip_prefix('-')?;

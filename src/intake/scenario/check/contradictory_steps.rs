@@ -1,4 +1,5 @@
-//! Finds contradictory steps: ending what never began, or beginning what is already active.
+//! Finds contradictory steps, such as ending a fault that never started or starting one that is already
+//! active.
 
 use super::ScenarioChecker;
 use crate::kernel::OrderedMap;
@@ -16,7 +17,7 @@ struct OpenFault {
     ends: Option<u64>,
 }
 
-/// Whether a step leaves an etcd member that `recover` alone may not bring back.
+/// Whether the step can leave an etcd member in a state in which `recover` alone cannot restart it.
 fn invalidates_etcd_member(action: &Action) -> bool {
     let Action::Etcdctl(step) = action else {
         return matches!(action, Action::LoseDisk(_) | Action::CorruptDisk(_) | Action::OldDisk(_));

@@ -17,7 +17,7 @@ use crate::wire::etcd_properties::Property;
 
 const MEMBERS_MAX: u32 = 9;
 
-/// Steps that need Kubernetes or its nodes, besides those that name objects.
+/// The steps that require Kubernetes or its nodes, in addition to the steps that refer to API objects.
 const KUBERNETES_STEPS: [&str; 15] = [
     "apply",
     "authorization_webhook",

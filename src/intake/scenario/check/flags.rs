@@ -20,7 +20,7 @@ pub(super) fn check_settings(configured: &ScenarioSettings, check: &mut Scenario
     for (name, value) in configured {
         check_setting((&name.value, name.span), (&value.value.0, value.span), check);
     }
-    let entries = settings::effective(configured);
+    let entries = settings::effective_settings(configured);
     for entry in entries.values().filter(|entry| is_in_text(entry.name.span)) {
         for name in &entry.overrides {
             let ignored = Diagnostic::warning(&texts::IGNORED_SETTING, check.location(name.span))
@@ -29,7 +29,9 @@ pub(super) fn check_settings(configured: &ScenarioSettings, check: &mut Scenario
             check.push(ignored.also(check.location(entry.name.span), SecondaryLabel::OtherHere));
         }
     }
-    for Conflict { names, diagnostic } in settings::find_conflicts(&settings::values(configured)) {
+    for Conflict { names, diagnostic } in
+        settings::find_conflicts(&settings::engine_values(configured))
+    {
         let explicit: Vec<&EffectiveSetting<'_>> =
             names.iter().filter_map(|name| entries.get(name)).collect();
         if let Some(first) = explicit.first()
@@ -49,17 +51,19 @@ pub(crate) fn apply_set_options(
 ) {
     let mut spans = OrderedMap::new();
     for (start, text) in options {
-        let (name, value) = settings::split(text);
+        let (name, value) = settings::split_assignment(text);
         let name_span = Span::new(*start, start + name.len());
         let end = start + text.len();
         let value_span = Span::new((name_span.end + 1).min(end), end);
         check_setting((name, name_span), (value, value_span), check);
         for assignment in settings::resolve(name, value).into_iter().flatten() {
             spans.insert(assignment.setting.full_name(), value_span);
-            settings::overlay(configured, assignment);
+            settings::override_setting(configured, assignment);
         }
     }
-    for Conflict { names, diagnostic } in settings::find_conflicts(&settings::values(configured)) {
+    for Conflict { names, diagnostic } in
+        settings::find_conflicts(&settings::engine_values(configured))
+    {
         if let Some(span) = names.iter().find_map(|name| spans.get(name)) {
             check.push(Diagnostic { place: check.location(*span), ..diagnostic });
         }

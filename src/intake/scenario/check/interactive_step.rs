@@ -42,7 +42,7 @@ impl NameInventory {
             ..NameInventory::default()
         };
         for object in Kind::ALL.into_iter().flat_map(|kind| now.cluster.stored(kind)) {
-            world.add(&object);
+            world.add_object(&object);
         }
         if !action.is_of_objects() {
             let machines: OrderedSet<String> =

@@ -90,7 +90,7 @@ impl ScenarioChecker<'_> {
 
     /// Checks that a time window is not empty and lies within the run.
     ///
-    /// `end` is relative to `from` (`true`) or absolute (`false`).
+    /// The flag in `end` is `true` if the time is relative to `from`, and `false` if it is absolute.
     pub fn window(&mut self, from: &Spanned<Duration>, end: Option<(&Spanned<Duration>, bool)>) {
         let until = self.inventory.until.value;
         let end_of_run = self.location(self.inventory.until.span);

@@ -77,7 +77,7 @@ fn is_authorization_mode(name: &str) -> bool {
 
 /// Whether to create the `kube-system` pods. A dumped cluster has its own.
 fn has_system_pods(cluster: &Cluster) -> bool {
-    let value = settings::values(&cluster.settings).remove("kubeadm.system-pods");
+    let value = settings::engine_values(&cluster.settings).remove("kubeadm.system-pods");
     let value = value.and_then(|value| value.parse().ok());
     cluster.from.is_none() && value.unwrap_or(SYSTEM_PODS)
 }
@@ -89,7 +89,8 @@ pub(crate) fn machine_names(group: &NodeGroup) -> Vec<String> {
     }
 }
 
-/// Stops just above the node limit, because this is called before the limit is checked.
+/// Generates the numbered node names of a group. The list is cut off just above the node limit, because the
+/// limit has not been checked yet.
 fn numbered_names(group: &NodeGroup, numbers: RangeInclusive<u32>) -> Vec<String> {
     let numbers = numbers.take(NODE_LIMIT + 1);
     numbers.map(|number| format!("{}{number}", group.name.value)).collect()
@@ -121,7 +122,9 @@ impl NameInventory {
             world.objects.entry(Kind::Service).or_default().insert(first);
         }
         if scenario.before_kubernetes.is_none() && has_system_pods(&scenario.cluster) {
-            kube_system(KubernetesVersion::default()).iter().for_each(|object| world.add(object));
+            kube_system(KubernetesVersion::default())
+                .iter()
+                .for_each(|object| world.add_object(object));
             let accounts = ADD_ON_ACCOUNTS.map(|name| ("kube-system".to_owned(), name.to_owned()));
             world.objects.entry(Kind::ServiceAccount).or_default().extend(accounts);
         }
@@ -140,14 +143,14 @@ impl NameInventory {
         let generated = simulated_operator_outputs::generated_workloads(
             &items().map(|item| &item.object).collect::<Vec<_>>(),
         );
-        generated.iter().for_each(|object| world.add(object));
+        generated.iter().for_each(|object| world.add_object(object));
         for item in items() {
-            world.add(&item.object);
+            world.add_object(&item.object);
             if let Object::Pod(pod) = &item.object {
                 for node in &names.folders {
                     let mut mirror = Pod::clone(pod);
                     mirror.metadata.name = format!("{}-{node}", pod.metadata.name).into();
-                    world.add(&mirror.into());
+                    world.add_object(&mirror.into());
                 }
             }
         }
@@ -161,7 +164,7 @@ impl NameInventory {
             self.nodes.insert(node.name.to_string());
             self.zones.insert(node.zone.to_string());
         }
-        dump.snapshot.objects.iter().for_each(|object| self.add(object));
+        dump.snapshot.objects.iter().for_each(|object| self.add_object(object));
         self.from_dump = true;
         self
     }
@@ -195,7 +198,7 @@ impl NameInventory {
         world
     }
 
-    pub(super) fn add(&mut self, object: &Object) {
+    pub(super) fn add_object(&mut self, object: &Object) {
         let meta = object.meta();
         let (namespace, name) = (meta.namespace.to_string(), meta.name.to_string());
         let spec = object.pod_spec();
@@ -216,7 +219,8 @@ impl NameInventory {
         self.objects.entry(object.kind()).or_default().insert((namespace, name));
     }
 
-    /// The nodes of a new cluster's control plane; a dump and a running cluster list theirs among `nodes`.
+    /// Returns the control plane node names of a new cluster. For a dump or a running cluster they are
+    /// already in `nodes`.
     pub(super) fn control_plane_nodes(&self) -> Vec<String> {
         let is_new = !self.from_dump && !self.live && !self.without_kubernetes;
         let numbers = (1..=self.control_planes).take(if is_new { NODE_LIMIT } else { 0 });

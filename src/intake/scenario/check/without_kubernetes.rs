@@ -74,7 +74,7 @@ fn check_unique_containers(manual: &BeforeKubernetes, check: &mut ScenarioChecke
     let mut first: OrderedMap<String, Span> = OrderedMap::new();
     for run in &manual.containers {
         let span = run.name.span;
-        let taken = run.names(&machines).find_map(|(_, name)| {
+        let taken = run.machine_and_container_names(&machines).find_map(|(_, name)| {
             let before = first.insert(name.clone(), span)?;
             Some((name, before))
         });

@@ -67,7 +67,7 @@ impl FaultEnding {
                 slots.into_iter().for_each(|slot| cx.resume(slot));
             }
             FaultEnding::Heal(id) => {
-                // A step may have healed it before.
+                // An earlier `heal` step may already have cleared the fault.
                 let Some(cut) = cx.active.cuts.remove(&id) else { return };
                 cx.tell(description, cut.name.unwrap_or(cut.between), &[]);
                 cx.sim.intervene(Slot::OUTSIDE, 20);

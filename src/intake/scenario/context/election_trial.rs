@@ -1,4 +1,4 @@
-//! Conducts an election trial: waits for a leader, lets it crash, and waits for the next one.
+//! Runs a leader election trial: waits for an etcd leader, crashes it, and waits for a new leader.
 
 use crate::cluster::ActorRole;
 use crate::etcd::{Member, MemberFault};

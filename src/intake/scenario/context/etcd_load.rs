@@ -8,7 +8,7 @@ use crate::wire::kubectl_messages::KubectlIn;
 use super::StepContext;
 
 impl StepContext<'_> {
-    /// The clients run on the workstation.
+    /// Starts the etcd load clients on the simulated workstation.
     pub(in crate::scenario) fn start_etcd_load(&mut self, cause: EventId, load: Load) {
         let workstation = self.world().directory().slot(ActorRole::Kubectl);
         let start = KubectlIn::EtcdLoad(LoadIn::Start(Box::new(load)));

@@ -1,4 +1,4 @@
-//! Step operations on the machine of an etcd member: its clock, its disk, its messages.
+//! Injects and clears clock, disk and message faults on etcd members.
 
 use crate::cluster::ActorRole;
 use crate::etcd::{Member, MemberFault};
@@ -117,7 +117,7 @@ impl StepContext<'_> {
         self.ends(duration, &heal::FAULT_ENDED, FaultEnding::Member(MemberEnding::Heal(number)));
     }
 
-    /// Heals the faults of members that have this name; all when none is given.
+    /// Clears the etcd member faults with the given name, or all of them if `name` is `None`.
     pub(super) fn heal_members(&mut self, name: Option<&str>) {
         self.clear_member_faults(|fault| name.is_none() || fault.name.as_deref() == name);
     }
@@ -168,7 +168,7 @@ impl MemberEnding {
     pub(super) fn execute(self, description: &'static FaultDescription, cx: &mut StepContext<'_>) {
         match self {
             MemberEnding::Heal(number) => {
-                // A step may have healed it before.
+                // An earlier `heal` step may already have cleared the fault.
                 let slots = cx.clear_member_faults(|fault| fault.number == number);
                 let names: Vec<String> =
                     slots.iter().map(|slot| cx.describe_slots(&[*slot])).collect();

@@ -108,7 +108,7 @@ impl StepContext<'_> {
         machine.is_none_or(|machine| machine.slots.len() == 1 || machine.slots.iter().any(up))
     }
 
-    /// Every process of a role, in the order of the machines.
+    /// Returns all processes whose role matches `has_role`, in machine order.
     pub fn of_role(&self, has_role: fn(ActorRole) -> bool) -> Vec<Slot> {
         let directory = self.world().directory();
         let slots = directory.machines().iter().flat_map(|machine| machine.slots.clone());

@@ -266,7 +266,7 @@ impl<'r> StepContext<'r> {
         cut
     }
 
-    /// Heals every fault of the network or of a member with this name; all when none is given.
+    /// Clears the network and etcd member faults with the given name, or all of them if `name` is `None`.
     pub fn heal(&mut self, name: Option<&str>) {
         self.heal_members(name);
         let named = |cut: &NetworkFault| name.is_none() || cut.name.as_deref() == name;

@@ -9,7 +9,8 @@ use super::{DeferredAction, FaultEnding, StepContext};
 const RETRY_INTERVAL: Span = Span::secs(1);
 
 impl StepContext<'_> {
-    /// Image pull failures survive a crash, so for them delivery is retried until the machine is up.
+    /// Sends a fault to a container runtime. Image pull faults survive a crash, so their delivery is retried
+    /// until the machine is up.
     pub(super) fn send_runtime_fault(
         &mut self,
         description: &'static FaultDescription,

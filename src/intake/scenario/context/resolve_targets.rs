@@ -6,7 +6,8 @@ use crate::kernel::{ActorState, Sim, SiteId, Slot};
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::target::{Election, FaultTarget};
 
-/// Empty if a dynamic target, such as a leader, does not exist now.
+/// Resolves a target to process slots. The result is empty if a dynamic target, such as a leader, does not
+/// currently exist.
 pub(super) fn resolve_slots(sim: &Sim<Cluster>, target: &FaultTarget) -> Vec<Slot> {
     let directory = sim.world().directory();
     let numbered = |role: fn(u32) -> ActorRole, number: u32| {

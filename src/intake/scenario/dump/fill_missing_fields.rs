@@ -25,7 +25,7 @@ impl FieldFiller {
     }
 
     /// Completes the JSON of one object. Nodes must come after all pods.
-    pub(super) fn fill(&mut self, raw: &RawObject, json: &mut Json) {
+    pub(super) fn fill_missing_fields(&mut self, raw: &RawObject, json: &mut Json) {
         set_if_absent(&mut json["metadata"], "uid", uid_or_generated(raw));
         self.resolve_owner_uids(&mut json["metadata"]);
         if raw.kind == Kind::Pod && fill_pod_status(json).is_some() {
@@ -68,7 +68,7 @@ fn set_if_absent(object: &mut Json, field: &str, value: Json) {
     }
 }
 
-fn condition<'a>(status: &'a Json, kind: &str) -> Option<&'a Json> {
+fn find_condition<'a>(status: &'a Json, kind: &str) -> Option<&'a Json> {
     status["conditions"].as_array()?.iter().find(|condition| condition["type"] == kind)
 }
 
@@ -91,7 +91,8 @@ fn fill_pod_status(pod: &mut Json) -> Option<()> {
     };
     let (init, main) = (containers("initContainers"), containers("containers"));
     let status = fields.get_mut("status").filter(|status| status.is_object())?;
-    let reported_ready = condition(status, "Ready").map(|condition| condition["status"] == "True");
+    let reported_ready =
+        find_condition(status, "Ready").map(|condition| condition["status"] == "True");
     let mut statuses = status["containerStatuses"].as_array().into_iter().flatten();
     let runs =
         statuses.any(|entry| entry["ready"] == true || entry["state"]["running"].is_object());
@@ -172,7 +173,7 @@ fn fill_node_status(node: &mut Json, runs_pods: bool) {
         set_if_absent(status, absent, amounts);
     }
     let version = status["nodeInfo"]["kubeletVersion"].as_str().unwrap_or_default();
-    if condition(status, "Ready").is_none() && (runs_pods || !version.is_empty()) {
+    if find_condition(status, "Ready").is_none() && (runs_pods || !version.is_empty()) {
         add_condition(status, "Ready", true);
     }
 }

@@ -8,7 +8,7 @@ use crate::api::{Kind, Quantity, Str, Time, Uid};
 use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::wire::node_machine_messages::AppModelOverrides;
 
-/// Longer than any run.
+/// A duration longer than any simulation run.
 const NEVER: Span = Span::hours(24 * 365 * 50);
 /// A container that is still not ready after this time is assumed to be stuck.
 const STUCK_AFTER_NANOS: u64 = 120_000_000_000;
@@ -33,28 +33,28 @@ pub(super) struct BehaviorCollector {
 }
 
 impl BehaviorCollector {
-    pub(super) fn add(&mut self, kind: Kind, json: &Json, dumped_at: u64) {
+    pub(super) fn add_object(&mut self, kind: Kind, json: &Json, dumped_at: u64) {
         if kind == Kind::Pod {
             self.add_pod(json, dumped_at);
         } else if kind == Kind::Job
-            && let Some(job) = uid(json, &["metadata", "uid"])
+            && let Some(job) = uid_at(json, &["metadata", "uid"])
         {
-            self.jobs.entry(job).or_insert(controller(json));
+            self.jobs.entry(job).or_insert(controller_uid(json));
         }
     }
 
     fn add_pod(&mut self, pod: &Json, dumped_at: u64) {
-        let controller = controller(pod);
-        for status in statuses(pod) {
+        let controller = controller_uid(pod);
+        for status in container_statuses(pod) {
             if let (Some(ran), Some(owner)) = (time_to_succeed(status), controller) {
                 self.succeeded.push(((owner, str_at(status, &["name"]).into()), ran));
             }
         }
-        let Some(uid) = uid(pod, &["metadata", "uid"]) else { return };
+        let Some(uid) = uid_at(pod, &["metadata", "uid"]) else { return };
         if let Some(owner) = controller {
             *self.pods.entry(owner).or_default() += 1;
         }
-        for status in statuses(pod) {
+        for status in container_statuses(pod) {
             let name = str_at(status, &["name"]);
             if IMAGE_PULL_ERRORS.contains(&str_at(status, &["state", "waiting", "reason"])) {
                 self.missing_images.insert(Str::from(image_of(pod, name)));
@@ -146,27 +146,28 @@ fn infer_behavior(pod: &Json, status: &Json, dumped_at: u64) -> Option<AppModelO
     Some(behavior)
 }
 
-fn statuses(pod: &Json) -> impl Iterator<Item = &Json> {
+fn container_statuses(pod: &Json) -> impl Iterator<Item = &Json> {
     let lists = [&["status", "initContainerStatuses"], &["status", "containerStatuses"]];
     lists.into_iter().filter_map(|path| value_at(pod, path)?.as_array()).flatten()
 }
 
-fn container<'a>(pod: &'a Json, name: &str) -> Option<&'a Json> {
+fn find_container<'a>(pod: &'a Json, name: &str) -> Option<&'a Json> {
     let lists = [&["spec", "initContainers"], &["spec", "containers"]];
     let mut all = lists.into_iter().filter_map(|path| value_at(pod, path)?.as_array()).flatten();
     all.find(|spec| str_at(spec, &["name"]) == name)
 }
 
 fn image_of<'a>(pod: &'a Json, name: &str) -> &'a str {
-    container(pod, name).map_or("", |spec| str_at(spec, &["image"]))
+    find_container(pod, name).map_or("", |spec| str_at(spec, &["image"]))
 }
 
 fn memory_limit(pod: &Json, name: &str) -> Option<u64> {
-    let limit = quantity(value_at(container(pod, name)?, &["resources", "limits", "memory"]))?;
+    let limit =
+        parse_quantity(value_at(find_container(pod, name)?, &["resources", "limits", "memory"]))?;
     u64::try_from(limit.value()).ok()
 }
 
-fn quantity(json: Option<&Json>) -> Option<Quantity> {
+fn parse_quantity(json: Option<&Json>) -> Option<Quantity> {
     serde_json::from_value(json?.clone()).ok()
 }
 
@@ -183,14 +184,14 @@ fn timestamp_at(json: &Json, path: &[&str]) -> Option<u64> {
     Time::unix_nanos(str_at(json, path))
 }
 
-fn uid(json: &Json, path: &[&str]) -> Option<Uid> {
+fn uid_at(json: &Json, path: &[&str]) -> Option<Uid> {
     Uid::deserialize(value_at(json, path)?).ok()
 }
 
 /// The UID of an object's controller.
-fn controller(json: &Json) -> Option<Uid> {
+fn controller_uid(json: &Json) -> Option<Uid> {
     let owners = value_at(json, &["metadata", "ownerReferences"])?.as_array()?;
     let owner =
         owners.iter().find(|owner| owner.get("controller").and_then(Json::as_bool) == Some(true));
-    uid(owner?, &["uid"])
+    uid_at(owner?, &["uid"])
 }

@@ -12,7 +12,7 @@ use crate::api::{
 use crate::kernel::{OrderedMap, OrderedSet};
 
 /// Assigns each generated ReplicaSet to the Deployment that it is named after.
-pub(super) fn adopt(generated: &mut [Object], objects: &[Object]) {
+pub(super) fn adopt_replica_sets(generated: &mut [Object], objects: &[Object]) {
     let deployments: OrderedMap<ObjectKey, &Arc<Deployment>> = objects
         .iter()
         .filter_map(Deployment::of)
@@ -44,7 +44,7 @@ pub(super) fn adopt(generated: &mut [Object], objects: &[Object]) {
         }
         if let Some(set) = sets
             .into_iter()
-            .filter(|set| may_be_newest(set, owner))
+            .filter(|set| may_be_newest_revision(set, owner))
             .max_by_key(|set| set.spec.replicas == owner.status.updated_replicas)
         {
             copy_template(set, owner);
@@ -54,7 +54,7 @@ pub(super) fn adopt(generated: &mut [Object], objects: &[Object]) {
 
 /// Whether the pods run the images of the Deployment's template, or its status counts all pods as updated (a
 /// webhook may rewrite images).
-fn may_be_newest(set: &ReplicaSet, owner: &Deployment) -> bool {
+fn may_be_newest_revision(set: &ReplicaSet, owner: &Deployment) -> bool {
     let images: OrderedSet<_> =
         set.spec.template.spec.containers.iter().map(|container| &container.image).collect();
     let status = &owner.status;

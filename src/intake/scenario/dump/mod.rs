@@ -174,7 +174,8 @@ pub(crate) fn read_dump(
     let mut shift = TimestampShift::new(all.iter().map(|object| &object.timestamps));
     let count = all.len() as u64;
     let converted = |done: u64| progress(half + half * done / count, 2 * half);
-    let (mut objects, observed) = convert(all, &mut shift, (location, diagnostics), &converted);
+    let (mut objects, observed) =
+        convert_objects(all, &mut shift, (location, diagnostics), &converted);
     let (mut habits, lost_images) = observed.finish();
     usage_from_hpa::infer_usage(&mut objects, &mut habits);
     let assumed = placeholder_objects::add_placeholders(&mut objects);
@@ -192,13 +193,14 @@ pub(crate) fn read_dump(
         location,
         diagnostics,
     );
-    dump.settings.insert("kube-controller-manager.wall-clock".to_owned(), shift.clock());
+    dump.settings
+        .insert("kube-controller-manager.wall-clock".to_owned(), shift.format_start_time());
     dump.snapshot = Arc::new(InitialSnapshot { objects, habits, lost_images });
     DumpImport { dump, redacted_files, files_to_apply }
 }
 
 /// Converts the objects one at a time, preserving their order. `progress` receives the number converted.
-fn convert(
+fn convert_objects(
     all: Vec<RawObject>,
     shift: &mut TimestampShift,
     (location, diagnostics): (SourceLocation, &mut Diagnostics),
@@ -211,9 +213,9 @@ fn convert(
     let mut previous: Option<Object> = None;
     for (done, (raw, result)) in (0..).zip(others.into_iter().chain(nodes)) {
         progress(done);
-        let mut json = raw.json();
-        filler.fill(&raw, &mut json);
-        observed.add(raw.kind, &json, shift.dumped_at);
+        let mut json = raw.to_json();
+        filler.fill_missing_fields(&raw, &mut json);
+        observed.add_object(raw.kind, &json, shift.dumped_at);
         shift.apply(&mut json);
         *result = Some(match Object::from_json(raw.kind, json) {
             Ok(mut object) => {
@@ -250,7 +252,7 @@ pub(crate) fn report_redacted(
     }
 }
 
-/// Warns of Nodes for which no kubelet reports.
+/// Warns about Nodes whose status is not reported by a kubelet.
 pub(crate) fn warn_without_kubelet(
     names: &[String],
     location: SourceLocation,

@@ -16,8 +16,8 @@ const CONTROL_PLANE_LABELS: [&str; 2] =
 const LEGACY_ZONE_LABEL: &str = "failure-domain.beta.kubernetes.io/zone";
 /// A managed control plane gets its own zone, so that it survives zone failures.
 const MANAGED_ZONE: &str = "control-plane";
-/// Further control plane nodes are treated as workers.
-const PLANES_MAX: usize = 7;
+/// Control plane nodes beyond this limit are treated as workers.
+const MAX_CONTROL_PLANE_NODES: usize = 7;
 /// The second octet of the default Service CIDR, 10.96.0.0/12.
 const DEFAULT_SERVICE_OCTETS: std::ops::Range<u8> = 96..112;
 
@@ -27,7 +27,7 @@ pub(super) fn dump_from_nodes(objects: &[Object]) -> ClusterDump {
     for node in &nodes {
         let is_plane =
             CONTROL_PLANE_LABELS.iter().any(|key| node.metadata.labels.get(key).is_some());
-        if is_plane && dump.control_plane.len() < PLANES_MAX {
+        if is_plane && dump.control_plane.len() < MAX_CONTROL_PLANE_NODES {
             dump.control_plane.push(node_spec(node));
         } else {
             dump.nodes.push(node_spec(node));
@@ -44,7 +44,7 @@ pub(super) fn dump_from_nodes(objects: &[Object]) -> ClusterDump {
     });
     let planes = dump.control_plane.len().max(1);
     let members = Some(members.count()).filter(|count| *count > 0).unwrap_or(planes);
-    dump.etcd = u32::try_from(members.min(PLANES_MAX)).unwrap_or(1);
+    dump.etcd = u32::try_from(members.min(MAX_CONTROL_PLANE_NODES)).unwrap_or(1);
     if dump.control_plane.is_empty() {
         // A managed control plane has a machine but no Node.
         let mut names = (1..).map(|number| format!("cp-{number}"));

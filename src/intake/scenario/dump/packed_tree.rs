@@ -13,7 +13,7 @@ enum PackedToken {
     Null,
     Bool(bool),
     Int(i32),
-    /// The next of [`PackedTree::others`].
+    /// A value that is stored as the next entry of [`PackedTree::others`].
     Other,
     Text(u32),
     Seq(u32),
@@ -30,7 +30,7 @@ pub(super) struct PackedTree {
     others: Vec<Json>,
 }
 
-/// The limits of an object keep every length and count far below the maximum.
+/// Converts a length to `u32`. Object size limits keep every length far below `u32::MAX`.
 fn to_u32(count: usize) -> u32 {
     u32::try_from(count).unwrap_or(u32::MAX)
 }
@@ -45,8 +45,8 @@ impl PackedTree {
     }
 
     /// The same as [`SyntaxNode::json`] of the tree.
-    pub(super) fn json(&self) -> Json {
-        Cursor { tokens: &self.tokens, texts: &self.texts, others: &self.others }.value()
+    pub(super) fn to_json(&self) -> Json {
+        Cursor { tokens: &self.tokens, texts: &self.texts, others: &self.others }.read_value()
     }
 
     fn push_text(&mut self, text: &str) {
@@ -93,7 +93,7 @@ struct Cursor<'p> {
 }
 
 impl Cursor<'_> {
-    fn value(&mut self) -> Json {
+    fn read_value(&mut self) -> Json {
         let [token, rest @ ..] = self.tokens else { return Json::Null };
         self.tokens = rest;
         match *token {
@@ -106,11 +106,11 @@ impl Cursor<'_> {
                 self.texts = rest;
                 Json::String(text.to_owned())
             }
-            PackedToken::Seq(count) => Json::Array((0..count).map(|_| self.value()).collect()),
+            PackedToken::Seq(count) => Json::Array((0..count).map(|_| self.read_value()).collect()),
             PackedToken::Map(count) => {
                 let mut fields = Map::new();
                 for _ in 0..count {
-                    if let (Json::String(key), value) = (self.value(), self.value())
+                    if let (Json::String(key), value) = (self.read_value(), self.read_value())
                         && !value.is_null()
                     {
                         fields.insert(key, value);
@@ -134,6 +134,6 @@ mod tests {
         let file = SourceFile::new("a.yaml", text);
         let part = (FileId::default(), file.whole());
         let root = &crate::scenario::yaml::read(&file, part, &mut Diagnostics::new())[0].root;
-        assert_eq!(PackedTree::from_node(root).json(), root.json());
+        assert_eq!(PackedTree::from_node(root).to_json(), root.json());
     }
 }

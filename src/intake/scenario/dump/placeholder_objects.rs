@@ -21,7 +21,7 @@ type ReferencedKeys = OrderedMap<(Kind, ObjectKey), OrderedSet<Str>>;
 /// Returns the names of the added objects.
 pub(in crate::scenario) fn add_placeholders(objects: &mut Vec<Object>) -> Vec<String> {
     let mut generated = reconstruct_owners(objects);
-    super::link_replica_sets::adopt(&mut generated, objects);
+    super::link_replica_sets::adopt_replica_sets(&mut generated, objects);
     let existing: OrderedSet<(Kind, ObjectKey)> =
         objects.iter().chain(&generated).map(|object| (object.kind(), object.key())).collect();
     let mut required = ReferencedKeys::new();
@@ -38,7 +38,7 @@ pub(in crate::scenario) fn add_placeholders(objects: &mut Vec<Object>) -> Vec<St
         is_built_in || existing.contains(&(*kind, key.clone()))
     };
     required.retain(|id, _| !exists(id) && !missing.contains(id));
-    let priorities = priorities(objects);
+    let priorities = infer_priority_values(objects);
     for ((kind, key), keys) in required {
         let priority = priorities.get(&key.name).copied().unwrap_or_default();
         generated.extend(Object::from_json(kind, placeholder_json(kind, &key, (&keys, priority))));
@@ -180,7 +180,7 @@ fn collect_other_refs(spec: &PodSpec, namespace: &Str, required: &mut Referenced
 }
 
 /// The value of each PriorityClass, inferred from its pods.
-fn priorities(objects: &[Object]) -> OrderedMap<Str, i32> {
+fn infer_priority_values(objects: &[Object]) -> OrderedMap<Str, i32> {
     let pods = objects.iter().filter_map(Pod::of).map(|pod| &pod.spec);
     pods.map(|spec| (spec.priority_class_name.clone(), spec.priority)).collect()
 }

@@ -24,7 +24,8 @@ pub(super) fn read(
     (objects, redaction)
 }
 
-/// Drops the tree of each object as soon as it is read; `None` if the text must be read as a whole.
+/// Reads the file one object at a time, freeing each syntax tree after use. Returns `None` if the file cannot
+/// be streamed.
 fn read_streaming(file: &SourceFile, progress: &dyn Fn(usize)) -> Option<ObjectCollector> {
     let mut collected = ObjectCollector::default();
     yaml::read_streaming(file, &mut |piece| {
@@ -48,7 +49,8 @@ struct ObjectCollector {
 
 impl ObjectCollector {
     fn add_item(&mut self, head: &[MapEntry], mut item: SyntaxNode) -> Option<()> {
-        // Looking through a long head for every item would take quadratic time.
+        // Limit the number of list fields before `items`: scanning many of them for every item would take
+        // quadratic time.
         const HEAD_MAX: usize = 16;
         (head.len() <= HEAD_MAX).then_some(())?;
         let field = |name: &str| head.iter().find(|entry| entry.key == name)?.value.text();

@@ -44,37 +44,37 @@ pub(super) struct Timestamps {
 impl Timestamps {
     pub(super) fn from_json(json: &mut Json) -> Timestamps {
         let mut timestamps = Timestamps::default();
-        for_each_timestamp(json, "", &mut |key, text| timestamps.add(key, text));
+        for_each_timestamp(json, "", &mut |key, text| timestamps.add_timestamp(key, text));
         timestamps
     }
 
     /// Like `from_json`, without converting the tree.
     pub(super) fn from_tree(node: &SyntaxNode) -> Timestamps {
         let mut timestamps = Timestamps::default();
-        timestamps.search("", node);
+        timestamps.collect_from_node("", node);
         timestamps
     }
 
-    fn search(&mut self, key: &str, node: &SyntaxNode) {
+    fn collect_from_node(&mut self, key: &str, node: &SyntaxNode) {
         if let Value::Str(text) = &node.value {
             if may_be_timestamp(text) {
-                self.add(key, text);
+                self.add_timestamp(key, text);
             }
         } else if let Value::Seq(items) = &node.value {
-            items.iter().for_each(|item| self.search(key, item));
+            items.iter().for_each(|item| self.collect_from_node(key, item));
         } else if let Value::Map(entries) = &node.value {
             for entry in entries {
                 // A `uid` value is never a timestamp, even if it looks like one.
                 let is_uid =
                     matches!((entry.key.as_bytes(), &entry.value.value), (b"uid", Value::Str(_)));
                 if !is_uid && !is_user_data(&entry.key) {
-                    self.search(&entry.key, &entry.value);
+                    self.collect_from_node(&entry.key, &entry.value);
                 }
             }
         }
     }
 
-    fn add(&mut self, key: &str, text: &str) {
+    fn add_timestamp(&mut self, key: &str, text: &str) {
         let Some(at) = Time::unix_nanos(text) else { return };
         if key.starts_with("last") || PAST_FIELDS.contains(&key) {
             self.newest = self.newest.max(Some(at));
@@ -118,7 +118,7 @@ impl TimestampShift {
     }
 
     /// The wall-clock time at the start of the run.
-    pub(super) fn clock(&self) -> String {
+    pub(super) fn format_start_time(&self) -> String {
         WallClock(i64::try_from(self.dumped_at / 1_000_000_000).unwrap_or_default()).write()
     }
 }

@@ -20,7 +20,7 @@ pub(super) struct RawObject {
     pub(super) kind: Kind,
     /// Namespace and name.
     pub(super) key: String,
-    /// Null where the dump has none.
+    /// The object's UID, or null if the dump does not include it.
     pub(super) uid: Json,
     pub(super) timestamps: Timestamps,
     is_autoscaling_v1: bool,
@@ -29,8 +29,8 @@ pub(super) struct RawObject {
 
 impl RawObject {
     /// The object as the API server would have sent it.
-    pub(super) fn json(&self) -> Json {
-        let mut json = self.tree.json();
+    pub(super) fn to_json(&self) -> Json {
+        let mut json = self.tree.to_json();
         if self.is_autoscaling_v1 {
             crate::scenario::manifest::convert_autoscaling_v1(&mut json);
             if let Some(percent) = json.pointer("/status/currentCPUUtilizationPercentage").cloned()
@@ -44,7 +44,7 @@ impl RawObject {
     }
 }
 
-fn text<'n>(node: &'n SyntaxNode, path: &[&str]) -> Option<&'n str> {
+fn str_at<'n>(node: &'n SyntaxNode, path: &[&str]) -> Option<&'n str> {
     node.at(path)?.text()
 }
 
@@ -56,7 +56,7 @@ fn field_mut<'n>(node: &'n mut SyntaxNode, name: &str) -> Option<&'n mut Value> 
 /// The objects of a document, which may be a list.
 pub(super) fn collect_objects(root: &mut SyntaxNode, out: &mut Vec<RawObject>) {
     let [version, kind] =
-        ["apiVersion", "kind"].map(|field| text(root, &[field]).unwrap_or_default().to_owned());
+        ["apiVersion", "kind"].map(|field| str_at(root, &[field]).unwrap_or_default().to_owned());
     match field_mut(root, "items") {
         Some(Value::Seq(items)) => {
             items.iter_mut().for_each(|node| collect_list_item((&version, &kind), node, out))
@@ -66,13 +66,13 @@ pub(super) fn collect_objects(root: &mut SyntaxNode, out: &mut Vec<RawObject>) {
     }
 }
 
-/// The objects of one item of a list of this version and kind.
+/// Collects the objects in one list item, given the list's API version and kind.
 pub(super) fn collect_list_item(
     (version, list): (&str, &str),
     item: &mut SyntaxNode,
     out: &mut Vec<RawObject>,
 ) {
-    if text(item, &["kind"]).is_some() {
+    if str_at(item, &["kind"]).is_some() {
         collect_objects(item, out);
     } else if let Some(kind) = list.strip_suffix("List").filter(|kind| !kind.is_empty()) {
         out.extend(raw_object((version, kind), item));
@@ -101,8 +101,8 @@ fn raw_object((version, kind): (&str, &str), node: &mut SyntaxNode) -> Option<Ra
         tree: PackedTree::from_node(node),
     };
     if raw.is_autoscaling_v1 {
-        // That version keeps conditions in annotations.
-        raw.timestamps = Timestamps::from_json(&mut raw.json());
+        // `autoscaling/v1` stores conditions in annotations.
+        raw.timestamps = Timestamps::from_json(&mut raw.to_json());
     }
     Some(raw)
 }

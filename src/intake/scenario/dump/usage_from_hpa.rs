@@ -86,7 +86,7 @@ impl<'a> HpaResourceMetric<'a> {
     }
 
     /// A container's request, in milli-units.
-    fn request(&self, container: &Container) -> i128 {
+    fn requested_millis(&self, container: &Container) -> i128 {
         let resources = &container.resources;
         let amount = resources.requests.get(self.resource).or(resources.limits.get(self.resource));
         amount.map_or(0, |amount| amount.milli_value().max(0).into())
@@ -111,7 +111,8 @@ impl<'a> HpaResourceMetric<'a> {
         }
         let target = self.target.average_utilization.map(i64::from);
         let percent = current["averageUtilization"].as_i64().or(target);
-        let requested: i128 = self.containers.iter().map(|container| self.request(container)).sum();
+        let requested: i128 =
+            self.containers.iter().map(|container| self.requested_millis(container)).sum();
         let milli = percent
             .and_then(|percent| i64::try_from(requested.checked_mul(percent.into())? / 100).ok());
         let average = milli.map(Quantity::from_milli).or(self.target.average_value)?;
@@ -137,7 +138,7 @@ impl<'a> HpaResourceMetric<'a> {
                 .get(&well_known_constants::MEMORY)
                 .map_or(i64::MAX, Quantity::value)
         };
-        let weight = |container: &Container| self.request(container).max(1);
+        let weight = |container: &Container| self.requested_millis(container).max(1);
         let all: i128 = self.containers.iter().map(|container| weight(container)).sum();
         let share = |container: &&Container| {
             let share = i64::try_from(i128::from(bytes) * weight(container) / all).unwrap_or(bytes);

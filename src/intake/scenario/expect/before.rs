@@ -6,9 +6,10 @@ use super::ExpectationSpec;
 use super::predicate::Predicate;
 use crate::scenario::check::ScenarioChecker;
 
-/// `before(first: event(reason: "NodeNotReady"), then: event(reason: "TaintManagerEviction"))`.
+/// Expects one predicate to become true before another: `before(first: event(reason: "NodeNotReady"), then:
+/// event(reason: "TaintManagerEviction"))`.
 ///
-/// Both must happen.
+/// Both predicates must become true during the run.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Before {
     /// The predicate that must hold first.

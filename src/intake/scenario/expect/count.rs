@@ -8,7 +8,8 @@ use crate::scenario::check::ScenarioChecker;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
-/// `count(of: event(reason: "Scheduled"), at_least: 3)`.
+/// Expects the number of matching events to be within bounds: `count(of: event(reason: "Scheduled"),
+/// at_least: 3)`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Count {
     /// The events to count.

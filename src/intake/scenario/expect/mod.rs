@@ -88,7 +88,7 @@ expectations! {
     Upkeep "upkeep" (upkeep::Upkeep),
 }
 
-// The former names of the types of four expectations.
+// These modules keep the former type names of four expectations available.
 #[doc(hidden)]
 pub mod always {
     pub use super::throughout::Throughout as Always;

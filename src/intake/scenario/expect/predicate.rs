@@ -21,8 +21,8 @@ pub use crate::aliases::scenario_expect_predicate::*;
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Predicate {
-    /// Enough pods of a workload are ready, or the pod or node is. A completed pod that will not restart also
-    /// counts.
+    /// The pod or node is ready, or the workload has enough ready pods. A completed pod that will not restart
+    /// also counts.
     Ready(Replicas),
     /// Enough pods of a workload have been ready for `minReadySeconds`.
     Available(Replicas),
@@ -68,7 +68,7 @@ pub enum Predicate {
     All(Vec<Predicate>),
     /// At least one of these holds.
     Any(Vec<Predicate>),
-    /// This does not hold.
+    /// The inner predicate is false.
     Not(Box<Predicate>),
 }
 

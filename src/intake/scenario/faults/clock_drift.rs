@@ -7,7 +7,8 @@ use crate::kernel::Stream;
 use crate::scenario::check::{DeclaredNames, ScenarioChecker};
 use crate::scenario::context::StepContext;
 use crate::scenario::faults::{
-    Fault, FaultTargets, arg, format_call, halve_duration, heal, quoted, random_duration,
+    Fault, FaultTargets, format_arg, format_call, format_quoted_arg, halve_duration, heal,
+    random_duration,
 };
 use crate::scenario::scalar_types::{Duration, Ratio};
 use crate::scenario::steps::{
@@ -119,9 +120,13 @@ impl Fault for ClockDrift {
     }
 
     fn written(&self) -> String {
-        let share = |name, share: Ratio| arg(name, share).filter(|_| share.0 > 0);
+        let share = |name, share: Ratio| format_arg(name, share).filter(|_| share.0 > 0);
         let (faster, slower) = (share("faster", self.faster), share("slower", self.slower));
-        let (name, duration) = (quoted("name", self.name.as_ref()), quoted("for", self.lasting));
-        format_call("clock_drift", [arg("target", &self.target), faster, slower, name, duration])
+        let (name, duration) =
+            (format_quoted_arg("name", self.name.as_ref()), format_quoted_arg("for", self.lasting));
+        format_call(
+            "clock_drift",
+            [format_arg("target", &self.target), faster, slower, name, duration],
+        )
     }
 }

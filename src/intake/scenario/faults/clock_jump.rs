@@ -6,7 +6,9 @@ use crate::etcd::MemberFault;
 use crate::kernel::{Span, Stream};
 use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
-use crate::scenario::faults::{Fault, FaultTargets, arg, format_call, halve_duration, quoted};
+use crate::scenario::faults::{
+    Fault, FaultTargets, format_arg, format_call, format_quoted_arg, halve_duration,
+};
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -103,11 +105,16 @@ impl Fault for ClockJump {
     }
 
     fn written(&self) -> String {
-        let flag = |name, is_set: bool| arg(name, is_set).filter(|_| is_set);
+        let flag = |name, is_set: bool| format_arg(name, is_set).filter(|_| is_set);
         let (back, monotonic) = (flag("back", self.back), flag("monotonic", self.monotonic));
         format_call(
             "clock_jump",
-            [arg("target", &self.target), quoted("by", Some(self.by)), back, monotonic],
+            [
+                format_arg("target", &self.target),
+                format_quoted_arg("by", Some(self.by)),
+                back,
+                monotonic,
+            ],
         )
     }
 }

@@ -6,7 +6,7 @@ use crate::api::{Pod, Str};
 use crate::kernel::{Span, Stream};
 use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
-use crate::scenario::faults::{Fault, FaultTargets, arg, format_call, quoted};
+use crate::scenario::faults::{Fault, FaultTargets, format_arg, format_call, format_quoted_arg};
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Action, FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -117,12 +117,14 @@ impl Fault for ContainerCrash {
     }
 
     fn written(&self) -> String {
-        let (of, container) =
-            (quoted("of", Some(&self.of)), quoted("container", self.container.as_ref()));
+        let (of, container) = (
+            format_quoted_arg("of", Some(&self.of)),
+            format_quoted_arg("container", self.container.as_ref()),
+        );
         let times = (self.times != 1).then(|| format!("times: {}", self.times));
         let oom = self.oom.then(|| "oom: true".to_owned());
-        let code = self.exit_code.and_then(|code| arg("exit_code", code));
-        let pods = self.pods.and_then(|pods| arg("pods", pods));
+        let code = self.exit_code.and_then(|code| format_arg("exit_code", code));
+        let pods = self.pods.and_then(|pods| format_arg("pods", pods));
         format_call("container_crash", [of, container, times, oom, code, pods])
     }
 }

@@ -6,7 +6,7 @@ use crate::etcd::MemberFault;
 use crate::kernel::Stream;
 use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
-use crate::scenario::faults::{Fault, FaultTargets, arg, format_call};
+use crate::scenario::faults::{Fault, FaultTargets, format_arg, format_call};
 use crate::scenario::steps::{
     FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect,
 };
@@ -15,8 +15,8 @@ use crate::scenario::target::FaultTarget;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `corrupt_disk(etcd(1))`: the member restarts, finds the damage and exits, as it does at every later start.
-/// It returns with an empty disk after `member remove`, `member add` and `recover`.
+/// `corrupt_disk(etcd(1))`: the member restarts, detects the corruption and exits, and does so again on every
+/// later start. It rejoins with an empty disk after `member remove`, `member add` and `recover`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
 pub struct CorruptDisk {
@@ -71,6 +71,6 @@ impl Fault for CorruptDisk {
     }
 
     fn written(&self) -> String {
-        format_call("corrupt_disk", [arg("target", &self.target)])
+        format_call("corrupt_disk", [format_arg("target", &self.target)])
     }
 }

@@ -10,9 +10,13 @@ use crate::scenario::steps::StepAction;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::FaultTarget;
 
-use super::{Fault, FaultTargets, arg, format_call, half, halve_duration, quoted, random_duration};
+use super::{
+    Fault, FaultTargets, format_arg, format_call, format_quoted_arg, halve_amount, halve_duration,
+    random_duration,
+};
 
-/// Faults that take `target` and `for`. `$draw` chooses a target, and `$shrink` a smaller one.
+/// Implements `Fault` for a fault with `target` and `for` arguments. `$draw` picks a random target, and
+/// `$shrink` picks a smaller one.
 macro_rules! outage {
     ([$($fault:ty),+], $draw:expr, $shrink:expr) => {$(
         impl Fault for $fault {
@@ -29,7 +33,7 @@ macro_rules! outage {
             }
 
             fn written(&self) -> String {
-                format_call(Self::TOLD[0].name, [arg("target", &self.target), quoted("for", self.lasting)])
+                format_call(Self::TOLD[0].name, [format_arg("target", &self.target), format_quoted_arg("for", self.lasting)])
             }
         }
     )+};
@@ -46,7 +50,7 @@ outage!(
     |_| None
 );
 
-/// Faults that take `of`, `pods` and `for`.
+/// Implements `Fault` for a fault with `of`, `pods` and `for` arguments.
 macro_rules! pod_outage {
     ($($fault:ty),+) => {$(
         impl Fault for $fault {
@@ -63,9 +67,9 @@ macro_rules! pod_outage {
             }
 
             fn written(&self) -> String {
-                let of = quoted("of", Some(&self.of));
-                let pods = self.pods.and_then(|pods| arg("pods", pods));
-                format_call(Self::TOLD[0].name, [of, pods, quoted("for", self.lasting)])
+                let of = format_quoted_arg("of", Some(&self.of));
+                let pods = self.pods.and_then(|pods| format_arg("pods", pods));
+                format_call(Self::TOLD[0].name, [of, pods, format_quoted_arg("for", self.lasting)])
             }
         }
     )+};
@@ -93,11 +97,11 @@ macro_rules! leak {
 
             fn written(&self) -> String {
                 let args = [
-                    quoted("of", Some(&self.of)),
+                    format_quoted_arg("of", Some(&self.of)),
                     self.by.to_argument(),
-                    $(quoted(stringify!($extra), self.$extra.as_ref()),)?
-                    quoted("over", self.over),
-                    self.pods.and_then(|pods| arg("pods", pods)),
+                    $(format_quoted_arg(stringify!($extra), self.$extra.as_ref()),)?
+                    format_quoted_arg("over", self.over),
+                    self.pods.and_then(|pods| format_arg("pods", pods)),
                 ];
                 format_call(Self::TOLD[0].name, args)
             }
@@ -127,7 +131,7 @@ impl LeakAmount for u32 {
     }
 
     fn to_argument(self) -> Option<String> {
-        arg("by", self)
+        format_arg("by", self)
     }
 }
 
@@ -137,10 +141,10 @@ impl LeakAmount for Size {
     }
 
     fn halved(self) -> Option<Self> {
-        half(self.0, 1 << 20).map(Size)
+        halve_amount(self.0, 1 << 20).map(Size)
     }
 
     fn to_argument(self) -> Option<String> {
-        quoted("by", Some(self))
+        format_quoted_arg("by", Some(self))
     }
 }

@@ -7,7 +7,7 @@ use crate::kernel::{EventId, Stream};
 use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::{FaultEnding, StepContext};
 use crate::scenario::faults::{
-    Fault, FaultTargets, format_call, halve_duration, heal, quoted, random_duration,
+    Fault, FaultTargets, format_call, format_quoted_arg, halve_duration, heal, random_duration,
 };
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{FaultDescription, StepAction, StepEffect};
@@ -88,8 +88,10 @@ impl Fault for ImagePullFailure {
     }
 
     fn written(&self) -> String {
-        let (image, node) =
-            (quoted("image", Some(&self.image)), quoted("node", self.node.as_ref()));
-        format_call("image_pull_failure", [image, node, quoted("for", self.lasting)])
+        let (image, node) = (
+            format_quoted_arg("image", Some(&self.image)),
+            format_quoted_arg("node", self.node.as_ref()),
+        );
+        format_call("image_pull_failure", [image, node, format_quoted_arg("for", self.lasting)])
     }
 }

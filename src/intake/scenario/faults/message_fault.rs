@@ -9,7 +9,8 @@ use crate::kernel::{Span, Stream};
 use crate::scenario::check::{DeclaredNames, ScenarioChecker};
 use crate::scenario::context::StepContext;
 use crate::scenario::faults::{
-    Fault, FaultTargets, arg, format_call, half, halve_duration, heal, quoted, random_duration,
+    Fault, FaultTargets, format_arg, format_call, format_quoted_arg, halve_amount, halve_duration,
+    heal, random_duration,
 };
 use crate::scenario::scalar_types::{Duration, Ratio};
 use crate::scenario::steps::{
@@ -23,7 +24,7 @@ const DEFAULT_DELAY: Span = Span::millis(500);
 
 #[doc(hidden)]
 pub trait MessageFaultKind: Clone + std::fmt::Debug + PartialEq {
-    /// Its `name` is the fault's keyword in scenarios.
+    /// The description of the fault. Its `name` field is the keyword used in scenarios.
     const DESCRIPTION: FaultDescription;
     /// The display name.
     const NAME: LocalizedText;
@@ -104,7 +105,8 @@ impl<D: MessageFaultKind> Fault for MessageFault<D> {
     }
 
     fn simpler(&self) -> Vec<Self> {
-        let fewer = half(self.share.0.into(), 50_000).and_then(|ppm| u32::try_from(ppm).ok());
+        let fewer =
+            halve_amount(self.share.0.into(), 50_000).and_then(|ppm| u32::try_from(ppm).ok());
         let fewer = fewer.map(|share| Self { share: Ratio(share), ..self.clone() });
         let shorter = halve_duration(self.lasting)
             .map(|duration| Self { lasting: Some(duration), ..self.clone() });
@@ -112,9 +114,11 @@ impl<D: MessageFaultKind> Fault for MessageFault<D> {
     }
 
     fn written(&self) -> String {
-        let target = self.target.as_ref().and_then(|target| arg("target", target));
-        let (share, delay) = (arg("share", self.share), quoted("delay", self.delay));
-        let (name, duration) = (quoted("name", self.name.as_ref()), quoted("for", self.lasting));
+        let target = self.target.as_ref().and_then(|target| format_arg("target", target));
+        let (share, delay) =
+            (format_arg("share", self.share), format_quoted_arg("delay", self.delay));
+        let (name, duration) =
+            (format_quoted_arg("name", self.name.as_ref()), format_quoted_arg("for", self.lasting));
         format_call(D::DESCRIPTION.name, [target, share, delay, name, duration])
     }
 }

@@ -47,7 +47,9 @@ use crate::kernel::Stream;
 use super::steps::StepAction;
 
 pub use random_fault_helpers::FaultTargets;
-use random_fault_helpers::{arg, format_call, half, halve_duration, quoted, random_duration};
+use random_fault_helpers::{
+    format_arg, format_call, format_quoted_arg, halve_amount, halve_duration, random_duration,
+};
 
 /// A step that injects a failure. Storms are sequences of random faults.
 pub trait Fault: StepAction + Sized {

@@ -5,7 +5,9 @@ use serde::Deserialize;
 use crate::kernel::{Span, Stream};
 use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::{FaultEnding, MemberEnding, StepContext};
-use crate::scenario::faults::{Fault, FaultTargets, arg, format_call, halve_duration, quoted};
+use crate::scenario::faults::{
+    Fault, FaultTargets, format_arg, format_call, format_quoted_arg, halve_duration,
+};
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -89,6 +91,9 @@ impl Fault for OldDisk {
     }
 
     fn written(&self) -> String {
-        format_call("old_disk", [arg("target", &self.target), quoted("after", Some(self.after))])
+        format_call(
+            "old_disk",
+            [format_arg("target", &self.target), format_quoted_arg("after", Some(self.after))],
+        )
     }
 }

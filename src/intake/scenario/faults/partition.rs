@@ -6,7 +6,8 @@ use crate::kernel::Stream;
 use crate::scenario::check::{DeclaredNames, ScenarioChecker};
 use crate::scenario::context::{FaultEnding, StepContext};
 use crate::scenario::faults::{
-    Fault, FaultTargets, arg, format_call, halve_duration, heal, quoted, random_duration,
+    Fault, FaultTargets, format_arg, format_call, format_quoted_arg, halve_duration, heal,
+    random_duration,
 };
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{
@@ -142,9 +143,9 @@ impl Fault for Partition {
     fn written(&self) -> String {
         let side = |targets| format!("[{}]", join_targets(targets));
         let one_way = self.one_way.then(|| "one_way: true".to_owned());
-        let (a, b) = (arg("a", side(&self.a)), arg("b", side(&self.b)));
-        let name = quoted("name", self.name.as_ref());
-        format_call("partition", [a, b, one_way, name, quoted("for", self.lasting)])
+        let (a, b) = (format_arg("a", side(&self.a)), format_arg("b", side(&self.b)));
+        let name = format_quoted_arg("name", self.name.as_ref());
+        format_call("partition", [a, b, one_way, name, format_quoted_arg("for", self.lasting)])
     }
 }
 

@@ -37,13 +37,13 @@ impl FaultTargets {
             etcd: cluster.etcd,
             ..FaultTargets::default()
         };
-        plan.objects.iter().for_each(|object| targets.add(object));
+        plan.objects.iter().for_each(|object| targets.add_workload(object));
         targets.images.sort_unstable();
         targets.images.dedup();
         targets
     }
 
-    fn add(&mut self, object: &Object) {
+    fn add_workload(&mut self, object: &Object) {
         let Some(spec) = object.pod_spec() else { return };
         let containers = spec.init_containers.iter().chain(spec.containers.iter());
         self.images.extend(containers.map(|container| container.image.to_string()));
@@ -56,7 +56,7 @@ impl FaultTargets {
 
     /// Picks a random machine or process.
     pub fn program(&self, rng: &mut Stream) -> Option<Spanned<FaultTarget>> {
-        let node = |rng: &mut Stream| choose(rng, &self.nodes).map(Spanned::bare);
+        let node = |rng: &mut Stream| choose_random(rng, &self.nodes).map(Spanned::bare);
         let plane = |rng: &mut Stream| Spanned::bare(random_ordinal(rng, self.control_planes));
         let target = match rng.below(9) {
             0 | 1 => FaultTarget::Node(node(rng)?),
@@ -73,7 +73,7 @@ impl FaultTargets {
 
     /// Picks a random node name.
     pub fn node(&self, rng: &mut Stream) -> Option<Spanned<String>> {
-        choose(rng, &self.nodes).map(Spanned::bare)
+        choose_random(rng, &self.nodes).map(Spanned::bare)
     }
 
     /// Picks a random etcd member, or the leader.
@@ -104,20 +104,20 @@ impl FaultTargets {
 
     /// Picks a random pod or workload.
     pub fn workload(&self, rng: &mut Stream) -> Option<Spanned<ObjectRef>> {
-        choose(rng, &self.workloads).map(Spanned::bare)
+        choose_random(rng, &self.workloads).map(Spanned::bare)
     }
 
     /// Picks a random image that some pod uses.
     pub fn image(&self, rng: &mut Stream) -> Option<Spanned<String>> {
-        choose(rng, &self.images).map(Spanned::bare)
+        choose_random(rng, &self.images).map(Spanned::bare)
     }
 }
 
-fn choose<T: Clone>(rng: &mut Stream, all: &[T]) -> Option<T> {
+fn choose_random<T: Clone>(rng: &mut Stream, all: &[T]) -> Option<T> {
     if all.is_empty() { None } else { all.get(rng.index(all.len())).cloned() }
 }
 
-/// One of `1..=count`.
+/// Returns a random number in `1..=count`.
 fn random_ordinal(rng: &mut Stream, count: u32) -> u32 {
     u32::try_from(rng.below(u64::from(count.max(1)))).unwrap_or(0) + 1
 }
@@ -133,8 +133,8 @@ pub fn halve_duration(duration: Option<Duration>) -> Option<Duration> {
     (half > 0).then(|| Duration(Span::secs(half)))
 }
 
-/// Half of an amount; none when that would be less than `min`.
-pub fn half(amount: u64, min: u64) -> Option<u64> {
+/// Returns half of `amount`, or `None` if the result would be less than `min`.
+pub fn halve_amount(amount: u64, min: u64) -> Option<u64> {
     Some(amount / 2).filter(|half| *half >= min)
 }
 
@@ -145,11 +145,11 @@ pub fn format_call(keyword: &str, args: impl IntoIterator<Item = Option<String>>
 }
 
 /// Formats an argument as `name: value`.
-pub fn arg(name: &str, value: impl std::fmt::Display) -> Option<String> {
+pub fn format_arg(name: &str, value: impl std::fmt::Display) -> Option<String> {
     Some(format!("{name}: {value}"))
 }
 
 /// Formats an optional argument as `name: "value"`.
-pub fn quoted(name: &str, value: Option<impl std::fmt::Display>) -> Option<String> {
+pub fn format_quoted_arg(name: &str, value: Option<impl std::fmt::Display>) -> Option<String> {
     value.map(|value| format!("{name}: {:?}", value.to_string()))
 }

@@ -6,7 +6,7 @@ use crate::kernel::{ActorState, Stream};
 use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::faults::{
-    Fault, FaultTargets, format_call, halve_duration, quoted, random_duration,
+    Fault, FaultTargets, format_call, format_quoted_arg, halve_duration, random_duration,
 };
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{
@@ -82,7 +82,10 @@ impl Fault for ShutDown {
     fn written(&self) -> String {
         format_call(
             "shut_down",
-            [quoted("node", Some(&self.node.value)), quoted("for", self.lasting)],
+            [
+                format_quoted_arg("node", Some(&self.node.value)),
+                format_quoted_arg("for", self.lasting),
+            ],
         )
     }
 }

@@ -6,7 +6,8 @@ use crate::kernel::{Span, Stream};
 use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::faults::{
-    Fault, FaultTargets, arg, format_call, halve_duration, quoted, random_duration,
+    Fault, FaultTargets, format_arg, format_call, format_quoted_arg, halve_duration,
+    random_duration,
 };
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{FaultDescription, StepAction, StepEffect};
@@ -72,11 +73,16 @@ impl Fault for SlowApp {
     }
 
     fn written(&self) -> String {
-        let pods = self.pods.and_then(|pods| arg("pods", pods));
-        let by = quoted("by", Some(self.by));
+        let pods = self.pods.and_then(|pods| format_arg("pods", pods));
+        let by = format_quoted_arg("by", Some(self.by));
         format_call(
             "slow_app",
-            [quoted("of", Some(&self.of)), by, pods, quoted("for", self.lasting)],
+            [
+                format_quoted_arg("of", Some(&self.of)),
+                by,
+                pods,
+                format_quoted_arg("for", self.lasting),
+            ],
         )
     }
 }

@@ -7,7 +7,8 @@ use crate::kernel::{Dist, Span, Stream};
 use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::{FaultEnding, StepContext};
 use crate::scenario::faults::{
-    Fault, FaultTargets, arg, format_call, halve_duration, quoted, random_duration,
+    Fault, FaultTargets, format_arg, format_call, format_quoted_arg, halve_duration,
+    random_duration,
 };
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{
@@ -93,10 +94,14 @@ impl Fault for SlowDisk {
     }
 
     fn written(&self) -> String {
-        let target = arg("target", &self.target);
+        let target = format_arg("target", &self.target);
         format_call(
             "slow_disk",
-            [target, quoted("fsync", Some(self.fsync)), quoted("for", self.lasting)],
+            [
+                target,
+                format_quoted_arg("fsync", Some(self.fsync)),
+                format_quoted_arg("for", self.lasting),
+            ],
         )
     }
 }

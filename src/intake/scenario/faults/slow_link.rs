@@ -6,7 +6,8 @@ use crate::kernel::{LinkSpec, Span, Stream};
 use crate::scenario::check::{DeclaredNames, ScenarioChecker};
 use crate::scenario::context::{FaultEnding, StepContext};
 use crate::scenario::faults::{
-    Fault, FaultTargets, arg, format_call, halve_duration, heal, quoted, random_duration,
+    Fault, FaultTargets, format_arg, format_call, format_quoted_arg, halve_duration, heal,
+    random_duration,
 };
 use crate::scenario::scalar_types::{Duration, Ratio};
 use crate::scenario::steps::{
@@ -130,23 +131,24 @@ impl Fault for SlowLink {
     }
 
     fn written(&self) -> String {
-        let span =
-            |name, span: Duration| quoted(name, (span != Duration::default()).then_some(span));
+        let span = |name, span: Duration| {
+            format_quoted_arg(name, (span != Duration::default()).then_some(span))
+        };
         let share = |name: &str, share: Ratio| {
             (share != Ratio::default()).then(|| format!("{name}: {share}"))
         };
         format_call(
             "slow_link",
             [
-                arg("a", &self.a),
-                arg("b", &self.b),
+                format_arg("a", &self.a),
+                format_arg("b", &self.b),
                 span("latency", self.latency),
                 span("jitter", self.jitter),
                 share("loss", self.loss),
                 share("duplicate", self.duplicate),
                 share("reorder", self.reorder),
-                quoted("name", self.name.as_ref()),
-                quoted("for", self.lasting),
+                format_quoted_arg("name", self.name.as_ref()),
+                format_quoted_arg("for", self.lasting),
             ],
         )
     }

@@ -45,7 +45,7 @@ impl ScenarioLoader<'_> {
             return Vec::new();
         }
         if copies.saturating_mul(text.len() as u64) > limits::COPIES_BYTES as u64 {
-            let max = limits::mebibytes(limits::COPIES_BYTES);
+            let max = limits::format_mebibytes(limits::COPIES_BYTES);
             self.diagnostics
                 .push(Diagnostic::error(&input::COPIES_TOO_LARGE, location).arg("most", max));
             return Vec::new();
@@ -85,7 +85,7 @@ impl ScenarioLoader<'_> {
         self.parse_manifest(id)
     }
 
-    /// Name and text of a manifest that a scenario mentions.
+    /// Returns the file name and contents of a manifest that a scenario references.
     pub(super) fn manifest_source(
         &mut self,
         (scenario, id): (&str, FileId),

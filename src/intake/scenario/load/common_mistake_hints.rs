@@ -106,7 +106,7 @@ pub(super) fn warn_dump_without_nodes(manifests: &[Manifest], diagnostics: &mut 
 }
 
 /// The value of the placeholder `name`.
-fn arg<'d>(diagnostic: &'d Diagnostic, name: &str) -> &'d str {
+fn text_argument<'d>(diagnostic: &'d Diagnostic, name: &str) -> &'d str {
     match diagnostic.args.iter().find(|(key, _)| *key == name) {
         Some((_, Arg::Text(text))) => text,
         Some((_, Arg::Words(_))) | None => "",
@@ -121,22 +121,26 @@ pub(super) fn add_scenario_hints(diagnostics: Diagnostics) -> Vec<Diagnostic> {
         .iter()
         .filter(|error| error.code == &schema_mismatch::UNKNOWN_FIELD)
         .filter_map(|error| {
-            Some((arg(error, "owner").to_owned(), intended_field(error)?.to_owned()))
+            Some((text_argument(error, "owner").to_owned(), intended_field(error)?.to_owned()))
         })
         .collect();
     all.retain(|error| {
         error.code != &schema_mismatch::MISSING_FIELD
-            || !intended.contains(&(arg(error, "owner").to_owned(), arg(error, "field").to_owned()))
+            || !intended.contains(&(
+                text_argument(error, "owner").to_owned(),
+                text_argument(error, "field").to_owned(),
+            ))
     });
     all
 }
 
 /// The field probably intended by an unknown one, if the parent type has it.
 fn intended_field(diagnostic: &Diagnostic) -> Option<&'static str> {
-    let (_, intended) =
-        FIELD_CORRECTIONS.iter().find(|(actual, _)| *actual == arg(diagnostic, "field"))?;
+    let (_, intended) = FIELD_CORRECTIONS
+        .iter()
+        .find(|(actual, _)| *actual == text_argument(diagnostic, "field"))?;
     let exists = diagnostic.suggestions.iter().any(|field| field == intended)
-        || *intended == "lost_at_least" && arg(diagnostic, "owner").contains("expect");
+        || *intended == "lost_at_least" && text_argument(diagnostic, "owner").contains("expect");
     exists.then_some(*intended)
 }
 
@@ -149,12 +153,13 @@ fn add_hint(mut diagnostic: Diagnostic) -> Diagnostic {
     if diagnostic.code != &schema_mismatch::UNKNOWN_VARIANT || !diagnostic.suggestions.is_empty() {
         return diagnostic;
     }
-    let (path, actual) = (arg(&diagnostic, "path"), arg(&diagnostic, "found").to_owned());
+    let (path, actual) =
+        (text_argument(&diagnostic, "path"), text_argument(&diagnostic, "found").to_owned());
     if path.contains("traffic") && path.ends_with(".from") {
         return Diagnostic::error(&unknown_names::BAD_CLIENT_LOCATION, diagnostic.place)
             .arg("target", actual);
     }
-    if actual.contains('/') && arg(&diagnostic, "choices").contains("host_of") {
+    if actual.contains('/') && text_argument(&diagnostic, "choices").contains("host_of") {
         diagnostic.suggestions.push(format!("host_of({actual:?})"));
     }
     diagnostic

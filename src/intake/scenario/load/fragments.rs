@@ -22,7 +22,7 @@ const INPUT_NAME: &str = "eylem";
 ///
 /// Names are not checked; unknown ones have no effect. Errors: the first diagnostic and its location, on one
 /// line.
-pub fn action(text: &str, lang: Lang) -> Result<Action, String> {
+pub fn parse_action(text: &str, lang: Lang) -> Result<Action, String> {
     parse_value(text, "do", lang)
 }
 
@@ -30,7 +30,7 @@ pub fn action(text: &str, lang: Lang) -> Result<Action, String> {
 ///
 /// Errors: the first diagnostic and its location, on one line.
 pub fn parse_live_action(text: &str, now: &LiveState<'_>, lang: Lang) -> Result<Action, String> {
-    let parsed = action(text, lang)?;
+    let parsed = parse_action(text, lang)?;
     let (mut files, mut diagnostics) = (SourceFiles::new(), Diagnostics::new());
     let (file, world) = (files.add(INPUT_NAME, text), NameInventory::from_live_state(now, &parsed));
     let current_span = Span::new(0, text.len());
@@ -50,7 +50,7 @@ pub fn action_with_objects(
     sources: &dyn Sources,
     lang: Lang,
 ) -> Result<(Action, Vec<Object>), String> {
-    let parsed = action(text, lang)?;
+    let parsed = parse_action(text, lang)?;
     let Some(apply) = step_manifest(&parsed) else { return Ok((parsed, Vec::new())) };
     let mut loader = ScenarioLoader::new(sources);
     let id = loader.files.add(INPUT_NAME, text);
@@ -60,14 +60,15 @@ pub fn action_with_objects(
         return Err(first_error(loader.diagnostics, &loader.files, lang));
     }
     let definitions = manifest::CustomKinds::from_manifests(&manifests);
-    let objects = manifests.iter().flat_map(|manifest| definitions.objects(manifest)).collect();
+    let objects =
+        manifests.iter().flat_map(|manifest| definitions.resolved_objects(manifest)).collect();
     Ok((parsed, objects))
 }
 
 /// Parses one predicate in scenario syntax: `ready("deployment/web", 3)`.
 ///
 /// Errors: the first diagnostic and its location, on one line.
-pub fn predicate(text: &str, lang: Lang) -> Result<Predicate, String> {
+pub fn parse_predicate(text: &str, lang: Lang) -> Result<Predicate, String> {
     parse_value(text, "that", lang)
 }
 

@@ -48,7 +48,7 @@ mod tests {
     const SHOP: &str = "apiVersion: example.com/v1\nkind: Shop\nmetadata: {name: a}\n";
     const SETTINGS: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n";
 
-    /// How many objects each `kubectl apply` has.
+    /// Returns the number of objects in each `kubectl apply` call.
     fn apply_sizes(names: &[&str], folders: &[&str]) -> Vec<usize> {
         let sources = InMemorySources::new()
             .with("setup/shop.yaml", DEFINITION)
@@ -75,7 +75,7 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_is_one_apply_even_if_it_defines_its_own_kinds() {
+    fn directory_with_crd_and_custom_resources_is_applied_in_one_call() {
         assert_eq!(apply_sizes(&["app/shop.yaml", "app/a.yaml", "app/b.yaml"], &["app"]), [3]);
         assert!(in_same_listed_folder("a.yaml", "b.yaml", &[String::new()]));
         assert!(!in_same_listed_folder("a/a.yaml", "b.yaml", &[String::new()]));

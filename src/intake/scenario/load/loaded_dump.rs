@@ -10,7 +10,7 @@ use crate::scenario::plan::Plan;
 use crate::scenario::source::{SourceLocation, Sources};
 use crate::texts::diagnostics::cluster_dump::NOT_A_DUMP;
 
-/// A dump without its secrets.
+/// A parsed cluster dump whose secrets have been redacted.
 #[doc(hidden)]
 #[derive(Clone, Debug)]
 pub struct LoadedDump {
@@ -23,7 +23,7 @@ impl LoadedDump {
     /// Reads the named files, as `cluster: (from: …)` does.
     pub fn read(names: &[&str], sources: &dyn Sources) -> Loaded<LoadedDump> {
         let mut loader = ScenarioLoader::new(sources);
-        let fetch = |name: &&str| Some(((*name).to_owned(), loader.fetch(name)?));
+        let fetch = |name: &&str| Some(((*name).to_owned(), loader.read_or_report(name)?));
         let Some(texts) = names.iter().map(fetch).collect::<Option<Vec<_>>>() else {
             return loader.finish(None);
         };
@@ -42,7 +42,12 @@ impl LoadedDump {
     }
 
     /// Loads a scenario whose `cluster.from` names this dump, without reading the dump again.
-    pub fn scenario(&self, name: &str, flags: &Overrides, sources: &dyn Sources) -> Loaded<Plan> {
+    pub fn load_scenario(
+        &self,
+        name: &str,
+        flags: &Overrides,
+        sources: &dyn Sources,
+    ) -> Loaded<Plan> {
         let dump = Some((self.dump.clone(), self.names.clone()));
         let mut loader = ScenarioLoader { dump, ..ScenarioLoader::new(sources) };
         let mut plan = loader.load_scenario(name, &[], flags);

@@ -12,7 +12,8 @@ use crate::texts::diagnostics::program_catalog as texts;
 type ScenarioFile<'a> = (&'a str, FileId);
 
 impl ScenarioLoader<'_> {
-    /// The built-in entries, then those of a scenario's `programs`, then those of the command line.
+    /// Builds the program catalog from the built-in entries, the scenario's `programs` list and the command
+    /// line, in that order.
     pub(super) fn load_catalog(
         &mut self,
         scenario: Option<(ScenarioFile<'_>, &[Spanned<ManifestSource>])>,
@@ -23,7 +24,7 @@ impl ScenarioLoader<'_> {
                 .extend(programs.iter().filter_map(|source| self.load_catalog_entry(from, source)));
         }
         for name in self.sources.catalog_files() {
-            let Some(text) = self.fetch(&name) else { continue };
+            let Some(text) = self.read_or_report(&name) else { continue };
             entries.extend(self.parse_catalog_file(&name, text));
         }
         Catalog::with(entries)

@@ -20,7 +20,7 @@ impl ScenarioLoader<'_> {
 
     /// Reads a manifest named on the command line. As in `kubectl`, any file name is accepted.
     pub(super) fn fetch_manifest_file(&mut self, name: &str) -> Option<FileId> {
-        let text = self.fetch(name)?;
+        let text = self.read_or_report(name)?;
         let has_extension = load::is_manifest(name) == Some(true);
         let code = if has_extension {
             (text.len() > limits::OBJECT_BYTES && !text_prescan::looks_like_manifest(&text))
@@ -53,7 +53,8 @@ impl ScenarioLoader<'_> {
         self.is_within_limits(name, text)
     }
 
-    /// For a file that exceeds a limit, only the line number is kept.
+    /// Checks a file against the input limits. If it exceeds one, only the line number is kept for the
+    /// diagnostic.
     fn is_within_limits(&mut self, name: &str, text: &str) -> bool {
         let Some(refusal) = text_prescan::check_limits(text, (FileId::default(), 0)) else {
             return true;
@@ -110,7 +111,7 @@ impl ScenarioLoader<'_> {
             let span = error.place.span;
             let text = Some(file.slice(span)).filter(|text| text.starts_with('"'))?;
             let (at, ch) = text.char_indices().find(is_invisible)?;
-            lookalike_characters::error(ch, (id, span.start + at))
+            lookalike_characters::lookalike_error(ch, (id, span.start + at))
         });
         self.diagnostics.extend(cause);
     }

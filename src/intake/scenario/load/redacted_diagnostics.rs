@@ -6,7 +6,7 @@ use crate::scenario::dump;
 use crate::scenario::source::{FileId, Span};
 
 /// Longer tokens are not names and may be sensitive.
-const WORD_MAX: usize = 63;
+const MAX_TOKEN_LEN: usize = 63;
 
 impl<T> Loaded<T> {
     /// Blanks these manifests except for the non-secret tokens that diagnostics point at. Offsets are
@@ -29,7 +29,7 @@ impl<T> Loaded<T> {
                 let (span, word) = (diagnostic.place.span, file.slice(diagnostic.place.span));
                 if is_secret(span) {
                     redact_diagnostic(diagnostic, if is_broken { &file.text } else { word });
-                } else if word.len() <= WORD_MAX && !word.contains(char::is_whitespace) {
+                } else if word.len() <= MAX_TOKEN_LEN && !word.contains(char::is_whitespace) {
                     let target = visible.iter_mut().skip(span.start);
                     target.zip(word.bytes()).for_each(|(slot, byte)| *slot = byte);
                 }

@@ -15,13 +15,13 @@ use crate::scenario::yaml;
 use crate::texts::diagnostics::schema_mismatch::{self, ValueTypeName};
 
 /// A Kubernetes kind and API version.
-pub(super) struct KindRow {
+pub(super) struct AcceptedKind {
     pub(super) kind: &'static str,
     pub(super) api_version: &'static str,
     pub(super) schema: &'static BuiltinType,
 }
 
-impl KindRow {
+impl AcceptedKind {
     /// The kind that its objects are stored as.
     pub(super) fn stored_as(&self) -> Kind {
         // The events of both groups are the same objects.
@@ -40,11 +40,11 @@ impl KindRow {
 }
 
 /// All accepted kinds, one row per version, with the preferred version first.
-pub(super) fn all() -> &'static [KindRow] {
-    static ROWS: LazyLock<Vec<KindRow>> = LazyLock::new(|| {
+pub(super) fn all_kinds() -> &'static [AcceptedKind] {
+    static ROWS: LazyLock<Vec<AcceptedKind>> = LazyLock::new(|| {
         let kinds = builtin_type_table::kinds().iter().filter(|entry| entry.is_manifest);
         kinds
-            .map(|entry| KindRow {
+            .map(|entry| AcceptedKind {
                 kind: entry.kind,
                 api_version: entry.api_version,
                 schema: &entry.shape,
@@ -54,19 +54,19 @@ pub(super) fn all() -> &'static [KindRow] {
     &ROWS
 }
 
-/// Without a version, returns the preferred one.
-pub(super) fn find(kind: &str, api_version: Option<&str>) -> Option<&'static KindRow> {
-    let matches = |row: &&KindRow| {
+/// Looks up a kind by name and API version. If no version is given, returns the preferred version.
+pub(super) fn find_kind(kind: &str, api_version: Option<&str>) -> Option<&'static AcceptedKind> {
+    let matches = |row: &&AcceptedKind| {
         row.kind == kind && api_version.is_none_or(|version| row.api_version == version)
     };
-    all().iter().find(matches)
+    all_kinds().iter().find(matches)
 }
 
-/// Always true for custom kinds, whose schema is unknown.
+/// Whether the kind's schema has the field. Always true for custom kinds, whose schema is unknown.
 ///
 /// Works by strictly validating an object that contains only this field.
 pub(crate) fn kind_has_field(kind: Kind, path: &FieldPath) -> bool {
-    let Some(row) = find(kind.name(), Some(kind.api_version())) else { return true };
+    let Some(row) = find_kind(kind.name(), Some(kind.api_version())) else { return true };
     let mut files = SourceFiles::new();
     let id = files.add("", path.skeleton_object().to_string());
     let Some(file) = files.get(id).cloned() else { return true };
@@ -90,7 +90,8 @@ pub(crate) fn kind_has_field(kind: Kind, path: &FieldPath) -> bool {
 pub(super) fn is_builtin_group(api_version: &str) -> bool {
     let group = api_version.split_once('/').map_or("", |(group, _)| group);
     let old = ["", "extensions", "apps", "batch", "autoscaling", "policy"];
-    old.contains(&group) || all().iter().any(|row| row.api_version.split('/').next() == Some(group))
+    old.contains(&group)
+        || all_kinds().iter().any(|row| row.api_version.split('/').next() == Some(group))
 }
 
 #[cfg(test)]
@@ -98,12 +99,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_kind_has_a_row_with_the_version_and_scope_of_the_api() {
+    fn every_builtin_kind_is_accepted_in_manifests() {
         for kind in Kind::ALL {
-            let row = find(kind.name(), Some(kind.api_version()));
-            assert_eq!(row.map(KindRow::stored_as), Some(kind), "{kind}");
+            let row = find_kind(kind.name(), Some(kind.api_version()));
+            assert_eq!(row.map(AcceptedKind::stored_as), Some(kind), "{kind}");
         }
-        assert!(all().iter().all(|row| Kind::ALL.contains(&row.stored_as())));
+        assert!(all_kinds().iter().all(|row| Kind::ALL.contains(&row.stored_as())));
     }
 
     #[test]
@@ -138,7 +139,7 @@ mod tests {
 
     #[test]
     fn kinds_and_versions_are_listed_once() {
-        let mut rows: Vec<_> = all().iter().map(|row| (row.kind, row.api_version)).collect();
+        let mut rows: Vec<_> = all_kinds().iter().map(|row| (row.kind, row.api_version)).collect();
         let count = rows.len();
         rows.sort_unstable();
         rows.dedup();

@@ -1,4 +1,5 @@
-//! Finds the one cause behind many errors of a manifest: pasted characters, or Helm's own output.
+//! Detects a single root cause behind many manifest errors, such as pasted Unicode lookalike characters or
+//! Helm status output.
 
 use super::document_to_object::{Manifest, parse};
 use crate::kernel::{OrderedMap, OrderedSet};
@@ -118,7 +119,8 @@ fn detect_lookalikes(
         causes.insert(Lookalike::from_char(ch), (at, ch));
     }
     let causes = causes.into_values();
-    let causes = causes.filter_map(|(at, ch)| lookalike_characters::error(ch, (part.file, at)));
+    let causes =
+        causes.filter_map(|(at, ch)| lookalike_characters::lookalike_error(ch, (part.file, at)));
     Some(
         causes
             .chain(diagnostics.iter().filter(|error| after.contains(&key(error))).cloned())

@@ -85,7 +85,7 @@ fn check_namespaces(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
     }
 }
 
-/// Services whose selector matches no pod of `objects`, and autoscalers without their target.
+/// Reports Services whose selector matches no pod, and autoscalers whose target does not exist.
 ///
 /// A Service and its pods may live in two files.
 #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds refer to nothing")]

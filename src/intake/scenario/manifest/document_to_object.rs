@@ -1,7 +1,7 @@
 //! Reads one YAML document into one object, or reports all its errors.
 
-use super::accepted_kinds::{self, KindRow};
-use super::explicit_nulls::Nulls;
+use super::accepted_kinds::{self, AcceptedKind};
+use super::explicit_nulls::ExplicitNullFields;
 use super::{
     common_error_causes, json_to_api_types, normalize_to_stored_form, rules, validation_errors,
 };
@@ -98,7 +98,7 @@ impl DocumentReader<'_> {
         SourceLocation { file: self.id, span: node.span }
     }
 
-    /// One document, which may be a list of objects.
+    /// Reads one YAML document, which may be a single object or a list of objects.
     fn read_document(&mut self, root: SyntaxNode, manifest: &mut Manifest) {
         if !matches!(root.value, Value::Map(_)) {
             let location = SourceLocation { file: self.id, span: first_line(self.file, &root) };
@@ -146,7 +146,7 @@ impl DocumentReader<'_> {
     }
 
     /// Reports errors in `kind` and `apiVersion`.
-    fn find_kind(&mut self, root: &SyntaxNode) -> Option<&'static KindRow> {
+    fn find_kind(&mut self, root: &SyntaxNode) -> Option<&'static AcceptedKind> {
         let head = root.entries().first().map_or(root.span, |entry| entry.key_span);
         let head = SourceLocation { file: self.id, span: head };
         let kind = root.get("kind");
@@ -170,10 +170,10 @@ impl DocumentReader<'_> {
         }
         let (kind, kind_node) = (kind.and_then(SyntaxNode::text)?, kind?);
         let version_text = version.and_then(SyntaxNode::text);
-        if let Some(row) = accepted_kinds::find(kind, version_text) {
+        if let Some(row) = accepted_kinds::find_kind(kind, version_text) {
             return Some(row);
         }
-        if let (Some(row), Some(node)) = (accepted_kinds::find(kind, None), version) {
+        if let (Some(row), Some(node)) = (accepted_kinds::find_kind(kind, None), version) {
             let diagnostic =
                 Diagnostic::error(&schema_mismatch::WRONG_API_VERSION, self.location(node))
                     .arg("kind", kind)
@@ -183,7 +183,7 @@ impl DocumentReader<'_> {
             self.diagnostics.push(diagnostic);
             return Some(row);
         }
-        let suggestions = nearest(kind, accepted_kinds::all().iter().map(|row| row.kind));
+        let suggestions = nearest(kind, accepted_kinds::all_kinds().iter().map(|row| row.kind));
         let unknown = Diagnostic::error(&schema_mismatch::UNKNOWN_KIND, self.location(kind_node));
         self.diagnostics.push(unknown.arg("kind", kind).suggest(suggestions));
         None
@@ -196,7 +196,7 @@ impl DocumentReader<'_> {
         root: &SyntaxNode,
         manifest: &mut Manifest,
     ) {
-        let nulls = Nulls::from_node(root);
+        let nulls = ExplicitNullFields::from_node(root);
         let mut root = root.clone();
         normalize_to_stored_form::normalize_metadata(&mut root, true);
         let mut cx = DeserializeContext::new(self.file, self.id);
@@ -228,7 +228,7 @@ impl DocumentReader<'_> {
 
     fn read_object(
         &mut self,
-        row: &'static KindRow,
+        row: &'static AcceptedKind,
         mut root: SyntaxNode,
         manifest: &mut Manifest,
     ) {
@@ -237,7 +237,7 @@ impl DocumentReader<'_> {
         let mut early = DeserializeContext::new(self.file, self.id);
         rules::check_empty(row.kind, &root, &mut early);
         let empty = std::mem::take(&mut early.found);
-        let nulls = Nulls::from_node(&root);
+        let nulls = ExplicitNullFields::from_node(&root);
         normalize_to_stored_form::normalize_metadata(&mut root, is_namespaced);
         normalize_to_stored_form::coerce_to_schema(&mut root, row.schema);
         normalize_to_stored_form::normalize_values(&mut root, row.kind);
@@ -313,7 +313,7 @@ fn list_item(list: &SyntaxNode, item: &SyntaxNode) -> SyntaxNode {
     item
 }
 
-/// The first line of a value, so that a caret does not run over a whole document.
+/// Returns the span of a value's first line, so that a diagnostic does not underline a whole document.
 fn first_line(file: &SourceFile, node: &SyntaxNode) -> Span {
     let text = file.slice(node.span);
     let length = text.find('\n').unwrap_or(text.len());

@@ -16,11 +16,11 @@ const CLEARABLE_METADATA: [&str; 3] = ["finalizers", "labels", "ownerReferences"
 
 /// The null fields, as (JSON pointer of the parent, field name).
 #[derive(Debug, Default)]
-pub(super) struct Nulls(Vec<(String, String)>);
+pub(super) struct ExplicitNullFields(Vec<(String, String)>);
 
-impl Nulls {
-    pub(super) fn from_node(root: &SyntaxNode) -> Nulls {
-        let mut nulls = Nulls::default();
+impl ExplicitNullFields {
+    pub(super) fn from_node(root: &SyntaxNode) -> ExplicitNullFields {
+        let mut nulls = ExplicitNullFields::default();
         nulls.collect(root, &mut String::new());
         nulls
     }

@@ -2,8 +2,8 @@
 
 use serde_json::{Value as Json, json};
 
-use super::accepted_kinds::KindRow;
-use super::explicit_nulls::Nulls;
+use super::accepted_kinds::AcceptedKind;
+use super::explicit_nulls::ExplicitNullFields;
 use crate::api::custom_resources::is_defined_by_crd;
 use crate::api::json_deserializer::remove_nulls;
 use crate::api::{Kind, Object, well_known_constants};
@@ -70,7 +70,7 @@ impl IgnoredFields {
         self.paths.push(full_path);
     }
 
-    /// One note that lists every path once.
+    /// Builds a single diagnostic note that lists each ignored field once.
     pub(super) fn into_note(self, file: FileId) -> Option<Diagnostic> {
         let span = self.first.filter(|_| !self.paths.is_empty())?;
         let count = self.paths.len();
@@ -101,12 +101,12 @@ const ANNOTATIONS_MAX: usize = 256 * 1024;
 ///
 /// Errors: the JSON does not deserialize into the API type.
 pub(super) fn to_object(
-    (row, mut json): (&KindRow, Json),
-    (root, nulls): (&SyntaxNode, &Nulls),
+    (row, mut json): (&AcceptedKind, Json),
+    (root, nulls): (&SyntaxNode, &ExplicitNullFields),
     ignored: &mut IgnoredFields,
 ) -> Result<(Object, bool), String> {
     let kind = row.stored_as();
-    prepare(kind, row, &mut json);
+    convert_to_storage_version(kind, row, &mut json);
     let mut note = |path: &str| {
         ignored.add(kind, &without_indexes(path), root);
     };
@@ -125,9 +125,9 @@ pub(super) fn to_object(
 /// Converts the object without the last-applied annotation.
 ///
 /// Errors: the JSON does not deserialize into the API type.
-pub(super) fn object_for_validation(row: &KindRow, mut json: Json) -> Result<Object, String> {
+pub(super) fn object_for_validation(row: &AcceptedKind, mut json: Json) -> Result<Object, String> {
     let kind = row.stored_as();
-    prepare(kind, row, &mut json);
+    convert_to_storage_version(kind, row, &mut json);
     Object::from_json(kind, json).map_err(|error| error.to_string())
 }
 
@@ -160,7 +160,7 @@ fn with_last_applied(mut object: Object, mut applied: Json) -> (Object, bool) {
 pub(super) fn to_custom_resource(
     kind: Kind,
     mut json: Json,
-    nulls: &Nulls,
+    nulls: &ExplicitNullFields,
 ) -> Result<Object, String> {
     remove_server_fields(kind, &mut json);
     let object = Object::from_json(kind, json.clone()).map_err(|error| error.to_string())?;
@@ -219,7 +219,7 @@ pub(super) fn versioned_field_path(version: &str, path: &str) -> String {
 }
 
 /// Converts the JSON to the storage version.
-fn prepare(kind: Kind, row: &KindRow, json: &mut Json) {
+fn convert_to_storage_version(kind: Kind, row: &AcceptedKind, json: &mut Json) {
     remove_server_fields(kind, json);
     remove_nulls(json);
     if row.api_version == "autoscaling/v1" {
@@ -298,11 +298,14 @@ mod tests {
         let applied = |size: usize| {
             let json =
                 json!({"metadata": {"name": "a"}, "data": {"a": "x".repeat(size), "b": null}});
-            let row = super::super::accepted_kinds::find("ConfigMap", None).unwrap();
+            let row = super::super::accepted_kinds::find_kind("ConfigMap", None).unwrap();
             let root = SyntaxNode { id: 0, span: Span::default(), value: Value::Null };
-            let (object, fits) =
-                to_object((row, json), (&root, &Nulls::default()), &mut IgnoredFields::default())
-                    .unwrap();
+            let (object, fits) = to_object(
+                (row, json),
+                (&root, &ExplicitNullFields::default()),
+                &mut IgnoredFields::default(),
+            )
+            .unwrap();
             (
                 object
                     .meta()

@@ -23,7 +23,7 @@ impl CustomKinds {
     }
 
     /// A manifest's objects, with their custom kinds resolved.
-    pub(crate) fn objects(&self, manifest: &Manifest) -> Vec<Object> {
+    pub(crate) fn resolved_objects(&self, manifest: &Manifest) -> Vec<Object> {
         manifest.objects.iter().map(|item| self.resolve_kind(&item.object)).collect()
     }
 
@@ -187,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn an_object_keeps_the_version_in_which_it_is_written() {
+    fn custom_resource_keeps_its_manifest_api_version() {
         let json = json!({"metadata": {"name": "proxies.example.com"}, "spec": {"group": "example.com",
             "names": {"kind": "Proxy", "plural": "proxies"}, "scope": "Cluster", "versions": [
                 {"name": "v1alpha1", "served": false}, {"name": "v1beta1", "served": true},

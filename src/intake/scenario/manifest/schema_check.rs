@@ -60,8 +60,8 @@ impl<'de> Visitor<'de> for SchemaValidator {
     }
 
     fn visit_newtype_struct<D: Deserializer<'de>>(self, deserializer: D) -> Result<(), D::Error> {
-        let is_time = matches!(self.0, BuiltinType::Time(_));
-        if is_time {
+        let is_rfc3339_timestamp = matches!(self.0, BuiltinType::Time(_));
+        if is_rfc3339_timestamp {
             deserializer.deserialize_str(self)
         } else {
             deserializer.deserialize_any(self)
@@ -89,7 +89,7 @@ impl<'de> Visitor<'de> for SchemaValidator {
     }
 
     fn visit_str<E: Error>(self, value: &str) -> Result<(), E> {
-        if matches!(self.0, BuiltinType::Time(_)) && !is_time(value) {
+        if matches!(self.0, BuiltinType::Time(_)) && !is_rfc3339_timestamp(value) {
             return Err(E::custom("no time"));
         }
         if matches!(self.0, BuiltinType::Time("MicroTime")) && !has_microseconds(value) {
@@ -125,7 +125,7 @@ impl<'de> Visitor<'de> for SchemaValidator {
         };
         while let Some(key) = entries.next_key::<String>()? {
             match fields.field(&key) {
-                Some(field) => entries.next_value_seed(OrNull(&field.shape))?,
+                Some(field) => entries.next_value_seed(NullableValidator(&field.shape))?,
                 None => entries.next_value::<IgnoredAny>().map(drop)?,
             }
         }
@@ -134,9 +134,9 @@ impl<'de> Visitor<'de> for SchemaValidator {
 }
 
 /// A field of any type may be null.
-struct OrNull(&'static BuiltinType);
+struct NullableValidator(&'static BuiltinType);
 
-impl<'de> DeserializeSeed<'de> for OrNull {
+impl<'de> DeserializeSeed<'de> for NullableValidator {
     type Value = ();
 
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<(), D::Error> {
@@ -145,7 +145,7 @@ impl<'de> DeserializeSeed<'de> for OrNull {
 }
 
 /// Whether the text is an RFC 3339 timestamp, in any zone and year.
-fn is_time(text: &str) -> bool {
+fn is_rfc3339_timestamp(text: &str) -> bool {
     // Years before 1970 are valid: Go's zero time is in year 1.
     let digits = text.get(..4).filter(|digits| digits.bytes().all(|byte| byte.is_ascii_digit()));
     let year = digits.and_then(|digits| digits.parse::<u32>().ok());
@@ -179,7 +179,7 @@ mod tests {
             "2024-02-29T23:59:59-11:30",
             "0001-01-01T00:00:00Z",
         ] {
-            assert!(is_time(good), "{good}");
+            assert!(is_rfc3339_timestamp(good), "{good}");
         }
         for bad in [
             "2026-12-24",
@@ -197,7 +197,7 @@ mod tests {
             "2026-01-01T00:00:00.12345678éZ",
             "+202-01-01T00:00:00Z",
         ] {
-            assert!(!is_time(bad), "{bad}");
+            assert!(!is_rfc3339_timestamp(bad), "{bad}");
         }
     }
 }

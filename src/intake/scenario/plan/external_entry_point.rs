@@ -49,7 +49,7 @@ impl ExternalEntryPoint {
         if let Some(entry) = find_via_gateway(objects, &is_called) {
             return Some(entry);
         }
-        let (table, rule_sets) = ingresses(objects);
+        let (table, rule_sets) = collect_ingresses(objects);
         let routes_to =
             |ingress: &&IngressRules| ingress.backends().any(|backend| is_called(&backend.service));
         rule_sets.iter().filter(routes_to).find_map(|ingress| {
@@ -108,8 +108,8 @@ fn find_via_gateway(
         })
 }
 
-/// All classes, and the rules of all Ingresses.
-fn ingresses(objects: &[&Object]) -> (IngressTable, Vec<IngressRules>) {
+/// Collects all IngressClasses and the rules of all Ingresses.
+fn collect_ingresses(objects: &[&Object]) -> (IngressTable, Vec<IngressRules>) {
     let (mut table, mut rules) = (IngressTable::default(), Vec::new());
     for object in objects {
         let Object::Stored(stored) = object else { continue };

@@ -48,15 +48,15 @@ pub(crate) fn devices_by_driver(all: &[Devices]) -> Vec<DriverDevices> {
         });
         for _ in 0..group.count {
             let number = offers[index].devices.len();
-            offers[index].devices.push(group.entry(number));
+            offers[index].devices.push(group.device_json(number));
         }
     }
     offers
 }
 
 impl Devices {
-    /// The entry of one device in a slice.
-    fn entry(&self, number: usize) -> Value {
+    /// Builds the JSON entry for one device in a ResourceSlice.
+    fn device_json(&self, number: usize) -> Value {
         let prefix = self.driver.split('.').next().unwrap_or_default();
         let fields = |all: &OrderedMap<String, Scalar>, read: fn(&Scalar) -> Value| -> Value {
             let all = all.iter().map(|(name, value)| (name.clone(), read(value)));

@@ -17,7 +17,8 @@ pub struct BeforeKubernetes {
     /// The interval between the administrator's checks, at least 1 s. Default: 10 min.
     #[serde(default = "defaults::looks_every")]
     pub looks_every: Duration,
-    /// How long one task takes: reading, finding the machine, typing. Default: 3 min.
+    /// The time that the administrator needs for one manual task, including finding the machine and typing
+    /// the command. Default: 3 min.
     #[serde(default = "defaults::task_takes")]
     pub task_takes: Duration,
     /// The periods in which the administrator sleeps, in order. Default: none.
@@ -75,7 +76,7 @@ const MIN_INTERVAL: Span = Span::secs(1);
 
 impl ManualContainers {
     /// Each container's machine and name, given all `machines`.
-    pub(crate) fn names<'a>(
+    pub(crate) fn machine_and_container_names<'a>(
         &'a self,
         machines: &'a [String],
     ) -> impl Iterator<Item = (&'a String, String)> {
@@ -103,13 +104,15 @@ impl BeforeKubernetes {
     /// Assigns each container to one of `machines`.
     pub fn plan(&self, machines: &[String]) -> hosts::ManualDeployment {
         let all = self.containers.iter().flat_map(|run| {
-            run.names(machines).map(|(machine, name)| hosts::ManualContainer {
-                name: name.into(),
-                service: run.name.value.as_str().into(),
-                image: run.image.as_str().into(),
-                machine: machine.as_str().into(),
-                restarts: run.restart,
-                at: run.at.as_ref().map(|at| at.value.0),
+            run.machine_and_container_names(machines).map(|(machine, name)| {
+                hosts::ManualContainer {
+                    name: name.into(),
+                    service: run.name.value.as_str().into(),
+                    image: run.image.as_str().into(),
+                    machine: machine.as_str().into(),
+                    restarts: run.restart,
+                    at: run.at.as_ref().map(|at| at.value.0),
+                }
             })
         });
         hosts::ManualDeployment {

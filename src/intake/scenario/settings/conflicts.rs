@@ -14,7 +14,7 @@ use super::value_conversion::parse_amount;
 pub(crate) struct Conflict {
     /// The settings' full names.
     pub(crate) names: Vec<String>,
-    /// Has no location; the caller sets it.
+    /// The diagnostic to report. The caller fills in its source location.
     pub(crate) diagnostic: Diagnostic,
 }
 
@@ -25,7 +25,8 @@ struct ComponentSettings<'a> {
     conflicts: &'a mut Vec<Conflict>,
 }
 
-/// Takes full setting names and values in the engine's format.
+/// Finds conflicts among the explicitly configured settings. `explicit` maps full setting names to converted
+/// values.
 pub(crate) fn find_conflicts(explicit: &OrderedMap<String, String>) -> Vec<Conflict> {
     type ConflictCheck = fn(&mut ComponentSettings<'_>);
     let rules: [(&str, ConflictCheck); 8] = [
@@ -60,17 +61,17 @@ impl ComponentSettings<'_> {
         self.explicit.get(&full).cloned().unwrap_or_else(default)
     }
 
-    fn amount(&self, flag: &str) -> u128 {
+    fn numeric_value(&self, flag: &str) -> u128 {
         parse_amount(&self.value(flag)).map_or(0, u128::from)
     }
 
-    fn items(&self, flag: &str) -> Vec<String> {
+    fn list_value(&self, flag: &str) -> Vec<String> {
         let list = self.value(flag);
         let items = list.split(',').map(str::trim).filter(|name| !matches!(*name, "" | "\"\""));
         items.map(str::to_owned).collect()
     }
 
-    fn report(&mut self, flags: &[&str], diagnostic: Diagnostic) {
+    fn report_conflict(&mut self, flags: &[&str], diagnostic: Diagnostic) {
         let names = flags.iter().map(|flag| self.full_name(flag)).collect();
         self.conflicts.push(Conflict { names, diagnostic });
     }
@@ -83,21 +84,23 @@ impl ComponentSettings<'_> {
             _ if flag.ends_with("-file") => format!("`{flag}`"),
             value => format!("`{flag}={value}`"),
         };
-        let explicit = flags.iter().filter(|flag| self.is_set(flag) || self.amount(flag) > 0);
+        let explicit =
+            flags.iter().filter(|flag| self.is_set(flag) || self.numeric_value(flag) > 0);
         let values = explicit.map(describe).collect::<Vec<_>>().join(", ");
         let diagnostic =
             error(&texts::DOES_NOT_START).arg("component", self.name).arg("found", values);
-        self.report(flags, diagnostic.arg("rule", rule));
+        self.report_conflict(flags, diagnostic.arg("rule", rule));
     }
 }
 
 /// Source: kubernetes/apiserver:pkg/server/options/admission.go `Validate`; `kube-apiserver --help`.
 fn check_admission(server: &mut ComponentSettings<'_>) {
     let lists @ [enable, disable] = ["enable-admission-plugins", "disable-admission-plugins"];
-    let overlap = server.items(enable).iter().any(|name| server.items(disable).contains(name));
+    let overlap =
+        server.list_value(enable).iter().any(|name| server.list_value(disable).contains(name));
     server.require(!(server.is_set(enable) && overlap), &lists, StartupRule::PluginsOverlap);
     let limits = ["max-requests-inflight", "max-mutating-requests-inflight"];
-    let has_seats = limits.iter().any(|limit| server.amount(limit) > 0);
+    let has_seats = limits.iter().any(|limit| server.numeric_value(limit) > 0);
     let is_fair = server.value("enable-priority-and-fairness") == "true";
     let flags = [limits[0], limits[1], "enable-priority-and-fairness"];
     server.require(has_seats || !is_fair, &flags, StartupRule::Seats);
@@ -109,16 +112,16 @@ fn check_admission(server: &mut ComponentSettings<'_>) {
 fn check_auth(server: &mut ComponentSettings<'_>) {
     let (mode, policy, webhook) =
         ("authorization-mode", "authorization-policy-file", "authorization-webhook-config-file");
-    let modes = server.items(mode);
+    let modes = server.list_value(mode);
     let count = |name: &str| modes.iter().filter(|mode| *mode == name).count();
     server.require(modes.iter().all(|name| count(name) == 1), &[mode], StartupRule::DuplicateMode);
     server.require(count("ABAC") == 0 || server.is_set(policy), &[mode, policy], StartupRule::Abac);
     server.require(
-        count("ABAC") > 0 || server.items(policy).is_empty(),
+        count("ABAC") > 0 || server.list_value(policy).is_empty(),
         &[policy, mode],
         StartupRule::Abac,
     );
-    let is_used = count("Webhook") > 0 || server.items(webhook).is_empty();
+    let is_used = count("Webhook") > 0 || server.list_value(webhook).is_empty();
     server.require(is_used, &[webhook, mode], StartupRule::Webhook);
     let oidc @ [issuer, client] = ["oidc-issuer-url", "oidc-client-id"];
     let url = server.value(issuer);
@@ -133,7 +136,7 @@ fn check_leader_election(component: &mut ComponentSettings<'_>) {
     }
     let flags =
         ["leader-elect-lease-duration", "leader-elect-renew-deadline", "leader-elect-retry-period"];
-    let [lease, renew, retry] = flags.map(|flag| component.amount(flag));
+    let [lease, renew, retry] = flags.map(|flag| component.numeric_value(flag));
     component.require(lease > renew, &flags[..2], StartupRule::LeaseDuration);
     component.require(renew * 5 > retry * 6, &flags[1..], StartupRule::RenewDeadline);
 }
@@ -141,7 +144,7 @@ fn check_leader_election(component: &mut ComponentSettings<'_>) {
 /// Source: kubernetes/kubernetes:pkg/scheduler/apis/config/validation/validation.go.
 fn check_backoff(scheduler: &mut ComponentSettings<'_>) {
     let flags = ["podInitialBackoffSeconds", "podMaxBackoffSeconds"];
-    let [initial, max] = flags.map(|flag| scheduler.amount(flag));
+    let [initial, max] = flags.map(|flag| scheduler.numeric_value(flag));
     scheduler.require(initial <= max, &flags, StartupRule::Backoff);
 }
 
@@ -149,16 +152,16 @@ fn check_backoff(scheduler: &mut ComponentSettings<'_>) {
 /// pkg/kubelet/eviction/helpers.go `ParseThresholdConfig`.
 fn check_kubelet(kubelet: &mut ComponentSettings<'_>) {
     let flags = ["shutdownGracePeriodCriticalPods", "shutdownGracePeriod"];
-    let [critical, all] = flags.map(|flag| kubelet.amount(flag));
+    let [critical, all] = flags.map(|flag| kubelet.numeric_value(flag));
     kubelet.require(critical <= all, &flags, StartupRule::Shutdown);
     for flag in flags {
-        let is_too_short = (1..1_000_000_000).contains(&kubelet.amount(flag));
+        let is_too_short = (1..1_000_000_000).contains(&kubelet.numeric_value(flag));
         kubelet.require(!is_too_short, &[flag], StartupRule::ZeroOrSecond);
     }
     let flags @ [soft, grace] =
         ["evictionSoft.memory.available", "evictionSoftGracePeriod.memory.available"];
     kubelet.require(
-        kubelet.amount(soft) == 0 || kubelet.is_set(grace),
+        kubelet.numeric_value(soft) == 0 || kubelet.is_set(grace),
         &flags,
         StartupRule::SoftGrace,
     );
@@ -171,12 +174,13 @@ fn check_proxy(proxy: &mut ComponentSettings<'_>) {
         if proxy.is_set(flag) && !flag.starts_with(&mode) {
             let ignored = Diagnostic::warning(&texts::IGNORED_SETTING, SourceLocation::default());
             let ignored = ignored.arg("name", flag).arg("other", format!("proxy-mode={mode}"));
-            proxy.report(&[flag, "proxy-mode"], ignored);
+            proxy.report_conflict(&[flag, "proxy-mode"], ignored);
         }
     }
 }
 
-/// Only a warning: lessons provoke elections with timeouts that are too short.
+/// Checks etcd's timing flags. Violations are only warnings, because lessons use short timeouts on purpose to
+/// trigger elections.
 ///
 /// Source: etcd-io/etcd:server/embed/config.go `Validate`.
 fn check_etcd(etcd: &mut ComponentSettings<'_>) {
@@ -191,15 +195,15 @@ fn check_etcd(etcd: &mut ComponentSettings<'_>) {
                 let ignored =
                     Diagnostic::warning(&texts::IGNORED_SETTING, SourceLocation::default());
                 let other = format!("{range}={}", etcd.value(range));
-                etcd.report(&[flag, range], ignored.arg("name", flag).arg("other", other));
+                etcd.report_conflict(&[flag, range], ignored.arg("name", flag).arg("other", other));
             }
         }
         return;
     }
-    if etcd.amount(timeout) < 5 * etcd.amount(interval) {
+    if etcd.numeric_value(timeout) < 5 * etcd.numeric_value(interval) {
         let warning = Diagnostic::warning(&ELECTION_TIMEOUT_TOO_SHORT, SourceLocation::default());
         let warning =
             warning.arg("timeout", etcd.value(timeout)).arg("interval", etcd.value(interval));
-        etcd.report(&flags, warning);
+        etcd.report_conflict(&flags, warning);
     }
 }

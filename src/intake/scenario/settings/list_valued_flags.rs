@@ -6,10 +6,10 @@ use crate::scenario::did_you_mean::nearest;
 use crate::texts::diagnostics::component_flags::{self as texts, FlagFormat, SettingOrigin};
 
 use super::resolve_assignments::{
-    Assignment, SettingPrecedence, error, not_simulated, resolve_single, value_not_simulated,
+    Assignment, SettingPrecedence, error, not_simulated_error, resolve_single, value_not_simulated,
 };
 use super::upstream_flag_list::{self, KUBERNETES};
-use super::value_conversion::{SettingUnit, unit};
+use super::value_conversion::{SettingUnit, setting_unit};
 use super::{ALL, SettingInfo, names_match, settings_named, split_component};
 
 /// A kubelet flag that sets the keys of a map in its configuration.
@@ -69,7 +69,7 @@ pub(super) enum ListFlag {
     Gates(Option<&'static str>),
 }
 
-pub(super) fn find(name: &str) -> Option<ListFlag> {
+pub(super) fn find_list_flag(name: &str) -> Option<ListFlag> {
     let (component, flag) = split_component(name);
     if names_match(flag, FEATURE_GATES_FLAG)
         && component.is_none_or(|name| COMPONENTS_WITH_GATES.contains(&name))
@@ -81,19 +81,22 @@ pub(super) fn find(name: &str) -> Option<ListFlag> {
 }
 
 /// Expands a list flag or a `featureGates` key into assignments.
-pub(super) fn expand(name: &str, value: &str) -> Option<Result<Vec<Assignment>, Diagnostic>> {
-    match find(name) {
+pub(super) fn expand_list_flag(
+    name: &str,
+    value: &str,
+) -> Option<Result<Vec<Assignment>, Diagnostic>> {
+    match find_list_flag(name) {
         Some(ListFlag::Map(map)) => Some(map.expand(value)),
         Some(ListFlag::Gates(component)) => Some(expand_feature_gates(component, value)),
         None => {
             let (list, key) = name.rsplit_once('.')?;
-            let ListFlag::Gates(component) = find(list)? else { return None };
+            let ListFlag::Gates(component) = find_list_flag(list)? else { return None };
             Some(expand_feature_gate(component, key, value))
         }
     }
 }
 
-fn items(list: &str) -> impl Iterator<Item = &str> {
+fn split_list(list: &str) -> impl Iterator<Item = &str> {
     list.split(',').map(str::trim).filter(|item| !item.is_empty())
 }
 
@@ -118,7 +121,7 @@ impl MapFlag {
                 rank: SettingPrecedence::Implied,
             })
             .collect();
-        for item in items(list) {
+        for item in split_list(list) {
             let pair = item.split_once(self.separator);
             let (key, value) =
                 pair.ok_or_else(|| malformed_list_error(self.flag, item, self.example))?;
@@ -138,7 +141,7 @@ impl MapFlag {
 
 /// A bare number is a quantity in a list, but millicores or percent in a standalone setting.
 fn with_unit(setting: &SettingInfo, value: &str) -> Result<String, Diagnostic> {
-    match (unit(setting), value.parse::<Quantity>()) {
+    match (setting_unit(setting), value.parse::<Quantity>()) {
         (SettingUnit::Cpu, Ok(cpu)) => Ok(format!("{}m", cpu.milli_value())),
         (SettingUnit::Percent, Ok(amount)) if amount.value() > 0 => {
             Err(value_not_simulated(setting.flag, value, FlagFormat::Percent.into()))
@@ -152,7 +155,7 @@ fn expand_feature_gates(
     list: &str,
 ) -> Result<Vec<Assignment>, Diagnostic> {
     let mut all = Vec::new();
-    for item in items(list) {
+    for item in split_list(list) {
         let pair = item.strip_prefix("kube:").unwrap_or(item).split_once('=');
         let (name, value) = pair.ok_or_else(|| {
             malformed_list_error(FEATURE_GATES_FLAG, item, "HPAScaleToZero=false")
@@ -181,12 +184,12 @@ fn expand_feature_gate(
         return Ok(all);
     }
     let candidates = || {
-        upstream_flag_list::names(SettingOrigin::FeatureGate)
+        upstream_flag_list::names_with_origin(SettingOrigin::FeatureGate)
             .chain(simulated().map(|setting| setting.flag))
     };
     if candidates().any(|gate| names_match(gate, name)) {
         let refused =
-            not_simulated(name, SettingOrigin::FeatureGate, component.unwrap_or(KUBERNETES));
+            not_simulated_error(name, SettingOrigin::FeatureGate, component.unwrap_or(KUBERNETES));
         return Err(refused.suggest(everywhere().map(SettingInfo::full_name)));
     }
     Err(unknown_item_error(name, SettingOrigin::FeatureGate).suggest(nearest(name, candidates())))
@@ -197,15 +200,17 @@ fn unknown_item_error(name: &str, origin: SettingOrigin) -> Diagnostic {
 }
 
 pub(super) fn is_simulated_plugin(name: &str) -> bool {
-    settings_named("disable-admission-plugins").iter().any(|setting| setting.read(name).is_ok())
+    settings_named("disable-admission-plugins")
+        .iter()
+        .any(|setting| setting.validate_raw_value(name).is_ok())
 }
 
 /// The error for the first admission plugin in `list` that is not simulated.
 pub(super) fn unsupported_plugin_error(list: &str) -> Option<Diagnostic> {
-    let name = items(list).find(|name| !is_simulated_plugin(name))?;
-    let real = || upstream_flag_list::names(SettingOrigin::AdmissionPlugin);
+    let name = split_list(list).find(|name| !is_simulated_plugin(name))?;
+    let real = || upstream_flag_list::names_with_origin(SettingOrigin::AdmissionPlugin);
     Some(if real().any(|plugin| plugin == name) {
-        not_simulated(name, SettingOrigin::AdmissionPlugin, "kube-apiserver")
+        not_simulated_error(name, SettingOrigin::AdmissionPlugin, "kube-apiserver")
     } else {
         unknown_item_error(name, SettingOrigin::AdmissionPlugin).suggest(nearest(name, real()))
     })

@@ -6,7 +6,7 @@ use crate::texts::diagnostics::component_flags::SettingOrigin;
 use super::list_valued_flags::{FEATURE_GATES_FLAG, MAP_FLAGS};
 use super::upstream_flag_list::UPSTREAM_NAMES;
 pub use super::upstream_flag_list::UpstreamName;
-use super::value_conversion::{SettingUnit, unit};
+use super::value_conversion::{SettingUnit, setting_unit};
 use super::{ALL, SettingInfo, aliases, names_match, normalized_chars};
 
 /// The real flags and fields of a setting's component that are spelled like `name`.
@@ -21,7 +21,7 @@ fn upstream_names(
 }
 
 /// Whether the setting is a flag, a configuration field, a feature gate or specific to Prova.
-pub fn origin(setting: &SettingInfo) -> SettingOrigin {
+pub fn setting_origin(setting: &SettingInfo) -> SettingOrigin {
     // Fields inside the scheduler's `profiles`, and one of kubeadm's `ClusterConfiguration`.
     let is_nested = setting.component == "kube-scheduler" && setting.flag.contains('.');
     if setting.is_feature_gate() {
@@ -48,7 +48,7 @@ pub fn origin_id(origin: SettingOrigin) -> &'static str {
 }
 
 /// A setting's name, followed by its aliases and any list flag that contains it.
-pub fn names(setting: &SettingInfo) -> Vec<&'static str> {
+pub fn names_and_aliases(setting: &SettingInfo) -> Vec<&'static str> {
     let mut names = vec![setting.flag];
     names.extend(
         upstream_names(setting, setting.flag)
@@ -63,7 +63,7 @@ pub fn names(setting: &SettingInfo) -> Vec<&'static str> {
 
 /// The default value, with a unit added if the engine stores a plain number.
 pub fn display_default(setting: &SettingInfo) -> String {
-    match (unit(setting), setting.default.parse::<i64>()) {
+    match (setting_unit(setting), setting.default.parse::<i64>()) {
         (SettingUnit::Percent, Ok(percent)) => format!("{percent}%"),
         (SettingUnit::Threshold, Ok(bytes)) => {
             Quantity::from_units(bytes, quantity::Format::BinarySI).to_string()
@@ -79,20 +79,20 @@ fn matches(component: &str, name: &str, filter: &str) -> bool {
 }
 
 /// The version of Kubernetes whose defaults are listed.
-pub fn version() -> String {
+pub fn kubernetes_version() -> String {
     crate::cluster::KubernetesVersion::NEWEST.to_string()
 }
 
 /// The simulated settings that have `filter` in one of their names.
-pub fn simulated(filter: &str) -> Vec<SettingInfo> {
+pub fn simulated_settings(filter: &str) -> Vec<SettingInfo> {
     let is_match = |setting: &&SettingInfo| {
-        names(setting).iter().any(|name| matches(setting.component, name, filter))
+        names_and_aliases(setting).iter().any(|name| matches(setting.component, name, filter))
     };
     ALL.iter().filter(is_match).cloned().collect()
 }
 
-/// The real names that contain `filter` and are not simulated.
-pub fn not_simulated(filter: &str) -> Vec<UpstreamName> {
+/// Returns the upstream flag and field names that contain `filter` and are not simulated.
+pub fn unsimulated_names(filter: &str) -> Vec<UpstreamName> {
     let is_match = |real: &&UpstreamName| matches(real.component, real.name, filter);
     UPSTREAM_NAMES.iter().filter(is_match).filter(|real| !real.is_simulated()).copied().collect()
 }

@@ -36,7 +36,7 @@ pub(super) enum SettingPrecedence {
 #[derive(Clone, Debug)]
 pub(crate) struct Assignment {
     pub(crate) setting: SettingInfo,
-    /// As it would be written under the setting's own name.
+    /// The value, in the form used when this setting is assigned directly.
     pub(crate) value: String,
     pub(super) rank: SettingPrecedence,
 }
@@ -62,7 +62,11 @@ pub(super) fn error(code: &'static CodeText) -> Diagnostic {
     Diagnostic::error(code, SourceLocation::default())
 }
 
-pub(super) fn not_simulated(name: &str, origin: SettingOrigin, component: &str) -> Diagnostic {
+pub(super) fn not_simulated_error(
+    name: &str,
+    origin: SettingOrigin,
+    component: &str,
+) -> Diagnostic {
     error(&texts::NOT_SIMULATED).arg("name", name).arg("what", origin).arg("component", component)
 }
 
@@ -74,12 +78,13 @@ pub(super) fn value_not_simulated(name: &str, value: &str, kind: Arg) -> Diagnos
 ///
 /// Errors: the name or the value is invalid.
 pub(crate) fn resolve(name: &str, value: &str) -> Result<Vec<Assignment>, Diagnostic> {
-    list_valued_flags::expand(name, value).unwrap_or_else(|| Ok(vec![resolve_single(name, value)?]))
+    list_valued_flags::expand_list_flag(name, value)
+        .unwrap_or_else(|| Ok(vec![resolve_single(name, value)?]))
 }
 
 /// Whether the name is valid, in which case an error refers to the value.
 pub(crate) fn is_known(name: &str) -> bool {
-    find(name).is_ok() || list_valued_flags::find(name).is_some()
+    find(name).is_ok() || list_valued_flags::find_list_flag(name).is_some()
 }
 
 pub(super) fn resolve_single(name: &str, value: &str) -> Result<Assignment, Diagnostic> {
@@ -89,22 +94,24 @@ pub(super) fn resolve_single(name: &str, value: &str) -> Result<Assignment, Diag
             error(&texts::AMBIGUOUS_SETTING).arg("name", name).suggest(all)
         }
     })?;
-    setting.accepts(value).map_err(|expected| bad_value(&setting, (name, value), expected))?;
+    setting
+        .accepts(value)
+        .map_err(|expected| invalid_value_error(&setting, (name, value), expected))?;
     Ok(Assignment { setting, value: value.to_owned(), rank: SettingPrecedence::Named })
 }
 
 /// The diagnostic for an unknown or unsimulated setting.
 fn unknown_setting_error(name: &str, suggestions: Vec<String>) -> Diagnostic {
     let flag = split_component(name).1;
-    let real = upstream_flag_list::not_simulated(name);
+    let real = upstream_flag_list::find_unsimulated(name);
     if let Some(first) = real.first() {
         let alike = real.iter().filter(|entry| entry.origin == first.origin);
         let mut components: Vec<&str> = alike.map(|entry| entry.component).collect();
         components.dedup();
         let elsewhere = settings_named(flag).into_iter().map(SettingInfo::full_name);
-        return not_simulated(flag, first.origin, &components.join(", ")).suggest(elsewhere);
+        return not_simulated_error(flag, first.origin, &components.join(", ")).suggest(elsewhere);
     }
-    let others = upstream_flag_list::not_simulated(flag)
+    let others = upstream_flag_list::find_unsimulated(flag)
         .into_iter()
         .filter(|entry| names_match(entry.name, flag));
     let others = others.filter(|entry| entry.origin != SettingOrigin::FeatureGate);
@@ -125,7 +132,7 @@ fn unknown_setting_error(name: &str, suggestions: Vec<String>) -> Diagnostic {
     error(&texts::UNKNOWN_SETTING).arg("name", name).suggest(suggestions)
 }
 
-fn bad_value(
+fn invalid_value_error(
     setting: &SettingInfo,
     (name, value): (&str, &str),
     expected: &'static str,
@@ -158,14 +165,16 @@ fn bad_value(
 }
 
 /// Splits a `--set` argument. As in Go, a boolean flag without a value is true.
-pub(crate) fn split(text: &str) -> (&str, &str) {
+pub(crate) fn split_assignment(text: &str) -> (&str, &str) {
     let is_switch =
         || find(text).is_ok_and(|setting| setting.is_boolean() && setting.flag != "cloud-provider");
     text.split_once('=').unwrap_or_else(|| (text, if is_switch() { "true" } else { "" }))
 }
 
 /// The winning assignments by full name. Invalid entries are skipped.
-pub(crate) fn effective(configured: &ScenarioSettings) -> OrderedMap<String, EffectiveSetting<'_>> {
+pub(crate) fn effective_settings(
+    configured: &ScenarioSettings,
+) -> OrderedMap<String, EffectiveSetting<'_>> {
     let mut all = Vec::new();
     for (name, value) in configured {
         let assignments = resolve(&name.value, &value.value.0).into_iter().flatten();
@@ -194,12 +203,15 @@ pub(crate) fn effective(configured: &ScenarioSettings) -> OrderedMap<String, Eff
 }
 
 /// The full names and converted values to pass to the engine.
-pub(crate) fn values(configured: &ScenarioSettings) -> OrderedMap<String, String> {
-    effective(configured).values().map(|entry| entry.assignment.to_engine_format()).collect()
+pub(crate) fn engine_values(configured: &ScenarioSettings) -> OrderedMap<String, String> {
+    effective_settings(configured)
+        .values()
+        .map(|entry| entry.assignment.to_engine_format())
+        .collect()
 }
 
 /// Overrides the scenario's value for a setting, under any of its names.
-pub(crate) fn overlay(configured: &mut ScenarioSettings, assignment: Assignment) {
+pub(crate) fn override_setting(configured: &mut ScenarioSettings, assignment: Assignment) {
     configured
         .retain(|name, _| !find(&name.value).is_ok_and(|setting| setting == assignment.setting));
     let name = Spanned::bare(assignment.setting.full_name());
@@ -207,7 +219,7 @@ pub(crate) fn overlay(configured: &mut ScenarioSettings, assignment: Assignment)
 }
 
 /// Changes a plan's settings. Invalid input is passed through for the engine to reject.
-pub fn assign(settings: &mut OrderedMap<String, String>, name: &str, value: &str) {
+pub fn assign_setting(settings: &mut OrderedMap<String, String>, name: &str, value: &str) {
     match resolve(name, value) {
         Ok(all) => settings.extend(all.iter().map(Assignment::to_engine_format)),
         Err(_) => settings.extend([(name.to_owned(), value.to_owned())]),
@@ -224,7 +236,7 @@ pub fn check_assignment(
         return Some(diagnostic);
     }
     let mut changed = settings.clone();
-    assign(&mut changed, name, value);
+    assign_setting(&mut changed, name, value);
     let is_blocking = |conflict: &super::Conflict| {
         let is_ignored = conflict.diagnostic.code == &texts::IGNORED_SETTING;
         let is_changed =

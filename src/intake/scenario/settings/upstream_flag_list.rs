@@ -52,7 +52,8 @@ impl UpstreamName {
             SettingOrigin::AdmissionPlugin => list_valued_flags::is_simulated_plugin(self.name),
             SettingOrigin::Flag | SettingOrigin::Field | SettingOrigin::Prova => {
                 let full = format!("{}.{}", self.component, self.name);
-                !settings_named(&full).is_empty() || list_valued_flags::find(&full).is_some()
+                !settings_named(&full).is_empty()
+                    || list_valued_flags::find_list_flag(&full).is_some()
             }
         }
     }
@@ -67,7 +68,7 @@ impl UpstreamName {
 }
 
 /// The unsimulated upstream names that match `name`, exact spelling first.
-pub(super) fn not_simulated(name: &str) -> Vec<UpstreamName> {
+pub(super) fn find_unsimulated(name: &str) -> Vec<UpstreamName> {
     let (component, flag) = split_component(name);
     let in_component = |real: &&UpstreamName| {
         component.is_none_or(|name| {
@@ -88,6 +89,6 @@ pub(super) fn not_simulated(name: &str) -> Vec<UpstreamName> {
     matching
 }
 
-pub(super) fn names(origin: SettingOrigin) -> impl Iterator<Item = &'static str> {
+pub(super) fn names_with_origin(origin: SettingOrigin) -> impl Iterator<Item = &'static str> {
     UPSTREAM_NAMES.iter().filter(move |real| real.origin == origin).map(|real| real.name)
 }

@@ -30,7 +30,7 @@ pub(super) enum SettingUnit {
 }
 
 /// Source: the types in `--help` of the components; kubernetes/kubelet:config/v1beta1/types.go.
-pub(super) fn unit(setting: &SettingInfo) -> SettingUnit {
+pub(super) fn setting_unit(setting: &SettingInfo) -> SettingUnit {
     match setting.flag {
         "election-timeout" | "heartbeat-interval" => SettingUnit::Millis,
         "min-request-timeout" | "nodeLeaseDurationSeconds" | "evictionMaxPodGracePeriod" => {
@@ -49,12 +49,12 @@ pub(super) fn unit(setting: &SettingInfo) -> SettingUnit {
 }
 
 /// Converts an upstream-style value to the engine's format.
-pub(super) fn translate(setting: &SettingInfo, text: &str) -> Option<String> {
+pub(super) fn convert_value(setting: &SettingInfo, text: &str) -> Option<String> {
     let quantity = || text.parse::<Quantity>().ok();
     let with_unit = |unit: &str| {
         parse_go_integer(text).filter(|value| *value >= 0).map(|value| format!("{value}{unit}"))
     };
-    let unit = unit(setting);
+    let unit = setting_unit(setting);
     match unit {
         SettingUnit::Millis => with_unit("ms"),
         SettingUnit::Seconds => with_unit("s"),
@@ -141,7 +141,7 @@ pub(super) fn expected_format(setting: &SettingInfo, by_engine: &'static str) ->
     if by_engine.starts_with(AT_LEAST) {
         return by_engine;
     }
-    let form = match unit(setting) {
+    let form = match setting_unit(setting) {
         SettingUnit::Millis => FlagFormat::Millis,
         SettingUnit::Seconds => FlagFormat::Seconds,
         SettingUnit::Percent => FlagFormat::Percent,
@@ -158,7 +158,7 @@ pub(super) fn is_valid_upstream(setting: &SettingInfo, text: &str) -> bool {
     const IPVS: [&str; 9] = ["wrr", "lc", "wlc", "lblc", "lblcr", "dh", "sed", "nq", "mh"];
     let percent = text.strip_suffix('%').and_then(|number| number.parse::<f64>().ok());
     let is_percent = percent.is_some_and(|percent| (0.0..=100.0).contains(&percent));
-    match (unit(setting), setting.flag) {
+    match (setting_unit(setting), setting.flag) {
         (SettingUnit::Percent, _) => {
             is_percent || text.parse::<Quantity>().is_ok_and(|value| value.value() > 0)
         }
@@ -182,7 +182,7 @@ pub(super) fn is_valid_upstream(setting: &SettingInfo, text: &str) -> bool {
 /// Source: etcd-io/etcd:server/embed/config.go `Validate` (five heartbeats must fit into the election timeout);
 /// kubernetes/kubernetes:pkg/kubelet/apis/config/validation, pkg/kubelet/eviction/helpers.go,
 /// pkg/scheduler/apis/config/validation, cmd/kube-controller-manager/app/options/endpointslicecontroller.go.
-fn limit(setting: &SettingInfo) -> Option<&'static str> {
+fn upper_limit(setting: &SettingInfo) -> Option<&'static str> {
     Some(match setting.flag {
         "election-timeout" => "at most 50s",
         "heartbeat-interval" => "at most 10s",
@@ -190,7 +190,7 @@ fn limit(setting: &SettingInfo) -> Option<&'static str> {
         "percentageOfNodesToScore" | "InterPodAffinityArgs.hardPodAffinityWeight" => "at most 100",
         "max-endpoints-per-slice" => "at most 1000",
         "concurrent-service-endpoint-syncs" => "at most 50",
-        _ if unit(setting) == SettingUnit::Percent => "at most 100%",
+        _ if setting_unit(setting) == SettingUnit::Percent => "at most 100%",
         // These flags are 32-bit integers.
         "maxPods" | "eventRecordQPS" | "eventBurst" | "kubeAPIQPS" | "kubeAPIBurst" => INT32_LIMIT,
         flag if flag.starts_with("concurrent-") || flag == "kube-api-burst" => INT32_LIMIT,
@@ -202,12 +202,12 @@ const INT32_LIMIT: &str = "at most 2147483647";
 
 /// Returns the limit as an error if the converted value exceeds it.
 pub(super) fn check_limit(setting: &SettingInfo, value: &str) -> Result<(), &'static str> {
-    let Some(limit) = limit(setting) else { return Ok(()) };
+    let Some(limit) = upper_limit(setting) else { return Ok(()) };
     let max = limit.trim_start_matches(AT_MOST).trim_end_matches('%');
     if parse_amount(value) > parse_amount(max) { Err(limit) } else { Ok(()) }
 }
 
-/// A count, or a duration in nanoseconds.
+/// Parses a value as a count, or as a duration in nanoseconds.
 pub(super) fn parse_amount(text: &str) -> Option<u64> {
     text.parse().ok().or_else(|| text.parse::<Span>().ok().map(Span::as_nanos))
 }

@@ -33,14 +33,14 @@ pub enum SelectedTarget {
     },
     /// A pod.
     Pod {
-        /// `pod/web-1`.
+        /// The pod's object reference, such as `pod/web-1`.
         object: String,
         /// The pod's node.
         node: Option<String>,
     },
     /// A Deployment.
     Deployment {
-        /// `deployment/web`.
+        /// The Deployment's object reference, such as `deployment/web`.
         object: String,
         /// The desired number of replicas.
         replicas: i32,

@@ -60,7 +60,7 @@ impl RunKubectl {
     ///
     /// Errors: kubectl's usage error.
     #[doc(hidden)]
-    pub fn invocation(&self) -> Result<Invocation, String> {
+    pub fn parse_invocation(&self) -> Result<Invocation, String> {
         Invocation::new(&prova_kubectl::split(&self.command.value)?)
     }
 
@@ -77,7 +77,7 @@ impl StepAction for RunKubectl {
 
     fn check(&self, check: &mut ScenarioChecker<'_>) {
         let location = check.location(self.command.span);
-        match self.invocation() {
+        match self.parse_invocation() {
             Err(message) => {
                 let message =
                     message.lines().next().unwrap_or_default().trim_start_matches("error: ");
@@ -86,7 +86,7 @@ impl StepAction for RunKubectl {
             Ok(invocation) => {
                 let args = prova_kubectl::split(&self.command.value).unwrap_or_default();
                 let provided = usize::from(self.manifest.is_some());
-                let needed = invocation.files().len().max(manifest_files(&args).len());
+                let needed = invocation.referenced_files().len().max(manifest_files(&args).len());
                 if needed != provided || args.first().is_some_and(|verb| verb == "edit") {
                     check.push(Diagnostic::error(&KUBECTL_INPUT, location));
                 }
@@ -98,6 +98,6 @@ impl StepAction for RunKubectl {
         self.command.value.clone()
     }
 
-    // Executed by the run, because the REST layer is above this one.
+    // The scenario runner executes this step, because this crate cannot depend on the REST layer.
     fn carry_out(&self, _: &mut StepContext<'_>) {}
 }

@@ -255,7 +255,7 @@ pub fn fault_description(name: &str) -> Option<&'static FaultDescription> {
     Action::EVENTS.iter().copied().flatten().find(|description| description.name == name)
 }
 
-/// The former list of the [`Action::WORDS`] that neither are faults nor end one.
+/// The keywords in [`Action::WORDS`] that neither inject nor end a fault. Kept for compatibility.
 #[doc(hidden)]
 pub const STEPS: &[&str] = Action::WORDS.split_at(super::faults::FAULTS.len()).1;
 
@@ -263,7 +263,7 @@ pub const STEPS: &[&str] = Action::WORDS.split_at(super::faults::FAULTS.len()).1
 mod tests {
     use super::*;
     use crate::kernel::{Purpose, Slot};
-    use crate::scenario::load::{action, load};
+    use crate::scenario::load::{load, parse_action};
     use crate::scenario::source::InMemorySources;
     use crate::scenario::{Overrides, template};
     use crate::texts::assert_pair;
@@ -307,7 +307,7 @@ mod tests {
                 for round in 0.. {
                     assert!(round < 40, "shrinking {current:?} never ends");
                     let text = current.written().expect("a description");
-                    assert_eq!(action(&text, Lang::En).as_ref(), Ok(&current), "{text}");
+                    assert_eq!(parse_action(&text, Lang::En).as_ref(), Ok(&current), "{text}");
                     let simpler = current.simpler();
                     assert!(!simpler.contains(&current), "{current:?} is no simpler than itself");
                     let Some(next) = simpler.get(rng.index(simpler.len())) else { break };

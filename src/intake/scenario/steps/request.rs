@@ -1,4 +1,5 @@
-//! The step that sends one write request to the Kubernetes API. Served sessions are saved as these.
+//! The step that sends one write request to the Kubernetes API. Writes made during a served session are saved
+//! as steps of this kind.
 
 use std::fmt::Write as _;
 
@@ -150,6 +151,6 @@ impl StepAction for SendRequest {
         format!("{} {path}", self.method.value)
     }
 
-    // Sent by the run, because the REST layer is above this one.
+    // The scenario runner sends the request, because this crate cannot depend on the REST layer.
     fn carry_out(&self, _: &mut StepContext<'_>) {}
 }

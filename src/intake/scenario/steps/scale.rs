@@ -13,7 +13,7 @@ use crate::wire::kubectl_messages::KubectlCommand;
 #[doc(hidden)]
 pub use crate::aliases::scenario_steps_scale::*;
 
-/// `scale("deployment/frontend", 5)`.
+/// Sets the replica count of a workload: `scale("deployment/frontend", 5)`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "Scale")]
 pub struct ScaleWorkload {

@@ -11,7 +11,7 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
-/// `set_image("deployment/frontend", "shop/frontend:v2")`.
+/// Changes the container image of a workload: `set_image("deployment/frontend", "shop/frontend:v2")`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct SetImage {
     /// The Deployment, StatefulSet or DaemonSet.

@@ -10,7 +10,7 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
-/// `untaint("n2", "disk")`.
+/// Removes a taint from a node: `untaint("n2", "disk")`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Untaint {
     /// The name of the node.

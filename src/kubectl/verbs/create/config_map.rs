@@ -1,4 +1,4 @@
-//! The generator of ConfigMaps, and the data sources that Secrets share.
+//! Implements `kubectl create configmap`, and the data source flags shared with `kubectl create secret`.
 
 use std::collections::BTreeMap;
 
@@ -34,7 +34,7 @@ pub(super) fn read_data_sources(cx: &mut Context<'_>, object: &Value) -> Result<
     {
         return fail("from-env-file cannot be combined with from-file or from-literal");
     }
-    for source in args.list("from-file") {
+    for source in args.get_list("from-file") {
         let (key, path) =
             source.split_once('=').unwrap_or((source.rsplit('/').next().unwrap_or(source), source));
         entries.push((
@@ -48,7 +48,7 @@ pub(super) fn read_data_sources(cx: &mut Context<'_>, object: &Value) -> Result<
             pair.ok_or(format!("invalid literal source {source}, expected key=value"))?;
         entries.push((key.to_owned(), value.into()));
     }
-    for path in args.list("from-env-file") {
+    for path in args.get_list("from-env-file") {
         let bytes =
             cx.read_file(path).map_err_message(|error| format!("error reading {path}: {error}"))?;
         let text = String::from_utf8_lossy(&bytes);

@@ -1,4 +1,4 @@
-//! The generator of PodDisruptionBudgets.
+//! Implements `kubectl create poddisruptionbudget`.
 
 use serde_json::json;
 
@@ -22,7 +22,7 @@ pub(in crate::verbs) const DISRUPTION_BUDGET: Verb = Verb {
 fn create_disruption_budget(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     let mut object = new_object(args, "policy/v1", "PodDisruptionBudget")?;
-    if args.text("selector").is_empty() {
+    if args.get_str("selector").is_empty() {
         return fail("a selector must be specified");
     }
     let (flag, field, amount) = match (args.get("min-available"), args.get("max-unavailable")) {
@@ -37,7 +37,7 @@ fn create_disruption_budget(cx: &mut Context<'_>) -> Result {
         return fail(format!("invalid format specified for {flag}"));
     }
     object.set(field, int_or_string(amount));
-    object.set("spec.selector", label_selector_text::parse_selector(args.text("selector"))?);
+    object.set("spec.selector", label_selector_text::parse_selector(args.get_str("selector"))?);
     object.set("status", json!({"currentHealthy": 0, "desiredHealthy": 0, "disruptionsAllowed": 0, "expectedPods": 0}));
     create_and_print(cx, "poddisruptionbudgets", "poddisruptionbudgets:", object)
 }

@@ -1,4 +1,4 @@
-//! The generator of Ingresses.
+//! Implements `kubectl create ingress`.
 
 use serde_json::{Value, json};
 
@@ -75,7 +75,7 @@ fn create_ingress(cx: &mut Context<'_>) -> Result {
                 .ok_or("default-backend should be in format servicename:serviceport".to_owned())?,
         );
     }
-    object.set_unless_empty("spec.ingressClassName", args.text("class"));
+    object.set_unless_empty("spec.ingressClassName", args.get_str("class"));
     object.set_unless_empty("spec.rules", rules);
     object.set_unless_empty("spec.tls", tls);
     object.set("status.loadBalancer", json!({}));

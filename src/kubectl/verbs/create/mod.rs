@@ -21,7 +21,7 @@ use crate::object_selection::SelectOptions;
 use crate::output_formats::{self, Printer};
 use crate::resource_discovery;
 use crate::verbs::mutation_helpers::{require_files, with_saved_config};
-use crate::verbs::{FILES, VALIDATE, Verb, WRITE};
+use crate::verbs::{FILE_FLAGS, VALIDATE_FLAG, Verb, WRITE_FLAGS};
 
 pub(super) use config_map::CONFIG_MAP;
 pub(super) use disruption_budget::DISRUPTION_BUDGET;
@@ -42,9 +42,9 @@ pub(super) const VERB: Verb = Verb {
     usage: "-f FILE",
     summary: "Create a resource from a file",
     flags: &[
-        FILES,
-        WRITE,
-        VALIDATE,
+        FILE_FLAGS,
+        WRITE_FLAGS,
+        VALIDATE_FLAG,
         output_formats::FLAGS,
         "l/selector= save-config !edit !raw= !windows-line-endings !record",
     ],
@@ -63,7 +63,8 @@ fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     require_files(args)?;
     let printer = Printer::new(cx)?;
-    let selection = cx.select(SelectOptions { is_offline: true, ..SelectOptions::default() })?;
+    let selection =
+        cx.select_objects(SelectOptions { is_offline: true, ..SelectOptions::default() })?;
     if selection.items.is_empty() && selection.errors.is_empty() {
         return fail("no objects passed to create");
     }
@@ -71,7 +72,7 @@ fn run(cx: &mut Context<'_>) -> Result {
         let mut object = with_saved_config(args, &item.object);
         if !printer.is_client_dry_run() {
             object.remove("metadata", "resourceVersion");
-            let created = cx.write("POST", &item.collection(), MANAGER, &object);
+            let created = cx.write("POST", &item.collection_path(), MANAGER, &object);
             object = created.map_err(|error| error.with_source("creating", &item.source))?;
         }
         printer.print_next(cx, &object, "created", selection.is_first(item))
@@ -92,7 +93,7 @@ fn new_object(args: &KubectlArgs, api_version: &str, kind: &str) -> Result<Value
 }
 
 /// Creates a generated object, unless this is a dry run on the client.
-pub(super) fn submit(
+pub(super) fn create_object(
     cx: &mut Context<'_>,
     printer: &Printer,
     plural: &str,
@@ -102,7 +103,7 @@ pub(super) fn submit(
     let (args, mut namespace) = (cx.args, "");
     if !CLUSTER_SCOPED.contains(&plural) {
         namespace = args.namespace();
-        object.set_unless_empty("metadata.namespace", args.text("namespace"));
+        object.set_unless_empty("metadata.namespace", args.get_str("namespace"));
     }
     let object = with_saved_config(args, &object);
     if printer.is_client_dry_run() {
@@ -110,7 +111,7 @@ pub(super) fn submit(
     }
     cx.write(
         "POST",
-        &resource_discovery::path(object.text("apiVersion"), plural, namespace, ""),
+        &resource_discovery::resource_path(object.text("apiVersion"), plural, namespace, ""),
         manager,
         &object,
     )
@@ -119,9 +120,9 @@ pub(super) fn submit(
 /// Creates and prints a generated object. If `subject` is set, errors are prefixed with "failed to create"
 /// and `subject`.
 fn create_and_print(cx: &mut Context<'_>, plural: &str, subject: &str, object: Value) -> Result {
-    let printer = Printer::typed(cx)?;
+    let printer = Printer::for_typed_objects(cx)?;
     let created =
-        submit(cx, &printer, plural, MANAGER, object).catch_failure()?.map_err(|error| {
+        create_object(cx, &printer, plural, MANAGER, object).catch_failure()?.map_err(|error| {
             match subject {
                 "" => error,
                 _ => Error::Message(format!("failed to create {subject} {error}")),

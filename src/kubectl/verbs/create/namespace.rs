@@ -1,4 +1,4 @@
-//! The generator of Namespaces.
+//! Implements `kubectl create namespace`.
 
 use serde_json::json;
 

@@ -1,4 +1,4 @@
-//! The generator of PriorityClasses.
+//! Implements `kubectl create priorityclass`.
 
 use crate::context::Context;
 use crate::error::Result;
@@ -18,9 +18,9 @@ pub(in crate::verbs) const PRIORITY_CLASS: Verb = Verb {
 fn create_priority_class(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     let mut object = new_object(args, "scheduling.k8s.io/v1", "PriorityClass")?;
-    object.set("value", args.int("value").unwrap_or(0));
+    object.set("value", args.get_int("value").unwrap_or(0));
     object.set("preemptionPolicy", args.get("preemption-policy").unwrap_or("PreemptLowerPriority"));
     object.set_unless_empty("globalDefault", args.is_on("global-default"));
-    object.set_unless_empty("description", args.text("description"));
+    object.set_unless_empty("description", args.get_str("description"));
     create_and_print(cx, "priorityclasses", "priorityclass:", object)
 }

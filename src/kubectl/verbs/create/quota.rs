@@ -1,4 +1,4 @@
-//! The generator of ResourceQuotas.
+//! Implements `kubectl create quota`.
 
 use serde_json::{Value, json};
 
@@ -38,7 +38,7 @@ fn create_quota(cx: &mut Context<'_>) -> Result {
     let mut object = new_object(cx.args, "v1", "ResourceQuota")?;
     object.set("spec", json!({}));
     object.set("status", json!({}));
-    object.set_unless_empty("spec.hard", parse_resource_list(cx.args.text("hard"))?);
-    object.set_unless_empty("spec.scopes", cx.args.list("scopes"));
+    object.set_unless_empty("spec.hard", parse_resource_list(cx.args.get_str("hard"))?);
+    object.set_unless_empty("spec.scopes", cx.args.get_list("scopes"));
     create_and_print(cx, "resourcequotas", "quota:", object)
 }

@@ -1,4 +1,4 @@
-//! The generators of ServiceAccounts, their tokens, roles and bindings.
+//! Implements `kubectl create` for ServiceAccounts, tokens, roles and role bindings.
 
 use std::collections::BTreeMap;
 
@@ -82,16 +82,21 @@ pub(in crate::verbs) const CLUSTER_ROLE_BINDING: Verb = Verb {
     summary: "Create a cluster role binding",
     flags: &[GENERATOR_FLAGS, SUBJECT_FLAGS],
     run: |cx| {
-        cx.args.require(&["clusterrole"]).and_then(|()| create_binding(cx, "ClusterRoleBinding"))
+        cx.args
+            .require_flags(&["clusterrole"])
+            .and_then(|()| create_binding(cx, "ClusterRoleBinding"))
     },
 };
 
 fn create_token(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    let path =
-        resource_discovery::path("v1", "serviceaccounts", args.namespace(), name_operand(args)?)
-            + "/token";
-    let printer = Printer::typed(cx)?;
+    let path = resource_discovery::resource_path(
+        "v1",
+        "serviceaccounts",
+        args.namespace(),
+        name_operand(args)?,
+    ) + "/token";
+    let printer = Printer::for_typed_objects(cx)?;
     let nanos = args.duration_nanos("duration").unwrap_or(0);
     if nanos < 0 {
         return fail("--duration must be greater than or equal to 0");
@@ -101,7 +106,7 @@ fn create_token(cx: &mut Context<'_>) -> Result {
     let mut request = json!({"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "metadata": {}, "spec": {}});
     request.set_unless_empty("spec.audiences", args.get_all("audience"));
     request.set_unless_empty("spec.expirationSeconds", nanos / SECOND_NANOS);
-    match (args.text("bound-object-kind"), args.text("bound-object-name")) {
+    match (args.get_str("bound-object-kind"), args.get_str("bound-object-name")) {
         ("", "") if args.get("bound-object-uid").is_none() => {}
         ("", "") => {
             return fail("--bound-object-uid can only be set if --bound-object-kind is provided");
@@ -117,7 +122,7 @@ fn create_token(cx: &mut Context<'_>) -> Result {
                 "spec.boundObjectRef",
                 json!({"apiVersion": "v1", "kind": kind, "name": name}),
             );
-            request.set_unless_empty("spec.boundObjectRef.uid", args.text("bound-object-uid"));
+            request.set_unless_empty("spec.boundObjectRef.uid", args.get_str("bound-object-uid"));
         }
         _ => return fail("supported --bound-object-kind values are Node, Pod, Secret"),
     }
@@ -130,7 +135,7 @@ fn create_token(cx: &mut Context<'_>) -> Result {
     }
 }
 
-fn distinct<T: PartialEq>(items: impl IntoIterator<Item = T>) -> Vec<T> {
+fn deduplicate<T: PartialEq>(items: impl IntoIterator<Item = T>) -> Vec<T> {
     items.into_iter().fold(Vec::new(), |mut unique, item| {
         if !unique.contains(&item) {
             unique.push(item);
@@ -143,7 +148,7 @@ fn create_role(cx: &mut Context<'_>, kind: &str, subject: &str) -> Result {
     let args = cx.args;
     let mut object = new_object(args, API_VERSION, kind)?;
     let plural = kind.to_lowercase() + "s";
-    let (urls, mut verbs) = (args.list("non-resource-url"), distinct(args.list("verb")));
+    let (urls, mut verbs) = (args.get_list("non-resource-url"), deduplicate(args.get_list("verb")));
     if let Some(selector) = args.get("aggregation-rule") {
         if !verbs.is_empty() || !urls.is_empty() || args.get("resource").is_some() {
             return fail(
@@ -177,10 +182,10 @@ fn create_role(cx: &mut Context<'_>, kind: &str, subject: &str) -> Result {
         cx.warn(&format!("'{verb}' is not a standard resource verb"));
     }
     let mut groups = BTreeMap::<String, Vec<String>>::new();
-    for text in args.list("resource") {
+    for text in args.get_list("resource") {
         let (type_name, subresource) = text.split_at(text.find('/').unwrap_or(text.len()));
         let (plural, group) = type_name.split_once('.').unwrap_or((type_name, ""));
-        let (plural, group) = match cx.discovery()?.find(type_name) {
+        let (plural, group) = match cx.discovery()?.find_resource(type_name) {
             _ if plural == "*" => (plural.to_owned(), group.to_owned()),
             Ok(resource) => (resource.plural.clone(), resource.group.clone()),
             Err(_) if verbs == ["impersonate"] => (plural.to_owned(), group.to_owned()),
@@ -190,8 +195,8 @@ fn create_role(cx: &mut Context<'_>, kind: &str, subject: &str) -> Result {
     }
     let rule = |(group, resources): (String, Vec<String>)| {
         let mut rule =
-            json!({"apiGroups": [group], "resources": distinct(resources), "verbs": verbs});
-        rule.set_unless_empty("resourceNames", distinct(args.get_all("resource-name")));
+            json!({"apiGroups": [group], "resources": deduplicate(resources), "verbs": verbs});
+        rule.set_unless_empty("resourceNames", deduplicate(args.get_all("resource-name")));
         rule
     };
     let mut rules: Vec<Value> = groups.into_iter().map(rule).collect();

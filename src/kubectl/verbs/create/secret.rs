@@ -1,4 +1,4 @@
-//! The generators of Secrets.
+//! Implements the `kubectl create secret` subcommands.
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
@@ -20,7 +20,7 @@ pub(in crate::verbs) const SECRET_GENERIC: Verb = Verb {
     run: |cx| {
         let object = new_object(cx.args, "v1", "Secret")?;
         let data = read_data_sources(cx, &object)?;
-        create_secret(cx, object, cx.args.text("type"), data)
+        create_secret(cx, object, cx.args.get_str("type"), data)
     },
     ..CONFIG_MAP
 };
@@ -63,11 +63,11 @@ fn create_secret(
 fn create_tls_secret(cx: &mut Context<'_>) -> Result {
     let (args, mut data) = (cx.args, DataEntries::new());
     let object = new_object(args, "v1", "Secret")?;
-    if args.text("cert").is_empty() || args.text("key").is_empty() {
+    if args.get_str("cert").is_empty() || args.get_str("key").is_empty() {
         return fail("key and cert must be specified");
     }
     for (key, flag, label) in [("tls.crt", "cert", "certificate"), ("tls.key", "key", "key")] {
-        let path = args.text(flag);
+        let path = args.get_str(flag);
         let bytes = cx
             .read_file(path)
             .map_err_message(|error| format!("Cannot read file {path}, {error}"))?;
@@ -82,7 +82,7 @@ fn create_tls_secret(cx: &mut Context<'_>) -> Result {
 fn create_registry_secret(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     let object = new_object(args, "v1", "Secret")?;
-    let (user, password) = (args.text("docker-username"), args.text("docker-password"));
+    let (user, password) = (args.get_str("docker-username"), args.get_str("docker-password"));
     if user.is_empty() || password.is_empty() {
         return fail(
             "either --from-file or the combination of --docker-username, --docker-password and \
@@ -94,7 +94,7 @@ fn create_registry_secret(cx: &mut Context<'_>) -> Result {
     let fields = [
         ("username", user),
         ("password", password),
-        ("email", args.text("docker-email")),
+        ("email", args.get_str("docker-email")),
         ("auth", &auth),
     ];
     let fields = fields.iter().filter(|(_, value)| !value.is_empty());

@@ -1,4 +1,4 @@
-//! The generators of Services.
+//! Implements the `kubectl create service` subcommands.
 
 use serde_json::{Value, json};
 
@@ -41,7 +41,9 @@ pub(in crate::verbs) const EXTERNAL_NAME: Verb = Verb {
     usage: "NAME --external-name=HOST",
     summary: "Create an ExternalName service",
     flags: &[GENERATOR_FLAGS, "tcp= external-name="],
-    run: |cx| cx.args.require(&["external-name"]).and_then(|()| create_service(cx, "ExternalName")),
+    run: |cx| {
+        cx.args.require_flags(&["external-name"]).and_then(|()| create_service(cx, "ExternalName"))
+    },
 };
 
 pub(in crate::verbs) fn new_service(name: &str) -> Value {
@@ -52,26 +54,26 @@ fn create_service(cx: &mut Context<'_>, service_type: &str) -> Result {
     let args = cx.args;
     let mut object = new_service(name_operand(args)?);
     if args.get("tcp").is_none()
-        && args.text("clusterip") != "None"
+        && args.get_str("clusterip") != "None"
         && service_type != "ExternalName"
     {
         return fail("at least one tcp port specifier must be provided");
     }
     let mut ports = Vec::new();
-    for pair in args.list("tcp") {
+    for pair in args.get_list("tcp") {
         let (port, target) = pair.split_once(':').unwrap_or((pair, pair));
         let number: u16 = port
             .parse()
             .map_err(|_| format!("strconv.ParseUint: parsing {}: invalid syntax", quote(port)))?;
         let mut port = json!({"name": pair.replace(':', "-"), "port": number, "protocol": "TCP", "targetPort": int_or_string(target)});
-        port.set_unless_empty("nodePort", args.int("node-port"));
+        port.set_unless_empty("nodePort", args.get_int("node-port"));
         ports.push(port);
     }
     let labels = json!({"app": object.name()});
     object.set("spec", json!({"type": service_type, "selector": labels}));
     object.set("metadata.labels", labels);
     object.set_unless_empty("spec.ports", ports);
-    object.set_unless_empty("spec.clusterIP", args.text("clusterip"));
-    object.set_unless_empty("spec.externalName", args.text("external-name"));
+    object.set_unless_empty("spec.clusterIP", args.get_str("clusterip"));
+    object.set_unless_empty("spec.externalName", args.get_str("external-name"));
     create_and_print(cx, "services", &format!("{service_type} service:"), object)
 }

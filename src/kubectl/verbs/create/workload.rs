@@ -1,4 +1,4 @@
-//! The generators of Deployments, Jobs and CronJobs.
+//! Implements `kubectl create` for Deployments, Jobs and CronJobs.
 
 use prova_protocol::kubectl_rules::job;
 use serde_json::{Value, json};
@@ -47,9 +47,9 @@ fn new_container(args: &KubectlArgs, name: &str, image: &str) -> Value {
 
 fn create_deployment(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    args.require(&["image"])?;
+    args.require_flags(&["image"])?;
     let mut object = new_object(args, "apps/v1", "Deployment")?;
-    let images = args.list("image");
+    let images = args.get_list("image");
     if images.len() > 1 && args.operands.len() > 1 {
         return fail("cannot specify multiple --image options and command");
     }
@@ -64,12 +64,12 @@ fn create_deployment(cx: &mut Context<'_>) -> Result {
     };
     let mut containers: Vec<Value> =
         images.iter().map(|image| new_container(args, &name(image), image)).collect();
-    if let (Some(first), Some(port @ 0..)) = (containers.first_mut(), args.int("port")) {
+    if let (Some(first), Some(port @ 0..)) = (containers.first_mut(), args.get_int("port")) {
         first.set("ports", json!([{"containerPort": port}]));
     }
     let labels = json!({"app": object.name()});
     let spec = json!({
-        "replicas": args.int("replicas").unwrap_or(1),
+        "replicas": args.get_int("replicas").unwrap_or(1),
         "selector": {"matchLabels": labels},
         "strategy": {},
         "template": {"metadata": {"labels": labels}, "spec": {"containers": containers}},
@@ -81,7 +81,7 @@ fn create_deployment(cx: &mut Context<'_>) -> Result {
 }
 
 fn job_spec(args: &KubectlArgs, name: &str, restart_policy: &str) -> Value {
-    let spec = json!({"containers": [new_container(args, name, args.text("image"))], "restartPolicy": restart_policy});
+    let spec = json!({"containers": [new_container(args, name, args.get_str("image"))], "restartPolicy": restart_policy});
     json!({"template": {"metadata": {}, "spec": spec}})
 }
 
@@ -89,15 +89,15 @@ fn create_job(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     let mut object = new_object(args, "batch/v1", "Job")?;
     object.set("status", json!({}));
-    if args.text("image").is_empty() == args.text("from").is_empty() {
+    if args.get_str("image").is_empty() == args.get_str("from").is_empty() {
         return fail("either --image or --from must be specified");
-    } else if args.text("from").is_empty() {
+    } else if args.get_str("from").is_empty() {
         object.set("spec", job_spec(args, object.name(), "Never"));
         return create_and_print(cx, "jobs", "job:", object);
     } else if args.operands.len() > 1 {
         return fail("cannot specify --from and command");
     }
-    let selection = cx.select_all(SelectOptions::by_name(&[args.text("from").to_owned()]))?;
+    let selection = cx.select_all(SelectOptions::by_name(&[args.get_str("from").to_owned()]))?;
     let [item] = &selection.items[..] else { return fail("from must be an existing cronjob") };
     if item.resource.kind != "CronJob" {
         return fail(format!("unknown object type {}", target_pod::go_type(&item.object)));
@@ -108,11 +108,11 @@ fn create_job(cx: &mut Context<'_>) -> Result {
 
 fn create_cron_job(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    args.require(&["image", "schedule"])?;
+    args.require_flags(&["image", "schedule"])?;
     let mut object = new_object(args, "batch/v1", "CronJob")?;
-    let spec = job_spec(args, object.name(), non_empty_or(args.text("restart"), "OnFailure"));
+    let spec = job_spec(args, object.name(), non_empty_or(args.get_str("restart"), "OnFailure"));
     object.set("spec.jobTemplate", json!({"metadata": {"name": object.name()}, "spec": spec}));
-    object.set("spec.schedule", args.text("schedule"));
+    object.set("spec.schedule", args.get_str("schedule"));
     object.set("status", json!({}));
     create_and_print(cx, "cronjobs", "cronjob:", object)
 }

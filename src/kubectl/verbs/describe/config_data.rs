@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::context::Context;
 use crate::error::Result;
 use crate::json_field_access::Json;
-use crate::verbs::describe::output_templates::{METADATA, fill};
+use crate::verbs::describe::output_templates::{METADATA, fill_template};
 
 fn decode_base64(text: &str) -> Vec<u8> {
     BASE64_STANDARD.decode(text).unwrap_or_default()
@@ -25,7 +25,7 @@ pub(super) fn describe_config_map(_: &mut Context<'_>, object: &Value) -> Result
         .map(|(key, value)| format!("{key}: {} bytes\n", decode_base64(value).len()));
     Ok(format!(
         "{}\nData\n====\n{data}\nBinaryData\n====\n{}\n",
-        fill(object, METADATA),
+        fill_template(object, METADATA),
         binary.collect::<String>()
     ))
 }
@@ -38,5 +38,5 @@ pub(super) fn describe_secret(_: &mut Context<'_>, secret: &Value) -> Result<Str
         _ => format!("{key}:\t{} bytes\n", decode_base64(value).len()),
     };
     let data: String = secret.pairs("data").into_iter().map(entry).collect();
-    Ok(fill(secret, &[METADATA, "\nType:\t{type}\n\nData\n====\n"].concat()) + &data)
+    Ok(fill_template(secret, &[METADATA, "\nType:\t{type}\n\nData\n====\n"].concat()) + &data)
 }

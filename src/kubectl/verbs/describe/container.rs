@@ -1,11 +1,11 @@
-//! The containers in the description of a pod or a pod template.
+//! Formats the containers of a pod or pod template for `kubectl describe`.
 
 use serde_json::Value;
 
 use crate::go_formatting::{join, non_empty_or};
 use crate::json_field_access::Json;
 use crate::quantity::{Quantity, QuantityExt};
-use crate::verbs::describe::output_templates::{fill, list_section, map_section};
+use crate::verbs::describe::output_templates::{fill_template, list_section, map_section};
 
 /// Describes a list of containers. `pod` is null for a pod template.
 pub(super) fn describe_containers(
@@ -20,14 +20,14 @@ pub(super) fn describe_containers(
     for container in containers {
         let status = statuses.iter().find(|status| status["name"] == container["name"]);
         let fill_status =
-            |template| status.map(|status| fill(status, template)).unwrap_or_default();
+            |template| status.map(|status| fill_template(status, template)).unwrap_or_default();
         text += &format!("{name_indent}{}:\n", container.text("name"));
         text += &fill_status("    Container ID:\t{containerID}\n");
-        text += &fill(container, "    Image:\t{image}\n");
+        text += &fill_template(container, "    Image:\t{image}\n");
         text += &fill_status("    Image ID:\t{imageID}\n");
         text += &format_ports(container, "Port", "{containerPort|0}/{protocol}");
         text += &format_ports(container, "Host Port", "{hostPort|0}/{protocol}");
-        text += &fill(
+        text += &fill_template(
             container,
             "?    SeccompProfile:\t{securityContext.seccompProfile.type}\n?      \
                  LocalhostProfile:\t{securityContext.seccompProfile.localhostProfile}\n?{command:\
@@ -64,8 +64,10 @@ pub(super) fn format_resources(resources: &Value, indent: &str) -> String {
 
 fn format_ports(container: &Value, title: &str, template: &str) -> String {
     let ports = container.list("ports");
-    let texts =
-        join(ports.iter().map(|port| fill(port, template) + &fill(port, "? ({name})")), ", ");
+    let texts = join(
+        ports.iter().map(|port| fill_template(port, template) + &fill_template(port, "? ({name})")),
+        ", ",
+    );
     format!(
         "    {title}{}:\t{}\n",
         if ports.len() > 1 { "s" } else { "" },
@@ -75,50 +77,54 @@ fn format_ports(container: &Value, title: &str, template: &str) -> String {
 
 fn format_state(title: &str, state: &Value) -> String {
     let details = if state.has("running") {
-        fill(&state["running"], "Running\n      Started:\t{startedAt:time}\n")
+        fill_template(&state["running"], "Running\n      Started:\t{startedAt:time}\n")
     } else if state.has("terminated") {
-        fill(
+        fill_template(
             &state["terminated"],
             "Terminated\n?      Reason:\t{reason}\n?      Message:\t{message}\n      Exit Code:\t{exitCode|0}\n\
              ?      Signal:\t{signal}\n      Started:\t{startedAt:time}\n      Finished:\t{finishedAt:time}\n",
         )
     } else {
-        fill(state, "Waiting\n?      Reason:\t{waiting.reason}\n")
+        fill_template(state, "Waiting\n?      Reason:\t{waiting.reason}\n")
     };
     format!("    {title}:\t{details}")
 }
 
 fn format_probe(probe: &Value) -> String {
     let action = if probe.has("exec") {
-        fill(probe, "exec {exec.command|[]}")
+        fill_template(probe, "exec {exec.command|[]}")
     } else if probe.has("httpGet") {
         let (scheme, path) =
             (probe.text("httpGet.scheme").to_lowercase(), probe.text("httpGet.path"));
         let slash = if path.is_empty() || path.starts_with('/') { "" } else { "/" };
         let path = path.replace('?', "%3F").replace(' ', "%20");
-        format!("http-get {scheme}://{}{slash}{path}", fill(probe, "{httpGet.host}:{httpGet.port}"))
+        format!(
+            "http-get {scheme}://{}{slash}{path}",
+            fill_template(probe, "{httpGet.host}:{httpGet.port}")
+        )
     } else if probe.has("tcpSocket") {
-        fill(probe, "tcp-socket {tcpSocket.host}:{tcpSocket.port}")
+        fill_template(probe, "tcp-socket {tcpSocket.host}:{tcpSocket.port}")
     } else if probe.has("grpc") {
-        fill(probe, "grpc <pod>:{grpc.port} {grpc.service}")
+        fill_template(probe, "grpc <pod>:{grpc.port} {grpc.service}")
     } else {
         "unknown".to_owned()
     };
     let timing = " delay={initialDelaySeconds|0}s timeout={timeoutSeconds|0}s \
                   period={periodSeconds|0}s #success={successThreshold|0} \
                   #failure={failureThreshold|0}";
-    action + &fill(probe, timing)
+    action + &fill_template(probe, timing)
 }
 
 fn format_env(container: &Value, pod: &Value) -> String {
-    let mut text = fill(container, "?{envFrom:if}    Environment Variables from:\n");
+    let mut text = fill_template(container, "?{envFrom:if}    Environment Variables from:\n");
     for source in container.list("envFrom") {
         let (kind, key) = if source.has("secretRef") {
             ("Secret", "secretRef")
         } else {
             ("ConfigMap", "configMapRef")
         };
-        let (name, prefix) = (source[key].text("name"), fill(source, "? with prefix '{prefix}'"));
+        let (name, prefix) =
+            (source[key].text("name"), fill_template(source, "? with prefix '{prefix}'"));
         text += &format!(
             "      {name}\t{kind}{prefix}\tOptional: {}\n",
             source[key].is_true("optional")
@@ -133,16 +139,16 @@ fn format_env(container: &Value, pod: &Value) -> String {
         let from = &variable["valueFrom"];
         let value = if from.has("fieldRef") {
             resolve_field_ref(pod, from.text("fieldRef.fieldPath"))
-                + &fill(&from["fieldRef"], " ({apiVersion}:{fieldPath})")
+                + &fill_template(&from["fieldRef"], " ({apiVersion}:{fieldPath})")
         } else if from.has("resourceFieldRef") {
             resolve_resource_field_ref(container, &from["resourceFieldRef"])
         } else if from.has("secretKeyRef") {
-            fill(
+            fill_template(
                 &from["secretKeyRef"],
                 "<set to the key '{key}' in secret '{name}'>\tOptional: {optional|false}",
             )
         } else if from.has("configMapKeyRef") {
-            fill(
+            fill_template(
                 &from["configMapKeyRef"],
                 "<set to the key '{key}' of config map '{name}'>\tOptional: {optional|false}",
             )
@@ -188,8 +194,8 @@ fn format_mounts(container: &Value) -> String {
         let mode = if mount.is_true("readOnly") { "ro" } else { "rw" };
         text += &format!(
             "      {} ({mode}{})\n",
-            fill(mount, "{mountPath} from {name}"),
-            fill(mount, "?,path=\"{subPath}\"")
+            fill_template(mount, "{mountPath} from {name}"),
+            fill_template(mount, "?,path=\"{subPath}\"")
         );
     }
     text + &list_section(

@@ -23,9 +23,9 @@ use crate::json_field_access::{Json, go_format};
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::resource_discovery::{self, qualified_name};
 use crate::tab_writer;
-use crate::verbs::{FILES, Verb, events, get};
+use crate::verbs::{FILE_FLAGS, Verb, events, get};
 
-use output_templates::{METADATA, fill};
+use output_templates::{METADATA, fill_template};
 pub(super) use pod::describe_pod_template as template_text;
 pub(super) use rbac::rule_rows;
 
@@ -34,11 +34,11 @@ pub(super) const VERB: Verb = Verb {
     aliases: &[],
     usage: "(TYPE [NAME_PREFIX | -l SELECTOR] | TYPE/NAME | -f FILE)",
     summary: "Show details of a resource or a group of resources",
-    flags: &[FILES, "A/all-namespaces l/selector= show-events chunk-size=int"],
+    flags: &[FILE_FLAGS, "A/all-namespaces l/selector= show-events chunk-size=int"],
     run,
 };
 
-/// Returns tab-separated text.
+/// A function that describes one object as tab-separated text.
 type Describer = fn(&mut Context<'_>, &Value) -> Result<String>;
 
 /// Whether a description ends with the object's events.
@@ -84,9 +84,9 @@ fn run(cx: &mut Context<'_>) -> Result {
     if args.operands.is_empty() && args.get("filename").is_none() {
         return fail(get::MISSING_TYPE.replace("VERB", "describe"));
     }
-    let selection = cx.select(SelectOptions::by_name_or_all(&args.operands))?;
+    let selection = cx.select_objects(SelectOptions::by_name_or_all(&args.operands))?;
     if let ([kind, prefix], [missing]) = (&args.operands[..], &selection.errors[..])
-        && missing.code() == 404
+        && missing.status_code() == 404
         && !kind.contains(',')
     {
         if kind.contains('/') {
@@ -130,7 +130,8 @@ fn describe_events(cx: &mut Context<'_>, object: &Value) -> Result<String> {
     ];
     // The kubelet refers to its node with the name in place of the UID.
     uids.extend((kind == "Node" && uids[0] != name).then_some(name));
-    let (path, mut events) = (resource_discovery::path("v1", "events", namespace, ""), Vec::new());
+    let (path, mut events) =
+        (resource_discovery::resource_path("v1", "events", namespace, ""), Vec::new());
     for uid in uids {
         let terms = [("name", name), ("namespace", namespace), ("kind", kind), ("uid", uid)];
         let terms = terms.iter().filter(|(key, value)| *key != "uid" || !value.is_empty());
@@ -165,7 +166,7 @@ fn describe_generic(_: &mut Context<'_>, object: &Value) -> Result<String> {
     for key in ["managedFields", "name", "namespace", "labels", "annotations"] {
         rest.remove("metadata", key);
     }
-    Ok(fill(object, METADATA) + &format_unstructured(&rest, ""))
+    Ok(fill_template(object, METADATA) + &format_unstructured(&rest, ""))
 }
 
 fn format_unstructured(value: &Value, indent: &str) -> String {

@@ -10,16 +10,24 @@ use crate::go_formatting::non_empty_or;
 use crate::json_field_access::Json;
 use crate::resource_discovery;
 use crate::verbs::describe::output_templates::{
-    LABELS_AND_ANNOTATIONS, NAME, NAME_AND_NAMESPACE, fill, list_section,
+    LABELS_AND_ANNOTATIONS, NAME, NAME_AND_NAMESPACE, fill_template, list_section,
 };
 
 pub(super) fn describe_namespace(cx: &mut Context<'_>, namespace: &Value) -> Result<String> {
-    let quotas =
-        cx.list(&resource_discovery::path("v1", "resourcequotas", namespace.name(), ""), "", "")?;
-    let ranges =
-        cx.list(&resource_discovery::path("v1", "limitranges", namespace.name(), ""), "", "")?;
-    let mut text =
-        fill(namespace, &[NAME, LABELS_AND_ANNOTATIONS, "Status:\t{status.phase}\n"].concat());
+    let quotas = cx.list(
+        &resource_discovery::resource_path("v1", "resourcequotas", namespace.name(), ""),
+        "",
+        "",
+    )?;
+    let ranges = cx.list(
+        &resource_discovery::resource_path("v1", "limitranges", namespace.name(), ""),
+        "",
+        "",
+    )?;
+    let mut text = fill_template(
+        namespace,
+        &[NAME, LABELS_AND_ANNOTATIONS, "Status:\t{status.phase}\n"].concat(),
+    );
     text += &list_section(
         namespace,
         "status.conditions",
@@ -38,7 +46,7 @@ pub(super) fn describe_namespace(cx: &mut Context<'_>, namespace: &Value) -> Res
 }
 
 pub(super) fn describe_quota(_: &mut Context<'_>, quota: &Value) -> Result<String> {
-    Ok(fill(quota, NAME_AND_NAMESPACE) + &format_quota(quota, "", "----"))
+    Ok(fill_template(quota, NAME_AND_NAMESPACE) + &format_quota(quota, "", "----"))
 }
 
 fn format_quota(quota: &Value, indent: &str, rule: &str) -> String {
@@ -82,7 +90,7 @@ fn format_quota(quota: &Value, indent: &str, rule: &str) -> String {
 }
 
 pub(super) fn describe_limit_range(_: &mut Context<'_>, range: &Value) -> Result<String> {
-    Ok(fill(range, NAME_AND_NAMESPACE) + &format_limits(std::slice::from_ref(range), ""))
+    Ok(fill_template(range, NAME_AND_NAMESPACE) + &format_limits(std::slice::from_ref(range), ""))
 }
 
 fn format_limits(ranges: &[Value], indent: &str) -> String {

@@ -9,7 +9,8 @@ use crate::error::{Catch, Result};
 use crate::go_formatting::{join, non_empty_or};
 use crate::json_field_access::Json;
 use crate::verbs::describe::output_templates::{
-    LABELS_AND_ANNOTATIONS, METADATA, NAME, NAME_AND_NAMESPACE, fill, fill_each, list_section,
+    LABELS_AND_ANNOTATIONS, METADATA, NAME, NAME_AND_NAMESPACE, fill_each, fill_template,
+    list_section,
 };
 use crate::{label_selector_text, resource_discovery};
 
@@ -18,7 +19,8 @@ fn list_endpoint_slices(
     namespace: &str,
     service: &str,
 ) -> Result<Vec<Value>> {
-    let path = resource_discovery::path("discovery.k8s.io/v1", "endpointslices", namespace, "");
+    let path =
+        resource_discovery::resource_path("discovery.k8s.io/v1", "endpointslices", namespace, "");
     cx.list(&path, &format!("kubernetes.io/service-name={service}"), "")
 }
 
@@ -27,7 +29,7 @@ fn format_addresses(slices: &[Value], port_name: &str) -> String {
     let mut addresses = Vec::new();
     for slice in slices {
         let named = slice.list("ports").iter().filter(|port| port.text("name") == port_name);
-        let mut suffixes: Vec<String> = named.map(|port| fill(port, ":{port}")).collect();
+        let mut suffixes: Vec<String> = named.map(|port| fill_template(port, ":{port}")).collect();
         suffixes.extend(slice.list("ports").is_empty().then(String::new));
         for suffix in suffixes {
             let ready = slice
@@ -50,8 +52,8 @@ pub(super) fn describe_service(cx: &mut Context<'_>, service: &Value) -> Result<
     let slices = list_endpoint_slices(cx, service.namespace(), service.name())
         .catch_failure()?
         .unwrap_or_default();
-    let mut text = fill(service, METADATA);
-    text += &fill(
+    let mut text = fill_template(service, METADATA);
+    text += &fill_template(
         &service["spec"],
         "Selector:\t{selector:set}\nType:\t{type}\n?IP Family Policy:\t{ipFamilyPolicy}\nIP \
          Families:\t{ipFamilies:commas|<none>}\nIP:\t{clusterIP}\nIPs:\t{clusterIPs:\
@@ -62,12 +64,12 @@ pub(super) fn describe_service(cx: &mut Context<'_>, service: &Value) -> Result<
     if !balancers.is_empty() {
         let address = |entry: &Value| {
             non_empty_or(entry.text("ip"), entry.text("hostname")).to_owned()
-                + &fill(entry, "? ({ipMode})")
+                + &fill_template(entry, "? ({ipMode})")
         };
         text += &format!("LoadBalancer Ingress:\t{}\n", join(balancers.iter().map(address), ", "));
     }
     for port in service.list("spec.ports") {
-        text += &fill(
+        text += &fill_template(
             port,
             "Port:\t{name|<unset>}\t{port}/{protocol}\nTargetPort:\t{targetPort|0}/{protocol}\n?\
              {nodePort:if}NodePort:\t{name|<unset>}\t{nodePort}/{protocol}\n",
@@ -80,11 +82,11 @@ pub(super) fn describe_service(cx: &mut Context<'_>, service: &Value) -> Result<
                     NodePort:\t{healthCheckNodePort}\n?LoadBalancer Source \
                     Ranges:\t{loadBalancerSourceRanges:commas}\n?Traffic \
                     Distribution:\t{trafficDistribution}\n";
-    Ok(text + &fill(&service["spec"], policies))
+    Ok(text + &fill_template(&service["spec"], policies))
 }
 
 pub(super) fn describe_endpoints(_: &mut Context<'_>, object: &Value) -> Result<String> {
-    let mut text = fill(object, METADATA) + "Subsets:\n";
+    let mut text = fill_template(object, METADATA) + "Subsets:\n";
     for subset in object.list("subsets") {
         for (title, key) in [("Addresses", "addresses"), ("NotReadyAddresses", "notReadyAddresses")]
         {
@@ -108,7 +110,7 @@ pub(super) fn describe_endpoint_slice(_: &mut Context<'_>, slice: &Value) -> Res
                     TargetRef:\t{targetRef.kind}/{targetRef.name}\n    \
                     NodeName:\t{nodeName|<unset>}\n    Zone:\t{zone|<unset>}\n";
     let endpoints = list_section(slice, "endpoints", "Endpoints:\n", endpoint);
-    let head = fill(slice, &[METADATA, "AddressType:\t{addressType}\n"].concat());
+    let head = fill_template(slice, &[METADATA, "AddressType:\t{addressType}\n"].concat());
     Ok(head
         + non_empty_or(&ports, "Ports: <unset>\n")
         + non_empty_or(&endpoints, "Endpoints: <none>\n"))
@@ -116,15 +118,16 @@ pub(super) fn describe_endpoint_slice(_: &mut Context<'_>, slice: &Value) -> Res
 
 fn describe_backend(cx: &mut Context<'_>, namespace: &str, backend: &Value) -> Result<String> {
     if !backend.has("service") {
-        return Ok(fill(
+        return Ok(fill_template(
             &backend["resource"],
             "APIGroup: {apiGroup|<none>}, Kind: {kind}, Name: {name}",
         ));
     }
     let (name, backend_port) = (backend.text("service.name"), backend.at("service.port"));
     let slices = list_endpoint_slices(cx, namespace, name).catch_failure()?;
-    let service =
-        cx.get(&resource_discovery::path("v1", "services", namespace, name)).catch_failure()?;
+    let service = cx
+        .get(&resource_discovery::resource_path("v1", "services", namespace, name))
+        .catch_failure()?;
     let endpoints = match (slices, service) {
         (Ok(slices), Ok(service)) => {
             let matches = |port: &&Value| {
@@ -145,7 +148,7 @@ fn describe_backend(cx: &mut Context<'_>, namespace: &str, backend: &Value) -> R
         }
         (Err(error), _) | (_, Err(error)) => format!("<error: {error}>"),
     };
-    Ok(format!("{name}:{} ({endpoints})", fill(backend_port, "{number}{name}")))
+    Ok(format!("{name}:{} ({endpoints})", fill_template(backend_port, "{number}{name}")))
 }
 
 pub(super) fn describe_ingress(cx: &mut Context<'_>, ingress: &Value) -> Result<String> {
@@ -158,7 +161,7 @@ pub(super) fn describe_ingress(cx: &mut Context<'_>, ingress: &Value) -> Result<
     } else {
         "<default>".to_owned()
     };
-    let mut text = fill(
+    let mut text = fill_template(
         ingress,
         "Name:\t{metadata.name}\nLabels:\t{metadata.labels:labels}\nNamespace:\t{metadata.\
          namespace}\n",
@@ -166,11 +169,11 @@ pub(super) fn describe_ingress(cx: &mut Context<'_>, ingress: &Value) -> Result<
     text += &format!(
         "Address:\t{}\n{}",
         join(addresses, ","),
-        fill(spec, "Ingress Class:\t{ingressClassName|<none>}\n")
+        fill_template(spec, "Ingress Class:\t{ingressClassName|<none>}\n")
     );
-    text += &format!("Default backend:\t{default}\n{}", fill(spec, "?{tls:if}TLS:\n"));
+    text += &format!("Default backend:\t{default}\n{}", fill_template(spec, "?{tls:if}TLS:\n"));
     for entry in spec.list("tls") {
-        text += &fill(
+        text += &fill_template(
             entry,
             if entry.has("secretName") {
                 "  {secretName} terminates {hosts:commas}\n"
@@ -181,7 +184,7 @@ pub(super) fn describe_ingress(cx: &mut Context<'_>, ingress: &Value) -> Result<
     }
     let mut rules = String::new();
     for rule in spec.list("rules").iter().filter(|rule| rule.has("http")) {
-        rules += &fill(rule, "  {host|*}\t\n");
+        rules += &fill_template(rule, "  {host|*}\t\n");
         for path in rule.list("http.paths") {
             rules += &format!(
                 "    \t{} \t{}\n",
@@ -194,14 +197,14 @@ pub(super) fn describe_ingress(cx: &mut Context<'_>, ingress: &Value) -> Result<
         "Rules:\n  Host\tPath\tBackends\n  ----\t----\t--------\n{}",
         non_empty_or(&rules, &format!("  *\t*\t{default}\n"))
     );
-    Ok(text + &fill(ingress, "Annotations:\t{metadata.annotations:annotations}\n"))
+    Ok(text + &fill_template(ingress, "Annotations:\t{metadata.annotations:annotations}\n"))
 }
 
 pub(super) fn describe_ingress_class(_: &mut Context<'_>, class: &Value) -> Result<String> {
     let details = "Controller:\t{spec.controller}\n?{spec.parameters:if}Parameters:\n?  \
                    APIGroup:\t{spec.parameters.apiGroup}\n?  Kind:\t{spec.parameters.kind}\n?  \
                    Name:\t{spec.parameters.name}\n";
-    Ok(fill(class, &[NAME, LABELS_AND_ANNOTATIONS, details].concat()))
+    Ok(fill_template(class, &[NAME, LABELS_AND_ANNOTATIONS, details].concat()))
 }
 
 pub(super) fn describe_network_policy(_: &mut Context<'_>, policy: &Value) -> Result<String> {
@@ -214,8 +217,8 @@ pub(super) fn describe_network_policy(_: &mut Context<'_>, policy: &Value) -> Re
     );
     let mut text = format!(
         "{}Created on:\t{created}\n{}Spec:\n  PodSelector:     {selector}\n",
-        fill(policy, NAME_AND_NAMESPACE),
-        fill(policy, LABELS_AND_ANNOTATIONS)
+        fill_template(policy, NAME_AND_NAMESPACE),
+        fill_template(policy, LABELS_AND_ANNOTATIONS)
     );
     for (policy_type, title, peer) in
         [("Ingress", "From", "source"), ("Egress", "To", "destination")]
@@ -236,13 +239,13 @@ pub(super) fn describe_network_policy(_: &mut Context<'_>, policy: &Value) -> Re
             format!("    <none> (Selected pods are isolated for {direction} connectivity)\n");
         text += &format!("  Allowing {direction} traffic:\n{}", non_empty_or(&rules, &isolated));
     }
-    Ok(text + &fill(policy, "  Policy Types: {spec.policyTypes:spaced|<none>}\n"))
+    Ok(text + &fill_template(policy, "  Policy Types: {spec.policyTypes:spaced|<none>}\n"))
 }
 
 fn format_policy_rule(rule: &Value, title: &str, peer: &str) -> String {
     let port = |port: &Value| match port.has("endPort") {
-        true => fill(port, "    To Port Range: {port}-{endPort}/{protocol|TCP}\n"),
-        false => fill(port, "    To Port: {port|<nil>}/{protocol|TCP}\n"),
+        true => fill_template(port, "    To Port Range: {port}-{endPort}/{protocol|TCP}\n"),
+        false => fill_template(port, "    To Port: {port|<nil>}/{protocol|TCP}\n"),
     };
     let ports: String = rule.list("ports").iter().map(port).collect();
     let template = "?      NamespaceSelector: {namespaceSelector:selector}\n?      PodSelector: \

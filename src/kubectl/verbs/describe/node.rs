@@ -11,7 +11,8 @@ use crate::json_field_access::Json;
 use crate::quantity::{Quantity, QuantityExt};
 use crate::resource_discovery;
 use crate::verbs::describe::output_templates::{
-    LABELS_AND_ANNOTATIONS, NAME, fill, fill_each, format_column, list_section, map_section,
+    LABELS_AND_ANNOTATIONS, NAME, fill_each, fill_template, format_column, list_section,
+    map_section,
 };
 
 const SYSTEM_INFO: &str = "System Info:\n  Machine ID:\t{machineID}\n  System \
@@ -30,7 +31,7 @@ pub(super) fn describe_node(cx: &mut Context<'_>, node: &Value) -> Result<String
         format!("spec.nodeName={},status.phase!=Succeeded,status.phase!=Failed", node.name());
     let pods = cx.list("/api/v1/pods", "", &fields).catch_failure()?;
     let lease = cx
-        .get(&resource_discovery::path(
+        .get(&resource_discovery::resource_path(
             "coordination.k8s.io/v1",
             "leases",
             "kube-node-lease",
@@ -52,21 +53,20 @@ pub(super) fn describe_node(cx: &mut Context<'_>, node: &Value) -> Result<String
         .collect();
     let mut taints: Vec<&Value> = node.list("spec.taints").iter().collect();
     taints.sort_by_key(|taint| (taint.text("effect"), taint.text("key")));
-    let taints =
-        format_column(taints.into_iter().map(|taint| {
-            ["{key}", "?={value}", ":{effect}"].map(|part| fill(taint, part)).concat()
-        }));
+    let taints = format_column(taints.into_iter().map(|taint| {
+        ["{key}", "?={value}", ":{effect}"].map(|part| fill_template(taint, part)).concat()
+    }));
     let mut text = format!(
         "{}Roles:\t{}\n{}",
-        fill(node, NAME),
+        fill_template(node, NAME),
         non_empty_or(&join(roles, ","), "<none>"),
-        fill(node, LABELS_AND_ANNOTATIONS)
+        fill_template(node, LABELS_AND_ANNOTATIONS)
     );
-    text += &fill(node, "CreationTimestamp:\t{metadata.creationTimestamp:time}\n");
+    text += &fill_template(node, "CreationTimestamp:\t{metadata.creationTimestamp:time}\n");
     text += &format!("Taints:\t{taints}\nUnschedulable:\t{}\n", node.is_true("spec.unschedulable"));
     text += &lease.map_or_else(
         |error| format!("Lease:\tFailed to get lease: {error}\n"),
-        |lease| fill(&lease["spec"], LEASE),
+        |lease| fill_template(&lease["spec"], LEASE),
     );
     text += &list_section(
         node,
@@ -80,14 +80,14 @@ pub(super) fn describe_node(cx: &mut Context<'_>, node: &Value) -> Result<String
         &format!("Addresses:\n{}", fill_each(node, "status.addresses", "  {type}:\t{address}\n"));
     text += &(map_section(node.at("status.capacity"), "", "Capacity")
         + &map_section(node.at("status.allocatable"), "", "Allocatable"));
-    text += &fill(node.at("status.nodeInfo"), SYSTEM_INFO);
-    text += &fill(
+    text += &fill_template(node.at("status.nodeInfo"), SYSTEM_INFO);
+    text += &fill_template(
         &node["spec"],
         "?PodCIDR:\t{podCIDR}\n?PodCIDRs:\t{podCIDRs:commas}\n?ProviderID:\t{providerID}\n",
     );
     match pods {
         Ok(pods) => Ok(text + &format_allocated_resources(node, &pods, cx.now_nanos)),
-        Err(error) if error.code() == 403 => Ok(text + "Pods:\tnot authorized\n"),
+        Err(error) if error.status_code() == 403 => Ok(text + "Pods:\tnot authorized\n"),
         Err(error) => Err(error),
     }
 }

@@ -14,7 +14,7 @@ pub(super) const NAME_AND_NAMESPACE: &str =
     "Name:\t{metadata.name}\nNamespace:\t{metadata.namespace}\n";
 pub(super) const LABELS_AND_ANNOTATIONS: &str =
     "Labels:\t{metadata.labels:labels}\nAnnotations:\t{metadata.annotations:annotations}\n";
-/// [`NAME_AND_NAMESPACE`] and [`LABELS_AND_ANNOTATIONS`].
+/// The [`NAME_AND_NAMESPACE`] template followed by [`LABELS_AND_ANNOTATIONS`].
 pub(super) const METADATA: &str = "Name:\t{metadata.name}\nNamespace:\t{metadata.namespace}\nLabels:\
                                \t{metadata.labels:labels}\nAnnotations:\t{metadata.annotations:\
                                annotations}\n";
@@ -25,7 +25,7 @@ const ANNOTATION_WIDTH: usize = 140;
 ///
 /// The fallback replaces a missing or empty field. A line that starts with `?` is omitted if its first field
 /// is missing or empty; `?{PATH:if}` tests a field without printing it. [`format_field`] lists the formats.
-pub(super) fn fill(object: &Value, template: &str) -> String {
+pub(super) fn fill_template(object: &Value, template: &str) -> String {
     let mut text = String::new();
     for line in template.split_inclusive('\n') {
         let mut parts = line.trim_start_matches('?').split('{');
@@ -56,7 +56,7 @@ pub(super) fn fill(object: &Value, template: &str) -> String {
 
 /// Fills the template for each item of the list at `path`.
 pub(super) fn fill_each(object: &Value, path: &str, template: &str) -> String {
-    object.list(path).iter().map(|item| fill(item, template)).collect()
+    object.list(path).iter().map(|item| fill_template(item, template)).collect()
 }
 
 /// Like [`fill_each`], below a heading; nothing for an empty list.
@@ -68,19 +68,19 @@ pub(super) fn list_section(object: &Value, path: &str, heading: &str, template: 
     }
 }
 
-/// A map as indented lines of key and value, below a heading; nothing for an empty map.
+/// Formats a map as indented key-value lines under a heading. Returns an empty string for an empty map.
 pub(super) fn map_section(map: &Value, indent: &str, title: &str) -> String {
     let lines: String =
         map.pairs("").iter().map(|(key, value)| format!("{indent}  {key}:\t{value}\n")).collect();
     if lines.is_empty() { lines } else { format!("{indent}{title}:\n{lines}") }
 }
 
-/// Several values in the second column, or `<none>`.
+/// Formats a list of values for the second output column, or `<none>` if it is empty.
 pub(super) fn format_column(values: impl IntoIterator<Item = impl AsRef<str>>) -> String {
     non_empty_or(&join(values, "\n\t"), "<none>").to_owned()
 }
 
-/// `Terminating (lasts 5s)` or the phase.
+/// Returns the object's phase, or a text such as `Terminating (lasts 5s)` if it is being deleted.
 pub(super) fn format_phase(object: &Value, now_nanos: i64) -> String {
     match object.text("metadata.deletionTimestamp") {
         since if since.is_empty() || target_pod::is_finished(object) => {
@@ -91,8 +91,8 @@ pub(super) fn format_phase(object: &Value, now_nanos: i64) -> String {
 }
 
 pub(super) fn format_controlled_by(object: &Value) -> String {
-    target_pod::controller(object)
-        .map(|owner| fill(owner, "Controlled By:\t{kind}/{name}\n"))
+    target_pod::controller_reference(object)
+        .map(|owner| fill_template(owner, "Controlled By:\t{kind}/{name}\n"))
         .unwrap_or_default()
 }
 
@@ -151,7 +151,7 @@ fn format_annotation((key, value): (&str, &str)) -> String {
     format!("{key}:{}", value.split('\n').map(line).collect::<String>())
 }
 
-/// As in `Thu, 01 Jan 2026 00:00:00 +0000`. Simplified: always in UTC.
+/// Formats a timestamp like `Thu, 01 Jan 2026 00:00:00 +0000`. Simplified: the time zone is always UTC.
 fn format_rfc_1123(timestamp: &str) -> String {
     let Some((seconds, _)) = time::parse(timestamp) else {
         return "Mon, 01 Jan 0001 00:00:00 +0000".to_owned();

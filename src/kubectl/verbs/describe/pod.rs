@@ -7,20 +7,20 @@ use crate::error::Result;
 use crate::go_formatting::join;
 use crate::json_field_access::Json;
 use crate::verbs::describe::output_templates::{
-    LABELS_AND_ANNOTATIONS, NAME_AND_NAMESPACE, fill, fill_each, format_column,
+    LABELS_AND_ANNOTATIONS, NAME_AND_NAMESPACE, fill_each, fill_template, format_column,
     format_controlled_by, format_phase, list_section,
 };
 use crate::verbs::describe::{container, storage};
 
 pub(super) fn describe_pod(cx: &mut Context<'_>, pod: &Value) -> Result<String> {
     let spec = &pod["spec"];
-    let mut text = fill(pod, NAME_AND_NAMESPACE);
-    text += &fill(
+    let mut text = fill_template(pod, NAME_AND_NAMESPACE);
+    text += &fill_template(
         spec,
         "?Priority:\t{priority}\n?Priority Class Name:\t{priorityClassName}\n?Runtime Class \
          Name:\t{runtimeClassName}\n?Service Account:\t{serviceAccountName}\n",
     );
-    text += &fill(
+    text += &fill_template(
         pod,
         if spec.has("nodeName") {
             "Node:\t{spec.nodeName}/{status.hostIP}\n"
@@ -28,14 +28,17 @@ pub(super) fn describe_pod(cx: &mut Context<'_>, pod: &Value) -> Result<String> 
             "Node:\t<none>\n"
         },
     );
-    text += &(fill(pod, "?Start Time:\t{status.startTime:time}\n")
-        + &fill(pod, LABELS_AND_ANNOTATIONS));
+    text += &(fill_template(pod, "?Start Time:\t{status.startTime:time}\n")
+        + &fill_template(pod, LABELS_AND_ANNOTATIONS));
     let phase = format_phase(pod, cx.now_nanos);
     text += &format!("Status:\t{phase}\n");
     if phase.starts_with("Terminating") {
-        text += &fill(pod, "Termination Grace Period:\t{metadata.deletionGracePeriodSeconds|0}s\n");
+        text += &fill_template(
+            pod,
+            "Termination Grace Period:\t{metadata.deletionGracePeriodSeconds|0}s\n",
+        );
     }
-    text += &fill(
+    text += &fill_template(
         pod,
         "?Reason:\t{status.reason}\n?Message:\t{status.message}\n?SeccompProfile:\t{spec.\
          securityContext.seccompProfile.type}\n?LocalhostProfile:\t{spec.securityContext.\
@@ -43,14 +46,16 @@ pub(super) fn describe_pod(cx: &mut Context<'_>, pod: &Value) -> Result<String> 
     );
     text += if pod.list("status.podIPs").is_empty() { "IPs:\t<none>\n" } else { "IPs:\n" };
     text += &(fill_each(pod, "status.podIPs", "  IP:\t{ip}\n") + &format_controlled_by(pod));
-    text += &fill(
+    text += &fill_template(
         pod,
         "?NominatedNodeName:\t{status.nominatedNodeName}\n?{spec.resources:if}Resources:\n",
     );
     text += &container::format_resources(&spec["resources"], "  ");
     text += &format_containers(spec, pod);
-    text +=
-        &fill(spec, "?{readinessGates:if}Readiness Gates:\n?{readinessGates:if}  Type\tStatus\n");
+    text += &fill_template(
+        spec,
+        "?{readinessGates:if}Readiness Gates:\n?{readinessGates:if}  Type\tStatus\n",
+    );
     for gate in spec.list("readinessGates") {
         let condition =
             pod.list("status.conditions").iter().find(|c| c["type"] == gate["conditionType"]);
@@ -67,7 +72,7 @@ pub(super) fn describe_pod(cx: &mut Context<'_>, pod: &Value) -> Result<String> 
         "  {type} \t{status} \n",
     );
     text += &format_volumes(spec, "");
-    text += &fill(
+    text += &fill_template(
         pod,
         "QoS Class:\t{status.qosClass|BestEffort}\nNode-Selectors:\t{spec.nodeSelector:labels}\n",
     );
@@ -77,7 +82,7 @@ pub(super) fn describe_pod(cx: &mut Context<'_>, pod: &Value) -> Result<String> 
 /// The tab-separated description of a pod template.
 pub(in crate::verbs) fn describe_pod_template(template: &Value) -> String {
     let spec = &template["spec"];
-    let mut text = fill(
+    let mut text = fill_template(
         template,
         "Pod Template:\n  Labels:\t{metadata.labels:labels}\n?  \
          Annotations:\t{metadata.annotations:annotations}\n?  Service \
@@ -86,7 +91,7 @@ pub(in crate::verbs) fn describe_pod_template(template: &Value) -> String {
     text += &(format_containers(spec, &Value::Null)
         + &format_volumes(spec, "  ")
         + &format_spread_constraints(spec, "  "));
-    text += &fill(
+    text += &fill_template(
         spec,
         "?  Priority Class Name:\t{priorityClassName}\n  Node-Selectors:\t{nodeSelector:labels}\n",
     );
@@ -123,12 +128,13 @@ fn format_tolerations(spec: &Value, indent: &str) -> String {
     let mut tolerations: Vec<&Value> = spec.list("tolerations").iter().collect();
     tolerations.sort_by_key(|toleration| toleration.text("key"));
     let line = |toleration: &Value| {
-        let mut text =
-            ["{key}", "?={value}", "?:{effect}"].map(|part| fill(toleration, part)).concat();
+        let mut text = ["{key}", "?={value}", "?:{effect}"]
+            .map(|part| fill_template(toleration, part))
+            .concat();
         if toleration["operator"] == "Exists" && toleration.text("value").is_empty() {
             text += if text.is_empty() { "op=Exists" } else { " op=Exists" };
         }
-        text + &fill(toleration, "? for {tolerationSeconds}s")
+        text + &fill_template(toleration, "? for {tolerationSeconds}s")
     };
     format!("{indent}Tolerations:\t{}\n", format_column(tolerations.into_iter().map(line)))
 }
@@ -140,8 +146,10 @@ fn format_spread_constraints(spec: &Value, indent: &str) -> String {
     }
     constraints.sort_by_key(|constraint| constraint.text("topologyKey"));
     let line = |constraint: &Value| {
-        fill(constraint, "{topologyKey}:{whenUnsatisfiable} when max skew {maxSkew} is exceeded")
-            + &fill(constraint, "? for selector {labelSelector:selector}")
+        fill_template(
+            constraint,
+            "{topologyKey}:{whenUnsatisfiable} when max skew {maxSkew} is exceeded",
+        ) + &fill_template(constraint, "? for selector {labelSelector:selector}")
     };
     format!(
         "{indent}Topology Spread Constraints:\t{}\n",

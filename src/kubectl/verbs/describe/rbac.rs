@@ -7,12 +7,12 @@ use crate::error::{Catch, Result};
 use crate::json_field_access::Json;
 use crate::resource_discovery::{self, qualified_name};
 use crate::verbs::describe::output_templates::{
-    LABELS_AND_ANNOTATIONS, METADATA, NAME, fill, fill_each, format_column,
+    LABELS_AND_ANNOTATIONS, METADATA, NAME, fill_each, fill_template, format_column,
 };
 
 pub(super) fn describe_service_account(cx: &mut Context<'_>, account: &Value) -> Result<String> {
     let secrets = cx
-        .list(&resource_discovery::path("v1", "secrets", account.namespace(), ""), "", "")
+        .list(&resource_discovery::resource_path("v1", "secrets", account.namespace(), ""), "", "")
         .catch_failure()?
         .ok();
     let reference = |reference: &Value| {
@@ -27,7 +27,7 @@ pub(super) fn describe_service_account(cx: &mut Context<'_>, account: &Value) ->
     };
     Ok(format!(
         "{}Image pull secrets:\t{}\nMountable secrets: \t{}\nTokens:            \t{}\n",
-        fill(account, METADATA),
+        fill_template(account, METADATA),
         format_column(account.list("imagePullSecrets").iter().map(reference)),
         format_column(account.list("secrets").iter().map(reference)),
         format_column(secrets.iter().flatten().filter(is_token).map(Json::name)),
@@ -39,19 +39,19 @@ pub(super) fn describe_role(_: &mut Context<'_>, role: &Value) -> Result<String>
                    ---------\t-----------------\t--------------\t-----\n";
     let rows: String =
         rule_rows(role.list("rules")).iter().map(|row| format!("  {row}\n")).collect();
-    Ok(fill(role, &[NAME, LABELS_AND_ANNOTATIONS, heading].concat()) + &rows)
+    Ok(fill_template(role, &[NAME, LABELS_AND_ANNOTATIONS, heading].concat()) + &rows)
 }
 
 pub(super) fn describe_binding(_: &mut Context<'_>, binding: &Value) -> Result<String> {
     let details = "Role:\n  Kind:\t{roleRef.kind}\n  Name:\t{roleRef.name}\nSubjects:\n  \
                    Kind\tName\tNamespace\n  ----\t----\t---------\n";
-    Ok(fill(binding, &[NAME, LABELS_AND_ANNOTATIONS, details].concat())
+    Ok(fill_template(binding, &[NAME, LABELS_AND_ANNOTATIONS, details].concat())
         + &fill_each(binding, "subjects", "  {kind}\t{name}\t{namespace}\n"))
 }
 
 /// Policy rules as tab-separated rows: one for each resource and name, and one for each URL and verb.
 pub(in crate::verbs) fn rule_rows(rules: &[Value]) -> Vec<String> {
-    // The group, the resource, the name and the URL, with the verbs.
+    // Each row pairs a (group, resource, name, URL) key with its verbs.
     let mut rows: Vec<([&str; 4], Vec<&str>)> = Vec::new();
     for rule in rules {
         let (verbs, mut names) = (rule.strings("verbs"), rule.strings("resourceNames"));

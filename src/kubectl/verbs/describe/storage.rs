@@ -8,8 +8,8 @@ use crate::go_formatting::join;
 use crate::json_field_access::Json;
 use crate::resource_discovery;
 use crate::verbs::describe::output_templates::{
-    LABELS_AND_ANNOTATIONS, NAME, NAME_AND_NAMESPACE, fill, fill_each, format_column, format_phase,
-    list_section,
+    LABELS_AND_ANNOTATIONS, NAME, NAME_AND_NAMESPACE, fill_each, fill_template, format_column,
+    format_phase, list_section,
 };
 
 /// Each volume source's field name, description and details template.
@@ -79,7 +79,7 @@ pub(super) fn format_volume_source(volume: &Value) -> String {
         return "  <unknown>\n".to_owned();
     };
     let source = &volume[key];
-    let mut text = format!("Type:\t{label}\n{}", fill(source, template));
+    let mut text = format!("Type:\t{label}\n{}", fill_template(source, template));
     text += &match *key {
         "projected" => fill_each(source, "sources", PROJECTION),
         "downwardAPI" => fill_each(
@@ -109,8 +109,8 @@ fn format_selector_terms(terms: &[Value], indent: &str, list: &str) -> String {
         format!(
             "{} {}{}",
             r.text("key"),
-            fill(r, "{operator|in}").to_lowercase(),
-            fill(r, "? [{values:spaced}]")
+            fill_template(r, "{operator|in}").to_lowercase(),
+            fill_template(r, "? [{values:spaced}]")
         )
     };
     let term = |(index, term): (usize, &Value)| {
@@ -121,14 +121,14 @@ fn format_selector_terms(terms: &[Value], indent: &str, list: &str) -> String {
 }
 
 pub(super) fn describe_volume(cx: &mut Context<'_>, volume: &Value) -> Result<String> {
-    let mut text = fill(volume, NAME) + &fill(volume, LABELS_AND_ANNOTATIONS);
-    text += &fill(
+    let mut text = fill_template(volume, NAME) + &fill_template(volume, LABELS_AND_ANNOTATIONS);
+    text += &fill_template(
         volume,
         "Finalizers:\t{metadata.finalizers|[]}\nStorageClass:\t{spec.storageClassName}\n",
     );
-    let claim = fill(volume, "?{spec.claimRef.namespace}/{spec.claimRef.name}");
+    let claim = fill_template(volume, "?{spec.claimRef.namespace}/{spec.claimRef.name}");
     text += &format!("Status:\t{}\nClaim:\t{claim}\n", format_phase(volume, cx.now_nanos));
-    text += &fill(
+    text += &fill_template(
         &volume["spec"],
         "Reclaim Policy:\t{persistentVolumeReclaimPolicy}\nAccess \
          Modes:\t{accessModes:modes}\n?VolumeMode:\t{volumeMode}\nCapacity:\t{capacity.storage|0}\
@@ -144,25 +144,26 @@ pub(super) fn describe_volume(cx: &mut Context<'_>, volume: &Value) -> Result<St
         }
     };
     Ok(text
-        + &fill(volume, "Message:\t{status.message}\nSource:\n")
+        + &fill_template(volume, "Message:\t{status.message}\nSource:\n")
         + &format_volume_source(&volume["spec"]))
 }
 
 /// `status` is empty for the template of an ephemeral volume.
 fn format_claim(claim: &Value, status: &str) -> String {
-    let mut text = fill(claim, "StorageClass:\t{spec.storageClassName}\n") + status;
-    text += &(fill(claim, "Volume:\t{spec.volumeName}\n") + &fill(claim, LABELS_AND_ANNOTATIONS));
+    let mut text = fill_template(claim, "StorageClass:\t{spec.storageClassName}\n") + status;
+    text += &(fill_template(claim, "Volume:\t{spec.volumeName}\n")
+        + &fill_template(claim, LABELS_AND_ANNOTATIONS));
     if !status.is_empty() {
-        text += &fill(claim, "Finalizers:\t{metadata.finalizers|[]}\n");
+        text += &fill_template(claim, "Finalizers:\t{metadata.finalizers|[]}\n");
     }
     text += &match claim.text("spec.volumeName") {
         "" => "Capacity:\t\nAccess Modes:\t\n".to_owned(),
-        _ => fill(
+        _ => fill_template(
             claim,
             "Capacity:\t{status.capacity.storage|0}\nAccess Modes:\t{status.accessModes:modes}\n",
         ),
     };
-    text + &fill(
+    text + &fill_template(
         &claim["spec"],
         "?VolumeMode:\t{volumeMode}\n?{dataSource:if}DataSource:\n?  \
          APIGroup:\t{dataSource.apiGroup}\n?  Kind:\t{dataSource.kind}\n?  \
@@ -171,7 +172,8 @@ fn format_claim(claim: &Value, status: &str) -> String {
 }
 
 pub(super) fn describe_claim(cx: &mut Context<'_>, claim: &Value) -> Result<String> {
-    let pods = cx.list(&resource_discovery::path("v1", "pods", claim.namespace(), ""), "", "")?;
+    let pods =
+        cx.list(&resource_discovery::resource_path("v1", "pods", claim.namespace(), ""), "", "")?;
     let uses = |pod: &&Value| {
         pod.list("spec.volumes")
             .iter()
@@ -181,7 +183,7 @@ pub(super) fn describe_claim(cx: &mut Context<'_>, claim: &Value) -> Result<Stri
                 .iter()
                 .any(|owner| owner["uid"] == *pod.at("metadata.uid"))
     };
-    let text = fill(claim, NAME_AND_NAMESPACE)
+    let text = fill_template(claim, NAME_AND_NAMESPACE)
         + &format_claim(claim, &format!("Status:\t{}\n", format_phase(claim, cx.now_nanos)));
     let conditions = list_section(
         claim,
@@ -200,9 +202,9 @@ pub(super) fn describe_claim(cx: &mut Context<'_>, claim: &Value) -> Result<Stri
 pub(super) fn describe_storage_class(_: &mut Context<'_>, class: &Value) -> Result<String> {
     let is_default =
         class.annotation("storageclass.kubernetes.io/is-default-class") == Some("true");
-    let mut text = fill(class, NAME)
+    let mut text = fill_template(class, NAME)
         + if is_default { "IsDefaultClass:\tYes\n" } else { "IsDefaultClass:\tNo\n" };
-    text += &fill(
+    text += &fill_template(
         class,
         "Annotations:\t{metadata.annotations:set}\nProvisioner:\t{provisioner}\nParameters:\
          \t{parameters:set}\nAllowVolumeExpansion:\t{allowVolumeExpansion:bool|<unset>}\n",
@@ -213,7 +215,7 @@ pub(super) fn describe_storage_class(_: &mut Context<'_>, class: &Value) -> Resu
         "MountOptions:\n"
     };
     text += &fill_each(class, "mountOptions", "  {}\n");
-    text += &fill(
+    text += &fill_template(
         class,
         "?ReclaimPolicy:\t{reclaimPolicy}\n?VolumeBindingMode:\t{volumeBindingMode}\n?\
          {allowedTopologies:if}AllowedTopologies:\t\n",

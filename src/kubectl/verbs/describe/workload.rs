@@ -8,8 +8,8 @@ use crate::error::{Catch, Result};
 use crate::go_formatting::{join, non_empty_or};
 use crate::json_field_access::Json;
 use crate::verbs::describe::output_templates::{
-    LABELS_AND_ANNOTATIONS, METADATA, NAME_AND_NAMESPACE, fill, fill_each, format_controlled_by,
-    list_section,
+    LABELS_AND_ANNOTATIONS, METADATA, NAME_AND_NAMESPACE, fill_each, fill_template,
+    format_controlled_by, list_section,
 };
 use crate::verbs::describe::pod::describe_pod_template;
 use crate::verbs::{rollout, target_pod};
@@ -30,7 +30,7 @@ fn list_owned(
     plural: &str,
 ) -> Result<Vec<Value>> {
     let mut objects = cx.list(
-        &resource_discovery::path(api_version, plural, owner.namespace(), ""),
+        &resource_discovery::resource_path(api_version, plural, owner.namespace(), ""),
         &label_selector_text::pod_selector(owner),
         "",
     )?;
@@ -51,8 +51,9 @@ fn describe_pods_and_template(cx: &mut Context<'_>, owner: &Value) -> Result<Str
 }
 
 pub(super) fn describe_deployment(cx: &mut Context<'_>, object: &Value) -> Result<String> {
-    let mut text = fill(object, &[NAME_AND_NAMESPACE, CREATED, LABELS_AND_ANNOTATIONS].concat());
-    text += &fill(
+    let mut text =
+        fill_template(object, &[NAME_AND_NAMESPACE, CREATED, LABELS_AND_ANNOTATIONS].concat());
+    text += &fill_template(
         object,
         "Selector:\t{spec.selector:selector}\nReplicas:\t{spec.replicas|0} desired | \
          {status.updatedReplicas|0} updated | {status.replicas|0} total | \
@@ -74,7 +75,7 @@ pub(super) fn describe_deployment(cx: &mut Context<'_>, object: &Value) -> Resul
         let new = Vec::from_iter(new.map(|index| old.remove(index)));
         for (title, sets) in [("OldReplicaSets", old), ("NewReplicaSet", new)] {
             let sets = sets.iter().map(|set| {
-                fill(
+                fill_template(
                     set,
                     "{metadata.name} ({status.replicas|0}/{spec.replicas|0} replicas created)",
                 )
@@ -90,13 +91,15 @@ pub(super) fn describe_replica_set(cx: &mut Context<'_>, object: &Value) -> Resu
         "Selector:\t{}\n",
         non_empty_or(&label_selector_text::pod_selector(object), "<none>")
     );
-    let replicas =
-        fill(object, "Replicas:\t{status.replicas|0} current / {spec.replicas|0} desired\n");
+    let replicas = fill_template(
+        object,
+        "Replicas:\t{status.replicas|0} current / {spec.replicas|0} desired\n",
+    );
     let rest = describe_pods_and_template(cx, object)?;
     Ok([
-        fill(object, NAME_AND_NAMESPACE),
+        fill_template(object, NAME_AND_NAMESPACE),
         selector,
-        fill(object, LABELS_AND_ANNOTATIONS),
+        fill_template(object, LABELS_AND_ANNOTATIONS),
         format_controlled_by(object),
         replicas,
         rest,
@@ -110,7 +113,7 @@ pub(super) fn describe_stateful_set(cx: &mut Context<'_>, object: &Value) -> Res
                    Strategy:\t{spec.updateStrategy.type}\n?  \
                    Partition:\t{spec.updateStrategy.rollingUpdate.partition}\n?  \
                    MaxUnavailable:\t{spec.updateStrategy.rollingUpdate.maxUnavailable}\n";
-    let mut text = fill(
+    let mut text = fill_template(
         object,
         &[
             NAME_AND_NAMESPACE,
@@ -138,25 +141,25 @@ pub(super) fn describe_stateful_set(cx: &mut Context<'_>, object: &Value) -> Res
 pub(super) fn describe_daemon_set(cx: &mut Context<'_>, object: &Value) -> Result<String> {
     let selectors = "Selector:\t{spec.selector:selector}\nNode-Selector:\t{spec.template.spec.\
                      nodeSelector:set}\n";
-    let counts = fill(
+    let counts = fill_template(
         &object["status"],
         "Desired Number of Nodes Scheduled: {desiredNumberScheduled|0}\nCurrent Number of Nodes \
          Scheduled: {currentNumberScheduled|0}\nNumber of Nodes Scheduled with Up-to-date Pods: \
          {updatedNumberScheduled|0}\nNumber of Nodes Scheduled with Available Pods: \
          {numberAvailable|0}\nNumber of Nodes Misscheduled: {numberMisscheduled|0}\n",
     );
-    Ok(fill(object, &[NAME_AND_NAMESPACE, selectors, LABELS_AND_ANNOTATIONS].concat())
+    Ok(fill_template(object, &[NAME_AND_NAMESPACE, selectors, LABELS_AND_ANNOTATIONS].concat())
         + &counts
         + &describe_pods_and_template(cx, object)?)
 }
 
 pub(super) fn describe_job(_: &mut Context<'_>, job: &Value) -> Result<String> {
-    let mut text = fill(
+    let mut text = fill_template(
         job,
         &[NAME_AND_NAMESPACE, "Selector:\t{spec.selector:selector}\n", LABELS_AND_ANNOTATIONS]
             .concat(),
     ) + &format_controlled_by(job);
-    text += &fill(
+    text += &fill_template(
         job,
         "?Parallelism:\t{spec.parallelism}\nCompletions:\t{spec.completions|<unset>}\n?Completion \
          Mode:\t{spec.completionMode}\n?Suspend:\t{spec.suspend}\n?Backoff \
@@ -169,22 +172,22 @@ pub(super) fn describe_job(_: &mut Context<'_>, job: &Value) -> Result<String> {
     {
         text += &format!("Duration:\t{}\n", time::human_duration(end - start));
     }
-    text += &fill(
+    text += &fill_template(
         job,
         "?Active Deadline Seconds:\t{spec.activeDeadlineSeconds}s\nPods \
          Statuses:\t{status.active|0} Active",
     );
-    text += &(fill(job, "? ({status.ready} Ready)")
-        + &fill(job, " / {status.succeeded|0} Succeeded / {status.failed|0} Failed\n"));
+    text += &(fill_template(job, "? ({status.ready} Ready)")
+        + &fill_template(job, " / {status.succeeded|0} Succeeded / {status.failed|0} Failed\n"));
     if job.text("spec.completionMode") == "Indexed" {
-        text += &fill(job, "Completed Indexes:\t{status.completedIndexes|<none>}\n");
+        text += &fill_template(job, "Completed Indexes:\t{status.completedIndexes|<none>}\n");
     }
     Ok(text + &describe_pod_template(job.at("spec.template")))
 }
 
 pub(super) fn describe_cron_job(_: &mut Context<'_>, object: &Value) -> Result<String> {
-    let mut text = fill(object, METADATA);
-    text += &fill(
+    let mut text = fill_template(object, METADATA);
+    text += &fill_template(
         &object["spec"],
         "Schedule:\t{schedule}\nConcurrency \
          Policy:\t{concurrencyPolicy}\nSuspend:\t{suspend:bool|<unset>}\nSuccessful Job History \
@@ -193,16 +196,16 @@ pub(super) fn describe_cron_job(_: &mut Context<'_>, object: &Value) -> Result<S
     );
     text += &format!(
         "Starting Deadline Seconds:\t{}\n",
-        non_empty_or(&fill(object, "?{spec.startingDeadlineSeconds}s"), "<unset>")
+        non_empty_or(&fill_template(object, "?{spec.startingDeadlineSeconds}s"), "<unset>")
     );
     let job = object.at("spec.jobTemplate.spec");
-    text += &fill(
+    text += &fill_template(
         job,
         "Selector:\t{selector:selector|<unset>}\nParallelism:\t{parallelism|<unset>}\nCompletions:\
          \t{completions|<unset>}\n?Active Deadline Seconds:\t{activeDeadlineSeconds}s\n",
     );
     text += &(describe_pod_template(&job["template"])
-        + &fill(object, "Last Schedule Time:\t{status.lastScheduleTime:time|<unset>}\n"));
+        + &fill_template(object, "Last Schedule Time:\t{status.lastScheduleTime:time|<unset>}\n"));
     let active = join(object.list("status.active").iter().map(|job| job.text("name")), ", ");
     Ok(format!("{text}Active Jobs:\t{}\n", non_empty_or(&active, "<none>")))
 }
@@ -213,11 +216,11 @@ pub(super) fn describe_disruption_budget(_: &mut Context<'_>, object: &Value) ->
          \n    Allowed disruptions:\t{status.disruptionsAllowed|0}\n    \
          Current:\t{status.currentHealthy|0}\n    Desired:\t{status.desiredHealthy|0}\n    \
          Total:\t{status.expectedPods|0}\n";
-    Ok(fill(object, &[NAME_AND_NAMESPACE, details].concat()))
+    Ok(fill_template(object, &[NAME_AND_NAMESPACE, details].concat()))
 }
 
 pub(super) fn describe_autoscaler(cx: &mut Context<'_>, object: &Value) -> Result<String> {
-    let object = &cx.get(&resource_discovery::path(
+    let object = &cx.get(&resource_discovery::resource_path(
         "autoscaling/v2",
         "horizontalpodautoscalers",
         object.namespace(),
@@ -225,11 +228,11 @@ pub(super) fn describe_autoscaler(cx: &mut Context<'_>, object: &Value) -> Resul
     ))?;
     let reference = "Reference:\t{spec.scaleTargetRef.kind}/{spec.scaleTargetRef.name}\nMetrics:\
                      \t( current / target )\n";
-    let mut text = fill(object, &[METADATA, CREATED, reference].concat());
+    let mut text = fill_template(object, &[METADATA, CREATED, reference].concat());
     for (index, spec) in object.list("spec.metrics").iter().enumerate() {
         text += &format_metric(spec, &object.at("status.currentMetrics")[index]);
     }
-    text += &fill(
+    text += &fill_template(
         &object["spec"],
         "Min replicas:\t{minReplicas|<unset>}\nMax \
          replicas:\t{maxReplicas}\n?{behavior:if}Behavior:\n",
@@ -241,9 +244,13 @@ pub(super) fn describe_autoscaler(cx: &mut Context<'_>, object: &Value) -> Resul
         if !rules.is_null() {
             text += &format!(
                 "  {title}:\n{}",
-                fill(rules, "?    Stabilization Window: {stabilizationWindowSeconds} seconds\n")
+                fill_template(
+                    rules,
+                    "?    Stabilization Window: {stabilizationWindowSeconds} seconds\n"
+                )
             );
-            let heading = fill(rules, "    Select Policy: {selectPolicy|Max}\n    Policies:\n");
+            let heading =
+                fill_template(rules, "    Select Policy: {selectPolicy|Max}\n    Policies:\n");
             text += &list_section(
                 rules,
                 "policies",
@@ -252,7 +259,7 @@ pub(super) fn describe_autoscaler(cx: &mut Context<'_>, object: &Value) -> Resul
             );
         }
     }
-    text += &fill(
+    text += &fill_template(
         object,
         "{spec.scaleTargetRef.kind} pods:\t{status.currentReplicas|0} current / \
          {status.desiredReplicas|0} desired\n",
@@ -284,8 +291,8 @@ fn format_metric(spec: &Value, status: &Value) -> String {
     let (note, current, target) = match (key, field) {
         ("resource" | "containerResource", "value") => (
             "  (as a percentage of request)",
-            fill(current, "?{averageUtilization}% ({averageValue})"),
-            non_empty_or(&fill(target, "?{averageUtilization}%"), "<auto>").to_owned(),
+            fill_template(current, "?{averageUtilization}% ({averageValue})"),
+            non_empty_or(&fill_template(target, "?{averageUtilization}%"), "<auto>").to_owned(),
         ),
         ("object" | "external", "value") => {
             (" (target value)", current.display_at(field), target.display_at(field))
@@ -297,7 +304,7 @@ fn format_metric(spec: &Value, status: &Value) -> String {
     };
     format!(
         "  {}{note}:\t{} / {target}\n",
-        fill(&spec[key], title),
+        fill_template(&spec[key], title),
         non_empty_or(&current, "<unknown>")
     )
 }

@@ -13,7 +13,7 @@ use crate::object_selection::ResourceInfo;
 use crate::output_formats::{self, PrintFormat, Printer};
 use crate::verbs::describe::template_text;
 use crate::verbs::rollout::{USAGE, group_kind, select_workloads};
-use crate::verbs::{FILES, Verb};
+use crate::verbs::{FILE_FLAGS, Verb};
 use crate::{label_selector_text, resource_discovery, tab_writer};
 
 pub(in crate::verbs) const CHANGE_CAUSE: &str = "kubernetes.io/change-cause";
@@ -23,7 +23,7 @@ pub(in crate::verbs) const HISTORY: Verb = Verb {
     aliases: &[],
     usage: USAGE,
     summary: "View the revisions of a workload",
-    flags: &[FILES, output_formats::FLAGS, "l/selector= revision=int"],
+    flags: &[FILE_FLAGS, output_formats::FLAGS, "l/selector= revision=int"],
     run: run_history,
 };
 
@@ -39,14 +39,14 @@ pub(super) fn list_revisions(
         "DaemonSet.apps" | "StatefulSet.apps" => "controllerrevisions",
         other => return fail(format!("no {tool} has been implemented for {}", quote(other))),
     };
-    let path = resource_discovery::path("apps/v1", plural, &item.namespace, "");
+    let path = resource_discovery::resource_path("apps/v1", plural, &item.namespace, "");
     let found = cx.list(&path, &label_selector_text::pod_selector(&item.object), "")?;
-    Ok(rollout::revisions(&item.object, found))
+    Ok(rollout::owned_revisions(&item.object, found))
 }
 
 fn run_history(cx: &mut Context<'_>) -> Result {
-    let printer = Printer::typed(cx)?;
-    let requested = cx.args.int("revision").unwrap_or(0);
+    let printer = Printer::for_typed_objects(cx)?;
+    let requested = cx.args.get_int("revision").unwrap_or(0);
     let selection = select_workloads(cx)?;
     cx.visit(&selection, |cx, item| {
         let mut revisions = list_revisions(cx, item, "history viewer")?;

@@ -16,7 +16,7 @@ use crate::go_formatting::SECOND_NANOS;
 use crate::object_selection::{ObjectSelection, ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
 use crate::resource_discovery::qualified_name;
-use crate::verbs::{FILES, Verb, get, mutation_helpers};
+use crate::verbs::{FILE_FLAGS, Verb, get, mutation_helpers};
 
 pub(super) use history::{CHANGE_CAUSE, HISTORY};
 pub(super) use status::STATUS;
@@ -29,7 +29,7 @@ pub(super) const RESTART: Verb = Verb {
     aliases: &[],
     usage: USAGE,
     summary: "Restart the pods of a workload",
-    flags: &[FILES, output_formats::FLAGS, "l/selector= field-manager="],
+    flags: &[FILE_FLAGS, output_formats::FLAGS, "l/selector= field-manager="],
     run: |cx| update_workloads(cx, "restarted", RolloutChange::Restart),
 };
 
@@ -51,10 +51,10 @@ fn select_workloads(cx: &mut Context<'_>) -> Result<Arc<ObjectSelection>> {
     let args = cx.args;
     if args.operands.is_empty() && args.get("filename").is_none() {
         return fail("required resource not specified");
-    } else if let Some(revision) = args.int("revision").filter(|revision| *revision < 0) {
+    } else if let Some(revision) = args.get_int("revision").filter(|revision| *revision < 0) {
         return fail(format!("revision must be a positive integer: {revision}"));
     }
-    let selection = cx.select(SelectOptions::by_name_or_all(&args.operands))?;
+    let selection = cx.select_objects(SelectOptions::by_name_or_all(&args.operands))?;
     if selection.items.is_empty()
         && selection.errors.is_empty()
         && !["rollout history", "rollout undo"].contains(&&*args.path)
@@ -64,7 +64,7 @@ fn select_workloads(cx: &mut Context<'_>) -> Result<Arc<ObjectSelection>> {
     Ok(selection)
 }
 
-/// As in `Deployment.apps`.
+/// Formats the kind and API group, such as `Deployment.apps`.
 fn group_kind(item: &ResourceInfo) -> String {
     qualified_name(&item.resource.kind, &item.resource.group)
 }
@@ -75,7 +75,7 @@ fn update_workloads(
     operation: &str,
     change: fn(String) -> RolloutChange,
 ) -> Result {
-    let printer = Printer::typed(cx)?;
+    let printer = Printer::for_typed_objects(cx)?;
     let selection = select_workloads(cx)?;
     let change = change(time::format(cx.now_nanos / SECOND_NANOS, None));
     cx.visit(&selection, |cx, item| {

@@ -9,14 +9,14 @@ use crate::error::{Result, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::Json;
 use crate::verbs::rollout::{REVISION, USAGE, group_kind, select_workloads};
-use crate::verbs::{FILES, Verb, wait};
+use crate::verbs::{FILE_FLAGS, Verb, wait};
 
 pub(in crate::verbs) const STATUS: Verb = Verb {
     name: "rollout status",
     aliases: &[],
     usage: USAGE,
     summary: "Show the status of a rollout, and wait for its end",
-    flags: &[FILES, "l/selector= revision=int timeout=duration w/watch"],
+    flags: &[FILE_FLAGS, "l/selector= revision=int timeout=duration w/watch"],
     run,
 };
 
@@ -37,11 +37,11 @@ fn run(cx: &mut Context<'_>) -> Result {
         };
         let deadline = cx.deadline(args.duration_nanos("timeout").unwrap_or(0));
         let has_ended =
-            cx.await_object(&item.collection(), &item.name, deadline, &mut |cx, object| {
+            cx.await_object(&item.collection_path(), &item.name, deadline, &mut |cx, object| {
                 let Some(object) = object else { return fail("object has been deleted") };
                 let running =
                     object.annotation(REVISION).and_then(|text| text.parse().ok()).unwrap_or(0);
-                if let Some(desired) = args.int("revision").filter(|desired| {
+                if let Some(desired) = args.get_int("revision").filter(|desired| {
                     object["kind"] == "Deployment" && ![0, running].contains(desired)
                 }) {
                     return fail(format!(

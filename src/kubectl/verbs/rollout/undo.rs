@@ -10,7 +10,7 @@ use crate::object_selection::ResourceInfo;
 use crate::output_formats::{self, Printer};
 use crate::verbs::describe::template_text;
 use crate::verbs::rollout::{USAGE, select_workloads};
-use crate::verbs::{FILES, Verb};
+use crate::verbs::{FILE_FLAGS, Verb};
 
 use super::history::list_revisions;
 
@@ -19,12 +19,12 @@ pub(in crate::verbs) const UNDO: Verb = Verb {
     aliases: &[],
     usage: USAGE,
     summary: "Roll back to a previous revision",
-    flags: &[FILES, output_formats::FLAGS, "l/selector= to-revision=int dry-run=?unchanged"],
+    flags: &[FILE_FLAGS, output_formats::FLAGS, "l/selector= to-revision=int dry-run=?unchanged"],
     run: run_undo,
 };
 
 fn run_undo(cx: &mut Context<'_>) -> Result {
-    let printer = Printer::typed(cx)?;
+    let printer = Printer::for_typed_objects(cx)?;
     let selection = select_workloads(cx)?;
     cx.visit(&selection, |cx, item| {
         let operation = roll_back(cx, &printer, item)?;
@@ -35,7 +35,7 @@ fn run_undo(cx: &mut Context<'_>) -> Result {
 /// Returns the result message.
 fn roll_back(cx: &mut Context<'_>, printer: &Printer, item: &ResourceInfo) -> Result<String> {
     let (requested, is_deployment) =
-        (cx.args.int("to-revision").unwrap_or(0), item.resource.kind == "Deployment");
+        (cx.args.get_int("to-revision").unwrap_or(0), item.resource.kind == "Deployment");
     let revisions = list_revisions(cx, item, "rollbacker")?;
     let revision = rollout::undo_target(&item.object, &revisions, requested)?;
     if printer.is_client_dry_run() {

@@ -10,7 +10,7 @@ use crate::object_selection::SelectOptions;
 use crate::output_formats;
 use crate::verbs::mutation_helpers::split_objects_and_changes;
 use crate::verbs::set::{FLAGS, update_matching_containers, update_pod_specs};
-use crate::verbs::{FILES, Verb, WRITE};
+use crate::verbs::{FILE_FLAGS, Verb, WRITE_FLAGS};
 
 pub(in crate::verbs) const ENV: Verb = Verb {
     name: "set env",
@@ -18,8 +18,8 @@ pub(in crate::verbs) const ENV: Verb = Verb {
     usage: "(TYPE NAME | TYPE/NAME | -f FILE) (KEY=VALUE | KEY-)...",
     summary: "Update the environment variables of a pod template",
     flags: &[
-        FILES,
-        WRITE,
+        FILE_FLAGS,
+        WRITE_FLAGS,
         output_formats::FLAGS,
         FLAGS,
         "c/containers= e/env= from= keys= prefix= list overwrite !resolve",
@@ -44,7 +44,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     }
     added.extend(env_from_source(cx)?);
     for variable in &mut added {
-        variable.set("name", format!("{}{}", args.text("prefix"), variable.text("name")));
+        variable.set("name", format!("{}{}", args.get_str("prefix"), variable.text("name")));
     }
     let pattern = args.get("containers").unwrap_or("*");
     update_pod_specs(
@@ -113,7 +113,7 @@ fn env_from_source(cx: &mut Context<'_>) -> Result<Vec<Value>> {
             "ConfigMap" => "configMapKeyRef",
             _ => return fail("unsupported resource specified in --from"),
         };
-        let keys = args.list("keys");
+        let keys = args.get_list("keys");
         for (key, _) in item
             .object
             .pairs("data")

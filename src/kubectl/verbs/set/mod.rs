@@ -11,7 +11,7 @@ use crate::json_field_access::Json;
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
 use crate::verbs::mutation_helpers::{self, reject_all_with_selector, split_objects_and_changes};
-use crate::verbs::{FILES, Verb, WRITE, create, target_pod};
+use crate::verbs::{FILE_FLAGS, Verb, WRITE_FLAGS, create, target_pod};
 
 pub(super) use env::ENV;
 
@@ -22,7 +22,7 @@ pub(super) const IMAGE: Verb = Verb {
     aliases: &[],
     usage: "(TYPE NAME | TYPE/NAME | -f FILE) CONTAINER=IMAGE...",
     summary: "Update the image of a pod template",
-    flags: &[FILES, WRITE, output_formats::FLAGS, FLAGS],
+    flags: &[FILE_FLAGS, WRITE_FLAGS, output_formats::FLAGS, FLAGS],
     run: run_set_image,
 };
 
@@ -31,7 +31,13 @@ pub(super) const RESOURCES: Verb = Verb {
     aliases: &[],
     usage: "(TYPE NAME | TYPE/NAME | -f FILE) [--requests=LIST] [--limits=LIST]",
     summary: "Update the resource requests and limits of a pod template",
-    flags: &[FILES, WRITE, output_formats::FLAGS, FLAGS, "c/containers= requests= limits="],
+    flags: &[
+        FILE_FLAGS,
+        WRITE_FLAGS,
+        output_formats::FLAGS,
+        FLAGS,
+        "c/containers= requests= limits=",
+    ],
     run: run_set_resources,
 };
 
@@ -40,7 +46,7 @@ pub(super) const SERVICE_ACCOUNT: Verb = Verb {
     aliases: &["sa"],
     usage: "(TYPE NAME | TYPE/NAME | -f FILE) SERVICE_ACCOUNT",
     summary: "Update the service account of a pod template",
-    flags: &[FILES, WRITE, output_formats::FLAGS, "all !local !record"],
+    flags: &[FILE_FLAGS, WRITE_FLAGS, output_formats::FLAGS, "all !local !record"],
     run: run_set_service_account,
 };
 
@@ -56,7 +62,7 @@ fn update_pod_specs(
     messages: [&str; 2],
     change: &mut PodSpecUpdate<'_>,
 ) -> Result {
-    let printer = Printer::typed(cx)?;
+    let printer = Printer::for_typed_objects(cx)?;
     let selection = cx.select_all(SelectOptions::by_name(operands))?;
     cx.visit(&selection, |cx, item| {
         let Some(path) = target_pod::spec_path(&item.resource.kind) else {
@@ -112,9 +118,9 @@ fn run_set_resources(cx: &mut Context<'_>) -> Result {
             "you must specify an update to requests or limits (in the form of --requests/--limits)",
         );
     }
-    let limits = ("resources.limits", create::parse_resource_list(args.text("limits"))?);
+    let limits = ("resources.limits", create::parse_resource_list(args.get_str("limits"))?);
     let lists =
-        [limits, ("resources.requests", create::parse_resource_list(args.text("requests"))?)];
+        [limits, ("resources.requests", create::parse_resource_list(args.get_str("requests"))?)];
     let pattern = args.get("containers").unwrap_or("*");
     let messages = ["resource requirements updated", "resources update to pod template"];
     update_pod_specs(cx, &args.operands, messages, &mut |_, _, spec| {

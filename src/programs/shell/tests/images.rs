@@ -5,19 +5,19 @@ use super::*;
 #[test]
 fn missing_programs_and_files_fail_in_known_images() {
     let rows = [
-        ("busybox", "slep 3600", exits(0, 127)),
-        ("busybox", "slep 3600; sleep 2", exits(2, 0)),
-        ("busybox", "echo x > /nowhere/x && sleep 9", exits(0, 1)),
-        ("busybox", "cat /config/x && sleep 9", exits(0, 1)),
-        ("busybox", "cd /nowhere && sleep 9", exits(0, 1)),
-        ("busybox", "mkdir -p /app/x; cd /app && touch y && sleep 9", exits(9, 0)),
-        ("busybox", "[ -f /config/x ] || exit 3; sleep 9", exits(0, 3)),
-        ("busybox", "cp /etc/hosts /tmp/x; cat /tmp/x && sleep 9", exits(9, 0)),
-        ("alpine", "apk add curl; curl x.org; sleep 9", exits(14, 0)),
-        ("nginx", "service nginx start", exits(0, 0)),
-        ("nginx", "nginx; sleep 5", exits(5, 0)),
+        ("busybox", "slep 3600", exits_after(0, 127)),
+        ("busybox", "slep 3600; sleep 2", exits_after(2, 0)),
+        ("busybox", "echo x > /nowhere/x && sleep 9", exits_after(0, 1)),
+        ("busybox", "cat /config/x && sleep 9", exits_after(0, 1)),
+        ("busybox", "cd /nowhere && sleep 9", exits_after(0, 1)),
+        ("busybox", "mkdir -p /app/x; cd /app && touch y && sleep 9", exits_after(9, 0)),
+        ("busybox", "[ -f /config/x ] || exit 3; sleep 9", exits_after(0, 3)),
+        ("busybox", "cp /etc/hosts /tmp/x; cat /tmp/x && sleep 9", exits_after(9, 0)),
+        ("alpine", "apk add curl; curl x.org; sleep 9", exits_after(14, 0)),
+        ("nginx", "service nginx start", exits_after(0, 0)),
+        ("nginx", "nginx; sleep 5", exits_after(5, 0)),
         ("nginx", "nginx -g 'daemon off;'", ProcessEnd::Unknown(Span::ZERO)),
-        ("httpd", "httpd -k start", exits(0, 0)),
+        ("httpd", "httpd -k start", exits_after(0, 0)),
         ("httpd", "httpd -DFOREGROUND", ProcessEnd::Unknown(Span::ZERO)),
     ];
     for (image, script, end) in rows {
@@ -33,63 +33,65 @@ fn missing_programs_and_files_fail_in_known_images() {
     ];
     for (container, code) in rows {
         let end = behavior_of(container.clone(), "Always", &|_| Some(true)).end;
-        assert_eq!(end, exits(0, code), "{container}");
+        assert_eq!(end, exits_after(0, code), "{container}");
     }
 }
 
 #[test]
 fn images_run_their_default_commands() {
     let rows = [
-        (serde_json::json!({"image": "busybox:1.36"}), Some(exits(0, 0))),
-        (serde_json::json!({"image": "docker.io/library/hello-world"}), Some(exits(0, 0))),
-        (serde_json::json!({"image": "busybox", "args": ["sleep", "3"]}), Some(exits(3, 0))),
-        (serde_json::json!({"image": "nginx", "args": ["nginx", "-t"]}), Some(exits(0, 0))),
+        (serde_json::json!({"image": "busybox:1.36"}), Some(exits_after(0, 0))),
+        (serde_json::json!({"image": "docker.io/library/hello-world"}), Some(exits_after(0, 0))),
+        (serde_json::json!({"image": "busybox", "args": ["sleep", "3"]}), Some(exits_after(3, 0))),
+        (serde_json::json!({"image": "nginx", "args": ["nginx", "-t"]}), Some(exits_after(0, 0))),
         (serde_json::json!({"image": "nginx"}), None),
-        (serde_json::json!({"image": "php"}), Some(exits(0, 0))),
+        (serde_json::json!({"image": "php"}), Some(exits_after(0, 0))),
         (serde_json::json!({"image": "php:8.2-apache"}), None),
         (serde_json::json!({"image": "php:8.2-fpm-alpine"}), None),
         (serde_json::json!({"image": "ubuntu", "tty": true}), Some(ProcessEnd::Never)),
-        (serde_json::json!({"image": "amazoncorretto:21"}), Some(exits(0, 0))),
+        (serde_json::json!({"image": "amazoncorretto:21"}), Some(exits_after(0, 0))),
         (
             serde_json::json!({"image": "gcr.io/distroless/base-debian12"}),
-            Some(exits(0, NOT_STARTED)),
+            Some(exits_after(0, NOT_STARTED)),
         ),
-        (serde_json::json!({"image": "mcr.microsoft.com/dotnet/sdk:8.0"}), Some(exits(0, 0))),
+        (serde_json::json!({"image": "mcr.microsoft.com/dotnet/sdk:8.0"}), Some(exits_after(0, 0))),
         (
             serde_json::json!({"image": "registry.access.redhat.com/ubi9/ubi", "tty": true}),
             Some(ProcessEnd::Never),
         ),
         (
             serde_json::json!({"image": "nicolaka/netshoot", "args": ["sleep", "3"]}),
-            Some(exits(3, 0)),
+            Some(exits_after(3, 0)),
         ),
         (
             serde_json::json!({"image": "maven", "command": ["cat"], "tty": true}),
             Some(ProcessEnd::Never),
         ),
-        (serde_json::json!({"image": "postgres:16"}), Some(exits(1, 1))),
+        (serde_json::json!({"image": "postgres:16"}), Some(exits_after(1, 1))),
         (
             serde_json::json!({"image": "mysql:8", "env": [{"name": "MYSQL_ROOT_PASSWORD", "value": "x"}]}),
             None,
         ),
         (
             serde_json::json!({"image": "mysql:8", "env": [{"name": "MYSQL_ROOT_PASSWORD", "value": ""}]}),
-            Some(exits(1, 1)),
+            Some(exits_after(1, 1)),
         ),
         (serde_json::json!({"image": "shop/tool", "args": ["date"]}), None),
         (
             serde_json::json!({"image": "shop/tool", "args": ["/bin/sh", "-c", "exit 2"]}),
-            Some(exits(0, 2)),
+            Some(exits_after(0, 2)),
         ),
     ];
     for (container, end) in rows {
         let json = serde_json::json!({"spec": {"containers": [container]}});
         let pod = Object::from_json(Kind::Pod, json).expect("a pod");
         let spec = pod.pod_spec().expect("a pod's spec");
-        let found =
-            predict_behavior(Catalog::built_in(), (spec, ContainerIndex(0)), &meta(), &|_| {
-                Some(true)
-            });
+        let found = predict_behavior(
+            Catalog::built_in(),
+            (spec, ContainerIndex(0)),
+            &make_metadata(),
+            &|_| Some(true),
+        );
         assert_eq!(found.map(|behavior| behavior.end), end, "{container}");
     }
 }

@@ -36,7 +36,7 @@ fn command_substitution_captures_function_output() {
     for (script, expected) in rows {
         assert_eq!(exit_code_of(script, true), expected, "{script}");
     }
-    assert_eq!(run_script("f() { sleep 3; echo 4; }; exit $(f)", "Never").end, exits(3, 4));
+    assert_eq!(run_script("f() { sleep 3; echo 4; }; exit $(f)", "Never").end, exits_after(3, 4));
     run_script("f() { echo $(f) $(f); }; f", "Never");
 }
 
@@ -58,7 +58,7 @@ fn fallback_to_logs_on_error_uses_the_log_tail() {
         let pod = json!({"metadata": {"name": "a"}, "spec": {"containers": [container], "restartPolicy": "Never"}});
         let pod = Object::from_json(Kind::Pod, pod).expect("a pod");
         let target = (pod.pod_spec().expect("a spec"), ContainerIndex(0));
-        predict_behavior(Catalog::built_in(), target, &meta(), &|_| Some(true))
+        predict_behavior(Catalog::built_in(), target, &make_metadata(), &|_| Some(true))
             .and_then(|behavior| behavior.last_words)
             .unwrap_or_default()
     };

@@ -30,12 +30,22 @@ fn reports_the_unknown_value_that_determines_the_exit() {
 #[test]
 fn base_images_define_no_extra_variables() {
     let rows = [
-        ("busybox", "[ -n \"$MODE\" ] || exit 3", exits(0, 3), None),
-        ("shop/tool", "[ -n \"$MODE\" ] || exit 3", exits(0, 0), Some("$MODE")),
-        ("busybox", "[ -n \"$DB_SERVICE_HOST\" ] || exit 3", exits(0, 0), Some("$DB_SERVICE_HOST")),
-        ("busybox", "read MODE; [ \"$MODE\" = x ] || exit 3", exits(0, 0), Some("$MODE")),
+        ("busybox", "[ -n \"$MODE\" ] || exit 3", exits_after(0, 3), None),
+        ("shop/tool", "[ -n \"$MODE\" ] || exit 3", exits_after(0, 0), Some("$MODE")),
+        (
+            "busybox",
+            "[ -n \"$DB_SERVICE_HOST\" ] || exit 3",
+            exits_after(0, 0),
+            Some("$DB_SERVICE_HOST"),
+        ),
+        ("busybox", "read MODE; [ \"$MODE\" = x ] || exit 3", exits_after(0, 0), Some("$MODE")),
         // The sourced script takes the default time of an unknown setup command.
-        ("busybox", ". /etc/profile; [ \"$MODE\" = x ] || exit 3", exits(1, 0), Some("$MODE")),
+        (
+            "busybox",
+            ". /etc/profile; [ \"$MODE\" = x ] || exit 3",
+            exits_after(1, 0),
+            Some("$MODE"),
+        ),
     ];
     for (image, script, end, value) in rows {
         let container = serde_json::json!({"image": image, "command": ["sh", "-c", script]});
@@ -47,11 +57,11 @@ fn base_images_define_no_extra_variables() {
 #[test]
 fn unset_required_variable_aborts_the_script() {
     let rows = [
-        (": ${MODE:?must be set}; sleep 9", exits(0, 2)),
-        ("MODE=a; : ${MODE:?must be set}; sleep 9", exits(9, 0)),
-        ("MODE=; : ${MODE?must be set}; sleep 9", exits(9, 0)),
-        ("set -u; echo $MODE; sleep 9", exits(0, 2)),
-        ("set -u; echo ${MODE:-a}; sleep 9", exits(9, 0)),
+        (": ${MODE:?must be set}; sleep 9", exits_after(0, 2)),
+        ("MODE=a; : ${MODE:?must be set}; sleep 9", exits_after(9, 0)),
+        ("MODE=; : ${MODE?must be set}; sleep 9", exits_after(9, 0)),
+        ("set -u; echo $MODE; sleep 9", exits_after(0, 2)),
+        ("set -u; echo ${MODE:-a}; sleep 9", exits_after(9, 0)),
     ];
     for (script, end) in rows {
         let container = serde_json::json!({"image": "busybox", "command": ["sh", "-c", script]});
@@ -87,16 +97,18 @@ fn security_context_restricts_file_writes() {
         let json = serde_json::json!({"spec": {"containers": [container]}});
         let pod = Object::from_json(Kind::Pod, json).expect("a pod");
         let spec = pod.pod_spec().expect("a pod's spec");
-        predict_behavior(Catalog::built_in(), (spec, ContainerIndex(0)), &meta(), &|_| Some(true))
-            .expect("a command")
-            .end
+        predict_behavior(Catalog::built_in(), (spec, ContainerIndex(0)), &make_metadata(), &|_| {
+            Some(true)
+        })
+        .expect("a command")
+        .end
     };
     let (user, read_only) = (r#"{"runAsUser": 1000}"#, r#"{"readOnlyRootFilesystem": true}"#);
-    assert_eq!(end("{}", "touch /ready && sleep 9"), exits(9, 0));
-    assert_eq!(end(user, "touch /ready && sleep 9"), exits(0, 1));
-    assert_eq!(end(user, "touch /tmp/ready && sleep 9"), exits(9, 0));
-    assert_eq!(end(read_only, "set -e; echo a > /tmp/a; sleep 9"), exits(0, 1));
-    assert_eq!(end(read_only, "set -e; echo a > /dev/null; sleep 9"), exits(9, 0));
+    assert_eq!(end("{}", "touch /ready && sleep 9"), exits_after(9, 0));
+    assert_eq!(end(user, "touch /ready && sleep 9"), exits_after(0, 1));
+    assert_eq!(end(user, "touch /tmp/ready && sleep 9"), exits_after(9, 0));
+    assert_eq!(end(read_only, "set -e; echo a > /tmp/a; sleep 9"), exits_after(0, 1));
+    assert_eq!(end(read_only, "set -e; echo a > /dev/null; sleep 9"), exits_after(9, 0));
 }
 
 #[test]
@@ -107,34 +119,36 @@ fn command_fails_when_its_file_is_missing() {
             "image": image, "command": command, "volumeMounts": [{"name": "v", "mountPath": "/scripts"}],
         }]});
         let spec: PodSpec = serde_json::from_value(json).expect("a pod's spec");
-        predict_behavior(Catalog::built_in(), (&spec, ContainerIndex(0)), &meta(), &|_| Some(true))
-            .expect("a command")
-            .end
+        predict_behavior(Catalog::built_in(), (&spec, ContainerIndex(0)), &make_metadata(), &|_| {
+            Some(true)
+        })
+        .expect("a command")
+        .end
     };
     let unknown = ProcessEnd::Unknown(Span::ZERO);
-    assert_eq!(end("busybox", &["sh", "/app/run.sh"]), exits(0, 2));
+    assert_eq!(end("busybox", &["sh", "/app/run.sh"]), exits_after(0, 2));
     assert_eq!(end("busybox", &["sh", "/scripts/run.sh"]), unknown);
-    assert_eq!(end("node:22", &["node", "server.js"]), exits(0, 1));
-    assert_eq!(end("node:22", &["npm", "start"]), exits(0, 254));
+    assert_eq!(end("node:22", &["node", "server.js"]), exits_after(0, 1));
+    assert_eq!(end("node:22", &["npm", "start"]), exits_after(0, 254));
     assert_eq!(end("shop/web", &["node", "server.js"]), unknown);
     // ConfigMap files are not executable by default.
-    assert_eq!(end("busybox", &["/scripts/run.sh"]), exits(0, NOT_STARTED));
+    assert_eq!(end("busybox", &["/scripts/run.sh"]), exits_after(0, NOT_STARTED));
     assert_eq!(
         end("gcr.io/distroless/static-debian12", &["sh", "-c", "sleep 9"]),
-        exits(0, NOT_STARTED)
+        exits_after(0, NOT_STARTED)
     );
-    assert_eq!(end("gcr.io/distroless/static:debug", &["sh", "-c", "sleep 9"]), exits(9, 0));
-    assert_eq!(end("busybox", &["sh", "-c", "test -f /etc/app/x || exit 4"]), exits(0, 4));
+    assert_eq!(end("gcr.io/distroless/static:debug", &["sh", "-c", "sleep 9"]), exits_after(9, 0));
+    assert_eq!(end("busybox", &["sh", "-c", "test -f /etc/app/x || exit 4"]), exits_after(0, 4));
 }
 
 #[test]
 fn case_matches_glob_patterns() {
     let rows = [
-        ("case prod-eu in dev) exit 1;; prod*) exit 2;; *) exit 3;; esac", exits(0, 2)),
-        ("case amd64 in x86_64|amd64) exit 2;; *) exit 3;; esac", exits(0, 2)),
-        ("case v12 in v[0-9]?) exit 2;; *) exit 3;; esac", exits(0, 2)),
-        ("case a.b.c in [!a]*|*.d) exit 1;; *.c) exit 2;; esac", exits(0, 2)),
-        ("case x in y) exit 1;; esac; sleep 1", exits(1, 0)),
+        ("case prod-eu in dev) exit 1;; prod*) exit 2;; *) exit 3;; esac", exits_after(0, 2)),
+        ("case amd64 in x86_64|amd64) exit 2;; *) exit 3;; esac", exits_after(0, 2)),
+        ("case v12 in v[0-9]?) exit 2;; *) exit 3;; esac", exits_after(0, 2)),
+        ("case a.b.c in [!a]*|*.d) exit 1;; *.c) exit 2;; esac", exits_after(0, 2)),
+        ("case x in y) exit 1;; esac; sleep 1", exits_after(1, 0)),
     ];
     for (script, end) in rows {
         assert_eq!(run_script(script, "Never").end, end, "{script}");
@@ -179,11 +193,11 @@ fn service_variables_are_set_for_existing_services() {
         let behavior = predict_behavior_with_links(
             Catalog::built_in(),
             target,
-            &meta(),
+            &make_metadata(),
             (&|_| Some(true), Some(&links)),
         );
         let behavior = behavior.expect("a valid command");
-        assert_eq!((behavior.end, behavior.hangs_on), (exits(0, code), None), "{script}");
+        assert_eq!((behavior.end, behavior.hangs_on), (exits_after(0, code), None), "{script}");
     }
 }
 
@@ -205,10 +219,10 @@ fn script_reads_the_http_status_code() {
             behavior_of(container, "Never", &|_| reachable)
         };
         let good = run(Some(true));
-        assert_eq!((good.end, good.hangs_on), (exits(0, 0), None), "{request}");
+        assert_eq!((good.end, good.hangs_on), (exits_after(0, 0), None), "{request}");
         let bad = run(Some(false));
         let service = bad.asks.map(|target| target.service);
-        assert_eq!((bad.end, service.as_deref()), (exits(30, 1), Some("web")), "{request}");
+        assert_eq!((bad.end, service.as_deref()), (exits_after(30, 1), Some("web")), "{request}");
         assert!(run(None).hangs_on.is_some(), "{request}");
     }
 }
@@ -226,10 +240,12 @@ fn chown_and_chmod_fail_without_permission() {
         }});
         let pod = Object::from_json(Kind::Pod, json).expect("a pod");
         let spec = pod.pod_spec().expect("a pod's spec");
-        let behavior =
-            predict_behavior(Catalog::built_in(), (spec, ContainerIndex(0)), &meta(), &|_| {
-                Some(true)
-            });
+        let behavior = predict_behavior(
+            Catalog::built_in(),
+            (spec, ContainerIndex(0)),
+            &make_metadata(),
+            &|_| Some(true),
+        );
         behavior.expect("a valid command").end
     };
     let none = serde_json::json!({"capabilities": {"drop": ["ALL"]}});
@@ -248,6 +264,6 @@ fn chown_and_chmod_fail_without_permission() {
         (user, "touch /data/a; chmod 600 /data/a", 0),
         (serde_json::json!({"privileged": true, "capabilities": {"drop": ["ALL"]}}), chown, 0),
     ] {
-        assert_eq!(ends(context.clone(), script), exits(0, code), "{context} {script}");
+        assert_eq!(ends(context.clone(), script), exits_after(0, code), "{context} {script}");
     }
 }

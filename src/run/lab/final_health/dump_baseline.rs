@@ -33,7 +33,7 @@ pub(super) fn exempt_preexisting(
             continue;
         };
         let baseline = baseline.get(&object.meta().uid).copied().unwrap_or(0);
-        if let Some(worse) = shortfall(&id, baseline, (model, &unresponsive)) {
+        if let Some(worse) = check_replica_shortfall(&id, baseline, (model, &unresponsive)) {
             *reason = worse;
         } else if down.remove(&id).is_some_and(|reason| reason.is_fault()) {
             exempt.push(id);
@@ -43,7 +43,7 @@ pub(super) fn exempt_preexisting(
 }
 
 /// Reports a workload with fewer working pods than both its baseline and its desired count.
-fn shortfall(
+fn check_replica_shortfall(
     id: &ObjectId,
     baseline: i32,
     (model, unresponsive): (&CommittedState, &OrderedSet<Uid>),

@@ -24,7 +24,8 @@ pub(super) struct BudgetChecker {
 
 #[derive(Clone, Debug, Default)]
 struct BudgetHistory {
-    /// Healthy pods lost without a grant since the status was last accurate.
+    /// The number of healthy pods lost without an approved eviction since the budget's status was last
+    /// accurate.
     unreported: i32,
     /// Pods whose eviction was granted but has not happened yet.
     granted: OrderedSet<Str>,

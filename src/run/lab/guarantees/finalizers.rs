@@ -11,7 +11,7 @@ use crate::api::{Kind, ObjectKey, ObjectMeta, Str};
 use crate::kernel::OrderedMap;
 use crate::observe::ObjectChange;
 
-use super::{GuaranteeViolation, mentions};
+use super::{GuaranteeViolation, command_mentions_name};
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct FinalizerChecker {
@@ -25,7 +25,7 @@ impl FinalizerChecker {
         let edits_one = begins(&["kubectl patch", "PATCH ", "PUT "]);
         let edits_any = begins(&["kubectl apply", "kubectl replace"]);
         for ((_, key), is_released) in &mut self.tracked {
-            *is_released |= edits_any || edits_one && mentions(command, &key.name);
+            *is_released |= edits_any || edits_one && command_mentions_name(command, &key.name);
         }
     }
 

@@ -50,7 +50,7 @@ impl GuaranteeViolation {
     }
 }
 
-/// One `guarantee` of the plan.
+/// The time window and state of one `guarantee` expectation.
 #[derive(Clone, Debug)]
 struct GuaranteeWindow {
     /// The index in the plan's expectations.
@@ -68,7 +68,7 @@ pub(super) struct Guarantees {
     windows: Vec<GuaranteeWindow>,
     /// When the next window opens.
     next_opening: SimTime,
-    /// The read positions in the journal and the facts.
+    /// The read position in the change journal. `facts` is the corresponding position in the fact log.
     position: usize,
     facts: u32,
     running: running_pods::RunningPods,
@@ -103,7 +103,7 @@ impl Guarantees {
     #[inline]
     pub(super) fn advance(&mut self, next: SimTime, sim: &Sim<Cluster>, observation: &Observation) {
         if self.next_opening < next {
-            self.open_windows(next, view(sim, observation));
+            self.open_windows(next, cluster_view(sim, observation));
         }
     }
 
@@ -121,13 +121,13 @@ impl Guarantees {
     /// Checks the changes made by the latest event.
     pub(super) fn on_event(&mut self, sim: &Sim<Cluster>, observation: &Observation) {
         if self.position != observation.journal().position() {
-            self.read_journal(observation, view(sim, observation));
+            self.read_journal(observation, cluster_view(sim, observation));
         }
         let receiver = observation.last_receiver();
         if let Some(ActorRole::Runtime(_)) = observation.directory.role(receiver)
             && let Some(machine) = observation.directory.machine_of(receiver)
         {
-            let view = view(sim, observation);
+            let view = cluster_view(sim, observation);
             if self.running.has_changed(&machine.name, view) {
                 self.check_state(view, |_| true);
             }
@@ -225,7 +225,7 @@ impl Guarantees {
         observation: &Observation,
         outcomes: &mut [ExpectationOutcome],
     ) {
-        let view = view(sim, observation);
+        let view = cluster_view(sim, observation);
         for window in &self.windows {
             let opens_now = !window.is_open && window.from <= view.now;
             let late = opens_now
@@ -260,7 +260,7 @@ fn evaluate_property(
     }
 }
 
-fn view<'r>(sim: &'r Sim<Cluster>, observation: &'r Observation) -> ClusterView<'r> {
+fn cluster_view<'r>(sim: &'r Sim<Cluster>, observation: &'r Observation) -> ClusterView<'r> {
     ClusterView { model: &observation.model, world: sim.world(), now: sim.now() }
 }
 
@@ -281,6 +281,6 @@ fn is_active(pod: &Pod) -> bool {
 }
 
 /// Whether a command contains `name` as a word or path segment.
-fn mentions(command: &str, name: &Str) -> bool {
+fn command_mentions_name(command: &str, name: &Str) -> bool {
     command.split([' ', '/', '?']).any(|word| word == name.as_str())
 }

@@ -8,7 +8,7 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::{CommittedState, ObjectChange};
 use crate::runtime::PodActivity;
 
-use super::{ClusterView, GuaranteeViolation, mentions, pod_of};
+use super::{ClusterView, GuaranteeViolation, command_mentions_name, pod_of};
 
 /// The taint with which an administrator marks a node as out of service.
 const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
@@ -56,8 +56,8 @@ impl RunningPods {
             let is_broad =
                 [" -l", " --selector", " --all"].iter().any(|flag| command.contains(flag));
             is_broad
-                || mentions(command, &pod.metadata.name)
-                || mentions(command, &pod.spec.node_name)
+                || command_mentions_name(command, &pod.metadata.name)
+                || command_mentions_name(command, &pod.spec.node_name)
         };
         if !pod.spec.node_name.is_empty()
             && (is_node_gone || self.pending_deletions.iter().any(targets_pod))

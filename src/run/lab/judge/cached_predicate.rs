@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::api::Object;
 use crate::lab::predicate_evaluation::incremental_counts::MatchCount;
 use crate::lab::predicate_evaluation::{
-    Evaluation, audit_match, combine, event_matches, event_result, holds,
+    Evaluation, audit_match, evaluate_composite, event_matches, event_result, holds,
 };
 use crate::observe::invalidation_journal::JournalEntry;
 use crate::observe::{CommittedState, ObjectChange, Observation};
@@ -33,7 +33,7 @@ impl CachedPredicate {
     pub(super) fn new(predicate: &Predicate) -> CachedPredicate {
         let predicate = Arc::new(predicate.clone());
         let mut leaves = Vec::new();
-        combine(&predicate, &mut |leaf| {
+        evaluate_composite(&predicate, &mut |leaf| {
             let is_root = std::ptr::eq(leaf, predicate.as_ref());
             let predicate = if is_root { predicate.clone() } else { Arc::new(leaf.clone()) };
             leaves.push(CachedLeaf { predicate, result: None, tally: None });
@@ -44,7 +44,7 @@ impl CachedPredicate {
 
     pub(super) fn evaluate(&mut self, observation: &Observation) -> Evaluation {
         let mut leaves = self.leaves.iter_mut();
-        combine(&self.predicate, &mut |_| {
+        evaluate_composite(&self.predicate, &mut |_| {
             leaves.next().map(|leaf| leaf.evaluate(observation)).unwrap_or_default()
         })
     }
@@ -72,7 +72,7 @@ impl CachedLeaf {
     /// Applies a relevant journal entry. Returns whether the result may have changed.
     pub(super) fn on_entry(&mut self, entry: &JournalEntry, model: &CommittedState) -> bool {
         if let (Predicate::Audited(spec), JournalEntry::Audit(event)) = (&*self.predicate, entry) {
-            return audit_match(spec, event).is_some_and(|result| self.latch(result));
+            return audit_match(spec, event).is_some_and(|result| self.latch_result(result));
         }
         if let JournalEntry::Object(change) = entry {
             return self.on_change(change, model);
@@ -85,10 +85,10 @@ impl CachedLeaf {
         if let Predicate::Event(filter) = &*self.predicate {
             let fits =
                 matches!(&change.new, Some(Object::Event(new)) if event_matches(filter, new));
-            return fits && self.latch(event_result(true));
+            return fits && self.latch_result(event_result(true));
         }
         if let Some(tally) = &mut self.tally
-            && MatchCount::kind(&self.predicate) == Some(change.kind)
+            && MatchCount::counted_kind(&self.predicate) == Some(change.kind)
         {
             let altered = tally.apply_change(&self.predicate, change, model);
             self.result.take_if(|_| altered);
@@ -104,7 +104,7 @@ impl CachedLeaf {
     }
 
     /// Stores the result of a predicate that stays true once true. Returns `true` the first time.
-    fn latch(&mut self, result: Evaluation) -> bool {
+    fn latch_result(&mut self, result: Evaluation) -> bool {
         let is_new = self.result.as_ref().is_none_or(|(holds, _)| !holds);
         if is_new {
             self.result = Some(result);

@@ -28,7 +28,7 @@ pub(super) struct ExpectationState {
     expectation: Arc<Expectation>,
     start: SimTime,
     end: SimTime,
-    /// Two predicates for `before`, none for counting expectations.
+    /// The cached predicates. A `before` expectation has two, and a counting expectation has none.
     pub(super) predicates: Vec<CachedPredicate>,
     is_open: bool,
     /// The outcome, once it is final.
@@ -77,7 +77,7 @@ impl ExpectationState {
     ///
     /// A predicate's window opens after all events due at its start. The windows of `always`, `never` and
     /// `upkeep` exclude steps at their end time; other windows include them.
-    pub(super) fn edges(&self) -> impl Iterator<Item = (SimTime, WindowEdge)> {
+    pub(super) fn window_boundaries(&self) -> impl Iterator<Item = (SimTime, WindowEdge)> {
         let after = |at: SimTime| at + Span::nanos(1);
         let opens = if self.predicates.is_empty() { self.start } else { after(self.start) };
         let closes = (self.end < SimTime::MAX).then_some(self.end).and_then(|end| {
@@ -115,7 +115,7 @@ impl ExpectationState {
     }
 
     /// Handles a window boundary. `observation` is the state at that time.
-    pub(super) fn cross_edge(&mut self, edge: WindowEdge, observation: &Observation) {
+    pub(super) fn on_window_boundary(&mut self, edge: WindowEdge, observation: &Observation) {
         match edge {
             WindowEdge::Opens => {
                 self.is_open = true;
@@ -191,7 +191,7 @@ impl ExpectationState {
                 // No requests count before the window opens.
                 let unopened = (!self.is_open).then(|| RequestCounters::capture(spec, observation));
                 let before = unopened.as_ref().unwrap_or(&self.counters);
-                requests_expectation::violation(spec, (self.start, before), observation)
+                requests_expectation::describe_violation(spec, (self.start, before), observation)
                     .map_or(ExpectationOutcome::Held(None), |text| violated_at(at, text))
             }
             // Guarantees also need node state, so `Run` overwrites this placeholder.

@@ -92,7 +92,7 @@ pub(super) fn pattern_of(predicate: &Predicate) -> Option<&ObjectRef> {
     } else {
         return None;
     };
-    (reference.value.is_pattern() && MatchCount::kind(predicate).is_none())
+    (reference.value.is_pattern() && MatchCount::counted_kind(predicate).is_none())
         .then_some(&reference.value)
 }
 

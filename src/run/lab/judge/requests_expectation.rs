@@ -17,7 +17,7 @@ pub(super) struct RequestCounters {
 
 impl RequestCounters {
     pub(super) fn capture(spec: &Requests, observation: &Observation) -> RequestCounters {
-        let client = client(spec);
+        let client = client_name(spec);
         let (served, lost) = observation.metrics.requests_of(client);
         let clients = observation.metrics.clients.iter();
         let selected =
@@ -41,12 +41,12 @@ impl RequestCounters {
     }
 }
 
-fn client(spec: &Requests) -> Option<&str> {
+fn client_name(spec: &Requests) -> Option<&str> {
     spec.traffic.as_ref().map(|name| name.value.as_str())
 }
 
 /// Describes the requests since `start` if they violate a bound.
-pub(super) fn violation(
+pub(super) fn describe_violation(
     spec: &Requests,
     (start, before): (SimTime, &RequestCounters),
     observation: &Observation,
@@ -54,7 +54,7 @@ pub(super) fn violation(
     let after = RequestCounters::capture(spec, observation);
     let (served, lost) = (after.served - before.served, after.lost - before.lost);
     let (near, p99) = (after.node_local - before.node_local, after.p99_since(before));
-    let pods = observation.metrics.pods_since(client(spec), start);
+    let pods = observation.metrics.pods_since(client_name(spec), start);
     let share_of = |part: u64, all: u64| (part * 1_000_000).checked_div(all);
     // Availability is undefined without requests, and latency without responses, so bounds on them fail.
     let share = share_of(served, served + lost);

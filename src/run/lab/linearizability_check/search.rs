@@ -96,7 +96,7 @@ impl<'c, 'h> LinearizationSearch<'c, 'h> {
         let with_write = |at: u64| {
             let mut next = state.clone();
             if !call.writes {
-                self.use_write(&mut next, call.value, at)?;
+                self.consume_write(&mut next, call.value, at)?;
             }
             self.linearize_reads(&mut next, call.value, at);
             if at == now {
@@ -123,7 +123,7 @@ impl<'c, 'h> LinearizationSearch<'c, 'h> {
 
     /// Consumes a write of `value` that started before `at`, if any. Picks the earliest to finish, because
     /// the others remain usable longer.
-    fn use_write(
+    fn consume_write(
         &self,
         state: &mut RegisterState<'h>,
         value: RegisterValue<'h>,
@@ -140,10 +140,10 @@ impl<'c, 'h> LinearizationSearch<'c, 'h> {
         }
         let spent = state.spent.entry(value).or_default();
         *spent += 1;
-        (*spent <= self.failed_before(value, at)).then_some(())
+        (*spent <= self.count_failed_writes_before(value, at)).then_some(())
     }
 
-    fn failed_before(&self, value: RegisterValue<'h>, at: u64) -> usize {
+    fn count_failed_writes_before(&self, value: RegisterValue<'h>, at: u64) -> usize {
         self.failed.get(&value).map_or(0, |all| all.partition_point(|began| *began < at))
     }
 
@@ -168,7 +168,7 @@ impl<'c, 'h> LinearizationSearch<'c, 'h> {
             let written_at = state.written_at;
             state.spent.retain(|value, spent| {
                 let pending_reads = self.pending_reads.get(value).copied().unwrap_or(0);
-                *spent + pending_reads > self.failed_before(*value, written_at)
+                *spent + pending_reads > self.count_failed_writes_before(*value, written_at)
             });
             if !retained.iter().any(|other| other.subsumes(&state)) {
                 retained.retain(|other| !state.subsumes(other));

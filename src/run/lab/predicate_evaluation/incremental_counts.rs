@@ -27,13 +27,13 @@ impl MatchCount {
     }
 
     /// The result of `ready` or `available` over pods or nodes.
-    pub(super) fn ready(self, spec: &Replicas) -> Evaluation {
+    pub(super) fn evaluate_readiness(self, spec: &Replicas) -> Evaluation {
         let desired = spec.replicas.map_or(self.selected.max(1), u64::from);
         (self.matching >= desired, format!("ready {}/{desired}", self.matching))
     }
 
     /// The kind that a predicate counts, if it can be counted incrementally.
-    pub(in crate::lab) fn kind(predicate: &Predicate) -> Option<Kind> {
+    pub(in crate::lab) fn counted_kind(predicate: &Predicate) -> Option<Kind> {
         if let Predicate::Ready(spec) | Predicate::Available(spec) = predicate {
             let target = &spec.of.value;
             let is_counted = target.is_pattern() && matches!(target.kind, Kind::Pod | Kind::Node);
@@ -53,8 +53,8 @@ impl MatchCount {
         model: &CommittedState,
     ) -> Option<MatchCount> {
         let mut tally = MatchCount::default();
-        let all = model.all(MatchCount::kind(predicate)?);
-        all.for_each(|object| tally.add(contribution(predicate, object, model)));
+        let all = model.all(MatchCount::counted_kind(predicate)?);
+        all.for_each(|object| tally.add(match_object(predicate, object, model)));
         Some(tally)
     }
 
@@ -65,7 +65,7 @@ impl MatchCount {
         change: &ObjectChange,
         model: &CommittedState,
     ) -> bool {
-        let evaluate = |object: &Option<Object>| contribution(predicate, object.as_ref()?, model);
+        let evaluate = |object: &Option<Object>| match_object(predicate, object.as_ref()?, model);
         let (old, new) = (evaluate(&change.old), evaluate(&change.new));
         // If the Service changed in the same event, the delta is wrong and a recount follows, so just avoid
         // overflow.
@@ -78,7 +78,7 @@ impl MatchCount {
     /// Evaluates the predicate from the counts.
     pub(in crate::lab) fn result(self, predicate: &Predicate) -> Option<Evaluation> {
         if let Predicate::Ready(spec) | Predicate::Available(spec) = predicate {
-            return Some(self.ready(spec));
+            return Some(self.evaluate_readiness(spec));
         }
         let Predicate::Pods(spec) = predicate else { return None };
         Some(pod_count(spec, self.matching))
@@ -91,17 +91,17 @@ impl MatchCount {
 }
 
 /// Whether an object satisfies the predicate, or `None` if it is not selected.
-fn contribution(predicate: &Predicate, object: &Object, model: &CommittedState) -> Option<bool> {
+fn match_object(predicate: &Predicate, object: &Object, model: &CommittedState) -> Option<bool> {
     if let Predicate::Ready(spec) | Predicate::Available(spec) = predicate {
         let meta = object.meta();
         let is_selected = spec.of.value.matches(object.kind(), &meta.namespace, &meta.name);
         return is_selected.then(|| is_ready(object));
     }
     let (Predicate::Pods(spec), Some(pod)) = (predicate, Pod::of(object)) else { return None };
-    selects(spec, pod, model).then(|| pod_matches(spec, pod))
+    selects_pod(spec, pod, model).then(|| pod_matches(spec, pod))
 }
 
-fn selects(spec: &PodsPredicate, pod: &Pod, model: &CommittedState) -> bool {
+fn selects_pod(spec: &PodsPredicate, pod: &Pod, model: &CommittedState) -> bool {
     let Some(target) = spec.of.as_ref().map(|target| &target.value) else {
         return !is_system_pod(pod);
     };

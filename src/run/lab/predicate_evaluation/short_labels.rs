@@ -5,7 +5,7 @@ use crate::scenario::expect::predicate::Predicate;
 
 /// Returns a label such as `ready(deployment/web)`, or `None` for `all` and `any`, whose operands have their
 /// own labels.
-pub(in crate::lab) fn label(predicate: &Predicate) -> Option<String> {
+pub(in crate::lab) fn predicate_label(predicate: &Predicate) -> Option<String> {
     let (word, subject) = match predicate {
         Predicate::Ready(spec) => ("ready", spec.of.value.to_string()),
         Predicate::Available(spec) => ("available", spec.of.value.to_string()),
@@ -41,7 +41,7 @@ pub(in crate::lab) fn label(predicate: &Predicate) -> Option<String> {
             spec.property.as_ref().map(|property| property.value.clone()).unwrap_or_default(),
         ),
         Predicate::Etcd(state) => ("etcd", format!("{state:?}").to_lowercase()),
-        Predicate::Not(part) => ("not", label(part)?),
+        Predicate::Not(part) => ("not", predicate_label(part)?),
         Predicate::All(_) | Predicate::Any(_) => return None,
     };
     Some(format!("{word}({subject})"))

@@ -20,7 +20,7 @@ use super::kubectl_step::KubectlStep;
 /// The maximum number of responses retained for waiting clients.
 const MAX_RESPONSES: usize = 1_024;
 
-/// The kind of intervention that begins or ends a request or a command.
+/// The intervention code recorded when a request or command starts or finishes.
 const INTERVENTION: u64 = 30;
 
 #[derive(Clone, Debug, Default)]

@@ -22,7 +22,7 @@ impl Run {
     ///
     /// Simplified: there is no `kubectl wait --for condition=Established`, since a CRD is established when
     /// its apply returns.
-    pub(super) fn apply(&mut self, at: SimTime, (number, before): (usize, SimTime)) {
+    pub(super) fn run_initial_apply(&mut self, at: SimTime, (number, before): (usize, SimTime)) {
         let plan = self.plan.clone();
         let end = number.checked_sub(1).and_then(|last| plan.further.get(last));
         let applied = &plan.objects[..end.copied().unwrap_or_default()];

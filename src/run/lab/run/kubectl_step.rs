@@ -66,7 +66,7 @@ impl KubectlStep {
         Ok(KubectlStep {
             text,
             cause,
-            invocation: step.invocation()?,
+            invocation: step.parse_invocation()?,
             documents: manifest
                 .iter()
                 .map(|object| original_json(object, has_namespace_flag))
@@ -132,7 +132,7 @@ impl KubectlStep {
                 {
                     run.sim.note(self.cause, Note::EvictionRefused { pod, why: reason });
                 }
-                Some(response(&answer))
+                Some(to_io_reply(&answer))
             }
             StepWaitState::Data(until) => {
                 let Some(stream) = &mut self.stream else { return Some(IoReply::End) };
@@ -165,7 +165,7 @@ impl KubectlStep {
             RequestOutcome::Hangs => {
                 StepWaitState::Retry { request, next: schedule_wakeup(run, RETRY_PERIOD), deadline }
             }
-            RequestOutcome::ResponseStream(head, stream) => {
+            RequestOutcome::Stream(head, stream) => {
                 self.stream = Some(stream);
                 StepWaitState::Ready(IoReply::Response(head))
             }
@@ -174,7 +174,7 @@ impl KubectlStep {
                     self.evicts = eviction_target(&write);
                     StepWaitState::Write(in_flight)
                 }
-                Err(answer) => StepWaitState::Ready(response(&answer)),
+                Err(answer) => StepWaitState::Ready(to_io_reply(&answer)),
             },
         }
     }
@@ -195,7 +195,7 @@ fn budget_rejection(answer: &CompletedWrite) -> Option<Str> {
     cause.or(status["message"].as_str()).map(Str::from)
 }
 
-fn response(answer: &CompletedWrite) -> IoReply {
+fn to_io_reply(answer: &CompletedWrite) -> IoReply {
     answer.response(0).map_or(IoReply::Refused, IoReply::Response)
 }
 

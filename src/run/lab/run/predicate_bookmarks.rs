@@ -45,14 +45,14 @@ impl PendingBookmarks {
 
     /// Advances to `next` and returns the bookmarks whose predicates hold from the start.
     pub(super) fn advance(&mut self, next: SimTime, observation: &Observation) -> Vec<usize> {
-        let before = self.evaluator.evaluations();
+        let before = self.evaluator.evaluation_count();
         self.evaluator.advance(next, observation);
         self.reached_since(before)
     }
 
     /// Returns the bookmarks reached by the latest changes.
     pub(super) fn evaluate(&mut self, now: SimTime, observation: &Observation) -> Vec<usize> {
-        let before = self.evaluator.evaluations();
+        let before = self.evaluator.evaluation_count();
         if !self.unreached.is_empty() && self.evaluator.is_due(now, observation) {
             self.evaluator.look(now, observation);
         }
@@ -60,7 +60,7 @@ impl PendingBookmarks {
     }
 
     fn reached_since(&mut self, evaluations: u64) -> Vec<usize> {
-        if self.evaluator.evaluations() == evaluations {
+        if self.evaluator.evaluation_count() == evaluations {
             return Vec::new();
         }
         let reached = self.unreached.extract_if(.., |(case, _)| self.evaluator.has_held(*case));

@@ -38,7 +38,7 @@ pub(super) enum AgendaPriority {
 }
 
 impl AgendaEntry {
-    fn rank(&self) -> AgendaPriority {
+    fn priority(&self) -> AgendaPriority {
         match self {
             AgendaEntry::Apply(..) => AgendaPriority::Apply,
             AgendaEntry::Step(_) | AgendaEntry::Action(_) => AgendaPriority::Step,
@@ -79,7 +79,7 @@ impl Run {
 
     pub(super) fn schedule(&mut self, at: SimTime, due: AgendaEntry) {
         self.entries += 1;
-        self.agenda.insert((at, due.rank(), self.entries), due);
+        self.agenda.insert((at, due.priority(), self.entries), due);
     }
 
     pub(super) fn execute_next(&mut self) {
@@ -87,7 +87,7 @@ impl Run {
         let plan = self.plan.clone();
         let follow_ups = match due {
             AgendaEntry::Apply(number, before) => {
-                self.apply(at, (number, before));
+                self.run_initial_apply(at, (number, before));
                 Vec::new()
             }
             AgendaEntry::Step(number) => {

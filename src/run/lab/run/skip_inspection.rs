@@ -18,7 +18,7 @@ impl Run {
     /// unaffected.
     #[doc(hidden)]
     pub fn skip_inspection(&mut self) {
-        self.sim.world_mut().shorten_notes();
+        self.sim.world_mut().reduce_note_detail();
         if let Some(observation) = &mut self.observation {
             observation.skip_message_log();
         }

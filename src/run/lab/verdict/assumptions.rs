@@ -32,7 +32,7 @@ pub enum Assumption {
     ExternalStorageExists,
 }
 
-pub(super) fn collect(run: &Run) -> Vec<Assumption> {
+pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
     let dns = run.sim().world().assumes_dns().then_some(Assumption::DnsResolves);
     let storage = has_external_storage(run).then_some(Assumption::ExternalStorageExists);
     dns.into_iter().chain(storage).chain(image_assumption(run)).collect()

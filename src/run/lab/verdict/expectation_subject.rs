@@ -1,7 +1,7 @@
 //! Finds the object that an expectation refers to.
 
 use crate::api::{Kind, ObjectKey};
-use crate::lab::predicate_evaluation::short_labels::label;
+use crate::lab::predicate_evaluation::short_labels::predicate_label;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::{Predicate, Replicas};
 use crate::scenario::expect::sometime::Sometime;
@@ -72,7 +72,7 @@ pub fn narrow_to_deciding_part(expectation: &Expectation, observed: &str) -> Exp
 }
 
 fn deciding_part<'p>(predicate: &'p Predicate, observed: &str) -> Option<&'p Predicate> {
-    if let Some(label) = label(predicate) {
+    if let Some(label) = predicate_label(predicate) {
         return observed.starts_with(&format!("`{label}`: ")).then_some(predicate);
     }
     if let Predicate::Not(part) = predicate {

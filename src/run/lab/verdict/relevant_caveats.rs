@@ -76,7 +76,8 @@ impl<'p> CaveatSelector<'p> {
             run.seen().filter(|_| status == VerdictStatus::Failed).map(CreatedObjects::new);
         let is_irrelevant = |caveat: &Caveat| {
             created.as_ref().is_some_and(|created| {
-                self.has_failed(caveat) || caveat.turn != CaveatKind::Brings && !created.has(caveat)
+                self.has_failed(caveat)
+                    || caveat.turn != CaveatKind::Brings && !created.contains_caveat_subject(caveat)
             })
         };
         let counts = |(number, caveat): &(usize, &Caveat)| {
@@ -115,7 +116,7 @@ impl<'s> CreatedObjects<'s> {
         CreatedObjects { observation, deleted: deleted.collect() }
     }
 
-    fn has(&self, caveat: &Caveat) -> bool {
+    fn contains_caveat_subject(&self, caveat: &Caveat) -> bool {
         let subject = caveat.subject();
         let key = ObjectKey::new(subject.namespace.as_str(), subject.name.as_str());
         self.observation.model.get(subject.kind, &key).is_some()

@@ -64,7 +64,7 @@ fn find_in_predicate(
         let is_mentioned = texts.iter().any(|text| text.contains(key.name.as_str()));
         let is_excused = kind == Kind::Node
             || is_created_by_controllers(kind)
-            || matches!(predicate, Predicate::Exists(_)) && was_refused(&key, run);
+            || matches!(predicate, Predicate::Exists(_)) && has_failed_command(&key, run);
         (is_mentioned && !is_excused && !is_known(kind, &key, run)).then_some((kind, key))
     })
 }
@@ -79,7 +79,7 @@ fn is_known(kind: Kind, key: &ObjectKey, run: &Run) -> bool {
 }
 
 /// Whether a command failed on an object of this name, in which case its absence is a real result.
-fn was_refused(key: &ObjectKey, run: &Run) -> bool {
+fn has_failed_command(key: &ObjectKey, run: &Run) -> bool {
     let quoted = format!("\"{}\"", key.name);
     run.seen().into_iter().flat_map(|observation| observation.facts.iter()).any(|(_, fact)| {
         matches!(&fact.what, FactKind::Noted(Note::Kubectl { outcome: Some(Err(error)), .. })

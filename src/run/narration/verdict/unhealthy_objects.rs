@@ -11,7 +11,7 @@ use crate::texts::{Key as _, Lang};
 /// The maximum number of containers listed per machine.
 const MAX_LISTED_CONTAINERS: usize = 4;
 
-/// `n1: machine is off; 4 of its containers do not run: cache-n1, …`.
+/// Describes a host failure, for example `n1: machine is off; 4 of its containers do not run: cache-n1, …`.
 pub(super) fn describe_host_failure(failure: &HostFailure, lang: Lang) -> String {
     match failure {
         HostFailure::Containers { machine, is_off, down } => {
@@ -30,7 +30,7 @@ pub(super) fn describe_host_failure(failure: &HostFailure, lang: Lang) -> String
     }
 }
 
-/// `deployment/web: pod/web-…: Pending, ImagePullBackOff`.
+/// Describes an unhealthy object, for example `deployment/web: pod/web-…: Pending, ImagePullBackOff`.
 pub(super) fn describe_unhealthy(
     (kind, key): (Kind, &ObjectKey),
     reason: &UnhealthyReason,

@@ -10,23 +10,28 @@ use crate::texts::diagnostics::SecondaryLabel;
 use crate::texts::diagnostics::ron_syntax::{self, RonTokenName as Word};
 
 impl RonParser<'_> {
-    pub(super) fn list(&mut self) -> Option<SyntaxNode> {
-        let open = self.enter()?;
-        let (items, _) = self.items(open, ']', false);
-        self.node(Span::new(open.start, self.last_end()), Value::Seq(items))
+    pub(super) fn parse_list(&mut self) -> Option<SyntaxNode> {
+        let open = self.enter_bracket()?;
+        let (items, _) = self.parse_items(open, ']', false);
+        self.new_node(Span::new(open.start, self.last_end()), Value::Seq(items))
     }
 
     /// Parses positional values. With `then_fields`, stops at the first named one and returns `true`.
-    fn items(&mut self, open: Span, close: char, then_fields: bool) -> (Vec<SyntaxNode>, bool) {
+    fn parse_items(
+        &mut self,
+        open: Span,
+        close: char,
+        then_fields: bool,
+    ) -> (Vec<SyntaxNode>, bool) {
         let mut items = Vec::new();
         while !self.at_end() {
             if then_fields && !items.is_empty() && self.is_at_field() {
                 return (items, true);
             }
             let before = self.position;
-            match self.value() {
+            match self.parse_value() {
                 Some(item) => items.push(item),
-                None if self.position == before => self.skip(),
+                None if self.position == before => self.skip_to_delimiter(),
                 None => {}
             }
             if matches!(self.peek(), RonTokenKind::Colon) && close == ')' {
@@ -46,11 +51,11 @@ impl RonParser<'_> {
         let before = self.position.checked_sub(1).and_then(|at| self.tokens.get(at));
         let span = before.map_or(self.span(), |token| token.span);
         self.report(&ron_syntax::RON_MIXED, span);
-        self.skip();
+        self.skip_to_delimiter();
     }
 
-    pub(super) fn map(&mut self) -> Option<SyntaxNode> {
-        let open = self.enter()?;
+    pub(super) fn parse_map(&mut self) -> Option<SyntaxNode> {
+        let open = self.enter_bracket()?;
         let mut entries = Vec::new();
         let mut keys = OrderedMap::new();
         while !self.at_end() {
@@ -64,24 +69,24 @@ impl RonParser<'_> {
                 RonTokenKind::Open(_) | RonTokenKind::Close(_) | RonTokenKind::End => None,
             };
             match key {
-                Some(key) => self.entry(key, &mut entries, &mut keys),
+                Some(key) => self.parse_entry(key, &mut entries, &mut keys),
                 None => {
                     self.report_unexpected(Word::Key);
-                    self.skip();
+                    self.skip_to_delimiter();
                 }
             }
             if !self.advance_to_next_item(open, '}') {
-                return self.node(Span::new(open.start, self.last_end()), Value::Map(entries));
+                return self.new_node(Span::new(open.start, self.last_end()), Value::Map(entries));
             }
         }
         self.close_bracket(open, '}');
-        self.node(Span::new(open.start, self.last_end()), Value::Map(entries))
+        self.new_node(Span::new(open.start, self.last_end()), Value::Map(entries))
     }
 
     /// Parses `( … )` with an optional name, and with named or positional values.
-    pub(super) fn tuple_or_struct(&mut self, name: Option<Identifier>) -> Option<SyntaxNode> {
+    pub(super) fn parse_tuple_or_struct(&mut self, name: Option<Identifier>) -> Option<SyntaxNode> {
         let start = name.as_ref().map(|name| name.span.start);
-        let open = self.enter()?;
+        let open = self.enter_bracket()?;
         let start = start.unwrap_or(open.start);
         let named = self.is_at_field();
         // These keywords cannot have named fields.
@@ -91,21 +96,21 @@ impl RonParser<'_> {
             self.report_unexpected(Word::Value);
         }
         if named {
-            let fields = self.fields(open, Vec::new());
-            return self.node(Span::new(start, self.last_end()), Value::Fields(name, fields));
+            let fields = self.parse_fields(open, Vec::new());
+            return self.new_node(Span::new(start, self.last_end()), Value::Fields(name, fields));
         }
         let is_call = name.as_ref().is_some_and(|name| !is_keyword(name));
-        let (items, then_fields) = self.items(open, ')', is_call);
+        let (items, then_fields) = self.parse_items(open, ')', is_call);
         let value = if then_fields {
             // `crash(node("n1"), for: "30s")` is not standard RON, but it is commonly written.
             Value::Fields(
                 name,
-                self.fields(open, items.into_iter().map(MapEntry::positional).collect()),
+                self.parse_fields(open, items.into_iter().map(MapEntry::positional).collect()),
             )
         } else {
             Value::Tuple(name, items)
         };
-        self.node(Span::new(start, self.last_end()), value)
+        self.new_node(Span::new(start, self.last_end()), value)
     }
 
     /// Whether the next tokens are `name:` or a mistyped equivalent.
@@ -120,12 +125,12 @@ impl RonParser<'_> {
     }
 
     /// Parses the named values that follow the positional ones.
-    fn fields(&mut self, open: Span, mut entries: Vec<MapEntry>) -> Vec<MapEntry> {
+    fn parse_fields(&mut self, open: Span, mut entries: Vec<MapEntry>) -> Vec<MapEntry> {
         let mut keys = OrderedMap::new();
         while !self.at_end() {
             let kind = self.peek().clone();
             if let RonTokenKind::Word(field) = kind {
-                self.entry(field, &mut entries, &mut keys);
+                self.parse_entry(field, &mut entries, &mut keys);
             } else if matches!(
                 kind,
                 RonTokenKind::Str(_)
@@ -135,10 +140,10 @@ impl RonParser<'_> {
             ) {
                 let span = self.span();
                 self.report(&ron_syntax::RON_MIXED, span);
-                self.skip();
+                self.skip_to_delimiter();
             } else {
                 self.report_unexpected(Word::Field);
-                self.skip();
+                self.skip_to_delimiter();
             }
             if !self.advance_to_next_item(open, ')') {
                 return entries;
@@ -149,7 +154,7 @@ impl RonParser<'_> {
     }
 
     /// Parses `key: value`, starting at the key.
-    fn entry(
+    fn parse_entry(
         &mut self,
         key: String,
         entries: &mut Vec<MapEntry>,
@@ -161,7 +166,7 @@ impl RonParser<'_> {
                 self.next();
             }
             RonTokenKind::Bad => {
-                // Most likely `=`; it is reported already.
+                // The invalid token is probably `=`, and has already been reported.
                 self.next();
             }
             RonTokenKind::Comma | RonTokenKind::Close(_) | RonTokenKind::End => {
@@ -177,9 +182,9 @@ impl RonParser<'_> {
             }
         }
         let before = self.position;
-        let Some(value) = self.value() else {
+        let Some(value) = self.parse_value() else {
             if self.position == before {
-                self.skip();
+                self.skip_to_delimiter();
             }
             // Keep the field with a placeholder value, so that it is not also reported as missing.
             let span = Span::new(key_span.end, key_span.end);

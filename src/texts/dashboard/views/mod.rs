@@ -37,7 +37,7 @@ mod tests {
     use crate::texts::assert_complete;
 
     #[test]
-    fn both_languages_are_complete() {
+    fn all_messages_have_english_and_turkish_text() {
         assert_complete::<chart::ScalingCauseText>();
         assert_complete::<chart::ChartLabel>();
         assert_complete::<chart::ScalingDecisionText>();

@@ -13,24 +13,28 @@ use crate::cases::case::text_or;
 /// The case's leases in creation order. The first is named L1.
 pub(super) type Leases = [LeaseId];
 
-pub(super) fn request(op: &str, args: &Value, leases: &Leases) -> Result<EtcdRequest, String> {
+pub(super) fn parse_request(
+    op: &str,
+    args: &Value,
+    leases: &Leases,
+) -> Result<EtcdRequest, String> {
     Ok(match op {
-        "get" => EtcdRequest::Range(range(args)?),
-        "put" => EtcdRequest::Put(put(args, leases)?),
-        "del" => EtcdRequest::DeleteRange(delete(args)),
-        "txn" => EtcdRequest::Txn(txn(args, leases)?),
+        "get" => EtcdRequest::Range(parse_range(args)?),
+        "put" => EtcdRequest::Put(parse_put(args, leases)?),
+        "del" => EtcdRequest::DeleteRange(parse_delete(args)),
+        "txn" => EtcdRequest::Txn(parse_txn(args, leases)?),
         "compact" => EtcdRequest::Compact(CompactRequest {
             revision: number(args, "rev"),
             physical: flag(args, "physical"),
         }),
         "lease_grant" => EtcdRequest::LeaseGrant(LeaseGrantRequest {
             ttl: number(args, "ttl"),
-            id: lease(args, "id", leases)?,
+            id: resolve_lease(args, "id", leases)?,
         }),
-        "lease_revoke" => EtcdRequest::LeaseRevoke(lease(args, "id", leases)?),
-        "lease_keepalive" => EtcdRequest::LeaseKeepAlive(lease(args, "id", leases)?),
+        "lease_revoke" => EtcdRequest::LeaseRevoke(resolve_lease(args, "id", leases)?),
+        "lease_keepalive" => EtcdRequest::LeaseKeepAlive(resolve_lease(args, "id", leases)?),
         "lease_ttl" => EtcdRequest::LeaseTimeToLive(LeaseTimeToLiveRequest {
-            id: lease(args, "id", leases)?,
+            id: resolve_lease(args, "id", leases)?,
             keys: flag(args, "keys"),
         }),
         "lease_list" => EtcdRequest::LeaseLeases,
@@ -46,7 +50,7 @@ fn alarm(action: AlarmAction) -> EtcdRequest {
     EtcdRequest::Alarm(AlarmRequest { action, member_id: 0, alarm: None })
 }
 
-fn range(args: &Value) -> Result<RangeRequest, String> {
+fn parse_range(args: &Value) -> Result<RangeRequest, String> {
     let mut range = RangeRequest::new(key_range(args));
     range.revision = number(args, "rev");
     range.limit = number(args, "limit");
@@ -76,26 +80,29 @@ fn range(args: &Value) -> Result<RangeRequest, String> {
     Ok(range)
 }
 
-fn put(args: &Value, leases: &Leases) -> Result<PutRequest, String> {
+fn parse_put(args: &Value, leases: &Leases) -> Result<PutRequest, String> {
     let mut put = PutRequest::new(text_or(args, "key", ""), text(args, "value").as_str());
-    put.lease = lease(args, "lease", leases)?;
+    put.lease = resolve_lease(args, "lease", leases)?;
     put.prev_kv = flag(args, "prev_kv");
     put.ignore_value = flag(args, "ignore_value");
     put.ignore_lease = flag(args, "ignore_lease");
     Ok(put)
 }
 
-fn delete(args: &Value) -> DeleteRangeRequest {
+fn parse_delete(args: &Value) -> DeleteRangeRequest {
     DeleteRangeRequest { range: key_range(args), prev_kv: flag(args, "prev_kv") }
 }
 
-fn txn(args: &Value, leases: &Leases) -> Result<TxnRequest, String> {
+fn parse_txn(args: &Value, leases: &Leases) -> Result<TxnRequest, String> {
     let list = |field: &str| args.get(field).and_then(Value::as_array).cloned().unwrap_or_default();
     let ops = |field: &str| -> Result<Vec<RequestOp>, String> {
         list(field).iter().map(|step| request_op(step, leases)).collect()
     };
     Ok(TxnRequest {
-        compare: list("compare").iter().map(|c| compare(c, leases)).collect::<Result<_, _>>()?,
+        compare: list("compare")
+            .iter()
+            .map(|c| parse_compare(c, leases))
+            .collect::<Result<_, _>>()?,
         success: ops("success")?,
         failure: ops("failure")?,
     })
@@ -104,15 +111,15 @@ fn txn(args: &Value, leases: &Leases) -> Result<TxnRequest, String> {
 fn request_op(step: &Value, leases: &Leases) -> Result<RequestOp, String> {
     let args = &step["args"];
     Ok(match text_or(step, "op", "") {
-        "get" => RequestOp::Range(range(args)?),
-        "put" => RequestOp::Put(put(args, leases)?),
-        "del" => RequestOp::DeleteRange(delete(args)),
-        "txn" => RequestOp::Txn(txn(args, leases)?),
+        "get" => RequestOp::Range(parse_range(args)?),
+        "put" => RequestOp::Put(parse_put(args, leases)?),
+        "del" => RequestOp::DeleteRange(parse_delete(args)),
+        "txn" => RequestOp::Txn(parse_txn(args, leases)?),
         other => return Err(format!("unknown operation {other:?} in a txn")),
     })
 }
 
-fn compare(args: &Value, leases: &Leases) -> Result<Compare, String> {
+fn parse_compare(args: &Value, leases: &Leases) -> Result<Compare, String> {
     let op = match text_or(args, "op", "") {
         "=" => CompareOp::Equal,
         "!=" => CompareOp::NotEqual,
@@ -125,13 +132,13 @@ fn compare(args: &Value, leases: &Leases) -> Result<Compare, String> {
         "create" => CompareTarget::Create(number(args, "value")),
         "mod" => CompareTarget::Mod(number(args, "value")),
         "value" => CompareTarget::Value(text(args, "value").into()),
-        "lease" => CompareTarget::Lease(lease(args, "value", leases)?),
+        "lease" => CompareTarget::Lease(resolve_lease(args, "value", leases)?),
         other => return Err(format!("unknown field {other:?} to compare")),
     };
     Ok(Compare { range: key_range(args), op, target })
 }
 
-pub(super) fn watch(args: &Value) -> Result<WatchCreate, String> {
+pub(super) fn parse_watch(args: &Value) -> Result<WatchCreate, String> {
     let mut filters = WatchFilters::default();
     let named = args.get("filters").and_then(Value::as_array).cloned().unwrap_or_default();
     for filter in named {
@@ -162,7 +169,7 @@ fn key_range(args: &Value) -> KeyRange {
 }
 
 /// Resolves a lease name such as `L1`, or a numeric ID.
-fn lease(args: &Value, field: &str, leases: &Leases) -> Result<LeaseId, String> {
+fn resolve_lease(args: &Value, field: &str, leases: &Leases) -> Result<LeaseId, String> {
     let Some(name) = args.get(field).and_then(Value::as_str) else {
         return Ok(args.get(field).and_then(Value::as_i64).unwrap_or(NO_LEASE));
     };

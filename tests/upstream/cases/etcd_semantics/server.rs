@@ -71,7 +71,7 @@ impl ReplayServer {
 
     /// Starts a new multi-member cluster. It sets `a` to `2`, which the recorded cluster retained between
     /// cases.
-    pub(super) fn cluster(&mut self, args: &Value) -> Result<Value, String> {
+    pub(super) fn start_cluster(&mut self, args: &Value) -> Result<Value, String> {
         let members = args["members"].as_u64().ok_or("cluster needs members")?;
         let mut config = self.config.clone();
         if let Some(pre_vote) = args["pre_vote"].as_bool() {
@@ -80,12 +80,12 @@ impl ReplayServer {
         *self = Self::with_members(usize::try_from(members).map_err(|e| e.to_string())?, config);
         self.sleep(HEALTHY_AFTER_MS);
         let put = EtcdRequest::Put(PutRequest::new("a", "2"));
-        self.call(self.member(None)?, put).map_err(|error| error.to_string())?;
+        self.call(self.member_index(None)?, put).map_err(|error| error.to_string())?;
         Ok(json!({"ok": true}))
     }
 
     /// The index of the named member; the leader by default.
-    pub(super) fn member(&self, name: Option<&str>) -> Result<usize, String> {
+    pub(super) fn member_index(&self, name: Option<&str>) -> Result<usize, String> {
         let name = match name {
             None | Some("old_leader") => "leader",
             Some("other") => "follower1",
@@ -109,8 +109,8 @@ impl ReplayServer {
 
     /// A member's Raft ID is its index plus one.
     pub(super) fn move_leader(&mut self, args: &Value) -> Result<EtcdResult, String> {
-        let to = self.member(args["to"].as_str())? as u64 + 1;
-        let index = self.member(args["member"].as_str())?;
+        let to = self.member_index(args["to"].as_str())? as u64 + 1;
+        let index = self.member_index(args["member"].as_str())?;
         Ok(self.call(index, EtcdRequest::MoveLeader(to)))
     }
 
@@ -121,7 +121,7 @@ impl ReplayServer {
         let id = match target.into_iter().find(|value| !value.is_null()) {
             Some(value) if value.is_u64() => value.as_u64().unwrap_or(0),
             Some(value) if value.as_str() == Some("new") => added,
-            Some(value) => self.member(value.as_str())? as u64 + 1,
+            Some(value) => self.member_index(value.as_str())? as u64 + 1,
             None => added,
         };
         let learner = args["learner"].as_bool().or(args["is_learner"].as_bool()).unwrap_or(false);
@@ -140,7 +140,7 @@ impl ReplayServer {
 
     /// Starts a member that was killed, or one that was added, and waits until it serves.
     pub(super) fn start(&mut self, name: Option<&str>) -> Result<Value, String> {
-        let (index, slot) = (self.member(name)?, self.slot(name)?);
+        let (index, slot) = (self.member_index(name)?, self.slot(name)?);
         let leader = self.harness.leader();
         let members = &mut self.harness.sim.world_mut().members;
         let spare = members.get(index).ok_or("no spare host is left")?;
@@ -159,7 +159,7 @@ impl ReplayServer {
 
     pub(super) fn has_exited(&mut self, name: Option<&str>) -> Result<Value, String> {
         self.sleep(3000);
-        Ok(json!({"exited": self.harness.member(self.member(name)?).is_removed()}))
+        Ok(json!({"exited": self.harness.member(self.member_index(name)?).is_removed()}))
     }
 
     pub(super) fn leader(&self) -> Value {
@@ -172,7 +172,7 @@ impl ReplayServer {
     pub(super) fn status(&self, name: Option<&str>) -> Result<Value, String> {
         let leader = self.harness.leader();
         let term = leader.map_or(0, |index| self.harness.member(index).node().term());
-        let reported = self.harness.member(self.member(name)?).node().leader();
+        let reported = self.harness.member(self.member_index(name)?).node().leader();
         let is_reported = |index: usize| Some(self.harness.member(index).id()) == reported;
         let reported = self.names.iter().find(|(_, index)| is_reported(*index));
         Ok(json!({
@@ -215,7 +215,7 @@ impl ReplayServer {
     pub(super) fn partition(&mut self, args: &Value) -> Result<Value, String> {
         let names = args["members"].as_array().ok_or("partition needs members")?;
         let indices: Result<Vec<usize>, String> =
-            names.iter().map(|name| self.member(name.as_str())).collect();
+            names.iter().map(|name| self.member_index(name.as_str())).collect();
         self.harness.partition(&indices?);
         Ok(json!({"ok": true}))
     }
@@ -225,7 +225,7 @@ impl ReplayServer {
     }
 
     fn slot(&self, name: Option<&str>) -> Result<Slot, String> {
-        Ok(Slot(u32::try_from(self.member(name)?).map_err(|e| e.to_string())?))
+        Ok(Slot(u32::try_from(self.member_index(name)?).map_err(|e| e.to_string())?))
     }
 
     pub(super) fn sleep(&mut self, ms: u64) {
@@ -246,8 +246,8 @@ impl ReplayServer {
 
     pub(super) fn watch_open(&mut self, name: &str, args: &Value) -> Result<Value, String> {
         self.dispatch_watch_responses();
-        let index = self.member(args["member"].as_str())?;
-        self.harness.watch(index, WatchRequest::Create(parse::watch(args)?));
+        let index = self.member_index(args["member"].as_str())?;
+        self.harness.watch(index, WatchRequest::Create(parse::parse_watch(args)?));
         self.harness.run(Span::millis(5), &mut |_| {});
         let responses = self.harness.take_watch_responses();
         let id = responses.first().ok_or("a watch is answered at once")?.watch_id;
@@ -256,7 +256,7 @@ impl ReplayServer {
     }
 
     pub(super) fn watch_cancel(&mut self, name: &str) -> Result<Value, String> {
-        let index = self.member(None)?;
+        let index = self.member_index(None)?;
         let watch = self.watches.get(name).ok_or_else(|| format!("no watch {name}"))?;
         if let Some(id) = watch.id {
             self.harness.watch(index, WatchRequest::Cancel(id));
@@ -273,7 +273,7 @@ impl ReplayServer {
         while !watch.unread.is_empty() && (count < events || events == 0) {
             let response = watch.unread.remove(0);
             count += response.events.len() as u64;
-            read.push(show::watch(&response, &self.leases));
+            read.push(show::watch_to_json(&response, &self.leases));
         }
         Ok(json!({"ok": true, "responses": read}))
     }

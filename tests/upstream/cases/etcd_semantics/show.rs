@@ -11,9 +11,9 @@ use serde_json::{Value, json};
 
 use super::parse::Leases;
 
-pub(super) fn result(result: &EtcdResult, leases: &Leases) -> Value {
+pub(super) fn result_to_json(result: &EtcdResult, leases: &Leases) -> Value {
     let mut json = match result {
-        Ok(response) => self::response(response, leases),
+        Ok(response) => self::response_to_json(response, leases),
         Err(error) => {
             // The gRPC library of etcd 3.4 has no code for a context's error.
             let code =
@@ -25,16 +25,16 @@ pub(super) fn result(result: &EtcdResult, leases: &Leases) -> Value {
     json
 }
 
-fn response(response: &EtcdResponse, leases: &Leases) -> Value {
+fn response_to_json(response: &EtcdResponse, leases: &Leases) -> Value {
     let revision = response.header().revision;
     match response {
-        EtcdResponse::Range(r) => range(r, leases),
-        EtcdResponse::Put(r) => put(r, leases),
-        EtcdResponse::DeleteRange(r) => delete(r, leases),
-        EtcdResponse::Txn(r) => txn(r, leases),
+        EtcdResponse::Range(r) => range_to_json(r, leases),
+        EtcdResponse::Put(r) => put_to_json(r, leases),
+        EtcdResponse::DeleteRange(r) => delete_to_json(r, leases),
+        EtcdResponse::Txn(r) => txn_to_json(r, leases),
         EtcdResponse::Compact(header) => json!({"current_revision": header.revision}),
         EtcdResponse::LeaseGrant(r) => {
-            json!({"revision": revision, "id": lease(r.id, leases), "ttl": r.ttl})
+            json!({"revision": revision, "id": lease_name(r.id, leases), "ttl": r.ttl})
         }
         EtcdResponse::LeaseKeepAlive(r) => json!({"revision": revision, "ttl": r.ttl}),
         EtcdResponse::LeaseTimeToLive(r) => json!({
@@ -44,7 +44,7 @@ fn response(response: &EtcdResponse, leases: &Leases) -> Value {
         EtcdResponse::LeaseLeases(r) => {
             let mut ids = r.leases.clone();
             ids.sort_by_key(|id| leases.iter().position(|granted| granted == id));
-            json!({"leases": ids.into_iter().map(|id| lease(id, leases)).collect::<Vec<_>>()})
+            json!({"leases": ids.into_iter().map(|id| lease_name(id, leases)).collect::<Vec<_>>()})
         }
         EtcdResponse::Alarm(r) => json!({"alarms": r.alarms.iter().map(|a| match a.alarm {
             AlarmType::NoSpace => "NOSPACE",
@@ -64,36 +64,36 @@ fn response(response: &EtcdResponse, leases: &Leases) -> Value {
     }
 }
 
-fn range(r: &RangeResponse, leases: &Leases) -> Value {
+fn range_to_json(r: &RangeResponse, leases: &Leases) -> Value {
     json!({
-        "revision": r.header.revision, "kvs": pairs(&r.kvs, leases), "count": r.count,
+        "revision": r.header.revision, "kvs": key_values_to_json(&r.kvs, leases), "count": r.count,
         "more": r.more,
     })
 }
 
-fn put(r: &PutResponse, leases: &Leases) -> Value {
+fn put_to_json(r: &PutResponse, leases: &Leases) -> Value {
     let mut json = json!({"revision": r.header.revision});
     if let Some(kv) = &r.prev_kv {
-        json["prev_kv"] = pair(kv, leases);
+        json["prev_kv"] = key_value_to_json(kv, leases);
     }
     json
 }
 
-fn delete(r: &DeleteRangeResponse, leases: &Leases) -> Value {
+fn delete_to_json(r: &DeleteRangeResponse, leases: &Leases) -> Value {
     let mut json = json!({"revision": r.header.revision, "deleted": r.deleted});
     if !r.prev_kvs.is_empty() {
-        json["prev_kvs"] = pairs(&r.prev_kvs, leases);
+        json["prev_kvs"] = key_values_to_json(&r.prev_kvs, leases);
     }
     json
 }
 
-fn txn(r: &TxnResponse, leases: &Leases) -> Value {
+fn txn_to_json(r: &TxnResponse, leases: &Leases) -> Value {
     let op = |response: &ResponseOp| {
         let (mut json, op) = match response {
-            ResponseOp::Range(r) => (range(r, leases), "get"),
-            ResponseOp::Put(r) => (put(r, leases), "put"),
-            ResponseOp::DeleteRange(r) => (delete(r, leases), "del"),
-            ResponseOp::Txn(r) => (txn(r, leases), "txn"),
+            ResponseOp::Range(r) => (range_to_json(r, leases), "get"),
+            ResponseOp::Put(r) => (put_to_json(r, leases), "put"),
+            ResponseOp::DeleteRange(r) => (delete_to_json(r, leases), "del"),
+            ResponseOp::Txn(r) => (txn_to_json(r, leases), "txn"),
         };
         json["op"] = json!(op);
         json
@@ -104,7 +104,7 @@ fn txn(r: &TxnResponse, leases: &Leases) -> Value {
     })
 }
 
-pub(super) fn watch(response: &WatchResponse, leases: &Leases) -> Value {
+pub(super) fn watch_to_json(response: &WatchResponse, leases: &Leases) -> Value {
     let mut json = json!({"revision": response.revision});
     if response.created {
         json["created"] = json!(true);
@@ -119,43 +119,44 @@ pub(super) fn watch(response: &WatchResponse, leases: &Leases) -> Value {
         json["cancel_reason"] = json!(reason.to_string());
     }
     if !response.events.is_empty() {
-        json["events"] = response.events.iter().map(|event| self::event(event, leases)).collect();
+        json["events"] =
+            response.events.iter().map(|event| self::event_to_json(event, leases)).collect();
     }
     json
 }
 
-fn event(event: &Event, leases: &Leases) -> Value {
+fn event_to_json(event: &Event, leases: &Leases) -> Value {
     let mut json = match event.kind() {
-        EventType::Put => json!({"type": "PUT", "kv": pair(&event.kv, leases)}),
+        EventType::Put => json!({"type": "PUT", "kv": key_value_to_json(&event.kv, leases)}),
         EventType::Delete => json!({
             "type": "DELETE",
             "kv": {"key": event.kv.key.to_string(), "mod_revision": event.kv.mod_revision},
         }),
     };
     if let Some(kv) = &event.prev_kv {
-        json["prev_kv"] = pair(kv, leases);
+        json["prev_kv"] = key_value_to_json(kv, leases);
     }
     json
 }
 
-fn pairs(kvs: &[Arc<KeyValue>], leases: &Leases) -> Value {
-    kvs.iter().map(|kv| pair(kv, leases)).collect()
+fn key_values_to_json(kvs: &[Arc<KeyValue>], leases: &Leases) -> Value {
+    kvs.iter().map(|kv| key_value_to_json(kv, leases)).collect()
 }
 
-fn pair(kv: &KeyValue, leases: &Leases) -> Value {
+fn key_value_to_json(kv: &KeyValue, leases: &Leases) -> Value {
     let mut pair = json!({
         "key": kv.key.to_string(), "value": kv.value.as_text().unwrap_or_default(),
         "create_revision": kv.create_revision, "mod_revision": kv.mod_revision,
         "version": kv.version,
     });
     if kv.lease != NO_LEASE {
-        pair["lease"] = lease(kv.lease, leases);
+        pair["lease"] = lease_name(kv.lease, leases);
     }
     pair
 }
 
 /// The lease's name in the case, such as `L1`.
-fn lease(id: LeaseId, leases: &Leases) -> Value {
+fn lease_name(id: LeaseId, leases: &Leases) -> Value {
     leases
         .iter()
         .position(|granted| *granted == id)

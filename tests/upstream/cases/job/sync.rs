@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 
 use super::super::case::{check_eq, first_field, text_or};
 use super::super::fixtures::{list, text};
-use super::{NOW, container_status, int, optional, pod, pods, set_ready, time_at};
+use super::{NOW, container_status, int, optional_int, pod, pods, set_ready, time_at};
 
 fn parse_optional<T: DeserializeOwned>(raw: &Value) -> Result<Option<T>, String> {
     serde_json::from_value(raw.clone()).map_err(|error| error.to_string())
@@ -25,11 +25,11 @@ fn build_job(input: &Value) -> Result<Job, String> {
     let mut job = Job::default();
     job.metadata.name = "foobar".into();
     let spec = &mut job.spec;
-    spec.parallelism = optional(&input["parallelism"]);
-    spec.completions = optional(&input["completions"]);
-    spec.backoff_limit = optional(&input["backoffLimit"]);
-    spec.backoff_limit_per_index = optional(&input["backoffLimitPerIndex"]);
-    spec.max_failed_indexes = optional(&input["maxFailedIndexes"]);
+    spec.parallelism = optional_int(&input["parallelism"]);
+    spec.completions = optional_int(&input["completions"]);
+    spec.backoff_limit = optional_int(&input["backoffLimit"]);
+    spec.backoff_limit_per_index = optional_int(&input["backoffLimitPerIndex"]);
+    spec.max_failed_indexes = optional_int(&input["maxFailedIndexes"]);
     spec.suspend = input["suspend"] == json!(true);
     if text_or(input, "completionMode", "") == "Indexed" {
         spec.completion_mode = CompletionMode::Indexed;
@@ -104,7 +104,7 @@ fn parse_pod(index: u64, raw: &Value) -> Pod {
     if raw["deleting"] == json!(true) {
         pod.metadata.deletion_timestamp = Some(NOW);
     }
-    if let Some(count) = optional(&raw["failures"]) {
+    if let Some(count) = optional_int(&raw["failures"]) {
         let annotations = &mut pod.metadata.annotations;
         *annotations = annotations.with(backoff_per_index::FAILURE_COUNT, count.to_string());
     }
@@ -161,7 +161,7 @@ fn mock_pod_control(work: &JobAction, input: &Value) -> (SyncCalls, JobActionRes
     match work {
         JobAction::Nothing => {}
         JobAction::Grow(indexes) => {
-            let limit = optional(&input["pod_create_limit"]).unwrap_or(i32::MAX);
+            let limit = optional_int(&input["pod_create_limit"]).unwrap_or(i32::MAX);
             // No more creations are attempted after the first one fails.
             calls.creations = if errors { 1 } else { number(indexes.len()).min(limit) };
             outcome.made = if errors { 0 } else { calls.creations };
@@ -220,7 +220,7 @@ pub(super) fn sync(input: &Value, expect: &Value) -> Result<(), String> {
 
 /// Compares a number if the case specifies it.
 fn check_number(field: &str, got: i32, expect: &Value) -> Result<(), String> {
-    optional(&expect[field]).map_or(Ok(()), |expected| check_eq(field, &got, &expected))
+    optional_int(&expect[field]).map_or(Ok(()), |expected| check_eq(field, &got, &expected))
 }
 
 fn check_status(status: &JobStatus, expect: &Value) -> Result<(), String> {

@@ -11,14 +11,14 @@ use crate::dashboard::views::shared_helpers::is_alive;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::LayerLabel as W;
 
-use super::super::missing_pods::workloads;
+use super::super::missing_pods::workloads_with_replica_counts;
 use super::{MACHINES_MAX, pod_startup};
 
 /// The maximum number of workloads listed on the controller manager's card.
 const WORKLOADS_MAX: usize = 3;
 
 pub(super) fn build_components(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Components {
-    let mut startup = pod_startup::tracked_startup(cx, cluster);
+    let mut startup = pod_startup::select_pod_startup_to_track(cx, cluster);
     let mut controllers = component_card(
         cx,
         (ElectionGroup::Controllers, ActorRole::Controllers),
@@ -95,7 +95,7 @@ fn component_card(
 
 /// Formats actual and desired replica counts, mismatched workloads first.
 fn replica_lines(cx: &ViewContext<'_>) -> Vec<String> {
-    let mut counts: Vec<_> = workloads(cx).take(super::OBJECTS_MAX).collect();
+    let mut counts: Vec<_> = workloads_with_replica_counts(cx).take(super::OBJECTS_MAX).collect();
     counts.sort_by_key(|(_, [actual, desired])| actual == desired);
     let line = |(object, [actual, desired]): (&Object, [u64; 2])| {
         let name = object.meta().name.to_string();

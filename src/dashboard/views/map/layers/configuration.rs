@@ -14,7 +14,7 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel as W};
 use crate::wire::Note;
 
-use super::{HeadlineText, OBJECTS_MAX, application_pods, excerpt, pod_tile};
+use super::{HeadlineText, OBJECTS_MAX, application_pods, pod_tile, truncate_to_one_line};
 
 /// Every namespace has this ConfigMap, and every pod mounts it.
 const ROOT_CA: &str = "kube-root-ca.crt";
@@ -116,7 +116,7 @@ fn config_data(object: &Object) -> Option<&Labels> {
     if let Object::Secret(secret) = object { Some(&secret.data) } else { None }
 }
 
-/// The missing target of a required reference.
+/// The object or key that a required ConfigMap or Secret reference points to but that does not exist.
 enum MissingConfig<'p> {
     Object,
     Key(&'p Str),
@@ -161,7 +161,7 @@ impl<'s> ConfigHistory<'s> {
             let FactKind::Changed(change) = &fact.what else { continue };
             let Some(new) = change.new.as_ref().and_then(config_data) else { continue };
             let versions = history.versions.entry((change.kind, change.key.clone())).or_default();
-            // An object loaded from a dump predates the first fact.
+            // An object imported from a cluster dump already existed before the first recorded change.
             if versions.is_empty() {
                 versions.extend(
                     change.old.as_ref().and_then(config_data).map(|old| (SimTime::ZERO, old)),
@@ -201,7 +201,7 @@ impl<'s> ConfigHistory<'s> {
     }
 }
 
-pub(super) fn build_chains(
+pub(super) fn build_config_diagrams(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,
     concern: &mut Option<HeadlineText>,
@@ -220,7 +220,8 @@ pub(super) fn build_chains(
                 consumer_tile(cx, &history, (pod, pod_tile(cluster, pod)), &reference);
             *concern = concern.take().or(headline);
             let tiles = consumers.entry(reference.source).or_default();
-            // If a pod has several references to the source, show the worst.
+            // If a pod references the same ConfigMap or Secret several times, show the reference with the
+            // most severe problem.
             match tiles.last_mut().filter(|last| last.target == tile.target) {
                 Some(last) if (last.link, tile.link) == (WireState::Open, WireState::Closed) => {
                     *last = tile
@@ -238,7 +239,8 @@ pub(super) fn build_chains(
     consumers.into_iter().map(chain).collect()
 }
 
-/// Builds the tile of a pod that uses a source, and a headline if the source is missing or stale.
+/// Builds the tile of a pod that uses a ConfigMap or Secret, and a headline if that configuration is missing
+/// or stale.
 fn consumer_tile(
     cx: &ViewContext<'_>,
     history: &ConfigHistory<'_>,
@@ -261,7 +263,7 @@ fn consumer_tile(
                 tile.state = tile.state.max(ElementState::Degraded);
                 let value = value
                     .filter(|_| *kind == Kind::ConfigMap)
-                    .map(|value| format!("{key}={}", excerpt(&value)));
+                    .map(|value| format!("{key}={}", truncate_to_one_line(&value)));
                 let note = value.map_or_else(
                     || W::Stale.text(lang).to_owned(),
                     |value| W::StaleValue.fill(lang, &[("value", value)]),
@@ -288,13 +290,14 @@ fn source_card(cx: &ViewContext<'_>, (kind, key): ConfigSourceKey, consumers: &[
     let mut card =
         Card { kind: kind.name().to_string(), lines: vec![display_key(&key)], ..Card::default() };
     let Some(object) = cx.seen.model.get(kind, &key) else {
-        // An optional source may be missing.
+        // A missing ConfigMap or Secret is not an error if all references to it are optional.
         let is_needed = consumers.iter().any(|tile| tile.link == WireState::Closed);
         let state = if is_needed { ElementState::Broken } else { ElementState::Idle };
         return Card { footer: W::DoesNotExist.text(cx.lang).to_owned(), state, ..card };
     };
     for (key, value) in config_data(object).into_iter().flat_map(Labels::iter).take(KEYS_MAX) {
-        let value = if kind == Kind::Secret { "****".to_owned() } else { excerpt(value) };
+        let value =
+            if kind == Kind::Secret { "****".to_owned() } else { truncate_to_one_line(value) };
         card.lines.push(format!("{key}={value}"));
     }
     if consumers.is_empty() {

@@ -27,7 +27,7 @@ use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::SimTime;
 use crate::observe::{FactId, FactKind, ObjectChange, PodHealth, PodState, is_system_pod};
 
-/// A summary sentence and its consequence.
+/// The two sentences of a headline: a summary of the situation, and its consequence.
 pub(super) type HeadlineText = (String, String);
 
 /// Problems that can exist while all nodes and pods are healthy. They are reported even if their layer is
@@ -40,7 +40,7 @@ pub(super) struct LayerProblems {
     pub(super) orders: Option<HeadlineText>,
     /// A Service without endpoints.
     pub(super) service: Option<HeadlineText>,
-    /// Whether no pod is about to become an endpoint of that Service.
+    /// True if the Service without endpoints also has no pod that is about to become one.
     pub(super) is_service_stranded: bool,
     /// Configuration that is missing or stale.
     pub(super) configuration: Option<HeadlineText>,
@@ -80,12 +80,12 @@ pub(super) fn build_layer(
         }
         LayerKind::Services => {
             nodes = services::proxy_rule_tiles(cx, cluster);
-            services::build_chains(cx, cluster)
+            services::build_service_diagrams(cx, cluster)
         }
         LayerKind::Configuration => {
-            configuration::build_chains(cx, cluster, &mut problems.configuration)
+            configuration::build_config_diagrams(cx, cluster, &mut problems.configuration)
         }
-        LayerKind::Volumes => volumes::build_chains(cx, cluster, &writes),
+        LayerKind::Volumes => volumes::build_storage_diagrams(cx, cluster, &writes),
     };
     // Prefer the machines layer if no pod uses the configuration.
     let is_unused =
@@ -200,7 +200,7 @@ fn pod_tile(cluster: &ClusterPicture, pod: &Pod) -> Tile {
 }
 
 /// Truncates a user-supplied value to fit on one line.
-fn excerpt(text: &str) -> String {
+fn truncate_to_one_line(text: &str) -> String {
     let prefix: String = text.trim().chars().take_while(|ch| !ch.is_control()).take(40).collect();
     if prefix.len() < text.trim().len() { format!("{prefix}…") } else { prefix }
 }

@@ -13,13 +13,13 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel as W};
 use crate::wire::Note;
 
-use super::super::missing_pods::workloads;
+use super::super::missing_pods::workloads_with_replica_counts;
 use super::super::recent_events::find_newest_fact;
 use super::{OBJECTS_MAX, application_pods, pod_tile, short_name};
 
 /// Picks the pod to track: the first of the newest starting pods, otherwise a pod yet to be created,
 /// otherwise the newest pod.
-pub(super) fn tracked_startup(
+pub(super) fn select_pod_startup_to_track(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,
 ) -> Option<PodStartup> {
@@ -60,7 +60,8 @@ fn startup_steps(cx: &ViewContext<'_>, owners: &[Kind], has_service: bool) -> Ve
 
 /// The startup progress of a pod that a workload has yet to create.
 fn startup_from_workload(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Option<PodStartup> {
-    let (object, _) = workloads(cx).find(|(_, [actual, desired])| actual < desired)?;
+    let (object, _) =
+        workloads_with_replica_counts(cx).find(|(_, [actual, desired])| actual < desired)?;
     let meta = object.meta();
     let is_deployment = object.kind() == Kind::Deployment;
     let owners: Vec<Kind> =

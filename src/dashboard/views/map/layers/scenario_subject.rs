@@ -71,7 +71,7 @@ fn lookup_topic<T: PartialEq>(table: &[(LayerKind, &[T])], key: &T) -> Option<La
 
 pub(super) fn infer_topic(plan: &Plan) -> LayerKind {
     let mut votes = vec![(LayerKind::Machines, 1)];
-    votes.extend(plan.steps.iter().filter_map(step_vote));
+    votes.extend(plan.steps.iter().filter_map(weighted_topic_for_step));
     let mut pending: Vec<&Predicate> = plan
         .bookmarks
         .iter()
@@ -94,7 +94,8 @@ pub(super) fn infer_topic(plan: &Plan) -> LayerKind {
     while let Some(predicate) = pending.pop() {
         votes.extend(predicate_topic(predicate, &mut pending).map(|topic| (topic, CHECK_WEIGHT)));
     }
-    // Clients in different locations, or with different Services, are meant to be compared.
+    // A scenario with clients in different locations, or for different Services, is assumed to be about
+    // comparing them.
     if plan.traffic.len() > 1 && plan.traffic.iter().all(|client| client.through.is_empty()) {
         votes.push((LayerKind::Services, plan.traffic.len()));
     }
@@ -108,16 +109,16 @@ pub(super) fn infer_topic(plan: &Plan) -> LayerKind {
     LayerKind::ALL.into_iter().rev().max_by_key(sum).unwrap_or_default()
 }
 
-fn step_vote(step: &PlannedStep) -> Option<(LayerKind, usize)> {
+fn weighted_topic_for_step(step: &PlannedStep) -> Option<(LayerKind, usize)> {
     let action = &step.action.value;
     let topic = if let Action::Crash(crash) = action {
-        return Some(target_vote(&crash.target.value));
+        return Some(weighted_topic_for_fault_target(&crash.target.value));
     } else if let Action::Pause(pause) = action {
-        return Some(target_vote(&pause.target.value));
+        return Some(weighted_topic_for_fault_target(&pause.target.value));
     } else if let Action::Delete(delete) = action {
         lookup_topic(&TOPIC_KINDS, &delete.of.value.kind)
     } else if let Some(first) = step.objects.first() {
-        // Applying a complete application does not count as a vote for its Service or configuration.
+        // A step that applies a complete application does not suggest the Services or configuration topic.
         lookup_topic(&TOPIC_KINDS, &first.kind()).filter(|_| {
             step.objects.iter().all(|object| lookup_topic(&TOPIC_KINDS, &object.kind()).is_some())
         })
@@ -127,8 +128,9 @@ fn step_vote(step: &PlannedStep) -> Option<(LayerKind, usize)> {
     topic.map(|topic| (topic, STEP_WEIGHT))
 }
 
-/// Stopping a single component, as opposed to its machine, is a vote for that component's topic.
-fn target_vote(target: &FaultTarget) -> (LayerKind, usize) {
+/// Returns the topic that a fault target suggests, and its weight. Stopping a single component rather than
+/// its machine suggests that component's topic.
+fn weighted_topic_for_fault_target(target: &FaultTarget) -> (LayerKind, usize) {
     match target {
         FaultTarget::Node(_)
         | FaultTarget::Zone(_)

@@ -86,9 +86,10 @@ pub(super) fn describe_empty_service(
     Some(((summary, LayerHeadline::NoEndpointsMore.text(cx.lang).to_owned()), is_stranded))
 }
 
-pub(super) fn build_chains(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Vec<Chain> {
-    let mut chains: Vec<Chain> =
-        application_services(cx).map(|service| service_chain(cx, cluster, service)).collect();
+pub(super) fn build_service_diagrams(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Vec<Chain> {
+    let mut chains: Vec<Chain> = application_services(cx)
+        .map(|service| build_service_diagram(cx, cluster, service))
+        .collect();
     let called = cx.run.sim().world().clients().iter().filter(|traffic| traffic.rate() > 0);
     let called: OrderedSet<&ObjectKey> = called.map(|traffic| &traffic.client().service).collect();
     for key in called.into_iter().filter(|key| cx.seen.model.get(Kind::Service, key).is_none()) {
@@ -109,7 +110,11 @@ fn format_labels<'l>(labels: impl Iterator<Item = (&'l Str, &'l Str)>) -> String
     labels.map(|(key, value)| format!("{key}={value}")).collect::<Vec<_>>().join(",")
 }
 
-fn service_chain(cx: &ViewContext<'_>, cluster: &ClusterPicture, service: &Service) -> Chain {
+fn build_service_diagram(
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+    service: &Service,
+) -> Chain {
     let (key, spec, lang) = (service.metadata.key(), &service.spec, cx.lang);
     let mut lines = vec![display_key(&key)];
     // Put each label on its own line, so that truncation does not hide a typo.
@@ -170,10 +175,11 @@ fn client_tiles(cx: &ViewContext<'_>, service: &ObjectKey) -> Vec<Tile> {
         let (name, state) = (&traffic.client().name, request_routes::client_state(cx, traffic));
         let note = if state >= ElementState::Degraded {
             let lost = cx.seen.metrics.requests_of(Some(name)).1;
-            PictureLabel::Lost.fill(cx.lang, &[("count", number_format::count(cx.lang, lost))])
+            PictureLabel::Lost
+                .fill(cx.lang, &[("count", number_format::format_count(cx.lang, lost))])
         } else {
             PictureLabel::Rate
-                .fill(cx.lang, &[("rate", number_format::rate(cx.lang, traffic.rate()))])
+                .fill(cx.lang, &[("rate", number_format::format_rate(cx.lang, traffic.rate()))])
         };
         // An order request may succeed at this Service and fail downstream.
         let is_closed = state == ElementState::Idle

@@ -16,8 +16,8 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::LayerLabel as W;
 
 use super::written_data::{
-    BackingStore, FileOutcome, WrittenFile, database_pods, describe_lost_orders, store_at,
-    volume_stores,
+    BackingStore, FileOutcome, WrittenFile, backing_store_for_path, database_pods,
+    describe_lost_orders, volume_stores,
 };
 use super::{OBJECTS_MAX, application_pods, pod_tile};
 
@@ -57,7 +57,8 @@ pub(super) fn is_waiting_for_claim(cx: &ViewContext<'_>, pod: &Pod) -> bool {
         .any(|(_, store)| matches!(&store, BackingStore::Claim(key) if is_claim_unavailable(cx, pod, key)))
 }
 
-/// A store and the pod that owns it. Claims are shared and have no owner.
+/// Identifies a storage location by its owning pod and backing store. PersistentVolumeClaims are shared, so
+/// they have no owning pod.
 type StorageKey = (Option<ObjectKey>, BackingStore);
 
 fn storage_key(pod: &Pod, store: BackingStore) -> StorageKey {
@@ -72,7 +73,7 @@ struct StorageUsage<'s> {
     stores_orders: bool,
 }
 
-pub(super) fn build_chains<'s>(
+pub(super) fn build_storage_diagrams<'s>(
     cx: &ViewContext<'s>,
     cluster: &ClusterPicture,
     writes: &'s [WrittenFile<'s>],
@@ -116,18 +117,18 @@ pub(super) fn build_chains<'s>(
         let mount =
             pod.spec.containers.first().and_then(|container| container.volume_mounts.first());
         if let Some(store) =
-            store_at(pod, None, mount.map_or("/", |mount| mount.mount_path.as_str()))
+            backing_store_for_path(pod, None, mount.map_or("/", |mount| mount.mount_path.as_str()))
         {
             record_usage(&mut usages, pod, store).stores_orders = true;
         }
     }
     usages
         .into_iter()
-        .map(|((_, store), usage)| storage_chain(cx, cluster, &store, &usage))
+        .map(|((_, store), usage)| build_storage_diagram(cx, cluster, &store, &usage))
         .collect()
 }
 
-fn storage_chain(
+fn build_storage_diagram(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,
     store: &BackingStore,
@@ -203,7 +204,7 @@ fn claim_cards(cx: &ViewContext<'_>, key: &ObjectKey, node: &str) -> (Card, Opti
 
 /// Formats a file as `name: content`.
 fn format_file(write: &WrittenFile<'_>) -> String {
-    let name = super::excerpt(write.path.rsplit('/').next().unwrap_or(write.path));
+    let name = super::truncate_to_one_line(write.path.rsplit('/').next().unwrap_or(write.path));
     write.text.as_ref().map_or_else(|| name.clone(), |text| format!("{name}: {text}"))
 }
 
@@ -214,12 +215,12 @@ fn content_lines(cx: &ViewContext<'_>, usage: &StorageUsage<'_>) -> Vec<String> 
         readable.map(|write| format!("■ {}", format_file(write))).collect();
     lines.dedup();
     if usage.stores_orders {
-        // With several databases, the observer cannot attribute the order counts.
+        // If there are several databases, the observer cannot determine which order count belongs to which.
         match cx.seen.disks.databases()[..] {
             [] => {}
             [count] => lines.push(format!(
                 "■ {}",
-                W::Orders.fill(cx.lang, &[("count", number_format::count(cx.lang, count))])
+                W::Orders.fill(cx.lang, &[("count", number_format::format_count(cx.lang, count))])
             )),
             _ => lines.push(format!("■ {}", W::OrdersKept.text(cx.lang))),
         }

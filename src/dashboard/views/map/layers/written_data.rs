@@ -12,7 +12,7 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::LayerHeadline;
 use crate::wire::Note;
 
-use super::{HeadlineText, application_pods, excerpt, short_name};
+use super::{HeadlineText, application_pods, short_name, truncate_to_one_line};
 
 /// The maximum number of written files to track.
 const WRITES_MAX: usize = 64;
@@ -35,7 +35,9 @@ pub(super) enum BackingStore {
 pub(super) fn volume_stores(pod: &Pod) -> impl Iterator<Item = (&Str, BackingStore)> {
     pod.spec.volumes.iter().enumerate().filter_map(|(index, volume)| {
         let text = |field: &str| {
-            Some(excerpt(pod.spec.rest.at(&format!("/volumes/{index}/{field}"))?.as_str()?))
+            Some(truncate_to_one_line(
+                pod.spec.rest.at(&format!("/volumes/{index}/{field}"))?.as_str()?,
+            ))
         };
         let claim = volume.claim_of(&pod.metadata.name);
         let store = claim
@@ -50,7 +52,11 @@ pub(super) fn volume_stores(pod: &Pod) -> impl Iterator<Item = (&Str, BackingSto
 }
 
 /// The store that backs `path`, or `None` for read-only configuration.
-pub(super) fn store_at(pod: &Pod, container: Option<&str>, path: &str) -> Option<BackingStore> {
+pub(super) fn backing_store_for_path(
+    pod: &Pod,
+    container: Option<&str>,
+    path: &str,
+) -> Option<BackingStore> {
     let mut containers = pod.spec.containers.iter().chain(pod.spec.init_containers.iter());
     let container = containers.find(|spec| container.is_none_or(|name| spec.name == name))?;
     let contains_path = |dir: &str| {
@@ -77,7 +83,7 @@ pub(super) enum FileOutcome {
 pub(super) struct WrittenFile<'s> {
     /// The pod that wrote the file, at the time of the write.
     pub(super) writer: &'s Pod,
-    /// The current version of the writer, or its replacement.
+    /// The current version of the pod that wrote the file, or the pod that replaced it.
     pub(super) successor: Option<&'s Pod>,
     pub(super) store: BackingStore,
     pub(super) path: &'s str,
@@ -86,7 +92,7 @@ pub(super) struct WrittenFile<'s> {
     pub(super) outcome: FileOutcome,
 }
 
-/// A large cluster is searched only if its scenario writes files.
+/// Collects the files that pods have written. A large cluster is searched only if its scenario writes files.
 pub(super) fn written_files<'s>(cx: &ViewContext<'s>, is_large: bool) -> Vec<WrittenFile<'s>> {
     if is_large && !cx.run.plan().steps.iter().any(|step| step.action.value.word() == "write") {
         return Vec::new();
@@ -121,7 +127,7 @@ fn object_at<'s>(
         (change.kind == kind && change.key == *key).then_some(change)
     };
     let before = (0..id.0).rev().find_map(change).and_then(|change| change.new.as_ref());
-    // An object loaded from a dump has no fact until it changes.
+    // An object imported from a cluster dump has no recorded history until it first changes.
     let after = || (id.0..u32::try_from(facts.len()).ok()?).find_map(change)?.old.as_ref();
     before.or_else(after).or_else(|| cx.seen.model.get(kind, key))
 }
@@ -144,7 +150,7 @@ fn trace_written_file<'s>(
         (step.path == path).then_some(step)
     });
     let container = step.and_then(|step| step.container.as_deref());
-    let store = store_at(writer, container, path)?;
+    let store = backing_store_for_path(writer, container, path)?;
     let read = |pod: &Pod| cx.seen.disks.read(model, (pod, container), path);
     let name = workload_name(cx, writer);
     let is_successor =
@@ -172,7 +178,9 @@ fn trace_written_file<'s>(
             }
         }
     };
-    let text = found.map(|text| excerpt(text)).or_else(|| step.map(|step| excerpt(&step.text.0)));
+    let text = found
+        .map(|text| truncate_to_one_line(text))
+        .or_else(|| step.map(|step| truncate_to_one_line(&step.text.0)));
     Some(WrittenFile { writer, successor, store, path, text, outcome })
 }
 
@@ -216,13 +224,14 @@ pub(super) fn describe_lost_files(
         .copied()
         .or_else(|| writes.iter().find(|file| file.outcome != FileOutcome::Readable))?;
     let name = workload_name(cx, first.writer).unwrap_or_else(|| short_name(first.writer));
-    let paths: OrderedSet<String> = lost.iter().map(|file| excerpt(file.path)).collect();
+    let paths: OrderedSet<String> =
+        lost.iter().map(|file| truncate_to_one_line(file.path)).collect();
     let paths: Vec<String> = paths.into_iter().take(2).collect();
     let (summary, detail, path, location) = match &first.outcome {
         FileOutcome::Stranded(location) => (
             LayerHeadline::DataLeft,
             LayerHeadline::DataLeftMore,
-            excerpt(first.path),
+            truncate_to_one_line(first.path),
             location.clone(),
         ),
         FileOutcome::Lost | FileOutcome::Readable => {

@@ -32,7 +32,7 @@ impl Attributes<'_> {
                 let request =
                     (verb, RequestTarget::Resource { group, resource, subresource, name });
                 let policy = authorizer.policy.unwrap_or(RbacPolicy::usual());
-                policy.allows(identity.caller(), &check.namespace, request).is_some()
+                policy.allows(identity.as_rbac_user(), &check.namespace, request).is_some()
             }
             // Add-ons have no explicit roles and are allowed all standard verbs.
             (Some(identity), _) if identity.class == UserClass::Component => VERBS.contains(&verb),
@@ -40,7 +40,7 @@ impl Attributes<'_> {
                 let target = RequestTarget::Url(&check.path);
                 let policy = authorizer.policy;
                 policy.is_some_and(|policy| {
-                    policy.allows(identity.caller(), "", (verb, target)).is_some()
+                    policy.allows(identity.as_rbac_user(), "", (verb, target)).is_some()
                 })
             }
             (Some(identity), Some(authorizer)) => {

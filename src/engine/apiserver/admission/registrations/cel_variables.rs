@@ -11,7 +11,7 @@ use crate::api::{Kind, Namespace, Object, ObjectKey, Str};
 
 use super::super::{AdmissionStop, Attributes, Operation};
 
-/// A write, converted to CEL values.
+/// The admission request and its objects, converted to CEL values.
 #[derive(Clone)]
 pub(in super::super) struct AdmissionCelInput<'c> {
     call: Attributes<'c>,
@@ -43,7 +43,8 @@ impl<'c> AdmissionCelInput<'c> {
     ) -> Result<AdmissionCelInput<'c>, AdmissionStop> {
         let namespace = if call.kind.is_namespaced() {
             let key = ObjectKey { namespace: Str::new(), name: call.key.namespace.clone() };
-            call.find::<Namespace>(key)?.map(|namespace| Object::Namespace(namespace).to_json())
+            call.get_from_cache_or_etcd::<Namespace>(key)?
+                .map(|namespace| Object::Namespace(namespace).to_json())
         } else {
             None
         };
@@ -79,7 +80,7 @@ impl PolicyActivation<'_> {
     }
 
     /// Evaluates `name` if it is among the first `count` variables.
-    fn variable(&self, name: &str, count: usize) -> Option<Result<Value, String>> {
+    fn evaluate_variable(&self, name: &str, count: usize) -> Option<Result<Value, String>> {
         let index = self.variables[..count].iter().position(|(declared, _)| declared == name)?;
         let result = self.values[index].get_or_init(|| {
             let (value, cost) = self.variables[index].1.count(&VariableScope(self, index));
@@ -111,7 +112,7 @@ impl PolicyActivation<'_> {
                 };
                 return Some(Ok(OpaqueValue::Check(check).into()));
             }
-            _ => return self.variable(name.strip_prefix("variables.")?, count),
+            _ => return self.evaluate_variable(name.strip_prefix("variables.")?, count),
         };
         Some(Ok(value.clone()))
     }
@@ -195,12 +196,12 @@ fn mount_token(spec: &mut Json) {
 fn admission_request(call: &Attributes<'_>) -> Value {
     let Attributes { kind, key, subresource, .. } = *call;
     let version = kind.api_version().rsplit('/').next().unwrap_or_default();
-    let user = call.user.map(super::super::super::authenticate::UserIdentity::caller);
+    let user = call.user.map(super::super::super::authenticate::UserIdentity::as_rbac_user);
     let mut groups: Vec<&str> =
         user.iter().flat_map(|user| user.groups.iter().map(Str::as_str)).collect();
     // Component identities omit their groups, so fill them in here.
     if groups.is_empty() {
-        let is_node = call.user.is_some_and(|user| user.node().is_some());
+        let is_node = call.user.is_some_and(|user| user.node_name().is_some());
         groups.extend(is_node.then_some("system:nodes"));
         groups.push("system:authenticated");
     }

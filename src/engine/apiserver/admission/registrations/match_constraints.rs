@@ -97,7 +97,7 @@ fn namespace_labels(
     }
     let key = ObjectKey { namespace: Str::new(), name: call.key.namespace.clone() };
     Ok(Some(
-        call.find::<Namespace>(key)?
+        call.get_from_cache_or_etcd::<Namespace>(key)?
             .map(|namespace| namespace.metadata.labels.clone())
             .unwrap_or_default(),
     ))

@@ -74,7 +74,7 @@ impl Registrations {
             objects
                 .iter()
                 .filter(move |object| object.kind() == kind)
-                .filter_map(|object| as_stored(object))
+                .filter_map(|object| as_unstructured(object))
         };
         let policies = |kind: Kind, binding: Kind| {
             let bindings: Vec<AdmissionPolicyBinding> =
@@ -103,12 +103,12 @@ impl Registrations {
     }
 }
 
-fn as_stored(object: &Object) -> Option<&Unstructured> {
+fn as_unstructured(object: &Object) -> Option<&Unstructured> {
     if let Object::Stored(stored) = object { Some(stored) } else { None }
 }
 
-/// Treats a missing list as empty.
-fn items(list: Option<&Value>) -> impl Iterator<Item = &Value> {
+/// Iterates over a JSON array. A missing array is treated as empty.
+fn json_array_items(list: Option<&Value>) -> impl Iterator<Item = &Value> {
     list.and_then(Value::as_array).into_iter().flatten()
 }
 
@@ -123,7 +123,7 @@ fn expression_field(value: &Value, field: &str) -> Option<Expression> {
 
 /// Parses a list of named expressions, such as `variables` or `matchConditions`.
 fn named_expressions(list: Option<&Value>) -> Vec<(Str, Expression)> {
-    items(list)
+    json_array_items(list)
         .filter_map(|entry| {
             Some((string_field(entry, "name"), expression_field(entry, "expression")?))
         })
@@ -136,12 +136,12 @@ const OUT_OF_BUDGET: &str =
     "validation failed due to running out of cost budget, no further validation rules will be run";
 
 /// The remaining CEL cost budget, or `None` if it was exceeded.
-pub(super) struct Budget(Option<u64>);
+pub(super) struct CelCostBudget(Option<u64>);
 
-impl Budget {
+impl CelCostBudget {
     /// The budget for one policy.
-    pub(super) const fn new() -> Budget {
-        Budget(Some(BUDGET))
+    pub(super) const fn new() -> CelCostBudget {
+        CelCostBudget(Some(BUDGET))
     }
 
     const fn is_exhausted(&self) -> bool {
@@ -178,7 +178,7 @@ fn conditions_match(
     conditions: &[(Str, Expression)],
     activation: &PolicyActivation<'_>,
 ) -> Result<bool, String> {
-    let mut budget = Budget(Some(CONDITIONS_BUDGET));
+    let mut budget = CelCostBudget(Some(CONDITIONS_BUDGET));
     let mut failed = None;
     let mut is_false = false;
     for (_, condition) in conditions.iter().filter(|(_, condition)| condition.lacks().is_empty()) {

@@ -12,7 +12,10 @@ use crate::wire::api::StatusReason;
 use super::super::{AdmissionStop, Attributes};
 use super::cel_variables::PolicyActivation;
 use super::match_constraints::Constraints;
-use super::{Budget, conditions_match, expression_field, items, named_expressions, string_field};
+use super::{
+    CelCostBudget, conditions_match, expression_field, json_array_items, named_expressions,
+    string_field,
+};
 
 /// The maximum length of an evaluated message, in bytes.
 /// Source: kubernetes/apiserver:pkg/apis/cel/config.go `MaxEvaluatedMessageExpressionSizeBytes`.
@@ -81,7 +84,7 @@ impl AdmissionPolicyBinding {
             name: object.metadata.name.clone(),
             policy: string_field(spec, "policyName"),
             constraints: spec.get("matchResources").map(Constraints::from_json),
-            actions: items(spec.get("validationActions"))
+            actions: json_array_items(spec.get("validationActions"))
                 .filter_map(|entry| entry.as_str().map(Str::from))
                 .collect(),
             params,
@@ -123,8 +126,12 @@ impl AdmissionPolicy {
             is_reinvoked: spec["reinvocationPolicy"] == "IfNeeded",
             variables: named_expressions(spec.get("variables")),
             conditions: named_expressions(spec.get("matchConditions")),
-            validations: items(spec.get("validations")).filter_map(Validation::parse).collect(),
-            mutations: items(spec.get("mutations")).filter_map(PolicyMutation::parse).collect(),
+            validations: json_array_items(spec.get("validations"))
+                .filter_map(Validation::parse)
+                .collect(),
+            mutations: json_array_items(spec.get("mutations"))
+                .filter_map(PolicyMutation::parse)
+                .collect(),
             params: spec.get("paramKind").map(kind),
             bindings: bound.collect(),
             name,
@@ -190,7 +197,7 @@ impl AdmissionPolicy {
     }
 
     /// Returns the index, reason and message of each failed validation.
-    pub(in super::super) fn violations(
+    pub(in super::super) fn find_violations(
         &self,
         activation: &PolicyActivation<'_>,
     ) -> Vec<(usize, StatusReason, String)> {
@@ -200,7 +207,7 @@ impl AdmissionPolicy {
             Err(_) if self.ignores_failures => return Vec::new(),
             Err(error) => return vec![(0, StatusReason::Invalid, error)],
         }
-        let mut budget = Budget::new();
+        let mut budget = CelCostBudget::new();
         let mut failures = Vec::new();
         let validations = self.validations.iter().enumerate();
         for (index, validation) in
@@ -256,7 +263,7 @@ impl Validation {
     fn failure_message(
         &self,
         activation: &PolicyActivation<'_>,
-        budget: &mut Budget,
+        budget: &mut CelCostBudget,
     ) -> Result<String, String> {
         let evaluated = self
             .message_expression

@@ -22,7 +22,7 @@ use crate::wire::node_machine_messages::TargetEndpoint;
 use super::super::{AdmissionStop, Attributes};
 use super::cel_variables::AdmissionCelInput;
 use super::match_constraints::Constraints;
-use super::{conditions_match, items, named_expressions, string_field};
+use super::{conditions_match, json_array_items, named_expressions, string_field};
 
 #[derive(Clone, Debug)]
 pub(in super::super) struct RegisteredWebhook {
@@ -78,7 +78,7 @@ impl RegisteredWebhook {
                 name,
             }
         };
-        items(object.at("/webhooks")).map(read).collect()
+        json_array_items(object.at("/webhooks")).map(read).collect()
     }
 
     /// Whether the webhook must be called for a write.

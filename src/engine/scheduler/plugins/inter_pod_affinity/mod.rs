@@ -45,20 +45,20 @@ fn affinity_rules(pod: &Pod) -> (Option<&PodAffinity>, Option<&PodAffinity>) {
 
 /// The required affinity and anti-affinity terms.
 fn required_terms(pod: &Pod) -> (&[PodAffinityTerm], &[PodAffinityTerm]) {
-    fn required(rule: Option<&PodAffinity>) -> &[PodAffinityTerm] {
+    fn required_terms_of(rule: Option<&PodAffinity>) -> &[PodAffinityTerm] {
         rule.map_or(&[], |rule| &rule.required_during_scheduling_ignored_during_execution)
     }
     let (affine, anti) = affinity_rules(pod);
-    (required(affine), required(anti))
+    (required_terms_of(affine), required_terms_of(anti))
 }
 
 /// The preferred affinity and anti-affinity terms.
 fn preferred_terms(pod: &Pod) -> (&[WeightedPodAffinityTerm], &[WeightedPodAffinityTerm]) {
-    fn preferred(rule: Option<&PodAffinity>) -> &[WeightedPodAffinityTerm] {
+    fn preferred_terms_of(rule: Option<&PodAffinity>) -> &[WeightedPodAffinityTerm] {
         rule.map_or(&[], |rule| &rule.preferred_during_scheduling_ignored_during_execution)
     }
     let (affine, anti) = affinity_rules(pod);
-    (preferred(affine), preferred(anti))
+    (preferred_terms_of(affine), preferred_terms_of(anti))
 }
 
 /// All terms of a pod, required and preferred.

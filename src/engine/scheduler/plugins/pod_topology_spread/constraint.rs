@@ -44,7 +44,7 @@ pub(super) struct SpreadConstraint {
 /// Pod counts per topology domain.
 #[derive(Clone, Debug)]
 pub(super) struct Domains {
-    /// Matching pods, by value.
+    /// The number of matching pods for each topology value.
     pub(super) pods: Vec<u32>,
     /// Whether any eligible node has each value.
     pub(super) present: Vec<bool>,
@@ -52,7 +52,7 @@ pub(super) struct Domains {
 
 impl PodTopologySpread {
     /// The pod's constraints for `action`, or the defaults if it has none.
-    pub(super) fn constraints(
+    pub(super) fn effective_constraints(
         &self,
         info: &PodInfo,
         action: WhenUnsatisfiable,
@@ -151,7 +151,7 @@ impl SpreadConstraint {
     ///
     /// Usually all nodes are included and the index has the result. Only node inclusion policies require a
     /// scan.
-    pub(super) fn domains(
+    pub(super) fn count_pods_by_domain(
         &self,
         pod: &Pod,
         required: &RequiredNodeAffinity,

@@ -37,11 +37,11 @@ impl FilterState {
     /// The counts of each constraint, by topology value name.
     pub fn counts(&self, topology: &TopologyIndex) -> Vec<DomainCounts> {
         let summarize = |counted: &CountedConstraint| {
-            let present = counted.domains.counted();
+            let present = counted.domains.eligible_domain_counts();
             let named = present.map(|(value, pods)| {
                 (topology.value_name(counted.constraint.key, value).clone(), pods)
             });
-            (named.collect(), counted.domains.two_smallest())
+            (named.collect(), counted.domains.two_smallest_counts())
         };
         self.constraints.iter().map(summarize).collect()
     }
@@ -49,14 +49,14 @@ impl FilterState {
 
 impl Domains {
     /// The eligible topology values and their pod counts.
-    fn counted(&self) -> impl Iterator<Item = (usize, i64)> {
+    fn eligible_domain_counts(&self) -> impl Iterator<Item = (usize, i64)> {
         let values = self.present.iter().zip(&self.pods).enumerate();
         values.filter(|(_, (present, _))| **present).map(|(i, (_, pods))| (i, i64::from(*pods)))
     }
 
-    fn two_smallest(&self) -> [i64; 2] {
+    fn two_smallest_counts(&self) -> [i64; 2] {
         let mut min = [NO_DOMAIN; 2];
-        for (_, pods) in self.counted() {
+        for (_, pods) in self.eligible_domain_counts() {
             if pods < min[0] {
                 min = [pods, min[0]];
             } else if pods < min[1] {
@@ -71,17 +71,19 @@ impl FilterPlugin for PodTopologySpread {
     type State = FilterState;
 
     fn pre_filter(&self, pod: &PodInfo, snapshot: &mut Snapshot) -> PreFiltered<FilterState> {
-        let constraints = self.constraints(pod, WhenUnsatisfiable::DoNotSchedule, snapshot);
+        let constraints =
+            self.effective_constraints(pod, WhenUnsatisfiable::DoNotSchedule, snapshot);
         if constraints.is_empty() {
             return PreFiltered::Skip;
         }
         let keys: Vec<KeyId> = constraints.iter().map(|constraint| constraint.key).collect();
         let required = RequiredNodeAffinity::of(&pod.pod.spec);
         let mut count = |constraint: SpreadConstraint| {
-            let domains = constraint.domains(&pod.pod, &required, &keys, snapshot);
-            let total = i64::try_from(domains.counted().count()).unwrap_or(i64::MAX);
+            let domains = constraint.count_pods_by_domain(&pod.pod, &required, &keys, snapshot);
+            let total = i64::try_from(domains.eligible_domain_counts().count()).unwrap_or(i64::MAX);
             // With fewer than `minDomains` domains, the minimum is 0.
-            let min = if total < constraint.min_domains { 0 } else { domains.two_smallest()[0] };
+            let min =
+                if total < constraint.min_domains { 0 } else { domains.two_smallest_counts()[0] };
             CountedConstraint { constraint, domains, min }
         };
         let constraints = constraints.into_iter().map(&mut count).collect();

@@ -38,7 +38,8 @@ impl ScorePlugin for PodTopologySpread {
         nodes: &[NodeId],
         snapshot: &mut Snapshot,
     ) -> Option<ScoreState> {
-        let constraints = self.constraints(pod, WhenUnsatisfiable::ScheduleAnyway, snapshot);
+        let constraints =
+            self.effective_constraints(pod, WhenUnsatisfiable::ScheduleAnyway, snapshot);
         if constraints.is_empty() {
             return None;
         }
@@ -52,7 +53,7 @@ impl ScorePlugin for PodTopologySpread {
             let pods = if constraint.is_hostname {
                 Vec::new()
             } else {
-                constraint.domains(&pod.pod, &required, keys, snapshot).pods
+                constraint.count_pods_by_domain(&pod.pod, &required, keys, snapshot).pods
             };
             WeightedConstraint { constraint, pods, weight: natural_logarithm(size + 2) }
         };
@@ -74,9 +75,11 @@ impl ScorePlugin for PodTopologySpread {
     ) {
         let mut sums = vec![0.0; nodes.len()];
         for weighted in &state.constraints {
-            weighted.add_to(&mut sums, (nodes, state.all_keys), snapshot);
+            weighted.add_node_scores(&mut sums, (nodes, state.all_keys), snapshot);
         }
-        scores.extend(sums.iter().map(|sum| if sum.is_nan() { IGNORED } else { rounded(*sum) }));
+        scores.extend(
+            sums.iter().map(|sum| if sum.is_nan() { IGNORED } else { round_half_up(*sum) }),
+        );
     }
 
     fn normalize(&self, _: &ScoreState, scores: &mut [i64]) {
@@ -103,7 +106,12 @@ impl ScorePlugin for PodTopologySpread {
 
 impl WeightedConstraint {
     /// Adds this constraint's score to each node's sum. NaN marks an ignored node.
-    fn add_to(&self, sums: &mut [f64], (nodes, all_keys): (&[NodeId], bool), snapshot: &Snapshot) {
+    fn add_node_scores(
+        &self,
+        sums: &mut [f64],
+        (nodes, all_keys): (&[NodeId], bool),
+        snapshot: &Snapshot,
+    ) {
         let SpreadConstraint { key, is_hostname, group, max_skew, .. } = self.constraint;
         let values = snapshot.topology().values_by_node(key);
         let on_nodes = group.map_or(&[][..], |group| snapshot.spread().by_node(group));
@@ -123,7 +131,7 @@ impl WeightedConstraint {
 
 /// Rounds a non-negative number, half up.
 #[inline]
-fn rounded(score: f64) -> i64 {
+fn round_half_up(score: f64) -> i64 {
     let cut = truncate_to_i64(score);
     cut + i64::from(score - to_f64(cut) >= 0.5)
 }

@@ -9,7 +9,7 @@ use crate::texts::diagnostics::api_validation;
 /// Source: kubernetes/kubernetes:pkg/kubeapiserver/options/options.go
 const NODE_PORTS: std::ops::RangeInclusive<i64> = 30_000..=32_767;
 
-/// Zero means unset.
+/// Checks that a node port is in the allowed range. A value of zero means unset.
 pub(super) fn check_node_port(port: &SyntaxNode, cx: &mut DeserializeContext<'_>) {
     let Some(node) = port.get("nodePort") else { return };
     let number = node.int().and_then(|number| i64::try_from(number).ok());

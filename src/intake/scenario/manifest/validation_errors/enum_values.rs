@@ -5,7 +5,7 @@
 
 use serde_json::Value as Json;
 
-use super::super::accepted_kinds::KindRow;
+use super::super::accepted_kinds::AcceptedKind;
 use super::super::json_to_api_types;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::nearest;
@@ -22,7 +22,7 @@ type ValueOccurrence<'n> = (&'n SyntaxNode, String, String);
 /// Reports the value named in `error` and excludes it from parsing. Returns whether it was found.
 pub(super) fn report_unknown_variant(
     error: &str,
-    (row, root, json): (&KindRow, &SyntaxNode, &Json),
+    (row, root, json): (&AcceptedKind, &SyntaxNode, &Json),
     cx: &mut DeserializeContext<'_>,
 ) -> bool {
     // unknown variant `always`, expected one of `Always`, `OnFailure`, `Never`

@@ -67,31 +67,31 @@ impl<'n> FieldLocation<'n> {
                 ErrorPathSegment::Field(field @ ("labels" | "annotations"))
                     if location.path.ends_with("template") =>
                 {
-                    location.enter("metadata");
-                    location.enter(field);
+                    location.enter_field("metadata");
+                    location.enter_field(field);
                 }
-                ErrorPathSegment::Field(field) => location.enter(field),
+                ErrorPathSegment::Field(field) => location.enter_field(field),
                 ErrorPathSegment::Bracket(content) => match content.parse::<usize>() {
-                    Ok(index) if !matches!(location.last().value, Value::Map(_)) => {
+                    Ok(index) if !matches!(location.last_node().value, Value::Map(_)) => {
                         location.enter_item(index)
                     }
-                    _ => location.enter(content),
+                    _ => location.enter_field(content),
                 },
             }
         }
         location
     }
 
-    fn last(&self) -> &'n SyntaxNode {
+    fn last_node(&self) -> &'n SyntaxNode {
         self.nodes[self.nodes.len() - 1]
     }
 
-    fn enter(&mut self, field: &str) {
+    fn enter_field(&mut self, field: &str) {
         if !self.path.is_empty() {
             self.path.push('.');
         }
         self.path.push_str(field);
-        let entry = self.last().entry(field).filter(|_| self.missing == 0);
+        let entry = self.last_node().entry(field).filter(|_| self.missing == 0);
         match entry {
             Some(entry) => {
                 self.key = Some(entry);
@@ -103,7 +103,7 @@ impl<'n> FieldLocation<'n> {
 
     fn enter_item(&mut self, index: usize) {
         self.path.push_str(&format!("[{index}]"));
-        match self.last().items().get(index).filter(|_| self.missing == 0) {
+        match self.last_node().items().get(index).filter(|_| self.missing == 0) {
             Some(item) => {
                 self.key = None;
                 self.nodes.push(item);
@@ -125,7 +125,7 @@ impl<'n> FieldLocation<'n> {
     }
 
     pub(super) fn node(&self) -> Option<&'n SyntaxNode> {
-        (self.missing == 0).then(|| self.last())
+        (self.missing == 0).then(|| self.last_node())
     }
 
     pub(super) fn key(&self) -> Option<&'n MapEntry> {
@@ -151,7 +151,7 @@ impl<'n> FieldLocation<'n> {
     pub(super) fn key_span(&self) -> Span {
         match self.key() {
             Some(entry) => entry.key_span,
-            None => first_key_span(self.last()),
+            None => first_key_span(self.last_node()),
         }
     }
 }

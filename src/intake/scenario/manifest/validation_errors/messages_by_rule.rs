@@ -17,8 +17,8 @@ use crate::scenario::syntax_tree::deserializer::DeserializeContext;
 use crate::scenario::syntax_tree::{MapEntry, SyntaxNode, Value};
 use crate::texts::diagnostics::{CodeText, SecondaryLabel, api_validation, schema_mismatch};
 use pod_spec::{
-    forbidden_init_field, invalid_job_restart_policy, invalid_restart_policy, no_handler,
-    two_handlers, unknown_volume,
+    forbidden_init_field, invalid_job_restart_policy, invalid_restart_policy, missing_handler,
+    multiple_handlers, unknown_volume,
 };
 use service::{missing_external_name, missing_port_name, missing_service_ports};
 
@@ -49,7 +49,7 @@ const REPORTERS: &[(ErrorType, &str, &str, RuleReporter)] = &[
     (Invalid, "maxSurge", "", invalid_percentage),
     (Invalid, "minAvailable", "", invalid_percentage),
     (Invalid, "spec", "minAvailable and maxUnavailable cannot", conflicting_budget_bounds),
-    (Invalid, "maxReplicas", "must be greater than or equal to `min", min_over_max),
+    (Invalid, "maxReplicas", "must be greater than or equal to `min", min_exceeds_max),
     (
         Invalid,
         "scaleTargetRef.apiVersion",
@@ -66,14 +66,14 @@ const REPORTERS: &[(ErrorType, &str, &str, RuleReporter)] = &[
     ),
     (Invalid, "labels", "`selector` does not match", selector_mismatch),
     (Invalid, "selector", "empty selector", empty_selector),
-    (Invalid, "selector", "empty selector", no_selector),
+    (Invalid, "selector", "empty selector", missing_selector),
     (Invalid, "schedule", "", invalid_schedule),
     (Invalid, "", "must be ", out_of_range),
     (Duplicate, ".name", "", duplicate_name),
     (NotFound, ".name", "", unknown_volume),
     (Forbidden, "", "may not be set for init containers", forbidden_init_field),
-    (Forbidden, "", "may not specify more than 1 handler", two_handlers),
-    (Required, "Probe", "must specify a handler type", no_handler),
+    (Forbidden, "", "may not specify more than 1 handler", multiple_handlers),
+    (Required, "Probe", "must specify a handler type", missing_handler),
     (Required, "restartPolicy", "", invalid_job_restart_policy),
     (NotSupported, "restartPolicy", "", invalid_restart_policy),
     (NotSupported, "", "", unsupported_value),
@@ -104,7 +104,7 @@ pub(super) fn rule_diagnostics(
 
 /// For example, `Web_Front` becomes `web-front`.
 fn suggest_valid_name(text: &str) -> Option<String> {
-    let folded = crate::texts::fold(text);
+    let folded = crate::texts::fold_case_and_diacritics(text);
     let mut out = String::new();
     for ch in folded.chars() {
         let fits = ch.is_ascii_lowercase() || ch.is_ascii_digit() || ch == '.';
@@ -228,7 +228,7 @@ fn invalid_percentage(
     if is_form { vec![bad] } else { Vec::new() }
 }
 
-fn min_over_max(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
+fn min_exceeds_max(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
     let spec = issue.field.ancestor(1);
     let (Some(min), Some(max)) = (spec.get("minReplicas"), spec.get("maxReplicas")) else {
         return Vec::new();
@@ -253,7 +253,7 @@ fn missing_target_version(
     vec![missing.arg("owner", "spec.scaleTargetRef").arg("field", "apiVersion")]
 }
 
-/// `must be less than or equal to cpu limit of 1500m`
+/// Reports a request above its limit, for errors such as `must be less than or equal to cpu limit of 1500m`.
 fn request_over_limit(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
@@ -320,7 +320,7 @@ fn selector_mismatch(
     selector.map(SyntaxNode::entries).unwrap_or_default().iter().filter_map(mismatch).collect()
 }
 
-/// The first line of a longer text, so that a caret does not run over a whole document.
+/// Shortens a span to its first line, so that a diagnostic does not underline a whole document.
 fn first_line(cx: &DeserializeContext<'_>, mut span: Span) -> Span {
     let text = cx.file.slice(span);
     span.end = span.start + text.find('\n').unwrap_or(text.len());
@@ -343,7 +343,8 @@ fn invalid_schedule(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) 
     ]
 }
 
-/// `must be between 1 and 65535, inclusive`, `must be greater than 0`
+/// Reports a number that is out of range, for errors such as `must be between 1 and 65535, inclusive` or
+/// `must be greater than 0`.
 fn out_of_range(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
     let max = i32::MAX.to_string();
     let detail = issue.error.detail.trim_start_matches("must be ").trim_end_matches(", inclusive");
@@ -400,7 +401,7 @@ fn duplicate_name(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) ->
     others.iter().map(duplicate).collect()
 }
 
-/// `data[tls.key]`
+/// Reports a required Secret key that is missing, such as `data[tls.key]`.
 fn missing_secret_key(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
@@ -434,7 +435,7 @@ fn missing_zero_value(
 }
 
 /// A missing selector deserializes as an empty one.
-fn no_selector(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
+fn missing_selector(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
     if issue.field.node().is_none() { missing_field(issue, cx) } else { Vec::new() }
 }
 

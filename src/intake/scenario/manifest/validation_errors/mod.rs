@@ -17,7 +17,7 @@ mod messages_by_rule;
 
 use std::sync::Arc;
 
-use super::accepted_kinds::KindRow;
+use super::accepted_kinds::AcceptedKind;
 use super::document_to_object::FREE_FORM_MAPS;
 use super::json_to_api_types;
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
@@ -46,7 +46,11 @@ struct LocatedFieldError<'n> {
 ///
 /// Malformed values were already reported and are skipped, so that they do not hide other errors. In that
 /// case only rules with dedicated messages are reported, since others may fail because of the skipped values.
-pub(super) fn validate_document(row: &KindRow, root: &SyntaxNode, cx: &mut DeserializeContext<'_>) {
+pub(super) fn validate_document(
+    row: &AcceptedKind,
+    root: &SyntaxNode,
+    cx: &mut DeserializeContext<'_>,
+) {
     for _ in 0..MAX_ENUM_ERRORS {
         let Some(json) = readable_json(row, root, cx) else { return };
         match json_to_api_types::object_for_validation(row, json.clone()) {
@@ -58,7 +62,7 @@ pub(super) fn validate_document(row: &KindRow, root: &SyntaxNode, cx: &mut Deser
 }
 
 fn readable_json(
-    row: &KindRow,
+    row: &AcceptedKind,
     root: &SyntaxNode,
     cx: &mut DeserializeContext<'_>,
 ) -> Option<serde_json::Value> {
@@ -177,20 +181,20 @@ impl LocatedFieldError<'_> {
     }
 
     /// The map entry, if its key is invalid: `limits[gpu]: Invalid value: "gpu"`.
-    fn wrong_key(&self) -> Option<&MapEntry> {
+    fn invalid_key_entry(&self) -> Option<&MapEntry> {
         let key = self.field.key().filter(|_| self.error.path.ends_with(']'));
         key.filter(|entry| entry.key == self.value())
     }
 
     /// The location of the value, or of its nearest ancestor.
     fn location(&self, cx: &DeserializeContext<'_>) -> SourceLocation {
-        cx.place(self.wrong_key().map_or_else(|| self.field.span(), |entry| entry.key_span))
+        cx.place(self.invalid_key_entry().map_or_else(|| self.field.span(), |entry| entry.key_span))
     }
 
     /// The value as written or, if it is absent or not a scalar, as the server reports it.
     fn source_value(&self, cx: &DeserializeContext<'_>) -> String {
         let is_scalar = |node: &&SyntaxNode| !matches!(node.value, Value::Map(_) | Value::Seq(_));
-        match self.field.node().filter(is_scalar).filter(|_| self.wrong_key().is_none()) {
+        match self.field.node().filter(is_scalar).filter(|_| self.invalid_key_entry().is_none()) {
             Some(node) => match node.text() {
                 Some(text) => text.to_owned(),
                 None => cx.file.slice(node.span).to_owned(),
@@ -223,7 +227,8 @@ impl LocatedFieldError<'_> {
             let choices: Vec<&str> =
                 choices.split(", ").map(|word| word.trim_matches('"')).collect();
             let found = self.source_value(cx);
-            let owner = self.wrong_key().and_then(|entry| path.strip_suffix(entry.key.as_str()));
+            let owner =
+                self.invalid_key_entry().and_then(|entry| path.strip_suffix(entry.key.as_str()));
             return Diagnostic::error(&schema_mismatch::UNKNOWN_VARIANT, self.location(cx))
                 .arg("path", owner.map_or(path, |owner| owner.trim_end_matches('.')))
                 .arg("choices", choices.join(", "))

@@ -38,7 +38,7 @@ pub(super) fn forbidden_init_field(
     issue.field.key().map(bad).into_iter().collect()
 }
 
-pub(super) fn no_handler(
+pub(super) fn missing_handler(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {
@@ -48,7 +48,7 @@ pub(super) fn no_handler(
     vec![bad.arg("path", issue.field.path.as_str())]
 }
 
-pub(super) fn two_handlers(
+pub(super) fn multiple_handlers(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {
