@@ -18,7 +18,7 @@ use prova::dashboard::views::VIEWS;
 use prova::kernel::Span;
 use prova::scenario::{Overrides, load};
 
-/// The same allocator as in the binary.
+/// The benchmark uses the same memory allocator as the `prova` binary.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -38,7 +38,7 @@ fn elapsed_ms(start: Instant) -> f64 {
     start.elapsed().as_secs_f64() * 1e3
 }
 
-/// Draws a frame like the terminal event loop.
+/// Draws one frame in the same way as the terminal event loop does.
 fn draw_frame(app: &mut App) {
     let screen = app.screen();
     std::hint::black_box(cells(&screen, app.look().theme));
@@ -131,7 +131,7 @@ fn main() {
             .collect();
         print_percentiles(label, times);
     }
-    // Measured on the map, where every frame reads all nodes.
+    // Measure this in the map view, which reads every node for each frame.
     let step = time_key_press(&mut app, KeyPress::letter('.'));
     println!("one step on                {step:>8.2} ms");
     for (faster, speed) in [("", 5), ("+", 10), ("+", 30), ("+", 60)] {

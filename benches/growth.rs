@@ -1,4 +1,5 @@
-//! Measures how run time scales: each axis runs at one size and at ten times that size.
+//! Measures how run time scales. Each scenario dimension is measured at a base size and at ten times that
+//! size.
 //!
 //! A run is timed like `prova run`, from loading to the verdict. Ten times the size should cost at most
 //! twelve times as much. The ratio of delivered events is printed next to the ratio of times.
@@ -36,7 +37,7 @@ struct GrowthCase {
     scale_steps: usize,
 }
 
-/// A name, the smaller size, and a function that builds the scenario for a size.
+/// A dimension to scale: its name, its base size, and a function that builds the scenario for a given size.
 type Axis = (&'static str, usize, fn(usize) -> GrowthCase);
 
 const AXES: &[Axis] = &[

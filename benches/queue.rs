@@ -4,8 +4,8 @@
 //! pending events is constant. Both loops compute the same digest. The target is a ratio, since absolute
 //! times depend on the machine.
 //!
-//! `cargo bench --bench queue`; with `-- --tiny` (and in `cargo test`) it only checks that both
-//! agree.
+//! Run with `cargo bench --bench queue`. With `-- --tiny`, and in `cargo test`, the benchmark only checks
+//! that both queues produce the same result.
 
 #![expect(clippy::disallowed_types, clippy::print_stdout, reason = "a benchmark reads the clock")]
 

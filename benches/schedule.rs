@@ -3,8 +3,8 @@
 //! Pods of fifty ReplicaSets, which get the default spread constraints, are scheduled and assumed one at a
 //! time, as in the scheduler actor.
 //!
-//! `cargo bench --bench schedule`; with `-- --tiny` (and in `cargo test`) it only checks that all
-//! pods find a node.
+//! Run with `cargo bench --bench schedule`. With `-- --tiny`, and in `cargo test`, the benchmark only checks
+//! that all pods are scheduled.
 
 #![expect(clippy::disallowed_types, clippy::print_stdout, reason = "a benchmark reads the clock")]
 

@@ -15,7 +15,8 @@ use prova::lab::{RunOptions, Timeline};
 use prova::scenario::source::{ReadError, Sources};
 use prova::scenario::{Overrides, Plan, load};
 
-/// The same allocator as in the binary. A clone allocates many small objects of a few sizes.
+/// The benchmark uses the same allocator as the `prova` binary, because cloning a simulation allocates many
+/// small objects of only a few sizes.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

@@ -1,8 +1,8 @@
 //! Checks the source code against the architecture rules: layers, headers, banned APIs and file sizes.
 //!
-//! Each module's `mod.rs` names its layer and its imports, and this test checks
-//! them against the code. It reads text, so modules import by `use crate::module::…` (or name
-//! `crate::module::…` in place), one module a line.
+//! Each module's `mod.rs` declares its layer and its imports, and this test checks them against the code. The
+//! test scans source text, so imports must be written as `use crate::module::…` (or inline as
+//! `crate::module::…`), with one module per line.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -147,7 +147,8 @@ fn layer_of(module: &str) -> Option<u32> {
 
 /// The lines of production code: without comments, and without the items behind `#[cfg(test)]`.
 ///
-/// In formatted code such an item is one line, or ends at the closing bracket of its own indentation.
+/// In formatted code, a test-only item either fits on one line or ends at a closing bracket with the same
+/// indentation.
 fn code_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
     let mut test_item: Option<usize> = None;
     let is_code = move |(_, line): &(usize, &str)| {
@@ -165,7 +166,7 @@ fn code_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
 }
 
 #[test]
-fn code_lines_skips_test_items_and_keeps_the_following_lines() {
+fn source_scanner_skips_only_cfg_test_items() {
     let text = "#[cfg(test)]\nmod tests;\nuse a;\n#[cfg(test)]\nmod t {\n    use b;\n}\nuse c;\n";
     assert_eq!(code_lines(text).collect::<Vec<_>>(), [(3, "use a;"), (8, "use c;")]);
 }
@@ -247,7 +248,7 @@ fn every_module_declares_its_layer_and_imports() {
     assert!(violations.is_empty(), "\n{}", violations.join("\n"));
 }
 
-/// The top-level modules of `cli` that a file names, through `crate::`, `crate::cli::` or `super::`.
+/// Returns the top-level `cli` modules that a file references through `crate::`, `crate::cli::` or `super::`.
 fn cli_imports(path: &str, text: &str) -> Vec<String> {
     let depth = path.trim_end_matches("/mod.rs").split('/').count();
     let code: String = code_lines(text).map(|(_, line)| line).collect();
@@ -270,7 +271,7 @@ fn cli_imports_are_found_in_groups_and_relative_paths() {
 }
 
 #[test]
-fn cli_modules_import_only_modules_listed_after_them() {
+fn cli_module_imports_follow_declared_dependency_order() {
     let header = include_str!("../src/cli/lib.rs").lines();
     let cells = header.filter_map(|line| line.strip_prefix("//! |")?.split('|').next());
     let order: Vec<&str> = cells.flat_map(|cell| cell.split('`').skip(1).step_by(2)).collect();
@@ -300,9 +301,10 @@ fn every_folder_of_src_is_a_package() {
     assert!(paths.is_empty(), "no Cargo.toml in {paths:?}");
 }
 
-/// A change in `src/texts` recompiles only the front ends; one in `src/i18n` also layers 5 and 6.
+/// A change in `src/texts` recompiles only the front ends, whereas a change in `src/i18n` also recompiles
+/// layers 5 and 6.
 #[test]
-fn texts_that_only_front_ends_use_are_not_in_i18n() {
+fn i18n_crate_contains_no_frontend_only_messages() {
     let sources = read_source_files();
     let is_below = |source: &&SourceFile| matches!(layer_of(&source.module), Some(5 | 6));
     for file in sources.iter().filter_map(|source| source.path.strip_prefix("i18n/")) {
@@ -337,7 +339,7 @@ fn every_file_has_a_module_doc_and_is_within_the_line_limit() {
 }
 
 #[test]
-fn layers_below_5_use_no_io_threads_or_clocks() {
+fn core_layers_do_not_use_io_threads_or_system_clock() {
     let mut violations = Vec::new();
     for source in read_source_files() {
         let is_pure =
@@ -406,7 +408,7 @@ const ADD_ONS: &[&str] = &[
     "wire/ingress_routing_table.rs",
 ];
 
-/// Repositories whose names are also those of Kubernetes' own parts, or of a shell.
+/// Image repository names that are also the names of Kubernetes components or of a shell.
 const COMMON_WORDS: &[&str] = &["bash", "coredns", "etcd", "kubectl", "node", "pause"];
 
 #[test]
@@ -443,7 +445,7 @@ fn engine_and_caveats_do_not_hardcode_third_party_images() {
 }
 
 #[test]
-fn tests_start_the_program_without_the_users_data_folder() {
+fn tests_spawn_the_binary_only_through_the_shared_command_helper() {
     let mut files = Vec::new();
     collect_rust_files(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests"), &mut files);
     let direct = concat!("Command::new(env!(", "\"CARGO_BIN_EXE_prova\"))");

@@ -2,8 +2,8 @@
 //!
 //! Like upstream, it covers filtering, scoring, preemption and the snapshot, but not the API server.
 //!
-//! `cargo bench --bench workloads [-- NAME]`; with `-- --tiny` (and in `cargo test`) it only checks
-//! that all pods find a node.
+//! Run with `cargo bench --bench workloads [-- NAME]`. With `-- --tiny`, and in `cargo test`, the benchmark
+//! only checks that all pods are scheduled.
 
 #![expect(clippy::disallowed_types, clippy::print_stdout, reason = "a benchmark reads the clock")]
 
@@ -26,7 +26,7 @@ use serde_json::{Value, json};
 
 use table::{BackgroundLoad, GPU, HOST, SchedulerWorkload, WORKLOADS, ZONE};
 
-/// The number of measured pods between two rounds of background load.
+/// The number of measured pods to schedule between two rounds of background load.
 const BACKGROUND_INTERVAL: u32 = 100;
 /// `--tiny` divides all sizes by this factor.
 const TINY_DIVISOR: u32 = 200;
@@ -102,7 +102,7 @@ impl Bench<'_> {
         }
     }
 
-    /// Assumes the pod on a node, then records it as bound.
+    /// Schedules the pod, adds it to the scheduler's cache as an assumed pod, and then records it as bound.
     fn schedule_and_bind(&mut self, pod: Arc<Pod>) {
         let mut bound = Pod::clone(&pod);
         let info = Arc::new(PodInfo::of(pod));
@@ -157,11 +157,11 @@ impl Bench<'_> {
     }
 }
 
-/// Returns pods per second.
+/// Runs the workload and returns the number of pods scheduled per second.
 fn measure_throughput(workload: &SchedulerWorkload, divisor: u32) -> f64 {
     let mut bench = Bench::new(workload, workload.nodes.div_ceil(divisor));
     let (before, measured) = (workload.pods.0 / divisor, workload.pods.1 / divisor);
-    // A pod pinned to a node needs that node to exist in a small cluster too.
+    // If a pod is pinned to a node, that node must also exist in the scaled-down cluster.
     let spec = |number: u32| (workload.spec)(if divisor == 1 { number } else { number % 50 });
     let mut pods = (0..before + measured).map(|number| make_pod(number, spec(number), "100m"));
     (0..before).zip(&mut pods).for_each(|(_, pod)| bench.schedule_and_bind(pod));

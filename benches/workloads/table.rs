@@ -16,7 +16,7 @@ pub(crate) enum BackgroundLoad {
     Nothing,
     /// A node and a Service are created and deleted.
     Churn,
-    /// Pods that fit on no node are created.
+    /// Pods that do not fit on any node are created in the background.
     Unschedulable,
     /// Pods that preempt others are created.
     Preemptors,
@@ -33,7 +33,7 @@ pub(crate) struct SchedulerWorkload {
     pub(crate) nodes: u32,
     /// The number of initial pods and of measured pods.
     pub(crate) pods: (u32, u32),
-    /// Upstream's threshold \[pods/s\].
+    /// The minimum throughput that the upstream benchmark requires, in pods per second.
     pub(crate) threshold: u32,
     /// Returns the pod spec, without containers, for a pod index.
     pub(crate) spec: fn(u32) -> Value,

@@ -1,6 +1,7 @@
 //! Aliases for items renamed since release 0.1.0, by parent module.
 //!
-//! Each parent re-exports its list, hidden from the documentation, so that old paths keep compiling.
+//! Each parent module re-exports its aliases so that code using the old paths still compiles. The aliases are
+//! hidden from the documentation.
 
 pub(crate) mod root {
     pub use crate::CrdSummary as Definition;
@@ -29,12 +30,12 @@ pub(crate) mod root {
     pub use crate::small_core_kinds as misc;
     pub use crate::well_known_constants as reasons;
 
-    // The names of release 0.2.0.
+    // These are the module names that were used in release 0.2.0.
     pub use crate::certificate_signing_request as csr_approval_and_signing;
     pub use crate::prometheus_operator as prometheus_and_alertmanager_kinds;
     pub use pod_sources as pod_env_and_volumes;
 
-    /// The former module of both `pod_env` and `pod_volumes`.
+    /// The old module that has since been split into `pod_env` and `pod_volumes`.
     #[doc(hidden)]
     pub mod pod_sources {
         #[doc(hidden)]

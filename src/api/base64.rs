@@ -17,7 +17,7 @@ pub(crate) fn encode(bytes: &[u8]) -> String {
     CODEC.encode(bytes)
 }
 
-/// Decodes one padded line.
+/// Decodes a single line of padded base64 text.
 pub(crate) fn decode(text: &str) -> Option<Vec<u8>> {
     CODEC.decode(text).ok()
 }
@@ -54,7 +54,7 @@ mod tests {
     }
 
     #[test]
-    fn decoders_differ_in_accepted_whitespace_and_padding() {
+    fn strict_wrapped_and_lenient_decoders_accept_only_their_supported_input() {
         let decoders = [decode, decode_wrapped, decode_lenient];
         for (text, plain, accepted) in [
             ("YR==", "a", [true, true, true]),

@@ -9,7 +9,7 @@ use super::meta::{ObjectKey, ObjectMeta};
 /// reference counts on each lookup.
 #[derive(Clone, Copy, Debug, Hash)]
 pub struct KeyRef<'a> {
-    /// The namespace, or empty.
+    /// The object's namespace. Empty for cluster-scoped objects.
     pub namespace: &'a str,
     /// The object's name.
     pub name: &'a str,

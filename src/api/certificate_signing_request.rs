@@ -21,9 +21,9 @@ pub const KUBELET_SIGNER: &str = "kubernetes.io/kube-apiserver-client-kubelet";
 /// How far a certificate is backdated to tolerate clock skew.
 /// Source: kubernetes/kubernetes:pkg/controller/certificates/signer/signer.go `sign`.
 pub const BACKDATE: Span = Span::mins(5);
-/// The group of all kubelets.
+/// The user group that all kubelets belong to.
 pub const NODES: Str = arcstr::literal!("system:nodes");
-/// The prefix of a certificate's expiry time.
+/// The text that precedes the expiry time in a certificate.
 const NOT_AFTER: &str = ",notAfter=";
 
 /// The user name of a node's kubelet.

@@ -7,7 +7,7 @@ use crate::kernel::SharedList;
 
 use super::meta::{Str, Time};
 
-/// The name of the last-report timestamp in node conditions.
+/// The name of the field that holds the last heartbeat time in a node condition.
 const HEARTBEAT: &str = "lastHeartbeatTime";
 
 /// The status of a condition.
@@ -91,7 +91,8 @@ fn rename_field(conditions: &mut Value, (old, new): (&str, &str)) {
     }
 }
 
-/// Defines a `#[serde(with)]` module for conditions with another name for `lastHeartbeatTime`.
+/// Defines a `#[serde(with)]` module that serializes the `lastHeartbeatTime` of conditions under a different
+/// field name.
 macro_rules! reported_at {
     ($module:ident, $name:literal) => {
         pub(crate) mod $module {

@@ -43,7 +43,8 @@ pub(super) fn default_pod(pod: &mut Arc<Pod>) {
     }
 }
 
-/// Defaults for pod fields that [`PodSpec`] does not model. Shared by pods that have no other such fields.
+/// The default values of pod fields that [`PodSpec`] does not model. Pods that have no other unmodeled fields
+/// share this value.
 static POD_DEFAULTS: LazyLock<RawFields> = LazyLock::new(|| {
     let fields = [("dnsPolicy", Value::from("ClusterFirst")), ("enableServiceLinks", true.into())];
     let fields: Map<String, Value> =
@@ -51,7 +52,7 @@ static POD_DEFAULTS: LazyLock<RawFields> = LazyLock::new(|| {
     fields.into()
 });
 
-/// Applies the [`POD_DEFAULTS`] that a new pod does not set.
+/// Sets any fields from [`POD_DEFAULTS`] that are missing in a new pod.
 pub(super) fn default_new_pod(pod: &mut Pod) {
     if pod.spec.rest.is_empty() {
         pod.spec.rest = POD_DEFAULTS.clone();
@@ -94,7 +95,7 @@ pub(super) fn default_pod_spec(spec: &mut PodSpec) {
     if spec.scheduler_name.is_empty() {
         spec.scheduler_name = super::pod::DEFAULT_SCHEDULER;
     }
-    // Simplified: upstream applies this only to pods, not to templates.
+    // Simplified: Kubernetes corrects a negative grace period only in pods, not in pod templates.
     // Source: kubernetes/kubernetes:pkg/apis/core/v1/conversion.go `Convert_v1_Pod_To_core_Pod`.
     if spec.termination_grace_period_seconds < 0 {
         spec.termination_grace_period_seconds = 1;

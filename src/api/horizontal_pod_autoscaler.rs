@@ -71,11 +71,12 @@ impl Default for HorizontalPodAutoscalerSpec {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(from = "ScaleTargetJson", into = "ScaleTargetJson")]
 pub struct CrossVersionObjectReference {
-    /// The kind of the target. A custom kind if the group has no such built-in kind.
+    /// The kind of the target. It is treated as a custom kind if the API group has no built-in kind with that
+    /// name.
     pub kind: Kind,
     /// The name of the target.
     pub name: Str,
-    /// The API version as specified.
+    /// The API version of the target, exactly as it was specified.
     pub api_version: Str,
 }
 
@@ -87,8 +88,8 @@ impl Default for CrossVersionObjectReference {
 }
 
 impl CrossVersionObjectReference {
-    /// Whether the kind cannot exist in any cluster: its group is a current or former built-in group without
-    /// that kind. Custom resource groups always contain a dot.
+    /// Whether the target kind cannot exist in any cluster, because its API group is a current or former
+    /// built-in group that does not define it. Custom resource groups always contain a dot.
     ///
     /// Source: kubernetes/apiextensions-apiserver:pkg/apis/apiextensions/validation/validation.go
     /// `validateCustomResourceDefinitionSpec`.
@@ -129,7 +130,7 @@ impl From<CrossVersionObjectReference> for ScaleTargetJson {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct MetricSpec {
-    /// `Resource`, `Pods`, `Object`, `External`, `ContainerResource`.
+    /// The type of the metric source: `Resource`, `Pods`, `Object`, `External` or `ContainerResource`.
     #[serde(rename = "type")]
     pub kind: Str,
     /// The source of a `Resource` metric.
@@ -194,8 +195,8 @@ pub struct ScalingBehavior {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ScalingRules {
-    /// The window in seconds from which the most conservative recommendation is used. Default: 0 up, 300
-    /// down.
+    /// The number of seconds for which past recommendations are considered. The most conservative one is
+    /// used. Default: 0 for scaling up and 300 for scaling down.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stabilization_window_seconds: Option<i32>,
     /// `Max` (default), `Min` or `Disabled`.
@@ -204,8 +205,8 @@ pub struct ScalingRules {
     /// The scaling policies. If unset, the defaults apply.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub policies: Option<Vec<ScalingPolicy>>,
-    /// The relative deviation from the target that does not trigger scaling. Defaults to the controller's
-    /// flag.
+    /// How far the metric may deviate from its target, as a ratio, without triggering scaling. Defaults to
+    /// the value of the controller's flag.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tolerance: Option<Quantity>,
 }
@@ -227,7 +228,7 @@ pub struct ScalingPolicy {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct HorizontalPodAutoscalerStatus {
-    /// The time of the last scaling.
+    /// The last time that the autoscaler changed the number of replicas.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_scale_time: Option<Time>,
     /// The last observed number of replicas.

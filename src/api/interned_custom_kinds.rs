@@ -84,7 +84,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_kind_is_allocated_once() {
+    fn interning_a_kind_twice_returns_the_same_pointer() {
         let kinds: Vec<String> = (0..100).map(|number| format!("Gear{number}")).collect();
         let intern_all =
             || kinds.iter().map(|kind| intern(("example.com/v1", kind, "gears", true)));

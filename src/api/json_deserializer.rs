@@ -1,8 +1,8 @@
 //! Deserializes typed values from JSON and reports unknown fields.
 //!
-//! Serde monomorphizes each type for every deserializer and input form. With `serde_json` and
-//! `serde_ignored`, that was nearly half of this package's code and clean build time. Here there is one
-//! deserializer, and structs are read only from objects.
+//! Serde generates separate code for each type, deserializer and input format. With `serde_json` and
+//! `serde_ignored`, that accounted for nearly half of this package's code and clean build time. This module
+//! uses a single deserializer and reads structs only from JSON objects.
 
 use std::fmt;
 
@@ -207,7 +207,7 @@ impl<'j> SeqAccess<'j> for ArrayAccess<'j, '_, '_> {
 
 struct ObjectAccess<'j, 'w, 'u> {
     fields: serde_json::map::Iter<'j>,
-    /// The value of the most recent key.
+    /// The value that belongs to the most recently read key.
     value: &'j Value,
     depth: usize,
     tracker: &'w mut PathTracker<'j, 'u>,

@@ -1,4 +1,4 @@
-//! The list of all object kinds, one line each.
+//! Lists all object kinds, with one line per kind.
 //!
 //! A kind under `typed` has its own file with its types and rules. Objects of the kinds under `stored` are
 //! stored, listed, watched and deleted as raw JSON. All per-kind code is generated from these two lists.
@@ -19,7 +19,7 @@ use super::meta::Str;
 use super::printer_columns::{self, ColumnHeading};
 use super::{gateway, interned_custom_kinds, unstructured_columns};
 
-/// Calls `$macro` with these arguments and the two lists.
+/// Invokes `$macro` with the given arguments and the `typed` and `stored` lists of kinds.
 macro_rules! each_kind {
     ($macro:ident $(, $argument:tt)*) => {
         $macro! {
@@ -88,7 +88,7 @@ macro_rules! kind {
             Custom(CustomKind),
         }
 
-        /// A fieldless copy of `Kind` that provides the indexes.
+        /// A copy of `Kind` without fields, whose discriminants are used as kind indexes.
         #[derive(Clone, Copy)]
         enum Ordinal { $($typed,)* $($stored,)* Custom }
 
@@ -119,7 +119,8 @@ macro_rules! kind {
                 }
             }
 
-            /// Returns the index in [`Kind::ALL`]. All custom kinds share the index after the last.
+            /// Returns the kind's index in [`Kind::ALL`]. For every custom kind, returns the length of that
+            /// array.
             pub const fn index(self) -> usize {
                 let ordinal = match self {
                     $(Kind::$typed => Ordinal::$typed,)*
@@ -245,7 +246,7 @@ impl Kind {
         let kind = Kind::ALL
             .into_iter()
             .find(|kind| kind.name() == name && (api_version.is_empty() || kind.group() == group));
-        // Gateway API kinds have plurals that cannot be guessed.
+        // The plural names of Gateway API kinds cannot be derived from their kind names.
         let kind = kind.or_else(|| {
             let is_version = |kind: &Kind| ["", kind.api_version()].contains(&api_version);
             gateway::KINDS.into_iter().find(|kind| kind.name() == name && is_version(kind))

@@ -1,7 +1,7 @@
 //! The `Describe` trait: the kind-specific behavior that each kind's file implements.
 //!
-//! Generic code calls these methods instead of matching on kinds. Each method has a default for kinds that it
-//! does not apply to.
+//! Generic code calls these methods instead of matching on the kind. Each method has a default implementation
+//! for kinds that do not need it.
 
 use std::sync::Arc;
 

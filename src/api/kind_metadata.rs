@@ -41,9 +41,9 @@ impl KindMetadata {
 
 pub(super) const NAMESPACED: bool = true;
 pub(super) const CLUSTER: bool = false;
-/// Spec changes increment `metadata.generation`.
+/// Indicates that `metadata.generation` is incremented when the spec changes.
 pub(super) const COUNTED: bool = true;
-/// `metadata.generation` stays unset.
+/// Indicates that the kind does not use `metadata.generation`.
 pub(super) const UNCOUNTED: bool = false;
 
 /// Builds a kind's metadata from its name, plural, short names, version, scope, etcd prefix under

@@ -45,8 +45,8 @@ pub enum RequirementError {
 
 /// One requirement of a parsed selector.
 ///
-/// Equality depends on the order of the values. The parser sorts and deduplicates them; values from an object
-/// keep their order.
+/// Two requirements are equal only if their values are in the same order. The parser sorts and deduplicates
+/// values, but values taken from an API object keep their original order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SelectorRequirement {
     key: Str,
@@ -98,7 +98,7 @@ impl SelectorOp {
 impl SelectorRequirement {
     /// Validates and creates a requirement. `op` is the operator's API name.
     ///
-    /// Errors: the invalid field, named as upstream does.
+    /// Errors: a field is invalid. The error uses the same field name as Kubernetes.
     pub fn new(key: &str, op: &str, values: &[Str]) -> Result<Self, RequirementError> {
         let invalid = |field: String| Err(RequirementError::Invalid(field));
         if !is_qualified_name(key) {
@@ -225,7 +225,7 @@ impl FromStr for Selector {
 enum SelectorToken<'a> {
     /// A key, a value, or the words `in` and `notin`.
     Word(&'a str),
-    /// `=`, `==`, `!=`, `!`, `>`, `<`, `(`, `)`, `,`
+    /// An operator or punctuation token: `=`, `==`, `!=`, `!`, `>`, `<`, `(`, `)` or `,`.
     Symbol(&'a str),
     /// An unrecognized symbol.
     Invalid(&'a str),

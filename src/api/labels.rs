@@ -1,7 +1,7 @@
 //! Label sets and label selectors.
 //!
-//! Sets are shared, so all pods of a template point to the same one. With 150,000 pods, labels are matched
-//! far more often than they change.
+//! Label sets are shared, so all pods created from a template point to the same set. In a cluster with
+//! 150,000 pods, labels are matched far more often than they are changed.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -124,9 +124,10 @@ pub enum Operator {
     Exists,
     /// The key is missing.
     DoesNotExist,
-    /// The value is a greater integer (node affinity only).
+    /// The label's value is an integer greater than the given value. Only node affinity supports this
+    /// operator.
     Gt,
-    /// The value is a smaller integer (node affinity only).
+    /// The label's value is an integer less than the given value. Only node affinity supports this operator.
     Lt,
 }
 

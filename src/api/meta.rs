@@ -34,7 +34,7 @@ pub struct Uid([u64; 2]);
 /// Namespace and name; the namespace is empty for cluster-scoped kinds.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct ObjectKey {
-    /// The namespace, or empty.
+    /// The object's namespace. Empty for cluster-scoped objects.
     pub namespace: Str,
     /// The object's name.
     pub name: Str,
@@ -198,7 +198,7 @@ impl PartialOrd for ObjectKey {
 }
 
 impl fmt::Display for ObjectKey {
-    /// `namespace/name`, or the name alone.
+    /// Formats the key as `namespace/name`, or as just the name if there is no namespace.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.namespace.is_empty() {
             f.write_str(&self.name)
@@ -221,7 +221,7 @@ impl Uid {
 
     /// Creates a UID from a number. Zero means unset.
     ///
-    /// Simplified: 64 random bits instead of 122.
+    /// Simplified: a UID has 64 random bits, whereas a real UUID has 122.
     pub const fn new(number: u64) -> Self {
         if number == 0 {
             return Uid([0; 2]);
@@ -271,7 +271,8 @@ impl<'de> Deserialize<'de> for Uid {
 }
 
 impl Time {
-    /// Formats the time as RFC 3339, with microseconds like `MicroTime` unless they are zero.
+    /// Formats the time as RFC 3339. As in `MicroTime`, microseconds are included, but only if they are
+    /// nonzero.
     pub fn rfc3339(self) -> String {
         let nanos = self.0.as_nanos();
         let (secs, micros) = (EPOCH_UNIX_SECS + nanos / 1_000_000_000, nanos / 1_000 % 1_000_000);
@@ -287,8 +288,8 @@ impl Time {
         Some(Time(SimTime::from_nanos(since)))
     }
 
-    /// The nanoseconds at the start of a run that are reserved for the timestamps of pre-existing objects, in
-    /// their original order.
+    /// The length, in nanoseconds, of a reserved period at the start of a run. The timestamps of pre-existing
+    /// objects are mapped into this period in their original order.
     pub const PAST: u64 = 100_000_000;
 
     /// Whether the timestamp represents a time before the run.

@@ -263,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn single_pass_check_matches_per_label_check() {
+    fn dns1123_validation_matches_reference_implementation() {
         let part = |label: &str| {
             let is_inner = |ch: char| ch == 'a' || ch == '-';
             label.starts_with('a') && label.ends_with('a') && label.chars().all(is_inner)

@@ -60,7 +60,8 @@ macro_rules! dispatch_arms {
     };
 }
 
-/// Dispatches on two objects of the same kind. The last expression handles different kinds.
+/// Evaluates an expression for two objects of the same kind. If their kinds differ, evaluates the last
+/// expression instead.
 macro_rules! dispatch_pair {
     (
         ($one:expr, $two:expr), ($inner:ident, $other:ident) => $do:expr,
@@ -154,8 +155,8 @@ macro_rules! object {
 }
 each_kind!(object);
 
-/// Parses a typed object and keeps its unknown fields. Those of a pod spec are stored in the spec, so that
-/// pods of one template share them.
+/// Parses a typed object and preserves its unknown fields. Unknown fields of a pod spec are stored in the
+/// spec itself, so that pods created from the same template share them.
 fn read_typed<R: Resource>(
     mut json: Value,
     on_unknown: &mut dyn FnMut(&str),
@@ -269,7 +270,7 @@ impl Object {
         json
     }
 
-    /// Returns the object's cells for the [`Kind::columns`] at time `now`.
+    /// Returns the object's value for each table column in [`Kind::columns`] at time `now`.
     pub fn cells(&self, now: Time) -> Vec<String> {
         dispatch!(
             self,
@@ -286,7 +287,8 @@ impl Object {
         dispatch!(self, obj => size(obj.as_ref()), _obj => 1_000)
     }
 
-    /// Whether both objects point to the same value. A cheap test for "unchanged".
+    /// Whether both objects point to the same value in memory. This is a cheap way to check that an object
+    /// has not changed.
     pub fn same(&self, other: &Object) -> bool {
         std::ptr::eq(self.meta(), other.meta())
     }

@@ -35,7 +35,7 @@ fn omitempty_fields(kind: &str) -> impl Iterator<Item = SectionField> {
     })
 }
 
-/// Whether a field of a built-in kind is a number whose absence means zero.
+/// Whether a field of a built-in kind is a number that is omitted from JSON when it is zero.
 pub fn is_omitted_when_zero(kind: &str, (section, field): (&str, &str)) -> bool {
     omitempty_fields(kind).any(|entry| entry.0 == section && entry.1 == field)
 }

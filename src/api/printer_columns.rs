@@ -24,7 +24,7 @@ pub(super) const UNSET: &str = "<unset>";
 pub struct Column<T> {
     /// The heading returned by the API server. kubectl prints it in uppercase.
     pub name: &'static str,
-    /// Whether only `-o wide` shows it (priority 1).
+    /// Whether the column is shown only with `-o wide`, which corresponds to priority 1.
     pub wide: bool,
     /// Formats an object's cell at the given time.
     pub cell: fn(&T, Time) -> String,
@@ -67,7 +67,7 @@ impl<T: Resource> Column<T> {
         join_container_field(object, |container| &container.image)
     });
 
-    /// The columns of kinds that define none.
+    /// The default columns, used for kinds that do not define their own.
     const DEFAULT_COLUMNS: &'static [Column<T>] = &[Column::NAME, Column::AGE];
 
     const fn for_kind() -> &'static [Column<T>] {
@@ -196,7 +196,7 @@ pub fn human_duration(span: Span) -> String {
     human_seconds(span.as_secs())
 }
 
-/// [`human_duration`] for ages that may be too long for a [`Span`].
+/// Like [`human_duration`], but takes a number of seconds, for ages that may not fit in a [`Span`].
 #[doc(hidden)]
 pub fn human_seconds(seconds: u64) -> String {
     let (minutes, hours) = (seconds / 60, seconds / 3600);

@@ -67,7 +67,8 @@ impl Quantity {
         self.in_units::<1_000_000>().unwrap_or_else(|| self.scaled_value(-3))
     }
 
-    /// Fast path for non-negative 64-bit amounts, whose division is ten times faster. Rounds up.
+    /// Converts the amount to the given unit, rounding up. This is a fast path for non-negative amounts that
+    /// fit in 64 bits, where division is ten times faster.
     #[inline]
     fn in_units<const NANOS: u64>(&self) -> Option<i64> {
         Some(u64::try_from(self.nano).ok()?.div_ceil(NANOS).cast_signed())
@@ -126,7 +127,7 @@ fn div_away_from_zero(a: i128, b: i128) -> i128 {
 pub struct QuantityParts<'a> {
     /// Whether the quantity has no minus sign.
     pub positive: bool,
-    /// Digits before the point without leading zeros; `0` when there are none.
+    /// The digits before the decimal point, without leading zeros, or `0` if there are none.
     pub integer: &'a str,
     /// Digits after the point.
     pub fraction: &'a str,
@@ -257,7 +258,7 @@ impl FromStr for Quantity {
     }
 }
 
-/// The magnitude in billionths, rounded up, saturating.
+/// Returns the absolute value in billionths. The result is rounded up and saturates on overflow.
 fn magnitude_in_nanos(parts: &QuantityParts<'_>, base: u32, power: i32) -> i128 {
     // Further digits cannot affect the result, which is rounded to billionths and saturates.
     const MAX_DIGITS: usize = 36;
@@ -290,8 +291,8 @@ fn magnitude_in_nanos(parts: &QuantityParts<'_>, base: u32, power: i32) -> i128 
 }
 
 impl fmt::Display for Quantity {
-    /// Formats the canonical form: the largest suffix that leaves an integer. Beyond the largest suffix, an
-    /// exponent is used.
+    /// Formats the quantity in canonical form, using the largest suffix for which the number is still an
+    /// integer. If no suffix is large enough, an exponent is used.
     ///
     /// Source: kubernetes/apimachinery:pkg/api/resource/quantity.go, `CanonicalizeBytes`, and
     /// pkg/api/resource/quantity_test.go, `TestQuantityString`.

@@ -13,7 +13,7 @@ pub const DEFAULT_SERVICE_ACCOUNT: Str = arcstr::literal!("default");
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ServiceAccount {
-    /// Pods refer to the object's name in `serviceAccountName`.
+    /// Standard object metadata. Pods select this account by setting `serviceAccountName` to its name.
     pub metadata: ObjectMeta,
 }
 

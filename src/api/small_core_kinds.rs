@@ -96,7 +96,8 @@ pub struct LeaseSpec {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Event {
-    /// The name is that of the involved object, followed by a dot and a hexadecimal number.
+    /// Standard object metadata. An Event's name consists of the involved object's name, a dot and a
+    /// hexadecimal number.
     pub metadata: ObjectMeta,
     /// The object that the event is about.
     pub involved_object: ObjectReference,
@@ -123,7 +124,7 @@ pub struct Event {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct EventSource {
-    /// `kubelet`, `default-scheduler`, …
+    /// The name of the component, such as `kubelet` or `default-scheduler`.
     pub component: Str,
     /// The node name, if a kubelet reported the event.
     #[serde(skip_serializing_if = "Str::is_empty")]
@@ -222,7 +223,7 @@ impl ObjectReference {
 pub struct ConfigMap {
     /// Standard object metadata.
     pub metadata: ObjectMeta,
-    /// Values by key.
+    /// The configuration data, as key-value pairs.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub data: Labels,
     /// Base64-encoded binary values by key.
@@ -239,10 +240,10 @@ pub struct Secret {
     /// The type of the Secret, such as `Opaque`.
     #[serde(rename = "type", skip_serializing_if = "Str::is_empty")]
     pub kind: Str,
-    /// Values by key, in base64.
+    /// The secret data, as key-value pairs with base64-encoded values.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub data: Labels,
-    /// Values by key, in plain text; the API server moves them to `data`.
+    /// The secret data as plain-text key-value pairs. The API server moves these entries to `data`.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub string_data: Labels,
 }
@@ -372,7 +373,7 @@ impl Describe for Event {
         }),
         Column::wide("Count", |event, _| {
             let series = event.metadata.rest.at("/series/count").and_then(Value::as_i64);
-            // A single occurrence may omit the count.
+            // An Event that occurred only once may not have a count.
             series.unwrap_or(i64::from(event.count.max(1))).to_string()
         }),
         Column::wide("Name", |event, _| event.metadata.name.to_string()),

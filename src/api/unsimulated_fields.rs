@@ -11,7 +11,7 @@ use serde_json::{Map, Value};
 
 use super::json_deserializer::{JsonSegment, read_reporting_unknown};
 
-/// The JSON fields that an object's type does not model. Usually shared.
+/// The JSON fields that an object's Rust type does not model. The data is usually shared between objects.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RawFields(Option<Arc<Map<String, Value>>>);
 
@@ -45,7 +45,7 @@ impl RawFields {
         let path = pointer.strip_prefix('/')?;
         let (first, rest) = path.split_at(path.find('/').unwrap_or(path.len()));
         let found = fields.get(first)?;
-        // Skip `pointer` if possible, because it allocates a string for each segment.
+        // Avoid calling `pointer` when possible, because it allocates a string for each path segment.
         if rest.is_empty() { Some(found) } else { found.pointer(rest) }
     }
 

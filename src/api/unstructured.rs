@@ -20,7 +20,8 @@ pub struct Unstructured {
 }
 
 impl Hash for Unstructured {
-    /// Unlike equality, includes the API version so that digests cover it. Objects are never map keys.
+    /// Includes the API version so that it affects state digests, even though equality ignores it. This is
+    /// safe because objects are never used as map keys.
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.kind, self.kind.api_version(), &self.metadata).hash(state);
     }

@@ -11,7 +11,7 @@ use super::study::{AskError, AskProgress, Study};
 use super::trial::{AskTrial, MAX_WAIT, QUIET_PERIOD};
 use super::{format_duration, localize};
 
-/// The maximum number of change sets that are tried for one answer.
+/// The maximum number of sets of changes to try when searching for a fix for one failed experiment.
 const MAX_TRIALS: usize = 5;
 
 /// An operation on the cluster whose outcome answers a question.
@@ -25,7 +25,7 @@ pub(super) trait Experiment: Sync {
     /// Adds the setup that the experiment needs at the start of the run.
     fn set_up(&self, _script: &mut ScenarioScript) {}
 
-    /// Performs the experiment on a settled run and evaluates the result.
+    /// Runs the experiment on a simulation that has reached a steady state, and evaluates the result.
     fn run(&self, study: &Study, trial: AskTrial) -> Result<ExperimentOutcome, AskError>;
 
     fn assumptions(&self, study: &Study) -> Vec<AnswerAssumption>;
@@ -43,7 +43,7 @@ impl AnswerAssumption {
         AnswerAssumption { text, flag: Some(flag) }
     }
 
-    /// The assumption that each experiment ran with `min` to `max` seeds.
+    /// Creates an assumption stating that each experiment was run with between `min` and `max` random seeds.
     pub fn for_seed_count(min: u64, max: u64, lang: Lang) -> AnswerAssumption {
         let text = match max {
             1 => localize!(lang, AssumptionText::OneSeed),
@@ -63,7 +63,7 @@ impl AnswerAssumption {
 pub enum RemedyResult {
     /// The experiment did not fail.
     NotNeeded,
-    /// No fix was searched for. When there are many results, only the worst ones get a search.
+    /// The search for a fix was skipped. When there are many results, it is run only for the worst ones.
     NotTried,
     NoneFound {
         trials: usize,
@@ -74,7 +74,7 @@ pub enum RemedyResult {
         trials: usize,
         /// The outcome with the changes applied.
         outcome: Box<ExperimentOutcome>,
-        /// A summary of the outcome with one node fewer.
+        /// A summary of the outcome if the fix adds one fewer node.
         with_fewer_nodes: Option<String>,
     },
 }
@@ -84,7 +84,7 @@ pub struct QuestionAnswer {
     /// The arguments after `prova ask DUMP`. The first is the question's name.
     pub args: Vec<String>,
     pub title: String,
-    /// The outcome of the worst seed.
+    /// The worst outcome among the runs with different random seeds.
     pub outcome: ExperimentOutcome,
     pub seeds: u64,
     pub failing_seeds: Vec<u64>,
@@ -215,7 +215,7 @@ pub(super) fn run_experiments<E: Experiment>(
     Ok(experiments.iter().filter_map(answer).collect())
 }
 
-/// Searches for remedies for the failed answers, in parallel.
+/// Searches in parallel for changes that would fix the failed experiments.
 pub(super) fn find_remedies<E: Experiment>(
     study: &Study,
     experiments: Vec<(&E, &mut QuestionAnswer)>,
@@ -247,7 +247,7 @@ struct RemedySearch<'s> {
     study: &'s Study,
     experiment: &'s dyn Experiment,
     seeds: u64,
-    /// The seed that failed.
+    /// The random seed with which the experiment failed.
     seed: u64,
     trials: usize,
 }
@@ -272,7 +272,8 @@ impl RemedySearch<'_> {
         Ok(RemedyResult::NoneFound { trials: self.trials })
     }
 
-    /// Runs the failing seed with the changes. If it passes, returns the worst outcome of all seeds.
+    /// Applies the changes and reruns the experiment with the seed that failed. If it now passes, returns the
+    /// worst outcome across all seeds.
     fn try_changes(&mut self, changes: &[ProposedRemedy]) -> Result<ExperimentOutcome, AskError> {
         self.trials += 1;
         let RemedySearch { study, experiment, seed, .. } = *self;

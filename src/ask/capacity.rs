@@ -1,5 +1,5 @@
-//! Estimates the free capacity of nodes from requests. The estimates only select what to try; the simulated
-//! scheduler decides.
+//! Estimates the free capacity of nodes from pod resource requests. The estimates are used only to choose
+//! what to simulate; the simulated scheduler determines the actual result.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use crate::observe::CommittedState;
 use super::survey::{is_ready, nodes};
 use super::trial::AskTrial;
 
-/// Resources by name, in thousandths.
+/// Resource amounts keyed by resource name, in thousandths of a unit.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct MilliResources(OrderedMap<Str, i128>);
 

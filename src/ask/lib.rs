@@ -1,9 +1,11 @@
-//! Predefined questions about a cluster dump. Each is run as a scenario and answered with a reason.
+//! Answers predefined questions about a cluster dump. Each question is simulated as a scenario, and the
+//! result includes an explanation.
 //!
-//! The dump is loaded and settled once. An experiment drives a clone of that run, records its steps as a
-//! scenario, and takes its verdict from `lab`.
+//! The cluster dump is loaded once and simulated until it reaches a steady state. Each experiment runs on a
+//! clone of that simulation and records its steps as a scenario. The `lab` module determines the verdict.
 //!
-//! Invariant: no status is decided here. This module's observations only explain a verdict.
+//! Invariant: this module never decides whether an experiment passes. Its observations are used only to
+//! explain the verdict.
 //!
 //! | File | Contents |
 //! |---|---|

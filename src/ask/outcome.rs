@@ -90,7 +90,7 @@ impl OutcomeMetric {
 
 #[derive(Clone, Debug)]
 pub struct ExperimentOutcome {
-    /// The status of the `lab` verdict.
+    /// The status of the verdict that the `lab` module returned for this run.
     pub status: VerdictStatus,
     pub found_a_bug: bool,
     /// The text that follows "Yes" or "No".
@@ -98,14 +98,15 @@ pub struct ExperimentOutcome {
     pub first_failure: Option<FirstFailure>,
     pub rows: Vec<WorkloadResult>,
     pub notes: Vec<String>,
-    /// The verdict's reasons other than expectations, such as features that are not simulated.
+    /// The reasons for the verdict that are unrelated to expectations, such as the use of features that are
+    /// not simulated.
     pub caveats: Vec<String>,
     pub measure: Option<(OutcomeMetric, u64)>,
     pub script: ScenarioScript,
     pub(super) assumptions: Vec<String>,
     /// Changes that might make the experiment pass.
     pub(super) remedies: Vec<ProposedRemedy>,
-    /// The subjects of the violated expectations.
+    /// Identifies what each failed expectation was checking.
     violated: Vec<CheckSubject>,
 }
 
@@ -180,8 +181,8 @@ impl ExperimentOutcome {
         shortage
     }
 
-    /// Adds a row for each evaluated workload that the experiment affected. `until_back` is the message for a
-    /// workload that waits for lost nodes.
+    /// Adds a report row for each evaluated workload that the experiment affected. `until_back` is the
+    /// message shown for a workload that cannot recover until the lost nodes return.
     pub(super) fn add_affected_workloads(
         &mut self,
         trial: &AskTrial,
@@ -271,8 +272,8 @@ pub(super) fn workload_row(
     WorkloadResult { object: workload.name(), state, text, ready, desired, down_for: None }
 }
 
-/// Whether the workload is expected to recover. A node agent's pods are tied to their nodes, so it must
-/// recover only if they were preempted.
+/// Whether the workload is expected to recover. The pods of a per-node agent cannot move to other nodes, so
+/// such a workload is expected to recover only if its pods were preempted.
 pub(super) fn must_recover(trial: &AskTrial, workload: &SurveyedWorkload) -> bool {
     !workload.is_bound_to_nodes() || trial.watch.was_preempted(&workload.owner)
 }
@@ -351,7 +352,8 @@ pub(super) fn with_pending_pods_check(
     format!("all([{condition}, pods(of: {owner}, phase: Pending, at_most: {before})])")
 }
 
-/// Builds the expectations that each evaluated workload, unless excluded, ends as healthy as it started.
+/// Builds an expectation for each evaluated workload that is not excluded. It requires the workload to be as
+/// healthy at the end as it was at the start.
 pub(super) fn recovery_expectations(
     trial: &AskTrial,
     is_excluded: &dyn Fn(&SurveyedWorkload) -> bool,

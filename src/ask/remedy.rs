@@ -23,7 +23,7 @@ use super::{format_names, localize};
 /// How long a proposed preStop hook sleeps, in seconds.
 const PRE_STOP_SECONDS: u32 = 5;
 
-/// A node in the dump to use as a template for new nodes, and their zone.
+/// A node from the cluster dump to use as a template for new nodes, and the zone in which to create them.
 type NodeBlueprint = (Arc<Node>, Option<Str>);
 
 #[derive(Clone, Debug, PartialEq)]
@@ -33,8 +33,8 @@ pub(super) enum ProposedRemedy {
         templates: Vec<NodeBlueprint>,
         count: usize,
     },
-    /// Scales to `count` replicas. If there is an autoscaler (given with its maximum), sets its minimum
-    /// instead.
+    /// Scales a workload to `count` replicas. If the workload has an autoscaler, sets its minimum replica
+    /// count instead. `hpa` holds the autoscaler's key and maximum replica count.
     Replicas {
         owner: WorkloadId,
         hpa: Option<(ObjectKey, usize)>,
@@ -256,7 +256,8 @@ pub(super) fn propose_scaling(
     survey::SCALABLE.contains(&owner.0).then_some(ProposedRemedy::Replicas { owner, hpa, count })
 }
 
-/// Raises the limits in an "exceeded quota" message, so that `count` more such objects are admitted.
+/// Proposes raising the quota limits listed in an "exceeded quota" message, so that `count` more objects like
+/// the rejected one can be admitted.
 ///
 /// Source of the message: kubernetes/apiserver:pkg/admission/plugin/resourcequota/controller.go.
 pub(super) fn propose_quota_increases(
@@ -284,7 +285,8 @@ pub(super) fn propose_quota_increases(
     requested.split(',').zip(used.split(',')).filter_map(raise).collect()
 }
 
-/// Collects the changes that resolve shortages. Pending pods share the new nodes.
+/// Collects the proposed changes for workloads that have too few pods. Any new nodes are shared among all
+/// pending pods.
 #[derive(Debug, Default)]
 pub(super) struct RemedyPlanner {
     changes: Vec<ProposedRemedy>,
@@ -354,7 +356,8 @@ impl RemedyPlanner {
         self.changes
     }
 
-    /// Picks, for each zone, a node whose copy would fit the pod. Schedulable nodes are preferred.
+    /// For each zone, selects a template node such that the pod would fit on a new copy of it. Schedulable
+    /// nodes are preferred.
     fn node_templates(&self, pod: &Pod, trial: &AskTrial) -> Vec<NodeBlueprint> {
         let (model, requests) = (trial.model(), MilliResources::requested_by(&pod.spec));
         let is_added =

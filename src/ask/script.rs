@@ -15,11 +15,11 @@ pub const SIGNATURE: &str = "// prova ask\n";
 /// The bookmark at which the dashboard opens.
 pub const FIRST_FAILURE: &str = "first-break";
 
-/// The end time of a scenario whose run has not settled yet.
+/// The default end time of a scenario, used until its simulation has reached a steady state.
 const DEFAULT_UNTIL: &str = "168h";
 /// The memory that a kubelet reserves on a new node: its default eviction threshold.
 const RESERVED_MEMORY: i64 = 100 << 20;
-/// Labels that are unique to a node, or that the scenario's `zone` sets.
+/// The labels that are specific to one node, or that are set by the scenario's `zone` field.
 const PER_NODE_LABELS: [&str; 2] =
     ["kubernetes.io/hostname", "failure-domain.beta.kubernetes.io/zone"];
 
@@ -37,7 +37,8 @@ pub struct ScenarioScript {
     pub(super) first_failure: Option<SimTime>,
 }
 
-/// The configuration that is fixed when a run starts. A run can be forked only for the same setup.
+/// The configuration that cannot change after a simulation starts. A simulation can be cloned only for a
+/// scenario with the same configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct ScriptSetup {
     pub(super) nodes: Vec<String>,
@@ -62,7 +63,8 @@ pub(super) enum ScriptAction {
 }
 
 impl ScenarioScript {
-    /// Renders the scenario. `path` maps a file name to the path to write.
+    /// Renders the scenario as RON. `path` converts each file name to the path that should appear in the
+    /// output.
     pub fn to_ron(&self, dump: &[String], path: &dyn Fn(&str) -> String) -> String {
         let ScriptSetup { nodes, autoscaled, images, traffic } = &self.setup;
         let until = self.until.map_or_else(|| quote(DEFAULT_UNTIL), time_literal);
@@ -162,8 +164,8 @@ pub(super) fn patch_step(
     format!("kubectl({})", quote(&command))
 }
 
-/// A group of nodes with the allocatable resources, labels and taints of `template`; `size` is its `count`
-/// or `autoscale` field.
+/// Formats a node group that has the same allocatable resources, labels and taints as `template`. `size` is
+/// the group's `count` or `autoscale` field.
 pub(super) fn node_group(name: &str, template: &Node, zone: Option<&Str>, size: &str) -> String {
     let amount = |name: &Str| template.status.allocatable.get(name).copied();
     let mut fields = vec![format!("name: {}", quote(name)), size.to_owned()];
@@ -174,7 +176,7 @@ pub(super) fn node_group(name: &str, template: &Node, zone: Option<&Str>, size: 
     fields.extend(disk.map(|bytes| format!("storage: \"{}Ki\"", bytes / 1_024)));
     fields.extend(amount(&PODS).map(|pods| format!("pods: {}", pods.value())));
     fields.extend(zone.map(|zone| format!("zone: {}", quote(zone))));
-    // Volume drivers repeat the zone in their own labels.
+    // Volume drivers also record the zone in their own node labels.
     let template_zone = super::survey::zone_of(template);
     let labels = template.metadata.labels.iter();
     let labels =

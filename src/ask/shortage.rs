@@ -21,14 +21,14 @@ pub(super) const UNBOUND_CLAIM: &str = "unbound immediate PersistentVolumeClaims
 #[derive(Clone, Debug, Default)]
 pub(super) struct PodShortage {
     pub(super) text: String,
-    /// The start of the shortage, if known.
+    /// The time since which the workload has had too few ready pods, if known.
     pub(super) since: Option<SimTime>,
     /// The unschedulable pods. `message` is the scheduler's reason.
     pub(super) unschedulable: Vec<Arc<Pod>>,
     pub(super) message: Str,
     /// The API server's reason for rejecting the workload's pods.
     pub(super) rejection: Option<Str>,
-    /// Whether the shortage may resolve by itself.
+    /// Whether the workload may regain its missing pods without intervention.
     pub(super) is_transient: bool,
 }
 
@@ -85,7 +85,8 @@ pub(super) fn diagnose_shortage(
         });
     }
     if let Some((at, message)) = rejection {
-        // Drop the prefix, which names just one of many pods that were never created.
+        // Remove the message prefix, because it mentions only one of the many pods that could not be
+        // created.
         let reason = truncate_lines(
             message.split_once("is forbidden: ").map_or(message.as_str(), |(_, reason)| reason),
         );
@@ -217,7 +218,7 @@ fn pod_creation_failure(
     let times = events.iter().filter_map(|event| event.first_timestamp).map(|at| at.0);
     let since = times.filter(|at| *at >= trial.start).min();
     if [Kind::Deployment, Kind::ReplicaSet, Kind::ReplicationController].contains(kind) {
-        // The condition is removed once the pods can be created; an Event stays.
+        // The condition is removed as soon as pods can be created again, whereas the Event remains.
         return Some((since, object.conditions()?.get("ReplicaFailure")?.message.clone()));
     }
     let newest = events.iter().max_by_key(|event| event.last_timestamp)?;

@@ -28,14 +28,14 @@ use super::trial::AskTrial;
 use super::watch::WorkloadWatch;
 use super::{format_duration, format_names, localize, shortage};
 
-/// The name of a generated scenario in messages.
+/// The file name used for a generated scenario in diagnostic messages.
 const SCENARIO: &str = "ask.ron";
-/// The minimum time that a dump runs before an experiment, so that every controller acts once, and the
-/// maximum extra time to wait for starting pods.
+/// The minimum time to simulate the cluster before an experiment, so that every controller runs once, and the
+/// maximum additional time to wait for pods that are still starting.
 const WARM_UP: (Span, Span) = (Span::secs(18), Span::mins(1));
 /// The time from provisioning a node until its kubelet starts, as in scenarios.
 const NODE_BOOT_TIME: Span = Span::secs(90);
-/// Clusters with at most this many pods run several seeds by default.
+/// Clusters with at most this many pods are simulated with several random seeds by default.
 const SMALL_CLUSTER_PODS: usize = 500;
 
 #[derive(Clone, Debug, Default)]
@@ -73,7 +73,7 @@ pub enum AskError {
 
 #[derive(Clone, Copy, Debug)]
 pub enum AskProgress {
-    /// This many more runs were scheduled.
+    /// The given number of additional simulation runs has been scheduled.
     Planned(u64),
     RunFinished,
 }
@@ -120,7 +120,7 @@ impl Study {
     /// The maximum number of seeds for one question.
     pub const MAX_SEEDS: u64 = 100;
 
-    /// Runs the dump until it has settled.
+    /// Simulates the dumped cluster until it reaches a steady state.
     pub fn new(
         dump: LoadedDump,
         inputs: AskInputs,
@@ -207,7 +207,7 @@ impl Study {
         Ok(UserAction { words: source.to_owned(), action, objects })
     }
 
-    /// The run of the unmodified dump, after it has settled.
+    /// Returns the simulation of the unmodified cluster dump after it has reached a steady state.
     pub(super) fn settled_trial(&self, seed: u64) -> Result<&AskTrial, AskError> {
         let cell =
             usize::try_from(seed.saturating_sub(1)).ok().and_then(|index| self.settled.get(index));
@@ -219,7 +219,8 @@ impl Study {
         cell.get_or_init(start).as_ref().map_err(AskError::clone)
     }
 
-    /// Returns a settled run of `script`, forked from the base run if the setup is the same.
+    /// Returns a simulation of `script` that has reached a steady state. The base simulation is cloned if it
+    /// has the same setup.
     pub(super) fn fork_trial(&self, script: ScenarioScript) -> Result<AskTrial, AskError> {
         if script.setup == self.base.setup {
             return Ok(AskTrial {
@@ -275,7 +276,8 @@ impl Study {
         };
         let matches: Vec<&SurveyedWorkload> = workloads.iter().copied().filter(is_match).collect();
         if let [workload] = matches.as_slice() {
-            // New pods would not inherit the cause of the failure, so they would look like a fix.
+            // Reject a workload that is already down. Newly simulated pods would not have the original
+            // problem, so the workload would wrongly appear to recover.
             if workload.serving.is_empty() {
                 return Err(AskError::NotApplicable(localize!(
                     self.lang,
@@ -391,7 +393,8 @@ impl Study {
     }
 }
 
-/// Relocates file-level errors from the generated scenario, which the user never sees, to the manifest.
+/// Reports file-level errors against the manifest instead of the generated scenario, which the user never
+/// sees.
 fn attribute_errors_to_manifests(loaded: &mut Loaded<Plan>, manifests: &[String]) {
     for diagnostic in &mut loaded.diagnostics {
         let is_generated =

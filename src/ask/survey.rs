@@ -21,7 +21,7 @@ pub(super) const SCALABLE: [Kind; 4] =
 /// The maximum number of owner references to follow.
 const MAX_OWNER_DEPTH: usize = 4;
 
-/// Classifies a workload by what replaces its pods.
+/// Classifies a workload by which component, if any, recreates its pods.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum WorkloadClass {
     /// Pods whose controller maintains a replica count.
@@ -59,7 +59,7 @@ pub(super) struct WorkloadSurvey {
 
 impl WorkloadSurvey {
     /// Collects the current workloads. `is_evaluated` and `impaired` are copied from `earlier`, so that
-    /// damage from a proposed change is not attributed to the dump.
+    /// problems caused by a proposed change are not treated as pre-existing.
     pub(super) fn from_model(
         model: &CommittedState,
         (snapshot, dead): (&InitialSnapshot, &OrderedSet<Str>),
@@ -92,7 +92,8 @@ impl WorkloadSurvey {
                 (workload.is_evaluated, workload.impaired) = (before.is_evaluated, before.impaired);
                 continue;
             }
-            // A workload that served in the dump but not in the simulation must still be evaluated.
+            // A workload that had serving pods in the cluster dump must be evaluated even if it has none in
+            // the simulation.
             let served = workload.pods.iter().any(|pod| dumped.contains(&pod.metadata.uid));
             workload.is_evaluated = workload.desired > 0
                 && (served || !workload.serving.is_empty())
@@ -133,7 +134,8 @@ impl SurveyedWorkload {
         matches!(self.class, WorkloadClass::Daemon | WorkloadClass::Static)
     }
 
-    /// Node agents are needed only while their node exists, unless a Service exposes them.
+    /// Whether the workload must stay available. A per-node agent is needed only while its node exists,
+    /// unless a Service exposes it.
     fn must_stay_available(&self, model: &CommittedState) -> bool {
         let namespace = &self.owner.1.namespace;
         match self.class {
@@ -163,7 +165,7 @@ impl SurveyedWorkload {
         matches!(self.class, WorkloadClass::Replicated | WorkloadClass::Daemon)
     }
 
-    /// Builds the predicate that at least `count` pods are ready.
+    /// Builds a predicate that checks whether at least `count` pods are ready.
     pub(super) fn min_ready_predicate(&self, count: usize) -> String {
         let owner = object_ref(self.owner.0, &self.owner.1);
         format!("pods(of: {owner}, ready: true, at_least: {count})")
@@ -188,7 +190,7 @@ impl SurveyedWorkload {
         self.combine_pod_predicates("any", |pod, _| format!("ready({pod})"))
     }
 
-    /// Builds the predicate that the workload is as healthy as it was in the dump.
+    /// Builds a predicate that checks whether the workload is as healthy as it was in the cluster dump.
     pub(super) fn recovered_predicate(&self) -> String {
         match self.impaired {
             _ if !self.has_workload_object() => {
@@ -225,7 +227,8 @@ fn is_top_level(object: &Object) -> bool {
     object.meta().controller().is_none_or(|owner| matches!(owner.kind, Kind::Custom(_)))
 }
 
-/// The pod's top-level simulated controller, or else its direct controller, or else the pod itself.
+/// Returns the pod's top-level simulated controller. Falls back to its direct controller, or to the pod
+/// itself if it has no controller.
 pub(super) fn owner_of(pod: &Pod, model: &CommittedState) -> (WorkloadId, WorkloadClass) {
     let meta = &pod.metadata;
     let key = |name: &str| ObjectKey::new(meta.namespace.clone(), name);
@@ -294,7 +297,7 @@ pub(super) fn is_control_plane(node: &Node) -> bool {
     roles.iter().any(|role| node.metadata.labels.get(role).is_some())
 }
 
-/// A key by which `n2` sorts before `n10`.
+/// Returns a key for natural sort order, in which `n2` comes before `n10`.
 pub(super) fn natural_sort_key(name: &str) -> (String, usize, String) {
     let stem = name.trim_end_matches(|ch: char| ch.is_ascii_digit());
     (stem.to_owned(), name.len(), name.to_owned())

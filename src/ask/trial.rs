@@ -1,4 +1,4 @@
-//! A run that an experiment drives, and the scenario that reproduces it.
+//! A simulation run that is controlled by an experiment, together with the scenario that reproduces it.
 
 use std::sync::Arc;
 
@@ -14,21 +14,21 @@ use super::watch::WorkloadWatch;
 
 /// The interval at which the run is checked and steps are taken.
 pub(super) const TICK: Span = Span::secs(1);
-/// The idle time after which a cluster with no pending work has settled. It exceeds an autoscaler's sync
-/// period and the scheduler's longest back-off.
+/// How long a cluster with no pending work must be idle to be considered stable. This is longer than both the
+/// autoscaler's sync period and the scheduler's maximum back-off.
 pub(super) const QUIET_PERIOD: Span = Span::secs(20);
-/// The idle time after which a cluster has settled despite pending work. It exceeds the 6 minutes until a
-/// volume is force-detached.
+/// How long a cluster that still has pending work must be idle to be considered stable. This is longer than
+/// the 6 minutes after which a volume is force-detached.
 const STALL_TIMEOUT: Span = Span::mins(7);
 /// The timeout for a single wait.
 pub(super) const MAX_WAIT: Span = Span::hours(2);
 
-/// The subject of an expectation.
+/// Identifies what an expectation checks.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum CheckSubject {
     Workload(WorkloadId),
     ControlPlane,
-    /// A command of the experiment.
+    /// The expectation checks a command that the experiment runs.
     Command,
     Requests,
 }
@@ -106,7 +106,7 @@ impl AskTrial {
         self.watch.last_change = at;
     }
 
-    /// Runs the tick in which these nodes are powered off, and marks them dead.
+    /// Simulates the tick in which these nodes are powered off, and records that they are down.
     pub(super) fn mark_nodes_lost(&mut self, nodes: &[Str]) {
         self.run_for(TICK);
         self.watch.dead_nodes.extend(nodes.iter().cloned());
@@ -149,7 +149,8 @@ impl AskTrial {
         self.run_until_done_or_idle((QUIET_PERIOD, MAX_WAIT), &mut |_| false);
     }
 
-    /// Waits for the next multiple of 10 s, when the experiment starts, and surveys the workloads.
+    /// Advances to the next multiple of 10 s, which is when the experiment starts, and records the state of
+    /// the workloads.
     pub(super) fn prepare_experiment(&mut self, study: &Study, earlier: Option<&WorkloadSurvey>) {
         let next = (self.now() + TICK).as_secs().next_multiple_of(10);
         self.start = SimTime::from_secs(next);

@@ -1,4 +1,5 @@
-//! Tracks the pods of a run: which are serving, when a workload had none, and whether any is still changing.
+//! Tracks which pods in a simulation are serving, when a workload had no serving pods, and whether any pod is
+//! still changing state.
 
 use crate::api::pod::Probe;
 use crate::api::well_known_constants::POD_SCHEDULED;
@@ -34,7 +35,8 @@ pub(super) struct WorkloadWatch {
     records: OrderedMap<WorkloadId, ServingHistory>,
     /// The nodes that are powered off.
     pub(super) dead_nodes: OrderedSet<Str>,
-    /// The pods that were not ready before the experiment. They do not delay settling.
+    /// The pods that were already not ready before the experiment. They are ignored when waiting for the
+    /// cluster to stabilize.
     pub(super) initially_unready: OrderedSet<Uid>,
     /// Whether an autoscaler may add nodes for pending pods.
     pub(super) has_node_autoscaler: bool,
@@ -110,7 +112,7 @@ impl WorkloadWatch {
         {
             self.latest_deadline = self.latest_deadline.max(deadline.0);
         }
-        // CronJobs and crash loops never settle.
+        // Ignore CronJob pods and crash-looping pods, because they never stop changing.
         if class != WorkloadClass::Batch && (!exists || !is_failing(pod)) {
             self.last_change = now;
         }

@@ -1,4 +1,4 @@
-//! Reads the state of an animation's lanes from a run at one point in time.
+//! Samples a simulation to get the state of each lane (row) of an animation at one point in time.
 
 use crate::api::{EndpointSlice, Kind, Object, ObjectKey};
 use crate::cluster::ActorRole;
@@ -14,7 +14,7 @@ use super::chapter_ron_schema::{
 };
 use super::scenario_measurements::first_file_update;
 
-/// The maximum number of pods that a lane counts.
+/// The maximum number of pods that are counted in one row of an animation.
 const MAX_PODS: u64 = 60;
 const SMOOTHING_WINDOW: Span = Span::secs(30);
 
@@ -45,7 +45,8 @@ impl LaneHistory {
         }
     }
 
-    /// The served and lost requests in the last `samples` samples, and the number of samples available.
+    /// Returns the numbers of successful and failed requests over the last `samples` samples, and how many
+    /// samples were available.
     fn recent_requests(&self, samples: usize) -> ((u64, u64), u64) {
         let last = self.requests.len().saturating_sub(1);
         let first = last.saturating_sub(samples);
@@ -118,7 +119,8 @@ fn number_state(number: u64) -> LaneState {
     LaneState { say: number.to_string(), tone, size: Some(number) }
 }
 
-/// Counts the messages delivered since `after`. Old deliveries are dropped, so samples must be frequent.
+/// Counts the messages delivered since `after`. This must be called frequently, because old entries are
+/// removed from the delivery log.
 fn count_messages(run: &Run, messages: &LaneMessageFilter, after: SimTime) -> u64 {
     let directory = run.sim().world().directory();
     let (from, to) = (directory.find(&messages.from), directory.find(&messages.to));

@@ -41,7 +41,8 @@ pub struct RecordedAnimation {
     pub looks: usize,
     /// The segments of each lane, in definition order.
     pub lanes: Vec<Vec<LaneSegment>>,
-    /// The sample at which each caption starts, or `None` if it never does.
+    /// The index of the sample at which each caption first appears, or `None` for a caption that never
+    /// appears.
     pub says: Vec<Option<usize>>,
     /// The bookmarks within the animation, with their sample indices.
     pub bookmarks: Vec<(String, usize)>,

@@ -1,4 +1,4 @@
-//! Links the commands, exercises and lessons that a page names to the dashboard in the browser.
+//! Turns the commands, exercises and lessons mentioned on a page into links to the browser dashboard.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -24,7 +24,8 @@ pub(super) struct LinkTargets {
     root: PathBuf,
     lang: Lang,
     chapters: Vec<String>,
-    /// Whether each exercise, by short id, runs in a browser. Rust exercises need a compiler.
+    /// Maps each exercise's short ID to whether it can run in a browser. Rust exercises cannot, because they
+    /// need a compiler.
     exercises: BTreeMap<String, bool>,
 }
 

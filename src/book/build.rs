@@ -83,7 +83,7 @@ pub fn build(root: &Path, out: &Path, sources: &BookSources) -> Result<(), Strin
     build_edition(root, out, sources, false)
 }
 
-/// Like `build`, for a site that may have the engine directory at its root.
+/// Like `build`, but supports a site that has the WebAssembly engine directory at its root.
 pub fn build_edition(
     root: &Path,
     out: &Path,
@@ -130,7 +130,7 @@ pub fn build_edition(
         std::fs::write(out.join(name), text).map_err(|error| error.to_string())?;
     }
     let sections = serde_json::to_string(&sections).map_err(|error| error.to_string())?;
-    // A script rather than JSON, so that a page opened from `file://` can load it.
+    // Write the index as a script rather than as JSON, so that a page opened from `file://` can load it.
     let index =
         format!("var arama_dizini={};\nvar arama_metni={sections};\n", search::index(sources));
     std::fs::write(out.join("theme/dizin.js"), index).map_err(|error| error.to_string())
@@ -237,7 +237,8 @@ const HTML_REPLACEMENTS: [(&str, &str); 8] = [
     ),
 ];
 
-/// The footer of a site without the engine. The dashboard page explains how to get it.
+/// The footer shown when the site is built without the WebAssembly engine. The dashboard page explains how to
+/// get the engine.
 const NO_ENGINE: &str = "<p>%StillsOnly% <a href=\"dashboard.html\">%HowToGetEngine%</a></p>";
 
 /// The 404 page is served at the missing URL, where relative links and scripts break. This inline script

@@ -1,6 +1,6 @@
 //! Embeds the browser engine in the binary if `PROVA_WEB_ENGINE` names its directory.
 //!
-//! A new engine recompiles only this package and the command line.
+//! When the engine changes, only this package and the command-line package need to be recompiled.
 
 use std::env::var_os;
 

@@ -26,7 +26,7 @@ pub use crate::aliases::chapter_ron_schema::*;
 pub struct ChapterSpec {
     /// Numbers in the prose that are measured in a run.
     pub numbers: Vec<MeasuredNumber>,
-    /// Numbers in the prose that are inputs of a run.
+    /// The numbers in the chapter text that come from a simulation's input values.
     pub inputs: Vec<InputNumber>,
     /// The animations of the chapter.
     pub stages: Vec<AnimationSpec>,
@@ -44,9 +44,10 @@ pub struct ChapterSpec {
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "Number")]
 pub struct MeasuredNumber {
-    /// The name used in the prose. In a slider, the column heading.
+    /// The name by which the chapter text refers to this number. In a slider's table, it is used as the
+    /// column heading.
     pub name: String,
-    /// The scenario. In a slider, the slider's scenario is used.
+    /// The scenario to run. If the number belongs to a slider, the slider's scenario is used instead.
     #[serde(default)]
     pub run: String,
     /// Setting overrides, such as `node-monitor-grace-period=20s`.
@@ -57,7 +58,7 @@ pub struct MeasuredNumber {
     /// The start of the measurement. Default: the start of the run.
     #[serde(default)]
     pub from: Duration,
-    /// `first` is measured from the time when this predicate first holds. Default: `from`.
+    /// A `first` measurement starts when this predicate first becomes true. By default, it starts at `from`.
     #[serde(default)]
     pub since: Option<Predicate>,
     /// The end of the measurement. Default: the end of the run.
@@ -117,7 +118,7 @@ pub struct AnimationSpec {
     pub until: Duration,
     /// The sampling interval.
     pub step: Duration,
-    /// The time that is shown when scripts are disabled.
+    /// The point in simulated time that the animation displays when JavaScript is disabled.
     pub still: Duration,
     /// The lanes, from top to bottom.
     pub lanes: Vec<LaneSpec>,
@@ -164,7 +165,7 @@ pub enum LaneSource {
     /// Whether the mounted files of a pod in the `default` namespace were updated since the animation
     /// started.
     Files(String),
-    /// The number of a Service's endpoints in a node's proxy rules that still have a ready pod.
+    /// Shows how many of a Service's endpoints in a node's proxy rules still point to a ready pod.
     Rules(ProxyRulesRef),
 }
 
@@ -214,7 +215,8 @@ pub struct LaneMessageFilter {
     pub from: String,
     /// The receiver.
     pub to: String,
-    /// Only messages about objects with this name prefix. Default: all.
+    /// Restricts the filter to messages about objects whose names start with this prefix. By default, all
+    /// messages match.
     #[serde(default)]
     pub about: String,
 }

@@ -1,5 +1,5 @@
-//! Checks that a chapter is complete: it has the template's sections in order, and its main idea is
-//! short.
+//! Checks that a chapter contains all sections of the chapter template in the right order, and that its main
+//! explanation is short enough.
 
 use crate::texts::Key as _;
 use crate::texts::book_listings::ListingText;
@@ -107,7 +107,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn check_reports_missing_or_misordered_sections_and_excess_words() {
+    fn reports_missing_misordered_and_overlong_chapter_sections() {
         let complete = "{{#tahmin a}}?{{/tahmin}} {{#sahne a}} {{#iddia s: x}}Evet.{{/iddia}} {{#duzeltme B1}} \
                      {{#alistirma a}} {{#sinama 1}}\n## Prova neyi göstermez?";
         assert_eq!(structure_problems(complete), Vec::<String>::new());

@@ -1,4 +1,4 @@
-//! Verifies a claim of the book against a run of its scenario.
+//! Verifies a statement made in the book by running the corresponding scenario.
 
 use std::sync::Arc;
 

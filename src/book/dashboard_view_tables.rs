@@ -1,4 +1,4 @@
-//! Renders the tables of a dashboard view at one point in time as page tables with the same text.
+//! Renders the tables that a dashboard view shows at a given time as HTML tables with the same text.
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -32,7 +32,7 @@ pub struct ViewTableSpec {
     /// Whether to use the view's list mode instead of its diagram.
     #[serde(default)]
     pub list: bool,
-    /// The column headings. The table that has all of them is shown.
+    /// The headings of the columns to show. The table that contains all of these columns is selected.
     pub columns: Vec<String>,
     /// The number of trailing rows to show. Default: all.
     #[serde(default)]

@@ -268,7 +268,7 @@ fn render_correction(id: &str, book: &BookSources) -> String {
     out + "</div>\n\n"
 }
 
-/// Lists statements from the notes, each linked to its correction.
+/// Renders a list of statements from the course notes, each with a link to its correction.
 fn render_correction_list(ids: &[String], book: &BookSources) -> String {
     let mut out = String::from("\n\n<ul class=\"notlar\">");
     for correction in
@@ -302,7 +302,7 @@ fn render_exercise(id: &str, book: &BookSources) -> String {
             )
         }
     };
-    // The box already shows the title.
+    // Omit the heading, because the surrounding box already shows the title.
     let lines = text.lines().filter(|line| !line.starts_with("# "));
     let text: Vec<String> = lines.map(escape_list_marker).collect();
     let text = text.join("\n");

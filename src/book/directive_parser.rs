@@ -116,7 +116,7 @@ fn parse_directive(text: &str, start: usize) -> Option<(Directive<'_>, usize)> {
     if WITH_BODY.contains(&word) {
         let closing = format!("{{{{/{word}}}}}");
         let length = text[end..].find(&closing)?;
-        // Otherwise an unclosed block would include the next one.
+        // Stop if the same directive opens again, so that an unclosed block does not include the next block.
         if text[end..end + length].contains(&format!("{{{{#{word} ")) {
             return None;
         }
@@ -156,7 +156,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn chapter_is_split_at_directives() {
+    fn parses_directive_name_arguments_body_and_line_number() {
         let text = "bir\n{{#an s \"yer imi\"}}\niki {{#iddia s: never(x)}}\nDoğru.\n{{/iddia}} üç";
         let found = split_chapter(text);
         assert_eq!(found.len(), 5);
@@ -178,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn code_blocks_and_unclosed_directives_stay_text() {
+    fn unclosed_directives_and_directives_in_code_blocks_are_parsed_as_text() {
         let text = "```\n{{#an s x}}\n```\n{{#iddia s: hiç kapanmaz}} son";
         assert_eq!(split_chapter(text), [ChapterPart::Text(text)]);
     }

@@ -1,4 +1,5 @@
-//! The schema, runs and HTML of figures that compare distributions over many seeds with published quantiles.
+//! Defines, computes and renders the figures that compare results from many random seeds with published
+//! quantiles.
 
 use std::sync::Arc;
 
@@ -151,7 +152,7 @@ pub(super) fn render_figure(
         curves: curves.collect(),
         references: references.collect(),
     }];
-    // A blank line would end the HTML.
+    // In Markdown, a blank line would end the HTML block.
     let draw = |narrow| render_svg(&spec.axis, &chart, narrow, lang).replace('\n', "");
     format!(
         "{}<div class=\"wide\">{}</div><div class=\"narrow\">{}</div>\n<p class=\"kaynak\">{}</p></figure>\n\n",

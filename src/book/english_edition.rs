@@ -19,7 +19,7 @@ use super::{BookError, interactive_widgets, search, static_cluster_picture};
 const SUMMARY_PATH: &str = "book/src/en/SUMMARY.md";
 const OVERLAY_DIR: &str = "book/stages/en";
 
-/// The overlays, keyed by file name.
+/// The translation files, keyed by file name.
 type Overlays = BTreeMap<String, TranslationOverlay>;
 
 impl BookSources {
@@ -28,8 +28,9 @@ impl BookSources {
         self.root.join(SUMMARY_PATH).is_file()
     }
 
-    /// Derives the English edition from this Turkish one, whose scenarios must have been run. It contains the
-    /// errors from loading and from comparison with the Turkish; [`BookSources::check`] adds the others.
+    /// Builds the English edition from this Turkish edition, whose scenarios must already have been run. The
+    /// result includes loading errors and mismatches with the Turkish text; [`BookSources::check`] reports
+    /// all other errors.
     #[must_use]
     pub fn english(&self) -> BookSources {
         let mut english = BookSources {
@@ -67,7 +68,7 @@ impl BookSources {
                     (*line, TranslationCheckText::Stale.fill(Lang::En, &[("text", turkish)])),
                 )
             }));
-            // The numbers in a correction come from its source, as in the Turkish edition.
+            // Skip the numbers in corrections. As in the Turkish edition, they come from the cited source.
             let lines = (1..).zip(overlay.english.lines());
             let note_lines = english.note_line_numbers(&overlay, self);
             let lines =
@@ -88,7 +89,8 @@ impl BookSources {
         self.has_english_edition() || self.pages().any(|page| page_name(page.0).starts_with(&start))
     }
 
-    /// The lines of an overlay that translate corrections and rows.
+    /// Returns the line numbers in a translation file that contain translations of corrections and topic
+    /// rows.
     fn note_line_numbers(
         &self,
         overlay: &TranslationOverlay,
@@ -100,7 +102,8 @@ impl BookSources {
         texts.filter_map(|text| overlay.entries.get(text)).map(|(line, _)| *line).collect()
     }
 
-    /// Translates corrections and rows using all overlays, and returns the Turkish originals.
+    /// Translates the corrections and topic rows using all translation files, and returns the original
+    /// Turkish strings.
     fn translate_notes(&mut self, overlays: &Overlays) -> BTreeSet<String> {
         let mut locations = BTreeMap::new();
         for (file, text) in self.pages().filter(|(file, _)| self.is_selected(file)) {

@@ -9,7 +9,7 @@ const TENS: &str = "twenty thirty forty fifty sixty seventy eighty ninety";
 const ORDINALS: &str = "first second third fourth fifth sixth seventh eighth ninth tenth";
 /// The English names of [`UNITS`], in the same order.
 const UNIT_NAMES: &str = "millisecond second minute hour kilobyte megabyte gigabyte";
-/// The nouns that make a preceding number a quantity.
+/// The countable nouns. A number followed by one of them is treated as a quantity.
 const COUNTED_NOUNS: &str = "address addresses container copy copies core customer day disk machine member \
                        node order pod replica request seed times week year";
 
@@ -40,7 +40,7 @@ fn strip_words<'t>(text: &'t str, words: &str) -> Option<&'t str> {
     })
 }
 
-/// The factor of the unit at the start of `text`.
+/// Returns the conversion factor of the unit name at the start of `text`.
 pub(super) fn unit_factor(text: &str) -> Option<u64> {
     let (word, _) = first_word(text);
     let mut units = UNITS.iter().zip(UNIT_NAMES.split(' '));
@@ -144,7 +144,7 @@ fn quantity_length(phrase: &str) -> Option<usize> {
     } else if unit_factor(next).is_some() || next == "percent" {
         tail
     } else if number.value == SCALE && number.decimals.is_none() {
-        // "One pod" is not a quantity, like `bir pod` in Turkish.
+        // Do not treat "one pod" as a quantity. The same rule applies to the Turkish `bir pod`.
         return None;
     } else if is_counted(next) {
         tail

@@ -34,16 +34,16 @@ pub struct LiveFigureSpec {
     pub still: Duration,
     /// The simulated time per second of playback.
     pub pace: Duration,
-    /// Four times whose frames the page cycles through until the engine loads.
+    /// The timestamps of four frames that the page shows in a loop until the simulation engine has loaded.
     #[serde(default)]
     pub frames: Vec<Duration>,
-    /// The prefixes of the keys that a `store` shows.
+    /// The prefixes of the keys to display in a figure of kind `store`.
     #[serde(default)]
     pub keys: Vec<String>,
     /// Extra steps that are executed at `from`.
     #[serde(default)]
     pub given: Vec<String>,
-    /// The keys of the faults that get a button.
+    /// The identifiers of the faults that the reader can trigger with a button.
     pub buttons: Vec<String>,
     /// Custom faults defined by the author.
     #[serde(default)]

@@ -27,7 +27,8 @@ pub(super) fn render_term_link(term: &str, book: &BookSources) -> String {
     format!("<a class=\"terim\" href=\"sozluk.html{anchor}\"{title}>{}</a>", escape(term))
 }
 
-/// Inserts [`ENGLISH_TERM`] after the first use of each term, including its suffix, in a Turkish chapter.
+/// In a Turkish chapter, inserts an [`ENGLISH_TERM`] directive after the first use of each glossary term. It
+/// is placed after any suffix attached to the term.
 pub(super) fn with_english_terms(text: &str, book: &BookSources) -> String {
     load_glossary(book).with_english_terms(text, (&["{{#", ENGLISH_TERM, " "].concat(), "}}"))
 }

@@ -1,4 +1,5 @@
-//! Finds hard-coded quantities in the prose: each must come from a run or state why it does not.
+//! Finds hard-coded quantities in the book's text. Every quantity must either come from a simulation or be
+//! annotated with the reason that it is hard-coded.
 //!
 //! A quantity is a number, in digits or words, before a unit of time or size, before a counted noun, or after
 //! `yüzde`. This excludes years, versions, ports and status codes.
@@ -39,7 +40,7 @@ const COUNTED_NOUN_STEMS: &[&str] = &[
     "yıl",
 ];
 
-/// A token that no phrase can span.
+/// A separator token that prevents the words on either side from being read as one phrase.
 const BOUNDARY: &str = "§";
 
 /// The opening delimiter, closing delimiter and replacement of each non-prose construct. The first match
@@ -124,7 +125,8 @@ fn strip_non_prose(text: &str) -> String {
     out
 }
 
-/// Splits prose into words and punctuation, with lines. Empty lines and list items start with a boundary.
+/// Splits text into word and punctuation tokens, each with its line number. A boundary token is inserted at
+/// each empty line and list item.
 fn tokenize(prose: &str) -> Vec<(usize, &str)> {
     let mut words = Vec::new();
     for (number, line) in prose.lines().enumerate() {

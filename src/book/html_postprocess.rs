@@ -32,7 +32,7 @@ const ENGLISH_NAMES: &[&str] = &[
 
 const SKIPPED_ELEMENTS: &[&str] = &["pre", "script", "style", "svg", "title"];
 
-/// Marks the English words in the `<main>` element.
+/// Adds `lang="en"` markup to the English words in the `<main>` element.
 pub fn mark_english_words(page: &str) -> String {
     let Some(start) = page.find("<main") else { return page.to_owned() };
     let end = page.find("</main>").unwrap_or(page.len());
@@ -54,7 +54,8 @@ pub fn mark_english_words(page: &str) -> String {
         } else if tag.starts_with("</") && SKIPPED_ELEMENTS.contains(&name(&tag[2..]).as_str()) {
             skip_depth = skip_depth.saturating_sub(1);
         }
-        // Capitalized code such as `Running` is a Kubernetes term; `gec` is a user-chosen name.
+        // Treat capitalized code such as `Running` as an English Kubernetes term. Lowercase code such as
+        // `gec` is a name chosen by the user.
         let is_word = tail.starts_with(|first: char| first.is_ascii_uppercase());
         out.push_str(if tag == "<code>" && is_word && skip_depth == 0 {
             "<code lang=\"en\">"
@@ -166,7 +167,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn english_terms_get_a_lang_attribute_but_object_names_do_not() {
+    fn adds_lang_attribute_only_to_english_terms() {
         let page = "<p>Secret</p><main><h1>Secret'ı</h1><code>Running</code> <code>gec</code><pre>Secret</pre></main>";
         let html = mark_english_words(page);
         let expected = "<p>Secret</p><main><h1><span lang=\"en\">Secret</span>'ı</h1><code lang=\"en\">Running</code> \

@@ -18,7 +18,7 @@ pub use crate::aliases::interactive_widgets::*;
 /// The number of characters that fit in a full-width segment on a phone.
 const LANE_WIDTH_CHARS: usize = 42;
 
-/// The CSS class of a tone.
+/// Returns the CSS class for the severity of a lane's state.
 fn tone_class(tone: LaneTone) -> &'static str {
     match tone {
         LaneTone::Good => "iyi",
@@ -28,8 +28,8 @@ fn tone_class(tone: LaneTone) -> &'static str {
     }
 }
 
-/// Opens a figure with extra attributes. The caption is set as its accessible name, which not every browser
-/// does by default.
+/// Renders the opening markup of a figure, with extra attributes. The caption is explicitly set as the
+/// accessible name, because not all browsers do this by default.
 pub(super) fn open_figure((kind, id): (&str, &str), attributes: &str, title: &str) -> String {
     let (id, title) = (escape(id), escape(title));
     format!(
@@ -133,7 +133,8 @@ fn render_track(segments: &[LaneSegment], samples: usize) -> String {
     for segment in segments {
         let LaneState { say: label, tone, size } = &segment.sight;
         let max_chars = segment.looks * LANE_WIDTH_CHARS / samples.max(1);
-        // Most segments are narrow steps of a curve with the `Waiting` tone, so that case needs no class.
+        // Omit the CSS class for `Waiting`. It is the most common case, because most segments are narrow
+        // steps of a curve.
         let tone = Some(tone_class(*tone)).filter(|_| *tone != LaneTone::Waiting);
         let wide = Some("genis").filter(|_| label.chars().count() < max_chars);
         let classes = tone.into_iter().chain(wide).collect::<Vec<_>>().join(" ");
@@ -145,7 +146,8 @@ fn render_track(segments: &[LaneSegment], samples: usize) -> String {
     out
 }
 
-/// Describes a lane for screen readers: its first changes and the number of remaining ones.
+/// Builds the screen reader description of an animation row. It lists the first few state changes and says
+/// how many more there are.
 fn lane_alt_text(lang: Lang, spec: &AnimationSpec, segments: &[LaneSegment]) -> String {
     const MAX_CHANGES: usize = 8;
     let changes = segments.iter().take(MAX_CHANGES);
@@ -270,7 +272,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn prediction_has_its_question_and_one_button_per_answer() {
+    fn prediction_widget_renders_question_and_one_radio_button_per_answer() {
         let html = render_prediction(
             "x",
             "**Tahmin edin.** Ne zaman?\n\n* Hemen: `a`\n  ve sonra.\n* Hiç.\n",

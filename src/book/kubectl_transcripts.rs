@@ -1,6 +1,7 @@
 //! Runs the pages' `kubectl` blocks and records their output.
 //!
-//! All blocks of a scenario share one run. Each block works on a copy taken at its own time.
+//! All blocks that use the same scenario share one simulation. Each block runs on a copy of that simulation,
+//! taken at the time that the block specifies.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -38,7 +39,7 @@ pub struct KubectlTranscript {
 /// Transcripts keyed by page name and block key.
 pub type Transcripts = BTreeMap<(String, String), KubectlTranscript>;
 
-/// A block with its page and that page's manifests.
+/// A `kubectl` block to run, together with the page that contains it and the manifests on that page.
 struct BlockJob<'s> {
     file: &'s str,
     key: &'s str,

@@ -28,7 +28,7 @@ pub(super) struct ManifestListing<'t> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct KubectlBlock {
     pub(super) scenario: String,
-    /// A bookmark or a time.
+    /// When to run the commands, given as a bookmark name or a time.
     pub(super) at: String,
     pub(super) commands: Vec<BlockCommand>,
     pub(super) line: usize,
@@ -100,7 +100,8 @@ impl<'t> Listings<'t> {
     }
 }
 
-/// Identifies a block within its page, in every edition.
+/// Returns a key that identifies a `kubectl` block within its page. The key is the same in every language
+/// edition.
 pub(super) fn block_key(directive: &Directive<'_>) -> String {
     let lines = directive.body.unwrap_or_default().lines().map(str::trim);
     let lines: Vec<&str> = lines.filter(|line| !line.is_empty()).collect();

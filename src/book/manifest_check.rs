@@ -106,7 +106,7 @@ fn submit_manifest(
     run_kubectl(&args, cluster, &|_| Some(text.to_owned()))
 }
 
-/// The documents of a YAML text; kubectl reports its syntax errors.
+/// Parses YAML text into documents. Syntax errors are left for kubectl to report.
 pub(super) fn parse_documents(text: &str) -> Vec<SyntaxNode> {
     let mut files = SourceFiles::new();
     let id = files.add("manifest.yaml", format!("{text}\n"));
@@ -188,8 +188,9 @@ struct FieldMismatch {
     applied: String,
 }
 
-/// Finds the first mismatch. The listing may omit fields and objects in lists; a list of scalars is compared
-/// as one value. The YAML parser limits the depth.
+/// Finds the first field that differs between the listed manifest and the applied object. The manifest may
+/// omit fields, and objects within lists, but a list of scalars is compared as a whole. The YAML parser
+/// limits the recursion depth.
 fn first_mismatch(listed: &SyntaxNode, applied: &Json, path: &str) -> Option<FieldMismatch> {
     let json = listed.json();
     let mismatch = || FieldMismatch {
@@ -220,7 +221,7 @@ fn first_mismatch(listed: &SyntaxNode, applied: &Json, path: &str) -> Option<Fie
         }
         return None;
     }
-    // A quantity is a string in an object, even where the YAML has a number.
+    // API objects store quantities as strings, even if they are written as numbers in YAML.
     let is_same =
         json == *applied || json.is_number() && applied.as_str() == Some(&json.to_string());
     (!is_same).then(mismatch)

@@ -1,4 +1,4 @@
-//! Minifies HTML pages, for phones on slow classroom networks.
+//! Minifies HTML pages so that they load quickly on phones using slow classroom networks.
 
 #[doc(hidden)]
 pub use crate::aliases::minify::*;

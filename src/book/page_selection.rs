@@ -39,7 +39,7 @@ fn chapter_number(file: &str) -> Option<u32> {
 }
 
 impl BookSources {
-    /// The file and the text of every page.
+    /// Iterates over the file path and text of every page.
     pub(super) fn pages(&self) -> impl Iterator<Item = (&str, &str)> {
         let chapters = self.chapters.iter().map(|page| (page.file.as_str(), page.text.as_str()));
         chapters.chain(self.appendices.iter().map(|page| (page.file.as_str(), page.text.as_str())))
@@ -56,7 +56,7 @@ impl BookSources {
 
     /// Limits runs and checks to these pages, given by chapter number or file name.
     ///
-    /// Errors: the name that matches no page.
+    /// Errors: a name does not match any page. The error contains that name.
     pub fn select(&mut self, names: &[String]) -> Result<(), String> {
         let mut only = Vec::new();
         for name in names {
@@ -75,7 +75,7 @@ impl BookSources {
         Ok(())
     }
 
-    /// Removes the definitions of other chapters that the selected pages do not refer to.
+    /// Removes definitions that belong to unselected chapters, unless a selected page refers to them.
     fn drop_unselected(&mut self) {
         let stages = self.stage_texts.iter().map(|(file, text)| (file.as_str(), text.as_str()));
         let texts = self.pages().chain(stages).filter(|(file, _)| self.is_selected(file));

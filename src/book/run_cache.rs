@@ -35,7 +35,7 @@ pub struct ChapterResults {
     pub figures: BTreeMap<String, String>,
     /// Distributions as HTML.
     pub distributions: BTreeMap<String, String>,
-    /// The animation and sample that show each scenario bookmark.
+    /// Maps each scenario bookmark to the animation and the sample index at which it is shown.
     pub moments: BTreeMap<(String, String), (String, usize)>,
     /// The output of the `kubectl` blocks.
     pub transcripts: Transcripts,
@@ -56,7 +56,8 @@ pub struct RecordedResults {
 }
 
 impl ChapterResults {
-    /// Updates a phrase with the named number. Returns `None` if there is no such number.
+    /// Updates the number in `text` with the value called `name`. Returns `None` if there is no value with
+    /// that name.
     pub fn phrase(&self, name: &str, text: &str) -> Option<Result<String, String>> {
         let input =
             self.inputs.get(name).map(|value| update_phrase_in(self.lang, text, *value, true));

@@ -33,7 +33,8 @@ pub struct InputNumber {
 #[serde(rename_all = "snake_case")]
 #[serde(rename = "Given")]
 pub enum InputExpr {
-    /// A setting, by the name of its flag: the scenario's value, or else the default.
+    /// The value of a setting, identified by its flag name. The default is used if the scenario does not set
+    /// it.
     Setting(String),
     /// The renewal interval of a node's Lease, for which the kubelet has no flag.
     LeaseRenewal,
@@ -160,7 +161,7 @@ mod tests {
     use crate::scenario::source::InMemorySources;
 
     #[test]
-    fn inputs_come_from_the_scenario_or_the_defaults() {
+    fn input_values_are_read_from_scenario_with_fallback_to_defaults() {
         let scenario = r#"(title: "t", until: "9m",
             cluster: (nodes: [(name: "n", count: 3)], settings: {"nodeLeaseDurationSeconds": "20s"}),
             steps: [(at: "1m", do: crash(node("n1"))), (at: "90s", do: recover(node("n1")))])"#;

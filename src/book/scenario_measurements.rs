@@ -66,7 +66,7 @@ pub fn measure(plan: Plan, numbers: &[&MeasuredNumber]) -> Result<Vec<Option<u64
         numbers.iter().flat_map(|number| awaited_expectations(number)).collect();
     let waits = awaited.len();
     let mut run = start_run(plan, awaited)?;
-    // Requests are counted at the edges of each window.
+    // Request counts are sampled at the start and end of each measurement window.
     let times: BTreeSet<SimTime> =
         numbers.iter().flat_map(|number| sample_times(number, end)).collect();
     let mut instant: Vec<Option<u64>> = vec![None; numbers.len()];
@@ -205,7 +205,8 @@ pub(super) fn first_file_update(
     observation.facts.iter().map(|(_, fact)| fact).find(is_match).map(|fact| fact.at)
 }
 
-/// The events that a `First` quantity waits for: its end, then its optional start.
+/// Returns the expectations for a `First` measurement: its end condition, followed by its start condition if
+/// it has one.
 fn awaited_expectations(number: &MeasuredNumber) -> Vec<Expectation> {
     let MeasuredQuantity::First(predicate) = &number.of else { return Vec::new() };
     std::iter::once(predicate)
@@ -235,7 +236,7 @@ mod tests {
     use crate::book::source_loader::ProjectDirectory;
 
     #[test]
-    fn numbers_are_measured_and_missing_events_give_none() {
+    fn measurement_returns_event_time_or_count_and_none_for_a_missing_event() {
         let text = r#"(numbers: [
             (name: "a", of: first(event(reason: "Scheduled")), from: "5s"),
             (name: "b", of: first(event(reason: "Evicted"))),

@@ -90,7 +90,8 @@ pub fn index(book: &BookSources) -> String {
             page.heads.extend(index.terms.iter().flatten().flatten().cloned());
         }
         if name.starts_with("ek-") {
-            // Ignore word frequency in appendices, so that the explaining chapter ranks first.
+            // Ignore word frequency in appendices, so that the chapter that explains a term ranks above
+            // them.
             page.words.values_mut().for_each(|count| *count = 0);
         }
         index.pages.push(page);
@@ -104,7 +105,8 @@ fn index_page(page: String, title: &str, text: &str, book: &BookSources) -> Inde
     let mut heads = BTreeSet::new();
     let mut body: BTreeMap<String, u32> = BTreeMap::new();
     for line in stem_text(&visible_text(text, book), is_english).lines() {
-        // Lower-level headings name list items rather than the page's topic.
+        // Only the top two heading levels describe the page's topic. Deeper headings are the titles of list
+        // items.
         if line.starts_with("# ") || line.starts_with("## ") {
             heads.extend(words(line));
         } else {
@@ -286,7 +288,8 @@ fn is_inflection_of(typed: &str, word: &str) -> bool {
     typed.strip_prefix(&word).is_some_and(|rest| is_suffix_chain(rest, MAX_SUFFIX))
 }
 
-/// Scores a page for a word: title matches rank above headings, then body text, then frequency.
+/// Scores how well a page matches a word. A match in the title ranks highest, followed by a match in a
+/// heading and then in the body. Word frequency has the least weight.
 fn score_page(page: &IndexedPage, typed: &str) -> u32 {
     let best =
         |set: &BTreeSet<String>| set.iter().map(|word| match_score(typed, word)).max().unwrap_or(0);

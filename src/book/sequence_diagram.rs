@@ -1,4 +1,5 @@
-//! Sequence diagrams: the author names the messages, and the run must contain them in that order.
+//! Renders sequence diagrams. The author lists the messages, and the simulation must deliver them in that
+//! order.
 
 use std::fmt::Write as _;
 
@@ -50,7 +51,7 @@ pub struct DiagramMessage {
     pub from: usize,
     /// The receiver's 1-based position.
     pub to: usize,
-    /// The message, as the dashboard names it: `create`, `WatchAdded`.
+    /// The message type as it appears in the dashboard, such as `create` or `WatchAdded`.
     pub word: String,
     /// The name prefix of the object that the message is about. Default: no restriction.
     #[serde(default)]

@@ -40,12 +40,13 @@ pub fn exists(site: &Path) -> bool {
     site.join(INVENTORY_FILE).is_file()
 }
 
-/// Finds a file in the directory that no build wrote.
+/// Finds a file in the directory that was not created by a book build.
 ///
 /// Errors: any I/O error, including when `site` is a file.
 pub fn find_unlisted_file(site: &Path) -> io::Result<Option<String>> {
     let Ok(listed) = std::fs::read_to_string(site.join(INVENTORY_FILE)) else {
-        // Any entry is enough, which avoids walking a whole home directory.
+        // Without an inventory, any entry counts as unlisted. Check only the top level, to avoid traversing
+        // something as large as a home directory.
         let names = std::fs::read_dir(site)?.map(|entry| entry.map(|entry| entry.file_name()));
         let names: BTreeSet<_> = names.collect::<io::Result<_>>()?;
         let mut names = names.iter().map(|name| name.to_string_lossy().into_owned());

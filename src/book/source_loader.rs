@@ -90,7 +90,7 @@ const ROWS_FILE: &str = "book/rows.ron";
 
 const CORRECTIONS_FILE: &str = "book/corrections.ron";
 
-/// A claim with its location.
+/// A statement in the book that must be verified, and its location in the source.
 struct BookClaim<'s> {
     file: &'s str,
     line: usize,
@@ -267,7 +267,8 @@ impl BookSources {
         }
     }
 
-    /// Checks that every correction explains why the note seemed plausible and has a linkable source.
+    /// Checks that every correction explains why the original course note seemed plausible, and cites a
+    /// source that can be linked to.
     fn check_corrections(&self, report: &mut BookCheckReport) {
         for correction in &self.corrections {
             let mut add_error = |message: &str| {
@@ -350,7 +351,7 @@ impl BookSources {
 
     fn check_front_matter(&self, chapter: &ChapterSource, report: &mut BookCheckReport) {
         let front = &chapter.front;
-        // A translation has the structure of its original.
+        // Skip this check for translations, which have the same structure as the original chapter.
         let missing = if front.draft || self.lang != Lang::Tr {
             Vec::new()
         } else {
@@ -445,7 +446,8 @@ impl BookSources {
             .then(|| format!("{scenario} senaryosunda `{moment}` diye bir yer imi yok"))
     }
 
-    /// Returns an error message if the number is undefined or differs too much from its run.
+    /// Returns an error message if the number is not defined, or if the value in the text differs too much
+    /// from the simulation result.
     fn check_number(&self, name: &str, text: &str) -> Option<String> {
         let defines_number = |(_, file): &(String, ChapterSpec)| {
             file.numbers.iter().any(|spec| spec.name == name)

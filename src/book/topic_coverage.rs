@@ -16,7 +16,8 @@ use super::source_loader::{BookSources, scenario_file};
 #[doc(hidden)]
 pub use crate::aliases::topic_coverage::*;
 
-/// The number of rows in the course's tables: A lists the topics of the notes, B their mistakes.
+/// The number of rows in each course table. Table A lists the topics in the course notes, and table B lists
+/// the mistakes in those notes.
 pub const ROWS: [(char, u32); 2] = [('A', 163), ('B', 80)];
 
 /// Returns the IDs and line numbers of the course topics that a page covers. `A` IDs come from headings and
@@ -112,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn topic_is_covered_only_if_its_section_contains_the_quote() {
+    fn coverage_check_rejects_section_missing_the_required_quote() {
         let text = "## Düğüm {{#satir A1}}\nDüğüm bir\nmakinedir. {{#satir A1}}\n## Pod {{#satir A2 A999}}\n\
                     {{#duzeltme B80}}\n## Küme\nbir makinedir";
         let page = Appendix { file: "x.md".to_owned(), text: text.to_owned() };
@@ -126,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn topic_without_a_matching_run_is_reported() {
+    fn coverage_check_reports_unknown_scenarios_and_expectations() {
         let rows = [
             make_topic_row("A1", "first-pod", "Pod yirmi saniyede hazır olur"),
             make_topic_row("A2", "first-pod", "Pod hiç hazır olmaz"),

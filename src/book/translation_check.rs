@@ -120,7 +120,8 @@ fn extract_prose(markdown: &str) -> String {
         ("<code", "</code>"),
         ("<pre", "</pre>"),
         ("<span lang=\"tr\"", "</span>"),
-        // A live figure's text comes from the English messages and its scenario's names.
+        // Skip the text of interactive figures, which consists of English UI messages and names from the
+        // scenario.
         ("<p class=\"head\"", "</p>"),
         ("<svg", "</svg>"),
         ("<", ">"),
@@ -212,7 +213,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn translation_may_differ_only_in_prose_and_comments() {
+    fn translation_check_reports_changed_code_but_ignores_prose_and_comments() {
         let turkish = "## A\n{{#manifest a.yaml}}\nx: 1 # bir\n{{/manifest}}\n{{#sinama 1-1}}";
         let count = |english: &str| find_differences(english, ("a.md", turkish)).len();
         assert_eq!(count(&turkish.replace("# bir", "# one").replace("## A", "## B")), 0);
@@ -224,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn prose_excludes_code_but_includes_manifest_comments() {
+    fn extract_prose_skips_code_and_keeps_yaml_comments() {
         let prose =
             extract_prose("a `şef` [b](ş.md) <pre class=\"yaml\"><span>ş</span><i># üç</i></pre>");
         assert_eq!(prose.split(' ').filter(|word| is_turkish(word)).collect::<Vec<_>>(), ["üç"]);

@@ -17,7 +17,8 @@ use super::static_cluster_picture::DrawingKind;
 pub(super) struct TranslationOverlay {
     /// The line and translation of each Turkish string.
     pub(super) entries: BTreeMap<String, (usize, String)>,
-    /// Only the translations, on their original lines, for the number checks.
+    /// A version of the file that contains only the English translations, each on its original line. It is
+    /// used to check the numbers in them.
     pub(super) english: String,
 }
 
@@ -81,7 +82,7 @@ pub(super) fn correction_strings(correction: &mut Correction) -> [&mut String; 3
     [&mut correction.claim, &mut correction.natural, &mut correction.truth]
 }
 
-/// The names of the numbers in a sentence: `{{#sayi name}}` and `{name}`.
+/// Returns the names of the numbers that a sentence references with `{{#sayi name}}` or `{name}`.
 pub(super) fn number_names(text: &str) -> BTreeSet<&str> {
     let named = directives(text)
         .filter(|directive| directive.word == "sayi")

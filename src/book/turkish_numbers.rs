@@ -104,7 +104,7 @@ fn parse_number_words(text: &str) -> Option<ParsedNumber<'_>> {
         let (first, tail) = rest.split_once(char::is_whitespace).unwrap_or((rest, ""));
         let Some(next) = parse_number_word(first) else { break };
         value = if next >= 100 * SCALE {
-            // In `iki bin üç yüz`, `yüz` multiplies only the smaller part.
+            // In `iki bin üç yüz` (2,300), `yüz` (hundred) multiplies only `üç` (three), not the thousands.
             value - value % next + (value % next).max(SCALE) * (next / SCALE)
         } else if value.is_multiple_of(10_u64.pow(next.ilog10() + 1)) {
             value + next
@@ -160,8 +160,9 @@ pub fn format_rounded(value: u64) -> String {
 /// Updates a phrase with the measured value, keeping its format and unit. Spelled-out and exact numbers are
 /// left unchanged, because their suffixes would not fit another number.
 ///
-/// Errors: the phrase does not start with a number, or the value has drifted so far that the sentence needs
-/// review. Digits may drift by 10% or one unit in the last place; words must remain the nearest value.
+/// Errors: the phrase does not start with a number, or the value has changed so much that the sentence needs
+/// review. A number in digits may differ by 10% or by one unit in its last digit. A spelled-out number must
+/// still be the nearest value.
 pub fn update_phrase(phrase: &str, value: u64, is_exact: bool) -> Result<String, String> {
     update_phrase_in(Lang::Tr, phrase, value, is_exact)
 }
@@ -209,7 +210,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn number_is_updated_only_within_tolerance() {
+    fn update_phrase_replaces_number_and_rejects_change_beyond_tolerance() {
         let update = |phrase, value| update_phrase(phrase, value, false);
         assert_eq!(update("49", 48_749), Ok("49".to_owned()));
         assert_eq!(update("48,7", 48_250), Ok("48,3".to_owned()));

@@ -1,6 +1,7 @@
 //! `--bug`: deliberately injected bugs, which demonstrate that a check finds them.
 //!
-//! Three disable a safeguard through a real flag. The others enable incorrect code in etcd.
+//! Three of the bugs disable a safety mechanism through a real command-line flag. The others enable
+//! deliberately incorrect code in etcd.
 
 use crate::etcd::EtcdBug;
 
@@ -33,7 +34,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_bug_changes_an_existing_setting() {
+    fn every_bug_name_maps_to_a_valid_non_default_setting() {
         for name in bug_names() {
             let setting = setting_for_bug(name).expect(name);
             let (flag, value) = setting.split_once('=').expect(name);

@@ -28,7 +28,7 @@ pub(super) fn report_unknown_id(
     screen: &mut CliScreen,
 ) -> CliExit {
     let mut text = message.fill(screen.lang, &[("id", input)]);
-    // Users remember a chapter's name better than its number.
+    // Also match IDs without the chapter number, because users are more likely to remember a chapter's name.
     let slug = |id: &str| id.split_once('-').map_or(id, |(_, rest)| rest).to_owned();
     let slugs: Vec<String> = ids.iter().map(|id| slug(id)).collect();
     let candidates = ids.iter().chain(&slugs).map(String::as_str);

@@ -145,7 +145,8 @@ pub(super) fn possible_values(
     let mut values: Vec<PossibleValue> =
         english.iter().map(|value| PossibleValue::new(*value)).collect();
     match values.first_mut().filter(|_| lang == Lang::En) {
-        // Bash completions offer hidden values of a positional argument, but no aliases.
+        // Use aliases instead of hidden values, because Bash completion suggests the hidden values of a
+        // positional argument but not its aliases.
         Some(first) => *first = first.clone().aliases(turkish.iter().copied()),
         None => values.extend(turkish.iter().map(|value| PossibleValue::new(*value))),
     }

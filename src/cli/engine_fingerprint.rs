@@ -11,7 +11,7 @@ use crate::texts::{Key as _, Lang};
 pub(super) struct BuildIdentity {
     /// The version of the program.
     pub(super) version: String,
-    /// The fingerprint of the engine; 0.1.0 recorded none.
+    /// The engine's fingerprint, or `None` for version 0.1.0, which did not record one.
     pub(super) engine: Option<String>,
 }
 

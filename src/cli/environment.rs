@@ -7,7 +7,8 @@ pub(super) fn command_line_args() -> Vec<String> {
     std::env::args_os().map(|arg| arg.to_string_lossy().into_owned()).collect()
 }
 
-/// Selects the language before any output: from `--lang`, then the environment, then Turkish.
+/// Selects the language before anything is printed. `--lang` takes precedence over the environment, and the
+/// default is Turkish.
 pub(super) fn detect_language(args: &[String]) -> Lang {
     explicit_language(args).unwrap_or_default()
 }

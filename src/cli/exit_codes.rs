@@ -21,7 +21,8 @@ pub(super) enum CliExit {
     Io,
     /// 7: something that is not simulated could change the result.
     Inconclusive,
-    /// The exit code of the built-in kubectl, which for `exec` is that of the command.
+    /// The exit code of the built-in kubectl. For `kubectl exec`, this is the exit code of the executed
+    /// command.
     Kubectl(u8),
 }
 

@@ -39,13 +39,14 @@ fn built_in_source(name: &str) -> Option<&'static str> {
     embedded_assets::text(name).filter(|_| name.starts_with("scenarios/"))
 }
 
-/// A text that is shared between maps rather than copied, since a dump can be a gigabyte.
+/// File contents that are shared by reference instead of copied, because a cluster dump can be a gigabyte in
+/// size.
 type SharedSourceText = Arc<String>;
 
 /// Provides input texts and records which were read.
 #[derive(Debug, Default)]
 pub(super) struct InputSources {
-    /// In-memory texts that replace files: from a recording or stdin.
+    /// Contents from a recording or from stdin, which are used instead of files on disk.
     texts: OrderedMap<String, SharedSourceText>,
     /// Whether reads are limited to `texts`.
     sealed: bool,
@@ -55,7 +56,7 @@ pub(super) struct InputSources {
     pub(super) progress: ProgressLine,
     lang: Lang,
     read: RefCell<OrderedMap<String, SharedSourceText>>,
-    /// Texts with their secrets removed.
+    /// The contents of the input files after secrets have been redacted.
     redacted: RefCell<OrderedMap<String, SharedSourceText>>,
     /// The guessed encodings, by file name.
     guessed: RefCell<OrderedMap<String, &'static str>>,
@@ -71,14 +72,14 @@ impl InputSources {
         InputSources { lang, ..InputSources::default() }
     }
 
-    /// Reads only from these texts, which come from a recording.
+    /// Creates an input source that reads only the file contents embedded in a recording.
     pub(super) fn from_recorded_texts(texts: OrderedMap<String, String>) -> Self {
         let texts =
             texts.into_iter().map(|(name, text)| (name, SharedSourceText::new(text))).collect();
         InputSources { texts, sealed: true, ..InputSources::default() }
     }
 
-    /// Every text that was read, by name.
+    /// Returns the contents of every input read so far, keyed by file name.
     pub(super) fn read_so_far(&self) -> OrderedMap<String, String> {
         self.read.borrow().iter().map(|(name, text)| (name.clone(), String::clone(text))).collect()
     }
@@ -260,8 +261,8 @@ pub(super) fn built_in_path(name: &str) -> Option<String> {
 /// hand.
 const MIN_GLOB_FILES: usize = 3;
 
-/// The directories whose manifests were all given, by directory name or as a shell's expansion of `*.yaml`.
-/// Such files are applied together.
+/// Returns the directories for which every manifest was passed, either through the directory name or through
+/// a shell expansion of `*.yaml`. These manifests are applied together.
 pub(super) fn fully_listed_folders(inputs: &[String]) -> Vec<String> {
     let mut folders: Vec<String> =
         inputs.iter().filter(|name| Path::new(name).is_dir()).cloned().collect();
@@ -377,7 +378,7 @@ mod tests {
     }
 
     #[test]
-    fn sorted_list_of_all_files_is_detected_as_a_glob_expansion() {
+    fn is_glob_expansion_requires_a_complete_sorted_file_list() {
         let names =
             |paths: &[&str]| paths.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
         let present = names(&["a/B.yaml", "a/a-b.yaml", "a/a.yaml"]);
@@ -395,7 +396,7 @@ mod tests {
     }
 
     #[test]
-    fn recorded_sources_track_reads_and_do_not_fall_back_to_disk() {
+    fn recorded_sources_return_not_found_for_unrecorded_files() {
         let sources =
             InputSources::from_recorded_texts(OrderedMap::from([("a".to_owned(), "1".to_owned())]));
         assert_eq!(sources.read("a").as_deref(), Ok("1"));

@@ -1,6 +1,6 @@
 //! Reads and edits the files that a command of the built-in kubectl asks for.
 //!
-//! The messages are kubectl's own, in English.
+//! The error messages match those of the real kubectl and are always in English.
 
 use std::fs::File;
 use std::io::{self, ErrorKind, Read as _};

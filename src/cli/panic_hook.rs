@@ -45,7 +45,8 @@ pub(super) fn set_sweep_input(names: &[String], overrides: &Overrides) {
     }
 }
 
-/// Marks the start of shrinking. Later runs omit steps, so `prova run` would not reproduce them.
+/// Records that failure minimization has started. Subsequent runs omit some steps, so `prova run` cannot
+/// reproduce them.
 pub(super) fn set_shrinking() {
     SHRINKING.store(true, Ordering::SeqCst);
 }

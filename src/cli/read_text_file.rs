@@ -10,7 +10,7 @@ use crate::scenario::text_encoding::{DecodedFile, decode};
 use crate::texts::diagnostics::input::InputLimitMessage;
 use crate::texts::{Key as _, Lang};
 
-/// An exceeded size limit, wrapped in an [`Error`].
+/// Indicates that the input exceeded a size limit. It is wrapped in an [`Error`].
 #[derive(Debug)]
 struct TooLarge(InputLimitMessage, usize);
 
@@ -32,7 +32,7 @@ fn size_limit_error(message: InputLimitMessage, max: usize) -> Error {
     Error::new(ErrorKind::FileTooLarge, TooLarge(message, max))
 }
 
-/// The localized message, if `error` is an exceeded size limit.
+/// Returns the localized message if `error` was caused by exceeding a size limit.
 pub(super) fn size_limit_message(error: &Error, lang: Lang) -> Option<String> {
     Some(error.get_ref()?.downcast_ref::<TooLarge>()?.text(lang))
 }

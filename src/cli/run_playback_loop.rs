@@ -63,7 +63,8 @@ fn deliver_facts(
     total
 }
 
-/// Drops delivered facts to save memory in long runs. Use it only if no reader needs causes.
+/// Discards facts after they are delivered, to save memory in long runs. Use this only if no reader needs to
+/// look up the causes of a fact.
 pub(super) struct ForgetFacts;
 
 impl RunReader for ForgetFacts {

@@ -3,7 +3,8 @@
 //! A command describes its [`ShardedJob`] and passes [`run_shard`] a function that runs a range of seeds. [`merge_shards`]
 //! returns the job and one result per seed, as if one machine had run them all.
 //!
-//! Invariant: a merge returns the result of every seed, all from the same job and build, or nothing.
+//! Invariant: a merge either fails or returns a result for every seed, and all results come from the same job
+//! and build.
 //!
 //! Results must survive JSON unchanged and be independent of the language: use integers and stable
 //! names, not floating-point numbers or sentences in the current language.
@@ -29,7 +30,7 @@ use super::shared_options;
 use files::{JobIdentity, ShardDirectory, ShardFileError};
 
 const MAX_SHARDS: u64 = 100_000;
-/// The number of unusable shards that are listed with their own command.
+/// The maximum number of unusable shards for which a rerun command is printed.
 const MAX_LISTED_SHARDS: usize = 8;
 
 /// The definition that all shards of a job share.
@@ -47,7 +48,7 @@ pub(super) struct ShardedJob<D> {
 /// One of the equal parts of a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct JobShard {
-    /// From 1 to `count`.
+    /// The index of this shard, from 1 to `count`.
     index: u64,
     count: u64,
 }

@@ -81,7 +81,7 @@ pub(super) fn parse_overrides(matches: &ArgMatches) -> Overrides {
     }
 }
 
-/// The inputs: the names as given, then the folders for kustomize.
+/// Returns the input paths from the command line, followed by the kustomize directories.
 pub(super) fn input_paths(matches: &ArgMatches) -> Vec<String> {
     let folders = string_values(matches, "kustomize")
         .into_iter()

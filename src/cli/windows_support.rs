@@ -1,6 +1,6 @@
 //! Windows support: wildcard expansion, command splitting, `PATHEXT` and the stack size.
 //!
-//! The logic does not depend on the platform, so that it is tested on every one.
+//! The logic is platform-independent, so that it can be tested on every platform.
 
 use std::path::PathBuf;
 

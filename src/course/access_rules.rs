@@ -1,7 +1,7 @@
 //! Exercise rules that check a user's permissions against the cluster's RBAC policy.
 //!
-//! Rules are compared as the API server does to prevent escalation. That covers every verb, resource
-//! and subresource, also those behind a wildcard.
+//! Rules are compared in the same way as in the API server's privilege escalation check. This covers every
+//! verb, resource and subresource, including those matched by a wildcard.
 
 use serde::Deserialize;
 use serde_json::{Value, json};

@@ -30,7 +30,7 @@ pub enum BuiltIn {
     Rights,
 }
 
-/// The protected state before the learner's changes.
+/// The state that the built-in rules protect, captured before the learner makes any changes.
 pub(super) struct Baseline {
     system: Vec<ObjectFields>,
     policy: RbacPolicy,

@@ -126,7 +126,7 @@ pub(super) fn strip_front_matter(text: &str) -> &str {
 
 /// Returns the passages of a chapter body and the spans of invalid directives.
 ///
-/// An answer without a bookmark is deferred until after the next bookmarked passage.
+/// If an answer block has no bookmark, it is moved after the next passage that has one.
 fn parse_passages(body: &str, offset: usize) -> (Vec<ChapterPassage>, Vec<Span>) {
     let (mut passages, mut invalid) = (Vec::new(), Vec::new());
     let (mut open, mut deferred) =
@@ -158,7 +158,7 @@ fn parse_passages(body: &str, offset: usize) -> (Vec<ChapterPassage>, Vec<Span>)
     (passages, invalid)
 }
 
-/// The blocks that the lesson panel displays for a piece.
+/// Returns the text blocks that the lesson panel displays for one part of a chapter.
 fn panel_blocks(piece: ChapterPiece) -> Vec<TextBlock> {
     let without_mark = |block| match &block {
         TextBlock::Item(option) => TextBlock::Item(strip_checkbox(option).0.to_owned()),
@@ -220,7 +220,7 @@ mod tests {
     const TEXT: &str = "<!-- ders\n( id: \"14-x\", title: \"Arıza\", minutes: 45 )\n-->\n# Arıza\nGiriş *metni*.\n\n{{#an node-failure \"çökme\"}}\nElektrik {{#iddia node-failure: a}}kesildi{{/iddia}}.\n\n- bir\n- iki\n\n## Sonra\n{{#sinama 14-1}}\nSon.\n";
 
     #[test]
-    fn passage_keeps_its_bookmark_until_the_next_heading() {
+    fn parses_chapter_into_passages_with_bookmarks() {
         let loaded = parse("14-x.md", TEXT);
         assert_eq!(loaded.diagnostics, []);
         let chapter = loaded.value.expect("a chapter");

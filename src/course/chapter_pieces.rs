@@ -27,7 +27,8 @@ pub(super) enum ChapterPiece {
     Kubectl(ScenarioBookmark, Vec<String>),
 }
 
-/// Splits a body that starts at byte `offset` of its file. Sections with course note corrections are omitted.
+/// Splits a chapter body that starts at byte `offset` of its file. Sections that correct the course notes are
+/// omitted.
 pub(super) fn split_chapter(body: &str, offset: usize) -> Vec<ChapterPiece> {
     let (mut pieces, mut rest, mut is_fenced) = (Vec::new(), body, false);
     while let Some(line) = rest.split_inclusive('\n').next() {
@@ -99,7 +100,8 @@ fn parse_bookmark(args: &str) -> Option<ScenarioBookmark> {
     (!bookmark.is_empty()).then_some(moment)
 }
 
-/// The command lines of a block. Its comments are checks for the book's build.
+/// Extracts the commands from a code block. Comments are skipped, because they contain checks that run when
+/// the book is built.
 fn parse_commands(text: &str) -> Vec<String> {
     let text = text.replace("\r\n", "\n");
     let joined = text.split("\\\n").map(str::trim).collect::<Vec<_>>().join(" ");

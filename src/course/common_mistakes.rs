@@ -50,7 +50,7 @@ fn condition_matches(
     failed && answered && set
 }
 
-/// Whether an answer satisfies the range and text of `when`.
+/// Whether the learner's answer matches the numeric range and text specified in `when`.
 fn answer_matches(when: &MisconceptionCondition, answer: &LearnerAnswer) -> bool {
     let text = when.text.as_ref().is_none_or(|text| answer.is(text));
     let bounded = when.from.is_some() || when.to.is_some();

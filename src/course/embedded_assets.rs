@@ -20,8 +20,8 @@ pub const WORKSPACE_DIR: &str = "alistirmalar";
 /// The folders of a course.
 pub const COURSE_DIRS: [&str; 3] = ["scenarios/", "book/src/", "book/quizzes/"];
 
-/// The files of a custom course, by path. Like embedded files, they never change once a run could have read
-/// them.
+/// The files of a custom course, keyed by path. Like embedded files, they are immutable once they are
+/// available to a run.
 static CUSTOM_COURSE: OnceLock<OrderedMap<String, String>> = OnceLock::new();
 
 /// Registers a custom course. Only the first call has an effect.

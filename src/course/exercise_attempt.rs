@@ -23,14 +23,15 @@ pub const FIRST_SEED: u64 = 1;
 /// Additional seeds that a solution must pass, to rule out lucky passes.
 pub const MORE_SEEDS: std::ops::RangeInclusive<u64> = 2..=21;
 
-/// A seed range of the same size, derived from the class's secret word.
+/// Derives a range of additional grading seeds from the class's secret word. It has the same size as the
+/// default range.
 pub fn class_seeds(class: &str, id: &str) -> std::ops::RangeInclusive<u64> {
     let hash = fnv::hash_64(&format!("{class}\0{id}"));
     let first = MORE_SEEDS.end() + 1 + (hash >> 16);
     first..=first + (MORE_SEEDS.end() - MORE_SEEDS.start())
 }
 
-/// A run that a verdict refers to.
+/// A simulation run that was used to grade the learner's submission.
 #[derive(Clone, Debug)]
 pub struct GradedRun {
     /// The case name, or `None` for the base run.
@@ -53,8 +54,9 @@ pub struct ExerciseAttempt {
 }
 
 impl ExerciseAttempt {
-    /// Whether to grade with more seeds. False for answers, for a file that removed the exercise's required
-    /// parts, and for a journal, whose pod names depend on the seed.
+    /// Whether the submission should be graded with additional seeds. Returns false for answer files, for
+    /// files that lack required parts of the exercise, and for incident journals, whose pod names depend on
+    /// the seed.
     pub fn wants_seeds(&self) -> bool {
         let breaks_keep = |line: &CheckResult| !line.held && line.name.starts_with("keep.");
         let is_journal = self.runs.iter().any(|run| run.file.ends_with(incident_journal::FILE));
@@ -64,7 +66,8 @@ impl ExerciseAttempt {
     }
 }
 
-/// The seed of the first verdict. `None` for questions, which use their scenario's seed.
+/// Returns the seed for the first grading run, or `None` for question exercises, which use the seed of their
+/// scenario.
 pub fn first_seed(exercise: &Exercise) -> Option<u64> {
     (!exercise.kind.answers()).then_some(FIRST_SEED)
 }
@@ -95,7 +98,8 @@ pub fn grade_attempt(
     Ok(ExerciseAttempt { work, verdict, runs })
 }
 
-/// The base run and every case, built as the grader builds them, because some bookmarks depend on the checks.
+/// Builds the base run and the run for each grading case in the same way as the grader, because some
+/// bookmarks depend on the checks.
 fn graded_runs(exercise: &Exercise, plan: &Plan) -> Result<Vec<GradedRun>, String> {
     let texts = ScenarioTranslations::of(exercise.lang);
     let graded_run = |trial: GradingRun<'_>| {
@@ -111,9 +115,9 @@ fn graded_runs(exercise: &Exercise, plan: &Plan) -> Result<Vec<GradedRun>, Strin
     list_grading_runs(exercise, None).into_iter().map(graded_run).collect()
 }
 
-/// The check results of a repair exercise with another seed.
+/// Grades a repair exercise with a different seed and returns the check results.
 ///
-/// Errors: as [`grade_attempt`].
+/// Errors: the same as for [`grade_attempt`].
 pub fn grade_with_seed(
     exercise: &Exercise,
     work: &Submission,
@@ -139,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn violation_is_reproduced_in_the_run_of_its_case() {
+    fn replaying_a_failed_check_reproduces_its_violation_and_cause() {
         let graded = grade_file("14-b-alarmi-kisalt", "yanlis-cok-kisa.ron");
         let line = graded.verdict.lines.iter().find(|line| line.name == "tahliye");
         let line = line.expect("the check of the case");
@@ -166,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn each_class_gets_distinct_seeds() {
+    fn class_seeds_are_deterministic_and_differ_between_classes() {
         let seeds = class_seeds("9-A", "14-b");
         assert_eq!(seeds.clone().count(), MORE_SEEDS.count());
         assert_eq!(seeds, class_seeds("9-A", "14-b"));
@@ -174,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn runs_are_hidden_until_predictions_are_complete() {
+    fn grading_returns_no_runs_while_predictions_are_unanswered() {
         assert!(grade_file("14-a-dugum-zaman-cizgisi", "start.ron").runs.is_empty());
         assert_eq!(grade_file("14-a-dugum-zaman-cizgisi", "solution.ron").runs.len(), 1);
     }

@@ -31,9 +31,10 @@ use super::{
 pub use crate::aliases::exercise_author_checks::*;
 
 const HINT_LEVELS: usize = 4;
-/// Alternative solutions run on this fraction of the seeds: 20 of 100, as many as a learner's solution.
+/// The seed count is divided by this number when alternative solutions are verified. They run on 20 of 100
+/// seeds, the same number as a learner's solution.
 const VARIANT_SEED_DIVISOR: u64 = 5;
-/// The minimum number of near-miss solutions for a built-in repair or incident.
+/// The minimum number of almost-correct solutions that a built-in repair or incident exercise must define.
 const MIN_NEAR_MISSES: usize = 2;
 const MAX_TASK_LINES: usize = 12;
 const MAX_TASK_COLUMNS: usize = 80;
@@ -140,7 +141,7 @@ fn verify_exercise(exercise: &Exercise, id: &str, seeds: u64, lang: Lang) -> Vec
     errors.extend(check_names(exercise, lang));
     errors.extend(check_start_fails(exercise, lang));
     errors.extend(check_solution(exercise, seeds, lang));
-    // Samples that are also near-misses have already been checked.
+    // Skip samples that are also listed as almost-correct variants, because those have already been checked.
     let is_tried = |sample: &String| {
         exercise.almost.iter().any(|variant| variant.name.as_ref() == Some(sample))
     };
@@ -238,7 +239,7 @@ fn check_names(exercise: &Exercise, lang: Lang) -> Vec<String> {
     errors
 }
 
-/// The events that a question counts, as an expectation that always holds.
+/// Builds an expectation that always holds and refers to the events that a question counts.
 fn count_expectation(truth: &ExpectedAnswer) -> Option<Expectation> {
     let ExpectedAnswer::Count(counted) = truth else { return None };
     Some(Expectation::Count(Count {

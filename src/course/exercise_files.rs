@@ -1,6 +1,7 @@
 //! Determines which exercise files the learner gets and which are graded, and loads their plan.
 //!
-//! An exercise with `files` or an `incident` has a scenario that the learner never gets, `stage.ron`.
+//! An exercise that defines `files` or an `incident` has a scenario file, `stage.ron`, that is hidden from
+//! the learner.
 
 use crate::api::Object;
 use crate::scenario::Loaded;
@@ -28,7 +29,8 @@ impl Exercise {
         !self.files.is_empty() || self.incident.is_some()
     }
 
-    /// Whether a solution must pass additional seeds. Answers and journals are specific to one run.
+    /// Whether a solution must also pass with additional seeds. Answer files and incident journals are
+    /// exempt, because they apply to one specific run.
     pub fn needs_more_seeds(&self) -> bool {
         !self.kind.answers() && self.incident.is_none()
     }
@@ -65,7 +67,7 @@ impl Exercise {
         ))
     }
 
-    /// The starter or solution contents of the learner's files.
+    /// Returns the contents of the learner's editable files, in either their starter or their solved version.
     pub(super) fn reference_texts(&self, is_solved: bool) -> Vec<String> {
         let text = |name: &str| match (self.incident.is_some(), self.files.is_empty(), is_solved) {
             (true, _, true) => self.read_asset("solution.sh"),
@@ -83,7 +85,8 @@ impl Exercise {
             .collect()
     }
 
-    /// The path and contents of every file that the learner gets except the task, editable files first.
+    /// Returns the path and contents of each file provided to the learner, excluding the task description.
+    /// Editable files come first.
     pub fn starter_files(&self) -> Vec<(String, String)> {
         let mut texts = self.reference_texts(false);
         if self.incident.is_some() {
@@ -111,7 +114,8 @@ impl Exercise {
         self.worded(&text)
     }
 
-    /// The files to grade. A 0.1.0 answer is used until a manifest is edited.
+    /// Returns the files to grade. A solution file from release 0.1.0 is graded until the learner edits one
+    /// of the manifests.
     pub fn graded_files(&self, disk: &dyn Sources) -> Vec<String> {
         let paths = self.learner_paths();
         let Some(old) = self.legacy_answer_path() else { return paths };
@@ -127,7 +131,8 @@ impl Exercise {
         if counts { vec![old] } else { paths }
     }
 
-    /// If the directory contains a 0.1.0 answer, a notice about which format is graded.
+    /// Returns a notice that explains which file format is graded, if the directory contains a solution from
+    /// release 0.1.0.
     pub fn legacy_format_notice(&self, disk: &dyn Sources) -> Option<String> {
         let old = self.legacy_answer_path().filter(|old| disk.read(old).is_ok())?;
         let counts = self.graded_files(disk).contains(&old);
@@ -249,7 +254,7 @@ fn relocate_diagnostics(loaded: &mut Loaded<Submission>, paths: &[String]) {
     {
         diagnostics.retain(|diagnostic| !is_hidden(diagnostic));
     }
-    // A step may name an object that the learner has renamed.
+    // A scenario step may refer to an object that the learner has renamed.
     let Some(first) = paths.first() else { return };
     diagnostics
         .iter_mut()
@@ -290,7 +295,8 @@ pub(super) fn has_same_identity(left: &Object, right: &Object) -> bool {
     left.kind() == right.kind() && left.key() == right.key()
 }
 
-/// Loads the objects of a 0.1.0 answer into the current hidden scenario, so that the same checks apply.
+/// Loads the objects from a solution written for release 0.1.0 into the current hidden scenario, so that the
+/// same checks apply.
 pub(super) fn load_legacy_answer(
     exercise: &Exercise,
     name: &str,

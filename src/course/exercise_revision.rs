@@ -1,6 +1,6 @@
 //! Detects whether a learner's file was started from the current revision of its exercise.
 //!
-//! The evidence, most reliable first:
+//! The following sources of evidence are used, in order of reliability:
 //! - the exercise's [`fingerprint`], saved next to the learner's file when it is created;
 //! - for directories from 0.1.0 or earlier, which have none: the saved task text and that release's
 //!   fingerprints;
@@ -26,10 +26,10 @@ use super::{embedded_assets, prediction_checks};
 
 /// The fingerprint file in the learner's exercise directory.
 pub const FINGERPRINT_FILE: &str = "revision.txt";
-/// The task text, in the same folder.
+/// The file in the learner's exercise directory that contains the task description.
 pub const TASK_FILE: &str = "text.md";
 
-/// The id and the fingerprint of each exercise of 0.1.0, which wrote no [`FINGERPRINT_FILE`].
+/// The ID and fingerprint of each exercise in release 0.1.0, which did not write a [`FINGERPRINT_FILE`].
 const FINGERPRINTS_0_1_0: &str = include_str!("revisions-0.1.0.txt");
 
 /// The fields of an `exercise.ron` that decide whether a file passes.
@@ -96,7 +96,7 @@ impl RevisionStatus {
 
     /// Refines the status using the learner's file, which is `None` if it cannot be parsed.
     ///
-    /// A revision stays unknown only if the file does not fit the current one.
+    /// The status remains unknown only if the file does not match the structure of the current revision.
     #[must_use]
     pub fn with_work(self, exercise: &Exercise, work: Option<&Submission>) -> RevisionStatus {
         match work.filter(|work| !matches_current_revision(exercise, work)) {
@@ -106,7 +106,7 @@ impl RevisionStatus {
         }
     }
 
-    /// Refines the status using the progress record, after `text` has failed.
+    /// Updates the revision status from the progress record after the submission `text` has failed grading.
     #[must_use]
     pub fn with_failure(self, record: Option<&ExerciseRecord>, text: &str) -> RevisionStatus {
         let solved = |record: &ExerciseRecord| {

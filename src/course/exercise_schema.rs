@@ -116,18 +116,19 @@ pub struct Exercise {
     /// The estimated duration in minutes. Default: 10.
     #[serde(default = "default_minutes")]
     pub minutes: u32,
-    /// The four hint levels.
+    /// The hints for the exercise, one for each of the four hint levels.
     pub hints: Vec<String>,
     /// The parts of the scenario that must not change.
     #[serde(default)]
     pub keep: Vec<ScenarioPart>,
-    /// The maximum number of starter steps that may remain. No steps may be added.
+    /// The maximum number of steps from the starter scenario that the solution may keep. The learner may not
+    /// add steps.
     #[serde(default)]
     pub shrink_to: Option<usize>,
     /// The manifests that the learner edits, in place of a scenario.
     #[serde(default)]
     pub files: Vec<String>,
-    /// Files that the learner gets to read.
+    /// Files that are provided to the learner for reference.
     #[serde(default)]
     pub given: Vec<String>,
     /// Set for an incident, in which the learner repairs a running cluster with kubectl.
@@ -169,7 +170,7 @@ pub struct Exercise {
     /// The language of the exercise's texts.
     #[serde(skip)]
     pub lang: Lang,
-    /// Translations of answer words from the other language into this one.
+    /// Maps answers written in the other supported language to their equivalents in the exercise's language.
     #[serde(skip)]
     pub other_words: OrderedMap<String, String>,
     /// English question names, by original name. An answer file may use either.
@@ -187,7 +188,7 @@ pub struct Debrief {
     pub why: BilingualText,
     /// How the problem occurs in real clusters.
     pub real: BilingualText,
-    /// Passages shown before `why`, for matching solutions only.
+    /// Additional explanations that are shown before `why` if they apply to the learner's solution.
     #[serde(default)]
     pub did: Vec<DebriefPassage>,
 }
@@ -270,7 +271,7 @@ pub struct ExerciseQuestion {
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "Truth")]
 pub enum ExpectedAnswer {
-    /// The seconds until a predicate first holds.
+    /// The number of seconds until a predicate first becomes true.
     First(FirstOccurrence),
     /// The value of a metric measured during the run.
     Measure(String),
@@ -312,7 +313,7 @@ pub struct EventCountQuery {
     pub until: Option<Spanned<Duration>>,
 }
 
-/// An expected word and the expectations that verify it.
+/// The correct answer to a text question, and the expectations that verify it against the run.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "Worded")]
 pub struct ExpectedText {
@@ -323,7 +324,7 @@ pub struct ExpectedText {
     pub proof: Vec<Expectation>,
 }
 
-/// An expected order of words and the expectations that verify it.
+/// The correct answer to an ordering question, and the expectations that verify it against the run.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "Ordered")]
 pub struct ExpectedOrder {
@@ -383,9 +384,9 @@ pub struct MisconceptionCondition {
     pub failed: Option<String>,
     /// A rule that the learner's objects satisfy.
     pub that: Option<ObjectRule>,
-    /// The answer to this question is in the range or equals `text`.
+    /// The question whose answer must be within the range or equal to `text`.
     pub answer: Option<String>,
-    /// The value of this setting is in the range (seconds for durations).
+    /// The setting whose value must be within the range. Durations are compared in seconds.
     pub setting: Option<String>,
     /// The answer text to match.
     pub text: Option<String>,
@@ -437,7 +438,7 @@ impl Exercise {
 
     /// Translates the titles and notes of an embedded file into the exercise's language.
     pub fn worded(&self, text: &str) -> String {
-        // Longer texts first: one may be a part of another.
+        // Replace longer strings first, because one string may be a substring of another.
         let mut texts: Vec<_> = self.start.iter().collect();
         texts.sort_by_key(|(turkish, _)| std::cmp::Reverse(turkish.len()));
         let text = self.with_own_names(text);

@@ -19,7 +19,7 @@ pub use crate::aliases::exercise_translation::*;
 pub struct EnglishTranslation {
     /// The title.
     pub title: String,
-    /// The four hint levels.
+    /// The translated hints, one for each of the four hint levels.
     pub hints: Vec<String>,
     /// The field names in the answer file, by question name.
     #[serde(default)]

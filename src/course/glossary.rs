@@ -36,14 +36,14 @@ impl<'t> GlossaryEntry<'t> {
         )
     }
 
-    /// The term without an infinitive's `to` and without its abbreviation.
+    /// Returns the term, omitting any abbreviation and the leading `to` of an infinitive.
     fn term(&self, lang: Lang) -> &'t str {
         let cell = if lang == Lang::Tr { self.turkish } else { self.english };
         cell.trim_start_matches("to ").split(" (").next().unwrap_or(cell)
     }
 }
 
-/// The rows of a glossary, each with its folded term in one language.
+/// The glossary entries, each paired with its normalized term in one language for lookup.
 #[derive(Clone, Debug)]
 pub struct Glossary<'t> {
     rows: Vec<(String, GlossaryEntry<'t>)>,
@@ -51,7 +51,7 @@ pub struct Glossary<'t> {
 }
 
 impl<'t> Glossary<'t> {
-    /// The glossary in a page of Markdown, for chapters that are written in `lang`.
+    /// Parses the glossary from a Markdown page, for use with chapters written in `lang`.
     pub fn parse(page: &'t str, lang: Lang) -> Self {
         let rows = page
             .lines()
@@ -71,7 +71,8 @@ impl<'t> Glossary<'t> {
                 query.chars().zip(term.chars()).take_while(|(left, right)| left == right).count();
             let length = term.chars().count();
             let is_verb = term.ends_with("mek") || term.ends_with("mak");
-            // A suffix may change the last letter, and replaces the ending of a verb.
+            // In Turkish, a suffix can change the last letter of a term, and it replaces the infinitive
+            // ending of a verb.
             let min = if is_verb { length.saturating_sub(6).max(4) } else { length.max(4) - 1 };
             let fits = shared >= min.min(length)
                 && query.split_whitespace().count() == term.split_whitespace().count();

@@ -48,13 +48,14 @@ pub struct CheckResult {
     pub held: bool,
     /// The time at which the expectation was violated or met.
     pub at: Option<SimTime>,
-    /// The observed value. For a question, the outcome and the prediction.
+    /// The observed value. For a question, this contains both the actual outcome and the learner's
+    /// prediction.
     pub seen: String,
     /// The object involved.
     pub object: Option<String>,
     /// The time and description of the nearest cause.
     pub cause: Option<(SimTime, String)>,
-    /// The fact in the run that is the nearest cause.
+    /// The ID of the recorded fact that is the most direct cause of this result.
     pub fact: Option<FactId>,
     /// The case that was graded, or `None` for the base run.
     pub case: Option<String>,
@@ -71,7 +72,7 @@ pub struct GradeReport {
     pub lines: Vec<CheckResult>,
     /// The name and feedback of the misconception that matches the failure.
     pub note: Option<(String, String)>,
-    /// The debrief passages that apply to this solution.
+    /// The parts of the post-exercise explanation that apply to this solution.
     pub did: Vec<String>,
 }
 
@@ -204,7 +205,7 @@ pub fn grade_submission(
 
 /// Returns the number of passing seeds and the first failing one. Answers and journals use only one seed.
 ///
-/// Errors: as [`grade_submission`].
+/// Errors: the same as for [`grade_submission`].
 pub fn grade_extra_seeds(
     exercise: &Exercise,
     work: &Submission,

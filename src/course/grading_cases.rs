@@ -37,7 +37,7 @@ pub struct GradingCase {
     /// The names of base-run checks that also apply to this case.
     #[serde(default)]
     pub checks: Vec<String>,
-    /// The observation time in an incident. Default: that of the base run.
+    /// How long the cluster is observed in an incident exercise. Defaults to the value for the base run.
     #[serde(default)]
     pub watch: Option<Duration>,
 }
@@ -64,14 +64,16 @@ impl TextEdit {
     }
 }
 
-/// One run of an exercise: the base run, or a case with one of its values.
+/// One grading run of an exercise. It is either the base run or a grading case with one specific parameter
+/// value.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct GradingRun<'e> {
     pub(super) case: Option<&'e GradingCase>,
     value: Option<&'e str>,
 }
 
-/// The base run and the cases. With `rotation`, each case uses only one of its values, to save time.
+/// Lists the base run and the runs for all grading cases. If `rotation` is set, each case uses only one of
+/// its parameter values, to save time.
 pub(super) fn list_grading_runs(exercise: &Exercise, rotation: Option<u64>) -> Vec<GradingRun<'_>> {
     let mut all = vec![GradingRun::default()];
     for case in &exercise.cases {
@@ -140,7 +142,8 @@ impl GradingRun<'_> {
         self.case.iter().flat_map(|case| &case.steps).map(planned).collect()
     }
 
-    /// The learner's plan with the changes of the case and the checks of the exercise.
+    /// Builds the plan to run by adding the grading case's changes and the exercise's checks to the learner's
+    /// plan.
     ///
     /// Errors: the exercise is invalid.
     pub(super) fn build_plan(&self, exercise: &Exercise, plan: &Plan) -> Result<Plan, String> {

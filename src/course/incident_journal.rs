@@ -44,7 +44,7 @@ pub struct Incident {
     /// The settling time after the learner has finished. Default: one minute.
     #[serde(default = "one_minute")]
     pub settle: Duration,
-    /// The observation time after settling. Default: one minute.
+    /// How long the cluster is observed after the settling period. Default: one minute.
     #[serde(default = "one_minute")]
     pub watch: Duration,
 }
@@ -212,7 +212,7 @@ pub fn live_plan(plan: &Plan, until: SimTime) -> Plan {
     plan
 }
 
-/// A journal without its last line, if that only sets the clock.
+/// Returns the journal with its last line removed if that line only sets the simulated time.
 pub fn without_clock(journal: &str) -> &str {
     let text = journal.trim_end();
     let parts = text.rsplit_once('\n').filter(|(_, last)| last.starts_with("at "));

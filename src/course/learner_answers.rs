@@ -1,4 +1,5 @@
-//! The learner's answers: named numbers, strings or lists, some of them still blank.
+//! Parses the learner's answers. Each answer has a name and is a number, a string or a list, or is still
+//! blank.
 
 use crate::kernel::OrderedMap;
 use crate::scenario::Loaded;

@@ -1,4 +1,4 @@
-//! A learner's program that takes part in a run.
+//! Runs a program written by the learner as a participant in the simulation.
 //!
 //! The simulation clock is paused while the program computes. Its responses become scenario steps, so the run
 //! can be replayed, graded and inspected without the program.
@@ -43,13 +43,13 @@ pub enum ProgramRole {
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "Controller")]
 pub struct ControllerRole {
-    /// The managed pods, by name prefix: `pod/gise-*`.
+    /// The name pattern of the pods that the controller manages, such as `pod/gise-*`.
     pub pods: ObjectRef,
     /// The object that holds the desired pod count.
     pub wanted: ObjectRef,
     /// The field path of the desired count.
     pub path: Spanned<FieldPath>,
-    /// The manifest of a new pod, with `NAME` for its name.
+    /// The manifest template for new pods. The placeholder `NAME` is replaced with the pod's name.
     pub pod: String,
     /// The start time.
     pub from: Duration,

@@ -63,13 +63,13 @@ pub struct ExerciseRecord {
     pub attempts: u64,
     /// The last hint level shown.
     pub hint: u64,
-    /// The first complete prediction, by question. Never overwritten.
+    /// The learner's first complete set of predictions, keyed by question name. It is never overwritten.
     pub first: OrderedMap<String, String>,
-    /// The last prediction, by question.
+    /// The learner's most recent predictions, keyed by question name.
     pub prediction: OrderedMap<String, String>,
-    /// How many further seeds passed.
+    /// The number of additional random seeds with which the solution passed.
     pub seeds: u64,
-    /// The fingerprint of the file that solved it.
+    /// The fingerprint of the file that solved the exercise.
     pub solved_by: String,
     /// Unknown fields from other versions, preserved verbatim.
     pub rest: Vec<(String, String)>,
@@ -338,7 +338,7 @@ mod tests {
     }
 
     #[test]
-    fn merging_records_loses_no_progress() {
+    fn merging_exercise_records_keeps_highest_state_and_attempt_count() {
         let new_record = |state, attempts, hint| ExerciseRecord {
             state,
             attempts,

@@ -40,13 +40,13 @@ impl AnswerOutcome {
 /// The progress in one chapter.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ChapterRecord {
-    /// The step at which the learner stopped, from 0.
+    /// The zero-based index of the step at which the learner stopped.
     pub step: usize,
     /// The index of the furthest step that the learner has reached.
     pub reached: usize,
     /// Whether the learner reached the end of the chapter.
     pub is_read: bool,
-    /// The option that was last chosen in each prediction, from 0.
+    /// The zero-based index of the option that the learner last chose for each prediction.
     pub guesses: OrderedMap<String, usize>,
     /// The result of the first attempt at each prediction.
     pub predictions: OrderedMap<String, AnswerOutcome>,
@@ -55,7 +55,7 @@ pub struct ChapterRecord {
 }
 
 impl ChapterRecord {
-    /// Records an answer of the quiz, unless an earlier one was better.
+    /// Records the result of a quiz question, unless an earlier attempt had a better result.
     pub fn answered(&mut self, id: &str, outcome: AnswerOutcome) {
         let best = self.quiz.get(id).map_or(outcome, |previous| outcome.max(*previous));
         self.quiz.insert(id.to_owned(), best);
@@ -77,14 +77,16 @@ impl LessonProgress {
         self.chapters.entry(id.to_owned()).or_default()
     }
 
-    /// Merges newer progress, using its position and keeping the results of both.
+    /// Merges newer progress into this record. The newer position in the course is used, and the results from
+    /// both are kept.
     pub fn take(&mut self, later: &LessonProgress) {
         if !later.last.is_empty() {
             self.last.clone_from(&later.last);
         }
         for (id, other) in &later.chapters {
             let chapter = self.of(id);
-            // Another process may have advanced further in a chapter that `later` has left.
+            // Another process may have advanced further in a chapter that is no longer the current chapter
+            // in `later`.
             chapter.step =
                 if *id == later.last { other.step } else { chapter.step.max(other.step) };
             chapter.reached = chapter.reached.max(other.reached);

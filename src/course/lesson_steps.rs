@@ -13,13 +13,14 @@ use super::markdown_to_blocks::{TextBlock, blocks_with_code as blocks};
 use super::quiz::{self, Quiz};
 use super::ron_loader::{RonLoader, errors};
 
-/// The level of the heading that names a manifest above its text.
+/// The heading level used for the file name that is displayed above a manifest.
 pub const FILE_NAME_LEVEL: u8 = 7;
 
 /// The maximum number of paragraphs after a command block that are shown beside its output.
 const COMMENTS_MAX: usize = 2;
 
-/// Stages whose prediction is answered at the end of the run rather than in the still frame.
+/// The book's animated scenes in which a prediction's outcome is visible at the end of the run, rather than
+/// at the time of the scene's still image.
 const ANSWERED_AT_THE_END: [(&str, &str); 6] = [
     ("05", "kacan-olay"),
     ("10", "tarif"),
@@ -32,7 +33,7 @@ const ANSWERED_AT_THE_END: [(&str, &str); 6] = [
 #[derive(Clone, Debug, PartialEq)]
 pub struct Lesson {
     pub front_matter: FrontMatter,
-    /// The language of its text, which is Turkish where there is no translation.
+    /// The language of the lesson text. Falls back to Turkish if there is no translation.
     pub lang: Lang,
     /// The steps; the last one is the summary.
     pub steps: Vec<LessonStep>,
@@ -50,7 +51,7 @@ pub enum LessonStep {
     Watch(WatchStep),
     /// A step that suggests kubectl commands for the learner to run.
     Kubectl(CommandsStep),
-    /// An exercise, by its id.
+    /// A step that opens the exercise with this ID.
     Exercise(String),
     /// A question of the quiz.
     Question(Quiz),
@@ -73,13 +74,13 @@ pub struct Prediction {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WatchStep {
     pub scenario: String,
-    /// The start time of the stage, if the segment is part of one.
+    /// The start time of the book's animated scene, if this segment belongs to one.
     pub from: Option<SimTime>,
     /// The bookmark or time to stop at. `None` means the end of the run.
     pub to: Option<String>,
     /// The text shown at the end of the segment.
     pub passage: Vec<TextBlock>,
-    /// The prediction that this segment answers.
+    /// The prediction whose outcome is revealed by this segment of the run.
     pub answers: Option<Prediction>,
 }
 
@@ -98,7 +99,8 @@ pub struct CommandsStep {
 }
 
 impl Lesson {
-    /// The last manifest called `name` among the first `shown_count`, or else a later one.
+    /// Finds the last manifest called `name` among the first `shown_count` manifests. If there is none,
+    /// searches the remaining manifests.
     pub fn find_manifest(&self, name: &str, shown_count: usize) -> Option<&str> {
         let name = name.strip_prefix("./").unwrap_or(name);
         let (before, after) = self.manifests.split_at(shown_count.min(self.manifests.len()));
@@ -162,12 +164,12 @@ struct LessonBuilder {
     exercises: Vec<String>,
     /// The first step of the current section.
     section: usize,
-    /// The steps of the section that names the first exercise.
+    /// The range of steps in the section that mentions the first exercise.
     practice: Option<(usize, Option<usize>)>,
 }
 
 impl LessonBuilder {
-    /// Adds a piece and pops any related pieces from the stack `rest`.
+    /// Adds one part of the chapter to the lesson, and pops any related parts from the `rest` stack.
     fn add_piece(&mut self, piece: ChapterPiece, rest: &mut Vec<ChapterPiece>) {
         match piece {
             ChapterPiece::Heading(line) => {
@@ -235,8 +237,9 @@ impl LessonBuilder {
         self.lesson.steps.push(step);
     }
 
-    /// Adds the question, the run with the passages of its first section, and the result. Other content
-    /// follows these steps, so that no answer precedes its run.
+    /// Adds three parts of a prediction: the question, the playback with the passages of its first section,
+    /// and the result. All other content comes afterwards, so that the answer is not revealed before the
+    /// playback.
     fn add_prediction(&mut self, pending: Prediction, rest: &mut Vec<ChapterPiece>) {
         self.push(LessonStep::Predict(pending.clone()));
         let ahead =
@@ -349,8 +352,8 @@ fn passages_during_run(rest: &[ChapterPiece], scenario: &str) -> Vec<usize> {
     found
 }
 
-/// Returns a step that plays up to `moment` with its prose, and the remaining blocks, which need their own
-/// page.
+/// Returns a step that plays the run up to `moment` and shows the accompanying text. Also returns the
+/// remaining blocks, which need a separate page.
 fn watch_with_passage(
     moment: ScenarioBookmark,
     from: Option<SimTime>,
@@ -385,8 +388,9 @@ fn parse_prediction(name: String, text: &str) -> Prediction {
     prediction
 }
 
-/// The run segment that a book stage shows. A result stops at the still frame, because most stages continue
-/// until the cluster has recovered.
+/// Returns the segment of the run that an animated scene in the book shows. For a prediction's result,
+/// playback stops at the time of the scene's still image, because most scenes continue until the cluster has
+/// recovered.
 fn watch_for_stage(chapter: &str, name: &str, is_result: bool) -> Option<WatchStep> {
     let number = chapter.split('-').next()?;
     let text = STAGES.get_file(format!("{number}.ron"))?.contents_utf8()?;
@@ -437,7 +441,7 @@ mod tests {
     }
 
     #[test]
-    fn answer_follows_its_run_and_corrections_are_skipped() {
+    fn chapter_is_converted_to_ordered_lesson_steps_without_corrections() {
         let body = "A\n\n{{#tahmin p}}\nQ?\n\n* one\n* [x] two\n{{/tahmin}}\n\n## H\n{{#yanit p}}\nB\n\n\
             {{#an s \"first\"}}\nC\n\n{{#an s \"last\"}}\nD\n{{/yanit}}\n\n## K\nE\n\n\
             {{#kubectl s \"9s\"}}\nkubectl get \\\n  pods\n# shows: x\n{{/kubectl}}\n\nF\n\n\
@@ -459,7 +463,7 @@ mod tests {
     }
 
     #[test]
-    fn unclosed_directive_keeps_the_following_text() {
+    fn text_after_an_unclosed_directive_is_preserved() {
         assert_eq!(describe_steps("{{#manifest a.yaml}}\nA\n"), ["read Text(\"A\")", "end"]);
     }
 }

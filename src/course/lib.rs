@@ -29,7 +29,7 @@
 //! | `exercise_revision` | whether an exercise has changed since a learner began it |
 //! | `progress_recovery` | recovery of a corrupt progress file |
 //!
-//! This module opens no file: the learner's texts come in through
+//! This module does not open files. It reads the learner's files through
 //! [`Sources`](crate::scenario::source::Sources).
 //!
 //! Layer: 6

@@ -89,7 +89,8 @@ impl ObjectFields {
         crate::narration::fact_sentence::object_name(self.kind, &self.key)
     }
 
-    /// Whether a pattern selects it: `*`, `deployment/web`, `role/shop/*`, or `role/*` in any namespace.
+    /// Whether this object matches a pattern such as `*`, `deployment/web` or `role/shop/*`. A pattern such
+    /// as `role/*` matches in any namespace.
     pub(super) fn matches(&self, pattern: &str) -> bool {
         let fits = |pattern: &str, name: &str| {
             pattern.strip_suffix('*').map_or(pattern == name, |prefix| name.starts_with(prefix))

@@ -30,13 +30,15 @@ pub struct RuleLine {
 #[non_exhaustive]
 #[serde(rename = "Rule")]
 pub enum ObjectRule {
-    /// The objects still exist, and these fields are as they were; without paths, all fields.
+    /// Requires that the objects still exist and that the selected fields are unchanged. If no paths are
+    /// given, all fields must be unchanged.
     Same(FieldSelection),
     /// The objects still exist, and only these fields may differ.
     Only(FieldSelection),
-    /// No object outside `kube-system` has any of these fields; without paths, there is no such object.
+    /// Requires that no object outside `kube-system` has any of the selected fields. If no paths are given,
+    /// no matching object may exist.
     Absent(FieldSelection),
-    /// Some object has the field, with this value.
+    /// Requires that at least one object has the field set to the given value.
     Has(FieldRequirement),
     /// Every new object matches one of these patterns.
     AddsOnly(Vec<String>),
@@ -83,9 +85,10 @@ pub struct FieldRequirement {
 /// The state against which rules are evaluated.
 #[derive(Debug)]
 pub(super) struct RuleInputs {
-    /// The starter objects, or the cluster's objects when the incident opened.
+    /// The objects from the starter files or, for an incident exercise, the cluster's objects when the
+    /// learner was given access.
     pub(super) before: Vec<ObjectFields>,
-    /// The learner's objects, or those of the cluster at the end.
+    /// The objects from the learner's files, or the cluster's objects at the end of the run.
     pub(super) after: Vec<ObjectFields>,
     /// The finished base run.
     pub(super) run: Run,

@@ -27,7 +27,7 @@ use super::{embedded_assets, ron_loader};
 #[doc(hidden)]
 pub use crate::aliases::prediction_checks::*;
 
-/// Grades the answers. Runs nothing if any is missing.
+/// Grades the learner's answers. The simulation is not run if any answer is missing.
 pub(super) fn grade_answers(
     exercise: &Exercise,
     answers: &LearnerAnswers,

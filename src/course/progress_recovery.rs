@@ -60,7 +60,8 @@ struct RecordHeader<'t> {
     value: usize,
 }
 
-/// Finds every `"id": (`. Each quote is tried separately, so an unclosed quote hides no header.
+/// Finds every record header of the form `"id": (`. Matching restarts at each quotation mark, so an unclosed
+/// string cannot hide a later header.
 fn find_headers(text: &str) -> Vec<RecordHeader<'_>> {
     let quotes = text.match_indices('"');
     let heading = |(start, _): (usize, &str)| {
@@ -144,7 +145,8 @@ mod tests {
         let text = sample_file();
         let deep_nesting = "(".repeat(200);
         let rows: [(&str, &str, &[&str]); 9] = [
-            // Original text, corrupted text, lost records.
+            // Each test case has the original text, its corrupted replacement, and the IDs of the records
+            // expected to be lost.
             ("state: tried", "state: denedim", &["b-2"]),
             ("state: tried", "state: ,", &["b-2"]),
             ("attempts: 7,", &deep_nesting, &[]),
@@ -190,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn garbage_recovers_nothing_and_invalid_utf8_loses_one_record() {
+    fn recovery_ignores_garbage_input_and_skips_records_with_invalid_utf8() {
         for text in [&b""[..], b"merhaba", b"\xff\xfe\x00", b"(((((", b"\"a\": (", b"\"\": ()"] {
             assert_eq!(recover("p", text).progress, LearnerProgress::default(), "{text:?}");
         }
@@ -204,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn duplicate_records_keep_the_most_progress() {
+    fn recovery_prefers_the_completed_record_among_duplicates() {
         let both =
             "(version: 1, exercises: {\"a\": (state: done), \"a\": (state: tried, attempts: 9)})";
         assert_eq!(recovered_states(both), [("a".to_owned(), ExerciseState::Done)]);

@@ -33,9 +33,9 @@ pub struct Variant {
     pub file: Option<String>,
     /// Text that replaces the solution.
     pub text: Option<String>,
-    /// Which of the learner's files it replaces or appends to. Default: the first.
+    /// The learner's file that this variant replaces or appends to. Defaults to the first file.
     pub of: Option<String>,
-    /// The check or rule that a near-miss fails.
+    /// The check or rule that this almost-correct variant is expected to fail.
     pub fails: Option<String>,
 }
 
@@ -83,7 +83,7 @@ impl Variant {
         Ok(texts)
     }
 
-    /// Errors: it cannot be read, or a command of its script fails.
+    /// Errors: the variant cannot be loaded, or a command in its script fails.
     fn to_submission(&self, exercise: &Exercise, lang: Lang) -> Result<Submission, String> {
         let loaded = match self
             .file
@@ -209,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn variant_check_reports_unexpected_results_and_invalid_edits() {
+    fn check_variants_reports_each_misclassified_or_invalid_variant() {
         let mut sample = load_exercise("02-a-kendi-kumen");
         assert_eq!(check_variants(&sample, 1, Lang::Tr), Vec::<String>::new());
         std::mem::swap(&mut sample.almost, &mut sample.also_right);

@@ -23,7 +23,8 @@ pub struct TopicRow {
     /// The scenario that demonstrates the topic. Empty if it is covered only in prose.
     #[serde(default)]
     pub scenario: String,
-    /// The note of the scenario expectation that depends on this behavior.
+    /// Identifies the scenario expectation that depends on this behavior, using the text of the expectation's
+    /// note.
     #[serde(default)]
     pub shows: String,
 }

@@ -14,27 +14,27 @@ pub use crate::aliases::color_palette::*;
 /// The semantic colour of a cell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Tint {
-    /// Inactive elements, such as idle wires.
+    /// The colour of inactive elements, such as idle connections.
     Rest,
     /// Secondary text, such as labels.
     Quiet,
     /// Normal text.
     Text,
-    /// The headline and moving elements.
+    /// The colour of the headline and of animated elements.
     Loud,
     /// Flowing traffic and recent activity.
     Live,
-    /// Unresponsive, late or blocked.
+    /// The colour of elements that are unresponsive, overdue or blocked.
     Wait,
-    /// Permanently lost.
+    /// The colour of elements that are permanently lost.
     Lost,
-    /// The background of the reported status.
+    /// The background colour of the strip that shows the status reported by Kubernetes.
     Band,
     /// The background of a machine.
     Node,
     /// The background of a pod.
     Pod,
-    /// The background of a pod of the new version.
+    /// The background colour of a pod that runs the new version during a rollout.
     New,
     /// The background of a blocked or overloaded element.
     Held,
@@ -48,7 +48,7 @@ pub enum Tint {
 
 const TINT_COUNT: usize = 15;
 
-/// The colours of one theme: a column of `COLOURS`.
+/// The colours of one theme, taken from one column of the `COLOURS` table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Palette {
     rgb: [u32; TINT_COUNT],

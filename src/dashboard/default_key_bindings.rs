@@ -155,7 +155,8 @@ const fn char_key(ch: char) -> KeyPress {
     KeyPress::letter(ch)
 }
 
-/// The bindings of all commands except views, in help page and key bar order.
+/// The key bindings for all commands except those that switch views, in the order used by the help page and
+/// the key bar.
 #[rustfmt::skip]
 pub const BINDINGS: &[KeyBinding] = &[
     make_binding(Command::Play, &[char_key(' ')], words::PLAY, Some(words::PLAY_BAR)),
@@ -259,7 +260,7 @@ mod tests {
     const ALT_GR: &str = "[]{}\\|~#@€`";
 
     #[test]
-    fn no_two_commands_share_a_key_and_none_needs_alt_gr() {
+    fn default_key_bindings_are_unique_and_do_not_require_altgr() {
         let keys: Vec<char> = VIEWS.iter().filter_map(|view| view.key).collect();
         let mut taken: BTreeSet<KeyPress> = keys.iter().map(|key| char_key(*key)).collect();
         assert_eq!(taken.len(), keys.len());
@@ -295,7 +296,7 @@ mod tests {
     }
 
     #[test]
-    fn every_name_resolves_to_its_binding() {
+    fn find_binding_by_name_accepts_english_and_turkish_names() {
         for row in BINDINGS {
             for name in [Some(row.name), row.bar].into_iter().flatten() {
                 for word in [name.tr.to_uppercase(), name.en.to_owned()] {

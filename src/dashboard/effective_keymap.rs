@@ -120,7 +120,8 @@ impl MessageFormatter<'_> {
         fill(template, &values)
     }
 
-    /// Formats a translation pair that is not in a message table, filling its key placeholders.
+    /// Formats a bilingual text that is not defined in a message table, replacing its placeholders with the
+    /// bound keys.
     pub fn of(self, text: LocalizedText) -> String {
         self.fill_template(text, &[])
     }

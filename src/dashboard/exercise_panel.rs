@@ -60,7 +60,7 @@ impl SeedResults {
 pub enum TaskItem {
     /// The check with this index in the verdict.
     Line(usize),
-    /// The check with this index on the failing seed.
+    /// The check at this index in the results of the seed that failed.
     Seed(usize),
     /// The question with this name.
     Question(String),
@@ -206,8 +206,8 @@ impl TaskPanel<'_> {
     }
 }
 
-/// Whether a check failed for one of a case's values. The additional seeds cycle through these values, so
-/// their results don't indicate seed dependence.
+/// Whether a check failed for one specific parameter value of a grading case. The additional seeds cycle
+/// through these values, so differences in their results do not show that the outcome depends on the seed.
 pub(super) fn fails_on_one_value(exercise: &Exercise, line: &CheckResult) -> bool {
     let case = line.case.as_deref().filter(|_| !line.held).unwrap_or_default();
     exercise
@@ -306,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn task_items_round_trip_through_targets() {
+    fn task_item_to_target_conversion_round_trips() {
         for item in [
             TaskItem::Line(3),
             TaskItem::Seed(0),

@@ -1,7 +1,8 @@
 //! The model of a left-to-right flow diagram: an API call through its access checks, a request from
 //! DNS name to response, or a key through a controller's work queue.
 //!
-//! Like the map, it is muted when healthy and uses colour only where the flow stops.
+//! Like the cluster map, the diagram uses muted colours when everything is healthy and highlights only the
+//! stage where the flow stops.
 
 use super::page_model::{Role, Target, Text};
 
@@ -11,7 +12,8 @@ pub use crate::aliases::flow_diagram_model::*;
 /// A flow diagram with a caption, pinned to the top of its page.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Diagram {
-    /// The diagram's selection target, if no line below it has that target.
+    /// The item that selecting the diagram refers to. It is set only if no line below the diagram refers to
+    /// the same item.
     pub target: Option<Target>,
     /// A one-sentence summary.
     pub says: Text,

@@ -63,7 +63,7 @@ pub trait FileStore {
 
 /// Creates an exercise's starter files and task file if they don't exist.
 ///
-/// Errors: the first write that failed.
+/// Errors: returns the error from the first failed write.
 pub fn create_exercise_files<S: FileStore>(
     exercise: &Exercise,
     store: &mut S,
@@ -77,7 +77,7 @@ pub fn create_exercise_files<S: FileStore>(
 
 /// Renames the learner's exercise files and returns the backup names.
 ///
-/// Errors: the first rename that failed.
+/// Errors: returns the error from the first failed rename.
 pub fn back_up_learner_files<S: FileStore>(
     exercise: &Exercise,
     store: &mut S,

@@ -105,7 +105,7 @@ impl BindingsParser {
         }
         let version = parsed.as_ref().map_or_else(first_version, |parsed| parsed.version.clone());
         if version.value != VERSION {
-            // The rest of the file cannot be validated.
+            // The rest of the file cannot be validated if its format version is unsupported.
             let location = self.location(version.span);
             let newer = Diagnostic::error(&codes::KEYS_VERSION, location);
             let newer = newer.arg("found", version.value.to_string());

@@ -48,7 +48,7 @@ pub enum Key {
 pub struct KeyPress {
     /// The key that was pressed.
     pub key: Key,
-    /// Whether Shift was held. Not set for characters such as `B`, which imply it.
+    /// Whether the Shift key was held. This is false for characters such as `B`, which already imply Shift.
     pub shift: bool,
     /// Whether Control was held.
     pub ctrl: bool,
@@ -87,7 +87,7 @@ impl KeyPress {
         KeyPress { key: Key::Letter(ch), shift: false, ctrl: self.ctrl }
     }
 
-    /// The character that this press enters, if any.
+    /// Returns the character that this key press types, if any.
     pub fn typed(self) -> Option<char> {
         let Key::Letter(ch) = self.key else { return None };
         (!self.ctrl).then_some(ch)
@@ -220,7 +220,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn dotted_and_dotless_i_are_the_same_key() {
+    fn turkish_i_variants_normalize_to_the_same_key() {
         for ch in ['i', 'I', 'ı', 'İ'] {
             assert_eq!(KeyPress::letter(ch).plain(), KeyPress::letter('i'));
             assert_eq!(KeyPress::letter(ch).typed(), Some(ch));
@@ -229,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn key_sequence_parses_names_and_types_other_words() {
+    fn parse_key_sequence_handles_named_keys_and_literal_text() {
         let line = "5 shift+right ctrl+p boşluk 60s Enter";
         let chars = "60s".chars().map(KeyPress::letter);
         let mut expected =

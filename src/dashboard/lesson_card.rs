@@ -1,8 +1,9 @@
-//! The view model of the guided path: the learner's position and the current step's text.
+//! The view model of a step-by-step lesson, which contains the learner's position and the text of the current
+//! step.
 
 use super::page_model::Text;
 
-/// The lesson text and progress shown on the guided path.
+/// The text and progress indicator displayed during a step-by-step lesson.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct LessonCard {
@@ -16,7 +17,7 @@ pub struct LessonCard {
     pub count: String,
     /// Where the text is shown.
     pub place: CardPlacement,
-    /// The heading of the text below a run.
+    /// The heading that is shown when the lesson text appears below the simulation view.
     pub heading: Text,
     /// The page number and total, if the text has several pages.
     pub page: String,

@@ -1,4 +1,5 @@
-//! The lesson panel beside the run: its passages, with the one for the current time highlighted.
+//! The lesson panel, which shows a chapter's passages next to the simulation and highlights the passage for
+//! the current time.
 
 use crate::course::Chapter;
 use crate::course::chapter::{ChapterPassage, FrontMatter, ProseBlock, chapter_source};
@@ -31,9 +32,10 @@ pub struct LessonPanel<'r> {
     pub scenario: &'r str,
     /// The bookmarks in the scenario's plan.
     pub bookmarks: &'r [Bookmark],
-    /// The marks of the current run.
+    /// The timeline markers of the current run.
     pub marks: &'r [TimeMarker],
-    /// On a branch, the marks of the run that the chapter was written for.
+    /// The timeline markers of the original run that the chapter describes. Set only when a different branch
+    /// is being viewed.
     pub original: Option<&'r [TimeMarker]>,
     /// The time of the cursor.
     pub now: SimTime,
@@ -52,7 +54,7 @@ pub struct LessonPanel<'r> {
 pub struct PredictionPrompt {
     /// The last bookmark that the chapter has covered.
     pub since: String,
-    /// The bookmark to predict.
+    /// The name of the bookmark whose time the user is asked to predict.
     pub name: String,
 }
 
@@ -110,7 +112,8 @@ impl<'r> LessonPanel<'r> {
         passages.iter().position(ahead).unwrap_or(passages.len())
     }
 
-    /// The pending prediction, if the next bookmark is conditional and has not been predicted yet.
+    /// Returns the prediction to ask for, if the next bookmark depends on a condition and the user has not
+    /// yet predicted its time.
     pub fn question(&self) -> Option<PredictionPrompt> {
         let (read, ahead) = self.lesson.passages.split_at(self.visible_passage_count());
         let name = self.passage_bookmark(ahead.first()?)?;
@@ -409,14 +412,14 @@ pub fn paragraphs(blocks: &[ProseBlock], words: MessageFormatter<'_>) -> Vec<Tex
     lines
 }
 
-/// For a chapter that starts with another scenario: replaces the introduction with this scenario's notes and
-/// keeps only the passages about it.
+/// Adapts a chapter that starts with a different scenario. Replaces the introduction with this scenario's
+/// notes and keeps only the passages about this scenario.
 pub fn adapt_chapter_to_scenario(
     chapter: Chapter,
     scenario: &str,
     (title, notes): (&str, &str),
 ) -> Chapter {
-    // More sentences would reveal the outcome.
+    // The number of opening sentences to show. Showing more would reveal the scenario's outcome.
     const OPENING_SENTENCES: usize = 2;
     let text = notes.split_whitespace().collect::<Vec<_>>().join(" ");
     let mut parts = split_sentences(&text);

@@ -9,9 +9,9 @@ use crate::texts::Lang;
 #[doc(hidden)]
 pub use crate::aliases::notable_facts::*;
 
-/// How many earlier facts are scanned to detect a streak in progress.
+/// The number of earlier facts to scan to detect an ongoing series of lost requests.
 const LOOKBACK_FACTS: u32 = 400;
-/// Losses closer together than this form one streak.
+/// Lost requests that are less than this far apart belong to the same series.
 const MAX_STREAK_GAP: Span = Span::secs(10);
 
 /// Returns the notable facts in `from..to`. Only the first of a streak of lost requests is included.
@@ -36,7 +36,8 @@ pub fn notable_facts(observation: &Observation, from: u32, to: u32) -> Vec<FactI
     notable
 }
 
-/// Whether the fact would read like `2 → 2`, because only an unreported field changed.
+/// Whether the fact would be displayed as a no-op, such as `2 → 2`, because the only field that changed is
+/// not shown.
 pub fn is_unchanged(fields: &FactFields) -> bool {
     fields.field("from").is_some_and(|from| fields.field("to") == Some(from))
 }

@@ -32,33 +32,33 @@ pub enum Role {
     Key,
     /// A highlighted number or name.
     Accent,
-    /// Healthy: ●
+    /// A healthy state, shown with the ● icon.
     Good,
-    /// Waiting: ○
+    /// A waiting state, shown with the ○ icon.
     Waiting,
-    /// Starting or stopping: ◐
+    /// A starting or stopping state, shown with the ◐ icon.
     Starting,
     /// Broken: ✖
     Bad,
-    /// Warning: ▲
+    /// A warning, shown with the ▲ icon.
     Warning,
-    /// Leader: ★
+    /// An elected leader, shown with the ★ icon.
     Leader,
-    /// Candidate: ◆
+    /// A candidate in an election, shown with the ◆ icon.
     Candidate,
-    /// Follower: ·
+    /// A follower, shown with the · icon.
     Follower,
-    /// Unknown: ?
+    /// An unknown state, shown with a question mark.
     Unknown,
-    /// A user action: ❯
+    /// An action by the user, shown with the ❯ icon.
     Act,
-    /// A bookmark: ◆
+    /// A bookmark, shown with the ◆ icon.
     Mark,
-    /// Added in a comparison: +
+    /// An item that a comparison reports as added, shown with a + sign.
     Added,
-    /// Removed in a comparison: −
+    /// An item that a comparison reports as removed, shown with a − sign.
     Removed,
-    /// Changed in a comparison: ≠
+    /// An item that a comparison reports as changed, shown with a ≠ sign.
     Changed,
 }
 
@@ -191,7 +191,7 @@ pub enum Block {
 pub struct PassageView {
     /// The time that the passage describes, if any.
     pub target: Option<Target>,
-    /// The label of that time, such as `60,000 s · çökme`.
+    /// The display label for the passage's time, such as `60,000 s · çökme`.
     pub at: String,
     /// Whether this is the passage for the cursor's time.
     pub now: bool,
@@ -218,7 +218,8 @@ pub enum SizeTier {
 pub struct Column {
     /// The column header.
     pub head: String,
-    /// The smallest screen that shows the column. Screen readers always get it.
+    /// The smallest screen size at which the column is shown. Screen reader output always includes the
+    /// column.
     pub from: SizeTier,
     /// The minimum width in cells.
     pub least: u16,
@@ -357,7 +358,8 @@ pub struct Sparkline {
 pub struct ChainLink {
     /// The item that the entry refers to.
     pub target: Option<Target>,
-    /// 0 for the item being explained, increasing with each earlier cause.
+    /// The depth in the causal chain. It is 0 for the item being explained and increases with each earlier
+    /// cause.
     pub depth: u32,
     /// The formatted time.
     pub at: String,

@@ -107,7 +107,7 @@ fn collect_sentences(screen: &Screen) -> Vec<ScreenSentence> {
     if let Some(card) = card.filter(|card| card.place != CardPlacement::Nowhere) {
         let heads = [card.heading.letters(), card.page.clone()].into_iter();
         lines.extend(heads.filter(|head| !head.is_empty()).chain(card.paragraphs()).map(plain));
-        // The meaning of Enter changes from step to step.
+        // Always describe the Enter key, because its action depends on the current lesson step.
         lines.extend(screen.bar.first().map(|key| plain(format!("{}: {}", key.said, key.word))));
         if is_page {
             return lines;

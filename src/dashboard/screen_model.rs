@@ -45,8 +45,8 @@ pub struct Screen {
     pub projector: bool,
     /// The size in columns and rows.
     pub size: (u16, u16),
-    /// The scenario, time and speed. Drawn if no run is open or the screen is tiny, and always included for
-    /// screen readers.
+    /// The top bar, which shows the scenario, time and playback speed. It is drawn if no run is open or the
+    /// screen is very small, and is always included for screen readers.
     pub top: Text,
     /// A plain-language summary of the screen.
     pub headline: Headline,
@@ -60,11 +60,11 @@ pub struct Screen {
     pub panels: Vec<Panel>,
     /// The timeline, if a scenario is open.
     pub strip: Option<TimelineStrip>,
-    /// Answered and lost requests for each second so far, for the timeline.
+    /// The number of successful and lost requests in each second so far, which is plotted on the timeline.
     pub requests: Vec<ResponseCounts>,
     /// The available keys, most important first.
     pub bar: Vec<KeyHint>,
-    /// The hint shown last if not all keys fit.
+    /// The hint that is appended to the key bar when there is not enough space for all key hints.
     pub more: KeyHint,
     /// The overlay on top of the panels, if any.
     pub overlay: Option<OverlayView>,
@@ -159,9 +159,9 @@ pub struct AnimationState {
     pub stepped: bool,
     /// The frame counter, which increases during playback.
     pub frame: u64,
-    /// The nodes with a heartbeat in flight, and its age in frames.
+    /// The nodes that have a heartbeat in flight, each with the heartbeat's age in animation frames.
     pub beats: Vec<(Str, u64)>,
-    /// The nodes with a pod assignment in flight, and its age in frames.
+    /// The nodes that have a pod assignment in flight, each with the assignment's age in animation frames.
     pub orders: Vec<(Str, u64)>,
 }
 
@@ -191,7 +191,8 @@ pub struct TimelineStrip {
 }
 
 impl TimelineStrip {
-    /// Formats the end time, in minutes if it is a whole number of at least two.
+    /// Formats the end time. Uses minutes if the time is a whole number of minutes and is at least two
+    /// minutes.
     pub fn end_words(&self, lang: Lang) -> String {
         match self.end.as_secs() {
             secs if secs >= 120 && secs.is_multiple_of(60) => {

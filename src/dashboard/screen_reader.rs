@@ -193,7 +193,7 @@ mod tests {
     use crate::dashboard::page_model::{Column, MachineMap, PageRow, Role, SizeTier};
 
     #[test]
-    fn description_includes_columns_of_all_screen_sizes() {
+    fn screen_reader_output_includes_columns_hidden_on_small_screens() {
         let column = |head: &str, from: SizeTier| Column {
             head: head.to_owned(),
             from,

@@ -143,7 +143,7 @@ mod tests {
     use crate::kernel::SimTime;
 
     #[test]
-    fn duplicate_targets_are_merged_and_the_current_row_is_the_default() {
+    fn selectable_lines_are_deduplicated_and_current_row_is_selected_by_default() {
         let moment = |secs| Some(Target::Moment(SimTime::from_secs(secs)));
         let row = |target, now| PageRow { target, cells: vec![Text::plain("x")], now };
         let rows = vec![

@@ -224,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn themes_use_the_fixed_palette_and_reverse_the_selection() {
+    fn themes_avoid_ansi_16_colours_and_use_reverse_video_for_selection() {
         for theme in THEMES {
             for role in ROLES {
                 let style = theme.style(*role);

@@ -15,7 +15,7 @@ pub use crate::aliases::view_context::*;
 pub struct ViewContext<'a> {
     /// The state of the run at the cursor.
     pub run: &'a Run,
-    /// The observation up to the cursor.
+    /// The observed state of the run up to the timeline cursor.
     pub seen: &'a Observation,
     /// The observation up to the furthest simulated time, for views that look ahead, such as the timeline.
     pub known: &'a Observation,
@@ -33,7 +33,7 @@ pub struct ViewContext<'a> {
     pub raw: bool,
     /// The filter for the view's lines.
     pub filter: &'a TextFilter,
-    /// Whether an exercise has open questions that the scenario's bookmarks would answer.
+    /// Whether an exercise has unanswered questions whose answers the scenario's bookmarks would reveal.
     pub asks: bool,
 }
 

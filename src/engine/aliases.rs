@@ -1,6 +1,7 @@
 //! Aliases for items renamed since release 0.1.0, by parent module.
 //!
-//! Each parent re-exports its list, hidden from the documentation, so that old paths keep compiling.
+//! Each parent module re-exports its aliases, hidden from the documentation, so that code using the old paths
+//! still compiles.
 
 pub(crate) mod apiserver {
     pub use crate::apiserver::etcd_keys as keys;

@@ -26,6 +26,6 @@ pub use prova_api as api;
 pub use prova_kernel as kernel;
 pub use prova_programs as programs;
 
-// This is the name that releases 0.1.0 and 0.2.0 used.
+// Releases 0.1.0 and 0.2.0 exported the `user_commands` module under the name `kubectl`.
 #[doc(hidden)]
 pub use user_commands as kubectl;

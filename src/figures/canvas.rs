@@ -61,7 +61,7 @@ impl Rect {
         Rect { x: self.x + margin, w: self.w - 2 * margin, ..self }
     }
 
-    /// Equal columns with a gap between them.
+    /// Splits the rectangle into `count` columns of equal width, separated by `gap`.
     pub(super) fn columns(self, count: usize, gap: i32) -> impl Iterator<Item = Rect> {
         let w = (self.w + gap) / to_i32(count).max(1) - gap;
         (0..to_i32(count)).map(move |index| Rect { x: self.x + index * (w + gap), w, ..self })

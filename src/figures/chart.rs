@@ -1,4 +1,5 @@
-//! The chart of an autoscaler: the load, its metric against the target, the pods, and its formula.
+//! The autoscaler chart, which shows the load, the current and target metric values, the pods, and the
+//! scaling formula.
 
 use std::fmt::Write as _;
 

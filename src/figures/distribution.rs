@@ -16,7 +16,7 @@ use crate::texts::{Key as _, Lang, localize_decimal};
 
 use axis::Axis;
 
-/// Distributions of one quantity, on one axis.
+/// A chart that plots several distributions of the same quantity on a shared axis.
 #[derive(Clone, Debug, Default)]
 pub struct DistributionChart {
     pub title: String,

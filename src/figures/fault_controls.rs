@@ -112,7 +112,8 @@ pub(super) fn uplink_toggle(
     )
 }
 
-/// Deletes a pod that the API server still has. The first one is also offered under the key `pod`.
+/// Returns a toggle that deletes a pod that still exists in the API server. The first such toggle is also
+/// registered under the key `pod`.
 pub(super) fn delete_pod_toggle(
     canvas: &mut SvgCanvas,
     cx: &ViewContext<'_>,

@@ -147,7 +147,7 @@ pub(super) fn draw_machine(canvas: &mut SvgCanvas, node: &NodeView, rect: Rect, 
     if beside + text_width(note, true) <= x - 10 {
         canvas.draw_text("s c", (beside, rect.y + 19), rect.w, note);
     } else if !note.is_empty() {
-        // The line keeps the note from reading as the label of the pod above it.
+        // Draw a separator so that the note is not mistaken for the label of the pod above it.
         let top = rect.bottom() - 21;
         canvas.draw_line("wire", (rect.x, top), (rect.right(), top));
         canvas.draw_text("m s c", (rect.center_x(), rect.bottom() - 6), rect.w - 8, note);

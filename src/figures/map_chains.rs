@@ -47,7 +47,7 @@ impl ChainItem<'_> {
     }
 }
 
-/// Returns the bottom y of the picture.
+/// Draws the map layer and returns the y coordinate of its bottom edge.
 pub(super) fn draw(
     canvas: &mut SvgCanvas,
     cx: &ViewContext<'_>,
@@ -89,7 +89,7 @@ pub(super) fn draw(
     top + 92
 }
 
-/// Returns the bottom y of the chain.
+/// Draws an object with its sources and sinks, and returns the y coordinate of the bottom edge.
 fn draw_chain(
     canvas: &mut SvgCanvas,
     cx: &ViewContext<'_>,
@@ -180,7 +180,7 @@ fn layout_vertical(
     })
 }
 
-/// The wide layout: from left to right, each side centred on the others.
+/// Lays out the items from left to right for wide screens, with the columns vertically centred.
 fn layout_horizontal(
     canvas: &SvgCanvas,
     sides: &[Vec<ChainItem<'_>>; 3],
@@ -202,7 +202,8 @@ fn layout_horizontal(
     rects
 }
 
-/// The path between an item and the chain's object, in the direction of the flow, and a point on it.
+/// Returns the connector path between an item and the central object, oriented in the direction of flow,
+/// along with a point on that path.
 fn connector_path(narrow: bool, center: Rect, item: Rect, is_source: bool) -> (String, Point) {
     let (y, trunk) = (item.y + item.h / 2, center.x + 18);
     if narrow {

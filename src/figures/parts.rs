@@ -157,7 +157,7 @@ pub(super) fn draw_pods(
     let (rects, end) = layout_pods(cluster, node, area, canvas.lang);
     for (pod, rect) in node.pods.iter().zip(rects) {
         let (tone, note) = pod_state(pod, cluster, canvas.lang);
-        // On a dead machine, clicks go to the machine.
+        // If the machine is down, clicking a pod activates the machine's toggle instead.
         let toggle = (pod.look != PodDisplayState::Gone)
             .then(|| fault_controls::delete_pod_toggle(canvas, cx, &pod.target));
         canvas.open_group(tone, toggle.flatten());

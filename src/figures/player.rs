@@ -37,20 +37,20 @@ pub struct Player {
 #[derive(Clone, Copy, Debug)]
 pub struct RenderOptions {
     pub lang: Lang,
-    /// The layout for a phone.
+    /// Whether to use the narrow layout for phone screens.
     pub narrow: bool,
     /// The minimum height of the variable part, so that the page does not jump.
     pub reserved_height: i32,
 }
 
-/// A figure at one moment.
+/// A rendered frame of a figure at a single point in time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FigureFrame {
     pub svg: String,
     pub headline: String,
     /// The text below the headline.
     pub detail: String,
-    /// The text alternative.
+    /// The frame's alt text, for screen readers.
     pub text: String,
     /// The formatted time.
     pub clock: String,
@@ -63,13 +63,14 @@ pub struct FigureFrame {
     pub steps: Vec<String>,
 }
 
-/// Actions in the same millisecond are one nanosecond apart; `order` is the index among them.
+/// Computes the virtual time of an action. Actions in the same millisecond are spaced one nanosecond apart,
+/// and `order` is this action's index among them.
 fn action_time(millis: u64, order: usize) -> SimTime {
     SimTime::from_nanos(millis.saturating_mul(1_000_000).saturating_add(order as u64))
 }
 
 impl Player {
-    /// Begins a run for a figure.
+    /// Starts the simulation run that a figure displays.
     ///
     /// Errors: the kind or layer is unknown, or does not suit the scenario.
     pub fn new(mut plan: Plan, spec: &FigureSpec, lang: Lang) -> Result<Player, String> {
@@ -128,7 +129,7 @@ impl Player {
         has_arrived.then_some(()).ok_or_else(|| FigureError::TooLong.text(lang).to_owned())
     }
 
-    /// Draws the figure at a time \[ms\].
+    /// Renders the figure at the given time, in milliseconds.
     ///
     /// Errors: the time is outside the figure's range, or that range is outside the scenario.
     pub fn render_frame(
@@ -190,7 +191,7 @@ impl Player {
     }
 }
 
-/// Slower playback shows more decimals.
+/// Formats the clock display, using more decimal places at slower playback speeds.
 fn format_clock(lang: Lang, at: Span, spec: &FigureSpec) -> String {
     let (secs, millis) = (at.as_secs(), at.as_millis() % 1_000);
     let point = if lang == Lang::Tr { ',' } else { '.' };
@@ -201,7 +202,8 @@ fn format_clock(lang: Lang, at: Span, spec: &FigureSpec) -> String {
     }
 }
 
-/// The actions as steps of a scenario, each at the nanosecond in which it took effect.
+/// Formats the reader's actions as scenario steps, each timestamped with the exact nanosecond at which it
+/// took effect.
 fn format_steps(actions: &UserActions, until: SimTime) -> Vec<String> {
     let past = actions.iter().filter(|(at, _)| *at <= until);
     past.map(|(at, action)| format!("(at: \"{}\", do: {})", format_seconds(at), action.words))

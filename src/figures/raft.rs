@@ -20,7 +20,7 @@ pub(super) const KIND: FigureKind =
     FigureKind { name: "raft", view: "raft", fits: supports_scenario, draw };
 
 const RADIUS: i32 = 43;
-/// The centres of three members, and of five.
+/// The centre positions of the etcd members in the three-member and five-member layouts.
 const THREE_MEMBER_LAYOUT: &[Point] = &[(165, 56), (56, 236), (274, 236)];
 const FIVE_MEMBER_LAYOUT: &[Point] = &[(165, 54), (276, 150), (240, 296), (90, 296), (54, 150)];
 
@@ -254,7 +254,7 @@ fn with_arrow(label: &str, from: Point, to: Point) -> String {
     if dx < 0 { format!("{arrow}\u{fe0e} {label}") } else { format!("{label} {arrow}\u{fe0e}") }
 }
 
-/// Draws the tail of each member's log. Returns the bottom y.
+/// Draws the most recent entries in each member's log and returns the y coordinate of the bottom edge.
 fn draw_logs(canvas: &mut SvgCanvas, election: &ElectionPicture, area: Rect) -> i32 {
     const CELL: i32 = 30;
     let (lang, left) = (canvas.lang, area.x + 54);

@@ -21,13 +21,14 @@ const ITEMS_MAX: usize = 12;
 const SPEC_BYTES_MAX: usize = 16_000;
 /// The delay between a toggle's steps, so that each takes effect before the next.
 const STEP_GAP_MILLIS: u64 = 300;
-/// A fault near the end of the slider extends it by this much playback time.
+/// When a fault is injected near the end of the time slider, the slider is extended by this many seconds of
+/// playback.
 const EXTENSION_SECS: u64 = 15;
 
 /// The figures of a page.
 #[derive(Debug, Default)]
 pub struct Figures {
-    /// Keyed by scenario and kind; the most recently used is last.
+    /// The cached players, keyed by scenario and figure kind. The most recently used player is last.
     players: Vec<((String, String), Player)>,
 }
 

@@ -95,7 +95,7 @@ fn draw_runtime_stack(
     canvas.close_group();
     parts::draw_process(canvas, upper, kubelet, "");
     parts::draw_process(canvas, lower, runtime, "");
-    // Simplified: one box represents all shims; really each pod has its own.
+    // Simplified: one box represents all shims, although on a real node each pod has its own shim.
     // Source: containerd/containerd:core/runtime/v2/README.md
     if !node.pods.is_empty() {
         canvas.draw_line(

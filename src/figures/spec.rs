@@ -19,19 +19,19 @@ pub struct FigureSpec {
     /// The short name of a built-in scenario.
     pub scenario: String,
     pub kind: String,
-    /// The map's layer; empty for the machines.
+    /// The name of the map layer to display. If empty, the map shows the machines.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub layer: String,
     /// Where the time slider begins.
     pub from: u64,
     /// Where the time slider ends.
     pub until: u64,
-    /// The virtual time that passes in one second of playing.
+    /// The amount of virtual time that elapses per second of playback.
     pub pace: u64,
     /// The key prefixes that a `store` figure displays.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub keys: Vec<String>,
-    /// The keys of the faults that get a button. Repairs always get one.
+    /// The keys of the faults to show as buttons. Buttons that clear a fault are always shown.
     pub buttons: Vec<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub switches: Vec<Switch>,
@@ -70,7 +70,7 @@ impl FigureSpec {
         })
     }
 
-    /// How long a message stays in the picture: about as long as its animation takes.
+    /// Returns how long a message remains visible, which is roughly the duration of its animation.
     pub(super) fn message_lifetime(&self) -> Span {
         Span::millis(self.pace.clamp(2, 60_000) / 2)
     }

@@ -103,7 +103,8 @@ fn draw_members(
     text
 }
 
-/// Highlights the most recently written key. Returns the bottom y.
+/// Draws the table of keys, highlighting the most recently written one. Returns the y coordinate of the
+/// bottom edge.
 fn draw_key_table(canvas: &mut SvgCanvas, keys: &[StoredKey], top: i32) -> i32 {
     let (lang, page, h) = (canvas.lang, canvas.page, if canvas.narrow { 40 } else { 26 });
     canvas.draw_text("q", (page.x + 8, top + 13), 200, W::Key.text(lang));

@@ -6,7 +6,7 @@
 const FONT_SIZE: i32 = 13;
 pub(super) const LINE_HEIGHT: i32 = 16;
 
-/// The width of a text \[px\].
+/// Returns the width of the text in pixels.
 pub(super) fn text_width(text: &str, is_bold: bool) -> i32 {
     let thousandths = |ch: char| match ch {
         'i' | 'l' | 'j' | 'ı' | 'I' | 'İ' | '\'' => 290,

@@ -58,7 +58,7 @@ impl Acceptor {
     pub(crate) async fn accept(self, listener: TcpListener) {
         while let Ok(permit) = self.connections.clone().acquire_owned().await {
             let Ok((stream, _)) = listener.accept().await else {
-                // Out of file descriptors, until another connection ends.
+                // The process has run out of file descriptors, so wait for another connection to close.
                 sleep(Duration::from_millis(50)).await;
                 continue;
             };
@@ -79,7 +79,7 @@ impl Acceptor {
     }
 }
 
-/// A connection with or without TLS, so that hyper is compiled once.
+/// Abstracts over plain and TLS connections, so that hyper's generic code is compiled only once.
 trait Transport: AsyncRead + AsyncWrite + Unpin + Send {}
 
 impl<T: AsyncRead + AsyncWrite + Unpin + Send> Transport for T {}
@@ -109,7 +109,7 @@ async fn serve_connection(transport: Box<dyn Transport>, shared: Arc<ServerState
 struct Socket {
     stream: TcpStream,
     stalled: Option<Pin<Box<Sleep>>>,
-    /// Held here so that it also covers a connection that became a WebSocket.
+    /// The connection permit. The socket owns it so that it is still held after a WebSocket upgrade.
     _permit: OwnedSemaphorePermit,
 }
 

@@ -1,7 +1,7 @@
 //! Bearer tokens: a random one for each kubeconfig context, and signed service account tokens.
 //!
-//! The simulation is deterministic and so can keep no secret. It issues service account tokens
-//! without a signature; they are signed here on the way out, and verified on the way in.
+//! The simulation is deterministic, so it cannot generate secret keys. It issues unsigned service account
+//! tokens; this module signs them in responses and verifies them in requests.
 
 use std::io;
 
@@ -12,7 +12,7 @@ use ring::hmac;
 use ring::rand::{SecureRandom as _, SystemRandom};
 use serde_json::Value;
 
-/// Replaces a token with an invalid signature in a TokenReview.
+/// The placeholder that is substituted for the token in a TokenReview when its signature is invalid.
 const INVALID: &str = "invalid";
 /// This prefix plus the user name replaces a context's token in a TokenReview.
 const CONTEXT_PREFIX: &str = "context:";
@@ -21,7 +21,7 @@ const CONTEXT_PREFIX: &str = "context:";
 #[derive(Debug)]
 pub(crate) struct Tokens {
     signing_key: hmac::Key,
-    /// Tokens are compared by their HMAC under this key, which ring does in constant time.
+    /// The HMAC key used to compare tokens. The `ring` crate verifies HMACs in constant time.
     comparing_key: hmac::Key,
     contexts: Vec<(String, hmac::Tag)>,
 }
@@ -71,7 +71,7 @@ impl Tokens {
         }
     }
 
-    /// Whether this is the first context, the administrator's.
+    /// Returns whether the credential belongs to the administrator, who has the first kubeconfig context.
     pub(crate) fn is_administrator(&self, credential: &Credential) -> bool {
         let first = self.contexts.first().map(|(user, _)| user);
         matches!(credential, Credential::Context(user) if Some(user) == first)
@@ -150,7 +150,8 @@ impl Tokens {
             ResponseRewrite::Unchanged => {}
             ResponseRewrite::Restore { token: original } => *token = original,
             ResponseRewrite::Sign { subject } => {
-                // The caller was authorized for this account only, whatever the response echoes.
+                // The caller was authorized only for this service account, regardless of which account
+                // appears in the response.
                 let is_authorized =
                     |signed: &&str| token_subject(signed).is_some_and(|claim| claim == subject);
                 let Some(signed) = token.strip_suffix('.').filter(is_authorized) else { return };

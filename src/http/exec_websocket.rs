@@ -31,7 +31,7 @@ const STDOUT: u8 = 1;
 const STDERR: u8 = 2;
 const STATUS: u8 = 3;
 
-/// Switches protocols and sends `result`, an `EXEC_RESULT`.
+/// Upgrades the connection to a WebSocket and sends `result`, which is an `EXEC_RESULT`.
 ///
 /// SPDY is rejected only here, after the API has answered: when a WebSocket upgrade fails, kubectl
 /// tries SPDY and prints that second error, which must still be the API's own.
@@ -73,7 +73,7 @@ pub(crate) fn upgrade(
         .map_err(|error| internal(error.to_string()))
 }
 
-/// The messages for the streams that the query asks for.
+/// Builds the WebSocket messages for the output streams requested in the query string.
 fn channel_messages(result: &Value, query: &str) -> Vec<Vec<u8>> {
     // Source: kubernetes/apimachinery:pkg/runtime/conversion.go `Convert_Slice_string_To_bool`.
     let is_enabled = |name: &str| {

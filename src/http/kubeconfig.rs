@@ -44,7 +44,7 @@ impl Kubeconfig {
         Kubeconfig { server, clock, authority, users }
     }
 
-    /// The file's text, with a context for each user, named like the user.
+    /// Serializes the kubeconfig as YAML. Each user has a context with the same name as the user.
     pub fn to_yaml(&self) -> String {
         let (mut contexts, mut users) = (String::new(), String::new());
         for (user, token) in &self.users {

@@ -15,7 +15,8 @@
 //! | `kubeconfig` `loopback_client` | the file that clients read; a blocking client |
 //! | `server_limits` | all server limits |
 //!
-//! Invariant: no secret leaves this package in a request, so none reaches a saved session.
+//! Invariant: requests passed out of this crate contain no secrets, so secrets never appear in a saved
+//! session.
 
 mod accept_connections;
 mod bearer_tokens;

@@ -61,7 +61,8 @@ impl ListeningPort {
 
 fn bind(address: SocketAddr) -> io::Result<TcpSocket> {
     let socket = TcpSocket::new_v4()?;
-    // On Unix, earlier connections would block the port. On Windows the option means sharing it.
+    // On Unix, `SO_REUSEADDR` keeps earlier connections from blocking the port. On Windows, it would allow
+    // other sockets to share the port.
     socket.set_reuseaddr(cfg!(unix))?;
     socket.bind(address)?;
     Ok(socket)

@@ -28,7 +28,7 @@ pub struct LoopbackClient {
 }
 
 impl LoopbackClient {
-    /// A client for the administrator of a kubeconfig.
+    /// Creates a client that authenticates as the administrator in the kubeconfig.
     ///
     /// Errors: `InvalidInput` when the server is not `https://` with a loopback IP address (a name
     /// could resolve to anything), `InvalidData` when the certificate cannot be read.
@@ -99,7 +99,7 @@ impl LoopbackClient {
         Ok((read_head(&mut reader)?, reader))
     }
 
-    /// A connection for raw bytes. The TLS handshake happens on its first use.
+    /// Opens a TLS connection for sending and receiving raw bytes. The handshake is performed on first use.
     ///
     /// Errors: the connection fails.
     pub fn connect(&self) -> io::Result<StreamOwned<ClientConnection, TcpStream>> {

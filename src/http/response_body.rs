@@ -16,7 +16,8 @@ use crate::server_limits;
 /// limit.
 const LAG_BYTES: usize = 64 << 10;
 
-/// Bytes that count toward two backlogs, the stream's and the server's, until they are dropped.
+/// A chunk of a response body. Until it is dropped, its size counts toward both the stream's backlog and the
+/// server's total backlog.
 #[derive(Debug)]
 pub(crate) struct BodyChunk {
     bytes: Vec<u8>,
@@ -51,7 +52,7 @@ impl StreamSender {
         )
     }
 
-    /// Queues bytes without waiting; false when the client lags too far behind.
+    /// Queues bytes without blocking. Returns false if the client has fallen too far behind.
     pub(crate) fn push(&mut self, bytes: Vec<u8>) -> bool {
         let [backlog, total] =
             self.backlogs.each_ref().map(|counter| counter.load(Ordering::Relaxed));
@@ -65,7 +66,7 @@ impl StreamSender {
         for backlog in &self.backlogs {
             backlog.fetch_add(counted, Ordering::Relaxed);
         }
-        // A client that is gone is reported by its `DisconnectGuard`.
+        // Ignore send errors, because `DisconnectGuard` reports when the client disconnects.
         let _ = self.chunks.send(BodyChunk { bytes, counted, backlogs: self.backlogs.clone() });
         true
     }

@@ -39,7 +39,7 @@ pub enum ServerEvent {
 #[derive(Debug)]
 pub struct HttpServer {
     port: ListeningPort,
-    /// Serves the same requests, and stays open while `port` is closed.
+    /// The control port, which serves the same requests as `port` but stays open when `port` is closed.
     control: Option<ListeningPort>,
     messages: Receiver<OwnerMessage>,
     pending: BTreeMap<u64, Reply>,
@@ -54,7 +54,7 @@ impl HttpServer {
     /// Serves HTTPS with a new CA and a new token per user. The first user is the administrator. Port 0 picks
     /// a free port, as the control port always does.
     ///
-    /// Errors: the port cannot be bound, or the system gives no random numbers or no thread.
+    /// Errors: the port cannot be bound, random number generation fails, or a thread cannot be spawned.
     pub fn start_https(port: u16, users: &[String]) -> io::Result<(HttpServer, Kubeconfig)> {
         let (config, authority) = crate::tls_certificates::generate_tls_config()?;
         let (tokens, issued) = Tokens::generate(users)?;
@@ -183,7 +183,7 @@ impl HttpServer {
     }
 }
 
-/// Ignores the error if the client has disconnected.
+/// Sends a response to the network thread, ignoring the error if the client has disconnected.
 fn send(to: oneshot::Sender<OwnerResponse>, answer: OwnerResponse) {
     let _ = to.send(answer);
 }

@@ -1,4 +1,5 @@
-//! An argument of a diagnostic. Coherence requires its conversions to be in the package of [`Key`].
+//! Defines the argument type for diagnostics. Rust's coherence rules require its conversions to be in the
+//! same crate as [`Key`].
 
 #![warn(missing_docs)]
 

@@ -2,15 +2,15 @@
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum GrammaticalNumber {
-    /// Before the first placeholder, where parentheses are ordinary text.
+    /// No placeholder has been seen yet, so parentheses are treated as ordinary text.
     Unknown,
     Singular,
     Plural,
 }
 
 impl GrammaticalNumber {
-    /// The number after a placeholder with this value. Non-numeric values keep it, so that `{count} {kind}
-    /// object(s)` agrees with the count.
+    /// Returns the grammatical number to use after a placeholder with this value. A non-numeric value keeps
+    /// the number already chosen, so that `{count} {kind} object(s)` agrees with the count.
     pub(super) fn after_value(self, value: &str) -> GrammaticalNumber {
         let value = value.trim();
         if value == "1" {

@@ -1,4 +1,4 @@
-//! Texts about a learner's program that takes part in a run.
+//! Localized messages about a learner's own program when it is used in a simulation run.
 
 #[doc(hidden)]
 pub use crate::aliases::learner_program::*;

@@ -212,7 +212,7 @@ macro_rules! texts {
 
 /// Localizes the decimal separator: `12.5` in English is `12,5` in Turkish.
 ///
-/// `number` is already formatted with a point; grouping is not added.
+/// `number` must already be formatted with a decimal point. Thousands separators are not added.
 pub fn localize_decimal(lang: Lang, number: &str) -> String {
     match lang {
         Lang::Tr => number.replace('.', ","),

@@ -1,4 +1,4 @@
-//! Released names of items that have been renamed since, by parent module.
+//! Aliases that preserve the released names of renamed items, grouped by parent module.
 //!
 //! Each parent re-exports its list, hidden from the documentation, so that old paths keep compiling.
 

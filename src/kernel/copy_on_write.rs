@@ -25,7 +25,8 @@ impl<T> Shared<T> {
         Shared(Arc::new(value))
     }
 
-    /// Whether both point to the same allocation: a cheap check that nothing changed.
+    /// Whether both values point to the same allocation. This is a cheap way to confirm that a value has not
+    /// changed.
     #[inline]
     pub fn is(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.0, &other.0)

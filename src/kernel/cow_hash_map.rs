@@ -1,4 +1,4 @@
-//! A hash table without iteration that is cheap to clone.
+//! A hash map that is cheap to clone and does not support iteration.
 //!
 //! Entries are hashed into shards behind `Arc`s. A clone copies one pointer per shard, and the next write
 //! copies only the affected shard. As with [`FixedMap`](super::FixedMap), the hasher is fixed and the bucket
@@ -17,7 +17,7 @@ const MAX_SHARD_LOAD: usize = 64;
 /// A hash map whose clones share unmodified shards.
 #[derive(Clone, Debug)]
 pub struct SharedMap<K, V> {
-    /// The length is a power of two.
+    /// The shards of the map. The number of shards is always a power of two.
     shards: Vec<Shard<K, V>>,
     len: usize,
 }

@@ -25,7 +25,7 @@ const EAGER_INSERTS: u32 = 1024;
 /// A sorted map from `K` to `V`.
 #[derive(Debug, Clone)]
 pub struct SortedMap<K, V> {
-    /// Sorted and non-empty.
+    /// The chunks in key order. No chunk is empty.
     chunks: Vec<SortedChunk<K, V>>,
     /// Added entries that are not in the chunks yet.
     pending: Chunks<(K, V)>,
@@ -278,7 +278,8 @@ impl<K: Ord + Clone, V: Clone> SortedMap<K, V> {
         self.chunks.partition_point(|chunk| chunk.first.borrow() <= key).saturating_sub(1)
     }
 
-    /// Splits an oversized chunk. Ascending inserts produce full chunks.
+    /// Splits a chunk that has grown too large. If keys are inserted in ascending order, the split leaves the
+    /// earlier chunk full.
     fn split_chunk(&mut self, index: usize, inserted: usize) {
         let items = Arc::make_mut(&mut self.chunks[index].items);
         let at = if inserted + 1 == items.len() { inserted } else { items.len() / 2 };

@@ -10,7 +10,7 @@ use std::hash::Hash;
 
 use rustc_hash::FxBuildHasher;
 
-/// A look-up table without iteration.
+/// A hash map that supports lookups but not iteration.
 #[derive(Clone, Debug)]
 pub struct FixedMap<K, V> {
     map: HashMap<K, V, FxBuildHasher>,

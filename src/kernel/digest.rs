@@ -10,7 +10,8 @@ use std::hash::{Hash, Hasher};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Digest(u64);
 
-/// Odd, with a balanced bit pattern: the fractional part of the golden ratio.
+/// The hash multiplier, taken from the fractional part of the golden ratio. It is odd and has a balanced bit
+/// pattern.
 const MULTIPLIER: u64 = 0x9e37_79b9_7f4a_7c15;
 
 impl Default for Digest {
@@ -105,7 +106,7 @@ impl Hasher for DigestHasher<'_> {
 }
 
 impl fmt::Display for Digest {
-    /// Sixteen hexadecimal digits.
+    /// Formats the digest as sixteen hexadecimal digits.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:016x}", self.0)
     }

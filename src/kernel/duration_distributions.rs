@@ -59,7 +59,7 @@ impl Dist {
     }
 }
 
-/// A sample with mean 1, in units of [`ONE`].
+/// Draws a sample from an exponential distribution with mean 1, in units of [`ONE`].
 fn sample_exponential(stream: &mut Stream) -> u64 {
     let mut offset = 0;
     loop {
@@ -76,7 +76,7 @@ fn sample_exponential(stream: &mut Stream) -> u64 {
     }
 }
 
-/// `median * spread^z` with z standard normal.
+/// Draws a log-normal sample as `median * spread^z`, where `z` follows the standard normal distribution.
 fn sample_log_normal(stream: &mut Stream, median: Span, spread_percent: u32) -> Span {
     let bits = stream.below(512 * ONE);
     let (upper, bits) = (bits >= 256 * ONE, bits % (256 * ONE));

@@ -8,12 +8,13 @@ use super::time::SimTime;
 
 /// An event's sequence number, in send order.
 ///
-/// Also identifies causes. IDs start at 1; 0 means no cause.
+/// Event IDs are also used to refer to the cause of an event. They start at 1, and 0 means that there is no
+/// cause.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct EventId(pub u64);
 
 impl EventId {
-    /// No event: the beginning of a run.
+    /// The ID that represents the absence of an event, used at the beginning of a run.
     pub const NONE: EventId = EventId(0);
 }
 
@@ -45,7 +46,7 @@ pub trait Message: Clone + fmt::Debug {
 /// Why a message did not arrive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DropReason {
-    /// The recipient's incarnation has ended.
+    /// The recipient crashed, so the incarnation that the message was addressed to no longer exists.
     Dead,
     /// A partition separates the two sites.
     Cut,

@@ -1,7 +1,7 @@
 //! The context of an event handler: current time, own address, sending, timers, random numbers and
 //! notes.
 //!
-//! Nothing else is reachable, so a handler cannot touch another actor, a clock or a file.
+//! A handler has access only to this context, so it cannot touch another actor, a system clock or a file.
 
 use super::OrderedMap;
 
@@ -43,7 +43,7 @@ pub enum Detail {
     /// No notes are emitted.
     #[default]
     Nothing,
-    /// Only the notes that a verdict needs, which scales to thousands of nodes.
+    /// Emits only the notes needed to decide whether the run passed. This level scales to thousands of nodes.
     Brief,
     /// All notes.
     Full,
@@ -84,7 +84,8 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
         self.me.slot
     }
 
-    /// The event that is being handled: the cause of everything sent now.
+    /// Returns the ID of the event being handled, which is recorded as the cause of every message that the
+    /// handler sends.
     #[inline]
     pub fn event(&self) -> EventId {
         self.event

@@ -116,7 +116,7 @@ pub struct Links {
     next_cut: u32,
     routes: FixedMap<(SiteId, SiteId), RouteState>,
     streams: FixedMap<(Slot, Slot), StreamState>,
-    /// The few distinct routes that streams use.
+    /// The distinct routes used by streams. There are only a few of them.
     stream_routes: Vec<RouteState>,
     /// Incremented whenever a route may have changed.
     epoch: u32,
@@ -384,7 +384,7 @@ impl Links {
         path
     }
 
-    /// The links along a path, joined into one.
+    /// Combines the links along a path into a single equivalent link.
     fn path_link(&self, path: &[NodeIndex]) -> LinkSpec {
         let edges = path.windows(2).filter_map(|pair| self.graph.find_edge(pair[0], pair[1]));
         edges.fold(LinkSpec::clean(Span::ZERO, Span::ZERO), |sum, edge| sum.chain(self.graph[edge]))

@@ -28,7 +28,7 @@ type EntryPos = (usize, usize);
 /// An ordered map from `K` to `V`.
 #[derive(Clone)]
 pub struct OrderedMap<K, V> {
-    /// Sorted and non-empty.
+    /// The chunks of entries in key order. No chunk is empty.
     chunks: Vec<Vec<(K, V)>>,
     len: usize,
 }
@@ -139,7 +139,7 @@ impl<K, V> OrderedMap<K, V> {
         if entries.len() < MAX_CHUNK_LEN {
             return (chunk, index);
         }
-        // Ascending inserts produce full chunks.
+        // Keep chunks full when keys are inserted in ascending order.
         let is_last = chunk + 1 == self.chunks.len() && index == MAX_CHUNK_LEN;
         let half = if is_last { MAX_CHUNK_LEN } else { MAX_CHUNK_LEN / 2 };
         let rest = self.chunks[chunk].split_off(half);

@@ -140,7 +140,8 @@ impl<T> Queue<T> {
         index
     }
 
-    /// Puts an entry into the bucket of its highest differing digit.
+    /// Inserts an entry into the bucket for the highest digit in which its time differs from the last popped
+    /// time.
     #[inline]
     fn insert_into_bucket(&mut self, entry: BucketEntry) {
         let Some(bit) = (entry.at ^ self.last).checked_ilog2() else {

@@ -28,13 +28,14 @@ impl Purpose {
 #[derive(Clone, Debug)]
 pub struct RandomStreams {
     seed: u64,
-    /// Streams by slot; a slot has few purposes, so a short list beats a map.
+    /// The random streams of each actor, indexed by slot. An actor has only a few streams, so a short list is
+    /// faster than a map.
     streams: Vec<Vec<(Purpose, Stream)>>,
     /// The link streams by slot, stored separately because every sent message uses one.
     links: Vec<Option<Stream>>,
 }
 
-/// One stream of random numbers; integers only.
+/// A stream of random numbers. It generates only integers.
 #[derive(Clone, Debug)]
 pub struct Stream(ChaCha8Rng);
 

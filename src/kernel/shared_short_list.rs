@@ -127,7 +127,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn cleared_list_equals_the_default() {
+    fn clear_empties_the_list_without_affecting_clones() {
         let mut list: SharedList<u8> = vec![1].into();
         let before = list.clone();
         list.clear();

@@ -216,7 +216,7 @@ impl<W: World> Sim<W> {
         self.advance_to(until);
     }
 
-    /// Moves the clock to `at` when nothing is due before it.
+    /// Advances the clock to `at`, provided that no event is due before that time.
     pub fn advance_to(&mut self, at: SimTime) {
         let idle = self.core.queue.next_at().is_none_or(|next| next >= at);
         if idle && self.core.livelock.is_none() {
@@ -229,7 +229,7 @@ impl<W: World> Sim<W> {
         self.inject_because(EventId::NONE, to, msg)
     }
 
-    /// Like `inject`, with an intervention as the message's cause.
+    /// Like `inject`, but records an external intervention as the cause of the message.
     pub fn inject_because(&mut self, cause: EventId, to: Slot, msg: impl Into<W::Msg>) -> EventId {
         let outside = ActorId { slot: Slot::OUTSIDE, life: 0 };
         let to = self.core.address(to);

@@ -244,7 +244,7 @@ impl Span {
 }
 
 impl fmt::Display for SimTime {
-    /// Seconds with three decimals: `12.500s`.
+    /// Formats the time in seconds with three decimal places, such as `12.500s`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let millis = self.as_nanos() / 1_000_000;
         write!(f, "{}.{:03}s", millis / 1_000, millis % 1_000)

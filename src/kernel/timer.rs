@@ -4,7 +4,7 @@ use super::Cx;
 use super::event::{KernelNote, Message};
 use super::time::Span;
 
-/// Identifies one arming of a [`Timer`]. Only the latest token is valid.
+/// A token that is issued each time a [`Timer`] is started. Only the most recent token is valid.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TimerToken(pub u32);
 

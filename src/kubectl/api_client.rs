@@ -20,7 +20,7 @@ pub(crate) const VERSION: &str = "v1.34.3";
 /// The number of times client-go retries after `Retry-After`.
 const RETRIES_MAX: u32 = 10;
 
-/// Appends the parameters that are not empty.
+/// Appends the non-empty query parameters to a URL.
 pub(crate) fn with_query(target: &str, parameters: &[(&str, &str)]) -> String {
     let mut target = target.to_owned();
     for (name, value) in parameters.iter().filter(|(_, value)| !value.is_empty()) {
@@ -35,7 +35,8 @@ pub(crate) fn decode(body: &[u8]) -> Result<Value> {
         .or_else(|error| fail(format!("cannot decode the response: {error}")))
 }
 
-/// The items of a list, each with the `apiVersion` and `kind` that the server leaves out.
+/// Returns the items of a list response, adding the `apiVersion` and `kind` fields that the server omits from
+/// each item.
 pub(crate) fn into_list_items(mut list: Value) -> Vec<Value> {
     let kind = list.text("kind").strip_suffix("List").unwrap_or_default().to_owned();
     let api_version = list.text("apiVersion").to_owned();

@@ -37,7 +37,7 @@ impl Flag {
         })
     }
 
-    /// The flags that a verb accepts.
+    /// Returns the flags that a kubectl subcommand accepts.
     pub(crate) fn for_verb(verb: Option<&Verb>) -> Vec<Flag> {
         let verb_flags = verb.map_or(&[][..], |verb| verb.flags);
         verb_flags.iter().copied().chain([GLOBAL_FLAGS]).flat_map(Flag::parse_list).collect()
@@ -76,11 +76,11 @@ fn parse_bool(text: &str) -> Option<bool> {
 /// A parsed command line.
 #[derive(Debug)]
 pub(crate) struct KubectlArgs {
-    /// The verb's words, such as `rollout status`, or those of a group, such as `rollout`.
+    /// The full name of the subcommand, such as `rollout status`, or of the command group, such as `rollout`.
     pub(crate) path: String,
     /// The subcommand, or `None` if the path names only a command group.
     pub(crate) verb: Option<&'static Verb>,
-    /// The words that are not flags, including those after `--`.
+    /// The positional arguments, including any that follow `--`.
     pub(crate) operands: Vec<String>,
     /// The number of operands before `--`.
     pub(crate) dash: Option<usize>,
@@ -251,7 +251,7 @@ impl KubectlArgs {
         self.operands.split_at(self.dash.unwrap_or(self.operands.len()))
     }
 
-    /// Fails with a message and a pointer to the verb's help.
+    /// Returns a usage error that contains `message` and refers the user to the subcommand's help.
     pub(crate) fn usage_error<T>(&self, message: impl AsRef<str>) -> Result<T> {
         let (message, command) = (message.as_ref(), self.command_name());
         fail(format!("{message}\nSee '{command} -h' for help and examples"))

@@ -15,8 +15,8 @@ const TYPES: &str = "clusterrolebindings clusterroles configmaps,cm cronjobs,cj 
 
 /// Returns the completions for the last word, which may be empty. Each replaces the entire word.
 ///
-/// `words` follow `kubectl`. `names` lists the objects of a resource type, given by its plural, in
-/// a namespace; for a custom type it gets the spelling that was typed.
+/// `words` contains the arguments after `kubectl`. The `names` callback lists the objects of a resource type
+/// in a namespace. It receives the type's plural name or, for a custom type, the name as the user typed it.
 pub fn complete(words: &[String], names: &dyn Fn(&str, &str) -> Vec<String>) -> Vec<String> {
     let (last, before) = words.split_last().map_or(("", words), |(last, rest)| (last, rest));
     let (path, rest) = find_verb(before);

@@ -5,7 +5,8 @@
 //! [`Context::repeat`] replaces the answers of finished iterations with the loop's state, so the cost of a
 //! step stays constant.
 //!
-//! Invariant: a verb depends only on its arguments and on what its context returns.
+//! Invariant: a subcommand's behavior depends only on its arguments and on the values returned by its
+//! context.
 
 use std::any::Any;
 use std::collections::BTreeSet;
@@ -47,7 +48,7 @@ impl ReplayState {
     }
 }
 
-/// Gives a verb access to its arguments, output and I/O.
+/// Gives a kubectl subcommand access to its arguments, output streams and I/O operations.
 pub(crate) struct Context<'a> {
     pub(crate) args: &'a KubectlArgs,
     pub(crate) replay: &'a mut ReplayState,

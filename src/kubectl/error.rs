@@ -12,7 +12,7 @@ use crate::json_field_access::Json;
 
 pub(crate) type Result<T = ()> = std::result::Result<T, Error>;
 
-/// The reason a verb stopped: a failure or a suspension.
+/// The reason that a subcommand stopped: it either failed or was suspended to wait for I/O.
 #[derive(Clone, Debug)]
 pub(crate) enum Error {
     /// The command is suspended until an I/O request completes. This is not a failure; see [`Catch`].
@@ -25,7 +25,8 @@ pub(crate) enum Error {
     Many(Vec<Error>),
 }
 
-/// Separates failures, which a verb may handle, from a suspension, which it must pass on.
+/// Distinguishes failures, which a subcommand may handle, from I/O suspensions, which it must propagate to
+/// its caller.
 pub(crate) trait Catch<T> {
     fn catch_failure(self) -> Result<Result<T>>;
     /// Replaces the message of a failure.

@@ -7,7 +7,7 @@ pub(crate) const SECOND_NANOS: i64 = 1_000_000_000;
 
 pub(crate) use prova_protocol::go_formatting::quote;
 
-/// Escapes the characters with which object data could control the terminal.
+/// Escapes terminal control characters, so that object data cannot manipulate the terminal.
 pub(crate) fn escape_terminal(text: &str) -> String {
     text.replace('\x1b', "^[").replace('\r', "\\r")
 }
@@ -57,7 +57,7 @@ pub(crate) fn format_duration(nanos: i64) -> String {
     format!("{sign}{}", Span::nanos(nanos.unsigned_abs()).to_go_string())
 }
 
-/// The time since an RFC 3339 timestamp, as in the column AGE.
+/// Formats the time elapsed since an RFC 3339 timestamp, as shown in the `AGE` column.
 pub(crate) fn format_age(timestamp: &str, now_nanos: i64) -> String {
     let Some((seconds, nanos)) = time::parse(timestamp) else { return "<unknown>".to_owned() };
     let timestamp_nanos = seconds.saturating_mul(SECOND_NANOS).saturating_add(nanos.into());

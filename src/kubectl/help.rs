@@ -6,7 +6,7 @@ use crate::go_formatting::{join, quote};
 use crate::tab_writer;
 use crate::verbs::{self, UNSUPPORTED, VERBS};
 
-/// The help of a verb, of a group of verbs, or of kubectl.
+/// Returns the help text for a subcommand, a command group, or kubectl itself.
 pub(crate) fn help_text(args: &KubectlArgs) -> String {
     let mut text = String::new();
     if let Some(verb) = args.verb {

@@ -10,7 +10,7 @@ use crate::context::{Context, ReplayState};
 use crate::error::Error;
 use crate::help;
 
-/// One command line in progress. A clone continues independently from the same point.
+/// A running kubectl command. A clone continues independently from the same point.
 #[derive(Clone, Debug)]
 pub struct Invocation {
     arguments: Arc<KubectlArgs>,
@@ -57,11 +57,11 @@ pub enum IoRequest {
 pub enum IoReply {
     /// Starts the invocation.
     Start,
-    /// A response, or the head of a stream.
+    /// An HTTP response, or the status and headers of a streaming response.
     Response(Response),
     /// The connection was refused.
     Refused,
-    /// Bytes of the open stream.
+    /// Data that was read from the open stream.
     Data(Vec<u8>),
     /// The stream has ended.
     End,
@@ -88,7 +88,7 @@ impl Invocation {
         Ok(Invocation { arguments, replay: ReplayState::default(), exit_code: None })
     }
 
-    /// Runs until the next I/O request. The first answer must be [`IoReply::Start`].
+    /// Runs the command until its next I/O request. The first call must pass [`IoReply::Start`].
     pub fn resume(&mut self, now_unix_nanos: i64, answer: IoReply) -> InvocationStep {
         if let Some(code) = self.exit_code {
             return InvocationStep {
@@ -119,7 +119,7 @@ impl Invocation {
         InvocationStep { stdout, stderr, need }
     }
 
-    /// The files and folders that the command line names.
+    /// Returns the files and directories specified on the command line.
     pub fn referenced_files(&self) -> Vec<String> {
         let args = &self.arguments;
         let file_flags = ["filename", "from-env-file", "patch-file", "cert", "key"];

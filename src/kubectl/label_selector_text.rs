@@ -15,7 +15,7 @@ pub(crate) fn format_labels_or_none(labels: &Value) -> String {
     non_empty_or(&format_labels(labels), "<none>").to_owned()
 }
 
-/// A `LabelSelector` in the syntax of `-l`.
+/// Formats a `LabelSelector` in the syntax accepted by the `-l` flag.
 pub(crate) fn format_selector(selector: &Value) -> String {
     let equal = selector.pairs("matchLabels").into_iter();
     let mut terms: Vec<_> = equal.map(|(key, value)| (key, format!("{key}={value}"))).collect();

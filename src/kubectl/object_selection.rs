@@ -1,4 +1,4 @@
-//! The objects that a command line names by type, name, selector or file.
+//! Finds the objects that the command line specifies by type, name, selector or file.
 //!
 //! Source: kubernetes/cli-runtime:pkg/resource/builder.go.
 
@@ -23,7 +23,7 @@ pub(crate) struct ResourceInfo {
     pub(crate) resource: Arc<ApiResource>,
     pub(crate) namespace: String,
     pub(crate) name: String,
-    /// The source file, or empty.
+    /// The file that the object was read from. Empty if the object did not come from a file.
     pub(crate) source: String,
     pub(crate) object: Value,
 }
@@ -53,12 +53,12 @@ impl ResourceInfo {
 pub(crate) struct ObjectSelection {
     pub(crate) items: Vec<ResourceInfo>,
     pub(crate) errors: Vec<Error>,
-    /// The command line names exactly one object.
+    /// Whether the command line specifies exactly one object.
     pub(crate) is_single: bool,
 }
 
 impl ObjectSelection {
-    /// Whether `item` is the first of [`ObjectSelection::items`] itself.
+    /// Whether `item` is the first element of [`ObjectSelection::items`], compared by address.
     pub(crate) fn is_first(&self, item: &ResourceInfo) -> bool {
         self.items.first().is_some_and(|first| std::ptr::eq(first, item))
     }
@@ -67,9 +67,10 @@ impl ObjectSelection {
 #[derive(Clone, Copy, Default)]
 pub(crate) struct SelectOptions<'a> {
     pub(crate) operands: &'a [String],
-    /// A type without a name or a selector means all of its objects.
+    /// Whether a resource type given without a name or selector selects all objects of that type.
     pub(crate) lists_by_default: bool,
-    /// Do not fetch named objects: those from files are used as written, and others are null.
+    /// Whether to skip fetching the specified objects from the server. Objects from files are then used as
+    /// written, and all others are null.
     pub(crate) is_offline: bool,
     /// Keep a list as one item instead of flattening it.
     pub(crate) keeps_lists: bool,
@@ -294,7 +295,7 @@ impl Context<'_> {
         Ok(into_list_items(list).into_iter().map(to_item).collect())
     }
 
-    /// The objects in the files of `-f`, filtered by `-l`.
+    /// Loads the objects from the files given with `-f` and filters them by the `-l` selector.
     fn load_manifests(&mut self, selector: &str) -> Result<ObjectSelection> {
         let (mut documents, mut selection) = (Vec::new(), ObjectSelection::default());
         let paths = self.args.get_list("filename");

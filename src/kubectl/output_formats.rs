@@ -10,7 +10,7 @@ use crate::go_formatting::{non_empty_or, quote};
 use crate::json_field_access::{Json, go_json};
 use crate::resource_discovery::qualified_name;
 
-/// The flags of a verb that prints objects.
+/// The flags shared by subcommands that print objects.
 pub(crate) const FLAGS: &str =
     "o/output= template= allow-missing-template-keys show-managed-fields";
 
@@ -19,7 +19,7 @@ const FORMATS: &str = "go-template,go-template-file,json,jsonpath,jsonpath-as-js
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum PrintFormat {
-    /// No `-o`: prints the name and the operation.
+    /// The default format when `-o` is not given. It prints the object's name and the operation performed.
     Report,
     Name,
     Json,
@@ -35,7 +35,8 @@ pub(crate) struct Printer {
     pub(crate) dry_run: DryRun,
     allows_missing_keys: bool,
     shows_managed_fields: bool,
-    /// Whether JSON has the field order of Go's types, as for objects that kubectl builds itself.
+    /// Whether JSON output follows the field order of the Go structs, as it does for objects that kubectl
+    /// generates.
     pub(crate) is_typed: bool,
 }
 
@@ -118,13 +119,14 @@ impl Printer {
         self.dry_run == DryRun::Client
     }
 
-    /// Prints an object; without `-o`, its name and `operation`.
+    /// Prints an object in the selected format. If `-o` is not given, prints only the object's name and
+    /// `operation`.
     pub(crate) fn print(&self, cx: &mut Context<'_>, object: &Value, operation: &str) -> Result {
         let text = self.render(object, operation)?;
         cx.print(text)
     }
 
-    /// Like [`Printer::print`], for one of several objects: YAML documents get a separator.
+    /// Like [`Printer::print`], but for one object in a sequence. Prints a separator between YAML documents.
     pub(crate) fn print_next(
         &self,
         cx: &mut Context<'_>,

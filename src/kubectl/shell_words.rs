@@ -1,6 +1,7 @@
 //! Splits a command line into words, as a shell does.
 
-/// The words of a line, with quotes and backslashes resolved and a leading `kubectl` or `k` dropped.
+/// Splits a command line into arguments, processing quotes and backslashes and removing a leading `kubectl`
+/// or `k`.
 ///
 /// ```
 /// let words = prova_kubectl::split("kubectl get pods -l 'app in (a, b)'");

@@ -69,7 +69,8 @@ impl TablePrinter {
     }
 }
 
-/// The response as a table. Objects that the server did not convert get a name and an age.
+/// Converts a response to a table. If the server returned plain objects, the table shows their names and
+/// ages.
 pub(crate) fn as_table(response: &Value, now_nanos: i64) -> Value {
     if response.text("kind") == "Table" {
         return response.clone();
@@ -99,7 +100,8 @@ pub(crate) fn relaxed_jsonpath(path: &str) -> Result<String> {
     Ok(format!("{{.{}}}", inner.strip_prefix('.').unwrap_or(inner)))
 }
 
-/// The titles and paths of `-o custom-columns`; `None` for another format.
+/// Parses the column headers and paths given with `-o custom-columns`. Returns `None` for any other output
+/// format.
 pub(crate) fn parse_custom_columns(cx: &mut Context<'_>) -> Result<Option<Vec<(String, String)>>> {
     let output = cx.args.get_str("output");
     let (format, spec) = output.split_once('=').unwrap_or((output, ""));

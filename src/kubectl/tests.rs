@@ -332,7 +332,8 @@ fn every_verb_has_help_and_no_duplicate_flags() {
                 .stdout
                 .starts_with(verb.summary)
         );
-        // The `--user` of a binding hides the global flag, as in kubectl.
+        // As in kubectl, the `--user` flag for creating a role binding shadows the global flag of the same
+        // name.
         let mut flags = Flag::for_verb(Some(verb));
         flags.retain(|flag| flag.name != "user");
         for flag in &flags {

@@ -62,7 +62,7 @@ impl Context<'_> {
 
     /// Watches one object until `check` is satisfied. Returns false on timeout.
     ///
-    /// Like an informer, it lists again when the watch ends or cannot be opened.
+    /// Like an informer, this function lists the object again if the watch ends or cannot be opened.
     pub(crate) fn await_object(
         &mut self,
         collection: &str,

@@ -20,7 +20,7 @@ pub(super) struct UnresponsiveTracker {
 #[derive(Clone, Copy, Debug)]
 struct FaultPeriod {
     fact: FactId,
-    /// Whether this is a network fault, which an unnamed `heal` ends.
+    /// Whether this is a network fault. A `heal` step that specifies no fault name ends such faults.
     is_partition: bool,
     ended: Option<SimTime>,
 }
@@ -65,7 +65,7 @@ impl UnresponsiveTracker {
         }
     }
 
-    /// A restart ends the fault in a pod's program.
+    /// Ends any fault that affects a pod's program when the pod restarts.
     pub(super) fn on_pod_restart(&mut self, pod: &ObjectKey, at: SimTime) {
         if let Some(fault) = self.pods.get_mut(pod) {
             fault.ended.get_or_insert(at);

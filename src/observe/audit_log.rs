@@ -71,7 +71,7 @@ fn object_ref(event: &AuditEvent) -> Value {
     )
 }
 
-/// The path of a call: `/apis/apps/v1/namespaces/shop/deployments/web/scale`.
+/// Returns the URL path of an API request, such as `/apis/apps/v1/namespaces/shop/deployments/web/scale`.
 fn request_uri(event: &AuditEvent) -> String {
     let version = event.kind.api_version();
     let mut path = if version.contains('/') { "/apis/" } else { "/api/" }.to_owned() + version;

@@ -212,7 +212,8 @@ impl Metrics {
         }
     }
 
-    /// Served and lost requests of one client, or of all.
+    /// Returns the numbers of served and lost requests for the given client, or for all clients if `client`
+    /// is `None`.
     pub fn requests_of(&self, client: Option<&str>) -> (u64, u64) {
         match client {
             None => self.all_requests(),
@@ -264,7 +265,8 @@ impl Metrics {
         in_window.filter(|(_, _, event)| filter(event)).map(|(_, added, _)| added).sum()
     }
 
-    /// The first matching Event in the window that takes the count above `max`, and its time.
+    /// Returns the first matching Event in the time window that makes the count exceed `max`, along with its
+    /// time.
     pub fn event_beyond(
         &self,
         max: u64,
@@ -292,7 +294,7 @@ impl Metrics {
         self.lease_holders.get(lease).map(ToString::to_string)
     }
 
-    /// Clears the holder of a Lease if it was the crashed process on `host`.
+    /// Clears the recorded holder of a Lease if the holder was the process that crashed on `host`.
     pub fn holder_lost(&mut self, host: &str, lease: &str) {
         let is_on_host = |identity: &Str| {
             identity.strip_prefix(host).is_some_and(|rest| rest.is_empty() || rest.starts_with('_'))
@@ -399,7 +401,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ongoing_leaderless_period_is_counted() {
+    fn total_leaderless_time_includes_the_ongoing_outage() {
         let at = SimTime::from_secs;
         let mut metrics = Metrics::default();
         metrics.record_role(at(1), 1, RaftRole::Leader);
@@ -414,7 +416,7 @@ mod tests {
     }
 
     #[test]
-    fn recent_losses_cover_the_last_ten_requests() {
+    fn recent_loss_count_uses_a_sliding_window_of_ten_requests() {
         let mut counts = RequestCounts::default();
         let mut add = |lost: Option<RequestLost>, times: usize| {
             (0..times).for_each(|_| counts.record_request(SimTime::ZERO, Span::ZERO, lost));

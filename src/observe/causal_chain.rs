@@ -42,7 +42,8 @@ pub fn explain(facts: &Facts, kind: Kind, key: &ObjectKey, at: SimTime) -> Vec<C
     reasons
 }
 
-/// Appends the provisioning of a cloud node's machine as a cause, regardless of later facts.
+/// For a cloud node, appends the provisioning of its machine to the causal chain, even if there are more
+/// recent facts about the node.
 fn append_machine_cause(
     facts: &Facts,
     (name, at): (&str, SimTime),
@@ -63,7 +64,8 @@ fn append_machine_cause(
 
 /// The number of recent facts searched for a rejection that blocks an object.
 const REJECTION_LOOKBACK: usize = 3_000;
-/// The number of recent facts searched for the blocker's status.
+/// The number of recent facts to search for the status of the disruption budget or quota that blocks an
+/// object.
 const BLOCKER_LOOKBACK: usize = 100_000;
 /// The API server's error prefixes for an exhausted quota and for a pod that omits resources required by a
 /// quota.
@@ -98,7 +100,7 @@ pub fn explain_with_blocker(
         return links;
     }
     let mut reasons = build_causal_chain(&observation.facts, rejection);
-    // Find the blocker's latest status; not every change reports it.
+    // Find the latest status of the blocking budget or quota. Not every recorded change includes the status.
     let has_status = |id: &FactId| {
         let fact = observation.facts.get(*id).filter(|fact| fact.is_about(blocker.0, &blocker.1));
         fact.is_some_and(|fact| {
@@ -134,8 +136,8 @@ fn find_no_scale_up_event(
     (0..count).rev().take(REJECTION_LOOKBACK).map(FactId).find(is_match)
 }
 
-/// If the fact is a rejection that affects the object, returns the blocker and whether it is known to still
-/// block.
+/// If the fact records a rejected request that affects the object, returns the budget or quota responsible
+/// and whether it is known to be still blocking.
 fn find_blocker(
     observation: &Observation,
     fact: &Fact,

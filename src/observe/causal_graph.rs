@@ -1,7 +1,7 @@
 //! The causal graph of facts, cheap to clone.
 //!
-//! Every edge is in two linked lists, one for its cause and one for its consequence, as in `petgraph`'s
-//! adjacency lists. Unlike there, clones share the storage.
+//! As in `petgraph`'s adjacency lists, every edge belongs to two linked lists: one for its cause and one for
+//! its consequence. Unlike in `petgraph`, clones of the graph share their storage.
 
 use crate::kernel::Chunks;
 

@@ -220,7 +220,8 @@ impl CommittedState {
         self.ids_of_kind(kind).filter_map(|id| self.get_by_id(id))
     }
 
-    /// The keys of all objects of one kind, sorted; far cheaper than the objects.
+    /// Iterates over the sorted keys of all objects of one kind. This is much cheaper than iterating over the
+    /// objects.
     pub fn keys(&self, kind: Kind) -> impl Iterator<Item = &ObjectKey> {
         self.ids_of_kind(kind).map(|(_, key)| key)
     }
@@ -257,7 +258,7 @@ impl CommittedState {
             .filter_map(|id| self.get_by_id(id))
     }
 
-    /// All objects of one kind, typed.
+    /// Iterates over all objects of the resource type `R`.
     pub fn of<R: Resource>(&self) -> impl Iterator<Item = &R> {
         self.all(R::KIND).filter_map(|object| R::of(object).map(AsRef::as_ref))
     }
@@ -284,7 +285,8 @@ impl CommittedState {
 
     /// The number of ready endpoints of a Service.
     ///
-    /// Endpoints without a port, where no pod port matches `targetPort`, count only for headless Services.
+    /// An endpoint has no port if no pod port matches `targetPort`. Such endpoints are counted only for
+    /// headless Services.
     /// Source: kubernetes/kubernetes:staging/src/k8s.io/endpointslice/utils.go `getEndpointPorts`.
     pub fn ready_endpoints(&self, service: &ObjectKey) -> usize {
         let headless = matches!(self.get(Kind::Service, service), Some(Object::Service(svc)) if svc.spec.is_headless());
@@ -374,7 +376,7 @@ impl CommittedState {
     }
 }
 
-/// Whether a kind is too numerous to store in brief mode.
+/// Whether objects of this kind are too numerous to store when the run is recorded with reduced detail.
 fn is_high_volume(kind: Kind) -> bool {
     matches!(kind, Kind::Event | Kind::Lease)
 }

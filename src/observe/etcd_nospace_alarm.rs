@@ -50,7 +50,8 @@ impl Observation {
         }
     }
 
-    /// The fact that reported the NOSPACE alarm, if it is still active.
+    /// Returns the ID of the fact recorded when etcd raised its NOSPACE alarm, or `None` if the alarm is not
+    /// active.
     #[doc(hidden)]
     pub fn etcd_alarm(&self) -> Option<FactId> {
         self.alarm.raised

@@ -22,7 +22,7 @@ pub struct EtcdctlOperation {
 #[derive(Clone, Debug, Default)]
 pub struct EtcdctlHistory {
     operations: Vec<EtcdctlOperation>,
-    /// The request of each single-request operation.
+    /// The etcd request sent by each command, for commands that send exactly one request.
     requests: Vec<Option<Arc<EtcdRequest>>>,
     sequence: u64,
 }
@@ -33,7 +33,7 @@ impl EtcdctlHistory {
         &self.operations
     }
 
-    /// The single-request commands, with their requests.
+    /// Iterates over the commands that send exactly one etcd request, each paired with that request.
     #[doc(hidden)]
     pub fn requests(&self) -> impl Iterator<Item = (&EtcdctlOperation, &EtcdRequest)> {
         let pairs = self.operations.iter().zip(&self.requests);

@@ -45,7 +45,7 @@ pub struct Fact {
     pub at: SimTime,
     /// The event being handled at the time.
     pub event: EventId,
-    /// The actor that reported it.
+    /// The actor that reported this fact.
     pub actor: Slot,
     /// The change or note.
     pub what: FactKind,
@@ -60,11 +60,12 @@ pub struct Facts {
     /// The facts recorded after pruning was enabled.
     pruned: Option<PrunedFacts>,
     graph: CausalGraph,
-    /// The nearest causing fact of each event, by event ID. Stored as fact ID + 1, or 0 for none.
+    /// For each event ID, the closest fact in that event's chain of causes. Each value is the fact ID plus 1,
+    /// or 0 if there is no such fact.
     event_causes: Chunks<u32, 512>,
     /// Replaces `event_causes` in brief mode, where only events that created a fact have an entry.
     sparse_event_causes: SharedMap<EventId, Option<FactId>>,
-    /// The fact of each revision, encoded like `event_causes`.
+    /// The ID of the fact recorded for each etcd revision, in the same encoding as `event_causes`.
     revisions: Chunks<u32, 512>,
     /// The first revision after an etcd restore, and its index in `revisions`.
     restore_point: (Revision, usize),
@@ -146,7 +147,7 @@ impl Facts {
         self.faults.get(machine).copied()
     }
 
-    /// The nearest fact that caused an event.
+    /// Returns the closest recorded fact in an event's chain of causes.
     pub fn behind(&self, event: EventId) -> Option<FactId> {
         if event == EventId::NONE {
             return None; // external events have no cause in the simulation
@@ -190,7 +191,7 @@ impl Facts {
         }
     }
 
-    /// Propagates the causing fact to an event that is about to be handled.
+    /// Before an event is handled, links it to the fact that caused it.
     pub(super) fn before_event(&mut self, event: &Event<Msg>) {
         if self.brief || self.is_incomplete() {
             return;
@@ -375,7 +376,7 @@ impl Facts {
 }
 
 impl Fact {
-    /// Whether this is a fault that targets `pod` or no specific pods.
+    /// Whether this fact records a fault that either targets `pod` or is not limited to specific pods.
     fn is_fault_affecting(&self, pod: &ObjectKey) -> bool {
         let FactKind::Noted(Note::Fault { pods, .. }) = &self.what else { return false };
         pods.is_empty() || pods.contains(pod)

@@ -49,7 +49,8 @@ pub struct Invariants {
     commit_indexes: OrderedMap<u64, u64>,
     /// The total pod requests on each node: CPU in millicores, memory in bytes, and pods.
     requested: SharedMap<Str, [i64; 3]>,
-    /// Nodes with pods that bypassed the scheduler. There the kubelet rejects pods that do not fit.
+    /// The nodes with pods that bypassed the scheduler. On these nodes, the kubelet rejects pods that do not
+    /// fit.
     directly_bound: SharedMap<Str, ()>,
 }
 

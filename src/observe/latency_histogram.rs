@@ -82,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn percentile_overestimates_by_25_percent_at_a_power_of_two() {
+    fn percentile_returns_upper_bound_of_bucket() {
         let mut latency = Latency::default();
         latency.add(Span::micros(1024));
         latency.add(Span::secs(1));

@@ -40,8 +40,8 @@
 
 #![warn(missing_docs)]
 
-// A separate package, because it runs for every event. The alias keeps its paths the same as in the other
-// packages.
+// This code is a separate package because it runs for every event. The alias lets it use the same module
+// paths as the other packages.
 extern crate self as observe;
 use prova_engine::{api, cluster, etcd, kernel, raft, wire};
 

@@ -22,7 +22,7 @@ use super::timer_names::timer_name;
 
 /// The number of entries per allocation.
 const CHUNK_LEN: usize = 64;
-/// The number of full chunks to keep: about 2,000 deliveries.
+/// The number of full chunks of message deliveries to keep, which is about 2,000 deliveries.
 const DELIVERY_CHUNKS: usize = 31;
 /// The number of full chunks to keep: about 500 calls.
 const CALL_CHUNKS: usize = 8;
@@ -68,7 +68,7 @@ pub struct LoggedCall {
     pub note: Arc<CallNote>,
 }
 
-/// The last deliveries and calls.
+/// A bounded log of the most recent message deliveries and API calls.
 #[derive(Clone, Debug, Default)]
 pub struct MessageLog {
     /// Whether logging is disabled.
@@ -83,7 +83,7 @@ impl MessageLog {
         MessageLog { brief, ..MessageLog::default() }
     }
 
-    /// The last deliveries and losses, oldest first.
+    /// Iterates over the most recently delivered or lost messages, oldest first.
     pub fn deliveries(&self) -> impl DoubleEndedIterator<Item = &Delivery> {
         self.deliveries.iter()
     }

@@ -1,4 +1,4 @@
-//! Decides which changes are reported. Heartbeats are not.
+//! Decides which object changes are significant enough to report. Heartbeat updates are ignored.
 
 use crate::api::{ConditionStatus, Kind, Node, Object, Pod, PodPhase, well_known_constants};
 use crate::cluster::{ActorRole, Directory};
@@ -56,7 +56,7 @@ pub(super) fn is_internal_proxy_note(note: &Note, directory: &Directory) -> bool
         && matches!(directory.role(*slot), Some(ActorRole::Proxy(_)))
 }
 
-/// Whether an object change is worth reporting. Heartbeats are not.
+/// Whether an object change is significant enough to report. Returns false for heartbeat updates.
 pub(super) fn is_notable_change(change: &ObjectChange) -> bool {
     let (Some(old), Some(new)) = (&change.old, &change.new) else {
         return change.kind != Kind::Lease;

@@ -10,7 +10,7 @@ use crate::wire::observer_notes::RequestNote;
 /// The number of consecutive lost requests that counts as an outage. Isolated losses do not.
 const OUTAGE_THRESHOLD: u32 = 5;
 
-/// Human actions and downtime.
+/// Tracks the number of manual commands and the downtime of a service.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct OperatingCostTracker {
     /// The number of commands during setup.

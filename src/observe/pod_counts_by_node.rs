@@ -170,7 +170,7 @@ pub struct PodCountsByNode {
 
 #[derive(Clone, Debug, Default)]
 struct NodePods {
-    /// Sorted by state.
+    /// The node's pod groups, sorted by pod state.
     groups: Vec<PodStateGroup>,
     keys: Shared<OrderedSet<ObjectKey>>,
 }
@@ -206,7 +206,7 @@ impl PodCountsByNode {
         }
     }
 
-    /// Adds a pod to a group. `added` is its key if it is new on the node.
+    /// Adds a pod to a group. If the pod is new on the node, `added` contains the pod's key.
     fn add_pod(
         &mut self,
         node: &Str,
@@ -252,7 +252,7 @@ impl PodCountsByNode {
         if group.pods == 0 {
             entry.groups.remove(index);
         }
-        // A pod that only changed state keeps its key, and is re-added immediately.
+        // If only a pod's state changed, its key stays in the index and the pod is added back immediately.
         if entry.groups.is_empty() && entry.keys.is_empty() {
             self.nodes.remove(node);
             self.names.remove(node);

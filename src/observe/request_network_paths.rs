@@ -58,7 +58,8 @@ impl RequestPaths {
         }
         if let Note::Hop(hop) = &record.note {
             let hops = self.in_flight.entry(hop.request).or_default();
-            // A hop that waited for DNS is reported again with the answer, so replace it.
+            // A hop that waited for a DNS lookup is reported again with the DNS response, so replace the
+            // earlier record.
             let lookup = hops.last().and_then(|last| last.lookup.as_ref());
             if lookup.is_some_and(|lookup| matches!(lookup.answer, DnsAnswer::Awaited)) {
                 hops.pop();

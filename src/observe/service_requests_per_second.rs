@@ -1,4 +1,4 @@
-//! Request counts per second: for the whole run, and by machine for the last seconds.
+//! Counts requests per second over the whole run, with a per-machine breakdown for the last few seconds.
 //!
 //! Stores only two counters per second, plus per-machine counts for the last few seconds.
 
@@ -139,7 +139,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn idle_seconds_count_zero_and_recent_window_excludes_old_requests() {
+    fn requests_are_counted_per_second_and_expire_from_sliding_window() {
         let mut flow = RequestsPerSecond::default();
         let mut record = |at, lost| {
             flow.count_request(SimTime::from_secs(at), lost, Some("n1".into()));

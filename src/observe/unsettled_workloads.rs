@@ -8,7 +8,8 @@ use crate::kernel::{SharedMap, SortedMap};
 use super::committed_state::is_system_pod;
 use super::pod_counts_by_node::{PodHealth, PodState};
 
-/// The sort key of an unscheduled pod: whether the scheduler has not tried it yet, then its creation time.
+/// The sort key of an unscheduled pod. Pods that the scheduler has already tried come first, and ties are
+/// ordered by creation time.
 type PendingKey = (bool, Option<Time>, ObjectKey);
 
 /// The pods and workloads that have not reached their desired state.
@@ -102,7 +103,8 @@ impl Backlog {
         }
     }
 
-    /// Unscheduled pods: first those that the scheduler rejected, oldest first.
+    /// Iterates over the unscheduled pods from oldest to newest, starting with those that the scheduler has
+    /// rejected.
     pub fn waiting(&self) -> impl Iterator<Item = &ObjectKey> {
         self.waiting.keys().map(|(_, _, key)| key)
     }

@@ -22,7 +22,7 @@ enum StorageLocation {
     Container(Uid, Str, i32),
     /// A volume with the lifetime of its pod.
     Pod(Uid, Str),
-    /// On the disk of a machine.
+    /// The data is stored on a machine's local disk.
     Machine(Str),
     /// A network disk or file server.
     Network(Str),
@@ -69,7 +69,8 @@ impl Disks {
         }
     }
 
-    /// The number of orders in each database. With several databases, none has all orders.
+    /// Returns the number of customer orders in each database. If there are several databases, each one holds
+    /// only some of the orders.
     pub fn databases(&self) -> Vec<u64> {
         self.orders.values().copied().collect()
     }
@@ -79,8 +80,8 @@ impl Disks {
         self.orders.get(&(StorageLocation::Machine(container.clone()), String::new())).copied()
     }
 
-    /// Reads a file as a container sees it, by default the pod's first. Returns `None` if the file does not
-    /// exist.
+    /// Reads a file from a container's file system, using the pod's first container by default. Returns
+    /// `None` if the file does not exist.
     pub fn read(
         &self,
         model: &CommittedState,

@@ -1,6 +1,7 @@
-//! The paths and signatures of release 0.1.0. They use the built-in catalogue.
+//! Compatibility wrappers that preserve the module paths and function signatures of release 0.1.0. They use
+//! the built-in catalogue.
 
-/// `prova::runtime::shell`.
+/// Preserves the `prova::runtime::shell` path from release 0.1.0.
 pub mod shell {
     #[doc(hidden)]
     pub use self::{
@@ -58,12 +59,12 @@ pub mod shell {
     }
 }
 
-/// `prova::runtime::listens`.
+/// Preserves the `prova::runtime::listens` function from release 0.1.0.
 pub fn listens(container: &crate::api::Container, port: i32) -> Option<bool> {
     crate::rules::listens_on(crate::Catalog::built_in(), container, port)
 }
 
-/// `prova::wire::image_facts`.
+/// Preserves the `prova::wire::image_facts` path from release 0.1.0.
 pub mod image_facts {
     use std::sync::LazyLock;
 
@@ -165,7 +166,7 @@ pub mod image_facts {
     }
 }
 
-/// `prova::wire::image_options`.
+/// Preserves the `prova::wire::image_options` path from release 0.1.0.
 pub mod image_options {
     use crate::Catalog;
     use crate::rules::unknown_options;
@@ -183,7 +184,7 @@ pub mod image_options {
     }
 }
 
-/// `prova::wire::image_user`.
+/// Preserves the `prova::wire::image_user` path from release 0.1.0.
 pub mod image_user {
     #[doc(hidden)]
     pub use self::official_name as official;

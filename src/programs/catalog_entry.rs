@@ -1,4 +1,4 @@
-//! The fields of a catalogue entry. `book/manual/catalog.md` is their reference.
+//! Defines the fields of a catalogue entry. They are documented in `book/manual/catalog.md`.
 
 use serde::Deserialize;
 
@@ -11,7 +11,8 @@ use crate::catalog_rule_types::{
 use crate::version_range::ImageVersionRange;
 use crate::word_list::{ContainsName as _, WordList};
 
-/// Merges a variant's field into its entry's: lists are extended and other values replaced.
+/// Merges a field of a variant into the same field of its parent entry. Lists are extended, and other values
+/// are replaced.
 trait MergeVariant {
     fn join(&mut self, variant: &Self);
 }
@@ -65,7 +66,8 @@ program! {
     pub(crate) users: Vec<UserRule>,
     /// The behavior when no command is given.
     pub(crate) runs: Option<DefaultBehavior>,
-    /// Tag substrings for which the image runs a server instead.
+    /// If the image tag contains one of these substrings, the image runs a server instead of its default
+    /// behavior.
     pub(crate) server_tags: Vec<String>,
     /// The exit code, if the program exits immediately without arguments.
     pub(crate) exit_code: Option<u8>,
@@ -100,7 +102,8 @@ program! {
     pub(crate) pages: Option<Pages>,
     pub(crate) depends_on: Option<Dependency>,
     pub(crate) options: Option<OptionsRule>,
-    /// The setting names, used by the program's model.
+    /// The names of the settings that the program accepts. The Redis and PostgreSQL models use them for
+    /// validation.
     pub(crate) settings: Option<WordList>,
     pub(crate) removed_options: Vec<RemovedNames>,
     /// Environment variables that make the program exit, regardless of their value.
@@ -147,23 +150,26 @@ pub enum ProgramModel {
     AnyOwner,
     /// Issues the Secrets for Certificates.
     CertManager,
-    /// Only `debug` tags have a shell, base images have no program, and `nonroot` tags set a user.
+    /// Models distroless images: only `debug` tags include a shell, base images contain no program, and
+    /// `nonroot` tags set a non-root user.
     Distroless,
-    /// Requires a separate database since version 5.
+    /// Models Ghost, which requires a separate database from version 5 onward.
     Ghost,
     /// The health endpoint depends on the version and options.
     Keycloak,
     /// HTTP probes fail after ten seconds.
     Liveness,
-    /// The ports depend on the options.
+    /// Models MinIO, whose listening ports depend on its command-line options.
     Minio,
-    /// Options and files can reduce memory use or make the server ignore `lost+found`.
+    /// Models MySQL, where options and configuration files can reduce memory use or make the server ignore
+    /// `lost+found`.
     Mysql,
-    /// Options can open the monitoring port.
+    /// Models NATS, whose monitoring port can be opened by command-line options.
     Nats,
     /// The configuration files are parsed and validated.
     Nginx,
-    /// The entrypoint passes an argument that is not a command to `node`.
+    /// Models the Node.js entrypoint, which passes the first argument to `node` if that argument is not a
+    /// command.
     Node,
     /// Applies the official PostgreSQL image's requirements for its data directory.
     PostgresImage,
@@ -171,14 +177,14 @@ pub enum ProgramModel {
     PostgresSettings,
     /// `python -m` fails for a server that is not installed.
     Python,
-    /// Options are checked against `settings`; sizes have units.
+    /// Validates Redis options against `settings` and checks the units of size values.
     Redis,
     /// The arguments determine CPU and memory use.
     Stress,
     /// Models Traefik's settings from environment variables and files, its internal port and its `/ping`
     /// endpoint.
     Traefik,
-    /// The server starts sealed.
+    /// Models Vault, whose server starts in the sealed state.
     Vault,
 }
 

@@ -12,7 +12,7 @@ use crate::word_list::ContainsName as _;
 
 /// The built-in entries, plus any added by a scenario or the command line.
 ///
-/// It is immutable, and cheap to clone.
+/// A catalogue is immutable and cheap to clone.
 #[derive(Clone, Default)]
 pub struct Catalog {
     added: Option<Arc<AddedEntries>>,
@@ -23,14 +23,14 @@ struct AddedEntries {
     texts: Vec<String>,
 }
 
-/// Programs by repository, with their variants merged in.
+/// An index of programs by image repository, with each variant's overrides already applied.
 #[derive(Default)]
 struct RepositoryIndex {
     exact: FixedMap<String, Box<Program>>,
     patterns: Vec<(RepositoryPattern, Program)>,
 }
 
-/// A repository with `*` at one end or both.
+/// A repository name pattern with a `*` wildcard at the start, the end, or both.
 enum RepositoryPattern {
     Prefix(String),
     Suffix(String),
@@ -118,7 +118,8 @@ impl Catalog {
         self.added.as_ref().map_or(&[], |added| &added.texts)
     }
 
-    /// The program of a repository, or the default program if it has no entry.
+    /// Returns the catalogue entry for an image repository, or the default entry if the repository is not
+    /// listed.
     pub(crate) fn by_repository(&self, repository: &str) -> &Program {
         let added = self.added.as_ref().and_then(|added| added.index.find(repository));
         added.or_else(|| BUILT_IN.find(repository)).unwrap_or_else(|| &UNKNOWN)
@@ -139,8 +140,8 @@ impl Catalog {
         })
     }
 
-    /// Yields the image's program, then the program for the last component of its name: `shop/nginx` is
-    /// probably based on `nginx` and has the same configuration files.
+    /// Yields the catalogue entry for the image, then the entry for the last component of its name. For
+    /// example, `shop/nginx` is probably based on `nginx` and has the same configuration files.
     pub fn with_origin(&self, image: &str) -> impl Iterator<Item = &Program> {
         let last = image.rsplit('/').next().unwrap_or_default();
         let last = last.split([':', '@']).next().unwrap_or_default();
@@ -211,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn a_variant_extends_lists_and_replaces_other_values() {
+    fn catalog_variant_appends_list_fields_and_overrides_scalar_fields() {
         let catalog =
             catalog_with(&[r#"(repositories: ["a", "b"], ports: [1], startup_seconds: 5,
             variants: [(repositories: ["b"], ports: [2], startup_seconds: 9)])"#]);

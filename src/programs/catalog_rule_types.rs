@@ -8,7 +8,7 @@ use serde::Deserialize;
 use crate::version_range::ImageVersionRange;
 use crate::word_list::WordList;
 
-/// The usual exit code of a program that refuses to start.
+/// The default exit code of a program that fails to start.
 const fn default_exit_code() -> u8 {
     1
 }
@@ -18,7 +18,7 @@ const fn default_exit_code() -> u8 {
 #[serde(rename_all = "snake_case")]
 #[serde(rename = "User")]
 pub enum ImageUserSpec {
-    /// Unset, which means root.
+    /// The image does not set `USER`, so it runs as root.
     Root,
     /// A user name, whose UID is unknown outside the image.
     Name(String),
@@ -43,7 +43,8 @@ pub(crate) struct UserRule {
 pub(crate) enum DefaultBehavior {
     /// Runs until it is stopped.
     Server,
-    /// Like `Server`, but completes like an unknown program in a Job without ports or probes.
+    /// Like `Server`, except in a Job that has no ports or probes, where the container runs to completion as
+    /// an unknown program would.
     ServerOrJob,
     /// A shell or REPL, which exits immediately without input.
     Prompt,
@@ -53,9 +54,10 @@ pub(crate) enum DefaultBehavior {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Entrypoint {
-    /// A script passes options to the image's program, and runs any other word as a command.
+    /// The entrypoint is a script that passes options to the image's main program and runs any other argument
+    /// as a command.
     Script,
-    /// The first argument is the program.
+    /// The image has no entrypoint, so the first argument is the program to run.
     Absent,
 }
 
@@ -99,7 +101,7 @@ pub(crate) struct TagPorts {
     pub(crate) ports: Vec<u16>,
 }
 
-/// A port that is enabled by a keyword in the settings rather than by its number.
+/// A port that is opened by a keyword in the program's settings, without the port number being specified.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct PortSwitch {
@@ -114,7 +116,7 @@ pub(crate) struct HealthSwitch {
     pub(crate) port: u16,
     #[serde(default)]
     pub(crate) versions: ImageVersionRange,
-    /// Whether the port is open in all other versions.
+    /// Whether the health port is open in image versions outside the `versions` range.
     #[serde(default)]
     pub(crate) otherwise_open: bool,
     /// Options and variables that open the port, unless their value is `false`.
@@ -150,7 +152,8 @@ pub(crate) struct Dependency {
     pub(crate) port_variable: String,
     /// Variable and value pairs that remove the dependency.
     pub(crate) unless: Vec<(String, String)>,
-    /// Mounts that contain only data. Any other mount may configure the server's address.
+    /// Mount paths that hold only data. A volume mounted anywhere else may contain configuration that sets
+    /// the server's address.
     pub(crate) data_mounts: Vec<String>,
     /// The exit code when the server is unreachable, or `None` if the program keeps running and fails every
     /// request.
@@ -162,11 +165,11 @@ pub(crate) struct Dependency {
 #[serde(rename_all = "snake_case")]
 #[serde(rename = "Style")]
 pub(crate) enum OptionStyle {
-    /// Full names after one or two dashes, as in Go's `flag` package and MongoDB.
+    /// Options are written as full names after one or two dashes, as in Go's `flag` package and MongoDB.
     Whole,
-    /// Two dashes, `--no-` for negation, and no short options except `-h`.
+    /// Options start with two dashes and are negated with `--no-`. The only short option is `-h`.
     Kingpin,
-    /// Two dashes, `_` as an alias for `-`, and short options after one dash.
+    /// Long options start with two dashes and accept `_` in place of `-`. Short options start with one dash.
     Pflag,
     /// Like `Pflag`, with prefixes such as `--skip-` and `--loose-`.
     Mysql,
@@ -200,7 +203,7 @@ pub(crate) struct OptionsRule {
     pub(crate) names: WordList,
 }
 
-/// Options or executables that some versions do not have.
+/// Options or executables that are missing from some versions of an image.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[serde(rename = "Removed")]
@@ -253,12 +256,12 @@ pub(crate) struct RequirementRule {
 #[serde(deny_unknown_fields)]
 pub(crate) struct Password {
     pub(crate) variable: String,
-    /// The value is `user/password`; without a slash it is not checked.
+    /// Whether the value has the form `user/password`. If so, a value without a slash is not checked.
     #[serde(default)]
     pub(crate) after_slash: bool,
     pub(crate) min_length: usize,
-    /// The minimum number of character classes: first among lowercase, uppercase and digits, then including
-    /// special characters.
+    /// Two minimums for the number of character classes in the value. The first counts lowercase letters,
+    /// uppercase letters and digits, and the second also counts special characters.
     #[serde(default)]
     pub(crate) min_kinds: (usize, usize),
     #[serde(default)]
@@ -267,7 +270,8 @@ pub(crate) struct Password {
     pub(crate) when: Vec<String>,
     #[serde(default)]
     pub(crate) unless: Vec<String>,
-    /// Files in these directories may change the rule.
+    /// The rule is skipped if a volume is mounted in one of these directories, because its files may change
+    /// the requirements.
     #[serde(default)]
     pub(crate) unless_mounted: Vec<String>,
     #[serde(default = "default_exit_code")]
@@ -331,7 +335,7 @@ pub struct Configuration {
     pub directory: String,
     /// The file name.
     pub file: String,
-    /// The file that this one usually includes.
+    /// The name of the file that the main configuration file usually includes.
     pub includes: String,
 }
 
@@ -383,7 +387,7 @@ pub(crate) struct DataDirectory {
     pub(crate) exit_code: u8,
 }
 
-/// The directory that must be empty for a new database, without even `lost+found`.
+/// A directory that must be empty when a new database is initialized. It must not even contain `lost+found`.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct EmptyDirectory {
@@ -402,7 +406,8 @@ pub(crate) struct Capabilities {
     pub(crate) names: Vec<String>,
     #[serde(default)]
     pub(crate) versions: ImageVersionRange,
-    /// Whether the program itself needs them, so that overriding `command` does not help.
+    /// Whether the program itself needs these capabilities, so that they are required even if `command`
+    /// overrides the entrypoint.
     #[serde(default)]
     pub(crate) with_command: bool,
 }

@@ -46,7 +46,7 @@ pub enum EntryErrorKind {
 impl CatalogEntry {
     /// Parses and validates an entry.
     ///
-    /// Errors: the first problem, with its offset.
+    /// Errors: returns the first problem found in the entry, with its byte offset.
     pub fn parse(text: &str) -> Result<CatalogEntry, EntryError> {
         Ok(CatalogEntry { program: parse_program(text)?, text: text.to_owned() })
     }
@@ -92,7 +92,7 @@ fn is_valid_repository(pattern: &str) -> bool {
         && (has_hostlike_owner || crate::reference::repository(name) == name)
 }
 
-/// Owners that look like a registry: `gcr.io/google.com/cloudsdktool/cloud-sdk`.
+/// Repository owners whose names look like a registry host, as in `gcr.io/google.com/cloudsdktool/cloud-sdk`.
 const HOSTLIKE_OWNERS: [&str; 1] = ["google.com/"];
 
 /// The offset of the first occurrence of `word` outside comment lines.

@@ -24,7 +24,7 @@ impl WordList {
     }
 }
 
-/// Membership in a short list of names.
+/// Checks whether a short list of names contains a given name.
 pub(crate) trait ContainsName {
     fn has(&self, name: &str) -> bool;
 }

@@ -43,7 +43,8 @@ pub trait Json {
         entries.map(|(key, value)| (key.as_str(), value.text(""))).collect()
     }
 
-    /// A scalar as text, such as a port that is a number or a name; empty when it is missing.
+    /// Formats the scalar at `path` as text, such as a port given by number or by name. Returns an empty
+    /// string if the field is missing.
     fn display_at(&self, path: &str) -> String {
         if self.has(path) { go_format(self.at(path)) } else { String::new() }
     }

@@ -2,7 +2,8 @@
 
 use serde_json::{Map, Value};
 
-/// Applies a patch: objects merge, `null` deletes, everything else replaces.
+/// Applies a JSON merge patch. Objects are merged, `null` deletes a field, and any other value replaces the
+/// existing one.
 pub fn apply(current: &mut Value, patch: &Value) {
     let Value::Object(patch) = patch else { return current.clone_from(patch) };
     if !current.is_object() {

@@ -47,7 +47,7 @@ pub enum Credential {
     /// The scenario's current context: the administrator, until a step changes it.
     #[default]
     CurrentContext,
-    /// A kubeconfig context, by the name of its user.
+    /// A kubeconfig context, identified by its user name.
     Context(String),
     /// A service account token from a TokenRequest, as `header.claims` without the signature,
     /// which the HTTP server has verified.
@@ -69,7 +69,7 @@ pub struct Response {
 }
 
 impl Request {
-    /// A request without a body that accepts JSON.
+    /// Creates a request that has no body and accepts a JSON response.
     pub fn new(method: &str, target: impl Into<String>) -> Request {
         let (method, accept) = (method.to_owned(), JSON.to_owned());
         Request { method, target: target.into(), accept, ..Request::default() }

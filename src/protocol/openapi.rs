@@ -41,7 +41,8 @@ pub fn index(resources: &[OpenApiResource]) -> Value {
     json!({"paths": hashes.into_iter().map(entry).collect::<Map<_, _>>()})
 }
 
-/// The document of one group and version, if any of the resources belongs to it.
+/// Builds the OpenAPI document for an API group and version. Returns `None` if none of the resources belongs
+/// to that group and version.
 pub fn document(group: &str, version: &str, resources: &[OpenApiResource]) -> Option<Value> {
     let (mut paths, mut schemas) = (Map::new(), Schemas(Map::new()));
     for resource in
@@ -135,8 +136,8 @@ fn add_paths(resource: &OpenApiResource, paths: &mut Map<String, Value>, schemas
     }
 }
 
-/// kubectl leaves validation to the server if `patch` has the parameter `fieldValidation`, and
-/// chooses the type of an apply's patch by its media types.
+/// Builds an OpenAPI operation. kubectl relies on server-side validation if the `patch` operation has a
+/// `fieldValidation` parameter, and uses the operation's media types to choose the patch type for an apply.
 fn build_operation(action: &str, target: &OperationTarget) -> Value {
     let content = json!({"application/json": {"schema": target.schema}});
     let parameters = match action {

@@ -22,7 +22,8 @@ const MAX_DEPTH: usize = 100;
 /// The maximum number of fields in a body. Two bytes on the wire can become a kilobyte of JSON values.
 const MAX_FIELDS: usize = 200_000;
 
-/// The Unix time of Go's zero time, in the year 1, and the last second of the year 9999.
+/// The range of valid timestamps in Unix seconds, from Go's zero time in the year 1 to the last second of the
+/// year 9999.
 const VALID_UNIX_SECONDS: std::ops::RangeInclusive<i64> = -62_135_596_800..=253_402_300_799;
 
 /// Decodes a body into the JSON that Go would print for it, with `apiVersion` and `kind`.
@@ -48,7 +49,7 @@ pub fn decode(body: &[u8]) -> Result<Value, String> {
     Ok(object)
 }
 
-/// One occurrence of a field.
+/// A single field value as encoded in the protobuf wire format.
 #[derive(Clone, Copy)]
 enum WireValue<'a> {
     Varint(u64),
@@ -56,7 +57,7 @@ enum WireValue<'a> {
     Bytes(&'a [u8]),
 }
 
-/// The occurrences of a message's fields, by number.
+/// The encoded values of each field in a protobuf message, keyed by field number.
 struct ProtoMessage<'a>(BTreeMap<u64, Vec<WireValue<'a>>>);
 
 impl<'a> ProtoMessage<'a> {
@@ -75,7 +76,8 @@ impl Decoder {
         Ok(())
     }
 
-    /// Splits a message into fields. Several occurrences of a message merge.
+    /// Splits a protobuf message into its fields. If the message occurs more than once, the occurrences are
+    /// merged.
     fn parse_message<'a>(&mut self, parts: &[WireValue<'a>]) -> Result<ProtoMessage<'a>, String> {
         let mut fields: BTreeMap<u64, Vec<_>> = BTreeMap::new();
         for part in parts {

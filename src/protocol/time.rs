@@ -5,7 +5,7 @@ use prova_kernel::calendar;
 
 const DAY: i64 = 86_400;
 
-/// Formats a time in UTC: a `Time`, or with `micros` a `MicroTime`.
+/// Formats a UTC timestamp as a Kubernetes `Time`, or as a `MicroTime` if `micros` is given.
 pub fn format(unix_seconds: i64, micros: Option<u32>) -> String {
     let (year, month, day) = calendar::date_from_days(unix_seconds.div_euclid(DAY));
     let rest = unix_seconds.rem_euclid(DAY);
@@ -64,7 +64,8 @@ fn parse_fixed_width_numbers<const N: usize>(
     parts.next().is_none().then_some(numbers)
 }
 
-/// The days from 1970 to a date of a four-digit year, if the date exists.
+/// Returns the number of days from the start of 1970 to a date with a four-digit year, or `None` if the date
+/// is invalid.
 pub(crate) fn days_since_epoch(year: i64, month: i64, day: i64) -> Option<i64> {
     Some(calendar::days_since_epoch(year, month, day))
         .filter(|days| calendar::date_from_days(*days) == (year, month, day))

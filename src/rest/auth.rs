@@ -93,7 +93,7 @@ fn context_credentials(plan: &Plan, user: &str) -> Option<(Str, Option<Login>)> 
     })
 }
 
-/// The caller's user, after impersonation.
+/// Authenticates the caller and returns the effective user after any impersonation.
 ///
 /// Errors: 401, or 403 when the caller may not impersonate.
 pub(crate) fn authenticate(
@@ -112,7 +112,7 @@ pub(crate) fn authenticate(
 
 /// Runs the simulated authorizers.
 ///
-/// Errors: 403.
+/// Errors: returns 403 Forbidden if the request is not authorized.
 pub(crate) fn authorize(
     env: RestContext<'_>,
     user: &AuthenticatedUser,
@@ -126,7 +126,7 @@ pub(crate) fn authorize(
 
 /// The user of a token, if the token is valid now.
 ///
-/// The HTTP server keeps the tokens of its kubeconfig, and sends `context:USER` in place of one.
+/// The HTTP server does not forward the tokens from its kubeconfig. It sends `context:USER` instead.
 pub(crate) fn review_token(env: RestContext<'_>, token: &str) -> Option<AuthenticatedUser> {
     let credential = match token.strip_prefix("context:") {
         Some(user) => Credential::Context(user.to_owned()),

@@ -21,7 +21,7 @@ pub(crate) const PROTOBUF: &str = "application/vnd.kubernetes.protobuf";
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct MediaRange<'a> {
     pub(crate) is_yaml: bool,
-    /// The parameter `as`: the kind to convert to; empty for none.
+    /// The kind to convert the response to, from the `as` parameter. Empty if no conversion is requested.
     pub(crate) kind: &'a str,
     /// The API group, from the `g` parameter.
     pub(crate) group: &'a str,
@@ -31,7 +31,7 @@ pub(crate) struct MediaRange<'a> {
 
 /// The client's preferred media range that needs no conversion or is accepted by `converts`.
 ///
-/// Errors: 406.
+/// Errors: returns 406 Not Acceptable if none of the requested media types is supported.
 pub(crate) fn negotiate_media_range<'a>(
     accept: &'a str,
     converts: impl Fn(&MediaRange<'a>) -> bool,

@@ -62,7 +62,7 @@ impl DiscoveryEntry {
         }
     }
 
-    /// A resource that is only created, and not stored.
+    /// Builds the discovery entry for a resource that supports only `create` and is never stored.
     fn create_only(group: &str, kind: &str, namespaced: bool) -> DiscoveryEntry {
         let singular = kind.to_ascii_lowercase();
         DiscoveryEntry {
@@ -161,7 +161,8 @@ impl DiscoveryEntry {
     }
 }
 
-/// Every resource, sorted by group, by version from the preferred one, and by name.
+/// Lists all resources, sorted by API group, then by version with the preferred version first, and then by
+/// name.
 fn discovery_entries(env: RestContext<'_>) -> Vec<DiscoveryEntry> {
     let mut all: Vec<DiscoveryEntry> =
         served_resources::all(env).into_iter().map(DiscoveryEntry::from_resource).collect();
@@ -265,7 +266,7 @@ pub(crate) fn serve_named_groups(
     }
 }
 
-/// The `APIGroup` of the entries of one group.
+/// Builds an `APIGroup` object from the discovery entries of one group.
 fn api_group(entries: &[DiscoveryEntry]) -> Value {
     let version = |entry: &DiscoveryEntry| {
         let group_version = served_resources::api_version(&entry.group, &entry.version);
@@ -359,8 +360,8 @@ pub(crate) fn open_api_v3(env: RestContext<'_>, path: &[&str]) -> Result<Respons
 
 /// `/openapi/v2`: a document without definitions.
 ///
-/// kubectl requests it when a kind is missing from v3, and reports "no matches for kind" only if the request
-/// succeeds. An empty protobuf message has no bytes.
+/// kubectl requests this document when a kind is missing from OpenAPI v3, and reports "no matches for kind"
+/// only if the request succeeds. An empty protobuf message is encoded as zero bytes.
 pub(crate) fn open_api_v2(env: RestContext<'_>, accept: &str) -> Response {
     if accept.contains("+protobuf") {
         let content_type = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf".to_owned();

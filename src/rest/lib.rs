@@ -1,4 +1,4 @@
-//! The REST layer: answers Kubernetes API requests from the state of a simulated cluster.
+//! The REST layer, which serves Kubernetes API requests from the state of a simulated cluster.
 //!
 //! [`handle`] maps a request to a response without sockets, threads or clocks. Reads use etcd's current
 //! revisions and have no side effects. Writes are returned to the caller, which journals them and sends them
@@ -76,7 +76,7 @@ pub enum RequestOutcome {
     Response(Response),
     /// The head of a response, with an empty body, and the stream that produces the body.
     Stream(Response, ResponseStream),
-    /// A write, normalised for the journal.
+    /// A write request, normalized so that it can be recorded in the journal and replayed.
     Write(Request),
     /// The connection is refused: no API server process is alive.
     Refused,

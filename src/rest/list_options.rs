@@ -73,7 +73,8 @@ impl ListOptions {
             let message = "specifying resource version is not allowed when using continue";
             return Err(status_responses::bad_request(message));
         }
-        // The watch cache, which serves version 0, does not page.
+        // Requests for resource version 0 are served from the watch cache, which does not support
+        // pagination.
         let limit = limit.filter(|_| resource_version != Some(0) || next_page.is_some());
         let is_exact =
             non_empty_param(query, MATCH).map_or(limit.is_some(), |value| value == "Exact");

@@ -97,7 +97,7 @@ pub(crate) fn is_selected(pair: &KeyValue, selectors: &RequestSelectors) -> bool
 fn list_revision(storage: EtcdReader<'_>, options: &ListOptions) -> Result<Revision, Response> {
     match (&options.next_page, options.resource_version) {
         (Some(ContinueToken { revision: 0, .. }), _) => Ok(storage.revision),
-        // A token with a future revision was issued before a rewind.
+        // If a continue token refers to a future revision, it was issued before the simulation was rewound.
         (Some(page), _) if (storage.compacted..=storage.revision).contains(&page.revision) => {
             Ok(page.revision)
         }

@@ -35,7 +35,7 @@ pub(crate) struct ResponseFormat {
 impl ResponseFormat {
     /// Chooses the response format for a list, or for the individual objects of a get or watch.
     ///
-    /// Errors: 406; 400 for `includeObject`.
+    /// Errors: returns 406 if no requested format is supported, or 400 if `includeObject` is invalid.
     pub(crate) fn negotiate(
         request: &Request,
         query: &QueryParams,
@@ -77,7 +77,7 @@ impl ResponseFormat {
         self.shape == ResponseShape::Table
     }
 
-    /// Leaves the column definitions out of further Tables, as after a watch's first event.
+    /// Omits the column definitions from subsequent Tables. A watch sends them only with its first event.
     pub(crate) fn omit_columns(&mut self) {
         self.has_columns = false;
     }
@@ -182,13 +182,13 @@ impl ResponseFormat {
         })
     }
 
-    /// A row of a Table; `served` is only called if the row carries its object.
+    /// Renders a Table row. `served` is called only if the row includes the object.
     pub(crate) fn render_row(self, cells: Vec<Value>, served: impl FnOnce() -> Value) -> Value {
         let object = self.row_object.map_or(Value::Null, |shape| self.apply_shape(shape, served()));
         Value::from_iter([("cells", Value::Array(cells)), ("object", object)])
     }
 
-    /// An object as an item of a list or a row of a Table.
+    /// Renders an object as a list item or a Table row.
     fn render_item(
         self,
         env: RestContext<'_>,

@@ -49,7 +49,7 @@ pub(crate) struct RequestInfo {
     pub(crate) verb: String,
     pub(crate) group: String,
     pub(crate) version: String,
-    /// The namespace; for a Namespace, its own name.
+    /// The namespace of the request. For a request to a Namespace object, this is that object's name.
     pub(crate) namespace: String,
     /// The resource name. Empty for a non-resource path.
     pub(crate) plural: String,

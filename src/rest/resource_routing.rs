@@ -13,9 +13,9 @@ pub(crate) use crate::request_info::QueryParams;
 #[derive(Clone, Debug)]
 pub(crate) struct ResourceRoute {
     pub(crate) resource: ServedResource,
-    /// Empty for all namespaces, and for a cluster-scoped resource.
+    /// The requested namespace. Empty if the request covers all namespaces or the resource is cluster-scoped.
     pub(crate) namespace: String,
-    /// Empty for the collection.
+    /// The name of the requested object. Empty if the request is for the whole collection.
     pub(crate) name: String,
     pub(crate) subresource: String,
     pub(crate) query: QueryParams,

@@ -18,7 +18,7 @@ use crate::{RestContext, status_responses};
 const AUTHENTICATION: &str = "authentication.k8s.io";
 const AUTHORIZATION: &str = "authorization.k8s.io";
 
-/// The only review that is namespaced.
+/// The only kind in the review APIs that is namespace-scoped.
 pub(crate) const LOCAL_REVIEW_KIND: &str = "LocalSubjectAccessReview";
 
 /// The group and the kind of every review.

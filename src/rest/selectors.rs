@@ -118,7 +118,7 @@ impl RequestSelectors {
     }
 }
 
-/// The name that a field selector requires.
+/// Returns the object name if a field selector requires an exact match on the name.
 pub(crate) fn exact_name(selector: &str) -> Option<String> {
     let is_name = |term: &FieldSelectorTerm| term.field == "metadata.name" && !term.is_negated;
     parse_field_selector(selector).ok()?.into_iter().find(is_name).map(|term| term.value)
@@ -254,7 +254,7 @@ fn event_field<'a>(event: &'a Event, field: &str) -> Cow<'a, str> {
         "namespace" => involved.namespace.as_str().into(),
         "name" => involved.name.as_str().into(),
         "uid" if !involved.uid.is_unset() => involved.uid.to_string().into(),
-        // Matches the served form; see `convert::derived_fields`.
+        // Use the value that clients see in API responses. See `convert::derived_fields`.
         "uid" if involved.kind == Kind::Node => involved.name.as_str().into(),
         "apiVersion" => involved.kind.api_version().into(),
         "resourceVersion" => {

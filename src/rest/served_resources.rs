@@ -21,7 +21,7 @@ pub(crate) struct ServedResource {
     pub(crate) plural: String,
     pub(crate) namespaced: bool,
     pub(crate) schema: Schema,
-    /// A custom kind's entry of `spec.versions`.
+    /// For a custom resource, the matching entry in its CRD's `spec.versions`.
     pub(crate) definition: Option<Value>,
     pub(crate) subresources: Vec<&'static str>,
     pub(crate) singular: String,
@@ -34,7 +34,7 @@ pub(crate) struct ServedResource {
 const OTHER_VERSIONS: [(Kind, &str); 2] =
     [(Kind::HorizontalPodAutoscaler, "autoscaling/v1"), (Kind::Event, "events.k8s.io/v1")];
 
-/// The resources that have each subresource.
+/// Maps each subresource to the resources that support it.
 const SUBRESOURCES: [(&str, &str); 14] = [
     ("approval", "certificatesigningrequests"),
     ("attach", "pods"),
@@ -240,7 +240,7 @@ fn gateway_kinds_without_crd(
     kinds.map(|kind| (kind, kind.api_version()))
 }
 
-/// The served entries of `spec.versions`; none unless the definition is established.
+/// Iterates over the served versions in a CRD's `spec.versions`. Yields nothing until the CRD is established.
 fn served_versions(crd: &Unstructured) -> impl Iterator<Item = &Value> {
     let items = |pointer: &str| crd.at(pointer).and_then(Value::as_array).into_iter().flatten();
     let is_refused =

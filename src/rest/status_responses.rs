@@ -50,7 +50,8 @@ pub(crate) fn no_such_resource() -> Response {
     failure(404, "NotFound", "the server could not find the requested resource", json!({}))
 }
 
-/// 404 for a path outside the built-in API groups, which no API handler sees.
+/// Builds a 404 response for a path outside the built-in API groups. Such a request never reaches an API
+/// handler.
 pub(crate) fn no_such_page() -> Response {
     text_response(404, "404 page not found\n")
 }
@@ -71,7 +72,8 @@ pub(crate) fn not_acceptable(message: &str) -> Response {
     Response::failure(406, "NotAcceptable", message)
 }
 
-/// 400 for a subresource that needs a real process or a real network.
+/// Builds a 400 response for a subresource that cannot be simulated because it needs a real process or
+/// network.
 ///
 /// kubectl prints the message of a 400 even for a connection upgrade request.
 pub(crate) fn not_simulated(route: &ResourceRoute) -> Response {
@@ -121,7 +123,8 @@ fn with_upstream_causes(status: &Status) -> Option<Status> {
             cause["reason"] = "FieldValueTypeInvalid".into();
         }
     }
-    // Where a Service's name must be a DNS-1035 label, that rule replaces the newer one.
+    // If a Service name must be a DNS-1035 label, report that error instead of the error for the newer RFC
+    // 1123 rule.
     let is_name_error =
         |cause: &Value, rule: &str| cause["field"] == "metadata.name" && mentions(cause, rule);
     if causes.iter().any(|cause| is_name_error(cause, "a DNS-1035 label"))
@@ -133,7 +136,8 @@ fn with_upstream_causes(status: &Status) -> Option<Status> {
     Some(Status { cause: Value::from(causes).to_string().into(), ..status.clone() })
 }
 
-/// 504 for a `resourceVersion` that etcd has not reached. The cause makes client-go relist.
+/// Builds a 504 response for a `resourceVersion` that etcd has not reached yet. The cause in the response
+/// makes client-go list again.
 pub(crate) fn too_large_version(requested: i64, current: i64) -> Response {
     let message = format!("Timeout: Too large resource version: {requested}, current: {current}");
     let cause =

@@ -1,6 +1,7 @@
 //! The columns and cells of Tables.
 //!
-//! Built-in kinds have their columns in `api`, as text; this module adds the types that clients see.
+//! The `api` module defines the columns of built-in kinds as plain text. This module adds the column types
+//! that clients see.
 //!
 //! Source: kubernetes/kubernetes:pkg/printers/internalversion/printers.go;
 //! kubernetes/apiextensions-apiserver:pkg/registry/customresource/tableconvertor/tableconvertor.go.
@@ -93,7 +94,7 @@ pub(crate) fn row_cells(
             .map(|column| custom_cell(env, column, &served).unwrap_or_default());
         return std::iter::once(object.meta().name.as_str().into()).chain(cells).collect();
     }
-    // The wide columns of a node show fields that only its served form has.
+    // A node's wide output includes fields that are not stored and are added only for API responses.
     let completed = (resource.kind == Kind::Node).then(|| convert::to_served(resource, object, 0));
     let completed = completed.and_then(|json| Object::from_json(Kind::Node, json).ok());
     let texts = completed.as_ref().unwrap_or(object).cells(Time(env.sim.now()));
@@ -146,7 +147,8 @@ fn printer_columns(resource: &ServedResource) -> Option<&Vec<Value>> {
         .filter(|columns| !columns.is_empty())
 }
 
-/// The first value at a column's path, if it has the column's type.
+/// Returns the first value that matches a printer column's JSONPath, if the value has the column's declared
+/// type.
 fn custom_cell(env: RestContext<'_>, column: &Value, served: &Value) -> Option<Value> {
     let path = column["jsonPath"].as_str()?;
     let value = *jsonpath::find(&format!("{{{path}}}"), served).ok()?.first()?;

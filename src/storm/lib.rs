@@ -1,4 +1,5 @@
-//! Storms: randomized runs that generate a cluster, load and faults from a seed, then heal and must converge.
+//! Storms are randomized tests. Each run generates a cluster, a load and faults from a seed, then ends the
+//! faults and checks that the cluster converges.
 //!
 //! A [`StormKind`] generates a [`StormPlan`], which is rendered as scenario text and run like any scenario,
 //! so `prova run` reproduces every failure from the file. A run depends only on its seed.
@@ -63,7 +64,7 @@ pub struct RareSituation {
     is_reached: fn(&Run) -> bool,
 }
 
-/// The parameters that, with a seed, determine a run.
+/// The parameters of a storm. Together with a seed, they fully determine a run.
 #[derive(Clone, Debug)]
 pub struct Storm {
     pub kind: &'static StormKind,

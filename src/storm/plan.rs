@@ -28,7 +28,8 @@ pub(super) trait StormSetup: Debug + Send + Sync {
     /// Names and values for `settings`.
     fn settings(&self) -> Vec<(&'static str, String)>;
 
-    /// Extra settings for runs without injected bugs, since their effects could be mistaken for such a bug.
+    /// Returns extra settings that apply only when no bug is injected, because their effects could be
+    /// mistaken for those of an injected bug.
     fn settings_without_bugs(&self) -> Vec<(&'static str, String)> {
         Vec::new()
     }
@@ -42,16 +43,18 @@ pub(super) trait StormSetup: Debug + Send + Sync {
     /// The recovery phase. It is derived from `steps`, so that shrinking cannot drop it.
     fn recovery_phase(&self, steps: &[StormStep], timeout: ConvergenceTimeout) -> RecoveryPhase;
 
-    /// Smaller setups, most aggressive first. The shrinker skips those that lack a step's target.
+    /// Returns smaller versions of this setup, with the largest reduction first. The shrinker skips any
+    /// version in which a step's target no longer exists.
     fn shrink_candidates(&self) -> Vec<Arc<dyn StormSetup>>;
 }
 
 /// How long the cluster may take to converge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ConvergenceTimeout {
-    /// Enough for most runs, which keeps them cheap.
+    /// A short timeout that is sufficient for most runs and keeps them fast.
     Short,
-    /// Longer than every timeout and backoff. Only exceeding this counts as a violation.
+    /// A timeout that is longer than every timeout and backoff in the cluster. A failure to converge is a
+    /// violation only with this timeout.
     Long,
 }
 

@@ -29,7 +29,7 @@ pub struct StormSeedResult {
     pub faults: u64,
     /// The virtual duration of the run.
     pub virtual_ms: u64,
-    /// Whether a fault outside etcd's fault model explains a broken property.
+    /// Whether a property violation was caused by a fault outside etcd's fault model.
     pub is_excused: bool,
     /// The first violation.
     pub violation: Option<StormViolation>,
@@ -57,12 +57,12 @@ impl StormViolation {
 pub(super) struct PlanRun {
     /// The plan, with the convergence timeout that was finally used.
     pub(super) plan: StormPlan,
-    /// Sorted by time.
+    /// The violations found in the run, sorted by time.
     pub(super) violations: Vec<StormViolation>,
     run: Run,
 }
 
-/// Errors: the first error in the plan's text.
+/// Errors: returns the first error found in the plan's scenario text.
 pub(super) fn load(plan: &StormPlan) -> Result<scenario::Plan, String> {
     const NAME: &str = "storm.ron";
     let text = scenario_text::write(
@@ -114,7 +114,7 @@ pub(super) fn run_once(plan: StormPlan) -> Result<PlanRun, String> {
     let checks = plan.recovery_phase().checks;
     let expected = checks.iter().zip(&report.outcomes).filter_map(|(check, outcome)| {
         let ExpectationOutcome::Broken(found) = outcome else { return None };
-        // In a run that stopped early, an unmet liveness check is undecided.
+        // If the run stopped early, a liveness check that has not passed yet does not count as failed.
         let is_decided = found.at < report.end || !check.is_liveness || run.is_over();
         is_decided.then(|| violation(check.property.to_owned(), found.at, &found.seen))
     });

@@ -55,8 +55,9 @@ pub fn shrink(storm: &Storm, seed: u64, progress: &dyn Fn(usize)) -> Option<Coun
 }
 
 impl Shrinker<'_> {
-    /// Runs a pass and returns whether it changed the plan. The long timeout costs ten times as much, so it
-    /// only confirms the result; if that fails, the pass is repeated with retries.
+    /// Runs one shrinking pass and returns whether it changed the plan. The long timeout is ten times as
+    /// expensive, so it is used only to confirm the result. If the confirmation fails, the pass is repeated
+    /// with retries.
     fn run_pass(&mut self, pass: fn(&mut Self) -> bool) -> bool {
         if self.best.plan.timeout == ConvergenceTimeout::Short {
             return pass(self);
@@ -75,7 +76,7 @@ impl Shrinker<'_> {
         pass(self)
     }
 
-    /// Keeps a plan if it violates the property too.
+    /// Runs a candidate plan and keeps it if it still violates the property.
     fn try_plan(&mut self, plan: StormPlan) -> bool {
         self.best.trials += 1;
         (self.progress)(self.best.plan.steps.len());
@@ -123,7 +124,7 @@ impl Shrinker<'_> {
 
     fn simplify_setup(&mut self) -> bool {
         let (mut changed, mut index) = (false, 0);
-        // An accepted candidate leaves the list, so the index stays the same.
+        // An accepted candidate is no longer in the list, so the index is not incremented.
         while let Some(setup) = self.best.plan.setup.shrink_candidates().into_iter().nth(index) {
             if self.try_change(|plan| plan.setup = setup) { changed = true } else { index += 1 }
         }

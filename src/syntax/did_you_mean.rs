@@ -34,8 +34,8 @@ pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
     near.take(3).map(|(_, candidate)| candidate.to_owned()).collect()
 }
 
-/// Whether one word is an upper bound and the other a lower one: following such a suggestion would invert what
-/// the writer meant.
+/// Returns whether one word refers to an upper bound and the other to a lower bound. Suggesting one for the
+/// other would reverse the user's intent.
 fn are_opposite(a: &str, b: &str) -> bool {
     let differ = |a: &str, b: &str| a.ends_with("at_most") && b.ends_with("at_least");
     differ(a, b) || differ(b, a)

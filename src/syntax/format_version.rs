@@ -1,6 +1,6 @@
 //! Detects RON files (scenarios, sessions, progress, keys) with a newer format version.
 //!
-//! The version is read before anything else, since the rest of such a file may have any shape.
+//! The version is read first, because the rest of a newer file may have an unknown structure.
 
 use crate::texts::diagnostics::CodeText;
 
@@ -19,7 +19,7 @@ pub struct NewerFormatVersion {
 }
 
 impl NewerFormatVersion {
-    /// The `version` field of a file's tree, if it is above `supported`.
+    /// Returns the `version` field of a parsed file if it is greater than `supported`.
     pub fn from_tree(root: &SyntaxNode, supported: impl Into<i128>) -> Option<NewerFormatVersion> {
         let (version, supported) = (root.get("version")?, supported.into());
         let declared = version.int().filter(|declared| *declared > supported)?;

@@ -26,13 +26,15 @@ limits! {
     OBJECT_VALUES: usize = 500_000;
     /// The maximum size in bytes of a key or value. The API server accepts requests of up to 3 MiB.
     SCALAR_BYTES: usize = 4 * MIB;
-    /// Bytes that the anchors and aliases of one file may copy, beyond the size of the file.
+    /// The maximum number of bytes that expanding a file's anchors and aliases may copy, in addition to the
+    /// size of the file.
     ALIAS_BYTES: usize = 256 * MIB;
     /// The maximum nesting depth in YAML, JSON and RON.
     DEPTH: usize = 100;
     /// The maximum number of tokens in a RON file.
     RON_TOKENS: usize = 2_000_000;
-    /// Nesting levels in a container's shell script. Deeper code is not interpreted.
+    /// The maximum nesting depth of a container's shell script. Code that is nested more deeply is not
+    /// interpreted.
     SHELL_DEPTH: u32 = crate::programs::shell::NESTING_MAX;
     /// The maximum number of manifest copies that a `many` entry can generate.
     COPIES: u64 = 100_000;
@@ -44,7 +46,8 @@ limits! {
     ///
     /// Source: kubernetes/community:sig-scalability/configs-and-limits/thresholds.md
     NODES_WARNING: usize = 5_000;
-    /// Parallel pods per Job. This equals the maximum number of pods that Kubernetes supports.
+    /// The maximum number of parallel pods per Job. It equals the maximum number of pods that Kubernetes
+    /// supports.
     JOB_PARALLELISM: i32 = 150_000;
     /// The maximum number of containers in the `before_kubernetes` section.
     MANUAL_CONTAINERS: usize = 2_000;
@@ -66,7 +69,7 @@ limits! {
     DOCUMENT_ERRORS: usize = 100;
     /// The maximum number of diagnostics kept per code and severity.
     FINDINGS_PER_CODE: usize = 1_000;
-    /// Diagnostics printed as text; `--json` includes all that are kept.
+    /// The maximum number of diagnostics printed as text. `--json` prints all stored diagnostics.
     FINDINGS_SHOWN: usize = 50;
     /// The maximum length in characters of a value quoted in a message.
     QUOTED_CHARACTERS: usize = 1_000;

@@ -1,6 +1,7 @@
 //! Detects invisible characters and those that resemble YAML or RON punctuation.
 //!
-//! Web pages, chats and word processors put them into copied text.
+//! These characters often appear in text that is copied from web pages, chat applications and word
+//! processors.
 
 use crate::diagnostic::Diagnostic;
 use crate::source::{FileId, SourceLocation, Span};
@@ -48,7 +49,7 @@ pub(crate) fn code_point(ch: char) -> String {
     format!("U+{:04X}", u32::from(ch))
 }
 
-/// The error that names the character at byte `at`, if it is a lookalike.
+/// Returns an error for the character at byte offset `at` if it is invisible or resembles punctuation.
 pub fn lookalike_error(ch: char, (file, at): (FileId, usize)) -> Option<Diagnostic> {
     let location = SourceLocation { file, span: Span::new(at, at + ch.len_utf8()) };
     Some(match classify(ch)? {

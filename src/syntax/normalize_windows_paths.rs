@@ -17,7 +17,7 @@ pub fn to_forward_slashes(name: &str) -> String {
     }
 }
 
-/// Whether a name starts at a root: `/` or a drive such as `C:/`.
+/// Returns whether a path is absolute, meaning that it starts with `/` or a drive such as `C:/`.
 pub fn is_absolute(name: &str) -> bool {
     name.starts_with('/') || has_drive(name)
 }

@@ -106,8 +106,8 @@ pub fn summary(diagnostics: &[Diagnostic], lang: Lang) -> String {
 
 /// The diagnostic as one JSON object with stable English keys.
 ///
-/// `line`, `column`, `end_line`, `end_column` count from 1, columns in characters; `start` and
-/// `end` are bytes.
+/// `line`, `column`, `end_line` and `end_column` are 1-based, and columns are counted in characters. `start`
+/// and `end` are byte offsets.
 pub fn to_json(diagnostic: &Diagnostic, files: &SourceFiles, lang: Lang) -> Value {
     let args = diagnostic.words(lang);
     let related: Vec<Value> = diagnostic
@@ -195,7 +195,7 @@ fn visible_excerpt(
     location: SourceLocation,
     start: Position,
 ) -> (String, usize, usize) {
-    // A line may be a whole file of JSON; only the part around the caret is laid out.
+    // A whole JSON file may be on one line, so only the text around the caret is rendered.
     let begin = file.line_start(start.line);
     let end = begin + file.line(start.line).len();
     let near = location.span.start.saturating_sub(CONTEXT_BYTES).clamp(begin, end);

@@ -30,7 +30,7 @@ pub trait Sources {
     /// instead.
     fn keep_instead(&self, _name: &str, _text: &str) {}
 
-    /// The encoding in which the text called `name` was read, if it had to be guessed.
+    /// Returns the encoding that was used to decode the file `name`, if the encoding had to be guessed.
     fn guessed_encoding(&self, _name: &str) -> Option<&'static str> {
         None
     }
@@ -84,8 +84,8 @@ impl Sources for InMemorySources {
 
 /// Resolves `path` relative to the directory of the file `from`.
 ///
-/// `join("scenarios/a.ron", "manifests/shop.yaml")` is `scenarios/manifests/shop.yaml`;
-/// an absolute name stays as it is; `..` steps are resolved.
+/// For example, `join("scenarios/a.ron", "manifests/shop.yaml")` returns `scenarios/manifests/shop.yaml`.
+/// Absolute paths are returned unchanged, and `..` components are resolved.
 pub fn join(from: &str, path: &str) -> String {
     let (from, path) = (normalize_path(from), normalize_path(path));
     let absolute = is_absolute(&path) || path.contains("://");
@@ -123,7 +123,7 @@ impl Span {
         Span { start, end: end.max(start) }
     }
 
-    /// From the start of `self` to the end of `other`.
+    /// Returns the span from the start of `self` to the end of `other`.
     #[must_use]
     pub fn to(self, other: Span) -> Span {
         Span::new(self.start, other.end)
@@ -174,7 +174,7 @@ impl SourceFile {
         SourceFile { name: name.into(), text, line_starts }
     }
 
-    /// Line and column of a byte; a byte past the end counts as the end.
+    /// Returns the line and column of a byte offset. The offset is clamped to the end of the file.
     pub fn position(&self, byte: usize) -> Position {
         let byte = self.floor_char_boundary(byte);
         let line = self.line_of(byte);
@@ -182,13 +182,14 @@ impl SourceFile {
         Position { line, column: self.text[start..byte].chars().count() + 1 }
     }
 
-    /// The line of a byte (from 1), without the cost of counting its column.
+    /// Returns the 1-based line number of a byte offset without computing the column.
     #[doc(hidden)]
     pub fn line_of(&self, byte: usize) -> usize {
         self.line_starts.partition_point(|start| *start <= byte)
     }
 
-    /// The text of line `line` (from 1) without its line break; empty past the end.
+    /// Returns the text of the 1-based `line` without its line break, or an empty string if the line does not
+    /// exist.
     pub fn line(&self, line: usize) -> &str {
         let Some(start) = line.checked_sub(1).and_then(|index| self.line_starts.get(index)) else {
             return "";
@@ -197,7 +198,8 @@ impl SourceFile {
         self.text[*start..end].trim_end_matches(['\n', '\r'])
     }
 
-    /// The first byte of line `line` (from 1); the end of the text past the last line.
+    /// Returns the byte offset at which the 1-based `line` starts, or the length of the text if `line` is
+    /// past the last line.
     pub fn line_start(&self, line: usize) -> usize {
         let start = line.checked_sub(1).and_then(|index| self.line_starts.get(index));
         start.copied().unwrap_or(self.text.len())
@@ -225,7 +227,7 @@ impl SourceFile {
 
 /// The source files of one load, in the order they were added.
 ///
-/// Cheap to clone: a diagnostic or a plan may keep them for rendering later.
+/// Cloning is cheap, so a diagnostic or a plan can keep the files and render them later.
 #[derive(Clone, Debug, Default)]
 pub struct SourceFiles(Vec<Arc<SourceFile>>);
 

@@ -5,7 +5,7 @@
 pub struct DecodedFile {
     /// The text, without a byte order mark at its start.
     pub text: String,
-    /// The encoding, if it is not UTF-8 and no byte order mark names it.
+    /// The guessed encoding, if the file is not UTF-8 and has no byte order mark.
     pub guessed_encoding: Option<&'static str>,
 }
 

@@ -1,6 +1,7 @@
 //! Aliases for items renamed since release 0.1.0, by parent module.
 //!
-//! Each parent re-exports its list, hidden from the documentation, so that old paths keep compiling.
+//! Each parent module re-exports its aliases so that code that uses the old paths still compiles. The aliases
+//! are hidden from the documentation.
 
 pub(crate) mod texts_dashboard {
     pub use crate::texts::dashboard::command_labels as keys;

@@ -1,7 +1,7 @@
 //! Generated text of the book's pages, and messages of the translation checks.
 
 crate::texts! {
-    /// Labels that the build adds around the authored text.
+    /// Labels that the book build adds to the content of each page.
     pub enum BookPageText {
         ChapterInfo { tr: "{number}. bölüm · yaklaşık {minutes} dakika", en: "Chapter {number} · about {minutes} minutes" },
         Unfinished { tr: "taslak: henüz bitmedi", en: "draft: not finished yet" },

@@ -1,4 +1,4 @@
-//! Texts of incidents, and of kubectl in an exercise.
+//! Messages for incident exercises and for using kubectl in an exercise.
 
 crate::texts! {
     /// Messages shown while the learner repairs a cluster with kubectl.

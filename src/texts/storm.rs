@@ -1,4 +1,5 @@
-//! The texts of `prova storm`. Those of rare situations are defined next to their detectors.
+//! Messages of `prova storm`. The description of each rare situation is defined next to the code that detects
+//! it.
 
 crate::texts! {
     pub enum StormText {

@@ -18,7 +18,8 @@ use crate::store::{BrowserSources, file_name};
 use crate::texts::WebMessage;
 
 pub(crate) const KUBECTL_EDIT_FILE: &str = "kubectl-edit.yaml";
-/// A larger session is not stored: a browser gives a site about 5 MiB, which the learner's files need.
+/// The maximum size of a stored session. Browsers allow about 5 MiB per site, and that space is needed for
+/// the learner's files.
 const SESSION_BYTES_MAX: usize = 128 << 10;
 
 type ReadFilesResult = Result<Vec<(String, Vec<u8>)>, String>;
@@ -81,10 +82,10 @@ impl BrowserHost {
         BrowserSources::new(&self.store)
     }
 
-    /// The files as they were when the open run read them.
+    /// Returns the source files with the contents that they had when the current run read them.
     ///
-    /// Invariant: links, downloads and stored sessions take their files from here, so that none holds
-    /// the secrets of a dump.
+    /// Invariant: links, downloads and stored sessions get their files from this method, so they never
+    /// contain secrets from a cluster dump.
     pub(crate) fn run_sources(&self) -> BrowserSources<'_> {
         BrowserSources::for_run(&self.store, self.app.done().map(|[run, ..]| run))
     }

@@ -16,7 +16,8 @@ use serde_json::{Value, json};
 
 const BOLD: u8 = 1;
 const UNDERLINED: u8 = 2;
-/// Lines, blocks and dots, which the page draws itself since fonts leave gaps between them.
+/// The flag for line, block and dot characters. The page draws these itself, because fonts leave gaps between
+/// them.
 const CUSTOM_DRAWN: u8 = 4;
 /// A symbol whose glyph may not match its cell width.
 const SYMBOL: u8 = 8;

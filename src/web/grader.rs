@@ -26,7 +26,7 @@ pub(crate) struct IncrementalGrader {
 #[derive(Debug)]
 enum GradingPhase {
     FirstSeed,
-    /// Grading the remaining seeds. This blocks the learner only if the first seed passed.
+    /// The remaining seeds are being graded. The learner has to wait for them only if the first seed passed.
     Seeds {
         work: Box<Submission>,
         remaining: RangeInclusive<u64>,
@@ -58,7 +58,8 @@ impl IncrementalGrader {
         app.tell(Role::Mark, ExercisePanelText::WasReset.fill(app.look().lang, &args));
     }
 
-    /// Regrades if the file belongs to the open exercise. `is_saved` counts it as an attempt.
+    /// Grades the open exercise again if the file belongs to it. If `is_saved` is set, the change counts as
+    /// an attempt.
     pub(crate) fn on_file_changed(
         &mut self,
         file: &str,
@@ -89,7 +90,8 @@ impl IncrementalGrader {
         }
     }
 
-    /// Grades one seed and returns whether it did. Background seeds run only if `is_idle`.
+    /// Grades the next seed and returns whether a seed was graded. Background grading runs only if `is_idle`
+    /// is set.
     pub(crate) fn grade_next_seed(
         &mut self,
         app: &mut App,

@@ -19,7 +19,7 @@ use crate::link_limits::STEPS_MAX;
 use crate::protocol::{PageCommand, PageInput, PageRequest, StartRequest};
 use crate::store::BrowserStore;
 
-/// The maximum real time that one tick can catch up.
+/// The maximum elapsed real time that one tick processes, in milliseconds.
 const TICK_MILLIS_MAX: u64 = 250;
 
 #[derive(Debug)]
@@ -34,9 +34,10 @@ pub(crate) struct BrowserHost {
     pub(crate) link_steps: u64,
     /// The remaining step budget while a link opens.
     pub(crate) link_steps_left: Option<u64>,
-    /// [`App::done`] when the session was last stored, and the name of its file.
+    /// The value of [`App::done`] when the session was last stored, and the name of the session file.
     pub(crate) session: Option<([usize; 3], String)>,
-    /// [`App::done`] of a session that is too large to be stored, until it is downloaded.
+    /// The value of [`App::done`] for a session that is too large to store. It is cleared when the session is
+    /// downloaded.
     pub(crate) unstored: Option<[usize; 3]>,
     /// The run for which the size warning was already shown.
     pub(crate) warned_run: Option<usize>,
@@ -126,7 +127,7 @@ impl BrowserHost {
     }
 
     fn handle_input(&mut self, input: PageInput) {
-        // User input diverges from the link, so skip the digest check.
+        // After user input, the run may differ from the one in the link, so skip the digest check.
         self.expected_digest = None;
         match input {
             PageInput::Key(name) => {

@@ -90,7 +90,7 @@ impl BrowserHost {
     fn open_files(&mut self, names: &[String]) {
         let (lang, overrides, sources) = (self.lang(), Overrides::default(), self.all_sources());
         let mut names: Vec<&str> = names.iter().map(String::as_str).collect();
-        // A manifest that the scenario names is not applied a second time.
+        // Do not apply a manifest again if the scenario already references it.
         let scenario = names.iter().find(|name| is_manifest(name) == Some(false));
         let scenario = scenario.and_then(|name| sources.read(name).ok()).unwrap_or_default();
         let is_named = |name: &str| {
@@ -112,7 +112,7 @@ impl BrowserHost {
             return self.warn(error);
         };
         let generated = scenario_source(&names, &overrides, &plan, &sources);
-        // Do this now, while the sources hold the redacted dump.
+        // Inline the files now, while `sources` still holds the redacted cluster dump.
         let text =
             generated.as_ref().and_then(|file| inline_files(&file.text, &file.name, &sources));
         let name = generated.map_or_else(|| names.concat(), |file| file.name);

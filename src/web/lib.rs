@@ -1,7 +1,7 @@
 //! Runs the dashboard and the live figures in a browser.
 //!
-//! A page sends requests as JSON to a Web Worker, which passes them to [`Engine::call`]. The package
-//! has no clock and no storage: time comes in with requests, and writes go out with responses.
+//! The page sends JSON requests to a Web Worker, which passes them to [`Engine::call`]. This package has no
+//! clock or storage of its own: requests provide the time, and responses contain the data to store.
 //!
 //! | File | Contents |
 //! |---|---|

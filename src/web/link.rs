@@ -31,10 +31,11 @@ pub(crate) enum LinkTarget {
 pub(crate) struct RunLink {
     /// The version of Prova that made the link.
     pub(crate) version: Option<String>,
-    /// A built-in scenario. If `text` is set, the scenario it was derived from.
+    /// The name of a built-in scenario. If `text` is set, this is the scenario that the text was derived
+    /// from.
     pub(crate) scenario: Option<String>,
     pub(crate) seed: Option<u64>,
-    /// The chapter to read beside the run.
+    /// The chapter to display next to the simulation.
     pub(crate) lesson: Option<String>,
     /// The scenario text, which may reference only built-in files.
     pub(crate) text: Option<String>,
@@ -51,7 +52,7 @@ pub(crate) struct RunLink {
 #[derive(Debug)]
 pub(crate) enum LinkError {
     TooLong,
-    /// The name of the value that cannot be read.
+    /// A parameter could not be parsed. Holds the parameter's name.
     Malformed(String),
 }
 

@@ -79,7 +79,7 @@ fn peak_rate(rate: &Rate) -> u64 {
 }
 
 impl BrowserHost {
-    /// Charges steps to the link's budget and stops the seek when it is exhausted.
+    /// Deducts `steps` from the link's step budget, and stops seeking when the budget is exhausted.
     pub(crate) fn count_link_steps(&mut self, steps: u64) {
         let left = self.link_steps_left.filter(|_| self.app.is_chasing());
         self.link_steps_left = left.map(|left| left.saturating_sub(steps));

@@ -232,8 +232,8 @@ impl BrowserHost {
         exercise.or_else(|| self.app.open_chapter_id().map(|id| format!("lesson={id}")))
     }
 
-    /// Sends the fragment that restores this state on reload. The guided path needs none, and user manifests
-    /// are kept out of the browser history.
+    /// Sends the page the URL fragment that restores the current state on reload. The guided path needs no
+    /// fragment, and user manifests are kept out of the browser history.
     pub(crate) fn update_address(&mut self) {
         let fragment = match (self.app.open_chapter_id(), self.course_fragment()) {
             (Some(id), _) if self.stored_chapter().as_deref() == Some(id) => String::new(),

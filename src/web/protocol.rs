@@ -16,9 +16,9 @@ pub(crate) struct StartRequest {
     pub(crate) still: bool,
     /// The files in browser storage, by name.
     pub(crate) files: BTreeMap<String, String>,
-    /// The fragment of the address, without `#`.
+    /// The URL fragment, without the leading `#`.
     pub(crate) fragment: String,
-    /// Lowers the limit on the steps that a link may play.
+    /// An optional, reduced limit on the number of simulation steps that opening a link may run.
     pub(crate) link_steps: Option<u64>,
 }
 
@@ -34,13 +34,13 @@ pub(crate) struct Upload {
 #[serde(rename_all = "snake_case")]
 #[serde(rename = "Purpose")]
 pub(crate) enum UploadPurpose {
-    /// Keeps the files for `-f` at the kubectl prompt, and opens them otherwise.
+    /// If the kubectl prompt is open, the files are kept for use with `-f`. Otherwise they are opened.
     Drop,
     /// Opens the files as a new run.
     Open,
     /// Applies the files to the open run.
     Apply,
-    /// Keeps the files for a later `-f`.
+    /// Keeps the files so that a later kubectl command can read them with `-f`.
     Keep,
 }
 
@@ -49,12 +49,12 @@ pub(crate) enum UploadPurpose {
 #[serde(rename_all = "snake_case")]
 #[serde(rename = "Input")]
 pub(crate) enum PageInput {
-    /// A key by its name: `Enter`, `shift+right`.
+    /// A key press, identified by a key name such as `Enter` or `shift+right`.
     Key(String),
     /// Text, sent as one key press per character.
     Type(String),
     Paste(String),
-    /// A button, by the English name of its command.
+    /// A button press, identified by the English name of the button's command.
     Button(String),
     Click {
         column: u16,
@@ -78,7 +78,7 @@ pub(crate) enum PageRequest {
     Size(u16, u16),
     Dark(bool),
     Input(PageInput),
-    /// Real time has passed. `idle` allows background grading.
+    /// Reports that real time has elapsed. If `idle` is set, background grading may run.
     Tick {
         millis: u64,
         idle: bool,
@@ -98,7 +98,7 @@ pub(crate) enum PageRequest {
     },
     /// Merges progress and exercise files into the stored ones.
     Import(Vec<Upload>),
-    /// Asks for the diagnostics of a text in the editor.
+    /// Requests diagnostics for the text in the editor.
     Check {
         name: String,
         text: String,
@@ -110,7 +110,8 @@ pub(crate) enum PageRequest {
     },
     /// The text saved by `kubectl edit`.
     Edited(String),
-    /// Another tab changed a stored file. `conflict` means that its write won over ours.
+    /// Another tab changed a stored file. `conflict` is set if that change took precedence over a write from
+    /// this tab.
     Stored {
         name: String,
         text: Option<String>,
@@ -130,7 +131,8 @@ pub(crate) struct EditorDocument {
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "snake_case", tag = "do")]
 pub(crate) enum PageCommand {
-    /// Shows a message; `anyway` is a fragment that the reader may still open.
+    /// Shows a message. `anyway` is the URL fragment of a link that the user can choose to open despite the
+    /// message.
     Message {
         text: String,
         bad: bool,
@@ -141,12 +143,12 @@ pub(crate) enum PageCommand {
         name: String,
         files: Vec<EditorDocument>,
     },
-    /// Opens a text that could not be loaded.
+    /// Opens a file that failed to load in the editor, so that the user can fix it.
     Repair {
         name: String,
         text: String,
     },
-    /// Opens the text of `kubectl edit`.
+    /// Opens an object in the editor for `kubectl edit`.
     EditObject {
         name: &'static str,
         text: String,

@@ -16,13 +16,13 @@ pub(crate) struct BrowserStore {
     files: BTreeMap<String, String>,
     /// The files with writes or deletions that the page has not persisted yet.
     changed: BTreeSet<String>,
-    /// Unmodified starter files. They are persisted with the first change in their folder, so that viewing
-    /// writes nothing.
+    /// The unmodified starter files. They are persisted only when a file in their folder first changes, so
+    /// viewing an exercise does not write to storage.
     starter_files: BTreeSet<String>,
     /// Dropped files, kept only for the lifetime of the tab.
     pub(crate) dropped: BTreeMap<String, Vec<u8>>,
-    /// A run's ID and the files of its `apply` steps as applied: dumps are redacted, and later uploads do not
-    /// affect them.
+    /// A run's ID and the file contents that its `apply` steps used. Cluster dumps are redacted, and later
+    /// uploads do not change these copies.
     applied: (usize, BTreeMap<String, String>),
 }
 

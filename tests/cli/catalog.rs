@@ -8,7 +8,8 @@ use prova::scenario::{Overrides, insert_source_entry, load, source_from_argument
 
 use crate::{MANIFEST, code, err, folder, out, prova};
 
-/// The program exits without a variable that the manifest does not set.
+/// A catalogue entry for a program that exits unless a required environment variable is set. The manifest
+/// does not set it.
 const NEEDS_TOKEN: &str = r#"(repositories: ["shop/web"], setup: (variables: [["TOKEN"]]))"#;
 
 fn manifest() -> String {

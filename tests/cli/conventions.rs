@@ -49,7 +49,7 @@ fn help_and_version_subcommands_match_their_flags() {
 }
 
 #[test]
-fn only_the_turkish_help_names_turkish_aliases() {
+fn turkish_aliases_appear_only_in_turkish_help() {
     let dir = folder("conventions");
     for (line, alias) in [("help", "calistir"), ("help", "kitap"), ("help run", "--tohum")] {
         assert!(!out(&run_in_english(line, &dir)).contains(alias), "{alias}");

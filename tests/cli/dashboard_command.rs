@@ -166,7 +166,7 @@ fn plain_mode_actions_are_saved_as_a_runnable_scenario() {
 }
 
 #[test]
-fn a_session_of_manifests_alone_is_saved_as_a_scenario() {
+fn session_opened_from_manifests_saves_as_a_valid_scenario() {
     let dir = test_dir("manifest-save");
     let yaml = "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: c, image: \"nginx:1\"}]}\n";
     std::fs::create_dir(dir.join("k8s")).expect("a folder");

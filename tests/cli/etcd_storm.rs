@@ -18,7 +18,7 @@ fn run_storm_json(line: &str, dir: &PathBuf) -> (i32, Value) {
 }
 
 #[test]
-fn seeded_etcd_storms_are_clean_and_reach_rare_situations() {
+fn etcd_storm_finds_no_violations_and_meets_coverage_threshold() {
     let (exit, report) = run_storm_json("storm etcd --runs 15", &folder("etcd-storm-clean"));
     assert_eq!((exit, &report["runs"]), (0, &15.into()), "{report}");
     let situations = report["situations"].as_array().unwrap();
@@ -30,7 +30,7 @@ fn seeded_etcd_storms_are_clean_and_reach_rare_situations() {
 }
 
 #[test]
-fn a_storm_finds_a_bug_and_writes_a_scenario_that_fails_only_with_it() {
+fn etcd_storm_detects_injected_bug_and_writes_a_reproducer() {
     let dir = folder("etcd-storm-bug");
     let (exit, report) =
         run_storm_json("storm etcd --bug commit-beyond-match --time 15s --runs 30", &dir);
@@ -44,7 +44,7 @@ fn a_storm_finds_a_bug_and_writes_a_scenario_that_fails_only_with_it() {
 }
 
 #[test]
-fn history_fork_from_a_stale_disk_is_counted_but_not_a_violation() {
+fn etcd_storm_tolerates_divergence_caused_by_disk_rollback() {
     let (exit, report) =
         run_storm_json("storm etcd --seed 5241 --runs 1", &folder("etcd-storm-split"));
     assert_eq!((exit, &report["excused_runs"]), (0, &1.into()), "{report}");
@@ -88,7 +88,7 @@ fn etcd_violation_is_reported_in_turkish() {
 }
 
 #[test]
-fn dashboard_shows_the_violated_property_at_the_violation() {
+fn dashboard_shows_property_violation_only_after_it_occurs() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/bugs/no-log-check.ron");
     let dir = folder("violation-headline");
     let frame =
@@ -99,7 +99,7 @@ fn dashboard_shows_the_violated_property_at_the_violation() {
 }
 
 #[test]
-fn the_raft_view_shows_the_entry_that_a_violation_names() {
+fn raft_view_shows_log_entry_referenced_by_violation() {
     let args = ["frame", "bugs/commit-old-term", "--at", "violation", "--lang", "en"];
     let (_, frame) =
         run_prova(&[&args[..], &["--size", "120x36"]].concat(), &folder("violation-log"));

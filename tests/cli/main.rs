@@ -90,7 +90,7 @@ fn dir_with_file(name: &str, file: &str, text: &str) -> PathBuf {
 }
 
 #[test]
-fn help_is_turkish_unless_english_is_asked_for() {
+fn help_defaults_to_turkish_and_supports_english() {
     let dir = folder("help");
     let turkish = prova(&["--help"], &dir);
     assert_eq!(code(&turkish), 0);
@@ -174,7 +174,7 @@ fn invalid_scenario_exits_with_3_and_shows_the_location() {
 }
 
 #[test]
-fn earlier_until_skips_later_expectations() {
+fn until_flag_skips_expectations_after_the_end_time() {
     let late = r#"eventually(that: ready("deployment/web", 2), from: "25s", note: "sonradan")"#;
     let text = scenario(&format!("{PASSING}, {late}"));
     let dir = dir_with_file("earlier-end", "kisa.ron", &text);
@@ -347,7 +347,7 @@ fn trace_replays_without_its_files_and_exits_with_4_if_modified() {
 }
 
 #[test]
-fn a_sweep_is_the_same_for_any_number_of_threads() {
+fn sweep_results_are_independent_of_thread_count() {
     let dir = dir_with_file("sweep", "a.ron", &scenario(PASSING));
     let args =
         ["sweep", "a.ron", "--seeds", "1..4", "--measure", "pods-created", "--json", "--threads"];
@@ -393,7 +393,8 @@ fn explain_shows_state_causes_and_diagnostic_codes() {
     assert_eq!(value["schema"], "prova.explain/1");
 }
 
-/// A power loss on one machine with traffic. `deployment` defines how the containers are managed.
+/// Builds a scenario in which one machine loses power while serving traffic. `deployment` defines how the
+/// containers are managed.
 fn power_loss_scenario(deployment: &str) -> String {
     format!(
         r##"(title: "elektrik", until: "8m", cluster: (nodes: [(name: "n1")]), {deployment},
@@ -405,7 +406,7 @@ fn power_loss_scenario(deployment: &str) -> String {
 }
 
 #[test]
-fn compare_shows_more_downtime_without_kubernetes() {
+fn compare_reports_higher_downtime_for_non_kubernetes_baseline() {
     let service = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\n\
                    spec: {selector: {app: web}, ports: [{port: 80}]}";
     let by_hand = r#"before_kubernetes: (containers: [(name: "web", image: "nginx:1")],
@@ -420,14 +421,14 @@ fn compare_shows_more_downtime_without_kubernetes() {
     assert_eq!(table["differing"], serde_json::json!([]), "{table}");
     let metric = |run: usize, key: &str| table["runs"][run][key].as_u64().unwrap();
     assert_eq!((metric(0, "human_actions"), metric(1, "human_actions")), (1, 0), "{table}");
-    // One minute without power; manual recovery adds detection and repair time.
+    // The power is off for one minute, and manual recovery adds the time to detect and repair the failure.
     assert!((55_000..75_000).contains(&metric(1, "downtime_ms")), "{table}");
     assert!(metric(0, "downtime_ms") >= metric(1, "downtime_ms") + 30_000, "{table}");
     assert!(metric(0, "requests_lost") > metric(1, "requests_lost"), "{table}");
 }
 
 #[test]
-fn verdict_without_kubernetes_checks_machines_and_requests() {
+fn non_kubernetes_scenario_reports_failed_machines_and_lost_requests() {
     let by_hand = r#"before_kubernetes: (containers: [(name: "web", image: "nginx:1")],
         looks_every: "1m", task_takes: "30s")"#;
     let dir = dir_with_file("by-hand", "elle.ron", &power_loss_scenario(by_hand));
@@ -449,7 +450,7 @@ fn verdict_without_kubernetes_checks_machines_and_requests() {
 }
 
 #[test]
-fn service_without_kubernetes_serves_direct_and_chained_requests() {
+fn non_kubernetes_scenario_serves_direct_and_multi_hop_requests() {
     let world = r#"(title: "iki kapı", until: "4m", cluster: (nodes: [(name: "n", count: 2)]),
         before_kubernetes: (containers: [
             (name: "web", image: "nginx:1", on: ["n1"]), (name: "api", image: "nginx:1", on: ["n2"]),

@@ -22,7 +22,7 @@ fn read_manifest(folder: &Path) -> Table {
 fn publishable_packages() -> Vec<(PathBuf, Value)> {
     let workspace = &read_manifest(&root())["workspace"];
     let members = workspace["members"].as_array().unwrap().iter();
-    // A path dependency is a member even where it is not listed.
+    // Cargo treats a path dependency as a workspace member even if it is not listed as one.
     let dependencies = workspace["dependencies"].as_table().unwrap().values();
     let paths = members.chain(dependencies.filter_map(|dependency| dependency.get("path")));
     let mut folders: Vec<PathBuf> = paths.map(|path| root().join(path.as_str().unwrap())).collect();
@@ -88,7 +88,7 @@ fn every_publishable_package_has_the_licences_and_its_metadata() {
 }
 
 #[test]
-fn a_package_embeds_only_its_own_files() {
+fn embedded_files_are_included_in_their_published_package() {
     let mut count = 0;
     for (folder, package) in publishable_packages() {
         let sources = if folder == root() { folder.join("src") } else { folder.clone() };
@@ -123,8 +123,8 @@ fn a_package_embeds_only_its_own_files() {
     assert!(count > 0, "no embedded file was found");
 }
 
-/// To a program that is installed from a registry, our other packages are dependencies like any
-/// other, and `"*"` would leave them unoptimised.
+/// When the program is installed from a registry, Cargo treats the other Prova packages as ordinary
+/// dependencies, so the `"*"` override would leave them unoptimised.
 #[test]
 fn release_profile_sets_opt_level_for_every_package() {
     let release = resolve_profile(&read_manifest(&root())["profile"], "release");

@@ -129,7 +129,7 @@ fn server_starts_with_a_ready_cluster_and_an_owner_only_kubeconfig() {
 }
 
 #[test]
-fn credentials_are_required_and_the_clock_is_admin_only() {
+fn server_requires_authentication_and_restricts_clock_api_to_admin() {
     let mut server = ServerProcess::start(empty_dir("serve-credentials"), &["--paused"]);
     let ask = json!({"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": {}});
     let path = "/api/v1/namespaces/default/serviceaccounts/default/token";

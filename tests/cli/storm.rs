@@ -157,7 +157,7 @@ fn requests_above_allocatable_are_detected_as_overcommit() {
 fn duplicate_statefulset_pod_is_allowed_only_after_force_deletion() {
     let cut = r#"partition([host_of("statefulset/db")], [control_plane(1)])"#;
     let check_after = |grace: &str, delete: &str| {
-        // The cordons send the new pod to the node that the old one is not on.
+        // Cordon nodes so that the new pod is scheduled on a different node than the old pod.
         let steps = |node: &str| {
             let (first, second) = (format!("cordon({node:?})"), format!("uncordon({node:?})"));
             check_guarantee("one-pod-per-ordinal", grace, &[cut, &first, delete, &second])
@@ -190,7 +190,7 @@ fn deleting_directly_from_etcd_violates_the_finalizer_guarantee() {
 }
 
 #[test]
-fn replicas_do_not_converge_without_a_controller_or_on_a_dead_node() {
+fn replica_convergence_check_fails_after_controller_or_node_crash() {
     let (name, scale) = ("replicas-converged", r#"scale("deployment/web", 3)"#);
     assert_detects(name, &[scale], &["crash(controller_manager(1))", scale], "pods 2, replicas 3");
     let (exit, printed) = check_guarantee(name, "5", &[r#"crash(node("n1"))"#]);
@@ -198,7 +198,7 @@ fn replicas_do_not_converge_without_a_controller_or_on_a_dead_node() {
 }
 
 #[test]
-fn endpoints_do_not_converge_on_a_node_without_its_proxy() {
+fn endpoint_convergence_check_fails_when_kube_proxy_is_paused() {
     let scale = r#"scale("deployment/web", 3)"#;
     assert_detects(
         "endpoints-converged",

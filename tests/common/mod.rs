@@ -24,7 +24,7 @@ fn root() -> &'static Path {
 
 /// The sorted file stems of all scenarios that run as tests.
 ///
-/// Those under `scenarios/scale` are too large for a test; the manual names their command.
+/// The scenarios in `scenarios/scale` are too large to run as tests. The manual explains how to run them.
 pub(crate) fn scenario_names() -> Vec<String> {
     let folder = std::fs::read_dir(root().join("scenarios")).expect("the folder of scenarios");
     let paths = folder.map(|entry| entry.expect("a readable folder").path());

@@ -1,7 +1,7 @@
 //! Every verb, flag, exit code and JSON field of 0.1.0, from `0.1.0/commands.txt`.
 //!
-//! Output may have more fields than are listed. The entries of `violations` are not listed, since
-//! only a bug of the engine makes one.
+//! The output may contain more fields than are listed. The entries of `violations` are not listed, because
+//! they appear only if the engine has a bug.
 
 use std::collections::BTreeMap;
 
@@ -109,7 +109,7 @@ fn assert_matches_release(name: &str, aliases: &Aliases) {
 }
 
 #[test]
-fn every_verb_and_flag_keeps_its_exit_code_and_json_fields() {
+fn exit_codes_and_json_fields_are_backward_compatible() {
     assert_matches_release("english", &Aliases::new());
 }
 

@@ -10,7 +10,7 @@ const CHANGED: &str = "This exercise has changed since you began";
 const MAYBE_CHANGED: &str = "This exercise may have changed";
 const FORBIDDEN_EDIT: &str = "must stay as it was";
 
-/// The teacher's exercise in the course of 0.1.0, and the learner's copy of it.
+/// The ID of the teacher's exercise in the 0.1.0 sample course, and the location of the learner's copy.
 const ID: &str = "21-a-ikinci-kasa";
 const START: &str = "course/scenarios/exercises/21-a-ikinci-kasa/start.ron";
 const RULES: &str = "course/scenarios/exercises/21-a-ikinci-kasa/exercise.ron";
@@ -108,10 +108,10 @@ fn editing_a_read_only_part_of_an_exercise_is_reported() {
 }
 
 #[test]
-fn custom_exercise_from_0_1_0_detects_changes_from_its_files() {
+fn detects_changes_to_custom_exercise_started_in_older_release() {
     let folder = TestDir::with_release_files("own-unchanged");
     assert!(!run_learn(&folder, "--once").contains("This exercise"));
-    // From then on its revision is known.
+    // The first run recorded the exercise's revision, so later changes are detected.
     move_the_fault(&folder, START);
     assert!(run_learn(&folder, "--once").contains(CHANGED));
 
@@ -140,7 +140,7 @@ fn solved_exercise_stays_done_when_its_solution_no_longer_passes() {
     assert_eq!(run_learn(&folder, "--once").code, 0);
     let before = read_progress(&folder);
     folder.replace(RULES, "\"deployment/kasa\", 1", "\"deployment/kasa\", 2");
-    // As in 0.1.0, only the progress file has this information.
+    // Remove the revision file, so that only the progress file remains, as in release 0.1.0.
     folder.remove(&format!("alistirmalar/{ID}/revision.txt"));
     let output = run_learn(&folder, "--once");
     assert!(output.code == 1 && output.contains("solved the exercise before"), "{output:?}");
@@ -165,7 +165,7 @@ fn file_from_an_older_exercise_revision_is_detected_by_content() {
 }
 
 #[test]
-fn built_in_exercise_from_0_1_0_detects_changes_by_fingerprint() {
+fn detects_changes_to_built_in_exercise_started_in_older_release() {
     let released = include_str!("../../src/course/revisions-0.1.0.txt");
     assert_eq!(released.lines().count(), 69);
     let folder = TestDir::empty("built-in");

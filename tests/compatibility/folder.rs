@@ -23,7 +23,7 @@ pub(crate) struct CommandOutput {
 }
 
 impl CommandOutput {
-    /// Whether stdout or stderr contains the text, wherever their lines are wrapped.
+    /// Returns whether stdout or stderr contains `text`, ignoring line wrapping.
     pub(crate) fn contains(&self, text: &str) -> bool {
         let unwrapped = |all: &String| all.split_whitespace().collect::<Vec<_>>().join(" ");
         [&self.stdout, &self.stderr].into_iter().any(|all| unwrapped(all).contains(text))
@@ -72,7 +72,7 @@ impl TestDir {
         fs::remove_file(self.0.join(name)).unwrap();
     }
 
-    /// Replaces the first occurrence of a text, which must be there.
+    /// Replaces the first occurrence of `old` in a file. The file must contain `old`.
     pub(crate) fn replace(&self, name: &str, old: &str, new: &str) {
         let text = self.read_file(name);
         assert!(text.contains(old), "{old} in {name}");

@@ -5,7 +5,8 @@ use prova::course::{progress, salvage};
 use crate::folder::{CommandOutput, TestDir};
 use crate::stored::{KEYS, PROGRESS, SESSION};
 
-/// Possible newer files: the current structure, a different structure, a different syntax.
+/// Examples of files with a newer format version: one with the current structure, one with a different
+/// structure and one with a different syntax.
 const NEWER_FORMATS: [&str; 3] = [
     "(version: 2, title: \"A\", exercises: {\"14-b-alarmi-kisalt\": (state: done)})",
     "// newer\n(keys: 3, steps: [teleport(1)], exercises: [(state: mastered)], version: 2)",
@@ -25,7 +26,7 @@ fn newer_progress_file_is_not_read_or_repaired() {
         for args in ["--list", "--repair", "14-b --hint", "14-b --skip", "14-b --once", "--line"] {
             assert_rejected(&folder.run(&format!("learn {args}")), PROGRESS, 6);
         }
-        // Scenarios need no progress.
+        // Opening a scenario still succeeds, because it does not need the progress file.
         assert_rejected(&folder.run("frame first-pod"), PROGRESS, 0);
         assert_eq!(folder.read_file(PROGRESS), text);
         let loaded = progress::parse(PROGRESS, text);
@@ -79,7 +80,7 @@ fn newer_session_file_is_not_overwritten() {
     folder.write(KEYS, "()");
     folder.write(SESSION, NEWER_FORMATS[0]);
     assert_rejected(&folder.run("new mine.ron --from-session"), SESSION, 6);
-    // Two actions, each the first of the first node's menu.
+    // These keys run the first action in the first node's menu twice.
     let keys = "g\n20s\nj\nm\nenter\ng\n25s\nm\nenter\n";
     let output = folder.run_with(&["dashboard", "green.ron", "--plain"], keys);
     assert_rejected(&output, SESSION, 0);

@@ -73,7 +73,8 @@ fn stored_key_bindings_load_in_both_languages() {
 
 #[test]
 fn recording_and_trace_replay_their_embedded_inputs() {
-    // The inputs are in the header: none of the recorded files is here.
+    // The replay must read its inputs from the recording's header, because the original files are not in
+    // this directory.
     let (stored, folder) =
         (TestDir::with_release_files("recorded"), TestDir::empty("recorded-alone"));
     for (name, checkpoints) in [("recording.jsonl", 3), ("trace.jsonl", 1)] {
@@ -95,7 +96,8 @@ fn trace_replays_with_its_recorded_flags() {
     folder.write("short.ron", header("trace.jsonl")["texts"]["short.ron"].as_str().unwrap());
     let flags = "--seed 7 --nodes 1 --until 7s --set pre-vote=false --create-namespace";
     assert_eq!(folder.run(&format!("run short.ron --quiet --trace now.jsonl {flags}")).code, 0);
-    // The old header with current events: they match only if the whole header was parsed.
+    // Combine the old header with newly recorded events. The replay matches only if the whole header was
+    // parsed.
     let now = folder.read_file("now.jsonl");
     let events = now.split_once('\n').unwrap().1;
     folder.write("mixed.jsonl", &format!("{}\n{events}", header("trace.jsonl")));
@@ -112,7 +114,7 @@ fn stored_answers_load_completely() {
 }
 
 #[test]
-fn custom_course_provides_its_scenario_lesson_quiz_and_exercise() {
+fn custom_course_from_first_release_loads_and_runs() {
     let folder = TestDir::with_release_files("course");
     for (line, code, text) in [
         ("run kantin --quiet", 0, "digest"),
@@ -129,7 +131,7 @@ fn custom_course_provides_its_scenario_lesson_quiz_and_exercise() {
 
 /// Release 0.1.0 accepted `-w` as a key or a value.
 #[test]
-fn an_etcdctl_step_with_an_output_format_loads_with_a_warning_and_fails() {
+fn etcdctl_write_out_flag_warns_on_load_and_fails_at_runtime() {
     let folder = TestDir::empty("etcdctl-format");
     let scenario = r#"(title: "t", until: "20s", steps: [(at: "10s", do: etcdctl("put a -w"))],
         expect: [eventually(that: answer("etcdctl put", says: "--write-out", failed: true))])"#;

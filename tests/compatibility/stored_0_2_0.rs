@@ -154,7 +154,8 @@ fn a_recording_and_a_trace_replay_with_their_inputs_and_flags() {
         assert_eq!(replay["checkpoints"], checkpoints, "{file}");
         assert_eq!(replay["recorded_by"]["version"], "0.2.0", "{file}");
 
-        // The stored header reproduces this engine's digests only if all its fields are applied.
+        // Replaying with the stored header reproduces the current engine's digests only if every header
+        // field is applied.
         samples.run(&format!("run {args} new-{file} --seed 7 --quiet"));
         let current = samples.read_file(&format!("new-{file}"));
         let events = current.split_once('\n').unwrap().1;
@@ -164,7 +165,7 @@ fn a_recording_and_a_trace_replay_with_their_inputs_and_flags() {
 }
 
 #[test]
-fn a_custom_course_provides_its_lesson_quiz_and_exercises() {
+fn custom_course_from_v0_2_0_loads_and_runs() {
     let folder = TestDir::from_0_2_0("course");
     for (command, code, text) in [
         ("frame kantin --lesson 21-kantin --form plain", 0, "Kantin"),

@@ -329,7 +329,7 @@ proptest! {
     }
 
     #[test]
-    fn the_next_flush_is_never_missed(steps in vec(operation_strategy(), 1..100)) {
+    fn queue_flush_is_scheduled_whenever_pods_are_in_backoff_or_unschedulable(steps in vec(operation_strategy(), 1..100)) {
         let mut harness = SchedulerHarness::new();
         for step in &steps {
             harness.step(step);

@@ -21,7 +21,7 @@ static BOOK: LazyLock<BookSources> = LazyLock::new(|| {
 });
 
 #[test]
-fn book_statements_match_simulation_results_and_links_resolve() {
+fn book_check_reports_no_errors_or_uncovered_topics() {
     let found = BOOK.check();
     let faults: Vec<String> = found.faults.iter().map(ToString::to_string).collect();
     assert!(faults.is_empty(), "\n{}", faults.join("\n"));
@@ -107,7 +107,7 @@ fn book_check_fails_when_a_cited_default_value_changes() {
 
 /// Pages must load on a phone over a slow network.
 #[test]
-fn figures_of_a_page_stay_under_ten_kilobytes() {
+fn total_figure_size_per_chapter_is_under_10_kb() {
     for chapter in &BOOK.chapters {
         let stages = directives(&chapter.text).filter(|entry| entry.word == "sahne");
         let bytes: usize = stages.map(|entry| BOOK.played.stages[entry.args].len()).sum();
@@ -116,10 +116,10 @@ fn figures_of_a_page_stay_under_ten_kilobytes() {
 }
 
 #[test]
-fn diagram_fails_to_render_before_its_event_has_happened() {
+fn drawing_a_diagram_before_its_event_occurs_returns_an_error() {
     let sources = BookSources::read(root());
     let all = || sources.stages.iter().flat_map(|(_, entry)| &entry.drawings);
-    // Too early: the node has not failed and the scheduler has not run yet.
+    // At these early times, the node has not failed yet and the scheduler has not run yet.
     for (id, early) in [("not-24", "59s"), ("dogum", "5s")] {
         let mut drawing = all().find(|entry| entry.id == id).expect(id).clone();
         let plan = load_plan(&scenario_file(&drawing.run), (None, &[]), &ProjectDirectory(root()))
@@ -131,7 +131,7 @@ fn diagram_fails_to_render_before_its_event_has_happened() {
 }
 
 #[test]
-fn notes_page_lists_every_correction_once() {
+fn errata_appendix_lists_each_correction_exactly_once() {
     let sources = BookSources::read(root());
     let notes = sources.appendices.iter().find(|page| page.file.ends_with("ek-notlar.md"));
     let lists =
@@ -187,7 +187,7 @@ fn invalid_book_example_is_reported_with_line_number_and_actual_output() {
 }
 
 #[test]
-fn the_english_edition_agrees_with_the_turkish() {
+fn english_book_passes_translation_consistency_check() {
     let faults = BOOK.english().faults;
     assert!(faults.is_empty(), "{faults:#?}");
 }
@@ -225,7 +225,7 @@ mod links {
         }
     }
 
-    /// The values of an attribute, in quotes or without.
+    /// Returns all values of an HTML attribute, whether quoted or unquoted.
     fn attribute_values<'t>(text: &'t str, attribute: &str) -> Vec<&'t str> {
         let opening = format!(" {attribute}=");
         let parts = text.split(opening.as_str()).skip(1);
@@ -300,7 +300,7 @@ mod links {
                 };
                 let target = target.canonicalize().unwrap_or(target);
                 let exists = target.is_file();
-                // The dashboard's fragment names a session, not an element.
+                // In a dashboard link, the URL fragment identifies a session rather than an HTML element.
                 let names_element = !id.is_empty() && !path.ends_with("dashboard.html");
                 if !exists || names_element && !ids(&target).contains(id) {
                     let name = page.strip_prefix(&out).unwrap_or(page).display();

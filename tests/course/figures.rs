@@ -66,7 +66,7 @@ fn every_chapter_has_an_interactive_figure_outside_collapsed_sections() {
 }
 
 #[test]
-fn every_figure_kind_shows_a_fault_and_its_repair() {
+fn interactive_figures_support_fault_injection_and_recovery() {
     let sources = load_book();
     // Figure, button, delay, repair label and expected SVG text.
     let cases = [

@@ -159,8 +159,8 @@ fn collect_text_files(folder: &Path, found: &mut Vec<(String, String)>) {
     }
 }
 
-/// Words of the glossary are used, and a common noun takes its suffix without an apostrophe
-/// (podun; but `Pod'un` where the kind is meant, as in a heading).
+/// Turkish texts must use the glossary's terms, and must attach suffixes to common nouns without an
+/// apostrophe (`podun`). `Pod'un` is used for the resource kind, as in a heading.
 #[test]
 fn turkish_texts_follow_the_glossary_and_suffix_rules() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
@@ -173,7 +173,7 @@ fn turkish_texts_follow_the_glossary_and_suffix_rules() {
         collect_text_files(&root.join(folder), &mut files);
     }
     files.retain(|(name, _)| !name.ends_with("i18n/diagnostics/mod.rs"));
-    // Quizzes in English.
+    // Exclude the English quizzes.
     files.retain(|(name, _)| !name.contains("/en/"));
     assert!(files.len() > 100, "{}", files.len());
     let banned = ["konteynır", "replika", "deploy et", "schedule et", "simülasyon", "mevcut durum"];

@@ -123,7 +123,7 @@ fn unreadable_record_is_reported_by_name() {
 }
 
 #[test]
-fn unreadable_progress_is_backed_up_and_nothing_is_restored() {
+fn repair_backs_up_unrecoverable_progress_file() {
     let dir = test_dir("none");
     let (code, stdout, _) = run_learn(&["--repair"], &dir, "");
     assert_eq!(code, 0);
@@ -223,7 +223,7 @@ fn repair_rebuilds_progress_from_workspace_files() {
 }
 
 #[test]
-fn repair_checks_a_passing_scenario_on_all_seeds() {
+fn repair_marks_exercise_done_after_solution_passes_all_seeds() {
     let dir = test_dir("seeds");
     let id = "12-b-oy-bolunmesi";
     write_file(&dir, &workspace_path(id, "scenario.ron"), exercise_asset(id, "solution.ron"));

@@ -37,7 +37,7 @@ fn replace_in_file(file: &Path, from: &str, to: &str) {
 }
 
 #[test]
-fn legacy_solution_is_graded_until_a_manifest_is_edited() {
+fn grading_uses_legacy_scenario_file_until_a_manifest_is_edited() {
     let dir = test_dir("old");
     let old = dir.join(ROLE).join("scenario.ron");
     std::fs::write(&old, OLD_SOLUTION.replace("name: view", "name: edit")).unwrap();
@@ -52,7 +52,7 @@ fn legacy_solution_is_graded_until_a_manifest_is_edited() {
 }
 
 #[test]
-fn unedited_manifest_gets_no_hint_and_errors_have_a_location() {
+fn grading_omits_hints_for_unedited_manifest_and_reports_error_locations() {
     let dir = test_dir("untouched");
     let (code, printed) = run_learn(&dir, &["04-b", "--once"]);
     assert!(code == 1 && !printed.contains("note ") && !printed.contains("may also"), "{printed}");

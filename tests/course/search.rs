@@ -108,7 +108,7 @@ const QUERIES: &[(&str, &str)] = &[
     ("CRI", "08-"),
     ("KDash", "ek-araclar"),
     ("katı tutarlılık", "13-"),
-    // Analogies, and teachers' queries.
+    // Queries that use analogies, and queries that teachers might enter.
     ("orkestra şefi", "01-"),
     ("telefon rehberi", "09-"),
     ("hemsire", "07-"),

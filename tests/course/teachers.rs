@@ -46,7 +46,7 @@ fn grading_reports_each_result_without_saving_progress() {
     for (id, source, target) in [
         ("05-b-olay-kayboldu", "solution.ron", "answer.ron"),
         ("05-c-inatci-program", "start.ron", "scenario.ron"),
-        // A recorded scenario does not count as the program.
+        // A recorded scenario is not accepted in place of the program that the exercise requires.
         ("05-d-kendi-denetleyicin", "solution.ron", "scenario.ron"),
     ] {
         let text = embedded_assets::text(&embedded_assets::path_of(id, source)).unwrap();
@@ -116,7 +116,7 @@ fn verify_reports_errors_in_a_custom_course() {
 }
 
 #[test]
-fn sweep_shrinks_a_bug_to_its_triggering_step() {
+fn sweep_shrink_reduces_failing_scenario_to_minimal_steps() {
     let dir = test_dir("shrink");
     let (code, printed) = run_prova("sweep two-managers --seeds 1..2 --shrink", &[], &dir);
     assert!(code == 0 && !printed.contains("karşı örnek"), "{printed}");

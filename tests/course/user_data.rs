@@ -32,7 +32,7 @@ fn read_or_empty(path: PathBuf) -> String {
 }
 
 #[test]
-fn new_directory_inherits_progress_and_language() {
+fn progress_and_language_persist_across_working_directories() {
     let [first, second, data] = create_temp_dirs();
     run_prova("learn 02-a --skip", (&first, &data), "");
     run_prova("quiz 1", (&first, &data), "1\n");

@@ -125,7 +125,7 @@ fn chart_shows_an_external_metric_when_there_is_no_client_traffic() {
 }
 
 #[test]
-fn scale_up_opens_with_the_chart_of_its_first_autoscaler() {
+fn autoscaling_scenario_shows_first_hpa_chart_by_default() {
     let mut app = open("scale-up", English::options());
     keys(&mut app, "g 100s enter");
     app.hush();

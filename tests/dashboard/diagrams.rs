@@ -1,5 +1,5 @@
-//! Pipeline diagrams: API calls, client requests, work queues, etcd writes and address tables. Each marks
-//! where it fails and explains why.
+//! Tests the pipeline diagrams for API calls, client requests, work queues, etcd writes and address tables.
+//! Each diagram highlights the failed stage and explains the failure.
 
 use prova::dashboard::app::{App, DisplayOptions};
 use prova::dashboard::flow_diagram_model::{Diagram, StageOutcome};

@@ -207,7 +207,7 @@ fn map_actions_can_be_saved_to_the_exercise_file() {
     assert!(text.contains("4900ms") && text.contains("crash(kubelet(\"n1\"))"), "{text}");
     save(&mut app, id, &text, 20);
     assert_eq!(app.progress().state(id), ExerciseState::Done, "{text}");
-    // Nothing is offered if the exercise's steps are fixed.
+    // No prompt appears if the exercise does not allow its steps to be changed.
     let mut app = open_exercise("14-b-alarmi-kisalt", "start.ron", DisplayOptions::default());
     keys(&mut app, "tab : eylem space crash(node(\"n1\")) enter");
     assert!(app.screen().overlay.is_none());
@@ -229,7 +229,7 @@ fn ordering_question_accepts_numbers() {
 }
 
 #[test]
-fn timeline_and_lesson_do_not_reveal_answers() {
+fn exercise_answers_are_hidden_in_timeline_and_lesson_panel() {
     for (id, spoiler) in [("02-b-kim-canli", "fark edildi"), ("14-c-iki-kopya", "kavuşma")] {
         let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
         for line in ["", "tab", "tab", "B", "esc c", "esc f", "esc end", "B", "esc tab", "tab", "3"]
@@ -263,7 +263,7 @@ fn user_action_does_not_change_the_graded_run() {
 }
 
 #[test]
-fn saving_the_exercise_file_closes_outdated_lists_but_keeps_typed_input() {
+fn saving_exercise_closes_stale_overlay_and_preserves_text_input() {
     let id = "14-a-dugum-zaman-cizgisi";
     let start = embedded_assets::text(&embedded_assets::path_of(id, "start.ron")).expect("a start");
     let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
@@ -348,7 +348,7 @@ fn invalid_file_shows_its_error_line_and_can_be_fixed() {
 }
 
 #[test]
-fn submission_that_removes_the_fault_gets_feedback_and_skips_extra_seeds() {
+fn submission_without_required_fault_step_is_rejected_before_extra_seeds_run() {
     let mut app =
         open_exercise("14-b-alarmi-kisalt", "yanlis-adim-yok.ron", DisplayOptions::default());
     let text = plain_text(&mut app);
@@ -388,7 +388,7 @@ fn failing_seed_is_compared_with_a_passing_one() {
 }
 
 #[test]
-fn every_exercise_opens_at_every_size_with_every_file() {
+fn all_exercise_files_open_at_all_screen_sizes() {
     for id in embedded_assets::exercise_ids() {
         let loaded = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
         if loaded.program.is_some() {

@@ -25,7 +25,7 @@ fn assert_shows(app: &mut App, line: &str, expected: &[&str]) -> String {
 }
 
 #[test]
-fn all_views_show_a_headline_and_the_same_clock_timeline_and_tabs() {
+fn all_views_share_the_same_header_and_footer_layout() {
     let mut app = open_with_keys("first-pod", "g 20s enter");
     for (columns, rows) in [(80, 24), (120, 36)] {
         app.resize(columns, rows);
@@ -38,7 +38,7 @@ fn all_views_show_a_headline_and_the_same_clock_timeline_and_tabs() {
             let all: Vec<&str> = text.lines().collect();
             assert!(all[0].starts_with("  ❚❚ 20,0 s") && !all[0].contains("adım"), "{text}");
             assert!(all[all.len() - 2].starts_with("  1 "), "{text}");
-            // The time axis of a chart is its timeline.
+            // Skip the chart view, which uses its time axis in place of the timeline.
             if line != "9" {
                 frames.push(all[all.len() - 5..all.len() - 2].join("\n"));
             }
@@ -49,7 +49,7 @@ fn all_views_show_a_headline_and_the_same_clock_timeline_and_tabs() {
 }
 
 #[test]
-fn messages_view_summarizes_pod_startup_as_six_messages() {
+fn messages_view_shows_pod_startup_sequence_by_default() {
     let mut app = open_with_keys("first-pod", "g 20s enter");
     let text = assert_shows(&mut app, "4", &["pod/ilk-pod için", "t tuşu hepsini"]);
     assert!(!text.contains("Timer") && !text.contains("Etcd"), "{text}");
@@ -91,7 +91,7 @@ fn each_view_reports_a_failed_node() {
 }
 
 #[test]
-fn note_is_not_drawn_in_reverse_video() {
+fn focused_notes_panel_does_not_use_reverse_video() {
     let mut app = open_with_keys("deleted-claim", "tab");
     let buffer = cells(&app.screen(), app.look().theme);
     let reversed = buffer.content.iter().filter(|cell| cell.modifier.contains(Modifier::REVERSED));

@@ -99,7 +99,7 @@ fn translated_chapter_has_the_same_steps() {
 }
 
 #[test]
-fn playback_is_short_and_then_shows_prediction_and_result() {
+fn lesson_shows_prediction_and_actual_result_after_playback() {
     for size in [(80, 24), (120, 36)] {
         let mut app = start_course(None, size);
         enter_until(&mut app, "tahmin");
@@ -161,7 +161,7 @@ fn headlines_and_countdowns_hide_the_answer_until_the_user_predicts() {
 }
 
 #[test]
-fn chart_fits_a_short_screen_and_is_hidden_during_a_prediction() {
+fn chart_fits_80x24_screen_and_is_hidden_during_prediction_prompt() {
     let mut app = start_course(Some("17-kampanya-gunu"), (80, 24));
     enter_until(&mut app, "tahmin");
     keys(&mut app, "2 enter enter");

@@ -1,4 +1,5 @@
-//! The map's headline is accurate, `w` explains it, and lessons reveal nothing early.
+//! Tests that the map's headline is accurate, that pressing `w` explains it, and that lessons do not reveal
+//! answers early.
 
 use prova::dashboard::app::DisplayOptions;
 
@@ -28,7 +29,7 @@ fn map_reports_degraded_states() {
 }
 
 #[test]
-fn why_panel_explains_the_object_named_in_the_headline() {
+fn why_panel_defaults_to_object_in_status_headline() {
     let rows = [
         ("rolling-update", "70s", "Neden?  pod/frontend"),
         ("cluster-dns", "75s", "isteği"),
@@ -44,7 +45,7 @@ fn why_panel_explains_the_object_named_in_the_headline() {
 }
 
 #[test]
-fn why_key_applies_to_the_map_when_the_lesson_panel_has_focus() {
+fn why_shortcut_works_while_lesson_panel_has_focus() {
     let mut app =
         open("node-failure", DisplayOptions { size: (120, 36), ..DisplayOptions::default() });
     keys(&mut app, "g 109s enter tab w");
@@ -53,7 +54,7 @@ fn why_key_applies_to_the_map_when_the_lesson_panel_has_focus() {
 }
 
 #[test]
-fn heading_does_not_reveal_the_answer() {
+fn lesson_heading_is_hidden_until_its_event_occurs() {
     let mut app =
         open("rolling-update", DisplayOptions { size: (160, 45), ..DisplayOptions::default() });
     assert!(!screen_text(&mut app).contains("Sağlam sürüm, bozuk sürüm"));

@@ -47,7 +47,7 @@ fn custom_keys_replace_the_defaults() {
 }
 
 #[test]
-fn bar_help_palette_and_transcript_show_custom_keys() {
+fn custom_key_bindings_appear_in_key_bar_help_and_command_palette() {
     let mut app =
         open("node-failure", DisplayOptions { size: (240, 80), ..DisplayOptions::default() });
     set_custom_keys(&mut app);

@@ -121,7 +121,7 @@ fn kubectl_writes_create_timeline_branches_that_are_saved_in_the_session() {
 }
 
 #[test]
-fn files_are_read_through_the_host_and_escaped() {
+fn kubectl_prompt_requests_files_from_host_and_escapes_control_characters() {
     let mut app = open_prompt((80, 24));
     run(&mut app, "create configmap note --from-file=text=note.txt");
     assert_eq!(app.effects(), [Effect::ReadFile("note.txt".to_owned())]);

@@ -102,7 +102,7 @@ const MANY: &str = r#"(
 )"#;
 
 #[test]
-fn failing_pods_are_reported_when_pods_are_not_drawn() {
+fn large_cluster_summary_reports_unready_pods() {
     let mut app = open_text(MANY, DisplayOptions::default());
     keys(&mut app, "g 25s enter");
     assert!(screen_text(&mut app).contains("yolunda"));

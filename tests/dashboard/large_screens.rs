@@ -24,7 +24,7 @@ fn largest_blank(screen: &str, width: usize) -> usize {
 }
 
 #[test]
-fn no_view_leaves_a_quarter_of_the_screen_empty() {
+fn largest_blank_area_in_each_view_is_under_25_percent_of_screen() {
     let views = [
         "2",
         "2 enter",
@@ -94,12 +94,12 @@ fn repeated_rows_are_collapsed_until_filtered() {
     assert_eq!(rows("g 120s enter 3", "10 kez,"), 1);
     assert!(rows("/ kayboldu enter", "isteği kayboldu") > 10);
     assert_eq!(rows("8", "update  Lease"), 1);
-    // Its first rows are the reads and creations of the Leases.
+    // The first rows of the filtered list are the requests that read and create the Leases.
     assert!(rows("/ Lease enter", "update  Lease") > 5);
 }
 
 #[test]
-fn machine_list_collapses_system_pods_until_enter() {
+fn enter_expands_collapsed_system_pods_in_machine_list() {
     let mut app =
         open("node-failure", DisplayOptions { size: (80, 40), ..DisplayOptions::default() });
     keys(&mut app, "g 30s enter t");

@@ -33,7 +33,7 @@ fn now(app: &mut App) -> SimTime {
 }
 
 #[test]
-fn prediction_is_prompted_before_the_event_and_explained_after() {
+fn playback_pauses_for_prediction_and_then_shows_explanation() {
     for size in [(80, 24), (120, 36), (160, 45)] {
         let mut app = open("node-failure", DisplayOptions { size, ..DisplayOptions::default() });
         play_until_paused(&mut app);
@@ -45,7 +45,7 @@ fn prediction_is_prompted_before_the_event_and_explained_after() {
         tick_until_paused(&mut app);
         let text = screen_text(&mut app);
         assert!(text.contains("Tahmininiz 30 s; gerçekte 48,"), "{text}");
-        // A letter is not part of a time, so the key keeps its normal function.
+        // A letter is not valid in a time value, so the key keeps its normal function.
         keys(&mut app, "w");
         let text = sentences(&app.screen()).join("\n");
         assert!(text.contains("Neden?") && text.contains("yaşam sinyali"), "{text}");
@@ -67,7 +67,7 @@ fn stepping_through_events_also_prompts_for_predictions() {
 }
 
 #[test]
-fn scenario_shows_its_notes_before_its_first_lesson_passage() {
+fn lesson_panel_initially_shows_scenario_notes() {
     let mut app = open("node-unreachable", DisplayOptions::default());
     keys(&mut app, "tab");
     let text = sentences(&app.screen()).join("\n");
@@ -163,7 +163,7 @@ fn yaml_view_fills_the_screen() {
 }
 
 #[test]
-fn pods_do_not_overlap_the_projector_banner() {
+fn pods_do_not_overlap_status_banner_in_projector_mode() {
     for size in [(80, 24), (120, 36), (160, 45)] {
         let mut app = open("node-failure", DisplayOptions { size, ..DisplayOptions::default() });
         keys(&mut app, "g 70s enter");

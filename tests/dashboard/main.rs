@@ -115,7 +115,7 @@ fn node_failure_walkthrough_from_the_manual_works_end_to_end() {
     assert_ne!(app.screen().top.letters(), after);
     keys(&mut app, "g tahliye enter");
     assert!(app.screen().top.letters().contains("408,"), "{}", app.screen().top.letters());
-    // Why does the replacement exist?
+    // Find out why the replacement pod was created.
     keys(&mut app, "g 440s enter 2");
     let pod = stage::newest_pod(&mut app);
     app.point(prova::dashboard::app::Focus::Main, &pod);
@@ -155,7 +155,7 @@ fn key_bar_and_help_match_the_bindings() {
     let (bar, table) = (app.screen().bar, Keymap::default());
     let key_label = |row: &KeyBinding| table.shown(row.command);
     for hint in &bar {
-        // The Tab hint names its destination; the other hints name their action.
+        // The hint for Tab shows the panel that it switches to. The other hints show their action.
         let leads = |row: &KeyBinding| row.command == Command::Panel && key_label(row) == hint.key;
         let names = |row: &KeyBinding| row.bar.is_some_and(|bar| bar.tr == hint.word);
         let row = BINDINGS.iter().find(|row| names(row) || leads(row));
@@ -326,7 +326,7 @@ fn language_can_be_switched() {
 }
 
 #[test]
-fn ctrl_c_quits_from_everywhere() {
+fn ctrl_c_quits_in_every_input_mode() {
     for line in ["", "g", ":", "c", "tab", "?"] {
         let mut app = open("node-failure", DisplayOptions::default());
         keys(&mut app, line);

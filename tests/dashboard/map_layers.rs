@@ -72,7 +72,7 @@ fn only_services_without_endpoints_are_highlighted() {
 }
 
 #[test]
-fn map_shows_volume_data_until_the_data_is_lost() {
+fn map_shows_volume_contents_and_reports_data_loss() {
     let mut app = open("deleted-claim", small_screen_options());
     let text = screen_at(&mut app, "130s");
     assert!(text.contains("■ siparisler") && text.contains("Terminating"), "{text}");
@@ -118,7 +118,7 @@ fn map_shows_countdowns_for_grace_periods_and_backoffs() {
 }
 
 #[test]
-fn similar_pods_are_grouped_before_any_is_hidden() {
+fn map_groups_similar_pods_to_fit_small_screen() {
     let scenario = stall_scenario("stall", r#"(at: "10s", do: scale("deployment/stall", 60))"#);
     let text = screen_at(&mut open_text(&scenario, small_screen_options()), "30s");
     assert!(text.contains('×') && !text.contains(" +"), "{text}");

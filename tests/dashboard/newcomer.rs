@@ -34,7 +34,7 @@ fn at_step(id: &str, fits: impl Fn(&LessonStep) -> bool) -> App {
 }
 
 #[test]
-fn failure_on_every_seed_is_not_reported_as_seed_dependent() {
+fn exercise_panel_shows_zero_passed_seeds_when_all_tried_seeds_fail() {
     let ids = prova::course::embedded_assets::exercise_ids();
     let id = ids.iter().find(|id| id.starts_with("04-b")).expect("the exercise");
     let mut app = App::new(small_screen_options(), LearnerProgress::default());
@@ -45,7 +45,7 @@ fn failure_on_every_seed_is_not_reported_as_seed_dependent() {
 }
 
 #[test]
-fn enter_is_ignored_while_more_seeds_are_checked() {
+fn enter_key_is_ignored_while_grading_is_in_progress() {
     let mut app = open_exercise("14-b-alarmi-kisalt", "solution.ron", small_screen_options());
     app.effects();
     for (index, seed) in MORE_SEEDS.enumerate() {
@@ -59,7 +59,7 @@ fn enter_is_ignored_while_more_seeds_are_checked() {
 }
 
 #[test]
-fn page_keys_scroll_the_task_and_key_bar_shows_arrows_and_kubectl() {
+fn page_keys_scroll_exercise_text_without_advancing_simulation() {
     let mut app = open_exercise("14-b-alarmi-kisalt", "start.ron", small_screen_options());
     let digest = app.digest();
     keys(&mut app, "pgup pgup pgup pgup");
@@ -88,7 +88,7 @@ fn incident_exercises_are_labeled_in_the_lesson_overview_and_list() {
 }
 
 #[test]
-fn typing_dismisses_the_hint_and_the_next_incident_clears_the_terminal() {
+fn typing_closes_hint_and_switching_exercise_clears_console() {
     let mut app = open_exercise("03-x-acilmayan-sayfa", "start.ron", small_screen_options());
     keys(&mut app, "ipucu enter");
     assert!(app.screen().overlay.is_some());

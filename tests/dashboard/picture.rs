@@ -1,7 +1,7 @@
 //! The color and layout rules of the cluster picture, checked on real runs.
 //!
-//! A healthy cluster has no orange or red. Color marks only problems: its column shows where, and its layer
-//! shows what. A node never moves.
+//! A healthy cluster shows no orange or red. Color is used only for problems: the column shows where a
+//! problem is, and the layer shows what kind it is. Nodes never change position.
 
 use prova::dashboard::app::{App, DisplayOptions, Focus};
 use prova::dashboard::color_palette::Tint;
@@ -70,7 +70,7 @@ const ZONES: [&str; 4] = ["a1", "a2", "b1", "b2"];
 const ALARM: [Tint; 3] = [Tint::Wait, Tint::Lost, Tint::Held];
 
 #[test]
-fn healthy_cluster_has_no_orange_or_red() {
+fn healthy_cluster_renders_without_warning_colors() {
     for size in [(120, 36), (80, 24), (160, 45)] {
         for (name, moment) in [("node-failure", "52900ms"), ("partition", "80s")] {
             let mut app = open_at(name, moment, size);
@@ -166,7 +166,7 @@ fn animation_can_be_disabled() {
 }
 
 #[test]
-fn playback_advances_visibly_through_idle_periods() {
+fn playback_does_not_skip_idle_periods() {
     let mut app = open_at("node-failure", "62200ms", (120, 36));
     app.press(KeyPress::letter(' '));
     let mut times = std::collections::BTreeSet::new();
@@ -377,7 +377,7 @@ fn view_names_are_shown_if_they_fit() {
 }
 
 #[test]
-fn english_view_names_fit() {
+fn english_tab_labels_fit_in_80_columns() {
     let mut app = open("node-failure", DisplayOptions { size: (80, 24), ..English::options() });
     for line in ["1", "2"] {
         keys(&mut app, line);
@@ -394,7 +394,7 @@ fn machines_are_drawn_before_their_nodes_register() {
 }
 
 #[test]
-fn why_panel_does_not_blame_one_unreachable_node_for_another() {
+fn why_panel_omits_unrelated_unreachable_nodes() {
     for (node, other) in [("b1", "b2"), ("b2", "b1")] {
         let mut app = open_at("partition", "150s", (80, 45));
         keys(&mut app, &format!(": nodes space {node} enter w"));
@@ -430,12 +430,12 @@ fn key_bar_reflects_the_current_state() {
 }
 
 #[test]
-fn lesson_margin_is_not_underlined() {
+fn highlighted_lesson_passage_does_not_underline_panel_margin() {
     let mut app = open_at("node-failure", "108674ms", (160, 45));
     let buffer = render(&mut app);
     assert!(screen_text(&mut app).contains('▌'), "a passage is marked");
     for row in 0..buffer.area.height {
-        // The lesson's frame, then its margin.
+        // Column 113 is the border of the lesson panel, and column 114 is its margin.
         let margin = [113, 114].map(|column| &buffer[(column, row)]);
         let is_underlined = |cell: &&Cell| {
             [" ", "▌"].contains(&cell.symbol()) && cell.modifier.contains(Modifier::UNDERLINED)
@@ -445,7 +445,7 @@ fn lesson_margin_is_not_underlined() {
 }
 
 #[test]
-fn branch_comparison_shows_metrics_and_fills_the_screen() {
+fn branch_comparison_shows_recovery_time_of_both_branches() {
     for size in [(120, 36), (160, 45)] {
         let mut app = open_at("node-failure", "50s", size);
         keys(&mut app, ": ayar space default-unreachable-toleration-seconds=30 enter end f enter");

@@ -1,4 +1,4 @@
-//! `:serve`, with the test acting as the server.
+//! Tests the dashboard's `:serve` command. The test itself acts as the server.
 
 use prova::dashboard::app::{App, Effect};
 use prova::kernel::{SimTime, Span};
@@ -73,7 +73,7 @@ fn write_after_rewind_keeps_the_old_timeline_as_a_branch() {
 }
 
 #[test]
-fn served_run_continues_past_its_end_and_replays_identically() {
+fn serve_mode_runs_past_scenario_end_time_and_replays_with_same_digest() {
     let mut app = serving_app();
     run_client_command(&mut app, "create configmap a");
     app.set_speed(10);

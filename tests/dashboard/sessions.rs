@@ -1,5 +1,5 @@
-//! Saving sessions that differ from any file: removed steps, manifests alone, command-line overrides. Each
-//! must replay identically.
+//! Tests saving sessions that do not match a scenario file, because they have removed steps, only manifests
+//! or command-line overrides. Each saved session must replay identically.
 
 use std::sync::Arc;
 
@@ -89,7 +89,7 @@ fn session_saves_manifests_and_command_line_overrides() {
     let short = Overrides { until: Some("90s".to_owned()), ..Overrides::default() };
     let flag = Overrides { settings: set, ..Overrides::default() };
     let cases: [(&[&str], &Overrides); 6] = [
-        // It ends before its last steps.
+        // With the shorter duration, this scenario ends before its last steps run.
         (&["scenarios/reconcile.ron"], &short),
         (&[SHOP], &short),
         (&[SHOP], &all),
@@ -109,7 +109,7 @@ fn session_saves_manifests_and_command_line_overrides() {
 }
 
 #[test]
-fn generated_scenario_must_match_its_plan() {
+fn generated_scenario_file_is_validated_against_loaded_plan() {
     let names = ["scenarios/leader-election.ron"];
     let flag = Overrides { nodes: Some(2), ..Overrides::default() };
     let (_, written_well) = load_arguments(&names, &flag);

@@ -346,7 +346,8 @@ fn comparison_lists_differences_by_object_and_field() {
     assert_contains(&page, &["Added", "+ deployment/frontend"]);
     let page = with_context(&run, &english_selection(), |cx| compare_page(cx, names, &[]));
     assert_contains(&page, &["No difference"]);
-    // Each changed object has its reason, unless both sides have seen it.
+    // Each changed object has a fact that explains the change, unless both compared states contain that
+    // fact.
     let left = before.seen().expect("the run is observed");
     let differences = compare(left, seen);
     let node = differences

@@ -65,7 +65,7 @@ fn replay(text: &str, mut execute: impl FnMut(&str) -> String) -> String {
         out.push_str(if output.is_empty() { "ok\n" } else { &output });
         out.push('\n');
     }
-    // One line break at the end, however many blocks there were.
+    // End the text with exactly one newline, regardless of the number of blocks.
     format!("{}\n", out.trim_end())
 }
 

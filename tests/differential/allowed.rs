@@ -38,7 +38,8 @@ impl AllowedDifferences {
         Ok(AllowedDifferences { rules })
     }
 
-    /// Whether the rules for this path rewrite the real value into Prova's.
+    /// Returns whether the rules for this field path transform the real control plane's value into the value
+    /// that Prova returned.
     pub(crate) fn allows(&mut self, difference: &RecordDifference) -> bool {
         let [mut value, expected] = difference.values.clone();
         let mut applied = Vec::new();

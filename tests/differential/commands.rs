@@ -16,8 +16,9 @@ use crate::{Result, package_path, read, str_or_empty};
 
 /// The Kubernetes version of the records and `cluster.ron`.
 const VERSION: &str = "v1.34.";
-/// The number of situations that share a real control plane. Settling is slow, so batches are large; in
-/// larger ones the controllers would drop Events from their full queues.
+/// The number of test cases that share one real control plane. Batches are large because waiting for the
+/// cluster to settle is slow. With even larger batches, the controllers' queues would fill up and drop
+/// Events.
 const REAL_BATCH: usize = 200;
 /// The number of test cases per `prova serve`, whose nodes fit 110 pods each.
 const PROVA_BATCH: usize = 30;
@@ -26,7 +27,7 @@ const PROVA_BATCH: usize = 30;
 pub struct GeneratorSelection(Vec<(&'static Generator, Option<RangeInclusive<u32>>)>);
 
 impl GeneratorSelection {
-    /// Reads `jobs`, `jobs:3`, `all:1..24`, or several of them with commas.
+    /// Parses a comma-separated list of selections such as `jobs`, `jobs:3` or `all:1..24`.
     pub fn parse(text: &str) -> Result<GeneratorSelection> {
         let mut parts = Vec::new();
         for word in text.split(',') {

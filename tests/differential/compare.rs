@@ -15,7 +15,7 @@ const MAX_PRINTED: usize = 6;
 pub(crate) struct RecordDifference {
     /// The 1-based step number.
     pub(crate) step: usize,
-    /// `Deployment/web.status.replicas`, or `response:POST Pod/a`.
+    /// The location of the difference, such as `Deployment/web.status.replicas` or `response:POST Pod/a`.
     pub(crate) path: String,
     pub(crate) values: [String; 2],
 }
@@ -81,7 +81,7 @@ fn diff_values(
             diff_values(format!("{path}[{index}]"), Some(left), Some(right), note);
         }
     } else if format_value(left) == format_value(right) {
-        // A number on one side and the same digits as a string on the other.
+        // The values differ only in type: one is a number, and the other is a string with the same digits.
         note(path, [left, right].map(|value| value.map_or(ABSENT.to_owned(), Value::to_string)));
     } else {
         note(path, [left, right].map(format_value));

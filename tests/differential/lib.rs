@@ -39,12 +39,12 @@ fn package_path(name: &str) -> std::path::PathBuf {
     std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join(name)
 }
 
-/// The elements of a JSON array; none for any other value.
+/// Returns the elements of a JSON array, or an empty slice if the value is not an array.
 fn array_or_empty(value: &serde_json::Value) -> &[serde_json::Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 
-/// A JSON string; empty for any other value.
+/// Returns the contents of a JSON string, or an empty string if the value is not a string.
 fn str_or_empty(value: &serde_json::Value) -> &str {
     value.as_str().unwrap_or_default()
 }

@@ -167,7 +167,7 @@ impl Normalizer {
             let cause = |cause: &Value| {
                 format!(" [{} {}]", str_or_empty(&cause["reason"]), str_or_empty(&cause["field"]))
             };
-            // Conflicts come in the order of a Go map.
+            // The server lists conflicts in Go map iteration order, which is random.
             line.extend(
                 array_or_empty(&body["details"]["causes"])
                     .iter()
@@ -351,7 +351,7 @@ fn normalize_endpoint_slice(slice: &mut Value) {
             .to_owned()
     };
     let mut endpoints = array_or_empty(&slice["endpoints"]).to_vec();
-    // A generated name must not decide the order.
+    // The sort order must not depend on randomly generated names.
     endpoints.sort_by_cached_key(|endpoint| {
         let name = str_or_empty(&endpoint["targetRef"]["name"]);
         let stem = name.split('-').next().map(str::to_owned);

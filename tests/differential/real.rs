@@ -12,14 +12,14 @@ use crate::kinds::{self, ResourceKind};
 use crate::situation::HttpRequest;
 use crate::{Result, prova};
 
-/// How long no write may occur before the cluster counts as idle. It exceeds the controllers' one-second
-/// batching delays, even on a busy machine.
+/// How long the cluster must go without a write to be considered idle. This exceeds the controllers'
+/// one-second batching delays, even on a busy machine.
 const QUIET_PERIOD: Duration = Duration::from_millis(3500);
 const MAX_SETTLE_TIME: Duration = Duration::from_secs(900);
 
 pub(crate) struct RealControlPlane {
     client: HttpsClient,
-    /// One message for each write, or the error that has ended a watch.
+    /// Receives one message for each observed write, or an error if a watch fails.
     writes: Receiver<Result<()>>,
     /// The file in which the fake kubelets count the pods that they have yet to update.
     pending_pods_file: PathBuf,

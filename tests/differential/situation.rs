@@ -62,7 +62,7 @@ pub(crate) enum TestStep {
 pub(crate) enum Detail {
     /// Only fields set by controllers: pod specs and templates are abridged.
     Behavior,
-    /// Every stored field, also of the objects in responses.
+    /// Records every stored field, including the fields of objects in responses.
     Fields,
     /// Like `Fields`, plus the field managers.
     Managers,
@@ -205,7 +205,7 @@ impl TestCase {
     }
 }
 
-/// Completes `body` with its kind and name.
+/// Sets the API version, kind and name in `body`.
 pub(crate) fn object(kind: ResourceKind, name: &str, mut body: Value) -> Value {
     body["apiVersion"] = json!(kind.api_version);
     body["kind"] = json!(kind.name);

@@ -69,7 +69,7 @@ fn changed_field_is_reported_with_its_path_and_a_repro_command() {
 }
 
 #[test]
-fn any_other_record_change_fails_the_comparison() {
+fn comparison_fails_on_changed_event_status_code_or_field_type() {
     for (from, to, path) in [
         (
             "events:Job/work {\"SuccessfulCreate\":\"Created pod: work-xxxxx\"}\n",
@@ -106,7 +106,7 @@ fn unused_allowed_difference_fails_only_a_full_run() {
 }
 
 #[test]
-fn an_allowed_difference_needs_a_reason_a_version_and_a_rule() {
+fn allowlist_entry_requires_reason_version_and_rules() {
     for key in ["reason", "version", "rules"] {
         let error = AllowedDifferences::parse(&OTHER_WORDING.replace(key, "other")).err().unwrap();
         assert!(error.contains(key), "{error}");
@@ -115,7 +115,7 @@ fn an_allowed_difference_needs_a_reason_a_version_and_a_rule() {
 }
 
 #[test]
-fn only_reproducible_records_are_kept() {
+fn stable_records_excludes_flaky_and_timed_out_results() {
     let first = records(REAL);
     assert_eq!(stable_records(&first, &first).0.len(), 1);
     assert!(stable_records(&first, &records(&REAL.replace("201", "409"))).0.is_empty());
@@ -180,7 +180,7 @@ fn generated_values_are_replaced_and_literal_values_are_kept() {
 }
 
 #[test]
-fn pods_are_grouped_only_if_they_differ_in_random_fields_alone() {
+fn normalizer_merges_pods_that_differ_only_in_generated_fields() {
     let pod = |suffix: &str, node: &str, ready: &str| {
         json!({"kind": "Pod", "metadata": {"name": format!("web-{suffix}"), "uid": suffix}, "spec": {"nodeName": node},
                "status": {"phase": "Running", "conditions": [{"type": "Ready", "status": ready}]}})

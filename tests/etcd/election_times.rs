@@ -64,7 +64,7 @@ fn candidate_with_a_stale_log_delays_the_election_with_etcd_timers() {
 }
 
 #[test]
-fn election_winner_has_one_of_the_two_longest_logs() {
+fn elected_leader_has_log_at_least_as_up_to_date_as_a_majority() {
     for seed in 1..=10 {
         let options = RunOptions { seed: Some(seed), observe: true };
         let mut run = Run::new(load_plan(LAN, &[]), options).expect("a checked plan is built");

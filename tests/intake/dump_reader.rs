@@ -11,7 +11,8 @@ use prova::scenario::syntax_tree::{SyntaxNode, Value};
 use prova::scenario::yaml::{self, DocumentPart};
 use prova::scenario::{self, Overrides};
 
-/// Values in every style, separated by `¦`; `¶` begins a line that is indented further than its key.
+/// Sample YAML values in every style, separated by `¦`. Each `¶` starts a new line that is indented further
+/// than the value's key.
 const VALUES: &str = "a¦ğ ş¦--flag=x¦a:b¦a#b¦a, [b]¦7¦-1.5¦0644¦yes¦null¦10.0.0.1¦{}¦[]¦\"\"¦''¦\"7\"¦\
     'it''s \"so\"'¦\"a\\\"b\\\\c\\n\\t'\"¦\"\\u011f\"¦a¶b¶- c¦'a¶b'¦\"a \\¶\\ b¶c\"¦'a\n¶b'¦a\n¶b¦\
     |¶a¶  b\n¶# c¦|-¶a: b¶ \n¦|¶a¶\tb¦|+¶a\n¦>-¶a¶b¦|2¶ a¦[a, {b: c}]¦a # b¦!!str 7¦";
@@ -156,7 +157,7 @@ fn json_lists_and_streams_are_read_incrementally() {
     );
 }
 
-/// The objects and the remaining text of a dump, as a debug print.
+/// Loads a cluster dump and returns its objects and its remaining text in debug format.
 fn load_dump(text: &str) -> (String, String) {
     let loaded = scenario::load(
         &["d.yaml"],

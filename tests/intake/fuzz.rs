@@ -220,7 +220,7 @@ fn unreadable_file_produces_a_diagnostic() {
 
 /// Regression test for a case found by the property test above.
 #[test]
-fn keywords_cannot_have_named_fields() {
+fn parser_rejects_named_fields_on_some_none_and_true() {
     for text in ["(a: Some(at: 1))", "(a: None(at: 1))", "(a: true(at: 1))"] {
         assert!(!accepts(text) && !is_ron(text), "{text}");
     }

@@ -61,7 +61,7 @@ fn adding_or_omitting_a_default_does_not_start_a_rollout() {
         let (_, served) = session.get(WEB);
         let (_, same) = session.send("PUT", WEB, &served);
         assert_eq!(same, served);
-        // The label makes each of these a real write.
+        // Each request changes a label, so that the server does not treat it as a no-op.
         let mut labelled = served.clone();
         labelled["metadata"]["labels"] = json!({"write": "put"});
         let label = json!({"metadata": {"labels": {"write": "patch"}}});
@@ -84,7 +84,7 @@ fn adding_or_omitting_a_default_does_not_start_a_rollout() {
 }
 
 #[test]
-fn a_pod_can_be_written_back_with_a_new_label() {
+fn put_pod_with_new_label_succeeds_and_preserves_spec() {
     let mut session = session_with(&web_deployment(false));
     let pods = "/api/v1/namespaces/default/pods";
     let mut pod = items(&mut session, pods).remove(0);

@@ -49,7 +49,7 @@ fn run_kubectl(mut timeline: Timeline, line: &str) -> (i32, String, String) {
     }
 }
 
-/// Masks what the real kubectl takes from the wall clock: timestamps, and the ages that it computes itself.
+/// Masks the output that the real kubectl derives from the wall clock: timestamps and client-computed ages.
 struct Masks {
     timestamp: Regex,
     age: Regex,

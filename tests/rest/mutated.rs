@@ -69,7 +69,7 @@ fn sample_crd() -> Value {
     definition
 }
 
-/// Valid objects of the other API groups.
+/// Returns valid objects from API groups other than the core group.
 fn grouped_objects() -> Vec<(&'static str, Value)> {
     let job = json!({"backoffLimit": 1, "completions": 2, "ttlSecondsAfterFinished": 5, "activeDeadlineSeconds": 50, "template": {"spec": pod_spec()}});
     let mut workload = make_deployment("a", 1)["spec"].clone();
@@ -128,7 +128,7 @@ fn grouped_objects() -> Vec<(&'static str, Value)> {
     ]
 }
 
-/// Valid objects of the core group and a CRD, each with its collection. All are called `a`.
+/// Returns valid core API objects and a CRD, each with its collection path. All of them are named `a`.
 fn core_objects() -> Vec<(&'static str, Value)> {
     vec![
         ("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", sample_crd()),
@@ -291,7 +291,8 @@ fn mutated_requests_never_panic() {
             let request = random_request(&mut rng, &mut session, &corpus);
             if let Some(ClientOutput::Response(response)) = session.output(request.clone()) {
                 let is_error = response.status >= 400;
-                // A path outside every API group gets a line of text, as from a real server.
+                // A path that belongs to no API group returns a plain text response, as on a real API
+                // server.
                 let is_status = || response.status == 404 || body(&response)["kind"] == "Status";
                 assert!(!is_error || is_status(), "{request:?}");
                 *(if is_error { &mut refused } else { &mut accepted }) += 1;

@@ -123,7 +123,7 @@ impl RestSession {
         }
     }
 
-    /// Asserts that the saved session replays to the present digest.
+    /// Asserts that replaying the saved session produces the same digest as the current run.
     pub(crate) fn assert_replays(&self) {
         let saved = self.timeline.actions().written_into(&self.scenario).expect("a scenario");
         let mut replay =

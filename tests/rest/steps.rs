@@ -96,7 +96,7 @@ fn expectation_on_an_object_that_never_existed_is_inconclusive() {
 }
 
 #[test]
-fn never_exists_passes_when_creation_is_rejected() {
+fn expectation_that_object_never_exists_passes_when_create_is_forbidden() {
     let steps = [kubectl("create configmap settings --as=nobody")];
     let (_, verdict) = run_steps(&steps, r#"never(that: exists("configmap/settings"))"#);
     assert_eq!(verdict.status, VerdictStatus::Passed, "{verdict:?}");

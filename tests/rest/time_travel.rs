@@ -1,4 +1,5 @@
-//! Clients and the clock: pauses, rewinds, branches, a dead control plane, and the `kubectl` step.
+//! Tests how API clients behave with pauses, rewinds, branches and an unavailable control plane. Also tests
+//! the `kubectl` step.
 
 use prova::kernel::{SimTime, Span};
 use prova::lab::{ClientOutput, Run, RunOptions, VerdictStatus};

@@ -156,7 +156,7 @@ fn deleting_a_collection_deletes_what_the_selector_matches() {
 }
 
 #[test]
-fn an_orphaning_deletion_leaves_the_replica_set() {
+fn deleting_deployment_keeps_replica_set_only_with_orphan_policy() {
     let mut session = RestSession::new(EMPTY);
     for (name, policy, left) in [("a", "Orphan", 1), ("b", "Foreground", 0), ("c", "Background", 0)]
     {

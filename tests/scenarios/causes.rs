@@ -59,7 +59,7 @@ const UNSCHEDULABLE: &str = r#"(
     ],
 )"#;
 
-/// The repository's files, and some more scenarios.
+/// Provides the repository's files and the additional scenarios that these tests define.
 struct TestSources;
 
 impl Sources for TestSources {
@@ -256,7 +256,7 @@ fn pod_binding_is_caused_by_its_scheduling_decision() {
 }
 
 #[test]
-fn process_crash_is_attributed_to_the_injected_fault_and_never_to_a_bookmark() {
+fn process_crash_and_restart_are_attributed_to_their_scenario_steps() {
     let run = run_at("fault-tour", 1_000);
     let observation = run.seen().expect("the run is observed");
     for (word, fault) in [("process.crashed", "name=crash"), ("process.started", "name=recover")] {
@@ -274,7 +274,7 @@ fn process_crash_is_attributed_to_the_injected_fault_and_never_to_a_bookmark() {
 }
 
 #[test]
-fn pod_readiness_is_never_caused_by_another_pod() {
+fn pod_ready_event_is_not_attributed_to_other_pods() {
     for name in ["node-failure", "fault-tour"] {
         let run = run_at(name, 130);
         let observation = run.seen().expect("the run is observed");
@@ -296,7 +296,8 @@ fn lost_request_is_caused_by_the_fault_on_its_target() {
     let run = Run::new(Arc::new(plan), RunOptions::default()).expect("a checked plan is built");
     let run = run_until(run, 100);
     let observation = run.seen().expect("the run is observed");
-    // The request reached no proxy rule, so the cause is the fault of the node that it was sent to.
+    // The request was lost before it reached a proxy rule, so its cause is the fault injected into the
+    // destination node.
     for id in find_facts(observation, &["request.lost", "pod= node=n2 reason=timed-out"]) {
         let causes = direct_causes(observation, id);
         assert!(

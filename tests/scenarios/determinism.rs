@@ -28,7 +28,7 @@ fn digest(plan: &Arc<Plan>, options: RunOptions) -> String {
 /// By this time, different seeds have produced different network delays.
 const EARLY: SimTime = SimTime::from_secs(10);
 
-/// The digests of a run and of a clone that was taken half-way, and finished after it.
+/// Clones a run halfway through, finishes the original and then the clone, and returns both digests.
 fn digests_with_clone(plan: &Arc<Plan>) -> [String; 2] {
     let mut run = start_run(plan, RunOptions::default());
     run.play_until(SimTime::from_nanos(plan.until.as_nanos() / 2));

@@ -201,7 +201,7 @@ fn terminating_pod_in_a_dump_is_removed_without_failing_the_run() {
 
 #[test]
 fn ready_status_overrides_behavior_inferred_from_the_image() {
-    // The heap exceeds the limit, and the node's memory too where there is no limit.
+    // The heap size exceeds the container's memory limit or, if there is no limit, the node's memory.
     for has_limits in [true, false] {
         let mut dump = healthy_dump();
         for pod in dump.iter_mut().filter(|object| object["kind"] == "Pod") {
@@ -217,7 +217,8 @@ fn ready_status_overrides_behavior_inferred_from_the_image() {
 
 #[test]
 fn new_replica_passes_probes_if_the_dumped_container_was_ready() {
-    // nginx listens on 8080 only with a configuration, which is not in the dump.
+    // nginx listens on port 8080 only if it is configured to, and the dump does not include that
+    // configuration.
     let dump: Vec<Value> = healthy_dump()
         .iter()
         .map(|object| {
@@ -234,7 +235,7 @@ fn new_replica_passes_probes_if_the_dumped_container_was_ready() {
 
 #[test]
 fn static_pod_reserves_resources_and_survives_mirror_deletion_and_reboot() {
-    // Of 4 CPUs the static pod has 0.5, so there is room for 7 replicas.
+    // The static pod requests 0.5 of the node's 4 CPUs, which leaves room for 7 replicas.
     run_scenario(
         &healthy_dump(),
         r#"until: "5m", steps: [
@@ -265,7 +266,7 @@ fn an_autoscaler_at_its_target_keeps_its_replicas() {
         ("cpu", json!({"averageValue": "290m"})),
         ("cpu", json!({"averageUtilization": 58})),
         ("cpu", json!({})),
-        // More than the limit of the first container.
+        // This value exceeds the memory limit of the first container.
         ("memory", json!({"averageValue": "240Mi"})),
     ] {
         let dump = [healthy_dump(), vec![make_hpa(resource, &current)]].concat();
@@ -297,7 +298,7 @@ fn unreadable_objects_make_expectations_inconclusive() {
     assert!(plan.is_open(&plan.expect[0].value, false));
 }
 
-/// The verdict of a dump after these steps, in a scenario without expectations.
+/// Runs the given steps on a cluster dump without any expectations, and returns the verdict.
 fn verdict_after(dump: &[Value], steps: &str) -> Arc<Verdict> {
     let scenario =
         format!(r#"(title: "t", until: "3m", cluster: (from: "dump.json"), steps: [{steps}])"#);
@@ -306,7 +307,7 @@ fn verdict_after(dump: &[Value], steps: &str) -> Arc<Verdict> {
 }
 
 #[test]
-fn unhealthy_dump_fails_only_if_it_degrades_further() {
+fn run_from_unhealthy_dump_fails_only_on_new_problems() {
     let mut degraded = healthy_dump();
     // The fifth replica fits on no node.
     for workload in &mut degraded[2..4] {

@@ -84,7 +84,7 @@ fn unhealthy_dump(phase: &str, state: &str) -> String {
 }
 
 #[test]
-fn unhealthy_pods_stay_unhealthy() {
+fn dump_import_preserves_waiting_reason_and_restart_count_of_failing_pods() {
     let crash = r#""state": {"waiting": {"reason": "CrashLoopBackOff", "message": "back-off 5m0s restarting failed container=c"}},
         "lastState": {"terminated": {"exitCode": 3, "reason": "Error",
             "startedAt": "2026-03-20T09:28:00Z", "finishedAt": "2026-03-20T09:28:07Z"}}"#;

@@ -52,7 +52,7 @@ fn run_until(run: &mut Run, minute: u64) -> (u64, usize) {
 }
 
 #[test]
-fn pruning_facts_of_deleted_pods_does_not_change_the_result() {
+fn pruning_deleted_pod_history_preserves_verdict_and_digest() {
     let mut run = start_churn_run(EPHEMERAL, "");
     run_until(&mut run, 59);
     let mut unpruned = run.clone();
@@ -67,7 +67,7 @@ fn pruning_facts_of_deleted_pods_does_not_change_the_result() {
 }
 
 #[test]
-fn replay_of_a_failed_pruned_run_gives_the_full_report() {
+fn replaying_failed_run_restores_pruned_history_in_report() {
     let mut run = start_churn_run("", r#"never(that: exists("cronjob/tick"), from: "65m")"#);
     let mut replay = run.clone();
     run_until(&mut run, 59);

@@ -147,7 +147,8 @@ fn cases() -> impl Strategy<Value = Vec<ExpectationCase>> {
         ]
     });
     let operator = prop::sample::select(vec!["always", "never", "eventually", "settles", "before"]);
-    // Whole seconds coincide with the steps; windows of a few milliseconds contain no event.
+    // Windows that start on a whole second coincide with scenario steps. Windows that last only a few
+    // milliseconds contain no events.
     let from = prop_oneof![(0..49u64).prop_map(|secs| secs * 1_000), 0..49_000u64];
     let length = prop_oneof![1..5u64, (1..20u64).prop_map(|secs| secs * 1_000), 1..UNTIL_MS];
     let case = (operator, formula.clone(), formula, from, length);
@@ -162,7 +163,7 @@ fn cases() -> impl Strategy<Value = Vec<ExpectationCase>> {
     prop::collection::vec(case, 600)
 }
 
-/// The value of every leaf at the start and after each event that changed one.
+/// The values of all leaf predicates at the start of the run and after each event that changed any of them.
 type LeafHistory = Vec<(SimTime, Vec<bool>)>;
 
 impl ExpectationCase {

@@ -91,7 +91,7 @@ proptest! {
         direct.seek_step(target.step / 2);
         prop_assert_eq!(timeline.cursor(), direct.cursor());
         prop_assert_eq!(fingerprint(timeline.run()), fingerprint(direct.run()));
-        // Back to the detour, whose time may lie beyond its last step.
+        // Seek back to the intermediate position, whose time may be later than that of its last step.
         seek_in_batches(&mut timeline, SeekTarget::Back(origin.0), batch);
         prop_assert_eq!((timeline.cursor(), fingerprint(timeline.run())), origin);
     }
@@ -143,7 +143,7 @@ fn interrupted_seek_leaves_a_valid_state() {
 }
 
 #[test]
-fn seek_to_a_fact_works_forward_and_backward() {
+fn seeking_to_an_event_reaches_same_state_from_any_start_time() {
     let mut timeline = Timeline::new(plan("node-failure"), RunOptions::default()).unwrap();
     timeline.seek(at(60));
     let id = timeline.next_fact(|_, _| true).unwrap();

@@ -1,8 +1,8 @@
 //! Checks the table of Kubernetes types, `src/protocol/shapes.txt`, against `k8s-openapi`.
 //!
-//! `cargo test -p prova-shapes` compares them; `PROVA_REWRITE=1` regenerates the table. A new Kubernetes
-//! version needs only that and the matching `k8s-openapi` feature. The marks after `;` come from
-//! `.ci/protocol-marks` and are kept.
+//! `cargo test -p prova-shapes` runs the comparison, and `PROVA_REWRITE=1` regenerates the table. To support
+//! a new Kubernetes version, select the matching `k8s-openapi` feature and regenerate the table. The
+//! annotations after `;` come from `.ci/protocol-marks` and are preserved.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -142,7 +142,8 @@ fn format_kind_rows(generator: &mut SchemaGenerator) -> String {
     rows.map(|(label, row)| label.to_owned() + &row(generator)).collect()
 }
 
-/// The marks of a table by type and field; those of a type itself have the empty field name.
+/// Parses the table's annotations, keyed by type and field name. Annotations on the type itself use an empty
+/// field name.
 fn parse_marks(table: &str) -> BTreeMap<(&str, &str), &str> {
     let mut marks = BTreeMap::new();
     for line in table.lines().filter(|line| !line.starts_with('#')) {
@@ -156,7 +157,7 @@ fn parse_marks(table: &str) -> BTreeMap<(&str, &str), &str> {
     marks
 }
 
-/// `core.v1.Pod` for `io.k8s.api.core.v1.Pod`.
+/// Shortens a schema name, for example from `io.k8s.api.core.v1.Pod` to `core.v1.Pod`.
 fn short_name(name: &str) -> &str {
     let start = name.rmatch_indices('.').nth(2).map_or(0, |(at, _)| at + 1);
     &name[start..]

@@ -39,7 +39,7 @@ fn run_plan(plan: &Arc<Plan>, is_awake: bool) -> RunResult {
     let mut position = run.seen().expect("it is observed").journal().position();
     while run.step() {
         let journal = run.seen().expect("it is observed").journal();
-        // The restore of a snapshot is not journaled entry by entry.
+        // Restoring a snapshot does not record the individual entries in the journal.
         for entry in journal.since(position).unwrap_or_default() {
             if let JournalEntry::Object(change) = entry {
                 writes.push((run.now(), change.clone()));
@@ -113,14 +113,16 @@ fn skipping_probes_does_not_change_writes_in_built_in_scenarios() {
     assert!(!names.is_empty());
     for name in names {
         let all = run_and_compare(&common::load_builtin_plan(&name), &name);
-        // Causes can differ in random runs, where a fault during a skipped call becomes its cause.
+        // Causes can differ in random runs, because a fault that occurs during a skipped probe call is
+        // recorded as the cause of that call.
         let [left, right] = all.map(|result| causes(&result.run));
         assert_eq!(left.iter().zip(&right).find(|(left, right)| left != right), None, "{name}");
         assert_eq!(left.len(), right.len(), "{name}");
     }
 }
 
-/// Faults on the pods of a dump, whose probes have been skipped since the start.
+/// A scenario that injects faults into pods loaded from a cluster dump. Their probes are skipped from the
+/// start of the run.
 const FROM_DUMP: &str = r#"(
     title: "dump", until: "5m", cluster: (from: "shop.yaml"),
     steps: [
@@ -158,6 +160,7 @@ fn successful_probes_schedule_no_simulation_events() {
         let before = run.sim().delivered();
         run.finish().delivered - before
     });
-    // Eight probes a second for a minute, each with a timer, a call and an answer.
+    // Eight probes run per second for one minute, and each produces three events: a timer, a request and a
+    // response.
     assert_eq!(awake - asleep, 8 * 60 * 3);
 }

@@ -5,7 +5,8 @@ use serde_json::{Value, json};
 
 const APPS: usize = 3;
 
-/// `busybox` scripts whose file is permanent, intermittent or created late, and one that waits for a Service.
+/// `busybox` scripts that create a file permanently, intermittently or after a delay, and one script that
+/// waits for a Service.
 const SCRIPTS: [&str; 4] = [
     "touch /tmp/ok; nc -lk -p 8080",
     "touch /tmp/ok; sleep 25; rm /tmp/ok; sleep 4; touch /tmp/ok; sleep 70",
@@ -13,7 +14,8 @@ const SCRIPTS: [&str; 4] = [
     "touch /tmp/ok; until nc -z app0 80; do sleep 1; done; sleep 20; rm /tmp/ok; sleep 3600",
 ];
 
-/// An unknown command, checks of a file, local ports and a Service, and a slow command.
+/// Commands for exec probes: an unknown command, a slow command, and commands that check a file, local ports
+/// or a Service.
 const PROBE_COMMANDS: [&str; 6] = [
     "/app/check",
     "cat /tmp/ok",
@@ -150,7 +152,8 @@ impl ScenarioRng {
         spec
     }
 
-    /// Most steps fall on whole seconds, when probes fire after a pause; some fall during a probe call.
+    /// Generates a random step. Most steps occur on a whole second, which is when probes fire after a pause.
+    /// Some occur during a probe call.
     fn random_step(&mut self) -> String {
         let any = self.0.below(1_000_000);
         let micros = self.0.between(25, 130) * 1_000_000 + self.pick(&[0, 0, 0, 0, 250, 500, any]);

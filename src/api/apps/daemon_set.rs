@@ -109,7 +109,7 @@ pub struct DaemonSetStatus {
     /// Counts collisions of revision hashes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub collision_count: Option<i32>,
-    /// The upstream controller sets no conditions.
+    /// The status conditions. The Kubernetes DaemonSet controller does not set any.
     #[serde(skip_serializing_if = "Conditions::is_empty")]
     pub conditions: Conditions,
 }

@@ -40,7 +40,8 @@ pub struct StatefulSetSpec {
     pub replicas: i32,
     pub selector: LabelSelector,
     pub template: PodTemplateSpec,
-    /// The raw templates of each pod's claims, which are named `TEMPLATE-NAME-0`, …
+    /// The PersistentVolumeClaim templates, as raw JSON. The claims created for each pod are named
+    /// `TEMPLATE-NAME-0` and so on.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub volume_claim_templates: Vec<Value>,
     /// The headless Service that provides the pods' DNS names.
@@ -194,7 +195,7 @@ pub struct StatefulSetStatus {
     pub collision_count: Option<i32>,
     /// The number of pods that have been ready for `min_ready_seconds`.
     pub available_replicas: i32,
-    /// The upstream controller sets no conditions.
+    /// The status conditions. The Kubernetes StatefulSet controller does not set any.
     #[serde(skip_serializing_if = "Conditions::is_empty")]
     pub conditions: Conditions,
 }
@@ -375,7 +376,7 @@ mod tests {
     }
 
     #[test]
-    fn claim_templates_count_as_pod_volumes() {
+    fn validation_accepts_references_to_volume_claim_templates() {
         let claim = json!({"metadata": {"name": "data"}, "spec": {"accessModes": ["ReadWriteOnce"],
             "volumeMode": "Block", "resources": {"requests": {"storage": "1Gi"}}}});
         for volumes in [

@@ -116,7 +116,7 @@ pub struct CronJobStatus {
     /// The time when a Job last completed successfully.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_successful_time: Option<Time>,
-    /// The upstream controller sets no conditions.
+    /// The status conditions. The Kubernetes CronJob controller does not set any.
     #[serde(skip_serializing_if = "Conditions::is_empty")]
     pub conditions: Conditions,
 }
@@ -187,7 +187,8 @@ impl Describe for CronJob {
     fn complete(this: &mut Arc<Self>) {
         let mut spec = this.spec.job_template.spec.clone();
         spec.set_defaults();
-        // Upstream does not default the template, so an indexed one must set `completions`.
+        // Kubernetes does not apply defaults to the Job template, so a template for an Indexed Job must set
+        // `completions`.
         if spec.completion_mode == crate::api::job::CompletionMode::Indexed {
             spec.completions = this.spec.job_template.spec.completions;
         }

@@ -32,7 +32,8 @@ pub struct CronFields {
     zone: TimeZone,
 }
 
-/// Marks a field that was `*`. If neither day field is `*`, a day matches when either field does.
+/// The bit that is set when a cron field is `*`. If neither of the two day fields is `*`, a date only has to
+/// match one of them.
 const STAR: u64 = 1 << 63;
 
 /// The minimum, maximum and value names of a cron field.
@@ -46,7 +47,8 @@ const FIELDS: [FieldBounds; 5] =
 
 /// Splits a legacy schedule such as `TZ=UTC 0 * * * *` into its fields and time zone.
 ///
-/// Errors: the same messages as Kubernetes, including the one for a panic in its parser.
+/// Errors: the prefix is invalid. The messages match those of Kubernetes, including the one it reports when
+/// its parser panics.
 fn parse_zone_prefix(text: &str) -> Option<Result<(&str, TimeZone), String>> {
     let suffix = text.strip_prefix("CRON_TZ=").or_else(|| text.strip_prefix("TZ="))?;
     let Some((name, rest)) = suffix.split_once(' ') else {
@@ -197,8 +199,8 @@ impl CronFields {
         }
     }
 
-    /// Advances from the next second field by field, largest unit first. When a field wraps around, the
-    /// larger ones are checked again.
+    /// Finds the next matching time. Starts at the next second and advances one field at a time, largest unit
+    /// first. When a field wraps around, the larger units are checked again.
     fn next(&self, time: UnixSeconds) -> Option<UnixSeconds> {
         let zone = &self.zone;
         let mut at = time + 1;
@@ -290,7 +292,7 @@ mod tests {
 
     #[test]
     fn dst_transitions_skip_or_repeat_a_run() {
-        // On 29 March, Berlin has no 02:30.
+        // In Berlin, 02:30 is skipped on 29 March because daylight saving time starts.
         let spring = next_three_times("30 2 * * *", "Europe/Berlin", (3, 28, 12));
         assert_eq!(spring, "03-30 02:30, 03-31 02:30, 04-01 02:30");
         let autumn = next_three_times("30 2 * * *", "Europe/Berlin", (10, 24, 12));

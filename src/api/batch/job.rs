@@ -122,9 +122,9 @@ pub enum CompletionMode {
 /// When a terminating pod is replaced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum PodReplacementPolicy {
-    /// As soon as the pod is terminating or has failed.
+    /// Creates a replacement as soon as the pod is terminating or has failed.
     TerminatingOrFailed,
-    /// Only after the pod has fully terminated.
+    /// Creates a replacement only after the pod has fully terminated.
     Failed,
 }
 
@@ -214,7 +214,8 @@ impl Describe for Job {
     fn prepare_for_create(&mut self) {
         self.status = JobStatus::default();
         self.generate_selector();
-        // Upstream's defaulting shares one label map, so the generated labels appear on the Job too.
+        // After defaulting in Kubernetes, the Job and its template share one label map, so the generated
+        // labels also appear on the Job.
         if self.metadata.labels.is_empty() {
             self.metadata.labels = self.spec.template.metadata.labels.clone();
         }

@@ -57,7 +57,7 @@ enum DayOfYear {
     Julian(i64),
     /// A day of the year from 0 to 365.
     ZeroBased(i64),
-    /// Month, week (5 is the last one), day of the week (0 is Sunday).
+    /// A date given as a month, a week of that month (5 means the last week) and a weekday (0 means Sunday).
     Weekday(i64, i64, i64),
 }
 

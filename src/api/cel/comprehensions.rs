@@ -37,7 +37,7 @@ pub(super) fn as_list_builder(fold: &ComprehensionExpr) -> Option<ListBuilder<'_
     Some((Some(condition), item))
 }
 
-/// Returns the `x` of `@result + [x]`.
+/// Returns the appended element `x` from a loop step of the form `@result + [x]`.
 fn appended_element<'a>(fold: &ComprehensionExpr, step: &'a IdedExpr) -> Option<&'a IdedExpr> {
     let Expr::Call(sum) = &step.expr else { return None };
     let [result, list] = sum.args.as_slice() else { return None };
@@ -117,7 +117,7 @@ pub(super) fn evaluate_macro(
         [second, filter @ ..] => (Some(identifier_name(second)?), filter.first()),
     };
     let function = call.func_name.as_str();
-    // One element can decide the result, even if others fail.
+    // A single element can determine the result, even if evaluating other elements causes errors.
     let decisive = ["all", "exists"].contains(&function).then_some(function == "exists");
     let mut results = Vec::new();
     let mut failure = None;

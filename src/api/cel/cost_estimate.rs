@@ -31,7 +31,8 @@ pub(super) struct CostEstimator<'a, S> {
     self_schema: S,
     /// The loop variables in scope and their schemas.
     variables: Vec<(&'a str, Option<S>)>,
-    /// The paths accessed through loop variables: an index into `variables` and the path's schema.
+    /// The field paths accessed through loop variables. Each entry holds the variable's index in `variables`
+    /// and the schema of the field.
     accesses: Vec<(usize, Option<S>)>,
 }
 
@@ -57,7 +58,8 @@ impl<'a, S: SchemaSizes> CostEstimator<'a, S> {
         self.untracked_cost(tree)
     }
 
-    /// Returns the cost without recording an access, as for `a.b` within `a.b.c`.
+    /// Returns the cost of an expression without recording it as an access. Used for path prefixes, such as
+    /// `a.b` in `a.b.c`.
     fn untracked_cost(&mut self, tree: &'a IdedExpr) -> u64 {
         match &tree.expr {
             Expr::Unspecified | Expr::Literal(_) | Expr::Struct(_) => 0,
@@ -133,8 +135,8 @@ impl<'a, S: SchemaSizes> CostEstimator<'a, S> {
         let step_cost =
             self.estimate_cost(&fold.loop_cond).saturating_add(self.estimate_cost(&fold.loop_step));
         self.variables.truncate(depth);
-        // If the body accesses another field of the same variable, cel-go may mistake that field's size for
-        // the list's.
+        // If the loop body accesses another field of the same variable, cel-go may use that field's size
+        // instead of the size of the list.
         let range = self.schema_of(&fold.iter_range);
         let is_mixed = self.root_variable(&fold.iter_range).is_some_and(|root| {
             let is_ident = matches!(fold.iter_range.expr, Expr::Ident(_));

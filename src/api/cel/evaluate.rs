@@ -20,8 +20,8 @@ pub(super) type EvalResult = Result<Value, String>;
 pub(super) struct LocalScope<'a> {
     outer: Option<&'a LocalScope<'a>>,
     name: &'a str,
-    /// The variable's value. An error is stored rather than returned, because `x.all(…)` may still evaluate
-    /// to false.
+    /// The variable's value. Errors are stored instead of being returned immediately, because `x.all(…)` may
+    /// still evaluate to false.
     value: EvalResult,
 }
 
@@ -242,7 +242,8 @@ fn eval_call(call: &CallExpr, run: &EvalContext<'_>, scope: Option<&LocalScope<'
                 Some(condition) => {
                     let index = if condition { 1 } else { 2 };
                     let result = value(index);
-                    // The cost of the conditional includes the root identifier of the branch.
+                    // Do not charge for the branch's root identifier, because the cost of the conditional
+                    // already includes it.
                     if args.get(index).is_some_and(is_path) {
                         run.subtract_identifier_cost();
                     }

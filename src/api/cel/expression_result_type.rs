@@ -1,7 +1,7 @@
 //! Infers the type of an expression as far as possible before evaluation.
 //!
-//! Object fields have type `dyn`, so a field alone is rejected as a condition: `object.spec.paused == true`
-//! is valid, `object.spec.paused` is not.
+//! Object fields have type `dyn`, so a field cannot be used directly as a condition. For example,
+//! `object.spec.paused == true` is valid, but `object.spec.paused` is not.
 //!
 //! Simplified: a call whose result type is unknown is always accepted.
 //! Source: google/cel-go:checker/checker.go;
@@ -39,7 +39,8 @@ impl TypeScope<'_> {
 
 const DYN: InferredType = Some("dyn");
 
-/// List and map types with known element types. Others are just `list` or `map`, and match any of them.
+/// The list and map types whose element types are known. Any other container has the generic type `list` or
+/// `map`, which matches any element type.
 const CONTAINER_TYPES: [&str; 18] = [
     "list(bool)",
     "list(bytes)",
@@ -194,7 +195,7 @@ pub(super) const ARITHMETIC: [&str; 5] = [
     operators::MODULO,
 ];
 
-/// Whether the type supports arithmetic and comparison only with compatible types.
+/// Whether this is a basic type, which can only be compared or used in arithmetic with compatible types.
 pub(super) fn is_basic_type(kind: &str) -> bool {
     let basic = ["bool", "double", "int", "list", "map", "string", "uint"];
     basic.contains(&kind.split('(').next().unwrap_or(kind))

@@ -32,8 +32,8 @@ pub(super) fn find_type_error(tree: &IdedExpr, variables: &VariableTypes) -> Opt
     find_error_in_scope(tree, TypeScope { variables, bound: &[] }, false)
 }
 
-/// Returns the first type error in `tree`. `allow_mixed` is set inside a `format` call, whose list may mix
-/// types.
+/// Returns the first type error in `tree`. `allow_mixed` is true inside a `format` call, where the argument
+/// list may contain different types.
 fn find_error_in_scope(tree: &IdedExpr, scope: TypeScope<'_>, allow_mixed: bool) -> Option<String> {
     let inner = |trees: &[&IdedExpr]| {
         trees.iter().find_map(|tree| find_error_in_scope(tree, scope, allow_mixed))

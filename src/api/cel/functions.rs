@@ -1,4 +1,4 @@
-//! Functions and operators on values. The target of a method is its first argument.
+//! Implements CEL's functions and operators. A method receives its receiver as the first argument.
 //!
 //! Source: google/cel-spec:doc/langdef.md; kubernetes/apiserver:pkg/cel/library/quantity.go.
 
@@ -49,7 +49,8 @@ const LIBRARIES: [&str; 7] = ["format", "ip", "jsonpatch", "lists", "optional", 
 
 /// Returns the full name of a library function, such as `sets.contains`.
 ///
-/// A variable can have a library's name: in `format.startsWith('a')`, `format` is a string.
+/// A variable can have the same name as a library. For example, `format` is a string variable in
+/// `format.startsWith('a')`.
 pub(super) fn qualified_function_name(call: &CallExpr) -> Option<String> {
     let Expr::Ident(library) = &call.target.as_ref()?.expr else { return None };
     if !LIBRARIES.contains(&library.as_str()) {
@@ -126,7 +127,8 @@ fn compare_with(a: &Value, b: &Value, accept: fn(Ordering) -> bool) -> EvalResul
     a.compare(b).map_or_else(no_overload, |order| Ok(Value::Bool(accept(order))))
 }
 
-/// Longer strings always exceed the cost limit, since each character costs 0.1.
+/// The maximum length of a string. Each character costs 0.1, so a longer string would always exceed the cost
+/// limit.
 pub(super) const MAX_STRING_LEN: usize = 10_000_000;
 
 /// The maximum length of a concatenated list.

@@ -50,7 +50,7 @@ impl ListValue {
         ListValue { items, order }
     }
 
-    /// Returns `None` if the item is identified only by its index.
+    /// Returns the key that identifies a list item, or `None` if the item is identified only by its index.
     fn item_key(&self, value: &Value) -> Option<ItemKey> {
         match &self.order {
             ListSemantics::Listed => None,

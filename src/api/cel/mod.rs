@@ -331,7 +331,7 @@ mod tests {
         assert_eq!(read("object.items.all(i, x, x > i)").lacks(), [""; 0]);
         assert_eq!(read("type(object.a) == net.IP").undeclared(&variables), None);
         assert_eq!(read("format.uuidd()").undeclared(&variables).as_deref(), Some("format"));
-        // A loop variable can have the name of a library.
+        // A loop variable can have the same name as a library.
         let loops = "object.a.all(format, format.startsWith('a') && format.size() > 1)";
         assert_eq!(read(loops).undeclared(&variables), None);
         assert_eq!(read("objekt.a").undeclared(&variables).as_deref(), Some("objekt"));
@@ -339,7 +339,8 @@ mod tests {
             read("object.a.beginsWith('a')").undeclared(&variables).as_deref(),
             Some("beginsWith")
         );
-        // `includes` is new in the cluster's version, and expressions must also work on the previous one.
+        // `includes` was added in the cluster's Kubernetes version, and expressions must also work on the
+        // previous version.
         let new = read("object.a.includes('a')").undeclared(&variables);
         assert_eq!(new.as_deref(), Some("includes"));
         assert!(Expression::read("object.spec.replicas <").is_err());

@@ -199,7 +199,7 @@ fn is_hostname(text: &str) -> bool {
             let is_tld = last.chars().count() >= 2 && last.chars().all(is_letter);
             is_tld && front.split('.').all(is_label)
         }
-        // In a single label, only the second character may be a dash.
+        // If the hostname has only one label, a dash is allowed only as its second character.
         None => {
             let mut chars = text.chars();
             let valid_start = chars.next().is_some_and(is_host_char);

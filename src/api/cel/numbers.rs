@@ -38,7 +38,7 @@ fn compare_double(a: f64, b: i128) -> Option<Ordering> {
     a.partial_cmp(&(b as f64))
 }
 
-/// Converts a number of any type that has no fractional part.
+/// Converts a number of any numeric type to `i64`, provided that it has no fractional part.
 #[expect(clippy::cast_possible_truncation, reason = "the range is checked")]
 pub(super) fn to_exact_i64(value: &Value) -> Option<i64> {
     if let Value::Double(number) = value {

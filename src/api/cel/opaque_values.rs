@@ -13,23 +13,24 @@ use super::timestamps;
 /// A value of a type defined by a CEL or Kubernetes library.
 #[derive(Clone, Debug)]
 pub enum OpaqueValue {
-    /// `timestamp('2026-01-01T00:00:00Z')`: nanoseconds since 1970 and the UTC offset in seconds.
+    /// A timestamp such as `timestamp('2026-01-01T00:00:00Z')`, stored as nanoseconds since 1970 and a UTC
+    /// offset in seconds.
     Timestamp(i128, i64),
-    /// `duration('1h30m')`: nanoseconds.
+    /// A duration such as `duration('1h30m')`, stored in nanoseconds.
     Duration(i128),
-    /// `url('https://example.com/a')`
+    /// A URL, such as `url('https://example.com/a')`.
     Url(Url),
-    /// `ip('10.0.0.1')`
+    /// An IP address, such as `ip('10.0.0.1')`.
     Ip(IpAddr),
     /// `cidr('10.0.0.0/8')`: an address and a prefix length.
     Cidr(IpAddr, u32),
-    /// `semver('1.2.3')`
+    /// A semantic version, such as `semver('1.2.3')`.
     Semver(Version),
-    /// `authorizer`, with the attributes set so far.
+    /// An `authorizer` check that is being built, with the request attributes that have been set so far.
     Check(AuthorizerCheck),
     /// The result of an authorization check.
     Decision(AuthorizerDecision),
-    /// `format.dns1123Label()`: the name of a format.
+    /// A named string format, such as `format.dns1123Label()`.
     Format(&'static str),
 }
 

@@ -48,7 +48,8 @@ impl RegexCache {
     }
 }
 
-/// Whether the error is for a pattern that Go accepts, such as one with Unicode classes.
+/// Whether the error was caused by a pattern that is valid in Go but not simulated, such as one that uses
+/// Unicode classes.
 pub fn is_unsimulated_regex_error(error: &str) -> bool {
     !error.starts_with(re2_to_regex_lite::ERROR_PREFIX)
 }

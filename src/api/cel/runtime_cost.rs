@@ -1,4 +1,5 @@
-//! The runtime cost of an expression as Kubernetes counts it, which bounds every evaluation.
+//! Tracks the runtime cost of an expression in the same way as Kubernetes. Every evaluation is subject to a
+//! cost limit.
 //!
 //! An identifier or field access costs 1, a list 10 and a map 30. A function's cost depends on the data that
 //! it traverses.
@@ -34,7 +35,7 @@ pub(super) const LIST_COST: u64 = 10;
 pub(super) const MAP_COST: u64 = 30;
 pub(super) const STRUCT_COST: u64 = 40;
 
-/// A value with this many nested values always exceeds the cost limit.
+/// The maximum number of nested values to count. Any value of this size exceeds the cost limit.
 pub(super) const MAX_NODE_COUNT: usize = 10_000_000;
 
 /// The state of one evaluation: its variables and the cost so far.
@@ -287,7 +288,7 @@ fn library_call_cost(name: &str, args: &[Value]) -> u64 {
         }
         "sets.contains" | "sets.intersects" => (len(0) as u64).saturating_mul(len(1) as u64) + 1,
         "sets.equivalent" => (len(0) as u64).saturating_mul(len(1) as u64).saturating_mul(2) + 1,
-        // These are charged by the size of their result.
+        // The cost of these functions is calculated from the size of their result.
         "join" | "lists.range" | "slice" => 0,
         // Counting characters takes linear time.
         _ if matches!(args.first(), Some(Value::Text(_))) => 1_u64.max(len(0) as u64 / 100),
@@ -295,7 +296,7 @@ fn library_call_cost(name: &str, args: &[Value]) -> u64 {
     }
 }
 
-/// The cost of a call based on its result. Applies if it is higher than `call_cost`.
+/// Returns the cost of a call based on its result. This cost is used if it is higher than `call_cost`.
 pub(super) fn result_cost(name: &str, result: &Value) -> u64 {
     match (name, result) {
         ("join", Value::Text(text)) => scan_cost(text.len() * 2),

@@ -12,7 +12,7 @@ use super::opaque_values::OpaqueValue;
 use super::runtime_cost::EXCEEDED;
 use super::value::{MapKey, Value};
 
-/// Digits beyond this precision are not significant.
+/// The maximum precision of a formatted number. Any further digits are not significant.
 const MAX_PRECISION: usize = 1_000;
 
 /// Substitutes `args` into a format string.

@@ -32,7 +32,7 @@ pub(super) fn call_function(name: &str, args: &[Value]) -> Option<EvalResult> {
             cost_exceeded()
         }
         ("replace", [Value::Text(from), Value::Text(to)]) => text(&input.replace(&**from, to)),
-        // A negative limit means no limit, also for `split`.
+        // For both `replace` and `split`, a negative limit means unlimited.
         ("replace", [Value::Text(from), Value::Text(to), Value::Int(max)]) => {
             let max = usize::try_from(*max).unwrap_or(usize::MAX);
             text(&input.replacen(&**from, to, max))
@@ -119,7 +119,7 @@ fn out_of_range<T>(index: i64) -> Result<T, String> {
     Err(format!("index out of range: {index}"))
 }
 
-/// Converts a byte offset to a character index, or `None` to -1.
+/// Converts a byte offset to a character index. Returns -1 if the offset is `None`.
 fn char_index(text: &str, byte: Option<usize>) -> Value {
     let before = byte.map(|byte| text[..byte].chars().count());
     Value::Int(before.and_then(|count| i64::try_from(count).ok()).unwrap_or(-1))

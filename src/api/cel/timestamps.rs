@@ -36,7 +36,7 @@ fn checked_duration(nanos: i128) -> EvalResult {
 
 /// Parses a timestamp like Go. Returns Unix nanoseconds and the UTC offset in seconds.
 ///
-/// Beyond RFC 3339, Go accepts a one-digit hour and a decimal comma.
+/// In addition to RFC 3339 syntax, Go accepts a single-digit hour and a comma as the decimal separator.
 /// Source: golang/go:src/time/format.go `parse`.
 fn parse_timestamp(text: &str) -> Option<(i128, i64)> {
     let (day, clock) = text.split_once('T')?;
@@ -94,7 +94,8 @@ fn parse_offset(text: &str) -> Option<i64> {
     Some(sign * (hours * 3_600 + minutes * 60))
 }
 
-/// Parses an offset given as a time zone into seconds. Short forms such as `+2:00` are allowed.
+/// Parses a time zone written as a UTC offset and returns the offset in seconds. Short forms such as `+2:00`
+/// are allowed.
 ///
 /// Source: google/cel-go:common/types/timestamp.go `timeZone`.
 fn parse_zone_offset(text: &str) -> Option<i64> {

@@ -39,7 +39,7 @@ struct TypeChecker<'a, F> {
     /// The variables in scope. Later entries shadow earlier ones.
     names: Vec<(&'a str, CelType<F>)>,
     bindings: TypeBindings<F>,
-    /// Set inside `format`, whose list may mix types.
+    /// Whether a list may contain elements of different types. This is allowed inside a `format` call.
     allow_mixed: bool,
     /// The error for the first invalid literal argument, such as `duration('1d')`.
     literal_error: Option<String>,
@@ -144,7 +144,7 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
 
     /// Unifies the type of a list or map element with that of the preceding elements.
     ///
-    /// Simplified: elements of any type are allowed next to one of type `dyn`.
+    /// Simplified: an element of type `dyn` can be combined with elements of any other type.
     fn join_element_type(
         &mut self,
         before: Option<CelType<F>>,
@@ -174,7 +174,8 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
         let key = match key.map(|ty| self.bindings.substitute(&ty)) {
             None => self.bindings.new_variable(),
             Some(ty @ CelType::Plain(_)) => ty,
-            // Other types are not valid keys, and could grow with each loop iteration.
+            // Use `dyn` for all other types. They are not valid map keys, and their nesting could grow with
+            // each loop iteration.
             Some(_) => CelType::Dyn,
         };
         Ok(CelType::Map(Arc::new(key), Arc::new(value)))

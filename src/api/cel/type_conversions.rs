@@ -77,7 +77,7 @@ fn convert_from_string(to: &str, text: &str) -> Option<Value> {
     }
 }
 
-/// Converts to a numeric type. A timestamp becomes seconds, and a duration nanoseconds.
+/// Converts a value to a numeric type. Timestamps are converted to seconds, and durations to nanoseconds.
 fn convert_number(to: &str, value: &Value) -> EvalResult {
     if let Value::Special(value) = value {
         let number = if let OpaqueValue::Timestamp(nanos, _) = **value {

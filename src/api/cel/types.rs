@@ -1,4 +1,5 @@
-//! CEL types, for expressions whose variables are all declared: `self.replicas` is an `int`.
+//! The CEL types used to check expressions whose variables all have declared types. For example,
+//! `self.replicas` is an `int`.
 //!
 //! Source: google/cel-go:checker/types.go.
 
@@ -18,17 +19,17 @@ pub enum CelType<F> {
     Dyn,
     /// A type without parameters, such as `int` or `net.IP`.
     Plain(&'static str),
-    /// The type of type values.
+    /// The type of a value that is itself a type.
     Type,
-    /// `list(int)`
+    /// A list type, such as `list(int)`.
     List(Arc<CelType<F>>),
-    /// `map(string, int)`
+    /// A map type, such as `map(string, int)`.
     Map(Arc<CelType<F>>, Arc<CelType<F>>),
-    /// `optional.of(1)`
+    /// The type of an optional value, such as `optional.of(1)`.
     Optional(Arc<CelType<F>>),
     /// An object with known fields.
     Object(F),
-    /// A type variable by index, such as the element type of `[]`.
+    /// A type variable, identified by its index. An example is the element type of the empty list `[]`.
     Open(usize),
 }
 
@@ -48,7 +49,7 @@ impl<F> fmt::Display for CelType<F> {
 }
 
 impl<F: PartialEq> CelType<F> {
-    /// Returns `list(self)`.
+    /// Returns the type of a list whose elements have this type.
     pub fn listed(self) -> Self {
         CelType::List(Arc::new(self))
     }
@@ -93,7 +94,8 @@ pub(super) fn most_general<F: PartialEq>(a: CelType<F>, b: CelType<F>) -> CelTyp
 /// The types bound to [`CelType::Open`] variables.
 #[derive(Debug)]
 pub(super) struct TypeBindings<F> {
-    /// Indexed by variable. `None` means unbound.
+    /// The type bound to each variable, indexed by variable number. `None` means that the variable is
+    /// unbound.
     bindings: Vec<Option<CelType<F>>>,
     /// The previous bindings, used to roll back a failed `unify_all`.
     undo_log: Vec<(usize, Option<CelType<F>>)>,
@@ -109,7 +111,8 @@ impl<F: Copy + PartialEq> TypeBindings<F> {
         CelType::Open(self.bindings.len() - 1)
     }
 
-    /// Whether each actual type is assignable to the expected one. On failure, no binding changes.
+    /// Whether each actual type is assignable to the corresponding expected type. If not, all bindings are
+    /// left unchanged.
     pub(super) fn unify_all(&mut self, actual: &[CelType<F>], expected: &[CelType<F>]) -> bool {
         self.undo_log.clear();
         let unified = actual.len() == expected.len()

@@ -7,7 +7,8 @@ use super::functions::{TYPES, qualified_function_name, qualified_type_name};
 use super::regexp::{compile_regex, is_unsimulated_regex_error};
 use super::{comprehensions, named_formats};
 
-/// Functions that expressions in new objects can call, besides operators and macros.
+/// The functions that can be called by expressions in newly created objects, not including operators and
+/// macros.
 ///
 /// To allow rollback, a function must also exist in the previous minor version. For example, `includes` was
 /// added in 1.37, and a 1.37 cluster still rejects it.

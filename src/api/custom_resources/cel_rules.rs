@@ -68,7 +68,7 @@ struct CompiledRule {
 struct RuleValidator {
     errors: Vec<FieldError>,
     budget: u64,
-    /// Compiled expressions by source text, since all items of a list share their rules.
+    /// A cache of compiled expressions, keyed by source text. All items of a list use the same rules.
     cache: OrderedMap<String, Result<CompiledRule, String>>,
 }
 
@@ -234,7 +234,8 @@ impl RuleValidator {
         Ok(())
     }
 
-    /// Returns `false` if the rule is violated. An evaluation error is recorded and returns `true`.
+    /// Evaluates a rule and returns `false` if it is violated. If evaluation fails, records the error and
+    /// returns `true`.
     ///
     /// Errors: a cost limit is exceeded.
     fn evaluate_rule(

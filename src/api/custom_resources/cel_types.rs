@@ -71,7 +71,7 @@ impl<'a> FieldTypes for ObjectSchema<'a> {
     }
 }
 
-/// Whether a schema declares `kind`, `apiVersion` and the names in `metadata` itself.
+/// Whether a schema explicitly declares `kind`, `apiVersion` and the name fields of `metadata`.
 fn declares_type_and_object_meta(schema: &Json) -> bool {
     let has_type = |path: &str, expected: &str| {
         schema.pointer(path).is_some_and(|schema| declared_type(schema) == expected)
@@ -114,7 +114,8 @@ pub(super) fn schema_type(schema: &Json, is_resource: bool) -> Option<SchemaType
     })
 }
 
-/// Returns an expression's type when `self` has type `ty`. `optional_old` is `optionalOldSelf`.
+/// Returns the result type of an expression when `self` has type `ty`. `optional_old` is the value of the
+/// rule's `optionalOldSelf` field.
 ///
 /// Errors: CEL's message for the type error.
 pub(super) fn result_type(

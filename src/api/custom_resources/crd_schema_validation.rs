@@ -113,10 +113,10 @@ fn validate_defaults(schema: &Json, is_root: bool, path: &str, errors: &mut Vec<
 struct SchemaPosition<'a> {
     path: &'a str,
     is_root: bool,
-    /// The path of an enclosing list without map keys. Its items cannot be matched with those of the old
-    /// object, so rules cannot use `oldSelf`.
+    /// The path of an enclosing list that has no map keys. The items of such a list cannot be matched to
+    /// items in the old object, so their rules cannot use `oldSelf`.
     uncorrelatable: Option<&'a str>,
-    /// The maximum number of occurrences in an object.
+    /// The maximum number of times that this schema node can occur in one object.
     count: Cardinality,
 }
 

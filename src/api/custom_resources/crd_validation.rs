@@ -21,8 +21,8 @@ const ENHANCEMENT: &str = "see https://github.com/kubernetes/enhancements/pull/1
 /// The maximum length of a `deprecationWarning` in bytes.
 const MAX_WARNING_BYTES: usize = 256;
 
-/// Returns a field of each version with its error path. If it is the same in all versions, the API server
-/// stores it once, as `spec.{shared}`.
+/// Returns the value of a field for each CRD version, with the path to use in errors. If all versions have
+/// the same value, the API server stores it only once, as `spec.{shared}`.
 pub(super) fn per_version_field<'a>(
     versions: &'a [Json],
     field: &str,
@@ -131,7 +131,7 @@ fn check_versions(versions: &[Json], errors: &mut Vec<FieldError>) {
                 format!("must only contain printable UTF-8 characters; non-printable character found at index {index}")
             }),
         ];
-        // If no warning is allowed, report only that error.
+        // If the version is not deprecated, report only that it must not have a deprecation warning.
         let count = if problems[0].is_some() { 1 } else { problems.len() };
         for detail in problems.into_iter().take(count).flatten() {
             errors.push(FieldError::invalid_text(

@@ -149,7 +149,7 @@ mod tests {
         let mut schema = json!({"type": "object", "properties": {"a": {"type": "array",
             "x-kubernetes-preserve-unknown-fields": true, "items": items}}});
         let object = json!({"a": [{"c": 1, "b": {"d": 2}}]});
-        // A declared field is still pruned by its own schema.
+        // Unknown fields inside a declared field are still pruned according to that field's schema.
         assert_eq!(prune_and_default(&mut object.clone(), &schema), ["a[0].b.d"]);
         schema["properties"]["a"]["x-kubernetes-preserve-unknown-fields"] = json!(false);
         assert_eq!(prune_and_default(&mut object.clone(), &schema), ["a[0].b.d", "a[0].c"]);

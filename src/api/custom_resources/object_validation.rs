@@ -19,7 +19,8 @@ pub(super) struct SchemaResult {
     pub(super) errors: Vec<FieldError>,
     /// Whether an error prevents the CEL rules from being evaluated.
     pub(super) is_blocking: bool,
-    /// The number of values with the right type, used to pick the best of several schemas.
+    /// The number of values that have the expected type. Used to choose the best match among alternative
+    /// schemas.
     matches: usize,
 }
 
@@ -35,7 +36,8 @@ impl SchemaResult {
         self.errors.push(FieldError::invalid(display_path(path), value, &detail));
     }
 
-    /// A type error is blocking, because CEL rules rely on the declared types.
+    /// Records a type error. This prevents the CEL rules from being evaluated, because they rely on the
+    /// declared types.
     fn push_type_error(&mut self, path: &str, actual: &str, expected: &str) {
         self.push_invalid(
             path,
@@ -50,7 +52,7 @@ impl SchemaResult {
         self.is_blocking = true;
     }
 
-    /// Reports a value that matches none or too many of several schemas.
+    /// Reports a value that matches none of the alternative schemas, or more of them than allowed.
     fn push_combinator_error(&mut self, path: &str, detail: &str) {
         self.errors.push(FieldError::invalid("<nil>", "\"\"", &format!("{path:?} {detail}")));
     }
@@ -61,7 +63,7 @@ pub(super) fn validate_object(schema: &Json, new: &Json, old: Option<&Json>) -> 
     validate_with_ratcheting(schema, new, old, "")
 }
 
-/// Drops the errors of an unchanged value.
+/// Validates a value, and ignores its errors if the update did not change it.
 fn validate_with_ratcheting(
     schema: &Json,
     value: &Json,
@@ -121,7 +123,7 @@ fn check_type(schema: &Json, value: &Json, path: &str, result: &mut SchemaResult
         result.matches += 1;
         return;
     }
-    // For a numeric format, upstream's message names formats instead of types.
+    // If the schema has a numeric format, the Kubernetes error message shows formats instead of types.
     let format = schema.get("format").and_then(Json::as_str);
     let format = format.filter(|format| ["int32", "int64", "float", "double"].contains(format));
     match format.filter(|_| !matches!(value, Json::Null | Json::String(_) | Json::Array(_))) {
@@ -232,7 +234,7 @@ fn check_number(schema: &Json, number: &Number, path: &str, result: &mut SchemaR
         result.errors.push(FieldError::invalid("<nil>", "\"\"", &detail));
     }
     if let Some(factor) = limit("multipleOf").filter(|factor| *factor > 0.0) {
-        // For an integer, the factor is truncated.
+        // If the value is an integer, truncate the `multipleOf` factor to an integer too.
         let factor = if number.is_f64() { factor } else { factor.trunc() };
         if factor == 0.0 {
             let detail = format!("factor MultipleOf declared for {path} must be positive: 0");
@@ -272,7 +274,7 @@ fn is_multiple(number: f64, factor: f64) -> bool {
         || (quotient - truncated).abs() / (quotient.abs() + truncated.abs()) < 1e-9
 }
 
-/// The items of the old list by map key. Empty unless the list type is `map`.
+/// The items of the list before the update, indexed by their map keys. Empty unless the list type is `map`.
 pub(super) struct OldListItems<'a>(OrderedMap<String, &'a Json>);
 
 impl<'a> OldListItems<'a> {
@@ -367,7 +369,8 @@ fn check_fields(
         else {
             continue;
         };
-        // `apiVersion`, `kind` and `metadata` are never ratcheted.
+        // Errors in `apiVersion`, `kind` and `metadata` are always reported, even if these fields are
+        // unchanged.
         let is_common = path.is_empty() && META_FIELDS.contains(&name.as_str());
         let old = old.and_then(|old| old.get(name)).filter(|_| !is_common);
         result.merge(validate_with_ratcheting(property, inner, old, &child_path(path, name)));
@@ -389,7 +392,7 @@ mod tests {
     }
 
     #[test]
-    fn invalid_pattern_matches_nothing() {
+    fn invalid_regex_pattern_produces_a_validation_error() {
         let schema = json!({"properties": {"a": {"type": "string", "pattern": "^(?=a)"}}});
         let detail = "a in body should match '^(?=a), but pattern is invalid: error parsing regexp: \
                    invalid or unsupported Perl syntax: `(?=`'";

@@ -30,7 +30,7 @@ struct KeywordContext<'a> {
     is_root: bool,
     /// Whether the node is inside `apiVersion`, `kind` or `metadata`.
     in_meta: bool,
-    /// If defaults are forbidden here, the location to name in the error.
+    /// If defaults are forbidden at this position, a description of the position for the error message.
     no_default: Option<&'a str>,
 }
 

@@ -145,7 +145,7 @@ fn check_meta_fields(schema: &Json, level: SchemaLevel, path: &str, errors: &mut
     }
 }
 
-/// Whether `anyOf` is the int-or-string pattern, which is allowed to name types.
+/// Whether `anyOf` follows the int-or-string pattern, in which the alternatives may specify a `type`.
 fn is_int_or_string_any_of(schema: &Json) -> bool {
     schema.get("anyOf") == Some(&json!([{"type": "integer"}, {"type": "string"}]))
 }

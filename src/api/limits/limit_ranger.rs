@@ -14,7 +14,7 @@ const ANNOTATION: Str = arcstr::literal!("kubernetes.io/limit-ranger");
 
 struct RequestsAndLimits<'a> {
     requests: &'a ResourceList,
-    /// `None` for objects that cannot have limits, such as claims.
+    /// The object's resource limits, or `None` if it cannot have limits, as with a PersistentVolumeClaim.
     limits: Option<&'a ResourceList>,
 }
 

@@ -1,6 +1,6 @@
 //! PodDisruptionBudget: limits how many pods voluntary disruptions may take down at once.
 //!
-//! It applies only to the eviction API, not to deletions or crashes.
+//! A budget restricts only the Eviction API. It does not protect pods from deletions or crashes.
 
 use crate::kernel::OrderedMap;
 
@@ -16,7 +16,7 @@ use crate::api::printer_columns::Column;
 use crate::api::validation::{FieldError, workloads};
 use crate::api::{Conditions, Pod};
 
-/// The condition type for whether a pod can be evicted now.
+/// The type of the condition that reports whether a pod can currently be evicted.
 /// Source: kubernetes/api:policy/v1/types.go, `DisruptionAllowedCondition`.
 pub const DISRUPTION_ALLOWED: Str = arcstr::literal!("DisruptionAllowed");
 /// The condition's reason when the controller failed to compute the status.
@@ -47,7 +47,8 @@ pub struct PodDisruptionBudgetSpec {
     /// The minimum number of healthy pods. Percentages round up.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub min_available: Option<IntOrString>,
-    /// Selects the covered pods. Unset selects none; empty selects all in the namespace.
+    /// Selects the pods that the budget applies to. An unset selector matches no pods, and an empty selector
+    /// matches all pods in the namespace.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub selector: Option<LabelSelector>,
     /// The maximum number of unavailable pods. Percentages round up.

@@ -20,7 +20,7 @@ const SYSTEM_PREFIX: &str = "system-";
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PriorityClass {
-    /// Pods refer to the object's name in `priorityClassName`.
+    /// Standard object metadata. Pods select this class by setting `priorityClassName` to its name.
     pub metadata: ObjectMeta,
     /// The priority of pods in this class. Higher is more important.
     pub value: i32,

@@ -19,7 +19,8 @@ use crate::api::{
     Service, Str, Time, pod_resources,
 };
 
-/// Kinds that are also counted under their plural name, without `count/`.
+/// The kinds whose object count quota can also be written as just the plural name, without the `count/`
+/// prefix.
 /// Source: pkg/quota/v1/evaluator/core/registry.go, `legacyObjectCountAliases`.
 const LEGACY_COUNT_KINDS: [Kind; 4] =
     [Kind::ConfigMap, Kind::ResourceQuota, Kind::ReplicationController, Kind::Secret];
@@ -43,7 +44,7 @@ const POD_RESOURCES: [&str; 10] = [
     "limits.ephemeral-storage",
 ];
 
-/// The suffix that follows the class name in the quota resource names of a storage class.
+/// The text that follows the StorageClass name in the name of a per-class quota resource.
 const STORAGE_CLASS_SUFFIX: &str = ".storageclass.storage.k8s.io/";
 
 /// Returns a name such as `count/pods` or `count/deployments.apps`.
@@ -101,7 +102,8 @@ pub fn usage(object: &Object, now: Time) -> ResourceList {
     used
 }
 
-/// Whether a pod's resources count. Terminal pods and those past their deletion grace period do not.
+/// Whether a pod's resources count toward the quota. Pods in a terminal phase and pods whose deletion grace
+/// period has expired are excluded.
 fn counts_toward_quota(pod: &Pod, now: Time) -> bool {
     let meta = &pod.metadata;
     let overdue = meta.deletion_timestamp.zip(meta.deletion_grace_period_seconds);
@@ -130,7 +132,8 @@ fn pod_compute_usage(requests: &ResourceList, limits: &ResourceList) -> Resource
     used
 }
 
-/// Node ports count before they are allocated, unless the Service disables allocation.
+/// Returns the quota usage of a Service. Node ports are counted even before they are allocated, unless the
+/// Service disables their allocation.
 ///
 /// Source: pkg/quota/v1/evaluator/core/services.go `Usage`.
 fn service_usage(service: &Service) -> ResourceList {
@@ -178,7 +181,7 @@ fn claim_usage(claim: &PersistentVolumeClaim) -> ResourceList {
     used
 }
 
-/// The only scope that applies to claims.
+/// The only quota scope that applies to PersistentVolumeClaims.
 /// Source: kubernetes/kubernetes:pkg/quota/v1/evaluator/core/persistent_volume_claims.go.
 const VOLUME_ATTRIBUTES: &str = "VolumeAttributesClass";
 
@@ -242,7 +245,7 @@ impl ResourceQuota {
             ));
         }
         let mut requested = usage(object, now);
-        // An object that enters the quota's scope is charged in full.
+        // If the old object was outside the quota's scope, count the entire usage of the new object.
         let old = old.filter(|old| self.counts(old));
         for (name, before) in old.map(|old| usage(old, now)).unwrap_or_default() {
             if let Some(amount) = requested.get_mut(&name) {
@@ -334,7 +337,7 @@ mod tests {
     }
 
     #[test]
-    fn object_entering_a_scope_is_charged_in_full() {
+    fn update_that_moves_a_pod_into_a_quota_scope_counts_against_the_quota() {
         let json = json!({"metadata": {"name": "q"}, "spec": {"scopes": ["Terminating"]},
             "status": {"hard": {"pods": "1"}, "used": {"pods": "1"}}});
         let quota = parse_object(Kind::ResourceQuota, json);
@@ -349,7 +352,7 @@ mod tests {
     }
 
     #[test]
-    fn claims_use_storage_requests_but_not_limits() {
+    fn pvc_quota_tracks_storage_requests_but_not_storage_limits() {
         let uses = |name| is_used_by(name, Kind::PersistentVolumeClaim);
         assert!(uses("gold.storageclass.storage.k8s.io/requests.storage"));
         assert!(!uses("gold.storageclass.storage.k8s.io/limits.storage"));

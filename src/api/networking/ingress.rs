@@ -47,7 +47,8 @@ pub enum PathType {
     Exact,
     /// The path must be a prefix, segment by segment.
     Prefix,
-    /// Depends on the controller. Simplified: a string prefix, as in ingress-nginx.
+    /// Matching depends on the Ingress controller. Simplified: the path is matched as a string prefix, as in
+    /// ingress-nginx.
     #[default]
     ImplementationSpecific,
 }
@@ -168,7 +169,8 @@ impl IngressRules {
     }
 }
 
-/// The specificity of the host, whether the path is exact, and the path length.
+/// The score of an Ingress rule: how specific its host is, whether its path is an exact match, and the length
+/// of its path.
 type IngressScore = (u8, bool, usize);
 
 impl PathRule {

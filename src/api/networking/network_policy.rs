@@ -17,7 +17,7 @@ pub use crate::aliases::networking_network_policy::*;
 pub struct PolicyRules {
     namespace: Str,
     pods: LabelSelector,
-    /// `None` if the policy does not apply to that direction.
+    /// The ingress rules. A rule list is `None` if the policy does not apply to that traffic direction.
     ingress: Option<Vec<NetworkPolicyRule>>,
     egress: Option<Vec<NetworkPolicyRule>>,
 }
@@ -61,7 +61,8 @@ struct NetworkPolicySpec {
     egress: Option<Vec<NetworkPolicyRule>>,
 }
 
-/// Allows any of the peers on any of the ports. A missing list matches everything.
+/// A rule that allows traffic for any of the listed peers on any of the listed ports. An omitted list matches
+/// everything.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
 #[serde(rename = "Rule")]
@@ -144,8 +145,8 @@ impl PolicyRules {
         })
     }
 
-    /// Whether the policy isolates pods with these labels in its namespace, so that only explicitly allowed
-    /// connections pass in this direction.
+    /// Whether the policy isolates pods that are in its namespace and have these labels. For an isolated pod,
+    /// connections in this direction must be explicitly allowed.
     pub fn isolates(&self, direction: PolicyDirection, labels: &Labels) -> bool {
         self.rules(direction).is_some() && self.pods.matches(labels)
     }
@@ -165,7 +166,7 @@ impl PolicyRules {
         })
     }
 
-    /// Whether any rule of this direction depends on the peer.
+    /// Whether any rule for this traffic direction restricts which peers are allowed.
     pub fn asks_who(&self, direction: PolicyDirection) -> bool {
         let mut rules = self.rules(direction).into_iter().flatten();
         rules.any(|rule| rule.peers.as_ref().is_some_and(|peers| !peers.is_empty()))

@@ -103,7 +103,8 @@ pub struct ServicePort {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct EndpointSlice {
-    /// The label `kubernetes.io/service-name` identifies the Service.
+    /// Standard object metadata. The `kubernetes.io/service-name` label identifies the Service that the slice
+    /// belongs to.
     pub metadata: ObjectMeta,
     /// The address type, such as `IPv4`.
     pub address_type: Str,
@@ -122,7 +123,7 @@ pub struct Endpoint {
     /// The readiness of the endpoint.
     #[serde(default = "EndpointConditions::unset")]
     pub conditions: EndpointConditions,
-    /// The endpoint's DNS label under the Service's name.
+    /// The endpoint's hostname, which is prepended to the Service's DNS name.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub hostname: Str,
     /// The node that hosts the endpoint.
@@ -143,9 +144,10 @@ pub struct Endpoint {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(from = "EndpointConditionsJson")]
 pub struct EndpointConditions {
-    /// Serving and not terminating. Always true with `publishNotReadyAddresses`.
+    /// Whether the endpoint is serving and not terminating. Always true if the Service sets
+    /// `publishNotReadyAddresses`.
     pub ready: bool,
-    /// The pod's readiness, even while it terminates.
+    /// Whether the pod is ready, regardless of whether it is terminating.
     pub serving: bool,
     /// The pod has a deletion timestamp.
     pub terminating: bool,
@@ -185,7 +187,7 @@ pub struct EndpointPort {
     /// The Service port's name.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub name: Str,
-    /// The pods' port.
+    /// The port number on the backend pods.
     pub port: i32,
     /// `TCP`, `UDP` or `SCTP`.
     pub protocol: Str,
@@ -198,7 +200,7 @@ pub struct EndpointPort {
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/constants/constants.go `KubeAPIServerPort`.
 pub const API_SERVER_PORT: i32 = 6443;
 
-/// The label on a slice that names its Service.
+/// The EndpointSlice label that holds the name of the owning Service.
 pub const SERVICE_NAME_LABEL: Str = arcstr::literal!("kubernetes.io/service-name");
 
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
@@ -250,8 +252,8 @@ impl Describe for Service {
         self.metadata.rest.set("status", from.metadata.rest.get("status").cloned());
     }
 
-    /// Keeps the allocated cluster IP and node ports if the update omits them. Releases them if they are
-    /// unchanged and the new type does not use them.
+    /// Keeps the allocated cluster IP and node ports if the update omits them. Releases them if the new
+    /// Service type does not use them and the update did not change them.
     ///
     /// Source: kubernetes/kubernetes:pkg/registry/core/service/strategy.go, `patchAllocatedValues`
     /// `dropTypeDependentFields`.

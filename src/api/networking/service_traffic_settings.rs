@@ -66,7 +66,7 @@ impl Service {
         }
     }
 
-    /// Removes unchanged fields that the new Service type does not use.
+    /// Clears the fields that the new Service type does not use, unless the update changed them.
     ///
     /// Source: kubernetes/kubernetes:pkg/registry/core/service/strategy.go `dropTypeDependentFields`.
     pub(crate) fn drop_type_dependent_fields(&mut self, stored: &Service) {
@@ -172,7 +172,7 @@ impl Service {
 #[serde(transparent)]
 pub struct Hints(Option<Arc<EndpointHints>>);
 
-/// Empty hints do not affect the hash, just as they are omitted from JSON.
+/// Empty hints are excluded from the hash, which is consistent with omitting them from JSON.
 impl Hash for Hints {
     fn hash<H: Hasher>(&self, state: &mut H) {
         if let Some(hints) = &self.0 {

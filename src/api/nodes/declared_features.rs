@@ -32,7 +32,7 @@ pub fn required_features(spec: &PodSpec) -> Vec<Str> {
     };
     let lists = [("initContainers", &spec.init_containers), ("containers", &spec.containers)];
     let is_needed = lists.into_iter().any(|(list, containers)| {
-        // Only a container with its own restart policy can have rules.
+        // A container can have restart rules only if it sets its own restart policy.
         let mut containers = containers
             .iter()
             .enumerate()

@@ -21,7 +21,7 @@ const EFFECTS: [&str; 3] = ["NoExecute", "NoSchedule", "None"];
 pub struct DeviceTaintRule {
     /// Standard object metadata.
     pub metadata: ObjectMeta,
-    /// The devices and their taint.
+    /// Specifies which devices to taint and which taint to apply.
     pub spec: DeviceTaintRuleSpec,
 }
 

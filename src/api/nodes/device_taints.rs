@@ -1,7 +1,7 @@
 //! Device taints and tolerations.
 //!
-//! Simplified: taints apply in every version. Upstream applies slice taints since 1.36 and rule taints since
-//! 1.37.
+//! Simplified: device taints apply in all Kubernetes versions. Real clusters apply ResourceSlice taints from
+//! 1.36 and DeviceTaintRule taints from 1.37.
 //! Source: kubernetes/api:resource/v1/types.go; kubernetes/dynamic-resource-allocation:
 //! resourceclaim/devicetoleration.go.
 
@@ -25,7 +25,7 @@ pub struct DeviceToleration {
     /// `Equal`, which is the default, or `Exists`.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub operator: Str,
-    /// The value of the taint, for `Equal`.
+    /// The taint value to match when the operator is `Equal`.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub value: Str,
     /// The taint effect. Empty matches any effect.
@@ -53,7 +53,8 @@ impl DeviceToleration {
     }
 }
 
-/// Returns a device's taints from its slice `entry` and from matching rules.
+/// Returns the taints of a device, both from its `entry` in the ResourceSlice and from matching
+/// DeviceTaintRules.
 pub fn taints_of(id: &DeviceId, entry: &Value, rules: &[&Object]) -> Vec<DeviceTaint> {
     let listed = entry.get("taints").and_then(|json| json_deserializer::read(json).ok());
     let mut taints: Vec<DeviceTaint> = listed.unwrap_or_default();

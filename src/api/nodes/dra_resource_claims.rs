@@ -18,11 +18,12 @@ use crate::api::{Kind, Object, ObjectKey, Pod, Str, Uid, json_deserializer};
 #[doc(hidden)]
 pub use crate::aliases::nodes_dra_resource_claims::*;
 
-/// The annotation that names the pod's `resourceClaims` entry for which a claim was generated.
+/// The annotation on a generated ResourceClaim that holds the name of the corresponding `resourceClaims`
+/// entry in the pod.
 /// Source: kubernetes/kubernetes:pkg/controller/resourceclaim/controller.go `podResourceClaimAnnotation`.
 pub const POD_CLAIM_NAME: Str = arcstr::literal!("resource.kubernetes.io/pod-claim-name");
 
-/// Marks the claim that the scheduler creates for a pod's extended resources.
+/// The annotation that identifies a ResourceClaim that the scheduler created for a pod's extended resources.
 /// Source: kubernetes/api:resource/v1/types.go `ExtendedResourceClaimAnnotation`.
 pub const EXTENDED_CLAIM: Str = arcstr::literal!("resource.kubernetes.io/extended-resource-claim");
 
@@ -48,7 +49,7 @@ pub struct PodClaim {
 pub struct DeviceId {
     /// The driver name, such as `gpu.example.com`.
     pub driver: Str,
-    /// The pool name, usually that of the node.
+    /// The name of the device pool, which is usually the node name.
     pub pool: Str,
     /// The device name within the pool.
     pub device: Str,
@@ -65,7 +66,7 @@ pub struct AllocationResult {
     pub node_selector: Option<NodeSelector>,
 }
 
-/// The devices of a claim.
+/// The devices that are allocated to a ResourceClaim.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
 pub struct AllocatedDevices {
@@ -91,7 +92,7 @@ pub struct AllocatedDevice {
 /// The devices that one driver publishes on a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DriverDevices {
-    /// The driver: `gpu.example.com`.
+    /// The name of the driver, such as `gpu.example.com`.
     pub driver: Str,
     /// The `spec.devices` entries of the ResourceSlice.
     pub devices: Vec<Value>,

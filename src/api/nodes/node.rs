@@ -109,7 +109,7 @@ pub struct NodeStatus {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct NodeAddress {
-    /// `InternalIP`, `Hostname`, …
+    /// The type of the address, such as `InternalIP` or `Hostname`.
     #[serde(rename = "type")]
     pub kind: Str,
     /// The IP address or hostname.

@@ -66,8 +66,8 @@ impl RequiredNodeAffinity {
         usable.iter().any(|index| terms[*index].matches(name, labels))
     }
 
-    /// If every required term selects by `metadata.name`, returns those names; no other node can match. A
-    /// term that requires two different names matches nothing.
+    /// If every required term selects nodes by `metadata.name`, returns the names of those nodes, since no
+    /// other node can match. A term that requires two different names does not match any node.
     ///
     /// Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/nodeaffinity, `PreFilter`.
     pub fn named_nodes(&self) -> Option<Vec<crate::api::Str>> {

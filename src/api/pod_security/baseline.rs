@@ -60,7 +60,7 @@ const SAFE_SYSCTLS: [(&str, u32); 14] = [
 /// The minor version that introduced the `seccompProfile` field.
 const SECCOMP_FIELD_SINCE: u32 = 19;
 
-/// The checks, with upstream's IDs and order.
+/// The checks of the `baseline` level, with the same IDs and in the same order as in Kubernetes.
 pub(super) const CHECKS: &[PodSecurityCheck] = &[
     PodSecurityCheck { id: "appArmorProfile", since: 0, until: NEVER, rule: check_app_armor },
     PodSecurityCheck { id: "capabilities_baseline", since: 0, until: 22, rule: check_capabilities },

@@ -1,4 +1,4 @@
-//! The view of a pod that the checks inspect, and helpers for their messages.
+//! The pod data that the Pod Security checks inspect, and helper functions that format their messages.
 //!
 //! Source: kubernetes/pod-security-admission:policy/helpers.go, policy/visitor.go.
 
@@ -17,7 +17,7 @@ pub(super) struct CheckedPod<'a> {
     pub(super) spec: &'a Value,
     /// Init, regular and ephemeral containers.
     containers: Vec<&'a Value>,
-    /// The version of the standard.
+    /// The Kubernetes minor version of the Pod Security Standard to apply.
     pub(super) minor: u32,
 }
 
@@ -41,7 +41,8 @@ impl<'a> CheckedPod<'a> {
             .collect()
     }
 
-    /// Returns the names of the containers for which `pick` yields values, and all those values.
+    /// Calls `pick` on each container. Returns the names of the containers that produced values, and the
+    /// collected values.
     pub(super) fn collect_from_containers<T: Ord, I: IntoIterator<Item = T>>(
         &self,
         pick: impl Fn(&'a Value) -> I,
@@ -62,7 +63,8 @@ impl<'a> CheckedPod<'a> {
         specs.filter_map(move |spec| security_field(spec, field))
     }
 
-    /// Returns which of the pod and its containers set a forbidden profile type, and those types.
+    /// Finds forbidden profile types. Returns a description of the pod or containers that set them, and the
+    /// types that were found.
     pub(super) fn unconfined_profiles(&self, field: &str) -> (Option<String>, OrderedSet<&'a str>) {
         let forbidden = |spec: &'a Value| {
             let kind = security_field(spec, field).map(|profile| string_field(profile, "type"));
@@ -143,7 +145,8 @@ pub(super) fn format_containers(names: &[&str]) -> Option<String> {
     (!names.is_empty()).then(|| format!("{noun} {}", join_quoted(names)))
 }
 
-/// Names the offenders, like `pod and container "a"`. Returns `None` if there are none.
+/// Formats the pod and containers that violate a check, such as `pod and container "a"`. Returns `None` if
+/// there are none.
 pub(super) fn format_violators(includes_pod: bool, names: &[&str]) -> Option<String> {
     match (includes_pod, format_containers(names)) {
         (true, Some(containers)) => Some(format!("pod and {containers}")),

@@ -68,7 +68,7 @@ pub struct PodSecurityViolation {
     pub check: &'static str,
     /// A short description of the violation.
     pub reason: &'static str,
-    /// The offending containers and the required values.
+    /// A description of which containers violate the check and which values they must use.
     pub detail: String,
 }
 
@@ -85,12 +85,12 @@ struct PodSecurityCheck {
     id: &'static str,
     /// The minor version that introduced the check.
     since: u32,
-    /// The minor version from which `restricted` replaces it with a stricter check.
+    /// The minor version in which the `restricted` level replaces this check with a stricter one.
     until: u32,
     rule: fn(&CheckedPod<'_>) -> CheckFailure,
 }
 
-/// `restricted` never replaces this rule.
+/// The `until` value of a check that the `restricted` level never replaces.
 const NEVER: u32 = u32::MAX;
 
 /// Returns a pod's violations in upstream's order. `pod` is the JSON of a pod or template, and `newest` is
@@ -112,7 +112,7 @@ pub fn violations(pod: &Value, standard: Standard, newest: u32) -> Vec<PodSecuri
     failed.collect()
 }
 
-/// Defaults volumes without a source to `emptyDir`, which the `api` types do not do.
+/// Sets `emptyDir` as the source of any volume that has none. The `api` types do not apply this default.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go `SetDefaults_Volume`.
 pub fn default_volume_sources(pod: &mut Value) {
@@ -165,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn restricted_check_replaces_its_baseline_check() {
+    fn host_path_volume_reports_one_violation_at_baseline_and_restricted_levels() {
         let mut spec = hardened_spec();
         spec["volumes"] = json!([{"name": "v", "hostPath": {"path": "/"}}, {"name": "e"}]);
         let mut pod = json!({"spec": spec});

@@ -106,7 +106,7 @@ impl NamespacePolicy {
         (policy, errors)
     }
 
-    /// Whether pods that were allowed `before` may be forbidden now.
+    /// Whether this policy may reject pods that the previous policy, `before`, allowed.
     pub fn is_stricter_than(&self, before: &NamespacePolicy) -> bool {
         let (new, before) = (self.enforce, before.enforce);
         let is_relaxed = new.version == before.version && new.level <= before.level;
@@ -135,7 +135,7 @@ pub fn changes_images(pod: &Pod, before: &Pod) -> bool {
 }
 
 /// Returns warnings about existing pods when a namespace's policy becomes stricter. `reasons` is empty for a
-/// compliant pod. Checks at most `limit` pods, starting with one per controller.
+/// compliant pod. At most `limit` pods are checked, starting with one pod from each controller.
 ///
 /// Source: `EvaluatePodsInNamespace`, `prioritizePods`, `decoratePodWarnings`.
 pub fn existing_pod_warnings(

@@ -50,7 +50,7 @@ const RESTRICTED_VOLUMES: [&str; 21] = [
     "storageos",
 ];
 
-/// The checks, with upstream's IDs and order.
+/// The checks of the `restricted` level, with the same IDs and in the same order as in Kubernetes.
 pub(super) const CHECKS: &[PodSecurityCheck] = &[
     PodSecurityCheck {
         id: "allowPrivilegeEscalation",

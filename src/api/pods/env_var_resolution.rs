@@ -43,8 +43,8 @@ impl Object {
 }
 
 impl Container {
-    /// Returns a copy with references replaced by the values that `find` can resolve. Missing optional
-    /// sources are dropped.
+    /// Returns a copy in which ConfigMap and Secret references are replaced with their values, as looked up
+    /// by `find`. References to missing optional sources are removed.
     #[must_use]
     pub fn with_values<'o>(&self, find: &dyn Fn(Kind, &Str) -> Option<&'o Object>) -> Container {
         let mut resolved = self.clone();

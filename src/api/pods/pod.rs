@@ -78,7 +78,7 @@ pub enum RestartPolicy {
     Never,
 }
 
-/// The desired state of a pod. Pods of one template share most of it in memory.
+/// The desired state of a pod. Pods created from the same template share most of this data in memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PodSpec {
@@ -125,7 +125,8 @@ pub struct PodSpec {
     /// The volumes that containers can mount.
     #[serde(skip_serializing_if = "is_empty_list")]
     pub volumes: Arc<[Volume]>,
-    /// The ServiceAccount that the pod runs as. Empty until admission defaults it.
+    /// The ServiceAccount that the pod runs as. If unspecified, it stays empty until admission sets the
+    /// default.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub service_account_name: Str,
     /// Gates that must be removed before the pod is scheduled.
@@ -136,7 +137,7 @@ pub struct PodSpec {
     pub rest: RawFields,
 }
 
-/// Default `terminationGracePeriodSeconds` \[s\].
+/// The default value of `terminationGracePeriodSeconds`, in seconds.
 /// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go.
 pub const TERMINATION_GRACE_PERIOD_SECONDS: i64 = 30;
 

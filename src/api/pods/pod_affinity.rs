@@ -43,10 +43,10 @@ pub struct PodAffinityTerm {
     pub namespace_selector: Option<LabelSelector>,
     /// Nodes with the same value of this label count as co-located.
     pub topology_key: Str,
-    /// Label keys for which matching pods must have this pod's value.
+    /// The keys of labels that must have the same value on a matching pod as on this pod.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub match_label_keys: Vec<Str>,
-    /// Label keys for which matching pods must not have this pod's value.
+    /// The keys of labels that must not have the same value on a matching pod as on this pod.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub mismatch_label_keys: Vec<Str>,
 }
@@ -63,8 +63,8 @@ impl PodAffinity {
 }
 
 impl PodAffinityTerm {
-    /// Whether this term of `owner` matches `other`. `selects_namespace` evaluates a non-empty namespace
-    /// selector against the namespace of `other`.
+    /// Whether this term, which belongs to the pod `owner`, matches the pod `other`. `selects_namespace`
+    /// checks whether a non-empty namespace selector matches the namespace of `other`.
     ///
     /// Source: kubernetes/kube-scheduler:framework/types.go, `AffinityTerm.Matches`;
     /// kubernetes/kubernetes:pkg/registry/core/pod/strategy.go, `applyMatchLabelKeys…`.
@@ -94,7 +94,8 @@ impl PodAffinityTerm {
     }
 }
 
-/// Compares both pods' values of `key` using `In` or `NotIn`. Always true if this pod lacks the key.
+/// Compares the label `key` of two pods using `In` or `NotIn`. Always returns true if the pod that owns the
+/// term does not have the label.
 fn matches_label_key(
     key: &Str,
     operator: Operator,

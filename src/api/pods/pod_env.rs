@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 use crate::api::meta::Str;
 use crate::api::pod::Container;
 
-/// The placeholder for a variable's value that was not read because it may be a password.
+/// The placeholder that replaces an environment variable's value when it is redacted because it might be a
+/// password.
 pub const REDACTED_VALUE: &str = ".";
 
 /// One environment variable.
@@ -24,7 +25,7 @@ pub struct EnvVar {
     pub value_from: Option<Arc<EnvVarSource>>,
 }
 
-/// Where the value of an environment variable comes from; exactly one is set.
+/// The source of an environment variable's value. Exactly one field must be set.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct EnvVarSource {
@@ -56,7 +57,7 @@ pub struct KeySelector {
     pub optional: Option<bool>,
 }
 
-/// A field of the pod: `metadata.name`, `status.podIP`.
+/// Selects a field of the pod, such as `metadata.name` or `status.podIP`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 #[serde(rename = "FieldSelector")]
@@ -68,7 +69,7 @@ pub struct ObjectFieldSelector {
     pub field_path: Str,
 }
 
-/// A request or limit of a container: `limits.memory`.
+/// Selects a resource request or limit of a container, such as `limits.memory`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ResourceFieldSelector {

@@ -31,11 +31,12 @@ pub struct Probe {
     pub period_seconds: i32,
     /// Seconds after which a probe times out. Default: 1.
     pub timeout_seconds: i32,
-    /// The consecutive successes needed to pass. Default: 1.
+    /// The number of consecutive successes required for the probe to be considered successful. Default: 1.
     pub success_threshold: i32,
-    /// The consecutive failures needed to fail. Default: 3.
+    /// The number of consecutive failures after which the probe is considered failed. Default: 3.
     pub failure_threshold: i32,
-    /// The grace period in seconds when the probe fails. Defaults to the pod's. Not used by readiness probes.
+    /// The termination grace period, in seconds, when the probe fails. Defaults to the pod's grace period.
+    /// Readiness probes do not use this field.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub termination_grace_period_seconds: Option<i64>,
 }

@@ -3,8 +3,8 @@
 //! The spec holds the desired resources, and the status holds the allocated and actual ones. Until all three
 //! agree, resource accounting uses the maximum.
 //!
-//! Simplified: the status reports resources only after the first resize, whereas upstream always does. Until
-//! then they equal the spec.
+//! Simplified: the status reports resources only after the first resize, whereas Kubernetes always reports
+//! them. Before a resize, they are the same as in the spec.
 //!
 //! Source: kubernetes/component-helpers:resource/helpers.go `determineContainerReqs`;
 //! kubernetes/enhancements:keps/sig-node/1287-in-place-update-pod-resources.
@@ -24,7 +24,8 @@ use crate::api::well_known_constants;
 #[doc(hidden)]
 pub use crate::aliases::pods_pod_resize::*;
 
-/// A rarely set field. It is boxed to save space and does not affect digests when unset.
+/// An optional value for a field that is rarely set. It is boxed to save memory, and is excluded from hashes
+/// when unset.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct OptionalBox<T>(Option<Box<T>>);
@@ -100,8 +101,8 @@ impl Container {
 }
 
 impl PodSpec {
-    /// Returns a copy with new container resources. `resources_for` receives each container's index, init
-    /// containers first, and returns `None` to keep its resources.
+    /// Returns a copy with updated container resources. `resources_for` is called with each container's
+    /// index, counting init containers first. If it returns `None`, that container is unchanged.
     #[must_use]
     pub fn with_resources(
         &self,
@@ -209,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn unset_field_affects_neither_digest_nor_json() {
+    fn unset_optional_field_is_omitted_from_digest_and_json() {
         let digest = |fold: &dyn Fn(&mut crate::kernel::Digest)| {
             let mut digest = crate::kernel::Digest::default();
             fold(&mut digest);

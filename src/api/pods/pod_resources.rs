@@ -1,9 +1,10 @@
 //! Computes the total resource requests and limits of a pod.
 //!
-//! Application containers and sidecars run concurrently, so they are summed. Init containers run in sequence,
-//! so only the largest counts, plus the sidecars started before it.
+//! Application containers and sidecars run concurrently, so their resources are added up. Init containers run
+//! one at a time, so only the largest one is counted, together with the sidecars that start before it.
 //!
-//! Pod-level resources (`spec.resources`) override the total for the resources that they name.
+//! If a resource is specified at the pod level (`spec.resources`), that value overrides the containers'
+//! total.
 //!
 //! Source: kubernetes/component-helpers:resource/helpers.go, `PodRequests`, `PodLimits`.
 
@@ -148,7 +149,8 @@ impl PodSpec {
 impl Container {
     /// Returns the container with its missing limits set to the pod-level limits.
     ///
-    /// Simplified: each container can use the full limit, whereas upstream they share it.
+    /// Simplified: each container can use the entire pod-level limit. In Kubernetes, the containers share
+    /// that limit.
     pub fn bounded_by(&self, spec: &PodSpec) -> Cow<'_, Container> {
         let pod_level = spec.pod_level_resources("limits");
         if pod_level.is_empty() {
@@ -213,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn sidecars_are_summed_and_init_containers_use_the_maximum() {
+    fn pod_requests_include_sidecars_and_peak_init_container_request() {
         let container = |name: &str, cpu: &str| {
             let resources = json!({"requests": {"cpu": cpu}});
             json!({"name": name, "image": "x:1", "resources": resources})

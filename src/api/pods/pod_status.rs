@@ -16,7 +16,7 @@ use crate::api::well_known_constants;
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 pub enum PodPhase {
-    /// Accepted, but not all containers have run yet.
+    /// The pod has been accepted, but not all of its containers have started yet.
     #[default]
     Pending,
     /// Bound to a node, with at least one container running or restarting.
@@ -67,10 +67,10 @@ pub struct PodStatus {
     pub container_statuses: SharedList<ContainerStatus>,
 }
 
-/// The quality-of-service class, which determines the kill order when memory runs out.
+/// The quality-of-service class of a pod, which determines which pods are killed first when memory runs out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum QosClass {
-    /// Requests equal limits, for every container, for CPU and memory.
+    /// Every container has CPU and memory requests that are equal to its limits.
     Guaranteed,
     /// At least one CPU or memory request or limit is set.
     Burstable,
@@ -134,7 +134,8 @@ impl ContainerState {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ContainerStateWaiting {
-    /// `ContainerCreating`, `CrashLoopBackOff`, `ImagePullBackOff`, …
+    /// The reason that the container is waiting, such as `ContainerCreating`, `CrashLoopBackOff` or
+    /// `ImagePullBackOff`.
     pub reason: Str,
     /// A human-readable message.
     #[serde(skip_serializing_if = "Str::is_empty")]
@@ -155,7 +156,7 @@ pub struct ContainerStateRunning {
 pub struct ContainerStateTerminated {
     /// The exit code: 0 for success, 137 for SIGKILL, 143 for SIGTERM.
     pub exit_code: i32,
-    /// `Completed`, `Error`, `OOMKilled`, `ContainerStatusUnknown`.
+    /// The reason for the termination, such as `Completed`, `Error`, `OOMKilled` or `ContainerStatusUnknown`.
     pub reason: Str,
     /// The termination message.
     #[serde(skip_serializing_if = "Str::is_empty")]

@@ -30,8 +30,8 @@ pub struct VolumeMount {
 
 /// A volume of a pod.
 ///
-/// Only `emptyDir` and the sources that can block a pod's start in Prova are modeled. Other sources always
-/// mount successfully.
+/// Prova models only `emptyDir` and the volume sources that can prevent a simulated pod from starting. All
+/// other sources always mount successfully.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Volume {

@@ -7,7 +7,7 @@ use crate::api::{Kind, Object, Pod};
 /// Fields that reference a Secret, at any depth of a pod.
 const SECRET_FIELDS: [&str; 5] =
     ["azureFile", "nodePublishSecretRef", "secret", "secretKeyRef", "secretRef"];
-/// Fields that name a ConfigMap.
+/// The fields that reference a ConfigMap by name.
 const CONFIG_MAP_FIELDS: [&str; 3] = ["configMap", "configMapKeyRef", "configMapRef"];
 /// Volume sources that need the API server, and the resources that they reference.
 const API_BACKED_VOLUMES: [(&str, &str); 7] = [
@@ -21,8 +21,8 @@ const API_BACKED_VOLUMES: [(&str, &str); 7] = [
 ];
 
 impl Pod {
-    /// Returns the first API resource that the pod depends on, named as in the kubelet's error, such as
-    /// `secrets`.
+    /// Returns the first API resource that the pod depends on, such as `secrets`. The name is the one used in
+    /// the kubelet's error message.
     ///
     /// Source: kubernetes/kubernetes:pkg/api/pod/util.go `HasAPIObjectReference`.
     pub fn api_reference(&self) -> Option<&'static str> {
@@ -83,7 +83,8 @@ impl Pod {
     }
 }
 
-/// Whether any of `fields` occurs at any depth and names `target`, or any object if that is `None`.
+/// Whether any of `fields`, at any nesting depth, references the object named `target`. If `target` is
+/// `None`, any reference matches.
 fn has_reference(value: &Value, fields: &[&str], target: Option<&str>) -> bool {
     let is_named = |child: &Value| {
         let text = |field: &str| child.get(field).and_then(Value::as_str);

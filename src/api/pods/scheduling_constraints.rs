@@ -89,7 +89,7 @@ pub struct NodeSelectorTerm {
 pub struct PreferredSchedulingTerm {
     /// The weight, from 1 to 100.
     pub weight: i32,
-    /// The term that a node must match to get the weight.
+    /// The node selector term. The weight is added to the score of each node that matches it.
     pub preference: NodeSelectorTerm,
 }
 
@@ -109,10 +109,12 @@ pub struct TopologySpreadConstraint {
     /// With fewer domains than this, the global minimum is treated as 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub min_domains: Option<i32>,
-    /// Whether nodes outside the pod's node affinity count: `Honor` (default) or `Ignore`.
+    /// How the pod's node affinity is treated when calculating skew. `Honor` (default) includes only matching
+    /// nodes, and `Ignore` includes all nodes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub node_affinity_policy: Option<Str>,
-    /// Whether nodes with taints the pod does not tolerate count: `Ignore` (default) or `Honor`.
+    /// How node taints are treated when calculating skew. `Ignore` (default) includes all nodes, and `Honor`
+    /// excludes nodes with taints that the pod does not tolerate.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub node_taints_policy: Option<Str>,
     /// Label keys of the pod whose values are added to the selector.

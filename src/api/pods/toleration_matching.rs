@@ -55,7 +55,7 @@ impl Toleration {
     }
 }
 
-/// Merges two lists, dropping tolerations that another one covers.
+/// Merges two lists of tolerations, removing any toleration that is made redundant by another.
 ///
 /// Source: kubernetes/kubernetes:pkg/util/tolerations/tolerations.go `MergeTolerations`.
 pub fn merge_tolerations(first: &[Toleration], second: &[Toleration]) -> Vec<Toleration> {

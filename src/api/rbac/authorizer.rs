@@ -39,7 +39,7 @@ fn field_or_default<T: for<'de> Deserialize<'de> + Default>(object: &Object, nam
     rest.get(name).and_then(|value| json_deserializer::read(value).ok()).unwrap_or_default()
 }
 
-/// Parses a role's rules. Those of the bootstrap roles are cached.
+/// Parses the rules of a role. The parsed rules of the default bootstrap roles are cached.
 fn parse_rules(role: &Object) -> RoleRules {
     static BOOTSTRAP: OnceLock<OrderedMap<ObjectKey, (RawFields, RoleRules)>> = OnceLock::new();
     let read =
@@ -101,7 +101,7 @@ impl RbacPolicy {
         RbacPolicy { roles, bindings }
     }
 
-    /// Applies a change to a Role or a binding. `None` means that it was deleted.
+    /// Updates the policy after a Role or binding changes. `object` is `None` if the object was deleted.
     ///
     /// Panics: if `kind` is ClusterRole, because aggregation requires rebuilding the whole policy.
     pub fn follow(&mut self, kind: Kind, key: &ObjectKey, object: Option<&Object>) {
@@ -204,7 +204,7 @@ impl RbacPolicy {
         bindings.flat_map(named).collect()
     }
 
-    /// Like `who_can`, but omits the grants of the default policy.
+    /// Like `who_can`, but excludes permissions that the default policy grants.
     pub fn who_else_can(
         &self,
         namespace: &str,
@@ -260,8 +260,8 @@ impl RbacPolicy {
 }
 
 impl ClusterRole {
-    /// Applies an object on top of the default role. Omitted labels and `aggregationRule` are kept, so a
-    /// rewritten `view` is still aggregated.
+    /// Updates a default role from an object. If the object omits the labels or `aggregationRule`, the
+    /// existing values are kept, so an overwritten `view` role is still aggregated.
     fn update_from(&mut self, object: &Object) {
         let labels = object.meta().labels.iter();
         self.labels =
@@ -310,7 +310,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn view_edit_and_admin_grant_increasing_access() {
+    fn view_edit_and_admin_roles_grant_expected_permissions() {
         let binding = |role: &str| {
             json!({"metadata": {"name": role, "namespace": "shop"},
                 "roleRef": {"kind": "ClusterRole", "name": role},
@@ -394,7 +394,7 @@ mod tests {
     }
 
     #[test]
-    fn second_scheduler_gets_the_scheduler_role_permissions() {
+    fn user_bound_to_kube_scheduler_role_gets_only_its_permissions() {
         let binding = json!({"metadata": {"name": "second"},
             "roleRef": {"kind": "ClusterRole", "name": "system:kube-scheduler"},
             "subjects": [{"kind": "User", "name": "second"}]});
@@ -412,7 +412,7 @@ mod tests {
     }
 
     #[test]
-    fn components_keep_their_roles_unless_a_component_binding_is_removed() {
+    fn detects_removal_of_a_system_component_role_binding() {
         let keeps = |removed: &str| {
             let entries = bootstrap_policy::bootstrap_objects()
                 .iter()
@@ -431,7 +431,7 @@ mod tests {
     }
 
     #[test]
-    fn distinguishes_added_grants_from_default_ones() {
+    fn custom_rbac_grants_are_listed_and_default_grants_are_excluded() {
         let defaults = RbacPolicy::of([]);
         assert!(defaults.bindings.values().all(RoleBinding::is_usual));
         let extended = json!({"metadata": {"name": "cluster-admin"},
@@ -443,7 +443,7 @@ mod tests {
             policy.bindings.values().filter(|binding| !binding.is_usual()).collect();
         assert_eq!(added.len(), 1);
         assert_eq!(added[0].name, "cluster-admin");
-        // The role has the same subjects but more permissions.
+        // Give the role more permissions without changing the subjects that are bound to it.
         let wider = json!({"metadata": {"name": "system:discovery"},
             "rules": [{"apiGroups": [""], "resources": ["secrets"], "verbs": ["get"]}]});
         let wider = Object::from_json(Kind::ClusterRole, wider).expect("a role");

@@ -29,7 +29,7 @@ const EVENTS: &str = "create,patch,update core,events.k8s.io events";
 /// The RBAC API group.
 const GROUP: &str = "rbac.authorization.k8s.io";
 
-/// The annotation on objects that the API server reconciles.
+/// The annotation on default roles and bindings that the API server updates automatically.
 const AUTO_UPDATE: &str = "rbac.authorization.kubernetes.io/autoupdate";
 
 /// The prefix of aggregation labels, followed by the target role's name.
@@ -104,10 +104,10 @@ pub fn is_controller(account: &str) -> bool {
         .contains(account)
 }
 
-/// A role or binding in a table: an unindented line and its rules.
+/// A role or binding in a policy table, written as an unindented name line followed by its rules.
 struct PolicyTableEntry {
     name: &'static str,
-    /// The words after the name.
+    /// The options that follow the name on the entry's first line.
     options: Vec<&'static str>,
     rules: Vec<Value>,
 }
@@ -257,7 +257,8 @@ impl RbacObjectBuilder {
     }
 }
 
-/// Parses `group/NAME`, `user/NAME` or `account/NAME`, a service account in `kube-system`.
+/// Parses a subject written as `group/NAME`, `user/NAME` or `account/NAME`. The last form refers to a service
+/// account in `kube-system`.
 fn parse_subject(word: &str) -> Option<Value> {
     let (kind, name) = word.split_once('/')?;
     Some(match kind {
@@ -316,7 +317,7 @@ mod tests {
     }
 
     #[test]
-    fn aggregated_roles_contain_the_rules_of_their_parts() {
+    fn view_edit_and_admin_roles_include_their_aggregated_rules() {
         let rules = |name: &str| {
             let role = find_default_object(Kind::ClusterRole, "", name);
             role["rules"].as_array().cloned().unwrap_or_default()

@@ -34,12 +34,13 @@ const WILDCARD: &str = "*";
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PolicyRule {
-    /// `get`, `list`, `create` …, or `*`.
+    /// The allowed verbs, such as `get`, `list` or `create`. `*` matches all verbs.
     pub verbs: Vec<Str>,
     /// The API groups. An empty string is the core group.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub api_groups: Vec<Str>,
-    /// `pods`, `pods/log`, `*/scale`, or `*`.
+    /// The resources that the rule applies to, such as `pods`, `pods/log` or `*/scale`. `*` matches all
+    /// resources.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub resources: Vec<Str>,
     /// Restricts the rule to these object names. Empty means all.
@@ -59,7 +60,8 @@ pub enum RequestTarget<'a> {
         group: &'a str,
         /// The resource, such as `pods`.
         resource: &'a str,
-        /// `log`, `status`, `scale` …; empty for the object itself.
+        /// The subresource, such as `log`, `status` or `scale`. Empty if the request is for the object
+        /// itself.
         subresource: &'a str,
         /// The object name. Empty for a collection.
         name: &'a str,

@@ -3,7 +3,8 @@
 //! The objects are stored as raw JSON. This module reads the fields that the scheduler and the provisioner
 //! use.
 //!
-//! If a driver enables capacity tracking and a class has no such object, no node has capacity for it.
+//! If a driver enables capacity tracking but a storage class has no CSIStorageCapacity object, no node is
+//! considered to have capacity for that class.
 //!
 //! Simplified: drivers do not publish these objects. A scenario has to create them.
 //! Source: kubernetes/api:storage/v1/types.go;

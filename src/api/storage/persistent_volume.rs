@@ -1,4 +1,5 @@
-//! PersistentVolume: provisioned storage, and its matching to claims.
+//! The PersistentVolume type, which represents provisioned storage, and the logic that matches volumes to
+//! claims.
 
 use std::sync::Arc;
 
@@ -21,16 +22,16 @@ use crate::api::volume_source::{
 /// The resource name in capacities and requests.
 const STORAGE: &str = "storage";
 
-/// The index of each mode is its bit in a mode set.
+/// The volume access modes. A mode's index in this array is its bit position in a set of modes.
 const ACCESS_MODES: [&str; 4] =
     ["ReadWriteOnce", "ReadOnlyMany", "ReadWriteMany", "ReadWriteOncePod"];
 
-/// The volume annotation that names its provisioner.
+/// The annotation that records which provisioner created a volume.
 /// Source: kubernetes-sigs/sig-storage-lib-external-provisioner:controller/controller.go
 /// `annDynamicallyProvisioned`.
 pub const PROVISIONED_BY: Str = arcstr::literal!("pv.kubernetes.io/provisioned-by");
 
-/// Marks a volume or claim whose binding was chosen by a controller, not by the user.
+/// The annotation that indicates that a volume or claim was bound by a controller rather than by the user.
 #[doc(hidden)]
 pub const BOUND_BY_CONTROLLER: Str = arcstr::literal!("pv.kubernetes.io/bound-by-controller");
 
@@ -162,8 +163,9 @@ fn storage_size(list: &ResourceList) -> i128 {
     list.get(STORAGE).map_or(0, |size| size.nano)
 }
 
-/// Picks a volume for a claim. Prefers the fewest access modes, to leave versatile volumes for others, then a
-/// reserved volume, then the smallest. With `delay_binding`, only reserved volumes match.
+/// Selects the best volume for a claim. Volumes with the fewest access modes are preferred, so that more
+/// flexible ones remain for other claims. Ties go to a reserved volume, and then to the smallest. If
+/// `delay_binding` is true, only reserved volumes match.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/volume/persistentvolume/index.go `findByClaim`,
 /// kubernetes/component-helpers:storage/volume/pv_helpers.go `FindMatchingVolume`.
@@ -238,7 +240,7 @@ impl PersistentVolume {
         Some(ObjectKey { namespace: claim_ref.namespace.clone(), name: claim_ref.name.clone() })
     }
 
-    /// Returns Kubernetes' error message if the volume does not satisfy a claim that names it.
+    /// Returns the Kubernetes error message if the volume does not satisfy a claim that requests it by name.
     ///
     /// Source: kubernetes/kubernetes:pkg/controller/volume/persistentvolume/pv_controller.go
     /// `checkVolumeSatisfyClaim`.

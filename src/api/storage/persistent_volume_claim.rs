@@ -26,14 +26,14 @@ pub const SELECTED_NODE: Str = arcstr::literal!("volume.kubernetes.io/selected-n
 pub const PROVISIONER: Str = arcstr::literal!("volume.kubernetes.io/storage-provisioner");
 /// The legacy storage class annotation. It takes precedence over `storageClassName`.
 pub const BETA_CLASS_ANNOTATION: Str = arcstr::literal!("volume.beta.kubernetes.io/storage-class");
-/// Marks a claim whose binding has completed. Such a claim is never bound again.
+/// The annotation that indicates that a claim's binding is complete. Such a claim is never bound again.
 pub const BIND_COMPLETED: Str = arcstr::literal!("pv.kubernetes.io/bind-completed");
 
 /// A request for storage that pods can mount.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PersistentVolumeClaim {
-    /// Pods refer to the object's name in `claimName`.
+    /// Standard object metadata. Pods use this claim by setting `claimName` to its name.
     pub metadata: ObjectMeta,
     /// The desired state.
     pub spec: PersistentVolumeClaimSpec,

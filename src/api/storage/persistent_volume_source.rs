@@ -55,11 +55,11 @@ pub struct CsiPersistentVolumeSource {
 /// Where a volume's data is stored.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum StorageMedium {
-    /// At this path on the node where the pod runs.
+    /// The data is stored at this path on the node where the pod runs.
     Machine(Str),
-    /// On a file server that all nodes can reach.
+    /// The data is stored on a file server that all nodes can reach.
     Server(Str),
-    /// On a disk that must be attached to the node.
+    /// The data is stored on a disk that must be attached to the node.
     Disk {
         /// The driver that attaches the disk.
         driver: Str,
@@ -83,7 +83,8 @@ const IN_TREE_SOURCES: [(&str, &str, &str, bool); 6] = [
 
 /// Substrings that identify the drivers of file servers.
 ///
-/// Simplified: upstream drivers declare this in `CSIDriver.spec.attachRequired`.
+/// Simplified: real drivers declare whether their volumes must be attached in
+/// `CSIDriver.spec.attachRequired`.
 const FILE_SERVER_KEYWORDS: [&str; 8] =
     ["nfs", "efs", "file", "smb", "cifs", "cephfs", "gluster", "juicefs"];
 

@@ -13,7 +13,7 @@ use crate::api::printer_columns::Column;
 use crate::api::validation::FieldError;
 use crate::api::volume_source::is_file_server_driver;
 
-/// The StorageClass of every new cluster, as in `kind`.
+/// The default StorageClass that every new cluster has, as in clusters created with the `kind` tool.
 /// Source: kubernetes-sigs/kind:pkg/build/nodeimage/const_storage.go.
 pub const DEFAULT_STORAGE_CLASS: Str = arcstr::literal!("standard");
 
@@ -24,7 +24,7 @@ const BETA_IS_DEFAULT_CLASS: Str =
     arcstr::literal!("storageclass.beta.kubernetes.io/is-default-class");
 /// The provisioner of classes whose volumes are created manually.
 pub const NO_PROVISIONER: &str = "kubernetes.io/no-provisioner";
-/// The provisioner that creates a directory on the node of the first pod.
+/// The provisioner that creates a local directory on the node of the first pod that uses the claim.
 pub const LOCAL_PATH: Str = arcstr::literal!("rancher.io/local-path");
 /// The provisioner of `hostPath` volumes, which have separate data on each node.
 pub const HOST_PATH: Str = arcstr::literal!("k8s.io/minikube-hostpath");
@@ -46,7 +46,7 @@ const MIGRATED_PROVISIONERS: [(&str, Str); 7] = [
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct StorageClass {
-    /// Claims refer to the object's name in `storageClassName`.
+    /// Standard object metadata. Claims select this class by setting `storageClassName` to its name.
     pub metadata: ObjectMeta,
     /// The provisioner that creates the volumes.
     pub provisioner: Str,
@@ -133,7 +133,7 @@ impl StorageClass {
         self.provisioner == LOCAL_PATH || self.provisioner == HOST_PATH
     }
 
-    /// Whether the volumes are zonal. Disks are, and file shares are not.
+    /// Whether each volume is restricted to one zone. This is true for disks but not for file shares.
     pub fn is_zonal(&self) -> bool {
         self.has_csi_driver() && !is_file_server_driver(&self.driver())
     }

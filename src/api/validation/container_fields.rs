@@ -170,7 +170,7 @@ fn check_resource_claims(
         if !request.is_empty() && !is_dns1123_label(request) {
             check_dns_label(format!("{path}.request"), request, errors);
         }
-        // An entry without a request covers all requests of the claim.
+        // An entry that does not specify a `request` applies to all requests in the claim.
         let earlier = || indexed_items(raw.pointer("/resources/claims")).take(index);
         let is_duplicate = |request: &str| {
             earlier().any(|(_, claim)| {

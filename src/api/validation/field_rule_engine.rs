@@ -16,7 +16,8 @@ pub(super) type RuleRow = (&'static str, &'static [FieldRule]);
 /// A validation rule. All except `Required` accept a missing field.
 #[derive(Clone, Copy)]
 pub(super) enum FieldRule {
-    /// The field must be non-empty. Otherwise reports this detail and skips the remaining rules.
+    /// The field must not be empty. If it is, the given message is reported and the remaining rules are
+    /// skipped.
     Required(&'static str),
     /// Skips the remaining rules if the field is empty.
     Optional,
@@ -28,13 +29,15 @@ pub(super) enum FieldRule {
     LabelValue,
     DriverName,
     OneOf(&'static [&'static str]),
-    /// A number in an inclusive range, with the error detail.
+    /// The field must be a number within the given inclusive range. The string is the error message.
     Between(i64, i64, &'static str),
-    /// The maximum bytes of a string or items of a list.
+    /// Limits the number of bytes in a string, or the number of items in a list.
     AtMost(usize),
-    /// List items must differ in this field, or as a whole if the name is empty.
+    /// The given field must be unique across list items. If the field name is empty, entire items are
+    /// compared.
     Unique(&'static str),
-    /// `*` must be the only item of the list. The string names the items in the error.
+    /// If the list contains `*`, it must not contain anything else. The string describes the items in the
+    /// error message.
     SoleWildcard(&'static str),
     /// Applies a nested table to the value's fields.
     Fields(&'static [RuleRow]),
@@ -174,7 +177,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn paths_traverse_lists_and_maps_and_skip_missing_parents() {
+    fn field_rules_apply_to_list_and_map_items_and_skip_missing_parents() {
         const ROWS: &[RuleRow] = &[
             ("a[].b{}.c", &[REQUIRED, FieldRule::AtMost(1)]),
             ("a", &[FieldRule::Unique("d")]),

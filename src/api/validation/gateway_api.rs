@@ -33,7 +33,7 @@ pub(super) fn check_gateway(object: &Unstructured, errors: &mut Vec<FieldError>)
         check_non_empty(object, "from", errors);
         check_non_empty(object, "to", errors);
     }
-    // Simplified: a real server names the field and its expected type.
+    // Simplified: a real API server includes the field name and its expected type in the error.
     if errors.is_empty()
         && let Some(detail) = spec_parse_error(object)
     {

@@ -188,8 +188,8 @@ pub(super) fn check_ingress_class(class: &Unstructured, errors: &mut Vec<FieldEr
     }
 }
 
-/// Drops the errors that an update may have: a conflicting class annotation, and invalid Secret names or
-/// wildcard rules if the old Ingress had any.
+/// Removes the errors that are tolerated on update: a conflicting class annotation, and invalid Secret names
+/// or wildcard rules if the old Ingress already had any.
 ///
 /// Source: as above, `ValidateIngressUpdate`.
 pub(super) fn ratchet_ingress_errors(

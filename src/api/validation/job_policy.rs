@@ -183,7 +183,8 @@ fn count_indexes(text: &str, completions: i32) -> Result<i64, String> {
             if let Some(last) = last.filter(|last| *last >= index) {
                 return Err(format!("non-increasing order, previous: {last}, current: {index}"));
             }
-            // The end of an interval adds all indexes after its start.
+            // For the end of an interval, count all of the interval's indexes except the first, which was
+            // already counted.
             total += if position == 0 { 1 } else { index - last.unwrap_or(index) };
             last = Some(index);
         }

@@ -33,13 +33,13 @@ pub struct ValidationGates {
     pub restart_all: bool,
     /// `DynamicResourceAllocation`: enables ResourceClaims and related kinds.
     pub device_claims: bool,
-    /// `VolumeAttributesClass`: enables the kind of that name.
+    /// The `VolumeAttributesClass` feature gate, which enables the VolumeAttributesClass API.
     pub attributes_classes: bool,
     /// `MutatingAdmissionPolicy`: enables these policies and their bindings.
     pub mutating_policies: bool,
-    /// `ClusterTrustBundle`: enables the kind of that name.
+    /// The `ClusterTrustBundle` feature gate, which enables the ClusterTrustBundle API.
     pub trust_bundles: bool,
-    /// `PodCertificateRequest`: enables the kind of that name.
+    /// The `PodCertificateRequest` feature gate, which enables the PodCertificateRequest API.
     pub pod_certificates: bool,
 }
 
@@ -184,7 +184,7 @@ mod tests {
     const NEW: ValidationGates = ValidationGates::all(true);
 
     #[test]
-    fn disabled_gates_drop_fields_and_hide_kinds() {
+    fn disabled_feature_gates_drop_gated_fields_and_disable_gated_kinds() {
         let rules = json!([{"action": "RestartAllContainers", "exitCodes": {"operator": "In", "values": [3]}}]);
         let container = json!({"name": "c", "image": "x", "restartPolicy": "Never", "restartPolicyRules": rules});
         let spec = json!({"resources": {"requests": {"cpu": "1"}}, "containers": [container]});
@@ -211,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn relaxed_rules_reject_only_when_their_gate_is_off() {
+    fn older_version_validation_rejects_values_allowed_by_newer_feature_gates() {
         let spec = serde_json::from_value(json!({"ports": [{"port": 80}]})).expect("a spec");
         let metadata = ObjectMeta::named("default", "1web");
         let service = Service { metadata, spec };

@@ -91,8 +91,8 @@ fn check_create_only(spec: &PodSpec, errors: &mut Vec<FieldError>) {
     }
 }
 
-/// Rejects whitespace around image names. Templates are exempt, because a blank has always been allowed there
-/// as a placeholder.
+/// Rejects leading or trailing whitespace in image names. Templates are exempt, because they have always been
+/// allowed to use a space as a placeholder.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateContainerOnlyForPod`.
 pub(super) fn check_images(spec: &PodSpec, errors: &mut Vec<FieldError>) {

@@ -150,7 +150,8 @@ mod tests {
                 (json!({pointer: affinity("x")}), json!({pointer: affinity(INVALID_LABEL)}));
             assert_eq!(update_error_paths(&good, &bad).len(), 1);
             assert_eq!(update_error_paths(&bad, &bad), [""; 0]);
-            // Ratcheting one rule does not relax the other.
+            // Tolerating an existing error in one affinity rule must not allow a new error in the other
+            // rule.
             let other = if affinity("") == pod_anti_affinity("") {
                 node_affinity(INVALID_LABEL)
             } else {

@@ -20,8 +20,8 @@ pub const APP_ARMOR: &str = "container.apparmor.security.beta.kubernetes.io/";
 /// The prefix of a profile that is stored on the node.
 const LOCALHOST_PREFIX: &str = "localhost/";
 
-/// Seccomp or AppArmor: the field name, the label in messages, and the annotation values for
-/// `RuntimeDefault`.
+/// Describes a type of security profile (seccomp or AppArmor): its field name, its name in error messages,
+/// and the annotation values that mean `RuntimeDefault`.
 struct ProfileKind {
     field: &'static str,
     label: &'static str,

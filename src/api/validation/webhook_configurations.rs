@@ -20,7 +20,8 @@ use super::{FieldError, indexed_items, str_field};
 pub(super) const FAILURE_POLICIES: [&str; 2] = ["Fail", "Ignore"];
 pub(super) const MATCH_POLICIES: [&str; 2] = ["Equivalent", "Exact"];
 const OPERATIONS: [&str; 5] = ["*", "CONNECT", "CREATE", "DELETE", "UPDATE"];
-/// Webhooks are also called for dry runs, which must have no side effects.
+/// The allowed values of `sideEffects`. Webhooks are also called for dry-run requests, which must not have
+/// side effects.
 const SIDE_EFFECTS: [&str; 2] = ["None", "NoneOnDryRun"];
 
 /// The field rules of a webhook configuration.
@@ -297,7 +298,7 @@ mod tests {
     use crate::api::{Kind, Object};
 
     #[test]
-    fn static_manifest_suffix_is_rejected_on_create() {
+    fn create_rejects_names_ending_in_reserved_static_k8s_io_suffix() {
         let named = |kind: Kind, name: &str| {
             Object::from_json(kind, json!({"metadata": {"name": name}})).expect("an object")
         };

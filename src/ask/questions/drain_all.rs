@@ -1,4 +1,5 @@
-//! `drain-all`: how long a node-by-node upgrade takes, and which node and PodDisruptionBudget block it.
+//! The `drain-all` question: determines how long a node-by-node upgrade takes, and which node and
+//! PodDisruptionBudget block it.
 
 use std::sync::Arc;
 
@@ -47,8 +48,8 @@ struct Upgrade {
 
 fn answer_question(study: &Study, _: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
     let options = &study.options;
-    // An upgrade that cordons every node permanently cannot pass, so the full report uses an in-place
-    // upgrade.
+    // An upgrade that leaves every node cordoned can never succeed, so the full report simulates an in-place
+    // upgrade instead.
     let is_unrestricted = options.is_full_report && options.selector.is_none();
     let mut upgrades =
         vec![plan_upgrade(study, options.selector.as_ref(), options.in_place || is_unrestricted)?];

@@ -112,8 +112,8 @@ pub(super) fn evaluate_drains(
     let mut expectations: Vec<_> =
         drained.iter().map(|node| expectation(node, &finishes(node))).collect();
     if let Some(StuckDrain { node, error, .. }) = stuck {
-        // If a budget waits for replacement pods, expect those too, so that the verdict reflects what they
-        // depend on.
+        // If a PodDisruptionBudget is waiting for replacement pods, add an expectation for those pods too,
+        // so that the verdict takes their dependencies into account.
         let is_waiting = |workload: &SurveyedWorkload| {
             workload.class == WorkloadClass::Operated
                 || trial.watch.serving_count(&workload.owner)
@@ -199,7 +199,8 @@ fn explain_stuck_drain(
             trial.watch.serving_count(&workload.owner) < workload.required_pods(model);
         let shortage = shortage::diagnose_shortage(trial, workload, lang)
             .filter(|_| status.current_healthy < status.expected_pods);
-        // Relaxing the budget would allow evicting the only pod.
+        // Suggest scaling up, because relaxing the PodDisruptionBudget would allow the workload's only pod
+        // to be evicted.
         let scale_up = (workload.desired == 1
             && matches!(budget.spec.min_available, Some(IntOrString::Int(1))))
         .then(|| propose_scaling(workload, 2, model))

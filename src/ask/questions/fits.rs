@@ -39,14 +39,16 @@ pub(super) const QUESTION: QuestionSpec = QuestionSpec {
 
 const APPLY: &str = "kubectl apply ";
 const CREATE_JOB: &str = "kubectl create job ";
-/// The maximum number of workloads, and of extra replicas, for which headroom is measured.
+/// The limits for measuring spare capacity: the maximum number of workloads, and the maximum number of extra
+/// replicas to try.
 const HEADROOM_LIMITS: (usize, usize) = (5, 200);
 
 struct FitExperiment {
     /// The `FILE` argument.
     name: String,
     objects: Vec<Object>,
-    /// Named stubs for the objects that the manifests need but the dump omits.
+    /// Placeholder objects, each with a name, for dependencies of the manifests that are missing from the
+    /// cluster dump.
     stubs: Vec<(String, Value)>,
     /// The custom resources whose pods are not simulated.
     unsimulated: Vec<ObjectKey>,
@@ -59,7 +61,8 @@ fn answer_question(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAn
         note: String::new(),
     };
     let steps = study.inputs.manifests.iter().map(step).collect();
-    // Add an expectation, because a plan without one gets the caveats for a different verdict type.
+    // Add a placeholder expectation. A plan without expectations would produce warnings intended for a
+    // different type of verdict.
     let expect = vec!["eventually(that: leader(etcd))".to_owned()];
     let plan = study.load_plan(&ScenarioScript { steps, expect, ..study.base.clone() })?;
     let objects: Vec<Object> = plan.steps.iter().flat_map(|step| step.objects.clone()).collect();
@@ -149,7 +152,7 @@ impl FitExperiment {
         let skip = trial.result_count();
         let mut steps = Vec::new();
         if !self.stubs.is_empty() {
-            // The stubs' namespaces may be defined in the manifests.
+            // The placeholder objects may belong to namespaces that are defined in the manifests.
             let namespaces = self.objects.iter().filter(|object| object.kind() == Kind::Namespace);
             let namespace_json = |object: &Object| json!({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": object.meta().name.as_str()}});
             let documents = namespaces
@@ -309,7 +312,7 @@ impl FitExperiment {
         outcome.remedies = planner.into_changes(trial);
     }
 
-    /// The namespace of the object that an error line names.
+    /// Returns the namespace of the object that is mentioned in a line of error output.
     fn rejected_object_namespace(&self, line: &str) -> Option<&Str> {
         let named = self.objects.iter().find(|object| {
             let suffix = if object.kind() == Kind::CronJob { "-manual" } else { "" };
@@ -342,7 +345,8 @@ fn spec_if_degraded(trial: &AskTrial, workload: &SurveyedWorkload) -> Option<Val
     trial.model().get(workload.owner.0, &workload.owner.1)?.to_json().get("spec").cloned()
 }
 
-/// Measures, in a fork, how many more replicas can be scheduled without preemption, and what blocks the next.
+/// Uses a copy of the simulation to measure how many more replicas can be scheduled without preemption, and
+/// why the next replica cannot be.
 fn measure_headroom(
     study: &Study,
     trial: &AskTrial,
@@ -414,7 +418,7 @@ impl Experiment for FitExperiment {
         let before: Vec<_> =
             workloads.iter().map(|workload| spec_if_degraded(&trial, workload)).collect();
         let errors = self.apply_manifests(study, &mut trial)?;
-        // Do not blame a manifest for an already broken workload that it leaves unchanged.
+        // Ignore a workload that was already unhealthy if the manifests do not change it.
         let is_changed = |(workload, before): &(SurveyedWorkload, Option<Value>)| {
             before.is_none() || *before != spec_if_degraded(&trial, workload)
         };

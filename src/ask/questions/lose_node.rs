@@ -30,13 +30,13 @@ pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     ask: answer_question,
 };
 
-/// The default number of node classes to simulate.
+/// The default number of groups of equivalent nodes to simulate.
 const DEFAULT_CLASS_LIMIT: u64 = 20;
-/// The number of worst results that get a full answer.
+/// The number of results to report in detail, starting with the worst.
 const DETAILED_ANSWERS: usize = 3;
 
-/// A workload's use of one node. Workloads that differ only in name compare equal, unless losing the node
-/// takes them down or their pods have placement constraints.
+/// Describes how a workload uses one node. Two workloads that differ only in name are considered equal,
+/// unless losing the node would make them unavailable or their pods have placement constraints.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct WorkloadFootprint {
     identity: Option<WorkloadId>,
@@ -122,7 +122,7 @@ fn ask_for_all_nodes(study: &Study) -> Result<Vec<QuestionAnswer>, AskError> {
     Ok(answers)
 }
 
-/// Groups equivalent nodes. Each class is represented by the loss of its first node.
+/// Groups equivalent nodes. For each group, only the failure of its first node is simulated.
 fn node_classes(study: &Study, survey: &WorkloadSurvey) -> Vec<(NodeLossRisk, NodeLoss)> {
     let lowest = survey
         .evaluated_workloads()

@@ -18,8 +18,8 @@ use crate::texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskQuestionText, AssumptionText, ProblemText,
 };
 
-/// The maximum time to observe the cluster. 10 s is added per node, the rate at which the node controller
-/// taints nodes.
+/// The maximum time to observe the cluster. It is extended by 10 s per node, because the node controller
+/// taints one node every 10 s.
 const OBSERVATION_TIMEOUT: Span = Span::mins(30);
 /// The time after which a control plane failover is considered failed.
 const FAILOVER_TIMEOUT: Span = Span::mins(2);
@@ -37,7 +37,8 @@ pub(super) fn loses_all_pods(workload: &SurveyedWorkload, is_lost: impl Fn(&Str)
     !workload.serving.is_empty() && workload.serving.iter().all(|pod| is_lost(&pod.spec.node_name))
 }
 
-/// Builds the predicate that a workload has a ready pod on a surviving node where it has none now.
+/// Builds a predicate that checks whether a workload has a ready pod on a surviving node that does not
+/// currently run any of its pods.
 fn ready_on_other_node_predicate(
     trial: &AskTrial,
     workload: &SurveyedWorkload,
@@ -217,7 +218,7 @@ impl NodeLoss {
         };
         let failed: Vec<&SurveyedWorkload> =
             trial.survey.evaluated_workloads().filter(fails).collect();
-        // Among workloads that fail at the same time, report one that stays down.
+        // If several workloads fail at the same time, prefer to report one that does not recover.
         let (down, recovered): (Vec<_>, Vec<_>) = failed
             .into_iter()
             .partition(|workload| trial.watch.serving_count(&workload.owner) == 0);
@@ -310,8 +311,8 @@ impl Experiment for NodeLoss {
         let Some(victim) = victims.find(|workload| workload.has_workload_object()) else {
             return self.crash_nodes(study, trial, None);
         };
-        // A replacement may be ready before the loss is detected, or depend on something that is not
-        // simulated. The workload is still down until then.
+        // A replacement pod may become ready before the node failure is detected, or may depend on something
+        // that is not simulated. In either case, the workload is down until that pod is ready.
         let outcome = self.crash_nodes(study, trial.clone(), None)?;
         if outcome.status == VerdictStatus::Failed {
             return Ok(outcome);

@@ -37,7 +37,8 @@ pub struct QuestionSpec {
     pub about: AskQuestionText,
     /// The question-specific options.
     pub options: &'static [&'static str],
-    /// Whether "no" indicates a risk and so affects the exit code of the full report.
+    /// Whether a negative answer to this question indicates a risk, and therefore affects the exit code of
+    /// the full report.
     pub failure_is_risk: bool,
     pub ask: fn(&Study, &[String]) -> Result<Vec<QuestionAnswer>, AskError>,
 }

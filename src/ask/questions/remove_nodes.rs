@@ -191,8 +191,8 @@ fn remove_batch(
 }
 
 impl NodeRemoval {
-    /// Estimates which nodes can be removed: the least utilized candidates, as long as their pods fit on the
-    /// most utilized ones.
+    /// Estimates which nodes can be removed. Picks the least utilized candidates for as long as their pods
+    /// fit on the most utilized nodes.
     fn estimate_removable_nodes(&self, trial: &AskTrial) -> Vec<Str> {
         let model = trial.model();
         let spare = |node| (node, MilliResources::free_on(node, model, |_| true));
@@ -220,7 +220,7 @@ impl NodeRemoval {
         likely
     }
 
-    /// Builds the outcome when no node can be removed, from an attempt to drain the emptiest.
+    /// Explains why no node can be removed, based on an attempt to drain the least utilized node.
     fn explain_none_removable(
         &self,
         study: &Study,
@@ -235,7 +235,8 @@ impl NodeRemoval {
         let drained: Vec<Str> = stuck.is_none().then(|| node.clone()).into_iter().collect();
         let mut outcome = drains::evaluate_drains(study, &mut trial, &drained, stuck.as_ref())?;
         if outcome.status == crate::lab::VerdictStatus::Passed {
-            // The blocker is not an evaluated workload: it is a Job, or a pod that returns to the node.
+            // The removal is blocked by a Job or by a pod that returns to the node, rather than by one of
+            // the evaluated workloads.
             return Err(AskError::NotApplicable(localize!(
                 lang,
                 AskCommandText::NothingRemovable,

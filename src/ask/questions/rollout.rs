@@ -35,8 +35,9 @@ const DEFAULT_RATE: u64 = 20;
 /// The time for which client requests are observed before the rollout.
 const BASELINE: Span = Span::secs(9);
 
-/// An idle kube-proxy may sync its rules twice in a burst, and so win the race against SIGTERM. A busy one
-/// cannot, so the experiment assumes that it is busy.
+/// The setting for kube-proxy's sync burst. An idle kube-proxy can sync its rules twice in quick succession,
+/// and so may update them before a pod receives SIGTERM. A busy kube-proxy cannot, and the experiment assumes
+/// this case.
 const PROXY_BURST: &str = "proxyBurstSyncs";
 
 struct RolloutExperiment {
@@ -51,7 +52,8 @@ struct RolloutExperiment {
 struct RolloutObservation {
     finished: Option<SimTime>,
     first_loss: Option<SimTime>,
-    /// The served and lost requests since the rollout started, if requests are evaluated.
+    /// The numbers of successful and failed requests since the rollout started, or `None` if requests are not
+    /// evaluated.
     requests: Option<(u64, u64)>,
     error: Option<String>,
 }
@@ -301,8 +303,8 @@ impl Experiment for RolloutExperiment {
             format!("restart({})", object_ref(self.owner.0, &self.owner.1)),
             String::new(),
         )?;
-        // Evaluate requests even if they failed before: there is then no evidence that the rollout loses
-        // none.
+        // Check requests even if they were already failing before the rollout, because in that case nothing
+        // shows that the rollout is free of request failures.
         let has_service = self.service.is_some();
         trial.set_expectations(
             study,

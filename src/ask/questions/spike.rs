@@ -1,7 +1,7 @@
 //! `spike NAME FACTOR`: checks whether the autoscalers handle a load increase, and what limits them.
 //!
-//! A dump shows how far the autoscaler's metric is from its target, but not the traffic that causes it. So
-//! the scenario substitutes a single metric: the load, as a percentage of one pod's target.
+//! A cluster dump shows how far the autoscaler's metric is from its target, but not the underlying traffic.
+//! The scenario therefore uses a single substitute metric: the load as a percentage of the per-pod target.
 
 use serde_json::{Value, json};
 
@@ -47,8 +47,8 @@ const METRIC_SOURCES: [&str; 5] = ["resource", "containerResource", "pods", "obj
 struct Spike {
     owner: WorkloadId,
     factor: String,
-    /// The load per pod before the spike. `total` is the combined load during it. Both are percentages of one
-    /// pod's target.
+    /// The load on each pod before the spike. `total` is the load on all pods during the spike. Both are
+    /// percentages of the per-pod target.
     load: u64,
     total: u64,
     hpa: Result<AutoscalerInfo, String>,
@@ -58,7 +58,7 @@ struct Spike {
 struct AutoscalerInfo {
     key: ObjectKey,
     metric: String,
-    /// The load, if the dump has a measurement.
+    /// The measured load, or `None` if the cluster dump does not contain a measurement.
     measured: Option<u64>,
     /// The maximum load that a pod can report under its CPU limit.
     ceiling: Option<u64>,

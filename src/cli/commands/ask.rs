@@ -66,7 +66,7 @@ fn print_error(text: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
     exit
 }
 
-/// Writes the report even if there is no answer, so that CI never reads a stale one.
+/// Writes the JUnit report even if no question could be answered, so that CI never reads a stale report.
 fn ask_with_junit(args: &AskArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let name = args.junit.as_deref().unwrap_or_default();
     let inputs: Vec<String> = [args.dump.clone()].into_iter().chain(args.manifests()).collect();
@@ -166,8 +166,8 @@ fn load_inputs(args: &AskArgs, screen: &mut CliScreen) -> Result<LoadedAskInputs
     })
 }
 
-/// Formats warnings as usual and notes as plain sentences. The note about dropped values is omitted, since no
-/// answer shows values.
+/// Formats warnings as normal diagnostics and notes as plain sentences. Omits the note about dropped values,
+/// because the report never shows those values.
 fn format_remarks(diagnostics: Vec<Diagnostic>, files: &SourceFiles, lang: Lang) -> Vec<String> {
     let (notes, warnings): (Vec<_>, Vec<_>) =
         diagnostics.into_iter().partition(|diagnostic| diagnostic.severity == Severity::Note);

@@ -1,4 +1,5 @@
-//! `prova book`: checks, builds and serves the book of a checkout, or else the built-in one.
+//! `prova book`: checks, builds and serves the book. It uses the sources in a Prova checkout if they are
+//! present, and the built-in book otherwise.
 
 use std::io::IsTerminal as _;
 use std::path::Path;
@@ -103,7 +104,8 @@ fn build(args: &BookArgs, matches: &ArgMatches, screen: &mut CliScreen) -> CliEx
         Ok(site) => site,
         Err(exit) => return exit,
     };
-    // The unpacked book is removed before serving starts, because only a signal stops the server.
+    // Remove the unpacked book before starting the server, because the server runs until a signal terminates
+    // the process.
     let exit =
         check_book(args, screen, |root, editions, screen| site.build(root, editions, screen));
     if exit != CliExit::Success || args.task != BookTask::Serve {

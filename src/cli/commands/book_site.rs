@@ -53,7 +53,8 @@ impl Site {
     /// Invariant: a build removes only files that an earlier build wrote.
     fn check_folder(&self, lang: Lang) -> Result<(), String> {
         let Site { name, folder, .. } = self;
-        // Earlier versions kept no list of their files, and wrote to this folder only.
+        // Earlier versions did not record which files they wrote, and they wrote only to the default output
+        // directory.
         let is_unlisted_book = name == DEFAULT_OUT
             && !site_inventory::exists(folder)
             && folder.join("theme/prova.css").is_file();
@@ -154,7 +155,8 @@ fn report_error(error: &str, screen: &mut CliScreen) -> CliExit {
     CliExit::Io
 }
 
-/// Finds the engine: `--engine` first, then the checkout's, then the embedded one.
+/// Locates the browser engine. Tries the `--engine` option first, then the engine built in the checkout, and
+/// finally the embedded engine.
 fn find_engine(explicit: Option<&str>, lang: Lang) -> Result<Option<WebEngine>, String> {
     let is_built_here = super::book::is_checkout() && Path::new(CHECKOUT_ENGINE).exists();
     let folder = explicit.or(is_built_here.then_some(CHECKOUT_ENGINE));

@@ -27,7 +27,7 @@ use crate::cli::{number_format, shared_options};
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "clock", alias: "saat", define, run };
 
-/// A command, which is also the last segment of its endpoint.
+/// A subcommand of `prova clock`. Its name is also the last path segment of its HTTP endpoint.
 struct ClockSubcommand {
     name: &'static str,
     alias: &'static str,
@@ -93,7 +93,7 @@ fn build_request(matches: &ArgMatches, lang: Lang) -> Result<Request, String> {
     }
     let mut body = json!({"lang": if lang == Lang::En { "en" } else { "tr" }, "speed": speed});
     match (value, shared_options::string_value(matches, "value")) {
-        // The server may run in another folder.
+        // The server may have a different working directory than this process.
         (Some(("file", _)), Some(file)) => {
             let path = std::path::absolute(&file).unwrap_or_else(|_| file.into());
             body["file"] = path.to_string_lossy().into();

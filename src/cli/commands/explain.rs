@@ -38,7 +38,7 @@ struct ExplainArgs {
     /// A file or a diagnostic code.
     subject: String,
     object: Option<String>,
-    /// The time, unparsed.
+    /// The value of the `--at` option, as an unparsed string.
     at: Option<String>,
     overrides: Overrides,
     json: bool,
@@ -151,7 +151,7 @@ fn print_diagnostic_page(code: &str, screen: &mut CliScreen) -> CliExit {
 }
 
 struct ObjectQuery {
-    /// The object. Its name may be a prefix.
+    /// The object to explain. A prefix of its name is also accepted.
     object: ObjectRef,
     /// The original argument.
     arg: String,
@@ -259,7 +259,7 @@ fn find_matching_objects(target: &ObjectRef, observation: &Observation) -> Vec<O
 fn similar_objects(target: &ObjectRef, observation: &Observation) -> Vec<String> {
     let keys: Vec<ObjectKey> =
         observation.model.all(target.kind).map(|object| object.key()).collect();
-    // The same name in another namespace is the best suggestion.
+    // If another namespace has an object with the same name, that object is the best suggestion.
     let mut similar: Vec<&ObjectKey> = keys.iter().filter(|key| key.name == target.name).collect();
     if similar.is_empty() {
         let names = nearest(&target.name, keys.iter().map(|key| key.name.as_str()));
@@ -350,7 +350,7 @@ fn informative_causes<'a>(
             return false;
         };
         if event.what == "object.columns" {
-            // For an object that changes in steps, show only the last one.
+            // If an object changed several times, show only its most recent change.
             let is_first = !seen_objects.contains(&event.object);
             seen_objects.push(event.object);
             return is_first;

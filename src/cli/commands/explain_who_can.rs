@@ -22,9 +22,9 @@ const CAN_I: &str = "can-i";
 pub(crate) struct PermissionQuery {
     verb: String,
     resource: String,
-    /// Empty for the whole cluster.
+    /// The namespace to check. An empty string means that the query is cluster-wide.
     namespace: String,
-    /// For `can-i`, the user and their groups.
+    /// The user name and groups to check in a `can-i` query.
     user: Option<(String, Vec<String>)>,
 }
 

@@ -29,7 +29,7 @@ pub(super) const VERB: SubcommandSpec =
 struct FrameArgs {
     /// The scenario to open and the display options.
     dashboard: DashboardArgs,
-    /// The keys to press, unparsed.
+    /// The sequence of key presses to simulate, as an unparsed string.
     keys: String,
     format: FrameFormat,
 }
@@ -40,7 +40,7 @@ enum FrameFormat {
     /// Text with colours.
     Ansi,
     Svg,
-    /// Sentences for a screen reader.
+    /// Output as plain sentences that are suitable for a screen reader.
     Plain,
 }
 
@@ -65,7 +65,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 /// Parses the arguments. Returns an error message if the size or view is invalid.
 fn parse(matches: &ArgMatches, lang: Lang) -> Result<FrameArgs, String> {
     let mut dashboard = dashboard::parse(matches);
-    // A lesson without a scenario opens its guided path.
+    // If a lesson is given without a scenario, open the step-by-step lesson instead of the default scenario.
     if dashboard.lesson.is_none() {
         dashboard.files = shared_options::files_or_default(matches);
     }

@@ -28,7 +28,7 @@ use crate::cli::environment::env_var;
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "grade", alias: "notlandir", define, run };
 
-/// A student with one grade for each exercise, as `learn --once --json` writes it.
+/// A student's grades, one for each exercise, in the output format of `learn --once --json`.
 struct StudentGrades {
     student: Student,
     grades: Vec<Value>,
@@ -98,7 +98,8 @@ fn grade_submissions(matches: &ArgMatches, screen: &mut CliScreen) -> Result<Cli
     Ok(CliExit::Success)
 }
 
-/// The exercises that match the prefixes or, without prefixes, those that any student has started.
+/// Returns the exercises that match the given prefixes. If no prefixes are given, returns every exercise that
+/// at least one student has started.
 fn select_exercises(
     prefixes: &[String],
     students: &[Student],

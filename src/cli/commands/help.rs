@@ -27,7 +27,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let mut args = vec!["prova".to_owned()];
     args.extend(matches.get_one::<String>("topic").cloned());
     args.push("--help".to_owned());
-    // clap returns a help page as an error, as it does an unknown command.
+    // clap returns an error value both for a help request and for an unknown command.
     let page = command_tree(screen.lang).try_get_matches_from(&args).err();
     page.map_or(CliExit::Usage, |page| report_clap_error(&page, &args, screen.lang))
 }

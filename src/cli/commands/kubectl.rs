@@ -1,6 +1,6 @@
 //! `prova kubectl`: runs one command of the built-in kubectl at a given time of a run.
 //!
-//! kubectl's own output is always in English, like the real one's.
+//! The output of the built-in kubectl is always in English, to match the real kubectl.
 
 use clap::{Arg, ArgMatches};
 
@@ -21,7 +21,7 @@ use crate::cli::shared_options;
 
 pub(super) const VERB: SubcommandSpec = SubcommandSpec { name: "kubectl", alias: "k", define, run };
 
-/// The simulated time that a command may wait without `--limit`.
+/// How long a command may wait, in simulated time, if `--limit` is not given.
 const DEFAULT_TIMEOUT: Span = Span::mins(15);
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {

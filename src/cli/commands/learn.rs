@@ -62,7 +62,7 @@ struct LearnArgs {
     repair: bool,
     /// A kubectl command for the exercise's cluster.
     kubectl_args: Vec<String>,
-    /// Serve the incident's cluster.
+    /// Whether to serve the cluster of an incident exercise to external clients.
     serve: bool,
     /// The display options.
     dashboard: DashboardArgs,
@@ -203,7 +203,8 @@ fn is_terminal() -> bool {
     std::io::stdin().is_terminal() && std::io::stdout().is_terminal()
 }
 
-/// Finds an exercise by id or unique prefix. Without one, returns the next open exercise.
+/// Finds an exercise by its ID or a unique prefix of the ID. If no ID is given, returns the next unfinished
+/// exercise.
 fn select_exercise(
     prefix: Option<&str>,
     progress: &LearnerProgress,
@@ -238,8 +239,8 @@ fn select_exercise(
     Err(CliExit::Usage)
 }
 
-/// The exercises whose ids start with `prefix`. Without a prefix: those of the custom course, or all if there
-/// is none.
+/// Returns the exercises whose IDs start with `prefix`. If no prefix is given, returns the custom course's
+/// exercises, or all exercises if there is no custom course.
 fn exercises_with_prefix(
     prefix: Option<&str>,
     screen: &mut CliScreen,

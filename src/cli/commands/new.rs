@@ -38,7 +38,7 @@ struct NewArgs {
     from: Option<String>,
     /// Copy the last session.
     from_session: bool,
-    /// Convert this cluster dump.
+    /// The cluster dump to generate the scenario from.
     from_cluster: Option<String>,
 }
 
@@ -198,8 +198,8 @@ fn read_builtin_scenario(
     Ok((siblings.remove(scenario).unwrap_or_default(), siblings))
 }
 
-/// The first worker, or else the first control plane node. The only node of a cluster is not drained: its pods
-/// would have nowhere to go.
+/// Selects the node to drain: the first worker, or the first control plane node if there are no workers. A
+/// single-node cluster is not drained, because its pods could not be rescheduled.
 fn node_to_drain(cluster: &ClusterPlan) -> Option<&str> {
     let workers = cluster.nodes.iter().map(|node| node.name.as_str());
     let planes = cluster.control_plane.iter().filter(|node| node.registers);

@@ -95,8 +95,8 @@ fn run_quiz(id: &str, questions: &[Quiz], screen: &mut CliScreen) -> CliExit {
             progress.of(id).answered(&question.id, AnswerOutcome::of(is_correct));
         }
     }
-    // A failed save is only reported: the quiz works in a read-only directory, and the score decides the
-    // exit code.
+    // A failure to save is reported but is not fatal, so the quiz works in a read-only directory. The exit
+    // code depends on the score.
     if let Some(Err(error)) =
         (!progress.chapters.is_empty()).then(|| lesson_progress_file::save(&progress))
     {

@@ -94,7 +94,7 @@ fn replay(args: &ReplayArgs, screen: &mut CliScreen) -> CliExit {
     let mut run = match loaded.and_then(|prepared| start_run(&prepared, screen)) {
         Ok(run) => run,
         Err(exit) => {
-            // Another version may have accepted these inputs.
+            // The version of Prova that made the recording may have accepted these inputs.
             if let Some(caveat) = &caveat {
                 screen.error(caveat);
             }

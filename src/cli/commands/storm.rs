@@ -35,7 +35,7 @@ const DEFAULT_RUNS: u64 = 100;
 /// The maximum value of `--time`.
 const MAX_TIME: Span = Span::mins(30);
 
-/// The parameters that, with the seeds, determine a storm's runs.
+/// The parameters that, together with the seeds, determine the randomized runs of `prova storm`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename = "Description")]
 struct StormParameters {
@@ -193,7 +193,7 @@ impl StormParameters {
     }
 }
 
-/// Shrinks the violation of a seed, and writes its scenario into a folder.
+/// Minimizes the failing plan for a seed and saves it as a scenario file in the given directory.
 fn shrink_and_save(
     storm: &Storm,
     job: &ShardedJob<StormParameters>,

@@ -76,7 +76,7 @@ impl<'e> ExerciseCluster<'e> {
         Ok(ExerciseCluster { exercise, timeline, journal, clock, recorded: 0 })
     }
 
-    /// Writes the new requests and the clock into the journal of an incident.
+    /// Records the new API requests and the current simulated time in the incident's journal file.
     ///
     /// If another process has changed the journal, it is left alone. The new requests are saved to a separate
     /// file, an error is printed, and `false` is returned.
@@ -109,7 +109,8 @@ fn save_journal(file: &str, expected: &str, text: &str) -> std::io::Result<Optio
         Err(error) if error.kind() == ErrorKind::NotFound => String::new(),
         result => result?,
     };
-    // Ignore the clock: read-only commands advance it, and overwriting it loses no work.
+    // Ignore the recorded time when comparing journals. Read-only commands advance it too, so no work is
+    // lost if it is overwritten.
     let is_unchanged = |text: &str| {
         without_clock(text.trim_start_matches('\u{feff}'))
             == without_clock(expected.trim_start_matches('\u{feff}'))
@@ -208,7 +209,7 @@ pub(crate) fn run_command(
 
 /// Runs an input line. A here-document consumes the following lines.
 ///
-/// Errors: as [`run_command`].
+/// Errors: the same as for [`run_command`].
 pub(crate) fn run_line(
     exercise: &Exercise,
     line: &str,
@@ -229,7 +230,8 @@ pub(crate) fn run_line(
     }
 }
 
-/// Serves an incident in real time until it is interrupted, and journals each write at once.
+/// Serves the incident's cluster in real time until the process is interrupted. Each write request is
+/// recorded in the journal immediately.
 ///
 /// Errors: the exit code, after reporting that the exercise is not an incident, a server or file error, or a
 /// concurrent change to the journal.

@@ -50,7 +50,7 @@ pub(crate) fn run_with_messages(
 
 /// Like `run_with_messages`, without printing progress.
 ///
-/// Errors: a message and the exit code.
+/// Errors: returns the error message together with the exit code.
 pub(crate) fn build_and_run(
     exercise: &Exercise,
     part: &ProgramRole,
@@ -163,7 +163,8 @@ impl LearnerProcess {
                 match line.strip_prefix(':') {
                     Some(answer) if sender.send(answer.to_owned()).is_err() => return,
                     Some(_) => {}
-                    // This newline only terminates the program's own output.
+                    // Ignore an empty line, which serves only to terminate any preceding output from the
+                    // program.
                     None if line.is_empty() => {}
                     // Forward the program's own output to the learner.
                     None => print_stderr(&format!("  | {line}")),

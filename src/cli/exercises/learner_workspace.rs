@@ -1,4 +1,5 @@
-//! The learner's workspace: working copies, which are never overwritten, progress and key bindings.
+//! Manages the learner's workspace, which contains their exercise files, progress and key bindings. The
+//! exercise files are never overwritten.
 
 use std::io::ErrorKind;
 use std::path::Path;
@@ -72,7 +73,8 @@ pub(crate) fn create_files(exercise: &Exercise) -> Result<(), FileAccessError> {
 
 /// Restores the starter files. Returns the name of the backup of the learner's version.
 pub(crate) fn reset(exercise: &Exercise) -> Result<Option<String>, FileAccessError> {
-    // Another process may have compared the journal but not yet written it.
+    // Take the lock, because another process may have checked the journal for changes and be about to write
+    // it.
     let lock = exercise.incident.as_ref().and_then(|_| atomic_write::lock().ok());
     let backup =
         hosting::back_up_learner_files(exercise, &mut WorkspaceDir::for_exercise(exercise))?;
@@ -152,8 +154,8 @@ fn load_or_recover_locked(
     }
 }
 
-/// Loads this directory's progress, or else the user's. A corrupt file is backed up; the warning is printed
-/// and also returned for the dashboard.
+/// Loads the progress from the current directory, falling back to the user's data directory. If the file is
+/// corrupt, backs it up, prints a warning, and returns the warning for the dashboard to show.
 pub(crate) fn load_progress(
     screen: &mut CliScreen,
 ) -> Result<(LearnerProgress, Option<String>), CliExit> {
@@ -253,7 +255,7 @@ pub(crate) fn save_record(progress: &LearnerProgress, id: &str) -> Result<(), Fi
     update_progress(|stored| hosting::merge_record(stored, progress, id))
 }
 
-/// Merges these records into the progress file, keeping the better of each.
+/// Merges these records into the progress file, keeping the better record for each exercise.
 pub(crate) fn merge_progress(progress: &LearnerProgress) -> Result<(), FileAccessError> {
     update_progress(|stored| stored.merge(progress))
 }

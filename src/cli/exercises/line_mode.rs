@@ -138,7 +138,7 @@ impl<'p> LineModeSession<'p> {
     /// Reads commands and watches the file until the learner quits or the input ends. Returns the exit code
     /// of the last verdict.
     ///
-    /// Errors: as [`start`](LineModeSession::start).
+    /// Errors: the same as for [`start`](LineModeSession::start).
     pub(crate) fn run(
         mut self,
         lines: &Receiver<String>,
@@ -168,7 +168,7 @@ impl<'p> LineModeSession<'p> {
                 Err(RecvTimeoutError::Disconnected) => ended = true,
                 Err(RecvTimeoutError::Timeout) => {}
             }
-            // A save just before the input ends is graded too.
+            // Also grade the file if it was saved just before the input ended.
             let stamp = watcher::file_stamp(&self.exercise);
             // The file is briefly missing while an editor replaces it. An incident is graded only on request
             // and at the end of a script.
@@ -182,7 +182,7 @@ impl<'p> LineModeSession<'p> {
         Ok(self.exit)
     }
 
-    /// Whether a line is a command for the cluster of an incident.
+    /// Whether an input line is a command to run against the cluster in an incident exercise.
     fn is_for_cluster(&self, line: &str) -> bool {
         self.exercise.incident.is_some() && (line.trim().is_empty() || parse_action(line).is_none())
     }
@@ -285,7 +285,8 @@ impl<'p> LineModeSession<'p> {
 
     fn reset(&mut self, screen: &mut CliScreen) -> Result<(), CliExit> {
         learn_subcommands::reset(&self.exercise, screen)?;
-        // The starter file is not an attempt. It is graded when saved or on request.
+        // Restoring the starter file does not count as an attempt. The file is graded when the learner saves
+        // it or requests grading.
         self.last_graded = watcher::file_stamp(&self.exercise);
         Ok(())
     }

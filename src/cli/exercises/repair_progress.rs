@@ -34,7 +34,7 @@ struct RepairedProgress {
     progress: LearnerProgress,
     /// The source of each improved record, by exercise id.
     origins: OrderedMap<String, RecordSource>,
-    /// Ids of records that could not be read, and their file.
+    /// The ID of each unreadable record, paired with the name of the file that contained it.
     lost: Vec<(String, String)>,
 }
 
@@ -112,7 +112,8 @@ pub(crate) fn repair_progress(screen: &mut CliScreen) -> Result<CliExit, CliExit
     Ok(CliExit::Success)
 }
 
-/// Derives a record from the learner's file: solved, or at least tried.
+/// Regrades the learner's file to rebuild its progress record, which shows the exercise as either solved or
+/// attempted.
 fn regrade(
     exercise: &Exercise,
     existing: ExerciseRecord,

@@ -71,13 +71,13 @@ pub(crate) fn update_file<T>(
     atomic_write::replace(path, changed.as_bytes())
 }
 
-/// The readable part of the user's copy of the exercise progress.
+/// Loads the exercise progress from the user's data directory, skipping any records that cannot be read.
 pub(crate) fn load_progress() -> LearnerProgress {
     let text = copy_path(PROGRESS_FILE).and_then(|path| read_text_file::read(path).ok());
     text.map(|text| recover(PROGRESS_FILE, text.as_bytes()).progress).unwrap_or_default()
 }
 
-/// Merges a folder's progress into the copy.
+/// Merges a workspace's progress into the copy in the user's data directory.
 pub(crate) fn save_progress(local: &LearnerProgress) {
     let Some(path) = copy_path(PROGRESS_FILE) else { return };
     let merged = |stored: Option<LearnerProgress>| {

@@ -228,7 +228,7 @@ impl GradingJob {
     }
 }
 
-/// The combined stamp of the learner's files, or `None` if one is missing.
+/// Returns the combined modification time and size of the learner's files, or `None` if any file is missing.
 pub(crate) fn file_stamp(exercise: &Exercise) -> Option<FileStamp> {
     let stamp = |file: &String| {
         let metadata = std::fs::metadata(file).ok()?;

@@ -14,7 +14,7 @@ const LOCK_FILE: &str = ".prova/lock";
 /// The maximum number of symbolic links to follow, which is the same limit as on Linux.
 const MAX_SYMLINKS: usize = 40;
 
-/// A temporary file, removed unless it was renamed.
+/// A temporary file that is deleted on drop unless it has been renamed.
 struct TempFile {
     path: PathBuf,
     file: File,
@@ -55,8 +55,8 @@ pub(crate) fn anonymous_sibling_file(target: &Path) -> io::Result<File> {
     TempFile::create_sibling(target)?.file.try_clone()
 }
 
-/// Replaces or creates a file in an existing folder with what `fill` writes. A symbolic link is
-/// replaced, not followed.
+/// Creates or replaces a file in an existing directory, calling `fill` to write its contents. A symbolic link
+/// is replaced rather than followed.
 ///
 /// Errors: any I/O error.
 pub(crate) fn replace_with(
@@ -115,7 +115,7 @@ pub(crate) fn is_taken(path: &Path) -> bool {
 
 /// Creates the parent directories of `path` and runs `write`. The new directories are removed if it fails.
 ///
-/// Errors: those of `write` or of creating a directory.
+/// Errors: `write` failed, or a directory could not be created.
 pub(crate) fn with_parent_dirs<T>(
     path: &Path,
     write: impl FnOnce() -> io::Result<T>,
@@ -149,13 +149,13 @@ pub(crate) fn resolve_symlinks(path: &Path) -> PathBuf {
     canonical.unwrap_or(path)
 }
 
-/// Whether a name, joined to a folder, stays inside that folder.
+/// Whether `name` stays inside a base directory when it is joined to that directory's path.
 pub(crate) fn stays_inside(name: &str) -> bool {
     let is_normal = |part: Component<'_>| matches!(part, Component::Normal(_) | Component::CurDir);
     Path::new(name).components().all(is_normal)
 }
 
-/// The lock of `.prova`; it is released when dropped, or when the process ends.
+/// A lock on the `.prova` directory. The lock is released when this value is dropped or the process exits.
 #[must_use]
 pub(crate) struct Lock {
     _file: File,

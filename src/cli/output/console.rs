@@ -64,7 +64,8 @@ pub(crate) enum CliTextStyle {
 }
 
 impl CliTextStyle {
-    /// The ANSI code. Blue, orange and red differ for every kind of colour blindness.
+    /// Returns the ANSI code for this style. Blue, orange and red are distinguishable with every kind of
+    /// colour blindness.
     fn ansi_code(self) -> &'static str {
         match self {
             CliTextStyle::Plain => "",
@@ -82,7 +83,7 @@ impl CliTextStyle {
 pub(crate) struct CliScreen {
     pub(crate) lang: Lang,
     pub(crate) options: OutputOptions,
-    /// The errors reported so far, for a report file that must repeat them.
+    /// The errors reported so far, which are kept so that they can be included in a report file.
     pub(crate) errors: Vec<String>,
     /// The `--catalog` directories, which apply to every command.
     pub(crate) catalog: Vec<String>,
@@ -98,7 +99,7 @@ pub(crate) struct CliScreen {
     closed: bool,
     /// The error of a failed write, unless it was a closed pipe.
     write_error: Option<std::io::Error>,
-    /// Whether stdout carries a recording, and everything else goes to stderr.
+    /// Whether normal output is redirected to stderr because a recording is being written to stdout.
     uses_stderr: bool,
 }
 

@@ -17,11 +17,12 @@ const MAX_BLOCKS_PER_CODE: usize = 10;
 
 struct VisibleDiagnostic<'d> {
     diagnostic: &'d Diagnostic,
-    /// Set on the last visible diagnostic of a code: the number of omitted ones.
+    /// The number of omitted diagnostics with the same code. It is set only on the last diagnostic shown for
+    /// that code.
     hidden: Option<usize>,
 }
 
-/// The first diagnostics of each code, in their original order.
+/// Keeps only the first few diagnostics for each diagnostic code, preserving their order.
 fn limit_per_code(
     diagnostics: &[Diagnostic],
     max: impl Fn(Severity) -> usize,

@@ -57,7 +57,8 @@ pub(crate) fn run_report(
         let name = format!("{}. {}", cases.len() + 1, first_line(&text));
         cases.push(TestCase { name, problem: element.map(|element| (element, text)) });
     }
-    // Some CI systems reject a report without test cases. With no reasons, the run has passed.
+    // Some CI systems reject a report that has no test cases. If the verdict lists no failure reasons, the
+    // run has passed.
     if cases.is_empty() {
         cases.push(TestCase { name: words::headline(run, report, lang), problem: None });
     }
@@ -76,7 +77,8 @@ pub(crate) fn run_report(
     render_document(&run.plan().title, &properties, &cases)
 }
 
-/// The report of a run that gave no verdict: one test case with the errors that were shown.
+/// Builds the report for a run that ended without a verdict. It has a single test case that contains the
+/// reported errors.
 pub(crate) fn run_error_report(files: &[String], exit: CliExit, errors: &[String]) -> String {
     error_report("prova run", files, exit, errors)
 }

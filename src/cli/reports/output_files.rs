@@ -1,7 +1,7 @@
 //! Checks and writes the output files of `--trace`, `--record` and `--junit`.
 //!
-//! Invariant: the only files that are replaced are empty ones and those of the option's own format
-//! (of a known version), and never an input of the same run.
+//! Invariant: an existing file is replaced only if it is empty or is in a known version of the format that
+//! the option writes. An input file of the same run is never replaced.
 
 use std::fs::{self, File, Metadata, OpenOptions};
 use std::io::{self, BufReader, ErrorKind, IsTerminal as _, Read as _, Seek as _, Write};
@@ -38,7 +38,8 @@ pub(crate) struct RunArgs {
     pub(crate) json: bool,
 }
 
-/// Paths of file descriptors. They are written in place, because their owner would not see a renamed file.
+/// Path prefixes that refer to open file descriptors. These are written in place, because the process that
+/// holds the descriptor would not see a file that was replaced by a rename.
 const DESCRIPTOR_PREFIXES: [&str; 3] = ["/dev/fd", "/dev/stderr", "/proc"];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -158,7 +159,8 @@ pub(crate) fn open_recording_writers(
     Ok(writers)
 }
 
-/// Opens the file of `--junit`. This comes before loading, so that invalid input is reported in it.
+/// Opens the `--junit` output file. It is opened before the inputs are loaded, so that input errors can be
+/// included in the report.
 ///
 /// Errors: the exit code, after printing the error.
 pub(crate) fn open_junit(
@@ -280,7 +282,7 @@ fn check_recording_path(
     if Path::new(name).is_file() && header.texts.iter().any(is_input) {
         return message(OutputFileText::IsInput, 0);
     }
-    // The shell has opened it, and has decided whether to truncate or to append.
+    // The shell has already opened standard output and chosen whether to truncate or append.
     if is_stdout(name) {
         return None;
     }
@@ -382,7 +384,7 @@ fn same_file(first: &str, second: &str) -> bool {
 
 /// Whether a path refers to standard output: `-`, `/dev/stdout`, or the target of a redirection.
 fn is_stdout(name: &str) -> bool {
-    // Outputs cannot get mixed up in `/dev/null`.
+    // Several outputs may share `/dev/null`, because the data is discarded.
     let discards = || !io::stdout().is_terminal() && same_file(name, "/dev/null");
     name == "-" || same_file(name, "/dev/stdout") && !discards()
 }

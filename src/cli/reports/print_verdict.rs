@@ -166,7 +166,8 @@ fn print_expectations(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     limiter.print_omitted_counts(screen);
 }
 
-/// Prints the verdict's other reasons, then its remarks and assumptions.
+/// Prints the reasons for the verdict other than expectations, followed by the verdict's remarks and
+/// assumptions.
 fn print_other_reasons(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     let (lang, verbose) = (screen.lang, screen.options.verbose);
     let mut limiter = LineLimiter::new(!verbose);

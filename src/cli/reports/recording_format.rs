@@ -57,7 +57,7 @@ pub(crate) struct RecordingHeader {
     /// Whether `--create-namespace` was passed.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) create_namespace: bool,
-    /// The directories whose manifests were all given.
+    /// The directories for which every manifest was passed on the command line.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) folders: Vec<String>,
     /// The `--catalog` files, whose contents are in `texts`.

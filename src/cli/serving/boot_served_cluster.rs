@@ -25,7 +25,8 @@ const EMPTY_SCENARIO: (&str, &str) =
 const START: SimTime = SimTime::from_secs(6);
 /// The deadline for the cluster to become ready. After it, the server starts anyway.
 const BOOT_DEADLINE: SimTime = SimTime::from_secs(60);
-/// A hundred years: effectively forever, while no timer can overflow the clock.
+/// The end time of a served run. A hundred years is effectively unlimited, but small enough that timers
+/// cannot overflow the clock.
 const END: SimTime = SimTime::from_secs(100 * 365 * 24 * 3600);
 
 /// The options that override the scenario, except `--until`.

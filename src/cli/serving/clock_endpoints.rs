@@ -138,7 +138,8 @@ impl TimelineServer {
         Ok(UserAction { objects, ..UserAction::new(action, step) })
     }
 
-    /// Executes a command. Returns `None` if the response must wait for a jump.
+    /// Executes a clock command. Returns `None` if the response is deferred until the clock reaches the
+    /// target time.
     fn execute(
         &mut self,
         id: u64,
@@ -184,7 +185,8 @@ impl TimelineServer {
         Ok(Some(self.status_response(timeline)))
     }
 
-    /// Runs one time slice of a forward jump. Watches receive all intermediate events.
+    /// Advances the simulation toward the requested time for one time slice. Watch clients receive all
+    /// intermediate events.
     pub(super) fn continue_jump(&mut self, timeline: &mut Timeline) {
         let Some((id, goal)) = self.jump else { return };
         let before = timeline.run().now();
@@ -199,8 +201,8 @@ impl TimelineServer {
         }
     }
 
-    /// Invariant: when a client receives this response, the API port is open or closed as at the reported
-    /// time.
+    /// Invariant: when a client receives this response, the state of the API port (open or closed) matches
+    /// the reported time.
     fn status_response(&mut self, timeline: &Timeline) -> Response {
         self.sync_listening_state(timeline);
         let now = timeline.run().now();

@@ -49,7 +49,7 @@ pub(crate) fn resolve_destination(name: &str, lang: Lang) -> Result<PathBuf, Str
     Ok(if absolute.is_symlink() { path } else { absolute })
 }
 
-/// Whether the server of a kubeconfig still runs: only it can finish the TLS handshake.
+/// Whether the server in this kubeconfig is still running. No other server can complete the TLS handshake.
 fn is_server_running(kubeconfig: &Kubeconfig) -> bool {
     LoopbackClient::for_control_port(kubeconfig).is_ok_and(|mut client| {
         client.timeout = Some(Duration::from_secs(5));
@@ -57,7 +57,7 @@ fn is_server_running(kubeconfig: &Kubeconfig) -> bool {
     })
 }
 
-/// Writes a kubeconfig to its [`resolve_destination`].
+/// Writes a kubeconfig to the path returned by [`resolve_destination`].
 ///
 /// Errors: a message with the I/O error.
 pub(crate) fn write(path: &Path, kubeconfig: &Kubeconfig, lang: Lang) -> Result<(), String> {
@@ -65,7 +65,8 @@ pub(crate) fn write(path: &Path, kubeconfig: &Kubeconfig, lang: Lang) -> Result<
     result.map_err(|error| write_error(&path.to_string_lossy())(error).text(lang))
 }
 
-/// Reads the given kubeconfig, or else the first Prova one in `KUBECONFIG`, or else the default.
+/// Reads the specified kubeconfig. If none is specified, uses the first Prova kubeconfig in `KUBECONFIG`,
+/// falling back to the default path.
 pub(crate) fn find_kubeconfig(explicit: Option<&str>) -> Option<Kubeconfig> {
     if let Some(name) = explicit {
         return read(Path::new(name));

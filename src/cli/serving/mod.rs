@@ -1,4 +1,4 @@
-//! Serves a timeline to Kubernetes clients, for any front end that owns one.
+//! Exposes a simulated cluster to Kubernetes clients. Any front end that owns a timeline can use this module.
 //!
 //! In a loop, the front end calls [`TimelineServer::wait`], advances the clock (for example with
 //! [`PacingClock::tick`]) and calls [`TimelineServer::poll`].
@@ -47,7 +47,7 @@ const MAX_EVENTS_PER_POLL: usize = 64;
 /// Serves a timeline to HTTP clients.
 #[derive(Debug)]
 pub(super) struct TimelineServer {
-    /// Whether and how fast virtual time passes; clients change it too.
+    /// Controls whether and how fast simulated time advances. Clients can also change these settings.
     pub(super) clock: PacingClock,
     session: ServedSession,
     server: HttpServer,
@@ -56,12 +56,12 @@ pub(super) struct TimelineServer {
     /// The event that ended the last wait.
     woken_by: Option<ServerEvent>,
     open: BTreeMap<u64, OpenRequest>,
-    /// The request that waits for a forward jump, and the target time.
+    /// The pending request to fast-forward the clock, and its target time.
     jump: Option<(u64, SimTime)>,
     time_offset: i64,
 }
 
-/// An unanswered request or an open stream.
+/// A request that is still awaiting its response, or whose response is still streaming.
 #[derive(Debug)]
 struct OpenRequest {
     since: Instant,

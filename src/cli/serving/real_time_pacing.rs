@@ -48,7 +48,7 @@ impl fmt::Display for Speed {
     }
 }
 
-/// The pace of a served timeline.
+/// Controls how fast simulated time advances while the cluster is being served.
 #[derive(Debug)]
 pub(crate) struct PacingClock {
     pub(crate) is_paused: bool,

@@ -25,9 +25,11 @@ use crate::cli::prepared_run::PreparedPlan;
 /// The state, besides the timeline, that is needed to save a session.
 #[derive(Debug)]
 pub(crate) struct ServedSession {
-    /// The scenario without the session's steps, or `None` if it cannot be expressed as text.
+    /// The scenario source without the steps added during this session, or `None` if the scenario cannot be
+    /// expressed as text.
     scenario: Option<ScenarioSource>,
-    /// The scenario's own end. A session ends no earlier, so that all of the scenario stays valid.
+    /// The end time of the original scenario. A saved session never ends before this time, so that the whole
+    /// scenario remains valid.
     until: SimTime,
     /// The latest state of each abandoned branch.
     branches: Vec<Run>,
@@ -147,7 +149,7 @@ impl ServedSession {
         Ok(saved_files.into_iter().map(saved).collect())
     }
 
-    /// The names of the session and of its branches.
+    /// Returns the file names under which the session and its branches are saved.
     fn file_names(&self, file: &str) -> impl Iterator<Item = String> + use<> {
         let stem = Path::new(file).with_extension("").to_string_lossy().into_owned();
         let branches =
@@ -167,7 +169,7 @@ impl ServedSession {
         let text = with_field(text, &["until"], &until);
         let text = text.and_then(|text| run.actions().written_into(&text)).ok_or_else(unsavable)?;
         let file = relative_to_cwd(file);
-        // From outside the working folder, manifests can be named by absolute paths only.
+        // A scenario saved outside the working directory must refer to its manifests by absolute path.
         let absolute =
             std::path::absolute(name).ok().filter(|_| !atomic_write::stays_inside(&file));
         let name = absolute.map_or_else(|| name.clone(), |path| with_slashes(&path));

@@ -9,7 +9,8 @@ use signal_hook::consts::{SIGINT, SIGTERM};
 /// Returns a flag that is set on a shutdown signal. A second Ctrl-C exits immediately.
 pub(crate) fn catch_signals() -> Arc<AtomicBool> {
     let flag = Arc::new(AtomicBool::new(false));
-    // Without a handler the signal still ends the program, only without saving.
+    // If the handler cannot be registered, the signal still terminates the program, but the session is not
+    // saved.
     let _ = signal_hook::flag::register_conditional_shutdown(SIGINT, 130, flag.clone());
     let mut signals = vec![SIGINT, SIGTERM];
     // Closing the terminal saves the session. `nohup` still works, because it redirects both streams.

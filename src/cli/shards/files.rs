@@ -76,7 +76,7 @@ struct ShardHeader {
     schema: String,
     job: JobIdentity,
     shard: u64,
-    /// The checksum of the second line.
+    /// The checksum of the results, which are stored on the second line of the shard file.
     results: String,
 }
 
@@ -140,7 +140,7 @@ impl ShardDirectory {
         Ok(ShardDirectory { path: path.to_owned(), identity })
     }
 
-    /// Reads the job of a folder.
+    /// Reads the job description from a shard output directory.
     ///
     /// Errors: the job is missing, differs from `expected`, or is from a build that is neither this
     /// one nor an earlier release.
@@ -208,7 +208,7 @@ impl ShardDirectory {
         self.path.join(format!("shard-{index:0digits$}-of-{count}.jsonl"))
     }
 
-    /// The shard files with a different shard count, sorted.
+    /// Returns a sorted list of the shard files whose total shard count differs from this job's.
     pub(super) fn stray_files(&self) -> Vec<String> {
         let suffix = format!("-of-{}.jsonl", self.identity.shards);
         let entries = std::fs::read_dir(&self.path).into_iter().flatten();

@@ -235,7 +235,8 @@ fn run_event_loop(
     // The theme already handles colors and `NO_COLOR`, so disable crossterm's detection.
     crossterm::style::force_color_output(true);
     let guard = TerminalGuard::acquire(mouse)?;
-    // `guard` shows the cursor again; ratatui's own attempt panics on a terminal that has hung up.
+    // `guard` restores the cursor. Ratatui must not try to restore it, because it panics if the terminal has
+    // been disconnected.
     let mut terminal = ManuallyDrop::new(Terminal::new(CrosstermBackend::new(stdout()))?);
     let mut state = EventLoopState {
         hits: Vec::new(),
@@ -274,7 +275,8 @@ fn run_event_loop(
             }
             state.handle_event(app, event);
         }
-        // Draw the result of a key before playback continues, unless a held key would stall playback.
+        // Redraw after a key press before playback continues, unless a key is being held down and would
+        // stall playback.
         if !has_event || state.last_tick.elapsed() >= MAX_TICK_DELAY {
             state.tick(app);
         }
@@ -314,7 +316,7 @@ impl EventLoopState {
         }
         let watch = &host.watch;
         if app.is_busy() {
-            // Playback that keeps up with its speed can sleep briefly.
+            // The loop can sleep briefly if the simulation is keeping up with the playback speed.
             let is_catching_up = app.is_chasing() || app.is_behind();
             return if is_catching_up { Duration::ZERO } else { Duration::from_millis(5) };
         }

@@ -1,4 +1,4 @@
-//! Signals that end the dashboard: the terminal is restored first.
+//! Handles termination signals, so that the terminal is restored before the dashboard exits.
 
 #![cfg_attr(
     unix,
@@ -73,7 +73,7 @@ impl ExitSignal {
                 && !crate::cli::tui::terminal_setup::is_active();
             waited = if self.is_received() && !for_editor { waited + 1 } else { 0 };
         }
-        // No frame may be drawn on the restored screen.
+        // Lock stdout so that no frame is drawn after the terminal has been restored.
         let _stdout = std::io::stdout().lock();
         crate::cli::tui::terminal_setup::restore_terminal();
         let _ = signal_hook::low_level::emulate_default_handler(self.signal());

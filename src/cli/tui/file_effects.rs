@@ -42,11 +42,11 @@ enum WriteTarget {
     Progress(String),
     /// One of the learner's files.
     Work(String),
-    /// The session, under any file name.
+    /// A saved session file, regardless of its name.
     Save,
 }
 
-/// The files and the server of one dashboard.
+/// Manages file access and the API server for a dashboard that runs in a terminal.
 #[derive(Debug)]
 pub(crate) struct TerminalHost {
     /// Watches the learner's files.
@@ -54,7 +54,7 @@ pub(crate) struct TerminalHost {
     pub(crate) session: SessionAutosave,
     /// The API server that the `:serve` command starts.
     pub(crate) server: DashboardServer,
-    /// The writes that failed and did not succeed later.
+    /// The file writes that failed and have not been retried successfully.
     failed: BTreeMap<WriteTarget, FileAccessError>,
     /// The session state, as returned by [`App::done`], when the user last saved it to a named file.
     saved: Option<[usize; 3]>,

@@ -119,7 +119,7 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
         } else if parse_key_sequence(line).iter().all(|press| press.typed().is_none()) {
             parse_key_sequence(line).into_iter().for_each(|press| app.press(press));
         } else {
-            // Replace rejected input instead of editing it.
+            // Clear any previously rejected input, so that the new line replaces it.
             let typed = overlay.input.as_ref().map_or(0, |(_, typed)| typed.chars().count());
             (0..typed).for_each(|_| app.press(KeyPress::of(Key::Backspace)));
             app.paste(line);
@@ -146,7 +146,7 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
         } else if line.is_empty() || fold_case_and_diacritics(line) == "esc" {
             return app.press(KeyPress::of(Key::Esc));
         }
-        // While a command is running, a line is read as keys.
+        // While a kubectl command is running, interpret the input line as key presses.
         if console.status.is_none() {
             app.paste(line);
             return app.press(KeyPress::of(Key::Enter));
@@ -190,7 +190,8 @@ fn print_screen(app: &mut App, screen: &mut CliScreen) {
     for sentence in numbered_sentences(&content) {
         let is_code = content.lesson.is_some() && sentence.contains('│');
         if is_code || content.console.is_some() && content.overlay.is_none() {
-            // The columns and the indentation of manifests and of kubectl's output carry meaning.
+            // Preserve whitespace, because indentation and column alignment are significant in manifests and
+            // kubectl output.
             screen.write_line(&sentence);
         } else {
             screen.write_wrapped("", &sentence, CliTextStyle::Plain, 4);

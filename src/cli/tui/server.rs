@@ -26,7 +26,7 @@ impl DashboardServer {
         self.is_busy
     }
 
-    /// Listens on a free port and writes the kubeconfig; a failure is shown.
+    /// Starts listening on a free port and writes the kubeconfig. Any error is displayed in the dashboard.
     pub(crate) fn start(&mut self, app: &mut App) {
         match listen(app) {
             Ok(server) => self.server = server,

@@ -23,7 +23,8 @@ pub(crate) struct SessionAutosave {
     written: Option<String>,
     /// The files that other sessions were moved to.
     moved: Vec<String>,
-    /// The file used instead, and the reason, if [`SESSION_FILE`] has a newer format version.
+    /// The alternative file to save to if [`SESSION_FILE`] has a newer format version, and the error that
+    /// explains why.
     pub(crate) fallback: Option<(String, FileAccessError)>,
 }
 
@@ -53,7 +54,7 @@ impl SessionAutosave {
         self.write(text).map(|()| true).map_err(write_error(SESSION_FILE))
     }
 
-    /// The files of the sessions that this one displaced.
+    /// Returns the files to which other sessions were moved when this session was saved.
     pub(crate) fn moved_files(&self) -> impl Iterator<Item = &String> {
         self.moved.iter().filter(|name| Path::new(name).exists())
     }
@@ -101,7 +102,8 @@ impl SessionAutosave {
     }
 }
 
-/// Whether a session holds API requests. Their bodies can be Secrets, so only its owner may read it.
+/// Whether a session contains API requests. Request bodies can contain Secrets, so such a session file must
+/// be readable only by its owner.
 fn has_requests(session: &[u8]) -> bool {
     String::from_utf8_lossy(session).contains("do: request(")
 }

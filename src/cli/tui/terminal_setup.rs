@@ -41,7 +41,8 @@ impl TerminalGuard {
         IS_ACTIVE.store(true, Ordering::SeqCst);
         let mut out: Stdout = stdout();
         execute!(out, EnterAlternateScreen, cursor::Hide)?;
-        // The legacy console of Windows has no such mode; pasted text arrives as keys there.
+        // The legacy Windows console does not support bracketed paste, so pasted text arrives as individual
+        // key presses.
         let _ = execute!(out, EnableBracketedPaste);
         if self.mouse {
             execute!(out, EnableMouseCapture)?;
@@ -94,8 +95,8 @@ pub(crate) fn restore_terminal() {
         return;
     }
     let mut out = stdout();
-    // A separate call, because on Windows it fails if the mouse was never captured, and the rest must still
-    // run.
+    // Disable mouse capture in a separate call. On Windows it fails if capture was never enabled, and the
+    // remaining cleanup must still run.
     let _ = execute!(out, DisableMouseCapture);
     let _ = execute!(out, DisableBracketedPaste, LeaveAlternateScreen, cursor::Show);
     let _ = disable_raw_mode();

@@ -1,4 +1,4 @@
-//! The action menu of the selected item, to which each step contributes its own entries.
+//! The menu of actions for the selected item. Each type of scenario step contributes its own menu entries.
 
 use crate::api::{Deployment, Kind, Node, ObjectKey, Pod, Resource as _};
 use crate::cluster::ActorRole;

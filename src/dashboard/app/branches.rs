@@ -319,8 +319,8 @@ impl OpenScenario {
         (!self.shows_field_diff && !self.is_large()).then_some(number)
     }
 
-    /// Returns from the field diff to the outcome comparison. Returns false if the diff is not open or is the
-    /// only view.
+    /// Closes the field diff and goes back to the outcome comparison. Returns false if the diff is not open
+    /// or is the only available view.
     pub(super) fn close_field_diff(&mut self) -> bool {
         let branches = matches!(self.comparison, Some(ComparisonBase::Branch(_)));
         let closed = branches && !self.is_large() && self.shows_field_diff;

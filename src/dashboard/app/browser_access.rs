@@ -26,7 +26,8 @@ pub struct CurrentBranch<'a> {
 
 #[doc(hidden)]
 impl App {
-    /// Makes features that need a terminal report that they require the installed program.
+    /// Enables browser mode, in which features that need a terminal tell the user that the installed program
+    /// is required.
     pub fn set_in_browser(&mut self) {
         self.ui.is_in_browser = true;
     }

@@ -43,7 +43,8 @@ struct PageKey {
     /// How far the run was simulated ahead, for pages that use it.
     lookahead: (SimTime, usize, usize),
     view: usize,
-    /// Whether the user single-stepped here, and whether an election is being shown.
+    /// Two flags: whether the user reached the current time by single-stepping, and whether a Raft election
+    /// is being shown.
     stepped: (bool, bool),
     /// Whether playback is running, during which causes are not shown.
     is_playing: bool,
@@ -220,7 +221,8 @@ impl App {
             .map(|(focus, _)| focus)
             .collect();
         if tier == SizeTier::Wide && side.len() > 1 {
-            // Only one side panel fits: prefer the focused one, then requested causes.
+            // Only one side panel fits. Prefer the focused panel, and then the causes panel if the user
+            // asked for an explanation.
             let has_query = session.explained.is_some() && focus != Focus::Lesson;
             side = vec![if has_query || focus == Focus::Why { Focus::Why } else { Focus::Lesson }];
         }

@@ -63,8 +63,8 @@ impl OpenScenario {
         self.view == 0 && self.comparison.is_none() && self.panes[0].open_targets.is_empty()
     }
 
-    /// Whether the candidate can reach a quorum. A partitioned or sole surviving member campaigns forever,
-    /// which is not shown as an election.
+    /// Whether the candidate can reach a quorum. A member that is partitioned, or is the only one left
+    /// running, campaigns indefinitely, so its attempts are not shown as an election.
     fn can_reach_quorum(&self, candidate: Slot) -> bool {
         let (sim, directory) = (self.timeline().run().sim(), &self.observation().directory);
         let members = directory.counts().etcd_members;

@@ -1,5 +1,5 @@
-//! Parses a typed position in time: `12,5s`, `2m`, `610`, `adım 4711`, a bookmark,
-//! `ilk Ready=False`.
+//! Parses a timeline position entered by the user. Accepts a time (`12,5s`, `2m`, `610`), a step number
+//! (`adım 4711`), a bookmark name, or a condition (`ilk Ready=False`).
 
 use crate::dashboard::page_model::Target;
 use crate::kernel::{SimTime, Span};

@@ -22,7 +22,7 @@ impl App {
         self.ui.cache = PageCache::default();
     }
 
-    /// Whether the host serves the timeline.
+    /// Whether the host is serving the simulated cluster to API clients.
     pub fn is_served(&self) -> bool {
         self.ui.is_served()
     }

@@ -20,8 +20,8 @@ use super::playback_controls::BATCH_STEPS;
 use super::seek_to_fact::{BackwardSearch, ForwardSearch};
 use super::ui_state::UiState;
 
-/// The steps run per key press in a small cluster: more than the checkpoint interval of a million-step run,
-/// but too few for a noticeable delay.
+/// The number of simulation steps to run per key press in a small cluster. It exceeds the checkpoint interval
+/// of a million-step run, but is small enough to cause no noticeable delay.
 const FIRST_BATCH_STEPS: u64 = 10 * BATCH_STEPS;
 /// The maximum node count at which running `FIRST_BATCH_STEPS` steps takes no more than a frame or two.
 const SMALL_CLUSTER_MAX_NODES: usize = 20;
@@ -29,21 +29,21 @@ const SMALL_CLUSTER_MAX_NODES: usize = 20;
 /// A seek in progress.
 #[derive(Debug)]
 pub(super) enum Seek {
-    /// A timeline position, and the message to show on arrival.
+    /// Seeks to a timeline position and optionally shows a message when that position is reached.
     To(SeekTarget, Option<SeekMessage>),
     /// The next notable fact in the part of the run that is not simulated yet.
     Fact,
     /// The next fact that matches the filter.
     Match(Box<ForwardSearch>),
-    /// A fact before the cursor.
+    /// Searches backward from the current time for a recorded fact.
     Before(Box<BackwardSearch>),
     /// A time at which a predicate becomes true.
     Condition(Box<PredicateSearch>),
-    /// A conditional bookmark.
+    /// Seeks to a bookmark whose time is determined by a condition.
     Bookmark(Box<BookmarkSeek>),
-    /// Another time to compare with. The cursor does not move.
+    /// Computes the state at another time for comparison, without moving the timeline cursor.
     Moment(Box<TimelinePreview>, String),
-    /// A query across many seeds. The cursor does not move.
+    /// Evaluates a query with many random seeds, without moving the timeline cursor.
     Seeds(Box<RunsBySeed>, String),
 }
 
@@ -202,7 +202,8 @@ impl OpenScenario {
         SeekProgress::Pending
     }
 
-    /// Returns the seek to the bookmark, or `None` if the run may still reach it.
+    /// Returns a seek operation that targets the bookmark, or `None` if the run has not reached the bookmark
+    /// yet but still might.
     fn resolve_bookmark(&self, search: &BookmarkSeek, ended: bool) -> Option<SeekProgress> {
         let marks = self.marks();
         let target = goto_parser::parse_goto_target(
@@ -225,8 +226,8 @@ impl OpenScenario {
         }
     }
 
-    /// Whether `query` names a bookmark that was not reached yet. `allow_prefix` is set if the query has no
-    /// other meaning.
+    /// Whether `query` matches a bookmark that the run has not reached yet. `allow_prefix` is set if the
+    /// query cannot be interpreted in any other way.
     fn may_match_pending_bookmark(
         &self,
         query: &str,
@@ -271,7 +272,7 @@ impl OpenScenario {
         }
     }
 
-    /// The observation up to the furthest simulated time.
+    /// Returns the observed state of the run up to the latest time that has been simulated.
     pub(super) fn frontier_observation(&self) -> &Observation {
         self.timeline().known().seen().expect("the dashboard observes its runs")
     }
@@ -302,7 +303,7 @@ impl OpenScenario {
 impl UiState {
     /// Runs a search given on the command line to completion, so that a failure can be reported at startup.
     ///
-    /// Errors: no time matches.
+    /// Errors: no point in the run matches the search.
     pub(super) fn finish_search(&mut self) -> Result<(), String> {
         while let Some(session) = self.session.as_mut().filter(|session| session.is_searching()) {
             let update = session.tick(Span::ZERO);

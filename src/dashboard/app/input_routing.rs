@@ -161,7 +161,7 @@ impl App {
 
     /// The rows between the prompt's title and its input line.
     pub(super) fn output_rows(&self) -> usize {
-        // The step indicator of the guided path takes a row.
+        // Reserve one row for the lesson's step indicator.
         let rows = self.ui.display.size.1.saturating_sub(u16::from(self.lessons.is_active()));
         usize::from(console_rows(rows).0.saturating_sub(2))
     }

@@ -19,7 +19,8 @@ impl UiState {
         KeyHint { key: symbols.to_owned(), said: key.to_owned(), word: label }
     }
 
-    /// A command's keys with `label`, or with its default label; `None` without a key or a label.
+    /// Builds the key hint for a command, using `label` or the command's default label. Returns `None` if the
+    /// command has no key or no label.
     pub(super) fn key_hint(
         &self,
         command: Command,
@@ -46,7 +47,7 @@ impl App {
             .unwrap_or_else(|| self.default_key_hints())
     }
 
-    /// The key hints outside the guided path.
+    /// Returns the key hints to show when no step-by-step lesson is active.
     pub(super) fn default_key_hints(&self) -> Vec<KeyHint> {
         if self.kubectl.is_in_kubectl(&self.ui) {
             return self.kubectl.kubectl_key_hints(&self.ui);
@@ -194,7 +195,7 @@ impl App {
         command: Command,
         label: Option<LocalizedText>,
     ) -> Option<KeyHint> {
-        // Label Tab with the next panel, and hide it if there is only one.
+        // Label the Tab key with the name of the next panel. Hide the hint if there is only one panel.
         let label = if command == Command::Panel && self.ui.session.is_some() {
             Some(match self.next_panel()? {
                 Focus::Main => command_labels::VIEW_PANEL_BAR,

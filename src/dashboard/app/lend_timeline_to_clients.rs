@@ -23,7 +23,8 @@ pub(super) struct TimelineChanges {
 }
 
 impl UiState {
-    /// The position of the cursor. None during a seek, whose intermediate states no client may see.
+    /// Returns the current timeline position. Returns `None` during a seek, because clients must not see
+    /// intermediate states.
     pub(super) fn position(&self) -> Option<ClientPosition> {
         let session = self.session.as_ref().filter(|session| session.seek.is_none())?;
         let moment = session.timeline().cursor();
@@ -45,8 +46,8 @@ impl OpenScenario {
     /// Lets `access` read and write the timeline. If `access` replaces the timeline, it may return the old
     /// one.
     ///
-    /// Invariant: an original run is never modified. A write to it, or one that precedes later user actions,
-    /// creates a new branch called `name`.
+    /// Invariant: an original run is never modified. A new branch called `name` is created for any write to
+    /// an original run, and for any write made earlier than an existing user action.
     pub(super) fn with_timeline_mut(
         &mut self,
         name: &str,

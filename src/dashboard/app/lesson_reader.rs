@@ -21,7 +21,7 @@ use super::open_scenario_state::{OpenScenario, find_lesson, short_name};
 use super::prompt_overlay::PromptKind;
 use super::ui_state::UiState;
 
-/// How long before its first mark a lesson starts.
+/// How long before the first timeline marker a lesson starts.
 const LEAD_IN: Span = Span::secs(8);
 /// The chapter about cluster startup, which starts at time zero.
 const BOOTSTRAP_CHAPTER: &str = "02-kumenin-haritasi";
@@ -92,14 +92,15 @@ impl OpenScenario {
         })
     }
 
-    /// Future marks are hidden during a prediction. While an exercise has open questions, only the user's
-    /// marks are visible.
+    /// Returns the visible timeline markers. Future markers are hidden during a prediction, and only the
+    /// user's own markers are shown while an exercise has unanswered questions.
     pub(super) fn visible_marks(&self) -> Vec<TimeMarker> {
         let mut marks = self.marks();
         let is_user_mark =
             |mark: &TimeMarker| matches!(mark.kind, MarkKind::Own | MarkKind::Action);
         let is_revealed = |mark: &TimeMarker| !self.has_open_questions && mark.at <= self.reached;
-        // Lessons ask the user to predict conditional bookmarks, however the scenario was opened.
+        // Lessons ask the user to predict when a conditional bookmark is reached, regardless of how the
+        // scenario was opened.
         let is_asked = |mark: &TimeMarker| {
             let mut bookmarks = self.timeline().run().plan().bookmarks.iter();
             self.lesson.is_some()
@@ -111,7 +112,8 @@ impl OpenScenario {
         marks
     }
 
-    /// Shortly before the chapter's first mark, when the cluster is already up.
+    /// Returns the lesson's start time, which is shortly before the chapter's first timeline marker, when the
+    /// cluster is already running.
     fn lesson_start_time(&self) -> SimTime {
         let is_bootstrap =
             self.lesson.as_ref().is_some_and(|lesson| lesson.head.id == BOOTSTRAP_CHAPTER);

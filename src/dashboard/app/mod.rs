@@ -127,7 +127,8 @@ pub enum Effect {
         /// The new file contents.
         text: String,
     },
-    /// Call [`App::apply`] with this input, which names a manifest, and the files.
+    /// Asks the host to call [`App::apply`] with this input and with access to files, because the input
+    /// refers to a manifest.
     Apply(String),
     /// Write text to a new file and report the result.
     Save {
@@ -318,7 +319,7 @@ impl App {
         self.poll_kubectl();
     }
 
-    /// Calls `update` with the lessons and the parts that they control.
+    /// Calls `update` with the lesson state and the dashboard components that lessons control.
     fn with_lessons<T>(
         &mut self,
         update: impl FnOnce(&mut Lessons, &mut LessonContext<'_>) -> T,

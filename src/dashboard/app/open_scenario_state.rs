@@ -48,7 +48,8 @@ pub struct LoadedScenario {
 pub(super) struct Branch {
     /// Describes how the branch differs. Empty for the first branch.
     pub(super) name: String,
-    /// The scenario source of this branch, without user actions. `None` if no source can express it.
+    /// The scenario source for this branch, excluding user actions. `None` if the branch cannot be
+    /// represented as a scenario file.
     pub(super) text: Option<String>,
     pub(super) timeline: Timeline,
     /// The case and seed, if this is the scenario's original run or a graded run. A user action on such a run
@@ -61,7 +62,7 @@ pub(super) struct Branch {
 pub(super) enum ComparisonBase {
     /// Another time on the same branch, with its label and observation.
     Moment(String, Box<Observation>),
-    /// Another branch at the same moment.
+    /// Compares with another branch at the same simulated time.
     Branch(usize),
 }
 
@@ -101,7 +102,7 @@ pub(super) struct OpenScenario {
     pub(super) saved: bool,
     /// Whether the user was warned about unsaved changes.
     pub(super) warned: bool,
-    /// Whether the next close key closes the scenario.
+    /// Whether pressing the close key again will close the scenario.
     pub(super) leaving: bool,
     /// Whether the scenario was opened from a chapter, to illustrate it.
     pub(super) is_reading: bool,
@@ -109,15 +110,16 @@ pub(super) struct OpenScenario {
     pub(super) hides_future: bool,
     /// The latest time that the user has seen.
     pub(super) reached: SimTime,
-    /// For each bookmark, the predicted delay since the previous one.
+    /// The user's prediction for each bookmark, expressed as the time since the previous bookmark.
     pub(super) predictions: OrderedMap<String, Span>,
-    /// While exercise questions are unanswered, marks are hidden even at times already visited.
+    /// Whether the exercise has unanswered questions. If so, timeline markers are hidden even at times that
+    /// the user has already visited.
     pub(super) has_open_questions: bool,
     /// The bookmarks for which a prediction was already requested.
     pub(super) prompted: OrderedSet<String>,
     pub(super) on_pause: OnPause,
     pub(super) election: Option<ElectionPlayback>,
-    /// The first fact of the election that was last played back.
+    /// The ID of the first recorded fact of the most recently played Raft election.
     pub(super) last_election: Option<FactId>,
     /// The last branch switch as `(from, to)`, if the new branch continues from the old one's current state.
     pub(super) continues: Option<(usize, usize)>,
@@ -133,7 +135,7 @@ pub(super) struct OpenScenario {
     pub(super) stop_at: Option<SimTime>,
     /// Whether this is a throwaway run for trying commands, which is not simulated ahead.
     pub(super) is_scratch: bool,
-    /// The step at which simulating ahead stops.
+    /// The simulation step beyond which the run is not simulated in advance.
     pub(super) max_lookahead_step: Option<u64>,
 }
 
@@ -143,8 +145,8 @@ pub(super) fn short_name(name: &str) -> &str {
     file.strip_suffix(".ron").unwrap_or(file)
 }
 
-/// Returns the lesson `id`, or else the one with the most passages about the scenario. If that chapter starts
-/// with another scenario, its introduction is replaced.
+/// Returns the lesson with the given `id`, falling back to the lesson with the most passages about this
+/// scenario. If that lesson starts with a different scenario, its introduction is replaced.
 pub(super) fn find_lesson(
     id: Option<&str>,
     lang: Lang,
@@ -253,12 +255,14 @@ impl OpenScenario {
         self.timeline().cursor().at
     }
 
-    /// The observation up to the cursor. The dashboard always records one.
+    /// Returns the observed state of the run up to the timeline cursor. The dashboard always records this
+    /// state.
     pub(super) fn observation(&self) -> &Observation {
         self.timeline().run().seen().expect("the dashboard observes its runs")
     }
 
-    /// The cluster at the cursor, for validating a step that the user typed.
+    /// Returns the cluster state at the timeline cursor, which is used to validate a scenario step entered by
+    /// the user.
     pub(super) fn current_cluster_state(&self) -> LiveState<'_> {
         let run = self.timeline().run();
         let done = run.actions().iter().map(|(_, action)| &action.action).collect();
@@ -420,8 +424,8 @@ impl OpenScenario {
             || branch.origin.is_none() && branch.text != self.branches[0].text
     }
 
-    /// Returns the branch as scenario source for `file_name`. `None` if nothing changed or no source can
-    /// express it.
+    /// Returns the current branch as scenario source to be saved in `file_name`. Returns `None` if nothing
+    /// has changed or the branch cannot be represented as a scenario.
     pub(super) fn session_source(&self, file_name: &str) -> Option<String> {
         let text = self.branches[self.current].text.as_deref().filter(|_| self.is_changed())?;
         let source = self.timeline().actions().written_into(text)?;

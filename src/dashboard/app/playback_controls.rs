@@ -14,14 +14,14 @@ use super::incremental_seek::{PlaybackUpdate, Seek, SeekMessage};
 use super::lesson_reader::OnPause;
 use super::open_scenario_state::OpenScenario;
 
-/// The steps in one batch, a few milliseconds of work.
+/// The number of simulation steps per batch. One batch takes a few milliseconds.
 pub(super) const BATCH_STEPS: u64 = 4_000;
 /// Steps cost several times more in a large cluster. This batch usually takes 1 to 6 ms at 5,000 nodes
 /// (`cargo bench --bench dashboard`), leaving the rest of the frame for rendering.
 const LARGE_CLUSTER_BATCH_STEPS: u64 = 500;
-/// The real time between facts in fact-by-fact playback.
+/// The wall-clock delay between recorded facts when they are played back one at a time.
 const FACT_INTERVAL: Span = Span::millis(1_500);
-/// The idle time above which playback fast-forwards instead of skipping.
+/// Idle periods longer than this are fast-forwarded during playback. Shorter ones are skipped.
 const IDLE_THRESHOLD: Span = Span::secs(3);
 /// The real time that playback spends on an idle period, whatever its length.
 const FAST_FORWARD_DURATION: Span = Span::millis(2_500);
@@ -33,7 +33,7 @@ const MAX_SPEED: u64 = 60_000;
 pub(super) enum PlaybackSpeed {
     /// Steps from one notable fact to the next, compressing idle time.
     Facts,
-    /// Virtual hundredths of a second per real second.
+    /// Plays at a constant speed, given in hundredths of a simulated second per real second.
     Hundredths(u64),
 }
 
@@ -52,7 +52,7 @@ impl Default for PlaybackSpeed {
 }
 
 impl PlaybackSpeed {
-    /// Virtual hundredths of a second per real second.
+    /// Returns the speed in hundredths of a simulated second per real second, if the speed is constant.
     pub(super) fn hundredths(self) -> Option<u64> {
         match self {
             PlaybackSpeed::Facts => None,
@@ -220,8 +220,8 @@ impl OpenScenario {
         true
     }
 
-    /// With a lesson, playback pauses at bookmarks. A served run does not, because API clients expect the
-    /// clock to keep running.
+    /// Returns the next time at which playback pauses. Lessons pause at bookmarks, except while the cluster
+    /// is being served, because API clients expect the clock to keep running.
     fn next_pause_time(&self, to: SimTime) -> Option<SimTime> {
         if let Some(at) = self.stop_at {
             return (at <= to).then_some(at);

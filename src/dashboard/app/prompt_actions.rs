@@ -23,7 +23,7 @@ use super::{App, Effect, command_palette, goto_parser};
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum MenuAction {
     Command(Command),
-    /// Goes to a step of the guided path.
+    /// Jumps to the lesson step with this index.
     LessonStep(usize),
     GoTo(SimTime),
     /// Runs an action written in scenario syntax.

@@ -32,15 +32,15 @@ pub(super) enum PromptKind {
     Filter,
     /// The actions available for the selection.
     Menu,
-    /// An action in scenario syntax.
+    /// Prompts for an action written in scenario syntax.
     Action,
     /// Prompts for the name of a new bookmark.
     Mark,
     /// Prompts for a bookmark to jump to.
     Marks,
-    /// The change to make in a new branch.
+    /// Prompts for the change to apply in a new branch.
     Fork,
-    /// The flag to override.
+    /// Prompts the user to choose a component flag to override.
     Settings,
     /// Prompts for a new value for the named flag.
     Setting(String),
@@ -53,9 +53,9 @@ pub(super) enum PromptKind {
     Save,
     Exercises,
     ConfirmReset,
-    /// The answer to the named question.
+    /// Prompts for the answer to the question with this name.
     Answer(String),
-    /// The predicted delay until the named bookmark.
+    /// Prompts the user to predict how long it takes to reach the bookmark with this name.
     Prediction(String),
 }
 
@@ -98,7 +98,7 @@ const PAGE_ROWS: usize = 10;
 
 #[derive(Clone, Debug)]
 pub(super) struct MenuItem {
-    /// The key or name, and the description.
+    /// The two columns of a menu item: its key or name, and its description.
     pub(super) columns: [Text; 2],
     pub(super) action: MenuAction,
 }
@@ -310,7 +310,8 @@ impl UiState {
             items,
         );
         self.set_prompt_help(DashboardText::GotoHow);
-        // The frame shows neither the step nor the seed, so add them to the title.
+        // The step number and the seed are not shown elsewhere in the screen frame, so add them to the
+        // title.
         if let (Some(session), Some(overlay)) = (&self.session, &mut self.overlay) {
             let (run, lang) = (session.timeline().run(), self.display.lang);
             let step = DashboardText::TopStep.fill(lang, &[("step", run.steps().to_string())]);

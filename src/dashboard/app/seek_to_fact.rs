@@ -15,7 +15,8 @@ use super::open_scenario_state::OpenScenario;
 use super::playback_controls::saturating_u32;
 use super::ui_state::UiState;
 
-/// The cost of describing one fact, measured in simulation steps.
+/// The approximate cost of formatting one fact as text, expressed as an equivalent number of simulation
+/// steps.
 const FACT_COST_STEPS: u64 = 5;
 /// The number of facts scanned per batch in a large cluster.
 const FACT_BATCH_SIZE: u32 = 4_000;
@@ -185,7 +186,8 @@ impl OpenScenario {
         }
     }
 
-    /// Returns the last matching fact under the bound, or `None` if the budget or the facts run out.
+    /// Returns the latest matching fact before the search's upper bound. Returns `None` if the work budget is
+    /// exhausted or no facts remain.
     fn previous_candidate(&self, search: &mut BackwardSearch, budget: &mut u64) -> Option<FactId> {
         let observation = self.frontier_observation();
         while search.below > 0 && *budget > 0 {

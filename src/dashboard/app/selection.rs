@@ -28,7 +28,7 @@ pub(super) struct Pane {
     pub(super) yaml: Option<YamlOrigin>,
 }
 
-/// Where the YAML view was opened from, and so where closing it returns to.
+/// Records where the YAML view was opened from, so that closing it returns there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum YamlOrigin {
     DetailPage,
@@ -149,7 +149,7 @@ impl App {
         };
         match (session.focus, target) {
             (Focus::Lesson, Target::Moment(at)) if at == session.now() => {
-                // Already at this passage, so ask for its prediction.
+                // The run is already at this passage's time, so prompt for its pending prediction.
                 if let Some(name) = self.pending_prediction() {
                     self.ui.prompt_for_prediction(&name);
                 }
@@ -175,7 +175,7 @@ impl App {
         }
     }
 
-    /// Returns to the list on the second key press.
+    /// Leaves the exercise and goes back to the list. The user must press the key twice to confirm.
     pub(super) fn leave_task(&mut self) {
         if self.ui.stop_playback() {
             return;

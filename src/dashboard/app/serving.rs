@@ -81,8 +81,8 @@ impl App {
         self.tell(Role::Mark, KubectlPromptText::ServeEnded.text(self.ui.display.lang));
     }
 
-    /// Calls `pump` with the timeline and whether it was rewound or changed branch since the last call. Does
-    /// nothing during a seek. Returns true if the screen changed.
+    /// Calls `pump` with the timeline and a flag that indicates whether it was rewound or switched to another
+    /// branch since the last call. Does nothing during a seek. Returns true if the screen changed.
     pub fn serve(&mut self, pump: impl FnOnce(&mut Timeline, bool)) -> bool {
         if self.is_served() {
             self.exercises.seek_to_journal_end(&mut self.ui);

@@ -19,7 +19,7 @@ impl UiState {
         let Some(session) = self.session.as_deref() else { return };
         // The verdict view gets no extra pages.
         let is_verdict = VIEWS[session.view].id == "verdict";
-        // The messages view gets them only on a wide screen.
+        // The messages view shows extra pages only on a wide screen.
         let is_messages =
             VIEWS[session.view].id == "messages" && tier(self.display.size) < SizeTier::Wide;
         let is_plain = is_messages

@@ -44,7 +44,7 @@ pub fn extend_with_scaling_causes(
         reasons.iter().filter(|reason| reason.depth <= depth).map(plain).collect();
     let (sentences, step) = describe_decision(run, scaler, &decision, lang);
     let description = sentences.into_iter().map(|text| (decision.fact, Some((decision.at, text))));
-    // For a served metric, the chain already contains the `set_metric` step.
+    // If the scenario supplies the metric directly, the causal chain already contains the `set_metric` step.
     let is_metric_step = |id: &FactId| {
         let kind =
             run.seen().and_then(|observation| observation.facts.get(*id)).map(|fact| &fact.what);

@@ -18,24 +18,25 @@ use crate::observe::{FactId, FactKind};
 use super::metric::{self, MetricReading};
 use super::scale_target;
 
-/// The maximum delay between a rescale and its status update. Prova's own choice.
+/// The maximum delay between a scaling operation and its status update. This value is specific to Prova.
 const STATUS_DELAY: Span = Span::secs(1);
 
 /// The inputs and result of one controller sync. Valid until the next decision, because a sync without
 /// changes writes no status.
 #[derive(Clone, Debug)]
 pub(crate) struct ScalingDecision {
-    /// The status update, or the rescale if that update is still in flight.
+    /// The fact that records the status update, or the fact that records the scaling operation if the status
+    /// has not been written yet.
     pub(crate) fact: FactId,
     pub(crate) at: SimTime,
-    /// `status.currentReplicas`.
+    /// The current replica count, from `status.currentReplicas`.
     pub(crate) current: u64,
-    /// `status.desiredReplicas`.
+    /// The desired replica count, from `status.desiredReplicas`.
     pub(crate) desired: u64,
     /// Whether the sync changed the workload's replicas.
     pub(crate) rescaled: bool,
     pub(crate) readings: Vec<MetricReading>,
-    /// The index of the metric that proposes the most pods, and its proposal.
+    /// The index of the metric that recommends the most replicas, and the replica count that it recommends.
     pub(super) formula: Option<(usize, u64)>,
     /// Why `desired` differs from the formula's result.
     pub(super) limit: Option<ScalingLimit>,

@@ -9,7 +9,8 @@ use crate::scenario::steps::Action;
 use crate::wire::Note;
 use crate::wire::traffic_client_messages::RateCurve;
 
-/// How far back to search for the start of a rise or fall. Prova's own choice.
+/// How many seconds to look back for the start of an increase or decrease in load. This value is specific to
+/// Prova.
 const TREND_SECS: usize = 3_600;
 
 /// The clients whose requests reach a workload. Rates are in thousandths of a request per second.

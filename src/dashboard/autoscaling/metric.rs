@@ -13,9 +13,9 @@ pub(crate) struct MetricReading {
     /// `cpu`, `memory`, or the name of a custom or external metric.
     name: String,
     container: Option<String>,
-    /// The field of a `MetricSpec` or `MetricStatus` that describes it.
+    /// The name of the `MetricSpec` or `MetricStatus` field that describes this metric.
     source: &'static str,
-    /// The field of `target` and `current` that holds its value.
+    /// The name of the field in `target` and `current` that holds this metric's value.
     field: &'static str,
     pub(crate) unit: ValueUnit,
     pub(crate) target: u64,
@@ -112,7 +112,8 @@ impl MetricReading {
     /// Computes the desired replica count as `ceil(pods × value / target)`.
     pub(super) fn desired_replicas(&self, pods: u64) -> Option<u64> {
         let sum = self.value?.saturating_mul(pods);
-        // The controller divides the total, and the status shows each pod's share rounded up.
+        // The controller calculates with the total value, whereas the status reports the per-pod average,
+        // rounded up.
         let is_share = self.field == AVERAGE && matches!(self.source, "object" | "external");
         let sum = if is_share { sum.saturating_sub(pods.saturating_sub(1)) } else { sum };
         Some(sum.div_ceil(self.target))

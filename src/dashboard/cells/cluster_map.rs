@@ -145,7 +145,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn bar_is_empty_only_at_zero_and_full_only_at_capacity() {
+    fn partial_usage_never_renders_as_an_empty_or_full_bar() {
         let bar = |used, total| Bar { name: String::new(), used, of: total, words: String::new() };
         assert_eq!(format_bar(&bar(0, 4), true), "------");
         assert_eq!(format_bar(&bar(1, 1000), true), "#-----");

@@ -12,9 +12,9 @@ use super::styled_line::{StyledLine, truncate, truncate_text, width, wrap};
 const BOX_ROWS: usize = 3;
 /// Below this width only the stage names are shown.
 const MIN_WIDTH_FOR_BOXES: usize = 66;
-/// The caption gets two rows below this width, and otherwise one.
+/// On screens narrower than this, the caption takes two rows instead of one.
 const WIDE_LAYOUT_WIDTH: usize = 100;
-/// A longer word is assumed to be a name and may be wrapped.
+/// The maximum width of an ordinary word. Longer words are assumed to be names and may be split across lines.
 const MAX_WORD_WIDTH: usize = 13;
 const MAX_BOX_WIDTH: usize = 32;
 
@@ -97,7 +97,8 @@ fn box_widths(stages: &[FlowStage], layout: LayoutOptions) -> Option<(Vec<usize>
             needs.iter().map(|needs| (needs[round] + 2 + 2 * margin).min(MAX_BOX_WIDTH)).collect();
         while left > 0 {
             let too_narrow = (0..widths.len()).filter(|index| widths[*index] < preferred[*index]);
-            // Widen the box that needs the least first: one complete word is better than two truncated ones.
+            // Start with the box that needs the least extra width, because one complete word is more
+            // readable than two truncated words.
             let Some(index) = too_narrow.min_by_key(|index| preferred[*index] - widths[*index])
             else {
                 break;

@@ -19,7 +19,7 @@ const MARGIN: u16 = 2;
 const HEAD_ROWS: u16 = 3;
 /// The height of the complete cluster diagram.
 const PICTURE_ROWS: u16 = 22;
-/// On a short screen the text covers the rows below the diagram's machines.
+/// The number of rows that the lesson text covers on a short screen, below the machines in the diagram.
 const COVER_ROWS: u16 = 5;
 const MAX_CARD_ROWS: u16 = 10;
 
@@ -56,7 +56,8 @@ pub(crate) fn paginate(
             rows.extend(paragraph_rows(paragraph, available_width));
         }
         let needed = page.len() + 1 + rows.len();
-        // A group taller than a page starts here if most of this page is still free.
+        // If a group of paragraphs is taller than a page, start it on the current page as long as most of
+        // that page is empty.
         let begins_here = needed <= height || rows.len() > height && page.len() * 3 < height;
         if !page.is_empty() && begins_here {
             page.push(LessonRow::default());
@@ -200,7 +201,7 @@ impl ScreenRenderer<'_> {
         self.draw_text(area, &line(fits));
     }
 
-    /// Draws a rule with the heading and page number, followed by the text.
+    /// Draws a horizontal line that contains the heading and page number, followed by the lesson text.
     fn draw_lesson_card(&mut self, card: &LessonCard, area: Rect) {
         let [head, rest] =
             Layout::vertical([Constraint::Length(1), Constraint::Min(0)]).areas(area);

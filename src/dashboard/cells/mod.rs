@@ -80,7 +80,7 @@ impl Hit {
     }
 }
 
-/// Draws a screen and returns its clickable regions, topmost last.
+/// Draws a screen and returns its clickable regions, ordered from back to front.
 pub fn draw(screen: &Screen, theme: &Theme, buffer: &mut Buffer) -> Vec<Hit> {
     let area = buffer.area;
     buffer.set_style(area, theme.ground());
@@ -349,7 +349,7 @@ impl ScreenRenderer<'_> {
         }
     }
 
-    /// Draws the title of a single panel in a rule, omitting text that repeats the headline.
+    /// Draws a single panel's title within a horizontal line, omitting any text that repeats the headline.
     fn draw_title_rule(&mut self, area: Rect, panel: &Panel) {
         let mut title = panel.title.clone();
         title.0.retain(|span| span.text != self.screen.headline.says);

@@ -59,7 +59,7 @@ pub(super) fn layout_page(page: &Page, layout: LayoutOptions) -> Vec<StyledLine>
                 );
             }
             Block::Chain(links) => {
-                // Omit the time column if no link has a time.
+                // Omit the time column if no entry in the causal chain has a timestamp.
                 let widest = links.iter().map(|link| width(&link.at)).max().unwrap_or(0);
                 let column = if widest == 0 { 0 } else { widest + 2 };
                 for (line, link) in links.iter().enumerate() {

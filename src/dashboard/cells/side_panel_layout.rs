@@ -60,8 +60,8 @@ pub(super) fn split_off_spare_area(
     }
 }
 
-/// The area beside the narrower lines that scroll below a wide diagram, excluding the column of scroll
-/// indicators.
+/// Returns the unused area to the side of the narrow, scrollable lines below a wide diagram. The scroll
+/// indicator column is excluded.
 pub(super) fn spare_area_below_diagram(
     page: &Page,
     layout: LayoutOptions,
@@ -107,7 +107,8 @@ fn split_around_content(lines: &[StyledLine], area: Rect) -> (Rect, Option<Rect>
 }
 
 impl ScreenRenderer<'_> {
-    /// Draws as many pages as fit, each with a title rule, in the space left by the previous one.
+    /// Draws as many extra pages as fit. Each page has a title line and is placed in the space left by the
+    /// previous page.
     pub(super) fn draw_spare_pages(&mut self, pages: &[Arc<Page>], area: Rect) {
         let Some((first, others)) = pages.split_first() else { return };
         let lines_in = |area: Rect| {

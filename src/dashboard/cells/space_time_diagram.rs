@@ -134,7 +134,7 @@ fn arrow_line(arrow: &LaneArrow, grid: &Grid, layout: LayoutOptions) -> StyledLi
     };
     let mut row = StyledLine::default();
     row.push(Role::Faint, format!("{:>width$} ", arrow.at, width = TIME_WIDTH - 1));
-    // The order is time, lanes, label.
+    // Each row shows the timestamp first, then the lanes, and finally the label.
     let (before, middle, after) = if low == high {
         (TIME_WIDTH..low, low..low + 1, low + 1..grid.end)
     } else {
@@ -161,7 +161,7 @@ mod tests {
     use crate::dashboard::page_model::SizeTier;
 
     #[test]
-    fn arrows_connect_lanes_and_lost_ones_end_in_a_cross() {
+    fn renders_delivered_and_lost_messages_as_arrows_between_lanes() {
         let arrow = |from, to, lost| LaneArrow {
             target: None,
             at: "1,000 s".to_owned(),

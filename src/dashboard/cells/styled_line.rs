@@ -9,7 +9,7 @@ use crate::dashboard::selectable_lines::LineSelection;
 pub(super) struct StyledSpan {
     pub(super) text: String,
     pub(super) role: Role,
-    /// The selection target of this span alone.
+    /// The item that is selected through this span, as opposed to the whole line.
     pub(super) selection: Option<LineSelection>,
 }
 
@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn long_name_wraps_at_a_separator_and_stays_with_its_icon() {
+    fn long_name_wraps_at_hyphen_and_keeps_icon_on_first_line() {
         let wrapped = |text: &str, max_width| -> Vec<String> {
             wrap(&Text::plain(text), max_width).iter().map(Text::letters).collect()
         };

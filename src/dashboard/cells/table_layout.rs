@@ -37,7 +37,7 @@ pub(super) fn table_lines(number: usize, table: &Table, layout: LayoutOptions) -
     out
 }
 
-/// The warning or error role of the row's object, if any.
+/// Returns the warning or error style for a row if its object has a problem.
 fn problem_role(row: &PageRow) -> Option<Role> {
     let is_object = matches!(row.target, Some(Target::Object(..)));
     let mut roles = row.cells.iter().flat_map(|cell| &cell.0).map(|span| span.role);

@@ -1,8 +1,8 @@
 //! The timeline strip: an axis with marks, and a line of labels.
 //!
-//! A mark beyond the simulated part of the run has an icon but no label. The learner can navigate to it, but
-//! the label would reveal the answer to a prediction. Conditional bookmarks appear only once their condition
-//! is true.
+//! A marker beyond the simulated part of the run has an icon but no label. The learner can navigate to the
+//! marker, but its label would reveal the answer to a prediction. Conditional bookmarks appear only after
+//! their condition becomes true.
 
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::{TimelineMark, TimelineStrip};
@@ -76,7 +76,8 @@ fn axis_line(strip: &TimelineStrip, ascii: bool, track: AxisRange, tail: &str) -
 #[derive(Clone, Copy, Debug)]
 struct MarkLabel<'a> {
     column: usize,
-    /// The column after the previous mark. A label that started earlier would seem to belong to that mark.
+    /// The first column after the previous marker. If the label started any earlier, it would appear to
+    /// belong to that marker.
     min_start: usize,
     /// The width allocated to the label.
     length: usize,
@@ -85,7 +86,7 @@ struct MarkLabel<'a> {
 
 /// The number of columns between two labels.
 const GAP: usize = 2;
-/// A longer label is extended only if no other label needs the space.
+/// The preferred maximum width of a label. A label may exceed it only if no other label needs the space.
 const PREFERRED_LABEL_WIDTH: usize = 28;
 
 /// Places as many labels as fit, starting nearest to the cursor. A label that does not fit is omitted.
@@ -93,9 +94,9 @@ pub(super) fn label_line(strip: &TimelineStrip, track: AxisRange) -> StyledLine 
     let reached_marks = strip.marks.iter().filter(|mark| mark.at <= strip.known);
     let mut order: Vec<&TimelineMark> = reached_marks.collect();
     let distance = |mark: &&TimelineMark| mark.at.as_nanos().abs_diff(strip.now.as_nanos());
-    // At equal times prefer the bookmark, whose name is shorter.
+    // If two markers have the same time, prefer the bookmark, because its name is shorter.
     order.sort_by_key(|mark| (distance(mark), mark.kind == MarkKind::Step));
-    // Except at the cursor, long labels must not displace short ones.
+    // Long labels must not take space from short ones, except for the label at the cursor.
     if let Some((_, others)) = order.split_first_mut() {
         others.sort_by_key(|mark| width(&mark.name) > PREFERRED_LABEL_WIDTH);
     }
@@ -210,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn long_label_is_truncated_only_to_fit_another() {
+    fn long_label_is_truncated_only_when_it_would_overlap_the_next_label() {
         let long_name = "ihlal: n1, n2 ve n3 bir dakika içinde hazırdır";
         let mark = |secs, name: &str| TimelineMark {
             at: SimTime::from_secs(secs),
@@ -231,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn labels_shift_before_being_truncated() {
+    fn adjacent_labels_are_shifted_to_avoid_truncation() {
         let mark = |secs, name: &str| TimelineMark {
             at: SimTime::from_secs(secs),
             kind: MarkKind::Bookmark,

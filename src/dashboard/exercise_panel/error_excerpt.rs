@@ -33,7 +33,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn long_line_quotes_the_error_span_instead_of_carets() {
+    fn excerpt_replaces_caret_underline_with_quoted_text_on_long_lines() {
         let render = |tail: &str| -> Vec<String> {
             let error = format!("7 | do: stop(1){tail}\n  |     ^^^^ unknown");
             error_lines(&error).iter().map(Text::letters).collect()

@@ -53,7 +53,7 @@ fn with_lesson_at(
 }
 
 #[test]
-fn future_passages_are_hidden_behind_a_prediction() {
+fn lesson_panel_hides_upcoming_passages_until_prediction_is_answered() {
     let none = OrderedMap::new();
     with_lesson_at(50, &none, |panel| {
         assert_eq!(panel.question(), None, "nothing has happened");
@@ -78,7 +78,7 @@ fn future_passages_are_hidden_behind_a_prediction() {
 }
 
 #[test]
-fn branch_shows_its_times_beside_the_original_ones() {
+fn lesson_panel_shows_both_branch_and_original_event_times() {
     with_lesson_at(140, &OrderedMap::new(), |panel| {
         let current = [
             make_marker(60, "çökme"),
@@ -95,7 +95,7 @@ fn branch_shows_its_times_beside_the_original_ones() {
 }
 
 #[test]
-fn current_passage_is_highlighted_and_links_to_its_time() {
+fn lesson_panel_highlights_passage_for_current_simulation_time() {
     for (now, expected) in [(0, None), (61, Some(60)), (200, Some(108))] {
         with_lesson_at(now, &OrderedMap::new(), |panel| {
             let page = panel.page();
@@ -108,7 +108,7 @@ fn current_passage_is_highlighted_and_links_to_its_time() {
 }
 
 #[test]
-fn notes_are_reflowed_and_hidden_until_the_run_is_seen() {
+fn notes_page_shows_only_first_paragraph_unless_show_all_is_set() {
     let words = MessageFormatter { lang: Lang::Tr, keys: &Keymap::default() };
     let notes = "bir\n iki\n\n * üç\n * dört";
     let lines = |show_all: bool| -> Vec<String> {

@@ -18,7 +18,7 @@ pub struct AdministratorView {
 pub struct MachineKnowledge {
     /// The state at the last check, such as `4/4`.
     pub saw: String,
-    /// Whether that state is out of date.
+    /// Whether the administrator's last known state of the machine is out of date.
     pub is_wrong: bool,
     /// The formatted time since the last check.
     pub ago: String,

@@ -31,15 +31,15 @@ pub struct BranchComparison {
 pub struct BranchOutcome {
     /// The name of the branch.
     pub name: String,
-    /// A short note on how it differs from the other branch.
+    /// A short description of how this branch differs from the other one.
     pub note: String,
     /// The workloads that lacked pods in either branch, in the same order for both.
     pub rows: Vec<WorkloadAvailability>,
-    /// Answered and lost requests per second.
+    /// The number of successful and lost requests in each second.
     pub seconds: Vec<ResponseCounts>,
     /// The number of lost requests.
     pub lost: u64,
-    /// Events that the other branch lacks or has at a different time.
+    /// Events that did not occur in the other branch, or that occurred there at a different time.
     pub marks: Vec<(SimTime, String)>,
 }
 
@@ -73,7 +73,7 @@ impl AvailabilityGap {
 }
 
 impl WorkloadAvailability {
-    /// The total time with too few pods.
+    /// Returns the total time during which the workload had fewer working pods than desired.
     pub fn long(&self, end: SimTime) -> Span {
         self.gaps.iter().fold(Span::ZERO, |sum, gap| sum + gap.long(end))
     }

@@ -1,6 +1,7 @@
 //! The model of a chart: plots over a common time axis, and an autoscaler's formula.
 //!
-//! The model has no cells, colours or data after the current time. Values are in thousandths of their unit.
+//! The model contains no layout or colour information, and no data beyond the current time. Values are stored
+//! in thousandths of their unit.
 
 use crate::dashboard::page_model::Target;
 use crate::kernel::{SimTime, Span};
@@ -25,7 +26,8 @@ pub struct MetricsChart {
     pub formula: Option<Formula>,
     /// The selectable autoscalers.
     pub choices: Vec<AutoscalerChoice>,
-    /// The target and name of the pod that the autoscaler added last, unless it has scaled down since.
+    /// The selection target and name of the pod that the autoscaler added most recently. `None` if the
+    /// autoscaler has scaled down since then.
     pub new_pod: Option<(Target, String)>,
 }
 
@@ -42,7 +44,7 @@ pub struct AutoscalerChoice {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PlotKind {
-    /// Requests that are sent or answered.
+    /// A plot of the requests that are sent or that receive a response.
     Requests,
     Losses,
     /// A metric, with a reference line at its target.
@@ -162,7 +164,8 @@ impl Plot {
         self.actual.peak().max(self.desired.as_ref().map_or(0, StepCurve::peak))
     }
 
-    /// A round number that covers the curves and the reference line.
+    /// Returns the maximum of the value axis, which is a round number large enough to include the curves and
+    /// the reference line.
     pub fn axis_max(&self) -> u64 {
         let max = self.peak().max(self.rule.as_ref().map_or(0, |(value, _)| *value)).max(1_000);
         if self.subject == PlotKind::Pods {
@@ -233,7 +236,7 @@ impl MetricsChart {
         targets
     }
 
-    /// The item that "why?" explains when nothing is selected.
+    /// Returns the item that the "why?" command explains when nothing is selected.
     pub(super) fn default_target(&self) -> Option<&Target> {
         let current =
             || self.choices.iter().find(|choice| choice.shown).map(|choice| &choice.target);

@@ -83,6 +83,6 @@ pub struct Degradation {
     pub target: Target,
     /// A short label for the status band.
     pub word: String,
-    /// One sentence for the problem and one for its effect.
+    /// Two sentences: the first describes the problem, and the second describes its effect.
     pub said: (String, String),
 }

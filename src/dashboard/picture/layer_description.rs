@@ -81,7 +81,8 @@ fn describe_tile<'a>(tile: &Tile, path: &str, lang: Lang) -> LayerSentence<'a> {
         WireState::Closed => W::Closed.text(lang),
         WireState::Missing => W::Unlinked.text(lang),
     };
-    // No target, because the pod is already selectable in its machine's description.
+    // This sentence has no selection target, because the pod can already be selected in the description of
+    // its machine.
     (None, join_parts([path, &tile.note, link]))
 }
 

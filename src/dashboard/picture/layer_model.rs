@@ -44,7 +44,7 @@ impl LayerKind {
         }
     }
 
-    /// The target that the map opens to select this layer manually.
+    /// Returns the navigation target that is opened when the user selects this map layer manually.
     pub fn target(self) -> Target {
         Target::Named(format!("layer/{self:?}"))
     }
@@ -55,9 +55,9 @@ impl LayerKind {
 pub enum Layer {
     #[default]
     Machines,
-    /// The Kubernetes components around the machines.
+    /// Shows the Kubernetes components together with the machines.
     Components(Box<Components>),
-    /// Objects and their connections, instead of the machines.
+    /// Shows API objects and their connections instead of the machines.
     Chains(Chains),
 }
 
@@ -81,7 +81,7 @@ pub enum ElementState {
     Idle,
     /// Starting up.
     Starting,
-    /// Working with problems.
+    /// The element is working, but is degraded.
     Degraded,
     /// Failing or missing.
     Broken,
@@ -89,13 +89,13 @@ pub enum ElementState {
     Lost,
 }
 
-/// The chains of one layer.
+/// The objects shown in one map layer, each with its connections.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Chains {
     pub subject: LayerKind,
-    /// The chains, sorted by name.
+    /// The objects and their connections, sorted by object name.
     pub all: Vec<Chain>,
-    /// The number of chains omitted.
+    /// The number of objects that are omitted from the layer.
     pub hidden: usize,
     /// The layer's status for each node, such as the state of its kube-proxy rules.
     pub nodes: Vec<Tile>,
@@ -104,7 +104,7 @@ pub struct Chains {
 /// An object with its incoming and outgoing connections.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Chain {
-    /// The clients of a Service, or the pods of a volume.
+    /// The clients that call a Service, or the pods that mount a volume.
     pub sources: Vec<Tile>,
     pub card: Card,
     /// The endpoints of a Service, or the pods that use a configuration.
@@ -155,17 +155,17 @@ pub struct Tile {
     /// A short location or status.
     pub note: String,
     pub state: ElementState,
-    /// The connection to the chain's object.
+    /// The state of the connection between this pod or client and the central object.
     pub link: WireState,
 }
 
-/// The connection between a tile and its card.
+/// The state of the connection between a pod or client and the object that it is linked to in the diagram.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum WireState {
-    /// Requests or values flow.
+    /// The connection is active and carries requests or configuration values.
     #[default]
     Open,
-    /// Connected, but nothing flows.
+    /// The connection exists but carries no requests or values.
     Closed,
     /// Not connected.
     Missing,
@@ -183,7 +183,7 @@ pub struct Components {
     pub startup: Option<PodStartup>,
 }
 
-/// A pod's progress from manifest to endpoint.
+/// The progress of a pod's startup, from applying its manifest to becoming a Service endpoint.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PodStartup {
     /// The pod's name, or the workload's name until the pod exists.

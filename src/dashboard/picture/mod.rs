@@ -89,7 +89,7 @@ pub enum Picture {
 pub struct Headline {
     /// A one-sentence summary.
     pub says: String,
-    /// Further detail. A narrow screen drops whole clauses.
+    /// Additional detail for the headline. On a narrow screen, it is shortened by omitting whole clauses.
     pub more: String,
     /// The effect of the last step.
     pub step: String,
@@ -114,7 +114,8 @@ pub struct ClusterPicture {
     pub loss: Option<Target>,
     /// The machines by zone, sorted by name. A node's position never changes.
     pub zones: Vec<ZoneView>,
-    /// Unscheduled pods, unschedulable and oldest first. A long list is truncated.
+    /// The pods that have not been scheduled, with unschedulable and older pods listed first. A long list is
+    /// truncated.
     pub waiting: Vec<PendingPodView>,
     /// The number of unscheduled pods.
     pub queue: usize,
@@ -139,7 +140,7 @@ pub struct ClusterPicture {
     pub countdowns: Vec<Countdown>,
     #[doc(hidden)]
     pub layer: Layer,
-    /// Answered and lost requests for each second so far.
+    /// The number of successful and lost requests in each second of the run so far.
     pub seconds: Vec<ResponseCounts>,
     /// Recent events, newest last.
     pub log: Vec<RecentEvent>,
@@ -230,7 +231,7 @@ pub struct NodeView {
     pub answers: ResponseCounts,
 }
 
-/// Heartbeats are sent every ten seconds, so an older one is overdue.
+/// The age after which a heartbeat is considered overdue. Heartbeats are normally sent every ten seconds.
 pub const HEARTBEAT_OVERDUE_AFTER: Span = Span::secs(11);
 
 impl NodeView {
@@ -299,7 +300,8 @@ impl Picture {
         }
     }
 
-    /// The item that "why?" explains when nothing is selected: the latest change, or else the worst problem.
+    /// Returns the item that the "why?" command explains when nothing is selected. This is the most recent
+    /// change or, if there is none, the most severe problem.
     pub fn focus(&self) -> Option<&Target> {
         if let Picture::Chart(chart) = self {
             return chart.default_target();
@@ -368,8 +370,8 @@ impl ClusterPicture {
             .or_else(|| self.notable_activity())
     }
 
-    /// The headline's subject when nothing is broken: lost requests, a degradation, a missing leader, or a
-    /// starting or terminating pod.
+    /// Returns the item that the headline describes when nothing has failed. This can be lost requests, a
+    /// degraded control plane, a missing leader, or a pod that is starting or terminating.
     fn notable_activity(&self) -> Option<&Target> {
         let strain = self.strains.first().map(|strain| &strain.target);
         let last = self.log.last().filter(|_| !self.idle.is_empty()).map(|entry| &entry.target);

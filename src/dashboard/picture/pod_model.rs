@@ -10,15 +10,15 @@ use crate::kernel::Span;
 pub enum PodDisplayState {
     /// Running normally.
     Works,
-    /// Starting, with its progress in thousandths.
+    /// The pod is starting. The value is its startup progress in thousandths.
     Starts(u64),
-    /// Saturated, so requests are queueing.
+    /// The pod is overloaded, so requests are being queued.
     Full,
     /// Failing. The pod's `word` gives the reason.
     Broken,
     /// Terminating.
     Ends,
-    /// Lost with its machine.
+    /// The pod was lost because its machine went down.
     Gone,
 }
 
@@ -74,7 +74,7 @@ pub struct PendingPodView {
 /// A workload whose pod creations are rejected by the API server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReplicaShortage {
-    /// The rejection, or the workload object if no rejection was recorded.
+    /// The rejected pod creation request, or the workload object if no rejection was recorded.
     pub target: Target,
     /// The name of the workload.
     pub name: String,

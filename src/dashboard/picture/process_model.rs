@@ -13,9 +13,11 @@ pub struct ProcessView {
     /// The machine that runs the process, or an empty string if it is outside the cluster.
     pub machine: Str,
     pub is_running: bool,
-    /// When the process's last message reached the API server (for a runtime, the kubelet), if recent.
+    /// The time when this process's last message reached the API server, if it was recent. For a container
+    /// runtime, the recipient is the kubelet.
     pub sent: Option<SimTime>,
-    /// When the process last received a message from that peer, if recent.
+    /// The time when this process last received a message from the API server, if it was recent. For a
+    /// container runtime, the sender is the kubelet.
     pub received: Option<SimTime>,
 }
 

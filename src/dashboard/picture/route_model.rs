@@ -19,6 +19,7 @@ pub struct ClientRoute {
     pub state: ElementState,
     /// The number of requests lost since the start of the run.
     pub lost: u64,
-    /// Whether the client only views pages while another sends orders through the same first Service.
+    /// Whether this client only views pages, while another client places orders through the same entry
+    /// Service.
     pub views_pages: bool,
 }

@@ -198,7 +198,8 @@ pub(super) fn explain_call(cx: &ViewContext<'_>, id: EventId) -> Option<Page> {
     Some(Page { title: title(cx, note), blocks })
 }
 
-/// The server's error response, plus any details that it did not return.
+/// Returns the error message for a rejected request, followed by any details of the denial that the API
+/// server did not send to the client.
 fn rejection_details(note: &CallNote) -> Vec<(W, Text)> {
     let message =
         note.refused.iter().map(|(_, message)| (W::Said, Text::new(Role::Bad, message.as_str())));
@@ -242,7 +243,7 @@ fn denial_details(denial: &Denial) -> Vec<(W, Text)> {
         pairs.push((W::Searched, Text::plain(denial.rules.len().to_string())));
         pairs.push((W::Enough, Text::plain(denial.enough.as_str())));
     }
-    // The rules for the same resource best show what is missing.
+    // Rules that apply to the same resource are the most useful for showing which permission is missing.
     let resource = format!("\"{}", denial.object.0.plural());
     for (source, rule) in denial.rules.iter().filter(|(_, rule)| rule.contains(&resource)) {
         pairs.push((W::Rule, Text::plain(rule.as_str()).and(Role::Faint, format!("  {source}"))));
@@ -326,16 +327,16 @@ pub(super) fn is_read_only(note: &CallNote) -> bool {
     matches!(note.verb, "get" | "list" | "watch")
 }
 
-/// Whether the call was answered without reaching etcd.
+/// Whether the API server handled the request without contacting etcd.
 pub(super) fn is_from_cache(note: &CallNote) -> bool {
     last_recorded_stage(note) < CallStage::Storage
 }
 
 /// The stage that rejected a call.
 ///
-/// The note omits stages that took no time, and an etcd result (not found, already exists, version conflict)
-/// can send a call back to an earlier stage. So the status reason decides when the last recorded stage is
-/// ambiguous.
+/// The request log omits stages that took no time, and an etcd result (not found, already exists or version
+/// conflict) can return a request to an earlier stage. If the last recorded stage is ambiguous, the status
+/// reason determines the stage.
 pub(super) fn rejected_at(note: &CallNote, reason: StatusReason) -> CallStage {
     let last = last_recorded_stage(note);
     if note.admitted.iter().any(|plugin| plugin.refused) {

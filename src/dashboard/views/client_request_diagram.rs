@@ -86,7 +86,8 @@ pub(super) fn request_diagram(cx: &ViewContext<'_>, trace: &RequestPath) -> Diag
     let client =
         FlowStage::new(W::Client.text(lang), StageOutcome::Plain, client_name(lang, &end.client));
     let mut stations = vec![client.and(&number_format::format_timestamp(lang, trace.at))];
-    // A DNS or policy failure belongs to no Service, so show the individual stages.
+    // A DNS or network policy failure is not caused by any Service, so show the individual stages of the
+    // request.
     let is_of_service = matches!(
         failed_stage(trace),
         None | Some(ClientRequestStage::Rule | ClientRequestStage::Pod)
@@ -108,7 +109,7 @@ pub(super) fn request_diagram(cx: &ViewContext<'_>, trace: &RequestPath) -> Diag
     Diagram { target: None, says: summarize_request(cx, trace), stations }
 }
 
-/// One box for each Service on the path.
+/// Builds one diagram box for each Service that the request passed through.
 fn service_stages(cx: &ViewContext<'_>, trace: &RequestPath) -> Vec<FlowStage> {
     let (lang, services) = (cx.lang, traffic_state::visited_services(trace));
     let stations = services.iter().enumerate().map(|(index, service)| {
@@ -140,7 +141,7 @@ fn has_no_ready_pods(cx: &ViewContext<'_>, trace: &RequestPath) -> bool {
         && model.ready_endpoints(service) == 0
 }
 
-/// The stages of the last hop, preceded by the calling Service.
+/// Builds the diagram stages for the request's last hop, starting with the Service that made the call.
 fn last_hop_stages(cx: &ViewContext<'_>, trace: &RequestPath) -> Vec<FlowStage> {
     let lang = cx.lang;
     let mut stations = Vec::new();

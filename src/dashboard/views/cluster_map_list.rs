@@ -232,7 +232,7 @@ fn node_notes(cx: &ViewContext<'_>, node: &Node, host: &Host) -> Vec<Text> {
     notes
 }
 
-/// Actual faults, which Kubernetes may not have detected yet.
+/// Describes the faults on a machine, including those that Kubernetes has not detected yet.
 fn fault_notes(cx: &ViewContext<'_>, host: &Host) -> Vec<Text> {
     let sim = cx.run.sim();
     let directory = &cx.seen.directory;

@@ -13,7 +13,8 @@ use super::shared_helpers::{column, fact_summary};
 
 /// Builds the page of `differences`, with the sides labelled `left` and `right`.
 ///
-/// `cx` belongs to the right side, and the causes come from its facts.
+/// `cx` is the context for the right side of the comparison. The causes of the differences are looked up in
+/// its recorded history.
 pub fn compare_page(
     cx: &ViewContext<'_>,
     (left, right): (&str, &str),
@@ -112,7 +113,7 @@ fn changed_section(cx: &ViewContext<'_>, diffs: &[&ObjectDifference]) -> Vec<Blo
     blocks
 }
 
-/// A one-row table without a header.
+/// Renders a changed object as a table with one row and no header.
 fn changed_object_row(cx: &ViewContext<'_>, diff: &ObjectDifference) -> Block {
     let name = fact_sentence::object_name(diff.kind, &diff.key);
     let row = PageRow {

@@ -25,7 +25,7 @@ pub(super) const VIEW: View =
         .with_selection_highlight()
         .requiring_kubernetes();
 
-/// The prefix that precedes the controller's name in a row's selection target.
+/// The prefix of the link target that identifies a controller's row. The controller's name follows it.
 const TARGET_PREFIX: &str = "controller:";
 /// The number of keys listed for each queue state.
 const MAX_KEYS: usize = 50;
@@ -38,7 +38,8 @@ fn active_manager(cx: &ViewContext<'_>) -> Option<(Str, u32)> {
     Some((cx.seen.directory.name(slot), number))
 }
 
-/// The controllers of the leading manager, with up to `max` keys for each queue state.
+/// Lists the controllers of the active controller manager, with up to `max` work queue keys for each queue
+/// state.
 fn list_controllers(cx: &ViewContext<'_>, max: usize) -> Vec<ControllerSnapshot> {
     let Some((_, number)) = active_manager(cx) else { return Vec::new() };
     let world = cx.run.sim().world();
@@ -78,7 +79,7 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
     ];
     let mut visible = list_controllers(cx, 1);
     visible.retain(|controller| cx.filter.lets_through(controller.name));
-    // List controllers that have never synced last.
+    // Put the controllers that have never synced at the end of the list.
     visible.sort_by_key(|controller| controller.queue.last.is_none());
     // Highlight a failing controller, or else the busiest, or else the most recently active.
     let now = visible.iter().max_by_key(|controller| {

@@ -26,9 +26,10 @@ pub(super) const VIEW: View = View::new("etcd", None, (words::NAME, words::HINT)
 /// Source: kubernetes/apiserver:pkg/server/options/etcd.go, `DefaultEtcdPathPrefix`.
 const REGISTRY_PREFIX: &str = "/registry";
 const SECRETS_PREFIX: &str = "/registry/secrets";
-/// The keys per cell of a folder's bar, and the maximum number of cells.
+/// The scale of the bar that shows a folder's size: the number of keys that one cell represents, and the
+/// maximum number of cells.
 const BAR_SCALE: (usize, usize) = (5, 20);
-/// The prefix that precedes the key path in a row's selection target.
+/// The prefix of the link target that identifies an etcd key's row. The key path follows it.
 const TARGET_PREFIX: &str = "key:";
 /// The maximum number of lines on a page. The user can open a folder or set a filter to find other keys.
 const MAX_LINES: usize = 200;
@@ -50,7 +51,7 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
     folder_page(cx, if cx.run.plan().is_etcd_alone() { load_prefix } else { REGISTRY_PREFIX })
 }
 
-/// The page of a folder or a key.
+/// Builds the detail page for an etcd key or a folder of keys.
 fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
     let Target::Named(name) = target else { return None };
     Some(folder_page(cx, name.strip_prefix(TARGET_PREFIX)?))
@@ -94,7 +95,7 @@ fn may_contain_secrets(path: &str) -> bool {
 
 /// The tree-drawing prefix of each line.
 fn tree_prefixes(lines: &[KeyTreeLine<'_>]) -> Vec<String> {
-    // Scanning upward, tracks the depths that have a later sibling.
+    // While scanning from the last line to the first, track which tree depths have a sibling further down.
     let mut follows: Vec<bool> = Vec::new();
     let branch = |line: &KeyTreeLine<'_>| {
         follows.resize(line.depth + 1, false);
@@ -110,7 +111,8 @@ fn tree_prefixes(lines: &[KeyTreeLine<'_>]) -> Vec<String> {
     prefixes
 }
 
-/// Lists the collapsed subfolders and the first of the folder's own keys.
+/// Builds the rows for a large folder: its collapsed subfolders and the first few keys that it directly
+/// contains.
 fn large_folder_rows(cx: &ViewContext<'_>, folders: &PrefixCounts, path: &str) -> Vec<PageRow> {
     let matches = |name: &str| cx.filter.lets_through(name);
     let subfolders = folders.inside(path).into_iter().filter(|(name, _)| matches(name));
@@ -218,7 +220,7 @@ fn collapsed_folder_cells(
     vec![name, number_text(newest), Text::default(), keys]
 }
 
-/// The start of a value, and whether it is encrypted.
+/// Formats a preview that shows the beginning of an etcd value and whether the value is encrypted.
 fn value_preview(cx: &ViewContext<'_>, pair: &KeyValue) -> Text {
     let sign = usize::from(pair.value.seal().is_some()) * 10;
     let max = value_preview_width(cx.tier).saturating_sub(sign);
@@ -258,7 +260,7 @@ fn key_detail_page(cx: &ViewContext<'_>, pair: &KeyValue) -> Page {
     }
 }
 
-/// The path of a value from the API server to the disk.
+/// Builds a diagram that shows how a value travels from the API server to the disk.
 fn storage_diagram(cx: &ViewContext<'_>, pair: &KeyValue) -> Diagram {
     let lang = cx.lang;
     let station = |name: StorageFlowText, passing, label: StorageFlowText| {

@@ -1,4 +1,5 @@
-//! The event log view (Olay): facts up to the cursor, newest last, and the detail page of a fact.
+//! The event log view (Olay). It lists the events recorded up to the playback position, newest last, and has
+//! a detail page for each event.
 
 use crate::dashboard::notable_facts::{is_notable, is_unchanged};
 use crate::dashboard::page_model::{
@@ -25,7 +26,7 @@ use super::{View, why};
 
 /// The maximum number of rows in the event log. To see older rows, the user rewinds the simulation.
 const MAX_ROWS: usize = 500;
-/// Limits how many collapsed lines are scanned.
+/// The maximum number of hidden lines about system objects to scan when building the event log.
 const MAX_COLLAPSED_LINES: usize = 2_000;
 const MAX_LOSS_GROUPS: usize = 12;
 
@@ -95,7 +96,7 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
     Page { title: Text::default(), blocks }
 }
 
-/// Whether a fact is about a system object and is not notable.
+/// Whether a recorded event is routine activity of a system object.
 fn is_routine_system_fact(cx: &ViewContext<'_>, fact: &Fact) -> bool {
     let entries = fact_fields(fact, cx);
     let object = entries.first().and_then(|entry| entry.object.as_ref());
@@ -110,7 +111,7 @@ struct LossGroup<'f> {
     last: SimTime,
 }
 
-/// Adds the fact to `streak` if it is a lost request. Facts are passed newest first.
+/// Adds a recorded event to `streak` if it reports a lost request. The caller passes the newest event first.
 fn count_loss<'f>(streak: &mut Vec<LossGroup<'f>>, first: (FactId, &'f Fact)) -> bool {
     let FactKind::Noted(Note::Request(request)) = &first.1.what else { return false };
     let group_key = |note: &'f RequestNote| (note.lost, &note.client, &note.beyond, &note.pod);
@@ -125,7 +126,8 @@ fn count_loss<'f>(streak: &mut Vec<LossGroup<'f>>, first: (FactId, &'f Fact)) ->
     true
 }
 
-/// Returns one row per group, newest first, linked to the group's first loss.
+/// Returns one row for each group of lost requests, newest first. Each row links to the first request in its
+/// group.
 fn drain_loss_rows(cx: &ViewContext<'_>, streak: &mut Vec<LossGroup<'_>>) -> Vec<PageRow> {
     streak.sort_by_key(|group| std::cmp::Reverse(group.first.0));
     let line = |LossGroup { first: (id, fact), count, last, .. }| {
@@ -144,7 +146,7 @@ fn drain_loss_rows(cx: &ViewContext<'_>, streak: &mut Vec<LossGroup<'_>>) -> Vec
     streak.drain(..).filter_map(line).collect()
 }
 
-/// The rows of a fact that match the filter.
+/// Builds the log rows for a recorded event, keeping only those that match the filter.
 fn fact_rows(cx: &ViewContext<'_>, id: FactId, fact: &Fact) -> Vec<PageRow> {
     let entries = fact_fields(fact, cx);
     let lines = entries.iter().filter(|entry| !is_unchanged(entry)).filter_map(|entry| {

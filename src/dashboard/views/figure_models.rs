@@ -28,7 +28,7 @@ pub fn chart_model(cx: &ViewContext<'_>) -> MetricsChart {
     autoscaler_chart::build_autoscaler_chart(cx).unwrap_or_else(|| time_series::build_chart(cx))
 }
 
-/// The deliveries in the last `span`, newest first.
+/// Returns the messages delivered within the last `span` of simulated time, newest first.
 fn recent_deliveries<'s>(
     cx: &ViewContext<'s>,
     span: Span,
@@ -65,7 +65,8 @@ pub fn last_user_call<'s>(cx: &ViewContext<'s>) -> Option<(&'s LoggedCall, Diagr
     Some((call, api_call_diagram::call_diagram(cx, &call.note)))
 }
 
-/// Returns every process with its messages in the last `span`.
+/// Returns every process, together with the messages that it exchanged within the last `span` of simulated
+/// time.
 pub fn collect_processes(cx: &ViewContext<'_>, span: Span) -> Vec<ProcessView> {
     let (sim, directory) = (cx.run.sim(), &cx.seen.directory);
     let deliveries: Vec<&Delivery> =

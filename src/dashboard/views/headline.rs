@@ -54,8 +54,8 @@ impl View {
     }
 }
 
-/// Describes the first etcd property or Kubernetes guarantee violated in the last second, which no picture
-/// shows.
+/// Describes the first etcd property or Kubernetes guarantee that was violated in the last second. Such
+/// violations do not appear in any diagram.
 fn recent_violation_text(cx: &ViewContext<'_>) -> Option<String> {
     if cx.inside.is_some() || cx.asks {
         return None;
@@ -100,7 +100,7 @@ pub(crate) fn headline_for_page(page: &Page) -> Headline {
     }
 }
 
-/// Names the root cause and the effect of a causal chain.
+/// Builds a headline that states the root cause and the effect of a causal chain.
 pub(crate) fn headline_for_causal_chain(cx: &ViewContext<'_>, page: &Page) -> Headline {
     let lang = cx.lang;
     match page.blocks.first() {

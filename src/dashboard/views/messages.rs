@@ -19,7 +19,8 @@ use super::{View, object_story, why};
 
 /// The maximum number of messages in the diagram.
 const MESSAGES_MAX: usize = 60;
-/// The weight of a lost message when ranking lanes. Losses are the most interesting messages.
+/// The weight given to a lost message when choosing which processes the diagram shows. Lost messages matter
+/// most to the user.
 const LOST_WEIGHT: usize = 3;
 const CAUSES_MAX: usize = 10;
 const CONSEQUENCES_MAX: usize = 40;
@@ -122,8 +123,8 @@ fn busiest_lanes(cx: &ViewContext<'_>) -> Vec<Slot> {
     lanes
 }
 
-/// The latest deliveries on these lanes, oldest first, and the number of messages on other lanes in that
-/// period.
+/// Returns the latest messages of the displayed processes, oldest first, and the number of other processes'
+/// messages in the same period.
 fn visible_deliveries<'a>(cx: &ViewContext<'a>, lanes: &[Slot]) -> (Vec<&'a Delivery>, usize) {
     let (mut window, mut messages, mut hidden) = (Vec::new(), 0, 0);
     for delivery in cx.seen.tape.deliveries().rev() {
@@ -200,7 +201,8 @@ fn build_arrows(cx: &ViewContext<'_>, lanes: &[Slot], window: &[&Delivery]) -> V
     };
     let lane_index = |slot: Slot| lanes.iter().position(|lane| *lane == slot).unwrap_or(0);
     let mut arrows: Vec<LaneArrow> = Vec::new();
-    // For each lane, the arrow index and size of its current group of timers.
+    // For each diagram lane, track the arrow that represents the current group of timers and the number of
+    // timers in that group.
     let mut timer_groups: OrderedMap<usize, (usize, u64)> = OrderedMap::new();
     for delivery in window {
         let (from, to) = (lane_index(delivery.from), lane_index(delivery.to));
@@ -247,7 +249,7 @@ fn format_latency(cx: &ViewContext<'_>, by_id: &DeliveryIndex<'_>, delivery: &De
     number_format::format_span(cx.lang, span)
 }
 
-/// Returns a delivery together with its causes and effects.
+/// Returns a delivered message, together with the messages that caused it and those that it caused.
 fn causally_related_deliveries(
     cx: &ViewContext<'_>,
     by_id: &DeliveryIndex<'_>,

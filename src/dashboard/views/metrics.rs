@@ -34,7 +34,8 @@ pub(super) const VIEW: View =
 
 const LIST_PAGE: &str = "figures";
 
-/// Whether a scenario only shows an autoscaler following load. Such a scenario opens with the chart.
+/// Whether the scenario only demonstrates an autoscaler responding to load. The dashboard initially shows the
+/// chart for such a scenario.
 pub(crate) fn is_autoscaling_scenario(plan: &Plan) -> bool {
     plan.objects.iter().any(|object| object.kind() == Kind::HorizontalPodAutoscaler)
         && !plan.traffic.is_empty()

@@ -26,7 +26,8 @@ use super::shared_helpers::{
 };
 use super::{View, traffic_state};
 
-/// With more Services than this, only the opened one shows its endpoints and rules.
+/// The maximum number of Services whose endpoints and rules are all shown. If there are more, only the
+/// Service that the user opens is expanded.
 const EXPANDED_SERVICES_MAX: usize = 4;
 /// Above this node count, nodes with up-to-date rules are counted instead of listed.
 const NODES_MAX: usize = 12;
@@ -174,8 +175,8 @@ fn service_row(cx: &ViewContext<'_>, service: &Service, checks_rules: bool) -> P
     row(Target::Object(Kind::Service, key), cells)
 }
 
-/// Whether there are several clients, which the diagram cannot all show. The client table then comes first
-/// and includes each path.
+/// Whether the client table is shown first and includes request paths. This happens when there are several
+/// clients, because the diagram cannot show them all.
 fn shows_client_paths(cx: &ViewContext<'_>) -> bool {
     let mut paths = cx.seen.metrics.clients.keys().filter_map(|name| cx.seen.ways.of(name));
     paths.nth(1).is_some()
@@ -221,7 +222,7 @@ fn client_table(cx: &ViewContext<'_>) -> Block {
     Block::Table(Table { columns, rows: rows.collect(), empty: tr(W::NoRequests).to_owned() })
 }
 
-/// Names the APIs that routed external requests to Services.
+/// Returns a heading that lists the APIs (Ingress, Gateway API) that routed external requests to Services.
 fn ingress_heading(cx: &ViewContext<'_>) -> &'static str {
     let mut kinds = cx.seen.metrics.ways.keys().map(|(_, (kind, _), _)| *kind);
     if kinds.any(|kind| kind == HTTP_ROUTE) { "Ingress, Gateway API" } else { "Ingress" }

@@ -1,9 +1,10 @@
 //! A short sequence diagram of the messages that components exchanged about one object.
 //!
-//! It is built from facts, which are all retained. Individual messages are discarded within seconds.
+//! The diagram is built from the recorded history, which is kept for the whole run. Individual messages are
+//! discarded within seconds.
 //!
-//! Simplified: a fact does not name its writer, so the writer is the component that owns the changed
-//! field. A watch event is drawn, without a time, once its receiver has acted on it.
+//! Simplified: the history does not record who made a change, so it is attributed to the component that owns
+//! the changed field. A watch event is drawn, without a time, once its receiver has acted on it.
 
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::dashboard::page_model::{Block, ChainLink, LaneArrow, Lanes, Page, Role, Target, Text};
@@ -54,7 +55,8 @@ fn latest_facts<'s>(cx: &ViewContext<'s>) -> impl Iterator<Item = (FactId, &'s F
     (0..count).rev().take(FACTS_MAX).filter_map(|id| Some((FactId(id), facts.get(FactId(id))?)))
 }
 
-/// The selected object, or else the last user object that was changed, faulted or denied.
+/// Returns the selected object. Falls back to the user object most recently involved in a change, a fault or
+/// a denied request.
 pub(super) fn focused_object(cx: &ViewContext<'_>) -> Option<(Kind, ObjectKey)> {
     if let Some(Target::Object(kind, key)) = cx.chosen {
         return Some((*kind, key.clone()));
@@ -80,7 +82,7 @@ pub(super) fn focused_object(cx: &ViewContext<'_>) -> Option<(Kind, ObjectKey)> 
     })
 }
 
-/// Shows the latest steps of the focused object, with a link to all messages.
+/// Builds a page that shows the latest messages about the selected object, with a link to all messages.
 pub(super) fn build_page(cx: &ViewContext<'_>) -> Page {
     let lang = cx.lang;
     let mut steps =
@@ -135,7 +137,7 @@ fn participant_name(cx: &ViewContext<'_>, party: &Participant) -> String {
     key.text(cx.lang).to_owned()
 }
 
-/// All steps that concern an object, oldest first.
+/// Returns all sequence diagram steps that involve an object, oldest first.
 fn object_steps(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<SequenceStep> {
     let is_event = |change: &ObjectChange| {
         matches!(&change.new, Some(Object::Event(event))
@@ -210,7 +212,7 @@ fn watch_event_label(writer: &Participant, reader: &Participant) -> Option<W> {
     }
 }
 
-/// Infers from its cause whether a write came from the user or from a component.
+/// Uses the cause of a write to infer whether the user or a component made it.
 fn infer_writer(cx: &ViewContext<'_>, id: FactId) -> Participant {
     let facts = &cx.seen.facts;
     match facts.causes(id).next().and_then(|cause| facts.get(cause)).map(|cause| &cause.what) {
@@ -220,7 +222,7 @@ fn infer_writer(cx: &ViewContext<'_>, id: FactId) -> Participant {
     }
 }
 
-/// Converts a fact to an arrow: sender, receiver and label.
+/// Converts a recorded event to a sequence diagram arrow with a sender, a receiver and a label.
 fn step_from_fact(
     cx: &ViewContext<'_>,
     (id, fact): (FactId, &Fact),

@@ -19,11 +19,11 @@ use ColumnWidth::{Count, Fixed, Growing};
 
 #[derive(Clone, Copy)]
 enum ColumnWidth {
-    /// A right-aligned number.
+    /// A column that holds a right-aligned number.
     Count,
     /// The minimum width.
     Fixed(u16),
-    /// The minimum width, and the share of the spare space.
+    /// A column that can grow. Holds its minimum width and its share of the unused space.
     Growing(u16, u16),
 }
 

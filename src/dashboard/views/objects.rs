@@ -151,8 +151,8 @@ fn kind_page(cx: &ViewContext<'_>, kind: Kind) -> Page {
     Page { title, blocks }
 }
 
-/// The first keys whose name (or, for pods, node or state) contains the filter's first word. Reads only the
-/// indexes, not the objects.
+/// Returns the keys of the first objects whose name contains the first word of the filter. Pods also match by
+/// node or state. Reads only the indexes, not the objects.
 fn filter_candidates<'s>(cx: &ViewContext<'s>, kind: Kind) -> OrderedSet<&'s ObjectKey> {
     let model = &cx.seen.model;
     let mut words = cx.filter.text.split_whitespace();

@@ -54,7 +54,8 @@ pub(super) fn recent_violation<'s>(cx: &ViewContext<'s>) -> Option<&'s BrokenPro
     violations.find(|violation| violation.at <= now && now < violation.at + Span::secs(1))
 }
 
-/// The `length` log indexes to show: the latest, or those ending just after the index of a violation.
+/// Returns the range of `length` log indexes to display. It ends at the latest entry, or just after the entry
+/// at which a violation occurred.
 pub(super) fn log_window(cx: &ViewContext<'_>, length: u64) -> RangeInclusive<Index> {
     let members = cx.run.sim().world().etcd();
     let end = members.map(|member| member.node().last().index).max().unwrap_or(0);

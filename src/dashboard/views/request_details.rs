@@ -57,7 +57,8 @@ pub(super) fn client_page(cx: &ViewContext<'_>, target: &str) -> Option<Page> {
     })
 }
 
-/// Explains the client's last lost request. If none was lost, explains the pod that served it.
+/// Explains the client's last lost request. If no request was lost, explains the state of the pod that served
+/// the client.
 pub(super) fn explain_client(cx: &ViewContext<'_>, target: &str) -> Option<Page> {
     let name = target.strip_prefix(TARGET_PREFIX).unwrap_or(target);
     let counts = cx.seen.metrics.clients.get(name)?;

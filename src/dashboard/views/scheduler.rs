@@ -32,7 +32,8 @@ pub(super) const VIEW: View = View::new("scheduler", Some('6'), (words::NAME, wo
     .with_headline(headline)
     .requiring_kubernetes();
 
-/// Explains why pods are pending or, if none is, the latest placement.
+/// Builds a headline that explains why pods are pending. If no pod is pending, it explains the latest
+/// scheduling decision.
 fn headline(cx: &ViewContext<'_>) -> Headline {
     let (lang, model) = (cx.lang, &cx.seen.model);
     let new = super::headline::new;

@@ -18,7 +18,8 @@ pub(super) fn is_system(key: &ObjectKey) -> bool {
     key.namespace.starts_with("kube-")
 }
 
-/// The placeholder row for collapsed objects. It opens the expanded version of page `name`.
+/// Builds the placeholder row for collapsed system objects. The row links to the expanded version of the page
+/// `name`.
 pub(super) fn collapsed_row(name: &str, text: String) -> Block {
     let target = Some(Target::Named(format!("{name}{EXPANDED_SUFFIX}")));
     let text = Text::new(Role::Faint, text);

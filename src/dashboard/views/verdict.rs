@@ -27,7 +27,7 @@ fn headline(cx: &ViewContext<'_>) -> Headline {
     super::headline::new(summary, "")
 }
 
-/// The report of a finished run. It is hidden while it would reveal the answer to an exercise.
+/// Returns the report of a finished run, unless showing it would reveal the solution to an exercise.
 fn final_report(cx: &ViewContext<'_>) -> Option<RunReport> {
     (cx.run.is_over() && !cx.asks).then(|| cx.run.report())
 }
@@ -83,8 +83,8 @@ fn page(cx: &ViewContext<'_>) -> Page {
     Page { title, blocks: vec![Block::Prose(prose.collect())] }
 }
 
-/// Adds the verdict to the map's headline when the run ends. Until then, replaces the healthy headline with a
-/// caveat if the run cannot pass.
+/// Adds the run's result to the map's headline when the run ends. Before that, if the run can no longer pass,
+/// a warning replaces the headline that reports a healthy cluster.
 pub(super) fn add_to_headline(head: &mut Headline, cx: &ViewContext<'_>) {
     let (run, lang) = (cx.run, cx.lang);
     let is_healthy = head.says == Situation::Calm.text(lang);

@@ -54,7 +54,7 @@ pub fn causes_page(cx: &ViewContext<'_>, target: &Target) -> Page {
     Page { title: Text::new(Role::Strong, title), blocks: [blocks, events].concat() }
 }
 
-/// Explains targets that only a specific view can resolve.
+/// Builds the explanation page for a selected item that only one particular view can interpret.
 fn view_specific_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
     match target {
         Target::Call(id) => super::api_requests::explain_call(cx, *id),
@@ -149,14 +149,15 @@ pub(super) fn fact_cause_chain(cx: &ViewContext<'_>, id: FactId) -> Block {
     Block::Chain(cause_links(cx, &fact_causes(cx, Some(id))))
 }
 
-/// The causes of a fact, or nothing if the fact has not been recorded yet.
+/// Returns the causes of a history entry. The result is empty if the entry has not been recorded yet.
 fn fact_causes(cx: &ViewContext<'_>, id: Option<FactId>) -> Vec<CausalChainEntry> {
     let facts = &cx.seen.facts;
     let id = id.filter(|id| facts.get(*id).is_some());
     id.map_or_else(Vec::new, |id| build_causal_chain(facts, id))
 }
 
-/// The newest fact about a process's lifecycle, host fault or Raft role. Falls back to its last action.
+/// Returns the latest recorded event about a process's lifecycle, a fault on its host or its Raft role. Falls
+/// back to the process's last action.
 fn most_relevant_process_fact(cx: &ViewContext<'_>, slot: Slot) -> Option<FactId> {
     let facts = &cx.seen.facts;
     let is_lifecycle = |kind: &FactKind| match kind {

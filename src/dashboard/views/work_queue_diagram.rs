@@ -16,7 +16,8 @@ use super::shared_helpers::{format_age, status_line};
 /// The maximum number of keys drawn as cells.
 const CELLS_MAX: usize = 8;
 
-/// Controllers whose queued kind cannot be derived from their name.
+/// The object kind that each controller's work queue holds, for controllers whose name does not indicate the
+/// kind.
 const QUEUE_KINDS: [(&str, Kind); 16] = [
     ("certificatesigningrequest-approving", Kind::CertificateSigningRequest),
     ("certificatesigningrequest-signing", Kind::CertificateSigningRequest),

@@ -1,6 +1,6 @@
 //! The node list of a large cluster: one box per zone, with counts by state.
 //!
-//! It iterates over nodes, never over pods, so that a key press is handled within one frame.
+//! The summary iterates over nodes rather than pods, so that a key press is handled within one frame.
 
 use crate::api::{Node, Str};
 use crate::dashboard::page_model::{Cell, MachineBox, MachineGroup, Role, Target, Text};

@@ -45,7 +45,7 @@ const HOUSEKEEPING_PERIOD: Span = Span::secs(1);
 
 /// A simulated kube-apiserver.
 ///
-/// It has no persistent state and relists everything from etcd after a crash.
+/// The server has no persistent state. After a crash, it lists all objects from etcd again.
 #[derive(Clone, Debug)]
 pub struct ApiServer {
     pub(super) config: Config,
@@ -92,7 +92,8 @@ pub struct ApiServer {
     pub(super) next_etcd_watch: i64,
     /// Responses waiting to be collected by external clients, by request number.
     pub(super) external_results: OrderedMap<u64, ExternalResult>,
-    /// Whether call notes include stages and admission changes. Survives a crash.
+    /// Whether the request reports sent to observers include processing stages and changes made by admission.
+    /// This setting survives a crash.
     pub(crate) describes_calls: bool,
 }
 
@@ -412,7 +413,7 @@ pub(super) const fn timer_message(timer: ApiServerTimer) -> Msg {
 }
 
 impl EtcdClient {
-    /// Closes any watch streams that a previous incarnation left open on the members.
+    /// Closes any watch streams that this server left open on the etcd members before it restarted.
     fn close_streams(&self, cx: &mut Cx<'_>) {
         for member in self.members() {
             cx.stream(member, Msg::Etcd(EtcdIn::Watch(Box::new(WatchRequest::CloseStream))));

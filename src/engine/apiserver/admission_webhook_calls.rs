@@ -19,7 +19,7 @@ use super::in_flight_requests::{InFlightRequest, RequestState};
 /// The random stream for choosing a webhook's endpoint.
 const ENDPOINT: Purpose = Purpose::named("webhook endpoint");
 
-/// The peers that an API server can call, other than etcd.
+/// The network information that an API server needs to call services other than etcd.
 #[derive(Clone, Debug, Default)]
 pub struct WebhookNetwork {
     /// Maps nodes to their machines.
@@ -31,7 +31,7 @@ pub struct WebhookNetwork {
 }
 
 impl ApiServer {
-    /// Calls a write's webhooks in parallel.
+    /// Calls the admission webhooks for a write request in parallel.
     pub(super) fn call_webhooks(
         &self,
         cx: &mut Cx<'_>,
@@ -55,7 +55,8 @@ impl ApiServer {
         call.step = RequestState::Webhooks(since, webhooks);
     }
 
-    /// Picks a pod and its machine. Returns `None` for a webhook outside the simulation.
+    /// Selects the webhook pod to call and the machine that runs it. Returns `None` if the webhook is outside
+    /// the simulation.
     fn pick_endpoint(
         &self,
         cx: &mut Cx<'_>,

@@ -68,7 +68,7 @@ struct AuditRule {
     resources: Vec<GroupResources>,
     #[serde(default)]
     namespaces: Vec<Str>,
-    /// Non-resource URLs. No simulated request has one.
+    /// The non-resource URLs that the rule matches. Simulated requests never use such URLs.
     #[serde(default, rename = "nonResourceURLs")]
     paths: Vec<Str>,
     #[serde(default)]
@@ -96,7 +96,7 @@ struct AuditAttributes<'a> {
 }
 
 impl AuditPolicy {
-    /// The audit level of a request at a stage.
+    /// Returns the level at which a request is logged at the given audit stage.
     fn level(&self, attrs: &AuditAttributes<'_>, stage: AuditStage) -> AuditLevel {
         let rule = self.rules.iter().find(|rule| rule.matches(attrs));
         let is_omitted = |rule: &AuditRule| {

@@ -43,7 +43,7 @@ pub(super) enum AuthStop {
     Failed(Status),
 }
 
-/// Creates a denial record without its object and evidence.
+/// Creates a record of a denied request. The requested object and the supporting details are left unset.
 fn new_denial(user: &Str, status: &Status, log: Str) -> Denial {
     let (user, reason) = (user.clone(), status.reason);
     let object = (Kind::Pod, ObjectKey::default());
@@ -155,8 +155,8 @@ impl ApiServer {
         Ok(identity)
     }
 
-    /// Authorizes a request. A webhook failure is an internal error unless another authorizer allows the
-    /// request. For impersonation it is a denial.
+    /// Authorizes a request. A webhook failure causes an internal error unless another authorizer allows the
+    /// request. During an impersonation check, it causes a denial instead.
     ///
     /// Source: kubernetes/apiserver:pkg/endpoints/filters/{authorization,impersonation}.go.
     fn check_authorized(
@@ -208,8 +208,8 @@ impl ApiServer {
         Ok(UserIdentity::authenticated(target.user.clone(), target.groups.clone()))
     }
 
-    /// Whether to report a denial to observers. Components retry constantly, so each is reported once per
-    /// reason until the roles change. `caller` is the sender of the request.
+    /// Whether to report a denial to observers. Components retry constantly, so a denial is reported only
+    /// once per component and reason until the roles change. `caller` is the sender of the request.
     fn should_report_denial(
         &mut self,
         denial: &Denial,

@@ -1,7 +1,7 @@
 //! The API server's authentication and authorization flags.
 //!
-//! For flags that name a file, the setting holds the file's contents, because the simulated server has no
-//! disk.
+//! For flags that take a file path, the setting holds the file's contents, because the simulated server has
+//! no disk.
 
 use crate::api::Str;
 use crate::kernel::{SimTime, Span};
@@ -24,7 +24,7 @@ pub struct AuthFlags {
     /// The validity of the certificates that kubeadm issues to the administrator, scheduler and controller
     /// manager. Default: one year.
     pub certificate_validity: Span,
-    /// When those certificates were issued. Default: at cluster creation.
+    /// The time at which kubeadm issued the client certificates. Default: when the cluster was created.
     pub certificates_made: SimTime,
     /// The authorizers, in the order they are consulted. Default: `Node,RBAC`.
     pub authorization_mode: AuthorizationModes,

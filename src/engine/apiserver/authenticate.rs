@@ -66,7 +66,8 @@ impl UserIdentity {
 
     /// The identity of an authenticated or impersonated user.
     ///
-    /// It is never classed as a component, whatever its name, so only roles determine its permissions.
+    /// The user is never treated as a cluster component, regardless of its name, so its permissions depend
+    /// only on its roles.
     /// Source: kubernetes/apiserver:pkg/authentication/group/authenticated_group_adder.go.
     pub(super) fn authenticated(user: Str, mut groups: Vec<Str>) -> UserIdentity {
         if user == ANONYMOUS {
@@ -90,7 +91,7 @@ impl UserIdentity {
         UserIdentity { user, class, is_kubelet: false, groups }
     }
 
-    /// The name and groups for the authorizer.
+    /// Returns the user name and groups in the form that the RBAC authorizer expects.
     pub(super) fn as_rbac_user(&self) -> RbacUser<'_> {
         RbacUser { name: &self.user, groups: &self.groups }
     }
@@ -147,7 +148,8 @@ fn account_groups(account: &str) -> [Str; 2] {
     ["system:serviceaccounts".into(), arcstr::format!("system:serviceaccounts:{namespace}")]
 }
 
-/// The components that authenticate with a certificate. Other users with similar names are classed as people.
+/// The components that authenticate with a certificate. Other users with similar names are treated as human
+/// users.
 const COMPONENTS: [&str; 3] =
     ["system:apiserver", "system:kube-controller-manager", "system:kube-scheduler"];
 
@@ -164,7 +166,8 @@ const ADD_ONS: [&str; 5] = [
     "kube-proxy",
 ];
 
-/// The identity of a pre-existing account that is trusted like a component.
+/// Returns the identity of an account that existed before the run and is trusted in the same way as a cluster
+/// component.
 pub(super) fn trusted_identity(user: &Str) -> UserIdentity {
     UserIdentity {
         class: UserClass::Component,
@@ -181,7 +184,7 @@ pub(super) struct AuthenticationFailure {
 
 /// Authenticates a caller's credentials. `subject` is used for cluster-issued credentials.
 ///
-/// Errors: always the same 401, so that the reason is not revealed.
+/// Errors: every failure returns the same 401 response, so that the client cannot learn the reason.
 pub(super) fn authenticate_login(
     auth: &AuthContext<'_>,
     subject: &Str,
@@ -257,8 +260,8 @@ fn unauthorized_status() -> Status {
 pub(super) fn authenticate(subject: &Str) -> Result<UserIdentity, Status> {
     let mut groups = Vec::new();
     let mut user = subject.clone();
-    // Components send plain names. A user who holds a component's certificate gets only that component's
-    // roles.
+    // Components send a plain user name instead of a distinguished name. A user who presents a component's
+    // certificate gets only that component's roles.
     let is_distinguished = subject.starts_with('/');
     if is_distinguished {
         let part =

@@ -29,7 +29,8 @@ pub(super) use webhook::{AccessReviewResult, AuthzWebhookCache};
 /// The resource that a request accesses.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct AuthzResource<'a> {
-    /// `None` for resources without objects, such as the `users` to impersonate.
+    /// The resource's kind, or `None` if the resource has no stored objects, such as `users` in an
+    /// impersonation check.
     pub(super) kind: Option<Kind>,
     /// The API group, empty for the core group.
     pub(super) group: &'a str,
@@ -51,7 +52,7 @@ pub(super) struct AuthzAttributes<'a> {
     pub(super) resource: AuthzResource<'a>,
     /// The subresource, such as `status` or `scale`. Empty for the main resource.
     pub(super) subresource: &'a str,
-    /// Empty for all namespaces and for cluster-scoped kinds.
+    /// The request's namespace. It is empty for requests across all namespaces and for cluster-scoped kinds.
     pub(super) namespace: &'a str,
     /// The object name, empty for collections.
     pub(super) name: &'a str,
@@ -90,7 +91,7 @@ pub(super) struct AuthzContext<'a> {
 
 type Authorizer = fn(&UserIdentity, &AuthzAttributes<'_>, &AuthzContext<'_>) -> Decision;
 
-/// The only asynchronous authorizer.
+/// The name of the Webhook authorizer, which is the only authorizer that runs asynchronously.
 const WEBHOOK: &str = "Webhook";
 
 /// Every authorizer, by its name in `--authorization-mode`.
@@ -113,7 +114,8 @@ pub(super) fn is_authorization_mode(mode: &str) -> bool {
 pub(super) const MASTERS_GROUP: &str = "system:masters";
 
 impl<'a> AuthzContext<'a> {
-    /// The review to send to the webhook, if no earlier authorizer decides.
+    /// Returns the access review to send to the webhook, unless an earlier authorizer allows or denies the
+    /// request.
     pub(super) fn webhook_review(
         &self,
         identity: &UserIdentity,
@@ -125,7 +127,8 @@ impl<'a> AuthzContext<'a> {
         is_reached.then(|| webhook::access_review(identity, attrs))
     }
 
-    /// Yields each authorizer's decision, up to the first with an opinion.
+    /// Yields each authorizer's decision, stopping after the first authorizer that allows or denies the
+    /// request.
     fn run_chain<'q, 'w>(
         &'q self,
         identity: &'q UserIdentity,
@@ -243,10 +246,11 @@ pub(super) fn rbac_request<'a>(attrs: &AuthzAttributes<'a>) -> (&'a str, Request
     (attrs.verb, RequestTarget::Resource { group, resource, subresource, name })
 }
 
-/// Allows a request if one of the user's roles does.
+/// Allows a request if one of the user's roles permits it.
 ///
-/// Simplified: components may also do what their initial roles did not allow. Add-on roles are not fully
-/// modeled, and the roles of a pre-existing cluster were written for other versions.
+/// Simplified: components are also allowed to make requests that their initial roles did not permit. This is
+/// because add-on roles are not fully modeled, and a pre-existing cluster's roles were written for other
+/// versions.
 /// Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/rbac/rbac.go.
 fn authorize_rbac(
     identity: &UserIdentity,
@@ -262,7 +266,7 @@ fn authorize_rbac(
             "no real role lets {} do this: {attrs:?}",
             identity.user
         );
-        // No policy means that the component roles are unmodified.
+        // The policy is `None` when the components' roles have not been modified.
         authz.policy.is_none_or(|policy| {
             allows(policy) || !allows(authz.initial_policy.unwrap_or(RbacPolicy::usual()))
         })

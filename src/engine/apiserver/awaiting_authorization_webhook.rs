@@ -1,5 +1,5 @@
-//! Requests and watches that wait for the authorization webhook. Once it has answered, they pass
-//! through authentication and authorization again.
+//! Holds requests and watches that are waiting for the authorization webhook. After the webhook responds,
+//! they are authenticated and authorized again.
 //!
 //! Simplified: a failed review is not retried. Upstream retries after a broken connection.
 //! Source: kubernetes/apiserver:plugin/pkg/authorizer/webhook/webhook.go.

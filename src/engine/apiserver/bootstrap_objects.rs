@@ -1,10 +1,12 @@
 //! Bootstraps the objects of every cluster: four namespaces, two PriorityClasses, the Service
 //! `kubernetes`, the default StorageClass, and the default RBAC roles.
 //!
-//! Every API server tries to create the missing ones. One succeeds and the others get `AlreadyExists`.
+//! Every API server tries to create the missing objects. One server succeeds, and the others get
+//! `AlreadyExists`.
 //!
-//! Simplified: the StorageClass is not part of Kubernetes and normally comes from the installer. This one is
-//! kind's, backed by node directories (kubernetes-sigs/kind:pkg/build/nodeimage).
+//! Simplified: the StorageClass is not part of Kubernetes and normally comes from the installer. The
+//! simulator uses the class from the `kind` tool, which is backed by node directories
+//! (kubernetes-sigs/kind:pkg/build/nodeimage).
 //! Source: kubernetes/kubernetes:pkg/controlplane/controller/{systemnamespaces,kubernetesservice},
 //! pkg/registry/scheduling/rest/storage_scheduling.go, pkg/registry/rbac/rest/storage_rbac.go.
 
@@ -124,7 +126,7 @@ pub fn bootstrap_objects(config: &Config) -> Vec<Object> {
         )
         .chain(config.default_storage_class.then(storage_class))
         .chain(config.stores_roles.then(rbac::bootstrap_objects).into_iter().flatten().cloned())
-        // These come last because flow control can be enabled later.
+        // The flow control objects come last, because flow control can be enabled later in the run.
         .chain(config.flow_control.then(flow_control::default_objects).into_iter().flatten())
         .collect()
 }

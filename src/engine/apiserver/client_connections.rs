@@ -9,7 +9,7 @@ use crate::wire::{Cx, Msg};
 
 /// Connections idle for this long are closed. Clients ping at least once a minute.
 ///
-/// Simplified: upstream's server has TCP keep-alives (15 s) and HTTP/2 pings for this.
+/// Simplified: the upstream server detects dead connections with TCP keep-alives (15 s) and HTTP/2 pings.
 const IDLE_TIMEOUT: Span = Span::mins(3);
 
 #[derive(Clone, Copy, Debug)]
@@ -18,7 +18,7 @@ struct ClientConnection {
     last_received: SimTime,
 }
 
-/// All connections, by the client's slot.
+/// The server's open connections, indexed by the client's actor address.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ClientConnections {
     by_slot: Vec<Option<ClientConnection>>,
@@ -60,7 +60,7 @@ impl ClientConnections {
         false
     }
 
-    /// Answers a keep-alive ping.
+    /// Responds to a keep-alive ping.
     pub(super) fn ping(&mut self, cx: &mut Cx<'_>, client: Slot) {
         let now = cx.now();
         match self.get(client) {

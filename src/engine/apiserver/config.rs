@@ -47,8 +47,8 @@ pub struct Config {
     pub pod_security_version: u32,
     /// Whether the resources of a pod can change while it runs. Default: yes (since 1.33).
     pub in_place_resize: bool,
-    /// Whether admission rejects a resize that exceeds the node's size. Otherwise the kubelet reports it.
-    /// Default: yes (since 1.35).
+    /// Whether admission rejects a pod resize that exceeds the node's capacity. If not, the kubelet reports
+    /// the problem. Default: yes (since 1.35).
     pub pod_resize_validator: bool,
     /// The authentication and authorization settings.
     pub access: AuthFlags,
@@ -66,13 +66,13 @@ pub struct Config {
     pub read_cost: Span,
     /// The processing time of a write, excluding etcd. Default: 1 ms.
     ///
-    /// Simplified: see `read_cost`.
+    /// Simplified: as with `read_cost`, the real time depends on the response size and the server's load.
     pub write_cost: Span,
     /// Whether the server watches admission webhook configurations and policies. Default: no.
     pub registrations: bool,
     /// The extra processing time per listed object. Default: zero.
     ///
-    /// Simplified: as `read_cost`. A real server takes about 20 µs.
+    /// Simplified: like `read_cost`, this is a fixed value. A real server takes about 20 µs per object.
     pub object_cost: Span,
     /// Whether API Priority and Fairness is enabled. Otherwise requests over the read or write limit are
     /// rejected. Default: yes (since 1.20).
@@ -85,8 +85,8 @@ pub struct Config {
     pub stores_roles: bool,
     /// Whether the cluster existed before the run, with its own components and roles. Default: no.
     pub was_there: bool,
-    /// The user names of a pre-existing cluster's pods, if its RBAC objects are incomplete. They may have
-    /// more permissions than are known. Default: none.
+    /// The user names of the pods in a pre-existing cluster whose RBAC objects are incomplete. These users
+    /// may have permissions that the simulator does not know about. Default: none.
     pub trusted: Arc<[Str]>,
     /// The addresses of all API servers, including this one. Default: none, as in a standalone server.
     pub servers: Arc<[Str]>,
@@ -135,7 +135,8 @@ impl Default for Config {
 }
 
 impl Config {
-    /// The total concurrency limit that API Priority and Fairness divides.
+    /// Returns the total concurrency limit, which API Priority and Fairness divides among the priority
+    /// levels.
     pub(super) const fn total_seats(&self) -> usize {
         self.max_requests_inflight + self.max_mutating_requests_inflight
     }
@@ -364,7 +365,8 @@ pub const SETTINGS: &[Setting<Config>] = &[
         "disable-admission-plugins",
         "kubernetes/apiserver:pkg/server/options/admission.go"
     ),
-    // Every other simulated plugin is on by default. kubeadm enables this one, and a list replaces kubeadm's.
+    // kubeadm enables `NodeRestriction` with this flag, and an explicit list replaces kubeadm's list. All
+    // other simulated plugins are enabled by default.
     Setting {
         name: "enable-admission-plugins",
         source: "kubernetes/kubernetes:cmd/kubeadm/app/phases/controlplane/manifests.go",

@@ -88,8 +88,8 @@ fn serves_version(definition: &Unstructured, kind: Kind) -> bool {
     definition.definition().is_some_and(|crd| crd.serves(kind.api_version()))
 }
 
-/// Parses the last-applied annotation. Unknown fields outside it may come from another version or an older
-/// CRD, and are pruned silently.
+/// Parses the last-applied annotation. Unknown fields that are not in the annotation may come from another
+/// version or an older CRD, so they are pruned silently.
 fn last_applied(object: &Object) -> Option<Object> {
     let text = object.meta().annotations.get(&ANNOTATION_LAST_APPLIED)?;
     let mut json: serde_json::Value = serde_json::from_str(text).ok()?;
@@ -97,7 +97,7 @@ fn last_applied(object: &Object) -> Option<Object> {
     Object::from_json(object.kind(), json).ok()
 }
 
-/// Whether an update changes only labels. An apply also changes an annotation.
+/// Whether an update changes only labels. This excludes `kubectl apply`, which also changes an annotation.
 fn only_labels_changed(new: &Object, old: Option<&Object>) -> bool {
     let Some(old) = old else { return false };
     let mut new = new.clone();
@@ -131,7 +131,7 @@ pub(super) fn schema_errors(
 
 /// Prunes, defaults and validates an update, which may turn it into a no-op.
 ///
-/// Errors: those of [`prune_and_default`], or `Invalid`.
+/// Errors: returns `Invalid` if validation fails, or any error from [`prune_and_default`].
 pub(super) fn prepare_update(
     call: &Attributes<'_>,
     outcome: &mut WriteOutcome,

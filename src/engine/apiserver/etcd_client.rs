@@ -31,7 +31,7 @@ const KEEPALIVE_TIMEOUT: Span = Span::secs(10);
 /// The request ID reserved for probing excluded members.
 const PROBE_REQUEST_ID: u64 = 0;
 
-/// The minimum time between failovers from members that respond but cannot serve.
+/// The minimum interval between failovers when etcd members respond but cannot serve requests.
 const MIN_FAILOVER_INTERVAL: Span = Span::secs(1);
 
 /// The operation that waits for an etcd response.
@@ -47,7 +47,7 @@ pub(super) enum EtcdRequester {
     EndpointLease,
     /// A load balancer's health check, with its start time.
     Health(Slot, SimTime),
-    /// The transaction that decides which server compacts.
+    /// The transaction that decides which API server compacts etcd.
     CompactClaim,
     /// The compaction request. Its response is ignored.
     Compact,
@@ -65,12 +65,14 @@ pub(super) struct EtcdClient {
     members: Vec<Slot>,
     current: usize,
     next_id: u64,
-    /// Keyed by request ID, so the first entry is the oldest.
+    /// The requests that are waiting for a response. They are keyed by request ID, so the first entry is the
+    /// oldest.
     pending: OrderedMap<u64, PendingEtcdRequest>,
     timer_armed: bool,
     last_response: SimTime,
     last_failover: SimTime,
-    /// Set only for an external etcd.
+    /// The state for sending requests to members in round-robin order. It is set only for an external etcd
+    /// cluster.
     rotation: Option<RoundRobinState>,
 }
 
@@ -79,7 +81,7 @@ struct RoundRobinState {
     /// The index of the next member to use.
     next: usize,
     excluded: OrderedSet<Slot>,
-    /// When each member was sent its first request since its last response.
+    /// For each etcd member, the time at which the client started waiting for its next response.
     silent_since: OrderedMap<Slot, SimTime>,
 }
 
@@ -151,7 +153,8 @@ impl EtcdClient {
         member
     }
 
-    /// The index of the first non-excluded member from `first` on, or `first` if all are excluded.
+    /// Returns the index of the next usable etcd member, starting the search at `first`. Returns `first` if
+    /// all members are excluded.
     fn next_usable_index(&self, first: usize) -> usize {
         let count = self.members.len();
         let is_excluded =
@@ -160,7 +163,7 @@ impl EtcdClient {
         indexes.find(|index| !is_excluded(&self.members[*index])).unwrap_or(first % count)
     }
 
-    /// Includes or excludes a member, depending on its response.
+    /// Adds an etcd member to the round-robin rotation or removes it, depending on its response.
     pub(super) fn update_member_health(&mut self, member: Slot, result: &EtcdResult) {
         let Some(rotation) = &mut self.rotation else { return };
         rotation.silent_since.remove(&member);
@@ -184,7 +187,8 @@ impl EtcdClient {
     pub(super) fn check_members(&mut self, cx: &mut Cx<'_>) -> Vec<Slot> {
         let Some(rotation) = &self.rotation else { return Vec::new() };
         for member in &rotation.excluded {
-            // Probe with `MemberList`: a learner would answer `Status` but reject real requests.
+            // Probe with `MemberList`, because a learner responds to `Status` even though it rejects normal
+            // requests.
             let request = Box::new(EtcdRequest::MemberList);
             cx.stream(*member, Msg::Etcd(EtcdIn::Client { id: PROBE_REQUEST_ID, request }));
         }
@@ -197,13 +201,15 @@ impl EtcdClient {
         cx.stream(self.watch_member(), Msg::Etcd(EtcdIn::Watch(Box::new(request))));
     }
 
-    /// Returns the requester of a response, or `None` if the response is late.
+    /// Returns the operation that is waiting for this etcd response, or `None` if the response arrived too
+    /// late.
     pub(super) fn complete_request(&mut self, now: SimTime, id: u64) -> Option<EtcdRequester> {
         self.last_response = now;
         self.pending.remove(&id).map(|request| request.requester)
     }
 
-    /// Removes timed-out requests. Also returns the member if no response arrived in the meantime.
+    /// Removes and returns the timed-out requests. Also returns a request's etcd member if the client has
+    /// received no response at all since sending that request.
     pub(super) fn expire(&mut self, cx: &mut Cx<'_>) -> (Vec<EtcdRequester>, Option<Slot>) {
         self.timer_armed = false;
         let mut expired = Vec::new();

@@ -1,8 +1,8 @@
 //! Periodic etcd compaction: every five minutes one API server compacts the history up to the
 //! revision of the previous round.
 //!
-//! All servers try, and a transaction on `compact_rev_key` picks the winner. It compacts to the previous
-//! round's revision, which keeps five to ten minutes of history.
+//! Every API server attempts the compaction, and a transaction on `compact_rev_key` selects one. That server
+//! compacts up to the previous round's revision, which keeps five to ten minutes of history.
 //!
 //! Source: kubernetes/apiserver:pkg/storage/etcd3/compact.go.
 
@@ -18,14 +18,15 @@ const KEY: Key = arcstr::literal!("compact_rev_key");
 /// This server's compaction state.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Compactor {
-    /// The last known version of the key, which counts the claimed rounds.
+    /// The last known version of the compaction key. It increases each time a server claims a compaction
+    /// round.
     version: i64,
     /// The revision seen in the previous round, initially 0.
     revision: Revision,
 }
 
 impl Compactor {
-    /// Builds the transaction that claims this round.
+    /// Builds the transaction with which this server tries to claim the current compaction round.
     pub(super) fn claim_request(&self) -> EtcdRequest {
         let compare =
             vec![Compare::new(KEY, CompareOp::Equal, CompareTarget::Version(self.version))];
@@ -59,7 +60,7 @@ mod tests {
     }
 
     #[test]
-    fn compaction_uses_the_previous_rounds_revision() {
+    fn compactor_compacts_to_revision_recorded_in_previous_interval() {
         let mut compactor = Compactor::default();
         assert_eq!(compactor.handle_claim_result(&response(true, 100)), None);
         let request = CompactRequest { revision: 100, physical: false };

@@ -40,7 +40,8 @@ impl EventLeases {
         self.waiting.len() == 1
     }
 
-    /// Builds a request for a lease long enough to give its last Event the full TTL.
+    /// Builds an etcd lease request. The lease lasts long enough for the last Event attached to it to get the
+    /// full TTL.
     pub(super) fn grant_request(ttl: Span) -> EtcdRequest {
         let ttl = i64::try_from((ttl + REUSE_DURATION).as_secs()).unwrap_or(i64::MAX);
         EtcdRequest::LeaseGrant(LeaseGrantRequest { ttl, id: NO_LEASE })
@@ -65,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn events_of_one_minute_share_a_lease() {
+    fn event_lease_is_reused_for_60_seconds() {
         let mut leases = EventLeases::default();
         let at = SimTime::from_secs;
         assert_eq!(leases.try_reuse(at(10)), None);

@@ -14,7 +14,8 @@ use super::admission::PluginTrace;
 use super::in_flight_requests::InFlightRequest;
 use super::registry::{self, RegistryEnv, WriteOutcome};
 
-/// The maximum number of uncollected results. They accumulate when clients time out.
+/// The maximum number of stored results that external clients have not retrieved. Results accumulate when
+/// clients time out.
 const RESULTS_MAX: usize = 1_024;
 
 impl ApiServer {

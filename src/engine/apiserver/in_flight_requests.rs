@@ -259,7 +259,8 @@ impl InFlightRequest {
         }
     }
 
-    /// Builds the observer note for a finished request, without stages or admission details.
+    /// Builds the report that observers receive for a finished request, without processing stages or
+    /// admission details.
     pub(super) fn to_note(
         &self,
         now: SimTime,

@@ -1,7 +1,7 @@
 //! The load balancer in front of the API servers: layer 4, health checks, round robin.
 //!
-//! It picks a server for each new connection and takes no further part. Clients experience its delay of
-//! several health checks in detecting a dead server.
+//! The load balancer only selects a server for each new connection. It takes several health checks to detect
+//! a failed server, and clients are affected during that time.
 //!
 //! Source: the HAProxy that kubeadm's guide to highly available clusters sets up
 //! (`option httpchk GET /healthz`, `inter 2s fall 3`).
@@ -51,7 +51,7 @@ struct BackendHealth {
     slot: Slot,
     up: bool,
     check_pending: bool,
-    /// The number of consecutive checks that contradict `up`.
+    /// The number of consecutive health checks whose result differs from the current value of `up`.
     streak: u32,
 }
 
@@ -126,7 +126,7 @@ impl ApiLoadBalancer {
         Some(self.servers[index].slot)
     }
 
-    /// Checks every server. An unanswered previous check counts as a failure.
+    /// Sends a health check to every server. If the previous check got no response, it counts as a failure.
     fn send_health_checks(&mut self, cx: &mut Cx<'_>) {
         cx.after(self.config.check_interval, Msg::Balancer(BalancerIn::CheckHealth));
         let fall = self.config.fall;

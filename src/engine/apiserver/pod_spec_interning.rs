@@ -10,7 +10,7 @@ use crate::kernel::{Shared, SharedMap};
 
 use super::actor::ApiServer;
 
-/// The last stored spec for each node. Unscheduled pods use the empty name.
+/// The most recently stored pod spec for each node. Unscheduled pods are stored under an empty node name.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PodSpecInterner(SharedMap<Str, Shared<PodSpec>>);
 

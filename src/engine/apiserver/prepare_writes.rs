@@ -42,7 +42,8 @@ impl ApiServer {
         }
     }
 
-    /// Rejects a write, or starts the operation that admission is waiting for.
+    /// Rejects a write request, or starts the read, write or webhook call that admission needs before it can
+    /// continue.
     fn handle_admission_stop(
         &mut self,
         cx: &mut Cx<'_>,
@@ -81,7 +82,8 @@ impl ApiServer {
         }
     }
 
-    /// Records the success or conflict of a prerequisite write, then restarts the request.
+    /// Records whether a write required by admission succeeded or hit a conflict, then restarts the original
+    /// request.
     pub(super) fn on_prerequisite_written(
         &mut self,
         cx: &mut Cx<'_>,
@@ -114,7 +116,7 @@ impl ApiServer {
         }
     }
 
-    /// Defaults, admits and validates a new object.
+    /// Applies defaults to a new object, then runs admission and validation.
     fn prepare_create(
         &mut self,
         cx: &mut Cx<'_>,

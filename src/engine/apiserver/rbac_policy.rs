@@ -46,7 +46,8 @@ impl ApiServer {
 
     /// Whether roles are stored as objects and all RBAC caches are synced.
     ///
-    /// Simplified: until then the bootstrap roles apply. Upstream rejects requests and reports not ready.
+    /// Simplified: the bootstrap roles apply until the RBAC caches are synced. Upstream rejects requests and
+    /// reports that it is not ready.
     fn rbac_caches_synced(&self) -> bool {
         self.config.stores_roles
             && RBAC_KINDS.into_iter().all(|kind| self.caches[kind.index()].is_ready())
@@ -91,7 +92,8 @@ impl ApiServer {
         self.policy = Some(policy);
     }
 
-    /// Discards the cached policy after unspecified objects of `kind` changed.
+    /// Discards the cached RBAC policy when objects of `kind` have changed but the individual changes are not
+    /// known.
     pub(super) fn invalidate_policy(&mut self, kind: Kind) {
         if !RBAC_KINDS.contains(&kind) {
             return;

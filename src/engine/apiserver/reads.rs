@@ -73,7 +73,7 @@ impl ApiServer {
         ApiOk::List { items, version: cache.revision }
     }
 
-    /// Answers a list once the cache has reached the required revision.
+    /// Responds to a list request once the cache has reached the required revision.
     pub(super) fn on_cache_caught_up(&mut self, cx: &mut Cx<'_>, id: u64) {
         self.advance_request(cx, id, |server, _, _, call| Some(Ok(server.cached_list(call))));
     }

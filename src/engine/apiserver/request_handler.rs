@@ -257,7 +257,7 @@ impl ApiServer {
         }
     }
 
-    /// Retries a lost read. A lost write fails, because its outcome is unknown.
+    /// Handles a lost etcd request. A read is retried, but a write fails because its outcome is unknown.
     pub(super) fn on_etcd_request_lost(&mut self, cx: &mut Cx<'_>, id: u64) {
         self.advance_request(cx, id, |server, cx, id, call| {
             if matches!(call.step, RequestState::Write(_) | RequestState::WritePrerequisite(_)) {

@@ -87,7 +87,7 @@ const fn has_node_ports(service: &Service) -> bool {
 
 /// Picks an address above the band reserved for static assignment.
 ///
-/// The band holds min(max(16, size / 16), 256) addresses.
+/// The range reserved for static assignment contains `min(max(16, size / 16), 256)` addresses.
 fn random_address(range: Cidr, rng: &mut Stream) -> crate::api::Str {
     let size = range.size();
     let band = (size / 16).clamp(16, 256).min(size / 2);

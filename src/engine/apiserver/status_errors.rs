@@ -43,7 +43,7 @@ pub(super) fn already_exists(kind: Kind, name: &str) -> Status {
     )
 }
 
-/// 409 with a custom message.
+/// Builds a 409 Conflict error with a custom message.
 pub(super) fn conflict(resource: &str, name: &str, detail: &str) -> Status {
     let message = format!("Operation cannot be fulfilled on {resource} \"{name}\": {detail}");
     error_status(StatusReason::Conflict, message)
@@ -62,7 +62,7 @@ pub(super) fn uid_conflict(kind: Kind, name: &str, (expected, stored): (Uid, Uid
     conflict(&resource_name(kind), name, &detail)
 }
 
-/// A kind or a (plural, group) pair that can be named in an error message.
+/// A resource identifier for error messages: either a kind or a pair of plural name and API group.
 pub(super) trait GroupResourceName {
     /// The qualified name, such as `pods` or `deployments.apps`.
     fn group_resource(self) -> String;
@@ -91,7 +91,7 @@ pub(super) fn forbidden(resource: impl GroupResourceName, name: &str, detail: &s
     error_status(StatusReason::Forbidden, message)
 }
 
-/// 422: lists all field errors.
+/// Builds a 422 Invalid error that lists all field errors.
 pub(super) fn invalid(kind: Kind, name: &str, errors: &[FieldError]) -> Status {
     let kind = qualified_name(kind.name(), kind);
     let mut texts: Vec<String> = Vec::with_capacity(errors.len());
@@ -106,7 +106,7 @@ pub(super) fn invalid(kind: Kind, name: &str, errors: &[FieldError]) -> Status {
     Status { cause: causes_json(errors), ..error_status(StatusReason::Invalid, message) }
 }
 
-/// `details.causes` as JSON.
+/// Serializes field errors as JSON for the `details.causes` field of a `Status`.
 /// Source: kubernetes/apimachinery:pkg/util/validation/field/errors.go `ErrorType`, `ErrorBody`.
 fn causes_json(errors: &[FieldError]) -> Str {
     let cause = |error: &FieldError| {
@@ -127,7 +127,7 @@ fn causes_json(errors: &[FieldError]) -> Str {
     errors.iter().map(cause).collect::<serde_json::Value>().to_string().into()
 }
 
-/// 422 from the storage layer, which names the resource instead of the kind.
+/// Builds a 422 error in the format of the storage layer, which uses the resource name instead of the kind.
 /// Source: kubernetes/apiserver:pkg/registry/generic/registry/store.go `Update`.
 pub(super) fn invalid_resource(kind: Kind, name: &str, error: &FieldError) -> Status {
     let message = format!("{} \"{name}\" is invalid: {error}", resource_name(kind));
@@ -157,7 +157,7 @@ pub(super) fn resource_version_too_large(requested: u64, current: u64) -> Status
     error_status(StatusReason::Timeout, message)
 }
 
-/// 429: no seat or queue space is available.
+/// Builds the 429 error returned when the server is at its concurrency limit and cannot queue the request.
 /// Source: kubernetes/apiserver:pkg/server/filters/priority-and-fairness.go `tooManyRequests`.
 pub(super) fn too_many_requests() -> Status {
     let message = arcstr::literal!("Too many requests, please try again later.");
@@ -196,8 +196,8 @@ pub(super) fn etcd_connection_lost() -> Status {
 
 /// Converts an etcd error, keeping its message.
 ///
-/// Simplified: upstream returns 500 for all of them. Here a timeout is 504 and an unavailable cluster 503, so
-/// clients and figures can distinguish them.
+/// Simplified: upstream returns 500 for all etcd errors. Here a timeout returns 504 and an unavailable
+/// cluster returns 503, so that clients and diagrams can distinguish them.
 pub(super) fn from_etcd(error: EtcdError) -> Status {
     let timed_out = matches!(
         error,

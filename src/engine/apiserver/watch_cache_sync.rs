@@ -74,7 +74,8 @@ impl ApiServer {
         cx.after(LIST_RETRY, timer_message(ApiServerTimer::Retry(task)));
     }
 
-    /// Fails over from a member that responds but cannot serve, for example because it has no leader.
+    /// Switches to another etcd member when the current one responds but cannot serve requests, for example
+    /// because it has no leader.
     pub(super) fn on_member_unavailable(&mut self, cx: &mut Cx<'_>) {
         if self.etcd.can_fail_over(cx.now()) {
             self.etcd.send_watch_request(cx, WatchRequest::CloseStream);
@@ -112,14 +113,14 @@ impl ApiServer {
         self.schedule_rewatch(cx);
     }
 
-    /// Invariant: a progress notification advances only caches whose watch is on its stream. A client's watch
-    /// may open the next stream before the caches rejoin, and they would otherwise skip events.
+    /// Invariant: a progress notification advances only the caches that watch on the same stream. Otherwise,
+    /// caches would skip events if a client's watch opened a new stream before their watches were recreated.
     fn reset_stream(&mut self) {
         self.next_stream_seq = None;
         self.caches.iter_mut().for_each(|cache| cache.is_confirmed = false);
     }
 
-    /// Restarts the stream if it has not started, or a watch is unconfirmed, for too long. Runs once a
+    /// Restarts the etcd watch stream if it takes too long to start or to confirm a watch. Runs once a
     /// second.
     pub(super) fn check_stream(&mut self, cx: &mut Cx<'_>) {
         let is_watching = |kind: Kind| self.caches[kind.index()].sync == CacheSyncState::Watching;

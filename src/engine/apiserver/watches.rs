@@ -29,10 +29,10 @@ pub(super) enum EtcdWatchConsumer {
     Client(Slot, WatchId),
 }
 
-/// Where a client's watch is kept.
+/// Identifies whether a client's watch is served by the watch cache or directly by etcd.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum WatchLocation {
-    /// In the watch cache of a kind, with this watcher ID.
+    /// The watch is served by a watch cache. Holds the kind and the watcher ID.
     Cache(Kind, u32),
     /// Served by a dedicated etcd watch with this ID.
     Direct(i64),

@@ -12,10 +12,11 @@ use crate::wire::etcd::{
     TxnRequest, TxnResponse, Value,
 };
 
-/// The value stored under an allocation key.
+/// The placeholder value stored in an etcd key that reserves a Service IP or node port.
 pub(super) const ALLOCATED: &str = "taken";
 
-/// A conditional write of one object, with the allocation keys that it claims and releases.
+/// A conditional write of one object, together with the IP and port allocations that it reserves and
+/// releases.
 #[derive(Clone, Debug)]
 pub(super) struct GuardedWrite {
     pub(super) key: Key,
@@ -86,7 +87,7 @@ pub(super) fn current_pair(response: &TxnResponse) -> Option<&KeyValue> {
     first_pair(response.responses.first()?)
 }
 
-/// The index of the first claim that is already allocated.
+/// Returns the index of the first requested IP or port that is already allocated.
 pub(super) fn first_conflicting_claim(
     write: &GuardedWrite,
     response: &TxnResponse,

@@ -50,11 +50,11 @@ pub struct NodeGroup {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum InstanceState {
-    /// Not provisioned.
+    /// The machine has not been provisioned.
     Free,
-    /// Booting, with the time of the request.
+    /// The machine is booting. Holds the time at which it was requested.
     Booting(SimTime),
-    /// Running, with the request time and the start time.
+    /// The machine is running. Holds the times at which it was requested and started.
     Running(SimTime, SimTime),
 }
 

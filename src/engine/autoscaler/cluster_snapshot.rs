@@ -87,7 +87,7 @@ impl ClusterSnapshot {
             && self.drivers.has_synced()
     }
 
-    /// Applies an informer update.
+    /// Applies an informer update to the autoscaler's cluster snapshot.
     pub(super) fn apply(&mut self, id: InformerId, feed: InformerUpdate) {
         let ClusterSnapshot { cluster, .. } = self;
         match id {

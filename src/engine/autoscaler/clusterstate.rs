@@ -50,7 +50,8 @@ impl Autoscaler {
             unregistered.map(|machine| (machine.name.clone(), since(machine))).collect();
     }
 
-    /// The machines that have been unregistered for too long, limited by the group's minimum size.
+    /// Returns the machines that failed to register in time, but only as many as can be removed without going
+    /// below the group's minimum size.
     pub(super) fn overdue_machines<'g>(
         &self,
         (number, status): (usize, &'g NodeGroupInfo),
@@ -83,7 +84,7 @@ impl Autoscaler {
         }
     }
 
-    /// Backs off a group whose machines the cloud could not provision.
+    /// Puts a node group into backoff if the cloud provider could not provision its machines.
     ///
     /// Source: clusterstate/clusterstate.go `handleInstanceCreationErrors`.
     pub(super) fn handle_creation_errors(
@@ -165,8 +166,8 @@ impl Autoscaler {
         }
     }
 
-    /// Adds upcoming machines to the snapshot as nodes. Pods wait for them until they time out, even if they
-    /// never arrive.
+    /// Adds the machines that are being provisioned to the snapshot as nodes. Pending pods wait for these
+    /// machines until provisioning times out, even if the machines never start.
     ///
     /// Source: core/static_autoscaler.go `addUpcomingNodesToClusterSnapshot`; clusterstate/clusterstate.go
     /// `GetUpcomingNodes`.
@@ -189,8 +190,8 @@ impl Autoscaler {
         }
     }
 
-    /// Whether enough nodes are ready for autoscaling. If many fail at once, the machines are rarely the
-    /// cause.
+    /// Whether enough nodes are ready for autoscaling to continue. When many nodes fail at once, the cause is
+    /// rarely the machines themselves.
     ///
     /// Source: clusterstate/clusterstate.go `IsClusterHealthy`.
     pub(super) fn is_cluster_healthy(&self, now: SimTime) -> bool {

@@ -27,7 +27,7 @@ pub struct Config {
     pub scale_down_delay_after_failure: Span,
     /// How long a node must be unneeded before it is removed. Default: 10 min.
     pub scale_down_unneeded_time: Span,
-    /// How long an unready node must have been unneeded. Default: 20 min.
+    /// How long an unready node must be unneeded before it is removed. Default: 20 min.
     pub scale_down_unready_time: Span,
     /// A node is kept if its pods request more than this fraction of its CPU or memory. Default: 0.5.
     pub scale_down_utilization_threshold: f64,
@@ -84,6 +84,6 @@ settings! {
     unremovable_node_recheck_timeout = "unremovable-node-recheck-timeout" from "0s";
     node_delete_delay_after_taint = "node-delete-delay-after-taint" from "0s";
     max_pod_eviction_time = "max-pod-eviction-time" from "0s";
-    // The misspelling is upstream's.
+    // The flag name is intentionally misspelled to match upstream.
     blocking_system_pod_disruption_timeout = "blocking-system-pod-distruption-timeout" from "0s";
 }

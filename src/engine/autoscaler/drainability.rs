@@ -1,6 +1,6 @@
 //! Drainability rules: decide whether a pod blocks the removal of its node.
 //!
-//! Simplified: upstream also blocks on a pod whose controller no longer exists.
+//! Simplified: upstream also keeps a node if it runs a pod whose controller no longer exists.
 //!
 //! Source: kubernetes/autoscaler:cluster-autoscaler/simulator/drainability/rules, utils/drain/drain.go.
 
@@ -29,7 +29,8 @@ pub(super) enum Drainability {
     Block(&'static str),
 }
 
-/// Classifies a pod for scale-down. `timeout` is how long `kube-system` pods block it.
+/// Determines how a pod affects the removal of its node. `timeout` is how long `kube-system` pods block the
+/// removal.
 pub(super) fn pod_drainability<'b>(
     pod: &Pod,
     budgets: impl Iterator<Item = &'b PodDisruptionBudget>,

@@ -1,8 +1,8 @@
 //! The cluster autoscaler: adds machines for unschedulable pods and removes unneeded ones.
 //!
-//! It is an add-on, not part of Kubernetes. Without it, pods that do not fit stay pending forever. Every ten
-//! seconds it fetches the node groups from the cloud and runs the scheduler's filters to see whether a new
-//! machine would help.
+//! The autoscaler is an add-on, not part of Kubernetes. Without it, pods that do not fit stay pending
+//! forever. Every ten seconds it fetches the node groups from the cloud and runs the scheduler's filters to
+//! check whether a new machine would help.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -93,7 +93,8 @@ pub struct Autoscaler {
     config: Arc<Config>,
     cloud: Slot,
     groups: Arc<[NodeGroupLimits]>,
-    /// Simplified: always the default scheduler profile, regardless of the cluster's configuration.
+    /// Simplified: the autoscaler always uses the default scheduler profile, regardless of the cluster's
+    /// configuration.
     profile: Arc<Profile>,
     client: ApiClient<AutoscalerCallTag>,
     recorder: EventRecorder,

@@ -95,7 +95,8 @@ impl Autoscaler {
         targets
     }
 
-    /// The number of unneeded nodes at which to stop searching, because no more could be removed soon.
+    /// Returns the maximum number of unneeded nodes to search for. Any additional nodes could not be removed
+    /// soon.
     ///
     /// Source: core/scaledown/planner/planner.go `unneededNodesLimit`.
     fn unneeded_limit(&self) -> usize {
@@ -133,7 +134,7 @@ impl Autoscaler {
 
     /// The pods that must be rescheduled off a node, including those placed there only by the simulation.
     ///
-    /// Errors: a pod that blocks the removal, with the reason.
+    /// Errors: a pod blocks the removal of the node. The error identifies the pod and the reason.
     pub(super) fn pods_to_move(
         &self,
         (node, cluster): (&str, &Snapshot),
@@ -144,7 +145,7 @@ impl Autoscaler {
         let pods = cluster.find(node).into_iter().flat_map(|info| &info.pods);
         let mut pods: Vec<&Arc<Pod>> =
             pods.filter_map(|uid| cluster.pod(*uid)).map(|info| &info.pod).collect();
-        // The snapshot's pods are unordered.
+        // Sort the pods, because the snapshot does not store them in a defined order.
         pods.sort_by_cached_key(|pod| pod.metadata.key());
         for pod in pods {
             let budgets = self.snapshot.budgets.lister().iter().map(|budget| &**budget);

@@ -24,20 +24,20 @@ use super::scheduling_simulation::{
 };
 use super::similar_pods_cache::SimilarPods;
 
-/// The random stream that breaks ties between groups with equal waste.
+/// The random number stream used to choose between node groups that would waste the same amount of resources.
 const TIE_BREAK: Purpose = Purpose::named("autoscaler-tie");
 
 /// If all pending pods are younger than this, wait for the next scan, because more are likely to follow.
 /// Source: core/static_autoscaler.go `unschedulablePodTimeBuffer`.
 const NEW_POD_DELAY: Span = Span::secs(2);
 
-/// A possible scale-up of one group, and the pods that it would fit.
+/// A possible scale-up of one node group, and the pods that could be scheduled as a result.
 #[derive(Debug)]
 struct ExpansionOption {
     group: usize,
     count: u32,
     pods: Vec<Arc<PodInfo>>,
-    /// The sum of the unrequested fractions of the new CPU and memory.
+    /// The fraction of the added CPU that would be unrequested, plus the same fraction for memory.
     waste: f64,
 }
 
@@ -79,8 +79,8 @@ impl Autoscaler {
         pods
     }
 
-    /// Requests machines for `waiting` if any group helps. Returns whether scale-down may run in this
-    /// iteration.
+    /// Requests machines for the pods in `waiting` if any node group can run them. Returns whether scale-down
+    /// may run in this iteration.
     pub(super) fn scale_up(
         &mut self,
         cx: &mut Cx<'_>,

@@ -8,7 +8,8 @@ use std::sync::Arc;
 use crate::api::{Pod, Uid};
 use crate::kernel::OrderedMap;
 
-/// The maximum number of distinct pods cached per controller. More would cost more than they save.
+/// The maximum number of distinct pods cached per controller. Searching a larger cache would take more time
+/// than it saves.
 /// Source: `maxPodsPerOwnerRef`.
 const MAX_PODS_PER_OWNER: usize = 10;
 

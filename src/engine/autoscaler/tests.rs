@@ -56,7 +56,7 @@ fn removal_simulation_reschedules_pods_or_rolls_back() {
     let source = snapshot.find("yedek1").expect("a node").id;
     assert!(try_schedule((&autoscaler.profile, &pod), &mut snapshot, &[source]).is_ok());
     let uid = pod.pod.metadata.uid;
-    // With no other destination, the snapshot is unchanged.
+    // The pods have no other node to move to, so the snapshot stays unchanged.
     assert_eq!(autoscaler.simulate_removal(&spare, (&mut snapshot, &mut vec![source]), now), None);
     assert_eq!(snapshot.node_of(uid).map(Str::as_str), Some("yedek1"));
     assert_eq!(autoscaler.simulate_removal(&spare, (&mut snapshot, &mut targets), now), Some(true));

@@ -1,4 +1,5 @@
-//! The API client of a component: tagged requests, watches for informers, one connection.
+//! A component's API client. It sends requests, identified by tags, and runs informer watches over a single
+//! connection.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -48,12 +49,12 @@ pub enum Incoming<T> {
 /// The part of a component that made a call.
 #[derive(Clone, Debug)]
 pub(super) enum CallOrigin<T> {
-    /// The component itself, with its call tag.
+    /// The component made the call directly. Holds the tag that identifies the call.
     Caller(T),
-    /// The reflector of this informer.
+    /// The call is a list request made by this informer's reflector.
     List(InformerId),
     Leader,
-    /// The event recorder, with its write ID.
+    /// The Event recorder made the call. Holds the ID of the write.
     Event(u64),
 }
 
@@ -208,7 +209,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         self.send_or_queue(cx, QueuedCall { origin, call, options, signer: None, spelling: None });
     }
 
-    /// Sends a call, or queues it until the connection and rate limit allow.
+    /// Sends a call, or queues it until the connection is open and the rate limit allows it.
     fn send_or_queue(&mut self, cx: &mut Cx<'_>, waiting: QueuedCall<T>) {
         let options = waiting.options;
         let is_next = self.unlimited.is_empty() && self.limited.is_empty();
@@ -251,7 +252,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         self.connection.server()
     }
 
-    /// The number of queued and unanswered calls.
+    /// Returns the number of calls that are queued or waiting for a response.
     pub fn in_flight(&self) -> usize {
         self.pending.len() + self.limited.len() + self.unlimited.len()
     }
@@ -401,7 +402,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         self.arm_health_timer(cx, deadline.min(check_at));
     }
 
-    /// Routes a result to the origin of the call.
+    /// Delivers the result of a call to the part of the component that made it.
     fn deliver_result(
         &mut self,
         cx: &mut Cx<'_>,

@@ -39,8 +39,9 @@ pub struct ClientConfig {
     pub dial_timeout: Span,
     /// The backoff between connection attempts. Default: 200 ms doubling to 7 s, with jitter.
     ///
-    /// Simplified: client-go dials per call and leaves retries to each caller. Here a process has one dial
-    /// loop, with the backoff of the node heartbeat, which retries fastest.
+    /// Simplified: client-go connects on each call and leaves retries to the caller. Here each process has
+    /// one reconnect loop. It uses the backoff of the node heartbeat, which is the caller that retries
+    /// fastest.
     /// Source: kubernetes/component-helpers:apimachinery/lease/controller.go.
     pub redial: ExponentialBackoffConfig,
     /// The backoff after a failed list or watch. Default: 800 ms doubling to 30 s, jitter 1.0, reset after 2
@@ -130,7 +131,8 @@ pub struct CallOptions {
 }
 
 impl CallOptions {
-    /// The options of a kubelet's heartbeat client: no rate limit, and the renew interval as `timeout`.
+    /// Returns the call options for kubelet heartbeats, which are not rate-limited. `timeout` is the lease
+    /// renewal interval.
     ///
     /// Source: kubernetes/kubernetes:cmd/kubelet/app/server.go (`heartbeatClientConfig`).
     pub const fn heartbeat(timeout: Span) -> Self {

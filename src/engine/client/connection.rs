@@ -73,7 +73,7 @@ impl ServerConnection {
         if let DialState::Open(server) = self.state { Some(server) } else { None }
     }
 
-    /// Requests an API server from the load balancer.
+    /// Starts connecting by asking the load balancer to select an API server.
     pub(super) fn dial(&mut self, cx: &mut Cx<'_>, config: &ClientConfig) {
         self.state = DialState::Resolving;
         cx.stream(self.balancer, BalancerIn::Connect);
@@ -226,9 +226,10 @@ impl ServerConnection {
 
     /// Pings an idle connection, or reports it lost if a ping timed out.
     ///
-    /// As in HTTP/2 clients, the ping is sent after `read_idle` and must be answered within `ping_timeout`.
-    /// Simplified: a busy connection is also pinged, at twice the idle time, because the pong carries the
-    /// message counts that replace TCP acknowledgements.
+    /// As in HTTP/2 clients, the ping is sent after `read_idle`, and its response must arrive within
+    /// `ping_timeout`.
+    /// Simplified: a busy connection is also pinged, at twice the idle interval. The ping response carries
+    /// message counts, which the simulator uses instead of TCP acknowledgements.
     pub(super) fn check_liveness(
         &mut self,
         cx: &mut Cx<'_>,

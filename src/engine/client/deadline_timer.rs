@@ -5,9 +5,9 @@ use crate::wire::{Cx, Msg};
 
 /// A timer whose deadline can only be moved earlier.
 ///
-/// An owner with many deadlines (calls, retries, delayed keys) sets it to the earliest. When it fires, the
-/// owner handles whatever is due and sets it again. Setting a later deadline is a no-op, so the timer may
-/// fire early. This is much cheaper than one timer per deadline.
+/// A component with many deadlines (calls, retries, delayed keys) sets the timer to the earliest one. When
+/// the timer fires, the component handles whatever is due and sets it again. Setting a later deadline has no
+/// effect, so the timer may fire early. This is much cheaper than one timer per deadline.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct DeadlineTimer {
     timer: Timer,

@@ -60,7 +60,7 @@ struct SeenEvent {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct CorrelationResult {
-    /// The message, prefixed if it was aggregated.
+    /// The Event message. An aggregated Event has a prefix added to its message.
     pub(super) message: Str,
     /// The number of occurrences, including this one.
     pub(super) count: i32,
@@ -161,7 +161,7 @@ impl Correlator {
     }
 }
 
-/// Mixes the last input into all bits of the digest, for use as a key.
+/// Finalizes the hash so that the last input affects all of its bits, which makes it suitable as a cache key.
 fn finish_hash(mut digest: Digest) -> u64 {
     digest.fold(1);
     digest.fold(2);

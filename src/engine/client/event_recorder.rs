@@ -96,7 +96,7 @@ pub struct EventsConfig {
 }
 
 impl EventsConfig {
-    /// The defaults for a component. `host` is set for kubelets.
+    /// Creates the default Event recorder configuration for a component. Kubelets also specify `host`.
     pub fn new(component: impl Into<Str>, host: impl Into<Str>) -> Self {
         EventsConfig {
             source: EventSource { component: component.into(), host: host.into() },
@@ -125,7 +125,7 @@ impl EventsConfig {
 #[derive(Clone, Debug)]
 struct EventWrite {
     event: Arc<Event>,
-    /// The simulation event being handled when the Event was recorded.
+    /// The ID of the simulator event that caused this Kubernetes Event to be recorded.
     cause: EventId,
     tries: u32,
     /// Whether to create the Event instead of patching it, even if its count is above one.
@@ -270,8 +270,8 @@ impl EventRecorder {
 
     /// Generates `<object name>.<timestamp in hexadecimal nanoseconds>`.
     ///
-    /// Unlike upstream, many Events share an instant here. The number is therefore incremented, from a
-    /// different offset in each component.
+    /// Unlike in a real cluster, many simulated Events have the same timestamp. To keep names unique, the
+    /// suffix is incremented, starting from a different offset in each component.
     fn generate_name(&mut self, cx: &mut Cx<'_>, involved: &ObjectReference) -> Str {
         let nanos = EPOCH_UNIX_SECS * 1_000_000_000 + cx.now().as_nanos();
         let suffix = nanos.wrapping_add(u64::from(cx.me().0));

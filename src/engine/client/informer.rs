@@ -163,7 +163,7 @@ impl<R: Resource> Informer<R> {
         self.synced = true;
         let mut deltas = Vec::new();
         let mut before = self.lister.take_all().peekable();
-        // Both are sorted by key, so a single pass finds all differences.
+        // The store and the new list are both sorted by key, so a single pass finds all differences.
         for new in items.iter().filter_map(R::of) {
             let key = new.key();
             while let Some(old) = before.next_if(|old| old.key() < key) {

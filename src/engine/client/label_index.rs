@@ -29,11 +29,11 @@ pub(crate) fn shared_labels(labels: &Labels) -> Labels {
 /// A key of the inverted index under which label sets are stored.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum LabelTerm {
-    /// Every label set of a namespace.
+    /// Matches every label set in the given namespace.
     Any(Str),
-    /// The label sets of a namespace that have this key.
+    /// Matches the label sets in a namespace that contain the given label key.
     Key(Str, Str),
-    /// The label sets of a namespace that have this key and value.
+    /// Matches the label sets in a namespace that contain the given label key and value.
     Pair(Str, Str, Str),
 }
 
@@ -84,8 +84,8 @@ impl<K: Ord + Clone, V: Clone> InvertedIndex<K, V> {
         found
     }
 
-    /// The terms of the selector's most selective requirement. Every matching label set has one of them, and
-    /// widely shared labels are avoided.
+    /// Returns the index terms of the selector requirement with the fewest candidates, which avoids very
+    /// common labels. Every matching label set is indexed under one of these terms.
     fn most_selective_terms(&self, namespace: &Str, selector: Requirements<'_>) -> Vec<LabelTerm> {
         let pair =
             |key: &Str, value: &Str| LabelTerm::Pair(namespace.clone(), key.clone(), value.clone());
@@ -122,7 +122,7 @@ impl<K> Default for LabelIndex<K> {
 }
 
 impl<K: Ord + Clone> LabelIndex<K> {
-    /// Adds a key that is not in the namespace yet.
+    /// Adds a key with its labels. The key must not already be indexed in this namespace.
     pub(crate) fn insert(&mut self, namespace: &Str, key: &K, labels: &Labels) {
         for term in index_terms(namespace, labels) {
             self.0.insert(&term, key.clone(), labels.clone());
@@ -134,7 +134,7 @@ impl<K: Ord + Clone> LabelIndex<K> {
         index_terms(namespace, labels).for_each(|term| self.0.remove(&term, key));
     }
 
-    /// The keys of a namespace whose labels meet all requirements, sorted.
+    /// Returns the sorted keys in a namespace whose labels satisfy all requirements of the selector.
     pub(crate) fn matching_keys(&self, namespace: &Str, selector: Requirements<'_>) -> Vec<&K> {
         if self.0.0.is_empty() {
             return Vec::new();

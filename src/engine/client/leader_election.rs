@@ -88,7 +88,7 @@ enum ElectorPhase {
     Getting,
     /// Creating the Lease.
     Creating,
-    /// Renewing the last written Lease without reading it first.
+    /// The leader is renewing the Lease using the version that it last wrote, without reading it first.
     Renewing,
     /// Acquiring the Lease that was just read.
     Claiming,
@@ -114,7 +114,7 @@ pub struct LeaderElector {
 }
 
 impl LeaderElector {
-    /// Creates a stopped elector.
+    /// Creates a leader elector that has not started yet.
     pub fn new(config: LeaderConfig) -> Self {
         LeaderElector {
             identity: config.identity.clone(),

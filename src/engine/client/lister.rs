@@ -7,7 +7,8 @@ use crate::kernel::OrderedSet;
 
 use super::type_erased_store::ErasedStore;
 
-/// Identifies an index of a [`Lister`] by the order of [`super::Informer::index`] calls.
+/// Identifies an index of a [`Lister`]. Indexes are numbered in the order of the [`super::Informer::index`]
+/// calls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct IndexId(pub usize);
 

@@ -77,7 +77,7 @@ mod tests {
     }
 
     #[test]
-    fn an_idle_bucket_fills_up_to_its_burst_and_no_further() {
+    fn token_bucket_refill_is_capped_at_burst_size() {
         let mut bucket = TokenBucket::new(100, 4);
         let later = SimTime::from_secs(1000);
         assert_eq!((0..9).filter(|_| bucket.try_take(later)).count(), 4);

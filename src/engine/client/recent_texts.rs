@@ -10,7 +10,7 @@ const SLOTS: usize = 8;
 /// comparisons.
 #[derive(Clone, Debug, Default)]
 pub(super) struct StringInterner {
-    /// Ordered from most to least recently used.
+    /// The cached strings and their hashes, ordered from most to least recently used.
     texts: [(u64, Str); SLOTS],
 }
 

@@ -15,7 +15,7 @@ use super::informer::{InformerId, InformerUpdate};
 /// Source: kubernetes/client-go:tools/cache/reflector.go.
 const VERY_SHORT_WATCH: Span = Span::secs(1);
 
-/// The maximum number of retries for a list older than the highest version seen.
+/// The maximum number of times to retry a list whose resource version is older than the highest version seen.
 const MAX_STALE_LISTS: u8 = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,7 +51,7 @@ pub(super) enum WatchAction {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ReflectorRequest {
     List,
-    /// A watch from this version.
+    /// A watch request that starts from this resource version.
     Watch(u64),
 }
 
@@ -211,8 +211,8 @@ impl Reflector {
     }
 }
 
-/// Call and watch IDs keep increasing across restarts, so a response to a previous incarnation is never
-/// mistaken for a current one.
+/// Call and watch IDs keep increasing across restarts, so a response to a request sent before a restart is
+/// never mistaken for a current response.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct RequestIds {
     call: CallId,

@@ -16,8 +16,8 @@ pub(super) struct ErasedStore {
     indexes: Vec<StoreIndex>,
 }
 
-/// Maps index keys to object keys. It holds no objects, so an update that keeps its index key does not touch
-/// it.
+/// Maps index keys to object keys. The index stores no objects, so it needs no update unless an object's
+/// index key changes.
 #[derive(Clone, Debug, Default)]
 struct StoreIndex {
     entries: SharedMap<IndexKey, Shared<OrderedSet<ObjectKey>>>,

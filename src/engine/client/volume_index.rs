@@ -82,8 +82,9 @@ impl VolumeIndex {
         }
     }
 
-    /// The volumes that `fit` a claim, sorted by name: all that are reserved for it, and at least the `max`
-    /// smallest free ones for each combination of access modes and node affinity.
+    /// Returns the volumes that `fit` accepts for a claim, sorted by name. The result includes all volumes
+    /// reserved for the claim, and at least the `max` smallest free volumes for each combination of access
+    /// modes and node affinity.
     pub(crate) fn find_candidate_volumes(
         &self,
         claim: &PersistentVolumeClaim,

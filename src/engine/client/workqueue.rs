@@ -1,4 +1,4 @@
-//! The work queue of a controller: deduplicating, fair, rate-limited.
+//! A controller's work queue, which deduplicates keys, processes them fairly and rate-limits retries.
 
 use std::collections::VecDeque;
 
@@ -192,8 +192,9 @@ impl<K: Ord + Clone> WorkQueue<K> {
         *self = WorkQueue::new(self.limit);
     }
 
-    /// Moves due keys to the end of the queue. [`WorkQueue::get`] does this too. An owner that cannot take a
-    /// key must call it before [`WorkQueue::next_due`].
+    /// Moves the delayed keys that are due to the end of the queue. [`WorkQueue::get`] does this
+    /// automatically. A caller that cannot process a key yet must call this method before
+    /// [`WorkQueue::next_due`].
     pub fn wake(&mut self, now: SimTime) {
         while self.delayed.first_key_value().is_some_and(|(due, _)| due.0 <= now) {
             let Some((_, key)) = self.delayed.pop_first() else { break };

@@ -19,13 +19,13 @@ pub enum ActorRole {
     Balancer,
     /// The metrics server.
     Metrics,
-    /// An API server, by control plane machine index.
+    /// An API server, identified by the index of its control plane machine.
     ApiServer(u32),
     /// An etcd member, by zero-based index.
     Etcd(u32),
-    /// A scheduler, by control plane machine index.
+    /// A scheduler, identified by the index of its control plane machine.
     Scheduler(u32),
-    /// A controller manager, by control plane machine index.
+    /// A controller manager, identified by the index of its control plane machine.
     Controllers(u32),
     /// A kubelet, by node index.
     Kubelet(u32),
@@ -52,7 +52,7 @@ pub struct ClusterMachine {
     pub site: SiteId,
     /// The availability zone.
     pub zone: Str,
-    /// The slots of the processes on this machine.
+    /// The actor addresses of the processes that run on this machine.
     pub slots: Vec<Slot>,
 }
 
@@ -93,7 +93,7 @@ pub struct ActorCounts {
     pub authorizers: u32,
 }
 
-/// The slots of kubectl, the load balancer and the metrics server.
+/// The number of actor slots reserved for kubectl, the load balancer and the metrics server.
 const SINGLETON_SLOTS: u32 = 3;
 
 impl ActorCounts {
@@ -121,7 +121,7 @@ impl ActorCounts {
         self.first_node_slot() + 3 * self.nodes
     }
 
-    /// Optional actors come last, so they do not shift other slots.
+    /// Optional actors are numbered last, so enabling them does not change the addresses of other actors.
     fn first_cloud_slot(self) -> u32 {
         self.first_client_slot() + self.clients
     }
@@ -135,7 +135,7 @@ impl ActorCounts {
         self.first_authorizer_slot() + self.authorizers
     }
 
-    /// The slot of a component.
+    /// Returns the actor address assigned to a component.
     pub fn slot(self, role: ActorRole) -> Slot {
         Slot(match role {
             ActorRole::Kubectl => 0,
@@ -254,7 +254,7 @@ impl Directory {
         self.inner.names.get(slot.index()).cloned().unwrap_or(arcstr::literal!("outside"))
     }
 
-    /// Looks up a slot by name.
+    /// Looks up an actor's address by its display name.
     pub fn find(&self, name: &str) -> Option<Slot> {
         self.inner.by_name.get(name).copied()
     }

@@ -50,7 +50,8 @@ impl fmt::Display for BuildError {
 
 /// Builds the simulation without starting it (see [`Sim::boot`]).
 ///
-/// Errors: an invalid setting or client node. A validated scenario has neither.
+/// Errors: a setting is invalid, or a client is placed on a node that does not exist. Neither can happen in a
+/// validated scenario.
 pub fn build(spec: &ClusterSpec, seed: u64) -> Result<Sim<Cluster>, BuildError> {
     let mut configs = Configs::of(spec).map_err(BuildError::Setting)?;
     configs.apiserver.default_storage_class = spec.default_storage_class && spec.snapshot.is_none();
@@ -102,8 +103,8 @@ pub fn build(spec: &ClusterSpec, seed: u64) -> Result<Sim<Cluster>, BuildError> 
     Ok(sim)
 }
 
-/// Returns the user names to trust when the imported snapshot lacks one of the RBAC kinds: those of the
-/// snapshot's pods.
+/// Returns the user names of the imported snapshot's pods if the snapshot lacks one of the RBAC kinds. The
+/// API server trusts these users.
 fn trusted_users(spec: &ClusterSpec) -> OrderedSet<Str> {
     let roles = [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding];
     let is_incomplete = !roles.iter().all(|kind| snapshot_has_kind(spec, *kind));
@@ -122,7 +123,7 @@ fn to_u32(count: usize) -> u32 {
     u32::try_from(count).expect("the count fits in u32")
 }
 
-/// Creates a fully connected site for each zone and for the external network.
+/// Creates a network site for each zone and one for the external network, and connects every pair of sites.
 fn create_zone_sites(spec: &ClusterSpec, links: &mut Links) -> OrderedMap<Str, SiteId> {
     let mut zones: OrderedMap<Str, SiteId> = OrderedMap::new();
     for name in [OUTSIDE_ZONE].into_iter().chain(spec.zones()) {
@@ -340,7 +341,8 @@ impl ActorBuilder<'_> {
         })
     }
 
-    /// Whether to add kubeadm's system pods. A snapshot provides its own.
+    /// Whether to add kubeadm's system pods. A cluster loaded from a snapshot uses the snapshot's pods
+    /// instead.
     fn has_system_pods(&self) -> bool {
         let is_new = self.spec.snapshot.is_none() && self.spec.control_planes > 0;
         self.configs.kubeadm.system_pods && is_new

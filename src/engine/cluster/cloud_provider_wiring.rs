@@ -1,4 +1,4 @@
-//! Wiring for cloud-provisioned machines: the cloud provider, and the autoscaler that scales it.
+//! Sets up the cloud provider and the cluster autoscaler for clusters with cloud-provisioned machines.
 
 use std::sync::Arc;
 

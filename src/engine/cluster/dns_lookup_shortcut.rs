@@ -1,4 +1,4 @@
-//! Decides whether a DNS lookup must be simulated with messages or can be answered directly.
+//! Decides whether a DNS lookup must be simulated with network messages or can be resolved directly.
 //!
 //! Nearly every connection starts with a lookup whose result is certain, so the messages are normally
 //! skipped. Once any DNS pod is down, partitioned or slow, all queries are simulated over the network.

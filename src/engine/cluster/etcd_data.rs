@@ -43,9 +43,10 @@ impl Cluster {
         Restored { saved: backup.at, revision: image.revision, pairs, forgotten }
     }
 
-    /// The encryption providers used in a snapshot that the current API servers lack.
+    /// Returns the encryption providers that a snapshot uses but that are not configured on the current API
+    /// servers.
     pub fn lacks_keys_of(&self, backup: &Backup) -> OrderedSet<Key> {
-        // This image holds only the latest version of each key.
+        // The restored store contains only the latest version of each key.
         let newest = MvccStore::for_new_cluster(&backup.image, 1).versions;
         let server = self.api_servers.first();
         server.map(|server| missing_providers(&newest, server.encryption())).unwrap_or_default()
@@ -68,8 +69,8 @@ impl Cluster {
 
     /// Sets the `EncryptionConfiguration` that each API server loads at its next start.
     ///
-    /// Errors: the providers that the configuration lacks to decrypt the stored data. In that case nothing is
-    /// changed.
+    /// Errors: the configuration lacks providers that are needed to decrypt the stored data. The error lists
+    /// them, and nothing is changed.
     pub fn set_encryption(&mut self, encryption: &Encryption) -> Result<(), OrderedSet<Key>> {
         let missing = missing_providers(&self.stored_pairs("/registry/"), encryption);
         if !missing.is_empty() {
@@ -92,8 +93,8 @@ impl Cluster {
         self.member_at(slot).is_some_and(|(_, member)| member.disk().is_lost())
     }
 
-    /// Whether a slot is an etcd member that cannot start, because it lost its data directory or was removed
-    /// from the cluster.
+    /// Whether the actor at `slot` is an etcd member that cannot start because it lost its data directory or
+    /// was removed from the cluster.
     pub fn is_shut_out(&self, slot: Slot) -> bool {
         self.member_at(slot).is_some_and(|(index, member)| {
             member.disk().is_lost() || member.is_removed() || self.etcd.is_replaced(index)
@@ -109,7 +110,7 @@ impl Cluster {
         true
     }
 
-    /// Whether this slot's member has been added to the cluster but has never started.
+    /// Whether the etcd member at `slot` has been added to the cluster but has never started.
     pub fn is_awaited(&self, slot: Slot) -> bool {
         self.member_at(slot).is_some_and(|(index, _)| self.etcd.await_member(index))
     }
@@ -121,7 +122,8 @@ impl Cluster {
     }
 }
 
-/// The providers needed to decrypt `pairs` that this configuration lacks.
+/// Returns the encryption providers that are needed to decrypt `pairs` but are missing from the
+/// configuration.
 fn missing_providers(pairs: &[Arc<KeyValue>], encryption: &Encryption) -> OrderedSet<Key> {
     let missing = pairs.iter().filter_map(|pair| {
         let (kind, seal) = (pair.value.as_object()?.kind(), pair.value.seal());

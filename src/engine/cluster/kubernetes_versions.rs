@@ -31,7 +31,8 @@ pub struct ChangedDefault {
 
 const GATES_SOURCE: &str = "kubernetes/kubernetes:pkg/features/kube_features.go";
 
-/// The Pod Security Standards version. Only releases that changed a check or message have a row.
+/// The name of the setting for the Pod Security Standards version. The table lists only the releases that
+/// changed a check or a message.
 const POD_SECURITY: &str = "kube-apiserver.pod-security-version";
 const POD_SECURITY_SOURCE: &str = "kubernetes/pod-security-admission:policy/check_*.go";
 
@@ -134,8 +135,8 @@ impl KubernetesVersion {
 
     /// Whether FailedScheduling messages omit the names of untolerated taints, as they do since 1.34.2.
     ///
-    /// Simplified: the real 1.37 omits them too. Here it includes them, because it is the default version and
-    /// scenarios written for Prova 0.1.0 expect the names.
+    /// Simplified: real Kubernetes 1.37 also omits taint names. The simulated 1.37 includes them, because it
+    /// is the default version and scenarios written for Prova 0.1.0 expect them.
     /// Source: kubernetes/kubernetes pulls 134740 and 135023.
     pub(super) const fn omits_taint_names_in_events(self) -> bool {
         matches!(self.0, 34..=36)
@@ -144,7 +145,8 @@ impl KubernetesVersion {
     /// The settings whose defaults differ from the newest version's, each listed once with its value.
     pub fn older_defaults(self) -> impl Iterator<Item = (&'static str, &'static str)> {
         let is_later = move |change: &&ChangedDefault| self < change.since;
-        // If a setting changed several times, use its value from before the next change.
+        // If a setting changed several times, use the value that it had before the first change after this
+        // version.
         let is_first = move |(index, change): &(usize, &ChangedDefault)| {
             let mut before = CHANGED_DEFAULTS[..*index].iter().filter(is_later);
             !before.any(|other| other.setting == change.setting)
@@ -189,7 +191,7 @@ mod tests {
     use crate::cluster::{Configs, settings};
 
     #[test]
-    fn every_changed_default_differs_from_the_current_one() {
+    fn historical_defaults_are_valid_and_differ_from_current_defaults() {
         let defaults = settings(&Configs::default());
         for change in CHANGED_DEFAULTS {
             let qualified = |(component, flag): (&str, &str)| format!("{component}.{flag}");

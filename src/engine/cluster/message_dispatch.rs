@@ -109,7 +109,7 @@ impl Cluster {
         }
     }
 
-    /// Delivers an API reply to the client in the current slot.
+    /// Delivers an API response to the API client of the actor that is currently running.
     fn deliver_api(&mut self, cx: &mut Cx<'_>, from: Slot, reply: ApiReply) {
         match self.actor_role(cx.me()) {
             ActorRole::Kubectl => self.kubectl.handle(cx, from, KubectlIn::Api(reply)),
@@ -240,7 +240,7 @@ impl World for Cluster {
                 ActorRole::Runtime(_) | ActorRole::Traffic(_) => {}
                 ActorRole::Kubectl => return hosts.start_person(cx, start),
                 ActorRole::Kubelet(n) => return hosts.start_machine(cx, n as usize, start),
-                // Not installed.
+                // These components are not installed, so they are not started.
                 ActorRole::Balancer
                 | ActorRole::Metrics
                 | ActorRole::ApiServer(_)
@@ -336,10 +336,10 @@ impl World for Cluster {
         }
     }
 
-    /// Answers with "connection refused" if the target process is down but its machine is up.
+    /// Responds with "connection refused" if the target process is down but its machine is up.
     fn refused(&mut self, cx: &mut Cx<'_>, event: &Event<Msg>) {
         let (dead, from) = (event.to.slot, event.from.slot);
-        // `etcd(1)` targets the process, so a dedicated etcd machine stays up without it.
+        // A fault on `etcd(1)` affects only the etcd process, so a dedicated etcd machine keeps running.
         let is_member = matches!(self.directory.role(dead), Some(ActorRole::Etcd(_)));
         let is_machine_up = self.directory.machine_of(dead).is_some_and(|machine| {
             is_member && machine.slots.len() == 1
@@ -365,7 +365,7 @@ impl World for Cluster {
                 cx.stream(from, ApiServerIn::Etcd(EtcdReply::Refused));
             }
             (Msg::Etcd(_), Some(ActorRole::Etcd(_))) => cx.stream(from, EtcdIn::PeerRefused),
-            // CRI calls and client requests get no reset. Their senders time out instead.
+            // No connection reset is sent for CRI calls and client requests. Their senders time out instead.
             (
                 Msg::Api(_)
                 | Msg::ApiServer(_)

@@ -34,7 +34,7 @@ pub enum ElectionGroup {
 }
 
 impl Cluster {
-    /// The slot of a group's leader, if it has one.
+    /// Returns the actor address of the group's current leader, if there is one.
     pub fn leader(&self, group: ElectionGroup, alive: impl Fn(Slot) -> bool) -> Option<Slot> {
         let slot = |role: fn(u32) -> ActorRole, n: usize| {
             self.directory.slot(role(u32::try_from(n).unwrap_or(u32::MAX)))
@@ -93,7 +93,7 @@ impl Cluster {
         pair.and_then(|pair| pair.value.object_at(pair.mod_revision))
     }
 
-    /// The slot of a node's container runtime.
+    /// Returns the actor address of a node's container runtime.
     pub fn runtime_of(&self, name: &str) -> Option<Slot> {
         let machine = self.directory.machine(name)?;
         let is_runtime =
@@ -203,7 +203,7 @@ impl Cluster {
         Some(slot)
     }
 
-    /// Removes a static pod manifest, identified by the pod name in it.
+    /// Removes the static pod manifest that defines the given pod.
     pub fn remove_manifest(&mut self, name: &str, pod: &ObjectKey) -> Option<Slot> {
         let (slot, kubelet) = self.kubelet_mut(name)?;
         kubelet.remove_manifest(pod);

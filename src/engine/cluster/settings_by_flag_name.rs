@@ -93,7 +93,7 @@ impl fmt::Display for SettingError {
     }
 }
 
-/// Settings that modify the value of another one, and so are applied after all others.
+/// The settings that modify another setting's value. They are applied after all other settings.
 const APPLIED_LAST: [&str; 6] = [
     "enable-admission-plugins",
     "kube-scheduler.leader-elect",
@@ -128,7 +128,7 @@ fn find_setting<C>(
 impl Configs {
     /// The defaults for a specification's Kubernetes version, with its overrides applied.
     ///
-    /// Errors: as [`Configs::set`], for the first invalid override.
+    /// Errors: returns the error from [`Configs::set`] for the first invalid override.
     pub fn of(spec: &ClusterSpec) -> Result<Self, SettingError> {
         let mut configs = Configs::default();
         for (name, value) in spec.kubernetes.older_defaults() {

@@ -25,7 +25,8 @@ fn make_deployment(name: &str, replicas: i32) -> Object {
     deployment.into()
 }
 
-/// Crashes and restarts each member. One stays down until the entries it needs are compacted.
+/// Crashes and restarts each etcd member. One member stays down until the log entries that it needs have been
+/// compacted.
 fn run_with_etcd_crashes(seed: u64, unshared: bool) -> (Digest, Sim<Cluster>) {
     let spec = ClusterSpec {
         etcd_members: 3,

@@ -30,7 +30,8 @@ impl Cluster {
         self.nodes[node as usize].kubelet.wake_probes_for_pause(cx, slot);
     }
 
-    /// Simulates every tick of every probe. Must be called before the first event.
+    /// Disables the suspension of probe timers, so that every probe execution is simulated. Must be called
+    /// before the first event.
     #[doc(hidden)]
     pub fn disable_probe_suspension(&mut self) {
         for node in &mut self.nodes {

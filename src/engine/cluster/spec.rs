@@ -150,13 +150,14 @@ pub struct ImageSpec {
 /// The network location of a client.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum ClientLocation {
-    /// Outside the cluster if the Service is exposed, otherwise in pods across the cluster.
+    /// The client runs outside the cluster if the Service is exposed externally. Otherwise it runs in pods
+    /// across the cluster.
     ///
-    /// Simplified: such pods use an external client's network path, so that the Service type does not change
-    /// a scenario's outcome.
+    /// Simplified: the client pods use the same network path as an external client, so that the Service type
+    /// does not change a scenario's outcome.
     #[default]
     Anywhere,
-    /// Outside the cluster, regardless of the Service type.
+    /// The client runs outside the cluster, regardless of the Service type.
     Outside,
     /// The client is outside the cluster and sends requests only to the node port of the named node.
     OutsideAt(Str),
@@ -207,7 +208,7 @@ pub struct TrafficSpec {
 pub const PODS_MAX: i64 = 110;
 
 /// The default container runtime.
-/// Simplified: one version for all versions of Kubernetes.
+/// Simplified: the same containerd version is used with every Kubernetes version.
 pub const CONTAINERD: Str = arcstr::literal!("containerd://2.1.0");
 
 /// An alternative CRI runtime, versioned in step with Kubernetes.

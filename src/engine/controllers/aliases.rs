@@ -1,4 +1,4 @@
-//! Released names of the controller items that have been renamed since, by parent module.
+//! Aliases that preserve the previously released names of renamed controller items, grouped by parent module.
 
 pub(crate) mod root {
     pub use crate::controllers::QueueStatus as Desk;
@@ -74,7 +74,7 @@ pub(crate) mod statefulset {
     pub use crate::controllers::statefulset::pvc_retention as retention;
     pub use crate::controllers::statefulset::truncate_history as superfluous;
 
-    /// Replaces the constructor of the former unit struct.
+    /// This type used to be a unit struct. The constant keeps code that constructs it by name compiling.
     #[expect(non_upper_case_globals, reason = "named after the struct")]
     pub const StatefulSetController: crate::controllers::statefulset::StatefulSetController =
         crate::controllers::statefulset::StatefulSetController::NEW;

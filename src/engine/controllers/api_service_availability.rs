@@ -119,7 +119,7 @@ fn backend_service(api: &Unstructured) -> Option<ObjectKey> {
 
 /// Checks that the Service has a ready endpoint for the port of the APIService.
 ///
-/// Errors: the reason and the message of the condition.
+/// Errors: the backend is unavailable. The error holds the reason and message for the `Available` condition.
 fn check_backend(
     caches: &Caches,
     api: &Unstructured,

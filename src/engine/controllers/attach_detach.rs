@@ -48,9 +48,9 @@ pub const ATTACH_DETACH_DURATION: Span = Span::secs(2);
 /// The delay until a node reports an unmount. A pod that returns to the node within this time reuses the
 /// attachment.
 ///
-/// Simplified: half the node status update period.
+/// Simplified: the delay is fixed at half of the node status update period.
 const UNMOUNT_REPORT_DELAY: Span = Span::secs(5);
-/// The time until a node notices a deleted pod, or is itself detected as unresponsive.
+/// The time after which a node has either noticed a pod's deletion or been detected as unresponsive.
 const UNMOUNT_TIME: Span = Span::secs(60);
 const FAILED_ATTACH_VOLUME: Str = arcstr::literal!("FailedAttachVolume");
 const SUCCESSFUL_ATTACH_VOLUME: Str = arcstr::literal!("SuccessfulAttachVolume");
@@ -228,7 +228,7 @@ pub fn new_attachment(volume: &Str, node: &Str, attacher: Str) -> VolumeAttachme
 }
 
 impl Controller for AttachDetachController {
-    /// A volume's name.
+    /// The work queue key is the name of a PersistentVolume.
     type Key = Str;
     type Progress = ();
 
@@ -246,7 +246,7 @@ impl Controller for AttachDetachController {
         10
     }
 
-    /// Patches to an attachment are made as the CSI external-attacher.
+    /// VolumeAttachment patches are sent with the identity of the CSI external-attacher.
     fn caller(&self, call: &ApiCall) -> Option<Str> {
         matches!(call, ApiCall::Patch { .. }).then(|| user_name("kube-system", "external-attacher"))
     }

@@ -44,7 +44,8 @@ pub struct Config {
     /// The wall-clock time at the start of the simulation, used by CronJobs. Default: 2026-01-01T00:00:00Z, a
     /// Thursday.
     ///
-    /// Simplified: timestamps in objects always count from the default.
+    /// Simplified: timestamps in objects are always relative to the default start time, regardless of this
+    /// setting.
     pub wall_clock: WallClock,
     /// Feature gate MaxUnavailableStatefulSet: whether StatefulSets honor `maxUnavailable`. Default: true
     /// (since 1.37).
@@ -173,7 +174,7 @@ const SLICES_SOURCE: &str =
 const HPA_SOURCE: &str =
     "kubernetes/kubernetes:pkg/controller/podautoscaler/config/v1alpha1/defaults.go";
 
-/// The flags by name.
+/// The controller manager's settings, identified by their flag names.
 pub const SETTINGS: &[Setting<Config>] = &[
     setting!(Config, kube_api_qps, "kube-api-qps", COMMON_SOURCE, "0"),
     setting!(Config, kube_api_burst, "kube-api-burst", COMMON_SOURCE, "1"),

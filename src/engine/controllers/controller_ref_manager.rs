@@ -16,7 +16,7 @@ use super::controller_trait::{CallResult, response_object};
 #[doc(hidden)]
 pub use crate::controllers::aliases::controller_ref_manager::*;
 
-/// The candidate objects, classified as owned, to adopt or to release.
+/// The candidate objects, grouped into those that the owner keeps, adopts and releases.
 #[derive(Clone, Debug)]
 pub struct OwnershipClaims<R> {
     /// Owned objects that match the selector.
@@ -63,7 +63,7 @@ impl<R: Resource> OwnershipClaims<R> {
             .is_some_and(|object| object.meta().uid == owner.uid && !object.meta().is_terminating())
     }
 
-    /// The patches that adopt and then release objects.
+    /// Builds the patches that adopt objects, followed by the patches that release objects.
     pub fn patches(&self, kind: Kind, owner: &ObjectMeta) -> Vec<ApiCall> {
         let reference = owner_reference(kind, owner);
         let patch = |object: &Arc<R>, adopt: bool| ApiCall::Patch {

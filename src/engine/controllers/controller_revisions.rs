@@ -26,7 +26,7 @@ pub use crate::controllers::aliases::controller_revisions::*;
 /// The ControllerRevision label that holds the hash in its name.
 /// Source: kubernetes/kubernetes:pkg/controller/history/controller_history.go.
 pub const LABEL_HASH: Str = arcstr::literal!("controller.kubernetes.io/hash");
-/// The pod label that names the revision the pod was created from.
+/// The pod label that identifies the revision from which the pod was created.
 /// Source: kubernetes/api:apps/v1/types.go `ControllerRevisionHashLabelKey`.
 pub const LABEL_REVISION: Str = arcstr::literal!("controller-revision-hash");
 
@@ -43,7 +43,7 @@ pub struct DesiredRevision {
 /// The result of one step of finding or creating the revision.
 #[derive(Clone, Debug)]
 pub enum RevisionLookup {
-    /// The revision and the collision count.
+    /// The revision was found or created. Holds the revision and the hash collision count.
     There(Arc<ControllerRevision>, i32),
     /// An API call is needed first.
     Asks(ApiCall, Box<PendingRevisionCall>),
@@ -54,7 +54,7 @@ pub enum RevisionLookup {
 /// The ControllerRevision operation that is waiting for an API response.
 #[derive(Clone, Debug)]
 pub enum PendingRevisionCall {
-    /// Giving an old revision a new number.
+    /// An existing revision is being updated with a new revision number.
     Renumber(DesiredRevision),
     /// Creating a revision.
     Create(DesiredRevision),
@@ -90,7 +90,7 @@ pub struct RevisionHistory {
 pub enum RevisionSearch {
     /// Adopting and releasing revisions.
     Claim(AdoptionState<ControllerRevision>),
-    /// Creating or renumbering the current revision. Holds the existing revisions.
+    /// The current revision is being created or renumbered. Holds the existing revisions.
     Seek(Vec<Arc<ControllerRevision>>, Box<PendingRevisionCall>),
 }
 
@@ -122,7 +122,7 @@ impl RevisionSearch {
         )
     }
 
-    /// Continues with the API responses.
+    /// Continues the search for the current revision after the API responses arrive.
     pub fn answered(self, owner: &RevisionOwner<'_>, answers: &[CallResult]) -> RevisionSearchStep {
         match self {
             RevisionSearch::Claim(claiming) => RevisionSearch::on_revisions_claimed(
@@ -169,7 +169,7 @@ impl RevisionSearch {
     }
 }
 
-/// Sorts oldest first.
+/// Sorts the revisions from oldest to newest.
 pub fn sort_revisions(revisions: &mut [Arc<ControllerRevision>]) {
     revisions.sort_by(|a, b| {
         let meta = |revision: &ControllerRevision| {
@@ -237,7 +237,7 @@ impl DesiredRevision {
 }
 
 impl PendingRevisionCall {
-    /// Continues with the API response.
+    /// Continues finding or creating the revision after the API response arrives.
     pub fn answered(self, answers: &[CallResult]) -> RevisionLookup {
         let object = answers.first().and_then(response_object);
         let revision = object.and_then(Object::as_kind::<ControllerRevision>).cloned();

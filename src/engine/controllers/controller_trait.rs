@@ -185,13 +185,14 @@ pub trait Controller: Clone + Debug + Send + Sync + 'static {
         queue: &mut QueueHandle<'_, Self::Key>,
     );
 
-    /// Called once per period.
+    /// Runs the controller's periodic work, at the interval returned by `period`.
     fn tick(&mut self, view: &ControllerView<'_>, queue: &mut QueueHandle<'_, Self::Key>) {
         let _ = (view, queue);
     }
 
-    /// The number of objects that a sync of `key` scans, if significant. The sync takes proportionally
-    /// longer, and changes in the meantime are coalesced into the next sync.
+    /// Returns the number of objects that a sync of `key` scans, if it is large enough to matter. The
+    /// simulated sync time grows with this number, and changes made during the sync are handled together in
+    /// the next one.
     fn looks_through(&self, view: &ControllerView<'_>, key: &Self::Key) -> usize {
         let _ = (view, key);
         0
@@ -256,7 +257,7 @@ pub type CallResult = Result<ApiOk, Status>;
 #[derive(Clone, Copy, Debug)]
 pub struct ControllerView<'a> {
     pub now: Time,
-    /// The event being handled, or `None` if no observer tracks causes.
+    /// The ID of the simulation event being handled, or `None` if causes are not being recorded.
     pub event: Option<EventId>,
     /// The informer caches, which lag the API server by the network latency.
     pub caches: &'a Caches,
@@ -367,12 +368,12 @@ impl<P> ReconcilePlan<P> {
         ReconcilePlan { calls: Vec::new(), events: Vec::new(), next: NextStep::Retry }
     }
 
-    /// Makes `calls` and ends the sync.
+    /// Returns a plan that makes the API calls in `calls` and then ends the sync.
     pub const fn last(calls: Vec<ApiCall>) -> Self {
         ReconcilePlan { calls, events: Vec::new(), next: NextStep::Done { after: None } }
     }
 
-    /// Makes `calls` and resumes with their results.
+    /// Returns a plan that makes the API calls in `calls` and then resumes the sync with their results.
     pub const fn then(calls: Vec<ApiCall>, progress: P) -> Self {
         ReconcilePlan { calls, events: Vec::new(), next: NextStep::Resume(progress) }
     }

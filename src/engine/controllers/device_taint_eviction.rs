@@ -26,7 +26,8 @@ use super::controller_trait::{
 };
 use super::informers::InformerEvent;
 
-/// A pod is bound shortly after its claim is reserved, so recheck after this delay.
+/// The delay before rechecking a pod that is not bound yet. A pod is bound shortly after its claim is
+/// reserved.
 const UNBOUND_POD_RECHECK_DELAY: Span = Span::secs(1);
 /// Tolerations longer than a hundred years are treated as unlimited.
 const MAX_TOLERATION_SECONDS: u64 = 100 * 365 * 86_400;
@@ -189,7 +190,7 @@ impl Controller for DeviceTaintEvictionController {
             let options = DeleteOptions { uid: Some(uid), ..DeleteOptions::default() };
             ApiCall::Delete { kind: Kind::Pod, key, options }
         };
-        // Another pod of the claim may not have been bound yet.
+        // Another pod that uses the claim may not have been bound to a node yet.
         ReconcilePlan {
             calls: marked.into_iter().map(delete).collect(),
             ..ReconcilePlan::done_until(UNBOUND_POD_RECHECK_DELAY)

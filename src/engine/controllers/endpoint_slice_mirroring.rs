@@ -1,7 +1,7 @@
 //! EndpointSlice mirroring controller: copies the Endpoints of a Service without a selector into
 //! EndpointSlices, one for each address family and set of ports.
 //!
-//! The slices are owned by the Endpoints, so the garbage collector deletes them with it.
+//! The Endpoints object owns the slices, so the garbage collector deletes them when that object is deleted.
 //!
 //! Soft state: the controller tracks in memory the slices that it has created but that are not yet in the
 //! cache.
@@ -32,7 +32,7 @@ use super::informers::InformerEvent;
 
 const MANAGED_BY: Str = arcstr::literal!("endpointslicemirroring-controller.k8s.io");
 const SKIP_MIRROR_LABEL: &str = "endpointslice.kubernetes.io/skip-mirror";
-/// Marks an Endpoints object used as a leader election lock.
+/// The annotation that identifies an Endpoints object as a leader election lock.
 const LEADER_ANNOTATION: &str = "control-plane.alpha.kubernetes.io/leader";
 const TRIGGER_TIME_ANNOTATION: &str = "endpoints.kubernetes.io/last-change-trigger-time";
 /// Source: `--mirroring-max-endpoints-per-subset`.

@@ -1,8 +1,8 @@
 //! Records the event that enqueued each work queue key, for the observers.
 //!
-//! Observers attribute an action to the event that ran it, but a key is synced when a timer fires, possibly
-//! one set for another key. So the runner records each key's cause and emits it as
-//! [`crate::wire::Note::Because`]. This does not affect controller behavior.
+//! Observers attribute an action to the event during which it ran. However, a key is synced when a timer
+//! fires, and that timer may have been set for another key. The runner therefore records why each key was
+//! enqueued and emits this as [`crate::wire::Note::Because`]. This does not affect controller behavior.
 
 use crate::kernel::{EventId, OrderedMap};
 
@@ -23,22 +23,23 @@ impl<K: Ord> Default for EnqueueCauses<K> {
 }
 
 impl<K: Ord + Clone> EnqueueCauses<K> {
-    /// Records the cause of a ready key; the latest cause wins. `event` is `None` if no observer tracks
-    /// causes.
+    /// Records the event that enqueued a key, replacing any earlier event. `event` is `None` if causes are
+    /// not being tracked.
     pub(super) fn add(&mut self, key: &K, event: Option<EventId>) {
         if let Some(event) = event {
             self.ready.insert(key.clone(), event);
         }
     }
 
-    /// Records the cause of a delayed key.
+    /// Records the event that caused a key to be enqueued with a delay.
     pub(super) fn add_after(&mut self, key: &K, event: Option<EventId>) {
         if let Some(event) = event {
             self.delayed.insert(key.clone(), event);
         }
     }
 
-    /// Takes the cause of a dequeued key. Keeps the cause of a delayed entry that is still pending.
+    /// Removes and returns the event that enqueued a key. If the key is also scheduled for later, the event
+    /// for that delayed entry is kept.
     pub(super) fn take(&mut self, key: &K, still_delayed: bool) -> Option<EventId> {
         let delayed = if still_delayed { None } else { self.delayed.remove(key) };
         self.ready.remove(key).or(delayed)

@@ -66,7 +66,7 @@ pub enum GcTask {
 /// The step of the sync that is waiting for API responses.
 #[derive(Clone, Debug)]
 pub enum GcPhase {
-    /// Re-reading the object.
+    /// The garbage collector is re-reading the object from the API server.
     Fresh,
     /// Re-reading the object's owners from the API server.
     Owners {
@@ -130,7 +130,7 @@ impl Controller for GarbageCollector {
         if let Some(new) = new {
             on_added_or_updated(view, old.filter(|_| same_uid), new, queue);
         }
-        // An owner in foreground deletion may have lost a blocking dependent.
+        // An owner that is being deleted in the foreground may no longer be blocked by this dependent.
         let lost = |old: &&Object| {
             let owners = &old.meta().owner_references;
             deleted.is_some() || new.is_some_and(|new| new.meta().owner_references != *owners)
@@ -302,7 +302,7 @@ impl GarbageCollector {
         let propagation = if !waiting.is_empty() && view.caches.count_dependents(uid) > 0 {
             let waits = |object: Object| awaits_finalizer(object.meta(), &FINALIZER_FOREGROUND);
             if view.caches.dependents(uid).any(waits) {
-                // A possible ownership cycle, which would deadlock.
+                // The objects may form an ownership cycle, which would deadlock the deletion.
                 let calls = unblock_owner_deletion(latest);
                 return ReconcilePlan::then(calls, GcPhase::Unblocking(latest.clone()))
                     .saying(events);

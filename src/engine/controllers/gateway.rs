@@ -3,10 +3,10 @@
 //!
 //! Request routing is implemented in the pods themselves (`runtime`).
 //!
-//! Like the real controller, it resyncs all objects on any change.
+//! Like the real implementation, this controller resyncs all objects whenever any of them changes.
 //!
-//! Simplified: the controller manager does this on behalf of the controller pods, using their service
-//! account. The status remains after the pods are deleted.
+//! Simplified: the controller manager updates the status on behalf of the Gateway controller pods, using
+//! their service account. The status remains after the pods are deleted.
 //!
 //! Source: traefik/traefik:pkg/provider/kubernetes/gateway/kubernetes.go `loadConfigurationFromGateways`;
 //! kubernetes-sigs/gateway-api:apis/v1/{gatewayclass,gateway,shared}_types.go for conditions and reasons.

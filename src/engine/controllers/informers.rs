@@ -48,8 +48,8 @@ const ORPHANS: IndexId = IndexId(1);
 const BY_NODE: IndexId = IndexId(2);
 /// Indexes pods under [`TERMINATED`] or [`TERMINATING`].
 const BY_TERMINATION: IndexId = IndexId(3);
-/// Indexes Job pods by Job UID. Succeeded pods that are already counted and have that UID as a label use a
-/// separate key: the UID as a string.
+/// Indexes a Job's pods by the Job's UID. Succeeded pods that have already been counted and are labeled with
+/// that UID are indexed separately, under the string form of the UID.
 const BY_JOB: IndexId = IndexId(4);
 /// Indexes VolumeAttachments by volume name.
 const BY_VOLUME: IndexId = IndexId(2);
@@ -90,8 +90,8 @@ macro_rules! caches {
             balancer_addresses: BalancerAddresses,
             /// Pods by the PersistentVolumeClaims they reference.
             claim_users: PodsByPvc,
-            /// Maps an owner UID to the dependents that the informer indexes miss: those with non-controller
-            /// references and those in the metadata cache.
+            /// Maps an owner's UID to the dependents that the informer indexes do not cover: objects with
+            /// non-controller owner references, and objects in the metadata cache.
             further_owners: OrderedMap<Uid, OrderedSet<(Kind, ObjectKey)>>,
         }
 
@@ -158,7 +158,7 @@ macro_rules! caches {
                 }
             }
 
-            /// Replays every cached object as an add.
+            /// Passes every cached object to the callback as an add event.
             pub fn each(&self, each: &mut dyn FnMut(&InformerEvent)) {
                 $(for object in self.$field.lister().iter() {
                     let new = Some(object.clone().into_object());
@@ -191,7 +191,7 @@ macro_rules! caches {
                 self.keys_by_uid.get(&(kind, uid)).cloned()
             }
 
-            /// Lazily yields all dependents of `uid`, controlled or not.
+            /// Lazily yields all objects owned by `uid`, whether or not that owner is their controller.
             pub fn dependents(&self, uid: Uid) -> impl Iterator<Item = Object> {
                 let further = self.further_owners.get(&uid).into_iter().flatten();
                 let further = further.filter_map(|(kind, key)| self.object(*kind, key));
@@ -256,8 +256,8 @@ fn uses_metadata_cache(kind: Kind) -> bool {
 
 /// The kinds that are not watched, because only users create them in the simulator.
 ///
-/// Simplified: upstream's garbage collector watches these too; here they outlive their owner and namespace.
-/// DeviceTaintRules are watched once a ResourceClaim exists.
+/// Simplified: the upstream garbage collector also watches these kinds. Here their objects remain after their
+/// owner or namespace is deleted. DeviceTaintRules are watched once a ResourceClaim exists.
 const UNWATCHED: &[Kind] = &[
     Kind::ClusterTrustBundle,
     Kind::DeviceTaintRule,

@@ -3,8 +3,9 @@
 //!
 //! Request routing is implemented in the pods themselves (`runtime`).
 //!
-//! Simplified: upstream, the leader pod does this once a minute. Here the controller manager does it
-//! immediately, using the pod's service account. The address remains after the pods are deleted.
+//! Simplified: in a real cluster, the leader pod updates the status once a minute. Here the controller
+//! manager updates it immediately, using the pod's service account. The address remains after the pods are
+//! deleted.
 //!
 //! Source: kubernetes/ingress-nginx:internal/ingress/status/status.go.
 
@@ -26,7 +27,7 @@ use super::informers::{Caches, InformerEvent};
 
 #[derive(Clone, Debug, Default)]
 pub struct IngressController {
-    /// The keys of all Ingresses. While it is empty, other changes are ignored.
+    /// The keys of all Ingresses. Changes to other objects are ignored while there are no Ingresses.
     ingresses: OrderedSet<ObjectKey>,
     /// The user name of the active controller pod.
     user: Option<Str>,

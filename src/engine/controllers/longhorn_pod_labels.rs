@@ -40,7 +40,7 @@ pub struct LonghornManager {
 }
 
 impl Controller for LonghornManager {
-    /// The manager DaemonSet, whose status changes when a pod becomes ready.
+    /// The key of the Longhorn manager DaemonSet. Its status changes whenever one of its pods becomes ready.
     type Key = ObjectKey;
     type Progress = ();
 

@@ -30,7 +30,8 @@ const USER: Str = arcstr::literal!("system:kube-controller-manager");
 /// Simplified: a real kubelet restarts the static pod's container at its next sync, with backoff.
 const RESTART_DELAY: Span = Span::secs(2);
 
-/// Identifies an API call by controller, worker and position.
+/// Identifies an API call by the controller and worker that made it, and by its index among that worker's
+/// calls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct ControllerCallTag {
     controller: u8,
@@ -159,7 +160,8 @@ impl ControllerManager {
         &self.caches
     }
 
-    /// Each controller's name and its numbers of queued and in-progress keys.
+    /// Returns the name of each controller, along with how many keys are queued and how many are being
+    /// processed.
     pub fn loads(&self) -> impl Iterator<Item = (&'static str, (usize, usize))> {
         self.runners.iter().map(|runner| (runner.name(), runner.load()))
     }
@@ -169,7 +171,7 @@ impl ControllerManager {
         self.runners.iter().map(move |runner| (runner.name(), runner.desk(max)))
     }
 
-    /// When the named controller's next work is due, if known.
+    /// Returns the time at which the given controller next has work to do, if that time is known.
     pub fn next_look(&self, name: &str, now: SimTime) -> Option<SimTime> {
         self.runners.iter().find(|runner| runner.name() == name)?.next_due(now)
     }
@@ -254,7 +256,7 @@ impl ControllerManager {
         self.restart.arm(cx, RESTART_DELAY, |ticket| timer_msg(ControllersTimer::Restart(ticket)));
     }
 
-    /// Replays the synced caches to the controllers and starts them.
+    /// Delivers all objects in the synced caches to the controllers, then starts the controllers.
     fn start_controllers(&mut self, cx: &mut Cx<'_>) {
         self.running = true;
         let (now, event) = (Time(cx.now()), cx.event_in_detail());

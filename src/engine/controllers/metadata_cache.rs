@@ -1,5 +1,5 @@
-//! A metadata cache for the kinds that no controller acts on: owner references and finalizers. Only
-//! the garbage collector and the namespace controller use it.
+//! Caches the metadata (owner references and finalizers) of the kinds that no controller manages. Only the
+//! garbage collector and the namespace controller use this cache.
 //!
 //! A custom kind is watched as soon as its CRD is observed.
 //!
@@ -26,7 +26,7 @@ struct MetadataStore {
 /// Caches the kinds that have no typed informer.
 #[derive(Clone, Debug)]
 pub(super) struct MetadataCache {
-    /// Built-in kinds first, then custom ones.
+    /// The object store for each kind. Built-in kinds are ordered before custom kinds.
     stores: OrderedMap<InformerId, MetadataStore>,
     /// Newly discovered kinds that are not watched yet.
     unwatched: Vec<InformerId>,
@@ -180,7 +180,8 @@ impl MetadataStore {
         }
     }
 
-    /// Replaces the contents with a list and returns the differences.
+    /// Replaces the cached objects with the result of a list request, and returns an event for each
+    /// difference.
     fn replace(&mut self, items: &[Object]) -> Vec<InformerEvent> {
         self.synced = true;
         let mut before = std::mem::take(&mut self.objects);

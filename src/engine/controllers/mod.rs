@@ -102,7 +102,8 @@ fn finish_after_create<P>(answers: &[CallResult]) -> controller_trait::Reconcile
     }
 }
 
-/// Reports a patch as an update, for upstream controllers that write the whole object.
+/// Reports a patch request as an update request. This is used where the upstream controller writes the whole
+/// object.
 fn patch_as_update(call: &ApiCall) -> Option<VerbAndSubresource> {
     matches!(call, ApiCall::Patch { .. }).then(|| ("update", call.subresource()))
 }

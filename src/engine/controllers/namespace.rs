@@ -51,7 +51,7 @@ pub enum NamespaceSyncPhase {
     List(Object),
     /// Deleting the objects in the namespace.
     Delete(Object),
-    /// Listing the remaining contents.
+    /// The controller is listing the objects that remain in the namespace.
     Count(Object),
 }
 
@@ -215,7 +215,7 @@ fn deletion_conditions(results: &[CallResult], undiscovered: &[String]) -> Vec<C
     ]
 }
 
-/// The condition that names the group versions whose resources could not be discovered.
+/// Builds the namespace condition that lists the API group versions for which discovery failed.
 ///
 /// Source: as above, `ProcessDiscoverResourcesErr`; kubernetes/client-go:discovery
 /// `ErrGroupDiscoveryFailed`, `StaleGroupVersionError`.

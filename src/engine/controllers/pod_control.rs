@@ -28,7 +28,7 @@ const SUCCESSFUL_DELETE: Str = arcstr::literal!("SuccessfulDelete");
 /// The current step of adopting and releasing objects.
 #[derive(Clone, Debug)]
 pub enum AdoptionState<R> {
-    /// Rereading the owner before adoption.
+    /// The controller is re-reading the owner from the API server before it adopts any objects.
     Recheck(OwnershipClaims<R>),
     /// Writing the owner references.
     Write(OwnershipClaims<R>),
@@ -39,7 +39,7 @@ pub enum AdoptionState<R> {
 pub enum AdoptionProgress<R> {
     /// Adoption is complete, and these are the owned objects.
     Owned(Vec<Arc<R>>),
-    /// Make these calls, then continue from this state.
+    /// The caller must make these API calls and then resume adoption from the given state.
     Asks(Vec<ApiCall>, AdoptionState<R>),
     /// Adoption failed and the sync must be retried.
     Failed,
@@ -62,7 +62,7 @@ impl<R: Resource> AdoptionState<R> {
         }
     }
 
-    /// Continues with the responses to the previous step's calls.
+    /// Advances to the next adoption step, using the API responses from the previous step.
     pub fn answered(
         self,
         (kind, owner): (Kind, &ObjectMeta),

@@ -27,7 +27,8 @@ pub trait PodSelector {
     fn selects(&self, labels: &Labels) -> bool;
     /// Whether the selector refers to the label `key`.
     fn names(&self, key: &str) -> bool;
-    /// The labels and expressions that every match satisfies, for index lookups.
+    /// Returns the labels and expressions that every matching pod must satisfy. They are used to look up pods
+    /// in an index.
     #[doc(hidden)]
     fn requirements(&self) -> Option<(&Labels, &[LabelRequirement])> {
         None

@@ -38,7 +38,7 @@ pub struct PodGarbageCollector {
     missing_since: OrderedMap<Str, Time>,
 }
 
-/// The single queue key, which stands for a full scan.
+/// The only key in the work queue. Processing it scans all pods.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PodGcKey;
 
@@ -49,7 +49,7 @@ pub enum PodGcPhase {
     Ask(Vec<Str>),
     /// Marking pods as Failed.
     Mark {
-        /// The pods being marked, in call order.
+        /// The pods that are being marked as Failed, in the same order as the API calls.
         marked: Vec<PodToDelete>,
         /// The pods that have already terminated.
         ended: Vec<PodToDelete>,
@@ -87,7 +87,7 @@ impl Controller for PodGarbageCollector {
         queue.add(PodGcKey);
     }
 
-    /// Upstream scans all pods.
+    /// Returns the total number of pods, because the upstream controller scans all of them in each sync.
     fn looks_through(&self, view: &ControllerView<'_>, _key: &PodGcKey) -> usize {
         view.caches.all::<Pod>().len()
     }
@@ -166,7 +166,7 @@ fn find_candidates(view: &ControllerView<'_>, deleted_nodes: &[Str]) -> Vec<GcCa
         if excess > 0 {
             let ended = view.caches.ended_pods().filter(|pod| !waits_for_finalizers(pod));
             let mut ended: Vec<&Arc<Pod>> = ended.collect();
-            // Evicted pods first, then the oldest.
+            // Sort evicted pods first, then sort by age, oldest first.
             ended.sort_by_cached_key(|pod| {
                 let status = &pod.status;
                 let evicted = status.phase == PodPhase::Failed && status.reason == "Evicted";
@@ -192,7 +192,8 @@ fn find_candidates(view: &ControllerView<'_>, deleted_nodes: &[Str]) -> Vec<GcCa
     candidates
 }
 
-/// Whether the pod is terminated and already force-deleted, so that only finalizers keep it.
+/// Returns whether the pod has terminated and was already force-deleted, so that only its finalizers prevent
+/// its removal.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/podgc/gc_controller.go `isPodBlockedOnFinalizers`.
 fn waits_for_finalizers(pod: &Pod) -> bool {

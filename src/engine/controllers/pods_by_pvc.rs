@@ -11,7 +11,7 @@ pub fn claim_keys(pod: &Pod) -> impl Iterator<Item = ObjectKey> {
     pod.claim_names().map(|name| ObjectKey::new(pod.metadata.namespace.clone(), name))
 }
 
-/// Pod names by claim.
+/// Maps each PersistentVolumeClaim to the names of the pods that use it.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PodsByPvc(OrderedMap<ObjectKey, OrderedSet<Str>>);
 

@@ -1,5 +1,5 @@
-//! ResourceClaim controller: creates a claim for each pod that names a ResourceClaimTemplate, and
-//! deallocates a claim whose pods are done.
+//! ResourceClaim controller: creates a claim for each pod that references a ResourceClaimTemplate, and
+//! deallocates a claim once its pods have finished.
 //!
 //! Soft state: none. The controller keeps nothing in memory between syncs.
 //!

@@ -131,7 +131,7 @@ impl Controller for ServiceAccountTokenController {
         let cached = view.caches.get::<ServiceAccount>(&name);
         match cached.filter(|account| matches_account_uid(secret, account)) {
             Some(account) => Self::populate_secret(secret, account),
-            // The cache may be stale.
+            // Fetch the ServiceAccount from the API server, because the cache may be stale.
             None => {
                 let call = ApiCall::Get { kind: Kind::ServiceAccount, key: name };
                 ReconcilePlan::then(vec![call], TokenSyncPhase::FetchAccount)

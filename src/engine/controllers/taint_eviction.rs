@@ -54,7 +54,7 @@ const DELETING: Str = arcstr::literal!("Taint manager: deleting due to NoExecute
 #[derive(Clone, Debug, Default)]
 pub struct TaintEvictionController {
     evictions: OrderedMap<ObjectKey, TaintEvictionState>,
-    /// Pods whose cancellation Event is still pending.
+    /// The pods whose eviction was cancelled, but for which no Event has been recorded yet.
     cancelled: OrderedSet<ObjectKey>,
 }
 
@@ -116,7 +116,7 @@ impl EvictionTimer {
 /// How long a pod may stay on a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TolerationTime {
-    /// A taint is not tolerated.
+    /// The pod cannot stay on the node, because it does not tolerate one of the taints.
     No,
     /// The taints are tolerated for this duration.
     For(Span),
@@ -139,7 +139,8 @@ pub fn toleration_time(taints: &[Taint], tolerations: &[Toleration]) -> Tolerati
     min_toleration_time(&used)
 }
 
-/// The minimum of the matching `tolerationSeconds`. Unset values are unlimited.
+/// Returns the smallest `tolerationSeconds` of the matching tolerations. An unset value means that there is
+/// no time limit.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/tainteviction/taint_eviction.go
 /// `getMinTolerationTime`.

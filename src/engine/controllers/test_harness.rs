@@ -26,7 +26,7 @@ use super::work_queue_runner::{ControllerEntry, DynRunner, Runner, WorkerCallId}
 
 use fake_api_server::FakeApiServer;
 
-/// Turns an infinite loop into a test failure.
+/// The maximum number of steps to run, so that an infinite loop fails the test instead of hanging it.
 const MAX_STEPS: usize = 200_000;
 
 /// Controllers together with their caches and a fake API server.

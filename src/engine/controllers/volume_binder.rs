@@ -57,7 +57,7 @@ pub enum VolumeBinderKey {
 pub enum VolumeBinderPhase {
     /// Binding a claim and a volume, one write at a time.
     Join(Arc<PersistentVolumeClaim>, Arc<PersistentVolume>),
-    /// Re-reading the volume's claim.
+    /// The controller is re-reading the claim that the volume references.
     Ask(Arc<PersistentVolume>),
     /// Waiting for the last API write of the sync.
     End,
@@ -248,7 +248,7 @@ fn sync_volume(
             let is_bound = claim.spec.volume_name == volume.metadata.name;
             if is_bound { set_phase(volume, &BOUND) } else { ReconcilePlan::done() }
         }
-        // The cache may be stale.
+        // Fetch the claim from the API server, because the cache may be stale.
         _ if volume.status.phase != RELEASED && volume.status.phase != reclaim::FAILED => {
             let kind = Kind::PersistentVolumeClaim;
             ReconcilePlan::then(

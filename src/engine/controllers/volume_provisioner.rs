@@ -1,6 +1,7 @@
 //! External provisioner: creates volumes for claims and deletes released volumes.
 //!
-//! It simulates the provisioner that a StorageClass names. Creating and deleting a volume take time.
+//! This controller simulates the provisioner specified in a StorageClass. Creating or deleting a volume takes
+//! simulated time.
 //!
 //! Soft state: the start time of each operation is kept only in memory.
 //!
@@ -86,10 +87,10 @@ pub enum ProvisionerKey {
 /// The step of the sync that is waiting for API responses.
 #[derive(Clone, Debug)]
 pub enum ProvisionerPhase {
-    /// Updating the CSIStorageCapacity. Holds the follow-up calls and the UID of the volume they delete, if
-    /// any.
+    /// The controller is updating the CSIStorageCapacity. The fields are the API calls to make next and, if
+    /// those calls delete a volume, its UID.
     Room(Vec<ApiCall>, Option<Uid>),
-    /// Writing a volume, or deleting the one with this UID.
+    /// The controller is writing a PersistentVolume or, if a UID is given, deleting the volume with that UID.
     Volume(Option<Uid>),
 }
 
@@ -374,7 +375,8 @@ fn build_volume(
     PersistentVolume { metadata, spec, ..PersistentVolume::default() }
 }
 
-/// The zone of the selected node. Without one, claims are spread over the zones by name and ordinal.
+/// Returns the zone of the selected node. If no node is selected, chooses a zone from the claim's name and
+/// ordinal, which spreads claims across zones.
 ///
 /// Source: kubernetes-csi/external-provisioner:pkg/controller/topology.go.
 fn choose_zone(

@@ -68,7 +68,8 @@ pub trait DynRunner: Send + Sync {
     fn cause(&self, worker: u16) -> Option<EventId>;
     /// Reconciles the worker's key once its processing time has elapsed.
     fn work(&mut self, view: &ControllerView<'_>, worker: u16) -> Vec<PendingEvent>;
-    /// Handles an API response. After the last one, continues the sync and returns its Events.
+    /// Handles an API response. Once all responses have arrived, resumes the sync and returns the Events that
+    /// it produced.
     fn answer(
         &mut self,
         view: &ControllerView<'_>,
@@ -122,7 +123,7 @@ pub struct QueueStatus {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct WorkerCallId {
     pub worker: u16,
-    /// The call's index in the plan.
+    /// The index of the API call within the worker's reconcile plan.
     pub call: u16,
 }
 
@@ -191,7 +192,7 @@ impl<C: Controller> Runner<C> {
         mut plan: ReconcilePlan<C::Progress>,
     ) -> Vec<PendingEvent> {
         let mut events = std::mem::take(&mut plan.events);
-        // A plan without calls resumes immediately.
+        // If the plan has no API calls to wait for, run the next step immediately.
         while plan.calls.is_empty() {
             let NextStep::Resume(progress) = plan.next else {
                 self.finish_sync(view.now.0, worker, (&key, cause), sync_outcome(&plan.next, &[]));
@@ -300,8 +301,8 @@ impl<C: Controller> DynRunner for Runner<C> {
 
     fn take(&mut self, view: &ControllerView<'_>) -> Option<(u16, Span)> {
         let now = view.now.0;
-        // Do this even if all workers are busy. Otherwise due keys stay delayed, and `next_due` keeps
-        // returning the current time.
+        // Move delayed keys that are due into the queue, even if all workers are busy. Otherwise they would
+        // stay delayed, and `next_due` would keep returning the current time.
         self.queue.wake(now);
         if self.queue.is_empty() {
             return None;

@@ -15,13 +15,14 @@ pub enum EtcdBug {
     AckBeforeFsync,
     /// The applied index is saved later than the data, so a restart applies entries again.
     AppliedIndexNotAtomic,
-    /// A member re-proposes an unanswered request without deduplication.
+    /// A member proposes a request again when it gets no response, and the duplicate is not detected.
     RetryWithoutId,
     /// A watch skips its start revision.
     WatchSkipsRevision,
     /// Followers expire leases by their own clocks, although only the leader receives renewals.
     FollowerExpiresLeases,
-    /// The leader serves reads from its lease instead of a quorum. Safe only with accurate clocks.
+    /// The leader relies on its lease to serve reads, instead of confirming its leadership with a quorum.
+    /// This is safe only if clocks are accurate.
     LeaseReads,
     /// A member with an empty disk joins if any peer reports that it has never started, even if that peer is
     /// down.
@@ -44,7 +45,7 @@ impl EtcdBug {
         raft::Bug::ALL.into_iter().map(EtcdBug::Raft).chain(Self::MEMBER_BUGS)
     }
 
-    /// The name that `etcd.bug` and `--bug` take.
+    /// Returns the bug's name, as used in the `etcd.bug` setting and the `--bug` flag.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Raft(bug) => bug.name(),

@@ -12,7 +12,7 @@ pub(super) const NOMINAL_RATE: u32 = 1_000_000;
 /// A monotonic clock and a wall clock.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct MemberClock {
-    /// Before this simulation time, the clock is stopped at `reading`.
+    /// The simulation time at which the clock starts running. Until then, its value stays at `reading`.
     running_since: SimTime,
     reading: SimTime,
     /// The clock speed, in parts per million of the nominal rate.

@@ -29,12 +29,13 @@ pub struct EtcdConfig {
     ///
     /// Source: etcd-io/etcd:server/etcdserver/bootstrap.go, `raftConfig`.
     pub check_quorum: bool,
-    /// Whether a starting member fast-forwards most of its first election timeout once two peers are
+    /// Whether a member that is starting up skips most of its first election timeout once two peers are
     /// connected. Default: true.
     ///
     /// Source: etcd-io/etcd:server/embed/config.go, `InitialElectionTickAdvance`.
     pub initial_election_tick_advance: bool,
-    /// Has no effect: a starting member blocks its clients until it has joined the cluster.
+    /// This setting has no effect, because a member that is starting up always blocks client requests until
+    /// it has joined the cluster.
     #[doc(hidden)]
     pub wait_cluster_ready_timeout: Span,
     /// The retry interval of an unconfirmed linearizable read. Default: 500 ms.
@@ -84,7 +85,7 @@ pub struct RaftSettings {
     pub max_size_per_msg: raft::Bytes,
     /// The maximum number of in-flight append messages per follower. Default: 512.
     pub max_inflight_msgs: usize,
-    /// The rule for resetting the election timer. Default: etcd's.
+    /// Determines which events reset the election timer. The default matches etcd's behavior.
     pub election_timer: ElectionTimer,
     /// A continuous election timeout range. Overrides the heartbeat interval and the election timeout.
     pub(super) election_timeout: Option<TimeoutRange>,
@@ -176,7 +177,8 @@ impl EtcdConfig {
         let read_only = if trusts_clock { ReadOnly::Lease } else { self.raft.read_only };
         let range = self.raft.election_timeout;
         raft::Options {
-            // Lease-based reads count individual ticks, which the deadline timer skips.
+            // Lease-based reads need every Raft tick to be processed individually, but the deadline timer
+            // skips ticks.
             read_only: if range.is_some() { ReadOnly::Safe } else { read_only },
             max_election_tick: range.map(|range| fine_ticks(range.longest)),
             election_timer: self.raft.election_timer,

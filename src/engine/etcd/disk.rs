@@ -37,7 +37,7 @@ enum WalDamage {
     Corrupt,
 }
 
-/// An fsync in progress and the messages to send after it.
+/// An fsync that is in progress, along with the messages to send when it completes.
 #[derive(Debug, Clone)]
 pub(super) struct PendingFsync {
     write: Write<Arc<Command>, Image>,
@@ -86,7 +86,7 @@ impl MemberDisk {
         self.fsync
     }
 
-    /// Permanently loses the data directory.
+    /// Simulates the permanent loss of the member's data directory.
     ///
     /// Simplified: the member stays down until the cluster is restored. Real etcd starts and exits with "has
     /// already been bootstrapped", or bootstraps an empty cluster if no other member is running.

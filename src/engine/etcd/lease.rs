@@ -4,7 +4,8 @@
 //! revocation through the log, and applying that deletes the keys. A new leader does not know the remaining
 //! TTLs, so it extends all leases.
 //!
-//! The keys attached to a lease are stored with the key versions, which members share.
+//! The list of keys attached to each lease is stored alongside the key versions, which are shared between
+//! members.
 //!
 //! Source: etcd-io/etcd:server/lease/lessor.go.
 
@@ -171,10 +172,11 @@ impl Lessor {
         Ok(ttl)
     }
 
-    /// Takes over expiry as the new leader. Every lease gets its full TTL plus `extend`, so that a slow
-    /// election expires none.
+    /// Starts managing lease expiry when this member becomes the leader. Each lease is reset to its full TTL
+    /// plus `extend`, so that no lease expires because of a slow election.
     ///
-    /// Expiries that would pile up are spread out, to stay below the revocation rate limit.
+    /// If many leases would expire at the same time, their expiry times are spread out to stay below the
+    /// revocation rate limit.
     pub fn promote(&mut self, extend: Span, now: SimTime) {
         self.primary = true;
         let ids: Vec<_> = self.leases.iter().map(|(id, lease)| (*id, lease.ttl)).collect();
@@ -214,7 +216,7 @@ impl Lessor {
         expired
     }
 
-    /// When [`take_expired`](Self::take_expired) next returns a lease.
+    /// Returns the earliest time at which [`take_expired`](Self::take_expired) will return a lease.
     pub fn next_expiry(&self) -> Option<SimTime> {
         self.expiry_queue.first().map(|(at, _)| *at)
     }

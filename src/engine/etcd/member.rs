@@ -62,7 +62,7 @@ use watch_streams::{LeaderMonitor, send_watch_responses};
 const ELECTION: Purpose = Purpose::named("etcd.election");
 /// The random stream used for fsync durations.
 const FSYNC: Purpose = Purpose::named("etcd.fsync");
-/// The random stream used for the phase offset of a member's ticks.
+/// The random number stream used to choose the time offset of a member's Raft ticks.
 const PHASE: Purpose = Purpose::named("etcd.phase");
 
 /// One member of an etcd cluster.
@@ -96,10 +96,11 @@ pub struct Member {
     clock: MemberClock,
     /// When the next tick is due, by the member's clock.
     next_tick: SimTime,
-    /// Replaces the periodic Raft tick if the election timeout is a range.
+    /// The timer that is used instead of periodic Raft ticks when the election timeout is configured as a
+    /// range.
     deadline: Option<RaftDeadlineTimer>,
     trial: Option<Box<ElectionTrialState>>,
-    /// The reason to exit after the current event.
+    /// If set, the process exits for this reason after it has handled the current event.
     exit: Option<MemberExitReason>,
     /// The target of the leadership transfer before shutdown.
     transferee: Option<NodeId>,
@@ -261,7 +262,8 @@ impl Member {
             EtcdIn::Client { id, request } => self.handle_request(cx, (from, id), *request),
             EtcdIn::Watch(request) => self.handle_watch_request(cx, from, *request),
             EtcdIn::Peer(message) => {
-                // A lagging peer may still address this host's previous member.
+                // A peer that is behind may still send messages to the member that previously ran on this
+                // host.
                 if !self.reject_removed_peer(cx, (from, message.from)) && message.to == self.id {
                     self.connections.record_activity(message.from, self.now(cx));
                     if !self.is_rejection_of_acknowledged_entry(&message) {
@@ -284,7 +286,8 @@ impl Member {
     ///
     /// A starting member first publishes its attributes, which needs a leader and a quorum. Clients wait
     /// until then, without a timeout.
-    /// Simplified: uses a ReadIndex request where etcd writes its name and addresses.
+    /// Simplified: the member sends a ReadIndex request at this point, whereas real etcd writes the member's
+    /// name and addresses.
     /// Source: etcd-io/etcd:server/embed/serve.go, `serve`; server/etcdserver/server.go, `publishV3`.
     fn start_serving(&mut self, cx: &mut Cx<'_>) {
         for (from, message) in self.startup_queue.take().unwrap_or_default() {
@@ -321,7 +324,8 @@ impl Member {
         }
     }
 
-    /// Ticks at most once after a clock jump, because Go's ticker drops missed ticks.
+    /// Runs a Raft tick if one is due. At most one tick runs after a clock jump, because Go's ticker drops
+    /// missed ticks.
     fn tick_if_due(&mut self, cx: &mut Cx<'_>) {
         let (now, interval) = (self.now(cx), self.config.heartbeat_interval);
         let is_due = self.next_tick <= now;
@@ -379,7 +383,7 @@ impl Member {
         Some(NodeId(self.store.raft_id_for_host(index as u64 + 1)))
     }
 
-    /// The slot of the member with this Raft ID.
+    /// Returns the actor address of the member with the given Raft ID.
     fn slot_of(&self, id: NodeId) -> Option<Slot> {
         self.peers.get(host_index(id)?).copied()
     }
@@ -399,8 +403,8 @@ impl Member {
         &self.node
     }
 
-    /// The member's store. If key versions are shared, it is valid only while this member is handling an
-    /// event.
+    /// Returns the member's store. If members share their key versions, the store can be read only while this
+    /// member is handling an event.
     pub fn store(&self) -> &MvccStore {
         &self.store
     }
@@ -419,7 +423,7 @@ impl Member {
         &self.disk
     }
 
-    /// The disk, for fault injection.
+    /// Returns mutable access to the member's disk, so that faults can be injected.
     pub fn disk_mut(&mut self) -> &mut MemberDisk {
         &mut self.disk
     }
@@ -455,7 +459,8 @@ fn restart_raft_node(
         .and_then(|node| node.with_options(config.raft_options()).map_err(MemberExitReason::Fatal))
     {
         Ok(mut node) => {
-            // The backend's membership is newer than the log's initial voters.
+            // Use the member list from the store, because it is more recent than the initial voters in the
+            // Raft log.
             node.reconfigure(store.voters());
             (node, None)
         }

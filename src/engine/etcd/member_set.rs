@@ -13,7 +13,8 @@ use crate::wire::etcd::{MemberInfo, Revision, StoreImage};
 /// The minimum number of entry payloads dropped at once.
 const PAYLOAD_DROP_BATCH: Index = 64;
 
-/// How many commands a member may lag before it gets its own copy of the versions.
+/// The number of commands by which a member may fall behind before it is given a private copy of the key
+/// versions.
 const MAX_SHARED_LAG: usize = 10_000;
 
 /// The members of one etcd cluster.
@@ -84,8 +85,9 @@ impl MemberSet {
 
     /// Whether the cluster expects a new member with an empty data directory on this host.
     ///
-    /// Invariant: an ID that has voted or acknowledged entries never restarts empty, even if its start was
-    /// not yet published. That would violate Raft's safety.
+    /// Invariant: a member that has voted or acknowledged entries never restarts with the same ID and an
+    /// empty disk, even if it is not yet recorded as started. Doing so would violate Raft's safety
+    /// guarantees.
     /// Simplified: trusts the most up-to-date peer, even if it is down. etcd asks the first peer that
     /// responds, and exits if none does.
     /// Source: etcd-io/etcd:server/etcdserver/cluster_util.go, `isMemberBootstrapped`.
@@ -165,7 +167,7 @@ impl MemberSet {
         self.members.get(index).map(|member| &**member)
     }
 
-    /// The member at `index`, for fault injection.
+    /// Returns mutable access to the member at `index`, so that faults can be injected.
     pub fn get_mut(&mut self, index: usize) -> Option<&mut Member> {
         self.members.get_mut(index).map(|member| &mut **member)
     }
@@ -238,7 +240,7 @@ impl MemberSet {
         self.share && !self.unshared.contains(&index)
     }
 
-    /// Lets a member that has caught up share the versions again.
+    /// Switches a member back to the shared copy of the key versions once it has caught up.
     fn resume_sharing(&mut self, index: usize) {
         let applied = self.members[index].store().applied();
         if !self.shares_versions(index) && self.versions.applied_count() == Some(applied) {
@@ -247,8 +249,8 @@ impl MemberSet {
         }
     }
 
-    /// Gives a private copy to members that still need versions just compacted, and to the slowest member if
-    /// it lags too far.
+    /// Gives a private copy of the key versions to each member that still needs versions that were just
+    /// compacted, and to the slowest member if it is too far behind.
     fn unshare_lagging_members(&mut self, index: usize) {
         let compacted = self.versions.has_pre_compaction_copy();
         if !compacted && self.versions.cached_count() <= MAX_SHARED_LAG {

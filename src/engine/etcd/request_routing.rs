@@ -19,10 +19,10 @@ pub use crate::aliases::etcd_request_routing::*;
 pub enum RequestRoute {
     /// A write: propose it and respond once it is applied.
     Log(Mutation),
-    /// A linearizable read: wait until the leader's commit index at request time is applied, then
-    /// [answer](MvccStore::answer).
+    /// A linearizable read. The member waits until it has applied the commit index that the leader had when
+    /// the request arrived, and then [responds](MvccStore::answer).
     Linearizable(EtcdRequest),
-    /// A read that tolerates stale data: [answer](MvccStore::answer) immediately.
+    /// A read that may return stale data, so the member [responds](MvccStore::answer) immediately.
     Local(EtcdRequest),
     /// A lease request that only the leader can serve. Followers forward it.
     Leader(EtcdRequest),
@@ -65,7 +65,7 @@ impl RequestRoute {
             request @ (EtcdRequest::LeaseLeases | EtcdRequest::HashKv(_)) => {
                 RequestRoute::Local(request)
             }
-            // Linearizable since etcd 3.5.
+            // Member list requests have been linearizable since etcd 3.5.
             EtcdRequest::MemberList => RequestRoute::Linearizable(EtcdRequest::MemberList),
             request @ (EtcdRequest::Status
             | EtcdRequest::Defragment

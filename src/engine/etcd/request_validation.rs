@@ -71,7 +71,7 @@ impl RequestLimits {
 
     /// Checks the size of a proposal.
     ///
-    /// Errors: it exceeds `max_request_bytes`.
+    /// Errors: the proposal is larger than `max_request_bytes`.
     pub fn check_size(&self, mutation: &Mutation) -> Result<(), EtcdError> {
         if mutation.wire_size() + ENVELOPE_BYTES > self.max_request_bytes {
             return Err(EtcdError::RequestTooLarge);

@@ -45,7 +45,7 @@ struct Watcher<A> {
     client: A,
     id: WatchId,
     request: WatchCreate,
-    /// Nothing below this revision is sent.
+    /// The lowest revision for which events are sent to this watcher.
     min_revision: Revision,
     /// Whether nothing was sent since the last progress report.
     idle: bool,
@@ -448,7 +448,8 @@ fn matching_prefixes<'a>(
                 rest = shorter_prefix(key, same);
                 return Some(indexes);
             }
-            // Any further match must lie within the common prefix.
+            // Any other matching prefix can be no longer than the prefix that this entry and the key have in
+            // common.
             rest = Some(truncate_key(key, same));
         }
     })

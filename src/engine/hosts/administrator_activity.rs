@@ -1,4 +1,5 @@
-//! The administrator's current activity and last observations, for observers.
+//! Exposes what the simulated administrator is currently doing and what they saw when they last checked the
+//! machines.
 
 use crate::api::Str;
 use crate::kernel::SimTime;

@@ -42,7 +42,7 @@ struct DockerContainer {
     pod: Arc<Pod>,
     /// Whether the container was ever started.
     created: bool,
-    /// Whether it was already reported as down and missing from the restart script.
+    /// Whether the container was already reported as stopped and not covered by the restart script.
     reported_unlisted: bool,
     sandbox: Option<SandboxId>,
     running: Option<ContainerId>,

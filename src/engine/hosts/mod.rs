@@ -125,7 +125,7 @@ fn report_action(cx: &mut Cx<'_>, action: ManualAction, machine: &Str, container
     report_action_with_count(cx, action, machine, (container, 1));
 }
 
-/// Reports an action on `count` containers, naming the first.
+/// Reports an action that affects `count` containers. The report includes the name of the first container.
 fn report_action_with_count(
     cx: &mut Cx<'_>,
     action: ManualAction,

@@ -73,7 +73,7 @@ impl AdmissionRequests {
         }
     }
 
-    /// The saturating sum.
+    /// Adds two sets of resource requests, saturating on overflow.
     #[must_use]
     pub const fn plus(self, other: AdmissionRequests) -> Self {
         AdmissionRequests {

@@ -86,7 +86,7 @@ pub struct Config {
     /// Default: `None` (does not expire during a run).
     pub certificate_life: Option<Span>,
     /// The maximum random startup delay of a kubelet. Default: 1 s.
-    /// Simplified: models differences in boot time.
+    /// Simplified: this random delay represents the differences in boot time between machines.
     pub start_spread: Span,
 }
 
@@ -197,7 +197,7 @@ pub struct NodeFacts {
     pub runtime_version: Str,
     /// The kubelet version, such as `v1.37.0`.
     pub kubelet_version: Str,
-    /// The Node registered before the run began, or `None` for a new machine.
+    /// The Node object that was registered before the simulation started, or `None` for a new machine.
     pub known: Option<Arc<Node>>,
     /// Whether the machine runs a kubelet. Machines of a managed control plane do not.
     pub registers: bool,
@@ -224,7 +224,7 @@ impl NodeFacts {
             .with(well_known_constants::LABEL_HOSTNAME, name.clone())
             .with("kubernetes.io/os", OS)
             .with("kubernetes.io/arch", ARCH)
-            // Old manifests still select on the deprecated labels.
+            // Also set the deprecated labels, because older manifests still use them in selectors.
             .with("beta.kubernetes.io/os", OS)
             .with("beta.kubernetes.io/arch", ARCH);
         let capacity = ResourceList::from([

@@ -61,7 +61,8 @@ impl ConfigCache {
         Some(&entry.cached)
     }
 
-    /// Records the result of a read for a pod. `None` keeps the cached value.
+    /// Records the result of reading an object for a pod. If the result is `None`, the previously cached
+    /// value is kept.
     pub(super) fn record_read(
         &mut self,
         source: ConfigRef,
@@ -165,7 +166,7 @@ impl WorkerContext {
 /// The reason why a container or volume cannot be set up.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum ConfigLookupError {
-    /// This object must be read first.
+    /// The referenced ConfigMap or Secret must first be fetched from the API server.
     Unread(ConfigRef),
     /// The kubelet's error message.
     Failed(String),

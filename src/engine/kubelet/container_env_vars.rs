@@ -132,7 +132,8 @@ mod tests {
         serde_json::from_value(json).expect("a container")
     }
 
-    /// The error for `container` when only ConfigMap `c` with key `a` exists.
+    /// Returns the error from resolving the environment of `container`, when the only existing object is a
+    /// ConfigMap `c` with the key `a`.
     fn env_error(container: &Container) -> Option<String> {
         let namespace = Str::from("default");
         let mut sources = ConfigCache::default();

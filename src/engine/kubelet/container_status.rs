@@ -17,7 +17,7 @@ const UNKNOWN_EXIT_CODE: i32 = 137;
 
 /// The exit code of a container whose executable is missing.
 /// Source: containerd/containerd:internal/cri/server/container_start.go `errorStartExitCode`.
-/// Simplified: a program that exits with this code is reported the same way.
+/// Simplified: a program that exits with this code is reported as if its executable were missing.
 const START_ERROR_EXIT_CODE: i32 = 128;
 
 /// The reason reported when a termination was not observed.
@@ -30,7 +30,7 @@ const POD_INITIALIZING: Str = arcstr::literal!("PodInitializing");
 /// The kubelet's latest observation of a container.
 #[derive(Clone, Debug, Default)]
 pub struct ObservedContainer {
-    /// The most recent run, as of the last relist.
+    /// The state of the container's most recent run, as observed when the kubelet last listed the containers.
     pub newest: LastRun,
     /// The number of earlier runs.
     pub attempt: u32,
@@ -40,7 +40,7 @@ pub struct ObservedContainer {
     pub before: Option<RunState>,
     /// The reason why the kubelet is delaying the next start, if any.
     pub held_back: Option<ContainerStateWaiting>,
-    /// The exit code and termination message of runs that exit on their own.
+    /// The exit code and termination message that are reported when the container exits on its own.
     pub last_words: Option<Box<(i32, Str)>>,
 }
 

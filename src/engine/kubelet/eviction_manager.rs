@@ -204,7 +204,8 @@ impl WorkerContext {
         }
     }
 
-    /// Rejects new pods under node pressure: BestEffort pods under memory pressure alone, otherwise all.
+    /// Rejects new pods when the node is under pressure. If there is only memory pressure, only BestEffort
+    /// pods are rejected. Under any other pressure, all pods are rejected.
     ///
     /// Source: eviction_manager.go `Admit`.
     pub(super) fn admit_under_pressure(&self, pod: &Pod) -> Result<(), AdmissionRejection> {

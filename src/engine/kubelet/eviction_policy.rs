@@ -69,10 +69,10 @@ impl PressureHistory {
 /// The eviction manager's state.
 #[derive(Clone, Debug, Default)]
 pub struct Pressure {
-    /// Fires at the next check.
+    /// The timer that triggers the next eviction check.
     pub(super) timer: Timer,
     memory: PressureHistory,
-    /// Covers both disk space and inodes, which share one condition.
+    /// The pressure history for both disk space and inodes, which share the DiskPressure condition.
     disk: PressureHistory,
     pids: PressureHistory,
     /// The pods being evicted. The next check waits for them to terminate.

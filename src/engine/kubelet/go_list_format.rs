@@ -1,4 +1,4 @@
-//! Formats lists as Go does, for upstream's messages.
+//! Formats lists the way Go does, so that messages match those of Kubernetes.
 
 /// Formats as `[a b]`.
 pub(super) fn format_go_list(names: &[&str]) -> String {

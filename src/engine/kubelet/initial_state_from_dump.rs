@@ -11,7 +11,7 @@ use super::pod_worker_state::PodWorker;
 const CRASH_REASON: &str = "CrashLoopBackOff";
 const IMAGE_REASONS: [&str; 2] = ["ImagePullBackOff", "ErrImagePull"];
 
-/// Enough doublings for any initial backoff to reach its maximum.
+/// The number of times to double a backoff so that it reaches its maximum from any initial value.
 const MAX_BACKOFF_DOUBLINGS: usize = 32;
 
 impl WorkerContext {

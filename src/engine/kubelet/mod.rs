@@ -119,7 +119,8 @@ pub struct Kubelet {
     pods: OrderedMap<Uid, Shared<PodWorker>>,
     /// An upper bound on the total requests of all pods, or `None` if it must be recomputed.
     requests_upper_bound: Option<AdmissionRequests>,
-    /// The runtime's sandbox list, until it has been adopted.
+    /// The sandboxes that the runtime listed. They are kept here until the kubelet has matched them with its
+    /// pods.
     listed_sandboxes: Option<Box<[SandboxInfo]>>,
     /// The static pod manifests on disk, keyed by pod name on this node.
     manifests: OrderedMap<ObjectKey, Arc<Pod>>,
@@ -340,7 +341,8 @@ impl Kubelet {
             RuntimeReply::Scarce => self.on_resources_low(cx),
             RuntimeReply::NodeUse(usage) => self.on_node_usage(cx, &usage),
             RuntimeReply::Unavailable => self.worker_cx.on_runtime_unavailable(cx),
-            // Before startup, the kubelet's initial list request covers this.
+            // If the kubelet has not started yet, nothing needs to be done, because it lists the sandboxes
+            // on startup.
             RuntimeReply::Available if self.worker_cx.node.started => {
                 self.worker_cx.on_runtime_available(cx)
             }

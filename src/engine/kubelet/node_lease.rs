@@ -111,8 +111,9 @@ impl WorkerContext {
         }
     }
 
-    /// Tries five times with the cached Lease and five more after refetching it, then waits for the next
-    /// interval. Only a conflict indicates another writer.
+    /// Handles a failed Lease renewal. The kubelet tries five times with the cached Lease and five more times
+    /// after fetching it again, then waits for the next interval. Only a conflict means that another client
+    /// wrote the Lease.
     fn on_renewal_failed(&mut self, cx: &mut Cx<'_>, conflict: bool) {
         self.node.renew_tries += 1;
         let tries = self.node.renew_tries;

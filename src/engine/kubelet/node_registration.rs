@@ -164,7 +164,7 @@ impl WorkerContext {
             NodeTag::Status => self.on_node_status_response(cx, result),
             NodeTag::Certificate => self.on_csr_response(cx, result),
             NodeTag::Devices => {
-                // If one slice fails, all are published again.
+                // If publishing any ResourceSlice fails, all of them are published again.
                 if result.is_err_and(|error| error.reason != StatusReason::AlreadyExists) {
                     self.node.slices_published = false;
                 }
@@ -225,7 +225,7 @@ fn node_address(kind: &'static str, address: &Str) -> NodeAddress {
     NodeAddress { kind: Str::from(kind), address: address.clone() }
 }
 
-/// Exponential backoff.
+/// Returns the delay before the next retry, using exponential backoff.
 pub(super) fn next_retry_delay(tries: &mut u32) -> Span {
     let wait = RETRY_MIN.saturating_mul(1 << (*tries).min(10)).min(RETRY_MAX);
     *tries += 1;

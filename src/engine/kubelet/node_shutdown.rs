@@ -58,7 +58,7 @@ impl Shutdown {
 }
 
 impl Kubelet {
-    /// Whether the kubelet no longer delays the shutdown.
+    /// Returns whether the kubelet has stopped delaying the node shutdown, so that the shutdown can proceed.
     pub fn lets_go(&self) -> bool {
         self.worker_cx.config.shutdown_grace_period.is_zero()
             || self.worker_cx.shutdown.stage == Some(ShutdownPhase::Done)

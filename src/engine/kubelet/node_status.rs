@@ -189,7 +189,8 @@ impl WorkerContext {
         let now = Time(cx.now());
         let mut status = self.initial_node(now).status;
         if let Some(node) = &self.node.node {
-            // Transition times are based on the API server's copy.
+            // Start from the conditions stored in the API server, so that transition times are computed
+            // relative to them.
             status.conditions = node.status.conditions.clone();
             self.set_node_conditions(&mut status.conditions, now);
         }

@@ -19,7 +19,7 @@ use super::restart_policy::LastRun;
 /// The state changes that wait for the next relist.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Relist {
-    /// The offset of this kubelet's relists within the period.
+    /// The time offset within each relist period at which this kubelet lists its containers.
     pub(super) phase: Span,
     armed: bool,
     events: Vec<LifecycleEvent>,
@@ -110,8 +110,8 @@ impl WorkerContext {
 }
 
 impl Kubelet {
-    /// Handles the queued changes, one pod per simulation event, so that effects are traced to the right
-    /// pod's cause.
+    /// Handles the queued container state changes. Each pod is handled in a separate simulation event, so
+    /// that traces attribute each effect to the correct cause.
     pub(super) fn relist(&mut self, cx: &mut Cx<'_>) {
         let events = std::mem::take(&mut self.worker_cx.relist.events);
         let Some(pod) = events.first().map(|first| first.pod) else { return };

@@ -50,8 +50,8 @@ pub(super) fn set_conditions(pod: &Pod, status: &mut PodStatus, sandbox: bool, n
     status.conditions = conditions;
 }
 
-/// The false Ready condition of a pod with unmet `readinessGates`. Other controllers satisfy a gate by
-/// setting the condition of the same name.
+/// Returns a Ready condition with status False if the pod has unmet `readinessGates`. Another controller
+/// satisfies a gate by setting the pod condition of the same name.
 ///
 /// Source: kubernetes/kubernetes:pkg/kubelet/status/generate.go `GeneratePodReadyCondition`.
 fn unmet_readiness_gates(spec: &PodSpec, conditions: &Conditions) -> Option<Condition> {

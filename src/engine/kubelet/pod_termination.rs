@@ -196,7 +196,8 @@ impl WorkerContext {
     }
 }
 
-/// The time from the start of termination to SIGKILL, from the deletion or else the pod spec.
+/// Returns the time between the start of termination and SIGKILL. This is the deletion's grace period if one
+/// is set, and otherwise the grace period in the pod spec.
 pub(super) fn effective_grace_period(worker: &PodWorker) -> Span {
     if worker.deleted && !worker.is_static() {
         return FORCE_DELETE_GRACE;

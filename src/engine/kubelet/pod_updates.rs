@@ -39,7 +39,7 @@ impl Kubelet {
                 self.pods.insert(worker.uid(), Shared::new(worker));
             }
         }
-        // Static pods have already started, so the list is stale for them.
+        // Static pods have already been started, so the sandbox list is out of date for those pods.
         let needs_adoption = |worker: &PodWorker| was_live || !worker.is_static();
         for worker in self.pods.values_mut().filter(|worker| needs_adoption(worker)) {
             let is_ready = |id| sandboxes.iter().any(|info| info.ready && info.id == id);
@@ -200,7 +200,8 @@ impl WorkerContext {
             let (started, ready) = if restarted && resets {
                 unprobed
             } else if restarted || worker.container_record(index).launched {
-                // The status may be older than the container, and no probe would correct it.
+                // Treat a missing probe as passing. The reported status may predate this container, and
+                // without a probe nothing would correct it.
                 (reported.0 || unprobed.0, reported.1 || unprobed.1)
             } else {
                 reported

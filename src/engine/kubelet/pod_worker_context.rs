@@ -69,15 +69,16 @@ pub(super) struct WorkerContext {
     pub(super) sources: ConfigCache,
     pub(super) pressure: Pressure,
     pub(super) shutdown: Shutdown,
-    /// Fires to retry failed status writes.
+    /// The timer that triggers a retry of failed pod status updates.
     pub(super) statuses: Timer,
     /// Pods with a pending resize.
     pub(super) resizes: OrderedSet<Uid>,
-    /// Set when a static pod terminates, since a new version may be waiting.
+    /// Whether to read the static pod manifests again. This is set when a static pod terminates, because a
+    /// new version of it may be waiting to start.
     pub(super) reread_manifests: bool,
     /// The actors that await pod metrics.
     pub(super) scrapers: Vec<Slot>,
-    /// Whether this process has been running since before the run began.
+    /// Whether this kubelet process was already running when the simulation started.
     pub(super) is_preexisting: bool,
     /// Whether a network agent has run on this node. Persisted on disk.
     pub(super) network_is_set_up: bool,

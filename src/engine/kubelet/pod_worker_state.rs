@@ -40,7 +40,7 @@ pub(super) struct PodWorker {
     pub(super) seen_at: SimTime,
     /// Set if the kubelet itself terminated the pod.
     pub(super) termination: Option<Box<KubeletTermination>>,
-    /// Rarely used state.
+    /// Additional state that most pods do not need.
     pub(super) extra: Option<Box<PodWorkerExtra>>,
 }
 
@@ -70,7 +70,7 @@ pub(super) struct PodWorkerExtra {
     pub(super) resize: Option<Box<ResizeState>>,
     /// The mirror pod, if this is a static pod.
     pub(super) mirror: Option<MirrorPodState>,
-    /// The base time of each probe's period, where it differs from `seen_at`.
+    /// The time from which each probe's period is measured. It is stored only if it differs from `seen_at`.
     pub(super) probe_epochs: Vec<(ContainerIndex, ProbeKind, SimTime)>,
 }
 
@@ -121,7 +121,8 @@ pub(super) struct ContainerRecord {
     pub(super) observed: ObservedContainer,
     /// The ID of the previous run, retained until the next restart.
     pub(super) previous: Option<ContainerId>,
-    /// The newest run was created but not yet relisted, so `observed` still describes the previous run.
+    /// Whether a new container instance was created that the kubelet has not listed yet. If so, `observed`
+    /// still describes the previous instance.
     pub(super) launched: bool,
     pub(super) stopping: bool,
     pub(super) crashes: BackOffEntry,
@@ -132,7 +133,8 @@ pub(super) struct ContainerRecord {
     pub(super) retry_at: SimTime,
     /// The container was killed for a resize and restarts regardless of the restart policy.
     pub(super) force_restart: bool,
-    /// All containers are restarting, so the last run is ignored until the next one is observed.
+    /// Whether all of the pod's containers are being restarted. If so, this container's last run is ignored
+    /// until its next run is observed.
     pub(super) reset: bool,
     /// Whether a start was attempted in the current sync.
     pub(super) tried: bool,
@@ -152,7 +154,8 @@ pub(super) struct ProbeCounters {
 }
 
 impl ProbeCounters {
-    /// Whether further successes leave the state unchanged. A startup probe ends at its first success.
+    /// Returns whether further successful probes would leave the state unchanged. A startup probe stops
+    /// running after its first success.
     pub(super) fn is_stable_success(&self, probe: ProbeKind) -> bool {
         match probe {
             ProbeKind::Startup => false,

@@ -1,9 +1,10 @@
 //! The schedule of a node's probes. It preserves their order even when some are suspended (sleeping) because
 //! they cannot fail.
 //!
-//! Probes of one pod tick at the same instants, as do all probes of a node after a pause, and their order
-//! determines the order of Events. The event queue orders timers by when they were armed, which is too late
-//! for a woken probe. So a timer runs whichever probe is first in this schedule.
+//! Probes of the same pod can be due at the same time, as can all probes on a node after a pause, and their
+//! order determines the order of Events. The event queue orders timers by when they were set, which would run
+//! a resumed probe too late. Therefore, when a timer fires, it runs whichever probe is first in this
+//! schedule.
 
 use std::cmp::Reverse;
 
@@ -36,9 +37,10 @@ struct TickOrder {
 /// a pause. The last field of each variant is a serial number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum ProbeRank {
-    /// The timer was armed more than a period earlier, and so before the other probes' timers.
+    /// The probe runs before the others, because its timer was set more than one period earlier, before their
+    /// timers were set.
     Ahead(Reverse<SimTime>, u64),
-    /// Ordered after the existing probes.
+    /// The probe runs after the existing probes that are due at the same time.
     Behind(u64),
     /// The probe has not run yet.
     New(u64),
@@ -56,7 +58,7 @@ impl Tick {
         self.order.due
     }
 
-    /// Advances to the probe's first tick at or after `at`.
+    /// Returns the probe's first scheduled execution at or after the time `at`.
     fn at_or_after(self, at: SimTime) -> Tick {
         if at <= self.order.due {
             return self;
@@ -70,7 +72,7 @@ impl Tick {
         }
     }
 
-    /// The next tick, given that this one runs at `now`.
+    /// Returns the probe's next scheduled execution, assuming that the current one runs at `now`.
     fn next(self, now: SimTime) -> Tick {
         Tick {
             order: TickOrder { due: now + self.prober.period, armed_at: now, ..self.order },
@@ -81,13 +83,13 @@ impl Tick {
 
 /// The schedule of all probes on a node.
 ///
-/// Invariant: an awake probe has exactly one pending timer, and a sleeping probe has none.
+/// Invariant: an active probe has exactly one pending timer, and a suspended probe has none.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ProbeSchedule {
     awake: OrderedMap<TickOrder, Prober>,
-    /// The first skipped tick of each sleeping probe.
+    /// For each suspended probe, the first scheduled execution that was skipped.
     asleep: Vec<Tick>,
-    /// Awake probes that will keep succeeding until the runtime reports a change.
+    /// The active probes that are expected to keep succeeding until the runtime reports a change.
     steady: Vec<ProbeKey>,
     serial: u64,
 }
@@ -100,7 +102,8 @@ impl ProbeSchedule {
             .insert(TickOrder { due, armed_at: now, rank: ProbeRank::New(self.serial) }, prober);
     }
 
-    /// Removes the next tick when a timer fires. The probe ends unless it is rescheduled or put to sleep.
+    /// Removes and returns the next probe execution when a timer fires. The probe does not run again unless
+    /// the caller reschedules or suspends it.
     pub(super) fn pop(&mut self, now: SimTime) -> Option<Tick> {
         let (mut order, prober) = self.awake.pop_first()?;
         debug_assert!(order.due <= now, "a timer fires only for a probe that is due");
@@ -142,8 +145,8 @@ impl ProbeSchedule {
         !self.asleep.is_empty() || !self.steady.is_empty()
     }
 
-    /// The sleeping probes that tick at `at`, in order, limited to those ordered before `before`. The caller
-    /// runs them, and they stay asleep.
+    /// Returns, in order, the executions of suspended probes that are due at `at` and that precede `before`.
+    /// The caller runs them, but the probes remain suspended.
     pub(super) fn take_tick(&mut self, at: SimTime, before: Option<&Tick>) -> Vec<Tick> {
         let mut ticks = Vec::new();
         for sleeper in &mut self.asleep {
@@ -157,13 +160,15 @@ impl ProbeSchedule {
         ticks
     }
 
-    /// The first tick at or after `since` for each sleeping probe, optionally filtered by `pod`.
+    /// Returns the first scheduled execution at or after `since` for each suspended probe. If `pod` is given,
+    /// only that pod's probes are included.
     pub(super) fn skipped_ticks(&self, pod: Option<Uid>, since: SimTime) -> Vec<SimTime> {
         let sleeping = self.asleep.iter().filter(|tick| matches_pod(pod, tick.prober.key));
         sleeping.map(|tick| tick.at_or_after(since).due()).collect()
     }
 
-    /// Wakes the probes of `pod`, or of all pods. The caller arms a timer for each returned tick.
+    /// Resumes the suspended probes of `pod`, or of all pods if it is `None`. The caller must set a timer for
+    /// each returned execution.
     pub(super) fn wake(&mut self, pod: Option<Uid>, since: SimTime) -> Vec<Tick> {
         self.steady.retain(|key| !matches_pod(pod, *key));
         let sleeping = self.asleep.iter().filter(|tick| matches_pod(pod, tick.prober.key));

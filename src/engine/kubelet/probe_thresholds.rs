@@ -13,12 +13,13 @@ pub struct Thresholds {
     last: Option<bool>,
     /// The number of consecutive equal outcomes.
     streak: i32,
-    /// `None` until a threshold is reached.
+    /// The probe result, or `None` until the success or failure threshold has been reached.
     result: Option<bool>,
 }
 
 impl Thresholds {
-    /// The result before any threshold is reached: live, but neither ready nor started.
+    /// Returns the probe result to use before any threshold is reached: success for a liveness probe, and
+    /// failure for a readiness or startup probe.
     pub const fn initial(kind: ProbeKind) -> bool {
         matches!(kind, ProbeKind::Liveness)
     }
@@ -92,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn result_is_final_after_a_kill_or_successful_startup() {
+    fn probe_result_stops_changing_after_liveness_failure_or_startup_success() {
         let probe = Probe { failure_threshold: 1, ..Probe::default() };
         assert_eq!(results_for_outcomes(ProbeKind::Liveness, &probe, "+-+"), "ynn");
         assert_eq!(results_for_outcomes(ProbeKind::Startup, &probe, "-+"), "nn");

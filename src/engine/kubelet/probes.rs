@@ -92,9 +92,9 @@ impl WorkerContext {
         self.call_runtime(cx, CriCall::Probe { container, probe, timeout });
     }
 
-    /// The base time of a probe's ticks: when the kubelet first saw the pod. If the kubelet started less than
-    /// one period ago, it is a random time in the next period, to spread the probes out. Container restarts
-    /// do not change it.
+    /// Returns the time from which a probe's period is measured, which is normally when the kubelet first saw
+    /// the pod. If the kubelet started less than one period ago, a random time in the next period is used to
+    /// spread out the probes. Container restarts do not change this time.
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/prober/worker.go `run`.
     fn probe_epoch(
@@ -129,7 +129,7 @@ impl WorkerContext {
         let period = seconds(probe.period_seconds.max(1));
         let timeout = seconds(probe.timeout_seconds.max(1));
         let now = cx.now();
-        // The first upcoming tick after the initial delay.
+        // Find the probe's next scheduled execution after the initial delay has passed.
         let earliest = now.max(since + seconds(probe.initial_delay_seconds));
         let base = self.probe_epoch(cx, worker, (index, kind, period));
         let elapsed = earliest.since(base).as_nanos();

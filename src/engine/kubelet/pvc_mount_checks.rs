@@ -174,7 +174,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn backing_storage_is_reported_only_for_new_root_owned_volumes() {
+    fn backing_storage_is_none_for_preexisting_static_and_nfs_volumes() {
         let backing_storage = |at: &str, provisioner: Option<&str>, spec: Value| {
             let annotations = provisioner.map(|name| json!({PROVISIONED_BY.as_str(): name}));
             let meta = json!({

@@ -41,7 +41,8 @@ pub(super) struct ResizeState {
     pod_level: [Option<Value>; 2],
     /// The reason, message and pod generation of a deferred or infeasible resize.
     pending: Option<(Str, Str, i64)>,
-    /// Set while the allocation is being applied. Non-empty if that failed.
+    /// Set while the allocated resources are being applied to the containers. The string is empty unless
+    /// applying them failed.
     progress: Option<Str>,
     retry_at: SimTime,
 }
@@ -230,9 +231,10 @@ impl Kubelet {
     }
 }
 
-/// The sort key: resizes that do not grow come first, then by priority and QoS class.
+/// Returns the sort key for pending resizes. Resizes that do not increase resources come first, and ties are
+/// broken by pod priority and QoS class.
 ///
-/// Simplified: upstream breaks ties by waiting time.
+/// Simplified: the real kubelet also breaks ties by how long each resize has been waiting.
 fn resize_priority(worker: &PodWorker) -> (bool, std::cmp::Reverse<i32>, bool) {
     let (desired, current) = (AdmissionRequests::of(&worker.pod.spec), worker.requests);
     let grows = desired.cpu_milli > current.cpu_milli || desired.memory > current.memory;

@@ -11,7 +11,7 @@ use crate::wire::cri::RunState;
 /// The state of a container's most recent run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum LastRun {
-    /// The container never ran, or its runs were forgotten.
+    /// The container has never run, or the kubelet no longer has a record of its runs.
     #[default]
     Never,
     /// The runtime has the container, in an unknown state.

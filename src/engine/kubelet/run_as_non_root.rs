@@ -1,4 +1,4 @@
-//! Enforces `runAsNonRoot`: refuses to start such a container if it would run as root.
+//! Enforces `runAsNonRoot`. A container with this setting is not started if it would run as root.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/kuberuntime/security_context_others.go
 //! `verifyRunAsNonRoot`.
@@ -10,7 +10,7 @@ use crate::wire::cri::ContainerIndex;
 
 /// Checks the container's user against `runAsNonRoot`. Unknown images are assumed to be non-root.
 ///
-/// Errors: the kubelet's error message.
+/// Errors: returns the kubelet's error message if the container fails the check.
 pub(super) fn verify_run_as_non_root(
     catalog: &Catalog,
     pod: &Pod,

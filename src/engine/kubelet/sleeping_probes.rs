@@ -1,10 +1,10 @@
 //! Suspends probes while they cannot fail, and resumes them on their original schedule.
 //!
-//! Once a probe's result is success, further successes change nothing and need not be simulated. The runtime
-//! reports when a probe becomes steady and when that ends. A failing probe never sleeps, because each failure
-//! is an Event.
+//! Once a probe has succeeded, further successes change nothing and do not need to be simulated. The runtime
+//! reports when a probe is certain to keep succeeding, and when it may fail again. A failing probe is never
+//! suspended, because each failure produces an Event.
 //!
-//! Invariant: every object is written at the same time and with the same content as if no probe slept.
+//! Invariant: suspending probes never changes when an API object is written or what it contains.
 
 use crate::api::Uid;
 use crate::kernel::{SimTime, Slot, Span};
@@ -21,17 +21,17 @@ use super::probe_schedule::{ProbeKey, Prober, Tick};
 /// When suspended probes resume, relative to other events at the same simulated time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum WakeOrder {
-    /// Before probe ticks and before probe calls reach the runtime.
+    /// Probes resume before the probe timers fire and before probe calls reach the runtime.
     First,
-    /// After probe ticks, but before probe calls reach the runtime.
+    /// Probes resume after the probe timers fire, but before probe calls reach the runtime.
     BeforeCalls,
-    /// After both probe ticks and probe calls.
+    /// Probes resume after the probe timers have fired and probe calls have reached the runtime.
     Last,
 }
 
 impl WorkerContext {
-    /// Whether probes must stay awake, because the kubelet retries something after each event or has timers
-    /// that may coincide with a tick.
+    /// Returns whether probes must not be suspended. This is the case when the kubelet retries an operation
+    /// after every event, or has timers that may fire at the same time as a probe.
     pub(super) fn needs_every_tick(&self) -> bool {
         !self.resizes.is_empty()
             || self.reread_manifests
@@ -39,7 +39,8 @@ impl WorkerContext {
             || self.pressure.timer.armed()
     }
 
-    /// Returns whether the tick was skipped. If not, the caller must arm the probe's next timer.
+    /// Tries to skip a scheduled probe execution, and returns whether it was skipped. If it was not, the
+    /// caller must set the probe's next timer.
     pub(super) fn try_skip_tick(
         &mut self,
         cx: &mut Cx<'_>,
@@ -50,18 +51,21 @@ impl WorkerContext {
         let is_settled =
             record.probes.as_ref().is_some_and(|counters| counters.is_stable_success(kind))
                 && (record.ready || kind == ProbeKind::Liveness);
-        // The active deadline can coincide with a tick: both are whole seconds from the same base time.
+        // The pod's active deadline can expire exactly when a probe is due, because both are whole numbers
+        // of seconds from the same start time.
         let may_tie = worker.pod.spec.active_deadline_seconds.is_some();
         if is_settled && !may_tie && !self.needs_every_tick() && self.probes.try_sleep(tick) {
             return true;
         }
-        // Run earlier sleeping probes now: if woken later, their calls could not overtake this one.
+        // First run the suspended probes that are ordered before this one. If they were resumed later, their
+        // calls would reach the runtime out of order.
         self.run_sleeping_probes(cx, tick.due(), Some(&tick));
         self.probes.reschedule(tick);
         false
     }
 
-    /// Sends the calls of the sleeping probes that tick at `at`, which is at most one CRI latency ago.
+    /// Sends the runtime calls for the suspended probes that are due at `at`. That time must be no further in
+    /// the past than the latency of one CRI call.
     fn run_sleeping_probes(&mut self, cx: &mut Cx<'_>, at: SimTime, before: Option<&Tick>) {
         for tick in self.probes.take_tick(at, before) {
             let Prober { key: (_, container, probe), timeout, .. } = tick.prober;
@@ -70,7 +74,7 @@ impl WorkerContext {
         }
     }
 
-    /// Wakes the probes of `pod`, or of all pods.
+    /// Resumes the suspended probes of `pod`, or of all pods if it is `None`.
     pub(super) fn wake_probes(&mut self, cx: &mut Cx<'_>, pod: Option<Uid>) {
         self.wake_probes_with_order(cx, cx.me(), (pod, WakeOrder::Last));
     }
@@ -120,13 +124,13 @@ impl Kubelet {
         }
     }
 
-    /// Wakes a pod's probes when the runtime reports that they are no longer steady.
+    /// Resumes a pod's suspended probes when the runtime reports that they may start failing.
     pub(super) fn on_probes_may_fail(&mut self, cx: &mut Cx<'_>, pod: Uid, before_calls: bool) {
         let order = if before_calls { WakeOrder::BeforeCalls } else { WakeOrder::Last };
         self.worker_cx.wake_probes_with_order(cx, cx.me(), (Some(pod), order));
     }
 
-    /// Wakes all probes because this kubelet or its runtime is being paused.
+    /// Resumes all suspended probes, because this kubelet or its container runtime is about to be paused.
     pub(crate) fn wake_probes_for_pause(&mut self, cx: &mut Cx<'_>, slot: Slot) {
         self.worker_cx.wake_probes_with_order(cx, slot, (None, WakeOrder::First));
     }

@@ -35,7 +35,7 @@ const SOURCE: Str = arcstr::literal!("kubernetes.io/config.source");
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct MirrorPodState {
-    /// `None` while the mirror pod does not exist.
+    /// The UID of the mirror pod, or `None` if the mirror pod does not exist.
     uid: Option<Uid>,
     /// Whether a create request is in flight.
     creating: bool,

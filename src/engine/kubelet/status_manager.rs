@@ -64,7 +64,8 @@ impl WorkerContext {
             qos_class: Some(pod.spec.qos_class()),
             ..PodStatus::default()
         };
-        // Every pod version retains its list, so avoid excess capacity.
+        // Allocate only the capacity needed, because every stored version of the pod keeps its own list of
+        // container statuses.
         status.container_statuses.reserve_exact(pod.spec.containers.len());
         for index in worker.container_indexes() {
             self.add_container_status(worker, index, &mut status);
@@ -74,7 +75,8 @@ impl WorkerContext {
             && !terminal
             && worker.records.iter().any(|record| record.reset)
         {
-            // The containers exited only in order to restart.
+            // Keep the previously reported phase, because the containers were stopped only so that they can
+            // be restarted.
             status.phase = reported.phase;
         }
         if terminal {
@@ -98,7 +100,8 @@ impl WorkerContext {
                     Condition::new(DISRUPTION_TARGET, true, reason, termination.message.clone());
                 status.conditions.set(target, now);
             }
-            // Wait for the last container to exit, since a Failed pod may be replaced.
+            // Do not report the Failed phase until the last container has exited, because a controller may
+            // replace a Failed pod.
             if terminal {
                 status.phase = PodPhase::Failed;
                 (status.reason, status.message) =
@@ -299,7 +302,8 @@ impl Kubelet {
         }
         for worker in self.pods.values_mut() {
             let worker: &mut PodWorker = worker;
-            // Leave in-flight writes alone, or their failure would go unnoticed.
+            // Do not modify status updates that are still in flight, because their failures would then go
+            // undetected.
             if matches!(worker.patch, StatusPatch::Failed(_))
                 && let StatusPatch::Failed(status) = std::mem::take(&mut worker.patch)
             {

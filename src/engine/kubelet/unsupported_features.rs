@@ -12,7 +12,7 @@ use super::admission::AdmissionRejection;
 
 /// The sysctls that are allowed by default. All others are rejected.
 ///
-/// Simplified: the list of the newest version is used for every cluster version.
+/// Simplified: the list of safe sysctls from the newest Kubernetes version is used for all cluster versions.
 /// Source: kubernetes/kubernetes:pkg/kubelet/sysctl/safe_sysctls.go, pull 138389.
 const SAFE_SYSCTLS: [&str; 14] = [
     "kernel.shm_rmid_forced",

@@ -29,7 +29,8 @@ pub(super) struct PendingMount {
     /// The current backoff delay.
     delay: Span,
     pub(super) retry_at: SimTime,
-    /// When the wait for attachment began or was last reported.
+    /// The time at which the kubelet started waiting for the volume to be attached, or last reported that it
+    /// was still waiting.
     waiting_since: Option<SimTime>,
 }
 

@@ -1,7 +1,7 @@
 //! Workload-level CPU load, divided equally among the workload's pods.
 //!
-//! A cluster dump records the CPU usage of an autoscaled workload, but not the requests that caused it. This
-//! load persists when pods are removed or replaced.
+//! A cluster dump records the CPU usage of an autoscaled workload, but not the traffic that caused it. The
+//! workload's total CPU load stays the same when its pods are removed or replaced.
 //!
 //! Simplified: the load appears in the metrics only, so it does not slow the scenario's own requests down.
 

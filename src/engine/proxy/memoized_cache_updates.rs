@@ -13,8 +13,8 @@ use crate::wire::api::WatchChange;
 
 use super::service_cache::{ProxyCache, RuleChanges};
 
-/// The number of memoized transitions. Proxies receive the same events within milliseconds, for two kinds and
-/// from several API servers.
+/// The number of cache updates to memoize. All proxies receive the same events within milliseconds of each
+/// other, but the events cover two resource kinds and come from several API servers.
 const MAX_TRANSITIONS: usize = 32;
 
 /// The most recent cache transitions, newest first.
@@ -56,7 +56,8 @@ impl CacheUpdateMemo {
         }
         let mut after = ProxyCache::clone(before);
         let changed = Arc::new(after.apply_update(update.0, update.1.clone()));
-        // Another proxy may have reached the same state differently, such as by a later list.
+        // Another proxy may have reached the same cache state through different updates, for example by
+        // listing the objects later.
         let others = self.transitions.iter().map(|step| &step.after);
         let same = others.into_iter().find(|other| other.has_same_objects(&after)).cloned();
         let after = same.unwrap_or_else(|| Arc::new(after));

@@ -64,7 +64,8 @@ pub struct Proxy {
     config: Arc<Config>,
     node: Str,
     machine: Slot,
-    /// The proxy itself only lists and watches. Tagged requests are relayed for pods.
+    /// The API client. The proxy itself only lists and watches objects, so any request with a tag is one that
+    /// it forwards on behalf of a pod.
     client: ApiClient<pod_api_relay::RelayedCall>,
     cache: Arc<ProxyCache>,
     /// Changes not yet written to the kernel.

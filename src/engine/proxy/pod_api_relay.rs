@@ -9,7 +9,8 @@ use crate::wire::pod_api_calls::{ListOutcome, PodCalls};
 
 use super::Proxy;
 
-/// The tag of a relayed request: the remaining calls, and the result to report on failure.
+/// The state attached to a request that is forwarded for a pod. It holds the remaining API calls and the
+/// result to report if the request fails.
 #[derive(Clone, Debug)]
 pub(super) struct RelayedCall(Box<PodCalls>, ListOutcome);
 

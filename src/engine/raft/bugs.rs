@@ -18,7 +18,8 @@ pub enum Bug {
     ReadBeforeCommit,
     /// A follower truncates its log on every append, not only on a conflict.
     TruncateOnAppend,
-    /// A follower applies the leader's commit index to entries not known to match the leader's log.
+    /// A follower uses the leader's commit index to commit entries that it has not verified against the
+    /// leader's log.
     CommitBeyondMatch,
     /// A voter resets its election timer even when it rejects a vote request.
     ResetTimerOnRejectedVote,

@@ -22,10 +22,12 @@ pub enum Change {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 #[non_exhaustive]
 pub enum Transition {
-    /// One change takes effect directly; several behave as with `Implicit`.
+    /// A single change is applied without joint consensus. Multiple changes are handled in the same way as
+    /// with `Implicit`.
     #[default]
     Auto,
-    /// Uses joint consensus. The leader proposes leaving it as soon as it has applied the change.
+    /// Uses joint consensus. The leader proposes leaving the joint configuration as soon as it has applied
+    /// the change.
     Implicit,
     /// Uses joint consensus until the application proposes [`ConfChange::leave_joint`].
     Explicit,
@@ -121,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn a_demoted_voter_votes_until_the_joint_configuration_ends() {
+    fn demoted_voter_becomes_learner_only_after_leaving_joint_config() {
         let change = ConfChange::new(Transition::Explicit, [AddLearner(NodeId(3))]);
         let joint = three_voters().changed(&change).unwrap();
         assert!(joint.contains(NodeId(3)) && joint.learners().is_empty());

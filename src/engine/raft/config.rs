@@ -15,7 +15,7 @@ pub const ELECTION_TICK: u32 = 10;
 /// Source: etcd-io/etcd:server/etcdserver/bootstrap.go `raftConfig`, `HeartbeatTick: 1`.
 pub const HEARTBEAT_TICK: u32 = 1;
 
-/// The maximum payload of an append message or a batch of committed entries \[B\].
+/// The maximum payload size of an append message or a batch of committed entries, in bytes.
 ///
 /// Source: etcd-io/etcd:server/etcdserver/raft.go `maxSizePerMsg`, 1 MiB.
 pub const MAX_SIZE_PER_MSG: Bytes = 1 << 20;
@@ -25,7 +25,7 @@ pub const MAX_SIZE_PER_MSG: Bytes = 1 << 20;
 /// Source: etcd-io/etcd:server/etcdserver/raft.go `maxInflightMsgs = 4096 / 8`.
 pub const MAX_INFLIGHT_MSGS: usize = 512;
 
-/// The uncommitted payload above which a leader drops proposals \[B\].
+/// The maximum total size of uncommitted entries, in bytes. Above this limit, the leader drops new proposals.
 ///
 /// Source: etcd leaves `MaxUncommittedEntriesSize` at 0, which etcd-io/raft reads as no limit.
 pub const MAX_UNCOMMITTED_SIZE: Bytes = Bytes::MAX;
@@ -49,12 +49,12 @@ pub struct Config {
     pub max_uncommitted_size: Bytes,
     /// Whether to run a pre-vote before incrementing the term (dissertation 9.6).
     ///
-    /// Default: true, as etcd since 3.5.
+    /// Default: true, which has been etcd's default since version 3.5.
     pub pre_vote: bool,
     /// Whether a leader steps down when it loses contact with a quorum, and a voter ignores candidates for E
     /// ticks after a leader's message (dissertation 6.2 and 4.2.3).
     ///
-    /// Default: true, etcd never turns it off.
+    /// Default: true. etcd always enables this option.
     pub check_quorum: bool,
 }
 
@@ -75,7 +75,7 @@ impl Config {
 
     /// Checks that the settings are consistent.
     ///
-    /// Errors: a message that names the invalid setting.
+    /// Errors: returns a message that identifies the invalid setting.
     pub fn validate(&self) -> Result<(), &'static str> {
         if self.heartbeat_tick == 0 {
             Err("heartbeat_tick must be at least 1")

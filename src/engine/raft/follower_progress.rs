@@ -41,7 +41,7 @@ impl ProgressState {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum AppendDue {
     No,
-    /// Send if there are entries to send.
+    /// Send an append message only if there are new entries for the follower.
     IfEntries,
     /// Send even an empty append, to propagate the commit index or to probe.
     Always,
@@ -128,13 +128,14 @@ impl Progress {
         self.sent_commit = pending;
     }
 
-    /// Probes again from the last match index.
+    /// Handles a failed snapshot transfer by probing the follower again from its last match index.
     pub(super) fn on_snapshot_failed(&mut self) {
         self.reset_state(ProgressState::Probe, self.matched + 1);
         self.paused = true;
     }
 
-    /// Probes after the snapshot index, once the follower responds.
+    /// Handles a delivered snapshot. Once the follower responds, probing resumes from the entry after the
+    /// snapshot.
     pub(super) fn on_snapshot_delivered(&mut self) {
         self.become_probe();
         self.paused = true;
@@ -220,7 +221,8 @@ mod tests {
 
     #[test]
     fn stale_rejection_is_ignored() {
-        // (state, matched, next, rejected, hint) -> (moved, next)
+        // Each test case holds the inputs (`state`, `matched`, `next`, `rejected`, `hint`), followed by
+        // whether `next` should change and its expected value.
         type Case = (ProgressState, Index, Index, Index, Index, bool, Index);
         let rows: [Case; 7] = [
             (ProgressState::Replicate, 5, 10, 5, 5, false, 10),

@@ -19,10 +19,11 @@ impl fmt::Display for NodeId {
     }
 }
 
-/// A Raft term. Each term has at most one leader; 0 precedes the first.
+/// A Raft term. Each term has at most one leader. The value 0 means that the first term has not started yet.
 pub type Term = u64;
 
-/// A log index. The first entry has index 1; 0 precedes the log.
+/// An index into the Raft log. The first entry has index 1, and 0 refers to the position before the first
+/// entry.
 pub type Index = u64;
 
 /// A payload size in bytes, used for flow control.
@@ -169,7 +170,7 @@ pub struct Snapshot<S> {
 pub struct HardState {
     /// The latest term the member has seen.
     pub term: Term,
-    /// The candidate voted for in that term.
+    /// The candidate that this member voted for in the current term, if any.
     pub vote: Option<NodeId>,
     /// The highest index known to be committed.
     pub commit: Index,

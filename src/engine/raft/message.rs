@@ -8,8 +8,8 @@ use super::log_value_types::{Entries, Index, NodeId, Position, Snapshot, Term};
 /// Identifies a read request. In a heartbeat, it holds the number of read requests that the leader has
 /// received.
 ///
-/// A caller may reuse an ID to retry. Each attempt gets a response, and every response is fresh enough for
-/// the first attempt.
+/// A caller may reuse an ID when it retries a read. Each attempt gets a response, and any of these responses
+/// is recent enough to serve the original read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ReadContext(pub u64);
 
@@ -20,7 +20,8 @@ pub struct Message<D, S> {
     pub from: NodeId,
     /// The recipient.
     pub to: NodeId,
-    /// The sender's term; for a pre-vote the term it would campaign in.
+    /// The sender's current term. For a pre-vote, this is the term in which the sender would run for
+    /// election.
     pub term: Term,
     /// The message type and its fields.
     pub body: Body<D, S>,
@@ -31,7 +32,7 @@ pub struct Message<D, S> {
 pub enum VoteKind {
     /// A non-binding poll that does not increase the term.
     PreVote,
-    /// A real vote: one per term and voter.
+    /// A binding vote. Each voter can grant only one per term.
     Vote,
 }
 
@@ -47,7 +48,8 @@ pub enum Body<D, S> {
         /// The leader's commit index.
         commit: Index,
     },
-    /// The follower's log matches the leader's up to `index`, on disk.
+    /// The follower's log matches the leader's log up to `index`, and those entries have been written to
+    /// disk.
     AppendAccepted {
         /// The last matching index.
         index: Index,
@@ -63,26 +65,28 @@ pub enum Body<D, S> {
     Heartbeat {
         /// The commit index, capped at the follower's match index.
         commit: Index,
-        /// The number of read requests received in this term, if any awaits confirmation of leadership.
+        /// The number of read requests that the leader has received in this term. It is set if a read is
+        /// waiting for the leader to confirm its leadership.
         context: Option<ReadContext>,
     },
     /// The response to a heartbeat.
     HeartbeatResponse {
-        /// The context of that heartbeat.
+        /// The read context, copied from the heartbeat that this message responds to.
         context: Option<ReadContext>,
     },
     /// The RequestVote RPC.
     Vote {
-        /// Vote or pre-vote.
+        /// Whether the candidate is requesting a vote or a pre-vote.
         kind: VoteKind,
         /// The end of the candidate's log.
         last: Position,
-        /// Set for a leadership transfer, which bypasses the vote lease.
+        /// Whether the election is part of a leadership transfer. If so, voters consider the request even if
+        /// they recently heard from the leader.
         transfer: bool,
     },
     /// The response to a vote request.
     VoteResponse {
-        /// Vote or pre-vote.
+        /// Whether this message responds to a vote request or a pre-vote request.
         kind: VoteKind,
         /// Whether the vote was granted.
         granted: bool,

@@ -56,7 +56,8 @@ enum RoleState {
     Leader(LeaderState),
 }
 
-/// Elapsed ticks. `timeout` is randomized lazily.
+/// Counts the ticks that have elapsed on the node's timers. The random election `timeout` is chosen when it
+/// is first needed.
 #[derive(Debug, Clone, Copy, Default)]
 struct TickCounters {
     election_elapsed: u32,
@@ -83,7 +84,7 @@ pub enum Proposed {
         /// The leader's term.
         term: Term,
     },
-    /// Forwarded to the last known leader, with no acknowledgement.
+    /// The proposal was forwarded to the last known leader, which does not acknowledge it.
     Forwarded {
         /// The leader's ID.
         to: NodeId,
@@ -144,13 +145,14 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// Sets the options of a newly started node.
     ///
-    /// Errors: as [`Options::validate`].
+    /// Errors: returns the same errors as [`Options::validate`].
     pub fn with_options(self, options: Options) -> Result<Self, &'static str> {
         options.validate(&self.config)?;
         Ok(Self { options, ..self })
     }
 
-    /// Stops the node permanently after a protocol violation, where upstream panics.
+    /// Stops the node permanently after a protocol violation. The upstream Raft library panics in this
+    /// situation.
     fn fail(&mut self, reason: &'static str) {
         self.failure.get_or_insert(reason);
     }
@@ -192,7 +194,8 @@ impl<D: Data, S: Clone> Node<D, S> {
     /// Handles a message from another member.
     pub fn step(&mut self, message: Message<D, S>) {
         let Message { from, term, body, .. } = message;
-        // The term in a removed member's delayed response must not depose the leader.
+        // A delayed response from a removed member must not make the leader step down, even if it has a
+        // higher term.
         // Source: etcd-io/raft:rawnode.go `ErrStepPeerNotFound`.
         let is_stray = body.is_response() && !self.voters.is_member(from);
         if self.failure.is_some() || is_stray || self.breaks_read_lease(&body) {
@@ -276,7 +279,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         true
     }
 
-    /// Whether the leader was in contact within the minimum election timeout.
+    /// Returns whether this node has heard from the leader within the minimum election timeout.
     ///
     /// A voter in that state ignores candidates, so that a member which merely lost its own
     /// connection cannot depose a working leader. Source: Raft paper 6, last paragraph.

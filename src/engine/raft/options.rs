@@ -21,7 +21,8 @@ pub enum ReadOnly {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 #[non_exhaustive]
 pub enum ElectionTimer {
-    /// Also reset on every new term and lost election. Only these and campaigns randomize the timeout again.
+    /// Follows etcd: the timer is also reset on every new term and after a lost election. A new random
+    /// timeout is chosen only on those events and when an election starts.
     ///
     /// Source: etcd-io/raft:raft.go `reset`.
     #[default]
@@ -41,7 +42,7 @@ pub struct Options {
     pub read_only: ReadOnly,
     /// The maximum election timeout in ticks, inclusive. The minimum is `election_tick`.
     ///
-    /// Default: none, which means 2E-1.
+    /// Default: `None`, which means `2 * election_tick - 1`.
     pub max_election_tick: Option<u32>,
     /// The rule for resetting the election timer.
     pub election_timer: ElectionTimer,
@@ -49,9 +50,10 @@ pub struct Options {
     ///
     /// Default: true. Source: etcd-io/raft:raft.go `Config.StepDownOnRemoval`, false there.
     pub step_down_on_removal: bool,
-    /// Whether a leader refuses a membership change while another one may be unapplied.
+    /// Whether a leader rejects a membership change if an earlier one may not have been applied yet.
     ///
-    /// Default: true. Without it the state machine must refuse such changes itself.
+    /// Default: true. If this is disabled, the state machine must reject overlapping membership changes
+    /// itself.
     /// Source: etcd-io/raft:raft.go `Config.DisableConfChangeValidation`.
     pub validate_conf_changes: bool,
     /// The deliberate bug to enable. Default: none.
@@ -74,7 +76,7 @@ impl Default for Options {
 impl Options {
     /// Checks the options against the configuration that they extend.
     ///
-    /// Errors: a message that names the invalid option.
+    /// Errors: returns a message that identifies the invalid option.
     pub fn validate(&self, config: &Config) -> Result<(), &'static str> {
         if self.read_only == ReadOnly::Lease && !config.check_quorum {
             Err("lease reads need check_quorum")

@@ -1,6 +1,7 @@
 //! The voter set and majority decisions.
 //!
-//! Independent of roles and logs. In a joint configuration, every decision needs a majority of each half.
+//! This module does not depend on node roles or logs. In a joint configuration, every decision needs a
+//! majority of both the old and the new voters.
 
 use super::log_value_types::{Index, NodeId};
 

@@ -1,4 +1,5 @@
-//! The node's output: messages, writes, committed entries, read states, and facts for observers.
+//! The output of a Raft node: messages, disk writes, committed entries, read results, and state changes for
+//! observers.
 
 use super::log_value_types::{Entry, HardState, Index, NodeId, Snapshot, Term};
 use super::message::{Message, ReadContext};
@@ -17,7 +18,8 @@ pub type WriteNumber = u64;
 pub struct Ready<D, S> {
     /// The state to persist.
     pub write: Option<Write<D, S>>,
-    /// The write that `messages_after_write` waits for: this one or an earlier one in flight.
+    /// The sequence number of the write that must complete before `messages_after_write` is sent. It is
+    /// either this batch's write or an earlier one that is still in progress.
     pub number: WriteNumber,
     /// Messages that may be sent before the write completes.
     pub messages: Vec<Message<D, S>>,
@@ -38,11 +40,13 @@ pub struct Write<D, S> {
     pub number: WriteNumber,
     /// The new hard state, when it changed.
     pub hard_state: Option<HardState>,
-    /// A leader's snapshot that replaces the log, and, once durable, the state machine.
+    /// A snapshot from the leader. It replaces the log, and also replaces the state machine once it has been
+    /// persisted.
     pub snapshot: Option<Snapshot<S>>,
     /// New entries; the first one replaces everything on disk from its index on.
     pub entries: Vec<Entry<D>>,
-    /// Whether the write needs an fsync. A commit index alone does not, since it can be recovered.
+    /// Whether the write needs an fsync. A write that changes only the commit index does not, because that
+    /// index can be recovered.
     ///
     /// Source: etcd-io/raft:rawnode.go `MustSync`.
     pub must_sync: bool,

@@ -19,7 +19,7 @@ pub enum PodActivity {
     Starts(u64),
     /// The pod is serving requests. The value is the current queueing delay.
     Works(Span),
-    /// Serving, with added latency on every response.
+    /// The pod is serving requests, but every response is delayed.
     Lags,
     /// Running, but unresponsive or unhealthy.
     Hangs,

@@ -13,7 +13,8 @@ use crate::wire::node_machine_messages::{RuntimeIn, TargetEndpoint};
 use super::Runtime;
 
 impl Runtime {
-    /// Called when a webhook call reaches a pod, and again after its latency.
+    /// Handles a webhook call. This runs when the call reaches the pod, and again after the response latency
+    /// has elapsed.
     pub(super) fn serve_webhook_call(&self, cx: &mut Cx<'_>, mut review: Box<Review>) {
         let Some(state) = self.next_review_state(cx.now(), &review) else { return };
         review.state = state;

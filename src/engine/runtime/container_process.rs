@@ -27,10 +27,11 @@ pub(super) struct ContainerProcess {
     pub(super) model: Arc<AppModel>,
     /// The behavior derived from the container's command.
     pub(super) behavior: Option<Box<CommandBehavior>>,
-    /// The Services that existed at creation, which determine the environment. Kept only while the command
-    /// waits for a Service.
+    /// The Services that existed when the container was created, which determine its environment variables.
+    /// They are kept only while the command is waiting for a Service.
     pub(super) service_links: Option<Arc<ProxyRules>>,
-    /// The Services that its command waited for, each with the container's age when it appeared.
+    /// The Services that the container's command waited for. Each entry includes how long the container had
+    /// been running when the Service became available.
     pub(super) awaited: Vec<(ServiceDependency, Span)>,
     /// The informer caches of a program that watches the API server.
     pub(super) informers: Vec<InPodInformers>,
@@ -45,9 +46,10 @@ pub(super) struct ContainerProcess {
     /// Whether the process received SIGTERM and rejects new connections.
     pub(super) terminating: bool,
     pub(super) hangs: bool,
-    /// The container was ready before the run, so its probes succeed regardless of its manifest.
+    /// Whether the container was already ready when the simulation started. If so, its probes succeed
+    /// regardless of its manifest.
     pub(super) known_healthy: bool,
-    /// When the last failure of each probe kind reaches the kubelet.
+    /// For each kind of probe, the time at which the kubelet receives its most recent failure.
     failures_due: [SimTime; 3],
     pub(super) memory: u64,
     memory_limit: u64,
@@ -97,7 +99,7 @@ struct CpuUsage {
 }
 
 /// The maximum request queue length. Further requests get no response.
-/// Simplified: the length of listen(2)'s backlog and of the application's own queues.
+/// Simplified: this single limit represents both the `listen(2)` backlog and the application's own queues.
 const MAX_QUEUE_LEN: usize = 10_000;
 
 impl ContainerProcess {
@@ -215,8 +217,8 @@ impl ContainerProcess {
         })
     }
 
-    /// Returns whether the process listens on a port, according to the image's configuration or the manifest.
-    /// If neither says, the port is assumed open and this assumption is reported.
+    /// Returns whether the process listens on a port, according to the image configuration or the manifest.
+    /// If neither specifies this, the port is assumed to be open, and the assumption is reported.
     pub(super) fn listens_on_port(
         &self,
         catalog: &Catalog,

@@ -169,7 +169,8 @@ impl Runtime {
         self.check_port_conflict(id);
         self.schedule_natural_exit(cx, id, since);
         self.record_awaited_service(cx, id);
-        // The Service it waits for may have appeared since creation.
+        // The Service that the container is waiting for may have become available since the container was
+        // created.
         if self.awaiting_service.contains(&id) && !self.recheck_waiting_container(cx, id) {
             self.awaiting_service.remove(&id);
         }

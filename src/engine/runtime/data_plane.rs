@@ -30,7 +30,7 @@ impl Runtime {
         }
     }
 
-    /// Routes a connection to a Service to one of its endpoints.
+    /// Routes a connection that is addressed to a Service by choosing one of the Service's endpoints.
     ///
     /// Simplified: a connection and its single request are one message each way, and lost packets are not
     /// retransmitted.
@@ -139,7 +139,7 @@ impl Runtime {
         }
     }
 
-    /// Answers an external load balancer's health check if the node has rules for the Service.
+    /// Responds to an external load balancer's health check if the node has rules for the Service.
     pub(super) fn check_health(&self, cx: &mut Cx<'_>, balancer: Slot, service: &ObjectKey) {
         if let Some(balanced) = self.health_check_result(service) {
             cx.send(balancer, TrafficIn::Healthy { balanced });

@@ -172,7 +172,8 @@ impl Runtime {
         overrides.map_or_else(|| model.clone(), |overrides| Arc::new(overrides.over(&model)))
     }
 
-    /// The overrides for this container of the pod, or else of its controller.
+    /// Returns the model overrides for a container. Overrides set for the pod take precedence over those set
+    /// for its controller.
     fn owner_overrides(&self, pod: &Pod, container: &Str) -> Option<&AppModelOverrides> {
         let overrides = &self.config.apps.by_owner;
         if overrides.is_empty() {
@@ -285,7 +286,8 @@ impl Runtime {
             return (!need.answers || !opens || self.policies_allow(pod, &server)).then_some(opens);
         }
         let rules = self.rules.get(&service).map(|rules| (rules, need.pod.as_deref()));
-        // `db-0.db` names a pod of a local Service, unless it is a Service in another namespace.
+        // A name such as `db-0.db` refers to a pod of a Service in the same namespace, unless it matches a
+        // Service in another namespace.
         let headless = need.namespace.as_deref().filter(|_| rules.is_none() && need.pod.is_none());
         let headless = headless.and_then(|name| self.rules.get(&ObjectKey::new(namespace, name)));
         let headless = headless.map(|rules| (rules, Some(need.service.as_str())));
@@ -374,8 +376,8 @@ impl Runtime {
         waits
     }
 
-    /// Makes a program fail if another container of its pod, or of a host-network pod sharing its address,
-    /// holds its port.
+    /// Makes a program fail if its port is already in use by another container in the same pod, or by a
+    /// host-network pod with the same address.
     ///
     /// Source: nginx/nginx:src/core/ngx_connection.c `ngx_open_listening_sockets`: five tries, half a
     /// second apart. Simplified: others try once.
@@ -454,7 +456,7 @@ mod tests {
     use serde_json::{Value, json};
 
     #[test]
-    fn service_links_cover_the_namespace_and_always_the_api_server() {
+    fn service_links_include_same_namespace_services_and_kubernetes_service() {
         let mut rules = ProxyRules::default();
         for (namespace, name, address) in [
             ("default", "kubernetes", "10.96.0.1"),

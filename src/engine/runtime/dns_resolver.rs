@@ -84,7 +84,8 @@ impl Runtime {
         })
     }
 
-    /// The added latency, hang state and cached rules of the DNS pod at `server`.
+    /// Returns the state of the DNS pod at `server`: its added latency, whether it is hung, and its cached
+    /// Service rules.
     pub(super) fn dns_server_state(
         &self,
         now: SimTime,
@@ -114,7 +115,7 @@ impl Runtime {
         })
     }
 
-    /// Resolves the name that a connection dials.
+    /// Resolves the hostname that a client is connecting to.
     pub(super) fn resolve_name(
         &mut self,
         cx: &mut Cx<'_>,
@@ -141,7 +142,7 @@ impl Runtime {
             return self.record_dns_answer(cx.now(), &dial.service, (DnsAnswer::NoServer, None));
         };
         let Some(machine) = self.machine.routes.machine_of(node) else {
-            // A server outside the cluster never fails.
+            // A DNS server outside the cluster is assumed to always respond.
             return self.record_dns_answer(
                 cx.now(),
                 &dial.service,

@@ -1,5 +1,6 @@
-//! Tracks the containers that are ready in a cluster dump. This overrides behavior inferred from the image or
-//! command, which ignores their configuration. It also applies to restarts and identical replicas.
+//! Tracks the containers that a cluster dump shows as ready. This readiness overrides the behavior inferred
+//! from the image or command, because that inference ignores the container's configuration. It also applies
+//! after restarts and to identical replicas.
 
 use std::sync::Arc;
 
@@ -59,7 +60,8 @@ impl KnownHealthyContainers {
         KnownHealthyContainers(Arc::new(ready))
     }
 
-    /// Whether a container matches a ready one in every field that affects startup, probes and memory.
+    /// Returns whether a container matches one that was ready in the cluster dump, comparing all fields that
+    /// affect startup, probes and memory usage.
     pub(super) fn contains(&self, pod: &Pod, index: ContainerIndex) -> bool {
         let Some(new) = index.of(&pod.spec).filter(|_| !self.0.is_empty()) else { return false };
         let ready = self.0.get(&(owner_uid(pod), new.name.clone()));

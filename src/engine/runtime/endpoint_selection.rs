@@ -31,9 +31,9 @@ enum TopologyScope<'r> {
     Everywhere,
     /// Traffic policy `Local`: only pods on this node, even if there are none.
     Local(&'r str),
-    /// Endpoints hinted for this node.
+    /// Use only the endpoints whose topology hints include this node.
     Node(&'r str),
-    /// Endpoints hinted for this zone.
+    /// Use only the endpoints whose topology hints include this zone.
     Zone(&'r str),
 }
 
@@ -240,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    fn hints_prefer_the_same_node_then_the_same_zone_then_any() {
+    fn traffic_distribution_falls_back_from_node_to_zone_to_all_endpoints() {
         let nodes_for = |distribution: &str, pods: &[(&str, &str)]| {
             selected_node_names(
                 &make_service_rules(json!({"trafficDistribution": distribution}), pods),

@@ -124,7 +124,8 @@ impl Runtime {
         let port = need.port?;
         let all = sandbox.containers.iter().filter_map(|id| self.containers.get(id));
         let mut running = all.filter(|process| process.is_running());
-        // For an open port, the result depends on the program.
+        // If the port may be open, the result is unknown, because it depends on the program that is
+        // listening.
         let may_listen = |process: &ContainerProcess| {
             process.model.ports.as_ref().is_none_or(|ports| ports.contains(&port))
         };

@@ -34,7 +34,7 @@ pub(super) enum HookAction {
     Exec(Span, bool),
     /// An HTTP request to this container port.
     HttpGet(i32),
-    /// A delay that does not involve the program.
+    /// The hook sleeps for the given duration, without interacting with the container's program.
     Sleep(Span),
 }
 

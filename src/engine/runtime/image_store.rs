@@ -97,7 +97,8 @@ impl ImageStore {
 }
 
 impl Runtime {
-    /// The reason why an image cannot be pulled, unless the scenario configures it.
+    /// Returns the reason why an image can never be pulled, if any. Images that the scenario configures are
+    /// exempt from this check.
     fn permanent_pull_error(&self, image: &str) -> Option<String> {
         let is_configured = lookup_by_image(&self.config.images.by_name, image).is_some()
             || lookup_by_image(&self.config.apps.by_image, image).is_some();

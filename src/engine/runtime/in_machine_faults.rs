@@ -1,4 +1,4 @@
-//! Faults inside a machine that itself stays up.
+//! Faults that occur inside a machine while the machine itself keeps running.
 
 use crate::api::{ObjectKey, Str};
 use crate::kernel::Shared;

@@ -1,6 +1,7 @@
-//! The informers of programs in pods: CoreDNS and the ingress and Gateway controllers. Each lists
-//! with its pod's ServiceAccount at startup and relists when its watches end. One that never got a
-//! response has an empty cache; one that is denied later keeps a stale one.
+//! Simulates the informers of programs that run in pods: CoreDNS and the ingress and Gateway controllers.
+//! Each program lists objects at startup using its pod's ServiceAccount, and lists them again when its
+//! watches end. Its cache stays empty if it never gets a response, and becomes stale if it is denied access
+//! later.
 //!
 //! Simplified: the cache content comes from the node's rules, and only list requests are sent.
 
@@ -145,7 +146,7 @@ impl Runtime {
 
     fn send_list_calls(&mut self, cx: &mut Cx<'_>, (id, role): InformerKey, is_first: bool) {
         let Some(informers) = self.informers_mut((id, role)) else { return };
-        // Arm a fallback, since the calls are lost if the proxy crashes.
+        // Schedule another list request as a fallback, because these calls are lost if the proxy crashes.
         informers.schedule_relist(cx, id, MIN_WATCH_TIMEOUT);
         let mut calls = informers.list_calls();
         let Some((pod, container)) = self.pod_and_container(id) else { return };

@@ -99,7 +99,7 @@ fn route_by_gateway(
     })
 }
 
-/// Chooses a pod of the routed Service.
+/// Chooses a backend pod from the Service that the request was routed to.
 ///
 /// Simplified: random instead of round-robin, with no retry on another pod.
 /// Source: kubernetes/ingress-nginx:docs/user-guide/nginx-configuration/annotations.md,

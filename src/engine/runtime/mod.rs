@@ -1,5 +1,5 @@
-//! A node's machine below the Kubernetes components: containerd, the container processes, and the
-//! kernel's packet rules.
+//! Simulates the parts of a node that Kubernetes components run on top of: containerd, the container
+//! processes, and the kernel's packet rules.
 //!
 //! Programs are not executed. Each process is described by an `AppModel`: its startup time, shutdown time and
 //! cost per request. CPU usage is derived from the requests served, which queue at the CPU limit.
@@ -129,7 +129,7 @@ pub struct Runtime {
     images: ImageStore,
     /// The last allocated ID. It survives restarts, so IDs are never reused.
     last_id: u32,
-    /// Models set by faults, which override the configuration.
+    /// The application models set by injected faults. They override the configured models.
     models: OrderedMap<Str, Arc<AppModel>>,
     program_cache: program_model_cache::ProgramModelCache,
     known_healthy: KnownHealthyContainers,

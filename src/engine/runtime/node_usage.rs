@@ -59,7 +59,8 @@ impl Runtime {
         }
     }
 
-    /// Notifies the kubelet, at most once until it checks.
+    /// Notifies the kubelet that resources are low. No further notification is sent until the kubelet has
+    /// checked the node's usage.
     fn report_low_resources(&mut self, cx: &mut Cx<'_>) {
         if !std::mem::replace(&mut self.pressure_reported, true) {
             self.notify_kubelet(cx, RuntimeReply::Scarce);

@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn only_node_critical_pods_score_like_guaranteed_pods() {
+    fn node_critical_pod_gets_guaranteed_oom_score_but_cluster_critical_does_not() {
         let score_for = |class: &str| {
             let priority = 2_000_000_000;
             oom_score_for_spec(

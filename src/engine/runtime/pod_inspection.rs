@@ -1,4 +1,5 @@
-//! Read-only access for `logs` and `exec`: a pod's containers, and the network as it is now.
+//! Provides read-only access to a pod's containers and to the current network state, for the `logs` and
+//! `exec` commands.
 
 use crate::api::service::dns_service;
 use crate::api::{Pod, Str};
@@ -27,18 +28,20 @@ pub struct ContainerRun<'r> {
     pub state: RunState,
     /// The behavior of the command, or `None` if the image determines it.
     pub behavior: Option<&'r CommandBehavior>,
-    /// The Services that it waited for, each with the container's age when it appeared.
+    /// The Services that the container waited for. Each entry includes how long the container had been
+    /// running when the Service became available.
     pub awaited: &'r [(ServiceDependency, Span)],
     pub catalog: &'r Catalog,
 }
 
 impl ContainerRun<'_> {
-    /// Whether the command could reach a Service at this container age.
+    /// Returns whether the command could reach a Service when the container had been running for the given
+    /// duration.
     pub fn service_was_reachable(&self, need: &ServiceDependency, age: Span) -> Option<bool> {
         if self.awaited.iter().any(|(other, appeared)| other == need && age < *appeared) {
             return Some(false);
         }
-        // Lookup results are retained only while at least one is a failure.
+        // The results of Service lookups are stored only if at least one lookup failed.
         let result = self
             .behavior
             .and_then(|behavior| behavior.heard.iter().find(|(other, _)| other == need));
@@ -54,7 +57,7 @@ pub enum ConnectionOutcome {
     Answered,
     /// Nothing listens on the port.
     Refused,
-    /// A NetworkPolicy drops it, or the program hangs.
+    /// There is no response, because a NetworkPolicy drops the connection or the program is hung.
     Unanswered,
 }
 

@@ -22,7 +22,8 @@ pub(super) type ProgramKey<'p> = (&'p Pod, ContainerIndex, bool);
 /// The cache capacity per machine.
 const MAX_ENTRIES: usize = 4;
 
-/// The most recently started containers, oldest first. Eviction only affects performance.
+/// Caches the program models of the most recently started containers, oldest first. Evicting an entry only
+/// affects performance.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ProgramModelCache(Vec<CachedProgram>);
 
@@ -31,7 +32,8 @@ struct CachedProgram {
     spec: Shared<PodSpec>,
     index: ContainerIndex,
     has_service_rules: bool,
-    /// The absent Services that would have changed the result.
+    /// The Services that did not exist when the model was derived, and that would have changed the model if
+    /// they had existed.
     missing: Vec<Str>,
     program: DerivedProgram,
 }
@@ -51,14 +53,16 @@ impl ServiceLookupLog {
         self.missing.set(missing);
     }
 
-    /// Records any other lookup result, which prevents caching.
+    /// Records a Service lookup with any result other than a missing Service. Such a lookup prevents the
+    /// model from being cached.
     pub(super) fn record_result(&self) {
         self.has_results.set(true);
     }
 }
 
 impl ProgramModelCache {
-    /// The cached model of an identical container, provided that its missing Services are still absent.
+    /// Returns the cached model of an identical container, provided that the Services that were missing when
+    /// it was cached still do not exist.
     pub(super) fn get(
         &self,
         (pod, index, has_service_rules): ProgramKey<'_>,
@@ -72,8 +76,8 @@ impl ProgramModelCache {
         entry.missing.iter().all(|name| !exists(name)).then_some(&entry.program)
     }
 
-    /// Caches a model unless it could differ between replicas, through a Service, a command or script that
-    /// reads the hostname, or a variable.
+    /// Caches a program model unless it could differ between replicas. That can happen if it depends on a
+    /// Service, on a variable, or on a command or script that reads the hostname.
     pub(super) fn insert(
         &mut self,
         (pod, index, has_service_rules): ProgramKey<'_>,

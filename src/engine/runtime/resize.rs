@@ -17,7 +17,8 @@ use super::Runtime;
 use super::container_process::ContainerProcess;
 
 impl Runtime {
-    /// Applies the resources of `spec` to the containers in `in_place`. The others get them on restart.
+    /// Applies the resources in `spec` to the containers listed in `in_place`. The other containers get their
+    /// new resources when they restart.
     pub(super) fn resize(
         &mut self,
         cx: &mut Cx<'_>,
@@ -48,7 +49,7 @@ impl Runtime {
         self.reply(cx, self.config.call, RuntimeReply::Resized { pod: pod.metadata.uid, error });
     }
 
-    /// The reason why the new limits are rejected, or empty.
+    /// Returns the reason why the new limits are rejected, or an empty string if they are accepted.
     fn resize_error(&self, old: &PodSpec, new: &PodSpec, running: &[ContainerId]) -> Str {
         let processes = || running.iter().filter_map(|id| self.containers.get(id));
         let mut errors = Vec::new();

@@ -65,7 +65,8 @@ impl Runtime {
 
     /// Makes pulls of an image fail from the start.
     pub fn miss_image(&mut self, image: Str) {
-        // An untagged name would match every tag.
+        // Handle untagged images separately, because a name without a tag would match every tag of the
+        // image.
         let is_untagged = super::image_store::strip_tag(&image) == image.as_str();
         let image = if is_untagged { arcstr::format!("{image}:latest") } else { image };
         self.images.set_failing(Some(image), true);
@@ -82,7 +83,8 @@ impl Runtime {
         let base = self.steady_state_model(pod, ids.2);
         let mut model = AppModel { listens_after: Span::ZERO, ..base };
         if status.ready {
-            // A ready container is serving, regardless of what its command suggests.
+            // A container that was reported as ready is treated as serving requests, even if its command
+            // suggests otherwise.
             let plain = self.model_without_command(pod, ids.2);
             (model.ports, model.runs_for) = (plain.ports.clone(), plain.runs_for);
             model.ready_after = Span::ZERO;

@@ -19,7 +19,7 @@ pub(super) struct Sandbox {
     pub(super) containers: Vec<ContainerId>,
     /// The size of each disk-backed emptyDir \[bytes\].
     pub(super) volumes: OrderedMap<Str, u64>,
-    /// The bytes in each memory-backed emptyDir, by writing container.
+    /// The number of bytes that each container has written to each memory-backed emptyDir volume.
     pub(super) in_memory: OrderedMap<(Str, ContainerIndex), u64>,
     pub(super) extra_latency: Span,
     /// Forces the readiness probe to fail.
@@ -29,7 +29,7 @@ pub(super) struct Sandbox {
 impl Sandbox {
     /// The tmpfs bytes still charged to a restarted container, which can cause a repeated OOM kill.
     ///
-    /// Simplified: it counts as that container's memory, and not as the pod's.
+    /// Simplified: tmpfs usage is charged to the container that wrote the data, rather than to the pod.
     /// Source: kubernetes/kubernetes issue 128339.
     pub(super) fn tmpfs_bytes_of(&self, writer: ContainerIndex) -> u64 {
         self.in_memory

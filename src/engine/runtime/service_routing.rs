@@ -1,4 +1,4 @@
-//! Routes a connection from an address through a Service's entry point to one of its pods.
+//! Routes a connection to one of a Service's pods, based on the address and entry point that the client used.
 
 use crate::api::service::ServiceType;
 use crate::api::{ObjectKey, Service, Str};
@@ -37,7 +37,7 @@ pub(super) struct LoadBalancingState {
 /// The Service, its port, the client and the client's source address.
 type AffinityKey = (ObjectKey, i32, Slot, u32);
 
-/// Whether the client dials a name. External clients dial an address.
+/// Returns whether the client connects using a DNS name. External clients connect directly to an IP address.
 pub(super) fn uses_dns(rules: &ProxyRules, dial: &DialRequest) -> bool {
     match dial.door {
         EntryPoint::Inside => true,
@@ -47,7 +47,8 @@ pub(super) fn uses_dns(rules: &ProxyRules, dial: &DialRequest) -> bool {
     }
 }
 
-/// The rules for the dialed address, from the DNS answer or the external entry point.
+/// Returns the rules of the Service that the client is connecting to, based on the DNS response or the
+/// external entry point.
 pub(super) fn target_service<'r>(
     rules: &'r ProxyRules,
     dial: &DialRequest,
@@ -64,7 +65,8 @@ pub(super) fn target_service<'r>(
 }
 
 impl Runtime {
-    /// Routes by this node's rules, using the DNS answer if a name was dialed.
+    /// Routes a connection using this node's rules. If the client connected by hostname, the DNS response
+    /// determines the destination.
     pub(super) fn route_connection(
         &mut self,
         cx: &mut Cx<'_>,
@@ -180,7 +182,7 @@ fn route_headless(cx: &mut Cx<'_>, answer: &ServiceRules, dial: &DialRequest) ->
 impl LoadBalancingState {
     /// Picks one of `count` endpoints, at random unless an IPVS scheduler is set.
     ///
-    /// Simplified: the hash of a client's address is not the kernel's.
+    /// Simplified: client addresses are hashed with a different function than the Linux kernel uses.
     /// Source: kubernetes.io/docs/reference/networking/virtual-ips, "Proxy modes".
     fn pick_index(
         &mut self,

@@ -13,8 +13,8 @@ use super::container_process::ContainerProcess;
 use super::sandbox::Sandbox;
 use super::{Runtime, handler_specs};
 
-/// The maximum latency of a steady probe. It is below the minimum period and timeout of one second, so
-/// skipped results cannot be reordered.
+/// The maximum latency of a probe that may be skipped. It is less than one second, the minimum probe period
+/// and timeout, so skipping probes cannot reorder their results.
 pub(super) const MAX_STEADY_LATENCY: Span = Span::millis(500);
 
 impl Runtime {
@@ -27,7 +27,8 @@ impl Runtime {
         request: (ProbeKind, Span),
     ) -> bool {
         let (kind, _) = request;
-        // Over time a program only improves: it starts listening, becomes ready and drains its backlog.
+        // A program's probe results only improve over time, as it starts listening, becomes ready and works
+        // through its request backlog.
         let (delay, outcome) =
             process.probe(now, request, (sandbox.extra_latency, sandbox.not_ready));
         let is_healthy = outcome == ProbeOutcome::Success && delay <= MAX_STEADY_LATENCY;
@@ -51,7 +52,8 @@ impl Runtime {
                 .as_ref()
                 .is_none_or(|behavior| behavior.files.after(age) == behavior.files);
         }
-        // A program that degrades with age does not recover.
+        // Checking the maximum container age is sufficient, because a program that starts failing after some
+        // time never recovers.
         shell::runtime_probe_failure(&self.config.catalog, (container, Span::MAX), probe, &|_| {
             Some(false)
         })
@@ -75,7 +77,8 @@ impl Runtime {
         self.notify_probes_may_fail(cx, sandbox, false);
     }
 
-    /// Wakes all probes of a container's sandbox, since containers share ports.
+    /// Resumes the suspended probes of all containers in this container's sandbox, because they share the
+    /// same ports.
     pub(super) fn wake_pod_probes(&mut self, cx: &mut Cx<'_>, id: ContainerId) {
         if let Some(process) = self.containers.get(&id) {
             self.wake_probes(cx, process.sandbox);

@@ -19,7 +19,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn size_is_the_smallest_limit() {
+    fn tmpfs_size_is_minimum_of_size_limit_pod_limit_and_node_memory() {
         let size_for = |limits: [&str; 2], size_limit: Option<&str>| {
             let container = |memory: &&str| match *memory {
                 "" => json!({"name": "a"}),

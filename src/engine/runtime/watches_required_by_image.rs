@@ -23,7 +23,7 @@ const ROUTES: &str = "providers.kubernetesgateway";
 /// How a program behaves until its initial lists succeed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum UnsyncedBehavior {
-    /// Unhealthy, with no open ports.
+    /// The program is unhealthy and does not listen on any port.
     /// Source: kubernetes/ingress-nginx:internal/ingress/controller/{nginx,checker}.go.
     Closed,
     /// Live but not ready, and resolves no names. Source: coredns/coredns:plugin/kubernetes/ready.go.
@@ -63,13 +63,15 @@ impl CommandFlags {
         self.0.iter().rev().find(|(flag, _)| flag == name).map(|(_, value)| value.as_str())
     }
 
-    /// Whether any flag has this prefix and the prefix flag itself is not `false`.
+    /// Returns whether any flag name starts with `prefix`, unless the flag named exactly `prefix` is set to
+    /// `false`.
     fn is_prefix_enabled(&self, prefix: &str) -> bool {
         self.0.iter().any(|(flag, _)| flag.starts_with(prefix))
             && self.value(prefix) != Some("false")
     }
 
-    /// The namespaces that a flag lists. A variable is taken to be the pod's namespace, as in every chart.
+    /// Returns the namespaces listed in a flag's value. A variable reference is assumed to expand to the
+    /// pod's own namespace, as it does in all Helm charts.
     fn namespaces(&self, name: &str, pod: &Pod) -> Vec<Str> {
         let all = self
             .value(name)
@@ -148,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn flags_determine_the_watched_roles_and_namespaces() {
+    fn ingress_controller_flags_determine_watched_resources_and_namespaces() {
         assert_eq!(watches_of("nginx", "--watch-namespace=a"), [""; 0]);
         assert_eq!(watches_of(NGINX, "/controller --watch-namespace a --v=2"), ["Ingresses a"]);
         assert_eq!(watches_of("traefik", "--providers.kubernetescrd"), [""; 0]);

@@ -52,13 +52,14 @@ const TIE_BREAK_STREAM: Purpose = Purpose::named("scheduler-tie");
 pub(super) enum SchedulerRequestTag {
     /// The binding of this pod to this node.
     Bind(Arc<PodInfo>, Str),
-    /// A volume binding write for this pod.
+    /// A request that binds a volume for the pod with this UID.
     Volume(Uid),
-    /// A device allocation write for this pod.
+    /// A request that saves a device allocation for the pod with this UID.
     Devices(Uid),
     /// A pod status patch whose response is ignored.
     Condition,
-    /// The status patch of a scheduling failure, which blocks the next cycle.
+    /// A pod status patch that records a scheduling failure. The next scheduling cycle waits for its
+    /// response.
     Failure,
     /// The deletion of a preemption victim: the preemptor's UID, then the victim's.
     Victim(Uid, Uid),
@@ -106,8 +107,8 @@ pub struct Scheduler {
     pub(super) preemptions: Preemptions,
     cycle: Timer,
     decision: Option<CycleDecision>,
-    /// Whether a failure is being written. Upstream does this inside the scheduling loop, so unschedulable
-    /// pods are processed no faster than the client's rate limit.
+    /// Whether a scheduling failure is being written to a pod's status. The real scheduler does this inside
+    /// its scheduling loop, so the client's rate limit also limits how fast unschedulable pods are processed.
     /// Source: kubernetes/kubernetes:pkg/scheduler/schedule_one.go `handleSchedulingFailure`;
     /// the gate SchedulerAsyncAPICalls, which ends that, is off by default.
     pub(super) writes_failure: bool,
@@ -331,7 +332,7 @@ impl Scheduler {
             }
             Incoming::Leader(input) => match self.elector.handle(cx, &mut self.client, input) {
                 LeadershipChange::Unchanged | LeadershipChange::Won => {}
-                // The real process exits here and is started again.
+                // The real kube-scheduler exits when it loses leadership, and is then restarted.
                 LeadershipChange::Lost => {
                     self.crash();
                     self.start(cx, StartReason::Restart);

@@ -16,7 +16,7 @@ use super::plugins::inter_pod_affinity::all_terms;
 
 const ALL_NAMESPACES: Str = arcstr::literal!("");
 
-/// Pods that are equivalent for every affinity term.
+/// A group of pods that all affinity terms treat identically.
 #[derive(Clone, Debug)]
 pub(super) struct AffinityClass {
     /// A representative pod, which may have been removed since.
@@ -27,7 +27,7 @@ pub(super) struct AffinityClass {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct AffinityIndex {
-    /// Whether classes are also keyed by labels that are unique to each pod of a set.
+    /// Whether pods are also grouped by the labels whose values differ between the pods of a workload.
     uses_per_pod_labels: bool,
     ids: SharedMap<(Str, Labels), Vec<u64>>,
     classes: SharedMap<u64, Shared<AffinityClass>>,
@@ -53,7 +53,8 @@ fn affinity_term_selectors(pod: &Pod) -> Vec<(Str, &LabelSelector)> {
     all
 }
 
-/// Whether a term uses a label that is unique to each pod of a set.
+/// Returns whether any of the pod's affinity terms uses a label whose value differs between the pods of a
+/// workload.
 fn references_per_pod_labels(pod: &Pod) -> bool {
     all_terms(pod).any(|term| {
         let of_selector = term.label_selector.iter().flat_map(|selector| {
@@ -66,7 +67,7 @@ fn references_per_pod_labels(pod: &Pod) -> bool {
 }
 
 impl AffinityIndex {
-    /// An empty index that supports the terms of `pod`.
+    /// Creates an empty index that can evaluate the affinity terms of `pod`.
     pub(super) fn for_pod(pod: &Pod) -> Self {
         AffinityIndex {
             uses_per_pod_labels: references_per_pod_labels(pod),
@@ -74,7 +75,7 @@ impl AffinityIndex {
         }
     }
 
-    /// Whether the classes distinguish all labels that the terms of `pod` use.
+    /// Returns whether the index groups pods by all the labels that the affinity terms of `pod` refer to.
     pub(super) fn supports_pod_terms(&self, pod: &Pod) -> bool {
         self.uses_per_pod_labels || !references_per_pod_labels(pod)
     }

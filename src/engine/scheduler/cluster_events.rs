@@ -34,7 +34,8 @@ pub enum ClusterEvent {
     PodDeleted(Arc<PodInfo>),
     /// A bound pod's requests decreased.
     PodScaledDown,
-    /// A PersistentVolumeClaim was added or updated. `None` for a volume or a StorageClass.
+    /// A storage object was added or updated. The value is the key of a PersistentVolumeClaim, or `None` for
+    /// a PersistentVolume or StorageClass.
     Storage(Option<ObjectKey>),
     /// A ResourceClaim, DeviceClass or ResourceSlice was added, updated or deleted.
     Devices,

@@ -54,7 +54,8 @@ pub struct Snapshot {
     has_seen_soft_taints: bool,
     topology: TopologyIndex,
     spread: SpreadIndex,
-    /// Built when the first pod with inter-pod affinity appears.
+    /// The inter-pod affinity index. It is built when the scheduler first sees a pod that uses inter-pod
+    /// affinity.
     affinity: Option<AffinityIndex>,
     images: ImageIndex,
     /// The pod count for each priority.
@@ -65,7 +66,7 @@ pub struct Snapshot {
     with_scored_affinity: OrderedSet<Uid>,
     /// The labels of the namespaces.
     namespaces: OrderedMap<Str, Labels>,
-    /// Services and ReplicaSets, for the default constraints.
+    /// The selectors of Services and ReplicaSets, which are used for the default topology spread constraints.
     pub selectors: SpreadSelectors,
     /// PersistentVolumeClaims and PersistentVolumes.
     pub claims: StorageCache,
@@ -105,7 +106,7 @@ impl Snapshot {
         self.has_seen_soft_taints
     }
 
-    /// Removes a node. Its pods remain accounted for until they are removed.
+    /// Removes a node. The snapshot keeps tracking the node's pods until they are removed too.
     pub fn remove_node(&mut self, name: &str) {
         let Some(id) = self.by_name.get(name).copied() else { return };
         self.bump_generation(id);
@@ -138,7 +139,7 @@ impl Snapshot {
         self.insert_pod(Arc::new(info), &node, false);
     }
 
-    /// Counts the pod on `node` before its binding is confirmed.
+    /// Adds the pod to `node` in the snapshot before the API server has confirmed the binding.
     pub fn assume(&mut self, info: Arc<PodInfo>, node: NodeId) {
         let name = self.nodes[node.index()].name.clone();
         self.insert_pod(info, &name, true);
@@ -150,7 +151,7 @@ impl Snapshot {
         self.insert_pod(info, &name, false);
     }
 
-    /// Counts a pod's requests on a node without adding the pod.
+    /// Adds a pod's resource requests to a node's totals, without adding the pod itself.
     pub(super) fn reserve(&mut self, info: &PodInfo, node: NodeId) {
         self.bump_generation(node);
         self.nodes[node.index()].add_pod(info);

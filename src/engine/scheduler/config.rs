@@ -23,7 +23,8 @@ pub const NAME: Str = arcstr::literal!("default-scheduler");
 /// Configuration of a scheduler.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Config {
-    /// The share of nodes that must be feasible before the search stops [%]. 0 adapts to the cluster size.
+    /// The scheduler stops searching once it has found this percentage of nodes to be feasible. If 0, the
+    /// percentage depends on the cluster size.
     pub percentage_of_nodes_to_score: u32,
     /// The initial pod backoff in seconds. Default: 1.
     pub pod_initial_backoff_seconds: u64,

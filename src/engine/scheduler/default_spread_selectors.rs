@@ -12,7 +12,8 @@ use crate::kernel::{FixedMap, OrderedMap};
 #[doc(hidden)]
 pub use crate::aliases::scheduler_default_spread_selectors::*;
 
-/// The memo is cleared at this size. Each StatefulSet pod has unique labels, and so its own entry.
+/// The selector cache is cleared when it reaches this many entries. Each StatefulSet pod needs its own entry,
+/// because its labels are unique.
 const MAX_MEMO_ENTRIES: usize = 1024;
 
 /// A pod's labels, owner and namespace.

@@ -18,7 +18,7 @@ pub use crate::aliases::scheduler_fit_error::*;
 pub enum FilterReason {
     /// A static message.
     Plain(&'static str),
-    /// Several static messages, counted separately.
+    /// Several fixed messages. Each is counted separately in the FailedScheduling summary.
     Several(&'static [&'static str]),
     /// A dynamic message.
     Text(Str),
@@ -29,7 +29,8 @@ pub enum FilterReason {
         /// The taint's value.
         value: Str,
     },
-    /// Insufficient resources, each counted separately.
+    /// The node has insufficient resources. Each resource is counted separately in the FailedScheduling
+    /// summary.
     Insufficient(InsufficientResources),
 }
 
@@ -105,7 +106,7 @@ impl FilterRejection {
         FilterRejection { plugin, resolvable: false, reason }
     }
 
-    /// The status code, as upstream names it.
+    /// Returns the name that kube-scheduler uses for this rejection's status code.
     pub const fn code(&self) -> &'static str {
         if self.resolvable { "Unschedulable" } else { "UnschedulableAndUnresolvable" }
     }
@@ -120,7 +121,7 @@ pub struct FitError {
     pub nodes: usize,
     /// The PreFilter message, if PreFilter rejected the pod.
     pub pre_filter: String,
-    /// The number of nodes for each message.
+    /// The number of nodes that were rejected with each message.
     pub reasons: OrderedMap<String, usize>,
     /// The PostFilter (preemption) message.
     pub post_filter: String,
@@ -143,7 +144,7 @@ impl fmt::Display for FitError {
         } else if !self.reasons.is_empty() {
             let mut counted: Vec<String> =
                 self.reasons.iter().map(|(text, nodes)| format!("{nodes} {text}")).collect();
-            // Sorted as strings, as upstream, so "10 …" precedes "2 …".
+            // Sort the entries as strings, as kube-scheduler does, so "10 …" comes before "2 …".
             counted.sort();
             write!(f, " {}.", counted.join(", "))?;
         }

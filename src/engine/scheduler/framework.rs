@@ -44,7 +44,7 @@ pub enum PreFiltered<S> {
     Ready(S),
     /// Like `Ready`, but restricted to these nodes.
     Only(S, Vec<NodeId>),
-    /// No node can fit.
+    /// The pod cannot be scheduled on any node.
     Rejected(FilterRejection),
 }
 
@@ -90,7 +90,7 @@ pub trait ScorePlugin {
     /// be cached.
     const OF_ONE_NODE: bool = false;
 
-    /// The normalized score of all nodes, if it is known to be uniform.
+    /// Returns the normalized score if it is known to be the same for every node.
     fn same_for_all(&self, _state: &Self::State, _snapshot: &Snapshot) -> Option<i64> {
         None
     }
@@ -209,7 +209,7 @@ macro_rules! filters {
             /// Runs PreFilter for every plugin. Returns the states and, if any plugin restricted the nodes,
             /// the remaining nodes and those plugins.
             ///
-            /// Errors: no node can fit.
+            /// Errors: a plugin determined that the pod cannot be scheduled on any node.
             pub fn pre_filter(
                 &self,
                 pod: &PodInfo,
@@ -233,7 +233,7 @@ macro_rules! filters {
 
             /// Runs each Filter plugin in order until one rejects the node.
             ///
-            /// Errors: the first rejection.
+            /// Errors: returns the rejection from the first plugin that rejects the node.
             #[inline]
             pub fn filter(
                 &self,
@@ -301,7 +301,7 @@ impl FilterStates {
         ])
     }
 
-    /// Whether a plugin has counted pods over all nodes.
+    /// Returns whether any filter plugin had to count pods across all nodes.
     pub const fn counts_nodes(&self) -> bool {
         self.pod_topology_spread.is_some() || self.inter_pod_affinity.is_some()
     }

@@ -1,4 +1,5 @@
-//! A cache for kinds that few clusters have; their watch starts only on first use.
+//! A cache for resource kinds that few clusters use. The scheduler starts watching each kind only when it is
+//! first needed.
 //!
 //! Simplified: upstream always watches these kinds.
 

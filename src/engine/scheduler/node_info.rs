@@ -27,7 +27,7 @@ impl NodeId {
 pub struct HostPort {
     /// The host IP, or `ALL_ADDRESSES`.
     pub address: Str,
-    /// `TCP`, `UDP`, `SCTP`.
+    /// The port's protocol: `TCP`, `UDP` or `SCTP`.
     pub protocol: Str,
     pub port: i32,
 }
@@ -61,7 +61,7 @@ impl PodInfo {
         PodInfo { requests, ports: host_ports(&pod.spec), pod }
     }
 
-    /// Whether a newer version has the same placement and resource usage.
+    /// Returns whether a newer version of the pod has the same placement and resource usage as this version.
     pub fn differs_only_in_status(&self, newer: &Pod) -> bool {
         let (old, new) = (&self.pod.metadata, &newer.metadata);
         std::ptr::eq::<PodSpec>(&*self.pod.spec, &*newer.spec)
@@ -70,7 +70,7 @@ impl PodInfo {
             && !self.was_resized(newer)
     }
 
-    /// Whether either version reports resources in its status.
+    /// Returns whether the current or the newer version of the pod reports resources in its status.
     fn was_resized(&self, newer: &Pod) -> bool {
         newer.tells_resources() || self.pod.tells_resources()
     }

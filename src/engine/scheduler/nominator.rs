@@ -1,5 +1,5 @@
-//! Nominated pods, which wait for preemption victims to terminate; other pods respect their
-//! reservation on the node.
+//! Tracks nominated pods, which are waiting for preempted pods to terminate. Their resources stay reserved on
+//! the nominated node while other pods are scheduled.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/backend/queue/nominator.go.
 
@@ -46,9 +46,9 @@ impl Nominator {
 
     /// Runs a closure with all other nominated pods of equal or higher priority added to the snapshot.
     ///
-    /// Without inter-pod constraints, only their resources are added.
+    /// If no inter-pod constraints are involved, only the resource requests of the nominated pods are added.
     ///
-    /// Simplified: upstream also checks that the pod fits without them.
+    /// Simplified: the real scheduler also checks that the pod fits without the nominated pods.
     /// Source: kubernetes/kubernetes:pkg/scheduler/framework/runtime/framework.go
     /// `RunFilterPluginsWithNominatedPods`.
     pub fn respected<T>(

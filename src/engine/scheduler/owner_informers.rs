@@ -1,5 +1,5 @@
-//! The selectors of StatefulSets and ReplicationControllers, by which their pods are spread. (The
-//! scheduler watches ReplicaSets itself.)
+//! Watches the selectors of StatefulSets and ReplicationControllers, which are used to spread their pods. The
+//! scheduler watches ReplicaSets separately.
 
 use crate::api::{Kind, LabelSelector, ReplicationController, StatefulSet};
 use crate::client::{ApiClient, Informer, InformerId, InformerUpdate};

@@ -17,7 +17,7 @@ pub enum PluginId {
     NodePorts,
     /// Checks resource requests against the node's allocatable resources.
     NodeResourcesFit,
-    /// Enforces claims that only one pod may use.
+    /// Ensures that a `ReadWriteOncePod` claim is used by only one pod at a time.
     VolumeRestrictions,
     /// Enforces the limit on attached volumes per node.
     NodeVolumeLimits,
@@ -218,13 +218,13 @@ mod tests {
         ("VolumeZone", Some(0)),
         ("PodTopologySpread", Some(2)),
         ("InterPodAffinity", Some(2)),
-        // Upstream adds this through a feature gate that is on.
+        // Kubernetes adds this plugin through a feature gate that is enabled by default.
         ("DynamicResources", Some(2)),
         ("DefaultPreemption", None),
         ("NodeResourcesBalancedAllocation", Some(1)),
         ("ImageLocality", Some(1)),
         ("DefaultBinder", Some(0)),
-        // Also feature-gated.
+        // Kubernetes also adds this plugin through a feature gate.
         ("NodeDeclaredFeatures", Some(0)),
     ];
 

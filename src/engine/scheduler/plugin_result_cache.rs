@@ -1,8 +1,8 @@
 //! Caches per-node plugin results for pods with the same requests and tolerations (the same "shape").
 //!
-//! Pods from one template have the same requests, and nodes change rarely, so most results can be reused.
-//! They are stored compactly, whereas the nodes do not fit in the CPU cache. This keeps cycles cheap in a
-//! large cluster.
+//! Pods from the same template have the same requests, and nodes rarely change, so most plugin results can be
+//! reused. The results are compact, whereas the full node data does not fit in the CPU cache. This keeps
+//! scheduling cycles fast in a large cluster.
 //!
 //! A result is valid until the node's [generation](super::cluster_snapshot::Snapshot::changes_of) changes.
 //! Each cache serves one profile.
@@ -18,13 +18,14 @@ use super::resource_amounts::PodRequests;
 /// The maximum number of `PodShape` entries in the cache. The least recently used one is evicted first.
 const MAX_SHAPES: usize = 4;
 
-/// A node generation (0 if empty) and the score computed at it.
+/// The node generation for which a score was computed, and that score. A generation of 0 means that no score
+/// is cached.
 type CachedScore = (u32, i32);
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct PluginResultCache {
     shapes: Vec<PodShape>,
-    /// The shape of the pod being scheduled.
+    /// The index of the cache entry for the pod that is being scheduled.
     current: usize,
     clock: u64,
 }

@@ -1,4 +1,5 @@
-//! Pods that were assigned a node and wait for their volumes, and the subset to check again.
+//! Tracks the pods that have been assigned a node and are waiting for their volumes, and which of them need
+//! to be checked again.
 
 use std::sync::Arc;
 
@@ -15,7 +16,8 @@ pub(super) struct PodAwaitingVolumes {
     pub(super) deadline: SimTime,
     /// The volumes assumed to be bound before the API server confirms it.
     pub(super) volumes: Vec<Str>,
-    /// The claims annotated with the selected node, and the version of that write.
+    /// The claims that were annotated with the selected node, and the resource version that each update
+    /// produced.
     pub(super) annotated: OrderedMap<ObjectKey, u64>,
     /// The error of a failed API write.
     pub(super) error: Option<Str>,
@@ -30,7 +32,7 @@ impl PodAwaitingVolumes {
 
 /// The pods that wait for volumes, by UID.
 ///
-/// There may be thousands, so only pods affected by a change are rechecked.
+/// Thousands of pods may be waiting, so only the pods affected by a change are checked again.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PodsAwaitingVolumes {
     pods: OrderedMap<Uid, PodAwaitingVolumes>,
@@ -79,12 +81,12 @@ impl PodsAwaitingVolumes {
         Some(entry)
     }
 
-    /// Marks the pods that wait for this claim.
+    /// Schedules a recheck of the pods that are waiting for this claim.
     pub(super) fn recheck_pods_with_claim(&mut self, claim: &ObjectKey) {
         self.touched.extend(self.waiting.get(claim).into_iter().flatten().copied());
     }
 
-    /// Marks the pods assigned to a deleted node.
+    /// Schedules a recheck of the pods that were assigned to a node that has been deleted.
     pub(super) fn recheck_pods_on_node(&mut self, node: &Str) {
         let on_node = self.pods.iter().filter(|(_, entry)| entry.node == *node);
         self.touched.extend(on_node.map(|(uid, _)| *uid));

@@ -18,7 +18,7 @@ use super::devices::KINDS;
 use super::node_info::PodInfo;
 use super::volume_binder::CAPACITY_KINDS;
 
-/// The first informer ID for devices. Only capacities have higher IDs.
+/// The first ID for the device informers. Only the storage capacity informers have higher IDs.
 pub(super) const FIRST_DEVICE_INFORMER_ID: u16 = 110;
 /// The first informer ID for storage capacities.
 const FIRST_CAPACITY_INFORMER_ID: u16 = 120;
@@ -52,7 +52,8 @@ pub(super) struct ReservingPods {
     pub(super) capacities: LazyWatch,
 }
 
-/// The temporary cache key of an extended resource claim, until the API server names it.
+/// Returns a temporary cache key for an extended resource claim. It is used until the API server has
+/// generated the claim's name.
 fn placeholder_key(pod: Uid) -> ObjectKey {
     ObjectKey::new("", format!("<extended-resources>{pod}"))
 }
@@ -129,7 +130,8 @@ impl Scheduler {
         self.client.call(cx, SchedulerRequestTag::Devices(uid), call);
     }
 
-    /// Replaces the placeholder and continues the reservation, or fails PreBind.
+    /// Replaces the cached placeholder with the newly created claim and continues reserving devices. If the
+    /// claim could not be created, PreBind fails.
     fn on_extended_claim_created(
         &mut self,
         cx: &mut Cx<'_>,

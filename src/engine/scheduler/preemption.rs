@@ -18,7 +18,7 @@ use super::node_info::{NodeId, NodeInfo, PodInfo};
 #[doc(hidden)]
 pub use crate::aliases::scheduler_preemption::*;
 
-/// The minimum share of nodes to find as candidates [%].
+/// The minimum number of preemption candidates to find, as a percentage of the nodes.
 /// Source: pkg/scheduler/apis/config/v1/defaults.go, `MinCandidateNodesPercentage`.
 pub const MIN_CANDIDATE_NODES_PERCENTAGE: usize = 10;
 /// The minimum number of candidates to find.
@@ -40,7 +40,8 @@ pub fn candidates_to_find(nodes: usize, percentage: usize, absolute: usize) -> u
     (nodes * percentage / 100).max(absolute).min(nodes)
 }
 
-/// Determines which pods may be victims and in which order they are reprieved.
+/// Determines which pods may be preempted, and the order in which the scheduler tries to keep them on the
+/// node.
 ///
 /// Source: default_preemption.go, `IsEligiblePod`, `MoreImportantPod`.
 pub struct VictimPolicy<E, O> {
@@ -128,8 +129,9 @@ impl PreemptionDryRun<'_> {
     }
 }
 
-/// Removes all eligible pods, then reprieves those that still fit: PDB-protected ones first, in order of
-/// importance. Gives up on a violation unless that is allowed.
+/// Selects the pods to preempt on a node. It removes all eligible pods, then adds back those that still fit,
+/// in order of importance and starting with pods protected by a PodDisruptionBudget. It gives up if a budget
+/// would be violated, unless violations are allowed.
 fn select_victims_on_node(
     pod: (&Profile, &PodInfo),
     trial: &mut PreemptionDryRun<'_>,
@@ -235,7 +237,7 @@ mod tests {
     use crate::kernel::SimTime;
 
     #[test]
-    fn unstarted_pod_counts_as_the_youngest() {
+    fn preemption_prefers_victims_that_have_not_started() {
         let pod = |uid: u64, start: Option<u64>| {
             let mut pod = Pod::default();
             pod.metadata.uid = Uid::new(uid);

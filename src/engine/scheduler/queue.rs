@@ -76,7 +76,7 @@ type BackoffKey = (SimTime, SortKey);
 enum SubQueue {
     Active,
     Backoff(SimTime),
-    /// Backoff after an error, which is never popped early.
+    /// The pod is backing off after an error. It is never taken from the queue before its backoff expires.
     ErrorBackoff(SimTime),
     Unschedulable(PluginSet),
     /// The pod is being scheduled. The value is the sequence number of the cluster event at which the attempt
@@ -366,7 +366,8 @@ impl SchedulingQueue {
                 self.error_backoff.remove(&(end, key));
             }
             SubQueue::Unschedulable(plugins) => {
-                // `since` may have changed for a requeued pod, but only while it is in flight.
+                // `since` still matches the key in this set, because it changes only while the pod is being
+                // scheduled.
                 if let Some(pods) = self.unschedulable.get_mut(&plugins) {
                     pods.remove(&(entry.since, uid));
                     if pods.is_empty() {

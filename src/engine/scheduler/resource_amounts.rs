@@ -228,7 +228,8 @@ mod tests {
             overhead: [(well_known_constants::CPU, Quantity::from_milli(7))].into(),
             ..PodSpec::default()
         };
-        // While the plain init container runs: 100 + 500; afterwards: 200 + 100 + 50.
+        // The pod requests 100m + 500m of CPU while the non-sidecar init container runs, and 200m + 100m +
+        // 50m afterwards.
         assert_eq!(PodRequests::of(&spec).requested.milli_cpu, 607);
     }
 

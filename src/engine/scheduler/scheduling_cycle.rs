@@ -1,7 +1,7 @@
 //! One scheduling cycle: selects a node for a pod.
 //!
-//! Filters until enough nodes are feasible, scores them and picks the best. Only the start index of the next
-//! search is modified; the caller applies the decision.
+//! A cycle filters nodes until enough are feasible, then scores those nodes and picks the best one. It
+//! modifies only the start index of the next search; the caller applies the decision.
 //! Source: kubernetes/kubernetes:pkg/scheduler/schedule_one.go.
 
 use crate::kernel::{OrderedMap, Stream};
@@ -22,7 +22,7 @@ pub use crate::aliases::scheduler_scheduling_cycle::*;
 /// Source: kubernetes/kubernetes:pkg/scheduler/schedule_one.go `minFeasibleNodesToFind`.
 pub const MIN_FEASIBLE_NODES_TO_FIND: usize = 100;
 
-/// The minimum share of the cluster's nodes to find [%].
+/// The minimum number of feasible nodes to find, as a percentage of all nodes in the cluster.
 /// Source: kubernetes/kubernetes:pkg/scheduler/schedule_one.go `minFeasibleNodesPercentageToFind`.
 pub const MIN_FEASIBLE_NODES_PERCENTAGE_TO_FIND: usize = 5;
 
@@ -59,7 +59,8 @@ pub struct CycleWork {
 /// The scheduling algorithm and its caches.
 #[derive(Clone, Debug, Default)]
 pub struct Algorithm {
-    /// The share of nodes that must be feasible before the search stops [%]. 0 is adaptive.
+    /// The percentage of nodes that must be feasible before the search stops. If it is 0, the percentage
+    /// depends on the cluster size.
     percentage_of_nodes_to_score: u32,
     next_start: usize,
     feasible: Vec<NodeId>,
@@ -71,8 +72,8 @@ pub struct Algorithm {
 
 /// The number of feasible nodes after which the search stops.
 ///
-/// All nodes if there are fewer than 100. Otherwise a percentage that falls from 50 % to 5 % as the cluster
-/// grows, but at least 100 nodes.
+/// If there are fewer than 100 nodes, all of them are searched. Otherwise, the target is a percentage that
+/// falls from 50% to 5% as the cluster grows, with a minimum of 100 nodes.
 pub fn nodes_to_find(percentage: u32, nodes: usize) -> usize {
     if nodes < MIN_FEASIBLE_NODES_TO_FIND {
         return nodes;
@@ -245,7 +246,7 @@ impl Algorithm {
         ScheduleResult::Unschedulable { error, refused_by }
     }
 
-    /// The feasible nodes of the last cycle.
+    /// Returns the nodes that passed filtering in the last scheduling cycle.
     pub fn suitable(&self) -> &[NodeId] {
         &self.feasible
     }
@@ -278,8 +279,8 @@ fn prefilter_failure(rejection: &FilterRejection, nodes: usize) -> ScheduleResul
 
 /// The DefaultPreemption message. Preemption can only help where the rejection is resolvable.
 ///
-/// Omitted if victims are found. Simplified: a node with too few lower-priority pods counts as having no
-/// victims.
+/// The message is omitted if preemption finds victims. Simplified: a node with too few lower-priority pods is
+/// treated as having no victims.
 /// Source: kubernetes/kubernetes:pkg/scheduler/framework/preemption/preemption.go.
 fn post_filter_message(nodes: usize, resolvable: usize) -> String {
     let mut error = FitError { nodes, ..FitError::default() };

@@ -13,7 +13,7 @@ use crate::kernel::{FixedMap, OrderedMap};
 use super::node_info::{NodeId, NodeInfo};
 use super::topology_interning::KeyId;
 
-/// Pods of one namespace with the same labels.
+/// Identifies a set of pods that have the same namespace and labels.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ClassId(u32);
 
@@ -58,7 +58,8 @@ pub struct SpreadIndex {
 }
 
 impl SpreadIndex {
-    /// Counts a pod on `node`. Returns its class, for `remove`.
+    /// Adds a pod to the counts for `node`. Returns the pod's class ID, which the caller later passes to
+    /// `remove`.
     pub(super) fn add(&mut self, namespace: &Str, labels: &Labels, node: &NodeInfo) -> ClassId {
         let id = self.get_or_insert_class(namespace, labels);
         let class = &mut self.classes[id.0 as usize];
@@ -97,7 +98,8 @@ impl SpreadIndex {
         }
     }
 
-    /// Returns the selector's group, creating and counting it if needed.
+    /// Returns the group ID for a selector. If the group does not exist, creates it and counts its matching
+    /// pods.
     pub(super) fn get_or_insert_group(
         &mut self,
         namespace: &Str,

@@ -26,7 +26,7 @@ impl KeyId {
 pub struct ValueId(u32);
 
 impl ValueId {
-    /// The node does not have that label.
+    /// The value ID used when a node does not have the topology label.
     pub const MISSING: ValueId = ValueId(0);
 
     pub const fn index(self) -> usize {
@@ -115,7 +115,8 @@ impl TopologyIndex {
         value.copied().unwrap_or(ValueId::MISSING)
     }
 
-    /// The values by node index. Nodes past the end have none.
+    /// Returns the topology values, indexed by node. A node whose index is beyond the end of the slice has no
+    /// value.
     pub fn values_by_node(&self, key: KeyId) -> &[ValueId] {
         &self.keys[key.index()].by_node
     }
@@ -130,7 +131,7 @@ impl TopologyIndex {
         self.keys[key.index()].nodes[ValueId::MISSING.index()] == 0
     }
 
-    /// The text of a value.
+    /// Returns the label value string for an interned topology value.
     pub fn value_name(&self, key: KeyId, index: usize) -> &Str {
         &self.keys[key.index()].names[index]
     }

@@ -31,7 +31,7 @@ pub struct StorageCache {
     classes: OrderedMap<Str, Arc<StorageClass>>,
     /// The CSINode of each node.
     drivers: OrderedMap<Str, Arc<CSINode>>,
-    /// The objects of [`CAPACITY_KINDS`].
+    /// The cached objects of the kinds listed in [`CAPACITY_KINDS`].
     pub(super) capacities: LazyWatchCache,
 }
 
@@ -75,7 +75,7 @@ pub struct DelayedClaim {
     /// The candidate volumes, smallest first.
     volumes: Vec<Arc<PersistentVolume>>,
     by_node: VolumesByNode,
-    /// Provisions a volume if none matches.
+    /// The StorageClass used to provision a volume if no existing volume matches.
     class: Arc<StorageClass>,
     /// The driver's capacities, or `None` if they are not tracked.
     capacity: Option<Vec<Capacity>>,
@@ -96,7 +96,8 @@ impl VolumeRequirements {
         self.bound.iter().all(|volume| volume.is_near(node, labels))
     }
 
-    /// The choice for each delayed claim, or `None` if any cannot be satisfied.
+    /// Chooses whether to bind or provision a volume for each unbound claim. Returns `None` if any claim
+    /// cannot be satisfied on this node.
     ///
     /// Source: `FindPodVolumes`.
     pub fn choose(&self, node: &str, labels: &Labels) -> Option<Vec<VolumeChoice>> {
@@ -135,8 +136,8 @@ impl VolumeRequirements {
         self.waiting.iter().any(|delayed| !delayed.volumes.is_empty() || delayed.capacity.is_some())
     }
 
-    /// Requested and available bytes by class: of existing volumes or, if none is chosen, of provisioning
-    /// capacity.
+    /// Returns the requested and available bytes for each StorageClass. Uses the selected existing volumes,
+    /// or the provisioning capacity if no existing volume is selected.
     ///
     /// Source: volume_binding.go `Score`.
     pub fn use_by_class(&self, node: &str, labels: &Labels) -> OrderedMap<Str, (i64, i64)> {
@@ -249,7 +250,7 @@ impl StorageCache {
 
     /// Collects a pod's storage requirements.
     ///
-    /// Errors: no node could satisfy them.
+    /// Errors: the pod's claims cannot be satisfied on any node.
     pub fn wishes(&self, pod: &Pod) -> Result<VolumeRequirements, PodClaimError> {
         let mut needs = VolumeRequirements::default();
         let mut unbound = false;
@@ -317,7 +318,8 @@ impl StorageCache {
         DelayedClaim { claim: claim.clone(), volumes, by_node, class: class.clone(), capacity }
     }
 
-    /// Applies a choice to the cache ahead of the API server. Returns the volume to write, if any.
+    /// Records a volume binding decision in the cache before it is sent to the API server. Returns the volume
+    /// to update, if any.
     pub fn assume(
         &mut self,
         claim: &Arc<PersistentVolumeClaim>,

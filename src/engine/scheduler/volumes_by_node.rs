@@ -38,7 +38,7 @@ impl VolumesByNode {
         index
     }
 
-    /// The first index that `fits` among the volumes that the node may reach.
+    /// Returns the index of the first volume that may be accessible from the node and satisfies `fits`.
     pub(super) fn find_first_matching(
         &self,
         labels: &Labels,

@@ -19,7 +19,7 @@ pub struct NodeOrder {
     stale: bool,
 }
 
-/// The zone of a node; nodes without zone labels share one.
+/// Returns the zone of a node. All nodes without zone labels are placed in the same zone.
 fn zone_of(node: &Node) -> ZoneKey {
     let label = |key: &str| node.metadata.labels.get(key).cloned().unwrap_or_default();
     (label(&LABEL_REGION), label(&LABEL_ZONE))

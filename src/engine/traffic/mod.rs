@@ -47,8 +47,8 @@ pub struct TrafficClient {
     pub port: i32,
     /// The request URL, by which an ingress controller routes.
     pub url: Option<Arc<Url>>,
-    /// Further Services that each request passes through, each called from the previous one's node. The last
-    /// one stores the request's data.
+    /// The downstream Services that each request passes through. Each is called from the node that handled
+    /// the previous call, and the last one stores the request's data.
     pub through: Arc<[ObjectKey]>,
     /// The request rate over time.
     pub curve: RateCurve,
@@ -62,9 +62,9 @@ pub struct TrafficClient {
 /// Where a client runs.
 #[derive(Clone, Debug)]
 pub enum ClientOrigin {
-    /// On this machine.
+    /// The client runs on the given machine.
     Machine(Slot),
-    /// External, behind a load balancer for these machines.
+    /// The client runs outside the cluster and reaches these machines through a load balancer.
     Outside(Arc<[Slot]>),
 }
 
@@ -82,7 +82,7 @@ pub struct TrafficGenerator {
     next: u64,
     /// Unfinished requests, oldest first and consecutively numbered.
     pending: VecDeque<PendingRequest>,
-    /// The load balancer of an external client.
+    /// The load balancer that the client uses if it runs outside the cluster.
     balancer: Option<NodeLoadBalancer>,
     stats: Stats,
 }
@@ -95,7 +95,7 @@ struct PendingRequest {
     pod: Option<ObjectKey>,
     /// The route chosen by an ingress controller.
     route: Option<Box<MatchedRoute>>,
-    /// The network policy that dropped its packets.
+    /// The NetworkPolicy that dropped the request's packets, if any.
     denial: Option<Box<PolicyDenial>>,
     /// The machine of the DNS pod whose answer is pending.
     name_server: Option<Slot>,
@@ -213,7 +213,7 @@ impl TrafficGenerator {
         self.rate
     }
 
-    /// The in-flight requests: routing machine, selected pod and send time.
+    /// Returns the routing machine, the selected pod and the send time of each in-flight request.
     pub fn under_way(&self) -> impl Iterator<Item = (Slot, Option<&ObjectKey>, SimTime)> {
         let open = self.pending.iter().filter(|request| !request.finished);
         open.map(|request| (request.machine, request.pod.as_ref(), request.sent))
@@ -223,7 +223,7 @@ impl TrafficGenerator {
         &self.client
     }
 
-    /// Draws the gap until the next request.
+    /// Samples the interval until the next request is sent.
     fn sample_arrival_gap(&self, cx: &mut Cx<'_>) -> u64 {
         if self.client.curve.even {
             return ONE_REQUEST;

@@ -19,7 +19,8 @@ use super::config::Config;
 const NODE_CHOICE_STREAM: Purpose = Purpose::named("balance");
 
 /// The maximum number of backends. Larger clusters are sampled evenly.
-/// Simplified: clouds have such limits too, from 25 machines (GKE) to some hundreds.
+/// Simplified: cloud providers also limit the number of backends, with limits ranging from 25 machines (GKE)
+/// to several hundred.
 const MAX_BACKENDS: usize = 100;
 
 #[derive(Clone, Debug)]

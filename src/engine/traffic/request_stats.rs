@@ -3,7 +3,8 @@
 use crate::kernel::Span;
 use crate::wire::observer_notes::RequestLost;
 
-/// Buckets of the histogram: eight per power of two of microseconds, up to half an hour.
+/// The number of histogram buckets. Latencies are measured in microseconds, with eight buckets per power of
+/// two, up to half an hour.
 const BUCKETS: usize = 256;
 /// Buckets per power of two.
 const SUB_BUCKETS: u32 = 8;
@@ -97,7 +98,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn quantile_is_overestimated_by_at_most_an_eighth() {
+    fn latency_quantile_is_within_bucket_error_bound() {
         let mut stats = Stats::default();
         for millis in 1..=1000 {
             stats.record_success(Span::millis(millis));

@@ -62,7 +62,8 @@ impl ApplyCommand {
         ApplyCommand { to_map, remaining: objects.into(), ..ApplyCommand::default() }
     }
 
-    /// The first call for the next object, or `None` when all are done.
+    /// Returns the first API call needed to apply the next object, or `None` when all objects have been
+    /// processed.
     pub(super) fn next_call(&mut self) -> Option<ApiCall> {
         if let Some(kind) = self.to_map.pop() {
             self.step = ApplyStep::Map(kind);
@@ -269,7 +270,7 @@ mod tests {
     }
 
     #[test]
-    fn three_way_merge_keeps_overrides_and_removes_fields() {
+    fn three_way_merge_keeps_unmanaged_fields_and_deletes_removed_fields() {
         // Replicas set by an HPA are kept if the manifest omits them.
         assert_merge_patch(
             json!({"replicas": 5, "a": 1}),

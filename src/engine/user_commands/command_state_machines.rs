@@ -33,7 +33,8 @@ pub(super) struct CommandStateMachine {
 enum CommandStage {
     /// Waiting for the command's final call.
     Single,
-    /// Fetching the object before this call modifies it, which requires read permission.
+    /// The command is fetching the object before modifying it with the given API call. The fetch requires
+    /// read permission.
     Find(Box<ApiCall>),
     /// Objects are applied one by one.
     Applying(ApplyCommand),

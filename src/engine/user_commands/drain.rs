@@ -1,7 +1,8 @@
 //! `kubectl drain`: cordons the node, evicts every pod, retries while a PodDisruptionBudget blocks
 //! the eviction, and waits for the pods to terminate.
 //!
-//! All pods are evicted concurrently. Each has a time for its next call, and the earliest runs first.
+//! All pods are evicted concurrently. The next API call for each pod has a scheduled time, and the earliest
+//! call is sent first.
 //!
 //! Simplified: a pod's DaemonSet is assumed to exist.
 //! Source: kubernetes/kubectl:pkg/drain/drain.go, pkg/cmd/drain/drain.go.
@@ -130,7 +131,8 @@ impl DrainCommand {
         })
     }
 
-    /// Selects the pods to evict. If any pod needs a flag that is missing, none is evicted.
+    /// Selects the pods to evict. If any pod requires a drain flag that the user did not pass, no pods are
+    /// evicted.
     fn select_pods(&mut self, items: &[Object], now: SimTime) {
         let DrainFlags { ignore_daemonsets, delete_emptydir_data, force, .. } = self.flags;
         let mut filter = DrainFilter::new(Flags { ignore_daemonsets, delete_emptydir_data, force });

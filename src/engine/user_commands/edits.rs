@@ -26,7 +26,7 @@ pub(super) enum WorkloadEdit {
 pub(super) enum EditOutcome {
     /// The workload to write.
     Write(Object),
-    /// Nothing to write. Holds the message to print.
+    /// The workload does not need to be updated. Contains the message to print.
     Skipped(Str),
 }
 

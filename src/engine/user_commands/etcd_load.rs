@@ -19,8 +19,8 @@ use watchers::LoadWatcher;
 
 const LOAD_RANDOM_STREAM: Purpose = Purpose::named("etcd.load");
 
-/// Request, lease and watch IDs hold the load's index plus one above this bit. `etcdctl` shares the
-/// connections and uses lower IDs.
+/// The bit offset at which request, lease and watch IDs store the load generator's index plus one. `etcdctl`
+/// shares the same connections and uses lower IDs.
 const LOAD_SHIFT: u32 = 40;
 
 /// All etcd load generators of a run, in start order.
@@ -61,9 +61,9 @@ struct LoadClient {
 enum Routing {
     /// A random member for each request.
     Random,
-    /// The same member until a request fails.
+    /// The client uses the same member until a request fails.
     FailOver,
-    /// Always the same member.
+    /// The client always uses the same member.
     Pinned,
 }
 

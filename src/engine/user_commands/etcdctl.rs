@@ -1,4 +1,5 @@
-//! `etcdctl`, run by the same user: sends requests to an etcd member, bypassing the API server.
+//! Runs the user's `etcdctl` commands, which send requests directly to an etcd member and bypass the API
+//! server.
 //!
 //! A command connects to all its endpoints and sends its request once, to the first that responds.
 //! `move-leader` sends it to the leader.
@@ -33,7 +34,7 @@ pub(super) struct Etcdctl {
     waiting: OrderedMap<u64, PendingCommand>,
     watches: WatchCommands,
     keep_alives: OrderedMap<u64, KeepAlive>,
-    /// The leases that commands were granted, oldest first.
+    /// The leases granted by earlier commands, oldest first.
     leases: Vec<LeaseId>,
 }
 
@@ -216,7 +217,8 @@ impl Etcdctl {
 }
 
 impl PendingCommand {
-    /// The error of `move-leader`, once all endpoints have reported that they are not the leader.
+    /// Returns the error that `move-leader` prints once all endpoints have reported that they are not the
+    /// leader.
     fn no_leader_error(&self) -> Option<Result<Str, Str>> {
         let names: Vec<&str> = self.endpoints.iter().map(|(_, name)| name.as_str()).collect();
         let error = arcstr::format!("Error: no leader endpoint given at [{}]", names.join(" "));

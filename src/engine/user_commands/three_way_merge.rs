@@ -1,5 +1,5 @@
-//! The three-way merge of `kubectl apply`: the live object, minus fields removed since the last
-//! applied configuration, plus the new configuration.
+//! The three-way merge used by `kubectl apply`. It starts from the live object, deletes the fields removed
+//! since the last applied configuration, and then applies the new configuration.
 //!
 //! Some lists are merged item by item, which preserves items added by other clients. The real kubectl sends a
 //! strategic merge patch with directives (`$setElementOrder`, `$retainKeys`, `$deleteFromPrimitiveList`) for
@@ -178,8 +178,8 @@ fn as_list(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 
-/// The order of the live list, used to position other clients' items. New items take the slots of removed
-/// ones, because upstream's list reuses them.
+/// Returns the item order of the live list, which is used to position items added by other clients. New items
+/// take the positions of removed items, because the upstream implementation reuses those positions.
 fn live_order(
     id: MergeKey<'_>,
     [live, last, desired]: [&[Value]; 3],

@@ -68,9 +68,9 @@ impl Review {
 /// The progress of a webhook call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReviewState {
-    /// In transit to the pod.
+    /// The call is in transit to the webhook pod.
     Sent,
-    /// Being processed by this container.
+    /// The given container is processing the call.
     Taken(ContainerId),
     /// The webhook has responded.
     Answered,

@@ -129,7 +129,8 @@ pub enum Patch {
         /// The new nominated node, if it changes. Empty clears it.
         nominated: Option<Str>,
     },
-    /// A node's taints: `remove` by key and effect, then `add`.
+    /// Updates a node's taints. First removes the taints in `remove`, matched by key and effect, and then
+    /// adds those in `add`.
     Taints { add: Vec<Taint>, remove: Vec<Taint> },
     /// The labels to set (`Some`) or remove (`None`).
     Labels(Vec<(Str, Option<Str>)>),
@@ -139,7 +140,8 @@ pub enum Patch {
     Scale(i32),
     /// `spec.unschedulable` of a node (cordon).
     Unschedulable(bool),
-    /// Owner references, for adoption (`true`) and release (`false`) of one owner.
+    /// Adds an owner reference to adopt the object (`true`), or removes the reference to release it
+    /// (`false`).
     Owner {
         owner: crate::api::OwnerReference,
         /// True to add the owner reference, false to remove it.

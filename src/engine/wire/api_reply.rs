@@ -25,7 +25,7 @@ pub enum ApiReply {
 
 /// The message counts of one connection.
 ///
-/// The client compares them with its own to detect messages lost in a partition.
+/// The client compares these counters with its own to detect messages lost during a network partition.
 /// Simplified: this models TCP acknowledgements.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ConnectionCounters {

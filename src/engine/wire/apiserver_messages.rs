@@ -52,7 +52,8 @@ pub enum ApiServerIn {
 pub enum ExternalChange {
     /// The cluster's initial certificates were renewed.
     ///
-    /// Simplified: components send only their name, so the server tracks certificate age.
+    /// Simplified: components identify themselves only by name, so the API server tracks the age of their
+    /// certificates.
     CertificatesRenewed,
 }
 

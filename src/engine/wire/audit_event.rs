@@ -55,7 +55,7 @@ pub struct AuditEvent {
     /// The namespace and name of the object. The name is empty for a collection.
     pub key: ObjectKey,
     pub received: SimTime,
-    /// The HTTP status code, or 0 before the response.
+    /// The HTTP status code, or 0 if the response has not been sent yet.
     pub code: u16,
     /// The reason and message of a failure.
     pub refused: Option<(StatusReason, Str)>,

@@ -25,7 +25,7 @@ pub enum AuthorizerIn {
 pub struct AccessReview {
     pub user: Str,
     pub groups: Vec<Str>,
-    /// `get`, `create` …
+    /// The request verb, such as `get` or `create`.
     pub verb: Str,
     /// The API group; empty for the core group.
     pub group: Str,

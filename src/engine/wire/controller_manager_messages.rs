@@ -24,7 +24,7 @@ pub enum ControllersIn {
 pub enum ControllersTimer {
     /// A worker's processing time for one key has elapsed.
     Work { controller: u8, worker: u16 },
-    /// A periodic controller is due.
+    /// The timer that triggers the next run of a periodic controller.
     Tick {
         controller: u8,
         /// Identifies stale timers.

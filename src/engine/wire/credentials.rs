@@ -25,11 +25,12 @@ pub struct Login {
 /// An authentication credential.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Credential {
-    /// A certificate issued by the cluster, as for its components.
+    /// A certificate issued by the cluster, like the ones that cluster components use.
     Own,
     /// A service account token that the cluster issues to a controller or pod.
     ///
-    /// Simplified: always renewed in time, and not invalidated with its pod.
+    /// Simplified: the token is always renewed before it expires, and it remains valid after its pod is
+    /// deleted.
     Issued,
     /// A client certificate in the TLS handshake.
     Certificate(Certificate),
@@ -121,7 +122,7 @@ impl Credential {
 }
 
 impl Login {
-    /// The login of a controller or of a program in a pod.
+    /// Returns the credentials used by a controller or by a program running in a pod.
     pub const fn issued() -> Login {
         Login { credential: Credential::Issued, acts_as: None }
     }

@@ -26,7 +26,7 @@ pub struct ContainerId(pub u32);
 
 /// A CRI call.
 ///
-/// Simplified: the configuration of sandbox and containers is the pod itself.
+/// Simplified: calls pass the Pod object itself instead of separate sandbox and container configurations.
 #[derive(Clone, Debug)]
 pub enum CriCall {
     /// Creates a pod's sandbox. The reply is [`RuntimeReply::Sandbox`].
@@ -69,12 +69,13 @@ pub enum CriCall {
     /// Runs a probe. The reply is [`RuntimeReply::Probed`].
     /// Simplified: HTTP, TCP and gRPC probes go from the kubelet to the pod without the runtime.
     Probe { container: ContainerId, probe: ProbeKind, timeout: Span },
-    /// Run a lifecycle hook of a container; the answer is [`RuntimeReply::HookEnded`].
-    /// Simplified: only `exec` needs the runtime; requests and `sleep` are the kubelet's own.
+    /// Runs a container lifecycle hook. The reply is [`RuntimeReply::HookEnded`].
+    /// Simplified: in Kubernetes, only `exec` hooks go through the runtime; the kubelet handles HTTP and
+    /// `sleep` hooks itself.
     RunHook {
         container: ContainerId,
         hook: HookKind,
-        /// How long the kubelet waits for it.
+        /// How long the kubelet waits for the hook to finish.
         timeout: Span,
     },
     /// Lists all sandboxes and containers. The reply is [`RuntimeReply::List`].
@@ -96,9 +97,9 @@ pub enum ProbeKind {
 /// A lifecycle hook.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum HookKind {
-    /// Right after the start.
+    /// The hook runs immediately after the container starts.
     PostStart,
-    /// Before SIGTERM.
+    /// The hook runs before the container receives SIGTERM.
     PreStop,
 }
 
@@ -226,14 +227,14 @@ pub enum RuntimeReply {
         pod: Uid,
         container: ContainerId,
         probe: ProbeKind,
-        /// When this was sent.
+        /// The time at which the runtime sent this message.
         at: SimTime,
     },
     /// State that a pod's probes depend on has changed.
     #[doc(hidden)]
     ProbesMayFail {
         pod: Uid,
-        /// Whether probes that arrive at this very instant see the change.
+        /// Whether the change is visible to probes that arrive at exactly the same simulated time.
         before_calls: bool,
     },
 }

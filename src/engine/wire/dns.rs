@@ -19,7 +19,7 @@ pub struct DnsRecord {
     pub name: String,
     /// `A`, `CNAME` or `SRV`.
     pub kind: &'static str,
-    /// An address, another name, or a port and a name.
+    /// The record data: an IP address, a canonical name, or a port and a target name.
     pub data: String,
 }
 
@@ -75,7 +75,7 @@ pub fn records<'s>(
     let (fqdn, spec) = (name_of(&service.metadata.key()), &service.spec);
     let record =
         |name: &str, kind, data: &str| DnsRecord { name: name.into(), kind, data: data.into() };
-    // Only a port with a name has a record.
+    // Only named ports have SRV records.
     let srv_record = |(name, protocol, port): (&Str, &Str, i32), host: &str| {
         let protocol = if protocol.is_empty() { "tcp".to_owned() } else { protocol.to_lowercase() };
         let srv_name = format!("_{name}._{protocol}.{fqdn}");

@@ -20,7 +20,7 @@ pub struct Load {
     pub watchers: u32,
     /// The number of keys that the clients share.
     pub keys: u32,
-    /// The mean time between two operations of all clients together.
+    /// The mean interval between operations, measured across all clients.
     pub interval: Span,
     /// The client request timeout.
     pub timeout: Span,
@@ -35,7 +35,7 @@ pub enum Operation {
     Put,
     /// Reads linearizably.
     Get,
-    /// Reads the member's own state.
+    /// Performs a serializable read from the member's local state.
     SerializableGet,
     Delete,
     /// Writes or deletes a key if it is unchanged since the client last read it, as the API server does.
@@ -79,9 +79,9 @@ pub enum ClientNote {
     Sent(u64, Slot, EtcdRequest),
     /// The request completed with this response, or timed out (`None`).
     Ended(u64, Option<EtcdResult>),
-    /// A client asked for a watch; it resumes an earlier one if it names a start revision.
+    /// A client requested a watch. If the request specifies a start revision, it resumes an earlier watch.
     Watches(WatchCreate),
-    /// A watch got a response over an unbroken connection.
+    /// A watch received a response on a connection that has not been interrupted.
     Heard(Arc<WatchResponse>),
     /// The client canceled the watch.
     Unwatches(WatchId),

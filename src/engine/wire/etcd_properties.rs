@@ -42,11 +42,11 @@ properties! {
     ConfigurationOverlap "configuration-overlap",
     /// Members with the same applied index store the same data.
     ReplicaEquality "replica-equality",
-    /// Every command that changes a key takes exactly one revision.
+    /// Every command that changes a key increments the revision by exactly one.
     Revisions "revisions",
     /// An acknowledged write is never lost.
     NoLostWrites "no-lost-writes",
-    /// A lease lasts for its time to live after it was granted or renewed.
+    /// A lease does not expire until its TTL has elapsed since it was granted or last renewed.
     LeaseExpiry "lease-expiry",
     /// The keys of a lease are deleted in one revision.
     LeaseAtomicity "lease-atomicity",

@@ -13,8 +13,8 @@ use crate::kernel::Span;
 
 use arguments::{Arguments, Error, parse_lease_id};
 
-/// The placeholder for `$lease`, the most recently granted lease. `$lease1`, the first lease, is one less,
-/// and so on.
+/// The placeholder ID for `$lease`, the most recently granted lease. The placeholders for `$lease1` (the
+/// first lease), `$lease2` and so on count down from this value.
 pub(crate) const LAST_LEASE: LeaseId = -1;
 
 /// The parse error for `-w` and `--write-out`.

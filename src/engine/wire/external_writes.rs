@@ -10,7 +10,7 @@ use super::api::{ApiOk, ApiRequest, Status};
 
 /// Derives the desired object from the stored one: a patch, or an update that tracks field managers.
 ///
-/// The API server calls it again after each conflict in etcd.
+/// The API server recomputes the desired object after each write conflict in etcd.
 /// Source: kubernetes/apiserver:pkg/registry/rest/rest.go `UpdatedObjectInfo`.
 pub trait UpdatedObject: Debug + Send + Sync {
     /// Returns the desired object. For a deletion, only the error is used; it indicates a failed
@@ -22,17 +22,18 @@ pub trait UpdatedObject: Debug + Send + Sync {
 
 /// A write from a client outside the simulation.
 ///
-/// Simplified: it arrives at an API server without passing the simulated network.
+/// Simplified: the write is delivered directly to an API server, bypassing the simulated network.
 #[derive(Clone, Debug)]
 pub struct ExternalWrite {
-    /// The request. Its `id` is unique in the run, and names the result.
+    /// The API request. Its `id` is unique within the run and identifies the corresponding result.
     pub request: ApiRequest,
-    /// Replaces the object of an update, which then only names the target.
+    /// If set, computes the object to write in an update. The object in the request is then used only to
+    /// identify the target.
     pub updated: Option<Arc<dyn UpdatedObject>>,
     /// Whether a write to the main resource also updates the status, as for a custom resource without a
     /// `status` subresource.
     pub includes_status: bool,
-    /// `dryRun=All`: everything happens but the write to etcd.
+    /// Whether to process the request without persisting it to etcd (`dryRun=All`).
     pub dry_run: bool,
     /// A hash of the HTTP request, for the run's digest.
     pub fingerprint: Digest,
@@ -42,7 +43,7 @@ pub struct ExternalWrite {
 #[derive(Clone, Debug)]
 pub struct ExternalResult {
     pub result: Result<ApiOk, Status>,
-    /// The warnings of admission.
+    /// The warnings returned by admission control.
     pub warnings: Vec<Str>,
 }
 
@@ -61,7 +62,7 @@ pub struct UserInfo {
 /// Source: kubernetes/apiserver:pkg/authorization/authorizer/interfaces.go `Attributes`.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct RequestAttributes<'a> {
-    /// `get`, `list`, `create` …
+    /// The request verb, such as `get`, `list` or `create`.
     pub verb: &'a str,
     pub group: &'a str,
     /// The plural resource name, or empty for a non-resource URL.

@@ -16,7 +16,7 @@ use crate::programs::reference::repository;
 #[doc(hidden)]
 pub use crate::aliases::wire_gateway_routing_table::*;
 
-/// The `spec.controllerName` of the classes on which Traefik acts.
+/// The `spec.controllerName` of the GatewayClasses that Traefik manages.
 ///
 /// Simplified: controllers that create pods and a Service per Gateway (Envoy Gateway, Istio, NGINX Gateway
 /// Fabric) are not modeled.
@@ -30,9 +30,9 @@ const DEFAULT_PORT: i32 = 80;
 /// A Gateway controller's configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GatewayProgram {
-    /// The `spec.controllerName` of its classes.
+    /// The `spec.controllerName` of the GatewayClasses that this controller manages.
     pub controller: &'static str,
-    /// The ports on which it listens: its entry points.
+    /// The ports that the controller listens on, which Traefik calls entry points.
     ports: Vec<i32>,
     /// The address to publish in Gateway status, if configured.
     pub address: Option<StatusAddress>,
@@ -168,7 +168,7 @@ impl GatewayTable {
         set_or_remove(&mut self.namespaces, name.clone(), labels);
     }
 
-    /// The classes of a controller.
+    /// Returns the GatewayClasses that a controller manages.
     pub fn classes_of<'t>(&'t self, controller: &'t str) -> impl Iterator<Item = &'t Str> {
         let classes = self.classes.iter().filter(move |(_, name)| *name == controller);
         classes.map(|(class, _)| class)
@@ -192,7 +192,7 @@ impl GatewayTable {
         self.classes.get(&gateway.class).is_some_and(|name| name == controller)
     }
 
-    /// The Gateway that a route names, if it belongs to a controller.
+    /// Returns the parent Gateway that a route references, if the given controller manages it.
     pub fn parent(
         &self,
         controller: &str,
@@ -202,7 +202,7 @@ impl GatewayTable {
         self.is_managed_by(controller, gateway).then_some(gateway.as_ref())
     }
 
-    /// The hosts for which a program serves a route at one listener.
+    /// Returns the hostnames for which a Gateway controller serves a route on the given listener.
     ///
     /// Errors: the listener rejects the route, or `None` if the controller rejects the listener itself.
     pub fn attach(

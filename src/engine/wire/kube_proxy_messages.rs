@@ -15,7 +15,7 @@ pub enum ProxyIn {
     Client(ClientTimer),
     /// Sync the pending rule changes.
     Sync(TimerToken),
-    /// Injected by the simulation: start watching NetworkPolicies.
+    /// Tells kube-proxy to start watching NetworkPolicies. The simulation injects this message.
     Guard,
     /// Injected by the simulation: start watching Ingresses.
     Lead,
@@ -72,7 +72,7 @@ pub struct Balancing {
 /// Source: kubernetes.io/docs/reference/networking/virtual-ips, "Proxy modes".
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ProxyMode {
-    /// Chooses at random.
+    /// The iptables mode, which selects an endpoint at random.
     #[default]
     Iptables,
     /// The successor of iptables. Also picks a random endpoint.

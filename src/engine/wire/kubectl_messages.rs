@@ -25,7 +25,7 @@ pub enum KubectlIn {
     Client(ClientTimer),
     /// Run a command injected by the simulation.
     Do(Box<KubectlCommand>),
-    /// For the etcd load generator, whose clients run on the same machine.
+    /// A message for the etcd load generator, whose clients run on the same machine as kubectl.
     #[doc(hidden)]
     EtcdLoad(super::etcd_load_messages::LoadIn),
     /// Resume a waiting command (a drain).
@@ -37,7 +37,7 @@ pub enum KubectlIn {
 /// A kubectl or etcdctl command.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum KubectlCommand {
-    /// `kubectl apply -f`: create what is missing, change what differs.
+    /// `kubectl apply -f`, which creates missing objects and updates those that differ from the manifest.
     Apply(Vec<Object>),
     /// `kubectl delete`
     Delete {
@@ -134,7 +134,7 @@ pub enum KubectlCommand {
         endpoints: Vec<(Slot, Str)>,
         request: Box<EtcdctlRequest>,
     },
-    /// `etcdctl`: one request to one member.
+    /// Runs an `etcdctl` command that sends a single request to one etcd member.
     Etcdctl {
         /// The `etcdctl` arguments.
         text: Str,
@@ -190,7 +190,7 @@ impl fmt::Display for DrainFlags {
     }
 }
 
-/// The strategic merge patch of new resources for a container in `list`.
+/// Builds the strategic merge patch that updates the resources of a container in `list`.
 fn resize_patch(
     (list, container): (&str, &str),
     requests: &ResourceList,
@@ -233,7 +233,7 @@ fn write_grace_period_flags(f: &mut fmt::Formatter<'_>, seconds: Option<i64>) ->
 }
 
 impl fmt::Display for KubectlCommand {
-    /// The command line of the real kubectl.
+    /// Formats the command as the equivalent kubectl command line.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let lower = |kind: &Kind| kind.name().to_ascii_lowercase();
         let name = |key: &ObjectKey| -> String {

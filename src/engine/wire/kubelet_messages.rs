@@ -13,7 +13,7 @@ pub enum KubeletIn {
     Api(ApiReply),
     /// A timer of the API client (see `client`).
     Client(ClientTimer),
-    /// From the container runtime of the same node.
+    /// A message from the container runtime on the same node.
     Runtime(RuntimeReply),
     /// The metrics server requests pod resource usage. The reply is `MetricsIn::Samples`.
     Scrape,

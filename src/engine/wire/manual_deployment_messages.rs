@@ -1,4 +1,5 @@
-//! Messages of a deployment without Kubernetes: the administrator and the machines' Docker engines.
+//! Messages exchanged between the administrator and each machine's Docker engine in a deployment without
+//! Kubernetes.
 
 use std::sync::Arc;
 
@@ -15,14 +16,14 @@ pub const SET_UP_AT: Span = Span::secs(5);
 /// The inbox of the administrator and of each machine's Docker engine.
 #[derive(Clone, Debug)]
 pub enum HostsIn {
-    /// To a machine: `docker start` with the container name and the action to record. A no-op if the
-    /// container is running.
+    /// Tells a machine to run `docker start`. Contains the container name and the action to record. Has no
+    /// effect if the container is already running.
     Start(Str, ManualAction),
-    /// To a machine: replace its address table.
+    /// Tells a machine to replace its address table.
     Table(Arc<AddressTable>),
     /// Lists a machine's containers, like `docker ps -a`. The reply is [`HostsIn::Listed`].
     List,
-    /// To the administrator: a machine's containers.
+    /// Reports a machine's containers to the administrator.
     Listed(Box<[ContainerListEntry]>),
     Timer(HostsTimer),
 }

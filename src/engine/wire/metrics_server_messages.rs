@@ -20,7 +20,7 @@ pub enum MetricsIn {
     /// A kubelet reports its pods' resource usage.
     Samples {
         node: Str,
-        /// One sample per pod that runs there.
+        /// One usage sample for each pod running on the node.
         samples: Arc<[PodSample]>,
     },
     /// The HorizontalPodAutoscaler controller requests pod metrics. The reply is `ControllersIn::Metrics`.
@@ -57,7 +57,7 @@ pub struct PodLocation {
 pub struct MetricsResponse {
     /// The ID of the query.
     pub id: u64,
-    /// One measurement for each pod of the query that has one, in the order of the query.
+    /// The samples for the requested pods, in query order. Pods without a sample are omitted.
     pub samples: Arc<[TimestampedSample]>,
     /// Custom and external metrics by name, in milli-units.
     pub served: Arc<OrderedMap<Str, i64>>,

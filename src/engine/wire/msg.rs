@@ -56,7 +56,7 @@ inboxes! {
     /// `SchedulerIn::Api`, …).
     Api(ApiReply),
     ApiServer(ApiServerIn),
-    /// For the service behind `authorization-mode: Webhook`.
+    /// A message to the authorization webhook service (`authorization-mode: Webhook`).
     Authorizer(AuthorizerIn),
     Autoscaler(AutoscalerIn),
     /// For the API servers' load balancer.
@@ -73,7 +73,7 @@ inboxes! {
     /// For a node's container runtime.
     Runtime(RuntimeIn),
     Scheduler(SchedulerIn),
-    /// For a client of Services.
+    /// A message to a client that sends requests to Services.
     Traffic(TrafficIn),
 }
 

@@ -16,7 +16,7 @@ const NAMESPACE_NAME_LABEL: Str = arcstr::literal!("kubernetes.io/metadata.name"
 
 /// The NetworkPolicy state that a node enforces.
 ///
-/// Nodes share it, because they differ only in when they see a change.
+/// Nodes share this state, because the only difference between them is when they observe a change.
 #[derive(Clone, Debug)]
 pub struct Policies {
     rules: SortedMap<ObjectKey, Arc<PolicyRules>>,
@@ -39,7 +39,8 @@ pub enum ConnectionSource {
 /// A NetworkPolicy that blocked a connection.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PolicyDenial {
-    /// The first policy, by name, that selects the pod. No selecting policy allows the connection.
+    /// The first policy, in name order, that selects the pod. None of the policies that select the pod allows
+    /// the connection.
     pub policy: ObjectKey,
     pub direction: PolicyDirection,
     /// Whether the blocked connection was the DNS lookup.

@@ -56,7 +56,7 @@ pub enum RuntimeIn {
 
 /// The packet rules of all Services, as written by `iptables-restore`.
 ///
-/// Nodes share them, because they differ only in when they see a change.
+/// Nodes share these rules, because the only difference between them is when they observe a change.
 #[derive(Clone, Debug, Default)]
 pub struct ProxyRules {
     services: SharedMap<ObjectKey, Arc<ServiceRules>>,
@@ -139,7 +139,7 @@ impl ProxyRules {
 /// The rules reference the EndpointSlices instead of copying them. Endpoints are selected per connection.
 #[derive(Clone, Debug)]
 pub struct ServiceRules {
-    /// The Service, for its ports.
+    /// The Service object, which provides the port definitions.
     pub service: Arc<Service>,
     pub slices: Vec<Arc<EndpointSlice>>,
     /// The number of endpoints in the slices.
@@ -190,9 +190,9 @@ pub struct DialRequest {
 /// How a connection reaches a Service.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum EntryPoint {
-    /// From a pod or a node, by the Service's name.
+    /// The client connects from a pod or node using the Service's DNS name.
     Inside,
-    /// From outside if the Service is exposed, otherwise from a pod.
+    /// The client connects from outside the cluster if the Service is exposed, and from a pod otherwise.
     #[default]
     Any,
     /// From outside, through the load balancer address or any node's NodePort.
@@ -221,7 +221,7 @@ pub enum RuntimeFault {
         /// The container to crash, or `None` for all containers except init containers.
         container: Option<Str>,
         code: i32,
-        /// Whether they are killed for using too much memory.
+        /// Whether the containers are reported as OOM-killed.
         oom: bool,
     },
     /// Image pulls start or stop failing.

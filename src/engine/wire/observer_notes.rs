@@ -19,12 +19,12 @@ use super::request_hop::Hop;
 #[doc(hidden)]
 pub use crate::aliases::wire_observer_notes::*;
 
-/// A fact that a component reports to the observers.
+/// An event that a component reports to the simulation's observers.
 #[derive(Clone, Debug)]
 pub enum Note {
-    /// From the kernel: lost messages, crashes and pauses.
+    /// An event from the simulation kernel, such as a lost message, a crash or a pause.
     Kernel(KernelNote),
-    /// From etcd's Raft.
+    /// A Raft event reported by an etcd member.
     Raft(RaftNote),
     /// An etcd member applied a revision. Every member reports it; only the first report counts.
     Applied(Arc<AppliedRevision>),
@@ -33,7 +33,7 @@ pub enum Note {
     EtcdClient(Box<super::etcd_load_messages::ClientNote>),
     /// An API server responded to a request.
     Call(Box<CallNote>),
-    /// The scheduler decided on a pod.
+    /// The scheduler made a scheduling decision for a pod.
     Decision(Box<DecisionNote>),
     /// A component won or lost its leader-election Lease.
     Leading {
@@ -46,7 +46,7 @@ pub enum Note {
     Rules {
         node: Str,
         service: ObjectKey,
-        /// Ready endpoints in the rules now.
+        /// The number of ready endpoints in the updated rules.
         endpoints: usize,
     },
     /// A running pod's volume was refreshed because its source changed.
@@ -222,7 +222,7 @@ pub struct CallNote {
     /// The subresource, such as `eviction` or `status`; empty for the object itself.
     pub part: &'static str,
     pub key: ObjectKey,
-    /// The event in which the call arrived.
+    /// The ID of the simulation event that delivered the request.
     pub request: EventId,
     /// The resulting resource version; 0 if nothing was written.
     pub version: u64,
@@ -255,9 +255,10 @@ pub struct Denial {
     pub by_password: bool,
     /// For a 403: each authorizer consulted, with its decision.
     pub asked: Vec<(&'static str, &'static str)>,
-    /// For a 403: the user's applicable rules, as (binding, rule) pairs.
+    /// The RBAC rules that apply to the user, as (binding, rule) pairs. Set for 403 responses.
     pub rules: Vec<(Str, Str)>,
-    /// For a 403: the command that creates the smallest sufficient role.
+    /// The command that creates a role with the minimum permissions needed for the request. Set for 403
+    /// responses.
     pub enough: Str,
 }
 
@@ -323,7 +324,7 @@ pub struct RequestNote {
     pub lost: Option<RequestLost>,
     /// The route that an ingress controller matched.
     pub led: Option<Box<MatchedRoute>>,
-    /// The network policy that dropped its packets.
+    /// The NetworkPolicy that dropped the request's packets, if any.
     pub barred: Option<Box<PolicyDenial>>,
     /// Whether `pod` stores the request's data, as the last pod in an order's call chain does.
     pub keeps: bool,
@@ -339,7 +340,7 @@ impl RequestNote {
 /// Why a request was lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum RequestLost {
-    /// The node's rules have no endpoint for the Service (or do not know it).
+    /// The node's proxy rules do not include the Service, or have no endpoints for it.
     NoEndpoint,
     /// Connection refused: the pod is gone but its node is up.
     Refused,

@@ -26,7 +26,7 @@ pub struct Hop {
     pub door: EntryPoint,
     /// The DNS lookup; `None` if the client used an IP address.
     pub lookup: Option<Lookup>,
-    /// The Service in the machine's rules, if they have one for that address.
+    /// The Service that the machine's proxy rules match to the destination address, if any.
     pub service: Option<Arc<Service>>,
     /// The selected endpoint, if any was available.
     pub choice: Option<EndpointChoice>,

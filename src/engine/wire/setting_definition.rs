@@ -54,7 +54,7 @@ plain_values! {
     f64: "a number", true;
 }
 
-/// Declares a setting of a configuration field by its real name.
+/// Declares a setting that maps an upstream flag or field name to a configuration field.
 ///
 /// `setting!(Config, node_monitor_period, "node-monitor-period", "kubernetes/kubernetes:…", "100ms")`
 ///

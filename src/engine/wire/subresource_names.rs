@@ -52,7 +52,7 @@ impl ApiCall {
             {
                 "finalize"
             }
-            // The finalizers in the metadata are fields like any other.
+            // `metadata.finalizers` is an ordinary field, so updating it does not involve a subresource.
             ObjectPart::Finalize => "",
             ObjectPart::Resize => "resize",
         }

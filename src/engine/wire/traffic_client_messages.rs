@@ -26,8 +26,8 @@ pub enum TrafficIn {
         /// The matched Ingress rule, if any.
         led: Option<Box<MatchedRoute>>,
     },
-    /// A NetworkPolicy dropped the request's packets. Like a real client, this one just waits; it records the
-    /// reason only for the observers.
+    /// A NetworkPolicy dropped the request's packets. The client keeps waiting, as a real client would, and
+    /// records the reason only to report it to observers.
     Barred {
         request: u64,
         by: Box<PolicyDenial>,

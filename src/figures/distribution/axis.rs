@@ -24,7 +24,8 @@ impl Axis {
             let ticks = round_numbers().step_by(every).filter(|value| (low..=high).contains(value));
             return Axis { low, high, is_logarithmic: true, ticks: ticks.collect() };
         }
-        // The second bound keeps the ticks of huge values apart in an `f64`.
+        // The second lower bound ensures that adjacent ticks remain distinct `f64` values when the data is
+        // very large.
         let min_step = ((max - min) / STEPS_MAX).max(max / 1e12);
         let step = round_numbers().find(|value| *value >= min_step).unwrap_or(1.0);
         let (mut low, mut high) = ((min / step).floor() * step, (max / step).ceil() * step);

@@ -9,7 +9,7 @@ use crate::texts::{Key as _, Lang};
 use super::axis::Axis;
 use super::{DistributionChart, SortedCurve, pack_lines, round_to_i32};
 
-/// The columns before the first cell of the axis.
+/// The width of the margin to the left of the axis, in terminal columns.
 const GUTTER: usize = 7;
 const WIDTH_RANGE: (usize, usize) = (20, 120);
 const CURVE_MARKERS: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";

@@ -36,7 +36,8 @@ pub struct CodeText {
     pub message: LocalizedText,
     /// An optional one-line hint on how to fix the problem.
     pub help: Option<LocalizedText>,
-    /// The page of `prova explain`: what the rule is and why Kubernetes (or Prova) has it.
+    /// The text that `prova explain` prints, which describes the rule and why Kubernetes (or Prova) enforces
+    /// it.
     pub page: LocalizedText,
 }
 
@@ -59,7 +60,7 @@ macro_rules! codes {
                     page: $crate::texts::LocalizedText { tr: $ptr, en: $pen },
                 };
         )+
-        /// Every code of this file.
+        /// All diagnostic codes declared in this file.
         pub const ALL: &[&$crate::texts::diagnostics::CodeText] = &[$(&$name),+];
     };
     (@help) => { None };

@@ -58,7 +58,7 @@ super::codes! {
 }
 
 crate::texts! {
-    /// The texts of the option `--catalog`.
+    /// Localized messages for the `--catalog` option.
     #[non_exhaustive]
     pub enum CatalogOption {
         Help {

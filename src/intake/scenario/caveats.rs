@@ -91,7 +91,8 @@ pub struct Caveat {
     subject: ObjectRef,
     /// The affected client; `None` means all clients.
     client: Option<String>,
-    /// The number of unreadable objects in a dump, of which this is the first; 0 for other caveats.
+    /// The number of unreadable objects in a cluster dump; this caveat identifies the first one. The count is
+    /// 0 for other kinds of caveat.
     skipped_count: usize,
 }
 
@@ -333,8 +334,9 @@ impl Caveat {
     /// Whether this caveat could change the result of `expectation`. `failed` says whether the expectation
     /// failed.
     ///
-    /// A failed expectation is affected if it refers to anything in the namespace, or to no object. A passed
-    /// one must refer to the object, its pods, or something it controls.
+    /// A failed expectation is affected if it refers to anything in the object's namespace or to no object at
+    /// all. A passed expectation is affected only if it refers to the object, its pods, or an object that it
+    /// controls.
     pub fn turns(&self, expectation: &Expectation, failed: bool) -> bool {
         if self.is_left_out() {
             return true;
@@ -448,7 +450,7 @@ mod tests {
     }
 
     #[test]
-    fn unused_claim_with_immediate_binding_gets_a_driver_caveat() {
+    fn warns_about_unknown_provisioner_for_unused_pvc_with_immediate_binding() {
         let count = |mode: &str, more: &str| {
             let text = format!(
                 "apiVersion: storage.k8s.io/v1\nkind: StorageClass\nmetadata: {{name: fast}}\nprovisioner: \

@@ -1,4 +1,4 @@
-//! The implicit scenario for manifests given without one.
+//! The default scenario, which is used when the user provides only manifests.
 
 use crate::api::job::COMPLETE;
 use crate::api::meta::EPOCH_UNIX_SECS;
@@ -196,7 +196,8 @@ fn last_predicted_event(catalog: &Catalog, object: &Object) -> Option<TimeSpan> 
     times.into_iter().filter(|moment| *moment <= MAX_PREDICTED_TIME).max()
 }
 
-/// The file names, or the first one and a count if there are many.
+/// Builds a title from the file names. If there are many files, the title shows only the first name and a
+/// count.
 fn title_from_file_names(names: &[&str]) -> String {
     match names {
         [first, _, _, _, ..] => format!("{first} … (+{})", names.len() - 1),
@@ -275,7 +276,7 @@ pub(crate) fn dump_expectations(
 /// Whether a workload has all its pods, they are ready, and it is neither being deleted nor rolling out.
 pub fn is_healthy(object: &Object) -> bool {
     let (desired, ready) = if let Object::Deployment(deployment) = object {
-        // The old pods of a stuck rollout are ready, too.
+        // Readiness alone is not enough, because the old pods remain ready when a rollout is stuck.
         let status = &deployment.status;
         let rolls =
             !deployment.spec.paused && (1..status.replicas).contains(&status.updated_replicas);
@@ -329,8 +330,9 @@ fn job_can_finish(catalog: &Catalog, job: &Job, all: Option<&ObjectIndex<'_>>) -
     })
 }
 
-/// Holds if the Job completed or, if it `can_finish`, has a running pod and no failed one. A Job with a TTL
-/// may be deleted, so its Event is checked instead.
+/// Builds a predicate that is true if the Job has completed. If `can_finish` is set, it is also true while
+/// the Job has a running pod and no failed pods. A Job with a TTL may be deleted, so its Event is checked
+/// instead.
 fn job_complete_or_running(of: Spanned<ObjectRef>, has_ttl: bool, can_finish: bool) -> Predicate {
     let complete = HasCondition {
         of: of.clone(),

@@ -144,7 +144,7 @@ fn insert_before_closing(text: &str, span: Span, entry: &str) -> Option<String> 
     let line = before.rsplit('\n').next()?;
     let indent = &line[..line.len() - line.trim_start().len()];
     let comma = if needs_comma(before) { "," } else { "" };
-    // A comment at the end of the last line would swallow the comma.
+    // If the last line ends with a comment, an appended comma would become part of that comment.
     let before = if has_comment(before.trim_end().rsplit('\n').next()?) {
         before
     } else {
@@ -337,7 +337,7 @@ mod tests {
     }
 
     #[test]
-    fn edits_reuse_the_existing_setting_name_and_first_node_group() {
+    fn with_setting_and_with_nodes_update_existing_entries_in_place() {
         let flat =
             |text: Option<String>| text.expect("a scenario").split_whitespace().collect::<String>();
         let flag = "kube-controller-manager.node-monitor-grace-period";

@@ -1,4 +1,5 @@
-//! The entry point of loading: takes file names and returns a plan and all diagnostics.
+//! The entry point for loading scenarios and manifests. It takes file names and returns a plan along with all
+//! diagnostics.
 
 mod apply_entries;
 mod common_mistake_hints;
@@ -63,9 +64,9 @@ impl<T> Loaded<T> {
 /// Command-line options that override the scenario file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Overrides {
-    /// `--seed`.
+    /// The random seed specified with `--seed`.
     pub seed: Option<u64>,
-    /// `--until`.
+    /// The end time of the run, specified with `--until`.
     pub until: Option<String>,
     /// `--nodes`: the number of default-sized workers n1, n2, ….
     pub nodes: Option<u32>,
@@ -134,9 +135,9 @@ pub fn load(names: &[&str], overrides: &Overrides, sources: &dyn Sources) -> Loa
 /// Extra steps and expectations to check together with a scenario.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ScenarioExtras<'a> {
-    /// Further steps.
+    /// Additional steps to validate with the scenario.
     pub steps: &'a [Step],
-    /// Further expectations.
+    /// Additional expectations to validate with the scenario.
     pub expect: &'a [Expectation],
 }
 
@@ -152,7 +153,8 @@ pub fn check_with_extras(
     loader.diagnostics.into_sorted()
 }
 
-/// Reads Kubernetes manifests: every object of every file, checked one by one and together.
+/// Loads all objects from the given Kubernetes manifests, validates each object, and then runs cross-object
+/// checks.
 pub fn load_manifests(names: &[&str], sources: &dyn Sources) -> Loaded<Vec<Manifest>> {
     let mut loader = ScenarioLoader::new(sources);
     let loaded = loader.load_manifests(names, &Overrides::default());

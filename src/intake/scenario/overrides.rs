@@ -9,7 +9,8 @@ use crate::scenario::source::{FileId, SourceFiles, SourceLocation, Span};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::ron_syntax as ron_texts;
 
-/// Returns `n`, `nn` and so on, avoiding node name clashes with other groups.
+/// Returns a node group name (`n`, `nn` and so on) whose node names do not conflict with those of other
+/// groups.
 fn unused_group_name(others: &[NodeGroup]) -> String {
     let is_taken = |name: &str| {
         let names = others.iter().map(|group| group.name.value.as_str());

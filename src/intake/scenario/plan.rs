@@ -100,7 +100,7 @@ pub struct ClusterPlan {
     pub addons: Vec<Addon>,
     /// The program behavior of each image.
     pub images: OrderedMap<String, Image>,
-    /// The catalogue of programs, with the entries of the scenario and of the command line.
+    /// The program catalog, including entries added by the scenario and on the command line.
     pub catalog: crate::programs::Catalog,
     /// The admission webhooks' responses, by name.
     pub webhooks: OrderedMap<String, Webhook>,
@@ -117,7 +117,7 @@ pub struct NodePlan {
     pub cpu_milli: u64,
     /// Memory \[bytes\].
     pub memory: u64,
-    /// Disk for logs, layers and emptyDir \[bytes\].
+    /// The disk capacity for logs, container layers and emptyDir volumes, in bytes.
     pub storage: u64,
     /// The maximum number of pods.
     pub pods: u32,
@@ -125,9 +125,9 @@ pub struct NodePlan {
     pub zone: Option<String>,
     /// Additional labels, shared within a node group.
     pub labels: Arc<OrderedMap<String, String>>,
-    /// Taints; shared by the machines of a group.
+    /// The node's taints, which are shared by all nodes in its group.
     pub taints: Arc<[Taint]>,
-    /// Devices; shared by the machines of a group.
+    /// The node's device configuration, which is shared by all nodes in its group.
     pub devices: Arc<[DriverDevices]>,
     /// The container runtime.
     pub runtime: RuntimeName,
@@ -191,7 +191,8 @@ impl Plan {
         self.objects.iter().chain(later).chain(dump)
     }
 
-    /// Clients without a `from` whose Service is not exposed. They run in pods.
+    /// Returns the clients that run in pods because they do not specify `from` and their Service is not
+    /// exposed externally.
     pub fn clients_inside(&self) -> impl Iterator<Item = &Traffic> {
         let internal: Vec<&ObjectMeta> = self
             .all_objects()
@@ -241,7 +242,7 @@ impl Plan {
         let before = |index: usize| objects[..index].iter().map(Vec::len).sum();
         let further = apply_boundaries(manifests).into_iter().map(before).collect();
         Plan {
-            // A second line could be mistaken for Prova's own output.
+            // Keep the title on one line, because a second line could be mistaken for Prova's own output.
             title: scenario.title.replace('\n', " "),
             notes: scenario.notes,
             seed: scenario.seed,
@@ -283,7 +284,8 @@ impl Plan {
 }
 
 impl ClusterPlan {
-    /// The scenario's own nodes are appended after the dump's.
+    /// Initializes the cluster from a dump. Nodes defined in the scenario are added after the nodes from the
+    /// dump.
     pub(crate) fn start_from_dump(&mut self, dump: &ClusterDump, dumps: Vec<String>) {
         let extra = std::mem::take(&mut self.nodes);
         self.nodes = dump.nodes.iter().map(NodePlan::from_spec).chain(extra).collect();

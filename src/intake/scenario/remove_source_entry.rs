@@ -169,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn entries_after_the_end_are_removed() {
+    fn steps_and_bookmarks_after_scenario_end_time_are_removed() {
         let text = "(title: \"a\", until: \"5s\", steps: [
             (at: \"5s\", do: heal()),
             (at: \"6s\", do: heal()), (at: \"9s\", do: heal()),
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn without_step_indexes_steps_chronologically() {
+    fn removing_a_step_by_index_uses_chronological_order() {
         let text = "(title: \"a\", steps: [(at: \"9s\", do: heal()), (at: \"3s\", do: heal())])";
         let first = without_step(text, 0).expect("a scenario");
         assert!(first.contains("9s") && !first.contains("3s"), "{first}");

@@ -24,11 +24,12 @@ pub struct Size(pub u64);
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Cpu(pub u64);
 
-/// A probability or share \[millionths\], written `0.05`. Range: 0 ..= 1.
+/// A probability or fraction from 0 to 1 inclusive, written as a decimal such as `0.05` and stored in
+/// millionths.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Ratio(pub u32);
 
-/// Requests per second \[thousandths\], written `20` or `0.5`.
+/// A rate in requests per second, written as `20` or `0.5` and stored in thousandths.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Rps(pub u64);
 
@@ -40,7 +41,7 @@ pub struct Rps(pub u64);
 pub struct ObjectRef {
     /// The kind.
     pub kind: Kind,
-    /// The namespace; empty for kinds without one.
+    /// The object's namespace, or an empty string for cluster-scoped kinds.
     pub namespace: String,
     /// The name, or a prefix followed by `*`.
     pub name: String,
@@ -63,7 +64,8 @@ impl ObjectRef {
 }
 
 impl fmt::Display for ObjectRef {
-    /// `deployment/frontend`, or `deployment/shop/frontend` outside `default`.
+    /// Formats the reference as `deployment/frontend`, or as `deployment/shop/frontend` if the namespace is
+    /// not `default`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let kind = self.kind.name().to_ascii_lowercase();
         if self.namespace.is_empty() || self.namespace == "default" {

@@ -57,7 +57,7 @@ pub struct Scenario {
     /// The machines and what runs on them.
     #[serde(default)]
     pub cluster: Cluster,
-    /// Entries for the catalogue of programs: files, or `inline` texts.
+    /// Additional program catalog entries, given as file paths or `inline` text.
     #[serde(default)]
     pub programs: Vec<Spanned<ManifestSource>>,
     /// Manually managed containers, used instead of Kubernetes.
@@ -116,7 +116,8 @@ pub struct Cluster {
 /// A group of identical worker nodes.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct NodeGroup {
-    /// The name of the machine, or of its group when `count` is written: `n` becomes n1, n2, ….
+    /// The node name. If `count` is set, this is the group name and is used as a prefix, so `n` produces
+    /// `n1`, `n2` and so on.
     pub name: Spanned<String>,
     /// The number of nodes. Default: one node named exactly `name`.
     #[serde(default)]
@@ -200,7 +201,7 @@ pub enum Addon {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
 pub struct Image {
-    /// The image size, which with the registry's speed determines the pull time.
+    /// The image size. The pull time is calculated from this size and the registry's download speed.
     pub size: Option<Size>,
     /// A fixed pull time, regardless of size.
     pub pull: Option<Duration>,
@@ -278,13 +279,14 @@ pub struct Bookmark {
     /// The time since the start of the run.
     #[serde(default)]
     pub at: Option<Spanned<Duration>>,
-    /// Instead of `at`: the first time that this predicate holds.
+    /// Places the bookmark at the first time this predicate is true. This is an alternative to `at`.
     #[serde(default)]
     pub first: Option<Spanned<Predicate>>,
     /// A human-readable description.
     #[serde(default)]
     pub note: String,
-    /// The name in the other language; empty if there is none.
+    /// The bookmark's name in the other supported language (Turkish or English), or empty if it has no
+    /// translation.
     #[serde(skip)]
     pub alias: String,
 }

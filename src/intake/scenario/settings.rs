@@ -1,4 +1,4 @@
-//! The settings that a scenario may change, by the names of the real flags.
+//! The settings that a scenario can override, identified by their upstream flag names.
 //!
 //! Components declare their own settings (see `cluster::settings_by_flag_name`); this module looks them up by
 //! name. `kube-scheduler.kube-api-qps` names a component and a flag; the component is optional if the flag is
@@ -82,7 +82,7 @@ const ALIASES: &[(&str, &str, &str)] = &[
     ("etcd", "experimental-snapshot-catchup-entries", "snapshot-catchup-entries"),
 ];
 
-/// Every setting with the default of the newest Kubernetes.
+/// All settings, with their default values for the newest Kubernetes version.
 static ALL: LazyLock<Vec<SettingInfo>> = LazyLock::new(|| {
     let entries = settings(&Configs::default()).into_iter();
     entries
@@ -100,7 +100,7 @@ pub enum SettingLookupError {
 }
 
 impl SettingInfo {
-    /// Component and flag: `kube-scheduler.kube-api-qps`.
+    /// Returns the flag name prefixed with its component, such as `kube-scheduler.kube-api-qps`.
     pub fn full_name(&self) -> String {
         format!("{}.{}", self.component, self.flag)
     }
@@ -295,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn interval_has_a_minimum_but_allows_zero() {
+    fn compaction_interval_must_be_zero_or_at_least_one_second() {
         let compaction = find("etcd-compaction-interval").expect("a setting");
         for (text, fits) in [("1ns", false), ("999ms", false), ("1s", true), ("0s", true)] {
             assert_eq!(compaction.accepts(text).is_ok(), fits, "{text}");

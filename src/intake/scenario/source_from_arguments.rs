@@ -187,7 +187,7 @@ fn reproduces_plan(source: &ScenarioSource, plan: &Plan, sources: &dyn Sources) 
         && expected.addons == actual.addons
         && expected.images == actual.images
         && expected.catalog == actual.catalog;
-    // Steps beyond the end never happen.
+    // Steps scheduled after the end of the run are never executed.
     let step_times = |plan: &Plan| {
         let step_times = plan.steps.iter().map(|step| step.at);
         step_times.filter(|at| *at <= plan.until).collect::<Vec<_>>()

@@ -70,7 +70,8 @@ impl fmt::Display for Election {
 }
 
 impl FaultTarget {
-    /// A narrower target for shrinking: one component of a machine. `None` if there is none.
+    /// Returns a narrower target, a single component of the machine, for use when shrinking a scenario.
+    /// Returns `None` if there is no narrower target.
     #[must_use]
     pub fn simpler(&self) -> Option<FaultTarget> {
         match self {
@@ -90,7 +91,7 @@ impl FaultTarget {
         }
     }
 
-    /// Whether the target also exists without Kubernetes.
+    /// Whether this target is also valid in a scenario that does not use Kubernetes.
     pub fn is_of_machines(&self) -> bool {
         matches!(self, FaultTarget::Node(_) | FaultTarget::Zone(_) | FaultTarget::Outside)
     }

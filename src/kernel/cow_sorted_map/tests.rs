@@ -116,7 +116,7 @@ fn repeated_reads_sort_pending_entries_once() {
 }
 
 #[test]
-fn ascending_inserts_fill_chunks() {
+fn inserting_sorted_keys_uses_minimum_number_of_chunks() {
     let mut map: SortedMap<String, ()> = SortedMap::default();
     assert_eq!(map.pop_first(), None);
     for n in 0..10 * MAX_CHUNK_LEN {

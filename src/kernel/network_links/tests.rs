@@ -100,7 +100,7 @@ fn build_backlog(links: &mut Links, rng: &mut RandomStreams) -> Queue<Event<()>>
 const HEAL_TIME: SimTime = SimTime::from_secs(20);
 
 #[test]
-fn a_healed_stream_delivers_its_backlog_promptly_and_in_order() {
+fn queued_stream_messages_are_delivered_in_order_after_link_recovers() {
     let lossy = LinkSpec { loss_ppm: 900_000, ..HOP };
     for fault in [lossy, LinkSpec::clean(Span::secs(90), Span::secs(9))] {
         let (mut links, [za, zb, ..]) = two_zone_network();

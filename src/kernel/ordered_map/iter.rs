@@ -56,7 +56,7 @@ impl<'a, K, V> Iterator for Iter<'a, K, V> {
     }
 
     fn size_hint(&self) -> (usize, Option<usize>) {
-        // Computed on demand, because most callers read only the first entries.
+        // The length is computed on demand, because most callers read only the first few entries.
         let middle: usize = self.chunks.clone().map(Vec::len).sum();
         let len = self.front.len() + middle + self.back.len();
         (len, Some(len))

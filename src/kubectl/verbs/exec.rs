@@ -1,4 +1,4 @@
-//! `kubectl exec`, for one command without input.
+//! Implements `kubectl exec` for a single command that reads no input.
 
 use prova_protocol::message::{EXEC_RESULT, Request};
 

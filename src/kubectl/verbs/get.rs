@@ -149,7 +149,7 @@ fn table_printer(cx: &Context<'_>, item: &ResourceInfo, with_kind: bool) -> Tabl
 fn sorted_table(cx: &Context<'_>, response: &Value) -> Value {
     let mut table = table_output::as_table(response, cx.now_nanos);
     let rows = table.list_mut("rows");
-    // kubectl prints a table that it cannot sort as an empty one.
+    // If kubectl cannot sort a table, it prints the table as if it were empty.
     if rows.len() > 1 && table_output::sort_by(rows, "object", cx.args.get_str("sort-by")).is_err()
     {
         table.remove("", "rows");

@@ -78,7 +78,7 @@ pub(super) fn conflicting_keys<'a>(changes: &[KeyChange<'a>]) -> Vec<&'a str> {
     conflicts.map(|(key, _)| *key).collect()
 }
 
-/// The keys whose present value would be replaced without `--overwrite`, with that value.
+/// Returns the keys, and their current values, that cannot be changed because `--overwrite` was not given.
 pub(super) fn overwrite_conflicts<'a>(
     args: &KubectlArgs,
     map: &'a Value,

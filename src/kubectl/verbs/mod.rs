@@ -112,7 +112,7 @@ pub(crate) const VERBS: &[Verb] = &[
     version::VERB,
 ];
 
-/// The commands of kubectl that are not built in.
+/// The kubectl commands that the built-in client does not support.
 pub(crate) const UNSUPPORTED: &[&str] = &[
     "alpha",
     "apply edit-last-applied",
@@ -137,13 +137,13 @@ pub(crate) const UNSUPPORTED: &[&str] = &[
     "set subject",
 ];
 
-/// The flags of a verb that reads manifests.
+/// The flags shared by subcommands that read manifests.
 const FILE_FLAGS: &str = "f/filename= !k/kustomize= !R/recursive";
 
 /// The flags shared by subcommands that modify objects.
 const WRITE_FLAGS: &str = "dry-run=?unchanged field-manager=";
 
-/// The flag of a verb whose writes are checked for unknown fields.
+/// The `--validate` flag, accepted by subcommands whose write requests are checked for unknown fields.
 const VALIDATE_FLAG: &str = "validate=?strict";
 
 pub(crate) fn find(path: &str) -> Option<&'static Verb> {
@@ -162,7 +162,8 @@ pub(crate) fn subcommands(path: &str) -> Vec<&'static str> {
     words
 }
 
-/// The full path of the subcommand `word` of `path`, resolving aliases.
+/// Returns the full command path for the subcommand `word` under the parent command `path`, resolving any
+/// alias.
 pub(crate) fn resolve_subcommand(path: &str, word: &str) -> Option<String> {
     let word = if (path, word) == ("create", "svc") { "service" } else { word };
     let paths = subcommands(path)

@@ -29,7 +29,8 @@ pub(super) fn with_saved_config(args: &KubectlArgs, object: &Value) -> Value {
     if args.is_on("save-config") { with_last_applied(object) } else { object.clone() }
 }
 
-/// The media type and the patch that turn the item into `changed`; `None` when they are equal.
+/// Computes the patch that turns the object into `changed`, along with the patch's media type. Returns `None`
+/// if there is no difference.
 pub(super) fn two_way_patch(
     item: &ResourceInfo,
     changed: &Value,
@@ -44,7 +45,8 @@ pub(super) fn two_way_patch(
     Ok((!is_empty(&patch)).then_some((patch_type, patch)))
 }
 
-/// Patches the item to `changed`, even if nothing differs, and returns the result.
+/// Sends a patch that updates the object to match `changed`, even if there is no difference, and returns the
+/// result.
 pub(super) fn send_patch(
     cx: &mut Context<'_>,
     printer: &Printer,
@@ -60,7 +62,7 @@ pub(super) fn send_patch(
     cx.patch(&item.path(), manager, patch_type, &patch)
 }
 
-/// Splits operands into those that name objects and the changes, `KEY=VALUE` or `KEY-`.
+/// Splits the positional arguments into object references and changes of the form `KEY=VALUE` or `KEY-`.
 pub(super) fn split_objects_and_changes<'a>(
     args: &'a KubectlArgs,
     noun: &str,
@@ -98,7 +100,7 @@ pub(super) fn require_files(args: &KubectlArgs) -> Result {
     if args.get("filename").is_none() { fail("must specify one of -f and -k") } else { Ok(()) }
 }
 
-/// A port or a count as Go's `IntOrString`.
+/// Converts a port or a count to the JSON form of Go's `IntOrString` type.
 pub(super) fn int_or_string(text: &str) -> Value {
     text.parse::<i32>().map_or(text.into(), Value::from)
 }

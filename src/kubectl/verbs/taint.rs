@@ -65,7 +65,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     cx.visit(&selection, |cx, node| update_taints(cx, &printer, node, &added, &removed))
 }
 
-/// Parses `KEY[=VALUE]:EFFECT`, or a removal, which may lack the effect.
+/// Parses a taint of the form `KEY[=VALUE]:EFFECT`. The effect is optional when the taint is being removed.
 fn parse_taint(arg: &str) -> Result<Value> {
     let spec = arg.strip_suffix('-').unwrap_or(arg);
     let (pair, effect) = spec.split_once(':').unwrap_or((spec, ""));

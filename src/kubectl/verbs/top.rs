@@ -33,7 +33,7 @@ pub(super) const NODE: Verb = Verb {
     run: run_top_nodes,
 };
 
-/// The named object, or those that the selectors match.
+/// Fetches a single object by name, or lists the objects that match the selectors.
 fn get_or_list(
     cx: &mut Context<'_>,
     api_version: &str,

@@ -47,7 +47,8 @@ impl CommittedState {
     }
 }
 
-/// Compares the UIDs and, because pods never move, the nodes.
+/// Whether two values are the same object. Compares their UIDs and, for pods, their nodes, because a pod
+/// never changes nodes.
 fn is_same_object(a: &Object, b: &Object) -> bool {
     let node = |object| as_pod(Some(object)).map(|pod| pod.spec.node_name.clone());
     a.meta().uid == b.meta().uid && node(a) == node(b)

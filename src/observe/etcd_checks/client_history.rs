@@ -1,4 +1,4 @@
-//! Checks every response to a load client as it arrives.
+//! Checks each etcd response as it arrives at a load-generating client.
 //!
 //! Revisions fix the order in which operations took effect, so no search is needed. The history is
 //! linearizable if each response matches the reference model at its revision, no revision is older than one
@@ -29,7 +29,7 @@ struct InFlightOperation {
     sent: SimTime,
     /// The latest revision returned to any client when this request was sent.
     min_revision: Revision,
-    /// The latest committed revision at that time.
+    /// The latest committed revision when the request was sent.
     committed: Revision,
 }
 

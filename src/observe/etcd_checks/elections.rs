@@ -113,7 +113,8 @@ impl EtcdChecks {
         self.state_loss.filter(|(_, newest)| term <= *newest).map(|(fault, _)| fault)
     }
 
-    /// A restart may lose unsynced state, but nothing else may regress.
+    /// Checks that a member's state never moves backward, except that a restart may lose state that was not
+    /// synced to disk.
     pub(super) fn check_monotonic(
         &mut self,
         index: usize,
@@ -200,7 +201,8 @@ impl EtcdChecks {
 fn have_disjoint_quorums(a: &VoterSet, b: &VoterSet) -> bool {
     let mut shared = a.everybody();
     shared.retain(|id| b.is_member(*id));
-    // No cluster is this large. Any further members would count for both sides.
+    // Limit the search to 16 shared members, which is more than any cluster has. Additional members would
+    // count toward both quorums.
     shared.truncate(16);
     (0..1u32 << shared.len()).any(|split| {
         let side = |id| shared.iter().position(|member| *member == id).map(|bit| split >> bit & 1);

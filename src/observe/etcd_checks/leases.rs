@@ -16,7 +16,8 @@ const SETTLE_TIME: Span = Span::secs(2);
 pub(super) struct LeaseChecker {
     /// The earliest allowed expiry of each lease that its client has not revoked.
     deadlines: OrderedMap<LeaseId, SimTime>,
-    /// Revocations that were proposed too early, and by how much. They count once they are committed.
+    /// Lease revocations that were proposed too early, and how early each one was. They become violations
+    /// only when they are committed.
     early: OrderedMap<(Index, Term), (Span, Exemption)>,
     /// When a leader was last elected, or stepped down while another leader existed.
     pub(super) last_leader_change: SimTime,

@@ -24,7 +24,8 @@ struct CreatedEntry {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct CommittedEntry {
     term: Term,
-    /// The term in which it was committed. Leaders of earlier terms need not have it.
+    /// The term in which the entry was committed. Leaders of earlier terms are not required to have the
+    /// entry.
     committed_in: Term,
     /// The store's revision after this entry.
     pub(super) revision: Revision,
@@ -190,7 +191,8 @@ impl EtcdChecks {
             entry.index >= new.first && member.term_at(entry.index) != Some(entry.term)
         };
         let removed = std::iter::successors(Some(old.last), |entry| self.logs.predecessor(*entry));
-        // The leader of an earlier term may overwrite an entry that a later one has committed elsewhere.
+        // The leader of an earlier term may overwrite an entry that a newer leader has committed on other
+        // members.
         let committed = removed.take_while(is_removed).find_map(|entry| {
             let recorded =
                 self.logs.get(entry.index).filter(|recorded| recorded.term == entry.term)?;
@@ -240,7 +242,8 @@ impl EtcdChecks {
         index: Index,
     ) {
         let term = self.logs.get(index).map_or(0, |entry| entry.committed_in);
-        // A member with an old disk also has an old configuration, in which it may win any term.
+        // A member running from an outdated disk also has an outdated configuration, under which it may win
+        // the election for any term.
         let member_fault = self.member_by_id(state.id).and_then(|view| view.state_loss_since(0));
         let exemption = self.state_loss_fault(term.min(state.term)).or(member_fault);
         let member = member_name(state.id);

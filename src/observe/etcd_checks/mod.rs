@@ -63,7 +63,7 @@ pub struct EtcdChecks {
     has_uneven_ticks: bool,
     /// The index of the member that handles the current event.
     active_member: Option<usize>,
-    /// Messages older than this event predate a restore.
+    /// Messages with an event ID lower than this one were sent before etcd was restored.
     since: EventId,
     /// Set if a committed entry was discarded before the checks could read it.
     needs_reset: bool,
@@ -74,11 +74,11 @@ pub struct EtcdChecks {
     requests: LoadCounts,
     last_summary: (usize, bool, bool),
     elected_at: Chunks<SimTime>,
-    /// When each term got its first candidate.
+    /// The time at which the first candidate started an election in each term.
     campaigns: Chunks<SimTime>,
 }
 
-/// The request outcomes of all loads.
+/// The numbers of successful and failed requests across all etcd load generators.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct LoadCounts {
@@ -132,8 +132,8 @@ fn member_name(id: NodeId) -> MemberName {
 }
 
 impl EtcdChecks {
-    /// The first violation of each property, in order. If it was exempt, the first non-exempt one is also
-    /// included.
+    /// Returns the first violation of each property, in order. If a fault or setting explains that violation,
+    /// the first unexplained violation is also included.
     pub fn violations(&self) -> &[BrokenProperty] {
         &self.results.violations
     }
@@ -145,7 +145,7 @@ impl EtcdChecks {
             .find(|violation| property.is_none_or(|expected| violation.property == expected))
     }
 
-    /// The rare situations that the run has reached.
+    /// Returns the rare Raft and etcd edge cases that have occurred during the run.
     pub fn reached_situations(&self) -> impl Iterator<Item = Situation> {
         let reached = self.results.reached;
         Situation::ALL

@@ -14,8 +14,8 @@ use super::EtcdChecks;
 use super::member_state::InspectMember as _;
 use super::reference_store::StoreBaseline;
 
-/// The fault that silently loses synced data. Other disk faults exempt nothing: a member exits on a corrupt
-/// disk, and rejoins with a new ID after losing its disk.
+/// The name of the fault that silently loses synced data. No other disk fault can explain a violation,
+/// because a member exits if its disk is corrupt and rejoins with a new ID if its disk is lost.
 const OLD_DISK: &str = "old_disk";
 
 /// The clock faults, each with its trace name when it affects the monotonic clock, which etcd uses for

@@ -19,7 +19,7 @@ impl EtcdChecks {
         state: &ObservedMemberState,
         loaded: bool,
     ) {
-        // A member that has just joined has no store yet.
+        // A member that has just joined the cluster does not have a key-value store yet.
         let Some(entry) = self.logs.get(state.applied).filter(|_| state.applied > 0) else {
             return;
         };

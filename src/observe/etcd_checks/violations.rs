@@ -1,4 +1,4 @@
-//! The property violations of a run, with their evidence, and the rare situations that it reached.
+//! Records the property violations in a run, the evidence for each, and the rare edge cases that occurred.
 
 use std::fmt::Display;
 
@@ -79,7 +79,7 @@ macro_rules! situations {
         }
 
         impl Situation {
-            /// Every situation.
+            /// All variants of `Situation`.
             pub const ALL: &[Situation] = &[$(Situation::$variant),+];
 
             /// The situation's stable name.
@@ -130,15 +130,16 @@ pub(super) struct CheckResults {
     pub(super) now: SimTime,
     pub(super) event: EventId,
     pub(super) violations: Vec<BrokenProperty>,
-    /// The fault that forked the history. The checks track a single history, so it explains all later
-    /// violations.
+    /// The fault that caused the members' histories to diverge. The checks track only one history, so all
+    /// later violations are attributed to this fault.
     pub(super) fork: Exemption,
-    /// One bit for each situation.
+    /// A bit set that records which `Situation` variants have occurred.
     pub(super) reached: u32,
 }
 
 impl CheckResults {
-    /// Keeps the first violation of each property, and the first one without an exemption.
+    /// Records a violation if it is the first one for its property, or the first one that no fault or setting
+    /// explains.
     pub(super) fn report_violation(
         &mut self,
         evidence: Evidence,

@@ -10,7 +10,8 @@ use crate::wire::observer_notes::{Denial, RaftNote, RaftRole, RequestLost, Reque
 
 use super::{FactFields, cloud_machines, etcd_restore_losses, network_rules};
 
-/// Describes a component's note. Returns `None` for notes that only other views show.
+/// Converts a component's note to structured fields. Returns `None` for notes that are displayed only in
+/// other views.
 pub(super) fn describe_note(note: &Note, directory: &Directory) -> Option<FactFields> {
     Some(match note {
         Note::Kernel(kernel) => return describe_kernel_note(*kernel, directory),

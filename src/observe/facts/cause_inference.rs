@@ -1,4 +1,5 @@
-//! Finds the cause of a fact when the event in which it occurred does not identify it.
+//! Infers the cause of a recorded fact when the simulation event that produced the fact does not reveal the
+//! cause.
 
 use crate::api::service::dns_service;
 use crate::api::{Kind, Object, ObjectKey};
@@ -102,7 +103,8 @@ impl Facts {
     /// isolated the member itself.
     pub(super) fn link_election_cause(&mut self, id: FactId, record: &NoteRecord<Note>) {
         let Note::Raft(RaftNote::Role { role, .. }) = &record.note else { return };
-        // After a pre-vote, the pre-candidate fact already carries the cause.
+        // If there was a pre-vote, the cause is already linked to the fact recorded when the member became a
+        // pre-candidate.
         let after_pre_vote = self.graph.causes(id).filter_map(|cause| self.get(cause)).any(|cause| {
             let role = RaftRole::PreCandidate;
             matches!(&cause.what, FactKind::Noted(Note::Raft(RaftNote::Role { role: actual, .. })) if *actual == role)
@@ -181,8 +183,8 @@ impl Facts {
         }
     }
 
-    /// No message causes a loss of readiness, so infer it: for a node, the fault on its machine; for a pod,
-    /// its unready node or a fault in its program.
+    /// Infers why an object became unready, since no message causes this directly. For a node, the cause is
+    /// the fault on its machine. For a pod, it is an unready node or a fault in the pod's program.
     pub(super) fn unready_cause(
         &self,
         change: &ObjectChange,
@@ -274,8 +276,8 @@ impl Facts {
         }
     }
 
-    /// Simultaneous commands are sent together once connected, so they all inherit `first` as their cause.
-    /// Returns the one that names the changed object, if `first` is a command.
+    /// Finds the command that refers to the changed object, if `first` is a command. Simultaneous commands
+    /// are sent together once the client connects, so they all inherit `first` as their cause.
     ///
     /// Simplified: if two commands edit the same object and neither scales or deletes it, the first is
     /// chosen.

@@ -13,7 +13,7 @@ use super::{Fact, FactId, FactKind, Facts};
 #[derive(Clone, Debug)]
 pub(super) struct PrunedFacts {
     since: Time,
-    /// Older facts that the verdict needs.
+    /// Older facts that are kept because they are needed to decide whether the run passed.
     retained: Chunks<(FactId, Fact), 64>,
     /// The unread facts. `first` is the ID of the oldest one.
     recent: Vec<Fact>,
@@ -45,8 +45,9 @@ impl PrunedFacts {
     }
 }
 
-/// The verdict reads faults, commands, rejected evictions, and deletions of objects that a plan can name,
-/// which excludes objects generated after `since`.
+/// Whether a fact is needed to decide the run's verdict. This is true for faults, commands, rejected
+/// evictions, and deletions of objects that a plan can refer to by name, which excludes objects generated
+/// after `since`.
 fn is_needed_by_verdict(fact: &Fact, since: Time) -> bool {
     match &fact.what {
         FactKind::Noted(note) => {
@@ -77,7 +78,7 @@ fn is_generated(object: &Object) -> bool {
 }
 
 impl Facts {
-    /// Whether facts have been dropped or have no causes.
+    /// Whether the history is incomplete because facts were dropped or recorded without their causes.
     #[doc(hidden)]
     pub fn is_incomplete(&self) -> bool {
         self.pruned.is_some()

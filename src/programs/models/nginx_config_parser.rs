@@ -63,7 +63,7 @@ pub fn find_syntax_error(text: &str) -> Option<String> {
     })
 }
 
-/// The ports of `listen 80;` and `listen 0.0.0.0:8080 ssl;`.
+/// Extracts the ports from nginx directives such as `listen 80;` and `listen 0.0.0.0:8080 ssl;`.
 pub fn listen_ports(text: &str) -> Vec<i32> {
     let addresses = directive_args(text, "listen");
     addresses

@@ -10,7 +10,7 @@ use crate::api::pod_volumes::VolumeMount;
 /// The context in which nginx reads a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DirectiveContext {
-    /// `nginx.conf` itself.
+    /// The top level of the main configuration file, `nginx.conf`.
     Main,
     /// Inside the `http` block.
     Http,
@@ -67,7 +67,8 @@ const MAIN_DIRECTIVES: &[&str] = &[
 /// The top-level directives that are also allowed in `http`.
 const ALSO_IN_HTTP: [&str; 2] = ["error_log", "include"];
 
-/// The first directive that is not allowed in its context, or the missing section.
+/// Reports the first nginx directive that is not allowed in its context, or a required section that is
+/// missing.
 pub fn find_misplaced_directive(text: &str, context: DirectiveContext) -> Option<String> {
     let names = top_level_directives(text)?;
     let has_directive = |name: &str| names.iter().any(|other| other == name);

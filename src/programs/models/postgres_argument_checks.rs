@@ -76,8 +76,8 @@ pub(crate) fn has_bad_setting(settings: &WordList, tag: &str, args: &[&str]) -> 
     false
 }
 
-/// The major version in a tag such as `16`, `16-3.4` or `2.14.2-pg16`. The maximum for `latest`; `None` if
-/// unknown.
+/// Parses the major version from a tag such as `16`, `16-3.4` or `2.14.2-pg16`. Returns the maximum value for
+/// `latest`, or `None` if the version is unknown.
 fn major_version(tag: &str) -> Option<u32> {
     let mut parts = tag.split(['-', '.']);
     let explicit = parts.find_map(|part| part.strip_prefix("pg")?.parse::<u32>().ok());
@@ -252,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn every_table_setting_is_in_the_catalog() {
+    fn all_validated_postgres_settings_exist_in_catalog() {
         let rows = INTEGER_SETTINGS.iter().chain(REAL_SETTINGS).map(|(.., names)| *names);
         let versions = ADDED_IN.iter().chain(REMOVED_IN).map(|(_, names)| *names);
         let enums = ENUM_SETTINGS.iter().map(|(_, names)| *names);

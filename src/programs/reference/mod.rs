@@ -87,7 +87,7 @@ const SCHEMA1_TAGS: &str = "pause:2.0 pause:3.0 redis:e2e redis:v1 stress:v1 ubu
 
 /// Tags that most official images have.
 const COMMON_TAGS: [&str; 5] = ["alpine", "bookworm", "latest", "slim", "stable"];
-/// Shorter names are too similar to detect typos.
+/// The minimum name length for typo detection. Shorter names are too similar to each other.
 const MIN_TYPO_LENGTH: usize = 5;
 
 /// Whether the first path component is a registry host rather than an owner.
@@ -110,7 +110,7 @@ fn split_reference(image: &str) -> (&str, &str, &str) {
     (host, repository.strip_prefix("library/").unwrap_or(repository), tag)
 }
 
-/// An image without registry, tag and digest: `prom/prometheus`.
+/// Returns the repository of an image, such as `prom/prometheus`, without the registry, tag or digest.
 pub fn repository(image: &str) -> &str {
     split_reference(image).1
 }
@@ -388,7 +388,7 @@ mod tests {
     }
 
     #[test]
-    fn placeholder_local_and_old_images_are_suspicious() {
+    fn is_suspicious_flags_placeholder_local_and_outdated_images() {
         for image in ["harbor.local/a", "your-name/image", "redis:2.6", "my-registry.io/a/b"] {
             assert!(is_suspicious(image), "{image}");
         }

@@ -5,8 +5,8 @@
 
 const DEFAULT_DOMAIN: &str = "docker.io";
 const LEGACY_DOMAIN: &str = "index.docker.io";
-/// The maximum name length, excluding registry, tag and digest. Source: as above,
-/// `RepositoryNameTotalLengthMax`.
+/// The maximum length of an image name, excluding the registry, tag and digest. Source:
+/// distribution/reference, `RepositoryNameTotalLengthMax`.
 const MAX_NAME_LEN: usize = 255;
 const MAX_TAG_LEN: usize = 128;
 /// The shortest digest, in hexadecimal digits.
@@ -100,7 +100,8 @@ fn is_domain(domain: &str) -> bool {
             .is_none_or(|port| !port.is_empty() && port.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
-/// Lowercase letters and digits, separated by one dot, one or two underscores, or any number of hyphens.
+/// Whether the text is a valid path component: lowercase letters and digits, separated by one dot, one or two
+/// underscores, or any number of hyphens.
 fn is_component(text: &str) -> bool {
     let is_letter = |byte: &u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9');
     let edges = [text.as_bytes().first(), text.as_bytes().last()];

@@ -7,7 +7,7 @@ use crate::catalog_rule_types::UserRule;
 use crate::reference::{may_be_private, tag};
 
 pub fn default_user<'c>(catalog: &'c Catalog, image: &str) -> Option<&'c ImageUserSpec> {
-    /// The user of `nonroot` tags. Source: GoogleContainerTools/distroless:README.md.
+    /// The user that images with a `nonroot` tag run as. Source: GoogleContainerTools/distroless:README.md.
     static NONROOT: ImageUserSpec = ImageUserSpec::Uid(65532);
     let program = catalog.program(image);
     if program.is(ProgramModel::Distroless) && tag(image).contains("nonroot") {

@@ -26,7 +26,8 @@ pub fn memory_usage(catalog: &Catalog, container: &Container) -> u64 {
     let Container { image, command, args, env, .. } = container;
     let words = command.iter().chain(args).chain(env.iter().map(|var| &var.value));
     let heap = pretouched_heap(catalog, image, words.map(|word| word.as_str())).unwrap_or_default();
-    // A custom command implies a client, or a server configured to use little memory.
+    // If the container has a custom command, assume that it runs a client, or a server configured to use
+    // little memory.
     let program = catalog.program(image);
     let default_heap = if may_set_heap_size(container) {
         0
@@ -76,7 +77,8 @@ fn may_set_heap_size(container: &Container) -> bool {
             .any(|mount| mount.mount_path.contains("jvm") || is_config_dir(&mount.mount_path))
 }
 
-/// The time until the program listens, in addition to the default startup time.
+/// Returns the extra time, beyond the default startup time, that the program needs before it starts
+/// listening.
 pub fn extra_startup_time(catalog: &Catalog, container: &Container) -> Span {
     let seconds = catalog.program(&container.image).startup_seconds;
     seconds
@@ -116,7 +118,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn memory_usage_is_half_of_the_request() {
+    fn estimated_memory_usage_defaults_to_half_of_memory_request() {
         let container = |requests: &str, limits: &str| {
             let json =
                 format!("{{\"resources\": {{\"requests\": {requests}, \"limits\": {limits}}}}}");

@@ -24,7 +24,8 @@ pub(crate) fn main_args_offset(
     match (name, first) {
         (Some(name), _) => is_named(name).then_some(0),
         (None, None) => Some(0),
-        // As in `traefik --ping`, where the entrypoint would otherwise prepend `traefik`.
+        // The first argument is the program name, as in `traefik --ping`. The entrypoint would otherwise
+        // prepend `traefik` itself.
         (None, Some(first)) if is_named(first) => Some(1),
         (None, Some(first)) => {
             // An empty argument is passed through to a program without subcommands.
@@ -220,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn newer_versions_accept_unlisted_options_but_not_typos() {
+    fn newer_images_allow_unknown_flags_but_reject_misspelled_known_flags() {
         for (image, word, code) in [
             ("prom/prometheus", "--config.auto-reload", None),
             ("prom/prometheus", "--of.tomorrow", None),
@@ -238,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn args_offset_is_found_only_for_the_main_program() {
+    fn main_args_offset_is_none_for_other_executables() {
         for (image, name, first, offset) in [
             ("mongo:7", Some("mongod"), Some("--auth"), Some(0)),
             ("mongo:7", Some("mongosh"), Some("--quiet"), None),

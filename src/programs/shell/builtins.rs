@@ -9,7 +9,8 @@ pub(super) const MAX_DEPTH: u32 = 120;
 const POSITIONAL_PARAMS: [&str; 9] = ["1", "2", "3", "4", "5", "6", "7", "8", "9"];
 
 impl Interpreter<'_> {
-    /// Binds a function's arguments and returns the caller's. This does not count as a variable change.
+    /// Sets the positional parameters for a function call and returns the caller's parameters. This does not
+    /// count as a variable change.
     fn bind_arguments(&mut self, arguments: &[Argument]) -> Vec<Option<Argument>> {
         // An unknown argument may expand to any number of words.
         let known_count = arguments.iter().position(Option::is_none).unwrap_or(usize::MAX);
@@ -194,7 +195,7 @@ impl Interpreter<'_> {
                 let code = code.trim().split(|ch: char| !ch.is_ascii_digit()).next();
                 Some(Trap::Exits(code.and_then(|code| code.parse().ok()).unwrap_or(0)))
             }
-            // Such a handler usually kills the process that the shell is waiting for.
+            // A trap handler that calls `kill` usually terminates the process that the shell is waiting for.
             None if handler.contains("kill") => Some(Trap::Exits(143)),
             None if handler == "-" => None,
             None => Some(Trap::Continues),

@@ -61,7 +61,7 @@ const CHECK_COMMANDS: &str = "[[ cmp diff egrep fgrep fuser grep kill killall mo
 const NETWORK_CLIENTS: &str = "curl dig getent host nc ncat netcat nslookup wget";
 /// Commands that download or install something and exit.
 const DOWNLOAD_COMMANDS: &str = "apk apt apt-get aws dnf gcloud git gsutil kubectl pip pip3 yum";
-/// Simplified: the real time depends on the download.
+/// The assumed duration of a download. Simplified: the real duration depends on what is downloaded.
 const DOWNLOAD_TIME: Span = Span::secs(5);
 /// Commands that run another command, with the minimum number of operands before it.
 const WRAPPERS: &[(&str, usize)] = &[
@@ -120,7 +120,7 @@ const INFINITE_LOOP_MARKERS: &[&str] = &[
     "HTTPServer",
     "infinity",
 ];
-/// Simplified: the real time depends on the script.
+/// The assumed run time of an inline script. Simplified: the real run time depends on the script.
 const INLINE_SCRIPT_TIME: Span = Span::secs(5);
 
 /// Whether a program may create untracked files, by downloading or by running a script.
@@ -324,7 +324,8 @@ fn inline_script_exit_code(text: &str, failure: i32) -> Option<i32> {
     if is_call && code.is_empty() { Some(0) } else { code.parse().ok().filter(|_| is_call) }
 }
 
-/// The value of an option, separate or attached: `-c 3`, `-c3`.
+/// Returns the value of an option, whether it is a separate argument (`-c 3`) or attached to the option
+/// (`-c3`).
 pub(super) fn option_value<'a>(arguments: &'a [Argument], option: &str) -> Option<&'a str> {
     let index = arguments
         .iter()

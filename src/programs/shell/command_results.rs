@@ -185,7 +185,7 @@ impl Interpreter<'_> {
             CommandModel::Reads(files) => {
                 let exists: Vec<Option<bool>> =
                     files.iter().map(|file| self.file_exists(file)).collect();
-                // Files of unknown status are assumed to exist.
+                // If it is unknown whether a file exists, assume that it does.
                 (self.status, self.assumes_success) = if exists.contains(&Some(false)) {
                     (Some(1), false)
                 } else if exists.contains(&None) {
@@ -253,7 +253,7 @@ impl Interpreter<'_> {
         if file.starts_with('/') {
             return is_plain && self.file_exists(file) == Some(false);
         }
-        // The working directory is known only from the image or the manifest.
+        // The working directory is known only if the image or the manifest specifies it.
         let folder = self.fs.filter(|_| !self.changed_dir).and_then(|fs| fs.working_dir());
         is_plain
             && folder.is_some_and(|folder| {

@@ -63,7 +63,7 @@ const PUBLIC_TLDS: &str = "ai app at au be biz br ca cc ch cloud cn co com cz de
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum ContactedHost {
-    /// A Service, or the container's own pod.
+    /// The host is a Service in the cluster or the container's own pod.
     InCluster(ServiceDependency),
     /// An external or unknown host.
     Other,

@@ -370,7 +370,7 @@ mod tests {
     }
 
     #[test]
-    fn known_images_contain_only_their_listed_programs() {
+    fn has_program_returns_whether_executable_exists_in_known_image() {
         let rows = [
             ("busybox", "sleep", Some(true)),
             ("busybox:1.36", "/bin/sh", Some(true)),

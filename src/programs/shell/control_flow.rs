@@ -8,7 +8,7 @@ use super::parser::{ShellNode, can_exit_loop, is_constant};
 use super::script_stdout::fully_known;
 use super::transcript::CommandEffect;
 
-/// Longer words and patterns are not matched.
+/// The maximum length of a word or pattern. Pattern matching is skipped for longer input.
 const MAX_PATTERN_LEN: usize = 256;
 
 /// Whether a loop continues after an iteration.
@@ -143,8 +143,8 @@ impl Interpreter<'_> {
         (self.status, self.assumes_success) = (None, false);
         let run_arm = |shell: &mut Self| {
             let flow = shell.run_node(body, position);
-            // A failing default arm is assumed to be an input check that is not reached. A failing explicit
-            // arm makes the result uncertain.
+            // If the default `case` branch fails, assume that it is input validation and is never reached.
+            // If any other branch fails, the result is uncertain.
             shell.uncertain |=
                 matches!(flow, ShellFlow::End(Termination::Exits(code)) if code != 0);
             flow

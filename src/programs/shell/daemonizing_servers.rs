@@ -61,7 +61,7 @@ pub(super) fn listen_port(name: &str, arguments: &[Argument]) -> Option<Option<i
 pub(super) enum Daemonizes {
     /// The command returns immediately and the server continues in the background.
     Yes,
-    /// Depends on the server's configuration.
+    /// Whether the server moves to the background depends on its configuration.
     Maybe,
 }
 

@@ -5,7 +5,8 @@ use super::interpreter::{CommandPosition, Interpreter, ShellFlow, Termination};
 use super::parser::ShellNode;
 use super::transcript::CommandEffect;
 
-/// The command budget shared by all continued loops in a transcript.
+/// The maximum total number of commands to run while simulating extra iterations of infinite loops to record
+/// their output.
 const MAX_STEPS: u32 = 30_000;
 /// How many trailing iterations are recorded when all iterations are identical.
 const MAX_RECORDED_ITERATIONS: u64 = 1_000;
@@ -22,8 +23,8 @@ pub(super) struct WhileLoop<'n> {
 }
 
 impl Interpreter<'_> {
-    /// Continues a loop that is considered endless. If `may_end` is set, it still exits when a Service
-    /// appears.
+    /// Runs further iterations of a loop that is considered infinite. If `may_end` is set, the loop still
+    /// exits when a Service becomes available.
     pub(super) fn continue_loop(
         &mut self,
         repeated: WhileLoop<'_>,

@@ -50,7 +50,8 @@ impl ExecOutput {
     }
 }
 
-/// Runs a program that needs the cluster. The error names what is not simulated.
+/// A callback that runs a program that needs access to the cluster. On failure, it returns a description of
+/// the feature that is not simulated.
 pub type ClusterCommandRunner<'h> = &'h dyn Fn(&str, &[&str]) -> Result<ExecOutput, String>;
 
 struct Shell<'s> {
@@ -59,7 +60,7 @@ struct Shell<'s> {
     host: ClusterCommandRunner<'s>,
     environment: OrderedMap<String, Argument>,
     host_name: String,
-    /// Whether `environment` has every variable, with its value.
+    /// Whether `environment` contains all of the container's variables and all of their values are known.
     is_complete: bool,
     has_exited: bool,
     steps: u32,
@@ -68,7 +69,7 @@ struct Shell<'s> {
 
 /// Runs a command in a container whose main process has created `files`.
 ///
-/// Errors: the part of the command that is not simulated.
+/// Errors: returns the unsupported part of the command if the command cannot be fully simulated.
 pub fn execute(
     subject: TargetContainer<'_>,
     files: FileChanges,

@@ -23,7 +23,7 @@ const KNOWN_SERVERS: [&str; 2] = ["postgres", "prometheus"];
 /// The time until a misconfigured program exits. Simplified: one typical value is used for all programs.
 const TIME_TO_EXIT: Span = Span::secs(1);
 
-/// The behavior of a server with a rejected or missing setting.
+/// Predicts how a server fails when one of its settings is invalid or missing.
 pub(super) fn invalid_settings_failure(
     fs: ContainerFs<'_>,
     env: &Environment,

@@ -8,14 +8,15 @@ use super::parser::{ShellNode, parse_script};
 use super::script_stdout::{UNKNOWN_WORD, fully_known};
 use super::service_env_vars::may_be_service_variable;
 
-/// Longer values become unknown, because a script could double a string forever.
+/// The maximum size of a tracked value. Longer values are treated as unknown, because a script could keep
+/// doubling a string indefinitely.
 pub(super) const MAX_VALUE_BYTES: usize = 64 << 10;
 /// Variables that a shell or the runtime sets.
 /// Source: pubs.opengroup.org/onlinepubs/9799919799/utilities/V3_chap02.html 2.5.3, and bash(1).
 const PRESET_VARIABLES: &str = "_ COLUMNS EUID FUNCNAME GROUPS HISTFILE HOME HOSTNAME HOSTTYPE IFS LINENO LINES LOGNAME \
     MACHTYPE OLDPWD OPTARG OPTERR OPTIND OSTYPE PATH PIPESTATUS PPID PS1 PS2 PS3 PS4 PWD RANDOM \
     REPLY SECONDS SHELL SHELLOPTS SHLVL SRANDOM TERM UID USER";
-/// A substring of the other variables that bash sets itself.
+/// A substring that identifies the additional variables that bash sets automatically.
 const BASH_VARIABLE_MARKER: &str = "BASH";
 
 const MAX_DISPLAY_CHARS: usize = 40;
@@ -77,7 +78,7 @@ impl Interpreter<'_> {
         None
     }
 
-    /// The value of a variable. An unset variable may be defined by the image.
+    /// Expands a shell variable. A variable that is not set here may still be defined by the container image.
     fn expand_variable(&mut self, name: &str, default: Option<&Fallback>) -> Argument {
         let stored = match name {
             "?" => return self.status.map(|code| code.to_string()),

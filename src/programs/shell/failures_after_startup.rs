@@ -13,7 +13,7 @@ use crate::word_list::ContainsName as _;
 use super::contacted_hosts::{ContactedHost, classify_url};
 use super::{CommandBehavior, ProcessEnd, ServiceDependency, ServiceLookup, exits_without_command};
 
-/// How long a program retries its database before exiting.
+/// How long a program keeps trying to connect to its database before it exits.
 const CONNECT_TIMEOUT: Span = Span::secs(20);
 /// How long the Kubernetes liveness example reports healthy.
 /// Source: kubernetes/kubernetes:test/images/agnhost/liveness/server.go.
@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn liveness_example_becomes_unhealthy_after_ten_seconds() {
+    fn agnhost_liveness_probe_fails_after_healthy_period() {
         let json = serde_json::json!({
             "image": "registry.k8s.io/e2e-test-images/agnhost:2.40", "args": ["liveness"],
         });

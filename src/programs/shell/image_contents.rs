@@ -154,7 +154,8 @@ impl ImageContents {
                 contains_word(DEBIAN, program) || contains_word(BUILD_TOOLS, program)
             }
         };
-        // Images that install their own programs may also install optional ones.
+        // If the image adds its own executables to the base image, it may also contain the programs in
+        // `OPTIONAL_PROGRAMS`.
         (is_listed || self.executables.is_empty() || !contains_word(OPTIONAL_PROGRAMS, program))
             .then_some(is_listed)
     }

@@ -233,7 +233,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn node_entrypoint_prepends_node_to_non_commands() {
+    fn nodejs_image_runs_script_arguments_with_node() {
         for (args, by_node) in [
             (["server.ts", "a"], true),
             (["server.js", "a"], true),

@@ -31,7 +31,7 @@ pub(super) enum Termination {
 pub(super) struct PossibleExit {
     pub(super) after: Span,
     pub(super) termination: Termination,
-    /// The unknown value that selects this outcome, if any.
+    /// The unknown value, if any, that determines whether the script exits this way.
     pub(super) depends_on: Option<String>,
 }
 
@@ -39,9 +39,9 @@ pub(super) struct PossibleExit {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum ShellFlow {
     Next,
-    /// `break n`.
+    /// The script ran `break n` to exit `n` enclosing loops.
     Break(u32),
-    /// `continue n`.
+    /// The script ran `continue n` to start the next iteration of the n-th enclosing loop.
     Continue(u32),
     Return,
     End(Termination),
@@ -310,7 +310,7 @@ impl<'s> Interpreter<'s> {
         rest: &[(bool, ShellNode)],
         position: CommandPosition,
     ) -> ShellFlow {
-        // A command followed only by `||` alternatives still counts as the last one.
+        // A command is still treated as the script's last command if it is followed only by `||` fallbacks.
         let last_and = rest.iter().rposition(|(and, _)| *and);
         let position_at = |before: usize| CommandPosition {
             last: position.last && last_and.is_none_or(|last| last < before),

@@ -13,8 +13,8 @@ const KEYCLOAK_CONFIG_DIR: &str = "/opt/keycloak/conf";
 const KEYCLOAK_MANAGEMENT_PORT_SINCE: (u32, u32) = (25, 0);
 const KEYCLOAK_HEALTH_SETTINGS: [&str; 2] = ["--health-enabled", "KC_HEALTH_ENABLED"];
 
-/// Settings that keep Keycloak's health checks on the main port: the first if `false`, the second if `true`.
-/// Each has an option and a variable form.
+/// The settings that keep Keycloak's health checks on the main port. The first does so when set to `false`,
+/// and the second when set to `true`. Each can be given as an option or an environment variable.
 /// Source: keycloak.org/observability/health, keycloak.org/docs/latest/upgrading (25.0.0).
 const KEYCLOAK_MAIN_PORT_SETTINGS: [&[&str]; 2] = [
     &["--http-management-health-enabled", "KC_HTTP_MANAGEMENT_HEALTH_ENABLED"],
@@ -174,7 +174,7 @@ fn may_have_external_config(container: &Container, folder: &str) -> bool {
 /// unknown.
 pub(super) fn setting_value<'a>(container: &'a Container, name: &str) -> Option<&'a str> {
     if !name.starts_with('-') {
-        // The last duplicate variable wins.
+        // If an environment variable is defined more than once, the last definition is used.
         let var = container.env.iter().rev().find(|var| var.name == name)?;
         let is_known =
             var.value_from.is_none() && var.value != REDACTED_VALUE && !var.value.contains("$(");

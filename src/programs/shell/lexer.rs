@@ -6,12 +6,13 @@
 pub(super) enum WordPart {
     /// Literal text.
     Text(String),
-    /// `$NAME`, `${NAME}`, `${NAME:-default}`.
+    /// A variable expansion, such as `$NAME`, `${NAME}` or `${NAME:-default}`.
     Variable {
         name: String,
         default: Option<Box<Fallback>>,
     },
-    /// `${NAME#pattern}`, `${NAME%pattern}`, and the `##` and `%%` forms.
+    /// A variable expansion that removes a prefix or suffix: `${NAME#pattern}`, `${NAME%pattern}`, or the
+    /// `##` and `%%` forms.
     Trimmed {
         name: String,
         pattern: ShellWord,
@@ -50,7 +51,8 @@ pub(super) enum ShellToken {
     Word(ShellWord),
     /// `;` (also for the end of a line), `;;`, `&`, `&&`, `|`, `||`, `(`, `)`.
     Operator(&'static str),
-    /// A redirection to a file: (target, is stdout, appends).
+    /// A redirection to a file. The fields are the target, whether stdout is redirected, and whether output
+    /// is appended.
     Redirect(ShellWord, bool, bool),
     /// Redirects stdout to stderr: `>&2`.
     StdoutToStderr,
@@ -180,7 +182,7 @@ impl ShellLexer {
         }
     }
 
-    /// Reads `((…))` if both parentheses close together.
+    /// Reads an arithmetic command, `((…))`, provided that its two closing parentheses are adjacent.
     fn read_arithmetic(&mut self) -> Option<String> {
         let rest = self.chars.get(self.position + 2..)?;
         let mut depth = 0u32;

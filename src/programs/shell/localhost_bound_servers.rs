@@ -15,29 +15,31 @@ struct BindOptions {
 }
 
 const SERVERS: &[BindOptions] = &[
-    // docs.gunicorn.org/en/stable/settings.html (`bind`): a configuration file in the working directory may
-    // set it.
+    // Gunicorn may also read `bind` from a configuration file in the working directory. See
+    // docs.gunicorn.org/en/stable/settings.html.
     BindOptions {
         name: "gunicorn",
         options: &["--bind", "-b"],
         defaults_to_localhost: false,
         overrides: &[],
     },
-    // hypercorn.readthedocs.io/en/latest/how_to_guides/configuring.html (`bind`)
+    // Hypercorn's `bind` setting is documented at
+    // hypercorn.readthedocs.io/en/latest/how_to_guides/configuring.html.
     BindOptions {
         name: "hypercorn",
         options: &["--bind", "-b"],
         defaults_to_localhost: false,
         overrides: &[],
     },
-    // docs.djangoproject.com/en/stable/ref/django-admin/#runserver; Flask-Script has options for it
+    // Django's `runserver` is documented at docs.djangoproject.com/en/stable/ref/django-admin/#runserver.
+    // Flask-Script's version takes the address as an option.
     BindOptions {
         name: "runserver",
         options: &[],
         defaults_to_localhost: true,
         overrides: &["--host", "-h"],
     },
-    // uvicorn.org/settings (`--host`)
+    // Uvicorn's `--host` option is documented at uvicorn.org/settings.
     BindOptions {
         name: "uvicorn",
         options: &["--host"],
@@ -50,7 +52,8 @@ const SERVERS: &[BindOptions] = &[
 const COMMAND_PREFIXES: [&str; 10] =
     ["&&", "||", "|", ";", "--", "-c", "-m", "exec", "manage.py", "run"];
 
-/// Reverse proxies that may expose a localhost server, and `&`, which could start one.
+/// Reverse proxies that may expose a server bound to localhost. The list includes `&`, because a background
+/// command could start such a proxy.
 const PROXY_COMMANDS: [&str; 9] =
     ["&", "apache2", "caddy", "envoy", "haproxy", "httpd", "nginx", "socat", "supervisord"];
 

@@ -105,7 +105,7 @@ pub const LOCALHOST: &str = "localhost";
 /// A Service that a command contacts, or [`LOCALHOST`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ServiceDependency {
-    /// A specific pod of the Service, or `None` for any.
+    /// The name of a specific pod behind the Service, or `None` if any pod is acceptable.
     pub pod: Option<String>,
     /// The name of the Service.
     pub service: String,
@@ -209,7 +209,7 @@ impl FileChanges {
         FileChanges { changes: Vec::new(), has_untracked: !is_known }
     }
 
-    /// If `has_untracked` is true, marks that untracked files may exist.
+    /// Records that untracked files may exist if `has_untracked` is true.
     #[must_use]
     pub fn and_others(self, has_untracked: bool) -> Self {
         FileChanges { has_untracked: self.has_untracked || has_untracked, ..self }
@@ -375,7 +375,7 @@ fn select_behavior(
     {
         shell.unknown_value.or(shell.unknown_command)
     } else {
-        // Find the unknown value that separates success from failure.
+        // Find the unknown value that determines whether the script succeeds or fails.
         let all = shell.alternative_exits.iter().chain(std::iter::once(&last));
         let mut bad =
             all.filter(|other| is_expected(&other.termination) != is_expected(&termination));

@@ -56,7 +56,7 @@ fn fails_on_lost_and_found(fs: ContainerFs<'_>) -> bool {
         && fs.is_new_disk(setting_value(container, &rule.moved_by).unwrap_or(&rule.path))
 }
 
-/// The version of the database in an image: `latest-pg16` has PostgreSQL 16.
+/// Parses the database version from an image tag. For example, `latest-pg16` means PostgreSQL 16.
 fn database_version(tag: &str) -> (u32, u32) {
     let mut parts = tag.split(['.', '-']);
     let number = parts.find_map(|part| part.strip_prefix("pg")?.parse().ok());
@@ -157,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn new_disk_is_root_owned_and_not_empty() {
+    fn containers_fail_on_new_ext4_volume_without_fs_group_or_data_subdirectory() {
         let disk = json!({"persistentVolumeClaim": {"claimName": "c"}, "csi": {"fsType": "ext4"}});
         let other = json!({"persistentVolumeClaim": {"claimName": "c"}});
         let folder = json!({"env": [{"name": "PGDATA", "value": "/var/lib/postgresql/data/db"}]});
@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn postgres_volume_checks_cover_command_and_image_variants() {
+    fn postgres_startup_on_new_volume_depends_on_image_command_and_user() {
         let disk = json!({"persistentVolumeClaim": {"claimName": "c"}, "csi": {"fsType": "ext4"}});
         let folder = json!([{"name": "PGDATA", "value": "/var/lib/postgresql/data/db"}]);
         let (entry, user) = ("docker-entrypoint.sh", json!({"runAsUser": 999}));
@@ -205,7 +205,7 @@ mod tests {
     }
 
     #[test]
-    fn mounted_mysql_config_may_ignore_lost_and_found() {
+    fn mysql_starts_on_new_ext4_volume_when_custom_config_is_mounted() {
         let starts_with_mount = |path: &str| {
             let spec = json!({
                 "containers": [{"name": "c", "image": "mysql:5.7", "volumeMounts": [

@@ -17,27 +17,28 @@ pub(super) enum ShellNode {
     List(Vec<ShellNode>),
     /// An arithmetic command: `((…))`.
     Arithmetic(String),
-    /// `a && b || c`. The flag of each later command is true for `&&`.
+    /// A conditional list such as `a && b || c`. Each command after the first has a flag that is true if the
+    /// command follows `&&`.
     Chain(Box<ShellNode>, Vec<(bool, ShellNode)>),
-    /// `! command`.
+    /// A command whose exit status is negated: `! command`.
     Not(Box<ShellNode>),
-    /// `a | b`.
+    /// A pipeline, such as `a | b`.
     Pipe(Vec<ShellNode>),
-    /// `command &`.
+    /// A command that runs in the background: `command &`.
     Background(Box<ShellNode>),
-    /// `( command )`.
+    /// A command that runs in a subshell: `( command )`.
     Subshell(Box<ShellNode>),
     /// A compound command with redirected output, such as `{ …; } >file`.
     Redirected(Box<ShellNode>),
-    /// `if … then … else … fi`: test, then, else.
+    /// An `if … then … else … fi` statement. Holds the condition, the `then` branch and the `else` branch.
     If(Box<(ShellNode, ShellNode, ShellNode)>),
     /// A `while` or `until` loop. `step` is evaluated after each iteration.
     While { until: bool, parts: Box<(ShellNode, ShellNode)>, step: Option<String> },
-    /// `for name in … do … done`.
+    /// A loop over a list of words: `for name in … do … done`.
     For { name: String, words: Vec<ShellWord>, body: Box<ShellNode> },
-    /// `case word in … esac`.
+    /// A case statement: `case word in … esac`.
     Case { word: ShellWord, arms: Vec<(Vec<ShellWord>, ShellNode)> },
-    /// `name() …`.
+    /// A function definition: `name() …`.
     Function { name: String, body: Arc<ShellNode> },
 }
 
@@ -273,7 +274,7 @@ impl ShellParser {
         Some(ShellNode::For { name, words, body: Box::new(self.parse_block("done")?) })
     }
 
-    /// `for ((first; test; step)) do … done`.
+    /// Parses a C-style loop: `for ((first; test; step)) do … done`.
     fn parse_arithmetic_for(&mut self, exprs: &str) -> Option<ShellNode> {
         let mut exprs = exprs.split(';').map(str::trim);
         let (first, test, step) = (exprs.next()?, exprs.next()?, exprs.next()?);

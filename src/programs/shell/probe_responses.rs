@@ -45,7 +45,7 @@ pub fn known_probe_failure(
 
     let is_customized = folders.iter().skip(1).any(|folder| fs.is_mounted(folder));
     if fs.is_in_empty_volume(&pages.root) && !is_customized {
-        // Simplified: the real status for the directory itself is 403.
+        // Simplified: a real server returns 403 when the directory itself is requested.
         return Some(ProbeOutcome::NotFound);
     }
     let path = get.path.split(['?', '#']).next().unwrap_or_default();
@@ -92,7 +92,7 @@ mod tests {
                 "{image} {probe:?}"
             );
         }
-        // Mounted content is assumed to include the page, but an `emptyDir` has none.
+        // A mounted volume is assumed to contain the requested page, unless it is an `emptyDir`.
         for (source, expected) in [
             (r#"{"name": "v", "configMap": {"name": "c"}}"#, None),
             (r#"{"name": "v", "emptyDir": {}}"#, Some(ProbeOutcome::NotFound)),

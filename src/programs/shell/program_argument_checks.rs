@@ -19,7 +19,7 @@ pub(super) struct ProgramInvocation<'t> {
     pub(super) name: Option<&'t str>,
     pub(super) words: &'t [Argument],
     pub(super) variables: &'t OrderedMap<String, Argument>,
-    /// Whether further variables may be set.
+    /// Whether environment variables other than the known ones may be set.
     pub(super) has_more: bool,
 }
 
@@ -137,7 +137,8 @@ impl ProgramInvocation<'_> {
         Some(false)
     }
 
-    /// Whether a positional argument is present. `*` matches any except the first.
+    /// Whether the given positional argument is present. The wildcard `*` matches any positional argument
+    /// after the first.
     fn has_operand(&self, expected: &str) -> Option<bool> {
         let mut is_value = false;
         let mut count = 0;

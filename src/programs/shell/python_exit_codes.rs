@@ -91,7 +91,8 @@ impl Interpreter<'_> {
             let is_same = parse_string_literal(other.trim())? == value;
             return ["==", "!="].contains(&op).then_some(is_same == (op == "=="));
         }
-        // Shell and Python arithmetic agree without negative numbers, division or chained comparisons.
+        // Shell and Python arithmetic give the same result as long as there are no negative numbers,
+        // divisions or chained comparisons.
         let rest = rest.strip_prefix(')')?;
         let is_plain = rest.chars().all(|ch| ch.is_ascii_digit() || " %+=!<>".contains(ch));
         let ops = rest.split(|ch| !"=!<>".contains(ch)).filter(|op| !op.is_empty());

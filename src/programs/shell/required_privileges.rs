@@ -1,6 +1,6 @@
 //! Images that fail to start when their container lacks privileges that they need.
 //!
-//! Simplified: only certain failures are modeled. Other images start.
+//! Simplified: only failures that are guaranteed to occur are modeled. All other images are assumed to start.
 
 use serde_json::Value;
 

@@ -44,7 +44,7 @@ impl CapturedOutput {
     }
 }
 
-/// The last `bytes` bytes of `text` at most, starting at a character boundary.
+/// Returns at most the last `bytes` bytes of `text`, starting at a character boundary.
 pub(super) fn tail(text: &str, bytes: usize) -> &str {
     let mut starts = text.char_indices().map(|(offset, _)| offset);
     starts.find(|offset| text.len() - offset <= bytes).map_or("", |offset| &text[offset..])

@@ -7,7 +7,8 @@ use crate::word_list::ContainsName as _;
 use super::container_filesystem::ContainerFs;
 use super::{CommandBehavior, ProcessEnd, exits_without_command};
 
-/// Options with which the server does not need an initialized default data directory.
+/// Command-line options that let the server start even if its default data directory has not been
+/// initialized.
 const EXEMPT_OPTIONS: [&str; 5] = ["--initialize", "--datadir", "--help", "--version", "-D"];
 const TIME_TO_EXIT: Span = Span::millis(500);
 

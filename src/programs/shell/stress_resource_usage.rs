@@ -17,7 +17,7 @@ pub struct StressLoad {
 /// The default allocation of each `stress --vm` worker.
 const DEFAULT_VM_BYTES: u64 = 256 << 20;
 
-/// More memory than any node has.
+/// An upper limit on memory usage, chosen to exceed the memory of any node.
 const MAX_BYTES: u64 = 1 << 50;
 const MAX_CPUS: u64 = 10_000;
 
@@ -59,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn parses_load_of_both_stress_variants() {
+    fn parses_cpu_and_memory_load_from_stress_arguments() {
         let load = |line: &str| {
             parse_load(&line.split(' ').map(|arg| Some(arg.to_owned())).collect::<Vec<_>>())
         };

@@ -46,7 +46,7 @@ impl Interpreter<'_> {
         }
     }
 
-    /// A pipeline exits with its last command, unless an earlier command runs forever.
+    /// Runs a pipeline. It finishes when its last command exits, unless an earlier command runs forever.
     pub(super) fn run_pipeline(
         &mut self,
         nodes: &[ShellNode],

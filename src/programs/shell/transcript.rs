@@ -29,7 +29,7 @@ const CONTENT_PRESERVING_COMMANDS: &str = "cat chgrp chmod chown cut diff du ech
 #[derive(Clone, Copy, Debug)]
 pub struct TargetContainer<'s> {
     pub catalog: &'s Catalog,
-    /// The pod's spec, with the values of the container's environment.
+    /// The pod spec, with the values of the container's environment variables filled in.
     pub spec: &'s PodSpec,
     pub index: ContainerIndex,
     pub meta: &'s ObjectMeta,
@@ -47,14 +47,14 @@ impl TargetContainer<'_> {
 pub enum CommandEffect {
     /// Output text. `…` marks an unknown value.
     Prints(String),
-    /// Possible output with unknown contents.
+    /// The command may print output, but its contents are unknown.
     PrintsUnknown,
     /// Some effects were omitted from the transcript.
     Truncated,
     Writes {
         /// The absolute path.
         path: String,
-        /// `None` if unknown.
+        /// The text written to the file, or `None` if it is unknown.
         text: Option<String>,
         appends: bool,
     },
@@ -62,12 +62,12 @@ pub enum CommandEffect {
     Alters(String),
 }
 
-/// The effects of a command up to a given container age.
+/// The output and file writes of a container's command, up to a given time after the container started.
 #[derive(Clone, Debug, Default)]
 pub struct CommandTranscript {
-    /// The effects, sorted by container age.
+    /// The command's effects, sorted by the time since the container started.
     pub effects: Vec<(Span, CommandEffect)>,
-    /// The earliest age at which another effect can occur.
+    /// The earliest time, measured from container start, at which the command can have another effect.
     pub next: Option<Span>,
 }
 

@@ -37,7 +37,8 @@ pub fn render(template: &str, object: &Value, allow_missing: bool) -> Result<Str
     Ok(text)
 }
 
-/// The values at a path, written with or without braces. Missing keys give no value.
+/// Returns the values that match a JSONPath expression, which may be written with or without braces. Missing
+/// keys are skipped.
 ///
 /// # Errors
 /// client-go's message for bad syntax or an index out of bounds.
@@ -255,7 +256,8 @@ fn children(value: &Value) -> impl Iterator<Item = &Value> {
     entries.chain(value.as_array().into_iter().flatten())
 }
 
-/// Collects a value and its descendants that have elements. As in Go, a string's bytes count as elements.
+/// Collects a value and its descendants, keeping only those that contain elements. As in Go, the bytes of a
+/// string count as elements.
 fn collect_descendants<'a>(value: &'a Value, found: &mut Vec<&'a Value>) {
     if children(value).next().is_some() || value.as_str().is_some_and(|text| !text.is_empty()) {
         found.push(value);

@@ -18,7 +18,7 @@ pub(super) enum JsonPathStep {
     Wildcard,
     Recursive,
     Index(i64),
-    /// Start, end and stride.
+    /// An array slice with an optional start index, end index and step.
     Slice(Option<i64>, Option<i64>, Option<i64>),
     Union(Vec<Vec<JsonPathStep>>),
     /// A filter with a left operand, an operator and a right operand. If the operator is empty, it tests

@@ -18,15 +18,15 @@ pub const POLL_SECONDS: u32 = 1;
 /// Flags that override the checks which block a drain.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Flags {
-    /// `--ignore-daemonsets`
+    /// Whether the `--ignore-daemonsets` flag is set.
     pub ignore_daemonsets: bool,
-    /// `--delete-emptydir-data`
+    /// Whether the `--delete-emptydir-data` flag is set.
     pub delete_emptydir_data: bool,
-    /// `--force`
+    /// Whether the `--force` flag is set.
     pub force: bool,
 }
 
-/// The result of reading the DaemonSet that [`daemon_set_of`] names.
+/// The result of fetching the DaemonSet whose name [`daemon_set_of`] returned.
 #[derive(Clone, Debug)]
 pub enum DaemonSetLookup {
     Found,

@@ -27,11 +27,11 @@ const PRESERVED_ANNOTATIONS: [&str; 6] = [
 /// A workload update that does not depend on other objects.
 #[derive(Clone, Debug)]
 pub enum RolloutChange {
-    /// `rollout restart` at this time, in RFC 3339 and whole seconds.
+    /// A `rollout restart`, with the restart time as an RFC 3339 timestamp in whole seconds.
     Restart(String),
-    /// `rollout pause`
+    /// Pauses the rollout, as `rollout pause` does.
     Pause,
-    /// `rollout resume`
+    /// Resumes a paused rollout, as `rollout resume` does.
     Resume,
 }
 

@@ -12,7 +12,8 @@ use super::set::Set;
 /// The maximum number of Update entries per object. Older ones are merged.
 const MAX_UPDATE_MANAGERS: usize = 10;
 
-/// Limits the names in a parsed entry, because each conflict repeats them. Valid names are shorter.
+/// The maximum length of a name in a parsed `managedFields` entry. The limit is needed because every conflict
+/// message repeats the name. Valid names are shorter.
 const MAX_NAME_LEN: usize = 512;
 
 /// The identity of a `managedFields` entry.

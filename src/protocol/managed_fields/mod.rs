@@ -32,7 +32,8 @@ const MAX_CONFLICT_BYTES: usize = 256 << 10;
 /// The field manager and endpoint of a write.
 #[derive(Clone, Debug, Default)]
 pub struct Manager {
-    /// The parameter `fieldManager`, or the start of the user agent.
+    /// The name of the field manager, taken from the `fieldManager` parameter or from the start of the user
+    /// agent.
     pub name: String,
     /// The API version of the object. A write to the `scale` subresource uses the parent object's version.
     pub api_version: String,
@@ -63,7 +64,8 @@ pub enum ApplyError {
 
 /// Applies a configuration to the live object, or creates one, and records the owners.
 ///
-/// The result still has the parts that the endpoint ignores, such as an applied `status`.
+/// The result still contains fields that the API endpoint ignores, such as a `status` in the applied
+/// configuration.
 ///
 /// # Errors
 /// See [`ApplyError`].
@@ -255,7 +257,7 @@ fn record_update(entries: &mut ManagerEntries, comparison: &Comparison, manager:
         let entry = entries.entry(ManagerKey::from_manager(manager, true)).or_default();
         entry.fields.add(&comparison.changed);
         entry.api_version.clone_from(&manager.api_version);
-        // The real scale endpoint records no time.
+        // The real API server does not record a timestamp for writes to the `scale` subresource.
         entry.time =
             if manager.subresource == "scale" { String::new() } else { manager.time.clone() };
     }

@@ -164,7 +164,8 @@ pub(super) fn merge(shape: SchemaCursor<'_>, live: &Value, applied: &Value) -> V
     }
 }
 
-/// Applied items follow the applied order. Other items keep their relative positions where possible.
+/// Merges two lists. Items from the applied configuration keep their order, and other items keep their
+/// relative positions where possible.
 fn merge_lists(shape: SchemaCursor<'_>, live: &[Value], applied: &[Value]) -> Vec<Value> {
     let keyed = |item| (list_item_path_element(shape, item).unwrap_or_default(), item);
     let (live, applied): (Vec<_>, Vec<_>) =

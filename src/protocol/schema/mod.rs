@@ -109,7 +109,8 @@ pub(crate) fn built_in_type(api_version: &str, kind: &str) -> Option<&'static Bu
     row.map(|row| &row.shape)
 }
 
-/// Whether another error may be reported. Each repeats its path, whose keys may be long.
+/// Whether another error can be reported within the limits. Size is limited because each error includes its
+/// field path, which may contain long keys.
 pub(crate) fn is_below_error_limit(errors: &[String]) -> bool {
     errors.len() < MAX_ERRORS && errors.iter().map(String::len).sum::<usize>() < MAX_ERROR_BYTES
 }

@@ -9,7 +9,7 @@ static OBJECT_META: BuiltinType = BuiltinType::Struct("meta.v1.ObjectMeta");
 
 #[derive(Clone, Copy)]
 pub(crate) enum SchemaCursor<'a> {
-    /// A built-in type, and the field declared with it.
+    /// A built-in type, along with the struct field that has this type, if any.
     BuiltIn(&'static BuiltinType, Option<&'static StructField>),
     /// An OpenAPI schema, and whether it describes a whole resource with `metadata`.
     Custom(&'a Value, bool),
@@ -50,7 +50,7 @@ impl<'a> SchemaCursor<'a> {
         }
     }
 
-    /// A field or an entry of a map; `None` if the schema does not allow it.
+    /// Returns the schema of a field or map entry, or `None` if the schema does not allow the key.
     pub(crate) fn child(self, key: &str) -> Option<SchemaCursor<'a>> {
         self.field(key).or_else(|| match self {
             SchemaCursor::BuiltIn(BuiltinType::Map(value), _) => {
@@ -138,7 +138,7 @@ impl<'a> SchemaCursor<'a> {
         serde_json::from_str(self.marker_value("default")?).ok()
     }
 
-    /// The OpenAPI type; empty where several are allowed.
+    /// Returns the OpenAPI type name, or an empty string if more than one type is allowed.
     pub(crate) fn json_type(self) -> &'a str {
         match self {
             SchemaCursor::Custom(schema, _) => schema["type"].as_str().unwrap_or_default(),

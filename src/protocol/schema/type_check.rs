@@ -12,7 +12,8 @@ pub(super) fn check(shape: &BuiltinType, value: &Value) -> Result<(), String> {
     visit(shape, value, "", &mut Vec::new())
 }
 
-/// `owner` is the innermost struct, and `path` has the fields from the root.
+/// Checks the type of a value. `owner` is the innermost enclosing struct, and `path` lists the fields that
+/// lead from the root to the value.
 fn visit(
     shape: &BuiltinType,
     value: &Value,

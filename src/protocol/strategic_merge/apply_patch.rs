@@ -18,7 +18,7 @@ const MAX_MERGES_PER_ITEM: usize = 16;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum MergeMode {
-    /// Directives and nulls take effect.
+    /// The patch is applied to an object, so patch directives and null values take effect.
     IntoObject,
     /// Two patches are combined, so directives and nulls are kept.
     IntoPatch,

@@ -19,7 +19,8 @@ pub(super) struct Diff {
 }
 
 impl Diff {
-    /// With `retains_keys` the object is a union, so the patch names the fields that remain.
+    /// Compares two maps. If `retains_keys` is set, the object is a union, so the patch lists the fields to
+    /// keep.
     pub(super) fn diff_maps(
         self,
         shape: SchemaCursor<'_>,
@@ -84,7 +85,8 @@ impl Diff {
             ]);
         }
         let key = merge_key(shape, old, new)?;
-        // Items with the same key, such as one port for TCP and UDP, pair up in their order.
+        // Items that share a merge key, such as the same port number for TCP and UDP, are paired in list
+        // order.
         let mut unpaired: BTreeMap<_, VecDeque<_>> = BTreeMap::new();
         for item in old {
             unpaired.entry(identity(item, key)?).or_default().push_back(item);

@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::PATCH;
 use crate::go_formatting;
 
-/// The first position of each identity in a list.
+/// Maps each list item's merge key or scalar value to the index where it first appears.
 pub(super) type Positions = BTreeMap<String, usize>;
 
 /// The identity of a list item: its merge key value, or the item itself for scalars.

@@ -22,7 +22,8 @@ fn without_defaults(value: &mut Value) {
     }
 }
 
-/// The part of an object that the endpoint writes, with the entries by position.
+/// Keeps only the part of an object that the endpoint writes, and keys its `managedFields` entries by index
+/// for comparison.
 fn normalize_for_comparison(schema: &Schema, mut object: Value, subresource: &str) -> Value {
     schema.normalize(&mut object);
     without_defaults(&mut object);

@@ -43,7 +43,7 @@ impl YamlWriter {
         text.chars().for_each(|ch| self.write_char(ch));
     }
 
-    /// Moves to a column, on a new line unless this one is still being indented.
+    /// Indents to `column`, starting a new line unless the current line contains only indentation.
     fn indent(&mut self, column: usize) {
         if !self.is_indentation || self.column > column {
             self.write_char('\n');

@@ -5,7 +5,7 @@ use serde_json::{Map, Value, json};
 
 use crate::served_resources::ServedResource;
 
-/// The fields of an Event in `v1`, and in `events.k8s.io/v1`.
+/// Pairs each Event field name in `v1` with its equivalent in `events.k8s.io/v1`.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/events/v1/conversion.go.
 const EVENT_FIELDS: [(&str, &str); 7] = [

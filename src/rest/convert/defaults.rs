@@ -124,7 +124,7 @@ fn pod_spec_of(object: &Object) -> Option<Value> {
     object.to_json().pointer_mut(pod_spec_pointer(object.kind())?).map(Value::take)
 }
 
-/// A pod spec with all its defaults; none if it is malformed.
+/// Returns the pod spec with all defaults filled in, or `None` if the spec is malformed.
 fn normalize_pod_spec(spec: &Value) -> Option<Value> {
     let mut json = json!({"spec": spec});
     prova_engine::api::json_deserializer::remove_nulls(&mut json);
@@ -166,7 +166,8 @@ fn for_each_default(
     }
 }
 
-/// Follows a path in both values. Items of lists correspond by name, or without one by position.
+/// Follows the same path in `json` and `stored`. List items are matched by name, or by position if they have
+/// no name.
 fn visit_path(json: &mut Value, stored: &Value, path: &str, callback: Visit<'_>) {
     let path = path.trim_start_matches('/');
     let (step, rest) = path.split_once('/').unwrap_or((path, ""));

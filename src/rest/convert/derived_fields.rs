@@ -1,6 +1,7 @@
 //! Fills in the fields that clients expect and the simulation does not store, and strips them again.
 //!
-//! Each rule serves both directions, because its value is derived only from stored fields.
+//! The same rule is used to add a field and to remove it, because the field's value is derived only from
+//! stored fields.
 
 use prova_engine::api::Kind;
 use serde_json::{Value, json};
@@ -46,7 +47,7 @@ pub(super) fn apply(kind: Kind, direction: ConversionDirection, json: &mut Value
         "Ingress" => load_balancer_status,
         "Event" => convert_event,
         "CustomResourceDefinition" => convert_crd,
-        // kubectl dereferences the name of a port.
+        // kubectl dereferences the port's name pointer, so the name must always be present.
         "EndpointSlice" => {
             |direction, json| direction.apply_to_items(json, "/ports", "name", &"".into())
         }
@@ -75,7 +76,7 @@ fn omit_zeros(direction: ConversionDirection, json: &mut Value) {
     ConversionDirection::Strip.apply_field(json, pointer, name, 0.into());
 }
 
-/// The text at a pointer, unless it is empty.
+/// Returns the string at a JSON pointer, or `None` if it is missing or empty.
 fn non_empty_string_at(json: &Value, pointer: &str) -> Option<String> {
     json.pointer(pointer)?.as_str().filter(|text| !text.is_empty()).map(str::to_owned)
 }

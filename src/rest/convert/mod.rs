@@ -91,7 +91,7 @@ pub(crate) fn from_served(resource: &ServedResource, mut json: Value) -> Result<
     if !json.is_object() {
         return Err(format!("a {} must be a JSON object", resource.kind_name));
     }
-    // In a custom resource and in its schema, a null can be a value.
+    // Null can be a meaningful value in a custom resource or its schema.
     if !matches!(resource.kind, Kind::Custom(_) | Kind::CustomResourceDefinition) {
         json_deserializer::remove_nulls(&mut json);
     } else if let Some(metadata) = json.get_mut("metadata") {
@@ -149,8 +149,8 @@ pub(crate) fn shift_times(schema: &Schema, json: &mut Value, seconds: i64) {
     });
 }
 
-/// The `autoscaling/v1` Scale of a served object; none if it has no such subresource, or if a custom
-/// resource lacks the field of its replicas.
+/// Builds the `autoscaling/v1` Scale for an object. Returns `None` if the resource has no `scale`
+/// subresource, or if a custom resource is missing its replicas field.
 ///
 /// Source: kubernetes/apiextensions-apiserver:pkg/registry/customresource/etcd.go
 /// `scaleFromCustomResource`.

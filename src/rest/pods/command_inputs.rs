@@ -101,13 +101,14 @@ impl<'a> ContainerInputs<'a> {
     }
 }
 
-/// Whether a variable is left out when its key is missing. The kubelet has resolved all others.
+/// Whether an environment variable is omitted if its ConfigMap or Secret key is missing. The kubelet has
+/// already resolved all required variables.
 fn is_optional(from: &EnvVarSource) -> bool {
     let key = from.config_map_key_ref.as_ref().or(from.secret_key_ref.as_ref());
     key.is_some_and(|selector| selector.optional == Some(true))
 }
 
-/// The value of a `resourceFieldRef`; none for a limit that defaults to the node's capacity.
+/// Resolves a `resourceFieldRef`. Returns `None` for a limit that defaults to the node's capacity.
 ///
 /// Source: kubernetes/kubernetes:pkg/api/v1/resource/helpers.go `ExtractContainerResourceValue`.
 pub(super) fn resource_field_value(
@@ -129,7 +130,8 @@ pub(super) fn resource_field_value(
     Some(milli.unsigned_abs().div_ceil(divisor.unwrap_or(1000).unsigned_abs()).to_string())
 }
 
-/// The Services whose variables were injected into a container, with the pod's namespace last.
+/// Returns the Services whose environment variables were injected into a container. Services in the pod's own
+/// namespace come last.
 ///
 /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go `getServiceEnvVarMap`.
 fn linked_services(env: RestContext<'_>, pod: &Pod, started: SimTime) -> Vec<Arc<Service>> {

@@ -52,7 +52,7 @@ pub(super) enum Unreachable {
     TimedOut,
 }
 
-/// The runtime of a pod's node, if the API server reaches its kubelet.
+/// Returns the container runtime on a pod's node, if the API server can reach that node's kubelet.
 pub(super) fn connect_to_kubelet<'a>(
     env: RestContext<'a>,
     pod: &Pod,
@@ -86,7 +86,7 @@ impl Unreachable {
     }
 }
 
-/// The address and the port of the kubelet of a pod's node.
+/// Returns the address and port of the kubelet on the pod's node.
 ///
 /// Errors: 404 when the Node is deleted.
 pub(super) fn kubelet_endpoint(env: RestContext<'_>, pod: &Pod) -> Result<String, Response> {
@@ -103,7 +103,7 @@ pub(super) fn backend_error(message: &str) -> Response {
     status_responses::failure(500, "", message, Value::Null)
 }
 
-/// The runs of one container, newest first.
+/// Returns the current and previous instances of a container, newest first.
 pub(super) fn container_runs<'a>(
     runtime: &'a Runtime,
     pod: &Pod,

@@ -1,7 +1,7 @@
 //! Name resolution in a container, `/etc/resolv.conf` and `nslookup`.
 //!
-//! Simplified: a query is answered while any DNS pod can answer it, as after a retry, and nothing
-//! is cached.
+//! Simplified: a DNS query succeeds as long as any DNS pod can respond, as if the client had retried.
+//! Responses are not cached.
 
 use prova_engine::api::service::dns_service;
 use prova_engine::api::{Kind, ObjectKey, Service};
@@ -23,7 +23,7 @@ const MAX_CNAME_CHAIN: usize = 8;
 pub(super) enum Resolution {
     /// CNAME records, followed by A records unless the last alias points outside the cluster.
     Records(Vec<DnsRecord>),
-    /// NXDOMAIN.
+    /// The domain name does not exist (NXDOMAIN).
     NoName,
     /// No DNS pod answers.
     NoServer,

@@ -1,4 +1,5 @@
-//! The subresource `exec`: one command that reads the simulation and takes no virtual time.
+//! Implements the `exec` subresource. It runs a single command, which only reads the simulation state and
+//! takes no virtual time.
 
 use std::cell::{Cell, OnceCell};
 
@@ -84,7 +85,7 @@ fn not_simulated_response(part: &str) -> Response {
 }
 
 impl ExecContext<'_> {
-    /// Errors: the part of the command that is not simulated.
+    /// Errors: returns the unsupported part of the command if the command cannot be fully simulated.
     fn run(&self, name: &str, arguments: &[&str]) -> Result<ExecOutput, String> {
         let files = || self.files.get_or_init(|| FileSystem::for_container(self));
         match name {
@@ -104,7 +105,8 @@ impl ExecContext<'_> {
         match arguments {
             [] | ["-u"] => Ok(ExecOutput::success(format!("{}\n", format_date(now)))),
             ["+%s"] | ["-u", "+%s"] => Ok(ExecOutput::success(format!("{now}\n"))),
-            // An operand that is not a format is the time to set, in digits.
+            // `date` treats an argument that is not a format string as the time to set, which must be
+            // numeric.
             [word] if word.bytes().all(|byte| byte.is_ascii_alphabetic()) => {
                 Ok(ExecOutput::failure(1, format!("date: invalid date '{word}'\n")))
             }

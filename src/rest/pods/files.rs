@@ -85,7 +85,8 @@ impl FileSystem {
         }
     }
 
-    /// Whether all files at and below a path are known; none outside the mounts.
+    /// Whether all files at or below `path` are known. Returns `None` if the path is not inside a mounted
+    /// volume.
     fn is_complete(&self, path: &str) -> Option<bool> {
         let enclosing = self.mounts.iter().filter(|(dir, _)| relative_to(path, dir).is_some());
         enclosing.max_by_key(|(dir, _)| dir.len()).map(|(_, is_complete)| *is_complete)

@@ -128,7 +128,7 @@ fn parse_options(
     Ok((LogFormat { since, timestamps: query.flag("timestamps") == Some(true), bytes_left }, tail))
 }
 
-/// The restart count of the requested run, and the container ID.
+/// Returns the restart count and container ID of the container instance whose log was requested.
 ///
 /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go `validateContainerLogStatus`.
 fn select_attempt<'p>(
@@ -146,7 +146,8 @@ fn select_attempt<'p>(
         all.find(|status| status.name == name).ok_or_else(|| refuse("", "is not available"))?;
     let (restarts, id) = (i64::from(status.restart_count), status.container_id.as_str());
     let has_started = status.state.running.is_some() || status.state.terminated.is_some();
-    // While a container waits to restart, its last run is both the current and the previous one.
+    // While a container is waiting to restart, its last instance provides both the current log and the
+    // previous log.
     let last = has_log(&status.last_state).then_some((restarts - i64::from(has_started), id));
     if previous {
         return last.ok_or_else(|| refuse("previous terminated ", "not found"));

@@ -19,7 +19,7 @@ pub(super) type TimedLogLine = (SimTime, String);
 #[derive(Default)]
 pub(super) struct ContainerLog {
     pub(super) lines: Vec<TimedLogLine>,
-    /// The last lines of a container that has ended; empty while it runs.
+    /// The final log lines of a terminated container. Empty while the container is running.
     pub(super) closing: Vec<TimedLogLine>,
     /// The earliest time of further output.
     pub(super) next: Option<SimTime>,

@@ -32,7 +32,7 @@ use crate::{RequestOutcome, RestContext, status_responses};
 
 pub(crate) use log::LogFollower;
 
-/// Answers an authorized request for `pods/log` or `pods/exec`.
+/// Handles an authorized request for `pods/log` or `pods/exec`.
 pub(crate) fn handle(
     env: RestContext<'_>,
     route: &ResourceRoute,

@@ -14,7 +14,8 @@ use crate::etcd_reads::{self, EtcdReader};
 /// Source: kubernetes/kubernetes:plugin/pkg/admission/serviceaccount/admission.go.
 pub(super) const SERVICE_ACCOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 
-/// The files that admission mounts at [`SERVICE_ACCOUNT`], unless automounting is disabled.
+/// Returns the files that the admission controller mounts at [`SERVICE_ACCOUNT`], unless automounting is
+/// disabled.
 pub(super) fn service_account_files(context: &ExecContext<'_>) -> Option<FileContents> {
     const FIELD: &str = "automountServiceAccountToken";
     let (spec, namespace) = (&context.pod.spec, context.pod.metadata.namespace.as_str());
@@ -99,7 +100,8 @@ fn mounted_object(
     let mut pair = store.key_value_at(kind, &key, revision)?;
     if !mount.sub_path.is_empty() && pair.version > 1 {
         // A `subPath` mount keeps the file that was there when its container started.
-        // Simplified: for a first run, that is taken to be when the pod was created.
+        // Simplified: if the container has never restarted, the pod's creation time is used as the
+        // container's start time.
         let created =
             store.key_value_at(Kind::Pod, &pod.metadata.key(), store.revision)?.create_revision;
         let is_known = context.inputs.run.attempt == 0 || pair.mod_revision < created;

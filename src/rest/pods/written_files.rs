@@ -13,7 +13,7 @@ use super::command_inputs::ContainerInputs;
 use super::exec::ExecContext;
 use super::files::{FileContents, mount_of, normalize, path_in_container, relative_to};
 
-/// Beyond this many files or changed paths, all files become unknown.
+/// The maximum number of files or changed paths to track. Above this limit, all files are treated as unknown.
 const MAX_PATHS: usize = 256;
 /// The maximum number of container runs whose transcripts are read.
 const MAX_RUNS: usize = 16;
@@ -67,7 +67,8 @@ fn mounts<'r>(run: &ContainerRun<'r>) -> &'r [VolumeMount] {
     run.index.of(&pod.spec).map(|mount| mount.volume_mounts.as_slice()).unwrap_or_default()
 }
 
-/// Translates a file effect of `writer` to the paths that `reader` sees.
+/// Converts the paths of a file change made by the `writer` container to the paths seen by the `reader`
+/// container.
 fn translate_effect(
     reader: &ContainerRun<'_>,
     writer: &ContainerRun<'_>,

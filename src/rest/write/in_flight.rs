@@ -35,12 +35,12 @@ pub struct InFlight {
     prepared: PreparedWrite,
     /// The pending calls. Only the first has been sent.
     calls: VecDeque<WriteCall>,
-    /// The intervention event that caused this write.
+    /// The ID of the external event that caused this write.
     cause: EventId,
     /// The server and request ID of the first call, or `None` if no server is running.
     sent: Option<(Slot, u64)>,
     deadline: SimTime,
-    /// The deleted members of a collection.
+    /// The objects deleted so far by a request to delete a collection.
     deleted: Vec<Object>,
 }
 
@@ -100,7 +100,7 @@ impl InFlight {
         let servers = sim.world().api_servers_by_health().into_iter().map(|(slot, _)| slot);
         let alive: Vec<Slot> = servers.filter(|slot| is_alive(sim, *slot)).collect();
         let reachable = alive.iter().copied().find(|slot| !sim.links().severs(client, *slot));
-        // The intervention's number is unique in the run.
+        // Use the external event's ID as the request ID, because it is unique within the run.
         let id = sim.intervene(Slot::OUTSIDE, 31).0;
         self.deadline = sim.now() + TIMEOUT;
         self.sent = reachable.or(alive.first().copied()).map(|server| (server, id));
@@ -120,8 +120,8 @@ impl InFlight {
         sim.inject_because(self.cause, server, ApiServerIn::External(Arc::new(write)));
     }
 
-    /// Returns the result when it is ready. Call this after every event, so that a replay sends a
-    /// collection's next call at the same time.
+    /// Returns the result once the write completes. Call this after every event, so that each API call of a
+    /// collection request is sent at the same time in a replay as in the original run.
     pub fn poll(&mut self, sim: &mut Sim<Cluster>) -> Option<CompletedWrite> {
         if self.calls.is_empty() {
             let deleted = std::mem::take(&mut self.deleted);

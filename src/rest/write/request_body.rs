@@ -184,7 +184,7 @@ pub(super) fn decode_error_message(route: &ResourceRoute, reason: &str) -> Strin
 
 /// Converts JSON to the stored object type.
 ///
-/// Errors: a value that the kind's type cannot hold.
+/// Errors: fails if the JSON contains a value that the stored type cannot represent.
 pub(super) fn to_object(route: &ResourceRoute, mut json: Value) -> Result<Object, Status> {
     if !matches!(route.resource.kind, Kind::Custom(_) | Kind::CustomResourceDefinition) {
         remove_nulls(&mut json);

@@ -79,7 +79,8 @@ impl RestWriteOutcome {
             ApiOk::Token(claims) => return RestWriteOutcome::Token(claims),
             ApiOk::List { .. } | ApiOk::Done => return RestWriteOutcome::Accepted,
         };
-        // A dry run ends before the transaction that would find the stored object.
+        // A dry run skips the etcd transaction that would find an existing object, so look the object up
+        // here.
         let stored = is_dry_run.then(|| cluster.find(object.kind(), &object.key())).flatten();
         if let Some(stored) = &stored {
             object.meta_mut().resource_version = stored.meta().resource_version;
@@ -137,7 +138,8 @@ impl CompletedWrite {
         }
     }
 
-    /// The response, with `time_offset` added to its timestamps; none when the connection was refused.
+    /// Returns the HTTP response with `time_offset` added to its timestamps, or `None` if the connection was
+    /// refused.
     pub fn response(&self, time_offset: i64) -> Option<Response> {
         match &self.0 {
             WriteCompletion::ConnectionRefused => None,
@@ -159,7 +161,7 @@ impl CompletedWrite {
 
 /// The warnings about fields that have no effect in a headless Service.
 ///
-/// Simplified: they are sent in every version.
+/// Simplified: these warnings are returned regardless of the Kubernetes version.
 /// Source: kubernetes/kubernetes:pkg/api/service/warnings.go `GetWarningsForService`.
 fn ignored_field_warnings(object: &Object) -> Vec<String> {
     if !matches!(object, Object::Service(service) if service.spec.is_headless()) {

@@ -218,8 +218,8 @@ impl UpdatedObject for Update {
 }
 
 impl Update {
-    /// Whether an update records its manager. A `Scale` inherits only the entries that own the
-    /// replicas, and an object without entries is not tracked until its first apply.
+    /// Whether an update records its field manager. A `Scale` inherits only the `managedFields` entries that
+    /// own the replica count, and an object without entries is not tracked until it is first applied.
     ///
     /// Source: kubernetes/apimachinery:pkg/util/managedfields/{scalehandler,internal/skipnonapplied}.go.
     fn is_tracked(&self, live: &Value) -> bool {
@@ -356,7 +356,7 @@ impl Update {
 /// The nesting limit for a patched object. serde_json also limits nesting when parsing.
 const MAX_DEPTH: usize = 100;
 
-/// Applies a JSON patch; none when an operation fails, or when the object would grow without bound.
+/// Applies a JSON patch. Returns `None` if an operation fails or the object would grow too large.
 fn apply_json_patch(object: &mut Value, operations: &[json_patch::PatchOperation]) -> Option<()> {
     use json_patch::PatchOperation as Operation;
     let mut copied = 0;

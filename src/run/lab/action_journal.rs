@@ -10,7 +10,7 @@ use crate::kernel::{Chunks, SimTime};
 use crate::scenario::insert_source_entry::with_entries;
 use crate::scenario::steps::Action;
 
-/// An action that the user performs at the cursor.
+/// An action that the user performs at the current position in the timeline.
 #[derive(Clone, Debug, PartialEq)]
 pub struct UserAction {
     /// The action in scenario syntax: `crash(node("n2"))`.
@@ -33,7 +33,8 @@ type TimedAction = (SimTime, Arc<UserAction>);
 
 /// All user actions of a run, in the order they were added.
 ///
-/// This can differ from time order, because the user can rewind and then act.
+/// Insertion order can differ from chronological order, because the user can rewind the run before performing
+/// an action.
 #[derive(Clone, Debug, Default)]
 pub struct UserActions {
     list: Chunks<TimedAction, 64>,

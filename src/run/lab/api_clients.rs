@@ -1,4 +1,4 @@
-//! The API clients of a timeline: their requests, watches and journaled writes, without a socket.
+//! Manages the requests, watches and journaled writes of a timeline's API clients, without using sockets.
 
 use prova_protocol::message::{Request, Response};
 use prova_rest::{RequestOutcome, ResponseStream};
@@ -10,8 +10,8 @@ use crate::scenario::steps::request::SendRequest;
 use super::action_journal::UserAction;
 use super::timeline::Timeline;
 
-/// During playback, the clock skips ahead by at most this much to answer a write immediately. Slower writes
-/// complete in playback time.
+/// The maximum time that the clock skips ahead during playback to complete a write immediately. Slower writes
+/// complete as playback continues.
 const MAX_WRITE_ADVANCE: Span = Span::millis(100);
 
 /// Data that is ready to be sent to an API client.
@@ -38,7 +38,7 @@ pub struct Clients {
     /// In-flight writes, each with the index of its user action.
     writes: OrderedMap<u64, usize>,
     streams: OrderedMap<u64, ResponseStream>,
-    /// The cursor's step after the last poll.
+    /// The step number that the timeline had reached after the last poll.
     step: u64,
     is_rewound: bool,
     branches: Vec<Timeline>,
@@ -73,7 +73,8 @@ impl Clients {
         std::mem::take(&mut self.branches)
     }
 
-    /// Processes pending requests. A write advances the clock; while paused, until the write completes.
+    /// Processes pending requests. A write advances the clock. If playback is paused, the clock advances
+    /// until the write completes.
     pub fn poll(&mut self, timeline: &mut Timeline, is_paused: bool) -> Vec<(u64, ClientOutput)> {
         let mut outputs = Vec::new();
         if std::mem::take(&mut self.is_rewound) || timeline.cursor().step < self.step {

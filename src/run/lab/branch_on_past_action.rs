@@ -1,4 +1,5 @@
-//! Starts a new branch when the user acts after a rewind, as a client write does.
+//! Starts a new timeline branch when the user performs an action after rewinding. A write from an API client
+//! has the same effect.
 
 use super::action_journal::UserAction;
 use super::timeline::Timeline;

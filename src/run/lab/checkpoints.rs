@@ -1,4 +1,4 @@
-//! Checkpoints of a run, thinned out as it grows.
+//! Stores the checkpoints of a run, keeping them further apart as the run gets longer.
 
 use std::sync::Arc;
 
@@ -63,7 +63,7 @@ impl Checkpoints {
         }
     }
 
-    /// The last checkpoint for which `predicate` is true; the first when there is none.
+    /// Returns the last checkpoint that satisfies `predicate`, or the initial checkpoint if none does.
     pub(super) fn last_matching(&self, predicate: impl Fn(&Run) -> bool) -> &Run {
         let index = self.later.partition_point(|run| predicate(run));
         index.checked_sub(1).map_or(&self.first, |index| &self.later[index])

@@ -61,7 +61,7 @@ pub fn build_cluster_spec(plan: &Plan) -> ClusterSpec {
             .collect(),
         by_hand: plan.by_hand.clone(),
         metrics_server: cluster.addons.contains(&Addon::MetricsServer),
-        // A user-defined class of that name replaces the built-in one.
+        // A user-defined StorageClass replaces the built-in default class if it has the same name.
         default_storage_class: !plan.objects.iter().any(|object| {
             object.kind() == Kind::StorageClass && object.meta().name == DEFAULT_STORAGE_CLASS
         }),

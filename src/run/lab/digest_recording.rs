@@ -1,4 +1,4 @@
-//! The recording of a run, and the first divergence between two runs.
+//! Records the digests of a run and finds the first point at which two runs diverge.
 //!
 //! The scenario and seed are enough to replay a run, so no events are stored. A recording holds periodic
 //! digests, which locate a divergence.

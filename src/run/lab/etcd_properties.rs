@@ -52,7 +52,8 @@ impl Run {
     }
 }
 
-/// Whether the checks must run from the start. A load that the user starts later also enables them.
+/// Whether the etcd checks must be enabled from the start of the run. They are also enabled if the user
+/// starts a load generator later.
 pub(super) fn plan_needs_checks(plan: &Plan) -> bool {
     let is_about_etcd =
         |(leaf, _): (&Predicate, bool)| matches!(leaf, Predicate::Holds(_) | Predicate::Etcd(_));
@@ -88,7 +89,8 @@ fn is_scenario_induced(run: &Run) -> bool {
     has_bug(run.plan()) || planned.chain(typed).any(exceeds_fault_model)
 }
 
-/// The predicates of a plan other than `all`, `any` and `not`, each with whether it is expected to hold.
+/// Returns the plan's leaf predicates (those other than `all`, `any` and `not`), each paired with whether it
+/// is expected to be true.
 fn leaf_predicates(plan: &Plan) -> Vec<(&Predicate, bool)> {
     let marks = plan.bookmarks.iter().filter_map(|mark| mark.first.as_ref());
     let mut leaves = Vec::new();
@@ -137,8 +139,8 @@ pub(super) fn unexplained_violations(run: &Run) -> impl Iterator<Item = Invarian
     })
 }
 
-/// The remaining violations. They do not fail the run if they are excused or if the scenario expects a
-/// violation.
+/// Returns the property violations that are not attributed to a bug in Prova. They do not fail the run if a
+/// fault or setting permits them, or if the scenario expects a violation.
 pub(super) fn verdict_causes(run: &Run) -> Vec<(VerdictStatus, VerdictCause)> {
     if run.broken_properties().is_empty() {
         return Vec::new();

@@ -70,7 +70,7 @@ pub enum UnhealthyReason {
     NoNode,
     /// The scale target does not exist.
     NoTarget(MissingReference),
-    /// The autoscaler is inactive, with this status message.
+    /// The autoscaler is inactive. Holds its status message.
     NotScaling(Str),
     /// The autoscaler cannot scale, regardless of metrics.
     NeverScaling(Str),
@@ -78,12 +78,13 @@ pub enum UnhealthyReason {
     NoBackend {
         /// The missing Service.
         service: ObjectKey,
-        /// The namespace has no user Services or pods, so they may be deployed separately.
+        /// Whether the namespace has no user-defined Services or pods, which suggests that they are deployed
+        /// separately.
         alone: bool,
     },
     /// The backend Service does not have this port.
     NoPort(ObjectKey, Str),
-    /// The controller rejects the route or returns errors, with this status message.
+    /// The controller rejects the route or returns errors for it. Holds the status message.
     NotServed(Str),
     /// An unused claim is not bound to a volume.
     Unbound {
@@ -103,8 +104,8 @@ pub struct MissingReference {
     pub kind: Kind,
     /// The referenced name.
     pub name: Str,
-    /// No object of this kind exists, so it may be deployed separately. Otherwise the name is probably
-    /// misspelled.
+    /// Whether no object of this kind exists, which suggests that the target is deployed separately.
+    /// Otherwise, the name is probably misspelled.
     pub alone: bool,
 }
 
@@ -158,7 +159,8 @@ pub fn unhealthy_objects(run: &Run) -> OrderedMap<(Kind, ObjectKey), UnhealthyRe
     unhealthy_and_exempt(run).0
 }
 
-/// The unhealthy objects, and those exempt because they were already unhealthy in the dump.
+/// Returns the unhealthy objects, and separately those that are exempt because they were already unhealthy in
+/// the initial cluster dump.
 pub(super) fn unhealthy_and_exempt(
     run: &Run,
 ) -> (OrderedMap<ObjectId, UnhealthyReason>, Vec<ObjectId>) {
@@ -262,7 +264,7 @@ fn restarted_recently(container: &ContainerStatus, now: SimTime) -> bool {
     now.since(runs.started_at.0) <= with_margin(before)
 }
 
-/// Whether the replacement of a terminated pod has not yet outlived it.
+/// Whether the replacement for a terminated pod has not yet run for longer than the terminated pod did.
 fn is_replaced_early(pod: &Pod, now: SimTime) -> bool {
     let ends = pod
         .status

@@ -54,7 +54,8 @@ impl Timeline {
             start.sync_actions(&earlier);
             (self.cursor, self.frontier) = (start, None);
         } else {
-            // A restarted fork already has its actions in its first checkpoint.
+            // A fork that was replayed from the start already includes its user actions in its first
+            // checkpoint.
             *self = self.restart_with(start.plan().clone(), &earlier, start.sim().seed()).ok()?;
         }
         while !self.go_on(SeekTarget::Back(cursor), u64::MAX) {}
@@ -73,7 +74,8 @@ impl Timeline {
         Ok(forked)
     }
 
-    /// Like `fork`, but leaves a restarted fork at time zero, for front ends that catch up incrementally.
+    /// Like `fork`, but if the fork must be replayed from the start, leaves it at time zero so that the front
+    /// end can advance it incrementally.
     ///
     /// Errors: the changed cluster cannot be built.
     pub fn fork_off(&self, change: ForkChange) -> Result<Timeline, BuildError> {

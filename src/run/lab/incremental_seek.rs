@@ -31,7 +31,7 @@ pub enum SeekTarget {
 pub enum SearchStatus {
     /// The search is still in progress.
     NotYet,
-    /// Found; the cursor is at this moment.
+    /// The search found a match and moved the timeline cursor to this position.
     At(TimelinePosition),
     /// Not found; the cursor is back at its original position.
     Nothing,
@@ -184,7 +184,8 @@ impl Timeline {
         false
     }
 
-    /// Steps while `before` holds. Returns `true` at the target or the end of the plan.
+    /// Advances the run while `before` returns true. Returns `true` when it reaches the target or the end of
+    /// the plan.
     fn step_while(&mut self, before: impl Fn(&Run) -> bool, steps: u64) -> bool {
         for _ in 0..steps {
             if !before(&self.cursor) || !self.forward() {
@@ -196,7 +197,7 @@ impl Timeline {
 
     /// Moves the cursor to the latest known state that precedes the target.
     ///
-    /// If the frontier is `before` the target, it is moved into the cursor without a copy.
+    /// If the furthest simulated state satisfies `before`, it becomes the current state without being copied.
     fn restore_nearest_state(
         &mut self,
         is_usable: impl Fn(&Run) -> bool,

@@ -23,7 +23,7 @@ use predicate_dependencies::StateTopic;
 /// The result of one expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ExpectationOutcome {
-    /// The expectation held, with the time it was met, if any.
+    /// The expectation was met. Holds the time at which it was met, if applicable.
     Held(Option<SimTime>),
     /// The expectation was violated.
     Broken(ExpectationFailure),
@@ -47,7 +47,8 @@ pub struct ExpectationFailure {
     pub about: Option<(Kind, ObjectKey)>,
 }
 
-/// Identifies a leaf by its expectation, predicate and leaf indices.
+/// Identifies a leaf predicate by three indices: the expectation, the predicate within that expectation, and
+/// the leaf within that predicate.
 type LeafId = (usize, usize, usize);
 
 /// Lookup tables derived from the expectations, shared by all checkpoints.
@@ -91,7 +92,7 @@ impl DependencyIndex {
         index
     }
 
-    /// The leaves affected by a journal entry, without duplicates.
+    /// Returns the leaf predicates that a recorded change affects, without duplicates.
     fn affected_leaves(&self, entry: &JournalEntry, observation: &Observation) -> Vec<LeafId> {
         let mut found = Vec::new();
         let mut add =
@@ -177,7 +178,7 @@ impl ExpectationEvaluator {
         }
     }
 
-    /// Processes the window boundaries due before the events at `next`.
+    /// Opens and closes the expectation time windows that start or end before the events at time `next`.
     #[inline]
     pub(super) fn advance(&mut self, next: SimTime, observation: &Observation) {
         while self.next_edge <= next {
@@ -197,7 +198,7 @@ impl ExpectationEvaluator {
         judge.cases.iter().map(|case| case.outcome(end, observation)).collect()
     }
 
-    /// Whether the expectation at index `number` has definitely held.
+    /// Whether the expectation at index `number` has been met and its outcome is final.
     pub(super) fn has_held(&self, number: usize) -> bool {
         self.cases.get(number).is_some_and(ExpectationState::has_held)
     }

@@ -48,7 +48,7 @@ impl Journal {
 }
 
 impl Timeline {
-    /// The former name and form of [`Timeline::actions`].
+    /// A compatibility wrapper for [`Timeline::actions`] that keeps its former name and return type.
     #[doc(hidden)]
     pub fn journal(&self) -> Journal {
         let all = self.actions().iter();

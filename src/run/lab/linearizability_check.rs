@@ -159,14 +159,14 @@ mod tests {
     }
 
     #[test]
-    fn prefix_read_counts_as_a_key_read() {
+    fn stale_prefix_read_is_not_linearizable() {
         let (first, second) = (("put k 1", 1, 2, "OK"), ("put k 2", 3, 4, "OK"));
         assert!(is_linearizable(&[first, second, ("get k --prefix", 5, 6, "k  2; kk  1")]));
         assert!(!is_linearizable(&[first, second, ("get k --prefix", 5, 6, "k  1; kk  2")]));
     }
 
     #[test]
-    fn failed_write_may_apply_late_or_never_but_is_not_undone() {
+    fn failed_write_is_linearizable_unless_reverted_after_being_read() {
         let (first, lost) = (("put k 1", 1, 2, "OK"), ("put k 2", 3, 4, "!"));
         assert!(is_linearizable(&[first, lost, ("get k", 5, 6, "k  1")]));
         assert!(is_linearizable(&[first, lost, ("get k", 5, 6, "k  1"), ("get k", 7, 8, "k  2")]));
@@ -189,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn quoted_values_parse_and_leased_key_expires_once() {
+    fn checker_handles_quoted_values_and_lease_expiry() {
         assert!(is_linearizable(&[("put k 'a; b'", 1, 2, "OK"), ("get k", 3, 4, "k  a; b")]));
         let (leased, missing) = (("put k 1 --lease=$lease", 1, 2, "OK"), ("get k", 3, 4, "0 keys"));
         assert!(is_linearizable(&[leased, missing]));

@@ -31,7 +31,7 @@ pub struct RunsBySeed {
     actions: UserActions,
     predicate: Predicate,
     waiting: VecDeque<u64>,
-    /// At most one run per thread.
+    /// The runs in progress. There is at most one per thread.
     running: Vec<SeedRun>,
     lines: Vec<SeedLine>,
 }

@@ -114,7 +114,7 @@ pub(super) fn event_result(found: bool) -> Evaluation {
     (found, if found { "seen".into() } else { "not seen".into() })
 }
 
-/// Evaluates `check` on every matching object. The first failure decides.
+/// Evaluates `check` on every matching object. If any object fails the check, the first failure is returned.
 fn check_all_matches(
     target: &ObjectRef,
     model: &CommittedState,
@@ -355,7 +355,7 @@ fn cached_pod_count(
     matching_objects(target, model).map(|owner| model.count_pods_of(owner, fits)).sum()
 }
 
-/// The pods that a reference names directly, or that belong to the objects it names.
+/// Returns the pods that match a reference, or the pods that belong to the matching objects.
 fn pods_of<'a>(target: &ObjectRef, model: &'a CommittedState) -> Vec<&'a Pod> {
     if target.kind == Kind::Namespace {
         let in_namespace =

@@ -96,9 +96,9 @@ pub struct RunReport {
     pub outcomes: Vec<ExpectationOutcome>,
     /// Violated invariants, which indicate bugs in Prova.
     pub violations: Vec<InvariantViolation>,
-    /// The time of each reached bookmark, by index.
+    /// The time at which each bookmark was reached, keyed by bookmark index.
     pub bookmarks: OrderedMap<usize, SimTime>,
-    /// Passed, failed or inconclusive, with the reasons and assumptions.
+    /// The overall result (passed, failed or inconclusive), with its reasons and assumptions.
     pub verdict: Arc<Verdict>,
 }
 
@@ -318,15 +318,16 @@ impl Run {
         self.steps
     }
 
-    /// The time of each reached bookmark, by index.
+    /// Returns the time at which each bookmark was reached, keyed by bookmark index.
     pub fn bookmarks(&self) -> &OrderedMap<usize, SimTime> {
         &self.bookmarks
     }
 
     /// Schedules a user action and returns its time.
     ///
-    /// The action runs at the next nanosecond, because steps precede the events of their time and some of the
-    /// current events may have run already. A scenario with this step then replays identically.
+    /// The action is scheduled one nanosecond later, because scenario steps run before events with the same
+    /// timestamp, and some of those events may already have run. This ensures that a scenario containing the
+    /// step replays identically.
     pub(super) fn schedule_action(&mut self, action: UserAction) -> SimTime {
         let at = self.sim.now() + Span::nanos(1);
         self.schedule(at, AgendaEntry::Action(self.actions.len()));
@@ -429,7 +430,7 @@ impl Run {
         self.evaluate_changes();
     }
 
-    /// Processes the window boundaries due before the events at `next`.
+    /// Opens and closes the time windows that start or end before the events at time `next`.
     fn advance_windows(&mut self, next: SimTime) {
         let Some(observation) = &self.observation else { return };
         self.evaluator.advance(next, observation);

@@ -10,7 +10,7 @@ use super::{Run, RunOptions};
 use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::{Overrides, load};
 
-/// Concurrency and rate limit flags, each with a sufficient value.
+/// The concurrency and rate limit flags, each with a value that is high enough for the test workload.
 const LIMITS: [(&str, u32); 14] = [
     ("concurrent-deployment-syncs", 5),
     ("concurrent-replicaset-syncs", 5),
@@ -134,7 +134,7 @@ impl Sources for SaturationLoad {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 10, max_shrink_iters: 40, ..ProptestConfig::default() })]
     #[test]
-    fn saturation_causes_no_livelock(workload in load_strategy()) {
+    fn saturated_workload_finishes_without_livelock_or_violations(workload in load_strategy()) {
         let loaded = load(&["t.ron"], &Overrides::default(), &workload);
         let found: Vec<String> = loaded.diagnostics.iter().map(|diagnostic| format!("{diagnostic:?}")).collect();
         let plan = loaded.value.unwrap_or_else(|| panic!("{}", found.join("\n")));

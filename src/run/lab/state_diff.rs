@@ -26,8 +26,8 @@ pub struct ObjectDifference {
     pub key: ObjectKey,
     /// How the object differs.
     pub difference: ObjectDiffKind,
-    /// The latest fact about the object in the second state. `None` if both states share it, since it then
-    /// explains no difference.
+    /// The latest fact recorded about the object in the second state. `None` if the first state contains the
+    /// same fact, because it then cannot explain the difference.
     pub why: Option<FactId>,
 }
 

@@ -130,7 +130,8 @@ fn from_observation(
     run.seen().and_then(extract).into_iter().collect()
 }
 
-/// The duration of each period without a leader; with election trials, one per trial.
+/// Returns the duration of each period without a leader. If the run has election trials, returns one duration
+/// per trial.
 fn leaderless_times(run: &Run) -> Vec<u64> {
     let Some(observation) = run.seen() else { return Vec::new() };
     let is_crash =

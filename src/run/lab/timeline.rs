@@ -33,7 +33,7 @@ pub struct TimelinePosition {
 /// The kind of a timeline marker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum MarkKind {
-    /// A step of the plan: a fault, a command.
+    /// Marks a step of the plan, such as a fault or a command.
     Step,
     /// A bookmark of the plan.
     Bookmark,

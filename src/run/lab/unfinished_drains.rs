@@ -27,7 +27,7 @@ pub enum DrainStatus {
     Failed(Str),
 }
 
-/// The pending or failed drains. Only the latest drain of each node counts.
+/// Returns the pending or failed drains, considering only the latest drain of each node.
 pub fn unfinished_drains(observation: &Observation) -> Vec<UnfinishedDrain> {
     let mut drains: Vec<UnfinishedDrain> = Vec::new();
     let mut refused: OrderedSet<&ObjectKey> = OrderedSet::new();

@@ -66,11 +66,13 @@ pub enum VerdictCause {
     Drain(UnfinishedDrain),
     /// An object is unhealthy at the end.
     Object(Kind, ObjectKey, UnhealthyReason),
-    /// These objects are unhealthy at the end, but already were in the initial dump.
+    /// Objects that are unhealthy at the end of the run and were already unhealthy in the initial cluster
+    /// dump.
     DownInDump(Vec<(Kind, ObjectKey)>),
     /// Manually started containers are not running, or a client's requests are failing.
     Host(HostFailure),
-    /// A client and the number of its requests in an expectation's window that are still pending.
+    /// A client still has pending requests in an expectation's time window. Holds the client's name and the
+    /// request count.
     RequestsWaiting(Str, usize),
     /// An expectation passed for an object that a `kubectl` or `request` step mentions but that never
     /// existed.

@@ -1,6 +1,7 @@
 //! English names of the clients in the built-in scenarios.
 //!
-//! A client's name seeds its random arrivals, so the run keeps the Turkish one and only the output changes.
+//! A client's name seeds the random arrival times of its requests. The simulation therefore keeps the Turkish
+//! name, and translates it only for output.
 
 use crate::texts::Lang;
 

@@ -55,7 +55,8 @@ fn last_fault_on(machine: &str, at: SimTime, observation: &Observation) -> Optio
 fn object_cause(target: &ObjectRef, at: SimTime, observation: &Observation) -> Option<FactId> {
     let (kind, key) =
         (target.kind, ObjectKey::new(target.namespace.as_str(), target.name.as_str()));
-    // A workload's pods explain why it is not ready. Without pods, the controller's events do.
+    // Look at the workload's pods to find out why it is not ready. If it has no pods, use the controller's
+    // events.
     let pods = observation.model.pods_of(kind, &key);
     if pods.is_empty()
         && let Some(failure) = last_failed_create(kind, &key, at, observation)
@@ -89,7 +90,7 @@ fn last_failed_create(
     before.filter(|(_, fact)| refuses(fact)).map(|(id, _)| id).last()
 }
 
-/// The fault in an object's causal chain, or else the first problem in it.
+/// Returns the fault in an object's causal chain. If the chain has no fault, returns its first problem.
 fn root_cause(
     kind: Kind,
     key: &ObjectKey,

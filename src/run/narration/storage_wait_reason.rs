@@ -1,4 +1,5 @@
-//! Explains why a pod is waiting for storage: the missing link between pod, claim, volume and node.
+//! Explains why a pod is waiting for storage by checking its claims, their volumes and the nodes that can
+//! access them.
 
 use crate::api::pod::NodeSelector;
 use crate::api::{

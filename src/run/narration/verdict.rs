@@ -83,7 +83,8 @@ pub fn status_label(status: VerdictStatus, lang: Lang) -> &'static str {
     .text(lang)
 }
 
-/// One line per reason other than expectations. Repeats are folded unless `in_full`.
+/// Formats one line for each verdict reason that is not an expectation. Repeated lines are collapsed unless
+/// `in_full` is set.
 pub fn reason_lines(
     run: &Run,
     report: &RunReport,
@@ -123,10 +124,10 @@ pub fn reason_lines(
     lines
 }
 
-/// The most informative reason: the first with the verdict's status.
+/// Describes the most informative reason, which is the first one that has the same status as the verdict.
 pub fn main_reason(run: &Run, report: &RunReport, lang: Lang) -> Option<String> {
     let verdict = &report.verdict;
-    // An expectation is inconclusive only because of a later reason.
+    // Skip inconclusive expectations, because a later reason in the list explains why they are inconclusive.
     let is_informative = |reason: &&VerdictReason| {
         reason.status == VerdictStatus::Failed
             || !matches!(reason.cause, VerdictCause::Expectation(_))

@@ -13,10 +13,11 @@ use super::workloads::WorkloadFeature;
 /// The delay between the end of the last fault and the repairs.
 const REPAIR_DELAY: Span = Span::secs(20);
 
-/// A convergence timeout that is enough for most runs.
+/// The short convergence timeout, which is sufficient for most runs.
 const SHORT_TIMEOUT: Span = Span::secs(75);
 
-/// A convergence timeout for all runs. It exceeds the maximum work queue backoff of 1,000 s.
+/// The long convergence timeout, which is sufficient for every run. It exceeds the maximum work queue backoff
+/// of 1,000 s.
 /// Source: kubernetes/client-go:util/workqueue/default_rate_limiters.go.
 const LONG_TIMEOUT: Span = Span::mins(20);
 

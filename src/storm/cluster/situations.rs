@@ -1,4 +1,5 @@
-//! Detects the rare situations of a `cluster` storm from a run's facts.
+//! Detects which rare situations (coverage targets) a `cluster` storm reached, using the facts that the run
+//! recorded.
 
 use crate::api::well_known_constants::{DISRUPTION_TARGET, READY};
 use crate::api::{ConditionStatus, Kind, Node, Pod, PodPhase};

@@ -145,7 +145,8 @@ fn random_workload_action(rng: &mut Stream, workload: &StormWorkload) -> String 
     }
 }
 
-/// Removes the user's finalizer, which is the first, and leaves those of Kubernetes.
+/// Builds a step that removes the user's finalizer, which is first in the list. The Kubernetes finalizers are
+/// kept.
 pub(super) fn remove_finalizer(workload: &StormWorkload) -> String {
     let (path, name) = ("/metadata/finalizers/0", super::workloads::FINALIZER);
     let patch = format!(

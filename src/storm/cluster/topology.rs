@@ -13,8 +13,8 @@ const ZONES: [&str; 3] = ["a", "b", "c"];
 /// Millicores per node for the network plugin, DNS and the canary.
 const SYSTEM_CPU: u64 = 350;
 
-/// Settings with their probability in percent and their values. Most shorten long timeouts, so that they
-/// expire while other faults are active.
+/// The settings that a run may change, each with its probability in percent and its possible values. Most of
+/// them shorten long timeouts so that the timeouts expire while other faults are active.
 const SETTINGS: &[(&[&str], u32, [&str; 2])] = &[
     (&["node-monitor-grace-period"], 80, ["20s", "30s"]),
     (
@@ -71,8 +71,8 @@ impl ClusterTopology {
         (1..=self.workers).map(|number| format!("n{number}")).collect()
     }
 
-    /// Millicores per node: just enough for all pods and rollouts. Losing a node leaves pods pending, but a
-    /// healed cluster must fit them all.
+    /// Returns the CPU per node in millicores, which is just enough for all pods and rollouts. Losing a node
+    /// leaves some pods pending, but all pods must fit once the cluster has recovered.
     fn node_cpu(&self) -> u64 {
         let sum =
             |cpu_of: fn(&StormWorkload) -> u64| self.workloads.iter().map(cpu_of).sum::<u64>();

@@ -25,7 +25,7 @@ pub(super) enum WorkloadFeature {
     MinAvailable,
     MaxUnavailable,
     Finalizer,
-    /// A StatefulSet's claim of a local volume, which ties each pod to its node.
+    /// The StatefulSet uses local volumes, which tie each pod to its node.
     Volume,
     /// Uses `podManagementPolicy: Parallel` for a StatefulSet, or the `Recreate` strategy for a Deployment.
     OtherStrategy,

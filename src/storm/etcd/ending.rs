@@ -17,7 +17,7 @@ const CONVERGENCE: &str = "convergence";
 const ONE_WAY_PROGRESS: &str = "one-way-progress";
 const LEADER_STABILITY: &str = "leader-stability";
 
-/// Lets a step take effect before a check begins.
+/// The delay that lets a step take effect before a check begins.
 const SETTLE_DELAY: Span = Span::millis(100);
 
 /// Builds the recovery phase. Its `until` is the time of the next step.
@@ -77,7 +77,7 @@ pub(super) fn build_recovery_phase(
     ending
 }
 
-/// The time at which a step ends. A load's `timeout` does not count as a duration.
+/// Returns the time at which a step ends. The `timeout` of a client load step is ignored.
 fn step_end(step: &StormStep) -> Span {
     let restored = step.source.split_once("after: \"").and_then(|(_, rest)| rest.split_once('"'));
     let after = restored.and_then(|(after, _)| after.parse::<Span>().ok());
@@ -120,7 +120,8 @@ impl RecoveryBuilder {
         }
     }
 
-    /// Members that lost their data stay down. In an outage, the whole minority stays down.
+    /// Checks that a majority makes progress while the members that lost their data stay down. If the run
+    /// includes an outage, all minority members stay down.
     fn check_majority_progress(&mut self, topology: &EtcdTopology, destroyed: &OrderedSet<u64>) {
         for member in topology.minority_members() {
             if destroyed.contains(&member) {
@@ -132,7 +133,8 @@ impl RecoveryBuilder {
         self.expect_eventually(MAJORITY_PROGRESS, "etcd(serving)");
     }
 
-    /// Which membership changes succeeded is unknown, so existing members may be added again, to no effect.
+    /// Replaces members. It is not known which membership changes succeeded, so this may add an existing
+    /// member again, which has no effect.
     fn replace_members(&mut self, destroyed: &OrderedSet<u64>, touched: &OrderedSet<u64>) {
         for member in destroyed.iter() {
             self.push_etcdctl_step(&format!("member remove etcd-{member}"));
@@ -163,11 +165,13 @@ impl RecoveryBuilder {
             until: None,
             is_liveness: true,
         });
-        // The last member is never removed, so it is not a learner, which would reject the request.
+        // Query the last member. It is never removed, so it cannot be a learner, and a learner would reject
+        // this request.
         self.push_etcdctl_step(&format!("member list --endpoints=etcd-{}", topology.members));
     }
 
-    /// Starts the members that were added, and adds the others, each once the cluster is healthy.
+    /// Restores the original cluster size. Starts the members that were already added, then adds each missing
+    /// member once the cluster is healthy.
     fn restore_cluster_size(&mut self, touched: &OrderedSet<u64>) {
         touched
             .iter()

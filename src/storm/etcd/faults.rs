@@ -217,8 +217,9 @@ fn slow_election(schedule: &mut FaultSchedule<'_>) {
     }
 }
 
-/// The leader's outgoing messages are dropped, while delayed duplicate responses make it assume that it still
-/// leads. It is fully partitioned from the minority, which may provide its successor.
+/// Drops the leader's outgoing messages, while delayed duplicate responses make it appear to still have a
+/// quorum. The leader is fully partitioned from the minority members, one of which may become the next
+/// leader.
 pub(super) fn one_way_isolated_leader(schedule: &mut FaultSchedule<'_>) {
     let (delay, duration) =
         (schedule.random_duration(400, 700), schedule.random_duration(400, 600));
@@ -242,7 +243,7 @@ pub(super) fn one_way_isolated_leader(schedule: &mut FaultSchedule<'_>) {
     }
 }
 
-/// The leader is partitioned and paused, then resumes before it learns of its successor.
+/// Partitions and pauses the leader, then resumes it before it learns that a new leader was elected.
 pub(super) fn paused_leader(schedule: &mut FaultSchedule<'_>) {
     schedule.wait(100, 300);
     let members = format_member_list(&schedule.topology.all_members());
@@ -281,7 +282,7 @@ pub(super) fn alternating_leaders(schedule: &mut FaultSchedule<'_>) {
     }
 }
 
-/// The faults end with an election among members whose logs differ.
+/// Ends the fault sequence by forcing an election among members whose logs differ.
 pub(super) fn end_without_a_leader(schedule: &mut FaultSchedule<'_>) {
     let duration = schedule.random_duration(50, 100);
     schedule.start_before_end(duration);

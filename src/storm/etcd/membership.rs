@@ -126,8 +126,8 @@ fn simultaneous_changes(schedule: &mut FaultSchedule<'_>) {
     }
 }
 
-/// Restores a stale disk. This is outside Raft's fault model, so the checks tolerate its consequences, and
-/// only those.
+/// Restores an outdated copy of a member's disk. This is outside Raft's fault model, so the checks tolerate
+/// the violations that it causes, but no others.
 fn restore_stale_disk(schedule: &mut FaultSchedule<'_>) {
     let (member, after) = (random_minority_member(schedule), schedule.random_duration(20, 500));
     schedule.reserve_time(after);

@@ -1,5 +1,5 @@
-//! The `etcd` storm: etcd alone under a client load, faults and membership changes, checked against
-//! the properties of Raft and etcd.
+//! The `etcd` storm runs a standalone etcd cluster with client load, faults and membership changes, and
+//! checks the guarantees of Raft and etcd.
 //!
 //! Source: etcd-io/etcd:tests/robustness; tigerbeetle/tigerbeetle:src/vopr.zig.
 //!
@@ -56,8 +56,8 @@ fn generate_plan(rng: &mut Stream, time: Span) -> StormPlan {
     StormPlan::new(Arc::new(topology), steps)
 }
 
-/// Adds the safety violations that no fault excuses. Once a stale disk has forked the history, no etcd or
-/// Kubernetes guarantee applies.
+/// Adds the safety violations that are not an expected result of a fault. Once a stale disk has caused the
+/// history to diverge, no etcd or Kubernetes guarantee applies.
 pub(super) fn add_safety_violations(run: &Run, violations: &mut Vec<StormViolation>) {
     let log_properties = [
         Property::ElectionSafety,

@@ -78,8 +78,8 @@ pub(super) fn generate_steps(
     schedule.steps
 }
 
-/// Generates a heavy load and a single pattern that targets the leader. Other faults would usually interrupt
-/// the long sequence it needs.
+/// Generates a heavy load and a single fault pattern that targets the leader. The pattern needs a long
+/// sequence of events, which other faults would usually interrupt.
 pub(super) fn generate_single_pattern(
     rng: &mut Stream,
     topology: &EtcdTopology,

@@ -65,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn all_detected_situations_are_listed() {
+    fn situation_table_contains_every_enum_variant() {
         assert!(
             Situation::ALL
                 .iter()

@@ -1,4 +1,4 @@
-//! The members and settings of an `etcd` storm, and how they shrink.
+//! Defines the members and settings of an `etcd` storm, and simplifies them when a failing run is minimized.
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ const ELECTION_TIMEOUT: Span = Span::secs(1);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct EtcdTopology {
     pub(super) members: u64,
-    /// The time unit of the fault patterns.
+    /// The election timeout. Fault patterns express their durations relative to it.
     pub(super) election_timeout: Span,
     pub(super) pre_vote: bool,
     advances_ticks: bool,
@@ -57,7 +57,8 @@ impl EtcdTopology {
         }
     }
 
-    /// Three members without log compaction. In half of the runs, appends are limited to one entry.
+    /// Returns the topology for a single fault pattern: three members without log compaction. In half of the
+    /// runs, each append message is limited to one entry.
     pub(super) fn for_one_pattern(self, rng: &mut Stream) -> EtcdTopology {
         let flow_limits = with_probability(rng, 50).then_some((1, 1));
         EtcdTopology { members: 3, pre_vote: true, snapshots: None, flow_limits, ..self }
@@ -65,13 +66,14 @@ impl EtcdTopology {
 
     /// The members that may lose their data or be removed.
     ///
-    /// Invariant: the others are a quorum of every configuration, so the cluster can always recover.
+    /// Invariant: the remaining members form a quorum in every configuration, so the cluster can always
+    /// recover.
     pub(super) fn minority_members(&self) -> RangeInclusive<u64> {
         1..=(self.members - 1) / 2
     }
 
-    /// All members in descending order, because shrinking drops a partition's first target and then that
-    /// member.
+    /// Returns all member IDs in descending order, because the shrinker first removes a partition's first
+    /// target and then removes that member from the cluster.
     pub(super) fn all_members(&self) -> Vec<u64> {
         (1..=self.members).rev().collect()
     }

@@ -77,13 +77,13 @@ impl RonParser<'_> {
         self.tokens.get(self.position).map(|token| token.span).or_else(last).unwrap_or_default()
     }
 
-    /// The end of the token before this one.
+    /// Returns the end offset of the previous token.
     fn last_end(&self) -> usize {
         let before = self.position.checked_sub(1).and_then(|at| self.tokens.get(at));
         before.map_or(0, |token| token.span.end)
     }
 
-    /// An invalid token may have consumed a comma.
+    /// Returns whether the previous token was invalid, in which case it may have consumed a comma.
     fn follows_invalid_token(&self) -> bool {
         let before = self.position.checked_sub(1).and_then(|at| self.tokens.get(at));
         before.is_some_and(|token| token.kind == RonTokenKind::Bad)
@@ -173,7 +173,7 @@ impl RonParser<'_> {
         self.new_node(span, value)
     }
 
-    /// Enters a bracket; `None` when it is too deep.
+    /// Consumes an opening bracket. Returns `None` if the nesting limit is exceeded.
     fn enter_bracket(&mut self) -> Option<Span> {
         let (kind, open) = self.next();
         if let RonTokenKind::Open(ch) = kind {
@@ -235,7 +235,8 @@ impl RonParser<'_> {
             return;
         }
         let opened = SourceLocation { file: self.id, span: open };
-        // If the token closes an outer bracket, leave it and report this one as unclosed.
+        // If the token closes an outer bracket, do not consume it, and report the current bracket as
+        // unclosed.
         let stray = |ch: &char| !self.open.contains(ch);
         if let RonTokenKind::Close(ch) = kind
             && stray(&ch)

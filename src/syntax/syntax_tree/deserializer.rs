@@ -30,8 +30,8 @@ pub use crate::aliases::syntax_tree_deserializer::*;
 
 /// Deserializes `node` into a `T`, recording every error in `cx`.
 ///
-/// `root` names the document in messages (`Deployment`, `scenario`). Returns `None` if a required value is
-/// invalid. The result may be incomplete if `cx` has errors.
+/// `root` is the document name used in messages, such as `Deployment` or `scenario`. Returns `None` if a
+/// required value is invalid. The result may be incomplete if `cx` has errors.
 pub fn read<T: DeserializeOwned>(
     node: &SyntaxNode,
     root: &str,

@@ -170,7 +170,7 @@ impl<'n, 'p, 't> EnumReader<'n, 'p, 't> {
 
     /// Creates a reader for the variant at `node`. Fails if the variant is unknown.
     ///
-    /// An empty list of `variants` accepts every name; the visitor then decides.
+    /// If `variants` is empty, every name is accepted here and the visitor validates it.
     pub(super) fn new(
         (node, path): NodeWithPath<'n, 'p>,
         cx: &'p mut DeserializeContext<'t>,

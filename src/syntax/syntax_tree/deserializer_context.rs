@@ -1,4 +1,5 @@
-//! The context of one deserialization: its inputs besides the tree, and the collected diagnostics.
+//! The deserialization context, which holds the collected diagnostics and all inputs other than the syntax
+//! tree.
 
 use super::SyntaxNode;
 use super::deserializer_errors::DeserializeError;

@@ -9,7 +9,7 @@ const VALUE_BYTES: usize = 64;
 pub(super) struct ExpandedSize {
     /// The number of keys and values.
     pub(super) values: usize,
-    /// The total length of their text.
+    /// The total length of the keys and values, in bytes.
     pub(super) bytes: usize,
     /// The maximum nesting depth.
     pub(super) depth: usize,

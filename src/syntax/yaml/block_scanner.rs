@@ -3,7 +3,8 @@
 //! Supports plain, quoted and literal scalars, `{}` and `[]`. Anything else, valid or not, falls back to the
 //! full parser.
 //!
-//! Invariant: the events and their spans are those of the parser (`tests/intake/dump_reader.rs`).
+//! Invariant: the scanner produces the same events and spans as the full parser (see
+//! `tests/intake/dump_reader.rs`).
 
 use std::borrow::Cow;
 
@@ -22,14 +23,15 @@ pub(super) struct Scanner<'t> {
     pub(super) text: &'t str,
     /// The start of the current line.
     pub(super) line: usize,
-    /// The next byte to read; between values, the first one after the indentation.
+    /// The offset of the next byte to read. Between values, it points to the first byte after the
+    /// indentation.
     pub(super) pos: usize,
     pub(super) events: Vec<(Event<'t>, Span)>,
 }
 
 // The loops index bytes manually, because iterators are not inlined at this package's optimization level.
 impl<'t> Scanner<'t> {
-    /// The byte at an offset; zero after the end.
+    /// Returns the byte at `pos`, or zero if `pos` is past the end of the text.
     #[inline(always)]
     pub(super) fn byte_at(&self, pos: usize) -> u8 {
         let bytes = self.text.as_bytes();
@@ -69,7 +71,7 @@ impl<'t> Scanner<'t> {
         (self.line, self.pos) = (line, pos);
     }
 
-    /// Moves to the next line; `None` unless the current one ends at `end`.
+    /// Moves to the next line. Returns `None` if the current line does not end at `end`.
     pub(super) fn end_line(&mut self, end: usize) -> Option<()> {
         let length = match self.byte_at(end) {
             b'\n' => 1,
@@ -293,7 +295,7 @@ impl<'t> Scanner<'t> {
             }
             self.enter_line(self.text.len() - rest.len() + length + 1);
         }
-        // Spaces at the very end may be one more line of the block.
+        // Trailing spaces at the end of the input may form another line of the block scalar.
         (!self.is_at_end() || self.pos == self.line).then_some(())?;
         text.truncate(content_len);
         self.push_scalar(Cow::Owned(text), ScalarStyle::Literal, Span { start, end: self.pos });

@@ -145,7 +145,8 @@ impl SectionReader<'_, '_> {
     /// Parses `lines` as a document with the full parser and forwards the events inside its outermost block.
     fn parse(&mut self, lines: Span) -> Option<()> {
         let (text, offsets) = SyntaxFixups::default().apply(self.scanner.text, lines);
-        // In the full text, a span that ends with these lines ends after the next line's indentation.
+        // When the whole file is parsed, a span that reaches the end of these lines also includes the next
+        // line's indentation.
         let next = self.scanner.pos;
         let byte =
             |pos| Some(offsets.byte_offset(pos)).filter(|pos| *pos < lines.end).unwrap_or(next);

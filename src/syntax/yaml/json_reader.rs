@@ -1,4 +1,4 @@
-//! Reads JSON into the events of the YAML parser.
+//! Parses JSON and emits the same events as the YAML parser.
 //!
 //! `kubectl` reads a text that begins with `{` as JSON. That differs from YAML: objects may follow
 //! one another without `---`, and `\u` escapes are UTF-16.
@@ -140,7 +140,7 @@ impl<'t> JsonReader<'t, '_> {
     }
 }
 
-/// Replaces the escapes; half of a surrogate pair becomes U+FFFD, as in Go.
+/// Decodes escape sequences. An unpaired surrogate becomes U+FFFD, as in Go.
 ///
 /// Errors: the byte offset of an invalid escape.
 fn unescape(raw: &str) -> Result<String, usize> {

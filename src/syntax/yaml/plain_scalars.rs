@@ -7,7 +7,7 @@
 
 use crate::syntax_tree::Value;
 
-/// The value of an unquoted scalar; `None` when it is a number without a JSON form.
+/// Returns the value of an unquoted scalar, or `None` for a number that JSON cannot represent.
 pub(super) fn resolve_plain_scalar(text: &str) -> Option<Value> {
     Some(match text {
         "" | "~" | "null" | "Null" | "NULL" => Value::Null,

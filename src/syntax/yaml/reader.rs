@@ -62,7 +62,8 @@ struct FileReader<'t> {
     file: &'t SourceFile,
     id: FileId,
     last_id: u32,
-    /// The bytes that anchors and aliases may still copy; `None` once the limit is exceeded.
+    /// The remaining number of bytes that anchor and alias expansion may copy, or `None` once the limit is
+    /// exceeded.
     copy_budget: Option<usize>,
     documents: Vec<YamlDocument>,
 }
@@ -250,7 +251,8 @@ impl<'t> TreeBuilder<'t> {
             Event::Nothing | Event::StreamStart | Event::StreamEnd | Event::DocumentEnd => {}
             Event::DocumentStart(_) => {
                 self.earlier_diagnostics.extend(std::mem::take(&mut self.diagnostics));
-                // Only as far back as the last document, since JSON objects may share one line.
+                // Search backward only to the end of the previous document, because several JSON objects may
+                // be on one line.
                 let from = self
                     .documents
                     .last()

@@ -13,9 +13,9 @@ use crate::kernel::OrderedMap;
 use crate::limits;
 use crate::source::Span;
 
-/// More spaces than the indentation of any block.
+/// The number of spaces to insert, chosen to exceed the indentation of any block.
 const EXTRA_INDENT: usize = 400;
-/// The number of fix-and-reparse attempts that even the largest document gets.
+/// The minimum number of attempts to fix and reparse a document, regardless of its size.
 const MIN_RETRIES: usize = 8;
 
 /// Edits to a text, keyed by byte offset.

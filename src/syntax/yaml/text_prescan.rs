@@ -42,7 +42,7 @@ fn find_dash_line(text: &str, from: usize) -> Option<usize> {
     None
 }
 
-/// `%YAML 1.1` belongs to the document after it.
+/// Returns whether the text ends with a directive such as `%YAML 1.1`, which belongs to the next document.
 fn ends_with_directive(text: &str) -> bool {
     text.lines().rev().find(|line| !is_blank(line)).is_some_and(|line| line.starts_with('%'))
 }
@@ -110,7 +110,7 @@ pub fn check_limits(text: &str, (file, start): (FileId, usize)) -> Option<Diagno
         if !document.trim_start().starts_with('{') {
             return Some(object_too_large_error(location(part.start)));
         }
-        // JSON objects one after another, each at the start of a line.
+        // Count concatenated JSON objects that each start on a new line.
         if let Some((pos, _)) = document.match_indices("\n{").nth(DOCUMENTS - 1) {
             return Some(too_many_documents_error(location(part.start + pos + 1)));
         }

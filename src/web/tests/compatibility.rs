@@ -53,12 +53,12 @@ fn a_link_to_a_built_in_scenario_restores_its_seed_view_and_steps() {
 }
 
 #[test]
-fn a_link_with_a_manifest_restores_its_pod_and_the_label_set_on_it() {
+fn saved_link_restores_manifest_and_pod_label() {
     assert_prints(&mut open_link("manifest"), ":kubectl get pods --show-labels", "color=blue");
 }
 
 #[test]
-fn browser_storage_restores_the_lesson_the_progress_and_the_edited_file() {
+fn lesson_progress_and_edits_are_restored_from_browser_storage() {
     let script = repository_file("book/theme/dashboard-storage.js");
     assert!(script.contains(&format!("{KEY_PREFIX:?}")), "the page reads keys with another prefix");
     let lesson = TestPage::with_files(stored_files(), "");
@@ -74,7 +74,7 @@ fn browser_storage_restores_the_lesson_the_progress_and_the_edited_file() {
 }
 
 #[test]
-fn a_session_in_browser_storage_replays_its_request() {
+fn opening_a_stored_session_replays_its_api_requests() {
     let mut page = TestPage::with_files(stored_files(), "home");
     let session = upload(SESSION, &page.files[SESSION]);
     page.send(json!({"add": {"files": [session], "purpose": "open"}}));

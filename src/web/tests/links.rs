@@ -16,7 +16,8 @@ fn text_fragment(scenario: &str) -> String {
     format!("text={}", URL_SAFE_NO_PAD.encode(packed))
 }
 
-/// A run with another seed, a fault and a kubectl write, paused between events of the same time.
+/// Creates a run with a non-default seed, a fault and a kubectl write, and pauses it between two events that
+/// have the same timestamp.
 fn modified_run() -> TestPage {
     let mut page = TestPage::open("scenario=first-pod&at=20s&view=objects");
     page.enter_line(":seed 7");
@@ -80,7 +81,7 @@ fn cli_session_opens_with_its_referenced_files() {
 }
 
 #[test]
-fn a_dropped_scenario_with_its_manifests_applies_each_once() {
+fn drag_and_drop_of_scenario_and_manifest_does_not_duplicate_objects() {
     let scenario = r#"(title: "t", until: "30s", apply: ["manifests/mine.yaml"])"#;
     let files = [upload("s.ron", scenario), upload("mine.yaml", MANIFEST)];
     let mut page = TestPage::open("home");
@@ -213,7 +214,7 @@ fn stop_input_cancels_seeking_while_a_link_opens() {
 }
 
 #[test]
-fn figure_link_includes_its_version_and_opens() {
+fn figure_link_opens_same_state_and_warns_on_version_mismatch() {
     let spec =
         json!({"scenario": "first-pod", "kind": "map", "from": 0, "until": 20_000, "pace": 1_000});
     let request = json!({"figure": {"spec": spec, "at": 10_000}}).to_string();

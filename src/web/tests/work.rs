@@ -26,7 +26,7 @@ fn solved_progress(id: &str) -> String {
 }
 
 #[test]
-fn an_exercise_is_solved_in_the_editor_and_stays_solved() {
+fn solved_exercise_persists_across_page_reload() {
     let mut page = TestPage::open("exercise=09-a");
     page.press_button("edit");
     let edit = page.take_output("edit");
@@ -114,7 +114,7 @@ fn import_does_not_overwrite_existing_files() {
 }
 
 #[test]
-fn corrupt_progress_is_backed_up_and_newer_version_is_untouched() {
+fn corrupt_progress_file_is_backed_up_and_newer_format_is_not_overwritten() {
     let damaged = solved_progress("01-a") + "(";
     let page = TestPage::with_files(
         StoredFiles::from([(PROGRESS_FILE.to_owned(), damaged.clone())]),
@@ -171,7 +171,7 @@ fn import_keeps_local_predictions() {
 }
 
 #[test]
-fn oversized_session_warns_once_and_stays_unsaved_until_downloaded() {
+fn session_too_large_for_browser_storage_warns_once_and_is_marked_unsaved() {
     let large = format!("{MANIFEST}{}", "# padding\n".repeat(14_000));
     let mut page = TestPage::open("home");
     page.send(json!({"add": {"files": [upload("large.yaml", &large)], "purpose": "open"}}));

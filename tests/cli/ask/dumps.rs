@@ -126,7 +126,7 @@ impl Dump {
         self.add(("v1", "Service", name), json!({ "spec": spec }));
     }
 
-    /// A DaemonSet with a Service, in a cluster of one node.
+    /// Adds a DaemonSet and its Service to a single-node cluster.
     pub(super) fn add_daemon_set(&mut self, name: &str, node: &str) {
         let (labels, spec) = (json!({"app": name}), pod_spec(name, "500m"));
         let template = json!({"metadata": {"labels": labels}, "spec": spec});

@@ -9,7 +9,7 @@ use super::{dir_with_dump, run_in_english};
 use crate::{code, err, out, prova};
 
 #[test]
-fn full_report_is_turkish_and_independent_of_thread_count() {
+fn report_defaults_to_turkish_and_is_identical_for_any_thread_count() {
     let dir = dir_with_dump("whole", &two_node_cluster());
     let report = |threads| prova(&["ask", "dump.json", "--seeds", "1", "--threads", threads], &dir);
     let single_thread = report("1");
@@ -58,7 +58,7 @@ fn names_from_the_dump_are_escaped_in_every_format() {
 }
 
 #[test]
-fn input_is_not_copied_and_unrelated_files_are_not_overwritten() {
+fn keep_flag_rejects_stdin_input_and_does_not_overwrite_user_files() {
     let dir = dir_with_dump("piped", &two_node_cluster());
     let mut command = crate::program::command();
     command.args("ask - remove-nodes --keep kept".split(' ')).current_dir(&dir);
@@ -95,7 +95,7 @@ fn fits_query_errors_show_the_location_without_leaking_values() {
 }
 
 #[test]
-fn full_report_drains_a_pool_that_has_a_replacement() {
+fn report_includes_drain_check_for_old_node_pool_when_newer_pool_exists() {
     let mut dump = Dump::with_nodes(&[("old-1", "a"), ("old-2", "a"), ("new-1", "a")]);
     dump.add_deployment(("web", "3"), &["old-1", "old-2"], &json!({}));
     dump.patch("new-1", &json!({"metadata": {"creationTimestamp": "2026-05-02T00:00:00Z"}}));

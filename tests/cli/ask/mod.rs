@@ -20,8 +20,8 @@ fn run_in_english(line: &str, dir: &PathBuf) -> std::process::Output {
     prova(&line.split(' ').chain(["--lang", "en"]).collect::<Vec<_>>(), dir)
 }
 
-/// Returns the first answer. Asserts that `prova run` gives the saved scenario the same verdict, and passes
-/// the scenario with the suggested change.
+/// Runs `prova ask` and returns its first answer. Asserts that `prova run` reports the same verdict for the
+/// saved scenario, and that the scenario with the suggested change passes.
 fn ask_and_verify(question: &str, status: &str, dir: &PathBuf) -> Value {
     let exit = ["passed", "failed", "inconclusive"]
         .iter()
@@ -83,7 +83,7 @@ fn write_deployment(dir: &std::path::Path, (replicas, cpu): (u32, &str), more: &
 }
 
 #[test]
-fn pdb_blocks_the_fourth_drain_and_four_more_nodes_are_suggested() {
+fn drain_all_reports_blocking_pdb_and_suggests_adding_nodes() {
     let answer = ask_and_verify(
         "drain-all --selector pool=old",
         "failed",
@@ -127,7 +127,7 @@ fn lose_zone_reports_down_interrupted_and_degraded_workloads() {
 }
 
 #[test]
-fn lose_node_reports_the_worst_node_and_suggests_a_second_replica() {
+fn node_loss_query_fails_for_single_replica_workload_and_suggests_scaling_up() {
     let mut dump = Dump::with_nodes(&[("n-1", "a"), ("n-2", "a"), ("n-3", "a")]);
     dump.add_deployment(("web", "500m"), &["n-1", "n-2", "n-3"], &json!({}));
     dump.add_deployment(("db", "500m"), &["n-3"], &json!({}));
@@ -190,7 +190,7 @@ fn fits_query_reports_headroom_or_preemption_victims() {
 }
 
 #[test]
-fn a_cron_job_fits_if_the_pod_of_one_run_is_scheduled() {
+fn fits_query_passes_for_cron_job_only_if_its_pod_is_schedulable() {
     let dir = dir_with_dump("job", &two_node_cluster());
     for (cpu, status) in [("1", "passed"), ("9", "failed")] {
         let mut spec = pod_spec("report", cpu);
@@ -203,7 +203,7 @@ fn a_cron_job_fits_if_the_pod_of_one_run_is_scheduled() {
 }
 
 #[test]
-fn a_rollout_loses_requests_until_it_has_a_pre_stop_sleep() {
+fn rollout_query_reports_lost_requests_and_suggests_prestop_hook() {
     let answer = ask_and_verify(
         "rollout shop/web",
         "failed",
@@ -217,7 +217,7 @@ fn a_rollout_loses_requests_until_it_has_a_pre_stop_sleep() {
 }
 
 #[test]
-fn spike_scales_up_to_max_replicas() {
+fn spike_query_fails_when_load_needs_more_than_hpa_max_replicas() {
     let dir = dir_with_dump("spike", &two_node_cluster());
     assert_contains(
         &ask_and_verify("spike shop/web 4", "passed", &dir)["summary"],
@@ -268,7 +268,7 @@ fn relevant_unsimulated_objects_make_the_answer_inconclusive() {
     // The clients send no requests to pods that the operator manages.
     let rollout = run_in_english("ask dump.json rollout shop/web --seeds 1 -q", &dir);
     assert_eq!(code(&rollout), 1, "{}", out(&rollout));
-    // No operator could keep its only pod from going down with its node.
+    // The only pod fails together with its node, which no operator could prevent.
     ask_and_verify("lose-node n-1", "failed", &dir);
     write_deployment(&dir, (9, "1"), "");
     assert_contains(
@@ -322,7 +322,7 @@ fn always_allow_is_suggested_when_a_pdb_blocks_a_crashing_pod() {
         suggested_changes(&answer),
         ["set budget shop/bad to unhealthyPodEvictionPolicy: AlwaysAllow"]
     );
-    // Its new pods would not crash in the simulation.
+    // The rollout question is rejected, because this workload's new pods would not crash in the simulation.
     let rollout = run_in_english("ask dump.json rollout shop/bad", &dir);
     assert!(code(&rollout) == 2 && err(&rollout).contains("has no ready pod in the dump"));
 }
@@ -340,8 +340,9 @@ fn anti_affinity_limits_the_number_of_removable_nodes() {
 }
 
 #[test]
-fn saved_lose_node_scenario_passes_once_a_pod_runs_elsewhere() {
-    // With another scheduler, a broken "keeps a ready pod" alone would be inconclusive.
+fn saved_node_loss_scenario_passes_with_a_replica_on_another_node() {
+    // With a custom scheduler, the run would be inconclusive if only the "keeps a ready pod" expectation
+    // failed.
     for more in [json!({}), json!({"schedulerName": "other"})] {
         let dump = |nodes: &[&str]| {
             let mut dump = Dump::with_nodes(&[("n-1", "a"), ("n-2", "a")]);
@@ -372,7 +373,7 @@ fn drain_succeeds_when_a_pdb_waits_for_slow_starting_pods() {
 }
 
 #[test]
-fn fits_query_fails_when_a_daemon_set_behind_a_service_is_preempted() {
+fn fits_query_fails_when_daemon_set_pod_is_preempted() {
     let mut dump = Dump::with_nodes(&[("n-1", "a")]);
     dump.add_daemon_set("ingress", "n-1");
     let dir = dir_with_dump("daemon", &dump);
@@ -415,7 +416,7 @@ fn fits_query_fails_when_a_job_is_rejected_or_never_scheduled() {
 }
 
 #[test]
-fn fits_query_passes_when_a_broken_workload_is_unchanged() {
+fn fits_query_ignores_existing_crash_loop_in_unchanged_workload() {
     let mut dump = two_node_cluster();
     let mut spec = pod_spec("bad", "500m");
     spec["containers"][0]

@@ -70,7 +70,7 @@ fn endpoints_are_mirrored_while_their_service_has_no_selector() {
 }
 
 #[test]
-fn a_released_volume_fails_when_nothing_can_reclaim_it() {
+fn released_pv_enters_failed_phase_when_no_plugin_supports_reclaim_policy() {
     let local = "local: {path: /d}, nodeAffinity: {required: {nodeSelectorTerms: \
                  [{matchExpressions: [{key: kubernetes.io/os, operator: Exists}]}]}}";
     let nfs = "nfs: {server: files.example, path: /}";

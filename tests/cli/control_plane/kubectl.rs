@@ -9,7 +9,7 @@ const WEB: &str = "deployment/web";
 const REVISION: &str = "metadata.annotations['deployment.kubernetes.io/revision']";
 
 #[test]
-fn command_in_the_wrong_state_fails_without_changes() {
+fn rollout_and_taint_commands_fail_when_preconditions_are_not_met() {
     let taint = |value: &str| {
         format!("taint(node: \"n1\", key: \"busy\", value: \"{value}\", effect: PreferNoSchedule)")
     };
@@ -46,7 +46,7 @@ fn command_in_the_wrong_state_fails_without_changes() {
 }
 
 #[test]
-fn an_undo_restores_the_annotations_of_its_revision() {
+fn rollout_undo_restores_annotations_from_target_revision() {
     let second = POD_SPEC.replace("app:1", "app:2");
     let steps = [
         apply_step(10, &[deployment_manifest("kubernetes.io/change-cause: first", POD_SPEC)]),

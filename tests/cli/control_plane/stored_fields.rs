@@ -54,7 +54,7 @@ fn pods_jobs_and_volumes_get_their_defaults() {
 }
 
 #[test]
-fn the_defaults_of_a_service_follow_its_type() {
+fn service_defaults_depend_on_service_type() {
     let service = |more: &str| {
         core_object("Service", "s", &format!("spec: {{{more}, ports: [{{port: 80}}]}}"))
     };
@@ -110,7 +110,7 @@ fn workloads_omit_the_counters_that_are_zero() {
 }
 
 #[test]
-fn an_expectation_reads_an_omitted_counter_as_zero() {
+fn expectation_treats_missing_status_counter_as_zero() {
     let steps = [apply_step(10, &[super::deployment_manifest("", POD_SPEC)])];
     let unavailable =
         |value| field_predicate("deployment/web", "status.unavailableReplicas", value);

@@ -125,7 +125,7 @@ fn dns_outage_breaks_service_names_but_not_node_ports() {
 const DNS_ASSUMPTION: &str = "Names were assumed to resolve";
 
 #[test]
-fn services_survive_a_control_plane_outage_with_a_dns_assumption() {
+fn control_plane_outage_loses_no_requests_and_reports_dns_assumption() {
     let scenario = |steps: &str| {
         format!(
             r##"(title: "t", until: "4m", cluster: (nodes: [(name: "n1")]), apply: [inline(r#"{WEB}"#)],

@@ -1,4 +1,4 @@
-//! Messages give the cause and the fix, without repetition.
+//! Tests that error messages state the cause and the fix without repeating them.
 
 use std::fmt::Write as _;
 
@@ -40,7 +40,7 @@ fn scenario_generated_from_a_single_node_dump_passes() {
 }
 
 #[test]
-fn a_dump_with_unreadable_objects_is_inconclusive_even_when_quiet() {
+fn dump_with_invalid_objects_is_reported_as_inconclusive_in_quiet_mode() {
     let broken = POD.replace("{name: web}", "{name: web, creationTimestamp: yesterday}");
     let (exit, text) = run_on_file(
         &["run", "-q", "--until", "20s"],
@@ -144,7 +144,7 @@ fn full_etcd_is_reported_while_its_alarm_is_active() {
 }
 
 #[test]
-fn steps_accept_control_plane_nodes_and_print_forced_deletions() {
+fn cordon_accepts_control_plane_node_and_zero_grace_delete_prints_force_flag() {
     let text = scenario(
         r#"until: "40s", steps: [(at: "10s", do: cordon("cp-1")), (at: "20s", do: delete("pod/web", grace: "0s"))],
         expect: [eventually(that: cordoned("cp-1")), never(that: event(reason: "OutOfcpu"))]"#,

@@ -2,7 +2,7 @@
 
 use crate::{MANIFEST, code, dir_with_file, out, prova};
 
-/// The exit code of a scenario, without and with some `--set` options.
+/// Runs a scenario without and then with the given `--set` options, and returns both exit codes.
 fn exit_codes(name: &str, scenario: &str, options: &[&str]) -> [i32; 2] {
     let dir = dir_with_file(name, "s.ron", scenario);
     [&[][..], options].map(|options| {
@@ -41,7 +41,7 @@ fn zero_request_limit_means_unlimited() {
 }
 
 #[test]
-fn a_pending_claim_is_checked_once_in_each_sync_period() {
+fn pvclaimbinder_sync_period_controls_binding_retry_interval() {
     let claim = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: \
         {storageClassName: \"\", accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}";
     let scenario = format!(

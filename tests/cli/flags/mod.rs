@@ -35,7 +35,7 @@ fn load(in_file: &str, options: &[&str]) -> (Option<Plan>, Vec<String>) {
     (loaded.value, diagnostics)
 }
 
-/// `name=value` options as the entries of a scenario.
+/// Formats `name=value` options as setting entries for a scenario file.
 fn format_setting_entries(options: &[&str]) -> String {
     let pairs = options.iter().map(|option| option.split_once('=').unwrap());
     pairs.map(|(name, value)| format!("{name:?}: {value:?},")).collect()

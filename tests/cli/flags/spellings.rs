@@ -1,4 +1,4 @@
-//! Names and values are accepted as the real components spell them.
+//! Tests that settings accept the same names and value syntax as the real components.
 
 use super::{changed_settings, load_configs};
 
@@ -44,7 +44,7 @@ fn values_are_parsed_as_upstream_does() {
 }
 
 #[test]
-fn first_release_setting_syntax_still_works() {
+fn legacy_setting_syntax_is_accepted() {
     for (option, changed) in [
         ("election-timeout=2s", "etcd.election-timeout=2s"),
         ("systemReserved.cpu=500", "kubelet.systemReserved.cpu=500"),

@@ -23,7 +23,7 @@ fn pasted_unicode_character_gives_exactly_one_diagnostic() {
 }
 
 #[test]
-fn unicode_in_prose_is_allowed_and_other_errors_are_still_reported() {
+fn unicode_in_string_values_is_accepted_and_does_not_mask_other_errors() {
     let prose = WEB.replace("\"Mağaza önü\"", "Note\u{a0}:\u{a0}il dit “oui” – 5\u{a0}€");
     assert_eq!(check_manifest(&prose).diagnostics, [""; 0]);
     assert_eq!(check_manifest(&prose.replace("replicas", "replcas")).diagnostics, ["P0201 8:3"]);

@@ -19,7 +19,7 @@ fn powershell_encode(text: &str) -> Vec<u8> {
 }
 
 #[test]
-fn every_encoding_gives_the_same_text() {
+fn all_supported_encodings_decode_to_the_same_text() {
     let text = "name: “Iğdır’da İŞ, ÇÖĞÜş” – 5 €\nkind: x\n";
     let with_bom = format!("\u{feff}{text}");
     let windows =
@@ -159,7 +159,7 @@ fn piped_input_is_read_once_and_detected_by_content() {
 }
 
 #[test]
-fn traces_keys_and_progress_are_read_in_utf16() {
+fn utf16_trace_key_binding_and_progress_files_are_accepted() {
     let dir = folder("input-own-files");
     std::fs::remove_dir_all(&dir).unwrap();
     std::fs::create_dir_all(dir.join(".prova")).unwrap();

@@ -30,7 +30,7 @@ fn file_limits_allow_the_largest_supported_cluster() {
             && limit("DOCUMENTS") > 200_750
             && limit("NODES") > 5_000
     );
-    // Values are numbered in 32 bits, and each takes at least two bytes.
+    // Value IDs are 32-bit integers, and each value takes at least two bytes of input.
     assert!(limit("FILE_BYTES") / 2 < u128::from(u32::MAX));
 }
 

@@ -75,7 +75,7 @@ fn new_coredns_pods_are_not_ready_without_their_role() {
 }
 
 #[test]
-fn changes_are_missed_once_watches_expire_after_role_removal() {
+fn coredns_and_kube_proxy_miss_new_services_after_role_binding_is_deleted() {
     let late = format!(r##"(at: "11m", do: apply(inline(r#"{SERVICE}"#)))"##);
     for (binding, cause) in [
         ("system:coredns", "service a…NXDOMAIN"),

@@ -61,7 +61,7 @@ fn run(args: &[&str], dir: &PathBuf) -> (i32, String) {
 }
 
 #[test]
-fn arguments_are_applied_one_after_the_other() {
+fn manifest_files_are_applied_in_command_line_order() {
     let dir = create_dir("arguments");
     let (exit, text) = run(&["crd.yaml", "shop.yaml"], &dir);
     assert_eq!(exit, 0, "{text}");
@@ -76,13 +76,13 @@ fn arguments_are_applied_one_after_the_other() {
         assert!(exit == 1 && text.contains("no matches for kind \"Shop\""), "{exit}: {text}");
     };
     assert_unknown_kind(&["shop.yaml", "crd.yaml"]);
-    // The same directory, as a shell glob expands it.
+    // Pass the files of the same directory individually, as a shell glob would.
     std::fs::write(dir.join("z.yaml"), "# nothing\n").unwrap();
     assert_unknown_kind(&["crd.yaml", "shop.yaml", "z.yaml"]);
 }
 
 #[test]
-fn later_arguments_wait_for_webhooks() {
+fn apply_waits_for_webhook_readiness_before_next_manifest() {
     let dir = create_dir("webhooks");
     std::fs::write(dir.join("guard.yaml"), format!("{DEFINITION}{WEBHOOK}")).unwrap();
     let (exit, text) = run(&["guard.yaml", "shop.yaml"], &dir);
@@ -104,7 +104,7 @@ fn check_validates_custom_resources_against_their_crd() {
 }
 
 #[test]
-fn pods_that_an_operator_might_create_make_the_verdict_inconclusive() {
+fn verdict_is_inconclusive_when_service_may_select_operator_managed_pods() {
     // The operator may create the pods behind the Service.
     let text = r##"(title: "t", until: "2m", apply: [inline(r#"
 apiVersion: v1

@@ -13,9 +13,9 @@ pub(super) enum Expected {
     /// A probe fails repeatedly with this message, which only `-v` prints. A single failure is
     /// normal while a container starts.
     FailedProbe(&'static str),
-    /// The cause is a caveat of the verdict.
+    /// The run is inconclusive, and the verdict reports this cause as a caveat.
     Inconclusive(&'static str),
-    /// The input is invalid, and the cause is a diagnostic.
+    /// The input is rejected as invalid, and a diagnostic reports this cause.
     Refused(&'static str),
 }
 

@@ -1,5 +1,5 @@
-//! Verdicts of runs without explicit expectations: small manifests and scenarios, with the exit code that
-//! matches a real cluster.
+//! Tests verdicts for small manifests and scenarios without explicit expectations. Each exit code must match
+//! the outcome on a real cluster.
 
 use super::{code, dir_with_file, out, prova};
 use expected::Expected::{self, Failed, Inconclusive, Passed};

@@ -26,7 +26,7 @@ fn run_prometheus(operator: &str, fields: &str, more: &str, expected: Expected) 
 }
 
 #[test]
-fn prometheus_verdict_depends_on_its_pods() {
+fn prometheus_resource_passes_only_if_operator_can_start_its_pods() {
     let claim = |class: &str| {
         format!(
             "storage: {{volumeClaimTemplate: {{spec: {{{class} resources: {{requests: {{storage: 1Gi}}}}}}}}}}"
@@ -82,7 +82,7 @@ fn prometheus_verdict_depends_on_its_pods() {
 }
 
 #[test]
-fn longhorn_managers_label_their_own_pods() {
+fn longhorn_manager_requires_permission_to_update_pods() {
     let managers = |verb: &str| {
         format!(
             "{{apiVersion: rbac.authorization.k8s.io/v1, kind: Role, metadata: {{name: r}}, \

@@ -64,7 +64,7 @@ fn snapshot_restore_needs_a_majority_of_members() {
 }
 
 #[test]
-fn health_check_counts_pods_when_controllers_are_down() {
+fn health_check_detects_missing_replicas_while_controller_manager_is_down() {
     let set = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: a}, spec: {replicas: 2, selector: \
         {matchLabels: {app: p}}, template: {metadata: {labels: {app: p}}, spec: {containers: [{name: c, image: nginx}]}}}}";
     let rows = [

@@ -186,7 +186,7 @@ fn config_files_in_arguments_must_exist() {
 }
 
 #[test]
-fn leading_path_argument_is_an_executable_or_a_config_file() {
+fn first_container_arg_is_treated_as_executable_or_config_depending_on_image() {
     let pod_with_arg = |image: &str, path: &str, source: &str| {
         let mount = format!("args: [{path}], volumeMounts: [{{name: v, mountPath: /given}}]");
         let pod = pod(&format!("volumes: [{{name: v, {source}}}],"), &mount);
@@ -220,7 +220,7 @@ fn leading_path_argument_is_an_executable_or_a_config_file() {
 }
 
 #[test]
-fn unused_objects_pass_but_broken_references_fail() {
+fn run_passes_with_unused_objects_and_fails_with_dangling_references() {
     let daemons = |selector: &str| {
         format!(
             "{{apiVersion: apps/v1, kind: DaemonSet, metadata: {{name: d}}, spec: {{selector: {{matchLabels: {{app: d}}}}, \
@@ -248,7 +248,7 @@ fn unused_objects_pass_but_broken_references_fail() {
     };
     let rows = [
         (Passed, daemons("kubernetes.io/os: linux")),
-        // This may be intentional, so it only gets a note.
+        // A DaemonSet that matches no node may be intentional, so it is reported only as a note.
         (Passed, daemons("kubernetes.io/os: windows")),
         (Passed, scaler.to_owned()),
         // If other Deployments exist, the target name is probably a typo.
@@ -361,7 +361,7 @@ fn verdict_reflects_config_files_defined_in_manifests() {
 }
 
 #[test]
-fn questionable_mounts_are_inconclusive() {
+fn unverifiable_sub_path_mount_makes_verdict_inconclusive() {
     let mount = |source: &str, path: &str, part: &str| {
         let mount = format!("volumeMounts: [{{name: v, mountPath: {path}, subPath: {part}}}]");
         let pod = pod(&format!("volumes: [{{name: v, {source}}}],"), &mount);

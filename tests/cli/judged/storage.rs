@@ -98,7 +98,7 @@ fn unused_unbound_claim_is_reported() {
     let rows = [
         // The claim waits for its first consumer.
         (Passed, claim_manifest("", "")),
-        // If other classes exist, the name is probably a typo.
+        // If other StorageClasses are defined, an unknown class name is probably a typo.
         (
             Failed("failed: persistentvolumeclaim/c…\"typo\" not found"),
             join_documents(&[storage_class_manifest("fast", "disk.example.com"), typo.clone()]),

@@ -115,7 +115,7 @@ fn verdict_lists_the_image_pull_assumption() {
 }
 
 #[test]
-fn window_without_events_is_still_evaluated() {
+fn expectation_is_evaluated_in_time_window_with_no_events() {
     let window = |word| {
         scenario("", &format!(r#"{word}(that: cordoned("n1"), from: "44001ms", until: "44002ms")"#))
     };
@@ -192,7 +192,7 @@ fn repeated_messages_are_collapsed_unless_verbose() {
 }
 
 #[test]
-fn failed_creations_are_reported_once_without_caveats() {
+fn repeated_create_failures_are_collapsed_into_one_message() {
     let copy = |number| {
         let name = format!("name: p{number}, namespace: shop,");
         pod_with_volume("nfs: {server: 10.0.0.9, path: /}").replace("name: p,", &name) + "---\n"

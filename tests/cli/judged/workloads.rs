@@ -156,7 +156,7 @@ fn csi_driver_without_published_capacity_blocks_scheduling() {
 }
 
 #[test]
-fn same_named_image_in_another_registry_may_differ_from_the_official_one() {
+fn private_registry_image_is_not_assumed_to_match_official_image() {
     let serves = |image: &str, port: u16, more: &str| {
         let probe = format!("readinessProbe: {{httpGet: {{path: /healthz, port: {port}}}}}");
         let fields = format!("ports: [{{containerPort: {port}}}], {probe}, {more}");

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use super::{READMES, manual_pages, pages, read, root};
 
-/// A page without its code blocks.
+/// Returns the text of a page with its code blocks removed.
 fn strip_code_blocks(page: &str) -> String {
     page.split("```").step_by(2).collect()
 }

@@ -51,7 +51,7 @@ fn has_word(text: &str, word: &str) -> bool {
 }
 
 #[test]
-fn the_readmes_stay_short() {
+fn readme_files_are_within_size_limit() {
     for name in READMES {
         let size = read(name).len();
         assert!(size <= README_BYTES_MAX, "{name} has {size} bytes; move details to book/manual");
@@ -59,7 +59,7 @@ fn the_readmes_stay_short() {
 }
 
 #[test]
-fn ci_runs_the_test_command_of_the_readmes() {
+fn readme_test_command_matches_ci_script() {
     assert!(read(".ci/run").lines().any(|line| line == TEST_COMMAND));
     for name in READMES {
         let page = read(name);
@@ -128,7 +128,7 @@ fn dashboard_manual_documents_every_view() {
 
 /// Checks the example files shown in the manual. The `.ci/test-double` script runs them.
 #[test]
-fn the_test_double_page_lists_its_example_files() {
+fn test_double_docs_code_blocks_match_example_files() {
     let page = read("book/manual/test-double.md");
     for (info, files) in [
         ("yaml", &["web.yaml"][..]),

@@ -1,7 +1,7 @@
 //! Checks the scenario reference against the scenario types.
 //!
-//! Serde hands a deserializer the field and variant names of each type, so a deserializer that only
-//! follows one path and notes the names at its end can walk the whole language.
+//! Serde passes each type's field and variant names to the deserializer. The test enumerates the whole
+//! scenario language with a deserializer that follows one path at a time and records the names at its end.
 
 use std::cell::Cell;
 use std::iter::once;
@@ -104,9 +104,10 @@ impl<'de> Deserializer<'de> for Probe<'_> {
 enum ReferenceEntry {
     /// A variant, as `` `word` `` or `` `word(…)` ``.
     Word(&'static str),
-    /// A variant's arguments in their order, which matters when they are given without names.
+    /// The arguments of an enum variant in declaration order, which matters when they are passed
+    /// positionally.
     Call(&'static str, MemberNames),
-    /// A struct: a row for each field under one heading, or `(a, b)`.
+    /// A struct, documented either as one table row per field under a single heading, or as `(a, b)`.
     Record(MemberNames),
 }
 
@@ -139,7 +140,7 @@ fn collect_entries<T: DeserializeOwned>(
     entries: &mut Vec<ReferenceEntry>,
 ) {
     let found = Cell::new(None);
-    // The value is never complete; only `found` matters.
+    // Deserialization never produces a complete value. It runs only to populate `found`.
     let _ = T::deserialize(Probe { path, found: &found });
     match found.get() {
         None => {}
@@ -168,7 +169,8 @@ fn collect_entries<T: DeserializeOwned>(
 fn missing_entries(page: &str) -> Vec<ReferenceEntry> {
     let mut entries = Vec::new();
     collect_entries::<Scenario>(&[], None, &mut entries);
-    // A manifest may be a bare string, which hides its other forms from the walk.
+    // A manifest can be a plain string, so the traversal does not discover its other forms. Add them
+    // explicitly.
     collect_entries::<Many>(&[], Some("many"), &mut entries);
     entries.extend(["file", "inline"].map(ReferenceEntry::Word));
     let page = page.replace('?', "");
@@ -195,7 +197,7 @@ fn missing_reference_entry_is_detected() {
 }
 
 #[test]
-fn the_catalogue_page_has_every_field_and_keyword_of_an_entry() {
+fn catalog_docs_cover_every_entry_field_and_keyword() {
     use prova::programs::Program;
     let page = read("book/manual/catalog.md").replace('?', "");
     let found = Cell::new(None);

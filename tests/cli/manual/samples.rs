@@ -10,7 +10,7 @@ fn should_update_snapshots() -> bool {
     std::env::var_os("PROVA_BLESS").is_some()
 }
 
-/// The output of a command line; double quotes keep words together.
+/// Runs a command line and returns its output. Text in double quotes is passed as one argument.
 fn command_output(command: &str) -> String {
     let args = command.split('"').enumerate().flat_map(|(index, part)| match index % 2 {
         0 => part.split_whitespace().collect(),

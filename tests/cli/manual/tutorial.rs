@@ -28,7 +28,7 @@ fn assert_transcript(block: &str, exit_code: i32, directory: &Path) {
 }
 
 #[test]
-fn the_tutorial_shows_real_output() {
+fn tutorial_transcripts_match_actual_cli_output() {
     let directory = folder("tutorial");
     let manifest = directory.join("web.yaml");
     let page = read("book/manual/tutorial.md");

@@ -177,7 +177,7 @@ fn dashboard_reports_a_failed_session_save() {
 }
 
 #[test]
-fn outside_a_checkout_the_built_in_book_needs_a_temporary_folder() {
+fn checking_embedded_book_fails_when_tmpdir_does_not_exist() {
     let stderr = err(&assert_exit_code(
         6,
         "TMPDIR=no-such-folder prova book check",

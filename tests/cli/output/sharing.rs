@@ -57,7 +57,7 @@ fn previous_session_is_kept_and_converts_to_a_scenario() {
 }
 
 #[test]
-fn two_open_dashboards_keep_one_session_each() {
+fn concurrent_dashboards_save_separate_session_files() {
     let dir = test_dir("side-by-side");
     let mut both =
         [0, 1].map(|_| spawn_shell("exec prova dashboard green.ron --at 9s >/dev/null", &dir));

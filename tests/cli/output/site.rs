@@ -16,7 +16,7 @@ fn write_fake_engine(dir: &Path) {
 }
 
 #[test]
-fn site_includes_a_matching_engine_or_reports_its_absence() {
+fn site_build_reports_missing_or_mismatched_web_engine() {
     let dir = test_dir("site-engine");
     write_fake_engine(&dir);
     let with_engine = format!("{BUILD} --out a/site --engine web");
@@ -53,7 +53,7 @@ fn site_includes_a_matching_engine_or_reports_its_absence() {
 #[test]
 fn invalid_directory_is_rejected_and_left_unchanged() {
     let dir = test_dir("site-refused");
-    // The sources of a book have this file too.
+    // This file exists in a book's source directory as well as in a built site.
     write_file(&dir, "sources/theme/prova.css", "mine");
     write_fake_engine(&dir);
     write_file(&dir, "web/editor.js", "");
@@ -75,7 +75,7 @@ fn invalid_directory_is_rejected_and_left_unchanged() {
 }
 
 #[test]
-fn book_build_links_commands_and_keeps_the_old_site_on_failure() {
+fn book_build_generates_dashboard_links_and_preserves_output_on_failure() {
     let dir = test_dir("site-links");
     let root = env!("CARGO_MANIFEST_DIR");
     assert_exit_code(0, &format!("cp -r '{root}/book' . && ln -s '{root}/scenarios' ."), &dir);

@@ -9,8 +9,9 @@ use serde_json::{Value, json};
 
 use super::{assert_exit_code, err, file_names, out, read, run_shell, test_dir, write_file};
 
-/// A window title, one of our own colours, the one-character CSI, DEL, a carriage return, a
-/// bidirectional override and isolate, a line separator, and a character that XML forbids.
+/// Text that must be escaped: a window title sequence, a colour sequence that Prova also uses, the
+/// single-character CSI, DEL, a carriage return, a bidirectional override and isolate, a line separator, and
+/// a character that XML forbids.
 const CONTROL_CHARS: &str =
     "a\u{1b}]0;t\u{7}\u{1b}[1m\u{9b}5m\u{7f}\r\u{202e}\u{2066}\u{2028}\u{ffff}z";
 
@@ -42,7 +43,7 @@ fn dir_with_control_chars(name: &str) -> PathBuf {
 }
 
 #[test]
-fn messages_about_output_exist_in_both_languages() {
+fn output_messages_have_english_and_turkish_text() {
     prova::texts::assert_complete::<OutputFileText>();
 }
 
@@ -112,7 +113,7 @@ fn suggested_command_can_be_pasted_into_a_shell() {
     }
 }
 
-/// A course with a copy of a built-in exercise in another folder and with another id.
+/// Writes a course that contains a copy of a built-in exercise, using the given folder and ID.
 fn write_course(dir: &Path, folder: &str, id: &str) {
     let built_in = "14-b-alarmi-kisalt";
     for file in ["exercise.ron", "start.ron", "solution.ron", "text.md"] {
@@ -125,7 +126,7 @@ fn write_course(dir: &Path, folder: &str, id: &str) {
 }
 
 #[test]
-fn exercise_directory_does_not_depend_on_its_id() {
+fn exercise_id_cannot_cause_path_traversal() {
     let dir = test_dir("ids");
     write_course(&dir, "99-a b;c", "../../outside");
     write_file(&dir, "desk/.keep", "");

@@ -25,7 +25,8 @@ fn run_sweep(line: &str, dir: &PathBuf) -> Output {
     prova(&format!("sweep {lang} {line}").split_whitespace().collect::<Vec<_>>(), dir)
 }
 
-/// Asserts the exit code and the parts of stderr, and that no result was printed.
+/// Asserts that the command exits with the expected code, writes the expected strings to stderr and prints no
+/// result.
 #[track_caller]
 fn assert_stderr(line: &str, dir: &PathBuf, expected: i32, parts: &[&str]) -> String {
     let output = run_sweep(line, dir);

@@ -91,7 +91,7 @@ fn long_tailed_data_uses_a_log_axis_unless_it_contains_zero() {
 }
 
 #[test]
-fn reference_curve_is_drawn_from_its_quantiles_and_extends_the_axis() {
+fn plot_renders_reference_curve_and_scales_axis_to_fit() {
     let mut chart = make_chart(&[("ours", (100..=200).collect())]);
     let quantiles = vec![(0.0, 100.0), (50.0, 287.3), (f64::NAN, 1.0), (100.0, 500.0)];
     chart.references.push(ReferenceCurve {
@@ -111,7 +111,7 @@ fn reference_curve_is_drawn_from_its_quantiles_and_extends_the_axis() {
 }
 
 #[test]
-fn svg_plot_is_accessible_and_escaped_and_does_not_change_json() {
+fn plot_flag_writes_escaped_accessible_svg_without_changing_json_output() {
     let dir = dir_with_scenario("plots-svg", &SHORT.replace("short", r"</title><script>&\u{1b}"));
     let job = "a.ron --seeds 1..3 --measure events-delivered --json";
     let json = out(&run_sweep(job, &dir));

@@ -1,4 +1,4 @@
-//! The recipes of `book/manual/many-machines.md`. `.ci/slurm` runs the one for Slurm.
+//! Tests the example commands in `book/manual/many-machines.md`. The Slurm example is run by `.ci/slurm`.
 
 use super::dir_with_scenario;
 use crate::{code, err, out, prova};

@@ -1,4 +1,4 @@
-//! Uses everything that rustdoc shows in release 0.2.0, the way a dependent program may.
+//! Uses every documented public item of release 0.2.0 in the ways that a dependent crate could.
 //!
 //! Nothing here runs. A new variant of an exhaustive enum, a new field of an exhaustive struct, a
 //! new required item of a trait, a changed signature, a lost trait implementation and a lost path
@@ -19,7 +19,7 @@ use serde::de::DeserializeOwned;
 /// Implements each trait with only the items that the release required.
 struct Implementor<T>(T);
 
-/// The exact type of a field: a plain reference would allow deref coercion.
+/// Captures the exact type of a field. Checking through a plain reference would allow deref coercion.
 fn type_of<T>(_: &T) -> PhantomData<T> {
     PhantomData
 }
@@ -52,7 +52,7 @@ macro_rules! exhaustive_structs {
     };
 }
 
-/// Matches an enum, with the given wildcard or none. The local trait makes `Self` name the enum.
+/// Matches on an enum with an optional wildcard arm. The local trait lets `Self` refer to the enum.
 macro_rules! match_enum {
     ([$($generics:tt)*] $type:path {
         $($variant:ident { $($field:tt: $field_type:ty),* })+

@@ -1,4 +1,5 @@
-//! The public paths of 0.1.0 above the simulated cluster. The list is fixed: no name leaves it.
+//! The public paths of release 0.1.0 in the layers above the simulated cluster. Never remove a path from this
+//! list.
 
 paths! {
     prova { api apiserver autoscaler client cluster controllers course dashboard etcd hosts kernel

@@ -1,4 +1,4 @@
-//! The public paths of 0.1.0 in the simulated cluster. The list is fixed: no name leaves it.
+//! The public paths of release 0.1.0 in the simulated cluster's modules. Never remove a path from this list.
 
 paths! {
     prova::api { CSINode Condition ConditionStatus Conditions ConfigMap Container ControllerRevision

@@ -1,6 +1,6 @@
 //! Every public module, type, trait, function and constant of 0.1.0, by each of its paths.
 //!
-//! Nothing here runs: a path that is lost is a compile error. Where an item must move, leave a
+//! This code is only compiled, so a removed path causes a compile error. If you move an item, leave a
 //! `#[doc(hidden)]` re-export at its old path.
 
 #![expect(unused_imports, reason = "the imports are the test")]
@@ -8,7 +8,8 @@
 mod above;
 mod engine;
 
-// A function that shares its name with a module: an import would be content with the module.
+// A function that has the same name as a module is checked separately, because importing the name would
+// succeed even if only the module existed.
 const _: () = {
     use prova::course::{attempt, chapter, exercise, judge};
     let _ = (attempt, chapter, exercise, judge, prova::scenario::load);

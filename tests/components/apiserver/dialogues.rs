@@ -215,7 +215,7 @@ fn build_object(args: &CommandArgs<'_>) -> Object {
     Object::from_json(args.kind(), json).expect("an object of its kind")
 }
 
-/// An `update` changes the object as it was last seen, so that it can be stale.
+/// Builds an `update` from the last observed version of the object, so that tests can send stale updates.
 fn build_update(state: &DialogueState, args: &CommandArgs<'_>, id: (Kind, ObjectKey)) -> ApiCall {
     let mut json = state.last_seen[&id].to_json();
     merge(&mut json, &args.json);

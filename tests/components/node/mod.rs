@@ -159,7 +159,8 @@ fn crash_loop_backoff_doubles_from_ten_seconds() {
     let reported = harness.pod("web").unwrap().status.clone();
     // Use status updates: the event spam filter drops most events after the first 25.
     let starts = log_times(&mut harness, "Ready] ip");
-    // Between two starts: 1 s of run time, up to 1 s until the relist, and the back-off.
+    // The interval between two container starts is 1 s of run time, up to 1 s until the kubelet's next
+    // relist, and the back-off delay.
     let gap = |pair: &[u64]| (pair[1] - pair[0] - 1000) / 10_000 * 10;
     let gaps: Vec<u64> = starts.windows(2).map(gap).collect();
     assert_eq!(gaps, [0, 10, 20, 40, 80, 160, 300], "{starts:?}");
@@ -375,7 +376,8 @@ fn idle_node_renews_its_lease_every_ten_seconds() {
         writes.windows(2).skip(1).map(|pair| pair[1].since(pair[0]).as_millis()).collect();
     assert!(gaps.iter().all(|gap| (10_000..10_500).contains(gap)), "{gaps:?}");
     assert!(node(&harness).status.conditions.is_true("Ready"));
-    // Five minutes: 30 renewals of three events each, pings, and the client that does nothing.
+    // In five idle minutes, the only events come from 30 Lease renewals (three events each), pings and the
+    // idle client.
     let idle = harness.sim.delivered() - delivered - 300;
     assert!(idle < 200, "{idle}");
 }

@@ -38,7 +38,7 @@ fn container_starts_once_its_configmap_exists() {
     let state = waiting_state(&harness, "oven").unwrap();
     assert_eq!(state.reason, "CreateContainerConfigError");
     assert_eq!(state.message, "configmap \"recipe\" not found");
-    // Tried again 10 to 15 s after each failure.
+    // The kubelet retries 10 to 15 s after each failure.
     let tries = log_times(&mut harness, "Failed: Error: configmap \"recipe\" not found");
     assert!((4..=6).contains(&tries.len()), "{tries:?}");
     assert!(tries.windows(2).all(|pair| (10_000..15_100).contains(&(pair[1] - pair[0]))));

@@ -9,7 +9,8 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     if is_managed {
         situation.create(REPLICA_SET, "web", make_workload(replicas, make_pod("web", 1, true)));
         situation.settle();
-        // Replacements never get ready, so each eviction uses up the budget for good.
+        // Replacement pods never become ready, so each eviction permanently reduces the number of allowed
+        // disruptions.
         let spec = json!({"template": make_pod("web", 2, false), "replicas": replicas + usize::from(has_unready)});
         set_spec(situation, REPLICA_SET, "web", spec);
     } else {

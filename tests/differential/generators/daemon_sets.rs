@@ -17,7 +17,8 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     let spec = json!({"selector": selector, "template": template, "updateStrategy": strategy});
     situation.create(DAEMON_SET, "agent", json!({"spec": spec}));
     situation.settle();
-    // A partial update reaches arbitrary nodes, so the placement is not changed during one.
+    // A partial rollout updates an arbitrary subset of nodes, so do not change pod placement while it is in
+    // progress.
     let mut is_mixed = false;
     for round in 0..3 {
         match rng.next_below(7) {

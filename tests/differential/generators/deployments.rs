@@ -1,4 +1,5 @@
-//! Deployments: rollouts that are stuck, paused, scaled, rolled back or overtaken.
+//! Generates Deployment test cases with rollouts that are stuck, paused, scaled, rolled back or superseded by
+//! a newer rollout.
 
 use super::*;
 

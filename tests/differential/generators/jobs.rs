@@ -1,4 +1,5 @@
-//! Jobs: completions, indexes, failures, policies, refusals, suspension, deadlines and clean-up.
+//! Generates Job test cases that cover completions, indexes, failures, policies, rejected requests,
+//! suspension, deadlines and cleanup.
 
 use super::*;
 

@@ -1,8 +1,8 @@
 //! Seeded test case generators and their shared manifests.
 //!
-//! A situation must be deterministic. It settles after every request that triggers a controller, gives pods
-//! that could tie different deletion costs, and stays in its namespace: it never changes a node, and the
-//! names of its cluster-scoped objects begin with `$NS`.
+//! A test case must be deterministic. It waits for the cluster to settle after every request that triggers a
+//! controller, and assigns different deletion costs to pods that could otherwise rank equally. It also stays
+//! in its namespace: it never changes a node, and the names of its cluster-scoped objects begin with `$NS`.
 
 mod apply;
 mod budgets;
@@ -97,7 +97,8 @@ impl Generator {
     }
 }
 
-/// SplitMix64. The records depend on its sequence, so it must not change with a dependency.
+/// A SplitMix64 random number generator. It is implemented here so that a dependency update cannot change the
+/// sequence that the stored records rely on.
 struct SplitMix64 {
     seed: u32,
     state: u64,

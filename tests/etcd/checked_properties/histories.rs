@@ -25,7 +25,7 @@ impl CheckHarness {
         self.record(&ClientNote::Ended(id, Some(Ok(response))));
     }
 
-    /// Sends a put of the value `v2` for revision 2, and so on.
+    /// Sends a put request whose value is derived from the revision, such as `v2` for revision 2.
     fn send_put(&mut self, revision: i64) {
         let request = PutRequest::new(KEY, format!("v{revision}"));
         self.send(revision.cast_unsigned(), EtcdRequest::Put(request));

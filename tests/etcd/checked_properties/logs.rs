@@ -183,7 +183,7 @@ fn keys_of_a_lease_must_be_deleted_atomically() {
 }
 
 #[test]
-fn disk_rollback_excuses_only_violations_caused_by_lost_state() {
+fn checker_attributes_only_data_loss_violations_to_disk_rollback() {
     let forget = |harness: &mut CheckHarness| {
         harness.checks.on_fault(1, "old_disk");
         harness.checks.on_restart(1);

@@ -61,7 +61,7 @@ fn lagging_member_returns_consistent_reads_during_compaction() {
 }
 
 #[test]
-fn lease_reads_stay_fresh_when_the_followers_of_a_lost_leader_restart() {
+fn lease_reads_are_not_stale_after_leader_partition_and_follower_restarts() {
     let steps = r#"(at: "3s", do: etcdctl("move-leader etcd-1")),
         (at: "4s", do: etcd_load("3s", rate: 200, clients: 9, keys: 1, watchers: 0, mix: (put: 1, get: 2))),
         (at: "5s", do: partition([etcd(1)], [etcd(2), etcd(3), etcd(4), etcd(5)], for: "3s")),

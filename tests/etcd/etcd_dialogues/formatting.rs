@@ -62,7 +62,8 @@ fn format_event(event: &Event) -> String {
     }
 }
 
-/// Covers elections, votes and snapshots. Individual entries would be too verbose.
+/// Formats Raft events about elections, votes and snapshots. Events about individual log entries are omitted
+/// to keep transcripts short.
 pub(crate) fn format_raft_note(note: &RaftNote) -> Option<String> {
     match note {
         RaftNote::Role { member, term, role, leader } => {

@@ -134,7 +134,7 @@ fn write_is_applied_once_despite_duplicated_and_delayed_messages() {
 }
 
 #[test]
-fn each_injected_bug_shows_its_symptom_only_when_enabled() {
+fn injected_bugs_take_effect_only_when_enabled() {
     let slow = r#"slow_disk(etcd(1), fsync: "700ms", for: "1s")"#;
     type TimedSteps<'a> = &'a [(u32, &'a str)];
     let cases: [(&str, TimedSteps<'_>, &str); 5] = [

@@ -157,7 +157,7 @@ impl Storm {
         }
     }
 
-    /// The response must not be older than the latest revision acknowledged so far.
+    /// Sends a random request. Its response must not be older than the latest revision acknowledged so far.
     fn send_random_request(&mut self) {
         let members = self.harness.sim.world().members.len();
         let index = self.rng.random_index(members);

@@ -121,7 +121,7 @@ fn member_can_be_replaced_repeatedly_on_one_machine() {
 }
 
 #[test]
-fn peer_that_missed_a_member_add_does_not_stop_the_new_member() {
+fn new_member_keeps_running_when_a_peer_has_stale_membership() {
     let steps = [
         ("20s", "member remove etcd-2"),
         ("26s", "partition(a: [etcd(3)], b: [etcd(1), etcd(2), etcd(4), etcd(5)])"),
@@ -139,7 +139,7 @@ fn peer_that_missed_a_member_add_does_not_stop_the_new_member() {
 }
 
 #[test]
-fn response_to_a_removed_member_does_not_stop_its_replacement() {
+fn replacement_member_ignores_delayed_response_to_removed_member() {
     let steps = [
         ("16s", "partition(a: [etcd(5)], b: [etcd(1), etcd(2), etcd(3)], for: \"12s\")"),
         // The old member's vote requests reach etcd-4 after its replacement has started.

@@ -40,7 +40,7 @@ pub(super) struct InteractionEnv {
     is_muted: bool,
 }
 
-/// The output heading and the function of a task on one node.
+/// A task to run on one node: the heading for its output, and the function to call.
 type NodeTask = (&'static str, fn(&mut NodeDriver, &mut Vec<Delivery>) -> String);
 
 const READY: NodeTask = ("handling Ready", NodeDriver::process_ready);

@@ -1,4 +1,4 @@
-//! One of our nodes, driven the way upstream's test environment drives a `RawNode`.
+//! Drives one of Prova's Raft nodes in the same way that the upstream test environment drives a `RawNode`.
 //!
 //! Upstream builds messages on each input, but this implementation builds appends in `ready`. So `ready` is
 //! called after every input, and its output is buffered until `process-ready`.
@@ -18,7 +18,7 @@ pub(super) enum Delivery {
     Applied(NodeId, Index),
 }
 
-/// The part of a `Ready` that concerns the disk.
+/// The storage writes that a `Ready` requests.
 #[derive(Default)]
 pub(super) struct DiskWork {
     writes: Vec<Write<TestProposal, ()>>,
@@ -64,7 +64,8 @@ impl NodeDriver {
             let ready = self.node.ready();
             self.work.writes.extend(ready.write);
             self.committed.extend(ready.committed);
-            // Upstream holds back all of these responses, and never a request for votes.
+            // Upstream always delays these responses until the write is persisted, but never delays vote
+            // requests.
             for message in ready.messages.into_iter().chain(ready.messages_after_write) {
                 let waits = matches!(
                     message.body,
@@ -153,7 +154,7 @@ impl NodeDriver {
         self.committed.drain(..if self.applies_singly { count.min(1) } else { count }).collect()
     }
 
-    /// Returns the number of the last write.
+    /// Persists the pending writes and returns the sequence number of the last one.
     fn save(&mut self, work: DiskWork, network: &mut Vec<Delivery>) -> Option<u64> {
         work.writes.iter().for_each(|write| self.disk.save(write));
         network.extend(work.responses.into_iter().map(Delivery::Peer));

@@ -1,4 +1,4 @@
-//! Writes our values in the notation of upstream's transcripts, and selects the lines to compare.
+//! Formats Prova's Raft values as they appear in upstream transcripts, and selects the lines to compare.
 
 use prova::raft::{
     Body, ConfChange, Data, Entry, Message, NodeId, Position, Progress, ProgressState, Snapshot,
@@ -60,7 +60,7 @@ fn is_noise(line: &str) -> bool {
         "no messages",
         "<empty Ready>",
         "Ready MustSync=false:",
-        // Our `step` drops such a message too, but returns no error.
+        // Prova's `step` also drops a message from an unknown peer, but does not return an error.
         "raft: cannot step as peer not found",
     ];
     CAPTIONS.contains(&line)

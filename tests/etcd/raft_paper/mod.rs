@@ -32,7 +32,7 @@ fn any_role_becomes_follower_on_a_higher_term() {
 
 /// 5.1: a request with a stale term is rejected.
 #[test]
-fn a_stale_append_changes_nothing() {
+fn append_entries_with_stale_term_is_ignored() {
     let (mut node, _) = node_with_log((1, 3), 5, &[5]);
     let responses =
         responses_to(&mut node, message_from(2, 4, append_request(position(1, 5), &[4], 1)));
@@ -203,7 +203,7 @@ fn election_timeout_is_randomized_up_to_twice_the_base() {
 
 /// 5.3: the leader appends a command to its log and sends it to all others.
 #[test]
-fn a_proposal_is_appended_and_sent() {
+fn leader_appends_proposal_and_replicates_it_to_followers() {
     let mut node = new_node(1, 3);
     elect(&mut node);
     for other in [2, 3] {
@@ -235,8 +235,8 @@ fn current_term_entry_is_committed_by_a_majority() {
     }
 }
 
-/// 5.3 and figure 2: the leader counts toward the majority only for entries on its disk (diss 10.2.1 lets it
-/// write in parallel).
+/// Section 5.3 and figure 2: the leader counts itself toward the majority only for entries that it has
+/// persisted. Section 10.2.1 of the dissertation allows it to write them in parallel with replication.
 #[test]
 fn leader_counts_itself_only_for_persisted_entries() {
     let mut node = new_node(1, 3);
@@ -260,7 +260,8 @@ fn commit_includes_all_preceding_entries() {
     assert_eq!(node.commit(), 3);
 }
 
-/// 5.3: a follower learns from the leader how far it may apply, and applies in order.
+/// Section 5.3: a follower learns the commit index from the leader and applies the committed entries in
+/// order.
 #[test]
 fn follower_applies_entries_up_to_the_leader_commit_index() {
     let mut node = new_node(1, 3);
@@ -287,7 +288,8 @@ fn append_is_rejected_without_a_matching_previous_entry() {
     }
 }
 
-/// 5.3 and figure 7: a leader makes any follower's log equal to its own, whatever is in it.
+/// Section 5.3 and figure 7: the leader makes each follower's log match its own, regardless of what the
+/// follower's log contained.
 #[test]
 fn figure_7_follower_logs_converge_to_the_leader_log() {
     let leader_log = [1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
@@ -320,8 +322,8 @@ fn figure_7_follower_logs_converge_to_the_leader_log() {
     }
 }
 
-/// Figure 2, AppendEntries 3 and 4: only a conflict removes entries; an old message with a prefix of the log
-/// does not.
+/// Figure 2, AppendEntries rules 3 and 4: entries are removed only if they conflict. A delayed message that
+/// contains a prefix of the log does not truncate it.
 #[test]
 fn a_reordered_append_does_not_shorten_the_log() {
     let mut node = new_node(1, 3);
@@ -332,8 +334,8 @@ fn a_reordered_append_does_not_shorten_the_log() {
     assert_eq!(terms(&node), [1, 1, 1]);
 }
 
-/// Figure 2, AppendEntries 5: the commit index is at most the last entry that this message has
-/// proved to match.
+/// Figure 2, AppendEntries rule 5: a follower does not advance its commit index past the last entry that the
+/// message confirms as matching the leader's log.
 #[test]
 fn commit_index_is_capped_at_the_last_matched_entry() {
     let (mut node, _) = node_with_log((1, 3), 2, &[1, 1, 1]);
@@ -341,7 +343,7 @@ fn commit_index_is_capped_at_the_last_matched_entry() {
     assert_eq!(node.commit(), 1, "2 and 3 may be a deposed leader's");
 }
 
-/// 5.4.1: a voter refuses a candidate whose log is less up to date than its own.
+/// Section 5.4.1: a voter rejects a candidate whose log is less up to date than its own.
 #[test]
 fn a_vote_needs_a_log_at_least_as_up_to_date() {
     // Each row has the voter's log, the candidate's last entry and whether the vote is granted.
@@ -361,7 +363,7 @@ fn a_vote_needs_a_log_at_least_as_up_to_date() {
     }
 }
 
-/// 5.4.2 and figure 8: a leader does not commit an entry of an older term by counting.
+/// Section 5.4.2 and figure 8: a leader never commits an entry from an earlier term by counting its replicas.
 #[test]
 fn figure_8_old_term_entry_commits_only_with_a_current_term_entry() {
     let (mut node, _) = node_with_log((1, 3), 4, &[1, 2]);
@@ -372,7 +374,7 @@ fn figure_8_old_term_entry_commits_only_with_a_current_term_entry() {
     assert_eq!(node.commit(), 3);
 }
 
-/// 5.5: appends and votes may arrive twice without harm.
+/// Section 5.5: append and vote messages are idempotent, so duplicates are harmless.
 #[test]
 fn messages_are_idempotent() {
     let mut node = new_node(1, 3);
@@ -436,9 +438,10 @@ fn snapshot_replaces_a_conflicting_log_and_stale_snapshot_is_ignored() {
     assert_eq!(responses, [Body::AppendAccepted { index: 5 }], "an old snapshot is ignored");
 }
 
-/// 7: a follower whose log already has the snapshot's last entry keeps what follows it.
+/// Section 7: if a follower's log already contains the snapshot's last entry, the follower keeps the entries
+/// after it.
 #[test]
-fn a_snapshot_that_matches_keeps_the_rest_of_the_log() {
+fn snapshot_matching_log_prefix_preserves_later_entries() {
     let (mut node, _) = node_with_log((1, 3), 2, &[1, 1, 2]);
     let voters = VoterSet::new((1..=3).map(NodeId));
     let snapshot = Snapshot { position: position(2, 1), voters, data: () };
@@ -455,7 +458,8 @@ fn a_new_leader_begins_with_an_empty_entry() {
     assert_eq!((last.position(), &last.payload), (position(3, 3), &Payload::Empty));
 }
 
-/// 8: before a read the leader must know its commit index and prove that it still leads.
+/// Section 8: before serving a read, the leader must know the latest commit index and confirm that it is
+/// still the leader.
 #[test]
 fn read_index_waits_for_a_current_term_commit_and_a_quorum() {
     let mut node = new_node(1, 3);
@@ -470,7 +474,8 @@ fn read_index_waits_for_a_current_term_commit_and_a_quorum() {
     assert_eq!(reads.iter().map(|read| (read.context.0, read.index)).collect::<Vec<_>>(), [(7, 1)]);
 }
 
-/// diss 3.10: the leader rejects proposals during a transfer, which is aborted after a timeout.
+/// Dissertation section 3.10: the leader rejects proposals during a leadership transfer, and aborts the
+/// transfer after a timeout.
 #[test]
 fn leader_transfer_blocks_proposals_until_it_times_out() {
     let mut node = new_node(1, 3);
@@ -481,7 +486,7 @@ fn leader_transfer_blocks_proposals_until_it_times_out() {
     assert!(node.propose(1).is_ok());
 }
 
-/// diss 6.2: a leader steps down after an election timeout without responses from a majority.
+/// Dissertation section 6.2: a leader steps down if a majority does not respond within an election timeout.
 #[test]
 fn a_leader_without_a_majority_steps_down() {
     let disk = Storage::new(VoterSet::new((1..=3).map(NodeId)));
@@ -492,7 +497,8 @@ fn a_leader_without_a_majority_steps_down() {
     assert_eq!((node.role(), node.leader()), (Role::Follower, None));
 }
 
-/// diss 9.6: a pre-candidate raises its term only after a majority would elect it.
+/// Dissertation section 9.6: a pre-candidate increments its term only after a majority has granted its
+/// pre-vote.
 #[test]
 fn pre_vote_does_not_increment_the_term() {
     let disk = Storage::new(VoterSet::new((1..=3).map(NodeId)));

@@ -1,4 +1,5 @@
-//! Each injected bug causes a violation in a short schedule that correct nodes pass.
+//! Tests that each injected bug causes a safety violation in a short sequence of events that correct nodes
+//! handle safely.
 
 use std::panic::catch_unwind;
 
@@ -10,7 +11,7 @@ fn options(bug: Option<Bug>) -> Options {
     options
 }
 
-/// Runs `schedule` without and with the bug. Only the second run may fail, and it must.
+/// Runs `schedule` twice, and asserts that it passes without the bug and fails with it.
 fn assert_bug_causes(bug: Bug, violation: &str, schedule: fn(Options)) {
     schedule(options(None));
     let panic = catch_unwind(|| schedule(options(Some(bug)))).expect_err("the bug does damage");
@@ -20,7 +21,8 @@ fn assert_bug_causes(bug: Bug, violation: &str, schedule: fn(Options)) {
 }
 
 impl RaftCluster {
-    /// Campaigns until the first of `ids` is leader, and stops before it sends an entry.
+    /// Repeats elections until the first member in `ids` becomes the leader, and stops before that member
+    /// sends any entry.
     fn elect_among(&mut self, ids: &[u8]) {
         let index = usize::from(ids[0] - 1);
         for _ in 0..3 {
@@ -64,14 +66,14 @@ fn committing_an_old_term_entry_by_replica_count_violates_leader_completeness() 
 }
 
 #[test]
-fn a_vote_that_is_not_persisted_elects_two_leaders() {
+fn unpersisted_vote_bug_causes_two_leaders_in_one_term() {
     assert_bug_causes(Bug::VoteNotPersisted, "two leaders", |options| {
         let mut cluster = RaftCluster::with_options(
             (3, 3),
             random_scripts::small_limits_config((false, false)),
             options,
         );
-        // The checker would already fail at the second vote.
+        // Disable the safety checker, which would otherwise fail the test at the second vote.
         cluster.checker.is_disabled = true;
         cluster.elect_among(&[1, 2]);
         cluster.reboot(1);
@@ -117,7 +119,7 @@ fn reading_before_the_first_commit_of_a_term_causes_a_stale_read() {
 }
 
 #[test]
-fn truncating_at_every_append_lets_an_old_message_delete_a_committed_entry() {
+fn truncate_on_append_bug_violates_leader_completeness() {
     assert_bug_causes(Bug::TruncateOnAppend, "4 leader completeness", |options| {
         let mut cluster = RaftCluster::with_leader((3, 3), options);
         cluster.propose(0);
@@ -149,7 +151,8 @@ fn resetting_the_timer_on_a_rejected_vote_blocks_elections() {
         cluster.with_node(0, Node::campaign);
         cluster.run_among(&[1, 2], 10);
         cluster.crash(0, 0);
-        // Member 3 has the shorter log and the shorter timeout, which a pre-vote does not randomize again.
+        // Member 3 has both the shorter log and the shorter election timeout. A pre-vote does not pick a new
+        // random timeout.
         for _ in 0..200 {
             cluster.tick(1, 1, 5);
             cluster.tick(2, 1, 0);

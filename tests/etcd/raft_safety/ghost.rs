@@ -17,11 +17,12 @@ pub(super) struct SafetyChecker {
     pub(super) leaders: BTreeMap<Term, NodeId>,
     pub(super) votes: BTreeMap<(NodeId, Term), NodeId>,
     pub(super) entries: BTreeMap<(Index, Term), (Option<TestCommand>, Term)>,
-    /// index -> (term of the entry, term in which it was first seen committed)
+    /// Maps each committed index to the entry's term and the term in which the entry was first observed as
+    /// committed.
     pub(super) committed: BTreeMap<Index, (Term, Term)>,
     pub(super) applied: BTreeMap<Index, (Term, Option<TestCommand>)>,
     pub(super) reads: BTreeMap<u64, Index>,
-    /// How many reads were answered.
+    /// The number of reads that received a response.
     pub(super) answered: usize,
 }
 

@@ -25,7 +25,7 @@ fn leader_with_a_lease_serves_reads_locally() {
 }
 
 #[test]
-fn a_lease_ends_before_any_follower_may_vote() {
+fn read_lease_expires_before_election_timeout() {
     let mut cluster = cluster_with_lease();
     cluster.members[0].isolated = true;
     cluster.tick(0, 8, 0);

@@ -406,7 +406,7 @@ impl RaftCluster {
                 if self.converged(leader, goal) {
                     return;
                 }
-                // A member that was added after the last snapshot can only use a newer one.
+                // Take a new snapshot, because a member cannot use one that was taken before it was added.
                 self.compact(leader, 0);
             }
         }

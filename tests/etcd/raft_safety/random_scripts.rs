@@ -33,7 +33,7 @@ proptest! {
     }
 
     #[test]
-    fn single_member_stays_safe_and_recovers(
+    fn single_node_cluster_preserves_safety_and_recovers_from_random_faults(
         script in proptest::collection::vec(any::<[u8; 3]>(), 0..200),
     ) {
         run(1, (true, true), &script);

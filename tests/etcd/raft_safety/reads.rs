@@ -39,7 +39,8 @@ fn delayed_ack_does_not_confirm_a_new_read_when_a_context_is_reused() {
 }
 
 proptest! {
-    /// New reads, repeated contexts and copies of the late acknowledgement, in any order.
+    /// Sends new reads, reads that reuse a context, and duplicates of the delayed acknowledgement in random
+    /// order.
     #[test]
     fn deposed_leader_serves_no_new_reads(
         script in proptest::collection::vec((0..3_u8, any::<u8>()), 0..12),

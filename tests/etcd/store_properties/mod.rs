@@ -169,7 +169,7 @@ fn run_history(
     Ok((store, model, live))
 }
 
-/// Replays events over a state, a revision at a time.
+/// Applies watch events to the given key-value pairs, one revision at a time.
 fn replay(mut pairs: Pairs, events: &[Event]) -> BTreeMap<Revision, Pairs> {
     let mut states = BTreeMap::new();
     for event in events {

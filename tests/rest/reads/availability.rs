@@ -1,4 +1,4 @@
-//! Reads from a control plane that is dead, paused, cut off or without a quorum.
+//! Tests reads from a control plane that is down, paused, partitioned or has lost quorum.
 
 use prova_rest::RequestOutcome;
 

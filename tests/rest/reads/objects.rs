@@ -1,4 +1,5 @@
-//! The served form of objects: versions, required fields, timestamps and the subresource `scale`.
+//! Tests how the API server returns objects: API versions, required fields, timestamps and the `scale`
+//! subresource.
 
 use prova::api::Kind;
 use prova_protocol::schema::Schema;

@@ -130,7 +130,8 @@ fn expand_ranges(value: &Value) -> Vec<u32> {
     list(value).flat_map(convert).collect()
 }
 
-/// A pod of a packing case, in its current state or its state when the slices were written.
+/// Builds a pod for an EndpointSlice packing test case, in either its current state or the state it had when
+/// the slices were written.
 fn pod(input: &Value, number: u32, now: bool) -> Result<Arc<Pod>, String> {
     let every = |field: &str| input[field].as_u64().and_then(|number| u32::try_from(number).ok());
     let fails =

@@ -102,7 +102,7 @@ fn execute_step(server: &mut ReplayServer, op: &str, args: &Value) -> Result<Val
     Ok(json!({"ok": true}))
 }
 
-/// A write times out because both followers are dead; then they start again.
+/// Sends a write that times out because both followers are down, and then restarts the followers.
 fn restore_quorum(server: &mut ReplayServer, args: &Value) -> Result<Value, String> {
     let followers = [Some("follower1"), Some("follower2")];
     execute_step(server, "put", &json!({"key": args["key"], "value": args["old"]}))?;
@@ -190,8 +190,8 @@ fn is_watch_response(response: &Value) -> bool {
     ["created", "events", "canceled"].iter().any(|field| response.get(field).is_some())
 }
 
-/// Batching depends on timing, so this requires the same events in order, no split revision, and equal
-/// responses without events.
+/// Compares watch responses, ignoring batching because it depends on timing. The events must match in order,
+/// no revision may be split across responses, and responses without events must be equal.
 fn find_watch_mismatch(got: &Value, want: &Value) -> Option<String> {
     let no_responses = Vec::new();
     let got = got.as_array().unwrap_or(&no_responses);

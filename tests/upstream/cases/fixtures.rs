@@ -15,17 +15,17 @@ use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::node_info::PodInfo;
 use serde_json::Value;
 
-/// The elements of a JSON array; none for anything else.
+/// Iterates over the elements of a JSON array. Yields nothing if the value is not an array.
 pub(crate) fn list(value: &Value) -> impl Iterator<Item = &Value> {
     value.as_array().into_iter().flatten()
 }
 
-/// The pairs of a JSON object; none for anything else.
+/// Iterates over the key-value pairs of a JSON object. Yields nothing if the value is not an object.
 pub(crate) fn pairs(value: &Value) -> impl Iterator<Item = (&String, &Value)> {
     value.as_object().into_iter().flatten()
 }
 
-/// A JSON string; empty for any other value.
+/// Returns the contents of a JSON string, or an empty string if the value is not a string.
 pub(crate) fn text(value: &Value) -> Str {
     value.as_str().unwrap_or("").into()
 }
@@ -103,8 +103,8 @@ pub(crate) fn snapshot(nodes: Vec<Node>, pods: Vec<Pod>) -> Snapshot {
     snapshot
 }
 
-/// Taints as `[key, value, effect]`, `[key, effect]`, `{key, value?, effect}` or, as `kubectl taint`
-/// spells them, `key=value:effect`.
+/// Parses taints written as `[key, value, effect]`, `[key, effect]`, `{key, value?, effect}` or, in `kubectl
+/// taint` syntax, `key=value:effect`.
 ///
 /// The effect defaults to NoSchedule, as in `node.kubernetes.io/unschedulable`, the only taint in upstream's
 /// spreading tests. Stored taints always have an effect, because the API server requires one.
@@ -142,7 +142,7 @@ fn parse_taint_effect(value: &Value) -> Result<Option<TaintEffect>, String> {
     }
 }
 
-/// Tolerations with `key`, `op`, `value`, `effect`.
+/// Parses tolerations from objects with the fields `key`, `op`, `value` and `effect`.
 pub(crate) fn tolerations(value: &Value) -> Result<Vec<Toleration>, String> {
     let convert = |toleration: &Value| {
         Ok(Toleration {
@@ -167,7 +167,8 @@ pub(crate) fn requirement(
     Ok(LabelRequirement { key: text(key), operator, values: list(values).map(text).collect() })
 }
 
-/// A term with `expressions` and `fields`, each `[key, operator, values]`.
+/// Parses a node selector term. Each entry in its `expressions` and `fields` has the form `[key, operator,
+/// values]`.
 pub(crate) fn parse_selector_term(value: &Value) -> Result<NodeSelectorTerm, String> {
     let all = |part: &Value| -> Result<Vec<LabelRequirement>, String> {
         let convert = |item: &Value| requirement((&item[0], &item[1], &item[2]), "");

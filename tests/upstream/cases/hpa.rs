@@ -97,7 +97,8 @@ fn metric(value: i64) -> PodMetric {
     PodMetric { at: Time(NOW), window: Span::mins(1), value }
 }
 
-/// Builds metrics for the first pods, each with `factor` containers.
+/// Builds one pod metric per value, starting at `pod-0`. Each value is multiplied by `factor`, the number of
+/// containers per pod.
 fn samples(values: &Value, factor: i64) -> PodMetricMap {
     let values = list(values).iter().filter_map(Value::as_i64);
     let sample = |(index, value)| (Str::from(format!("pod-{index}")), metric(value * factor));

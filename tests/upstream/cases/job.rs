@@ -77,7 +77,7 @@ fn pod(number: u64, phase: PodPhase, index: Option<&str>) -> Pod {
     pod
 }
 
-/// The pods that a list of `[index, phase]` describes.
+/// Builds pods from a list of `[index, phase]` pairs.
 fn pods(raw: &Value) -> Vec<Arc<Pod>> {
     let convert = |(number, raw): (u64, &Value)| {
         let phase = serde_json::from_value(raw[1].clone()).unwrap_or_default();
@@ -191,7 +191,7 @@ fn check_succeeded_indexes(input: &Value, expect: &Value) -> Result<(), String> 
 
 fn first_pending(input: &Value, expect: &Value) -> Result<(), String> {
     let completions = int(&input["completions"]);
-    // Indexes that are done are given as pods or as intervals.
+    // A test case specifies the finished indexes either as pods or as index ranges.
     let done = |field: &str| {
         let intervals = list(&input[field]).filter(|value| value[0].is_i64());
         let intervals = intervals.flat_map(|value| int(&value[0])..=int(&value[1]));

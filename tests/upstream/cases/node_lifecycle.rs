@@ -144,7 +144,8 @@ fn node(input: &Value, now: u64) -> Node {
     node
 }
 
-/// Returns the last write: the conditions, whether pods are marked not ready, and its time.
+/// Runs the node monitor passes and returns the last status update: the node conditions, whether the pods are
+/// marked not ready, and the time of the update.
 fn run_monitor_passes(input: &Value) -> Option<(Conditions, bool, u64)> {
     let config = config();
     let mut health = None;
@@ -225,7 +226,7 @@ fn pods_not_ready(input: &Value, expect: &Value) -> Result<(), String> {
     }
 }
 
-/// Taints of upstream's tests by number: `testTaint1`, `testTaint2`, …
+/// Builds the numbered taints that upstream tests use, such as `testTaint1` and `testTaint2`.
 fn taints(numbers: &Value) -> Vec<Taint> {
     let taint = |number: &Value| Taint {
         key: format!("testTaint{number}").into(),
@@ -255,7 +256,8 @@ fn tolerated_time(pod_node: &str, taints: &[Taint], tolerations: &[Toleration]) 
     toleration_time(taints, tolerations)
 }
 
-/// When the pod is evicted if `states` follow each other at 10 ms intervals.
+/// Returns the time at which the pod is evicted if its toleration time changes to each of `states` in turn,
+/// at 10 ms intervals.
 fn eviction_time(states: &[TolerationTime]) -> Option<Time> {
     let mut timer = None;
     for (now, stay) in (0u64..).zip(states) {
@@ -331,7 +333,7 @@ fn evict_steps(input: &Value, expect: &Value) -> Result<(), String> {
     let queued = list(first_field(expect, &["queued", "queued_for_deletion"]));
     let expected: Vec<bool> = queued.iter().map(|value| *value == true).collect();
     check_eq("queued", &runs, &expected)?;
-    // A timer that still runs after the last step deletes the pod.
+    // If the eviction timer is still running after the last step, the pod will be deleted.
     expect["deleted"]
         .as_bool()
         .map_or(Ok(()), |deleted| check_eq("deleted", &timer.is_some(), &deleted))

@@ -60,8 +60,8 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     check_eq("marked as failed", &done("patch"), &expected("patched"))
 }
 
-/// A pod `{name, phase, reason?, node?, leaving?, grace?, finalizers?}` or a node
-/// `{name, ready?, taints?}`; the pods are an hour apart.
+/// Parses a pod from `{name, phase, reason?, node?, leaving?, grace?, finalizers?}` or a node from `{name,
+/// ready?, taints?}`. The pods' creation times are one hour apart.
 fn parse_object(kind: Kind, value: &Value, index: usize) -> Result<Object, String> {
     let hours = u64::try_from(index).unwrap_or(0);
     let mut json = json!({

@@ -71,7 +71,7 @@ fn build_snapshot(input: &Value) -> Result<Snapshot, String> {
     let (mut nodes, mut pods) = (Vec::new(), Vec::new());
     for (name, on_node) in fixtures::pairs(&input["nodes"]) {
         let labels = fixtures::labels(&input["node_labels"][name]);
-        // Upstream gives each node its name in this label.
+        // Upstream tests set this label to the node's name.
         let labels = labels.with("hostname", name.as_str());
         let mut node = fixtures::node(name, labels);
         node.status.allocatable =

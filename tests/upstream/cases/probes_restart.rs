@@ -112,7 +112,7 @@ fn check_phase(input: &Value, expect: &Value) -> Result<(), String> {
     check_eq("phase", &got, &want)
 }
 
-/// The newest run of a history such as `["running", "exited 2"]`.
+/// Returns the container's most recent run from a history such as `["running", "exited 2"]`.
 fn latest_run(history: &Value) -> Result<LastRun, String> {
     let Some(first) = history.get(0).and_then(Value::as_str) else { return Ok(LastRun::Never) };
     parse_run(first)

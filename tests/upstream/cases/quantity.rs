@@ -60,7 +60,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     }
 }
 
-/// Checks `text` as is and with either sign.
+/// Checks the parsing of `text` as written, and with a leading `+` or `-`.
 fn check_parse(text: &str, expect: &Value) -> Result<(), String> {
     if expect["error"].as_bool() == Some(true) {
         return match text.parse::<Quantity>() {

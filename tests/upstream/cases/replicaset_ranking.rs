@@ -39,7 +39,8 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
             let got = ranking.compare(&a, &b) == Ordering::Equal;
             check_eq("equal", &Some(got), &expect["equal"].as_bool())
         }
-        // Upstream sorts these without age buckets, which only makes the order more precise.
+        // Upstream sorts these pods by exact age instead of logarithmic age buckets, which only makes the
+        // order more precise.
         "order" => check_order(input, expect, DeletionOrder { logarithmic: false, ..ranking }),
         _ => case.unknown_kind(),
     }

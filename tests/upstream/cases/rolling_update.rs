@@ -162,7 +162,8 @@ fn check_timed_out(input: &Value, expect: &Value) -> Result<(), String> {
     check_eq("timed out", &Some(got), &expect["timed_out"].as_bool())
 }
 
-/// A ReplicaSet from `[name, replicas, {available}?]`, with the annotations of the old size.
+/// Builds a ReplicaSet from `[name, replicas, {available}?]`, with annotations that record the size before
+/// scaling.
 fn annotated_replica_set(item: &Value, input: &Value, age: u64) -> Arc<ReplicaSet> {
     let name = item[0].as_str().unwrap_or("");
     let mut rs = replica_set(name, int(&item[1]), age);
@@ -203,7 +204,8 @@ fn check_scale(input: &Value, expect: &Value) -> Result<(), String> {
 
 fn check_cleanup(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
-    // A deletion flag next to the list, or in the note, applies to all ReplicaSets.
+    // If a top-level input field or the test case's note indicates deletion, all ReplicaSets are treated as
+    // being deleted.
     let marked = |(name, mark): (&String, &Value)| {
         let name = name.to_lowercase();
         (name.contains("delet") || name.contains("terminating")) && is_flag_set(mark)
@@ -230,7 +232,7 @@ fn check_cleanup(case: &ConformanceCase) -> Result<(), String> {
     check_eq("deletions", &Some(got as u64), &expect["deletions"].as_u64())
 }
 
-/// False for null, false, and objects that contain only those.
+/// Returns whether a flag is set. Null, false and objects that contain only those values count as unset.
 fn is_flag_set(mark: &Value) -> bool {
     match mark {
         Value::Null => false,

@@ -95,7 +95,8 @@ fn check_fit_error(case: &ConformanceCase) -> Result<(), String> {
     check_eq("message", &error.to_string().as_str(), &text_or(case.expect(), "message", ""))
 }
 
-/// The first field whose name begins with one of `words`, as nanoseconds when it has a unit.
+/// Returns the value of the first field whose name starts with one of `words`. A value with a time unit is
+/// converted to nanoseconds.
 fn amount(value: &Value, words: &[&str]) -> Result<u64, String> {
     let named = |name: &str| words.iter().any(|word| name.starts_with(word));
     let (name, value) = fixtures::pairs(value)

@@ -394,7 +394,7 @@ fn check_invariants(input: &Value) -> Result<(), String> {
     for _ in 0..MAX_SYNCS {
         let acted = harness.sync()?;
         let revisions: Vec<(i32, String)> = harness.images();
-        // From the first updated pod on, all are updated.
+        // Every pod after the first updated pod must also be updated.
         let first = revisions.iter().position(|(_, image)| image == "new");
         let gap =
             first.is_some_and(|first| revisions[first..].iter().any(|(_, image)| image == "old"));

@@ -83,8 +83,8 @@ fn without_nulls(json: Value) -> Value {
         .collect()
 }
 
-/// `{name, size, modes?, class?, block?, labels?, claim?: [name, uid?], phase?, near?: {label: value},
-/// attributes?, leaving?}`
+/// Builds a PersistentVolume from the shorthand `{name, size, modes?, class?, block?, labels?, claim?: [name,
+/// uid?], phase?, near?: {label: value}, attributes?, leaving?}`.
 fn volume_json(value: &Value) -> Value {
     let near = value["near"].as_object().map(|near| {
         let convert = |(key, value): (&String, &Value)| {
@@ -107,8 +107,8 @@ fn volume_json(value: &Value) -> Value {
     }))
 }
 
-/// `{name, uid?, size, modes?, class?, block?, selector?: {label: value}, volume?, complete?, phase?,
-/// selected_node?, attributes?}`
+/// Builds a PersistentVolumeClaim from the shorthand `{name, uid?, size, modes?, class?, block?, selector?:
+/// {label: value}, volume?, complete?, phase?, selected_node?, attributes?}`.
 fn claim_json(value: &Value) -> Value {
     let selector = value["selector"].as_object().map(|labels| json!({"matchLabels": labels}));
     let complete = (value["complete"] == true).then_some("yes");

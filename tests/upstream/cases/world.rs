@@ -20,7 +20,7 @@ pub(crate) struct ControllerHarness {
     pub(crate) now: SimTime,
     /// Objects that exist in the API server but not in the controller's cache.
     pub(crate) uncached: BTreeMap<(Kind, ObjectKey), Object>,
-    /// Every write: the verb and the object's name.
+    /// A log of all write requests, each with its verb and object name.
     pub(crate) writes: Vec<(&'static str, String)>,
     pub(crate) events: Vec<PendingEvent>,
 }

@@ -44,7 +44,7 @@ fn rejects_selector_and_labels_that_were_not_generated() {
     let want = "spec.selector: Invalid value: ";
     let errors = validation_errors(&make_job(&json!({"selector": selector}), "Never"));
     assert!(errors[0].starts_with(want) && errors[0].ends_with("`selector` not auto-generated"));
-    // A Job exported from a cluster and created again.
+    // Simulate a Job that was exported from a cluster and is now being created again.
     let old = json!({"controller-uid": "b52bf7a7-8a1b-4a6e-9d67-1ad4ee7d4a40"});
     let mut recreated = make_job(&json!({}), "Never").to_json();
     recreated["spec"]["template"]["metadata"]["labels"] = old;

@@ -59,7 +59,7 @@ struct RegexTranslator<'a> {
     group: GroupState,
     /// The enclosing groups.
     outer: Vec<GroupState>,
-    /// If the previous token was a repetition operator, the input starting at that operator.
+    /// The remaining input starting at the previous token, if that token was a repetition operator.
     last_repeat: Option<&'a str>,
     has_unicode_class: bool,
 }
@@ -247,7 +247,8 @@ impl<'a> RegexTranslator<'a> {
         Ok(())
     }
 
-    /// Parses a class such as `\d` or `\p{Greek}`, if present, and returns its form inside brackets.
+    /// Parses a character class escape such as `\d` or `\p{Greek}`, if there is one, and returns the
+    /// equivalent text for use inside brackets.
     fn parse_class_escape(&mut self) -> Result<Option<&'static str>, String> {
         let text = self.rest;
         if let Some((_, parts)) = PERL_CLASSES.iter().find(|(prefix, _)| text.starts_with(prefix)) {
@@ -379,7 +380,7 @@ fn decode_escape(text: &str) -> Result<(char, usize), String> {
         '0'..='7' => {
             let is_octal = |byte: &u8| (b'0'..=b'7').contains(byte);
             let count = text.bytes().skip(1).take(3).take_while(is_octal).count();
-            // `\1` would be a backreference.
+            // Do not parse `\1` as an octal escape, because that is the syntax of a backreference.
             let found = decode(&text[1..=count], 8).filter(|_| ch == '0' || count > 1);
             return found.map_or_else(|| invalid(2), |ch| Ok((ch, 1 + count)));
         }

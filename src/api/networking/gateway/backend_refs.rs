@@ -90,8 +90,8 @@ impl HttpBackendRef {
     }
 }
 
-/// Validates a backend of a route in `route_ns`. For cross-namespace references, `granted` checks for a
-/// ReferenceGrant.
+/// Validates a backend reference of a route in the namespace `route_ns`. For a cross-namespace reference,
+/// calls `granted` to check whether a ReferenceGrant allows it.
 ///
 /// Simplified: the port's `appProtocol` is ignored.
 pub fn backend_ref_error(

@@ -155,7 +155,7 @@ struct RouteKind {
 pub struct RouteRules {
     /// The namespace and name of the route.
     pub key: ObjectKey,
-    /// The creation time. Of two equally specific routes, the older one wins.
+    /// The route's creation time. If two routes are equally specific, the older one takes precedence.
     pub since: Option<Time>,
     /// The Gateways to attach to.
     pub parents: Vec<Parent>,
@@ -201,7 +201,8 @@ impl Parent {
 #[serde(rename_all = "camelCase", default)]
 #[serde(rename = "Rule")]
 pub struct HttpRouteRule {
-    /// The alternatives to match. If empty, all requests match.
+    /// The match conditions, of which a request must satisfy at least one. If the list is empty, all requests
+    /// match.
     pub matches: Vec<HttpRouteMatch>,
     filters: Vec<HttpRouteFilter>,
     /// The backends to forward to.
@@ -315,7 +316,8 @@ impl HttpRouteRule {
         self.backend_refs.iter().filter(|backend| backend.weight > 0)
     }
 
-    /// Returns the weight offset of the first matching backend with a nonzero weight.
+    /// Finds the first matching backend with a nonzero weight, and returns the total weight of the backends
+    /// before it.
     pub fn place_of(&self, matches: impl Fn(&HttpBackendRef) -> bool) -> Option<u64> {
         let mut offset = 0;
         for backend in &self.backend_refs {

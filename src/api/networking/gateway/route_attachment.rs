@@ -65,7 +65,7 @@ pub fn accepted_hostnames(
     if shared.is_empty() { Err(AttachmentError::NoMatchingListenerHostname) } else { Ok(shared) }
 }
 
-/// Returns the more specific of two hostnames if the other one covers it.
+/// If one hostname matches all hosts that the other does, returns the more specific of the two.
 fn intersect_hosts<'h>(host: &'h Str, other: &'h Str) -> Option<&'h Str> {
     if host.is_empty() || host == other || matches_wildcard(other, host) {
         return Some(other);

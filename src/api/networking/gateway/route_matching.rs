@@ -27,13 +27,15 @@ pub struct RouteRequest<'r> {
 /// The specificity of a match, compared lexicographically.
 pub type MatchScore = (HostScore, PathScore);
 
-/// The length of an exact hostname, then the length of any matching hostname.
+/// The score of a hostname match. Scores are compared by the length of an exactly matching hostname first,
+/// and then by the length of any matching hostname.
 type HostScore = (usize, usize);
 
-/// The rank of the path type, the path length, whether a method is set, and the header count.
+/// The score of a route match: the precedence of the path type, the path length, whether a method is
+/// specified, and the number of headers.
 type PathScore = (u8, usize, bool, usize);
 
-/// Conditions that a request must all meet.
+/// A set of conditions, all of which a request must satisfy.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 #[serde(rename = "Match")]
@@ -167,7 +169,7 @@ impl super::HttpRouteRule {
         Some((host, path))
     }
 
-    /// Returns the path of the first match, for display.
+    /// Returns the path of the rule's first match condition, for display.
     pub fn path(&self) -> &str {
         self.matches.first().map_or("/", |entry| entry.path.value.as_str())
     }

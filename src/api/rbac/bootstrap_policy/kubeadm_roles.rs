@@ -1,5 +1,5 @@
-//! The roles and bindings that kubeadm creates for administrators, joining nodes and its add-ons.
-//! Nothing recreates them.
+//! The roles and bindings that kubeadm creates for administrators, for nodes that join the cluster, and for
+//! its add-ons. They are not recreated if they are deleted.
 //!
 //! Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/{kubeconfig,bootstraptoken,kubelet,uploadconfig},
 //! cmd/kubeadm/app/phases/addons/{dns,proxy}.

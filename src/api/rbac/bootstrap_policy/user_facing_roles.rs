@@ -3,7 +3,8 @@
 //! Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/rbac/bootstrappolicy/policy.go `viewRules`,
 //! `editRules`, `ClusterRoles` (1.37).
 
-/// The roles and their rules; see [`super`] for the format. An aggregated role must follow its parts.
+/// The roles and their rules; see [`super`] for the format. An aggregated role must be listed after the roles
+/// that it aggregates.
 pub(super) const ROLES: &str = "
 cluster-admin
  * * *

@@ -63,7 +63,7 @@ fn volume_matches_by_size_class_modes_and_labels() {
 }
 
 #[test]
-fn reserved_volume_ignores_class_and_labels() {
+fn prebound_volume_matches_its_claim_regardless_of_class_and_selector() {
     let fits = |name: &str, size: &str| {
         let volume: PersistentVolume = serde_json::from_value(serde_json::json!({
             "spec": {"capacity": {"storage": "10Gi"}, "storageClassName": "manual",

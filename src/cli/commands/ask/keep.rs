@@ -1,7 +1,7 @@
 //! `--keep`: writes each answer as a scenario.
 //!
-//! Invariant: only files that start with the `prova ask` signature are replaced. A scenario refers to its
-//! inputs and copies only built-in ones, because passwords could be anywhere in them.
+//! Invariant: a file is overwritten only if it starts with the `prova ask` signature. Input files may contain
+//! passwords anywhere, so a scenario only references them. Only built-in inputs are copied.
 
 use std::io::Read as _;
 use std::path::{Component, Path, PathBuf};

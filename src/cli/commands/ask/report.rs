@@ -21,7 +21,7 @@ pub(super) struct AskReport {
     pub(super) pods: usize,
     /// The problems that the dump already has, as pairs of object and description.
     pub(super) already_broken: Vec<(String, String)>,
-    /// The loader's remarks about the dump.
+    /// The warnings and notes that were produced while loading the cluster dump.
     pub(super) remarks: Vec<AnswerAssumption>,
     pub(super) entries: Vec<AnswerEntry>,
     /// The questions that do not apply, each with the reason.

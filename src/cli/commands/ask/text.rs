@@ -14,7 +14,7 @@ use super::report::{AnswerEntry, AskReport, LabeledLines};
 const MAX_ROWS: usize = 10;
 const LABEL_WIDTH: usize = 15;
 
-/// Returns the rows to show, and a line that counts the omitted ones.
+/// Returns the rows to show, and a line that says how many rows were omitted.
 pub(super) fn truncate_rows<'t, T>(
     rows: &'t [T],
     is_verbose: bool,
@@ -48,7 +48,8 @@ pub(super) fn row_icon(row: &WorkloadResult) -> (&'static str, CliTextStyle) {
     }
 }
 
-/// An icon and a space. Plain output omits it, since the text has the same information.
+/// Returns an icon followed by a space. The icon is omitted in plain output, because the text conveys the
+/// same information.
 fn icon_prefix((icon, paint): (&str, CliTextStyle), screen: &CliScreen) -> String {
     if screen.options.plain { String::new() } else { format!("{} ", screen.styled(icon, paint)) }
 }

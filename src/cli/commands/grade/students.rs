@@ -27,7 +27,8 @@ const TIME_LIMIT: Duration = Duration::from_secs(600);
 pub(super) struct Student {
     /// The name of the student's folder.
     pub(super) name: String,
-    /// The folder that holds `alistirmalar`.
+    /// The student's workspace, which is the directory that contains the `alistirmalar` (exercises)
+    /// directory.
     pub(super) workspace: Option<PathBuf>,
 }
 

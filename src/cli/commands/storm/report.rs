@@ -1,4 +1,4 @@
-//! The report of a storm, as text and as JSON.
+//! Formats the results of `prova storm` as text or JSON.
 
 use serde_json::{Value, json};
 
@@ -21,7 +21,7 @@ pub(super) struct StormSummary<'j> {
     /// The runs in which a fault outside the fault model broke a property.
     excused: u64,
     virtual_ms: u64,
-    /// Each situation with the number of runs that reached it.
+    /// The rare situations that are tracked, each paired with the number of runs in which it occurred.
     situations: Vec<(&'static RareSituation, u64)>,
     pub(super) violating_seed: Option<u64>,
 }
@@ -147,7 +147,8 @@ impl<'j> StormSummary<'j> {
 }
 
 impl ShrunkViolation {
-    /// The commands that run the scenario and that open it at the violation.
+    /// Returns two commands: one runs the saved scenario, and the other opens it in the dashboard at the time
+    /// of the violation.
     fn reproduction_commands(&self, lang: Lang) -> [String; 2] {
         let (file, bookmark) = (shell_quote(&self.file), StormScenarioText::Bookmark.text(lang));
         [format!("prova run {file}"), format!("prova dashboard {file} --at {bookmark}")]

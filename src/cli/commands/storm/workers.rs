@@ -1,4 +1,4 @@
-//! Runs the seeds of a storm on several threads, with a progress bar.
+//! Runs the randomized tests of `prova storm` on several threads and shows a progress bar.
 
 #![expect(clippy::disallowed_types, reason = "the threads share a queue of seeds, never a run")]
 
@@ -22,7 +22,8 @@ use crate::cli::output::console::CliScreen;
 const MAX_THREADS_PER_CORE: usize = 4;
 
 thread_local! {
-    /// The seed that this thread is running or shrinking, with its command. Only the panic hook reads it.
+    /// The seed that this thread is running or minimizing, and the command that reproduces it. Only the panic
+    /// hook reads this value.
     static RUNNING: RefCell<Option<(u64, String)>> = const { RefCell::new(None) };
 }
 
@@ -123,7 +124,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn current_seed_is_set_only_during_a_run() {
+    fn reproduction_hint_includes_the_seed_and_is_cleared_after_the_run() {
         let hint = with_current_seed(7, "prova storm".to_owned(), || reproduction_hint(Lang::En));
         assert!(hint.is_some_and(|text| text.ends_with("seed 7; to repeat it:\n  prova storm")));
         with_current_seed(8, String::new(), || ());

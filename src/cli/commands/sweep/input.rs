@@ -19,7 +19,7 @@ use crate::cli::prepared_run::{PreparedPlan, command_line};
 use crate::cli::run_setup::load_resolved;
 use crate::cli::shards::ShardedJob;
 
-/// Everything except the seeds that determines the results of a sweep.
+/// All inputs that determine the results of a sweep, except for the seeds.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename = "Input")]
 pub(super) struct SweepInput {

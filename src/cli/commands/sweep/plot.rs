@@ -31,7 +31,7 @@ fn build_charts(
     measures.iter().enumerate().map(chart).collect()
 }
 
-/// Draws each measure that has values, with an empty line after it.
+/// Draws a chart for each metric that has values. Each chart is followed by a blank line.
 pub(super) fn to_terminal(
     all_series: &[SweepSeries],
     measures: &[&SweepMeasure],

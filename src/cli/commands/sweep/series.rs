@@ -13,7 +13,7 @@ use crate::texts::Lang;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::prepared_run::PreparedPlan;
 
-/// The verdict of a seed, from best to worst.
+/// The outcome of the run for one seed. The variants are ordered from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[serde(rename = "Outcome")]
@@ -24,7 +24,8 @@ enum SeedOutcome {
     InvariantViolated,
 }
 
-/// An assumption in both languages, since a merge may use a different language than its shards.
+/// The text of an assumption in both languages, because the results may be merged with a different language
+/// setting than the shards used.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename = "Assumed")]
 struct LocalizedAssumption {
@@ -33,7 +34,7 @@ struct LocalizedAssumption {
     en: String,
 }
 
-/// The data of one seed that reports need.
+/// The results of one seed's run that are needed to build reports.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct SeedResult {
     pub(super) seed: u64,
@@ -48,7 +49,8 @@ pub(super) struct SeedResult {
     pub(super) assumes_dns: bool,
     /// The values of each measure.
     pub(super) values: Vec<Vec<u64>>,
-    /// The assumptions whose kind did not occur in an earlier seed of this shard.
+    /// The assumptions made by this run, excluding kinds that were already recorded for an earlier seed in
+    /// this shard.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     assumptions: Vec<LocalizedAssumption>,
 }
@@ -167,7 +169,7 @@ impl SweepSeries {
     }
 }
 
-/// The exit code of the worst seed of any series.
+/// Returns the exit code for the worst outcome across all seeds and series.
 pub(super) fn exit_code(series: &[SweepSeries]) -> CliExit {
     match series.iter().map(SweepSeries::worst_outcome).max().unwrap_or(SeedOutcome::Inconclusive) {
         SeedOutcome::Passed => CliExit::Success,

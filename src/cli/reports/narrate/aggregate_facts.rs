@@ -53,7 +53,7 @@ pub(super) struct FactAggregator {
     rolling: OrderedSet<String>,
     /// The scheduling failures already reported, to suppress repeats.
     reported: OrderedSet<(String, String)>,
-    /// Ready endpoints in the rules of each node, by Service.
+    /// The ready endpoints in each node's proxy rules, for each Service.
     rules: OrderedMap<(String, String), String>,
     /// When each kind of Event was seen last.
     events: OrderedMap<(String, String), SimTime>,
@@ -175,7 +175,7 @@ impl FactAggregator {
         let node = field(fact, "node").to_owned();
         let endpoints = field(fact, "endpoints").to_owned();
         let before = self.rules.insert((node.clone(), service.clone()), endpoints.clone());
-        // In a cluster restored from a dump, the first rules are not a change.
+        // In a cluster restored from a dump, do not report the initial proxy rules as a change.
         if at < BOOT_END {
             return;
         }
@@ -192,7 +192,7 @@ impl FactAggregator {
 
     /// Reports an action of the user or the scenario, with the scenario's note.
     fn on_action(&mut self, buffer: &mut OrderedLineBuffer, at: SimTime, fact: &FactFields) {
-        // kubectl's replies add nothing, but the output of etcdctl is of interest.
+        // Show the output of etcdctl, but omit kubectl's output, which adds no useful information.
         let has_output =
             field(fact, "command").starts_with("etcdctl") && field(fact, "answer").len() > 2;
         if fact.what == "kubectl" && fact.field("answer").is_some() && !has_output {
@@ -318,9 +318,10 @@ impl FactAggregator {
         fact: &FactFields,
         observation: &Observation,
     ) {
-        // These are already reported through changes to the object.
+        // Events with these reasons are redundant, because the corresponding object changes are already
+        // reported.
         const REDUNDANT_REASONS: &[&str] = &["FailedScheduling", "NodeNotReady", "BackOff"];
-        // These are not warnings, but they mark important changes.
+        // Events with these reasons are not warnings, but they indicate important changes.
         const NOTABLE_REASONS: &[&str] = &[
             "TaintManagerEviction",
             "SuccessfulRescale",
@@ -344,7 +345,8 @@ impl FactAggregator {
         if tracked.as_ref().is_some_and(|tracked| tracked.is_system) {
             return;
         }
-        // Upstream this is not a warning, and it is repeated on every scan.
+        // In upstream Kubernetes, this Event is not a warning, and it is emitted again on every autoscaler
+        // scan.
         let no_scale_up = reason == "NotTriggerScaleUp";
         let warning = (field(fact, "type") == "Warning" || no_scale_up)
             && !REDUNDANT_REASONS.contains(&reason)

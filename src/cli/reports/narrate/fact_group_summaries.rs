@@ -7,7 +7,8 @@ use crate::texts::{Key as _, Lang};
 use super::ordered_line_buffer::{LineSlot, NarrationLine};
 use crate::narration::{LineSeverity, number_format};
 
-/// A line includes the time of its last member if that is at least this long after the first.
+/// A summary line also shows the time of its last event if the first and last events are at least this far
+/// apart.
 const MIN_REPORTED_SPREAD: Span = Span::secs(1);
 const MAX_LISTED_NAMES: usize = 4;
 

@@ -11,7 +11,8 @@ use super::ordered_line_buffer::{LineSlot, NarrationLine, OrderedLineBuffer};
 
 /// The number of objects in a series that get their own line.
 const MAX_SEPARATE_LINES: usize = 5;
-/// A series ends after this pause; the node controller taints one node every ten seconds.
+/// A series of repeated changes ends after this much inactivity. It allows for the node controller, which
+/// taints one node every ten seconds.
 const IDLE_TIMEOUT: Span = Span::secs(15);
 
 /// The active series, keyed by the change that they report.
@@ -23,7 +24,7 @@ struct RepeatSeries {
     last: SimTime,
     reported: OrderedSet<String>,
     collapsed: OrderedSet<String>,
-    /// The buffer slot, time and tone of the shared line.
+    /// The buffer position, timestamp and severity of the summary line.
     line: Option<(LineSlot, SimTime, LineSeverity)>,
 }
 
@@ -46,7 +47,7 @@ impl RepeatCollapser {
         true
     }
 
-    /// Writes the shared line of every series that has ended by `now`.
+    /// Writes a summary line for each series of repeated changes that has ended by `now`.
     pub(super) fn flush_expired(
         &mut self,
         buffer: &mut OrderedLineBuffer,

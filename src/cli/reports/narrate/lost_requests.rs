@@ -9,9 +9,10 @@ use super::ordered_line_buffer::{LineSlot, NarrationLine, OrderedLineBuffer};
 use crate::narration::fact_sentence::describe_lost_request;
 use crate::narration::{LineSeverity, number_format};
 
-/// The minimum time without a loss after which an episode has ended.
+/// The minimum time that must pass without a lost request before an outage is considered over.
 const MIN_RECOVERY_TIME: Span = Span::secs(5);
-/// At low request rates, this many average intervals must pass without a loss.
+/// At low request rates, an outage ends only after no request is lost for this multiple of the average
+/// interval between requests.
 const RECOVERY_GAPS: u64 = 12;
 /// Losses that recur within this time are reported together.
 const RECURRENCE_WINDOW: Span = Span::secs(60);
@@ -67,7 +68,7 @@ impl RequestLossTracker {
         self.episodes.insert(service, RequestLossPeriod { count: 1, ..RequestLossPeriod::new(at) });
     }
 
-    /// Closes every episode that has been idle for long enough at `now`.
+    /// Ends each outage in which no request has been lost for long enough, as of `now`.
     pub(super) fn flush_expired(&mut self, buffer: &mut OrderedLineBuffer, now: SimTime) {
         let lang = self.lang;
         let is_final = now == SimTime::MAX;

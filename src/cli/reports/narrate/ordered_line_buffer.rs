@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_wait_for_earlier_reserved_slots() {
+    fn buffer_holds_lines_until_earlier_reserved_slots_are_filled() {
         let mut buffer = OrderedLineBuffer::default();
         buffer.push(make_line("a"));
         let slot = buffer.reserve();

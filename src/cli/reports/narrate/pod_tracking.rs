@@ -9,7 +9,7 @@ use crate::api::{
 use crate::kernel::OrderedMap;
 use crate::observe::{FactFields, Observation};
 
-/// A pod's state as narrated so far. The cluster model may already be further ahead.
+/// A pod's state as reported in the output so far. The cluster model may already contain a newer state.
 #[derive(Clone, Debug, Default)]
 pub(super) struct NarratedPod {
     pub(super) owner: String,
@@ -18,7 +18,8 @@ pub(super) struct NarratedPod {
     pub(super) ready: bool,
     /// Whether the pod has terminated, so that losing readiness is not reported.
     pub(super) ended: bool,
-    /// Whether the deletion was reported, so that its consequences are not.
+    /// Whether the pod's deletion has been reported. If so, the changes that result from the deletion are not
+    /// reported.
     pub(super) terminating: bool,
     /// Whether this is a per-node system pod, for which only the node's changes are reported.
     pub(super) is_system: bool,

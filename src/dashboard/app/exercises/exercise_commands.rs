@@ -20,7 +20,8 @@ use crate::texts::incidents::IncidentText;
 use super::Exercises;
 
 impl Exercises {
-    /// Handles `h`: shows the note on a known mistake, then the hints up to the next level.
+    /// Handles the `h` key. Shows feedback on any recognized mistake, followed by the hints up to and
+    /// including the next level.
     pub(crate) fn show_next_hint(&mut self, ui: &mut UiState) {
         let lang = ui.display.lang;
         let Some(exercise_session) = &self.exercise_session else { return };

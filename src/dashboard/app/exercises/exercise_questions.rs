@@ -115,8 +115,8 @@ impl Exercises {
     }
 }
 
-/// Returns either yes and no, or the inline code spans of the last sentence in the task that lists the
-/// correct answer among others.
+/// Returns the possible answers to a question. These are either "yes" and "no", or the inline code spans of
+/// the last sentence in the task that lists the correct answer along with alternatives.
 fn answer_choices(task: &str, correct: &str, lang: Lang) -> Option<String> {
     let yes_or_no = ExercisePanelText::YesOrNo.text(lang);
     if yes_or_no.split(" · ").any(|word| word == correct) {

@@ -25,7 +25,8 @@ impl Exercises {
         let GradingStatus::Judged(attempt) = &exercise_session.status else { return };
         let (first_passed, seeds) = (attempt.verdict.passed(), &mut exercise_session.seeds);
         seeds.played += 1;
-        // A seed cannot fix a check that it does not run, such as a rule about the manifests.
+        // A seed does not count as passing if it skipped a previously failed check, such as a rule about the
+        // manifests.
         let is_checked = |failed: &CheckResult| {
             lines.iter().any(|line| line.name == failed.name)
                 && !fails_on_one_value(&exercise_session.exercise, failed)

@@ -30,7 +30,8 @@ fn parse_object_name(name: &str) -> Option<(Kind, ObjectKey)> {
 impl Exercises {
     /// Returns the selected check, or else the first failed one, with its seed.
     pub(super) fn selected_check(&self, ui: &UiState) -> Option<(u64, CheckResult)> {
-        // Only an explicit selection counts, not the default of the page's first line.
+        // Use only a line that the user selected explicitly, and ignore the default selection of the first
+        // line.
         let pane = ui.session.as_ref().map(|session| &session.task_pane);
         let pane = pane.or_else(|| {
             self.exercise_session.as_ref().map(|exercise_session| &exercise_session.pane)
@@ -65,7 +66,8 @@ impl Exercises {
         ui.session.is_none() || self.selected_check(ui).is_some_and(|(_, line)| !line.held)
     }
 
-    /// Whether a passing seed may exist to compare the failure with.
+    /// Whether the submission might pass with a different seed, which would provide a run to compare the
+    /// failure with.
     pub(crate) fn may_pass_on_other_seed(&self, ui: &UiState) -> bool {
         let Some(exercise_session) =
             self.exercise_session.as_ref().filter(|_| !self.has_questions())

@@ -40,7 +40,7 @@ impl Exercises {
         self.exercise_session = None;
     }
 
-    /// The selection in the task while no run is open.
+    /// Returns the selection state of the task panel, which is used while no run is open.
     pub(super) fn task_pane(&self) -> Option<&Pane> {
         self.exercise_session.as_ref().map(|session| &session.pane)
     }

@@ -1,4 +1,5 @@
-//! The open exercise: the host's updates about the learner's file, and the exercise's keys.
+//! Manages the open exercise. Handles the exercise's key bindings and the host's updates about the learner's
+//! file.
 //!
 //! The host watches the file, grades it in the background and sends a [`GradingUpdate`]. The graded runs open
 //! as branches of one scenario, so all scenario keys work on them: the user can jump to a violation or
@@ -286,7 +287,8 @@ impl Exercises {
         let open = !exercise.kind.answers()
             && !exercise.has_hidden_scenario()
             && !exercise.keep.contains(&ScenarioPart::Steps);
-        // A manifest path would resolve differently from the learner's file.
+        // A relative manifest path would resolve to a different location if it were written into the
+        // learner's file.
         if !open || matches!(action.action, Action::Apply(_)) {
             return;
         }

@@ -39,7 +39,7 @@ const FORBIDDEN_COMMANDS: [Command; 6] = [
     Command::Save,
     Command::Compare,
 ];
-/// Commands that reveal the run, in addition to the view keys.
+/// The commands that would reveal the state of the run, apart from the keys that switch views.
 const REVEALING_COMMANDS: [Command; 12] = [
     Command::Layer,
     Command::LastView,
@@ -85,7 +85,8 @@ impl Exercises {
             && record.is_none_or(|record| record.hint < UNLOCK_VIEWS_HINT_LEVEL)
     }
 
-    /// The headline while the learner must find the cause: in an incident, or before the first attempt.
+    /// Returns the headline to show while the learner still has to find the cause, either in an incident
+    /// exercise or before their first attempt.
     pub(crate) fn hidden_cause_headline(&self, ui: &UiState) -> Option<Headline> {
         let (exercise_session, session) = (self.exercise_session.as_ref()?, ui.session.as_ref()?);
         let is_untried =
@@ -119,8 +120,8 @@ impl Exercises {
         true
     }
 
-    /// Shows the verdict for a journal. The cluster is rebuilt only if the journal differs from the one it
-    /// recorded.
+    /// Shows the grading result for an incident journal. The cluster is rebuilt only if that journal differs
+    /// from the one recorded for the running cluster.
     pub(super) fn show_incident(
         &mut self,
         ui: &mut UiState,
@@ -275,7 +276,8 @@ impl Exercises {
         if exercise_session.exercise.incident.is_none() {
             return;
         }
-        // Like a served run, an incident is not simulated ahead and is extended on demand.
+        // As with a run that is served to API clients, an incident is not simulated in advance, and its end
+        // time is extended as needed.
         (session.is_served, session.saved) = (true, true);
         session.extend_run("");
         if are_views_locked {

@@ -19,7 +19,8 @@ impl Exercises {
         key_hint: impl Fn(Command, Option<LocalizedText>) -> Option<KeyHint>,
     ) -> Vec<KeyHint> {
         let mut entries = Vec::new();
-        // Enter answers the exercise, or opens the next one once it is solved.
+        // The Enter key lets the learner answer the exercise. Once the exercise is solved, it opens the next
+        // one.
         let enter = match (self.is_solved(), self.has_questions()) {
             (true, _) => command_labels::NEXT_BAR,
             (false, true) => command_labels::ANSWER_BAR,

@@ -12,7 +12,7 @@ pub(super) struct LineEditor {
     pub(super) after: String,
     /// Previous lines, oldest first.
     history: Vec<String>,
-    /// The recalled entry, and the line that was being typed before.
+    /// The index of the recalled history entry, and the line that the user was typing before recalling it.
     recalled: Option<(usize, String)>,
 }
 

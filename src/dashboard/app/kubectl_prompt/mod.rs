@@ -22,7 +22,8 @@ mod scrollback;
 const MAX_COMPLETIONS: usize = 60;
 /// The length of the command prefix used as a branch name.
 const BRANCH_NAME_CHARS: usize = 40;
-/// The commands available while kubectl blocks. Other keys are probably type-ahead.
+/// The dashboard commands that stay available while a kubectl command is waiting. Other key presses are
+/// probably the user typing the next command.
 const COMMANDS_WHILE_WAITING: [Command; 8] = [
     Command::Play,
     Command::Faster,
@@ -108,7 +109,7 @@ impl KubectlPrompt {
         self.print(role, &text.replace('`', ""));
     }
 
-    /// Prints a text under a title, as the output of a new command.
+    /// Prints a title and a block of text, treating them as the output of a new command.
     pub(super) fn print_section(&mut self, title: &str, text: &str) {
         self.output.begin_command();
         self.output.print_line(Role::Title, title);

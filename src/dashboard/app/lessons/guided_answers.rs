@@ -1,4 +1,4 @@
-//! Handles the learner's input on the guided path: predictions, quiz answers and exercises.
+//! Handles the learner's input for predictions, quiz questions and exercises in a step-by-step lesson.
 
 use std::sync::Arc;
 
@@ -39,7 +39,7 @@ pub(super) struct AnswerForm {
     pub(super) attempts: u64,
 }
 
-/// How a step is answered.
+/// The type of input that the learner uses to answer a lesson step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum AnswerInput {
     SingleChoice,

@@ -1,4 +1,4 @@
-//! Key handling and the key bar of the guided path.
+//! Handles key presses and builds the key hints for step-by-step lessons.
 
 use crate::course::lesson_steps::LessonStep;
 use crate::dashboard::app::exercises::Exercises;
@@ -165,7 +165,7 @@ impl Lessons {
         Some(hints.into_iter().flatten().collect())
     }
 
-    /// The key that continues the lesson, followed by the exercise's keys.
+    /// Returns the hint for the key that continues the lesson, followed by the exercise's key hints.
     fn exercise_key_hints(
         &self,
         ui: &UiState,

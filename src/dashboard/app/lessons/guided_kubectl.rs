@@ -20,7 +20,7 @@ use crate::texts::dashboard::guided_path::GuidedPathText;
 use super::guided_run::WatchPhase;
 use super::{KeyOutcome, LessonContext, Lessons};
 
-/// How long the run continues past the scenario's end, for blocking commands.
+/// How far the run is extended beyond the end of the scenario, so that blocking commands have time to finish.
 const RUN_EXTENSION: Span = Span::secs(1_800);
 /// The playback speeds while a command blocks, before and after Enter is pressed.
 const WAITING_SPEED: u32 = 15;
@@ -192,7 +192,7 @@ impl Lessons {
         self.guide.as_ref()?.lesson.find_manifest(name, count).map(str::to_owned)
     }
 
-    /// Answers kubectl's file requests from the chapter's manifests.
+    /// Supplies the chapter's manifests when kubectl requests a file.
     fn provide_manifests(&self, ui: &mut UiState, kubectl: &mut KubectlPrompt) {
         while let Some(Effect::ReadManifests(name) | Effect::ReadFile(name)) = ui.effects.last() {
             let Some(text) = self.manifest(name) else { return };

@@ -1,4 +1,4 @@
-//! The state of the guided path through the course, and navigation between its steps.
+//! Tracks the learner's position in the step-by-step lessons and navigates between steps.
 
 use std::sync::Arc;
 
@@ -120,7 +120,7 @@ impl Lessons {
         self.unsaved = before;
     }
 
-    /// Opens a chapter where it was left, or at its beginning if it was finished.
+    /// Opens a chapter at the step where the learner left off, or at the beginning if they have finished it.
     pub(crate) fn open_chapter(&mut self, cx: &mut LessonContext<'_>, id: &str) {
         let step = self.lessons.chapters.get(id).map_or(0, |record| record.step);
         self.open_lesson(cx, id, step, EntryDirection::Forward);
@@ -335,7 +335,7 @@ impl Lessons {
     pub(crate) fn update_guided_path(&mut self, cx: &mut LessonContext<'_>) -> bool {
         let Some(guide) = &self.guide else { return false };
         if let Some(open_id) = cx.exercises.open_exercise() {
-            // Opening another exercise leaves the guided path.
+            // Opening a different exercise exits the step-by-step lesson.
             if !matches!(guide.current_step(), LessonStep::Exercise(id) if id == open_id) {
                 self.guide = None;
             }

@@ -1,4 +1,4 @@
-//! Plays an interval of a run on the guided path, compressed to a few seconds.
+//! Plays part of a run during a lesson, sped up so that it takes only a few seconds.
 
 use crate::course::lesson_progress::AnswerOutcome;
 use crate::course::lesson_steps::{LessonStep, WatchStep};
@@ -67,8 +67,8 @@ impl OpenScenario {
         at.map(|at| at.min(timeline.end()))
     }
 
-    /// Sets the speed up to the next mark and returns that mark's time. Each segment takes a few seconds, so
-    /// a crash stays visible even if a long wait follows.
+    /// Sets the playback speed for the segment up to the next timeline marker, and returns that marker's
+    /// time. Each segment plays for a few seconds, so a crash is visible even if a long wait follows it.
     fn set_segment_speed(&mut self, from: SimTime, to: SimTime) -> SimTime {
         let (now, min_gap) = (self.now(), Span::nanos(to.since(from.min(to)).as_nanos() / 50));
         let mut ends: Vec<SimTime> = self.marks().iter().map(|mark| mark.at).collect();
@@ -176,7 +176,7 @@ impl Lessons {
                 session.play();
                 WatchPhase::Playing { from, segment_end, to }
             }
-            // Let an election finish playing.
+            // Wait for the playback of a Raft election to finish.
             WatchPhase::Playing { .. } if session.election.is_some() => before,
             WatchPhase::Playing { from, segment_end, to } if session.now() < to => {
                 let segment_end = if session.now() < segment_end {

@@ -241,7 +241,7 @@ fn is_incident(id: &str) -> bool {
             .is_some_and(|exercise| exercise.incident.is_some())
 }
 
-/// Returns `3` for `03-bir-podun-dogusu`.
+/// Extracts the chapter number from a chapter ID. For example, returns `3` for `03-bir-podun-dogusu`.
 pub(super) fn chapter_number(id: &str) -> &str {
     let number = id.split('-').next().unwrap_or_default();
     number.strip_prefix('0').unwrap_or(number)

@@ -32,7 +32,7 @@ pub(super) struct LessonContext<'a> {
 
 /// The result of passing a key press to a lesson.
 pub(super) enum KeyOutcome {
-    /// The key belongs to the prompt or to the panels.
+    /// The lesson did not handle the key, so it should be passed to the prompt or the panels.
     Ignored,
     Handled,
     /// The learner entered this command line in a kubectl step.

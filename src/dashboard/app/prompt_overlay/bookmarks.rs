@@ -46,7 +46,7 @@ impl UiState {
                 MarkKind::Bookmark | MarkKind::Own => Role::Mark,
                 MarkKind::Action => Role::Act,
             };
-            // For a step without a note, show its target.
+            // If a scenario step has no note, show the object that it acts on instead.
             let detail = match mark.note.as_str() {
                 "" => describe_target(&mark.whom, lang),
                 note => note.to_owned(),

@@ -35,7 +35,7 @@ fn draw_activity(
     canvas.draw_text(x, y, &truncate(&person.does, available_width), tint);
 }
 
-/// Draws the labelled three-row band above the machines.
+/// Draws the labelled three-row strip above the machines that shows their last known state.
 pub(super) fn draw_last_known_band(
     canvas: &mut PictureCanvas<'_>,
     y: usize,

@@ -1,4 +1,5 @@
-//! Draws two branches on one time axis: a bar marks a workload that lacks some of its pods.
+//! Draws two branches on a shared time axis. Each bar shows a period in which a workload was missing some of
+//! its pods.
 
 use crate::dashboard::cells::styled_line::{truncate, width, wrap};
 use crate::dashboard::cells::timeline_strip::{AxisRange, column_at};
@@ -72,7 +73,7 @@ pub(super) fn draw_branch_comparison(
     let reasons =
         comparison.why.iter().flat_map(|text| wrap(&Text::plain(text.as_str()), total_width - 4));
     let reasons: Vec<Text> = reasons.collect();
-    // Rows for the time difference, the axis with its labels, and the reasons.
+    // Reserve rows for the time difference, the labelled axis, and the explanations.
     let around = top + 3 + 1 + reasons.len();
     let figures = result_rows(canvas.lang, comparison, rows);
     // To fit the result table, bars may get thinner but keep the gap between them.

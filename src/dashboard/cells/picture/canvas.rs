@@ -20,7 +20,7 @@ pub(in crate::dashboard::cells) struct PictureCanvas<'a> {
     pub(in crate::dashboard::cells) palette: Option<&'a Palette>,
     pub(in crate::dashboard::cells) ascii: bool,
     pub(in crate::dashboard::cells) lang: Lang,
-    /// Whether to draw large, for a projector.
+    /// Whether to draw enlarged elements for projector mode.
     pub(in crate::dashboard::cells) large: bool,
     /// `None` until the user moves the selection.
     pub(in crate::dashboard::cells) selected: Option<&'a LineSelection>,

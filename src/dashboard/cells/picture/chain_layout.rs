@@ -1,4 +1,5 @@
-//! The layout of Services, configuration and volumes: one chain from left to right for each object.
+//! Lays out the Services, configuration and volumes layers. Each object is drawn with its connections, from
+//! left to right.
 
 use crate::dashboard::cells::styled_line::{truncate, width};
 use crate::dashboard::color_palette::Tint;
@@ -23,12 +24,13 @@ use super::view_frame::PictureBounds;
 const CARD_HEIGHTS: [usize; 4] = [1, 3, 5, 7];
 const MAX_STACKED_TILES: usize = 7;
 
-/// The columns of a chain: each part's left edge and width.
+/// The horizontal layout of an object and its connections, given as the left edge and width of each part.
 #[derive(Clone, Copy, Debug)]
 struct ChainColumns {
     sources: (usize, usize),
     card: (usize, usize),
-    /// The sinks, or the disk and its missing data.
+    /// The position and width of the last column, which shows either the destination pods or the disk and its
+    /// missing data.
     end: (usize, usize),
 }
 
@@ -37,7 +39,8 @@ impl ChainColumns {
         let width = screen.saturating_sub(4).min(104);
         let x = screen.saturating_sub(width) / 2;
         let has_sources = chains.all.iter().any(|chain| !chain.sources.is_empty());
-        // Percentages of the width: sources, wire, card, wire.
+        // The percentages of the width given to the sources, the incoming connector, the object's card and
+        // the outgoing connector.
         let shares = match (chains.subject, has_sources) {
             (LayerKind::Volumes, _) => [19, 6, 24, 5],
             (_, true) => [24, 8, 26, 8],
@@ -95,7 +98,7 @@ pub(super) fn draw_chains(
     }
 }
 
-/// Draws each node in its machine's column. Returns the row below the band.
+/// Draws each node's status in the column of its machine. Returns the first row below the status strip.
 fn draw_node_band(
     canvas: &mut PictureCanvas<'_>,
     frame: PictureBounds,
@@ -246,7 +249,7 @@ fn draw_chain(
     let y = if has_unlinked { top } else { top + rows.saturating_sub(height) / 2 };
     let middle = y + height / 2;
     let (x, width) = columns.card;
-    // Only the card of a missing element needs the height for a large cross.
+    // Limit the card's height. Extra rows are needed only to draw the large cross on a missing element.
     let low = height.min(5);
     let rect = CellRect { x, y: middle - low / 2, width, height: low };
     if chain.card.state >= ElementState::Broken {
@@ -301,7 +304,8 @@ fn draw_chain(
     }
 }
 
-/// Draws the clients or pods, with wires that merge before the card.
+/// Draws the clients or pods that use an object, with connecting lines that merge before they reach the
+/// object's card.
 fn draw_sources(
     canvas: &mut PictureCanvas<'_>,
     columns: ChainColumns,

@@ -16,7 +16,7 @@ const GUTTER: usize = 14;
 /// The minimum height of a plot, excluding its title.
 const MIN_PLOT_ROWS: usize = 2;
 const MAX_ROWS_PER_WEIGHT: usize = 4;
-/// The minimum height for spacing rows and bookmark names.
+/// The minimum height at which the chart includes blank separator rows and bookmark names.
 const TALL_LAYOUT_ROWS: usize = 27;
 
 pub(super) fn draw_chart(
@@ -72,7 +72,8 @@ pub(super) fn draw_chart(
 
 /// Returns the plots that fit, each with its height.
 fn plot_heights(chart: &MetricsChart, available_rows: usize, is_tall: bool) -> Vec<(&Plot, usize)> {
-    // An autoscaler's plots belong together. Unrelated plots are easier to read if fewer and taller.
+    // An autoscaler's plots should be shown together. For unrelated plots, it is more readable to show fewer
+    // of them at a greater height.
     let min = MIN_PLOT_ROWS + usize::from(chart.formula.is_none());
     let overhead = |count: usize| count + if is_tall { count.saturating_sub(1) } else { 0 };
     let mut visible: Vec<(&Plot, usize)> = chart.plots.iter().map(|plot| (plot, min)).collect();
@@ -97,7 +98,7 @@ fn plot_heights(chart: &MetricsChart, available_rows: usize, is_tall: bool) -> V
     visible
 }
 
-/// Names the pod that "why?" would explain, at the right of the title row.
+/// Draws the name of the pod that the "why?" command would explain, at the right end of the title row.
 fn draw_new_pod_label(
     canvas: &mut PictureCanvas<'_>,
     (after, y): (usize, usize),

@@ -93,7 +93,7 @@ pub(super) fn draw_components(
     }
 }
 
-/// Draws the band of reported node status as a box labelled as the API server.
+/// Draws a box labelled as the API server around the reported node statuses.
 fn draw_api_server(canvas: &mut PictureCanvas<'_>, rect: CellRect, cluster: &ClusterPicture) {
     let is_down = cluster.shut == Some(WriteOutage::NoApi);
     canvas.fill((rect.x, rect.y), (rect.width, rect.height), Tint::Band);

@@ -125,7 +125,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn all_status_words_have_glyphs_and_fit_a_machine() {
+    fn status_labels_render_in_large_font_within_24_columns() {
         for word in LargeStatusLabel::ALL.iter().flat_map(|key| [key.pair().tr, key.pair().en]) {
             let rows = render_word(word).unwrap_or_else(|| panic!("{word}: a glyph is missing"));
             assert!(rows.iter().all(|row| row.chars().count() <= 24), "{word}");

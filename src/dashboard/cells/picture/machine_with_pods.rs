@@ -52,7 +52,7 @@ pub(super) fn draw_machine(
         }
     }
     let end = canvas.draw_text(rect.x + 2, rect.y, &format!(" {} ", node.name), tint);
-    // Also name the fault if there is space.
+    // Also show the fault's label if there is enough space.
     let fault = node.label().filter(|_| down).map(|label| label.text(canvas.lang));
     if let Some(word) = fault.filter(|word| end + width(word) + 2 < rect.x + rect.width) {
         canvas.draw_text(end + 1, rect.y, &format!(" {word} "), tint);
@@ -81,7 +81,7 @@ pub(super) fn draw_machine(
     }
     // An overloaded pod is queueing requests.
     if let Some(pod) = node.pods.iter().find(|pod| !down && pod.look == PodDisplayState::Full) {
-        // Name the pod, since the machine itself may have spare capacity.
+        // Include the pod's name in the label, because the machine itself may have spare capacity.
         let key = if pod.lags { PictureLabel::SlowOf } else { PictureLabel::FullOf };
         let word = |name: &str| key.fill(canvas.lang, &[("name", name)]);
         let available_width = rect.width.saturating_sub(width(&word("")) + 4);

@@ -21,8 +21,8 @@ const DOTS: [[u32; 4]; 2] = [[1, 2, 4, 64], [8, 16, 32, 128]];
 
 const STREAK_DOTS: usize = 3;
 
-/// Draws the requests of the last three seconds. A higher rate gives more lanes and denser streaks, and the
-/// share of red streaks is the share of lost requests.
+/// Draws the requests from the last three seconds as moving lines. A higher request rate produces more lanes
+/// and denser lines, and the proportion of red lines matches the proportion of lost requests.
 pub(super) fn draw_request_streaks(
     canvas: &mut PictureCanvas<'_>,
     middle: usize,

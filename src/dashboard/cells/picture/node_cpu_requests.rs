@@ -63,7 +63,8 @@ pub(super) fn draw_cpu_requests(canvas: &mut PictureCanvas<'_>, rect: CellRect, 
 fn draw_cpu_caption(canvas: &mut PictureCanvas<'_>, rect: CellRect, node: &NodeView) {
     let lang = canvas.lang;
     let free = [("free", number_format::format_cores(lang, (node.cpu - node.taken).max(0)))];
-    // A cordoned node's label fills the name row, so the caption goes at the bottom.
+    // On a cordoned node, the label takes up the row that contains the node's name, so draw the caption at
+    // the bottom.
     let (y, taken) =
         if node.cordoned { (rect.y + rect.height - 1, 2) } else { (rect.y, width(&node.name) + 4) };
     let captions = [PictureLabel::CoresFree, PictureLabel::CpuFree, PictureLabel::Cpu];

@@ -256,7 +256,8 @@ fn message_label(canvas: &PictureCanvas<'_>, message: &ElectionMessage) -> Optio
     Some(key.text(canvas.lang))
 }
 
-/// Marks where the message is, or where it was dropped, and returns that column.
+/// Draws a marker at the message's current position, or at the point where it was dropped, and returns the
+/// marker's column.
 fn draw_message_arrow(
     canvas: &mut PictureCanvas<'_>,
     (x, y): (usize, usize),

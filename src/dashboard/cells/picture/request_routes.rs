@@ -104,7 +104,7 @@ fn format_route(
     let lost = if is_failing { PictureLabel::Lost.pair() } else { LayerLabel::LostEarlier.pair() };
     let lost = lost.fill(lang, &[("count", number_format::format_count(lang, route.lost))]);
     let (sign, tint) = if is_failing { ("✖", Tint::Lost) } else { ("✔", Tint::Live) };
-    // A shorter route has space to spell out its outcome.
+    // A route with fewer hops has enough space to show its outcome in full.
     let is_short = routes.iter().any(|other| other.hops.len() > route.hops.len());
     let outcome = (form == 0 || is_short).then(|| route.outcome().text(lang));
     let lost = (route.lost > 0 && (form < 3 || is_failing)).then_some(lost);

@@ -40,7 +40,7 @@ fn layout_rows(frame: PictureBounds, clients: usize) -> LayerRows {
     if height >= 22 {
         // Extra rows go to the machines first.
         let more = height - 22;
-        // Without clients, the machines also get their rows.
+        // If there are no clients, give the rows reserved for them to the machines as well.
         let node_height = if served { 7 + more.min(4) } else { 7 + (more + 3).min(9) };
         let etcd = frame.top;
         let node = etcd + 10;
@@ -57,10 +57,10 @@ fn layout_rows(frame: PictureBounds, clients: usize) -> LayerRows {
         }
     } else {
         let write_path = frame.top - 1;
-        // Beside a lesson, shrink the connections before the machines.
+        // When a lesson is also displayed, reduce the height of the connections before that of the machines.
         let node = write_path + if client_row >= write_path + 10 { 6 } else { 5 };
         let left = client_row.saturating_sub(node);
-        // Without clients, the machines get their rows.
+        // If there are no clients, use their rows to make the machines taller.
         let requests =
             if served { (4 - clients).min(left.saturating_sub(5)) } else { left.saturating_sub(9) };
         let node_height = left - requests;

@@ -11,7 +11,8 @@ use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 use super::canvas::PictureCanvas;
 use super::view_frame::Footer;
 
-/// One row each for answered requests, the axis, lost requests and mark labels.
+/// The height of the timeline. It has one row each for successful requests, the axis, lost requests and
+/// marker labels.
 pub(super) const ROWS: usize = 4;
 
 /// Draws the axis in row `y`, plus the rows that `footer` includes. Returns the axis's column range.

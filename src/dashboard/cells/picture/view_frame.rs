@@ -16,13 +16,14 @@ use super::time_axis::{self, draw_timeline};
 /// The parts of the frame shown below the panels.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::dashboard::cells) enum Footer {
-    /// The timeline with answered and lost requests, and the tabs.
+    /// Shows the tabs and the timeline, including successful and lost requests.
     Full,
-    /// Omits the answered requests, to save a row on a short screen.
+    /// Omits the row of successful requests, to save space on a short screen.
     Compact,
     /// Only the tabs, for a picture that has its own time axis.
     Tabs,
-    /// Only the axis and its labels, for the kubectl prompt, where digits don't switch views.
+    /// Shows only the time axis and its labels. This is used with the kubectl prompt, where the number keys
+    /// do not switch views.
     Axis,
 }
 
@@ -77,8 +78,8 @@ fn draw_headline(canvas: &mut PictureCanvas<'_>, screen: &Screen, strip: &Timeli
     draw_title(canvas, screen, [first, second]);
 }
 
-/// Draws the scenario's title on the first row with space. If it does not fit, keeps only the branch and
-/// speed.
+/// Draws the scenario's title on the first row that has enough space. If the title does not fit, shows only
+/// the branch name and playback speed.
 fn draw_title(canvas: &mut PictureCanvas<'_>, screen: &Screen, ends: [usize; 2]) {
     let suffix: String = screen.title.0.iter().skip(1).map(|span| span.text.as_str()).collect();
     for title in [screen.title.letters().as_str(), suffix.trim_start_matches([' ', '·'])] {
@@ -225,7 +226,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn truncates_at_clause_and_trims_trailing_zeros() {
+    fn text_truncates_at_clause_boundary_and_clock_omits_extra_zeros() {
         let text = "Makineler çalışıyor; kopan yalnızca Kubernetes'e giden yol.";
         assert_eq!(truncate_at_clause(text, 30), "Makineler çalışıyor.");
         assert_eq!(truncate_at_clause(text, 70), text);

@@ -24,12 +24,13 @@ use crate::texts::{Key as _, Lang};
 use super::shared_helpers::display_key;
 use workload_availability::AvailabilityHistory;
 
-/// A smaller difference in startup time is not reported.
+/// The smallest difference in startup time between two branches that is reported.
 const MIN_STARTUP_DIFFERENCE: Span = Span::secs(1);
 
-/// Compares the outcomes of two branches, the older one first, as far as both are simulated.
+/// Builds a page that compares the outcomes of two branches over the period that both have simulated. The
+/// older branch comes first.
 ///
-/// Mark names are shown in `lang`.
+/// `lang` is the language in which bookmark names are displayed.
 pub fn branch_comparison_page(
     branches: [(&Timeline, String); 2],
     now: SimTime,
@@ -119,7 +120,8 @@ fn availability_rows(
     [old, new]
 }
 
-/// Ranks by the difference in downtime, with a bonus for a total outage.
+/// Returns a sort key based on how much a workload's downtime differs between the branches. A total outage
+/// ranks higher.
 fn difference_rank(pair: &[WorkloadAvailability; 2], end: SimTime) -> (Span, Span) {
     let [old, new] = [pair[0].long(end), pair[1].long(end)];
     let differs = old.max(new).as_nanos() - old.min(new).as_nanos();
@@ -157,7 +159,8 @@ fn write_outage_row(observation: &Observation, lang: Lang) -> WorkloadAvailabili
     }
 }
 
-/// The timeline's bookmarks, plus the steps that have no bookmark at the same time.
+/// Returns the time and name of each bookmark in the timeline, and of each scenario step that does not
+/// coincide with a bookmark.
 fn named_marks(timeline: &Timeline, lang: Lang) -> Vec<(SimTime, String)> {
     let mut marks: OrderedMap<SimTime, (MarkKind, String)> = OrderedMap::new();
     for mark in timeline.marks() {

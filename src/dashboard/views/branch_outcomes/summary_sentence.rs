@@ -136,8 +136,8 @@ fn first_unknown_node(observation: &Observation) -> Option<(SimTime, Str)> {
     })
 }
 
-/// Explains equal or different losses by when a node failure was detected, since requests are routed to the
-/// node until then.
+/// Explains why the branches lost the same or a different number of requests. The explanation uses the time
+/// at which a node failure was detected, because requests are routed to the node until then.
 pub(super) fn explain_losses(
     observations: [&Observation; 2],
     comparison: &BranchComparison,
@@ -147,7 +147,7 @@ pub(super) fn explain_losses(
     if old.1 != new.1 {
         return None;
     }
-    // This explanation applies only if the losses dropped at that time.
+    // This explanation applies only if the rate of lost requests fell after the node failure was detected.
     let explains = |side: usize, at: SimTime| {
         let seconds = &comparison.sides[side].seconds;
         let at = usize::try_from(at.as_secs()).unwrap_or(0).min(seconds.len());

@@ -12,7 +12,7 @@ use crate::wire::Note;
 
 type WorkloadKey = (Kind, ObjectKey);
 
-/// A workload's state while the facts are replayed.
+/// Tracks a workload's replicas while the recorded history of the run is replayed.
 #[derive(Default)]
 struct ReplicaTally {
     desired: usize,
@@ -23,9 +23,10 @@ struct ReplicaTally {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct AvailabilityHistory {
-    /// The initial startup, until all pods were first available. Not an outage by itself.
+    /// The initial startup period, which lasts until all pods are first available. It does not count as an
+    /// outage by itself.
     pub(super) start: Option<AvailabilityGap>,
-    /// Later periods with too few pods.
+    /// The periods after startup during which the workload had too few available pods.
     pub(super) gaps: Vec<AvailabilityGap>,
 }
 
@@ -179,7 +180,7 @@ impl AvailabilityTracker {
         affected
     }
 
-    /// Opens, updates or closes the workload's current gap.
+    /// Starts, updates or ends the current period during which the workload has too few available pods.
     fn update_gaps(&mut self, workload: &WorkloadKey, at: SimTime) {
         let Some(count) = self.workloads.get_mut(workload) else { return };
         let (available, desired) = (count.available, count.desired);

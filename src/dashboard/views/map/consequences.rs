@@ -8,7 +8,7 @@ use crate::texts::{Key as _, Lang};
 
 use super::layers::{HeadlineText, LayerProblems};
 
-/// The headline when no machine or pod is failing.
+/// Builds the headline for a cluster in which no machine or pod is failing.
 ///
 /// Invariant: never reports a healthy cluster while data is lost, orders fail or a Service has no endpoints.
 pub(super) fn headline_without_pod_failures(
@@ -47,7 +47,7 @@ fn describe_failing_orders(cluster: &ClusterPicture, lang: Lang) -> Option<Strin
     Some(key.fill(lang, &[("name", name)]))
 }
 
-/// Adds the main impact on clients and the next countdown to the second sentence.
+/// Appends the main impact on clients and the next timeout to the second sentence of the headline.
 pub(super) fn append_consequences(
     cluster: &ClusterPicture,
     (summary, detail): (&str, &mut String),
@@ -79,8 +79,8 @@ pub(super) fn append_consequences(
     };
     let is_routine = detail.is_empty() || summary == PictureHeadline::Starting.text(lang);
     let startup = startup.filter(|_| is_routine).map(|startup| startup.summary.clone());
-    // A narrow screen drops the last clauses, so put the impact before the countdown, which the picture also
-    // shows.
+    // A narrow screen truncates the sentence, so put the client impact first. The countdown is also visible
+    // on the map.
     let parts = match first {
         Some(first) => [Some(first), wait, Some(detail.clone())],
         None => [startup.or_else(|| Some(detail.clone())), wait, None],

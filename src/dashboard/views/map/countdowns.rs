@@ -1,7 +1,7 @@
 //! Collects the running timeouts: tolerations, grace periods, back-offs and detach timeouts.
 //!
-//! Simplified: each is computed from the objects, as its component does. If the component restarts, its timer
-//! starts over and the countdown stays at zero for longer.
+//! Simplified: each countdown is computed from the API objects in the same way as in the responsible
+//! component. If that component restarts, its timer starts over and the countdown stays at zero for longer.
 
 use crate::api::pod::ContainerStatus;
 use crate::api::well_known_constants::TAINT_OUT_OF_SERVICE;
@@ -62,7 +62,7 @@ fn build_countdown(
     Countdown { timeout, target: at.clone(), name: name.to_owned(), remaining, total }
 }
 
-/// The first eviction from a node with `NoExecute` taints.
+/// Returns the countdown to the next pod eviction from a node that has `NoExecute` taints.
 fn next_eviction(cx: &ViewContext<'_>, node: &NodeObject) -> Option<TimeoutWindow> {
     let taints = no_execute_taints(&node.spec.taints);
     let first = taints.first()?;

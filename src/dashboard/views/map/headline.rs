@@ -438,7 +438,7 @@ fn describe_recovery(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineTex
         matches!(member.standing, EtcdMemberState::Dead | EtcdMemberState::Frozen)
     };
     let down = cluster.etcd.iter().filter(is_down).count();
-    // The number of further member failures that would cost the quorum.
+    // Compute how many more etcd members would have to fail for the cluster to lose quorum.
     let spare = alive.saturating_sub(total / 2);
     let summary = W::MembersDown.fill(lang, &[("count", down.to_string())]);
     let detail = W::MembersDownMore.fill(lang, &[("count", spare.to_string())]);

@@ -25,16 +25,17 @@ pub(in crate::dashboard::views) fn describe_last_step(cx: &ViewContext<'_>) -> S
     last.map_or_else(String::new, |last| describe_delivery(cx, last))
 }
 
-/// Describes a fact produced by the last step, which is more informative than the message that caused it.
+/// Describes a change recorded during the last simulation step. The change is more informative than the
+/// message that caused it.
 fn describe_last_step_fact(cx: &ViewContext<'_>) -> Option<String> {
     let (facts, now) = (&cx.seen.facts, cx.run.now());
-    // Skip dropped messages: the step sent them and did not handle them.
+    // Skip dropped messages, because they are logged when they are sent and are never handled.
     let handled = cx.seen.tape.deliveries().rev().find(|delivery| !delivery.word.is_empty());
     let handled = handled.filter(|delivery| delivery.at == now).map(|delivery| delivery.id);
-    // Plan steps run before the events of the same instant, so if no event was handled, the facts come from
-    // a plan step.
+    // Scenario steps run before other events at the same time. If no event has been handled yet, a scenario
+    // step must have caused the recorded changes.
     let is_from_step = |fact: &Fact| match handled {
-        // A bookmark carries the ID of an unrelated event.
+        // Exclude bookmarks, because they are recorded with the ID of an unrelated event.
         Some(event) => {
             fact.event == event && !matches!(fact.what, FactKind::Noted(Note::Bookmark(_)))
         }
@@ -65,7 +66,8 @@ fn describe_last_step_fact(cx: &ViewContext<'_>) -> Option<String> {
     Some(if text.ends_with('.') { text } else { text + "." })
 }
 
-/// Formats a fact as a full sentence, for facts that the log shows as a heading and a note.
+/// Formats a recorded event as a full sentence. Applies to events that the log displays as a heading followed
+/// by a note.
 fn full_sentence(fields: &FactFields, lang: Lang) -> Option<String> {
     let object_name = fields.object.as_ref().map(|(kind, key)| object_name(*kind, key));
     let field = |name: &str| fields.field(name).unwrap_or_default().to_owned();

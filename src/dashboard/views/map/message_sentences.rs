@@ -215,7 +215,7 @@ mod tests {
     use crate::scenario::{Overrides, load};
 
     #[test]
-    fn no_message_or_timer_falls_back_to_the_generic_description() {
+    fn every_message_and_timer_has_a_specific_description() {
         for name in ["first-pod", "leader-election", "node-shutdown", "scale-up", "runtime-stopped"]
         {
             let file = format!("scenarios/{name}.ron");

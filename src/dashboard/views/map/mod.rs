@@ -117,7 +117,8 @@ fn build_cluster(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> ClusterPic
         ..ClusterPicture::default()
     };
     cluster.ailing = pod_states::first_hidden_failing_pod(cx, cluster.is_crowded());
-    // Pending pods already show that not all pods are running.
+    // Skip counting missing pods in a large cluster with pending pods, because the map already shows that
+    // some pods are not running.
     if cluster.queue == 0 || !cluster.is_crowded() {
         cluster.missing = missing_pods::count_missing(cx);
     }

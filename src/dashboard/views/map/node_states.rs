@@ -218,7 +218,7 @@ fn registered_node(
         .flatten();
     let cpu = cpu.map_or(0, |cpu| cpu.milli_value());
     let mut answers = shared.answers.get(name).copied().unwrap_or_default();
-    // Do not credit a dead node with requests that it served before it failed.
+    // Do not show the requests that a failed node served before its failure.
     if matches!(fault, Some(MachineFault::Dead | MachineFault::Frozen)) && answers.lost > 0 {
         answers.served = 0;
     }

@@ -15,7 +15,8 @@ use crate::wire::Note;
 const ENTRIES_MAX: usize = 3;
 const SCANNED_FACTS_MAX: usize = 3_000;
 const HIGHLIGHT_DURATION: Span = Span::secs(1);
-/// Lost requests that are less than this far apart are grouped, and only the first of each group is reported.
+/// Lost requests separated by less than this interval are grouped. Only the first request in each group is
+/// reported.
 const LOSS_STREAK_GAP: Span = Span::secs(10);
 
 /// The latest events that changed the map, oldest first.
@@ -82,8 +83,8 @@ pub(super) fn find_newest_fact(
     ids.find(|id| facts.get(*id).is_some_and(&predicate)).map(Target::Fact)
 }
 
-/// The entries to highlight, newest first, each with the affected target if it is on the map. Lost requests
-/// are skipped, because they result from an earlier failure.
+/// Returns the log entries to highlight, newest first, each with the map element that it affects, if any.
+/// Lost requests are skipped, because they result from an earlier failure.
 pub(super) fn entries_to_highlight(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,

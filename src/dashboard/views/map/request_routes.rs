@@ -10,7 +10,8 @@ use crate::traffic::TrafficGenerator;
 
 const RECENT_LOSS_WINDOW: Span = Span::secs(3);
 
-/// The routes of all started clients. Empty if the one-line summary is enough.
+/// Builds the request route of every client that has started. Returns an empty list if the one-line traffic
+/// summary is sufficient.
 pub(super) fn build_routes(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Vec<ClientRoute> {
     let clients = cx.run.sim().world().clients();
     let is_simple =
@@ -64,7 +65,8 @@ fn client_route(
     };
     let hops: Vec<(String, bool)> =
         services.iter().map(|key| (display_key(key), is_up(key))).collect();
-    // Orders in flight to a dead Service count as lost, although the client is still waiting.
+    // Order requests in flight to an unavailable Service count as lost, even though the client is still
+    // waiting.
     let will_fail = hops.len() > 1 && traffic.rate() > 0 && hops.iter().any(|(_, is_up)| !is_up);
     let state = if will_fail { ElementState::Lost } else { client_state(cx, traffic) };
     // A Service with no healthy pod fails every request, while other losses are intermittent.
@@ -96,7 +98,8 @@ pub(super) fn client_state(cx: &ViewContext<'_>, traffic: &TrafficGenerator) -> 
     let served = paths.and_then(|paths| paths.served.as_ref()).map(|path| path.at);
     let lost_at = counts.lost_between.map(|(_, last)| last);
     let is_recent = lost_at.is_some_and(|at| now.since(at) <= RECENT_LOSS_WINDOW);
-    // A low-rate client counts as failing until its next response, however long that takes.
+    // A client that sends requests infrequently is shown as failing until its next successful response,
+    // however long that takes.
     let is_silent = paths.is_some()
         && lost_at > served
         && served.is_none_or(|at| now.since(at) > RECENT_LOSS_WINDOW);

@@ -81,7 +81,7 @@ pub(super) fn first_rollout(
     })
 }
 
-/// The autoscaler of the overloaded workload, or else one that is scaling.
+/// Returns the autoscaler of the overloaded workload. Falls back to an autoscaler that is currently scaling.
 pub(super) fn relevant_autoscaler(
     cx: &ViewContext<'_>,
     overloaded: Option<&str>,

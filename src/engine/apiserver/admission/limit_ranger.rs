@@ -36,7 +36,8 @@ impl Plugin for LimitRanger {
         call: &Attributes<'_>,
         object: Option<&Object>,
     ) -> Result<(), AdmissionStop> {
-        // A pod's resources change only through the `resize` subresource. A claim's can grow in any update.
+        // A pod's resources change only through the `resize` subresource, but any update can increase the
+        // resources of a PersistentVolumeClaim.
         let resizes = call.subresource == "resize";
         let grows = call.kind == Kind::PersistentVolumeClaim && call.operation == Operation::Update;
         let Some(object) = object.filter(|_| {

@@ -54,7 +54,7 @@ pub(super) enum Operation {
     Delete,
 }
 
-/// The description of a write, and the state available to plugins.
+/// The attributes of a write request, and the server state that admission plugins can read.
 ///
 /// Source: kubernetes/apiserver:pkg/admission/interfaces.go, `Attributes`.
 #[derive(Clone, Copy)]
@@ -103,7 +103,7 @@ pub(super) struct AdmissionSideEffects {
     /// Objects read from etcd because the cache lacked them or was stale. `None` means that the object does
     /// not exist.
     read: Vec<(Kind, ObjectKey, Option<Object>)>,
-    /// The prerequisite writes that have completed.
+    /// The objects that admission had to write before the request could proceed, and that are now stored.
     writes: Vec<(Kind, ObjectKey)>,
     webhook_calls: Vec<WebhookCall>,
     /// The total time spent waiting for webhooks.
@@ -136,7 +136,7 @@ trait Plugin: Sync {
         true
     }
 
-    /// Mutates the object or stops the write.
+    /// Runs the plugin's mutating phase, which can modify the object, or reject or suspend the request.
     fn admit(
         &self,
         _call: &Attributes<'_>,
@@ -197,7 +197,8 @@ const PLUGINS: &[NamedPlugin] = &[
     ("ResourceQuota", &resource_quota::ResourceQuotaPlugin),
 ];
 
-/// The applicable plugins, by kind index. The last entry is for custom kinds and has all plugins.
+/// The plugins that apply to each kind, indexed by kind. The last entry is for custom resources and contains
+/// all plugins.
 static PLUGINS_BY_KIND: LazyLock<Vec<Vec<&NamedPlugin>>> = LazyLock::new(|| {
     let for_kind =
         |kind: Kind| PLUGINS.iter().filter(|(_, plugin)| plugin.handles_kind(kind)).collect();
@@ -215,12 +216,12 @@ fn enabled_plugins(call: &Attributes<'_>) -> impl Iterator<Item = &'static Named
     for_kind.iter().copied().filter(move |(name, _)| !disabled.contains(name))
 }
 
-/// Plugin notes for observers, or `None` if the request is not traced.
+/// The result of each admission plugin, recorded for observers, or `None` if the request is not traced.
 pub(super) type PluginTrace = Option<Vec<AdmissionPluginResult>>;
 
 /// Runs the mutating phase of admission.
 ///
-/// Errors: the first plugin error.
+/// Errors: returns the error of the first plugin that fails.
 /// Source: kubernetes/apiserver:pkg/admission/reinvocation.go.
 pub(super) fn admit(
     call: &Attributes<'_>,
@@ -267,7 +268,7 @@ fn admit_once(
 
 /// Runs the validating phase of admission.
 ///
-/// Errors: the first plugin error.
+/// Errors: returns the error of the first plugin that fails.
 pub(super) fn validate(
     call: &Attributes<'_>,
     object: Option<&Object>,
@@ -385,8 +386,8 @@ impl Attributes<'_> {
         self.context.caches[R::KIND.index()].all().filter_map(R::of)
     }
 
-    /// The cached objects of a kind in the request's namespace, replaced by newer versions that the request
-    /// has read.
+    /// Lists the cached objects of a kind in the request's namespace. If the request has read a newer version
+    /// of an object, that version is used.
     pub(super) fn list_in_namespace<R: Resource>(&self) -> impl Iterator<Item = &Arc<R>> {
         let objects = self.context.caches[R::KIND.index()].in_namespace(&self.key.namespace);
         objects.filter_map(R::of).filter_map(|object| {
@@ -401,7 +402,8 @@ impl Attributes<'_> {
         })
     }
 
-    /// Whether a prerequisite write has completed.
+    /// Whether this request has already written the given object, which admission required to be updated
+    /// first.
     pub(super) fn is_written(&self, kind: Kind, name: &Str) -> bool {
         let mut writes = self.context.side_effects.writes.iter();
         writes.any(|(written_kind, key)| *written_kind == kind && key.name == *name)

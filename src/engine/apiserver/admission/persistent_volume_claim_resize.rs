@@ -1,4 +1,4 @@
-//! `PersistentVolumeClaimResize`: allows a claim to expand only if its StorageClass does.
+//! `PersistentVolumeClaimResize`: allows a claim to expand only if its StorageClass allows volume expansion.
 //!
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/storage/persistentvolume/resize/admission.go.
 

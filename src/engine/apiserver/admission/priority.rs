@@ -11,7 +11,8 @@ use super::{AdmissionStop, Attributes, Plugin};
 
 const DEFAULT_POLICY: &str = "PreemptLowerPriority";
 
-/// The untyped spec fields that most pods have after this plugin, allocated once and shared.
+/// The untyped spec fields that most pods have after this plugin runs. They are allocated once and shared
+/// between pods.
 static DEFAULT_POLICY_FIELDS: LazyLock<RawFields> = LazyLock::new(|| {
     let mut rest = RawFields::default();
     rest.set("preemptionPolicy", Some(DEFAULT_POLICY.into()));
@@ -38,7 +39,7 @@ impl Plugin for Priority {
         }
     }
 
-    /// Errors: `Forbidden` for a second default class.
+    /// Errors: `Forbidden` if another PriorityClass is already the global default.
     fn validate(
         &self,
         call: &Attributes<'_>,
@@ -64,7 +65,7 @@ fn default_class<'c>(call: &'c Attributes<'_>) -> Option<&'c Arc<PriorityClass>>
         .min_by_key(|class| class.value)
 }
 
-/// Sets a pod's priority from its class, or from the default class if it names none.
+/// Sets a pod's priority from its PriorityClass, or from the default class if the pod does not specify one.
 fn resolve_priority(call: &Attributes<'_>, pod: &mut Arc<Pod>) -> Result<(), AdmissionStop> {
     let name = &pod.spec.priority_class_name;
     let class = if name.is_empty() {

@@ -11,7 +11,8 @@ use crate::api::{Object, Str};
 /// Identifies a webhook, or a policy and its binding.
 type MutatorName<'a> = (&'a str, &'a str);
 
-/// The mutators that want reinvocation, each with the object as it was after that mutator ran.
+/// Tracks the webhooks and policies that requested reinvocation, along with the object that each of them
+/// produced.
 #[derive(Default)]
 pub(in super::super) struct ReinvocationTracker(Cell<Vec<((Str, Str), Object)>>);
 

@@ -4,7 +4,7 @@
 //! remaining capacity. If the object is then rejected, the usage stays until the quota controller's next
 //! sync.
 //!
-//! Simplified: upstream batches the pending charges of a namespace.
+//! Simplified: upstream combines the pending quota usage updates of a namespace into one batch.
 //! Source: kubernetes/apiserver:pkg/admission/plugin/resourcequota/{admission,controller}.go.
 
 use crate::api::{Kind, Object, ResourceQuota};
@@ -32,7 +32,7 @@ impl Plugin for ResourceQuotaPlugin {
         let Some(object) = object.filter(|_| call.subresource.is_empty() || resizes) else {
             return Ok(());
         };
-        // Only these kinds can increase their usage in an update.
+        // These are the only kinds for which an update can increase quota usage.
         let can_grow = [Kind::Service, Kind::PersistentVolumeClaim].contains(&call.kind);
         let changes_scope = call.old.is_some_and(|old| has_deadline(old) != has_deadline(object));
         if call.operation == Operation::Update && !can_grow && !resizes && !changes_scope {

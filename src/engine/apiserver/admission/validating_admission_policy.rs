@@ -30,7 +30,8 @@ struct PolicyViolation<'a> {
 }
 
 impl Plugin for ValidatingAdmissionPolicy {
-    /// Errors: the first denying violation, with the policy's reason (`Invalid` by default).
+    /// Errors: returns the first violation that denies the request, with the reason specified by the policy
+    /// (`Invalid` by default).
     fn validate(
         &self,
         call: &Attributes<'_>,

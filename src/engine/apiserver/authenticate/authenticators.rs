@@ -27,14 +27,14 @@ pub(in super::super) struct AuthContext<'a> {
     pub(in super::super) now: SimTime,
 }
 
-/// Listed in the order they are tried.
+/// The authenticators, in the order in which they are tried.
 const AUTHENTICATORS: [fn(&AuthContext<'_>, &Credential) -> AuthenticatorResult; 4] =
     [authenticate_x509, authenticate_static_token, authenticate_service_account, authenticate_oidc];
 
 impl AuthContext<'_> {
     /// Tries each authenticator in order.
     ///
-    /// Errors: the server log message for the 401 response.
+    /// Errors: authentication fails. The error is the message that the server logs for the 401 response.
     pub(super) fn authenticate_credential(
         &self,
         credential: &Credential,
@@ -214,7 +214,8 @@ mod tests {
     use super::*;
     use crate::wire::credentials::{CLUSTER_CA, Certificate};
 
-    /// Authenticates one hour into the run. Returns the user and groups, or the log message.
+    /// Authenticates a credential at one hour of simulated time. Returns the user and groups on success, or
+    /// the server's log message on failure.
     fn identify(access: &AuthFlags, credential: Credential) -> Result<String, String> {
         let caches: Vec<KindCache> = Kind::ALL.into_iter().map(KindCache::new).collect();
         let auth = AuthContext { access, caches: &caches, now: SimTime::ZERO + Span::hours(1) };

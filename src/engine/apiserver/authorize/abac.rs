@@ -37,7 +37,7 @@ struct AbacPolicySpec {
     api_group: Str,
     resource: Str,
     namespace: Str,
-    /// A non-resource URL. No simulated request has one.
+    /// The non-resource URL that the rule allows. Simulated requests never use such URLs.
     non_resource_path: Str,
 }
 

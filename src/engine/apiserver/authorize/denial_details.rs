@@ -9,7 +9,8 @@ use super::{AuthzAttributes, AuthzContext};
 /// Verbs whose requests carry no object name.
 const COLLECTION_VERBS: [&str; 4] = ["list", "watch", "create", "deletecollection"];
 
-/// Adds each authorizer's decision, the caller's rules and the minimal sufficient role to a denial.
+/// Adds diagnostic details to a denial: each authorizer's decision, the caller's RBAC rules, and the smallest
+/// role that would allow the request.
 pub(in super::super) fn add_denial_details(
     denial: &mut Denial,
     identity: &UserIdentity,

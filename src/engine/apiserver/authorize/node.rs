@@ -29,7 +29,8 @@ const USED_BY_PODS: [Kind; 7] = [
     Kind::ResourceClaim,
 ];
 
-/// The error is the denial reason, which may be empty.
+/// The result of a Node authorizer check. An error holds the reason why the request is not allowed, which may
+/// be empty.
 type NodeAuthzResult = Result<(), String>;
 
 pub(super) fn authorize_node(

@@ -20,7 +20,7 @@ const DEFAULT_LATENCY: Span = Span::millis(10);
 #[derive(Clone, Debug)]
 pub struct WebhookService {
     policy: AbacPolicyFile,
-    /// `None` while the service is down.
+    /// The service's response time, or `None` while the service is down.
     latency: Option<Span>,
 }
 

@@ -1,6 +1,7 @@
 //! The default priority levels and FlowSchemas, which reserve seats for system components.
 //!
-//! Two of each are mandatory (`exempt`, `catch-all`) and apply even if deleted.
+//! The `exempt` and `catch-all` priority levels and FlowSchemas are mandatory, and apply even if they are
+//! deleted.
 //!
 //! Simplified: the `probes` schema is omitted, because health checks are not API requests here. Other deleted
 //! defaults stay deleted, whereas upstream recreates them within a minute.

@@ -20,7 +20,7 @@ pub(in super::super) struct RequestDigest<'a> {
     pub(in super::super) verb: &'static str,
     pub(in super::super) kind: Kind,
     pub(in super::super) subresource: &'static str,
-    /// Empty for cluster-wide requests.
+    /// The request's namespace, which is empty for cluster-wide requests.
     pub(in super::super) namespace: &'a str,
 }
 
@@ -60,7 +60,7 @@ struct DistinguisherMethod {
     kind: Str,
 }
 
-/// Matches requests by any of the subjects that satisfy any of the resource rules.
+/// Matches a request if it comes from one of the subjects and satisfies one of the resource rules.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 #[serde(rename = "Rule")]
@@ -212,7 +212,7 @@ pub(in super::super) struct LevelSpec {
     pub(super) lendable_percent: u32,
     /// `None` means unlimited borrowing.
     pub(super) borrowing_percent: Option<u32>,
-    /// `None` means that requests without a free seat are rejected.
+    /// The queuing parameters. If `None`, requests over the concurrency limit are rejected instead of queued.
     pub(super) queuing: Option<Queuing>,
 }
 

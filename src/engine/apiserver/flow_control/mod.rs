@@ -39,15 +39,15 @@ use priority_level::PriorityLevel;
 pub(super) use default_objects::default_objects;
 pub(super) use flow_schemas::RequestDigest;
 
-/// The flow control configuration kinds. The server caches them once one is written. Until then the defaults
-/// apply.
+/// The kinds that configure flow control. The server starts caching them when the first such object is
+/// written, and uses the defaults until then.
 pub(super) const KINDS: [Kind; 2] = [Kind::FlowSchema, Kind::PriorityLevelConfiguration];
 
 /// The interval between seat borrowing adjustments.
 /// Source: kubernetes/apiserver:pkg/util/flowcontrol/apf_controller.go `borrowingAdjustmentPeriod`.
 const BORROWING_PERIOD: Span = Span::secs(10);
 
-/// A list takes one seat per this many objects.
+/// The number of listed objects for which a list request occupies one concurrency seat.
 /// Source: kubernetes/apiserver:pkg/util/flowcontrol/request/config.go `objectsPerSeat`.
 const OBJECTS_PER_SEAT: usize = 100;
 
@@ -66,7 +66,7 @@ pub(super) struct FlowController {
     levels: Vec<PriorityLevel>,
     /// The time of the next borrowing adjustment.
     ///
-    /// Simplified: it runs on the first request after this time. Upstream uses a timer.
+    /// Simplified: the adjustment runs when the first request arrives after this time. Upstream uses a timer.
     next_adjustment: SimTime,
 }
 

@@ -34,9 +34,9 @@ pub(super) struct PriorityLevel {
     pub(super) dropped: RetryAfterTracker,
     in_use: u32,
     waiting: u32,
-    /// Allocated when the first request is queued.
+    /// The level's request queues, which are allocated when the first request is queued.
     queues: Vec<FairQueue>,
-    /// Rotates the starting point of the queue search.
+    /// A counter used to vary where the search for the shortest queue starts.
     enqueue_count: usize,
     /// The `dispatched` count of the last queue that was served.
     virtual_time: u64,
@@ -153,7 +153,7 @@ impl PriorityLevel {
         }
     }
 
-    /// A request wider than the level's limit can run when the level is idle.
+    /// A request that needs more seats than the priority level's limit can still run when the level is idle.
     fn has_free_seats(&self, width: u32) -> bool {
         self.in_use + width <= self.limit || self.in_use == 0 && self.limit > 0
     }
@@ -163,7 +163,7 @@ impl PriorityLevel {
         self.demand.set(now, self.in_use + self.waiting);
     }
 
-    /// Picks the shortest queue in a flow's hand.
+    /// Selects the shortest of the queues that shuffle sharding assigns to a flow.
     fn choose_queue(&mut self, queuing: Queuing, flow: u64) -> usize {
         let count = queuing.queues.max(1) as usize;
         if self.queues.len() < count {
@@ -186,7 +186,8 @@ fn deal_hand(mut hash: u64, deck: usize, size: usize) -> Vec<usize> {
         remainders.push(usize::try_from(hash % cards).unwrap_or_default());
         hash /= cards;
     }
-    // Each remainder indexes the remaining cards, so skip over those dealt earlier.
+    // Each remainder is an index among the numbers not yet chosen, so skip the numbers that were chosen
+    // earlier.
     let card = |position: usize| {
         let earlier = remainders[..position].iter().rev();
         earlier.fold(remainders[position], |card, remainder| card + usize::from(card >= *remainder))

@@ -11,7 +11,7 @@ const RETRY_AFTER_MAX: u64 = 32;
 
 #[derive(Clone, Debug)]
 pub(super) struct RetryAfterTracker {
-    /// The number of rejections in each second that had any, oldest first.
+    /// The rejection count for each second, oldest first. Seconds without rejections are omitted.
     seconds: VecDeque<(u64, u64)>,
     /// The current `Retry-After`, in seconds.
     retry_after: u64,

@@ -51,7 +51,7 @@ pub(super) fn bind(
     bound.status.nominated_node_name = Str::new();
     let scheduled = Condition::new(POD_SCHEDULED, true, Str::new(), Str::new());
     if bound.status.conditions.0.is_empty() {
-        // etcd keeps this version until compaction, so avoid spare capacity.
+        // etcd keeps this version of the pod until compaction, so avoid allocating unused vector capacity.
         bound.status.conditions.0.reserve_exact(1);
     }
     bound.status.conditions.set(scheduled, env.timestamp());

@@ -88,7 +88,7 @@ fn pod_grace_seconds(pod: &Pod, options: &DeleteOptions) -> i64 {
     if grace < 0 { 1 } else { grace }
 }
 
-/// Whether `grace` is shorter than that of the pending deletion.
+/// Whether `grace` is shorter than the grace period of the deletion that is already in progress.
 fn shortens_grace(meta: &ObjectMeta, grace: i64) -> bool {
     meta.deletion_grace_period_seconds.is_some_and(|pending| grace < pending)
 }

@@ -65,8 +65,8 @@ pub(super) enum WriteOutcome {
 
 /// Applies a request to an existing object.
 ///
-/// Errors: with upstream's messages. The caller must confirm that `current` is not stale before returning an
-/// error.
+/// Errors: the request is rejected, with the same message as upstream. The caller must confirm that `current`
+/// is not stale before returning an error.
 pub(super) fn apply_change(
     env: &mut RegistryEnv<'_>,
     call: &ApiCall,

@@ -100,7 +100,7 @@ fn node_mut(object: &mut Object) -> Result<&mut Node, Status> {
     if let Object::Node(node) = object { Ok(Arc::make_mut(node)) } else { Err(no_such_resource()) }
 }
 
-/// Copies the status from `desired`, keeping the conditions that it omits.
+/// Copies the status from `desired`. Existing conditions that `desired` does not include are kept.
 fn merge_status(next: &mut Object, current: &Object, desired: &Object) {
     next.take_status(desired);
     let Some(existing) = current.conditions() else { return };
@@ -227,7 +227,8 @@ mod tests {
 
     #[test]
     fn merge_patch_follows_rfc_7386() {
-        // The cases from RFC 7386, appendix A, whose root is an object.
+        // These test cases are the examples in RFC 7386, appendix A, that have an object as the top-level
+        // value.
         let check = |mut target: Value, patch: Value, expected: Value| {
             merge(&mut target, &patch);
             assert_eq!(target, expected);

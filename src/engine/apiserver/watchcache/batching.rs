@@ -1,7 +1,7 @@
 //! Batches changes for watchers that asked not to receive each one immediately.
 //!
-//! Watchers with the same pace receive the same changes at the same times. Each batch is built once and
-//! shared, so its cost is independent of the number of watchers.
+//! Watchers with the same rate limit receive the same changes at the same times. Each batch is built once and
+//! shared, so its cost does not depend on the number of watchers.
 
 use std::sync::Arc;
 
@@ -10,14 +10,14 @@ use crate::wire::api::{WatchChange, WatchPace};
 
 use super::history::CacheEvent;
 
-/// The pending batch for all watchers with the same pace.
+/// The pending batch of changes for all watchers that have the same rate limit.
 #[derive(Clone, Debug)]
 pub(crate) struct WatchBatch {
     pub(super) pace: WatchPace,
     pub(super) watchers: OrderedSet<u32>,
     /// The undelivered changes, oldest first.
     pending: Vec<CacheEvent>,
-    /// When the next batch would be due without bursting.
+    /// The time at which the next batch could be sent if the rate limiter allowed no bursts.
     next_due: SimTime,
 }
 

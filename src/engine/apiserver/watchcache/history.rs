@@ -8,7 +8,7 @@ use crate::wire::api::WatchChange;
 const CAPACITY_MIN: usize = 100;
 /// The maximum capacity. Source: as above.
 const CAPACITY_MAX: usize = 102_400;
-/// The history is resized to hold about this much time. Source: as above.
+/// The history is resized to hold the changes from approximately this period. Source: as above.
 const FRESH_DURATION: Span = Span::secs(75);
 
 #[derive(Clone, Debug)]
@@ -71,8 +71,8 @@ impl EventHistory {
         self.changes.push((now, change));
     }
 
-    /// Doubles the capacity if the oldest change is still fresh. Halves it if the newest quarter already
-    /// spans `FRESH_DURATION`.
+    /// Doubles the capacity if the oldest change is still recent. Halves it if the newest quarter of the
+    /// changes already covers `FRESH_DURATION`.
     fn resize(&mut self, now: SimTime) {
         let is_fresh = |index: usize| {
             self.changes.get(index).is_some_and(|(at, _)| now.since(*at) < FRESH_DURATION)

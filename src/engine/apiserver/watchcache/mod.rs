@@ -34,7 +34,7 @@ pub(super) enum CacheSyncState {
     Idle,
     /// A list request is in flight.
     Listing,
-    /// Watching from the revision of the list.
+    /// The list has completed, and the cache is watching etcd from the list's revision.
     Watching,
 }
 
@@ -285,7 +285,7 @@ impl KindCache {
         !self.waiting.is_empty()
     }
 
-    /// Removes and returns the reads whose revision has been reached.
+    /// Removes and returns the waiting read requests whose required revision the cache has reached.
     pub(super) fn take_ready_reads(&mut self) -> Vec<u64> {
         if self.waiting.is_empty() {
             return Vec::new();
@@ -404,7 +404,7 @@ mod tests {
     }
 
     #[test]
-    fn one_cluster_scoped_object_is_found_by_name() {
+    fn list_with_name_field_selector_returns_cluster_scoped_object() {
         let mut cache = KindCache::new(Kind::Node);
         let node = Node { metadata: ObjectMeta::named("", "n1"), ..Node::default() };
         cache.replace(&[pair(node, 4)], 4);

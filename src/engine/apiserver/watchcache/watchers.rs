@@ -19,16 +19,16 @@ use super::selector_matching::{
     has_selectors, in_namespace, is_unfiltered, matches_scope, with_resource_version,
 };
 
-/// The range of watch timeouts that informers request, a sixth of the server's range.
+/// The range of watch timeouts that informers request. These timeouts are one sixth as long as the server's.
 ///
-/// Simplified: the renewal is skipped as long as all clients would be authorized again.
+/// Simplified: informers do not renew their watches as long as every client would pass authorization again.
 /// Source: kubernetes/client-go:tools/cache/reflector.go `defaultMinWatchTimeout`.
 const INFORMER_TIMEOUT_RANGE: (Span, Span) = (Span::mins(5), Span::mins(10));
 
 /// The approximate interval between bookmarks for idle watchers.
 /// Source: kubernetes/apiserver:pkg/storage/cacher/cacher.go, `defaultBookmarkFrequency`.
 const BOOKMARK_PERIOD: Span = Span::secs(60);
-/// Housekeeping runs every second and visits each watcher once in this many rounds.
+/// The number of maintenance rounds needed to check every watcher once. One round runs each second.
 pub(crate) const MAINTENANCE_ROUNDS: usize = 60;
 
 /// One client's watch.
@@ -103,8 +103,8 @@ impl CacheWatcher {
         self.sequence = self.sequence.wrapping_add(1);
     }
 
-    /// Sends a change relative to the watcher's scope: an object that leaves the scope is `Deleted`, and one
-    /// that enters it is `Added`.
+    /// Sends a change to the watcher. An object that stops matching the watch is reported as `Deleted`, and
+    /// one that starts matching is reported as `Added`.
     pub(crate) fn send_if_newer(
         &mut self,
         cx: &mut Cx<'_>,
@@ -250,7 +250,7 @@ impl Watchers {
         }
     }
 
-    /// Sends the batches whose rate limit allows it.
+    /// Sends each pending batch of changes if its rate limit allows.
     pub(crate) fn flush_batches(&mut self, cx: &mut Cx<'_>, conns: &mut ClientConnections) {
         let now = cx.now();
         for group in &mut self.batches {

@@ -8,8 +8,8 @@ use super::super::config::{CallOptions, Signer};
 use super::{ApiClient, CallOrigin, QueuedCall};
 
 impl<T: Clone + std::fmt::Debug> ApiClient<T> {
-    /// Makes a call as `signer`, or as the client if `None`, bypassing the rate limit. The response is
-    /// returned with `tag`.
+    /// Makes an API call that bypasses the rate limit. It uses the identity in `signer`, or the client's
+    /// identity if that is `None`. The response is returned with `tag`.
     pub fn call_for(
         &mut self,
         cx: &mut Cx<'_>,
@@ -19,7 +19,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         self.call_unlimited(cx, (CallOrigin::Caller(tag), signer), (call, spelled));
     }
 
-    /// Like `call_for`, for any origin.
+    /// Like `call_for`, but the caller specifies which part of the component receives the response.
     pub(in super::super) fn call_unlimited(
         &mut self,
         cx: &mut Cx<'_>,

@@ -39,7 +39,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         self.postponed = later;
         for (_, request) in due {
             if self.pending.get_mut(request.id).is_some() {
-                // A retry takes its token ahead of queued calls.
+                // A retry takes a rate limiter token before any queued call does.
                 self.bucket.reserve(now);
                 self.connection.send(cx, ApiServerIn::Request(request));
             }

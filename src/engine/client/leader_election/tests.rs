@@ -1,4 +1,5 @@
-//! Tests of three candidates for one Lease, with crashes and partitions.
+//! Tests leader election among three candidates that compete for one Lease, including crashes and network
+//! partitions.
 
 use super::*;
 use crate::client::testing::{BALANCER, ClientHarness, TestComponent, partition_component};

@@ -1,4 +1,4 @@
-//! A fake API server with only connections and watches.
+//! A fake API server that implements only connections and watches.
 
 use crate::api::Kind;
 use crate::kernel::{OrderedMap, Slot};

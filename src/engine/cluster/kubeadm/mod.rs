@@ -125,7 +125,8 @@ pub(super) fn install_system_workloads(
         })
         .collect();
     let address = configs.apiserver.service_cluster_ip_range.address(DNS_IP_OFFSET);
-    // A controller creates kubeadm's service accounts. The network agent's comes from its manifest.
+    // A controller creates kubeadm's service accounts, but the network agent's service account is defined in
+    // its manifest.
     let mut account = ObjectMeta::named(well_known_constants::NS_KUBE_SYSTEM, "kindnet");
     assign_identity(&mut account, Kind::ServiceAccount);
     let mut corefile = objects::coredns_config_map();
@@ -269,7 +270,7 @@ fn build_replica_set(deployment: &Deployment) -> ReplicaSet {
     }
 }
 
-/// Names a pod, binds it to a machine and gives it a running, ready status.
+/// Assigns a name to a pod, binds it to a machine, and sets its status to running and ready.
 fn running_pod(mut pod: Pod, number: u32, (machine, address): (&InitialNode, Str)) -> Object {
     let since = Time::default();
     let meta = &mut pod.metadata;

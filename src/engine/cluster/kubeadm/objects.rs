@@ -181,7 +181,8 @@ pub(super) fn kube_dns_service(address: &Str) -> Arc<Service> {
     parse_object(Kind::Service, json)
 }
 
-/// The static pods of a control plane machine, including etcd if it hosts a member.
+/// Builds the static pods of a control plane machine. The etcd pod is included if the machine hosts an etcd
+/// member.
 ///
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/{controlplane/manifests.go,etcd/local.go}.
 pub(super) fn control_plane_pods(version: KubernetesVersion, with_etcd: bool) -> Vec<Arc<Pod>> {

@@ -30,8 +30,8 @@ const RESTARTED_AT: Str = arcstr::literal!("kubectl.kubernetes.io/restartedAt");
 /// The maximum number of endpoints per slice (the default of `--max-endpoints-per-slice`).
 const MAX_ENDPOINTS: usize = 100;
 
-/// Annotates old ReplicaSets whose templates equal the current one, because they differed only in a dropped
-/// field or a restart. Otherwise they could be mistaken for the current ReplicaSet.
+/// Annotates old ReplicaSets so that they are not mistaken for the current one. Their templates can be
+/// identical if the only difference was a restart or a field dropped during import.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/deployment/util/deployment_util.go `FindNewReplicaSet`.
 pub(super) fn distinguish_old_replica_sets(objects: &mut [Object]) {
@@ -55,7 +55,7 @@ pub(super) fn distinguish_old_replica_sets(objects: &mut [Object]) {
     }
 }
 
-/// Adds the implied objects and `bootstrap` objects that are missing.
+/// Adds the missing objects that every cluster has but a dump omits, including those in `bootstrap`.
 pub(super) fn add_implied_objects(objects: &mut Vec<Object>, bootstrap: Vec<Object>) {
     let mut implied = bootstrap;
     for object in &mut implied {
@@ -219,8 +219,8 @@ fn controller_revisions(objects: &[Object]) -> Vec<ControllerRevision> {
     created
 }
 
-/// Infers the current revision as the hash whose pod count is closest to `updated`. Ties go to the newest
-/// pod.
+/// Infers the current revision by choosing the hash whose pod count is closest to `updated`. In a tie, the
+/// hash of the newest pod is used.
 fn current_revision_hash(pods: &[&Arc<Pod>], updated: i32) -> Str {
     let mut counts: OrderedMap<&Str, (i32, Option<Time>)> = OrderedMap::new();
     for pod in pods {
@@ -247,7 +247,8 @@ struct InferredHistory<'a> {
 }
 
 impl InferredHistory<'_> {
-    /// Builds one revision per distinct pod label, with the current one last.
+    /// Builds one ControllerRevision for each distinct revision label on the pods. The current revision comes
+    /// last.
     fn build_revisions(&self) -> Vec<ControllerRevision> {
         let outdated = self.pods.iter().filter_map(|pod| {
             let label = pod.metadata.labels.get(&LABEL_REVISION)?;

@@ -26,8 +26,8 @@ pub(super) fn workload_loads(objects: &[Object]) -> Vec<WorkloadLoad> {
     loads.collect()
 }
 
-/// Assigns per-container metrics to their containers, and the rest of the pod's usage to the first other
-/// container.
+/// Assigns each per-container metric to its container. The pod's remaining usage is assigned to the first
+/// container without such a metric.
 fn container_loads(
     scaler: &HorizontalPodAutoscaler,
     containers: &[Container],

@@ -89,7 +89,8 @@ impl InitialSnapshot {
                 cluster.nodes[*index].runtime.scale_memory_usage_to_fit();
             }
         }
-        // Trust only the pods of a real dump, not a new cluster's system pods. Only a dump has Nodes.
+        // Trust only pods imported from a real cluster dump, not the system pods of a new cluster. A dump is
+        // recognized by its Node objects.
         if self.objects.iter().any(|object| object.kind() == Kind::Node) {
             let proven = KnownHealthyContainers::from_pods(self.objects.iter().filter_map(Pod::of));
             cluster

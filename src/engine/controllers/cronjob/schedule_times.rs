@@ -1,4 +1,5 @@
-//! Computes the most recent schedule time, the number of missed starts, and the time to the next.
+//! Computes a CronJob's most recent scheduled time, the number of missed starts, and the time until the next
+//! start.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/cronjob/utils.go (`mostRecentScheduleTime`,
 //! `nextScheduleTimeDuration`).

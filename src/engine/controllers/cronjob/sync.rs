@@ -47,7 +47,7 @@ pub struct CronJobSync {
 
 #[derive(Clone, Debug)]
 enum CronJobPhase {
-    /// Deleting old Jobs and re-reading objects that may be stale in the cache.
+    /// The sync is deleting old Jobs and re-reading objects whose cached copies may be stale.
     CleanUp,
     /// Deleting running Jobs under the `Replace` concurrency policy.
     Replace(UnixSeconds),

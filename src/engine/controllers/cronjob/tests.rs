@@ -1,4 +1,4 @@
-//! Tests of one CronJob over time.
+//! Tests how a CronJob behaves as simulated time advances.
 
 use std::sync::Arc;
 

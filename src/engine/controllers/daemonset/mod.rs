@@ -1,8 +1,8 @@
 //! DaemonSet controller: runs a pod on every eligible node.
 //!
-//! Each pod names its node in its node affinity, and the scheduler binds it. A sync claims pods, finds the
-//! current revision, creates and deletes pods, advances any rolling update, prunes the history and updates
-//! the status.
+//! Each pod specifies its node through node affinity, and the scheduler binds it. A sync claims pods, finds
+//! the current revision, creates and deletes pods, advances any rolling update, prunes the history and
+//! updates the status.
 //!
 //! Soft state: the expectations, the backoff of failed pods and the cached status counts are kept only in
 //! memory. A restarted controller starts from a fresh list.

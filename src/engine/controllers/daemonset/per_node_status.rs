@@ -10,13 +10,13 @@ use crate::api::daemon_set::DaemonSetStatus;
 pub(super) struct NodeCounts {
     /// Nodes that should run a pod.
     pub(super) desired: i32,
-    /// Nodes that should run a pod and do.
+    /// The number of nodes that should run the daemon pod and are running it.
     pub(super) current: i32,
-    /// The subsets of `current` whose pod is ready, available, and up to date.
+    /// The numbers of nodes counted in `current` whose pod is ready, available and up to date, respectively.
     pub(super) ready: i32,
     pub(super) available: i32,
     pub(super) updated: i32,
-    /// Nodes that run a pod but should not.
+    /// The number of nodes that are running the daemon pod but are not supposed to.
     pub(super) misscheduled: i32,
 }
 

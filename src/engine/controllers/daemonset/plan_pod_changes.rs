@@ -17,7 +17,7 @@ use super::per_node_status::{DaemonNodeState, NodeCounts};
 #[doc(hidden)]
 pub use crate::controllers::aliases::daemonset_plan_pod_changes::*;
 
-/// A node's pod of the current revision and its pod of an older one.
+/// A pair of pods on one node: the pod from the current revision and the pod from an older revision.
 type NewAndOldPods = (Option<Arc<Pod>>, Option<Arc<Pod>>);
 
 /// A pod and its target node.
@@ -31,7 +31,7 @@ pub struct DaemonSetSnapshot<'a> {
     hash: Str,
     now: Time,
     nodes: Vec<(&'a Arc<Node>, EligibilityResult)>,
-    /// Sorted by target node, then by age.
+    /// The DaemonSet's pods, sorted by target node and then by age.
     pods: Vec<NodePod<'a>>,
 }
 
@@ -47,7 +47,8 @@ pub struct DaemonPodChanges {
 }
 
 impl DaemonPodChanges {
-    /// The changes as names only, for comparisons that ignore pod contents.
+    /// Returns only the node and pod names of the planned changes, so that plans can be compared without the
+    /// pod contents.
     pub(super) fn node_and_pod_names(&self) -> [Vec<Str>; 3] {
         let names = |pods: &[Arc<Pod>]| pods.iter().map(|pod| pod.metadata.name.clone()).collect();
         [self.create.clone(), names(&self.delete), names(&self.ended)]
@@ -155,8 +156,8 @@ impl<'a> DaemonSetSnapshot<'a> {
         changes
     }
 
-    /// On a node that may keep its pod, removes terminated pods and all but one running pod (two during a
-    /// surge).
+    /// Plans the deletions on a node that is allowed to keep its daemon pod. Terminated and duplicate pods
+    /// are deleted, leaving one running pod (two during a surge).
     fn plan_node(
         &self,
         node: &Str,
@@ -267,7 +268,7 @@ impl<'a> DaemonSetSnapshot<'a> {
                 (Some(_), Some(old)) => changes.delete.push(old),
             }
         }
-        // Nodes that are no longer eligible keep their pod until enough others are available.
+        // Pods on nodes that are no longer eligible are kept until enough other pods are available.
         let spare = available.saturating_sub(desired);
         changes.delete.extend(unwanted.into_iter().take(spare));
         changes.create.extend(candidates.into_iter().take(max.saturating_sub(surging)));

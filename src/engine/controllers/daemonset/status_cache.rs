@@ -14,7 +14,7 @@ use super::node_eligibility::target_node;
 use super::per_node_status::NodeCounts;
 use super::plan_pod_changes::DaemonSetSnapshot;
 
-/// The pods and counts for one node name. The node may not exist.
+/// The daemon pods and status counts recorded for one node name. The Node object may not exist.
 #[derive(Clone, Debug, Default)]
 struct DaemonNodeEntry {
     pods: Vec<Arc<Pod>>,
@@ -40,7 +40,7 @@ pub(super) struct StatusCache {
 }
 
 impl StatusCache {
-    /// Starts with every node marked stale.
+    /// Creates a status cache in which every node still needs to be evaluated.
     pub(super) fn new(view: &ControllerView<'_>, set: &Arc<DaemonSet>, hash: Str) -> Self {
         let mut cache = StatusCache {
             set: set.clone(),
@@ -92,7 +92,7 @@ impl StatusCache {
         self.stale.insert(node.clone());
     }
 
-    /// Recounts the stale nodes.
+    /// Recomputes the status counts of the nodes whose cached counts are stale.
     pub(super) fn recount_stale_nodes(&mut self, view: &ControllerView<'_>) {
         let stale = std::mem::take(&mut self.stale);
         let snapshot = self.snapshot_of_nodes(view, &stale);

@@ -36,7 +36,7 @@ const BURST_REPLICAS: usize = 250;
 #[derive(Clone, Debug)]
 pub(super) struct DaemonSetControllerState {
     pub(super) expectations: Expectations,
-    /// Keyed by DaemonSet UID, generation and node.
+    /// The backoff for replacing failed pods, keyed by DaemonSet UID, generation and node name.
     pub(super) failed_pods_backoff: BackOff<(Uid, i64, Str)>,
     pub(super) status_caches: OrderedMap<Uid, StatusCache>,
 }
@@ -437,7 +437,8 @@ impl DaemonSetSync {
         self.update_status(view, state, true)
     }
 
-    /// Retries on failure. Otherwise requeues for when a pod becomes available or its backoff expires.
+    /// Finishes the sync, and retries it if it failed. Otherwise requeues the DaemonSet for the time when a
+    /// pod becomes available or its backoff expires.
     fn finish_sync(self: Box<Self>, view: &ControllerView<'_>) -> DaemonSetPlan {
         if self.failed {
             return ReconcilePlan::retry().saying(self.events.said);
@@ -457,7 +458,7 @@ impl DaemonSetSync {
     }
 }
 
-/// Whether the debug check of the status cache against a full scan would be too slow.
+/// Whether the cluster is too large for the debug check that compares the status cache with a full scan.
 fn is_large_cluster(view: &ControllerView<'_>) -> bool {
     view.caches.all::<Node>().len() > 50
 }

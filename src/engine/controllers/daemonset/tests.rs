@@ -1,4 +1,4 @@
-//! Tests of one DaemonSet on a few nodes.
+//! Tests the DaemonSet controller with a single DaemonSet in a small cluster.
 
 use crate::api::daemon_set::RollingUpdateDaemonSet;
 use crate::api::stateful_set::UpdateStrategyType;
@@ -147,7 +147,7 @@ fn rolling_update_stops_at_the_first_node_when_the_image_is_broken() {
     update_daemon_set(&mut harness, |set| set_image(set, "bad"));
     run_until_converged(&mut harness, "bad");
     assert_eq!(pod_summary(&harness), "n1:bad n2:v1 n3:v1");
-    // A rollback recovers automatically.
+    // After a rollback, the DaemonSet recovers without manual intervention.
     update_daemon_set(&mut harness, |set| set_image(set, "v1"));
     run_until_converged(&mut harness, "bad");
     assert_eq!(pod_summary(&harness), "n1:v1 n2:v1 n3:v1");

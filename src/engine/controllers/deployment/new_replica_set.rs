@@ -1,4 +1,4 @@
-//! Finds and updates, or creates, the ReplicaSet of the current template.
+//! Finds and updates the ReplicaSet for the current pod template, or creates it if it does not exist.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/deployment/sync.go (`getNewReplicaSet`).
 

@@ -89,8 +89,8 @@ pub fn is_saturated(deployment: &Deployment, rs: &ReplicaSet) -> bool {
     rs.spec.replicas == want && desired == Some(want) && rs.status.available_replicas == want
 }
 
-/// Distributes the replica change among the active ReplicaSets by size. All of them get updated annotations,
-/// from which the next distribution is computed.
+/// Distributes the change in replicas among the active ReplicaSets in proportion to their size. Also updates
+/// the annotations on all of them, which the next scaling calculation uses.
 fn scale_proportionally(
     deployment: &Deployment,
     mut sets: Vec<Arc<ReplicaSet>>,
@@ -117,7 +117,8 @@ fn scale_proportionally(
     steps
 }
 
-/// One ReplicaSet's share of `to_add`, of which `added` is already distributed.
+/// Returns how many of the `to_add` replicas go to this ReplicaSet. `added` is the number already assigned to
+/// other ReplicaSets.
 pub fn replica_set_proportion(
     deployment: &Deployment,
     rs: &ReplicaSet,
@@ -163,7 +164,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn halves_are_rounded_away_from_zero() {
+    fn rounded_quotient_rounds_half_away_from_zero() {
         for (value, divisor, want) in [(5, 2, 3), (-5, 2, -3), (4, 3, 1), (0, 7, 0), (15, 10, 2)] {
             assert_eq!(rounded_quotient(value, divisor), want, "{value}/{divisor}");
         }

@@ -42,7 +42,8 @@ pub fn resolve_fenceposts(
     Ok((surge, if stuck { 1 } else { unavailable }))
 }
 
-/// The Deployment's resolved bounds. Validation rejects invalid percentages, so errors map to zero.
+/// Returns the Deployment's `maxSurge` and `maxUnavailable` as pod counts. Errors are treated as zero,
+/// because validation already rejects invalid percentages.
 fn rolling_update_bounds(deployment: &Deployment) -> (i32, i32) {
     let defaults = RollingUpdate::default();
     let bounds = deployment.spec.strategy.rolling_update.as_ref().unwrap_or(&defaults);
@@ -80,7 +81,8 @@ pub fn max_replicas(deployment: &Deployment) -> i32 {
     deployment.spec.replicas.saturating_add(max_surge(deployment))
 }
 
-/// The replica count currently allowed for the new ReplicaSet. `sets` includes it.
+/// Returns the replica count currently allowed for the new ReplicaSet. `sets` must include the new
+/// ReplicaSet.
 pub fn new_rs_new_replicas(
     deployment: &Deployment,
     sets: &[Arc<ReplicaSet>],
@@ -123,18 +125,18 @@ pub fn filter_active(sets: &[Arc<ReplicaSet>]) -> Vec<Arc<ReplicaSet>> {
     sets.iter().filter(|rs| rs.spec.replicas > 0).cloned().collect()
 }
 
-/// Oldest first, then by name.
+/// Orders ReplicaSets from oldest to newest, breaking ties by name.
 pub fn compare_by_creation(a: &ReplicaSet, b: &ReplicaSet) -> Ordering {
     let created = |rs: &ReplicaSet| rs.metadata.creation_timestamp;
     created(a).cmp(&created(b)).then_with(|| a.metadata.name.cmp(&b.metadata.name))
 }
 
-/// Largest first, then oldest first.
+/// Orders ReplicaSets from largest to smallest. In a tie, the older one comes first.
 pub fn compare_by_size_then_oldest(a: &ReplicaSet, b: &ReplicaSet) -> Ordering {
     Reverse(a.spec.replicas).cmp(&Reverse(b.spec.replicas)).then_with(|| compare_by_creation(a, b))
 }
 
-/// Largest first, then newest first.
+/// Orders ReplicaSets from largest to smallest. In a tie, the newer one comes first.
 pub fn compare_by_size_then_newest(a: &ReplicaSet, b: &ReplicaSet) -> Ordering {
     Reverse(a.spec.replicas).cmp(&Reverse(b.spec.replicas)).then_with(|| compare_by_creation(b, a))
 }

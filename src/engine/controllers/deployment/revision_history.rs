@@ -44,8 +44,8 @@ pub fn max_revision(sets: &[Arc<ReplicaSet>]) -> i64 {
     sets.iter().map(|rs| revision(&rs.metadata.annotations)).max().unwrap_or(0)
 }
 
-/// Copies the Deployment's annotations and the revision to the new ReplicaSet, plus the replica annotations
-/// if it does not exist yet. Returns whether anything changed.
+/// Copies the Deployment's annotations and revision to the new ReplicaSet. If the ReplicaSet has not been
+/// created yet, also sets the replica count annotations. Returns whether anything changed.
 pub fn set_new_annotations(
     deployment: &Deployment,
     rs: &mut ReplicaSet,

@@ -75,7 +75,7 @@ pub fn cleanup_unhealthy(old: &[Arc<ReplicaSet>], max_cleanup: i32) -> Vec<Scale
     plan_cleanup(old, max_cleanup).steps
 }
 
-/// The operations of [`cleanup_unhealthy`], and whether further scale-down is safe.
+/// The scale operations planned by [`cleanup_unhealthy`], and whether it is safe to scale down further.
 struct CleanupPlan {
     steps: Vec<ScaleOperation>,
     /// A ReplicaSet reports more available pods than `spec.replicas`. Trusting that stale status would remove

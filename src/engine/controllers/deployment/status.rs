@@ -224,7 +224,8 @@ fn progress_deadline(deployment: &Deployment) -> Span {
     Span::secs(seconds)
 }
 
-/// The ReplicaFailure condition of the new ReplicaSet, falling back to the old ones.
+/// Returns the `ReplicaFailure` condition of the new ReplicaSet, or of an old ReplicaSet if the new one has
+/// none.
 fn replica_failure(
     sets: &[Arc<ReplicaSet>],
     new_rs: Option<&Arc<ReplicaSet>>,

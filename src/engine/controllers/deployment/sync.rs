@@ -35,12 +35,12 @@ const SELECTING_ALL: Str = arcstr::literal!("SelectingAll");
 pub struct DeploymentSync {
     /// The latest version of the Deployment.
     pub(super) deployment: Arc<Deployment>,
-    /// The latest versions of its ReplicaSets.
+    /// The latest versions of the Deployment's ReplicaSets.
     pub(super) sets: Vec<Arc<ReplicaSet>>,
     pub(super) steps: VecDeque<DeploymentStep>,
-    /// The step whose call is in flight.
+    /// The sync step that is waiting for an API response.
     pub(super) current_step: DeploymentStep,
-    /// Events for the calls completed so far.
+    /// The Kubernetes Events to record for the API calls that have completed so far.
     pub(super) events: Vec<PendingEvent>,
     /// Whether to requeue in order to check the progress deadline.
     is_rolling_out: bool,

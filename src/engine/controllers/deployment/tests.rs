@@ -244,7 +244,7 @@ fn failing_deployment_is_dropped_from_the_queue_after_fifteen_retries() {
     harness.advance(Span::hours(1));
     let creations =
         harness.take_writes().iter().filter(|write| *write == "create ReplicaSet").count();
-    // The first attempt, one triggered by the status update, and fifteen retries.
+    // Expect the initial attempt, one attempt triggered by the status update, and fifteen retries.
     assert!((16..=17).contains(&creations), "{creations}");
     assert!(
         harness.event_messages()[0]

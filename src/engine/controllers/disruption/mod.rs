@@ -1,6 +1,6 @@
 //! Disruption controller: computes the disruptions that each PodDisruptionBudget currently allows.
 //!
-//! The API server enforces that number when it handles an eviction.
+//! The API server enforces the number of allowed disruptions when it handles an eviction.
 //!
 //! Soft state: none. The controller keeps nothing in memory between syncs.
 //!
@@ -129,7 +129,8 @@ impl Controller for DisruptionController {
 
 /// Records a warning for a pod that matches several budgets, because it cannot be evicted.
 ///
-/// Simplified: upstream counts only the budget it picks; here all of them are counted.
+/// Simplified: upstream picks one of the matching budgets and counts only that one. Here all matching budgets
+/// are counted.
 /// Source: as above, `getPdbForPod`.
 fn warn_of_multiple_budgets(view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<()> {
     let Some(pod) = view.caches.get::<Pod>(key) else { return ReconcilePlan::done() };

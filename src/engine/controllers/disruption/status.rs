@@ -28,7 +28,8 @@ pub struct ExpectedPodCounts {
     pub pods: i32,
     /// The minimum number of healthy pods.
     pub healthy: i32,
-    /// Pods without a controller, if the budget depends on controller scale.
+    /// The names of the pods that have no controller. They are listed only if the budget depends on
+    /// controllers' replica counts.
     pub unmanaged: Vec<Str>,
 }
 
@@ -82,7 +83,7 @@ pub fn compute_status(
 }
 
 /// Equivalent to [`expected_pod_counts`] and [`compute_status`], but uses the cached counts. Returns `None`
-/// on an error, for which a full scan must find the first offending pod.
+/// on an error, because a full scan is needed to find the first pod that causes it.
 pub(super) fn status_from_counts(
     caches: &Caches,
     budget: &PodDisruptionBudget,

@@ -1,4 +1,4 @@
-//! Tests of PodDisruptionBudgets over the pods of real controllers.
+//! Tests PodDisruptionBudgets that select pods managed by the actual workload controllers.
 
 use crate::api::{LabelSelector, ObjectMeta, ReplicaSet};
 use crate::controllers::deployment::DeploymentController;

@@ -22,7 +22,7 @@ pub struct ServiceChanges {
     changed: OrderedSet<Str>,
     /// The cached slice that contains each pod's endpoint.
     slice_by_pod: SharedMap<Str, Str>,
-    /// Whether the endpoints are allocated to zones.
+    /// Whether the endpoints have zone hints for topology aware routing.
     pub(super) has_zone_hints: bool,
 }
 
@@ -40,11 +40,11 @@ pub struct InputVersions {
 pub enum SyncScope {
     /// Every pod and every slice.
     All,
-    /// Only changed pods.
+    /// The sync examines only the pods that changed.
     Changed {
         /// The changed pods, including deleted ones.
         pods: OrderedSet<Str>,
-        /// The slices that contain them.
+        /// The EndpointSlices that contain the changed pods.
         slices: OrderedSet<Str>,
     },
 }
@@ -82,8 +82,8 @@ impl ServiceChanges {
         }
     }
 
-    /// Starts a sync and returns its scope. It is incremental only if the inputs are unchanged and no other
-    /// client modified the slices.
+    /// Starts a sync and returns the pods and slices to examine. The sync is incremental only if the input
+    /// versions are unchanged and no other client has modified the slices.
     pub fn look(
         &mut self,
         versions: InputVersions,
@@ -110,7 +110,8 @@ impl ServiceChanges {
 }
 
 impl SyncScope {
-    /// Whether the slice is in scope. Empty slices always are, so they can be reused.
+    /// Whether the sync must examine this slice. Empty slices are always included, so that they can be
+    /// reused.
     pub fn has_slice(&self, slice: &EndpointSlice) -> bool {
         match self {
             SyncScope::All => true,
@@ -120,7 +121,7 @@ impl SyncScope {
         }
     }
 
-    /// Whether the endpoint is in scope.
+    /// Whether the sync must examine this endpoint.
     pub fn has(&self, endpoint: &Endpoint) -> bool {
         match self {
             SyncScope::All => true,

@@ -11,8 +11,8 @@
 //! A Service without endpoints keeps one empty slice. ExternalName Services and those without a selector are
 //! ignored. When another client changes a slice, its Service is synced a second later, to batch such changes.
 //!
-//! Soft state: the controller keeps in memory its writes that the cache does not show yet, the selector
-//! index, and the pods changed since each Service's last sync.
+//! Soft state: the controller keeps three things in memory: its writes that are not yet in the cache, the
+//! selector index, and the pods that changed since each Service's last sync.
 //!
 //! Simplified: only one address family is supported, the last-change-trigger-time annotation is not set, and
 //! slices are looked up by owner instead of by label.

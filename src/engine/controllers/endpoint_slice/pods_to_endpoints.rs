@@ -141,7 +141,8 @@ pub fn has_pod_selector(service: &Service) -> bool {
 /// An index for finding the Services that select a pod.
 #[derive(Clone, Debug, Default)]
 pub struct ServiceSelectors {
-    /// Keyed by first selector key and Service name, which determines the enqueue order.
+    /// The Service selectors, keyed by their first label key and the Service name. This key determines the
+    /// order in which Services are enqueued.
     services: SelectorIndex<(Str, Str)>,
 }
 

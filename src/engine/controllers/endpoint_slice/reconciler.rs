@@ -35,7 +35,7 @@ const IPV4: Str = arcstr::literal!("IPv4");
 /// The writes that bring the slices to the desired state.
 #[derive(Clone, Debug, Default)]
 pub struct SliceChanges {
-    /// New slices, without names.
+    /// The slices to create. They do not have names yet.
     pub create: Vec<EndpointSlice>,
     /// Slices to update.
     pub update: Vec<EndpointSlice>,
@@ -103,7 +103,7 @@ fn keep_placeholder(changes: &mut SliceChanges, placeholder: EndpointSlice) {
     }
 }
 
-/// Replaces each pair of a delete and a create with one update.
+/// Reuses slices that would be deleted, replacing one deletion and one creation with a single update.
 fn reuse_deleted_slices(mut changes: SliceChanges) -> SliceChanges {
     let mut remaining = Vec::new();
     for slice in std::mem::take(&mut changes.delete) {
@@ -120,7 +120,8 @@ fn reuse_deleted_slices(mut changes: SliceChanges) -> SliceChanges {
     changes
 }
 
-/// The Service's labels plus the reserved ones.
+/// Returns the labels for a Service's slices: the Service's own labels and the reserved labels that the
+/// controller sets.
 ///
 /// Source: utils.go `setEndpointSliceLabels`.
 pub fn slice_labels(service: &Service) -> Labels {

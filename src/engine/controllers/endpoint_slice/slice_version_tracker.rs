@@ -20,7 +20,7 @@ enum ExpectedSlice {
 /// How a Service's cached slices compare with this controller's writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SliceCacheState {
-    /// The cache lacks some of the writes.
+    /// The cache does not yet reflect all of this controller's writes.
     Stale,
     /// The cache matches the writes exactly.
     Own,

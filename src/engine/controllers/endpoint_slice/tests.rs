@@ -286,7 +286,7 @@ proptest! {
             prop_assert_eq!(all_endpoints(&after), group.into_values().collect::<Vec<_>>());
             prop_assert!(after.iter().all(|slice| slice.endpoints.len() <= MAX_PER_SLICE));
             prop_assert!(!after.is_empty(), "at least the placeholder stays");
-            // Adding or removing the placeholder costs one extra write.
+            // Adding or removing the empty placeholder slice requires one extra write.
             prop_assert!(created + updated <= touched + new.div_ceil(MAX_PER_SLICE) + 1);
             let (repacked, created, updated) = reconcile_slices(&after, desired);
             prop_assert_eq!((created, updated), (0, 0), "a settled Service is left alone");

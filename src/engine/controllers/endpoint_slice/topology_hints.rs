@@ -98,7 +98,8 @@ struct ZoneAllocation {
     desired: i128,
 }
 
-/// The allocation of each zone, and the number of endpoints above the sum of the minimums.
+/// Returns each zone's endpoint allocation, and the number of endpoints left after every zone has received
+/// its minimum.
 ///
 /// Simplified: uses exact fractions. Upstream's floating point can round up, so it fails with 5 equal zones
 /// and 6 endpoints.
@@ -135,7 +136,7 @@ fn zone_allocations(
 
 /// Assigns a zone hint to every ready endpoint with minimal changes. On failure, removes all hints.
 ///
-/// Errors: the reason why hints cannot be assigned.
+/// Errors: the hints cannot be assigned. The error gives the reason.
 /// Source: topologycache.go `AddHints`.
 pub fn add_hints(
     changes: &mut SliceChanges,
@@ -200,7 +201,7 @@ fn try_add_hints(
         .chain(&mut changes.update)
         .flat_map(|slice| &mut slice.endpoints)
         .collect();
-    // Start by hinting each endpoint to its own zone.
+    // Start by setting each endpoint's hint to the zone that the endpoint is in.
     for endpoint in &mut endpoints {
         clear_hints(endpoint);
         if endpoint.conditions.ready {

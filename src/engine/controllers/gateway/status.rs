@@ -152,7 +152,8 @@ impl GatewayStatusBuilder<'_> {
         json!({"parents": parents})
     }
 
-    /// Whether any listener accepts the route. If not, reports the reason of the closest match.
+    /// Checks whether any listener accepts the route. If none does, reports the rejection reason from the
+    /// listener that came closest to matching.
     fn check_route_accepted(
         &self,
         gateway: &GatewayRules,

@@ -85,7 +85,7 @@ impl CustomMetric<'_> {
         Some(Quantity::deserialize(self.source["target"].get(field)?).ok()?.milli_value())
     }
 
-    /// The per-pod target. Only Object metrics check the target type.
+    /// Returns the target average value per pod. The target type is checked only for Object metrics.
     fn average_target(&self) -> Option<i64> {
         let is_total = self.metric_type == MetricType::Object
             && self.string_at("/target/type") != "AverageValue";
@@ -115,7 +115,8 @@ impl CustomMetric<'_> {
         }
     }
 
-    /// The name used in Events and conditions. As in upstream, an averaged Object metric is called external.
+    /// Returns the metric name used in Events and conditions. As in upstream, an Object metric with an
+    /// average target is described as an external metric.
     fn display_name(&self) -> String {
         let name = self.name();
         match self.metric_type {

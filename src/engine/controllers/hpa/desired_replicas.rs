@@ -1,5 +1,5 @@
-//! One HorizontalPodAutoscaler sync as a pure function: from spec, target and metrics to a replica
-//! count, status and Events.
+//! Implements one HorizontalPodAutoscaler sync as a pure function that computes the replica count, status and
+//! Events from the spec, the target and the metrics.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go
 //! `reconcileAutoscaler` `computeReplicasForMetrics`.
@@ -122,8 +122,8 @@ impl ScaleDecision {
 
 /// Handles the cases that need no metrics. Returns `None` if metrics are needed.
 ///
-/// A target with zero replicas is evaluated only if the HPA scaled it there. Scaling to zero manually
-/// disables autoscaling.
+/// A target with zero replicas is evaluated only if the HPA itself scaled it to zero. If a user scales it to
+/// zero, autoscaling is disabled.
 ///
 /// Source: as above, `shouldComputeMetricsForZeroReplicas`.
 #[must_use]
@@ -155,7 +155,8 @@ pub fn decide_without_metrics(decision: &mut ScaleDecision, now: Time) -> Option
     Some(())
 }
 
-/// Refuses to scale pods that several HPAs select. `conflicting` lists some of those HPAs.
+/// Reports that scaling is disabled because several HPAs select the same pods. `conflicting` lists some of
+/// those HPAs.
 ///
 /// Source: as above, `validateAndParseSelector`.
 pub fn report_ambiguous_selector(
@@ -196,7 +197,8 @@ pub fn decide_from_metrics(
     }
     decision.desired = limited;
     if limited != decision.current {
-        // The reason refers to the proposal before stabilization and limits.
+        // The rescale reason is based on the replica count proposed before stabilization and limits were
+        // applied.
         decision.rescale = Some(match desired.cmp(&decision.current) {
             std::cmp::Ordering::Greater => format!("{metric} above target").into(),
             std::cmp::Ordering::Less => "All metrics below target".into(),
@@ -206,7 +208,8 @@ pub fn decide_from_metrics(
     }
 }
 
-/// The largest proposal and its metric name, or `None` if too few metrics are valid.
+/// Returns the highest replica count proposed by any metric, along with that metric's name. Returns `None` if
+/// too few metrics are valid.
 fn max_proposal(decision: &mut ScaleDecision, target: &TargetState<'_>) -> Option<(i32, Str)> {
     let metrics = decision.scaler.spec.metrics.clone();
     let mut best: Option<(i32, Str)> = None;

@@ -1,4 +1,4 @@
-//! HorizontalPodAutoscaler controller: scales a workload's replicas to its load.
+//! HorizontalPodAutoscaler controller: adjusts a workload's replica count to match its load.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -69,7 +69,7 @@ pub struct HorizontalPodAutoscalerController {
     /// The pod selector that each HPA last used.
     selectors: SelectorIndex<Str>,
     unsent_queries: Vec<MetricsQuery>,
-    /// The HPA waiting for each query ID.
+    /// Maps the ID of each pending metrics query to the HPA that is waiting for it.
     waiting: OrderedMap<u64, ObjectKey>,
     last_query_id: u64,
 }
@@ -84,7 +84,7 @@ struct HpaState {
 enum MetricsQueryState {
     #[default]
     Idle,
-    /// The send time and ID of the query.
+    /// The query is waiting for a response. Holds the time at which it was sent and its ID.
     Pending(Time, u64),
     /// The query has completed. The response is `None` if there is no metrics server.
     Completed(Option<Arc<MetricsResponse>>),
@@ -274,7 +274,7 @@ impl Controller for HorizontalPodAutoscalerController {
 }
 
 impl HorizontalPodAutoscalerController {
-    /// Queries the pod metrics. The key is requeued on the response, or after one sync period.
+    /// Requests the pod metrics. The HPA is requeued when the response arrives, or after one sync period.
     fn request_metrics(
         &mut self,
         view: &ControllerView<'_>,

@@ -66,7 +66,8 @@ impl Tolerances {
 
     /// Whether `ratio` is within the tolerances.
     ///
-    /// Compares against the bounds, because in floating point 1.1 - 1 is slightly more than 0.1.
+    /// The ratio is compared with the bounds instead of subtracting 1, because `1.1 - 1` is slightly more
+    /// than 0.1 in floating point.
     ///
     /// Source: replica_calculator.go `isWithin`.
     fn is_within(&self, ratio: f64) -> bool {
@@ -74,7 +75,7 @@ impl Tolerances {
     }
 }
 
-/// The inputs of a calculation other than the samples.
+/// The inputs to a replica calculation, other than the metric samples.
 #[derive(Clone, Copy, Debug)]
 pub struct CalculatorContext<'a> {
     pub now: Time,
@@ -264,7 +265,7 @@ fn group_pods<'a>(
     groups
 }
 
-/// Whether the pod's CPU sample may still reflect its startup.
+/// Whether the pod's CPU sample may still include usage from the pod's startup.
 fn is_starting(cx: &CalculatorContext<'_>, pod: &Pod, metric: &PodMetric) -> bool {
     let (Some(ready), Some(start)) = (pod.status.conditions.get(&READY), pod.status.start_time)
     else {

@@ -9,8 +9,8 @@ use crate::api::pod::RestartPolicy;
 use crate::api::{Container, Pod, Str};
 use crate::kernel::OrderedMap;
 
-/// Each pod's request in milli-units: that of `container` if given, otherwise the pod-level request or the
-/// sum over containers and sidecars.
+/// Returns each pod's resource request in milli-units. Uses the request of `container` if one is given.
+/// Otherwise uses the pod-level request, or the sum for all containers and sidecars.
 ///
 /// Errors: a pod lacks the container, or a request is missing.
 pub(super) fn calculate_requests(

@@ -1,4 +1,5 @@
-//! Scaling behavior: rate policies over recent scale events, and replica bounds.
+//! Implements HPA scaling behavior: limits the scaling rate based on recent scale events, and enforces the
+//! minimum and maximum replica counts.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go
 //! `convertDesiredReplicasWithBehaviorRate` `calculateScaleUpLimitWithScalingRules`
@@ -53,7 +54,8 @@ pub struct DirectionRules {
 }
 
 impl DirectionRules {
-    /// The scale-up default: the larger of 4 pods and 100% per 15 s, without stabilization.
+    /// Returns the default scale-up rules, which allow adding 4 pods or 100%, whichever is larger, every 15
+    /// s, with no stabilization window.
     pub fn default_up() -> Self {
         let period = Span::secs(15);
         let policies = vec![
@@ -120,7 +122,7 @@ impl BehaviorRules {
         }
     }
 
-    /// The stabilization windows. `down` is the scale-down default.
+    /// Returns the stabilization windows. `down` is used if no scale-down window is configured.
     pub fn windows(&self, down: Span) -> StabilizationWindows {
         StabilizationWindows {
             up: self.up.window.unwrap_or(Span::ZERO),

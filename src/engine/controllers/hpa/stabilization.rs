@@ -1,4 +1,5 @@
-//! The stabilization window: scales only as far as all recent recommendations agree.
+//! Implements the stabilization window, which limits scaling to the amount that all recent recommendations
+//! support.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go
 //! `stabilizeRecommendation` `stabilizeRecommendationWithBehaviors`.

@@ -1,4 +1,4 @@
-//! Tests of HorizontalPodAutoscalers, with a metrics server that answers immediately.
+//! Tests HorizontalPodAutoscalers using a metrics server that responds immediately.
 
 use super::super::test_harness::{Harness, default_namespace_key, make_ready, web_deployment};
 use super::*;

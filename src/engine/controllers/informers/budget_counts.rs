@@ -24,7 +24,8 @@ fn is_healthy(pod: &Pod) -> bool {
 }
 
 impl BudgetCounts {
-    /// One sample pod per owner, plus one for unowned pods. Only their owner references are current.
+    /// Returns one sample pod for each owner, and one for pods without an owner. Fields other than the owner
+    /// references may be out of date.
     pub(crate) fn sample_pod_per_owner(&self) -> Vec<&Arc<Pod>> {
         self.owners.values().map(|(_, pod)| pod).collect()
     }

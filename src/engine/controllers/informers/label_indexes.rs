@@ -23,7 +23,7 @@ pub(super) struct LabelIndexes {
     groups: SharedMap<(Str, Labels), Shared<OrderedSet<Str>>>,
     /// Indexes `groups` by label.
     group_labels: LabelIndex<Labels>,
-    /// Indexes each pod's shared labels and name by the labels that are specific to that pod.
+    /// An index from pod-specific labels to the pod's name and the labels that it shares with other pods.
     per_pod_labels: LabelIndex<(Labels, Str)>,
     /// The names of objects that could be adopted.
     orphans: OrderedMap<Kind, LabelIndex<Str>>,
@@ -112,8 +112,8 @@ impl LabelIndexes {
         }
     }
 
-    /// Candidate pod names, grouped by shared labels. A selector on per-pod labels may match only part of a
-    /// group.
+    /// Returns the names of the pods that may match a selector, grouped by their shared labels. A selector
+    /// that uses pod-specific labels may match only part of a group.
     pub(super) fn candidate_pod_groups<'a>(
         &'a self,
         namespace: &'a Str,

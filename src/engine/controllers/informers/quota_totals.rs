@@ -11,7 +11,8 @@ use crate::kernel::{OrderedMap, OrderedSet, Shared, SimTime, Span};
 
 use super::{Caches, InformerEvent};
 
-/// The pod usage of one quota, valid while no pod is past its deletion grace period.
+/// The total pod usage counted against one ResourceQuota. It is valid as long as no terminating pod has
+/// exceeded its grace period.
 #[derive(Clone, Debug)]
 pub(super) struct QuotaTotals {
     quota: Arc<ResourceQuota>,
@@ -37,7 +38,7 @@ impl QuotaTotals {
                 self.terminating.remove(&entry);
             }
         }
-        // At time zero no grace period has expired.
+        // Compute the usage at time zero, when no deletion grace period can have expired.
         for (name, amount) in usage(object, Time(SimTime::ZERO)) {
             if !self.quota.spec.hard.contains_key(&name) {
                 continue;
@@ -59,8 +60,8 @@ impl QuotaTotals {
 impl Caches {
     /// Adds a quota's pod usage to `used`.
     ///
-    /// Returns `None` if a full scan is needed: a grace period may have expired, or the quantities have mixed
-    /// formats, where the first determines the format of the sum.
+    /// Returns `None` if all pods must be scanned. This happens if a grace period may have expired, or if the
+    /// quantities use different formats, because the first quantity determines the format of the sum.
     pub(crate) fn with_pod_usage(
         &self,
         quota: &ObjectKey,

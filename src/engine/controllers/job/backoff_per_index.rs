@@ -70,7 +70,7 @@ pub(super) fn pods_awaiting_replacement(
         let count = |pod: &Pod| {
             annotation_count(pod, &FAILURE_COUNT) + annotation_count(pod, &IGNORED_COUNT)
         };
-        // On equal counts, prefer the pod that finished later.
+        // If the failure counts are equal, prefer the pod that finished later.
         let is_later = |previous: &Pod| {
             count(previous) <= count(pod) && pod_finish_time(previous) <= pod_finish_time(pod)
         };

@@ -16,7 +16,8 @@ use super::sync_plan::FINALIZER;
 
 const INDEX_ENV_VAR: Str = arcstr::literal!("JOB_COMPLETION_INDEX");
 
-/// The index-independent part of a Job's pods, built once and shared.
+/// Builds the parts of a Job's pod that do not depend on the completion index. The result is built once and
+/// shared.
 pub(super) fn base_pod(job: &Job) -> Pod {
     let template = &job.spec.template;
     let metadata = ObjectMeta {

@@ -21,7 +21,7 @@ use super::sync_plan::{
 const MAX_UNCOUNTED_PODS: usize = 500;
 
 impl SyncPlan {
-    /// Records finished pods in the status and returns those whose finalizer to remove.
+    /// Records finished pods in the Job status, and returns the pods whose finalizer should be removed.
     pub fn count(&mut self) -> Vec<Arc<Pod>> {
         let status = &mut self.job.status;
         status.active = self.active;
@@ -122,7 +122,8 @@ impl SyncPlan {
         self.finished = Some(new_condition(last, &finished.reason, &finished.message, self.now));
     }
 
-    /// Counts the `released` pods and finishes the Job if none remain. Returns the Events to record.
+    /// Counts the `released` pods, whose finalizers were removed, and finishes the Job if no pods remain.
+    /// Returns the Events to record.
     pub fn counted(&mut self, released: &OrderedSet<Uid>) -> Vec<JobEvent> {
         let tracked = self.pods.iter().map(|pod| pod.metadata.uid);
         let tracked: OrderedSet<Uid> = tracked.filter(|uid| !released.contains(uid)).collect();

@@ -28,7 +28,7 @@ pub struct BackoffRecord {
 }
 
 impl BackoffRecord {
-    /// The record updated with newly finished pods.
+    /// Returns the backoff record after accounting for the pods that have just finished.
     #[must_use]
     pub fn after(self, succeeded: &[Arc<Pod>], failed: &[Arc<Pod>]) -> BackoffRecord {
         let times =
@@ -36,7 +36,7 @@ impl BackoffRecord {
         self.after_times(&times(succeeded), &times(failed))
     }
 
-    /// The record updated with the finish times of newly finished pods.
+    /// Returns the backoff record after accounting for the finish times of newly finished pods.
     #[must_use]
     pub fn after_times(self, succeeded: &[Time], failed: &[Time]) -> BackoffRecord {
         let last = failed.iter().max().copied();

@@ -1,4 +1,4 @@
-//! The state machine of one Job sync: the API calls around [`SyncPlan`].
+//! The state machine of a Job sync. It makes the API calls between the steps of [`SyncPlan`].
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -25,7 +25,7 @@ use super::sync_plan::{
 #[derive(Clone, Debug, Default)]
 pub(super) struct JobControllerState {
     pub(super) expectations: Expectations,
-    /// Failures since the last success, by Job.
+    /// For each Job, the pod failures that occurred since a pod last succeeded.
     pub(super) failures: OrderedMap<ObjectKey, BackoffRecord>,
     /// For each Job, the pods whose finalizer was removed but still appears in the cache.
     pub(super) removed_finalizers: OrderedMap<ObjectKey, OrderedSet<Uid>>,
@@ -68,13 +68,13 @@ pub struct JobSync {
 enum JobPhase {
     Claim(AdoptionState<Pod>),
     Create,
-    /// Removing the finalizers of excess pods before deleting them.
+    /// The controller is removing the finalizers from excess pods before it deletes those pods.
     ReleaseExcess,
     Delete,
-    /// Recording finished pods in the status.
+    /// The controller is recording the finished pods in the Job's status.
     Flush,
     Release,
-    /// Writing the final counts.
+    /// The controller is writing the final pod counts to the Job's status.
     Finish(Vec<JobEvent>),
 }
 
@@ -223,7 +223,8 @@ impl JobSync {
         self.create_next_batch(state)
     }
 
-    /// Pods whose finalizer could not be removed are not deleted.
+    /// Handles the responses to removing the finalizers from excess pods. A pod is not deleted if its
+    /// finalizer could not be removed.
     fn on_excess_pods_released(
         mut self: Box<Self>,
         state: &mut JobControllerState,

@@ -38,9 +38,9 @@ pub struct JobSnapshot<'a> {
     pub pods: &'a [Arc<Pod>],
     /// Pods whose finalizer was removed, although the cache may still show it.
     pub handled: &'a OrderedSet<Uid>,
-    /// Whether the expectations are satisfied.
+    /// Whether the cache reflects all pod creations and deletions that the controller expects.
     pub seen: bool,
-    /// The counted failures since the last success.
+    /// The pod failures that have been counted since a pod last succeeded.
     pub failures: BackoffRecord,
     pub now: Time,
 }
@@ -57,7 +57,7 @@ pub enum JobAction {
     Grow(Vec<Option<i32>>),
 }
 
-/// The result of the pod changes.
+/// The result of creating or deleting pods during a Job sync.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct JobActionResult {
     /// The number of pods created.
@@ -350,8 +350,8 @@ impl SyncPlan {
         }
     }
 
-    /// The next indexes that need a pod. Under the `Failed` replacement policy, terminating pods still hold
-    /// their index.
+    /// Returns the next completion indexes that need a pod. With the `Failed` replacement policy, the index
+    /// of a terminating pod is still considered in use.
     ///
     /// Source: kubernetes/kubernetes:pkg/controller/job/indexed_job_utils.go `firstPendingIndexes`.
     fn pending_indexes(&self, count: usize) -> Vec<i32> {
@@ -401,7 +401,8 @@ impl SyncPlan {
             }
             return None;
         }
-        // Without `completions`, one success suffices once no pods are active.
+        // If `completions` is not set, the Job is complete once one pod has succeeded and no pods are
+        // active.
         let enough = self.job.spec.completions.unwrap_or(1);
         if self.succeeded >= enough && self.active == 0 {
             let message = "Reached expected number of succeeded pods";
@@ -431,7 +432,8 @@ impl SyncPlan {
     }
 }
 
-/// The succeeded indexes in the status, and their union with those of newly succeeded pods.
+/// Returns two sets of indexes: those that the Job's status lists as succeeded, and the same set plus the
+/// indexes of newly succeeded pods.
 pub fn succeeded_indexes(job: &Job, pods: &[Arc<Pod>]) -> (IndexIntervals, IndexIntervals) {
     let completions = job.spec.completions.unwrap_or(0);
     let before = IndexIntervals::parse(&job.status.completed_indexes, completions);

@@ -18,7 +18,8 @@ pub struct TtlAfterFinishedController;
 
 impl Controller for TtlAfterFinishedController {
     type Key = ObjectKey;
-    /// A sync resumes only after re-reading the Job.
+    /// No progress state is needed, because the only point at which a sync resumes is after re-reading the
+    /// Job.
     type Progress = ();
 
     const NAME: &'static str = "ttl-after-finished-controller";

@@ -75,7 +75,8 @@ pub fn no_schedule_changes(node: &Node, now: Time) -> TaintChange {
     change
 }
 
-/// The NoExecute taint keys to add and to remove for a Ready status.
+/// Returns which NoExecute taint key to add and which to remove, given the status of a node's Ready
+/// condition.
 fn no_execute_keys(ready: ConditionStatus) -> Option<(Str, Str)> {
     match ready {
         ConditionStatus::True => None,
@@ -95,7 +96,7 @@ pub enum NoExecuteAction {
     Done,
 }
 
-/// Chooses the action for a node with this Ready status.
+/// Decides how to update a node's NoExecute taints, based on the status of its Ready condition.
 pub fn no_execute_action(node: &Node, ready: ConditionStatus, now: Time) -> NoExecuteAction {
     let effect = TaintEffect::NoExecute;
     let Some((desired, forbidden)) = no_execute_keys(ready) else {

@@ -33,7 +33,7 @@ impl NodeLifecycleController {
         };
         if !state.registered {
             state.registered = true;
-            // Nodes created before the run are treated as already registered.
+            // Nodes that were created before the simulation started are treated as already registered.
             if !node.metadata.creation_timestamp.is_some_and(Time::is_past) {
                 state.clear_taints = !condition_taints::remove_no_execute_taints(node).is_empty();
                 let message = format!("Node {name} event: Registered Node {name} in Controller");

@@ -100,7 +100,8 @@ impl NodeHealthData {
         if self.ready.is_some() { config.monitor_grace_period } else { config.startup_grace_period }
     }
 
-    /// Restarts the grace period, in case the controller rather than the nodes was partitioned.
+    /// Restarts the node's grace period, because heartbeats may have been missed while the controller itself
+    /// was cut off from the network.
     pub fn restart(&mut self, now: Time) {
         self.probe = now;
         self.ready_transition = now;

@@ -98,7 +98,8 @@ pub enum NodeLifecycleKey {
 /// The step of the sync that is waiting for API responses.
 #[derive(Clone, Debug)]
 pub enum NodeLifecyclePhase {
-    /// Writing the node's conditions. Holds the previous Ready status.
+    /// The controller is updating the node's conditions. The value is the previous status of the Ready
+    /// condition.
     Write(ConditionStatus),
     /// Marking pods as not ready.
     Mark {
@@ -282,7 +283,8 @@ impl NodeLifecycleController {
             self.zones.ensure(&zone, &view.config.node_lifecycle);
             state.zone = zone;
         }
-        // Only this controller sets Unknown, so queue the node without waiting for the next health check.
+        // Only this controller sets a condition to Unknown, so the node can be queued without waiting for
+        // the next health check.
         let unknown = ConditionStatus::Unknown;
         if node.status.conditions.status(&READY) == Some(unknown)
             && condition_taints::no_execute_action(node, unknown, view.now) == NoExecuteAction::Wait

@@ -216,7 +216,7 @@ fn not_ready_status_replaces_the_unreachable_taints() {
 }
 
 #[test]
-fn stale_cache_does_not_waste_a_rate_limit_token() {
+fn node_is_tainted_without_rate_limit_delay_once_stale_cache_syncs() {
     let mut harness = new_harness();
     ["n1", "n2"].iter().for_each(|name| add_node(&mut harness, name, "a"));
     run_with_heartbeats(&mut harness, 5, &["n1", "n2"]);

@@ -59,7 +59,7 @@ pub struct ReadyCounts {
 }
 
 impl ReadyCounts {
-    /// Adds a node with this Ready status to the counts.
+    /// Counts a node as ready or unready, based on the status of its Ready condition.
     pub fn add(&mut self, ready: Option<ConditionStatus>) {
         if ready == Some(ConditionStatus::True) {
             self.ready += 1;
@@ -72,7 +72,7 @@ impl ReadyCounts {
         self.ready + self.not_ready
     }
 
-    /// The zone state for these counts.
+    /// Computes the state of the zone from its numbers of ready and unready nodes.
     pub fn state(self, config: &Config) -> ZoneState {
         let share = f64::from(self.not_ready) / f64::from(self.total().max(1));
         if self.ready == 0 && self.not_ready > 0 {
@@ -199,7 +199,7 @@ pub enum TokenResult {
     Taken,
     /// A token is available after this delay.
     In(Span),
-    /// The rate is zero.
+    /// No token will become available, because the eviction rate is zero.
     Never,
 }
 
@@ -214,7 +214,7 @@ impl TaintQueue {
         }
     }
 
-    /// Queues a node and returns whether it is new.
+    /// Adds a node to the queue. Returns `false` if the node was already added.
     pub fn add(&mut self, node: &Str) -> bool {
         let new = !self.is_queued.contains_key(node);
         if new {

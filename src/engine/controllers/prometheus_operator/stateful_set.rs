@@ -16,7 +16,8 @@ use crate::kernel::Span;
 /// The settings that differ between Prometheus and Alertmanager.
 struct ServerProfile {
     kind: Kind,
-    /// The name of the program, container and data directory, and the prefix of generated names.
+    /// The name of the server's program, container and data directory. It is also the prefix of generated
+    /// object names.
     name: &'static str,
     port: i32,
     /// The termination grace period in seconds.
@@ -64,7 +65,8 @@ const IGNORED_FIELDS: &str = "alerting enableAdminAPI evaluationInterval externa
 const SCRAPE_INTERVAL: &str = "30s";
 /// The annotation that assigns a resource to one of several operators.
 const CONTROLLER_ID: &str = "operator.prometheus.io/controller-id";
-/// Identifies the StatefulSet's inputs. Here it holds the custom resource's generation.
+/// The annotation that identifies the inputs from which the StatefulSet was built. In the simulator, its
+/// value is the custom resource's generation.
 const INPUT_HASH_ANNOTATION: Str = arcstr::literal!("prometheus-operator-input-hash");
 /// The default requests and limits of the config reloader container.
 /// Source: same repository, cmd/operator/main.go `defaultReloaderCPU`, `defaultReloaderMemory`.
@@ -112,8 +114,8 @@ fn spec_of(owner: &Object) -> Map<String, Value> {
     spec.cloned().unwrap_or_default()
 }
 
-/// The fields for which the real operator might create different pods or none: unsupported fields, and values
-/// that it may reject.
+/// Returns the fields that could cause the real operator to create different pods, or no pods at all. These
+/// are unsupported fields and fields whose values the operator may reject.
 pub fn unknown_fields(owner: &Object) -> Vec<String> {
     let is_known = |field: &str| {
         let mut fields = [POD_SPEC_FIELDS, SET_SPEC_FIELDS, HANDLED_FIELDS, IGNORED_FIELDS]

@@ -34,7 +34,7 @@ pub struct DeletionOrder {
 pub type RankedPod = (Arc<Pod>, usize);
 
 impl DeletionOrder {
-    /// The order at `now` with the default feature gates.
+    /// Creates the pod deletion order for the time `now`, using the default feature gates.
     pub const fn at(now: Time) -> Self {
         DeletionOrder { now, deletion_cost: true, logarithmic: true }
     }
@@ -64,7 +64,8 @@ impl DeletionOrder {
             })
     }
 
-    /// A missing time sorts first, then the more recent one. Times in the same bucket are ordered by UID.
+    /// Orders two pods by timestamp, newest first. A pod without a timestamp sorts before all others, and
+    /// pods in the same age bucket are ordered by UID.
     fn compare_newest_first(&self, a: (&Pod, Option<Time>), b: (&Pod, Option<Time>)) -> Ordering {
         match (a.1, b.1) {
             (Some(time_a), Some(time_b)) if time_a == time_b => Ordering::Equal,
@@ -109,7 +110,8 @@ fn ready_time(pod: &Pod) -> Option<Time> {
     pod.status.conditions.get(&READY).and_then(|ready| ready.last_transition_time)
 }
 
-/// The highest restart count among containers and among sidecars.
+/// Returns the highest restart count of the pod's regular containers and the highest restart count of its
+/// sidecars.
 fn max_restarts(pod: &Pod) -> (i32, i32) {
     let container_max =
         pod.status.container_statuses.iter().map(|status| status.restart_count).max();
@@ -149,7 +151,7 @@ pub fn pods_to_delete<'a>(
     std::iter::from_fn(|| heap.pop()).take(count).map(|first| first.pod.0).collect()
 }
 
-/// A heap entry; the greatest is deleted first.
+/// A pod in the max-heap of deletion candidates. The pod that compares greatest is deleted first.
 ///
 /// Upstream's comparison is not transitive for pods of similar age (equal times fall through to restarts,
 /// others to the UID). Go's sort and a heap tolerate that, but `sort_by` may panic.

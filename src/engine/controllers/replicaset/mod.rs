@@ -62,7 +62,8 @@ pub struct ReplicaSetController<O = ReplicaSet> {
 pub struct ReplicaSetSync {
     rs: Arc<ReplicaSet>,
     pods: ActivePods,
-    /// Whether the expectations were satisfied when the pods were read.
+    /// Whether all expected pod creations and deletions had been observed when the pods were read from the
+    /// cache.
     may_manage: bool,
     /// The first error from creating or deleting pods.
     failure: Option<Str>,
@@ -228,7 +229,7 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
         let (old_owner, new_owner) = (owner_key(old), owner_key(new));
         let is_terminating = |pod: &Arc<Pod>| pod.metadata.is_terminating();
         let (Some(pod), false) = (new, new.is_some_and(is_terminating)) else {
-            // A deleted or terminating pod no longer counts.
+            // A pod that is deleted or terminating no longer counts as a replica.
             if let (Some(pod), Some(key)) = (new.or(old), new_owner.or(old_owner)) {
                 self.expectations.deletion_observed(&key, pod.metadata.uid);
                 if new.is_none() || !old.is_some_and(is_terminating) {
@@ -347,14 +348,16 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
         let Some(fresh) = fresh.filter(|rs| rs.metadata.uid == sync.rs.metadata.uid) else {
             return ReconcilePlan::retry();
         };
-        // The counts belong to the generation that was synced, not to a newer one.
+        // The pod counts were computed for the generation that was synced, so they must not be attributed to
+        // a newer generation.
         let mut rs = ReplicaSet::clone(&fresh);
         rs.metadata.generation = sync.rs.metadata.generation;
         sync.rs = Arc::new(rs);
         Self::update_status(view, sync, true)
     }
 
-    /// Retries after a failure. Otherwise requeues for when the next ready pod becomes available.
+    /// Finishes the sync, and retries it if it failed. Otherwise, schedules another sync for the time when
+    /// the next ready pod becomes available.
     fn finish_sync(
         view: &ControllerView<'_>,
         sync: &ReplicaSetSync,

@@ -116,7 +116,7 @@ pub fn calculate_status(
     status
 }
 
-/// Reason: pods could not be created.
+/// The reason that is reported when pods could not be created.
 pub const FAILED_CREATE: Str = arcstr::literal!("FailedCreate");
-/// Reason: pods could not be deleted.
+/// The reason that is reported when pods could not be deleted.
 pub const FAILED_DELETE: Str = arcstr::literal!("FailedDelete");

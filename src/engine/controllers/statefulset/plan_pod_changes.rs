@@ -32,7 +32,7 @@ pub const MAX_BATCH_SIZE: usize = 500;
 /// The inputs of the planner.
 pub struct StatefulSetSnapshot<'a> {
     pub set: &'a StatefulSet,
-    /// The current and the update revision.
+    /// The StatefulSet's current revision and the revision that it is being updated to.
     pub versions: (&'a TemplateRevision, &'a TemplateRevision),
     pub pods: &'a [Arc<Pod>],
     /// Looks up a claim by name in the StatefulSet's namespace.
@@ -54,7 +54,7 @@ pub struct PodOperation {
 
 #[derive(Clone, Debug)]
 pub enum PodOperationKind {
-    /// Only create the claims.
+    /// Create the pod's PersistentVolumeClaims, but leave the pod unchanged.
     Nothing,
     /// Create the pod.
     Create,
@@ -81,11 +81,12 @@ impl Replica {
 }
 
 struct SortedPods {
-    /// The existing pods in the desired range and the first missing ones, by ordinal.
+    /// The existing pods in the desired ordinal range, plus the missing pods with the lowest ordinals, sorted
+    /// by ordinal.
     replicas: Vec<Replica>,
-    /// Whether more pods are missing than are listed.
+    /// Whether some of the missing pods were left out of `replicas`.
     is_truncated: bool,
-    /// Pods outside the range, highest ordinal first.
+    /// The pods whose ordinals are outside the desired range, sorted from highest to lowest ordinal.
     condemned: Vec<Arc<Pod>>,
 }
 
@@ -129,7 +130,8 @@ pub(super) fn plan_for_ordinals(
         }
     }
     if is_truncated {
-        // Continue in the next sync: all pods are created before any is deleted or updated.
+        // Leave the remaining work for the next sync, because all pods must be created before any pod is
+        // deleted or updated.
         return plan;
     }
     plan.extend((!ordered).then(Vec::new));
@@ -292,7 +294,8 @@ impl StatefulSetSnapshot<'_> {
         if spec.pod_management_policy == PodManagementPolicy::OrderedReady {
             return updatable.filter(|pod| is_old(pod)).take(budget).cloned().collect();
         }
-        // Unavailable pods do not use up the budget, so delete them first.
+        // Delete outdated pods that are already unavailable first, because deleting them does not count
+        // against `maxUnavailable`.
         let down = updatable.clone().filter(|pod| is_old(pod) && self.is_unavailable(pod));
         let up = updatable.filter(|pod| is_old(pod) && !self.is_unavailable(pod)).take(budget);
         down.chain(up).cloned().collect()

@@ -1,8 +1,8 @@
 //! The PVC retention policy: sets owner references so that claims are deleted with their pod or
 //! set.
 //!
-//! With `whenDeleted: Delete` the StatefulSet owns the claim. With `whenScaled: Delete` the pod owns it once
-//! the pod is scaled away. The garbage collector does the deletion.
+//! With `whenDeleted: Delete`, the StatefulSet owns the claim. With `whenScaled: Delete`, a pod becomes the
+//! owner when a scale-down removes that pod. The garbage collector then deletes the claim.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/statefulset/stateful_set_utils.go
 //! (`isClaimOwnerUpToDate`, `updateClaimOwnerRefForSetAndPod`).
@@ -19,7 +19,7 @@ use super::pod_identity;
 #[doc(hidden)]
 pub use crate::controllers::aliases::statefulset_pvc_retention::*;
 
-/// Compares kind and name, but not UID.
+/// Returns whether an owner reference matches the owner's kind and name. The UID is not compared.
 fn refers_to(reference: &OwnerReference, kind: Kind, owner: &ObjectMeta) -> bool {
     reference.kind == kind && reference.name == owner.name
 }

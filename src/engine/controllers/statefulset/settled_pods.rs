@@ -27,7 +27,7 @@ type StatusCounters = [i32; 5];
 #[derive(Clone, Debug)]
 pub(super) struct SettledPods {
     set: Arc<StatefulSet>,
-    /// The current and the update revision.
+    /// The names of the StatefulSet's current revision and of the revision that it is being updated to.
     revisions: [Str; 2],
     /// The pods that need no action, by ordinal.
     settled: Shared<OrderedMap<i32, (Arc<Pod>, StatusCounters)>>,
@@ -80,7 +80,7 @@ impl SettledPods {
         self.unsettled.insert(name.clone());
     }
 
-    /// Call when the pod with this ordinal or one of its claims changes.
+    /// Invalidates the cache entry for this ordinal. Call this when the pod or one of its claims changes.
     pub(super) fn invalidate_ordinal(&mut self, ordinal: i32) {
         let Some((pod, counts)) = self.settled.remove(&ordinal) else { return };
         self.total.iter_mut().zip(counts).for_each(|(sum, part)| *sum -= part);

@@ -44,7 +44,8 @@ pub fn calculate_status(
     status
 }
 
-/// Makes the update revision current once all pods are updated and ready, also with `OnDelete`.
+/// Sets the current revision to the update revision once all pods are updated and ready. This also applies to
+/// the `OnDelete` strategy.
 pub fn complete_update(set: &StatefulSet, status: &mut StatefulSetStatus) {
     let desired = set.spec.replicas;
     let counts = [status.updated_replicas, status.ready_replicas, status.replicas];

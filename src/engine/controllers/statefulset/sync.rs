@@ -365,7 +365,8 @@ impl StatefulSetSync {
         }
     }
 
-    /// Retries after a failure. Otherwise requeues for when the next ready pod becomes available.
+    /// Finishes the sync, and retries it if it failed. Otherwise, schedules another sync for the time when
+    /// the next ready pod becomes available.
     fn finish_sync(
         self: Box<Self>,
         view: &ControllerView<'_>,

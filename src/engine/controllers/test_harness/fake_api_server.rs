@@ -22,7 +22,8 @@ pub(in super::super) struct FakeApiServer {
     version: u64,
     /// Undelivered watch events.
     pub(super) changes: VecDeque<WatchChange>,
-    /// Injected failures: verb, kind and remaining count.
+    /// The API failures to inject. Each entry holds a verb, a kind and the number of requests that should
+    /// still fail.
     pub(in super::super) failing: Vec<(&'static str, Kind, usize)>,
 }
 
@@ -139,7 +140,7 @@ impl FakeApiServer {
                 new.status = existing.status.clone();
                 new.metadata.generation += i64::from(new.spec != existing.spec);
             }
-            // Other kinds are replaced entirely.
+            // For all other kinds, an update replaces the entire object.
             (_, _, _) => {}
         }
         Ok(ApiOk::Object(self.replace(new)))

@@ -58,7 +58,7 @@ fn delete_volume(volume: &PersistentVolume) -> ReconcilePlan<VolumeBinderPhase> 
     } else if spec.local.is_some() || has_source("iscsi") || has_source("fc") {
         "no volume plugin matched"
     } else {
-        // A CSI driver is expected to delete it.
+        // The CSI driver is responsible for deleting this volume.
         return ReconcilePlan::done();
     };
     let message =

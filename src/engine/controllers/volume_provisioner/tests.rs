@@ -19,7 +19,7 @@ fn harness_with_claim(provisioner: &str, mode: &str, access: &str) -> Harness {
     harness_with_claim_spec(provisioner, mode, &json!({"accessModes": [access]}))
 }
 
-/// Like `harness`, with extra fields in the claim's `spec`.
+/// Like `harness_with_claim`, but adds extra fields to the claim's `spec`.
 fn harness_with_claim_spec(provisioner: &str, mode: &str, overrides: &Value) -> Harness {
     let mut harness = Harness::new(&[
         Runner::<VolumeBinderController>::ENTRY,

@@ -74,8 +74,8 @@ impl Member {
         }
     }
 
-    /// Once the leader has applied all earlier terms, it takes over lease expiry and extends every lease by
-    /// one election timeout.
+    /// Once the leader has applied all entries from earlier terms, it starts managing lease expiry and
+    /// extends every lease by one election timeout.
     fn on_term_started(&mut self, cx: &mut Cx<'_>) {
         if !self.is_leader() {
             return;

@@ -12,7 +12,7 @@ use crate::raft::{self, Body, Index};
 use crate::wire::Cx;
 use crate::wire::etcd::{Command, LeaseId, Mutation, PeerMessage, WatchCreate};
 
-/// The delay before an unanswered request is proposed again.
+/// How long to wait for a response before proposing a request again.
 const RETRY_AFTER: Span = Span::millis(500);
 
 /// State used only by the injected bugs.
@@ -79,12 +79,14 @@ impl Member {
         }
     }
 
-    /// The member's part of [`raft::Bug::ReusedReadContext`]: a retry reuses the first attempt's context.
+    /// Returns whether [`raft::Bug::ReusedReadContext`] is enabled. If so, the member retries a read with the
+    /// context of its first attempt.
     pub(super) fn has_reused_read_context_bug(&self) -> bool {
         self.has_bug(EtcdBug::Raft(raft::Bug::ReusedReadContext))
     }
 
-    /// Whether any peer, however stale, lists this member as never started.
+    /// Returns whether any peer lists this member as never started, even if that peer's member list is out of
+    /// date.
     pub(in crate::etcd) fn bug_trusts_stale_peer<'a>(
         &self,
         mut peers: impl Iterator<Item = &'a Member>,

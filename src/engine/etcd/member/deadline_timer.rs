@@ -1,6 +1,7 @@
 //! Drives Raft with microsecond ticks and a single timer when the election timeout is a range.
 //!
-//! Elapsed ticks are delivered before each event. Afterwards the timer is set to the node's next deadline.
+//! Before each event, Raft is advanced by the ticks that have elapsed. After the event, the timer is set to
+//! the Raft node's next deadline.
 
 use super::{ELECTION, Member, timer_msg};
 use crate::etcd::timing::{FINE_TICK, fine_ticks};

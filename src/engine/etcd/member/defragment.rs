@@ -23,9 +23,9 @@ const COPY_TIME_PER_BYTE: Span = Span::nanos(10);
 #[derive(Debug, Clone)]
 pub(super) struct Defragmentation {
     client: ReplyAddress,
-    /// Client messages received in the meantime.
+    /// The client messages that were received during defragmentation.
     pub(super) queued_messages: Vec<(Slot, EtcdIn)>,
-    /// Entries committed in the meantime.
+    /// The log entries that were committed during defragmentation.
     pub(super) committed: Vec<Entry<Arc<Command>>>,
 }
 

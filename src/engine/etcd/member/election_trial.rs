@@ -1,4 +1,5 @@
-//! The leader's role in the Raft paper's election benchmark: it sets up the worst case and crashes.
+//! Implements the leader's behavior in the election benchmark from the Raft paper. The leader creates
+//! worst-case conditions for an election and then crashes.
 //!
 //! The leader replicates a few empty entries unevenly, broadcasts one last heartbeat so that all election
 //! timers start together, and then stops sending. The other members behave normally.
@@ -16,7 +17,8 @@ const TRIAL: Purpose = Purpose::named("etcd.trial");
 #[derive(Debug, Clone)]
 pub(super) struct ElectionTrialState {
     uneven_logs: bool,
-    /// The delay from the last heartbeat to the crash. `None` means uniform within the heartbeat interval.
+    /// The delay between the last heartbeat and the crash. If `None`, the delay is chosen uniformly at random
+    /// within the heartbeat interval.
     crash_after: Option<Span>,
     phase: TrialPhase,
 }
@@ -37,13 +39,13 @@ impl ElectionTrialState {
 }
 
 impl Member {
-    /// Whether an election trial is in progress on this member.
+    /// Returns whether this member is running a trial of the leader election benchmark.
     #[doc(hidden)]
     pub fn is_in_trial(&self) -> bool {
         self.trial.is_some()
     }
 
-    /// The term in which this member last crashed for an election trial.
+    /// Returns the Raft term in which this member last crashed as part of the leader election benchmark.
     #[doc(hidden)]
     pub fn trial_crash_term(&self) -> Option<u64> {
         self.faults.trial_crash_term
@@ -55,7 +57,8 @@ impl Member {
         self.leader
     }
 
-    /// Starts the trial when first called, and crashes the leader the second time.
+    /// Handles the election benchmark's timer. The first call starts the trial, and the second call crashes
+    /// the leader.
     pub(super) fn on_trial_timer(&mut self, cx: &mut Cx<'_>) {
         let Some(trial) = &mut self.trial else { return };
         match trial.phase {
@@ -81,7 +84,7 @@ impl Member {
         }
     }
 
-    /// Drops or truncates outgoing messages as the trial requires.
+    /// Drops or truncates outgoing Raft messages to set up the conditions of the election benchmark.
     pub(super) fn filter_trial_messages(&mut self, cx: &mut Cx<'_>, batch: &mut Vec<PeerMessage>) {
         let Some(mut trial) = self.trial.take() else { return };
         match &trial.phase {
@@ -108,7 +111,7 @@ impl Member {
         self.trial = Some(trial);
     }
 
-    /// Whether every connected follower has acknowledged the log up to its limit.
+    /// Returns whether every connected follower has acknowledged all entries up to its index in `limits`.
     fn followers_reached_limits(&self, cx: &Cx<'_>, limits: &[(NodeId, Index)]) -> bool {
         limits.iter().all(|(id, limit)| {
             let mut progress = self.node.progress().iter();

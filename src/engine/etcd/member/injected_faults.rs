@@ -1,4 +1,5 @@
-//! Faults of a member's host: clock, disk and outgoing messages.
+//! Faults that can be injected into a member's host. They affect its clock, its disk or its outgoing
+//! messages.
 
 use super::process_exit::MemberExitReason;
 use super::{ElectionTrialState, Member, peer_msg, timer_msg};
@@ -21,7 +22,8 @@ const BAD_CHECKSUM: &str = "failed to read WAL, cannot be repaired: walpb: crc m
 #[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MemberFault {
-    /// Clock drift in parts per million. Both zero means no drift.
+    /// Makes the clock run faster or slower, in parts per million. If both values are zero, the clock does
+    /// not drift.
     ClockDrift { faster: u32, slower: u32 },
     /// Shifts the wall clock, and optionally the monotonic clock.
     ClockJump { by: Span, back: bool, monotonic: bool },
@@ -46,7 +48,8 @@ pub(super) struct HostFaults {
     tears_next_write: bool,
     duplicate: (u32, Span),
     reorder: (u32, Span),
-    /// After a restore from an old disk, the last term whose votes and acknowledgements may be lost.
+    /// The last term for which the member may have lost votes and acknowledgements, because its disk was
+    /// restored from an old copy.
     pub(super) forgotten_term: Option<u64>,
     pub(super) trial_crash_term: Option<u64>,
 }
@@ -97,7 +100,8 @@ impl Member {
 
     /// Whether the disk accepts a write. If not, the process exits.
     ///
-    /// Simplified: etcd's preallocated WAL file lasts a while longer.
+    /// Simplified: real etcd can keep writing for a while after the disk fills up, because its WAL file is
+    /// preallocated.
     pub(super) fn has_space(&mut self) -> bool {
         if self.faults.is_full {
             self.exit = Some(MemberExitReason::Fatal(NO_SPACE));
@@ -185,7 +189,8 @@ impl Member {
         *self = *old;
     }
 
-    /// Copies the disk latency, clock and faults, which belong to the host.
+    /// Copies the disk latency, clock and injected faults from the previous member, because they are
+    /// properties of the host.
     pub(super) fn inherit_host_state(&mut self, before: &Member) {
         self.disk.set_fsync(before.disk.fsync());
         (self.clock, self.faults) =

@@ -99,7 +99,8 @@ impl Member {
         }
     }
 
-    /// After `NotLeader`, the request is resent at the next tick.
+    /// Handles the response to a forwarded request. If the response is `NotLeader`, the request is sent again
+    /// at the next tick.
     pub(super) fn on_forwarded_response(&mut self, cx: &mut Cx<'_>, id: u64, result: EtcdResult) {
         if result == Err(EtcdError::NotLeader) {
             if let Some(forward) = self.forwards.pending.get_mut(&id) {

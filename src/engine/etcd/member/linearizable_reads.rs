@@ -20,7 +20,8 @@ pub(super) struct LinearizableReads {
 #[derive(Debug, Clone)]
 struct ReadBatch {
     number: u64,
-    /// The contexts of all ReadIndex attempts. A response to any of them suffices.
+    /// The contexts of all ReadIndex requests sent for this batch. A response to any one of them confirms the
+    /// batch.
     contexts: Vec<ReadContext>,
     /// The read index from the leader, which must be applied before responding.
     index: Option<Index>,
@@ -78,7 +79,7 @@ impl Member {
         }
     }
 
-    /// Retries an unanswered ReadIndex request, which may have been lost.
+    /// Resends a ReadIndex request that has received no response and may have been lost.
     pub(super) fn retry_read(&mut self, cx: &mut Cx<'_>, number: u64) {
         let unconfirmed = |batch: &ReadBatch| batch.number == number && batch.index.is_none();
         if self.reads.batch.as_ref().is_some_and(unconfirmed) {

@@ -1,4 +1,5 @@
-//! Membership changes: the checks before they reach the log, and their effects.
+//! Validates membership changes before they are added to the Raft log, and handles their effects once they
+//! are applied.
 //!
 //! Source: etcd-io/etcd:server/etcdserver/server.go (`mayAddMember`, `mayRemoveMember`,
 //! `mayPromoteMember`, `isLearnerReady`), with `--strict-reconfig-check`, which is on by default.
@@ -53,7 +54,8 @@ impl Member {
                     return Err(EtcdError::NotEnoughStarted);
                 }
                 let (active, voters) = self.active_voters(now);
-                // Require a quorum of the enlarged cluster, which is impossible for a single member.
+                // The connected voters must still form a quorum after the new member is added. A
+                // single-member cluster cannot meet this requirement, so it is exempt.
                 // Source: etcd-io/etcd:server/etcdserver/util.go,
                 // `isConnectedToQuorumAfterAddingNewMemberSince`.
                 let is_healthy = voters == 1 || 2 * active > voters + 1;
@@ -102,8 +104,8 @@ impl Member {
         }
     }
 
-    /// Whether a majority of voters has started, after removing `without` and adding `more` voters, `started`
-    /// of which have started.
+    /// Returns whether a majority of the voters would be started members after a change. The change removes
+    /// the voter `without` and adds `more` voters, of which `started` have already started.
     fn has_started_quorum(&self, without: Option<u64>, (more, started): (usize, usize)) -> bool {
         let voters = self.store.members().filter(|member| !member.learner);
         let voters: Vec<&MemberInfo> = voters.filter(|member| Some(member.id) != without).collect();
@@ -114,7 +116,8 @@ impl Member {
         second || started > count / 2
     }
 
-    /// The number of voters connected for the health interval, including this member, and the total.
+    /// Returns how many voters, including this member, have been connected for at least `HEALTH_INTERVAL`,
+    /// and the total number of voters.
     fn active_voters(&self, now: SimTime) -> (usize, usize) {
         let since = now.saturating_sub(HEALTH_INTERVAL);
         (self.count_connected_since(self.voter_ids(), since, now), self.voter_ids().count())
@@ -130,7 +133,7 @@ impl Member {
         self.removed |= self.store.was_removed(self.id.0);
     }
 
-    /// Proposes marking this new member as started, once there is a leader.
+    /// Once the cluster has a leader, proposes a log entry that records that this new member has started.
     pub(super) fn publish_member_started(&mut self) {
         let entry = self.store.member(self.id.0).copied();
         if entry.is_some_and(|member| member.started) {
@@ -149,8 +152,9 @@ impl Member {
         self.store.member(self.id.0).is_some_and(|member| member.learner)
     }
 
-    /// Returns whether `from` was removed, and if so notifies it. The reply goes to the sending process,
-    /// since a new member may now run on that host. A peer that only relays its read is not notified.
+    /// Returns whether the member `from` was removed, and notifies it if so. The reply goes to the sending
+    /// process, because a new member may now run on that host. A peer that only forwarded the removed
+    /// member's read is not notified.
     pub(super) fn reject_removed_peer(
         &self,
         cx: &mut Cx<'_>,
@@ -188,7 +192,8 @@ impl Member {
         self.disk.log_mut().compact(applied);
     }
 
-    /// A replacement for this member that joins as `id` with an empty data directory.
+    /// Creates a replacement for this member, which joins the cluster with the Raft ID `id` and an empty data
+    /// directory.
     #[doc(hidden)]
     #[must_use]
     pub fn joining(&self, id: NodeId) -> Self {

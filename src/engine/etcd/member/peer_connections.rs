@@ -74,7 +74,8 @@ impl Member {
         if self.peers.len() > 1 {
             self.send_link_heartbeats(cx, true);
         }
-        // A leader's read lease may rely on this member not voting for a full timeout.
+        // The leader may hold a read lease, which assumes that this member will not vote for a full election
+        // timeout.
         let may_owe_lease =
             self.config.raft_options().read_only == ReadOnly::Lease && self.node.term() > 0;
         if self.store.members().count() == 1 {

@@ -1,4 +1,4 @@
-//! Pending client requests: the condition that each waits for, and its timeout.
+//! Tracks pending client requests, including what each request is waiting for and when it times out.
 //!
 //! A write is proposed, and answered when this member applies it. Without a leader it is queued outside Raft.
 //! A proposal forwarded to a leader that then fails is lost, and its client times out. Source: etcd-io/etcd:
@@ -127,7 +127,8 @@ impl Member {
         Ok(())
     }
 
-    /// Proposes a command on the member's own behalf. It is dropped if there is no leader.
+    /// Proposes a command that originates from the member rather than from a client. The command is dropped
+    /// if there is no leader.
     pub(super) fn propose_internal(&mut self, mutation: Mutation) {
         let id = self.requests.next_id();
         let _retried_by_caller = self.node.propose(Arc::new(Command::new(id, mutation)));

@@ -1,6 +1,6 @@
-//! Exits of a member's process: graceful shutdown, fatal errors and panics.
+//! Handles the ways in which a member's process can exit: graceful shutdown, fatal errors and panics.
 //!
-//! The process is not restarted automatically; that needs a scenario step.
+//! The process is not restarted automatically. The scenario must restart it explicitly.
 
 use super::{Member, timer_msg};
 use crate::kernel::KernelNote;
@@ -18,7 +18,8 @@ pub(super) enum MemberExitReason {
     Trial,
     /// A fatal disk or configuration error.
     Fatal(&'static str),
-    /// A state that is unreachable with correct members and intact disks.
+    /// The member panicked after reaching a state that is impossible unless a member has a bug or a disk is
+    /// damaged.
     Panic(&'static str),
 }
 
@@ -52,7 +53,8 @@ impl Member {
             MemberExitReason::Stopped => ("member_stopped", None),
             MemberExitReason::Trial => ("trial_crash", None),
             MemberExitReason::TornWrite => ("write_torn", None),
-            // A panic in a term affected by an old disk restore is caused by the fault, not by a bug.
+            // If restoring an old copy of the disk lost data from this term, the panic is a result of that
+            // injected fault and is not a bug.
             MemberExitReason::Panic(reason)
                 if Some(self.node.term()) > self.faults.forgotten_term =>
             {

@@ -102,7 +102,8 @@ impl Member {
         }
     }
 
-    /// Sends the current store rather than its state at compaction, so the follower has less to catch up.
+    /// Fills the snapshot with the store's current state instead of its state at the last compaction, so that
+    /// the follower needs fewer entries to catch up.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/server.go, `createMergedSnapshotMessage`.
     fn fill_snapshot(&self, snapshot: &mut Snapshot<Image>) {
@@ -115,7 +116,8 @@ impl Member {
         snapshot.data = Some(Arc::new(self.store.image()));
     }
 
-    /// Treats an unanswered snapshot as lost, so that another can be sent.
+    /// Treats a snapshot as lost if the follower has not responded in time, so that another snapshot can be
+    /// sent.
     pub(super) fn on_snapshot_timeout(&mut self, to: NodeId) {
         self.node.report_snapshot(to, false);
     }

@@ -72,8 +72,8 @@ impl Member {
     }
 }
 
-/// Sends each response with its sequence number. A stream unknown to this process is refused, like a TCP
-/// reset.
+/// Sends each watch response with its sequence number. If this process does not know the stream, it rejects
+/// the stream, similar to a TCP reset.
 pub(super) fn send_watch_responses(
     cx: &mut Cx<'_>,
     watch_hub: &mut WatchHub<Slot>,

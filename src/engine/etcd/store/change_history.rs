@@ -1,4 +1,5 @@
-//! The store's changes in revision order, which serve watches from past revisions.
+//! The history of changes to the store, in revision order. It is used to serve watches that start at a past
+//! revision.
 //!
 //! The history is stored in shared chunks. Full chunks are immutable, so clones of the simulation share them,
 //! and compaction drops whole chunks.

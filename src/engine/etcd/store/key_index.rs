@@ -23,7 +23,7 @@ type EntryId = u32;
 struct KeyEntry {
     /// A copy of the key, so that lookups do not have to dereference a version.
     key: Key,
-    /// The newest version; a tombstone once the key is deleted.
+    /// The newest version of the key. If the key was deleted, this is a tombstone.
     latest: Arc<KeyValue>,
     /// Uncompacted earlier versions, including tombstones, oldest first.
     older: SharedList<Arc<KeyValue>>,
@@ -163,7 +163,7 @@ impl KeyIndex {
         let mut id = self.by_hash.get(&hash(key)).copied();
         while let Some(current) = id {
             let entry = self.entries.get(current);
-            // Fast path: the strings are usually the same allocation.
+            // Compare the pointers first, because both strings usually share the same allocation.
             if std::ptr::eq(entry.key.as_str(), key) || *entry.key == *key {
                 break;
             }

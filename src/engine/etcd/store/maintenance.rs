@@ -178,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn hash_changes_when_bytes_move_between_values() {
+    fn hash_kv_differs_for_different_values_with_the_same_concatenation() {
         let hash = |pairs: [(&str, &str); 2]| {
             let mut store = MvccStore::new(StoreConfig::default());
             for (key, value) in pairs {
@@ -191,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn key_belongs_to_the_lease_of_its_latest_put() {
+    fn put_with_a_new_lease_detaches_key_from_previous_lease() {
         let mut store = MvccStore::new(StoreConfig::default());
         for id in [1, 2] {
             assert!(apply(&mut store, Mutation::LeaseGrant { id, ttl: 10 }).is_ok());

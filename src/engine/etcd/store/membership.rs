@@ -53,7 +53,8 @@ impl MvccStore {
 
     /// Whether the member with this Raft ID was removed. Removal is permanent.
     ///
-    /// An ID encodes when it was added, so this also works after restoring a snapshot.
+    /// A member's ID encodes when the member was added, so this check also works after a snapshot is
+    /// restored.
     pub fn was_removed(&self, id: u64) -> bool {
         let was_admitted = match applied_count_when_added(id) {
             0 => (1..=self.members.max_initial_id).contains(&id),

@@ -91,7 +91,7 @@ pub struct ApplyOutcome {
     outcome: Arc<CommandResult>,
     /// Whether the command fit within this member's quota.
     fits: bool,
-    /// Whether this member was the first to apply the command to the shared versions.
+    /// Whether this member applied the command before any other member that shares the same key versions.
     first: bool,
 }
 
@@ -104,7 +104,8 @@ impl ApplyOutcome {
         }
     }
 
-    /// Whether this member was the first to apply the command to the shared versions.
+    /// Returns whether this member applied the command before any other member that shares the same key
+    /// versions.
     pub fn is_first(&self) -> bool {
         self.first
     }
@@ -134,7 +135,7 @@ pub struct MvccStore {
     /// The key versions. They may be shared with members that are ahead of this one, so every read specifies
     /// a revision.
     versions: Shared<KeyVersions>,
-    /// The lowest revision at which another member reads these versions.
+    /// The lowest revision that any other member may still read from the shared key versions.
     min_peer_revision: Revision,
     lessor: Lessor,
     space: SpaceUsage,
@@ -302,7 +303,8 @@ impl MvccStore {
         &self.lessor
     }
 
-    /// The lessor, for renewals, promotion and demotion.
+    /// Returns mutable access to the lease manager, which is needed to renew leases and to handle leadership
+    /// changes.
     pub fn lessor_mut(&mut self) -> &mut Lessor {
         &mut self.lessor
     }

@@ -33,7 +33,8 @@ impl MvccStore {
             return Ok(response);
         }
         let limit = usize::try_from(request.limit).unwrap_or(0);
-        // Sorting and filtering need all pairs. Otherwise one extra pair is enough to set `more`.
+        // Sorting and filtering require all key-value pairs. Otherwise, fetching one pair beyond the limit
+        // is enough to set the `more` flag.
         let needs_all = request.sort_order != SortOrder::None || !request.filter.is_none();
         let fetch = if limit == 0 || needs_all { usize::MAX } else { limit.saturating_add(1) };
         let (mut kvs, total) = self.fetch_range(&request.range, at, fetch);
@@ -89,7 +90,7 @@ fn matches_filter(filter: &RangeFilter, kv: &KeyValue) -> bool {
         && within(kv.create_revision, filter.min_create_revision, filter.max_create_revision)
 }
 
-/// Stably sorts pairs that are in key order.
+/// Sorts key-value pairs with a stable sort. The input must already be ordered by key.
 ///
 /// Simplified: etcd's sort is unstable.
 fn sort_key_values(kvs: &mut [Arc<KeyValue>], order: SortOrder, target: SortTarget) {

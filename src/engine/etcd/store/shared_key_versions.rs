@@ -1,4 +1,5 @@
-//! The bulk of a store's data: every version of every key, and their order.
+//! Holds most of a store's data: every version of every key, and the order in which the versions were
+//! written.
 //!
 //! Members that applied the same commands have the same versions, so a cluster stores them once (see
 //! `etcd::member_set`). The first member to apply a command writes the versions, and its [`CommandResult`] is
@@ -58,18 +59,19 @@ struct ResultLog {
     /// The command number of the first cached result.
     first: u64,
     results: VecDeque<Arc<CommandResult>>,
-    /// A copy from before a compaction that removed versions that a slower member still reads.
+    /// A copy of the key versions from before a compaction. It is kept when a slower member still needs
+    /// versions that the compaction removed.
     pre_compaction: Option<Shared<KeyVersions>>,
 }
 
 impl KeyVersions {
-    /// Empty versions to be shared by several members.
+    /// Creates an empty set of key versions that several members can share.
     pub(in crate::etcd) fn new_shared() -> Self {
         let log = ResultLog { first: 0, results: VecDeque::new(), pre_compaction: None };
         KeyVersions { log: Some(log), ..KeyVersions::default() }
     }
 
-    /// A copy to be shared by several members as their initial state.
+    /// Creates a copy of the key versions that several members can share as their initial state.
     #[must_use]
     pub(in crate::etcd) fn to_shared(&self) -> Self {
         let log = ResultLog { first: 0, results: VecDeque::new(), pre_compaction: None };
@@ -100,7 +102,7 @@ impl KeyVersions {
         }
     }
 
-    /// Whether these versions can serve a store that has applied `applied` commands.
+    /// Returns whether a store that has applied `applied` commands can use these shared key versions.
     pub(super) fn covers_applied_count(&self, applied: u64) -> bool {
         self.log
             .as_ref()

@@ -11,7 +11,7 @@ use crate::kernel::{Shared, SimTime};
 use crate::wire::etcd::{Key, KeyValue, Mutation, PutRequest, Revision, StoreImage, Value};
 
 impl KeyVersions {
-    /// Builds unshared versions from a snapshot.
+    /// Builds a private copy of the key versions from a snapshot.
     pub(in crate::etcd) fn from_image(image: &StoreImage) -> Self {
         let mut versions = KeyVersions::default();
         image.versions.iter().for_each(|kv| versions.index.restore(Arc::clone(kv)));
@@ -88,7 +88,8 @@ impl MvccStore {
         store
     }
 
-    /// Replaces the contents with a snapshot. Shared versions are reused if they already cover it.
+    /// Replaces the store's contents with a snapshot. The shared key versions are reused if they already
+    /// include the snapshot's data.
     pub fn restore(&mut self, image: &StoreImage) {
         if !self.versions.covers_applied_count(image.applied) {
             self.versions = Shared::new(KeyVersions::from_image(image));

@@ -2,12 +2,13 @@
 
 use crate::wire::etcd::{KeyValue, Mutation, PutRequest, RequestOp, TxnRequest};
 
-/// The bytes per version besides key and value: the B+tree key, its page header and the metadata.
+/// The storage overhead of each version in bytes, in addition to its key and value. It covers the B+tree key,
+/// its page header and the metadata.
 ///
-/// Simplified: a constant; in etcd it depends on how full the bbolt pages are.
+/// Simplified: the overhead is constant here. In etcd, it depends on how full the bbolt pages are.
 const VERSION_OVERHEAD: u64 = 64;
 
-/// The estimated bytes of a put besides key and value.
+/// The estimated storage overhead of a put operation in bytes, in addition to its key and value.
 ///
 /// Source: etcd-io/etcd:server/storage/quota.go, `kvOverhead`.
 const PUT_OVERHEAD: u64 = 256;
@@ -86,7 +87,7 @@ fn put_cost(request: &PutRequest) -> u64 {
     PUT_OVERHEAD + (request.key.len() + request.value.size()) as u64
 }
 
-/// The cost of the more expensive branch.
+/// Returns the storage cost of a transaction, which is the larger of the costs of its two branches.
 fn txn_cost(request: &TxnRequest) -> u64 {
     let branch = |ops: &[RequestOp]| {
         ops.iter()

@@ -219,8 +219,9 @@ mod tests {
     }
 
     #[test]
-    fn sibling_transactions_can_put_and_delete_the_same_key() {
-        // etcd's validation allows this, so the store must handle it.
+    fn put_then_delete_in_nested_transactions_removes_the_key() {
+        // etcd allows sibling transactions to put and delete the same key, so the store must handle this
+        // case.
         let mut store = MvccStore::new(StoreConfig::default());
         write(&mut store, vec![put_op("a")]);
         let siblings =

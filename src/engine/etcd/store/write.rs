@@ -24,7 +24,8 @@ impl<'a> WriteTxn<'a> {
         WriteTxn { store, start_revision, events: Vec::new() }
     }
 
-    /// The revision that reads in the transaction see: the new one after the first write.
+    /// Returns the revision that is visible to reads within the transaction. After the first write, this is
+    /// the new revision.
     pub(super) fn revision(&self) -> Revision {
         if self.events.is_empty() { self.start_revision } else { self.start_revision + 1 }
     }
@@ -72,7 +73,7 @@ impl<'a> WriteTxn<'a> {
         }
     }
 
-    /// Deletes those of `keys` that exist, for a lease revocation.
+    /// Deletes the given keys when a lease is revoked. Keys that do not exist are skipped.
     pub(super) fn delete_keys(&mut self, keys: impl IntoIterator<Item = Key>) {
         for key in keys {
             if let Some(kv) = self.store.versions.index.get_live(&key).cloned() {

@@ -62,7 +62,8 @@ impl<D: Data, S: Clone> Node<D, S> {
         correct
     }
 
-    /// A response confirms the pending read with that context, however old the heartbeat is.
+    /// If the bug is enabled, a heartbeat response confirms the pending read that has the same context,
+    /// regardless of how old the heartbeat is.
     pub(super) fn bug_match_context(&self, answered: ReadContext) -> ReadContext {
         if self.has_bug(Bug::ReusedReadContext)
             && let RoleState::Leader(lead) = &self.state

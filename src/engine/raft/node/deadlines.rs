@@ -25,7 +25,8 @@ impl<D: Data, S: Clone> Node<D, S> {
         let Some(idle) = ticks.min(self.ticks_until_due(&mut jitter)).checked_sub(1) else {
             return;
         };
-        // The timer of a member that cannot campaign never resets, so saturate.
+        // Use saturating addition, because the election timer is never reset on a member that cannot start
+        // an election.
         self.clock.election_elapsed =
             self.clock.election_elapsed.saturating_add(idle).min(u32::MAX - 1);
         if matches!(self.state, RoleState::Leader(_)) {

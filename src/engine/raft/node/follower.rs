@@ -1,4 +1,4 @@
-//! The follower role: follows the leader, appends its entries, and answers vote requests.
+//! The follower role: appends entries from the leader and responds to vote requests.
 
 use super::{Node, RoleState};
 use crate::raft::bugs::Bug;
@@ -60,7 +60,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         }
         let Some(first_new) = outcome.first_new else { return };
         let new = entries.iter().skip_while(|entry| entry.index < first_new);
-        // Record one fact for each group of entries with the same term.
+        // Report one state change to observers for each group of entries that have the same term.
         let mut run: Option<(Index, Index, Term)> = None;
         for entry in new {
             match &mut run {
@@ -134,8 +134,8 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// Forgets the current leader, so that votes can be granted before the timeout.
     ///
-    /// For callers that know the leader is down. The election timer keeps running. Does nothing with lease
-    /// reads, since the leader relies on the lease.
+    /// Call this when the leader is known to be down. The election timer keeps running. This has no effect if
+    /// lease-based reads are enabled, because the leader relies on its lease.
     /// Source: etcd-io/raft `MsgForgetLeader`.
     pub fn forget_leader(&mut self) {
         if self.options.read_only == ReadOnly::Safe

@@ -19,9 +19,11 @@ pub(super) struct LeaderState {
     /// The target of a leadership transfer. Proposals are dropped while it is set.
     pub(super) transferee: Option<NodeId>,
     pub(super) uncommitted: Bytes,
-    /// The last index that may hold a membership change; at first, the end of the inherited log.
+    /// The highest log index that may contain a membership change. A new leader initializes it to the last
+    /// index of its log.
     pub(super) pending_conf: Index,
-    /// Whether any append is scheduled, so that an idle `ready` is cheap.
+    /// Whether an append message is scheduled for any follower. This keeps `ready` fast when there is nothing
+    /// to send.
     pub(super) due: bool,
 }
 
@@ -134,7 +136,8 @@ impl<D: Data, S: Clone> Node<D, S> {
         true
     }
 
-    /// Counts the leader's persisted entries like a follower's acknowledgement.
+    /// Records the entries that the leader has persisted, in the same way as an acknowledgement from a
+    /// follower.
     pub(super) fn acknowledge_local_write(&mut self) {
         let stable = self.log.stable();
         let RoleState::Leader(lead) = &mut self.state else { return };
@@ -173,7 +176,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         active
     }
 
-    /// Sends a heartbeat with the current read count to every member.
+    /// Sends a heartbeat to every member. The heartbeat includes the number of read requests received so far.
     pub(super) fn broadcast_heartbeat(&mut self) {
         let RoleState::Leader(lead) = &self.state else { return };
         let context = self.bug_send_context(lead.reads.next_heartbeat_context());

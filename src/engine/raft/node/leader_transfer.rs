@@ -64,7 +64,8 @@ impl<D: Data, S: Clone> Node<D, S> {
         }
     }
 
-    /// Campaigns immediately, skipping the pre-vote and overriding the vote lease.
+    /// Starts an election immediately, without a pre-vote. Voters consider the request even if they recently
+    /// heard from the leader.
     pub(super) fn handle_timeout_now(&mut self) {
         if matches!(self.state, RoleState::Follower { .. }) {
             self.campaign_as(VoteKind::Vote, true);

@@ -92,7 +92,8 @@ impl<D: Data, S: Clone> Node<D, S> {
         }
         match progress.state {
             ProgressState::Probe => progress.become_replicate(),
-            // Resume appends once the follower is within the log, whichever snapshot it applied.
+            // Resume sending entries once the leader's log contains everything that the follower still
+            // needs, regardless of which snapshot the follower applied.
             ProgressState::Snapshot { .. } if progress.matched + 1 >= first => {
                 progress.become_probe();
                 progress.become_replicate();
@@ -129,7 +130,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         }
     }
 
-    /// Marks the follower as active, and resends if it lags.
+    /// Marks the follower as active, and resends log entries if the follower is behind.
     pub(super) fn handle_heartbeat_response(&mut self, from: NodeId, context: Option<ReadContext>) {
         let last = self.log.last_position().index;
         let RoleState::Leader(lead) = &mut self.state else { return };

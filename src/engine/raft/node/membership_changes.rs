@@ -1,4 +1,5 @@
-//! Membership changes: single ones, and several at once through a joint configuration.
+//! Raft membership changes. They are made either one at a time, or several at once using a joint
+//! configuration.
 //!
 //! The old and new majorities of a single change always overlap. Larger changes require a majority of both
 //! the old and the new voters until a second entry leaves the joint configuration. As in etcd, a change takes
@@ -61,7 +62,8 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// Appends a change to the leader's log.
     ///
-    /// As upstream, a change that is not allowed now becomes an empty entry, and its client gets no response.
+    /// As in the upstream Raft library, a membership change that is not currently allowed is replaced with an
+    /// empty entry, and the client gets no response.
     pub(super) fn append_conf_change(&mut self, data: D) -> Result<Index, ProposalDropped> {
         let is_valid = self.voters.is_joint() == data.leaves_joint();
         let is_pending =

@@ -33,9 +33,11 @@ pub(super) struct ReadQueue {
     /// The number of requests added to `confirming` in this term. With lease reads, each tick also increments
     /// it.
     count: u64,
-    /// The highest count that each follower has acknowledged.
+    /// For each follower, the highest value of the read counter that it has acknowledged in a heartbeat
+    /// response.
     acks: Vec<(NodeId, u64)>,
-    /// With lease reads, the count at each tick that is recent enough for a lease, oldest first.
+    /// The value of the read counter at each tick within the lease period, oldest first. Used only for
+    /// lease-based reads.
     recent_ticks: VecDeque<u64>,
     /// Set once `TimeoutNow` is sent, because voters then ignore the lease.
     lease_given_up: bool,
@@ -51,7 +53,8 @@ pub(super) struct PendingRead {
 }
 
 impl ReadQueue {
-    /// The count for the next heartbeat, or `None` if no read or lease needs it.
+    /// Returns the read counter to include in the next heartbeat, or `None` if it is not needed to confirm a
+    /// read or a lease.
     pub(super) fn next_heartbeat_context(&self) -> Option<ReadContext> {
         let is_needed = !self.confirming.is_empty() || !self.recent_ticks.is_empty();
         is_needed.then_some(ReadContext(self.count))
@@ -105,7 +108,8 @@ impl<D: Data, S: Clone> Node<D, S> {
         let knows_commit = self.log.term(committed) == Some(self.term);
         let knows_commit = knows_commit || self.has_bug(Bug::ReadBeforeCommit);
         let is_confirmed = self.holds_read_lease() || self.has_bug(Bug::ReadWithoutQuorum);
-        // A lone voter needs no heartbeats, but after a restart its commit index may lag.
+        // A leader that is the only voter can confirm reads without heartbeats, but its commit index may be
+        // out of date after a restart.
         let inherits_nothing = knows_commit || self.log.term(committed + 1) == Some(self.term);
         match &mut self.state {
             RoleState::Leader(_) if self.voters.is_only(self.config.id) && inherits_nothing => {
@@ -143,7 +147,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         self.release_confirmed_reads();
     }
 
-    /// The highest count that a quorum has acknowledged.
+    /// Returns the highest value of the read counter that a quorum has acknowledged.
     fn confirmed_count(&self) -> u64 {
         let RoleState::Leader(lead) = &self.state else { return 0 };
         let (reads, local_id) = (&lead.reads, self.config.id);
@@ -165,14 +169,16 @@ impl<D: Data, S: Clone> Node<D, S> {
         {
             lead.reads.count += 1;
             lead.reads.recent_ticks.push_back(lead.reads.count);
-            // A follower's first tick may come at once, so its E ticks last only E-1 intervals.
+            // A follower's first tick may occur immediately, so an election timeout of E ticks may last only
+            // E-1 tick intervals.
             if lead.reads.recent_ticks.len() >= self.config.election_tick as usize {
                 lead.reads.recent_ticks.pop_front();
             }
         }
     }
 
-    /// Whether this is a vote request while a leader may hold a lease from this member.
+    /// Returns whether the message is a vote request that arrived while a leader may still hold a read lease
+    /// granted by this member.
     pub(super) fn breaks_read_lease(&self, body: &Body<D, S>) -> bool {
         self.options.read_only == ReadOnly::Lease
             && self.lease_promised > 0

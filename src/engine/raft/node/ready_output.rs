@@ -22,7 +22,8 @@ pub(super) struct WriteTracker {
 #[derive(Debug, Clone)]
 struct InFlightWrite {
     number: WriteNumber,
-    /// The last index that is durable with this write and still in the log.
+    /// The index of the last entry that will be on disk when this write completes, excluding entries that
+    /// have since been truncated.
     last: Index,
     snapshot: Option<Index>,
     vote: (Term, Option<NodeId>),
@@ -115,7 +116,7 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// Reports that all writes up to `number` are durable.
     ///
-    /// The member's own vote and entries count toward a quorum only after this.
+    /// The member's own vote and log entries count toward a quorum only after this method has been called.
     pub fn persisted(&mut self, number: WriteNumber) {
         while self.writes.in_flight.front().is_some_and(|write| write.number <= number) {
             let Some(write) = self.writes.in_flight.pop_front() else { break };

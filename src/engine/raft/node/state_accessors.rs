@@ -50,7 +50,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         self.term
     }
 
-    /// The candidate voted for in the current term.
+    /// Returns the candidate that this node voted for in the current term, if any.
     pub fn vote(&self) -> Option<NodeId> {
         self.vote
     }

@@ -31,7 +31,8 @@ pub struct Pick {
     pub(super) tolerations: Vec<DeviceToleration>,
 }
 
-/// Requires the devices of these requests (all, if empty) to have equal or distinct values of an attribute.
+/// Requires the devices allocated for the listed requests to have either equal or distinct values for an
+/// attribute. An empty list applies the constraint to all requests.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 #[serde(rename = "Constraint")]

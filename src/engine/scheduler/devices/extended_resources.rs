@@ -1,5 +1,5 @@
-//! Extended resources (`example.com/gpu: 1`) backed by a DeviceClass: a pod without claims gets one
-//! implicitly where its node does not advertise that resource itself.
+//! Handles extended resources (such as `example.com/gpu: 1`) that are backed by a DeviceClass. If the node
+//! does not advertise the resource itself, a ResourceClaim is created implicitly for the pod.
 //!
 //! Simplified: the pod status does not map containers to requests. A claim left over from an earlier attempt
 //! is reused; upstream deletes it.
@@ -31,7 +31,8 @@ pub(super) struct ExtendedRequest {
     request: DeviceRequest,
 }
 
-/// The requests that a DeviceClass might serve: name, container and request indexes, and amount.
+/// Returns the pod's resource requests that a DeviceClass might satisfy. Each item holds the resource name,
+/// the container and request indexes, and the amount.
 fn extended_requests(pod: &Pod) -> impl Iterator<Item = (&Str, (usize, usize), i64)> {
     let containers = pod.spec.init_containers.iter().chain(&*pod.spec.containers).enumerate();
     let all = containers.flat_map(|(container, spec)| {
@@ -75,7 +76,7 @@ impl DeviceCache {
         names.filter(|name| self.class_for_resource(name).is_some()).cloned().collect()
     }
 
-    /// Adds the pod's requests for the `served` resources.
+    /// Adds the pod's requests for the extended resources listed in `served`, which DeviceClasses provide.
     pub(super) fn add_extended_requests(
         &self,
         pod: &Pod,
@@ -105,7 +106,8 @@ impl DeviceCache {
     }
 }
 
-/// The claim for the resources missing from the node's `allocatable`, if any.
+/// Builds a ResourceClaim for the requested extended resources that are not in the node's `allocatable`
+/// resources, if there are any.
 pub(super) fn implicit_claim(
     pod: &Pod,
     extended: &[ExtendedRequest],

@@ -119,7 +119,7 @@ impl DeviceCache {
 
     /// A pod's device requirements, or `None` if it has none.
     ///
-    /// Errors: upstream's message if no node could satisfy them.
+    /// Errors: returns the same message as kube-scheduler if no node could satisfy the requirements.
     pub fn wishes(&self, pod: &Pod) -> Result<Option<DeviceRequirements>, String> {
         let pod_entries = pod_claims(pod);
         let served = self.served_by_classes(pod);
@@ -223,8 +223,8 @@ impl DeviceRequirements {
         Ok(Some(all))
     }
 
-    /// The requirements on a specific node: extended resources missing from `allocatable` are appended as a
-    /// claim that does not exist yet.
+    /// Returns the pod's device requirements on a specific node. Extended resources that are not in
+    /// `allocatable` are added as an extra claim, which has not been created yet.
     pub fn on(&self, pod: &Pod, allocatable: &Resources) -> Cow<'_, DeviceRequirements> {
         let Some(claim) = extended_resources::implicit_claim(pod, &self.extended, allocatable)
         else {
@@ -243,7 +243,8 @@ impl DeviceRequirements {
             .any(|request| request.alternatives.len() > 1)
     }
 
-    /// Scores a node: earlier alternatives score higher.
+    /// Scores a node. The score is higher if the node can satisfy alternatives that are listed earlier in the
+    /// device requests.
     ///
     /// Source: dynamicresources.go `computeScore`.
     pub fn rank(&self, node: &str) -> i64 {
@@ -260,7 +261,8 @@ impl DeviceRequirements {
         rank
     }
 
-    /// The claims to write before binding, allocated and reserved for the pod.
+    /// Returns the updated ResourceClaims, which are allocated and reserved for the pod. They must be saved
+    /// before the pod is bound.
     pub fn reserved(&self, pod: &Pod, node: &str, chosen: &[Vec<Pick>]) -> Vec<Object> {
         let reserve = |claim: &Object, allocation: Option<Value>| {
             let status = claim.meta().rest.get("status");

@@ -31,7 +31,7 @@ pub(super) struct DeviceSubRequest {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum DeviceCount {
     Exactly(usize),
-    /// All matching devices on the node, and at least one.
+    /// Requests all matching devices on the node. At least one device must match.
     All,
 }
 
@@ -136,7 +136,7 @@ fn device_value(device: &Device) -> Value {
     let driver = device.id.driver.as_str();
     let by_domain = |field: &str, read: fn(&Json) -> Option<Value>| {
         let mut domains: OrderedMap<String, OrderedMap<String, Value>> = OrderedMap::new();
-        // The driver's domain exists even if it is empty.
+        // Always add an entry for the driver's own domain, even if it has no values.
         domains.entry(driver.to_owned()).or_default();
         for (name, value) in device.entry[field].as_object().into_iter().flatten() {
             let (domain, name) = name.split_once('/').unwrap_or((driver, name));

@@ -1,5 +1,5 @@
-//! `DynamicResources`: keeps a pod pending until its ResourceClaims exist and can be allocated,
-//! filters nodes by their devices, and prefers those that have its first choice.
+//! `DynamicResources`: keeps a pod pending until its ResourceClaims exist and can be allocated. It filters
+//! nodes by their devices, and prefers nodes that have the pod's most preferred devices.
 //!
 //! Simplified: upstream does not enqueue a pod whose claims do not exist yet (`PreEnqueue`); here it fails
 //! with an Event.

@@ -13,7 +13,7 @@ use super::{to_f64, truncate_to_i64};
 #[doc(hidden)]
 pub use crate::aliases::scheduler_plugins_image_locality::*;
 
-/// Total image sizes below this score 0 \[bytes\].
+/// The minimum total image size, in bytes. A node with less than this gets a score of 0.
 const MIN_THRESHOLD: i64 = 23 * 1024 * 1024;
 /// The image size per container that gets the maximum score \[bytes\].
 const MAX_CONTAINER_THRESHOLD: i64 = 1000 * 1024 * 1024;
@@ -21,7 +21,7 @@ const MAX_CONTAINER_THRESHOLD: i64 = 1000 * 1024 * 1024;
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ImageLocality;
 
-/// The pod's images that are on some node.
+/// The pod's images that are already present on at least one node.
 #[derive(Clone, Debug)]
 pub struct ImageLocalityState {
     /// Each image's size is scaled by the fraction of nodes that have it, so that pods do not crowd onto a

@@ -33,7 +33,7 @@ impl NodeResourcesBalancedAllocation {
             .collect()
     }
 
-    /// The pod's requests, without non-zero defaults.
+    /// Returns the pod's resource requests, without substituting default values for missing requests.
     pub fn state_of(&self, pod: &PodInfo) -> Vec<ScoredRequest> {
         scored_requests(&self.resources, pod, false)
     }

@@ -280,7 +280,8 @@ fn weighted_mean(state: &[ScoredRequest], node: &NodeInfo, score: impl Fn(i64, i
     if weights == 0 { 0 } else { sum / weights }
 }
 
-/// The rounded weighted mean of the shape function over the resources with a nonzero score.
+/// Scores each resource with the configured utilization curve, and returns the rounded weighted mean of the
+/// nonzero scores.
 fn score_by_shape(state: &[ScoredRequest], node: &NodeInfo, shape: &[(i64, i64)]) -> i64 {
     let (mut sum, mut weights) = (0, 0);
     for resource in state {
@@ -295,8 +296,8 @@ fn score_by_shape(state: &[ScoredRequest], node: &NodeInfo, shape: &[(i64, i64)]
     if weights == 0 { 0 } else { (2 * sum + weights) / (2 * weights) }
 }
 
-/// Interpolates `points`, scaled by `factor`, at `x`. The result is truncated, and constant outside their
-/// range.
+/// Linearly interpolates between `points`, scaled by `factor`, and returns the truncated value at `x`.
+/// Outside the range of the points, the value is constant.
 ///
 /// Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/helper/shape_score.go.
 pub fn broken_linear(points: &[(i64, i64)], x: i64, factor: i64) -> i64 {

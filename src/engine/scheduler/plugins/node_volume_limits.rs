@@ -44,7 +44,8 @@ fn exceeds_attach_limit(
     required: &OrderedSet<AttachedDisk>,
     limits: &[(&Str, usize)],
 ) -> bool {
-    // The claim count bounds the disk count, so most nodes need no exact count.
+    // A node cannot have more disks than claims, so for most nodes the disks do not need to be counted
+    // exactly.
     let upper_bound = node_info.claims + required.len();
     if limits.iter().all(|(_, max)| upper_bound <= *max) {
         return false;

@@ -14,7 +14,7 @@ use crate::scheduler::volume_binder::claim_names;
 
 const ZONE_CONFLICT: &str = "node(s) had no available volume zone";
 
-/// The labels, each with its deprecated name, which older volumes still carry.
+/// The topology labels, each paired with the deprecated label that older volumes still use.
 const LABELS: [(Str, &str); 2] = [
     (LABEL_ZONE, "failure-domain.beta.kubernetes.io/zone"),
     (LABEL_REGION, "failure-domain.beta.kubernetes.io/region"),

@@ -14,7 +14,7 @@ use super::{LOAD_RANDOM_STREAM, LoadGenerator, ResponseAction};
 /// Prefix reads are only issued if there are at most this many keys.
 const MAX_LISTED_KEYS: usize = 64;
 
-/// The exclusive bound on how many revisions historical reads and compactions go back.
+/// Historical reads and compactions go back fewer than this many revisions.
 const REVISIONS_BACK: u64 = 20;
 
 impl LoadGenerator {
@@ -69,7 +69,7 @@ impl LoadGenerator {
         self.send(cx, client, request, purpose);
     }
 
-    /// A put of a value that is unique in the run.
+    /// Builds a put request whose value is unique within the simulation run.
     pub(super) fn unique_put_request(&mut self, key: Key) -> PutRequest {
         let count = self.next_id() & ((1 << super::LOAD_SHIFT) - 1);
         PutRequest { prev_kv: true, ..PutRequest::new(key, format!("v{}.{count}", self.number)) }

@@ -21,7 +21,7 @@ const CONNECTION_LIFETIME_MS: (u64, u64) = (500, 6_000);
 
 #[derive(Clone, Debug)]
 pub(super) struct LoadWatcher {
-    /// The current watch request, with the start revision of the next one.
+    /// The current watch request. Its start revision is the revision at which the next watch will resume.
     request: WatchCreate,
     member: Option<Slot>,
     is_created: bool,

@@ -5,7 +5,7 @@ use crate::kernel::Digest;
 use super::{CriCall, RunState, RuntimeReply};
 
 impl CriCall {
-    /// The call's name, as CRI spells it.
+    /// Returns the CRI method name of this call.
     pub const fn label(&self) -> &'static str {
         match self {
             CriCall::RunPodSandbox(_) => "RunPodSandbox",

@@ -1,4 +1,4 @@
-//! etcd's errors, with its own messages.
+//! The errors that etcd returns, with the same messages as upstream.
 
 use std::fmt;
 
@@ -7,7 +7,7 @@ use std::fmt;
 /// Source: etcd-io/etcd:api/v3rpc/rpctypes/error.go.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Code {
-    /// The request is wrong whatever the state of the store.
+    /// The request is invalid regardless of the state of the store.
     InvalidArgument,
     /// The revision is outside the stored history.
     OutOfRange,
@@ -17,7 +17,7 @@ pub enum Code {
     ResourceExhausted,
     /// The member is not in the state the request needs.
     FailedPrecondition,
-    /// The cluster cannot serve now; a retry may work.
+    /// The cluster is temporarily unable to serve requests. A retry may succeed.
     Unavailable,
     /// The operation was canceled.
     Canceled,
@@ -29,7 +29,7 @@ pub enum Code {
 }
 
 impl Code {
-    /// The name as gRPC spells it.
+    /// Returns the gRPC name of this status code.
     pub fn name(self) -> &'static str {
         match self {
             Code::InvalidArgument => "InvalidArgument",
@@ -55,9 +55,9 @@ pub enum EtcdError {
     EmptyKey,
     /// A put tried to keep the value or lease of a missing key.
     KeyNotFound,
-    /// `ignore_value` together with a value.
+    /// The put request sets `ignore_value` but also provides a value.
     ValueProvided,
-    /// `ignore_lease` together with a lease.
+    /// The put request sets `ignore_lease` but also provides a lease.
     LeaseProvided,
     /// A transaction has more than 128 operations or comparisons.
     TooManyOps,
@@ -78,11 +78,11 @@ pub enum EtcdError {
     LeaseTtlTooLarge,
     /// The request is above 1.5 MiB.
     RequestTooLarge,
-    /// Too many committed entries wait to be applied.
+    /// Too many committed entries are waiting to be applied.
     TooManyRequests,
-    /// The member knows no leader.
+    /// The member does not know of a current leader.
     NoLeader,
-    /// Only the leader can do this.
+    /// The request must be handled by the leader, and this member is not the leader.
     NotLeader,
     /// The leader changed while the request was in flight.
     LeaderChanged,
@@ -103,7 +103,7 @@ pub enum EtcdError {
     MemberNotFound,
     /// The peer URL belongs to an existing member.
     PeerUrlExists,
-    /// Too few members of the new cluster have ever started.
+    /// The membership change would leave the cluster with too few started members.
     NotEnoughStarted,
     /// Only a learner can be promoted.
     NotLearner,

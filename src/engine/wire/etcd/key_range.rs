@@ -49,8 +49,8 @@ impl KeyRange {
         KeyRange::prefix("")
     }
 
-    /// Reads the two fields of etcd's wire form, where an empty end means one key and `\0` means
-    /// no end.
+    /// Builds a range from the `key` and `range_end` fields of etcd's wire format. An empty `range_end`
+    /// selects a single key, and `\0` means that there is no upper bound.
     pub fn from_wire(key: impl Into<Key>, range_end: &str) -> Self {
         match range_end {
             "" => KeyRange::single(key),

@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use crate::api::{Kind, Object};
 
-/// A key. etcd uses bytes; these are strings in the same byte order.
+/// An etcd key. Real etcd keys are byte arrays; the simulator uses strings, which sort in the same order.
 pub type Key = crate::api::Str;
 
 /// The store's logical clock, incremented by each mutating transaction.
 ///
-/// An empty store is at 1. In requests, 0 or less means "the current one".
+/// An empty store has revision 1. In a request, a revision of 0 or less refers to the current revision.
 pub type Revision = i64;
 
 /// A lease ID. 0 is [`NO_LEASE`].
@@ -55,7 +55,8 @@ impl Ord for Value {
             (Value::Text(left), Value::Text(right)) => left.cmp(right),
             (Value::Text(_), Value::Object(_) | Value::Sealed(_)) => Ordering::Less,
             (Value::Object(_) | Value::Sealed(_), Value::Text(_)) => Ordering::Greater,
-            // Runs never sort objects by value; comparing JSON only keeps the order total.
+            // The simulation never sorts objects by value. Their JSON is compared only to provide a total
+            // ordering.
             (left, right) => {
                 let json =
                     |value: &Value| value.as_object().map(|object| object.to_json().to_string());
@@ -71,7 +72,7 @@ impl Value {
         Value::Text(Arc::default())
     }
 
-    /// How many bytes the value takes in a request and in the store's size. Unit: bytes.
+    /// Returns the size of the value in bytes, as counted toward the request size and the store size.
     pub fn size(&self) -> usize {
         match self {
             Value::Text(text) => text.len(),

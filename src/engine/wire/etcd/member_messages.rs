@@ -64,13 +64,13 @@ pub enum EtcdTimer {
     ReadRetry(u64),
     /// Check for expired leases.
     Leases,
-    /// Report progress to quiet watchers.
+    /// Send progress notifications to idle watchers.
     WatchProgress,
     /// Unused, because a member waits indefinitely for its cluster.
     ServeAnyway,
     /// Defragmentation of the database file has finished.
     Defragmented,
-    /// A snapshot to the member with this Raft id should have arrived by now.
+    /// The delivery timeout for a snapshot sent to the member with this Raft ID.
     Snapshot(u64),
     /// Keep the streams to the peers open.
     LinkHeartbeat,

@@ -5,7 +5,8 @@ use super::response::ResponseHeader;
 /// The low bits of a Raft id hold the number of the member's machine.
 const NUMBER_BITS: u32 = 32;
 
-/// The Raft id of a member that the cluster admits on machine `number` after `applied` commands.
+/// Computes the Raft ID of a member that is added on machine `number` after `applied` commands have been
+/// applied.
 ///
 /// Invariant: IDs are unique, because `applied` differs for each command. An initial member's ID is its
 /// machine number.
@@ -50,7 +51,7 @@ pub struct MemberInfo {
     /// The member's Raft ID, or its machine number in a response to a client.
     pub id: u64,
     pub learner: bool,
-    /// Whether it has ever started.
+    /// Whether the member has started at least once.
     pub started: bool,
 }
 

@@ -147,6 +147,6 @@ impl EtcdReply {
     }
 }
 
-/// Messages stay small, because the kernel's queue moves them.
+/// Messages must stay small because the simulation kernel's event queue moves them by value.
 const _: () =
     assert!(std::mem::size_of::<EtcdIn>() <= 32 && std::mem::size_of::<EtcdReply>() <= 32);

@@ -14,7 +14,7 @@ use super::txn::TxnRequest;
 /// Cheap to clone, since logs and messages share it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Command {
-    /// A cluster-wide request ID, which the proposing member waits for.
+    /// A request ID that is unique across the cluster. The proposing member waits for the entry with this ID.
     pub id: u64,
     pub mutation: Mutation,
     /// The encoded size, cached because it is read often.
@@ -46,7 +46,7 @@ pub enum Mutation {
         /// The requested TTL in seconds.
         ttl: i64,
     },
-    /// End a lease and delete its keys in one revision.
+    /// Revokes a lease and deletes its keys in a single revision.
     LeaseRevoke(LeaseId),
     /// Raise or clear an alarm.
     Alarm(AlarmRequest),
@@ -63,8 +63,8 @@ impl Mutation {
 }
 
 mod size {
-    //! Lengths of protocol-buffer encodings: a field is a one-byte tag and its content; a zero,
-    //! an empty text and a false are not written at all.
+    //! Computes Protocol Buffers encoding sizes. Each field consists of a one-byte tag and its content.
+    //! Fields that are zero, empty or false are omitted.
 
     use super::Mutation;
     use crate::wire::etcd::{
@@ -186,7 +186,8 @@ mod size {
 
         #[test]
         fn put_size_matches_protobuf_encoding() {
-            // tag, length, "key"; tag, two length bytes, 200 bytes; tag, lease 300 in two bytes
+            // The encoding has three fields: the key (tag, length, "key"), the value (tag, two-byte length,
+            // 200 bytes) and the lease (tag, two bytes for ID 300).
             let mut put = PutRequest::new("key", "x".repeat(200));
             put.lease = 300;
             assert_eq!(super::put_size(&put), 5 + 203 + 3);

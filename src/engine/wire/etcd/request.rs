@@ -11,12 +11,12 @@ pub enum EtcdRequest {
     Range(RangeRequest),
     Put(PutRequest),
     DeleteRange(DeleteRangeRequest),
-    /// Compare, then do one of two lists of operations as one revision.
+    /// Evaluates the comparisons, then executes one of two lists of operations in a single revision.
     Txn(TxnRequest),
     /// Discard the history below a revision.
     Compact(CompactRequest),
     LeaseGrant(LeaseGrantRequest),
-    /// End a lease and delete its keys.
+    /// Revokes a lease and deletes the keys attached to it.
     LeaseRevoke(LeaseId),
     /// Renew a lease once.
     LeaseKeepAlive(LeaseId),
@@ -26,7 +26,8 @@ pub enum EtcdRequest {
     LeaseLeases,
     /// List, raise or clear alarms.
     Alarm(AlarmRequest),
-    /// Hash the history up to a revision (0: the current one), to compare members.
+    /// Hashes the history up to the given revision so that members can be compared. Revision 0 means the
+    /// current revision.
     HashKv(Revision),
     Status,
     /// Give the space that compaction freed back to the file system.
@@ -40,7 +41,7 @@ pub enum EtcdRequest {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Hash)]
 pub enum SortOrder {
-    /// As stored, which is ascending by key.
+    /// Results are returned in storage order, which is ascending by key.
     #[default]
     None,
     Ascend,
@@ -59,7 +60,8 @@ pub enum SortTarget {
     Value,
 }
 
-/// Bounds on the revisions of the pairs a range returns; 0 means no bound. Both ends inclusive.
+/// Inclusive revision bounds for the key-value pairs that a range request returns. A value of 0 means no
+/// bound.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Hash)]
 pub struct RangeFilter {
     pub min_mod_revision: Revision,
@@ -81,7 +83,7 @@ impl RangeFilter {
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct RangeRequest {
     pub range: KeyRange,
-    /// The revision to read at; 0 or less: the current one.
+    /// The revision to read at. A value of 0 or less reads the current revision.
     pub revision: Revision,
     /// The maximum number of pairs, applied after sorting; 0 or less means no limit.
     pub limit: i64,
@@ -90,7 +92,7 @@ pub struct RangeRequest {
     pub sort_target: SortTarget,
     /// Whether to read the member's local, possibly stale state without contacting the leader.
     pub serializable: bool,
-    /// Leave the values out.
+    /// Whether to return only the keys, without their values.
     pub keys_only: bool,
     /// Return only the count.
     pub count_only: bool,
@@ -120,13 +122,13 @@ pub struct PutRequest {
     /// The key, which must not be empty.
     pub key: Key,
     pub value: Value,
-    /// The lease to attach the key to. [`NO_LEASE`] detaches it from any.
+    /// The lease to attach to the key. [`NO_LEASE`] detaches the key from its current lease.
     pub lease: LeaseId,
     /// Whether to return the previous key-value pair.
     pub prev_kv: bool,
     /// Whether to keep the key's current value. If set, `value` must be empty.
     pub ignore_value: bool,
-    /// Keep the lease (which must then not be given).
+    /// Whether to keep the key's current lease. If set, the request must not specify a lease.
     pub ignore_lease: bool,
 }
 
@@ -152,7 +154,7 @@ pub struct DeleteRangeRequest {
 }
 
 impl DeleteRangeRequest {
-    /// A deletion that does not ask for the deleted pairs.
+    /// Creates a delete request that does not return the deleted key-value pairs.
     pub fn new(range: KeyRange) -> Self {
         DeleteRangeRequest { range, prev_kv: false }
     }

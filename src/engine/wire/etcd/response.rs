@@ -181,7 +181,7 @@ pub struct AlarmMember {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct AlarmResponse {
     pub header: ResponseHeader,
-    /// Listed, raised or cleared alarms.
+    /// The alarms that the request listed, raised or cleared.
     pub alarms: Vec<AlarmMember>,
 }
 

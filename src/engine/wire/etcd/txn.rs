@@ -16,15 +16,15 @@ pub enum CompareOp {
 /// The field of a key-value pair to compare, and the value to compare it with.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub enum CompareTarget {
-    /// The version; 0 for a key that is not there.
+    /// Compares the key's version, which is 0 if the key does not exist.
     Version(i64),
-    /// The creation revision; 0 for a key that is not there.
+    /// Compares the key's creation revision, which is 0 if the key does not exist.
     Create(Revision),
-    /// The revision of the last change; 0 for a key that is not there.
+    /// Compares the key's last modification revision, which is 0 if the key does not exist.
     Mod(Revision),
     /// Any comparison with a missing key is false, even `NotEqual`.
     Value(Value),
-    /// The attached lease; 0 for none and for a key that is not there.
+    /// Compares the key's lease ID, which is 0 if the key has no lease or does not exist.
     Lease(LeaseId),
 }
 
@@ -69,7 +69,7 @@ pub struct TxnRequest {
 impl TxnRequest {
     /// Whether neither branch writes, so the Raft log can be bypassed.
     ///
-    /// A nested transaction counts as a change, whatever it holds.
+    /// A nested transaction is treated as a write, regardless of the operations it contains.
     /// Source: etcd-io/etcd:server/etcdserver/txn/util.go, `IsTxnReadonly`.
     pub fn is_read_only(&self) -> bool {
         self.operations().all(|op| matches!(op, RequestOp::Range(_)))

@@ -6,7 +6,7 @@ use super::error::EtcdError;
 use super::key_range::KeyRange;
 use super::kv::{KeyValue, Revision};
 
-/// The number of a watcher on its client's stream.
+/// Identifies a watcher within a client's watch stream.
 pub type WatchId = i64;
 
 /// The watch ID of a progress notification that applies to the whole stream.
@@ -43,7 +43,8 @@ pub struct WatchCreate {
     pub filters: WatchFilters,
     /// Send periodic progress notifications while idle.
     pub progress_notify: bool,
-    /// End the watcher when the member has no leader: the client's `WithRequireLeader`.
+    /// Whether to cancel the watch when the member has no leader. Corresponds to the client's
+    /// `WithRequireLeader` option.
     pub require_leader: bool,
 }
 
@@ -68,10 +69,10 @@ pub enum EventType {
     Delete,
 }
 
-/// One change of one key.
+/// A watch event that describes a change to a single key.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Event {
-    /// The pair after the change. In a deletion: key and `mod_revision` only.
+    /// The key-value pair after the change. For a deletion, only the key and `mod_revision` are set.
     pub kv: Arc<KeyValue>,
     /// The previous key-value pair, if it was requested, existed and has not been compacted.
     pub prev_kv: Option<Arc<KeyValue>>,
@@ -90,7 +91,7 @@ impl Event {
 /// A response on a watch stream. The events of one revision are never split across responses.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct WatchResponse {
-    /// The watcher it belongs to, or [`PROGRESS_WATCH_ID`].
+    /// The ID of the watcher that this response is for, or [`PROGRESS_WATCH_ID`].
     pub watch_id: WatchId,
     /// The sequence number on the stream, from 0. A gap means a partition dropped a response.
     ///
@@ -102,7 +103,7 @@ pub struct WatchResponse {
     pub canceled: bool,
     /// Nonzero if the watch was canceled because it needed history below this revision.
     pub compact_revision: Revision,
-    /// Why the watcher could not be created or is gone.
+    /// The reason why the watch was rejected or canceled.
     pub cancel_reason: Option<EtcdError>,
     /// Ordered by revision, then by operation.
     pub events: Vec<Event>,

@@ -11,7 +11,7 @@ use crate::wire::etcd::{
 
 pub(super) type Error = &'static str;
 
-/// The flags whose value may be the next word.
+/// The flags whose value can be passed as a separate argument.
 const VALUE_FLAGS: [&str; 7] =
     ["--endpoints", "--rev", "--limit", "--consistency", "--lease", "--peer-urls", "--for"];
 
@@ -67,7 +67,8 @@ impl Arguments {
         if self.flags.is_empty() { Ok(()) } else { Err("this flag is not known here") }
     }
 
-    /// `--for`, a Prova extension: the time until the user presses Ctrl-C.
+    /// Consumes the `--for` flag, a Prova extension that sets how long the command runs before the user
+    /// presses Ctrl-C.
     pub(super) fn take_duration(&mut self) -> Result<Option<Span>, Error> {
         let text = self.take_value("--for");
         text.map(|text| text.parse().map_err(|_| "--for is a duration such as 20s")).transpose()
@@ -146,7 +147,8 @@ fn is_output_flag(word: &str) -> bool {
     format.is_some_and(|format| format.starts_with('=') || formats.contains(&format))
 }
 
-/// A lease's ID in hexadecimal, `$lease` for the newest, or `$lease1` for the first.
+/// Parses a hexadecimal lease ID. Also accepts `$lease` for the most recent lease and `$lease1` for the first
+/// lease.
 pub(super) fn parse_lease_id(text: &str) -> Result<LeaseId, Error> {
     let id = match text.strip_prefix("$lease") {
         Some("") => Some(LAST_LEASE),

@@ -19,7 +19,7 @@ pub(super) fn split_heredoc(text: &str) -> Option<(&str, &str)> {
     Some((line, if last.trim() == mark { input } else { rest }))
 }
 
-/// The lines of the input, without the empty ones at its end.
+/// Splits the input into lines and removes trailing empty lines.
 pub(super) fn split_lines(input: &str) -> Vec<&str> {
     let (mut quote, mut is_escaped, mut begins_word) = (None, false, true);
     let ends_line = |ch: char| {

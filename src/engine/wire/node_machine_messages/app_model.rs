@@ -31,12 +31,12 @@ pub struct AppModel {
     pub runs_for: Option<Span>,
     /// The exit code when `runs_for` elapses.
     pub exit_code: i32,
-    /// The signal handler is missing: SIGTERM does nothing (`sh -c` as process 1).
+    /// Whether the process ignores SIGTERM because it has no signal handler, as when `sh -c` runs as PID 1.
     pub ignores_sigterm: bool,
 }
 
 impl Default for AppModel {
-    /// A small, well-behaved server in a compiled language.
+    /// The default values model a small, well-behaved server written in a compiled language.
     fn default() -> Self {
         AppModel {
             listens_after: Span::millis(500),

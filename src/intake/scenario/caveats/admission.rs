@@ -51,7 +51,8 @@ pub(super) fn admission_caveats(objects: &ObjectIndex<'_>) -> Vec<Caveat> {
     caveats
 }
 
-/// A binding's policy and the unsupported functions it uses, if there are any.
+/// Returns the admission policy that a binding references and the unsupported functions in that policy, if it
+/// uses any.
 fn unsupported_policy(binding: &Object, objects: &ObjectIndex<'_>) -> Option<(Value, Vec<String>)> {
     let kind = if binding.kind() == Kind::ValidatingAdmissionPolicyBinding {
         Kind::ValidatingAdmissionPolicy

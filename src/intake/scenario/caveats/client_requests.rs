@@ -57,7 +57,7 @@ pub(in crate::scenario) fn request_caveats(
             if has_source_ranges(called) {
                 add_caveat(called, "spec.loadBalancerSourceRanges");
             }
-            // A client with a URL calls the controller, so any Ingress may match.
+            // A client with a URL sends requests to the ingress controller, so any Ingress could match.
             let routes_to_service = |object: &Object| {
                 let same_namespace = object.meta().namespace == service.metadata.namespace;
                 client.url.is_some()

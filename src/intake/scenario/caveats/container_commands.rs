@@ -93,7 +93,8 @@ pub(super) fn command_caveats(
                 caveats.push(Caveat::new(object, "spec.dnsPolicy", CaveatKind::Unready));
             }
             if is_job {
-                // In other cases the simulation itself shows that the wait never ends.
+                // For workloads other than Jobs, the simulation already reveals that the container waits
+                // forever.
                 let names = services.iter().filter(|name| !service_exists(name, objects));
                 let field = |name| format!("spec.containers[{}].command ({name})", container.name);
                 caveats
@@ -256,7 +257,7 @@ fn behavior_caveat(
         && behavior.end == ProcessEnd::Never
         && container.restart_policy.is_none()
     {
-        // A Job completes when its programs end.
+        // A Job cannot complete if one of its containers never exits.
         return Some(Caveat::new(object, &format!("{field} (∞)"), CaveatKind::Fails));
     }
     match &behavior.hangs_on {
@@ -304,7 +305,7 @@ fn sample_pods(object: &Object, spec: &PodSpec) -> Vec<(ObjectMeta, PodSpec)> {
     vec![(named(name), spec.clone())]
 }
 
-/// The first few indexes below `count`, and the last.
+/// Returns the first few indexes in `0..count`, plus the last index.
 fn sample_indexes(count: i32) -> Vec<i32> {
     let last = count.max(1) - 1;
     let mut indexes: Vec<i32> = (0..last.min(INDEXES_MAX)).collect();
@@ -343,7 +344,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn script_is_inlined_only_when_run_by_a_shell_or_by_path() {
+    fn mounted_script_is_inlined_only_when_the_container_executes_it() {
         let runs = |command: serde_json::Value, args: serde_json::Value| {
             let pod = json!({"metadata": {"name": "p"}, "spec": {"containers": [{"name": "c",
                 "image": "x:1", "command": command, "args": args,

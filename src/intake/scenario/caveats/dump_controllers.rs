@@ -1,5 +1,5 @@
-//! Caveats for the controllers of a dumped cluster that are not simulated: operators, other schedulers,
-//! those behind readiness gates, and node autoscalers.
+//! Caveats for unsimulated controllers in a cluster dump: operators, custom schedulers, controllers that set
+//! readiness gate conditions, and node autoscalers.
 
 use serde_json::Value;
 
@@ -39,7 +39,7 @@ const POD_FIELDS: [&str; 6] =
 /// No controller can change the outcome within a window this short.
 const MIN_CONTROLLER_REACTION_TIME: Span = Span::secs(1);
 
-/// The caveats of a plan that starts from a dump.
+/// Returns the caveats for a run that starts from a cluster dump.
 pub(in crate::scenario) fn dump_caveats(plan: &Plan) -> Vec<Caveat> {
     let dumped = || plan.cluster.snapshot.iter().flat_map(|dump| &dump.objects);
     let applied = || plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));

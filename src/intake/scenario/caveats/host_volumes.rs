@@ -153,7 +153,8 @@ fn unverifiable_field(source: &Value) -> Option<&'static str> {
 /// The PersistentVolume that each claim binds to.
 pub(super) type VolumeBindings<'m> = OrderedMap<ObjectKey, &'m Object>;
 
-/// Matches all claims of the manifests with all volumes, once.
+/// Matches the PersistentVolumeClaims in the manifests to PersistentVolumes. The result is computed once for
+/// all claims.
 pub(super) fn bind_volumes<'m>(objects: &[&'m Object]) -> VolumeBindings<'m> {
     let claims: Vec<&PersistentVolumeClaim> = objects
         .iter()

@@ -1,5 +1,5 @@
-//! Caveats for impossible mounts: a directory over a file of the image or the reverse, a file below
-//! a read-only directory, and missing subpaths of volumes.
+//! Caveats for volume mounts that cannot succeed: a directory mounted over a file in the image (or vice
+//! versa), a file mounted inside a read-only directory, or a subpath that does not exist in the volume.
 //!
 //! Source: opencontainers/runc:libcontainer/rootfs_linux.go;
 //! kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go `makeMounts` (a `subPath` that is not there becomes a
@@ -21,7 +21,7 @@ enum FsEntryKind {
     Directory,
 }
 
-/// Folders that every image with a shell has.
+/// Directories that exist in every container image that includes a shell.
 const STANDARD_DIRS: [&str; 8] =
     ["/bin", "/etc", "/home", "/opt", "/tmp", "/usr/local/bin", "/var/lib", "/var/log"];
 
@@ -180,7 +180,7 @@ impl<'m> MountContext<'m, '_> {
         !part.is_empty() && self.mounted_files(mount).as_ref().is_some_and(lacks)
     }
 
-    /// Whether a mounted ConfigMap or Secret of the manifests has a file.
+    /// Returns whether a mounted ConfigMap or Secret defined in the manifests contains the given file.
     pub(super) fn has_file(&self, mount: &VolumeMount, name: &str) -> bool {
         self.mounted_files(mount).is_some_and(|files| {
             files.are_known() && files.path_kind(name) == Some(FsEntryKind::File)
@@ -358,7 +358,7 @@ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
     }
 
     #[test]
-    fn generated_secret_gets_no_missing_file_caveat() {
+    fn missing_file_warning_is_suppressed_for_generated_secrets() {
         let count = |mark: &str| {
             let text = format!(
                 "apiVersion: v1\nkind: Secret\nmetadata: {{name: s, annotations: {{{mark}: x}}}}\n\

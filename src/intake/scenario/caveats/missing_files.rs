@@ -1,5 +1,5 @@
-//! Caveats for files that commands name but the manifests do not provide: missing from a directory
-//! that a ConfigMap or Secret fills, or located in another directory.
+//! Caveats for files that a command references but the manifests do not provide. A file may be missing from a
+//! mounted ConfigMap or Secret, or mounted in a different directory.
 
 use super::container_commands::script_file;
 use super::impossible_mounts::{FILE_EXTENSIONS, MountContext, is_subpath_of};
@@ -52,7 +52,8 @@ fn required_paths(word: &str) -> Vec<&str> {
     word.split(SEPARATORS).filter(is_file).collect()
 }
 
-/// All paths in a script, except those that it tests for or can do without.
+/// Returns the paths that a script requires, excluding optional files and files whose existence the script
+/// checks.
 fn script_required_paths(script: &str) -> Vec<&str> {
     let (mut needed, mut optional) = (Vec::new(), Vec::new());
     let mut start = 0;

@@ -52,7 +52,7 @@ pub(in crate::scenario) fn unsimulated_route_caveats(
     caveats
 }
 
-/// Whether rules name a Service as their backend.
+/// Returns whether the routing rules reference the given Service as a backend.
 pub(super) fn has_backend(rules: &Value, service: &str) -> bool {
     match rules {
         Value::Object(fields) => fields.iter().any(|(name, value)| {

@@ -74,7 +74,8 @@ pub(super) fn missing_permission_caveats(objects: &ObjectIndex<'_>) -> Vec<Cavea
                     name: "",
                 };
                 let caller = RbacUser { name: &name, groups: &groups };
-                // A rule limited to one name or subresource also counts.
+                // A rule that is restricted to one resource name or subresource is also treated as
+                // sufficient.
                 let is_allowed = |verb: &&str| {
                     policy.allows(caller, namespace, (verb, target)).is_some()
                         || policy.rules(caller, namespace).any(|(_, rule)| {
@@ -171,7 +172,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn kubectl_in_a_mounted_script_needs_permissions() {
+    fn warns_when_mounted_script_runs_kubectl_without_rbac_permissions() {
         let script = json!({"metadata": {"name": "s", "namespace": "default"},
             "data": {"run": "kubectl get pods\n"}});
         let pod = json!({"metadata": {"name": "p", "namespace": "default"}, "spec": {
@@ -194,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn binding_for_another_namespace_gets_a_caveat() {
+    fn warns_when_binding_references_service_account_in_wrong_namespace() {
         let read = |kind, json| Object::from_json(kind, json).expect("an object");
         let named = json!({"name": "operator", "namespace": "default"});
         let account = read(Kind::ServiceAccount, json!({"metadata": named}));

@@ -9,7 +9,7 @@ use crate::api::{Kind, Object};
 use crate::scenario::steps::Action;
 use crate::wire::ingress_routing_table::controller_for_image;
 
-/// The accounts in `kube-system` of kubeadm's add-ons.
+/// The ServiceAccounts in `kube-system` that kubeadm's add-ons use.
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/{proxy,dns}.
 pub(in crate::scenario) const ADD_ON_ACCOUNTS: [&str; 2] = ["coredns", "kube-proxy"];
 

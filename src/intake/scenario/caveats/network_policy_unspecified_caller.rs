@@ -77,7 +77,7 @@ mod tests {
     use crate::scenario::{Overrides, load};
 
     #[test]
-    fn selective_policy_is_inconclusive_for_an_unspecified_client() {
+    fn pod_selector_policy_is_inconclusive_when_traffic_source_is_unspecified() {
         let open = |policy: &str, from: &str| {
             let text = format!(
                 r##"(title: "a", apply: [inline(r#"

@@ -186,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn nginx_may_proxy_to_its_own_port() {
+    fn no_warning_when_proxy_pass_targets_a_port_nginx_listens_on() {
         let count = |listen: &str| {
             let text = format!(
                 "server {{ listen 80; location / {{ proxy_pass http://127.0.0.1:8081; }} }} \

@@ -7,7 +7,7 @@ use crate::kernel::OrderedMap;
 use crate::programs::Catalog;
 use crate::scenario::manifest::{Manifest, selects};
 
-/// A label of pods: namespace, key and value.
+/// A pod label, represented as a (namespace, key, value) tuple.
 type PodLabel<'m> = (&'m str, &'m str, &'m str);
 
 /// All objects, in the order of the manifests.

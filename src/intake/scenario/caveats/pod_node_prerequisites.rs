@@ -58,8 +58,8 @@ fn volume_field_values<'s>(spec: &'s PodSpec, field: &str) -> Vec<&'s str> {
     (0..spec.volumes.len()).filter_map(text).collect()
 }
 
-/// Pod fields that need node support which the manifests might install. If they cannot install it, that is a
-/// failure, not a caveat.
+/// Returns the pod fields that require a node feature that the manifests might install. If the manifests
+/// cannot install the feature, a failure is reported instead of a caveat.
 pub(super) fn node_dependent_fields(
     spec: &PodSpec,
     objects: &ObjectIndex<'_>,
@@ -111,7 +111,8 @@ pub(super) fn node_dependent_fields(
         .collect()
 }
 
-/// Whether a container must not run as root and its image's user is unknown.
+/// Returns whether any container is required to run as non-root but uses an image whose default user is
+/// unknown.
 pub(super) fn has_unknown_user(catalog: &Catalog, spec: &PodSpec) -> bool {
     let all = spec.init_containers.iter().chain(&*spec.containers).zip(0..);
     let mut images =
@@ -141,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn flex_volume_gets_a_caveat_only_if_its_driver_is_installed() {
+    fn warns_about_flex_volume_only_when_a_pod_installs_its_driver() {
         let volume = "flexVolume: {driver: k8s/nfs}";
         assert!(caveat_fields("", volume, "").is_empty(), "it is missing, which is not a caveat");
         let path = format!("/usr/libexec/kubernetes/{}", super::FLEX_DRIVER_DIR);

@@ -96,7 +96,7 @@ pub(in crate::scenario) fn generated_secrets(
 
 /// The (namespace, name) of each Certificate's Secret, if the manifests include cert-manager.
 ///
-/// Simplified: only the self-contained issuers `selfSigned` and `ca` count.
+/// Simplified: only `selfSigned` and `ca` issuers are considered, because they need no external service.
 /// Source: cert-manager/cert-manager:pkg/apis/certmanager/v1/{types_certificate,types_issuer}.go.
 fn cert_manager_secrets(
     catalog: &Catalog,
@@ -263,7 +263,7 @@ spec:
 ";
 
     #[test]
-    fn known_command_generates_secrets_only_with_permission() {
+    fn certgen_secret_is_predicted_only_when_service_account_has_permission() {
         let generated = |account: &str| -> Vec<String> {
             let sources =
                 InMemorySources::new().with("a.yaml", CONTOUR.replace("ACCOUNT", account));

@@ -1,5 +1,5 @@
-//! Caveats for probes that may fail: files that no ConfigMap has, ports that no container seems to
-//! open, or a Vault that must be unsealed first.
+//! Caveats for probes that may fail because they check a file that no ConfigMap provides, a port that no
+//! container appears to open, or a Vault server that must be unsealed first.
 //!
 //! Ports used by `exec` probes are not checked: many programs open undeclared ports, and if all ports are
 //! known the probe fails in the simulation itself.
@@ -73,7 +73,7 @@ fn unverifiable_port(
     (listens_on(catalog, container, port).is_none() && !is_open && !is_simulated).then_some(port)
 }
 
-/// The container with its command replaced by the probe's.
+/// Returns a copy of the container that runs the probe's command instead of its own.
 fn exec_probe_container(container: &Container, probe: &Probe) -> Option<Container> {
     let command = probe.exec.as_ref()?.command.clone();
     Some(Container { command, args: Vec::new(), ..container.clone() })

@@ -1,5 +1,5 @@
-//! Caveats for Services that select no pod of the manifests, when a program in them could create
-//! one.
+//! Caveats for Services whose selector matches no pod in the manifests, when a program in the manifests could
+//! create a matching pod.
 
 use super::object_index::ObjectIndex;
 use super::{Caveat, CaveatKind, predict_generated_secrets, role_allows};

@@ -150,7 +150,7 @@ pub(super) fn is_closed_in_other_containers(
         spec.init_containers.iter().filter(|container| container.restart_policy.is_some());
     let mut all =
         spec.containers.iter().chain(sidecars).filter(|container| container.name != web.name);
-    // With `hostNetwork`, other programs of the machine may listen there.
+    // With `hostNetwork`, another process on the node may be listening on the port.
     !spec.host_network && all.all(is_shut)
 }
 
@@ -203,7 +203,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn well_known_peer_port_counts_as_open_when_undeclared() {
+    fn rabbitmq_clustering_port_is_treated_as_open_when_undeclared() {
         let closed = |image: &str, port: i32| {
             let container = json!({"name": "c", "image": image, "ports": [{"containerPort": 5672}],
                 "volumeMounts": [{"name": "v", "mountPath": "/etc/rabbitmq"}]});
@@ -280,7 +280,7 @@ mod tests {
     }
 
     #[test]
-    fn port_in_a_mounted_config_counts_as_open() {
+    fn no_target_port_warning_when_mounted_config_declares_the_port() {
         let rows = [
             ("endpoint: 0.0.0.0:5317", false),
             ("listen 5317;", false),

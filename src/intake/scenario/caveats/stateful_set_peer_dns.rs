@@ -25,7 +25,7 @@ pub(super) fn peer_dns_caveat(
     let exists =
         |service: &str| objects.find_by_name(Kind::Service, (namespace, service)).is_some();
     let is_known = |service: &str| service == set.spec.service_name && exists(service);
-    // No Service begins with a digit; `db-16.4` is a version.
+    // Service names cannot start with a digit, so `db-16.4` is treated as a version string.
     let is_file = |service: &str| {
         service.starts_with(|ch: char| ch.is_ascii_digit())
             || FILE_EXTENSIONS.contains(&service) && !exists(service)

@@ -1,4 +1,4 @@
-//! The caveat of a dump with objects that could not be read.
+//! The caveat reported when some objects in a cluster dump could not be read.
 //!
 //! A missing node, pod or policy can change any result, so every expectation becomes inconclusive.
 

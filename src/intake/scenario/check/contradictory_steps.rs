@@ -67,7 +67,8 @@ pub(crate) fn check_contradictions(steps: &[Step], check: &mut ScenarioChecker<'
                     .any(|(key, old)| matches(key) && old.ends.is_none_or(|end| end > now));
                 // The leader at the time of the crash is known only at run time.
                 let is_uncertain = active.keys().any(|key| key.0 == what && is_dynamic(key));
-                // An excluded etcd member may be started twice: unsuccessfully, then as a new member.
+                // An etcd member that was excluded from the cluster may be started twice: the first attempt
+                // fails, and the second starts it as a new member.
                 let is_uncertain = is_uncertain || what == "crash" && invalidates;
                 // An unknown name is reported separately.
                 let unknown = what == "partition"

@@ -15,7 +15,7 @@ fn is_in_text(span: Span) -> bool {
     span != Span::default()
 }
 
-/// Checks the settings of a scenario, one by one and together.
+/// Validates each scenario setting, then checks for conflicts between settings.
 pub(super) fn check_settings(configured: &ScenarioSettings, check: &mut ScenarioChecker<'_>) {
     for (name, value) in configured {
         check_setting((&name.value, name.span), (&value.value.0, value.span), check);

@@ -1,4 +1,4 @@
-//! The reasons of the Events that the simulated components write.
+//! The Event reasons that the simulated components can emit.
 
 /// Source: kubernetes/kubernetes:pkg/kubelet/events/event.go, pkg/kubelet/lifecycle/predicate.go,
 /// pkg/controller/*, pkg/scheduler.

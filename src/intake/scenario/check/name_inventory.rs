@@ -227,7 +227,7 @@ impl NameInventory {
         numbers.map(|number| format!("cp-{number}")).collect()
     }
 
-    /// The names of the objects of a kind, as a scenario would write them.
+    /// Returns the names of all objects of the given kind, formatted in scenario syntax.
     pub(crate) fn names_of(&self, kind: Kind) -> Vec<String> {
         let all = self.objects.get(&kind).into_iter().flatten();
         all.map(|(namespace, name)| match namespace.as_str() {

@@ -118,7 +118,7 @@ impl ScenarioChecker<'_> {
         }
     }
 
-    /// Checks that the target can crash, which `outside` cannot.
+    /// Checks that the target is something that can crash. The `outside` target is rejected.
     pub fn is_a_program(&mut self, target: &Spanned<FaultTarget>) {
         if target.value == FaultTarget::Outside {
             let diagnostic =
@@ -379,7 +379,8 @@ impl ScenarioChecker<'_> {
         }
     }
 
-    /// Checks a rate's limit and that its points are in time order.
+    /// Checks that a request rate is within the limit and that the points of its curve are in chronological
+    /// order.
     pub fn rate(&mut self, rate: &Spanned<Rate>) {
         super::numeric_limits::check_peak_rate(rate, self);
         let points: &[Spanned<RatePoint>] = match &rate.value {

@@ -44,7 +44,7 @@ pub(crate) fn check_limits(
 
 pub(super) fn check_peak_rate(rate: &Spanned<Rate>, check: &mut ScenarioChecker<'_>) {
     let points = rate.value.curve(false).points;
-    // Rates are kept in thousandths.
+    // Rates are stored in thousandths of a request per second.
     if points.iter().any(|(_, rate)| *rate > limits::REQUESTS_PER_SECOND * 1000) {
         let diagnostic = Diagnostic::error(&input::RATE_TOO_HIGH, check.location(rate.span));
         check.push(diagnostic.arg("most", limits::REQUESTS_PER_SECOND.to_string()));

@@ -1,4 +1,5 @@
-//! Checks the two sides of a partition: the network separates machines, not processes.
+//! Validates the two sides of a network partition. A partition separates whole machines rather than
+//! individual processes.
 
 use super::ScenarioChecker;
 use crate::scenario::diagnostic::Diagnostic;

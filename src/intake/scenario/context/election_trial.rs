@@ -11,7 +11,8 @@ use crate::wire::etcd::{EtcdIn, EtcdTimer};
 use super::{DeferredAction, FaultEnding, MemberEnding, StepContext};
 
 impl StepContext<'_> {
-    /// Runs once per heartbeat interval. `victim` is the leader chosen to crash, with its term.
+    /// Advances the election trial once per heartbeat interval. `victim` contains the leader selected to
+    /// crash and its term.
     pub(in crate::scenario) fn advance_trial(
         &mut self,
         trial: ElectionTrial,

@@ -22,7 +22,7 @@ pub(super) struct ActiveMemberFault {
     undo: MemberFault,
 }
 
-/// How a fault of a member ends.
+/// The action that ends a fault on an etcd member.
 #[derive(Clone, Debug)]
 pub enum MemberEnding {
     /// Heals the fault with this number.
@@ -38,7 +38,7 @@ pub enum MemberEnding {
 }
 
 impl StepContext<'_> {
-    /// Turns a disk fault of a member on, and off again after `duration`.
+    /// Injects a disk fault into an etcd member and clears it after `duration`.
     pub(in crate::scenario) fn fail_member_disk(
         &mut self,
         description: &'static FaultDescription,
@@ -78,7 +78,8 @@ impl StepContext<'_> {
         self.change_member(slot, |member| member.strike(fault, now));
     }
 
-    /// Reports a fault on one member or all, with `detail` after the name. Returns their slots.
+    /// Reports a fault on one or all etcd members, appending `detail` to the name. Returns the slots of the
+    /// affected members.
     pub(crate) fn report_member_fault(
         &mut self,
         description: &FaultDescription,

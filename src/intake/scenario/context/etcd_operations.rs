@@ -1,4 +1,5 @@
-//! Step operations on etcd's data: snapshot, disk loss, restore and encryption.
+//! Operations that scenario steps perform on etcd data: saving snapshots, erasing disks, restoring snapshots
+//! and configuring encryption.
 
 use std::sync::Arc;
 
@@ -101,7 +102,8 @@ impl StepContext<'_> {
         Ok(())
     }
 
-    /// Whether a crashed member has a machine to start on. A dedicated machine always counts.
+    /// Returns whether a machine is available to restart a crashed etcd member. A dedicated etcd machine is
+    /// always considered available.
     fn has_machine(&self, slot: Slot) -> bool {
         let machine = self.world().directory().machine_of(slot);
         let up = |other: &Slot| *other != slot && self.sim.state(*other) != ActorState::Crashed;

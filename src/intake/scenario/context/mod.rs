@@ -65,7 +65,7 @@ pub struct ActiveFaults {
 pub struct StepContext<'r> {
     sim: &'r mut Sim<Cluster>,
     active: &'r mut ActiveFaults,
-    /// The objects of an `apply`.
+    /// The objects to apply, if the current step is an `apply` step.
     objects: &'r [Object],
     deferred: Vec<(Span, DeferredAction)>,
 }
@@ -126,7 +126,8 @@ impl<'r> StepContext<'r> {
         self.objects.to_vec()
     }
 
-    /// If all targets are dynamic and none exists now, reports that and returns `true`.
+    /// If every target is dynamic (such as a leader) and none currently exists, reports the missing targets
+    /// and returns `true`.
     pub(crate) fn report_if_unresolved<'t>(
         &mut self,
         targets: impl IntoIterator<Item = &'t FaultTarget>,
@@ -333,7 +334,7 @@ impl<'r> StepContext<'r> {
         }
     }
 
-    /// Increases some pods' usage by `bytes`, in increments every few seconds.
+    /// Increases the resource usage of the selected pods by `bytes`, adding an increment every few seconds.
     pub fn grows(
         &mut self,
         description: &'static FaultDescription,

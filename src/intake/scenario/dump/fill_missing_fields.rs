@@ -24,7 +24,7 @@ impl FieldFiller {
         FieldFiller { uids, nodes_with_pods: OrderedSet::new() }
     }
 
-    /// Completes the JSON of one object. Nodes must come after all pods.
+    /// Fills in the missing fields in an object's JSON. All pods must be processed before any Node.
     pub(super) fn fill_missing_fields(&mut self, raw: &RawObject, json: &mut Json) {
         set_if_absent(&mut json["metadata"], "uid", uid_or_generated(raw));
         self.resolve_owner_uids(&mut json["metadata"]);
@@ -79,7 +79,7 @@ fn add_condition(status: &mut Json, kind: &str, holds: bool) {
     }
 }
 
-/// Completes the status of a pod whose containers have started; `None` for any other pod.
+/// Fills in missing status fields for a pod whose containers have started. Returns `None` for any other pod.
 fn fill_pod_status(pod: &mut Json) -> Option<()> {
     let fields = pod.as_object_mut()?;
     let spec = fields.get("spec")?;

@@ -12,7 +12,8 @@ use crate::wire::node_machine_messages::AppModelOverrides;
 const NEVER: Span = Span::hours(24 * 365 * 50);
 /// A container that is still not ready after this time is assumed to be stuck.
 const STUCK_AFTER_NANOS: u64 = 120_000_000_000;
-/// The run time of a container that started and exited in the same second. Too short to become ready.
+/// The run time assumed for a container that started and exited within the same second. It is too short for
+/// the container to become ready.
 const SHORTEST_RUN: Span = Span::millis(10);
 const IMAGE_PULL_ERRORS: [&str; 3] = ["ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull"];
 
@@ -107,7 +108,7 @@ fn time_to_succeed(status: &Json) -> Option<u64> {
     Some(timestamp_at(end, &["finishedAt"])?.saturating_sub(timestamp_at(end, &["startedAt"])?))
 }
 
-/// Returns `None` for a container with default behavior.
+/// Infers a container's behavior from its status. Returns `None` if the default behavior applies.
 fn infer_behavior(pod: &Json, status: &Json, dumped_at: u64) -> Option<AppModelOverrides> {
     let ends = matches!(str_at(pod, &["spec", "restartPolicy"]), "Never" | "OnFailure");
     if value_at(status, &["state", "running"]).is_some_and(Json::is_object) {
@@ -171,7 +172,8 @@ fn parse_quantity(json: Option<&Json>) -> Option<Quantity> {
     serde_json::from_value(json?.clone()).ok()
 }
 
-/// The value at a path of keys; [`Json::pointer`] would copy each key twice.
+/// Looks up a nested value by a sequence of keys. This avoids [`Json::pointer`], which would copy each key
+/// twice.
 fn value_at<'a>(json: &'a Json, path: &[&str]) -> Option<&'a Json> {
     path.iter().try_fold(json, |json, key| json.get(key))
 }

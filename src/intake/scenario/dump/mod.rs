@@ -63,7 +63,7 @@ const MAX_LISTED_NAMES: usize = 8;
 pub struct ClusterDump {
     /// The objects and the inferred program behavior.
     pub snapshot: Arc<InitialSnapshot>,
-    /// The control plane machines. Those of a managed control plane are not Nodes.
+    /// The control plane machines. In a managed control plane, these machines have no Node objects.
     pub control_plane: Vec<NodeSpec>,
     /// The number of etcd members.
     pub etcd: u32,

@@ -9,7 +9,7 @@ use crate::kernel::OrderedMap;
 
 use super::ClusterDump;
 
-/// The second label is the legacy one.
+/// The labels that identify control plane nodes. The second one is the legacy label.
 const CONTROL_PLANE_LABELS: [&str; 2] =
     ["node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"];
 /// The zone label before Kubernetes 1.17.

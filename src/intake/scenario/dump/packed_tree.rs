@@ -1,7 +1,7 @@
 //! A compact syntax tree without source spans, in two allocations.
 //!
-//! An object can be converted only when the whole dump has been read. Until then it takes about as
-//! much memory in this form as in the file; as JSON values it would take ten times as much.
+//! Objects cannot be converted until the whole dump has been read. In the meantime, the packed form uses
+//! about as much memory as the source text, whereas JSON values would use ten times as much.
 
 use serde_json::{Map, Value as Json};
 
@@ -44,7 +44,8 @@ impl PackedTree {
         packed
     }
 
-    /// The same as [`SyntaxNode::json`] of the tree.
+    /// Converts the packed tree to JSON, with the same result as calling [`SyntaxNode::json`] on the original
+    /// tree.
     pub(super) fn to_json(&self) -> Json {
         Cursor { tokens: &self.tokens, texts: &self.texts, others: &self.others }.read_value()
     }

@@ -18,7 +18,7 @@ const CONFIG_ERROR_REASON: &str = "CreateContainerConfigError";
 /// The referenced objects and their required keys.
 type ReferencedKeys = OrderedMap<(Kind, ObjectKey), OrderedSet<Str>>;
 
-/// Returns the names of the added objects.
+/// Adds placeholders for objects that the dump references but omits, and returns their names.
 pub(in crate::scenario) fn add_placeholders(objects: &mut Vec<Object>) -> Vec<String> {
     let mut generated = reconstruct_owners(objects);
     super::link_replica_sets::adopt_replica_sets(&mut generated, objects);

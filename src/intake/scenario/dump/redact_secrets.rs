@@ -9,13 +9,14 @@ use crate::scenario::source::{FileId, SourceFiles, Span};
 use crate::scenario::syntax_tree::{MapEntry, SyntaxNode, Value};
 use crate::scenario::yaml::{self, YamlDocument};
 
-/// Marks annotations that hold a compressed copy of an object.
+/// The prefix that identifies annotations containing a compressed copy of an object.
 const GZIP_BASE64_PREFIX: &str = "H4sI";
 
 /// A list whose items are Secrets but have no `kind` field.
 pub(super) const SECRET_LIST: &str = "SecretList";
 
-/// A secret's span, and whether a program reads it. If so, it gets a non-empty placeholder.
+/// The source span of a secret value and whether a program reads the value. Values that a program reads are
+/// replaced with a non-empty placeholder.
 pub(super) type SecretSpan = (Span, bool);
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -149,7 +150,7 @@ pub(super) fn redact_list_item(list: &str, item: &mut SyntaxNode, spans: &mut Ve
     }
 }
 
-/// Accepts a list of variables or, as in some custom resources, a map.
+/// Redacts environment variable values. The variables can be a list or, in some custom resources, a map.
 fn redact_env(node: &mut SyntaxNode, spans: &mut Vec<SecretSpan>) {
     if let Value::Map(_) = &node.value {
         return redact_values(node, (true, &mut *spans));
@@ -278,7 +279,7 @@ mod tests {
     }
 
     #[test]
-    fn schema_with_a_resource_version_field_is_not_a_dump() {
+    fn has_server_metadata_ignores_schema_property_names() {
         assert!(!has_server_metadata("resourceVersion:\n  type: string\nuid:\n  type: string\n"));
         assert!(has_server_metadata("{\"resourceVersion\": \"17\", \"uid\": \"a\"}"));
     }

@@ -1,4 +1,5 @@
-//! Deduplicates equal fields of a dump's pods, as for pods created from one template.
+//! Shares identical fields between the pods in a cluster dump, in the same way as for pods created from one
+//! template.
 
 use std::sync::Arc;
 
@@ -6,7 +7,8 @@ use crate::api::Object;
 
 /// Shares fields with the previous pod; `kubectl` lists a workload's pods together.
 ///
-/// Containers and volumes are not shared: their quantities are equal even when written differently.
+/// Containers and volumes are not shared, because their quantities can compare as equal even when they are
+/// formatted differently.
 pub(super) fn share_equal_fields(object: &mut Object, previous: &Object) {
     let (Object::Pod(pod), Object::Pod(previous)) = (object, previous) else { return };
     let pod = Arc::make_mut(pod);

@@ -18,8 +18,8 @@ const STEP_NANOS: u64 = 1_000;
 
 const FUTURE_FIELD: &str = "deletionTimestamp";
 
-/// The fields that record when something happened, besides those that begin with `last`. Others, such as the
-/// expiry of a certificate, may lie in the future.
+/// The timestamp fields that record past events, in addition to fields whose names start with `last`. Other
+/// timestamps, such as a certificate's expiry time, may be in the future.
 const PAST_FIELDS: [&str; 9] = [
     "acquireTime",
     "completionTime",

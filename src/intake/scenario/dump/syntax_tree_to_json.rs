@@ -53,7 +53,7 @@ fn field_mut<'n>(node: &'n mut SyntaxNode, name: &str) -> Option<&'n mut Value> 
     entries.iter_mut().find(|entry| entry.key == name).map(|entry| &mut entry.value.value)
 }
 
-/// The objects of a document, which may be a list.
+/// Collects the objects in a document, which contains either a single object or a list.
 pub(super) fn collect_objects(root: &mut SyntaxNode, out: &mut Vec<RawObject>) {
     let [version, kind] =
         ["apiVersion", "kind"].map(|field| str_at(root, &[field]).unwrap_or_default().to_owned());
@@ -107,7 +107,8 @@ fn raw_object((version, kind): (&str, &str), node: &mut SyntaxNode) -> Option<Ra
     Some(raw)
 }
 
-/// Clusters before 1.16 show workloads in the group `extensions`; the fields are those of today's groups.
+/// Resolves an API version and kind name. Clusters older than 1.16 report workloads in the `extensions`
+/// group, with the same fields as in the current API groups.
 fn kind_of(version: &str, kind: &str) -> Kind {
     let has_moved = version == "extensions/v1beta1" && EXTENSIONS_KINDS.contains(&kind);
     Kind::in_version(if has_moved { "" } else { version }, kind)

@@ -59,7 +59,7 @@ pub(super) fn infer_usage(objects: &mut [Object], behaviors: &mut InferredBehavi
     }
 }
 
-/// A metric of CPU or memory.
+/// A CPU or memory metric of a HorizontalPodAutoscaler.
 struct HpaResourceMetric<'a> {
     resource: &'a Str,
     /// `None` if the metric covers the whole pod.
@@ -129,7 +129,8 @@ impl<'a> HpaResourceMetric<'a> {
         Some(average)
     }
 
-    /// Divides a pod's memory among the containers: by their requests, and within their limits.
+    /// Distributes a pod's memory usage among its containers according to their requests, without exceeding
+    /// their limits.
     fn split_memory(&self, bytes: i64) -> Vec<u64> {
         let limit = |container: &Container| {
             container

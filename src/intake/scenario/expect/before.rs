@@ -1,4 +1,4 @@
-//! The `Before` expectation: one predicate must first hold before another does.
+//! The `Before` expectation, which checks that one predicate becomes true before another.
 
 use serde::Deserialize;
 

@@ -45,7 +45,8 @@ impl fmt::Display for FieldPath {
     }
 }
 
-/// Never fails: a malformed path matches no field, which the checks report.
+/// Splits a field path into segments. Parsing never fails; a malformed path matches no field and is reported
+/// during validation.
 fn parse_segments(text: &str) -> Vec<FieldPathSegment> {
     let mut steps = Vec::new();
     let mut key = String::new();

@@ -1,4 +1,4 @@
-//! The expectation that Kubernetes keeps one of its own guarantees, whatever the workloads are.
+//! An expectation that checks a built-in Kubernetes guarantee, which must hold for any workload.
 
 use serde::Deserialize;
 
@@ -9,7 +9,8 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::texts::diagnostics::unknown_names::UNKNOWN_GUARANTEE;
 
-/// `guarantee("finalizers-honored")`, `guarantee("replicas-converged", from: "5m")`.
+/// Expects a Kubernetes guarantee to hold, for example `guarantee("finalizers-honored")` or
+/// `guarantee("replicas-converged", from: "5m")`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
 pub struct Guarantee {
@@ -36,7 +37,7 @@ macro_rules! properties {
         }
 
         impl Property {
-            /// All properties, in the order of the manual.
+            /// All properties, in the order in which the manual lists them.
             pub const ALL: &[Property] = &[$(Property::$variant),+];
 
             /// The stable name used in scenarios.

@@ -1,4 +1,4 @@
-//! Expectations, which assert properties of a run over time: one file each.
+//! Expectations assert properties of a run over time. Each type of expectation is defined in its own file.
 //!
 //! Expectations are plain data: `observe` evaluates them and `lab` produces the verdict. To add one, write
 //! its file and add it to the list below.
@@ -54,7 +54,7 @@ macro_rules! expectations {
                 match self { $(Expectation::$name(_) => $word,)+ }
             }
 
-            /// The description, mutable so that it can be translated.
+            /// Returns a mutable reference to the description so that it can be replaced with a translation.
             pub fn note_mut(&mut self) -> &mut String {
                 match self { $(Expectation::$name(inner) => &mut inner.note,)+ }
             }

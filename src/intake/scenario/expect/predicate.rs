@@ -30,7 +30,7 @@ pub enum Predicate {
     RolledOut(ObjectArg),
     /// The number of matching pods is within bounds.
     Pods(PodsPredicate),
-    /// A status condition has a value.
+    /// An object's status condition has the expected value.
     Condition(HasCondition),
     /// A matching object exists.
     Exists(ObjectArg),
@@ -46,7 +46,7 @@ pub enum Predicate {
     Cordoned(Spanned<String>),
     /// A matching Event has occurred.
     Event(EventFilter),
-    /// A field of an object, in Kubernetes' JSON form, has a value.
+    /// A field in the object's Kubernetes JSON representation has the expected value.
     Field(FieldPredicate),
     /// A user is allowed to perform an action, as in `kubectl auth can-i`.
     Can(AccessCheck),
@@ -60,13 +60,14 @@ pub enum Predicate {
     Answer(CommandOutputPredicate),
     /// The history of an etcd key is linearizable so far. Also holds before the first read.
     Linearizable(Linearizable),
-    /// One or all of etcd's safety properties have not been violated so far.
+    /// The specified etcd safety property has held so far. If no property is specified, all of them are
+    /// checked.
     Holds(Holds),
     /// etcd is in this state.
     Etcd(EtcdState),
     /// All of these hold.
     All(Vec<Predicate>),
-    /// At least one of these holds.
+    /// At least one of the nested predicates is true.
     Any(Vec<Predicate>),
     /// The inner predicate is false.
     Not(Box<Predicate>),
@@ -96,9 +97,9 @@ pub enum EtcdState {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename = "Access")]
 pub struct AccessCheck {
-    /// The user name; that of a service account is `system:serviceaccount:NAMESPACE:NAME`.
+    /// The user name. For a service account, use `system:serviceaccount:NAMESPACE:NAME`.
     pub user: String,
-    /// `get`, `list`, `create`, `delete` …
+    /// The API verb to check, such as `get`, `list`, `create` or `delete`.
     pub verb: String,
     /// The RBAC resource (`pods`, `pods/log`, `deployments.apps`) or a path (`/healthz`).
     pub resource: String,
@@ -116,7 +117,7 @@ pub struct AccessCheck {
 /// The subjects that are allowed to perform an action.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct WhoCan {
-    /// `get`, `list`, `create`, `delete` …
+    /// The API verb to check, such as `get`, `list`, `create` or `delete`.
     pub verb: String,
     /// The RBAC resource: `pods`, `pods/log`, `deployments.apps`.
     pub resource: String,
@@ -178,7 +179,7 @@ pub struct PodsPredicate {
     pub exactly: Option<u64>,
 }
 
-/// A condition of an object.
+/// A predicate that checks a status condition of an object.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct HasCondition {
     /// The object to check.
@@ -221,7 +222,7 @@ pub struct Tainted {
     pub effect: Option<TaintEffect>,
 }
 
-/// A field of an object.
+/// A predicate that checks the value of a field in an object.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename = "Field")]
 pub struct FieldPredicate {
@@ -240,7 +241,7 @@ pub struct FieldPredicate {
 pub struct Audited {
     /// The authenticated or impersonated user name.
     pub user: Option<String>,
-    /// `get`, `create`, `patch`, `delete` …
+    /// The API verb to match, such as `get`, `create`, `patch` or `delete`.
     pub verb: Option<String>,
     /// The object of the request.
     pub of: Option<Spanned<ObjectRef>>,
@@ -257,7 +258,7 @@ pub struct CommandOutputPredicate {
     /// A substring of the output or error. Default: any.
     #[serde(default)]
     pub says: Option<String>,
-    /// Whether the command failed. Default: either.
+    /// Whether the command is expected to fail. By default, both successful and failed commands match.
     #[serde(default)]
     pub failed: Option<bool>,
 }

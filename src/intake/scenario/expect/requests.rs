@@ -7,7 +7,8 @@ use crate::scenario::check::ScenarioChecker;
 use crate::scenario::scalar_types::{Duration, Ratio};
 use crate::scenario::syntax_tree::spanned::Spanned;
 
-/// `requests(traffic: "customers", lost_at_most: 120, from: "60s")`.
+/// Expects client requests to meet a service level, for example `requests(traffic: "customers", lost_at_most:
+/// 120, from: "60s")`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Requests {
     /// The client name. Default: all clients.

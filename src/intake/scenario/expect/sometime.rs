@@ -9,8 +9,9 @@ use crate::scenario::check::ScenarioChecker;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
-/// `eventually(that: ready("deployment/frontend", 3), from: "60s", within: "6m")`,
-/// `settles(that: rolled_out("deployment/frontend"), within: "5m")`.
+/// Expects a predicate to become true within a time window, for example `eventually(that:
+/// ready("deployment/frontend", 3), from: "60s", within: "6m")` or `settles(that:
+/// rolled_out("deployment/frontend"), within: "5m")`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Sometime {
     /// The predicate that must become true.

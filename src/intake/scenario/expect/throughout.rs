@@ -8,7 +8,8 @@ use crate::scenario::check::ScenarioChecker;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
-/// `always(that: leader(etcd), from: "5s")`, `never(that: event(reason: "OOMKilling"))`.
+/// Expects a predicate to remain true, or remain false, throughout a time window, for example `always(that:
+/// leader(etcd), from: "5s")` or `never(that: event(reason: "OOMKilling"))`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Throughout {
     /// The predicate that must always, or never, hold.

@@ -7,7 +7,8 @@ use crate::scenario::check::ScenarioChecker;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
-/// `upkeep(actions_at_most: 0, downtime_at_most: "2m")`.
+/// Expects downtime and manual interventions to stay within bounds, for example `upkeep(actions_at_most: 0,
+/// downtime_at_most: "2m")`.
 ///
 /// Actions are manual `docker start` or `kubectl` commands after the initial setup. The service counts as
 /// down from the fifth consecutive failed request.
@@ -25,7 +26,7 @@ pub struct Upkeep {
     /// The minimum total downtime.
     #[serde(default)]
     pub downtime_at_least: Option<Duration>,
-    /// The number of databases that hold orders at the end.
+    /// The expected number of databases that contain customer orders at the end.
     #[serde(default)]
     pub databases: Option<u64>,
     /// The time of evaluation. Default: the end of the run.

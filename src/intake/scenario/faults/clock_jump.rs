@@ -28,7 +28,7 @@ pub struct ClockJump {
     pub target: Spanned<FaultTarget>,
     /// The size of the jump.
     pub by: Duration,
-    /// Whether it jumps back. Default: forward.
+    /// Whether the clock jumps backward. By default, it jumps forward.
     #[serde(default)]
     pub back: bool,
     /// Whether the monotonic clock is affected too. Default: only the wall clock.

@@ -7,8 +7,8 @@ use crate::scenario::steps::FaultDescription;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `duplicate_messages(target: etcd(1), share: 0.3, for: "1m")`: a copy follows at most `delay` later.
-/// Forwarded proposals are never copied.
+/// Duplicates Raft messages, for example `duplicate_messages(target: etcd(1), share: 0.3, for: "1m")`. Each
+/// duplicate is sent at most `delay` after the original. Forwarded proposals are never duplicated.
 pub type DuplicateMessages = MessageFault<Duplicate>;
 
 /// A message is sent twice.

@@ -2,7 +2,8 @@
 //!
 //! These are macros because each fault is a distinct public struct.
 //!
-//! Invariant: the order of random draws must not change, since it determines each seed's storm.
+//! Invariant: the order of random draws must not change, because it determines the fault sequence that each
+//! seed generates.
 
 use crate::kernel::Stream;
 use crate::scenario::scalar_types::Size;
@@ -77,8 +78,8 @@ macro_rules! pod_outage {
 
 pod_outage!(super::hang::Hang, super::not_ready::NotReady);
 
-/// Faults that take `of`, `by`, `over`, `pods` and perhaps one more optional argument. A random
-/// `by` is 1 to `$max` times `$unit`.
+/// Implements `Fault` for a fault that takes `of`, `by`, `over`, `pods` and up to one additional optional
+/// argument. A randomly generated `by` is between 1 and `$max` times `$unit`.
 macro_rules! leak {
     ($fault:ty, $max:expr, $unit:expr $(, $extra:ident)?) => {
         impl Fault for $fault {
@@ -114,7 +115,7 @@ leak!(super::fill_inodes::FillInodes, 100, 100_000);
 leak!(super::memory_leak::MemoryLeak, 64, 1 << 28);
 leak!(super::process_leak::ProcessLeak, 100, 1000);
 
-/// The argument `by` of a leak: a count, or a size in bytes.
+/// The type of a leak fault's `by` argument, which is either a count or a size in bytes.
 trait LeakAmount: Copy {
     fn from_u64(amount: u64) -> Option<Self>;
     fn halved(self) -> Option<Self>;

@@ -1,4 +1,4 @@
-//! The fault in which the file system under an etcd member is full.
+//! A fault that fills the file system where an etcd member stores its data.
 
 use serde::Deserialize;
 

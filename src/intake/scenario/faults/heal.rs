@@ -1,4 +1,4 @@
-//! The step that heals partitions, slow links, and the clocks and messages of etcd members.
+//! The step that clears network partitions, slow links, and clock and message faults on etcd members.
 
 use serde::Deserialize;
 

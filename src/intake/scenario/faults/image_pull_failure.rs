@@ -1,4 +1,5 @@
-//! The fault in which an image cannot be pulled: misspelled, deleted, or its registry is down.
+//! A fault that makes image pulls fail, as when the image name is misspelled, the image was deleted, or the
+//! registry is down.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! The faults that a scenario can inject: one file each.
+//! The faults that a scenario can inject. Each fault is defined in its own file.
 //!
 //! To add one, write its file, declare the module below, and add it to the list in
 //! [`crate::scenario::steps`]. The file holds the rest: checks, execution, messages, random generation and
@@ -56,15 +56,16 @@ pub trait Fault: StepAction + Sized {
     /// Generates a random fault, or `None` if there is no suitable target.
     fn draw(rng: &mut Stream, targets: &FaultTargets) -> Option<Self>;
 
-    /// Milder variants of this fault, mildest first. Repeated shrinking terminates, so a failing storm can be
-    /// minimized.
+    /// Returns less severe variants of this fault, starting with the least severe. Repeated shrinking always
+    /// terminates, so a failing fault sequence can be minimized.
     fn simpler(&self) -> Vec<Self>;
 
     /// Formats the fault in scenario syntax.
     fn written(&self) -> String;
 }
 
-/// The former list of the faults and of the three steps that end them: `recover`, `resume`, `heal`.
+/// The legacy list of fault keywords, including the three steps that end faults: `recover`, `resume` and
+/// `heal`.
 #[doc(hidden)]
 pub const FAULTS: &[&str] =
     super::steps::Action::WORDS.split_at(super::steps::Action::FAULTS.len() + 3).0;

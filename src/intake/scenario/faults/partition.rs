@@ -1,4 +1,5 @@
-//! The network partition fault: cuts two groups apart, in one direction or both.
+//! The network partition fault, which blocks traffic between two groups of machines in one or both
+//! directions.
 
 use serde::Deserialize;
 
@@ -25,9 +26,9 @@ use crate::wire::FaultEffect;
 /// connected.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Partition {
-    /// One side.
+    /// The targets on the first side of the partition.
     pub a: Vec<Spanned<FaultTarget>>,
-    /// The other side.
+    /// The targets on the second side of the partition.
     pub b: Vec<Spanned<FaultTarget>>,
     /// Only messages from `a` to `b` are lost.
     #[serde(default)]

@@ -7,11 +7,11 @@ use crate::scenario::steps::FaultDescription;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `reorder_messages(target: etcd(1), share: 0.3, for: "1m")`: a message is held back for at most
-/// `delay`, and later ones pass it.
+/// Reorders Raft messages, for example `reorder_messages(target: etcd(1), share: 0.3, for: "1m")`. An
+/// affected message is delayed by up to `delay`, so later messages arrive before it.
 pub type ReorderMessages = MessageFault<Reorder>;
 
-/// A message is held back.
+/// The marker type for the fault that reorders messages by delaying them.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Reorder;

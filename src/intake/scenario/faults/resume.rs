@@ -13,7 +13,7 @@ use crate::scenario::target::FaultTarget;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `resume(etcd(1))`: like SIGCONT.
+/// Resumes a paused target, as SIGCONT does. For example, `resume(etcd(1))`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Resume {
     /// The machine or process to resume.

@@ -16,7 +16,8 @@ use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::BehaviorChange;
 
-/// `slow_app(of: "deployment/database", by: "300ms", for: "2m")`.
+/// Adds latency to an application's responses, for example `slow_app(of: "deployment/database", by: "300ms",
+/// for: "2m")`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct SlowApp {
     /// The target pod, Deployment or ReplicaSet.

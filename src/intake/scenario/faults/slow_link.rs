@@ -22,7 +22,7 @@ use crate::wire::FaultEffect;
 /// and loss.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct SlowLink {
-    /// One end.
+    /// The first endpoint of the network link.
     pub a: Spanned<FaultTarget>,
     /// The other end.
     pub b: Spanned<FaultTarget>,

@@ -1,4 +1,4 @@
-//! Loads the manifests that a scenario's `apply` entries name.
+//! Loads the manifests referenced by a scenario's `apply` entries.
 
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::manifest::Manifest;

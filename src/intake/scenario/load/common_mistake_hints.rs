@@ -37,7 +37,7 @@ impl ScenarioLoader<'_> {
     }
 }
 
-/// The kinds that the CustomResourceDefinitions among some objects define.
+/// Returns the kinds defined by any CustomResourceDefinitions in `objects`.
 fn defined_kinds<'o>(objects: impl Iterator<Item = &'o Object>) -> Vec<Kind> {
     let definitions = objects.filter_map(|object| {
         let Object::Stored(stored) = object else { return None };
@@ -134,7 +134,8 @@ pub(super) fn add_scenario_hints(diagnostics: Diagnostics) -> Vec<Diagnostic> {
     all
 }
 
-/// The field probably intended by an unknown one, if the parent type has it.
+/// Returns the field that the user probably meant instead of an unknown field, if the parent type has such a
+/// field.
 fn intended_field(diagnostic: &Diagnostic) -> Option<&'static str> {
     let (_, intended) = FIELD_CORRECTIONS
         .iter()

@@ -28,7 +28,8 @@ impl LoadedDump {
             return loader.finish(None);
         };
         if !texts.iter().any(|(_, text)| dump::is_dump(text)) {
-            // Do not quote the file, since its secrets cannot be located.
+            // Do not show the file's contents in the diagnostic, because its secrets cannot be located for
+            // redaction.
             let name = names.first().copied().unwrap_or_default();
             let location =
                 SourceLocation { file: loader.files.add(name, ""), ..SourceLocation::default() };

@@ -116,7 +116,7 @@ impl ScenarioLoader<'_> {
         self.diagnostics.extend(cause);
     }
 
-    /// Ends the load, with a warning for every text whose encoding was guessed.
+    /// Finishes loading and emits a warning for each file whose encoding had to be guessed.
     pub(super) fn finish<T>(mut self, value: Option<T>) -> Loaded<T> {
         let mut guesses = Diagnostics::new();
         for (number, file) in

@@ -24,7 +24,7 @@ pub(super) struct AcceptedKind {
 impl AcceptedKind {
     /// The kind that its objects are stored as.
     pub(super) fn stored_as(&self) -> Kind {
-        // The events of both groups are the same objects.
+        // The core and `events.k8s.io` API groups serve the same Event objects.
         let same = self.api_version == "events.k8s.io/v1";
         Kind::in_version(if same { "v1" } else { self.api_version }, self.kind)
     }

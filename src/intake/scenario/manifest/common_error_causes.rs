@@ -80,8 +80,8 @@ fn detect_foreign_markup(
     })
 }
 
-/// Reparses the text without lookalike characters and attributes only the errors that disappear to them, so
-/// harmless lookalikes are not reported.
+/// Reparses the text without Unicode lookalike characters. Only errors that disappear are attributed to those
+/// characters, so harmless lookalikes are not reported.
 fn detect_lookalikes(
     file: &SourceFile,
     part: SourceLocation,

@@ -15,7 +15,7 @@ use crate::texts::diagnostics::{SecondaryLabel, api_validation};
 pub(crate) const SYSTEM_NAMESPACES: &[&str] =
     &["default", "kube-system", "kube-public", "kube-node-lease"];
 
-/// Checks all objects of a load together, across files.
+/// Runs cross-object checks on the objects from all loaded files.
 pub(crate) fn check_together(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
     check_duplicates(manifests, diagnostics);
     CustomKinds::from_manifests(manifests.iter().copied())
@@ -87,7 +87,7 @@ fn check_namespaces(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
 
 /// Reports Services whose selector matches no pod, and autoscalers whose target does not exist.
 ///
-/// A Service and its pods may live in two files.
+/// A Service and its pods may be defined in different files.
 #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds refer to nothing")]
 fn check_references(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
     let objects = || manifests.iter().flat_map(|manifest| &manifest.objects);

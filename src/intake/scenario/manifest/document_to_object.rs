@@ -23,14 +23,15 @@ pub struct Manifest {
     pub objects: Vec<ManifestObject>,
     /// The start of the file, if it contains only comments.
     pub(crate) empty_at: Option<SourceLocation>,
-    /// The index of its command-line argument. A directory is one argument.
+    /// The index of the command-line argument that provided this manifest. A directory counts as one
+    /// argument.
     pub(crate) argument: usize,
 }
 
 /// An object with its source location.
 #[derive(Clone, Debug)]
 pub struct ManifestObject {
-    /// The object; a namespaced one without a namespace is in `default`.
+    /// The parsed object. A namespaced object that does not specify a namespace is placed in `default`.
     pub object: Object,
     /// The location of the object's name.
     pub place: SourceLocation,
@@ -245,7 +246,7 @@ impl DocumentReader<'_> {
         cx.rules = Some(rules::check);
         cx.yaml = true;
         for field in ["apiVersion", "kind"] {
-            // Already checked above; an error here must not hide other errors.
+            // These fields were validated above. An error in them must not hide errors in other fields.
             if let Some(node) = root.get(field) {
                 cx.spoil(node);
             }

@@ -1,7 +1,7 @@
 //! The fields that a manifest sets to `null`.
 //!
-//! On creation they are omitted. On an existing object `kubectl apply` clears them, regardless of their
-//! owner, so they must stay in the last-applied configuration.
+//! Null fields are omitted when an object is created. On an existing object, `kubectl apply` clears them
+//! regardless of which client set them, so they must be kept in the last-applied configuration.
 //!
 //! Source: kubernetes/kubectl:pkg/cmd/apply/apply.go `pruneNullsFromMap`;
 //! kubernetes/apimachinery:pkg/util/strategicpatch/patch.go `mergeMap`.

@@ -14,7 +14,7 @@ use crate::texts::diagnostics::schema_mismatch;
 
 const MAX_LISTED_PATHS: usize = 12;
 
-/// Metadata that the API server writes itself, whatever a manifest says.
+/// The metadata fields that the API server sets, regardless of their values in the manifest.
 const SERVER_METADATA: &[&str] = &[
     "uid",
     "resourceVersion",
@@ -97,7 +97,8 @@ fn key_span_at(entry: &crate::scenario::syntax_tree::MapEntry, rest: &[&str]) ->
 /// Source: kubernetes/apimachinery:pkg/api/validation/objectmeta.go, `TotalAnnotationSizeLimitB`.
 const ANNOTATIONS_MAX: usize = 256 * 1024;
 
-/// Returns the object and whether its last-applied annotation fits. Unknown fields are added to `ignored`.
+/// Converts JSON to an API object. Also returns whether the last-applied annotation fits within the size
+/// limit. Unknown fields are added to `ignored`.
 ///
 /// Errors: the JSON does not deserialize into the API type.
 pub(super) fn to_object(
@@ -168,7 +169,7 @@ pub(super) fn to_custom_resource(
     Ok(with_last_applied(object, json).0)
 }
 
-/// Fields of an Event in `events.k8s.io/v1`, and what `v1` calls them.
+/// Maps Event field names in `events.k8s.io/v1` to their equivalents in core `v1`.
 const EVENT_FIELDS: [(&str, &str); 7] = [
     ("regarding", "involvedObject"),
     ("note", "message"),
@@ -198,8 +199,8 @@ const CRD_FIELD_PATHS: [(&str, &str); 6] = [
 /// Converts a field path from the storage version, which validation uses, to the manifest's `apiVersion`.
 pub(super) fn versioned_field_path(version: &str, path: &str) -> String {
     if version == "autoscaling/v1" && path.starts_with("spec.metrics") {
-        // Only `minReplicas: 0` is refused for `spec.metrics` as a whole: it needs a metric that v1 cannot
-        // name.
+        // An error on `spec.metrics` itself can only be caused by `minReplicas: 0`, which requires a metric
+        // type that `autoscaling/v1` cannot express.
         let is_item = path.starts_with("spec.metrics[");
         let field = if is_item { "targetCPUUtilizationPercentage" } else { "minReplicas" };
         return format!("spec.{field}");
@@ -230,7 +231,7 @@ fn convert_to_storage_version(kind: Kind, row: &AcceptedKind, json: &mut Json) {
     }
 }
 
-/// `events.k8s.io/v1` has other names for the fields of an Event.
+/// Renames the fields of an `events.k8s.io/v1` Event to their core `v1` equivalents.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/events/v1/conversion.go
 fn convert_events_v1(json: &mut Json) {
@@ -272,7 +273,8 @@ pub(crate) fn convert_autoscaling_v1(json: &mut Json) {
     }
 }
 
-/// `spec.containers.0.image` becomes `spec.containers[].image`.
+/// Removes list indexes from a field path. For example, `spec.containers.0.image` becomes
+/// `spec.containers[].image`.
 fn without_indexes(path: &str) -> String {
     let mut out = String::new();
     for part in path.split('.') {

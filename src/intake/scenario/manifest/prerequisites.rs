@@ -1,5 +1,5 @@
-//! The CustomResourceDefinitions of a load, and the objects that must exist before the next
-//! `kubectl apply`.
+//! Tracks the CustomResourceDefinitions in the loaded manifests and the objects that must exist before the
+//! next `kubectl apply`.
 
 use serde_json::Value;
 
@@ -27,7 +27,7 @@ impl CustomKinds {
         manifest.objects.iter().map(|item| self.resolve_kind(&item.object)).collect()
     }
 
-    /// The defined kind with the same name and API version.
+    /// Finds the CRD-defined kind that has the same name and API version as `requested`.
     pub(super) fn find(&self, requested: Kind) -> Option<Kind> {
         self.0.iter().copied().find(|kind| is_same_version(*kind, requested))
     }
@@ -94,7 +94,7 @@ pub(crate) fn apply_boundaries(manifests: &[Manifest]) -> Vec<usize> {
     begins
 }
 
-/// The rules of the webhooks that an object registers, if it does.
+/// Returns the rules of any admission webhooks that the object registers.
 fn webhook_rules(object: &Object) -> Vec<Value> {
     let Object::Stored(stored) = object else { return Vec::new() };
     let registers = [Kind::MutatingWebhookConfiguration, Kind::ValidatingWebhookConfiguration]
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn objects_matched_by_a_webhook_start_a_new_apply() {
+    fn apply_is_split_before_first_object_that_matches_an_earlier_webhook() {
         let webhook = "apiVersion: admissionregistration.k8s.io/v1\nkind: ValidatingWebhookConfiguration\n\
             metadata: {name: a}\nwebhooks:\n- name: a.example.com\n  admissionReviewVersions: [v1]\n  \
             sideEffects: None\n  clientConfig: {service: {name: a, namespace: default}}\n  rules:\n  - \

@@ -133,7 +133,7 @@ impl<'de> Visitor<'de> for SchemaValidator {
     }
 }
 
-/// A field of any type may be null.
+/// A validator that also accepts null, which is valid for a field of any type.
 struct NullableValidator(&'static BuiltinType);
 
 impl<'de> DeserializeSeed<'de> for NullableValidator {
@@ -159,7 +159,7 @@ fn is_rfc3339_timestamp(text: &str) -> bool {
     Time::unix_nanos(&format!("{proxy_year}{rest}")).is_some()
 }
 
-/// Whether a time has exactly six decimals, as those of Leases and Events must.
+/// Returns whether a timestamp has exactly six fractional digits, as required in Leases and Events.
 ///
 /// Source: kubernetes/apimachinery:pkg/apis/meta/v1/micro_time.go `RFC3339Micro`.
 fn has_microseconds(time: &str) -> bool {

@@ -12,7 +12,8 @@ use crate::texts::diagnostics::schema_mismatch;
 /// Kinds that have no controller in a real cluster either. Admission only looks up a pod's RuntimeClass.
 const PASSIVE_KINDS: [Kind; 2] = [Kind::PodTemplate, Kind::RuntimeClass];
 
-/// Emits one note for all such objects. Kinds without a CRD get a separate warning.
+/// Emits a single note that covers all objects that are stored but not simulated. Kinds without a CRD get a
+/// separate warning.
 pub(crate) fn note_stored_only(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
     let defined = CustomKinds::from_manifests(manifests.iter().copied());
     let all = || manifests.iter().flat_map(|manifest| &manifest.objects);

@@ -38,8 +38,8 @@ pub struct Traffic {
     /// The number of source addresses, for `sessionAffinity: ClientIP`. Default: 1.
     #[serde(default)]
     pub sources: Option<Spanned<u32>>,
-    /// The downstream Services of each request, in order, each called from the previous pod's node. The last
-    /// one stores the request's order. Default: none.
+    /// The downstream Services that each request calls in sequence. Each call is made from the previous pod's
+    /// node, and the last Service stores the customer order. Default: none.
     #[serde(default)]
     pub through: Vec<Spanned<String>>,
     /// The request rate per second.

@@ -12,7 +12,8 @@ use crate::kernel::OrderedMap;
 /// Each node publishes them in a ResourceSlice once it has registered. Pods request them through claims.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Devices {
-    /// The driver name. Its first label names the devices: `gpu-0`, `gpu-1`.
+    /// The driver name. Its first DNS label is used as the prefix of the device names, such as `gpu-0` and
+    /// `gpu-1`.
     pub driver: String,
     /// The number of devices. Range: 0 ..= 255. Default: 1.
     #[serde(default = "one")]

@@ -5,7 +5,8 @@ use serde::Deserialize;
 use crate::kernel::OrderedMap;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
-/// A manifest: the name of a file, the text itself, or many copies of either.
+/// The source of a manifest, which can be a file path, inline text, or multiple copies of a template given in
+/// either form.
 ///
 /// `"manifests/shop.yaml"`, `inline(r#"…"#)`, `many("manifests/app.yaml", {"ns": 50, "app": 30})`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,7 +19,8 @@ pub enum ManifestSource {
     Many(Many),
 }
 
-/// The files of a dump, or its text: `"cluster.yaml"`, `["nodes.yaml", "pods.yaml"]`.
+/// The source of a cluster dump, given as inline text or as file paths such as `"cluster.yaml"` or
+/// `["nodes.yaml", "pods.yaml"]`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Dump(pub Vec<ManifestSource>);
 

@@ -29,7 +29,7 @@ pub struct BeforeKubernetes {
     pub script: Option<RestartScriptSpec>,
 }
 
-/// Containers of one image.
+/// A group of manually started containers that use the same image.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "HandRun")]
 pub struct ManualContainers {
@@ -46,7 +46,7 @@ pub struct ManualContainers {
     /// Whether Docker restarts them (`--restart=always`). Default: false, as in Docker.
     #[serde(default)]
     pub restart: bool,
-    /// When the administrator starts them. Default: during the initial setup.
+    /// The time at which the administrator starts the containers. Default: during the initial setup.
     #[serde(default)]
     pub at: Option<Spanned<Duration>>,
 }
@@ -64,7 +64,7 @@ pub struct Night {
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "HandScript")]
 pub struct RestartScriptSpec {
-    /// How often cron runs it, at most once a second. Default: 1 min.
+    /// The interval at which cron runs the script, which must be at least 1 s. Default: 1 min.
     #[serde(default = "defaults::script_every")]
     pub every: Duration,
     /// The names of the containers to restart.

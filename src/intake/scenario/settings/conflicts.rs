@@ -108,7 +108,8 @@ fn check_admission(server: &mut ComponentSettings<'_>) {
 
 /// Source: kubernetes/kubernetes:pkg/kubeapiserver/options/authorization.go and authentication.go, `Validate`.
 ///
-/// Simplified: the mode Webhook needs no file, since the file holds what the service allows.
+/// Simplified: `Webhook` mode does not require a configuration file, because in the simulation that file
+/// specifies which requests the webhook allows.
 fn check_auth(server: &mut ComponentSettings<'_>) {
     let (mode, policy, webhook) =
         ("authorization-mode", "authorization-policy-file", "authorization-webhook-config-file");

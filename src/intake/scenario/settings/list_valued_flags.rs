@@ -57,7 +57,7 @@ pub(super) const MAP_FLAGS: [MapFlag; 5] = [
 
 pub(super) const FEATURE_GATES_FLAG: &str = "feature-gates";
 
-/// The components that take the feature gates of Kubernetes; etcd has gates of its own.
+/// The components that accept Kubernetes feature gates. etcd has its own separate feature gates.
 const COMPONENTS_WITH_GATES: [&str; 5] =
     ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy"];
 
@@ -65,7 +65,7 @@ const COMPONENTS_WITH_GATES: [&str; 5] =
 #[derive(Clone, Copy, Debug)]
 pub(super) enum ListFlag {
     Map(MapFlag),
-    /// The feature gates of one component, or of all.
+    /// The feature gates flag, applied either to one component or to all components.
     Gates(Option<&'static str>),
 }
 
@@ -110,7 +110,7 @@ impl MapFlag {
     }
 
     fn expand(self, list: &str) -> Result<Vec<Assignment>, Diagnostic> {
-        // The list replaces the default one: a threshold that it leaves out is off.
+        // The list replaces the default list, so any threshold that it omits is disabled.
         // Source: kubernetes/kubelet:config/v1beta1/types.go `MergeDefaultEvictionSettings`.
         let cleared =
             ALL.iter().filter(|setting| self.contains(setting) && self.flag == "eviction-hard");
@@ -139,7 +139,8 @@ impl MapFlag {
     }
 }
 
-/// A bare number is a quantity in a list, but millicores or percent in a standalone setting.
+/// Adds a unit to a value from a list flag. A unitless number is a resource quantity in a list, but means
+/// millicores or a percentage in a standalone setting.
 fn with_unit(setting: &SettingInfo, value: &str) -> Result<String, Diagnostic> {
     match (setting_unit(setting), value.parse::<Quantity>()) {
         (SettingUnit::Cpu, Ok(cpu)) => Ok(format!("{}m", cpu.milli_value())),

@@ -9,7 +9,7 @@ pub use super::upstream_flag_list::UpstreamName;
 use super::value_conversion::{SettingUnit, setting_unit};
 use super::{ALL, SettingInfo, aliases, names_match, normalized_chars};
 
-/// The real flags and fields of a setting's component that are spelled like `name`.
+/// Returns the upstream flags and configuration fields of the setting's component that match `name`.
 fn upstream_names(
     setting: &SettingInfo,
     name: &'static str,

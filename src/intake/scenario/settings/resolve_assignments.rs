@@ -24,9 +24,9 @@ pub(crate) type ScenarioSettings = OrderedMap<Spanned<String>, Spanned<Scalar>>;
 /// If a setting is assigned twice, the higher precedence wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum SettingPrecedence {
-    /// Reset because a list omits it.
+    /// The setting was reset because a list flag omitted it.
     Implied,
-    /// Set as an item of a list.
+    /// The setting was assigned by an item in a list flag.
     Listed,
     /// Set directly by name.
     Named,
@@ -41,7 +41,7 @@ pub(crate) struct Assignment {
     pub(super) rank: SettingPrecedence,
 }
 
-/// The winning assignment of a setting, with its source.
+/// The assignment that takes effect for a setting, and where it was specified.
 #[derive(Clone, Debug)]
 pub(crate) struct EffectiveSetting<'a> {
     assignment: Assignment,
@@ -52,7 +52,7 @@ pub(crate) struct EffectiveSetting<'a> {
 }
 
 impl Assignment {
-    /// The full name and the converted value.
+    /// Returns the setting's full name and its value converted for the simulation engine.
     fn to_engine_format(&self) -> (String, String) {
         (self.setting.full_name(), self.setting.as_read(&self.value))
     }
@@ -82,7 +82,7 @@ pub(crate) fn resolve(name: &str, value: &str) -> Result<Vec<Assignment>, Diagno
         .unwrap_or_else(|| Ok(vec![resolve_single(name, value)?]))
 }
 
-/// Whether the name is valid, in which case an error refers to the value.
+/// Returns whether the setting name is recognized. If it is, any error must be caused by the value.
 pub(crate) fn is_known(name: &str) -> bool {
     find(name).is_ok() || list_valued_flags::find_list_flag(name).is_some()
 }
@@ -171,7 +171,8 @@ pub(crate) fn split_assignment(text: &str) -> (&str, &str) {
     text.split_once('=').unwrap_or_else(|| (text, if is_switch() { "true" } else { "" }))
 }
 
-/// The winning assignments by full name. Invalid entries are skipped.
+/// Returns the highest-precedence assignment for each setting, keyed by full setting name. Invalid entries
+/// are skipped.
 pub(crate) fn effective_settings(
     configured: &ScenarioSettings,
 ) -> OrderedMap<String, EffectiveSetting<'_>> {

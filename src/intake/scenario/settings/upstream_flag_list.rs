@@ -6,7 +6,7 @@ use crate::texts::diagnostics::component_flags::SettingOrigin;
 
 use super::{list_valued_flags, names_match, settings_named, split_component};
 
-/// A name that a real component accepts.
+/// The name of a flag, configuration field or other option that an upstream component accepts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct UpstreamName {
@@ -58,7 +58,8 @@ impl UpstreamName {
         }
     }
 
-    /// Whether `flag` is this name, a key of this field, or the structure that holds this field.
+    /// Returns whether `flag` refers to this upstream option, to a key within it, or to the structure that
+    /// contains it.
     fn matches_flag(&self, flag: &str) -> bool {
         let head = |name: &'_ str| name.split('.').next().unwrap_or_default().to_owned();
         names_match(self.name, flag)
@@ -81,7 +82,8 @@ pub(super) fn find_unsimulated(name: &str) -> Vec<UpstreamName> {
     if matching.iter().any(|real| names_match(real.name, flag)) {
         matching.retain(|real| names_match(real.name, flag));
     } else if matching.iter().any(UpstreamName::is_simulated) {
-        // A misspelled key of a simulated field, or a structure with a simulated field.
+        // The name is either a misspelled key of a simulated field or a structure that contains a simulated
+        // field, so do not report it as unsimulated.
         matching.clear();
     }
     matching.retain(|real| !real.is_simulated());

@@ -23,7 +23,7 @@ pub(super) enum SettingUnit {
     Bytes,
     /// CPU, stored in millicores.
     Cpu,
-    /// Requests per second: a float, and no limit when it is negative.
+    /// A floating-point rate in requests per second. A negative value means no limit.
     Qps,
     Cloud,
     Other,
@@ -116,7 +116,7 @@ fn translate_go_syntax(setting: &SettingInfo, text: &str) -> Option<String> {
     setting.default.parse::<Span>().and(duration.parse::<Span>()).ok().map(|_| duration)
 }
 
-/// An integer as a Go flag: also `0x10`, `0o20`, `0b10000` and `10_000`.
+/// Parses an integer using Go's flag syntax, which also accepts `0x10`, `0o20`, `0b10000` and `10_000`.
 fn parse_go_integer(text: &str) -> Option<i64> {
     if text.starts_with('_') || text.ends_with('_') || text.contains("__") {
         return None;
@@ -130,7 +130,7 @@ fn parse_go_integer(text: &str) -> Option<i64> {
     text.parse().ok()
 }
 
-/// A float without a fraction, such as `50.0`, as an integer.
+/// Converts a float with no fractional part, such as `50.0`, to an integer string.
 fn float_to_integer(text: &str) -> Option<String> {
     let number: f64 = text.parse().ok()?;
     (number.fract() == 0.0).then(|| number.to_string())
@@ -177,7 +177,7 @@ pub(super) fn is_valid_upstream(setting: &SettingInfo, text: &str) -> bool {
     }
 }
 
-/// The largest value with which the real component starts.
+/// Returns the maximum value that the upstream component accepts at startup.
 ///
 /// Source: etcd-io/etcd:server/embed/config.go `Validate` (five heartbeats must fit into the election timeout);
 /// kubernetes/kubernetes:pkg/kubelet/apis/config/validation, pkg/kubelet/eviction/helpers.go,

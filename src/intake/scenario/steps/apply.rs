@@ -10,7 +10,8 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
-/// `apply("manifests/hpa.yaml")` or `apply(inline(r#"…"#))`.
+/// Applies a manifest from a file or inline text, for example `apply("manifests/hpa.yaml")` or
+/// `apply(inline(r#"…"#))`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct ApplyManifest {
     /// The manifest.

@@ -10,7 +10,8 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
-/// `delete("pod/web-*")`, `delete(of: "deployment/frontend", grace: "0s")`.
+/// Deletes the matching objects, for example `delete("pod/web-*")` or `delete(of: "deployment/frontend",
+/// grace: "0s")`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Delete {
     /// The object. A trailing `*` matches all names with that prefix.

@@ -39,7 +39,7 @@ pub enum Provider {
     Aesgcm(String),
     /// XSalsa20 and Poly1305.
     Secretbox(String),
-    /// A key management service outside the cluster, by the name of its plugin.
+    /// An external key management service, identified by its plugin name.
     Kms(String),
 }
 

@@ -14,8 +14,9 @@ use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::etcd_load_messages::{Load, Operation};
 
-/// `etcd_load("60s")`, `etcd_load(duration: "1m", clients: 8, rate: 50, mix: (put: 1, get: 1))`: clients
-/// send requests straight to the members, and every answer is checked.
+/// Generates client load on etcd, for example `etcd_load("60s")` or `etcd_load(duration: "1m", clients: 8,
+/// rate: 50, mix: (put: 1, get: 1))`. Clients send requests directly to the members, and every response is
+/// checked.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
 pub struct EtcdLoad {
@@ -36,7 +37,7 @@ pub struct EtcdLoad {
     /// The request timeout. Default: 2 s.
     #[serde(default)]
     pub timeout: Option<Duration>,
-    /// The weights of the operations. Default: some of each.
+    /// The relative weights of the operations. The default mix includes every operation type.
     #[serde(default)]
     pub mix: Option<Spanned<Mix>>,
 }
@@ -52,13 +53,13 @@ pub struct Mix {
     pub get: u32,
     /// Serializable reads, served from a member's local state.
     pub serializable_get: u32,
-    /// Deletions.
+    /// The relative weight of delete operations.
     pub delete: u32,
     /// Compare-and-swap transactions.
     pub txn: u32,
     /// Attempts to take a lock with a lease.
     pub lock: u32,
-    /// Compactions.
+    /// The relative weight of compaction operations.
     pub compact: u32,
 }
 
@@ -106,7 +107,7 @@ impl StepAction for EtcdLoad {
                 check.report_out_of_range(field, count.span, (min, max));
             }
         }
-        // Rates are kept in thousandths.
+        // Rates are stored in thousandths of an operation per second.
         let rates = 1..=limits::REQUESTS_PER_SECOND * 1000;
         if let Some(rate) = self.rate.as_ref().filter(|rate| !rates.contains(&rate.value.0)) {
             check.report_out_of_range("rate", rate.span, ("0.001", limits::REQUESTS_PER_SECOND));

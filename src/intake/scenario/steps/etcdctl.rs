@@ -44,7 +44,7 @@ pub(in crate::scenario) const STAYS_REMOVED: FaultDescription = FaultDescription
 impl StepAction for RunEtcdctl {
     const NAME: LocalizedText = LocalizedText { tr: "etcdctl", en: "etcdctl" };
     const TOLD: &'static [FaultDescription] = &[
-        // The member itself reports this, whenever it learns of `member remove`.
+        // The etcd member reports this event itself when it learns that `member remove` has removed it.
         FaultDescription {
             name: "member_removed",
             effect: FaultEffect::Silences,

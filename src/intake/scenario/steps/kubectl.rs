@@ -12,7 +12,7 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::texts::diagnostics::contradictions::{BAD_KUBECTL, KUBECTL_INPUT};
 
-/// `kubectl("label node n1 disk=ssd")`, `kubectl("apply -f web.yaml")`,
+/// Runs a kubectl command, for example `kubectl("label node n1 disk=ssd")`, `kubectl("apply -f web.yaml")` or
 /// `kubectl("create -f -", stdin: inline(r#"…"#))`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(from = "KubectlStepArgs")]
@@ -20,7 +20,7 @@ use crate::texts::diagnostics::contradictions::{BAD_KUBECTL, KUBECTL_INPUT};
 pub struct RunKubectl {
     /// The arguments to `kubectl`.
     pub command: Spanned<String>,
-    /// The manifest that `-f` names.
+    /// The manifest passed with the `-f` flag.
     pub manifest: Option<Spanned<ManifestSource>>,
 }
 

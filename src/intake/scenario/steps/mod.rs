@@ -1,4 +1,4 @@
-//! The steps that a scenario performs on a cluster: one file each. Faults are steps too.
+//! The steps that a scenario can perform on a cluster, each defined in its own file. Faults are also steps.
 //!
 //! To add one, write its file, declare the module below, and add it to the list.
 

@@ -14,7 +14,8 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::texts::diagnostics::contradictions::BAD_REQUEST;
 
-/// `request("DELETE", "/api/v1/namespaces/default/pods/web")`.
+/// Sends a write request to the Kubernetes API, for example `request("DELETE",
+/// "/api/v1/namespaces/default/pods/web")`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
 pub struct SendRequest {
@@ -43,7 +44,7 @@ pub struct SendRequest {
 }
 
 impl SendRequest {
-    /// The step for a request whose body is JSON.
+    /// Creates a step from an HTTP request that has a JSON body.
     #[doc(hidden)]
     pub fn of(request: &Request) -> SendRequest {
         let Caller { credential, impersonate_user, impersonate_groups } = request.caller.clone();
@@ -115,7 +116,8 @@ impl SendRequest {
     }
 }
 
-/// A RON string: raw, so that JSON stays readable, unless the text has characters to escape.
+/// Formats text as a RON string literal. Uses a raw string to keep JSON readable, unless the text contains
+/// characters that must be escaped.
 fn string_literal(text: &str) -> String {
     let is_plain = |ch: char| ch.is_alphanumeric() || (' '..='~').contains(&ch);
     if text.chars().all(is_plain) && !text.contains("\"#") {

@@ -10,7 +10,7 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
-/// `taint(node: "n2", key: "disk", value: "bad", effect: NoExecute)`.
+/// Adds a taint to a node, for example `taint(node: "n2", key: "disk", value: "bad", effect: NoExecute)`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct TaintNode {
     /// The name of the node.

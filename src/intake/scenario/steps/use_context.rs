@@ -100,7 +100,7 @@ impl UseContext {
         self.groups.iter().map(|group| group.as_str().into()).collect()
     }
 
-    /// The credentials of this context, if it is set up at `now`.
+    /// Builds the credentials for this context, using `now` as the time at which they are issued.
     #[doc(hidden)]
     pub fn login(&self, now: SimTime) -> Login {
         let acts_as = self.acts_as.as_ref().map(|user| ActsAs {

@@ -26,7 +26,7 @@ pub(in crate::verbs) const CONFIG_MAP: Verb = Verb {
 
 pub(super) type DataEntries = BTreeMap<String, Vec<u8>>;
 
-/// The entries of `--from-file`, `--from-literal` and `--from-env-file`.
+/// Reads the data entries specified with `--from-file`, `--from-literal` and `--from-env-file`.
 pub(super) fn read_data_sources(cx: &mut Context<'_>, object: &Value) -> Result<DataEntries> {
     let (args, mut entries) = (cx.args, Vec::new());
     if args.get("from-env-file").is_some()

@@ -82,7 +82,8 @@ fn create_ingress(cx: &mut Context<'_>) -> Result {
     create_and_print(cx, "ingresses", "ingress:", object)
 }
 
-/// Adds `item` to the list at `path` of the group whose field `key.0` is `key.1`.
+/// Finds or creates the group in which the field `key.0` equals `key.1`, and appends `item` to that group's
+/// list at `path`.
 fn append_to_group(groups: &mut Vec<Value>, key: (&str, &str), path: &str, item: Value) {
     let index = groups.iter().position(|group| group.text(key.0) == key.1).unwrap_or_else(|| {
         groups.push(json!({}));

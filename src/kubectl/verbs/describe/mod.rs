@@ -1,4 +1,5 @@
-//! `kubectl describe`: the list of describers, the generic one, and events.
+//! Implements `kubectl describe`, including the table of per-kind formatters, the generic formatter and the
+//! Events section.
 //!
 //! Source: kubernetes/kubectl:pkg/describe/describe.go, for the layout of every description.
 
@@ -128,7 +129,7 @@ fn describe_events(cx: &mut Context<'_>, object: &Value) -> Result<String> {
     let mut uids = vec![
         object.annotation("kubernetes.io/config.mirror").unwrap_or(object.text("metadata.uid")),
     ];
-    // The kubelet refers to its node with the name in place of the UID.
+    // In Events, the kubelet uses its node's name in place of the node's UID.
     uids.extend((kind == "Node" && uids[0] != name).then_some(name));
     let (path, mut events) =
         (resource_discovery::resource_path("v1", "events", namespace, ""), Vec::new());

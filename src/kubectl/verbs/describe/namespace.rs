@@ -1,4 +1,4 @@
-//! The descriptions of a Namespace and of its quotas and limit ranges.
+//! Formats `kubectl describe` output for a Namespace and its ResourceQuotas and LimitRanges.
 
 use std::collections::BTreeSet;
 

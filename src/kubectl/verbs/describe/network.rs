@@ -24,7 +24,7 @@ fn list_endpoint_slices(
     cx.list(&path, &format!("kubernetes.io/service-name={service}"), "")
 }
 
-/// The first three ready addresses behind one port of a Service.
+/// Formats the first three ready endpoint addresses for a Service port.
 fn format_addresses(slices: &[Value], port_name: &str) -> String {
     let mut addresses = Vec::new();
     for slice in slices {

@@ -1,4 +1,4 @@
-//! The description of a node, with the resources of its pods.
+//! Formats `kubectl describe` output for a node, including the resource requests and limits of its pods.
 
 use std::collections::BTreeSet;
 

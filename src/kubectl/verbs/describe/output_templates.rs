@@ -59,7 +59,7 @@ pub(super) fn fill_each(object: &Value, path: &str, template: &str) -> String {
     object.list(path).iter().map(|item| fill_template(item, template)).collect()
 }
 
-/// Like [`fill_each`], below a heading; nothing for an empty list.
+/// Like [`fill_each`], but adds a heading. Returns an empty string if the list is empty.
 pub(super) fn list_section(object: &Value, path: &str, heading: &str, template: &str) -> String {
     if object.list(path).is_empty() {
         String::new()

@@ -1,4 +1,4 @@
-//! The descriptions of a pod and of a pod template.
+//! Formats pods and pod templates for `kubectl describe`.
 
 use serde_json::Value;
 

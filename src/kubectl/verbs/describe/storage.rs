@@ -73,7 +73,7 @@ const PROJECTION: &str = "?SecretName:\t{secret.name}\n?{secret:if}Optional:\t{s
                           \t{configMap.name}\n?{configMap:if}Optional:\t{configMap.optional|false}\
                           \n?TokenExpirationSeconds:\t{serviceAccountToken.expirationSeconds}\n";
 
-/// The source of a pod's volume or of a PersistentVolume's spec.
+/// Formats the volume source of a pod volume or a PersistentVolume.
 pub(super) fn format_volume_source(volume: &Value) -> String {
     let Some((key, label, template)) = SOURCES.iter().find(|(key, ..)| volume.has(key)) else {
         return "  <unknown>\n".to_owned();
@@ -103,7 +103,7 @@ pub(super) fn format_volume_source(volume: &Value) -> String {
     text.split_inclusive('\n').map(|line| format!("    {line}")).collect()
 }
 
-/// The terms of a node affinity or of allowed topologies.
+/// Formats the selector terms of a node affinity or an allowed topologies list.
 fn format_selector_terms(terms: &[Value], indent: &str, list: &str) -> String {
     let requirement = |r: &Value| {
         format!(
@@ -148,7 +148,7 @@ pub(super) fn describe_volume(cx: &mut Context<'_>, volume: &Value) -> Result<St
         + &format_volume_source(&volume["spec"]))
 }
 
-/// `status` is empty for the template of an ephemeral volume.
+/// Formats a PersistentVolumeClaim. `status` is empty when the claim is the template of an ephemeral volume.
 fn format_claim(claim: &Value, status: &str) -> String {
     let mut text = fill_template(claim, "StorageClass:\t{spec.storageClassName}\n") + status;
     text += &(fill_template(claim, "Volume:\t{spec.volumeName}\n")

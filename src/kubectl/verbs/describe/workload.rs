@@ -38,7 +38,7 @@ fn list_owned(
     Ok(objects)
 }
 
-/// The phases of the workload's pods, and its template.
+/// Formats the number of a workload's pods in each phase, along with its pod template.
 fn describe_pods_and_template(cx: &mut Context<'_>, owner: &Value) -> Result<String> {
     let pods = list_owned(cx, owner, "v1", "pods")?;
     let [running, waiting, succeeded, failed] = ["Running", "Pending", "Succeeded", "Failed"]

@@ -69,7 +69,7 @@ fn group_kind(item: &ResourceInfo) -> String {
     qualified_name(&item.resource.kind, &item.resource.group)
 }
 
-/// `change` receives the current time in RFC 3339 format.
+/// Patches each selected workload. The `change` callback receives the current time in RFC 3339 format.
 fn update_workloads(
     cx: &mut Context<'_>,
     operation: &str,

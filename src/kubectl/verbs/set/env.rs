@@ -97,7 +97,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     )
 }
 
-/// The variables for the keys of the ConfigMap or Secret of `--from`.
+/// Builds an environment variable for each key of the ConfigMap or Secret specified with `--from`.
 fn env_from_source(cx: &mut Context<'_>) -> Result<Vec<Value>> {
     let (args, mut variables) = (cx.args, Vec::new());
     let Some(from) = args.get("from") else { return Ok(variables) };

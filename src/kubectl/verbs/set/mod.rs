@@ -54,8 +54,8 @@ pub(super) const SERVICE_ACCOUNT: Verb = Verb {
 type PodSpecUpdate<'a> =
     dyn FnMut(&mut Context<'_>, &ResourceInfo, &mut Value) -> Result<Vec<Error>> + 'a;
 
-/// Updates the pod spec of every selected object. `messages` holds the success text and the subject of
-/// errors.
+/// Updates the pod spec of every selected object. `messages` holds the success message and the description of
+/// the update to use in error messages.
 fn update_pod_specs(
     cx: &mut Context<'_>,
     operands: &[String],

@@ -41,7 +41,7 @@ fn command_substitution_captures_function_output() {
 }
 
 #[test]
-fn resolved_service_address_is_non_empty_but_unknown() {
+fn service_lookup_output_is_modeled_as_an_unknown_non_empty_string() {
     let found = "IP=$(getent hosts db | awk '{ print $1 }')";
     let needs = format!("{found}; if [ -z \"$IP\" ]; then exit 1; fi");
     assert_eq!((exit_code_of(&needs, true), exit_code_of(&needs, false)), (Some(0), Some(1)));

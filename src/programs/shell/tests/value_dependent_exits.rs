@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn reports_the_unknown_value_that_determines_the_exit() {
+fn reports_unresolved_expression_when_exit_code_depends_on_it() {
     let rows = [
         ("[ \"$MODE\" = ok ] || exit 1; sleep 2", Some("$MODE")),
         ("if [ \"$(curl -s db/x)\" = ok ]; then exit 0; fi; exit 3", Some("$(curl -s db/x)")),
@@ -28,7 +28,7 @@ fn reports_the_unknown_value_that_determines_the_exit() {
 }
 
 #[test]
-fn base_images_define_no_extra_variables() {
+fn undeclared_env_var_is_unset_in_base_images_and_unknown_in_custom_images() {
     let rows = [
         ("busybox", "[ -n \"$MODE\" ] || exit 3", exits_after(0, 3), None),
         ("shop/tool", "[ -n \"$MODE\" ] || exit 3", exits_after(0, 0), Some("$MODE")),

@@ -14,8 +14,9 @@ fn object_id(object: &Object) -> ObjectId {
     (object.kind(), object.key())
 }
 
-/// Removes and returns the objects that were unhealthy in the dump and not reapplied, except workloads that
-/// lost working pods. `unresponsive` pods are reported ready but do not work.
+/// Removes and returns the objects that were already unhealthy in the cluster dump and were not reapplied,
+/// except for workloads that have since lost working pods. `unresponsive` lists the pods that are reported as
+/// ready but do not work.
 pub(super) fn exempt_preexisting(
     down: &mut OrderedMap<ObjectId, UnhealthyReason>,
     plan: &Plan,

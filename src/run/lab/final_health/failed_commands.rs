@@ -13,7 +13,8 @@ use super::{ControlPlaneOutage, control_plane_outage};
 pub enum CommandFailure {
     /// kubectl or etcdctl returned this error.
     Answer(String),
-    /// A disk or file step, such as a restore, had no effect. The fact gives the reason.
+    /// A disk or file step, such as a restore, had no effect. Holds the ID of the recorded fact that explains
+    /// why.
     Step(FactId),
 }
 

@@ -44,7 +44,7 @@ pub(super) fn check_job(
     (!young).then(|| Err(waits.unwrap_or(UnhealthyReason::TooFew { ready: 0, wanted: 1 })))
 }
 
-/// A CronJob has the health of its newest Job with a known result.
+/// Checks a CronJob's health using its most recent Job that has a known result.
 pub(super) fn check_cron_job(
     object: &Object,
     index: &FinalStateIndex<'_>,

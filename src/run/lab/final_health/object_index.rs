@@ -11,7 +11,8 @@ type NamespacedLabel<'m> = (&'m Str, &'m Str, &'m Str);
 /// The final state with its indexes, each built in one pass.
 pub(super) struct FinalStateIndex<'m> {
     pub(super) model: &'m CommittedState,
-    /// Pods, and objects with a pod template, by each label that some Service selects.
+    /// An index of pods and objects with a pod template, keyed by each label that appears in a Service
+    /// selector.
     labelled: OrderedMap<NamespacedLabel<'m>, Vec<&'m Object>>,
     /// Jobs by their controller.
     pub(super) jobs: OrderedMap<Uid, Vec<&'m Job>>,

@@ -60,7 +60,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn progress_events_are_not_reported_as_the_reason() {
+    fn last_failure_message_ignores_provisioning_progress_events() {
         let claim = json!({"metadata": {"name": "data", "namespace": "default"}});
         let claim = Object::from_json(Kind::PersistentVolumeClaim, claim).expect("a claim");
         let claim = PersistentVolumeClaim::of(&claim).expect("a claim");

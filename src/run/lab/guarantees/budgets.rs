@@ -1,10 +1,11 @@
 //! Checks that evictions respect PodDisruptionBudgets.
 //!
-//! The API server grants an eviction by writing the pod into `status.disruptedPods`, and then deletes
-//! it. So every grant must leave enough healthy pods, and every evicted healthy pod needs a grant.
+//! The API server approves an eviction by adding the pod to `status.disruptedPods`, and then deletes the pod.
+//! Every approval must therefore leave enough healthy pods, and every eviction of a healthy pod must have
+//! been approved.
 //!
-//! A budget does not prevent involuntary disruptions, so those that the disruption controller has not yet
-//! reported are ignored when checking a grant.
+//! A PodDisruptionBudget does not prevent involuntary disruptions. When an approved eviction is checked,
+//! involuntary disruptions that the disruption controller has not yet reported are ignored.
 //! Source: kubernetes.io/docs/concepts/workloads/pods/disruptions.
 
 use crate::api::well_known_constants::DISRUPTION_TARGET;
@@ -73,7 +74,8 @@ impl BudgetChecker {
             return None;
         };
         history.granted.insert(name.clone());
-        // Simplified: a bound that depends on the workload's scale is taken from the status.
+        // Simplified: if the required number of healthy pods depends on the workload's replica count, it is
+        // read from the budget's status.
         let needed = match new.spec.min_available {
             Some(IntOrString::Int(count)) => count,
             Some(IntOrString::String(_)) | None => new.status.desired_healthy,

@@ -123,7 +123,7 @@ fn node_without_daemon<'r>(set: &Object, pods: &[&Pod], view: ClusterView<'r>) -
         .find(|name| pods.iter().all(|pod| pod.spec.node_name != **name))
 }
 
-/// The first Service whose EndpointSlices, or whose rules on a node, differ from its ready pods.
+/// Finds the first Service whose EndpointSlices or per-node proxy rules do not match its ready pods.
 pub(super) fn check_endpoints(view: ClusterView<'_>) -> Option<GuaranteeViolation> {
     let mut services =
         view.model.of::<Service>().filter(|service| !service.spec.selector.is_empty());

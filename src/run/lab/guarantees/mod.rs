@@ -66,7 +66,7 @@ struct GuaranteeWindow {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Guarantees {
     windows: Vec<GuaranteeWindow>,
-    /// When the next window opens.
+    /// The start time of the next window in which a guarantee is checked.
     next_opening: SimTime,
     /// The read position in the change journal. `facts` is the corresponding position in the fact log.
     position: usize,
@@ -99,7 +99,8 @@ impl Guarantees {
         (!windows.is_empty()).then(|| Box::new(Guarantees { windows, ..Guarantees::default() }))
     }
 
-    /// Opens the windows that start before `next`, using the current state.
+    /// Starts checking each guarantee whose time window begins before `next`, using the current cluster
+    /// state.
     #[inline]
     pub(super) fn advance(&mut self, next: SimTime, sim: &Sim<Cluster>, observation: &Observation) {
         if self.next_opening < next {

@@ -103,7 +103,8 @@ impl CachedLeaf {
         is_read
     }
 
-    /// Stores the result of a predicate that stays true once true. Returns `true` the first time.
+    /// Stores the result of a predicate that can never become false again after it is true. Returns `true`
+    /// the first time the result is stored.
     fn latch_result(&mut self, result: Evaluation) -> bool {
         let is_new = self.result.as_ref().is_none_or(|(holds, _)| !holds);
         if is_new {

@@ -24,7 +24,7 @@ pub(super) enum WindowEdge {
 
 #[derive(Clone, Debug)]
 pub(super) struct ExpectationState {
-    /// Shared by all checkpoints.
+    /// The expectation's definition, which is shared by all checkpoints.
     expectation: Arc<Expectation>,
     start: SimTime,
     end: SimTime,
@@ -33,7 +33,8 @@ pub(super) struct ExpectationState {
     is_open: bool,
     /// The outcome, once it is final.
     decided: Option<ExpectationOutcome>,
-    /// The time since which each predicate has held; for `before`, when it first held.
+    /// The time since which each predicate has been true. For a `before` expectation, this is the time at
+    /// which the predicate first became true.
     since: [Option<SimTime>; 2],
     /// When the predicate last started failing, and the last value observed while failing.
     failing: (SimTime, String),
@@ -73,7 +74,8 @@ impl ExpectationState {
         }
     }
 
-    /// The window boundaries, each with the earliest time whose events follow it.
+    /// Returns the times at which the expectation's window opens and closes. Each boundary takes effect
+    /// before any event at the returned time.
     ///
     /// A predicate's window opens after all events due at its start. The windows of `always`, `never` and
     /// `upkeep` exclude steps at their end time; other windows include them.
@@ -124,7 +126,7 @@ impl ExpectationState {
                 }
                 self.evaluate(self.start, observation);
             }
-            // Every change inside the window was evaluated, the last one included.
+            // All changes within the time window have already been evaluated, including the last one.
             WindowEdge::Closes => self.decided = Some(self.outcome(self.end, observation)),
         }
     }
@@ -188,7 +190,7 @@ impl ExpectationState {
             },
             Expectation::Count(spec) => check_event_count(spec, (self.start, at), observation),
             Expectation::Requests(spec) => {
-                // No requests count before the window opens.
+                // Requests made before the time window opens are not counted.
                 let unopened = (!self.is_open).then(|| RequestCounters::capture(spec, observation));
                 let before = unopened.as_ref().unwrap_or(&self.counters);
                 requests_expectation::describe_violation(spec, (self.start, before), observation)
@@ -212,7 +214,8 @@ fn violated_at(at: SimTime, observed: String) -> ExpectationOutcome {
     ExpectationOutcome::Broken(ExpectationFailure { at, seen: observed, about: None })
 }
 
-/// Checks an Event count. An excess is reported at the offending Event, a shortfall at the end of the window.
+/// Checks the number of matching Events. Too many Events are reported at the time of the Event that exceeds
+/// the limit, and too few are reported at the end of the window.
 fn check_event_count(
     spec: &Count,
     (start, end): (SimTime, SimTime),

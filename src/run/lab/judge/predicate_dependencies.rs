@@ -28,7 +28,7 @@ pub(in crate::lab) enum StateTopic {
     Etcd,
 }
 
-/// The topics that a leaf predicate reads.
+/// Returns the parts of the cluster state that a leaf predicate depends on.
 pub(in crate::lab) fn topics_read_by(predicate: &Predicate) -> Vec<StateTopic> {
     let node = |name: &str| vec![StateTopic::Object(Kind::Node, ObjectKey::new("", name))];
     match predicate {
@@ -130,7 +130,7 @@ pub(super) fn for_each_changed_topic(
 }
 
 impl StateTopic {
-    /// The kinds whose changes can affect this topic.
+    /// Returns the object kinds whose changes can affect this part of the state.
     pub(super) fn kinds(&self) -> Vec<Kind> {
         match self {
             StateTopic::Object(kind, _) | StateTopic::Kind(kind) => vec![*kind],

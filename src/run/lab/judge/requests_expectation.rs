@@ -10,7 +10,7 @@ use crate::scenario::expect::requests::Requests;
 pub(super) struct RequestCounters {
     served: u64,
     lost: u64,
-    /// Served by a pod on the client's own node.
+    /// The number of requests served by a pod on the client's own node.
     node_local: u64,
     latencies: OrderedMap<Str, Latency>,
 }
@@ -31,7 +31,7 @@ impl RequestCounters {
         }
     }
 
-    /// The 99th percentile of the slowest client since `before`.
+    /// Returns the highest 99th percentile latency among all clients since the `before` snapshot.
     fn p99_since(&self, before: &RequestCounters) -> Option<Span> {
         let p99 = |(name, latency): (&Str, &Latency)| match before.latencies.get(name) {
             Some(earlier) => latency.since(earlier).percentile(99),
@@ -56,7 +56,8 @@ pub(super) fn describe_violation(
     let (near, p99) = (after.node_local - before.node_local, after.p99_since(before));
     let pods = observation.metrics.pods_since(client_name(spec), start);
     let share_of = |part: u64, all: u64| (part * 1_000_000).checked_div(all);
-    // Availability is undefined without requests, and latency without responses, so bounds on them fail.
+    // Availability is undefined if there are no requests, and latency is undefined if there are no
+    // responses. A check on an undefined value fails.
     let share = share_of(served, served + lost);
     let holds = spec.lost_at_most.is_none_or(|max| lost <= max)
         && spec.lost_at_least.is_none_or(|min| lost >= min)

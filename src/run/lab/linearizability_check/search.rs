@@ -5,9 +5,9 @@
 //! until a read needs its value. A required write has only two useful positions: now, or just before the
 //! latest write, where it cannot invalidate a linearized read.
 //!
-//! Invariant: a state is dropped only if a retained state allows all of its continuations. With repeated
-//! values the problem is NP-complete, so there is no general bound. States multiply only while overlapping
-//! calls leave a choice of which failed writes to consume.
+//! Invariant: a state is dropped only if a retained state allows every future history that the dropped state
+//! allows. The problem is NP-complete when values repeat, so the number of states has no general bound. It
+//! grows only while overlapping calls leave a choice of which failed writes took effect.
 
 use crate::kernel::OrderedMap;
 
@@ -164,7 +164,8 @@ impl<'c, 'h> LinearizationSearch<'c, 'h> {
         for mut state in states {
             state.reads.retain(|other| *other != index);
             state.writes.retain(|other| *other != index);
-            // Drop a count once enough failed writes remain for all future reads.
+            // Stop counting the failed writes used for a value once enough remain to explain all future
+            // reads.
             let written_at = state.written_at;
             state.spent.retain(|value, spent| {
                 let pending_reads = self.pending_reads.get(value).copied().unwrap_or(0);
@@ -180,8 +181,9 @@ impl<'c, 'h> LinearizationSearch<'c, 'h> {
 }
 
 impl RegisterState<'_> {
-    /// Whether this state allows every continuation of `other`. A write that only `other` has consumed can
-    /// still be placed just before the latest write, where it has no effect.
+    /// Whether every sequence of future calls that is valid after `other` is also valid after this state. A
+    /// write that only `other` has linearized can still be placed just before the latest write, where it has
+    /// no effect.
     fn subsumes(&self, other: &Self) -> bool {
         let spent_there = |value| other.spent.get(value).copied().unwrap_or(0);
         self.value == other.value

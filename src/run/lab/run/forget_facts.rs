@@ -5,14 +5,14 @@ use crate::kernel::{SimTime, Span};
 
 use super::Run;
 
-/// History is kept until both thresholds are reached. Most runs end earlier, so explaining a failure needs no
-/// replay.
+/// History is kept until both `MIN_RETENTION` and `MIN_DELETED_PODS` are reached. Most runs end earlier, so
+/// their failures can be explained without a replay.
 const MIN_RETENTION: Span = Span::mins(60);
 const MIN_DELETED_PODS: u64 = 500;
 
 impl Run {
-    /// Call after consuming all facts so far. A long run drops them, so that memory does not grow with
-    /// deleted pods.
+    /// Discards the recorded facts in a long run, so that memory use does not grow with the number of deleted
+    /// pods. Call this after reading all facts recorded so far.
     #[doc(hidden)]
     pub fn prune_facts(&mut self) {
         let now = self.now();
@@ -28,7 +28,8 @@ impl Run {
         }
     }
 
-    /// Whether the report needs dropped facts and therefore a replay that keeps them.
+    /// Whether the report needs facts that were discarded, in which case the run must be replayed with its
+    /// full history.
     #[doc(hidden)]
     pub fn needs_pruned_facts(&self) -> bool {
         self.seen().is_some_and(|observation| observation.facts.is_incomplete()) && {

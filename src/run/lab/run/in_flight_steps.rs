@@ -1,7 +1,7 @@
 //! The `request` and `kubectl` steps of a run that are still in flight.
 //!
-//! Invariant: they advance only right after a step of the run, so that a replay sends each API call at
-//! the same moment as the live session did.
+//! Invariant: in-flight requests and commands advance only right after a simulation step, so that a replay
+//! sends each API call at the same time as the live session did.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -31,7 +31,7 @@ pub(super) struct InFlightSteps {
     responses: VecDeque<(usize, Arc<CompletedWrite>)>,
 }
 
-/// A `request` step.
+/// A `request` step that is waiting for its response.
 #[derive(Clone, Debug)]
 struct PendingWrite {
     text: Str,

@@ -1,5 +1,5 @@
-//! The initial `kubectl apply` commands of a plan, run in sequence with the waits that installation
-//! guides prescribe.
+//! Runs a plan's initial `kubectl apply` commands in order, and waits between them as installation guides
+//! recommend.
 
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::{EndpointSlice, Kind, Object, ObjectKey, Resource as _};

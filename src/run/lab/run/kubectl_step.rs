@@ -1,4 +1,4 @@
-//! A `kubectl("…")` step in progress: the built-in kubectl as a client inside the run.
+//! Runs a `kubectl("…")` step, in which the built-in kubectl acts as a client inside the simulation.
 
 use prova_kubectl::{Invocation, IoReply, IoRequest};
 use prova_protocol::message::Request;
@@ -54,7 +54,7 @@ enum StepWaitState {
 }
 
 impl KubectlStep {
-    /// Errors: kubectl's usage error.
+    /// Errors: returns kubectl's usage error if the command line is invalid.
     pub(super) fn new(
         step: &RunKubectl,
         manifest: &[Object],

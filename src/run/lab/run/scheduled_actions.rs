@@ -1,4 +1,4 @@
-//! The scheduled actions of a run: manifests, steps, bookmarks and the ends of faults.
+//! Schedules a run's actions: applying manifests, running steps, setting bookmarks and ending faults.
 
 use crate::kernel::SimTime;
 use crate::lab::etcd_properties;
@@ -10,7 +10,8 @@ use super::Run;
 
 #[derive(Clone, Debug)]
 pub(super) enum AgendaEntry {
-    /// A `kubectl apply` of the plan, with its index and the start time of the previous one.
+    /// Runs one of the plan's `kubectl apply` commands. Holds the command's index and the start time of the
+    /// previous command.
     Apply(usize, SimTime),
     /// A plan step, by index.
     Step(usize),
@@ -18,22 +19,22 @@ pub(super) enum AgendaEntry {
     Action(usize),
     /// A timed bookmark, by index.
     Bookmark(usize),
-    /// The end or continuation of an earlier step.
+    /// A deferred action that ends or continues an earlier step.
     Later(DeferredAction),
     /// Wakes a waiting `kubectl` step.
     Wake,
 }
 
-/// Orders entries with the same time regardless of insertion order, so that a user action runs where a
-/// scenario step would.
+/// The priority of actions that are scheduled for the same time. It is independent of insertion order, so a
+/// user action runs in the same order as an equivalent scenario step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum AgendaPriority {
-    /// The plan's manifests.
+    /// The priority for applying the plan's manifests.
     Apply,
-    /// Plan steps in order, then user actions.
+    /// The priority for steps. The plan's steps run in order, followed by user actions.
     Step,
     Bookmark,
-    /// Ends and continuations of earlier steps.
+    /// The priority for deferred actions that end or continue earlier steps.
     Later,
 }
 

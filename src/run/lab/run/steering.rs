@@ -23,8 +23,9 @@ impl Run {
     /// Switches to the expectations and caveats of `plan`, whose steps must already be executed or scheduled
     /// in this run.
     ///
-    /// A window that has already started opens on the current state. The verdict therefore matches that of
-    /// `plan` only for final-state expectations and for predicates that stay true.
+    /// If an expectation's time window has already started, evaluation begins with the current state. The
+    /// verdict therefore matches that of `plan` only for final-state expectations and for predicates that
+    /// stay true.
     #[doc(hidden)]
     pub fn replace_expectations(&mut self, plan: Arc<Plan>) {
         self.evaluator =

@@ -38,7 +38,7 @@ pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
     dns.into_iter().chain(storage).chain(image_assumption(run)).collect()
 }
 
-/// Whether a volume uses external storage, in a run where no caveat reports it.
+/// Returns whether the run has a volume that uses external storage and is not already reported by a caveat.
 fn has_external_storage(run: &Run) -> bool {
     const SOURCES: [&str; 3] = ["nfs", "iscsi", "fc"];
     let is_external = |volume: &Value| SOURCES.iter().any(|source| volume.get(source).is_some());
@@ -52,7 +52,8 @@ fn has_external_storage(run: &Run) -> bool {
             .any(|volume| is_external(&volume.to_json()["spec"]))
 }
 
-/// Covers the images of all manifests and pods, except those with pull errors.
+/// Builds the assumption that the images of all manifests and pods can be pulled. Images with pull errors are
+/// excluded.
 fn image_assumption(run: &Run) -> Option<Assumption> {
     let plan = run.plan();
     let applied = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));

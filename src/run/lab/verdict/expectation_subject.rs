@@ -8,7 +8,7 @@ use crate::scenario::expect::sometime::Sometime;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
-/// The object or Service of an implicit expectation.
+/// Returns the object or Service that an implicit expectation checks.
 pub(super) fn subject_of(expectation: &Expectation) -> Option<(Kind, ObjectKey)> {
     if let Some((namespace, name)) = service_of(expectation) {
         return Some((Kind::Service, ObjectKey::new(namespace, name)));
@@ -53,7 +53,8 @@ pub fn service_of(expectation: &Expectation) -> Option<(&str, &str)> {
     Some(name.split_once('/').unwrap_or(("default", name)))
 }
 
-/// Reduces a failed `all` or `any` expectation to the deciding part, whose label starts `observed`.
+/// Reduces a failed `all` or `any` expectation to the predicate that caused the failure. `observed` starts
+/// with that predicate's label.
 pub fn narrow_to_deciding_part(expectation: &Expectation, observed: &str) -> Expectation {
     let mut narrowed = expectation.clone();
     let predicate = match &mut narrowed {

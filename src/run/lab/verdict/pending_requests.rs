@@ -6,7 +6,7 @@ use crate::kernel::{SimTime, Span};
 use crate::lab::run::Run;
 use crate::scenario::expect::Expectation;
 
-/// Younger requests are considered normally in flight.
+/// The age at which a pending request is considered overdue.
 const OVERDUE_AFTER: Span = Span::secs(10);
 
 /// The first client with overdue requests in the window of a `requests` expectation, and their count.

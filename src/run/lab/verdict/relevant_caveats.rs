@@ -13,8 +13,8 @@ use super::{VerdictStatus, expectation_subject};
 /// Tracks the relevant caveats while a plan's expectations are evaluated.
 pub(super) struct CaveatSelector<'p> {
     plan: &'p Plan,
-    /// Indices of the caveats that can make a single expectation inconclusive. Without explicit expectations,
-    /// only those about objects that a program may still create.
+    /// The indices of the caveats that can make an individual expectation inconclusive. If the plan has no
+    /// explicit expectations, only caveats about objects that a program may still create are included.
     deciding: Vec<usize>,
     /// Indices of the caveats that made an expectation inconclusive.
     relevant: OrderedSet<usize>,

@@ -1,7 +1,7 @@
 //! Finds objects that an expectation references but that never existed.
 //!
-//! `check` cannot know what a `kubectl` or `request` step creates, so it accepts every name in the step's
-//! text. An expectation that holds only because it names the wrong object must not pass.
+//! `check` cannot know which objects a `kubectl` or `request` step creates, so it accepts every name in the
+//! step's text. An expectation must not pass just because it refers to the wrong object.
 
 use crate::api::{Kind, Object, ObjectKey};
 use crate::lab::judge::predicate_dependencies::{StateTopic, topics_read_by};
@@ -14,7 +14,8 @@ use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::steps::Action;
 use crate::wire::Note;
 
-/// The first referenced object that only a `kubectl` or `request` step mentions and that never existed.
+/// Returns the first object in the expectation that never existed and is mentioned only by a `kubectl` or
+/// `request` step.
 pub(super) fn find_in_expectation(
     expectation: &Expectation,
     run: &Run,
@@ -78,7 +79,8 @@ fn is_known(kind: Kind, key: &ObjectKey, run: &Run) -> bool {
     }) || plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects)).any(is_match)
 }
 
-/// Whether a command failed on an object of this name, in which case its absence is a real result.
+/// Returns whether a command failed for an object with this name. If so, the object is missing because of
+/// that failure, not because the name is wrong.
 fn has_failed_command(key: &ObjectKey, run: &Run) -> bool {
     let quoted = format!("\"{}\"", key.name);
     run.seen().into_iter().flat_map(|observation| observation.facts.iter()).any(|(_, fact)| {

@@ -46,7 +46,8 @@ impl RonParser<'_> {
         (items, false)
     }
 
-    /// `(1, at: "60s")`: positional and named values can be mixed only in a named call.
+    /// Reports a tuple such as `(1, at: "60s")`. Positional and named values can be mixed only if a name
+    /// precedes the parentheses.
     fn report_mixed_arguments(&mut self) {
         let before = self.position.checked_sub(1).and_then(|at| self.tokens.get(at));
         let span = before.map_or(self.span(), |token| token.span);

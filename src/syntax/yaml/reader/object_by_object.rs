@@ -15,9 +15,9 @@ use crate::yaml::{block_sections, json_reader, text_prescan};
 #[doc(hidden)]
 #[derive(Debug)]
 pub enum DocumentPart<'a> {
-    /// The document's entries that precede `items`, and one item.
+    /// One list item, together with the document's entries that precede `items`.
     Item(&'a [MapEntry], SyntaxNode),
-    /// A document without its items, emitted after them.
+    /// A document without its list items. It is emitted after the items.
     Document(SyntaxNode),
 }
 

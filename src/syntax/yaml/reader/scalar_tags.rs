@@ -48,7 +48,8 @@ impl TreeBuilder<'_> {
             "bool" => plain(|value| matches!(value, Value::Bool(_))),
             "null" => plain(|value| matches!(value, Value::Null)),
             "binary" => decode_binary(text).map(Value::Str),
-            // Simplified: `kubectl` parses the whole date.
+            // Simplified: only the first character of a timestamp is checked, whereas `kubectl` parses the
+            // whole date.
             "timestamp" => as_text().filter(|_| text.starts_with(|ch: char| ch.is_ascii_digit())),
             _ => as_text(),
         };

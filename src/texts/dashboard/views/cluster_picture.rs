@@ -141,7 +141,7 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Headlines with the most important condition and its consequence.
+    /// Headlines that describe the cluster's most important condition and its effect.
     pub enum PictureHeadline {
         Building { tr: "Küme kuruluyor.", en: "The cluster comes up." },
         BuildingMore { tr: "Henüz hiçbir düğüm kaydolmadı.", en: "No node has registered yet." },

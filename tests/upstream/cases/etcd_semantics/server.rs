@@ -22,7 +22,7 @@ const SPARES: usize = 2;
 const HEALTHY_AFTER_MS: u64 = 5500;
 
 struct CaseWatch {
-    /// `None` once the stream is closed.
+    /// The watch ID, or `None` after the stream is closed.
     id: Option<WatchId>,
     unread: Vec<Arc<WatchResponse>>,
 }
@@ -69,8 +69,8 @@ impl ReplayServer {
         ReplayServer { harness, config, names, term, leases: Vec::new(), watches: BTreeMap::new() }
     }
 
-    /// Starts a new multi-member cluster. It sets `a` to `2`, which the recorded cluster retained between
-    /// cases.
+    /// Starts a new multi-member cluster and sets the key `a` to `2`, because the real cluster kept that
+    /// value between the recorded cases.
     pub(super) fn start_cluster(&mut self, args: &Value) -> Result<Value, String> {
         let members = args["members"].as_u64().ok_or("cluster needs members")?;
         let mut config = self.config.clone();
@@ -107,7 +107,7 @@ impl ReplayServer {
         result
     }
 
-    /// A member's Raft ID is its index plus one.
+    /// Transfers leadership to another member. A member's Raft ID is its index plus one.
     pub(super) fn move_leader(&mut self, args: &Value) -> Result<EtcdResult, String> {
         let to = self.member_index(args["to"].as_str())? as u64 + 1;
         let index = self.member_index(args["member"].as_str())?;
@@ -133,7 +133,7 @@ impl ReplayServer {
         })
     }
 
-    /// Names the member that was just added on the next spare host.
+    /// Registers a name for the newly added member, which uses the next spare host.
     pub(super) fn name_new_member(&mut self, name: Option<&str>) {
         self.names.push((name.unwrap_or("new").to_owned(), self.names.len()));
     }
@@ -264,7 +264,8 @@ impl ReplayServer {
         Ok(json!({"ok": true}))
     }
 
-    /// Reads unread responses until they contain `events` events; 0 reads all.
+    /// Reads pending watch responses until it has received `events` events. If `events` is 0, reads all
+    /// pending responses.
     pub(super) fn watch_read(&mut self, name: &str, events: u64) -> Result<Value, String> {
         self.sleep(20);
         let watch = self.watches.get_mut(name).ok_or_else(|| format!("no watch {name}"))?;

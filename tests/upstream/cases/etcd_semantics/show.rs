@@ -15,7 +15,8 @@ pub(super) fn result_to_json(result: &EtcdResult, leases: &Leases) -> Value {
     let mut json = match result {
         Ok(response) => self::response_to_json(response, leases),
         Err(error) => {
-            // The gRPC library of etcd 3.4 has no code for a context's error.
+            // The gRPC library in etcd 3.4 does not map context errors to a status code, so it reports them
+            // as `Unknown`.
             let code =
                 if error.code() == Code::DeadlineExceeded { Code::Unknown } else { error.code() };
             return json!({"ok": false, "error": error.to_string(), "code": code.name()});

@@ -35,7 +35,7 @@ pub(super) fn check_most_recent(input: &Value, expect: &Value) -> Result<(), Str
     }
     let starts = starts?;
     if let Some(expected) = expect["missed"].as_array() {
-        // The last one is due; the older form lists all.
+        // The older test case format lists all missed start times. Only the last one is due to run.
         check_eq("recent", &starts.recent, &expected.last().and_then(parse_time))?;
         return check_eq(
             "several",

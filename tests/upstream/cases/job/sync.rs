@@ -263,8 +263,8 @@ fn check_condition(conditions: &Conditions, expect: &Value) -> Result<(), String
     if interim == expected {
         check_eq("condition", &terminal, &None)?;
     }
-    // While pods terminate, only the interim condition is set. Cases without `terminating` expect the final
-    // one immediately.
+    // While pods are terminating, the Job has only the interim condition. Test cases without a `terminating`
+    // field expect the final condition immediately.
     let early = expect["terminating"].is_null();
     let found = holds(expected).or_else(|| holds(interim).filter(|_| early));
     let found = found.ok_or_else(|| format!("condition: {expected} does not hold"))?;

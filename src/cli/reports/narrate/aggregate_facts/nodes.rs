@@ -33,7 +33,7 @@ impl FactAggregator {
         observation: &Observation,
     ) {
         if fact.what == "node.untainted" && !self.ready_nodes.contains(&node) {
-            // A Node without conditions loses its taint `not-ready`, too.
+            // The `not-ready` taint is also removed from a Node that has no conditions.
             let stored = observation.model.get(Kind::Node, &ObjectKey::new("", node.as_str()));
             let has_reported = stored.and_then(Node::of).is_none_or(|node| {
                 let ready = node.status.conditions.get(&well_known_constants::READY);

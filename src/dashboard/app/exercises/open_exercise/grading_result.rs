@@ -114,7 +114,7 @@ impl Exercises {
                         session.branches.push(Branch { name, text: None, timeline, origin });
                     }
                 }
-                // Marks and notes must not reveal the answers.
+                // Hide future timeline markers and notes, so that they do not reveal the answers.
                 session.hides_future = exercise_session.exercise.kind.answers() && !passed;
                 session.has_open_questions = session.hides_future;
                 let is_first = old.is_none();

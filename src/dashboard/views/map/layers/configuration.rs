@@ -116,7 +116,7 @@ fn config_data(object: &Object) -> Option<&Labels> {
     if let Object::Secret(secret) = object { Some(&secret.data) } else { None }
 }
 
-/// The object or key that a required ConfigMap or Secret reference points to but that does not exist.
+/// A missing ConfigMap, Secret or key that a pod requires.
 enum MissingConfig<'p> {
     Object,
     Key(&'p Str),

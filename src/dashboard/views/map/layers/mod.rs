@@ -34,13 +34,13 @@ pub(super) type HeadlineText = (String, String);
 /// hidden.
 #[derive(Debug, Default)]
 pub(super) struct LayerProblems {
-    /// Written files that their pods can no longer read.
+    /// The headline about files that pods wrote and can no longer read.
     pub(super) data: Option<HeadlineText>,
-    /// Orders that the databases have lost.
+    /// The headline about customer orders that the simulated databases have lost.
     pub(super) orders: Option<HeadlineText>,
     /// A Service without endpoints.
     pub(super) service: Option<HeadlineText>,
-    /// True if the Service without endpoints also has no pod that is about to become one.
+    /// True if a Service has no endpoints and no pod is about to become an endpoint.
     pub(super) is_service_stranded: bool,
     /// Configuration that is missing or stale.
     pub(super) configuration: Option<HeadlineText>,
@@ -52,8 +52,8 @@ const OBJECTS_MAX: usize = 2_000;
 /// The components layer is selected automatically only up to this many nodes.
 const MACHINES_MAX: usize = 6;
 
-/// Builds the layer selected by the user. Falls back to the layer of the current problem, then to the
-/// scenario's topic.
+/// Builds the map layer that the user selected. Without a selection, uses the layer that shows the current
+/// problem, or else the layer for the scenario's topic.
 pub(super) fn build_layer(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,

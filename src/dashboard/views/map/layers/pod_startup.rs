@@ -17,8 +17,8 @@ use super::super::missing_pods::workloads_with_replica_counts;
 use super::super::recent_events::find_newest_fact;
 use super::{OBJECTS_MAX, application_pods, pod_tile, short_name};
 
-/// Picks the pod to track: the first of the newest starting pods, otherwise a pod yet to be created,
-/// otherwise the newest pod.
+/// Selects the pod whose startup is displayed. Prefers the first pod in the newest batch that is still
+/// starting, then a pod that has not been created yet, then the newest pod.
 pub(super) fn select_pod_startup_to_track(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,

@@ -1,7 +1,8 @@
 //! Infers a scenario's topic from its steps, expectations, bookmarks and clients.
 //!
-//! Each of them votes for a topic. A step weighs more than a check, because the user watches the steps. Ties
-//! go to the machines layer, so the map shows no extra layer unless one is needed.
+//! Each step, expectation, bookmark and client adds to a topic's score. Steps score higher than checks,
+//! because the user watches them. A tie selects the machines layer, so the map shows an extra layer only when
+//! needed.
 
 use crate::api::Kind;
 use crate::dashboard::picture::LayerKind;
@@ -94,8 +95,8 @@ pub(super) fn infer_topic(plan: &Plan) -> LayerKind {
     while let Some(predicate) = pending.pop() {
         votes.extend(predicate_topic(predicate, &mut pending).map(|topic| (topic, CHECK_WEIGHT)));
     }
-    // A scenario with clients in different locations, or for different Services, is assumed to be about
-    // comparing them.
+    // If the clients run in different locations or call different Services, assume that the scenario
+    // compares those clients.
     if plan.traffic.len() > 1 && plan.traffic.iter().all(|client| client.through.is_empty()) {
         votes.push((LayerKind::Services, plan.traffic.len()));
     }
@@ -118,7 +119,8 @@ fn weighted_topic_for_step(step: &PlannedStep) -> Option<(LayerKind, usize)> {
     } else if let Action::Delete(delete) = action {
         lookup_topic(&TOPIC_KINDS, &delete.of.value.kind)
     } else if let Some(first) = step.objects.first() {
-        // A step that applies a complete application does not suggest the Services or configuration topic.
+        // Applying a complete application is not evidence that the scenario is about Services or
+        // configuration.
         lookup_topic(&TOPIC_KINDS, &first.kind()).filter(|_| {
             step.objects.iter().all(|object| lookup_topic(&TOPIC_KINDS, &object.kind()).is_some())
         })

@@ -48,8 +48,8 @@ fn has_no_endpoints(cx: &ViewContext<'_>, service: &Service) -> bool {
     service.spec.external_name.is_empty() && !slices.iter().any(serves)
 }
 
-/// Describes a Service that has a selector but no endpoints. The flag is true if no pod is about to become
-/// one.
+/// Describes a Service that has a selector but no endpoints. The returned flag is true if no pod is about to
+/// become an endpoint.
 pub(super) fn describe_empty_service(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,

@@ -65,7 +65,7 @@ fn storage_key(pod: &Pod, store: BackingStore) -> StorageKey {
     ((!matches!(store, BackingStore::Claim(_))).then(|| pod.metadata.key()), store)
 }
 
-/// The pods that use a store and the files written to it.
+/// The pods that use a storage location, and the files that they have written to it.
 #[derive(Default)]
 struct StorageUsage<'s> {
     pods: Vec<&'s Pod>,

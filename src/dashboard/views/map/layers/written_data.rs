@@ -114,7 +114,7 @@ pub(super) fn written_files<'s>(cx: &ViewContext<'s>, is_large: bool) -> Vec<Wri
         .collect()
 }
 
-/// Returns the version of an object at the time of fact `id`.
+/// Returns an object as it was when the history entry `id` was recorded.
 fn object_at<'s>(
     cx: &ViewContext<'s>,
     id: FactId,
@@ -242,7 +242,7 @@ pub(super) fn describe_lost_files(
     Some((summary.fill(cx.lang, &args), detail.fill(cx.lang, &args)))
 }
 
-/// The Services that store client orders.
+/// Returns the database Services, which store the orders that simulated clients submit.
 fn database_services<'s>(cx: &ViewContext<'s>) -> OrderedSet<&'s ObjectKey> {
     cx.run
         .sim()
@@ -253,14 +253,14 @@ fn database_services<'s>(cx: &ViewContext<'s>) -> OrderedSet<&'s ObjectKey> {
         .collect()
 }
 
-/// The pods that store client orders.
+/// Returns the database pods, which store the orders that simulated clients submit.
 pub(super) fn database_pods<'s>(cx: &ViewContext<'s>) -> Vec<&'s Pod> {
     let pods =
         database_services(cx).into_iter().flat_map(|key| cx.seen.model.pods_of(Kind::Service, key));
     pods.filter(|pod| !pod.metadata.is_terminating() && !pod.is_terminal()).collect()
 }
 
-/// Reports lost orders if more locations hold orders than there are database pods.
+/// Reports that orders were lost if the storage locations that contain orders outnumber the database pods.
 pub(super) fn describe_lost_orders(cx: &ViewContext<'_>) -> Option<HeadlineText> {
     let locations = cx.seen.disks.databases().len();
     let name = display_key(database_services(cx).first()?);

@@ -15,7 +15,8 @@ const VERBS: [&str; 8] =
     ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
 
 impl Attributes<'_> {
-    /// Authorizes the requesting user, or the service account that the expression names.
+    /// Checks the permissions of the requesting user, or of the service account specified in the CEL
+    /// expression.
     pub(super) fn check_access(&self, check: &AuthorizerCheck, verb: &str) -> AuthorizerDecision {
         let account = check.account.as_ref().map(|(namespace, name)| {
             let user = arcstr::format!("system:serviceaccount:{namespace}:{name}");

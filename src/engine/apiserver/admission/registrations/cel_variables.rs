@@ -21,7 +21,7 @@ pub(in super::super) struct AdmissionCelInput<'c> {
     namespace: Value,
 }
 
-/// The input together with a policy's parameters and variables.
+/// The CEL evaluation context, which combines the admission request with a policy's parameters and variables.
 pub(in super::super) struct PolicyActivation<'a> {
     input: &'a AdmissionCelInput<'a>,
     params: &'a Value,
@@ -173,7 +173,8 @@ fn add_pod_defaults(json: &mut Json) {
 
 /// Adds the service account token volume, so that `spec.volumes.all(…)` finds a list.
 ///
-/// Simplified: it is added only if the pod has no other volume, and its name has no random suffix.
+/// Simplified: the token volume is added only if the pod has no other volume, and its name has no random
+/// suffix.
 /// Source: kubernetes/kubernetes:plugin/pkg/admission/serviceaccount/admission.go `mountServiceAccountToken`.
 fn mount_token(spec: &mut Json) {
     const NAME: &str = "kube-api-access";

@@ -134,7 +134,7 @@ impl ResourceMatchRule {
 }
 
 impl Operation {
-    /// The name used in rules and admission requests.
+    /// Returns the operation's name as it appears in match rules and admission requests.
     pub(in super::super) const fn name(self) -> &'static str {
         match self {
             Operation::Create => "CREATE",

@@ -1,6 +1,6 @@
 //! The currently registered admission webhooks and policies.
 //!
-//! They are parsed again only when one of them changes.
+//! The webhooks and policies are parsed again only when one of them changes.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -36,7 +36,7 @@ pub(super) use webhook::{RegisteredWebhook, WebhookResponse};
 /// The admission configuration kinds. Once they are in use, the server caches them internally. Client reads
 /// go to etcd.
 ///
-/// Simplified: upstream always caches them.
+/// Simplified: the upstream API server always caches these kinds.
 pub(in super::super) const KINDS: [Kind; 6] = [
     Kind::MutatingWebhookConfiguration,
     Kind::ValidatingWebhookConfiguration,
@@ -139,7 +139,7 @@ const OUT_OF_BUDGET: &str =
 pub(super) struct CelCostBudget(Option<u64>);
 
 impl CelCostBudget {
-    /// The budget for one policy.
+    /// Creates the CEL cost budget for evaluating one policy.
     pub(super) const fn new() -> CelCostBudget {
         CelCostBudget(Some(BUDGET))
     }
@@ -150,7 +150,7 @@ impl CelCostBudget {
 
     /// Evaluates an expression and charges its cost.
     ///
-    /// Errors: evaluation failed or the budget is exhausted, with upstream's messages.
+    /// Errors: the evaluation fails or exhausts the cost budget. The error messages match upstream.
     /// Source: as above.
     pub(super) fn evaluate(
         &mut self,
@@ -170,7 +170,8 @@ impl CelCostBudget {
 
 /// Whether all match conditions are true. A false condition takes precedence over errors.
 ///
-/// A condition that uses an unsimulated feature counts as true and is listed in the run's caveats.
+/// A condition that uses a feature the simulator does not support is treated as true, and is reported as a
+/// limitation of the run.
 ///
 /// Errors: the first evaluation error, or an exhausted budget.
 /// Source: kubernetes/apiserver:pkg/admission/plugin/webhook/matchconditions/matcher.go.

@@ -95,7 +95,8 @@ impl AdmissionPolicyBinding {
         self.actions.iter().any(|entry| entry == action)
     }
 
-    /// Whether the binding matches a write that its policy already matches.
+    /// Whether the binding applies to a write request. The caller has already checked that the policy
+    /// applies.
     ///
     /// Errors: the namespace must be read from etcd first.
     pub(in super::super) fn matches_write(
@@ -138,8 +139,8 @@ impl AdmissionPolicy {
         }
     }
 
-    /// Whether a variable or match condition uses an unsimulated CEL function. Such a policy allows
-    /// everything and is listed in the run's caveats.
+    /// Whether a variable or match condition uses a CEL function that the simulator does not support. Such a
+    /// policy allows all requests and is reported as a limitation of the run.
     pub(in super::super) fn uses_unsupported_cel(&self) -> bool {
         self.variables
             .iter()
@@ -216,7 +217,7 @@ impl AdmissionPolicy {
             match budget.evaluate(&validation.expression, activation) {
                 Ok(Value::Bool(true)) => {}
                 Ok(_) => failures.push((index, validation.reason, Ok(validation))),
-                // An exhausted budget replaces all other failures.
+                // If the cost budget is exhausted, report only that error and discard the other failures.
                 Err(error) if budget.is_exhausted() => {
                     failures = vec![(0, StatusReason::Invalid, Err(error))];
                     break;

@@ -24,7 +24,8 @@ pub struct AffinityFilterState {
     affinity_keys: Vec<KeyId>,
     /// Domains with a pod that matches all affinity terms.
     affinity_domains: TopologyDomains,
-    /// Whether the pod matches its own terms, and so may be the first of its group.
+    /// Whether the pod matches its own affinity terms. If so, it can be scheduled even when no other matching
+    /// pod exists yet.
     may_be_first: bool,
     /// Domains with a pod that matches an anti-affinity term.
     anti_domains: TopologyDomains,
@@ -54,7 +55,7 @@ impl TopologyDomains {
         self.0.is_empty()
     }
 
-    /// The keys for which `node` is in one of the domains.
+    /// Returns the topology keys for which `node` belongs to one of the domains in this set.
     fn matching_keys(&self, node: &NodeInfo) -> impl Iterator<Item = KeyId> {
         let contains_node = |(key, marks): &&(KeyId, Vec<bool>)| {
             marks.get(node.value(*key).index()).is_some_and(|is_in| *is_in)

@@ -38,8 +38,8 @@ impl AffinityScoreState {
         self.keys.extend((!values.is_empty()).then_some((key, values)));
     }
 
-    /// Adds the matching terms in both directions. Required terms of the existing pods have the weight
-    /// `hard`.
+    /// Adds the scores for the incoming pod's terms that match a group of existing pods, and for their terms
+    /// that match the incoming pod. Required terms of existing pods use the weight `hard`.
     fn add_class(&mut self, snapshot: &mut Snapshot, pod: &Pod, class: &AffinityClass, hard: i64) {
         let other = &*class.pod;
         let sides = [(pod, other), (other, pod)];

@@ -46,7 +46,7 @@ pub(super) struct SpreadConstraint {
 pub(super) struct Domains {
     /// The number of matching pods for each topology value.
     pub(super) pods: Vec<u32>,
-    /// Whether any eligible node has each value.
+    /// For each topology value, whether any eligible node has that value.
     pub(super) present: Vec<bool>,
 }
 
@@ -147,7 +147,8 @@ impl SpreadConstraint {
             || find_untolerated(node.taints(), tolerations, false, is_blocking).is_none()
     }
 
-    /// Matching pods by topology value. With `keys`, only nodes that have all of them count.
+    /// Counts the matching pods for each topology value. If `keys` is given, only nodes that have all of
+    /// those topology keys are included.
     ///
     /// Usually all nodes are included and the index has the result. Only node inclusion policies require a
     /// scan.

@@ -26,9 +26,10 @@ pub const NO_LABEL: &str =
 
 #[derive(Clone, Debug)]
 pub struct PodTopologySpread {
-    /// Constraints of pods that have none: `(topology key, maxSkew)`, all `ScheduleAnyway`.
+    /// The default spread constraints for pods that define none, as `(topology key, maxSkew)` pairs. All of
+    /// them use `ScheduleAnyway`.
     ///
-    /// Default: hostname 3, zone 5.
+    /// Default: a `maxSkew` of 3 across hostnames and 5 across zones.
     pub default_constraints: Vec<(Str, i32)>,
     /// Whether the system defaults are in use. If so, nodes without a zone label still count for hostname
     /// spreading.

@@ -21,7 +21,8 @@ pub struct ScoreState {
 #[derive(Clone, Debug)]
 struct WeightedConstraint {
     constraint: SpreadConstraint,
-    /// Matching pods by topology value; empty for hostnames, which are counted on the node.
+    /// The number of matching pods for each topology value. This is empty for the hostname key, because those
+    /// pods are counted directly on each node.
     pods: Vec<u32>,
     weight: f64,
 }
@@ -136,8 +137,8 @@ fn round_half_up(score: f64) -> i64 {
     cut + i64::from(score - to_f64(cut) >= 0.5)
 }
 
-/// The number of topology domains among the candidates. A missing label is one more domain if such nodes are
-/// scored.
+/// Counts the topology domains of the candidate nodes. If nodes without the topology label are scored, they
+/// count as one additional domain.
 fn count_domains(
     constraint: &SpreadConstraint,
     nodes: &[NodeId],

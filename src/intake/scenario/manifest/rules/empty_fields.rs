@@ -1,5 +1,5 @@
-//! Checks fields that may be omitted but must not be empty. Kubernetes distinguishes the two; a
-//! stored object here does not, so API validation cannot detect it.
+//! Checks fields that may be omitted but must not be empty. Kubernetes distinguishes omitted fields from
+//! empty ones, but the simulator's stored objects do not, so API validation cannot detect this error.
 //!
 //! Source: the fields that are pointers in kubernetes/api:*/v1/types.go, and their validation.
 
@@ -8,7 +8,8 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::{SyntaxNode, Value};
 use crate::texts::diagnostics::api_validation;
 
-/// Pairs of a kind (empty for any) and a field path suffix without list indexes.
+/// The fields that must not be empty, as (kind, path suffix) pairs. An empty kind matches all kinds, and
+/// paths omit list indexes.
 const NEVER_EMPTY: &[(&str, &str)] = &[
     ("", "spec.preemptionPolicy"),
     ("", "spec.volumeMode"),

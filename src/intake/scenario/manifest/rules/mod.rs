@@ -24,7 +24,7 @@ use crate::scenario::syntax_tree::deserializer::DeserializeContext;
 use crate::scenario::syntax_tree::value_path::ValuePath;
 use crate::texts::diagnostics::schema_mismatch;
 
-/// Applies every rule for the struct called `owner` to its node.
+/// Checks a syntax node against all rules for the Kubernetes struct named by `owner`.
 pub fn check(
     owner: &str,
     node: &SyntaxNode,

@@ -13,7 +13,7 @@ use crate::scenario::syntax_tree::SyntaxNode;
 use crate::scenario::syntax_tree::deserializer::DeserializeContext;
 use crate::texts::diagnostics::schema_mismatch;
 
-/// Replaces the occurrence being tested. No enum has this variant.
+/// A sentinel that temporarily replaces the value being tested. It is not a valid variant of any enum.
 const SENTINEL: &str = "\u{1}";
 
 /// A node with the invalid value, its field path and its JSON pointer.

@@ -9,7 +9,7 @@ pub(super) struct FieldLocation<'n> {
     pub(super) path: String,
     /// The nodes along the path that exist.
     nodes: Vec<&'n SyntaxNode>,
-    /// The last key that exists.
+    /// The map entry for the last key in the path that exists in the document.
     key: Option<&'n MapEntry>,
     /// The number of path segments that do not exist.
     missing: usize,
@@ -142,12 +142,14 @@ impl<'n> FieldLocation<'n> {
         self.missing > 1
     }
 
-    /// The value's span, or its parent's first key if it is missing.
+    /// Returns the span of the field's value. If the field is missing, returns the span of the first key in
+    /// its parent.
     pub(super) fn span(&self) -> Span {
         self.node().map_or_else(|| self.key_span(), |node| node.span)
     }
 
-    /// The field's key or, if it is missing, its first sibling's key.
+    /// Returns the span of the field's key. If the field is missing, returns the span of its first sibling's
+    /// key.
     pub(super) fn key_span(&self) -> Span {
         match self.key() {
             Some(entry) => entry.key_span,

@@ -1,4 +1,4 @@
-//! Dedicated diagnostics for particular validation rules: a table by rule, and the message of each.
+//! Maps specific validation rules to dedicated diagnostics and builds their messages.
 
 mod pod_spec;
 mod service;
@@ -25,7 +25,8 @@ use service::{missing_external_name, missing_port_name, missing_service_ports};
 /// Builds the diagnostics for an error, or none if it does not apply.
 type RuleReporter = fn(&LocatedFieldError<'_>, &DeserializeContext<'_>) -> Vec<Diagnostic>;
 
-/// Rows of (error type, path suffix, message prefix, reporter). The first that reports something wins.
+/// A table of (error type, path suffix, message prefix, reporter) entries. The first reporter that returns a
+/// diagnostic is used.
 const REPORTERS: &[(ErrorType, &str, &str, RuleReporter)] = &[
     (Invalid, "", "a lowercase RFC 1123", invalid_name),
     (Invalid, "", "must not contain dots", invalid_name),
@@ -102,7 +103,7 @@ pub(super) fn rule_diagnostics(
         .unwrap_or_default()
 }
 
-/// For example, `Web_Front` becomes `web-front`.
+/// Suggests a valid name to replace an invalid one. For example, `Web_Front` becomes `web-front`.
 fn suggest_valid_name(text: &str) -> Option<String> {
     let folded = crate::texts::fold_case_and_diacritics(text);
     let mut out = String::new();
@@ -145,7 +146,7 @@ fn invalid_port_name(
     vec![bad.suggest(suggest_valid_name(text).filter(|better| is_port_name(better)))]
 }
 
-/// The key is either in a label map or the value of a field.
+/// Reports an invalid label key, which can appear either as a key in a label map or as the value of a field.
 fn invalid_label_key(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
@@ -240,7 +241,7 @@ fn min_exceeds_max(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -
     vec![bad.also(cx.place(max.span), SecondaryLabel::LimitHere)]
 }
 
-/// The API server reports a missing version as an empty one.
+/// Reports a missing `apiVersion` in `spec.scaleTargetRef`, which the API server reports as an empty value.
 fn missing_target_version(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
@@ -412,7 +413,7 @@ fn missing_secret_key(
     vec![bad.arg("kind", kind.text().unwrap_or_default()).arg("key", key)]
 }
 
-/// If the field is absent, reports it as missing instead.
+/// Reports an unsupported field value. If the field is absent, reports it as missing instead.
 fn unsupported_value(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
@@ -434,12 +435,12 @@ fn missing_zero_value(
     if is_missing { missing_field(issue, cx) } else { Vec::new() }
 }
 
-/// A missing selector deserializes as an empty one.
+/// Reports a missing selector, which would otherwise look like an empty selector after deserialization.
 fn missing_selector(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
     if issue.field.node().is_none() { missing_field(issue, cx) } else { Vec::new() }
 }
 
-/// Upstream reports port 0 as missing.
+/// Reports port 0 as out of range. Upstream validation reports it as a missing field.
 fn zero_port(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
     if issue.field.node().and_then(SyntaxNode::int) != Some(0) {
         return Vec::new();
@@ -448,7 +449,8 @@ fn zero_port(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<
     vec![bad.arg("max", u16::MAX.to_string()).arg("found", "0")]
 }
 
-/// Skipped if the cause was already reported: a parent of the wrong type, or a misspelled key.
+/// Reports a missing field, unless the cause (a parent of the wrong type or a misspelled key) has already
+/// been reported.
 fn missing_field(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
     let field = issue.field.first_missing().rsplit('.').next().unwrap_or_default();
     let owner = issue.field.ancestor(1);

@@ -125,7 +125,8 @@ pub(super) fn validate_object(
             derived.push(issue.generic_diagnostic(cx));
         }
     }
-    // Errors in fields that are not in the source are consequences; report them only if nothing else was.
+    // Errors in fields that do not appear in the source are caused by other errors, so report them only if
+    // no other error was found.
     if !cx.found.has_errors() {
         cx.found.extend(derived);
     }
@@ -166,8 +167,8 @@ impl LocatedFieldError<'_> {
         self.field.node().is_some() && !FREE_FORM_MAPS.contains(&field)
     }
 
-    /// Whether an error that cannot be located is independent: not a missing field, and not a copy of another
-    /// invalid value.
+    /// Returns whether an error with no source location is a root cause, meaning that it is neither a missing
+    /// field nor a copy of another invalid value.
     fn is_root_cause(&self, errors: &[FieldError]) -> bool {
         let error = &self.error;
         let field = self.field.path.rsplit('.').next().unwrap_or_default();
@@ -191,7 +192,8 @@ impl LocatedFieldError<'_> {
         cx.place(self.invalid_key_entry().map_or_else(|| self.field.span(), |entry| entry.key_span))
     }
 
-    /// The value as written or, if it is absent or not a scalar, as the server reports it.
+    /// Returns the value as written in the manifest. If it is absent or not a scalar, returns the value
+    /// reported by the API server.
     fn source_value(&self, cx: &DeserializeContext<'_>) -> String {
         let is_scalar = |node: &&SyntaxNode| !matches!(node.value, Value::Map(_) | Value::Seq(_));
         match self.field.node().filter(is_scalar).filter(|_| self.invalid_key_entry().is_none()) {

@@ -137,7 +137,7 @@ fn register_history(seed: u64, values: &[String]) -> Vec<KeyOperation<'_>> {
 }
 
 #[test]
-fn a_long_history_of_a_correct_register_is_linearizable() {
+fn long_valid_history_passes_and_read_of_unwritten_value_fails() {
     for (seed, distinct) in [2, 3, 5, 10, 20, 40, 100, 1_000].into_iter().enumerate() {
         let values: Vec<String> = (0..distinct).map(|number| number.to_string()).collect();
         let mut calls = register_history(seed as u64, &values);
