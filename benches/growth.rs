@@ -38,9 +38,9 @@ struct GrowthCase {
 }
 
 /// A dimension to scale: its name, its base size, and a function that builds the scenario for a given size.
-type Axis = (&'static str, usize, fn(usize) -> GrowthCase);
+type GrowthAxis = (&'static str, usize, fn(usize) -> GrowthCase);
 
-const AXES: &[Axis] = &[
+const AXES: &[GrowthAxis] = &[
     ("hours", 1, |n| long_running_case(n, Vec::new())),
     ("hours-etcd3", 1, |n| GrowthCase { etcd_members: 3, ..long_running_case(n, Vec::new()) }),
     ("hours-probes", 1, |n| {
@@ -91,7 +91,7 @@ const AXES: &[Axis] = &[
         nodes: n,
         ..default_case(vec![anti_affinity_deployment("web", n)])
     }),
-    ("spread", 100, |n| case_with_apps(n, |app| vec![spread_deployment(app)])),
+    ("spread", 100, |n| case_with_apps(n, |app| vec![topology_spread_deployment(app)])),
     ("rate", 100, |n| with_clients(default_case(Vec::new()), n)),
     ("steps", 100, |n| GrowthCase { scale_steps: n, ..with_clients(default_case(Vec::new()), 0) }),
 ];
@@ -152,7 +152,7 @@ fn anti_affinity_deployment(app: &str, replicas: usize) -> Value {
     with_pod_field(make_deployment(app, replicas), "affinity", json!({"podAntiAffinity": rule}))
 }
 
-fn spread_deployment(app: &str) -> Value {
+fn topology_spread_deployment(app: &str) -> Value {
     let constraint = json!({"labelSelector": app_selector(app), "topologyKey": HOSTNAME, "maxSkew": 1,
         "whenUnsatisfiable": "ScheduleAnyway"});
     with_pod_field(make_deployment(app, 2), "topologySpreadConstraints", json!([constraint]))

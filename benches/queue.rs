@@ -17,14 +17,14 @@ use prova::kernel::{Digest, Queue, SimTime};
 
 /// A dummy event as large as a real one, so that the benchmark includes the cost of moving it.
 #[derive(Clone, Debug)]
-struct Payload {
+struct EventPayload {
     number: u64,
     _padding: [u64; 9],
 }
 
-impl Payload {
+impl EventPayload {
     fn new(number: u64) -> Self {
-        Payload { number, _padding: [number; 9] }
+        EventPayload { number, _padding: [number; 9] }
     }
 }
 
@@ -32,7 +32,7 @@ impl Payload {
 struct HeapEntry {
     at: u64,
     seq: u64,
-    payload: Payload,
+    payload: EventPayload,
 }
 
 impl PartialEq for HeapEntry {
@@ -53,9 +53,9 @@ impl Ord for HeapEntry {
 }
 
 /// A fast random number generator used by both benchmarks.
-struct Lcg(u64);
+struct LcgRng(u64);
 
-impl Lcg {
+impl LcgRng {
     /// Returns a random delay that averages about a millisecond. Some events end up simultaneous.
     fn next_delay(&mut self) -> u64 {
         self.0 =
@@ -65,10 +65,10 @@ impl Lcg {
 }
 
 fn bench_queue(pending: u64, events: u64) -> (u64, f64) {
-    let (mut rng, mut queue) = (Lcg(1), Queue::new());
+    let (mut rng, mut queue) = (LcgRng(1), Queue::new());
     let mut number = 0;
     for _ in 0..pending {
-        queue.push(SimTime::from_nanos(rng.next_delay()), Payload::new(number));
+        queue.push(SimTime::from_nanos(rng.next_delay()), EventPayload::new(number));
         number += 1;
     }
     let mut digest = Digest::default();
@@ -77,17 +77,21 @@ fn bench_queue(pending: u64, events: u64) -> (u64, f64) {
         let (at, payload) = queue.pop().expect("one event schedules the next");
         digest.fold(at.as_nanos() ^ payload.number);
         let next = SimTime::from_nanos(at.as_nanos() + rng.next_delay());
-        queue.push(next, Payload::new(number));
+        queue.push(next, EventPayload::new(number));
         number += 1;
     }
     (digest.value(), start.elapsed().as_secs_f64())
 }
 
 fn bench_heap(pending: u64, events: u64) -> (u64, f64) {
-    let (mut rng, mut heap) = (Lcg(1), BinaryHeap::new());
+    let (mut rng, mut heap) = (LcgRng(1), BinaryHeap::new());
     let mut seq = 0;
     for _ in 0..pending {
-        heap.push(Reverse(HeapEntry { at: rng.next_delay(), seq, payload: Payload::new(seq) }));
+        heap.push(Reverse(HeapEntry {
+            at: rng.next_delay(),
+            seq,
+            payload: EventPayload::new(seq),
+        }));
         seq += 1;
     }
     let mut digest = Digest::default();
@@ -98,7 +102,7 @@ fn bench_heap(pending: u64, events: u64) -> (u64, f64) {
         heap.push(Reverse(HeapEntry {
             at: entry.at + rng.next_delay(),
             seq,
-            payload: Payload::new(seq),
+            payload: EventPayload::new(seq),
         }));
         seq += 1;
     }

@@ -21,7 +21,7 @@ use prova::kernel::{Digest, Purpose, Slot, Stream};
 use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::framework::Profile;
 use prova::scheduler::node_info::PodInfo;
-use prova::scheduler::scheduling_cycle::{Algorithm, ScheduleResult};
+use prova::scheduler::scheduling_cycle::{ScheduleResult, SchedulingAlgorithm};
 
 const REPLICA_SETS: u64 = 50;
 
@@ -67,7 +67,7 @@ fn make_pod(number: u64, owned: bool) -> Pod {
 }
 
 fn bench_scheduling(nodes: u64, pods: u64, owned: bool) -> (f64, u64) {
-    let (profile, mut algorithm) = (Profile::default(), Algorithm::default());
+    let (profile, mut algorithm) = (Profile::default(), SchedulingAlgorithm::default());
     let mut snapshot = Snapshot::default();
     let mut rng = Stream::new(1, Slot(0), Purpose::named("scheduler-tie"));
     for number in 0..nodes {

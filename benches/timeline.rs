@@ -20,9 +20,9 @@ use prova::scenario::{Overrides, Plan, load};
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-struct SingleSource(String);
+struct SingleScenarioSource(String);
 
-impl Sources for SingleSource {
+impl Sources for SingleScenarioSource {
     fn read(&self, _name: &str) -> Result<String, ReadError> {
         Ok(self.0.clone())
     }
@@ -47,7 +47,7 @@ spec:
 "#), {{"app": {deployments}}})],
 )"##
     );
-    let loaded = load(&["bench.ron"], &Overrides::default(), &SingleSource(text));
+    let loaded = load(&["bench.ron"], &Overrides::default(), &SingleScenarioSource(text));
     Arc::new(loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics)))
 }
 

@@ -18,10 +18,10 @@ use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::framework::Profile;
 use prova::scheduler::node_info::{NodeId, PodInfo};
 use prova::scheduler::preemption::{
-    MIN_CANDIDATE_NODES_ABSOLUTE, MIN_CANDIDATE_NODES_PERCENTAGE, VictimPolicy, by_importance,
-    candidates_to_find, find_candidates, select_best_candidate,
+    MIN_CANDIDATE_NODES_ABSOLUTE, MIN_CANDIDATE_NODES_PERCENTAGE, VictimPolicy,
+    compare_by_importance, find_candidates, select_best_candidate, target_candidate_count,
 };
-use prova::scheduler::scheduling_cycle::{Algorithm, ScheduleResult};
+use prova::scheduler::scheduling_cycle::{ScheduleResult, SchedulingAlgorithm};
 use serde_json::{Value, json};
 
 use table::{BackgroundLoad, GPU, HOST, SchedulerWorkload, WORKLOADS, ZONE};
@@ -71,16 +71,16 @@ fn make_service() -> Service {
 }
 
 /// A scheduler without the scheduling queue or API calls.
-struct Bench<'w> {
+struct SchedulerBench<'w> {
     workload: &'w SchedulerWorkload,
     profile: Profile,
-    algorithm: Algorithm,
+    algorithm: SchedulingAlgorithm,
     snapshot: Snapshot,
     rng: Stream,
 }
 
-impl Bench<'_> {
-    fn new(workload: &SchedulerWorkload, nodes: u32) -> Bench<'_> {
+impl SchedulerBench<'_> {
+    fn new(workload: &SchedulerWorkload, nodes: u32) -> SchedulerBench<'_> {
         let mut snapshot = Snapshot::default();
         (0..nodes).for_each(|number| snapshot.set_node(make_node(number, workload)));
         let labels: Labels = [("team", "devops")].into_iter().collect();
@@ -90,12 +90,12 @@ impl Bench<'_> {
             snapshot.selectors.set_service(&service.metadata.key(), Some(&service));
         }
         let rng = Stream::new(1, Slot(0), Purpose::named("scheduler-tie"));
-        let (profile, algorithm) = (Profile::default(), Algorithm::default());
-        Bench { workload, profile, algorithm, snapshot, rng }
+        let (profile, algorithm) = (Profile::default(), SchedulingAlgorithm::default());
+        SchedulerBench { workload, profile, algorithm, snapshot, rng }
     }
 
     fn select_node(&mut self, info: &Arc<PodInfo>) -> Option<NodeId> {
-        let Bench { profile, algorithm, snapshot, rng, .. } = self;
+        let SchedulerBench { profile, algorithm, snapshot, rng, .. } = self;
         match algorithm.schedule(profile, info, snapshot, || rng) {
             ScheduleResult::Node(node) => Some(node),
             ScheduleResult::NoNodes | ScheduleResult::Unschedulable { .. } => None,
@@ -115,15 +115,15 @@ impl Bench<'_> {
     }
 
     /// Preempts victims for a pod that needs a whole node. The pod itself is not added.
-    fn preempt(&mut self, pod: Arc<Pod>) {
+    fn preempt_victims_for(&mut self, pod: Arc<Pod>) {
         let info = Arc::new(PodInfo::of(pod));
         if self.select_node(&info).is_some() {
             return;
         }
         let nodes: Vec<NodeId> = self.algorithm.refused().iter().map(|(node, _)| *node).collect();
         let (percent, min) = (MIN_CANDIDATE_NODES_PERCENTAGE, MIN_CANDIDATE_NODES_ABSOLUTE);
-        let search = (&nodes[..], 0, candidates_to_find(nodes.len(), percent, min));
-        let rules = VictimPolicy { may_go: |_: &PodInfo| true, order: by_importance };
+        let search = (&nodes[..], 0, target_candidate_count(nodes.len(), percent, min));
+        let rules = VictimPolicy { may_go: |_: &PodInfo| true, order: compare_by_importance };
         let found =
             find_candidates((&self.profile, &info), &mut self.snapshot, search, &[], &rules);
         for victim in select_best_candidate(found).expect("every node can be emptied").victims {
@@ -148,7 +148,7 @@ impl Bench<'_> {
                 assert!(self.select_node(&info).is_none());
             }
             BackgroundLoad::Preemptors => {
-                self.preempt(make_pod(other, json!({"priority": 10}), "4"))
+                self.preempt_victims_for(make_pod(other, json!({"priority": 10}), "4"))
             }
             BackgroundLoad::Deletions => {
                 self.snapshot.remove_pod(Uid::new(u64::from(round) + 1));
@@ -159,7 +159,7 @@ impl Bench<'_> {
 
 /// Runs the workload and returns the number of pods scheduled per second.
 fn measure_throughput(workload: &SchedulerWorkload, divisor: u32) -> f64 {
-    let mut bench = Bench::new(workload, workload.nodes.div_ceil(divisor));
+    let mut bench = SchedulerBench::new(workload, workload.nodes.div_ceil(divisor));
     let (before, measured) = (workload.pods.0 / divisor, workload.pods.1 / divisor);
     // If a pod is pinned to a node, that node must also exist in the scaled-down cluster.
     let spec = |number: u32| (workload.spec)(if divisor == 1 { number } else { number % 50 });

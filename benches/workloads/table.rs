@@ -40,7 +40,7 @@ pub(crate) struct SchedulerWorkload {
     pub(crate) background: BackgroundLoad,
 }
 
-fn basic_spec(_: u32) -> Value {
+fn basic_pod_spec(_: u32) -> Value {
     json!({})
 }
 
@@ -74,7 +74,7 @@ fn topology_spread(key: &str, skew: u32, when_unsatisfiable: &str) -> Value {
     json!({"topologySpreadConstraints": [rule]})
 }
 
-fn pinned_to_node(number: u32) -> Value {
+fn node_pinned_pod_spec(number: u32) -> Value {
     let name = format!("node-{}", number % DAEMON_NODES);
     node_affinity(
         json!({"matchFields": [{"key": "metadata.name", "operator": "In", "values": [name]}]}),
@@ -88,17 +88,17 @@ fn two_zone_affinity(_: u32) -> Value {
 }
 
 /// Mostly basic pods, mixed with pods that have various affinity rules.
-fn mixed_affinity(number: u32) -> Value {
+fn mixed_affinity_pod_spec(number: u32) -> Value {
     match number % 50 {
         0 => preferred_affinity("podAffinity", affinity_term(HOST)),
         1 => preferred_affinity("podAntiAffinity", affinity_term(HOST)),
         2 => required_affinity("podAffinity", affinity_term(ZONE)),
-        _ => basic_spec(number),
+        _ => basic_pod_spec(number),
     }
 }
 
 /// An anti-affinity rule that matches no pods.
-fn unmatched_anti_affinity(_: u32) -> Value {
+fn unmatched_anti_affinity_spec(_: u32) -> Value {
     let term = json!({"labelSelector": {"matchLabels": {"color": "green"}}, "topologyKey": HOST});
     required_affinity("podAntiAffinity", term)
 }
@@ -116,28 +116,28 @@ const fn workload(
 /// The benchmark workloads, in the order of their directories upstream.
 #[rustfmt::skip]
 pub(crate) const WORKLOADS: &[SchedulerWorkload] = &[
-    workload("SchedulingBasic", (5000, 1000, 10_000), 680, basic_spec, BackgroundLoad::Nothing),
-    workload("SchedulingBasic, large", (5000, 5000, 50_000), 810, basic_spec, BackgroundLoad::Nothing),
-    workload("SchedulingDaemonset", (DAEMON_NODES, 0, 30_000), 1100, pinned_to_node, BackgroundLoad::Nothing),
-    workload("SchedulingWithMixedChurn", (5000, 0, 10_000), 710, basic_spec, BackgroundLoad::Churn),
-    workload("Unschedulable", (5000, 100, 10_000), 590, basic_spec, BackgroundLoad::Unschedulable),
-    workload("Unschedulable, 20,000 before", (5000, 20_000, 10_000), 600, basic_spec, BackgroundLoad::Unschedulable),
-    workload("PreemptionAsync", (5000, 20_000, 5000), 570, basic_spec, BackgroundLoad::Preemptors),
+    workload("SchedulingBasic", (5000, 1000, 10_000), 680, basic_pod_spec, BackgroundLoad::Nothing),
+    workload("SchedulingBasic, large", (5000, 5000, 50_000), 810, basic_pod_spec, BackgroundLoad::Nothing),
+    workload("SchedulingDaemonset", (DAEMON_NODES, 0, 30_000), 1100, node_pinned_pod_spec, BackgroundLoad::Nothing),
+    workload("SchedulingWithMixedChurn", (5000, 0, 10_000), 710, basic_pod_spec, BackgroundLoad::Churn),
+    workload("Unschedulable", (5000, 100, 10_000), 590, basic_pod_spec, BackgroundLoad::Unschedulable),
+    workload("Unschedulable, 20,000 before", (5000, 20_000, 10_000), 600, basic_pod_spec, BackgroundLoad::Unschedulable),
+    workload("PreemptionAsync", (5000, 20_000, 5000), 570, basic_pod_spec, BackgroundLoad::Preemptors),
     // Gated pods are not queued here, so only the other pods are measured.
-    workload("SchedulingWhileGated", (1, 0, 20_000), 910, basic_spec, BackgroundLoad::Nothing),
-    workload("SchedulingDeletedPodsWithFinalizers", (5000, 2500, 5000), 830, basic_spec, BackgroundLoad::Deletions),
+    workload("SchedulingWhileGated", (1, 0, 20_000), 910, basic_pod_spec, BackgroundLoad::Nothing),
+    workload("SchedulingDeletedPodsWithFinalizers", (5000, 2500, 5000), 830, basic_pod_spec, BackgroundLoad::Deletions),
     workload("SchedulingNodeAffinity", (5000, 5000, 10_000), 220, two_zone_affinity, BackgroundLoad::Nothing),
     workload("SchedulingPodAntiAffinity", (5000, 1000, 2000), 60, |_| required_affinity("podAntiAffinity", affinity_term(HOST)), BackgroundLoad::Nothing),
-    workload("SchedulingPodMatchingAntiAffinity", (5000, 1000, 5000), 595, |n| if n < 1000 { unmatched_anti_affinity(n) } else { basic_spec(n) }, BackgroundLoad::Nothing),
+    workload("SchedulingPodMatchingAntiAffinity", (5000, 1000, 5000), 595, |n| if n < 1000 { unmatched_anti_affinity_spec(n) } else { basic_pod_spec(n) }, BackgroundLoad::Nothing),
     workload("SchedulingPodAffinity", (5000, 5000, 5000), 35, |_| required_affinity("podAffinity", affinity_term(ZONE)), BackgroundLoad::Nothing),
     workload("SchedulingPreferredPodAffinity", (5000, 5000, 5000), 90, |_| preferred_affinity("podAffinity", affinity_term(HOST)), BackgroundLoad::Nothing),
     workload("SchedulingPreferredPodAntiAffinity", (5000, 5000, 5000), 90, |_| preferred_affinity("podAntiAffinity", affinity_term(HOST)), BackgroundLoad::Nothing),
     workload("RequiredPodAntiAffinityWithNSSelector", (6000, 4000, 2000), 24, |_| required_affinity("podAntiAffinity", with_namespace_selector(affinity_term(HOST))), BackgroundLoad::Nothing),
     workload("PreferredAntiAffinityWithNSSelector", (6000, 4000, 2000), 55, |_| preferred_affinity("podAntiAffinity", with_namespace_selector(affinity_term(HOST))), BackgroundLoad::Nothing),
-    workload("MixedSchedulingBasePod", (5000, 10_000, 5000), 140, mixed_affinity, BackgroundLoad::Nothing),
+    workload("MixedSchedulingBasePod", (5000, 10_000, 5000), 140, mixed_affinity_pod_spec, BackgroundLoad::Nothing),
     workload("TopologySpreading", (5000, 5000, 5000), 460, |_| topology_spread(ZONE, 5, "DoNotSchedule"), BackgroundLoad::Nothing),
     workload("PreferredTopologySpreading", (5000, 5000, 5000), 340, |_| topology_spread(ZONE, 5, "ScheduleAnyway"), BackgroundLoad::Nothing),
-    workload("DefaultTopologySpreading", (5000, 5000, 50_000), 160, basic_spec, BackgroundLoad::Service),
+    workload("DefaultTopologySpreading", (5000, 5000, 50_000), 160, basic_pod_spec, BackgroundLoad::Service),
     workload("SchedulingWithNodeInclusionPolicy", (5000, 0, 4000), 270, |_| topology_spread(HOST, 1, "DoNotSchedule"), BackgroundLoad::Taints),
     workload("SchedulingWithExtendedResource", (5000, 0, 5000), 180, |_| json!({"gpu": 1}), BackgroundLoad::Nothing),
 ];

@@ -53,16 +53,18 @@ pub(crate) mod batch_cron_schedule {
 
 pub(crate) mod batch_time_zone {
     pub use crate::batch::time_zone::{TimeZone as Zone, UnixSeconds as Unix};
+    pub use crate::batch::time_zone::{UtcOffsetPeriod as Offset, weekday_from_days as weekday};
     pub use crate::batch::time_zone::{date_from_days as date, days_since_epoch as days};
 }
 
 pub(crate) mod cel {
+    pub use crate::cel::VariableResolver as Variables;
     pub use crate::cel::{
         AuthorizerCheck as Check, AuthorizerDecision as Decision, FieldTypes as Fields,
         InferredType as Type, ListSemantics as Order, ListValue as Items, MapKey as Key,
         OpaqueValue as Special, SchemaSizes as Sizes, VariableTypes as Own,
         compile_regex as pattern, is_unsimulated_regex_error as is_beyond,
-        parse_formatted as with_format,
+        parse_formatted_string as with_format,
     };
 }
 
@@ -111,6 +113,7 @@ pub(crate) mod networking_gateway {
 }
 
 pub(crate) mod networking_ingress {
+    pub use crate::networking::ingress::find_best_rule as rule_for;
     pub use crate::networking::ingress::{IngressBackend as Backend, PathType as PathKind};
 }
 
@@ -122,6 +125,7 @@ pub(crate) mod networking_network_policy {
 
 pub(crate) mod networking_service_traffic_settings {
     pub use crate::networking::service_traffic_settings::HintTarget as Place;
+    pub use crate::networking::service_traffic_settings::OptionalEndpointHints as Hints;
 }
 
 pub(crate) mod nodes_declared_features {
@@ -131,19 +135,31 @@ pub(crate) mod nodes_declared_features {
 pub(crate) mod nodes_dra_resource_claims {
     pub use crate::nodes::dra_resource_claims::{
         AllocationResult as Allocated, DriverDevices as Offer, claim_allocation as allocated,
-        is_generated_for as is_made_for, referenced_claim as named,
+        is_generated_for as is_made_for, referenced_claim_key as named,
+    };
+    pub use crate::nodes::dra_resource_claims::{
+        build_reservation_entry as reservation, reserved_pod_uids as reserved_for,
     };
 }
 
 pub(crate) mod nodes_node_affinity_matching {
     pub use crate::nodes::node_affinity_matching::NodeSelectorError as FieldError;
+    pub use crate::nodes::node_affinity_matching::{
+        sum_matching_term_weights as preferred_weight,
+        try_convert_requirement as checked_requirement,
+        unsupported_operator_error as unsupported_operator,
+        validate_preferred_terms as preferred_errors,
+    };
 }
 
 pub(crate) mod pod_security {
     pub use crate::pod_security::{
         NamespacePolicy as Policy, PodSecurityViolation as Violation, SecurityLevel as Level,
-        default_volume_sources as fill_volumes, existing_pod_warnings as warnings,
+        apply_volume_source_defaults as fill_volumes, existing_pod_warnings as warnings,
         label_errors as wrong_labels,
+    };
+    pub use crate::pod_security::{
+        PodSecurityStandard as Standard, has_image_changes as changes_images,
     };
 }
 
@@ -152,6 +168,7 @@ pub(crate) mod pods_pod_resize {
 }
 
 pub(crate) mod pods_toleration_matching {
+    pub use crate::pods::toleration_matching::find_untolerated_taint as find_untolerated;
     pub use crate::pods::toleration_matching::{
         is_tolerated as tolerated, merge_tolerations as merged,
     };
@@ -162,10 +179,12 @@ pub(crate) mod printer_columns {
 }
 
 pub(crate) mod quantity {
+    pub use crate::quantity::QuantityFormat as Format;
     pub use crate::quantity::QuantityParts as Parts;
 }
 
 pub(crate) mod rbac {
+    pub use crate::rbac::is_controller_account as is_controller;
     pub use crate::rbac::{
         RbacPolicy as Policy, RbacUser as Caller, RequestTarget as Target, RoleBinding as Binding,
         bootstrap_objects as usual, is_default_object as is_usual, kubeadm_objects as of_kubeadm,
@@ -174,13 +193,15 @@ pub(crate) mod rbac {
 }
 
 pub(crate) mod storage_csi_storage_capacity {
+    pub use crate::storage::csi_storage_capacity::CsiStorageCapacity as Capacity;
     pub use crate::storage::csi_storage_capacity::{
-        requested_bytes as wanted, tracks_capacity as is_tracked,
+        is_capacity_tracking_enabled as is_tracked, requested_bytes as wanted,
     };
 }
 
 pub(crate) mod storage_persistent_volume_claim {
     pub use crate::storage::persistent_volume_claim::BETA_CLASS_ANNOTATION as OLD_CLASS;
+    pub use crate::storage::persistent_volume_claim::template_storage_class as class_of_template;
 }
 
 pub(crate) mod storage_persistent_volume_source {
@@ -198,5 +219,33 @@ pub(crate) mod validation {
     pub use crate::validation::{
         ValidationGates as Gates, validate_create as create, validate_create_as as create_as,
         validate_for_older_version as older, validate_update as update,
+    };
+}
+
+pub(crate) mod limits_quota_usage {
+    pub use crate::limits::quota_usage::{
+        is_resource_consumed_by as is_used_by, object_quota_usage as usage,
+    };
+}
+
+pub(crate) mod networking_service {
+    pub use crate::networking::service::dns_service_key as dns_service;
+}
+
+pub(crate) mod nodes_device_taints {
+    pub use crate::nodes::device_taints::collect_device_taints as taints_of;
+}
+
+pub(crate) mod pods_pod_resources {
+    pub use crate::pods::pod_resources::add_resources as add;
+}
+
+pub(crate) mod service_account {
+    pub use crate::service_account::pod_user_name as user_of_pods;
+}
+
+pub(crate) mod storage_persistent_volume {
+    pub use crate::storage::persistent_volume::{
+        find_best_volume as best_match, match_claims_to_volumes as match_volumes,
     };
 }

@@ -37,9 +37,9 @@ const METADATA_NAME: Str = arcstr::literal!("kubernetes.io/metadata.name");
 /// Source: kubernetes/kubernetes:pkg/apis/autoscaling/v2/defaults.go.
 const DEFAULT_UTILIZATION: i32 = 80;
 
-pub(super) fn default_pod(pod: &mut Arc<Pod>) {
+pub(super) fn apply_pod_defaults(pod: &mut Arc<Pod>) {
     if needs_defaults(&pod.spec) {
-        default_pod_spec(&mut Arc::make_mut(pod).spec);
+        apply_pod_spec_defaults(&mut Arc::make_mut(pod).spec);
     }
 }
 
@@ -53,7 +53,7 @@ static POD_DEFAULTS: LazyLock<RawFields> = LazyLock::new(|| {
 });
 
 /// Sets any fields from [`POD_DEFAULTS`] that are missing in a new pod.
-pub(super) fn default_new_pod(pod: &mut Pod) {
+pub(super) fn apply_new_pod_defaults(pod: &mut Pod) {
     if pod.spec.rest.is_empty() {
         pod.spec.rest = POD_DEFAULTS.clone();
         return;
@@ -69,7 +69,7 @@ pub(super) fn default_new_pod(pod: &mut Pod) {
 ///
 /// Source: kubernetes/kubernetes:plugin/pkg/admission/priority/admission.go `admitPod`, for
 /// `preemptionPolicy`.
-pub(super) fn default_updated_pod(pod: &mut Pod, stored: &Pod) {
+pub(super) fn preserve_stored_pod_defaults(pod: &mut Pod, stored: &Pod) {
     let before = &stored.spec.rest;
     let defaults = POD_DEFAULTS.fields().filter(|(name, value)| before.get(name) == Some(value));
     for name in defaults.map(|(name, _)| name.as_str()).chain(["preemptionPolicy"]) {
@@ -79,7 +79,7 @@ pub(super) fn default_updated_pod(pod: &mut Pod, stored: &Pod) {
     }
 }
 
-/// Whether [`default_pod_spec`] would change the spec.
+/// Whether [`apply_pod_spec_defaults`] would change the spec.
 pub(super) fn needs_defaults(spec: &PodSpec) -> bool {
     spec.scheduler_name.is_empty()
         || spec.termination_grace_period_seconds < 0
@@ -91,7 +91,7 @@ pub(super) fn needs_defaults(spec: &PodSpec) -> bool {
 }
 
 /// Applies defaults to the spec of a pod or template.
-pub(super) fn default_pod_spec(spec: &mut PodSpec) {
+pub(super) fn apply_pod_spec_defaults(spec: &mut PodSpec) {
     if spec.scheduler_name.is_empty() {
         spec.scheduler_name = super::pod::DEFAULT_SCHEDULER;
     }
@@ -104,7 +104,7 @@ pub(super) fn default_pod_spec(spec: &mut PodSpec) {
     for list in [&mut spec.containers, &mut spec.init_containers] {
         if list.iter().any(|container| container_needs_defaults(container, host)) {
             for container in Arc::make_mut(list) {
-                default_container(container, host);
+                apply_container_defaults(container, host);
             }
         }
     }
@@ -118,10 +118,10 @@ fn container_needs_defaults(container: &Container, host: bool) -> bool {
             .iter()
             .any(|port| port.protocol.is_empty() || host && port.host_port == 0)
         || resources.limits.keys().any(|name| !resources.requests.contains_key(name))
-        || probes(container).into_iter().flatten().any(probe_needs_defaults)
+        || container_probes(container).into_iter().flatten().any(probe_needs_defaults)
 }
 
-const fn probes(container: &Container) -> [Option<&Probe>; 3] {
+const fn container_probes(container: &Container) -> [Option<&Probe>; 3] {
     let Container { readiness_probe, liveness_probe, startup_probe, .. } = container;
     [readiness_probe.as_ref(), liveness_probe.as_ref(), startup_probe.as_ref()]
 }
@@ -133,7 +133,7 @@ const fn probe_needs_defaults(probe: &Probe) -> bool {
         || probe.failure_threshold == 0
 }
 
-fn default_container(container: &mut Container, host: bool) {
+fn apply_container_defaults(container: &mut Container, host: bool) {
     if container.image_pull_policy.is_empty() {
         container.image_pull_policy = default_pull_policy(&container.image);
     }
@@ -150,11 +150,11 @@ fn default_container(container: &mut Container, host: bool) {
     }
     let Container { readiness_probe, liveness_probe, startup_probe, .. } = container;
     for probe in [readiness_probe, liveness_probe, startup_probe].into_iter().flatten() {
-        default_probe(probe);
+        apply_probe_defaults(probe);
     }
 }
 
-fn default_probe(probe: &mut Probe) {
+fn apply_probe_defaults(probe: &mut Probe) {
     let default = Probe::default();
     let fill = |field: &mut i32, default: i32| {
         if *field == 0 {
@@ -182,24 +182,24 @@ fn default_pull_policy(image: &str) -> Str {
     }
 }
 
-pub(super) fn default_deployment(object: &mut Arc<Deployment>) {
+pub(super) fn apply_deployment_defaults(object: &mut Arc<Deployment>) {
     let strategy = &object.spec.strategy;
     if strategy.kind == StrategyType::RollingUpdate && strategy.rolling_update.is_none() {
         let strategy = &mut Arc::make_mut(object).spec.strategy;
         strategy.rolling_update = Some(RollingUpdate::default());
     }
     if needs_defaults(&object.spec.template.spec) {
-        default_pod_spec(&mut Arc::make_mut(object).spec.template.spec);
+        apply_pod_spec_defaults(&mut Arc::make_mut(object).spec.template.spec);
     }
 }
 
-pub(super) fn default_replica_set(set: &mut Arc<ReplicaSet>) {
+pub(super) fn apply_replica_set_defaults(set: &mut Arc<ReplicaSet>) {
     if needs_defaults(&set.spec.template.spec) {
-        default_pod_spec(&mut Arc::make_mut(set).spec.template.spec);
+        apply_pod_spec_defaults(&mut Arc::make_mut(set).spec.template.spec);
     }
 }
 
-pub(super) fn default_service(service: &mut Arc<Service>) {
+pub(super) fn apply_service_defaults(service: &mut Arc<Service>) {
     let incomplete = |port: &ServicePort| port.protocol.is_empty() || port.target_port.is_none();
     let spec = &service.spec;
     let no_affinity = spec.session_affinity.is_empty() || spec.session_affinity == NONE;
@@ -229,7 +229,7 @@ pub(super) fn default_service(service: &mut Arc<Service>) {
     }
 }
 
-pub(super) fn default_autoscaler(scaler: &mut Arc<HorizontalPodAutoscaler>) {
+pub(super) fn apply_autoscaler_defaults(scaler: &mut Arc<HorizontalPodAutoscaler>) {
     let spec = &scaler.spec;
     if !spec.metrics.is_empty() && spec.behavior.is_none() {
         return;
@@ -246,11 +246,11 @@ pub(super) fn default_autoscaler(scaler: &mut Arc<HorizontalPodAutoscaler>) {
         spec.metrics.push(MetricSpec { kind, resource, ..MetricSpec::default() });
     }
     if let Some(behavior) = &mut spec.behavior {
-        default_behavior(behavior);
+        apply_scaling_defaults(behavior);
     }
 }
 
-fn default_behavior(behavior: &mut ScalingBehavior) {
+fn apply_scaling_defaults(behavior: &mut ScalingBehavior) {
     let policy = |kind: Str, value| ScalingPolicy { kind, value, period_seconds: 15 };
     let (pods, percent) = (arcstr::literal!("Pods"), arcstr::literal!("Percent"));
     let up = vec![policy(pods, 4), policy(percent.clone(), 100)];
@@ -267,7 +267,7 @@ fn default_behavior(behavior: &mut ScalingBehavior) {
     fill(&mut behavior.scale_down, down, None);
 }
 
-pub(super) fn default_namespace(namespace: &mut Arc<Namespace>) {
+pub(super) fn apply_namespace_defaults(namespace: &mut Arc<Namespace>) {
     let meta = &namespace.metadata;
     if meta.labels.get(&METADATA_NAME) != Some(&meta.name) {
         let meta = &mut Arc::make_mut(namespace).metadata;
@@ -275,7 +275,7 @@ pub(super) fn default_namespace(namespace: &mut Arc<Namespace>) {
     }
 }
 
-pub(super) fn default_secret(secret: &mut Arc<Secret>) {
+pub(super) fn apply_secret_defaults(secret: &mut Arc<Secret>) {
     // The `base64` command wraps lines, and decoders ignore the line breaks.
     let has_whitespace = |text: &Str| text.contains(char::is_whitespace);
     let wrapped = secret.data.iter().any(|(_, value)| has_whitespace(value));
@@ -297,7 +297,7 @@ pub(super) fn default_secret(secret: &mut Arc<Secret>) {
     secret.string_data = Labels::default();
 }
 
-pub(super) fn default_endpoint_slice(slice: &mut Arc<EndpointSlice>) {
+pub(super) fn apply_endpoint_slice_defaults(slice: &mut Arc<EndpointSlice>) {
     if slice.ports.iter().any(|port| port.protocol.is_empty()) {
         for port in &mut Arc::make_mut(slice).ports {
             if port.protocol.is_empty() {

@@ -289,7 +289,7 @@ impl Describe for HorizontalPodAutoscaler {
     }
 
     fn complete(this: &mut Arc<Self>) {
-        defaulting::default_autoscaler(this);
+        defaulting::apply_autoscaler_defaults(this);
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {

@@ -20,20 +20,20 @@ const MAX_NAME_LEN: usize = 512;
 
 struct TrieNode {
     metadata: KindMetadata,
-    children: Children,
+    children: TrieChildren,
 }
 
-type Children = [OnceLock<&'static TrieNode>; 4];
+type TrieChildren = [OnceLock<&'static TrieNode>; 4];
 
-static ROOT: Children = [const { OnceLock::new() }; 4];
+static ROOT: TrieChildren = [const { OnceLock::new() }; 4];
 static COUNT: AtomicUsize = AtomicUsize::new(0);
 
 /// Returns the metadata of a kind, allocating it on first use.
 pub(super) fn intern(names: KindNames<'_>) -> &'static KindMetadata {
-    let (mut children, mut hash) = (&ROOT, hash_of(names));
+    let (mut children, mut hash) = (&ROOT, hash_kind_names(names));
     loop {
         let entry = children[(hash % 4) as usize].get_or_init(|| allocate_trie_node(names));
-        if names_of(&entry.metadata) == names {
+        if kind_names_from_metadata(&entry.metadata) == names {
             return &entry.metadata;
         }
         (children, hash) = (&entry.children, hash.rotate_right(2));
@@ -42,9 +42,9 @@ pub(super) fn intern(names: KindNames<'_>) -> &'static KindMetadata {
 
 /// Whether the kind is already interned or can be added within the table's limits.
 pub(super) fn can_intern(names: KindNames<'_>) -> bool {
-    let (mut children, mut hash) = (&ROOT, hash_of(names));
+    let (mut children, mut hash) = (&ROOT, hash_kind_names(names));
     while let Some(entry) = children[(hash % 4) as usize].get() {
-        if names_of(&entry.metadata) == names {
+        if kind_names_from_metadata(&entry.metadata) == names {
             return true;
         }
         (children, hash) = (&entry.children, hash.rotate_right(2));
@@ -52,11 +52,11 @@ pub(super) fn can_intern(names: KindNames<'_>) -> bool {
     names.0.len() + names.1.len() <= MAX_NAME_LEN && COUNT.load(Ordering::Relaxed) < MAX_KINDS
 }
 
-fn names_of(metadata: &KindMetadata) -> KindNames<'static> {
+fn kind_names_from_metadata(metadata: &KindMetadata) -> KindNames<'static> {
     (metadata.api_version, metadata.name, metadata.plural, metadata.namespaced)
 }
 
-fn hash_of(names: KindNames<'_>) -> u64 {
+fn hash_kind_names(names: KindNames<'_>) -> u64 {
     let mut hasher = std::hash::DefaultHasher::new();
     names.hash(&mut hasher);
     hasher.finish()
@@ -76,7 +76,7 @@ fn allocate_trie_node((api_version, name, plural, namespaced): KindNames<'_>) ->
         counts_generations: true,
         effect: KindSupport::Stored,
     };
-    Box::leak(Box::new(TrieNode { metadata, children: Children::default() }))
+    Box::leak(Box::new(TrieNode { metadata, children: TrieChildren::default() }))
 }
 
 #[cfg(test)]

@@ -39,11 +39,11 @@ impl fmt::Display for JsonLocation<'_> {
 ///
 /// Errors: the JSON does not match the type.
 pub fn read<'j, T: Deserialize<'j>>(json: &'j Value) -> Result<T, Error> {
-    read_reporting_unknown(json, &mut |_| {})
+    deserialize_reporting_unknown(json, &mut |_| {})
 }
 
 /// Like `read`, but calls `unknown` with the path of each unknown field.
-pub(super) fn read_reporting_unknown<'j, T: Deserialize<'j>>(
+pub(super) fn deserialize_reporting_unknown<'j, T: Deserialize<'j>>(
     json: &'j Value,
     unknown: &mut dyn FnMut(&JsonLocation<'j>),
 ) -> Result<T, Error> {
@@ -92,7 +92,7 @@ impl<'j, 'u> PathTracker<'j, 'u> {
 }
 
 #[cold]
-fn invalid_type(json: &Value, expected: &dyn serde::de::Expected) -> Error {
+fn invalid_type_error(json: &Value, expected: &dyn serde::de::Expected) -> Error {
     let found = match json {
         Value::Null => Unexpected::Unit,
         Value::Bool(value) => Unexpected::Bool(*value),
@@ -143,14 +143,16 @@ impl<'j> Deserializer<'j> for TrackingDeserializer<'j, '_, '_> {
     }
 
     fn deserialize_seq<V: Visitor<'j>>(self, visitor: V) -> Result<V::Value, Error> {
-        let Value::Array(items) = self.json else { return Err(invalid_type(self.json, &visitor)) };
+        let Value::Array(items) = self.json else {
+            return Err(invalid_type_error(self.json, &visitor));
+        };
         let depth = self.tracker.path.0.len();
         visitor.visit_seq(ArrayAccess { items, next: 0, depth, tracker: self.tracker })
     }
 
     fn deserialize_map<V: Visitor<'j>>(self, visitor: V) -> Result<V::Value, Error> {
         let Value::Object(fields) = self.json else {
-            return Err(invalid_type(self.json, &visitor));
+            return Err(invalid_type_error(self.json, &visitor));
         };
         let depth = self.tracker.path.0.len();
         visitor.visit_map(ObjectAccess {
@@ -215,7 +217,7 @@ struct ObjectAccess<'j, 'w, 'u> {
 
 impl<'j> ObjectAccess<'j, '_, '_> {
     #[inline(never)]
-    fn advance(&mut self) -> Option<&'j str> {
+    fn advance_to_next_key(&mut self) -> Option<&'j str> {
         let (key, value) = self.fields.next()?;
         self.value = self.tracker.enter_child(self.depth, JsonSegment::Key(key), value).json;
         Some(key)
@@ -229,7 +231,7 @@ impl<'j> MapAccess<'j> for ObjectAccess<'j, '_, '_> {
         &mut self,
         seed: S,
     ) -> Result<Option<S::Value>, Error> {
-        let Some(key) = self.advance() else { return Ok(None) };
+        let Some(key) = self.advance_to_next_key() else { return Ok(None) };
         seed.deserialize(StrDeserializer::new(key)).map(Some)
     }
 

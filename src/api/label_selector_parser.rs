@@ -273,7 +273,7 @@ impl<'a> SelectorParser<'a> {
         self.tokens.get(self.position).copied().unwrap_or(SelectorToken::End)
     }
 
-    fn next(&mut self) -> SelectorToken<'a> {
+    fn next_token(&mut self) -> SelectorToken<'a> {
         let token = self.peek();
         self.position += 1;
         token
@@ -289,7 +289,7 @@ impl<'a> SelectorParser<'a> {
                 return Err(unexpected_token_error(self.peek(), "an identifier or '!'"));
             }
             requirements.push(self.parse_requirement()?);
-            match self.next() {
+            match self.next_token() {
                 SelectorToken::End => return Ok(requirements),
                 SelectorToken::Symbol(",") => {}
                 other @ (SelectorToken::Word(_)
@@ -304,9 +304,9 @@ impl<'a> SelectorParser<'a> {
     fn parse_requirement(&mut self) -> Result<SelectorRequirement, SelectorError> {
         let negated = self.peek() == SelectorToken::Symbol("!");
         if negated {
-            self.next();
+            self.next_token();
         }
-        let SelectorToken::Word(key) = self.next() else {
+        let SelectorToken::Word(key) = self.next_token() else {
             return Err(SelectorError("an identifier was expected after '!'".into()));
         };
         let (op, values) = if negated {
@@ -325,7 +325,7 @@ impl<'a> SelectorParser<'a> {
     }
 
     fn parse_operator(&mut self) -> Result<SelectorOp, SelectorError> {
-        Ok(match self.next() {
+        Ok(match self.next_token() {
             SelectorToken::Word("in") => SelectorOp::In,
             SelectorToken::Word("notin") => SelectorOp::NotIn,
             SelectorToken::Symbol("=") => SelectorOp::Equals,
@@ -347,7 +347,7 @@ impl<'a> SelectorParser<'a> {
         match self.peek() {
             SelectorToken::End | SelectorToken::Symbol(",") => Ok(""),
             SelectorToken::Word(value) => {
-                self.next();
+                self.next_token();
                 Ok(value)
             }
             other @ (SelectorToken::Symbol(_) | SelectorToken::Invalid(_)) => {
@@ -358,7 +358,7 @@ impl<'a> SelectorParser<'a> {
 
     /// Parses a parenthesized list. A missing item is the empty string.
     fn parse_value_list(&mut self) -> Result<Vec<&'a str>, SelectorError> {
-        match self.next() {
+        match self.next_token() {
             SelectorToken::Symbol("(") => {}
             other @ (SelectorToken::Word(_)
             | SelectorToken::Symbol(_)
@@ -370,7 +370,7 @@ impl<'a> SelectorParser<'a> {
         let mut values = Vec::new();
         let mut after_comma = true;
         loop {
-            match self.next() {
+            match self.next_token() {
                 SelectorToken::Word(value) if after_comma => {
                     values.push(value);
                     after_comma = false;

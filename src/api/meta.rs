@@ -309,7 +309,7 @@ impl Time {
             let digits = text.get(from..from + if from == 0 { 4 } else { 2 })?;
             parse_number_below(digits, below)
         };
-        let days = days_since_unix(number(0, 10_000)?, number(5, 13)?, number(8, 32)?)?;
+        let days = days_since_unix_epoch(number(0, 10_000)?, number(5, 13)?, number(8, 32)?)?;
         let secs = days * 86_400 + number(11, 24)? * 3600 + number(14, 60)? * 60 + number(17, 60)?;
         let (fraction, offset) = split_utc_offset(text.get(19..)?)?;
         let nanos = match fraction.strip_prefix(['.', ',']) {
@@ -349,7 +349,7 @@ fn split_utc_offset(text: &str) -> Option<(&str, i64)> {
 }
 
 /// Returns the days since 1970-01-01, or `None` for an earlier or invalid date.
-fn days_since_unix(year: u64, month: u64, day: u64) -> Option<u64> {
+fn days_since_unix_epoch(year: u64, month: u64, day: u64) -> Option<u64> {
     let [year, month, day] = [year, month, day].map(u64::cast_signed);
     let days = time_zone::days_since_epoch(year, month, day);
     u64::try_from(days).ok().filter(|_| time_zone::date_from_days(days) == (year, month, day))

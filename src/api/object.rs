@@ -165,7 +165,7 @@ fn read_typed<R: Resource>(
     let (mut object, mut unknown): (R, _) =
         unsimulated_fields::read_with_unknown_fields(&json, on_unknown)?;
     let path = object.pod_spec().map(|(path, _)| path);
-    if let Some(fields) = path.and_then(|path| take_nested(&mut unknown, path))
+    if let Some(fields) = path.and_then(|path| take_nested_object(&mut unknown, path))
         && let Some(spec) = object.pod_spec_mut()
     {
         spec.rest = RawFields::from(fields);
@@ -198,14 +198,17 @@ fn strip_type_meta(json: &mut Value) {
 }
 
 /// Removes and returns the object at `path`.
-fn take_nested(fields: &mut Map<String, Value>, path: &[&str]) -> Option<Map<String, Value>> {
+fn take_nested_object(
+    fields: &mut Map<String, Value>,
+    path: &[&str],
+) -> Option<Map<String, Value>> {
     let (first, rest) = path.split_first()?;
     if rest.is_empty() {
         let Value::Object(found) = fields.remove(*first)? else { return None };
         return Some(found);
     }
     let inner = fields.get_mut(*first)?.as_object_mut()?;
-    let found = take_nested(inner, rest);
+    let found = take_nested_object(inner, rest);
     if inner.is_empty() {
         fields.remove(*first);
     }
@@ -281,10 +284,10 @@ impl Object {
 
     /// Returns the approximate size in etcd, in bytes; see [`Describe::TYPICAL_SIZE`].
     pub fn typical_size(&self) -> usize {
-        fn size<R: Describe>(_: &R) -> usize {
+        fn typical_size_of<R: Describe>(_: &R) -> usize {
             R::TYPICAL_SIZE
         }
-        dispatch!(self, obj => size(obj.as_ref()), _obj => 1_000)
+        dispatch!(self, obj => typical_size_of(obj.as_ref()), _obj => 1_000)
     }
 
     /// Whether both objects point to the same value in memory. This is a cheap way to check that an object
@@ -376,7 +379,7 @@ impl Object {
 
     /// Validates the object, except for its metadata.
     pub(super) fn check(&self, errors: &mut Vec<FieldError>) {
-        dispatch!(self, obj => obj.check(errors), obj => super::validation::unstructured::check(obj, errors));
+        dispatch!(self, obj => obj.check(errors), obj => super::validation::unstructured::validate_unstructured(obj, errors));
     }
 
     /// Validates the object as an update of `stored`.

@@ -17,7 +17,7 @@ pub use crate::aliases::quantity::*;
 
 /// The notation of a quantity.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Format {
+pub enum QuantityFormat {
     /// A decimal suffix (powers of ten), as in `100m` or `2k`.
     #[default]
     DecimalSI,
@@ -33,7 +33,7 @@ pub struct Quantity {
     /// The value in billionths.
     pub nano: i128,
     /// The notation used for formatting.
-    pub format: Format,
+    pub format: QuantityFormat,
 }
 
 /// Amounts by resource name (`cpu`, `memory`, `pods`, …).
@@ -47,30 +47,30 @@ const MAX_UNITS: i128 = i64::MAX as i128;
 impl Quantity {
     /// Creates a quantity from thousandths, such as millicores.
     pub fn from_milli(milli: i64) -> Self {
-        Quantity { nano: i128::from(milli) * 1_000_000, format: Format::DecimalSI }
+        Quantity { nano: i128::from(milli) * 1_000_000, format: QuantityFormat::DecimalSI }
     }
 
     /// Creates a quantity from whole units.
-    pub fn from_units(units: i64, format: Format) -> Self {
+    pub fn from_units(units: i64, format: QuantityFormat) -> Self {
         Quantity { nano: i128::from(units) * NANOS_PER_UNIT, format }
     }
 
     /// The value in units, rounded up.
     #[inline]
     pub fn value(&self) -> i64 {
-        self.in_units::<1_000_000_000>().unwrap_or_else(|| self.scaled_value(0))
+        self.checked_ceil_units::<1_000_000_000>().unwrap_or_else(|| self.scaled_value(0))
     }
 
     /// The value in thousandths, rounded up.
     #[inline]
     pub fn milli_value(&self) -> i64 {
-        self.in_units::<1_000_000>().unwrap_or_else(|| self.scaled_value(-3))
+        self.checked_ceil_units::<1_000_000>().unwrap_or_else(|| self.scaled_value(-3))
     }
 
     /// Converts the amount to the given unit, rounding up. This is a fast path for non-negative amounts that
     /// fit in 64 bits, where division is ten times faster.
     #[inline]
-    fn in_units<const NANOS: u64>(&self) -> Option<i64> {
+    fn checked_ceil_units<const NANOS: u64>(&self) -> Option<i64> {
         Some(u64::try_from(self.nano).ok()?.div_ceil(NANOS).cast_signed())
     }
 
@@ -167,7 +167,7 @@ fn split_while(text: &str, keep: impl Fn(char) -> bool) -> (&str, &str) {
 }
 
 /// Returns the base, exponent and format of a suffix.
-fn parse_suffix(suffix: &str) -> Option<(u32, i32, Format)> {
+fn parse_suffix(suffix: &str) -> Option<(u32, i32, QuantityFormat)> {
     const DECIMAL: [(&str, i32); 10] = [
         ("n", -9),
         ("u", -6),
@@ -186,14 +186,14 @@ fn parse_suffix(suffix: &str) -> Option<(u32, i32, Format)> {
         table.iter().find(|(name, _)| *name == suffix).map(|(_, power)| *power)
     };
     if let Some(power) = find(&DECIMAL) {
-        return Some((10, power, Format::DecimalSI));
+        return Some((10, power, QuantityFormat::DecimalSI));
     }
     if let Some(power) = find(&BINARY) {
-        return Some((2, power, Format::BinarySI));
+        return Some((2, power, QuantityFormat::BinarySI));
     }
     let exponent = suffix.strip_prefix(['e', 'E'])?;
     let power = exponent.parse::<i32>().ok().filter(|power| *power != i32::MIN)?;
-    Some((10, power, Format::DecimalExponent))
+    Some((10, power, QuantityFormat::DecimalExponent))
 }
 
 impl std::hash::Hash for Quantity {
@@ -246,13 +246,13 @@ impl FromStr for Quantity {
         let parts = QuantityParts::split(text)?;
         let (base, power, mut format) = parse_suffix(parts.suffix).ok_or(QuantityError)?;
         let magnitude = magnitude_in_nanos(&parts, base, power);
-        let capped = if format == Format::BinarySI {
+        let capped = if format == QuantityFormat::BinarySI {
             magnitude.min(MAX_UNITS * NANOS_PER_UNIT)
         } else {
             magnitude
         };
-        if format == Format::BinarySI && capped > 0 && capped < NANOS_PER_UNIT {
-            format = Format::DecimalSI;
+        if format == QuantityFormat::BinarySI && capped > 0 && capped < NANOS_PER_UNIT {
+            format = QuantityFormat::DecimalSI;
         }
         Ok(Quantity { nano: if parts.positive { capped } else { -capped }, format })
     }
@@ -302,9 +302,11 @@ impl fmt::Display for Quantity {
         if self.nano == 0 {
             return f.write_str("0");
         }
-        let mut by_exponent = self.format == Format::DecimalExponent;
+        let mut by_exponent = self.format == QuantityFormat::DecimalExponent;
         let is_integer = self.nano % NANOS_PER_UNIT == 0;
-        if self.format == Format::BinarySI && is_integer && self.nano.abs() >= 1024 * NANOS_PER_UNIT
+        if self.format == QuantityFormat::BinarySI
+            && is_integer
+            && self.nano.abs() >= 1024 * NANOS_PER_UNIT
         {
             let (units, times) = remove_factors(self.nano / NANOS_PER_UNIT, 1024);
             if let Some(suffix) = BINARY.get(times) {
@@ -389,7 +391,7 @@ mod tests {
             edge + 1,
             -1,
         ] {
-            let amount = Quantity { nano, format: Format::DecimalSI };
+            let amount = Quantity { nano, format: QuantityFormat::DecimalSI };
             assert_eq!(amount.value(), amount.scaled_value(0), "{nano}");
             assert_eq!(amount.milli_value(), amount.scaled_value(-3), "{nano}");
         }
@@ -417,7 +419,7 @@ mod tests {
     #[test]
     fn values_beyond_the_largest_suffix_display_exactly() {
         let sum = |units: i128| {
-            Quantity { nano: units * NANOS_PER_UNIT, format: Format::BinarySI }.to_string()
+            Quantity { nano: units * NANOS_PER_UNIT, format: QuantityFormat::BinarySI }.to_string()
         };
         assert_eq!(sum(3 << 69), "1536Ei");
         assert_eq!(sum(1 << 70), "1180591620717411303424");

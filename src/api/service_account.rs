@@ -6,6 +6,9 @@ use super::kind_behavior::Describe;
 use super::kind_metadata::{KindMetadata, facts};
 use super::meta::{ObjectMeta, Str};
 
+#[doc(hidden)]
+pub use crate::aliases::service_account::*;
+
 /// The service account of pods that do not specify one.
 pub const DEFAULT_SERVICE_ACCOUNT: Str = arcstr::literal!("default");
 
@@ -38,7 +41,7 @@ pub fn user_name(namespace: &str, name: &str) -> Str {
 }
 
 /// Returns the user name of the service account of a pod in `namespace`.
-pub fn user_of_pods(namespace: &str, spec: &super::PodSpec) -> Str {
+pub fn pod_user_name(namespace: &str, spec: &super::PodSpec) -> Str {
     let account = &spec.service_account_name;
     user_name(
         namespace,

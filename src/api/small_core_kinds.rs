@@ -272,7 +272,7 @@ impl Describe for Namespace {
     status_with_conditions!();
 
     fn complete(this: &mut Arc<Self>) {
-        defaulting::default_namespace(this);
+        defaulting::apply_namespace_defaults(this);
     }
 
     /// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidateNamespace`.
@@ -422,7 +422,7 @@ impl Describe for Secret {
     ];
 
     fn complete(this: &mut Arc<Self>) {
-        defaulting::default_secret(this);
+        defaulting::apply_secret_defaults(this);
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {

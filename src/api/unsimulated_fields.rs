@@ -9,7 +9,7 @@ use std::sync::Arc;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
-use super::json_deserializer::{JsonSegment, read_reporting_unknown};
+use super::json_deserializer::{JsonSegment, deserialize_reporting_unknown};
 
 /// The JSON fields that an object's Rust type does not model. The data is usually shared between objects.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -84,7 +84,7 @@ pub(super) fn read_with_unknown_fields<T: DeserializeOwned>(
     on_unknown: &mut dyn FnMut(&str),
 ) -> Result<(T, Map<String, Value>), serde_json::Error> {
     let mut unknown = Value::Object(Map::new());
-    let value = read_reporting_unknown(json, &mut |path| {
+    let value = deserialize_reporting_unknown(json, &mut |path| {
         copy_path(&mut unknown, json, &path.0);
         on_unknown(&path.to_string());
     })?;
@@ -151,7 +151,7 @@ mod tests {
 
     #[derive(serde::Serialize, serde::Deserialize)]
     #[serde(rename = "Known")]
-    struct Sample {
+    struct SampleObject {
         a: i32,
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         c: Vec<Inner>,
@@ -166,7 +166,7 @@ mod tests {
     fn unknown_fields_round_trip() {
         let input = json!({"a": 1, "c": [{"d": 1, "e": {}}, {"d": 3}], "f": null, "g": [1]});
         let mut paths = Vec::new();
-        let (typed, fields): (Sample, _) =
+        let (typed, fields): (SampleObject, _) =
             read_with_unknown_fields(&input, &mut |path| paths.push(path.to_owned()))
                 .expect("a value");
         assert_eq!(paths, ["c.0.e", "f", "g"]);

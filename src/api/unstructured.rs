@@ -46,12 +46,12 @@ impl CrdSummary<'_> {
 
     /// Returns the kind for the CRD's first version.
     pub fn kind(&self) -> Kind {
-        self.kind_in(self.version)
+        self.kind_for_version(self.version)
     }
 
     /// Returns the kind for each served version.
     pub fn served(&self) -> Vec<Kind> {
-        self.served_versions().map(|version| self.kind_in(version)).collect()
+        self.served_versions().map(|version| self.kind_for_version(version)).collect()
     }
 
     /// Whether the CRD serves an API version such as `example.com/v1`.
@@ -67,7 +67,7 @@ impl CrdSummary<'_> {
         served.filter_map(|version| version["name"].as_str())
     }
 
-    fn kind_in(&self, version: &str) -> Kind {
+    fn kind_for_version(&self, version: &str) -> Kind {
         let version = format!("{}/{version}", self.group);
         Kind::Custom(CustomKind::defined(&version, self.name, self.plural, self.namespaced))
     }

@@ -69,7 +69,7 @@ const INGRESS_CLASS: ColumnList = &[
         };
         format!(
             "{}/{}",
-            with_group(str_field(params, "kind"), str_field(params, "apiGroup")),
+            qualify_with_group(str_field(params, "kind"), str_field(params, "apiGroup")),
             str_field(params, "name")
         )
     }),
@@ -219,7 +219,7 @@ const RESOURCE_SLICE: ColumnList = &[
 ];
 
 #[expect(clippy::wildcard_enum_match_arm, reason = "all others are listed by name and age")]
-fn columns_for(kind: Kind) -> ColumnList {
+fn columns_for_kind(kind: Kind) -> ColumnList {
     match kind {
         Kind::PodTemplate => POD_TEMPLATE,
         Kind::Endpoints => ENDPOINTS,
@@ -251,12 +251,12 @@ fn columns_for(kind: Kind) -> ColumnList {
 }
 
 pub(super) fn column_headings(kind: Kind) -> Vec<ColumnHeading> {
-    columns_for(kind).iter().map(Column::heading).collect()
+    columns_for_kind(kind).iter().map(Column::heading).collect()
 }
 
 /// Returns an object's table row.
 pub(super) fn row_cells(object: &Unstructured, now: Time) -> Vec<String> {
-    columns_for(object.kind).iter().map(|column| (column.cell)(object, now)).collect()
+    columns_for_kind(object.kind).iter().map(|column| (column.cell)(object, now)).collect()
 }
 
 fn string_at<'a>(obj: &'a Unstructured, pointer: &str) -> &'a str {
@@ -294,7 +294,7 @@ fn format_selector(json: Option<&Value>) -> String {
 }
 
 /// Appends the API group, as in `jobs.batch`, unless it is the core group.
-fn with_group(name: &str, group: &str) -> String {
+fn qualify_with_group(name: &str, group: &str) -> String {
     if group.is_empty() { name.to_owned() } else { format!("{name}.{group}") }
 }
 
@@ -382,8 +382,8 @@ fn format_parent_ref(obj: &Unstructured, _: Time) -> String {
     let Some(parent) = obj.at("/spec/parentRef").filter(|parent| parent.is_object()) else {
         return printer_columns::or_none("");
     };
-    let resource =
-        with_group(str_field(parent, "resource"), str_field(parent, "group")).to_ascii_lowercase();
+    let resource = qualify_with_group(str_field(parent, "resource"), str_field(parent, "group"))
+        .to_ascii_lowercase();
     let parts = [resource.as_str(), str_field(parent, "namespace"), str_field(parent, "name")];
     parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("/")
 }

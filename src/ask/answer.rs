@@ -7,7 +7,7 @@ use crate::texts::ask::{AnswerNoteText, AssumptionText, RemedyText};
 use super::outcome::{ExperimentOutcome, OutcomeMetric};
 use super::remedy::{ProposedRemedy, merge_changes};
 use super::script::ScenarioScript;
-use super::study::{AskError, AskProgress, Study};
+use super::study::{AskError, AskProgress, ClusterDumpStudy};
 use super::trial::{AskTrial, MAX_WAIT, QUIET_PERIOD};
 use super::{format_duration, localize};
 
@@ -26,9 +26,10 @@ pub(super) trait Experiment: Sync {
     fn set_up(&self, _script: &mut ScenarioScript) {}
 
     /// Runs the experiment on a simulation that has reached a steady state, and evaluates the result.
-    fn run(&self, study: &Study, trial: AskTrial) -> Result<ExperimentOutcome, AskError>;
+    fn run(&self, study: &ClusterDumpStudy, trial: AskTrial)
+    -> Result<ExperimentOutcome, AskError>;
 
-    fn assumptions(&self, study: &Study) -> Vec<AnswerAssumption>;
+    fn assumptions(&self, study: &ClusterDumpStudy) -> Vec<AnswerAssumption>;
 }
 
 /// An assumption and the command-line flag that overrides it.
@@ -126,7 +127,7 @@ impl QuestionAnswer {
 }
 
 fn run_experiment(
-    study: &Study,
+    study: &ClusterDumpStudy,
     experiment: &dyn Experiment,
     changes: &[ProposedRemedy],
     seed: u64,
@@ -134,7 +135,7 @@ fn run_experiment(
     let lang = study.lang;
     let mut script = ScenarioScript { seed, title: experiment.title(lang), ..study.base.clone() };
     experiment.set_up(&mut script);
-    changes.iter().for_each(|change| change.set_up(&mut script));
+    changes.iter().for_each(|change| change.add_nodes_to_script(&mut script));
     let texts: Vec<String> = changes.iter().map(|change| change.describe(lang)).collect();
     let mut trial = study.fork_trial(script)?;
     let mut has_acted = false;
@@ -167,7 +168,7 @@ fn worst_outcome(outcomes: Vec<ExperimentOutcome>) -> Option<ExperimentOutcome> 
 
 /// Runs experiments in parallel, without searching for remedies.
 pub(super) fn run_experiments<E: Experiment>(
-    study: &Study,
+    study: &ClusterDumpStudy,
     experiments: &[E],
     seeds: u64,
 ) -> Result<Vec<QuestionAnswer>, AskError> {
@@ -217,7 +218,7 @@ pub(super) fn run_experiments<E: Experiment>(
 
 /// Searches in parallel for changes that would fix the failed experiments.
 pub(super) fn find_remedies<E: Experiment>(
-    study: &Study,
+    study: &ClusterDumpStudy,
     experiments: Vec<(&E, &mut QuestionAnswer)>,
 ) -> Result<(), AskError> {
     let search = |(experiment, answer): (&E, &mut QuestionAnswer)| -> Result<(), AskError> {
@@ -225,7 +226,7 @@ pub(super) fn find_remedies<E: Experiment>(
             let seed = answer.outcome.script.seed;
             let mut search =
                 RemedySearch { study, experiment, seeds: answer.seeds, seed, trials: 0 };
-            answer.remedy = search.run(answer.outcome.remedies.clone())?;
+            answer.remedy = search.find_remedy(answer.outcome.remedies.clone())?;
         }
         Ok(())
     };
@@ -234,7 +235,7 @@ pub(super) fn find_remedies<E: Experiment>(
 
 /// Runs the experiments and searches for remedies.
 pub(super) fn answer_experiments<E: Experiment>(
-    study: &Study,
+    study: &ClusterDumpStudy,
     experiments: &[E],
     seeds: u64,
 ) -> Result<Vec<QuestionAnswer>, AskError> {
@@ -244,7 +245,7 @@ pub(super) fn answer_experiments<E: Experiment>(
 }
 
 struct RemedySearch<'s> {
-    study: &'s Study,
+    study: &'s ClusterDumpStudy,
     experiment: &'s dyn Experiment,
     seeds: u64,
     /// The random seed with which the experiment failed.
@@ -255,7 +256,10 @@ struct RemedySearch<'s> {
 impl RemedySearch<'_> {
     /// Searches for changes that make the experiment pass. Each attempt adds the fixes that the previous
     /// attempt suggested.
-    fn run(&mut self, mut candidates: Vec<ProposedRemedy>) -> Result<RemedyResult, AskError> {
+    fn find_remedy(
+        &mut self,
+        mut candidates: Vec<ProposedRemedy>,
+    ) -> Result<RemedyResult, AskError> {
         let mut changes = Vec::new();
         while self.trials < MAX_TRIALS {
             let before = changes.clone();

@@ -19,13 +19,13 @@ pub(super) struct MilliResources(OrderedMap<Str, i128>);
 
 impl MilliResources {
     /// The pod's resource requests, plus one pod slot.
-    pub(super) fn requested_by(spec: &PodSpec) -> MilliResources {
+    pub(super) fn from_pod_requests(spec: &PodSpec) -> MilliResources {
         let requests = spec.requests().into_iter();
         let requests = requests.map(|(name, amount)| (name, i128::from(amount.milli_value())));
         MilliResources(requests.chain([(PODS, 1_000)]).filter(|(_, amount)| *amount > 0).collect())
     }
 
-    pub(super) fn allocatable(node: &Node) -> MilliResources {
+    pub(super) fn from_node_allocatable(node: &Node) -> MilliResources {
         let resources = node.status.allocatable.iter();
         MilliResources(
             resources.map(|(name, amount)| (name.clone(), amount.milli_value().into())).collect(),
@@ -33,21 +33,21 @@ impl MilliResources {
     }
 
     /// The node's allocatable resources minus the requests of the pods that match `include`.
-    pub(super) fn free_on(
+    pub(super) fn from_node_free_capacity(
         node: &Node,
         model: &CommittedState,
         include: impl Fn(&Pod) -> bool,
     ) -> MilliResources {
-        let mut free = MilliResources::allocatable(node);
+        let mut free = MilliResources::from_node_allocatable(node);
         for pod in
             model.pods_on(&node.metadata.name).filter(|pod| !pod.is_terminal() && include(pod))
         {
-            free.add(&MilliResources::requested_by(&pod.spec), -1);
+            free.add_scaled(&MilliResources::from_pod_requests(&pod.spec), -1);
         }
         free
     }
 
-    pub(super) fn add(&mut self, other: &MilliResources, times: i128) {
+    pub(super) fn add_scaled(&mut self, other: &MilliResources, times: i128) {
         for (name, amount) in &other.0 {
             *self.0.entry(name.clone()).or_default() += amount * times;
         }
@@ -63,18 +63,18 @@ impl MilliResources {
 }
 
 /// Whether Kubernetes manages the taint based on the node's state.
-pub(super) fn is_transient(taint: &Taint) -> bool {
+pub(super) fn is_transient_taint(taint: &Taint) -> bool {
     taint.key.starts_with("node.kubernetes.io/")
 }
 
-pub(super) fn is_daemon(pod: &Pod) -> bool {
+pub(super) fn is_daemon_or_static_pod(pod: &Pod) -> bool {
     pod.metadata
         .controller()
         .is_some_and(|owner| matches!(owner.kind, Kind::DaemonSet | Kind::Node))
 }
 
 pub(super) fn schedulable_nodes(trial: &AskTrial) -> impl Iterator<Item = &Arc<Node>> {
-    nodes(trial.model()).filter(|node| {
+    nodes(trial.committed_state()).filter(|node| {
         is_ready(node)
             && !node.spec.unschedulable
             && !trial.watch.dead_nodes.contains(&node.metadata.name)
@@ -83,8 +83,9 @@ pub(super) fn schedulable_nodes(trial: &AskTrial) -> impl Iterator<Item = &Arc<N
 
 /// Whether the node matches the pod's node selector, node affinity and tolerations.
 pub(super) fn is_eligible_node(node: &Node, spec: &PodSpec) -> bool {
-    let blocks =
-        |taint: &&Taint| taint.effect != TaintEffect::PreferNoSchedule && !is_transient(taint);
+    let blocks = |taint: &&Taint| {
+        taint.effect != TaintEffect::PreferNoSchedule && !is_transient_taint(taint)
+    };
     RequiredNodeAffinity::of(spec).matches(&node.metadata.name, &node.metadata.labels)
         && node
             .spec
@@ -95,16 +96,18 @@ pub(super) fn is_eligible_node(node: &Node, spec: &PodSpec) -> bool {
 }
 
 /// The number of additional pods with this spec that fit on the schedulable nodes.
-pub(super) fn capacity_for(spec: &PodSpec, trial: &AskTrial) -> usize {
-    let requests = MilliResources::requested_by(spec);
+pub(super) fn count_fitting_pods(spec: &PodSpec, trial: &AskTrial) -> usize {
+    let requests = MilliResources::from_pod_requests(spec);
     let suitable = schedulable_nodes(trial).filter(|node| is_eligible_node(node, spec));
-    let counts = suitable
-        .map(|node| MilliResources::free_on(node, trial.model(), |_| true).fit_count(&requests));
+    let counts = suitable.map(|node| {
+        MilliResources::from_node_free_capacity(node, trial.committed_state(), |_| true)
+            .fit_count(&requests)
+    });
     counts.fold(0, usize::saturating_add)
 }
 
 /// The number of empty nodes that the pods need, packed largest first.
-pub(super) fn nodes_needed(empty: &MilliResources, mut pods: Vec<MilliResources>) -> usize {
+pub(super) fn count_nodes_needed(empty: &MilliResources, mut pods: Vec<MilliResources>) -> usize {
     pods.retain(|pod| empty.fit_count(pod) > 0);
     pods.sort_by_key(|pod| empty.fit_count(pod));
     let mut filled: Vec<MilliResources> = Vec::new();
@@ -116,7 +119,7 @@ pub(super) fn nodes_needed(empty: &MilliResources, mut pods: Vec<MilliResources>
             .iter_mut()
             .find(|free| free.fit_count(pod) > 0)
             .into_iter()
-            .for_each(|free| free.add(pod, -1));
+            .for_each(|free| free.add_scaled(pod, -1));
     }
     filled.len()
 }

@@ -44,7 +44,7 @@ pub use answer::{AnswerAssumption, QuestionAnswer, RemedyResult};
 pub use outcome::{WorkloadImpact, WorkloadResult};
 pub use questions::{QUESTIONS, QuestionSpec};
 pub use script::{FIRST_FAILURE, SIGNATURE, ScenarioScript};
-pub use study::{AskError, AskInputs, AskOptions, AskProgress, Study};
+pub use study::{AskError, AskInputs, AskOptions, AskProgress, ClusterDumpStudy};
 
 use crate::kernel::Span;
 use crate::narration::number_format::approximate_duration;

@@ -10,10 +10,10 @@ use crate::texts::Lang;
 use crate::texts::ask::{AnswerNoteText, AssumptionText, ProblemText};
 
 use super::remedy::ProposedRemedy;
-use super::script::{ScenarioScript, object_ref};
+use super::script::{ScenarioScript, format_object_ref};
 use super::shortage::{self, PodShortage};
 use super::survey::{self, SurveyedWorkload, WorkloadClass};
-use super::trial::{AskTrial, CheckSubject, TrialExpectation};
+use super::trial::{AskTrial, ExpectationSubject, TrialExpectation};
 use super::{format_duration, format_names, localize};
 
 /// The effect of an experiment on a workload, from worst to best.
@@ -107,7 +107,7 @@ pub struct ExperimentOutcome {
     /// Changes that might make the experiment pass.
     pub(super) remedies: Vec<ProposedRemedy>,
     /// Identifies what each failed expectation was checking.
-    violated: Vec<CheckSubject>,
+    violated: Vec<ExpectationSubject>,
 }
 
 impl ExperimentOutcome {
@@ -140,12 +140,12 @@ impl ExperimentOutcome {
         }
     }
 
-    pub(super) fn is_violated(&self, subject: &CheckSubject) -> bool {
+    pub(super) fn is_violated(&self, subject: &ExpectationSubject) -> bool {
         self.violated.contains(subject)
     }
 
     pub(super) fn has_failed_workload(&self, workload: &SurveyedWorkload) -> bool {
-        self.is_violated(&CheckSubject::Workload(workload.owner.clone()))
+        self.is_violated(&ExpectationSubject::Workload(workload.owner.clone()))
     }
 
     /// Records a failure, keeping only the earliest.
@@ -230,7 +230,7 @@ impl ExperimentOutcome {
     /// A sort key: a greater value is a worse outcome.
     pub(super) fn severity(&self) -> (VerdictStatus, [usize; 4], i128) {
         let count = |state| self.objects_in_states(&[state]).len();
-        let halts = usize::from(self.is_violated(&CheckSubject::ControlPlane));
+        let halts = usize::from(self.is_violated(&ExpectationSubject::ControlPlane));
         let measure = self.measure.map_or(0, |(metric, value)| {
             i128::from(value) * if metric == OutcomeMetric::NodesRemoved { -1 } else { 1 }
         });
@@ -257,7 +257,7 @@ fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
 }
 
 fn desired_replicas(trial: &AskTrial, workload: &SurveyedWorkload) -> usize {
-    survey::desired_replicas(&workload.owner, trial.model()).unwrap_or(workload.desired)
+    survey::desired_replicas(&workload.owner, trial.committed_state()).unwrap_or(workload.desired)
 }
 
 /// Builds a row with the workload's current pod counts.
@@ -285,7 +285,8 @@ fn assess_impact(
     lang: Lang,
 ) -> Option<WorkloadResult> {
     let record = trial.watch.history(&workload.owner).cloned().unwrap_or_default();
-    let (ready, required) = (record.serving.len(), workload.required_pods(trial.model()));
+    let (ready, required) =
+        (record.serving.len(), workload.required_pod_count(trial.committed_state()));
     let is_short = ready < required && must_recover(trial, workload);
     let shortage = (is_short || ready == 0)
         .then(|| shortage::diagnose_shortage(trial, workload, lang))
@@ -339,7 +340,7 @@ pub(super) fn with_pending_pods_check(
     workload: &SurveyedWorkload,
     condition: String,
 ) -> String {
-    let pods = shortage::active_pods(workload, trial.model());
+    let pods = shortage::active_pods(workload, trial.committed_state());
     let is_new = |pod: &Pod| !trial.watch.initially_unready.contains(&pod.metadata.uid);
     let is_affected =
         pods.iter().any(|pod| is_new(pod) && shortage::unschedulable_message(pod).is_some());
@@ -348,7 +349,7 @@ pub(super) fn with_pending_pods_check(
         return condition;
     }
     let before = workload.pods.iter().filter(|pod| pod.status.phase == PodPhase::Pending).count();
-    let owner = object_ref(workload.owner.0, &workload.owner.1);
+    let owner = format_object_ref(workload.owner.0, &workload.owner.1);
     format!("all([{condition}, pods(of: {owner}, phase: Pending, at_most: {before})])")
 }
 
@@ -363,7 +364,7 @@ pub(super) fn recovery_expectations(
         let condition = with_pending_pods_check(trial, workload, workload.recovered_predicate());
         let note = localize!(lang, AnswerNoteText::Recovers, object = workload.name());
         (
-            CheckSubject::Workload(workload.owner.clone()),
+            ExpectationSubject::Workload(workload.owner.clone()),
             trial.format_expectation("settles", &condition, &note),
         )
     };

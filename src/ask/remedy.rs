@@ -12,7 +12,7 @@ use crate::texts::Lang;
 use crate::texts::ask::RemedyText;
 
 use super::capacity::{self, MilliResources};
-use super::script::{ScenarioScript, node_group, object_ref, patch_step};
+use super::script::{ScenarioScript, build_patch_step, format_node_group, format_object_ref};
 use super::shortage::{PodShortage, UNBOUND_CLAIM, hard_spread_constraints};
 use super::survey::{
     self, SurveyedWorkload, WorkloadId, is_control_plane, natural_sort_key, zone_of,
@@ -83,7 +83,7 @@ impl ProposedRemedy {
     }
 
     /// Identifies what is changed. A later change with the same target replaces this one.
-    fn target(&self) -> (&'static str, String) {
+    fn target_key(&self) -> (&'static str, String) {
         let name = match self {
             ProposedRemedy::Nodes { templates, .. } => templates
                 .iter()
@@ -158,23 +158,23 @@ impl ProposedRemedy {
     }
 
     /// Adds the change's new nodes, if any, to a scenario.
-    pub(super) fn set_up(&self, script: &mut ScenarioScript) {
+    pub(super) fn add_nodes_to_script(&self, script: &mut ScenarioScript) {
         let ProposedRemedy::Nodes { templates, count } = self else { return };
         for (index, (template, zone)) in templates.iter().enumerate().take(*count) {
             let name = format!("added{}-n", script.setup.nodes.len() + 1);
             let size = format!("count: {}", (count - index).div_ceil(templates.len()));
-            script.setup.nodes.push(node_group(&name, template, zone.as_ref(), &size));
+            script.setup.nodes.push(format_node_group(&name, template, zone.as_ref(), &size));
         }
     }
 
     /// The scenario step that applies the change, unless it is part of the setup.
     pub(super) fn to_scenario_step(&self) -> Option<String> {
         let merge =
-            |kind, key, spec: Value| patch_step(kind, key, "merge", &json!({ "spec": spec }));
+            |kind, key, spec: Value| build_patch_step(kind, key, "merge", &json!({ "spec": spec }));
         Some(match self {
             ProposedRemedy::Nodes { .. } => return None,
             ProposedRemedy::Replicas { owner, hpa: None, count } => {
-                format!("scale({}, {count})", object_ref(owner.0, &owner.1))
+                format!("scale({}, {count})", format_object_ref(owner.0, &owner.1))
             }
             ProposedRemedy::Replicas { hpa: Some((key, max)), count, .. } => {
                 let spec = json!({"minReplicas": count, "maxReplicas": max.max(count)});
@@ -201,14 +201,19 @@ impl ProposedRemedy {
                     );
                     json!({"op": "add", "path": path, "value": "ScheduleAnyway"})
                 };
-                patch_step(owner.0, &owner.1, "json", &rules.iter().map(loosen).collect::<Value>())
+                build_patch_step(
+                    owner.0,
+                    &owner.1,
+                    "json",
+                    &rules.iter().map(loosen).collect::<Value>(),
+                )
             }
             ProposedRemedy::PreStop { owner, containers } => {
                 let hook = json!({"preStop": {"sleep": {"seconds": PRE_STOP_SECONDS}}});
                 let with_hook = |name: &Str| json!({"name": name.as_str(), "lifecycle": hook});
                 let containers: Value = containers.iter().map(with_hook).collect();
                 let body = json!({"spec": {"template": {"spec": {"containers": containers}}}});
-                patch_step(owner.0, &owner.1, "strategic", &body)
+                build_patch_step(owner.0, &owner.1, "strategic", &body)
             }
         })
     }
@@ -218,7 +223,7 @@ impl ProposedRemedy {
 pub(super) fn merge_changes(existing: &mut Vec<ProposedRemedy>, additions: Vec<ProposedRemedy>) {
     for mut change in additions {
         let Some(previous) =
-            existing.iter_mut().find(|previous| previous.target() == change.target())
+            existing.iter_mut().find(|previous| previous.target_key() == change.target_key())
         else {
             existing.push(change);
             continue;
@@ -296,7 +301,7 @@ pub(super) struct RemedyPlanner {
 }
 
 impl RemedyPlanner {
-    pub(super) fn push(&mut self, changes: impl IntoIterator<Item = ProposedRemedy>) {
+    pub(super) fn add_changes(&mut self, changes: impl IntoIterator<Item = ProposedRemedy>) {
         merge_changes(&mut self.changes, changes.into_iter().collect());
     }
 
@@ -308,7 +313,7 @@ impl RemedyPlanner {
         count: usize,
     ) {
         if let Some(message) = &shortage.rejection {
-            self.push(propose_quota_increases(
+            self.add_changes(propose_quota_increases(
                 message,
                 &owner.1.namespace,
                 count.saturating_sub(shortage.unschedulable.len()),
@@ -320,8 +325,8 @@ impl RemedyPlanner {
         let is_spread = shortage.message.contains("topology spread") && !rules.is_empty();
         let can_patch =
             trial.survey.workloads.contains_key(owner) && survey::SCALABLE.contains(&owner.0);
-        if is_spread && can_patch && capacity::capacity_for(&pod.spec, trial) >= count {
-            self.push([ProposedRemedy::Spread { owner: owner.clone(), rules }]);
+        if is_spread && can_patch && capacity::count_fitting_pods(&pod.spec, trial) >= count {
+            self.add_changes([ProposedRemedy::Spread { owner: owner.clone(), rules }]);
         } else if owner.0 != Kind::DaemonSet && !shortage.message.contains(UNBOUND_CLAIM) {
             self.pending.push((pod.clone(), count.max(1)));
         }
@@ -331,7 +336,7 @@ impl RemedyPlanner {
         let mut groups: Vec<(Vec<NodeBlueprint>, Vec<MilliResources>, usize)> = Vec::new();
         for (pod, count) in &self.pending {
             let templates = self.node_templates(pod, trial);
-            let requests = vec![MilliResources::requested_by(&pod.spec); *count];
+            let requests = vec![MilliResources::from_pod_requests(&pod.spec); *count];
             // Pods with anti-affinity or host ports cannot share a node.
             let message = super::shortage::unschedulable_message(pod).map_or("", Str::as_str);
             let min_nodes = if message.contains("anti-affinity") || message.contains("free ports") {
@@ -349,9 +354,13 @@ impl RemedyPlanner {
         }
         for (templates, pods, min) in groups {
             let Some((template, _)) = templates.first() else { continue };
-            let empty = MilliResources::free_on(template, trial.model(), capacity::is_daemon);
-            let count = capacity::nodes_needed(&empty, pods).max(min);
-            self.push([ProposedRemedy::Nodes { templates, count }]);
+            let empty = MilliResources::from_node_free_capacity(
+                template,
+                trial.committed_state(),
+                capacity::is_daemon_or_static_pod,
+            );
+            let count = capacity::count_nodes_needed(&empty, pods).max(min);
+            self.add_changes([ProposedRemedy::Nodes { templates, count }]);
         }
         self.changes
     }
@@ -359,13 +368,19 @@ impl RemedyPlanner {
     /// For each zone, selects a template node such that the pod would fit on a new copy of it. Schedulable
     /// nodes are preferred.
     fn node_templates(&self, pod: &Pod, trial: &AskTrial) -> Vec<NodeBlueprint> {
-        let (model, requests) = (trial.model(), MilliResources::requested_by(&pod.spec));
+        let (model, requests) =
+            (trial.committed_state(), MilliResources::from_pod_requests(&pod.spec));
         let is_added =
             |node: &Node| node.metadata.creation_timestamp.is_some_and(|at| !at.is_past());
         let fits = |node: &&Arc<Node>| {
             !is_added(node)
                 && capacity::is_eligible_node(node, &pod.spec)
-                && MilliResources::free_on(node, model, capacity::is_daemon).fit_count(&requests)
+                && MilliResources::from_node_free_capacity(
+                    node,
+                    model,
+                    capacity::is_daemon_or_static_pod,
+                )
+                .fit_count(&requests)
                     > 0
         };
         let mut candidates: Vec<&Arc<Node>> = survey::nodes(model).filter(fits).collect();

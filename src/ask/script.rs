@@ -67,11 +67,11 @@ impl ScenarioScript {
     /// output.
     pub fn to_ron(&self, dump: &[String], path: &dyn Fn(&str) -> String) -> String {
         let ScriptSetup { nodes, autoscaled, images, traffic } = &self.setup;
-        let until = self.until.map_or_else(|| quote(DEFAULT_UNTIL), time_literal);
+        let until = self.until.map_or_else(|| quote_ron_string(DEFAULT_UNTIL), time_literal);
         let mut lines = vec![
             format!("{SIGNATURE}("),
-            format!("    title: {},", quote(&self.title)),
-            format!("    notes: {},", quote(&self.notes)),
+            format!("    title: {},", quote_ron_string(&self.title)),
+            format!("    notes: {},", quote_ron_string(&self.notes)),
             format!("    seed: {},", self.seed),
             format!("    until: {until},"),
             "    cluster: (".to_owned(),
@@ -84,16 +84,19 @@ impl ScenarioScript {
                 lines.push(format!("{pad}{close},"));
             }
         };
-        list(8, ("from: [", ']'), dump.iter().map(|name| quote(&path(name))).collect());
+        list(8, ("from: [", ']'), dump.iter().map(|name| quote_ron_string(&path(name))).collect());
         let groups = nodes.iter().chain(autoscaled.iter().map(|(_, group)| group));
         list(8, ("nodes: [", ']'), groups.cloned().collect());
         let addons = (!autoscaled.is_empty()).then(|| "metrics_server, cluster_autoscaler".into());
         list(8, ("addons: [", ']'), addons.into_iter().collect());
         list(8, ("images: {", '}'), images.clone());
-        let setting = |(name, value): (&String, &String)| [quote(name), quote(value)].join(": ");
+        let setting = |(name, value): (&String, &String)| {
+            [quote_ron_string(name), quote_ron_string(value)].join(": ")
+        };
         list(8, ("settings: {", '}'), self.settings.iter().map(setting).collect());
         lines.push("    ),".to_owned());
-        let bookmark = |at| format!("(name: {}, at: {})", quote(FIRST_FAILURE), time_literal(at));
+        let bookmark =
+            |at| format!("(name: {}, at: {})", quote_ron_string(FIRST_FAILURE), time_literal(at));
         for (name, items) in [
             ("traffic", traffic.clone()),
             ("steps", self.steps.iter().map(|step| step.to_ron(path)).collect()),
@@ -113,16 +116,17 @@ impl ScriptStep {
     fn to_ron(&self, path: &dyn Fn(&str) -> String) -> String {
         let action = match &self.action {
             ScriptAction::Plain(source) => source.clone(),
-            ScriptAction::Apply(file) => format!("apply({})", quote(&path(file))),
+            ScriptAction::Apply(file) => format!("apply({})", quote_ron_string(&path(file))),
         };
         let note = Some(&self.note).filter(|note| !note.is_empty());
-        let note = note.map(|note| format!(", note: {}", quote(note))).unwrap_or_default();
+        let note =
+            note.map(|note| format!(", note: {}", quote_ron_string(note))).unwrap_or_default();
         format!("(at: {}, do: {action}{note})", time_literal(self.at))
     }
 }
 
 /// Formats `text` as a RON string literal.
-pub(super) fn quote(text: &str) -> String {
+pub(super) fn quote_ron_string(text: &str) -> String {
     let mut out = '"'.to_string();
     for ch in text.chars() {
         if ch.is_control() || is_unprintable(ch) {
@@ -144,12 +148,12 @@ pub(super) fn time_literal(at: SimTime) -> String {
 }
 
 /// Formats an object reference in scenario syntax.
-pub(super) fn object_ref(kind: Kind, key: &ObjectKey) -> String {
-    quote(&format!("{}/{key}", kind.name().to_ascii_lowercase()))
+pub(super) fn format_object_ref(kind: Kind, key: &ObjectKey) -> String {
+    quote_ron_string(&format!("{}/{key}", kind.name().to_ascii_lowercase()))
 }
 
 /// Builds the step that patches an object.
-pub(super) fn patch_step(
+pub(super) fn build_patch_step(
     kind: Kind,
     key: &ObjectKey,
     patch_type: &str,
@@ -161,21 +165,26 @@ pub(super) fn patch_step(
     let (kind, body) = (kind.name().to_ascii_lowercase(), shell_quote(&body.to_string()));
     let (namespace, name) = (name(&key.namespace), name(&key.name));
     let command = format!("patch {kind} {name} -n {namespace} --type={patch_type} -p {body}");
-    format!("kubectl({})", quote(&command))
+    format!("kubectl({})", quote_ron_string(&command))
 }
 
 /// Formats a node group that has the same allocatable resources, labels and taints as `template`. `size` is
 /// the group's `count` or `autoscale` field.
-pub(super) fn node_group(name: &str, template: &Node, zone: Option<&Str>, size: &str) -> String {
+pub(super) fn format_node_group(
+    name: &str,
+    template: &Node,
+    zone: Option<&Str>,
+    size: &str,
+) -> String {
     let amount = |name: &Str| template.status.allocatable.get(name).copied();
-    let mut fields = vec![format!("name: {}", quote(name)), size.to_owned()];
+    let mut fields = vec![format!("name: {}", quote_ron_string(name)), size.to_owned()];
     fields.extend(amount(&CPU).map(|cpu| format!("cpu: \"{}m\"", cpu.milli_value())));
     let memory = amount(&MEMORY).map(|memory| memory.value().saturating_add(RESERVED_MEMORY));
     fields.extend(memory.map(|bytes| format!("memory: \"{}Ki\"", bytes / 1_024)));
     let disk = template.status.capacity.get(&EPHEMERAL_STORAGE).map(Quantity::value);
     fields.extend(disk.map(|bytes| format!("storage: \"{}Ki\"", bytes / 1_024)));
     fields.extend(amount(&PODS).map(|pods| format!("pods: {}", pods.value())));
-    fields.extend(zone.map(|zone| format!("zone: {}", quote(zone))));
+    fields.extend(zone.map(|zone| format!("zone: {}", quote_ron_string(zone))));
     // Volume drivers also record the zone in their own node labels.
     let template_zone = super::survey::zone_of(template);
     let labels = template.metadata.labels.iter();
@@ -184,12 +193,13 @@ pub(super) fn node_group(name: &str, template: &Node, zone: Option<&Str>, size: 
     let labels = labels.map(|(key, value)| {
         let value =
             zone.filter(|_| key.contains("zone") && Some(value) == template_zone).unwrap_or(value);
-        [quote(key), quote(value)].join(": ")
+        [quote_ron_string(key), quote_ron_string(value)].join(": ")
     });
     fields.push(format!("labels: {{{}}}", labels.collect::<Vec<_>>().join(", ")));
-    let taints = template.spec.taints.iter().filter(|taint| !super::capacity::is_transient(taint));
+    let taints =
+        template.spec.taints.iter().filter(|taint| !super::capacity::is_transient_taint(taint));
     let taints = taints.map(|taint| {
-        let (key, value) = (quote(&taint.key), quote(&taint.value));
+        let (key, value) = (quote_ron_string(&taint.key), quote_ron_string(&taint.value));
         format!("(key: {key}, value: {value}, effect: {})", taint.effect.name())
     });
     let taints = taints.collect::<Vec<_>>().join(", ");

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::api::well_known_constants::POD_SCHEDULED;
 use crate::api::{Event, Kind, ObjectKey, Pod, PodSpec, Resource as _, Str};
 use crate::kernel::SimTime;
-use crate::narration::object_state::why_not_ready;
+use crate::narration::object_state::explain_pod_not_ready;
 use crate::narration::shorten_messages::truncate_lines;
 use crate::observe::CommittedState;
 use crate::texts::Lang;
@@ -61,7 +61,7 @@ pub(super) fn diagnose_shortage(
     workload: &SurveyedWorkload,
     lang: Lang,
 ) -> Option<PodShortage> {
-    let (model, dead) = (trial.model(), &trial.watch.dead_nodes);
+    let (model, dead) = (trial.committed_state(), &trial.watch.dead_nodes);
     let mut pods = active_pods(workload, model);
     // Report pods that the experiment affected before those that were already unready in the dump.
     pods.sort_by_key(|pod| trial.watch.initially_unready.contains(&pod.metadata.uid));
@@ -122,7 +122,7 @@ pub(super) fn diagnose_shortage(
     let starting =
         |pod: &&&Arc<Pod>| !pod.is_ready() && !is_lost(pod) && !pod.metadata.is_terminating();
     if let Some(pod) = pods.iter().find(starting) {
-        let reason = truncate_lines(&why_not_ready(pod, model));
+        let reason = truncate_lines(&explain_pod_not_ready(pod, model));
         let text = localize!(lang, ProblemText::NotReady, pod = pod.metadata.name, why = reason);
         return plain(text, true);
     }
@@ -137,9 +137,13 @@ pub(super) fn diagnose_shortage(
 
 /// Uses recorded Events to determine why a workload's pods were unschedulable. This works even after the pods
 /// have been deleted.
-pub(super) fn from_past_events(trial: &AskTrial, workload: &SurveyedWorkload) -> PodShortage {
+pub(super) fn infer_shortage_from_events(
+    trial: &AskTrial,
+    workload: &SurveyedWorkload,
+) -> PodShortage {
     let key = &workload.owner.1;
-    let events = trial.model().in_namespace(Kind::Event, &key.namespace).filter_map(Event::of);
+    let events =
+        trial.committed_state().in_namespace(Kind::Event, &key.namespace).filter_map(Event::of);
     let prefix = format!("{}-", key.name);
     let mut failures = events.filter(|event| event.reason == "FailedScheduling");
     let found = failures.find(|event| event.involved_object.name.starts_with(&prefix));
@@ -203,7 +207,7 @@ fn pod_creation_failure(
     trial: &AskTrial,
     (kind, key): &WorkloadId,
 ) -> Option<(Option<SimTime>, Str)> {
-    let model = trial.model();
+    let model = trial.committed_state();
     let object = model.get(*kind, key)?;
     let is_relevant = |event: &&Arc<Event>| {
         let creator = model.get(event.involved_object.kind, &event.involved_object.key());

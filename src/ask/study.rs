@@ -12,8 +12,8 @@ use crate::cluster::InitialSnapshot;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::lab::{self, Run, UserAction};
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::did_you_mean::nearest;
-use crate::scenario::load::{Loaded, LoadedDump, action_with_objects};
+use crate::scenario::did_you_mean::find_similar_words;
+use crate::scenario::load::{LoadOutcome, LoadedDump, parse_action_with_objects};
 use crate::scenario::plan::APPLY_AT;
 use crate::scenario::source::{ReadError, SourceFiles, SourceLocation, Sources};
 use crate::scenario::{Overrides, Plan};
@@ -22,7 +22,9 @@ use crate::texts::ask::{AskCommandText, AssumptionText, ProblemText};
 use crate::texts::cli::CliMessage;
 
 use super::answer::AnswerAssumption;
-use super::script::{ScenarioScript, ScriptAction, ScriptStep, node_group, quote};
+use super::script::{
+    ScenarioScript, ScriptAction, ScriptStep, format_node_group, quote_ron_string,
+};
 use super::survey::{self, SurveyedWorkload, is_control_plane, zone_of};
 use super::trial::AskTrial;
 use super::watch::WorkloadWatch;
@@ -103,7 +105,7 @@ impl Sources for GeneratedSources<'_> {
 }
 
 /// A loaded dump with the state needed to answer questions about it.
-pub struct Study {
+pub struct ClusterDumpStudy {
     dump: LoadedDump,
     pub(super) inputs: AskInputs,
     pub(super) options: AskOptions,
@@ -116,7 +118,7 @@ pub struct Study {
     settled: Vec<OnceLock<Result<AskTrial, AskError>>>,
 }
 
-impl Study {
+impl ClusterDumpStudy {
     /// The maximum number of seeds for one question.
     pub const MAX_SEEDS: u64 = 100;
 
@@ -126,11 +128,12 @@ impl Study {
         inputs: AskInputs,
         options: AskOptions,
         progress: Box<dyn Fn(AskProgress) + Send + Sync>,
-    ) -> Result<Study, AskError> {
+    ) -> Result<ClusterDumpStudy, AskError> {
         let (lang, base_plan) = (options.lang, OnceLock::new());
-        let settled = (0..Study::MAX_SEEDS).map(|_| OnceLock::new()).collect();
+        let settled = (0..ClusterDumpStudy::MAX_SEEDS).map(|_| OnceLock::new()).collect();
         let base = base_script(dump.snapshot(), &options);
-        let mut study = Study { dump, inputs, options, lang, progress, base, base_plan, settled };
+        let mut study =
+            ClusterDumpStudy { dump, inputs, options, lang, progress, base, base_plan, settled };
         if !study.options.settings.is_empty() {
             // Load the settings as overrides, so that an error points at the command line.
             let settings = study.options.settings.clone();
@@ -202,7 +205,7 @@ impl Study {
 
     pub(super) fn parse_action(&self, source: &str) -> Result<UserAction, AskError> {
         let sources = GeneratedSources(&self.inputs, String::new());
-        let parsed = action_with_objects(source, SCENARIO, &sources, self.lang);
+        let parsed = parse_action_with_objects(source, SCENARIO, &sources, self.lang);
         let (action, objects) = parsed.map_err(AskError::CannotSimulate)?;
         Ok(UserAction { words: source.to_owned(), action, objects })
     }
@@ -313,7 +316,7 @@ impl Study {
         input: &str,
         candidates: Vec<String>,
     ) -> AskError {
-        let mut similar = nearest(input, candidates.iter().map(String::as_str));
+        let mut similar = find_similar_words(input, candidates.iter().map(String::as_str));
         similar
             .extend(candidates.iter().filter(|name| name.ends_with(&format!("/{input}"))).cloned());
         let similar: OrderedSet<String> =
@@ -347,7 +350,7 @@ impl Study {
                 .map(|shortage| format!(": {}", shortage.text));
             problems.push((workload.name(), text + &reason.unwrap_or_default()));
         }
-        let budgets = trial.model().of::<PodDisruptionBudget>();
+        let budgets = trial.committed_state().of::<PodDisruptionBudget>();
         for budget in budgets
             .filter(|pdb| pdb.status.disruptions_allowed == 0 && pdb.status.current_healthy > 0)
         {
@@ -395,7 +398,7 @@ impl Study {
 
 /// Reports file-level errors against the manifest instead of the generated scenario, which the user never
 /// sees.
-fn attribute_errors_to_manifests(loaded: &mut Loaded<Plan>, manifests: &[String]) {
+fn attribute_errors_to_manifests(loaded: &mut LoadOutcome<Plan>, manifests: &[String]) {
     for diagnostic in &mut loaded.diagnostics {
         let is_generated =
             loaded.files.get(diagnostic.place.file).is_some_and(|file| file.name == SCENARIO);
@@ -412,7 +415,7 @@ fn attribute_errors_to_manifests(loaded: &mut Loaded<Plan>, manifests: &[String]
 fn is_under_pressure(node: &Node) -> bool {
     let taints = node.spec.taints.iter();
     taints
-        .filter(|taint| super::capacity::is_transient(taint))
+        .filter(|taint| super::capacity::is_transient_taint(taint))
         .any(|taint| taint.key.ends_with("-pressure"))
 }
 
@@ -423,7 +426,7 @@ fn base_script(snapshot: &InitialSnapshot, options: &AskOptions) -> ScenarioScri
         ScenarioScript { title: "prova ask".to_owned(), seed: 1, ..ScenarioScript::default() };
     let nodes = || snapshot.objects.iter().filter_map(Node::of);
     for node in nodes() {
-        let name = quote(&node.metadata.name);
+        let name = quote_ron_string(&node.metadata.name);
         let (at, source) = match node.status.conditions.status(&READY) {
             Some(ConditionStatus::False) => {
                 (SimTime::ZERO + Span::millis(1), format!("crash(node({name}))"))
@@ -443,7 +446,7 @@ fn base_script(snapshot: &InitialSnapshot, options: &AskOptions) -> ScenarioScri
             .flat_map(|spec| spec.containers.iter())
             .map(|container| &container.image)
             .collect();
-        let entry = |image: &&Str| format!("{}: (ready: \"{span}\")", quote(image));
+        let entry = |image: &&Str| format!("{}: (ready: \"{span}\")", quote_ron_string(image));
         script.setup.images = images.iter().map(entry).collect();
     }
     let Some(max) = options.autoscale else { return script };
@@ -456,7 +459,8 @@ fn base_script(snapshot: &InitialSnapshot, options: &AskOptions) -> ScenarioScri
     let boot = options.node_time.unwrap_or(NODE_BOOT_TIME);
     let size = format!("autoscale: (min: 0, max: {max}, boot: \"{boot}\")");
     for (number, (zone, template)) in (1..).zip(templates) {
-        let group = node_group(&format!("autoscaled{number}-n"), template, zone.as_ref(), &size);
+        let group =
+            format_node_group(&format!("autoscaled{number}-n"), template, zone.as_ref(), &size);
         script.setup.autoscaled.push((zone, group));
     }
     script

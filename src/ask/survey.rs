@@ -10,7 +10,7 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use crate::narration::object_state;
 use crate::observe::CommittedState;
 
-use super::script::object_ref;
+use super::script::format_object_ref;
 
 /// The kind and key of the object that owns a workload's pods.
 pub(super) type WorkloadId = (Kind, ObjectKey);
@@ -76,7 +76,7 @@ impl WorkloadSurvey {
             workloads.insert(owner.clone(), SurveyedWorkload::new(owner, class));
         }
         for pod in model.all(Kind::Pod).filter_map(Pod::of).filter(|pod| !pod.is_terminal()) {
-            let (owner, class) = owner_of(pod, model);
+            let (owner, class) = resolve_pod_workload(pod, model);
             let workload = workloads
                 .entry(owner.clone())
                 .or_insert_with(|| SurveyedWorkload::new(owner, class));
@@ -167,7 +167,7 @@ impl SurveyedWorkload {
 
     /// Builds a predicate that checks whether at least `count` pods are ready.
     pub(super) fn min_ready_predicate(&self, count: usize) -> String {
-        let owner = object_ref(self.owner.0, &self.owner.1);
+        let owner = format_object_ref(self.owner.0, &self.owner.1);
         format!("pods(of: {owner}, ready: true, at_least: {count})")
     }
 
@@ -178,8 +178,9 @@ impl SurveyedWorkload {
         predicate: impl Fn(String, &Pod) -> String,
     ) -> String {
         let pods = if self.serving.is_empty() { &self.pods } else { &self.serving };
-        let parts =
-            pods.iter().map(|pod| predicate(object_ref(Kind::Pod, &pod.metadata.key()), pod));
+        let parts = pods
+            .iter()
+            .map(|pod| predicate(format_object_ref(Kind::Pod, &pod.metadata.key()), pod));
         format!("{combinator}([{}])", parts.collect::<Vec<_>>().join(", "))
     }
 
@@ -197,12 +198,12 @@ impl SurveyedWorkload {
                 self.combine_pod_predicates("all", |pod, _| format!("ready({pod})"))
             }
             Some(count) => self.min_ready_predicate(count.max(1)),
-            None => format!("ready({})", object_ref(self.owner.0, &self.owner.1)),
+            None => format!("ready({})", format_object_ref(self.owner.0, &self.owner.1)),
         }
     }
 
     /// The number of serving pods that the workload needs to count as recovered.
-    pub(super) fn required_pods(&self, model: &CommittedState) -> usize {
+    pub(super) fn required_pod_count(&self, model: &CommittedState) -> usize {
         self.impaired.or_else(|| desired_replicas(&self.owner, model)).unwrap_or(self.desired)
     }
 }
@@ -229,7 +230,10 @@ fn is_top_level(object: &Object) -> bool {
 
 /// Returns the pod's top-level simulated controller. Falls back to its direct controller, or to the pod
 /// itself if it has no controller.
-pub(super) fn owner_of(pod: &Pod, model: &CommittedState) -> (WorkloadId, WorkloadClass) {
+pub(super) fn resolve_pod_workload(
+    pod: &Pod,
+    model: &CommittedState,
+) -> (WorkloadId, WorkloadClass) {
     let meta = &pod.metadata;
     let key = |name: &str| ObjectKey::new(meta.namespace.clone(), name);
     let (mut owner, class) = match meta.controller() {

@@ -7,8 +7,8 @@ use crate::kernel::{SimTime, Span};
 use crate::lab::{Run, UserAction};
 use crate::observe::{CommittedState, Observation};
 
-use super::script::{ScenarioScript, ScriptAction, ScriptStep, quote, time_literal};
-use super::study::{AskError, Study};
+use super::script::{ScenarioScript, ScriptAction, ScriptStep, quote_ron_string, time_literal};
+use super::study::{AskError, ClusterDumpStudy};
 use super::survey::{WorkloadId, WorkloadSurvey};
 use super::watch::WorkloadWatch;
 
@@ -25,7 +25,7 @@ pub(super) const MAX_WAIT: Span = Span::hours(2);
 
 /// Identifies what an expectation checks.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum CheckSubject {
+pub(super) enum ExpectationSubject {
     Workload(WorkloadId),
     ControlPlane,
     /// The expectation checks a command that the experiment runs.
@@ -34,7 +34,7 @@ pub(super) enum CheckSubject {
 }
 
 /// An expectation in scenario syntax, with its subject.
-pub(super) type TrialExpectation = (CheckSubject, String);
+pub(super) type TrialExpectation = (ExpectationSubject, String);
 
 #[derive(Clone, Debug)]
 pub(super) struct AskTrial {
@@ -46,7 +46,7 @@ pub(super) struct AskTrial {
     /// The time of the experiment's first step.
     pub(super) start: SimTime,
     /// The subject of each expectation.
-    pub(super) subjects: Vec<CheckSubject>,
+    pub(super) subjects: Vec<ExpectationSubject>,
 }
 
 impl AskTrial {
@@ -58,7 +58,7 @@ impl AskTrial {
         self.run.seen().expect("a trial is observed")
     }
 
-    pub(super) fn model(&self) -> &CommittedState {
+    pub(super) fn committed_state(&self) -> &CommittedState {
         &self.observation().model
     }
 
@@ -69,7 +69,7 @@ impl AskTrial {
     /// Schedules a step for the next tick.
     pub(super) fn schedule_step(
         &mut self,
-        study: &Study,
+        study: &ClusterDumpStudy,
         source: String,
         note: String,
     ) -> Result<(), AskError> {
@@ -83,7 +83,7 @@ impl AskTrial {
     /// uses.
     pub(super) fn apply_manifests(
         &mut self,
-        study: &Study,
+        study: &ClusterDumpStudy,
         actions: Vec<ScriptAction>,
     ) -> Result<(), AskError> {
         let (skip, mut at) = (self.script.steps.len(), self.now());
@@ -151,7 +151,11 @@ impl AskTrial {
 
     /// Advances to the next multiple of 10 s, which is when the experiment starts, and records the state of
     /// the workloads.
-    pub(super) fn prepare_experiment(&mut self, study: &Study, earlier: Option<&WorkloadSurvey>) {
+    pub(super) fn prepare_experiment(
+        &mut self,
+        study: &ClusterDumpStudy,
+        earlier: Option<&WorkloadSurvey>,
+    ) {
         let next = (self.now() + TICK).as_secs().next_multiple_of(10);
         self.start = SimTime::from_secs(next);
         self.run_for(self.start.saturating_sub(TICK).since(self.now()));
@@ -179,14 +183,14 @@ impl AskTrial {
         format!(
             "{operator}(that: {condition}, from: {}, note: {})",
             time_literal(self.start),
-            quote(note)
+            quote_ron_string(note)
         )
     }
 
     /// Sets the run's expectations. `always` expectations must be set before the first tick.
     pub(super) fn set_expectations(
         &mut self,
-        study: &Study,
+        study: &ClusterDumpStudy,
         expectations: Vec<TrialExpectation>,
     ) -> Result<(), AskError> {
         (self.subjects, self.script.expect) = expectations.into_iter().unzip();

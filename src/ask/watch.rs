@@ -7,7 +7,7 @@ use crate::api::{Pod, PodPhase, Resource as _, Str, Taint, TaintEffect, Uid};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::observe::{CommittedState, ObjectChange};
 
-use super::survey::{WorkloadClass, WorkloadId, is_serving, owner_of};
+use super::survey::{WorkloadClass, WorkloadId, is_serving, resolve_pod_workload};
 use super::trial::MAX_WAIT;
 
 /// The waiting reasons of a container that is starting normally.
@@ -92,17 +92,18 @@ impl WorkloadWatch {
     }
 
     fn update_pod(&mut self, now: SimTime, (pod, exists): (&Pod, bool), model: &CommittedState) {
-        let ((owner, class), uid) = (owner_of(pod, model), pod.metadata.uid);
+        let ((owner, class), uid) = (resolve_pod_workload(pod, model), pod.metadata.uid);
         let record = self.records.entry(owner).or_default();
         record.set_serving(now, uid, exists && is_serving(pod, &self.dead_nodes));
         let disruption = pod.status.conditions.get("DisruptionTarget");
         if disruption.is_some_and(|condition| condition.reason == "PreemptionByScheduler") {
             record.preempted.insert(pod.metadata.name.clone());
         }
-        if exists && self.is_busy(pod, class) {
+        if exists && self.is_pod_busy(pod, class) {
             self.busy.insert(uid);
             if !pod.spec.node_name.is_empty() && !self.dead_nodes.contains(&pod.spec.node_name) {
-                self.latest_deadline = self.latest_deadline.max(now + self.time_to_start(pod));
+                self.latest_deadline =
+                    self.latest_deadline.max(now + self.max_silent_startup_time(pod));
             }
         } else {
             self.busy.remove(&uid);
@@ -119,7 +120,7 @@ impl WorkloadWatch {
     }
 
     /// The longest time that a starting pod may go without a status change.
-    fn time_to_start(&self, pod: &Pod) -> Span {
+    fn max_silent_startup_time(&self, pod: &Pod) -> Span {
         let containers = pod.spec.init_containers.iter().chain(pod.spec.containers.iter());
         let probes = containers
             .flat_map(|container| container.startup_probe.iter().chain(&container.readiness_probe));
@@ -134,7 +135,7 @@ impl WorkloadWatch {
         self.history(owner).is_some_and(|record| !record.preempted.is_empty())
     }
 
-    fn is_busy(&self, pod: &Pod, class: WorkloadClass) -> bool {
+    fn is_pod_busy(&self, pod: &Pod, class: WorkloadClass) -> bool {
         let is_dead = self.dead_nodes.contains(&pod.spec.node_name);
         if pod.metadata.is_terminating() {
             return !is_dead;

@@ -36,6 +36,7 @@ pub(crate) mod animation_model {
 }
 
 pub(crate) mod chapter_ron_schema {
+    pub use crate::chapter_ron_schema::parse_chapter_specs as parse;
     pub use crate::chapter_ron_schema::{
         AnimationCaption as Say, AnimationSpec as Stage, ChapterSpec as Stages,
         LaneMessageFilter as Messages, LaneSource as Shows, LaneSpec as Lane,
@@ -47,7 +48,7 @@ pub(crate) mod chapter_ron_schema {
 
 pub(crate) mod chapter_structure_check {
     pub use crate::chapter_structure_check::{
-        MAX_MAIN_IDEA_WORDS as IDEA_MAX, structure_problems as unfinished,
+        MAX_MAIN_IDEA_WORDS as IDEA_MAX, find_structure_problems as unfinished,
     };
 }
 
@@ -59,6 +60,10 @@ pub(crate) mod claim_verification {
 
 pub(crate) mod dashboard_view_tables {
     pub use crate::dashboard_view_tables::ViewTableSpec as View;
+    pub use crate::dashboard_view_tables::{
+        find_view_by_name as view_named, render_view_figure as figure,
+        view_name_from_args as view_of,
+    };
 }
 
 pub(crate) mod directive_expansion {
@@ -69,16 +74,18 @@ pub(crate) mod directive_expansion {
 }
 
 pub(crate) mod directive_parser {
+    pub use crate::directive_parser::parse_all_directives as directives;
     pub use crate::directive_parser::{
         ChapterPart as Part, split_args as words, split_chapter as parts,
     };
 }
 
 pub(crate) mod hardcoded_number_check {
-    pub use crate::hardcoded_number_check::find_hardcoded as typed;
+    pub use crate::hardcoded_number_check::find_hardcoded_turkish_numbers as typed;
 }
 
 pub(crate) mod html_postprocess {
+    pub use crate::html_postprocess::extract_page_sections as sections;
     pub use crate::html_postprocess::{
         add_headings_to_toc as with_headings, mark_english_words as with_voices,
     };
@@ -86,8 +93,8 @@ pub(crate) mod html_postprocess {
 
 pub(crate) mod interactive_widgets {
     pub use crate::interactive_widgets::{
-        fill_numbers as filled, render_animation as stage, render_inline as inline,
-        render_prediction as bet, render_slider as dial,
+        fill_number_placeholders as filled, render_animation as stage,
+        render_inline_markdown as inline, render_prediction as bet, render_slider as dial,
     };
 }
 
@@ -110,11 +117,13 @@ pub(crate) mod scenario_input_values {
 }
 
 pub(crate) mod scenario_measurements {
+    pub use crate::scenario_measurements::measure_numbers_in_run as measure;
     pub use crate::scenario_measurements::{SCALE as WHOLE, load_plan as plan};
 }
 
 pub(crate) mod search {
     pub use crate::search::{MIN_STEM_LENGTH as STEM, match_score as fits};
+    pub use crate::search::{search_pages as find, split_lowercase_words as words};
 }
 
 pub(crate) mod sequence_diagram {
@@ -137,6 +146,7 @@ pub(crate) mod static_cluster_picture {
 }
 
 pub(crate) mod topic_coverage {
+    pub use crate::topic_coverage::find_uncovered_topics as uncovered;
     pub use crate::topic_coverage::{
         check_topic_runs as unshown, check_topic_section as untaught, covered_topics as carried,
     };

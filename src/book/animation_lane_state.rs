@@ -12,7 +12,7 @@ use super::animation_model::LaneState;
 use super::chapter_ron_schema::{
     LaneMessageFilter, LaneSource, LaneTone, NumericField, ProxyRulesRef,
 };
-use super::scenario_measurements::first_file_update;
+use super::scenario_measurements::first_file_update_time;
 
 /// The maximum number of pods that are counted in one row of an animation.
 const MAX_PODS: u64 = 60;
@@ -69,27 +69,27 @@ pub(super) fn evaluate_predicate(predicate: &Predicate, run: &Run) -> bool {
 /// Reads a lane's current state and updates its history.
 pub(super) fn sample_lane(run: &Run, source: &LaneSource, history: &mut LaneHistory) -> LaneState {
     history.requests.push(request_counts(run, source));
-    let state = lane_state(run, source, history);
+    let state = compute_lane_state(run, source, history);
     history.last_sample = run.now();
     state
 }
 
-fn lane_state(run: &Run, source: &LaneSource, history: &mut LaneHistory) -> LaneState {
+fn compute_lane_state(run: &Run, source: &LaneSource, history: &mut LaneHistory) -> LaneState {
     match source {
         LaneSource::States(states) => {
             let holds = |when: &Predicate| evaluate_predicate(when, run);
             let state = states.iter().find(|state| state.when.as_ref().is_none_or(holds));
             state.map_or_else(
-                || label_state("", LaneTone::Off),
-                |state| label_state(&state.say, state.tone),
+                || lane_state_from_label("", LaneTone::Off),
+                |state| lane_state_from_label(&state.say, state.tone),
             )
         }
-        LaneSource::Pods(pods) => number_state(count_pods(run, pods)),
+        LaneSource::Pods(pods) => lane_state_from_number(count_pods(run, pods)),
         LaneSource::Field(field_ref) => numeric_field(run, field_ref)
-            .map_or_else(|| label_state("yok", LaneTone::Off), number_state),
-        LaneSource::Requests(_) => request_state(history.recent_requests(1).0),
-        LaneSource::Load(_) => load_state(history),
-        LaneSource::Process(name) => process_state(run, name),
+            .map_or_else(|| lane_state_from_label("yok", LaneTone::Off), lane_state_from_number),
+        LaneSource::Requests(_) => request_outcome_lane_state(history.recent_requests(1).0),
+        LaneSource::Load(_) => request_rate_lane_state(history),
+        LaneSource::Process(name) => process_lane_state(run, name),
         LaneSource::Member(number) => etcd_member_state(run, *number),
         LaneSource::Disk(number) => disk_state(run, *number, history.last_log_index + 1),
         LaneSource::Messages(messages) => {
@@ -98,23 +98,23 @@ fn lane_state(run: &Run, source: &LaneSource, history: &mut LaneHistory) -> Lane
             LaneState { say: history.sent.to_string(), tone, size: Some(history.sent) }
         }
         LaneSource::Files(pod) => {
-            let found = run
-                .seen()
-                .and_then(|observation| first_file_update(observation, pod, history.started_at));
+            let found = run.seen().and_then(|observation| {
+                first_file_update_time(observation, pod, history.started_at)
+            });
             found.map_or_else(
-                || label_state("eski", LaneTone::Waiting),
-                |_| label_state("yeni", LaneTone::Good),
+                || lane_state_from_label("eski", LaneTone::Waiting),
+                |_| lane_state_from_label("yeni", LaneTone::Good),
             )
         }
         LaneSource::Rules(rules) => endpoint_state(run, rules),
     }
 }
 
-fn label_state(label: &str, tone: LaneTone) -> LaneState {
+fn lane_state_from_label(label: &str, tone: LaneTone) -> LaneState {
     LaneState { say: label.to_owned(), tone, size: None }
 }
 
-fn number_state(number: u64) -> LaneState {
+fn lane_state_from_number(number: u64) -> LaneState {
     let tone = if number == 0 { LaneTone::Bad } else { LaneTone::Good };
     LaneState { say: number.to_string(), tone, size: Some(number) }
 }
@@ -157,17 +157,19 @@ pub(super) fn field_value(run: &Run, field_ref: &NumericField) -> Option<serde_j
 }
 
 /// Summarizes the requests since the last sample. Occasional losses do not count as an outage.
-fn request_state((served, lost): (u64, u64)) -> LaneState {
+fn request_outcome_lane_state((served, lost): (u64, u64)) -> LaneState {
     match (served, lost) {
-        (0, 0) => label_state("istek yok", LaneTone::Off),
-        (0, _) => label_state("hepsi kayboluyor", LaneTone::Bad),
-        (served, lost) if lost * 10 > served => label_state("bir bölümü kayboluyor", LaneTone::Bad),
-        (_, _) => label_state("yanıt buluyor", LaneTone::Good),
+        (0, 0) => lane_state_from_label("istek yok", LaneTone::Off),
+        (0, _) => lane_state_from_label("hepsi kayboluyor", LaneTone::Bad),
+        (served, lost) if lost * 10 > served => {
+            lane_state_from_label("bir bölümü kayboluyor", LaneTone::Bad)
+        }
+        (_, _) => lane_state_from_label("yanıt buluyor", LaneTone::Good),
     }
 }
 
 /// The request rate per second, smoothed and rounded because it fluctuates.
-fn load_state(history: &LaneHistory) -> LaneState {
+fn request_rate_lane_state(history: &LaneHistory) -> LaneState {
     let samples = SMOOTHING_WINDOW.as_nanos() / history.step.as_nanos().max(1);
     let ((served, lost), samples) =
         history.recent_requests(usize::try_from(samples).unwrap_or(1).max(1));
@@ -183,12 +185,12 @@ fn load_state(history: &LaneHistory) -> LaneState {
 fn disk_state(run: &Run, number: usize, entry: u64) -> LaneState {
     let world = run.sim().world();
     match world.etcd_member(number.saturating_sub(1)) {
-        Some(_) if last_log_index(run) < entry => label_state("boşta", LaneTone::Off),
+        Some(_) if last_log_index(run) < entry => lane_state_from_label("boşta", LaneTone::Off),
         Some(member) if member.node().stable_index() >= entry => {
-            label_state("yazdı", LaneTone::Good)
+            lane_state_from_label("yazdı", LaneTone::Good)
         }
-        Some(_) => label_state("yazıyor", LaneTone::Waiting),
-        None => label_state("yok", LaneTone::Off),
+        Some(_) => lane_state_from_label("yazıyor", LaneTone::Waiting),
+        None => lane_state_from_label("yok", LaneTone::Off),
     }
 }
 
@@ -197,19 +199,19 @@ fn last_log_index(run: &Run) -> u64 {
     run.sim().world().etcd().map(|member| member.node().last().index).max().unwrap_or(0)
 }
 
-fn process_state(run: &Run, name: &str) -> LaneState {
+fn process_lane_state(run: &Run, name: &str) -> LaneState {
     let directory = run.sim().world().directory();
     // Containers and their node keep running while the container runtime is down.
     let node = name.strip_prefix("containerd@").or(name.strip_prefix("cri-o@"));
     let runtime = node.and_then(|node| run.sim().world().runtime(node));
     if runtime.is_some_and(|runtime| !runtime.daemon_up()) {
-        return label_state("kapalı", LaneTone::Bad);
+        return lane_state_from_label("kapalı", LaneTone::Bad);
     }
     match directory.find(name).map(|slot| run.sim().state(slot)) {
-        Some(ActorState::Running) => label_state("çalışıyor", LaneTone::Good),
-        Some(ActorState::Paused) => label_state("donmuş", LaneTone::Bad),
-        Some(ActorState::Crashed) => label_state("kapalı", LaneTone::Bad),
-        None => label_state("yok", LaneTone::Off),
+        Some(ActorState::Running) => lane_state_from_label("çalışıyor", LaneTone::Good),
+        Some(ActorState::Paused) => lane_state_from_label("donmuş", LaneTone::Bad),
+        Some(ActorState::Crashed) => lane_state_from_label("kapalı", LaneTone::Bad),
+        None => lane_state_from_label("yok", LaneTone::Off),
     }
 }
 
@@ -218,10 +220,10 @@ fn etcd_member_state(run: &Run, number: usize) -> LaneState {
     let index = number.saturating_sub(1);
     let role = u32::try_from(index).map(ActorRole::Etcd);
     let Some((member, role)) = sim.world().etcd_member(index).zip(role.ok()) else {
-        return label_state("yok", LaneTone::Off);
+        return lane_state_from_label("yok", LaneTone::Off);
     };
     if sim.state(sim.world().directory().slot(role)) == ActorState::Crashed {
-        return label_state("kapalı", LaneTone::Off);
+        return lane_state_from_label("kapalı", LaneTone::Off);
     }
     let node = member.node();
     let (role, tone) = match node.role() {
@@ -230,14 +232,14 @@ fn etcd_member_state(run: &Run, number: usize) -> LaneState {
         RaftRole::PreCandidate => ("◇ soruyor", LaneTone::Waiting),
         RaftRole::Follower => ("takipçi", LaneTone::Waiting),
     };
-    label_state(&format!("{role}, dönem {}", node.term()), tone)
+    lane_state_from_label(&format!("{role}, dönem {}", node.term()), tone)
 }
 
 /// Counts the endpoints in a node's proxy rules that still have a ready pod.
 fn endpoint_state(run: &Run, rules: &ProxyRulesRef) -> LaneState {
     let key = ObjectKey::new("default", rules.service.as_str());
     let Some(synced) = run.sim().world().rules_on(&rules.node, &key) else {
-        return label_state("kural yok", LaneTone::Off);
+        return lane_state_from_label("kural yok", LaneTone::Off);
     };
     let endpoints =
         synced.slices.iter().flat_map(|slice: &std::sync::Arc<EndpointSlice>| &slice.endpoints);

@@ -7,7 +7,7 @@ use crate::scenario::scalar_types::Duration;
 
 use super::animation_lane_state::{LaneHistory, evaluate_predicate, sample_lane};
 use super::chapter_ron_schema::{AnimationSpec, LaneSource, LaneTone};
-use super::scenario_measurements::{eventually, start_run, to_sim_time};
+use super::scenario_measurements::{build_eventually_expectation, start_run, to_sim_time};
 
 #[doc(hidden)]
 pub use crate::aliases::animation_model::*;
@@ -54,7 +54,9 @@ pub struct RecordedAnimation {
 pub fn record_animation(plan: Plan, spec: &AnimationSpec) -> Result<RecordedAnimation, String> {
     // Conditional bookmarks are only evaluated when the run evaluates an expectation.
     let triggers = plan.bookmarks.iter().filter_map(|bookmark| bookmark.first.as_ref());
-    let triggers = triggers.map(|first| eventually(&first.value, Duration::default())).collect();
+    let triggers = triggers
+        .map(|first| build_eventually_expectation(&first.value, Duration::default()))
+        .collect();
     let mut run = start_run(plan, triggers)?;
     let (from, until) = (to_sim_time(spec.from), to_sim_time(spec.until));
     let step = spec.step.0;
@@ -88,7 +90,7 @@ pub fn record_animation(plan: Plan, spec: &AnimationSpec) -> Result<RecordedAnim
         at += step;
     }
     recording.bookmarks = bookmark_samples(&run, from, step);
-    find_unreached(spec, &recording).map_or(Ok(recording), Err)
+    find_unreached_element(spec, &recording).map_or(Ok(recording), Err)
 }
 
 /// The bookmarks at or after `from`, each with the index of the next sample.
@@ -102,7 +104,7 @@ fn bookmark_samples(run: &Run, from: SimTime, step: Span) -> Vec<(String, usize)
 }
 
 /// Reports a state or caption that never occurs, which means an authoring mistake or a change in the engine.
-fn find_unreached(spec: &AnimationSpec, recording: &RecordedAnimation) -> Option<String> {
+fn find_unreached_element(spec: &AnimationSpec, recording: &RecordedAnimation) -> Option<String> {
     for (lane, segments) in spec.lanes.iter().zip(&recording.lanes) {
         let LaneSource::States(states) = &lane.shows else { continue };
         let occurs = |label: &str| segments.iter().any(|segment| segment.sight.say == label);

@@ -110,7 +110,7 @@ pub fn build_edition(
     let order = reading_order(&summary, sources);
     let pages = chapters.chain(appendices);
     let pages = pages.map(|(file, text)| {
-        let neighbours = prev_next_links(&file, &order, lang);
+        let neighbours = render_prev_next_links(&file, &order, lang);
         (file, text + &neighbours)
     });
     let pages = pages.collect();
@@ -194,7 +194,7 @@ fn reading_order(summary: &Path, sources: &BookSources) -> Vec<TocEntry> {
 }
 
 /// Renders links to the previous and next pages, skipping drafts.
-fn prev_next_links(file: &Path, order: &[TocEntry], lang: Lang) -> String {
+fn render_prev_next_links(file: &Path, order: &[TocEntry], lang: Lang) -> String {
     let Some(index) = order.iter().position(|entry| entry.file == file) else {
         return String::new();
     };
@@ -310,7 +310,7 @@ fn postprocess_pages(
             let text = HTML_REPLACEMENTS.into_iter().fold(text, replace);
             let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
             let text = localize_template(text, &name, sources, engine);
-            sections.insert(name.clone(), html_postprocess::sections(&text));
+            sections.insert(name.clone(), html_postprocess::extract_page_sections(&text));
             let text = targets.add_links(&text, &name);
             let text = if sources.lang == Lang::Tr {
                 html_postprocess::mark_english_words(&text)

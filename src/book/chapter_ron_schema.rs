@@ -9,7 +9,7 @@ use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::source::SourceFiles;
 use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::{Loaded, ron};
+use crate::scenario::{LoadOutcome, ron};
 
 use super::distribution_figures::DistributionFigureSpec;
 use super::figure_stills::LiveFigureSpec;
@@ -269,18 +269,19 @@ pub struct SliderSpec {
 }
 
 /// Parses a chapter's RON file. Each error has a source location.
-pub fn parse(name: &str, text: &str) -> Loaded<Vec<ChapterSpec>> {
+pub fn parse_chapter_specs(name: &str, text: &str) -> LoadOutcome<Vec<ChapterSpec>> {
     let (mut files, mut diagnostics) =
         (SourceFiles::new(), crate::scenario::diagnostic::Diagnostics::default());
     let id = files.add(name, text);
     let mut value = None;
     if let Some(file) = files.get(id).cloned()
-        && let Some(tree) = ron::read(&file, id, &mut diagnostics)
+        && let Some(tree) = ron::parse_ron_file(&file, id, &mut diagnostics)
     {
         let mut cx = DeserializeContext::new(&file, id);
-        value = deserializer::read::<ChapterSpec>(&tree, "stages", &mut cx).map(|spec| vec![spec]);
+        value = deserializer::deserialize_node::<ChapterSpec>(&tree, "stages", &mut cx)
+            .map(|spec| vec![spec]);
         diagnostics.extend(std::mem::take(&mut cx.found));
     }
     let value = value.filter(|_| !diagnostics.has_errors());
-    Loaded { value, files, diagnostics: diagnostics.into_sorted() }
+    LoadOutcome { value, files, diagnostics: diagnostics.into_sorted() }
 }

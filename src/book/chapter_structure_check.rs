@@ -4,9 +4,9 @@
 use crate::texts::Key as _;
 use crate::texts::book_listings::ListingText;
 
-use super::directive_parser::{ChapterPart, directives, split_chapter, unmatched_tags};
+use super::directive_parser::{ChapterPart, parse_all_directives, split_chapter, unmatched_tags};
 use super::glossary;
-use super::interactive_widgets::correct_answers;
+use super::interactive_widgets::correct_answer_indexes;
 use super::listings::PageProblem;
 use super::source_loader::BookSources;
 
@@ -29,7 +29,7 @@ const REQUIRED_SECTIONS: [(&str, &str); 7] = [
 ];
 
 /// Lists the problems with a chapter's structure. The list is empty for a finished chapter.
-pub fn structure_problems(text: &str) -> Vec<String> {
+pub fn find_structure_problems(text: &str) -> Vec<String> {
     let body = text.split_once("-->").map_or(text, |(_, body)| body);
     let (mut messages, mut rest) = (Vec::new(), body);
     for (marker, name) in REQUIRED_SECTIONS {
@@ -57,11 +57,11 @@ pub(super) fn check_directives(
     let stray = |(line, mark)| (line, ListingText::Unclosed.fill(lang, &[("found", mark)]));
     let mut problems: Vec<PageProblem> = unmatched_tags(text).into_iter().map(stray).collect();
     let mut predictions = Vec::new();
-    for directive in directives(text) {
+    for directive in parse_all_directives(text) {
         let message = match directive.word {
             "tahmin" => {
                 predictions.push(directive.args);
-                let count = correct_answers(directive.body.unwrap_or_default()).len();
+                let count = correct_answer_indexes(directive.body.unwrap_or_default()).len();
                 (count > 1 || count == 0 && is_finished)
                     .then(|| ListingText::OneMark.fill(lang, &[("count", count.to_string())]))
             }
@@ -76,7 +76,7 @@ pub(super) fn check_directives(
         problems.extend(message.map(|message| (directive.line, message)));
     }
     for name in ["manifest", "kubectl", "terim"] {
-        if is_finished && !directives(text).any(|directive| directive.word == name) {
+        if is_finished && !parse_all_directives(text).any(|directive| directive.word == name) {
             problems.push((1, ListingText::BlockMissing.fill(lang, &[("word", name)])));
         }
     }
@@ -110,10 +110,10 @@ mod tests {
     fn reports_missing_misordered_and_overlong_chapter_sections() {
         let complete = "{{#tahmin a}}?{{/tahmin}} {{#sahne a}} {{#iddia s: x}}Evet.{{/iddia}} {{#duzeltme B1}} \
                      {{#alistirma a}} {{#sinama 1}}\n## Prova neyi göstermez?";
-        assert_eq!(structure_problems(complete), Vec::<String>::new());
-        assert_eq!(structure_problems(&complete.replace("{{#sahne a}}", "")).len(), 1);
+        assert_eq!(find_structure_problems(complete), Vec::<String>::new());
+        assert_eq!(find_structure_problems(&complete.replace("{{#sahne a}}", "")).len(), 1);
         assert_eq!(
-            structure_problems(&format!(
+            find_structure_problems(&format!(
                 "{{{{#sinama 1}}}} {}",
                 complete.replace("{{#sinama 1}}", "")
             ))
@@ -121,11 +121,13 @@ mod tests {
             1
         );
         assert_eq!(
-            structure_problems(&format!("{}{complete}", "söz ".repeat(MAX_MAIN_IDEA_WORDS))).len(),
+            find_structure_problems(&format!("{}{complete}", "söz ".repeat(MAX_MAIN_IDEA_WORDS)))
+                .len(),
             1
         );
         assert_eq!(
-            structure_problems(&format!("{complete}{}", " söz".repeat(MAX_MAIN_IDEA_WORDS))).len(),
+            find_structure_problems(&format!("{complete}{}", " söz".repeat(MAX_MAIN_IDEA_WORDS)))
+                .len(),
             0
         );
     }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::lab::{ExpectationOutcome, Run, RunOptions};
 use crate::narration::{number_format, observed_values, verdict};
-use crate::scenario::insert_source_entry::with_entries;
+use crate::scenario::insert_source_entry::append_list_entries;
 use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::{Overrides, load, render_diagnostics};
 use crate::texts::Lang;
@@ -58,7 +58,7 @@ pub fn verify_claims(
     let text = match sources.read(file) {
         Ok(text) => {
             let entries = claims.iter().map(|&claim| claim.to_owned());
-            with_entries(&text, "expect", entries).unwrap_or(text)
+            append_list_entries(&text, "expect", entries).unwrap_or(text)
         }
         Err(reason) => return all_invalid(format!("{file}: {reason:?}")),
     };
@@ -69,7 +69,7 @@ pub fn verify_claims(
             // One invalid claim makes the scenario fail to load, so verify each separately.
             return claims.iter().map(|claim| verify_claim(file, claim, sources, lang)).collect();
         }
-        return all_invalid(render_diagnostics::all_to_text(
+        return all_invalid(render_diagnostics::render_all_with_summary(
             &loaded.diagnostics,
             &loaded.files,
             lang,

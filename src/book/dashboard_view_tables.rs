@@ -9,7 +9,7 @@ use crate::dashboard::app::{App, DisplayOptions, LoadedScenario};
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::{Block, Table};
-use crate::dashboard::screen_export::svg;
+use crate::dashboard::screen_export::export_svg;
 use crate::dashboard::screen_model::Screen;
 use crate::dashboard::views::{self, VIEWS};
 use crate::kernel::Span;
@@ -130,23 +130,29 @@ fn render_screen(plan: Plan, at: &str, view: &ViewTableSpec, lang: Lang) -> Opti
 
 /// Extracts the view name from the arguments of the former screenshot directive.
 #[doc(hidden)]
-pub fn view_of(args: &[String]) -> &str {
+pub fn view_name_from_args(args: &[String]) -> &str {
     let option = |name: &str| args.iter().find_map(|word| word.strip_prefix(name));
     option("görünüm=").or_else(|| option("gorunum=")).unwrap_or("map")
 }
 
 /// Looks up a dashboard view by name.
 #[doc(hidden)]
-pub fn view_named(name: &str) -> Option<&'static views::View> {
+pub fn find_view_by_name(name: &str) -> Option<&'static views::View> {
     VIEWS.iter().find(|entry| entry.id == name)
 }
 
 /// Renders a view as HTML, or returns `None` if the scenario, time or view does not exist.
 #[doc(hidden)]
-pub fn figure(file: &str, at: &str, view: &str, sources: &dyn Sources) -> Option<String> {
+pub fn render_view_figure(
+    file: &str,
+    at: &str,
+    view: &str,
+    sources: &dyn Sources,
+) -> Option<String> {
     let plan = load(&[file], &Overrides::default(), sources).value?;
     let view =
         ViewTableSpec { name: view.to_owned(), list: false, columns: Vec::new(), last: None };
-    let picture = svg(&render_screen(plan, at, &view, Lang::Tr)?, DisplayOptions::default().theme);
+    let picture =
+        export_svg(&render_screen(plan, at, &view, Lang::Tr)?, DisplayOptions::default().theme);
     Some(format!("<div class=\"kare-resim\">{picture}</div>"))
 }

@@ -13,7 +13,7 @@ use crate::texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use super::directive_parser::{ChapterPart, Directive, split_args, split_chapter};
 use super::glossary::{self, ENGLISH_TERM, GlossaryEntry};
-use super::quiz_html::render_question_in;
+use super::quiz_html::render_localized_question;
 use super::source_loader::{BookSources, ChapterSource, page_name};
 use super::static_cluster_picture::bookmark_name;
 use super::worksheet::render_worksheets;
@@ -26,7 +26,7 @@ pub use crate::aliases::directive_expansion::*;
 pub fn render_chapter(chapter: &ChapterSource, book: &BookSources) -> String {
     let body = chapter.text.split_once("-->").map_or("", |(_, body)| body);
     let (title, rest) = body.trim_start().split_once('\n').unwrap_or((body, ""));
-    let rest = expand_in_file(&glossary::with_english_terms(rest, book), &chapter.file, book);
+    let rest = expand_in_file(&glossary::insert_english_terms(rest, book), &chapter.file, book);
     format!(
         "{title}\n\n{}\n{}",
         render_byline(chapter, book),
@@ -93,7 +93,7 @@ pub(super) fn to_plain_text(text: &str, book: &BookSources) -> String {
         ChapterPart::Directive(directive) => match directive.word {
             "terim" => directive.args.to_owned(),
             ENGLISH_TERM => format!(" ({})", directive.args),
-            "sayi" => directive_html(&directive, "", book),
+            "sayi" => render_directive_html(&directive, "", book),
             _ => to_plain_text(directive.body.unwrap_or_default(), book),
         },
     };
@@ -107,14 +107,14 @@ pub(super) fn expand_in_file(text: &str, file: &str, book: &BookSources) -> Stri
         match part {
             ChapterPart::Text(text) => out.push_str(text),
             ChapterPart::Directive(directive) => {
-                out.push_str(&directive_html(&directive, file, book))
+                out.push_str(&render_directive_html(&directive, file, book))
             }
         }
     }
     out
 }
 
-fn directive_html(directive: &Directive<'_>, file: &str, book: &BookSources) -> String {
+fn render_directive_html(directive: &Directive<'_>, file: &str, book: &BookSources) -> String {
     let body = directive.body.unwrap_or_default();
     let args = split_args(directive.args);
     let first = args.first().map(String::as_str).unwrap_or_default();
@@ -166,7 +166,7 @@ fn directive_html(directive: &Directive<'_>, file: &str, book: &BookSources) -> 
             .questions
             .iter()
             .find(|quiz| quiz.id == first)
-            .map(|quiz| render_question_in(book.lang, quiz))
+            .map(|quiz| render_localized_question(book.lang, quiz))
             .unwrap_or_default(),
         "alistirma" => render_exercise(first, book),
         "tuslar" => render_key_bindings(book.lang),
@@ -293,7 +293,8 @@ fn render_exercise(id: &str, book: &BookSources) -> String {
             read("text.md"),
         ),
         Lang::En => {
-            let english = super::translation_overlay::parse("en.ron", &read("en.ron")).value;
+            let english =
+                super::translation_overlay::parse_overlay("en.ron", &read("en.ron")).value;
             (
                 english
                     .and_then(|mut overlay| overlay.entries.remove("title"))

@@ -37,18 +37,18 @@ impl Directive<'_> {
 }
 
 /// The byte offset of a subslice in `text`.
-pub(super) fn offset_of(text: &str, slice: &str) -> usize {
+pub(super) fn subslice_offset(text: &str, slice: &str) -> usize {
     slice.as_ptr().addr().saturating_sub(text.as_ptr().addr()).min(text.len())
 }
 
 /// The 1-based line on which a subslice of `text` starts.
-pub(super) fn line_of(text: &str, slice: &str) -> usize {
-    text.get(..offset_of(text, slice)).unwrap_or_default().matches('\n').count() + 1
+pub(super) fn subslice_line_number(text: &str, slice: &str) -> usize {
+    text.get(..subslice_offset(text, slice)).unwrap_or_default().matches('\n').count() + 1
 }
 
 /// The unmatched opening and closing tags, with their lines.
 pub(super) fn unmatched_tags(text: &str) -> Vec<(usize, &str)> {
-    let bodies = directives(text)
+    let bodies = parse_all_directives(text)
         .filter(|directive| !directive.is_literal())
         .filter_map(|directive| directive.body);
     let mut found = Vec::new();
@@ -56,8 +56,8 @@ pub(super) fn unmatched_tags(text: &str) -> Vec<(usize, &str)> {
         let ChapterPart::Text(prose) = part else { continue };
         for (at, _) in prose.match_indices("{{#").chain(prose.match_indices("{{/")) {
             let tag = prose[at..].lines().next().unwrap_or_default();
-            if !in_code_block(&text[..offset_of(text, tag)]) {
-                found.push((line_of(text, tag), tag));
+            if !is_inside_code_block(&text[..subslice_offset(text, tag)]) {
+                found.push((subslice_line_number(text, tag), tag));
             }
         }
     }
@@ -73,7 +73,7 @@ pub fn split_chapter(text: &str) -> Vec<ChapterPart<'_>> {
     while let Some(offset) = text[at..].find("{{#") {
         let start = at + offset;
         let Some((directive, end)) =
-            parse_directive(text, start).filter(|_| !in_code_block(&text[..start]))
+            parse_directive(text, start).filter(|_| !is_inside_code_block(&text[..start]))
         else {
             at = start + 3;
             continue;
@@ -91,13 +91,13 @@ pub fn split_chapter(text: &str) -> Vec<ChapterPart<'_>> {
 }
 
 /// All directives of a chapter, including nested ones.
-pub fn directives(text: &str) -> impl Iterator<Item = Directive<'_>> {
+pub fn parse_all_directives(text: &str) -> impl Iterator<Item = Directive<'_>> {
     let mut found = Vec::new();
     for part in split_chapter(text) {
         let ChapterPart::Directive(directive) = part else { continue };
         let body = directive.body.filter(|_| !directive.is_literal());
-        let nested = body.into_iter().flat_map(directives);
-        let line_offset = body.map_or(0, |body| line_of(text, body) - 1);
+        let nested = body.into_iter().flat_map(parse_all_directives);
+        let line_offset = body.map_or(0, |body| subslice_line_number(text, body) - 1);
         let nested: Vec<Directive<'_>> =
             nested.map(|inner| Directive { line: inner.line + line_offset, ..inner }).collect();
         found.push(directive);
@@ -128,7 +128,7 @@ fn parse_directive(text: &str, start: usize) -> Option<(Directive<'_>, usize)> {
 }
 
 /// Whether a fenced block is open at the end of `before`.
-fn in_code_block(before: &str) -> bool {
+fn is_inside_code_block(before: &str) -> bool {
     before.lines().filter(|line| line.trim_start().starts_with("```")).count() % 2 == 1
 }
 
@@ -160,7 +160,7 @@ mod tests {
         let text = "bir\n{{#an s \"yer imi\"}}\niki {{#iddia s: never(x)}}\nDoğru.\n{{/iddia}} üç";
         let found = split_chapter(text);
         assert_eq!(found.len(), 5);
-        let found: Vec<Directive<'_>> = directives(text).collect();
+        let found: Vec<Directive<'_>> = parse_all_directives(text).collect();
         assert_eq!((found[0].word, found[0].line), ("an", 2));
         assert_eq!(split_args(found[0].args), ["s", "yer imi"]);
         assert_eq!(
@@ -172,7 +172,7 @@ mod tests {
     #[test]
     fn nested_directive_is_found() {
         let text = "bir\n{{#iddia s: never(x)}}{{#sayi fark}}49{{/sayi}} saniye{{/iddia}}";
-        let found: Vec<Directive<'_>> = directives(text).collect();
+        let found: Vec<Directive<'_>> = parse_all_directives(text).collect();
         assert_eq!((found[1].word, found[1].args, found[1].body), ("sayi", "fark", Some("49")));
         assert_eq!(found[1].line, 2);
     }

@@ -6,13 +6,13 @@ use std::sync::Arc;
 use serde::Deserialize;
 
 use crate::figures::distribution::{DistributionChart, ReferenceCurve, SampleCurve, render_svg};
-use crate::lab::{measure, sweep};
+use crate::lab::{find_measure_by_name, sweep};
 use crate::texts::Lang;
 
 use super::BookError;
 use super::chapter_ron_schema::ChapterSpec;
 use super::directive_expansion::escape;
-use super::interactive_widgets::open_figure;
+use super::interactive_widgets::render_figure_opening;
 use super::run_cache::ChapterResults;
 use super::scenario_measurements::load_plan;
 use super::source_loader::{BookSources, ProjectDirectory, scenario_file};
@@ -106,7 +106,8 @@ impl BookSources {
         series: &CurveSpec,
     ) -> Result<Vec<u64>, String> {
         let name = &spec.measure;
-        let measure = measure(name).ok_or_else(|| format!("`{name}` diye bir ölçü yok"))?;
+        let measure =
+            find_measure_by_name(name).ok_or_else(|| format!("`{name}` diye bir ölçü yok"))?;
         if ![0, spec.percents.len()].contains(&series.published.len()) {
             return Err("`published`, `percents` ile aynı uzunlukta olmalı".to_owned());
         }
@@ -148,7 +149,7 @@ pub(super) fn render_figure(
     });
     let chart = [DistributionChart {
         title: spec.measure.clone(),
-        is_time: measure(&spec.measure).is_some_and(|measure| measure.unit == "ms"),
+        is_time: find_measure_by_name(&spec.measure).is_some_and(|measure| measure.unit == "ms"),
         curves: curves.collect(),
         references: references.collect(),
     }];
@@ -156,7 +157,7 @@ pub(super) fn render_figure(
     let draw = |narrow| render_svg(&spec.axis, &chart, narrow, lang).replace('\n', "");
     format!(
         "{}<div class=\"wide\">{}</div><div class=\"narrow\">{}</div>\n<p class=\"kaynak\">{}</p></figure>\n\n",
-        open_figure(("dagilim", &spec.id), "", &spec.title),
+        render_figure_opening(("dagilim", &spec.id), "", &spec.title),
         draw(false),
         draw(true),
         escape(&spec.credit),

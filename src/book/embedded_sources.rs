@@ -14,7 +14,7 @@ impl UnpackedBook {
     /// Unpacks the book and its scenarios into a new folder inside `parent`.
     ///
     /// Errors: any I/O error.
-    pub fn new_in(parent: &Path) -> io::Result<UnpackedBook> {
+    pub fn unpack_in(parent: &Path) -> io::Result<UnpackedBook> {
         let unpacked = UnpackedBook(create_unique_dir(parent)?);
         let root = unpacked.root();
         for (name, files) in [
@@ -95,7 +95,7 @@ mod tests {
 
     #[test]
     fn unpacked_book_contains_all_source_files() {
-        let unpacked = UnpackedBook::new_in(&std::env::temp_dir()).unwrap();
+        let unpacked = UnpackedBook::unpack_in(&std::env::temp_dir()).unwrap();
         let embedded = read_sources(unpacked.root());
         let checkout = read_sources(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../..")));
         assert!(checkout.contains_key(Path::new("book/src/SUMMARY.md")));
@@ -109,9 +109,9 @@ mod tests {
     #[test]
     fn unpacked_book_uses_a_unique_dir_that_is_removed_on_drop() {
         let [first, second] =
-            [(); 2].map(|()| UnpackedBook::new_in(&std::env::temp_dir()).unwrap());
+            [(); 2].map(|()| UnpackedBook::unpack_in(&std::env::temp_dir()).unwrap());
         assert_ne!(first.root(), second.root());
-        let folder = UnpackedBook::new_in(first.root()).unwrap().root().to_owned();
+        let folder = UnpackedBook::unpack_in(first.root()).unwrap().root().to_owned();
         assert!(!folder.exists() && first.root().join("book/rows.ron").is_file());
     }
 }

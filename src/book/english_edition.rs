@@ -20,7 +20,7 @@ const SUMMARY_PATH: &str = "book/src/en/SUMMARY.md";
 const OVERLAY_DIR: &str = "book/stages/en";
 
 /// The translation files, keyed by file name.
-type Overlays = BTreeMap<String, TranslationOverlay>;
+type TranslationOverlaysByFile = BTreeMap<String, TranslationOverlay>;
 
 impl BookSources {
     /// Whether the English edition has a table of contents and must therefore be complete.
@@ -46,11 +46,12 @@ impl BookSources {
         };
         english.read_pages("book/src/en");
         english.read_quizzes("book/quizzes/en");
-        let mut overlays = Overlays::new();
+        let mut overlays = TranslationOverlaysByFile::new();
         for name in list_files(&self.root.join(OVERLAY_DIR), "ron") {
             let file = format!("{OVERLAY_DIR}/{name}");
             let Some(text) = english.read_file(&file) else { continue };
-            let overlay = english.collect_errors(&file, translation_overlay::parse(&file, &text));
+            let overlay =
+                english.collect_errors(&file, translation_overlay::parse_overlay(&file, &text));
             overlays.insert(file, overlay.unwrap_or_default());
         }
         let mut originals = english.translate_notes(&overlays);
@@ -104,7 +105,7 @@ impl BookSources {
 
     /// Translates the corrections and topic rows using all translation files, and returns the original
     /// Turkish strings.
-    fn translate_notes(&mut self, overlays: &Overlays) -> BTreeSet<String> {
+    fn translate_notes(&mut self, overlays: &TranslationOverlaysByFile) -> BTreeSet<String> {
         let mut locations = BTreeMap::new();
         for (file, text) in self.pages().filter(|(file, _)| self.is_selected(file)) {
             for (line, id) in covered_topics(text) {
@@ -147,10 +148,11 @@ impl BookSources {
         &mut self,
         file: &str,
         text: &str,
-        overlays: &Overlays,
+        overlays: &TranslationOverlaysByFile,
     ) -> Vec<String> {
         let name = format!("{OVERLAY_DIR}/{}", page_name(file));
-        let mut specs = chapter_ron_schema::parse(file, text).value.unwrap_or_default();
+        let mut specs =
+            chapter_ron_schema::parse_chapter_specs(file, text).value.unwrap_or_default();
         let originals: Vec<String> = specs
             .iter_mut()
             .flat_map(translatable_strings)
@@ -205,8 +207,12 @@ fn render_figures(
     for animation in &file.stages {
         if let Some(recording) = recorded.animations.get(&animation.id) {
             let recording = translate_lane_labels(recording, table);
-            let html =
-                interactive_widgets::render_animation_in(Lang::En, animation, &recording, numbers);
+            let html = interactive_widgets::render_localized_animation(
+                Lang::En,
+                animation,
+                &recording,
+                numbers,
+            );
             stages.insert(animation.id.clone(), html);
         }
     }
@@ -214,7 +220,7 @@ fn render_figures(
         if let Some(rows) = recorded.sliders.get(&slider.id) {
             dials.insert(
                 slider.id.clone(),
-                interactive_widgets::render_slider_in(Lang::En, slider, rows),
+                interactive_widgets::render_localized_slider(Lang::En, slider, rows),
             );
         }
     }

@@ -27,22 +27,22 @@ fn parse_cardinal(word: &str) -> Option<u64> {
         .or(large)
 }
 
-fn first_word(text: &str) -> (&str, &str) {
+fn split_first_word(text: &str) -> (&str, &str) {
     let text = text.trim_start_matches(|ch: char| ch.is_whitespace() || "-*".contains(ch));
     text.split_at(text.find(|ch: char| !ch.is_alphanumeric()).unwrap_or(text.len()))
 }
 
 /// Returns the rest of `text` if it starts with `words`.
-fn strip_words<'t>(text: &'t str, words: &str) -> Option<&'t str> {
+fn strip_leading_words<'t>(text: &'t str, words: &str) -> Option<&'t str> {
     words.split(' ').try_fold(text, |text, word| {
-        let (first, rest) = first_word(text);
+        let (first, rest) = split_first_word(text);
         first.eq_ignore_ascii_case(word).then_some(rest)
     })
 }
 
 /// Returns the conversion factor of the unit name at the start of `text`.
 pub(super) fn unit_factor(text: &str) -> Option<u64> {
-    let (word, _) = first_word(text);
+    let (word, _) = split_first_word(text);
     let mut units = UNITS.iter().zip(UNIT_NAMES.split(' '));
     let singular = word.strip_suffix('s').unwrap_or(word);
     let found =
@@ -72,20 +72,22 @@ fn parse_digits(text: &str) -> Option<ParsedNumber<'_>> {
 
 fn parse_number_words(text: &str) -> Option<ParsedNumber<'_>> {
     let number = |value, rest| Some(ParsedNumber { value, decimals: None, rest });
-    if let Some(rest) = strip_words(text, "half a").or(strip_words(text, "half an")) {
+    if let Some(rest) = strip_leading_words(text, "half a").or(strip_leading_words(text, "half an"))
+    {
         return number(SCALE / 2, rest);
     }
-    let (first, tail) = first_word(text);
+    let (first, tail) = split_first_word(text);
     let times = word_index("once twice", first).or(word_index("- both", first));
     if let Some(index) = word_index(ORDINALS, first).or(times) {
         return number((index + 1) * SCALE, tail);
     }
-    let article = strip_words(text, "a").or(strip_words(text, "an"));
+    let article = strip_leading_words(text, "a").or(strip_leading_words(text, "an"));
     let (mut value, mut rest) = (article.map(|_| 1_u64), article.unwrap_or(text));
     loop {
         let so_far = value.unwrap_or(0);
-        let (word, tail) =
-            first_word(strip_words(rest, "and").filter(|_| so_far >= 100).unwrap_or(rest));
+        let (word, tail) = split_first_word(
+            strip_leading_words(rest, "and").filter(|_| so_far >= 100).unwrap_or(rest),
+        );
         value = Some(match parse_cardinal(word) {
             Some(next) if next >= 100 => {
                 (so_far - so_far % next).checked_add((so_far % next).max(1) * next)?
@@ -96,7 +98,7 @@ fn parse_number_words(text: &str) -> Option<ParsedNumber<'_>> {
         rest = tail;
     }
     let value = value?.checked_mul(SCALE)?;
-    match strip_words(rest, "and a half") {
+    match strip_leading_words(rest, "and a half") {
         Some(rest) => number(value + SCALE / 2, rest),
         None => number(value, rest),
     }
@@ -125,15 +127,15 @@ pub(super) fn find_quantities(prose: &str) -> Vec<(usize, String)> {
 }
 
 fn quantity_length(phrase: &str) -> Option<usize> {
-    let (first, _) = first_word(phrase);
+    let (first, _) = split_first_word(phrase);
     // "A second pod" and "the first minute" are not quantities.
     if word_index("a an once twice both", first).or(word_index(ORDINALS, first)).is_some() {
-        let (_, rest) = first_word(phrase);
-        word_index("hundred thousand", first_word(rest).0)?;
+        let (_, rest) = split_first_word(phrase);
+        word_index("hundred thousand", split_first_word(rest).0)?;
     }
     let number = parse_number(phrase)?;
-    let (next, tail) = first_word(number.rest);
-    let (second, last) = first_word(tail);
+    let (next, tail) = split_first_word(number.rest);
+    let (second, last) = split_first_word(tail);
     let is_counted = |word: &str| {
         word_index(COUNTED_NOUNS, word)
             .or(word_index(COUNTED_NOUNS, word.strip_suffix('s').unwrap_or(word)))
@@ -158,7 +160,7 @@ fn quantity_length(phrase: &str) -> Option<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::book::turkish_numbers::update_phrase_in;
+    use crate::book::turkish_numbers::update_localized_phrase;
     use crate::texts::Lang;
 
     #[test]
@@ -172,10 +174,13 @@ mod tests {
             ("3rd minute", 180_000),
             ("4,480", 4_480_000),
         ] {
-            assert_eq!(update_phrase_in(Lang::En, text, value, true).as_deref(), Ok(text));
-            assert!(update_phrase_in(Lang::En, text, value + 1, true).is_err(), "{text}");
+            assert_eq!(update_localized_phrase(Lang::En, text, value, true).as_deref(), Ok(text));
+            assert!(update_localized_phrase(Lang::En, text, value + 1, true).is_err(), "{text}");
         }
-        assert_eq!(update_phrase_in(Lang::En, "48.7 s", 48_250, false).as_deref(), Ok("48.3 s"));
+        assert_eq!(
+            update_localized_phrase(Lang::En, "48.7 s", 48_250, false).as_deref(),
+            Ok("48.3 s")
+        );
     }
 
     #[test]

@@ -4,11 +4,11 @@ use std::fmt::Write as _;
 
 use serde_json::json;
 
-use crate::texts::figures::FigureControl as W;
+use crate::texts::figures::FigureControlLabel as W;
 use crate::texts::{Key as _, Lang};
 
 use super::directive_expansion::escape;
-use super::figure_stills::{LiveFigureSpec, Still, Stills};
+use super::figure_stills::{FigureStill, LiveFigureSpec, StillsByLanguage};
 
 /// Renders a figure with its HTML caption. `body` is `None` if the scenarios were not run.
 pub(super) fn render_figure(id: &str, caption: &str, body: Option<&String>) -> String {
@@ -21,7 +21,11 @@ pub(super) fn render_figure(id: &str, caption: &str, body: Option<&String>) -> S
 }
 
 /// Renders a figure's still images and controls. The controls are hidden until the script finds an engine.
-pub(super) fn render_body(lang: Lang, figure: &LiveFigureSpec, stills: &Stills) -> String {
+pub(super) fn render_body(
+    lang: Lang,
+    figure: &LiveFigureSpec,
+    stills: &StillsByLanguage,
+) -> String {
     let stills = &stills[usize::from(lang == Lang::En)];
     let at = figure.still.0.as_millis();
     let labels =
@@ -50,7 +54,7 @@ pub(super) fn render_body(lang: Lang, figure: &LiveFigureSpec, stills: &Stills) 
 }
 
 /// Renders a still image of a figure. Only the main image is printed and exposed to screen readers.
-fn render_still(Still { at, wide, narrow }: &Still, is_main: bool) -> String {
+fn render_still(FigureStill { at, wide, narrow }: &FigureStill, is_main: bool) -> String {
     let class = if is_main { "still main\"" } else { "still\" aria-hidden=\"true\"" };
     let [headline, more, clock, text] =
         [&wide.headline, &wide.detail, &wide.clock, &wide.text].map(|text| escape(text));
@@ -62,7 +66,11 @@ fn render_still(Still { at, wide, narrow }: &Still, is_main: bool) -> String {
     )
 }
 
-fn render_controls(lang: Lang, figure: &LiveFigureSpec, Still { at, wide, .. }: &Still) -> String {
+fn render_controls(
+    lang: Lang,
+    figure: &LiveFigureSpec,
+    FigureStill { at, wide, .. }: &FigureStill,
+) -> String {
     let [play_label, time, reset, undo, open, no_engine] =
         [W::Play, W::Time, W::Reset, W::Undo, W::Open, W::NoEngine].map(|label| label.text(lang));
     let spec = figure.spec();

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::figures::{FigureFrame, FigureSpec, Player, RenderOptions, Switch, TimedStep};
 use crate::scenario::scalar_types::Duration;
-use crate::texts::figures::FigureError;
+use crate::texts::figures::FigureErrorText;
 use crate::texts::{Key as _, Lang};
 
 use super::chapter_ron_schema::ChapterSpec;
@@ -52,14 +52,14 @@ pub struct LiveFigureSpec {
 
 /// One frame of a figure in one language.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Still {
+pub(super) struct FigureStill {
     pub(super) at: u64,
     pub(super) wide: FigureFrame,
     pub(super) narrow: FigureFrame,
 }
 
 /// The frames of a figure, in Turkish and in English.
-pub(super) type Stills = [Vec<Still>; 2];
+pub(super) type StillsByLanguage = [Vec<FigureStill>; 2];
 
 impl LiveFigureSpec {
     /// The specification that is embedded in the page.
@@ -82,20 +82,20 @@ impl LiveFigureSpec {
         self.given.iter().map(|step| (self.from.0.as_millis(), step.clone())).collect()
     }
 
-    fn render_stills(&self, disk: &ProjectDirectory<'_>) -> Result<Stills, String> {
+    fn render_stills(&self, disk: &ProjectDirectory<'_>) -> Result<StillsByLanguage, String> {
         let (lang, spec) = (Lang::Tr, self.spec());
         if !disk.0.join(scenario_file(&self.run)).is_file() {
-            return Err(FigureError::NoScenario.fill(lang, &[("name", &self.run)]));
+            return Err(FigureErrorText::NoScenario.fill(lang, &[("name", &self.run)]));
         }
         let moments = match self.frames.as_slice() {
             [] => std::slice::from_ref(&self.still),
             frames @ [_, _, _, _] if frames.contains(&self.still) => frames,
-            _ => return Err(FigureError::Frames.text(lang).to_owned()),
+            _ => return Err(FigureErrorText::Frames.text(lang).to_owned()),
         };
         let mut player =
             Player::new(load_plan(&scenario_file(&self.run), (None, &[]), disk)?, &spec, lang)?;
         self.actions().iter().try_for_each(|action| player.apply_step(action, lang))?;
-        let mut stills = Stills::default();
+        let mut stills = StillsByLanguage::default();
         for at in moments.iter().map(|time| time.0.as_millis()) {
             for (lang, frames) in [Lang::Tr, Lang::En].into_iter().zip(&mut stills) {
                 let mut draw = |narrow, before: Option<&FigureFrame>| {
@@ -111,7 +111,7 @@ impl LiveFigureSpec {
                 };
                 let wide = draw(false, frames.last().map(|still| &still.wide))?;
                 let narrow = draw(true, frames.last().map(|still| &still.narrow))?;
-                frames.push(Still { at, wide, narrow });
+                frames.push(FigureStill { at, wide, narrow });
             }
         }
         self.check_buttons(&stills[0])?;
@@ -119,7 +119,7 @@ impl LiveFigureSpec {
     }
 
     /// Checks that every button refers to an available fault and that every switch has valid steps.
-    fn check_buttons(&self, stills: &[Still]) -> Result<(), String> {
+    fn check_buttons(&self, stills: &[FigureStill]) -> Result<(), String> {
         let lang = Lang::Tr;
         let still = stills.iter().find(|still| still.at == self.still.0.as_millis());
         let keys =
@@ -127,11 +127,11 @@ impl LiveFigureSpec {
         let keys: Vec<&str> = keys.collect();
         if let Some(name) = self.buttons.iter().find(|button| !keys.contains(&button.as_str())) {
             return Err(
-                FigureError::NoButton.fill(lang, &[("name", name), ("all", &keys.join(", "))])
+                FigureErrorText::NoButton.fill(lang, &[("name", name), ("all", &keys.join(", "))])
             );
         }
         if self.buttons.is_empty() {
-            return Err(FigureError::NoButtons.text(lang).to_owned());
+            return Err(FigureErrorText::NoButtons.text(lang).to_owned());
         }
         let mut steps =
             self.switches.iter().flat_map(|switch| switch.steps.iter().chain(&switch.undo_steps));
@@ -161,7 +161,7 @@ impl BookSources {
                     errors.push(self.error_at_entry(
                         file,
                         id,
-                        FigureError::Duplicate.fill(Lang::Tr, &[("name", id)]),
+                        FigureErrorText::Duplicate.fill(Lang::Tr, &[("name", id)]),
                     ));
                 }
                 Ok(stills) => {

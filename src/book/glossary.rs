@@ -6,7 +6,7 @@ pub(super) use crate::course::glossary::GlossaryEntry;
 use super::directive_expansion::escape;
 use super::source_loader::BookSources;
 
-/// The directive that [`with_english_terms`] inserts; authors do not write it.
+/// The directive that [`insert_english_terms`] inserts; authors do not write it.
 pub(super) const ENGLISH_TERM: &str = "english-term";
 
 fn load_glossary(book: &BookSources) -> Glossary<'_> {
@@ -29,6 +29,6 @@ pub(super) fn render_term_link(term: &str, book: &BookSources) -> String {
 
 /// In a Turkish chapter, inserts an [`ENGLISH_TERM`] directive after the first use of each glossary term. It
 /// is placed after any suffix attached to the term.
-pub(super) fn with_english_terms(text: &str, book: &BookSources) -> String {
+pub(super) fn insert_english_terms(text: &str, book: &BookSources) -> String {
     load_glossary(book).with_english_terms(text, (&["{{#", ENGLISH_TERM, " "].concat(), "}}"))
 }

@@ -7,7 +7,7 @@
 use crate::texts::book_pages::TranslationCheckText;
 use crate::texts::{Key as _, Lang};
 
-use super::directive_parser::directives;
+use super::directive_parser::parse_all_directives;
 use super::english_numbers;
 use super::turkish_numbers::{is_ordinal, parse_number_word, to_lowercase, unit_factor};
 
@@ -60,17 +60,17 @@ const NON_PROSE: [(&str, &str, &str); 11] = [
 ];
 
 /// Reports the hard-coded quantities in Turkish text, with their lines.
-pub fn find_hardcoded(text: &str) -> Vec<(usize, String)> {
-    find_hardcoded_in(Lang::Tr, text)
+pub fn find_hardcoded_turkish_numbers(text: &str) -> Vec<(usize, String)> {
+    find_hardcoded_numbers(Lang::Tr, text)
 }
 
 /// Finds the quantities in Turkish prose, with their lines.
-fn turkish_quantities(prose: &str) -> Vec<(usize, String)> {
+fn find_turkish_quantities(prose: &str) -> Vec<(usize, String)> {
     let words = tokenize(prose);
     let (mut found, mut at) = (Vec::new(), 0);
     while at < words.len() {
-        let end = number_end(&words, at);
-        if let Some(last) = (end > at).then(|| quantity_end(&words, at, end)).flatten() {
+        let end = find_number_end(&words, at);
+        if let Some(last) = (end > at).then(|| find_quantity_end(&words, at, end)).flatten() {
             let phrase: Vec<&str> = words[at..last].iter().map(|(_, word)| *word).collect();
             found.push((words[at].0, phrase.join(" ")));
         }
@@ -79,22 +79,22 @@ fn turkish_quantities(prose: &str) -> Vec<(usize, String)> {
     found
 }
 
-/// Like [`find_hardcoded`], for the given language.
-pub(super) fn find_hardcoded_in(lang: Lang, text: &str) -> Vec<(usize, String)> {
+/// Like [`find_hardcoded_turkish_numbers`], for the given language.
+pub(super) fn find_hardcoded_numbers(lang: Lang, text: &str) -> Vec<(usize, String)> {
     let quantities = match lang {
-        Lang::Tr => turkish_quantities(&strip_non_prose(text)),
+        Lang::Tr => find_turkish_quantities(&strip_non_prose(text)),
         Lang::En => english_numbers::find_quantities(&strip_non_prose(text)),
     };
     let to_problem = |(line, words): (usize, String)| {
         (line, TranslationCheckText::HardcodedNumber.fill(lang, &[("words", words)]))
     };
     let mut found: Vec<(usize, String)> = quantities.into_iter().map(to_problem).collect();
-    let claims = directives(text)
+    let claims = parse_all_directives(text)
         .filter(|directive| directive.word == "iddia")
         .filter_map(|directive| directive.body);
     let claims: Vec<_> = claims.map(|body| body.as_bytes().as_ptr_range()).collect();
-    for directive in
-        directives(text).filter(|directive| (directive.word, directive.args) == ("elle", "iddia"))
+    for directive in parse_all_directives(text)
+        .filter(|directive| (directive.word, directive.args) == ("elle", "iddia"))
     {
         if !claims.iter().any(|claim| claim.contains(&directive.args.as_ptr())) {
             found.push((directive.line, TranslationCheckText::OutsideClaim.text(lang).to_owned()));
@@ -156,7 +156,7 @@ fn word_length(text: &str) -> usize {
 }
 
 /// The end index of the number that starts at `at`, or `at` if there is none.
-fn number_end(words: &[(usize, &str)], at: usize) -> usize {
+fn find_number_end(words: &[(usize, &str)], at: usize) -> usize {
     let first = words[at].1;
     if first.starts_with(|ch: char| ch.is_ascii_digit()) {
         let stem = first.split('\'').next().unwrap_or(first);
@@ -172,7 +172,7 @@ fn number_end(words: &[(usize, &str)], at: usize) -> usize {
 }
 
 /// The end index of the quantity whose number spans `at..end`, or `None` for a plain number.
-fn quantity_end(words: &[(usize, &str)], at: usize, end: usize) -> Option<usize> {
+fn find_quantity_end(words: &[(usize, &str)], at: usize, end: usize) -> Option<usize> {
     let text = |index: usize| words.get(index).map_or(BOUNDARY, |(_, word)| *word);
     let last = text(end - 1);
     if at > 0 && matches!(to_lowercase(text(at - 1)).as_str(), "yüzde" | "%") {
@@ -215,7 +215,7 @@ mod tests {
             "{{#iddia s: never(x)}}4.480 istek{{/iddia}}",
             "{{#elle iddia}}üç pod{{/elle}}",
         ] {
-            let found = find_hardcoded(&format!("<!--\n3 pod\n-->\n{text}"));
+            let found = find_hardcoded_turkish_numbers(&format!("<!--\n3 pod\n-->\n{text}"));
             assert_eq!(found.iter().map(|problem| problem.0).collect::<Vec<_>>(), [4], "{text}");
         }
     }
@@ -231,7 +231,7 @@ mod tests {
             "`sleep 5 s`\n```\n3 pod\n```",
             "# Makinenin Altı\n\nKonteynerleri",
         ] {
-            assert_eq!(find_hardcoded(text), [], "{text}");
+            assert_eq!(find_hardcoded_turkish_numbers(text), [], "{text}");
         }
     }
 }

@@ -113,7 +113,7 @@ pub fn add_headings_to_toc(page: &str) -> String {
 }
 
 /// The anchor, heading and text of each section of a page, for search excerpts.
-pub fn sections(page: &str) -> Vec<[String; 3]> {
+pub fn extract_page_sections(page: &str) -> Vec<[String; 3]> {
     let Some(start) = page.find("<main") else { return Vec::new() };
     let main = &page[start..page.find("<nav class=\"komsu\"").unwrap_or(page.len()).max(start)];
     let mut found = Vec::new();
@@ -178,7 +178,7 @@ mod tests {
     #[test]
     fn page_is_split_into_plain_text_sections() {
         let page = "<main><h1>A</h1><p>Bir &amp; iki.</p><svg>x</svg><h2 id=\"b\"><a href=\"#b\">B</a></h2>\n<p>Üç\n<b>dört</b></p></main>";
-        let found = sections(page);
+        let found = extract_page_sections(page);
         assert_eq!(found[0], ["", "", "Bir & iki."]);
         assert_eq!(found[1], ["b", "B", "Üç dört"]);
     }

@@ -30,7 +30,11 @@ fn tone_class(tone: LaneTone) -> &'static str {
 
 /// Renders the opening markup of a figure, with extra attributes. The caption is explicitly set as the
 /// accessible name, because not all browsers do this by default.
-pub(super) fn open_figure((kind, id): (&str, &str), attributes: &str, title: &str) -> String {
+pub(super) fn render_figure_opening(
+    (kind, id): (&str, &str),
+    attributes: &str,
+    title: &str,
+) -> String {
     let (id, title) = (escape(id), escape(title));
     format!(
         "\n\n<figure class=\"{kind}\" id=\"{kind}-{id}\" aria-labelledby=\"ad-{kind}-{id}\"{attributes}>\n\
@@ -39,11 +43,11 @@ pub(super) fn open_figure((kind, id): (&str, &str), attributes: &str, title: &st
 }
 
 /// Replaces each `{name}` in `text` with that number.
-pub fn fill_numbers(text: &str, numbers: &BTreeMap<String, u64>) -> String {
-    fill_numbers_in(Lang::Tr, text, numbers)
+pub fn fill_number_placeholders(text: &str, numbers: &BTreeMap<String, u64>) -> String {
+    fill_localized_numbers(Lang::Tr, text, numbers)
 }
 
-fn fill_numbers_in(lang: Lang, text: &str, numbers: &BTreeMap<String, u64>) -> String {
+fn fill_localized_numbers(lang: Lang, text: &str, numbers: &BTreeMap<String, u64>) -> String {
     numbers.iter().fold(text.to_owned(), |text, (name, value)| {
         text.replace(&format!("{{{name}}}"), &localize_number(lang, format_rounded(*value)))
     })
@@ -55,11 +59,11 @@ pub fn render_animation(
     recording: &RecordedAnimation,
     numbers: &BTreeMap<String, u64>,
 ) -> String {
-    render_animation_in(Lang::Tr, spec, recording, numbers)
+    render_localized_animation(Lang::Tr, spec, recording, numbers)
 }
 
 /// Like [`render_animation`], for the given language.
-pub(super) fn render_animation_in(
+pub(super) fn render_localized_animation(
     lang: Lang,
     spec: &AnimationSpec,
     recording: &RecordedAnimation,
@@ -72,7 +76,7 @@ pub(super) fn render_animation_in(
         " data-a=\"{from}\" data-adim=\"{step}\" data-son=\"{last}\" style=\"--p:{}%\"",
         format_percent(still, last)
     );
-    let mut out = open_figure(("sahne", &spec.id), &attributes, &spec.title);
+    let mut out = render_figure_opening(("sahne", &spec.id), &attributes, &spec.title);
     for (lane, segments) in spec.lanes.iter().zip(&recording.lanes) {
         let current = segments.iter().rfind(|segment| segment.from <= still);
         // Writing to a String cannot fail.
@@ -92,7 +96,7 @@ pub(super) fn render_animation_in(
         .iter()
         .zip(&recording.says)
         .filter_map(|(caption, since)| {
-            Some(((*since)?, fill_numbers_in(lang, &caption.say, numbers)))
+            Some(((*since)?, fill_localized_numbers(lang, &caption.say, numbers)))
         })
         .collect();
     captions.sort_by_key(|(since, _)| *since);
@@ -102,7 +106,7 @@ pub(super) fn render_animation_in(
     }
     out.push_str("</ol>\n");
     if !spec.outcome.is_empty() {
-        let outcome = escape(&fill_numbers_in(lang, &spec.outcome, numbers));
+        let outcome = escape(&fill_localized_numbers(lang, &spec.outcome, numbers));
         let _ = writeln!(
             out,
             "<p class=\"sonuc\"><b>{}</b> <span>{outcome}</span></p>",
@@ -177,7 +181,7 @@ fn format_sample_time(lang: Lang, spec: &AnimationSpec, sample: usize) -> String
 const CORRECT_MARK: &str = "[x] ";
 
 /// The indices of the answers that are marked as correct.
-pub(super) fn correct_answers(body: &str) -> Vec<usize> {
+pub(super) fn correct_answer_indexes(body: &str) -> Vec<usize> {
     let options = body.lines().filter_map(|line| line.trim().strip_prefix("* ")).enumerate();
     options.filter(|(_, option)| option.starts_with(CORRECT_MARK)).map(|(index, _)| index).collect()
 }
@@ -198,24 +202,25 @@ pub(super) fn parse_prediction(body: &str) -> (String, Vec<String>) {
 /// Renders the prediction question that precedes an animation.
 pub fn render_prediction(id: &str, body: &str) -> String {
     let (id, (question, options)) = (escape(id), parse_prediction(body));
-    let correct = correct_answers(body).first().map(|index| format!(" data-dogru=\"{index}\""));
+    let correct =
+        correct_answer_indexes(body).first().map(|index| format!(" data-dogru=\"{index}\""));
     let mut out = format!(
         "\n\n<form class=\"tahmin\" data-sahne=\"sahne-{id}\"{}><fieldset><legend>{}</legend>",
         correct.unwrap_or_default(),
-        render_inline(&question)
+        render_inline_markdown(&question)
     );
     for option in options {
         let _ = write!(
             out,
             "<label><input type=\"radio\" name=\"t-{id}\"> <span>{}</span></label>",
-            render_inline(&option)
+            render_inline_markdown(&option)
         );
     }
     out + "</fieldset></form>\n\n"
 }
 
 /// Converts `**strong**` and `` `code` `` in a line of Markdown to HTML.
-pub fn render_inline(text: &str) -> String {
+pub fn render_inline_markdown(text: &str) -> String {
     let mut out = escape(text);
     for (marker, tag) in [("**", "strong"), ("`", "code")] {
         let mut open = true;
@@ -230,18 +235,18 @@ pub fn render_inline(text: &str) -> String {
 
 /// Renders a table of setting values and their results. A script adds the slider.
 pub fn render_slider(slider: &SliderSpec, rows: &[Vec<Option<u64>>]) -> String {
-    render_slider_in(Lang::Tr, slider, rows)
+    render_localized_slider(Lang::Tr, slider, rows)
 }
 
 /// Like [`render_slider`], for the given language.
-pub(super) fn render_slider_in(
+pub(super) fn render_localized_slider(
     lang: Lang,
     slider: &SliderSpec,
     rows: &[Vec<Option<u64>>],
 ) -> String {
     let mut out = format!(
         "{}<table><thead><tr><th scope=\"col\"><code>{}</code></th>",
-        open_figure(("ayar", &slider.id), "", &slider.title),
+        render_figure_opening(("ayar", &slider.id), "", &slider.title),
         escape(&slider.setting)
     );
     for number in &slider.shows {
@@ -285,6 +290,6 @@ mod tests {
     #[test]
     fn number_placeholders_are_filled() {
         let numbers = [("fark".to_owned(), 48_700)].into_iter().collect();
-        assert_eq!(fill_numbers("{fark} saniye", &numbers), "49 saniye");
+        assert_eq!(fill_number_placeholders("{fark} saniye", &numbers), "49 saniye");
     }
 }

@@ -40,7 +40,7 @@ pub struct KubectlTranscript {
 pub type Transcripts = BTreeMap<(String, String), KubectlTranscript>;
 
 /// A `kubectl` block to run, together with the page that contains it and the manifests on that page.
-struct BlockJob<'s> {
+struct KubectlBlockJob<'s> {
     file: &'s str,
     key: &'s str,
     block: &'s KubectlBlock,
@@ -53,10 +53,10 @@ impl BookSources {
         pages: &[(&str, Listings<'_>)],
         errors: &mut Vec<BookError>,
     ) -> Transcripts {
-        let mut by_scenario: BTreeMap<&str, Vec<BlockJob<'_>>> = BTreeMap::new();
+        let mut by_scenario: BTreeMap<&str, Vec<KubectlBlockJob<'_>>> = BTreeMap::new();
         for (file, listings) in pages {
             for (key, block) in &listings.blocks {
-                let job = BlockJob { file, key, block, manifests: &listings.manifests };
+                let job = KubectlBlockJob { file, key, block, manifests: &listings.manifests };
                 by_scenario.entry(&block.scenario).or_default().push(job);
             }
         }
@@ -64,10 +64,10 @@ impl BookSources {
             self.runs.parallel_map(by_scenario.into_iter().collect(), |(scenario, jobs)| {
                 let mut shared =
                     load_plan(&scenario_file(scenario), (None, &[]), &ProjectDirectory(&self.root))
-                        .and_then(|plan| Ok((plan.until, extended_timeline(plan, true)?)));
+                        .and_then(|plan| Ok((plan.until, build_extended_timeline(plan, true)?)));
                 let run_job = |job| {
                     let result = match &mut shared {
-                        Ok((end, timeline)) => run_block(&job, timeline, *end, self.lang),
+                        Ok((end, timeline)) => run_kubectl_block(&job, timeline, *end, self.lang),
                         Err(error) => {
                             (KubectlTranscript::default(), Some((job.block.line, error.clone())))
                         }
@@ -86,15 +86,15 @@ impl BookSources {
 }
 
 /// Creates a timeline that continues past the end of its plan.
-pub(super) fn extended_timeline(mut plan: Plan, observe: bool) -> Result<Timeline, String> {
+pub(super) fn build_extended_timeline(mut plan: Plan, observe: bool) -> Result<Timeline, String> {
     plan.until += OVERTIME;
     Timeline::new(Arc::new(plan), RunOptions { seed: None, observe })
         .map_err(|error| error.to_string())
 }
 
 /// Runs a block, stopping at the first error.
-fn run_block(
-    job: &BlockJob<'_>,
+fn run_kubectl_block(
+    job: &KubectlBlockJob<'_>,
     shared: &mut Timeline,
     end: SimTime,
     lang: Lang,

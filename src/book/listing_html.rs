@@ -65,13 +65,14 @@ fn highlight_line(line: &str, scalar_indent: &mut Option<usize>) -> String {
     if scalar_indent.is_some_and(|key| indent > key || line.trim().is_empty()) {
         return wrap_in_tag("span", line);
     }
-    let (code, comment) = line.split_at(find_unquoted(line, is_comment).unwrap_or(line.len()));
+    let (code, comment) =
+        line.split_at(find_unquoted(line, is_comment_start).unwrap_or(line.len()));
     let mut rest = code.trim_start();
     while let Some(item) = rest.strip_prefix("- ") {
         rest = item.trim_start();
     }
     let lead = &code[..code.len() - rest.len()];
-    let colon = find_unquoted(rest, is_colon).filter(|_| !rest.starts_with(['{', '[']));
+    let colon = find_unquoted(rest, is_key_separator).filter(|_| !rest.starts_with(['{', '[']));
     let (key, colon, value) =
         colon.map_or(("", "", rest), |at| (&rest[..at], ":", &rest[at + 1..]));
     let owner = if key.is_empty() { indent } else { lead.len() };
@@ -84,11 +85,11 @@ fn highlight_line(line: &str, scalar_indent: &mut Option<usize>) -> String {
     )
 }
 
-fn is_comment(before: &str, from: &str) -> bool {
+fn is_comment_start(before: &str, from: &str) -> bool {
     from.starts_with('#') && (before.is_empty() || before.ends_with(char::is_whitespace))
 }
 
-fn is_colon(_before: &str, from: &str) -> bool {
+fn is_key_separator(_before: &str, from: &str) -> bool {
     from == ":" || from.starts_with(": ")
 }
 

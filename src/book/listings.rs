@@ -4,7 +4,7 @@ use crate::kernel::Span;
 use crate::texts::book_listings::ListingText;
 use crate::texts::{Key as _, Lang};
 
-use super::directive_parser::{Directive, directives, line_of, split_args};
+use super::directive_parser::{Directive, parse_all_directives, split_args, subslice_line_number};
 
 /// The longest manifest line that a lesson can show untruncated in an 80-column terminal.
 const MAX_COLUMNS: usize = 76;
@@ -64,14 +64,18 @@ pub(super) struct Listings<'t> {
 impl<'t> Listings<'t> {
     pub(super) fn parse(page: &'t str, lang: Lang) -> Listings<'t> {
         let mut listings = Listings::default();
-        for directive in directives(page) {
+        for directive in parse_all_directives(page) {
             let body = directive.body.unwrap_or_default();
             match directive.word {
-                "manifest" => listings.add_manifest(&directive, line_of(page, body), lang),
-                "kubectl" => match parse_block(&directive, line_of(page, body), lang) {
-                    Ok(block) => listings.blocks.push((block_key(&directive), block)),
-                    Err(problem) => listings.problems.push(problem),
-                },
+                "manifest" => {
+                    listings.add_manifest(&directive, subslice_line_number(page, body), lang)
+                }
+                "kubectl" => {
+                    match parse_block(&directive, subslice_line_number(page, body), lang) {
+                        Ok(block) => listings.blocks.push((block_key(&directive), block)),
+                        Err(problem) => listings.problems.push(problem),
+                    }
+                }
                 _ => {}
             }
         }
@@ -134,7 +138,7 @@ fn parse_block(
         } else if !text.is_empty() {
             let action = match text.split_once(' ') {
                 Some(("kubectl", _)) => BlockAction::Kubectl(
-                    prova_kubectl::split(&text).map_err(|error| (line, error))?,
+                    prova_kubectl::split_shell_words(&text).map_err(|error| (line, error))?,
                 ),
                 Some(("sleep", seconds)) => {
                     let seconds =

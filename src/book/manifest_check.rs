@@ -16,7 +16,7 @@ use crate::texts::book_listings::ListingText;
 use crate::texts::{Key as _, Lang};
 
 use super::BookError;
-use super::kubectl_transcripts::{extended_timeline, indent_output, run_kubectl};
+use super::kubectl_transcripts::{build_extended_timeline, indent_output, run_kubectl};
 use super::listings::{Listings, ManifestListing, PageProblem};
 use super::scenario_measurements::load_plan;
 use super::source_loader::{BookSources, ProjectDirectory, scenario_file};
@@ -43,7 +43,7 @@ impl BookSources {
             (None, &[]),
             &InMemorySources::new().with("empty.ron", EMPTY_SCENARIO),
         );
-        let mut empty = empty.and_then(|plan| extended_timeline(plan, false));
+        let mut empty = empty.and_then(|plan| build_extended_timeline(plan, false));
         empty.iter_mut().for_each(|empty| empty.seek(BOOT_TIME));
         let jobs = jobs.into_iter().map(|job| (job, empty.clone())).collect();
         let errors = self.runs.parallel_map(jobs, |((file, manifest, page), empty)| {
@@ -111,7 +111,8 @@ pub(super) fn parse_documents(text: &str) -> Vec<SyntaxNode> {
     let mut files = SourceFiles::new();
     let id = files.add("manifest.yaml", format!("{text}\n"));
     let Some(file) = files.get(id) else { return Vec::new() };
-    let documents = yaml::read(file, (id, file.whole()), &mut Diagnostics::default());
+    let documents =
+        yaml::parse_yaml_documents(file, (id, file.whole()), &mut Diagnostics::default());
     documents
         .into_iter()
         .map(|document| document.root)
@@ -163,7 +164,7 @@ fn check_matches_scenario(
     let json = listed.json();
     let same = applied.iter().filter(|object| identity(object) == identity(&json));
     let differences: Option<Vec<FieldMismatch>> =
-        same.map(|object| first_mismatch(listed, object, "")).collect();
+        same.map(|object| find_first_mismatch(listed, object, "")).collect();
     let Some(differences) = differences else { return Ok(()) };
     let name_of = |object: &Json| identity(object).join("/");
     let Some(first) = differences.into_iter().max_by_key(|diff| diff.offset) else {
@@ -191,7 +192,7 @@ struct FieldMismatch {
 /// Finds the first field that differs between the listed manifest and the applied object. The manifest may
 /// omit fields, and objects within lists, but a list of scalars is compared as a whole. The YAML parser
 /// limits the recursion depth.
-fn first_mismatch(listed: &SyntaxNode, applied: &Json, path: &str) -> Option<FieldMismatch> {
+fn find_first_mismatch(listed: &SyntaxNode, applied: &Json, path: &str) -> Option<FieldMismatch> {
     let json = listed.json();
     let mismatch = || FieldMismatch {
         offset: listed.span.start,
@@ -204,13 +205,13 @@ fn first_mismatch(listed: &SyntaxNode, applied: &Json, path: &str) -> Option<Fie
             let path = format!("{path}.{}", entry.key);
             // `identity` has already compared the namespace, including its default.
             let is_compared = path == ".metadata.namespace";
-            first_mismatch(&entry.value, &applied[&entry.key], &path).filter(|_| !is_compared)
+            find_first_mismatch(&entry.value, &applied[&entry.key], &path).filter(|_| !is_compared)
         });
     }
     if listed.items().iter().any(|item| !item.entries().is_empty()) {
         let mut rest = applied.as_array().map_or(&[][..], Vec::as_slice);
         for (index, item) in listed.items().iter().enumerate() {
-            let differs = |other| first_mismatch(item, other, &format!("{path}[{index}]"));
+            let differs = |other| find_first_mismatch(item, other, &format!("{path}[{index}]"));
             match rest.iter().position(|other| differs(other).is_none()) {
                 Some(position) => rest = &rest[position + 1..],
                 None => {

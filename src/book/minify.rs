@@ -35,7 +35,7 @@ const UNLINKED_HEADINGS: [&str; 3] = ["<h1 id=\"", "<h3 id=\"exercise-", "<h3 id
 pub fn minify_html(page: &str) -> String {
     let mut page = UNLINKED_HEADINGS
         .iter()
-        .fold(without_self_links(page), |page, heading| without_ids(&page, heading));
+        .fold(strip_self_links(page), |page, heading| strip_heading_ids(&page, heading));
     if !page.contains("<figure class=\"sahne\"") && !page.contains("<figure class=\"ayar\"") {
         page = page.replace(ANIMATION_SCRIPT, "");
     }
@@ -75,7 +75,7 @@ fn strip_optional_quotes(tag: &str) -> String {
     out + rest
 }
 
-fn without_self_links(page: &str) -> String {
+fn strip_self_links(page: &str) -> String {
     let mut parts = page.split(SELF_LINK);
     let mut out = parts.next().unwrap_or_default().to_owned();
     for part in parts {
@@ -86,7 +86,7 @@ fn without_self_links(page: &str) -> String {
 }
 
 /// Removes the ids of the headings that start with `heading`.
-fn without_ids(page: &str, heading: &str) -> String {
+fn strip_heading_ids(page: &str, heading: &str) -> String {
     let mut parts = page.split(heading);
     let mut out = parts.next().unwrap_or_default().to_owned();
     let name = heading.split(' ').next().unwrap_or_default();

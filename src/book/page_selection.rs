@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use super::directive_parser::directives;
+use super::directive_parser::parse_all_directives;
 use super::source_loader::{BookSources, page_name};
 
 /// Counts finished and planned runs. Clones share the counters.
@@ -81,7 +81,8 @@ impl BookSources {
         let texts = self.pages().chain(stages).filter(|(file, _)| self.is_selected(file));
         let mut referenced = BTreeSet::new();
         for (_, text) in texts {
-            referenced.extend(directives(text).map(|directive| directive.args.to_owned()));
+            referenced
+                .extend(parse_all_directives(text).map(|directive| directive.args.to_owned()));
             let placeholders = text.split('{').filter_map(|part| part.split_once('}'));
             referenced.extend(placeholders.map(|(name, _)| name.to_owned()));
         }

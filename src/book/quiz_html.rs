@@ -7,7 +7,7 @@ use crate::texts::book_pages::BookPageText;
 use crate::texts::{Key as _, Lang};
 
 use super::directive_expansion::escape;
-use super::interactive_widgets::render_inline;
+use super::interactive_widgets::render_inline_markdown;
 use super::scenario_measurements::SCALE;
 use super::turkish_numbers::{format_number, localize_number};
 
@@ -16,18 +16,21 @@ pub use crate::aliases::quiz_html::*;
 
 /// Renders a question with its answers. The HTML works without scripts.
 pub fn render_question(quiz: &Quiz) -> String {
-    render_question_in(Lang::Tr, quiz)
+    render_localized_question(Lang::Tr, quiz)
 }
 
 /// Like [`render_question`], for the given language.
-pub(super) fn render_question_in(lang: Lang, quiz: &Quiz) -> String {
+pub(super) fn render_localized_question(lang: Lang, quiz: &Quiz) -> String {
     let body = match &quiz.kind {
         QuizKind::Choice(choice) => render_choices(lang, quiz, &choice.options),
         QuizKind::Order(right) => {
             let mut sorted = right.clone();
             sorted.sort();
             let list = |items: &[String]| -> String {
-                items.iter().map(|option| format!("<li>{}</li>", render_inline(option))).collect()
+                items
+                    .iter()
+                    .map(|option| format!("<li>{}</li>", render_inline_markdown(option)))
+                    .collect()
             };
             format!(
                 "<ul>{}</ul>{}",
@@ -52,7 +55,7 @@ pub(super) fn render_question_in(lang: Lang, quiz: &Quiz) -> String {
         "\n\n<section class=\"sinama\" aria-label=\"{} {}\"><p><strong>{}</strong></p>{body}</section>\n\n",
         BookPageText::Question.text(lang),
         escape(&quiz.id),
-        render_inline(&quiz.ask)
+        render_inline_markdown(&quiz.ask)
     )
 }
 
@@ -81,15 +84,15 @@ fn render_choices(lang: Lang, quiz: &Quiz, options: &[QuizOption]) -> String {
             out,
             "<label><input type=\"{kind}\" name=\"s-{}\"><span>{}<small>{verdict} {}</small></span></label>",
             escape(&quiz.id),
-            render_inline(&option.text),
-            render_inline(explanation)
+            render_inline_markdown(&option.text),
+            render_inline_markdown(explanation)
         );
     }
     out
 }
 
 fn render_collapsed_answer(lang: Lang, quiz: &Quiz, answer: &str) -> String {
-    let explanation = render_inline(&quiz.why);
+    let explanation = render_inline_markdown(&quiz.why);
     format!(
         "<details><summary>{}</summary>{answer}<p>{explanation}</p></details>",
         BookPageText::ShowAnswer.text(lang)

@@ -9,10 +9,10 @@ use super::animation_model::{RecordedAnimation, record_animation};
 use super::chapter_ron_schema::{AnimationSpec, ChapterSpec, MeasuredNumber, SliderSpec};
 use super::kubectl_transcripts::Transcripts;
 use super::listings::Listings;
-use super::scenario_measurements::{load_plan, measure};
+use super::scenario_measurements::{load_plan, measure_numbers_in_run};
 use super::source_loader::{BookSources, ProjectDirectory, scenario_file};
 use super::static_cluster_picture::{DrawingSpec, RecordedDrawing, record_drawing, render_figure};
-use super::turkish_numbers::update_phrase_in;
+use super::turkish_numbers::update_localized_phrase;
 use super::{BookError, interactive_widgets, scenario_input_values};
 
 #[doc(hidden)]
@@ -52,17 +52,21 @@ pub struct RecordedResults {
     pub(super) sliders: BTreeMap<String, Vec<Vec<Option<u64>>>>,
     pub(super) distributions: BTreeMap<String, Vec<Vec<u64>>>,
     pub(super) pictures: BTreeMap<String, RecordedDrawing>,
-    pub(super) stills: BTreeMap<String, super::figure_stills::Stills>,
+    pub(super) stills: BTreeMap<String, super::figure_stills::StillsByLanguage>,
 }
 
 impl ChapterResults {
     /// Updates the number in `text` with the value called `name`. Returns `None` if there is no value with
     /// that name.
     pub fn phrase(&self, name: &str, text: &str) -> Option<Result<String, String>> {
-        let input =
-            self.inputs.get(name).map(|value| update_phrase_in(self.lang, text, *value, true));
+        let input = self
+            .inputs
+            .get(name)
+            .map(|value| update_localized_phrase(self.lang, text, *value, true));
         input.or_else(|| {
-            self.numbers.get(name).map(|value| update_phrase_in(self.lang, text, *value, false))
+            self.numbers
+                .get(name)
+                .map(|value| update_localized_phrase(self.lang, text, *value, false))
         })
     }
 }
@@ -107,7 +111,7 @@ impl BookSources {
         self.runs.parallel_map(jobs.iter().collect(), |job: &MeasurementJob<'_>| {
             let mut plan = load_plan(&scenario_file(job.run), (job.seed, &job.set), &disk)?;
             plan.cluster.etcd = job.members.unwrap_or(plan.cluster.etcd);
-            measure(plan, &job.numbers)
+            measure_numbers_in_run(plan, &job.numbers)
         })
     }
 

@@ -69,16 +69,20 @@ pub fn value(
     chapter_file: &str,
     sources: &dyn Sources,
 ) -> Result<u64, String> {
-    let found = evaluate(&input.of, (&scenario_file(&input.run), chapter_file), sources);
+    let found = evaluate_expression(&input.of, (&scenario_file(&input.run), chapter_file), sources);
     found.map_err(|error| format!("`{}` sayısı: {error}", input.name))
 }
 
-fn evaluate(expr: &InputExpr, files: (&str, &str), sources: &dyn Sources) -> Result<u64, String> {
+fn evaluate_expression(
+    expr: &InputExpr,
+    files: (&str, &str),
+    sources: &dyn Sources,
+) -> Result<u64, String> {
     let (scenario, chapter_file) = files;
     let both = |operands: &InputOperands| -> Result<(u64, u64), String> {
         Ok((
-            evaluate(&operands.first, files, sources)?,
-            evaluate(&operands.second, files, sources)?,
+            evaluate_expression(&operands.first, files, sources)?,
+            evaluate_expression(&operands.second, files, sources)?,
         ))
     };
     let cluster = || load_plan(scenario, (None, &[]), sources).map(|plan| plan.cluster);
@@ -129,7 +133,8 @@ fn read_ron_number(name: &str, path: &str, sources: &dyn Sources) -> Result<u64,
     let text = sources.read(name).map_err(|_| format!("{name} okunamadı"))?;
     let mut files = SourceFiles::new();
     let id = files.add(name, text.as_str());
-    let tree = files.get(id).and_then(|file| ron::read(file, id, &mut Diagnostics::default()));
+    let tree =
+        files.get(id).and_then(|file| ron::parse_ron_file(file, id, &mut Diagnostics::default()));
     let node = tree.as_ref().and_then(|tree| path.split('.').try_fold(tree, child_node));
     node.and_then(node_to_number).ok_or_else(|| format!("{name} içinde `{path}` diye bir sayı yok"))
 }
@@ -179,7 +184,8 @@ mod tests {
         ])"#;
         let sources =
             InMemorySources::new().with("scenarios/t.ron", scenario).with("x.ron", chapter_file);
-        let stages = chapter_ron_schema::parse("x.ron", chapter_file).value.expect("readable");
+        let stages =
+            chapter_ron_schema::parse_chapter_specs("x.ron", chapter_file).value.expect("readable");
         let found = stages[0].inputs.iter().map(|input| value(input, "x.ron", &sources).ok());
         let found: Vec<Option<u64>> = found.collect();
         let expected = [20_000, 300_000, 5_000, 4_000, 3_000, 30_000, 1_500, 10_000].map(Some);

@@ -43,7 +43,7 @@ pub fn load_plan(
     let overrides = Overrides { seed, settings: settings.to_vec(), ..Overrides::default() };
     let loaded = load(&[file], &overrides, sources);
     loaded.value.ok_or_else(|| {
-        render_diagnostics::all_to_text(&loaded.diagnostics, &loaded.files, Lang::Tr)
+        render_diagnostics::render_all_with_summary(&loaded.diagnostics, &loaded.files, Lang::Tr)
     })
 }
 
@@ -60,7 +60,10 @@ pub(super) fn to_sim_time(after: Duration) -> SimTime {
 /// Measures each number in one run of `plan`. A result is `None` if its event never occurred.
 ///
 /// Errors: the run cannot start.
-pub fn measure(plan: Plan, numbers: &[&MeasuredNumber]) -> Result<Vec<Option<u64>>, String> {
+pub fn measure_numbers_in_run(
+    plan: Plan,
+    numbers: &[&MeasuredNumber],
+) -> Result<Vec<Option<u64>>, String> {
     let end = plan.until;
     let awaited: Vec<Expectation> =
         numbers.iter().flat_map(|number| awaited_expectations(number)).collect();
@@ -82,7 +85,7 @@ pub fn measure(plan: Plan, numbers: &[&MeasuredNumber]) -> Result<Vec<Option<u64
         for (number, value) in
             numbers.iter().zip(&mut instant).filter(|pair| to_sim_time(pair.0.from) == at)
         {
-            *value = instant_value(&number.of, &run);
+            *value = measure_current_value(&number.of, &run);
         }
     }
     let mut times = await_expectations(&mut run, waits).into_iter();
@@ -100,7 +103,7 @@ pub fn measure(plan: Plan, numbers: &[&MeasuredNumber]) -> Result<Vec<Option<u64
                 Some(span.as_nanos() / 1_000)
             }
             MeasuredQuantity::Files(pod) => {
-                let at = first_file_update(run.seen()?, pod, from)?;
+                let at = first_file_update_time(run.seen()?, pod, from)?;
                 Some(at.since(from).as_millis())
             }
             MeasuredQuantity::First(_) => {
@@ -168,7 +171,7 @@ fn sample_times(number: &MeasuredNumber, end: SimTime) -> Vec<SimTime> {
 }
 
 /// The current value of a quantity, or `None` if it is measured over a period.
-fn instant_value(quantity: &MeasuredQuantity, run: &Run) -> Option<u64> {
+fn measure_current_value(quantity: &MeasuredQuantity, run: &Run) -> Option<u64> {
     if let MeasuredQuantity::Pods(pods) = quantity {
         return Some(count_pods(run, pods) * SCALE);
     }
@@ -193,7 +196,7 @@ fn client_name(quantity: &MeasuredQuantity) -> Option<&str> {
 }
 
 /// The first time after `after` at which a pod's mounted files were rewritten.
-pub(super) fn first_file_update(
+pub(super) fn first_file_update_time(
     observation: &Observation,
     pod: &str,
     after: SimTime,
@@ -211,12 +214,12 @@ fn awaited_expectations(number: &MeasuredNumber) -> Vec<Expectation> {
     let MeasuredQuantity::First(predicate) = &number.of else { return Vec::new() };
     std::iter::once(predicate)
         .chain(&number.since)
-        .map(|predicate| eventually(predicate, number.from))
+        .map(|predicate| build_eventually_expectation(predicate, number.from))
         .collect()
 }
 
 /// The expectation that `predicate` holds at some time after `from`.
-pub(super) fn eventually(predicate: &Predicate, from: Duration) -> Expectation {
+pub(super) fn build_eventually_expectation(predicate: &Predicate, from: Duration) -> Expectation {
     Expectation::Eventually(Sometime {
         that: predicate.clone(),
         from: Spanned::bare(from),
@@ -246,12 +249,13 @@ mod tests {
             (name: "e", of: pods(of: "pod/ilk-pod"), from: "6s"),
             (name: "f", of: field(of: "pod/ilk-pod", path: "spec.terminationGracePeriodSeconds"), from: "6s"),
         ])"#;
-        let stages = chapter_ron_schema::parse("x.ron", text).value.expect("readable");
+        let stages =
+            chapter_ron_schema::parse_chapter_specs("x.ron", text).value.expect("readable");
         let numbers: Vec<&MeasuredNumber> = stages[0].numbers.iter().collect();
         let disk =
             ProjectDirectory(std::path::Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../..")));
         let plan = load_plan("scenarios/first-pod.ron", (None, &[]), &disk).expect("a plan");
-        let values = measure(plan, &numbers).expect("a run");
+        let values = measure_numbers_in_run(plan, &numbers).expect("a run");
         assert!(values[0].is_some_and(|after| after < SCALE), "{values:?}");
         assert_eq!((values[1], values[2]), (None, Some(SCALE)));
         assert!(values[3].is_some_and(|pull| pull.abs_diff(3 * SCALE) < 200), "{values:?}");

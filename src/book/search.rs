@@ -101,16 +101,16 @@ pub fn index(book: &BookSources) -> String {
 
 fn index_page(page: String, title: &str, text: &str, book: &BookSources) -> IndexedPage {
     let is_english = book.lang == Lang::En;
-    let names: BTreeSet<String> = words(&stem_text(title, is_english)).collect();
+    let names: BTreeSet<String> = split_lowercase_words(&stem_text(title, is_english)).collect();
     let mut heads = BTreeSet::new();
     let mut body: BTreeMap<String, u32> = BTreeMap::new();
     for line in stem_text(&visible_text(text, book), is_english).lines() {
         // Only the top two heading levels describe the page's topic. Deeper headings are the titles of list
         // items.
         if line.starts_with("# ") || line.starts_with("## ") {
-            heads.extend(words(line));
+            heads.extend(split_lowercase_words(line));
         } else {
-            words(line).for_each(|word| *body.entry(word).or_default() += 1);
+            split_lowercase_words(line).for_each(|word| *body.entry(word).or_default() += 1);
         }
     }
     IndexedPage { page, title: title.to_owned(), names, heads, words: body }
@@ -178,13 +178,14 @@ fn directive_text(directive: &Directive<'_>, book: &BookSources) -> String {
 fn parse_glossary_row(line: &str) -> Option<[Vec<String>; 2]> {
     let mut cells = line.strip_prefix('|')?.split('|').map(str::trim);
     let (english, turkish) = (cells.next()?, cells.next()?);
-    let tokenize = |cell: &str| words(cell.trim_start_matches("to ")).collect::<Vec<_>>();
+    let tokenize =
+        |cell: &str| split_lowercase_words(cell.trim_start_matches("to ")).collect::<Vec<_>>();
     let pair = [tokenize(english), tokenize(turkish)];
     (pair.iter().all(|side| !side.is_empty()) && pair[0] != pair[1]).then_some(pair)
 }
 
 /// Splits text into lowercase words, dropping suffixes after an apostrophe.
-pub fn words(text: &str) -> impl Iterator<Item = String> {
+pub fn split_lowercase_words(text: &str) -> impl Iterator<Item = String> {
     let apostrophe = |ch: char| matches!(ch, '\'' | '’');
     text.split(move |ch: char| !ch.is_alphanumeric() && !apostrophe(ch))
         .filter_map(move |word| word.trim_start_matches(apostrophe).split(apostrophe).next())
@@ -264,7 +265,7 @@ fn is_suffix_chain(rest: &str, max: usize) -> bool {
 
 /// The query's words, followed by variants with glossary terms translated.
 fn query_variants(query: &str, terms: &[[Vec<String>; 2]]) -> Vec<Vec<String>> {
-    let tokens: Vec<String> = words(query).collect();
+    let tokens: Vec<String> = split_lowercase_words(query).collect();
     let keywords =
         tokens.iter().filter(|word| !STOP_WORDS.contains(&fold_case_and_diacritics(word).as_str()));
     let keywords: Vec<String> = keywords.cloned().collect();
@@ -303,7 +304,7 @@ fn score_page(page: &IndexedPage, typed: &str) -> u32 {
 }
 
 /// Returns the pages that match a query, best first.
-pub fn find(index: &str, query: &str) -> Vec<String> {
+pub fn search_pages(index: &str, query: &str) -> Vec<String> {
     let index: SearchIndex = serde_json::from_str(index).unwrap_or_default();
     let query = &stem_text(query, index.english);
     let found = rank_pages(&index, query);
@@ -361,6 +362,9 @@ mod tests {
 
     #[test]
     fn suffix_after_an_apostrophe_is_dropped() {
-        assert_eq!(words("Pod'un etcd’nin 'iş' x").collect::<Vec<_>>(), ["pod", "etcd", "iş"]);
+        assert_eq!(
+            split_lowercase_words("Pod'un etcd’nin 'iş' x").collect::<Vec<_>>(),
+            ["pod", "etcd", "iş"]
+        );
     }
 }

@@ -95,7 +95,7 @@ pub(super) fn find_message_times(
     }
 }
 
-fn participant(diagram: &SequenceDiagramSpec, position: usize) -> Option<&DiagramParticipant> {
+fn participant_at(diagram: &SequenceDiagramSpec, position: usize) -> Option<&DiagramParticipant> {
     diagram.between.get(position.checked_sub(1)?)
 }
 
@@ -106,7 +106,7 @@ fn matches_delivery(
     run: &Run,
 ) -> bool {
     let slot =
-        |position| run.sim().world().directory().find(&participant(diagram, position)?.process);
+        |position| run.sim().world().directory().find(&participant_at(diagram, position)?.process);
     let object_name = delivery.object.as_ref().map_or("", |(_, key)| key.name.as_str());
     (slot(arrow.from), slot(arrow.to)) == (Some(delivery.from), Some(delivery.to))
         && delivery.word == arrow.word
@@ -119,7 +119,7 @@ pub(super) fn render_diagram(
     times: &[SimTime],
 ) -> String {
     let name = |position| {
-        participant(diagram, position).map(|party| escape(&party.name)).unwrap_or_default()
+        participant_at(diagram, position).map(|party| escape(&party.name)).unwrap_or_default()
     };
     let names: String =
         (1..=diagram.between.len()).map(|at| format!("<b>{}</b>", name(at))).collect();

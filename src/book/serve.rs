@@ -11,7 +11,7 @@ use prova_protocol::message::Response;
 /// Errors: the port cannot be bound.
 pub fn serve(folder: &Path, port: u16) -> Result<(), String> {
     let mut server = HttpServer::start_http(port).map_err(|error| error.to_string())?;
-    while let Some(event) = server.receive(Duration::MAX) {
+    while let Some(event) = server.wait_for_event(Duration::MAX) {
         let ServerEvent::Request(id, request) = event else { continue };
         let file = resolve_path(folder, &request.target);
         let (status, content_type, body) = match std::fs::read(&file) {

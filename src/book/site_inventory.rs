@@ -30,13 +30,13 @@ fn list_files(site: &Path) -> io::Result<BTreeSet<String>> {
 /// Writes the inventory of a newly built site.
 ///
 /// Errors: any I/O error.
-pub fn write(site: &Path) -> io::Result<()> {
+pub fn write_inventory(site: &Path) -> io::Result<()> {
     let lines: String = list_files(site)?.into_iter().map(|name| name + "\n").collect();
     std::fs::write(site.join(INVENTORY_FILE), lines)
 }
 
 /// Whether the directory has an inventory.
-pub fn exists(site: &Path) -> bool {
+pub fn has_inventory(site: &Path) -> bool {
     site.join(INVENTORY_FILE).is_file()
 }
 

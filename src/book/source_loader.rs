@@ -9,20 +9,20 @@ use crate::course::quiz::{self, Quiz};
 use crate::course::topic_to_run_table::{self, TopicRow};
 use crate::scenario::diagnostic::Severity;
 use crate::scenario::source::{ReadError, Sources};
-use crate::scenario::{Loaded, render_diagnostics};
+use crate::scenario::{LoadOutcome, render_diagnostics};
 use crate::texts::book_pages::TranslationCheckText;
-use crate::texts::figures::FigureError;
+use crate::texts::figures::FigureErrorText;
 use crate::texts::{Key as _, Lang};
 
 use super::chapter_ron_schema::{self, ChapterSpec};
-use super::chapter_structure_check::{check_directives, structure_problems};
+use super::chapter_structure_check::{check_directives, find_structure_problems};
 use super::claim_verification::{ClaimResult, verify_claims};
-use super::directive_parser::{Directive, directives, split_args};
-use super::hardcoded_number_check::{REASONS, find_hardcoded_in};
+use super::directive_parser::{Directive, parse_all_directives, split_args};
+use super::hardcoded_number_check::{REASONS, find_hardcoded_numbers};
 use super::listings::Listings;
 use super::page_selection::RunCounter;
 use super::run_cache::ChapterResults;
-use super::topic_coverage::{check_topic_runs, check_topic_section, uncovered};
+use super::topic_coverage::{check_topic_runs, check_topic_section, find_uncovered_topics};
 use super::{BookError, search};
 
 #[doc(hidden)]
@@ -131,7 +131,8 @@ impl BookSources {
         for name in list_files(&root.join("book/stages"), "ron") {
             let file = format!("book/stages/{name}");
             let Some(text) = book.read_file(&file) else { continue };
-            let loaded = chapter_ron_schema::parse(&file, &search::visible_text(&text, &book));
+            let loaded =
+                chapter_ron_schema::parse_chapter_specs(&file, &search::visible_text(&text, &book));
             let parsed = book.collect_errors(&file, loaded).unwrap_or_default();
             book.stages.extend(parsed.into_iter().map(|spec| (file.clone(), spec)));
             book.stage_texts.push((file, text));
@@ -165,13 +166,13 @@ impl BookSources {
         }
     }
 
-    fn read_list<T>(&mut self, file: &str, parse: fn(&str, &str) -> Loaded<Vec<T>>) -> Vec<T> {
+    fn read_list<T>(&mut self, file: &str, parse: fn(&str, &str) -> LoadOutcome<Vec<T>>) -> Vec<T> {
         let Some(text) = self.read_file(file) else { return Vec::new() };
         self.collect_errors(file, parse(file, &text)).unwrap_or_default()
     }
 
     /// Records each error diagnostic with its line, and returns the loaded value.
-    pub(super) fn collect_errors<T>(&mut self, file: &str, loaded: Loaded<T>) -> Option<T> {
+    pub(super) fn collect_errors<T>(&mut self, file: &str, loaded: LoadOutcome<T>) -> Option<T> {
         for diagnostic in
             loaded.diagnostics.iter().filter(|diagnostic| diagnostic.severity == Severity::Error)
         {
@@ -196,11 +197,11 @@ impl BookSources {
     /// Checks every reference and verifies every claim. Numbers are checked only after the scenarios have
     /// run.
     pub fn check(&self) -> BookCheckReport {
-        self.check_with(true)
+        self.check_with_optional_claims(true)
     }
 
     /// Like `check`, but can skip the claims, which a translation shares with its original.
-    pub fn check_with(&self, verify_claims: bool) -> BookCheckReport {
+    pub fn check_with_optional_claims(&self, verify_claims: bool) -> BookCheckReport {
         let mut report =
             BookCheckReport { faults: self.faults.clone(), ..BookCheckReport::default() };
         let mut claims = Vec::new();
@@ -217,8 +218,8 @@ impl BookSources {
         }
         report.faults.extend(self.check_numbers());
         if self.only.is_empty() && self.lang == Lang::Tr {
-            self.check_rows(&mut report);
-            report.uncovered = uncovered(self);
+            self.check_topic_rows(&mut report);
+            report.uncovered = find_uncovered_topics(self);
         }
         if self.lang == Lang::Tr {
             self.check_corrections(&mut report);
@@ -236,9 +237,9 @@ impl BookSources {
         for (file, text, is_stage) in
             chapters.chain(stages).filter(|source| self.is_selected(source.0))
         {
-            let mut issues = find_hardcoded_in(self.lang, text);
+            let mut issues = find_hardcoded_numbers(self.lang, text);
             // A chapter's own directives are checked in `check_directives`.
-            for directive in directives(text).filter(|_| is_stage) {
+            for directive in parse_all_directives(text).filter(|_| is_stage) {
                 issues.extend(
                     self.check_directive(&directive)
                         .or_else(|| self.check_number_drift(&directive))
@@ -261,7 +262,7 @@ impl BookSources {
     }
 
     /// Checks each topic against its scenario.
-    fn check_rows(&self, report: &mut BookCheckReport) {
+    fn check_topic_rows(&self, report: &mut BookCheckReport) {
         for (id, message) in check_topic_runs(&self.rows, &ProjectDirectory(&self.root)) {
             report.faults.push(self.error_at_entry(ROWS_FILE, &id, message));
         }
@@ -304,7 +305,7 @@ impl BookSources {
         report: &mut BookCheckReport,
         claims: &mut Vec<BookClaim<'s>>,
     ) {
-        for directive in directives(text) {
+        for directive in parse_all_directives(text) {
             let line = directive.line;
             let rows = split_args(directive.args).into_iter().filter(|_| directive.word == "satir");
             let rows = rows.filter_map(|id| check_topic_section(&id, (text, line), self));
@@ -355,7 +356,7 @@ impl BookSources {
         let missing = if front.draft || self.lang != Lang::Tr {
             Vec::new()
         } else {
-            structure_problems(&chapter.text)
+            find_structure_problems(&chapter.text)
         };
         report.finished += usize::from(!front.draft && missing.is_empty());
         let mut add_error = |message: String| {
@@ -414,7 +415,7 @@ impl BookSources {
             "sekil" => {
                 let mut specs = self.stages.iter().flat_map(|(_, chapter)| &chapter.figures);
                 (!specs.any(|spec| spec.id == first))
-                    .then(|| FigureError::Unknown.fill(self.lang, &[("name", first)]))
+                    .then(|| FigureErrorText::Unknown.fill(self.lang, &[("name", first)]))
             }
             "an" => self.check_bookmark(first, args.get(1).map_or("", String::as_str)),
             "duzeltme" | "duzeltmeler" => {

@@ -19,8 +19,8 @@ use crate::texts::{Key as _, Lang};
 
 use super::dashboard_view_tables::{ViewTableSpec, render_tables};
 use super::directive_expansion::escape;
-use super::interactive_widgets::open_figure;
-use super::scenario_measurements::{eventually, start_run, to_sim_time};
+use super::interactive_widgets::render_figure_opening;
+use super::scenario_measurements::{build_eventually_expectation, start_run, to_sim_time};
 use super::sequence_diagram::{SequenceDiagramSpec, find_message_times, render_diagram};
 
 #[doc(hidden)]
@@ -152,7 +152,7 @@ pub(super) fn render_figure(
     let at = if at.contains(' ') { format!("\"{at}\"") } else { at };
     format!(
         "{}{}\n<p class=\"kaynak\">{}</p></figure>\n\n",
-        open_figure(("cizim", &drawing.id), "", &drawing.title),
+        render_figure_opening(("cizim", &drawing.id), "", &drawing.title),
         render_body(lang, drawing, picture),
         BookPageText::OpenIt.fill(lang, &[("args", escape(&format!("{} --at {at}", drawing.run)))])
     )
@@ -168,7 +168,9 @@ fn resolve_time(plan: &Plan, at: &str) -> Result<SimTime, String> {
     };
     // Conditional bookmarks are only evaluated when the run evaluates an expectation.
     let first = plan.bookmarks[number].first.iter();
-    let first = first.map(|first| eventually(&first.value, Duration::default())).collect();
+    let first = first
+        .map(|first| build_eventually_expectation(&first.value, Duration::default()))
+        .collect();
     let mut run = start_run(plan.clone(), first)?;
     while !run.is_over() && !run.bookmarks().contains_key(&number) {
         run.play_until(run.now() + Span::secs(5));

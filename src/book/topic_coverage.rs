@@ -9,7 +9,7 @@ use crate::scenario::{Overrides, load};
 use crate::texts::Key as _;
 use crate::texts::book_pages::TranslationCheckText;
 
-use super::directive_parser::{directives, split_args};
+use super::directive_parser::{parse_all_directives, split_args};
 use super::search::visible_text;
 use super::source_loader::{BookSources, scenario_file};
 
@@ -23,8 +23,8 @@ pub const ROWS: [(char, u32); 2] = [('A', 163), ('B', 80)];
 /// Returns the IDs and line numbers of the course topics that a page covers. `A` IDs come from headings and
 /// `B` IDs from corrections.
 pub fn covered_topics(text: &str) -> Vec<(usize, String)> {
-    let markers =
-        directives(text).filter(|directive| matches!(directive.word, "satir" | "duzeltme"));
+    let markers = parse_all_directives(text)
+        .filter(|directive| matches!(directive.word, "satir" | "duzeltme"));
     markers
         .flat_map(|directive| {
             split_args(directive.args).into_iter().map(move |id| (directive.line, id))
@@ -87,7 +87,7 @@ pub fn check_topic_runs(rows: &[TopicRow], sources: &dyn Sources) -> Vec<(String
 }
 
 /// Returns the course topics that no page covers. Corrections in appendices are not counted.
-pub fn uncovered(book: &BookSources) -> Vec<String> {
+pub fn find_uncovered_topics(book: &BookSources) -> Vec<String> {
     let chapters = book.chapters.iter().flat_map(|chapter| covered_topics(&chapter.text));
     let others = book.appendices.iter().flat_map(|page| covered_topics(&page.text));
     let others = others.filter(|(_, id)| id.starts_with(ROWS[0].0));
@@ -123,7 +123,7 @@ mod tests {
             |(line, id): &(usize, String)| check_topic_section(id, (text, *line), &book).is_none();
         let taught: Vec<bool> = covered_topics(text).iter().take(4).map(taught).collect();
         assert_eq!(taught, [true, false, false, false]);
-        assert_eq!(uncovered(&book).len(), 161 + 80);
+        assert_eq!(find_uncovered_topics(&book).len(), 161 + 80);
     }
 
     #[test]

@@ -9,8 +9,8 @@ use crate::texts::{Key as _, Lang};
 
 use super::BookError;
 use super::directive_expansion::{add_glossary_anchors, expand_in_file, render_chapter};
-use super::directive_parser::{Directive, directives};
-use super::interactive_widgets::{correct_answers, parse_prediction};
+use super::directive_parser::{Directive, parse_all_directives};
+use super::interactive_widgets::{correct_answer_indexes, parse_prediction};
 use super::listings::{self, PageProblem};
 use super::manifest_check::parse_documents;
 use super::source_loader::{BookSources, page_name, scenario_file};
@@ -159,7 +159,7 @@ fn directive_signature(directive: &Directive<'_>) -> Option<String> {
         "tahmin" => format!(
             "{args} ({} options, [x] at {:?})",
             parse_prediction(body).1.len(),
-            correct_answers(body)
+            correct_answer_indexes(body)
         ),
         _ => args,
     };
@@ -168,7 +168,7 @@ fn directive_signature(directive: &Directive<'_>) -> Option<String> {
 
 /// A page's directive signatures and headings, with their lines. Repeated numbers are listed once.
 fn page_outline(text: &str) -> Vec<PageProblem> {
-    let mut items: Vec<PageProblem> = directives(text)
+    let mut items: Vec<PageProblem> = parse_all_directives(text)
         .filter_map(|directive| Some((directive.line, directive_signature(&directive)?)))
         .collect();
     let headings = (1..).zip(text.lines()).filter(|(_, line)| line.starts_with("## "));

@@ -6,10 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::course::course_note_corrections::Correction;
 use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::source::SourceFiles;
-use crate::scenario::{Loaded, ron};
+use crate::scenario::{LoadOutcome, ron};
 
 use super::chapter_ron_schema::{ChapterSpec, LaneSource};
-use super::directive_parser::directives;
+use super::directive_parser::parse_all_directives;
 use super::static_cluster_picture::DrawingKind;
 
 /// One file of translations.
@@ -23,10 +23,10 @@ pub(super) struct TranslationOverlay {
 }
 
 /// Parses an overlay. An entry whose value is empty or not a string counts as missing.
-pub(super) fn parse(name: &str, text: &str) -> Loaded<TranslationOverlay> {
+pub(super) fn parse_overlay(name: &str, text: &str) -> LoadOutcome<TranslationOverlay> {
     let (mut files, mut diagnostics) = (SourceFiles::new(), Diagnostics::default());
     let id = files.add(name, text);
-    let tree = files.get(id).and_then(|file| ron::read(file, id, &mut diagnostics));
+    let tree = files.get(id).and_then(|file| ron::parse_ron_file(file, id, &mut diagnostics));
     let (mut overlay, mut last_line) = (TranslationOverlay::default(), 1);
     for entry in tree.iter().flat_map(|tree| tree.entries()) {
         let Some(english) = entry.value.text().filter(|text| !text.trim().is_empty()) else {
@@ -38,7 +38,7 @@ pub(super) fn parse(name: &str, text: &str) -> Loaded<TranslationOverlay> {
         last_line = line;
         overlay.entries.insert(entry.key.clone(), (line, english.to_owned()));
     }
-    Loaded { value: Some(overlay), files, diagnostics: diagnostics.into_sorted() }
+    LoadOutcome { value: Some(overlay), files, diagnostics: diagnostics.into_sorted() }
 }
 
 /// Every reader-visible string in a chapter's RON file.
@@ -84,7 +84,7 @@ pub(super) fn correction_strings(correction: &mut Correction) -> [&mut String; 3
 
 /// Returns the names of the numbers that a sentence references with `{{#sayi name}}` or `{name}`.
 pub(super) fn number_names(text: &str) -> BTreeSet<&str> {
-    let named = directives(text)
+    let named = parse_all_directives(text)
         .filter(|directive| directive.word == "sayi")
         .map(|directive| directive.args);
     let placeholders =

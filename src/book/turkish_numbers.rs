@@ -164,11 +164,11 @@ pub fn format_rounded(value: u64) -> String {
 /// review. A number in digits may differ by 10% or by one unit in its last digit. A spelled-out number must
 /// still be the nearest value.
 pub fn update_phrase(phrase: &str, value: u64, is_exact: bool) -> Result<String, String> {
-    update_phrase_in(Lang::Tr, phrase, value, is_exact)
+    update_localized_phrase(Lang::Tr, phrase, value, is_exact)
 }
 
 /// Like [`update_phrase`], for the given language.
-pub(super) fn update_phrase_in(
+pub(super) fn update_localized_phrase(
     lang: Lang,
     phrase: &str,
     value: u64,

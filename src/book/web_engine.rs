@@ -38,7 +38,7 @@ impl WebEngine {
     /// Reads the engine from a directory.
     ///
     /// Errors: the name of the unreadable or empty file, and the error.
-    pub fn read(folder: &Path) -> Result<WebEngine, (&'static str, io::Error)> {
+    pub fn load_from_dir(folder: &Path) -> Result<WebEngine, (&'static str, io::Error)> {
         let read = |name: &'static str| match std::fs::read(folder.join(name)) {
             Ok(bytes) if bytes.is_empty() => Err((name, io::ErrorKind::UnexpectedEof.into())),
             Ok(bytes) => Ok((name, Cow::Owned(bytes))),
@@ -57,7 +57,7 @@ impl WebEngine {
     /// Writes the engine directory into a site.
     ///
     /// Errors: any I/O error.
-    pub fn write(&self, site: &Path) -> io::Result<()> {
+    pub fn write_to_site(&self, site: &Path) -> io::Result<()> {
         let folder = site.join(FOLDER);
         std::fs::create_dir_all(&folder)?;
         self.0.iter().try_for_each(|(name, bytes)| std::fs::write(folder.join(name), bytes))

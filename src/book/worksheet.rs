@@ -8,8 +8,8 @@ use crate::texts::Key as _;
 use crate::texts::book_pages::BookPageText;
 
 use super::directive_expansion::{escape, to_plain_text};
-use super::directive_parser::directives;
-use super::interactive_widgets::{parse_prediction, render_inline};
+use super::directive_parser::parse_all_directives;
+use super::interactive_widgets::{parse_prediction, render_inline_markdown};
 use super::source_loader::{BookSources, ChapterSource};
 
 #[doc(hidden)]
@@ -36,17 +36,22 @@ fn render_worksheet(chapter: &ChapterSource, book: &BookSources) -> String {
          <p class=\"yalniz\"><a href=\"#kagit-{number}\">{only}</a></p>\
          <p class=\"cizgi\">{name}</p>"
     );
-    let prediction = directives(&chapter.text).find(|directive| directive.word == "tahmin");
+    let prediction =
+        parse_all_directives(&chapter.text).find(|directive| directive.word == "tahmin");
     if let Some((question, options)) = prediction
         .and_then(|directive| directive.body)
         .map(|body| parse_prediction(&to_plain_text(body, book)))
     {
         // Writing to a String cannot fail.
-        let _ =
-            write!(out, "<p>{}</p>{}", render_inline(&question), render_checkboxes(options.iter()));
+        let _ = write!(
+            out,
+            "<p>{}</p>{}",
+            render_inline_markdown(&question),
+            render_checkboxes(options.iter())
+        );
     }
     let _ = write!(out, "<p class=\"cizgi\">{outcome}</p><p class=\"cizgi\">{because}</p>");
-    let ids: Vec<&str> = directives(&chapter.text)
+    let ids: Vec<&str> = parse_all_directives(&chapter.text)
         .filter(|directive| directive.word == "sinama")
         .map(|directive| directive.args)
         .collect();
@@ -55,7 +60,7 @@ fn render_worksheet(chapter: &ChapterSource, book: &BookSources) -> String {
             out,
             "<p><b>{}.</b> {}</p>{}",
             index + 1,
-            render_inline(&quiz.ask),
+            render_inline_markdown(&quiz.ask),
             render_answer_space(quiz)
         );
     }
@@ -75,6 +80,8 @@ fn render_answer_space(quiz: &Quiz) -> String {
 fn render_checkboxes<'t>(options: impl Iterator<Item = &'t String>) -> String {
     format!(
         "<ul>{}</ul>",
-        options.map(|option| format!("<li>{}</li>", render_inline(option))).collect::<String>()
+        options
+            .map(|option| format!("<li>{}</li>", render_inline_markdown(option)))
+            .collect::<String>()
     )
 }

@@ -5,7 +5,7 @@ use std::path::Path;
 use clap::{Arg, ArgAction, ArgMatches};
 
 use crate::texts::cli::CliMessage;
-use crate::texts::diagnostics::program_catalog::CatalogOption;
+use crate::texts::diagnostics::program_catalog::CatalogOptionText;
 use crate::texts::escaping::shell_quote;
 use crate::texts::{Key as _, Lang};
 
@@ -16,7 +16,7 @@ const NAME: &str = "catalog";
 
 pub(super) fn catalog_arg(lang: Lang) -> Arg {
     let arg = Arg::new(NAME).long(NAME).alias("katalog").action(ArgAction::Append);
-    arg.value_name(CatalogOption::Folder.text(lang)).help(CatalogOption::Help.text(lang))
+    arg.value_name(CatalogOptionText::Folder.text(lang)).help(CatalogOptionText::Help.text(lang))
 }
 
 /// The `--catalog` directories given before and after the subcommand.
@@ -44,7 +44,7 @@ pub(super) fn list_catalog_files(
         })?;
         names.retain(|name| name.ends_with(".ron") && !Path::new(name).is_dir());
         if names.is_empty() {
-            return Err(InputArgError(CatalogOption::Empty.fill(lang, &[("folder", folder)])));
+            return Err(InputArgError(CatalogOptionText::Empty.fill(lang, &[("folder", folder)])));
         }
         files.append(&mut names);
     }

@@ -1,6 +1,6 @@
 //! Resolves a chapter argument, which may be a number, an id or an id prefix.
 
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::texts::cli::CliMessage;
 use crate::texts::dashboard::guided_path::GuidedPathText;
 use crate::texts::{Key, fold_case_and_diacritics};
@@ -35,7 +35,7 @@ pub(super) fn report_unknown_id(
     let folded = fold_case_and_diacritics(input);
     let partial = ids.iter().filter(|id| folded.len() > 2 && id.contains(&folded)).cloned();
     let mut similar: Vec<String> = partial.collect();
-    for name in nearest(input, candidates) {
+    for name in find_similar_words(input, candidates) {
         let id = ids.iter().find(|id| **id == name || slug(id) == name);
         similar.extend(id.filter(|id| !similar.contains(*id)).cloned());
     }

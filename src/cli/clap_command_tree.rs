@@ -70,7 +70,7 @@ pub(super) fn subcommand(
 ) -> clap::Command {
     clap::Command::new(name)
         .alias(turkish)
-        .about(with_alias(lang, summary, turkish))
+        .about(format_help_with_alias(lang, summary, turkish))
         .disable_help_flag(true)
         .next_help_heading(HelpText::Options.text(lang))
         .help_template(help_template(lang))
@@ -79,7 +79,7 @@ pub(super) fn subcommand(
 }
 
 /// Formats a help text. Turkish aliases work in both languages, but only the Turkish help lists them.
-fn with_alias(lang: Lang, help: impl Key, turkish: &str) -> String {
+fn format_help_with_alias(lang: Lang, help: impl Key, turkish: &str) -> String {
     let text = help.text(lang);
     match lang {
         Lang::Tr => format!("{text} ({})", HelpText::Alias.fill(lang, &[("alias", turkish)])),
@@ -90,7 +90,7 @@ fn with_alias(lang: Lang, help: impl Key, turkish: &str) -> String {
 /// The help of an option, with its Turkish alias if it has one.
 pub(super) fn option_help(lang: Lang, help: impl Key, turkish: Option<&'static str>) -> String {
     match turkish {
-        Some(name) => with_alias(lang, help, &format!("--{name}")),
+        Some(name) => format_help_with_alias(lang, help, &format!("--{name}")),
         None => help.text(lang).to_owned(),
     }
 }

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use crate::dashboard::hosting::engine_fingerprint;
-use crate::texts::version_compatibility::Compatibility;
+use crate::texts::version_compatibility::VersionCompatibilityMessage;
 use crate::texts::{Key as _, Lang};
 
 /// The properties of a Prova build that affect a run.
@@ -27,11 +27,12 @@ impl BuildIdentity {
     pub(super) fn mismatch_warning(&self, lang: Lang) -> Option<String> {
         let current = BuildIdentity::current();
         let args = [("recorded", self.name(lang)), ("now", current.name(lang))];
-        (*self != current).then(|| Compatibility::OtherEngine.fill(lang, &args))
+        (*self != current).then(|| VersionCompatibilityMessage::OtherEngine.fill(lang, &args))
     }
 
     fn name(&self, lang: Lang) -> String {
         let Some(engine) = &self.engine else { return self.version.clone() };
-        Compatibility::WithEngine.fill(lang, &[("version", &self.version), ("engine", engine)])
+        VersionCompatibilityMessage::WithEngine
+            .fill(lang, &[("version", &self.version), ("engine", engine)])
     }
 }

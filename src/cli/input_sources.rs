@@ -14,8 +14,8 @@ use std::sync::Arc;
 
 use crate::course::embedded_assets;
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::scenario::did_you_mean::nearest;
-use crate::scenario::load::{KUSTOMIZED, is_manifest, looks_like_scenario};
+use crate::scenario::did_you_mean::find_similar_words;
+use crate::scenario::load::{KUSTOMIZED, classify_manifest_name, looks_like_scenario};
 use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::text_encoding::{DecodedFile, decode};
@@ -80,7 +80,7 @@ impl InputSources {
     }
 
     /// Returns the contents of every input read so far, keyed by file name.
-    pub(super) fn read_so_far(&self) -> OrderedMap<String, String> {
+    pub(super) fn loaded_texts(&self) -> OrderedMap<String, String> {
         self.read.borrow().iter().map(|(name, text)| (name.clone(), String::clone(text))).collect()
     }
 
@@ -94,7 +94,7 @@ impl InputSources {
     /// names to built-in scenarios; stdin, pipes and kustomize output are stored in memory.
     ///
     /// Errors: the first argument that cannot be used.
-    pub(super) fn resolve(
+    pub(super) fn resolve_input_names(
         &mut self,
         inputs: &[String],
         lang: Lang,
@@ -112,7 +112,7 @@ impl InputSources {
                 ));
             } else if Path::new(name).is_dir() {
                 names.extend(list_manifests(name, lang)?);
-            } else if is_pipe(name) && is_manifest(name).is_none() {
+            } else if is_pipe(name) && classify_manifest_name(name).is_none() {
                 names.push(self.store_piped_input(
                     name,
                     read_text_file::read_decoded(name),
@@ -272,7 +272,8 @@ pub(super) fn fully_listed_folders(inputs: &[String]) -> Vec<String> {
         let Some(folder) = files.first().and_then(folder) else { continue };
         let dir = if folder.is_empty() { "." } else { &folder };
         let mut present = list_dir(dir).unwrap_or_default();
-        present.retain(|path| is_manifest(path) == Some(true) && !Path::new(path).is_dir());
+        present
+            .retain(|path| classify_manifest_name(path) == Some(true) && !Path::new(path).is_dir());
         if is_glob_expansion(files, &present) {
             folders.push(folder);
         }
@@ -299,13 +300,14 @@ fn list_manifests(name: &str, lang: Lang) -> Result<Vec<String>, InputArgError> 
         InputArgError(CliMessage::FileUnreadable.fill(lang, &args))
     })?;
     let folders: Vec<String> = entries.extract_if(.., |path| Path::new(path).is_dir()).collect();
-    entries.retain(|path| is_manifest(path) == Some(true));
+    entries.retain(|path| classify_manifest_name(path) == Some(true));
     if !entries.is_empty() {
         return Ok(entries);
     }
     let mut text = CliMessage::EmptyFolder.fill(lang, &[("file", name)]);
     let has_manifests = |folder: &&String| {
-        list_dir(folder).is_ok_and(|paths| paths.iter().any(|path| is_manifest(path) == Some(true)))
+        list_dir(folder)
+            .is_ok_and(|paths| paths.iter().any(|path| classify_manifest_name(path) == Some(true)))
     };
     let similar: Vec<&str> = folders.iter().filter(has_manifests).map(String::as_str).collect();
     if !similar.is_empty() {
@@ -343,20 +345,21 @@ fn similar_names(name: &str) -> Vec<String> {
     let listed = std::fs::read_dir(if folder.is_empty() { "." } else { folder });
     let found =
         listed.into_iter().flatten().filter_map(|entry| entry.ok()?.file_name().into_string().ok());
-    let mut candidates: Vec<String> = found.filter(|name| is_manifest(name).is_some()).collect();
+    let mut candidates: Vec<String> =
+        found.filter(|name| classify_manifest_name(name).is_some()).collect();
     candidates.sort_unstable();
-    let similar = nearest(file, candidates.iter().map(String::as_str));
+    let similar = find_similar_words(file, candidates.iter().map(String::as_str));
     let path =
         |similar: String| if folder.is_empty() { similar } else { format!("{folder}/{similar}") };
     let stem = file.trim_end_matches(".ron");
     let built_in: Vec<String> = built_in_names().collect();
-    let built_in = nearest(stem, built_in.iter().map(String::as_str));
+    let built_in = find_similar_words(stem, built_in.iter().map(String::as_str));
     similar.into_iter().map(path).chain(built_in).collect()
 }
 
 /// Returns an error message if Prova would not read a file with this name as a scenario.
 pub(crate) fn check_extension(file: &str, lang: Lang) -> Option<String> {
-    let suggestion = match is_manifest(file) {
+    let suggestion = match classify_manifest_name(file) {
         Some(false) => return None,
         Some(true) => Path::new(file).with_extension("ron").display().to_string(),
         None => format!("{file}.ron"),
@@ -401,6 +404,6 @@ mod tests {
             InputSources::from_recorded_texts(OrderedMap::from([("a".to_owned(), "1".to_owned())]));
         assert_eq!(sources.read("a").as_deref(), Ok("1"));
         assert_eq!(sources.read("scenarios/node-failure.ron"), Err(ReadError::NotFound));
-        assert_eq!(sources.read_so_far().len(), 1);
+        assert_eq!(sources.loaded_texts().len(), 1);
     }
 }

@@ -7,7 +7,7 @@ use std::io::{self, ErrorKind, Read as _};
 use std::path::Path;
 
 use crate::scenario::limits::OBJECT_BYTES;
-use crate::scenario::load::is_manifest;
+use crate::scenario::load::classify_manifest_name;
 
 use crate::cli::environment::env_var;
 use crate::cli::output::{atomic_write, owner_only_file};
@@ -32,7 +32,7 @@ fn expand_dir(name: &str) -> Result<Vec<String>, String> {
     let entries = std::fs::read_dir(name).map_err(|error| read_error_message(name, &error))?;
     let paths = entries.flatten().map(|entry| entry.path()).filter(|path| path.is_file());
     let mut names: Vec<String> = paths.map(|path| path.to_string_lossy().into_owned()).collect();
-    names.retain(|name| is_manifest(name) == Some(true));
+    names.retain(|name| classify_manifest_name(name) == Some(true));
     names.sort_unstable();
     Ok(names)
 }

@@ -13,7 +13,7 @@ use crate::texts::{Key as _, Lang};
 use super::exit_codes::CliExit;
 use super::output::console;
 use super::tui::terminal_setup;
-use crate::cli::prepared_run::{command_line, rerun_command};
+use crate::cli::prepared_run::{format_command_line, rerun_command};
 
 /// The input of the current sweep. It is global because the panic hook takes no user data.
 static SWEEP: RwLock<Option<(Vec<String>, Overrides)>> = RwLock::new(None);
@@ -57,7 +57,7 @@ fn reproduction_hint(lang: Lang) -> Option<String> {
     let (seed, (names, overrides)) = running_seed().zip(sweep.as_ref())?;
     let (key, command) = if SHRINKING.load(Ordering::SeqCst) {
         let options = format!("--seeds {seed} --shrink");
-        (SweepPanicText::WhileShrinking, command_line("sweep", names, overrides, &options))
+        (SweepPanicText::WhileShrinking, format_command_line("sweep", names, overrides, &options))
     } else {
         (SweepPanicText::InSeed, rerun_command(names, overrides, seed))
     };

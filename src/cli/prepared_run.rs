@@ -33,11 +33,11 @@ impl PreparedPlan {
 
 /// The command line that reproduces a run.
 pub(super) fn rerun_command(names: &[String], overrides: &Overrides, seed: u64) -> String {
-    command_line("run", names, overrides, &format!("--seed {seed}"))
+    format_command_line("run", names, overrides, &format!("--seed {seed}"))
 }
 
 /// Builds the command line for a subcommand with the same inputs and extra `options`.
-pub(super) fn command_line(
+pub(super) fn format_command_line(
     verb: &str,
     names: &[String],
     overrides: &Overrides,

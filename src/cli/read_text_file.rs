@@ -12,29 +12,29 @@ use crate::texts::{Key as _, Lang};
 
 /// Indicates that the input exceeded a size limit. It is wrapped in an [`Error`].
 #[derive(Debug)]
-struct TooLarge(InputLimitMessage, usize);
+struct SizeLimitError(InputLimitMessage, usize);
 
-impl TooLarge {
+impl SizeLimitError {
     fn text(&self, lang: Lang) -> String {
         self.0.fill(lang, &[("most", format_mebibytes(self.1))])
     }
 }
 
-impl fmt::Display for TooLarge {
+impl fmt::Display for SizeLimitError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.text(Lang::En))
     }
 }
 
-impl std::error::Error for TooLarge {}
+impl std::error::Error for SizeLimitError {}
 
 fn size_limit_error(message: InputLimitMessage, max: usize) -> Error {
-    Error::new(ErrorKind::FileTooLarge, TooLarge(message, max))
+    Error::new(ErrorKind::FileTooLarge, SizeLimitError(message, max))
 }
 
 /// Returns the localized message if `error` was caused by exceeding a size limit.
 pub(super) fn size_limit_message(error: &Error, lang: Lang) -> Option<String> {
-    Some(error.get_ref()?.downcast_ref::<TooLarge>()?.text(lang))
+    Some(error.get_ref()?.downcast_ref::<SizeLimitError>()?.text(lang))
 }
 
 /// Reads a file as text. Use this instead of [`std::fs::read_to_string`].

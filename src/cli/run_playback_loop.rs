@@ -65,9 +65,9 @@ fn deliver_facts(
 
 /// Discards facts after they are delivered, to save memory in long runs. Use this only if no reader needs to
 /// look up the causes of a fact.
-pub(super) struct ForgetFacts;
+pub(super) struct DeliveredFactPruner;
 
-impl RunReader for ForgetFacts {
+impl RunReader for DeliveredFactPruner {
     fn on_fact(&mut self, _id: FactId, _observation: &Observation) {}
 
     fn on_checkpoint(&mut self, _run: &Run, _checkpoint: &Checkpoint) {}

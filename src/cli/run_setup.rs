@@ -33,12 +33,12 @@ pub(super) fn load_inputs(
     json: bool,
     screen: &mut CliScreen,
 ) -> Result<PreparedPlan, CliExit> {
-    let inputs = &super::windows_support::input_files(inputs);
+    let inputs = &super::windows_support::expand_input_wildcards(inputs);
     let mut sources = InputSources::new(screen.lang);
     let resolved =
         catalog_option::list_catalog_files(&screen.catalog, screen.lang).and_then(|files| {
             sources.catalog = files;
-            sources.resolve(inputs, screen.lang)
+            sources.resolve_input_names(inputs, screen.lang)
         });
     let names = match resolved {
         Ok(names) => names,

@@ -134,8 +134,8 @@ pub(super) fn run_shard<D: Serialize, T: Serialize + DeserializeOwned>(
         Err(text) => return report_error(&text, CliExit::Io, screen),
     };
     let args = [("shard", shard.to_string()), ("file", folder.file(shard).display().to_string())];
-    if folder.read::<T>(shard).is_ok() {
-        screen.info(&ShardText::Skipped.fill(lang, &args));
+    if folder.read_shard_results::<T>(shard).is_ok() {
+        screen.print_info(&ShardText::Skipped.fill(lang, &args));
         return CliExit::Success;
     }
     let outcome = shard.seeds(&job.seeds).map(|seeds| run_seeds(seeds, screen));
@@ -146,7 +146,7 @@ pub(super) fn run_shard<D: Serialize, T: Serialize + DeserializeOwned>(
     if let Err(text) = folder.write(shard, &results, lang) {
         return report_error(&text, CliExit::Io, screen);
     }
-    screen.info(&ShardText::Written.fill(lang, &args));
+    screen.print_info(&ShardText::Written.fill(lang, &args));
     CliExit::Success
 }
 
@@ -163,7 +163,7 @@ pub(super) fn merge_shards<D: Serialize + DeserializeOwned, T: DeserializeOwned>
     let lang = screen.lang;
     let opened = ShardDirectory::open(Path::new(name), verb, expected, lang);
     let (folder, job) = opened.map_err(|text| report_error(&text, CliExit::Io, screen))?;
-    if let Some(warning) = folder.release_warning(lang) {
+    if let Some(warning) = folder.earlier_release_warning(lang) {
         screen.error(&warning);
     }
     for file in folder.stray_files() {
@@ -171,7 +171,7 @@ pub(super) fn merge_shards<D: Serialize + DeserializeOwned, T: DeserializeOwned>
     }
     let (mut results, mut unusable) = (Vec::new(), Vec::new());
     for shard in folder.shards() {
-        match folder.read(shard) {
+        match folder.read_shard_results(shard) {
             Ok(part) => results.extend::<Vec<T>>(part),
             Err(defect) => unusable.push((shard, defect)),
         }

@@ -27,7 +27,7 @@ pub(super) fn with_large_stack<T: Send>(program: impl Fn() -> T + Sync) -> T {
 /// Expands wildcards in the input file arguments, as a Unix shell would.
 ///
 /// Other arguments are not expanded: `*` is also a verb and a resource in `who-can`.
-pub(super) fn input_files(args: &[String]) -> Vec<String> {
+pub(super) fn expand_input_wildcards(args: &[String]) -> Vec<String> {
     if !cfg!(windows) {
         return args.to_vec();
     }

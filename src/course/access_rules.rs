@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use crate::api::rbac::{PolicyRule, RbacPolicy, RbacUser, RequestTarget, uncovered_rules};
 use crate::api::{Kind, Object, Str};
 use crate::kernel::OrderedSet;
-use crate::lab::{policy_of, rule_target};
+use crate::lab::{build_rbac_policy, parse_rbac_target};
 use crate::observe::CommittedState;
 use crate::texts::{Key as _, Lang};
 
@@ -64,7 +64,7 @@ impl PermissionGrant {
     fn rules(&self) -> Vec<PolicyRule> {
         let rule = |target: &String| {
             let mut rule = PolicyRule { verbs: to_strs(&self.verbs), ..PolicyRule::default() };
-            match rule_target(target) {
+            match parse_rbac_target(target) {
                 RequestTarget::Url(url) => rule.non_resource_urls = vec![url.into()],
                 RequestTarget::Resource { group, resource, subresource, .. } => {
                     let resource = format!("{resource}/{subresource}");
@@ -128,7 +128,7 @@ fn format_rules(rules: &[PolicyRule], namespace: &str) -> Option<String> {
 
 impl RequiredPermissions {
     pub(super) fn find_violation(&self, model: &CommittedState, lang: Lang) -> Option<String> {
-        let policy = policy_of(model);
+        let policy = build_rbac_policy(model);
         let rules = self.grants.iter().find_map(|grant| {
             let owned = rules_for_user(&policy, (&self.user, &self.groups), &grant.namespace);
             format_rules(&uncovered_rules(&owned, &grant.rules()), &grant.namespace)
@@ -141,7 +141,8 @@ impl RequiredPermissions {
 
 impl AllowedPermissions {
     pub(super) fn find_violation(&self, model: &CommittedState, lang: Lang) -> Option<String> {
-        let (policy, user) = (policy_of(model), (self.user.as_str(), self.groups.as_slice()));
+        let (policy, user) =
+            (build_rbac_policy(model), (self.user.as_str(), self.groups.as_slice()));
         let bound = model.keys(Kind::RoleBinding).map(|key| key.namespace.as_str());
         let namespaces: OrderedSet<&str> = bound.chain([""]).collect();
         let rules = namespaces.iter().find_map(|namespace| {
@@ -183,7 +184,7 @@ pub(super) fn find_gained_permissions(
     is_bounded: &dyn Fn(&str) -> bool,
     lang: Lang,
 ) -> Option<String> {
-    let policy = policy_of(model);
+    let policy = build_rbac_policy(model);
     let kinds = [Kind::ClusterRoleBinding, Kind::RoleBinding];
     kinds.into_iter().flat_map(|kind| model.all(kind)).find_map(|binding| {
         let (granted, namespace) = (policy.given(binding)?.2, binding.meta().namespace.as_str());

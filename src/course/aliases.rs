@@ -31,6 +31,7 @@ pub(crate) mod course {
     pub use crate::grade_attempt as attempt;
     pub use crate::grade_extra_seeds as more_seeds;
     pub use crate::grade_submission as judge;
+    pub use crate::load_embedded_exercise as exercise;
     pub use crate::load_submission as work;
 }
 
@@ -49,6 +50,9 @@ pub(crate) mod embedded_assets {
         COURSE_DIRS as PLACES, EmbeddedSources as Shelf, WORKSPACE_DIR as DESK,
         WorkspaceSources as Desk, is_custom as is_own, set_custom_course as add_own,
     };
+    pub use crate::embedded_assets::{
+        chapter_paths as chapters, exercise_file_path as path_of, quiz_paths as quizzes,
+    };
 }
 
 pub(crate) mod exercise_attempt {
@@ -60,9 +64,11 @@ pub(crate) mod exercise_attempt {
 
 pub(crate) mod exercise_author_checks {
     pub use crate::exercise_author_checks::verify_custom_lessons as own_lessons;
+    pub use crate::exercise_author_checks::verify_exercises as verify;
 }
 
 pub(crate) mod exercise_schema {
+    pub use crate::exercise_schema::load_embedded_exercise as exercise;
     pub use crate::exercise_schema::{
         BilingualText as Both, EventCountQuery as Counted, ExerciseKind as Kind,
         ExerciseQuestion as Question, ExpectedAnswer as Truth, ExpectedOrder as Ordered,
@@ -89,8 +95,8 @@ pub(crate) mod learner_answers {
 
 pub(crate) mod learner_program {
     pub use crate::learner_program::{
-        ControllerRole as Controller, PodArrival as Coming, ProgramRole as Part,
-        QueryProgram as Ask, run_with_program as play,
+        ControllerRole as Controller, PodArrival as Coming, ProgramQueryCallback as Ask,
+        ProgramRole as Part, run_with_program as play,
     };
 }
 
@@ -105,7 +111,7 @@ pub(crate) mod prediction_checks {
 }
 
 pub(crate) mod progress_recovery {
-    pub use crate::progress_recovery::{RecoveredProgress as Salvage, recover as salvage};
+    pub use crate::progress_recovery::{RecoveredProgress as Salvage, recover_progress as salvage};
 }
 
 pub(crate) mod quiz {
@@ -122,4 +128,8 @@ pub(crate) mod scenario_translations {
 
 pub(crate) mod topic_to_run_table {
     pub use crate::topic_to_run_table::TopicRow as Row;
+}
+
+pub(crate) mod ron_loader {
+    pub use crate::ron_loader::render_load_errors as errors;
 }

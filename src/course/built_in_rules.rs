@@ -5,7 +5,7 @@ use serde::Deserialize;
 
 use crate::api::rbac::RbacPolicy;
 use crate::api::{Kind, Object};
-use crate::lab::{Run, policy_of};
+use crate::lab::{Run, build_rbac_policy};
 use crate::scenario::plan::Plan;
 use crate::texts::Lang;
 
@@ -13,7 +13,7 @@ use super::access_rules::find_gained_permissions;
 use super::exercise_schema::Exercise;
 use super::grading_texts::GradingMessage;
 use super::object_fields::{self, ObjectFields};
-use super::object_rules::first_difference;
+use super::object_rules::describe_first_difference;
 
 const SYSTEM: &str = "kube-system";
 const RBAC: [Kind; 4] =
@@ -31,34 +31,37 @@ pub enum BuiltIn {
 }
 
 /// The state that the built-in rules protect, captured before the learner makes any changes.
-pub(super) struct Baseline {
+pub(super) struct ProtectedStateBaseline {
     system: Vec<ObjectFields>,
     policy: RbacPolicy,
 }
 
-fn is_system(object: &Object) -> bool {
+fn is_system_object(object: &Object) -> bool {
     let meta = object.meta();
     meta.namespace == SYSTEM || object.kind() == Kind::Namespace && meta.name == SYSTEM
 }
 
 fn system_objects(run: &Run) -> Vec<ObjectFields> {
     let all = run.seen().into_iter().flat_map(|observation| observation.model.everything());
-    object_fields::flatten_user_objects(all.filter(|object| is_system(object)))
+    object_fields::flatten_user_objects(all.filter(|object| is_system_object(object)))
 }
 
 /// Whether a plan can violate these rules. Only then is a baseline run needed.
-pub(super) fn may_be_violated(plan: &Plan, start: &Plan) -> bool {
+pub(super) fn can_violate_built_in_rules(plan: &Plan, start: &Plan) -> bool {
     let mut objects = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
-    objects.any(|object| is_system(object) || RBAC.contains(&object.kind()))
+    objects.any(|object| is_system_object(object) || RBAC.contains(&object.kind()))
         || plan
             .steps
             .iter()
             .any(|step| !start.steps.iter().any(|other| other.action == step.action))
 }
 
-impl Baseline {
-    pub(super) fn from_run(run: &Run) -> Option<Baseline> {
-        Some(Baseline { system: system_objects(run), policy: policy_of(&run.seen()?.model) })
+impl ProtectedStateBaseline {
+    pub(super) fn from_run(run: &Run) -> Option<ProtectedStateBaseline> {
+        Some(ProtectedStateBaseline {
+            system: system_objects(run),
+            policy: build_rbac_policy(&run.seen()?.model),
+        })
     }
 
     /// The name, requirement and failure message of each rule violated at the end of a run.
@@ -74,7 +77,7 @@ impl Baseline {
                 let violation = self
                     .system
                     .iter()
-                    .find_map(|fields| first_difference(fields, &now, &|_| true, lang));
+                    .find_map(|fields| describe_first_difference(fields, &now, &|_| true, lang));
                 Some(("system", GradingMessage::SystemObjectsUnchanged, violation?))
             }
             BuiltIn::Rights => {

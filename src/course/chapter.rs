@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use crate::scenario::Loaded;
+use crate::scenario::LoadOutcome;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::{SourceLocation, Span};
 use crate::texts::Lang;
@@ -83,10 +83,10 @@ pub use super::markdown_to_blocks::TextBlock as ProseBlock;
 pub use crate::aliases::chapter::*;
 
 /// Parses a chapter. Errors include their line and column.
-pub fn parse(name: &str, text: &str) -> Loaded<Chapter> {
+pub fn parse(name: &str, text: &str) -> LoadOutcome<Chapter> {
     let mut loader = RonLoader::default();
     let Some((from, to)) = front_matter_range(text) else {
-        let file = loader.add(name, text);
+        let file = loader.add_source_file(name, text);
         let location = SourceLocation { file, span: Span::new(0, 0) };
         loader
             .diagnostics
@@ -98,10 +98,10 @@ pub fn parse(name: &str, text: &str) -> Loaded<Chapter> {
         part.bytes().map(|byte| if byte == b'\n' { '\n' } else { ' ' }).collect()
     };
     let masked = format!("{}{}{}", blank(&text[..from]), &text[from..to], blank(&text[to..]));
-    let id = loader.add(name, &masked);
+    let id = loader.add_source_file(name, &masked);
     let head: Option<FrontMatter> = loader.deserialize(id, "ders");
     let body = to + text[to..].find(FRONT_MATTER_END).map_or(0, |at| at + FRONT_MATTER_END.len());
-    let file_id = loader.add(name, text);
+    let file_id = loader.add_source_file(name, text);
     let (passages, invalid) = parse_passages(&text[body..], body);
     for span in invalid {
         let location = SourceLocation { file: file_id, span };
@@ -189,13 +189,13 @@ fn panel_blocks(piece: ChapterPiece) -> Vec<TextBlock> {
 }
 
 /// Loads an embedded chapter.
-pub fn chapter(id: &str) -> Option<Loaded<Chapter>> {
+pub fn chapter(id: &str) -> Option<LoadOutcome<Chapter>> {
     localized_chapter(id, Lang::Tr)
 }
 
 /// Loads an embedded chapter in `lang`, falling back to Turkish.
 #[doc(hidden)]
-pub fn localized_chapter(id: &str, lang: Lang) -> Option<Loaded<Chapter>> {
+pub fn localized_chapter(id: &str, lang: Lang) -> Option<LoadOutcome<Chapter>> {
     let (path, text, text_lang) = chapter_source(id, lang)?;
     Some(parse(&path, &super::glossary::annotate_for_terminal(text, text_lang)))
 }

@@ -48,7 +48,7 @@ pub(super) fn split_chapter(body: &str, offset: usize) -> Vec<ChapterPiece> {
         }
         rest = &rest[length..];
     }
-    without_corrections(pieces)
+    remove_correction_sections(pieces)
 }
 
 fn is_heading(line: &str) -> bool {
@@ -109,7 +109,7 @@ fn parse_commands(text: &str) -> Vec<String> {
     lines.filter(|line| !line.is_empty() && !line.starts_with('#')).map(str::to_owned).collect()
 }
 
-fn without_corrections(pieces: Vec<ChapterPiece>) -> Vec<ChapterPiece> {
+fn remove_correction_sections(pieces: Vec<ChapterPiece>) -> Vec<ChapterPiece> {
     let corrects = |piece: &ChapterPiece| matches!(piece, ChapterPiece::Text(text) if text.contains("{{#duzeltme "));
     let sections = pieces.chunk_by(|_, next| !matches!(next, ChapterPiece::Heading(_)));
     // Always keep the chapter's first section.

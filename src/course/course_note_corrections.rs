@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use crate::scenario::Loaded;
+use crate::scenario::LoadOutcome;
 
 use super::ron_loader;
 
@@ -56,6 +56,6 @@ pub enum ClaimAccuracy {
 }
 
 /// Parses the corrections file.
-pub fn parse(name: &str, text: &str) -> Loaded<Vec<Correction>> {
+pub fn parse(name: &str, text: &str) -> LoadOutcome<Vec<Correction>> {
     ron_loader::from_str(name, text, "corrections")
 }

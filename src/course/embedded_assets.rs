@@ -54,7 +54,8 @@ pub fn text(path: &str) -> Option<&'static str> {
 /// Whether `path` belongs to an exercise that the custom course replaces completely.
 fn is_replaced(path: &str) -> bool {
     let id = path.strip_prefix("scenarios/exercises/").and_then(|rest| rest.split('/').next());
-    let has_custom_file = |file: &str| id.is_some_and(|id| is_custom(&path_of(id, file)));
+    let has_custom_file =
+        |file: &str| id.is_some_and(|id| is_custom(&exercise_file_path(id, file)));
     has_custom_file("exercise.ron")
         && has_custom_file("text.md")
         && (has_custom_file("start.ron") || has_custom_file("stage.ron"))
@@ -62,7 +63,7 @@ fn is_replaced(path: &str) -> bool {
 
 /// Whether an exercise belongs to Prova's course, either embedded or read from a Prova checkout.
 pub(super) fn is_built_in(id: &str) -> bool {
-    !is_custom(&path_of(id, "exercise.ron")) || is_custom("scenarios/lib.rs")
+    !is_custom(&exercise_file_path(id, "exercise.ron")) || is_custom("scenarios/lib.rs")
 }
 
 /// A faster `Dir::get_file`, which would parse the path of every file.
@@ -78,12 +79,12 @@ fn find_file(dir: &'static Dir<'static>, path: &str) -> Option<&'static File<'st
 }
 
 /// The sorted paths of all chapters.
-pub fn chapters() -> Vec<String> {
+pub fn chapter_paths() -> Vec<String> {
     list_paths(&CHAPTERS, "book/src/", ".md", |name| name.starts_with(|c: char| c.is_ascii_digit()))
 }
 
 /// The sorted paths of all quizzes.
-pub fn quizzes() -> Vec<String> {
+pub fn quiz_paths() -> Vec<String> {
     list_paths(&QUIZZES, "book/quizzes/", ".ron", |_| true)
 }
 
@@ -92,13 +93,13 @@ pub fn scenarios() -> Vec<(String, String)> {
     let paths = list_paths(&SCENARIOS, "scenarios/", ".ron", |_| true);
     let named = paths.iter().filter_map(|path| {
         let name = path.strip_prefix("scenarios/")?.strip_suffix(".ron")?;
-        Some((name.to_owned(), title_of(text(path)?)))
+        Some((name.to_owned(), extract_scenario_title(text(path)?)))
     });
     named.collect()
 }
 
 /// Extracts the title from a scenario's source text.
-fn title_of(text: &str) -> String {
+fn extract_scenario_title(text: &str) -> String {
     let line = text.lines().find_map(|line| line.trim().strip_prefix("title: \""));
     line.and_then(|rest| rest.rsplit_once('"'))
         .map(|(title, _)| title.to_owned())
@@ -131,7 +132,7 @@ pub fn exercise_ids() -> Vec<&'static str> {
 }
 
 /// The path of a file of an exercise.
-pub fn path_of(id: &str, file: &str) -> String {
+pub fn exercise_file_path(id: &str, file: &str) -> String {
     format!("scenarios/exercises/{id}/{file}")
 }
 

@@ -131,13 +131,14 @@ pub fn grade_with_seed(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::course::exercise;
     use crate::course::grading::load_embedded;
+    use crate::course::load_embedded_exercise;
     use crate::lab::{RunOptions, Timeline};
     use crate::narration::failure_cause;
 
     fn grade_file(id: &str, file: &str) -> ExerciseAttempt {
-        let exercise = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
+        let exercise =
+            load_embedded_exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
         let work = load_embedded(&exercise, file).value.expect("its file is read");
         grade_attempt(&exercise, work, Lang::Tr).expect("a verdict")
     }

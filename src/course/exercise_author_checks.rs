@@ -11,7 +11,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::schema::Step;
 use crate::scenario::source::Sources;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::{Loaded, ScenarioExtras, check_with_extras};
+use crate::scenario::{LoadOutcome, ScenarioExtras, check_with_extras};
 use crate::texts::course::CourseMessage;
 use crate::texts::{Key as _, Lang};
 
@@ -40,16 +40,19 @@ const MAX_TASK_LINES: usize = 12;
 const MAX_TASK_COLUMNS: usize = 80;
 
 /// Returns all problems in the given exercises, each prefixed with the exercise ID.
-pub fn verify(ids: &[&str], seeds: u64, lang: Lang) -> Vec<String> {
+pub fn verify_exercises(ids: &[&str], seeds: u64, lang: Lang) -> Vec<String> {
     let mut errors = Vec::new();
     let mut ids_by_checks: OrderedMap<String, &str> = OrderedMap::new();
     for id in ids {
-        let Some(loaded) = exercise_schema::exercise(id) else {
+        let Some(loaded) = exercise_schema::load_embedded_exercise(id) else {
             errors.push(format!("{id}: {}", CourseMessage::NoExercise.fill(lang, &[("id", *id)])));
             continue;
         };
         let Some(exercise) = &loaded.value else {
-            errors.push(format!("{id}: {}", ron_loader::errors(&loaded, lang).trim_end()));
+            errors.push(format!(
+                "{id}: {}",
+                ron_loader::render_load_errors(&loaded, lang).trim_end()
+            ));
             continue;
         };
         let checks = format!(
@@ -77,10 +80,10 @@ pub fn verify_custom_lessons(lang: Lang) -> Vec<String> {
         let paths = paths.into_iter().filter(|path| embedded_assets::is_custom(path));
         paths.filter_map(|path| Some((embedded_assets::text(&path)?, path)))
     };
-    let lessons = custom(embedded_assets::chapters())
-        .map(|(text, path)| ron_loader::errors(&chapter::parse(&path, text), lang));
-    let quizzes = custom(embedded_assets::quizzes())
-        .map(|(text, path)| ron_loader::errors(&quiz::parse(&path, text), lang));
+    let lessons = custom(embedded_assets::chapter_paths())
+        .map(|(text, path)| ron_loader::render_load_errors(&chapter::parse(&path, text), lang));
+    let quizzes = custom(embedded_assets::quiz_paths())
+        .map(|(text, path)| ron_loader::render_load_errors(&quiz::parse(&path, text), lang));
     lessons.chain(quizzes).filter(|errors| !errors.trim().is_empty()).collect()
 }
 
@@ -91,7 +94,7 @@ fn verify_exercise(exercise: &Exercise, id: &str, seeds: u64, lang: Lang) -> Vec
             errors.push(text);
         }
     };
-    let path = embedded_assets::path_of(id, "exercise.ron");
+    let path = embedded_assets::exercise_file_path(id, "exercise.ron");
     let declared =
         embedded_assets::text(&path).and_then(|text| exercise_schema::parse(&path, text).value);
     let declared = declared.map(|exercise| exercise.id).unwrap_or_default();
@@ -100,15 +103,17 @@ fn verify_exercise(exercise: &Exercise, id: &str, seeds: u64, lang: Lang) -> Vec
     // Translations and near-misses are optional for custom exercises, but are checked if present.
     let is_built_in = embedded_assets::is_built_in(id);
     for name in ["text.md"].into_iter().chain(is_built_in.then_some("text.en.md")) {
-        let text = embedded_assets::text(&embedded_assets::path_of(id, name)).unwrap_or_default();
+        let text = embedded_assets::text(&embedded_assets::exercise_file_path(id, name))
+            .unwrap_or_default();
         let fits = text.lines().count() <= MAX_TASK_LINES
             && text.lines().all(|line| line.width() <= MAX_TASK_COLUMNS)
             && !text.trim().is_empty();
         require(fits, CourseMessage::LongText.fill(lang, &[("file", name)]));
     }
     let english = load_english(id);
-    let translation =
-        english.as_ref().map(|loaded| (ron_loader::errors(loaded, lang), &loaded.value));
+    let translation = english
+        .as_ref()
+        .map(|loaded| (ron_loader::render_load_errors(loaded, lang), &loaded.value));
     let untranslated = match translation {
         Some((_, Some(english))) => exercise.missing_translations(english).join(", "),
         Some((errors, None)) => errors,
@@ -207,12 +212,12 @@ fn check_names(exercise: &Exercise, lang: Lang) -> Vec<String> {
         );
         return errors;
     }
-    let disk = exercise.workspace_with(exercise.reference_texts(true));
+    let disk = exercise.build_in_memory_workspace(exercise.reference_texts(true));
     let file = if exercise.has_hidden_scenario() { HIDDEN_SCENARIO_FILE } else { "solution.ron" };
     // A check may refer to objects that the incident's solution creates.
     let mut commands = Vec::new();
     if let (Some(incident), Ok(Submission::Scenario(scenario))) =
-        (&exercise.incident, load_work(exercise, "solution", lang))
+        (&exercise.incident, load_embedded_submission(exercise, "solution", lang))
     {
         commands
             .extend(scenario.0.steps.into_iter().filter(|step| step.at > incident.start_time()));
@@ -233,7 +238,7 @@ fn check_names(exercise: &Exercise, lang: Lang) -> Vec<String> {
         let expect: Vec<Expectation> =
             trial.checks(exercise).iter().map(|check| check.1.that.clone()).collect();
         let sources = ExerciseSources { exercise, disk: &disk, scenario: Some(&text) };
-        validate((&sources.name(), &sources), &steps, &expect);
+        validate((&sources.hidden_scenario_path(), &sources), &steps, &expect);
     }
     errors.dedup();
     errors
@@ -254,12 +259,21 @@ fn count_expectation(truth: &ExpectedAnswer) -> Option<Expectation> {
 }
 
 fn grade_file(exercise: &Exercise, file: &str, lang: Lang) -> Result<grading::GradeReport, String> {
-    grade_submission(exercise, &load_work(exercise, file, lang)?, first_seed(exercise), lang)
+    grade_submission(
+        exercise,
+        &load_embedded_submission(exercise, file, lang)?,
+        first_seed(exercise),
+        lang,
+    )
 }
 
-fn load_work(exercise: &Exercise, file: &str, lang: Lang) -> Result<Submission, String> {
-    let loaded: Loaded<Submission> = grading::load_embedded(exercise, file);
-    let errors = ron_loader::errors(&loaded, lang);
+fn load_embedded_submission(
+    exercise: &Exercise,
+    file: &str,
+    lang: Lang,
+) -> Result<Submission, String> {
+    let loaded: LoadOutcome<Submission> = grading::load_embedded(exercise, file);
+    let errors = ron_loader::render_load_errors(&loaded, lang);
     loaded.value.ok_or(errors)
 }
 
@@ -272,7 +286,7 @@ fn check_start_fails(exercise: &Exercise, lang: Lang) -> Option<String> {
 }
 
 fn check_solution(exercise: &Exercise, seeds: u64, lang: Lang) -> Vec<String> {
-    let work = match load_work(exercise, "solution", lang) {
+    let work = match load_embedded_submission(exercise, "solution", lang) {
         Ok(work) => work,
         Err(error) => return vec![error],
     };
@@ -344,10 +358,10 @@ fn check_steps_required(exercise: &Exercise, work: &Submission, lang: Lang) -> O
     }
 }
 
-/// The legacy entry point that calls [`verify`] on every exercise.
+/// The legacy entry point that calls [`verify_exercises`] on every exercise.
 #[doc(hidden)]
 pub fn verify_all(seeds: u64, lang: Lang) -> Vec<String> {
-    verify(&embedded_assets::exercise_ids(), seeds, lang)
+    verify_exercises(&embedded_assets::exercise_ids(), seeds, lang)
 }
 
 #[cfg(test)]
@@ -355,7 +369,9 @@ mod tests {
     use super::*;
 
     fn load_exercise(id: &str) -> Exercise {
-        exercise_schema::exercise(id).and_then(|loaded| loaded.value).expect("a built-in exercise")
+        exercise_schema::load_embedded_exercise(id)
+            .and_then(|loaded| loaded.value)
+            .expect("a built-in exercise")
     }
 
     #[test]

@@ -4,16 +4,18 @@
 //! the learner.
 
 use crate::api::Object;
-use crate::scenario::Loaded;
-use crate::scenario::diagnostic::{Arg, Diagnostic, Severity};
-use crate::scenario::load::action_with_objects;
+use crate::scenario::LoadOutcome;
+use crate::scenario::diagnostic::{Diagnostic, PlaceholderValue, Severity};
+use crate::scenario::load::parse_action_with_objects;
 use crate::scenario::plan::Plan;
 use crate::scenario::schema::{ManifestSource, Scenario};
-use crate::scenario::source::{FileId, InMemorySources, ReadError, SourceLocation, Sources, join};
+use crate::scenario::source::{
+    FileId, InMemorySources, ReadError, SourceLocation, Sources, resolve_relative_path,
+};
 use crate::scenario::steps::Action;
 use crate::texts::{Key as _, Lang};
 
-use super::exercise_revision::{without_comments, workspace_path};
+use super::exercise_revision::{strip_yaml_comments, workspace_path};
 use super::exercise_schema::{Exercise, ScenarioPart, localized_exercise};
 use super::grading::{self, Submission};
 use super::grading_texts::GradingMessage;
@@ -61,8 +63,8 @@ impl Exercise {
 
     /// Reads a file from the exercise's course directory.
     pub(super) fn read_asset(&self, file: &str) -> Option<&'static str> {
-        embedded_assets::text(&join(
-            &embedded_assets::path_of(&self.id, HIDDEN_SCENARIO_FILE),
+        embedded_assets::text(&resolve_relative_path(
+            &embedded_assets::exercise_file_path(&self.id, HIDDEN_SCENARIO_FILE),
             file,
         ))
     }
@@ -149,7 +151,7 @@ impl Exercise {
 
     /// Whether `text` equals one or all of the starter files, in either language.
     pub fn is_starter_text(&self, text: &str) -> bool {
-        let text = without_comments(text);
+        let text = strip_yaml_comments(text);
         if self.incident.is_some() {
             return text.lines().all(|line| line.starts_with("at "));
         }
@@ -158,15 +160,15 @@ impl Exercise {
         starts.extend(self.read_asset("start.ron").map(str::to_owned));
         let english = localized_exercise(&self.id, Lang::En).and_then(|loaded| loaded.value);
         starts.iter().any(|start| {
-            without_comments(start) == text
+            strip_yaml_comments(start) == text
                 || english
                     .as_ref()
-                    .is_some_and(|english| without_comments(&english.worded(start)) == text)
+                    .is_some_and(|english| strip_yaml_comments(&english.worded(start)) == text)
         })
     }
 
     /// Builds an in-memory workspace with `texts` as the learner's files.
-    pub(super) fn workspace_with(&self, texts: Vec<String>) -> InMemorySources {
+    pub(super) fn build_in_memory_workspace(&self, texts: Vec<String>) -> InMemorySources {
         let files = self.learner_paths().into_iter().zip(texts);
         files.fold(InMemorySources::new(), |workspace, (name, text)| workspace.with(name, text))
     }
@@ -186,14 +188,14 @@ pub(super) struct ExerciseSources<'s> {
 }
 
 impl ExerciseSources<'_> {
-    pub(super) fn name(&self) -> String {
+    pub(super) fn hidden_scenario_path(&self) -> String {
         workspace_path(self.exercise, HIDDEN_SCENARIO_FILE)
     }
 }
 
 impl Sources for ExerciseSources<'_> {
     fn read(&self, name: &str) -> Result<String, ReadError> {
-        if let Some(text) = self.scenario.filter(|_| name == self.name()) {
+        if let Some(text) = self.scenario.filter(|_| name == self.hidden_scenario_path()) {
             return Ok(text.to_owned());
         }
         if self.exercise.learner_paths().iter().any(|path| path == name) {
@@ -204,9 +206,12 @@ impl Sources for ExerciseSources<'_> {
 }
 
 /// Loads the graded files.
-pub(super) fn load(exercise: &Exercise, disk: &dyn Sources) -> Loaded<Submission> {
+pub(super) fn load_graded_files(
+    exercise: &Exercise,
+    disk: &dyn Sources,
+) -> LoadOutcome<Submission> {
     if exercise.incident.is_some() {
-        return incident_journal::load(exercise, disk);
+        return incident_journal::load_journal_submission(exercise, disk);
     }
     match exercise.legacy_answer_path().filter(|old| exercise.graded_files(disk).contains(old)) {
         Some(old) => load_legacy_answer(exercise, &old, disk),
@@ -215,9 +220,12 @@ pub(super) fn load(exercise: &Exercise, disk: &dyn Sources) -> Loaded<Submission
 }
 
 /// Loads the hidden scenario with the learner's manifests.
-pub(super) fn load_hidden_scenario(exercise: &Exercise, disk: &dyn Sources) -> Loaded<Submission> {
+pub(super) fn load_hidden_scenario(
+    exercise: &Exercise,
+    disk: &dyn Sources,
+) -> LoadOutcome<Submission> {
     let sources = ExerciseSources { exercise, disk, scenario: None };
-    let mut loaded = grading::load_scenario(&sources.name(), &sources);
+    let mut loaded = grading::load_scenario(&sources.hidden_scenario_path(), &sources);
     if loaded.value.is_none()
         && !exercise.files.is_empty()
         && !exercise.is_starter_text(&exercise.learner_text(disk))
@@ -228,8 +236,8 @@ pub(super) fn load_hidden_scenario(exercise: &Exercise, disk: &dyn Sources) -> L
 }
 
 /// Moves diagnostics from the hidden scenario to the learner's files.
-fn relocate_diagnostics(loaded: &mut Loaded<Submission>, paths: &[String]) {
-    let Loaded { files, diagnostics, .. } = loaded;
+fn relocate_diagnostics(loaded: &mut LoadOutcome<Submission>, paths: &[String]) {
+    let LoadOutcome { files, diagnostics, .. } = loaded;
     // A file that is not a manifest was never loaded, so it has no text to quote.
     let mut top_of = |name: &String| {
         let existing = files.iter().position(|file| file.name == *name).map(FileId);
@@ -241,7 +249,10 @@ fn relocate_diagnostics(loaded: &mut Loaded<Submission>, paths: &[String]) {
     let is_hidden = |diagnostic: &Diagnostic| diagnostic.place.file == FileId(0);
     for diagnostic in diagnostics.iter_mut().filter(|diagnostic| is_hidden(diagnostic)) {
         let is_named = |name: &&String| {
-            diagnostic.args.iter().any(|(_, arg)| matches!(arg, Arg::Text(text) if text == *name))
+            diagnostic
+                .args
+                .iter()
+                .any(|(_, arg)| matches!(arg, PlaceholderValue::Text(text) if text == *name))
         };
         if let Some(name) = paths.iter().find(is_named) {
             diagnostic.place = top_of(name);
@@ -265,9 +276,9 @@ fn relocate_diagnostics(loaded: &mut Loaded<Submission>, paths: &[String]) {
 /// The plan built from the starter files.
 ///
 /// Errors: the starter files cannot be loaded.
-pub(super) fn start_plan(exercise: &Exercise) -> Result<Plan, String> {
+pub(super) fn load_starter_plan(exercise: &Exercise) -> Result<Plan, String> {
     let loaded = grading::load_embedded(exercise, "start");
-    let errors = ron_loader::errors(&loaded, exercise.lang);
+    let errors = ron_loader::render_load_errors(&loaded, exercise.lang);
     match loaded.value {
         Some(Submission::Scenario(scenario)) => Ok(scenario.0),
         Some(Submission::Answers(_)) | None => Err(errors),
@@ -276,10 +287,15 @@ pub(super) fn start_plan(exercise: &Exercise) -> Result<Plan, String> {
 
 /// The initial objects that are not in the learner's manifests.
 pub(super) fn provided_objects(exercise: &Exercise, start: &Plan) -> Vec<Object> {
-    let disk = exercise.workspace_with(exercise.reference_texts(false));
+    let disk = exercise.build_in_memory_workspace(exercise.reference_texts(false));
     let sources = ExerciseSources { exercise, disk: &disk, scenario: None };
     let read = |file: &String| {
-        action_with_objects(&format!("apply({file:?})"), &sources.name(), &sources, exercise.lang)
+        parse_action_with_objects(
+            &format!("apply({file:?})"),
+            &sources.hidden_scenario_path(),
+            &sources,
+            exercise.lang,
+        )
     };
     let editable: Vec<Object> =
         exercise.files.iter().flat_map(read).flat_map(|step| step.1).collect();
@@ -301,10 +317,10 @@ pub(super) fn load_legacy_answer(
     exercise: &Exercise,
     name: &str,
     sources: &dyn Sources,
-) -> Loaded<Submission> {
+) -> LoadOutcome<Submission> {
     let mut loaded = grading::load_scenario(name, sources);
     let Some(Submission::Scenario(scenario)) = &mut loaded.value else { return loaded };
-    let Ok(mut plan) = start_plan(exercise) else {
+    let Ok(mut plan) = load_starter_plan(exercise) else {
         return grading::load_embedded(exercise, "start");
     };
     let (old, _): &mut (Plan, Scenario) = scenario;

@@ -11,9 +11,9 @@ use std::fmt::Write as _;
 
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::schema::Scenario;
-use crate::scenario::source::{Sources, join};
+use crate::scenario::source::{Sources, resolve_relative_path};
 use crate::scenario::syntax_tree::{Identifier, SyntaxNode, Value};
-use crate::texts::version_compatibility::Compatibility;
+use crate::texts::version_compatibility::VersionCompatibilityMessage;
 use crate::texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use super::exercise_files::HIDDEN_SCENARIO_FILE;
@@ -84,8 +84,9 @@ impl RevisionStatus {
             Err(_) if exercise.program.is_none() => return RevisionStatus::Current,
             Ok(_) | Err(_) => {}
         }
-        let is_custom =
-            |file: &&str| embedded_assets::is_custom(&embedded_assets::path_of(&exercise.id, file));
+        let is_custom = |file: &&str| {
+            embedded_assets::is_custom(&embedded_assets::exercise_file_path(&exercise.id, file))
+        };
         if ["exercise.ron", "start.ron"].iter().any(is_custom) {
             return RevisionStatus::Unknown;
         }
@@ -98,7 +99,11 @@ impl RevisionStatus {
     ///
     /// The status remains unknown only if the file does not match the structure of the current revision.
     #[must_use]
-    pub fn with_work(self, exercise: &Exercise, work: Option<&Submission>) -> RevisionStatus {
+    pub fn refine_with_submission(
+        self,
+        exercise: &Exercise,
+        work: Option<&Submission>,
+    ) -> RevisionStatus {
         match work.filter(|work| !matches_current_revision(exercise, work)) {
             Some(work) if matches_earlier_revision(exercise, work) => RevisionStatus::Changed,
             None if self == RevisionStatus::Unknown => RevisionStatus::Current,
@@ -108,7 +113,11 @@ impl RevisionStatus {
 
     /// Updates the revision status from the progress record after the submission `text` has failed grading.
     #[must_use]
-    pub fn with_failure(self, record: Option<&ExerciseRecord>, text: &str) -> RevisionStatus {
+    pub fn refine_after_failure(
+        self,
+        record: Option<&ExerciseRecord>,
+        text: &str,
+    ) -> RevisionStatus {
         let solved = |record: &ExerciseRecord| {
             record.state == ExerciseState::Done
                 && record.solved_by == learner_progress::fingerprint(text)
@@ -118,12 +127,12 @@ impl RevisionStatus {
     }
 
     /// The notice to show the learner, or `None` for the current revision.
-    pub fn notice(self) -> Option<Compatibility> {
+    pub fn notice(self) -> Option<VersionCompatibilityMessage> {
         match self {
             RevisionStatus::Current => None,
-            RevisionStatus::Changed => Some(Compatibility::ExerciseChanged),
-            RevisionStatus::Unknown => Some(Compatibility::ExerciseMayHaveChanged),
-            RevisionStatus::SolvedBefore => Some(Compatibility::SolvedBefore),
+            RevisionStatus::Changed => Some(VersionCompatibilityMessage::ExerciseChanged),
+            RevisionStatus::Unknown => Some(VersionCompatibilityMessage::ExerciseMayHaveChanged),
+            RevisionStatus::SolvedBefore => Some(VersionCompatibilityMessage::SolvedBefore),
         }
     }
 
@@ -142,8 +151,8 @@ impl RevisionStatus {
         verdict.note = None;
         for line in &mut verdict.lines {
             let Some(part) = changed_part(line) else { continue };
-            line.demand = Compatibility::PartOfCurrent.fill(lang, &[("part", part)]);
-            line.seen = Compatibility::PartDiffers.text(lang).to_owned();
+            line.demand = VersionCompatibilityMessage::PartOfCurrent.fill(lang, &[("part", part)]);
+            line.seen = VersionCompatibilityMessage::PartDiffers.text(lang).to_owned();
         }
     }
 }
@@ -158,7 +167,9 @@ pub fn is_current_task(exercise: &Exercise, text: &str) -> bool {
     let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     let files = ["text.md", "text.en.md"].iter();
     let tasks: Vec<&str> = files
-        .filter_map(|file| embedded_assets::text(&embedded_assets::path_of(&exercise.id, file)))
+        .filter_map(|file| {
+            embedded_assets::text(&embedded_assets::exercise_file_path(&exercise.id, file))
+        })
         .collect();
     let text = words(text);
     tasks.is_empty() || tasks.iter().any(|task| text.contains(&words(task)))
@@ -169,7 +180,7 @@ pub fn is_current_task(exercise: &Exercise, text: &str) -> bool {
 ///
 /// Invariant: fingerprints are stored in learners' directories, so the algorithm must never change.
 pub fn fingerprint(exercise: &Exercise) -> String {
-    let path = |file: &str| embedded_assets::path_of(&exercise.id, file);
+    let path = |file: &str| embedded_assets::exercise_file_path(&exercise.id, file);
     let mut text = String::new();
     if let Some(root) = parse_asset(&path("exercise.ron")) {
         for (field, value) in
@@ -188,14 +199,14 @@ pub fn fingerprint(exercise: &Exercise) -> String {
         }
     }
     if exercise.has_hidden_scenario() {
-        text.extend(exercise.reference_texts(false).iter().map(|start| without_comments(start)));
+        text.extend(exercise.reference_texts(false).iter().map(|start| strip_yaml_comments(start)));
     }
     learner_progress::fingerprint(&text)
 }
 
 fn parse_asset(path: &str) -> Option<SyntaxNode> {
     let mut loader = RonLoader::default();
-    let id = loader.add(path, embedded_assets::text(path)?);
+    let id = loader.add_source_file(path, embedded_assets::text(path)?);
     loader.parse_tree(id)
 }
 
@@ -211,8 +222,10 @@ fn write_canonical(node: &SyntaxNode, file: &str, out: &mut String) {
         Value::Tuple(word, _) | Value::Fields(word, _) => name(word).unwrap_or_default(),
         Value::Str(text) => {
             let is_manifest = [".yaml", ".yml", ".json"].iter().any(|end| text.ends_with(end));
-            let manifest = is_manifest.then(|| embedded_assets::text(&join(file, text))).flatten();
-            without_comments(manifest.unwrap_or(text))
+            let manifest = is_manifest
+                .then(|| embedded_assets::text(&resolve_relative_path(file, text)))
+                .flatten();
+            strip_yaml_comments(manifest.unwrap_or(text))
         }
     };
     // Writing to a String cannot fail.
@@ -229,7 +242,7 @@ fn write_canonical(node: &SyntaxNode, file: &str, out: &mut String) {
 }
 
 /// Removes YAML comment lines and blank lines, and normalizes line endings.
-pub(super) fn without_comments(text: &str) -> String {
+pub(super) fn strip_yaml_comments(text: &str) -> String {
     let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim_end);
     let content = lines.filter(|line| !line.is_empty() && !line.trim_start().starts_with('#'));
     content.collect::<Vec<_>>().join("\n")
@@ -272,7 +285,10 @@ fn matches_current_revision(exercise: &Exercise, work: &Submission) -> bool {
             return true;
         }
         Submission::Scenario(scenario) => {
-            let start = embedded_assets::text(&embedded_assets::path_of(&exercise.id, "start.ron"));
+            let start = embedded_assets::text(&embedded_assets::exercise_file_path(
+                &exercise.id,
+                "start.ron",
+            ));
             return start
                 .is_none_or(|start| preserves_required_parts(exercise, start, &scenario.1));
         }
@@ -292,7 +308,9 @@ fn matches_current_revision(exercise: &Exercise, work: &Submission) -> bool {
 fn matches_earlier_revision(exercise: &Exercise, work: &Submission) -> bool {
     let numbered = (2..).map(|number| format!("earlier-{number}.ron"));
     let files = std::iter::once("earlier.ron".to_owned()).chain(numbered);
-    let text = |file: &str| embedded_assets::text(&embedded_assets::path_of(&exercise.id, file));
+    let text = |file: &str| {
+        embedded_assets::text(&embedded_assets::exercise_file_path(&exercise.id, file))
+    };
     let mut samples = files.map_while(|file| Some((text(&file)?, file)));
     samples.any(|(text, file)| match work {
         Submission::Scenario(scenario) => {

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::kernel::OrderedMap;
-use crate::scenario::Loaded;
+use crate::scenario::LoadOutcome;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::count::Events;
 use crate::scenario::expect::predicate::Predicate;
@@ -426,7 +426,9 @@ impl Exercise {
 
     /// The task description.
     pub fn text(&self) -> &'static str {
-        let file = |name: &str| embedded_assets::text(&embedded_assets::path_of(&self.id, name));
+        let file = |name: &str| {
+            embedded_assets::text(&embedded_assets::exercise_file_path(&self.id, name))
+        };
         let translation = if self.lang == Lang::En { file("text.en.md") } else { None };
         translation.or_else(|| file("text.md")).unwrap_or_default()
     }
@@ -449,18 +451,18 @@ impl Exercise {
 }
 
 /// Reads an `exercise.ron`.
-pub fn parse(name: &str, text: &str) -> Loaded<Exercise> {
+pub fn parse(name: &str, text: &str) -> LoadOutcome<Exercise> {
     ron_loader::from_str(name, text, "exercise")
 }
 
 /// Loads an embedded exercise. Returns `None` for an unknown ID.
-pub fn exercise(id: &str) -> Option<Loaded<Exercise>> {
+pub fn load_embedded_exercise(id: &str) -> Option<LoadOutcome<Exercise>> {
     localized_exercise(id, Lang::Tr)
 }
 
 /// Loads an embedded exercise with its texts in `lang`.
-pub fn localized_exercise(id: &str, lang: Lang) -> Option<Loaded<Exercise>> {
-    let path = embedded_assets::path_of(id, "exercise.ron");
+pub fn localized_exercise(id: &str, lang: Lang) -> Option<LoadOutcome<Exercise>> {
+    let path = embedded_assets::exercise_file_path(id, "exercise.ron");
     let mut loaded = parse(&path, embedded_assets::text(&path)?);
     // The ID is used as the learner's directory name, so the file must not override it.
     if let Some(exercise) = &mut loaded.value {

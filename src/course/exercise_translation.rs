@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::kernel::OrderedMap;
-use crate::scenario::Loaded;
+use crate::scenario::LoadOutcome;
 use crate::texts::{Lang, fold_case_and_diacritics};
 
 use super::exercise_schema::{Exercise, ExpectedAnswer};
@@ -42,8 +42,8 @@ pub struct EnglishTranslation {
 }
 
 /// Loads the English translation of an exercise, if there is one.
-pub fn load_english(id: &str) -> Option<Loaded<EnglishTranslation>> {
-    let path = embedded_assets::path_of(id, "en.ron");
+pub fn load_english(id: &str) -> Option<LoadOutcome<EnglishTranslation>> {
+    let path = embedded_assets::exercise_file_path(id, "en.ron");
     Some(ron_loader::from_str(&path, embedded_assets::text(&path)?, "english"))
 }
 
@@ -191,7 +191,7 @@ impl Exercise {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::course::exercise_schema::{exercise, localized_exercise};
+    use crate::course::exercise_schema::{load_embedded_exercise, localized_exercise};
 
     #[test]
     fn translated_exercise_accepts_answers_in_both_languages() {
@@ -217,6 +217,9 @@ mod tests {
         assert_ne!(in_turkish, in_english);
         assert_eq!(turkish.translate_answers(&in_english), in_turkish);
         assert_eq!(english.translate_answers(&in_turkish), in_english);
-        assert_eq!(exercise("03-a-sirala").and_then(|loaded| loaded.value), Some(turkish));
+        assert_eq!(
+            load_embedded_exercise("03-a-sirala").and_then(|loaded| loaded.value),
+            Some(turkish)
+        );
     }
 }

@@ -15,7 +15,7 @@ use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::scenario::plan::Plan;
 use crate::scenario::schema::{Scenario, Step};
 use crate::scenario::source::Sources;
-use crate::scenario::{Loaded, Overrides, load};
+use crate::scenario::{LoadOutcome, Overrides, load};
 use crate::texts::course::CourseMessage;
 use crate::texts::{Key as _, Lang};
 
@@ -110,14 +110,14 @@ pub fn load_submission(
     exercise: &Exercise,
     name: &str,
     sources: &dyn Sources,
-) -> Loaded<Submission> {
+) -> LoadOutcome<Submission> {
     if exercise.kind.answers() {
-        let Loaded { value, files, diagnostics } = learner_answers::load(name, sources);
+        let LoadOutcome { value, files, diagnostics } = learner_answers::load(name, sources);
         let value = value.map(|answers| Submission::Answers(exercise.canonicalize_names(answers)));
-        return Loaded { value, files, diagnostics };
+        return LoadOutcome { value, files, diagnostics };
     }
     if exercise.has_hidden_scenario() && name == exercise.desk_file() {
-        return exercise_files::load(exercise, sources);
+        return exercise_files::load_graded_files(exercise, sources);
     }
     if exercise.files.is_empty() {
         return load_scenario(name, sources);
@@ -125,22 +125,22 @@ pub fn load_submission(
     exercise_files::load_legacy_answer(exercise, name, sources)
 }
 
-pub(super) fn load_scenario(name: &str, sources: &dyn Sources) -> Loaded<Submission> {
-    let Loaded { value, files, diagnostics } = load(&[name], &Overrides::default(), sources);
+pub(super) fn load_scenario(name: &str, sources: &dyn Sources) -> LoadOutcome<Submission> {
+    let LoadOutcome { value, files, diagnostics } = load(&[name], &Overrides::default(), sources);
     let mut reading = RonLoader::default();
     let source =
         reading.read_file(name, sources).and_then(|id| reading.deserialize(id, "scenario"));
     let parsed = value.zip(source).map(|parsed| Submission::Scenario(Box::new(parsed)));
-    Loaded { value: parsed, files, diagnostics }
+    LoadOutcome { value: parsed, files, diagnostics }
 }
 
 /// Loads an embedded exercise file. `start` and `solution` select the whole file set; a manifest or script
 /// replaces the learner's first file.
-pub fn load_embedded(exercise: &Exercise, file: &str) -> Loaded<Submission> {
+pub fn load_embedded(exercise: &Exercise, file: &str) -> LoadOutcome<Submission> {
     let is_whole = matches!(file, "start" | "solution");
     if !exercise.has_hidden_scenario() || file.ends_with(".ron") {
         let file = if is_whole { format!("{file}.ron") } else { file.to_owned() };
-        let path = embedded_assets::path_of(&exercise.id, &file);
+        let path = embedded_assets::exercise_file_path(&exercise.id, &file);
         return load_submission(exercise, &path, &embedded_assets::EmbeddedSources);
     }
     let mut texts = exercise.reference_texts(file != "start");
@@ -150,7 +150,7 @@ pub fn load_embedded(exercise: &Exercise, file: &str) -> Loaded<Submission> {
         };
         text.clone_into(first);
     }
-    exercise_files::load(exercise, &exercise.workspace_with(texts))
+    exercise_files::load_graded_files(exercise, &exercise.build_in_memory_workspace(texts))
 }
 
 /// Grades a submission on one seed. `None` uses the scenario's seed.
@@ -237,7 +237,7 @@ fn check_protected_parts(exercise: &Exercise, learner: &Scenario, lang: Lang) ->
     if is_hidden_scenario(exercise, learner) {
         return Vec::new();
     }
-    let path = embedded_assets::path_of(&exercise.id, "start.ron");
+    let path = embedded_assets::exercise_file_path(&exercise.id, "start.ron");
     let start = load_scenario(&path, &embedded_assets::EmbeddedSources).value;
     let Some(Submission::Scenario(start)) = start else { return Vec::new() };
     protected_part_violations(exercise, &start.1, learner, lang)

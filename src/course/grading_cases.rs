@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::kernel::{SimTime, Span};
 use crate::scenario::expect::Expectation;
-use crate::scenario::load::action_with_objects;
+use crate::scenario::load::parse_action_with_objects;
 use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::schema::Step;
@@ -123,7 +123,7 @@ impl GradingRun<'_> {
         exercise: &Exercise,
         origin: SimTime,
     ) -> Result<Vec<PlannedStep>, String> {
-        let path = embedded_assets::path_of(&exercise.id, "exercise.ron");
+        let path = embedded_assets::exercise_file_path(&exercise.id, "exercise.ron");
         let text = embedded_assets::text(&path).unwrap_or_default().trim_start_matches('\u{feff}');
         let planned = |step: &Step| {
             let (mut action, mut objects) = (step.action.clone(), Vec::new());
@@ -134,7 +134,7 @@ impl GradingRun<'_> {
                 let (source, sources) =
                     (self.fill_placeholder(source), &embedded_assets::EmbeddedSources);
                 (action.value, objects) =
-                    action_with_objects(&source, &path, sources, exercise.lang)?;
+                    parse_action_with_objects(&source, &path, sources, exercise.lang)?;
             }
             let (at, note) = (origin + step.at.value.0, self.fill_placeholder(&step.note));
             Ok(PlannedStep { at, action, objects, note })
@@ -173,12 +173,12 @@ impl GradingRun<'_> {
             return Err(GradingMessage::EditsInIncident.text(exercise.lang).to_owned());
         }
         let file = if exercise.has_hidden_scenario() { HIDDEN_SCENARIO_FILE } else { "start.ron" };
-        let disk = exercise.workspace_with(exercise.reference_texts(false));
+        let disk = exercise.build_in_memory_workspace(exercise.reference_texts(false));
         let read = |trial: &GradingRun<'_>| {
             let text = trial.scenario_text(exercise, file)?;
             let sources = ExerciseSources { exercise, disk: &disk, scenario: Some(&text) };
-            let loaded = grading::load_scenario(&sources.name(), &sources);
-            let errors = ron_loader::errors(&loaded, exercise.lang);
+            let loaded = grading::load_scenario(&sources.hidden_scenario_path(), &sources);
+            let errors = ron_loader::render_load_errors(&loaded, exercise.lang);
             let Some(Submission::Scenario(parsed)) = loaded.value else { return Err(errors) };
             Ok(*parsed)
         };

@@ -9,15 +9,15 @@ use crate::narration::verdict;
 use crate::scenario::plan::Plan;
 use crate::texts::{Key as _, Lang};
 
-use super::built_in_rules::{Baseline, may_be_violated};
+use super::built_in_rules::{ProtectedStateBaseline, can_violate_built_in_rules};
 use super::exercise_attempt::FIRST_SEED;
-use super::exercise_files::{has_same_identity, provided_objects, start_plan};
+use super::exercise_files::{has_same_identity, load_starter_plan, provided_objects};
 use super::exercise_schema::Exercise;
 use super::grading::{CheckResult, start_run, to_check_result};
 use super::grading_cases::list_grading_runs;
 use super::grading_texts::GradingMessage;
 use super::object_fields::{self, ObjectFields};
-use super::object_rules::{RuleInputs, first_difference};
+use super::object_rules::{RuleInputs, describe_first_difference};
 
 /// The name of the check that fails when a provided object is redefined.
 const PROVIDED_OBJECTS_CHECK: &str = "given";
@@ -46,7 +46,7 @@ pub(super) fn run_checks_and_rules(
         let mut run = start_run(Arc::new(trial.build_plan(exercise, plan)?), seed)?;
         let opening = exercise.incident.as_ref().filter(|_| gathers).map(|incident| {
             run.play_until(incident.start_time());
-            baseline = Baseline::from_run(&run);
+            baseline = ProtectedStateBaseline::from_run(&run);
             stored_objects(&run)
         });
         let report = run.finish();
@@ -67,14 +67,18 @@ pub(super) fn run_checks_and_rules(
         if gathers {
             evidence = Some(match opening {
                 Some(before) => RuleInputs { before, after: stored_objects(&run), run },
-                None => manifest_evidence(exercise, plan, run)?,
+                None => collect_manifest_evidence(exercise, plan, run)?,
             });
         }
     }
     let mut lines: Vec<CheckResult> = lines.into_values().collect();
     if let Some(evidence) = &evidence {
         lines.extend(exercise.rules.iter().map(|rule| {
-            untimed_result(&rule.name, &rule.note, rule.that.find_violation(evidence, lang))
+            build_untimed_check_result(
+                &rule.name,
+                &rule.note,
+                rule.that.find_violation(evidence, lang),
+            )
         }));
     }
     if rotation.is_none() && !exercise.files.is_empty() {
@@ -83,11 +87,9 @@ pub(super) fn run_checks_and_rules(
     }
     if let Some((baseline, evidence)) = baseline.zip(evidence.as_ref()) {
         let broken = baseline.violations(exercise, &evidence.run, lang).into_iter();
-        lines.extend(
-            broken.map(|(name, text, observed)| {
-                untimed_result(name, text.text(lang), Some(observed))
-            }),
-        );
+        lines.extend(broken.map(|(name, text, observed)| {
+            build_untimed_check_result(name, text.text(lang), Some(observed))
+        }));
     }
     Ok((lines, evidence))
 }
@@ -108,17 +110,21 @@ fn starter_baseline(
     exercise: &Exercise,
     plan: &Plan,
     seed: Option<u64>,
-) -> Result<Option<Baseline>, String> {
-    let start = start_plan(exercise)?;
-    if !may_be_violated(plan, &start) {
+) -> Result<Option<ProtectedStateBaseline>, String> {
+    let start = load_starter_plan(exercise)?;
+    if !can_violate_built_in_rules(plan, &start) {
         return Ok(None);
     }
     let mut run = start_run(Arc::new(start.with_expectations([])), seed)?;
     run.finish();
-    Ok(Baseline::from_run(&run))
+    Ok(ProtectedStateBaseline::from_run(&run))
 }
 
-fn untimed_result(name: &str, requirement: &str, violation: Option<String>) -> CheckResult {
+fn build_untimed_check_result(
+    name: &str,
+    requirement: &str,
+    violation: Option<String>,
+) -> CheckResult {
     CheckResult {
         name: name.to_owned(),
         demand: requirement.to_owned(),
@@ -140,8 +146,12 @@ fn stored_objects(run: &Run) -> Vec<ObjectFields> {
 }
 
 /// Collects the starter manifests and the learner's, including those that the learner's steps apply.
-fn manifest_evidence(exercise: &Exercise, plan: &Plan, run: Run) -> Result<RuleInputs, String> {
-    let start = start_plan(exercise)?;
+fn collect_manifest_evidence(
+    exercise: &Exercise,
+    plan: &Plan,
+    run: Run,
+) -> Result<RuleInputs, String> {
+    let start = load_starter_plan(exercise)?;
     let objects = |plan: &Plan| {
         let submitted = plan.steps.iter().filter(|step| {
             exercise.applies_learner_manifest(&step.action.value)
@@ -164,7 +174,7 @@ fn check_redefined_objects(
         plan.steps.iter().filter(|step| exercise.applies_learner_manifest(&step.action.value));
     let submitted: Vec<&Object> =
         plan.objects.iter().chain(later.flat_map(|step| &step.objects)).collect();
-    let start = start_plan(exercise)?;
+    let start = load_starter_plan(exercise)?;
     // Exclude objects that the learner's later manifest is supposed to change.
     let editable =
         start.steps.iter().filter(|step| exercise.applies_learner_manifest(&step.action.value));
@@ -174,7 +184,7 @@ fn check_redefined_objects(
     let violation = provided.iter().find_map(|provided| {
         let mut copies = submitted.iter().filter(|object| has_same_identity(object, provided));
         copies.find_map(|copy| {
-            first_difference(
+            describe_first_difference(
                 &ObjectFields::from_object(provided),
                 &[ObjectFields::from_object(copy)],
                 &|_| true,
@@ -183,7 +193,7 @@ fn check_redefined_objects(
         })
     });
     Ok(violation.map(|observed| {
-        untimed_result(
+        build_untimed_check_result(
             PROVIDED_OBJECTS_CHECK,
             GradingMessage::ProvidedObjectsUnchanged.text(lang),
             Some(observed),

@@ -10,9 +10,9 @@ use serde::Deserialize;
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Run, UserAction};
 use crate::observe::FactKind;
-use crate::scenario::Loaded;
+use crate::scenario::LoadOutcome;
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::load::{action_with_objects, parse_action};
+use crate::scenario::load::{parse_action, parse_action_with_objects};
 use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::source::{self, ReadError, SourceLocation, Sources};
@@ -61,7 +61,10 @@ impl Incident {
 }
 
 /// Loads the hidden scenario and adds the journal's steps. The plan ends at the journal's final time.
-pub(super) fn load(exercise: &Exercise, disk: &dyn Sources) -> Loaded<Submission> {
+pub(super) fn load_journal_submission(
+    exercise: &Exercise,
+    disk: &dyn Sources,
+) -> LoadOutcome<Submission> {
     let mut loaded = exercise_files::load_hidden_scenario(exercise, disk);
     let (Some(Submission::Scenario(parsed)), Some(incident)) =
         (&mut loaded.value, &exercise.incident)
@@ -110,20 +113,20 @@ impl JournalParser<'_> {
             || parse_sleep_duration(argument).ok_or(GradingMessage::InvalidDuration.text(lang));
         match word {
             _ if line.is_empty() || line.starts_with('#') => Ok(()),
-            "sleep" => self.advance(time()?),
+            "sleep" => self.advance_clock(time()?),
             "at" => {
                 let at = SimTime::ZERO + time()?;
                 if at < self.clock {
                     return Err(GradingMessage::TimeGoesBack.text(lang).to_owned());
                 }
-                self.advance(at.since(self.clock))
+                self.advance_clock(at.since(self.clock))
             }
             "kubectl" | "k" => self.parse_kubectl(argument, rest),
             _ if line.starts_with("request(") => {
                 let request @ Action::Request(_) = parse_action(line, lang)? else {
                     return Err(GradingMessage::InvalidLine.text(lang).to_owned());
                 };
-                self.push(request, Vec::new());
+                self.push_step(request, Vec::new());
                 Ok(())
             }
             _ => Err(GradingMessage::InvalidLine.text(lang).to_owned()),
@@ -157,17 +160,17 @@ impl JournalParser<'_> {
                 .map(str::to_owned)
                 .ok_or(ReadError::NotFound)
         };
-        let (action, objects) = action_with_objects(&step, FILE, &read_provided, lang)?;
+        let (action, objects) = parse_action_with_objects(&step, FILE, &read_provided, lang)?;
         if let Action::Kubectl(kubectl) = &action {
             kubectl
                 .parse_invocation()
                 .map_err(|error| error.lines().next().unwrap_or_default().to_owned())?;
         }
-        self.push(action, objects);
-        self.advance(COMMAND_DURATION)
+        self.push_step(action, objects);
+        self.advance_clock(COMMAND_DURATION)
     }
 
-    fn push(&mut self, action: Action, objects: Vec<crate::api::Object>) {
+    fn push_step(&mut self, action: Action, objects: Vec<crate::api::Object>) {
         // The learner's changes are compared with the state when the incident opened.
         let opening = self.exercise.incident.as_ref().map_or(SimTime::ZERO, Incident::start_time);
         self.clock = self.clock.max(opening + Span::nanos(1));
@@ -175,7 +178,7 @@ impl JournalParser<'_> {
         self.steps.push(PlannedStep { at, action, objects, note: String::new() });
     }
 
-    fn advance(&mut self, span: Span) -> Result<(), String> {
+    fn advance_clock(&mut self, span: Span) -> Result<(), String> {
         if span > MAX_TIME.since(self.clock.min(MAX_TIME)) {
             return Err(time_limit_message(self.exercise.lang));
         }
@@ -204,7 +207,7 @@ pub fn parse_sleep_duration(word: &str) -> Option<Span> {
 }
 
 /// The plan for an interactive session up to `until`, without anything that reveals the cause.
-pub fn live_plan(plan: &Plan, until: SimTime) -> Plan {
+pub fn build_interactive_plan(plan: &Plan, until: SimTime) -> Plan {
     let mut plan = plan.clone().with_expectations([]);
     (plan.until, plan.seed) = (until.min(MAX_TIME), super::exercise_attempt::FIRST_SEED);
     plan.notes.clear();
@@ -213,7 +216,7 @@ pub fn live_plan(plan: &Plan, until: SimTime) -> Plan {
 }
 
 /// Returns the journal with its last line removed if that line only sets the simulated time.
-pub fn without_clock(journal: &str) -> &str {
+pub fn strip_trailing_clock_line(journal: &str) -> &str {
     let text = journal.trim_end();
     let parts = text.rsplit_once('\n').filter(|(_, last)| last.starts_with("at "));
     parts.map_or(text, |(before, _)| before)
@@ -226,7 +229,7 @@ pub fn append_requests<'a>(
     actions: impl Iterator<Item = (SimTime, &'a UserAction)>,
     (mut clock, now): (SimTime, SimTime),
 ) -> String {
-    let mut text = format!("{}\n", without_clock(journal));
+    let mut text = format!("{}\n", strip_trailing_clock_line(journal));
     let mut at = |moment: SimTime| {
         clock = clock.max(moment).min(MAX_TIME);
         let time = format!("{}.{:09}", clock.as_secs(), clock.as_nanos() % 1_000_000_000);
@@ -249,7 +252,7 @@ pub(super) fn failed_commands(exercise: &Exercise, work: &Submission, lang: Lang
     let (Submission::Scenario(parsed), Some(incident)) = (work, &exercise.incident) else {
         return Vec::new();
     };
-    let plan = live_plan(&parsed.0, parsed.0.until + COMMAND_DURATION);
+    let plan = build_interactive_plan(&parsed.0, parsed.0.until + COMMAND_DURATION);
     let Ok(mut run) = grading::start_run(plan.into(), None) else { return Vec::new() };
     run.finish();
     let facts = Run::seen(&run).into_iter().flat_map(|observation| observation.facts.iter());

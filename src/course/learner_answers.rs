@@ -2,7 +2,7 @@
 //! blank.
 
 use crate::kernel::OrderedMap;
-use crate::scenario::Loaded;
+use crate::scenario::LoadOutcome;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::source::Sources;
 use crate::scenario::syntax_tree::{SyntaxNode, Value};
@@ -47,7 +47,7 @@ impl LearnerAnswer {
 pub type LearnerAnswers = OrderedMap<String, LearnerAnswer>;
 
 /// Reads an answer file.
-pub fn load(name: &str, sources: &dyn Sources) -> Loaded<LearnerAnswers> {
+pub fn load(name: &str, sources: &dyn Sources) -> LoadOutcome<LearnerAnswers> {
     let mut reading = RonLoader::default();
     let tree = reading.read_file(name, sources).and_then(|id| reading.parse_tree(id));
     let answers = tree.map(|tree| {

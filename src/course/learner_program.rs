@@ -12,8 +12,8 @@ use crate::api::{Node, Pod, Resource as _, ResourceList, Str};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{RunOptions, Timeline, UserAction};
 use crate::observe::Observation;
-use crate::scenario::action_with_objects;
 use crate::scenario::expect::field_path::FieldPath;
+use crate::scenario::parse_action_with_objects;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::learner_program::LearnerProgramMessage;
@@ -79,7 +79,7 @@ pub struct PodArrival {
 }
 
 /// A callback that sends a multi-line query to the program and returns its response lines.
-pub type QueryProgram<'a> = dyn FnMut(&str) -> Result<Vec<String>, String> + 'a;
+pub type ProgramQueryCallback<'a> = dyn FnMut(&str) -> Result<Vec<String>, String> + 'a;
 
 /// Runs the exercise with the program and returns the scenario text with the program's actions as steps.
 ///
@@ -87,7 +87,7 @@ pub type QueryProgram<'a> = dyn FnMut(&str) -> Result<Vec<String>, String> + 'a;
 pub fn run_with_program(
     exercise: &Exercise,
     part: &ProgramRole,
-    ask: &mut QueryProgram<'_>,
+    ask: &mut ProgramQueryCallback<'_>,
     lang: Lang,
 ) -> Result<String, String> {
     let loaded = grading::load_embedded(exercise, "start.ron");
@@ -106,7 +106,7 @@ pub fn run_with_program(
 fn run_controller(
     role: &ControllerRole,
     timeline: &mut Timeline,
-    ask: &mut QueryProgram<'_>,
+    ask: &mut ProgramQueryCallback<'_>,
     lang: Lang,
 ) -> Result<(), String> {
     let mut at = SimTime::ZERO + role.from.0;
@@ -119,7 +119,9 @@ fn run_controller(
             .unwrap_or_default();
         for line in ask(&question)? {
             let step = match line.split_once(' ') {
-                Some(("create", name)) if is_dns1123_label(name) => role.create_step(name),
+                Some(("create", name)) if is_dns1123_label(name) => {
+                    role.format_create_pod_step(name)
+                }
                 Some(("delete", name)) if is_dns1123_label(name) => {
                     format!("delete(\"pod/{name}\")")
                 }
@@ -161,15 +163,15 @@ impl ControllerRole {
         lines
     }
 
-    fn create_step(&self, name: &str) -> String {
-        apply_step(&self.pod.replace("NAME", name))
+    fn format_create_pod_step(&self, name: &str) -> String {
+        format_apply_step(&self.pod.replace("NAME", name))
     }
 }
 
 fn run_scorer(
     role: &Scorer,
     timeline: &mut Timeline,
-    ask: &mut QueryProgram<'_>,
+    ask: &mut ProgramQueryCallback<'_>,
     lang: Lang,
 ) -> Result<(), String> {
     for pod in &role.pods {
@@ -202,7 +204,7 @@ fn run_scorer(
             let text = text.replace("CPU", &format!("{cpu}m"));
             execute_step(
                 timeline,
-                apply_step(&text.replace("MEMORY", &format!("{memory}Mi"))),
+                format_apply_step(&text.replace("MEMORY", &format!("{memory}Mi"))),
                 lang,
             )?;
         }
@@ -234,13 +236,13 @@ fn feasible_nodes(pod: &PodArrival, observation: &Observation) -> Vec<String> {
     lines
 }
 
-fn apply_step(manifest: &str) -> String {
+fn format_apply_step(manifest: &str) -> String {
     format!("apply(inline(r#\"{manifest}\"#))")
 }
 
 fn execute_step(timeline: &mut Timeline, step: String, lang: Lang) -> Result<(), String> {
     let (action, objects) =
-        action_with_objects(&step, "", &embedded_assets::EmbeddedSources, lang)?;
+        parse_action_with_objects(&step, "", &embedded_assets::EmbeddedSources, lang)?;
     timeline.act(UserAction { objects, ..UserAction::new(action, step) });
     Ok(())
 }

@@ -4,7 +4,7 @@
 use std::fmt::Write as _;
 
 use crate::kernel::{OrderedMap, fnv};
-use crate::scenario::Loaded;
+use crate::scenario::LoadOutcome;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::format_version::NewerFormatVersion;
 use crate::scenario::source::{SourceFile, SourceLocation};
@@ -190,19 +190,20 @@ impl LearnerProgress {
         }
         out.push_str("    exercises: {\n");
         for (id, record) in &self.exercises {
-            let _ = writeln!(out, "        {}: (", quoted(id));
+            let _ = writeln!(out, "        {}: (", quote_string(id));
             let _ = writeln!(out, "            state: {},", record.state.word());
             let _ = writeln!(out, "            attempts: {},", record.attempts);
             let _ = writeln!(out, "            hint: {},", record.hint);
             for (key, answers) in [("first", &record.first), ("prediction", &record.prediction)] {
                 let pairs = answers.iter();
-                let pairs =
-                    pairs.map(|(name, value)| format!("{}: {}", quoted(name), quoted(value)));
+                let pairs = pairs.map(|(name, value)| {
+                    format!("{}: {}", quote_string(name), quote_string(value))
+                });
                 let pairs = pairs.collect::<Vec<String>>().join(", ");
                 let _ = writeln!(out, "            {key}: {{{pairs}}},");
             }
             let _ = writeln!(out, "            seeds: {},", record.seeds);
-            let _ = writeln!(out, "            solved_by: {},", quoted(&record.solved_by));
+            let _ = writeln!(out, "            solved_by: {},", quote_string(&record.solved_by));
             for (key, value) in &record.rest {
                 let _ = writeln!(out, "            {key}: {value},");
             }
@@ -213,14 +214,14 @@ impl LearnerProgress {
     }
 }
 
-pub(super) fn quoted(text: &str) -> String {
+pub(super) fn quote_string(text: &str) -> String {
     format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\""))
 }
 
 /// Parses the progress file. Invalid content is reported as an error.
-pub fn parse(name: &str, text: &str) -> Loaded<LearnerProgress> {
+pub fn parse(name: &str, text: &str) -> LoadOutcome<LearnerProgress> {
     let mut reading = RonLoader::default();
-    let id = reading.add(name, text);
+    let id = reading.add_source_file(name, text);
     let tree = reading.parse_tree(id);
     let file = reading.files.get(id).cloned();
     let progress = tree.zip(file).and_then(|(tree, file)| {

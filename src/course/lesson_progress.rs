@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 use crate::kernel::OrderedMap;
 use crate::scenario::syntax_tree::SyntaxNode;
 
-use super::learner_progress::{VERSION, quoted};
+use super::learner_progress::{VERSION, quote_string};
 use super::ron_loader::RonLoader;
 
 /// The result of a prediction or question, ordered from worst to best.
@@ -106,16 +106,17 @@ impl LessonProgress {
     /// Serializes the progress file.
     pub fn to_text(&self) -> String {
         fn format_map<T>(all: &OrderedMap<String, T>, value: impl Fn(&T) -> String) -> String {
-            let pairs = all.iter().map(|(key, entry)| format!("{}: {}", quoted(key), value(entry)));
+            let pairs =
+                all.iter().map(|(key, entry)| format!("{}: {}", quote_string(key), value(entry)));
             format!("{{{}}}", pairs.collect::<Vec<_>>().join(", "))
         }
-        let word = |outcome: &AnswerOutcome| quoted(outcome.as_str());
-        let last = quoted(&self.last);
+        let word = |outcome: &AnswerOutcome| quote_string(outcome.as_str());
+        let last = quote_string(&self.last);
         let mut out = format!("(\n    version: {VERSION},\n    last: {last},\n    chapters: {{\n");
         for (id, chapter) in &self.chapters {
             let (step, reached, read) = (chapter.step, chapter.reached, chapter.is_read);
             // Writing to a String cannot fail.
-            let _ = writeln!(out, "        {}: (", quoted(id));
+            let _ = writeln!(out, "        {}: (", quote_string(id));
             let _ = writeln!(out, "            step: {step}, reached: {reached}, read: {read},");
             let _ = writeln!(
                 out,
@@ -136,7 +137,7 @@ impl LessonProgress {
     /// Parses the file. Returns `None` if it is corrupt or has another format version.
     pub fn parse(text: &str) -> Option<LessonProgress> {
         let mut reading = RonLoader::default();
-        let file = reading.add("", text);
+        let file = reading.add_source_file("", text);
         let tree = reading.parse_tree(file).filter(|_| !reading.diagnostics.has_errors())?;
         tree.get("version")?.int().filter(|version| *version == VERSION)?;
         let last = tree.get("last").and_then(SyntaxNode::text).unwrap_or_default().to_owned();

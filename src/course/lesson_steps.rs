@@ -9,9 +9,9 @@ use crate::texts::Lang;
 
 use super::chapter::{FrontMatter, ScenarioBookmark, chapter_source, parse, strip_front_matter};
 use super::chapter_pieces::{ChapterPiece, split_chapter, strip_checkbox};
-use super::markdown_to_blocks::{TextBlock, blocks_with_code as blocks};
+use super::markdown_to_blocks::{TextBlock, parse_blocks_keeping_backticks as blocks};
 use super::quiz::{self, Quiz};
-use super::ron_loader::{RonLoader, errors};
+use super::ron_loader::{RonLoader, render_load_errors};
 
 /// The heading level used for the file name that is displayed above a manifest.
 pub const FILE_NAME_LEVEL: u8 = 7;
@@ -115,9 +115,9 @@ impl Lesson {
 pub fn load_lesson(id: &str, lang: Lang) -> Option<Result<Lesson, String>> {
     let (path, text, text_lang) = chapter_source(id, lang)?;
     let loaded = parse(&path, text);
-    let Some(chapter) = &loaded.value else { return Some(Err(errors(&loaded, lang))) };
+    let Some(chapter) = &loaded.value else { return Some(Err(render_load_errors(&loaded, lang))) };
     let questions = match quiz::localized_quiz(id, lang) {
-        Some(quiz) if quiz.value.is_none() => return Some(Err(errors(&quiz, lang))),
+        Some(quiz) if quiz.value.is_none() => return Some(Err(render_load_errors(&quiz, lang))),
         quiz => quiz.and_then(|quiz| quiz.value).unwrap_or_default(),
     };
     let body = super::glossary::annotate_for_terminal(strip_front_matter(text), text_lang);
@@ -189,7 +189,8 @@ impl LessonBuilder {
                 self.lesson.manifests.push((name, text));
             }
             ChapterPiece::Moment(Ok(moment)) => {
-                let (watch, more) = watch_with_passage(moment, None, rest.pop_if(is_text));
+                let (watch, more) =
+                    build_watch_step_with_passage(moment, None, rest.pop_if(is_text));
                 self.push(LessonStep::Watch(watch));
                 self.add_blocks(more);
             }
@@ -197,7 +198,9 @@ impl LessonBuilder {
                 self.add_prediction(parse_prediction(name, &text), rest)
             }
             ChapterPiece::Stage(name) => {
-                if let Some(watch) = watch_for_stage(&self.lesson.front_matter.id, &name, false) {
+                if let Some(watch) =
+                    build_stage_watch_step(&self.lesson.front_matter.id, &name, false)
+                {
                     self.push(LessonStep::Watch(watch));
                 }
             }
@@ -253,7 +256,7 @@ impl LessonBuilder {
             let ChapterPiece::Stage(name) = rest.remove(rest.len() - 1 - index) else {
                 return None;
             };
-            watch_for_stage(&front_matter.id, &name, true)
+            build_stage_watch_step(&front_matter.id, &name, true)
         });
         let full_run =
             |scenario| WatchStep { scenario, from: None, to: None, passage: vec![], answers: None };
@@ -269,7 +272,7 @@ impl LessonBuilder {
                 .and_then(|next| rest.get_mut(next))
                 .filter(|piece| matches!(piece, ChapterPiece::Text(_)));
             let text = text.map(|text| std::mem::replace(text, ChapterPiece::AnswerEnds));
-            let (watch, more) = watch_with_passage(moment, last.from, text);
+            let (watch, more) = build_watch_step_with_passage(moment, last.from, text);
             self.push(LessonStep::Watch(watch));
             self.add_blocks(more);
             // Replace the consumed passage with a no-op.
@@ -354,7 +357,7 @@ fn passages_during_run(rest: &[ChapterPiece], scenario: &str) -> Vec<usize> {
 
 /// Returns a step that plays the run up to `moment` and shows the accompanying text. Also returns the
 /// remaining blocks, which need a separate page.
-fn watch_with_passage(
+fn build_watch_step_with_passage(
     moment: ScenarioBookmark,
     from: Option<SimTime>,
     text: Option<ChapterPiece>,
@@ -391,11 +394,11 @@ fn parse_prediction(name: String, text: &str) -> Prediction {
 /// Returns the segment of the run that an animated scene in the book shows. For a prediction's result,
 /// playback stops at the time of the scene's still image, because most scenes continue until the cluster has
 /// recovered.
-fn watch_for_stage(chapter: &str, name: &str, is_result: bool) -> Option<WatchStep> {
+fn build_stage_watch_step(chapter: &str, name: &str, is_result: bool) -> Option<WatchStep> {
     let number = chapter.split('-').next()?;
     let text = STAGES.get_file(format!("{number}.ron"))?.contents_utf8()?;
     let mut reading = RonLoader::default();
-    let file = reading.add("", text);
+    let file = reading.add_source_file("", text);
     let tree = reading.parse_tree(file)?;
     let mut stages = tree.get("stages")?.items().iter();
     let stage = stages.find(|stage| stage.get("id").and_then(|id| id.text()) == Some(name))?;

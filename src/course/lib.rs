@@ -86,7 +86,7 @@ pub use crate::aliases::course::*;
 
 pub use chapter::{Chapter, chapter};
 pub use exercise_attempt::{ExerciseAttempt, GradedRun, grade_attempt};
-pub use exercise_schema::{Exercise, exercise};
+pub use exercise_schema::{Exercise, load_embedded_exercise};
 pub use grading::{
     CheckResult, GradeReport, Submission, grade_extra_seeds, grade_submission, load_submission,
 };

@@ -29,7 +29,7 @@ pub(super) fn parse_blocks(text: &str) -> Vec<TextBlock> {
 }
 
 /// Like `blocks`, but keeps the backticks around inline code so that a renderer can style it.
-pub(super) fn blocks_with_code(text: &str) -> Vec<TextBlock> {
+pub(super) fn parse_blocks_keeping_backticks(text: &str) -> Vec<TextBlock> {
     convert_to_blocks(text, "`")
 }
 
@@ -39,13 +39,13 @@ fn convert_to_blocks(text: &str, code_mark: &'static str) -> Vec<TextBlock> {
     for line in text.split_inclusive('\n') {
         match parse_task_directive(line.trim()) {
             Some(block) => {
-                blocks.extend(markdown(&without_directives(&std::mem::take(&mut rest))));
+                blocks.extend(markdown(&strip_directives(&std::mem::take(&mut rest))));
                 blocks.push(block);
             }
             None => rest.push_str(line),
         }
     }
-    blocks.extend(markdown(&without_directives(&rest)));
+    blocks.extend(markdown(&strip_directives(&rest)));
     blocks
 }
 
@@ -61,7 +61,7 @@ fn parse_task_directive(line: &str) -> Option<TextBlock> {
 }
 
 /// Strips directives, keeping the text between them and glossary terms.
-fn without_directives(text: &str) -> String {
+fn strip_directives(text: &str) -> String {
     let (mut out, mut rest) = (String::with_capacity(text.len()), text);
     while let Some(open) = rest.find("{{") {
         out.push_str(&rest[..open]);

@@ -106,7 +106,7 @@ impl ObjectFields {
     }
 
     /// Whether `field` is at or below the given path. The prefix `pod` means the pod spec of any workload.
-    pub(super) fn is_under(&self, field: &PathSegments, path_text: &str) -> bool {
+    pub(super) fn is_field_under_path(&self, field: &PathSegments, path_text: &str) -> bool {
         let mut prefix = parse_path(path_text);
         if prefix.first().is_some_and(|first| first == "pod") {
             let spec = match self.kind.name() {

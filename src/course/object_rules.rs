@@ -120,7 +120,7 @@ impl ObjectRule {
             }
             ObjectRule::ChangesOnly(patterns) => {
                 let mut protected = before.iter().filter(|object| !fits(object, patterns));
-                protected.find_map(|old| first_difference(old, after, &|_| true, lang))
+                protected.find_map(|old| describe_first_difference(old, after, &|_| true, lang))
             }
             ObjectRule::May(rule) => rule.find_violation(&run.seen()?.model, lang),
             ObjectRule::MayOnly(rule) => rule.find_violation(&run.seen()?.model, lang),
@@ -152,7 +152,7 @@ fn find_same_object<'f>(
 }
 
 /// Describes the first relevant field that differs between `old` and the same object in `after`.
-pub(super) fn first_difference(
+pub(super) fn describe_first_difference(
     old: &ObjectFields,
     after: &[ObjectFields],
     is_relevant: &dyn Fn(&PathSegments) -> bool,
@@ -181,7 +181,8 @@ pub(super) fn first_difference(
 
 impl FieldSelection {
     fn selects_field(&self, object: &ObjectFields, field: &PathSegments) -> bool {
-        self.paths.is_empty() || self.paths.iter().any(|path| object.is_under(field, path))
+        self.paths.is_empty()
+            || self.paths.iter().any(|path| object.is_field_under_path(field, path))
     }
 
     /// Finds a change in the selected fields if `in_named`, otherwise in the remaining fields.
@@ -193,7 +194,7 @@ impl FieldSelection {
             return Some(GradingMessage::Missing.fill(lang, &[("object", &self.of)]));
         }
         selected.find_map(|old| {
-            first_difference(
+            describe_first_difference(
                 old,
                 &evidence.after,
                 &|field| self.selects_field(old, field) == in_named,
@@ -229,7 +230,7 @@ impl FieldRequirement {
             object
                 .values
                 .iter()
-                .any(|(field, value)| object.is_under(field, &self.path) && fits(value))
+                .any(|(field, value)| object.is_field_under_path(field, &self.path) && fits(value))
         };
         let selected: Vec<&ObjectFields> =
             objects.iter().filter(|object| object.matches(&self.of)).collect();

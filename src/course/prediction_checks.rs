@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::kernel::SimTime;
-use crate::lab::{ExpectationOutcome, Run, event_matches, measure};
+use crate::lab::{ExpectationOutcome, Run, event_matches, find_measure_by_name};
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::count::Events;
 use crate::scenario::expect::requests::Requests;
@@ -134,7 +134,7 @@ struct CorrectAnswer {
 /// The path of the scenario that the questions are about.
 pub(super) fn scenario_path(exercise: &Exercise) -> String {
     let named = exercise.scenario.as_deref().unwrap_or("stage.ron");
-    let local = embedded_assets::path_of(&exercise.id, named);
+    let local = embedded_assets::exercise_file_path(&exercise.id, named);
     if embedded_assets::EmbeddedSources.read(&local).is_ok() {
         local
     } else {
@@ -146,7 +146,7 @@ pub(super) fn scenario_path(exercise: &Exercise) -> String {
 pub(super) fn load_plan(exercise: &Exercise) -> Result<Plan, String> {
     let path = scenario_path(exercise);
     let loaded = load(&[&path], &Overrides::default(), &embedded_assets::EmbeddedSources);
-    let errors = ron_loader::errors(&loaded, Lang::En);
+    let errors = ron_loader::render_load_errors(&loaded, Lang::En);
     let mut plan = loaded.value.ok_or(errors)?;
     ScenarioTranslations::of(exercise.lang).put_into(&mut plan);
     Ok(plan)
@@ -233,7 +233,7 @@ fn correct_answer(
             Some(CorrectAnswer { value, at: Some(*at) })
         }
         ExpectedAnswer::Measure(name) => {
-            let measure = measure(name)?;
+            let measure = find_measure_by_name(name)?;
             let value = *measure.of(run).first()? as f64;
             untimed(LearnerAnswer::Number(if measure.unit == "ms" {
                 value / 1000.0

@@ -24,7 +24,7 @@ pub struct RecoveredProgress {
 }
 
 /// Recovers records from arbitrary bytes. A newer format version yields no records.
-pub fn recover(name: &str, bytes: &[u8]) -> RecoveredProgress {
+pub fn recover_progress(name: &str, bytes: &[u8]) -> RecoveredProgress {
     let text = String::from_utf8_lossy(bytes);
     if NewerFormatVersion::from_text(&text, VERSION).is_some() {
         return RecoveredProgress::default();
@@ -77,7 +77,7 @@ fn find_headers(text: &str) -> Vec<RecordHeader<'_>> {
 /// Parses one record. `state` is required; other invalid fields are ignored.
 fn recover_record(text: &str) -> Option<ExerciseRecord> {
     let mut reading = RonLoader::default();
-    let id = reading.add("", text);
+    let id = reading.add_source_file("", text);
     let (tree, file) = (reading.parse_tree(id)?, reading.files.get(id).cloned()?);
     let mut record = ExerciseRecord::default();
     let mut has_state = false;
@@ -92,7 +92,7 @@ fn recover_record(text: &str) -> Option<ExerciseRecord> {
 /// Recovers unknown top-level fields written by other versions.
 fn recover_unknown_fields(text: &str) -> Vec<(String, String)> {
     let mut reading = RonLoader::default();
-    let id = reading.add("", text);
+    let id = reading.add_source_file("", text);
     let tree = reading.parse_tree(id);
     let Some((tree, file)) = tree.zip(reading.files.get(id).cloned()) else { return Vec::new() };
     // An extra bracket may have moved record fields to the top level.
@@ -105,7 +105,7 @@ fn recover_unknown_fields(text: &str) -> Vec<(String, String)> {
 /// Whether a value can be written back verbatim without corrupting the file.
 fn is_valid_ron(value: &str) -> bool {
     let mut reading = RonLoader::default();
-    let id = reading.add("", value);
+    let id = reading.add_source_file("", value);
     reading.parse_tree(id).is_some() && !reading.diagnostics.has_errors()
 }
 
@@ -130,7 +130,7 @@ mod tests {
     }
 
     fn recovered_states(text: &str) -> Vec<(String, ExerciseState)> {
-        let found = recover("p", text.as_bytes()).progress.exercises;
+        let found = recover_progress("p", text.as_bytes()).progress.exercises;
         found.into_iter().map(|(id, record)| (id, record.state)).collect()
     }
 
@@ -161,7 +161,7 @@ mod tests {
             let broken = text.replacen(right, corrupted, 1);
             assert!(parse("p", &broken).value.is_none(), "{corrupted}");
             assert_eq!(recovered_states(&broken), states_without(lost), "{corrupted}");
-            assert_eq!(recover("p", broken.as_bytes()).lost, lost, "{corrupted}");
+            assert_eq!(recover_progress("p", broken.as_bytes()).lost, lost, "{corrupted}");
         }
     }
 
@@ -169,7 +169,7 @@ mod tests {
     fn invalid_field_is_dropped_and_unknown_fields_are_kept() {
         let broken =
             sample_file().replace("attempts: 7,", "attempts: yedi, mood: (good: [1, 2]), bad: ,");
-        let progress = recover("p", broken.as_bytes()).progress;
+        let progress = recover_progress("p", broken.as_bytes()).progress;
         let record = &progress.exercises["b-2"];
         assert_eq!((record.attempts, record.prediction["an"].as_str()), (0, "50"));
         assert_eq!(record.rest, [("mood".to_owned(), "(good: [1, 2])".to_owned())]);
@@ -182,7 +182,7 @@ mod tests {
         let text = sample_file();
         let mut max = 0;
         for end in 0..text.len() {
-            let count = recover("p", &text.as_bytes()[..end]).progress.exercises.len();
+            let count = recover_progress("p", &text.as_bytes()[..end]).progress.exercises.len();
             assert!(count >= max, "{end}");
             max = count;
         }
@@ -194,13 +194,17 @@ mod tests {
     #[test]
     fn recovery_ignores_garbage_input_and_skips_records_with_invalid_utf8() {
         for text in [&b""[..], b"merhaba", b"\xff\xfe\x00", b"(((((", b"\"a\": (", b"\"\": ()"] {
-            assert_eq!(recover("p", text).progress, LearnerProgress::default(), "{text:?}");
+            assert_eq!(
+                recover_progress("p", text).progress,
+                LearnerProgress::default(),
+                "{text:?}"
+            );
         }
-        assert_eq!(recover("p", b"\"a\": (").lost, ["a"]);
+        assert_eq!(recover_progress("p", b"\"a\": (").lost, ["a"]);
         let mut bytes = sample_file().into_bytes();
         let at = sample_file().find("tried").unwrap_or_default();
         bytes[at] = 0xff;
-        let found = recover("p", &bytes);
+        let found = recover_progress("p", &bytes);
         assert_eq!(found.lost, ["b-2"]);
         assert_eq!(found.progress.exercises.len(), 2);
     }

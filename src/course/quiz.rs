@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use crate::scenario::Loaded;
+use crate::scenario::LoadOutcome;
 use crate::texts::{Lang, fold_case_and_diacritics, localize_decimal};
 
 use super::{embedded_assets, ron_loader};
@@ -159,17 +159,17 @@ impl Quiz {
 }
 
 /// Reads a quiz file.
-pub fn parse(name: &str, text: &str) -> Loaded<Vec<Quiz>> {
+pub fn parse(name: &str, text: &str) -> LoadOutcome<Vec<Quiz>> {
     ron_loader::from_str(name, text, "quiz")
 }
 
 /// Loads the quiz questions of a chapter, using the number at the start of the chapter ID.
-pub fn chapter_quiz(id: &str) -> Option<Loaded<Vec<Quiz>>> {
+pub fn chapter_quiz(id: &str) -> Option<LoadOutcome<Vec<Quiz>>> {
     localized_quiz(id, Lang::Tr)
 }
 
 /// Loads the questions of a chapter in `lang`.
-pub fn localized_quiz(id: &str, lang: Lang) -> Option<Loaded<Vec<Quiz>>> {
+pub fn localized_quiz(id: &str, lang: Lang) -> Option<LoadOutcome<Vec<Quiz>>> {
     let number = id.split('-').next().unwrap_or(id);
     let [turkish, english] = ["", "en/"].map(|folder| format!("book/quizzes/{folder}{number}.ron"));
     // A teacher's own quiz need not have a translation.
@@ -195,7 +195,7 @@ mod tests {
             };
             (quiz.id.clone(), right)
         };
-        for path in embedded_assets::quizzes() {
+        for path in embedded_assets::quiz_paths() {
             let number = path.rsplit('/').next().and_then(|name| name.strip_suffix(".ron"));
             let [turkish, english] = [Lang::Tr, Lang::En].map(|lang| {
                 let quiz = localized_quiz(number.unwrap_or_default(), lang);

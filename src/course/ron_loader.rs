@@ -6,11 +6,14 @@ use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::source::{FileId, ReadError, SourceFiles, Sources};
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
-use crate::scenario::{Loaded, ron};
+use crate::scenario::{LoadOutcome, ron};
 use crate::texts::Key as _;
 use crate::texts::diagnostics::unreadable_files as file_texts;
 
 use super::grading_texts::GradingMessage;
+
+#[doc(hidden)]
+pub use crate::aliases::ron_loader::*;
 
 /// Syntax examples of the steps used in exercises, shown after an argument error.
 const STEP_EXAMPLES: [&str; 12] = [
@@ -36,7 +39,7 @@ pub(super) struct RonLoader {
 }
 
 impl RonLoader {
-    pub(super) fn add(&mut self, name: &str, text: &str) -> FileId {
+    pub(super) fn add_source_file(&mut self, name: &str, text: &str) -> FileId {
         self.files.add(name, text)
     }
 
@@ -63,40 +66,44 @@ impl RonLoader {
 
     pub(super) fn parse_tree(&mut self, id: FileId) -> Option<SyntaxNode> {
         let file = self.files.get(id)?.clone();
-        ron::read(&file, id, &mut self.diagnostics)
+        ron::parse_ron_file(&file, id, &mut self.diagnostics)
     }
 
     pub(super) fn deserialize<T: DeserializeOwned>(&mut self, id: FileId, root: &str) -> Option<T> {
         let tree = self.parse_tree(id)?;
         let file = self.files.get(id)?.clone();
         let mut cx = DeserializeContext::new(&file, id);
-        let value = deserializer::read(&tree, root, &mut cx);
+        let value = deserializer::deserialize_node(&tree, root, &mut cx);
         self.diagnostics.extend(std::mem::take(&mut cx.found));
         value
     }
 
-    pub(super) fn finish<T>(self, value: Option<T>) -> Loaded<T> {
+    pub(super) fn finish<T>(self, value: Option<T>) -> LoadOutcome<T> {
         let value = value.filter(|_| !self.diagnostics.has_errors());
-        Loaded { value, files: self.files, diagnostics: self.diagnostics.into_sorted() }
+        LoadOutcome { value, files: self.files, diagnostics: self.diagnostics.into_sorted() }
     }
 }
 
-pub(super) fn from_str<T: DeserializeOwned>(name: &str, text: &str, root: &str) -> Loaded<T> {
+pub(super) fn from_str<T: DeserializeOwned>(name: &str, text: &str, root: &str) -> LoadOutcome<T> {
     let mut reading = RonLoader::default();
-    let id = reading.add(name, text);
+    let id = reading.add_source_file(name, text);
     let value = reading.deserialize(id, root);
     reading.finish(value)
 }
 
 /// Renders the errors in `loaded` as human-readable text.
-pub fn errors<T>(loaded: &Loaded<T>, lang: crate::texts::Lang) -> String {
+pub fn render_load_errors<T>(loaded: &LoadOutcome<T>, lang: crate::texts::Lang) -> String {
     let failures: Vec<Diagnostic> = loaded
         .diagnostics
         .iter()
         .filter(|diagnostic| diagnostic.severity == Severity::Error)
         .cloned()
         .collect();
-    let mut text = crate::scenario::render_diagnostics::all_to_text(&failures, &loaded.files, lang);
+    let mut text = crate::scenario::render_diagnostics::render_all_with_summary(
+        &failures,
+        &loaded.files,
+        lang,
+    );
     for example in STEP_EXAMPLES {
         let word = example.split('(').next().unwrap_or_default();
         if [".", "`"].iter().any(|end| text.contains(&format!(".do.{word}{end}"))) {

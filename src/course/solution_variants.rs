@@ -92,7 +92,7 @@ impl Variant {
         {
             Some(old_answer) => load_embedded(exercise, old_answer),
             None => {
-                let disk = exercise.workspace_with(self.file_contents(exercise, lang)?);
+                let disk = exercise.build_in_memory_workspace(self.file_contents(exercise, lang)?);
                 load_submission(
                     exercise,
                     &exercise.desk_file(),
@@ -100,7 +100,7 @@ impl Variant {
                 )
             }
         };
-        let unreadable = ron_loader::errors(&loaded, lang);
+        let unreadable = ron_loader::render_load_errors(&loaded, lang);
         let submission = loaded.value.ok_or(unreadable)?;
         incident_journal::failed_commands(exercise, &submission, lang)
             .into_iter()
@@ -123,7 +123,7 @@ pub(super) fn check_variants(exercise: &Exercise, seeds: u64, lang: Lang) -> Vec
             if !is_right {
                 return Ok(check_near_miss(exercise, variant, &verdict, lang));
             }
-            let failure = first_failure(exercise, (&submission, &verdict), seeds, lang)?;
+            let failure = describe_first_failure(exercise, (&submission, &verdict), seeds, lang)?;
             Ok(failure.map(|reason| message(GradingMessage::CorrectFails, &reason)))
         };
         tried().unwrap_or_else(|reason: String| Some(message(GradingMessage::CannotRun, &reason)))
@@ -167,7 +167,7 @@ fn check_near_miss(
 }
 
 /// Describes the solution's first failure, if any.
-fn first_failure(
+fn describe_first_failure(
     exercise: &Exercise,
     (submission, verdict): (&Submission, &GradeReport),
     seeds: u64,
@@ -202,10 +202,10 @@ pub(super) fn check_tolerances(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::course::exercise_schema::{Tolerance, exercise};
+    use crate::course::exercise_schema::{Tolerance, load_embedded_exercise};
 
     fn load_exercise(id: &str) -> Exercise {
-        exercise(id).and_then(|loaded| loaded.value).expect("a built-in exercise")
+        load_embedded_exercise(id).and_then(|loaded| loaded.value).expect("a built-in exercise")
     }
 
     #[test]

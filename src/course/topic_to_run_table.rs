@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use crate::scenario::Loaded;
+use crate::scenario::LoadOutcome;
 
 use super::ron_loader;
 
@@ -30,6 +30,6 @@ pub struct TopicRow {
 }
 
 /// Parses the topic table.
-pub fn parse(name: &str, text: &str) -> Loaded<Vec<TopicRow>> {
+pub fn parse(name: &str, text: &str) -> LoadOutcome<Vec<TopicRow>> {
     ron_loader::from_str(name, text, "rows")
 }

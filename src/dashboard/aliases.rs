@@ -26,11 +26,11 @@ pub(crate) mod dashboard_picture {
     pub use crate::picture::{
         AdministratorView as Person, AutoscalerView as Scaler, AvailabilityGap as Gap,
         BlockedDrain as Held, BranchComparison as Futures, BranchOutcome as Side,
-        ClientSummary as Customers, ClusterPicture as Cluster, Degradation as Strain,
+        ClientSummary as Customers, ClusterPicture as Cluster, ControlPlaneDegradation as Strain,
         ElectedComponent as Office, ElectionMember as Seat, ElectionMessage as Ticket,
         ElectionMessageKind as Word, ElectionPicture as Ballot, EtcdMemberState as Standing,
-        EtcdMemberView as Member, HEARTBEAT_OVERDUE_AFTER as LATE, MAX_NODE_CARDS as CARDS_MAX,
-        MachineFault as Fault, MachineKnowledge as Knows, NodeView as Node,
+        EtcdMemberView as Member, HEARTBEAT_OVERDUE_AFTER as LATE, LastKnownMachineState as Knows,
+        MAX_NODE_CARDS as CARDS_MAX, MachineFault as Fault, NodeView as Node,
         PendingPodView as Waiting, PendingReason as Lack, PodDisplayState as PodLook,
         PodView as Pod, RecentEvent as Entry, ReplicaShortage as Short, ReportedStatus as Belief,
         RolloutView as Rollout, TimeDifference as Gain, UnhealthyPod as Ailing,
@@ -39,11 +39,13 @@ pub(crate) mod dashboard_picture {
 }
 
 pub(crate) mod dashboard_app {
+    pub use crate::app::HostEffect as Effect;
     pub use crate::app::{GradingUpdate as News, LoadedScenario as Opened};
     pub use crate::dashboard::app::DisplayOptions as Look;
 }
 
 pub(crate) mod cells {
+    pub use crate::cells::ClickableRegion as Hit;
     pub use crate::cells::HitTarget as What;
 }
 
@@ -52,6 +54,7 @@ pub(crate) mod color_palette {
 }
 
 pub(crate) mod default_key_bindings {
+    pub use crate::default_key_bindings::find_default_binding as binding_of;
     pub use crate::default_key_bindings::{
         KeyBinding as Binding, binding_names as row_names, find_binding_by_name as row_named,
     };
@@ -62,6 +65,7 @@ pub(crate) mod effective_keymap {
 }
 
 pub(crate) mod exercise_panel {
+    pub use crate::exercise_panel::format_revealed_hints as hints;
     pub use crate::exercise_panel::{
         GradingStatus as Standing, SeedResults as Seeds, TaskItem as Place, TaskPanel as Task,
         next_unfinished_exercise as next_after, state_label as word,
@@ -69,6 +73,7 @@ pub(crate) mod exercise_panel {
 }
 
 pub(crate) mod flow_diagram_model {
+    pub use crate::flow_diagram_model::FlowDiagram as Diagram;
     pub use crate::flow_diagram_model::{FlowStage as Station, StageOutcome as Passing};
 }
 
@@ -80,6 +85,7 @@ pub(crate) mod key_press {
 }
 
 pub(crate) mod lesson_panel {
+    pub use crate::lesson_panel::prose_to_lines as paragraphs;
     pub use crate::lesson_panel::{
         LessonPanel as Reading, PredictionPrompt as Question, adapt_chapter_to_scenario as retold,
     };
@@ -95,15 +101,20 @@ pub(crate) mod page_model {
         MachineMap as Map, PageRow as Row, PassageView as Passage, SizeTier as Tier,
         Sparkline as Series, TextSegment as Piece,
     };
+    pub use crate::page_model::{
+        MachineBoxCell as Cell, ResourceUsageBar as Bar, SequenceDiagram as Lanes,
+    };
 }
 
 pub(crate) mod plain_text_renderer {
+    pub use crate::plain_text_renderer::describe_key_bindings as keys;
     pub use crate::plain_text_renderer::{
         numbered_sentences as numbered, sentence_target as choice,
     };
 }
 
 pub(crate) mod screen_model {
+    pub use crate::screen_model::tier_for_screen_size as tier;
     pub use crate::screen_model::{
         AnimationState as Motion, KeyHint as Hint, OverlayView as Over, TimelineMark as StripMark,
         TimelineStrip as Strip, panel_count as panels, tier_for_width as of_width,
@@ -133,4 +144,22 @@ pub(crate) mod views {
         find_view as view_named, raft_page as ballot, recent_activity_page as last_happened,
         side_panel_blocks as known_beside,
     };
+    pub use crate::views::{
+        build_comparison_page as compare_page, latest_events_page as last_events,
+        view_shortcut_key as digit_of,
+    };
+}
+
+pub(crate) mod key_bindings_parser {
+    pub use crate::key_bindings_parser::parse_bindings_file as parse;
+}
+
+pub(crate) mod screen_export {
+    pub use crate::screen_export::{
+        export_ansi_text as ansi, export_inline_svg as svg_inline, export_svg as svg,
+    };
+}
+
+pub(crate) mod theme {
+    pub use crate::theme::palette_index_to_rgb as rgb;
 }

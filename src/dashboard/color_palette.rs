@@ -6,7 +6,7 @@
 use ratatui::buffer::Buffer;
 use ratatui::style::Color;
 
-use super::theme::rgb;
+use super::theme::palette_index_to_rgb;
 
 #[doc(hidden)]
 pub use crate::aliases::color_palette::*;
@@ -143,7 +143,7 @@ fn nearest_ansi_colour(index: u8) -> u8 {
         (14, (85, 255, 255)),
         (15, (255, 255, 255)),
     ];
-    let (red, green, blue) = rgb(index);
+    let (red, green, blue) = palette_index_to_rgb(index);
     let distance = |(_, colour): &(u8, (u8, u8, u8))| {
         let part = |left: u8, right: u8| u32::from(left.abs_diff(right)).pow(2);
         part(colour.0, red) + part(colour.1, green) + part(colour.2, blue)

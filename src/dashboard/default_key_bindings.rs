@@ -219,7 +219,7 @@ pub(super) const OVERRIDABLE_DEFAULTS: &[Command] =
     &[Command::Kubectl, Command::Language, Command::Skip, Command::Layer];
 
 /// Returns the binding of a command, or `None` for a view.
-pub fn binding_of(command: Command) -> Option<&'static KeyBinding> {
+pub fn find_default_binding(command: Command) -> Option<&'static KeyBinding> {
     BINDINGS.iter().find(|binding| binding.command == command)
 }
 
@@ -286,9 +286,9 @@ mod tests {
         let mut names = BTreeSet::new();
         for row in BINDINGS {
             let label = format!("{:?}", row.command);
-            crate::texts::assert_pair(&label, row.name);
-            crate::texts::assert_pair(&label, row.help);
-            row.bar.iter().for_each(|bar| crate::texts::assert_pair(&label, *bar));
+            crate::texts::assert_translation_complete(&label, row.name);
+            crate::texts::assert_translation_complete(&label, row.help);
+            row.bar.iter().for_each(|bar| crate::texts::assert_translation_complete(&label, *bar));
             assert!(names.insert(row.name.tr), "{}", row.name.tr);
             let bar = row.bar.map_or(0, |bar| bar.tr.chars().count().max(bar.en.chars().count()));
             assert!(bar <= 12, "{label}: too long for the bar");

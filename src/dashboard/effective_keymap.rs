@@ -4,9 +4,11 @@
 //! as `{key_why}`. Only [`MessageFormatter`] fills these placeholders.
 
 use crate::kernel::OrderedMap;
-use crate::texts::{Key as TextKey, Lang, LocalizedText, fill, placeholders};
+use crate::texts::{
+    Key as TextKey, Lang, LocalizedText, extract_placeholder_names, fill_placeholders,
+};
 
-use super::default_key_bindings::{BINDINGS, Command, OVERRIDABLE_DEFAULTS, binding_of};
+use super::default_key_bindings::{BINDINGS, Command, OVERRIDABLE_DEFAULTS, find_default_binding};
 use super::key_press::{Key, KeyPress};
 use super::views::VIEWS;
 
@@ -42,7 +44,7 @@ impl Keymap {
     pub fn keys(&self, command: Command) -> &[KeyPress] {
         match self.overrides.get(&command) {
             Some(keys) => keys,
-            None => binding_of(command).map_or(&[], |row| row.keys),
+            None => find_default_binding(command).map_or(&[], |row| row.keys),
         }
     }
 
@@ -109,7 +111,7 @@ impl MessageFormatter<'_> {
 
     fn fill_template(self, text: LocalizedText, args: &[(&str, &str)]) -> String {
         let template = text.template(self.lang);
-        let keys = placeholders(template).into_iter();
+        let keys = extract_placeholder_names(template).into_iter();
         let keys: Vec<(&str, String)> = keys
             .filter_map(|placeholder| {
                 Some((placeholder, self.key(command_for_placeholder(placeholder)?)))
@@ -117,7 +119,7 @@ impl MessageFormatter<'_> {
             .collect();
         let keys = keys.iter().map(|(placeholder, key)| (*placeholder, key.as_str()));
         let values: Vec<(&str, &str)> = keys.chain(args.iter().copied()).collect();
-        fill(template, &values)
+        fill_placeholders(template, &values)
     }
 
     /// Formats a bilingual text that is not defined in a message table, replacing its placeholders with the
@@ -130,7 +132,7 @@ impl MessageFormatter<'_> {
     pub fn key(self, command: Command) -> String {
         let first = |command| self.keys.first(command, false).map(|key| key.to_string());
         let by_name = || {
-            let name = binding_of(command).map_or("", |row| row.name.template(self.lang));
+            let name = find_default_binding(command).map_or("", |row| row.name.template(self.lang));
             format!("{} {name}", first(Command::Palette).unwrap_or_default())
         };
         first(command).unwrap_or_else(by_name)
@@ -151,19 +153,19 @@ mod tests {
     use crate::texts::dashboard::exercise_panel::ExercisePanelText;
     use crate::texts::dashboard::general::DashboardText;
 
-    fn keymap_with(command: Command, keys: &[&str]) -> Keymap {
+    fn keymap_with_binding(command: Command, keys: &[&str]) -> Keymap {
         Keymap::default().with(command, keys.iter().filter_map(|key| parse_key(key)).collect())
     }
 
     #[test]
     fn overrides_replace_the_default_keys() {
-        let keys = keymap_with(Command::Why, &["F", "⇧→"]);
+        let keys = keymap_with_binding(Command::Why, &["F", "⇧→"]);
         assert_eq!(keys.command_of(KeyPress::letter('F')), Some(Command::Why));
         assert_eq!(keys.command_of(KeyPress::letter('w')), None);
         assert_eq!(keys.command_of(KeyPress::letter('g')), Some(Command::Goto));
         assert_eq!(keys.shown(Command::Why), "F ⇧→");
         assert_eq!(keys.on_bar(Command::Why, false).as_deref(), Some("F"));
-        let keys = keymap_with(Command::Why, &["ı"]);
+        let keys = keymap_with_binding(Command::Why, &["ı"]);
         assert_eq!(keys.command_of(KeyPress::letter('İ')), Some(Command::Why));
     }
 
@@ -171,9 +173,9 @@ mod tests {
     fn key_bar_combines_forward_and_back_keys() {
         let rows: [(Keymap, [&str; 2]); 4] = [
             (Keymap::default(), ["←→", ", ."]),
-            (keymap_with(Command::Forward, &["ö", "→"]), ["← ö", ", ö"]),
-            (keymap_with(Command::Back, &[]), ["→", "."]),
-            (keymap_with(Command::Forward, &["^→"]), ["← ^→", ", ^→"]),
+            (keymap_with_binding(Command::Forward, &["ö", "→"]), ["← ö", ", ö"]),
+            (keymap_with_binding(Command::Back, &[]), ["→", "."]),
+            (keymap_with_binding(Command::Forward, &["^→"]), ["← ^→", ", ^→"]),
         ];
         for (keys, [unicode, ascii]) in rows {
             assert_eq!(keys.on_bar(Command::Forward, false).as_deref(), Some(unicode));
@@ -186,8 +188,8 @@ mod tests {
 
     #[test]
     fn messages_show_the_effective_keys() {
-        let keys =
-            keymap_with(Command::Help, &["ö"]).with(Command::Save, vec![KeyPress::ctrl('s')]);
+        let keys = keymap_with_binding(Command::Help, &["ö"])
+            .with(Command::Save, vec![KeyPress::ctrl('s')]);
         let words = MessageFormatter { lang: Lang::Tr, keys: &keys };
         assert!(words.text(DashboardText::UnknownKey).contains("; ö bütün"));
         assert!(words.text(DashboardText::Unsaved).contains("(^S)"));
@@ -204,14 +206,14 @@ mod tests {
     #[test]
     fn every_key_placeholder_names_a_command() {
         fn check_placeholders<K: TextKey>() {
-            let texts = K::ALL.iter().flat_map(|key| placeholders(key.pair().tr));
+            let texts = K::ALL.iter().flat_map(|key| extract_placeholder_names(key.pair().tr));
             for placeholder in
                 texts.filter(|placeholder| placeholder.starts_with(KEY_PLACEHOLDER_PREFIX))
             {
                 assert!(command_for_placeholder(placeholder).is_some(), "{placeholder}");
             }
         }
-        let hints = VIEWS.iter().flat_map(|view| placeholders(view.hint.tr));
+        let hints = VIEWS.iter().flat_map(|view| extract_placeholder_names(view.hint.tr));
         assert!(
             hints.into_iter().all(|placeholder| command_for_placeholder(placeholder).is_some())
         );

@@ -14,7 +14,7 @@ use crate::texts::incidents::IncidentText;
 use crate::texts::{Key as _, Lang};
 
 use super::effective_keymap::MessageFormatter;
-use super::lesson_panel::paragraphs;
+use super::lesson_panel::prose_to_lines;
 use super::page_model::{Block, Page, Role, Target, Text};
 
 #[doc(hidden)]
@@ -150,7 +150,7 @@ impl TaskPanel<'_> {
         let skipped = self.skipped.join(", ");
         let instructions = exercise.blocks();
         // The panel already shows the title.
-        let mut text = paragraphs(&instructions, self.words);
+        let mut text = prose_to_lines(&instructions, self.words);
         if text.first().is_some_and(|first| first.letters() == exercise.title) {
             text.remove(0);
         }
@@ -196,7 +196,7 @@ impl TaskPanel<'_> {
     fn hint_blocks(&self) -> Vec<Block> {
         let total = self.exercise.hints.len();
         let revealed = usize::try_from(self.record.hint).unwrap_or(total).min(total);
-        let mut lines: Vec<Text> = hints(self.exercise, revealed, self.words.lang);
+        let mut lines: Vec<Text> = format_revealed_hints(self.exercise, revealed, self.words.lang);
         if revealed < total {
             let args = [("rung", revealed.to_string()), ("all", total.to_string())];
             lines.push(Text::new(Role::Faint, self.words.fill(ExercisePanelText::HintHow, &args)));
@@ -222,7 +222,7 @@ pub(super) fn is_diagnostic(error: &str) -> bool {
 }
 
 /// Formats the first `revealed` hints.
-pub fn hints(exercise: &Exercise, revealed: usize, lang: Lang) -> Vec<Text> {
+pub fn format_revealed_hints(exercise: &Exercise, revealed: usize, lang: Lang) -> Vec<Text> {
     let total = exercise.hints.len().to_string();
     let levels = exercise.hints.iter().take(revealed).enumerate();
     levels
@@ -252,12 +252,13 @@ pub fn next_unfinished_exercise(
 mod tests {
     use super::*;
     use crate::course::grading::load_embedded;
-    use crate::course::{LearnerProgress, exercise, grade_attempt};
+    use crate::course::{LearnerProgress, grade_attempt, load_embedded_exercise};
     use crate::dashboard::effective_keymap::Keymap;
     use crate::dashboard::screen_reader::describe_page;
 
     fn render_task(id: &str, file: &str) -> String {
-        let exercise = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
+        let exercise =
+            load_embedded_exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
         let work = load_embedded(&exercise, file).value.expect("its file");
         let graded = grade_attempt(&exercise, work, Lang::Tr).expect("judged");
         let mut progress = LearnerProgress::default();

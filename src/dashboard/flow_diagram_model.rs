@@ -11,7 +11,7 @@ pub use crate::aliases::flow_diagram_model::*;
 
 /// A flow diagram with a caption, pinned to the top of its page.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Diagram {
+pub struct FlowDiagram {
     /// The item that selecting the diagram refers to. It is set only if no line below the diagram refers to
     /// the same item.
     pub target: Option<Target>,

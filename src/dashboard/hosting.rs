@@ -15,7 +15,7 @@ use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::texts::{Key as _, Lang};
 
 use super::app::{App, GradingUpdate};
-use super::cells::{Hit, HitTarget};
+use super::cells::{ClickableRegion, HitTarget};
 use super::default_key_bindings::Command;
 
 /// Stores the exercise progress.
@@ -31,7 +31,7 @@ pub fn engine_fingerprint() -> String {
 }
 
 /// The build identifier used in links.
-pub fn link_version() -> String {
+pub fn build_id_for_links() -> String {
     let engine: String = engine_fingerprint().chars().take(8).collect();
     format!("{}-{engine}", env!("CARGO_PKG_VERSION"))
 }
@@ -112,7 +112,8 @@ pub fn record_revision(
         let submission =
             load_submission(exercise, &exercise.desk_file(), &WorkspaceSources { disk }).value;
         submission.is_some()
-            && folder.with_work(exercise, submission.as_ref()) == RevisionStatus::Current
+            && folder.refine_with_submission(exercise, submission.as_ref())
+                == RevisionStatus::Current
     };
     if is_new || !store.exists(&file) && (!store.exists(companion) || is_current()) {
         let _ = store.replace(&file, &format!("{}\n", exercise_revision::fingerprint(exercise)));
@@ -128,7 +129,7 @@ pub fn grade_learner_files(
     saved: bool,
 ) -> (GradingUpdate, Option<Submission>) {
     let loaded = load_submission(exercise, &exercise.desk_file(), &WorkspaceSources { disk });
-    let errors = ron_loader::errors(&loaded, lang);
+    let errors = ron_loader::render_load_errors(&loaded, lang);
     let Some(submission) = loaded.value else { return (GradingUpdate::Wrong(errors), None) };
     let text = exercise.learner_text(disk);
     match grade_attempt(exercise, submission, lang) {
@@ -153,12 +154,12 @@ fn invalid_exercise_update(error: String, lang: Lang) -> GradingUpdate {
 }
 
 /// Returns the answer file's text with an answer set, or `None` if the result would be invalid.
-pub fn with_answer(app: &App, text: &str, (name, value): (&str, &str)) -> Option<String> {
+pub fn file_text_with_answer(app: &App, text: &str, (name, value): (&str, &str)) -> Option<String> {
     with_field(text, &[app.question_in(name, text)], value).filter(|text| is_valid_ron(text))
 }
 
 /// Merges the in-memory record of one exercise into the stored progress.
-pub fn merge_record(stored: &mut LearnerProgress, progress: &LearnerProgress, id: &str) {
+pub fn merge_exercise_progress(stored: &mut LearnerProgress, progress: &LearnerProgress, id: &str) {
     // The file was deleted or moved, so restore all records from memory.
     if *stored == LearnerProgress::default() {
         stored.clone_from(progress);
@@ -186,7 +187,12 @@ fn merge_records(mut record: ExerciseRecord, other: ExerciseRecord) -> ExerciseR
 }
 
 /// Handles a mouse click. Dragging affects only the timeline. Returns false if nothing was hit.
-pub fn handle_click(app: &mut App, hits: &[Hit], (column, row): (u16, u16), is_drag: bool) -> bool {
+pub fn handle_click(
+    app: &mut App,
+    hits: &[ClickableRegion],
+    (column, row): (u16, u16),
+    is_drag: bool,
+) -> bool {
     let Some(hit) = hits.iter().rev().find(|hit| hit.holds(column, row)) else { return false };
     match &hit.what {
         HitTarget::Strip => {
@@ -202,7 +208,7 @@ pub fn handle_click(app: &mut App, hits: &[Hit], (column, row): (u16, u16), is_d
 
 pub fn chapter_ids() -> Vec<String> {
     let id = |path: &String| Some(path.strip_prefix("book/src/")?.strip_suffix(".md")?.to_owned());
-    embedded_assets::chapters().iter().filter_map(id).collect()
+    embedded_assets::chapter_paths().iter().filter_map(id).collect()
 }
 
 /// Finds a chapter by its number, its id or a unique prefix of its id.

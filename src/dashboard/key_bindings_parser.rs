@@ -8,14 +8,14 @@
 use serde::Deserialize;
 
 use crate::kernel::OrderedMap;
-use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::diagnostic::{Diagnostic, Diagnostics, PlaceholderValue};
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::format_version::NewerFormatVersion;
 use crate::scenario::source::{FileId, SourceFiles, SourceLocation, Span};
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::{Loaded, ron};
+use crate::scenario::{LoadOutcome, ron};
 use crate::texts::diagnostics::{SecondaryLabel, key_bindings as codes, ron_syntax as ron_codes};
 use crate::texts::{LocalizedText, fold_case_and_diacritics};
 
@@ -25,6 +25,9 @@ use super::default_key_bindings::{
 use super::effective_keymap::{Keymap, view_for_key};
 use super::key_press::{Key, KeyPress, key_names, parse_key};
 use super::views::VIEWS;
+
+#[doc(hidden)]
+pub use crate::aliases::key_bindings_parser::*;
 
 /// The supported file format version.
 pub const VERSION: u32 = 1;
@@ -46,26 +49,26 @@ const RESERVED_CTRL_KEYS: &[char] = &['c', 'z', 'i', 'm'];
 #[derive(Deserialize)]
 #[serde(rename = "File")]
 struct BindingsFile {
-    #[serde(default = "first_version")]
+    #[serde(default = "default_format_version")]
     version: Spanned<u32>,
     #[serde(default)]
     keys: OrderedMap<String, Vec<Spanned<String>>>,
 }
 
-fn first_version() -> Spanned<u32> {
+fn default_format_version() -> Spanned<u32> {
     Spanned::bare(VERSION)
 }
 
 /// Parses a key bindings file.
-pub fn parse(name: &str, text: &str) -> Loaded<Keymap> {
+pub fn parse_bindings_file(name: &str, text: &str) -> LoadOutcome<Keymap> {
     let mut files = SourceFiles::new();
     let id = files.add(name, text);
     let mut parser = BindingsParser { id, diagnostics: Diagnostics::new(), rows: Vec::new() };
     if let Some(file) = files.get(id)
-        && let Some(tree) = ron::read(file, id, &mut parser.diagnostics)
+        && let Some(tree) = ron::parse_ron_file(file, id, &mut parser.diagnostics)
     {
         let mut cx = DeserializeContext::new(file, id);
-        let parsed: Option<BindingsFile> = deserializer::read(&tree, "keys", &mut cx);
+        let parsed: Option<BindingsFile> = deserializer::deserialize_node(&tree, "keys", &mut cx);
         parser.check_file(&tree, parsed, std::mem::take(&mut cx.found));
     }
     let has_errors = parser.diagnostics.has_errors();
@@ -74,7 +77,7 @@ pub fn parse(name: &str, text: &str) -> Loaded<Keymap> {
         map.with(row.command, row.keys.into_iter().map(|(press, _)| press).collect())
     });
     let value = (!has_errors).then_some(keys);
-    Loaded { value, files, diagnostics: parser.diagnostics.into_sorted() }
+    LoadOutcome { value, files, diagnostics: parser.diagnostics.into_sorted() }
 }
 
 struct BindingsParser {
@@ -91,7 +94,7 @@ struct ParsedBinding {
 }
 
 impl BindingsParser {
-    fn report(&mut self, diagnostic: Diagnostic) {
+    fn report_diagnostic(&mut self, diagnostic: Diagnostic) {
         self.diagnostics.push(diagnostic);
     }
 
@@ -101,15 +104,16 @@ impl BindingsParser {
 
     fn check_file(&mut self, tree: &SyntaxNode, parsed: Option<BindingsFile>, shape: Diagnostics) {
         if let Some(later) = NewerFormatVersion::from_tree(tree, VERSION) {
-            return self.report(later.to_diagnostic(&codes::KEYS_VERSION, self.id));
+            return self.report_diagnostic(later.to_diagnostic(&codes::KEYS_VERSION, self.id));
         }
-        let version = parsed.as_ref().map_or_else(first_version, |parsed| parsed.version.clone());
+        let version =
+            parsed.as_ref().map_or_else(default_format_version, |parsed| parsed.version.clone());
         if version.value != VERSION {
             // The rest of the file cannot be validated if its format version is unsupported.
             let location = self.location(version.span);
             let newer = Diagnostic::error(&codes::KEYS_VERSION, location);
             let newer = newer.arg("found", version.value.to_string());
-            self.report(newer.arg("known", VERSION.to_string()));
+            self.report_diagnostic(newer.arg("known", VERSION.to_string()));
             return;
         }
         self.diagnostics.extend(shape);
@@ -130,7 +134,9 @@ impl BindingsParser {
         if let Some(first) = self.rows.iter().find(|other| other.command == row.command) {
             let duplicate = Diagnostic::error(&ron_codes::RON_DUPLICATE, self.location(at));
             let first = self.location(first.at);
-            self.report(duplicate.arg("key", name).also(first, SecondaryLabel::FirstHere));
+            self.report_diagnostic(
+                duplicate.arg("key", name).also(first, SecondaryLabel::FirstHere),
+            );
             return;
         }
         let mut presses: Vec<(KeyPress, Span)> = Vec::new();
@@ -151,7 +157,7 @@ impl BindingsParser {
         }
         if keys.is_empty() && REQUIRED_COMMANDS.contains(&row.command) {
             let error = Diagnostic::error(&codes::NO_KEY_LEFT, self.location(list));
-            self.report(error.arg("command", Arg::Words(row.name)));
+            self.report_diagnostic(error.arg("command", PlaceholderValue::Words(row.name)));
         }
         self.rows.push(ParsedBinding { command: row.command, name: row.name, at, keys: presses });
     }
@@ -165,7 +171,9 @@ impl BindingsParser {
             Some(view) => self.report_view_key(view, at),
             None => {
                 let unknown = Diagnostic::error(&codes::NO_SUCH_COMMAND, self.location(at));
-                self.report(unknown.arg("name", name).suggest(nearest(name, binding_names())));
+                self.report_diagnostic(
+                    unknown.arg("name", name).suggest(find_similar_words(name, binding_names())),
+                );
             }
         }
     }
@@ -175,7 +183,7 @@ impl BindingsParser {
         let (word, location) = (name.value.as_str(), self.location(name.span));
         let Some(press) = parse_key(word).map(KeyPress::plain) else {
             let unknown = Diagnostic::error(&codes::NO_SUCH_KEY, location).arg("name", word);
-            self.report(unknown.suggest(nearest(word, key_names())));
+            self.report_diagnostic(unknown.suggest(find_similar_words(word, key_names())));
             return None;
         };
         if let Some(view) = view_for_key(press) {
@@ -184,7 +192,7 @@ impl BindingsParser {
         }
         if RESERVED_CTRL_KEYS.iter().any(|ch| press == KeyPress::ctrl(*ch)) {
             let error = Diagnostic::error(&codes::TERMINAL_KEY_RESERVED, location);
-            self.report(error.arg("key", press.to_string()));
+            self.report_diagnostic(error.arg("key", press.to_string()));
             return None;
         }
         Some(press)
@@ -194,13 +202,13 @@ impl BindingsParser {
         let Some(view) = VIEWS.get(view) else { return };
         let error = Diagnostic::error(&codes::VIEW_KEY_RESERVED, self.location(at));
         let error = error.arg("key", view.shown_key());
-        self.report(error.arg("view", Arg::Words(view.name)));
+        self.report_diagnostic(error.arg("view", PlaceholderValue::Words(view.name)));
     }
 
     fn report_fixed_key(&mut self, key: KeyPress, command: LocalizedText, at: Span) {
         let error = Diagnostic::error(&codes::KEY_NOT_REBINDABLE, self.location(at));
         let error = error.arg("key", key.to_string());
-        self.report(error.arg("command", Arg::Words(command)));
+        self.report_diagnostic(error.arg("command", PlaceholderValue::Words(command)));
     }
 
     /// Reports keys that are bound twice, either in the file or by a default that the file does not override.
@@ -241,10 +249,11 @@ impl BindingsParser {
         first: Option<Span>,
     ) {
         let error = Diagnostic::error(&codes::KEY_TAKEN, self.location(at));
-        let error = error.arg("key", press.to_string()).arg("command", Arg::Words(command));
-        let error = error.arg("owner", Arg::Words(owner));
+        let error =
+            error.arg("key", press.to_string()).arg("command", PlaceholderValue::Words(command));
+        let error = error.arg("owner", PlaceholderValue::Words(owner));
         let first = self.location(first.unwrap_or_default());
-        self.report(error.also_if(first, SecondaryLabel::OtherHere));
+        self.report_diagnostic(error.also_if(first, SecondaryLabel::OtherHere));
     }
 }
 
@@ -255,14 +264,14 @@ fn is_fixed_binding(command: Command, press: KeyPress) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::render_diagnostics::all_to_text;
+    use crate::scenario::render_diagnostics::render_all_with_summary;
     use crate::texts::Lang;
 
-    fn parse_keys(keys: &str) -> Loaded<Keymap> {
-        parse("tuslar.ron", &format!("(version: 1, keys: {{{keys}}})"))
+    fn parse_keys(keys: &str) -> LoadOutcome<Keymap> {
+        parse_bindings_file("tuslar.ron", &format!("(version: 1, keys: {{{keys}}})"))
     }
 
-    fn codes_of(loaded: &Loaded<Keymap>) -> Vec<&'static str> {
+    fn diagnostic_codes(loaded: &LoadOutcome<Keymap>) -> Vec<&'static str> {
         loaded.diagnostics.iter().map(|diagnostic| diagnostic.code.code).collect()
     }
 
@@ -272,7 +281,7 @@ mod tests {
             r#""SONRAKİ olay": ["ö", "⇧→"], "play": ["p", "Space"], "neden?": ["F"],
             "save": ["ctrl-s"], "fark": []"#,
         );
-        assert_eq!(codes_of(&loaded), [""; 0]);
+        assert_eq!(diagnostic_codes(&loaded), [""; 0]);
         let keys = loaded.value.expect("a map");
         let command_for = |ch| keys.command_of(KeyPress::letter(ch));
         assert_eq!(command_for('ö'), Some(Command::NextFact));
@@ -291,7 +300,7 @@ mod tests {
     #[test]
     fn accepts_empty_files_and_swapped_keys() {
         for text in ["(version: 1)", "()", "(version: 1, keys: {},)"] {
-            assert_eq!(parse("t", text).value, Some(Keymap::default()), "{text}");
+            assert_eq!(parse_bindings_file("t", text).value, Some(Keymap::default()), "{text}");
         }
         let swapped = parse_keys(r#""why": ["f"], "compare": ["w"]"#).value.expect("a map");
         assert_eq!(swapped.command_of(KeyPress::letter('w')), Some(Command::Compare));
@@ -325,7 +334,7 @@ mod tests {
         ];
         for (keys, code) in rows {
             let loaded = parse_keys(keys);
-            assert_eq!((codes_of(&loaded), loaded.value), (vec![code], None), "{keys}");
+            assert_eq!((diagnostic_codes(&loaded), loaded.value), (vec![code], None), "{keys}");
         }
         for (text, code) in [
             ("(version: 2, tus: [])", "P0908"),
@@ -333,8 +342,8 @@ mod tests {
             ("(1, {\"oynat\": [\"p\"]})", "P0202"),
             ("(version: 1, keys: {\"oynat\": [\"p\"])", "P0151"),
         ] {
-            let loaded = parse("t", text);
-            assert!(codes_of(&loaded).contains(&code) && loaded.value.is_none(), "{text}");
+            let loaded = parse_bindings_file("t", text);
+            assert!(diagnostic_codes(&loaded).contains(&code) && loaded.value.is_none(), "{text}");
         }
     }
 
@@ -342,7 +351,7 @@ mod tests {
     fn errors_show_a_location_and_a_suggestion() {
         let render = |keys: &str, lang| {
             let loaded = parse_keys(keys);
-            all_to_text(&loaded.diagnostics, &loaded.files, lang)
+            render_all_with_summary(&loaded.diagnostics, &loaded.files, lang)
         };
         let text = render("\n  \"sonraki oaly\": [\"ö\"]", Lang::Tr);
         for part in ["hata[P0901]", "tuslar.ron:2:3", "^^^^", "`sonraki olay`"] {

@@ -70,7 +70,7 @@ impl Paragraph {
     }
 
     /// Attaches the paragraph to the previous one.
-    pub(super) fn joined(self) -> Paragraph {
+    pub(super) fn joined_to_previous(self) -> Paragraph {
         Paragraph { is_joined: true, ..self }
     }
 }

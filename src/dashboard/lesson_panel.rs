@@ -221,8 +221,10 @@ impl<'r> LessonPanel<'r> {
         }
         let name = bookmark.unwrap_or_default();
         let mut lines = match self.original {
-            Some(original) if bookmark.is_some() => self.passage_on_branch(name, original, blocks),
-            Some(_) | None => paragraphs(&blocks, self.words),
+            Some(original) if bookmark.is_some() => {
+                self.render_branch_passage(name, original, blocks)
+            }
+            Some(_) | None => prose_to_lines(&blocks, self.words),
         };
         if self.bets.contains_key(name)
             && let Some(elapsed) = self.describe_elapsed(name)
@@ -234,7 +236,7 @@ impl<'r> LessonPanel<'r> {
 
     /// Shows the branch's times next to the original run's, and only the paragraphs that mention no times. A
     /// conditional bookmark whose time is unchanged keeps its first paragraph.
-    fn passage_on_branch(
+    fn render_branch_passage(
         &self,
         name: &str,
         original: &[TimeMarker],
@@ -273,7 +275,7 @@ impl<'r> LessonPanel<'r> {
         }
         let later = blocks.split_off(usize::from(still_applies).min(blocks.len()));
         blocks.extend(without_timed_paragraphs(later));
-        lines.extend(paragraphs(&blocks, self.words));
+        lines.extend(prose_to_lines(&blocks, self.words));
         lines
     }
 
@@ -385,7 +387,7 @@ fn passage_target_and_label(
 }
 
 /// Converts prose blocks to unwrapped lines.
-pub fn paragraphs(blocks: &[ProseBlock], words: MessageFormatter<'_>) -> Vec<Text> {
+pub fn prose_to_lines(blocks: &[ProseBlock], words: MessageFormatter<'_>) -> Vec<Text> {
     let mut lines = Vec::new();
     for block in blocks {
         match block {

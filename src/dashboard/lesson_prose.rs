@@ -87,7 +87,7 @@ fn table_paragraphs(blocks: &[ProseBlock], columns: usize) -> Vec<Paragraph> {
         0 => Paragraph::new(Text::new(Role::Strong, cell.as_str())),
         _ => {
             let text = Text::new(Role::Faint, format!("{head}: ")).and(Role::Plain, cell.as_str());
-            Paragraph { lead: Text::plain("  "), ..Paragraph::new(text) }.joined()
+            Paragraph { lead: Text::plain("  "), ..Paragraph::new(text) }.joined_to_previous()
         }
     };
     body.iter().flat_map(|row| row.iter().zip(heads.iter()).enumerate().map(cell)).collect()

@@ -7,7 +7,7 @@ use crate::api::{Kind, ObjectKey};
 use crate::kernel::{EventId, SimTime, Slot};
 use crate::observe::FactId;
 
-use super::flow_diagram_model::Diagram;
+use super::flow_diagram_model::FlowDiagram;
 use super::picture::Picture;
 
 #[doc(hidden)]
@@ -175,9 +175,9 @@ pub enum Block {
     /// A picture that fills the panel.
     Picture(Picture),
     /// A flow diagram with a caption, above the other lines of a page.
-    Diagram(Diagram),
+    Diagram(FlowDiagram),
     /// A sequence diagram.
-    Lanes(Lanes),
+    Lanes(SequenceDiagram),
     /// Time series drawn as sparklines.
     Series(Vec<Sparkline>),
     /// A causal chain, from the effect back to its causes.
@@ -253,7 +253,7 @@ pub struct Table {
 
 /// A usage bar for a resource.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Bar {
+pub struct ResourceUsageBar {
     /// The resource name, such as `cpu`.
     pub name: String,
     /// The amount used.
@@ -266,7 +266,7 @@ pub struct Bar {
 
 /// A pod or process inside a machine's box.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Cell {
+pub struct MachineBoxCell {
     /// The item that the cell refers to.
     pub target: Option<Target>,
     /// The role that represents the state.
@@ -287,9 +287,9 @@ pub struct MachineBox {
     /// Additional notes, such as taints or "cordoned".
     pub notes: Vec<Text>,
     /// The machine's resource usage.
-    pub bars: Vec<Bar>,
+    pub bars: Vec<ResourceUsageBar>,
     /// The pods and processes on the machine.
-    pub cells: Vec<Cell>,
+    pub cells: Vec<MachineBoxCell>,
 }
 
 /// Machines grouped into the control plane and the zones.
@@ -310,7 +310,7 @@ pub struct MachineGroup {
 
 /// A sequence diagram, with time running from top to bottom.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Lanes {
+pub struct SequenceDiagram {
     /// The lanes' names, from left to right.
     pub lanes: Vec<String>,
     /// The arrows in time order.
@@ -376,12 +376,12 @@ impl Page {
 
     /// All selectable items, from top to bottom.
     pub fn targets(&self) -> Vec<&Target> {
-        self.blocks.iter().flat_map(Block::targets).collect()
+        self.blocks.iter().flat_map(Block::selectable_targets).collect()
     }
 }
 
 impl Block {
-    fn targets(&self) -> Vec<&Target> {
+    fn selectable_targets(&self) -> Vec<&Target> {
         match self {
             Block::Heading(_) | Block::Prose(_) | Block::Pairs(_) | Block::Series(_) => Vec::new(),
             Block::Table(table) => {

@@ -50,7 +50,7 @@ pub fn numbered_sentences(screen: &Screen) -> Vec<String> {
 }
 
 /// Describes the view keys and the key bar. Printed once rather than with every screen.
-pub fn keys(screen: &Screen) -> String {
+pub fn describe_key_bindings(screen: &Screen) -> String {
     let views: Vec<String> = screen.tabs.iter().map(|tab| tab.words()).collect();
     let keys: Vec<String> =
         screen.bar.iter().map(|hint| format!("{} {}", hint.said, hint.word)).collect();

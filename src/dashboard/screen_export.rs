@@ -9,8 +9,11 @@ use ratatui::style::{Color, Modifier};
 use super::cells::draw;
 use super::plain_text_renderer;
 use super::screen_model::Screen;
-use super::theme::{Theme, rgb};
+use super::theme::{Theme, palette_index_to_rgb};
 use crate::texts::escaping::escape_xml;
+
+#[doc(hidden)]
+pub use crate::aliases::screen_export::*;
 
 /// Renders a screen into a new buffer.
 pub fn cells(screen: &Screen, theme: &Theme) -> Buffer {
@@ -20,14 +23,14 @@ pub fn cells(screen: &Screen, theme: &Theme) -> Buffer {
     buffer
 }
 
-fn rows(buffer: &Buffer) -> impl Iterator<Item = &[Cell]> {
+fn buffer_rows(buffer: &Buffer) -> impl Iterator<Item = &[Cell]> {
     buffer.content.chunks(usize::from(buffer.area.width.max(1)))
 }
 
 /// Exports plain text without trailing whitespace.
 pub fn text(buffer: &Buffer) -> String {
     let mut out = String::new();
-    for row in rows(buffer) {
+    for row in buffer_rows(buffer) {
         let line: String = row.iter().map(Cell::symbol).collect();
         out.push_str(line.trim_end());
         out.push('\n');
@@ -36,9 +39,9 @@ pub fn text(buffer: &Buffer) -> String {
 }
 
 /// Exports text with ANSI escape sequences for colours and attributes.
-pub fn ansi(buffer: &Buffer) -> String {
+pub fn export_ansi_text(buffer: &Buffer) -> String {
     let mut out = String::new();
-    for row in rows(buffer) {
+    for row in buffer_rows(buffer) {
         let mut last = String::new();
         for cell in row {
             let style = ansi_style_sequence(cell);
@@ -76,7 +79,7 @@ fn ansi_style_sequence(cell: &Cell) -> String {
 const CELL_SIZE: (usize, usize) = (9, 19);
 
 /// Exports an SVG image with a text description.
-pub fn svg(screen: &Screen, theme: &Theme) -> String {
+pub fn export_svg(screen: &Screen, theme: &Theme) -> String {
     let sentences = plain_text_renderer::sentences(screen);
     let title = escape_xml(sentences.first().map(String::as_str).unwrap_or_default());
     let description = escape_xml(&sentences.join(" "));
@@ -89,9 +92,9 @@ pub fn svg(screen: &Screen, theme: &Theme) -> String {
     render_svg(&buffer, &opening, &head)
 }
 
-/// The legacy inline variant of [`svg`]. `id` is the ID of its title element.
+/// The legacy inline variant of [`export_svg`]. `id` is the ID of its title element.
 #[doc(hidden)]
-pub fn svg_inline(screen: &Screen, theme: &Theme, id: &str, title: &str) -> String {
+pub fn export_inline_svg(screen: &Screen, theme: &Theme, id: &str, title: &str) -> String {
     let (id, title) = (escape_xml(id), escape_xml(title));
     let head = format!("<title id=\"{id}\">{title}</title>");
     render_svg(&cells(screen, theme), &format!("aria-labelledby=\"{id}\""), &head)
@@ -113,7 +116,7 @@ fn render_svg(buffer: &Buffer, attributes: &str, head: &str) -> String {
          font-size=\"15\">\n{head}\n\
          <rect width=\"{width}\" height=\"{height}\" fill=\"{background}\"/>"
     );
-    for (line, row) in rows(buffer).enumerate() {
+    for (line, row) in buffer_rows(buffer).enumerate() {
         let mut column = 0;
         while column < row.len() {
             let same = |other: &Cell| {
@@ -139,7 +142,7 @@ fn to_rgb(colour: Color) -> Option<(u8, u8, u8)> {
     if let Color::Rgb(red, green, blue) = colour {
         return Some((red, green, blue));
     }
-    if let Color::Indexed(index) = colour { Some(rgb(index)) } else { None }
+    if let Color::Indexed(index) = colour { Some(palette_index_to_rgb(index)) } else { None }
 }
 
 /// Returns the background colour of the last cell, which is in the key bar and so has the default background.
@@ -173,7 +176,9 @@ fn write_styled_run(
     }
     write_block_shapes(out, cells, (x, y), fg);
     // Block characters are drawn as shapes that fill their cells, because fonts leave gaps.
-    let symbol = |cell: &Cell| if is_block(cell.symbol()) { " " } else { cell.symbol() }.to_owned();
+    let symbol = |cell: &Cell| {
+        if is_block_or_braille(cell.symbol()) { " " } else { cell.symbol() }.to_owned()
+    };
     let text: String = cells.iter().map(symbol).collect();
     if text.trim().is_empty() {
         return;
@@ -190,7 +195,7 @@ fn write_styled_run(
 }
 
 /// Whether the symbol is a block element or a braille pattern.
-fn is_block(sign: &str) -> bool {
+fn is_block_or_braille(sign: &str) -> bool {
     let fills =
         |sign| matches!(sign, '▚' | '▞' | '\u{2580}'..='\u{2588}' | '\u{2801}'..='\u{28ff}');
     sign.chars().all(fills)
@@ -209,7 +214,9 @@ fn write_block_shapes(
 ) {
     let mut path = String::new();
     let (width, height) = CELL_SIZE;
-    for (index, cell) in cells.iter().enumerate().filter(|(_, cell)| is_block(cell.symbol())) {
+    for (index, cell) in
+        cells.iter().enumerate().filter(|(_, cell)| is_block_or_braille(cell.symbol()))
+    {
         let Some(sign) = cell.symbol().chars().next() else { continue };
         let (left, code) = (x + index * width, u32::from(sign));
         if matches!(sign, '▚' | '▞') {

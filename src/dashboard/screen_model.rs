@@ -95,7 +95,7 @@ pub struct Console {
 }
 
 /// Returns the height of the kubectl prompt, and whether the panels fit above it.
-pub(super) fn console_rows(rows: u16) -> (u16, bool) {
+pub(super) fn console_height_and_panel_fit(rows: u16) -> (u16, bool) {
     // The height of the cluster picture and the key bar.
     const PICTURE_ROWS: u16 = 22;
     // The height of the headline, the timeline and the key bar.
@@ -241,7 +241,7 @@ pub struct OverlayView {
 }
 
 /// Returns the tier for a screen size.
-pub fn tier((columns, rows): (u16, u16)) -> SizeTier {
+pub fn tier_for_screen_size((columns, rows): (u16, u16)) -> SizeTier {
     if columns >= 160 && rows >= 45 {
         SizeTier::Huge
     } else if columns >= 120 && rows >= 30 {
@@ -264,7 +264,7 @@ pub fn panel_count(tier: SizeTier) -> usize {
 
 /// The tier of the main panel, which shares a wide screen with other panels.
 pub fn page_tier(size: (u16, u16)) -> SizeTier {
-    let tier = tier(size);
+    let tier = tier_for_screen_size(size);
     match tier {
         SizeTier::Small | SizeTier::Normal => tier,
         SizeTier::Wide => tier.min(tier_for_width(size.0 / 5 * 3)),
@@ -289,7 +289,7 @@ mod tests {
     #[test]
     fn screen_sizes_map_to_tiers() {
         let sizes = [(60, 16), (80, 24), (120, 36), (160, 45), (159, 60), (200, 10)];
-        let tiers = sizes.map(tier);
+        let tiers = sizes.map(tier_for_screen_size);
         assert_eq!(
             tiers,
             [

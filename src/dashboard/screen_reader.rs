@@ -7,8 +7,8 @@ use crate::texts::dashboard::screen_reader::ScreenReaderText;
 use crate::texts::{Key as _, Lang};
 
 use super::page_model::{
-    Block, ChainLink, LaneArrow, Lanes, MachineBox, MachineGroup, Page, PassageView, Sparkline,
-    Table, Target, Text,
+    Block, ChainLink, LaneArrow, MachineBox, MachineGroup, Page, PassageView, SequenceDiagram,
+    Sparkline, Table, Target, Text,
 };
 use super::picture::text_description::sentences;
 use super::selectable_lines::LineSelection;
@@ -51,18 +51,22 @@ pub fn describe_page_with_targets(page: &Page, lang: Lang) -> Vec<SpokenLine> {
             }
             Block::Picture(picture) => {
                 for (target, sentence) in sentences(picture, lang) {
-                    push_with_target(&mut out, target, sentence);
+                    push_sentence_with_target(&mut out, target, sentence);
                 }
             }
             Block::Diagram(diagram) => {
-                push_with_target(&mut out, diagram.target.as_ref(), diagram.says.letters());
+                push_sentence_with_target(
+                    &mut out,
+                    diagram.target.as_ref(),
+                    diagram.says.letters(),
+                );
                 diagram.stations.iter().for_each(|stage| push_sentence(&mut out, stage.said()));
             }
             Block::Lanes(lanes) => {
                 let describe =
                     |arrow: &LaneArrow| (arrow.target.clone(), describe_arrow(arrow, lanes, lang));
                 lanes.arrows.iter().map(describe).for_each(|(target, sentence)| {
-                    push_with_target(&mut out, target.as_ref(), sentence);
+                    push_sentence_with_target(&mut out, target.as_ref(), sentence);
                 });
             }
             Block::Series(group) => group
@@ -70,7 +74,11 @@ pub fn describe_page_with_targets(page: &Page, lang: Lang) -> Vec<SpokenLine> {
                 .for_each(|series| push_sentence(&mut out, describe_series(series, lang))),
             Block::Chain(links) => {
                 links.iter().for_each(|link| {
-                    push_with_target(&mut out, link.target.as_ref(), describe_link(link, lang))
+                    push_sentence_with_target(
+                        &mut out,
+                        link.target.as_ref(),
+                        describe_link(link, lang),
+                    )
                 });
             }
             Block::Passages(passages) => {
@@ -82,10 +90,10 @@ pub fn describe_page_with_targets(page: &Page, lang: Lang) -> Vec<SpokenLine> {
 }
 
 fn push_sentence(out: &mut Vec<SpokenLine>, sentence: String) {
-    push_with_target(out, None, sentence);
+    push_sentence_with_target(out, None, sentence);
 }
 
-fn push_with_target(out: &mut Vec<SpokenLine>, target: Option<&Target>, sentence: String) {
+fn push_sentence_with_target(out: &mut Vec<SpokenLine>, target: Option<&Target>, sentence: String) {
     // Tree branches and gauge cells are purely visual.
     let is_decoration = |word: &&str| word.chars().all(|ch| "│├└─■□".contains(ch));
     let text = sentence.split_whitespace().filter(|word| !is_decoration(word));
@@ -110,7 +118,7 @@ fn describe_table(table: &Table, out: &mut Vec<SpokenLine>) {
         let cells = cells.filter(|(_, cell)| !cell.letters().trim().is_empty());
         let cells: Vec<String> =
             cells.map(|(column, cell)| format_labeled(&column.head, cell)).collect();
-        push_with_target(out, row.target.as_ref(), cells.join("; "));
+        push_sentence_with_target(out, row.target.as_ref(), cells.join("; "));
     }
 }
 
@@ -126,13 +134,17 @@ fn describe_machine(machine: &MachineBox, lang: Lang, out: &mut Vec<SpokenLine>)
     if machine.cells.is_empty() {
         parts.push(ScreenReaderText::NothingHere.text(lang).to_owned());
     }
-    push_with_target(out, machine.target.as_ref(), parts.join("; "));
+    push_sentence_with_target(out, machine.target.as_ref(), parts.join("; "));
     for cell in &machine.cells {
-        push_with_target(out, cell.target.as_ref(), format!("{} {}", cell.name, cell.word));
+        push_sentence_with_target(
+            out,
+            cell.target.as_ref(),
+            format!("{} {}", cell.name, cell.word),
+        );
     }
 }
 
-fn describe_arrow(arrow: &LaneArrow, lanes: &Lanes, lang: Lang) -> String {
+fn describe_arrow(arrow: &LaneArrow, lanes: &SequenceDiagram, lang: Lang) -> String {
     let name = |lane: usize| lanes.lanes.get(lane).cloned().unwrap_or_default();
     if arrow.took.is_empty() && !arrow.lost && arrow.from != arrow.to {
         let (from, to) = (name(arrow.from), name(arrow.to));
@@ -170,7 +182,7 @@ fn describe_passage(passage: &PassageView, lang: Lang, out: &mut Vec<SpokenLine>
     if !passage.at.is_empty() {
         let key =
             if passage.now { ScreenReaderText::PassageNow } else { ScreenReaderText::Passage };
-        push_with_target(
+        push_sentence_with_target(
             out,
             passage.target.as_ref(),
             key.fill(lang, &[("at", passage.at.as_str())]),

@@ -16,6 +16,9 @@ use crate::texts::LocalizedText;
 use super::color_palette::{BLACK, DARK, LIGHT, Palette, SIXTEEN};
 use super::page_model::Role;
 
+#[doc(hidden)]
+pub use crate::aliases::theme::*;
+
 /// The styles of the text roles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Theme {
@@ -109,7 +112,7 @@ impl Theme {
     /// The style of a role.
     pub fn style(&self, role: Role) -> Style {
         let style = self.ground().add_modifier(role_modifier(role));
-        match (self.background, self.colour(role)) {
+        match (self.background, self.color_index_for_role(role)) {
             (Some(_), colour) => style.fg(Color::Indexed(colour)),
             (None, _) => style,
         }
@@ -120,7 +123,7 @@ impl Theme {
         self.style(role).add_modifier(Modifier::REVERSED)
     }
 
-    fn colour(&self, role: Role) -> u8 {
+    fn color_index_for_role(&self, role: Role) -> u8 {
         match role {
             Role::Plain | Role::Strong => self.text,
             Role::Faint | Role::Follower => self.faint,
@@ -153,7 +156,7 @@ fn role_modifier(role: Role) -> Modifier {
 }
 
 /// The RGB value of a colour in the fixed palette.
-pub fn rgb(index: u8) -> (u8, u8, u8) {
+pub fn palette_index_to_rgb(index: u8) -> (u8, u8, u8) {
     const STEPS: [u8; 6] = [0, 95, 135, 175, 215, 255];
     match index {
         0..16 => (0, 0, 0),
@@ -201,7 +204,7 @@ mod tests {
             let share = f64::from(value) / 255.0;
             if share <= 0.04045 { share / 12.92 } else { ((share + 0.055) / 1.055).powf(2.4) }
         };
-        let (red, green, blue) = rgb(index);
+        let (red, green, blue) = palette_index_to_rgb(index);
         0.2126 * part(red) + 0.7152 * part(green) + 0.0722 * part(blue)
     }
 
@@ -216,7 +219,7 @@ mod tests {
         for theme in THEMES.iter().filter(|theme| theme.has_colours()) {
             let background = theme.background.expect("a background");
             for role in ROLES {
-                let ratio = contrast_ratio(theme.colour(*role), background);
+                let ratio = contrast_ratio(theme.color_index_for_role(*role), background);
                 let required = f64::from(theme.promises) / 10.0;
                 assert!(ratio >= required, "{} {role:?}: {ratio:.1}", theme.id);
             }

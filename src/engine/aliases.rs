@@ -4,6 +4,7 @@
 //! still compiles.
 
 pub(crate) mod apiserver {
+    pub use crate::apiserver::EncryptionConfiguration as Encryption;
     pub use crate::apiserver::etcd_keys as keys;
     pub use crate::apiserver::{
         ApiLoadBalancer as Balancer, NodePortRange as PortRange, WebhookNetwork as Network,
@@ -69,7 +70,8 @@ pub(crate) mod wire {
 
 pub(crate) mod runtime {
     pub use crate::programs::aliases::{listens, shell};
-    pub use crate::runtime::NodeUsage as Stock;
+    pub use crate::runtime::NodeResourceLimits as Stock;
+    pub use crate::runtime::{DnsLookupMode as Lookups, PodNetworkRoutes as Routes};
     pub use crate::runtime::{
         ImageOverrides as ImageSpec, MachineSpec as Machine, PodActivity as Life,
     };
@@ -94,6 +96,10 @@ pub(crate) mod kubelet {
         AdmissionRejection as Rejection, AdmissionRequests as Requests, ObservedContainer as Known,
         PodStatusContext as About,
     };
+    pub use crate::kubelet::{
+        NodeProperties as NodeFacts, ProbeOutcomeCounter as Thresholds,
+        check_pod_admission as admit, has_any_container_started as has_started,
+    };
 }
 
 pub(crate) mod scheduler_plugins {
@@ -102,6 +108,7 @@ pub(crate) mod scheduler_plugins {
 
 pub(crate) mod apiserver_etcd_keys {
     pub use crate::apiserver::etcd_keys::etcd_entries as pairs;
+    pub use crate::apiserver::etcd_keys::key_prefix_for_kind as prefix;
 }
 
 pub(crate) mod autoscaler {
@@ -123,6 +130,9 @@ pub(crate) mod cluster {
         ChangedDefault as Changed, ClientLocation as ClientPlace, ClusterMachine as Machine,
         ElectionGroup as Group, InitialSnapshot as Snapshot, KubernetesVersion as Version,
     };
+    pub use crate::cluster::{
+        EncryptionConfiguration as Encryption, kube_system_objects as kube_system,
+    };
 }
 
 pub(crate) mod etcd_request_routing {
@@ -140,6 +150,7 @@ pub(crate) mod etcd_watch {
 }
 
 pub(crate) mod hosts {
+    pub use crate::hosts::ManualDeploymentActors as Hosts;
     pub use crate::hosts::{
         AddressTableRow as Line, AdminActivity as Watch, CurrentAdminTask as Doing,
         DockerHost as Seat, MachineObservation as Known, ManualContainer as Container,
@@ -151,6 +162,9 @@ pub(crate) mod kubelet_eviction_policy {
     pub use crate::kubelet::eviction_policy::{
         CrossedThreshold as Demand, EvictionCandidate as Contender, EvictionResource as Resource,
     };
+    pub use crate::kubelet::eviction_policy::{
+        EvictionManagerState as Pressure, sort_by_eviction_order as rank,
+    };
 }
 
 pub(crate) mod proxy {
@@ -159,6 +173,7 @@ pub(crate) mod proxy {
 
 pub(crate) mod scheduler_cluster_events {
     pub use crate::scheduler::cluster_events::blocking_taints as forbidding;
+    pub use crate::scheduler::cluster_events::node_labels as labels_of;
 }
 
 pub(crate) mod scheduler_default_spread_selectors {
@@ -178,6 +193,9 @@ pub(crate) mod scheduler_fit_error {
 pub(crate) mod scheduler_framework {
     pub use crate::scheduler::framework::{
         ExtensionPoint as Point, PluginScores as Column, prefilter_exclusion_reason as left_out,
+    };
+    pub use crate::scheduler::framework::{
+        ScorePluginWeights as Weights, normalize_scores as default_normalize,
     };
 }
 
@@ -210,6 +228,7 @@ pub(crate) mod scheduler_plugins_inter_pod_affinity {
 
 pub(crate) mod scheduler_plugins_node_resources_fit {
     pub use crate::scheduler::plugins::node_resources_fit::ScoringStrategy as Strategy;
+    pub use crate::scheduler::plugins::node_resources_fit::interpolate_piecewise_linear as broken_linear;
 }
 
 pub(crate) mod scheduler_plugins_pod_topology_spread {
@@ -225,6 +244,10 @@ pub(crate) mod scheduler_plugins_resource_scoring_inputs {
 pub(crate) mod scheduler_preemption {
     pub use crate::scheduler::preemption::VictimPolicy as Rules;
     pub use crate::scheduler::preemption::{
+        PreemptionCandidate as Candidate, compare_by_importance as by_importance,
+        target_candidate_count as candidates_to_find,
+    };
+    pub use crate::scheduler::preemption::{
         find_candidates as candidates, select_best_candidate as best,
     };
 }
@@ -234,11 +257,19 @@ pub(crate) mod scheduler_queue {
 }
 
 pub(crate) mod scheduler_scheduling_cycle {
-    pub use crate::scheduler::scheduling_cycle::{CycleWork as Work, ScheduleResult as Outcome};
+    pub use crate::scheduler::scheduling_cycle::{
+        CycleNodeCounts as Work, ScheduleResult as Outcome,
+    };
+    pub use crate::scheduler::scheduling_cycle::{
+        SchedulingAlgorithm as Algorithm, target_feasible_node_count as nodes_to_find,
+    };
 }
 
 pub(crate) mod scheduler_topology_interning {
     pub use crate::scheduler::topology_interning::TopologyIndex as Topology;
+    pub use crate::scheduler::topology_interning::{
+        TopologyKeyId as KeyId, TopologyValueId as ValueId,
+    };
 }
 
 pub(crate) mod scheduler_volume_binder {
@@ -249,6 +280,7 @@ pub(crate) mod scheduler_volume_binder {
 }
 
 pub(crate) mod traffic {
+    pub use crate::traffic::ClientRequestStats as Stats;
     pub use crate::traffic::{
         ClientOrigin as Origin, TrafficClient as Client, TrafficGenerator as Traffic,
     };
@@ -259,13 +291,18 @@ pub(crate) mod user_commands_three_way_merge {
 }
 
 pub(crate) mod wire_admission_webhook_messages {
+    pub use crate::wire::admission_webhook_messages::AdmissionWebhookCall as Review;
     pub use crate::wire::admission_webhook_messages::WebhookResponseSpec as WebhookSaid;
 }
 
 pub(crate) mod wire_api {
     pub use crate::wire::api::VerbAndSubresource as Spelling;
     pub use crate::wire::api::{
-        ConnectionCounters as Tally, ObjectPart as Part, WatchPace as Pace,
+        ConnectionCounters as Tally, ObjectPart as Part, WatchRateLimit as Pace,
+    };
+    pub use crate::wire::api::{
+        DeletionPropagation as Propagation, ListWatchScope as Scope, RetryAfterDirective as Retry,
+        WatchStartRequest as WatchStart,
     };
 }
 
@@ -281,11 +318,13 @@ pub(crate) mod wire_cloud_provider_messages {
 }
 
 pub(crate) mod wire_credentials {
+    pub use crate::wire::credentials::ImpersonatedIdentity as ActsAs;
     pub use crate::wire::credentials::TokenClaims as Claims;
 }
 
 pub(crate) mod wire_dns {
     pub use crate::wire::dns::{DnsAnswer as Answer, DnsQuery as Query, DnsRecord as Record};
+    pub use crate::wire::dns::{DnsLookupResult as Lookup, service_fqdn as name_of};
 }
 
 pub(crate) mod wire_ingress_routing_table {
@@ -303,6 +342,9 @@ pub(crate) mod wire_manual_deployment_messages {
         AddressTable as Table, ContainerListEntry as Listed, ManualAction as Hand,
         ManualActionNote as HandNote,
     };
+    pub use crate::wire::manual_deployment_messages::{
+        ContainerAddress as Address, ManualDeploymentMessage as HostsIn,
+    };
 }
 
 pub(crate) mod wire_metrics_server_messages {
@@ -312,6 +354,7 @@ pub(crate) mod wire_metrics_server_messages {
 }
 
 pub(crate) mod wire_network_policy_table {
+    pub use crate::wire::network_policy_table::NetworkPolicyTable as Policies;
     pub use crate::wire::network_policy_table::{
         ConnectionSource as Caller, PolicyDenial as Barred,
     };
@@ -320,13 +363,19 @@ pub(crate) mod wire_network_policy_table {
 pub(crate) mod wire_observer_notes {
     pub use crate::wire::observer_notes::AdmissionNotice as Notice;
     pub use crate::wire::observer_notes::AdmissionPluginResult as PluginNote;
+    pub use crate::wire::observer_notes::{
+        AuthFailureDetails as Denial, RequestLossReason as RequestLost,
+        SchedulingDecisionNote as DecisionNote,
+    };
 }
 
 pub(crate) mod wire_pod_api_calls {
+    pub use crate::wire::pod_api_calls::PodApiCallSequence as PodCalls;
     pub use crate::wire::pod_api_calls::{InformerGroup as Duty, ListOutcome as Listing};
 }
 
 pub(crate) mod wire_request_hop {
+    pub use crate::wire::request_hop::ConnectionHop as Hop;
     pub use crate::wire::request_hop::{
         EndpointChoice as Choice, EndpointScope as Nearness, SelectionMethod as Chooser,
     };
@@ -340,6 +389,7 @@ pub(crate) mod wire_stats_summary {
 }
 
 pub(crate) mod wire_etcd_restore_losses {
+    pub use crate::wire::etcd_restore_losses::EtcdRestoreReport as Restored;
     pub use crate::wire::etcd_restore_losses::{
         RevertedChanges as Forgotten, RevertedObject as Lost,
     };
@@ -351,4 +401,38 @@ pub(crate) mod wire_gateway_routing_table {
 
 pub(crate) mod wire_setting_definition {
     pub use crate::wire::setting_definition::parse_with_minimum as read_from;
+}
+
+pub(crate) mod raft {
+    pub use crate::raft::{
+        ConfChangeTransition as Transition, ElectionTimerResetPolicy as ElectionTimer,
+        InjectedRaftBug as Bug, LogCommand as Data, MembershipChange as Change,
+        MessageBody as Body, NodeStateChange as Fact, ProposalOutcome as Proposed,
+        ReadConfirmationMode as ReadOnly,
+    };
+}
+
+pub(crate) mod scheduler_spread_count_index {
+    pub use crate::scheduler::spread_count_index::{
+        PodClassId as ClassId, SelectorGroupId as GroupId,
+    };
+}
+
+pub(crate) mod wire_etcd {
+    pub use crate::wire::etcd::{
+        EncryptedObject as Sealed, GrpcStatusCode as Code, RaftSnapshotPayload as Image,
+        WatchCreateRequest as WatchCreate, format_stored_value as stored_bytes,
+    };
+}
+
+pub(crate) mod wire_etcdctl_commands {
+    pub use crate::wire::etcdctl_commands::EtcdctlCommandLine as Etcdctl;
+}
+
+pub(crate) mod wire_kube_proxy_messages {
+    pub use crate::wire::kube_proxy_messages::LoadBalancingConfig as Balancing;
+}
+
+pub(crate) mod wire_pod_network_routes {
+    pub use crate::wire::pod_network_routes::PodNetworkRoutes as Routes;
 }

@@ -126,8 +126,8 @@ fn draw_control_plane(
         };
         canvas.draw_text("q", (x, rect.y + 36), max_width, &text);
     }
-    type HasRole = fn(ActorRole) -> bool;
-    let roles: [(HasRole, W); 3] = [
+    type RolePredicate = fn(ActorRole) -> bool;
+    let roles: [(RolePredicate, W); 3] = [
         (|role| matches!(role, ActorRole::Scheduler(_)), W::SchedulerRole),
         (|role| matches!(role, ActorRole::Controllers(_)), W::ControllerRole),
         (|role| matches!(role, ActorRole::Etcd(_)), W::EtcdRole),

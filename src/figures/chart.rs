@@ -50,11 +50,11 @@ impl Axes {
         let mut y =
             self.y_for_value(curve.value_at(SimTime::from_nanos(from * 1_000_000)).unwrap_or(0));
         let mut path = format!("M{} {y}", self.rect.x);
-        for (at, value) in curve.points.iter().filter(|(at, _)| millis(*at) > from) {
+        for (at, value) in curve.points.iter().filter(|(at, _)| sim_time_to_millis(*at) > from) {
             let next = value.map_or(y, |value| self.y_for_value(value));
             if next != y {
                 // Writing to a String cannot fail.
-                let _ = write!(path, "H{}V{next}", self.x_for_time(millis(*at)));
+                let _ = write!(path, "H{}V{next}", self.x_for_time(sim_time_to_millis(*at)));
             }
             y = next;
         }
@@ -62,7 +62,7 @@ impl Axes {
     }
 }
 
-fn millis(at: SimTime) -> u64 {
+fn sim_time_to_millis(at: SimTime) -> u64 {
     at.as_nanos() / 1_000_000
 }
 
@@ -95,7 +95,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
         parts::draw_tile(canvas, *cell, tone, [PictureLabel::Customers.text(lang), &lost]);
         canvas.close_group();
     }
-    let times = [spec.from, millis(chart.now), spec.until];
+    let times = [spec.from, sim_time_to_millis(chart.now), spec.until];
     let mut axes = Axes { rect: Rect::new(44, 44, page.right() - 46, 0), times, top: 1 };
     for plot in chart.plots.iter().take(PLOTS_MAX) {
         let head = if canvas.narrow { 50 } else { 34 };

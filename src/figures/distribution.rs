@@ -9,7 +9,7 @@ mod terminal;
 pub use svg::{SVG_SIGNATURE, render_svg};
 pub use terminal::render_terminal;
 
-use crate::lab::{DistributionSummary, quantiles};
+use crate::lab::{DistributionSummary, summarize_distribution};
 use crate::texts::sweep_plots::SweepPlotText;
 use crate::texts::verdict::SweepText;
 use crate::texts::{Key as _, Lang, localize_decimal};
@@ -80,7 +80,7 @@ impl DistributionChart {
         let sorted = self.curves.iter().map(|curve| {
             let mut values = curve.values.clone();
             values.sort_unstable();
-            SortedCurve { label: &curve.label, stats: quantiles(&values), values }
+            SortedCurve { label: &curve.label, stats: summarize_distribution(&values), values }
         });
         sorted.collect()
     }

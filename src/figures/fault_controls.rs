@@ -6,7 +6,7 @@ use crate::dashboard::picture::{MachineFault, NodeView, ProcessView};
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::fact_sentence;
 use crate::texts::Key as _;
-use crate::texts::figures::FigureControl as W;
+use crate::texts::figures::FigureControlLabel as W;
 
 use super::canvas::SvgCanvas;
 use super::spec::Switch;

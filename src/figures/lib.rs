@@ -48,7 +48,7 @@ mod text_fit;
 
 pub use fault_controls::FaultToggle;
 pub use player::{FigureFrame, Player, RenderOptions};
-pub use requests::Figures;
+pub use requests::FigurePlayerCache;
 pub use spec::{FigureSpec, Switch, TimedStep};
 
 use crate::dashboard::picture::Headline;

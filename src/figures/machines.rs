@@ -65,7 +65,8 @@ pub(super) fn draw_reported_status(
     // The countdown's caption is directly above its bar.
     let (caption, max) = ((rect.center_x(), rect.y + 45), rect.w + 12);
     if let Some(wait) = cluster.countdowns.iter().find(|wait| wait.target == node.target) {
-        let text = format!("{} {} s", wait.timeout.label().text(lang), wait.remaining_secs());
+        let text =
+            format!("{} {} s", wait.timeout.expiry_label().text(lang), wait.remaining_secs());
         canvas.draw_text("m c", caption, max, &text);
         canvas.draw_progress_bar(bar, wait.remaining.as_millis(), wait.total.as_millis());
     } else if let Some(beat) = node.beat {

@@ -3,7 +3,8 @@
 
 use crate::cluster::ActorRole;
 use crate::dashboard::picture::{
-    Card, Chain, Chains, ClusterPicture, ElementState, LayerKind, ProcessView, Tile, WireState,
+    ClusterPicture, ConnectionChain, ElementState, LayerChains, LayerKind, ObjectCard,
+    PodOrClientTile, ProcessView, WireState,
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::texts::Key as _;
@@ -19,10 +20,10 @@ const TILES_MAX: usize = 7;
 
 #[derive(Clone, Copy)]
 enum ChainItem<'c> {
-    Tile(&'c Tile),
-    Card(&'c Card),
+    Tile(&'c PodOrClientTile),
+    Card(&'c ObjectCard),
     /// An expected object that is missing.
-    Absent(&'c Card),
+    Absent(&'c ObjectCard),
 }
 
 impl ChainItem<'_> {
@@ -51,7 +52,7 @@ impl ChainItem<'_> {
 pub(super) fn draw(
     canvas: &mut SvgCanvas,
     cx: &ViewContext<'_>,
-    (cluster, chains): (&ClusterPicture, &Chains),
+    (cluster, chains): (&ClusterPicture, &LayerChains),
     processes: &[ProcessView],
 ) -> i32 {
     let mut y = canvas.page.y;
@@ -93,7 +94,7 @@ pub(super) fn draw(
 fn draw_chain(
     canvas: &mut SvgCanvas,
     cx: &ViewContext<'_>,
-    (chain, topic): (&Chain, LayerKind),
+    (chain, topic): (&ConnectionChain, LayerKind),
     top: i32,
 ) -> i32 {
     let before: Vec<ChainItem<'_>> =
@@ -224,7 +225,7 @@ fn connector_path(narrow: bool, center: Rect, item: Rect, is_source: bool) -> (S
     (format!("M{x1} {y1}C{bend} {y1} {bend} {y2} {x2} {y2}"), (bend, (y1 + y2) / 2))
 }
 
-fn draw_card(canvas: &mut SvgCanvas, card: &Card, rect: Rect) {
+fn draw_card(canvas: &mut SvgCanvas, card: &ObjectCard, rect: Rect) {
     let tone = if card.state == ElementState::Well {
         StatusColor::Plain
     } else {

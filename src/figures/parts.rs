@@ -80,7 +80,11 @@ pub(super) fn find_control_plane_process(
 }
 
 /// A pod's colour and status text.
-fn pod_state(pod: &PodView, cluster: &ClusterPicture, lang: Lang) -> (StatusColor, String) {
+fn pod_color_and_status(
+    pod: &PodView,
+    cluster: &ClusterPicture,
+    lang: Lang,
+) -> (StatusColor, String) {
     let (tone, word) = match pod.look {
         PodDisplayState::Works => (StatusColor::Healthy, ""),
         PodDisplayState::Starts(_) => (StatusColor::Starting, W::Starting.text(lang)),
@@ -99,8 +103,9 @@ fn pod_state(pod: &PodView, cluster: &ClusterPicture, lang: Lang) -> (StatusColo
         _ => (tone, word),
     };
     let wait = cluster.countdowns.iter().find(|wait| wait.target == pod.target);
-    let wait = wait
-        .map(|wait| format!(" · {} {} s", wait.timeout.label().text(lang), wait.remaining_secs()));
+    let wait = wait.map(|wait| {
+        format!(" · {} {} s", wait.timeout.expiry_label().text(lang), wait.remaining_secs())
+    });
     (tone, format!("{word}{}", wait.filter(|_| tone == StatusColor::Lost).unwrap_or_default()))
 }
 
@@ -138,8 +143,8 @@ pub(super) fn layout_pods(
     for row in visible.chunks(per_row) {
         let cells: Vec<Rect> = area.columns(per_row, 4).take(row.len()).collect();
         let heights = row.iter().zip(&cells);
-        let heights =
-            heights.map(|(pod, cell)| tile_height(&pod_state(pod, cluster, lang).1, cell.w));
+        let heights = heights
+            .map(|(pod, cell)| tile_height(&pod_color_and_status(pod, cluster, lang).1, cell.w));
         let h = heights.max().unwrap_or(0);
         rects.extend(cells.iter().map(|cell| cell.with_y_and_height(y, h)));
         y += h + 4;
@@ -156,7 +161,7 @@ pub(super) fn draw_pods(
 ) {
     let (rects, end) = layout_pods(cluster, node, area, canvas.lang);
     for (pod, rect) in node.pods.iter().zip(rects) {
-        let (tone, note) = pod_state(pod, cluster, canvas.lang);
+        let (tone, note) = pod_color_and_status(pod, cluster, canvas.lang);
         // If the machine is down, clicking a pod activates the machine's toggle instead.
         let toggle = (pod.look != PodDisplayState::Gone)
             .then(|| fault_controls::delete_pod_toggle(canvas, cx, &pod.target));

@@ -2,16 +2,16 @@
 
 use std::sync::Arc;
 
-use crate::dashboard::hosting::link_version;
+use crate::dashboard::hosting::build_id_for_links;
 use crate::dashboard::page_model::SizeTier;
 use crate::dashboard::view_context::{TextFilter, ViewContext};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{RunOptions, SeekTarget, Timeline, UserAction, UserActions};
 use crate::narration::number_format;
-use crate::scenario::check::LiveState;
+use crate::scenario::check::LiveClusterState;
 use crate::scenario::parse_live_action;
 use crate::scenario::plan::Plan;
-use crate::texts::figures::FigureError;
+use crate::texts::figures::FigureErrorText;
 use crate::texts::{Key as _, Lang};
 
 use super::canvas::SvgCanvas;
@@ -75,14 +75,14 @@ impl Player {
     /// Errors: the kind or layer is unknown, or does not suit the scenario.
     pub fn new(mut plan: Plan, spec: &FigureSpec, lang: Lang) -> Result<Player, String> {
         spec.parse_layer(lang)?;
-        if !(spec.kind(lang)?.fits)(&plan) {
-            return Err(FigureError::TooLarge.text(lang).to_owned());
+        if !(spec.resolve_kind(lang)?.fits)(&plan) {
+            return Err(FigureErrorText::TooLarge.text(lang).to_owned());
         }
         // Figures show no verdict, so skip the cost of checking expectations.
         plan.expect.clear();
         let timeline = Timeline::new(Arc::new(plan), RunOptions::default());
         let timeline = timeline.map_err(|error| error.to_string())?;
-        Ok(Player { timeline, actions: Vec::new(), version: link_version() })
+        Ok(Player { timeline, actions: Vec::new(), version: build_id_for_links() })
     }
 
     /// The last displayable time in milliseconds. It excludes the final instant, where the views show the
@@ -100,7 +100,7 @@ impl Player {
     /// Errors: the step is malformed, has an unknown target, is out of order, or exceeds the limit.
     pub fn apply_step(&mut self, (at, step): &TimedStep, lang: Lang) -> Result<(), String> {
         if self.actions.len() >= ACTIONS_MAX || step.len() > ACTION_BYTES_MAX {
-            return Err(FigureError::TooMany.text(lang).to_owned());
+            return Err(FigureErrorText::TooMany.text(lang).to_owned());
         }
         if *at > self.end_millis() || self.actions.last().is_some_and(|(last, _)| last > at) {
             return Err(self.time_error(lang));
@@ -109,10 +109,10 @@ impl Player {
         self.seek(action_time(*at, order), lang)?;
         let run = self.timeline.run();
         let done = run.actions().iter().map(|(_, action)| &action.action).collect();
-        let now = LiveState { plan: run.plan(), done, cluster: run.sim().world() };
+        let now = LiveClusterState { plan: run.plan(), done, cluster: run.sim().world() };
         let action = parse_live_action(step, &now, lang)?;
         if !ALLOWED_STEPS.split(' ').any(|word| word == action.word()) {
-            return Err(FigureError::Step.fill(lang, &[("name", action.word())]));
+            return Err(FigureErrorText::Step.fill(lang, &[("name", action.word())]));
         }
         self.timeline.act(UserAction::new(action, step));
         self.actions.push((*at, step.clone()));
@@ -120,13 +120,13 @@ impl Player {
     }
 
     fn time_error(&self, lang: Lang) -> String {
-        FigureError::Time
+        FigureErrorText::Time
             .fill(lang, &[("end", number_format::format_timestamp(lang, self.timeline.end()))])
     }
 
     fn seek(&mut self, at: SimTime, lang: Lang) -> Result<(), String> {
         let has_arrived = self.timeline.go_on(SeekTarget::Time(at), STEPS_MAX);
-        has_arrived.then_some(()).ok_or_else(|| FigureError::TooLong.text(lang).to_owned())
+        has_arrived.then_some(()).ok_or_else(|| FigureErrorText::TooLong.text(lang).to_owned())
     }
 
     /// Renders the figure at the given time, in milliseconds.
@@ -138,7 +138,7 @@ impl Player {
         at: u64,
         view: RenderOptions,
     ) -> Result<FigureFrame, String> {
-        let (lang, kind) = (view.lang, spec.kind(view.lang)?);
+        let (lang, kind) = (view.lang, spec.resolve_kind(view.lang)?);
         if spec.from >= spec.until
             || spec.until > self.end_millis()
             || !(spec.from..=spec.until).contains(&at)
@@ -148,7 +148,8 @@ impl Player {
         let done = self.actions.iter().filter(|(time, _)| *time == at).count();
         self.seek(action_time(at, done), lang)?;
         let run = self.timeline.run();
-        let observation = run.seen().ok_or_else(|| FigureError::TooLarge.text(lang).to_owned())?;
+        let observation =
+            run.seen().ok_or_else(|| FigureErrorText::TooLarge.text(lang).to_owned())?;
         let cx = ViewContext {
             run,
             seen: observation,

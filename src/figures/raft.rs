@@ -9,7 +9,7 @@ use crate::kernel::{OrderedSet, SimTime};
 use crate::scenario::plan::Plan;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::figures::{FigureControl, FigureLabel as W};
+use crate::texts::figures::{FigureControlLabel, FigureLabel as W};
 
 use super::canvas::{Point, Rect, StatusColor, SvgCanvas, to_i32};
 use super::fault_controls::{self, FaultToggle};
@@ -97,7 +97,7 @@ fn draw_links(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, centres: &[Point]) {
 
 fn member_toggle(canvas: &SvgCanvas, member: &ElectionMember, index: usize) -> FaultToggle {
     let is_down = member.standing == EtcdMemberState::Dead;
-    let label = if is_down { FigureControl::Start } else { FigureControl::Stop };
+    let label = if is_down { FigureControlLabel::Start } else { FigureControlLabel::Stop };
     let label = label.fill(canvas.lang, &[("name", member.name.as_str())]);
     fault_controls::crash_toggle(&member.name, label, &format!("etcd({})", index + 1), is_down)
 }
@@ -112,7 +112,7 @@ fn add_leader_toggles(canvas: &mut SvgCanvas, election: &ElectionPicture) {
     let (lang, target) = (canvas.lang, format!("etcd({})", index + 1));
     canvas.add_toggle(fault_controls::crash_toggle(
         "leader",
-        FigureControl::KillLeader.text(lang).to_owned(),
+        FigureControlLabel::KillLeader.text(lang).to_owned(),
         &target,
         false,
     ));
@@ -122,7 +122,7 @@ fn add_leader_toggles(canvas: &mut SvgCanvas, election: &ElectionPicture) {
         let step = format!("partition([{target}], [{}])", others.join(", "));
         canvas.add_toggle(FaultToggle::new(
             "isolate",
-            FigureControl::CutLeader.text(lang).to_owned(),
+            FigureControlLabel::CutLeader.text(lang).to_owned(),
             step,
             false,
         ));
@@ -232,7 +232,7 @@ fn draw_messages(canvas: &mut SvgCanvas, all: &[(SimTime, ElectionMessage)], cen
         match label.map(|label| label.text(canvas.lang)) {
             _ if message.lost => canvas.draw_cross("pen", (0, 0), 5),
             Some(label) => {
-                let label = &with_arrow(label, *from, *to);
+                let label = &add_direction_arrow(label, *from, *to);
                 let w = text_width(label, false) + 10;
                 canvas.draw_rect("box", Rect::new(-w / 2, -10, w, 20));
                 canvas.draw_text("m", (0, 4), w, label);
@@ -245,7 +245,7 @@ fn draw_messages(canvas: &mut SvgCanvas, all: &[(SimTime, ElectionMessage)], cen
 }
 
 /// Adds an arrow towards the receiver, so that a static image also shows the direction.
-fn with_arrow(label: &str, from: Point, to: Point) -> String {
+fn add_direction_arrow(label: &str, from: Point, to: Point) -> String {
     let (dx, dy) = (to.0 - from.0, to.1 - from.1);
     let [level, up, down] = if dx < 0 { ['←', '↖', '↙'] } else { ['→', '↗', '↘'] };
     let slanted = if dy < 0 { up } else { down };

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::course::embedded_assets::EmbeddedSources;
 use crate::scenario::{Overrides, load};
-use crate::texts::figures::FigureError;
+use crate::texts::figures::FigureErrorText;
 use crate::texts::{Key as _, Lang};
 
 use super::player::{FigureFrame, Player, RenderOptions};
@@ -27,7 +27,7 @@ const EXTENSION_SECS: u64 = 15;
 
 /// The figures of a page.
 #[derive(Debug, Default)]
-pub struct Figures {
+pub struct FigurePlayerCache {
     /// The cached players, keyed by scenario and figure kind. The most recently used player is last.
     players: Vec<((String, String), Player)>,
 }
@@ -46,11 +46,11 @@ struct FrameRequest {
     press: Option<String>,
 }
 
-impl Figures {
+impl FigurePlayerCache {
     /// Renders a frame. Returns `{"error": text}` for an invalid request.
-    pub fn handle(&mut self, request: &Value) -> Value {
+    pub fn handle_frame_request(&mut self, request: &Value) -> Value {
         let lang = if request["lang"] == "en" { Lang::En } else { Lang::Tr };
-        let malformed = |error| FigureError::Request.fill(lang, &[("why", format!("{error}"))]);
+        let malformed = |error| FigureErrorText::Request.fill(lang, &[("why", format!("{error}"))]);
         let request = FrameRequest::deserialize(request).map_err(malformed);
         let answer = request.and_then(|request| self.render_frame(request, lang));
         answer.unwrap_or_else(|error| json!({ "error": error }))
@@ -63,7 +63,7 @@ impl Figures {
         if lists.iter().any(|items| *items > ITEMS_MAX)
             || json!(spec).to_string().len() > SPEC_BYTES_MAX
         {
-            return Err(FigureError::TooLarge.text(lang).to_owned());
+            return Err(FigureErrorText::TooLarge.text(lang).to_owned());
         }
         actions.retain(|(time, _)| press.is_none() || *time <= at);
         let view =
@@ -121,7 +121,8 @@ fn new_player(spec: &FigureSpec, lang: Lang) -> Result<Player, String> {
     let file = format!("scenarios/{name}.ron");
     let plan =
         is_plain.then(|| load(&[file.as_str()], &Overrides::default(), &EmbeddedSources).value);
-    let plan = plan.flatten().ok_or_else(|| FigureError::NoScenario.fill(lang, &[("name", name)]));
+    let plan =
+        plan.flatten().ok_or_else(|| FigureErrorText::NoScenario.fill(lang, &[("name", name)]));
     Player::new(plan?, spec, lang)
 }
 

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::dashboard::picture::LayerKind;
 use crate::kernel::Span;
-use crate::texts::figures::FigureError;
+use crate::texts::figures::FigureErrorText;
 use crate::texts::{Key as _, Lang};
 
 use super::{FigureKind, KINDS};
@@ -54,10 +54,10 @@ pub struct Switch {
 }
 
 impl FigureSpec {
-    pub(super) fn kind(&self, lang: Lang) -> Result<&'static FigureKind, String> {
+    pub(super) fn resolve_kind(&self, lang: Lang) -> Result<&'static FigureKind, String> {
         KINDS.iter().find(|kind| kind.name == self.kind).ok_or_else(|| {
             let names = KINDS.iter().map(|kind| kind.name).collect::<Vec<_>>().join(", ");
-            FigureError::NoKind.fill(lang, &[("name", &self.kind), ("all", &names)])
+            FigureErrorText::NoKind.fill(lang, &[("name", &self.kind), ("all", &names)])
         })
     }
 
@@ -66,7 +66,7 @@ impl FigureSpec {
         let matches = |topic: &LayerKind| self.layer.is_empty() || name(*topic) == self.layer;
         LayerKind::ALL.into_iter().find(matches).ok_or_else(|| {
             let names = LayerKind::ALL.map(name).join(", ");
-            FigureError::NoLayer.fill(lang, &[("name", &self.layer), ("all", &names)])
+            FigureErrorText::NoLayer.fill(lang, &[("name", &self.layer), ("all", &names)])
         })
     }
 

@@ -55,7 +55,7 @@ impl Acceptor {
         Acceptor { tls, shared, connections: Arc::new(Semaphore::new(connections)) }
     }
 
-    pub(crate) async fn accept(self, listener: TcpListener) {
+    pub(crate) async fn run_accept_loop(self, listener: TcpListener) {
         while let Ok(permit) = self.connections.clone().acquire_owned().await {
             let Ok((stream, _)) = listener.accept().await else {
                 // The process has run out of file descriptors, so wait for another connection to close.
@@ -63,7 +63,7 @@ impl Acceptor {
                 continue;
             };
             let _ = stream.set_nodelay(true);
-            let socket = Socket { stream, stalled: None, _permit: permit };
+            let socket = WriteTimeoutSocket { stream, stalled: None, _permit: permit };
             let (tls, shared) = (self.tls.clone(), self.shared.clone());
             tokio::spawn(async move {
                 let Some(tls) = tls else {
@@ -106,14 +106,14 @@ async fn serve_connection(transport: Box<dyn Transport>, shared: Arc<ServerState
 }
 
 /// A socket whose writes fail when the client has accepted nothing for [`server_limits::STALL_TIMEOUT`].
-struct Socket {
+struct WriteTimeoutSocket {
     stream: TcpStream,
     stalled: Option<Pin<Box<Sleep>>>,
     /// The connection permit. The socket owns it so that it is still held after a WebSocket upgrade.
     _permit: OwnedSemaphorePermit,
 }
 
-impl AsyncRead for Socket {
+impl AsyncRead for WriteTimeoutSocket {
     fn poll_read(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
@@ -123,7 +123,7 @@ impl AsyncRead for Socket {
     }
 }
 
-impl AsyncWrite for Socket {
+impl AsyncWrite for WriteTimeoutSocket {
     fn poll_write(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,

@@ -19,7 +19,7 @@ const CONTEXT_PREFIX: &str = "context:";
 
 /// The secrets of one server.
 #[derive(Debug)]
-pub(crate) struct Tokens {
+pub(crate) struct BearerTokenAuthority {
     signing_key: hmac::Key,
     /// The HMAC key used to compare tokens. The `ring` crate verifies HMACs in constant time.
     comparing_key: hmac::Key,
@@ -33,11 +33,14 @@ fn random_bytes() -> io::Result<[u8; 32]> {
     Ok(bytes)
 }
 
-impl Tokens {
+impl BearerTokenAuthority {
     /// Generates new secrets and a token for each user.
-    pub(crate) fn generate(users: &[String]) -> io::Result<(Tokens, Vec<(String, String)>)> {
+    pub(crate) fn generate(
+        users: &[String],
+    ) -> io::Result<(BearerTokenAuthority, Vec<(String, String)>)> {
         let key = || random_bytes().map(|bytes| hmac::Key::new(hmac::HMAC_SHA256, &bytes));
-        let mut tokens = Tokens { signing_key: key()?, comparing_key: key()?, contexts: vec![] };
+        let mut tokens =
+            BearerTokenAuthority { signing_key: key()?, comparing_key: key()?, contexts: vec![] };
         let mut issued = Vec::new();
         for user in users {
             let token = URL_SAFE_NO_PAD.encode(random_bytes()?);

@@ -37,7 +37,7 @@ const STATUS: u8 = 3;
 /// tries SPDY and prints that second error, which must still be the API's own.
 ///
 /// Errors: 400 unless the request is a WebSocket upgrade with a known subprotocol.
-pub(crate) fn upgrade(
+pub(crate) fn upgrade_to_websocket(
     head: &mut http::request::Parts,
     result: &[u8],
 ) -> Result<http::Response<ResponseBody>, Response> {
@@ -61,7 +61,10 @@ pub(crate) fn upgrade(
     let internal = |error: String| Response::failure(500, "InternalError", &error);
     let result = serde_json::from_slice(result).map_err(|error| internal(error.to_string()))?;
     let messages = channel_messages(&result, head.uri.query().unwrap_or_default());
-    tokio::spawn(tokio::time::timeout(server_limits::HANDSHAKE_TIMEOUT, send(upgrade, messages)));
+    tokio::spawn(tokio::time::timeout(
+        server_limits::HANDSHAKE_TIMEOUT,
+        send_websocket_messages(upgrade, messages),
+    ));
     let accept = digest(&SHA1_FOR_LEGACY_USE_ONLY, (key + ACCEPT_SUFFIX).as_bytes());
     http::Response::builder()
         .status(StatusCode::SWITCHING_PROTOCOLS)
@@ -103,7 +106,7 @@ fn channel_messages(result: &Value, query: &str) -> Vec<Vec<u8>> {
     messages
 }
 
-async fn send(upgrade: OnUpgrade, messages: Vec<Vec<u8>>) -> Option<()> {
+async fn send_websocket_messages(upgrade: OnUpgrade, messages: Vec<Vec<u8>>) -> Option<()> {
     let bounds = Limits::default().max_payload_len(Some(server_limits::MAX_HEAD_BYTES));
     let mut socket = ServerBuilder::new().limits(bounds).serve(TokioIo::new(upgrade.await.ok()?));
     let close = Message::close(Some(CloseCode::NORMAL_CLOSURE), "");

@@ -44,7 +44,8 @@ impl ListeningPort {
             let socket = self.reserved.take().map_or_else(|| bind(self.address), Ok)?;
             let _context = self.runtime.enter();
             let listener = socket.listen(BACKLOG)?;
-            self.accepting = Some(self.runtime.spawn(self.acceptor.clone().accept(listener)));
+            self.accepting =
+                Some(self.runtime.spawn(self.acceptor.clone().run_accept_loop(listener)));
         }
         Ok(())
     }

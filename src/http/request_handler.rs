@@ -17,7 +17,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use tokio::time::timeout;
 
 use crate::accept_connections::CloseSignal;
-use crate::bearer_tokens::Tokens;
+use crate::bearer_tokens::BearerTokenAuthority;
 use crate::response_body::{BodyChunk, ResponseBody};
 use crate::server::CONTROL_PREFIX;
 use crate::{exec_websocket, server_limits};
@@ -31,7 +31,7 @@ const WARNINGS_MAX: usize = 64;
 #[derive(Debug)]
 pub(crate) struct ServerState {
     owner: Sender<OwnerMessage>,
-    tokens: Tokens,
+    tokens: BearerTokenAuthority,
     next_id: AtomicU64,
     authenticated: RequestQuota,
     anonymous: RequestQuota,
@@ -46,7 +46,7 @@ struct RequestQuota {
 }
 
 impl ServerState {
-    pub(crate) fn new(owner: Sender<OwnerMessage>, tokens: Tokens) -> ServerState {
+    pub(crate) fn new(owner: Sender<OwnerMessage>, tokens: BearerTokenAuthority) -> ServerState {
         let pool = |requests, bytes| RequestQuota {
             requests: Arc::new(Semaphore::new(requests)),
             bytes: Arc::new(Semaphore::new(bytes)),
@@ -65,13 +65,13 @@ impl ServerState {
 /// A message from the network thread to the thread that owns the server.
 #[derive(Debug)]
 pub(crate) enum OwnerMessage {
-    Request(u64, Box<Request>, Reply),
+    Request(u64, Box<Request>, ClientReplyChannel),
     Disconnected(u64),
 }
 
 /// The channel for responding to a client.
 #[derive(Debug)]
-pub(crate) struct Reply {
+pub(crate) struct ClientReplyChannel {
     pub(crate) answer: oneshot::Sender<OwnerResponse>,
     pub(crate) hangup: Arc<CloseSignal>,
     /// The request's quota permits. The thread that owns the server releases them, so its queue stays bounded
@@ -100,7 +100,7 @@ impl Drop for DisconnectGuard {
 }
 
 /// Source: kubernetes/apiserver:pkg/server/filters/maxinflight.go `tooManyRequests`.
-pub(crate) fn too_many_requests() -> Response {
+pub(crate) fn too_many_requests_response() -> Response {
     let message = "Too many requests, please try again later.";
     Response { retry_after: Some(1), ..Response::failure(429, "TooManyRequests", message) }
 }
@@ -145,20 +145,21 @@ async fn handle_request(
 
     let id = shared.next_id.fetch_add(1, Ordering::Relaxed);
     let (answer, answered) = oneshot::channel();
-    let reply = Reply { answer, hangup: hangup.clone(), _permits: [slot, byte_permits] };
+    let reply =
+        ClientReplyChannel { answer, hangup: hangup.clone(), _permits: [slot, byte_permits] };
     let _ = shared.owner.send(OwnerMessage::Request(id, Box::new(request), reply));
     let mut departure = DisconnectGuard(Some((id, shared.owner.clone())));
     match answered.await {
         Ok(OwnerResponse::Full(mut response)) => {
             departure.0 = None;
             if response.content_type == EXEC_RESULT {
-                return exec_websocket::upgrade(&mut head, &response.body);
+                return exec_websocket::upgrade_to_websocket(&mut head, &response.body);
             }
             shared.tokens.rewrite_response(outbound, &mut response);
             Ok(full_response(response))
         }
         Ok(OwnerResponse::Stream(head, chunks)) => {
-            Ok(with_body(&head, ResponseBody::Stream { chunks, _departure: departure }))
+            Ok(build_http_response(&head, ResponseBody::Stream { chunks, _departure: departure }))
         }
         Ok(OwnerResponse::Refused) | Err(_) => {
             hangup.close();
@@ -172,7 +173,7 @@ fn acquire_permits(
     count: usize,
 ) -> Result<OwnedSemaphorePermit, Response> {
     let count = u32::try_from(count).unwrap_or(u32::MAX);
-    semaphore.clone().try_acquire_many_owned(count).map_err(|_| too_many_requests())
+    semaphore.clone().try_acquire_many_owned(count).map_err(|_| too_many_requests_response())
 }
 
 pub(crate) fn header_values(headers: &HeaderMap, name: &str) -> Vec<String> {
@@ -183,7 +184,10 @@ pub(crate) fn header_values(headers: &HeaderMap, name: &str) -> Vec<String> {
 /// The request without its body.
 ///
 /// Errors: 401 for an unknown token.
-fn parse_request_head(head: &http::request::Parts, tokens: &Tokens) -> Result<Request, Response> {
+fn parse_request_head(
+    head: &http::request::Parts,
+    tokens: &BearerTokenAuthority,
+) -> Result<Request, Response> {
     let first =
         |name: &str| header_values(&head.headers, name).into_iter().next().unwrap_or_default();
     let credential = tokens.authenticate(&first("authorization"));
@@ -237,10 +241,10 @@ async fn discard_body(body: &mut Incoming) {
 
 fn full_response(mut response: Response) -> http::Response<ResponseBody> {
     let body = ResponseBody::Full(std::mem::take(&mut response.body));
-    with_body(&response, body)
+    build_http_response(&response, body)
 }
 
-fn with_body(head: &Response, body: ResponseBody) -> http::Response<ResponseBody> {
+fn build_http_response(head: &Response, body: ResponseBody) -> http::Response<ResponseBody> {
     let mut response = http::Response::new(body);
     *response.status_mut() =
         StatusCode::from_u16(head.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);

@@ -53,7 +53,7 @@ impl StreamSender {
     }
 
     /// Queues bytes without blocking. Returns false if the client has fallen too far behind.
-    pub(crate) fn push(&mut self, bytes: Vec<u8>) -> bool {
+    pub(crate) fn try_send_chunk(&mut self, bytes: Vec<u8>) -> bool {
         let [backlog, total] =
             self.backlogs.each_ref().map(|counter| counter.load(Ordering::Relaxed));
         if backlog > server_limits::MAX_BACKLOG_BYTES

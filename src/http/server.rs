@@ -14,10 +14,12 @@ use tokio::sync::{Notify, oneshot};
 use tokio_rustls::TlsAcceptor;
 
 use crate::accept_connections::{Acceptor, CloseSignal};
-use crate::bearer_tokens::Tokens;
+use crate::bearer_tokens::BearerTokenAuthority;
 use crate::kubeconfig::Kubeconfig;
 use crate::listening_port::ListeningPort;
-use crate::request_handler::{OwnerMessage, OwnerResponse, Reply, ServerState, too_many_requests};
+use crate::request_handler::{
+    ClientReplyChannel, OwnerMessage, OwnerResponse, ServerState, too_many_requests_response,
+};
 use crate::response_body::StreamSender;
 use crate::server_limits;
 
@@ -42,7 +44,7 @@ pub struct HttpServer {
     /// The control port, which serves the same requests as `port` but stays open when `port` is closed.
     control: Option<ListeningPort>,
     messages: Receiver<OwnerMessage>,
-    pending: BTreeMap<u64, Reply>,
+    pending: BTreeMap<u64, ClientReplyChannel>,
     streams: BTreeMap<u64, (StreamSender, Arc<CloseSignal>)>,
     all_backlogs: Arc<AtomicUsize>,
     dropped: VecDeque<u64>,
@@ -57,7 +59,7 @@ impl HttpServer {
     /// Errors: the port cannot be bound, random number generation fails, or a thread cannot be spawned.
     pub fn start_https(port: u16, users: &[String]) -> io::Result<(HttpServer, Kubeconfig)> {
         let (config, authority) = crate::tls_certificates::generate_tls_config()?;
-        let (tokens, issued) = Tokens::generate(users)?;
+        let (tokens, issued) = BearerTokenAuthority::generate(users)?;
         let server = HttpServer::start(port, Some(&Arc::new(config).into()), tokens)?;
         let control = server.control.as_ref().unwrap_or(&server.port).address;
         let kubeconfig = Kubeconfig::new(server.address(), control, &authority, issued);
@@ -68,10 +70,14 @@ impl HttpServer {
     ///
     /// Errors: as for [`HttpServer::start_https`].
     pub fn start_http(port: u16) -> io::Result<HttpServer> {
-        HttpServer::start(port, None, Tokens::generate(&[])?.0)
+        HttpServer::start(port, None, BearerTokenAuthority::generate(&[])?.0)
     }
 
-    fn start(port: u16, tls: Option<&TlsAcceptor>, tokens: Tokens) -> io::Result<HttpServer> {
+    fn start(
+        port: u16,
+        tls: Option<&TlsAcceptor>,
+        tokens: BearerTokenAuthority,
+    ) -> io::Result<HttpServer> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         let (sender, messages) = channel();
         let shared = Arc::new(ServerState::new(sender, tokens));
@@ -119,7 +125,7 @@ impl HttpServer {
     }
 
     /// Waits for the next event; returns `None` on timeout.
-    pub fn receive(&mut self, timeout: Duration) -> Option<ServerEvent> {
+    pub fn wait_for_event(&mut self, timeout: Duration) -> Option<ServerEvent> {
         if let Some(id) = self.dropped.pop_front() {
             return Some(ServerEvent::Closed(id));
         }
@@ -140,7 +146,7 @@ impl HttpServer {
 
     pub fn respond(&mut self, id: u64, response: Response) {
         if let Some(reply) = self.pending.remove(&id) {
-            send(reply.answer, OwnerResponse::Full(response));
+            send_owner_response(reply.answer, OwnerResponse::Full(response));
         }
     }
 
@@ -150,18 +156,21 @@ impl HttpServer {
         let Some(reply) = self.pending.remove(&id) else { return };
         if self.streams.len() >= server_limits::MAX_STREAMS {
             self.dropped.push_back(id);
-            return send(reply.answer, OwnerResponse::Full(too_many_requests()));
+            return send_owner_response(
+                reply.answer,
+                OwnerResponse::Full(too_many_requests_response()),
+            );
         }
         let (feed, chunks) = StreamSender::new(self.all_backlogs.clone());
         self.streams.insert(id, (feed, reply.hangup));
-        send(reply.answer, OwnerResponse::Stream(head, chunks));
+        send_owner_response(reply.answer, OwnerResponse::Stream(head, chunks));
     }
 
     /// Sends a chunk of a streaming response. A client that lags too far behind is dropped, and
     /// [`ServerEvent::Closed`] is emitted.
     pub fn send_chunk(&mut self, id: u64, bytes: Vec<u8>) {
         let Some((feed, hangup)) = self.streams.get_mut(&id) else { return };
-        if !bytes.is_empty() && !feed.push(bytes) {
+        if !bytes.is_empty() && !feed.try_send_chunk(bytes) {
             hangup.close();
             self.streams.remove(&id);
             self.dropped.push_back(id);
@@ -176,7 +185,7 @@ impl HttpServer {
     /// Closes the connection of a request or stream, as if the server had crashed.
     pub fn abort_connection(&mut self, id: u64) {
         if let Some(reply) = self.pending.remove(&id) {
-            send(reply.answer, OwnerResponse::Refused);
+            send_owner_response(reply.answer, OwnerResponse::Refused);
         } else if let Some((_, hangup)) = self.streams.remove(&id) {
             hangup.close();
         }
@@ -184,7 +193,7 @@ impl HttpServer {
 }
 
 /// Sends a response to the network thread, ignoring the error if the client has disconnected.
-fn send(to: oneshot::Sender<OwnerResponse>, answer: OwnerResponse) {
+fn send_owner_response(to: oneshot::Sender<OwnerResponse>, answer: OwnerResponse) {
     let _ = to.send(answer);
 }
 

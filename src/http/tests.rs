@@ -20,7 +20,7 @@ fn start_test_server() -> (HttpServer, Kubeconfig, LoopbackClient) {
 }
 
 fn next_request(server: &mut HttpServer) -> (u64, Request) {
-    match server.receive(TIMEOUT) {
+    match server.wait_for_event(TIMEOUT) {
         Some(ServerEvent::Request(id, request)) => (id, *request),
         other => panic!("{other:?}"),
     }
@@ -82,7 +82,7 @@ fn token_selects_its_context_and_unknown_token_gets_401() {
     assert_eq!(credential_for_token(&mut server, &client, ""), Credential::Anonymous);
     client.token = start_test_server().2.token;
     assert_eq!(client.send(&Request::new("GET", "/")).unwrap().status, 401);
-    assert_eq!(server.receive(Duration::ZERO), None);
+    assert_eq!(server.wait_for_event(Duration::ZERO), None);
 }
 
 #[test]
@@ -149,7 +149,7 @@ fn oversized_request_bodies_and_headers_are_rejected() {
         ..Request::new("GET", "/")
     };
     assert!(client.send(&long).map_or(true, |response| response.status == 431));
-    assert_eq!(server.receive(Duration::ZERO), None);
+    assert_eq!(server.wait_for_event(Duration::ZERO), None);
 }
 
 #[test]
@@ -164,7 +164,7 @@ fn full_request_queue_returns_429_except_for_admin_control_requests() {
     assert_eq!(round_trip_request(&mut server, &client, &clock, &json!(1)).1, 1);
     let (stream, id) = waiting.pop().unwrap();
     drop(stream);
-    assert_eq!(server.receive(TIMEOUT), Some(ServerEvent::Closed(id)));
+    assert_eq!(server.wait_for_event(TIMEOUT), Some(ServerEvent::Closed(id)));
     assert_eq!(round_trip_request(&mut server, &client, &Request::new("GET", "/"), &json!(2)).1, 2);
 }
 
@@ -179,7 +179,7 @@ fn streams_beyond_the_limit_are_rejected() {
     let streams: Vec<_> = (0..server_limits::MAX_STREAMS).map(|_| open()).collect();
     assert!(streams.iter().all(|(status, ..)| *status == 200));
     let (status, id, _stream) = open();
-    assert_eq!((status, server.receive(TIMEOUT)), (429, Some(ServerEvent::Closed(id))));
+    assert_eq!((status, server.wait_for_event(TIMEOUT)), (429, Some(ServerEvent::Closed(id))));
 }
 
 #[test]
@@ -198,7 +198,7 @@ fn stalled_stream_client_is_dropped_without_affecting_other_clients() {
         server.send_chunk(stalled, line.clone().into_bytes());
         server.send_chunk(reading, line.clone().into_bytes());
         assert_eq!(body.read_line(&mut String::new()).unwrap(), line.len());
-        server.receive(Duration::ZERO)
+        server.wait_for_event(Duration::ZERO)
     });
     assert_eq!(dropped, Some(ServerEvent::Closed(stalled)));
     server.end_stream(reading);

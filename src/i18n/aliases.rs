@@ -13,6 +13,7 @@ pub(crate) mod texts_diagnostics {
     pub use crate::texts::diagnostics::component_flags as settings;
     pub use crate::texts::diagnostics::contradictions as timeline;
     pub use crate::texts::diagnostics::contradictions as physics;
+    pub use crate::texts::diagnostics::find_diagnostic_code as find;
     pub use crate::texts::diagnostics::key_bindings as keys;
     pub use crate::texts::diagnostics::ron_syntax as ron;
     pub use crate::texts::diagnostics::schema_mismatch as schema;
@@ -86,6 +87,7 @@ pub(crate) mod learner_program {
 }
 
 pub(crate) mod narration {
+    pub use crate::texts::narration::NarrationMessage as Narration;
     pub use crate::texts::narration::{
         FaultTargetText as Faults, RestoreMessage as Restored, SymbolLabel as Mood,
     };

@@ -7,27 +7,27 @@ use super::{Key, LocalizedText};
 
 /// A placeholder value: literal or localized text.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Arg {
+pub enum PlaceholderValue {
     /// Literal text.
     Text(String),
     /// Localized text.
     Words(LocalizedText),
 }
 
-impl From<String> for Arg {
-    fn from(text: String) -> Arg {
-        Arg::Text(text)
+impl From<String> for PlaceholderValue {
+    fn from(text: String) -> PlaceholderValue {
+        PlaceholderValue::Text(text)
     }
 }
 
-impl From<&str> for Arg {
-    fn from(text: &str) -> Arg {
-        Arg::Text(text.to_owned())
+impl From<&str> for PlaceholderValue {
+    fn from(text: &str) -> PlaceholderValue {
+        PlaceholderValue::Text(text.to_owned())
     }
 }
 
-impl<K: Key> From<K> for Arg {
-    fn from(word: K) -> Arg {
-        Arg::Words(word.pair())
+impl<K: Key> From<K> for PlaceholderValue {
+    fn from(word: K) -> PlaceholderValue {
+        PlaceholderValue::Words(word.pair())
     }
 }

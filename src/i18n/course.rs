@@ -95,6 +95,6 @@ crate::texts! {
 mod tests {
     #[test]
     fn every_message_has_english_and_turkish_text() {
-        crate::texts::assert_complete::<super::CourseMessage>();
+        crate::texts::assert_all_keys_translated::<super::CourseMessage>();
     }
 }

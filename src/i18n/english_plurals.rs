@@ -11,7 +11,7 @@ pub(super) enum GrammaticalNumber {
 impl GrammaticalNumber {
     /// Returns the grammatical number to use after a placeholder with this value. A non-numeric value keeps
     /// the number already chosen, so that `{count} {kind} object(s)` agrees with the count.
-    pub(super) fn after_value(self, value: &str) -> GrammaticalNumber {
+    pub(super) fn infer_from_value(self, value: &str) -> GrammaticalNumber {
         let value = value.trim();
         if value == "1" {
             GrammaticalNumber::Singular
@@ -55,12 +55,13 @@ impl GrammaticalNumber {
 
 #[cfg(test)]
 mod tests {
-    use crate::texts::fill;
+    use crate::texts::fill_placeholders;
 
     #[test]
     fn plural_forms_follow_the_preceding_numeric_placeholder() {
         let template = "{a} {kind} entr(y|ies) (is|are) on {b} node(s)";
-        let render = |a: &str, b: &str| fill(template, &[("a", a), ("kind", "log"), ("b", b)]);
+        let render =
+            |a: &str, b: &str| fill_placeholders(template, &[("a", a), ("kind", "log"), ("b", b)]);
         assert_eq!(render("1", "0"), "1 log entry is on 0 nodes");
         assert_eq!(render("1,001", "1"), "1,001 log entries are on 1 node");
     }
@@ -69,7 +70,7 @@ mod tests {
     fn pluralization_leaves_argument_values_and_ordinary_parentheses_unchanged() {
         let args = [("count", "1"), ("why", "2 node(s) had taint(s)")];
         assert_eq!(
-            fill("time(s): {count} (in pod(s)) (a | b) ({why})", &args),
+            fill_placeholders("time(s): {count} (in pod(s)) (a | b) ({why})", &args),
             "time(s): 1 (in pod) (a | b) (2 node(s) had taint(s))"
         );
     }

@@ -62,11 +62,11 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::texts::assert_complete;
+    use crate::texts::assert_all_keys_translated;
 
     #[test]
     fn every_message_has_english_and_turkish_text() {
-        assert_complete::<ViolationDetail>();
-        assert_complete::<EtcdRunMessage>();
+        assert_all_keys_translated::<ViolationDetail>();
+        assert_all_keys_translated::<EtcdRunMessage>();
     }
 }

@@ -84,7 +84,7 @@ impl LocalizedText {
     ///
     /// A placeholder without an argument is left in the output, so that the mistake is noticed in review.
     pub fn fill<V: AsRef<str>>(&self, lang: Lang, args: &[(&str, V)]) -> String {
-        fill(self.template(lang), args)
+        fill_placeholders(self.template(lang), args)
     }
 }
 
@@ -95,7 +95,7 @@ impl LocalizedText {
 ///
 /// Plurals agree with the nearest preceding numeric argument: `{count} pod(s)` gives `1 pod` and `2 pods`.
 /// Other forms are written `(singular|plural)`: `entr(y|ies)`, `(is|are)`.
-pub fn fill<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> String {
+pub fn fill_placeholders<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> String {
     let mut out = String::with_capacity(template.len() + 32);
     let mut rest = template;
     let mut number = english_plurals::GrammaticalNumber::Unknown;
@@ -111,7 +111,7 @@ pub fn fill<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> String {
         let shell_name = name.strip_prefix("shell_");
         let arg = args.iter().find(|(key, _)| *key == shell_name.unwrap_or(name));
         let value = arg.map(|(_, value)| value.as_ref());
-        number = number.after_value(value.unwrap_or_default());
+        number = number.infer_from_value(value.unwrap_or_default());
         match value {
             Some(value) if shell_name.is_some() => out.push_str(&escaping::shell_quote(value)),
             Some(value) => out.push_str(value),
@@ -132,7 +132,7 @@ fn is_placeholder(name: &str) -> bool {
 }
 
 /// The sorted, deduplicated placeholder names of a template.
-pub fn placeholders(template: &str) -> Vec<&str> {
+pub fn extract_placeholder_names(template: &str) -> Vec<&str> {
     let mut names: Vec<&str> = template
         .split('{')
         .skip(1)
@@ -146,7 +146,7 @@ pub fn placeholders(template: &str) -> Vec<&str> {
 
 /// A message key: an enum with one variant per message.
 ///
-/// Declare such enums with [`texts!`](crate::texts!) and test them with [`assert_complete`].
+/// Declare such enums with [`texts!`](crate::texts!) and test them with [`assert_all_keys_translated`].
 pub trait Key: Copy + 'static {
     /// All keys, in declaration order.
     const ALL: &'static [Self];
@@ -244,19 +244,19 @@ fn fold_char(ch: char) -> impl Iterator<Item = char> {
 }
 
 /// Panics unless every key has both languages with the same placeholders.
-pub fn assert_complete<K: Key>() {
+pub fn assert_all_keys_translated<K: Key>() {
     for &key in K::ALL {
-        assert_pair(key.name(), key.pair());
+        assert_translation_complete(key.name(), key.pair());
     }
 }
 
 /// Panics unless `pair` is complete. `name` identifies it in the panic message.
-pub fn assert_pair(name: &str, pair: LocalizedText) {
+pub fn assert_translation_complete(name: &str, pair: LocalizedText) {
     assert!(!pair.tr.trim().is_empty(), "{name}: Turkish is missing");
     assert!(!pair.en.trim().is_empty(), "{name}: English is missing");
     assert_eq!(
-        placeholders(pair.tr),
-        placeholders(pair.en),
+        extract_placeholder_names(pair.tr),
+        extract_placeholder_names(pair.en),
         "{name}: the languages have different placeholders"
     );
 }
@@ -268,8 +268,8 @@ mod tests {
     #[test]
     fn fill_replaces_known_placeholders_and_keeps_unknown_ones() {
         let args = [("pod", "web-{x}"), ("node", "n1")];
-        assert_eq!(fill("{pod} on {node}: {why} {", &args), "web-{x} on n1: {why} {");
-        assert_eq!(placeholders("{b} {a} {b}"), ["a", "b"]);
+        assert_eq!(fill_placeholders("{pod} on {node}: {why} {", &args), "web-{x} on n1: {why} {");
+        assert_eq!(extract_placeholder_names("{b} {a} {b}"), ["a", "b"]);
     }
 
     #[test]
@@ -290,7 +290,7 @@ mod tests {
     }
 
     crate::texts! {
-        enum Sample {
+        enum SampleMessage {
             Started { tr: "{pod} adlı pod başladı", en: "pod {pod} started" },
             Done { tr: "bitti", en: "done" },
         }
@@ -298,8 +298,11 @@ mod tests {
 
     #[test]
     fn texts_macro_declares_both_languages() {
-        assert_complete::<Sample>();
-        assert_eq!(Sample::Started.fill(Lang::Tr, &[("pod", "web")]), "web adlı pod başladı");
-        assert_eq!(Sample::Done.text(Lang::En), "done");
+        assert_all_keys_translated::<SampleMessage>();
+        assert_eq!(
+            SampleMessage::Started.fill(Lang::Tr, &[("pod", "web")]),
+            "web adlı pod başladı"
+        );
+        assert_eq!(SampleMessage::Done.text(Lang::En), "done");
     }
 }

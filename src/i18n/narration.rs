@@ -49,7 +49,7 @@ crate::texts! {
 
 crate::texts! {
     /// Messages for all other events.
-    pub enum Narration {
+    pub enum NarrationMessage {
         Bookmark { tr: "yer imi: {name}", en: "bookmark: {name}" },
         Booted {
             tr: "küme ayakta: {planes} kontrol düzlemi düğümü, {etcd} etcd üyesi, {nodes} işçi düğüm",
@@ -363,12 +363,12 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::texts::assert_complete;
+    use crate::texts::assert_all_keys_translated;
 
     #[test]
     fn every_message_has_turkish_and_english_text() {
-        assert_complete::<FaultTargetText>();
-        assert_complete::<Narration>();
-        assert_complete::<SymbolLabel>();
+        assert_all_keys_translated::<FaultTargetText>();
+        assert_all_keys_translated::<NarrationMessage>();
+        assert_all_keys_translated::<SymbolLabel>();
     }
 }

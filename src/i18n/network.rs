@@ -55,6 +55,6 @@ crate::texts! {
 mod tests {
     #[test]
     fn every_message_has_turkish_and_english_text() {
-        crate::texts::assert_complete::<super::RequestPathText>();
+        crate::texts::assert_all_keys_translated::<super::RequestPathText>();
     }
 }

@@ -435,18 +435,18 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::texts::assert_complete;
+    use crate::texts::assert_all_keys_translated;
 
     #[test]
     fn every_message_has_turkish_and_english_text() {
-        assert_complete::<VerdictText>();
-        assert_complete::<VerdictStatusText>();
-        assert_complete::<ExpectationText>();
-        assert_complete::<ObservationText>();
-        assert_complete::<ReplayText>();
-        assert_complete::<SweepText>();
-        assert_complete::<ExplainText>();
-        assert_complete::<StorageStatusText>();
+        assert_all_keys_translated::<VerdictText>();
+        assert_all_keys_translated::<VerdictStatusText>();
+        assert_all_keys_translated::<ExpectationText>();
+        assert_all_keys_translated::<ObservationText>();
+        assert_all_keys_translated::<ReplayText>();
+        assert_all_keys_translated::<SweepText>();
+        assert_all_keys_translated::<ExplainText>();
+        assert_all_keys_translated::<StorageStatusText>();
     }
 }
 

@@ -3,7 +3,7 @@
 crate::texts! {
     /// Messages about files written by other versions.
     #[non_exhaustive]
-    pub enum Compatibility {
+    pub enum VersionCompatibilityMessage {
         LaterFormat {
             tr: "biçim sürümü {found}, oysa bu Prova {known} sürümünü okur; dosyaya dokunulmadı. Prova'yı güncelleyin ya da başka bir klasörde çalışın",
             en: "it has format version {found}, and this Prova reads version {known}; the file is left as it is. Update Prova, or work in another folder",
@@ -62,6 +62,6 @@ crate::texts! {
 mod tests {
     #[test]
     fn every_text_has_both_languages() {
-        crate::texts::assert_complete::<super::Compatibility>();
+        crate::texts::assert_all_keys_translated::<super::VersionCompatibilityMessage>();
     }
 }

@@ -16,6 +16,9 @@ pub(crate) mod scenario {
     pub use crate::scenario::source_from_arguments as written;
     pub use crate::scenario::syntax_tree as tree;
     pub use crate::scenario::{
+        LoadOutcome as Loaded, parse_action_with_objects as action_with_objects,
+    };
+    pub use crate::scenario::{
         ScenarioExtras as Besides, check_with_extras as findings, parse_live_action as action_now,
     };
     pub use crate::scenario::{load_manifests as manifests, parse_action as action};
@@ -38,14 +41,15 @@ pub(crate) mod scenario_caveats {
 }
 
 pub(crate) mod scenario_context {
+    pub use crate::scenario::context::MemberFaultEnding as MemberEnding;
     pub use crate::scenario::context::StepContext as Hands;
     pub use crate::scenario::context::{DeferredAction as Later, FaultEnding as Ending};
 }
 
 pub(crate) mod scenario_check {
     pub use crate::scenario::check::{
-        DeclaredNames as Names, LiveState as Now, ScenarioChecker as Check, StepAction as Act,
-        StepEffect as Effect,
+        DeclaredNames as Names, LiveClusterState as Now, ScenarioChecker as Check,
+        StepAction as Act, StepEffect as Effect,
     };
 }
 
@@ -82,10 +86,17 @@ pub(crate) mod scenario_faults_random_fault_helpers {
 }
 
 pub(crate) mod scenario_insert_source_entry {
+    pub use crate::scenario::insert_source_entry::{
+        append_list_entries as with_entries, append_list_entry as with_entry,
+    };
     pub use crate::scenario::insert_source_entry::{is_valid_ron as reads, rebase_paths as moved};
 }
 
 pub(crate) mod scenario_load {
+    pub use crate::scenario::load::{
+        LoadOutcome as Loaded, classify_manifest_name as is_manifest,
+        parse_action_with_objects as action_with_objects,
+    };
     pub use crate::scenario::load::{
         ScenarioExtras as Besides, check_with_extras as findings, parse_live_action as action_now,
     };
@@ -162,4 +173,10 @@ pub(crate) mod scenario_steps_write {
 
 pub(crate) mod scenario_target {
     pub use crate::scenario::target::FaultTarget as Target;
+}
+
+pub(crate) mod scenario_manifest {
+    pub use crate::scenario::manifest::{
+        is_selected_by_service as selects, parse_and_diagnose_manifest as read,
+    };
 }

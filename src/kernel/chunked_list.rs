@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 /// A list in chunks of `N` entries.
 #[derive(Clone, Debug)]
-pub struct Chunks<T, const N: usize = 128> {
+pub struct ChunkedList<T, const N: usize = 128> {
     full: VecDeque<Arc<[T]>>,
     /// The entries after the last full chunk; at most `N`.
     tail: Vec<T>,
@@ -16,13 +16,13 @@ pub struct Chunks<T, const N: usize = 128> {
     dropped: usize,
 }
 
-impl<T, const N: usize> Default for Chunks<T, N> {
+impl<T, const N: usize> Default for ChunkedList<T, N> {
     fn default() -> Self {
-        Chunks { full: VecDeque::new(), tail: Vec::new(), dropped: 0 }
+        ChunkedList { full: VecDeque::new(), tail: Vec::new(), dropped: 0 }
     }
 }
 
-impl<T: Clone, const N: usize> Chunks<T, N> {
+impl<T: Clone, const N: usize> ChunkedList<T, N> {
     /// The number of entries.
     pub fn len(&self) -> usize {
         self.full.len() * N + self.tail.len() - self.dropped
@@ -138,7 +138,7 @@ mod tests {
     proptest! {
         #[test]
         fn chunked_list_behaves_like_vec_deque(steps in prop::collection::vec((0u8..8, 0usize..60), 0..400)) {
-            let mut chunks: Chunks<usize, 4> = Chunks::default();
+            let mut chunks: ChunkedList<usize, 4> = ChunkedList::default();
             let mut model = VecDeque::new();
             let (mut snapshot, mut expected) = (chunks.clone(), Vec::new());
             for (step, (op, index)) in steps.into_iter().enumerate() {
@@ -180,7 +180,7 @@ mod tests {
 
         #[test]
         fn partition_point_matches_a_linear_search(count in 0usize..40, dropped in 0usize..40, below in 0usize..50) {
-            let mut chunks: Chunks<usize, 4> = Chunks::default();
+            let mut chunks: ChunkedList<usize, 4> = ChunkedList::default();
             (0..count).for_each(|n| chunks.push(n));
             (0..dropped).for_each(|_| chunks.drop_first());
             let expected = chunks.iter().filter(|n| **n < below).count();

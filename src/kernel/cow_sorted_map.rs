@@ -14,7 +14,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use triomphe::Arc;
 
-use super::chunked_list::Chunks;
+use super::chunked_list::ChunkedList;
 
 /// Larger chunks make clones cheaper but the first write after a clone slower.
 const MAX_CHUNK_LEN: usize = 128;
@@ -28,7 +28,7 @@ pub struct SortedMap<K, V> {
     /// The chunks in key order. No chunk is empty.
     chunks: Vec<SortedChunk<K, V>>,
     /// Added entries that are not in the chunks yet.
-    pending: Chunks<(K, V)>,
+    pending: ChunkedList<(K, V)>,
     /// A sorted copy of `pending`, cached by the first read after a change.
     sorted_pending: OnceLock<Arc<Vec<(K, V)>>>,
     eager: EagerInsertBudget,
@@ -69,7 +69,7 @@ impl<K, V> Default for SortedMap<K, V> {
     fn default() -> Self {
         SortedMap {
             chunks: Vec::new(),
-            pending: Chunks::default(),
+            pending: ChunkedList::default(),
             sorted_pending: OnceLock::new(),
             eager: EagerInsertBudget::default(),
             len: 0,
@@ -321,7 +321,7 @@ impl<'a, K: Ord, V, I: Iterator<Item = &'a (K, V)>> Iterator for MergeIter<'a, K
     }
 }
 
-fn to_sorted_vec<K: Ord + Clone, V: Clone>(pending: &Chunks<(K, V)>) -> Vec<(K, V)> {
+fn to_sorted_vec<K: Ord + Clone, V: Clone>(pending: &ChunkedList<(K, V)>) -> Vec<(K, V)> {
     let mut pending: Vec<(K, V)> = pending.iter().cloned().collect();
     pending.sort_unstable_by(|(a, _), (b, _)| a.cmp(b));
     pending

@@ -6,7 +6,7 @@ use super::time::Span;
 
 /// A probability distribution of durations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Dist {
+pub enum DurationDistribution {
     /// A fixed duration.
     Constant(Span),
     /// Every value of the closed range is equally likely.
@@ -33,16 +33,18 @@ pub enum Dist {
 /// 1.0 in the tables' fixed-point format.
 const ONE: u64 = 65_536;
 
-impl Dist {
+impl DurationDistribution {
     /// Draws one duration.
     pub fn draw(&self, stream: &mut Stream) -> Span {
         match *self {
-            Dist::Constant(span) => span,
-            Dist::Uniform { low, high } => {
+            DurationDistribution::Constant(span) => span,
+            DurationDistribution::Uniform { low, high } => {
                 Span::nanos(stream.between(low.as_nanos(), high.as_nanos().max(low.as_nanos())))
             }
-            Dist::Exponential { mean } => mean.scaled(sample_exponential(stream), ONE),
-            Dist::LogNormal { median, spread_percent } => {
+            DurationDistribution::Exponential { mean } => {
+                mean.scaled(sample_exponential(stream), ONE)
+            }
+            DurationDistribution::LogNormal { median, spread_percent } => {
                 sample_log_normal(stream, median, spread_percent)
             }
         }
@@ -51,10 +53,10 @@ impl Dist {
     /// The median of the distribution.
     pub fn median(&self) -> Span {
         match *self {
-            Dist::Constant(span) => span,
-            Dist::Uniform { low, high } => (low + high) / 2,
-            Dist::Exponential { mean } => mean.scaled(693_147, 1_000_000),
-            Dist::LogNormal { median, .. } => median,
+            DurationDistribution::Constant(span) => span,
+            DurationDistribution::Uniform { low, high } => (low + high) / 2,
+            DurationDistribution::Exponential { mean } => mean.scaled(693_147, 1_000_000),
+            DurationDistribution::LogNormal { median, .. } => median,
         }
     }
 }
@@ -118,7 +120,7 @@ mod tests {
     use super::super::random_streams::Purpose;
     use super::*;
 
-    fn sorted_samples(dist: Dist) -> Vec<u64> {
+    fn sorted_samples(dist: DurationDistribution) -> Vec<u64> {
         let mut stream = Stream::new(1, Slot(0), Purpose::named("test"));
         let mut samples: Vec<u64> =
             (0..100_000).map(|_| dist.draw(&mut stream).as_nanos() / 1_000).collect();
@@ -133,7 +135,7 @@ mod tests {
 
     #[test]
     fn exponential_has_the_expected_mean_and_quantiles() {
-        let samples = sorted_samples(Dist::Exponential { mean: Span::millis(10) });
+        let samples = sorted_samples(DurationDistribution::Exponential { mean: Span::millis(10) });
         assert!(is_close(samples.iter().sum::<u64>() / 100_000, 10_000));
         assert!(is_close(samples[50_000], 6_931), "median {}", samples[50_000]);
         assert!(is_close(samples[99_000], 46_052), "p99 {}", samples[99_000]);
@@ -141,8 +143,10 @@ mod tests {
 
     #[test]
     fn log_normal_has_the_expected_median_and_spread() {
-        let samples =
-            sorted_samples(Dist::LogNormal { median: Span::millis(10), spread_percent: 150 });
+        let samples = sorted_samples(DurationDistribution::LogNormal {
+            median: Span::millis(10),
+            spread_percent: 150,
+        });
         assert!(is_close(samples[50_000], 10_000), "median {}", samples[50_000]);
         assert!(is_close(samples[84_134], 15_000), "one sigma {}", samples[84_134]);
         assert!(is_close(samples[15_866], 6_667), "minus one sigma {}", samples[15_866]);
@@ -150,7 +154,10 @@ mod tests {
 
     #[test]
     fn uniform_samples_stay_within_bounds() {
-        let samples = sorted_samples(Dist::Uniform { low: Span::millis(1), high: Span::millis(2) });
+        let samples = sorted_samples(DurationDistribution::Uniform {
+            low: Span::millis(1),
+            high: Span::millis(2),
+        });
         assert!(samples[0] >= 1_000 && samples[99_999] <= 2_000);
         assert!(is_close(samples[50_000], 1_500));
     }

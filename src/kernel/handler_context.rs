@@ -17,7 +17,7 @@ use super::time::{SimTime, Span};
 
 /// All simulation state except that of the actors.
 #[derive(Clone, Debug)]
-pub struct Core<M, N> {
+pub struct EngineState<M, N> {
     pub(super) now: SimTime,
     pub(super) queue: Queue<Event<M>>,
     pub(super) last_id: u64,
@@ -32,14 +32,14 @@ pub struct Core<M, N> {
     pub(super) delivered_before: u64,
     pub(super) livelock: Option<Livelock>,
     pub(super) notes: Vec<NoteRecord<N>>,
-    pub(super) detail: Detail,
+    pub(super) detail: NoteDetailLevel,
     /// Actors to power on (true) or off after the current event.
     pub(super) power_changes: Vec<(Slot, bool)>,
 }
 
 /// The level of detail reported to observers. It does not affect the run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Detail {
+pub enum NoteDetailLevel {
     /// No notes are emitted.
     #[default]
     Nothing,
@@ -64,7 +64,7 @@ impl ActorStatus {
 /// The context passed to an event handler.
 #[derive(Debug)]
 pub struct Cx<'a, M, N> {
-    pub(super) core: &'a mut Core<M, N>,
+    pub(super) core: &'a mut EngineState<M, N>,
     pub(super) me: ActorId,
     pub(super) event: EventId,
     /// The sender of the event, or the actor itself at startup.
@@ -95,7 +95,7 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
     /// are disabled.
     #[inline]
     pub fn event_in_detail(&self) -> Option<EventId> {
-        (self.core.detail == Detail::Full).then_some(self.event)
+        (self.core.detail == NoteDetailLevel::Full).then_some(self.event)
     }
 
     /// Sends a datagram, which the network may drop, duplicate or reorder.
@@ -141,7 +141,7 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
     /// Emits a note to the observers. The closure is not called if there are none.
     #[inline]
     pub fn note(&mut self, note: impl FnOnce() -> N) {
-        if self.core.detail != Detail::Nothing {
+        if self.core.detail != NoteDetailLevel::Nothing {
             let record = NoteRecord {
                 at: self.core.now,
                 event: self.event,
@@ -155,7 +155,7 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
     /// Emits a large or frequent note, only if full detail is enabled.
     #[inline]
     pub fn note_in_detail(&mut self, note: impl FnOnce() -> N) {
-        if self.core.detail == Detail::Full {
+        if self.core.detail == NoteDetailLevel::Full {
             self.note(note);
         }
     }
@@ -163,7 +163,7 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
     /// Whether [`Cx::note_in_detail`] is enabled. Use it only to skip building expensive notes; it must not
     /// affect behavior.
     pub fn tells_details(&self) -> bool {
-        self.core.detail == Detail::Full
+        self.core.detail == NoteDetailLevel::Full
     }
 
     /// Powers another actor on or off after this event, which becomes the cause of its startup. Only the
@@ -202,7 +202,7 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
     }
 }
 
-impl<M: Message, N: From<KernelNote>> Core<M, N> {
+impl<M: Message, N: From<KernelNote>> EngineState<M, N> {
     pub(super) fn push(
         &mut self,
         at: SimTime,
@@ -227,7 +227,7 @@ impl<M: Message, N: From<KernelNote>> Core<M, N> {
     }
 
     pub(super) fn emit_kernel_note(&mut self, event: EventId, note: KernelNote) {
-        if self.detail != Detail::Nothing {
+        if self.detail != NoteDetailLevel::Nothing {
             self.notes.push(NoteRecord {
                 at: self.now,
                 event,

@@ -7,7 +7,7 @@ use super::OrderedMap;
 
 use super::actor::Slot;
 use super::event::{Event, Message};
-use super::handler_context::Core;
+use super::handler_context::EngineState;
 use super::time::SimTime;
 
 /// The number of deliveries at one instant that counts as a livelock.
@@ -29,7 +29,7 @@ pub struct Livelock {
     pub deliveries: u64,
 }
 
-impl<M: Message, N> Core<M, N> {
+impl<M: Message, N> EngineState<M, N> {
     /// Advances the clock. Earlier times are ignored.
     #[inline]
     pub(super) fn set_now(&mut self, at: SimTime) {
@@ -41,7 +41,7 @@ impl<M: Message, N> Core<M, N> {
 
     /// The number of events delivered at the current instant.
     #[inline]
-    pub(super) const fn deliveries_now(&self) -> u64 {
+    pub(super) const fn current_instant_delivery_count(&self) -> u64 {
         self.delivered - self.delivered_before
     }
 
@@ -57,7 +57,7 @@ impl<M: Message, N> Core<M, N> {
         }
         let busiest = wakeups.into_iter().max_by_key(|(_, count)| *count);
         let slot = busiest.map_or(next.to.slot, |(slot, _)| slot);
-        Livelock { at: self.now, slot, deliveries: self.deliveries_now() }
+        Livelock { at: self.now, slot, deliveries: self.current_instant_delivery_count() }
     }
 }
 

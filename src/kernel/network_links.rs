@@ -26,7 +26,7 @@ pub struct SiteId(pub u32);
 
 /// Identifies a network fault, so that it can be healed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct CutId(pub u32);
+pub struct LinkFaultId(pub u32);
 
 /// The latency and fault rates of a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -112,7 +112,7 @@ pub struct Links {
     sites_by_id: Vec<SiteAttachment>,
     /// The site of each actor, by slot.
     sites: Vec<SiteId>,
-    cuts: OrderedMap<CutId, LinkFault>,
+    cuts: OrderedMap<LinkFaultId, LinkFault>,
     next_cut: u32,
     routes: FixedMap<(SiteId, SiteId), RouteState>,
     streams: FixedMap<(Slot, Slot), StreamState>,
@@ -216,12 +216,12 @@ impl Links {
     }
 
     /// Blocks all traffic from the sites `from` to the sites `to`. A zone includes all its hosts.
-    pub fn cut(&mut self, from: &[SiteId], to: &[SiteId], both_ways: bool) -> CutId {
+    pub fn cut(&mut self, from: &[SiteId], to: &[SiteId], both_ways: bool) -> LinkFaultId {
         self.add_cut((from, to), both_ways, None)
     }
 
     /// Adds the latency and loss of `extra` to all traffic between the sites `a` and `b`.
-    pub fn slow(&mut self, a: &[SiteId], b: &[SiteId], extra: LinkSpec) -> CutId {
+    pub fn slow(&mut self, a: &[SiteId], b: &[SiteId], extra: LinkSpec) -> LinkFaultId {
         self.add_cut((a, b), true, Some(extra))
     }
 
@@ -230,8 +230,8 @@ impl Links {
         (from, to): (&[SiteId], &[SiteId]),
         both_ways: bool,
         extra: Option<LinkSpec>,
-    ) -> CutId {
-        let id = CutId(self.next_cut);
+    ) -> LinkFaultId {
+        let id = LinkFaultId(self.next_cut);
         self.next_cut += 1;
         let set = |sites: &[SiteId]| sites.iter().copied().collect();
         self.cuts.insert(id, LinkFault { from: set(from), to: set(to), both_ways, extra });
@@ -241,7 +241,7 @@ impl Links {
 
     /// Heals a partition or slow link. Returns false if it was already healed. Messages in flight keep their
     /// arrival times.
-    pub fn heal(&mut self, id: CutId) -> bool {
+    pub fn heal(&mut self, id: LinkFaultId) -> bool {
         self.invalidate_routes();
         self.cuts.remove(&id).is_some()
     }
@@ -269,7 +269,9 @@ impl Links {
     pub fn severs(&self, a: Slot, b: Slot) -> bool {
         let (a, b) = (self.site_of(a), self.site_of(b));
         let cuts = self.cuts.values().filter(|cut| cut.extra.is_none());
-        cuts.into_iter().any(|cut| self.cut_applies(cut, a, b) || self.cut_applies(cut, b, a))
+        cuts.into_iter().any(|cut| {
+            self.is_route_affected_by_fault(cut, a, b) || self.is_route_affected_by_fault(cut, b, a)
+        })
     }
 
     /// Sends a datagram, which may be lost, duplicated or reordered.
@@ -338,7 +340,7 @@ impl Links {
             return RouteState::Open(LOOPBACK);
         }
         let mut extra = LinkSpec::clean(Span::ZERO, Span::ZERO);
-        for cut in self.cuts.values().filter(|cut| self.cut_applies(cut, a, b)) {
+        for cut in self.cuts.values().filter(|cut| self.is_route_affected_by_fault(cut, a, b)) {
             match cut.extra {
                 Some(penalty) => extra = extra.chain(penalty),
                 None => return RouteState::Unreachable,
@@ -390,7 +392,7 @@ impl Links {
         edges.fold(LinkSpec::clean(Span::ZERO, Span::ZERO), |sum, edge| sum.chain(self.graph[edge]))
     }
 
-    fn cut_applies(&self, cut: &LinkFault, a: SiteId, b: SiteId) -> bool {
+    fn is_route_affected_by_fault(&self, cut: &LinkFault, a: SiteId, b: SiteId) -> bool {
         let contains = |set: &OrderedSet<SiteId>, site: SiteId| {
             std::iter::successors(Some(site), |inner| self.parent(*inner))
                 .any(|ancestor| set.contains(&ancestor))

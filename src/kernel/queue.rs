@@ -86,7 +86,7 @@ impl<T> Queue<T> {
     /// Removes and returns the earliest entry.
     #[inline]
     pub fn pop(&mut self) -> Option<(SimTime, T)> {
-        if self.front == self.buckets[0].len() && !self.refill() {
+        if self.front == self.buckets[0].len() && !self.try_refill_front_bucket() {
             return None;
         }
         let entry = self.buckets[0][self.front];
@@ -107,7 +107,11 @@ impl<T> Queue<T> {
     }
 
     /// Removes the items later than `after` that match `filter`, keeping FIFO order within an instant.
-    pub(super) fn take_later(&mut self, after: SimTime, filter: impl Fn(&T) -> bool) -> Vec<T> {
+    pub(super) fn take_matching_after(
+        &mut self,
+        after: SimTime,
+        filter: impl Fn(&T) -> bool,
+    ) -> Vec<T> {
         let mut taken = Vec::new();
         for (bucket, entries) in self.buckets.iter_mut().enumerate().skip(1) {
             entries.retain(|entry| {
@@ -162,7 +166,7 @@ impl<T> Queue<T> {
     }
 
     /// Moves the earliest entries into bucket 0. Returns false if the queue is empty.
-    fn refill(&mut self) -> bool {
+    fn try_refill_front_bucket(&mut self) -> bool {
         self.buckets[0].clear();
         self.front = 0;
         let Some(bucket) = self.lowest_filled_bucket() else { return false };

@@ -6,9 +6,9 @@ use super::OrderedMap;
 use super::actor::{ActorId, Slot};
 use super::digest::Digest;
 use super::event::{DropReason, Event, EventId, KernelNote, Message, NoteRecord};
-use super::handler_context::{ActorStatus, Core, Cx, Detail};
+use super::handler_context::{ActorStatus, Cx, EngineState, NoteDetailLevel};
 use super::livelock::{DELIVERIES_MAX, Livelock};
-use super::network_links::{CutId, Links};
+use super::network_links::{LinkFaultId, Links};
 use super::queue::Queue;
 use super::random_streams::RandomStreams;
 use super::time::{SimTime, Span};
@@ -76,14 +76,14 @@ impl<W: World> Observer<W> for NoopObserver {
 /// The complete state of a simulation. A clone is a checkpoint.
 #[derive(Clone, Debug)]
 pub struct Sim<W: World> {
-    core: Core<W::Msg, W::Note>,
+    core: EngineState<W::Msg, W::Note>,
     world: W,
 }
 
 impl<W: World> Sim<W> {
     /// Creates a simulation of `world` with `actors` slots, all up but not yet started.
     pub fn new(world: W, actors: usize, links: Links, seed: u64) -> Self {
-        let core = Core {
+        let core = EngineState {
             now: SimTime::ZERO,
             queue: Queue::new(),
             last_id: 0,
@@ -96,7 +96,7 @@ impl<W: World> Sim<W> {
             delivered_before: 0,
             livelock: None,
             notes: Vec::new(),
-            detail: Detail::Nothing,
+            detail: NoteDetailLevel::Nothing,
             power_changes: Vec::new(),
         };
         Sim { core, world }
@@ -125,8 +125,8 @@ impl<W: World> Sim<W> {
     /// Heals a partition or slow link and resends the delayed messages, which [`Links::heal`] alone cannot
     /// do. Returns false if it was already healed.
     #[doc(hidden)]
-    pub fn heal(&mut self, id: CutId) -> bool {
-        let Core { links, queue, rng, now, .. } = &mut self.core;
+    pub fn heal(&mut self, id: LinkFaultId) -> bool {
+        let EngineState { links, queue, rng, now, .. } = &mut self.core;
         links.heal_and_resend(id, queue, rng, *now)
     }
 
@@ -166,7 +166,7 @@ impl<W: World> Sim<W> {
     }
 
     /// Sets which notes are recorded. This does not affect the run.
-    pub fn observe(&mut self, detail: Detail) {
+    pub fn observe(&mut self, detail: NoteDetailLevel) {
         self.core.detail = detail;
     }
 
@@ -197,7 +197,7 @@ impl<W: World> Sim<W> {
         }
         let Some((at, event)) = self.core.queue.pop() else { return false };
         self.core.set_now(at);
-        if self.core.deliveries_now() >= DELIVERIES_MAX {
+        if self.core.current_instant_delivery_count() >= DELIVERIES_MAX {
             self.core.livelock = Some(self.core.diagnose_livelock(event));
             return false;
         }
@@ -304,7 +304,7 @@ impl<W: World> Sim<W> {
 
     /// Records an external note, such as a planned fault or a bookmark.
     pub fn note(&mut self, event: EventId, note: W::Note) {
-        if self.core.detail != Detail::Nothing {
+        if self.core.detail != NoteDetailLevel::Nothing {
             let at = self.core.now;
             self.core.notes.push(NoteRecord { at, event, actor: Slot::OUTSIDE, note });
         }
@@ -344,7 +344,7 @@ impl<W: World> Sim<W> {
         if !self.core.power_changes.is_empty() {
             self.apply_power_changes(id);
         }
-        if self.core.detail != Detail::Nothing {
+        if self.core.detail != NoteDetailLevel::Nothing {
             observer.after(&self.world, &mut self.core.notes);
         }
     }

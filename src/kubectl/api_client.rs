@@ -8,7 +8,7 @@ use crate::context::{Context, unexpected_reply_error};
 use crate::error::{Error, Result, fail};
 use crate::go_formatting::{quote, url_encode};
 use crate::invocation_state_machine::{IoReply, IoRequest};
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 
 pub(crate) const MERGE_PATCH: &str = "application/merge-patch+json";
 pub(crate) const STRATEGIC_PATCH: &str = "application/strategic-merge-patch+json";
@@ -30,7 +30,7 @@ pub(crate) fn with_query(target: &str, parameters: &[(&str, &str)]) -> String {
     target
 }
 
-pub(crate) fn decode(body: &[u8]) -> Result<Value> {
+pub(crate) fn decode_json_body(body: &[u8]) -> Result<Value> {
     serde_json::from_slice(body)
         .or_else(|error| fail(format!("cannot decode the response: {error}")))
 }
@@ -38,18 +38,18 @@ pub(crate) fn decode(body: &[u8]) -> Result<Value> {
 /// Returns the items of a list response, adding the `apiVersion` and `kind` fields that the server omits from
 /// each item.
 pub(crate) fn into_list_items(mut list: Value) -> Vec<Value> {
-    let kind = list.text("kind").strip_suffix("List").unwrap_or_default().to_owned();
-    let api_version = list.text("apiVersion").to_owned();
-    let mut items: Vec<Value> = list.list_mut("items").iter_mut().map(Value::take).collect();
-    for item in items.iter_mut().filter(|item| !item.has("kind") && !kind.is_empty()) {
-        item.set("apiVersion", api_version.as_str());
-        item.set("kind", kind.as_str());
+    let kind = list.str_at("kind").strip_suffix("List").unwrap_or_default().to_owned();
+    let api_version = list.str_at("apiVersion").to_owned();
+    let mut items: Vec<Value> = list.array_at_mut("items").iter_mut().map(Value::take).collect();
+    for item in items.iter_mut().filter(|item| !item.has_value_at("kind") && !kind.is_empty()) {
+        item.set_value_at("apiVersion", api_version.as_str());
+        item.set_value_at("kind", kind.as_str());
     }
     items
 }
 
 fn error_from_response(response: &Response) -> Error {
-    let status = decode(&response.body).ok().filter(|body| body["kind"] == "Status");
+    let status = decode_json_body(&response.body).ok().filter(|body| body["kind"] == "Status");
     Error::Status(status.unwrap_or_else(|| {
         let body = String::from_utf8_lossy(&response.body);
         let (reason, message) = match response.status {
@@ -123,7 +123,7 @@ impl Context<'_> {
     }
 
     pub(crate) fn send(&mut self, request: Request) -> Result<Value> {
-        decode(&self.send_with_retries(&request, IoRequest::Send)?.body)
+        decode_json_body(&self.send_with_retries(&request, IoRequest::Send)?.body)
     }
 
     pub(crate) fn get(&mut self, target: &str) -> Result<Value> {
@@ -161,7 +161,7 @@ impl Context<'_> {
     }
 
     /// Sends a POST or PUT request. `manager` is the subcommand's default field manager.
-    pub(crate) fn write(
+    pub(crate) fn send_write_request(
         &mut self,
         method: &str,
         target: &str,

@@ -97,7 +97,7 @@ pub(crate) fn find_verb(words: &[String]) -> (String, Vec<&str>) {
             let name = word.trim_start_matches('-');
             let is_named =
                 |flag: &&Flag| flag.name == name || flag.short.into_iter().eq(name.chars());
-            let flags = Flag::for_verb(verbs::find(&path));
+            let flags = Flag::for_verb(verbs::find_verb_by_path(&path));
             let takes_no_value =
                 flags.iter().find(is_named).and_then(|flag| flag.implied_value()).is_some();
             if !takes_no_value && !word.contains('=') && (word.starts_with("--") || word.len() == 2)
@@ -122,7 +122,7 @@ impl KubectlArgs {
         if is_help {
             rest.insert(0, "--help");
         }
-        let verb = verbs::find(&path);
+        let verb = verbs::find_verb_by_path(&path);
         let mut args =
             KubectlArgs { path, verb, operands: Vec::new(), dash: None, flags: Vec::new() };
         let parsed = args.parse_flags_and_operands(&rest);
@@ -220,12 +220,12 @@ impl KubectlArgs {
         self.get(name).and_then(parse_bool)
     }
 
-    pub(crate) fn is_on(&self, name: &str) -> bool {
+    pub(crate) fn is_flag_enabled(&self, name: &str) -> bool {
         self.get_bool(name) == Some(true)
     }
 
     /// Whether a flag that is on by default was turned off.
-    pub(crate) fn is_off(&self, name: &str) -> bool {
+    pub(crate) fn is_flag_disabled(&self, name: &str) -> bool {
         self.get_bool(name) == Some(false)
     }
 
@@ -243,7 +243,7 @@ impl KubectlArgs {
 
     /// The namespace to list in; empty with `--all-namespaces`.
     pub(crate) fn list_namespace(&self) -> &str {
-        if self.is_on("all-namespaces") { "" } else { self.namespace() }
+        if self.is_flag_enabled("all-namespaces") { "" } else { self.namespace() }
     }
 
     /// The operands before and after `--`.

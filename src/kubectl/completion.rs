@@ -20,7 +20,7 @@ const TYPES: &str = "clusterrolebindings clusterroles configmaps,cm cronjobs,cj 
 pub fn complete(words: &[String], names: &dyn Fn(&str, &str) -> Vec<String>) -> Vec<String> {
     let (last, before) = words.split_last().map_or(("", words), |(last, rest)| (last, rest));
     let (path, rest) = find_verb(before);
-    let verb = verbs::find(&path);
+    let verb = verbs::find_verb_by_path(&path);
     let flags = Flag::for_verb(verb);
     let (mut operands, mut namespace, mut pending) = (Vec::new(), "default", None::<Flag>);
     for word in rest {

@@ -2,7 +2,7 @@
 //!
 //! A running command is part of a checkpoint, so it cannot be a thread or a future. Instead, every step
 //! reruns the verb from the start and replays the logged answers until it makes a new I/O request.
-//! [`Context::repeat`] replaces the answers of finished iterations with the loop's state, so the cost of a
+//! [`Context::repeat_until_done`] replaces the answers of finished iterations with the loop's state, so the cost of a
 //! step stays constant.
 //!
 //! Invariant: a subcommand's behavior depends only on its arguments and on the values returned by its
@@ -15,7 +15,7 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use crate::argument_parser::KubectlArgs;
-use crate::error::{Catch, Error, Result, fail};
+use crate::error::{Error, Result, VerbResultExt, fail};
 use crate::invocation_state_machine::{IoReply, IoRequest};
 use crate::resource_discovery::Discovery;
 
@@ -144,7 +144,7 @@ impl<'a> Context<'a> {
     }
 
     /// Calls `body` until it returns a value. Only `state` passes from one iteration to the next.
-    pub(crate) fn repeat<S, T>(
+    pub(crate) fn repeat_until_done<S, T>(
         &mut self,
         mut state: S,
         mut body: impl FnMut(&mut Self, &mut S) -> Result<Option<T>>,
@@ -177,7 +177,7 @@ impl<'a> Context<'a> {
         &mut self,
         mut body: impl FnMut(&mut Self) -> Result<T>,
     ) -> Result<Arc<T>> {
-        self.repeat((), |cx, ()| Ok(Some(Arc::new(body(cx)?))))
+        self.repeat_until_done((), |cx, ()| Ok(Some(Arc::new(body(cx)?))))
     }
 
     /// Calls `body` for every item, continuing after errors, and returns the errors.
@@ -186,7 +186,7 @@ impl<'a> Context<'a> {
         items: &[T],
         mut body: impl FnMut(&mut Self, &T) -> Result,
     ) -> Result<Vec<Error>> {
-        self.repeat((0, Vec::new()), |cx, (index, errors): &mut (usize, Vec<Error>)| {
+        self.repeat_until_done((0, Vec::new()), |cx, (index, errors): &mut (usize, Vec<Error>)| {
             let Some(item) = items.get(*index) else { return Ok(Some(errors.clone())) };
             errors.extend(body(cx, item).catch_failure()?.err());
             *index += 1;

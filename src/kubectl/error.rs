@@ -8,14 +8,14 @@ use serde_json::Value;
 
 use crate::go_formatting::quote;
 use crate::invocation_state_machine::IoRequest;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 
 pub(crate) type Result<T = ()> = std::result::Result<T, Error>;
 
 /// The reason that a subcommand stopped: it either failed or was suspended to wait for I/O.
 #[derive(Clone, Debug)]
 pub(crate) enum Error {
-    /// The command is suspended until an I/O request completes. This is not a failure; see [`Catch`].
+    /// The command is suspended until an I/O request completes. This is not a failure; see [`VerbResultExt`].
     Suspended(Box<IoRequest>),
     /// A `Status` from the server.
     Status(Value),
@@ -27,7 +27,7 @@ pub(crate) enum Error {
 
 /// Distinguishes failures, which a subcommand may handle, from I/O suspensions, which it must propagate to
 /// its caller.
-pub(crate) trait Catch<T> {
+pub(crate) trait VerbResultExt<T> {
     fn catch_failure(self) -> Result<Result<T>>;
     /// Replaces the message of a failure.
     fn map_err_message(self, reword: impl FnOnce(Error) -> String) -> Result<T>;
@@ -35,7 +35,7 @@ pub(crate) trait Catch<T> {
     fn ignore_not_found(self) -> Result<Option<T>>;
 }
 
-impl<T> Catch<T> for Result<T> {
+impl<T> VerbResultExt<T> for Result<T> {
     fn catch_failure(self) -> Result<Result<T>> {
         match self {
             Err(Error::Suspended(need)) => Err(Error::Suspended(need)),
@@ -82,7 +82,7 @@ impl From<String> for Error {
 impl Error {
     /// The HTTP status code, or 0.
     pub(crate) fn status_code(&self) -> i64 {
-        if let Error::Status(status) = self { status.int("code") } else { 0 }
+        if let Error::Status(status) = self { status.i64_at("code") } else { 0 }
     }
 
     pub(crate) fn exit_code(&self) -> i32 {
@@ -94,7 +94,7 @@ impl Error {
         match &mut self {
             Error::Suspended(_) | Error::Exit(..) => {}
             Error::Status(status) => {
-                status.set("message", format!("{prefix}{}", status.text("message")));
+                status.set_value_at("message", format!("{prefix}{}", status.str_at("message")));
             }
             Error::Message(_) | Error::Many(_) => return format!("{prefix}{self}").into(),
         }
@@ -111,7 +111,7 @@ impl Error {
 
     pub(crate) fn to_stderr_text(&self) -> String {
         let text = match self {
-            Error::Status(status) if status.text("reason") == "Invalid" => {
+            Error::Status(status) if status.str_at("reason") == "Invalid" => {
                 format_invalid_status(status)
             }
             Error::Message(text) if !text.starts_with("error: ") => format!("error: {text}"),
@@ -127,7 +127,7 @@ impl Error {
     /// Formats the error as one line of an error list.
     fn to_line(&self) -> String {
         match self {
-            Error::Status(status) => match status.text("reason") {
+            Error::Status(status) => match status.str_at("reason") {
                 "Unauthorized" => format!("error: You must be logged in to the server ({self})"),
                 "" => format!("Error from server: {self}"),
                 reason => format!("Error from server ({reason}): {self}"),
@@ -142,7 +142,7 @@ impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Error::Suspended(_) => Ok(()),
-            Error::Status(status) => f.write_str(status.text("message")),
+            Error::Status(status) => f.write_str(status.str_at("message")),
             Error::Message(text) | Error::Exit(text, _) => f.write_str(text),
             Error::Many(errors) => match &deduplicate(errors.iter().map(Error::to_string))[..] {
                 [message] => f.write_str(message),
@@ -158,13 +158,14 @@ fn deduplicate(texts: impl Iterator<Item = String>) -> Vec<String> {
 }
 
 fn format_invalid_status(status: &Value) -> String {
-    let (kind, name) = (status.text("details.kind"), status.text("details.name"));
-    let causes = status.list("details.causes").iter();
-    let causes = deduplicate(causes.map(|c| format!("{}: {}", c.text("field"), c.text("message"))));
+    let (kind, name) = (status.str_at("details.kind"), status.str_at("details.name"));
+    let causes = status.array_at("details.causes").iter();
+    let causes =
+        deduplicate(causes.map(|c| format!("{}: {}", c.str_at("field"), c.str_at("message"))));
     let subject = if !kind.is_empty() || !name.is_empty() {
         format!("The {kind} {} is invalid", quote(name))
-    } else if causes.is_empty() && !status.text("message").is_empty() {
-        format!("The request is invalid: {}", status.text("message"))
+    } else if causes.is_empty() && !status.str_at("message").is_empty() {
+        format!("The request is invalid: {}", status.str_at("message"))
     } else {
         "The request is invalid".to_owned()
     };

@@ -100,7 +100,7 @@ impl Invocation {
         self.replay.record_reply(now_unix_nanos, answer);
         let mut cx = Context::new(&self.arguments, &mut self.replay);
         let result = match self.arguments.verb {
-            Some(verb) if !self.arguments.is_on("help") => (verb.run)(&mut cx),
+            Some(verb) if !self.arguments.is_flag_enabled("help") => (verb.run)(&mut cx),
             _ => cx.print(help::help_text(&self.arguments)),
         };
         let (stdout, mut stderr) = cx.into_output();

@@ -3,11 +3,11 @@
 use serde_json::{Value, json};
 
 use crate::go_formatting::{join, non_empty_or};
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 
 /// Formats labels as `a=b,c=d`. Returns an empty string if there are none.
 pub(crate) fn format_labels(labels: &Value) -> String {
-    join(labels.pairs("").iter().map(|(key, value)| format!("{key}={value}")), ",")
+    join(labels.string_entries_at("").iter().map(|(key, value)| format!("{key}={value}")), ",")
 }
 
 /// Like [`format_labels`], with `<none>` for no labels.
@@ -17,12 +17,12 @@ pub(crate) fn format_labels_or_none(labels: &Value) -> String {
 
 /// Formats a `LabelSelector` in the syntax accepted by the `-l` flag.
 pub(crate) fn format_selector(selector: &Value) -> String {
-    let equal = selector.pairs("matchLabels").into_iter();
+    let equal = selector.string_entries_at("matchLabels").into_iter();
     let mut terms: Vec<_> = equal.map(|(key, value)| (key, format!("{key}={value}"))).collect();
-    for expression in selector.list("matchExpressions") {
-        let (key, mut values) = (expression.text("key"), expression.strings("values"));
+    for expression in selector.array_at("matchExpressions") {
+        let (key, mut values) = (expression.str_at("key"), expression.strings_at("values"));
         values.sort_unstable();
-        let term = match expression.text("operator") {
+        let term = match expression.str_at("operator") {
             "Exists" => key.to_owned(),
             "DoesNotExist" => format!("!{key}"),
             operator => format!("{key} {} ({})", operator.to_lowercase(), values.join(",")),
@@ -35,9 +35,9 @@ pub(crate) fn format_selector(selector: &Value) -> String {
 
 /// The selector with which a workload or a Service finds its pods.
 pub(crate) fn pod_selector(object: &Value) -> String {
-    match object.text("kind") {
-        "Service" | "ReplicationController" => format_labels(object.at("spec.selector")),
-        _ => format_selector(object.at("spec.selector")),
+    match object.str_at("kind") {
+        "Service" | "ReplicationController" => format_labels(object.value_at("spec.selector")),
+        _ => format_selector(object.value_at("spec.selector")),
     }
 }
 
@@ -75,17 +75,17 @@ pub(crate) fn parse_selector(text: &str) -> Result<Value, String> {
     Ok(selector)
 }
 
-pub(crate) fn matches(selector: &Value, labels: &Value) -> bool {
+pub(crate) fn selector_matches_labels(selector: &Value, labels: &Value) -> bool {
     let is_satisfied = |expression: &Value| {
-        let label = &labels[expression.text("key")];
-        match expression.text("operator") {
-            "In" => expression.list("values").contains(label),
-            "NotIn" => !expression.list("values").contains(label),
+        let label = &labels[expression.str_at("key")];
+        match expression.str_at("operator") {
+            "In" => expression.array_at("values").contains(label),
+            "NotIn" => !expression.array_at("values").contains(label),
             operator => label.is_null() == (operator == "DoesNotExist"),
         }
     };
-    selector.pairs("matchLabels").iter().all(|(key, value)| labels[key] == *value)
-        && selector.list("matchExpressions").iter().all(is_satisfied)
+    selector.string_entries_at("matchLabels").iter().all(|(key, value)| labels[key] == *value)
+        && selector.array_at("matchExpressions").iter().all(is_satisfied)
 }
 
 /// Parses `a=b,c=d`, as the flags of `run` and `expose` take it.

@@ -40,4 +40,4 @@ use prova_protocol::json_field_access;
 
 pub use completion::complete;
 pub use invocation_state_machine::{Invocation, InvocationStep, IoReply, IoRequest};
-pub use shell_words::split;
+pub use shell_words::split_shell_words;

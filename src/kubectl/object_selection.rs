@@ -10,10 +10,10 @@ use serde_json::Value;
 
 use crate::api_client::{into_list_items, with_query};
 use crate::context::Context;
-use crate::error::{Catch, Error, Result, aggregate_errors, fail, not_built_in_message};
+use crate::error::{Error, Result, VerbResultExt, aggregate_errors, fail, not_built_in_message};
 use crate::go_formatting::{non_empty_or, quote};
 use crate::invocation_state_machine::IoRequest;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::label_selector_text;
 use crate::resource_discovery::{self, ApiResource};
 
@@ -131,7 +131,7 @@ impl Context<'_> {
                     selection.items.push(item);
                     continue;
                 }
-                match &*cx.run_once(|cx| cx.load(select, &item).catch_failure())? {
+                match &*cx.run_once(|cx| cx.load_item_objects(select, &item).catch_failure())? {
                     Ok(items) => selection.items.extend_from_slice(items),
                     Err(error @ Error::Exit(..)) => return Err(error.clone()),
                     Err(error) => selection.errors.push(error.clone()),
@@ -148,7 +148,7 @@ impl Context<'_> {
     }
 
     /// Calls `body` for every selected object and returns the aggregated errors.
-    pub(crate) fn visit(
+    pub(crate) fn for_each_selected_object(
         &mut self,
         selection: &ObjectSelection,
         mut body: impl FnMut(&mut Self, &ResourceInfo) -> Result,
@@ -175,7 +175,7 @@ impl Context<'_> {
         }
         let has_selector =
             !args.get_str("selector").is_empty() || !args.get_str("field-selector").is_empty();
-        let selects = has_selector && !select.ignores_selector || args.is_on("all");
+        let selects = has_selector && !select.ignores_selector || args.is_flag_enabled("all");
         let Some((types, names)) = operands.split_first() else {
             let no_type = "at least one resource must be specified to use a selector";
             return fail(if selects { no_type } else { NO_RESOURCES_MESSAGE });
@@ -185,7 +185,7 @@ impl Context<'_> {
         if operands.iter().any(|operand| operand.contains('/')) {
             let split: Result<Vec<_>> = operands.iter().map(|o| split_type_and_name(o)).collect();
             for (kind, name) in split? {
-                pairs.push((self.discovery()?.find_resource(kind)?, name));
+                pairs.push((self.get_or_fetch_discovery()?.find_resource(kind)?, name));
             }
             if selects {
                 return fail(
@@ -197,7 +197,7 @@ impl Context<'_> {
             if selects && !names.is_empty() {
                 return fail("name cannot be provided when a selector is specified");
             }
-            for resource in self.discovery()?.find_all(types)? {
+            for resource in self.get_or_fetch_discovery()?.find_all(types)? {
                 pairs.extend(names.iter().map(|name| (resource.clone(), name.as_str())));
                 pairs.extend(names.is_empty().then_some((resource, "")));
             }
@@ -229,7 +229,7 @@ impl Context<'_> {
     }
 
     /// Builds the GET request for an item, as a table if `select` requires one.
-    pub(crate) fn read_request(&self, select: SelectOptions<'_>, target: &str) -> Request {
+    pub(crate) fn build_get_request(&self, select: SelectOptions<'_>, target: &str) -> Request {
         if !select.as_table {
             return Request::new("GET", target);
         }
@@ -238,7 +238,7 @@ impl Context<'_> {
         Request { accept, ..Request::new("GET", with_query(target, &[("includeObject", include)])) }
     }
 
-    fn load(
+    fn load_item_objects(
         &mut self,
         select: SelectOptions<'_>,
         item: &ResourceInfo,
@@ -248,8 +248,9 @@ impl Context<'_> {
         }
         if !item.name.is_empty() {
             let path = format!("{}/{}", item.path(), self.args.get_str("subresource"));
-            let result =
-                self.send(self.read_request(select, path.trim_end_matches('/'))).catch_failure()?;
+            let result = self
+                .send(self.build_get_request(select, path.trim_end_matches('/')))
+                .catch_failure()?;
             if result.as_ref().is_err_and(|error| error.status_code() == 404)
                 && !["", "default"].contains(&&*item.namespace)
             {
@@ -271,7 +272,7 @@ impl Context<'_> {
         let (labels, fields) = (self.args.get_str("selector"), self.args.get_str("field-selector"));
         let target =
             with_query(&item.path(), &[("fieldSelector", fields), ("labelSelector", labels)]);
-        let list = self.send(self.read_request(select, &target)).map_err(|error| {
+        let list = self.send(self.build_get_request(select, &target)).map_err(|error| {
             let subject = quote(&item.resource.format_gvr());
             match error.status_code() {
                 400 | 404 if labels.is_empty() && fields.is_empty() => {
@@ -305,19 +306,23 @@ impl Context<'_> {
             }
             let parsed = self.read_documents(IoRequest::Manifests((*path).to_owned()))?;
             selection.is_single = paths.len() == 1
-                && matches!(&parsed[..], [(file, document)] if !document.has("items") && (file == path || *path == "-"));
+                && matches!(&parsed[..], [(file, document)] if !document.has_value_at("items") && (file == path || *path == "-"));
             for (file, document) in parsed.into_iter().filter(|(_, document)| !document.is_null()) {
                 let source = if *path == "-" { "STDIN".to_owned() } else { file };
-                let is_list = document.text("kind").ends_with("List") && document.has("items");
+                let is_list =
+                    document.str_at("kind").ends_with("List") && document.has_value_at("items");
                 let objects = if is_list { into_list_items(document) } else { vec![document] };
                 documents.extend(objects.into_iter().map(|object| (source.clone(), object)));
             }
         }
-        self.discovery()?;
+        self.get_or_fetch_discovery()?;
         let selector = label_selector_text::parse_selector(selector)?;
         for (source, object) in documents {
-            if label_selector_text::matches(&selector, object.at("metadata.labels")) {
-                match self.manifest_item(source, object).catch_failure()? {
+            if label_selector_text::selector_matches_labels(
+                &selector,
+                object.value_at("metadata.labels"),
+            ) {
+                match self.resolve_manifest_item(source, object).catch_failure()? {
                     Ok(item) => selection.items.push(item),
                     Err(error) => selection.errors.push(error),
                 }
@@ -327,8 +332,9 @@ impl Context<'_> {
     }
 
     /// Finds the resource type and the namespace of a manifest.
-    fn manifest_item(&mut self, source: String, mut object: Value) -> Result<ResourceInfo> {
-        let missing = ["apiVersion", "kind"].into_iter().filter(|key| object.text(key).is_empty());
+    fn resolve_manifest_item(&mut self, source: String, mut object: Value) -> Result<ResourceInfo> {
+        let missing =
+            ["apiVersion", "kind"].into_iter().filter(|key| object.str_at(key).is_empty());
         if let Err(error) =
             aggregate_errors(missing.map(|key| format!("{key} not set").into()).collect())
         {
@@ -338,8 +344,8 @@ impl Context<'_> {
                 quote(&source)
             ));
         }
-        let (api_version, kind) = (object.text("apiVersion"), object.text("kind"));
-        let Some(resource) = self.discovery()?.find_by_kind(api_version, kind) else {
+        let (api_version, kind) = (object.str_at("apiVersion"), object.str_at("kind"));
+        let Some(resource) = self.get_or_fetch_discovery()?.find_by_kind(api_version, kind) else {
             let [name, namespace, source, kind, version] =
                 [object.name(), object.namespace(), &source, kind, api_version].map(quote);
             return fail(format!(
@@ -360,7 +366,7 @@ impl Context<'_> {
                     quote(requested)
                 ));
             }
-            object.set("metadata.namespace", namespace.as_str());
+            object.set_value_at("metadata.namespace", namespace.as_str());
         } else {
             object.remove("metadata", "namespace");
         }

@@ -7,7 +7,7 @@ use crate::argument_parser::{DryRun, KubectlArgs};
 use crate::context::Context;
 use crate::error::{Result, fail, not_built_in_message};
 use crate::go_formatting::{non_empty_or, quote};
-use crate::json_field_access::{Json, go_json};
+use crate::json_field_access::{JsonFieldAccess, go_json};
 use crate::resource_discovery::qualified_name;
 
 /// The flags shared by subcommands that print objects.
@@ -41,15 +41,15 @@ pub(crate) struct Printer {
 }
 
 /// Formats the object's kind and name, such as `deployment.apps/web`.
-pub(crate) fn kind_and_name(object: &Value) -> String {
-    let group = object.text("apiVersion").rsplit_once('/').map_or("", |(group, _)| group);
-    let kind = qualified_name(&object.text("kind").to_lowercase(), group);
+pub(crate) fn format_kind_and_name(object: &Value) -> String {
+    let group = object.str_at("apiVersion").rsplit_once('/').map_or("", |(group, _)| group);
+    let kind = qualified_name(&object.str_at("kind").to_lowercase(), group);
     format!("{kind}/{}", non_empty_or(object.name(), "<unknown>"))
 }
 
 pub(crate) fn to_list_object(items: Vec<Value>) -> Value {
     let mut list = json!({"apiVersion": "v1", "kind": "List", "metadata": {"resourceVersion": ""}});
-    list.set("items", items);
+    list.set_value_at("items", items);
     list
 }
 
@@ -99,8 +99,8 @@ impl Printer {
         Ok(Printer {
             format,
             dry_run: args.dry_run()?,
-            allows_missing_keys: !args.is_off("allow-missing-template-keys"),
-            shows_managed_fields: args.is_on("show-managed-fields"),
+            allows_missing_keys: !args.is_flag_disabled("allow-missing-template-keys"),
+            shows_managed_fields: args.is_flag_enabled("show-managed-fields"),
             is_typed: false,
         })
     }
@@ -139,15 +139,16 @@ impl Printer {
     }
 
     pub(crate) fn render(&self, object: &Value, operation: &str) -> Result<String> {
-        let is_list = object.text("kind").ends_with("List") && object.has("items");
-        let members = if is_list { object.list("items") } else { std::slice::from_ref(object) };
-        let names =
-            |suffix: &str| members.iter().map(|o| kind_and_name(o) + suffix + "\n").collect();
+        let is_list = object.str_at("kind").ends_with("List") && object.has_value_at("items");
+        let members = if is_list { object.array_at("items") } else { std::slice::from_ref(object) };
+        let names = |suffix: &str| {
+            members.iter().map(|o| format_kind_and_name(o) + suffix + "\n").collect()
+        };
         let visible = || {
             let mut object = object.clone();
             if !self.shows_managed_fields {
                 object.remove("metadata", "managedFields");
-                for item in object.list_mut("items") {
+                for item in object.array_at_mut("items") {
                     item.remove("metadata", "managedFields");
                 }
             }
@@ -160,12 +161,12 @@ impl Printer {
             PrintFormat::Json => to_pretty_json(&visible(), self.is_typed),
             PrintFormat::Yaml => yaml::to_string(&visible()),
             PrintFormat::JsonPath(template) => {
-                jsonpath::render(template, object, self.allows_missing_keys)
-                    .map_err(|error| template_error(template, &error))?
+                jsonpath::render_template(template, object, self.allows_missing_keys)
+                    .map_err(|error| format_template_error(template, &error))?
             }
             PrintFormat::JsonPathAsJson(template) => {
-                let found = jsonpath::find(template, object);
-                let found = found.map_err(|error| template_error(template, &error))?;
+                let found = jsonpath::find_values_at_path(template, object);
+                let found = found.map_err(|error| format_template_error(template, &error))?;
                 to_pretty_json(&found.into_iter().cloned().collect(), false)
             }
         })
@@ -173,7 +174,7 @@ impl Printer {
 }
 
 /// Simplified: kubectl also appends a Go-syntax dump of the object to execution errors.
-fn template_error(template: &str, error: &str) -> String {
+fn format_template_error(template: &str, error: &str) -> String {
     match jsonpath::check_syntax(template) {
         Err(error) => format!("error parsing jsonpath {template}, {error}"),
         Ok(()) => format!("error executing jsonpath {}: {error}", quote(template)),
@@ -195,7 +196,7 @@ pub(crate) fn to_pretty_json(value: &Value, is_typed: bool) -> String {
 }
 
 fn write_pretty(text: &mut String, value: &Value, depth: usize, is_typed: bool) {
-    let items = value.list("").iter().map(|item| (None, item));
+    let items = value.array_at("").iter().map(|item| (None, item));
     let fields = value.as_object().into_iter().flatten().map(|(key, field)| (Some(key), field));
     let mut members: Vec<_> = items.chain(fields).collect();
     if members.is_empty() {

@@ -1,6 +1,6 @@
 //! The operations on resource quantities that only kubectl needs.
 
-use prova_api::quantity::Format;
+use prova_api::quantity::QuantityFormat;
 pub(crate) use prova_api::quantity::{Quantity, QuantityError};
 
 pub(crate) trait QuantityExt {
@@ -9,8 +9,8 @@ pub(crate) trait QuantityExt {
     /// Simplified: an amount written with an exponent prints with a decimal suffix.
     fn parse(text: &str) -> Option<Quantity> {
         let mut quantity: Quantity = text.parse().ok()?;
-        if quantity.format == Format::DecimalExponent {
-            quantity.format = Format::DecimalSI;
+        if quantity.format == QuantityFormat::DecimalExponent {
+            quantity.format = QuantityFormat::DecimalSI;
         }
         let digits = text.trim_start_matches(['+', '-', '.']);
         let has_digit = digits.starts_with(|ch: char| ch.is_ascii_digit());

@@ -8,7 +8,7 @@ use serde_json::Value;
 use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::{quote, url_encode};
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 
 const AGGREGATED_ACCEPT: &str =
     "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json";
@@ -87,22 +87,24 @@ pub(crate) struct Discovery {
 
 impl Discovery {
     fn add_groups(&mut self, list: &Value) {
-        for group in list.list("items") {
-            for version in group.list("versions") {
-                let api_version = format!("{}/{}", group.name(), version.text("version"));
+        for group in list.array_at("items") {
+            for version in group.array_at("versions") {
+                let api_version = format!("{}/{}", group.name(), version.str_at("version"));
                 self.api_versions.push(api_version.trim_start_matches('/').to_owned());
-                let resources = version.list("resources").iter();
-                for entry in resources.filter(|entry| !entry.text("responseKind.kind").is_empty()) {
-                    let texts = |key| entry.strings(key).into_iter().map(str::to_owned).collect();
+                let resources = version.array_at("resources").iter();
+                for entry in resources.filter(|entry| !entry.str_at("responseKind.kind").is_empty())
+                {
+                    let texts =
+                        |key| entry.strings_at(key).into_iter().map(str::to_owned).collect();
                     self.resources.push(Arc::new(ApiResource {
                         group: group.name().to_owned(),
-                        version: version.text("version").to_owned(),
-                        kind: entry.text("responseKind.kind").to_owned(),
-                        plural: entry.text("resource").to_owned(),
-                        singular: entry.text("singularResource").to_owned(),
-                        is_namespaced: entry.text("scope") == "Namespaced",
+                        version: version.str_at("version").to_owned(),
+                        kind: entry.str_at("responseKind.kind").to_owned(),
+                        plural: entry.str_at("resource").to_owned(),
+                        singular: entry.str_at("singularResource").to_owned(),
+                        is_namespaced: entry.str_at("scope") == "Namespaced",
                         has_scale: entry
-                            .list("subresources")
+                            .array_at("subresources")
                             .iter()
                             .any(|s| s["subresource"] == "scale"),
                         short_names: texts("shortNames"),
@@ -167,7 +169,7 @@ impl Discovery {
 impl Context<'_> {
     /// Warns when the short name in `TYPE` or `TYPE/NAME` belongs to several resource types.
     pub(crate) fn warn_if_ambiguous(&mut self, operand: &str) -> Result {
-        let discovery = self.discovery()?;
+        let discovery = self.get_or_fetch_discovery()?;
         for name in operand.split('/').take(1).flat_map(|types| types.split(',')) {
             let matching = discovery
                 .preferred_resources()
@@ -184,7 +186,7 @@ impl Context<'_> {
     }
 
     /// The server's resource types, requested once for each invocation.
-    pub(crate) fn discovery(&mut self) -> Result<Arc<Discovery>> {
+    pub(crate) fn get_or_fetch_discovery(&mut self) -> Result<Arc<Discovery>> {
         if let Some(discovery) = &self.replay.discovery {
             return Ok(discovery.clone());
         }

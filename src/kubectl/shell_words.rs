@@ -10,7 +10,7 @@
 ///
 /// # Errors
 /// An unclosed quote, or an operator that needs a shell.
-pub fn split(line: &str) -> Result<Vec<String>, String> {
+pub fn split_shell_words(line: &str) -> Result<Vec<String>, String> {
     let (mut words, mut word, mut quote) = (Vec::new(), None::<String>, None);
     let mut chars = line.chars().peekable();
     while let Some(c) = chars.next() {

@@ -32,8 +32,8 @@ impl TabWriter {
             for column in widths[row].len()..cells.len() - 1 {
                 let block = lines[row..].iter().take_while(|cells| column + 1 < cells.len());
                 let block: Vec<usize> = block.map(|cells| cells[column].chars().count()).collect();
-                let width =
-                    self.column_width(column, block.iter().copied().max().unwrap_or_default());
+                let width = self
+                    .update_column_width(column, block.iter().copied().max().unwrap_or_default());
                 widths[row..row + block.len()].iter_mut().for_each(|line| line.push(width));
             }
             if row > 0 {
@@ -48,7 +48,7 @@ impl TabWriter {
         aligned
     }
 
-    fn column_width(&mut self, column: usize, widest: usize) -> usize {
+    fn update_column_width(&mut self, column: usize, widest: usize) -> usize {
         let width = self.min_width.max(widest + self.padding);
         let Some(saved_widths) = &mut self.saved_widths else { return width };
         saved_widths.resize(saved_widths.len().max(column + 1), 0);

@@ -10,7 +10,7 @@ use crate::argument_parser::KubectlArgs;
 use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::{escape_terminal, format_age, join, quote};
-use crate::json_field_access::{Json, go_format};
+use crate::json_field_access::{JsonFieldAccess, go_format};
 use crate::label_selector_text;
 use crate::quantity::{Quantity, QuantityExt};
 
@@ -32,16 +32,18 @@ impl TablePrinter {
 
     /// Formats the rows of a table. A non-empty `event` is printed in the EVENT column.
     pub(crate) fn format_rows(&mut self, args: &KubectlArgs, table: &Value, event: &str) -> String {
-        if !table.list("columnDefinitions").is_empty() {
-            self.columns = table.list("columnDefinitions").to_vec();
+        if !table.array_at("columnDefinitions").is_empty() {
+            self.columns = table.array_at("columnDefinitions").to_vec();
         }
         let is_wide = args.get_str("output") == "wide";
         let visible = self.columns.iter().enumerate();
-        let visible: Vec<_> = visible.filter(|(_, c)| is_wide || c.int("priority") == 0).collect();
-        let name_column = self.columns.iter().position(|column| column.text("format") == "name");
-        let (keys, shows_labels) = (args.get_list("label-columns"), args.is_on("show-labels"));
+        let visible: Vec<_> =
+            visible.filter(|(_, c)| is_wide || c.i64_at("priority") == 0).collect();
+        let name_column = self.columns.iter().position(|column| column.str_at("format") == "name");
+        let (keys, shows_labels) =
+            (args.get_list("label-columns"), args.is_flag_enabled("show-labels"));
         let mut text = String::new();
-        for row in table.list("rows") {
+        for row in table.array_at("rows") {
             let (mut cells, object) = (Vec::new(), &row["object"]);
             cells.extend((!event.is_empty()).then(|| ("EVENT", format!("{event:<8}"))));
             cells.extend(self.with_namespace.then(|| ("NAMESPACE", object.namespace().to_owned())));
@@ -50,9 +52,12 @@ impl TablePrinter {
                 let cell = row["cells"][index].display_at("");
                 let truncated =
                     cell.split_once(['\x0c', '\n', '\r']).map(|(first, _)| format!("{first}..."));
-                cells.push((column.text("name"), format!("{prefix}{}", truncated.unwrap_or(cell))));
+                cells.push((
+                    column.str_at("name"),
+                    format!("{prefix}{}", truncated.unwrap_or(cell)),
+                ));
             }
-            let labels = object.at("metadata.labels");
+            let labels = object.value_at("metadata.labels");
             for key in &keys {
                 cells.push((key.rsplit('/').next().unwrap_or(key), labels[key].display_at("")));
             }
@@ -60,7 +65,9 @@ impl TablePrinter {
                 shows_labels
                     .then(|| ("LABELS", label_selector_text::format_labels_or_none(labels))),
             );
-            if !args.is_on("no-headers") && !std::mem::replace(&mut self.has_printed_header, true) {
+            if !args.is_flag_enabled("no-headers")
+                && !std::mem::replace(&mut self.has_printed_header, true)
+            {
                 text += &(join(cells.iter().map(|(title, _)| title.to_uppercase()), "\t") + "\n");
             }
             text += &(join(cells.iter().map(|(_, cell)| escape_terminal(cell)), "\t") + "\n");
@@ -71,17 +78,17 @@ impl TablePrinter {
 
 /// Converts a response to a table. If the server returned plain objects, the table shows their names and
 /// ages.
-pub(crate) fn as_table(response: &Value, now_nanos: i64) -> Value {
-    if response.text("kind") == "Table" {
+pub(crate) fn convert_to_table(response: &Value, now_nanos: i64) -> Value {
+    if response.str_at("kind") == "Table" {
         return response.clone();
     }
-    let objects = if response.has("items") {
+    let objects = if response.has_value_at("items") {
         into_list_items(response.clone())
     } else {
         vec![response.clone()]
     };
     let row = |object: &Value| {
-        let age = format_age(object.text("metadata.creationTimestamp"), now_nanos);
+        let age = format_age(object.str_at("metadata.creationTimestamp"), now_nanos);
         json!({"cells": [object.name(), age], "object": object})
     };
     let rows: Vec<Value> = objects.iter().map(row).collect();
@@ -89,7 +96,7 @@ pub(crate) fn as_table(response: &Value, now_nanos: i64) -> Value {
 }
 
 /// Normalizes a JSONPath expression written as `a.b`, `.a.b`, `{a.b}` or `{.a.b}`.
-pub(crate) fn relaxed_jsonpath(path: &str) -> Result<String> {
+pub(crate) fn normalize_jsonpath(path: &str) -> Result<String> {
     let inner = path.strip_prefix('{').and_then(|rest| rest.strip_suffix('}')).unwrap_or(path);
     if inner.contains(['{', '}']) {
         return fail(
@@ -105,7 +112,7 @@ pub(crate) fn relaxed_jsonpath(path: &str) -> Result<String> {
 pub(crate) fn parse_custom_columns(cx: &mut Context<'_>) -> Result<Option<Vec<(String, String)>>> {
     let output = cx.args.get_str("output");
     let (format, spec) = output.split_once('=').unwrap_or((output, ""));
-    let column = |(title, path): (&str, &str)| Ok((title.to_owned(), relaxed_jsonpath(path)?));
+    let column = |(title, path): (&str, &str)| Ok((title.to_owned(), normalize_jsonpath(path)?));
     let columns: Result<Vec<_>> = match format {
         "custom-columns" | "custom-columns-file" if spec.is_empty() => {
             fail("custom-columns format specified but no custom columns given")
@@ -147,7 +154,7 @@ pub(crate) fn format_custom_columns(
     for object in objects {
         let mut cells = Vec::new();
         for (_, path) in columns {
-            cells.push(match &jsonpath::find(path, object)?[..] {
+            cells.push(match &jsonpath::find_values_at_path(path, object)?[..] {
                 [] => "<none>".to_owned(),
                 found => escape_terminal(&join(found.iter().map(|value| go_format(value)), ",")),
             });
@@ -159,14 +166,16 @@ pub(crate) fn format_custom_columns(
 
 /// Sorts items by a JSONPath field. `object_path` locates the object within each item, and `path` selects its
 /// field.
-pub(crate) fn sort_by(items: &mut [Value], object_path: &str, path: &str) -> Result {
+pub(crate) fn sort_by_jsonpath(items: &mut [Value], object_path: &str, path: &str) -> Result {
     if path.is_empty() || items.is_empty() {
         return Ok(());
     }
-    let path = relaxed_jsonpath(path)?;
+    let path = normalize_jsonpath(path)?;
     let mut keyed = Vec::new();
     for item in items.iter_mut() {
-        let key = jsonpath::find(&path, item.at(object_path))?.first().map(|key| (*key).clone());
+        let key = jsonpath::find_values_at_path(&path, item.value_at(object_path))?
+            .first()
+            .map(|key| (*key).clone());
         keyed.push((key, item.take()));
     }
     if keyed.iter().all(|(key, _)| key.is_none()) {

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use crate::argument_parser::Flag;
 use crate::quantity::{Quantity, QuantityExt};
 use crate::verbs::VERBS;
-use crate::{Invocation, IoReply, IoRequest, complete, split};
+use crate::{Invocation, IoReply, IoRequest, complete, split_shell_words};
 
 /// The start time of every test: 2026-01-01T00:10:00Z.
 const START_NANOS: i64 = 1_767_226_200_000_000_000;
@@ -38,7 +38,7 @@ fn discovery_response(path: &str) -> Option<Value> {
 
 impl ScriptedSession {
     fn start(line: &str) -> ScriptedSession {
-        let invocation = Invocation::new(&split(line).unwrap()).unwrap();
+        let invocation = Invocation::new(&split_shell_words(line).unwrap()).unwrap();
         let (stdout, stderr) = (String::new(), String::new());
         let mut session = ScriptedSession {
             invocation,
@@ -269,7 +269,7 @@ fn unsupported_commands_suggest_prova_serve() {
         "get pods --kubeconfig=x",
         "set subject a",
     ] {
-        let message = Invocation::new(&split(line).unwrap()).unwrap_err();
+        let message = Invocation::new(&split_shell_words(line).unwrap()).unwrap_err();
         assert!(
             message.ends_with("is not built in; use kubectl with `prova serve`"),
             "{line}: {message}"
@@ -300,7 +300,9 @@ fn no_verb_panics_or_hangs_on_malformed_responses() {
     for (verb, operands) in VERBS.iter().flat_map(|verb| operands.map(|operands| (verb, operands)))
     {
         let line = format!("{} {operands}", verb.name);
-        for body in bodies.iter().filter(|_| Invocation::new(&split(&line).unwrap()).is_ok()) {
+        for body in
+            bodies.iter().filter(|_| Invocation::new(&split_shell_words(&line).unwrap()).is_ok())
+        {
             let mut kubectl = ScriptedSession::start(&line);
             for _ in 0..12 {
                 kubectl.send_reply(match kubectl.pending_io {
@@ -365,10 +367,12 @@ fn completion_offers_verbs_flags_types_and_names() {
 #[test]
 fn command_line_is_split_with_shell_quoting_rules() {
     assert_eq!(
-        split(r#"k patch -p '{"a": 1}' "b\"c" d\ e '' # f"#).unwrap(),
+        split_shell_words(r#"k patch -p '{"a": 1}' "b\"c" d\ e '' # f"#).unwrap(),
         ["patch", "-p", r#"{"a": 1}"#, "b\"c", "d e", ""]
     );
-    assert!(split("get 'pods").is_err() && split("get pods | grep a").is_err());
+    assert!(
+        split_shell_words("get 'pods").is_err() && split_shell_words("get pods | grep a").is_err()
+    );
 }
 
 #[test]

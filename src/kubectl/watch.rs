@@ -3,11 +3,11 @@
 use prova_protocol::message::Request;
 use serde_json::Value;
 
-use crate::api_client::{decode, into_list_items, with_query};
+use crate::api_client::{decode_json_body, into_list_items, with_query};
 use crate::context::{Context, unexpected_reply_error};
-use crate::error::{Catch, Error, Result};
+use crate::error::{Error, Result, VerbResultExt};
 use crate::invocation_state_machine::{IoReply, IoRequest};
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 
 /// Why reading from a stream has stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,7 +31,7 @@ impl Context<'_> {
         mut on_line: impl FnMut(&mut Self, &mut S, &[u8]) -> Result<bool>,
     ) -> Result<StreamOutcome> {
         self.send_with_retries(request, IoRequest::Open)?;
-        self.repeat((Vec::<u8>::new(), state), |cx, (pending, state)| {
+        self.repeat_until_done((Vec::<u8>::new(), state), |cx, (pending, state)| {
             let remaining =
                 deadline_nanos.map(|deadline| deadline.saturating_sub(cx.now_nanos).max(0));
             let timeout_millis = remaining.map(|nanos| nanos.unsigned_abs().div_ceil(1_000_000));
@@ -73,7 +73,7 @@ impl Context<'_> {
         let selector = format!("metadata.name={name}");
         let target = with_query(collection, &[("fieldSelector", &selector)]);
         // The state is the last checked resource version, so that a relist does not repeat output.
-        self.repeat(None::<String>, |cx, checked| {
+        self.repeat_until_done(None::<String>, |cx, checked| {
             match cx.list_and_watch(&target, deadline_nanos, checked, check).catch_failure()? {
                 Ok(StreamOutcome::Satisfied) => return Ok(Some(true)),
                 Ok(StreamOutcome::TimedOut) => return Ok(Some(false)),
@@ -97,17 +97,17 @@ impl Context<'_> {
         check: &mut WaitPredicate<'_>,
     ) -> Result<StreamOutcome> {
         let list = self.get(target)?;
-        let version = list.text("metadata.resourceVersion").to_owned();
+        let version = list.str_at("metadata.resourceVersion").to_owned();
         let object = into_list_items(list).pop();
-        let current = object.as_ref().map(|object| object.text("metadata.resourceVersion"));
+        let current = object.as_ref().map(|object| object.str_at("metadata.resourceVersion"));
         let current = Some(current.unwrap_or_default().to_owned());
         if std::mem::replace(checked, current.clone()) != current && check(self, object.as_ref())? {
             return Ok(StreamOutcome::Satisfied);
         }
         let target = with_query(target, &[("resourceVersion", &version), ("watch", "true")]);
         self.stream_lines(&Request::new("GET", target), deadline_nanos, (), |cx, (), line| {
-            let event = decode(line)?;
-            match event.text("type") {
+            let event = decode_json_body(line)?;
+            match event.str_at("type") {
                 "ADDED" | "MODIFIED" => check(cx, Some(&event["object"])),
                 "DELETED" => check(cx, None),
                 "ERROR" => Err(Error::Status(event["object"].clone())),

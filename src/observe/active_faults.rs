@@ -83,7 +83,7 @@ impl UnresponsiveTracker {
     }
 
     /// The latest fault on a node's machine, kubelet or runtime.
-    pub(super) fn node_fault(&self, name: &str, directory: &Directory) -> Option<FactId> {
+    pub(super) fn latest_node_fault(&self, name: &str, directory: &Directory) -> Option<FactId> {
         let slots = &directory.machine(name)?.slots;
         let is_node_agent = |slot: &&Slot| {
             matches!(directory.role(**slot), Some(ActorRole::Kubelet(_) | ActorRole::Runtime(_)))

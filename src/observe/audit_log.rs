@@ -12,7 +12,7 @@ use crate::wire::api::{ApiCall, Patch};
 use crate::wire::audit_event::AuditEvent;
 
 /// Formats one line of the audit log.
-pub fn audit_json(at: SimTime, event: &AuditEvent) -> Value {
+pub fn audit_event_to_json(at: SimTime, event: &AuditEvent) -> Value {
     let mut user = json!({"username": event.user.as_str()});
     if !event.groups.is_empty() {
         user["groups"] = event.groups.iter().map(|group| group.as_str()).collect();

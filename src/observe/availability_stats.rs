@@ -3,12 +3,12 @@
 //! All values are integers; percentages are computed for display.
 
 use crate::api::{Kind, Object, ObjectKey, Pod, Resource as _, Str};
-use crate::kernel::{Chunks, NoteRecord, OrderedMap, OrderedSet, SimTime, Span};
+use crate::kernel::{ChunkedList, NoteRecord, OrderedMap, OrderedSet, SimTime, Span};
 use crate::wire::Note;
-use crate::wire::observer_notes::{RaftNote, RaftRole, RequestLost, RequestNote};
+use crate::wire::observer_notes::{RaftNote, RaftRole, RequestLossReason, RequestNote};
 
 use super::committed_state::{ObjectChange, is_system_pod};
-use super::latency_histogram::Latency;
+use super::latency_histogram::LatencyHistogram;
 
 /// The outcomes of the requests to one Service.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -18,9 +18,9 @@ pub struct RequestCounts {
     /// Requests served by a pod on the client's node. Counted only per client.
     pub near: u64,
     /// The number of lost requests, by reason.
-    pub lost: OrderedMap<RequestLost, u64>,
+    pub lost: OrderedMap<RequestLossReason, u64>,
     /// The latency of successful requests.
-    pub latency: Latency,
+    pub latency: LatencyHistogram,
     /// The times of the first and last lost request.
     pub lost_between: Option<(SimTime, SimTime)>,
     /// A bitmap of recent requests, newest in the lowest bit; 1 means lost.
@@ -43,7 +43,7 @@ impl RequestCounts {
         (lost.count_ones(), u32::try_from(total).unwrap_or(0))
     }
 
-    fn record_request(&mut self, at: SimTime, latency: Span, lost: Option<RequestLost>) {
+    fn record_request(&mut self, at: SimTime, latency: Span, lost: Option<RequestLossReason>) {
         self.recent_losses = self.recent_losses << 1 | u16::from(lost.is_some());
         match lost {
             None => {
@@ -85,7 +85,7 @@ pub struct Metrics {
     /// The number of Kubernetes Events, by reason.
     pub events: OrderedMap<Str, u64>,
     /// Every write of an Event with its time and count increase, for time window queries.
-    event_log: Chunks<(SimTime, u64, std::sync::Arc<crate::api::Event>)>,
+    event_log: ChunkedList<(SimTime, u64, std::sync::Arc<crate::api::Event>)>,
     /// The latest term, role and leader reported by each etcd member.
     roles: OrderedMap<u64, (u64, RaftRole, u64)>,
     /// The holder of each leader-election Lease.
@@ -97,7 +97,7 @@ pub struct Metrics {
     /// The number of rejected API calls, by HTTP status code.
     pub refused: OrderedMap<u16, u64>,
     /// The API server latency of mutating calls.
-    pub write_latency: Latency,
+    pub write_latency: LatencyHistogram,
     /// The number of successful Raft elections.
     pub elections: u64,
     /// The current Raft leader.
@@ -224,7 +224,7 @@ impl Metrics {
     }
 
     /// Counts a request served by a pod on the client's node.
-    pub(super) fn record_node_local(&mut self, request: &RequestNote) {
+    pub(super) fn record_node_local_request(&mut self, request: &RequestNote) {
         self.clients.entry(request.client.clone()).or_default().near += 1;
     }
 
@@ -339,8 +339,8 @@ impl Metrics {
     }
 
     /// Records an object that existed before the run.
-    pub(super) fn record_initial(&mut self, change: &ObjectChange) {
-        self.unready += u64::from(is_unready(change.new.as_ref()));
+    pub(super) fn record_initial_object(&mut self, change: &ObjectChange) {
+        self.unready += u64::from(is_unready_pod(change.new.as_ref()));
     }
 
     /// Records an applied revision, ignoring old ones from members that are catching up.
@@ -353,7 +353,7 @@ impl Metrics {
     }
 
     pub(super) fn record_change(&mut self, at: SimTime, change: &ObjectChange) {
-        self.count_unready(at, change);
+        self.update_unready_pod_count(at, change);
         let is_system = |object: &Object| Pod::of(object).is_some_and(|pod| is_system_pod(pod));
         match (&change.old, &change.new) {
             (None, Some(object)) | (Some(object), None) if is_system(object) => {}
@@ -364,8 +364,8 @@ impl Metrics {
         self.count_event(at, change);
     }
 
-    pub(super) fn count_unready(&mut self, at: SimTime, change: &ObjectChange) {
-        match (is_unready(change.old.as_ref()), is_unready(change.new.as_ref())) {
+    pub(super) fn update_unready_pod_count(&mut self, at: SimTime, change: &ObjectChange) {
+        match (is_unready_pod(change.old.as_ref()), is_unready_pod(change.new.as_ref())) {
             (false, true) => self.unready += 1,
             (true, false) => {
                 self.unready = self.unready.saturating_sub(1);
@@ -391,7 +391,7 @@ impl Metrics {
 }
 
 /// Whether the object is a pod that should be ready but is not.
-fn is_unready(object: Option<&Object>) -> bool {
+fn is_unready_pod(object: Option<&Object>) -> bool {
     let pod = object.and_then(Pod::of);
     pod.is_some_and(|pod| !pod.is_ready() && !pod.is_terminal() && !pod.metadata.is_terminating())
 }
@@ -418,12 +418,12 @@ mod tests {
     #[test]
     fn recent_loss_count_uses_a_sliding_window_of_ten_requests() {
         let mut counts = RequestCounts::default();
-        let mut add = |lost: Option<RequestLost>, times: usize| {
+        let mut add = |lost: Option<RequestLossReason>, times: usize| {
             (0..times).for_each(|_| counts.record_request(SimTime::ZERO, Span::ZERO, lost));
             counts.lately()
         };
         assert_eq!(add(None, 0), (0, 0));
-        assert_eq!(add(Some(RequestLost::TimedOut), 3), (3, 3));
+        assert_eq!(add(Some(RequestLossReason::TimedOut), 3), (3, 3));
         assert_eq!(add(None, 8), (2, 10));
         assert_eq!(add(None, 20), (0, 10));
     }

@@ -4,7 +4,7 @@ use crate::api::{Kind, Object, ObjectKey, Pod, PodDisruptionBudget, PodPhase, Re
 use crate::kernel::SimTime;
 use crate::wire::Note;
 
-use super::facts::{Fact, FactId, FactKind, Facts};
+use super::facts::{Fact, FactId, FactKind, FactStore};
 use super::{Observation, describe_fact};
 
 /// A fact in a causal chain and its distance from the start.
@@ -23,7 +23,12 @@ const MAX_CHAIN_LENGTH: usize = 40;
 ///
 /// If a fact has several causes, the latest is followed. The others (such as a fault that disconnected a
 /// machine) are listed at the same depth.
-pub fn explain(facts: &Facts, kind: Kind, key: &ObjectKey, at: SimTime) -> Vec<CausalChainEntry> {
+pub fn explain(
+    facts: &FactStore,
+    kind: Kind,
+    key: &ObjectKey,
+    at: SimTime,
+) -> Vec<CausalChainEntry> {
     let Some(mut newest) = facts.newest(kind, key) else { return Vec::new() };
     // The latest fact may be later than `at`, so search the object's history.
     if facts.get(newest).is_some_and(|fact| fact.at > at) {
@@ -45,7 +50,7 @@ pub fn explain(facts: &Facts, kind: Kind, key: &ObjectKey, at: SimTime) -> Vec<C
 /// For a cloud node, appends the provisioning of its machine to the causal chain, even if there are more
 /// recent facts about the node.
 fn append_machine_cause(
-    facts: &Facts,
+    facts: &FactStore,
     (name, at): (&str, SimTime),
     reasons: &mut Vec<CausalChainEntry>,
 ) {
@@ -186,7 +191,7 @@ fn is_missing_pods(observation: &Observation, workload: &Object) -> bool {
 }
 
 /// The causal chain of a fact.
-pub fn build_causal_chain(facts: &Facts, fact: FactId) -> Vec<CausalChainEntry> {
+pub fn build_causal_chain(facts: &FactStore, fact: FactId) -> Vec<CausalChainEntry> {
     let mut reasons = vec![CausalChainEntry { fact, depth: 0 }];
     let mut current = fact;
     for depth in 1.. {
@@ -202,7 +207,7 @@ pub fn build_causal_chain(facts: &Facts, fact: FactId) -> Vec<CausalChainEntry> 
     reasons
 }
 
-impl Facts {
+impl FactStore {
     /// Whether a fact is an external root cause: a fault or a command.
     pub fn is_beginning(&self, id: FactId) -> bool {
         self.get(id).is_some_and(|fact| {

@@ -3,7 +3,7 @@
 //! As in `petgraph`'s adjacency lists, every edge belongs to two linked lists: one for its cause and one for
 //! its consequence. Unlike in `petgraph`, clones of the graph share their storage.
 
-use crate::kernel::Chunks;
+use crate::kernel::ChunkedList;
 
 use super::facts::FactId;
 
@@ -25,8 +25,8 @@ struct CausalEdge {
 #[derive(Clone, Debug, Default)]
 pub(super) struct CausalGraph {
     /// The heads of each fact's outgoing and incoming edge lists.
-    heads: Chunks<[u32; 2]>,
-    edges: Chunks<CausalEdge>,
+    heads: ChunkedList<[u32; 2]>,
+    edges: ChunkedList<CausalEdge>,
 }
 
 impl CausalGraph {
@@ -50,10 +50,11 @@ impl CausalGraph {
             return;
         }
         let index = u32::try_from(self.edges.len()).unwrap_or(NO_EDGE);
-        let next = [self.head(cause, CAUSE), self.head(consequence, CONSEQUENCE)];
+        let next =
+            [self.first_edge_index(cause, CAUSE), self.first_edge_index(consequence, CONSEQUENCE)];
         self.edges.push(CausalEdge { facts: [cause.0, consequence.0], next });
-        self.set_head(cause, CAUSE, index);
-        self.set_head(consequence, CONSEQUENCE, index);
+        self.set_first_edge_index(cause, CAUSE, index);
+        self.set_first_edge_index(consequence, CONSEQUENCE, index);
     }
 
     /// Removes an edge. Its slot is not reused.
@@ -74,7 +75,7 @@ impl CausalGraph {
         });
         let Some((_, edge)) = found else { return };
         match previous {
-            None => self.set_head(id, end, edge.next[end]),
+            None => self.set_first_edge_index(id, end, edge.next[end]),
             Some(previous) => {
                 if let Some(previous) = self.edges.get_mut(previous as usize) {
                     previous.next[end] = edge.next[end];
@@ -85,7 +86,7 @@ impl CausalGraph {
 
     /// Iterates over a fact's outgoing or incoming edges, with their indices.
     fn edges_at(&self, id: FactId, end: usize) -> impl Iterator<Item = (u32, CausalEdge)> {
-        let mut next = self.head(id, end);
+        let mut next = self.first_edge_index(id, end);
         std::iter::from_fn(move || {
             let index = next;
             let edge = *self.edges.get(index as usize)?;
@@ -94,11 +95,11 @@ impl CausalGraph {
         })
     }
 
-    fn head(&self, id: FactId, end: usize) -> u32 {
+    fn first_edge_index(&self, id: FactId, end: usize) -> u32 {
         self.heads.get(id.0 as usize).map_or(NO_EDGE, |heads| heads[end])
     }
 
-    fn set_head(&mut self, id: FactId, end: usize, edge: u32) {
+    fn set_first_edge_index(&mut self, id: FactId, end: usize, edge: u32) {
         if let Some(heads) = self.heads.get_mut(id.0 as usize) {
             heads[end] = edge;
         }

@@ -18,7 +18,7 @@ use crate::wire::observer_notes::AppliedRevision;
 use super::endpoint_slice_index::EndpointSliceIndex;
 use super::pod_counts_by_node::PodCountsByNode;
 use super::pods_by_owner::PodsByOwner;
-use super::unsettled_workloads::Backlog;
+use super::unsettled_workloads::UnsettledWorkloads;
 
 /// A change to one object.
 #[derive(Clone, Debug)]
@@ -59,7 +59,7 @@ pub struct CommittedState {
     counts: OrderedMap<Kind, usize>,
     pod_counts: PodCountsByNode,
     /// The objects that have not reached their desired state.
-    backlog: Backlog,
+    backlog: UnsettledWorkloads,
     by_controller: PodsByOwner,
     slices: EndpointSliceIndex,
     encryption_prefixes: SharedMap<(Kind, ObjectKey), Str>,
@@ -151,11 +151,11 @@ impl CommittedState {
     }
 
     fn update_indexes(&mut self, old: Option<&Object>, new: Option<&Object>) {
-        self.by_controller.update(old, new);
+        self.by_controller.apply_object_change(old, new);
         self.slices.update(old, new);
         self.backlog.update(old, new);
         let (old, new) = (as_pod(old), as_pod(new));
-        self.pod_counts.update(old, new);
+        self.pod_counts.apply_pod_change(old, new);
         if old.zip(new).is_some_and(|(old, new)| old.status.phase == new.status.phase) {
             return;
         }
@@ -245,7 +245,7 @@ impl CommittedState {
 
     /// All objects of one kind and namespace whose names begin with `prefix`, sorted by name.
     #[doc(hidden)]
-    pub fn with_prefix<'m>(
+    pub fn objects_with_name_prefix<'m>(
         &'m self,
         kind: Kind,
         (namespace, prefix): (&'m str, &'m str),
@@ -278,8 +278,10 @@ impl CommittedState {
 
     /// The EndpointSlices of a Service, by name.
     pub fn slices_of(&self, service: &ObjectKey) -> Vec<&Arc<EndpointSlice>> {
-        let slices =
-            self.slices.for_service(service).filter_map(|key| self.get(Kind::EndpointSlice, key));
+        let slices = self
+            .slices
+            .slice_keys_for_service(service)
+            .filter_map(|key| self.get(Kind::EndpointSlice, key));
         slices.filter_map(EndpointSlice::of).collect()
     }
 
@@ -304,7 +306,7 @@ impl CommittedState {
     }
 
     /// The objects that have not reached their desired state.
-    pub fn backlog(&self) -> &Backlog {
+    pub fn backlog(&self) -> &UnsettledWorkloads {
         &self.backlog
     }
 

@@ -31,7 +31,7 @@ impl EndpointSliceIndex {
         }
     }
 
-    pub(super) fn for_service<'s>(
+    pub(super) fn slice_keys_for_service<'s>(
         &'s self,
         service: &'s ObjectKey,
     ) -> impl Iterator<Item = &'s ObjectKey> {

@@ -21,7 +21,7 @@ pub(super) struct NoSpaceAlarm {
 }
 
 impl NoSpaceAlarm {
-    pub(super) fn before_event(&mut self, event: &Event<Msg>) {
+    pub(super) fn track_handling_member(&mut self, event: &Event<Msg>) {
         self.member = matches!(event.msg, Msg::Etcd(_)).then_some((event.to.slot, event.at));
     }
 }
@@ -53,7 +53,7 @@ impl Observation {
     /// Returns the ID of the fact recorded when etcd raised its NOSPACE alarm, or `None` if the alarm is not
     /// active.
     #[doc(hidden)]
-    pub fn etcd_alarm(&self) -> Option<FactId> {
+    pub fn active_nospace_alarm_fact(&self) -> Option<FactId> {
         self.alarm.raised
     }
 }

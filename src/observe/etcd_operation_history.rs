@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::api::Str;
 use crate::wire::Note;
 use crate::wire::etcd::EtcdRequest;
-use crate::wire::etcdctl_commands::{Etcdctl, EtcdctlRequest};
+use crate::wire::etcdctl_commands::{EtcdctlCommandLine, EtcdctlRequest};
 
 /// One `etcdctl` command.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -72,7 +72,7 @@ impl EtcdctlHistory {
 
 /// Parses a command line that maps to exactly one request.
 fn parse_request(command: &str) -> Option<EtcdRequest> {
-    let EtcdctlRequest::Plain(request) = command.parse::<Etcdctl>().ok()?.request else {
+    let EtcdctlRequest::Plain(request) = command.parse::<EtcdctlCommandLine>().ok()?.request else {
         return None;
     };
     Some(request)

@@ -4,7 +4,7 @@
 use crate::api::Str;
 use crate::kernel::{OrderedMap, SortedMap};
 use crate::wire::etcd::{Revision, Value};
-use crate::wire::etcd_restore_losses::Restored;
+use crate::wire::etcd_restore_losses::EtcdRestoreReport;
 use crate::wire::observer_notes::AppliedRevision;
 
 /// Statistics of the keys under a prefix.
@@ -50,7 +50,7 @@ impl PrefixCounts {
     }
 
     /// Resets the counts to the contents of a snapshot.
-    pub(super) fn restore(&mut self, restored: &Restored) {
+    pub(super) fn restore(&mut self, restored: &EtcdRestoreReport) {
         *self = PrefixCounts { revision: restored.revision, ..PrefixCounts::default() };
         for pair in &restored.pairs {
             self.update_key(&pair.key, Some(&pair.value), pair.mod_revision);

@@ -225,14 +225,14 @@ fn describe_pod_update(change: &ObjectChange, old: &Pod, new: &Pod) -> Vec<FactF
         entries.push(
             FactFields::for_change("pod.restarted", change)
                 .with_field("restarts", restart_count(new))
-                .with_field("why", last_termination(old, new)),
+                .with_field("why", format_last_termination(old, new)),
         );
     }
     entries
 }
 
 /// The last termination reason and exit code of the restarted container: `OOMKilled, 137`.
-fn last_termination(old: &Pod, new: &Pod) -> String {
+fn format_last_termination(old: &Pod, new: &Pod) -> String {
     let statuses = |pod: &Pod| {
         let status = &pod.status;
         let init = status.init_container_statuses.iter();

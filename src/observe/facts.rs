@@ -10,7 +10,9 @@ mod forgetting;
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::cluster::Directory;
-use crate::kernel::{Chunks, Event, EventId, NoteRecord, OrderedMap, SharedMap, SimTime, Slot};
+use crate::kernel::{
+    ChunkedList, Event, EventId, NoteRecord, OrderedMap, SharedMap, SimTime, Slot,
+};
 use crate::wire::api::{ApiReply, CallId, WatchChange};
 use crate::wire::etcd::Revision;
 use crate::wire::{Msg, Note};
@@ -53,20 +55,20 @@ pub struct Fact {
 
 /// All notable facts of a run, with their causes.
 #[derive(Clone, Debug, Default)]
-pub struct Facts {
+pub struct FactStore {
     /// Whether facts about individual pods are omitted.
     brief: bool,
-    facts: Chunks<Fact, 64>,
+    facts: ChunkedList<Fact, 64>,
     /// The facts recorded after pruning was enabled.
     pruned: Option<PrunedFacts>,
     graph: CausalGraph,
     /// For each event ID, the closest fact in that event's chain of causes. Each value is the fact ID plus 1,
     /// or 0 if there is no such fact.
-    event_causes: Chunks<u32, 512>,
+    event_causes: ChunkedList<u32, 512>,
     /// Replaces `event_causes` in brief mode, where only events that created a fact have an entry.
     sparse_event_causes: SharedMap<EventId, Option<FactId>>,
     /// The ID of the fact recorded for each etcd revision, in the same encoding as `event_causes`.
-    revisions: Chunks<u32, 512>,
+    revisions: ChunkedList<u32, 512>,
     /// The first revision after an etcd restore, and its index in `revisions`.
     restore_point: (Revision, usize),
     /// The newest fact about each object.
@@ -91,10 +93,10 @@ pub struct Facts {
     last_leader: Option<Slot>,
 }
 
-impl Facts {
+impl FactStore {
     /// Creates an empty store. With `brief`, facts about individual pods are omitted.
     pub fn new(brief: bool) -> Self {
-        Facts { brief, ..Facts::default() }
+        FactStore { brief, ..FactStore::default() }
     }
 
     /// The number of facts.
@@ -192,7 +194,7 @@ impl Facts {
     }
 
     /// Before an event is handled, links it to the fact that caused it.
-    pub(super) fn before_event(&mut self, event: &Event<Msg>) {
+    pub(super) fn propagate_event_cause(&mut self, event: &Event<Msg>) {
         if self.brief || self.is_incomplete() {
             return;
         }
@@ -322,7 +324,7 @@ impl Facts {
         if is_container_restart(change) {
             self.active_faults.on_pod_restart(&change.key, record.at);
         }
-        if let Some(reason) = self.unready_cause(change, directory) {
+        if let Some(reason) = self.infer_unready_cause(change, directory) {
             self.link_cause(reason, id);
         }
     }
@@ -363,11 +365,11 @@ impl Facts {
 }
 
 /// Reads a fact ID that is stored as ID + 1.
-fn decode_fact_id(numbers: &Chunks<u32, 512>, index: usize) -> Option<FactId> {
+fn decode_fact_id(numbers: &ChunkedList<u32, 512>, index: usize) -> Option<FactId> {
     numbers.get(index).and_then(|stored| stored.checked_sub(1)).map(FactId)
 }
 
-impl Facts {
+impl FactStore {
     /// The time of the first fault.
     pub fn first_fault(&self) -> Option<SimTime> {
         let is_fault = |fact: &&Fact| matches!(&fact.what, FactKind::Noted(Note::Fault { .. }));

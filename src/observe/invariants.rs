@@ -188,7 +188,7 @@ impl Invariants {
         let before = self.commit_indexes.insert(member, index).unwrap_or(0);
         let log = self.logs.entry(member).or_default();
         // Fast path: the new entries and the last committed one are all in the leader's term.
-        if log.last_run_covers(before.min(index), index, term)
+        if log.is_covered_by_last_run(before.min(index), index, term)
             && self.committed.try_extend_last_run(before, index, term)
         {
             return;
@@ -242,10 +242,14 @@ impl Invariants {
         let bound = |pod: &Pod| !pod.spec.node_name.is_empty() && !pod.is_terminal();
         if let (Some(old), Some(new)) = (&old, &new) {
             if old.metadata.uid != new.metadata.uid {
-                self.report_at("identity", at, || format!("{} has a new uid", change.key));
+                self.report_violation_at("identity", at, || {
+                    format!("{} has a new uid", change.key)
+                });
             }
             if !old.spec.node_name.is_empty() && old.spec.node_name != new.spec.node_name {
-                self.report_at("a pod never moves", at, || format!("{} moved", change.key));
+                self.report_violation_at("a pod never moves", at, || {
+                    format!("{} moved", change.key)
+                });
             }
         }
         if let (None, Some(new)) = (&old, &new)
@@ -289,7 +293,7 @@ impl Invariants {
             allocatable.get(&well_known_constants::PODS).map_or(0, crate::api::Quantity::value),
         ];
         if requested.iter().zip(capacity).any(|(requested, capacity)| *requested > capacity) {
-            self.report_at("no overcommitment", at, || {
+            self.report_violation_at("no overcommitment", at, || {
                 format!("{node}: asked for {requested:?} of {capacity:?} (CPU m, memory, pods)")
             });
         }
@@ -309,7 +313,7 @@ impl Invariants {
         });
     }
 
-    fn report_at(
+    fn report_violation_at(
         &mut self,
         invariant: &'static str,
         at: SimTime,

@@ -10,13 +10,13 @@ use serde_json::{Map, Value};
 use crate::cluster::Directory;
 
 use super::fact_fields::describe_fact;
-use super::facts::{FactId, Facts};
+use super::facts::{FactId, FactStore};
 
 /// The schema version of the trace. Incremented when a key changes its meaning.
 pub const TRACE_SCHEMA: u32 = 1;
 
 /// Formats a fact as JSON lines, without trailing newlines.
-pub fn trace_lines(facts: &Facts, id: FactId, directory: &Directory) -> Vec<String> {
+pub fn format_trace_lines(facts: &FactStore, id: FactId, directory: &Directory) -> Vec<String> {
     let Some(fact) = facts.get(id) else { return Vec::new() };
     let causes: Vec<Value> = facts.causes(id).map(|cause| cause.0.into()).collect();
     let line = |entry: super::fact_fields::FactFields| {

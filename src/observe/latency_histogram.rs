@@ -5,13 +5,13 @@ use crate::kernel::{OrderedMap, Span};
 /// A histogram with four buckets per power of two. From 4 µs up, percentiles are overestimated by at most 25
 /// % and never underestimated.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Latency {
+pub struct LatencyHistogram {
     buckets: OrderedMap<u32, u64>,
     count: u64,
     longest: Span,
 }
 
-impl Latency {
+impl LatencyHistogram {
     /// Records one duration.
     pub fn add(&mut self, span: Span) {
         *self.buckets.entry(bucket_index(span)).or_default() += 1;
@@ -27,10 +27,10 @@ impl Latency {
     /// The durations recorded since the snapshot `earlier`.
     #[doc(hidden)]
     #[must_use]
-    pub fn since(&self, earlier: &Latency) -> Latency {
+    pub fn since(&self, earlier: &LatencyHistogram) -> LatencyHistogram {
         let before = |bucket| earlier.buckets.get(bucket).copied().unwrap_or(0);
         let buckets = self.buckets.iter().map(|(bucket, count)| (*bucket, count - before(bucket)));
-        Latency { buckets: buckets.collect(), count: self.count - earlier.count, ..*self }
+        LatencyHistogram { buckets: buckets.collect(), count: self.count - earlier.count, ..*self }
     }
 
     /// The given percentile, rounded up to its bucket's upper bound.
@@ -40,7 +40,7 @@ impl Latency {
         for (bucket, count) in &self.buckets {
             cumulative += count;
             if cumulative >= rank {
-                return Some(upper_bound(*bucket).min(self.longest));
+                return Some(bucket_upper_bound(*bucket).min(self.longest));
             }
         }
         None
@@ -55,7 +55,7 @@ fn bucket_index(span: Span) -> u32 {
     doublings * 4 + u32::try_from(quarter).unwrap_or(0)
 }
 
-fn upper_bound(bucket: u32) -> Span {
+fn bucket_upper_bound(bucket: u32) -> Span {
     let (doublings, quarter) = (bucket / 4, u64::from(bucket % 4));
     Span::micros(((5 + quarter) << doublings) / 4)
 }
@@ -66,7 +66,7 @@ mod tests {
 
     #[test]
     fn percentiles_are_within_one_bucket() {
-        let mut latency = Latency::default();
+        let mut latency = LatencyHistogram::default();
         for millis in 1..=1000 {
             latency.add(Span::millis(millis));
         }
@@ -78,12 +78,12 @@ mod tests {
                 "p{percent}: {actual} for {expected}"
             );
         }
-        assert_eq!(Latency::default().percentile(50), None);
+        assert_eq!(LatencyHistogram::default().percentile(50), None);
     }
 
     #[test]
     fn percentile_returns_upper_bound_of_bucket() {
-        let mut latency = Latency::default();
+        let mut latency = LatencyHistogram::default();
         latency.add(Span::micros(1024));
         latency.add(Span::secs(1));
         assert_eq!(latency.percentile(50), Some(Span::micros(1280)));

@@ -78,15 +78,15 @@ mod timer_names;
 mod unsettled_workloads;
 mod written_volume_data;
 
-pub use audit_log::audit_json;
+pub use audit_log::audit_event_to_json;
 pub use availability_stats::{Metrics, RequestCounts};
 pub use causal_chain::{CausalChainEntry, build_causal_chain, explain, explain_with_blocker};
 pub use committed_state::{CommittedState, ObjectChange, is_system_pod};
-pub use etcd_checks::{BrokenProperty, Situation};
 #[doc(hidden)]
 pub use etcd_checks::{
-    EtcdChecks, Evidence, InspectMember, LoadCounts, ObservedMemberState, StoreBaseline,
+    EtcdChecks, Evidence, InspectMember, LoadOutcomeCounts, ObservedMemberState, StoreBaseline,
 };
+pub use etcd_checks::{PropertyViolation, Situation};
 #[doc(hidden)]
 pub use etcd_nospace_alarm::ETCD_FULL;
 pub use etcd_operation_history::{EtcdctlHistory, EtcdctlOperation};
@@ -94,23 +94,25 @@ pub use etcd_prefix_counts::{PrefixCounts, PrefixStats};
 pub use fact_fields::{
     FactFields, describe_fact, format_quota_usage, loss_reason_name, role_name, status_columns,
 };
-pub use facts::{Fact, FactId, FactKind, Facts};
+pub use facts::{Fact, FactId, FactKind, FactStore};
 pub use invariants::{InvariantViolation, Invariants};
-pub use json_trace::{TRACE_SCHEMA, trace_lines};
-pub use latency_histogram::Latency;
+pub use json_trace::{TRACE_SCHEMA, format_trace_lines};
+pub use latency_histogram::LatencyHistogram;
 pub use message_log::{Delivery, LoggedCall, MessageLog};
 pub use operating_cost::OperatingCostTracker;
 pub use pod_counts_by_node::{PodCountsByNode, PodHealth, PodState, PodStateGroup, RequestTotals};
 pub use request_network_paths::{ClientRequestPaths, RequestPath, RequestPaths};
 pub use service_requests_per_second::{RequestsPerSecond, ResponseCounts};
-pub use unsettled_workloads::Backlog;
-pub use written_volume_data::Disks;
+pub use unsettled_workloads::UnsettledWorkloads;
+pub use written_volume_data::WrittenFileStore;
 
 use std::sync::Arc;
 
 use crate::api::Str;
 use crate::cluster::{ActorRole, Cluster, Directory};
-use crate::kernel::{Chunks, Detail, Event, KernelNote, NoteRecord, Observer, Sim, SimTime, Slot};
+use crate::kernel::{
+    ChunkedList, Event, KernelNote, NoteDetailLevel, NoteRecord, Observer, Sim, SimTime, Slot,
+};
 use crate::wire::audit_event::AuditEvent;
 use crate::wire::observer_notes::{AppliedRevision, RaftNote};
 use crate::wire::{Msg, Note};
@@ -129,7 +131,7 @@ pub struct Observation {
     /// etcd's key counts by prefix, if enabled.
     pub folders: Option<PrefixCounts>,
     /// Notable facts and their causes.
-    pub facts: Facts,
+    pub facts: FactStore,
     /// Counters and latencies.
     pub metrics: Metrics,
     /// Manual commands and downtime.
@@ -143,13 +145,13 @@ pub struct Observation {
     /// The most recent messages and API calls.
     pub tape: MessageLog,
     /// The files written by containers.
-    pub disks: Disks,
+    pub disks: WrittenFileStore,
     /// The finished commands and their results.
-    pub answers: Chunks<(Str, Result<Str, Str>)>,
+    pub answers: ChunkedList<(Str, Result<Str, Str>)>,
     /// The `etcdctl` operations and their results.
     pub history: EtcdctlHistory,
     /// The timestamped audit events of all API servers.
-    pub trail: Chunks<(SimTime, Arc<AuditEvent>)>,
+    pub trail: ChunkedList<(SimTime, Arc<AuditEvent>)>,
     /// The number of notes that may have changed a predicate's result.
     changes: u64,
     journal: InvalidationJournal,
@@ -163,23 +165,23 @@ pub struct Observation {
 impl Observation {
     /// Creates an empty observation. Without full detail, Events and Leases are counted but not stored, and
     /// facts about individual pods are omitted.
-    pub fn new(directory: Directory, detail: Detail) -> Self {
-        let brief = detail != Detail::Full;
+    pub fn new(directory: Directory, detail: NoteDetailLevel) -> Self {
+        let brief = detail != NoteDetailLevel::Full;
         Observation {
             directory,
             model: CommittedState::new(brief),
             folders: None,
-            facts: Facts::new(brief),
+            facts: FactStore::new(brief),
             metrics: Metrics::new(brief),
             upkeep: OperatingCostTracker::default(),
             flow: RequestsPerSecond::default(),
             ways: RequestPaths::new(brief),
             invariants: Invariants::default(),
             tape: MessageLog::new(brief),
-            disks: Disks::default(),
-            answers: Chunks::default(),
+            disks: WrittenFileStore::default(),
+            answers: ChunkedList::default(),
             history: EtcdctlHistory::default(),
-            trail: Chunks::default(),
+            trail: ChunkedList::default(),
             changes: 0,
             journal: InvalidationJournal::default(),
             alarm: etcd_nospace_alarm::NoSpaceAlarm::default(),
@@ -192,7 +194,7 @@ impl Observation {
     /// Stores Events, Leases and the pods that served requests, even without full detail. Must be called
     /// before observation starts.
     #[doc(hidden)]
-    pub fn keep_details(&mut self) {
+    pub fn enable_detail_recording(&mut self) {
         (self.model, self.metrics) = (CommittedState::new(false), Metrics::new(false));
     }
 
@@ -220,7 +222,7 @@ impl Observation {
 
     /// Disables the message log and the recording of request paths.
     #[doc(hidden)]
-    pub fn skip_message_log(&mut self) {
+    pub fn disable_message_log(&mut self) {
         (self.tape, self.ways) = (MessageLog::new(true), RequestPaths::new(true));
     }
 
@@ -228,7 +230,7 @@ impl Observation {
     pub fn know(&mut self, initial: &AppliedRevision) {
         for change in self.model.apply(SimTime::ZERO, initial) {
             self.invariants.record_initial(&change);
-            self.metrics.record_initial(&change);
+            self.metrics.record_initial_object(&change);
         }
         self.journal.invalidate();
     }
@@ -239,7 +241,7 @@ impl Observation {
     }
 
     /// Clears any leadership held by a crashed process, before the cluster detects the crash.
-    fn on_crash(&mut self, at: SimTime, slot: Slot) {
+    fn clear_leadership_on_crash(&mut self, at: SimTime, slot: Slot) {
         let host = self.directory.machine_of(slot).map(|machine| machine.name.clone());
         let host = host.unwrap_or_default();
         match self.directory.role(slot) {
@@ -291,14 +293,14 @@ impl Observation {
             if request.lost.is_none()
                 && service_requests_per_second::is_node_local(request, &self.model, &self.directory)
             {
-                self.metrics.record_node_local(request);
+                self.metrics.record_node_local_request(request);
             }
             if let Some(pod) = request.pod.as_ref().filter(|_| request.keeps) {
                 self.disks.record_order(&self.model, pod);
             }
         }
         if let Note::Wrote { pod, container, path, text } = &record.note {
-            self.disks.write(&self.model, (pod, container), (path, text));
+            self.disks.record_file_write(&self.model, (pod, container), (path, text));
             self.journal.push(JournalEntry::File);
         }
         if let Note::Kubectl { command, outcome: Some(outcome) } = &record.note {
@@ -315,14 +317,14 @@ impl Observation {
             self.trail.push((record.at, event.clone()));
         }
         if let Note::Kernel(KernelNote::Crashed(slot)) = &record.note {
-            self.on_crash(record.at, *slot);
+            self.clear_leadership_on_crash(record.at, *slot);
             self.journal.push(JournalEntry::Leaders);
         }
         if let Note::Restored(restored) = &record.note {
             let changes = self.model.restore(record.at, restored);
             for change in &changes {
                 self.invariants.check_change(record.at, change, &self.model);
-                self.metrics.count_unready(record.at, change);
+                self.metrics.update_unready_pod_count(record.at, change);
             }
             self.journal.invalidate();
             self.facts.record_restore(record, restored.revision, &changes);
@@ -344,11 +346,11 @@ impl Observation {
 impl Observer<Cluster> for Observation {
     fn before(&mut self, event: &Event<Msg>) {
         self.last_receiver = event.to.slot;
-        self.facts.before_event(event);
-        self.tape.before_event(event);
-        self.alarm.before_event(event);
+        self.facts.propagate_event_cause(event);
+        self.tape.record_delivery(event);
+        self.alarm.track_handling_member(event);
         if let Some(checks) = &mut self.etcd_checks {
-            checks.before_event(event, &self.directory);
+            checks.observe_incoming_event(event, &self.directory);
         }
     }
 

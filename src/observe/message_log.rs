@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use crate::api::{Kind, Object, ObjectKey};
 use crate::kernel::{DropReason, Event, EventId, KernelNote, NoteRecord, SimTime, Slot};
-use crate::raft::{Body, VoteKind};
+use crate::raft::{MessageBody, VoteKind};
 use crate::wire::api::{ApiOk, ApiReply, WatchChange};
 use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::cri::CriCall;
@@ -108,7 +108,7 @@ impl MessageLog {
         self.delivery(delivery.cause).map(|cause| cause.at)
     }
 
-    pub(super) fn before_event(&mut self, event: &Event<Msg>) {
+    pub(super) fn record_delivery(&mut self, event: &Event<Msg>) {
         if self.brief {
             return;
         }
@@ -223,23 +223,23 @@ fn message_name(msg: &Msg) -> &'static str {
 /// Uses the names from the Raft paper.
 fn raft_message_name(message: &PeerMessage) -> &'static str {
     match &message.body {
-        Body::Vote { kind: VoteKind::PreVote, .. } => "RequestPreVote",
-        Body::Vote { kind: VoteKind::Vote, .. } => "RequestVote",
-        Body::VoteResponse { kind: VoteKind::PreVote, granted: true } => "PreVoteGranted",
-        Body::VoteResponse { kind: VoteKind::PreVote, granted: false } => "PreVoteRefused",
-        Body::VoteResponse { kind: VoteKind::Vote, granted: true } => "VoteGranted",
-        Body::VoteResponse { kind: VoteKind::Vote, granted: false } => "VoteRefused",
-        Body::Append { .. } => "AppendEntries",
-        Body::AppendAccepted { .. } => "AppendAccepted",
-        Body::AppendRejected { .. } => "AppendRejected",
-        Body::Heartbeat { .. } => "Heartbeat",
-        Body::HeartbeatResponse { .. } => "HeartbeatResponse",
-        Body::Snapshot(_) => "InstallSnapshot",
-        Body::TimeoutNow => "TimeoutNow",
-        Body::TransferLeader { .. } => "TransferLeader",
-        Body::Propose { .. } => "Propose",
-        Body::ReadIndex { .. } => "ReadIndex",
-        Body::ReadIndexResponse { .. } => "ReadIndexResponse",
+        MessageBody::Vote { kind: VoteKind::PreVote, .. } => "RequestPreVote",
+        MessageBody::Vote { kind: VoteKind::Vote, .. } => "RequestVote",
+        MessageBody::VoteResponse { kind: VoteKind::PreVote, granted: true } => "PreVoteGranted",
+        MessageBody::VoteResponse { kind: VoteKind::PreVote, granted: false } => "PreVoteRefused",
+        MessageBody::VoteResponse { kind: VoteKind::Vote, granted: true } => "VoteGranted",
+        MessageBody::VoteResponse { kind: VoteKind::Vote, granted: false } => "VoteRefused",
+        MessageBody::Append { .. } => "AppendEntries",
+        MessageBody::AppendAccepted { .. } => "AppendAccepted",
+        MessageBody::AppendRejected { .. } => "AppendRejected",
+        MessageBody::Heartbeat { .. } => "Heartbeat",
+        MessageBody::HeartbeatResponse { .. } => "HeartbeatResponse",
+        MessageBody::Snapshot(_) => "InstallSnapshot",
+        MessageBody::TimeoutNow => "TimeoutNow",
+        MessageBody::TransferLeader { .. } => "TransferLeader",
+        MessageBody::Propose { .. } => "Propose",
+        MessageBody::ReadIndex { .. } => "ReadIndex",
+        MessageBody::ReadIndexResponse { .. } => "ReadIndexResponse",
     }
 }
 

@@ -119,7 +119,7 @@ impl RequestTotals {
         }
     }
 
-    fn minus(self, other: RequestTotals) -> RequestTotals {
+    fn subtract_totals(self, other: RequestTotals) -> RequestTotals {
         let negated = RequestTotals { cpu: -other.cpu, memory: -other.memory, pods: -other.pods };
         self.and(negated)
     }
@@ -177,7 +177,7 @@ struct NodePods {
 
 impl PodCountsByNode {
     /// Updates the counts for a created, updated or deleted pod.
-    pub(super) fn update(&mut self, old: Option<&Pod>, new: Option<&Pod>) {
+    pub(super) fn apply_pod_change(&mut self, old: Option<&Pod>, new: Option<&Pod>) {
         let moved = match (old, new) {
             (Some(old), Some(new)) => old.spec.node_name != new.spec.node_name,
             (Some(_), None) | (None, Some(_)) => true,
@@ -199,7 +199,7 @@ impl PodCountsByNode {
         }
         let key = |pod: &Pod| moved.then(|| pod.metadata.key());
         if let (Some(pod), Some(before)) = (old, before) {
-            self.remove(&pod.spec.node_name, &before, key(pod));
+            self.remove_pod_from_group(&pod.spec.node_name, &before, key(pod));
         }
         if let (Some(pod), Some(after)) = (new, after) {
             self.add_pod(&pod.spec.node_name, after, key(pod));
@@ -233,7 +233,7 @@ impl PodCountsByNode {
     }
 
     /// Removes a pod from a group. `removed` is its key if it has left the node.
-    fn remove(
+    fn remove_pod_from_group(
         &mut self,
         node: &Str,
         (state, requests): &(PodState, RequestTotals),
@@ -248,7 +248,7 @@ impl PodCountsByNode {
         };
         let group = &mut entry.groups[index];
         group.pods -= 1;
-        group.asked = group.asked.minus(*requests);
+        group.asked = group.asked.subtract_totals(*requests);
         if group.pods == 0 {
             entry.groups.remove(index);
         }
@@ -371,7 +371,7 @@ mod tests {
                     Some(new) => pods.insert(name, new.clone()),
                     None => pods.remove(&name),
                 };
-                tally.update(old.as_ref(), new.as_ref());
+                tally.apply_pod_change(old.as_ref(), new.as_ref());
             }
             prop_assert_eq!(incremental_counts(&tally), count_from_scratch(&pods));
             for node in ["", "node-1", "node-2", "node-3"] {

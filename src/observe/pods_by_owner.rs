@@ -27,7 +27,7 @@ fn owner_and_state(pod: &Pod) -> Option<(Uid, PhaseAndReady)> {
 
 impl PodsByOwner {
     /// Updates the index for a created, updated or deleted object.
-    pub(super) fn update(&mut self, old: Option<&Object>, new: Option<&Object>) {
+    pub(super) fn apply_object_change(&mut self, old: Option<&Object>, new: Option<&Object>) {
         let Some(kind) = new.or(old).map(Object::kind) else { return };
         if !matches!(kind, Kind::Pod | Kind::ReplicaSet | Kind::Job) {
             return;

@@ -18,7 +18,7 @@ impl LogTerms {
     }
 
     /// Whether the last run has `term` and contains `from..=to`.
-    pub(super) fn last_run_covers(&self, from: u64, to: u64, term: u64) -> bool {
+    pub(super) fn is_covered_by_last_run(&self, from: u64, to: u64, term: u64) -> bool {
         let newest = self.runs.last_key_value();
         newest.is_some_and(|(first, (last, run_term))| {
             *first <= from && to <= *last && *run_term == term
@@ -27,7 +27,7 @@ impl LogTerms {
 
     /// Extends the last run to `to` if it has `term` and contains `from`. Returns whether it did.
     pub(super) fn try_extend_last_run(&mut self, from: u64, to: u64, term: u64) -> bool {
-        let matches = from <= to && self.last_run_covers(from, from, term);
+        let matches = from <= to && self.is_covered_by_last_run(from, from, term);
         if let Some((_, (last, _))) = self.runs.iter_mut().next_back().filter(|_| matches) {
             *last = to.max(*last);
         }

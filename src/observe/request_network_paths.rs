@@ -7,14 +7,14 @@ use crate::api::Str;
 use crate::kernel::{NoteRecord, OrderedMap, SimTime, Slot};
 use crate::wire::Note;
 use crate::wire::dns::DnsAnswer;
-use crate::wire::observer_notes::{RequestLost, RequestNote};
-use crate::wire::request_hop::Hop;
+use crate::wire::observer_notes::{RequestLossReason, RequestNote};
+use crate::wire::request_hop::ConnectionHop;
 
 /// The path and outcome of one request.
 #[derive(Clone, Debug)]
 pub struct RequestPath {
     /// The hops, in order.
-    pub hops: Vec<Arc<Hop>>,
+    pub hops: Vec<Arc<ConnectionHop>>,
     /// The time at which the request finished.
     pub at: SimTime,
     /// The outcome.
@@ -38,7 +38,7 @@ pub struct RequestPaths {
     /// Whether recording is disabled.
     brief: bool,
     /// The hops of unfinished requests, by client and request number.
-    in_flight: OrderedMap<(Slot, u64), Vec<Arc<Hop>>>,
+    in_flight: OrderedMap<(Slot, u64), Vec<Arc<ConnectionHop>>>,
     clients: OrderedMap<Str, ClientRequestPaths>,
 }
 
@@ -73,7 +73,7 @@ impl RequestPaths {
 
     fn finish_request(&mut self, (client, at): (Slot, SimTime), end: &RequestNote) {
         let hops = self.in_flight.remove(&(client, end.number)).unwrap_or_default();
-        if end.lost == Some(RequestLost::TimedOut) {
+        if end.lost == Some(RequestLossReason::TimedOut) {
             // Requests time out in order, so any remaining hops of older requests arrived after they
             // finished.
             let stale = self.in_flight.range((client, 0)..(client, end.number));

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use crate::api::{Kind, Pod, Resource as _, Str};
 use crate::cluster::Directory;
-use crate::kernel::{Chunks, OrderedMap, SimTime};
+use crate::kernel::{ChunkedList, OrderedMap, SimTime};
 use crate::wire::observer_notes::RequestNote;
 
 use super::committed_state::CommittedState;
@@ -29,7 +29,7 @@ impl ResponseCounts {
         self.served + self.lost
     }
 
-    fn add(&mut self, lost: bool) {
+    fn record_response(&mut self, lost: bool) {
         if lost {
             self.lost += 1;
         } else {
@@ -44,7 +44,7 @@ type CountsByMachine = OrderedMap<Str, ResponseCounts>;
 /// Request counts per second, by completion time.
 #[derive(Clone, Debug, Default)]
 pub struct RequestsPerSecond {
-    seconds: Chunks<ResponseCounts>,
+    seconds: ChunkedList<ResponseCounts>,
     /// The most recent seconds with their counts, oldest first.
     recent: VecDeque<(u64, Arc<CountsByMachine>)>,
 }
@@ -66,7 +66,7 @@ impl RequestsPerSecond {
             self.seconds.push(ResponseCounts::default());
         }
         if let Some(counts) = self.seconds.get_mut(index) {
-            counts.add(lost);
+            counts.record_response(lost);
         }
         if self.recent.back().is_none_or(|(newest, _)| *newest != second) {
             self.recent.push_back((second, Arc::default()));
@@ -76,7 +76,7 @@ impl RequestsPerSecond {
         }
         let Some(machine) = machine else { return };
         if let Some((_, newest)) = self.recent.back_mut() {
-            Arc::make_mut(newest).entry(machine).or_default().add(lost);
+            Arc::make_mut(newest).entry(machine).or_default().record_response(lost);
         }
     }
 

@@ -14,7 +14,7 @@ type PendingKey = (bool, Option<Time>, ObjectKey);
 
 /// The pods and workloads that have not reached their desired state.
 #[derive(Clone, Debug, Default)]
-pub struct Backlog {
+pub struct UnsettledWorkloads {
     waiting: SortedMap<PendingKey, ()>,
     /// Failing, non-terminal pods. System pods sort last.
     failing: SortedMap<(bool, ObjectKey), ()>,
@@ -40,7 +40,7 @@ fn failing_key(pod: &Pod) -> Option<(bool, ObjectKey)> {
     is_failing.then(|| (is_system_pod(pod), pod.metadata.key()))
 }
 
-fn unowned_key(set: &ReplicaSet) -> Option<ObjectKey> {
+fn unowned_replica_set_key(set: &ReplicaSet) -> Option<ObjectKey> {
     set.metadata.controller().is_none().then(|| set.metadata.key())
 }
 
@@ -70,28 +70,28 @@ fn update_index<K: Ord + Clone>(index: &mut SortedMap<K, ()>, [before, after]: [
     }
 }
 
-impl Backlog {
+impl UnsettledWorkloads {
     /// Updates the indexes for a created, updated or deleted object.
     pub(super) fn update(&mut self, old: Option<&Object>, new: Option<&Object>) {
         let versions = [old, new];
         update_index(&mut self.waiting, old_and_new_keys(versions, pending_key));
         update_index(&mut self.failing, old_and_new_keys(versions, failing_key));
-        update_index(&mut self.unowned, old_and_new_keys(versions, unowned_key));
+        update_index(&mut self.unowned, old_and_new_keys(versions, unowned_replica_set_key));
         let [before, after] = old_and_new_keys(versions, active_replica_set_key);
         if before == after {
             return;
         }
         if let Some((owner, name)) = before {
             self.sets.get_or_default(&owner).retain(|other| *other != name);
-            self.update_rolling(owner);
+            self.update_rollout_index(owner);
         }
         if let Some((owner, name)) = after {
             self.sets.get_or_default(&owner).push(name);
-            self.update_rolling(owner);
+            self.update_rollout_index(owner);
         }
     }
 
-    fn update_rolling(&mut self, owner: ObjectKey) {
+    fn update_rollout_index(&mut self, owner: ObjectKey) {
         let sets = self.sets.get(&owner).map_or(0, Vec::len);
         if sets == 0 {
             self.sets.remove(&owner);

@@ -30,15 +30,15 @@ enum StorageLocation {
 
 /// All written files, by storage location and path.
 #[derive(Clone, Debug, Default)]
-pub struct Disks {
+pub struct WrittenFileStore {
     files: OrderedMap<(StorageLocation, String), Str>,
     /// The number of orders in each database.
     orders: OrderedMap<(StorageLocation, String), u64>,
 }
 
-impl Disks {
+impl WrittenFileStore {
     /// Records a file written by a container.
-    pub(super) fn write(
+    pub(super) fn record_file_write(
         &mut self,
         model: &CommittedState,
         (pod, container): (&ObjectKey, &Str),

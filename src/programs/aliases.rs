@@ -7,7 +7,7 @@ pub mod shell {
     pub use self::{
         FileChanges as Files, LOCALHOST as HERE, ProcessEnd as End, ServiceDependency as Need,
         ServiceLinks as Links, SigtermResponse as Term, StressLoad as Load,
-        binds_only_localhost as is_local, may_override_ports as is_set,
+        is_bound_only_to_localhost as is_local, may_override_ports as is_set,
     };
     use crate::Catalog;
     use crate::api::pod_probes::Probe;
@@ -19,8 +19,8 @@ pub mod shell {
     pub use crate::shell::{
         CommandBehavior, CommandBehavior as Course, FileChanges, LOCALHOST, NESTING_MAX,
         NOT_STARTED, ProcessEnd, ServiceDependency, ServiceLinks, ServiceLookup,
-        ServiceLookup as Sight, SigtermResponse, StressLoad, TERMINATED, binds_only_localhost,
-        may_override_ports,
+        ServiceLookup as Sight, SigtermResponse, StressLoad, TERMINATED,
+        is_bound_only_to_localhost, may_override_ports,
     };
 
     type ContainerRef<'s> = (&'s PodSpec, ContainerIndex);
@@ -61,7 +61,7 @@ pub mod shell {
 
 /// Preserves the `prova::runtime::listens` function from release 0.1.0.
 pub fn listens(container: &crate::api::Container, port: i32) -> Option<bool> {
-    crate::rules::listens_on(crate::Catalog::built_in(), container, port)
+    crate::rules::is_listening_on(crate::Catalog::built_in(), container, port)
 }
 
 /// Preserves the `prova::wire::image_facts` path from release 0.1.0.
@@ -110,7 +110,7 @@ pub mod image_facts {
         let names = entries.flat_map(|entry| entry.repositories);
         names
             .filter_map(|name| {
-                facts(Catalog::built_in().by_repository(&name)).map(|spec| (name, spec))
+                facts(Catalog::built_in().program_for_repository(&name)).map(|spec| (name, spec))
             })
             .collect()
     });
@@ -147,7 +147,7 @@ pub mod image_facts {
     }
 
     pub fn heap<'a>(image: &str, explicit: impl Iterator<Item = &'a str>) -> Option<u64> {
-        crate::rules::pretouched_heap(Catalog::built_in(), image, explicit)
+        crate::rules::pretouched_heap_bytes(Catalog::built_in(), image, explicit)
     }
 
     impl Facts {
@@ -157,7 +157,7 @@ pub mod image_facts {
             variables: impl Iterator<Item = (&'a str, &'a str)>,
             options: impl Iterator<Item = &'a str>,
         ) -> bool {
-            self.program.rejects_settings(image, variables, options)
+            self.program.has_rejected_settings(image, variables, options)
         }
 
         pub fn lacks(&self, image: &str, program: &str) -> bool {
@@ -212,7 +212,7 @@ pub mod image_user {
 pub(crate) mod reference {
     pub use crate::reference::parse_tag_version as version;
     pub use crate::reference::{
-        ALL_VERSIONS as EVER, contains_word as is_in, is_suspicious as is_doubtful,
+        ALL_VERSIONS as EVER, contains_word as is_in, is_suspicious_image_name as is_doubtful,
         permanent_pull_error as unfetchable, public_pull_error as absent,
     };
 }

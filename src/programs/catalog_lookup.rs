@@ -41,7 +41,7 @@ static BUILT_IN: LazyLock<RepositoryIndex> = LazyLock::new(|| {
     let mut index = RepositoryIndex::default();
     for (name, text) in FILES {
         // Invariant: parsing cannot fail here, because a test parses every built-in file.
-        index.add(
+        index.add_program(
             parse_catalog_entry::parse_program(text)
                 .unwrap_or_else(|error| panic!("{name}.ron: {error:?}")),
         );
@@ -74,7 +74,7 @@ impl RepositoryPattern {
 }
 
 impl RepositoryIndex {
-    fn add(&mut self, mut entry: Program) {
+    fn add_program(&mut self, mut entry: Program) {
         let variants = std::mem::take(&mut entry.variants);
         for name in std::mem::take(&mut entry.repositories) {
             let mut program = entry.clone();
@@ -108,7 +108,7 @@ impl Catalog {
     pub fn with(entries: impl IntoIterator<Item = CatalogEntry>) -> Catalog {
         let mut added = AddedEntries { index: RepositoryIndex::default(), texts: Vec::new() };
         for CatalogEntry { program, text } in entries {
-            added.index.add(program);
+            added.index.add_program(program);
             added.texts.push(text);
         }
         Catalog { added: (!added.texts.is_empty()).then(|| Arc::new(added)) }
@@ -120,20 +120,20 @@ impl Catalog {
 
     /// Returns the catalogue entry for an image repository, or the default entry if the repository is not
     /// listed.
-    pub(crate) fn by_repository(&self, repository: &str) -> &Program {
+    pub(crate) fn program_for_repository(&self, repository: &str) -> &Program {
         let added = self.added.as_ref().and_then(|added| added.index.find(repository));
         added.or_else(|| BUILT_IN.find(repository)).unwrap_or_else(|| &UNKNOWN)
     }
 
     /// Returns the catalog entry that describes the program in an image.
     pub fn program(&self, image: &str) -> &Program {
-        self.by_repository(repository(image))
+        self.program_for_repository(repository(image))
     }
 
     /// Like `program`, but treats a mirror path such as `docker/library/NAME` as the official image.
     pub fn mirrored(&self, image: &str) -> &Program {
         let name = repository(image);
-        self.by_repository(if name.contains('/') {
+        self.program_for_repository(if name.contains('/') {
             official_name(image).unwrap_or(name)
         } else {
             name
@@ -145,7 +145,7 @@ impl Catalog {
     pub fn with_origin(&self, image: &str) -> impl Iterator<Item = &Program> {
         let last = image.rsplit('/').next().unwrap_or_default();
         let last = last.split([':', '@']).next().unwrap_or_default();
-        [self.program(image), self.by_repository(last)].into_iter()
+        [self.program(image), self.program_for_repository(last)].into_iter()
     }
 }
 
@@ -168,7 +168,7 @@ mod tests {
     use super::*;
     use crate::kernel::OrderedSet;
 
-    fn catalog_with(texts: &[&str]) -> Catalog {
+    fn catalog_with_entries(texts: &[&str]) -> Catalog {
         Catalog::with(texts.iter().map(|text| CatalogEntry::parse(text).expect("an entry")))
     }
 
@@ -187,18 +187,18 @@ mod tests {
 
     #[test]
     fn added_entry_overrides_only_its_repositories() {
-        let catalog = catalog_with(&[r#"(repositories: ["nginx"], ports: [8080])"#]);
+        let catalog = catalog_with_entries(&[r#"(repositories: ["nginx"], ports: [8080])"#]);
         assert_eq!(catalog.program("docker.io/library/nginx:1").ports, [8080]);
         assert!(catalog.program("nginx").pages.is_none());
         assert_eq!(catalog.program("httpd").ports, [80]);
         assert_eq!(Catalog::built_in().program("nginx").ports, [80]);
         assert_ne!(&catalog, Catalog::built_in());
-        assert_eq!(&catalog_with(&[]), Catalog::built_in());
+        assert_eq!(&catalog_with_entries(&[]), Catalog::built_in());
     }
 
     #[test]
     fn lookup_prefers_exact_names_and_later_entries() {
-        let catalog = catalog_with(&[
+        let catalog = catalog_with_entries(&[
             r#"(repositories: ["shop/web", "shop/db"], ports: [1])"#,
             r#"(repositories: ["shop/db"], ports: [2])"#,
             r#"(repositories: ["shop/*"], ports: [3])"#,
@@ -214,7 +214,7 @@ mod tests {
     #[test]
     fn catalog_variant_appends_list_fields_and_overrides_scalar_fields() {
         let catalog =
-            catalog_with(&[r#"(repositories: ["a", "b"], ports: [1], startup_seconds: 5,
+            catalog_with_entries(&[r#"(repositories: ["a", "b"], ports: [1], startup_seconds: 5,
             variants: [(repositories: ["b"], ports: [2], startup_seconds: 9)])"#]);
         let fields =
             |image| (catalog.program(image).ports.clone(), catalog.program(image).startup_seconds);

@@ -11,7 +11,7 @@ use crate::reference::contains_word;
 pub(crate) struct WordList(Str);
 
 impl WordList {
-    pub(crate) fn has(&self, name: &str) -> bool {
+    pub(crate) fn contains_name(&self, name: &str) -> bool {
         contains_word(&self.0, name)
     }
 

@@ -5,7 +5,7 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::schema::builtin_type_table::{BuiltinType, Struct, StructField};
+use crate::schema::builtin_type_table::{BuiltinType, StructDefinition, StructField};
 use crate::schema::{self, SchemaCursor};
 
 const GVK: &str = "x-kubernetes-group-version-kind";
@@ -27,7 +27,7 @@ pub struct OpenApiResource {
 }
 
 /// The response to `GET /openapi/v3`. Clients cache a document by the hash in its URL.
-pub fn index(resources: &[OpenApiResource]) -> Value {
+pub fn build_v3_index(resources: &[OpenApiResource]) -> Value {
     const SEED: u64 = fnv1a_hash(0xcbf2_9ce4_8422_2325, env!("CARGO_PKG_VERSION").as_bytes());
     let mut hashes = std::collections::BTreeMap::new();
     for resource in resources {
@@ -43,7 +43,11 @@ pub fn index(resources: &[OpenApiResource]) -> Value {
 
 /// Builds the OpenAPI document for an API group and version. Returns `None` if none of the resources belongs
 /// to that group and version.
-pub fn document(group: &str, version: &str, resources: &[OpenApiResource]) -> Option<Value> {
+pub fn build_group_document(
+    group: &str,
+    version: &str,
+    resources: &[OpenApiResource],
+) -> Option<Value> {
     let (mut paths, mut schemas) = (Map::new(), Schemas(Map::new()));
     for resource in
         resources.iter().filter(|resource| resource.group == group && resource.version == version)
@@ -189,7 +193,8 @@ impl Schemas {
             _ => "api",
         };
         let name = format!("io.k8s.{package}.{short}");
-        let Some(definition) = Struct::by_name(short).filter(|_| !self.0.contains_key(&name))
+        let Some(definition) =
+            StructDefinition::by_name(short).filter(|_| !self.0.contains_key(&name))
         else {
             return name;
         };

@@ -8,7 +8,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Map, Value};
 
-use crate::schema::builtin_type_table::{BuiltinType, Struct};
+use crate::schema::builtin_type_table::{BuiltinType, StructDefinition};
 use crate::schema::{self, Schema};
 use crate::time;
 
@@ -210,7 +210,7 @@ impl Decoder {
 
     fn decode_struct(
         &mut self,
-        definition: &Struct,
+        definition: &StructDefinition,
         wires: &[WireValue<'_>],
         depth: usize,
     ) -> Result<Map<String, Value>, String> {

@@ -70,7 +70,7 @@ pub(crate) fn has_quorum(env: RestContext<'_>) -> bool {
 }
 
 /// Whether a reachable API server can forward a request to the metrics server.
-pub(crate) fn reaches_metrics_server(env: RestContext<'_>) -> bool {
+pub(crate) fn can_reach_metrics_server(env: RestContext<'_>) -> bool {
     is_reachable_from_server(env, slot_for_role(env, ActorRole::Metrics))
 }
 

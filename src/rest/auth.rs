@@ -6,7 +6,7 @@ use prova_engine::api::Str;
 use prova_engine::apiserver::ApiServer;
 use prova_engine::kernel::ActorState;
 use prova_engine::wire::api::{Status, StatusReason};
-use prova_engine::wire::credentials::{self, ActsAs, Login};
+use prova_engine::wire::credentials::{self, ImpersonatedIdentity, Login};
 use prova_engine::wire::external_writes::{RequestAttributes, UserInfo};
 use prova_intake::scenario::plan::Plan;
 use prova_intake::scenario::steps::Action;
@@ -55,7 +55,7 @@ pub(crate) fn credentials(
     let login_with = |credential| Some(Login { credential, acts_as: None });
     let (subject, mut login) = match &caller.credential {
         Credential::CurrentContext => {
-            let (subject, login) = env.sim.world().current_context();
+            let (subject, login) = env.sim.world().kubectl_credentials();
             (subject.clone(), login.cloned())
         }
         Credential::Context(user) => {
@@ -69,7 +69,8 @@ pub(crate) fn credentials(
     };
     if !caller.impersonate_user.is_empty() {
         let groups = caller.impersonate_groups.iter().map(Str::from).collect();
-        let acts_as = Some(ActsAs { user: caller.impersonate_user.as_str().into(), groups });
+        let acts_as =
+            Some(ImpersonatedIdentity { user: caller.impersonate_user.as_str().into(), groups });
         let credential = login.map_or(credentials::Credential::Own, |login| login.credential);
         login = Some(Login { credential, acts_as });
     } else if !caller.impersonate_groups.is_empty() {

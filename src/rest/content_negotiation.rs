@@ -39,7 +39,7 @@ pub(crate) fn negotiate_media_range<'a>(
     if accept.trim().is_empty() {
         return Ok(MediaRange::default());
     }
-    let ranges = accept.split(',').filter_map(parse);
+    let ranges = accept.split(',').filter_map(parse_media_range);
     let usable = ranges.filter(|(range, _)| range.kind.is_empty() || converts(range));
     let best = usable.min_by_key(|(_, quality)| Reverse(*quality));
     best.map(|(range, _)| range).ok_or_else(|| {
@@ -51,7 +51,7 @@ pub(crate) fn negotiate_media_range<'a>(
 }
 
 /// Parses a media range if its type is supported. Also returns its `q` value as a sortable integer.
-fn parse(text: &str) -> Option<(MediaRange<'_>, u32)> {
+fn parse_media_range(text: &str) -> Option<(MediaRange<'_>, u32)> {
     let mut parts = text.split(';').map(str::trim);
     let media_type = parts.next()?;
     if ![JSON, YAML, PROTOBUF, "application/*", "*/*"].contains(&media_type) {
@@ -73,7 +73,7 @@ fn parse(text: &str) -> Option<(MediaRange<'_>, u32)> {
 }
 
 /// Rewrites a JSON response as YAML if the client prefers that.
-pub(crate) fn encode(accept: &str, response: Response) -> Response {
+pub(crate) fn encode_in_preferred_format(accept: &str, response: Response) -> Response {
     if response.content_type != JSON
         || !negotiate_media_range(accept, |_| true).is_ok_and(|range| range.is_yaml)
     {

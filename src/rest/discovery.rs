@@ -63,7 +63,7 @@ impl DiscoveryEntry {
     }
 
     /// Builds the discovery entry for a resource that supports only `create` and is never stored.
-    fn create_only(group: &str, kind: &str, namespaced: bool) -> DiscoveryEntry {
+    fn new_create_only(group: &str, kind: &str, namespaced: bool) -> DiscoveryEntry {
         let singular = kind.to_ascii_lowercase();
         DiscoveryEntry {
             group: group.to_owned(),
@@ -164,11 +164,13 @@ impl DiscoveryEntry {
 /// Lists all resources, sorted by API group, then by version with the preferred version first, and then by
 /// name.
 fn discovery_entries(env: RestContext<'_>) -> Vec<DiscoveryEntry> {
-    let mut all: Vec<DiscoveryEntry> =
-        served_resources::all(env).into_iter().map(DiscoveryEntry::from_resource).collect();
-    all.push(DiscoveryEntry::create_only("", "Binding", true));
+    let mut all: Vec<DiscoveryEntry> = served_resources::list_served_resources(env)
+        .into_iter()
+        .map(DiscoveryEntry::from_resource)
+        .collect();
+    all.push(DiscoveryEntry::new_create_only("", "Binding", true));
     let review = |(group, kind)| {
-        DiscoveryEntry::create_only(group, kind, kind == reviews::LOCAL_REVIEW_KIND)
+        DiscoveryEntry::new_create_only(group, kind, kind == reviews::LOCAL_REVIEW_KIND)
     };
     all.extend(reviews::KINDS.map(review));
     if env.sim.world().metrics_server().is_some() {
@@ -205,11 +207,11 @@ fn version_rank(version: &str) -> Reverse<Option<(u8, u32, u32)>> {
     Reverse(version.strip_prefix('v').and_then(rank))
 }
 
-fn by_group(entries: &[DiscoveryEntry]) -> impl Iterator<Item = &[DiscoveryEntry]> {
+fn chunk_by_group(entries: &[DiscoveryEntry]) -> impl Iterator<Item = &[DiscoveryEntry]> {
     entries.chunk_by(|left, right| left.group == right.group)
 }
 
-fn by_version(entries: &[DiscoveryEntry]) -> impl Iterator<Item = &[DiscoveryEntry]> {
+fn chunk_by_version(entries: &[DiscoveryEntry]) -> impl Iterator<Item = &[DiscoveryEntry]> {
     entries.chunk_by(|left, right| left.group == right.group && left.version == right.version)
 }
 
@@ -228,7 +230,7 @@ pub(crate) fn serve_core_group(
             });
             Response::json(200, &versions)
         })),
-        ["v1"] => Ok(resource_list("v1", &entries)),
+        ["v1"] => Ok(resource_list_response("v1", &entries)),
         _ => Err(status_responses::no_such_resource()),
     }
 }
@@ -247,7 +249,7 @@ pub(crate) fn serve_named_groups(
     });
     match path {
         [] => Ok(aggregated_response(&entries, accept)?.unwrap_or_else(|| {
-            let groups: Value = by_group(&entries).map(api_group).collect();
+            let groups: Value = chunk_by_group(&entries).map(api_group).collect();
             Response::json(
                 200,
                 &json!({"kind": "APIGroupList", "apiVersion": "v1", "groups": groups}),
@@ -260,7 +262,7 @@ pub(crate) fn serve_named_groups(
             Ok(Response::json(200, &json))
         }
         [group, version] => {
-            Ok(resource_list(&served_resources::api_version(group, version), &entries))
+            Ok(resource_list_response(&served_resources::api_version(group, version), &entries))
         }
         _ => Err(status_responses::no_such_resource()),
     }
@@ -273,12 +275,12 @@ fn api_group(entries: &[DiscoveryEntry]) -> Value {
         json!({"groupVersion": group_version, "version": entry.version})
     };
     let versions: Value =
-        by_version(entries).filter_map(<[DiscoveryEntry]>::first).map(version).collect();
+        chunk_by_version(entries).filter_map(<[DiscoveryEntry]>::first).map(version).collect();
     let name = entries.first().map(|entry| &entry.group);
     json!({"name": name, "preferredVersion": versions[0], "versions": versions})
 }
 
-fn resource_list(group_version: &str, entries: &[DiscoveryEntry]) -> Response {
+fn resource_list_response(group_version: &str, entries: &[DiscoveryEntry]) -> Response {
     let resources: Value = entries.iter().flat_map(DiscoveryEntry::to_api_resources).collect();
     let list = json!({
         "kind": "APIResourceList", "apiVersion": "v1", "groupVersion": group_version,
@@ -306,18 +308,18 @@ fn aggregated_response(
     let item = |entries: &[DiscoveryEntry]| {
         let name = entries.first().map(|entry| &entry.group).filter(|name| !name.is_empty());
         let metadata = name.map_or_else(|| json!({}), |name| json!({"name": name}));
-        json!({"metadata": metadata, "versions": by_version(entries).map(version).collect::<Value>()})
+        json!({"metadata": metadata, "versions": chunk_by_version(entries).map(version).collect::<Value>()})
     };
     let list = json!({
         "kind": AGGREGATED_KIND, "apiVersion": format!("{AGGREGATED_GROUP}/v2"), "metadata": {},
-        "items": by_group(entries).map(item).collect::<Value>(),
+        "items": chunk_by_group(entries).map(item).collect::<Value>(),
     });
     let content_type = format!("{JSON};g={AGGREGATED_GROUP};v=v2;as={AGGREGATED_KIND}");
     Ok(Some(Response { content_type, ..Response::json(200, &list) }))
 }
 
 /// Serves `/`, which lists the non-resource paths.
-pub(crate) fn root_paths(env: RestContext<'_>) -> Response {
+pub(crate) fn serve_root_paths(env: RestContext<'_>) -> Response {
     let fixed = "/api /api/v1 /apis /healthz /livez /openapi/v2 /openapi/v3 /readyz /version";
     let mut paths: Vec<String> = fixed.split(' ').map(str::to_owned).collect();
     for DiscoveryEntry { group, version, .. } in
@@ -331,7 +333,7 @@ pub(crate) fn root_paths(env: RestContext<'_>) -> Response {
 }
 
 /// Serves `/openapi/v3` and its documents.
-pub(crate) fn open_api_v3(env: RestContext<'_>, path: &[&str]) -> Result<Response, Response> {
+pub(crate) fn serve_open_api_v3(env: RestContext<'_>, path: &[&str]) -> Result<Response, Response> {
     let describe = |resource: ServedResource| openapi::OpenApiResource {
         custom_schema: matches!(resource.kind, Kind::Custom(_)).then(|| {
             let schema = resource.definition.as_ref();
@@ -346,11 +348,12 @@ pub(crate) fn open_api_v3(env: RestContext<'_>, path: &[&str]) -> Result<Respons
         plural: resource.plural,
         namespaced: resource.namespaced,
     };
-    let resources: Vec<_> = served_resources::all(env).into_iter().map(describe).collect();
+    let resources: Vec<_> =
+        served_resources::list_served_resources(env).into_iter().map(describe).collect();
     let document = match path {
-        [] => Some(openapi::index(&resources)),
-        ["api", version] => openapi::document("", version, &resources),
-        ["apis", group, version] => openapi::document(group, version, &resources),
+        [] => Some(openapi::build_v3_index(&resources)),
+        ["api", version] => openapi::build_group_document("", version, &resources),
+        ["apis", group, version] => openapi::build_group_document(group, version, &resources),
         _ => None,
     };
     document
@@ -362,7 +365,7 @@ pub(crate) fn open_api_v3(env: RestContext<'_>, path: &[&str]) -> Result<Respons
 ///
 /// kubectl requests this document when a kind is missing from OpenAPI v3, and reports "no matches for kind"
 /// only if the request succeeds. An empty protobuf message is encoded as zero bytes.
-pub(crate) fn open_api_v2(env: RestContext<'_>, accept: &str) -> Response {
+pub(crate) fn serve_open_api_v2(env: RestContext<'_>, accept: &str) -> Response {
     if accept.contains("+protobuf") {
         let content_type = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf".to_owned();
         return Response { status: 200, content_type, ..Response::default() };

@@ -46,8 +46,8 @@ impl<'a> EtcdReader<'a> {
     }
 
     /// Whether any object of this kind exists.
-    pub(crate) fn has_any(self, kind: Kind) -> bool {
-        let range = KeyRange::prefix(etcd_keys::prefix(kind));
+    pub(crate) fn has_objects_of_kind(self, kind: Kind) -> bool {
+        let range = KeyRange::prefix(etcd_keys::key_prefix_for_kind(kind));
         self.range(&range, self.revision).next().is_some()
     }
 
@@ -82,7 +82,7 @@ pub(crate) fn decode_object(kv: &KeyValue) -> Option<Object> {
 /// The key prefix of a route's collection, including the trailing slash.
 pub(crate) fn collection_prefix(route: &ResourceRoute) -> String {
     let slash = if route.namespace.is_empty() { "" } else { "/" };
-    format!("{}{}{slash}", etcd_keys::prefix(route.resource.kind), route.namespace)
+    format!("{}{}{slash}", etcd_keys::key_prefix_for_kind(route.resource.kind), route.namespace)
 }
 
 /// The keys under `prefix`, which ends with a slash, starting at `prefix` + `start`.

@@ -115,7 +115,7 @@ impl ResponseStream {
     /// Returns the final bytes of a stream after a rewind. A watch ends with 410, so that its client relists.
     pub fn expire(&self) -> Vec<u8> {
         match &self.0 {
-            StreamSource::Watch(watch) => watch.expire(),
+            StreamSource::Watch(watch) => watch.encode_expired_event(),
             StreamSource::Log(_) => Vec::new(),
         }
     }

@@ -60,7 +60,10 @@ impl ListOptions {
         integer_param(query, "timeoutSeconds")?;
         let causes = if is_watch { check_watch(query) } else { check_list(query) };
         if !causes.is_empty() {
-            return Err(status_responses::invalid("ListOptions.meta.k8s.io", &causes));
+            return Err(status_responses::invalid_object_response(
+                "ListOptions.meta.k8s.io",
+                &causes,
+            ));
         }
         let resource_version = resource_version(query)?;
         let is_versioned = resource_version.is_some_and(|version| version > 0);
@@ -112,12 +115,16 @@ fn integer_param(query: &QueryParams, name: &str) -> Result<i64, Response> {
 }
 
 fn forbidden_cause(field: &str, reason: &str) -> Value {
-    status_responses::cause("FieldValueForbidden", field, &format!("Forbidden: {reason}"))
+    status_responses::build_status_cause(
+        "FieldValueForbidden",
+        field,
+        &format!("Forbidden: {reason}"),
+    )
 }
 
 fn unsupported_value_cause(value: &str, supported: &str) -> Value {
     let message = format!("Unsupported value: {value:?}: supported values: {supported}");
-    status_responses::cause("FieldValueNotSupported", MATCH, &message)
+    status_responses::build_status_cause("FieldValueNotSupported", MATCH, &message)
 }
 
 fn check_list(query: &QueryParams) -> Vec<Value> {

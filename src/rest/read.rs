@@ -25,7 +25,7 @@ pub(crate) fn get(
     match list_options::resource_version(&route.query)? {
         None if !api_server_reachability::has_quorum(env) => return Ok(RequestOutcome::Hangs),
         Some(requested) if requested > storage.revision => {
-            return Err(status_responses::too_large_version(requested, storage.revision));
+            return Err(status_responses::version_too_large_response(requested, storage.revision));
         }
         None | Some(_) => {}
     }
@@ -101,9 +101,9 @@ fn list_revision(storage: EtcdReader<'_>, options: &ListOptions) -> Result<Revis
         (Some(page), _) if (storage.compacted..=storage.revision).contains(&page.revision) => {
             Ok(page.revision)
         }
-        (Some(page), _) => Err(expired_token(page)),
+        (Some(page), _) => Err(expired_token_response(page)),
         (None, Some(requested)) if requested > storage.revision => {
-            Err(status_responses::too_large_version(requested, storage.revision))
+            Err(status_responses::version_too_large_response(requested, storage.revision))
         }
         (None, Some(requested)) if options.is_exact && requested < storage.compacted => {
             let message = "The resourceVersion for the provided list is too old.";
@@ -117,7 +117,7 @@ fn list_revision(storage: EtcdReader<'_>, options: &ListOptions) -> Result<Revis
 /// Builds a 410 response with a token that continues at the latest revision.
 ///
 /// Source: kubernetes/apiserver:pkg/storage/etcd3/errors.go `handleCompactedErrorForPaging`.
-fn expired_token(page: &ContinueToken) -> Response {
+fn expired_token_response(page: &ContinueToken) -> Response {
     let message = "The provided continue parameter is too old to display a consistent list result. \
         You can start a new list without the continue parameter, or use the continue token in this \
         response to retrieve the remainder of the results.";

@@ -82,12 +82,12 @@ impl RequestInfo {
         };
         (target.group, target.version) = (group.to_owned(), version.to_owned());
         let is_watch_path = rest.len() > 1 && rest[0] == "watch";
-        target.read_resource(&rest[usize::from(is_watch_path)..]);
-        target.read_verb(&request.method, is_watch_path);
+        target.parse_resource_segments(&rest[usize::from(is_watch_path)..]);
+        target.set_verb_from_method(&request.method, is_watch_path);
         target
     }
 
-    fn read_resource(&mut self, mut segments: &[&str]) {
+    fn parse_resource_segments(&mut self, mut segments: &[&str]) {
         if let ["namespaces", namespace, rest @ ..] = segments {
             (*namespace).clone_into(&mut self.namespace);
             if !matches!(rest, [] | ["status" | "finalize", ..]) {
@@ -99,7 +99,7 @@ impl RequestInfo {
         self.has_suffix = segments.len() > 3;
     }
 
-    fn read_verb(&mut self, method: &str, is_watch_path: bool) {
+    fn set_verb_from_method(&mut self, method: &str, is_watch_path: bool) {
         let is_collection = self.name.is_empty();
         let verb = match method {
             "GET" if is_watch_path => "watch",

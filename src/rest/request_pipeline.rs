@@ -21,9 +21,9 @@ pub fn handle(env: RestContext<'_>, request: &Request) -> RequestOutcome {
         ApiConnectivity::Open => {}
     }
     match dispatch(env, request) {
-        Ok(RequestOutcome::Response(response)) | Err(response) => {
-            RequestOutcome::Response(content_negotiation::encode(&request.accept, response))
-        }
+        Ok(RequestOutcome::Response(response)) | Err(response) => RequestOutcome::Response(
+            content_negotiation::encode_in_preferred_format(&request.accept, response),
+        ),
         Ok(other) => other,
     }
 }
@@ -32,7 +32,8 @@ fn dispatch(env: RestContext<'_>, request: &Request) -> Result<RequestOutcome, R
     let user = auth::authenticate(env, &request.caller)?;
     let target = RequestInfo::parse(request);
     let route = resource_routing::resolve_target(env, &target);
-    let is_write = |route: &ResourceRoute| request.method != "GET" && !is_connection(route);
+    let is_write =
+        |route: &ResourceRoute| request.method != "GET" && !is_connect_subresource(route);
     match route {
         // The simulated API server authorizes a write when it arrives there.
         Ok(route) if is_write(&route) => write(env, route, request),
@@ -48,7 +49,7 @@ fn dispatch(env: RestContext<'_>, request: &Request) -> Result<RequestOutcome, R
 }
 
 /// Whether a subresource connects to a container, a node or a Service.
-fn is_connection(route: &ResourceRoute) -> bool {
+fn is_connect_subresource(route: &ResourceRoute) -> bool {
     matches!(route.subresource.as_str(), "attach" | "exec" | "log" | "portforward" | "proxy")
 }
 
@@ -57,7 +58,7 @@ fn write(
     route: ResourceRoute,
     request: &Request,
 ) -> Result<RequestOutcome, Response> {
-    crate::write::normalize(env, route, request).map(RequestOutcome::Write)
+    crate::write::normalize_for_journal(env, route, request).map(RequestOutcome::Write)
 }
 
 fn read(
@@ -68,8 +69,8 @@ fn read(
 ) -> Result<RequestOutcome, Response> {
     let warning = route.resource.deprecation_warning(env);
     let mut handled = match (target.verb.as_str(), route.subresource.as_str()) {
-        (_, "log" | "exec") => pods::handle(env, &route)?,
-        _ if is_connection(&route) => return Err(status_responses::not_simulated(&route)),
+        (_, "log" | "exec") => pods::handle_pod_subresource(env, &route)?,
+        _ if is_connect_subresource(&route) => return Err(status_responses::not_simulated(&route)),
         ("watch", _) => watch::open(env, route, request)?,
         ("list", _) => read::list(env, &route, request)?,
         _ => read::get(env, &route, request)?,
@@ -90,12 +91,12 @@ fn handle_unstored(
     let response = match (target.group.as_str(), target.version.as_str()) {
         _ if target.plural.is_empty() => handle_non_resource(env, target, request),
         ("", "v1") if target.plural == "bindings" && target.name.is_empty() => {
-            return Some(bind(env, target, request));
+            return Some(handle_legacy_binding(env, target, request));
         }
         (resource_metrics::GROUP, resource_metrics::VERSION) => {
-            resource_metrics::handle(env, target, request)?
+            resource_metrics::handle_metrics_request(env, target, request)?
         }
-        _ => reviews::handle(env, user, target, request)?,
+        _ => reviews::handle_review_request(env, user, target, request)?,
     };
     Some(response.map(RequestOutcome::Response))
 }
@@ -107,22 +108,22 @@ fn handle_non_resource(
 ) -> Result<Response, Response> {
     let segments: Vec<&str> = target.path.trim_matches('/').split('/').collect();
     let response = match segments.as_slice() {
-        [""] => discovery::root_paths(env),
+        [""] => discovery::serve_root_paths(env),
         ["version"] => version::version_response(env),
         [endpoint @ ("healthz" | "livez" | "readyz"), check @ ..] => {
             return health::serve_health(env, endpoint, check, &target.query);
         }
         ["api", rest @ ..] => discovery::serve_core_group(env, rest, &request.accept)?,
         ["apis", rest @ ..] => discovery::serve_named_groups(env, rest, &request.accept)?,
-        ["openapi", "v2"] => discovery::open_api_v2(env, &request.accept),
-        ["openapi", "v3", rest @ ..] => discovery::open_api_v3(env, rest)?,
+        ["openapi", "v2"] => discovery::serve_open_api_v2(env, &request.accept),
+        ["openapi", "v3", rest @ ..] => discovery::serve_open_api_v3(env, rest)?,
         _ => return Err(status_responses::no_such_page()),
     };
     if request.method == "GET" { Ok(response) } else { Err(status_responses::method_not_allowed()) }
 }
 
 /// Handles `bindings`, the legacy form of `pods/binding`. The pod name is in the body.
-fn bind(
+fn handle_legacy_binding(
     env: RestContext<'_>,
     target: &RequestInfo,
     request: &Request,

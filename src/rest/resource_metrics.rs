@@ -41,7 +41,7 @@ impl MetricsUsage {
         format!("{}Ki", self.memory_bytes / 1024)
     }
 
-    fn json(self) -> Value {
+    fn render_json(self) -> Value {
         json!({"cpu": self.format_cpu(), "memory": self.format_memory()})
     }
 }
@@ -50,7 +50,7 @@ impl MetricsUsage {
 type MetricsItem = (Value, MetricsUsage);
 
 /// Handles an authorized request. Returns `None` if the path is not served.
-pub(crate) fn handle(
+pub(crate) fn handle_metrics_request(
     env: RestContext<'_>,
     target: &RequestInfo,
     request: &Request,
@@ -74,7 +74,7 @@ fn serve_metrics(
     if !matches!(target.verb.as_str(), "get" | "list") {
         return Err(status_responses::method_not_allowed());
     }
-    if !api_server_reachability::reaches_metrics_server(env) {
+    if !api_server_reachability::can_reach_metrics_server(env) {
         let message = "the server is currently unable to handle the request";
         return Err(Response::failure(503, "ServiceUnavailable", message));
     }
@@ -159,7 +159,7 @@ fn pod_metrics(
                 cpu_milli: container.cpu_milli,
                 memory_bytes: container.memory_bytes,
             };
-            json!({"name": container.name.as_str(), "usage": usage.json()})
+            json!({"name": container.name.as_str(), "usage": usage.render_json()})
         });
         item["containers"] = containers.collect();
         (item, MetricsUsage { cpu_milli: sample.cpu_milli, memory_bytes: sample.memory_bytes })
@@ -186,7 +186,7 @@ fn node_metrics(
         let (usage, window) =
             totals.get(name).copied().unwrap_or((MetricsUsage::default(), IDLE_WINDOW));
         let mut item = common_fields(env, node, server.scraped_at(name, env.sim.now())?, window);
-        item["usage"] = usage.json();
+        item["usage"] = usage.render_json();
         Some((item, usage))
     });
     items.collect()

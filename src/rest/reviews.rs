@@ -32,7 +32,7 @@ pub(crate) const KINDS: [(&str, &str); 6] = [
 ];
 
 /// Handles an authorized review request. Returns `None` if the path is not a review resource.
-pub(crate) fn handle(
+pub(crate) fn handle_review_request(
     env: RestContext<'_>,
     user: &AuthenticatedUser,
     target: &RequestInfo,
@@ -120,12 +120,12 @@ fn user_info(user: &AuthenticatedUser) -> Value {
 }
 
 fn invalid_field_response(field: &str, value: &Value, reason: &str) -> Response {
-    let cause = status_responses::cause(
+    let cause = status_responses::build_status_cause(
         "FieldValueInvalid",
         field,
         &format!("Invalid value: {value}: {reason}"),
     );
-    status_responses::invalid(&format!(".{AUTHORIZATION}"), &[cause])
+    status_responses::invalid_object_response(&format!(".{AUTHORIZATION}"), &[cause])
 }
 
 fn token_review_status(env: RestContext<'_>, spec: &Value) -> Result<Value, Response> {

@@ -77,7 +77,7 @@ impl RequestSelectors {
     pub(crate) fn parse_for_metadata(query: &QueryParams) -> Result<RequestSelectors, Response> {
         let selectors = RequestSelectors::parse_unchecked(query)?;
         let unknown = selectors.fields.iter().find(|term| !is_metadata(&term.field));
-        unknown.map(|term| unknown_field(&term.field)).map_or(Ok(selectors), Err)
+        unknown.map(|term| unknown_field_response(&term.field)).map_or(Ok(selectors), Err)
     }
 
     fn parse_unchecked(query: &QueryParams) -> Result<RequestSelectors, Response> {
@@ -170,7 +170,7 @@ fn is_metadata(field: &str) -> bool {
     matches!(field, "metadata.name" | "metadata.namespace")
 }
 
-fn unknown_field(field: &str) -> Response {
+fn unknown_field_response(field: &str) -> Response {
     status_responses::bad_request(&format!(
         "{field:?} is not a known field selector: only \"metadata.name\", \"metadata.namespace\""
     ))
@@ -182,7 +182,7 @@ fn check_field(resource: &ServedResource, field: &str) -> Result<(), Response> {
         SELECTABLE_FIELDS.iter().find(|(plural, _)| *plural == name).map(|(_, fields)| *fields);
     let is_custom = matches!(resource.kind, Kind::Custom(_));
     if builtin.is_none() && !is_custom {
-        return if is_metadata(field) { Ok(()) } else { Err(unknown_field(field)) };
+        return if is_metadata(field) { Ok(()) } else { Err(unknown_field_response(field)) };
     }
     let selectable =
         resource.definition.as_ref().and_then(|crd| crd["selectableFields"].as_array());

@@ -205,7 +205,7 @@ pub(crate) fn find(
 }
 
 /// Every served resource: the built-in ones, then the custom ones.
-pub(crate) fn all(env: RestContext<'_>) -> Vec<ServedResource> {
+pub(crate) fn list_served_resources(env: RestContext<'_>) -> Vec<ServedResource> {
     let kinds = built_in_kinds(env).chain(gateway_kinds_without_crd(EtcdReader::new(env)));
     let mut all: Vec<ServedResource> =
         kinds.map(|(kind, served)| ServedResource::from_kind(kind, served)).collect();
@@ -235,7 +235,7 @@ fn gateway_kinds_without_crd(
         let key = ObjectKey::new("", format!("{}.{}", kind.plural(), kind.group()));
         storage.get(Kind::CustomResourceDefinition, &key).is_some()
     };
-    let is_in_use = gateway::KINDS.into_iter().any(|kind| storage.has_any(kind));
+    let is_in_use = gateway::KINDS.into_iter().any(|kind| storage.has_objects_of_kind(kind));
     let kinds = gateway::KINDS.into_iter().filter(move |kind| is_in_use && !is_defined(*kind));
     kinds.map(|kind| (kind, kind.api_version()))
 }

@@ -85,12 +85,12 @@ pub(crate) fn not_simulated(route: &ResourceRoute) -> Response {
 }
 
 /// One entry of `details.causes`.
-pub(crate) fn cause(reason: &str, field: &str, message: &str) -> Value {
+pub(crate) fn build_status_cause(reason: &str, field: &str, message: &str) -> Value {
     json!({"reason": reason, "message": message, "field": field})
 }
 
 /// Builds a 422 response for an object that has no name. `kind` includes the API group.
-pub(crate) fn invalid(kind: &str, causes: &[Value]) -> Response {
+pub(crate) fn invalid_object_response(kind: &str, causes: &[Value]) -> Response {
     let mut details = status_details(kind, "");
     details["causes"] = causes.into();
     failure(422, "Invalid", &format!("{kind} \"\" is invalid: {}", format_causes(causes)), details)
@@ -138,7 +138,7 @@ fn with_upstream_causes(status: &Status) -> Option<Status> {
 
 /// Builds a 504 response for a `resourceVersion` that etcd has not reached yet. The cause in the response
 /// makes client-go list again.
-pub(crate) fn too_large_version(requested: i64, current: i64) -> Response {
+pub(crate) fn version_too_large_response(requested: i64, current: i64) -> Response {
     let message = format!("Timeout: Too large resource version: {requested}, current: {current}");
     let cause =
         json!({"reason": "ResourceVersionTooLarge", "message": "Too large resource version"});
@@ -167,7 +167,7 @@ pub(crate) fn error_response(status: &Status, route: &ResourceRoute) -> Response
         StatusReason::Forbidden => {
             let causes = message.ends_with("because it is being terminated").then(|| {
                 let message = format!("namespace {} is being terminated", route.namespace);
-                json!([cause("NamespaceTerminating", "metadata.namespace", &message)])
+                json!([build_status_cause("NamespaceTerminating", "metadata.namespace", &message)])
             });
             with_causes(subject(), causes)
         }
@@ -223,7 +223,7 @@ fn parse_subject(message: &str) -> Option<(&str, &str)> {
 fn single_cause(message: &str) -> Option<Value> {
     let (_, error) = message.split_once(" is invalid: ")?;
     let (field, message) = error.split_once(": ")?;
-    Some(json!([cause("FieldValueInvalid", field, message)]))
+    Some(json!([build_status_cause("FieldValueInvalid", field, message)]))
 }
 
 fn status_details(qualified: &str, name: &str) -> Value {

@@ -151,7 +151,7 @@ fn printer_columns(resource: &ServedResource) -> Option<&Vec<Value>> {
 /// type.
 fn custom_cell(env: RestContext<'_>, column: &Value, served: &Value) -> Option<Value> {
     let path = column["jsonPath"].as_str()?;
-    let value = *jsonpath::find(&format!("{{{path}}}"), served).ok()?.first()?;
+    let value = *jsonpath::find_values_at_path(&format!("{{{path}}}"), served).ok()?.first()?;
     match column["type"].as_str()? {
         "string" if !value.is_string() && !value.is_null() => Some(value.to_string().into()),
         "string" => Some(value.clone()),

@@ -95,7 +95,7 @@ impl WatchStream {
         StreamChunk { bytes, is_last: self.is_closed }
     }
 
-    pub(crate) fn expire(&self) -> Vec<u8> {
+    pub(crate) fn encode_expired_event(&self) -> Vec<u8> {
         expired_event(&format!(
             "resource version {} is from before the cluster was rewound",
             self.revision
@@ -105,7 +105,7 @@ impl WatchStream {
     fn advance(&mut self, env: RestContext<'_>, bytes: &mut Vec<u8>) {
         let storage = EtcdReader::new(env);
         if self.revision > storage.revision {
-            (*bytes, self.is_closed) = (self.expire(), true);
+            (*bytes, self.is_closed) = (self.encode_expired_event(), true);
             return;
         }
         if self.revision < storage.compacted {
@@ -115,7 +115,7 @@ impl WatchStream {
             return;
         }
         if let Some(start) = self.initial_from.take() {
-            self.send_existing(env, &start, bytes);
+            self.send_existing_objects(env, &start, bytes);
         }
         if self.initial_from.is_some() {
             return;
@@ -130,7 +130,7 @@ impl WatchStream {
         }
     }
 
-    fn send_existing(&mut self, env: RestContext<'_>, start: &str, bytes: &mut Vec<u8>) {
+    fn send_existing_objects(&mut self, env: RestContext<'_>, start: &str, bytes: &mut Vec<u8>) {
         let range = etcd_reads::range_from(&self.prefix, start);
         for pair in EtcdReader::new(env).range(&range, self.revision) {
             if bytes.len() >= CHUNK_SIZE {

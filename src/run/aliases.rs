@@ -33,6 +33,12 @@ pub(crate) mod lab {
         event_matches as event_fits, failed_commands as failed, failing_clients as unanswered,
         host_containers as aboard, host_failures as fallen, unhealthy_objects as down,
     };
+    pub use crate::lab::{
+        MultiSeedEvaluation as RunsBySeed, SeedPredicateIntervals as SeedLine,
+        UserActionEntry as Entry, build_rbac_policy as policy_of, evaluate_across_seeds as strip,
+        find_measure_by_name as measure, parse_rbac_target as rule_target,
+        summarize_distribution as quantiles,
+    };
 }
 
 pub(crate) mod narration_etcd_key_tree {
@@ -75,6 +81,7 @@ pub(crate) mod narration_observed_values {
 
 pub(crate) mod narration_request_network_path {
     pub use crate::narration::request_network_path::PathSection as Section;
+    pub use crate::narration::request_network_path::build_path_sections as sections;
     pub use crate::narration::request_network_path::format_dns_record as record;
 }
 
@@ -82,4 +89,8 @@ pub(crate) mod narration_unfinished_drains {
     pub use crate::narration::unfinished_drains::{
         DrainStatus as Why, UnfinishedDrain as Drain, unfinished_drains as drains,
     };
+}
+
+pub(crate) mod narration_object_state {
+    pub use crate::narration::object_state::explain_pod_not_ready as why_not_ready;
 }

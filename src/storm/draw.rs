@@ -16,7 +16,7 @@ use super::plan::{StormPlan, StormSetup, StormStep};
 const ATTEMPTS: usize = 20;
 
 /// Picks a random value. Repeat a value to make it more likely.
-pub(super) fn one_of<T: Copy, const N: usize>(rng: &mut Stream, values: [T; N]) -> T {
+pub(super) fn pick_random_value<T: Copy, const N: usize>(rng: &mut Stream, values: [T; N]) -> T {
     values[rng.index(N)]
 }
 
@@ -26,7 +26,7 @@ pub(super) fn choose<'a, T>(rng: &mut Stream, values: &'a [T]) -> Option<&'a T> 
 }
 
 /// Returns `true` with the given probability in percent.
-pub(super) fn with_probability(rng: &mut Stream, percent: u32) -> bool {
+pub(super) fn sample_bool_with_percent(rng: &mut Stream, percent: u32) -> bool {
     rng.happens(percent * 10_000)
 }
 
@@ -50,13 +50,16 @@ impl FaultMix {
         setup: Arc<dyn StormSetup>,
         weight: impl Fn(&str) -> usize,
     ) -> FaultMix {
-        let baseline = super::runner::load(&StormPlan::new(setup, Vec::new()));
+        let baseline = super::runner::load_scenario_plan(&StormPlan::new(setup, Vec::new()));
         let targets =
             FaultTargets::of(&baseline.unwrap_or_else(|error| panic!("an invalid setup: {error}")));
         let words = Action::WORDS.iter().take(Action::FAULTS.len()).enumerate();
         let weighted = |(index, word): (usize, &&str)| std::iter::repeat_n(index, weight(word));
-        let mut kinds: Vec<usize> =
-            words.clone().filter(|_| with_probability(rng, 50)).flat_map(weighted).collect();
+        let mut kinds: Vec<usize> = words
+            .clone()
+            .filter(|_| sample_bool_with_percent(rng, 50))
+            .flat_map(weighted)
+            .collect();
         if kinds.is_empty() {
             kinds = words.flat_map(weighted).collect();
         }

@@ -89,6 +89,6 @@ impl Storm {
 
     /// Generates and runs the plan for a seed.
     pub fn run_seed(&self, seed: u64) -> StormSeedResult {
-        runner::run_generated(self.generate(seed), self.kind.situations).1
+        runner::run_generated_plan(self.generate(seed), self.kind.situations).1
     }
 }

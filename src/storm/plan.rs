@@ -35,10 +35,10 @@ pub(super) trait StormSetup: Debug + Send + Sync {
     }
 
     /// Additional scenario fields, such as `apply: […]`.
-    fn load_fields(&self) -> Vec<String>;
+    fn extra_scenario_fields(&self) -> Vec<String>;
 
     /// The earliest time of a step.
-    fn start(&self) -> Span;
+    fn earliest_step_time(&self) -> Span;
 
     /// The recovery phase. It is derived from `steps`, so that shrinking cannot drop it.
     fn recovery_phase(&self, steps: &[StormStep], timeout: ConvergenceTimeout) -> RecoveryPhase;
@@ -140,7 +140,7 @@ impl StormStep {
     }
 
     /// The end time: the start plus the step's `for`, `over` or `timeout`, if any.
-    pub(super) fn end(&self) -> Span {
+    pub(super) fn end_time(&self) -> Span {
         let argument = |name: &str| {
             let (_, rest) = self.source.split_once(&format!(" {name}: \""))?;
             rest.split_once('"')?.0.parse::<Span>().ok()

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{ExpectationOutcome, Run, RunOptions};
 use crate::scenario::diagnostic::Severity;
-use crate::scenario::render_diagnostics::in_one_line;
+use crate::scenario::render_diagnostics::render_single_line;
 use crate::scenario::source::InMemorySources;
 use crate::scenario::{self, Overrides};
 use crate::texts::Lang;
@@ -63,7 +63,7 @@ pub(super) struct PlanRun {
 }
 
 /// Errors: returns the first error found in the plan's scenario text.
-pub(super) fn load(plan: &StormPlan) -> Result<scenario::Plan, String> {
+pub(super) fn load_scenario_plan(plan: &StormPlan) -> Result<scenario::Plan, String> {
     const NAME: &str = "storm.ron";
     let text = scenario_text::write(
         plan,
@@ -74,7 +74,9 @@ pub(super) fn load(plan: &StormPlan) -> Result<scenario::Plan, String> {
     loaded.value.ok_or_else(|| {
         let error =
             loaded.diagnostics.iter().find(|diagnostic| diagnostic.severity == Severity::Error);
-        error.map(|diagnostic| in_one_line(diagnostic, &loaded.files, Lang::En)).unwrap_or_default()
+        error
+            .map(|diagnostic| render_single_line(diagnostic, &loaded.files, Lang::En))
+            .unwrap_or_default()
     })
 }
 
@@ -98,7 +100,7 @@ pub(super) fn run_with_retry(plan: StormPlan) -> Result<PlanRun, String> {
 }
 
 pub(super) fn run_once(plan: StormPlan) -> Result<PlanRun, String> {
-    let loaded = Arc::new(load(&plan)?);
+    let loaded = Arc::new(load_scenario_plan(&plan)?);
     let mut run = Run::new(loaded, RunOptions::default()).map_err(|error| error.to_string())?;
     run.skip_inspection();
     while !run.is_over() && !run.has_violation() {
@@ -129,7 +131,7 @@ pub(super) fn run_once(plan: StormPlan) -> Result<PlanRun, String> {
 }
 
 /// Runs a generated plan. Fault targets are random, so faults that fail scenario validation are dropped.
-pub(super) fn run_generated(
+pub(super) fn run_generated_plan(
     mut plan: StormPlan,
     situations: &[RareSituation],
 ) -> (PlanRun, StormSeedResult) {
@@ -137,7 +139,8 @@ pub(super) fn run_generated(
         let original = plan.clone();
         plan.steps.retain(|step| {
             step.fault.is_none()
-                || load(&StormPlan { steps: vec![step.clone()], ..original.clone() }).is_ok()
+                || load_scenario_plan(&StormPlan { steps: vec![step.clone()], ..original.clone() })
+                    .is_ok()
         });
         run_with_retry(plan)
     });

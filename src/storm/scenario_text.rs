@@ -27,7 +27,7 @@ pub(super) fn write(plan: &StormPlan, annotations: &ScenarioAnnotations) -> Stri
         format!("until: \"{}\",", ending.until),
         format_block("cluster: (", cluster_lines(plan, lang), "),"),
     ];
-    fields.extend(plan.setup.load_fields().into_iter().map(|field| field + ","));
+    fields.extend(plan.setup.extra_scenario_fields().into_iter().map(|field| field + ","));
     let mut steps = Vec::new();
     for (key, section) in
         [(StormScenarioText::Storm, &plan.steps), (StormScenarioText::Healing, &ending.steps)]

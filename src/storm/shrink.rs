@@ -38,12 +38,12 @@ struct Shrinker<'p> {
 
 /// Shrinks a seed's first violation. Returns `None` if there is no violation.
 pub fn shrink(storm: &Storm, seed: u64, progress: &dyn Fn(usize)) -> Option<Counterexample> {
-    let (trial, result) = runner::run_generated(storm.generate(seed), &[]);
+    let (trial, result) = runner::run_generated_plan(storm.generate(seed), &[]);
     let (plan, violation) = (trial.plan, result.violation?);
     let best = Counterexample { original: plan.clone(), plan, violation, trials: 0 };
     let mut shrinker = Shrinker { best, skips_retry: false, progress };
     let at = Span::nanos(shrinker.best.violation.at_ns);
-    shrinker.try_steps(|steps| steps.retain(|step| step.at <= at));
+    shrinker.try_step_change(|steps| steps.retain(|step| step.at <= at));
     let passes = [Shrinker::drop_steps, Shrinker::simplify_setup, Shrinker::weaken_faults];
     while passes.map(|pass| shrinker.run_pass(pass)).contains(&true) {}
     shrinker.run_pass(|shrinker| {
@@ -98,7 +98,7 @@ impl Shrinker<'_> {
         self.best.trials < MAX_TRIALS && self.try_plan(plan)
     }
 
-    fn try_steps(&mut self, change: impl FnOnce(&mut Vec<StormStep>)) -> bool {
+    fn try_step_change(&mut self, change: impl FnOnce(&mut Vec<StormStep>)) -> bool {
         let mut steps = self.best.plan.steps.clone();
         change(&mut steps);
         steps.sort_by_key(|step| step.at);
@@ -113,7 +113,7 @@ impl Shrinker<'_> {
             let mut first = 0;
             while first < self.best.plan.steps.len() {
                 let end = self.best.plan.steps.len().min(first + size);
-                if !self.try_steps(|steps| drop(steps.drain(first..end))) {
+                if !self.try_step_change(|steps| drop(steps.drain(first..end))) {
                     first = end;
                 }
             }
@@ -145,7 +145,7 @@ impl Shrinker<'_> {
         let Some(step) = self.best.plan.steps.get(index).cloned() else { return false };
         let simpler = step.fault.iter().flat_map(|fault| fault.simpler());
         let mut weaker = simpler.filter_map(|fault| StormStep::from_fault(step.at, fault));
-        weaker.any(|step| self.try_steps(|steps| steps[index] = step))
+        weaker.any(|step| self.try_step_change(|steps| steps[index] = step))
     }
 
     /// Minimizes the delay before each step and rounds times to seconds.
@@ -154,19 +154,20 @@ impl Shrinker<'_> {
         for index in 0..self.best.plan.steps.len() {
             let steps = &self.best.plan.steps;
             let before = index.checked_sub(1).map(|previous| steps[previous].at + Span::secs(1));
-            let gap =
-                steps[index].at.saturating_sub(before.unwrap_or(self.best.plan.setup.start()));
+            let gap = steps[index]
+                .at
+                .saturating_sub(before.unwrap_or(self.best.plan.setup.earliest_step_time()));
             for seconds in [gap.as_secs(), gap.as_secs() / 2] {
                 let earlier =
                     |step: &mut StormStep| step.at = step.at.saturating_sub(Span::secs(seconds));
-                if self.try_steps(|steps| steps.iter_mut().skip(index).for_each(earlier)) {
+                if self.try_step_change(|steps| steps.iter_mut().skip(index).for_each(earlier)) {
                     break;
                 }
             }
         }
-        if !self.try_steps(|steps| steps.iter_mut().for_each(round)) {
+        if !self.try_step_change(|steps| steps.iter_mut().for_each(round)) {
             for index in 0..self.best.plan.steps.len() {
-                self.try_steps(|steps| round(&mut steps[index]));
+                self.try_step_change(|steps| round(&mut steps[index]));
             }
         }
     }

@@ -22,7 +22,7 @@ pub enum Severity {
 
 /// A secondary location, such as "first used here".
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Related {
+pub struct RelatedLocation {
     /// The source location.
     pub place: SourceLocation,
     /// The label, formatted with the diagnostic's arguments.
@@ -30,7 +30,10 @@ pub struct Related {
 }
 
 #[doc(inline)]
-pub use crate::texts::argument::Arg;
+pub use crate::texts::argument::PlaceholderValue;
+
+#[doc(hidden)]
+pub use crate::aliases::diagnostic::*;
 
 /// An error, warning or note about an input file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,11 +45,11 @@ pub struct Diagnostic {
     /// The location of the offending token.
     pub place: SourceLocation,
     /// The placeholder values for the message and the help text.
-    pub args: Vec<(&'static str, Arg)>,
+    pub args: Vec<(&'static str, PlaceholderValue)>,
     /// Suggested corrections, best first.
     pub suggestions: Vec<String>,
     /// Secondary locations.
-    pub related: Vec<Related>,
+    pub related: Vec<RelatedLocation>,
 }
 
 impl Diagnostic {
@@ -74,16 +77,16 @@ impl Diagnostic {
 
     /// Sets the value of the placeholder `name`.
     #[must_use]
-    pub fn arg(mut self, name: &'static str, value: impl Into<Arg>) -> Diagnostic {
+    pub fn arg(mut self, name: &'static str, value: impl Into<PlaceholderValue>) -> Diagnostic {
         self.args.push((name, value.into()));
         self
     }
 
     /// The placeholder values, localized to `lang`.
     pub fn words(&self, lang: Lang) -> Vec<(&'static str, String)> {
-        let word = |arg: &Arg| match arg {
-            Arg::Text(text) => truncate_middle(text),
-            Arg::Words(pair) => pair.template(lang).to_owned(),
+        let word = |arg: &PlaceholderValue| match arg {
+            PlaceholderValue::Text(text) => truncate_middle(text),
+            PlaceholderValue::Words(pair) => pair.template(lang).to_owned(),
         };
         self.args.iter().map(|(name, arg)| (*name, word(arg))).collect()
     }
@@ -103,7 +106,7 @@ impl Diagnostic {
     /// Adds a secondary location.
     #[must_use]
     pub fn also(mut self, location: SourceLocation, label: SecondaryLabel) -> Diagnostic {
-        self.related.push(Related { place: location, label });
+        self.related.push(RelatedLocation { place: location, label });
         self
     }
 

@@ -5,22 +5,31 @@
 
 use crate::texts::fold_case_and_diacritics;
 
+#[doc(hidden)]
+pub use crate::aliases::did_you_mean::*;
+
 /// Returns up to three candidates that are similar to `word`, best first.
 ///
 /// A word matches if the edit distance is at most a third of its length (clamped to 1..=3), or if one word is
 /// a prefix of the other with at least three characters.
-pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Vec<String> {
+pub fn find_similar_words<'a>(
+    word: &str,
+    candidates: impl IntoIterator<Item = &'a str>,
+) -> Vec<String> {
     let folded: Vec<char> = fold_case_and_diacritics(word).chars().collect();
     if folded.is_empty() || folded.len() > 80 {
         return Vec::new();
     }
     let allowed = (folded.len() / 3).clamp(1, 3);
     let mut matches: Vec<(usize, &str)> = Vec::new();
-    for candidate in candidates.into_iter().filter(|candidate| !are_opposite(word, candidate)) {
+    for candidate in
+        candidates.into_iter().filter(|candidate| !are_opposite_bounds(word, candidate))
+    {
         let other: Vec<char> = fold_case_and_diacritics(candidate).chars().collect();
         let far = folded.len().abs_diff(other.len()) > allowed;
         let distance = if far { usize::MAX } else { edit_distance(&folded, &other) };
-        let is_prefix = folded.len() >= 3 && other.len() >= 3 && either_is_prefix(&folded, &other);
+        let is_prefix =
+            folded.len() >= 3 && other.len() >= 3 && is_either_prefix_of_other(&folded, &other);
         if distance <= allowed {
             matches.push((distance, candidate));
         } else if is_prefix {
@@ -36,12 +45,12 @@ pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
 
 /// Returns whether one word refers to an upper bound and the other to a lower bound. Suggesting one for the
 /// other would reverse the user's intent.
-fn are_opposite(a: &str, b: &str) -> bool {
+fn are_opposite_bounds(a: &str, b: &str) -> bool {
     let differ = |a: &str, b: &str| a.ends_with("at_most") && b.ends_with("at_least");
     differ(a, b) || differ(b, a)
 }
 
-fn either_is_prefix(a: &[char], b: &[char]) -> bool {
+fn is_either_prefix_of_other(a: &[char], b: &[char]) -> bool {
     a.starts_with(b) || b.starts_with(a)
 }
 
@@ -89,7 +98,7 @@ mod tests {
         let candidates = ["replicas", "containers", "düğüm", "image", "selector", "template"];
         for (word, expected) in rows {
             assert_eq!(
-                nearest(word, candidates).first().map(String::as_str),
+                find_similar_words(word, candidates).first().map(String::as_str),
                 Some(expected),
                 "{word}"
             );
@@ -99,12 +108,12 @@ mod tests {
     #[test]
     fn unrelated_word_has_no_suggestions() {
         for word in ["", "zzz", "x", "kubernetes"] {
-            assert!(nearest(word, ["replicas", "image", "name"]).is_empty(), "{word}");
+            assert!(find_similar_words(word, ["replicas", "image", "name"]).is_empty(), "{word}");
         }
     }
 
     #[test]
     fn ties_are_sorted_alphabetically_and_limited_to_three() {
-        assert_eq!(nearest("n2", ["n4", "n3", "n1", "n5"]), ["n1", "n3", "n4"]);
+        assert_eq!(find_similar_words("n2", ["n4", "n3", "n1", "n5"]), ["n1", "n3", "n4"]);
     }
 }

@@ -30,7 +30,7 @@ impl NewerFormatVersion {
     pub fn from_text(text: &str, supported: impl Into<i128>) -> Option<NewerFormatVersion> {
         let mut files = SourceFiles::new();
         let id = files.add("", text);
-        let root = ron::read(files.get(id)?, id, &mut Diagnostics::new())?;
+        let root = ron::parse_ron_file(files.get(id)?, id, &mut Diagnostics::new())?;
         NewerFormatVersion::from_tree(&root, supported)
     }
 

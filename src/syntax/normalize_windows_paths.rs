@@ -28,7 +28,7 @@ fn has_drive(name: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::super::source::join;
+    use super::super::source::resolve_relative_path;
     use super::*;
 
     #[test]
@@ -45,7 +45,7 @@ mod tests {
             (r"\\?\UNC\okul\ders\shop.ron", "web.yaml", "//okul/ders/web.yaml"),
         ] {
             assert_eq!(
-                join(&to_forward_slashes(scenario), &to_forward_slashes(relative)),
+                resolve_relative_path(&to_forward_slashes(scenario), &to_forward_slashes(relative)),
                 expected
             );
         }

@@ -15,6 +15,9 @@ use crate::texts::diagnostics::DiagnosticHeading;
 use crate::texts::diagnostics::input::InputLimitMessage;
 use crate::texts::{Key as _, Lang};
 
+#[doc(hidden)]
+pub use crate::aliases::render_diagnostics::*;
+
 const TAB_WIDTH: usize = 4;
 const MAX_EXCERPT_COLUMNS: usize = 120;
 const COLUMNS_BEFORE_CARET: usize = 60;
@@ -31,7 +34,7 @@ const CONTEXT_BYTES: usize = 2048;
 ///    |   ^^^^^^^
 ///    = öneri: `replicas`
 /// ```
-pub fn to_text(diagnostic: &Diagnostic, files: &SourceFiles, lang: Lang) -> String {
+pub fn render_diagnostic(diagnostic: &Diagnostic, files: &SourceFiles, lang: Lang) -> String {
     let mut out = String::new();
     let severity = severity_word(diagnostic.severity, lang);
     let message = to_single_line(&diagnostic.message(lang));
@@ -58,7 +61,7 @@ pub fn to_text(diagnostic: &Diagnostic, files: &SourceFiles, lang: Lang) -> Stri
 }
 
 /// Formats the location and message on one line: `1:7: …`.
-pub fn in_one_line(diagnostic: &Diagnostic, files: &SourceFiles, lang: Lang) -> String {
+pub fn render_single_line(diagnostic: &Diagnostic, files: &SourceFiles, lang: Lang) -> String {
     let message = to_single_line(&diagnostic.message(lang));
     let location =
         files.get(diagnostic.place.file).map(|file| file.position(diagnostic.place.span.start));
@@ -67,7 +70,11 @@ pub fn in_one_line(diagnostic: &Diagnostic, files: &SourceFiles, lang: Lang) -> 
 }
 
 /// Renders all diagnostics, separated by blank lines and followed by a summary.
-pub fn all_to_text(diagnostics: &[Diagnostic], files: &SourceFiles, lang: Lang) -> String {
+pub fn render_all_with_summary(
+    diagnostics: &[Diagnostic],
+    files: &SourceFiles,
+    lang: Lang,
+) -> String {
     // If the output is truncated, errors take priority over warnings.
     let errors = diagnostics.iter().filter(|entry| entry.severity == Severity::Error).count();
     let mut others = 0..limits::FINDINGS_SHOWN.saturating_sub(errors);
@@ -75,7 +82,8 @@ pub fn all_to_text(diagnostics: &[Diagnostic], files: &SourceFiles, lang: Lang) 
         .iter()
         .filter(|entry| entry.severity == Severity::Error || others.next().is_some());
     let visible = visible.take(limits::FINDINGS_SHOWN);
-    let mut blocks: Vec<String> = visible.map(|entry| to_text(entry, files, lang)).collect();
+    let mut blocks: Vec<String> =
+        visible.map(|entry| render_diagnostic(entry, files, lang)).collect();
     if diagnostics.len() > blocks.len() {
         let count = (diagnostics.len() - blocks.len()).to_string();
         blocks.push(format!("{}\n", InputLimitMessage::NotShown.fill(lang, &[("count", count)])));
@@ -283,7 +291,7 @@ mod tests {
     fn caret_aligns_after_tabs_and_non_ascii_characters() {
         let (diagnostic, files) = sample_diagnostic("a: 1\n\tağaç: {şş: 1, kök: 2}\n", "kök");
         let diagnostic = diagnostic.suggest(["tek".to_owned()]);
-        let text = to_text(&diagnostic, &files, Lang::Tr);
+        let text = render_diagnostic(&diagnostic, &files, Lang::Tr);
         let lines: Vec<&str> = text.lines().collect();
         assert_eq!(lines[1], "  --> a.yaml:2:16");
         assert_eq!(lines[3], " 2 |     ağaç: {şş: 1, kök: 2}");
@@ -295,7 +303,7 @@ mod tests {
     fn a_very_long_line_is_cut_around_the_caret() {
         let long = format!("{}kök{}", "x".repeat(400), "y".repeat(400));
         let (diagnostic, files) = sample_diagnostic(&long, "kök");
-        let text = to_text(&diagnostic, &files, Lang::En);
+        let text = render_diagnostic(&diagnostic, &files, Lang::En);
         assert!(text.lines().all(|line| line.chars().count() < 140), "{text}");
         let line = text.lines().nth(3).unwrap_or_default().find("kök");
         let caret = text.lines().nth(4).unwrap_or_default().find('^');
@@ -306,7 +314,7 @@ mod tests {
     fn control_characters_are_replaced() {
         let (diagnostic, files) = sample_diagnostic("a: \u{1b}[31mkök\u{202e}", "kök");
         let diagnostic = diagnostic.also(SourceLocation::default(), SecondaryLabel::FirstHere);
-        let text = to_text(&diagnostic, &files, Lang::Tr);
+        let text = render_diagnostic(&diagnostic, &files, Lang::Tr);
         assert!(!text.contains('\u{1b}') && !text.contains('\u{202e}'));
     }
 

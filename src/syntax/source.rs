@@ -17,7 +17,7 @@ pub use crate::aliases::source::*;
 pub trait Sources {
     /// Returns the contents of the file `name`.
     ///
-    /// The implementation decides how to interpret `name`; [`join`] has already resolved relative paths.
+    /// The implementation decides how to interpret `name`; [`resolve_relative_path`] has already resolved relative paths.
     /// Errors: a [`ReadError`].
     fn read(&self, name: &str) -> Result<String, ReadError>;
 
@@ -86,7 +86,7 @@ impl Sources for InMemorySources {
 ///
 /// For example, `join("scenarios/a.ron", "manifests/shop.yaml")` returns `scenarios/manifests/shop.yaml`.
 /// Absolute paths are returned unchanged, and `..` components are resolved.
-pub fn join(from: &str, path: &str) -> String {
+pub fn resolve_relative_path(from: &str, path: &str) -> String {
     let (from, path) = (normalize_path(from), normalize_path(path));
     let absolute = is_absolute(&path) || path.contains("://");
     let folder = from.rsplit_once('/').map_or("", |(folder, _)| folder);
@@ -279,11 +279,14 @@ mod tests {
 
     #[test]
     fn paths_resolve_relative_to_the_referencing_file() {
-        assert_eq!(join("scenarios/a.ron", "m/shop.yaml"), "scenarios/m/shop.yaml");
-        assert_eq!(join("a.ron", "m/shop.yaml"), "m/shop.yaml");
-        assert_eq!(join("scenarios/x/a.ron", "../m.yaml"), "scenarios/m.yaml");
-        assert_eq!(join("scenarios/a.ron", "/abs.yaml"), "/abs.yaml");
-        assert_eq!(join("/a/b.ron", "./c.yaml"), "/a/c.yaml");
+        assert_eq!(
+            resolve_relative_path("scenarios/a.ron", "m/shop.yaml"),
+            "scenarios/m/shop.yaml"
+        );
+        assert_eq!(resolve_relative_path("a.ron", "m/shop.yaml"), "m/shop.yaml");
+        assert_eq!(resolve_relative_path("scenarios/x/a.ron", "../m.yaml"), "scenarios/m.yaml");
+        assert_eq!(resolve_relative_path("scenarios/a.ron", "/abs.yaml"), "/abs.yaml");
+        assert_eq!(resolve_relative_path("/a/b.ron", "./c.yaml"), "/a/c.yaml");
     }
 
     #[test]

@@ -16,7 +16,11 @@ pub(crate) mod texts {
     pub use crate::texts::minor_commands as commands;
     pub use crate::texts::output_files as output;
     pub use crate::texts::settings_command as settings;
-    pub use crate::texts::{LocalizedText as Pair, placeholders as holes};
+    pub use crate::texts::{LocalizedText as Pair, extract_placeholder_names as holes};
+    pub use crate::texts::{
+        assert_all_keys_translated as assert_complete, assert_translation_complete as assert_pair,
+        fill_placeholders as fill,
+    };
     pub use crate::texts::{fold_case_and_diacritics as fold, localize_decimal as decimal};
 }
 

@@ -115,7 +115,7 @@ crate::texts! {
 mod tests {
     #[test]
     fn all_messages_have_english_and_turkish_text() {
-        crate::texts::assert_complete::<super::BookMessage>();
-        crate::texts::assert_complete::<super::SiteMessage>();
+        crate::texts::assert_all_keys_translated::<super::BookMessage>();
+        crate::texts::assert_all_keys_translated::<super::SiteMessage>();
     }
 }

@@ -157,9 +157,9 @@ crate::texts! {
 mod tests {
     #[test]
     fn all_messages_have_english_and_turkish_text() {
-        crate::texts::assert_complete::<super::BookPageText>();
-        crate::texts::assert_complete::<super::BookThemeText>();
-        crate::texts::assert_complete::<super::LaneLabel>();
-        crate::texts::assert_complete::<super::TranslationCheckText>();
+        crate::texts::assert_all_keys_translated::<super::BookPageText>();
+        crate::texts::assert_all_keys_translated::<super::BookThemeText>();
+        crate::texts::assert_all_keys_translated::<super::LaneLabel>();
+        crate::texts::assert_all_keys_translated::<super::TranslationCheckText>();
     }
 }

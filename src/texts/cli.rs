@@ -352,11 +352,11 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::texts::assert_complete;
+    use crate::texts::assert_all_keys_translated;
 
     #[test]
     fn all_messages_have_english_and_turkish_text() {
-        assert_complete::<HelpText>();
-        assert_complete::<CliMessage>();
+        assert_all_keys_translated::<HelpText>();
+        assert_all_keys_translated::<CliMessage>();
     }
 }

@@ -39,7 +39,7 @@ crate::texts! {
 }
 
 crate::texts! {
-    pub enum FigureControl {
+    pub enum FigureControlLabel {
         Kill { tr: "{name} makinesini öldür", en: "Kill {name}" },
         Revive { tr: "{name} makinesini aç", en: "Power {name} on" },
         Stop { tr: "Durdur: {name}", en: "Stop {name}" },
@@ -67,7 +67,7 @@ crate::texts! {
 
 crate::texts! {
     /// Errors in a figure's definition or request.
-    pub enum FigureError {
+    pub enum FigureErrorText {
         Request { tr: "şekil isteği okunamadı: {why}", en: "the request for a figure is malformed: {why}" },
         NoScenario { tr: "{name} diye bir senaryo yok", en: "there is no scenario {name}" },
         NoKind { tr: "`{name}` diye bir şekil türü yok; olanlar: {all}", en: "there is no kind of figure `{name}`; there are: {all}" },

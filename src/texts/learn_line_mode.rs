@@ -44,6 +44,6 @@ crate::texts! {
 mod tests {
     #[test]
     fn every_text_has_both_languages() {
-        crate::texts::assert_complete::<super::LineModeText>();
+        crate::texts::assert_all_keys_translated::<super::LineModeText>();
     }
 }

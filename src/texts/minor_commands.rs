@@ -50,6 +50,6 @@ crate::texts! {
 mod tests {
     #[test]
     fn all_messages_have_english_and_turkish_text() {
-        crate::texts::assert_complete::<super::MinorCommandText>();
+        crate::texts::assert_all_keys_translated::<super::MinorCommandText>();
     }
 }

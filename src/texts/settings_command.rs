@@ -28,10 +28,10 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::texts::assert_complete;
+    use crate::texts::assert_all_keys_translated;
 
     #[test]
     fn all_messages_have_english_and_turkish_text() {
-        assert_complete::<SettingsCommandText>();
+        assert_all_keys_translated::<SettingsCommandText>();
     }
 }

@@ -118,7 +118,7 @@ crate::texts! {
 mod tests {
     #[test]
     fn all_messages_have_english_and_turkish_text() {
-        crate::texts::assert_complete::<super::StormText>();
-        crate::texts::assert_complete::<super::StormScenarioText>();
+        crate::texts::assert_all_keys_translated::<super::StormText>();
+        crate::texts::assert_all_keys_translated::<super::StormScenarioText>();
     }
 }

@@ -18,6 +18,6 @@ crate::texts! {
 mod tests {
     #[test]
     fn all_messages_have_english_and_turkish_text() {
-        crate::texts::assert_complete::<super::SweepPanicText>();
+        crate::texts::assert_all_keys_translated::<super::SweepPanicText>();
     }
 }

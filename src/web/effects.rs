@@ -1,11 +1,11 @@
 //! Executes the dashboard's effects on browser storage, or forwards them to the page.
 
 use prova_course::exercise_revision::workspace_path;
-use prova_dashboard::app::Effect;
+use prova_dashboard::app::HostEffect;
 use prova_dashboard::hosting;
 use prova_dashboard::page_model::Role;
 use prova_run::scenario::insert_source_entry::rebase_paths;
-use prova_run::scenario::load::is_manifest;
+use prova_run::scenario::load::classify_manifest_name;
 use prova_run::scenario::text_encoding::decode;
 use prova_texts::Key as _;
 use prova_texts::dashboard::exercise_panel::ExercisePanelText;
@@ -32,47 +32,47 @@ impl BrowserHost {
             self.app.effects().into_iter().for_each(|effect| self.execute_effect(effect));
         }
         self.grader.clear_if_closed(&self.app);
-        if self.app.unsaved_lessons().is_some() {
+        if self.app.take_unsaved_lessons().is_some() {
             self.merge_lessons(true);
         }
         self.autosave_session();
         had_effects
     }
 
-    fn execute_effect(&mut self, effect: Effect) {
+    fn execute_effect(&mut self, effect: HostEffect) {
         let lang = self.lang();
         match effect {
-            Effect::Quit => self.app.go_home(),
-            Effect::Sit(id) => self.grader.open_exercise(&id, &mut self.app, &mut self.store),
-            Effect::Again => self.grader.reset(&mut self.app, &mut self.store),
-            Effect::Edit(name) => self.open_editor(name),
-            Effect::Progress(id) => self.save_record(&id),
-            Effect::Answer { file, name, value } => {
+            HostEffect::Quit => self.app.show_course_overview(),
+            HostEffect::Sit(id) => self.grader.open_exercise(&id, &mut self.app, &mut self.store),
+            HostEffect::Again => self.grader.restore_starter_files(&mut self.app, &mut self.store),
+            HostEffect::Edit(name) => self.open_editor(name),
+            HostEffect::Progress(id) => self.save_record(&id),
+            HostEffect::Answer { file, name, value } => {
                 let text = self.store.text(&file).unwrap_or_default();
-                match hosting::with_answer(&self.app, text, (&name, &value)) {
-                    Some(text) => self.write(&file, &text),
+                match hosting::file_text_with_answer(&self.app, text, (&name, &value)) {
+                    Some(text) => self.write_and_grade_file(&file, &text),
                     None => self.app.tell(
                         Role::Bad,
                         self.app.words().text(ExercisePanelText::AnswerUnwritable),
                     ),
                 }
             }
-            Effect::Write { file, text } => self.write(&file, &text),
-            Effect::Journal { file, text } => self.store.put(&file, &text),
-            Effect::Apply(source) => self.apply(&source),
-            Effect::Save { name, .. } => self.download_as(file_name(&name)),
-            Effect::ReadManifests(name) if name == "-" => {
+            HostEffect::Write { file, text } => self.write_and_grade_file(&file, &text),
+            HostEffect::Journal { file, text } => self.store.store_with_starter_files(&file, &text),
+            HostEffect::Apply(source) => self.apply_source(&source),
+            HostEffect::Save { name, .. } => self.download_current_branch(file_name(&name)),
+            HostEffect::ReadManifests(name) if name == "-" => {
                 self.app.provide(Err(KubectlPromptText::NoStdin.text(lang).to_owned()));
             }
-            Effect::ReadManifests(name) => self.app.provide(self.read_manifests(&name)),
-            Effect::ReadFile(name) => {
+            HostEffect::ReadManifests(name) => self.app.provide(self.read_manifests(&name)),
+            HostEffect::ReadFile(name) => {
                 let file = self.read_file(&name).map(|bytes| vec![(name.clone(), bytes)]);
                 self.app.provide(file.ok_or_else(|| not_found_message(&name)));
             }
-            Effect::EditText(text) => {
+            HostEffect::EditText(text) => {
                 self.outputs.push(PageCommand::EditObject { name: KUBECTL_EDIT_FILE, text })
             }
-            Effect::Serve | Effect::StopServing => {
+            HostEffect::Serve | HostEffect::StopServing => {
                 self.app.tell(Role::Warning, WebMessage::Serve.text(lang));
             }
         }
@@ -86,23 +86,23 @@ impl BrowserHost {
     ///
     /// Invariant: links, downloads and stored sessions get their files from this method, so they never
     /// contain secrets from a cluster dump.
-    pub(crate) fn run_sources(&self) -> BrowserSources<'_> {
+    pub(crate) fn sources_for_open_run(&self) -> BrowserSources<'_> {
         BrowserSources::for_run(&self.store, self.app.done().map(|[run, ..]| run))
     }
 
-    fn apply(&mut self, source: &str) {
+    fn apply_source(&mut self, source: &str) {
         let (before, sources) = (self.app.done(), BrowserSources::new(&self.store));
         self.app.apply(source, &sources);
         let texts = sources.into_texts();
         if let Some([run, ..]) = self.app.done().filter(|done| Some(*done) != before) {
-            self.store.keep_applied(run, texts);
+            self.store.record_applied_texts(run, texts);
         }
     }
 
     /// Replaces a stored file, and grades it if it belongs to the open exercise.
-    pub(crate) fn write(&mut self, name: &str, text: &str) {
+    pub(crate) fn write_and_grade_file(&mut self, name: &str, text: &str) {
         self.grader.clear_if_closed(&self.app);
-        self.store.put(name, text);
+        self.store.store_with_starter_files(name, text);
         self.grader.on_file_changed(name, &mut self.app, &self.store, true);
     }
 
@@ -127,8 +127,8 @@ impl BrowserHost {
     fn read_file(&self, name: &str) -> Option<Vec<u8>> {
         let name = name.trim_start_matches("./");
         let in_exercise =
-            || self.store.bytes(&workspace_path(self.grader.exercise.as_ref()?, name));
-        self.store.bytes(name).or_else(in_exercise)
+            || self.store.file_bytes(&workspace_path(self.grader.exercise.as_ref()?, name));
+        self.store.file_bytes(name).or_else(in_exercise)
     }
 
     /// Reads the `-f` argument: a file, or the manifests in a folder. Dropped files are in `.`.
@@ -142,7 +142,7 @@ impl BrowserHost {
         let is_inside = |file: &&String| {
             let parent = file.rsplit_once('/').map_or("", |(folder, _)| folder);
             (parent == folder || parent.is_empty() && folder == ".")
-                && is_manifest(file) == Some(true)
+                && classify_manifest_name(file) == Some(true)
         };
         let files = self.store.names().filter(is_inside).filter_map(|file| text(file));
         let files: Vec<_> = text(name).into_iter().chain(files).collect();
@@ -157,11 +157,14 @@ impl BrowserHost {
         let name = same_run
             .map_or_else(|| self.store.unused_name(".prova/oturum", ".ron"), |session| session.1);
         let text = self.app.session("session.ron");
-        let text = text.and_then(|text| inline_files(&text, "session.ron", &self.run_sources()));
+        let text =
+            text.and_then(|text| inline_files(&text, "session.ron", &self.sources_for_open_run()));
         let text = text.and_then(|text| rebase_paths(&text, "session.ron", &name));
         self.unstored = None;
         match text {
-            Some(text) if text.len() <= SESSION_BYTES_MAX => self.store.put(&name, &text),
+            Some(text) if text.len() <= SESSION_BYTES_MAX => {
+                self.store.store_with_starter_files(&name, &text)
+            }
             Some(_) => {
                 self.unstored = Some(done);
                 if self.warned_run.replace(done[0]) != Some(done[0]) {

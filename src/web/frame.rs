@@ -1,12 +1,12 @@
 //! Serializes a screen for the page: rows of styled cell runs, accessible text and key hints.
 
 use prova_dashboard::app::App;
-use prova_dashboard::cells::{Hit, HitTarget, draw};
+use prova_dashboard::cells::{ClickableRegion, HitTarget, draw};
 use prova_dashboard::key_press::{KeyPress, parse_key};
 use prova_dashboard::plain_text_renderer;
 use prova_dashboard::screen_model::{KeyHint, Screen};
 use prova_dashboard::screen_reader::describe_page_with_targets;
-use prova_dashboard::theme::rgb;
+use prova_dashboard::theme::palette_index_to_rgb;
 use prova_run::narration::number_format;
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
@@ -29,7 +29,7 @@ const SENTENCES_MAX: usize = 500;
 type CellStyle = (u32, u32, u8);
 
 /// Renders the dashboard and stores the clickable areas in `hits`.
-pub(crate) fn render_frame(app: &mut App, hits: &mut Vec<Hit>) -> Value {
+pub(crate) fn render_frame(app: &mut App, hits: &mut Vec<ClickableRegion>) -> Value {
     let (screen, theme) = (app.screen(), app.look().theme);
     let (width, height) = screen.size;
     let mut buffer = Buffer::empty(Rect { x: 0, y: 0, width, height });
@@ -40,12 +40,12 @@ pub(crate) fn render_frame(app: &mut App, hits: &mut Vec<Hit>) -> Value {
         .take(usize::from(height.saturating_sub(1)))
         .map(|row| encode_row(row, background))
         .collect();
-    let area = |hit: &Hit| {
+    let area = |hit: &ClickableRegion| {
         let Rect { x, y, width, height } = hit.area;
         json!([x, y, width, height, hit.what == HitTarget::Strip])
     };
-    let is_typing =
-        app.is_typing() || screen.overlay.as_ref().is_some_and(|overlay| overlay.input.is_some());
+    let is_typing = app.has_text_input_focus()
+        || screen.overlay.as_ref().is_some_and(|overlay| overlay.input.is_some());
     let hints = screen.bar.iter().filter(|hint| hint.key != "q").chain([&screen.more]);
     json!({
         "rows": rows,
@@ -56,11 +56,11 @@ pub(crate) fn render_frame(app: &mut App, hits: &mut Vec<Hit>) -> Value {
         "notice": screen.notice.as_ref().map(|notice| notice.letters()),
         "sentences": (!app.is_chasing()).then(|| accessible_text(&screen, app.is_playing())).flatten(),
         "chosen": selected_line_text(&screen).filter(|_| !app.is_playing()),
-        "picture": shows_picture(&screen),
+        "picture": is_picture_main_content(&screen),
         "typing": is_typing,
         "prompt": app.is_at_prompt(),
-        "exercise": app.open_exercise(),
-        "run": run_status(app, &screen),
+        "exercise": app.current_exercise_id(),
+        "run": run_status_json(app, &screen),
     })
 }
 
@@ -72,7 +72,7 @@ fn accessible_text(screen: &Screen, is_playing: bool) -> Option<Vec<String>> {
 }
 
 /// Whether a picture is the main content. Phones then use smaller cells to fit it.
-fn shows_picture(screen: &Screen) -> bool {
+fn is_picture_main_content(screen: &Screen) -> bool {
     let has_picture = screen.panels.iter().any(|panel| panel.page.picture().is_some());
     has_picture && screen.strip.is_some() && screen.overlay.is_none() && screen.console.is_none()
 }
@@ -87,7 +87,7 @@ fn selected_line_text(screen: &Screen) -> Option<String> {
     all.find(|sentence| sentence.stop.as_ref() == Some(stop)).map(|sentence| sentence.text)
 }
 
-fn run_status(app: &App, screen: &Screen) -> Option<Value> {
+fn run_status_json(app: &App, screen: &Screen) -> Option<Value> {
     let timeline = app.current_branch()?.timeline;
     let (now, end) = (timeline.cursor().at, timeline.end());
     let share = u128::from(now.as_nanos()) * 10_000 / u128::from(end.as_nanos().max(1));
@@ -155,7 +155,7 @@ fn to_rgb(colour: Color) -> Option<u32> {
     let (red, green, blue) = if let Color::Rgb(red, green, blue) = colour {
         (red, green, blue)
     } else if let Color::Indexed(index) = colour {
-        rgb(index)
+        palette_index_to_rgb(index)
     } else {
         return None;
     };

@@ -48,7 +48,7 @@ impl IncrementalGrader {
     }
 
     /// Restores the starter files, keeping backups of the learner's versions.
-    pub(crate) fn reset(&mut self, app: &mut App, store: &mut BrowserStore) {
+    pub(crate) fn restore_starter_files(&mut self, app: &mut App, store: &mut BrowserStore) {
         let Some(exercise) = &self.exercise else { return };
         let Ok(old) = hosting::back_up_learner_files(exercise, store);
         let Ok(()) = hosting::create_exercise_files(exercise, store);
@@ -85,7 +85,8 @@ impl IncrementalGrader {
     }
 
     pub(crate) fn clear_if_closed(&mut self, app: &App) {
-        if self.exercise.as_ref().map(|exercise| exercise.id.as_str()) != app.open_exercise() {
+        if self.exercise.as_ref().map(|exercise| exercise.id.as_str()) != app.current_exercise_id()
+        {
             *self = IncrementalGrader::default();
         }
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use prova_dashboard::app::{App, DisplayOptions};
-use prova_dashboard::cells::Hit;
+use prova_dashboard::cells::ClickableRegion;
 use prova_dashboard::default_key_bindings::{Command, find_binding_by_name};
 use prova_dashboard::key_press::{KeyPress, parse_key};
 use prova_dashboard::theme::{THEMES, Theme};
@@ -43,11 +43,11 @@ pub(crate) struct BrowserHost {
     pub(crate) warned_run: Option<usize>,
     /// Stored files with a newer format that the user was already warned about.
     pub(crate) refused: BTreeSet<&'static str>,
-    hits: Vec<Hit>,
+    hits: Vec<ClickableRegion>,
     is_dirty: bool,
 }
 
-fn theme(is_dark: bool) -> &'static Theme {
+fn select_theme(is_dark: bool) -> &'static Theme {
     Theme::named(if is_dark { "dark" } else { "light" }).unwrap_or(&THEMES[0])
 }
 
@@ -55,7 +55,7 @@ impl BrowserHost {
     pub(crate) fn start(start: StartRequest) -> BrowserHost {
         let options = DisplayOptions {
             lang: Lang::from_code(&start.lang).unwrap_or_default(),
-            theme: theme(start.dark),
+            theme: select_theme(start.dark),
             still: start.still,
             ..DisplayOptions::default()
         };
@@ -74,7 +74,7 @@ impl BrowserHost {
             hits: Vec::new(),
             is_dirty: true,
         };
-        host.app.set_in_browser();
+        host.app.enable_browser_mode();
         host.resize(start.size.unwrap_or(options.size));
         host.merge_progress();
         host.merge_lessons(false);
@@ -109,7 +109,9 @@ impl BrowserHost {
                 self.is_dirty = self.tick(millis, idle) || was_dirty
             }
             PageRequest::Size(columns, rows) => self.resize((columns, rows)),
-            PageRequest::Dark(is_dark) => self.app.display_options_mut().theme = theme(is_dark),
+            PageRequest::Dark(is_dark) => {
+                self.app.display_options_mut().theme = select_theme(is_dark)
+            }
             PageRequest::Link { fragment, anyway } => self.open_link(&fragment, anyway),
             PageRequest::Address => self.update_address(),
             PageRequest::Share => self.show_share_links(),
@@ -117,7 +119,7 @@ impl BrowserHost {
             PageRequest::Add { files, purpose } => self.add_files(files, purpose),
             PageRequest::Import(files) => self.import_uploads(files),
             PageRequest::Check { name, text } => self.validate_text(&name, &text),
-            PageRequest::Save { name, text } => self.write(&name, &text),
+            PageRequest::Save { name, text } => self.write_and_grade_file(&name, &text),
             PageRequest::Edited(text) => self.finish_kubectl_edit(text),
             PageRequest::Stored { name, text, conflict } => {
                 self.on_storage_changed(&name, text, conflict);
@@ -162,7 +164,7 @@ impl BrowserHost {
 
     fn press_button(&mut self, name: &str) {
         match find_binding_by_name(name).map(|row| row.command) {
-            Some(Command::Lessons) => self.app.go_home(),
+            Some(Command::Lessons) => self.app.show_course_overview(),
             Some(command) => self.app.press_button(command),
             None => self.warn(format!("no command is called {name}")),
         }
@@ -172,13 +174,13 @@ impl BrowserHost {
     fn tick(&mut self, millis: u64, is_idle: bool) -> bool {
         let elapsed = Span::millis(millis.min(TICK_MILLIS_MAX));
         let has_moved = self.app.is_busy() && self.app.tick(elapsed);
-        self.count_link_steps(self.app.steps_per_tick());
+        self.charge_link_step_budget(self.app.steps_per_tick());
         let is_idle = is_idle && !self.app.is_busy();
         self.grader.grade_next_seed(&mut self.app, &self.store, is_idle) || has_moved
     }
 
     /// Executes pending effects and builds the response, with a frame if one is needed and has changed.
-    pub(crate) fn respond(&mut self, draws: bool) -> Value {
+    pub(crate) fn build_response(&mut self, draws: bool) -> Value {
         self.is_dirty |= self.execute_effects() | self.compare_digests();
         self.link_steps_left.take_if(|_| !self.app.is_chasing());
         let app = &mut self.app;

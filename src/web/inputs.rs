@@ -11,7 +11,7 @@ use prova_dashboard::app::LoadedScenario;
 use prova_dashboard::page_model::Role;
 use prova_run::scenario::diagnostic::{Diagnostic, Severity};
 use prova_run::scenario::limits::FINDINGS_SHOWN;
-use prova_run::scenario::load::{is_manifest, load_manifests};
+use prova_run::scenario::load::{classify_manifest_name, load_manifests};
 use prova_run::scenario::render_diagnostics::to_json;
 use prova_run::scenario::source::Sources;
 use prova_run::scenario::source_from_arguments::scenario_source;
@@ -45,7 +45,7 @@ impl BrowserHost {
 
     pub(crate) fn import_uploads(&mut self, files: Vec<Upload>) {
         let files = self.decode_uploads(files).into_iter();
-        self.import(files.map(|(name, bytes)| (name, decode(bytes).text)).collect());
+        self.import_files(files.map(|(name, bytes)| (name, decode(bytes).text)).collect());
     }
 
     /// Adds uploaded files. Progress files are merged into the stored progress.
@@ -61,11 +61,11 @@ impl BrowserHost {
             }
         }
         if !progress.is_empty() {
-            self.import(progress);
+            self.import_files(progress);
         }
         let Some(first) = names.first() else { return };
         let lang = self.lang();
-        let has_scenario = names.iter().any(|name| is_manifest(name) == Some(false));
+        let has_scenario = names.iter().any(|name| classify_manifest_name(name) == Some(false));
         let waits = self.app.is_at_prompt() && !has_scenario;
         match purpose {
             UploadPurpose::Apply => {
@@ -91,15 +91,15 @@ impl BrowserHost {
         let (lang, overrides, sources) = (self.lang(), Overrides::default(), self.all_sources());
         let mut names: Vec<&str> = names.iter().map(String::as_str).collect();
         // Do not apply a manifest again if the scenario already references it.
-        let scenario = names.iter().find(|name| is_manifest(name) == Some(false));
+        let scenario = names.iter().find(|name| classify_manifest_name(name) == Some(false));
         let scenario = scenario.and_then(|name| sources.read(name).ok()).unwrap_or_default();
         let is_named = |name: &str| {
             ["\"", "/"].iter().any(|prefix| scenario.contains(&format!("{prefix}{name}\"")))
         };
-        names.retain(|name| is_manifest(name) == Some(false) || !is_named(name));
+        names.retain(|name| classify_manifest_name(name) == Some(false) || !is_named(name));
         let loaded = load(&names, &overrides, &sources);
         let error: String =
-            ron_loader::errors(&loaded, lang).chars().take(MAX_ERROR_CHARS).collect();
+            ron_loader::render_load_errors(&loaded, lang).chars().take(MAX_ERROR_CHARS).collect();
         let Some(mut plan) = loaded.value else {
             let first =
                 loaded.diagnostics.iter().find(|diagnostic| diagnostic.severity == Severity::Error);

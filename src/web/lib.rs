@@ -28,7 +28,7 @@ mod store;
 mod texts;
 
 use prova_course::embedded_assets::EmbeddedSources;
-use prova_figures::Figures;
+use prova_figures::FigurePlayerCache;
 use prova_run::lab::{Run, RunOptions};
 use prova_run::scenario::{Overrides, load};
 use serde::Deserialize as _;
@@ -44,7 +44,7 @@ use protocol::PageRequest;
 #[derive(Default)]
 pub struct Engine {
     dashboard: Option<BrowserHost>,
-    figures: Figures,
+    figures: FigurePlayerCache,
 }
 
 #[cfg_attr(target_arch = "wasm32", wasm_bindgen)]
@@ -71,19 +71,19 @@ impl Engine {
             return scenario_digest(name);
         }
         if let Some(figure) = request.get("figure") {
-            return Ok(self.figures.handle(figure));
+            return Ok(self.figures.handle_frame_request(figure));
         }
         let draws = request["draw"].as_bool().unwrap_or(true);
         if let Some(start) = request.get("start") {
             let start =
                 protocol::StartRequest::deserialize(start).map_err(|error| error.to_string())?;
-            return Ok(self.dashboard.insert(BrowserHost::start(start)).respond(draws));
+            return Ok(self.dashboard.insert(BrowserHost::start(start)).build_response(draws));
         }
         let request =
             PageRequest::deserialize(&request["dashboard"]).map_err(|error| error.to_string())?;
         let host = self.dashboard.as_mut().ok_or("the dashboard was not started")?;
         host.handle(request);
-        Ok(host.respond(draws))
+        Ok(host.build_response(draws))
     }
 }
 

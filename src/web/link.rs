@@ -57,7 +57,7 @@ pub(crate) enum LinkError {
 }
 
 /// Extracts only the version, since newer versions may use other parameters.
-pub(crate) fn version_of(fragment: &str) -> Option<String> {
+pub(crate) fn parse_link_version(fragment: &str) -> Option<String> {
     percent_decode(fragment.split('&').find_map(|pair| pair.strip_prefix("v="))?)
 }
 

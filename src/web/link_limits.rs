@@ -27,7 +27,7 @@ const ACTIONS_MAX: u64 = 1_000;
 const RATE_MAX: u64 = 5_000;
 
 /// Rejects `many`, because it is expanded during loading.
-pub(crate) fn check_text(text: &str, lang: Lang) -> Result<(), String> {
+pub(crate) fn reject_many_expansion(text: &str, lang: Lang) -> Result<(), String> {
     // A comment may precede the parenthesis.
     let is_called = |rest: &str| rest.trim_start().starts_with(['(', '/']);
     let has_many = text.contains("numbers") && text.split("many").skip(1).any(is_called);
@@ -80,7 +80,7 @@ fn peak_rate(rate: &Rate) -> u64 {
 
 impl BrowserHost {
     /// Deducts `steps` from the link's step budget, and stops seeking when the budget is exhausted.
-    pub(crate) fn count_link_steps(&mut self, steps: u64) {
+    pub(crate) fn charge_link_step_budget(&mut self, steps: u64) {
         let left = self.link_steps_left.filter(|_| self.app.is_chasing());
         self.link_steps_left = left.map(|left| left.saturating_sub(steps));
         if self.link_steps_left.take_if(|left| *left == 0).is_some() {

@@ -9,10 +9,10 @@ use prova_course::ron_loader;
 use prova_course::scenario_translations::ScenarioTranslations;
 use prova_dashboard::app::LoadedScenario;
 use prova_dashboard::default_key_bindings::Command;
-use prova_dashboard::hosting::{chapter_ids, find_chapter, link_version};
+use prova_dashboard::hosting::{build_id_for_links, chapter_ids, find_chapter};
 use prova_dashboard::page_model::Role;
 use prova_dashboard::views::find_view;
-use prova_run::scenario::insert_source_entry::{rebase_paths, with_entries, with_field};
+use prova_run::scenario::insert_source_entry::{append_list_entries, rebase_paths, with_field};
 use prova_run::scenario::source::Sources;
 use prova_run::scenario::{Overrides, load};
 use prova_texts::{Key as _, Lang};
@@ -64,7 +64,7 @@ fn with_seed(text: &str, seed: u64) -> Option<String> {
 }
 
 /// Whether the link runs an unmodified listed scenario, whose cost is known.
-fn is_listed(moment: &RunLink) -> bool {
+fn is_unmodified_listed_scenario(moment: &RunLink) -> bool {
     let is_plain = moment.scenario.as_ref().is_some_and(|name| !name.contains('/'));
     is_plain && moment.text.is_none() && moment.steps.is_empty()
 }
@@ -82,16 +82,18 @@ fn load_linked_run(moment: &RunLink, lang: Lang) -> Result<LoadedScenario, Strin
         text = with_seed(&text, seed).ok_or_else(damaged)?;
     }
     if !moment.steps.is_empty() {
-        text = with_entries(&text, "steps", moment.steps.iter().cloned()).ok_or_else(damaged)?;
+        text = append_list_entries(&text, "steps", moment.steps.iter().cloned())
+            .ok_or_else(damaged)?;
     }
-    link_limits::check_text(&text, lang)?;
+    link_limits::reject_many_expansion(&text, lang)?;
     let name = format!("{}.ron", file_name(scenario));
     let sources =
         |file: &str| if file == name { Ok(text.clone()) } else { EmbeddedSources.read(file) };
     let loaded = load(&[&name], &Overrides::default(), &sources);
-    let error: String = ron_loader::errors(&loaded, lang).chars().take(MAX_ERROR_CHARS).collect();
+    let error: String =
+        ron_loader::render_load_errors(&loaded, lang).chars().take(MAX_ERROR_CHARS).collect();
     let mut plan = loaded.value.ok_or_else(|| WebMessage::Invalid.fill(lang, &[("why", error)]))?;
-    if !is_listed(moment) {
+    if !is_unmodified_listed_scenario(moment) {
         link_limits::check_plan(&plan, moment.step, lang)?;
     }
     ScenarioTranslations::of(lang).put_into(&mut plan);
@@ -106,9 +108,9 @@ fn load_linked_run(moment: &RunLink, lang: Lang) -> Result<LoadedScenario, Strin
 impl BrowserHost {
     /// Opens the target of a fragment. On failure, the current view stays open.
     pub(crate) fn open_link(&mut self, fragment: &str, anyway: bool) {
-        let (lang, local) = (self.lang(), link_version());
+        let (lang, local) = (self.lang(), build_id_for_links());
         self.expected_digest = None;
-        let linked = link::version_of(fragment).filter(|linked| *linked != local);
+        let linked = link::parse_link_version(fragment).filter(|linked| *linked != local);
         if let Some(linked) = linked.filter(|_| !anyway && fragment.contains('&')) {
             let text = WebMessage::OtherVersion.fill(lang, &[("theirs", linked), ("ours", local)]);
             let anyway = Some(fragment.to_owned());
@@ -133,7 +135,7 @@ impl BrowserHost {
         };
         match link {
             LinkTarget::Resume => self.app.resume_course(None),
-            LinkTarget::Home => self.app.go_home(),
+            LinkTarget::Home => self.app.show_course_overview(),
             LinkTarget::Lesson(name) => self.app.resume_course(Some(chapter(&name)?)),
             LinkTarget::Quiz(name) => self.app.open_quiz(chapter(&name)?),
             LinkTarget::Exercise(name) => {
@@ -141,7 +143,7 @@ impl BrowserHost {
                 let mut matches = ids.iter().filter(|id| id.starts_with(&name));
                 let only = matches.next().filter(|_| matches.next().is_none());
                 let id = only.ok_or_else(|| unknown_name_message(&name, lang))?;
-                self.app.go_home();
+                self.app.show_course_overview();
                 self.app.sit(id)?;
             }
             LinkTarget::RunLink(moment) => self.open_run_link(*moment)?,
@@ -153,7 +155,7 @@ impl BrowserHost {
         let lang = self.lang();
         self.app.open(load_linked_run(&moment, lang)?)?;
         self.app.hush();
-        self.link_steps_left = (!is_listed(&moment)).then_some(self.link_steps);
+        self.link_steps_left = (!is_unmodified_listed_scenario(&moment)).then_some(self.link_steps);
         self.app.limit_lookahead(self.link_steps_left);
         match moment.at.as_deref().map(|source| (source, link::parse_time(source))) {
             Some((_, Some(at))) => self.app.seek(at, moment.step),
@@ -161,7 +163,7 @@ impl BrowserHost {
             None => {}
         }
         self.expected_digest = moment.digest;
-        self.count_link_steps(self.app.initial_seek_steps());
+        self.charge_link_step_budget(self.app.initial_seek_steps());
         if let Some(name) = moment.view {
             self.app.command(Command::View(
                 find_view(&name).ok_or_else(|| unknown_name_message(&name, lang))?,
@@ -189,7 +191,7 @@ impl BrowserHost {
 
     fn link_to_cursor(&self) -> Result<RunLink, WebMessage> {
         let branch = self.app.current_branch().ok_or(WebMessage::NoRun)?;
-        let (timeline, sources) = (branch.timeline, self.run_sources());
+        let (timeline, sources) = (branch.timeline, self.sources_for_open_run());
         let contained = |text: &str| inline_files(text, branch.name, &sources);
         let mut text = branch.text.and_then(contained).ok_or(WebMessage::NoText)?;
         let (seed, cursor) = (timeline.run().sim().seed(), timeline.cursor());
@@ -213,7 +215,7 @@ impl BrowserHost {
             steps.extend(actions.iter().map(|(at, action)| step(*at, &action.words)));
         }
         Ok(RunLink {
-            version: Some(link_version()),
+            version: Some(build_id_for_links()),
             scenario: original.map(|_| stem.to_owned()),
             seed: Some(seed),
             lesson: None,
@@ -228,14 +230,14 @@ impl BrowserHost {
 
     /// The link to the open exercise or lesson.
     fn course_fragment(&self) -> Option<String> {
-        let exercise = self.app.open_exercise().map(|id| format!("exercise={id}"));
-        exercise.or_else(|| self.app.open_chapter_id().map(|id| format!("lesson={id}")))
+        let exercise = self.app.current_exercise_id().map(|id| format!("exercise={id}"));
+        exercise.or_else(|| self.app.current_chapter_id().map(|id| format!("lesson={id}")))
     }
 
     /// Sends the page the URL fragment that restores the current state on reload. The guided path needs no
     /// fragment, and user manifests are kept out of the browser history.
     pub(crate) fn update_address(&mut self) {
-        let fragment = match (self.app.open_chapter_id(), self.course_fragment()) {
+        let fragment = match (self.app.current_chapter_id(), self.course_fragment()) {
             (Some(id), _) if self.stored_chapter().as_deref() == Some(id) => String::new(),
             (_, Some(fragment)) => fragment,
             (_, None) => {
@@ -279,11 +281,11 @@ impl BrowserHost {
         let name = self.app.current_branch().map_or("", |branch| file_name(branch.name));
         let stem = name.split('.').find(|part| !part.is_empty()).unwrap_or("prova");
         let word = if self.lang() == Lang::Tr { "oturum" } else { "session" };
-        self.download_as(&format!("{stem}-{word}"));
+        self.download_current_branch(&format!("{stem}-{word}"));
     }
 
     /// Downloads the current branch as a file for `prova dashboard`.
-    pub(crate) fn download_as(&mut self, name: &str) {
+    pub(crate) fn download_current_branch(&mut self, name: &str) {
         let (lang, name) = (self.lang(), format!("{}.ron", name.trim_end_matches(".ron")));
         let text = self.app.current_branch().ok_or(WebMessage::NoRun).and_then(|branch| {
             let actions = branch.timeline.actions();
@@ -292,7 +294,7 @@ impl BrowserHost {
                 false => actions.written_into(text),
             };
             let text = branch.text.and_then(full_text).ok_or(WebMessage::NoText)?;
-            inline_files(&text, branch.name, &self.run_sources()).ok_or(WebMessage::NoText)
+            inline_files(&text, branch.name, &self.sources_for_open_run()).ok_or(WebMessage::NoText)
         });
         match text {
             Ok(text) => {

@@ -6,7 +6,7 @@ use prova_course::LearnerProgress;
 use prova_course::embedded_assets::{self, WORKSPACE_DIR};
 use prova_course::learner_progress::{VERSION, parse};
 use prova_course::lesson_progress::LessonProgress;
-use prova_course::progress_recovery::recover;
+use prova_course::progress_recovery::recover_progress;
 use prova_dashboard::hosting::{self, LESSONS_FILE, PROGRESS_FILE};
 use prova_run::scenario::format_version::NewerFormatVersion;
 use prova_texts::Key as _;
@@ -44,7 +44,7 @@ fn stored_name(name: &str) -> Option<String> {
 impl BrowserHost {
     /// Parses a stored file, or returns `None` for a newer format. A corrupt file is renamed and passed to
     /// `recover`.
-    fn load_stored<T: Default>(
+    fn load_or_recover_file<T: Default>(
         &mut self,
         file: &'static str,
         read: fn(&str) -> Option<T>,
@@ -69,20 +69,24 @@ impl BrowserHost {
     }
 
     fn update_progress(&mut self, change: impl FnOnce(&mut LearnerProgress, &LearnerProgress)) {
-        let recover = |text: &str| recover(PROGRESS_FILE, text.as_bytes()).progress;
+        let recover = |text: &str| recover_progress(PROGRESS_FILE, text.as_bytes()).progress;
         let read = |text: &str| parse(PROGRESS_FILE, text).value;
-        let Some(mut stored) = self.load_stored(PROGRESS_FILE, read, recover) else { return };
+        let Some(mut stored) = self.load_or_recover_file(PROGRESS_FILE, read, recover) else {
+            return;
+        };
         let before = self.store.text(PROGRESS_FILE).map(|_| stored.clone()).unwrap_or_default();
         change(&mut stored, self.app.progress());
         if stored != before {
-            self.store.put(PROGRESS_FILE, &stored.to_text());
+            self.store.store_with_starter_files(PROGRESS_FILE, &stored.to_text());
         }
         self.app.merge_progress(&stored);
     }
 
     /// Stores the record of one exercise.
     pub(crate) fn save_record(&mut self, id: &str) {
-        self.update_progress(|stored, current| hosting::merge_record(stored, current, id));
+        self.update_progress(|stored, current| {
+            hosting::merge_exercise_progress(stored, current, id)
+        });
     }
 
     /// Merges the stored and in-memory progress in both directions.
@@ -93,14 +97,15 @@ impl BrowserHost {
     /// Merges lesson progress, keeping this tab's position. Saves only if `should_save`, so that two tabs do
     /// not trigger each other forever.
     pub(crate) fn merge_lessons(&mut self, should_save: bool) {
-        let stored =
-            self.load_stored(LESSONS_FILE, LessonProgress::parse, |_| LessonProgress::default());
+        let stored = self.load_or_recover_file(LESSONS_FILE, LessonProgress::parse, |_| {
+            LessonProgress::default()
+        });
         let Some(mut merged) = stored else { return };
         merged.take(self.app.lessons());
         if should_save {
-            self.store.put(LESSONS_FILE, &merged.to_text());
+            self.store.store_with_starter_files(LESSONS_FILE, &merged.to_text());
         }
-        self.app.set_lessons(merged);
+        self.app.set_lesson_progress(merged);
     }
 
     /// The chapter at which a reload would resume.
@@ -126,7 +131,7 @@ impl BrowserHost {
     }
 
     /// Merges files from the CLI or from an export into browser storage.
-    pub(crate) fn import(&mut self, files: Vec<(String, String)>) {
+    pub(crate) fn import_files(&mut self, files: Vec<(String, String)>) {
         let (lang, mut lines, mut imported, mut is_bad) = (self.lang(), Vec::new(), 0, false);
         for (name, text) in files {
             let is_copy = file_name(&name).contains(".bozuk");
@@ -167,7 +172,7 @@ impl BrowserHost {
                 lessons.of(id).guesses.retain(|name, _| !local.guesses.contains_key(name));
             }
             current.take(&lessons);
-            self.app.set_lessons(current);
+            self.app.set_lesson_progress(current);
             self.merge_lessons(true);
         }
         WebMessage::Merged
@@ -176,14 +181,14 @@ impl BrowserHost {
     /// Stores an imported file. On a conflict, uses another name and returns a notice.
     fn import_user_file(&mut self, name: &str, text: &str) -> Option<String> {
         if self.store.user_text(name).is_none_or(|current| current == text) {
-            self.store.put_single(name, text);
+            self.store.store_file_only(name, text);
             self.grader.on_file_changed(name, &mut self.app, &self.store, false);
             return None;
         }
         let preferred = format!("{name}.gelen");
         let is_known = self.store.text(&preferred) == Some(text);
         let backup = if is_known { preferred } else { self.store.unused_name(&preferred, "") };
-        self.store.put_single(&backup, text);
+        self.store.store_file_only(&backup, text);
         Some(WebMessage::ImportConflict.fill(self.lang(), &[("file", name), ("aside", &backup)]))
     }
 }

@@ -46,28 +46,28 @@ impl BrowserStore {
     }
 
     /// Keeps the texts that an `apply` step of this run has read.
-    pub(crate) fn keep_applied(&mut self, run: usize, texts: BTreeMap<String, String>) {
+    pub(crate) fn record_applied_texts(&mut self, run: usize, texts: BTreeMap<String, String>) {
         if self.applied.0 != run {
             self.applied = (run, BTreeMap::new());
         }
         self.applied.1.extend(texts);
     }
 
-    pub(crate) fn bytes(&self, name: &str) -> Option<Vec<u8>> {
+    pub(crate) fn file_bytes(&self, name: &str) -> Option<Vec<u8>> {
         let text = || self.text(name).or_else(|| embedded_assets::text(name));
         self.dropped.get(name).cloned().or_else(|| text().map(|text| text.as_bytes().to_vec()))
     }
 
     /// Stores a file without persisting the starter files in its folder.
-    pub(crate) fn put_single(&mut self, name: &str, text: &str) {
+    pub(crate) fn store_file_only(&mut self, name: &str, text: &str) {
         if self.user_text(name) != Some(text) {
             self.update_cache(name, Some(text.to_owned()));
             self.changed.insert(name.to_owned());
         }
     }
 
-    pub(crate) fn put(&mut self, name: &str, text: &str) {
-        self.put_single(name, text);
+    pub(crate) fn store_with_starter_files(&mut self, name: &str, text: &str) {
+        self.store_file_only(name, text);
         let is_sibling = |other: &String| parent_directory(other) == parent_directory(name);
         self.changed.extend(self.starter_files.iter().filter(|other| is_sibling(other)).cloned());
         self.starter_files.retain(|other| !is_sibling(other));
@@ -94,7 +94,7 @@ impl BrowserStore {
         let (text, backup) =
             (self.files.remove(name)?, self.unused_name(&format!("{name}{suffix}"), ""));
         self.changed.insert(name.to_owned());
-        self.put(&backup, &text);
+        self.store_with_starter_files(&backup, &text);
         Some(backup)
     }
 

@@ -6,7 +6,7 @@ use std::process::Output;
 use prova::scenario::source::{InMemorySources, ReadError, Sources};
 use prova::scenario::{Overrides, insert_source_entry, load, source_from_arguments};
 
-use crate::{MANIFEST, code, err, folder, out, prova};
+use crate::{MANIFEST, folder, process_exit_code, prova, stderr_text, stdout_text};
 
 /// A catalogue entry for a program that exits unless a required environment variable is set. The manifest
 /// does not set it.
@@ -16,7 +16,7 @@ fn manifest() -> String {
     MANIFEST.replace("nginx:1", "shop/web:1")
 }
 
-fn scenario(programs: &str) -> String {
+fn scenario_with_programs(programs: &str) -> String {
     format!(
         r#"(title: "t", until: "40s", programs: [{programs}], apply: ["web.yaml"],
             expect: [settles(that: ready("deployment/web", 2))])"#
@@ -27,9 +27,11 @@ fn scenario(programs: &str) -> String {
 fn create_dir(name: &str, programs: &str, entry: &str) -> PathBuf {
     let dir = folder(&format!("catalog-{name}"));
     std::fs::create_dir_all(dir.join("entries")).unwrap();
-    for (file, text) in
-        [("web.yaml", &*manifest()), ("a.ron", &scenario(programs)), ("entries/web.ron", entry)]
-    {
+    for (file, text) in [
+        ("web.yaml", &*manifest()),
+        ("a.ron", &scenario_with_programs(programs)),
+        ("entries/web.ron", entry),
+    ] {
         std::fs::write(dir.join(file), text).unwrap();
     }
     dir
@@ -38,7 +40,13 @@ fn create_dir(name: &str, programs: &str, entry: &str) -> PathBuf {
 #[track_caller]
 fn assert_exit_code(expected: i32, line: &str, dir: &PathBuf) -> Output {
     let output = prova(&line.split(' ').collect::<Vec<_>>(), dir);
-    assert_eq!(code(&output), expected, "{line}\n{}{}", out(&output), err(&output));
+    assert_eq!(
+        process_exit_code(&output),
+        expected,
+        "{line}\n{}{}",
+        stdout_text(&output),
+        stderr_text(&output)
+    );
     output
 }
 
@@ -59,7 +67,7 @@ fn catalog_option_works_before_and_after_the_subcommand() {
     assert_exit_code(0, "run web.yaml --until 40s", &dir);
     assert_exit_code(1, "--catalog entries run a.ron", &dir);
     let output = assert_exit_code(1, "run web.yaml --until 40s --catalog entries", &dir);
-    assert!(out(&output).contains("--catalog entries"), "the command that repeats the run");
+    assert!(stdout_text(&output).contains("--catalog entries"), "the command that repeats the run");
 }
 
 #[test]
@@ -94,7 +102,7 @@ fn recording_replays_after_the_catalog_directory_is_deleted() {
     assert_exit_code(6, "run a.ron --catalog entries", &dir);
     std::fs::create_dir(dir.join("entries")).unwrap();
     let output = assert_exit_code(6, "check a.ron --catalog entries --lang en", &dir);
-    assert!(err(&output).contains("has no catalogue entry"), "{}", err(&output));
+    assert!(stderr_text(&output).contains("has no catalogue entry"), "{}", stderr_text(&output));
 }
 
 struct SourcesWithCatalog(InMemorySources);
@@ -114,8 +122,10 @@ fn saved_session_preserves_custom_catalog_entries() {
     let files = InMemorySources::new()
         .with("web.yaml", manifest())
         .with("b.ron", r#"(repositories: ["b"])"#);
-    let all =
-        files.clone().with("a.ron", scenario("\"b.ron\"")).with("entries/web.ron", NEEDS_TOKEN);
+    let all = files
+        .clone()
+        .with("a.ron", scenario_with_programs("\"b.ron\""))
+        .with("entries/web.ron", NEEDS_TOKEN);
     let (sources, overrides) = (SourcesWithCatalog(all), Overrides::default());
     let plan = load(&["a.ron"], &overrides, &sources).value.unwrap();
     let text = source_from_arguments::scenario_source(&["a.ron"], &overrides, &plan, &sources)
@@ -142,7 +152,7 @@ fn bad_entry_is_reported_with_location_and_hint_in_both_languages() {
     ] {
         let dir = create_dir("bad", "", &text);
         for (lang, help) in [("tr", "yardım"), ("en", "help")] {
-            let stderr = err(&assert_exit_code(
+            let stderr = stderr_text(&assert_exit_code(
                 3,
                 &format!("check a.ron --catalog entries --lang {lang}"),
                 &dir,

@@ -5,7 +5,10 @@ use std::process::Output;
 
 use serde_json::Value;
 
-use crate::{FAILING, MANIFEST, PASSING, code, dir_with_file, err, folder, out, prova, scenario};
+use crate::{
+    FAILING, MANIFEST, PASSING, dir_with_file, folder, process_exit_code, prova, scenario,
+    stderr_text, stdout_text,
+};
 
 fn run_in_english(line: &str, dir: &PathBuf) -> Output {
     let args: Vec<&str> = ["--lang", "en"].into_iter().chain(line.split(' ')).collect();
@@ -17,7 +20,7 @@ fn run_with_junit(name: &str, text: &str, more: &str) -> (i32, String) {
     let dir = dir_with_file(name, "a.ron", text);
     std::fs::write(dir.join("r.xml"), "").unwrap();
     let output = run_in_english(&format!("run a.ron --junit r.xml {more}"), &dir);
-    (code(&output), std::fs::read_to_string(dir.join("r.xml")).unwrap())
+    (process_exit_code(&output), std::fs::read_to_string(dir.join("r.xml")).unwrap())
 }
 
 fn assert_contains_all(text: &str, parts: &[&str]) {
@@ -38,22 +41,25 @@ fn help_and_version_subcommands_match_their_flags() {
     ] {
         let output = run_in_english(verb, &dir);
         assert_eq!(
-            (code(&output), out(&output)),
-            (0, out(&run_in_english(option, &dir))),
+            (process_exit_code(&output), stdout_text(&output)),
+            (0, stdout_text(&run_in_english(option, &dir))),
             "{verb}"
         );
     }
     let unknown = run_in_english("help swep", &dir);
-    assert_eq!(code(&unknown), 2);
-    assert_contains_all(&err(&unknown), &["unknown command `swep`", "sweep"]);
+    assert_eq!(process_exit_code(&unknown), 2);
+    assert_contains_all(&stderr_text(&unknown), &["unknown command `swep`", "sweep"]);
 }
 
 #[test]
 fn turkish_aliases_appear_only_in_turkish_help() {
     let dir = folder("conventions");
     for (line, alias) in [("help", "calistir"), ("help", "kitap"), ("help run", "--tohum")] {
-        assert!(!out(&run_in_english(line, &dir)).contains(alias), "{alias}");
-        assert_contains_all(&out(&prova(&line.split(' ').collect::<Vec<_>>(), &dir)), &[alias]);
+        assert!(!stdout_text(&run_in_english(line, &dir)).contains(alias), "{alias}");
+        assert_contains_all(
+            &stdout_text(&prova(&line.split(' ').collect::<Vec<_>>(), &dir)),
+            &[alias],
+        );
     }
 }
 
@@ -61,12 +67,15 @@ fn turkish_aliases_appear_only_in_turkish_help() {
 fn only_turkish_completions_offer_turkish_values() {
     let dir = folder("conventions");
     for shell in ["bash", "zsh", "fish"] {
-        let script = out(&run_in_english(&format!("completions {shell}"), &dir));
+        let script = stdout_text(&run_in_english(&format!("completions {shell}"), &dir));
         assert_contains_all(&script, &["always", "svg"]);
         for word in ["otomatik", "kapali", "metin", "denetle", "calistir", "tohum"] {
             assert!(!script.contains(word), "{shell}: {word}");
         }
-        assert_contains_all(&out(&prova(&["completions", shell], &dir)), &["otomatik", "metin"]);
+        assert_contains_all(
+            &stdout_text(&prova(&["completions", shell], &dir)),
+            &["otomatik", "metin"],
+        );
     }
 }
 
@@ -74,14 +83,14 @@ fn only_turkish_completions_offer_turkish_values() {
 fn list_shows_titles_in_the_selected_language() {
     let dir = folder("conventions");
     let entries = |output: Output| {
-        let value: Value = serde_json::from_str(&out(&output)).unwrap();
+        let value: Value = serde_json::from_str(&stdout_text(&output)).unwrap();
         assert_eq!(value["schema"], "prova.list/1");
         value["scenarios"].as_array().unwrap().clone()
     };
     let turkish = entries(prova(&["liste", "--json"], &dir));
     let translated = entries(run_in_english("list --json", &dir));
     assert!(turkish.contains(&serde_json::json!({"name": "node-failure", "title": "Düğüm ölümü"})));
-    let text = out(&run_in_english("list", &dir));
+    let text = stdout_text(&run_in_english("list", &dir));
     assert_eq!(text.lines().count(), turkish.len());
     assert_contains_all(&text, &["  A node dies\n"]);
     for entry in translated {
@@ -93,14 +102,14 @@ fn list_shows_titles_in_the_selected_language() {
 #[test]
 fn the_man_page_has_the_commands_and_their_options() {
     let dir = folder("conventions");
-    let page = out(&run_in_english("man", &dir));
+    let page = stdout_text(&run_in_english("man", &dir));
     assert!(page.starts_with(".TH PROVA 1 "), "{page}");
     assert_contains_all(
         &page,
         &[".SS prova run FILE", ".SS prova list", r"\fB\-\-junit\fR \fIFILE\fR"],
     );
     assert_eq!(page.matches(r"\fB\-\-lang\fR").count(), 1);
-    let turkish = out(&prova(&["kilavuz"], &dir));
+    let turkish = stdout_text(&prova(&["kilavuz"], &dir));
     assert!(turkish.contains("calistir") && turkish.is_ascii(), "{turkish}");
 }
 
@@ -150,9 +159,12 @@ fn rejected_manifest_is_reported_as_a_junit_failure() {
         "run a.yaml --until 30s --junit -",
         &dir_with_file("junit-refused", "a.yaml", &manifest),
     );
-    assert_eq!(code(&output), 1, "{}", err(&output));
-    assert!(out(&output).starts_with("<?xml") && out(&output).ends_with("</testsuites>\n"));
-    assert_contains_all(&out(&output), &["<failure message=", "not found"]);
+    assert_eq!(process_exit_code(&output), 1, "{}", stderr_text(&output));
+    assert!(
+        stdout_text(&output).starts_with("<?xml")
+            && stdout_text(&output).ends_with("</testsuites>\n")
+    );
+    assert_contains_all(&stdout_text(&output), &["<failure message=", "not found"]);
 }
 
 #[test]
@@ -181,7 +193,7 @@ fn junit_report_does_not_overwrite_other_file_types() {
         (2, "--junit both --trace both"),
     ] {
         let output = run_in_english(&format!("run a.ron -q {options}"), &dir);
-        assert_eq!(code(&output), expected, "{options}: {}", err(&output));
+        assert_eq!(process_exit_code(&output), expected, "{options}: {}", stderr_text(&output));
     }
     assert_eq!(std::fs::read_to_string(dir.join("pom.xml")).unwrap(), "<project/>");
 }
@@ -189,7 +201,7 @@ fn junit_report_does_not_overwrite_other_file_types() {
 #[test]
 fn common_mistakes_suggest_the_intended_command() {
     let dir = dir_with_file("mistakes", "a.ron", &scenario(PASSING));
-    assert_eq!(code(&run_in_english("run a.ron -q --record r.jsonl", &dir)), 0);
+    assert_eq!(process_exit_code(&run_in_english("run a.ron -q --record r.jsonl", &dir)), 0);
     for (expected, line, hint) in [
         (2, "apply -f x.yaml --filename=y.yaml", "prova run x.yaml y.yaml"),
         (2, "run -f x.yaml", "prova run x.yaml"),
@@ -197,15 +209,15 @@ fn common_mistakes_suggest_the_intended_command() {
         (3, "run r.jsonl", "prova replay r.jsonl"),
     ] {
         let output = run_in_english(line, &dir);
-        assert_eq!(code(&output), expected, "{line}");
-        assert_contains_all(&err(&output), &[hint]);
+        assert_eq!(process_exit_code(&output), expected, "{line}");
+        assert_contains_all(&stderr_text(&output), &[hint]);
     }
 }
 
 #[test]
 fn english_output_pluralizes_counts_correctly() {
     let dir = dir_with_file("plurals", "a.ron", &scenario(PASSING));
-    let story = out(&run_in_english("run a.ron", &dir));
+    let story = stdout_text(&run_in_english("run a.ron", &dir));
     assert_contains_all(&story, &["1 etcd member · 2 worker nodes"]);
     assert!(!story.contains("pod(s)"), "{story}");
 }
@@ -219,7 +231,7 @@ fn english_hints_suggest_english_commands_and_kubectl_equivalents() {
         ("run first-pod -o yaml", "-- get pods -o yaml", "did you mean"),
         ("explain pods", "Unlike kubectl explain", "did you mean"),
     ] {
-        let text = err(&run_in_english(line, &dir));
+        let text = stderr_text(&run_in_english(line, &dir));
         assert!(text.contains(expected) && !text.contains(unwanted), "{line}: {text}");
     }
 }

@@ -2,7 +2,7 @@
 
 #[test]
 fn simulator_output_matches_recorded_kubernetes_behavior() {
-    match prova_differential::check(env!("CARGO_BIN_EXE_prova").as_ref(), None) {
+    match prova_differential::check_against_records(env!("CARGO_BIN_EXE_prova").as_ref(), None) {
         Ok(summary) => println!("{summary}"),
         Err(report) => panic!("\n{report}"),
     }

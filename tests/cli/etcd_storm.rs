@@ -4,17 +4,20 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use crate::{code, err, folder, out, prova};
+use crate::{folder, process_exit_code, prova, stderr_text, stdout_text};
 
 fn run_prova(args: &[&str], dir: &PathBuf) -> (i32, String) {
     let output = prova(args, dir);
-    (code(&output), format!("{}{}", out(&output), err(&output)))
+    (process_exit_code(&output), format!("{}{}", stdout_text(&output), stderr_text(&output)))
 }
 
 fn run_storm_json(line: &str, dir: &PathBuf) -> (i32, Value) {
     let output = prova(&line.split(' ').chain(["--json"]).collect::<Vec<_>>(), dir);
-    let report = serde_json::from_str(&out(&output));
-    (code(&output), report.unwrap_or_else(|error| panic!("{error}: {}", err(&output))))
+    let report = serde_json::from_str(&stdout_text(&output));
+    (
+        process_exit_code(&output),
+        report.unwrap_or_else(|error| panic!("{error}: {}", stderr_text(&output))),
+    )
 }
 
 #[test]

@@ -71,15 +71,15 @@ fn prova(args: &[&str], dir: &PathBuf) -> Output {
     command.stdin(Stdio::null()).output().unwrap()
 }
 
-fn code(output: &Output) -> i32 {
+fn process_exit_code(output: &Output) -> i32 {
     output.status.code().unwrap_or(-1)
 }
 
-fn out(output: &Output) -> String {
+fn stdout_text(output: &Output) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
-fn err(output: &Output) -> String {
+fn stderr_text(output: &Output) -> String {
     String::from_utf8_lossy(&output.stderr).into_owned()
 }
 
@@ -93,14 +93,18 @@ fn dir_with_file(name: &str, file: &str, text: &str) -> PathBuf {
 fn help_defaults_to_turkish_and_supports_english() {
     let dir = folder("help");
     let turkish = prova(&["--help"], &dir);
-    assert_eq!(code(&turkish), 0);
-    assert!(out(&turkish).contains("Kullanım:") && out(&turkish).contains("calistir"));
+    assert_eq!(process_exit_code(&turkish), 0);
+    assert!(
+        stdout_text(&turkish).contains("Kullanım:") && stdout_text(&turkish).contains("calistir")
+    );
     let english = prova(&["--lang", "en", "--help"], &dir);
-    assert!(out(&english).contains("Usage:") && !out(&english).contains("Kullanım"));
+    assert!(
+        stdout_text(&english).contains("Usage:") && !stdout_text(&english).contains("Kullanım")
+    );
     for command in ["run", "replay", "sweep", "explain", "check", "completions"] {
         let page = prova(&[command, "-h"], &dir);
-        assert_eq!(code(&page), 0, "{command}");
-        assert!(out(&page).contains("Kullanım: prova"), "{command}");
+        assert_eq!(process_exit_code(&page), 0, "{command}");
+        assert!(stdout_text(&page).contains("Kullanım: prova"), "{command}");
     }
 }
 
@@ -108,28 +112,31 @@ fn help_defaults_to_turkish_and_supports_english() {
 fn passing_run_exits_with_0_and_prints_a_digest() {
     let dir = dir_with_file("fine", "a.ron", &scenario(PASSING));
     let first = prova(&["run", "a.ron"], &dir);
-    assert_eq!(code(&first), 0, "{}{}", out(&first), err(&first));
-    let text = out(&first);
+    assert_eq!(process_exit_code(&first), 0, "{}{}", stdout_text(&first), stderr_text(&first));
+    let text = stdout_text(&first);
     for part in ["1/1 beklenti tuttu", "web: 2 pod hazır", "çöktü", "prova run a.ron --seed 1"]
     {
         assert!(text.contains(part), "{part}\n{text}");
     }
     assert!(!text.contains('\u{1b}'), "no colour in a pipe");
-    assert_eq!(text, out(&prova(&["run", "a.ron"], &dir)), "the same run, the same words");
+    assert_eq!(text, stdout_text(&prova(&["run", "a.ron"], &dir)), "the same run, the same words");
     let colored = prova(&["run", "a.ron", "--renk=her-zaman"], &dir);
-    assert!(out(&colored).contains('\u{1b}'));
+    assert!(stdout_text(&colored).contains('\u{1b}'));
     let plain = prova(&["calistir", "a.ron", "--duz"], &dir);
-    assert!(!out(&plain).contains(['●', '✖', '✔', '▲', '○']), "{}", out(&plain));
-    assert!(out(&plain).contains(" sorun: arıza:") && out(&plain).contains("tuttu: web hazır"));
+    assert!(!stdout_text(&plain).contains(['●', '✖', '✔', '▲', '○']), "{}", stdout_text(&plain));
+    assert!(
+        stdout_text(&plain).contains(" sorun: arıza:")
+            && stdout_text(&plain).contains("tuttu: web hazır")
+    );
 }
 
 #[test]
 fn failed_expectation_exits_with_1_and_shows_the_observed_value() {
     let dir = dir_with_file("broken", "a.ron", &scenario(FAILING));
     let output = prova(&["run", "a.ron"], &dir);
-    assert_eq!(code(&output), 1);
+    assert_eq!(process_exit_code(&output), 1);
     for part in ["dokuz kopya", "beklenen", "görülen", "hazır olan 2, istenen 9"] {
-        assert!(out(&output).contains(part), "{part}\n{}", out(&output));
+        assert!(stdout_text(&output).contains(part), "{part}\n{}", stdout_text(&output));
     }
 }
 
@@ -148,9 +155,9 @@ fn invalid_arguments_exit_with_2_and_a_hint() {
         (vec!["explain", "first-pod", "nonsense/x"], "nonsense/x"),
     ] {
         let output = prova(&args, &dir);
-        assert_eq!(code(&output), 2, "{args:?}: {}", err(&output));
-        assert!(err(&output).contains(part), "{args:?}: {}", err(&output));
-        assert!(out(&output).is_empty(), "{args:?}");
+        assert_eq!(process_exit_code(&output), 2, "{args:?}: {}", stderr_text(&output));
+        assert!(stderr_text(&output).contains(part), "{args:?}: {}", stderr_text(&output));
+        assert!(stdout_text(&output).is_empty(), "{args:?}");
     }
 }
 
@@ -160,15 +167,15 @@ fn invalid_scenario_exits_with_3_and_shows_the_location() {
     let dir = dir_with_file("invalid", "a.ron", &text);
     for args in [["run", "a.ron"], ["check", "a.ron"], ["denetle", "a.ron"]] {
         let output = prova(&args, &dir);
-        assert_eq!(code(&output), 3);
+        assert_eq!(process_exit_code(&output), 3);
         assert!(
-            err(&output).contains("a.ron:14:51") && err(&output).contains('^'),
+            stderr_text(&output).contains("a.ron:14:51") && stderr_text(&output).contains('^'),
             "{}",
-            err(&output)
+            stderr_text(&output)
         );
     }
     let json = prova(&["check", "a.ron", "--json"], &dir);
-    let found: Value = serde_json::from_str(&out(&json)).unwrap();
+    let found: Value = serde_json::from_str(&stdout_text(&json)).unwrap();
     assert_eq!(found[0]["schema"], "prova.diagnostic/1");
     assert_eq!(found[0]["severity"], "error");
 }
@@ -179,11 +186,11 @@ fn until_flag_skips_expectations_after_the_end_time() {
     let text = scenario(&format!("{PASSING}, {late}"));
     let dir = dir_with_file("earlier-end", "kisa.ron", &text);
     let short = prova(&["run", "kisa.ron", "--until", "15s", "--json"], &dir);
-    assert_eq!(code(&short), 0, "{}{}", out(&short), err(&short));
-    let report: Value = serde_json::from_str(out(&short).lines().last().unwrap()).unwrap();
+    assert_eq!(process_exit_code(&short), 0, "{}{}", stdout_text(&short), stderr_text(&short));
+    let report: Value = serde_json::from_str(stdout_text(&short).lines().last().unwrap()).unwrap();
     assert_eq!(report["expectations"].as_array().map(Vec::len), Some(1), "{report}");
     let full = prova(&["run", "kisa.ron", "--json"], &dir);
-    let report: Value = serde_json::from_str(out(&full).lines().last().unwrap()).unwrap();
+    let report: Value = serde_json::from_str(stdout_text(&full).lines().last().unwrap()).unwrap();
     assert_eq!(report["expectations"].as_array().map(Vec::len), Some(2), "{report}");
 }
 
@@ -191,19 +198,22 @@ fn until_flag_skips_expectations_after_the_end_time() {
 fn file_error_exits_with_6_and_suggests_a_similar_name() {
     let dir = dir_with_file("files", "senaryo.ron", &scenario(PASSING));
     let output = prova(&["run", "senryo.ron"], &dir);
-    assert_eq!(code(&output), 6);
-    assert!(err(&output).contains("senaryo.ron"), "{}", err(&output));
-    assert_eq!(code(&prova(&["run", "senaryo.ron", "--trace", "no/such/folder"], &dir)), 6);
-    assert_eq!(code(&prova(&["replay", "nothing.jsonl"], &dir)), 6);
-    assert_eq!(code(&prova(&["replay", "senaryo.ron"], &dir)), 6);
+    assert_eq!(process_exit_code(&output), 6);
+    assert!(stderr_text(&output).contains("senaryo.ron"), "{}", stderr_text(&output));
+    assert_eq!(
+        process_exit_code(&prova(&["run", "senaryo.ron", "--trace", "no/such/folder"], &dir)),
+        6
+    );
+    assert_eq!(process_exit_code(&prova(&["replay", "nothing.jsonl"], &dir)), 6);
+    assert_eq!(process_exit_code(&prova(&["replay", "senaryo.ron"], &dir)), 6);
 }
 
 #[test]
 fn the_report_has_stable_keys() {
     let dir = dir_with_file("json", "a.ron", &scenario(PASSING));
     let output = prova(&["run", "a.ron", "--json"], &dir);
-    assert_eq!(code(&output), 0);
-    let report: Value = serde_json::from_str(&out(&output)).unwrap();
+    assert_eq!(process_exit_code(&output), 0);
+    let report: Value = serde_json::from_str(&stdout_text(&output)).unwrap();
     assert_eq!(report["schema"], "prova.report/1");
     assert_eq!(report["verdict"], "passed");
     assert_eq!(report["seed"], 1);
@@ -234,8 +244,8 @@ fn manifest_from_stdin_runs_on_a_default_cluster() {
     let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
     child.stdin.take().unwrap().write_all(MANIFEST.as_bytes()).unwrap();
     let output = child.wait_with_output().unwrap();
-    assert_eq!(code(&output), 0, "{}", out(&output));
-    assert!(out(&output).starts_with("Sonuç: 1/1"), "{}", out(&output));
+    assert_eq!(process_exit_code(&output), 0, "{}", stdout_text(&output));
+    assert!(stdout_text(&output).starts_with("Sonuç: 1/1"), "{}", stdout_text(&output));
 }
 
 #[test]
@@ -251,14 +261,23 @@ fn third_party_manifests_run_unmodified() {
         prova(&args, &dir)
     };
     let missing = run(&["."]);
-    assert_eq!(code(&missing), 1, "{}", out(&missing));
+    assert_eq!(process_exit_code(&missing), 1, "{}", stdout_text(&missing));
     let created = run(&[".", "--create-namespace"]);
-    assert_eq!(code(&created), 0, "{}{}", out(&created), err(&created));
-    assert!(out(&created).contains("--create-namespace"), "the command that plays it again");
+    assert_eq!(
+        process_exit_code(&created),
+        0,
+        "{}{}",
+        stdout_text(&created),
+        stderr_text(&created)
+    );
+    assert!(
+        stdout_text(&created).contains("--create-namespace"),
+        "the command that plays it again"
+    );
 
     let address = run(&["https://example.com/shop.yaml"]);
-    assert_eq!(code(&address), 6);
-    assert!(err(&address).contains("curl -L https://example.com/shop.yaml | prova run -"));
+    assert_eq!(process_exit_code(&address), 6);
+    assert!(stderr_text(&address).contains("curl -L https://example.com/shop.yaml | prova run -"));
 }
 
 #[cfg(unix)]
@@ -281,12 +300,16 @@ fn kustomize_directory_is_built_by_the_installed_kubectl() {
     };
     let path = format!("{}:/bin:/usr/bin", dir.display());
     let output = run(&path, "shop");
-    assert_eq!(code(&output), 0, "{}{}", out(&output), err(&output));
-    assert!(out(&output).contains("prova run -k shop"));
-    assert_eq!(code(&run(&path, "elsewhere")), 6);
+    assert_eq!(process_exit_code(&output), 0, "{}{}", stdout_text(&output), stderr_text(&output));
+    assert!(stdout_text(&output).contains("prova run -k shop"));
+    assert_eq!(process_exit_code(&run(&path, "elsewhere")), 6);
     let alone = run("/nowhere", "shop");
-    assert_eq!(code(&alone), 6);
-    assert!(err(&alone).contains("kubectl kustomize shop | prova run -"), "{}", err(&alone));
+    assert_eq!(process_exit_code(&alone), 6);
+    assert!(
+        stderr_text(&alone).contains("kubectl kustomize shop | prova run -"),
+        "{}",
+        stderr_text(&alone)
+    );
 }
 
 #[test]
@@ -307,23 +330,36 @@ spec: {podSelector: {}}
     };
     let dir = dir_with_file("open", "policy.ron", &text(policy));
     std::fs::write(dir.join("enclosed.ron"), text(&enclosed)).unwrap();
-    assert_eq!(code(&prova(&["run", "policy.ron"], &dir)), 1, "no request asks the policy");
+    assert_eq!(
+        process_exit_code(&prova(&["run", "policy.ron"], &dir)),
+        1,
+        "no request asks the policy"
+    );
     let open = prova(&["run", "enclosed.ron", "--lang", "en"], &dir);
-    assert_eq!(code(&open), 7, "{}", out(&open));
-    assert!(out(&open).contains("Deployment/default/enclosed"), "{}", out(&open));
+    assert_eq!(process_exit_code(&open), 7, "{}", stdout_text(&open));
+    assert!(stdout_text(&open).contains("Deployment/default/enclosed"), "{}", stdout_text(&open));
 }
 
 #[test]
 fn trace_replays_without_its_files_and_exits_with_4_if_modified() {
     let dir = dir_with_file("replay", "a.ron", &scenario(PASSING));
     assert_eq!(
-        code(&prova(&["run", "a.ron", "-q", "--trace", "t.jsonl", "--record", "r.jsonl"], &dir)),
+        process_exit_code(&prova(
+            &["run", "a.ron", "-q", "--trace", "t.jsonl", "--record", "r.jsonl"],
+            &dir
+        )),
         0
     );
     std::fs::remove_file(dir.join("a.ron")).unwrap();
     for file in ["t.jsonl", "r.jsonl"] {
         let output = prova(&["replay", file], &dir);
-        assert_eq!(code(&output), 0, "{file}: {}{}", out(&output), err(&output));
+        assert_eq!(
+            process_exit_code(&output),
+            0,
+            "{file}: {}{}",
+            stdout_text(&output),
+            stderr_text(&output)
+        );
     }
     let trace = std::fs::read_to_string(dir.join("t.jsonl")).unwrap();
     for line in trace.lines() {
@@ -338,10 +374,10 @@ fn trace_replays_without_its_files_and_exits_with_4_if_modified() {
     let changed = trace.replacen("\"seed\":1", "\"seed\":2", 1);
     std::fs::write(dir.join("u.jsonl"), changed).unwrap();
     let output = prova(&["oynat", "u.jsonl"], &dir);
-    assert_eq!(code(&output), 4);
-    assert!(out(&output).contains("10,000 s anında farklı"), "{}", out(&output));
+    assert_eq!(process_exit_code(&output), 4);
+    assert!(stdout_text(&output).contains("10,000 s anında farklı"), "{}", stdout_text(&output));
     let json: Value =
-        serde_json::from_str(&out(&prova(&["replay", "u.jsonl", "--json"], &dir))).unwrap();
+        serde_json::from_str(&stdout_text(&prova(&["replay", "u.jsonl", "--json"], &dir))).unwrap();
     assert_eq!(json["same"], false);
     assert_eq!(json["difference"]["after_ns"], 0);
 }
@@ -353,8 +389,8 @@ fn sweep_results_are_independent_of_thread_count() {
         ["sweep", "a.ron", "--seeds", "1..4", "--measure", "pods-created", "--json", "--threads"];
     let sweep = |threads: &'static str| {
         let output = prova(&[&args[..], &[threads]].concat(), &dir);
-        assert_eq!(code(&output), 0, "{}", err(&output));
-        out(&output)
+        assert_eq!(process_exit_code(&output), 0, "{}", stderr_text(&output));
+        stdout_text(&output)
     };
     assert_eq!(sweep("1"), sweep("3"));
     let value: Value = serde_json::from_str(&sweep("2")).unwrap();
@@ -367,29 +403,29 @@ fn sweep_results_are_independent_of_thread_count() {
     }
     let csv =
         prova(&["tara", "a.ron", "--seeds", "1..2", "--measure", "pods-created", "--csv"], &dir);
-    assert_eq!(out(&csv).lines().count(), 3);
+    assert_eq!(stdout_text(&csv).lines().count(), 3);
     let broken = dir_with_file("sweep-broken", "a.ron", &scenario(FAILING));
     let output = prova(&["sweep", "a.ron", "--seeds", "1..2", "--measure", "elections"], &broken);
-    assert_eq!(code(&output), 1);
-    assert!(out(&output).contains("tohumlar: 1, 2"), "{}", out(&output));
+    assert_eq!(process_exit_code(&output), 1);
+    assert!(stdout_text(&output).contains("tohumlar: 1, 2"), "{}", stdout_text(&output));
 }
 
 #[test]
 fn explain_shows_state_causes_and_diagnostic_codes() {
     let dir = dir_with_file("explain", "a.ron", &scenario(PASSING));
     let output = prova(&["explain", "a.ron", "--at", "15s", "pod/web"], &dir);
-    assert_eq!(code(&output), 0, "{}", err(&output));
+    assert_eq!(process_exit_code(&output), 0, "{}", stderr_text(&output));
     for part in ["pod/web-", "Running", "Neden?", "çünkü", "kubectl apply"] {
-        assert!(out(&output).contains(part), "{part}\n{}", out(&output));
+        assert!(stdout_text(&output).contains(part), "{part}\n{}", stdout_text(&output));
     }
     let missing = prova(&["explain", "a.ron", "pod/wob"], &dir);
-    assert_eq!(code(&missing), 2);
-    assert!(err(&missing).contains("pod/web-"), "{}", err(&missing));
+    assert_eq!(process_exit_code(&missing), 2);
+    assert!(stderr_text(&missing).contains("pod/web-"), "{}", stderr_text(&missing));
     let page = prova(&["acikla", "P0201"], &dir);
-    assert_eq!(code(&page), 0);
-    assert!(out(&page).starts_with("P0201"));
+    assert_eq!(process_exit_code(&page), 0);
+    assert!(stdout_text(&page).starts_with("P0201"));
     let json = prova(&["explain", "a.ron", "deployment/web", "--json"], &dir);
-    let value: Value = serde_json::from_str(&out(&json)).unwrap();
+    let value: Value = serde_json::from_str(&stdout_text(&json)).unwrap();
     assert_eq!(value["schema"], "prova.explain/1");
 }
 
@@ -416,8 +452,8 @@ fn compare_reports_higher_downtime_for_non_kubernetes_baseline() {
     let manifests = format!("apply: [inline(r#\"{manifests}\"#)]");
     dir_with_file("compare", "kume.ron", &power_loss_scenario(&manifests));
     let output = prova(&["compare", "elle.ron", "kume.ron", "--json"], &dir);
-    assert_eq!(code(&output), 0, "{}{}", out(&output), err(&output));
-    let table: Value = serde_json::from_str(&out(&output)).unwrap();
+    assert_eq!(process_exit_code(&output), 0, "{}{}", stdout_text(&output), stderr_text(&output));
+    let table: Value = serde_json::from_str(&stdout_text(&output)).unwrap();
     assert_eq!(table["differing"], serde_json::json!([]), "{table}");
     let metric = |run: usize, key: &str| table["runs"][run][key].as_u64().unwrap();
     assert_eq!((metric(0, "human_actions"), metric(1, "human_actions")), (1, 0), "{table}");
@@ -438,15 +474,21 @@ fn non_kubernetes_scenario_reports_failed_machines_and_lost_requests() {
         prova(&args, &dir)
     };
     let recovered = run(&[]);
-    assert_eq!(code(&recovered), 0, "{}{}", out(&recovered), err(&recovered));
-    assert!(!out(&recovered).contains("etcd"), "{}", out(&recovered));
+    assert_eq!(
+        process_exit_code(&recovered),
+        0,
+        "{}{}",
+        stdout_text(&recovered),
+        stderr_text(&recovered)
+    );
+    assert!(!stdout_text(&recovered).contains("etcd"), "{}", stdout_text(&recovered));
     let dead = run(&["--until", "170s"]);
-    assert_eq!(code(&dead), 1, "{}", out(&dead));
+    assert_eq!(process_exit_code(&dead), 1, "{}", stdout_text(&dead));
     for part in ["n1 is off, and 1 container", "web-n1", "m: 10 of the last 10 requests"] {
-        assert!(out(&dead).contains(part), "{part}\n{}", out(&dead));
+        assert!(stdout_text(&dead).contains(part), "{part}\n{}", stdout_text(&dead));
     }
     let back = run(&["--until", "185s"]);
-    assert!(out(&back).contains("n1 is up, but 1 of its"), "{}", out(&back));
+    assert!(stdout_text(&back).contains("n1 is up, but 1 of its"), "{}", stdout_text(&back));
 }
 
 #[test]
@@ -462,7 +504,7 @@ fn non_kubernetes_scenario_serves_direct_and_multi_hop_requests() {
         expect: [requests(lost_at_most: 0)])"#;
     let dir = dir_with_file("two-doors", "kapi.ron", world);
     let output = prova(&["run", "kapi.ron"], &dir);
-    assert_eq!(code(&output), 0, "{}{}", out(&output), err(&output));
+    assert_eq!(process_exit_code(&output), 0, "{}{}", stdout_text(&output), stderr_text(&output));
 }
 
 #[test]
@@ -470,8 +512,8 @@ fn completions_include_the_commands() {
     let dir = folder("completions");
     for shell in ["bash", "zsh", "fish"] {
         let output = prova(&["completions", shell], &dir);
-        assert_eq!(code(&output), 0);
-        assert!(out(&output).contains("sweep"), "{shell}");
+        assert_eq!(process_exit_code(&output), 0);
+        assert!(stdout_text(&output).contains("sweep"), "{shell}");
     }
 }
 
@@ -483,8 +525,8 @@ fn closed_stdout_is_not_an_error() {
     let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     drop(child.stdout.take());
     let output = child.wait_with_output().unwrap();
-    assert_eq!(code(&output), 0, "{}", err(&output));
-    assert!(!err(&output).contains("panicked"), "{}", err(&output));
+    assert_eq!(process_exit_code(&output), 0, "{}", stderr_text(&output));
+    assert!(!stderr_text(&output).contains("panicked"), "{}", stderr_text(&output));
 }
 
 #[test]
@@ -493,14 +535,20 @@ fn built_in_scenario_is_copied_with_its_manifests() {
     let _ = std::fs::remove_dir_all(&dir);
     let dir = folder("copied");
     let copied = prova(&["new", "a/mine.ron", "--from", "rolling-update"], &dir);
-    assert_eq!(code(&copied), 0, "{}", out(&copied));
+    assert_eq!(process_exit_code(&copied), 0, "{}", stdout_text(&copied));
     let manifest = dir.join("a/manifests/shop/frontend.yaml");
-    assert!(out(&copied).contains("a/manifests/shop/frontend.yaml") && manifest.exists());
-    assert_eq!(code(&prova(&["check", "a/mine.ron"], &dir)), 0);
+    assert!(stdout_text(&copied).contains("a/manifests/shop/frontend.yaml") && manifest.exists());
+    assert_eq!(process_exit_code(&prova(&["check", "a/mine.ron"], &dir)), 0);
     // Existing files are kept, even if another scenario uses the same manifest.
     std::fs::write(&manifest, "own").unwrap();
-    assert_eq!(code(&prova(&["new", "a/mine.ron", "--from", "rolling-update"], &dir)), 6);
-    assert_eq!(code(&prova(&["new", "a/next.ron", "--from", "node-failure"], &dir)), 0);
+    assert_eq!(
+        process_exit_code(&prova(&["new", "a/mine.ron", "--from", "rolling-update"], &dir)),
+        6
+    );
+    assert_eq!(
+        process_exit_code(&prova(&["new", "a/next.ron", "--from", "node-failure"], &dir)),
+        0
+    );
     assert_eq!(std::fs::read_to_string(&manifest).unwrap(), "own");
-    assert_eq!(code(&prova(&["new", "b.ron", "--from", "node-failur"], &dir)), 6);
+    assert_eq!(process_exit_code(&prova(&["new", "b.ron", "--from", "node-failur"], &dir)), 6);
 }

@@ -12,7 +12,9 @@ use prova_http::{Kubeconfig, LoopbackClient};
 use prova_protocol::message::{JSON, Request};
 use serde_json::{Value, json};
 
-use crate::{MANIFEST, PASSING, code, err, folder, out, prova, scenario};
+use crate::{
+    MANIFEST, PASSING, folder, process_exit_code, prova, scenario, stderr_text, stdout_text,
+};
 
 mod raw_requests;
 
@@ -49,13 +51,16 @@ impl ServerProcess {
             .unwrap();
         let mut line = String::new();
         BufReader::new(child.stdout.take().unwrap()).read_line(&mut line).unwrap();
-        assert!(!line.is_empty(), "{}", err(&child.wait_with_output().unwrap()));
+        assert!(!line.is_empty(), "{}", stderr_text(&child.wait_with_output().unwrap()));
         let ready: Value = serde_json::from_str(&line).unwrap();
         let kubeconfig = PathBuf::from(ready["kubeconfig"].as_str().unwrap());
         let mut files = SourceFiles::new();
         let id = files.add("kubeconfig", std::fs::read_to_string(&kubeconfig).unwrap());
         let file = files.get(id).unwrap();
-        let parsed = yaml::read(file, (id, file.whole()), &mut Diagnostics::new())[0].root.json();
+        let parsed = yaml::parse_yaml_documents(file, (id, file.whole()), &mut Diagnostics::new())
+            [0]
+        .root
+        .json();
         let client = LoopbackClient::new(&Kubeconfig::from_json(&parsed).unwrap()).unwrap();
         ServerProcess { child, dir, kubeconfig, client }
     }
@@ -85,8 +90,8 @@ impl ServerProcess {
     fn run_clock_command(&self, args: &[&str]) -> Value {
         let named = ["clock", "--json", "--kubeconfig", self.kubeconfig.to_str().unwrap()];
         let output = prova(&[&named, args].concat(), &self.dir);
-        assert_eq!(code(&output), 0, "{args:?}: {}", err(&output));
-        serde_json::from_str(&out(&output)).unwrap()
+        assert_eq!(process_exit_code(&output), 0, "{args:?}: {}", stderr_text(&output));
+        serde_json::from_str(&stdout_text(&output)).unwrap()
     }
 
     /// Sends SIGTERM and returns the server's stderr.
@@ -113,7 +118,7 @@ fn find_event(watch: &mut impl BufRead, matches: impl Fn(&Value) -> bool) -> Val
 
 fn replayed_digest(file: &str, dir: &PathBuf) -> String {
     let output = prova(&["run", file, "--json"], dir);
-    let report: Value = serde_json::from_str(&out(&output)).unwrap();
+    let report: Value = serde_json::from_str(&stdout_text(&output)).unwrap();
     report["digest"].as_str().unwrap_or_else(|| panic!("{report}")).to_owned()
 }
 
@@ -171,7 +176,11 @@ fn kubeconfig_is_overwritten_only_after_its_server_exits() {
         (".prova/kubeconfig", "still running"),
     ] {
         let output = prova(&["serve", "--lang", "en", "--kubeconfig", file], &dir);
-        assert!(code(&output) == 6 && err(&output).contains(reason), "{}", err(&output));
+        assert!(
+            process_exit_code(&output) == 6 && stderr_text(&output).contains(reason),
+            "{}",
+            stderr_text(&output)
+        );
     }
     assert_eq!(std::fs::read_to_string(dir.join("mine")).unwrap(), "kind: Config\n");
     assert!(!dir.join(".kube").exists());
@@ -210,7 +219,7 @@ fn clock_commands_still_work_while_the_api_server_is_down() {
     let refused = server.client.connect().unwrap_err();
     assert_eq!(refused.kind(), std::io::ErrorKind::ConnectionRefused);
     let second = prova(&["serve", "--lang", "en"], &server.dir);
-    assert!(err(&second).contains("still running"), "{}", err(&second));
+    assert!(stderr_text(&second).contains("still running"), "{}", stderr_text(&second));
     server.run_clock_command(&["back", "5s"]);
     assert_eq!(server.get("/api/v1/nodes").0, 200);
     for (args, part) in [(["do", "crash(node(\"n9\"))"], "n9"), (["back", "soon"], "soon")] {
@@ -218,7 +227,11 @@ fn clock_commands_still_work_while_the_api_server_is_down() {
             &[&["clock"], args.as_slice(), &["--kubeconfig", ".prova/kubeconfig"]].concat(),
             &server.dir,
         );
-        assert!(code(&output) == 2 && err(&output).contains(part), "{}", err(&output));
+        assert!(
+            process_exit_code(&output) == 2 && stderr_text(&output).contains(part),
+            "{}",
+            stderr_text(&output)
+        );
     }
 }
 
@@ -273,7 +286,7 @@ fn session_file_with_request_bodies_is_owner_only() {
         let args = ["-c", line, env!("CARGO_BIN_EXE_prova"), lines];
         let mut shell = crate::program::isolated_command("sh");
         let output = shell.args(args).current_dir(&dir).output().unwrap();
-        assert_eq!(code(&output), 0, "{}", err(&output));
+        assert_eq!(process_exit_code(&output), 0, "{}", stderr_text(&output));
     };
     dashboard(":kubectl create secret generic s --from-literal a=b\n:save named.ron");
     let holds_the_secret_privately = |file: &str| {
@@ -283,7 +296,7 @@ fn session_file_with_request_bodies_is_owner_only() {
     };
     holds_the_secret_privately(".prova/oturum.ron");
     holds_the_secret_privately("named.ron");
-    assert_eq!(code(&prova(&["new", "--from-session", "copy.ron"], &dir)), 0);
+    assert_eq!(process_exit_code(&prova(&["new", "--from-session", "copy.ron"], &dir)), 0);
     holds_the_secret_privately("copy.ron");
     dashboard(r#":do cordon("n1")"#);
     holds_the_secret_privately(".prova/oturum-2.ron");
@@ -307,7 +320,7 @@ fn built_in_kubectl_runs_at_a_given_time_and_waits_in_virtual_time() {
         let args: Vec<&str> =
             ["kubectl", "--lang", "en"].into_iter().chain(line.split(' ')).collect();
         let output = prova(&args, &dir);
-        (code(&output), out(&output) + &err(&output))
+        (process_exit_code(&output), stdout_text(&output) + &stderr_text(&output))
     };
     assert_eq!(kubectl("a.ron -- get deploy -o name"), (0, "deployment.apps/web\n".into()));
     let missing = "Error from server (NotFound): deployments.apps \"web\" not found\n";

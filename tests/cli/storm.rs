@@ -2,12 +2,12 @@
 
 use serde_json::Value;
 
-use crate::{code, dir_with_file, err, folder, out, prova};
+use crate::{dir_with_file, folder, process_exit_code, prova, stderr_text, stdout_text};
 
 fn run_with_json_output(line: &str, dir: &std::path::PathBuf) -> (i32, Value) {
     let output = prova(&line.split(' ').chain(["--json"]).collect::<Vec<_>>(), dir);
-    let printed = format!("{}{}", out(&output), err(&output));
-    (code(&output), serde_json::from_str(&out(&output)).expect(&printed))
+    let printed = format!("{}{}", stdout_text(&output), stderr_text(&output));
+    (process_exit_code(&output), serde_json::from_str(&stdout_text(&output)).expect(&printed))
 }
 
 fn empty_dir(name: &str) -> std::path::PathBuf {
@@ -21,15 +21,25 @@ fn storm_results_are_independent_of_threads_and_shards() {
     let run = |more: &str| {
         let line = format!("storm cluster --seed 3 --runs 3 --time 30s {more}");
         let output = prova(&line.split(' ').collect::<Vec<_>>(), &dir);
-        assert_eq!(code(&output), 0, "{line}: {}{}", out(&output), err(&output));
-        out(&output)
+        assert_eq!(
+            process_exit_code(&output),
+            0,
+            "{line}: {}{}",
+            stdout_text(&output),
+            stderr_text(&output)
+        );
+        stdout_text(&output)
     };
     let unsharded = run("--threads 3");
     assert!(unsharded.contains("koşu: 3") && unsharded.contains("Erişilemeyenler"), "{unsharded}");
     run("--threads 1 --shard 1/2 --out parts");
-    assert_eq!(code(&prova(&["storm", "--merge", "parts"], &dir)), 6, "a shard is missing");
+    assert_eq!(
+        process_exit_code(&prova(&["storm", "--merge", "parts"], &dir)),
+        6,
+        "a shard is missing"
+    );
     run("--threads 1 --shard 2/2 --out parts");
-    assert_eq!(out(&prova(&["storm", "--merge", "parts"], &dir)), unsharded);
+    assert_eq!(stdout_text(&prova(&["storm", "--merge", "parts"], &dir)), unsharded);
     let (_, report) = run_with_json_output("storm --merge parts", &dir);
     assert_eq!((&report["runs"], &report["violation"]), (&3.into(), &Value::Null));
     let situations = report["situations"].as_array().unwrap();
@@ -50,13 +60,17 @@ fn storm_finds_an_injected_bug_and_writes_a_minimal_reproducer() {
     assert!(found["drawn_faults"] != 0 && found["faults"] == 0, "{report}");
     let file = found["scenario"].as_str().unwrap();
     let rerun = prova(&["run", file, "--plain"], &dir);
-    assert_eq!(code(&rerun), 1, "{}", err(&rerun));
-    assert!(out(&rerun).contains(found["seen"].as_str().unwrap()), "{}", out(&rerun));
+    assert_eq!(process_exit_code(&rerun), 1, "{}", stderr_text(&rerun));
+    assert!(
+        stdout_text(&rerun).contains(found["seen"].as_str().unwrap()),
+        "{}",
+        stdout_text(&rerun)
+    );
     assert_eq!(found["dashboard"], format!("prova dashboard {file} --at ihlal"));
-    let frame = out(&prova(&["frame", file, "--at", "ihlal"], &dir));
+    let frame = stdout_text(&prova(&["frame", file, "--at", "ihlal"], &dir));
     assert!(frame.contains("no-surplus-pods bozuldu"), "{frame}");
     let fixed = ["run", file, "--set", "kube-controller-manager.leader-elect=true"];
-    assert_eq!(code(&prova(&fixed, &dir)), 0);
+    assert_eq!(process_exit_code(&prova(&fixed, &dir)), 0);
 }
 
 #[test]
@@ -81,7 +95,11 @@ fn storm_rejects_invalid_arguments() {
         ("storm cluster --time 9h", "30m"),
     ] {
         let output = prova(&line.split(' ').collect::<Vec<_>>(), &dir);
-        assert!(code(&output) == 2 && err(&output).contains(part), "{line}: {}", err(&output));
+        assert!(
+            process_exit_code(&output) == 2 && stderr_text(&output).contains(part),
+            "{line}: {}",
+            stderr_text(&output)
+        );
     }
 }
 
@@ -130,7 +148,7 @@ fn check_guarantee(name: &str, grace: &str, steps: &[&str]) -> (i32, String) {
         WORKLOADS.replace("GRACE", grace)
     );
     let output = prova(&["run", "a.ron", "--lang", "en"], &dir_with_file(name, "a.ron", &text));
-    (code(&output), format!("{}{}", out(&output), err(&output)))
+    (process_exit_code(&output), format!("{}{}", stdout_text(&output), stderr_text(&output)))
 }
 
 /// Asserts that a guarantee holds with the `harmless` steps and fails with `message` with the `harmful` ones.
@@ -141,14 +159,15 @@ fn assert_detects(name: &str, harmless: &[&str], harmful: &[&str], message: &str
     assert!(exit == 1 && printed.contains(message), "{printed}");
 }
 
-fn patch_status(path: &str, status: &str) -> String {
+fn format_status_patch_step(path: &str, status: &str) -> String {
     let kind = "content_type: \"application/merge-patch+json\"";
     format!("request(\"PATCH\", \"{path}/status\", body: r#\"{{\"status\": {status}}}\"#, {kind})")
 }
 
 #[test]
 fn requests_above_allocatable_are_detected_as_overcommit() {
-    let shrinks = patch_status("/api/v1/nodes/n1", r#"{"allocatable": {"cpu": "500m"}}"#);
+    let shrinks =
+        format_status_patch_step("/api/v1/nodes/n1", r#"{"allocatable": {"cpu": "500m"}}"#);
     let too_many = r#"scale("deployment/web", 12)"#;
     assert_detects("node-not-overcommitted", &[too_many], &[&shrinks], "> allocatable 500m");
 }
@@ -175,7 +194,7 @@ fn duplicate_statefulset_pod_is_allowed_only_after_force_deletion() {
 #[test]
 fn pdb_violation_is_detected_when_a_wrong_status_allows_an_eviction() {
     let budget = "/apis/policy/v1/namespaces/default/poddisruptionbudgets/web";
-    let false_status = patch_status(budget, r#"{"disruptionsAllowed": 1}"#);
+    let false_status = format_status_patch_step(budget, r#"{"disruptionsAllowed": 1}"#);
     let harmless = [r#"scale("deployment/web", 3)"#, r#"drain("n1")"#];
     let harmful = ["crash(controller_manager(1))", &false_status, r#"drain("n1")"#];
     assert_detects("budgets-honored", &harmless, &harmful, "healthy 1 < 2");
@@ -226,6 +245,13 @@ fn storm_regression_scenarios_pass() {
     assert!(!files.is_empty());
     for file in files {
         let output = prova(&["run", file.to_str().unwrap(), "-q"], &folder("storm-fixed"));
-        assert_eq!(code(&output), 0, "{}: {}{}", file.display(), out(&output), err(&output));
+        assert_eq!(
+            process_exit_code(&output),
+            0,
+            "{}: {}{}",
+            file.display(),
+            stdout_text(&output),
+            stderr_text(&output)
+        );
     }
 }

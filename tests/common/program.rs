@@ -12,12 +12,12 @@ pub(crate) fn command() -> Command {
 /// A command with an empty data directory, for programs that start `prova`.
 pub(crate) fn isolated_command(program: &str) -> Command {
     let mut command = Command::new(program);
-    command.env("XDG_DATA_HOME", empty_folder());
+    command.env("XDG_DATA_HOME", unique_unused_path());
     command
 }
 
 /// A unique path that does not exist yet.
-pub(crate) fn empty_folder() -> PathBuf {
+pub(crate) fn unique_unused_path() -> PathBuf {
     static NEXT: AtomicU64 = AtomicU64::new(0);
     let name = format!("{}-{}", std::process::id(), NEXT.fetch_add(1, Ordering::Relaxed));
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("user-data").join(name);

@@ -18,19 +18,23 @@ type Aliases = BTreeMap<&'static str, &'static str>;
 
 /// Flattens JSON lines into (path, value) pairs.
 fn flatten_json_fields(text: &str) -> Vec<(String, Value)> {
-    fn add(path: String, value: &Value, found: &mut Vec<(String, Value)>) {
+    fn collect_json_fields(path: String, value: &Value, found: &mut Vec<(String, Value)>) {
         for (key, inner) in value.as_object().into_iter().flatten() {
-            add(format!("{path}.{key}"), inner, found);
+            collect_json_fields(format!("{path}.{key}"), inner, found);
         }
         for inner in value.as_array().into_iter().flatten() {
-            add(format!("{path}[]"), inner, found);
+            collect_json_fields(format!("{path}[]"), inner, found);
         }
         found.push((path, value.clone()));
     }
     let mut found = Vec::new();
     for line in text.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok()) {
         for record in line.as_array().map_or(std::slice::from_ref(&line), Vec::as_slice) {
-            add(record["what"].as_str().unwrap_or_default().to_owned(), record, &mut found);
+            collect_json_fields(
+                record["what"].as_str().unwrap_or_default().to_owned(),
+                record,
+                &mut found,
+            );
         }
     }
     found
@@ -70,7 +74,7 @@ fn compare_with_release(group: &str, folder: &TestDir, aliases: &Aliases) -> Vec
             [code, "prova", rest @ ..] => {
                 let typed = rest.iter().map(|word| aliases.get(*word).copied().unwrap_or(word));
                 let typed: Vec<&str> = typed.collect();
-                (command, output) = (typed.join(" "), folder.run_with(&typed, ""));
+                (command, output) = (typed.join(" "), folder.run_with_stdin(&typed, ""));
                 let differs = output.code.to_string() != *code;
                 let message =
                     || format!("exit code {}, not {code}: {}", output.code, output.stderr);

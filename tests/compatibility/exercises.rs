@@ -37,7 +37,7 @@ fn started_exercise(name: &str) -> TestDir {
     folder
 }
 
-fn move_the_fault(folder: &TestDir, file: &str) {
+fn postpone_fault(folder: &TestDir, file: &str) {
     folder.replace(file, "at: \"60s\"", "at: \"70s\"");
 }
 
@@ -45,7 +45,7 @@ fn move_the_fault(folder: &TestDir, file: &str) {
 fn changed_exercise_is_reported_and_work_is_preserved() {
     let folder = started_exercise("changed");
     folder.replace(LEARNER_FILE, "replicas: 1", "replicas: 2");
-    move_the_fault(&folder, START);
+    postpone_fault(&folder, START);
     let before = (folder.read_file(LEARNER_FILE), read_progress(&folder));
     for flags in ["--once", "--line"] {
         let output = run_learn(&folder, flags);
@@ -74,8 +74,9 @@ fn changed_exercise_is_reported_and_work_is_preserved() {
 #[test]
 fn dashboard_reports_a_changed_exercise_until_reset() {
     let folder = started_exercise("dashboard");
-    move_the_fault(&folder, START);
-    let open = |keys: &str| folder.run_with(&split_args("dashboard --plain --course course"), keys);
+    postpone_fault(&folder, START);
+    let open =
+        |keys: &str| folder.run_with_stdin(&split_args("dashboard --plain --course course"), keys);
     let output = open("l\n21-a\n");
     assert!(output.contains(CHANGED) && output.contains("r: begins the current"), "{output:?}");
     assert!(!output.contains(FORBIDDEN_EDIT), "{output:?}");
@@ -101,7 +102,7 @@ fn exercise_revision_changes_when_checks_are_edited_but_not_text() {
 #[test]
 fn editing_a_read_only_part_of_an_exercise_is_reported() {
     let folder = started_exercise("own-change");
-    move_the_fault(&folder, LEARNER_FILE);
+    postpone_fault(&folder, LEARNER_FILE);
     let output = run_learn(&folder, "--once");
     assert!(output.contains(FORBIDDEN_EDIT) && !output.contains("This exercise"), "{output:?}");
     assert_eq!(read_progress(&folder).exercises[ID].attempts, 2);
@@ -112,11 +113,11 @@ fn detects_changes_to_custom_exercise_started_in_older_release() {
     let folder = TestDir::with_release_files("own-unchanged");
     assert!(!run_learn(&folder, "--once").contains("This exercise"));
     // The first run recorded the exercise's revision, so later changes are detected.
-    move_the_fault(&folder, START);
+    postpone_fault(&folder, START);
     assert!(run_learn(&folder, "--once").contains(CHANGED));
 
     let folder = TestDir::with_release_files("own-start");
-    move_the_fault(&folder, START);
+    postpone_fault(&folder, START);
     let output = run_learn(&folder, "--once");
     assert!(
         output.contains(MAYBE_CHANGED)

@@ -80,11 +80,11 @@ impl TestDir {
     }
 
     pub(crate) fn run(&self, line: &str) -> CommandOutput {
-        self.run_with(&split_args(line), "")
+        self.run_with_stdin(&split_args(line), "")
     }
 
     /// Runs the program in English with an empty `PATH`.
-    pub(crate) fn run_with(&self, args: &[&str], input: &str) -> CommandOutput {
+    pub(crate) fn run_with_stdin(&self, args: &[&str], input: &str) -> CommandOutput {
         let mut command = crate::program::command();
         command.args(args).current_dir(&self.0).env("PROVA_LANG", "en").env("PATH", "");
         command.env_remove("PROVA_COURSE").env_remove("PROVA_CLASS");

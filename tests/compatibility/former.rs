@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use prova::book::figure::{figure, view_named, view_of};
-use prova::lab::{Options, Timeline, UserAction, strip};
+use prova::book::figure::{find_view_by_name, render_view_figure, view_name_from_args};
+use prova::lab::{Options, Timeline, UserAction, evaluate_across_seeds};
 use prova::scenario::expect::Expectation;
 use prova::scenario::faults::FAULTS;
 use prova::scenario::steps::STEPS;
@@ -18,7 +18,7 @@ mod aliases {
     use prova::controllers::deployment::history::ANNOTATION_LAST_APPLIED;
     use prova::controllers::{namespace::FINALIZER_KUBERNETES, runner::SYNC_TIME};
     use prova::course::verify::verify_all;
-    use prova::dashboard::frame::svg_inline;
+    use prova::dashboard::frame::export_inline_svg;
     use prova::lab::{Entry, Journal};
     use prova::operator::Operator;
     use prova::scenario::check::{Act, Effect};
@@ -36,17 +36,20 @@ fn legacy_constants_and_view_names_still_work() {
     assert_eq!(TEMPLATE, prova::scenario::template(Lang::Tr));
     assert!(FAULTS.contains(&"heal") && !FAULTS.contains(&"apply"));
     assert!(STEPS.contains(&"apply") && !STEPS.contains(&"heal"));
-    assert_eq!(prova::dashboard::views::digit_of("map"), Some('1'));
-    assert_eq!((view_of(&["görünüm=raft".to_owned()]), view_of(&[])), ("raft", "map"));
-    assert_eq!(view_named("raft").map(|view| view.id), Some("raft"));
+    assert_eq!(prova::dashboard::views::view_shortcut_key("map"), Some('1'));
+    assert_eq!(
+        (view_name_from_args(&["görünüm=raft".to_owned()]), view_name_from_args(&[])),
+        ("raft", "map")
+    );
+    assert_eq!(find_view_by_name("raft").map(|view| view.id), Some("raft"));
 }
 
 #[test]
 fn figure_renders_an_svg_at_a_bookmark() {
     let folder = TestDir::with_release_files("figure");
-    let picture = figure("green.ron", "middle", "map", &folder).unwrap();
+    let picture = render_view_figure("green.ron", "middle", "map", &folder).unwrap();
     assert!(picture.contains("<svg") && picture.contains("15,000"), "{picture}");
-    assert_eq!(figure("green.ron", "middle", "no-such-view", &folder), None);
+    assert_eq!(render_view_figure("green.ron", "middle", "no-such-view", &folder), None);
 }
 
 #[test]
@@ -62,7 +65,7 @@ fn legacy_journal_and_timeline_apis_still_work() {
     assert!(journal.written_into(&folder.read_file("green.ron")).unwrap().contains(words));
 
     let Expectation::Eventually(ready) = &plan.expect[0].value else { panic!("{:?}", plan.expect) };
-    let lines = strip(&plan, &ready.that, 1..=2).unwrap();
+    let lines = evaluate_across_seeds(&plan, &ready.that, 1..=2).unwrap();
     let spans: Vec<_> = lines.iter().map(|line| (line.seed, line.held.len())).collect();
     assert_eq!(spans, [(1, 1), (2, 1)]);
 }

@@ -39,7 +39,7 @@ fn newer_progress_file_is_not_read_or_repaired() {
 fn dashboard_does_not_overwrite_a_newer_progress_file() {
     let folder = TestDir::empty("later-dashboard");
     folder.write(PROGRESS, NEWER_FORMATS[0]);
-    let output = folder.run_with(&["dashboard", "--plain"], "l\n14-b\nh\n");
+    let output = folder.run_with_stdin(&["dashboard", "--plain"], "l\n14-b\nh\n");
     assert_rejected(&output, PROGRESS, 6);
     assert_eq!(folder.read_file(PROGRESS), NEWER_FORMATS[0]);
 }
@@ -82,7 +82,7 @@ fn newer_session_file_is_not_overwritten() {
     assert_rejected(&folder.run("new mine.ron --from-session"), SESSION, 6);
     // These keys run the first action in the first node's menu twice.
     let keys = "g\n20s\nj\nm\nenter\ng\n25s\nm\nenter\n";
-    let output = folder.run_with(&["dashboard", "green.ron", "--plain"], keys);
+    let output = folder.run_with_stdin(&["dashboard", "green.ron", "--plain"], keys);
     assert_rejected(&output, SESSION, 0);
     assert!(output.contains(".prova/oturum-2.ron"), "{output:?}");
     assert_eq!(folder.read_file(SESSION), NEWER_FORMATS[0]);

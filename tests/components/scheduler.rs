@@ -15,7 +15,7 @@ use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::framework::{PluginSet, Profile};
 use prova::scheduler::node_info::PodInfo;
 use prova::scheduler::queue::{QueueConfig, SchedulingQueue};
-use prova::scheduler::scheduling_cycle::{Algorithm, ScheduleResult};
+use prova::scheduler::scheduling_cycle::{ScheduleResult, SchedulingAlgorithm};
 
 /// A randomly generated operation.
 #[derive(Clone, Debug)]
@@ -71,7 +71,7 @@ struct SchedulerHarness {
     snapshot: Snapshot,
     queue: SchedulingQueue,
     profile: Profile,
-    algorithm: Algorithm,
+    algorithm: SchedulingAlgorithm,
     rng: Stream,
     now: SimTime,
     nodes: BTreeMap<String, Arc<Node>>,
@@ -85,7 +85,7 @@ impl SchedulerHarness {
             snapshot: Snapshot::default(),
             queue: SchedulingQueue::new(QueueConfig::default()),
             profile: Profile::default(),
-            algorithm: Algorithm::default(),
+            algorithm: SchedulingAlgorithm::default(),
             rng: Stream::new(1, Slot(0), Purpose::named("scheduler-tie")),
             now: SimTime::ZERO,
             nodes: BTreeMap::new(),
@@ -94,7 +94,7 @@ impl SchedulerHarness {
         }
     }
 
-    fn step(&mut self, step: &SchedulerOp) {
+    fn apply_operation(&mut self, step: &SchedulerOp) {
         match step {
             SchedulerOp::Node { name, zone, cpu, pods } => {
                 self.upsert_node(*name, *zone, *cpu, *pods)
@@ -295,7 +295,7 @@ proptest! {
     fn nodes_are_never_overcommitted_and_counts_are_correct(steps in vec(operation_strategy(), 1..200)) {
         let mut harness = SchedulerHarness::new();
         for step in &steps {
-            harness.step(step);
+            harness.apply_operation(step);
             harness.check_nodes();
             harness.check_counts();
         }
@@ -305,7 +305,7 @@ proptest! {
     fn every_pending_pod_is_eventually_retried(steps in vec(operation_strategy(), 1..200)) {
         let mut harness = SchedulerHarness::new();
         for step in &steps {
-            harness.step(step);
+            harness.apply_operation(step);
             harness.check_queue();
         }
         // Every pending pod is retried within 5.5 minutes.
@@ -332,7 +332,7 @@ proptest! {
     fn queue_flush_is_scheduled_whenever_pods_are_in_backoff_or_unschedulable(steps in vec(operation_strategy(), 1..100)) {
         let mut harness = SchedulerHarness::new();
         for step in &steps {
-            harness.step(step);
+            harness.apply_operation(step);
             let sizes = harness.queue.sizes();
             let due = harness.queue.next_flush(harness.now);
             prop_assert_eq!(due.is_some(), sizes.backoff + sizes.unschedulable > 0);

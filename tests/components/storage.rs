@@ -12,14 +12,14 @@ use prova::wire::kubectl_messages::{KubectlCommand, KubectlIn};
 use prova::wire::node_machine_messages::{RuntimeFault, RuntimeIn};
 use serde_json::{Value, json};
 
-fn object(kind: Kind, json: Value) -> Object {
+fn parse_object(kind: Kind, json: Value) -> Object {
     Object::from_json(kind, json).unwrap()
 }
 
 fn make_storage_class(provisioner: &str, mode: &str) -> Object {
     let json = json!({"metadata": {"name": "own"}, "provisioner": provisioner,
         "volumeBindingMode": mode});
-    object(Kind::StorageClass, json)
+    parse_object(Kind::StorageClass, json)
 }
 
 /// A database with one pod and one claim.
@@ -34,7 +34,7 @@ fn make_database(class: Option<&str>) -> Object {
         "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": claim}],
     });
     let metadata = json!({"name": "db", "namespace": "default"});
-    object(Kind::StatefulSet, json!({"metadata": metadata, "spec": spec}))
+    parse_object(Kind::StatefulSet, json!({"metadata": metadata, "spec": spec}))
 }
 
 fn run_kubectl(sim: &mut Sim<Cluster>, command: KubectlCommand) {
@@ -141,8 +141,10 @@ fn restart_count_with_size_limit(size_limit: Option<&str>) -> i32 {
         "volumeMounts": [{"name": "cache", "mountPath": "/cache"}]});
     let spec = json!({"containers": [container], "volumes": [cache]});
     let metadata = json!({"name": "web", "namespace": "default"});
-    let mut sim =
-        start_cluster_with(vec![object(Kind::Pod, json!({"metadata": metadata, "spec": spec}))]);
+    let mut sim = start_cluster_with(vec![parse_object(
+        Kind::Pod,
+        json!({"metadata": metadata, "spec": spec}),
+    )]);
     let web = |sim: &Sim<Cluster>| {
         let mut pods = list::<Pod>(sim).into_iter();
         pods.rfind(|pod| pod.metadata.name == "web").expect("the pod is there")

@@ -9,7 +9,7 @@ use prova::client::{RetryLimit, WorkQueue, requeue_delay};
 use prova::kernel::{SimTime, Span};
 
 #[derive(Clone, Debug)]
-enum Op {
+enum QueueOperation {
     Add(u8),
     AddAfter(u8, u64),
     AddRateLimited(u8),
@@ -20,15 +20,15 @@ enum Op {
     Advance(u64),
 }
 
-fn op() -> impl Strategy<Value = Op> {
+fn queue_operation_strategy() -> impl Strategy<Value = QueueOperation> {
     prop_oneof![
-        4 => (0u8..6).prop_map(Op::Add),
-        2 => (0u8..6, 0u64..50).prop_map(|(key, ms)| Op::AddAfter(key, ms)),
-        2 => (0u8..6).prop_map(Op::AddRateLimited),
-        1 => (0u8..6).prop_map(Op::Forget),
-        5 => Just(Op::Get),
-        4 => (0usize..4).prop_map(Op::Done),
-        2 => (0u64..60).prop_map(Op::Advance),
+        4 => (0u8..6).prop_map(QueueOperation::Add),
+        2 => (0u8..6, 0u64..50).prop_map(|(key, ms)| QueueOperation::AddAfter(key, ms)),
+        2 => (0u8..6).prop_map(QueueOperation::AddRateLimited),
+        1 => (0u8..6).prop_map(QueueOperation::Forget),
+        5 => Just(QueueOperation::Get),
+        4 => (0usize..4).prop_map(QueueOperation::Done),
+        2 => (0u64..60).prop_map(QueueOperation::Advance),
     ]
 }
 
@@ -83,7 +83,7 @@ impl QueueModel {
         Some(key)
     }
 
-    fn done(&mut self, index: usize) -> Option<u8> {
+    fn mark_done(&mut self, index: usize) -> Option<u8> {
         let key = (index < self.processing.len()).then(|| self.processing.remove(index))?;
         if self.dirty.remove(&key) {
             self.queue.push_back(key);
@@ -94,35 +94,35 @@ impl QueueModel {
 
 proptest! {
     #[test]
-    fn queue_matches_the_model(ops in prop::collection::vec(op(), 0..200)) {
+    fn queue_matches_the_model(ops in prop::collection::vec(queue_operation_strategy(), 0..200)) {
         let mut queue: WorkQueue<u8> = WorkQueue::default();
         let mut model = QueueModel::default();
         let mut now = SimTime::ZERO;
         for op in ops {
             match op {
-                Op::Add(key) => {
+                QueueOperation::Add(key) => {
                     queue.add(key);
                     model.add(key);
                 }
-                Op::AddAfter(key, ms) => {
+                QueueOperation::AddAfter(key, ms) => {
                     queue.add_after(key, Span::millis(ms), now);
                     model.add_after(key, Span::millis(ms), now);
                 }
-                Op::AddRateLimited(key) => {
+                QueueOperation::AddRateLimited(key) => {
                     let delay = queue.add_rate_limited(key, now);
                     model.add_after(key, delay, now);
                 }
-                Op::Forget(key) => {
+                QueueOperation::Forget(key) => {
                     queue.forget(&key);
                     prop_assert_eq!(queue.num_requeues(&key), 0);
                 }
-                Op::Get => prop_assert_eq!(queue.get(now), model.get(now)),
-                Op::Done(index) => {
-                    if let Some(key) = model.done(index) {
+                QueueOperation::Get => prop_assert_eq!(queue.get(now), model.get(now)),
+                QueueOperation::Done(index) => {
+                    if let Some(key) = model.mark_done(index) {
                         queue.done(&key);
                     }
                 }
-                Op::Advance(ms) => now += Span::millis(ms),
+                QueueOperation::Advance(ms) => now += Span::millis(ms),
             }
             prop_assert_eq!(queue.len(), model.queue.len());
             let due = model.timers.values().map(|(at, _)| *at).min();
@@ -131,35 +131,35 @@ proptest! {
     }
 
     #[test]
-    fn no_key_is_lost(ops in prop::collection::vec(op(), 0..100)) {
+    fn no_key_is_lost(ops in prop::collection::vec(queue_operation_strategy(), 0..100)) {
         let mut queue: WorkQueue<u8> = WorkQueue::default();
         let mut now = SimTime::ZERO;
         let mut pending = BTreeSet::new();
         let mut processing: Vec<u8> = Vec::new();
         for op in ops {
             match op {
-                Op::Add(key) => {
+                QueueOperation::Add(key) => {
                     queue.add(key);
                     pending.insert(key);
                 }
-                Op::AddAfter(key, ms) => {
+                QueueOperation::AddAfter(key, ms) => {
                     queue.add_after(key, Span::millis(ms), now);
                     pending.insert(key);
                 }
-                Op::AddRateLimited(key) => {
+                QueueOperation::AddRateLimited(key) => {
                     queue.add_rate_limited(key, now);
                     pending.insert(key);
                 }
-                Op::Forget(key) => queue.forget(&key),
-                Op::Get => {
+                QueueOperation::Forget(key) => queue.forget(&key),
+                QueueOperation::Get => {
                     if let Some(key) = queue.get(now) {
                         pending.remove(&key);
                         processing.push(key);
                     }
                 }
-                Op::Done(index) if index < processing.len() => queue.done(&processing.remove(index)),
-                Op::Done(_) => {}
-                Op::Advance(ms) => now += Span::millis(ms),
+                QueueOperation::Done(index) if index < processing.len() => queue.done(&processing.remove(index)),
+                QueueOperation::Done(_) => {}
+                QueueOperation::Advance(ms) => now += Span::millis(ms),
             }
         }
         for key in processing {

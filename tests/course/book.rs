@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::LazyLock;
 
-use prova::book::directive_parser::{directives, split_args};
+use prova::book::directive_parser::{parse_all_directives, split_args};
 use prova::book::scenario_measurements::load_plan;
 use prova::book::source_loader::{BookSources, ProjectDirectory, scenario_file};
 use prova::book::static_cluster_picture::draw;
@@ -109,7 +109,7 @@ fn book_check_fails_when_a_cited_default_value_changes() {
 #[test]
 fn total_figure_size_per_chapter_is_under_10_kb() {
     for chapter in &BOOK.chapters {
-        let stages = directives(&chapter.text).filter(|entry| entry.word == "sahne");
+        let stages = parse_all_directives(&chapter.text).filter(|entry| entry.word == "sahne");
         let bytes: usize = stages.map(|entry| BOOK.played.stages[entry.args].len()).sum();
         assert!(bytes < 10_000, "{}: {bytes} bytes", chapter.file);
     }
@@ -134,8 +134,8 @@ fn drawing_a_diagram_before_its_event_occurs_returns_an_error() {
 fn errata_appendix_lists_each_correction_exactly_once() {
     let sources = BookSources::read(root());
     let notes = sources.appendices.iter().find(|page| page.file.ends_with("ek-notlar.md"));
-    let lists =
-        directives(&notes.expect("the page").text).filter(|entry| entry.word == "duzeltmeler");
+    let lists = parse_all_directives(&notes.expect("the page").text)
+        .filter(|entry| entry.word == "duzeltmeler");
     let mut named: Vec<String> = lists.flat_map(|entry| split_args(entry.args)).collect();
     let mut all: Vec<String> = sources.corrections.iter().map(|entry| entry.id.clone()).collect();
     named.sort();

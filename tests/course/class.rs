@@ -10,8 +10,9 @@ const PROGRAM: &str = "05-d-kendi-denetleyicin";
 
 fn create_submissions_dir(name: &str) -> std::path::PathBuf {
     let dir = test_dir(name);
-    let asset =
-        |file| embedded_assets::text(&embedded_assets::path_of(QUESTION, file)).expect(file);
+    let asset = |file| {
+        embedded_assets::text(&embedded_assets::exercise_file_path(QUESTION, file)).expect(file)
+    };
     let answer = format!("alistirmalar/{QUESTION}/answer.ron");
     write_file(&dir, &format!("sinif/Ayşe/odev/{answer}"), asset("solution.ron"));
     write_file(&dir, &format!("sinif/=1+1, x;@y/{answer}"), asset("yanlis.ron"));

@@ -15,7 +15,7 @@ fn every_exercise_passes_verification() {
     assert!(!ids.is_empty());
     // Only `prova learn --verify` checks for duplicate exercises.
     let failures = side_by_side::parallel_map(&ids, |id| {
-        exercise_author_checks::verify(&[id], SEEDS, Lang::Tr)
+        exercise_author_checks::verify_exercises(&[id], SEEDS, Lang::Tr)
     })
     .concat();
     assert!(failures.is_empty(), "\n{}", failures.join("\n"));
@@ -24,13 +24,13 @@ fn every_exercise_passes_verification() {
 #[test]
 fn every_chapter_and_quiz_can_be_read() {
     let mut failures = String::new();
-    for path in embedded_assets::chapters() {
+    for path in embedded_assets::chapter_paths() {
         let text = embedded_assets::text(&path).unwrap_or_default();
-        failures.push_str(&ron_loader::errors(&chapter::parse(&path, text), Lang::Tr));
+        failures.push_str(&ron_loader::render_load_errors(&chapter::parse(&path, text), Lang::Tr));
     }
-    for path in embedded_assets::quizzes() {
+    for path in embedded_assets::quiz_paths() {
         let text = embedded_assets::text(&path).unwrap_or_default();
-        failures.push_str(&ron_loader::errors(&quiz::parse(&path, text), Lang::Tr));
+        failures.push_str(&ron_loader::render_load_errors(&quiz::parse(&path, text), Lang::Tr));
     }
     assert!(failures.trim().is_empty(), "\n{failures}");
 }

@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
-use prova::book::directive_parser::directives;
+use prova::book::directive_parser::parse_all_directives;
 use prova::book::figure_stills::LiveFigureSpec;
 use prova::book::source_loader::BookSources;
-use prova::figures::Figures;
+use prova::figures::FigurePlayerCache;
 use serde_json::{Value, json};
 
 fn load_book() -> BookSources {
@@ -23,7 +23,7 @@ fn find_figure(sources: &BookSources, id: &str) -> LiveFigureSpec {
 }
 
 struct FigurePage {
-    figures: Figures,
+    figures: FigurePlayerCache,
     request: Value,
 }
 
@@ -31,19 +31,19 @@ impl FigurePage {
     fn new(figure: &LiveFigureSpec) -> FigurePage {
         let (at, actions) = (figure.still.0.as_millis(), figure.actions());
         let request = json!({ "spec": figure.spec(), "lang": "en", "at": at, "actions": actions });
-        FigurePage { figures: Figures::default(), request }
+        FigurePage { figures: FigurePlayerCache::default(), request }
     }
 
     /// Presses the button, if any, and advances by `millis`.
     fn press_and_advance(&mut self, key: Option<&str>, millis: u64) -> Value {
         self.request["press"] = json!(key);
-        let pressed = self.figures.handle(&self.request);
+        let pressed = self.figures.handle_frame_request(&self.request);
         let at = pressed["at"].as_u64().unwrap_or_else(|| panic!("{key:?}: {pressed}")) + millis;
         self.request["press"] = Value::Null;
         self.request["at"] = json!(at);
         self.request["actions"] = pressed["actions"].clone();
         self.request["spec"]["until"] = pressed["until"].clone();
-        self.figures.handle(&self.request)
+        self.figures.handle_frame_request(&self.request)
     }
 }
 
@@ -57,8 +57,10 @@ fn every_chapter_has_an_interactive_figure_outside_collapsed_sections() {
     for chapters in [turkish.english().chapters, turkish.chapters] {
         assert_eq!(chapters.len(), 18);
         for chapter in chapters {
-            let count = |text: &str| directives(text).filter(|entry| entry.word == "sekil").count();
-            let answers = directives(&chapter.text).filter(|entry| entry.word == "yanit");
+            let count = |text: &str| {
+                parse_all_directives(text).filter(|entry| entry.word == "sekil").count()
+            };
+            let answers = parse_all_directives(&chapter.text).filter(|entry| entry.word == "yanit");
             let folded: usize = answers.filter_map(|entry| entry.body).map(count).sum();
             assert!(count(&chapter.text) > folded, "{}", chapter.file);
         }
@@ -115,9 +117,9 @@ fn figure_frame_is_independent_of_earlier_requests() {
     let frame = page.press_and_advance(Some("leader"), 3_000);
     let mut earlier = page.request.clone();
     earlier["at"] = json!(20_500);
-    assert!(!field_contains(&page.figures.handle(&earlier), "svg", ">dead<"));
-    assert_eq!(page.figures.handle(&page.request), frame);
-    assert_eq!(Figures::default().handle(&page.request), frame);
+    assert!(!field_contains(&page.figures.handle_frame_request(&earlier), "svg", ">dead<"));
+    assert_eq!(page.figures.handle_frame_request(&page.request), frame);
+    assert_eq!(FigurePlayerCache::default().handle_frame_request(&page.request), frame);
     assert_eq!(frame["steps"].as_array().map(Vec::len), Some(2));
 }
 
@@ -138,17 +140,17 @@ fn invalid_request_returns_an_error() {
         ("/actions", json!([[7_000, "heal"], [6_000, "heal"]]), "must lie between"),
         ("/actions", json!(many), "too many changes"),
     ];
-    let mut figures = Figures::default();
+    let mut figures = FigurePlayerCache::default();
     for (pointer, value, reason) in cases {
         let mut request = good.clone();
         *request.pointer_mut(pointer).expect(pointer) = value;
         assert!(
-            field_contains(&figures.handle(&request), "error", reason),
+            field_contains(&figures.handle_frame_request(&request), "error", reason),
             "{pointer}: {}",
-            figures.handle(&request)
+            figures.handle_frame_request(&request)
         );
     }
-    assert!(field_contains(&figures.handle(&good), "says", "All is well"));
+    assert!(field_contains(&figures.handle_frame_request(&good), "says", "All is well"));
 }
 
 #[test]

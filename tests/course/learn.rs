@@ -59,7 +59,7 @@ fn progress_text(records: &[(&str, ExerciseState, u64)]) -> String {
 }
 
 fn exercise_asset(id: &str, file: &str) -> &'static str {
-    embedded_assets::text(&embedded_assets::path_of(id, file)).unwrap()
+    embedded_assets::text(&embedded_assets::exercise_file_path(id, file)).unwrap()
 }
 
 fn workspace_path(id: &str, file: &str) -> String {

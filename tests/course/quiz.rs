@@ -11,7 +11,7 @@ use prova::course::quiz::{QuizKind, chapter_quiz};
 fn run_prova(args: &[&str], typed: &str) -> (i32, String, String) {
     let mut command = crate::program::command();
     // A quiz stores its result in the current folder.
-    let dir = crate::program::empty_folder();
+    let dir = crate::program::unique_unused_path();
     std::fs::create_dir_all(&dir).unwrap();
     command.current_dir(dir);
     command.args(args).env_remove("PROVA_LANG").env_remove("NO_COLOR");

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::Command;
 
-use prova::book::search::{find, index};
+use prova::book::search::{index, search_pages};
 use prova::book::source_loader::BookSources;
 
 const TOP_RESULTS: usize = 3;
@@ -131,7 +131,7 @@ fn queries_return_their_expected_pages() {
     let index = build_search_index();
     let mut failures = Vec::new();
     for (query, expected) in QUERIES {
-        let found = find(&index, query);
+        let found = search_pages(&index, query);
         if !found.iter().take(TOP_RESULTS).any(|page| page.starts_with(expected)) {
             let rank = found.iter().position(|page| page.starts_with(expected));
             let first: Vec<&String> = found.iter().take(TOP_RESULTS + 2).collect();
@@ -152,7 +152,7 @@ fn queries_return_their_expected_pages() {
 fn unknown_word_has_no_results() {
     let index = build_search_index();
     for query in ["", "   ", "?", "zzzyx", "leke zzzyx"] {
-        assert_eq!(find(&index, query), Vec::<String>::new(), "{query}");
+        assert_eq!(search_pages(&index, query), Vec::<String>::new(), "{query}");
     }
 }
 
@@ -176,6 +176,6 @@ fn browser_search_matches_the_rust_search() {
     let stdout = String::from_utf8(output.stdout).unwrap();
     let found: Vec<Vec<String>> = serde_json::from_str(&stdout).expect(&stdout);
     for (query, pages) in queries.iter().zip(found) {
-        assert_eq!(pages, find(&index, query), "{query}");
+        assert_eq!(pages, search_pages(&index, query), "{query}");
     }
 }

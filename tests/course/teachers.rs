@@ -49,7 +49,7 @@ fn grading_reports_each_result_without_saving_progress() {
         // A recorded scenario is not accepted in place of the program that the exercise requires.
         ("05-d-kendi-denetleyicin", "solution.ron", "scenario.ron"),
     ] {
-        let text = embedded_assets::text(&embedded_assets::path_of(id, source)).unwrap();
+        let text = embedded_assets::text(&embedded_assets::exercise_file_path(id, source)).unwrap();
         write_file(&dir, &format!("alistirmalar/{id}/{target}"), text);
     }
     let (code, printed) = run_prova("learn 05 --once --json", &[], &dir);

@@ -6,12 +6,14 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
-use crate::program::{command, empty_folder};
+use crate::program::{command, unique_unused_path};
 
 const PROGRESS: &str = ".prova/ilerleme.ron";
 
 fn create_temp_dirs<const N: usize>() -> [PathBuf; N] {
-    [(); N].map(|()| empty_folder()).map(|dir| std::fs::create_dir_all(&dir).map(|()| dir).unwrap())
+    [(); N]
+        .map(|()| unique_unused_path())
+        .map(|dir| std::fs::create_dir_all(&dir).map(|()| dir).unwrap())
 }
 
 /// Returns the exit code, and stdout followed by stderr.

@@ -2,7 +2,7 @@
 //! Each diagram highlights the failed stage and explains the failure.
 
 use prova::dashboard::app::{App, DisplayOptions};
-use prova::dashboard::flow_diagram_model::{Diagram, StageOutcome};
+use prova::dashboard::flow_diagram_model::{FlowDiagram, StageOutcome};
 use prova::dashboard::page_model::Block;
 use prova::dashboard::plain_text_renderer::sentences;
 use prova::dashboard::theme::Theme;
@@ -16,7 +16,7 @@ fn open_with_keys(name: &str, line: &str) -> App {
     app
 }
 
-fn diagram(app: &mut App) -> Diagram {
+fn diagram(app: &mut App) -> FlowDiagram {
     let screen = app.screen();
     let Some(Block::Diagram(diagram)) = screen.panels[0].page.blocks.first() else {
         panic!("no diagram:\n{}", screen_text(app));

@@ -16,8 +16,9 @@ fn every_built_in_bookmark_has_an_english_name() {
     let names = bookmark_names();
     let scenarios =
         embedded_assets::scenarios().into_iter().map(|(name, _)| format!("scenarios/{name}.ron"));
-    let files =
-        |id: &str| ["stage.ron", "start.ron"].map(|file| embedded_assets::path_of(id, file));
+    let files = |id: &str| {
+        ["stage.ron", "start.ron"].map(|file| embedded_assets::exercise_file_path(id, file))
+    };
     let paths = scenarios.chain(embedded_assets::exercise_ids().into_iter().flat_map(files));
     let has_some =
         |path: &String| embedded_assets::text(path).is_some_and(|text| text.contains("bookmarks:"));
@@ -76,7 +77,8 @@ fn answer_files_accept_english_and_turkish_question_names() {
             assert!(*name == question.name || !english.text().contains(&old), "{id}: {old}");
         }
         let solution =
-            embedded_assets::text(&embedded_assets::path_of(id, "solution.ron")).expect(id);
+            embedded_assets::text(&embedded_assets::exercise_file_path(id, "solution.ron"))
+                .expect(id);
         let answers = |index: usize, text: &str| {
             let read =
                 load_submission(&both[index], "a.ron", &Files::new().with("a.ron", text)).value;

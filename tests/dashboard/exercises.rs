@@ -6,8 +6,10 @@ use prova::course::embedded_assets::WorkspaceSources;
 use prova::course::exercise_attempt::{MORE_SEEDS, grade_attempt, grade_with_seed};
 use prova::course::exercise_schema::localized_exercise;
 use prova::course::grading::load_embedded;
-use prova::course::{ExerciseState, LearnerProgress, embedded_assets, exercise, load_submission};
-use prova::dashboard::app::{App, DisplayOptions, Effect, GradingUpdate};
+use prova::course::{
+    ExerciseState, LearnerProgress, embedded_assets, load_embedded_exercise, load_submission,
+};
+use prova::dashboard::app::{App, DisplayOptions, GradingUpdate, HostEffect};
 use prova::dashboard::plain_text_renderer::sentences;
 use prova::kernel::SimTime;
 use prova::scenario::insert_source_entry::with_field;
@@ -20,10 +22,11 @@ use crate::stage::{keys, screen_text, wait_for_seek};
 pub(crate) fn open_exercise(id: &str, file: &str, options: DisplayOptions) -> App {
     let mut app = App::new(options, LearnerProgress::default());
     app.sit(id).expect("an exercise");
-    assert_eq!(app.effects(), [Effect::Sit(id.to_owned())]);
+    assert_eq!(app.effects(), [HostEffect::Sit(id.to_owned())]);
     let exercise =
         localized_exercise(id, options.lang).and_then(|loaded| loaded.value).expect("an exercise");
-    let shelved = |file: &str| embedded_assets::text(&embedded_assets::path_of(id, file));
+    let shelved =
+        |file: &str| embedded_assets::text(&embedded_assets::exercise_file_path(id, file));
     let text = match (exercise.has_hidden_scenario(), file, exercise.files.first()) {
         (true, "start.ron", _) => exercise.start_text(),
         (true, _, Some(first)) => shelved(&format!("solution/{first}"))
@@ -48,7 +51,7 @@ pub(crate) fn save(app: &mut App, id: &str, text: &str, seeds: usize) {
     let disk = disk.with(exercise.desk_file(), text);
     let loaded =
         load_submission(&exercise, &exercise.desk_file(), &WorkspaceSources { disk: &disk });
-    let errors = prova::course::ron_loader::errors(&loaded, lang);
+    let errors = prova::course::ron_loader::render_load_errors(&loaded, lang);
     let Some(submission) = loaded.value else {
         app.news(GradingUpdate::Wrong(errors));
         return;
@@ -143,28 +146,29 @@ fn entering_a_prediction_saves_it_and_enables_playback() {
     assert_eq!(app.digest(), None, "nothing is played before the bets are placed");
     keys(&mut app, "g");
     assert_eq!(app.digest(), None);
-    let start = embedded_assets::text(&embedded_assets::path_of(id, "start.ron")).expect("a start");
+    let start = embedded_assets::text(&embedded_assets::exercise_file_path(id, "start.ron"))
+        .expect("a start");
     let mut content = start.to_owned();
     for answer in ["48,5", "350", "12"] {
         keys(&mut app, "enter");
         app.paste(answer);
         keys(&mut app, "enter");
         let expected = app.effects().into_iter().find_map(|effect| match effect {
-            Effect::Answer { name, value, .. } => with_field(&content, &[&name], &value),
-            Effect::Quit
-            | Effect::Sit(_)
-            | Effect::Again
-            | Effect::Edit(_)
-            | Effect::Progress(_)
-            | Effect::Apply(_)
-            | Effect::ReadManifests(_)
-            | Effect::ReadFile(_)
-            | Effect::EditText(_)
-            | Effect::Serve
-            | Effect::Journal { .. }
-            | Effect::StopServing
-            | Effect::Write { .. }
-            | Effect::Save { .. } => None,
+            HostEffect::Answer { name, value, .. } => with_field(&content, &[&name], &value),
+            HostEffect::Quit
+            | HostEffect::Sit(_)
+            | HostEffect::Again
+            | HostEffect::Edit(_)
+            | HostEffect::Progress(_)
+            | HostEffect::Apply(_)
+            | HostEffect::ReadManifests(_)
+            | HostEffect::ReadFile(_)
+            | HostEffect::EditText(_)
+            | HostEffect::Serve
+            | HostEffect::Journal { .. }
+            | HostEffect::StopServing
+            | HostEffect::Write { .. }
+            | HostEffect::Save { .. } => None,
         });
         let text = expected.expect("an answer to write");
         assert!(text.starts_with("// Saniye olarak"), "comments stay: {text}");
@@ -191,7 +195,9 @@ fn entering_a_prediction_saves_it_and_enables_playback() {
     assert!(text.contains("ilk tahmininiz: 12") && text.contains("Gerçek kümelerde"), "{text}");
     // After a solved exercise, Enter opens the next one.
     keys(&mut app, "enter");
-    assert!(app.effects().iter().any(|effect| matches!(effect, Effect::Sit(next) if next != id)));
+    assert!(
+        app.effects().iter().any(|effect| matches!(effect, HostEffect::Sit(next) if next != id))
+    );
 }
 
 #[test]
@@ -199,10 +205,9 @@ fn map_actions_can_be_saved_to_the_exercise_file() {
     let id = "03-b-suc-ortagi-yok";
     let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
     keys(&mut app, "tab g 4900ms enter : eylem space crash(kubelet(\"n1\")) enter enter");
-    let saved = app
-        .effects()
-        .into_iter()
-        .find_map(|effect| if let Effect::Write { text, .. } = effect { Some(text) } else { None });
+    let saved = app.effects().into_iter().find_map(|effect| {
+        if let HostEffect::Write { text, .. } = effect { Some(text) } else { None }
+    });
     let text = saved.expect("a text to write");
     assert!(text.contains("4900ms") && text.contains("crash(kubelet(\"n1\"))"), "{text}");
     save(&mut app, id, &text, 20);
@@ -221,7 +226,7 @@ fn ordering_question_accepts_numbers() {
         app.paste(typed);
         keys(&mut app, "enter");
         let text = app.effects().into_iter().find_map(|effect| {
-            if let Effect::Answer { value, .. } = effect { Some(value) } else { None }
+            if let HostEffect::Answer { value, .. } = effect { Some(value) } else { None }
         });
         let text = text.unwrap_or_default();
         assert!(text.starts_with("[\"pod yerleşti\", \"imaj çekiliyor\""), "{typed}: {text}");
@@ -265,20 +270,24 @@ fn user_action_does_not_change_the_graded_run() {
 #[test]
 fn saving_exercise_closes_stale_overlay_and_preserves_text_input() {
     let id = "14-a-dugum-zaman-cizgisi";
-    let start = embedded_assets::text(&embedded_assets::path_of(id, "start.ron")).expect("a start");
+    let start = embedded_assets::text(&embedded_assets::exercise_file_path(id, "start.ron"))
+        .expect("a start");
     let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
     keys(&mut app, "enter");
     app.paste("48");
     save(&mut app, id, &start.replace("hazir: None", "hazir: 9"), 0);
     keys(&mut app, "enter");
     let saved = app.effects().into_iter().any(|effect| {
-        matches!(effect, Effect::Answer { name, value, .. } if name == "fark_edilme" && value == "48")
+        matches!(effect, HostEffect::Answer { name, value, .. } if name == "fark_edilme" && value == "48")
     });
     assert!(saved, "the answer goes into the file as it is then");
     let mut app = open_exercise("14-b-alarmi-kisalt", "start.ron", DisplayOptions::default());
     keys(&mut app, "tab v");
-    let text = embedded_assets::text(&embedded_assets::path_of("14-b-alarmi-kisalt", "start.ron"))
-        .expect("a start");
+    let text = embedded_assets::text(&embedded_assets::exercise_file_path(
+        "14-b-alarmi-kisalt",
+        "start.ron",
+    ))
+    .expect("a start");
     save(&mut app, "14-b-alarmi-kisalt", text, 0);
     assert!(app.screen().overlay.is_none());
 }
@@ -290,7 +299,8 @@ fn save_keeps_user_bookmarks() {
     keys(&mut app, "tab g 1 0 0 s enter b");
     app.paste("buraya dön");
     keys(&mut app, "enter");
-    let text = embedded_assets::text(&embedded_assets::path_of(id, "start.ron")).expect("a start");
+    let text = embedded_assets::text(&embedded_assets::exercise_file_path(id, "start.ron"))
+        .expect("a start");
     save(&mut app, id, &text.replace("50s", "49s"), 0);
     keys(&mut app, "tab B");
     let screen = plain_text(&mut app);
@@ -303,8 +313,8 @@ fn solution_is_shown_after_all_seeds_pass() {
     let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
     keys(&mut app, "s");
     assert!(plain_text(&mut app).contains("bitince gösterilir"));
-    let solution =
-        embedded_assets::text(&embedded_assets::path_of(id, "solution.ron")).expect("a solution");
+    let solution = embedded_assets::text(&embedded_assets::exercise_file_path(id, "solution.ron"))
+        .expect("a solution");
     save(&mut app, id, solution, 20);
     assert_eq!(app.progress().state(id), ExerciseState::Done);
     assert_eq!(app.progress().exercises[id].seeds, 20);
@@ -342,7 +352,8 @@ fn invalid_file_shows_its_error_line_and_can_be_fixed() {
     assert!(text.contains("dosya geçersiz") && text.contains("untl"), "{text}");
     assert!(text.contains("Kaydedilen dosya geçersiz: satır 3: "), "{text}");
     keys(&mut app, "g w f h esc");
-    let start = embedded_assets::text(&embedded_assets::path_of(id, "start.ron")).expect("a start");
+    let start = embedded_assets::text(&embedded_assets::exercise_file_path(id, "start.ron"))
+        .expect("a start");
     save(&mut app, id, start, 0);
     assert!(plain_text(&mut app).contains("tuttu"));
 }
@@ -360,14 +371,14 @@ fn submission_without_required_fault_step_is_rejected_before_extra_seeds_run() {
 fn failing_seed_is_compared_with_a_passing_one() {
     // Fake a failure on seed 13, since a real one cannot be produced on demand.
     let id = "14-b-alarmi-kisalt";
-    let exercise = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
+    let exercise = load_embedded_exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
     let submission = load_embedded(&exercise, "solution.ron").value.expect("a solution");
     let result = grade_attempt(&exercise, submission, Lang::Tr).expect("judged");
     let mut lines = result.verdict.lines.clone();
     lines[1].held = false;
     lines[1].at = Some(SimTime::from_secs(215));
     lines[1].seen = "hazır olan 0".to_owned();
-    let text = embedded_assets::text(&embedded_assets::path_of(id, "solution.ron"))
+    let text = embedded_assets::text(&embedded_assets::exercise_file_path(id, "solution.ron"))
         .expect("a text")
         .to_owned();
     let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
@@ -390,7 +401,8 @@ fn failing_seed_is_compared_with_a_passing_one() {
 #[test]
 fn all_exercise_files_open_at_all_screen_sizes() {
     for id in embedded_assets::exercise_ids() {
-        let loaded = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
+        let loaded =
+            load_embedded_exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
         if loaded.program.is_some() {
             // Programming exercises work only on the command line.
             let refused = App::new(DisplayOptions::default(), LearnerProgress::default()).sit(id);
@@ -404,7 +416,7 @@ fn all_exercise_files_open_at_all_screen_sizes() {
                 assert!(!screen_text(&mut app).is_empty());
             }
             keys(&mut app, "g 1 2 tab tab tab l esc h esc");
-            let done = exercise(id)
+            let done = load_embedded_exercise(id)
                 .and_then(|loaded| loaded.value)
                 .is_some_and(|loaded| !loaded.needs_more_seeds());
             let expected = if done && file == "solution.ron" {
@@ -431,7 +443,7 @@ fn explanations_scroll_into_view_after_correct_answers() {
 #[test]
 fn unattempted_repair_exercise_opens_scrolled_to_the_top() {
     let id = "14-b-alarmi-kisalt";
-    let exercise = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
+    let exercise = load_embedded_exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
     let submission = load_embedded(&exercise, "start").value.expect("its start");
     let attempt = Box::new(grade_attempt(&exercise, submission, Lang::Tr).expect("judged"));
     let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
@@ -445,8 +457,9 @@ fn unattempted_repair_exercise_opens_scrolled_to_the_top() {
 
 #[test]
 fn compound_check_reports_the_failing_object() {
-    let exercise =
-        exercise("10-x-kesilmeyen-faturalar").and_then(|loaded| loaded.value).expect("it");
+    let exercise = load_embedded_exercise("10-x-kesilmeyen-faturalar")
+        .and_then(|loaded| loaded.value)
+        .expect("it");
     let submission = load_embedded(&exercise, "start").value.expect("its start");
     let lines = prova::course::grade_submission(&exercise, &submission, None, Lang::En)
         .expect("judged")

@@ -2,7 +2,7 @@
 
 use prova::course::lesson_steps::{LessonStep, load_lesson};
 use prova::course::{ExerciseState, LearnerProgress, embedded_assets};
-use prova::dashboard::app::{App, DisplayOptions, Effect};
+use prova::dashboard::app::{App, DisplayOptions, HostEffect};
 use prova::dashboard::lesson_card::LessonCard;
 use prova::kernel::Span;
 use prova::texts::Lang;
@@ -16,7 +16,7 @@ fn start_course(chapter: Option<&str>, size: (u16, u16)) -> App {
     app
 }
 
-fn card(app: &mut App) -> LessonCard {
+fn current_lesson_card(app: &mut App) -> LessonCard {
     app.screen().lesson.expect("the guided path")
 }
 
@@ -24,9 +24,9 @@ fn current_section(card: &LessonCard) -> &str {
     card.parts.iter().find(|(_, is_here)| *is_here).map_or("", |(name, _)| name)
 }
 
-fn enter_until(app: &mut App, expected: &str) {
+fn press_enter_until_part(app: &mut App, expected: &str) {
     for _ in 0..200 {
-        if current_section(&card(app)) == expected {
+        if current_section(&current_lesson_card(app)) == expected {
             return;
         }
         keys(app, "enter");
@@ -39,7 +39,7 @@ fn pressing_enter_repeatedly_advances_to_the_second_chapter() {
     let mut app = start_course(None, (80, 24));
     let (mut parts, mut all) = (Vec::<String>::new(), String::new());
     for _ in 0..200 {
-        let (card, text) = (card(&mut app), screen_text(&mut app));
+        let (card, text) = (current_lesson_card(&mut app), screen_text(&mut app));
         if card.chapter == "Bölüm 2" {
             break;
         }
@@ -55,12 +55,15 @@ fn pressing_enter_repeatedly_advances_to_the_second_chapter() {
             app.tick(Span::millis(100));
         }
         assert!(
-            !app.effects().iter().any(|effect| matches!(effect, Effect::ReadManifests(_))),
+            !app.effects().iter().any(|effect| matches!(effect, HostEffect::ReadManifests(_))),
             "{text}"
         );
     }
     let expected = "oku tahmin izle sonuç açıklama kubectl alıştırma sınama özet";
-    assert_eq!((parts.join(" ").as_str(), card(&mut app).chapter.as_str()), (expected, "Bölüm 2"));
+    assert_eq!(
+        (parts.join(" ").as_str(), current_lesson_card(&mut app).chapter.as_str()),
+        (expected, "Bölüm 2")
+    );
     assert!(all.contains("│ kind: Deployment") && all.contains("deployment.apps/web created"));
 }
 
@@ -79,7 +82,7 @@ fn each_chapter_advances_to_the_next_and_the_course_ends_at_the_overview() {
             .into_iter()
             .for_each(|press| app.press(press));
     }
-    assert_eq!(chapters.len(), embedded_assets::chapters().len(), "{chapters:?}");
+    assert_eq!(chapters.len(), embedded_assets::chapter_paths().len(), "{chapters:?}");
     assert!(last.contains("Kursun sonuna geldiniz"), "{last}");
     app.resize(120, 60);
     assert_eq!(screen_text(&mut app).matches("● bitti").count(), chapters.len());
@@ -87,7 +90,7 @@ fn each_chapter_advances_to_the_next_and_the_course_ends_at_the_overview() {
 
 #[test]
 fn translated_chapter_has_the_same_steps() {
-    for path in embedded_assets::chapters() {
+    for path in embedded_assets::chapter_paths() {
         let id = path.trim_start_matches("book/src/").trim_end_matches(".md");
         let [turkish, english] = [Lang::Tr, Lang::En].map(|lang| {
             let steps = load_lesson(id, lang).expect("a chapter").expect("it is read").steps;
@@ -102,11 +105,14 @@ fn translated_chapter_has_the_same_steps() {
 fn lesson_shows_prediction_and_actual_result_after_playback() {
     for size in [(80, 24), (120, 36)] {
         let mut app = start_course(None, size);
-        enter_until(&mut app, "tahmin");
+        press_enter_until_part(&mut app, "tahmin");
         keys(&mut app, "3 enter");
         let mut ticks = 0;
-        while current_section(&card(&mut app)) == "izle" {
-            assert!(card(&mut app).paragraphs().is_empty() && ticks < 150, "{ticks}");
+        while current_section(&current_lesson_card(&mut app)) == "izle" {
+            assert!(
+                current_lesson_card(&mut app).paragraphs().is_empty() && ticks < 150,
+                "{ticks}"
+            );
             app.tick(Span::millis(100));
             wait_for_seek(&mut app);
             ticks += 1;
@@ -136,15 +142,16 @@ fn new_session_restores_previous_quiz_results() {
     let LessonStep::Exercise(skipped) = &steps[index - 1] else { panic!("an exercise") };
     keys(&mut app, "x");
     assert_eq!(app.progress().state(skipped), ExerciseState::Skipped);
-    assert!(!card(&mut app).paragraphs().join(" ").contains(&question.why));
+    assert!(!current_lesson_card(&mut app).paragraphs().join(" ").contains(&question.why));
     keys(&mut app, &format!("{right} enter"));
     assert!(screen_text(&mut app).contains("● Doğru"));
-    let stored = app.unsaved_lessons().expect("a change").to_text();
+    let stored = app.take_unsaved_lessons().expect("a change").to_text();
     let mut later = App::new(DisplayOptions::default(), LearnerProgress::default());
-    later
-        .set_lessons(prova::course::lesson_progress::LessonProgress::parse(&stored).expect("read"));
+    later.set_lesson_progress(
+        prova::course::lesson_progress::LessonProgress::parse(&stored).expect("read"),
+    );
     later.resume_course(None);
-    assert_eq!(card(&mut later).count, card(&mut app).count);
+    assert_eq!(current_lesson_card(&mut later).count, current_lesson_card(&mut app).count);
     keys(&mut later, "esc");
     assert!(screen_text(&mut later).contains("◐ 1/"), "{}", screen_text(&mut later));
 }
@@ -163,7 +170,7 @@ fn headlines_and_countdowns_hide_the_answer_until_the_user_predicts() {
 #[test]
 fn chart_fits_80x24_screen_and_is_hidden_during_prediction_prompt() {
     let mut app = start_course(Some("17-kampanya-gunu"), (80, 24));
-    enter_until(&mut app, "tahmin");
+    press_enter_until_part(&mut app, "tahmin");
     keys(&mut app, "2 enter enter");
     let text = screen_text(&mut app);
     assert!(

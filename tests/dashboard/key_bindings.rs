@@ -1,8 +1,8 @@
 //! Custom key bindings take effect and appear wherever a key is named.
 
 use prova::course::LearnerProgress;
-use prova::dashboard::app::{App, DisplayOptions, Effect};
-use prova::dashboard::key_bindings_parser::parse;
+use prova::dashboard::app::{App, DisplayOptions, HostEffect};
+use prova::dashboard::key_bindings_parser::parse_bindings_file;
 use prova::dashboard::key_press::{Key, KeyPress};
 use prova::dashboard::plain_text_renderer;
 use prova::dashboard::views::VIEWS;
@@ -17,7 +17,7 @@ const CUSTOM_KEYS: &str = r#"(version: 1, keys: {
 })"#;
 
 fn set_custom_keys(app: &mut App) {
-    app.set_keys(parse("tuslar.ron", CUSTOM_KEYS).value.expect("keys"));
+    app.set_keys(parse_bindings_file("tuslar.ron", CUSTOM_KEYS).value.expect("keys"));
 }
 
 #[test]
@@ -43,7 +43,7 @@ fn custom_keys_replace_the_defaults() {
     keys(&mut app, "esc q");
     assert_eq!(app.effects(), []);
     keys(&mut app, "x");
-    assert_eq!(app.effects(), [Effect::Quit]);
+    assert_eq!(app.effects(), [HostEffect::Quit]);
 }
 
 #[test]
@@ -58,7 +58,7 @@ fn custom_key_bindings_appear_in_key_bar_help_and_command_palette() {
         assert!(bar.contains(&expected), "{expected:?} in {bar:?}");
     }
     assert_eq!(screen.more.key, "y");
-    let text = plain_text_renderer::keys(&screen);
+    let text = plain_text_renderer::describe_key_bindings(&screen);
     assert!(text.contains("p oynat, , . adım, < ö olay") && text.contains("F neden?"), "{text}");
     keys(&mut app, "y");
     let help = plain_text_renderer::sentences(&app.screen()).join("\n");

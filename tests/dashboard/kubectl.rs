@@ -1,6 +1,6 @@
 //! The kubectl prompt, and the kubectl lines of the action menu.
 
-use prova::dashboard::app::{App, DisplayOptions, Effect};
+use prova::dashboard::app::{App, DisplayOptions, HostEffect};
 use prova::dashboard::default_key_bindings::Command;
 use prova::dashboard::key_bindings_parser;
 use prova::dashboard::key_press::KeyPress;
@@ -124,13 +124,13 @@ fn kubectl_writes_create_timeline_branches_that_are_saved_in_the_session() {
 fn kubectl_prompt_requests_files_from_host_and_escapes_control_characters() {
     let mut app = open_prompt((80, 24));
     run(&mut app, "create configmap note --from-file=text=note.txt");
-    assert_eq!(app.effects(), [Effect::ReadFile("note.txt".to_owned())]);
+    assert_eq!(app.effects(), [HostEffect::ReadFile("note.txt".to_owned())]);
     app.provide(Ok(vec![("note.txt".to_owned(), b"a\x1b[2Jb".to_vec())]));
     assert_contains(&plain_text(&mut app), "configmap/note created");
     run(&mut app, "get configmap note -o jsonpath={.data.text}");
     assert_contains(&screen_text(&mut app), r"a\u001b[2Jb");
     run(&mut app, "apply -f gone.yaml");
-    assert_eq!(app.effects(), [Effect::ReadManifests("gone.yaml".to_owned())]);
+    assert_eq!(app.effects(), [HostEffect::ReadManifests("gone.yaml".to_owned())]);
     app.provide(Err("it does not exist".to_owned()));
     assert_contains(&plain_text(&mut app), "it does not exist");
 }
@@ -146,8 +146,11 @@ fn action_menu_shows_the_kubectl_command_for_non_fault_actions() {
 
 #[test]
 fn custom_binding_overrides_the_default_prompt_key() {
-    let keys =
-        key_bindings_parser::parse("tuslar.ron", r#"(version: 1, keys: {"why": ["K"]})"#).value;
+    let keys = key_bindings_parser::parse_bindings_file(
+        "tuslar.ron",
+        r#"(version: 1, keys: {"why": ["K"]})"#,
+    )
+    .value;
     let keys = keys.expect("the file is valid");
     assert_eq!(keys.command_of(KeyPress::letter('K')), Some(Command::Why));
     assert_eq!(keys.keys(Command::Kubectl), []);

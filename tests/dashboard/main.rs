@@ -27,12 +27,12 @@ mod stage;
 mod view_pages;
 mod views;
 
-use prova::dashboard::app::{App, DisplayOptions, Effect};
+use prova::dashboard::app::{App, DisplayOptions, HostEffect};
 use prova::dashboard::default_key_bindings::{BINDINGS, Command, KeyBinding};
 use prova::dashboard::effective_keymap::Keymap;
 use prova::dashboard::key_press::{Key, KeyPress};
 use prova::dashboard::plain_text_renderer::sentences;
-use prova::dashboard::screen_export::{ansi, cells, svg, text};
+use prova::dashboard::screen_export::{cells, export_ansi_text, export_svg, text};
 use prova::dashboard::theme::{THEMES, Theme};
 use prova::dashboard::views::VIEWS;
 use prova::kernel::Span;
@@ -228,21 +228,21 @@ fn saved_session_replays_to_the_same_digest() {
     let expected = app.digest().expect("a digest");
     keys(&mut app, ": kaydet space benim.ron enter");
     let saved = app.effects().into_iter().find_map(|effect| match effect {
-        Effect::Save { name, text } => Some((name, text)),
-        Effect::Quit
-        | Effect::Sit(_)
-        | Effect::Again
-        | Effect::Edit(_)
-        | Effect::Progress(_)
-        | Effect::Apply(_)
-        | Effect::ReadManifests(_)
-        | Effect::ReadFile(_)
-        | Effect::EditText(_)
-        | Effect::Serve
-        | Effect::StopServing
-        | Effect::Write { .. }
-        | Effect::Journal { .. }
-        | Effect::Answer { .. } => None,
+        HostEffect::Save { name, text } => Some((name, text)),
+        HostEffect::Quit
+        | HostEffect::Sit(_)
+        | HostEffect::Again
+        | HostEffect::Edit(_)
+        | HostEffect::Progress(_)
+        | HostEffect::Apply(_)
+        | HostEffect::ReadManifests(_)
+        | HostEffect::ReadFile(_)
+        | HostEffect::EditText(_)
+        | HostEffect::Serve
+        | HostEffect::StopServing
+        | HostEffect::Write { .. }
+        | HostEffect::Journal { .. }
+        | HostEffect::Answer { .. } => None,
     });
     let (name, scenario) = saved.expect("a scenario to write");
     assert_eq!(name, "benim.ron");
@@ -304,8 +304,8 @@ fn selection_is_visible_in_every_theme_and_svg_has_a_description() {
         let drawn = cells(&screen, theme);
         let reversed = |cell: &&ratatui::buffer::Cell| cell.modifier.contains(Modifier::REVERSED);
         assert!(drawn.content.iter().filter(reversed).count() > 10, "{}", theme.id);
-        assert_eq!(ansi(&drawn).contains("38;5;"), theme.has_colours(), "{}", theme.id);
-        let picture = svg(&screen, theme);
+        assert_eq!(export_ansi_text(&drawn).contains("38;5;"), theme.has_colours(), "{}", theme.id);
+        let picture = export_svg(&screen, theme);
         assert!(
             picture.contains("<title>")
                 && picture.contains("<desc>")
@@ -331,7 +331,7 @@ fn ctrl_c_quits_in_every_input_mode() {
         let mut app = open("node-failure", DisplayOptions::default());
         keys(&mut app, line);
         app.press(KeyPress { key: Key::Letter('c'), shift: false, ctrl: true });
-        assert_eq!(app.effects(), [Effect::Quit], "{line}");
+        assert_eq!(app.effects(), [HostEffect::Quit], "{line}");
     }
 }
 

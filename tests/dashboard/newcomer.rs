@@ -2,8 +2,8 @@
 
 use prova::course::exercise_attempt::MORE_SEEDS;
 use prova::course::lesson_steps::{LessonStep, load_lesson};
-use prova::course::{LearnerProgress, exercise};
-use prova::dashboard::app::{App, DisplayOptions, Effect, GradingUpdate};
+use prova::course::{LearnerProgress, load_embedded_exercise};
+use prova::dashboard::app::{App, DisplayOptions, GradingUpdate, HostEffect};
 use prova::dashboard::plain_text_renderer::sentences;
 use prova::texts::Lang;
 
@@ -14,8 +14,8 @@ fn small_screen_options() -> DisplayOptions {
     DisplayOptions { size: (80, 24), ..DisplayOptions::default() }
 }
 
-fn start_of(id: &str) -> String {
-    exercise(id).and_then(|loaded| loaded.value).expect("an exercise").start_text()
+fn exercise_start_text(id: &str) -> String {
+    load_embedded_exercise(id).and_then(|loaded| loaded.value).expect("an exercise").start_text()
 }
 
 fn open_chapter(id: &str) -> App {
@@ -25,7 +25,7 @@ fn open_chapter(id: &str) -> App {
 }
 
 /// Opens a chapter at its first matching step.
-fn at_step(id: &str, fits: impl Fn(&LessonStep) -> bool) -> App {
+fn open_at_matching_step(id: &str, fits: impl Fn(&LessonStep) -> bool) -> App {
     let steps = load_lesson(id, Lang::Tr).expect("a chapter").expect("it is read").steps;
     let mut app = open_chapter(id);
     let index = steps.iter().position(fits).expect("the step");
@@ -39,7 +39,7 @@ fn exercise_panel_shows_zero_passed_seeds_when_all_tried_seeds_fail() {
     let id = ids.iter().find(|id| id.starts_with("04-b")).expect("the exercise");
     let mut app = App::new(small_screen_options(), LearnerProgress::default());
     app.sit(id).expect("an exercise");
-    save(&mut app, id, &start_of(id), 1);
+    save(&mut app, id, &exercise_start_text(id), 1);
     let text = sentences(&app.screen()).join("\n");
     assert!(text.contains("1/20 denendi, 0 geçti"), "{text}");
 }
@@ -76,7 +76,7 @@ fn page_keys_scroll_exercise_text_without_advancing_simulation() {
 fn incident_exercises_are_labeled_in_the_lesson_overview_and_list() {
     let is_incident =
         |step: &LessonStep| matches!(step, LessonStep::Exercise(id) if id.starts_with("03-x"));
-    let mut app = at_step("03-bir-podun-dogusu", is_incident);
+    let mut app = open_at_matching_step("03-bir-podun-dogusu", is_incident);
     assert!(screen_text(&mut app).contains("· Vaka: "));
     keys(&mut app, "esc");
     assert!(screen_text(&mut app).contains("  Vaka  "));
@@ -96,7 +96,7 @@ fn typing_closes_hint_and_switching_exercise_clears_console() {
     assert_eq!(app.screen().console.expect("the prompt").input.0, "kubectl version");
     let next = "04-x-duran-yayin-hatti";
     app.sit(next).expect("an exercise");
-    save(&mut app, next, &start_of(next), 0);
+    save(&mut app, next, &exercise_start_text(next), 0);
     app.resize(80, 100);
     let text = screen_text(&mut app);
     assert!(
@@ -109,7 +109,7 @@ fn typing_closes_hint_and_switching_exercise_clears_console() {
 fn result_step_shows_the_time_of_the_outcome() {
     let is_result =
         |step: &LessonStep| matches!(step, LessonStep::Watch(watch) if watch.answers.is_some());
-    let mut app = at_step("04-kapidaki-uc-bekci", is_result);
+    let mut app = open_at_matching_step("04-kapidaki-uc-bekci", is_result);
     keys(&mut app, "enter");
     let text = screen_text(&mut app);
     assert!(text.contains("Hiçbiri.") && text.contains("120,0"), "{text}");
@@ -124,5 +124,5 @@ fn answer_choices_use_the_selected_language() {
     assert!(screen_text(&mut app).contains("Şunlardan birini yazın: küme · siz"));
     keys(&mut app, "esc L enter");
     assert!(screen_text(&mut app).contains("Type one of these: cluster · you"));
-    assert!(app.effects().contains(&Effect::Sit(id.to_owned())), "the host judges it again");
+    assert!(app.effects().contains(&HostEffect::Sit(id.to_owned())), "the host judges it again");
 }

@@ -1,6 +1,6 @@
 //! Tests the dashboard's `:serve` command. The test itself acts as the server.
 
-use prova::dashboard::app::{App, Effect};
+use prova::dashboard::app::{App, HostEffect};
 use prova::kernel::{SimTime, Span};
 use prova::lab::{KubectlProgress, KubectlSession};
 
@@ -9,7 +9,7 @@ use crate::stage::{English, digest_of, keys, open, screen_text};
 fn serving_app() -> App {
     let mut app = open("first-pod", English::options());
     keys(&mut app, "g 30s enter : serve enter");
-    assert_eq!(app.effects(), [Effect::Serve]);
+    assert_eq!(app.effects(), [HostEffect::Serve]);
     app.on_server_started(
         "https://127.0.0.1:1234",
         "config",
@@ -22,7 +22,7 @@ fn serving_app() -> App {
 
 /// Runs a client command and asserts that it succeeds.
 fn run_client_command(app: &mut App, line: &str) {
-    let args = prova_kubectl::split(line).expect("words");
+    let args = prova_kubectl::split_shell_words(line).expect("words");
     let mut session = KubectlSession::new(&args).expect("a command");
     let exited = KubectlProgress::Exited(0);
     assert!(app.serve(|timeline, _| assert_eq!(session.poll(timeline), exited)));
@@ -42,7 +42,7 @@ fn dashboard_shows_the_server_address_and_client_writes() {
     assert!(screen.contains("serving 127.0.0.1:1234"), "{screen}");
     assert!(screen.contains("POST /api/v1/namespaces/default/configmaps"), "{screen}");
     keys(&mut app, ": serve space stop enter");
-    assert_eq!(app.effects(), [Effect::StopServing]);
+    assert_eq!(app.effects(), [HostEffect::StopServing]);
     app.on_server_stopped();
     assert!(!screen_text(&mut app).contains("127.0.0.1"));
 }

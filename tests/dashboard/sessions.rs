@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use prova::course::LearnerProgress;
-use prova::dashboard::app::{App, DisplayOptions, Effect, LoadedScenario};
+use prova::dashboard::app::{App, DisplayOptions, HostEffect, LoadedScenario};
 use prova::kernel::Digest;
 use prova::lab::{Run, RunOptions};
 use prova::scenario::source::{InMemorySources, Sources as _};
@@ -134,7 +134,7 @@ fn manually_applied_manifest_is_saved_in_the_session() {
     let mut app = open("node-failure", DisplayOptions::default());
     let action = "apply(\"manifests/shop/frontend.yaml\")";
     keys(&mut app, &format!("g 15s enter : eylem space {action} enter"));
-    assert_eq!(app.effects(), [Effect::Apply(action.to_owned())]);
+    assert_eq!(app.effects(), [HostEffect::Apply(action.to_owned())]);
     app.apply(action, &common::RepositoryFiles);
     assert!(check_saved(&mut app, "an apply").contains("frontend.yaml"));
 }

@@ -3,9 +3,11 @@
 use crate::common;
 
 use prova::api::{Kind, ObjectKey};
-use prova::dashboard::page_model::{Block, Cell, MachineBox, Page, Role, SizeTier, Target, Text};
+use prova::dashboard::page_model::{
+    Block, MachineBox, MachineBoxCell, Page, Role, SizeTier, Target, Text,
+};
 use prova::dashboard::view_context::{TextFilter, ViewContext};
-use prova::dashboard::views::{VIEWS, causes_page, compare_page};
+use prova::dashboard::views::{VIEWS, build_comparison_page, causes_page};
 use prova::kernel::SimTime;
 use prova::lab::{Run, RunOptions, compare};
 use prova::texts::Lang;
@@ -137,11 +139,11 @@ fn english_selection() -> PageSelection {
     PageSelection { lang: Lang::En, ..PageSelection::default() }
 }
 
-fn detail_of(target: Target) -> PageSelection {
+fn selection_with_opened(target: Target) -> PageSelection {
     PageSelection { opened: Some(target), ..PageSelection::default() }
 }
 
-fn is_pod(cell: &&Cell) -> bool {
+fn is_pod(cell: &&MachineBoxCell) -> bool {
     matches!(cell.target, Some(Target::Object(Kind::Pod, _)))
 }
 
@@ -158,7 +160,7 @@ fn map_shows_reported_and_actual_state() {
     assert!(n2.title.letters().contains("? Unknown"), "{}", n2.title.letters());
     let notes: Vec<String> = n2.notes.iter().map(Text::letters).collect();
     assert!(notes.iter().any(|note| note.contains("unreachable:NoExecute")), "{notes:?}");
-    let pods: Vec<&Cell> = n2.cells.iter().filter(is_pod).collect();
+    let pods: Vec<&MachineBoxCell> = n2.cells.iter().filter(is_pod).collect();
     assert!(!pods.is_empty() && pods.iter().all(|cell| cell.role == Role::Unknown), "{pods:?}");
     let n1 = find_machine(&map, "n1");
     assert!(n1.cells.iter().filter(is_pod).all(|cell| cell.role == Role::Good), "{:?}", n1.cells);
@@ -186,15 +188,15 @@ fn objects_view_shows_kubectl_style_lists_and_detail_pages() {
         &["Tür | Sayı | Durumlar", "Pod | ", "Node | 4 | ● 3 Ready  ? 1 Unknown"],
     );
     let named = |kind: &str| Target::Named(format!("kind/{kind}"));
-    let nodes = render_page(&run, "objects", &detail_of(named("Node")));
+    let nodes = render_page(&run, "objects", &selection_with_opened(named("Node")));
     assert_contains(&nodes, &["Ad | Durum | Roller", "n2 | ? Unknown", "n1 | ● Ready"]);
-    let deployments = render_page(&run, "objects", &detail_of(named("Deployment")));
+    let deployments = render_page(&run, "objects", &selection_with_opened(named("Deployment")));
     assert_contains(
         &deployments,
         &["Ad | Hazır | Güncel | Kullanılabilir", "frontend | 2/3 | 3 | 2"],
     );
     for kind in Kind::ALL {
-        let list = render_page(&run, "objects", &detail_of(named(kind.name())));
+        let list = render_page(&run, "objects", &selection_with_opened(named(kind.name())));
         for block in &list.blocks {
             let Block::Table(table) = block else { continue };
             for row in &table.rows {
@@ -203,7 +205,11 @@ fn objects_view_shows_kubectl_style_lists_and_detail_pages() {
         }
     }
     let key = ObjectKey::new("", "n2");
-    let node = render_page(&run, "objects", &detail_of(Target::Object(Kind::Node, key.clone())));
+    let node = render_page(
+        &run,
+        "objects",
+        &selection_with_opened(Target::Object(Kind::Node, key.clone())),
+    );
     assert_contains(
         &node,
         &["Koşullar", "Ready | Unknown", "NodeStatusUnknown", "NodeNotReady", "YAML"],
@@ -211,7 +217,7 @@ fn objects_view_shows_kubectl_style_lists_and_detail_pages() {
     assert_contains(&node, &["kind: Node", "frontend-"]);
     let missing = Target::Object(Kind::Pod, ObjectKey::new("default", "nobody"));
     assert_contains(
-        &render_page(&run, "objects", &detail_of(missing)),
+        &render_page(&run, "objects", &selection_with_opened(missing)),
         &["artık (ya da henüz) yok"],
     );
     let choice =
@@ -236,7 +242,7 @@ fn log_is_chronological_and_filterable() {
     let Some(Block::Table(few)) = few.blocks.first() else { panic!("a table") };
     assert!(few.rows.len() < table.rows.len() && !few.rows.is_empty());
     let Some(fact) = few.rows[0].target.clone() else { panic!("a fact") };
-    let entry = render_page(&run, "events", &detail_of(fact));
+    let entry = render_page(&run, "events", &selection_with_opened(fact));
     assert_contains(&entry, &["Neden oldu?", "Neye yol açtı?", "node/n2"]);
     let filter = TextFilter { text: "nothingofthatkind".to_owned() };
     let none = render_page(&run, "events", &PageSelection { filter, ..english_selection() });
@@ -251,7 +257,7 @@ fn network_view_shows_endpoints_rules_and_lost_requests() {
 
     let run = run_at("node-failure", 115);
     let service = Target::Object(Kind::Service, ObjectKey::new("default", "frontend"));
-    let net = render_page(&run, "net", &detail_of(service.clone()));
+    let net = render_page(&run, "net", &selection_with_opened(service.clone()));
     let text = page_text(&net);
     let lost = text.lines().find(|line| line.starts_with("frontend-") && line.contains("| n2 |"));
     assert!(lost.is_some_and(|line| line.contains("✖ not ready")), "{text}");
@@ -333,8 +339,9 @@ fn comparison_lists_differences_by_object_and_field() {
     let before = run_at("node-failure", 61);
     let differences = compare(before.seen().expect("the run is observed"), seen);
     let names = ("çökme", "şimdi");
-    let page =
-        with_context(&run, &PageSelection::default(), |cx| compare_page(cx, names, &differences));
+    let page = with_context(&run, &PageSelection::default(), |cx| {
+        build_comparison_page(cx, names, &differences)
+    });
     assert_contains(
         &page,
         &["çökme ile şimdi arasında ", "Değişenler", "≠ node/n2", "≠ deployment/frontend"],
@@ -342,9 +349,11 @@ fn comparison_lists_differences_by_object_and_field() {
     assert_contains(&page, &["status.readyReplicas | 3 | 2", "108,6"]);
     let empty = run_at("node-failure", 4);
     let differences = compare(empty.seen().expect("the run is observed"), seen);
-    let page = with_context(&run, &english_selection(), |cx| compare_page(cx, names, &differences));
+    let page = with_context(&run, &english_selection(), |cx| {
+        build_comparison_page(cx, names, &differences)
+    });
     assert_contains(&page, &["Added", "+ deployment/frontend"]);
-    let page = with_context(&run, &english_selection(), |cx| compare_page(cx, names, &[]));
+    let page = with_context(&run, &english_selection(), |cx| build_comparison_page(cx, names, &[]));
     assert_contains(&page, &["No difference"]);
     // Each changed object has a fact that explains the change, unless both compared states contain that
     // fact.
@@ -356,8 +365,9 @@ fn comparison_lists_differences_by_object_and_field() {
         .expect("a changed node");
     assert!(node.why.is_some());
     assert!(compare(seen, seen).iter().all(|difference| difference.why.is_none()));
-    let page =
-        with_context(&run, &PageSelection::default(), |cx| compare_page(cx, names, &differences));
+    let page = with_context(&run, &PageSelection::default(), |cx| {
+        build_comparison_page(cx, names, &differences)
+    });
     assert_contains(&page, &["≠ node/n2 | 108,", " s ▲ n2 adlı düğüme leke kondu"]);
 }
 

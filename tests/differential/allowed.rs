@@ -40,7 +40,7 @@ impl AllowedDifferences {
 
     /// Returns whether the rules for this field path transform the real control plane's value into the value
     /// that Prova returned.
-    pub(crate) fn allows(&mut self, difference: &RecordDifference) -> bool {
+    pub(crate) fn match_and_mark_rules(&mut self, difference: &RecordDifference) -> bool {
         let [mut value, expected] = difference.values.clone();
         let mut applied = Vec::new();
         for rule in self.rules.iter_mut().filter(|rule| rule.path.is_match(&difference.path)) {
@@ -57,7 +57,7 @@ impl AllowedDifferences {
         false
     }
 
-    pub(crate) fn unused(&self) -> Vec<String> {
+    pub(crate) fn describe_unused_rules(&self) -> Vec<String> {
         let unused = self.rules.iter().filter(|rule| !rule.is_used);
         unused.map(|rule| format!("{} (at {})", rule.description, rule.path)).collect()
     }

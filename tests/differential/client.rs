@@ -56,7 +56,7 @@ impl HttpsClient {
                 _ => None,
             };
         let tls = TlsConfig::builder()
-            .unversioned_rustls_crypto_provider(provider())
+            .unversioned_rustls_crypto_provider(default_crypto_provider())
             .root_certs(RootCerts::new_with_certs(&[certificate(&authority)?]))
             .client_cert(identity);
         let agent = Agent::config_builder()
@@ -118,7 +118,7 @@ impl HttpsClient {
     deprecated,
     reason = "ring has no post-quantum key exchange, which loopback does not need"
 )]
-fn provider() -> Arc<rustls::crypto::CryptoProvider> {
+fn default_crypto_provider() -> Arc<rustls::crypto::CryptoProvider> {
     Arc::new(rustls::crypto::ring::default_provider())
 }
 

@@ -73,7 +73,7 @@ fn parse_seeds(seeds: &str) -> Result<RangeInclusive<u32>> {
 }
 
 /// Lists the steps of the selected test cases.
-pub fn list(selection: &GeneratorSelection) -> Result<String> {
+pub fn format_selected_steps(selection: &GeneratorSelection) -> Result<String> {
     let listing =
         |situation: &TestCase| format!("= {}\n{}", situation.name, situation.format_steps());
     Ok(selection.test_cases()?.iter().map(listing).collect())
@@ -150,7 +150,7 @@ pub(crate) fn stable_records<'r>(
 /// Runs the stored or selected test cases against `prova` and compares the results.
 ///
 /// `Ok` and `Err` both contain a report. An unused allowed difference is an error only in a full run.
-pub fn check(prova: &Path, only: Option<&GeneratorSelection>) -> Result<String> {
+pub fn check_against_records(prova: &Path, only: Option<&GeneratorSelection>) -> Result<String> {
     let (mut real, mut test_cases) = (Vec::new(), Vec::new());
     for record in stored_records()? {
         let (name, seed) = record.generator_and_seed()?;
@@ -183,7 +183,7 @@ pub(crate) fn compare_records(
         let matching = simulated.iter().find(|other| other.name == record.name);
         let mut found =
             differences(record, matching.ok_or(format!("{} was not played", record.name))?);
-        found.retain(|difference| !allowed.allows(difference));
+        found.retain(|difference| !allowed.match_and_mark_rules(difference));
         if found.is_empty() {
             agreeing += 1;
         } else {
@@ -191,7 +191,7 @@ pub(crate) fn compare_records(
             report += &format!("  repeat: {repeat} {}\n", record.name);
         }
     }
-    for rule in allowed.unused().iter().filter(|_| is_full_run) {
+    for rule in allowed.describe_unused_rules().iter().filter(|_| is_full_run) {
         report += &format!("no longer occurs, so remove it from allowed.toml: {rule}\n");
     }
     let summary =

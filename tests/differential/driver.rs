@@ -9,7 +9,9 @@ use crate::client::Response;
 use crate::kinds::{self, ResourceKind};
 use crate::normalize::Normalizer;
 use crate::record::{CaseRecord, ObservedState, StepRecord};
-use crate::situation::{Detail, HttpRequest, LABEL, ObjectPick, TestCase, TestStep, WaitCondition};
+use crate::situation::{
+    HttpRequest, LABEL, ObjectPick, RecordDetailLevel, TestCase, TestStep, WaitCondition,
+};
 use crate::{Result, array_or_empty, str_or_empty};
 
 /// The server under test: a real control plane or Prova.
@@ -120,9 +122,12 @@ impl<'s> CaseRunner<'s> {
         let is_object =
             response.body["metadata"]["name"].is_string() && response.body["kind"] != "Namespace";
         // The response to a deletion depends on the controllers' progress.
-        if is_object && self.situation.detail != Detail::Behavior && request.method != "DELETE" {
+        if is_object
+            && self.situation.detail != RecordDetailLevel::Behavior
+            && request.method != "DELETE"
+        {
             let key = format!("returned:{}", self.normalizer.key(&response.body));
-            state.insert(key, self.normalizer.response_object(&response.body));
+            state.insert(key, self.normalizer.normalize_response_object(&response.body));
         }
         self.normalizer.format_response(response)
     }
@@ -149,7 +154,7 @@ impl<'s> CaseRunner<'s> {
             for kind in self.situation.observed {
                 objects.extend(self.list(server, *kind, "")?);
             }
-            events = self.events(server)?;
+            events = self.list_events(server)?;
         }
         let mut state = self.normalizer.observe(&objects, &events);
         let before = self.record.steps.last().into_iter().flat_map(|last| last.state.clone());
@@ -160,7 +165,7 @@ impl<'s> CaseRunner<'s> {
         Ok(())
     }
 
-    fn events(&self, server: &mut dyn ControlPlane) -> Result<Vec<Value>> {
+    fn list_events(&self, server: &mut dyn ControlPlane) -> Result<Vec<Value>> {
         let mut events = self.list(server, kinds::EVENT, "")?;
         if self.situation.observed.contains(&kinds::VOLUME) {
             let path = "/api/v1/namespaces/default/events?fieldSelector=involvedObject.kind%3DPersistentVolume";

@@ -27,7 +27,10 @@ mod situation;
 #[cfg(test)]
 mod tests;
 
-pub use commands::{GeneratorSelection, check, list, record, store_reproducible_records};
+pub use commands::{
+    GeneratorSelection, check_against_records, format_selected_steps, record,
+    store_reproducible_records,
+};
 
 pub type Result<T> = std::result::Result<T, String>;
 

@@ -6,7 +6,8 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use prova_differential::{
-    GeneratorSelection, Result, check, list, record, store_reproducible_records,
+    GeneratorSelection, Result, check_against_records, format_selected_steps, record,
+    store_reproducible_records,
 };
 
 const USAGE: &str = "\
@@ -19,11 +20,11 @@ SELECTION is GENERATOR, GENERATOR:SEED or GENERATOR:SEED..SEED, or several with 
 
 fn run(args: &[&str]) -> Result<String> {
     match args {
-        ["--prova", path] => check(Path::new(path), None),
+        ["--prova", path] => check_against_records(Path::new(path), None),
         ["--prova", path, "--only", only] => {
-            check(Path::new(path), Some(&GeneratorSelection::parse(only)?))
+            check_against_records(Path::new(path), Some(&GeneratorSelection::parse(only)?))
         }
-        ["--list", "--only", only] => list(&GeneratorSelection::parse(only)?),
+        ["--list", "--only", only] => format_selected_steps(&GeneratorSelection::parse(only)?),
         ["--record", kubeconfig, "--only", only, rest @ ..]
             if matches!(rest, [] | ["--patient"]) =>
         {

@@ -25,7 +25,7 @@ impl NameNormalizer {
         self.hashes.entry(hash.to_owned()).or_insert(number);
     }
 
-    pub(crate) fn replace(&self, text: &str) -> String {
+    pub(crate) fn normalize_text(&self, text: &str) -> String {
         if has_shape(text.get(..19).unwrap_or(""), "####-##-##T##:##:##") && text.ends_with('Z') {
             return "<time>".to_owned();
         }

@@ -7,7 +7,7 @@ use serde_json::{Map, Value, json};
 use crate::client::Response;
 use crate::names::{NameNormalizer, SUFFIX};
 use crate::record::ObservedState;
-use crate::situation::Detail;
+use crate::situation::RecordDetailLevel;
 use crate::{array_or_empty, str_or_empty};
 
 const HASH_LABELS: [&str; 3] =
@@ -35,20 +35,20 @@ const RACES: [&str; 5] = [
 
 pub(crate) struct Normalizer {
     names: NameNormalizer,
-    detail: Detail,
+    detail: RecordDetailLevel,
     /// The UIDs that have been observed under each key.
     uids: BTreeMap<String, BTreeSet<String>>,
 }
 
 impl Normalizer {
-    pub(crate) fn new(namespace: &str, detail: Detail) -> Normalizer {
+    pub(crate) fn new(namespace: &str, detail: RecordDetailLevel) -> Normalizer {
         Normalizer { names: NameNormalizer::new(namespace), detail, uids: BTreeMap::new() }
     }
 
     /// Returns the `Kind/name` key of an object or an object reference.
     pub(crate) fn key(&self, object: &Value) -> String {
         let name = str_or_empty(&object.get("metadata").unwrap_or(object)["name"]);
-        format!("{}/{}", str_or_empty(&object["kind"]), self.names.replace(name))
+        format!("{}/{}", str_or_empty(&object["kind"]), self.names.normalize_text(name))
     }
 
     pub(crate) fn observe(&mut self, objects: &[Value], events: &[Value]) -> ObservedState {
@@ -147,7 +147,7 @@ impl Normalizer {
             } else {
                 format!("{}:{reason}", str_or_empty(&event["type"]))
             };
-            sets.entry((key, reason)).or_default().insert(self.names.replace(message));
+            sets.entry((key, reason)).or_default().insert(self.names.normalize_text(message));
         }
         let mut state = ObservedState::new();
         for ((key, reason), messages) in sets {
@@ -184,14 +184,14 @@ impl Normalizer {
         for warning in warnings {
             line += &format!(" Warning: {warning}");
         }
-        self.names.replace(line.trim_end()).replace('\n', "\\n")
+        self.names.normalize_text(line.trim_end()).replace('\n', "\\n")
     }
 
     /// An object in a response. A controller may or may not have written the status of a built-in kind yet.
-    pub(crate) fn response_object(&self, object: &Value) -> Value {
+    pub(crate) fn normalize_response_object(&self, object: &Value) -> Value {
         let mut normalized = self.normalize_object(object);
         if object["kind"] != "Widget" {
-            remove(&mut normalized, "", &["status"]);
+            remove_keys_at(&mut normalized, "", &["status"]);
         }
         normalized
     }
@@ -199,27 +199,29 @@ impl Normalizer {
     pub(crate) fn normalize_object(&self, object: &Value) -> Value {
         let mut normalized = object.clone();
         let kind = str_or_empty(&object["kind"]);
-        remove(&mut normalized, "", &["kind", "apiVersion", "metadata"]);
+        remove_keys_at(&mut normalized, "", &["kind", "apiVersion", "metadata"]);
         normalized["metadata"] = self.normalize_metadata(&object["metadata"]);
         key_conditions_by_type(&mut normalized, "/status/conditions");
         match kind {
             "Pod" => self.normalize_pod(&mut normalized),
             "EndpointSlice" => normalize_endpoint_slice(&mut normalized),
-            "ControllerRevision" => remove(&mut normalized, "", &["data"]),
-            "PersistentVolume" => remove(&mut normalized, "/spec/claimRef", &["resourceVersion"]),
-            "CustomResourceDefinition" => remove(&mut normalized, "/spec", &["versions"]),
+            "ControllerRevision" => remove_keys_at(&mut normalized, "", &["data"]),
+            "PersistentVolume" => {
+                remove_keys_at(&mut normalized, "/spec/claimRef", &["resourceVersion"])
+            }
+            "CustomResourceDefinition" => remove_keys_at(&mut normalized, "/spec", &["versions"]),
             _ => {}
         }
         // The generation of these kinds depends on how often their controllers write.
         if matches!(kind, "ReplicaSet" | "EndpointSlice") {
-            remove(&mut normalized, "/metadata", &["generation"]);
-            remove(&mut normalized, "/status", &["observedGeneration"]);
+            remove_keys_at(&mut normalized, "/metadata", &["generation"]);
+            remove_keys_at(&mut normalized, "/status", &["observedGeneration"]);
         }
-        if self.detail == Detail::Behavior {
+        if self.detail == RecordDetailLevel::Behavior {
             if let Some(template) = normalized.pointer_mut("/spec/template") {
                 *template = template["spec"]["containers"][0]["image"].clone();
             }
-            remove(&mut normalized, "/spec", &["volumeClaimTemplates"]);
+            remove_keys_at(&mut normalized, "/spec", &["volumeClaimTemplates"]);
         }
         self.normalize_value("", normalized, false).unwrap_or_else(|| json!({}))
     }
@@ -228,9 +230,9 @@ impl Normalizer {
         let mut normalized = metadata.clone();
         let unique =
             ["name", "generateName", "namespace", "uid", "resourceVersion", "creationTimestamp"];
-        remove(&mut normalized, "", &unique);
-        remove(&mut normalized, "", &["managedFields", "ownerReferences"]);
-        remove(
+        remove_keys_at(&mut normalized, "", &unique);
+        remove_keys_at(&mut normalized, "", &["managedFields", "ownerReferences"]);
+        remove_keys_at(
             &mut normalized,
             "/annotations",
             &["endpoints.kubernetes.io/last-change-trigger-time"],
@@ -244,7 +246,7 @@ impl Normalizer {
             array_or_empty(&metadata["ownerReferences"]).iter().map(owner).collect();
         for entry in array_or_empty(&metadata["managedFields"]) {
             let manager = str_or_empty(&entry["manager"]);
-            if self.detail == Detail::Managers && !manager.starts_with("kube") {
+            if self.detail == RecordDetailLevel::Managers && !manager.starts_with("kube") {
                 let name = format!(
                     "{manager} {} {}",
                     str_or_empty(&entry["operation"]),
@@ -268,7 +270,7 @@ impl Normalizer {
         if !spec["nodeName"].is_string() {
             pod["status"]["scheduled"] = conditions["PodScheduled"].clone();
         }
-        if self.detail == Detail::Behavior {
+        if self.detail == RecordDetailLevel::Behavior {
             let fields = POD_FIELDS.iter().filter(|field| spec[**field] != 0);
             pod["spec"] = fields.map(|field| (*field, spec[*field].clone())).collect();
             pod["spec"]["image"] = spec["containers"][0]["image"].clone();
@@ -277,7 +279,7 @@ impl Normalizer {
             pod["spec"]["claims"] = claims
                 .filter_map(|volume| volume["persistentVolumeClaim"]["claimName"].as_str())
                 .collect();
-            remove(pod, "/metadata", &["generation"]);
+            remove_keys_at(pod, "/metadata", &["generation"]);
         } else {
             pod["status"]["qosClass"] = status["qosClass"].clone();
         }
@@ -296,9 +298,8 @@ impl Normalizer {
                 Some("<port>".into())
             }
             Value::Number(_) => (value != 0 || !is_status).then_some(value),
-            Value::String(string) => {
-                (!string.is_empty() || !is_status).then(|| self.names.replace(&string).into())
-            }
+            Value::String(string) => (!string.is_empty() || !is_status)
+                .then(|| self.names.normalize_text(&string).into()),
             Value::Array(items) => {
                 let clean =
                     |item| self.normalize_value("", item, is_status).unwrap_or_else(|| json!({}));
@@ -307,7 +308,7 @@ impl Normalizer {
             Value::Object(fields) => {
                 let clean = |(key, value): (String, Value)| {
                     let value = self.normalize_value(&key, value, is_status || key == "status")?;
-                    Some((self.names.replace(&key), value))
+                    Some((self.names.normalize_text(&key), value))
                 };
                 let fields: Map<String, Value> = fields.into_iter().filter_map(clean).collect();
                 (!fields.is_empty()).then_some(Value::Object(fields))
@@ -316,7 +317,7 @@ impl Normalizer {
     }
 }
 
-fn remove(value: &mut Value, pointer: &str, keys: &[&str]) {
+fn remove_keys_at(value: &mut Value, pointer: &str, keys: &[&str]) {
     if let Some(Value::Object(fields)) = value.pointer_mut(pointer) {
         fields.retain(|key, _| !keys.contains(&key.as_str()));
     }

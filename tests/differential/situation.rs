@@ -59,7 +59,7 @@ pub(crate) enum TestStep {
 
 /// How much of an object is recorded.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) enum Detail {
+pub(crate) enum RecordDetailLevel {
     /// Only fields set by controllers: pod specs and templates are abridged.
     Behavior,
     /// Records every stored field, including the fields of objects in responses.
@@ -74,7 +74,7 @@ pub(crate) struct TestCase {
     pub(crate) name: String,
     pub(crate) namespace: String,
     pub(crate) observed: &'static [ResourceKind],
-    pub(crate) detail: Detail,
+    pub(crate) detail: RecordDetailLevel,
     pub(crate) steps: Vec<TestStep>,
     next_pick: Option<ObjectPick>,
 }
@@ -85,7 +85,7 @@ impl TestCase {
         generator: &str,
         seed: u32,
         observed: &'static [ResourceKind],
-        detail: Detail,
+        detail: RecordDetailLevel,
     ) -> Self {
         let (name, namespace) = (format!("{generator}:{seed}"), format!("{generator}-{seed}"));
         let mut situation =
@@ -136,13 +136,18 @@ impl TestCase {
         name: &str,
         body: Value,
     ) {
-        self.push(method, (kind, name), JSON, &body);
+        self.push_request_step(method, (kind, name), JSON, &body);
     }
 
     /// `name` may end with a query, as in `web?dryRun=All`.
     pub(crate) fn create(&mut self, kind: ResourceKind, name: &str, body: Value) {
         let (base_name, query) = name.split_at(name.find('?').unwrap_or(name.len()));
-        self.push("POST", (kind, query), JSON, &object(kind, base_name, body));
+        self.push_request_step(
+            "POST",
+            (kind, query),
+            JSON,
+            &with_kind_and_name(kind, base_name, body),
+        );
         if let Some(TestStep::Send { label, .. }) = self.steps.last_mut() {
             *label = format!("POST {}/{name}", kind.name);
         }
@@ -155,10 +160,10 @@ impl TestCase {
         name: &str,
         body: Value,
     ) {
-        self.push("PATCH", (kind, name), content_type, &body);
+        self.push_request_step("PATCH", (kind, name), content_type, &body);
     }
 
-    pub(crate) fn merge(&mut self, kind: ResourceKind, name: &str, body: Value) {
+    pub(crate) fn add_merge_patch_step(&mut self, kind: ResourceKind, name: &str, body: Value) {
         self.patch(MERGE, kind, name, body);
     }
 
@@ -166,7 +171,7 @@ impl TestCase {
         self.send("DELETE", kind, name, Value::Null);
     }
 
-    pub(crate) fn delete_with(&mut self, kind: ResourceKind, name: &str, policy: &str) {
+    pub(crate) fn delete_with_propagation(&mut self, kind: ResourceKind, name: &str, policy: &str) {
         self.delete(kind, &format!("{name}?propagationPolicy={policy}"));
     }
 
@@ -190,7 +195,7 @@ impl TestCase {
         }
     }
 
-    fn push(
+    fn push_request_step(
         &mut self,
         method: &'static str,
         target: (ResourceKind, &str),
@@ -206,7 +211,7 @@ impl TestCase {
 }
 
 /// Sets the API version, kind and name in `body`.
-pub(crate) fn object(kind: ResourceKind, name: &str, mut body: Value) -> Value {
+pub(crate) fn with_kind_and_name(kind: ResourceKind, name: &str, mut body: Value) -> Value {
     body["apiVersion"] = json!(kind.api_version);
     body["kind"] = json!(kind.name);
     body["metadata"]["name"] = json!(name);

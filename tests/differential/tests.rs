@@ -16,7 +16,7 @@ use crate::generators::GENERATORS;
 use crate::names::NameNormalizer;
 use crate::normalize::Normalizer;
 use crate::record::{self, CaseRecord};
-use crate::situation::{Detail, HttpRequest, TestCase};
+use crate::situation::{HttpRequest, RecordDetailLevel, TestCase};
 use crate::{Result, kinds};
 
 const REAL: &str = r#"= jobs:1 00000000
@@ -37,14 +37,14 @@ version = "1.34"
 rules = [{ place = '^response:PATCH', real = 'is immutable', prova = 'may not change' }]
 "#;
 
-fn records(text: &str) -> Vec<CaseRecord> {
+fn parse_records(text: &str) -> Vec<CaseRecord> {
     record::parse(text).unwrap()
 }
 
 fn compare_with_real(actual: &str, allowed: &str) -> Result<String> {
     compare_records(
-        &records(REAL),
-        &records(actual),
+        &parse_records(REAL),
+        &parse_records(actual),
         AllowedDifferences::parse(allowed).unwrap(),
         true,
         "again",
@@ -102,7 +102,9 @@ fn unused_allowed_difference_fails_only_a_full_run() {
     let report = compare_with_real(REAL, OTHER_WORDING).unwrap_err();
     assert!(report.contains("no longer occurs") && report.contains("The wording of a refusal"));
     let allowed = AllowedDifferences::parse(OTHER_WORDING).unwrap();
-    assert!(compare_records(&records(REAL), &records(REAL), allowed, false, "").is_ok());
+    assert!(
+        compare_records(&parse_records(REAL), &parse_records(REAL), allowed, false, "").is_ok()
+    );
 }
 
 #[test]
@@ -116,18 +118,21 @@ fn allowlist_entry_requires_reason_version_and_rules() {
 
 #[test]
 fn stable_records_excludes_flaky_and_timed_out_results() {
-    let first = records(REAL);
+    let first = parse_records(REAL);
     assert_eq!(stable_records(&first, &first).0.len(), 1);
-    assert!(stable_records(&first, &records(&REAL.replace("201", "409"))).0.is_empty());
+    assert!(stable_records(&first, &parse_records(&REAL.replace("201", "409"))).0.is_empty());
     assert!(stable_records(&first, &[]).0.is_empty());
-    let stuck = records(&REAL.replace("> rest", &format!("> rest => {TIMED_OUT}")));
+    let stuck = parse_records(&REAL.replace("> rest", &format!("> rest => {TIMED_OUT}")));
     assert!(stable_records(&stuck, &stuck).0.is_empty());
 }
 
 #[test]
 fn record_round_trips_through_text() {
-    assert_eq!(records(REAL)[0].to_text(), REAL);
-    assert_eq!(records(REAL)[0].steps[3].state["Job/work"]["status"], json!({"succeeded": 2}));
+    assert_eq!(parse_records(REAL)[0].to_text(), REAL);
+    assert_eq!(
+        parse_records(REAL)[0].steps[3].state["Job/work"]["status"],
+        json!({"succeeded": 2})
+    );
     assert!(record::parse("> rest\n").unwrap_err().contains("line 1"));
 }
 
@@ -146,7 +151,9 @@ fn stored_records_are_current_and_cover_all_generators() {
             all.iter().filter(|record| record.generator_and_seed().unwrap().0 == generator.name);
         assert!(matching.count() >= 15, "{}", generator.name);
     }
-    assert!(test_case_for(&records(REAL)[0]).unwrap_err().contains("record-differential jobs 1"));
+    assert!(
+        test_case_for(&parse_records(REAL)[0]).unwrap_err().contains("record-differential jobs 1")
+    );
 }
 
 #[test]
@@ -170,13 +177,13 @@ fn generated_values_are_replaced_and_literal_values_are_kept() {
     let mut names = NameNormalizer::new("jobs-1");
     names.register_hash("5d8f7c9b64");
     assert_eq!(
-        names.replace(
+        names.normalize_text(
             "pod \"jobs-1/web-5d8f7c9b64-x2k9q\" at 10.244.1.7, not web-alpha at 192.0.2.1."
         ),
         "pod \"$NS/web-hash1-xxxxx\" at <ip>, not web-alpha at 192.0.2.1."
     );
-    assert_eq!(names.replace("0b1f6a52-1c3e-4d5f-8a9b-0123456789ab"), "<uid>");
-    assert_eq!(names.replace("2026-01-01T00:00:05Z"), "<time>");
+    assert_eq!(names.normalize_text("0b1f6a52-1c3e-4d5f-8a9b-0123456789ab"), "<uid>");
+    assert_eq!(names.normalize_text("2026-01-01T00:00:05Z"), "<time>");
 }
 
 #[test]
@@ -185,7 +192,8 @@ fn normalizer_merges_pods_that_differ_only_in_generated_fields() {
         json!({"kind": "Pod", "metadata": {"name": format!("web-{suffix}"), "uid": suffix}, "spec": {"nodeName": node},
                "status": {"phase": "Running", "conditions": [{"type": "Ready", "status": ready}]}})
     };
-    let observe = |pods: &[Value]| Normalizer::new("test", Detail::Behavior).observe(pods, &[]);
+    let observe =
+        |pods: &[Value]| Normalizer::new("test", RecordDetailLevel::Behavior).observe(pods, &[]);
     let state = observe(&[pod("bbbbb", "n1", "True"), pod("ccccc", "n2", "True")]);
     assert_eq!(state["Pod/web-xxxxx"]["copies"], 2);
     assert_eq!(state, observe(&[pod("zzzzz", "n3", "True"), pod("ddddd", "n3", "True")]));
@@ -213,7 +221,7 @@ impl ControlPlane for SlowServer {
 
 #[test]
 fn wait_until_succeeds_or_times_out() {
-    let mut situation = TestCase::new("test", 1, &[], Detail::Behavior);
+    let mut situation = TestCase::new("test", 1, &[], RecordDetailLevel::Behavior);
     situation.delete(kinds::POD, "web");
     situation.wait_until(kinds::POD, "web", "/metadata/name", json!("web"));
     for (settles_left, response) in [(6, ""), (1000, TIMED_OUT)] {

@@ -3,15 +3,17 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use prova::lab::{Run, RunOptions, VerdictStatus, measure, quantiles, sweep};
-use prova::scenario::load::Loaded;
+use prova::lab::{
+    Run, RunOptions, VerdictStatus, find_measure_by_name, summarize_distribution, sweep,
+};
+use prova::scenario::load::LoadOutcome;
 use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, Plan, load};
 
 const LAN: &str = include_str!("../../scenarios/raft/randomized-timeouts.ron");
 const WAN: &str = include_str!("../../scenarios/raft/wan-two-failed.ron");
 
-fn load_scenario(text: &str, settings: &[&str]) -> Loaded<Plan> {
+fn load_scenario(text: &str, settings: &[&str]) -> LoadOutcome<Plan> {
     let settings = settings.iter().map(|setting| (*setting).to_owned()).collect();
     let overrides = Overrides { settings, ..Overrides::default() };
     load(&["t.ron"], &overrides, &InMemorySources::new().with("t.ron", text))
@@ -23,7 +25,7 @@ fn load_plan(text: &str, settings: &[&str]) -> Arc<Plan> {
 
 /// Returns one value per seed.
 fn leaderless_times(text: &str, settings: &[&str], seeds: u64) -> Vec<u64> {
-    let leaderless = measure("leaderless-time").expect("a measure");
+    let leaderless = find_measure_by_name("leaderless-time").expect("a measure");
     let results = sweep(&load_plan(text, settings), 1..=seeds, &[leaderless], &|_| {});
     let results = results.expect("a checked plan is built");
     assert_eq!(results.status(), VerdictStatus::Passed);
@@ -32,7 +34,7 @@ fn leaderless_times(text: &str, settings: &[&str], seeds: u64) -> Vec<u64> {
 }
 
 fn assert_near(times: &[u64], published: [f64; 2]) {
-    let stats = quantiles(times).expect("some values");
+    let stats = summarize_distribution(times).expect("some values");
     for (actual, expected) in [stats.median, stats.mean].into_iter().zip(published) {
         assert!((actual / expected - 1.0).abs() <= 0.1, "{stats:?} against {published:?}");
     }
@@ -58,8 +60,8 @@ fn election_takes_seconds_without_randomized_timeouts() {
 
 #[test]
 fn candidate_with_a_stale_log_delays_the_election_with_etcd_timers() {
-    let stats =
-        quantiles(&leaderless_times(LAN, &["raft.election_timer=etcd"], 40)).expect("some values");
+    let stats = summarize_distribution(&leaderless_times(LAN, &["raft.election_timer=etcd"], 40))
+        .expect("some values");
     assert!(stats.mean > 250.0, "{stats:?}");
 }
 

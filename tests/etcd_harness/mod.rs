@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use prova::etcd::{EtcdConfig, Member};
 use prova::kernel::{
-    Cx, Dist, Event, LinkSpec, Links, NoteRecord, Observer, Sim, SimTime, SiteId, Slot, Span,
-    StartReason, World,
+    Cx, DurationDistribution, Event, LinkSpec, Links, NoteRecord, Observer, Sim, SimTime, SiteId,
+    Slot, Span, StartReason, World,
 };
 use prova::raft::Role;
 use prova::wire::apiserver_messages::ApiServerIn;
@@ -25,7 +25,7 @@ pub(crate) struct EtcdWorld {
 }
 
 impl EtcdWorld {
-    fn client(&self) -> Slot {
+    fn client_slot(&self) -> Slot {
         Slot(u32::try_from(self.members.len()).expect("few members"))
     }
 }
@@ -36,7 +36,7 @@ impl World for EtcdWorld {
 
     fn deliver(&mut self, cx: &mut Cx<'_, Msg, Note>, event: Event<Msg>) {
         let to = event.to.slot;
-        let is_client = to == self.client();
+        let is_client = to == self.client_slot();
         if let Msg::Etcd(message) = event.msg {
             if is_client {
                 // The client forwards messages injected by the test.
@@ -104,7 +104,8 @@ impl EtcdHarness {
         seed: u64,
     ) -> Self {
         let members = founders + spares;
-        let config = EtcdConfig { fsync: Dist::Constant(Span::millis(3)), ..config };
+        let config =
+            EtcdConfig { fsync: DurationDistribution::Constant(Span::millis(3)), ..config };
         let count = u32::try_from(members).expect("few members");
         let peers: Arc<[Slot]> = (0..count).map(Slot).collect();
         let mut links = Links::default();
@@ -131,7 +132,7 @@ impl EtcdHarness {
             stream: VecDeque::new(),
         };
         let mut sim = Sim::new(world, members + 1, links, seed);
-        sim.observe(prova::kernel::Detail::Full);
+        sim.observe(prova::kernel::NoteDetailLevel::Full);
         peers[founders..].iter().for_each(|slot| sim.leave_out(*slot));
         sim.boot();
         EtcdHarness { sim, sites, last_id: 0 }
@@ -167,7 +168,7 @@ impl EtcdHarness {
 
     fn send(&mut self, index: usize, message: EtcdIn) {
         self.sim.world_mut().target = Slot(u32::try_from(index).expect("few members"));
-        let client = self.sim.world().client();
+        let client = self.sim.world().client_slot();
         self.sim.inject(client, message);
         // Wait until the client has sent this message, because the next call changes `target`.
         let sent_count = self.sim.world().sent_count;

@@ -57,7 +57,7 @@ fn format_yaml_sequence(values: &[String]) -> String {
 }
 
 /// Generates a YAML stream of lists and single objects.
-fn stream() -> impl Strategy<Value = String> {
+fn yaml_stream_strategy() -> impl Strategy<Value = String> {
     let object = yaml_value_strategy().prop_map(|value| format!("kind: A\nspec:{value}")).boxed();
     let list = (prop::collection::vec(object.clone(), 1..4), select(vec!["\n", "\n  "]));
     let list = list.prop_map(|(objects, line)| {
@@ -106,7 +106,8 @@ fn read_incrementally(file: &SourceFile) -> Option<Vec<SyntaxNode>> {
 fn compare_readers(text: &str) -> bool {
     let (file, mut diagnostics) = (SourceFile::new("a.yaml", text), Diagnostics::new());
     let Some(mut pieces) = read_incrementally(&file) else { return false };
-    let expected = yaml::read(&file, (FileId::default(), file.whole()), &mut diagnostics);
+    let expected =
+        yaml::parse_yaml_documents(&file, (FileId::default(), file.whole()), &mut diagnostics);
     let mut expected: Vec<SyntaxNode> =
         expected.into_iter().map(|document| document.root).collect();
     expected.retain(|root| root.value != Value::Null);
@@ -120,13 +121,13 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn incremental_reader_matches_the_full_reader_on_block_style(text in stream()) {
+    fn incremental_reader_matches_the_full_reader_on_block_style(text in yaml_stream_strategy()) {
         prop_assert!(compare_readers(&text), "declined: {text:?}");
     }
 
     #[test]
     fn incremental_reader_matches_the_full_reader_or_falls_back_on_mutated_input(
-        text in stream(),
+        text in yaml_stream_strategy(),
         changes in prop::collection::vec((any::<Index>(), 0..3_usize, select(split_list(TOKENS))), 12),
     ) {
         let chars: Vec<char> = text.chars().collect();

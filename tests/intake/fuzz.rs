@@ -28,7 +28,7 @@ fn collect_files(folder: &Path, texts: &mut Vec<(String, String)>) {
         let name = path.to_string_lossy().into_owned();
         if path.is_dir() {
             collect_files(&path, texts);
-        } else if scenario::load::is_manifest(&name).is_some() {
+        } else if scenario::load::classify_manifest_name(&name).is_some() {
             texts.push((name.clone(), fs::read_to_string(&path).unwrap()));
         }
     }
@@ -39,7 +39,8 @@ fn load_and_render(name: &str, text: &str) {
     let sources = InMemorySources::new().with(name, text);
     let loaded = scenario::load(&[name], &Overrides::default(), &sources);
     for lang in [Lang::Tr, Lang::En] {
-        let rendered = render_diagnostics::all_to_text(&loaded.diagnostics, &loaded.files, lang);
+        let rendered =
+            render_diagnostics::render_all_with_summary(&loaded.diagnostics, &loaded.files, lang);
         assert!(!rendered.chars().any(|ch| ch.is_control() && ch != '\n'), "{rendered:?}");
     }
     for diagnostic in &loaded.diagnostics {
@@ -128,7 +129,7 @@ fn mutate(text: &str, changes: &[TextEdit]) -> String {
     out
 }
 
-fn changes() -> impl Strategy<Value = Vec<TextEdit>> {
+fn text_edits_strategy() -> impl Strategy<Value = Vec<TextEdit>> {
     prop::collection::vec((0usize..=1000, 0usize..TOKENS.len(), 0usize..12), 1..8)
 }
 
@@ -151,7 +152,7 @@ proptest! {
     }
 
     #[test]
-    fn mutations_of_valid_texts_never_panic(seed in any::<prop::sample::Index>(), changes in changes()) {
+    fn mutations_of_valid_texts_never_panic(seed in any::<prop::sample::Index>(), changes in text_edits_strategy()) {
         let seeds = seed_corpus();
         let (name, text) = seed.get(&seeds);
         load_and_render(name, &mutate(text, &changes));
@@ -160,7 +161,7 @@ proptest! {
     /// The `ron` crate accepts whatever our parser accepts, except the common mixed form `crash(node("n1"),
     /// for: "30s")`.
     #[test]
-    fn ron_crate_accepts_what_our_parser_accepts(seed in any::<prop::sample::Index>(), changes in changes()) {
+    fn ron_crate_accepts_what_our_parser_accepts(seed in any::<prop::sample::Index>(), changes in text_edits_strategy()) {
         let seeds: Vec<_> = seed_corpus().into_iter().filter(|(name, _)| name.ends_with(".ron")).collect();
         let text = mutate(&seed.get(&seeds).1, &changes);
         if parse_ron(&text).is_some_and(|tree| !has_mixed_arguments(&tree)) {
@@ -174,10 +175,10 @@ fn parse_ron(text: &str) -> Option<SyntaxNode> {
     let (mut files, mut diagnostics) = (SourceFiles::new(), Diagnostics::new());
     let id = files.add("x.ron", text);
     let file = files.get(id).unwrap().clone();
-    ron::read(&file, id, &mut diagnostics).filter(|_| !diagnostics.has_errors())
+    ron::parse_ron_file(&file, id, &mut diagnostics).filter(|_| !diagnostics.has_errors())
 }
 
-fn accepts(text: &str) -> bool {
+fn is_accepted_by_own_parser(text: &str) -> bool {
     parse_ron(text).is_some()
 }
 
@@ -198,8 +199,9 @@ fn is_ron(text: &str) -> bool {
 #[test]
 fn ron_crate_accepts_every_scenario_in_the_repository() {
     let all = seed_corpus().into_iter().filter(|(name, _)| !name.contains("invalid"));
-    let invalid =
-        all.filter(|(name, text)| name.ends_with(".ron") && !(accepts(text) && is_ron(text)));
+    let invalid = all.filter(|(name, text)| {
+        name.ends_with(".ron") && !(is_accepted_by_own_parser(text) && is_ron(text))
+    });
     let names: Vec<String> = invalid.map(|(name, _)| name).collect();
     assert!(names.is_empty(), "{names:#?}");
 }
@@ -222,7 +224,7 @@ fn unreadable_file_produces_a_diagnostic() {
 #[test]
 fn parser_rejects_named_fields_on_some_none_and_true() {
     for text in ["(a: Some(at: 1))", "(a: None(at: 1))", "(a: true(at: 1))"] {
-        assert!(!accepts(text) && !is_ron(text), "{text}");
+        assert!(!is_accepted_by_own_parser(text) && !is_ron(text), "{text}");
     }
-    assert!(accepts("(a: Some(1), b: crash(at: 1))"));
+    assert!(is_accepted_by_own_parser("(a: Some(1), b: crash(at: 1))"));
 }

@@ -29,7 +29,7 @@ fn invalid_files() -> Vec<String> {
     let entries = fs::read_dir(folder()).unwrap();
     let names = entries.map(|entry| entry.unwrap().file_name().into_string().unwrap());
     let mut names: Vec<String> =
-        names.filter(|name| scenario::load::is_manifest(name).is_some()).collect();
+        names.filter(|name| scenario::load::classify_manifest_name(name).is_some()).collect();
     names.sort();
     names
 }
@@ -42,8 +42,11 @@ fn diagnostics_match_the_golden_files() {
     let mut differences = String::new();
     for name in names {
         let loaded = scenario::load(&[&name], &Overrides::default(), &read);
-        let rendered =
-            render_diagnostics::all_to_text(&loaded.diagnostics, &loaded.files, Lang::Tr);
+        let rendered = render_diagnostics::render_all_with_summary(
+            &loaded.diagnostics,
+            &loaded.files,
+            Lang::Tr,
+        );
         let golden = folder().join(format!("{name}.expected"));
         if rewrite {
             fs::write(&golden, &rendered).unwrap();
@@ -61,8 +64,8 @@ fn every_invalid_file_has_diagnostics_in_both_languages() {
         assert!(!loaded.diagnostics.is_empty(), "{name} is not broken");
         for diagnostic in &loaded.diagnostics {
             for lang in [Lang::Tr, Lang::En] {
-                let text = render_diagnostics::to_text(diagnostic, &loaded.files, lang);
-                let placeholders = prova::texts::placeholders(&text);
+                let text = render_diagnostics::render_diagnostic(diagnostic, &loaded.files, lang);
+                let placeholders = prova::texts::extract_placeholder_names(&text);
                 let unfilled: Vec<_> = placeholders
                     .iter()
                     .filter(|placeholder| text.contains(&format!("{{{placeholder}}}")))

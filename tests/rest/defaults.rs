@@ -25,7 +25,7 @@ fn web_deployment(explicit_defaults: bool) -> Value {
     web
 }
 
-fn session_with(web: &Value) -> RestSession {
+fn session_with_deployment(web: &Value) -> RestSession {
     let mut session = RestSession::new(EMPTY);
     assert_eq!(session.send("POST", DEPLOYMENTS, web).0, 201);
     session.advance(20);
@@ -44,7 +44,8 @@ fn count_replica_sets(session: &mut RestSession) -> usize {
 #[test]
 fn explicit_and_omitted_defaults_give_the_same_template() {
     let [omitted, stated] = [false, true].map(|states| {
-        session_with(&web_deployment(states)).get(WEB).1["spec"]["template"]["spec"].take()
+        session_with_deployment(&web_deployment(states)).get(WEB).1["spec"]["template"]["spec"]
+            .take()
     });
     assert_eq!(omitted, stated);
     let container = &omitted["containers"][0];
@@ -57,7 +58,7 @@ fn explicit_and_omitted_defaults_give_the_same_template() {
 #[test]
 fn adding_or_omitting_a_default_does_not_start_a_rollout() {
     for explicit_defaults in [false, true] {
-        let mut session = session_with(&web_deployment(explicit_defaults));
+        let mut session = session_with_deployment(&web_deployment(explicit_defaults));
         let (_, served) = session.get(WEB);
         let (_, same) = session.send("PUT", WEB, &served);
         assert_eq!(same, served);
@@ -85,7 +86,7 @@ fn adding_or_omitting_a_default_does_not_start_a_rollout() {
 
 #[test]
 fn put_pod_with_new_label_succeeds_and_preserves_spec() {
-    let mut session = session_with(&web_deployment(false));
+    let mut session = session_with_deployment(&web_deployment(false));
     let pods = "/api/v1/namespaces/default/pods";
     let mut pod = items(&mut session, pods).remove(0);
     assert_eq!(pod["spec"]["serviceAccount"], "default");
@@ -99,13 +100,13 @@ fn put_pod_with_new_label_succeeds_and_preserves_spec() {
 fn rollback_reuses_the_replica_set_after_a_defaulted_field_changed() {
     let probes = [json!({"httpGet": {"path": "/ready"}}), Value::Null];
     for (explicit_defaults, probe) in [false, true].into_iter().zip(probes) {
-        let mut session = session_with(&web_deployment(explicit_defaults));
+        let mut session = session_with_deployment(&web_deployment(explicit_defaults));
         let before = session.get(WEB).1["spec"]["template"].take();
         let spec = json!({"containers": [{"name": "main", "readinessProbe": probe}]});
         let patch = json!({"spec": {"template": {"spec": spec}}});
         assert_eq!(session.send_as("PATCH", WEB, (STRATEGIC, &patch)).0, 200);
         assert_eq!(count_replica_sets(&mut session), 2);
-        assert_eq!(session.kubectl("rollout undo deployment/web").0, 0);
+        assert_eq!(session.run_kubectl("rollout undo deployment/web").0, 0);
         assert_eq!(count_replica_sets(&mut session), 2);
         assert_eq!(session.get(WEB).1["spec"]["template"], before);
         session.assert_replays();
@@ -121,7 +122,7 @@ fn a_rollback_of_a_daemon_set_reuses_its_revision() {
     assert_eq!(session.send("POST", "/apis/apps/v1/namespaces/default/daemonsets", &set).0, 201);
     for line in ["set image daemonset/web main=app:v2", "rollout undo daemonset/web"] {
         session.advance(20);
-        assert_eq!(session.kubectl(line).0, 0, "{line}");
+        assert_eq!(session.run_kubectl(line).0, 0, "{line}");
     }
     session.advance(20);
     let revisions = items(&mut session, "/apis/apps/v1/namespaces/default/controllerrevisions");
@@ -133,7 +134,7 @@ fn a_rollback_of_a_daemon_set_reuses_its_revision() {
 
 #[test]
 fn deprecated_service_account_field_mirrors_service_account_name() {
-    let mut session = session_with(&web_deployment(true));
+    let mut session = session_with_deployment(&web_deployment(true));
     let patch = json!({"spec": {"template": {"spec": {"serviceAccountName": "other"}}}});
     let (_, patched) = session.send_as("PATCH", WEB, (MERGE, &patch));
     assert_eq!(patched["spec"]["template"]["spec"]["serviceAccount"], "other");

@@ -23,7 +23,7 @@ fn read_fixture(name: &str) -> String {
 
 /// Runs a kubectl command and returns its exit code, stdout and stderr.
 fn run_kubectl(mut timeline: Timeline, line: &str) -> (i32, String, String) {
-    let args = prova_kubectl::split(line).expect("a command line");
+    let args = prova_kubectl::split_shell_words(line).expect("a command line");
     let mut command = match KubectlSession::new(&args) {
         Ok(command) => command,
         Err(usage) => return (1, String::new(), usage),
@@ -50,16 +50,16 @@ fn run_kubectl(mut timeline: Timeline, line: &str) -> (i32, String, String) {
 }
 
 /// Masks the output that the real kubectl derives from the wall clock: timestamps and client-computed ages.
-struct Masks {
+struct WallClockMasks {
     timestamp: Regex,
     age: Regex,
     padding: Regex,
 }
 
-impl Masks {
-    fn new() -> Masks {
+impl WallClockMasks {
+    fn new() -> WallClockMasks {
         let regex = |pattern| Regex::new(pattern).expect("a pattern");
-        Masks {
+        WallClockMasks {
             timestamp: regex(
                 r"\d{4}-\d\d-\d\dT[\d:.]+Z|\w{3}, \d\d \w{3} \d{4} [\d:]+ \+0000|\d{4}-\d\d-\d\d [\d:]+ \+0000 UTC",
             ),
@@ -91,7 +91,7 @@ fn built_in_kubectl_matches_the_recorded_output() {
     let mut timeline = Timeline::new(Arc::new(empty), RunOptions { seed: None, observe: false })
         .expect("a cluster");
     let (masks, expected, mut compared, mut differences) =
-        (Masks::new(), read_fixture("expected.txt"), Vec::new(), Vec::new());
+        (WallClockMasks::new(), read_fixture("expected.txt"), Vec::new(), Vec::new());
     for record in format!("\n{expected}").split("\n=== ").skip(1) {
         let (head, real) = record.split_once('\n').expect("a record");
         let (at, command) = head.split_once(' ').expect("a time");

@@ -231,7 +231,8 @@ fn random_request(
     let named = format!("{collection}/{}", valid["metadata"]["name"].as_str().unwrap_or_default());
     let mut json = valid.clone();
     if method == "PUT"
-        && let Some(ClientOutput::Response(stored)) = session.output(Request::new("GET", &named))
+        && let Some(ClientOutput::Response(stored)) =
+            session.send_and_await_output(Request::new("GET", &named))
         && stored.status == 200
     {
         json = body(&stored);
@@ -289,7 +290,9 @@ fn mutated_requests_never_panic() {
         }
         for sent in 0..BATCH {
             let request = random_request(&mut rng, &mut session, &corpus);
-            if let Some(ClientOutput::Response(response)) = session.output(request.clone()) {
+            if let Some(ClientOutput::Response(response)) =
+                session.send_and_await_output(request.clone())
+            {
                 let is_error = response.status >= 400;
                 // A path that belongs to no API group returns a plain text response, as on a real API
                 // server.

@@ -42,21 +42,21 @@ fn run_script(session: &mut RestSession, name: &str, text: &str) {
 fn create_web_service(session: &mut RestSession) {
     let container = json!({"name": "main", "image": "nginx:1.27"});
     create_pod(session, "web", &json!({"nodeName": "n2", "containers": [container]}));
-    let (code, output) = session.kubectl("expose pod web --port 80");
+    let (code, output) = session.run_kubectl("expose pod web --port 80");
     assert_eq!(code, 0, "{output}");
 }
 
 /// Runs a kubectl command that must succeed and returns its output.
 #[track_caller]
 fn kubectl_output(session: &mut RestSession, line: &str) -> String {
-    let (code, output) = session.kubectl(line);
+    let (code, output) = session.run_kubectl(line);
     assert_eq!(code, 0, "{line}: {output}");
     output
 }
 
 #[track_caller]
 fn assert_kubectl(session: &mut RestSession, line: &str, code: i32, part: &str) {
-    let response = session.kubectl(line);
+    let response = session.run_kubectl(line);
     assert!(response.0 == code && response.1.contains(part), "{line}: {response:?}");
 }
 
@@ -106,7 +106,8 @@ fn log_options_filter_lines() {
     let stamped = kubectl_output(&mut session, "logs p --tail 1 --timestamps");
     let (time, line) = stamped.split_once(' ').expect("a timestamp");
     assert_eq!((time.len(), line), ("2026-01-01T00:00:00.000000000Z".len(), last(1).as_str()));
-    let since = session.response(Request::new("GET", format!("{PODS}/p/log?sinceTime={time}")));
+    let since = session
+        .send_and_await_response(Request::new("GET", format!("{PODS}/p/log?sinceTime={time}")));
     assert_eq!(since.body, last(1).into_bytes());
     for bad in ["tailLines=-1", "limitBytes=0", "sinceSeconds=1&sinceTime=2026-01-01T00:00:00Z"] {
         assert_eq!(session.get(&format!("{PODS}/p/log?{bad}")).0, 422, "{bad}");
@@ -130,7 +131,8 @@ fn followed_log_streams_until_the_container_exits() {
     let mut session = RestSession::new(EMPTY);
     run_script(&mut session, "p", "echo one; sleep 60; echo two; sleep 60");
     session.advance(40);
-    let head = session.output(Request::new("GET", format!("{PODS}/p/log?follow=true")));
+    let head =
+        session.send_and_await_output(Request::new("GET", format!("{PODS}/p/log?follow=true")));
     assert!(matches!(head, Some(ClientOutput::Head(_))), "{head:?}");
     let mut after = |seconds: u64| {
         session.advance(seconds);
@@ -225,7 +227,7 @@ fn container_with_unknown_status_has_no_log() {
         let patch = json!({"status": {"containerStatuses": [status]}});
         let request = Request::new("PATCH", format!("{PODS}/p/status")).with_body(MERGE, &patch);
         assert!(
-            matches!(session.output(request), Some(ClientOutput::Response(response)) if response.status == 200)
+            matches!(session.send_and_await_output(request), Some(ClientOutput::Response(response)) if response.status == 200)
         );
         for (query, message) in [
             ("", r#"container "main" in pod "p" is terminated"#),

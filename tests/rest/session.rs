@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use prova::kernel::{SimTime, Span};
 use prova::lab::{
-    ClientOutput, Clients, KubectlProgress, KubectlSession, Run, RunOptions, Timeline,
+    ClientOutput, KubectlProgress, KubectlSession, OpenClientRequests, Run, RunOptions, Timeline,
 };
 use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, Plan, load};
@@ -20,7 +20,7 @@ pub(crate) const APPLY: &str = "application/apply-patch+yaml";
 
 pub(crate) struct RestSession {
     pub(crate) timeline: Timeline,
-    pub(crate) clients: Clients,
+    pub(crate) clients: OpenClientRequests,
     scenario: String,
     /// Outputs that have arrived for earlier requests.
     pub(crate) unread: Vec<(u64, ClientOutput)>,
@@ -54,14 +54,14 @@ impl RestSession {
         let mut timeline =
             Timeline::new(load_plan(scenario), RunOptions::default()).expect("a cluster");
         timeline.seek(SimTime::from_secs(30));
-        let (clients, scenario) = (Clients::default(), scenario.to_owned());
+        let (clients, scenario) = (OpenClientRequests::default(), scenario.to_owned());
         RestSession { timeline, clients, scenario, unread: Vec::new(), last_id: 0 }
     }
 
     /// Returns the first output of a request, or `None` if it hangs.
-    pub(crate) fn output(&mut self, request: Request) -> Option<ClientOutput> {
+    pub(crate) fn send_and_await_output(&mut self, request: Request) -> Option<ClientOutput> {
         self.last_id += 1;
-        self.clients.accept(self.last_id, request);
+        self.clients.enqueue_request(self.last_id, request);
         self.unread.extend(self.clients.poll(&mut self.timeline, true));
         let index = self.unread.iter().position(|(id, _)| *id == self.last_id)?;
         Some(self.unread.remove(index).1)
@@ -73,8 +73,8 @@ impl RestSession {
         self.unread.clear();
     }
 
-    pub(crate) fn response(&mut self, request: Request) -> Response {
-        match self.output(request) {
+    pub(crate) fn send_and_await_response(&mut self, request: Request) -> Response {
+        match self.send_and_await_output(request) {
             Some(ClientOutput::Response(response)) => response,
             other => panic!("no response: {other:?}"),
         }
@@ -91,12 +91,13 @@ impl RestSession {
         target: &str,
         content: (&str, &Value),
     ) -> (u16, Value) {
-        let response = self.response(Request::new(method, target).with_body(content.0, content.1));
+        let response = self
+            .send_and_await_response(Request::new(method, target).with_body(content.0, content.1));
         (response.status, body(&response))
     }
 
     pub(crate) fn get(&mut self, target: &str) -> (u16, Value) {
-        let response = self.response(Request::new("GET", target));
+        let response = self.send_and_await_response(Request::new("GET", target));
         (response.status, body(&response))
     }
 
@@ -105,8 +106,8 @@ impl RestSession {
     }
 
     /// Runs a kubectl command, advancing the clock while it waits. Returns the exit code and output.
-    pub(crate) fn kubectl(&mut self, line: &str) -> (i32, String) {
-        let args = prova_kubectl::split(line).expect("a command line");
+    pub(crate) fn run_kubectl(&mut self, line: &str) -> (i32, String) {
+        let args = prova_kubectl::split_shell_words(line).expect("a command line");
         let mut command = KubectlSession::new(&args).expect("a command");
         loop {
             match command.poll(&mut self.timeline) {

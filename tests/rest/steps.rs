@@ -36,7 +36,7 @@ fn run_steps(steps: &[String], expect: &str) -> (Run, Verdict) {
     (run, Verdict::clone(&verdict))
 }
 
-fn kubectl(line: &str) -> String {
+fn format_kubectl_step(line: &str) -> String {
     format!("kubectl({line:?})")
 }
 
@@ -58,7 +58,7 @@ fn step_and_equivalent_kubectl_command_produce_the_same_objects() {
         (r#"cordon("n1")"#, "cordon n1"),
     ];
     let (by_step, _) = run_steps(&pairs.map(|(step, _)| step.to_owned()), "");
-    let (by_line, _) = run_steps(&pairs.map(|(_, line)| kubectl(line)), "");
+    let (by_line, _) = run_steps(&pairs.map(|(_, line)| format_kubectl_step(line)), "");
     let web = spec(&by_step, Kind::Deployment, ("default", "web"));
     assert_eq!(web["template"]["spec"]["containers"][0]["image"], "nginx:2");
     assert_eq!((&web["replicas"], &web["paused"]), (&3.into(), &true.into()));
@@ -73,7 +73,9 @@ fn step_and_equivalent_kubectl_command_produce_the_same_objects() {
 #[test]
 fn drain_blocked_by_a_pdb_fails_as_a_step_and_through_kubectl() {
     let cordon = r#"cordon("n2")"#.to_owned();
-    for drain in [r#"drain("n1")"#.to_owned(), kubectl("drain --ignore-daemonsets node/n1")] {
+    for drain in
+        [r#"drain("n1")"#.to_owned(), format_kubectl_step("drain --ignore-daemonsets node/n1")]
+    {
         let (_, verdict) = run_steps(&[cordon.clone(), drain.clone()], "");
         let is_drain = |cause: &VerdictCause| matches!(cause, VerdictCause::Drain(blocked) if blocked.node == "n1");
         assert_eq!(verdict.status, VerdictStatus::Failed, "{drain}");
@@ -86,7 +88,10 @@ fn drain_blocked_by_a_pdb_fails_as_a_step_and_through_kubectl() {
 
 #[test]
 fn expectation_on_an_object_that_never_existed_is_inconclusive() {
-    let steps = [kubectl("create deployment api --image=nginx"), kubectl("delete deployment api")];
+    let steps = [
+        format_kubectl_step("create deployment api --image=nginx"),
+        format_kubectl_step("delete deployment api"),
+    ];
     let (_, verdict) = run_steps(&steps, r#"never(that: ready("deployment/nginx", 1))"#);
     let missing = VerdictCause::NeverExisted(Kind::Deployment, ObjectKey::new("default", "nginx"));
     assert_eq!(verdict.status, VerdictStatus::Inconclusive);
@@ -97,7 +102,7 @@ fn expectation_on_an_object_that_never_existed_is_inconclusive() {
 
 #[test]
 fn expectation_that_object_never_exists_passes_when_create_is_forbidden() {
-    let steps = [kubectl("create configmap settings --as=nobody")];
+    let steps = [format_kubectl_step("create configmap settings --as=nobody")];
     let (_, verdict) = run_steps(&steps, r#"never(that: exists("configmap/settings"))"#);
     assert_eq!(verdict.status, VerdictStatus::Passed, "{verdict:?}");
 }

@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::session::{CONFIG_MAPS, EMPTY, MERGE, RestSession, config_map, load_plan};
 
-fn with_steps(steps: &str) -> String {
+fn scenario_with_steps(steps: &str) -> String {
     EMPTY.replace("steps: []", steps)
 }
 
@@ -48,7 +48,8 @@ fn write_after_a_rewind_branches_and_keeps_the_old_timeline() {
 #[test]
 fn after_a_rewind_a_watch_ends_with_410() {
     let mut session = RestSession::new(EMPTY);
-    let head = session.output(Request::new("GET", format!("{CONFIG_MAPS}?watch=true")));
+    let head =
+        session.send_and_await_output(Request::new("GET", format!("{CONFIG_MAPS}?watch=true")));
     assert!(matches!(head, Some(ClientOutput::Head(_))), "{head:?}");
     session.unread.clear();
     session.timeline.seek(SimTime::from_secs(20));
@@ -63,8 +64,8 @@ fn after_a_rewind_a_watch_ends_with_410() {
 #[test]
 fn rejected_kubectl_step_fails_the_run_but_rejected_request_does_not() {
     let status = |step: &str| {
-        let scenario =
-            with_steps(&format!(r#"steps: [(at: "20s", do: {step})]"#)).replace("30m", "1m");
+        let scenario = scenario_with_steps(&format!(r#"steps: [(at: "20s", do: {step})]"#))
+            .replace("30m", "1m");
         Run::new(load_plan(&scenario), RunOptions::default())
             .expect("a run")
             .finish()
@@ -78,9 +79,9 @@ fn rejected_kubectl_step_fails_the_run_but_rejected_request_does_not() {
 #[test]
 fn write_fails_when_the_api_server_is_down() {
     let mut session =
-        RestSession::new(&with_steps(r#"steps: [(at: "20s", do: crash(apiserver(1)))]"#));
+        RestSession::new(&scenario_with_steps(r#"steps: [(at: "20s", do: crash(apiserver(1)))]"#));
     let create = Request::new("POST", CONFIG_MAPS).with_body(JSON, &config_map("a", &json!({})));
-    assert_eq!(session.output(create), Some(ClientOutput::Refused));
+    assert_eq!(session.send_and_await_output(create), Some(ClientOutput::Refused));
 }
 
 #[test]
@@ -103,10 +104,10 @@ fn session_with_kubectl_commands_replays_identically() {
         "scale deployment web --replicas=4",
         "rollout status deployment/web",
     ] {
-        let (code, output) = session.kubectl(line);
+        let (code, output) = session.run_kubectl(line);
         assert_eq!(code, 0, "{line}: {output}");
     }
-    let (_, nodes) = session.kubectl("get pods -o jsonpath={.items[*].spec.nodeName}");
+    let (_, nodes) = session.run_kubectl("get pods -o jsonpath={.items[*].spec.nodeName}");
     assert!(nodes.split(' ').count() == 4 && !nodes.contains("n2"), "{nodes}");
     session.assert_replays();
 }
@@ -114,7 +115,7 @@ fn session_with_kubectl_commands_replays_identically() {
 #[test]
 fn kubectl_steps_change_the_cluster_and_support_output_expectations() {
     let scenario = |replicas: u32| {
-        with_steps(&format!(
+        scenario_with_steps(&format!(
             r##"steps: [
                 (at: "10s", do: kubectl("create deployment web --image=nginx --replicas=2")),
                 (at: "11s", do: kubectl("rollout status deployment/web")),

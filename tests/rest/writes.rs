@@ -131,7 +131,8 @@ fn unknown_field_warns_by_default_and_fails_with_strict_validation() {
     let (code, refused) =
         session.send("POST", &format!("{CONFIG_MAPS}?fieldValidation=Strict"), &object);
     assert_eq!(code, 400, "{refused}");
-    let response = session.response(Request::new("POST", CONFIG_MAPS).with_body(JSON, &object));
+    let response =
+        session.send_and_await_response(Request::new("POST", CONFIG_MAPS).with_body(JSON, &object));
     assert_eq!(
         (response.status, &response.warnings[..]),
         (201, &["unknown field \"colour\"".to_owned()][..])
@@ -185,15 +186,16 @@ fn write_is_authorized_as_the_calling_user() {
         caller: Caller { credential, ..Caller::default() },
         ..Request::new("POST", CONFIG_MAPS).with_body(JSON, &config_map("a", &json!({})))
     };
-    let refused = session.response(create(Credential::Token(token.clone())));
+    let refused = session.send_and_await_response(create(Credential::Token(token.clone())));
     let message = body(&refused)["message"].to_string();
     assert!(
         refused.status == 403 && message.contains("serviceaccount:default:default"),
         "{message}"
     );
-    session.kubectl("create rolebinding edit --clusterrole=edit --serviceaccount=default:default");
+    session
+        .run_kubectl("create rolebinding edit --clusterrole=edit --serviceaccount=default:default");
     session.advance(1);
-    assert_eq!(session.response(create(Credential::Token(token))).status, 201);
+    assert_eq!(session.send_and_await_response(create(Credential::Token(token))).status, 201);
     session.assert_replays();
 }
 
@@ -211,7 +213,7 @@ fn a_write_without_credentials_changes_nothing() {
             let caller = Caller { credential: credential.clone(), ..Caller::default() };
             let request =
                 Request { caller, ..Request::new(method, target).with_body(JSON, &json!([])) };
-            assert_eq!(session.response(request).status, code, "{method} {target}");
+            assert_eq!(session.send_and_await_response(request).status, code, "{method} {target}");
         }
     }
     assert_eq!((session.timeline.run().sim().digest(), session.timeline.cursor()), before);

@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use prova::api::{Kind, Node, Pod, Resource as _};
 use prova::lab::{Run, RunOptions};
-use prova::scenario::{Loaded, Overrides, Plan, load};
+use prova::scenario::{LoadOutcome, Overrides, Plan, load};
 
 const SHOP: &str = "scenarios/dumps/shop.yaml";
 
-fn load_dump(name: &str, until: &str) -> Loaded<Plan> {
+fn load_dump(name: &str, until: &str) -> LoadOutcome<Plan> {
     let overrides = Overrides { until: Some(until.to_owned()), ..Overrides::default() };
     let loaded = load(&[name], &overrides, &crate::common::RepositoryFiles);
     assert!(!loaded.has_errors(), "{:?}", loaded.diagnostics);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use prova::api::Kind;
 use prova::kernel::{SimTime, Span};
 use prova::lab::{Run, RunOptions};
-use prova::observe::trace_lines;
+use prova::observe::format_trace_lines;
 use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, load};
 
@@ -82,7 +82,7 @@ fn replaying_failed_run_restores_pruned_history_in_report() {
     let last_causes = |run: &Run| {
         let observation = run.seen().expect("the run is observed");
         let last = observation.facts.iter().skip(observation.facts.len() - 50);
-        last.flat_map(|(id, _)| trace_lines(&observation.facts, id, &observation.directory))
+        last.flat_map(|(id, _)| format_trace_lines(&observation.facts, id, &observation.directory))
             .collect::<Vec<_>>()
     };
     assert_eq!(last_causes(&replay), last_causes(&unpruned));

@@ -1,7 +1,7 @@
 //! Tests that a run without inspection data has the same facts and verdict as a full run.
 
 use prova::lab::{Run, RunOptions};
-use prova::observe::trace_lines;
+use prova::observe::format_trace_lines;
 
 use crate::common;
 
@@ -12,7 +12,7 @@ fn trace_and_report(run: &mut Run) -> Vec<String> {
     let facts = observation
         .facts
         .iter()
-        .flat_map(|(id, _)| trace_lines(&observation.facts, id, &observation.directory));
+        .flat_map(|(id, _)| format_trace_lines(&observation.facts, id, &observation.directory));
     facts.chain([format!("{report:?}")]).collect()
 }
 

@@ -11,7 +11,7 @@ use prova::lab::{
 use prova::observe::FactId;
 use prova::scenario::load::parse_predicate;
 use prova::scenario::source::{ReadError, Sources};
-use prova::scenario::{Overrides, Plan, action_with_objects, load, parse_action};
+use prova::scenario::{Overrides, Plan, load, parse_action, parse_action_with_objects};
 use prova::texts::Lang;
 
 struct OverlaySources(Vec<(String, String)>);
@@ -76,7 +76,7 @@ proptest! {
     ) {
         let plan = plan("leader-election");
         let mut direct = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
-        direct.seek(at(seconds));
+        direct.seek(time_from_secs(seconds));
         let target = direct.cursor();
         let mut timeline = Timeline::new(plan, RunOptions::default()).unwrap();
         if explored {
@@ -85,7 +85,7 @@ proptest! {
         // No event occurs at this time, so the cursor rests between steps.
         timeline.seek(SimTime::ZERO + Span::nanos(detour * 1_000_003));
         let origin = (timeline.cursor(), fingerprint(timeline.run()));
-        seek_in_batches(&mut timeline, SeekTarget::Time(at(seconds)), batch);
+        seek_in_batches(&mut timeline, SeekTarget::Time(time_from_secs(seconds)), batch);
         prop_assert_eq!((timeline.cursor(), fingerprint(timeline.run())), (target, fingerprint(direct.run())));
         seek_in_batches(&mut timeline, SeekTarget::Step(target.step / 2), batch);
         direct.seek_step(target.step / 2);
@@ -122,16 +122,19 @@ fn interrupted_seek_leaves_a_valid_state() {
     let mut direct = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
     direct.seek(end);
     let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
-    timeline.seek(at(100));
-    timeline.seek(at(10));
-    assert!(!timeline.go_on(SeekTarget::Time(at(90)), 500), "one bite is not enough");
+    timeline.seek(time_from_secs(100));
+    timeline.seek(time_from_secs(10));
+    assert!(!timeline.go_on(SeekTarget::Time(time_from_secs(90)), 500), "one bite is not enough");
     let from = timeline.cursor().step;
     for _ in 0..3 {
-        assert!(!timeline.go_on(SeekTarget::Time(at(90)), 500), "three bites are not enough");
+        assert!(
+            !timeline.go_on(SeekTarget::Time(time_from_secs(90)), 500),
+            "three bites are not enough"
+        );
     }
     let half = timeline.cursor();
     assert_eq!(half.step, from + 1_500);
-    assert!(timeline.frontier().at >= at(100), "what was known stays known");
+    assert!(timeline.frontier().at >= time_from_secs(100), "what was known stays known");
     let mut reference = Timeline::new(plan, RunOptions::default()).unwrap();
     reference.seek_step(half.step);
     assert_eq!(fingerprint(timeline.run()), fingerprint(reference.run()));
@@ -145,10 +148,10 @@ fn interrupted_seek_leaves_a_valid_state() {
 #[test]
 fn seeking_to_an_event_reaches_same_state_from_any_start_time() {
     let mut timeline = Timeline::new(plan("node-failure"), RunOptions::default()).unwrap();
-    timeline.seek(at(60));
+    timeline.seek(time_from_secs(60));
     let id = timeline.next_fact(|_, _| true).unwrap();
     let expected = (timeline.cursor(), fingerprint(timeline.run()));
-    for from in [at(5), at(60), at(120)] {
+    for from in [time_from_secs(5), time_from_secs(60), time_from_secs(120)] {
         timeline.seek(from);
         seek_in_batches(&mut timeline, SeekTarget::Fact(FactId(id.0)), 700);
         assert_eq!((timeline.cursor(), fingerprint(timeline.run())), expected);
@@ -161,10 +164,10 @@ fn batched_search_matches_direct_search_and_keeps_the_cursor_if_not_found() {
     let lost = parse_predicate("event(reason: \"NodeNotReady\")", Lang::Tr).expect("a condition");
     let never = parse_predicate("event(reason: \"Nonsense\")", Lang::Tr).expect("a condition");
     for first in [true, false] {
-        timeline.seek(at(30));
+        timeline.seek(time_from_secs(30));
         let direct = if first { timeline.first(&lost) } else { timeline.last(&lost) };
         let expected = fingerprint(timeline.run());
-        timeline.seek(at(30));
+        timeline.seek(time_from_secs(30));
         let mut search = timeline.begin_search(&lost, first);
         let mut batches = 0;
         let found = loop {
@@ -181,7 +184,7 @@ fn batched_search_matches_direct_search_and_keeps_the_cursor_if_not_found() {
         );
         assert_eq!(fingerprint(timeline.run()), expected);
     }
-    timeline.seek(at(30));
+    timeline.seek(time_from_secs(30));
     let origin = (timeline.cursor(), fingerprint(timeline.run()));
     assert_eq!(timeline.first(&never), None);
     assert_eq!((timeline.cursor(), fingerprint(timeline.run())), origin);
@@ -190,11 +193,11 @@ fn batched_search_matches_direct_search_and_keeps_the_cursor_if_not_found() {
 #[test]
 fn previewing_another_time_does_not_move_the_cursor() {
     let mut timeline = Timeline::new(plan("leader-election"), RunOptions::default()).unwrap();
-    timeline.seek(at(80));
-    timeline.seek(at(40));
+    timeline.seek(time_from_secs(80));
+    timeline.seek(time_from_secs(40));
     let origin = (timeline.cursor(), fingerprint(timeline.run()));
     let end = timeline.end();
-    for to in [SimTime::ZERO, at(20), at(60), at(120), end] {
+    for to in [SimTime::ZERO, time_from_secs(20), time_from_secs(60), time_from_secs(120), end] {
         let mut scout = timeline.scout(to);
         while !scout.go_on(900) {}
         let mut reference = timeline.clone();
@@ -265,7 +268,7 @@ fn perform_action(timeline: &mut Timeline, source: &str) {
     timeline.act(UserAction::new(parse_action(source, Lang::Tr).expect("real words"), source));
 }
 
-fn at(seconds: u64) -> SimTime {
+fn time_from_secs(seconds: u64) -> SimTime {
     SimTime::ZERO + Span::secs(seconds)
 }
 
@@ -273,23 +276,23 @@ fn at(seconds: u64) -> SimTime {
 fn user_action_is_replayed_after_a_rewind() {
     let mut timeline = Timeline::new(plan("first-pod"), RunOptions::default()).unwrap();
     timeline.explore_all();
-    timeline.seek(at(15));
+    timeline.seek(time_from_secs(15));
     perform_action(&mut timeline, "crash(kubelet(\"n1\"))");
-    timeline.seek(at(20));
+    timeline.seek(time_from_secs(20));
     let reference = fingerprint(timeline.run());
-    timeline.seek(at(10));
-    timeline.seek(at(20));
+    timeline.seek(time_from_secs(10));
+    timeline.seek(time_from_secs(20));
     assert_eq!(fingerprint(timeline.run()), reference, "by seeking");
-    timeline.seek(at(10));
+    timeline.seek(time_from_secs(10));
     while timeline.cursor().step < reference.0 && timeline.forward() {}
     assert_eq!(fingerprint(timeline.run()), reference, "by steps");
-    timeline.seek(at(12));
+    timeline.seek(time_from_secs(12));
     perform_action(&mut timeline, "crash(runtime(\"n2\"))");
     assert_eq!(timeline.actions().len(), 2, "a later action stays planned");
     let fork = timeline.fork(ForkChange::Seed(7)).unwrap();
     assert!(fork.actions().iter().eq(timeline.actions().iter()));
     let mut without = timeline.fork(ForkChange::WithoutAction(1)).unwrap();
-    without.seek(at(20));
+    without.seek(time_from_secs(20));
     assert_eq!(fingerprint(without.run()), reference, "the first action alone");
 }
 
@@ -298,10 +301,10 @@ fn simultaneous_actions_keep_their_order_when_saved() {
     let file = "scenarios/first-pod.ron";
     let plan = load_plan(file, Vec::new());
     let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
-    timeline.seek(at(15));
+    timeline.seek(time_from_secs(15));
     // The fault ends at exactly the time of the next action.
     perform_action(&mut timeline, "crash(target: kubelet(\"n1\"), for: \"5s\")");
-    timeline.seek(at(20));
+    timeline.seek(time_from_secs(20));
     perform_action(&mut timeline, "crash(kubelet(\"n1\"))");
     timeline.seek(plan.until);
     let text = std::fs::read_to_string(file).unwrap();
@@ -317,10 +320,10 @@ fn manual_apply_is_saved_as_an_apply_step() {
     let file = "scenarios/first-pod.ron";
     let plan = load_plan(file, Vec::new());
     let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
-    timeline.seek(at(15));
+    timeline.seek(time_from_secs(15));
     let source = "apply(\"manifests/shop/frontend.yaml\")";
     let (action, objects) =
-        action_with_objects(source, file, &OverlaySources(Vec::new()), Lang::Tr)
+        parse_action_with_objects(source, file, &OverlaySources(Vec::new()), Lang::Tr)
             .expect("a manifest");
     assert!(!objects.is_empty());
     timeline.act(UserAction { objects, ..UserAction::new(action, source) });
@@ -331,8 +334,12 @@ fn manual_apply_is_saved_as_an_apply_step() {
         Run::new(load_plan(file, vec![(file.to_owned(), saved)]), RunOptions::default()).unwrap();
     run.play_until(plan.until);
     assert_eq!(fingerprint(&run), fingerprint(timeline.run()));
-    let missing =
-        action_with_objects("apply(\"none.yaml\")", file, &OverlaySources(Vec::new()), Lang::En);
+    let missing = parse_action_with_objects(
+        "apply(\"none.yaml\")",
+        file,
+        &OverlaySources(Vec::new()),
+        Lang::En,
+    );
     assert!(missing.unwrap_err().contains("none.yaml"));
 }
 
@@ -341,7 +348,7 @@ fn user_actions_are_marked_and_saved_in_time_order() {
     let file = "scenarios/first-pod.ron";
     let mut timeline = Timeline::new(load_plan(file, Vec::new()), RunOptions::default()).unwrap();
     for number in (0..150).rev() {
-        timeline.seek(at(10) + Span::millis(number));
+        timeline.seek(time_from_secs(10) + Span::millis(number));
         perform_action(&mut timeline, "cordon(\"n1\")");
     }
     let marks = timeline.marks();
@@ -350,7 +357,8 @@ fn user_actions_are_marked_and_saved_in_time_order() {
     let text = std::fs::read_to_string(file).unwrap();
     let saved = timeline.actions().written_into(&text).unwrap();
     let reloaded = load_plan(file, vec![(file.to_owned(), saved)]);
-    let by_hand: Vec<_> = reloaded.steps.iter().filter(|step| step.at >= at(10)).collect();
+    let by_hand: Vec<_> =
+        reloaded.steps.iter().filter(|step| step.at >= time_from_secs(10)).collect();
     assert!(by_hand.len() >= 150 && by_hand.is_sorted_by_key(|step| step.at));
 }
 

@@ -83,7 +83,7 @@ fn load_plan(text: &str) -> Arc<Plan> {
     Arc::new(loaded.value.unwrap_or_else(|| panic!("{text}\n{:?}", loaded.diagnostics)))
 }
 
-fn failed_probes(result: &RunResult) -> usize {
+fn count_failed_probes(result: &RunResult) -> usize {
     let events = result.writes.iter().filter(|(_, change)| change.kind == Kind::Event);
     let events = events.filter_map(|(_, change)| change.new.as_ref()?.as_kind::<Event>());
     events.filter(|event| event.reason == "Unhealthy").count()
@@ -99,7 +99,7 @@ fn skipping_probes_reduces_events_without_changing_writes_in_random_runs() {
         let [asleep, awake] = run_and_compare(&load_plan(&text), &text);
         with_sleep += asleep.report.delivered;
         without += awake.report.delivered;
-        failures += failed_probes(&asleep) as u64;
+        failures += count_failed_probes(&asleep) as u64;
     }
     println!("{with_sleep} events in place of {without}; {failures} failed probes");
     assert!(with_sleep + 500 * runs < without, "{with_sleep} events in place of {without}");
@@ -144,7 +144,7 @@ fn skipping_probes_does_not_change_writes_for_an_imported_dump() {
     let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
     let [asleep, awake] = run_and_compare(&Arc::new(plan), FROM_DUMP);
     assert!(asleep.report.delivered < awake.report.delivered);
-    assert!(failed_probes(&asleep) > 0);
+    assert!(count_failed_probes(&asleep) > 0);
 }
 
 #[test]

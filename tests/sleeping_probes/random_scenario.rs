@@ -77,12 +77,12 @@ impl ScenarioRng {
         choices[self.0.index(choices.len())].clone()
     }
 
-    fn one_in(&mut self, count: u64) -> bool {
+    fn sample_one_in(&mut self, count: u64) -> bool {
         self.0.below(count) == 0
     }
 
     fn random_probe(&mut self, port: u16) -> Value {
-        let port = if self.one_in(8) { 8081 } else { port };
+        let port = if self.sample_one_in(8) { 8081 } else { port };
         let mut probe = match self.0.below(6) {
             0 | 1 => json!({"httpGet": {"path": "/", "port": port}}),
             2 => json!({"tcpSocket": {"port": port}}),
@@ -117,18 +117,18 @@ impl ScenarioRng {
         container["resources"] =
             json!({"requests": {"cpu": "50m"}, "limits": {"cpu": "100m", "memory": "256Mi"}});
         container["volumeMounts"] = json!([{"name": "settings", "mountPath": "/etc/settings"}]);
-        if !self.one_in(6) {
+        if !self.sample_one_in(6) {
             container["readinessProbe"] = self.random_probe(port);
             container["readinessProbe"]["successThreshold"] = self.pick(&[1, 1, 3]).into();
         }
-        if !self.one_in(4) {
+        if !self.sample_one_in(4) {
             container["livenessProbe"] = self.random_probe(port);
         }
-        if self.one_in(4) {
+        if self.sample_one_in(4) {
             container["startupProbe"] =
                 json!({"tcpSocket": {"port": port}, "periodSeconds": 1, "failureThreshold": 20});
         }
-        if self.one_in(4) {
+        if self.sample_one_in(4) {
             container["lifecycle"] = json!({"preStop": {"sleep": {"seconds": 4}}});
         }
         container
@@ -157,7 +157,7 @@ impl ScenarioRng {
     fn random_step(&mut self) -> String {
         let any = self.0.below(1_000_000);
         let micros = self.0.between(25, 130) * 1_000_000 + self.pick(&[0, 0, 0, 0, 250, 500, any]);
-        let action = if self.one_in(3) { self.pick(&STEPS) } else { self.pick(&FAULTS) };
+        let action = if self.sample_one_in(3) { self.pick(&STEPS) } else { self.pick(&FAULTS) };
         let action = action
             .replace("@app", &format!("\"deployment/app{}\"", self.0.index(APPS)))
             .replace("@node", self.pick(&["\"n1\"", "\"n2\""]))
@@ -166,7 +166,7 @@ impl ScenarioRng {
     }
 }
 
-fn inline(object: &Value) -> String {
+fn format_inline_manifest(object: &Value) -> String {
     format!("inline(r#\"{object}\"#)")
 }
 
@@ -196,7 +196,8 @@ pub(crate) fn generate(seed: u64) -> String {
     let mut container = rng.random_container(0);
     container["volumeMounts"] = json!([]);
     let pod = json!({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "static"}, "spec": {"containers": [container]}});
-    steps.push(format!("(at: \"20s\", do: put_manifest(\"n1\", {}))", inline(&pod)));
+    steps
+        .push(format!("(at: \"20s\", do: put_manifest(\"n1\", {}))", format_inline_manifest(&pod)));
     format!(
         r#"(
     title: "random", seed: {seed}, until: "160s",
@@ -217,7 +218,7 @@ pub(crate) fn generate(seed: u64) -> String {
         rng.pick(&["1.34", "1.37"]),
         rng.pick(&[0, 10]),
         rng.pick(&[500, 2000]),
-        objects.iter().map(inline).collect::<Vec<_>>().join(",\n"),
+        objects.iter().map(format_inline_manifest).collect::<Vec<_>>().join(",\n"),
         rng.pick(&[1, 1, 9]),
         steps.join(",\n"),
     )
@@ -234,7 +235,11 @@ pub(crate) fn steady_scenario() -> String {
             "name": "app", "image": "shop/web:1", "ports": [{"containerPort": 8080}],
             "readinessProbe": probe, "livenessProbe": probe,
         });
-        inline(&deployment(&handler.to_lowercase(), 1, &json!({"containers": [container]})))
+        format_inline_manifest(&deployment(
+            &handler.to_lowercase(),
+            1,
+            &json!({"containers": [container]}),
+        ))
     });
     let cluster = r#"(settings: {"system-pods": "false"})"#;
     format!(

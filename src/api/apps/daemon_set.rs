@@ -202,7 +202,7 @@ impl Describe for DaemonSet {
                 Some(RollingUpdateDaemonSet::default());
         }
         if defaulting::needs_defaults(&this.spec.template.spec) {
-            defaulting::default_pod_spec(&mut Arc::make_mut(this).spec.template.spec);
+            defaulting::apply_pod_spec_defaults(&mut Arc::make_mut(this).spec.template.spec);
         }
     }
 
@@ -213,7 +213,7 @@ impl Describe for DaemonSet {
         workloads::check_selector(&spec.selector, "daemonset", errors);
         workloads::check_template_meta(&spec.selector, &spec.template, errors);
         workloads::check_spec(&spec.template.spec, "spec.template.spec", errors);
-        workloads::check_long_running(&spec.template, "DaemonSet", errors);
+        workloads::check_long_running_template(&spec.template, "DaemonSet", errors);
         check_non_negative(spec.min_ready_seconds, "spec.minReadySeconds", errors);
         check_non_negative(spec.revision_history_limit, "spec.revisionHistoryLimit", errors);
         let strategy = &spec.update_strategy;

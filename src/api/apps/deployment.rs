@@ -220,7 +220,7 @@ impl Describe for ReplicaSet {
     replicas_of_a_template!();
 
     fn complete(this: &mut Arc<Self>) {
-        defaulting::default_replica_set(this);
+        defaulting::apply_replica_set_defaults(this);
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
@@ -267,7 +267,7 @@ impl Describe for Deployment {
     replicas_of_a_template!();
 
     fn complete(this: &mut Arc<Self>) {
-        defaulting::default_deployment(this);
+        defaulting::apply_deployment_defaults(this);
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {

@@ -98,7 +98,7 @@ impl Describe for ReplicationController {
             Arc::make_mut(this).metadata.labels = labels;
         }
         if defaulting::needs_defaults(&this.spec.template.spec) {
-            defaulting::default_pod_spec(&mut Arc::make_mut(this).spec.template.spec);
+            defaulting::apply_pod_spec_defaults(&mut Arc::make_mut(this).spec.template.spec);
         }
     }
 
@@ -114,6 +114,6 @@ impl Describe for ReplicationController {
         let selector = LabelSelector::of(spec.selector.clone());
         workloads::check_template_meta(&selector, &spec.template, errors);
         workloads::check_spec(&spec.template.spec, "spec.template.spec", errors);
-        workloads::check_long_running(&spec.template, "ReplicationController", errors);
+        workloads::check_long_running_template(&spec.template, "ReplicationController", errors);
     }
 }

@@ -259,7 +259,7 @@ impl Describe for StatefulSet {
                 Some(RollingUpdateStatefulSet::default());
         }
         if defaulting::needs_defaults(&this.spec.template.spec) {
-            defaulting::default_pod_spec(&mut Arc::make_mut(this).spec.template.spec);
+            defaulting::apply_pod_spec_defaults(&mut Arc::make_mut(this).spec.template.spec);
         }
     }
 
@@ -324,7 +324,7 @@ impl StatefulSet {
         check_non_negative(spec.start(), "spec.ordinals.start", errors);
         workloads::check_selector(&spec.selector, "statefulset", errors);
         workloads::check_template_meta(&spec.selector, &spec.template, errors);
-        workloads::check_long_running(&spec.template, "StatefulSet", errors);
+        workloads::check_long_running_template(&spec.template, "StatefulSet", errors);
     }
 
     fn validate_pod_spec(&self, errors: &mut Vec<FieldError>) {

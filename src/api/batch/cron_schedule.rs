@@ -2,7 +2,9 @@
 //!
 //! Source: robfig/cron:v3 `parser.go`, `spec.go`, `constantdelay.go`, which Kubernetes uses.
 
-use crate::api::time_zone::{TimeZone, UnixSeconds, date_from_days, days_since_epoch, weekday};
+use crate::api::time_zone::{
+    TimeZone, UnixSeconds, date_from_days, days_since_epoch, weekday_from_days,
+};
 use crate::kernel::Span;
 
 #[doc(hidden)]
@@ -79,7 +81,7 @@ impl Schedule {
             "@daily" | "@midnight" => "0 0 * * *",
             "@hourly" => "0 * * * *",
             _ => match text.strip_prefix("@every ") {
-                Some(span) => return parse_every(text, span),
+                Some(span) => return parse_every_interval(text, span),
                 None if text.starts_with('@') => {
                     return Err(format!("unrecognized descriptor: {text}"));
                 }
@@ -105,7 +107,7 @@ impl Schedule {
     pub fn next(&self, time: UnixSeconds) -> Option<UnixSeconds> {
         match self {
             Schedule::Every(seconds) => Some(time + seconds),
-            Schedule::Clock(clock) => clock.next(time),
+            Schedule::Clock(clock) => clock.next_fire_time_after(time),
         }
     }
 }
@@ -114,7 +116,7 @@ impl Schedule {
 ///
 /// Source: golang/go:src/time/format.go, `ParseDuration`, which rejects durations that overflow 63 bits of
 /// nanoseconds (292 years).
-fn parse_every(text: &str, span: &str) -> Result<Schedule, String> {
+fn parse_every_interval(text: &str, span: &str) -> Result<Schedule, String> {
     let invalid = || format!("failed to parse duration {text}: time: invalid duration {span:?}");
     let length = span.strip_prefix(['-', '+']).unwrap_or(span);
     let length = length.parse::<Span>().map_err(|_| invalid())?;
@@ -191,7 +193,7 @@ impl CronFields {
     fn matches_day(&self, day: i64) -> bool {
         let (_, _, of_month) = date_from_days(day);
         let (of_month, of_week) =
-            (has_bit(self.days, of_month), has_bit(self.weekdays, weekday(day)));
+            (has_bit(self.days, of_month), has_bit(self.weekdays, weekday_from_days(day)));
         if (self.days | self.weekdays) & STAR > 0 {
             of_month && of_week
         } else {
@@ -201,7 +203,7 @@ impl CronFields {
 
     /// Finds the next matching time. Starts at the next second and advances one field at a time, largest unit
     /// first. When a field wraps around, the larger units are checked again.
-    fn next(&self, time: UnixSeconds) -> Option<UnixSeconds> {
+    fn next_fire_time_after(&self, time: UnixSeconds) -> Option<UnixSeconds> {
         let zone = &self.zone;
         let mut at = time + 1;
         let (first_year, _, _) = date_from_days(zone.local(at).div_euclid(DAY));

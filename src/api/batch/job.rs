@@ -192,7 +192,7 @@ impl JobSpec {
 
     pub(crate) fn set_defaults(&mut self) {
         self.set_job_defaults();
-        defaulting::default_pod_spec(&mut self.template.spec);
+        defaulting::apply_pod_spec_defaults(&mut self.template.spec);
     }
 }
 

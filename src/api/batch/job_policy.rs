@@ -63,11 +63,11 @@ pub struct OnPodCondition {
     #[serde(rename = "type")]
     pub kind: Str,
     /// The required status. Default: True.
-    #[serde(default = "default_status")]
+    #[serde(default = "default_condition_status")]
     pub status: ConditionStatus,
 }
 
-const fn default_status() -> ConditionStatus {
+const fn default_condition_status() -> ConditionStatus {
     ConditionStatus::True
 }
 

@@ -27,7 +27,7 @@ pub struct TimeZone {
 
 /// A UTC offset and the interval `[from, until)` in which it applies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Offset {
+pub struct UtcOffsetPeriod {
     /// Seconds east of UTC.
     pub seconds: i32,
     /// The start of the interval, inclusive.
@@ -62,7 +62,7 @@ enum DayOfYear {
 }
 
 /// The day of the week; 0 is Sunday.
-pub const fn weekday(days: i64) -> i64 {
+pub const fn weekday_from_days(days: i64) -> i64 {
     (days + 4).rem_euclid(7)
 }
 
@@ -83,7 +83,7 @@ impl DstTransition {
                 } else {
                     days_since_epoch(year, month + 1, 1)
                 };
-                let first = start + (target - weekday(start)).rem_euclid(7);
+                let first = start + (target - weekday_from_days(start)).rem_euclid(7);
                 let day = first + 7 * (week - 1);
                 if day >= end { day - 7 } else { day }
             }
@@ -93,9 +93,9 @@ impl DstTransition {
 }
 
 impl PosixRule {
-    fn offset_at(&self, time: UnixSeconds) -> Offset {
+    fn offset_at(&self, time: UnixSeconds) -> UtcOffsetPeriod {
         let Some((dst, start, end)) = self.dst else {
-            return Offset {
+            return UtcOffsetPeriod {
                 seconds: self.standard,
                 from: UnixSeconds::MIN,
                 until: UnixSeconds::MAX,
@@ -113,7 +113,7 @@ impl PosixRule {
         transitions.sort_unstable();
         let next = transitions.partition_point(|(at, _)| *at <= time);
         let (from, seconds) = transitions[next.saturating_sub(1)];
-        Offset {
+        UtcOffsetPeriod {
             seconds,
             from,
             until: transitions.get(next).map_or(UnixSeconds::MAX, |(at, _)| *at),
@@ -194,19 +194,19 @@ impl TimeZone {
     }
 
     /// Returns the offset in effect at the given time.
-    pub fn at(&self, time: UnixSeconds) -> Offset {
+    pub fn at(&self, time: UnixSeconds) -> UtcOffsetPeriod {
         let next = self.transitions.partition_point(|(at, _)| *at <= time);
         let last = self.transitions.last().map_or(UnixSeconds::MIN, |(at, _)| *at);
         if next == self.transitions.len()
             && let Some(rule) = &self.rule
         {
             let by_rule = rule.offset_at(time);
-            return Offset { from: by_rule.from.max(last), ..by_rule };
+            return UtcOffsetPeriod { from: by_rule.from.max(last), ..by_rule };
         }
         let (from, seconds) = next
             .checked_sub(1)
             .map_or((UnixSeconds::MIN, self.initial_offset), |index| self.transitions[index]);
-        Offset {
+        UtcOffsetPeriod {
             seconds,
             from,
             until: self.transitions.get(next).map_or(UnixSeconds::MAX, |(at, _)| *at),
@@ -280,7 +280,7 @@ mod tests {
             let (year, month, of_month) = date_from_days(day);
             assert_eq!(days_since_epoch(year, month, of_month), day);
         }
-        assert_eq!((date_from_days(20_454), weekday(20_454)), ((2026, 1, 1), 4));
+        assert_eq!((date_from_days(20_454), weekday_from_days(20_454)), ((2026, 1, 1), 4));
     }
 
     #[test]

@@ -13,7 +13,7 @@ pub(super) fn parse_ip(text: &str) -> Result<IpAddr, String> {
         if text.split_once('%').is_some_and(|(host, zone)| host.contains(':') && !zone.is_empty()) {
             return Err(format!("IP address {text:?} with zone value is not allowed"));
         }
-        let reason = parse_error_message(text);
+        let reason = describe_ip_parse_error(text);
         return Err(format!(
             "IP Address {text:?} parse error during conversion from string: {reason}"
         ));
@@ -34,7 +34,7 @@ pub(super) fn parse_cidr(text: &str) -> Result<(IpAddr, u32), String> {
         if address.contains('%') {
             return Err(failed("IPv6 zones cannot be present in a prefix"));
         }
-        return Err(failed(&parse_error_message(address)));
+        return Err(failed(&describe_ip_parse_error(address)));
     };
     let is_number = bits.bytes().all(|byte| byte.is_ascii_digit());
     let bits = match bits.parse::<u32>() {
@@ -50,10 +50,10 @@ pub(super) fn parse_cidr(text: &str) -> Result<(IpAddr, u32), String> {
     Ok((address, bits))
 }
 
-fn parse_error_message(text: &str) -> String {
+fn describe_ip_parse_error(text: &str) -> String {
     let (reason, rest) = match text.find(['.', ':', '%']).map(|index| text.as_bytes()[index]) {
-        Some(b'.') => ipv4_error(text),
-        Some(b':') => ipv6_error(text),
+        Some(b'.') => diagnose_invalid_ipv4(text),
+        Some(b':') => diagnose_invalid_ipv6(text),
         Some(_) => ("missing IPv6 address", ""),
         None => ("unable to parse IP", ""),
     };
@@ -62,7 +62,7 @@ fn parse_error_message(text: &str) -> String {
 }
 
 /// Returns why an IPv4 address is invalid, and the remaining text at the error.
-fn ipv4_error(text: &str) -> (&'static str, &str) {
+fn diagnose_invalid_ipv4(text: &str) -> (&'static str, &str) {
     let (mut value, mut digits, mut fields) = (0, 0, 0);
     for (index, ch) in text.char_indices() {
         let rest = &text[index..];
@@ -88,7 +88,7 @@ fn ipv4_error(text: &str) -> (&'static str, &str) {
 }
 
 /// Returns why an IPv6 address is invalid, and the remaining text at the error.
-fn ipv6_error(text: &str) -> (&'static str, &str) {
+fn diagnose_invalid_ipv6(text: &str) -> (&'static str, &str) {
     let (mut rest, mut has_ellipsis) = match text.strip_prefix("::") {
         Some(rest) => (rest, true),
         None => (text, false),
@@ -104,7 +104,7 @@ fn ipv6_error(text: &str) -> (&'static str, &str) {
         }
         let tail = &rest[end..];
         if tail.starts_with('.') {
-            return ipv4_error(rest);
+            return diagnose_invalid_ipv4(rest);
         }
         if tail.is_empty() {
             return ("address string too short", "");

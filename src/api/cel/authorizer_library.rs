@@ -38,7 +38,7 @@ pub struct AuthorizerDecision {
 
 /// Sets an attribute of a check or reads a decision. Returns `None` for other functions.
 ///
-/// `check` itself is handled by [`super::Variables::decide`].
+/// `check` itself is handled by [`super::VariableResolver::decide`].
 pub(super) fn call_function(name: &str, args: &[Value]) -> Option<EvalResult> {
     let [Value::Special(special), rest @ ..] = args else { return None };
     if let OpaqueValue::Decision(decision) = &**special {

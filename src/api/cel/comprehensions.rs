@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use ::cel::common::ast::{CallExpr, ComprehensionExpr, Expr, IdedExpr, operators};
 
-use super::evaluate::{EvalResult, LocalScope, evaluate, no_overload};
+use super::evaluate::{EvalResult, LocalScope, evaluate, no_overload_error};
 use super::runtime_cost::{self, EvalContext};
 use super::value::{MapKey, Value};
 use crate::kernel::OrderedMap;
@@ -23,10 +23,10 @@ pub(super) fn variable_count(call: &CallExpr) -> Option<usize> {
 }
 
 /// The optional condition and the element expression of a `map` or `filter` macro.
-type ListBuilder<'a> = (Option<&'a IdedExpr>, &'a IdedExpr);
+type ListMacroParts<'a> = (Option<&'a IdedExpr>, &'a IdedExpr);
 
 /// Matches a comprehension that only appends elements to a list.
-pub(super) fn as_list_builder(fold: &ComprehensionExpr) -> Option<ListBuilder<'_>> {
+pub(super) fn match_list_macro(fold: &ComprehensionExpr) -> Option<ListMacroParts<'_>> {
     if let Some(item) = appended_element(fold, &fold.loop_step) {
         return Some((None, item));
     }
@@ -50,7 +50,7 @@ fn appended_element<'a>(fold: &ComprehensionExpr, step: &'a IdedExpr) -> Option<
 /// Evaluates a `map` or `filter` macro by appending to one list. Copying the list for each element would take
 /// quadratic time.
 pub(super) fn build_list(
-    (fold, (condition, item)): (&ComprehensionExpr, ListBuilder<'_>),
+    (fold, (condition, item)): (&ComprehensionExpr, ListMacroParts<'_>),
     values: impl Iterator<Item = Value>,
     run: &EvalContext<'_>,
     scope: Option<&LocalScope<'_>>,
@@ -67,17 +67,17 @@ pub(super) fn build_list(
                 results.push(evaluate(item, run, Some(&step))?);
             }
             Some(Some(false)) => {}
-            Some(None) => return no_overload(),
+            Some(None) => return no_overload_error(),
         }
     }
     run.add_cost(1)?;
     Ok(Value::list(results))
 }
 
-type Pairs<'a> = Box<dyn Iterator<Item = (Value, Value)> + 'a>;
+type KeyValueIter<'a> = Box<dyn Iterator<Item = (Value, Value)> + 'a>;
 
 /// Iterates over the indexes and elements of a list, or the keys and values of a map.
-fn key_value_pairs(range: &Value) -> Option<Pairs<'_>> {
+fn key_value_pairs(range: &Value) -> Option<KeyValueIter<'_>> {
     if let Value::List(list) = range {
         let indexes = (0..).map(Value::Int);
         return Some(Box::new(indexes.zip(list.iter().cloned())));
@@ -98,7 +98,7 @@ fn iteration_cost(name: &str) -> u64 {
 }
 
 fn identifier_name(tree: &IdedExpr) -> Result<&str, String> {
-    if let Expr::Ident(name) = &tree.expr { Ok(name) } else { no_overload() }
+    if let Expr::Ident(name) = &tree.expr { Ok(name) } else { no_overload_error() }
 }
 
 pub(super) fn evaluate_macro(
@@ -107,10 +107,10 @@ pub(super) fn evaluate_macro(
     scope: Option<&LocalScope<'_>>,
 ) -> EvalResult {
     let (Some(target), [first, rest @ .., last]) = (&call.target, call.args.as_slice()) else {
-        return no_overload();
+        return no_overload_error();
     };
     let range = evaluate(target, run, scope)?;
-    let Some(pairs) = key_value_pairs(&range) else { return no_overload() };
+    let Some(pairs) = key_value_pairs(&range) else { return no_overload_error() };
     let first = identifier_name(first)?;
     let (second, filter) = match rest {
         [] => (None, None),
@@ -176,7 +176,7 @@ fn combine_results(
 fn build_map(entries: impl Iterator<Item = (Value, Value)>) -> EvalResult {
     let mut map = OrderedMap::new();
     for (name, value) in entries {
-        let Some(key) = MapKey::from_value(&name) else { return no_overload() };
+        let Some(key) = MapKey::from_value(&name) else { return no_overload_error() };
         if map.insert(key, value).is_some() {
             return Err(format!("insert failed: key {name} already exists"));
         }

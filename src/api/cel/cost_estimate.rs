@@ -51,38 +51,38 @@ impl<'a, S: SchemaSizes> CostEstimator<'a, S> {
     /// Returns the cost of an expression and records its use of loop variables in `accesses`.
     pub(super) fn estimate_cost(&mut self, tree: &'a IdedExpr) -> u64 {
         if let Some(root) =
-            self.root_variable(tree).filter(|_| !matches!(tree.expr, Expr::Ident(_)))
+            self.root_variable_index(tree).filter(|_| !matches!(tree.expr, Expr::Ident(_)))
         {
             self.accesses.push((root, self.schema_of(tree)));
         }
-        self.untracked_cost(tree)
+        self.estimate_untracked_cost(tree)
     }
 
     /// Returns the cost of an expression without recording it as an access. Used for path prefixes, such as
     /// `a.b` in `a.b.c`.
-    fn untracked_cost(&mut self, tree: &'a IdedExpr) -> u64 {
+    fn estimate_untracked_cost(&mut self, tree: &'a IdedExpr) -> u64 {
         match &tree.expr {
             Expr::Unspecified | Expr::Literal(_) | Expr::Struct(_) => 0,
             Expr::Ident(_) => 1,
             Expr::Select(select) if select.test => self.estimate_cost(&select.operand),
-            Expr::Select(select) => self.untracked_cost(&select.operand),
-            Expr::List(list) => self.total_cost(&list.elements).saturating_add(LIST_COST),
+            Expr::Select(select) => self.estimate_untracked_cost(&select.operand),
+            Expr::List(list) => self.estimate_total_cost(&list.elements).saturating_add(LIST_COST),
             Expr::Map(map) => map.entries.iter().fold(MAP_COST, |sum, entry| match &entry.expr {
                 EntryExpr::StructField(_) => sum,
                 EntryExpr::MapEntry(entry) => sum
                     .saturating_add(self.estimate_cost(&entry.key))
                     .saturating_add(self.estimate_cost(&entry.value)),
             }),
-            Expr::Call(call) => self.call_cost(call),
-            Expr::Comprehension(fold) => self.comprehension_cost(fold),
+            Expr::Call(call) => self.estimate_call_cost(call),
+            Expr::Comprehension(fold) => self.estimate_comprehension_cost(fold),
         }
     }
 
-    fn total_cost(&mut self, trees: &'a [IdedExpr]) -> u64 {
+    fn estimate_total_cost(&mut self, trees: &'a [IdedExpr]) -> u64 {
         trees.iter().fold(0, |sum, tree| sum.saturating_add(self.estimate_cost(tree)))
     }
 
-    fn call_cost(&mut self, call: &'a CallExpr) -> u64 {
+    fn estimate_call_cost(&mut self, call: &'a CallExpr) -> u64 {
         let is_library = qualified_function_name(call).is_some();
         let target = call.target.as_deref().filter(|_| !is_library);
         let base = target.map_or(0, |tree| self.estimate_cost(tree));
@@ -97,7 +97,7 @@ impl<'a, S: SchemaSizes> CostEstimator<'a, S> {
                 (self.estimate_cost(condition), self.estimate_cost(yes), self.estimate_cost(no));
             return condition.saturating_add(yes.max(no));
         }
-        let args = self.total_cost(&call.args);
+        let args = self.estimate_total_cost(&call.args);
         base.saturating_add(args).saturating_add(self.function_cost(
             &call.func_name,
             target,
@@ -123,7 +123,7 @@ impl<'a, S: SchemaSizes> CostEstimator<'a, S> {
         }
     }
 
-    fn comprehension_cost(&mut self, fold: &'a ComprehensionExpr) -> u64 {
+    fn estimate_comprehension_cost(&mut self, fold: &'a ComprehensionExpr) -> u64 {
         let base = self
             .estimate_cost(&fold.iter_range)
             .saturating_add(self.estimate_cost(&fold.accu_init));
@@ -138,7 +138,7 @@ impl<'a, S: SchemaSizes> CostEstimator<'a, S> {
         // If the loop body accesses another field of the same variable, cel-go may use that field's size
         // instead of the size of the list.
         let range = self.schema_of(&fold.iter_range);
-        let is_mixed = self.root_variable(&fold.iter_range).is_some_and(|root| {
+        let is_mixed = self.root_variable_index(&fold.iter_range).is_some_and(|root| {
             let is_ident = matches!(fold.iter_range.expr, Expr::Ident(_));
             !is_ident
                 && self.accesses[start..]
@@ -150,11 +150,13 @@ impl<'a, S: SchemaSizes> CostEstimator<'a, S> {
     }
 
     /// Returns the index of the loop variable that a path starts with, such as `x` in `x.ports[0]`.
-    fn root_variable(&self, tree: &IdedExpr) -> Option<usize> {
+    fn root_variable_index(&self, tree: &IdedExpr) -> Option<usize> {
         match &tree.expr {
             Expr::Ident(name) => self.variables.iter().rposition(|(variable, _)| variable == name),
-            Expr::Select(select) if !select.test => self.root_variable(&select.operand),
-            Expr::Call(call) if call.func_name == "_[_]" => self.root_variable(call.args.first()?),
+            Expr::Select(select) if !select.test => self.root_variable_index(&select.operand),
+            Expr::Call(call) if call.func_name == "_[_]" => {
+                self.root_variable_index(call.args.first()?)
+            }
             _ => None,
         }
     }
@@ -162,7 +164,7 @@ impl<'a, S: SchemaSizes> CostEstimator<'a, S> {
     /// Returns the schema of a path such as `self.ports[0].name`.
     fn schema_of(&self, tree: &IdedExpr) -> Option<S> {
         match &tree.expr {
-            Expr::Ident(name) => match self.root_variable(tree) {
+            Expr::Ident(name) => match self.root_variable_index(tree) {
                 Some(index) => self.variables[index].1,
                 None => (name == "self").then_some(self.self_schema),
             },

@@ -36,7 +36,7 @@ impl<'a> LocalScope<'a> {
 }
 
 /// The error for argument types that match no overload.
-pub(super) fn no_overload<T>() -> Result<T, String> {
+pub(super) fn no_overload_error<T>() -> Result<T, String> {
     Err("no such overload".to_owned())
 }
 
@@ -64,12 +64,12 @@ pub(super) fn evaluate(
             if !is_constant(tree) {
                 run.add_cost(runtime_cost::MAP_COST)?;
             }
-            eval_entries(&map.entries, run, scope)
+            eval_map_entries(&map.entries, run, scope)
         }
         // The type name in `Object.spec{replicas: 1}` or `JSONPatch{op: 'add'}` is implied by the context.
         Expr::Struct(object) => {
             run.add_cost(runtime_cost::STRUCT_COST)?;
-            eval_entries(&object.entries, run, scope)
+            eval_map_entries(&object.entries, run, scope)
         }
         Expr::Comprehension(fold) => eval_comprehension(fold, run, scope),
         Expr::Call(call) => eval_call(call, run, scope),
@@ -134,7 +134,7 @@ fn eval_select(
         (true, Value::Map(_) | Value::Optional(Some(_))) => Ok(Value::Bool(result.is_some())),
         (false, Value::Optional(_)) => Ok(Value::Optional(result.map(Arc::new))),
         (false, Value::Map(_)) => result.ok_or_else(|| format!("no such key: {field}")),
-        _ => no_overload(),
+        _ => no_overload_error(),
     }
 }
 
@@ -165,11 +165,11 @@ fn eval_list(list: &ListExpr, run: &EvalContext<'_>, scope: Option<&LocalScope<'
 }
 
 fn unwrap_optional(value: Value) -> Result<Option<Value>, String> {
-    let Value::Optional(inner) = value else { return no_overload() };
+    let Value::Optional(inner) = value else { return no_overload_error() };
     Ok(inner.map(Arc::unwrap_or_clone))
 }
 
-fn eval_entries(
+fn eval_map_entries(
     entries: &[IdedEntryExpr],
     run: &EvalContext<'_>,
     scope: Option<&LocalScope<'_>>,
@@ -182,7 +182,7 @@ fn eval_entries(
             }
             EntryExpr::MapEntry(pair) => {
                 let key = evaluate(&pair.key, run, scope)?;
-                let Some(key) = MapKey::from_value(&key) else { return no_overload() };
+                let Some(key) = MapKey::from_value(&key) else { return no_overload_error() };
                 (key, &pair.value, pair.optional)
             }
         };
@@ -207,9 +207,9 @@ fn eval_comprehension(
     } else if let Value::Map(map) = &range {
         Box::new(map.keys().map(MapKey::to_value))
     } else {
-        return no_overload();
+        return no_overload_error();
     };
-    if let Some(builder) = comprehensions::as_list_builder(fold) {
+    if let Some(builder) = comprehensions::match_list_macro(fold) {
         return comprehensions::build_list((fold, builder), items, run, scope);
     }
     let accu_scope = |value, outer| LocalScope { outer, name: &fold.accu_var, value };
@@ -232,7 +232,7 @@ fn eval_call(call: &CallExpr, run: &EvalContext<'_>, scope: Option<&LocalScope<'
     let CallExpr { func_name, target, args } = call;
     let value = |index: usize| match args.get(index) {
         Some(tree) => evaluate(tree, run, scope),
-        None => no_overload(),
+        None => no_overload_error(),
     };
     match func_name.as_str() {
         operators::LOGICAL_AND => return eval_logical(value(0), || value(1), false),
@@ -249,7 +249,7 @@ fn eval_call(call: &CallExpr, run: &EvalContext<'_>, scope: Option<&LocalScope<'
                     }
                     result
                 }
-                None => no_overload(),
+                None => no_overload_error(),
             };
         }
         // Only `false` ends a loop; an error does not.
@@ -326,7 +326,7 @@ fn eval_logical(
     }
     match (first?.as_bool(), second?.as_bool()) {
         (Some(_), Some(_)) => Ok(Value::Bool(!decisive)),
-        _ => no_overload(),
+        _ => no_overload_error(),
     }
 }
 
@@ -337,9 +337,9 @@ fn eval_opt_map(
     scope: Option<&LocalScope<'_>>,
 ) -> EvalResult {
     let (Some(target), [name, inner]) = (&call.target, call.args.as_slice()) else {
-        return no_overload();
+        return no_overload_error();
     };
-    let Expr::Ident(name) = &name.expr else { return no_overload() };
+    let Expr::Ident(name) = &name.expr else { return no_overload_error() };
     run.add_cost(3)?;
     let Some(value) = unwrap_optional(evaluate(target, run, scope)?)? else {
         return Ok(Value::Optional(None));
@@ -371,6 +371,6 @@ pub(super) fn get_element(container: &Value, subscript: &Value) -> Result<Option
         | Value::Bytes(_)
         | Value::Quantity(_)
         | Value::Type(_)
-        | Value::Special(_) => no_overload(),
+        | Value::Special(_) => no_overload_error(),
     }
 }

@@ -276,19 +276,19 @@ pub(super) fn infer_in_scope(tree: &IdedExpr, scope: TypeScope<'_>) -> InferredT
                 .find(|kind| kind.starts_with("list") && element_type(kind) == inner);
             found.filter(|_| inner.is_some() && list.optional_indices.is_empty()).or(Some("list"))
         }
-        Expr::Map(_) => map_literal_type(tree, scope).or(Some("map")),
+        Expr::Map(_) => infer_map_literal_type(tree, scope).or(Some("map")),
         // The accumulator starts as a bool for `all` and `exists`, and as a list for `map` and `filter`.
         Expr::Comprehension(fold) => {
             let is_accu = as_identifier(&fold.result) == Some(fold.accu_var.as_str());
             infer_in_scope(if is_accu { &fold.accu_init } else { &fold.result }, scope)
         }
-        Expr::Call(call) => call_type(call, scope),
+        Expr::Call(call) => infer_call_type(call, scope),
         Expr::Unspecified | Expr::Struct(_) => None,
     }
 }
 
 /// Returns the type of a map literal with string keys and values of one type.
-fn map_literal_type(tree: &IdedExpr, scope: TypeScope<'_>) -> InferredType {
+fn infer_map_literal_type(tree: &IdedExpr, scope: TypeScope<'_>) -> InferredType {
     use ::cel::common::ast::EntryExpr::MapEntry;
     let Expr::Map(map) = &tree.expr else { return None };
     let mut pairs = Vec::with_capacity(map.entries.len());
@@ -302,7 +302,7 @@ fn map_literal_type(tree: &IdedExpr, scope: TypeScope<'_>) -> InferredType {
     CONTAINER_TYPES.into_iter().find(fits).filter(|_| keys == Some("string"))
 }
 
-fn call_type(call: &CallExpr, scope: TypeScope<'_>) -> InferredType {
+fn infer_call_type(call: &CallExpr, scope: TypeScope<'_>) -> InferredType {
     let name = qualified_function_name(call);
     let name = name.as_deref().unwrap_or(&call.func_name);
     let logical = [operators::LOGICAL_AND, operators::LOGICAL_OR, operators::LOGICAL_NOT];

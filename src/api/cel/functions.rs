@@ -10,7 +10,7 @@ use ::cel::common::ast::{CallExpr, Expr, SelectExpr, operators};
 use crate::api::Quantity;
 use crate::api::quantity::{QuantityError, QuantityParts};
 
-use super::evaluate::{EvalResult, get_element, no_overload};
+use super::evaluate::{EvalResult, get_element, no_overload_error};
 use super::runtime_cost::EXCEEDED;
 use super::value::{MapKey, Value};
 use super::{
@@ -27,19 +27,20 @@ const QUALIFIED_TYPES: [&str; 4] =
 
 /// Returns the type that a path such as `net.IP` refers to, if any.
 pub(super) fn qualified_type_name(path: &SelectExpr) -> Option<&'static str> {
-    fn is_path(tree: &Expr, name: &str) -> bool {
+    fn matches_dotted_name(tree: &Expr, name: &str) -> bool {
         match (tree, name.rsplit_once('.')) {
             (Expr::Ident(ident), None) => ident == name,
             (Expr::Select(select), Some((before, last))) => {
-                select.field == last && is_path(&select.operand.expr, before)
+                select.field == last && matches_dotted_name(&select.operand.expr, before)
             }
             _ => false,
         }
     }
     let fits = |name: &&&str| {
         let parts = name.rsplit_once('.');
-        parts
-            .is_some_and(|(before, last)| path.field == last && is_path(&path.operand.expr, before))
+        parts.is_some_and(|(before, last)| {
+            path.field == last && matches_dotted_name(&path.operand.expr, before)
+        })
     };
     QUALIFIED_TYPES.iter().find(fits).copied().filter(|_| !path.test)
 }
@@ -57,7 +58,7 @@ pub(super) fn qualified_function_name(call: &CallExpr) -> Option<String> {
         return None;
     }
     Some(format!("{library}.{}", call.func_name))
-        .filter(|name| undeclared_names::has_function(name))
+        .filter(|name| undeclared_names::is_known_function(name))
 }
 
 /// Calls a function.
@@ -74,21 +75,21 @@ pub(super) fn call_function(name: &str, args: &[Value]) -> EvalResult {
         (operators::LOGICAL_NOT, [Value::Bool(value)]) => Ok(Value::Bool(!value)),
         (operators::NEGATE, [Value::Double(value)]) => Ok(Value::Double(-value)),
         (operators::NEGATE, [value @ Value::Int(_)]) => {
-            numbers::apply_arithmetic('-', &Value::Int(0), value).unwrap_or_else(no_overload)
+            numbers::apply_arithmetic('-', &Value::Int(0), value).unwrap_or_else(no_overload_error)
         }
-        (operators::ADD, [a, b]) => add(a, b),
+        (operators::ADD, [a, b]) => add_values(a, b),
         (operators::SUBSTRACT, [a, b]) => match timestamps::apply_arithmetic('-', a, b) {
             Some(result) => result,
-            None => numbers::apply_arithmetic('-', a, b).unwrap_or_else(no_overload),
+            None => numbers::apply_arithmetic('-', a, b).unwrap_or_else(no_overload_error),
         },
         (operators::MULTIPLY, [a, b]) => {
-            numbers::apply_arithmetic('*', a, b).unwrap_or_else(no_overload)
+            numbers::apply_arithmetic('*', a, b).unwrap_or_else(no_overload_error)
         }
         (operators::DIVIDE, [a, b]) => {
-            numbers::apply_arithmetic('/', a, b).unwrap_or_else(no_overload)
+            numbers::apply_arithmetic('/', a, b).unwrap_or_else(no_overload_error)
         }
         (operators::MODULO, [a, b]) => {
-            numbers::apply_arithmetic('%', a, b).unwrap_or_else(no_overload)
+            numbers::apply_arithmetic('%', a, b).unwrap_or_else(no_overload_error)
         }
         (operators::IN, [a, Value::List(list)]) => Ok(Value::Bool(list.contains(a))),
         (operators::IN, [a, Value::Map(map)]) => {
@@ -104,27 +105,27 @@ pub(super) fn call_function(name: &str, args: &[Value]) -> EvalResult {
         (operators::OPT_INDEX | operators::OPT_SELECT, [container, key]) => {
             Ok(Value::Optional(get_element(container, key)?.map(Arc::new)))
         }
-        ("size", [value]) => size(value),
+        ("size", [value]) => eval_size(value),
         ("type", [value]) => Ok(Value::Type(value.type_name())),
         ("dyn", [value]) => Ok(value.clone()),
         ("int" | "uint" | "double" | "string" | "bool" | "bytes", [value]) => {
             type_conversions::convert(name, value)
         }
-        _ => call_optional(name, args)
+        _ => call_optional_function(name, args)
             .or_else(|| list_functions::call_function(name, args))
-            .or_else(|| call_quantity(name, args))
+            .or_else(|| call_quantity_function(name, args))
             .or_else(|| string_functions::call_function(name, args))
             .or_else(|| timestamps::call_function(name, args))
             .or_else(|| network_functions::call_function(name, args))
             .or_else(|| semantic_versions::call_function(name, args))
             .or_else(|| authorizer_library::call_function(name, args))
             .or_else(|| named_formats::call_function(name, args))
-            .unwrap_or_else(no_overload),
+            .unwrap_or_else(no_overload_error),
     }
 }
 
 fn compare_with(a: &Value, b: &Value, accept: fn(Ordering) -> bool) -> EvalResult {
-    a.compare(b).map_or_else(no_overload, |order| Ok(Value::Bool(accept(order))))
+    a.compare(b).map_or_else(no_overload_error, |order| Ok(Value::Bool(accept(order))))
 }
 
 /// The maximum length of a string. Each character costs 0.1, so a longer string would always exceed the cost
@@ -136,24 +137,28 @@ pub(super) const MAX_STRING_LEN: usize = 10_000_000;
 /// Simplified: upstream concatenates lists without copying, so it has no such limit.
 pub(super) const MAX_LIST_LEN: usize = 1_000_000;
 
-pub(super) fn cost_exceeded<T>() -> Result<T, String> {
+pub(super) fn cost_exceeded_error<T>() -> Result<T, String> {
     Err(EXCEEDED.to_owned())
 }
 
-pub(super) fn add(a: &Value, b: &Value) -> EvalResult {
+pub(super) fn add_values(a: &Value, b: &Value) -> EvalResult {
     match (a, b) {
-        (Value::Text(a), Value::Text(b)) if a.len() + b.len() > MAX_STRING_LEN => cost_exceeded(),
-        (Value::List(a), Value::List(b)) if a.len() + b.len() > MAX_LIST_LEN => cost_exceeded(),
+        (Value::Text(a), Value::Text(b)) if a.len() + b.len() > MAX_STRING_LEN => {
+            cost_exceeded_error()
+        }
+        (Value::List(a), Value::List(b)) if a.len() + b.len() > MAX_LIST_LEN => {
+            cost_exceeded_error()
+        }
         (Value::Text(a), Value::Text(b)) => Ok(Value::text(&format!("{a}{b}"))),
         (Value::List(a), Value::List(b)) => Ok(Value::List(Arc::new(a.concat(b)))),
         _ => match timestamps::apply_arithmetic('+', a, b) {
             Some(result) => result,
-            None => numbers::apply_arithmetic('+', a, b).unwrap_or_else(no_overload),
+            None => numbers::apply_arithmetic('+', a, b).unwrap_or_else(no_overload_error),
         },
     }
 }
 
-fn size(value: &Value) -> EvalResult {
+fn eval_size(value: &Value) -> EvalResult {
     let size = if let Value::Text(text) = value {
         text.chars().count()
     } else if let Value::Bytes(bytes) = value {
@@ -163,12 +168,12 @@ fn size(value: &Value) -> EvalResult {
     } else if let Value::Map(map) = value {
         map.len()
     } else {
-        return no_overload();
+        return no_overload_error();
     };
     Ok(Value::Int(i64::try_from(size).unwrap_or(i64::MAX)))
 }
 
-fn call_optional(name: &str, args: &[Value]) -> Option<EvalResult> {
+fn call_optional_function(name: &str, args: &[Value]) -> Option<EvalResult> {
     let some = |value: &Value| Value::Optional(Some(Arc::new(value.clone())));
     Some(Ok(match (name, args) {
         ("optional.none", []) => Value::Optional(None),
@@ -195,7 +200,7 @@ fn call_optional(name: &str, args: &[Value]) -> Option<EvalResult> {
     }))
 }
 
-fn call_quantity(name: &str, args: &[Value]) -> Option<EvalResult> {
+fn call_quantity_function(name: &str, args: &[Value]) -> Option<EvalResult> {
     let as_integer = |quantity: &Quantity| {
         let is_integer = quantity.nano % 1_000_000_000 == 0;
         i64::try_from(quantity.nano / 1_000_000_000).ok().filter(|_| is_integer)

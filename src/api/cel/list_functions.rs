@@ -6,8 +6,8 @@ use std::cmp::Ordering;
 use std::sync::Arc;
 
 use super::comprehensions;
-use super::evaluate::{EvalResult, no_overload};
-use super::functions::{MAX_LIST_LEN, add, cost_exceeded};
+use super::evaluate::{EvalResult, no_overload_error};
+use super::functions::{MAX_LIST_LEN, add_values, cost_exceeded_error};
 use super::value::Value;
 
 /// The maximum length of `lists.range`. Each element costs 1.
@@ -39,10 +39,14 @@ pub(super) fn call_function(name: &str, args: &[Value]) -> Option<EvalResult> {
         ("sets.equivalent", [Value::List(a), Value::List(b)]) => {
             Value::Bool(has_all(a, b) && has_all(b, a))
         }
-        ("isSorted", [Value::List(items)]) => return Some(is_sorted(items)),
-        ("min", [Value::List(items)]) => return Some(min_or_max(items, "min", Ordering::Less)),
-        ("max", [Value::List(items)]) => return Some(min_or_max(items, "max", Ordering::Greater)),
-        ("sum", [Value::List(items)]) => return Some(sum(items)),
+        ("isSorted", [Value::List(items)]) => return Some(eval_is_sorted(items)),
+        ("min", [Value::List(items)]) => {
+            return Some(find_extreme_item(items, "min", Ordering::Less));
+        }
+        ("max", [Value::List(items)]) => {
+            return Some(find_extreme_item(items, "max", Ordering::Greater));
+        }
+        ("sum", [Value::List(items)]) => return Some(sum_list(items)),
         _ => return call_list_transform(name, args),
     }))
 }
@@ -67,19 +71,19 @@ fn call_list_transform(name: &str, args: &[Value]) -> Option<EvalResult> {
         }
         ("flatten", [Value::List(items), Value::Int(depth)]) => flatten_list(items, *depth),
         ("slice", [Value::List(items), Value::Int(from), Value::Int(to)]) => {
-            slice(items, *from, *to)
+            slice_list(items, *from, *to)
         }
-        ("lists.range", [Value::Int(count)]) if *count > MAX_RANGE_LEN => cost_exceeded(),
+        ("lists.range", [Value::Int(count)]) if *count > MAX_RANGE_LEN => cost_exceeded_error(),
         ("lists.range", [Value::Int(count)]) => list((0..*count).map(Value::Int).collect()),
         _ => return None,
     })
 }
 
 fn try_compare(a: &Value, b: &Value) -> Result<Ordering, String> {
-    a.compare(b).map_or_else(no_overload, Ok)
+    a.compare(b).map_or_else(no_overload_error, Ok)
 }
 
-fn is_sorted(items: &[Value]) -> EvalResult {
+fn eval_is_sorted(items: &[Value]) -> EvalResult {
     for pair in items.windows(2) {
         if try_compare(&pair[0], &pair[1])?.is_gt() {
             return Ok(Value::Bool(false));
@@ -88,7 +92,7 @@ fn is_sorted(items: &[Value]) -> EvalResult {
     Ok(Value::Bool(true))
 }
 
-fn min_or_max(items: &[Value], name: &str, order: Ordering) -> EvalResult {
+fn find_extreme_item(items: &[Value], name: &str, order: Ordering) -> EvalResult {
     let Some((mut best, rest)) = items.split_first() else {
         return Err(format!("{name} called on empty list"));
     };
@@ -101,15 +105,15 @@ fn min_or_max(items: &[Value], name: &str, order: Ordering) -> EvalResult {
 }
 
 /// Sums numbers or durations. The sum of an empty list is 0.
-fn sum(items: &[Value]) -> EvalResult {
+fn sum_list(items: &[Value]) -> EvalResult {
     let Some((first, rest)) = items.split_first() else { return Ok(Value::Int(0)) };
     if !["double", "google.protobuf.Duration", "int", "uint"].contains(&first.type_name()) {
-        return no_overload();
+        return no_overload_error();
     }
-    rest.iter().try_fold(first.clone(), |sum, value| add(&sum, value))
+    rest.iter().try_fold(first.clone(), |sum, value| add_values(&sum, value))
 }
 
-fn slice(items: &[Value], from: i64, to: i64) -> EvalResult {
+fn slice_list(items: &[Value], from: i64, to: i64) -> EvalResult {
     let fail = |reason: &str| Err(format!("cannot slice({from}, {to}), {reason}"));
     let (Ok(start), Ok(end)) = (usize::try_from(from), usize::try_from(to)) else {
         return fail("negative indexes not supported");
@@ -140,7 +144,7 @@ fn flatten_into(
     for value in items {
         *visited += 1;
         if *visited > MAX_LIST_LEN {
-            return cost_exceeded();
+            return cost_exceeded_error();
         }
         if let Value::List(inner) = value
             && depth > 0

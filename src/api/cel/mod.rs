@@ -58,7 +58,7 @@ pub use cost_estimate::SchemaSizes;
 pub use expression_result_type::{InferredType, VariableTypes};
 pub use list_equality::{ListSemantics, ListValue};
 pub(crate) use named_formats::dns1035_label_errors;
-pub use named_formats::{has_format, parse_formatted};
+pub use named_formats::{has_format, parse_formatted_string};
 pub use network_functions::Url;
 pub use opaque_values::OpaqueValue;
 pub use regexp::{compile_regex, is_unsimulated_regex_error};
@@ -70,7 +70,7 @@ pub use value::{MapKey, RESERVED, Value};
 pub use crate::aliases::cel::*;
 
 /// Resolves variables by their full name, such as `object` or `variables.replicas`.
-pub trait Variables {
+pub trait VariableResolver {
     /// Returns the value of a variable, or `None` if it is undefined.
     ///
     /// Errors: the CEL error from evaluating the variable.
@@ -148,12 +148,12 @@ impl Expression {
     /// Evaluates the expression.
     ///
     /// Errors: a CEL runtime error, such as `no such key: replicas`.
-    pub fn evaluate(&self, variables: &dyn Variables) -> Result<Value, String> {
+    pub fn evaluate(&self, variables: &dyn VariableResolver) -> Result<Value, String> {
         self.count(variables).0
     }
 
     /// Like [`Expression::evaluate`], but also returns the runtime cost.
-    pub fn count(&self, variables: &dyn Variables) -> (Result<Value, String>, u64) {
+    pub fn count(&self, variables: &dyn VariableResolver) -> (Result<Value, String>, u64) {
         let run = runtime_cost::EvalContext::new(variables);
         let result = evaluate::evaluate(&self.tree, &run, None);
         // A very deeply nested result could not be serialized.
@@ -162,7 +162,7 @@ impl Expression {
                 >= runtime_cost::MAX_NODE_COUNT
         };
         let result = match result {
-            Ok(value) if is_deep(&value) => functions::cost_exceeded(),
+            Ok(value) if is_deep(&value) => functions::cost_exceeded_error(),
             result => run.check_limit().and(result),
         };
         (result, run.total_cost())
@@ -177,7 +177,7 @@ mod tests {
 
     struct TestVariables(Vec<(&'static str, serde_json::Value)>);
 
-    impl Variables for TestVariables {
+    impl VariableResolver for TestVariables {
         fn get(&self, name: &str) -> Option<Result<Value, String>> {
             if name == "authorizer" {
                 return Some(Ok(OpaqueValue::Check(AuthorizerCheck::default()).into()));

@@ -11,7 +11,7 @@ use crate::api::name_syntax::{
 };
 use crate::api::validation::object_meta::{DNS1035_ERROR, LABEL_VALUE_ERROR};
 
-use super::evaluate::{EvalResult, no_overload};
+use super::evaluate::{EvalResult, no_overload_error};
 use super::network_functions::Url;
 use super::opaque_values::OpaqueValue;
 use super::timestamps;
@@ -48,7 +48,7 @@ pub(super) fn call_function(name: &str, args: &[Value]) -> Option<EvalResult> {
             Some(Ok(Value::Optional(found.map(|id| Arc::new(format(id))))))
         }
         ("validate", [Value::Special(special), Value::Text(text)]) => {
-            let OpaqueValue::Format(format) = **special else { return Some(no_overload()) };
+            let OpaqueValue::Format(format) = **special else { return Some(no_overload_error()) };
             let errors: Vec<Value> =
                 validate_format(format, text).iter().map(|message| Value::text(message)).collect();
             let list = (!errors.is_empty()).then(|| Arc::new(Value::list(errors)));
@@ -113,7 +113,7 @@ pub fn has_format(text: &str, format: &str) -> bool {
 /// Converts a string to the CEL value for its format: a timestamp, a duration or bytes.
 ///
 /// Source: kubernetes/apiserver:pkg/cel/common/valuesunstructured.go `UnstructuredToVal`.
-pub fn parse_formatted(text: &str, format: &str) -> Value {
+pub fn parse_formatted_string(text: &str, format: &str) -> Value {
     let read = |function: &str, text: &str| {
         timestamps::call_function(function, &[Value::text(text)])?.ok()
     };
@@ -273,7 +273,7 @@ mod tests {
             }
             assert!(!has_format(invalid, format), "{format}: {invalid}");
         }
-        assert_eq!(parse_formatted("1 day", "duration").to_string(), "86400s");
-        assert_eq!(parse_formatted("5m", "duration").to_string(), "300s");
+        assert_eq!(parse_formatted_string("1 day", "duration").to_string(), "86400s");
+        assert_eq!(parse_formatted_string("5m", "duration").to_string(), "300s");
     }
 }

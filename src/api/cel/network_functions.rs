@@ -141,7 +141,7 @@ fn network_address((address, length): (IpAddr, u32)) -> IpAddr {
     }
 }
 
-fn contains(outer: (IpAddr, u32), address: IpAddr) -> bool {
+fn cidr_contains(outer: (IpAddr, u32), address: IpAddr) -> bool {
     outer.0.is_ipv4() == address.is_ipv4()
         && network_address((address, outer.1)) == network_address(outer)
 }
@@ -210,20 +210,22 @@ fn call_ip_method(name: &str, addr: IpAddr) -> Option<Value> {
 fn call_cidr_method(name: &str, network: (IpAddr, u32), rest: &[Value]) -> Option<EvalResult> {
     Some(Ok(match (name, rest) {
         ("containsIP", [Value::Text(text)]) => match parse_ip(text) {
-            Ok(inner) => Value::Bool(contains(network, inner)),
+            Ok(inner) => Value::Bool(cidr_contains(network, inner)),
             Err(error) => return Some(Err(error)),
         },
         ("containsCIDR", [Value::Text(text)]) => match parse_cidr(text) {
-            Ok((inner, length)) => Value::Bool(length >= network.1 && contains(network, inner)),
+            Ok((inner, length)) => {
+                Value::Bool(length >= network.1 && cidr_contains(network, inner))
+            }
             Err(error) => return Some(Err(error)),
         },
         ("containsIP", [Value::Special(inner)]) => {
             let OpaqueValue::Ip(inner) = **inner else { return None };
-            Value::Bool(contains(network, inner))
+            Value::Bool(cidr_contains(network, inner))
         }
         ("containsCIDR", [Value::Special(inner)]) => {
             let OpaqueValue::Cidr(inner, length) = **inner else { return None };
-            Value::Bool(length >= network.1 && contains(network, inner))
+            Value::Bool(length >= network.1 && cidr_contains(network, inner))
         }
         ("ip", []) => OpaqueValue::Ip(network.0).into(),
         ("prefixLength", []) => Value::Int(network.1.into()),

@@ -50,7 +50,7 @@ pub(super) fn to_exact_i64(value: &Value) -> Option<i64> {
 
 /// Truncates a number to an integer, like `int(x)`.
 #[expect(clippy::cast_possible_truncation, reason = "the range is checked")]
-pub(super) fn truncate(value: &Value) -> Option<i128> {
+pub(super) fn truncate_to_integer(value: &Value) -> Option<i128> {
     if let Value::Double(number) = value {
         return (number.abs() < 1.0e30).then_some(number.trunc() as i128);
     }
@@ -78,14 +78,14 @@ pub(super) fn apply_arithmetic(
         (Value::Int(a), Value::Int(b)) => {
             // `MIN % -1` is 0, but counts as an overflow because the division overflows.
             let overflows = (*a, *b, operator) == (i64::MIN, -1, '%');
-            let result = calculate_i128(operator, (*a).into(), (*b).into());
+            let result = apply_integer_operator(operator, (*a).into(), (*b).into());
             Some(result.and_then(|number| {
                 let number = i64::try_from(number).ok().filter(|_| !overflows);
                 number.map(Value::Int).ok_or_else(overflow_error)
             }))
         }
         (Value::Uint(a), Value::Uint(b)) => {
-            let result = calculate_i128(operator, (*a).into(), (*b).into());
+            let result = apply_integer_operator(operator, (*a).into(), (*b).into());
             Some(result.and_then(|number| {
                 u64::try_from(number)
                     .map(Value::Uint)
@@ -130,7 +130,7 @@ fn overflow_error() -> String {
 }
 
 /// Calculates in 128 bits, so that the caller can check the range of the result.
-fn calculate_i128(operator: char, a: i128, b: i128) -> Result<i128, String> {
+fn apply_integer_operator(operator: char, a: i128, b: i128) -> Result<i128, String> {
     let result = match operator {
         '+' => a.checked_add(b),
         '-' => a.checked_sub(b),

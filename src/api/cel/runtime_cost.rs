@@ -13,7 +13,7 @@ use std::cell::Cell;
 
 use ::cel::common::ast::{CallExpr, EntryExpr, Expr, IdedExpr, operators};
 
-use super::Variables;
+use super::VariableResolver;
 use super::regexp::RegexCache;
 use super::value::Value;
 
@@ -40,13 +40,13 @@ pub(super) const MAX_NODE_COUNT: usize = 10_000_000;
 
 /// The state of one evaluation: its variables and the cost so far.
 pub(super) struct EvalContext<'a> {
-    pub(super) variables: &'a dyn Variables,
+    pub(super) variables: &'a dyn VariableResolver,
     pub(super) patterns: RegexCache,
     spent: Cell<u64>,
 }
 
 impl<'a> EvalContext<'a> {
-    pub(super) fn new(variables: &'a dyn Variables) -> EvalContext<'a> {
+    pub(super) fn new(variables: &'a dyn VariableResolver) -> EvalContext<'a> {
         EvalContext { variables, patterns: RegexCache::default(), spent: Cell::new(0) }
     }
 
@@ -319,7 +319,7 @@ mod tests {
 
     struct Object(Value);
 
-    impl Variables for Object {
+    impl VariableResolver for Object {
         fn get(&self, name: &str) -> Option<Result<Value, String>> {
             (name == "object").then(|| Ok(self.0.clone()))
         }

@@ -6,7 +6,7 @@
 //! Source: google/cel-go:ext/formatting.go; kubernetes/apiserver:pkg/cel/environment/base.go.
 
 use super::evaluate::EvalResult;
-use super::functions::{MAX_STRING_LEN, cost_exceeded};
+use super::functions::{MAX_STRING_LEN, cost_exceeded_error};
 use super::numbers;
 use super::opaque_values::OpaqueValue;
 use super::runtime_cost::EXCEEDED;
@@ -43,7 +43,7 @@ pub(super) fn format(text: &str, args: &[Value]) -> EvalResult {
             Err(error) if error != EXCEEDED => {
                 return Err(format!("error during formatting: {error}"));
             }
-            Ok(_) | Err(_) => return cost_exceeded(),
+            Ok(_) | Err(_) => return cost_exceeded_error(),
         }
         (rest, index) = (&after[clause.len_utf8()..], index + 1);
     }
@@ -234,6 +234,6 @@ fn format_literal(value: &Value, budget: &mut usize) -> Result<String, String> {
 
 /// Fails if fewer than `length` bytes are left.
 fn consume_budget(budget: &mut usize, length: usize) -> Result<(), String> {
-    *budget = budget.checked_sub(length).map_or_else(cost_exceeded, Ok)?;
+    *budget = budget.checked_sub(length).map_or_else(cost_exceeded_error, Ok)?;
     Ok(())
 }

@@ -2,8 +2,8 @@
 //!
 //! Source: google/cel-go:ext/strings.go.
 
-use super::evaluate::{EvalResult, no_overload};
-use super::functions::{MAX_STRING_LEN, cost_exceeded};
+use super::evaluate::{EvalResult, no_overload_error};
+use super::functions::{MAX_STRING_LEN, cost_exceeded_error};
 use super::string_format;
 use super::value::Value;
 
@@ -11,7 +11,7 @@ use super::value::Value;
 pub(super) fn call_function(name: &str, args: &[Value]) -> Option<EvalResult> {
     let [Value::Text(input), rest @ ..] = args else {
         return if let ("join", [Value::List(items), rest @ ..]) = (name, args) {
-            Some(join(items, rest))
+            Some(join_strings(items, rest))
         } else {
             None
         };
@@ -29,7 +29,7 @@ pub(super) fn call_function(name: &str, args: &[Value]) -> Option<EvalResult> {
             if input.len() + input.matches(&**from).count().saturating_mul(to.len())
                 > MAX_STRING_LEN =>
         {
-            cost_exceeded()
+            cost_exceeded_error()
         }
         ("replace", [Value::Text(from), Value::Text(to)]) => text(&input.replace(&**from, to)),
         // For both `replace` and `split`, a negative limit means unlimited.
@@ -37,11 +37,11 @@ pub(super) fn call_function(name: &str, args: &[Value]) -> Option<EvalResult> {
             let max = usize::try_from(*max).unwrap_or(usize::MAX);
             text(&input.replacen(&**from, to, max))
         }
-        ("split", [Value::Text(separator)]) => Ok(split(input, separator, usize::MAX)),
+        ("split", [Value::Text(separator)]) => Ok(split_string(input, separator, usize::MAX)),
         ("split", [Value::Text(separator), Value::Int(max)]) => {
-            Ok(split(input, separator, usize::try_from(*max).unwrap_or(usize::MAX)))
+            Ok(split_string(input, separator, usize::try_from(*max).unwrap_or(usize::MAX)))
         }
-        ("strings.quote", []) => text(&quote(input)),
+        ("strings.quote", []) => text(&quote_string(input)),
         ("indexOf", [Value::Text(needle)]) => index_of(input, needle, 0),
         ("indexOf", [Value::Text(needle), Value::Int(from)]) => index_of(input, needle, *from),
         ("lastIndexOf", [Value::Text(needle)]) if needle.is_empty() => {
@@ -58,11 +58,11 @@ pub(super) fn call_function(name: &str, args: &[Value]) -> Option<EvalResult> {
     })
 }
 
-fn join(items: &[Value], rest: &[Value]) -> EvalResult {
+fn join_strings(items: &[Value], rest: &[Value]) -> EvalResult {
     let separator: &str = match rest {
         [] => "",
         [Value::Text(separator)] => separator,
-        _ => return no_overload(),
+        _ => return no_overload_error(),
     };
     let mut texts = Vec::with_capacity(items.len());
     for item in items {
@@ -70,14 +70,14 @@ fn join(items: &[Value], rest: &[Value]) -> EvalResult {
         texts.push(text);
     }
     if texts.iter().map(|text| text.len() + separator.len()).sum::<usize>() > MAX_STRING_LEN {
-        return cost_exceeded();
+        return cost_exceeded_error();
     }
     Ok(Value::text(&texts.join(separator)))
 }
 
 /// Splits into at most `max` parts, with the remainder in the last. An empty separator splits into
 /// characters.
-fn split(text: &str, separator: &str, max: usize) -> Value {
+fn split_string(text: &str, separator: &str, max: usize) -> Value {
     let mut parts: Vec<Value> = if separator.is_empty() {
         let starts = text.char_indices().take(max).map(|(byte, _)| byte);
         let starts: Vec<usize> = starts.collect();
@@ -91,7 +91,7 @@ fn split(text: &str, separator: &str, max: usize) -> Value {
 }
 
 /// Quotes and escapes a string like `strings.quote`.
-fn quote(text: &str) -> String {
+fn quote_string(text: &str) -> String {
     let mut out = String::from('"');
     for ch in text.chars() {
         let escaped = match ch {
@@ -115,7 +115,7 @@ fn quote(text: &str) -> String {
     out
 }
 
-fn out_of_range<T>(index: i64) -> Result<T, String> {
+fn index_out_of_range_error<T>(index: i64) -> Result<T, String> {
     Err(format!("index out of range: {index}"))
 }
 
@@ -132,7 +132,7 @@ fn byte_offset(text: &str, character: usize) -> Option<usize> {
 
 /// Finds the first match at or after `from`. An empty needle matches at `from` or at the end.
 fn index_of(text: &str, needle: &str, from: i64) -> EvalResult {
-    let Ok(start) = usize::try_from(from) else { return out_of_range(from) };
+    let Ok(start) = usize::try_from(from) else { return index_out_of_range_error(from) };
     let Some(start) = byte_offset(text, start) else {
         return Ok(char_index(text, needle.is_empty().then_some(text.len())));
     };
@@ -141,7 +141,7 @@ fn index_of(text: &str, needle: &str, from: i64) -> EvalResult {
 
 /// Finds the last match that starts at or before `to`.
 fn last_index_of(text: &str, needle: &str, to: i64) -> EvalResult {
-    let Ok(end) = usize::try_from(to) else { return out_of_range(to) };
+    let Ok(end) = usize::try_from(to) else { return index_out_of_range_error(to) };
     let Some(end) = byte_offset(text, end) else {
         return Ok(char_index(text, needle.is_empty().then_some(text.len())));
     };
@@ -153,7 +153,7 @@ fn last_index_of(text: &str, needle: &str, to: i64) -> EvalResult {
 fn char_at(text: &str, at: i64) -> EvalResult {
     let Some(index) = usize::try_from(at).ok().filter(|index| *index <= text.chars().count())
     else {
-        return out_of_range(at);
+        return index_out_of_range_error(at);
     };
     Ok(Value::text(&text.chars().skip(index).take(1).collect::<String>()))
 }
@@ -162,7 +162,7 @@ fn substring(text: &str, from: i64, to: Option<i64>) -> EvalResult {
     let count = text.chars().count();
     let end = |bound: i64| match usize::try_from(bound) {
         Ok(index) if index <= count => Ok(index),
-        _ => out_of_range(bound),
+        _ => index_out_of_range_error(bound),
     };
     if let Some(to) = to.filter(|to| from > *to) {
         return Err(format!("invalid substring range. start: {from}, end: {to}"));

@@ -13,7 +13,7 @@ use super::expression_result_type::as_identifier;
 use super::find_type_errors::check_literal_argument;
 use super::function_signatures::{Overload, find_overloads};
 use super::functions::{TYPES, qualified_function_name, qualified_type_name};
-use super::types::{CelType, FieldTypes, TypeBindings, most_general};
+use super::types::{CelType, FieldTypes, TypeBindings, more_general_type};
 
 const BOOL: &str = "bool";
 
@@ -71,10 +71,10 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
                 LiteralValue::String(_) => "string",
                 LiteralValue::UInt(_) => "uint",
             })),
-            Expr::Ident(name) => self.identifier_type(name),
+            Expr::Ident(name) => self.infer_identifier_type(name),
             Expr::Select(select) if qualified_type_name(select).is_some() => Ok(CelType::Type),
             Expr::Select(select) => {
-                let ty = self.field_type(&select.operand, &select.field, false)?;
+                let ty = self.infer_field_type(&select.operand, &select.field, false)?;
                 Ok(if select.test { CelType::Plain(BOOL) } else { ty })
             }
             Expr::List(list) => {
@@ -85,7 +85,7 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
                 }
                 Ok(inner.unwrap_or_else(|| self.bindings.new_variable()).listed())
             }
-            Expr::Map(map) => self.map_type(map),
+            Expr::Map(map) => self.infer_map_type(map),
             Expr::Struct(object) => {
                 for entry in &object.entries {
                     if let EntryExpr::StructField(field) = &entry.expr {
@@ -94,11 +94,11 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
                 }
                 Ok(CelType::Dyn)
             }
-            Expr::Comprehension(fold) => self.comprehension_type(fold),
+            Expr::Comprehension(fold) => self.infer_comprehension_type(fold),
             Expr::Call(call) => {
                 let previous = self.allow_mixed;
                 self.allow_mixed |= call.func_name == "format";
-                let ty = self.call_type(call);
+                let ty = self.infer_call_type(call);
                 self.allow_mixed = previous;
                 ty
             }
@@ -111,7 +111,7 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
         Ok(self.bindings.substitute(&ty))
     }
 
-    fn identifier_type(&mut self, name: &str) -> TypeResult<F> {
+    fn infer_identifier_type(&mut self, name: &str) -> TypeResult<F> {
         let variable = self.names.iter().rev().find(|(key, _)| *key == name);
         match variable {
             Some((_, ty)) => Ok(ty.clone()),
@@ -121,7 +121,12 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
     }
 
     /// Returns the type of a selected field. `optional` is true for an optional selection such as `a.?b`.
-    fn field_type(&mut self, operand: &'a IdedExpr, name: &str, optional: bool) -> TypeResult<F> {
+    fn infer_field_type(
+        &mut self,
+        operand: &'a IdedExpr,
+        name: &str,
+        optional: bool,
+    ) -> TypeResult<F> {
         let ty = self.infer_resolved(operand)?;
         let is_optional = matches!(ty, CelType::Optional(_));
         let ty = if let CelType::Optional(inner) = &ty { (**inner).clone() } else { ty };
@@ -156,13 +161,13 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
         let ty = inner.filter(|_| is_optional).unwrap_or(&ty).clone();
         let Some(before) = before else { return Ok(ty) };
         if self.bindings.unify_all(std::slice::from_ref(&before), std::slice::from_ref(&ty)) {
-            return Ok(most_general(before, ty));
+            return Ok(more_general_type(before, ty));
         }
         let (before, ty) = (self.bindings.substitute(&before), self.bindings.substitute(&ty));
         if self.allow_mixed { Ok(CelType::Dyn) } else { Err(mismatch_message(&before, &ty)) }
     }
 
-    fn map_type(&mut self, map: &'a MapExpr) -> TypeResult<F> {
+    fn infer_map_type(&mut self, map: &'a MapExpr) -> TypeResult<F> {
         let (mut key, mut value) = (None, None);
         for entry in &map.entries {
             if let EntryExpr::MapEntry(pair) = &entry.expr {
@@ -182,7 +187,10 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
     }
 
     /// Returns the key and value types of a map, or the index and element types of a list.
-    fn iteration_types(&mut self, range: &CelType<F>) -> Result<(CelType<F>, CelType<F>), String> {
+    fn infer_iteration_types(
+        &mut self,
+        range: &CelType<F>,
+    ) -> Result<(CelType<F>, CelType<F>), String> {
         Ok(match range {
             CelType::List(item) => (CelType::Plain("int"), (**item).clone()),
             CelType::Map(key, value) => ((**key).clone(), (**value).clone()),
@@ -208,9 +216,9 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
     }
 
     /// Checks the loop that the parser generates for `all`, `exists`, `map` and `filter`.
-    fn comprehension_type(&mut self, fold: &'a ComprehensionExpr) -> TypeResult<F> {
+    fn infer_comprehension_type(&mut self, fold: &'a ComprehensionExpr) -> TypeResult<F> {
         let range = self.infer_resolved(&fold.iter_range)?;
-        let (key, item) = self.iteration_types(&range)?;
+        let (key, item) = self.infer_iteration_types(&range)?;
         // A single variable iterates over the elements of a list or the keys of a map.
         let item = if matches!(range, CelType::List(_)) { item } else { key };
         let accu = self.infer_type(&fold.accu_init)?;
@@ -226,11 +234,11 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
     }
 
     /// Checks the macros that the parser does not expand. Returns `None` for other calls.
-    fn macro_type(&mut self, call: &'a CallExpr) -> Option<TypeResult<F>> {
+    fn infer_macro_type(&mut self, call: &'a CallExpr) -> Option<TypeResult<F>> {
         let target = call.target.as_deref()?;
         let function = call.func_name.as_str();
         if let ("optMap" | "optFlatMap", [first, inner]) = (function, call.args.as_slice()) {
-            return Some(self.opt_map_type(
+            return Some(self.infer_opt_map_type(
                 target,
                 (as_identifier(first)?, inner),
                 function == "optMap",
@@ -239,11 +247,11 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
         let count = comprehensions::variable_count(call)?;
         let (bound, rest) = call.args.split_at(count);
         let bound = bound.iter().map(as_identifier).collect::<Option<Vec<_>>>()?;
-        Some(self.macro_loop_type(target, &bound, rest, function))
+        Some(self.infer_macro_loop_type(target, &bound, rest, function))
     }
 
     /// Checks `optMap` and `optFlatMap`.
-    fn opt_map_type(
+    fn infer_opt_map_type(
         &mut self,
         target: &'a IdedExpr,
         (name, inner): (&'a str, &'a IdedExpr),
@@ -264,7 +272,7 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
     }
 
     /// Checks unexpanded comprehensions such as `all(i, x, …)`, `transformList` and `sortBy`.
-    fn macro_loop_type(
+    fn infer_macro_loop_type(
         &mut self,
         target: &'a IdedExpr,
         names: &[&'a str],
@@ -272,7 +280,7 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
         function: &str,
     ) -> TypeResult<F> {
         let range = self.infer_resolved(target)?;
-        let (key, item) = self.iteration_types(&range)?;
+        let (key, item) = self.infer_iteration_types(&range)?;
         let depth = self.names.len();
         if let [first, second] = names {
             self.names.push((first, key.clone()));
@@ -299,8 +307,8 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
         result
     }
 
-    fn call_type(&mut self, call: &'a CallExpr) -> TypeResult<F> {
-        if let Some(result) = self.macro_type(call) {
+    fn infer_call_type(&mut self, call: &'a CallExpr) -> TypeResult<F> {
+        if let Some(result) = self.infer_macro_type(call) {
             return result;
         }
         let qualified = qualified_function_name(call);
@@ -308,7 +316,7 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
         if let (operators::OPT_SELECT, [operand, field]) = (name, call.args.as_slice())
             && let Expr::Literal(LiteralValue::String(field)) = &field.expr
         {
-            return self.field_type(operand, field.inner(), true);
+            return self.infer_field_type(operand, field.inner(), true);
         }
         if [operators::LOGICAL_AND, operators::LOGICAL_OR].contains(&name) {
             let boolean = CelType::Plain(BOOL);

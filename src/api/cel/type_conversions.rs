@@ -2,7 +2,7 @@
 //!
 //! Source: google/cel-go:common/stdlib/standard.go (which types each takes), common/types.
 
-use super::evaluate::{EvalResult, no_overload};
+use super::evaluate::{EvalResult, no_overload_error};
 use super::numbers;
 use super::opaque_values::OpaqueValue;
 use super::value::Value;
@@ -37,7 +37,7 @@ pub(super) fn convert(to: &str, value: &Value) -> EvalResult {
         ],
     };
     if !accepted.contains(&value.type_name()) {
-        return no_overload();
+        return no_overload_error();
     }
     match to {
         "string" => convert_to_string(value),
@@ -85,18 +85,20 @@ fn convert_number(to: &str, value: &Value) -> EvalResult {
         } else if let OpaqueValue::Duration(nanos) = **value {
             nanos
         } else {
-            return no_overload();
+            return no_overload_error();
         };
         return i64::try_from(number).map(Value::Int).map_err(|_| "integer overflow".to_owned());
     }
     match to {
-        "double" => numbers::to_double(value).map(Value::Double).map_or_else(no_overload, Ok),
+        "double" => numbers::to_double(value).map(Value::Double).map_or_else(no_overload_error, Ok),
         "uint" => {
-            let number = numbers::truncate(value).and_then(|value| u64::try_from(value).ok());
+            let number =
+                numbers::truncate_to_integer(value).and_then(|value| u64::try_from(value).ok());
             number.map(Value::Uint).ok_or_else(|| "unsigned integer overflow".to_owned())
         }
         "int" => {
-            let number = numbers::truncate(value).and_then(|value| i64::try_from(value).ok());
+            let number =
+                numbers::truncate_to_integer(value).and_then(|value| i64::try_from(value).ok());
             number.map(Value::Int).ok_or_else(|| "integer overflow".to_owned())
         }
         _ => Ok(value.clone()),

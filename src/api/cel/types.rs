@@ -87,7 +87,7 @@ impl<F: PartialEq> CelType<F> {
 }
 
 /// Returns the more general of two compatible types.
-pub(super) fn most_general<F: PartialEq>(a: CelType<F>, b: CelType<F>) -> CelType<F> {
+pub(super) fn more_general_type<F: PartialEq>(a: CelType<F>, b: CelType<F>) -> CelType<F> {
     if a.is_as_general_as(&b) { a } else { b }
 }
 
@@ -168,7 +168,7 @@ impl<F: Copy + PartialEq> TypeBindings<F> {
         }
         let unified = self.unify(ty, &bound);
         if unified {
-            let general = most_general(ty.clone(), bound);
+            let general = more_general_type(ty.clone(), bound);
             if !self.contains_variable(&general, var) {
                 self.set_binding(var, general);
             }

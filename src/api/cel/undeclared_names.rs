@@ -145,7 +145,7 @@ const FUNCTION_NAMES: &[&str] = &[
     "value",
 ];
 
-pub(super) fn has_function(name: &str) -> bool {
+pub(super) fn is_known_function(name: &str) -> bool {
     FUNCTION_NAMES.contains(&name) || named_formats::format_for_function(name).is_some()
 }
 
@@ -247,7 +247,7 @@ pub(super) fn find_undeclared(tree: &IdedExpr, variables: &[&str]) -> Option<Str
     visit_free_names(tree, &mut Vec::new(), &mut |name, is_function| {
         let is_known = name == "\\"
             || if is_function {
-                has_function(name)
+                is_known_function(name)
             } else {
                 variables.contains(&name) || TYPES.contains(&name)
             };

@@ -11,7 +11,7 @@ use serde_json::Value as Json;
 use crate::api::cel::{Expression, SchemaSizes};
 
 use super::cel_values::escape_field_name;
-use super::normalization::{additional_properties, is_true, property_schema};
+use super::normalization::{additional_properties, is_keyword_true, property_schema};
 use super::structural_schema_check::{declared_properties, declared_type};
 
 /// The maximum estimated cost of a rule: upstream's `StaticEstimatedCostLimit`.
@@ -52,7 +52,7 @@ impl SchemaSizes for SizedSchema<'_> {
     fn most(self) -> u64 {
         let schema = self.0;
         let text = || schema_limit(schema, "maxLength").map(|max| max.saturating_mul(4));
-        if is_true(schema, "x-kubernetes-int-or-string") {
+        if is_keyword_true(schema, "x-kubernetes-int-or-string") {
             return text().unwrap_or(MAX_REQUEST_BYTES - DELIMITER_BYTES);
         }
         let max_count = |schema: &Json, overhead: u64| {
@@ -69,7 +69,7 @@ impl SchemaSizes for SizedSchema<'_> {
                 schema_limit(schema, "maxLength").unwrap_or(MAX_REQUEST_BYTES - DELIMITER_BYTES)
             }
             ("string", _) => text()
-                .or_else(|| longest_enum_value(schema))
+                .or_else(|| max_enum_value_len(schema))
                 .unwrap_or(MAX_REQUEST_BYTES - DELIMITER_BYTES),
             _ => 0,
         }
@@ -83,13 +83,13 @@ fn schema_limit(schema: &Json, keyword: &str) -> Option<u64> {
 }
 
 /// Returns the length in bytes of the longest string in `enum`.
-fn longest_enum_value(schema: &Json) -> Option<u64> {
+fn max_enum_value_len(schema: &Json) -> Option<u64> {
     let values = schema.get("enum")?.as_array().filter(|values| !values.is_empty())?;
     values.iter().map(|value| value.as_str().map_or(0, str::len) as u64).max()
 }
 
 fn min_json_size(schema: &Json) -> u64 {
-    if is_true(schema, "x-kubernetes-int-or-string") {
+    if is_keyword_true(schema, "x-kubernetes-int-or-string") {
         return 1;
     }
     match (declared_type(schema), schema.get("format").and_then(Json::as_str)) {

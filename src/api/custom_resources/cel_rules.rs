@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use serde_json::Value as Json;
 
-use crate::api::cel::{BUDGET, EXCEEDED, Expression, Value, Variables};
+use crate::api::cel::{BUDGET, EXCEEDED, Expression, Value, VariableResolver};
 use crate::api::validation::{ErrorType, FieldError};
 use crate::kernel::OrderedMap;
 
@@ -45,7 +45,7 @@ struct RuleVariables {
     old: Option<Value>,
 }
 
-impl Variables for RuleVariables {
+impl VariableResolver for RuleVariables {
     fn get(&self, name: &str) -> Option<Result<Value, String>> {
         match name {
             "self" => Some(Ok(self.value.clone())),

@@ -13,7 +13,7 @@ use crate::api::cel::{CelType, Expression, FieldTypes, RESERVED};
 
 use super::META_FIELDS;
 use super::cel_values::escape_field_name;
-use super::normalization::{additional_properties, is_true, property_schema};
+use super::normalization::{additional_properties, is_keyword_true, property_schema};
 use super::structural_schema_check::declared_type;
 
 /// The CEL type derived from a schema.
@@ -84,12 +84,12 @@ fn declares_type_and_object_meta(schema: &Json) -> bool {
 }
 
 fn child_type(schema: &Json) -> Option<SchemaType<'_>> {
-    schema_type(schema, is_true(schema, "x-kubernetes-embedded-resource"))
+    schema_type(schema, is_keyword_true(schema, "x-kubernetes-embedded-resource"))
 }
 
 /// Returns the CEL type of a schema, or `None` if it is untyped and so inaccessible to rules.
 pub(super) fn schema_type(schema: &Json, is_resource: bool) -> Option<SchemaType<'_>> {
-    if is_true(schema, "x-kubernetes-int-or-string") {
+    if is_keyword_true(schema, "x-kubernetes-int-or-string") {
         return Some(CelType::Dyn);
     }
     Some(match declared_type(schema) {
@@ -118,7 +118,7 @@ pub(super) fn schema_type(schema: &Json, is_resource: bool) -> Option<SchemaType
 /// rule's `optionalOldSelf` field.
 ///
 /// Errors: CEL's message for the type error.
-pub(super) fn result_type(
+pub(super) fn infer_result_type(
     expression: &Expression,
     (ty, optional_old): (&SchemaType<'_>, bool),
 ) -> Result<String, String> {
@@ -139,7 +139,7 @@ mod tests {
         text: &str,
     ) -> Result<String, String> {
         let ty = schema_type(schema, is_resource).expect("a type");
-        result_type(&Expression::read(text).expect(text), (&ty, optional_old))
+        infer_result_type(&Expression::read(text).expect(text), (&ty, optional_old))
     }
 
     fn sample_schema() -> Json {

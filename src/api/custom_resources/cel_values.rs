@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use serde_json::Value as Json;
 
-use crate::api::cel::{ListSemantics, MapKey, RESERVED, Value, parse_formatted};
+use crate::api::cel::{ListSemantics, MapKey, RESERVED, Value, parse_formatted_string};
 
 use super::normalization::{additional_properties, property_schema};
 
@@ -60,7 +60,9 @@ pub(super) fn to_cel_value(json: &Json, schema: Option<&Json>) -> Value {
             )
         }
         Json::String(text) => match keyword("format") {
-            Some(format) if keyword("type") == Some("string") => parse_formatted(text, format),
+            Some(format) if keyword("type") == Some("string") => {
+                parse_formatted_string(text, format)
+            }
             _ => Value::from(json),
         },
         // `1.0` may be written as `1`.

@@ -58,7 +58,7 @@ pub(super) fn check_schemas(versions: &[Json], errors: &mut Vec<FieldError>) {
         {
             errors.push(FieldError::invalid(&*path, "", STATUS_ROOT_ERROR));
         }
-        if normalization::is_true(schema, "nullable") {
+        if normalization::is_keyword_true(schema, "nullable") {
             let detail = "nullable cannot be true at the root";
             errors.push(FieldError::forbidden(format!("{path}.nullable"), detail));
         }
@@ -145,8 +145,8 @@ fn validate_nested_rules(
     let rules = schema.get("x-kubernetes-validations").and_then(Json::as_array);
     let Some(rules) = rules.filter(|rules| !rules.is_empty()) else { return };
     let path = format!("{path}.x-kubernetes-validations");
-    let is_resource =
-        position.is_root || normalization::is_true(schema, "x-kubernetes-embedded-resource");
+    let is_resource = position.is_root
+        || normalization::is_keyword_true(schema, "x-kubernetes-embedded-resource");
     let Some(ty) = cel_types::schema_type(schema, is_resource) else {
         let detail = "internal error: failed to construct type information for x-kubernetes-validations rules: unable to convert structural schema to CEL declarations";
         return errors.push(FieldError::invalid(path, "", detail));
@@ -170,7 +170,7 @@ fn check_rule(
     let invalid = |field: &str, detail: &str| {
         FieldError::invalid_text(format!("{path}.{field}"), text(field), detail)
     };
-    let types = (ty, normalization::is_true(rule, "optionalOldSelf"));
+    let types = (ty, normalization::is_keyword_true(rule, "optionalOldSelf"));
     let expression = match compile_rule(text("rule"), types, "bool") {
         Ok(expression) => expression,
         Err(detail) => return errors.push(invalid("rule", &detail)),
@@ -212,7 +212,7 @@ fn compile_rule(
     if let Some(name) = expression.undeclared(&RULE_VARIABLES) {
         return Err(failed(format!("undeclared reference to '{name}' (in container '')")));
     }
-    match cel_types::result_type(&expression, types) {
+    match cel_types::infer_result_type(&expression, types) {
         Err(detail) => Err(failed(detail)),
         Ok(found) if found == expected => Ok(expression),
         Ok(_) if expected == "bool" => Err("cel expression must evaluate to a bool".to_owned()),

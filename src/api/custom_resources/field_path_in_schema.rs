@@ -4,7 +4,7 @@
 
 use serde_json::Value as Json;
 
-use super::normalization::{additional_properties, is_true, property_schema};
+use super::normalization::{additional_properties, is_keyword_true, property_schema};
 use super::structural_schema_check::declared_properties;
 
 /// Resolves a JSON path in a schema. Returns the field names and the schema at the end of the path.
@@ -39,7 +39,7 @@ pub(super) fn resolve_path<'a>(
         };
         let inner = if declared_properties(schema).next().is_some() {
             property_schema(schema, &name)
-        } else if is_true(schema, "additionalProperties") {
+        } else if is_keyword_true(schema, "additionalProperties") {
             // `additionalProperties: true` allows any field with any value.
             return Ok((names, &Json::Null));
         } else {

@@ -33,7 +33,7 @@ pub(super) fn property_schema<'a>(schema: &'a Json, name: &str) -> Option<&'a Js
 }
 
 /// Whether a schema keyword is set to `true`.
-pub(super) fn is_true(schema: &Json, keyword: &str) -> bool {
+pub(super) fn is_keyword_true(schema: &Json, keyword: &str) -> bool {
     schema.get(keyword) == Some(&Json::Bool(true))
 }
 
@@ -46,10 +46,10 @@ fn prune_unknown_fields(
     unknown: &mut Vec<String>,
 ) {
     let preserve = inherited
-        || schema.is_some_and(|node| is_true(node, "x-kubernetes-preserve-unknown-fields"));
+        || schema.is_some_and(|node| is_keyword_true(node, "x-kubernetes-preserve-unknown-fields"));
     if let Json::Object(fields) = value {
         let is_resource = path.is_empty()
-            || schema.is_some_and(|node| is_true(node, "x-kubernetes-embedded-resource"));
+            || schema.is_some_and(|node| is_keyword_true(node, "x-kubernetes-embedded-resource"));
         fields.retain(|name, inner| {
             if is_resource && META_FIELDS.contains(&name.as_str()) {
                 return true;
@@ -86,8 +86,9 @@ fn drop_nulls(value: &mut Json, schema: Option<&Json>) {
             let node = schema.and_then(|node| {
                 property_schema(node, name).or_else(|| additional_properties(node))
             });
-            let drop_null = node
-                .is_some_and(|node| !is_true(node, "nullable") && node.get("default").is_none());
+            let drop_null = node.is_some_and(|node| {
+                !is_keyword_true(node, "nullable") && node.get("default").is_none()
+            });
             if inner.is_null() && drop_null {
                 return false;
             }
@@ -102,7 +103,7 @@ fn drop_nulls(value: &mut Json, schema: Option<&Json>) {
 
 fn apply_defaults(value: &mut Json, schema: &Json) {
     let is_missing = |value: Option<&Json>, node: &Json| {
-        value.is_none_or(|value| value.is_null() && !is_true(node, "nullable"))
+        value.is_none_or(|value| value.is_null() && !is_keyword_true(node, "nullable"))
     };
     if let Json::Object(fields) = value {
         let properties = schema.get("properties").and_then(Json::as_object);
@@ -119,20 +120,20 @@ fn apply_defaults(value: &mut Json, schema: &Json) {
             else {
                 continue;
             };
-            replace_null(inner, node);
+            replace_null_with_default(inner, node);
             apply_defaults(inner, node);
         }
     } else if let (Json::Array(items), Some(node)) = (value, schema.get("items")) {
         for item in items {
-            replace_null(item, node);
+            replace_null_with_default(item, node);
             apply_defaults(item, node);
         }
     }
 }
 
-fn replace_null(value: &mut Json, schema: &Json) {
+fn replace_null_with_default(value: &mut Json, schema: &Json) {
     if let Some(default) =
-        schema.get("default").filter(|_| value.is_null() && !is_true(schema, "nullable"))
+        schema.get("default").filter(|_| value.is_null() && !is_keyword_true(schema, "nullable"))
     {
         *value = default.clone();
     }

@@ -15,7 +15,7 @@ use super::{META_FIELDS, child_path, display_path, display_value};
 
 /// The result of validating a value against a schema.
 #[derive(Debug, Default)]
-pub(super) struct SchemaResult {
+pub(super) struct SchemaValidationOutcome {
     pub(super) errors: Vec<FieldError>,
     /// Whether an error prevents the CEL rules from being evaluated.
     pub(super) is_blocking: bool,
@@ -24,8 +24,8 @@ pub(super) struct SchemaResult {
     matches: usize,
 }
 
-impl SchemaResult {
-    fn merge(&mut self, other: SchemaResult) {
+impl SchemaValidationOutcome {
+    fn merge(&mut self, other: SchemaValidationOutcome) {
         self.errors.extend(other.errors);
         self.is_blocking |= other.is_blocking;
         self.matches += other.matches;
@@ -59,7 +59,11 @@ impl SchemaResult {
 }
 
 /// Validates an object, ignoring errors in values that are unchanged from `old`.
-pub(super) fn validate_object(schema: &Json, new: &Json, old: Option<&Json>) -> SchemaResult {
+pub(super) fn validate_object(
+    schema: &Json,
+    new: &Json,
+    old: Option<&Json>,
+) -> SchemaValidationOutcome {
     validate_with_ratcheting(schema, new, old, "")
 }
 
@@ -69,17 +73,22 @@ fn validate_with_ratcheting(
     value: &Json,
     old: Option<&Json>,
     path: &str,
-) -> SchemaResult {
+) -> SchemaValidationOutcome {
     let result = validate_value(schema, value, old, path);
     if old == Some(value) {
-        SchemaResult { matches: result.matches, ..SchemaResult::default() }
+        SchemaValidationOutcome { matches: result.matches, ..SchemaValidationOutcome::default() }
     } else {
         result
     }
 }
 
-fn validate_value(schema: &Json, value: &Json, old: Option<&Json>, path: &str) -> SchemaResult {
-    let mut result = SchemaResult::default();
+fn validate_value(
+    schema: &Json,
+    value: &Json,
+    old: Option<&Json>,
+    path: &str,
+) -> SchemaValidationOutcome {
+    let mut result = SchemaValidationOutcome::default();
     check_type(schema, value, path, &mut result);
     if value.is_null() {
         check_enum(schema, value, path, &mut result);
@@ -99,7 +108,7 @@ fn validate_value(schema: &Json, value: &Json, old: Option<&Json>, path: &str) -
     result
 }
 
-fn check_type(schema: &Json, value: &Json, path: &str, result: &mut SchemaResult) {
+fn check_type(schema: &Json, value: &Json, path: &str, result: &mut SchemaValidationOutcome) {
     let int_or_string = schema.get("x-kubernetes-int-or-string") == Some(&Json::Bool(true));
     let declared = schema.get("type").and_then(Json::as_str);
     let types: Vec<&str> =
@@ -139,12 +148,17 @@ fn check_type(schema: &Json, value: &Json, path: &str, result: &mut SchemaResult
 /// every branch.
 ///
 /// Source: kubernetes/kube-openapi:pkg/validation/validate/schema_option.go `Options`.
-fn check_combinators(schema: &Json, value: &Json, path: &str, result: &mut SchemaResult) {
-    let branches = |keyword: &str| -> Vec<SchemaResult> {
+fn check_combinators(
+    schema: &Json,
+    value: &Json,
+    path: &str,
+    result: &mut SchemaValidationOutcome,
+) {
+    let branches = |keyword: &str| -> Vec<SchemaValidationOutcome> {
         let schemas = schema.get(keyword).and_then(Json::as_array).into_iter().flatten();
         schemas.map(|branch| validate_value(branch, value, None, path)).collect()
     };
-    let is_valid = |branch: &SchemaResult| branch.errors.is_empty();
+    let is_valid = |branch: &SchemaValidationOutcome| branch.errors.is_empty();
     let any_of = branches("anyOf");
     if !any_of.is_empty() && !any_of.iter().any(is_valid) {
         result.push_combinator_error(path, "must validate at least one schema (anyOf)");
@@ -178,7 +192,7 @@ fn check_combinators(schema: &Json, value: &Json, path: &str, result: &mut Schem
 }
 
 /// Returns the first result with the most matches.
-fn best_match(results: Vec<SchemaResult>) -> SchemaResult {
+fn best_match(results: Vec<SchemaValidationOutcome>) -> SchemaValidationOutcome {
     let max = results.iter().map(|branch| branch.matches).max();
     results.into_iter().find(|branch| Some(branch.matches) == max).unwrap_or_default()
 }
@@ -188,7 +202,7 @@ fn schema_limit(schema: &Json, keyword: &str) -> Option<usize> {
 }
 
 /// Reports the first length or pattern violation, and any format violation.
-fn check_string(schema: &Json, text: &str, path: &str, result: &mut SchemaResult) {
+fn check_string(schema: &Json, text: &str, path: &str, result: &mut SchemaValidationOutcome) {
     let count = text.chars().count();
     let declared = |keyword: &str| {
         schema.get(keyword).and_then(Json::as_str).filter(|value| !value.is_empty())
@@ -222,7 +236,7 @@ fn check_string(schema: &Json, text: &str, path: &str, result: &mut SchemaResult
     }
 }
 
-fn check_number(schema: &Json, number: &Number, path: &str, result: &mut SchemaResult) {
+fn check_number(schema: &Json, number: &Number, path: &str, result: &mut SchemaValidationOutcome) {
     let Some(value) = number.as_f64() else { return };
     let limit = |keyword: &str| schema.get(keyword).and_then(Json::as_f64);
     let excludes = |keyword: &str| schema.get(keyword) == Some(&Json::Bool(true));
@@ -302,7 +316,7 @@ fn check_items(
     schema: &Json,
     (items, old): (&[Json], Option<&Json>),
     path: &str,
-    result: &mut SchemaResult,
+    result: &mut SchemaValidationOutcome,
 ) {
     if let Some(item_schema) = schema.get("items") {
         let old_items = OldListItems::new(schema, old);
@@ -329,7 +343,7 @@ fn check_items(
     }
 }
 
-fn check_enum(schema: &Json, value: &Json, path: &str, result: &mut SchemaResult) {
+fn check_enum(schema: &Json, value: &Json, path: &str, result: &mut SchemaValidationOutcome) {
     let Some(choices) = schema.get("enum").and_then(Json::as_array) else { return };
     if choices.is_empty() || !value.is_null() && choices.contains(value) {
         return;
@@ -349,7 +363,7 @@ fn check_fields(
     schema: &Json,
     (value, old): (&Json, Option<&Json>),
     path: &str,
-    result: &mut SchemaResult,
+    result: &mut SchemaValidationOutcome,
 ) {
     let fields = || value.as_object().into_iter().flatten();
     let count = fields().count();

@@ -62,11 +62,11 @@ fn check_column(column: &Json, path: &str, errors: &mut Vec<FieldError>) {
         let detail = format!("must be one of {}", FORMATS.join(","));
         errors.push(FieldError::invalid_text(at("format"), format, &detail));
     }
-    check_path(string_field(column, "jsonPath"), &at("JSONPath"), errors);
+    check_json_path(string_field(column, "jsonPath"), &at("JSONPath"), errors);
 }
 
 /// Checks that a JSON path is set and starts with a dot. Returns whether it is valid.
-fn check_path(json_path: &str, path: &str, errors: &mut Vec<FieldError>) -> bool {
+fn check_json_path(json_path: &str, path: &str, errors: &mut Vec<FieldError>) -> bool {
     if json_path.is_empty() {
         errors.push(FieldError::required(path, ""));
     } else if !json_path.starts_with('.') {
@@ -89,7 +89,7 @@ fn check_scale(scale: &Json, path: &str, errors: &mut Vec<FieldError>) {
         let (json_path, at) = (string_field(scale, field), format!("{path}.{field}"));
         let omitted = field == "labelSelectorPath" && json_path.is_empty();
         if !omitted
-            && check_path(json_path, &at, errors)
+            && check_json_path(json_path, &at, errors)
             && !prefixes.iter().any(|prefix| json_path.starts_with(prefix))
         {
             errors.push(FieldError::invalid_text(at, json_path, detail));

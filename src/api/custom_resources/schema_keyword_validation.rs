@@ -37,10 +37,15 @@ struct KeywordContext<'a> {
 /// Validates the keywords of a schema recursively.
 pub(super) fn validate_keywords(schema: &Json, path: &str, errors: &mut Vec<FieldError>) {
     let cx = KeywordContext { is_root: true, in_meta: false, no_default: None };
-    check_node(schema, cx, path, errors);
+    check_node_keywords(schema, cx, path, errors);
 }
 
-fn check_node(schema: &Json, cx: KeywordContext<'_>, path: &str, errors: &mut Vec<FieldError>) {
+fn check_node_keywords(
+    schema: &Json,
+    cx: KeywordContext<'_>,
+    path: &str,
+    errors: &mut Vec<FieldError>,
+) {
     check_simple_keywords(schema, cx, path, errors);
     let KeywordContext { is_root, in_meta, no_default } = cx;
     let inner = KeywordContext { is_root: false, ..cx };
@@ -52,26 +57,26 @@ fn check_node(schema: &Json, cx: KeywordContext<'_>, path: &str, errors: &mut Ve
         }
         let location = "inside additionalProperties applying to object metadata";
         let no_default = if in_meta { Some(location) } else { no_default };
-        check_node(additional, KeywordContext { no_default, ..inner }, &at, errors);
+        check_node_keywords(additional, KeywordContext { no_default, ..inner }, &at, errors);
     }
-    let is_resource = is_root || normalization::is_true(schema, "x-kubernetes-embedded-resource");
+    let is_resource =
+        is_root || normalization::is_keyword_true(schema, "x-kubernetes-embedded-resource");
     for (name, child) in declared_properties(schema) {
         let is_meta = is_resource && META_FIELDS.contains(&name.as_str());
         let top = format!("in top-level {name}");
         let no_default = if is_root && is_meta { Some(top.as_str()) } else { no_default };
         let inner = KeywordContext { is_root: false, in_meta: in_meta || is_meta, no_default };
-        check_node(child, inner, &format!("{path}.properties[{name}]"), errors);
+        check_node_keywords(child, inner, &format!("{path}.properties[{name}]"), errors);
     }
     for keyword in ["items", "not"] {
-        schema
-            .get(keyword)
-            .iter()
-            .for_each(|child| check_node(child, inner, &format!("{path}.{keyword}"), errors));
+        schema.get(keyword).iter().for_each(|child| {
+            check_node_keywords(child, inner, &format!("{path}.{keyword}"), errors)
+        });
     }
     for keyword in ["allOf", "oneOf", "anyOf"] {
         let entries = schema.get(keyword).and_then(Json::as_array).into_iter().flatten();
         for (index, child) in entries.enumerate() {
-            check_node(child, inner, &format!("{path}.{keyword}[{index}]"), errors);
+            check_node_keywords(child, inner, &format!("{path}.{keyword}[{index}]"), errors);
         }
     }
     check_list_and_map_type(schema, path, errors);
@@ -104,11 +109,11 @@ fn check_simple_keywords(
         let detail = "items must be a schema object and not an array";
         errors.push(FieldError::forbidden(at("items"), detail));
     }
-    if cx.in_meta && normalization::is_true(schema, "x-kubernetes-embedded-resource") {
+    if cx.in_meta && normalization::is_keyword_true(schema, "x-kubernetes-embedded-resource") {
         let detail = "must not be used inside of resource meta";
         errors.push(FieldError::forbidden(at("x-kubernetes-embedded-resource"), detail));
     }
-    if normalization::is_true(schema, "uniqueItems") {
+    if normalization::is_keyword_true(schema, "uniqueItems") {
         let detail =
             "uniqueItems cannot be set to true since the runtime complexity becomes quadratic";
         errors.push(FieldError::forbidden(at("uniqueItems"), detail));
@@ -150,7 +155,7 @@ fn check_list_and_map_type(schema: &Json, path: &str, errors: &mut Vec<FieldErro
     }
     let items = schema.get("items").filter(|_| matches!(list, Some("set" | "map")));
     let Some(items) = items else { return };
-    if normalization::is_true(items, "nullable") {
+    if normalization::is_keyword_true(items, "nullable") {
         let detail =
             format!("cannot be nullable when x-kubernetes-list-type is {}", list.unwrap_or(""));
         errors.push(FieldError::forbidden(at("items.nullable"), &detail));
@@ -214,7 +219,7 @@ fn check_list_map_keys(schema: &Json, path: &str, errors: &mut Vec<FieldError>) 
             let detail = format!("{detail} must have a default or be a required property");
             errors.push(FieldError::required(at("default"), &detail));
         }
-        if normalization::is_true(property, "nullable") {
+        if normalization::is_keyword_true(property, "nullable") {
             let detail = format!("{detail} cannot be nullable");
             errors.push(FieldError::forbidden(at("nullable"), &detail));
         }

@@ -8,7 +8,7 @@ use serde_json::{Value as Json, json};
 use crate::api::cel::{compile_regex, is_unsimulated_regex_error};
 use crate::api::validation::FieldError;
 
-use super::normalization::is_true;
+use super::normalization::is_keyword_true;
 
 #[derive(Clone, Copy, PartialEq)]
 enum SchemaLevel {
@@ -78,7 +78,7 @@ fn check_node(schema: &Json, level: SchemaLevel, path: &str, errors: &mut Vec<Fi
         }
     }
     check_type(schema, level, path, errors);
-    if level == SchemaLevel::Root || is_true(schema, "x-kubernetes-embedded-resource") {
+    if level == SchemaLevel::Root || is_keyword_true(schema, "x-kubernetes-embedded-resource") {
         check_meta_fields(schema, level, path, errors);
     }
     check_value_validations(schema, is_int_or_string_any_of(schema), path, errors);
@@ -87,9 +87,9 @@ fn check_node(schema: &Json, level: SchemaLevel, path: &str, errors: &mut Vec<Fi
 fn check_type(schema: &Json, level: SchemaLevel, path: &str, errors: &mut Vec<FieldError>) {
     let ty = declared_type(schema);
     let at = |keyword: &str| format!("{path}.{keyword}");
-    let int_or_string = is_true(schema, "x-kubernetes-int-or-string");
-    let preserves = is_true(schema, "x-kubernetes-preserve-unknown-fields");
-    if is_true(schema, "x-kubernetes-embedded-resource") {
+    let int_or_string = is_keyword_true(schema, "x-kubernetes-int-or-string");
+    let preserves = is_keyword_true(schema, "x-kubernetes-preserve-unknown-fields");
+    if is_keyword_true(schema, "x-kubernetes-embedded-resource") {
         let detail = "must be object if x-kubernetes-embedded-resource is true";
         if ty.is_empty() {
             errors.push(FieldError::required(at("type"), detail));
@@ -165,11 +165,11 @@ fn check_value_validations(
         for (index, child) in branches.enumerate() {
             // The first `allOf` entry may contain the int-or-string pattern.
             let allow_types = keyword == "allOf" && index == 0 && is_int_or_string_any_of(child);
-            check_nested(child, allow_types, &format!("{path}.{keyword}[{index}]"), errors);
+            check_nested_schema(child, allow_types, &format!("{path}.{keyword}[{index}]"), errors);
         }
     }
     if let Some(child) = schema.get("not") {
-        check_nested(child, false, &format!("{path}.not"), errors);
+        check_nested_schema(child, false, &format!("{path}.not"), errors);
     }
     let text = schema.get("pattern").and_then(Json::as_str).unwrap_or_default();
     if let Some(detail) =
@@ -180,14 +180,19 @@ fn check_value_validations(
     }
 }
 
-fn check_nested(schema: &Json, int_or_string: bool, path: &str, errors: &mut Vec<FieldError>) {
+fn check_nested_schema(
+    schema: &Json,
+    int_or_string: bool,
+    path: &str,
+    errors: &mut Vec<FieldError>,
+) {
     check_value_validations(schema, int_or_string, path, errors);
     if let Some(items) = schema.get("items") {
-        check_nested(items, false, &format!("{path}.items"), errors);
+        check_nested_schema(items, false, &format!("{path}.items"), errors);
     }
     for (name, child) in declared_properties(schema) {
         let path = format!("{path}.properties[{name}]");
-        check_nested(child, false, &path, errors);
+        check_nested_schema(child, false, &path, errors);
         if name == "metadata" {
             errors.push(FieldError::forbidden(path, "must not be specified in a nested context"));
         }

@@ -11,13 +11,16 @@ use serde::Deserialize;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
 
 use crate::api::labels::LabelRequirement;
-use crate::api::quantity::Format;
+use crate::api::quantity::QuantityFormat;
 use crate::api::resource_quota::ScopeRequirement;
 use crate::api::service::ServiceType;
 use crate::api::{
     Container, Kind, Object, PersistentVolumeClaim, Pod, Quantity, ResourceList, ResourceQuota,
     Service, Str, Time, pod_resources,
 };
+
+#[doc(hidden)]
+pub use crate::aliases::limits_quota_usage::*;
 
 /// The kinds whose object count quota can also be written as just the plural name, without the `count/`
 /// prefix.
@@ -55,7 +58,7 @@ fn object_count_resource(kind: Kind) -> Str {
 }
 
 /// Whether objects of `kind` can consume the quota resource `name`.
-pub fn is_used_by(name: &str, kind: Kind) -> bool {
+pub fn is_resource_consumed_by(name: &str, kind: Kind) -> bool {
     if name.starts_with("count/") {
         return name == object_count_resource(kind);
     }
@@ -76,16 +79,16 @@ pub fn is_used_by(name: &str, kind: Kind) -> bool {
     LEGACY_COUNT_KINDS.contains(&kind) && name == kind.plural()
 }
 
-fn count_quantity(number: usize) -> Quantity {
-    Quantity::from_units(i64::try_from(number).unwrap_or(i64::MAX), Format::DecimalSI)
+fn quantity_from_count(number: usize) -> Quantity {
+    Quantity::from_units(i64::try_from(number).unwrap_or(i64::MAX), QuantityFormat::DecimalSI)
 }
 
 /// Returns the quota usage of an object.
-pub fn usage(object: &Object, now: Time) -> ResourceList {
+pub fn object_quota_usage(object: &Object, now: Time) -> ResourceList {
     let kind = object.kind();
-    let mut used = ResourceList::from([(object_count_resource(kind), count_quantity(1))]);
+    let mut used = ResourceList::from([(object_count_resource(kind), quantity_from_count(1))]);
     if LEGACY_COUNT_KINDS.contains(&kind) {
-        used.insert(kind.plural().into(), count_quantity(1));
+        used.insert(kind.plural().into(), quantity_from_count(1));
     }
     if let Object::Pod(pod) = object
         && counts_toward_quota(pod, now)
@@ -114,7 +117,7 @@ fn counts_toward_quota(pod: &Pod, now: Time) -> bool {
 }
 
 fn pod_compute_usage(requests: &ResourceList, limits: &ResourceList) -> ResourceList {
-    let mut used = ResourceList::from([("pods".into(), count_quantity(1))]);
+    let mut used = ResourceList::from([("pods".into(), quantity_from_count(1))]);
     for (name, amount) in requests {
         let standard = ["cpu", "memory", "ephemeral-storage"].contains(&name.as_str());
         if standard || name.starts_with("hugepages-") {
@@ -150,9 +153,9 @@ fn service_usage(service: &Service) -> ResourceList {
         ServiceType::ClusterIP | ServiceType::ExternalName => 0,
     };
     ResourceList::from([
-        ("services".into(), count_quantity(1)),
-        ("services.nodeports".into(), count_quantity(node_ports)),
-        ("services.loadbalancers".into(), count_quantity(usize::from(balanced))),
+        ("services".into(), quantity_from_count(1)),
+        ("services.nodeports".into(), quantity_from_count(node_ports)),
+        ("services.loadbalancers".into(), quantity_from_count(usize::from(balanced))),
     ])
 }
 
@@ -173,7 +176,7 @@ fn claim_usage(claim: &PersistentVolumeClaim) -> ResourceList {
     let prefixes = class.map(|class| format!("{class}{STORAGE_CLASS_SUFFIX}"));
     let mut used = ResourceList::new();
     for prefix in std::iter::once(String::new()).chain(prefixes) {
-        used.insert(format!("{prefix}persistentvolumeclaims").into(), count_quantity(1));
+        used.insert(format!("{prefix}persistentvolumeclaims").into(), quantity_from_count(1));
         if let Some(storage) = storage {
             used.insert(format!("{prefix}requests.storage").into(), storage);
         }
@@ -204,7 +207,7 @@ impl ResourceQuota {
         let zero = |name: &Str| (name.clone(), Quantity::default());
         let mut used: ResourceList = self.spec.hard.keys().map(zero).collect();
         for object in objects.filter(|object| self.counts(object)) {
-            for (name, amount) in usage(&object, now) {
+            for (name, amount) in object_quota_usage(&object, now) {
                 if let Some(total) = used.get_mut(&name) {
                     *total = total.plus(amount);
                 }
@@ -215,7 +218,7 @@ impl ResourceQuota {
 
     /// Returns the resources in `status.hard` that apply to `kind`.
     fn limited_resources(&self, kind: Kind) -> OrderedSet<&Str> {
-        self.status.hard.keys().filter(|name| is_used_by(name, kind)).collect()
+        self.status.hard.keys().filter(|name| is_resource_consumed_by(name, kind)).collect()
     }
 
     /// Returns the total usage after `object` is created or replaces `old`, or `None` if it does not grow.
@@ -233,7 +236,7 @@ impl ResourceQuota {
             return Ok(None);
         }
         if let Object::Pod(pod) = object
-            && let Some(missing) = missing_resources(pod, &bounds)
+            && let Some(missing) = describe_missing_resources(pod, &bounds)
         {
             return Err(format!("failed quota: {name}: must specify {missing}"));
         }
@@ -244,17 +247,17 @@ impl ResourceQuota {
                 bounds.join(",")
             ));
         }
-        let mut requested = usage(object, now);
+        let mut requested = object_quota_usage(object, now);
         // If the old object was outside the quota's scope, count the entire usage of the new object.
         let old = old.filter(|old| self.counts(old));
-        for (name, before) in old.map(|old| usage(old, now)).unwrap_or_default() {
+        for (name, before) in old.map(|old| object_quota_usage(old, now)).unwrap_or_default() {
             if let Some(amount) = requested.get_mut(&name) {
                 *amount = amount.minus(before);
             }
         }
         requested.retain(|name, amount| amount.nano > 0 && self.status.hard.contains_key(name));
         let mut next = self.status.used.clone();
-        pod_resources::add(&mut next, &requested);
+        pod_resources::add_resources(&mut next, &requested);
         let exceeded: Vec<&Str> =
             requested.keys().filter(|name| next[*name] > self.status.hard[*name]).collect();
         if exceeded.is_empty() {
@@ -277,7 +280,7 @@ impl ResourceQuota {
 ///
 /// Returns `None` if the pod sets pod-level resources.
 /// Source: pkg/quota/v1/evaluator/core/pods.go, `Constraints`.
-fn missing_resources(pod: &Pod, bounds: &OrderedSet<&Str>) -> Option<String> {
+fn describe_missing_resources(pod: &Pod, bounds: &OrderedSet<&Str>) -> Option<String> {
     if pod.spec.states_resources() {
         return None;
     }
@@ -353,7 +356,7 @@ mod tests {
 
     #[test]
     fn pvc_quota_tracks_storage_requests_but_not_storage_limits() {
-        let uses = |name| is_used_by(name, Kind::PersistentVolumeClaim);
+        let uses = |name| is_resource_consumed_by(name, Kind::PersistentVolumeClaim);
         assert!(uses("gold.storageclass.storage.k8s.io/requests.storage"));
         assert!(!uses("gold.storageclass.storage.k8s.io/limits.storage"));
     }

@@ -198,7 +198,7 @@ impl PathRule {
 }
 
 /// Finds the best rule for a request. The Ingresses must be sorted by age.
-pub fn rule_for<'r>(
+pub fn find_best_rule<'r>(
     ingresses: impl Iterator<Item = &'r IngressRules> + Clone,
     (host, path): (&str, &str),
 ) -> Option<(&'r IngressRules, Option<&'r PathRule>, &'r IngressBackend)> {

@@ -148,7 +148,7 @@ impl PolicyRules {
     /// Whether the policy isolates pods that are in its namespace and have these labels. For an isolated pod,
     /// connections in this direction must be explicitly allowed.
     pub fn isolates(&self, direction: PolicyDirection, labels: &Labels) -> bool {
-        self.rules(direction).is_some() && self.pods.matches(labels)
+        self.rules_for_direction(direction).is_some() && self.pods.matches(labels)
     }
 
     /// Whether any rule allows a connection to or from `other`.
@@ -158,7 +158,7 @@ impl PolicyRules {
         other: &ConnectionEnd<'_>,
         port: &DestinationPort<'_>,
     ) -> bool {
-        self.rules(direction).into_iter().flatten().any(|rule| {
+        self.rules_for_direction(direction).into_iter().flatten().any(|rule| {
             let peers = rule.peers.as_deref().unwrap_or_default();
             let ports = rule.ports.as_deref().unwrap_or_default();
             (peers.is_empty() || peers.iter().any(|peer| peer.matches(other, &self.namespace)))
@@ -168,11 +168,11 @@ impl PolicyRules {
 
     /// Whether any rule for this traffic direction restricts which peers are allowed.
     pub fn asks_who(&self, direction: PolicyDirection) -> bool {
-        let mut rules = self.rules(direction).into_iter().flatten();
+        let mut rules = self.rules_for_direction(direction).into_iter().flatten();
         rules.any(|rule| rule.peers.as_ref().is_some_and(|peers| !peers.is_empty()))
     }
 
-    fn rules(&self, direction: PolicyDirection) -> Option<&[NetworkPolicyRule]> {
+    fn rules_for_direction(&self, direction: PolicyDirection) -> Option<&[NetworkPolicyRule]> {
         match direction {
             PolicyDirection::Ingress => self.ingress.as_deref(),
             PolicyDirection::Egress => self.egress.as_deref(),

@@ -11,10 +11,13 @@ use crate::api::kind_metadata::{KindMetadata, facts};
 use crate::api::labels::Labels;
 use crate::api::meta::{ObjectKey, ObjectMeta, Str, Time};
 use crate::api::printer_columns::{self, Column};
-use crate::api::service_traffic::Hints;
+use crate::api::service_traffic::OptionalEndpointHints;
 use crate::api::small_core_kinds::ObjectReference;
 use crate::api::validation::{self, FieldError};
 use crate::api::{defaulting, service_defaults, well_known_constants};
+
+#[doc(hidden)]
+pub use crate::aliases::networking_service::*;
 
 /// Exposes a set of pods under a stable name and address.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -136,8 +139,8 @@ pub struct Endpoint {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub target_ref: Option<ObjectReference>,
     /// Hints for topology-aware routing.
-    #[serde(skip_serializing_if = "Hints::is_empty")]
-    pub hints: Hints,
+    #[serde(skip_serializing_if = "OptionalEndpointHints::is_empty")]
+    pub hints: OptionalEndpointHints,
 }
 
 /// The readiness and termination state of an endpoint.
@@ -211,7 +214,7 @@ fn is_zero(port: &i32) -> bool {
 /// Returns the key of the cluster DNS Service, as named by kubeadm.
 ///
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/dns/manifests.go.
-pub fn dns_service() -> ObjectKey {
+pub fn dns_service_key() -> ObjectKey {
     ObjectKey {
         namespace: well_known_constants::NS_KUBE_SYSTEM,
         name: arcstr::literal!("kube-dns"),
@@ -283,7 +286,7 @@ impl Describe for Service {
     }
 
     fn complete(this: &mut Arc<Self>) {
-        defaulting::default_service(this);
+        defaulting::apply_service_defaults(this);
         service_defaults::apply_defaults(this);
     }
 
@@ -340,7 +343,7 @@ impl Describe for EndpointSlice {
     }
 
     fn complete(this: &mut Arc<Self>) {
-        defaulting::default_endpoint_slice(this);
+        defaulting::apply_endpoint_slice_defaults(this);
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {

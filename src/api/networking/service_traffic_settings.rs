@@ -149,31 +149,31 @@ impl Service {
     /// `PreferSameZone`. `topology-mode: Auto` takes precedence.
     ///
     /// Source: kubernetes/endpointslice:trafficdist/trafficdist.go.
-    pub fn hints_for(&self, endpoint: &Endpoint) -> Hints {
+    pub fn hints_for(&self, endpoint: &Endpoint) -> OptionalEndpointHints {
         let for_node = match self.spec_string("trafficDistribution") {
             Some("PreferSameNode") => true,
             Some("PreferClose" | "PreferSameZone") => false,
-            Some(_) | None => return Hints::default(),
+            Some(_) | None => return OptionalEndpointHints::default(),
         };
         if !endpoint.conditions.ready || self.shares_out_by_zone() {
-            return Hints::default();
+            return OptionalEndpointHints::default();
         }
         let hint = |name: &Str| (!name.is_empty()).then(|| HintTarget { name: name.clone() });
         let for_zones: Vec<HintTarget> = hint(&endpoint.zone).into_iter().collect();
         let for_nodes: Vec<HintTarget> =
             hint(&endpoint.node_name).filter(|_| for_node).into_iter().collect();
         let is_empty = for_zones.is_empty() && for_nodes.is_empty();
-        Hints((!is_empty).then(|| Arc::new(EndpointHints { for_zones, for_nodes })))
+        OptionalEndpointHints((!is_empty).then(|| Arc::new(EndpointHints { for_zones, for_nodes })))
     }
 }
 
 /// The topology hints of an endpoint. Usually empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Hints(Option<Arc<EndpointHints>>);
+pub struct OptionalEndpointHints(Option<Arc<EndpointHints>>);
 
 /// Empty hints are excluded from the hash, which is consistent with omitting them from JSON.
-impl Hash for Hints {
+impl Hash for OptionalEndpointHints {
     fn hash<H: Hasher>(&self, state: &mut H) {
         if let Some(hints) = &self.0 {
             hints.hash(state);
@@ -202,11 +202,14 @@ pub struct HintTarget {
     pub name: Str,
 }
 
-impl Hints {
+impl OptionalEndpointHints {
     /// A hint for one zone.
     pub fn for_zone(zone: &Str) -> Self {
         let for_zones = vec![HintTarget { name: zone.clone() }];
-        Hints(Some(Arc::new(EndpointHints { for_zones, ..EndpointHints::default() })))
+        OptionalEndpointHints(Some(Arc::new(EndpointHints {
+            for_zones,
+            ..EndpointHints::default()
+        })))
     }
 
     /// Returns the zone hints.

@@ -12,6 +12,9 @@ use crate::api::device_taint_rule::DeviceTaint;
 use crate::api::resource_claims::DeviceId;
 use crate::api::{DeviceTaintRule, Object, Str, json_deserializer};
 
+#[doc(hidden)]
+pub use crate::aliases::nodes_device_taints::*;
+
 /// The effect that evicts pods using the device.
 pub const NO_EXECUTE: &str = "NoExecute";
 
@@ -55,7 +58,7 @@ impl DeviceToleration {
 
 /// Returns the taints of a device, both from its `entry` in the ResourceSlice and from matching
 /// DeviceTaintRules.
-pub fn taints_of(id: &DeviceId, entry: &Value, rules: &[&Object]) -> Vec<DeviceTaint> {
+pub fn collect_device_taints(id: &DeviceId, entry: &Value, rules: &[&Object]) -> Vec<DeviceTaint> {
     let listed = entry.get("taints").and_then(|json| json_deserializer::read(json).ok());
     let mut taints: Vec<DeviceTaint> = listed.unwrap_or_default();
     let rules = rules.iter().filter_map(|rule| rule.as_kind::<DeviceTaintRule>());

@@ -144,7 +144,7 @@ pub fn claim_allocation(claim: &Object) -> Option<AllocationResult> {
 }
 
 /// Returns the UIDs of the pods for which a claim is reserved.
-pub fn reserved_for(claim: &Object) -> Vec<Uid> {
+pub fn reserved_pod_uids(claim: &Object) -> Vec<Uid> {
     let consumers = claim.meta().rest.at("/status/reservedFor").and_then(Value::as_array);
     let uid = |json: &Value| Uid::deserialize(json.get("uid")?).ok();
     consumers.into_iter().flatten().filter_map(uid).collect()
@@ -152,7 +152,7 @@ pub fn reserved_for(claim: &Object) -> Vec<Uid> {
 
 /// Whether a claim can be reserved for another pod.
 pub fn can_be_reserved(claim: &Object) -> bool {
-    reserved_for(claim).len() < MAX_RESERVATIONS
+    reserved_pod_uids(claim).len() < MAX_RESERVATIONS
 }
 
 /// Returns a copy of the claim with the given status.
@@ -163,13 +163,13 @@ pub fn with_status(claim: &Object, status: Option<Value>) -> Object {
 }
 
 /// Builds the `reservedFor` entry for a pod.
-pub fn reservation(pod: &Pod) -> Value {
+pub fn build_reservation_entry(pod: &Pod) -> Value {
     let uid = pod.metadata.uid.to_string();
     serde_json::json!({"resource": "pods", "name": pod.metadata.name.as_str(), "uid": uid})
 }
 
 /// Returns the key of the claim that an entry references by name, or `None` if it uses a template.
-pub fn referenced_claim(pod: &Pod, pod_claim: &PodClaim) -> Option<ObjectKey> {
+pub fn referenced_claim_key(pod: &Pod, pod_claim: &PodClaim) -> Option<ObjectKey> {
     let name = &pod_claim.resource_claim_name;
     (!name.is_empty()).then(|| ObjectKey::new(pod.metadata.namespace.clone(), name.clone()))
 }

@@ -147,16 +147,16 @@ impl Describe for Node {
         Column::new("Version", |node, _| node.status.node_info.kubelet_version.to_string()),
         Column::wide("Internal-IP", |node, _| first_address(node, "InternalIP")),
         Column::wide("External-IP", |node, _| first_address(node, "ExternalIP")),
-        Column::wide("OS-Image", |node, _| or_unknown(node.node_info_field("osImage"))),
+        Column::wide("OS-Image", |node, _| text_or_unknown(node.node_info_field("osImage"))),
         Column::wide("Kernel-Version", |node, _| {
             let (kernel, machine) = (
-                or_unknown(node.node_info_field("kernelVersion")),
+                text_or_unknown(node.node_info_field("kernelVersion")),
                 node.node_info_field("architecture"),
             );
             if machine.is_empty() { kernel } else { format!("{kernel} ({machine})") }
         }),
         Column::wide("Container-Runtime", |node, _| {
-            or_unknown(&node.status.node_info.container_runtime_version)
+            text_or_unknown(&node.status.node_info.container_runtime_version)
         }),
     ];
     const TYPICAL_SIZE: usize = 3_000;
@@ -250,6 +250,6 @@ fn first_address(node: &Node, kind: &str) -> String {
     printer_columns::or_none(entry.map_or("", |entry| entry.address.as_str()))
 }
 
-fn or_unknown(text: &str) -> String {
+fn text_or_unknown(text: &str) -> String {
     (if text.is_empty() { "<unknown>" } else { text }).to_owned()
 }

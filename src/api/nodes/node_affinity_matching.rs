@@ -44,7 +44,7 @@ impl RequiredNodeAffinity {
         let affinity =
             spec.affinity.as_ref().filter(|affinity| required_selector(affinity).is_some());
         let terms = affinity.map(|affinity| {
-            let usable = required_selector(affinity).map(usable_terms).unwrap_or_default();
+            let usable = required_selector(affinity).map(usable_term_indexes).unwrap_or_default();
             (Arc::clone(affinity), usable)
         });
         RequiredNodeAffinity { node_selector: spec.node_selector.clone(), terms }
@@ -104,7 +104,7 @@ fn required_selector(affinity: &Arc<Affinity>) -> Option<&NodeSelector> {
 }
 
 /// Returns the indexes of the valid, non-empty terms.
-fn usable_terms(selector: &NodeSelector) -> Vec<usize> {
+fn usable_term_indexes(selector: &NodeSelector) -> Vec<usize> {
     let terms = selector.node_selector_terms.iter().enumerate();
     terms
         .filter(|(_, term)| !term.is_empty() && term.errors("").is_empty())
@@ -115,7 +115,7 @@ fn usable_terms(selector: &NodeSelector) -> Vec<usize> {
 impl NodeSelector {
     /// Whether one of the terms matches the node.
     pub fn matches(&self, name: &str, labels: &Labels) -> bool {
-        usable_terms(self)
+        usable_term_indexes(self)
             .iter()
             .any(|index| self.node_selector_terms[*index].matches(name, labels))
     }
@@ -148,12 +148,12 @@ impl NodeSelectorTerm {
         let mut errors = Vec::new();
         for (i, requirement) in self.match_expressions.iter().enumerate() {
             let item_path = format!("{path}.matchExpressions[{i}]");
-            errors.extend(checked_requirement(requirement, &item_path).err());
+            errors.extend(try_convert_requirement(requirement, &item_path).err());
         }
         for (i, requirement) in self.match_fields.iter().enumerate() {
             let item_path = format!("{path}.matchFields[{i}]");
             if !matches!(requirement.operator, Operator::In | Operator::NotIn) {
-                errors.push(unsupported_operator(&item_path));
+                errors.push(unsupported_operator_error(&item_path));
             } else if requirement.values.len() != 1 {
                 errors.push(invalid_field_error(
                     format!("{item_path}.values"),
@@ -175,13 +175,17 @@ impl PreferredSchedulingTerm {
 /// The sum of the weights of the preferred terms that match the node.
 ///
 /// Source: k8s.io/component-helpers `PreferredSchedulingTerms.Score`.
-pub fn preferred_weight(terms: &[PreferredSchedulingTerm], name: &str, labels: &Labels) -> i64 {
+pub fn sum_matching_term_weights(
+    terms: &[PreferredSchedulingTerm],
+    name: &str,
+    labels: &Labels,
+) -> i64 {
     let matching = terms.iter().filter(|t| t.counts() && t.preference.matches(name, labels));
     matching.map(|term| i64::from(term.weight)).sum()
 }
 
 /// Returns the validation errors of preferred terms, skipping empty and zero-weight ones.
-pub fn preferred_errors(terms: &[PreferredSchedulingTerm]) -> Vec<NodeSelectorError> {
+pub fn validate_preferred_terms(terms: &[PreferredSchedulingTerm]) -> Vec<NodeSelectorError> {
     let effective = terms.iter().enumerate().filter(|(_, term)| term.counts());
     effective.flat_map(|(i, term)| term.preference.errors(&format!("[{i}]"))).collect()
 }
@@ -217,7 +221,7 @@ impl Operator {
 ///
 /// Errors: a field under `path` is invalid.
 /// Source: k8s.io/component-helpers `nodeSelectorRequirementsAsSelector`.
-pub fn checked_requirement(
+pub fn try_convert_requirement(
     requirement: &LabelRequirement,
     path: &str,
 ) -> Result<SelectorRequirement, NodeSelectorError> {
@@ -230,12 +234,12 @@ pub fn checked_requirement(
         RequirementError::Invalid(field) => {
             invalid_field_error(format!("{path}.{field}"), "not well formed")
         }
-        RequirementError::NotSupported(_) => unsupported_operator(path),
+        RequirementError::NotSupported(_) => unsupported_operator_error(path),
     })
 }
 
 /// Builds the error for an unknown operator.
-pub fn unsupported_operator(path: &str) -> NodeSelectorError {
+pub fn unsupported_operator_error(path: &str) -> NodeSelectorError {
     NodeSelectorError {
         field: format!("{path}.operator"),
         kind: "NotSupported",

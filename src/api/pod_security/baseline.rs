@@ -8,7 +8,7 @@ use crate::api::validation::security_annotations::{APP_ARMOR, SECCOMP_CONTAINER,
 use crate::kernel::OrderedSet;
 
 use super::check_helpers::{
-    CheckedPod, format_containers, format_violators, join_quoted, list_field, pluralize,
+    PodUnderCheck, format_containers, format_violators, join_quoted, list_field, pluralize,
     security_field, string_field,
 };
 use super::{CheckFailure, NEVER, PodSecurityCheck};
@@ -90,7 +90,7 @@ fn is_allowed_in_version(allowed: &[(&str, u32)], value: &str, minor: u32) -> bo
     allowed.iter().any(|(name, since)| *name == value && *since <= minor)
 }
 
-fn check_app_armor(pod: &CheckedPod<'_>) -> CheckFailure {
+fn check_app_armor(pod: &PodUnderCheck<'_>) -> CheckFailure {
     let is_allowed = |profile: &str| {
         ["", "runtime/default"].contains(&profile) || profile.starts_with("localhost/")
     };
@@ -110,18 +110,18 @@ fn check_app_armor(pod: &CheckedPod<'_>) -> CheckFailure {
     (!culprits.is_empty()).then(|| (reason, detail()))
 }
 
-fn check_capabilities(pod: &CheckedPod<'_>) -> CheckFailure {
-    Some(("non-default capabilities", pod.added_capabilities(&DEFAULT_CAPABILITIES)?))
+fn check_capabilities(pod: &PodUnderCheck<'_>) -> CheckFailure {
+    Some(("non-default capabilities", pod.describe_added_capabilities(&DEFAULT_CAPABILITIES)?))
 }
 
-fn check_host_namespaces(pod: &CheckedPod<'_>) -> CheckFailure {
+fn check_host_namespaces(pod: &PodUnderCheck<'_>) -> CheckFailure {
     let fields = ["hostNetwork", "hostPID", "hostIPC"].into_iter();
     let shared = fields.filter(|field| pod.spec.get(*field) == Some(&Value::Bool(true)));
     let shared: Vec<String> = shared.map(|field| format!("{field}=true")).collect();
     (!shared.is_empty()).then(|| ("host namespaces", shared.join(", ")))
 }
 
-fn check_host_paths(pod: &CheckedPod<'_>) -> CheckFailure {
+fn check_host_paths(pod: &PodUnderCheck<'_>) -> CheckFailure {
     let is_path = |volume: &&Value| volume.get("hostPath").is_some_and(|source| !source.is_null());
     let volumes = list_field(pod.spec, "volumes").filter(is_path);
     let names: Vec<&str> = volumes.map(|volume| string_field(volume, "name")).collect();
@@ -129,7 +129,7 @@ fn check_host_paths(pod: &CheckedPod<'_>) -> CheckFailure {
     (!names.is_empty()).then(|| ("hostPath volumes", format!("{noun} {}", join_quoted(&names))))
 }
 
-fn check_host_ports(pod: &CheckedPod<'_>) -> CheckFailure {
+fn check_host_ports(pod: &PodUnderCheck<'_>) -> CheckFailure {
     let (names, ports) = pod.collect_from_containers(|container| {
         let ports =
             list_field(container, "ports").filter_map(|port| port.get("hostPort")?.as_i64());
@@ -143,7 +143,7 @@ fn check_host_ports(pod: &CheckedPod<'_>) -> CheckFailure {
 }
 
 /// Forbids probes and lifecycle hooks that target another host.
-fn check_probe_hosts(pod: &CheckedPod<'_>) -> CheckFailure {
+fn check_probe_hosts(pod: &PodUnderCheck<'_>) -> CheckFailure {
     let (names, hosts) = pod.collect_from_containers(handler_hosts);
     // Upstream sorts and deduplicates container names only in this check.
     let names: OrderedSet<&str> = names.into_iter().collect();
@@ -169,20 +169,20 @@ fn handler_hosts(container: &Value) -> Vec<&str> {
     hosts.flatten().filter_map(Value::as_str).filter(|host| !host.is_empty()).collect()
 }
 
-fn check_privileged(pod: &CheckedPod<'_>) -> CheckFailure {
-    let names = pod.containers_where(|container| {
+fn check_privileged(pod: &PodUnderCheck<'_>) -> CheckFailure {
+    let names = pod.matching_container_names(|container| {
         security_field(container, "privileged") == Some(&Value::Bool(true))
     });
     let culprits = format_containers(&names)?;
     Some(("privileged", format!("{culprits} must not set securityContext.privileged=true")))
 }
 
-fn check_proc_mount(pod: &CheckedPod<'_>) -> CheckFailure {
+fn check_proc_mount(pod: &PodUnderCheck<'_>) -> CheckFailure {
     if pod.uses_user_namespace() { None } else { check_proc_mount_strict(pod) }
 }
 
 /// Checks `procMount` even for pods in a user namespace.
-pub(super) fn check_proc_mount_strict(pod: &CheckedPod<'_>) -> CheckFailure {
+pub(super) fn check_proc_mount_strict(pod: &PodUnderCheck<'_>) -> CheckFailure {
     let (names, mounts) = pod.collect_from_containers(|container| {
         security_field(container, "procMount")
             .and_then(Value::as_str)
@@ -192,7 +192,7 @@ pub(super) fn check_proc_mount_strict(pod: &CheckedPod<'_>) -> CheckFailure {
     Some(("procMount", format!("{culprits} must not set securityContext.procMount to {mounts}")))
 }
 
-fn check_selinux(pod: &CheckedPod<'_>) -> CheckFailure {
+fn check_selinux(pod: &PodUnderCheck<'_>) -> CheckFailure {
     const FIELD: &str = "seLinuxOptions";
     let is_allowed = |kind: &str| is_allowed_in_version(&ALLOWED_SELINUX_TYPES, kind, pod.minor);
     let is_forbidden = |spec: &Value| {
@@ -202,7 +202,8 @@ fn check_selinux(pod: &CheckedPod<'_>) -> CheckFailure {
                 || !string_field(options, "role").is_empty()
         })
     };
-    let culprits = format_violators(is_forbidden(pod.spec), &pod.containers_where(is_forbidden))?;
+    let culprits =
+        format_violators(is_forbidden(pod.spec), &pod.matching_container_names(is_forbidden))?;
     let kinds = pod.security_context_values(FIELD).map(|options| string_field(options, "type"));
     let kinds: OrderedSet<&str> = kinds.filter(|kind| !is_allowed(kind)).collect();
     let mut problems = Vec::new();
@@ -226,7 +227,7 @@ fn check_selinux(pod: &CheckedPod<'_>) -> CheckFailure {
 }
 
 /// Checks the seccomp profile, which older versions set through annotations.
-fn check_seccomp(pod: &CheckedPod<'_>) -> CheckFailure {
+fn check_seccomp(pod: &PodUnderCheck<'_>) -> CheckFailure {
     if pod.minor >= SECCOMP_FIELD_SINCE {
         return check_seccomp_field(pod);
     }
@@ -234,7 +235,7 @@ fn check_seccomp(pod: &CheckedPod<'_>) -> CheckFailure {
         ["runtime/default", "docker/default"].contains(&profile)
             || profile.starts_with("localhost/")
     };
-    let names = pod.containers_where(|_| true);
+    let names = pod.matching_container_names(|_| true);
     let applies = |key: &str| {
         key == SECCOMP_POD
             || key.strip_prefix(SECCOMP_CONTAINER).is_some_and(|name| names.contains(&name))
@@ -248,14 +249,14 @@ fn check_seccomp(pod: &CheckedPod<'_>) -> CheckFailure {
     (!forbidden.is_empty()).then(|| ("seccompProfile", detail()))
 }
 
-pub(super) fn check_seccomp_field(pod: &CheckedPod<'_>) -> CheckFailure {
+pub(super) fn check_seccomp_field(pod: &PodUnderCheck<'_>) -> CheckFailure {
     let (culprits, kinds) = pod.unconfined_profiles("seccompProfile");
     let (culprits, kinds) = (culprits?, join_quoted(&kinds));
     let detail = format!("{culprits} must not set securityContext.seccompProfile.type to {kinds}");
     Some(("seccompProfile", detail))
 }
 
-fn check_sysctls(pod: &CheckedPod<'_>) -> CheckFailure {
+fn check_sysctls(pod: &PodUnderCheck<'_>) -> CheckFailure {
     let entries =
         security_field(pod.spec, "sysctls").and_then(Value::as_array).into_iter().flatten();
     let names = entries.map(|sysctl| string_field(sysctl, "name"));
@@ -264,12 +265,12 @@ fn check_sysctls(pod: &CheckedPod<'_>) -> CheckFailure {
     (!names.is_empty()).then(|| ("forbidden sysctls", names.join(", ")))
 }
 
-fn check_host_process(pod: &CheckedPod<'_>) -> CheckFailure {
+fn check_host_process(pod: &PodUnderCheck<'_>) -> CheckFailure {
     let is_host = |spec: &Value| {
         let options = security_field(spec, "windowsOptions");
         options.and_then(|options| options.get("hostProcess")) == Some(&Value::Bool(true))
     };
-    let culprits = format_violators(is_host(pod.spec), &pod.containers_where(is_host))?;
+    let culprits = format_violators(is_host(pod.spec), &pod.matching_container_names(is_host))?;
     let detail = format!("{culprits} must not set securityContext.windowsOptions.hostProcess=true");
     Some(("hostProcess", detail))
 }

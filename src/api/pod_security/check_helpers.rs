@@ -12,7 +12,7 @@ const WINDOWS_EXEMPT_SINCE: u32 = 25;
 const USER_NAMESPACES_SINCE: u32 = 35;
 
 /// The pod or pod template being checked.
-pub(super) struct CheckedPod<'a> {
+pub(super) struct PodUnderCheck<'a> {
     metadata: &'a Value,
     pub(super) spec: &'a Value,
     /// Init, regular and ephemeral containers.
@@ -21,16 +21,16 @@ pub(super) struct CheckedPod<'a> {
     pub(super) minor: u32,
 }
 
-impl<'a> CheckedPod<'a> {
+impl<'a> PodUnderCheck<'a> {
     pub(super) fn new(pod: &'a Value, minor: u32) -> Self {
         let (metadata, spec) = (&pod["metadata"], &pod["spec"]);
         let fields = ["initContainers", "containers", "ephemeralContainers"];
         let containers = fields.into_iter().flat_map(|field| list_field(spec, field)).collect();
-        CheckedPod { metadata, spec, containers, minor }
+        PodUnderCheck { metadata, spec, containers, minor }
     }
 
     /// Returns the names of the containers that match `predicate`.
-    pub(super) fn containers_where(
+    pub(super) fn matching_container_names(
         &self,
         mut predicate: impl FnMut(&'a Value) -> bool,
     ) -> Vec<&'a str> {
@@ -48,7 +48,7 @@ impl<'a> CheckedPod<'a> {
         pick: impl Fn(&'a Value) -> I,
     ) -> (Vec<&'a str>, OrderedSet<T>) {
         let mut found = OrderedSet::new();
-        let names = self.containers_where(|container| {
+        let names = self.matching_container_names(|container| {
             let mut picked = pick(container).into_iter().peekable();
             let matched = picked.peek().is_some();
             found.extend(picked);
@@ -77,7 +77,7 @@ impl<'a> CheckedPod<'a> {
     }
 
     /// Returns the message for containers that add capabilities outside `allowed`.
-    pub(super) fn added_capabilities(&self, allowed: &[&str]) -> Option<String> {
+    pub(super) fn describe_added_capabilities(&self, allowed: &[&str]) -> Option<String> {
         let (names, forbidden) = self.collect_from_containers(|container| {
             let added = string_items(container.pointer("/securityContext/capabilities/add"));
             added.filter(|name| !allowed.contains(name)).collect::<Vec<_>>()
@@ -99,7 +99,7 @@ impl<'a> CheckedPod<'a> {
     }
 
     /// Whether this is a Windows pod and this version of the standard takes that into account.
-    pub(super) fn is_for_windows(&self) -> bool {
+    pub(super) fn is_exempt_windows_pod(&self) -> bool {
         self.minor >= WINDOWS_EXEMPT_SINCE && string_field(&self.spec["os"], "name") == "windows"
     }
 }

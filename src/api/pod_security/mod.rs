@@ -19,9 +19,11 @@ use std::fmt;
 
 use serde_json::Value;
 
-pub use namespace_policy::{NamespacePolicy, changes_images, existing_pod_warnings, label_errors};
+pub use namespace_policy::{
+    NamespacePolicy, existing_pod_warnings, has_image_changes, label_errors,
+};
 
-use check_helpers::CheckedPod;
+use check_helpers::PodUnderCheck;
 
 #[doc(hidden)]
 pub use crate::aliases::pod_security::*;
@@ -40,14 +42,14 @@ pub enum SecurityLevel {
 
 /// A security level at a specific Kubernetes version.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Standard {
+pub struct PodSecurityStandard {
     /// The security level.
     pub level: SecurityLevel,
     /// The Kubernetes minor version. `None` means latest.
     pub version: Option<u32>,
 }
 
-impl fmt::Display for Standard {
+impl fmt::Display for PodSecurityStandard {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let level = match self.level {
             SecurityLevel::Privileged => "privileged",
@@ -87,7 +89,7 @@ struct PodSecurityCheck {
     since: u32,
     /// The minor version in which the `restricted` level replaces this check with a stricter one.
     until: u32,
-    rule: fn(&CheckedPod<'_>) -> CheckFailure,
+    rule: fn(&PodUnderCheck<'_>) -> CheckFailure,
 }
 
 /// The `until` value of a check that the `restricted` level never replaces.
@@ -95,13 +97,17 @@ const NEVER: u32 = u32::MAX;
 
 /// Returns a pod's violations in upstream's order. `pod` is the JSON of a pod or template, and `newest` is
 /// the latest known minor version.
-pub fn violations(pod: &Value, standard: Standard, newest: u32) -> Vec<PodSecurityViolation> {
+pub fn violations(
+    pod: &Value,
+    standard: PodSecurityStandard,
+    newest: u32,
+) -> Vec<PodSecurityViolation> {
     if standard.level == SecurityLevel::Privileged {
         return Vec::new();
     }
     let minor = standard.version.map_or(newest, |version| version.min(newest));
     let is_strict = standard.level == SecurityLevel::Restricted;
-    let subject = CheckedPod::new(pod, minor);
+    let subject = PodUnderCheck::new(pod, minor);
     let base = baseline::CHECKS.iter().filter(|check| !(is_strict && check.until <= minor));
     let strict = restricted::CHECKS.iter().filter(|_| is_strict);
     let active = base.chain(strict).filter(|check| check.since <= minor);
@@ -115,7 +121,7 @@ pub fn violations(pod: &Value, standard: Standard, newest: u32) -> Vec<PodSecuri
 /// Sets `emptyDir` as the source of any volume that has none. The `api` types do not apply this default.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go `SetDefaults_Volume`.
-pub fn default_volume_sources(pod: &mut Value) {
+pub fn apply_volume_source_defaults(pod: &mut Value) {
     let volumes = pod.pointer_mut("/spec/volumes").and_then(Value::as_array_mut);
     for volume in volumes.into_iter().flatten().filter_map(Value::as_object_mut) {
         if volume.iter().all(|(field, value)| field == "name" || value.is_null()) {
@@ -130,7 +136,7 @@ mod tests {
     use serde_json::json;
 
     fn violation_messages(spec: &Value, level: SecurityLevel, minor: u32) -> Vec<String> {
-        let standard = Standard { level, version: Some(minor) };
+        let standard = PodSecurityStandard { level, version: Some(minor) };
         let failed = violations(&json!({"spec": spec}), standard, 37);
         failed.iter().map(ToString::to_string).collect()
     }
@@ -169,7 +175,7 @@ mod tests {
         let mut spec = hardened_spec();
         spec["volumes"] = json!([{"name": "v", "hostPath": {"path": "/"}}, {"name": "e"}]);
         let mut pod = json!({"spec": spec});
-        default_volume_sources(&mut pod);
+        apply_volume_source_defaults(&mut pod);
         let spec = pod["spec"].take();
         let strict =
             "restricted volume types (volume \"v\" uses restricted volume type \"hostPath\")";
@@ -185,7 +191,7 @@ mod tests {
         let sysctls = json!([{"name": "net.ipv4.tcp_rmem", "value": "1"}]);
         let pod = json!({"spec": {"securityContext": {"sysctls": sysctls}}});
         for version in [None, Some(32), Some(99)] {
-            let standard = Standard { level: SecurityLevel::Baseline, version };
+            let standard = PodSecurityStandard { level: SecurityLevel::Baseline, version };
             assert_eq!(violations(&pod, standard, 31).len(), 1);
             assert_eq!(violations(&pod, standard, 32).len(), 0);
         }

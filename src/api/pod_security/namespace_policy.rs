@@ -6,7 +6,7 @@ use crate::api::validation::FieldError;
 use crate::api::{Container, Labels, Pod};
 use crate::kernel::{OrderedMap, OrderedSet};
 
-use super::{SecurityLevel, Standard};
+use super::{PodSecurityStandard, SecurityLevel};
 
 /// The prefix of all Pod Security labels.
 const PREFIX: &str = "pod-security.kubernetes.io/";
@@ -15,11 +15,11 @@ const PREFIX: &str = "pod-security.kubernetes.io/";
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct NamespacePolicy {
     /// Pods that violate this standard are rejected.
-    pub enforce: Standard,
+    pub enforce: PodSecurityStandard,
     /// Violations of this standard are recorded in the audit log.
-    pub audit: Standard,
+    pub audit: PodSecurityStandard,
     /// Violations of this standard return a warning to the client.
-    pub warn: Standard,
+    pub warn: PodSecurityStandard,
 }
 
 /// The level and version labels of one mode: `enforce`, `audit` or `warn`.
@@ -58,9 +58,9 @@ impl ModeLabels {
     }
 
     /// Returns the standard that the labels select, using `fallback` if the level is invalid.
-    fn to_standard(&self, fallback: SecurityLevel) -> Standard {
+    fn to_standard(&self, fallback: SecurityLevel) -> PodSecurityStandard {
         let level = self.level.map_or(SecurityLevel::Privileged, |level| level.unwrap_or(fallback));
-        Standard { level, version: self.version }
+        PodSecurityStandard { level, version: self.version }
     }
 }
 
@@ -125,7 +125,7 @@ pub fn label_errors(labels: &Labels, before: Option<&Labels>) -> Vec<FieldError>
 ///
 /// Simplified: ephemeral containers are never added.
 /// Source: `isSignificantPodUpdate`.
-pub fn changes_images(pod: &Pod, before: &Pod) -> bool {
+pub fn has_image_changes(pod: &Pod, before: &Pod) -> bool {
     let differ = |new: &[Container], before: &[Container]| {
         let mut pairs = new.iter().zip(before);
         new.len() != before.len() || pairs.any(|(new, before)| new.image != before.image)
@@ -139,7 +139,7 @@ pub fn changes_images(pod: &Pod, before: &Pod) -> bool {
 ///
 /// Source: `EvaluatePodsInNamespace`, `prioritizePods`, `decoratePodWarnings`.
 pub fn existing_pod_warnings(
-    (namespace, enforced): (&str, Standard),
+    (namespace, enforced): (&str, PodSecurityStandard),
     pods: &[&Pod],
     limit: usize,
     reasons: impl Fn(&Pod) -> String,

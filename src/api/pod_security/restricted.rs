@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::baseline::{check_proc_mount_strict, check_seccomp_field};
 use super::check_helpers::{
-    CheckedPod, format_containers, format_violators, join_quoted, list_field, pluralize,
+    PodUnderCheck, format_containers, format_violators, join_quoted, list_field, pluralize,
     security_field, string_field, string_items,
 };
 use super::{CheckFailure, NEVER, PodSecurityCheck};
@@ -81,32 +81,32 @@ pub(super) const CHECKS: &[PodSecurityCheck] = &[
     },
 ];
 
-fn check_privilege_escalation(pod: &CheckedPod<'_>) -> CheckFailure {
-    if pod.is_for_windows() {
+fn check_privilege_escalation(pod: &PodUnderCheck<'_>) -> CheckFailure {
+    if pod.is_exempt_windows_pod() {
         return None;
     }
     let is_disabled =
         |spec| security_field(spec, "allowPrivilegeEscalation") == Some(&Value::Bool(false));
-    let culprits = format_containers(&pod.containers_where(|spec| !is_disabled(spec)))?;
+    let culprits = format_containers(&pod.matching_container_names(|spec| !is_disabled(spec)))?;
     let detail = format!("{culprits} must set securityContext.allowPrivilegeEscalation=false");
     Some(("allowPrivilegeEscalation != false", detail))
 }
 
-fn check_capabilities(pod: &CheckedPod<'_>) -> CheckFailure {
-    if pod.is_for_windows() {
+fn check_capabilities(pod: &PodUnderCheck<'_>) -> CheckFailure {
+    if pod.is_exempt_windows_pod() {
         return None;
     }
-    let missing_drop = pod.containers_where(|spec| {
+    let missing_drop = pod.matching_container_names(|spec| {
         !string_items(spec.pointer("/securityContext/capabilities/drop")).any(|name| name == "ALL")
     });
     let missing_drop = format_containers(&missing_drop)
         .map(|culprits| format!("{culprits} must set securityContext.capabilities.drop=[\"ALL\"]"));
-    let added = pod.added_capabilities(&["NET_BIND_SERVICE"]);
+    let added = pod.describe_added_capabilities(&["NET_BIND_SERVICE"]);
     let problems: Vec<String> = missing_drop.into_iter().chain(added).collect();
     (!problems.is_empty()).then(|| ("unrestricted capabilities", problems.join("; ")))
 }
 
-fn check_volumes(pod: &CheckedPod<'_>) -> CheckFailure {
+fn check_volumes(pod: &PodUnderCheck<'_>) -> CheckFailure {
     let (mut names, mut kinds) = (Vec::new(), OrderedSet::new());
     for volume in list_field(pod.spec, "volumes") {
         let has_type = |kind: &&str| volume.get(*kind).is_some_and(|source| !source.is_null());
@@ -123,7 +123,7 @@ fn check_volumes(pod: &CheckedPod<'_>) -> CheckFailure {
     (!names.is_empty()).then(|| ("restricted volume types", detail()))
 }
 
-fn check_run_as_non_root(pod: &CheckedPod<'_>) -> CheckFailure {
+fn check_run_as_non_root(pod: &PodUnderCheck<'_>) -> CheckFailure {
     const REASON: &str = "runAsNonRoot != true";
     if pod.uses_user_namespace() {
         return None;
@@ -131,7 +131,7 @@ fn check_run_as_non_root(pod: &CheckedPod<'_>) -> CheckFailure {
     let is_set_to = |spec, value| security_field(spec, "runAsNonRoot") == Some(&Value::Bool(value));
     if let Some(culprits) = format_violators(
         is_set_to(pod.spec, false),
-        &pod.containers_where(|spec| is_set_to(spec, false)),
+        &pod.matching_container_names(|spec| is_set_to(spec, false)),
     ) {
         return Some((
             REASON,
@@ -142,32 +142,33 @@ fn check_run_as_non_root(pod: &CheckedPod<'_>) -> CheckFailure {
         return None;
     }
     let culprits = format_containers(
-        &pod.containers_where(|spec| security_field(spec, "runAsNonRoot").is_none()),
+        &pod.matching_container_names(|spec| security_field(spec, "runAsNonRoot").is_none()),
     )?;
     Some((REASON, format!("pod or {culprits} must set securityContext.runAsNonRoot=true")))
 }
 
-fn check_run_as_user(pod: &CheckedPod<'_>) -> CheckFailure {
+fn check_run_as_user(pod: &PodUnderCheck<'_>) -> CheckFailure {
     if pod.uses_user_namespace() {
         return None;
     }
     let is_root =
         |spec: &Value| security_field(spec, "runAsUser").and_then(Value::as_i64) == Some(0);
-    let culprits = format_violators(is_root(pod.spec), &pod.containers_where(is_root))?;
+    let culprits = format_violators(is_root(pod.spec), &pod.matching_container_names(is_root))?;
     Some(("runAsUser=0", format!("{culprits} must not set runAsUser=0")))
 }
 
-fn check_seccomp(pod: &CheckedPod<'_>) -> CheckFailure {
+fn check_seccomp(pod: &PodUnderCheck<'_>) -> CheckFailure {
     const FIELD: &str = "seccompProfile";
-    if pod.is_for_windows() {
+    if pod.is_exempt_windows_pod() {
         return None;
     }
     let failure = check_seccomp_field(pod);
     if failure.is_some() || security_field(pod.spec, FIELD).is_some() {
         return failure;
     }
-    let culprits =
-        format_containers(&pod.containers_where(|spec| security_field(spec, FIELD).is_none()))?;
+    let culprits = format_containers(
+        &pod.matching_container_names(|spec| security_field(spec, FIELD).is_none()),
+    )?;
     let required = "securityContext.seccompProfile.type to \"RuntimeDefault\" or \"Localhost\"";
     Some((FIELD, format!("pod or {culprits} must set {required}")))
 }

@@ -326,7 +326,7 @@ impl Describe for Pod {
     }
 
     fn prepare_for_create(&mut self) {
-        defaulting::default_new_pod(self);
+        defaulting::apply_new_pod_defaults(self);
         let qos_class = Some(self.spec.qos_class());
         self.status = PodStatus { qos_class, ..PodStatus::default() };
         if !self.spec.scheduling_gates.is_empty() {
@@ -346,7 +346,7 @@ impl Describe for Pod {
     }
 
     fn prepare_for_update(&mut self, stored: &Self) {
-        defaulting::default_updated_pod(self, stored);
+        defaulting::preserve_stored_pod_defaults(self, stored);
     }
 
     fn same_spec(&self, other: &Self) -> bool {
@@ -354,7 +354,7 @@ impl Describe for Pod {
     }
 
     fn complete(this: &mut Arc<Self>) {
-        defaulting::default_pod(this);
+        defaulting::apply_pod_defaults(this);
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {

@@ -53,20 +53,20 @@ fn format_readiness_gates(pod: &Pod, _: Time) -> String {
 #[derive(Clone, Copy, Default)]
 struct ContainerCounts {
     ready: usize,
-    restarts: Restarts,
+    restarts: RestartSummary,
     /// The index of the first init container that has not finished.
     current_init: Option<usize>,
 }
 
 /// The total restart count and the time of the last termination.
 #[derive(Clone, Copy, Default)]
-struct Restarts {
+struct RestartSummary {
     count: i32,
     last_end: Option<Time>,
 }
 
-impl Restarts {
-    fn add(&mut self, status: &ContainerStatus) {
+impl RestartSummary {
+    fn add_container_restarts(&mut self, status: &ContainerStatus) {
         self.count += status.restart_count;
         let end = status.last_state.terminated.as_ref().map(|end| end.finished_at);
         // Ignore an unset timestamp.
@@ -75,7 +75,7 @@ impl Restarts {
 
     /// Formats the column like `3 (20s ago)`.
     fn format(self, now: Time) -> String {
-        let Restarts { count, last_end } = self;
+        let RestartSummary { count, last_end } = self;
         match last_end.filter(|_| count != 0) {
             Some(end) => format!("{count} ({} ago)", printer_columns::format_age(Some(end), now)),
             None => count.to_string(),
@@ -87,13 +87,14 @@ impl ContainerCounts {
     /// Init container restarts are no longer counted once the pod is initialized.
     fn from_pod(pod: &Pod) -> ContainerCounts {
         let mut counts = ContainerCounts::default();
-        let (mut init_restarts, mut sidecar_restarts) = (Restarts::default(), Restarts::default());
+        let (mut init_restarts, mut sidecar_restarts) =
+            (RestartSummary::default(), RestartSummary::default());
         for (index, status) in pod.status.init_container_statuses.iter().enumerate() {
             let spec = pod.spec.init_containers.iter().rfind(|spec| spec.name == status.name);
             let sidecar = spec.is_some_and(is_sidecar);
-            init_restarts.add(status);
+            init_restarts.add_container_restarts(status);
             if sidecar {
-                sidecar_restarts.add(status);
+                sidecar_restarts.add_container_restarts(status);
             }
             if status.state.terminated.as_ref().is_some_and(|end| end.exit_code == 0) {
                 continue;
@@ -109,7 +110,7 @@ impl ContainerCounts {
         if counts.current_init.is_none() || is_initialized(pod) {
             counts.restarts = sidecar_restarts;
             for status in &pod.status.container_statuses {
-                counts.restarts.add(status);
+                counts.restarts.add_container_restarts(status);
                 counts.ready += usize::from(is_serving(status));
             }
         }
@@ -139,16 +140,16 @@ fn format_status(pod: &Pod) -> String {
         }
     }
     let Some(index) = ContainerCounts::from_pod(pod).current_init else {
-        return containers_reason(pod, pod_reason(status));
+        return container_status_reason(pod, pod_reason(status));
     };
     let progress = || format!("{index}/{}", pod.spec.init_containers.len());
-    let detail = status.init_container_statuses.get(index).and_then(init_reason);
+    let detail = status.init_container_statuses.get(index).and_then(init_container_reason);
     let reason = format!("Init:{}", detail.unwrap_or_else(progress));
-    if is_initialized(pod) { containers_reason(pod, reason) } else { reason }
+    if is_initialized(pod) { container_status_reason(pod, reason) } else { reason }
 }
 
 /// Returns the reason of the first waiting or terminated container, or `reason` if there is none.
-fn containers_reason(pod: &Pod, mut reason: String) -> String {
+fn container_status_reason(pod: &Pod, mut reason: String) -> String {
     let (mut is_running, mut error) = (false, None);
     for status in pod.status.container_statuses.iter().rev() {
         if let Some(waiting) =
@@ -187,7 +188,7 @@ fn pod_reason(status: &PodStatus) -> String {
 }
 
 /// Returns why an init container has failed or is waiting, or `None` if it is progressing normally.
-fn init_reason(status: &ContainerStatus) -> Option<String> {
+fn init_container_reason(status: &ContainerStatus) -> Option<String> {
     if let Some(end) = &status.state.terminated {
         return Some(termination_reason(end));
     }

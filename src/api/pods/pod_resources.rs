@@ -15,8 +15,11 @@ use crate::api::pod::{Container, PodSpec, RestartPolicy};
 use crate::api::pod_status::QosClass;
 use crate::api::quantity::{Quantity, ResourceList};
 
+#[doc(hidden)]
+pub use crate::aliases::pods_pod_resources::*;
+
 /// Adds the amounts of `other` to `list`.
-pub fn add(list: &mut ResourceList, other: &ResourceList) {
+pub fn add_resources(list: &mut ResourceList, other: &ResourceList) {
     for (name, amount) in other {
         let entry = list.entry(name.clone()).or_default();
         *entry = entry.plus(*amount);
@@ -24,7 +27,7 @@ pub fn add(list: &mut ResourceList, other: &ResourceList) {
 }
 
 /// Sets each resource to the maximum of both lists.
-fn max_in_place(list: &mut ResourceList, other: &ResourceList) {
+fn merge_max_resources(list: &mut ResourceList, other: &ResourceList) {
     for (name, amount) in other {
         let entry = list.entry(name.clone()).or_insert(*amount);
         *entry = (*entry).max(*amount);
@@ -63,7 +66,9 @@ impl PodSpec {
         let mut requests = limits.clone();
         if !limits.is_empty() {
             // A pod-level request defaults to the limit only if no container requests that resource.
-            requests.extend(self.aggregate_containers(|container| &container.resources.requests));
+            requests.extend(
+                self.aggregate_container_resources(|container| &container.resources.requests),
+            );
         }
         requests.extend(self.pod_level_resources("requests"));
         let is_set =
@@ -79,19 +84,19 @@ impl PodSpec {
 
     /// Returns the pod's total requests.
     pub fn requests(&self) -> ResourceList {
-        let mut sum = self.aggregate_containers(|container| &container.resources.requests);
+        let mut sum = self.aggregate_container_resources(|container| &container.resources.requests);
         // A missing request defaults to the limit.
         for (name, limit) in self.pod_level_resources("limits") {
             sum.entry(name).or_insert(limit);
         }
         sum.extend(self.pod_level_resources("requests"));
-        add(&mut sum, &self.overhead);
+        add_resources(&mut sum, &self.overhead);
         sum
     }
 
     /// Returns the pod's total limits. Overhead is added only to resources that have a limit.
     pub fn limits(&self) -> ResourceList {
-        let mut sum = self.aggregate_containers(|container| &container.resources.limits);
+        let mut sum = self.aggregate_container_resources(|container| &container.resources.limits);
         sum.extend(self.pod_level_resources("limits"));
         for (name, amount) in &mut sum {
             if let Some(overhead) = self.overhead.get(name) {
@@ -120,28 +125,32 @@ impl PodSpec {
         let Some(pod_level) = self.pod_level_resources("requests").get("memory").copied() else {
             return 0;
         };
-        let requests = self.aggregate_containers(|container| &container.resources.requests);
+        let requests =
+            self.aggregate_container_resources(|container| &container.resources.requests);
         (pod_level.value() - requests.get("memory").map_or(0, |amount| amount.value())).max(0)
     }
 
-    fn aggregate_containers(&self, list: impl Fn(&Container) -> &ResourceList) -> ResourceList {
+    fn aggregate_container_resources(
+        &self,
+        list: impl Fn(&Container) -> &ResourceList,
+    ) -> ResourceList {
         let mut sum = ResourceList::new();
         for container in &*self.containers {
-            add(&mut sum, list(container));
+            add_resources(&mut sum, list(container));
         }
         let (mut sidecars, mut peak) = (ResourceList::new(), ResourceList::new());
         for container in &*self.init_containers {
             if container.restart_policy == Some(RestartPolicy::Always) {
-                add(&mut sum, list(container));
-                add(&mut sidecars, list(container));
-                max_in_place(&mut peak, &sidecars);
+                add_resources(&mut sum, list(container));
+                add_resources(&mut sidecars, list(container));
+                merge_max_resources(&mut peak, &sidecars);
             } else {
                 let mut together = sidecars.clone();
-                add(&mut together, list(container));
-                max_in_place(&mut peak, &together);
+                add_resources(&mut together, list(container));
+                merge_max_resources(&mut peak, &together);
             }
         }
-        max_in_place(&mut sum, &peak);
+        merge_max_resources(&mut sum, &peak);
         sum
     }
 }

@@ -77,7 +77,7 @@ pub fn is_tolerated(taint: &Taint, tolerations: &[Toleration], comparison: bool)
 /// Returns the first taint that passes `filter` and is not tolerated.
 ///
 /// Source: k8s.io/component-helpers `FindMatchingUntoleratedTaint`.
-pub fn find_untolerated<'t>(
+pub fn find_untolerated_taint<'t>(
     taints: &'t [Taint],
     tolerations: &[Toleration],
     comparison: bool,

@@ -127,7 +127,7 @@ impl RbacPolicy {
     }
 
     /// Returns the cluster-wide bindings, followed by those of `namespace`.
-    fn bindings_in<'p>(
+    fn bindings_for_namespace<'p>(
         &'p self,
         namespace: &str,
     ) -> impl Iterator<Item = &'p RoleBinding> + use<'p> {
@@ -150,8 +150,10 @@ impl RbacPolicy {
         let applies = move |binding: &&RoleBinding| {
             binding.subjects.iter().any(|subject| subject.applies_to(caller, &binding.namespace))
         };
-        let bindings = self.bindings_in(namespace).filter(applies);
-        bindings.flat_map(|binding| self.rules_of(binding).iter().map(move |rule| (binding, rule)))
+        let bindings = self.bindings_for_namespace(namespace).filter(applies);
+        bindings.flat_map(|binding| {
+            self.rules_for_binding(binding).iter().map(move |rule| (binding, rule))
+        })
     }
 
     /// Returns the 403 messages for roles that the caller is bound to but that do not exist.
@@ -159,7 +161,9 @@ impl RbacPolicy {
     /// Source: kubernetes/kubernetes:pkg/registry/rbac/validation/rule.go `VisitRulesFor`.
     pub fn missing_roles(&self, caller: RbacUser<'_>, namespace: &str) -> Vec<String> {
         let mut missing = Vec::new();
-        for RoleBinding { role, subjects, namespace: scope, .. } in self.bindings_in(namespace) {
+        for RoleBinding { role, subjects, namespace: scope, .. } in
+            self.bindings_for_namespace(namespace)
+        {
             let applies = subjects.iter().any(|subject| subject.applies_to(caller, scope));
             if applies && self.roles.get(&role.key(scope)).is_none() {
                 let kind = if role.is_cluster_role() { "clusterrole" } else { "role" };
@@ -194,9 +198,9 @@ impl RbacPolicy {
         (verb, target): (&str, RequestTarget<'_>),
     ) -> Vec<(String, &RoleBinding)> {
         let allows = |binding: &&RoleBinding| {
-            self.rules_of(binding).iter().any(|rule| rule.allows(verb, target))
+            self.rules_for_binding(binding).iter().any(|rule| rule.allows(verb, target))
         };
-        let bindings = self.bindings_in(namespace).filter(allows);
+        let bindings = self.bindings_for_namespace(namespace).filter(allows);
         let named = |binding| {
             let RoleBinding { subjects, namespace, .. }: &RoleBinding = binding;
             subjects.iter().map(move |subject| (subject.display_name(namespace), binding))
@@ -223,10 +227,10 @@ impl RbacPolicy {
     /// Whether the cluster's components still have all the roles that they had in `before`.
     pub fn keeps_components(&self, before: &RbacPolicy) -> bool {
         let entries = before.bindings.iter();
-        let mut components =
-            entries.filter(|(_, binding)| binding.subjects.iter().any(RbacSubject::is_component));
+        let mut components = entries
+            .filter(|(_, binding)| binding.subjects.iter().any(RbacSubject::is_system_component));
         components.all(|(key, binding)| {
-            let (old, new) = (before.rules_of(binding), self.rules_of(binding));
+            let (old, new) = (before.rules_for_binding(binding), self.rules_for_binding(binding));
             let unchanged = |new: &RoleBinding| {
                 new.role == binding.role
                     && binding.subjects.iter().all(|subject| new.subjects.contains(subject))
@@ -236,7 +240,7 @@ impl RbacPolicy {
     }
 
     /// Returns the rules of the role that a binding references.
-    fn rules_of(&self, binding: &RoleBinding) -> &[PolicyRule] {
+    fn rules_for_binding(&self, binding: &RoleBinding) -> &[PolicyRule] {
         let rules = self.roles.get(&binding.role.key(&binding.namespace));
         rules.map_or(&[], AsRef::as_ref)
     }

@@ -67,10 +67,10 @@ impl RbacSubject {
     }
 
     /// Whether this is a control plane user, or the service account of a controller or kubeadm add-on.
-    pub(super) fn is_component(&self) -> bool {
+    pub(super) fn is_system_component(&self) -> bool {
         let is_account = self.kind == "ServiceAccount" && self.namespace == "kube-system";
         let is_add_on = ["coredns", "kube-proxy"].contains(&self.name.as_str());
-        is_account && (is_add_on || bootstrap_policy::is_controller(&self.name))
+        is_account && (is_add_on || bootstrap_policy::is_controller_account(&self.name))
             || self.kind == "User" && self.name.starts_with("system:kube-")
     }
 

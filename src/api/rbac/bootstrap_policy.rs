@@ -58,7 +58,7 @@ pub fn bootstrap_objects() -> &'static [Object] {
             .into_iter()
             .flat_map(parse_table);
         objects.extend(bindings.map(|entry| builder.binding_from_entry(&entry)));
-        objects.extend(controllers.iter().map(|entry| builder.controller_binding(entry)));
+        objects.extend(controllers.iter().map(|entry| builder.build_controller_binding(entry)));
         objects.extend(local.iter().map(|entry| builder.build_role(entry)));
         objects.extend(
             parse_table(component_roles::NAMESPACED_BINDINGS)
@@ -96,7 +96,7 @@ pub fn is_default_object(kind: Kind, key: &ObjectKey) -> bool {
 }
 
 /// Whether a service account in `kube-system` belongs to a controller.
-pub fn is_controller(account: &str) -> bool {
+pub fn is_controller_account(account: &str) -> bool {
     static NAMES: OnceLock<OrderedSet<&str>> = OnceLock::new();
     let name = |line: &'static str| line.strip_prefix(controller_roles::PREFIX);
     NAMES
@@ -220,7 +220,7 @@ impl RbacObjectBuilder {
     }
 
     /// Binds a controller's role to its service account.
-    fn controller_binding(&self, controller: &PolicyTableEntry) -> Object {
+    fn build_controller_binding(&self, controller: &PolicyTableEntry) -> Object {
         let account = controller.name.strip_prefix(controller_roles::PREFIX).unwrap_or_default();
         let subjects = parse_subject(&format!("account/{account}")).into_iter().collect();
         self.build_binding(controller.name, controller.name, subjects)
@@ -347,7 +347,7 @@ mod tests {
                 object.key()
             );
         }
-        assert!(is_controller("node-controller") && !is_controller("default"));
+        assert!(is_controller_account("node-controller") && !is_controller_account("default"));
         assert!(is_default_object(Kind::ClusterRole, &ObjectKey::new("", "view")));
         assert!(!is_default_object(Kind::Role, &ObjectKey::new("default", "view")));
     }

@@ -23,7 +23,9 @@ use super::Str;
 
 pub use authorizer::RbacPolicy;
 pub use bindings::{RbacUser, RoleBinding};
-pub use bootstrap_policy::{bootstrap_objects, is_controller, is_default_object, kubeadm_objects};
+pub use bootstrap_policy::{
+    bootstrap_objects, is_controller_account, is_default_object, kubeadm_objects,
+};
 
 #[doc(hidden)]
 pub use crate::aliases::rbac::*;
@@ -70,12 +72,12 @@ pub enum RequestTarget<'a> {
     Url(&'a str),
 }
 
-fn contains(values: &[Str], value: &str) -> bool {
+fn contains_value(values: &[Str], value: &str) -> bool {
     values.iter().any(|entry| entry == value)
 }
 
 fn contains_all(values: &[Str], required: &[Str]) -> bool {
-    required.iter().all(|value| contains(values, value))
+    required.iter().all(|value| contains_value(values, value))
 }
 
 /// Whether a rule's URL matches `path`. A trailing `*` matches any suffix.
@@ -86,16 +88,18 @@ pub fn url_covers(rule: &str, path: &str) -> bool {
 impl PolicyRule {
     /// Whether the rule allows `verb` on `target`.
     pub fn allows(&self, verb: &str, target: RequestTarget<'_>) -> bool {
-        let verbs = contains(&self.verbs, WILDCARD) || contains(&self.verbs, verb);
+        let verbs = contains_value(&self.verbs, WILDCARD) || contains_value(&self.verbs, verb);
         verbs
             && match target {
                 RequestTarget::Url(path) => {
                     self.non_resource_urls.iter().any(|rule| url_covers(rule, path))
                 }
                 RequestTarget::Resource { group, resource, subresource, name } => {
-                    (contains(&self.api_groups, WILDCARD) || contains(&self.api_groups, group))
+                    (contains_value(&self.api_groups, WILDCARD)
+                        || contains_value(&self.api_groups, group))
                         && self.matches_resource(resource, subresource)
-                        && (self.resource_names.is_empty() || contains(&self.resource_names, name))
+                        && (self.resource_names.is_empty()
+                            || contains_value(&self.resource_names, name))
                 }
             }
     }
@@ -145,17 +149,21 @@ impl PolicyRule {
     /// Whether this rule covers `part`, which has a single verb and target.
     fn covers(&self, part: &PolicyRule) -> bool {
         let is_sub = |path: &Str| {
-            path.split_once('/')
-                .is_some_and(|(_, part)| contains(&self.resources, &format!("{WILDCARD}/{part}")))
+            path.split_once('/').is_some_and(|(_, part)| {
+                contains_value(&self.resources, &format!("{WILDCARD}/{part}"))
+            })
         };
-        let resources = contains(&self.resources, WILDCARD)
-            || part.resources.iter().all(|path| contains(&self.resources, path) || is_sub(path));
+        let resources = contains_value(&self.resources, WILDCARD)
+            || part
+                .resources
+                .iter()
+                .all(|path| contains_value(&self.resources, path) || is_sub(path));
         let names = self.resource_names.is_empty()
             || !part.resource_names.is_empty()
                 && contains_all(&self.resource_names, &part.resource_names);
         let urls = |path: &Str| self.non_resource_urls.iter().any(|rule| url_covers(rule, path));
-        (contains(&self.verbs, WILDCARD) || contains_all(&self.verbs, &part.verbs))
-            && (contains(&self.api_groups, WILDCARD)
+        (contains_value(&self.verbs, WILDCARD) || contains_all(&self.verbs, &part.verbs))
+            && (contains_value(&self.api_groups, WILDCARD)
                 || contains_all(&self.api_groups, &part.api_groups))
             && resources
             && names

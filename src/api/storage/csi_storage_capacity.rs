@@ -13,7 +13,7 @@
 use serde::Deserialize as _;
 use serde_json::Value;
 
-use crate::api::quantity::Format;
+use crate::api::quantity::QuantityFormat;
 use crate::api::{LabelSelector, Labels, Object, PersistentVolumeClaim, Quantity};
 
 #[doc(hidden)]
@@ -21,7 +21,7 @@ pub use crate::aliases::storage_csi_storage_capacity::*;
 
 /// The capacity of one storage class in one topology segment.
 #[derive(Clone, Debug)]
-pub struct Capacity {
+pub struct CsiStorageCapacity {
     /// The underlying CSIStorageCapacity.
     object: Object,
     /// Selects the nodes that can access the storage. If unset, none can.
@@ -32,12 +32,12 @@ pub struct Capacity {
     max_volume_size: Option<i64>,
 }
 
-impl Capacity {
+impl CsiStorageCapacity {
     /// Parses a CSIStorageCapacity. Returns `None` if it is for another class.
-    pub fn of(object: &Object, class: &str) -> Option<Capacity> {
+    pub fn of(object: &Object, class: &str) -> Option<CsiStorageCapacity> {
         let rest = &object.meta().rest;
         let bytes = |field: &str| Some(Quantity::deserialize(rest.get(field)?).ok()?.value());
-        (rest.get("storageClassName")? == class).then(|| Capacity {
+        (rest.get("storageClassName")? == class).then(|| CsiStorageCapacity {
             object: object.clone(),
             topology: rest
                 .get("nodeTopology")
@@ -67,14 +67,14 @@ impl Capacity {
         let mut object = self.object.clone();
         let left = self
             .left
-            .map(|left| Quantity::from_units(left.saturating_add(bytes), Format::BinarySI));
+            .map(|left| Quantity::from_units(left.saturating_add(bytes), QuantityFormat::BinarySI));
         object.meta_mut().rest.set("capacity", left.map(|left| left.to_string().into()));
         object
     }
 }
 
 /// Whether a CSIDriver enables capacity-aware scheduling.
-pub fn tracks_capacity(driver: &Object) -> bool {
+pub fn is_capacity_tracking_enabled(driver: &Object) -> bool {
     driver.meta().rest.at("/spec/storageCapacity") == Some(&Value::Bool(true))
 }
 

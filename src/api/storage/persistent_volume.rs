@@ -19,6 +19,9 @@ use crate::api::volume_source::{
     CsiPersistentVolumeSource, HostPathVolumeSource, LocalVolumeSource, NfsVolumeSource,
 };
 
+#[doc(hidden)]
+pub use crate::aliases::storage_persistent_volume::*;
+
 /// The resource name in capacities and requests.
 const STORAGE: &str = "storage";
 
@@ -135,7 +138,7 @@ pub struct ClaimReference {
 /// `claims`, with `None` for unmatched ones.
 ///
 /// Source: kubernetes/component-helpers:storage/volume/pv_helpers.go `FindMatchingVolume`.
-pub fn match_volumes<'v>(
+pub fn match_claims_to_volumes<'v>(
     claims: &[&PersistentVolumeClaim],
     volumes: &[&'v PersistentVolume],
 ) -> Vec<Option<&'v PersistentVolume>> {
@@ -169,7 +172,7 @@ fn storage_size(list: &ResourceList) -> i128 {
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/volume/persistentvolume/index.go `findByClaim`,
 /// kubernetes/component-helpers:storage/volume/pv_helpers.go `FindMatchingVolume`.
-pub fn best_match<'v>(
+pub fn find_best_volume<'v>(
     claim: &PersistentVolumeClaim,
     volumes: impl Iterator<Item = &'v Arc<PersistentVolume>>,
     delay_binding: bool,
@@ -286,7 +289,7 @@ impl PersistentVolume {
     }
 
     /// Whether the volume is unclaimed and matches the claim's class and selector.
-    fn is_eligible(&self, claim: &PersistentVolumeClaim) -> bool {
+    fn is_eligible_for_claim(&self, claim: &PersistentVolumeClaim) -> bool {
         let request = &claim.spec;
         let selected = |selector: &LabelSelector| selector.matches(&self.metadata.labels);
         self.spec.claim_ref.is_none()
@@ -305,7 +308,7 @@ impl PersistentVolume {
         (is_reserved || self.spec.claim_ref.is_none())
             && self.class() == claim.class()
             && !self.metadata.is_terminating()
-            && (is_reserved || is_free() && self.is_eligible(claim))
+            && (is_reserved || is_free() && self.is_eligible_for_claim(claim))
             && self.satisfies_size_and_mode(claim)
     }
 
@@ -318,14 +321,14 @@ impl PersistentVolume {
 
     /// Whether the volume can be bound to `claim`. Class and labels are not checked for a reserved volume.
     ///
-    /// [`match_volumes`] resolves conflicts between claims.
+    /// [`match_claims_to_volumes`] resolves conflicts between claims.
     /// Source: kubernetes/component-helpers:storage/volume/pv_helpers.go `FindMatchingVolume`.
     pub fn fits(&self, claim: &PersistentVolumeClaim) -> bool {
         let name = &claim.spec.volume_name;
         if !name.is_empty() {
             return *name == self.metadata.name;
         }
-        let is_candidate = || self.is_kept_for(claim) || self.is_eligible(claim);
+        let is_candidate = || self.is_kept_for(claim) || self.is_eligible_for_claim(claim);
         self.satisfies_size_and_mode(claim) && self.has_access_modes_for(claim) && is_candidate()
     }
 }

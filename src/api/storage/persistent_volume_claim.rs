@@ -80,7 +80,7 @@ pub struct PersistentVolumeClaimSpec {
 }
 
 /// Returns the storage class of a claim template, if it sets one.
-pub fn class_of_template(template: &Value) -> Option<&str> {
+pub fn template_storage_class(template: &Value) -> Option<&str> {
     let annotations = template.pointer("/metadata/annotations");
     let old = annotations.and_then(|map| map.get(BETA_CLASS_ANNOTATION.as_str()));
     old.or_else(|| template.pointer("/spec/storageClassName"))?.as_str()

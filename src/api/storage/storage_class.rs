@@ -164,7 +164,7 @@ pub fn default_class<'c>(
     })
 }
 
-fn or_default(value: &str, default: &str) -> String {
+fn non_empty_or(value: &str, default: &str) -> String {
     (if value.is_empty() { default } else { value }).to_owned()
 }
 
@@ -185,9 +185,9 @@ impl Describe for StorageClass {
             format!("{}{suffix}", class.metadata.name)
         }),
         Column::new("Provisioner", |class, _| class.provisioner.to_string()),
-        Column::new("ReclaimPolicy", |class, _| or_default(&class.reclaim_policy, "Delete")),
+        Column::new("ReclaimPolicy", |class, _| non_empty_or(&class.reclaim_policy, "Delete")),
         Column::new("VolumeBindingMode", |class, _| {
-            or_default(&class.volume_binding_mode, "Immediate")
+            non_empty_or(&class.volume_binding_mode, "Immediate")
         }),
         Column::new("AllowVolumeExpansion", |class, _| class.allow_volume_expansion.to_string()),
         Column::AGE,

@@ -38,7 +38,7 @@ enum ExpectedType {
 
 impl PolicyEnvironment {
     /// Returns the error message if an expression is invalid.
-    fn compile_error(&self, source: &str, expected: ExpectedType) -> Option<String> {
+    fn find_compile_error(&self, source: &str, expected: ExpectedType) -> Option<String> {
         let failed = |detail: String| Some(format!("compilation failed: {detail}"));
         let expression = match Expression::read(source) {
             Ok(expression) => expression,
@@ -80,14 +80,14 @@ impl PolicyEnvironment {
         path: String,
         errors: &mut Vec<FieldError>,
     ) {
-        if let Some(detail) = self.compile_error(source, expected) {
+        if let Some(detail) = self.find_compile_error(source, expected) {
             errors.push(FieldError::invalid_text(path, source, &detail));
         }
     }
 }
 
 /// Validates the `matchConditions` of the webhook or policy at `path`.
-pub(super) fn check_conditions(
+pub(super) fn check_match_conditions(
     parent: &Value,
     env: &PolicyEnvironment,
     path: &str,
@@ -121,7 +121,7 @@ pub(super) fn check_conditions(
 }
 
 /// Validates the fields that all policies share. Returns the environment for the remaining expressions.
-fn check_common(spec: &Value, errors: &mut Vec<FieldError>) -> PolicyEnvironment {
+fn check_common_policy_fields(spec: &Value, errors: &mut Vec<FieldError>) -> PolicyEnvironment {
     check_enum(spec, "failurePolicy", &FAILURE_POLICIES, "spec", errors);
     if let Some(parameters) = spec.get("paramKind") {
         for field in ["apiVersion", "kind"] {
@@ -141,7 +141,7 @@ fn check_common(spec: &Value, errors: &mut Vec<FieldError>) -> PolicyEnvironment
     }
     let mut env =
         PolicyEnvironment { has_params: spec.get("paramKind").is_some(), variables: None };
-    check_conditions(spec, &env, "spec", errors);
+    check_match_conditions(spec, &env, "spec", errors);
     for (index, variable) in indexed_items(spec.get("variables")) {
         let at = |field: &str| format!("spec.variables[{index}].{field}");
         let (name, source) = (str_field(variable, "name"), str_field(variable, "expression"));
@@ -167,7 +167,7 @@ fn check_common(spec: &Value, errors: &mut Vec<FieldError>) -> PolicyEnvironment
 /// Validates a ValidatingAdmissionPolicy.
 pub(super) fn check_admission_policy(policy: &Unstructured, errors: &mut Vec<FieldError>) {
     let spec = policy.at("/spec").unwrap_or(&Value::Null);
-    let env = check_common(spec, errors);
+    let env = check_common_policy_fields(spec, errors);
     let fields = ["validations", "auditAnnotations"];
     if fields.iter().all(|field| indexed_items(spec.get(field)).next().is_none()) {
         for field in fields {
@@ -215,7 +215,7 @@ pub(super) fn check_admission_policy(policy: &Unstructured, errors: &mut Vec<Fie
 /// Validates a MutatingAdmissionPolicy.
 pub(super) fn check_mutating_policy(policy: &Unstructured, errors: &mut Vec<FieldError>) {
     let spec = policy.at("/spec").unwrap_or(&Value::Null);
-    let env = check_common(spec, errors);
+    let env = check_common_policy_fields(spec, errors);
     if str_field(spec, "reinvocationPolicy").is_empty() {
         errors.push(FieldError::required("spec.reinvocationPolicy", ""));
     }
@@ -318,12 +318,14 @@ mod tests {
     use serde_json::{Value, json};
 
     use crate::api::Kind;
-    use crate::api::validation::create_errors;
+    use crate::api::validation::validation_errors_on_create;
 
     #[test]
     fn policy_requires_validations_and_binding_requires_actions() {
-        let policy =
-            |spec| create_errors(Kind::ValidatingAdmissionPolicy, json!({"spec": spec})).len();
+        let policy = |spec| {
+            validation_errors_on_create(Kind::ValidatingAdmissionPolicy, json!({"spec": spec}))
+                .len()
+        };
         let rules = json!({"resourceRules": [{"operations": ["CREATE"], "apiGroups": ["apps"],
             "apiVersions": ["v1"], "resources": ["deployments"]}]});
         let checks = json!([{"expression": "object.spec.replicas <= 2"}]);
@@ -332,7 +334,11 @@ mod tests {
         assert_eq!(policy(json!({"validations": checks})), 1);
         let binding = |actions: Value| {
             let spec = json!({"policyName": "a", "validationActions": actions});
-            create_errors(Kind::ValidatingAdmissionPolicyBinding, json!({"spec": spec})).len()
+            validation_errors_on_create(
+                Kind::ValidatingAdmissionPolicyBinding,
+                json!({"spec": spec}),
+            )
+            .len()
         };
         assert_eq!((binding(json!(["Deny"])), binding(json!(["Refuse"]))), (0, 1));
         assert_eq!((binding(json!([])), binding(json!(["Deny", "Warn"]))), (1, 1));
@@ -348,7 +354,7 @@ mod tests {
             check[field] = value;
             let spec = json!({"matchConstraints": rules, "variables": variables,
                 "validations": [check]});
-            create_errors(Kind::ValidatingAdmissionPolicy, json!({"spec": spec}))
+            validation_errors_on_create(Kind::ValidatingAdmissionPolicy, json!({"spec": spec}))
         };
         assert_eq!(
             policy("messageExpression", json!("'at most ' + string(variables.most)")),
@@ -373,7 +379,11 @@ mod tests {
         let binding = |params: Value| {
             let spec =
                 json!({"policyName": "a", "validationActions": ["Deny"], "paramRef": params});
-            create_errors(Kind::ValidatingAdmissionPolicyBinding, json!({"spec": spec})).len()
+            validation_errors_on_create(
+                Kind::ValidatingAdmissionPolicyBinding,
+                json!({"spec": spec}),
+            )
+            .len()
         };
         let valid = json!({"name": "limits", "parameterNotFoundAction": "Deny"});
         assert_eq!((binding(valid), binding(json!({"name": "limits"}))), (0, 1));

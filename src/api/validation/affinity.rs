@@ -68,18 +68,22 @@ fn check_weight(weight: i32, path: &str, errors: &mut Vec<FieldError>) {
 fn check_pod_affinity(rule: &PodAffinity, base: &str, errors: &mut Vec<FieldError>) {
     for (index, term) in rule.required_during_scheduling_ignored_during_execution.iter().enumerate()
     {
-        check_term(term, &format!("{base}.{REQUIRED}[{index}]"), errors);
+        check_pod_affinity_term(term, &format!("{base}.{REQUIRED}[{index}]"), errors);
     }
     for (index, preferred) in
         rule.preferred_during_scheduling_ignored_during_execution.iter().enumerate()
     {
         let at = format!("{base}.{PREFERRED}[{index}]");
         check_weight(preferred.weight, &at, errors);
-        check_term(&preferred.pod_affinity_term, &format!("{at}.podAffinityTerm"), errors);
+        check_pod_affinity_term(
+            &preferred.pod_affinity_term,
+            &format!("{at}.podAffinityTerm"),
+            errors,
+        );
     }
 }
 
-fn check_term(term: &PodAffinityTerm, path: &str, errors: &mut Vec<FieldError>) {
+fn check_pod_affinity_term(term: &PodAffinityTerm, path: &str, errors: &mut Vec<FieldError>) {
     for (field, selector) in
         [("labelSelector", &term.label_selector), ("namespaceSelector", &term.namespace_selector)]
     {

@@ -73,7 +73,7 @@ fn check_spec(scaler: &HorizontalPodAutoscaler, is_new: bool, errors: &mut Vec<F
     for field in ["scaleUp", "scaleDown"] {
         let rules = &raw["behavior"][field];
         if rules.is_object() {
-            check_rules(rules, &format!("spec.behavior.{field}"), errors);
+            check_scaling_rules(rules, &format!("spec.behavior.{field}"), errors);
         }
     }
 }
@@ -125,7 +125,7 @@ fn check_metric(metric: &Value, path: &str, errors: &mut Vec<FieldError>) {
         .filter(|field| metric.get(field).is_some_and(Value::is_object))
         .collect();
     if let Some(first) = present.first() {
-        check_source(first, &metric[first], &at(first), errors);
+        check_metric_source(first, &metric[first], &at(first), errors);
     }
     let expected = SOURCES.iter().find(|(_, ty)| *ty == kind).map_or("", |(field, _)| field);
     if !expected.is_empty() && !present.contains(&expected) {
@@ -140,7 +140,7 @@ fn check_metric(metric: &Value, path: &str, errors: &mut Vec<FieldError>) {
 }
 
 /// Validates one of the five metric sources.
-fn check_source(name: &str, source: &Value, path: &str, errors: &mut Vec<FieldError>) {
+fn check_metric_source(name: &str, source: &Value, path: &str, errors: &mut Vec<FieldError>) {
     let at = |field: &str| format!("{path}.{field}");
     if name == "object" {
         check_described_object(&source["describedObject"], &at("describedObject"), errors);
@@ -248,10 +248,10 @@ fn check_target_values(source: &str, target: &Value, path: &str, errors: &mut Ve
 }
 
 /// Source: as above, `validateScalingRules`.
-fn check_rules(rules: &Value, path: &str, errors: &mut Vec<FieldError>) {
+fn check_scaling_rules(rules: &Value, path: &str, errors: &mut Vec<FieldError>) {
     if let Some(window) = rules.get("stabilizationWindowSeconds").and_then(Value::as_i64) {
         let path = format!("{path}.stabilizationWindowSeconds");
-        check_number(window, (0, MAX_WINDOW_SECONDS), path, errors);
+        check_number_in_range(window, (0, MAX_WINDOW_SECONDS), path, errors);
     }
     let choice = str_field(rules, "selectPolicy");
     if !["", "Disabled", "Max", "Min"].contains(&choice) {
@@ -269,9 +269,9 @@ fn check_rules(rules: &Value, path: &str, errors: &mut Vec<FieldError>) {
             errors.push(FieldError::not_supported(at("type"), kind, &allowed));
         }
         let number = |field: &str| policy.get(field).and_then(Value::as_i64).unwrap_or(0);
-        check_number(number("value"), (1, i64::MAX), at("value"), errors);
+        check_number_in_range(number("value"), (1, i64::MAX), at("value"), errors);
         let period = number("periodSeconds");
-        check_number(period, (1, MAX_PERIOD_SECONDS), at("periodSeconds"), errors);
+        check_number_in_range(period, (1, MAX_PERIOD_SECONDS), at("periodSeconds"), errors);
     }
     if let Some(tolerance) = quantity_field(rules, "tolerance").filter(|value| value.nano < 0) {
         let detail = "must be greater than or equal to 0";
@@ -280,7 +280,12 @@ fn check_rules(rules: &Value, path: &str, errors: &mut Vec<FieldError>) {
     }
 }
 
-fn check_number(value: i64, bounds: (i64, i64), path: String, errors: &mut Vec<FieldError>) {
+fn check_number_in_range(
+    value: i64,
+    bounds: (i64, i64),
+    path: String,
+    errors: &mut Vec<FieldError>,
+) {
     let (min, max) = bounds;
     let detail = if value < min && min == 0 {
         "must be greater than or equal to zero".to_owned()

@@ -18,13 +18,13 @@ fn is_huge_page(name: &str) -> bool {
 }
 
 /// Whether Kubernetes itself defines the resource.
-fn is_native(name: &str) -> bool {
+fn is_native_resource(name: &str) -> bool {
     !name.contains('/') || name.contains("kubernetes.io/")
 }
 
 /// Whether requests may be lower than limits.
 fn can_be_overcommitted(name: &str) -> bool {
-    is_native(name) && !is_huge_page(name)
+    is_native_resource(name) && !is_huge_page(name)
 }
 
 pub(super) fn check_resources(
@@ -70,7 +70,7 @@ pub(super) fn check_resource_quantity(
         let detail = "must be greater than or equal to 0";
         errors.push(FieldError::invalid_text(at(), &amount.to_string(), detail));
     }
-    if !is_native(name) && amount.nano % NANO != 0 {
+    if !is_native_resource(name) && amount.nano % NANO != 0 {
         errors.push(FieldError::invalid_text(at(), &amount.to_string(), "must be an integer"));
     }
     let page = name

@@ -13,7 +13,7 @@ use super::field_rule_engine::FieldRule::{
     AtMost, Between, Custom, DnsLabel, DriverName, Fields, Forbidden, LabelKey, LabelValue, OneOf,
     Optional, Subdomain, Unique,
 };
-use super::field_rule_engine::{REQUIRED, RuleRow, check_table, is_zero};
+use super::field_rule_engine::{FieldPathRules, REQUIRED, check_against_rule_table, is_zero};
 use super::field_rules_by_kind::check_template_object_meta;
 use super::object_meta::check_dns_subdomain;
 use super::{FieldError, indexed_items, str_field};
@@ -25,10 +25,10 @@ const NAME_LENGTH_MAX: usize = 32;
 const EFFECTS: [&str; 3] = ["NoExecute", "NoSchedule", "None"];
 const ABOVE_ZERO: &str = "must be greater than zero";
 
-pub(super) const CLASS_RULES: &[RuleRow] =
+pub(super) const CLASS_RULES: &[FieldPathRules] =
     &[("spec", &[Fields(SELECTORS)]), ("spec.config[]", &[Fields(CONFIGURATION)])];
 
-pub(super) const CLAIM_RULES: &[RuleRow] = &[
+pub(super) const CLAIM_RULES: &[FieldPathRules] = &[
     ("spec.devices.requests", &[AtMost(LIST_MAX), Unique("name")]),
     ("spec.devices.requests[]", &[Custom(check_request)]),
     ("spec.devices.requests[].name", &[REQUIRED, DnsLabel]),
@@ -48,13 +48,13 @@ pub(super) const CLAIM_RULES: &[RuleRow] = &[
     ("spec.devices", &[Custom(check_references)]),
 ];
 
-pub(super) const TEMPLATE_RULES: &[RuleRow] =
+pub(super) const TEMPLATE_RULES: &[FieldPathRules] =
     &[("spec.metadata", &[Custom(check_template_object_meta)]), ("spec", &[Fields(CLAIM_RULES)])];
 
-pub(super) const SLICE_RULES: &[RuleRow] = &[
+pub(super) const SLICE_RULES: &[FieldPathRules] = &[
     ("spec.driver", &[Optional, DriverName]),
     ("spec.nodeName", &[Subdomain]),
-    ("spec.pool.name", &[Optional, AtMost(253), Custom(check_pool)]),
+    ("spec.pool.name", &[Optional, AtMost(253), Custom(check_pool_name)]),
     ("spec.pool.generation", &[Between(0, i64::MAX, "must be greater than or equal to zero")]),
     ("spec.sharedCounters", &[Unique("name")]),
     ("spec.sharedCounters[].name", &[REQUIRED, DnsLabel]),
@@ -63,18 +63,18 @@ pub(super) const SLICE_RULES: &[RuleRow] = &[
     ("spec", &[Custom(check_node_selection)]),
 ];
 
-const SELECTORS: &[RuleRow] = &[
+const SELECTORS: &[FieldPathRules] = &[
     ("selectors", &[AtMost(LIST_MAX)]),
     ("selectors[].cel", &[REQUIRED, Custom(check_expression)]),
 ];
 
-const CONFIGURATION: &[RuleRow] = &[
+const CONFIGURATION: &[FieldPathRules] = &[
     ("opaque", &[REQUIRED]),
     ("opaque.driver", &[REQUIRED, DriverName]),
-    ("opaque.parameters", &[REQUIRED, Custom(check_object)]),
+    ("opaque.parameters", &[REQUIRED, Custom(check_is_json_object)]),
 ];
 
-const DEVICE_REQUEST: &[RuleRow] = &[
+const DEVICE_REQUEST: &[FieldPathRules] = &[
     ("deviceClassName", &[REQUIRED, Subdomain]),
     ("allocationMode", &[Optional, OneOf(&["All", "ExactCount"])]),
     ("count", &[Between(0, i64::MAX, ABOVE_ZERO)]),
@@ -85,7 +85,7 @@ const DEVICE_REQUEST: &[RuleRow] = &[
     ("tolerations[].effect", &[Optional, OneOf(&EFFECTS)]),
 ];
 
-const DEVICE: &[RuleRow] = &[
+const DEVICE: &[FieldPathRules] = &[
     ("attributes{}", &[Custom(check_attribute)]),
     ("attributes{}.string", &[AtMost(64)]),
     ("attributes{}.version", &[AtMost(64), Custom(check_version)]),
@@ -98,7 +98,7 @@ const DEVICE: &[RuleRow] = &[
     ("bindingFailureConditions[]", &[LabelKey]),
 ];
 
-fn is_set(value: &Value, field: &str) -> bool {
+fn is_field_set(value: &Value, field: &str) -> bool {
     !is_zero(&value[field])
 }
 
@@ -115,7 +115,7 @@ fn check_expression(cel: &Value, path: &str, errors: &mut Vec<FieldError>) {
     }
 }
 
-fn check_object(value: &Value, path: &str, errors: &mut Vec<FieldError>) {
+fn check_is_json_object(value: &Value, path: &str, errors: &mut Vec<FieldError>) {
     if !value.is_object() {
         let detail = "must be a valid JSON object";
         errors.push(FieldError::invalid_text(path, "<value omitted>", detail));
@@ -124,9 +124,10 @@ fn check_object(value: &Value, path: &str, errors: &mut Vec<FieldError>) {
 
 fn check_request(request: &Value, path: &str, errors: &mut Vec<FieldError>) {
     const EXACTLY_ONE: &str = "exactly one of `exactly` or `firstAvailable` is required";
-    let (exactly, first) = (is_set(request, "exactly"), is_set(request, "firstAvailable"));
+    let (exactly, first) =
+        (is_field_set(request, "exactly"), is_field_set(request, "firstAvailable"));
     // Up to v1beta1, `deviceClassName` was a direct field of the request.
-    if !exactly && !first && !is_set(request, "deviceClassName") {
+    if !exactly && !first && !is_field_set(request, "deviceClassName") {
         errors.push(FieldError::required(path, EXACTLY_ONE));
     } else if exactly && first {
         let detail = format!("{EXACTLY_ONE}, but multiple fields are set");
@@ -136,15 +137,15 @@ fn check_request(request: &Value, path: &str, errors: &mut Vec<FieldError>) {
 
 /// Validates the selectors, and that `count` is unset with allocation mode `All`.
 fn check_device_request(request: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    check_table(request, path, SELECTORS, errors);
-    if str_field(request, "allocationMode") == "All" && is_set(request, "count") {
+    check_against_rule_table(request, path, SELECTORS, errors);
+    if str_field(request, "allocationMode") == "All" && is_field_set(request, "count") {
         let detail = "must not be specified when allocationMode is 'All'";
         errors.push(FieldError::invalid_json(format!("{path}.count"), &request["count"], detail));
     }
 }
 
 fn check_toleration(toleration: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    if str_field(toleration, "operator") == "Exists" && is_set(toleration, "value") {
+    if str_field(toleration, "operator") == "Exists" && is_field_set(toleration, "value") {
         let detail = "must be empty for operator `Exists`";
         errors.push(FieldError::invalid_text(
             format!("{path}.value"),
@@ -160,7 +161,7 @@ fn check_constraint(constraint: &Value, path: &str, errors: &mut Vec<FieldError>
         return errors.push(FieldError::required(format!("{path}.matchAttribute"), ""));
     };
     let (name, path) = (str_field(constraint, field), format!("{path}.{field}"));
-    check_name(name, &path, errors);
+    check_attribute_name(name, &path, errors);
     if !name.is_empty() && !name.contains('/') {
         errors.push(FieldError::invalid_text(path, name, "must include a domain"));
     }
@@ -191,7 +192,7 @@ fn check_references(devices: &Value, path: &str, errors: &mut Vec<FieldError>) {
 }
 
 /// Checks the name of an attribute or a capacity: `model`, `gpu.example.com/model`.
-fn check_name(name: &str, path: &str, errors: &mut Vec<FieldError>) {
+fn check_attribute_name(name: &str, path: &str, errors: &mut Vec<FieldError>) {
     const IDENTIFIER: &str = "a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName', regex used for validation is '[A-Za-z_][A-Za-z0-9_]*')";
     let (domain, id) = name.split_once('/').map_or((None, name), |(a, b)| (Some(a), b));
     if let Some(domain) = domain {
@@ -207,7 +208,7 @@ fn check_name(name: &str, path: &str, errors: &mut Vec<FieldError>) {
     }
 }
 
-fn check_pool(name: &Value, path: &str, errors: &mut Vec<FieldError>) {
+fn check_pool_name(name: &Value, path: &str, errors: &mut Vec<FieldError>) {
     name.as_str()
         .unwrap_or_default()
         .split('/')
@@ -232,19 +233,19 @@ fn check_version(version: &Value, path: &str, errors: &mut Vec<FieldError>) {
 
 /// Validates the dependencies between a device's fields.
 fn check_device(device: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    const EXCLUSIVE_DEVICE: &[RuleRow] =
+    const EXCLUSIVE_DEVICE: &[FieldPathRules] =
         &[("capacity{}.requestPolicy", &[Forbidden("allowMultipleAllocations must be true")])];
     for field in ["attributes", "capacity"] {
         for (name, _) in device[field].as_object().into_iter().flatten() {
-            check_name(name, &format!("{path}.{field}[{name}]"), errors);
+            check_attribute_name(name, &format!("{path}.{field}[{name}]"), errors);
         }
     }
     if device["allowMultipleAllocations"] != true {
-        check_table(device, path, EXCLUSIVE_DEVICE, errors);
+        check_against_rule_table(device, path, EXCLUSIVE_DEVICE, errors);
     }
     let (success, failure) = ("bindingConditions", "bindingFailureConditions");
     for (field, other) in [(success, failure), (failure, success)] {
-        if is_set(device, field) && !is_set(device, other) {
+        if is_field_set(device, field) && !is_field_set(device, other) {
             let detail = format!("{other} are required to use {field}");
             errors.push(FieldError::invalid(format!("{path}.{other}"), "null", &detail));
         }

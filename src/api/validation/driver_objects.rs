@@ -104,7 +104,7 @@ mod tests {
     use serde_json::json;
 
     use crate::api::Kind;
-    use crate::api::validation::create_errors;
+    use crate::api::validation::validation_errors_on_create;
 
     #[test]
     fn validates_csi_and_device_driver_objects() {
@@ -131,8 +131,8 @@ mod tests {
                 "spec.devices[1].name",
             ),
         ] {
-            assert_eq!(create_errors(kind, valid), [""; 0], "{kind}");
-            let errors = create_errors(kind, invalid);
+            assert_eq!(validation_errors_on_create(kind, valid), [""; 0], "{kind}");
+            let errors = validation_errors_on_create(kind, invalid);
             assert!(errors.len() == 1 && errors[0].starts_with(path), "{kind}: {errors:?}");
         }
     }

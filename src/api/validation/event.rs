@@ -60,7 +60,7 @@ pub(crate) fn check_event(event: &Event, errors: &mut Vec<FieldError>) {
 /// The additional rules of [`STRICT_API_VERSION`]: new-style fields are required and legacy ones forbidden.
 ///
 /// Source: `ValidateEventCreate`, `validateV1EventSeries`.
-pub(super) fn check_strict(event: &Event, errors: &mut Vec<FieldError>) {
+pub(super) fn check_strict_event_fields(event: &Event, errors: &mut Vec<FieldError>) {
     let rest = &event.metadata.rest;
     if !event.metadata.name.is_empty() {
         check_dns_subdomain("metadata.name", &event.metadata.name, errors);

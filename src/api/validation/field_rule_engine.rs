@@ -11,7 +11,7 @@ use super::object_meta::{
 use super::{FieldError, indexed_items};
 
 /// A field path and its rules, in evaluation order.
-pub(super) type RuleRow = (&'static str, &'static [FieldRule]);
+pub(super) type FieldPathRules = (&'static str, &'static [FieldRule]);
 
 /// A validation rule. All except `Required` accept a missing field.
 #[derive(Clone, Copy)]
@@ -40,7 +40,7 @@ pub(super) enum FieldRule {
     /// error message.
     SoleWildcard(&'static str),
     /// Applies a nested table to the value's fields.
-    Fields(&'static [RuleRow]),
+    Fields(&'static [FieldPathRules]),
     Custom(fn(&Value, &str, &mut Vec<FieldError>)),
 }
 
@@ -50,10 +50,10 @@ pub(super) const REQUIRED: FieldRule = FieldRule::Required("");
 const DRIVER_LENGTH_MAX: usize = 63;
 
 /// Validates `value`, located at `path`, against a table of rules.
-pub(super) fn check_table(
+pub(super) fn check_against_rule_table(
     value: &Value,
     path: &str,
-    rows: &[RuleRow],
+    rows: &[FieldPathRules],
     errors: &mut Vec<FieldError>,
 ) {
     for (pattern, rules) in rows {
@@ -144,7 +144,7 @@ impl FieldRule {
                 let detail = format!("if '*' is present, must not specify other {noun}");
                 errors.push(FieldError::invalid_json(path, value, &detail));
             }
-            FieldRule::Fields(rows) => check_table(value, path, rows, errors),
+            FieldRule::Fields(rows) => check_against_rule_table(value, path, rows, errors),
             FieldRule::Custom(rule) => rule(value, path, errors),
             FieldRule::Required(_)
             | FieldRule::Optional
@@ -178,7 +178,7 @@ mod tests {
 
     #[test]
     fn field_rules_apply_to_list_and_map_items_and_skip_missing_parents() {
-        const ROWS: &[RuleRow] = &[
+        const ROWS: &[FieldPathRules] = &[
             ("a[].b{}.c", &[REQUIRED, FieldRule::AtMost(1)]),
             ("a", &[FieldRule::Unique("d")]),
             ("a[].d", &[FieldRule::Optional, FieldRule::OneOf(&["x"])]),
@@ -187,7 +187,7 @@ mod tests {
         let value =
             json!({"a": [{"b": {"k": {}, "l": {"c": "xx"}}, "d": ""}, {"d": ""}, {"d": "y"}]});
         let mut errors = Vec::new();
-        check_table(&value, "", ROWS, &mut errors);
+        check_against_rule_table(&value, "", ROWS, &mut errors);
         let paths: Vec<&str> = errors.iter().map(|error| error.path.as_str()).collect();
         assert_eq!(paths, ["a[0].b[k].c", "a[0].b[l].c", "a[1].d", "a[2].d"]);
     }

@@ -13,7 +13,7 @@ use super::field_rule_engine::FieldRule::{
     AtMost, Between, Custom, DnsLabel, DriverName, Fields, LabelKey, OneOf, Optional, Subdomain,
     Unique,
 };
-use super::field_rule_engine::{REQUIRED, RuleRow, check_table, is_zero};
+use super::field_rule_engine::{FieldPathRules, REQUIRED, check_against_rule_table, is_zero};
 use super::object_meta::{check_annotations, check_label_key, check_labels};
 use super::pod::{PROTOCOLS, check_toleration};
 use super::selector::check_json_selector;
@@ -21,7 +21,7 @@ use super::{
     FieldError, dra_objects, flow_control, indexed_items, str_field, webhook_configurations,
 };
 
-const TABLES: &[(Kind, &[RuleRow])] = &[
+const TABLES: &[(Kind, &[FieldPathRules])] = &[
     (Kind::CSIDriver, CSI_DRIVER),
     (Kind::CSINode, CSI_NODE),
     (Kind::DeviceClass, dra_objects::CLASS_RULES),
@@ -50,11 +50,11 @@ const TABLES: &[(Kind, &[RuleRow])] = &[
 /// Validates an object against the rule table of its kind, if there is one.
 pub(super) fn check_field_rules(object: &Object, errors: &mut Vec<FieldError>) {
     if let Some((_, rows)) = TABLES.iter().find(|(kind, _)| *kind == object.kind()) {
-        check_table(&object.to_json(), "", rows, errors);
+        check_against_rule_table(&object.to_json(), "", rows, errors);
     }
 }
 
-const CSI_DRIVER: &[RuleRow] = &[
+const CSI_DRIVER: &[FieldPathRules] = &[
     ("spec.fsGroupPolicy", &[OneOf(&["File", "None", "ReadWriteOnceWithFSType"])]),
     (
         "spec.nodeAllocatableUpdatePeriodSeconds",
@@ -70,25 +70,25 @@ const CSI_DRIVER: &[RuleRow] = &[
     ),
 ];
 
-const CSI_NODE: &[RuleRow] = &[
+const CSI_NODE: &[FieldPathRules] = &[
     ("spec.drivers[].name", &[Optional, DriverName]),
     ("spec.drivers[].nodeID", &[REQUIRED, AtMost(256)]),
     ("spec.drivers[].topologyKeys", &[Unique("")]),
     ("spec.drivers[].topologyKeys[]", &[REQUIRED, LabelKey]),
 ];
 
-const VOLUME_ATTACHMENT: &[RuleRow] = &[
+const VOLUME_ATTACHMENT: &[FieldPathRules] = &[
     ("spec.attacher", &[Optional, DriverName]),
     ("spec.nodeName", &[Optional, Subdomain]),
     ("spec.source.persistentVolumeName", &[Optional, Subdomain]),
 ];
 
-const VOLUME: &[RuleRow] = &[
+const VOLUME: &[FieldPathRules] = &[
     ("spec.capacity", &[Custom(check_capacity)]),
     ("spec.volumeAttributesClassName", &[Subdomain]),
 ];
 
-const STORAGE_CLASS: &[RuleRow] = &[
+const STORAGE_CLASS: &[FieldPathRules] = &[
     ("provisioner", &[Optional, Custom(check_provisioner)]),
     ("parameters", &[Custom(check_parameters)]),
     ("allowedTopologies", &[Unique("")]),
@@ -97,9 +97,10 @@ const STORAGE_CLASS: &[RuleRow] = &[
     ("allowedTopologies[].matchLabelExpressions[].values", &[REQUIRED, Unique("")]),
 ];
 
-const ADDRESS: &[RuleRow] = &[("hostname", &[Optional, DnsLabel]), ("nodeName", &[Subdomain])];
+const ADDRESS: &[FieldPathRules] =
+    &[("hostname", &[Optional, DnsLabel]), ("nodeName", &[Subdomain])];
 
-const ENDPOINTS: &[RuleRow] = &[
+const ENDPOINTS: &[FieldPathRules] = &[
     ("subsets[].addresses[]", &[Fields(ADDRESS)]),
     ("subsets[].notReadyAddresses[]", &[Fields(ADDRESS)]),
     ("subsets[].ports[].name", &[Optional, DnsLabel]),
@@ -107,7 +108,7 @@ const ENDPOINTS: &[RuleRow] = &[
     ("subsets[].ports[].appProtocol", &[LabelKey]),
 ];
 
-const RUNTIME_CLASS: &[RuleRow] = &[
+const RUNTIME_CLASS: &[FieldPathRules] = &[
     ("overhead.podFixed", &[Custom(check_pod_overhead)]),
     ("scheduling.nodeSelector", &[Custom(check_raw_labels)]),
     ("scheduling.tolerations", &[Unique("")]),
@@ -174,14 +175,14 @@ pub(super) fn check_template_object_meta(
     }
 }
 
-fn keys(map: &Value) -> impl Iterator<Item = &String> {
+fn json_object_keys(map: &Value) -> impl Iterator<Item = &String> {
     map.as_object().into_iter().flatten().map(|(key, _)| key)
 }
 
 /// Pod and container limits must use container resource names.
 fn check_limit_resource_names(item: &Value, path: &str, errors: &mut Vec<FieldError>) {
     for field in ["max", "min", "default", "defaultRequest", "maxLimitRequestRatio"] {
-        for name in keys(&item[field]) {
+        for name in json_object_keys(&item[field]) {
             let at = || format!("{path}.{field}[{name}]");
             if ["Container", "Pod"].contains(&str_field(item, "type")) {
                 check_resource_name(name, &at, errors);
@@ -195,7 +196,7 @@ fn check_limit_resource_names(item: &Value, path: &str, errors: &mut Vec<FieldEr
 }
 
 fn check_capacity(amounts: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    let others = keys(amounts).filter(|name| *name != "storage");
+    let others = json_object_keys(amounts).filter(|name| *name != "storage");
     errors.extend(others.map(|name| FieldError::not_supported(path, name, &["storage"])));
 }
 
@@ -204,7 +205,7 @@ fn check_provisioner(name: &Value, path: &str, errors: &mut Vec<FieldError>) {
 }
 
 fn check_parameters(parameters: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    if keys(parameters).any(String::is_empty) {
+    if json_object_keys(parameters).any(String::is_empty) {
         errors.push(FieldError::invalid_text(path, "", "field can not be empty."));
     }
 }

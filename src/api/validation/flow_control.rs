@@ -9,7 +9,7 @@ use crate::api::Unstructured;
 use super::field_rule_engine::FieldRule::{
     Between, Custom, DnsLabel, Fields, OneOf, Optional, Required, SoleWildcard, Subdomain,
 };
-use super::field_rule_engine::{REQUIRED, RuleRow};
+use super::field_rule_engine::{FieldPathRules, REQUIRED};
 use super::object_meta::{check_dns_label, check_dns_subdomain};
 use super::{FieldError, indexed_items, str_field};
 
@@ -35,10 +35,10 @@ const VERBS: [&str; 10] = [
     "watch",
 ];
 
-pub(super) const PRIORITY_LEVEL_RULES: &[RuleRow] =
+pub(super) const PRIORITY_LEVEL_RULES: &[FieldPathRules] =
     &[("spec.limited", &[Fields(SHARES)]), ("spec.exempt", &[Fields(SHARES)])];
 
-const SHARES: &[RuleRow] = &[
+const SHARES: &[FieldPathRules] = &[
     ("nominalConcurrencyShares", &[Between(0, i64::MAX, "must be a non-negative integer")]),
     ("lendablePercent", &[Between(0, 100, "must be between 0 and 100, inclusive")]),
     (
@@ -47,18 +47,18 @@ const SHARES: &[RuleRow] = &[
     ),
 ];
 
-pub(super) const FLOW_SCHEMA_RULES: &[RuleRow] = &[
+pub(super) const FLOW_SCHEMA_RULES: &[FieldPathRules] = &[
     ("spec.priorityLevelConfiguration.name", &[Optional, Subdomain]),
     ("spec.distinguisherMethod.type", &[REQUIRED, OneOf(&["ByNamespace", "ByUser"])]),
     ("spec.rules[]", &[Fields(RULE), Custom(check_has_rules)]),
 ];
 
-const RULE: &[RuleRow] = &[
+const RULE: &[FieldPathRules] = &[
     ("subjects[]", &[Custom(check_subject)]),
     ("subjects[].kind", &[REQUIRED, OneOf(&["Group", "ServiceAccount", "User"])]),
     ("subjects[].user.name", &[REQUIRED]),
     ("subjects[].group.name", &[REQUIRED]),
-    ("subjects[].serviceAccount.name", &[REQUIRED, Custom(check_account)]),
+    ("subjects[].serviceAccount.name", &[REQUIRED, Custom(check_service_account_name)]),
     (
         "subjects[].serviceAccount.namespace",
         &[Required("must specify namespace for service account"), DnsLabel],
@@ -87,7 +87,7 @@ const RULE: &[RuleRow] = &[
     ("nonResourceRules[].nonResourceURLs[]", &[Custom(check_url)]),
 ];
 
-const ACTIONS: &[RuleRow] = &[
+const ACTIONS: &[FieldPathRules] = &[
     ("verbs", &[Required("verbs must contain at least one value"), SoleWildcard("verbs")]),
     ("verbs[]", &[OneOf(&VERBS)]),
 ];
@@ -118,7 +118,7 @@ fn check_subject(subject: &Value, path: &str, errors: &mut Vec<FieldError>) {
     }
 }
 
-fn check_account(name: &Value, path: &str, errors: &mut Vec<FieldError>) {
+fn check_service_account_name(name: &Value, path: &str, errors: &mut Vec<FieldError>) {
     if name != "*" {
         check_dns_subdomain(path, name.as_str().unwrap_or_default(), errors);
     }
@@ -156,7 +156,7 @@ fn check_url(url: &Value, path: &str, errors: &mut Vec<FieldError>) {
 }
 
 /// Returns a numeric field, or `default` if it is unset or zero.
-fn number_or(parent: &Value, field: &str, default: i64) -> i64 {
+fn nonzero_field_or(parent: &Value, field: &str, default: i64) -> i64 {
     parent.get(field).and_then(Value::as_i64).filter(|value| *value != 0).unwrap_or(default)
 }
 
@@ -204,8 +204,8 @@ fn check_limit_response(spec: &Value, errors: &mut Vec<FieldError>) {
 
 fn check_queuing(config: &Value, errors: &mut Vec<FieldError>) {
     let (length, queues) =
-        (number_or(config, "queueLengthLimit", 50), number_or(config, "queues", 64));
-    let hand = number_or(config, "handSize", 8);
+        (nonzero_field_or(config, "queueLengthLimit", 50), nonzero_field_or(config, "queues", 64));
+    let hand = nonzero_field_or(config, "handSize", 8);
     let hand_count = || i128::from(queues).checked_pow(u32::try_from(hand).unwrap_or(u32::MAX));
     let error = if length < 1 {
         ("queueLengthLimit", length, "must be positive")
@@ -229,7 +229,7 @@ fn check_queuing(config: &Value, errors: &mut Vec<FieldError>) {
 
 pub(super) fn check_flow_schema(object: &Unstructured, errors: &mut Vec<FieldError>) {
     let spec = object.at("/spec").unwrap_or(&Value::Null);
-    let precedence = number_or(spec, "matchingPrecedence", 1_000);
+    let precedence = nonzero_field_or(spec, "matchingPrecedence", 1_000);
     let detail = match precedence {
         ..1 => "must be a positive value",
         1 if object.metadata.name != "exempt" => {
@@ -260,12 +260,13 @@ mod tests {
     use serde_json::{Value, json};
 
     use crate::api::Kind;
-    use crate::api::validation::create_errors;
+    use crate::api::validation::validation_errors_on_create;
 
     #[test]
     fn validates_exempt_level_name_and_queue_limits() {
-        let level =
-            |spec: Value| create_errors(Kind::PriorityLevelConfiguration, json!({"spec": spec}));
+        let level = |spec: Value| {
+            validation_errors_on_create(Kind::PriorityLevelConfiguration, json!({"spec": spec}))
+        };
         let queuing = |config: Value| {
             let response = json!({"type": "Queue", "queuing": config});
             level(json!({"type": "Limited", "limited": {"limitResponse": response}})).len()
@@ -279,7 +280,9 @@ mod tests {
 
     #[test]
     fn flow_schema_requires_a_priority_level_and_subjects() {
-        let schema = |spec: Value| create_errors(Kind::FlowSchema, json!({"spec": spec})).len();
+        let schema = |spec: Value| {
+            validation_errors_on_create(Kind::FlowSchema, json!({"spec": spec})).len()
+        };
         let level = json!({"name": "a"});
         assert_eq!(schema(json!({"priorityLevelConfiguration": level, "rules": []})), 0);
         let first = json!({"priorityLevelConfiguration": level, "matchingPrecedence": 1});

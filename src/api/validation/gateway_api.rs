@@ -64,7 +64,7 @@ fn check_non_empty(object: &Unstructured, field: &str, errors: &mut Vec<FieldErr
     }
 }
 
-fn check_number(
+fn check_field_in_range(
     (parent, field): (&Value, &str),
     (min, max): (i64, i64),
     path: &str,
@@ -102,7 +102,7 @@ fn check_listeners(listeners: Option<&Value>, errors: &mut Vec<FieldError>) {
         for field in ["name", "port", "protocol"] {
             check_required(Some(listener), field, &path, errors);
         }
-        check_number((listener, "port"), (1, 65_535), &path, errors);
+        check_field_in_range((listener, "port"), (1, 65_535), &path, errors);
         let from = listener.pointer("/allowedRoutes/namespaces/from").and_then(Value::as_str);
         if let Some(from) = from.filter(|from| !FROM_NAMESPACES.contains(from)) {
             let path = format!("{path}.allowedRoutes.namespaces.from");
@@ -166,7 +166,7 @@ fn check_route(route: &Unstructured, errors: &mut Vec<FieldError>) {
     for (index, rule) in indexed_items(route.at("/spec/rules")) {
         let path = format!("spec.rules[{index}]");
         for (position, entry) in indexed_items(rule.get("matches")) {
-            check_match(entry, &format!("{path}.matches[{position}]"), errors);
+            check_route_match(entry, &format!("{path}.matches[{position}]"), errors);
         }
         let count_filters = |kind: &str| {
             indexed_items(rule.get("filters"))
@@ -191,7 +191,7 @@ fn check_route(route: &Unstructured, errors: &mut Vec<FieldError>) {
     }
 }
 
-fn check_match(entry: &Value, path: &str, errors: &mut Vec<FieldError>) {
+fn check_route_match(entry: &Value, path: &str, errors: &mut Vec<FieldError>) {
     for (index, header) in indexed_items(entry.get("headers")) {
         for field in ["name", "value"] {
             check_required(Some(header), field, &format!("{path}.headers[{index}]"), errors);
@@ -228,8 +228,8 @@ fn check_match(entry: &Value, path: &str, errors: &mut Vec<FieldError>) {
 
 fn check_backend(backend: &Value, path: &str, errors: &mut Vec<FieldError>) {
     check_required(Some(backend), "name", path, errors);
-    check_number((backend, "port"), (1, 65_535), path, errors);
-    check_number((backend, "weight"), (0, WEIGHT_MAX), path, errors);
+    check_field_in_range((backend, "port"), (1, 65_535), path, errors);
+    check_field_in_range((backend, "weight"), (0, WEIGHT_MAX), path, errors);
     let is_service = str_field(backend, "group").is_empty()
         && matches!(str_field(backend, "kind"), "" | "Service");
     if is_service && backend.get("port").is_none() {

@@ -49,9 +49,9 @@ pub(crate) fn check_spec(spec: &JobSpec, path: &str, errors: &mut Vec<FieldError
         }
     }
     if spec.completion_mode == CompletionMode::Indexed {
-        check_indexed(spec, path, errors);
+        check_indexed_job_spec(spec, path, errors);
     } else {
-        check_not_indexed(spec, path, errors);
+        check_non_indexed_job_spec(spec, path, errors);
     }
     if let Some(policy) = &spec.pod_failure_policy {
         job_policy::check_pod_failure_policy(
@@ -109,7 +109,7 @@ pub(crate) fn check_generated_selector(job: &Job, errors: &mut Vec<FieldError>) 
     }
 }
 
-fn check_indexed(spec: &JobSpec, path: &str, errors: &mut Vec<FieldError>) {
+fn check_indexed_job_spec(spec: &JobSpec, path: &str, errors: &mut Vec<FieldError>) {
     let Some(completions) = spec.completions else {
         let detail = "when completion mode is Indexed";
         return errors.push(FieldError::required(format!("{path}.completions"), detail));
@@ -147,7 +147,7 @@ fn check_indexed(spec: &JobSpec, path: &str, errors: &mut Vec<FieldError>) {
     }
 }
 
-fn check_not_indexed(spec: &JobSpec, path: &str, errors: &mut Vec<FieldError>) {
+fn check_non_indexed_job_spec(spec: &JobSpec, path: &str, errors: &mut Vec<FieldError>) {
     let fields = [
         ("backoffLimitPerIndex", spec.backoff_limit_per_index.map(|value| value.to_string())),
         ("maxFailedIndexes", spec.max_failed_indexes.map(|value| value.to_string())),

@@ -10,7 +10,7 @@ use crate::api::{Container, Job};
 
 use super::FieldError;
 use super::job_policy::{format_failure_policy, format_success_policy};
-use super::pod_update::same_pod_affinity;
+use super::pod_update::has_same_pod_affinity;
 use super::workloads::check_immutable;
 
 const IMMUTABLE: &str = "field is immutable";
@@ -63,11 +63,12 @@ fn check_template(new: &JobSpec, stored: &Job, errors: &mut Vec<FieldError>) {
     allowed.node_selector = new.node_selector.clone();
     allowed.tolerations = new.tolerations.clone();
     allowed.scheduling_gates.clone_from(&new.scheduling_gates);
-    if same_pod_affinity(new.affinity.as_deref(), old.spec.affinity.as_deref()) {
+    if has_same_pod_affinity(new.affinity.as_deref(), old.spec.affinity.as_deref()) {
         allowed.affinity.clone_from(&new.affinity);
     }
-    allowed.containers = with_resources(&new.containers, &old.spec.containers);
-    allowed.init_containers = with_resources(&new.init_containers, &old.spec.init_containers);
+    allowed.containers = merge_container_resources(&new.containers, &old.spec.containers);
+    allowed.init_containers =
+        merge_container_resources(&new.init_containers, &old.spec.init_containers);
     if *new != allowed {
         errors.push(FieldError::invalid("spec.template.spec", "{}", IMMUTABLE));
     }
@@ -84,7 +85,7 @@ fn allows_template_changes(job: &Job) -> bool {
 }
 
 /// Returns the stored containers with their resources taken from `new`.
-fn with_resources(new: &[Container], stored: &[Container]) -> Arc<[Container]> {
+fn merge_container_resources(new: &[Container], stored: &[Container]) -> Arc<[Container]> {
     let mut containers = stored.to_vec();
     if new.len() == containers.len() {
         for (container, new) in

@@ -122,7 +122,7 @@ pub fn validate_create(object: &Object) -> Vec<FieldError> {
 pub fn validate_create_as(object: &Object, api_version: &str) -> Vec<FieldError> {
     let mut errors = validate_create(object);
     if let (Object::Event(event), event::STRICT_API_VERSION) = (object, api_version) {
-        event::check_strict(event, &mut errors);
+        event::check_strict_event_fields(event, &mut errors);
     }
     errors
 }
@@ -165,7 +165,7 @@ pub(crate) fn check_non_negative(
 
 /// Test helper that validates a new object named `a`.
 #[cfg(test)]
-fn create_errors(kind: crate::api::Kind, mut object: Value) -> Vec<String> {
+fn validation_errors_on_create(kind: crate::api::Kind, mut object: Value) -> Vec<String> {
     let namespace = if kind.is_namespaced() { "default" } else { "" };
     object["metadata"] = serde_json::json!({"name": "a", "namespace": namespace});
     let object = crate::api::Object::from_json(kind, object).expect("an object");

@@ -47,18 +47,23 @@ fn path_segment_errors(name: &str) -> Vec<String> {
 }
 
 pub(crate) fn check_dns_label(path: impl AsRef<str>, text: &str, errors: &mut Vec<FieldError>) {
-    push_invalid(path.as_ref(), text, &dns1123_label_errors(text), errors);
+    push_invalid_value_errors(path.as_ref(), text, &dns1123_label_errors(text), errors);
 }
 
 pub(super) fn check_dns_subdomain(path: impl AsRef<str>, text: &str, errors: &mut Vec<FieldError>) {
-    push_invalid(path.as_ref(), text, &dns1123_subdomain_errors(text), errors);
+    push_invalid_value_errors(path.as_ref(), text, &dns1123_subdomain_errors(text), errors);
 }
 
 pub(super) fn check_path_segment(path: &str, text: &str, errors: &mut Vec<FieldError>) {
-    push_invalid(path, text, &path_segment_errors(text), errors);
+    push_invalid_value_errors(path, text, &path_segment_errors(text), errors);
 }
 
-fn push_invalid(path: &str, text: &str, details: &[String], errors: &mut Vec<FieldError>) {
+fn push_invalid_value_errors(
+    path: &str,
+    text: &str,
+    details: &[String],
+    errors: &mut Vec<FieldError>,
+) {
     errors.extend(details.iter().map(|detail| FieldError::invalid_text(path, text, detail)));
 }
 
@@ -75,7 +80,7 @@ pub(super) fn check_metadata(object: &Object, errors: &mut Vec<FieldError>) {
     } else if !meta.namespace.is_empty() {
         errors.push(FieldError::forbidden("metadata.namespace", "not allowed on this type"));
     }
-    check_common(meta, errors);
+    check_common_metadata(meta, errors);
     if !matches!(kind, Kind::Custom(_)) {
         check_finalizers(meta, errors);
     }
@@ -104,7 +109,7 @@ pub(crate) fn check_finalizer(
 
 /// Validates a metadata update.
 pub(super) fn check_update(meta: &ObjectMeta, stored: &ObjectMeta, errors: &mut Vec<FieldError>) {
-    check_common(meta, errors);
+    check_common_metadata(meta, errors);
     if stored.is_terminating() {
         let mut new = meta.finalizers.iter().filter(|name| !stored.finalizers.contains(name));
         if let Some(new) = new.next() {
@@ -169,17 +174,17 @@ fn check_name(kind: Kind, meta: &ObjectMeta, errors: &mut Vec<FieldError>) {
     let prefix = meta.generate_name.as_str();
     if !prefix.is_empty() {
         let checked = if is_segment { prefix.into() } else { mask_trailing_dash(prefix) };
-        push_invalid("metadata.generateName", prefix, &validate(&checked), errors);
+        push_invalid_value_errors("metadata.generateName", prefix, &validate(&checked), errors);
     }
     if meta.name.is_empty() {
         let detail = "name or generateName is required";
         errors.push(FieldError::required("metadata.name", detail));
     } else {
-        push_invalid("metadata.name", &meta.name, &validate(&meta.name), errors);
+        push_invalid_value_errors("metadata.name", &meta.name, &validate(&meta.name), errors);
     }
 }
 
-fn check_common(meta: &ObjectMeta, errors: &mut Vec<FieldError>) {
+fn check_common_metadata(meta: &ObjectMeta, errors: &mut Vec<FieldError>) {
     check_labels(&meta.labels, "metadata.labels", errors);
     check_annotations(&meta.annotations, "metadata.annotations", errors);
     for finalizer in &meta.finalizers {
@@ -278,7 +283,12 @@ pub(super) fn check_annotations(annotations: &Labels, path: &str, errors: &mut V
     for (key, value) in annotations.iter() {
         size += key.len() + value.len();
         if !is_qualified_name(key) {
-            push_invalid(path, key, &label_key_errors(&key.to_ascii_lowercase()), errors);
+            push_invalid_value_errors(
+                path,
+                key,
+                &label_key_errors(&key.to_ascii_lowercase()),
+                errors,
+            );
         }
     }
     if size > ANNOTATIONS_BYTES_MAX {

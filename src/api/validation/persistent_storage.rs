@@ -10,7 +10,7 @@ use crate::api::{
 };
 
 use super::field_rule_engine::FieldRule::{Optional, Subdomain};
-use super::field_rule_engine::{REQUIRED, RuleRow, check_table};
+use super::field_rule_engine::{FieldPathRules, REQUIRED, check_against_rule_table};
 use super::object_meta::check_dns_subdomain;
 use super::selector::check_selector;
 use super::vendor_volume_sources::check_vendor_source;
@@ -75,7 +75,12 @@ pub(super) fn check_claim_spec(object: &Object, is_template: bool, errors: &mut 
         check_selector(selector, "spec.selector", errors);
     }
     let Some(spec) = claim.metadata.rest.get("spec") else { return };
-    check_table(spec, "spec", &[("volumeAttributesClassName", &[Optional, Subdomain])], errors);
+    check_against_rule_table(
+        spec,
+        "spec",
+        &[("volumeAttributesClassName", &[Optional, Subdomain])],
+        errors,
+    );
     let (legacy, source_ref) = (spec.get("dataSource"), spec.get("dataSourceRef"));
     // Without `dataSourceRef`, a claim's `dataSource` is dropped unless it is a claim or snapshot. Source:
     // pkg/api/persistentvolumeclaim/util.go `EnforceDataSourceBackwardsCompatibility`.
@@ -102,9 +107,9 @@ pub(super) fn check_claim_spec(object: &Object, is_template: bool, errors: &mut 
 
 /// Source: `validateDataSource`.
 fn check_data_source(source: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    const ROWS: &[RuleRow] =
+    const ROWS: &[FieldPathRules] =
         &[("name", &[REQUIRED]), ("kind", &[REQUIRED]), ("apiGroup", &[Optional, Subdomain])];
-    check_table(source, path, ROWS, errors);
+    check_against_rule_table(source, path, ROWS, errors);
     let kind = str_field(source, "kind");
     if str_field(source, "apiGroup").is_empty() && kind != "PersistentVolumeClaim" {
         let detail = "must be 'PersistentVolumeClaim' when referencing the default apiGroup";
@@ -133,7 +138,7 @@ fn check_volume(object: &Object, volume: &PersistentVolume, errors: &mut Vec<Fie
         errors.push(FieldError::required("spec.nodeAffinity.required", detail));
     }
     let host_path = json.pointer("/spec/hostPath/path").and_then(Value::as_str).unwrap_or("");
-    if policy == "Recycle" && host_path.starts_with('/') && is_root(host_path) {
+    if policy == "Recycle" && host_path.starts_with('/') && is_root_path(host_path) {
         let detail = "may not be 'recycle' for a hostPath mount of '/'";
         errors.push(FieldError::forbidden("spec.persistentVolumeReclaimPolicy", detail));
     }
@@ -156,7 +161,7 @@ fn check_volume(object: &Object, volume: &PersistentVolume, errors: &mut Vec<Fie
 }
 
 /// Whether a path normalizes to `/`.
-fn is_root(path: &str) -> bool {
+fn is_root_path(path: &str) -> bool {
     let steps = path.split('/').filter(|step| !["", "."].contains(step));
     steps
         .fold(0_usize, |depth, step| if step == ".." { depth.saturating_sub(1) } else { depth + 1 })

@@ -46,7 +46,7 @@ pub(crate) fn check_pod(pod: &Pod, errors: &mut Vec<FieldError>) {
     check_images(&pod.spec, errors);
     check_token_projections(&pod.spec, errors);
     check_ephemeral_claim_names(pod, errors);
-    check_create_only(&pod.spec, errors);
+    check_create_only_rules(&pod.spec, errors);
     check_annotations_match_fields(pod, errors);
 }
 
@@ -77,7 +77,7 @@ pub(super) fn check_annotations(pod: &Pod, errors: &mut Vec<FieldError>) {
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidatePodCreate`,
 /// plugin/pkg/admission/runtimeclass/admission.go `validateOverhead`.
-fn check_create_only(spec: &PodSpec, errors: &mut Vec<FieldError>) {
+fn check_create_only_rules(spec: &PodSpec, errors: &mut Vec<FieldError>) {
     if !spec.node_name.is_empty() && !spec.scheduling_gates.is_empty() {
         let detail = "cannot be set until all schedulingGates have been cleared";
         errors.push(FieldError::forbidden("spec.nodeName", detail));

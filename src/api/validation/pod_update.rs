@@ -85,8 +85,8 @@ fn check_spec_changes(new: &PodSpec, old: &PodSpec, errors: &mut Vec<FieldError>
         }
     }
     let mut allowed = PodSpec {
-        containers: with_images(&new.containers, &old.containers),
-        init_containers: with_images(&new.init_containers, &old.init_containers),
+        containers: merge_container_images(&new.containers, &old.containers),
+        init_containers: merge_container_images(&new.init_containers, &old.init_containers),
         active_deadline_seconds: new.active_deadline_seconds,
         tolerations: new.tolerations.clone(),
         scheduling_gates: new.scheduling_gates.clone(),
@@ -99,7 +99,7 @@ fn check_spec_changes(new: &PodSpec, old: &PodSpec, errors: &mut Vec<FieldError>
     if !old.scheduling_gates.is_empty() {
         check_gated_pod_update(new, old, errors);
         allowed.node_selector = new.node_selector.clone();
-        if same_pod_affinity(new.affinity.as_deref(), old.affinity.as_deref()) {
+        if has_same_pod_affinity(new.affinity.as_deref(), old.affinity.as_deref()) {
             allowed.affinity = new.affinity.clone();
         }
     }
@@ -174,7 +174,7 @@ fn term_to_json(term: &NodeSelectorTerm) -> Value {
 }
 
 /// Whether both the pod affinity and the pod anti-affinity are equal.
-pub(super) fn same_pod_affinity(new: Option<&Affinity>, old: Option<&Affinity>) -> bool {
+pub(super) fn has_same_pod_affinity(new: Option<&Affinity>, old: Option<&Affinity>) -> bool {
     let pod_affinity = |affinity: &'_ Affinity| affinity.pod_affinity.clone();
     let anti_affinity = |affinity: &'_ Affinity| affinity.pod_anti_affinity.clone();
     new.and_then(pod_affinity) == old.and_then(pod_affinity)
@@ -182,7 +182,7 @@ pub(super) fn same_pod_affinity(new: Option<&Affinity>, old: Option<&Affinity>) 
 }
 
 /// Returns the stored containers with their images taken from `new`.
-fn with_images(new: &[Container], stored: &[Container]) -> Arc<[Container]> {
+fn merge_container_images(new: &[Container], stored: &[Container]) -> Arc<[Container]> {
     let pairs = stored.iter().zip(new);
     pairs.map(|(old, new)| Container { image: new.image.clone(), ..old.clone() }).collect()
 }

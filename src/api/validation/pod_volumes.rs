@@ -56,7 +56,7 @@ pub(super) fn check_volume(
     }
     if let Some(projected) = &volume.projected {
         let untyped = untyped.and_then(|value| value.pointer("/projected/sources"));
-        check_projected(projected, untyped, &|| format!("{}.projected", at()), errors);
+        check_projected_volume(projected, untyped, &|| format!("{}.projected", at()), errors);
     }
 }
 
@@ -72,11 +72,15 @@ fn check_typed_sources(volume: &Volume, at: &dyn Fn() -> String, errors: &mut Ve
     }
     if let Some(source) = &volume.secret {
         check_required(&source.secret_name, &|| path("secret.secretName"), errors);
-        check_items((&source.items, source.default_mode), &|| path("secret"), errors);
+        check_key_to_path_items((&source.items, source.default_mode), &|| path("secret"), errors);
     }
     if let Some(source) = &volume.config_map {
         check_required(&source.name, &|| path("configMap.name"), errors);
-        check_items((&source.items, source.default_mode), &|| path("configMap"), errors);
+        check_key_to_path_items(
+            (&source.items, source.default_mode),
+            &|| path("configMap"),
+            errors,
+        );
     }
     if let Some(source) = &volume.persistent_volume_claim {
         check_required(&source.claim_name, &|| path("persistentVolumeClaim.claimName"), errors);
@@ -90,13 +94,13 @@ fn check_typed_sources(volume: &Volume, at: &dyn Fn() -> String, errors: &mut Ve
 /// Validates a projected volume. `untyped` holds the source fields that the Rust type does not model.
 ///
 /// Source: the same file, `validateProjectionSources`.
-fn check_projected(
+fn check_projected_volume(
     projected: &ProjectedVolumeSource,
     untyped: Option<&Value>,
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,
 ) {
-    check_items((&[], projected.default_mode), at, errors);
+    check_key_to_path_items((&[], projected.default_mode), at, errors);
     let mut used_paths = OrderedSet::new();
     for (index, source) in projected.sources.iter().enumerate() {
         let path = |field: &str| format!("{}.sources[{index}].{field}", at());
@@ -107,7 +111,7 @@ fn check_projected(
             let Some(projection) = projection else { continue };
             count += 1;
             check_required(&projection.name, &|| path(&format!("{field}.name")), errors);
-            check_items((&projection.items, None), &|| path(field), errors);
+            check_key_to_path_items((&projection.items, None), &|| path(field), errors);
             files.extend(
                 projection.items.iter().map(|item| (item.path.as_str(), projection.name.as_str())),
             );
@@ -273,7 +277,7 @@ fn check_file_mode(mode: Option<i64>, at: &dyn Fn() -> String, errors: &mut Vec<
     }
 }
 
-fn check_items(
+fn check_key_to_path_items(
     (items, mode): (&[KeyToPath], Option<i32>),
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,

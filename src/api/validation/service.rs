@@ -8,7 +8,7 @@ use crate::api::{EndpointSlice, Service};
 
 use super::FieldError;
 use super::endpoints::check_address;
-use super::field_rule_engine::{FieldRule, RuleRow, check_table};
+use super::field_rule_engine::{FieldPathRules, FieldRule, check_against_rule_table};
 use super::object_meta::{check_dns_label, check_dns_subdomain, check_label_key, check_labels};
 use super::pod::{PORT_RANGE, PROTOCOLS};
 use super::probe_targets::check_port_number_or_name;
@@ -17,7 +17,7 @@ use super::service_traffic_policy::{check_load_balancer_update, check_traffic_fi
 /// The maximum number of endpoints in a slice. Source: kubernetes/kubernetes:pkg/apis/discovery/validation.
 const ENDPOINTS_MAX: usize = 1_000;
 
-const HINT_RULES: &[RuleRow] = &[
+const HINT_RULES: &[FieldPathRules] = &[
     ("forZones", &[FieldRule::AtMost(8), FieldRule::Unique("name")]),
     ("forZones[].name", &[FieldRule::LabelValue]),
     ("forNodes", &[FieldRule::AtMost(8), FieldRule::Unique("name")]),
@@ -159,7 +159,7 @@ fn check_endpoint_topology(endpoint: &Endpoint, index: usize, errors: &mut Vec<F
         check_dns_subdomain(at("nodeName"), node_name, errors);
     }
     if !hints.is_empty() {
-        check_table(
+        check_against_rule_table(
             &serde_json::to_value(hints).unwrap_or_default(),
             &at("hints"),
             HINT_RULES,

@@ -11,7 +11,7 @@ use crate::api::name_syntax::is_port_number;
 use crate::api::service::ServiceType;
 
 use super::endpoints::check_address;
-use super::field_rule_engine::{FieldRule, check_table};
+use super::field_rule_engine::{FieldRule, check_against_rule_table};
 use super::network_policy::check_cidr;
 use super::object_meta::check_label_key;
 use super::pod::PORT_RANGE;
@@ -221,7 +221,7 @@ fn check_ip_families(service: &Service, errors: &mut Vec<FieldError>) {
         errors.push(FieldError::invalid_json("spec.clusterIPs", &spec_field("clusterIPs"), detail));
     }
     if let Some(spec) = service.metadata.rest.get("spec") {
-        check_table(spec, "spec", &[("ipFamilies", &[FieldRule::Unique("")])], errors);
+        check_against_rule_table(spec, "spec", &[("ipFamilies", &[FieldRule::Unique("")])], errors);
     }
     // A headless Service without a selector may list families that the cluster does not support.
     if service.spec.is_headless() && service.spec.selector.is_empty() {

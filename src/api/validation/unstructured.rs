@@ -79,10 +79,10 @@ const UPDATE_VALIDATORS: &[(Kind, UpdateValidator)] = &[
     (Kind::CSIStorageCapacity, |new, old, errors| {
         check_immutable_field("nodeTopology", new, old, errors);
         check_immutable_field("storageClassName", new, old, errors);
-        check(new, errors);
+        validate_unstructured(new, errors);
     }),
     (Kind::CustomResourceDefinition, |new, old, errors| {
-        check(new, errors);
+        validate_unstructured(new, errors);
         crate::api::custom_resources::check_change(new, old, errors);
     }),
     (Kind::Ingress, |new, old, errors| {
@@ -92,7 +92,7 @@ const UPDATE_VALIDATORS: &[(Kind, UpdateValidator)] = &[
     }),
     (Kind::IngressClass, |new, old, errors| {
         check_immutable_field("spec.controller", new, old, errors);
-        check(new, errors);
+        validate_unstructured(new, errors);
     }),
     (Kind::IPAddress, |new, old, errors| check_immutable_field("spec.parentRef", new, old, errors)),
     (Kind::NetworkPolicy, |new, old, errors| {
@@ -109,14 +109,14 @@ fn validate_old_and_new(
 ) -> (Vec<FieldError>, Vec<FieldError>) {
     let validate = |object: &Unstructured| {
         let mut errors = Vec::new();
-        check(object, &mut errors);
+        validate_unstructured(object, &mut errors);
         errors
     };
     (validate(old), validate(new))
 }
 
 /// Validates an unstructured object.
-pub(crate) fn check(object: &Unstructured, errors: &mut Vec<FieldError>) {
+pub(crate) fn validate_unstructured(object: &Unstructured, errors: &mut Vec<FieldError>) {
     if !matches!(object.kind, Kind::Custom(_) | Kind::CustomResourceDefinition) {
         for (name, value) in object.metadata.rest.fields() {
             check_selectors(value, name, errors);
@@ -189,7 +189,7 @@ pub(crate) fn check_update(new: &Unstructured, old: &Unstructured, errors: &mut 
     if let Some((_, validate)) = UPDATE_VALIDATORS.iter().find(|(kind, _)| *kind == new.kind) {
         return validate(new, old, errors);
     }
-    check(new, errors);
+    validate_unstructured(new, errors);
     let is_binding = matches!(new.kind, Kind::RoleBinding | Kind::ClusterRoleBinding);
     if is_binding && new.at("/roleRef") != old.at("/roleRef") {
         // The API server prints the value with Go field names.

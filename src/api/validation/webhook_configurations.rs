@@ -10,9 +10,9 @@ use crate::api::name_syntax::{dns1123_subdomain_errors, is_dns1123_subdomain, is
 use crate::api::{Kind, Object, Unstructured};
 use crate::kernel::OrderedSet;
 
-use super::admission_policies::{PolicyEnvironment, check_conditions};
+use super::admission_policies::{PolicyEnvironment, check_match_conditions};
+use super::field_rule_engine::FieldPathRules;
 use super::field_rule_engine::FieldRule::{Custom, Fields, Optional, Unique};
-use super::field_rule_engine::RuleRow;
 use super::object_meta::{check_dns_subdomain, check_path_segment};
 use super::pod::PORT_RANGE;
 use super::{FieldError, indexed_items, str_field};
@@ -25,13 +25,13 @@ const OPERATIONS: [&str; 5] = ["*", "CONNECT", "CREATE", "DELETE", "UPDATE"];
 const SIDE_EFFECTS: [&str; 2] = ["None", "NoneOnDryRun"];
 
 /// The field rules of a webhook configuration.
-pub(super) const WEBHOOK_RULES: &[RuleRow] = &[
+pub(super) const WEBHOOK_RULES: &[FieldPathRules] = &[
     ("webhooks[].admissionReviewVersions", &[Unique("")]),
     ("webhooks[].admissionReviewVersions[]", &[Custom(check_version)]),
 ];
 
 /// The field rules of an admission policy.
-pub(super) const POLICY_RULES: &[RuleRow] = &[
+pub(super) const POLICY_RULES: &[FieldPathRules] = &[
     ("spec.paramKind.apiVersion", &[Optional, Custom(check_group_version)]),
     ("spec.paramKind.kind", &[Optional, Custom(check_kind)]),
     ("spec.matchConstraints", &[Custom(check_match_resources), Fields(MATCH_RESOURCE_RULES)]),
@@ -39,12 +39,12 @@ pub(super) const POLICY_RULES: &[RuleRow] = &[
 ];
 
 /// The field rules of an admission policy binding.
-pub(super) const BINDING_RULES: &[RuleRow] =
+pub(super) const BINDING_RULES: &[FieldPathRules] =
     &[("spec.matchResources", &[Custom(check_match_resources), Fields(MATCH_RESOURCE_RULES)])];
 
-const RESOURCE_NAME_RULES: &[RuleRow] =
+const RESOURCE_NAME_RULES: &[FieldPathRules] =
     &[("resourceNames", &[Unique("")]), ("resourceNames[]", &[Custom(check_resource_name)])];
-const MATCH_RESOURCE_RULES: &[RuleRow] = &[
+const MATCH_RESOURCE_RULES: &[FieldPathRules] = &[
     ("resourceRules[]", &[Fields(RESOURCE_NAME_RULES)]),
     ("excludeResourceRules[]", &[Fields(RESOURCE_NAME_RULES)]),
 ];
@@ -171,7 +171,7 @@ pub(super) fn check_webhooks(config: &Unstructured, errors: &mut Vec<FieldError>
             errors,
         );
         check_review_versions(hook, &at("admissionReviewVersions"), errors);
-        check_conditions(hook, &PolicyEnvironment::default(), &path, errors);
+        check_match_conditions(hook, &PolicyEnvironment::default(), &path, errors);
         if !str_field(hook, "name").is_empty() && !names.insert(str_field(hook, "name")) {
             errors.push(FieldError::duplicate(at("name"), str_field(hook, "name")));
         }
@@ -294,7 +294,7 @@ pub(super) fn check_rules(rules: Option<&Value>, path: &str, errors: &mut Vec<Fi
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::api::validation::{create_errors, validate_create, validate_update};
+    use crate::api::validation::{validate_create, validate_update, validation_errors_on_create};
     use crate::api::{Kind, Object};
 
     #[test]
@@ -333,7 +333,10 @@ mod tests {
             for (field, value) in changes {
                 hook[field] = value.clone();
             }
-            create_errors(Kind::ValidatingWebhookConfiguration, json!({"webhooks": [hook]}))
+            validation_errors_on_create(
+                Kind::ValidatingWebhookConfiguration,
+                json!({"webhooks": [hook]}),
+            )
         };
         assert_eq!(hook(&[]), [""; 0]);
         for (field, value, expected) in [

@@ -79,7 +79,7 @@ pub(super) fn check_os(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>)
                 }
             }
         }
-        "windows" => check_windows(spec, &contexts, path, errors),
+        "windows" => check_windows_pod_fields(spec, &contexts, path, errors),
         other => {
             let supported = ["linux", "windows"];
             errors.push(FieldError::not_supported(format!("{path}.os"), other, &supported));
@@ -87,7 +87,7 @@ pub(super) fn check_os(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>)
     }
 }
 
-fn check_windows(
+fn check_windows_pod_fields(
     spec: &PodSpec,
     contexts: &[(String, &Value)],
     path: &str,

@@ -52,7 +52,7 @@ fn check_template(
 ) {
     check_template_meta(selector, template, errors);
     check_spec(&template.spec, "spec.template.spec", errors);
-    check_long_running(template, "ReplicaSet", errors);
+    check_long_running_template(template, "ReplicaSet", errors);
 }
 
 /// Validates a template's labels and annotations, and that it has no ephemeral containers.
@@ -79,7 +79,7 @@ pub(crate) fn check_template_meta(
 }
 
 /// Long-running workloads require `restartPolicy: Always` and no active deadline.
-pub(crate) fn check_long_running(
+pub(crate) fn check_long_running_template(
     template: &PodTemplateSpec,
     owner: &str,
     errors: &mut Vec<FieldError>,

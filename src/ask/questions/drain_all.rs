@@ -7,10 +7,10 @@ use crate::api::label_selector_parser::Selector;
 use crate::api::well_known_constants::CPU;
 use crate::api::{Node, Str};
 use crate::ask::answer::{AnswerAssumption, Experiment, QuestionAnswer, answer_experiments};
-use crate::ask::capacity::is_transient;
+use crate::ask::capacity::is_transient_taint;
 use crate::ask::outcome::{ExperimentOutcome, OutcomeMetric, must_recover};
-use crate::ask::script::quote;
-use crate::ask::study::{AskError, Study};
+use crate::ask::script::quote_ron_string;
+use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{SurveyedWorkload, is_control_plane, is_ready, natural_sort_key};
 use crate::ask::trial::{AskTrial, TICK};
 use crate::ask::{format_duration, format_names, localize};
@@ -46,7 +46,10 @@ struct Upgrade {
     downtime: Option<Span>,
 }
 
-fn answer_question(study: &Study, _: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
+fn answer_question(
+    study: &ClusterDumpStudy,
+    _: &[String],
+) -> Result<Vec<QuestionAnswer>, AskError> {
     let options = &study.options;
     // An upgrade that leaves every node cordoned can never succeed, so the full report simulates an in-place
     // upgrade instead.
@@ -62,7 +65,7 @@ fn answer_question(study: &Study, _: &[String]) -> Result<Vec<QuestionAnswer>, A
 }
 
 /// Returns the oldest node pool if a newer pool with the same node size and taints appears to replace it.
-fn find_replaced_pool(study: &Study) -> Option<Selector> {
+fn find_replaced_pool(study: &ClusterDumpStudy) -> Option<Selector> {
     let workers = || study.nodes().filter(|node| is_ready(node) && !is_control_plane(node));
     let created = |node: &&Arc<Node>| node.metadata.creation_timestamp;
     let oldest = workers().min_by_key(created)?;
@@ -71,7 +74,7 @@ fn find_replaced_pool(study: &Study) -> Option<Selector> {
     let (old, others): (Vec<_>, Vec<_>) =
         workers().partition(|node| node.metadata.labels.get(key) == Some(pool));
     let shape = |node: &Node| {
-        let taints = node.spec.taints.iter().filter(|taint| !is_transient(taint));
+        let taints = node.spec.taints.iter().filter(|taint| !is_transient_taint(taint));
         (node.status.capacity.get(&CPU).copied(), taints.cloned().collect::<Vec<_>>())
     };
     let mut similar = others.into_iter().filter(|node| shape(node) == shape(oldest)).peekable();
@@ -81,7 +84,7 @@ fn find_replaced_pool(study: &Study) -> Option<Selector> {
 }
 
 fn plan_upgrade(
-    study: &Study,
+    study: &ClusterDumpStudy,
     selector: Option<&Selector>,
     in_place: bool,
 ) -> Result<Upgrade, AskError> {
@@ -159,7 +162,7 @@ impl Upgrade {
         let is_short = |workload: &&SurveyedWorkload| {
             must_recover(trial, workload)
                 && trial.watch.serving_count(&workload.owner)
-                    < workload.required_pods(trial.model())
+                    < workload.required_pod_count(trial.committed_state())
         };
         let short: Vec<String> = trial
             .survey
@@ -208,7 +211,11 @@ impl Experiment for Upgrade {
         args
     }
 
-    fn run(&self, study: &Study, mut trial: AskTrial) -> Result<ExperimentOutcome, AskError> {
+    fn run(
+        &self,
+        study: &ClusterDumpStudy,
+        mut trial: AskTrial,
+    ) -> Result<ExperimentOutcome, AskError> {
         let lang = study.lang;
         let names: Vec<Str> = self.nodes.iter().map(|node| node.metadata.name.clone()).collect();
         let (mut done, mut stuck) = (0, None);
@@ -222,7 +229,7 @@ impl Experiment for Upgrade {
                 trial.run_for(Span::secs(downtime.as_secs()).saturating_sub(TICK));
                 trial.schedule_step(
                     study,
-                    format!("uncordon({})", quote(&node.metadata.name)),
+                    format!("uncordon({})", quote_ron_string(&node.metadata.name)),
                     String::new(),
                 )?;
                 trial.run_for(TICK);
@@ -247,7 +254,7 @@ impl Experiment for Upgrade {
         Ok(outcome)
     }
 
-    fn assumptions(&self, study: &Study) -> Vec<AnswerAssumption> {
+    fn assumptions(&self, study: &ClusterDumpStudy) -> Vec<AnswerAssumption> {
         let lang = study.lang;
         let name = self.nodes.first().map_or("", |node| node.metadata.name.as_str());
         let afterwards = match self.downtime {

@@ -4,15 +4,15 @@ use std::sync::Arc;
 
 use crate::api::{IntOrString, Kind, Pod, PodDisruptionBudget, Resource as _, Str};
 use crate::ask::answer::AnswerAssumption;
-use crate::ask::capacity::is_daemon;
+use crate::ask::capacity::is_daemon_or_static_pod;
 use crate::ask::outcome::{
     ExperimentOutcome, WorkloadImpact, recovery_expectations, with_pending_pods_check,
 };
 use crate::ask::remedy::{ProposedRemedy, RemedyPlanner, propose_scaling};
-use crate::ask::script::quote;
-use crate::ask::study::{AskError, Study};
-use crate::ask::survey::{SurveyedWorkload, WorkloadClass, owner_of};
-use crate::ask::trial::{AskTrial, CheckSubject, MAX_WAIT, QUIET_PERIOD, TICK};
+use crate::ask::script::quote_ron_string;
+use crate::ask::study::{AskError, ClusterDumpStudy};
+use crate::ask::survey::{SurveyedWorkload, WorkloadClass, resolve_pod_workload};
+use crate::ask::trial::{AskTrial, ExpectationSubject, MAX_WAIT, QUIET_PERIOD, TICK};
 use crate::ask::{format_names, localize, shortage};
 use crate::kernel::SimTime;
 use crate::narration::shorten_messages::truncate_lines;
@@ -42,12 +42,13 @@ fn drain_command(node: &str) -> String {
 
 /// Drains a node and waits until the drain finishes or stops making progress.
 pub(super) fn drain_node(
-    study: &Study,
+    study: &ClusterDumpStudy,
     trial: &mut AskTrial,
     node: &Str,
 ) -> Result<Option<StuckDrain>, AskError> {
     let force = if study.options.force { ", force: true" } else { "" };
-    let step = format!("drain(node: {}, delete_emptydir_data: true{force})", quote(node));
+    let step =
+        format!("drain(node: {}, delete_emptydir_data: true{force})", quote_ron_string(node));
     let (skip, started_at, command) =
         (trial.result_count(), trial.now() + TICK, drain_command(node));
     trial.schedule_step(study, step, String::new())?;
@@ -66,7 +67,7 @@ pub(super) fn drain_node(
 
 /// The pods that draining the node must evict.
 pub(super) fn evictable_pods<'m>(node: &Str, model: &'m CommittedState) -> Vec<&'m Pod> {
-    model.pods_on(node).filter(|pod| !is_daemon(pod) && !pod.is_terminal()).collect()
+    model.pods_on(node).filter(|pod| !is_daemon_or_static_pod(pod) && !pod.is_terminal()).collect()
 }
 
 /// The PodDisruptionBudgets that block evictions from a node, each with the blocked pod's workload.
@@ -74,13 +75,13 @@ pub(super) fn blocking_budgets<'t>(
     trial: &'t AskTrial,
     node: &Str,
 ) -> Vec<(&'t Arc<PodDisruptionBudget>, &'t SurveyedWorkload)> {
-    let model = trial.model();
+    let model = trial.committed_state();
     let blocker = |pod: &Pod| {
         let budgets = model.in_namespace(Kind::PodDisruptionBudget, &pod.metadata.namespace);
         let mut budgets = budgets.filter_map(PodDisruptionBudget::of);
         let budget =
             budgets.find(|budget| budget.status.disruptions_allowed == 0 && budget.selects(pod))?;
-        Some((budget, trial.survey.workloads.get(&owner_of(pod, model).0)?))
+        Some((budget, trial.survey.workloads.get(&resolve_pod_workload(pod, model).0)?))
     };
     evictable_pods(node, model)
         .into_iter()
@@ -91,17 +92,18 @@ pub(super) fn blocking_budgets<'t>(
 
 /// Evaluates whether the drains finished and the workloads ended as healthy as they started.
 pub(super) fn evaluate_drains(
-    study: &Study,
+    study: &ClusterDumpStudy,
     trial: &mut AskTrial,
     drained: &[Str],
     stuck: Option<&StuckDrain>,
 ) -> Result<ExperimentOutcome, AskError> {
     let lang = study.lang;
-    let finishes =
-        |node: &Str| format!("answer(to: {}, failed: false)", quote(&drain_command(node)));
+    let finishes = |node: &Str| {
+        format!("answer(to: {}, failed: false)", quote_ron_string(&drain_command(node)))
+    };
     let expectation = |node: &Str, condition: &str| {
         (
-            CheckSubject::Command,
+            ExpectationSubject::Command,
             trial.format_expectation(
                 "eventually",
                 condition,
@@ -117,7 +119,7 @@ pub(super) fn evaluate_drains(
         let is_waiting = |workload: &SurveyedWorkload| {
             workload.class == WorkloadClass::Operated
                 || trial.watch.serving_count(&workload.owner)
-                    < workload.required_pods(trial.model())
+                    < workload.required_pod_count(trial.committed_state())
         };
         let blockers = blocking_budgets(trial, node);
         let awaits_replacements =
@@ -149,7 +151,7 @@ pub(super) fn explain_failure(
     upcoming: &[Str],
     lang: Lang,
 ) {
-    let (model, mut planner) = (trial.model(), RemedyPlanner::default());
+    let (model, mut planner) = (trial.committed_state(), RemedyPlanner::default());
     let failed: Vec<&SurveyedWorkload> = trial
         .survey
         .evaluated_workloads()
@@ -185,7 +187,7 @@ fn explain_stuck_drain(
     planner: &mut RemedyPlanner,
     lang: Lang,
 ) -> (String, String) {
-    let model = trial.model();
+    let model = trial.committed_state();
     if let Some(error) = &stuck.error {
         let reason =
             error.split_once("due to error: ").map_or(error.as_str(), |(_, reason)| reason);
@@ -196,7 +198,7 @@ fn explain_stuck_drain(
     for (budget, workload) in blocking_budgets(trial, &stuck.node) {
         let (key, status) = (budget.metadata.key(), &budget.status);
         let is_degraded =
-            trial.watch.serving_count(&workload.owner) < workload.required_pods(model);
+            trial.watch.serving_count(&workload.owner) < workload.required_pod_count(model);
         let shortage = shortage::diagnose_shortage(trial, workload, lang)
             .filter(|_| status.current_healthy < status.expected_pods);
         // Suggest scaling up, because relaxing the PodDisruptionBudget would allow the workload's only pod
@@ -208,10 +210,10 @@ fn explain_stuck_drain(
         let is_on_node = |pod: &&Arc<Pod>| pod.spec.node_name == stuck.node;
         let pods = shortage::active_pods(workload, model);
         if pods.into_iter().filter(is_on_node).any(|pod| !pod.is_ready()) {
-            planner.push([ProposedRemedy::EvictUnhealthy { key: key.clone() }]);
+            planner.add_changes([ProposedRemedy::EvictUnhealthy { key: key.clone() }]);
         } else if !is_degraded {
             let max_unavailable = (status.expected_pods - status.current_healthy).max(0) + 1;
-            planner.push(
+            planner.add_changes(
                 scale_up.or(Some(ProposedRemedy::Budget { key: key.clone(), max_unavailable })),
             );
         }
@@ -248,7 +250,7 @@ pub(super) fn describe_interruptions(outcome: &ExperimentOutcome, lang: Lang) ->
 }
 
 /// The assumptions that all drains share.
-pub(super) fn drain_assumptions(study: &Study) -> Vec<AnswerAssumption> {
+pub(super) fn drain_assumptions(study: &ClusterDumpStudy) -> Vec<AnswerAssumption> {
     let text =
         if study.options.force { AssumptionText::DrainForced } else { AssumptionText::DrainFlags };
     let mut assumptions = vec![AnswerAssumption::new(localize!(study.lang, text), "--force")];

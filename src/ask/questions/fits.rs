@@ -1,6 +1,8 @@
 //! `fits FILE`: whether manifests can be scheduled, what a quota rejects, which pods are preempted, and how
 //! many more replicas would fit.
 
+mod headroom;
+
 use serde_json::{Value, json};
 
 use crate::api::{Kind, Object, ObjectKey, Str};
@@ -10,12 +12,14 @@ use crate::ask::outcome::{
     ExperimentOutcome, WorkloadImpact, WorkloadResult, recovery_expectations,
     with_pending_pods_check, workload_row,
 };
-use crate::ask::remedy::{RemedyPlanner, find_hpa, propose_quota_increases};
-use crate::ask::script::{ScenarioScript, ScriptAction, ScriptStep, object_ref, quote};
-use crate::ask::study::{AskError, Study};
-use crate::ask::survey::{self, SCALABLE, SurveyedWorkload, WorkloadClass};
-use crate::ask::trial::{AskTrial, CheckSubject, MAX_WAIT, QUIET_PERIOD, TICK, TrialExpectation};
-use crate::ask::{capacity, format_names, localize, shortage};
+use crate::ask::remedy::{RemedyPlanner, propose_quota_increases};
+use crate::ask::script::{
+    ScenarioScript, ScriptAction, ScriptStep, format_object_ref, quote_ron_string,
+};
+use crate::ask::study::{AskError, ClusterDumpStudy};
+use crate::ask::survey::{SCALABLE, SurveyedWorkload, WorkloadClass};
+use crate::ask::trial::{AskTrial, ExpectationSubject, MAX_WAIT, QUIET_PERIOD, TrialExpectation};
+use crate::ask::{format_names, localize, shortage, survey};
 use crate::kernel::{OrderedSet, Span};
 use crate::lab::{VerdictStatus, each};
 use crate::narration::shorten_messages::truncate_lines;
@@ -27,6 +31,7 @@ use crate::texts::ask::{
 
 use super::QuestionSpec;
 use super::rollout::min_ready_duration;
+use headroom::measure_headroom;
 
 pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "fits",
@@ -54,7 +59,10 @@ struct FitExperiment {
     unsimulated: Vec<ObjectKey>,
 }
 
-fn answer_question(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
+fn answer_question(
+    study: &ClusterDumpStudy,
+    arguments: &[String],
+) -> Result<Vec<QuestionAnswer>, AskError> {
     let step = |file: &String| ScriptStep {
         at: APPLY_AT,
         action: ScriptAction::Apply(file.clone()),
@@ -81,7 +89,7 @@ fn answer_question(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAn
 }
 
 /// Builds empty ConfigMaps, Secrets and ServiceAccounts, and CRDs for undefined custom kinds.
-fn build_stubs(study: &Study, objects: &[Object]) -> Vec<(String, Value)> {
+fn build_stubs(study: &ClusterDumpStudy, objects: &[Object]) -> Vec<(String, Value)> {
     let empty = study.dump().placeholders_for(objects).into_iter().map(|object| {
         let (kind, key) = (object.kind(), object.key());
         let metadata = json!({"name": key.name.as_str(), "namespace": key.namespace.as_str()});
@@ -148,7 +156,11 @@ impl FitExperiment {
     }
 
     /// Applies the manifests, runs until the cluster has settled, and returns the commands' errors.
-    fn apply_manifests(&self, study: &Study, trial: &mut AskTrial) -> Result<Vec<Str>, AskError> {
+    fn apply_manifests(
+        &self,
+        study: &ClusterDumpStudy,
+        trial: &mut AskTrial,
+    ) -> Result<Vec<Str>, AskError> {
         let skip = trial.result_count();
         let mut steps = Vec::new();
         if !self.stubs.is_empty() {
@@ -159,7 +171,7 @@ impl FitExperiment {
                 .map(namespace_json)
                 .chain(self.stubs.iter().map(|(_, json)| json.clone()));
             let text = documents.map(|json| json.to_string()).collect::<Vec<_>>().join("\n---\n");
-            steps.push(ScriptAction::Plain(format!("apply(inline({}))", quote(&text))));
+            steps.push(ScriptAction::Plain(format!("apply(inline({}))", quote_ron_string(&text))));
         }
         let files = study.inputs.manifests.iter().cloned().map(ScriptAction::Apply);
         let count = steps.len() + study.inputs.manifests.len();
@@ -171,7 +183,11 @@ impl FitExperiment {
             // Unlike `create_job`, this step sets the Job's name, so expectations can refer to it.
             let ObjectKey { namespace, name } = object.key();
             let command = format!("create job {name}-manual --from=cronjob/{name} -n {namespace}");
-            trial.schedule_step(study, format!("kubectl({})", quote(&command)), String::new())?;
+            trial.schedule_step(
+                study,
+                format!("kubectl({})", quote_ron_string(&command)),
+                String::new(),
+            )?;
         }
         let pause = self.objects.iter().map(min_ready_duration).max().unwrap_or(Span::ZERO);
         trial.run_until_done_or_idle((QUIET_PERIOD + pause, MAX_WAIT), &mut |_| false);
@@ -187,20 +203,23 @@ impl FitExperiment {
         workloads: &[SurveyedWorkload],
         lang: Lang,
     ) -> Vec<TrialExpectation> {
-        let answer = |to, failed: bool| format!("answer(to: {}, failed: {failed})", quote(to));
+        let answer =
+            |to, failed: bool| format!("answer(to: {}, failed: {failed})", quote_ron_string(to));
         let mut parts = vec![answer(APPLY, false), format!("not({})", answer(APPLY, true))];
         if self.objects.iter().any(|object| object.kind() == Kind::CronJob) {
             parts.push(format!("not({})", answer(CREATE_JOB, true)));
         }
         let accepted = format!("all([{}])", parts.join(", "));
         let note = localize!(lang, AnswerNoteText::Accepted, object = self.name);
-        let mut expectations =
-            vec![(CheckSubject::Command, trial.format_expectation("settles", &accepted, &note))];
+        let mut expectations = vec![(
+            ExpectationSubject::Command,
+            trial.format_expectation("settles", &accepted, &note),
+        )];
         for workload in workloads {
-            let owner = object_ref(workload.owner.0, &workload.owner.1);
+            let owner = format_object_ref(workload.owner.0, &workload.owner.1);
             let condition = if workload.class == WorkloadClass::Batch {
                 // A finished Job may be deleted immediately, whether or not its pod was ever scheduled.
-                let pods = quote(&format!("pod/{}-*", workload.owner.1));
+                let pods = quote_ron_string(&format!("pod/{}-*", workload.owner.1));
                 let has_run =
                     format!("not(exists({owner})), event(reason: \"Scheduled\", about: {pods})");
                 format!(
@@ -215,15 +234,17 @@ impl FitExperiment {
             };
             let note = localize!(lang, AnswerNoteText::IsPlaced, object = workload.name());
             expectations.push((
-                CheckSubject::Workload(workload.owner.clone()),
+                ExpectationSubject::Workload(workload.owner.clone()),
                 trial.format_expectation("settles", &condition, &note),
             ));
         }
         for key in &self.unsimulated {
-            let condition =
-                format!("pods(of: {}, phase: Pending, exactly: 0)", quote(&format!("pod/{key}-*")));
+            let condition = format!(
+                "pods(of: {}, phase: Pending, exactly: 0)",
+                quote_ron_string(&format!("pod/{key}-*"))
+            );
             expectations.push((
-                CheckSubject::Command,
+                ExpectationSubject::Command,
                 trial.format_expectation(
                     "settles",
                     &condition,
@@ -246,14 +267,15 @@ impl FitExperiment {
         outcome: &mut ExperimentOutcome,
         lang: Lang,
     ) {
-        let (model, mut planner) = (trial.model(), RemedyPlanner::default());
+        let (model, mut planner) = (trial.committed_state(), RemedyPlanner::default());
         for line in errors.iter().flat_map(|error| error.lines()) {
             let problem = localize!(lang, ProblemText::ApplyRefused);
             let subject = (trial.start, self.name.clone());
             outcome.record_failure(trial, subject, problem, truncate_lines(line));
             let namespace = self.rejected_object_namespace(line).into_iter();
-            planner
-                .push(namespace.flat_map(|namespace| propose_quota_increases(line, namespace, 1)));
+            planner.add_changes(
+                namespace.flat_map(|namespace| propose_quota_increases(line, namespace, 1)),
+            );
         }
         let is_reported = |workload: &&SurveyedWorkload| {
             model.get(workload.owner.0, &workload.owner.1).is_some()
@@ -279,7 +301,7 @@ impl FitExperiment {
             }
             let (shortage, desired) = (
                 shortage::diagnose_shortage(trial, workload, lang)
-                    .unwrap_or_else(|| shortage::from_past_events(trial, workload)),
+                    .unwrap_or_else(|| shortage::infer_shortage_from_events(trial, workload)),
                 survey::desired_replicas(&workload.owner, model),
             );
             let desired = desired.unwrap_or(pods.len().max(1));
@@ -342,66 +364,7 @@ fn preemption_rows(trial: &AskTrial, lang: Lang) -> impl Iterator<Item = Workloa
 /// Returns the workload's spec if it was already missing pods in the dump.
 fn spec_if_degraded(trial: &AskTrial, workload: &SurveyedWorkload) -> Option<Value> {
     trial.survey.workloads.get(&workload.owner)?.impaired?;
-    trial.model().get(workload.owner.0, &workload.owner.1)?.to_json().get("spec").cloned()
-}
-
-/// Uses a copy of the simulation to measure how many more replicas can be scheduled without preemption, and
-/// why the next replica cannot be.
-fn measure_headroom(
-    study: &Study,
-    trial: &AskTrial,
-    workload: &SurveyedWorkload,
-) -> Result<Option<String>, AskError> {
-    let (lang, model, (kind, key)) = (study.lang, trial.model(), &workload.owner);
-    let (Some(pod), Some(desired)) = (
-        shortage::active_pods(workload, model).pop(),
-        survey::desired_replicas(&workload.owner, model),
-    ) else {
-        return Ok(None);
-    };
-    let capacity = capacity::capacity_for(&pod.spec, trial).min(HEADROOM_LIMITS.1);
-    let placed = |trial: &AskTrial| {
-        shortage::active_pods(workload, trial.model())
-            .iter()
-            .filter(|pod| !pod.spec.node_name.is_empty())
-            .count()
-    };
-    let (mut fork, mut count) = (trial.clone(), desired);
-    if let Some(hpa) = find_hpa(&workload.owner, model) {
-        let hpa = object_ref(Kind::HorizontalPodAutoscaler, &hpa.metadata.key());
-        fork.schedule_step(study, format!("delete({hpa})"), String::new())?;
-        fork.run_for(TICK + TICK);
-    }
-    fork.schedule_step(
-        study,
-        format!("scale({}, {})", object_ref(*kind, key), desired + capacity),
-        String::new(),
-    )?;
-    let victims = |trial: &AskTrial| {
-        trial.watch.histories().map(|(_, record)| record.preempted.len()).sum::<usize>()
-    };
-    fork.run_until_done_or_idle((QUIET_PERIOD, MAX_WAIT), &mut |fork| {
-        let preempts = victims(fork) > victims(trial);
-        count = if preempts { count } else { placed(fork) };
-        preempts || count >= desired + capacity
-    });
-    let count = count.saturating_sub(desired);
-    let reason = shortage::diagnose_shortage(&fork, workload, lang)
-        .filter(|_| count < capacity)
-        .map(|shortage| shortage.text);
-    Ok(Some(match reason {
-        _ if count >= HEADROOM_LIMITS.1 => {
-            localize!(lang, AnswerNoteText::AtLeastMore, object = workload.name(), count = count)
-        }
-        Some(reason) => localize!(
-            lang,
-            AnswerNoteText::MoreUntil,
-            object = workload.name(),
-            count = count,
-            why = reason
-        ),
-        None => localize!(lang, AnswerNoteText::More, object = workload.name(), count = count),
-    }))
+    trial.committed_state().get(workload.owner.0, &workload.owner.1)?.to_json().get("spec").cloned()
 }
 
 impl Experiment for FitExperiment {
@@ -413,7 +376,11 @@ impl Experiment for FitExperiment {
         vec![QUESTION.name.to_owned(), self.name.clone()]
     }
 
-    fn run(&self, study: &Study, mut trial: AskTrial) -> Result<ExperimentOutcome, AskError> {
+    fn run(
+        &self,
+        study: &ClusterDumpStudy,
+        mut trial: AskTrial,
+    ) -> Result<ExperimentOutcome, AskError> {
         let (lang, workloads) = (study.lang, self.workloads());
         let before: Vec<_> =
             workloads.iter().map(|workload| spec_if_degraded(&trial, workload)).collect();
@@ -475,7 +442,7 @@ impl Experiment for FitExperiment {
         Ok(outcome)
     }
 
-    fn assumptions(&self, study: &Study) -> Vec<AnswerAssumption> {
+    fn assumptions(&self, study: &ClusterDumpStudy) -> Vec<AnswerAssumption> {
         let names = format_names(self.stubs.iter().map(|(name, _)| name), study.lang);
         let stubs = (!names.is_empty())
             .then(|| localize!(study.lang, AssumptionText::Placeholders, names = names));

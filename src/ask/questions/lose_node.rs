@@ -8,7 +8,7 @@ use crate::ask::answer::{
     AnswerAssumption, QuestionAnswer, answer_experiments, find_remedies, run_experiments,
 };
 use crate::ask::capacity::MilliResources;
-use crate::ask::study::{AskError, Study};
+use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{
     SurveyedWorkload, WorkloadClass, WorkloadId, WorkloadSurvey, is_control_plane, is_ready,
     natural_sort_key, zone_of,
@@ -19,7 +19,7 @@ use crate::lab::VerdictStatus;
 use crate::texts::ask::{AnswerNoteText, AskCommandText, AskQuestionText, AssumptionText};
 
 use super::QuestionSpec;
-use super::losses::{NodeLoss, loses_all_pods};
+use super::losses::{NodeLoss, are_all_serving_pods_lost};
 
 pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "lose-node",
@@ -58,7 +58,10 @@ struct NodeLossRisk {
     pods: usize,
 }
 
-fn answer_question(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
+fn answer_question(
+    study: &ClusterDumpStudy,
+    arguments: &[String],
+) -> Result<Vec<QuestionAnswer>, AskError> {
     let Some(name) = arguments.first() else { return ask_for_all_nodes(study) };
     let Some(node) = study.nodes().find(|node| node.metadata.name == name.as_str()) else {
         let names = study.nodes().map(|node| node.metadata.name.to_string()).collect();
@@ -72,9 +75,9 @@ fn answer_question(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAn
     answer_experiments(study, &[loss], study.seed_count(3))
 }
 
-fn ask_for_all_nodes(study: &Study) -> Result<Vec<QuestionAnswer>, AskError> {
+fn ask_for_all_nodes(study: &ClusterDumpStudy) -> Result<Vec<QuestionAnswer>, AskError> {
     let lang = study.lang;
-    let mut classes = node_classes(study, &study.settled_trial(1)?.survey);
+    let mut classes = group_equivalent_nodes(study, &study.settled_trial(1)?.survey);
     classes.sort_by_key(|(risk, _)| Reverse(*risk));
     let limit =
         usize::try_from(study.options.classes.unwrap_or(DEFAULT_CLASS_LIMIT)).unwrap_or(usize::MAX);
@@ -123,7 +126,10 @@ fn ask_for_all_nodes(study: &Study) -> Result<Vec<QuestionAnswer>, AskError> {
 }
 
 /// Groups equivalent nodes. For each group, only the failure of its first node is simulated.
-fn node_classes(study: &Study, survey: &WorkloadSurvey) -> Vec<(NodeLossRisk, NodeLoss)> {
+fn group_equivalent_nodes(
+    study: &ClusterDumpStudy,
+    survey: &WorkloadSurvey,
+) -> Vec<(NodeLossRisk, NodeLoss)> {
     let lowest = survey
         .evaluated_workloads()
         .flat_map(|workload| &workload.serving)
@@ -140,7 +146,7 @@ fn node_classes(study: &Study, survey: &WorkloadSurvey) -> Vec<(NodeLossRisk, No
             let Some(pod) = pods.first() else { continue };
             let (risk, footprints) = on_node.entry(node).or_default();
             let is_sole_host =
-                workload.is_evaluated && loses_all_pods(workload, |other| other == node);
+                workload.is_evaluated && are_all_serving_pods_lost(workload, |other| other == node);
             risk.sole_host_count += usize::from(is_sole_host);
             risk.may_preempt |= !workload.is_bound_to_nodes()
                 && lowest.is_some_and(|lowest| pod.spec.priority > lowest);
@@ -158,7 +164,7 @@ fn node_classes(study: &Study, survey: &WorkloadSurvey) -> Vec<(NodeLossRisk, No
         footprints.sort();
         let key = (
             zone_of(node),
-            MilliResources::allocatable(node),
+            MilliResources::from_node_allocatable(node),
             node.spec.unschedulable,
             risk,
             footprints,
@@ -192,7 +198,7 @@ fn workload_footprint(
         class: workload.class,
         pods_on_node,
         serving: workload.serving.len(),
-        requests: MilliResources::requested_by(spec),
+        requests: MilliResources::from_pod_requests(spec),
         priority: spec.priority,
     }
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::api::{Node, Str};
 use crate::ask::answer::{QuestionAnswer, answer_experiments};
 use crate::ask::localize;
-use crate::ask::study::{AskError, Study};
+use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::zone_of;
 use crate::kernel::OrderedMap;
 use crate::texts::ask::{AskCommandText, AskQuestionText};
@@ -23,7 +23,10 @@ pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     ask: answer_question,
 };
 
-fn answer_question(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
+fn answer_question(
+    study: &ClusterDumpStudy,
+    arguments: &[String],
+) -> Result<Vec<QuestionAnswer>, AskError> {
     let mut zones: OrderedMap<&Str, Vec<Arc<Node>>> = OrderedMap::new();
     for (zone, node) in study.nodes().filter_map(|node| Some((zone_of(node)?, node))) {
         zones.entry(zone).or_default().push(node.clone());

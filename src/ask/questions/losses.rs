@@ -6,10 +6,10 @@ use crate::api::{Kind, Node, ObjectKey, Pod, Resource as _, Str};
 use crate::ask::answer::{AnswerAssumption, Experiment};
 use crate::ask::outcome::{ExperimentOutcome, OutcomeMetric, WorkloadImpact};
 use crate::ask::remedy::{RemedyPlanner, propose_scaling};
-use crate::ask::script::{ScenarioScript, object_ref, quote, time_literal};
-use crate::ask::study::{AskError, Study};
+use crate::ask::script::{ScenarioScript, format_object_ref, quote_ron_string, time_literal};
+use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{SurveyedWorkload, WorkloadId, is_control_plane, is_ready, nodes};
-use crate::ask::trial::{AskTrial, CheckSubject, QUIET_PERIOD, TICK, TrialExpectation};
+use crate::ask::trial::{AskTrial, ExpectationSubject, QUIET_PERIOD, TICK, TrialExpectation};
 use crate::ask::{format_duration, format_names, localize, shortage};
 use crate::kernel::{OrderedSet, Span};
 use crate::lab::{VerdictStatus, control_plane_outage};
@@ -33,7 +33,10 @@ pub(super) struct NodeLoss {
 }
 
 /// Whether every serving pod of a workload is on a lost node.
-pub(super) fn loses_all_pods(workload: &SurveyedWorkload, is_lost: impl Fn(&Str) -> bool) -> bool {
+pub(super) fn are_all_serving_pods_lost(
+    workload: &SurveyedWorkload,
+    is_lost: impl Fn(&Str) -> bool,
+) -> bool {
     !workload.serving.is_empty() && workload.serving.iter().all(|pod| is_lost(&pod.spec.node_name))
 }
 
@@ -49,10 +52,11 @@ fn ready_on_other_node_predicate(
     let is_candidate = |node: &&Str| {
         !(lost.contains(*node) || trial.watch.dead_nodes.contains(*node) || ready.contains(node))
     };
-    let owner = object_ref(workload.owner.0, &workload.owner.1);
-    let is_on =
-        |node: &Str| format!("pods(of: {owner}, ready: true, on: {}, at_least: 1)", quote(node));
-    let names = nodes(trial.model()).map(|node| &node.metadata.name);
+    let owner = format_object_ref(workload.owner.0, &workload.owner.1);
+    let is_on = |node: &Str| {
+        format!("pods(of: {owner}, ready: true, on: {}, at_least: 1)", quote_ron_string(node))
+    };
+    let names = nodes(trial.committed_state()).map(|node| &node.metadata.name);
     let predicates: Vec<String> = names.filter(is_candidate).map(is_on).collect();
     if predicates.is_empty() {
         return workload.min_ready_predicate(ready.len() + 1);
@@ -82,17 +86,20 @@ impl NodeLoss {
             let condition = if strict == Some(&workload.owner) {
                 ready_on_other_node_predicate(trial, workload, lost)
             } else if !workload.has_workload_object()
-                && loses_all_pods(workload, |node| lost.contains(node))
+                && are_all_serving_pods_lost(workload, |node| lost.contains(node))
             {
                 let is_on_node = |owner, pod: &Pod| {
-                    format!("pods(of: {owner}, on: {}, at_least: 1)", quote(&pod.spec.node_name))
+                    format!(
+                        "pods(of: {owner}, on: {}, at_least: 1)",
+                        quote_ron_string(&pod.spec.node_name)
+                    )
                 };
                 format!("not({})", workload.combine_pod_predicates("all", is_on_node))
             } else {
                 let note = localize!(lang, AnswerNoteText::KeepsServing, object = workload.name());
                 return trial.format_expectation("always", &workload.any_ready_predicate(), &note);
             };
-            let note = quote(&localize!(
+            let note = quote_ron_string(&localize!(
                 lang,
                 AnswerNoteText::ServesElsewhere,
                 object = workload.name(),
@@ -104,17 +111,17 @@ impl NodeLoss {
         let workloads = trial.survey.evaluated_workloads();
         let mut expectations: Vec<TrialExpectation> = workloads
             .map(|workload| {
-                (CheckSubject::Workload(workload.owner.clone()), keeps_serving(workload))
+                (ExpectationSubject::Workload(workload.owner.clone()), keeps_serving(workload))
             })
             .collect();
         let mut expect = |operator, condition: &str, note| {
             expectations.push((
-                CheckSubject::ControlPlane,
+                ExpectationSubject::ControlPlane,
                 trial.format_expectation(operator, condition, &localize!(lang, note)),
             ));
         };
         if let Some(node) = self.monitored_node() {
-            let node = object_ref(Kind::Node, &node);
+            let node = format_object_ref(Kind::Node, &node);
             expect(
                 "eventually",
                 &format!("condition(of: {node}, kind: \"Ready\", is: Unknown)"),
@@ -138,7 +145,7 @@ impl NodeLoss {
     fn wait_for_detection(&self, trial: &mut AskTrial) -> Option<Span> {
         let key = self.monitored_node()?;
         let is_detected = |trial: &AskTrial| {
-            let node = trial.model().get(Kind::Node, &key).and_then(Node::of);
+            let node = trial.committed_state().get(Kind::Node, &key).and_then(Node::of);
             let ready = node.and_then(|node| node.status.conditions.get("Ready"));
             ready.is_some_and(|condition| condition.status == crate::api::ConditionStatus::Unknown)
         };
@@ -154,7 +161,7 @@ impl NodeLoss {
     /// Powers the nodes off and runs until the cluster has settled.
     fn crash_nodes(
         &self,
-        study: &Study,
+        study: &ClusterDumpStudy,
         mut trial: AskTrial,
         strict: Option<&WorkloadId>,
     ) -> Result<ExperimentOutcome, AskError> {
@@ -162,11 +169,15 @@ impl NodeLoss {
         let lost: OrderedSet<Str> = names.iter().cloned().collect();
         // The `zone` target excludes control plane nodes.
         let has_workers = self.nodes.iter().any(|node| !is_control_plane(node));
-        let zone =
-            self.zone.iter().filter(|_| has_workers).map(|zone| format!("zone({})", quote(zone)));
+        let zone = self
+            .zone
+            .iter()
+            .filter(|_| has_workers)
+            .map(|zone| format!("zone({})", quote_ron_string(zone)));
         let single = self.nodes.iter().filter(|node| self.zone.is_none() || is_control_plane(node));
         let single = single.filter(|node| is_ready(node));
-        for target in zone.chain(single.map(|node| format!("node({})", quote(&node.metadata.name))))
+        for target in zone
+            .chain(single.map(|node| format!("node({})", quote_ron_string(&node.metadata.name))))
         {
             trial.schedule_step(study, format!("crash({target})"), String::new())?;
         }
@@ -214,7 +225,7 @@ impl NodeLoss {
         planner.lost_zone.clone_from(&self.zone);
         let fails = |workload: &&SurveyedWorkload| {
             outcome.has_failed_workload(workload)
-                || loses_all_pods(workload, |node| lost.contains(node))
+                || are_all_serving_pods_lost(workload, |node| lost.contains(node))
         };
         let failed: Vec<&SurveyedWorkload> =
             trial.survey.evaluated_workloads().filter(fails).collect();
@@ -226,8 +237,12 @@ impl NodeLoss {
             let record = trial.watch.history(&workload.owner).cloned().unwrap_or_default();
             let shortage = shortage::diagnose_shortage(trial, workload, lang)
                 .filter(|_| record.serving.is_empty());
-            let cause = if loses_all_pods(workload, |node| lost.contains(node)) {
-                planner.push(propose_scaling(workload, workload.desired + 1, trial.model()));
+            let cause = if are_all_serving_pods_lost(workload, |node| lost.contains(node)) {
+                planner.add_changes(propose_scaling(
+                    workload,
+                    workload.desired + 1,
+                    trial.committed_state(),
+                ));
                 let nodes: OrderedSet<&Str> =
                     workload.serving.iter().map(|pod| &pod.spec.node_name).collect();
                 let nodes = format_names(nodes, lang);
@@ -255,8 +270,9 @@ impl NodeLoss {
                 cause,
             );
         }
-        if outcome.is_violated(&CheckSubject::ControlPlane) {
-            let control_plane = nodes(trial.model()).filter(|node| is_control_plane(node));
+        if outcome.is_violated(&ExpectationSubject::ControlPlane) {
+            let control_plane =
+                nodes(trial.committed_state()).filter(|node| is_control_plane(node));
             let (total, lost_count) = (
                 control_plane.count(),
                 self.nodes.iter().filter(|node| is_control_plane(node)).count(),
@@ -303,11 +319,15 @@ impl Experiment for NodeLoss {
         script.setup.autoscaled.retain(|(zone, _)| self.zone.is_none() || *zone != self.zone);
     }
 
-    fn run(&self, study: &Study, trial: AskTrial) -> Result<ExperimentOutcome, AskError> {
+    fn run(
+        &self,
+        study: &ClusterDumpStudy,
+        trial: AskTrial,
+    ) -> Result<ExperimentOutcome, AskError> {
         let (names, survey) = (self.node_names(), trial.survey.clone());
         let mut victims = survey
             .evaluated_workloads()
-            .filter(|workload| loses_all_pods(workload, |node| names.contains(node)));
+            .filter(|workload| are_all_serving_pods_lost(workload, |node| names.contains(node)));
         let Some(victim) = victims.find(|workload| workload.has_workload_object()) else {
             return self.crash_nodes(study, trial, None);
         };
@@ -320,7 +340,7 @@ impl Experiment for NodeLoss {
         self.crash_nodes(study, trial, Some(&victim.owner))
     }
 
-    fn assumptions(&self, study: &Study) -> Vec<AnswerAssumption> {
+    fn assumptions(&self, study: &ClusterDumpStudy) -> Vec<AnswerAssumption> {
         let mut texts = vec![AssumptionText::NodesStayAway];
         texts.extend(
             (!study.nodes().any(|node| is_control_plane(node)))
@@ -339,7 +359,7 @@ fn format_summary(outcome: &ExperimentOutcome, lang: Lang) -> String {
             .then(|| localize!(lang, text, count = names.len(), names = format_names(&names, lang)))
     };
     let halts = outcome
-        .is_violated(&CheckSubject::ControlPlane)
+        .is_violated(&ExpectationSubject::ControlPlane)
         .then(|| localize!(lang, AnswerSummaryText::ControlPlaneStops));
     let down = describe(
         AnswerSummaryText::GoDown,

@@ -15,7 +15,7 @@ mod spike;
 use crate::texts::ask::AskQuestionText;
 
 use super::answer::QuestionAnswer;
-use super::study::{AskError, Study};
+use super::study::{AskError, ClusterDumpStudy};
 
 /// All questions, in the order of the help and the full report.
 pub const QUESTIONS: &[QuestionSpec] = &[
@@ -40,7 +40,7 @@ pub struct QuestionSpec {
     /// Whether a negative answer to this question indicates a risk, and therefore affects the exit code of
     /// the full report.
     pub failure_is_risk: bool,
-    pub ask: fn(&Study, &[String]) -> Result<Vec<QuestionAnswer>, AskError>,
+    pub ask: fn(&ClusterDumpStudy, &[String]) -> Result<Vec<QuestionAnswer>, AskError>,
 }
 
 impl QuestionSpec {

@@ -13,8 +13,8 @@ use crate::ask::outcome::{
     ExperimentOutcome, OutcomeMetric, WorkloadImpact, must_recover, workload_row,
 };
 use crate::ask::remedy::ProposedRemedy;
-use crate::ask::script::quote;
-use crate::ask::study::{AskError, Study};
+use crate::ask::script::quote_ron_string;
+use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{self, WorkloadClass, is_control_plane, is_ready, natural_sort_key};
 use crate::ask::trial::{AskTrial, MAX_WAIT, QUIET_PERIOD, TICK};
 use crate::ask::{format_names, localize, shortage};
@@ -26,7 +26,7 @@ use crate::texts::ask::{
 
 use super::QuestionSpec;
 use super::drains::{self, StuckDrain, evictable_pods};
-use super::losses::loses_all_pods;
+use super::losses::are_all_serving_pods_lost;
 
 pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "remove-nodes",
@@ -49,14 +49,17 @@ const SCALE_DOWN_OPT_OUTS: [(&str, &str); 3] = [
 /// If at least this many nodes look removable, they are cordoned together.
 const MIN_BATCH_SIZE: usize = 6;
 
-struct NodeRemoval {
+struct NodeRemovalExperiment {
     /// The candidate nodes, least utilized first.
     nodes: Vec<Str>,
 }
 
-fn answer_question(study: &Study, _: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
+fn answer_question(
+    study: &ClusterDumpStudy,
+    _: &[String],
+) -> Result<Vec<QuestionAnswer>, AskError> {
     let trial = study.settled_trial(1)?;
-    let (model, selector) = (trial.model(), study.options.selector.as_ref());
+    let (model, selector) = (trial.committed_state(), study.options.selector.as_ref());
     let opts_out = |meta: &crate::api::ObjectMeta| {
         SCALE_DOWN_OPT_OUTS
             .iter()
@@ -71,22 +74,22 @@ fn answer_question(study: &Study, _: &[String]) -> Result<Vec<QuestionAnswer>, A
             && selector.is_none_or(|selector| selector.matches(&node.metadata.labels))
             && !opts_out(&node.metadata)
             && !evictable_pods(name, model).iter().any(|pod| opts_out(&pod.metadata))
-            && !bound.any(|workload| loses_all_pods(workload, |other| other == name))
+            && !bound.any(|workload| are_all_serving_pods_lost(workload, |other| other == name))
     };
     let mut nodes: Vec<&Arc<Node>> = study.nodes().filter(is_candidate).collect();
     if nodes.is_empty() || study.nodes().count() < 2 {
         return Err(AskError::NotApplicable(localize!(study.lang, AskCommandText::NoCandidates)));
     }
     nodes.sort_by_cached_key(|node| {
-        (utilization(node, trial), natural_sort_key(&node.metadata.name))
+        (node_utilization_permille(node, trial), natural_sort_key(&node.metadata.name))
     });
     let nodes = nodes.into_iter().map(|node| node.metadata.name.clone()).collect();
-    answer_experiments(study, &[NodeRemoval { nodes }], study.seed_count(1))
+    answer_experiments(study, &[NodeRemovalExperiment { nodes }], study.seed_count(1))
 }
 
 /// The requested fraction of the node's CPU or memory, whichever is greater, in thousandths.
-fn utilization(node: &Node, trial: &AskTrial) -> i128 {
-    let pods = evictable_pods(&node.metadata.name, trial.model());
+fn node_utilization_permille(node: &Node, trial: &AskTrial) -> i128 {
+    let pods = evictable_pods(&node.metadata.name, trial.committed_state());
     let share = |name: &Str| {
         let requested = pods
             .iter()
@@ -102,16 +105,17 @@ fn utilization(node: &Node, trial: &AskTrial) -> i128 {
 
 /// A cheap check before a drain: the other nodes have enough total capacity, and each pod fits on one of
 /// them.
-fn pods_fit_elsewhere(node: &Str, trial: &AskTrial) -> bool {
-    let model = trial.model();
+fn can_pods_fit_elsewhere(node: &Str, trial: &AskTrial) -> bool {
+    let model = trial.committed_state();
     let others = capacity::schedulable_nodes(trial).filter(|other| other.metadata.name != *node);
-    let others: Vec<_> =
-        others.map(|other| (other, MilliResources::free_on(other, model, |_| true))).collect();
+    let others: Vec<_> = others
+        .map(|other| (other, MilliResources::from_node_free_capacity(other, model, |_| true)))
+        .collect();
     let (mut free, mut requested) = (MilliResources::default(), MilliResources::default());
-    others.iter().for_each(|(_, spare)| free.add(spare, 1));
+    others.iter().for_each(|(_, spare)| free.add_scaled(spare, 1));
     let each_fits = evictable_pods(node, model).into_iter().all(|pod| {
-        let requests = MilliResources::requested_by(&pod.spec);
-        requested.add(&requests, 1);
+        let requests = MilliResources::from_pod_requests(&pod.spec);
+        requested.add_scaled(&requests, 1);
         others.iter().any(|(other, spare)| {
             spare.fit_count(&requests) > 0 && capacity::is_eligible_node(other, &pod.spec)
         })
@@ -120,8 +124,8 @@ fn pods_fit_elsewhere(node: &Str, trial: &AskTrial) -> bool {
 }
 
 /// Whether every workload is as healthy as before and no new pod is pending.
-fn has_recovered(trial: &AskTrial, study: &Study) -> bool {
-    let model = trial.model();
+fn has_recovered(trial: &AskTrial, study: &ClusterDumpStudy) -> bool {
+    let model = trial.committed_state();
     let mut workloads = trial
         .survey
         .evaluated_workloads()
@@ -130,13 +134,13 @@ fn has_recovered(trial: &AskTrial, study: &Study) -> bool {
         |pod: &Pod| trial.watch.initially_unready.contains(&pod.metadata.uid) || pod.is_terminal();
     workloads.all(|workload| {
         !must_recover(trial, workload)
-            || trial.watch.serving_count(&workload.owner) >= workload.required_pods(model)
+            || trial.watch.serving_count(&workload.owner) >= workload.required_pod_count(model)
     }) && model.pods_on(&Str::new()).all(is_old)
 }
 
 /// Drains a node in a copy of the simulation. The returned flag is true if all its pods were rescheduled.
 fn try_drain(
-    study: &Study,
+    study: &ClusterDumpStudy,
     trial: &AskTrial,
     node: &Str,
 ) -> Result<(AskTrial, Option<StuckDrain>, bool), AskError> {
@@ -146,23 +150,22 @@ fn try_drain(
         && fork.run_until_done_or_idle((QUIET_PERIOD, MAX_WAIT), &mut |fork| {
             has_recovered(fork, study)
         })
-        && evictable_pods(node, fork.model()).is_empty();
+        && evictable_pods(node, fork.committed_state()).is_empty();
     Ok((fork, stuck, succeeded))
 }
 
 /// Whether the node hosts the last pod of a workload that cannot be rescheduled.
-fn hosts_last_pod(node: &Str, removed: &[Str], trial: &AskTrial) -> bool {
+fn is_hosting_last_pod(node: &Str, removed: &[Str], trial: &AskTrial) -> bool {
     let is_removed = |other: &Str| other == node || removed.contains(other);
-    trial
-        .survey
-        .evaluated_workloads()
-        .any(|workload| workload.is_bound_to_nodes() && loses_all_pods(workload, is_removed))
+    trial.survey.evaluated_workloads().any(|workload| {
+        workload.is_bound_to_nodes() && are_all_serving_pods_lost(workload, is_removed)
+    })
 }
 
 /// Cordons all nodes before draining them, so that no pod moves twice. Returns the nodes drained before the
 /// first failure, and uncordons the rest.
-fn remove_batch(
-    study: &Study,
+fn drain_node_batch(
+    study: &ClusterDumpStudy,
     before: AskTrial,
     nodes: &[Str],
 ) -> Result<(AskTrial, Vec<Str>), AskError> {
@@ -170,7 +173,11 @@ fn remove_batch(
         capacity::schedulable_nodes(&before).map(|node| node.metadata.name.clone()).collect();
     let apply_step = |trial: &mut AskTrial, step: &str, nodes: &[Str]| -> Result<(), AskError> {
         for node in nodes.iter().filter(|node| schedulable.contains(node)) {
-            trial.schedule_step(study, format!("{step}({})", quote(node)), String::new())?;
+            trial.schedule_step(
+                study,
+                format!("{step}({})", quote_ron_string(node)),
+                String::new(),
+            )?;
             trial.run_for(TICK);
         }
         Ok(())
@@ -190,29 +197,29 @@ fn remove_batch(
     Ok((trial, removed.to_vec()))
 }
 
-impl NodeRemoval {
+impl NodeRemovalExperiment {
     /// Estimates which nodes can be removed. Picks the least utilized candidates for as long as their pods
     /// fit on the most utilized nodes.
     fn estimate_removable_nodes(&self, trial: &AskTrial) -> Vec<Str> {
-        let model = trial.model();
-        let spare = |node| (node, MilliResources::free_on(node, model, |_| true));
+        let model = trial.committed_state();
+        let spare = |node| (node, MilliResources::from_node_free_capacity(node, model, |_| true));
         let mut others: Vec<(&Node, MilliResources)> =
             capacity::schedulable_nodes(trial).map(|node| spare(&**node)).collect();
         let position = |node: &Node| self.nodes.iter().position(|name| *name == node.metadata.name);
         others.sort_by_cached_key(|(node, _)| Reverse(position(node).unwrap_or(usize::MAX)));
         let (mut likely, mut targets) = (Vec::new(), OrderedSet::new());
         for node in &self.nodes {
-            if targets.contains(node) || hosts_last_pod(node, &likely, trial) {
+            if targets.contains(node) || is_hosting_last_pod(node, &likely, trial) {
                 break;
             }
             others.retain(|(other, _)| other.metadata.name != *node);
             for pod in evictable_pods(node, model) {
-                let requested = MilliResources::requested_by(&pod.spec);
+                let requested = MilliResources::from_pod_requests(&pod.spec);
                 let fits = |(other, spare): &&mut (&Node, MilliResources)| {
                     spare.fit_count(&requested) > 0 && capacity::is_eligible_node(other, &pod.spec)
                 };
                 let Some((target, spare)) = others.iter_mut().find(fits) else { return likely };
-                spare.add(&requested, -1);
+                spare.add_scaled(&requested, -1);
                 targets.insert(target.metadata.name.clone());
             }
             likely.push(node.clone());
@@ -223,12 +230,15 @@ impl NodeRemoval {
     /// Explains why no node can be removed, based on an attempt to drain the least utilized node.
     fn explain_none_removable(
         &self,
-        study: &Study,
+        study: &ClusterDumpStudy,
         trial: &AskTrial,
     ) -> Result<ExperimentOutcome, AskError> {
         let lang = study.lang;
-        let node =
-            self.nodes.iter().find(|node| pods_fit_elsewhere(node, trial)).or(self.nodes.first());
+        let node = self
+            .nodes
+            .iter()
+            .find(|node| can_pods_fit_elsewhere(node, trial))
+            .or(self.nodes.first());
         let node = node.cloned().unwrap_or_default();
         let (mut trial, stuck, _) = try_drain(study, trial, &node)?;
         trial.run_until_settled();
@@ -251,7 +261,7 @@ impl NodeRemoval {
     }
 }
 
-impl Experiment for NodeRemoval {
+impl Experiment for NodeRemovalExperiment {
     fn title(&self, lang: Lang) -> String {
         localize!(lang, AskQuestionText::RemoveTitle)
     }
@@ -260,16 +270,20 @@ impl Experiment for NodeRemoval {
         vec![QUESTION.name.to_owned()]
     }
 
-    fn run(&self, study: &Study, mut trial: AskTrial) -> Result<ExperimentOutcome, AskError> {
+    fn run(
+        &self,
+        study: &ClusterDumpStudy,
+        mut trial: AskTrial,
+    ) -> Result<ExperimentOutcome, AskError> {
         let (lang, mut removed) = (study.lang, Vec::<Str>::new());
         let likely = self.estimate_removable_nodes(&trial);
         if likely.len() >= MIN_BATCH_SIZE {
-            (trial, removed) = remove_batch(study, trial, &likely)?;
+            (trial, removed) = drain_node_batch(study, trial, &likely)?;
         }
         for node in &self.nodes {
             if removed.contains(node)
-                || hosts_last_pod(node, &removed, &trial)
-                || !pods_fit_elsewhere(node, &trial)
+                || is_hosting_last_pod(node, &removed, &trial)
+                || !can_pods_fit_elsewhere(node, &trial)
             {
                 continue;
             }
@@ -287,7 +301,7 @@ impl Experiment for NodeRemoval {
         outcome.remedies.clear();
         removed.sort_by_key(|node| natural_sort_key(node));
         add_moved_workloads(&trial, &removed, &mut outcome, lang);
-        let total = survey::nodes(trial.model()).count();
+        let total = survey::nodes(trial.committed_state()).count();
         let removable = localize!(
             lang,
             AnswerSummaryText::Removable,
@@ -302,7 +316,7 @@ impl Experiment for NodeRemoval {
         Ok(outcome)
     }
 
-    fn assumptions(&self, study: &Study) -> Vec<AnswerAssumption> {
+    fn assumptions(&self, study: &ClusterDumpStudy) -> Vec<AnswerAssumption> {
         let text = localize!(study.lang, AssumptionText::Candidates, count = self.nodes.len());
         [AnswerAssumption::new(text, "--selector")]
             .into_iter()
@@ -329,7 +343,7 @@ fn add_moved_workloads(
         let is_new =
             |pod: &&Arc<Pod>| workload.pods.iter().all(|old| old.metadata.uid != pod.metadata.uid);
         let replacements =
-            shortage::active_pods(workload, trial.model()).into_iter().filter(is_new);
+            shortage::active_pods(workload, trial.committed_state()).into_iter().filter(is_new);
         let to: OrderedSet<&Str> =
             replacements.map(|pod| &pod.spec.node_name).filter(|name| !name.is_empty()).collect();
         let from: OrderedSet<&Str> = evicted.iter().map(|pod| &pod.spec.node_name).collect();

@@ -4,10 +4,12 @@ use crate::api::{IntOrString, Kind, Object, Pod};
 use crate::ask::answer::{AnswerAssumption, Experiment, QuestionAnswer, answer_experiments};
 use crate::ask::outcome::{ExperimentOutcome, OutcomeMetric};
 use crate::ask::remedy::{ProposedRemedy, RemedyPlanner, propose_scaling};
-use crate::ask::script::{ScenarioScript, object_ref, quote, time_literal};
-use crate::ask::study::{AskError, Study};
+use crate::ask::script::{ScenarioScript, format_object_ref, quote_ron_string, time_literal};
+use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{self, SurveyedWorkload, WorkloadId};
-use crate::ask::trial::{AskTrial, CheckSubject, MAX_WAIT, QUIET_PERIOD, TICK, TrialExpectation};
+use crate::ask::trial::{
+    AskTrial, ExpectationSubject, MAX_WAIT, QUIET_PERIOD, TICK, TrialExpectation,
+};
 use crate::ask::{format_duration, localize, shortage};
 use crate::kernel::{SimTime, Span};
 use crate::lab::holds;
@@ -58,11 +60,14 @@ struct RolloutObservation {
     error: Option<String>,
 }
 
-fn answer_question(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
+fn answer_question(
+    study: &ClusterDumpStudy,
+    arguments: &[String],
+) -> Result<Vec<QuestionAnswer>, AskError> {
     let name = arguments.first().map_or("", String::as_str);
     let workload =
         study.find_workload(name, &[Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet])?;
-    let mut services = workload.services(study.settled_trial(1)?.model());
+    let mut services = workload.services(study.settled_trial(1)?.committed_state());
     services.sort_by_key(|service| service.spec.is_headless());
     let service = services.into_iter().find_map(|service| {
         let port =
@@ -94,7 +99,7 @@ fn request_counts(trial: &AskTrial) -> (u64, u64) {
 
 impl RolloutExperiment {
     fn completion_predicate(&self) -> String {
-        let owner = object_ref(self.owner.0, &self.owner.1);
+        let owner = format_object_ref(self.owner.0, &self.owner.1);
         format!("all([rolled_out({owner}), pods(of: {owner}, phase: Pending, exactly: 0)])")
     }
 
@@ -106,14 +111,14 @@ impl RolloutExperiment {
         lang: Lang,
     ) -> Vec<TrialExpectation> {
         let note = |text| localize!(lang, text, object = workload.name());
-        let accepted = format!("answer(to: {}, failed: false)", quote(COMMAND));
+        let accepted = format!("answer(to: {}, failed: false)", quote_ron_string(COMMAND));
         let mut expectations = vec![
             (
-                CheckSubject::Command,
+                ExpectationSubject::Command,
                 trial.format_expectation("eventually", &accepted, &note(AnswerNoteText::Accepted)),
             ),
             (
-                CheckSubject::Command,
+                ExpectationSubject::Command,
                 trial.format_expectation(
                     "settles",
                     &self.completion_predicate(),
@@ -126,13 +131,15 @@ impl RolloutExperiment {
             let note = localize!(lang, AnswerNoteText::KeepsServing, object = other.name());
             let expectation =
                 trial.format_expectation("always", &other.any_ready_predicate(), &note);
-            expectations.push((CheckSubject::Workload(other.owner.clone()), expectation));
+            expectations.push((ExpectationSubject::Workload(other.owner.clone()), expectation));
         }
         if has_clients {
-            let (from, note) =
-                (time_literal(trial.start), quote(&localize!(lang, AnswerNoteText::NoneLost)));
+            let (from, note) = (
+                time_literal(trial.start),
+                quote_ron_string(&localize!(lang, AnswerNoteText::NoneLost)),
+            );
             expectations.push((
-                CheckSubject::Requests,
+                ExpectationSubject::Requests,
                 format!("requests(lost_at_most: 0, from: {from}, note: {note})"),
             ));
         }
@@ -142,7 +149,10 @@ impl RolloutExperiment {
     fn observe_rollout(&self, trial: &mut AskTrial, has_clients: bool) -> RolloutObservation {
         let (skip, mut observed) = (trial.result_count(), RolloutObservation::default());
         let quiet = QUIET_PERIOD
-            + trial.model().get(self.owner.0, &self.owner.1).map_or(Span::ZERO, min_ready_duration);
+            + trial
+                .committed_state()
+                .get(self.owner.0, &self.owner.1)
+                .map_or(Span::ZERO, min_ready_duration);
         let is_done = parse_predicate(&self.completion_predicate(), Lang::En).ok();
         trial.run_for(TICK);
         let before = request_counts(trial);
@@ -171,13 +181,13 @@ impl RolloutExperiment {
         outcome: &mut ExperimentOutcome,
         lang: Lang,
     ) {
-        let (model, mut planner) = (trial.model(), RemedyPlanner::default());
+        let (model, mut planner) = (trial.committed_state(), RemedyPlanner::default());
         let strategy =
             model.get(self.owner.0, &self.owner.1).map(Object::to_json).unwrap_or_default();
         let strategy =
             ["strategy", "updateStrategy"].map(|field| strategy["spec"][field]["type"].as_str());
         let strategy = strategy.into_iter().flatten().next().unwrap_or("RollingUpdate");
-        if outcome.is_violated(&CheckSubject::Command) {
+        if outcome.is_violated(&ExpectationSubject::Command) {
             let shortage = shortage::diagnose_shortage(trial, workload, lang);
             let at = shortage.as_ref().and_then(|shortage| shortage.since).unwrap_or(trial.start);
             let cause =
@@ -218,14 +228,14 @@ impl RolloutExperiment {
                 localize!(lang, ProblemText::NoReadyPod),
                 cause,
             );
-            planner.push(
+            planner.add_changes(
                 propose_scaling(other, other.desired + 1, model).filter(|_| strategy != "Recreate"),
             );
         }
         if let Some(at) =
-            observed.first_loss.filter(|_| outcome.is_violated(&CheckSubject::Requests))
+            observed.first_loss.filter(|_| outcome.is_violated(&ExpectationSubject::Requests))
         {
-            planner.push([self.explain_lost_requests(trial, (workload, at), outcome, lang)]);
+            planner.add_changes([self.explain_lost_requests(trial, (workload, at), outcome, lang)]);
         }
         outcome.remedies = planner.into_changes(trial);
     }
@@ -283,12 +293,16 @@ impl Experiment for RolloutExperiment {
             script.settings.insert(PROXY_BURST.to_owned(), "1".to_owned());
         }
         script.setup.traffic.extend(self.service.iter().map(|(service, port)| {
-            let (service, rate) = (quote(service), self.rate);
+            let (service, rate) = (quote_ron_string(service), self.rate);
             format!("(name: \"clients\", service: {service}, port: {port}, rate: constant({rate}), start: \"10s\")")
         }));
     }
 
-    fn run(&self, study: &Study, mut trial: AskTrial) -> Result<ExperimentOutcome, AskError> {
+    fn run(
+        &self,
+        study: &ClusterDumpStudy,
+        mut trial: AskTrial,
+    ) -> Result<ExperimentOutcome, AskError> {
         let (lang, before, earlier) = (study.lang, request_counts(&trial), trial.survey.clone());
         trial.run_for(BASELINE);
         trial.prepare_experiment(study, Some(&earlier));
@@ -300,7 +314,7 @@ impl Experiment for RolloutExperiment {
         };
         trial.schedule_step(
             study,
-            format!("restart({})", object_ref(self.owner.0, &self.owner.1)),
+            format!("restart({})", format_object_ref(self.owner.0, &self.owner.1)),
             String::new(),
         )?;
         // Check requests even if they were already failing before the rollout, because in that case nothing
@@ -319,7 +333,7 @@ impl Experiment for RolloutExperiment {
                 localize!(lang, ProblemText::LosesRequests),
                 localize!(lang, ProblemText::LostBefore),
             );
-            if outcome.is_violated(&CheckSubject::Requests) {
+            if outcome.is_violated(&ExpectationSubject::Requests) {
                 outcome.record_failure(
                     &trial,
                     (trial.start, format!("service/{service}")),
@@ -329,7 +343,8 @@ impl Experiment for RolloutExperiment {
             }
         }
         self.explain_failure(&trial, (workload, &observed), &mut outcome, lang);
-        let finished = observed.finished.filter(|_| !outcome.is_violated(&CheckSubject::Command));
+        let finished =
+            observed.finished.filter(|_| !outcome.is_violated(&ExpectationSubject::Command));
         let elapsed = finished.map(|at| trial.elapsed_at(at));
         let mut parts = vec![match elapsed {
             Some(span) => {
@@ -353,7 +368,7 @@ impl Experiment for RolloutExperiment {
         Ok(outcome)
     }
 
-    fn assumptions(&self, study: &Study) -> Vec<AnswerAssumption> {
+    fn assumptions(&self, study: &ClusterDumpStudy) -> Vec<AnswerAssumption> {
         let clients = self.service.iter().map(|(service, _)| {
             AnswerAssumption::new(
                 localize!(study.lang, AssumptionText::Clients, rate = self.rate, service = service),

@@ -12,10 +12,10 @@ use crate::ask::outcome::{
     ExperimentOutcome, OutcomeMetric, recovery_expectations, with_pending_pods_check,
 };
 use crate::ask::remedy::{ProposedRemedy, RemedyPlanner, find_hpa, propose_scaling};
-use crate::ask::script::patch_step;
-use crate::ask::study::{AskError, Study};
+use crate::ask::script::build_patch_step;
+use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{self, SCALABLE, SurveyedWorkload, WorkloadId};
-use crate::ask::trial::{AskTrial, CheckSubject, MAX_WAIT, QUIET_PERIOD};
+use crate::ask::trial::{AskTrial, ExpectationSubject, MAX_WAIT, QUIET_PERIOD};
 use crate::ask::{format_duration, localize, shortage};
 use crate::kernel::Span;
 use crate::scenario::scalar_types::Rps;
@@ -44,18 +44,18 @@ const TOLERATED_PERCENT: u64 = 110;
 /// The field names of the HorizontalPodAutoscaler metric sources.
 const METRIC_SOURCES: [&str; 5] = ["resource", "containerResource", "pods", "object", "external"];
 
-struct Spike {
+struct LoadSpikeExperiment {
     owner: WorkloadId,
     factor: String,
     /// The load on each pod before the spike. `total` is the load on all pods during the spike. Both are
     /// percentages of the per-pod target.
     load: u64,
     total: u64,
-    hpa: Result<AutoscalerInfo, String>,
+    hpa: Result<LoadDrivenAutoscaler, String>,
 }
 
 /// An autoscaler whose metric responds to the load.
-struct AutoscalerInfo {
+struct LoadDrivenAutoscaler {
     key: ObjectKey,
     metric: String,
     /// The measured load, or `None` if the cluster dump does not contain a measurement.
@@ -66,7 +66,10 @@ struct AutoscalerInfo {
     pause: Span,
 }
 
-fn answer_question(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
+fn answer_question(
+    study: &ClusterDumpStudy,
+    arguments: &[String],
+) -> Result<Vec<QuestionAnswer>, AskError> {
     let lang = study.lang;
     let [name, factor] = [0, 1].map(|index| arguments.get(index).map_or("", String::as_str));
     let normalized = factor.trim_end_matches(['x', '×']).replace(',', ".");
@@ -91,12 +94,16 @@ fn answer_question(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAn
             object = workload.name()
         )));
     }
-    let spike = Spike { owner: workload.owner.clone(), factor: normalized, load, total, hpa };
+    let spike =
+        LoadSpikeExperiment { owner: workload.owner.clone(), factor: normalized, load, total, hpa };
     answer_experiments(study, &[spike], study.seed_count(3))
 }
 
 /// Returns the workload's autoscaler from the dump, or the reason why none would react to the load.
-fn find_autoscaler(study: &Study, workload: &SurveyedWorkload) -> Result<AutoscalerInfo, String> {
+fn find_autoscaler(
+    study: &ClusterDumpStudy,
+    workload: &SurveyedWorkload,
+) -> Result<LoadDrivenAutoscaler, String> {
     let (lang, (kind, key)) = (study.lang, &workload.owner);
     let mut hpas = study
         .snapshot()
@@ -156,7 +163,7 @@ fn find_autoscaler(study: &Study, workload: &SurveyedWorkload) -> Result<Autosca
         .filter(|_| metric == "cpu")
         .and_then(|spec| cpu_limit_percent(spec, &metric_spec["target"]));
     let pause = Span::secs(pause.min(MAX_WAIT.as_secs()));
-    Ok(AutoscalerInfo {
+    Ok(LoadDrivenAutoscaler {
         key: hpa.metadata.key(),
         metric: metric.to_owned(),
         measured,
@@ -204,7 +211,7 @@ fn cpu_limit_percent(spec: &PodSpec, target: &Value) -> Option<u64> {
     .ok()
 }
 
-impl Spike {
+impl LoadSpikeExperiment {
     /// The number of pods needed if each handles `load_per_pod` percent of the target.
     fn pods_needed(&self, load_per_pod: u64) -> usize {
         usize::try_from(self.total.div_ceil(load_per_pod)).unwrap_or(usize::MAX)
@@ -213,14 +220,14 @@ impl Spike {
     /// Raises the load and runs until enough pods are serving or progress stops.
     fn raise_load(
         &self,
-        study: &Study,
+        study: &ClusterDumpStudy,
         trial: &mut AskTrial,
-        hpa: &AutoscalerInfo,
+        hpa: &LoadDrivenAutoscaler,
     ) -> Result<(), AskError> {
         let target = json!({"type": "AverageValue", "averageValue": "100"});
         let metric =
             json!({"type": "Pods", "pods": {"metric": {"name": "load"}, "target": target}});
-        let step = patch_step(
+        let step = build_patch_step(
             Kind::HorizontalPodAutoscaler,
             &hpa.key,
             "merge",
@@ -261,7 +268,7 @@ impl Spike {
         lang: Lang,
     ) {
         let (model, mut planner, ideal) =
-            (trial.model(), RemedyPlanner::default(), self.pods_needed(100));
+            (trial.committed_state(), RemedyPlanner::default(), self.pods_needed(100));
         if outcome.has_failed_workload(workload) {
             let desired = survey::desired_replicas(&self.owner, model).unwrap_or(0);
             let shortage = shortage::diagnose_shortage(trial, workload, lang)
@@ -273,7 +280,7 @@ impl Spike {
             match &self.hpa {
                 Err(reason) => {
                     causes.push(reason.clone());
-                    planner.push(propose_scaling(workload, ideal, model));
+                    planner.add_changes(propose_scaling(workload, ideal, model));
                 }
                 Ok(hpa) if max < self.pods_needed(TOLERATED_PERCENT) => {
                     causes.push(localize!(
@@ -282,8 +289,10 @@ impl Spike {
                         scaler = hpa.key,
                         count = max
                     ));
-                    planner
-                        .push([ProposedRemedy::MaxReplicas { hpa: hpa.key.clone(), count: ideal }]);
+                    planner.add_changes([ProposedRemedy::MaxReplicas {
+                        hpa: hpa.key.clone(),
+                        count: ideal,
+                    }]);
                 }
                 Ok(hpa) if causes.is_empty() => {
                     causes.push(localize!(lang, ProblemText::ScalerIdle, scaler = hpa.key))
@@ -323,7 +332,7 @@ impl Spike {
     }
 }
 
-impl Experiment for Spike {
+impl Experiment for LoadSpikeExperiment {
     fn title(&self, lang: Lang) -> String {
         localize!(
             lang,
@@ -337,7 +346,11 @@ impl Experiment for Spike {
         vec![QUESTION.name.to_owned(), self.owner.1.to_string(), self.factor.clone()]
     }
 
-    fn run(&self, study: &Study, mut trial: AskTrial) -> Result<ExperimentOutcome, AskError> {
+    fn run(
+        &self,
+        study: &ClusterDumpStudy,
+        mut trial: AskTrial,
+    ) -> Result<ExperimentOutcome, AskError> {
         let (lang, survey, needed) =
             (study.lang, trial.survey.clone(), self.pods_needed(TOLERATED_PERCENT));
         let Some(workload) = survey.workloads.get(&self.owner) else {
@@ -354,7 +367,7 @@ impl Experiment for Spike {
         let note =
             localize!(lang, AnswerNoteText::CarriesLoad, object = workload.name(), count = needed);
         let mut expectations = vec![(
-            CheckSubject::Workload(self.owner.clone()),
+            ExpectationSubject::Workload(self.owner.clone()),
             trial.format_expectation("settles", &condition, &note),
         )];
         expectations.extend(recovery_expectations(
@@ -407,7 +420,7 @@ impl Experiment for Spike {
         Ok(outcome)
     }
 
-    fn assumptions(&self, study: &Study) -> Vec<AnswerAssumption> {
+    fn assumptions(&self, study: &ClusterDumpStudy) -> Vec<AnswerAssumption> {
         let (lang, hpa) = (study.lang, self.hpa.as_ref().ok());
         let text = match hpa.filter(|hpa| hpa.measured.is_some() || study.options.load.is_some()) {
             Some(hpa) => {

@@ -15,8 +15,8 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use crate::api::Kind;
 use crate::ask::{
-    AnswerAssumption, AskError, AskInputs, AskProgress, QUESTIONS, QuestionAnswer, QuestionSpec,
-    Study, localize,
+    AnswerAssumption, AskError, AskInputs, AskProgress, ClusterDumpStudy, QUESTIONS,
+    QuestionAnswer, QuestionSpec, localize,
 };
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::InputSources;
@@ -36,11 +36,11 @@ use super::SubcommandSpec;
 use arguments::{AskArgs, AskFormat};
 use report::{AnswerEntry, AskReport};
 
-use crate::cli::output::file_error::write_error;
+use crate::cli::output::file_error::write_error_mapper;
 use crate::cli::reports::{junit, output_files};
 
 pub(super) const VERB: SubcommandSpec =
-    SubcommandSpec { name: "ask", alias: "sor", define: arguments::define, run };
+    SubcommandSpec { name: "ask", alias: "sor", define: arguments::build_ask_command, run };
 
 /// The command that `--how` prints, without the file name.
 const DUMP_COMMAND: &str = "kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits -A -o yaml >";
@@ -53,7 +53,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
         ));
         return CliExit::Success;
     }
-    let result = match arguments::parse(matches, screen.lang) {
+    let result = match arguments::parse_ask_args(matches, screen.lang) {
         Ok(args) if args.junit.is_some() => ask_with_junit(&args, screen),
         Ok(args) => answer_questions(&args, screen).map(|report| report.exit_code()),
         Err(text) => Err(print_error(&text, CliExit::Usage, screen)),
@@ -69,17 +69,18 @@ fn print_error(text: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
 /// Writes the JUnit report even if no question could be answered, so that CI never reads a stale report.
 fn ask_with_junit(args: &AskArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let name = args.junit.as_deref().unwrap_or_default();
-    let inputs: Vec<String> = [args.dump.clone()].into_iter().chain(args.manifests()).collect();
+    let inputs: Vec<String> =
+        [args.dump.clone()].into_iter().chain(args.manifest_paths()).collect();
     let mut file = output_files::open_junit_file(name, &inputs, screen)?;
     let (exit, xml) = match answer_questions(args, screen) {
         Ok(report) => (report.exit_code(), report.to_junit_xml()),
-        Err(exit) => (exit, junit::error_report("prova ask", &inputs, exit, &screen.errors)),
+        Err(exit) => (exit, junit::render_error_report("prova ask", &inputs, exit, &screen.errors)),
     };
     match file.write_all(xml.as_bytes()).and_then(|()| file.commit()) {
-        Ok(()) => screen.info(&localize!(screen.lang, CliMessage::Wrote, file = name)),
+        Ok(()) => screen.print_info(&localize!(screen.lang, CliMessage::Wrote, file = name)),
         // A closed pipe is not an error.
         Err(error) if error.kind() == std::io::ErrorKind::BrokenPipe => {}
-        Err(error) => return Err(write_error(name)(error).report(screen)),
+        Err(error) => return Err(write_error_mapper(name)(error).report(screen)),
     }
     Ok(exit)
 }
@@ -107,12 +108,13 @@ struct LoadedAskInputs {
 
 fn load_inputs(args: &AskArgs, screen: &mut CliScreen) -> Result<LoadedAskInputs, CliExit> {
     let (lang, mut sources) = (screen.lang, InputSources::new(screen.lang));
-    let mut resolve =
-        |paths: &[String]| sources.resolve(&windows_support::input_files(paths), lang);
+    let mut resolve = |paths: &[String]| {
+        sources.resolve_input_names(&windows_support::expand_input_wildcards(paths), lang)
+    };
     let names = resolve(std::slice::from_ref(&args.dump)).and_then(|names| {
         Ok((
             names,
-            resolve(&args.manifests())?,
+            resolve(&args.manifest_paths())?,
             catalog_option::list_catalog_files(&screen.catalog, lang)?,
         ))
     });
@@ -214,7 +216,7 @@ fn answer_questions(args: &AskArgs, screen: &mut CliScreen) -> Result<AskReport,
         AskProgress::Planned(count) => handle.inc_length(count),
         AskProgress::RunFinished => handle.inc(1),
     });
-    let study = Study::new(dump, inputs, args.options.clone(), progress);
+    let study = ClusterDumpStudy::new(dump, inputs, args.options.clone(), progress);
     let study = study.map_err(|error| report_error(error, args, screen))?;
     let mut report = AskReport::new(&args.dump, &study, screen.lang);
     report.remarks = remarks.into_iter().map(AnswerAssumption::without_flag).collect();

@@ -18,7 +18,7 @@ use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{possible_values, subcommand, value_name};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
-use crate::cli::output::file_error::write_error;
+use crate::cli::output::file_error::write_error_mapper;
 use crate::cli::{number_format, shared_options};
 
 pub(super) const VERB: SubcommandSpec =
@@ -100,7 +100,11 @@ pub(super) fn is_checkout() -> bool {
 #[cfg(feature = "book")]
 fn build(args: &BookArgs, matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let [out, engine] = ["out", "engine"].map(|name| shared_options::string_value(matches, name));
-    let site = match super::book_site::Site::prepare(out.as_deref(), engine.as_deref(), screen) {
+    let site = match super::book_site::BookSiteTarget::prepare(
+        out.as_deref(),
+        engine.as_deref(),
+        screen,
+    ) {
         Ok(site) => site,
         Err(exit) => return exit,
     };
@@ -131,11 +135,13 @@ fn check_book(
     let unpacked = if is_checkout() {
         None
     } else {
-        screen.info(BookMessage::NoBook.text(screen.lang));
+        screen.print_info(BookMessage::NoBook.text(screen.lang));
         let parent = std::env::temp_dir();
-        match UnpackedBook::new_in(&parent) {
+        match UnpackedBook::unpack_in(&parent) {
             Ok(unpacked) => Some(unpacked),
-            Err(error) => return write_error(&parent.display().to_string())(error).report(screen),
+            Err(error) => {
+                return write_error_mapper(&parent.display().to_string())(error).report(screen);
+            }
         }
     };
     let root = unpacked.as_ref().map_or(Path::new("."), UnpackedBook::root);
@@ -148,8 +154,10 @@ fn check_book(
     book.play();
     let english = (args.edition != Some(Lang::Tr)).then(|| book.english());
     let is_english_only = args.edition == Some(Lang::En);
-    let english_report =
-        english.as_ref().map(|edition| edition.check_with(is_english_only)).unwrap_or_default();
+    let english_report = english
+        .as_ref()
+        .map(|edition| edition.check_with_optional_claims(is_english_only))
+        .unwrap_or_default();
     // Errors from loading or running affect both editions.
     let report = if is_english_only {
         BookCheckReport {

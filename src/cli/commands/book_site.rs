@@ -16,7 +16,7 @@ use crate::texts::cli::CliMessage;
 use crate::texts::output_files::OutputFileText;
 use crate::texts::{Key as _, Lang};
 
-use crate::cli::output::file_error::write_error;
+use crate::cli::output::file_error::write_error_mapper;
 
 const DEFAULT_OUT: &str = "target/book";
 
@@ -24,7 +24,7 @@ const DEFAULT_OUT: &str = "target/book";
 const CHECKOUT_ENGINE: &str = "target/web-engine";
 
 /// A site to be written.
-pub(super) struct Site {
+pub(super) struct BookSiteTarget {
     /// The directory as given on the command line.
     name: String,
     /// The absolute path without symbolic links. mdBook would resolve a relative path against the book.
@@ -32,7 +32,7 @@ pub(super) struct Site {
     engine: Option<WebEngine>,
 }
 
-impl Site {
+impl BookSiteTarget {
     /// Checks the directory and reads the engine, so that errors are reported before the long runs.
     ///
     /// Errors: the exit code, after the reason has been printed.
@@ -40,11 +40,12 @@ impl Site {
         out: Option<&str>,
         engine: Option<&str>,
         screen: &mut CliScreen,
-    ) -> Result<Site, CliExit> {
+    ) -> Result<BookSiteTarget, CliExit> {
         let name = out.unwrap_or(DEFAULT_OUT).to_owned();
         let folder = std::path::absolute(&name).map(|path| resolve_path(&path));
-        let folder = folder.map_err(|error| write_error(&name)(error).report(screen))?;
-        let mut site = Site { name, folder: atomic_write::resolve_symlinks(&folder), engine: None };
+        let folder = folder.map_err(|error| write_error_mapper(&name)(error).report(screen))?;
+        let mut site =
+            BookSiteTarget { name, folder: atomic_write::resolve_symlinks(&folder), engine: None };
         let found = site.check_folder(screen.lang).and_then(|()| find_engine(engine, screen.lang));
         site.engine = found.map_err(|error| report_error(&error, screen))?;
         Ok(site)
@@ -52,11 +53,11 @@ impl Site {
 
     /// Invariant: a build removes only files that an earlier build wrote.
     fn check_folder(&self, lang: Lang) -> Result<(), String> {
-        let Site { name, folder, .. } = self;
+        let BookSiteTarget { name, folder, .. } = self;
         // Earlier versions did not record which files they wrote, and they wrote only to the default output
         // directory.
         let is_unlisted_book = name == DEFAULT_OUT
-            && !site_inventory::exists(folder)
+            && !site_inventory::has_inventory(folder)
             && folder.join("theme/prova.css").is_file();
         if !folder.exists() || is_unlisted_book {
             return Ok(());
@@ -94,13 +95,13 @@ impl Site {
             built
         });
         if let Err(error) = built {
-            return write_error(&self.name)(error).report(screen);
+            return write_error_mapper(&self.name)(error).report(screen);
         }
         let edition = self.edition_path(screen.lang).trim_end_matches('/');
         let folder = format!("{}{edition}", self.name.trim_end_matches(['/', '\\']));
         screen.write_line(&BookMessage::Built.fill(screen.lang, &[("folder", folder)]));
         if self.engine.is_none() {
-            screen.info(SiteMessage::NoEngine.text(screen.lang));
+            screen.print_info(SiteMessage::NoEngine.text(screen.lang));
         }
         CliExit::Success
     }
@@ -111,9 +112,9 @@ impl Site {
             build_edition(root, &out, edition, self.engine.is_some()).map_err(io::Error::other)?;
         }
         if let Some(engine) = &self.engine {
-            engine.write(site)?;
+            engine.write_to_site(site)?;
         }
-        site_inventory::write(site)
+        site_inventory::write_inventory(site)
     }
 
     /// The path of a language's edition, relative to the site root.
@@ -161,10 +162,12 @@ fn find_engine(explicit: Option<&str>, lang: Lang) -> Result<Option<WebEngine>, 
     let is_built_here = super::book::is_checkout() && Path::new(CHECKOUT_ENGINE).exists();
     let folder = explicit.or(is_built_here.then_some(CHECKOUT_ENGINE));
     let engine = match folder {
-        Some(folder) => Some(WebEngine::read(Path::new(folder)).map_err(|(file, error)| {
-            let args = [("folder", folder), ("file", file), ("why", &error.to_string())];
-            SiteMessage::NotAnEngine.fill(lang, &args)
-        })?),
+        Some(folder) => {
+            Some(WebEngine::load_from_dir(Path::new(folder)).map_err(|(file, error)| {
+                let args = [("folder", folder), ("file", file), ("why", &error.to_string())];
+                SiteMessage::NotAnEngine.fill(lang, &args)
+            })?)
+        }
         None => WebEngine::embedded(),
     };
     let BuildIdentity { version, engine: fingerprint } = BuildIdentity::current();

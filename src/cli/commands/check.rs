@@ -42,7 +42,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 
 /// Checks each scenario separately and all manifests together.
 fn check_files(args: &CheckArgs, screen: &mut CliScreen) -> CliExit {
-    let inputs = crate::cli::windows_support::input_files(&args.files);
+    let inputs = crate::cli::windows_support::expand_input_wildcards(&args.files);
     let is_scenario = |name: &&String| name.ends_with(".ron");
     let scenarios: Vec<Vec<String>> =
         inputs.iter().filter(is_scenario).map(|name| vec![name.clone()]).collect();

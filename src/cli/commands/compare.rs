@@ -175,7 +175,8 @@ fn print_reasons(sides: &[ComparedRun], screen: &mut CliScreen) {
         }
     }
     let lang = screen.lang;
-    let assumptions = sides.iter().flat_map(|side| run_summary::assumptions(&side.verdict, lang));
+    let assumptions =
+        sides.iter().flat_map(|side| run_summary::localize_assumptions(&side.verdict, lang));
     for assumption in &assumptions.collect::<OrderedSet<String>>() {
         screen.write_wrapped("", assumption, CliTextStyle::Dim, 2);
     }
@@ -238,7 +239,7 @@ fn to_json(sides: &[ComparedRun], differing: &[ComparisonText], lang: Lang) -> V
             "nodes": side.prepared.plan.cluster.nodes.len(),
             "control_planes": side.prepared.plan.cluster.control_planes,
             "status": side.verdict.status.word(), "reason": side.reason,
-            "assumptions": run_summary::assumptions(&side.verdict, lang),
+            "assumptions": run_summary::localize_assumptions(&side.verdict, lang),
         })
     };
     let runs: Vec<Value> = sides.iter().map(side_json).collect();

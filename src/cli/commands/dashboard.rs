@@ -24,7 +24,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(shared_options::mouse_arg(lang))
 }
 
-pub(super) fn parse(matches: &ArgMatches) -> DashboardArgs {
+pub(super) fn parse_dashboard_args(matches: &ArgMatches) -> DashboardArgs {
     DashboardArgs {
         files: shared_options::input_paths(matches),
         overrides: shared_options::parse_overrides(matches),
@@ -41,5 +41,5 @@ pub(super) fn parse(matches: &ArgMatches) -> DashboardArgs {
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
-    tui::event_loop::run_dashboard(&parse(matches), screen)
+    tui::event_loop::run_dashboard(&parse_dashboard_args(matches), screen)
 }

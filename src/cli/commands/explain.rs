@@ -10,7 +10,7 @@ use crate::kernel::SimTime;
 use crate::lab::Run;
 use crate::observe::{CausalChainEntry, Observation, describe_fact, explain_with_blocker};
 use crate::scenario::Overrides;
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::minor_commands::MinorCommandText;
@@ -76,7 +76,7 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
     let prefix = args.object.clone().filter(|arg| arg.starts_with('/'));
     let query = match parse_query(args, screen.lang) {
         Ok(query) => query,
-        Err(text) => return usage_error(&text, screen),
+        Err(text) => return report_usage_error(&text, screen),
     };
     let prepared = match load_inputs(
         std::slice::from_ref(&args.subject),
@@ -94,7 +94,7 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
             ("end", number_format::format_timestamp(lang, end)),
             ("at", number_format::format_timestamp(lang, at)),
         ];
-        return usage_error(&CliMessage::AfterEnd.fill(lang, &params), screen);
+        return report_usage_error(&CliMessage::AfterEnd.fill(lang, &params), screen);
     }
     let mut run = match start_run(&prepared, screen) {
         Ok(run) => run,
@@ -113,7 +113,7 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
         return network.print(&run, args.json, screen);
     }
     if let Some(audit) = audit {
-        return audit.print(&run, args.json, screen);
+        return audit.print_matching_entries(&run, args.json, screen);
     }
     match prefix {
         Some(prefix) => explain_etcd_keys::print_key_or_prefix(&run, &prefix, args.json, screen),
@@ -121,7 +121,7 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
     }
 }
 
-fn usage_error(text: &str, screen: &mut CliScreen) -> CliExit {
+fn report_usage_error(text: &str, screen: &mut CliScreen) -> CliExit {
     screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
     CliExit::Usage
 }
@@ -135,14 +135,15 @@ fn is_diagnostic_code(arg: &str) -> bool {
 
 fn print_diagnostic_page(code: &str, screen: &mut CliScreen) -> CliExit {
     let lang = screen.lang;
-    let Some(entry) = diagnostics::find(code) else {
+    let Some(entry) = diagnostics::find_diagnostic_code(code) else {
         let mut text = CliMessage::UnknownCode.fill(lang, &[("word", code)]);
-        let similar = nearest(&code.to_uppercase(), diagnostics::all().map(|entry| entry.code));
+        let similar =
+            find_similar_words(&code.to_uppercase(), diagnostics::all().map(|entry| entry.code));
         if !similar.is_empty() {
             let hint = CliMessage::DidYouMean.fill(lang, &[("names", similar.join(", "))]);
             text.push_str(&format!("\n  {hint}"));
         }
-        return usage_error(&text, screen);
+        return report_usage_error(&text, screen);
     };
     for line in diagnostics::page(entry, lang).lines() {
         screen.write_wrapped("", line, CliTextStyle::Plain, 0);
@@ -203,13 +204,14 @@ fn explain_object(
             let hint = CliMessage::DidYouMean.fill(lang, &[("names", similar.join(", "))]);
             text.push_str(&format!("\n  {hint}"));
         }
-        return usage_error(&text, screen);
+        return report_usage_error(&text, screen);
     };
     let kind = query.object.kind;
     let mut reasons = explain_with_blocker(observation, (kind, &key), run.now());
     // While etcd is full no object can change, so list that cause first.
-    if let Some(fact) =
-        observation.etcd_alarm().filter(|fact| reasons.iter().all(|reason| reason.fact != *fact))
+    if let Some(fact) = observation
+        .active_nospace_alarm_fact()
+        .filter(|fact| reasons.iter().all(|reason| reason.fact != *fact))
     {
         reasons.insert(0, CausalChainEntry { fact, depth: 0 });
     }
@@ -221,7 +223,7 @@ fn explain_object(
     if keys.len() > 1 {
         let others: Vec<String> =
             keys.iter().skip(1).take(5).map(|key| key.name.to_string()).collect();
-        screen.info(&ExplainText::Others.fill(lang, &[("names", others.join(", "))]));
+        screen.print_info(&ExplainText::Others.fill(lang, &[("names", others.join(", "))]));
     }
     print_explanation(
         run.now(),
@@ -262,7 +264,7 @@ fn similar_objects(target: &ObjectRef, observation: &Observation) -> Vec<String>
     // If another namespace has an object with the same name, that object is the best suggestion.
     let mut similar: Vec<&ObjectKey> = keys.iter().filter(|key| key.name == target.name).collect();
     if similar.is_empty() {
-        let names = nearest(&target.name, keys.iter().map(|key| key.name.as_str()));
+        let names = find_similar_words(&target.name, keys.iter().map(|key| key.name.as_str()));
         let find_key = |name: &String| keys.iter().find(|key| key.name == *name);
         similar = names.iter().filter_map(find_key).collect();
     }

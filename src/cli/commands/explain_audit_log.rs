@@ -5,7 +5,7 @@
 use crate::api::Kind;
 use crate::kernel::SimTime;
 use crate::lab::Run;
-use crate::observe::audit_json;
+use crate::observe::audit_event_to_json;
 use crate::texts::Key as _;
 use crate::texts::cli::AuditLogText;
 use crate::wire::audit_event::AuditEvent;
@@ -67,14 +67,19 @@ impl AuditLogQuery {
     }
 
     /// Prints the matching entries so far, oldest first.
-    pub(crate) fn print(&self, run: &Run, as_json: bool, screen: &mut CliScreen) -> CliExit {
+    pub(crate) fn print_matching_entries(
+        &self,
+        run: &Run,
+        as_json: bool,
+        screen: &mut CliScreen,
+    ) -> CliExit {
         let Some(observation) = run.seen() else { return CliExit::Success };
         let entries: Vec<_> =
             observation.trail.iter().filter(|(_, event)| self.matches(event)).collect();
         if as_json {
-            entries
-                .iter()
-                .for_each(|(at, event)| screen.write_line(&audit_json(*at, event).to_string()));
+            entries.iter().for_each(|(at, event)| {
+                screen.write_line(&audit_event_to_json(*at, event).to_string())
+            });
             return CliExit::Success;
         }
         let lang = screen.lang;

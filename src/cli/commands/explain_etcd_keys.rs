@@ -8,7 +8,7 @@ use crate::lab::Run;
 use crate::narration::etcd_key_tree::{self, KeyTreeNode};
 use crate::texts::Key as _;
 use crate::texts::cli::EtcdKeysText;
-use crate::wire::etcd::{KeyValue, NO_LEASE, stored_bytes};
+use crate::wire::etcd::{KeyValue, NO_LEASE, format_stored_value};
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::number_format;
@@ -82,7 +82,7 @@ fn print_value(pair: &KeyValue, screen: &mut CliScreen) {
     }
     screen.write_line("");
     screen.write_line(&screen.styled(EtcdKeysText::Bytes.text(lang), CliTextStyle::Bold));
-    screen.write_wrapped("  ", &stored_bytes(pair), CliTextStyle::Plain, 2);
+    screen.write_wrapped("  ", &format_stored_value(pair), CliTextStyle::Plain, 2);
 }
 
 fn revision_args(pair: &KeyValue) -> Vec<(&'static str, String)> {
@@ -94,7 +94,7 @@ fn to_json(pairs: &[Arc<KeyValue>], run: &Run) -> serde_json::Value {
         json!({
             "key": pair.key.as_str(), "create_revision": pair.create_revision,
             "mod_revision": pair.mod_revision, "version": pair.version, "lease": pair.lease,
-            "bytes": stored_bytes(pair),
+            "bytes": format_stored_value(pair),
         })
     });
     let keys: Vec<serde_json::Value> = keys.collect();

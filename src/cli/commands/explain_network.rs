@@ -50,7 +50,9 @@ impl NetworkQuery {
         let sections = match self {
             NetworkQuery::Dns(service) => vec![dns_section(run, (observation, service), lang)],
             NetworkQuery::Request(client) => match observation.ways.of(client) {
-                Some(paths) => request_network_path::sections(paths, observation, (lang, as_json)),
+                Some(paths) => {
+                    request_network_path::build_path_sections(paths, observation, (lang, as_json))
+                }
                 None => return report_unknown_client(client, observation, screen),
             },
         };
@@ -84,7 +86,7 @@ fn dns_section(
     (observation, service): (&Observation, &ObjectKey),
     lang: Lang,
 ) -> PathSection {
-    let (name, ttl) = (dns::name_of(service), run.sim().world().dns_ttl());
+    let (name, ttl) = (dns::service_fqdn(service), run.sim().world().dns_ttl());
     let records = observation.model.records(service);
     let title = if records.is_empty() { W::NoRecords } else { W::Records };
     let lines = records

@@ -4,7 +4,7 @@
 use serde_json::json;
 
 use crate::kernel::SimTime;
-use crate::lab::{Run, check_access, policy_of, rule_target};
+use crate::lab::{Run, build_rbac_policy, check_access, parse_rbac_target};
 use crate::scenario::expect::predicate::AccessCheck;
 use crate::texts::Key as _;
 use crate::texts::verdict::ExplainText;
@@ -62,8 +62,8 @@ impl PermissionQuery {
             screen.write_line(&if as_json { json.to_string() } else { message });
             return CliExit::Success;
         }
-        let policy = policy_of(&observation.model);
-        let target = rule_target(&self.resource);
+        let policy = build_rbac_policy(&observation.model);
+        let target = parse_rbac_target(&self.resource);
         let mut grants = policy.who_can(&self.namespace, (&self.verb, target));
         // List the default bindings last, since users look for their own.
         grants.sort_by_key(|(_, binding)| binding.is_usual());

@@ -6,7 +6,7 @@ use clap::ArgMatches;
 use crate::dashboard::app::App;
 use crate::dashboard::key_press::parse_key_sequence;
 use crate::dashboard::plain_text_renderer::numbered_sentences;
-use crate::dashboard::screen_export::{ansi, cells, svg, text};
+use crate::dashboard::screen_export::{cells, export_ansi_text, export_svg, text};
 use crate::dashboard::views::{VIEWS, find_view};
 use crate::kernel::Span;
 use crate::scenario::limits::{FRAME_COLUMNS, FRAME_ROWS};
@@ -64,7 +64,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 
 /// Parses the arguments. Returns an error message if the size or view is invalid.
 fn parse(matches: &ArgMatches, lang: Lang) -> Result<FrameArgs, String> {
-    let mut dashboard = dashboard::parse(matches);
+    let mut dashboard = dashboard::parse_dashboard_args(matches);
     // If a lesson is given without a scenario, open the step-by-step lesson instead of the default scenario.
     if dashboard.lesson.is_none() {
         dashboard.files = shared_options::files_or_default(matches);
@@ -146,9 +146,9 @@ fn print_frame(args: &FrameArgs, screen: &mut CliScreen) -> CliExit {
             {
                 palette.lower(&mut buffer);
             }
-            screen.write_raw(&ansi(&buffer));
+            screen.write_raw(&export_ansi_text(&buffer));
         }
-        FrameFormat::Svg => screen.write(&svg(&content, theme)),
+        FrameFormat::Svg => screen.write(&export_svg(&content, theme)),
         FrameFormat::Plain => {
             numbered_sentences(&content).iter().for_each(|sentence| screen.write_line(sentence))
         }

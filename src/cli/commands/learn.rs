@@ -6,7 +6,7 @@ use clap::ArgMatches;
 
 use crate::course::learner_progress::{ExerciseState, LearnerProgress};
 use crate::course::{embedded_assets, exercise_author_checks};
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::limits;
 use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::course::CourseMessage;
@@ -18,7 +18,7 @@ use crate::cli::clap_command_tree::{flag, number_option, option, positional_arg,
 use crate::cli::environment::env_var;
 use crate::cli::exercises::learn_subcommands::{
     GradingOptions, grade_and_save, load_exercise, print_list, print_next_hint, print_solution,
-    print_task, reset,
+    print_task, reset_exercise_files,
 };
 use crate::cli::exercises::{
     grade_workspace, incident_shell, learner_program_runner, learner_workspace, line_mode,
@@ -114,7 +114,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
         repair: matches.get_flag("repair"),
         kubectl_args: shared_options::string_values(matches, "words"),
         serve: matches.get_flag("serve"),
-        dashboard: dashboard::parse(matches),
+        dashboard: dashboard::parse_dashboard_args(matches),
     };
     run_learn(&args, screen)
 }
@@ -158,7 +158,7 @@ fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit
         return Ok(CliExit::Success);
     }
     if args.reset {
-        return reset(&exercise, screen);
+        return reset_exercise_files(&exercise, screen);
     }
     if args.hint {
         return print_next_hint(&exercise, &mut progress, screen);
@@ -176,7 +176,7 @@ fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit
     }
     if let Some(part) = &exercise.program {
         print_task(&exercise, screen);
-        learner_program_runner::run_with_messages(&exercise, part, screen)?;
+        learner_program_runner::build_and_run_with_progress(&exercise, part, screen)?;
         return grade_and_save(&exercise, &mut progress, attempt, screen);
     }
     if !args.once && !args.line_mode && !screen.options.plain && is_terminal() {
@@ -230,7 +230,7 @@ fn select_exercise(
     } else {
         CourseMessage::Several.fill(screen.lang, &args)
     };
-    let similar = nearest(prefix, ids.iter().copied());
+    let similar = find_similar_words(prefix, ids.iter().copied());
     if !similar.is_empty() {
         let hint = CliMessage::DidYouMean.fill(screen.lang, &[("names", similar.join(", "))]);
         text = format!("{text}\n  {hint}");
@@ -246,8 +246,9 @@ fn exercises_with_prefix(
     screen: &mut CliScreen,
 ) -> Result<Vec<&'static str>, CliExit> {
     let mut ids = embedded_assets::exercise_ids();
-    let is_custom =
-        |id: &&str| embedded_assets::is_custom(&embedded_assets::path_of(id, "exercise.ron"));
+    let is_custom = |id: &&str| {
+        embedded_assets::is_custom(&embedded_assets::exercise_file_path(id, "exercise.ron"))
+    };
     match prefix {
         Some(prefix) => ids.retain(|id| id.starts_with(prefix)),
         None if ids.iter().any(is_custom) => ids.retain(is_custom),
@@ -270,7 +271,7 @@ fn verify_all(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliEx
     }
     let ids = exercises_with_prefix(args.id.as_deref(), screen)?;
     let mut errors = exercise_author_checks::verify_custom_lessons(screen.lang);
-    errors.extend(exercise_author_checks::verify(&ids, seeds, screen.lang));
+    errors.extend(exercise_author_checks::verify_exercises(&ids, seeds, screen.lang));
     for text in &errors {
         screen.write_line(text);
     }

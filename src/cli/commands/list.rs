@@ -45,6 +45,6 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     for (name, title) in &scenarios {
         screen.write_line(&format!("{name:width$}  {title}"));
     }
-    screen.info(MinorCommandText::ListHint.text(screen.lang));
+    screen.print_info(MinorCommandText::ListHint.text(screen.lang));
     CliExit::Success
 }

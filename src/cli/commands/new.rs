@@ -8,7 +8,7 @@ use clap::ArgMatches;
 
 use crate::course::embedded_assets;
 use crate::kernel::OrderedMap;
-use crate::scenario::insert_source_entry::{rebase_paths, with_entry, with_field};
+use crate::scenario::insert_source_entry::{append_list_entry, rebase_paths, with_field};
 use crate::scenario::load::load;
 use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::plan::ClusterPlan;
@@ -24,7 +24,7 @@ use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::{built_in_path, check_extension, not_found_error};
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
-use crate::cli::output::file_error::write_error;
+use crate::cli::output::file_error::write_error_mapper;
 use crate::cli::run_setup::load_inputs;
 use crate::cli::shared_options;
 use crate::cli::tui::session_files::{self, SESSION_FILE};
@@ -84,17 +84,17 @@ fn create_scenario(args: &NewArgs, screen: &mut CliScreen) -> Result<(), CliExit
     } else {
         (template(lang).to_owned(), OrderedMap::new())
     };
-    let manifests = write_all(file, &text, &siblings, screen)?;
+    let manifests = write_scenario_and_manifests(file, &text, &siblings, screen)?;
     for name in std::iter::once(file).chain(manifests.iter().map(String::as_str)) {
         screen.write_line(&CliMessage::Wrote.fill(lang, &[("file", name)]));
     }
     // A name that begins with a dash would be taken for an option.
     let argument = if file.starts_with('-') { format!("./{file}") } else { file.to_owned() };
-    screen.info(&CliMessage::RunIt.fill(lang, &[("file", argument)]));
+    screen.print_info(&CliMessage::RunIt.fill(lang, &[("file", argument)]));
     if let Some((_, previous)) =
         session_files::archived_sessions().pop().filter(|_| args.from_session)
     {
-        screen.info(&OutputFileText::FormerSession.fill(lang, &[("file", previous)]));
+        screen.print_info(&OutputFileText::FormerSession.fill(lang, &[("file", previous)]));
     }
     Ok(())
 }
@@ -102,7 +102,7 @@ fn create_scenario(args: &NewArgs, screen: &mut CliScreen) -> Result<(), CliExit
 /// Writes a scenario and its manifests, rolling back if any write fails. Returns the names of the manifests.
 ///
 /// Errors: the exit code, after printing the error.
-fn write_all(
+fn write_scenario_and_manifests(
     file: &str,
     text: &str,
     siblings: &OrderedMap<String, String>,
@@ -115,10 +115,10 @@ fn write_all(
         [(file.to_owned(), text)].into_iter().chain(manifests).collect();
     let folders = files.iter().flat_map(|(name, _)| Path::new(name).ancestors().skip(1));
     let mut new_folders: Vec<&Path> =
-        folders.filter(|folder| !atomic_write::is_taken(folder)).collect();
+        folders.filter(|folder| !atomic_write::is_path_taken(folder)).collect();
     let mut created_files = Vec::new();
     for (name, text) in &files {
-        match session_files::create(Path::new(name), text.as_bytes()) {
+        match session_files::create_session_file(Path::new(name), text.as_bytes()) {
             Ok(()) => created_files.push(name.clone()),
             Err(error) if error.kind() == ErrorKind::AlreadyExists && name == file => {
                 let text = CliMessage::FileThere.fill(lang, &[("file", file)]);
@@ -126,7 +126,7 @@ fn write_all(
             }
             // Keep an existing manifest, which belongs to the user or an earlier scenario.
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {
-                screen.info(&CliMessage::StaysAsItIs.fill(lang, &[("file", name)]));
+                screen.print_info(&CliMessage::StaysAsItIs.fill(lang, &[("file", name)]));
             }
             Err(error) => {
                 // Roll back, because leftover files would block a retry.
@@ -137,7 +137,7 @@ fn write_all(
                 for folder in new_folders.iter().rev() {
                     let _ = std::fs::remove_dir(folder);
                 }
-                return Err(write_error(name)(error).report(screen));
+                return Err(write_error_mapper(name)(error).report(screen));
             }
         }
     }
@@ -190,7 +190,7 @@ fn read_builtin_scenario(
     let siblings = loaded.files.iter().filter_map(|file| {
         let name = file.name.strip_prefix(folder)?.trim_start_matches('/');
         let text =
-            embedded_assets::text(&file.name).filter(|_| atomic_write::stays_inside(name))?;
+            embedded_assets::text(&file.name).filter(|_| atomic_write::is_contained_path(name))?;
         Some((name.to_owned(), text.to_owned()))
     });
     let mut siblings: OrderedMap<String, String> = siblings.collect();
@@ -220,7 +220,7 @@ fn scenario_from_dump(dump: &str, file: &str, screen: &mut CliScreen) -> Result<
         .then(|| scenario_source(&names, &prepared.overrides, &prepared.plan, &prepared.sources))
         .flatten()
         .and_then(|scenario| match first {
-            Some(node) => with_entry(&scenario.text, "steps", &drain(node)),
+            Some(node) => append_list_entry(&scenario.text, "steps", &drain(node)),
             None => Some(scenario.text),
         })
         .and_then(|text| with_field(&text, &["until"], "\"20m\""))

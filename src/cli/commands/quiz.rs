@@ -45,7 +45,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let Some(loaded) = localized_quiz(id, screen.lang) else {
         return report_unknown_id(CourseMessage::NoQuiz, input, &ids, screen);
     };
-    let errors = ron_loader::errors(&loaded, screen.lang);
+    let errors = ron_loader::render_load_errors(&loaded, screen.lang);
     let Some(questions) = loaded.value else {
         screen.error(&errors);
         return CliExit::Invalid;
@@ -89,7 +89,7 @@ fn run_quiz(id: &str, questions: &[Quiz], screen: &mut CliScreen) -> CliExit {
             screen.write_line(CourseMessage::QuizEnded.text(lang));
             break;
         };
-        let is_correct = print_feedback(question, &answer, screen);
+        let is_correct = check_and_explain_answer(question, &answer, screen);
         correct += usize::from(is_correct);
         if !answer.is_empty() {
             progress.of(id).answered(&question.id, AnswerOutcome::of(is_correct));
@@ -97,10 +97,10 @@ fn run_quiz(id: &str, questions: &[Quiz], screen: &mut CliScreen) -> CliExit {
     }
     // A failure to save is reported but is not fatal, so the quiz works in a read-only directory. The exit
     // code depends on the score.
-    if let Some(Err(error)) =
-        (!progress.chapters.is_empty()).then(|| lesson_progress_file::save(&progress))
+    if let Some(Err(error)) = (!progress.chapters.is_empty())
+        .then(|| lesson_progress_file::save_lesson_progress(&progress))
     {
-        screen.info(&error.text(lang));
+        screen.print_info(&error.text(lang));
     }
     let paint = if correct == total { CliTextStyle::Good } else { CliTextStyle::Bad };
     let args = [("right", correct.to_string()), ("all", total.to_string())];
@@ -176,7 +176,7 @@ fn is_well_formed(question: &Quiz, line: &str) -> bool {
 }
 
 /// Prints whether an answer is correct, with the explanation, and returns the result.
-fn print_feedback(question: &Quiz, answer: &str, screen: &mut CliScreen) -> bool {
+fn check_and_explain_answer(question: &Quiz, answer: &str, screen: &mut CliScreen) -> bool {
     let lang = screen.lang;
     let is_correct = question.accepts(answer);
     let key = if is_correct { CourseMessage::QuizRight } else { CourseMessage::QuizWrong };

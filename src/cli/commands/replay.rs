@@ -8,10 +8,10 @@ use serde_json::{Value, json};
 
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Checkpoint, DigestDivergence, Run, first_difference};
-use crate::observe::{FactId, Observation, TRACE_SCHEMA, trace_lines};
+use crate::observe::{FactId, Observation, TRACE_SCHEMA, format_trace_lines};
 use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::verdict::ReplayText;
-use crate::texts::version_compatibility::Compatibility;
+use crate::texts::version_compatibility::VersionCompatibilityMessage;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
@@ -61,7 +61,7 @@ impl RunReader for ReplayComparer {
         if !self.events || self.mismatch.is_some() {
             return;
         }
-        for line in trace_lines(&observation.facts, id, &observation.directory) {
+        for line in format_trace_lines(&observation.facts, id, &observation.directory) {
             let recorded = self.expected.pop_front();
             if recorded.as_ref() != Some(&line) {
                 self.mismatch = Some((recorded, Some(line)));
@@ -169,7 +169,7 @@ fn check_trace_versions(recording: ParsedRecording, lang: Lang) -> Result<Parsed
     {
         Some(version) => {
             let args = [("found", version.to_string()), ("known", TRACE_SCHEMA.to_string())];
-            Err(Compatibility::LaterTraceLine.fill(lang, &args))
+            Err(VersionCompatibilityMessage::LaterTraceLine.fill(lang, &args))
         }
         None => Ok(recording),
     }

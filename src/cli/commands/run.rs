@@ -24,7 +24,7 @@ use crate::cli::reports::narrate::Narrator;
 use crate::cli::reports::output_files::RunArgs;
 use crate::cli::reports::recording_format::RecordingWriter;
 use crate::cli::reports::{junit, output_files, print_verdict, run_summary};
-use crate::cli::run_playback_loop::{ForgetFacts, RunReader, advance_run};
+use crate::cli::run_playback_loop::{DeliveredFactPruner, RunReader, advance_run};
 use crate::cli::run_setup::{load_inputs, start_run};
 use crate::cli::{number_format, shared_options};
 
@@ -43,7 +43,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(flag(lang, "json", None, HelpText::Json))
 }
 
-fn parse(matches: &ArgMatches) -> RunArgs {
+fn parse_run_args(matches: &ArgMatches) -> RunArgs {
     RunArgs {
         files: shared_options::files_or_default(matches),
         overrides: shared_options::parse_overrides(matches),
@@ -55,37 +55,38 @@ fn parse(matches: &ArgMatches) -> RunArgs {
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
-    let args = &parse(matches);
+    let args = &parse_run_args(matches);
     let result = match &args.junit {
         Some(name) => run_with_junit(name, args, screen),
-        None => load(args, screen)
+        None => load_prepared_plan(args, screen)
             .and_then(|prepared| run_and_report(&prepared, args, screen))
             .map(|(exit, _)| exit),
     };
     result.unwrap_or_else(|exit| exit)
 }
 
-fn load(args: &RunArgs, screen: &mut CliScreen) -> Result<PreparedPlan, CliExit> {
+fn load_prepared_plan(args: &RunArgs, screen: &mut CliScreen) -> Result<PreparedPlan, CliExit> {
     load_inputs(&args.files, &args.overrides, args.json, screen)
 }
 
 /// Writes the report even if there is no verdict, so that CI never reads a stale one.
 fn run_with_junit(name: &str, args: &RunArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let mut file = output_files::open_junit(name, args, screen)?;
-    let loaded = load(args, screen);
+    let loaded = load_prepared_plan(args, screen);
     if let Ok(prepared) = &loaded {
         output_files::check_junit_is_not_input(
             name,
-            prepared.sources.read_so_far().keys(),
+            prepared.sources.loaded_texts().keys(),
             screen,
         )?;
     }
     let (exit, xml) = loaded
         .and_then(|prepared| run_and_report(&prepared, args, screen))
         .unwrap_or_else(|exit| (exit, None));
-    let xml = xml.unwrap_or_else(|| junit::run_error_report(&args.files, exit, &screen.errors));
+    let xml =
+        xml.unwrap_or_else(|| junit::render_run_error_report(&args.files, exit, &screen.errors));
     match file.write_all(xml.as_bytes()).and_then(|()| file.commit()) {
-        Ok(()) => screen.info(&CliMessage::Wrote.fill(screen.lang, &[("file", name)])),
+        Ok(()) => screen.print_info(&CliMessage::Wrote.fill(screen.lang, &[("file", name)])),
         // A closed pipe is not an error.
         Err(error) if error.kind() == ErrorKind::BrokenPipe => {}
         Err(error) => return Err(report_write_error(name, &error, screen)),
@@ -131,7 +132,7 @@ fn run_and_report(
         if let Err(error) = writer.close() {
             return Err(report_write_error(&path, &error, screen));
         }
-        screen.info(&CliMessage::Wrote.fill(screen.lang, &[("file", path)]));
+        screen.print_info(&CliMessage::Wrote.fill(screen.lang, &[("file", path)]));
     }
     print_elapsed(
         &run,
@@ -139,7 +140,10 @@ fn run_and_report(
         screen,
     );
     let exit = run_summary::exit_code(&report.verdict);
-    let xml = args.junit.is_some().then(|| junit::run_report(prepared, &run, &report, screen.lang));
+    let xml = args
+        .junit
+        .is_some()
+        .then(|| junit::render_run_report(prepared, &run, &report, screen.lang));
     // The process is about to exit, and freeing millions of objects one by one would take seconds.
     std::mem::forget(run);
     Ok((exit, xml))
@@ -157,7 +161,7 @@ fn run_with_readers(
     if narrate {
         print_verdict::print_header(prepared, run.sim().seed(), screen);
     }
-    let mut forget = ForgetFacts;
+    let mut forget = DeliveredFactPruner;
     let mut readers: Vec<&mut dyn RunReader> = Vec::new();
     if writers.is_empty() {
         readers.push(&mut forget);
@@ -184,7 +188,7 @@ fn print_elapsed(run: &Run, real: Span, screen: &mut CliScreen) {
     let lang = screen.lang;
     let simulated = number_format::format_span(lang, run.now().since(SimTime::ZERO));
     let args = [("virtual", simulated), ("real", number_format::format_span(lang, real))];
-    screen.info(&CliMessage::Took.fill(lang, &args));
+    screen.print_info(&CliMessage::Took.fill(lang, &args));
 }
 
 fn report_write_error(path: &str, error: &std::io::Error, screen: &mut CliScreen) -> CliExit {
@@ -203,7 +207,7 @@ mod tests {
         let args: Vec<String> = line.split(' ').map(str::to_owned).collect();
         let command = parse_command_line(&args, Lang::Tr).expect(line);
         assert_eq!(command.command.name, "run");
-        parse(&command.matches)
+        parse_run_args(&command.matches)
     }
 
     #[test]

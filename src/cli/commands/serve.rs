@@ -71,10 +71,10 @@ fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
         lang,
     ) {
         Err(error) if save.is_some() => return Err(report_failure(screen, &error, CliExit::Io)),
-        Err(error) => screen.info(&error),
+        Err(error) => screen.print_info(&error),
         Ok(()) => {}
     }
-    prepared.remarks.iter().for_each(|remark| screen.info(remark));
+    prepared.remarks.iter().for_each(|remark| screen.print_info(remark));
     boot_served_cluster::boot_cluster(&mut timeline);
 
     let speed = matches.get_one::<Speed>("speed").copied().unwrap_or(Speed::Times(1));
@@ -114,9 +114,10 @@ fn print_connection_info(config: &Kubeconfig, path: &Path, json: bool, screen: &
         });
         screen.write_line(&ready.to_string());
     } else {
-        screen.info(&ServeCommandText::Ready.fill(screen.lang, &[("server", &config.server)]));
+        screen
+            .print_info(&ServeCommandText::Ready.fill(screen.lang, &[("server", &config.server)]));
         kubeconfig_location::export_commands(path).iter().for_each(|line| screen.write_line(line));
-        screen.info(ServeCommandText::Hints.text(screen.lang));
+        screen.print_info(ServeCommandText::Hints.text(screen.lang));
     }
     screen.flush();
 }
@@ -136,7 +137,7 @@ fn save_on_exit(
     for file in save.into_iter().chain([session.unused_name()]) {
         match session.save(timeline, &file, lang) {
             Ok(saved) => {
-                saved.iter().for_each(|saved| screen.info(&saved.text(lang)));
+                saved.iter().for_each(|saved| screen.print_info(&saved.text(lang)));
                 break;
             }
             Err(error) => exit = report_failure(screen, &error, CliExit::Io),

@@ -44,7 +44,7 @@ fn list_settings(args: &SettingsArgs, screen: &mut CliScreen) -> CliExit {
     let with_others = args.json || args.filter.is_some();
     let others = if with_others { printed_catalog::unsimulated_names(filter) } else { Vec::new() };
     if args.json {
-        screen.write_line(&as_json(&simulated, &others).to_string());
+        screen.write_line(&settings_to_json(&simulated, &others).to_string());
     } else if simulated.is_empty() && others.is_empty() {
         print_no_matches(filter, screen);
     } else {
@@ -66,7 +66,7 @@ fn list_settings(args: &SettingsArgs, screen: &mut CliScreen) -> CliExit {
     CliExit::Success
 }
 
-fn as_json(simulated: &[SettingInfo], others: &[UpstreamName]) -> Value {
+fn settings_to_json(simulated: &[SettingInfo], others: &[UpstreamName]) -> Value {
     let setting = |setting: &SettingInfo| {
         json!({
             "component": setting.component, "name": setting.flag, "default": printed_catalog::display_default(setting),

@@ -208,7 +208,7 @@ fn shrink_and_save(
     let text = example.render_scenario(&command, lang);
     let path = unused_path(Path::new(folder), &format!("storm-{}-{seed}", storm.kind.name), &text);
     let file = path.display().to_string();
-    if let Err(error) = atomic_write::replace(&path, text.as_bytes()) {
+    if let Err(error) = atomic_write::replace_file(&path, text.as_bytes()) {
         let args = [("file", file), ("reason", io_error_messages::describe_io_error(&error, lang))];
         let repeat = StormText::Repeat.fill(lang, &[("command", command)]);
         let text = format!("{}\n  {repeat}", StormText::CannotWrite.fill(lang, &args));
@@ -224,7 +224,7 @@ fn unused_path(folder: &Path, stem: &str, text: &str) -> PathBuf {
     for number in 2_u64.. {
         let is_same =
             path.is_file() && std::fs::read(&path).is_ok_and(|bytes| bytes == text.as_bytes());
-        if is_same || !atomic_write::is_taken(&path) {
+        if is_same || !atomic_write::is_path_taken(&path) {
             break;
         }
         path = folder.join(format!("{stem}-{number}.ron"));

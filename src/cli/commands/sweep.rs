@@ -14,9 +14,9 @@ use clap::ArgMatches;
 use clap::parser::ValueSource;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-use crate::lab::{MEASURES, Sample, SweepMeasure, SweepResult, measure, shrink};
+use crate::lab::{MEASURES, Sample, SweepMeasure, SweepResult, find_measure_by_name, shrink};
 use crate::scenario::Overrides;
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::escaping::shell_quote;
 use crate::texts::shards::ShardText;
@@ -38,7 +38,7 @@ use series::{SeedResult, SweepSeries};
 
 use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::output_files;
-use crate::cli::reports::output_files::Destination;
+use crate::cli::reports::output_files::OutputDestination;
 
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "sweep", alias: "tara", define, run };
@@ -163,11 +163,11 @@ const DEFAULT_MEASURES: &[&str] =
 const JOB_OPTIONS: &[&str] =
     &["seeds", "measure", "vary", "seed", "nodes", "until", "set", "bug", "create-namespace"];
 
-type Measures = Vec<&'static SweepMeasure>;
+type SweepMeasureList = Vec<&'static SweepMeasure>;
 
 /// Runs every seed and prints the distributions.
 fn run_unsharded(args: &SweepArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
-    let (prepared, seeds, measures) = load(args, screen)?;
+    let (prepared, seeds, measures) = load_sweep_inputs(args, screen)?;
     let mut all_series = if args.vary.is_empty() {
         vec![SweepSeries::new(None, prepared)]
     } else {
@@ -205,7 +205,7 @@ fn run_shard(
     options.extend(args.svg.iter().map(|name| format!(" --plot {}", shell_quote(name))));
     if exit == CliExit::Success && !options.is_empty() {
         let params = [("verb", VERB.name), ("folder", target.1), ("options", &options)];
-        screen.info(&ShardText::ShownByMerge.fill(screen.lang, &params));
+        screen.print_info(&ShardText::ShownByMerge.fill(screen.lang, &params));
     }
     Ok(exit)
 }
@@ -230,10 +230,10 @@ fn merge_shards(
     report_results(all_series, &measures, args, file, screen)
 }
 
-fn load(
+fn load_sweep_inputs(
     args: &SweepArgs,
     screen: &mut CliScreen,
-) -> Result<(PreparedPlan, RangeInclusive<u64>, Measures), CliExit> {
+) -> Result<(PreparedPlan, RangeInclusive<u64>, SweepMeasureList), CliExit> {
     let lang = screen.lang;
     let parsed = parse_seeds(&args.seeds, lang)
         .and_then(|seeds| Ok((seeds, resolve_measures(&args.measures, lang)?)));
@@ -244,8 +244,8 @@ fn load(
 fn build_job(
     args: &SweepArgs,
     screen: &mut CliScreen,
-) -> Result<(ShardedJob<SweepInput>, Measures), CliExit> {
-    let (prepared, seeds, measures) = load(args, screen)?;
+) -> Result<(ShardedJob<SweepInput>, SweepMeasureList), CliExit> {
+    let (prepared, seeds, measures) = load_sweep_inputs(args, screen)?;
     Ok((SweepInput::new(prepared, args, &measures, screen)?.into_job(seeds), measures))
 }
 
@@ -279,7 +279,7 @@ fn shrink_first_failure(series: &SweepSeries) -> Result<Option<Vec<usize>>, Stri
 fn open_plot_file(
     args: &SweepArgs,
     screen: &mut CliScreen,
-) -> Result<Option<Destination>, CliExit> {
+) -> Result<Option<OutputDestination>, CliExit> {
     args.svg.as_ref().map(|name| output_files::open_plot(name, screen)).transpose()
 }
 
@@ -287,7 +287,7 @@ fn report_results(
     mut all_series: Vec<SweepSeries>,
     measures: &[&SweepMeasure],
     args: &SweepArgs,
-    file: Option<Destination>,
+    file: Option<OutputDestination>,
     screen: &mut CliScreen,
 ) -> Result<CliExit, CliExit> {
     for series in all_series.iter_mut().filter(|_| args.shrink) {
@@ -302,22 +302,26 @@ fn report_results(
                 }
                 text_report::print_distributions(series, measures, screen);
                 if args.terminal_plot && all_series.len() == 1 {
-                    plot::to_terminal(&all_series, measures, screen);
+                    plot::print_terminal_plots(&all_series, measures, screen);
                 }
                 text_report::print_verdicts(series, screen);
             }
             if args.terminal_plot && all_series.len() > 1 {
                 screen.write_line("");
-                plot::to_terminal(&all_series, measures, screen);
+                plot::print_terminal_plots(&all_series, measures, screen);
             }
         }
         SweepFormat::Json => {
             screen.write_line(&export::to_json(&all_series, measures, screen.lang).to_string())
         }
-        SweepFormat::Csv => export::to_csv(&all_series, measures, screen),
+        SweepFormat::Csv => export::print_csv(&all_series, measures, screen),
     }
     if let Some(file) = args.svg.as_deref().zip(file) {
-        output_files::write_plot(file, &plot::to_svg(&all_series, measures, screen.lang), screen)?;
+        output_files::write_plot(
+            file,
+            &plot::render_svg_plots(&all_series, measures, screen.lang),
+            screen,
+        )?;
     }
     Ok(series::exit_code(&all_series))
 }
@@ -355,12 +359,12 @@ fn parse_seeds(text: &str, lang: Lang) -> Result<RangeInclusive<u64>, String> {
 
 fn resolve_measures(names: &[String], lang: Lang) -> Result<Vec<&'static SweepMeasure>, String> {
     if names.is_empty() {
-        return Ok(DEFAULT_MEASURES.iter().filter_map(|name| measure(name)).collect());
+        return Ok(DEFAULT_MEASURES.iter().filter_map(|name| find_measure_by_name(name)).collect());
     }
     let find = |name: &String| {
-        measure(name).ok_or_else(|| {
+        find_measure_by_name(name).ok_or_else(|| {
             let mut text = CliMessage::UnknownMeasure.fill(lang, &[("word", name)]);
-            let mut similar = nearest(name, MEASURES.iter().map(|measure| measure.name));
+            let mut similar = find_similar_words(name, MEASURES.iter().map(|measure| measure.name));
             if similar.is_empty() {
                 similar = MEASURES.iter().map(|measure| measure.name.to_owned()).collect();
             }

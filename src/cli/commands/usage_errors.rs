@@ -20,7 +20,7 @@ pub(crate) fn report_clap_error(error: &clap::Error, args: &[String], lang: Lang
     }
     let mut lines =
         vec![format!("{}: {}", CliMessage::Error.text(lang), error_message(error, lang))];
-    match apply_hint(error, args, lang) {
+    match suggest_run_command(error, args, lang) {
         Some(hint) => lines.push(format!("  {hint}")),
         None => lines.extend(usage_hints(error, lang)),
     }
@@ -72,7 +72,7 @@ fn error_message(error: &clap::Error, lang: Lang) -> String {
 }
 
 /// Suggests `prova run` for kubectl-style input such as `prova apply -f x.yaml` or `prova run -f x.yaml`.
-fn apply_hint(error: &clap::Error, args: &[String], lang: Lang) -> Option<String> {
+fn suggest_run_command(error: &clap::Error, args: &[String], lang: Lang) -> Option<String> {
     let verb = context_text(error, ContextKind::InvalidSubcommand);
     let option = context_text(error, ContextKind::InvalidArg);
     let is_apply = matches!(verb.as_deref(), Some("apply" | "create" | "kubectl"));

@@ -45,7 +45,7 @@ fn read_dir_recursive(
     texts: &mut OrderedMap<String, String>,
 ) -> Result<(), FileAccessError> {
     let read_error =
-        |path: &Path, error| file_error::read_error(&path.display().to_string(), error);
+        |path: &Path, error| file_error::wrap_read_error(&path.display().to_string(), error);
     let folder = root.join(dir);
     for entry in std::fs::read_dir(&folder).map_err(|error| read_error(&folder, error))? {
         let entry = entry.map_err(|error| read_error(&folder, error))?;

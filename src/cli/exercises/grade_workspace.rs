@@ -15,7 +15,7 @@ use crate::course::{
     Exercise, Submission, grade_extra_seeds, grade_submission, load_submission, ron_loader,
 };
 use crate::scenario::source::{ReadError, Sources};
-use crate::texts::version_compatibility::Compatibility;
+use crate::texts::version_compatibility::VersionCompatibilityMessage;
 use crate::texts::{Key as _, Lang};
 
 use crate::cli::exercises::{learn_subcommands, learner_program_runner, started_revision};
@@ -67,8 +67,8 @@ pub(crate) fn grade_exercises(
 /// Returns `missing`, `invalid`, `failed` or `passed`, with the observed values.
 fn grade_exercise(exercise: &Exercise, class: Option<&str>, lang: Lang) -> Result<Value, String> {
     let submission = read_submission(exercise, lang);
-    let revision =
-        started_revision::read_revision(exercise).with_work(exercise, submission.as_ref().ok());
+    let revision = started_revision::read_revision(exercise)
+        .refine_with_submission(exercise, submission.as_ref().ok());
     let mut grade = match submission {
         Ok(submission) => grade_readable_file(exercise, (&submission, revision), class, lang)?,
         Err(grade) => grade,
@@ -76,7 +76,7 @@ fn grade_exercise(exercise: &Exercise, class: Option<&str>, lang: Lang) -> Resul
     let revision = if grade["result"] == "missing" { RevisionStatus::Current } else { revision };
     grade["changed"] =
         json!((revision != RevisionStatus::Unknown).then_some(revision != RevisionStatus::Current));
-    let reset_hint = Compatibility::ResetCommand.fill(lang, &[("id", &exercise.id)]);
+    let reset_hint = VersionCompatibilityMessage::ResetCommand.fill(lang, &[("id", &exercise.id)]);
     let remarks = revision.notice().map(|notice| vec![notice.text(lang), &reset_hint]);
     let form = exercise.legacy_format_notice(&InputSources::new(lang));
     grade["remarks"] =
@@ -127,6 +127,6 @@ fn read_submission(exercise: &Exercise, lang: Lang) -> Result<Submission, Value>
     let disk = ExerciseDirSources { folder, disk: InputSources::new(lang) };
     let loaded =
         load_submission(exercise, &exercise.desk_file(), &WorkspaceSources { disk: &disk });
-    let errors = ron_loader::errors(&loaded, lang);
+    let errors = ron_loader::render_load_errors(&loaded, lang);
     loaded.value.ok_or_else(|| invalid(errors))
 }

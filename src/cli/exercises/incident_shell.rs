@@ -10,7 +10,9 @@ use std::sync::atomic::Ordering;
 use crate::course::embedded_assets::WorkspaceSources;
 use crate::course::exercise_revision::workspace_path;
 use crate::course::grading_texts::GradingMessage;
-use crate::course::incident_journal::{self, COMMAND_DURATION, MAX_TIME, without_clock};
+use crate::course::incident_journal::{
+    self, COMMAND_DURATION, MAX_TIME, strip_trailing_clock_line,
+};
 use crate::course::{Exercise, Submission, load_submission, ron_loader};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{KubectlSession, RunOptions, Timeline};
@@ -24,7 +26,7 @@ use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::InputSources;
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
-use crate::cli::output::file_error::write_error;
+use crate::cli::output::file_error::write_error_mapper;
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::read_text_file;
 use crate::cli::serving::boot_served_cluster::report_failure;
@@ -65,11 +67,12 @@ impl<'e> ExerciseCluster<'e> {
                 return Err(report_failure(screen, &text, CliExit::Usage));
             }
             None => {
-                screen.error(&ron_loader::errors(&loaded, lang));
+                screen.error(&ron_loader::render_load_errors(&loaded, lang));
                 return Err(CliExit::Invalid);
             }
         };
-        let (clock, live) = (plan.until, Arc::new(incident_journal::live_plan(plan, MAX_TIME)));
+        let (clock, live) =
+            (plan.until, Arc::new(incident_journal::build_interactive_plan(plan, MAX_TIME)));
         let mut timeline = Timeline::new(live, RunOptions { seed: None, observe: false })
             .map_err(|error| report_invalid_exercise(&error.to_string(), screen))?;
         timeline.seek(clock);
@@ -91,7 +94,9 @@ impl<'e> ExerciseCluster<'e> {
         (self.clock, self.recorded) = (self.clock.max(now), actions.len());
         let file = self.exercise.desk_file();
         let unsaved = save_journal(&file, &self.journal, &text);
-        let Some(copy) = unsaved.map_err(|error| write_error(&file)(error).report(screen))? else {
+        let Some(copy) =
+            unsaved.map_err(|error| write_error_mapper(&file)(error).report(screen))?
+        else {
             self.journal = text;
             return Ok(true);
         };
@@ -104,7 +109,7 @@ impl<'e> ExerciseCluster<'e> {
 /// Replaces the journal `expected` with `text`. If the file has changed and `text` has new requests, saves
 /// `text` under another name and returns that name.
 fn save_journal(file: &str, expected: &str, text: &str) -> std::io::Result<Option<String>> {
-    let _lock = atomic_write::lock()?;
+    let _lock = atomic_write::acquire_state_dir_lock()?;
     let current = match read_text_file::read(file) {
         Err(error) if error.kind() == ErrorKind::NotFound => String::new(),
         result => result?,
@@ -112,8 +117,8 @@ fn save_journal(file: &str, expected: &str, text: &str) -> std::io::Result<Optio
     // Ignore the recorded time when comparing journals. Read-only commands advance it too, so no work is
     // lost if it is overwritten.
     let is_unchanged = |text: &str| {
-        without_clock(text.trim_start_matches('\u{feff}'))
-            == without_clock(expected.trim_start_matches('\u{feff}'))
+        strip_trailing_clock_line(text.trim_start_matches('\u{feff}'))
+            == strip_trailing_clock_line(expected.trim_start_matches('\u{feff}'))
     };
     if is_unchanged(&current) {
         return learner_workspace::write_file(file, text).map(|()| None);
@@ -123,7 +128,7 @@ fn save_journal(file: &str, expected: &str, text: &str) -> std::io::Result<Optio
     }
     let (mut name, mut number) = (format!("{file}.eski"), 1_u64);
     loop {
-        match atomic_write::create(Path::new(&name), text.as_bytes()) {
+        match atomic_write::create_new_file(Path::new(&name), text.as_bytes()) {
             Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
             result => return result.map(|()| Some(name)),
         }
@@ -223,7 +228,7 @@ pub(crate) fn run_line(
         }
         None => (line, String::new()),
     };
-    match prova_kubectl::split(line) {
+    match prova_kubectl::split_shell_words(line) {
         Ok(args) if args.is_empty() => Ok(CliExit::Success),
         Ok(args) => run_command(exercise, &args, Some(&input), screen),
         Err(error) => Ok(report_failure(screen, &error, CliExit::Usage)),
@@ -244,7 +249,8 @@ pub(crate) fn serve_incident(exercise: &Exercise, screen: &mut CliScreen) -> Res
     let path = kubeconfig_location::resolve_destination(kubeconfig_location::DEFAULT_PATH, lang)
         .map_err(|error| report_failure(screen, &error, CliExit::Io))?;
     let mut cluster = ExerciseCluster::open(exercise, screen)?;
-    let session = save_as_scenario::unsavable_session(&exercise.desk_file(), &cluster.timeline);
+    let session =
+        save_as_scenario::create_unsavable_session(&exercise.desk_file(), &cluster.timeline);
     let clock = PacingClock::new(Speed::Times(1), false);
     let (mut server, config) = TimelineServer::start(0, &cluster.timeline, clock, session)
         .map_err(|error| {
@@ -260,7 +266,7 @@ pub(crate) fn serve_incident(exercise: &Exercise, screen: &mut CliScreen) -> Res
         .map_err(|error| report_failure(screen, &error, CliExit::Io))?;
     kubeconfig_location::export_commands(&path).iter().for_each(|line| screen.write_line(line));
     screen.flush();
-    screen.info(&IncidentText::Served.fill(lang, &[("file", exercise.desk_file())]));
+    screen.print_info(&IncidentText::Served.fill(lang, &[("file", exercise.desk_file())]));
     while !shutdown.load(Ordering::SeqCst) {
         server.wait();
         server.clock.tick(&mut cluster.timeline);

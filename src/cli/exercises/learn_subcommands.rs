@@ -27,7 +27,7 @@ use crate::cli::output::console::{CliScreen, CliTextStyle};
 /// Errors: the exit code, after reporting that the exercise is invalid.
 pub(crate) fn load_exercise(id: &str, screen: &mut CliScreen) -> Result<Exercise, CliExit> {
     let Some(loaded) = localized_exercise(id, screen.lang) else { return Err(CliExit::Usage) };
-    let errors = ron_loader::errors(&loaded, screen.lang);
+    let errors = ron_loader::render_load_errors(&loaded, screen.lang);
     loaded.value.ok_or_else(|| {
         screen.error(&errors);
         CliExit::Invalid
@@ -106,12 +106,17 @@ pub(crate) fn print_next_hint(
 /// Restores the starter files and backs up the learner's version.
 ///
 /// Errors: the exit code, after reporting a file error.
-pub(crate) fn reset(exercise: &Exercise, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
+pub(crate) fn reset_exercise_files(
+    exercise: &Exercise,
+    screen: &mut CliScreen,
+) -> Result<CliExit, CliExit> {
     let mut file = exercise.learner_paths().join(", ");
-    let mut old = learner_workspace::reset(exercise).map_err(|error| error.report(screen))?;
+    let mut old =
+        learner_workspace::restore_starter_files(exercise).map_err(|error| error.report(screen))?;
     if exercise.program.is_some() {
         file = learner_program_runner::source_path(exercise);
-        old = learner_program_runner::reset(exercise).map_err(|error| error.report(screen))?;
+        old = learner_program_runner::restore_starter_program(exercise)
+            .map_err(|error| error.report(screen))?;
     }
     let args = [("file", file), ("old", old.unwrap_or_else(|| "-".to_owned()))];
     screen.write_line(&CourseMessage::WasReset.fill(screen.lang, &args));
@@ -128,7 +133,8 @@ pub(crate) fn print_solution(
         screen.write_line(CourseMessage::SolutionLater.text(screen.lang));
         return CliExit::Failed;
     }
-    let program = embedded_assets::text(&embedded_assets::path_of(&exercise.id, "solution.rs"));
+    let program =
+        embedded_assets::text(&embedded_assets::exercise_file_path(&exercise.id, "solution.rs"));
     let program = program.filter(|_| exercise.program.is_some()).map(str::to_owned);
     screen.write(&program.unwrap_or_else(|| exercise.solution_text()));
     CliExit::Success
@@ -183,14 +189,14 @@ pub(crate) fn grade_and_save(
     let (lang, name, disk) = (screen.lang, exercise.desk_file(), InputSources::new(screen.lang));
     let sources = WorkspaceSources { disk: &disk };
     let loaded = load_submission(exercise, &name, &sources);
-    let revision =
-        started_revision::read_revision(exercise).with_work(exercise, loaded.value.as_ref());
+    let revision = started_revision::read_revision(exercise)
+        .refine_with_submission(exercise, loaded.value.as_ref());
     if let Some(notice) = exercise.legacy_format_notice(&disk) {
         screen.write_wrapped("", &notice, CliTextStyle::Warning, 0);
     }
     let Some(submission) = &loaded.value else {
         started_revision::print_change_notice(revision, &exercise.id, options.line_mode, screen);
-        let errors = ron_loader::errors(&loaded, lang);
+        let errors = ron_loader::render_load_errors(&loaded, lang);
         screen.error(&errors);
         return Ok(CliExit::Invalid);
     };
@@ -198,7 +204,7 @@ pub(crate) fn grade_and_save(
         .map_err(|error| report_invalid_exercise(&error, screen))?;
     let (before, text) = (progress.of(&exercise.id).clone(), exercise.learner_text(&disk));
     verdict.hide_causes(exercise, &text);
-    let if_failed = revision.with_failure(Some(&before), &text);
+    let if_failed = revision.refine_after_failure(Some(&before), &text);
     let revision = if verdict.passed() { revision } else { if_failed };
     started_revision::print_change_notice(revision, &exercise.id, options.line_mode, screen);
     revision.neutralize_messages(&mut verdict, lang);

@@ -29,7 +29,7 @@ const KIT_FILES: [(&str, &str); 2] =
 /// Compiles the learner's program, runs it in the exercise, and saves its actions as the learner's scenario.
 ///
 /// Errors: the exit code, after reporting a file error, a missing compiler or a faulty program.
-pub(crate) fn run_with_messages(
+pub(crate) fn build_and_run_with_progress(
     exercise: &Exercise,
     part: &ProgramRole,
     screen: &mut CliScreen,
@@ -48,7 +48,7 @@ pub(crate) fn run_with_messages(
     Ok(())
 }
 
-/// Like `run_with_messages`, without printing progress.
+/// Like `build_and_run_with_progress`, without printing progress.
 ///
 /// Errors: returns the error message together with the exit code.
 pub(crate) fn build_and_run(
@@ -67,7 +67,7 @@ pub(crate) fn build_and_run(
         run_with_program(exercise, part, &mut ask, lang).map_err(|text| (text, CliExit::Failed))?;
     let file = exercise.desk_file();
     learner_workspace::write_file(&file, &text)
-        .map_err(|error| (file_error::write_error(&file)(error).text(lang), CliExit::Io))
+        .map_err(|error| (file_error::write_error_mapper(&file)(error).text(lang), CliExit::Io))
 }
 
 fn package_dir(exercise: &Exercise) -> String {
@@ -79,7 +79,9 @@ pub(crate) fn source_path(exercise: &Exercise) -> String {
 }
 
 /// Restores the starter program. Returns the name of the backup of the learner's version.
-pub(crate) fn reset(exercise: &Exercise) -> Result<Option<String>, file_error::FileAccessError> {
+pub(crate) fn restore_starter_program(
+    exercise: &Exercise,
+) -> Result<Option<String>, file_error::FileAccessError> {
     let backup = learner_workspace::back_up(&source_path(exercise))?;
     create_package(exercise)?;
     Ok(backup)
@@ -88,7 +90,7 @@ pub(crate) fn reset(exercise: &Exercise) -> Result<Option<String>, file_error::F
 /// Creates the learner's package if it is missing, and updates the kit crate.
 fn create_package(exercise: &Exercise) -> Result<(), file_error::FileAccessError> {
     let write = |name: &str, text: &str| {
-        learner_workspace::write_file(name, text).map_err(file_error::write_error(name))
+        learner_workspace::write_file(name, text).map_err(file_error::write_error_mapper(name))
     };
     for (embedded, file) in KIT_FILES {
         let text = embedded_assets::text(&format!("scenarios/kit/{embedded}")).unwrap_or_default();
@@ -104,8 +106,9 @@ fn create_package(exercise: &Exercise) -> Result<(), file_error::FileAccessError
         &format!("{}/Cargo.toml", package_dir(exercise)),
     );
     let template = if exercise.lang == Lang::En { "main.en.rs" } else { "main.rs" };
-    let starter = embedded_assets::text(&embedded_assets::path_of(&exercise.id, template))
-        .unwrap_or_default();
+    let starter =
+        embedded_assets::text(&embedded_assets::exercise_file_path(&exercise.id, template))
+            .unwrap_or_default();
     for (file, text) in [("Cargo.toml", MANIFEST), ("src/main.rs", starter)] {
         let name = format!("{}/{file}", package_dir(exercise));
         if !Path::new(&name).exists() {

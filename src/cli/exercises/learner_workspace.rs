@@ -9,7 +9,7 @@ use crate::course::learner_progress::{LearnerProgress, parse};
 use crate::dashboard::effective_keymap::Keymap;
 use crate::dashboard::hosting::{self, FileStore};
 use crate::dashboard::key_bindings_parser;
-use crate::scenario::render_diagnostics::in_one_line;
+use crate::scenario::render_diagnostics::render_single_line;
 use crate::scenario::source::Sources;
 use crate::texts::Key as _;
 use crate::texts::cli::CliMessage;
@@ -20,7 +20,7 @@ use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::InputSources;
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
-use crate::cli::output::file_error::{FileAccessError, read_error, write_error};
+use crate::cli::output::file_error::{FileAccessError, wrap_read_error, write_error_mapper};
 use crate::cli::output::newer_format_files::check_progress_version;
 use crate::cli::run_setup::show_errors;
 
@@ -51,14 +51,18 @@ impl FileStore for WorkspaceDir {
     }
 
     fn create(&mut self, name: &str, text: &str) -> Result<(), FileAccessError> {
-        match checked_path(name).and_then(|path| atomic_write::create(path, text.as_bytes())) {
-            Err(error) if error.kind() != ErrorKind::AlreadyExists => Err(write_error(name)(error)),
+        match validate_workspace_path(name)
+            .and_then(|path| atomic_write::create_new_file(path, text.as_bytes()))
+        {
+            Err(error) if error.kind() != ErrorKind::AlreadyExists => {
+                Err(write_error_mapper(name)(error))
+            }
             Ok(()) | Err(_) => Ok(()),
         }
     }
 
     fn replace(&mut self, name: &str, text: &str) -> Result<(), FileAccessError> {
-        write_file(name, text).map_err(write_error(name))
+        write_file(name, text).map_err(write_error_mapper(name))
     }
 
     fn move_to_backup(&mut self, name: &str) -> Result<Option<String>, FileAccessError> {
@@ -72,10 +76,12 @@ pub(crate) fn create_files(exercise: &Exercise) -> Result<(), FileAccessError> {
 }
 
 /// Restores the starter files. Returns the name of the backup of the learner's version.
-pub(crate) fn reset(exercise: &Exercise) -> Result<Option<String>, FileAccessError> {
+pub(crate) fn restore_starter_files(
+    exercise: &Exercise,
+) -> Result<Option<String>, FileAccessError> {
     // Take the lock, because another process may have checked the journal for changes and be about to write
     // it.
-    let lock = exercise.incident.as_ref().and_then(|_| atomic_write::lock().ok());
+    let lock = exercise.incident.as_ref().and_then(|_| atomic_write::acquire_state_dir_lock().ok());
     let backup =
         hosting::back_up_learner_files(exercise, &mut WorkspaceDir::for_exercise(exercise))?;
     drop(lock);
@@ -85,10 +91,12 @@ pub(crate) fn reset(exercise: &Exercise) -> Result<Option<String>, FileAccessErr
 
 /// Renames a file to a backup name and returns that name, or `None` if the file does not exist.
 pub(crate) fn back_up(name: &str) -> Result<Option<String>, FileAccessError> {
-    match checked_path(name).and_then(|path| rename_unique(path, &format!("{name}.eski"))) {
+    match validate_workspace_path(name)
+        .and_then(|path| rename_unique(path, &format!("{name}.eski")))
+    {
         Ok(old) => Ok(Some(old)),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(write_error(name)(error)),
+        Err(error) => Err(write_error_mapper(name)(error)),
     }
 }
 
@@ -97,7 +105,7 @@ pub(super) fn rename_unique(path: &Path, target: &str) -> std::io::Result<String
     std::fs::symlink_metadata(path)?;
     let (mut name, mut number) = (target.to_owned(), 1_u64);
     loop {
-        match atomic_write::rename(path, Path::new(&name)) {
+        match atomic_write::rename_without_overwrite(path, Path::new(&name)) {
             Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
             result => return result.map(|()| name),
         }
@@ -116,7 +124,7 @@ fn read_progress() -> Result<StoredProgress, FileAccessError> {
     let bytes = match crate::cli::read_text_file::read(PROGRESS_FILE).map(String::into_bytes) {
         Ok(bytes) => bytes,
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(StoredProgress::Missing),
-        Err(error) => return Err(read_error(PROGRESS_FILE, error)),
+        Err(error) => return Err(wrap_read_error(PROGRESS_FILE, error)),
     };
     check_progress_version(PROGRESS_FILE, &bytes)?;
     let text = String::from_utf8(bytes).ok();
@@ -125,25 +133,26 @@ fn read_progress() -> Result<StoredProgress, FileAccessError> {
 }
 
 /// Moves a corrupt progress file to an unused name and returns that name.
-fn back_up_corrupt_progress(_lock: &atomic_write::Lock) -> Result<String, FileAccessError> {
+fn back_up_corrupt_progress(_lock: &atomic_write::StateDirLock) -> Result<String, FileAccessError> {
     rename_unique(Path::new(PROGRESS_FILE), &format!("{PROGRESS_FILE}{CORRUPT_SUFFIX}"))
-        .map_err(write_error(PROGRESS_FILE))
+        .map_err(write_error_mapper(PROGRESS_FILE))
 }
 
 /// Loads the progress. If the file is corrupt, returns empty progress and the name of its backup.
-pub(crate) fn load_or_recover() -> Result<(LearnerProgress, Option<String>), FileAccessError> {
+pub(crate) fn load_or_recover_progress()
+-> Result<(LearnerProgress, Option<String>), FileAccessError> {
     // Reading takes no lock, so that it works in a read-only folder and creates nothing.
     match read_progress()? {
         StoredProgress::Missing => Ok((LearnerProgress::default(), None)),
         StoredProgress::Valid(progress) => Ok((progress, None)),
-        StoredProgress::Corrupt => {
-            load_or_recover_locked(&atomic_write::lock().map_err(write_error(PROGRESS_FILE))?)
-        }
+        StoredProgress::Corrupt => load_or_recover_locked(
+            &atomic_write::acquire_state_dir_lock().map_err(write_error_mapper(PROGRESS_FILE))?,
+        ),
     }
 }
 
 fn load_or_recover_locked(
-    lock: &atomic_write::Lock,
+    lock: &atomic_write::StateDirLock,
 ) -> Result<(LearnerProgress, Option<String>), FileAccessError> {
     match read_progress()? {
         StoredProgress::Missing => Ok((LearnerProgress::default(), None)),
@@ -159,8 +168,9 @@ fn load_or_recover_locked(
 pub(crate) fn load_progress(
     screen: &mut CliScreen,
 ) -> Result<(LearnerProgress, Option<String>), CliExit> {
-    let (mut progress, backup) = load_or_recover().map_err(|error| error.report(screen))?;
-    if !atomic_write::is_taken(Path::new(PROGRESS_FILE)) {
+    let (mut progress, backup) =
+        load_or_recover_progress().map_err(|error| error.report(screen))?;
+    if !atomic_write::is_path_taken(Path::new(PROGRESS_FILE)) {
         progress = user_data::load_progress();
     }
     let warning = backup.map(|backup| {
@@ -174,18 +184,18 @@ pub(crate) fn load_progress(
 }
 
 /// The backups of corrupt progress files, oldest first.
-pub(crate) fn corrupt_backups() -> Result<Vec<String>, FileAccessError> {
+pub(crate) fn list_corrupt_backups() -> Result<Vec<String>, FileAccessError> {
     let path = Path::new(PROGRESS_FILE);
     let (folder, prefix) =
         (path.parent().unwrap_or(path), format!("{PROGRESS_FILE}{CORRUPT_SUFFIX}"));
     let entries = match std::fs::read_dir(folder) {
         Ok(entries) => entries,
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
-        Err(error) => return Err(read_error(&folder.display().to_string(), error)),
+        Err(error) => return Err(wrap_read_error(&folder.display().to_string(), error)),
     };
     let mut backups: Vec<(u64, String)> = Vec::new();
     for entry in entries {
-        let entry = entry.map_err(|error| read_error(PROGRESS_FILE, error))?;
+        let entry = entry.map_err(|error| wrap_read_error(PROGRESS_FILE, error))?;
         let name = format!("{}/{}", folder.display(), entry.file_name().to_string_lossy());
         let number = match name.strip_prefix(&prefix) {
             Some("") => Some(1),
@@ -201,7 +211,7 @@ pub(crate) fn corrupt_backups() -> Result<Vec<String>, FileAccessError> {
 pub(crate) fn read_bytes(name: &str) -> Result<Vec<u8>, FileAccessError> {
     crate::cli::read_text_file::read(name)
         .map(String::into_bytes)
-        .map_err(|error| read_error(name, error))
+        .map_err(|error| wrap_read_error(name, error))
 }
 
 /// Whether the exercise's file exists and differs from the starter, ignoring line endings.
@@ -218,18 +228,20 @@ pub(crate) fn load_keymap(screen: &mut CliScreen) -> (Keymap, Option<String>) {
         Ok(text) => text,
         Err(error) if error.kind() == ErrorKind::NotFound => return (Keymap::default(), None),
         Err(error) => {
-            let failure = read_error(KEYS_FILE, error);
+            let failure = wrap_read_error(KEYS_FILE, error);
             failure.report(screen);
             return (Keymap::default(), Some(failure.text(lang)));
         }
     };
-    let loaded = key_bindings_parser::parse(KEYS_FILE, &text);
+    let loaded = key_bindings_parser::parse_bindings_file(KEYS_FILE, &text);
     if let Some(keys) = loaded.value {
         return (keys, None);
     }
     show_errors(&loaded.diagnostics, &loaded.files, false, screen);
-    let first =
-        loaded.diagnostics.first().map(|diagnostic| in_one_line(diagnostic, &loaded.files, lang));
+    let first = loaded
+        .diagnostics
+        .first()
+        .map(|diagnostic| render_single_line(diagnostic, &loaded.files, lang));
     let args = [("file", KEYS_FILE.to_owned()), ("why", first.unwrap_or_default())];
     (Keymap::default(), Some(CliMessage::DefaultKeys.fill(lang, &args)))
 }
@@ -237,13 +249,14 @@ pub(crate) fn load_keymap(screen: &mut CliScreen) -> (Keymap, Option<String>) {
 /// Updates the progress file under the lock, so that concurrent processes do not overwrite each other's
 /// changes.
 fn update_progress(change: impl FnOnce(&mut LearnerProgress)) -> Result<(), FileAccessError> {
-    let lock = atomic_write::lock().map_err(write_error(PROGRESS_FILE))?;
+    let lock = atomic_write::acquire_state_dir_lock().map_err(write_error_mapper(PROGRESS_FILE))?;
     let (mut stored, _) = load_or_recover_locked(&lock)?;
     change(&mut stored);
-    if !atomic_write::is_taken(Path::new(PROGRESS_FILE)) {
+    if !atomic_write::is_path_taken(Path::new(PROGRESS_FILE)) {
         stored.merge(&user_data::load_progress());
     }
-    let result = write_file(PROGRESS_FILE, &stored.to_text()).map_err(write_error(PROGRESS_FILE));
+    let result =
+        write_file(PROGRESS_FILE, &stored.to_text()).map_err(write_error_mapper(PROGRESS_FILE));
     // The data directory may be this directory, and the lock is not reentrant.
     drop(lock);
     user_data::save_progress(&stored);
@@ -252,7 +265,7 @@ fn update_progress(change: impl FnOnce(&mut LearnerProgress)) -> Result<(), File
 
 /// Merges the record of one exercise into the progress on the disk.
 pub(crate) fn save_record(progress: &LearnerProgress, id: &str) -> Result<(), FileAccessError> {
-    update_progress(|stored| hosting::merge_record(stored, progress, id))
+    update_progress(|stored| hosting::merge_exercise_progress(stored, progress, id))
 }
 
 /// Merges these records into the progress file, keeping the better record for each exercise.
@@ -264,12 +277,12 @@ pub(crate) fn merge_progress(progress: &LearnerProgress) -> Result<(), FileAcces
 ///
 /// Errors: the file cannot be written.
 pub(crate) fn write_file(name: &str, text: &str) -> std::io::Result<()> {
-    atomic_write::replace(checked_path(name)?, text.as_bytes())
+    atomic_write::replace_file(validate_workspace_path(name)?, text.as_bytes())
 }
 
 /// Rejects a name, derived from an exercise id, that would escape the current directory.
-fn checked_path(name: &str) -> std::io::Result<&Path> {
-    if atomic_write::stays_inside(name) {
+fn validate_workspace_path(name: &str) -> std::io::Result<&Path> {
+    if atomic_write::is_contained_path(name) {
         Ok(Path::new(name))
     } else {
         Err(ErrorKind::InvalidFilename.into())
@@ -278,7 +291,7 @@ fn checked_path(name: &str) -> std::io::Result<&Path> {
 
 /// Like [`load_progress`], but a newer format version is only a warning, because the dashboard can run
 /// scenarios without progress.
-pub(crate) fn progress_or_warning(
+pub(crate) fn load_progress_or_warn(
     screen: &mut CliScreen,
 ) -> Result<(LearnerProgress, Option<String>), CliExit> {
     let bytes = read_bytes(PROGRESS_FILE).unwrap_or_default();

@@ -6,40 +6,42 @@ use crate::course::lesson_progress::LessonProgress;
 use crate::dashboard::hosting::LESSONS_FILE;
 
 use crate::cli::exercises::user_data;
-use crate::cli::output::file_error::{FileAccessError, write_error};
+use crate::cli::output::file_error::{FileAccessError, write_error_mapper};
 use crate::cli::read_text_file;
 
 const FILE_NAME: &str = "dersler.ron";
 
-fn read_from(path: &Path) -> Option<LessonProgress> {
+fn read_progress_file(path: &Path) -> Option<LessonProgress> {
     LessonProgress::parse(&read_text_file::read(path).ok()?)
 }
 
 fn read_user_copy() -> LessonProgress {
-    user_data::copy_path(FILE_NAME).and_then(|path| read_from(&path)).unwrap_or_default()
+    user_data::user_copy_path(FILE_NAME)
+        .and_then(|path| read_progress_file(&path))
+        .unwrap_or_default()
 }
 
 /// Reads this directory's progress, falling back to the user's copy.
-pub(crate) fn read() -> LessonProgress {
-    read_from(Path::new(LESSONS_FILE)).unwrap_or_else(read_user_copy)
+pub(crate) fn load_lesson_progress() -> LessonProgress {
+    read_progress_file(Path::new(LESSONS_FILE)).unwrap_or_else(read_user_copy)
 }
 
 /// Merges `progress` into both files.
 ///
 /// Errors: the folder's file cannot be written.
-pub(crate) fn save(progress: &LessonProgress) -> Result<(), FileAccessError> {
+pub(crate) fn save_lesson_progress(progress: &LessonProgress) -> Result<(), FileAccessError> {
     let mut merged = progress.clone();
     let result = user_data::update_file(Path::new(LESSONS_FILE), LessonProgress::parse, |stored| {
         merged = stored.unwrap_or_else(read_user_copy);
         merged.take(progress);
         merged.to_text()
     });
-    if let Some(path) = user_data::copy_path(FILE_NAME) {
+    if let Some(path) = user_data::user_copy_path(FILE_NAME) {
         let _ = user_data::update_file(&path, LessonProgress::parse, |stored| {
             let mut stored = stored.unwrap_or_default();
             stored.take(&merged);
             stored.to_text()
         });
     }
-    result.map_err(write_error(LESSONS_FILE))
+    result.map_err(write_error_mapper(LESSONS_FILE))
 }

@@ -159,7 +159,7 @@ impl<'p> LineModeSession<'p> {
                 return Ok(self.exit);
             }
             match lines.recv_timeout(POLL_INTERVAL) {
-                Ok(line) if self.is_for_cluster(&line) => {
+                Ok(line) if self.is_cluster_command(&line) => {
                     incident_shell::run_line(&self.exercise, &line, lines.iter(), screen)?;
                 }
                 Ok(line) => {
@@ -183,7 +183,7 @@ impl<'p> LineModeSession<'p> {
     }
 
     /// Whether an input line is a command to run against the cluster in an incident exercise.
-    fn is_for_cluster(&self, line: &str) -> bool {
+    fn is_cluster_command(&self, line: &str) -> bool {
         self.exercise.incident.is_some() && (line.trim().is_empty() || parse_action(line).is_none())
     }
 
@@ -284,7 +284,7 @@ impl<'p> LineModeSession<'p> {
     }
 
     fn reset(&mut self, screen: &mut CliScreen) -> Result<(), CliExit> {
-        learn_subcommands::reset(&self.exercise, screen)?;
+        learn_subcommands::reset_exercise_files(&self.exercise, screen)?;
         // Restoring the starter file does not count as an attempt. The file is graded when the learner saves
         // it or requests grading.
         self.last_graded = watcher::file_stamp(&self.exercise);

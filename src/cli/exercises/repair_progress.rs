@@ -5,9 +5,9 @@
 
 use crate::course::embedded_assets::{self, WorkspaceSources};
 use crate::course::exercise_attempt::{MORE_SEEDS, first_seed};
-use crate::course::exercise_schema::{Exercise, exercise};
+use crate::course::exercise_schema::{Exercise, load_embedded_exercise};
 use crate::course::learner_progress::{ExerciseRecord, ExerciseState, LearnerProgress};
-use crate::course::progress_recovery::recover;
+use crate::course::progress_recovery::recover_progress;
 use crate::course::{grade_extra_seeds, grade_submission, load_submission};
 use crate::kernel::OrderedMap;
 
@@ -41,7 +41,7 @@ struct RepairedProgress {
 impl RepairedProgress {
     /// Recovers the readable records from a backup.
     fn recover_from_backup(&mut self, name: &str, bytes: &[u8]) {
-        let salvaged = recover(name, bytes);
+        let salvaged = recover_progress(name, bytes);
         for (id, record) in salvaged.progress.exercises {
             if self.progress.take_better(&id, record) {
                 self.origins.insert(id, RecordSource::Backup(name.to_owned()));
@@ -77,7 +77,7 @@ impl RepairedProgress {
 pub(crate) fn repair_progress(screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let lang = screen.lang;
     let (progress, backup) =
-        learner_workspace::load_or_recover().map_err(|error| error.report(screen))?;
+        learner_workspace::load_or_recover_progress().map_err(|error| error.report(screen))?;
     if let Some(backup) = backup {
         screen.error(
             &LineModeText::Aside.fill(lang, &[("file", PROGRESS_FILE), ("aside", backup.as_str())]),
@@ -85,7 +85,7 @@ pub(crate) fn repair_progress(screen: &mut CliScreen) -> Result<CliExit, CliExit
     }
     let mut repaired = RepairedProgress { progress, ..RepairedProgress::default() };
     let existing = repaired.progress.clone();
-    for name in learner_workspace::corrupt_backups().map_err(|error| error.report(screen))? {
+    for name in learner_workspace::list_corrupt_backups().map_err(|error| error.report(screen))? {
         let readable = |bytes: Vec<u8>| {
             crate::cli::output::newer_format_files::check_progress_version(&name, &bytes)
                 .map(|()| bytes)
@@ -99,7 +99,9 @@ pub(crate) fn repair_progress(screen: &mut CliScreen) -> Result<CliExit, CliExit
         }
     }
     for id in embedded_assets::exercise_ids() {
-        let Some(exercise) = exercise(id).and_then(|loaded| loaded.value) else { continue };
+        let Some(exercise) = load_embedded_exercise(id).and_then(|loaded| loaded.value) else {
+            continue;
+        };
         if let Err(error) = repaired.recover_from_workspace(&exercise, lang) {
             screen.error(&format!("{id}: {}", CourseMessage::Broken.fill(lang, &[("why", error)])));
         }

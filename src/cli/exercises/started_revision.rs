@@ -4,7 +4,7 @@ use crate::course::Exercise;
 use crate::course::exercise_revision::RevisionStatus;
 use crate::dashboard::hosting;
 use crate::texts::Key as _;
-use crate::texts::version_compatibility::Compatibility;
+use crate::texts::version_compatibility::VersionCompatibilityMessage;
 
 use crate::cli::exercises::learner_workspace::WorkspaceDir;
 use crate::cli::input_sources::InputSources;
@@ -28,7 +28,11 @@ pub(crate) fn print_change_notice(
     screen: &mut CliScreen,
 ) {
     let Some(notice) = revision.notice() else { return };
-    let hint = if line_mode { Compatibility::ResetLine } else { Compatibility::ResetCommand };
+    let hint = if line_mode {
+        VersionCompatibilityMessage::ResetLine
+    } else {
+        VersionCompatibilityMessage::ResetCommand
+    };
     screen.write_wrapped("", notice.text(screen.lang), CliTextStyle::Warning, 0);
     screen.write_line(&hint.fill(screen.lang, &[("id", id)]));
 }

@@ -8,7 +8,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use crate::course::learner_progress::{LearnerProgress, parse};
-use crate::course::progress_recovery::recover;
+use crate::course::progress_recovery::recover_progress;
 use crate::texts::Lang;
 
 use crate::cli::environment::env_var;
@@ -36,7 +36,7 @@ fn data_dir() -> Option<PathBuf> {
 
 /// Returns the path of a file in the user's data directory. Returns `None` if `PROVA_CLASS` is set, because a
 /// teacher is then working in students' directories.
-pub(crate) fn copy_path(name: &str) -> Option<PathBuf> {
+pub(crate) fn user_copy_path(name: &str) -> Option<PathBuf> {
     data_dir().filter(|_| env_var(CLASS_ENV_VAR).is_none()).map(|folder| folder.join(name))
 }
 
@@ -48,7 +48,7 @@ pub(crate) fn update_file<T>(
     parse: impl Fn(&str) -> Option<T>,
     change: impl FnOnce(Option<T>) -> String,
 ) -> io::Result<()> {
-    let _lock = atomic_write::lock_at(&path.with_file_name("lock"))?;
+    let _lock = atomic_write::acquire_lock_file(&path.with_file_name("lock"))?;
     let text = match read_text_file::read(path) {
         Ok(text) => Some(text),
         Err(error) if error.kind() == io::ErrorKind::NotFound => None,
@@ -68,18 +68,18 @@ pub(crate) fn update_file<T>(
     if text.as_ref() == Some(&changed) {
         return Ok(());
     }
-    atomic_write::replace(path, changed.as_bytes())
+    atomic_write::replace_file(path, changed.as_bytes())
 }
 
 /// Loads the exercise progress from the user's data directory, skipping any records that cannot be read.
 pub(crate) fn load_progress() -> LearnerProgress {
-    let text = copy_path(PROGRESS_FILE).and_then(|path| read_text_file::read(path).ok());
-    text.map(|text| recover(PROGRESS_FILE, text.as_bytes()).progress).unwrap_or_default()
+    let text = user_copy_path(PROGRESS_FILE).and_then(|path| read_text_file::read(path).ok());
+    text.map(|text| recover_progress(PROGRESS_FILE, text.as_bytes()).progress).unwrap_or_default()
 }
 
 /// Merges a workspace's progress into the copy in the user's data directory.
 pub(crate) fn save_progress(local: &LearnerProgress) {
-    let Some(path) = copy_path(PROGRESS_FILE) else { return };
+    let Some(path) = user_copy_path(PROGRESS_FILE) else { return };
     let merged = |stored: Option<LearnerProgress>| {
         let mut stored = stored.unwrap_or_else(load_progress);
         stored.merge(local);
@@ -95,7 +95,7 @@ pub(crate) fn load_language() -> Option<Lang> {
 
 pub(crate) fn save_language(lang: Lang) {
     if let Some(folder) = data_dir() {
-        let _ = atomic_write::replace(
+        let _ = atomic_write::replace_file(
             &folder.join(LANGUAGE_FILE),
             format!("{}\n", lang.code()).as_bytes(),
         );

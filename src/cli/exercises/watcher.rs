@@ -119,7 +119,7 @@ impl ExerciseWatcher {
     pub(crate) fn reset_exercise(&mut self, app: &mut App) {
         let Some(open) = &mut self.open else { return };
         let lang = app.look().lang;
-        match learner_workspace::reset(&open.exercise) {
+        match learner_workspace::restore_starter_files(&open.exercise) {
             Ok(old) => {
                 open.modified = file_stamp(&open.exercise);
                 let old = old.unwrap_or_else(|| "-".to_owned());

@@ -51,7 +51,7 @@ pub(crate) fn temporary_name(target: &Path) -> PathBuf {
 /// Creates an unlinked file on the same file system as `target`. It disappears however the process ends.
 ///
 /// Errors: the folder cannot be written to.
-pub(crate) fn anonymous_sibling_file(target: &Path) -> io::Result<File> {
+pub(crate) fn create_anonymous_sibling(target: &Path) -> io::Result<File> {
     TempFile::create_sibling(target)?.file.try_clone()
 }
 
@@ -76,15 +76,15 @@ pub(crate) fn replace_with(
 /// Replaces or creates a file, creating its parent directories.
 ///
 /// Errors: any I/O error.
-pub(crate) fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
+pub(crate) fn replace_file(path: &Path, bytes: &[u8]) -> io::Result<()> {
     with_parent_dirs(path, || replace_with(path, |file| file.write_all(bytes)))
 }
 
 /// Creates a file and its parent directories.
 ///
 /// Errors: `AlreadyExists` if the path exists, or any other I/O error.
-pub(crate) fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    if is_taken(path) {
+pub(crate) fn create_new_file(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    if is_path_taken(path) {
         return Err(ErrorKind::AlreadyExists.into());
     }
     with_parent_dirs(path, || {
@@ -93,7 +93,9 @@ pub(crate) fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
         temporary.file.sync_all()?;
         match fs::hard_link(&temporary.path, path) {
             // FAT and some network file systems have no hard links.
-            Err(error) if error.kind() != ErrorKind::AlreadyExists => rename(&temporary.path, path),
+            Err(error) if error.kind() != ErrorKind::AlreadyExists => {
+                rename_without_overwrite(&temporary.path, path)
+            }
             linked => linked,
         }
     })
@@ -102,14 +104,14 @@ pub(crate) fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
 /// Renames a file without overwriting the target.
 ///
 /// Errors: `AlreadyExists` if the target exists, or any other I/O error.
-pub(crate) fn rename(from: &Path, to: &Path) -> io::Result<()> {
+pub(crate) fn rename_without_overwrite(from: &Path, to: &Path) -> io::Result<()> {
     // Reserve the name with an empty file, so that no other process takes it.
     File::create_new(to)?;
     fs::rename(from, to).inspect_err(|_| drop(fs::remove_file(to)))
 }
 
 /// Whether the path exists, even as a dangling symbolic link.
-pub(crate) fn is_taken(path: &Path) -> bool {
+pub(crate) fn is_path_taken(path: &Path) -> bool {
     fs::symlink_metadata(path).is_ok()
 }
 
@@ -120,7 +122,7 @@ pub(crate) fn with_parent_dirs<T>(
     path: &Path,
     write: impl FnOnce() -> io::Result<T>,
 ) -> io::Result<T> {
-    let missing = |folder: &&Path| !folder.as_os_str().is_empty() && !is_taken(folder);
+    let missing = |folder: &&Path| !folder.as_os_str().is_empty() && !is_path_taken(folder);
     let created: Vec<&Path> = path.ancestors().skip(1).take_while(missing).collect();
     let folders = path.parent().map_or(Ok(()), fs::create_dir_all).map_err(|error| {
         // Callers assume that `AlreadyExists` refers to the file itself.
@@ -150,28 +152,28 @@ pub(crate) fn resolve_symlinks(path: &Path) -> PathBuf {
 }
 
 /// Whether `name` stays inside a base directory when it is joined to that directory's path.
-pub(crate) fn stays_inside(name: &str) -> bool {
+pub(crate) fn is_contained_path(name: &str) -> bool {
     let is_normal = |part: Component<'_>| matches!(part, Component::Normal(_) | Component::CurDir);
     Path::new(name).components().all(is_normal)
 }
 
 /// A lock on the `.prova` directory. The lock is released when this value is dropped or the process exits.
 #[must_use]
-pub(crate) struct Lock {
+pub(crate) struct StateDirLock {
     _file: File,
 }
 
 /// Waits for the lock of `.prova`. It is not reentrant.
 ///
 /// Errors: the folder cannot be written to.
-pub(crate) fn lock() -> io::Result<Lock> {
-    lock_at(Path::new(LOCK_FILE))
+pub(crate) fn acquire_state_dir_lock() -> io::Result<StateDirLock> {
+    acquire_lock_file(Path::new(LOCK_FILE))
 }
 
 /// Like `lock`, for the lock file at `path`.
 ///
 /// Errors: the folder cannot be written to.
-pub(crate) fn lock_at(path: &Path) -> io::Result<Lock> {
+pub(crate) fn acquire_lock_file(path: &Path) -> io::Result<StateDirLock> {
     let file = with_parent_dirs(path, || match File::create_new(path) {
         // Avoid `create`, which would follow a symbolic link that points outside the directory.
         Err(error) if error.kind() == ErrorKind::AlreadyExists => {
@@ -181,5 +183,5 @@ pub(crate) fn lock_at(path: &Path) -> io::Result<Lock> {
     })?;
     // If the file system has no locks, continue: each write is still atomic.
     let _ = file.lock();
-    Ok(Lock { _file: file })
+    Ok(StateDirLock { _file: file })
 }

@@ -231,7 +231,7 @@ impl CliScreen {
     }
 
     /// Prints a message to stderr, unless `--quiet` is set.
-    pub(crate) fn info(&mut self, text: &str) {
+    pub(crate) fn print_info(&mut self, text: &str) {
         if !self.options.quiet {
             self.flush();
             print_stderr(text);
@@ -265,7 +265,7 @@ fn has_colour(options: OutputOptions, out: &impl IsTerminal) -> bool {
     let enabled = match options.colour {
         ColourMode::Always => true,
         ColourMode::Never => false,
-        ColourMode::Auto => is_supported && out.is_terminal() && !no_colour(),
+        ColourMode::Auto => is_supported && out.is_terminal() && !is_colour_disabled(),
     };
     enabled && !options.plain
 }
@@ -275,7 +275,7 @@ fn terminal_width(size: Option<(Width, Height)>) -> Option<usize> {
 }
 
 /// Whether the environment disables color.
-pub(crate) fn no_colour() -> bool {
+pub(crate) fn is_colour_disabled() -> bool {
     let set = |name: &str| std::env::var_os(name).is_some_and(|value| !value.is_empty());
     set("NO_COLOR") || std::env::var_os("TERM").is_some_and(|term| term == "dumb")
 }

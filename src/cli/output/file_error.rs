@@ -34,7 +34,7 @@ impl FileAccessError {
     }
 }
 
-pub(crate) fn write_error(name: &str) -> impl Fn(std::io::Error) -> FileAccessError {
+pub(crate) fn write_error_mapper(name: &str) -> impl Fn(std::io::Error) -> FileAccessError {
     move |error| FileAccessError {
         name: name.to_owned(),
         message: CliMessage::FileUnwritable,
@@ -42,6 +42,6 @@ pub(crate) fn write_error(name: &str) -> impl Fn(std::io::Error) -> FileAccessEr
     }
 }
 
-pub(crate) fn read_error(name: &str, error: std::io::Error) -> FileAccessError {
+pub(crate) fn wrap_read_error(name: &str, error: std::io::Error) -> FileAccessError {
     FileAccessError { name: name.to_owned(), message: CliMessage::FileUnreadable, error }
 }

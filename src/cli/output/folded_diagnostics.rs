@@ -49,7 +49,7 @@ pub(crate) fn format_lines(
 ) -> Vec<String> {
     let max = |severity: Severity| if severity == Severity::Note { 1 } else { MAX_LINES_PER_CODE };
     let line = |VisibleDiagnostic { diagnostic, hidden }: VisibleDiagnostic<'_>| {
-        let text = render_diagnostics::to_text(diagnostic, files, lang);
+        let text = render_diagnostics::render_diagnostic(diagnostic, files, lang);
         let mut line = truncate_lines(text.lines().next().unwrap_or_default());
         let Some(hidden) = hidden else { return line };
         let count = ("count", hidden.to_string());
@@ -75,7 +75,7 @@ pub(crate) fn format_blocks(diagnostics: &[Diagnostic], files: &SourceFiles, lan
     for VisibleDiagnostic { diagnostic, hidden } in
         limit_per_code(diagnostics, |_| MAX_BLOCKS_PER_CODE)
     {
-        blocks.push(render_diagnostics::to_text(diagnostic, files, lang));
+        blocks.push(render_diagnostics::render_diagnostic(diagnostic, files, lang));
         if let Some(count) = hidden.filter(|count| *count > 0) {
             let args = [("count", count.to_string()), ("code", diagnostic.code.code.to_owned())];
             blocks.push(format!("{}\n", NarrationSummary::MoreOfCode.fill(lang, &args)));

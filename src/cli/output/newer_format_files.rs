@@ -6,7 +6,7 @@ use std::io::Error;
 use crate::course::learner_progress;
 use crate::scenario::format_version::NewerFormatVersion;
 use crate::scenario::schema::LANGUAGE_VERSION;
-use crate::texts::version_compatibility::Compatibility;
+use crate::texts::version_compatibility::VersionCompatibilityMessage;
 use crate::texts::{Key as _, Lang};
 
 use crate::cli::output::file_error;
@@ -21,7 +21,7 @@ impl NewerFormatError {
     fn text(&self, lang: Lang) -> String {
         let args =
             [("found", self.0.declared.to_string()), ("known", self.0.supported.to_string())];
-        Compatibility::LaterFormat.fill(lang, &args)
+        VersionCompatibilityMessage::LaterFormat.fill(lang, &args)
     }
 }
 
@@ -51,6 +51,6 @@ pub(crate) fn check_session_version(name: &str, bytes: &[u8]) -> Result<(), File
 fn check_version(name: &str, bytes: &[u8], supported: i128) -> Result<(), FileAccessError> {
     let newer = NewerFormatVersion::from_text(&String::from_utf8_lossy(bytes), supported);
     newer.map_or(Ok(()), |newer| {
-        Err(file_error::read_error(name, Error::other(NewerFormatError(newer))))
+        Err(file_error::wrap_read_error(name, Error::other(NewerFormatError(newer))))
     })
 }

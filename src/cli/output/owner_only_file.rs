@@ -25,7 +25,7 @@ pub(crate) fn create_in_place(path: &Path, bytes: &[u8]) -> io::Result<()> {
 ///
 /// Errors: `AlreadyExists` if the path exists, or any other I/O error.
 pub(crate) fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    write(path, bytes, atomic_write::rename)
+    write(path, bytes, atomic_write::rename_without_overwrite)
 }
 
 /// Atomically replaces or creates a file, creating its parent directories.

@@ -26,7 +26,7 @@ struct TestCase {
 }
 
 /// Builds the report of a finished run from its expectations and the verdict's other reasons.
-pub(crate) fn run_report(
+pub(crate) fn render_run_report(
     prepared: &PreparedPlan,
     run: &Run,
     report: &RunReport,
@@ -79,12 +79,16 @@ pub(crate) fn run_report(
 
 /// Builds the report for a run that ended without a verdict. It has a single test case that contains the
 /// reported errors.
-pub(crate) fn run_error_report(files: &[String], exit: CliExit, errors: &[String]) -> String {
-    error_report("prova run", files, exit, errors)
+pub(crate) fn render_run_error_report(
+    files: &[String],
+    exit: CliExit,
+    errors: &[String],
+) -> String {
+    render_error_report("prova run", files, exit, errors)
 }
 
-/// Like `run_error_report`, for any command.
-pub(crate) fn error_report(
+/// Like `render_run_error_report`, for any command.
+pub(crate) fn render_error_report(
     command: &str,
     files: &[String],
     exit: CliExit,
@@ -95,7 +99,7 @@ pub(crate) fn error_report(
 }
 
 /// Builds a report from test cases, each a name, a status and a failure message.
-pub(crate) fn cases_report(
+pub(crate) fn render_cases_report(
     suite: &str,
     properties: &[(String, String)],
     cases: Vec<(String, VerdictStatus, String)>,

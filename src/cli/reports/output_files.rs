@@ -20,7 +20,7 @@ use crate::texts::{Key as _, Lang};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
-use crate::cli::output::file_error::write_error;
+use crate::cli::output::file_error::write_error_mapper;
 use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::junit;
 use crate::cli::reports::recording_format::{FORMAT_VERSION, RecordingHeader, RecordingWriter};
@@ -53,7 +53,7 @@ pub(crate) enum OutputFileFormat {
 }
 
 /// The destination of a recording or a report.
-pub(crate) enum Destination {
+pub(crate) enum OutputDestination {
     Stdout,
     /// A device, pipe or file descriptor, which is written during the run.
     Stream(File),
@@ -65,10 +65,10 @@ pub(crate) enum Destination {
     },
 }
 
-impl Destination {
+impl OutputDestination {
     fn open(name: &str, format: OutputFileFormat) -> io::Result<Self> {
         if is_stdout(name) {
-            return Ok(Destination::Stdout);
+            return Ok(OutputDestination::Stdout);
         }
         let metadata = match fs::metadata(name) {
             Ok(metadata) => Some(metadata),
@@ -81,20 +81,24 @@ impl Destination {
             let is_descriptor =
                 DESCRIPTOR_PREFIXES.iter().any(|prefix| Path::new(name).starts_with(prefix));
             if is_descriptor || !metadata.is_file() {
-                return File::create(name).map(Destination::Stream);
+                return File::create(name).map(OutputDestination::Stream);
             }
             // A rename would get around the write protection of the file.
             OpenOptions::new().write(true).open(name)?;
         }
         let path = atomic_write::resolve_symlinks(Path::new(name));
-        Ok(Destination::File { buffer: atomic_write::anonymous_sibling_file(&path)?, path, format })
+        Ok(OutputDestination::File {
+            buffer: atomic_write::create_anonymous_sibling(&path)?,
+            path,
+            format,
+        })
     }
 
     /// Atomically writes the buffered output to its path.
     ///
     /// Errors: any I/O error, in which case the existing file is unchanged.
     pub(crate) fn commit(&mut self) -> io::Result<()> {
-        let Destination::File { path, buffer, format } = self else { return self.flush() };
+        let OutputDestination::File { path, buffer, format } = self else { return self.flush() };
         // Check again: another file may have been saved at this path during the run.
         if !detect_content(path)?.is_replaceable_by(*format) {
             return Err(ErrorKind::AlreadyExists.into());
@@ -104,18 +108,20 @@ impl Destination {
     }
 }
 
-impl Write for Destination {
+impl Write for OutputDestination {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         match self {
-            Destination::Stdout => io::stdout().write(bytes),
-            Destination::Stream(file) | Destination::File { buffer: file, .. } => file.write(bytes),
+            OutputDestination::Stdout => io::stdout().write(bytes),
+            OutputDestination::Stream(file) | OutputDestination::File { buffer: file, .. } => {
+                file.write(bytes)
+            }
         }
     }
 
     fn flush(&mut self) -> io::Result<()> {
         match self {
-            Destination::Stdout => io::stdout().flush(),
-            Destination::Stream(_) | Destination::File { .. } => Ok(()),
+            OutputDestination::Stdout => io::stdout().flush(),
+            OutputDestination::Stream(_) | OutputDestination::File { .. } => Ok(()),
         }
     }
 }
@@ -132,7 +138,7 @@ pub(crate) fn open_recording_writers(
 ) -> Result<Vec<(String, RecordingWriter)>, CliExit> {
     let lang = screen.lang;
     if let (Some(trace), Some(record)) = (&args.trace, &args.record)
-        && outputs_collide(trace, record)
+        && is_same_destination(trace, record)
     {
         return Err(report_error(
             &OutputFileText::SameFile.fill(lang, &[("file", record)]),
@@ -167,10 +173,10 @@ pub(crate) fn open_junit(
     name: &str,
     args: &RunArgs,
     screen: &mut CliScreen,
-) -> Result<Destination, CliExit> {
+) -> Result<OutputDestination, CliExit> {
     let lang = screen.lang;
     for (option, other) in [("--trace", &args.trace), ("--record", &args.record)] {
-        if other.as_ref().is_some_and(|other| outputs_collide(name, other)) {
+        if other.as_ref().is_some_and(|other| is_same_destination(name, other)) {
             let text =
                 MinorCommandText::JunitCollides.fill(lang, &[("option", option), ("file", name)]);
             return Err(report_error(&text, CliExit::Usage, screen));
@@ -186,12 +192,12 @@ pub(crate) fn open_junit_file(
     name: &str,
     inputs: &[String],
     screen: &mut CliScreen,
-) -> Result<Destination, CliExit> {
+) -> Result<OutputDestination, CliExit> {
     let lang = screen.lang;
     check_junit_is_not_input(name, inputs.iter(), screen)?;
     if !is_stdout(name) {
         let existing = detect_content(Path::new(name))
-            .map_err(|error| write_error(name)(error).report(screen))?;
+            .map_err(|error| write_error_mapper(name)(error).report(screen))?;
         if !existing.is_replaceable_by(OutputFileFormat::Junit) {
             return Err(report_error(
                 &MinorCommandText::NoJunit.fill(lang, &[("file", name)]),
@@ -209,7 +215,7 @@ pub(crate) fn check_junit_is_not_input<'a>(
     mut inputs: impl Iterator<Item = &'a String>,
     screen: &mut CliScreen,
 ) -> Result<(), CliExit> {
-    if name == "-" || !inputs.any(|input| same_file(input, name)) {
+    if name == "-" || !inputs.any(|input| is_same_file(input, name)) {
         return Ok(());
     }
     let text = OutputFileText::IsInput.fill(screen.lang, &[("file", name), ("option", "--junit")]);
@@ -219,10 +225,10 @@ pub(crate) fn check_junit_is_not_input<'a>(
 /// Opens the `--plot` file before the first seed runs, so that errors are reported early.
 ///
 /// Errors: the exit code, after printing the error.
-pub(crate) fn open_plot(name: &str, screen: &mut CliScreen) -> Result<Destination, CliExit> {
+pub(crate) fn open_plot(name: &str, screen: &mut CliScreen) -> Result<OutputDestination, CliExit> {
     if !is_stdout(name) {
         let existing = detect_content(Path::new(name))
-            .map_err(|error| write_error(name)(error).report(screen))?;
+            .map_err(|error| write_error_mapper(name)(error).report(screen))?;
         if !existing.is_replaceable_by(OutputFileFormat::Plot) {
             let text = SweepPlotText::NoPlot.fill(screen.lang, &[("file", name)]);
             return Err(report_error(&text, CliExit::Io, screen));
@@ -233,12 +239,12 @@ pub(crate) fn open_plot(name: &str, screen: &mut CliScreen) -> Result<Destinatio
 
 /// Errors: the exit code, after printing the error.
 pub(crate) fn write_plot(
-    (name, mut destination): (&str, Destination),
+    (name, mut destination): (&str, OutputDestination),
     svg: &str,
     screen: &mut CliScreen,
 ) -> Result<(), CliExit> {
     let result = destination.write_all(svg.as_bytes()).and_then(|()| destination.commit());
-    result.map_err(|error| write_error(name)(error).report(screen))
+    result.map_err(|error| write_error_mapper(name)(error).report(screen))
 }
 
 /// Whether the file was written by `--trace` or `--record`.
@@ -250,10 +256,10 @@ fn open_destination(
     name: &str,
     format: OutputFileFormat,
     screen: &mut CliScreen,
-) -> Result<Destination, CliExit> {
-    let destination =
-        Destination::open(name, format).map_err(|error| write_error(name)(error).report(screen))?;
-    if matches!(destination, Destination::Stdout) {
+) -> Result<OutputDestination, CliExit> {
+    let destination = OutputDestination::open(name, format)
+        .map_err(|error| write_error_mapper(name)(error).report(screen))?;
+    if matches!(destination, OutputDestination::Stdout) {
         screen.redirect_to_stderr();
     }
     Ok(destination)
@@ -278,7 +284,7 @@ fn check_recording_path(
         let version = version.to_string();
         Some(key.fill(lang, &[("file", name), ("option", option), ("found", version.as_str())]))
     };
-    let is_input = |(input, _): (&String, &String)| same_file(input, name);
+    let is_input = |(input, _): (&String, &String)| is_same_file(input, name);
     if Path::new(name).is_file() && header.texts.iter().any(is_input) {
         return message(OutputFileText::IsInput, 0);
     }
@@ -295,7 +301,7 @@ fn check_recording_path(
             | ExistingContent::Plot
             | ExistingContent::Other,
         ) => message(OutputFileText::NoRecording, 0),
-        Err(error) => Some(write_error(name)(error).text(lang)),
+        Err(error) => Some(write_error_mapper(name)(error).text(lang)),
     }
 }
 
@@ -363,15 +369,15 @@ fn detect_content(path: &Path) -> io::Result<ExistingContent> {
 }
 
 /// Whether two outputs have the same destination.
-fn outputs_collide(first: &str, second: &str) -> bool {
+fn is_same_destination(first: &str, second: &str) -> bool {
     match (is_stdout(first), is_stdout(second)) {
-        (false, false) => same_file(first, second) && !same_file(first, "/dev/null"),
+        (false, false) => is_same_file(first, second) && !is_same_file(first, "/dev/null"),
         (first, second) => first && second,
     }
 }
 
 /// Whether two paths refer to the same file, including through links.
-fn same_file(first: &str, second: &str) -> bool {
+fn is_same_file(first: &str, second: &str) -> bool {
     let id_of = |name: &str| identity(&fs::metadata(name).ok()?);
     match (id_of(first), id_of(second)) {
         (Some(first), Some(second)) => first == second,
@@ -385,8 +391,8 @@ fn same_file(first: &str, second: &str) -> bool {
 /// Whether a path refers to standard output: `-`, `/dev/stdout`, or the target of a redirection.
 fn is_stdout(name: &str) -> bool {
     // Several outputs may share `/dev/null`, because the data is discarded.
-    let discards = || !io::stdout().is_terminal() && same_file(name, "/dev/null");
-    name == "-" || same_file(name, "/dev/stdout") && !discards()
+    let discards = || !io::stdout().is_terminal() && is_same_file(name, "/dev/null");
+    name == "-" || is_same_file(name, "/dev/stdout") && !discards()
 }
 
 #[cfg(unix)]

@@ -278,7 +278,7 @@ fn print_unready_pods(observation: &Observation, screen: &mut CliScreen) {
     let text = format!("{} ({})", VerdictText::NotReady.text(lang), unready.len());
     print_heading(screen, &text);
     for pod in unready.iter().take(MAX_LISTED_PODS) {
-        let reason = crate::cli::object_state::why_not_ready(pod, &observation.model);
+        let reason = crate::cli::object_state::explain_pod_not_ready(pod, &observation.model);
         let name = crate::cli::object_state::name(Kind::Pod, &pod.metadata.key());
         let prefix = if screen.options.plain { "  " } else { "  ○ " };
         screen.write_wrapped(prefix, &format!("{name}: {reason}"), CliTextStyle::Plain, 4);

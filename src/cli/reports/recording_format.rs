@@ -16,7 +16,7 @@ use serde_json::json;
 
 use crate::kernel::OrderedMap;
 use crate::lab::{Checkpoint, Run};
-use crate::observe::{FactId, Observation, trace_lines};
+use crate::observe::{FactId, Observation, format_trace_lines};
 use crate::scenario::Overrides;
 use crate::texts::cli::CliMessage;
 use crate::texts::escaping::{escape_unprintable, unescape_printable_json};
@@ -24,7 +24,7 @@ use crate::texts::{Key as _, Lang};
 
 use crate::cli::engine_fingerprint::BuildIdentity;
 use crate::cli::prepared_run::PreparedPlan;
-use crate::cli::reports::output_files::Destination;
+use crate::cli::reports::output_files::OutputDestination;
 use crate::cli::run_playback_loop::RunReader;
 
 pub(crate) const FORMAT_VERSION: u32 = 1;
@@ -88,7 +88,7 @@ impl RecordingHeader {
             folders: prepared.overrides.folders.clone(),
             catalog: prepared.sources.catalog.clone(),
             events,
-            texts: prepared.sources.read_so_far(),
+            texts: prepared.sources.loaded_texts(),
         }
     }
 
@@ -171,14 +171,14 @@ fn header_error(line: &str, lang: Lang) -> String {
 
 /// Writes a recording during a run.
 pub(crate) struct RecordingWriter {
-    out: BufWriter<Destination>,
+    out: BufWriter<OutputDestination>,
     events: bool,
     error: Option<std::io::Error>,
 }
 
 impl RecordingWriter {
     /// Writes the header.
-    pub(crate) fn new(out: Destination, header: &RecordingHeader) -> Self {
+    pub(crate) fn new(out: OutputDestination, header: &RecordingHeader) -> Self {
         let mut writer =
             RecordingWriter { out: BufWriter::new(out), events: header.events, error: None };
         writer.write_line(&json!(header).to_string());
@@ -206,7 +206,7 @@ impl RecordingWriter {
 impl RunReader for RecordingWriter {
     fn on_fact(&mut self, id: FactId, observation: &Observation) {
         if self.events {
-            for line in trace_lines(&observation.facts, id, &observation.directory) {
+            for line in format_trace_lines(&observation.facts, id, &observation.directory) {
                 self.write_line(&line);
             }
         }

@@ -35,7 +35,7 @@ pub(crate) fn exit_code(verdict: &crate::lab::Verdict) -> CliExit {
 }
 
 /// The assumptions of a verdict as localized strings.
-pub(crate) fn assumptions(verdict: &crate::lab::Verdict, lang: Lang) -> Vec<String> {
+pub(crate) fn localize_assumptions(verdict: &crate::lab::Verdict, lang: Lang) -> Vec<String> {
     verdict
         .assumptions
         .iter()
@@ -107,7 +107,7 @@ pub(crate) fn to_json(prepared: &PreparedPlan, run: &Run, report: &RunReport, la
         "end_ns": report.end.as_nanos(),
         "verdict": verdict,
         "status": report.verdict.status.word(),
-        "assumptions": assumptions(&report.verdict, lang),
+        "assumptions": localize_assumptions(&report.verdict, lang),
         "digest": report.digest.to_string(),
         "events_delivered": report.delivered,
         "expectations": expectations_json(run, report, lang),

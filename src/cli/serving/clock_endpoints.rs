@@ -5,15 +5,15 @@ use serde_json::{Value, json};
 
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Timeline, UserAction};
-use crate::scenario::check::LiveState;
+use crate::scenario::check::LiveClusterState;
 use crate::scenario::insert_source_entry::has_comment;
-use crate::scenario::load::{action_with_objects, parse_live_action};
+use crate::scenario::load::{parse_action_with_objects, parse_live_action};
 use crate::texts::cli::CliMessage;
 use crate::texts::serve::ServeCommandText;
 use crate::texts::{Key as _, Lang};
 
 use super::TimelineServer;
-use super::real_time_pacing::{Speed, advance, time_after};
+use super::real_time_pacing::{Speed, advance_one_slice, time_after};
 use super::save_as_scenario::SavedScenarioFile;
 use crate::cli::input_sources::InputSources;
 
@@ -126,7 +126,7 @@ impl TimelineServer {
         let done = run.actions().iter().map(|(_, action)| &action.action).collect();
         parse_live_action(
             step,
-            &LiveState { plan: run.plan(), done, cluster: run.sim().world() },
+            &LiveClusterState { plan: run.plan(), done, cluster: run.sim().world() },
             lang,
         )?;
         if has_comment(step) {
@@ -134,7 +134,7 @@ impl TimelineServer {
             return Err(ServeCommandText::NoComment.text(lang).to_owned());
         }
         let (action, objects) =
-            action_with_objects(step, self.session.name(), &InputSources::new(lang), lang)?;
+            parse_action_with_objects(step, self.session.name(), &InputSources::new(lang), lang)?;
         Ok(UserAction { objects, ..UserAction::new(action, step) })
     }
 
@@ -190,7 +190,7 @@ impl TimelineServer {
     pub(super) fn continue_jump(&mut self, timeline: &mut Timeline) {
         let Some((id, goal)) = self.jump else { return };
         let before = timeline.run().now();
-        let is_reached = advance(timeline, goal);
+        let is_reached = advance_one_slice(timeline, goal);
         if timeline.run().now() != before {
             self.update_time_offset(timeline);
         }

@@ -14,7 +14,7 @@ use crate::texts::{Key as _, Lang};
 
 use super::clock_endpoints::CLOCK_PATH;
 use crate::cli::environment::env_var;
-use crate::cli::output::file_error::write_error;
+use crate::cli::output::file_error::write_error_mapper;
 use crate::cli::output::{atomic_write, owner_only_file};
 use crate::cli::read_text_file;
 
@@ -27,7 +27,7 @@ pub(crate) const DEFAULT_PATH: &str = ".prova/kubeconfig";
 pub(crate) fn resolve_destination(name: &str, lang: Lang) -> Result<PathBuf, String> {
     let refuse = |message: ServeCommandText| Err(message.fill(lang, &[("file", name)]));
     let absolute =
-        std::path::absolute(name).map_err(|error| write_error(name)(error).text(lang))?;
+        std::path::absolute(name).map_err(|error| write_error_mapper(name)(error).text(lang))?;
     let path = atomic_write::resolve_symlinks(&absolute);
     let default =
         std::env::home_dir().map(|home| atomic_write::resolve_symlinks(&home.join(".kube/config")));
@@ -36,8 +36,8 @@ pub(crate) fn resolve_destination(name: &str, lang: Lang) -> Result<PathBuf, Str
         return refuse(ServeCommandText::DefaultKubeconfig);
     }
     let is_empty = std::fs::metadata(&path).is_ok_and(|meta| meta.is_file() && meta.len() == 0);
-    if atomic_write::is_taken(&path) && !is_empty {
-        match read(&path) {
+    if atomic_write::is_path_taken(&path) && !is_empty {
+        match read_kubeconfig(&path) {
             None => return refuse(ServeCommandText::ForeignKubeconfig),
             Some(existing) if is_server_running(&existing) => {
                 return refuse(ServeCommandText::KubeconfigInUse);
@@ -62,26 +62,28 @@ fn is_server_running(kubeconfig: &Kubeconfig) -> bool {
 /// Errors: a message with the I/O error.
 pub(crate) fn write(path: &Path, kubeconfig: &Kubeconfig, lang: Lang) -> Result<(), String> {
     let result = owner_only_file::replace(path, kubeconfig.to_yaml().as_bytes());
-    result.map_err(|error| write_error(&path.to_string_lossy())(error).text(lang))
+    result.map_err(|error| write_error_mapper(&path.to_string_lossy())(error).text(lang))
 }
 
 /// Reads the specified kubeconfig. If none is specified, uses the first Prova kubeconfig in `KUBECONFIG`,
 /// falling back to the default path.
 pub(crate) fn find_kubeconfig(explicit: Option<&str>) -> Option<Kubeconfig> {
     if let Some(name) = explicit {
-        return read(Path::new(name));
+        return read_kubeconfig(Path::new(name));
     }
     let listed = std::env::var_os("KUBECONFIG").unwrap_or_default();
-    std::env::split_paths(&listed).chain([PathBuf::from(DEFAULT_PATH)]).find_map(|path| read(&path))
+    std::env::split_paths(&listed)
+        .chain([PathBuf::from(DEFAULT_PATH)])
+        .find_map(|path| read_kubeconfig(&path))
 }
 
 /// Reads a kubeconfig written by Prova, even if kubectl has since rewritten it.
-fn read(path: &Path) -> Option<Kubeconfig> {
+fn read_kubeconfig(path: &Path) -> Option<Kubeconfig> {
     let text = path.is_file().then(|| read_text_file::read(path))?.ok()?;
     let mut files = SourceFiles::new();
     let id = files.add("kubeconfig", text);
     let file = files.get(id)?;
-    let documents = yaml::read(file, (id, file.whole()), &mut Diagnostics::new());
+    let documents = yaml::parse_yaml_documents(file, (id, file.whole()), &mut Diagnostics::new());
     let [document] = documents.as_slice() else { return None };
     Kubeconfig::from_json(&document.root.json())
 }

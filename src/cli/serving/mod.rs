@@ -30,7 +30,7 @@ use prova_protocol::message::{Request, Response};
 
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::kernel::SimTime;
-use crate::lab::{ClientOutput, Clients, Timeline};
+use crate::lab::{ClientOutput, OpenClientRequests, Timeline};
 
 use real_time_pacing::PacingClock;
 use save_as_scenario::ServedSession;
@@ -51,7 +51,7 @@ pub(super) struct TimelineServer {
     pub(super) clock: PacingClock,
     session: ServedSession,
     server: HttpServer,
-    clients: Clients,
+    clients: OpenClientRequests,
     administrator: String,
     /// The event that ended the last wait.
     woken_by: Option<ServerEvent>,
@@ -86,7 +86,7 @@ impl TimelineServer {
             clock,
             session,
             server,
-            clients: Clients::default(),
+            clients: OpenClientRequests::default(),
             administrator: users.into_iter().next().unwrap_or_default(),
             woken_by: None,
             open: BTreeMap::new(),
@@ -110,7 +110,7 @@ impl TimelineServer {
             self.clock.sleep_duration()
         };
         if self.woken_by.is_none() {
-            self.woken_by = self.server.receive(timeout);
+            self.woken_by = self.server.wait_for_event(timeout);
         }
     }
 
@@ -120,7 +120,7 @@ impl TimelineServer {
             self.update_time_offset(timeline);
         }
         for _ in 0..MAX_EVENTS_PER_POLL {
-            match self.woken_by.take().or_else(|| self.server.receive(Duration::ZERO)) {
+            match self.woken_by.take().or_else(|| self.server.wait_for_event(Duration::ZERO)) {
                 Some(ServerEvent::Request(id, request)) => self.accept(id, *request, timeline),
                 Some(ServerEvent::Closed(id)) => self.cancel(id),
                 None => break,
@@ -150,7 +150,7 @@ impl TimelineServer {
         let stream_timeout = stream_timeout(&request.target);
         self.open
             .insert(id, OpenRequest { since: Instant::now(), is_stream: false, stream_timeout });
-        self.clients.accept(id, request);
+        self.clients.enqueue_request(id, request);
     }
 
     fn cancel(&mut self, id: u64) {
@@ -200,7 +200,7 @@ impl TimelineServer {
 
     /// Closes the port while no API server is running, so that clients get a real "connection refused".
     fn sync_listening_state(&mut self, timeline: &Timeline) {
-        self.server.set_listening(prova_rest::is_listening(timeline.run().rest_env(0)));
+        self.server.set_listening(prova_rest::is_listening(timeline.run().rest_context(0)));
     }
 
     /// Keeps served timestamps near the wall clock, from which clients compute ages.

@@ -89,7 +89,7 @@ impl PacingClock {
             Speed::Max => Span::MAX,
         };
         let goal = time_after(timeline, due);
-        let is_reached = self.is_paused || advance(timeline, goal);
+        let is_reached = self.is_paused || advance_one_slice(timeline, goal);
         self.backlog = if is_reached { Span::ZERO } else { goal.since(timeline.run().now()) };
     }
 }
@@ -101,7 +101,7 @@ pub(crate) fn time_after(timeline: &Timeline, span: Span) -> SimTime {
 }
 
 /// Runs toward `goal` for one time slice. Returns whether it was reached or passed.
-pub(super) fn advance(timeline: &mut Timeline, goal: SimTime) -> bool {
+pub(super) fn advance_one_slice(timeline: &mut Timeline, goal: SimTime) -> bool {
     let started = Instant::now();
     // A write may have moved the clock beyond the goal, and seeking would then go back.
     while timeline.run().now() <= goal && !timeline.go_on(SeekTarget::Time(goal), STEPS_PER_CHECK) {

@@ -18,7 +18,7 @@ use crate::texts::serve::ServeCommandText;
 use crate::texts::{Key as _, Lang};
 
 use crate::cli::input_sources::{InputSources, check_extension};
-use crate::cli::output::file_error::write_error;
+use crate::cli::output::file_error::write_error_mapper;
 use crate::cli::output::{atomic_write, owner_only_file};
 use crate::cli::prepared_run::PreparedPlan;
 
@@ -99,7 +99,7 @@ impl ServedSession {
             return Err(error);
         }
         if let Some(file) =
-            self.file_names(file).find(|file| atomic_write::is_taken(Path::new(file)))
+            self.file_names(file).find(|file| atomic_write::is_path_taken(Path::new(file)))
         {
             return Err(CliMessage::FileThere.fill(lang, &[("file", file)]));
         }
@@ -109,7 +109,7 @@ impl ServedSession {
     /// An unused file name under `.prova`.
     pub(crate) fn unused_name(&self) -> String {
         let is_free = |name: &String| {
-            !self.file_names(name).any(|file| atomic_write::is_taken(Path::new(&file)))
+            !self.file_names(name).any(|file| atomic_write::is_path_taken(Path::new(&file)))
         };
         let mut names = (1..=u32::MAX).map(|number| format!(".prova/serve-{number}.ron"));
         names.find(is_free).unwrap_or_default()
@@ -134,7 +134,7 @@ impl ServedSession {
                 if error.kind() == ErrorKind::AlreadyExists {
                     CliMessage::FileThere.fill(lang, &[("file", &file)])
                 } else {
-                    write_error(&file)(error).text(lang)
+                    write_error_mapper(&file)(error).text(lang)
                 }
             })?;
             saved_files.push((run, file, text));
@@ -171,8 +171,8 @@ impl ServedSession {
         let file = relative_to_cwd(file);
         // A scenario saved outside the working directory must refer to its manifests by absolute path.
         let absolute =
-            std::path::absolute(name).ok().filter(|_| !atomic_write::stays_inside(&file));
-        let name = absolute.map_or_else(|| name.clone(), |path| with_slashes(&path));
+            std::path::absolute(name).ok().filter(|_| !atomic_write::is_contained_path(&file));
+        let name = absolute.map_or_else(|| name.clone(), |path| format_with_forward_slashes(&path));
         rebase_paths(&text, &name, &file).ok_or_else(unsavable)
     }
 }
@@ -182,10 +182,10 @@ fn relative_to_cwd(file: &str) -> String {
     let folder = std::env::current_dir().unwrap_or_default();
     let path = Path::new(file).strip_prefix(folder).unwrap_or(Path::new(file));
     let parts = path.components().filter(|part| *part != Component::CurDir);
-    with_slashes(&parts.collect::<std::path::PathBuf>())
+    format_with_forward_slashes(&parts.collect::<std::path::PathBuf>())
 }
 
-fn with_slashes(path: &Path) -> String {
+fn format_with_forward_slashes(path: &Path) -> String {
     path.to_string_lossy().replace(std::path::MAIN_SEPARATOR, "/")
 }
 
@@ -199,7 +199,7 @@ fn is_valid_scenario(file: &str, text: &str, lang: Lang) -> bool {
 
 /// Creates a session that resolves manifests but cannot be saved. Only the dashboard knows the scenario
 /// source of each of its branches.
-pub(crate) fn unsavable_session(name: &str, timeline: &Timeline) -> ServedSession {
+pub(crate) fn create_unsavable_session(name: &str, timeline: &Timeline) -> ServedSession {
     ServedSession::new(&PreparedPlan {
         plan: timeline.run().plan().clone(),
         names: vec![name.to_owned()],

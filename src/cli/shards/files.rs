@@ -123,7 +123,7 @@ impl ShardDirectory {
         let (schema, description) = (JOB_SCHEMA.to_owned(), &job.description);
         let content = JobFile { schema, job: identity.clone(), description };
         let text = serde_json::to_string(&content).map_err(|error| failed(error.into()))? + "\n";
-        match atomic_write::create(&file, text.as_bytes()) {
+        match atomic_write::create_new_file(&file, text.as_bytes()) {
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {
                 let stored = read_text_file::read(&file).map_err(failed)?;
                 if stored != text {
@@ -132,7 +132,7 @@ impl ShardDirectory {
                         return Err(other_job_message(path, &other.job, &identity, lang));
                     }
                     // The existing file is truncated or corrupt.
-                    atomic_write::replace(&file, text.as_bytes()).map_err(failed)?;
+                    atomic_write::replace_file(&file, text.as_bytes()).map_err(failed)?;
                 }
             }
             created => created.map_err(failed)?,
@@ -190,7 +190,7 @@ impl ShardDirectory {
     }
 
     /// Warns that the results come from an earlier release, whose seeds may run differently.
-    pub(super) fn release_warning(&self, lang: Lang) -> Option<String> {
+    pub(super) fn earlier_release_warning(&self, lang: Lang) -> Option<String> {
         let args =
             [("folder", self.path.display().to_string()), ("found", self.identity.build.clone())];
         is_earlier_release(&self.identity.build)
@@ -223,7 +223,7 @@ impl ShardDirectory {
     }
 
     /// The results of a finished shard.
-    pub(super) fn read<T: DeserializeOwned>(
+    pub(super) fn read_shard_results<T: DeserializeOwned>(
         &self,
         shard: JobShard,
     ) -> Result<Vec<T>, ShardFileError> {
@@ -268,7 +268,7 @@ impl ShardDirectory {
                 shard: shard.index,
                 results: checksum(&results),
             })?;
-            atomic_write::replace(&file, format!("{header}\n{results}\n").as_bytes())
+            atomic_write::replace_file(&file, format!("{header}\n{results}\n").as_bytes())
         };
         write().map_err(|error| write_error_message(&file, &error, lang))
     }

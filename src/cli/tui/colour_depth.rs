@@ -1,6 +1,6 @@
 //! Detects the terminal's color depth.
 
-use crate::cli::output::console::{CliScreen, ColourMode, no_colour};
+use crate::cli::output::console::{CliScreen, ColourMode, is_colour_disabled};
 use crate::cli::windows_support::has_colour_console;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -20,7 +20,7 @@ pub(crate) fn colour_depth(screen: &CliScreen) -> ColourDepth {
     match screen.options.colour {
         ColourMode::Always => ColourDepth::TrueColour,
         ColourMode::Never => ColourDepth::None,
-        ColourMode::Auto if no_colour() => ColourDepth::None,
+        ColourMode::Auto if is_colour_disabled() => ColourDepth::None,
         ColourMode::Auto => {
             detect_depth(|name| std::env::var_os(name)?.into_string().ok(), has_colour_console())
         }

@@ -15,7 +15,7 @@ use ratatui::Terminal;
 use ratatui_crossterm::CrosstermBackend;
 
 use crate::dashboard::app::{App, DisplayOptions, LoadedScenario};
-use crate::dashboard::cells::{Hit, draw};
+use crate::dashboard::cells::{ClickableRegion, draw};
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::hosting::handle_click;
 use crate::dashboard::key_press::{Key, KeyPress};
@@ -40,7 +40,7 @@ use crate::cli::run_setup::load_inputs;
 use crate::cli::tui::colour_depth::{ColourDepth, colour_depth};
 use crate::cli::tui::exit_signals::ExitSignal;
 use crate::cli::tui::file_effects::{HostAction, TerminalHost};
-use crate::cli::tui::open_in_editor::edit;
+use crate::cli::tui::open_in_editor::open_file_in_editor;
 use crate::cli::tui::plain_text_mode;
 use crate::cli::tui::terminal_setup::{TerminalGuard, convert_key};
 
@@ -176,9 +176,9 @@ pub(crate) fn create_app(args: &DashboardArgs, screen: &mut CliScreen) -> Result
         size,
     };
     let lesson = args.lesson.as_deref().map(|name| resolve_chapter(name, screen)).transpose()?;
-    let (progress, warning) = learner_workspace::progress_or_warning(screen)?;
+    let (progress, warning) = learner_workspace::load_progress_or_warn(screen)?;
     let mut app = App::new(options, progress);
-    app.set_lessons(lesson_progress_file::read());
+    app.set_lesson_progress(lesson_progress_file::load_lesson_progress());
     if let Some(warning) = warning {
         app.tell(Role::Warning, warning);
     }
@@ -247,7 +247,7 @@ fn run_event_loop(
     let size = terminal.size()?;
     app.resize(size.width, size.height);
     while !signal.is_received() {
-        if state.dirty && state.may_draw() {
+        if state.dirty && state.is_frame_due() {
             let screen = app.screen();
             let theme = app.look().theme;
             terminal.draw(|frame| {
@@ -267,7 +267,7 @@ fn run_event_loop(
                 state.last_tick = Instant::now();
             }
             let event = read()?;
-            if is_suspend(&event) {
+            if is_suspend_key(&event) {
                 guard.suspend()?;
                 terminal.clear()?;
                 state.dirty = true;
@@ -287,7 +287,7 @@ fn run_event_loop(
         match host.execute_effects(app) {
             HostAction::Continue => continue,
             HostAction::Quit => break,
-            HostAction::Edit(file) => edit(app, &file, &guard)?,
+            HostAction::Edit(file) => open_file_in_editor(app, &file, &guard)?,
             HostAction::EditText(text) => app.provide(guard.with_released(|| edit_text(&text))?),
         }
         signal.clear_interrupt();
@@ -299,14 +299,14 @@ fn run_event_loop(
 }
 
 struct EventLoopState {
-    hits: Vec<Hit>,
+    hits: Vec<ClickableRegion>,
     dirty: bool,
     last_draw: Option<Instant>,
     last_tick: Instant,
 }
 
 impl EventLoopState {
-    fn may_draw(&self) -> bool {
+    fn is_frame_due(&self) -> bool {
         self.last_draw.is_none_or(|last_draw| last_draw.elapsed() >= FRAME_INTERVAL)
     }
 
@@ -373,7 +373,7 @@ impl EventLoopState {
     }
 }
 
-fn is_suspend(event: &Event) -> bool {
+fn is_suspend_key(event: &Event) -> bool {
     let Event::Key(key) = event else { return false };
     convert_key(*key) == Some(KeyPress { key: Key::Letter('z'), shift: false, ctrl: true })
 }

@@ -5,22 +5,22 @@ use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::path::Path;
 
-use crate::dashboard::app::{App, Effect};
-use crate::dashboard::hosting::with_answer;
+use crate::dashboard::app::{App, HostEffect};
+use crate::dashboard::hosting::file_text_with_answer;
 use crate::dashboard::page_model::Role;
 use crate::texts::Key as _;
 use crate::texts::cli::CliMessage;
 use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::texts::dashboard::kubectl::KubectlPromptText;
 use crate::texts::output_files::OutputFileText;
-use crate::texts::version_compatibility::Compatibility;
+use crate::texts::version_compatibility::VersionCompatibilityMessage;
 
 use crate::cli::exercises::watcher::ExerciseWatcher;
 use crate::cli::exercises::{learner_workspace, lesson_progress_file, user_data};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::InputSources;
 use crate::cli::output::console::CliScreen;
-use crate::cli::output::file_error::{FileAccessError, write_error};
+use crate::cli::output::file_error::{FileAccessError, write_error_mapper};
 use crate::cli::tui::server::DashboardServer;
 use crate::cli::tui::session_files::{self, SESSION_FILE, SessionAutosave};
 use crate::cli::{input_sources, kubectl_files};
@@ -81,40 +81,42 @@ impl TerminalHost {
         self.save_course_state(app);
         for effect in app.effects() {
             match effect {
-                Effect::Quit => next = HostAction::Quit,
-                Effect::Sit(id) => self.watch.open_exercise(&id, app),
-                Effect::Again => self.watch.reset_exercise(app),
-                Effect::Edit(file) if next == HostAction::Continue => next = HostAction::Edit(file),
-                Effect::Edit(_) => {}
-                Effect::Progress(id) => {
+                HostEffect::Quit => next = HostAction::Quit,
+                HostEffect::Sit(id) => self.watch.open_exercise(&id, app),
+                HostEffect::Again => self.watch.reset_exercise(app),
+                HostEffect::Edit(file) if next == HostAction::Continue => {
+                    next = HostAction::Edit(file)
+                }
+                HostEffect::Edit(_) => {}
+                HostEffect::Progress(id) => {
                     let result = learner_workspace::save_record(app.progress(), &id);
                     self.record_write_result(app, WriteTarget::Progress(id), result);
                 }
-                Effect::Apply(step) => app.apply(&step, &InputSources::new(app.look().lang)),
-                Effect::Write { file, text } => self.write(app, &file, &text),
-                Effect::Journal { file, text } => {
-                    let result =
-                        learner_workspace::write_file(&file, &text).map_err(write_error(&file));
+                HostEffect::Apply(step) => app.apply(&step, &InputSources::new(app.look().lang)),
+                HostEffect::Write { file, text } => self.write(app, &file, &text),
+                HostEffect::Journal { file, text } => {
+                    let result = learner_workspace::write_file(&file, &text)
+                        .map_err(write_error_mapper(&file));
                     self.record_write_result(app, WriteTarget::Work(file), result);
                     self.watch.ignore_current_save();
                 }
-                Effect::Answer { file, name, value } => {
+                HostEffect::Answer { file, name, value } => {
                     self.write_answer(app, &file, (&name, &value))
                 }
-                Effect::Save { name, text } => self.save(app, &name, &text),
-                Effect::ReadManifests(name) if name == "-" => {
+                HostEffect::Save { name, text } => self.save(app, &name, &text),
+                HostEffect::ReadManifests(name) if name == "-" => {
                     app.provide(Err(KubectlPromptText::NoStdin.text(app.look().lang).to_owned()));
                 }
-                Effect::ReadManifests(name) => app.provide(kubectl_files::read_manifest_files(
+                HostEffect::ReadManifests(name) => app.provide(kubectl_files::read_manifest_files(
                     &self.watch.resolve_manifest_path(&name),
                 )),
-                Effect::ReadFile(name) => app.provide(kubectl_files::read_file(&name)),
-                Effect::EditText(text) if next == HostAction::Continue => {
+                HostEffect::ReadFile(name) => app.provide(kubectl_files::read_file(&name)),
+                HostEffect::EditText(text) if next == HostAction::Continue => {
                     next = HostAction::EditText(text)
                 }
-                Effect::EditText(_) => {}
-                Effect::Serve => self.server.start(app),
-                Effect::StopServing => self.server.stop(app),
+                HostEffect::EditText(_) => {}
+                HostEffect::Serve => self.server.start(app),
+                HostEffect::StopServing => self.server.stop(app),
             }
         }
         next
@@ -122,10 +124,11 @@ impl TerminalHost {
 
     /// Saves the lesson progress and the language. A failure is reported only once.
     fn save_course_state(&mut self, app: &mut App) {
-        if let Some(lang) = app.unsaved_language() {
+        if let Some(lang) = app.take_unsaved_language() {
             user_data::save_language(lang);
         }
-        if let Some(Err(error)) = app.unsaved_lessons().map(lesson_progress_file::save)
+        if let Some(Err(error)) =
+            app.take_unsaved_lessons().map(lesson_progress_file::save_lesson_progress)
             && !std::mem::replace(&mut self.has_warned, true)
         {
             app.tell(Role::Warning, error.text(app.look().lang));
@@ -140,12 +143,14 @@ impl TerminalHost {
             Ok(true) if self.session.fallback.is_some() => {
                 if let Some((file, error)) = &self.session.fallback {
                     screen.error(&error.text(lang));
-                    screen
-                        .error(&Compatibility::SessionSavedElsewhere.fill(lang, &[("file", file)]));
+                    screen.error(
+                        &VersionCompatibilityMessage::SessionSavedElsewhere
+                            .fill(lang, &[("file", file)]),
+                    );
                 }
             }
             Ok(true) if announce => {
-                screen.info(&CliMessage::SessionKept.fill(lang, &[("file", SESSION_FILE)]));
+                screen.print_info(&CliMessage::SessionKept.fill(lang, &[("file", SESSION_FILE)]));
             }
             Err(error) if self.saved != app.done() => {
                 let text = OutputFileText::SessionNotSaved.fill(lang, &[("why", error.text(lang))]);
@@ -155,7 +160,7 @@ impl TerminalHost {
             Ok(_) | Err(_) => {}
         }
         for file in self.session.moved_files() {
-            screen.info(&OutputFileText::FormerSession.fill(lang, &[("file", file)]));
+            screen.print_info(&OutputFileText::FormerSession.fill(lang, &[("file", file)]));
         }
         for error in self.failed.values() {
             exit = error.report(screen);
@@ -184,13 +189,13 @@ impl TerminalHost {
         if let Some(error) = input_sources::check_extension(name, lang) {
             return app.tell(Role::Bad, error);
         }
-        let result = session_files::create(Path::new(name), text.as_bytes());
+        let result = session_files::create_session_file(Path::new(name), text.as_bytes());
         if result.as_ref().is_err_and(|error| error.kind() == ErrorKind::AlreadyExists) {
             app.tell(Role::Bad, CliMessage::FileThere.fill(lang, &[("file", name)]));
         } else if self.record_write_result(
             app,
             WriteTarget::Save,
-            result.map_err(write_error(name)),
+            result.map_err(write_error_mapper(name)),
         ) {
             app.saved();
             self.saved = app.done();
@@ -201,7 +206,7 @@ impl TerminalHost {
     /// Re-reads the file before inserting the answer, so that other edits are preserved.
     fn write_answer(&mut self, app: &mut App, file: &str, (name, value): (&str, &str)) {
         let text = crate::cli::read_text_file::read(file).ok();
-        let text = text.and_then(|text| with_answer(app, &text, (name, value)));
+        let text = text.and_then(|text| file_text_with_answer(app, &text, (name, value)));
         let Some(text) = text else {
             app.tell(Role::Bad, app.words().text(ExercisePanelText::AnswerUnwritable));
             return;
@@ -211,7 +216,7 @@ impl TerminalHost {
 
     /// Replaces the learner's file, which is then graded like any other save.
     fn write(&mut self, app: &mut App, file: &str, text: &str) {
-        let result = learner_workspace::write_file(file, text).map_err(write_error(file));
+        let result = learner_workspace::write_file(file, text).map_err(write_error_mapper(file));
         if self.record_write_result(app, WriteTarget::Work(file.to_owned()), result) {
             self.watch.poll(app);
         }

@@ -17,7 +17,7 @@ const LAUNCH_FAILURES: [(i32, IoErrorText); 2] =
 /// Commonly installed editors, easiest first.
 const DEFAULT_EDITORS: &[&str] = if cfg!(windows) { &["notepad.exe"] } else { &["nano", "vi"] };
 
-fn first_installed(names: &[&str]) -> Option<String> {
+fn find_installed_program(names: &[&str]) -> Option<String> {
     let path = std::env::var_os("PATH")?;
     let is_on_path =
         |name: &&&str| std::env::split_paths(&path).any(|dir| dir.join(**name).is_file());
@@ -27,12 +27,16 @@ fn first_installed(names: &[&str]) -> Option<String> {
 /// Opens the file in the learner's editor. Failures are shown in the dashboard.
 ///
 /// Errors: the terminal cannot be released or restored.
-pub(crate) fn edit(app: &mut App, file: &str, terminal: &TerminalGuard) -> std::io::Result<()> {
+pub(crate) fn open_file_in_editor(
+    app: &mut App,
+    file: &str,
+    terminal: &TerminalGuard,
+) -> std::io::Result<()> {
     let lang = app.look().lang;
     let env_var = |name: &str| std::env::var_os(name)?.into_string().ok();
     let mut editors = ["VISUAL", "EDITOR"].into_iter().filter_map(env_var);
     let configured = editors.find(|editor| !editor.trim().is_empty());
-    let Some(editor) = configured.or_else(|| first_installed(DEFAULT_EDITORS)) else {
+    let Some(editor) = configured.or_else(|| find_installed_program(DEFAULT_EDITORS)) else {
         app.tell(Role::Unknown, ExercisePanelText::NoEditor.fill(lang, &[("file", file)]));
         return Ok(());
     };
@@ -60,8 +64,11 @@ mod tests {
 
     #[test]
     fn first_installed_editor_is_the_default() {
-        assert_eq!(first_installed(&["no-such-editor-here", "sh", "ls"]).as_deref(), Some("sh"));
-        assert_eq!(first_installed(&["no-such-editor-here"]), None);
+        assert_eq!(
+            find_installed_program(&["no-such-editor-here", "sh", "ls"]).as_deref(),
+            Some("sh")
+        );
+        assert_eq!(find_installed_program(&["no-such-editor-here"]), None);
     }
 
     #[test]

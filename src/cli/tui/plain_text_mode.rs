@@ -12,7 +12,9 @@ use crate::dashboard::app::App;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress, parse_key_sequence};
 use crate::dashboard::page_model::Role;
-use crate::dashboard::plain_text_renderer::{keys, numbered_sentences, sentence_target};
+use crate::dashboard::plain_text_renderer::{
+    describe_key_bindings, numbered_sentences, sentence_target,
+};
 use crate::kernel::Span;
 use crate::texts::cli::CliMessage;
 use crate::texts::dashboard::exercise_panel::ExercisePanelText;
@@ -101,7 +103,7 @@ fn execute_effects(app: &mut App, host: &mut TerminalHost) -> bool {
 /// Prints the available keys. Returns whether the list included any views.
 fn print_key_help(app: &mut App, screen: &mut CliScreen) -> bool {
     let content = app.screen();
-    screen.write_wrapped("", &keys(&content), CliTextStyle::Plain, 2);
+    screen.write_wrapped("", &describe_key_bindings(&content), CliTextStyle::Plain, 2);
     !content.tabs.is_empty()
 }
 

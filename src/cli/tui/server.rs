@@ -7,7 +7,7 @@ use crate::texts::dashboard::kubectl::KubectlPromptText;
 
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed};
-use crate::cli::serving::save_as_scenario::unsavable_session;
+use crate::cli::serving::save_as_scenario::create_unsavable_session;
 use crate::cli::serving::{TimelineServer, kubeconfig_location};
 
 /// The maximum number of servers in one directory, each with its own kubeconfig.
@@ -28,7 +28,7 @@ impl DashboardServer {
 
     /// Starts listening on a free port and writes the kubeconfig. Any error is displayed in the dashboard.
     pub(crate) fn start(&mut self, app: &mut App) {
-        match listen(app) {
+        match start_timeline_server(app) {
             Ok(server) => self.server = server,
             Err(error) => app.tell(Role::Bad, error),
         }
@@ -76,7 +76,7 @@ impl DashboardServer {
 /// Starts the server. Returns `None` if no scenario is open.
 ///
 /// Errors: a localized message.
-fn listen(app: &mut App) -> Result<Option<TimelineServer>, String> {
+fn start_timeline_server(app: &mut App) -> Result<Option<TimelineServer>, String> {
     let lang = app.look().lang;
     let Some((name, timeline)) = app.timeline() else { return Ok(None) };
     let mut file = kubeconfig_location::DEFAULT_PATH.to_owned();
@@ -90,12 +90,11 @@ fn listen(app: &mut App) -> Result<Option<TimelineServer>, String> {
     let path = path?;
     let clock = PacingClock::new(Speed::Times(1), !app.is_playing());
     let (server, config) =
-        TimelineServer::start(0, timeline, clock, unsavable_session(name, timeline)).map_err(
-            |error| {
+        TimelineServer::start(0, timeline, clock, create_unsavable_session(name, timeline))
+            .map_err(|error| {
                 KubectlPromptText::CannotListen
                     .fill(lang, &[("reason", describe_io_error(&error, lang))])
-            },
-        )?;
+            })?;
     kubeconfig_location::write(&path, &config, lang)?;
     app.on_server_started(&config.server, &file, kubeconfig_location::export_commands(&path));
     Ok(Some(server))

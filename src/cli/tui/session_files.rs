@@ -8,7 +8,7 @@ use std::path::Path;
 
 use crate::dashboard::app::App;
 
-use crate::cli::output::file_error::{FileAccessError, write_error};
+use crate::cli::output::file_error::{FileAccessError, write_error_mapper};
 use crate::cli::output::{atomic_write, owner_only_file};
 
 /// The file of the most recently changed session.
@@ -51,7 +51,7 @@ impl SessionAutosave {
     pub(crate) fn close(&mut self, app: &App) -> Result<bool, FileAccessError> {
         self.save_if_changed(app);
         let Some(text) = app.session(SESSION_FILE) else { return Ok(false) };
-        self.write(text).map(|()| true).map_err(write_error(SESSION_FILE))
+        self.write(text).map(|()| true).map_err(write_error_mapper(SESSION_FILE))
     }
 
     /// Returns the files to which other sessions were moved when this session was saved.
@@ -60,7 +60,7 @@ impl SessionAutosave {
     }
 
     fn write(&mut self, text: String) -> io::Result<()> {
-        let _lock = atomic_write::lock()?;
+        let _lock = atomic_write::acquire_state_dir_lock()?;
         let is_this_session =
             |bytes: &[u8]| self.written.as_ref().is_some_and(|text| text.as_bytes() == bytes);
         let last = match std::fs::read(SESSION_FILE) {
@@ -69,7 +69,7 @@ impl SessionAutosave {
             Err(error) => return Err(error),
         };
         let Some(other) = last.filter(|bytes| !is_this_session(bytes)) else {
-            replace(Path::new(SESSION_FILE), text.as_bytes())?;
+            replace_session_file(Path::new(SESSION_FILE), text.as_bytes())?;
             self.written = Some(text);
             return Ok(());
         };
@@ -81,12 +81,12 @@ impl SessionAutosave {
         {
             let existing = self.fallback.take().filter(|_| self.written.is_some());
             let (file, _) = self.fallback.insert(existing.unwrap_or((archive, error)));
-            replace(Path::new(file), text.as_bytes())?;
+            replace_session_file(Path::new(file), text.as_bytes())?;
             self.written = Some(text);
             return Ok(());
         }
-        create(Path::new(&archive), &other)?;
-        replace(Path::new(SESSION_FILE), text.as_bytes())
+        create_session_file(Path::new(&archive), &other)?;
+        replace_session_file(Path::new(SESSION_FILE), text.as_bytes())
             .inspect_err(|_| drop(std::fs::remove_file(&archive)))?;
         // Remove this session's earlier state if another dashboard archived it.
         let mut names = archived.iter().rev().map(|(_, name)| name);
@@ -108,17 +108,18 @@ fn has_requests(session: &[u8]) -> bool {
     String::from_utf8_lossy(session).contains("do: request(")
 }
 
-fn replace(path: &Path, session: &[u8]) -> io::Result<()> {
+fn replace_session_file(path: &Path, session: &[u8]) -> io::Result<()> {
     let write =
-        if has_requests(session) { owner_only_file::replace } else { atomic_write::replace };
+        if has_requests(session) { owner_only_file::replace } else { atomic_write::replace_file };
     write(path, session)
 }
 
 /// Creates a session file at any path.
 ///
 /// Errors: `AlreadyExists` if the path exists, or any other I/O error.
-pub(crate) fn create(path: &Path, session: &[u8]) -> io::Result<()> {
-    let write = if has_requests(session) { owner_only_file::create } else { atomic_write::create };
+pub(crate) fn create_session_file(path: &Path, session: &[u8]) -> io::Result<()> {
+    let write =
+        if has_requests(session) { owner_only_file::create } else { atomic_write::create_new_file };
     write(path, session)
 }
 

@@ -26,7 +26,7 @@ impl App {
         let selected = self.main_selection();
         let Some(session) = &mut self.ui.session else { return };
         let selected =
-            selected.or_else(|| session.pane_of(Focus::Main).open_targets.last().cloned());
+            selected.or_else(|| session.pane_for_focus(Focus::Main).open_targets.last().cloned());
         let name = selected.as_ref().map(|target| target_name(session, target)).unwrap_or_default();
         let offers =
             selected.as_ref().map(|target| menu_entries(session, target)).unwrap_or_default();
@@ -162,7 +162,7 @@ mod tests {
     use crate::dashboard::app::open_scenario_state::LoadedScenario;
     use crate::kernel::SimTime;
     use crate::scenario::{Overrides, load};
-    use crate::texts::assert_pair;
+    use crate::texts::assert_translation_complete;
 
     /// Runs a scenario to 65 s and collects the menu entries of all objects and processes.
     fn collect_menu_entries(scenario: &str) -> (OpenScenario, Vec<OfferedAction>) {
@@ -198,7 +198,7 @@ mod tests {
             let line = action_command_line(&session, &step);
             assert_eq!(line.is_none(), has_none, "{step}: {line:?}");
             let Some(line) = line else { continue };
-            prova_kubectl::Invocation::new(&prova_kubectl::split(&line).expect(&line))
+            prova_kubectl::Invocation::new(&prova_kubectl::split_shell_words(&line).expect(&line))
                 .expect(&line);
             verbs.insert(action.word());
         }
@@ -209,7 +209,8 @@ mod tests {
         let line =
             kubectl_equivalent(&action.expect("a step"), session.observation()).expect("a line");
         assert_eq!(line, "kubectl -n shop create job mail-manual --from=cronjob/mail");
-        prova_kubectl::Invocation::new(&prova_kubectl::split(&line).expect(&line)).expect(&line);
+        prova_kubectl::Invocation::new(&prova_kubectl::split_shell_words(&line).expect(&line))
+            .expect(&line);
     }
 
     #[test]
@@ -218,7 +219,7 @@ mod tests {
         let mut count = 0;
         for OfferedAction { text, words: step, .. } in offers {
             count += 1;
-            assert_pair(&step, text);
+            assert_translation_complete(&step, text);
             let parsed = parse_live_action(&step, &session.current_cluster_state(), Lang::Tr);
             assert!(parsed.is_ok(), "{step}: {parsed:?}");
         }

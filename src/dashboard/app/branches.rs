@@ -15,7 +15,7 @@ use crate::texts::diagnostics::DiagnosticHeading;
 use crate::texts::{Key as _, Lang};
 
 use super::goto_parser::mark_name;
-use super::incremental_seek::Seek;
+use super::incremental_seek::PendingSeek;
 use super::open_scenario_state::{Branch, ComparisonBase, OpenScenario};
 use super::prompt_actions::MenuAction;
 use super::prompt_overlay::{MenuItem, PromptKind};
@@ -292,7 +292,7 @@ impl UiState {
         let Some(session) = &mut self.session else { return };
         session.stop();
         let probe = Box::new(session.timeline().scout(at));
-        let update = session.start_seek(Seek::Moment(probe, name));
+        let update = session.start_seek(PendingSeek::Moment(probe, name));
         self.apply_update(update);
     }
 
@@ -316,14 +316,14 @@ impl OpenScenario {
     /// and so has no outcome yet.
     pub(super) fn outcome_comparison_branch(&self) -> Option<usize> {
         let Some(ComparisonBase::Branch(number)) = self.comparison else { return None };
-        (!self.shows_field_diff && !self.is_large()).then_some(number)
+        (!self.shows_field_diff && !self.is_large_cluster()).then_some(number)
     }
 
     /// Closes the field diff and goes back to the outcome comparison. Returns false if the diff is not open
     /// or is the only available view.
     pub(super) fn close_field_diff(&mut self) -> bool {
         let branches = matches!(self.comparison, Some(ComparisonBase::Branch(_)));
-        let closed = branches && !self.is_large() && self.shows_field_diff;
+        let closed = branches && !self.is_large_cluster() && self.shows_field_diff;
         self.shows_field_diff &= !closed;
         closed
     }
@@ -340,6 +340,6 @@ impl OpenScenario {
         self.comparison = Some(other);
         self.shows_field_diff = false;
         self.focus = super::Focus::Main;
-        self.comparison_pane = super::selection::Pane::default();
+        self.comparison_pane = super::selection::PaneNavigation::default();
     }
 }

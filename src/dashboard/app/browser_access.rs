@@ -6,7 +6,7 @@ use crate::lab::{SeekTarget, Timeline, TimelinePosition};
 use crate::texts::Key as _;
 use crate::texts::dashboard::general::DashboardText;
 
-use super::lessons::Lessons;
+use super::lessons::LessonNavigator;
 use super::screen_frame::format_speed;
 use super::{App, DisplayOptions};
 
@@ -28,7 +28,7 @@ pub struct CurrentBranch<'a> {
 impl App {
     /// Enables browser mode, in which features that need a terminal tell the user that the installed program
     /// is required.
-    pub fn set_in_browser(&mut self) {
+    pub fn enable_browser_mode(&mut self) {
         self.ui.is_in_browser = true;
     }
 
@@ -52,25 +52,26 @@ impl App {
     /// The playback speed as a localized label.
     pub fn speed_label(&self) -> Option<String> {
         let (lang, hundredths) =
-            (self.ui.display.lang, self.ui.session.as_ref()?.pace.hundredths());
+            (self.ui.display.lang, self.ui.session.as_ref()?.pace.hundredths_per_second());
         let facts = || DashboardText::PaceFacts.text(lang).to_owned();
         Some(hundredths.map_or_else(facts, |hundredths| format_speed(hundredths, lang)))
     }
 
     /// Whether a text input has focus.
-    pub fn is_typing(&self) -> bool {
-        self.kubectl.is_in_kubectl(&self.ui) || self.lessons.expects_text(&self.ui, &self.exercises)
+    pub fn has_text_input_focus(&self) -> bool {
+        self.kubectl.has_keyboard_focus(&self.ui)
+            || self.lessons.is_expecting_text_answer(&self.ui, &self.exercises)
     }
 
     /// Whether the kubectl prompt has focus.
     pub fn is_at_prompt(&self) -> bool {
-        self.kubectl.is_in_kubectl(&self.ui)
+        self.kubectl.has_keyboard_focus(&self.ui)
     }
 
     /// Executes a button's command, regardless of focus.
     pub fn press_button(&mut self, command: Command) {
         (self.ui.notice, self.ui.overlay) = (None, None);
-        let closes = command == Command::Kubectl && self.kubectl.is_in_kubectl(&self.ui);
+        let closes = command == Command::Kubectl && self.kubectl.has_keyboard_focus(&self.ui);
         if closes || command == Command::Why && !self.exercises.are_views_locked() {
             self.kubectl.close();
         }
@@ -79,23 +80,23 @@ impl App {
         }
         self.on_playback_paused();
         self.poll_kubectl();
-        self.with_lessons(Lessons::update_guided_path);
+        self.with_lessons(LessonNavigator::update_guided_path);
     }
 
     /// Runs a command line at the kubectl prompt; false if no run is open.
     pub fn run_at_prompt(&mut self, line: &str) -> bool {
         self.ui.overlay = None;
         self.command(Command::Kubectl);
-        if self.kubectl.is_in_kubectl(&self.ui) {
+        if self.kubectl.has_keyboard_focus(&self.ui) {
             self.run_kubectl(line);
         }
-        self.kubectl.is_in_kubectl(&self.ui)
+        self.kubectl.has_keyboard_focus(&self.ui)
     }
 
     /// Closes everything and shows the course overview.
-    pub fn go_home(&mut self) {
+    pub fn show_course_overview(&mut self) {
         self.ui.notice = None;
-        self.with_lessons(Lessons::leave_guided_path);
+        self.with_lessons(LessonNavigator::leave_guided_path);
     }
 
     /// Starts seeking to a step of the run or, without a step, past all events due at `at`.

@@ -7,11 +7,11 @@ use std::sync::Arc;
 use crate::dashboard::lesson_panel::notes_page;
 use crate::dashboard::page_model::{Block, Page, Role, SizeTier, Target, Text};
 use crate::dashboard::picture::Headline;
-use crate::dashboard::screen_model::{Focus, OverlayView, Panel, Screen, tier};
+use crate::dashboard::screen_model::{Focus, OverlayView, Panel, Screen, tier_for_screen_size};
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::dashboard::view_context::{TextFilter, ViewContext};
 use crate::dashboard::views::{
-    VIEWS, causes_page, compare_page, election_page, raft_page, side_panel_blocks,
+    VIEWS, build_comparison_page, causes_page, election_page, raft_page, side_panel_blocks,
 };
 use crate::kernel::SimTime;
 use crate::lab::compare;
@@ -82,8 +82,8 @@ impl App {
         let overlay = self.ui.overlay.as_ref().map(|overlay| self.build_overlay(overlay));
         let console = self.kubectl.build_console_view(
             &self.ui,
-            self.output_rows(),
-            self.lessons.placeholder(&self.ui),
+            self.output_row_count(),
+            self.lessons.input_placeholder(&self.ui),
         );
         let status = self
             .exercises
@@ -99,7 +99,7 @@ impl App {
             requests,
             title: self.title(),
             motion: self.ui.animation_state(),
-            tabs: self.tabs(),
+            tabs: self.build_view_tabs(),
             panels,
             strip: self.ui.session.as_ref().filter(|_| !self.exercises.are_views_locked()).map(
                 |session| {
@@ -121,7 +121,7 @@ impl App {
     fn build_overlay(&self, overlay: &PromptOverlay) -> OverlayView {
         let empty = DashboardText::NothingFits
             .fill(self.ui.display.lang, &[("word", overlay.typed.as_str())]);
-        let (page, selection) = overlay.page(&empty);
+        let (page, selection) = overlay.build_page_and_selection(&empty);
         let input = overlay.label.clone().map(|label| (label, overlay.typed.clone()));
         OverlayView {
             title: overlay.title.clone(),
@@ -142,7 +142,7 @@ impl App {
     pub(super) fn main_selection(&mut self) -> Option<Target> {
         let page = self.cached_page(Focus::Main);
         let session = self.ui.session.as_ref()?;
-        session.pane_of(Focus::Main).selection(&page)?.target().cloned()
+        session.pane_for_focus(Focus::Main).selection(&page)?.target().cloned()
     }
 
     fn build_panels(&mut self) -> Vec<Panel> {
@@ -167,7 +167,7 @@ impl App {
     fn visible_panels(&mut self, focus: Focus, in_exercise: bool) -> Vec<Focus> {
         let comparing =
             self.ui.session.as_ref().is_some_and(|session| session.comparison.is_some());
-        let tier = tier(self.ui.display.size);
+        let tier = tier_for_screen_size(self.ui.display.size);
         // A comparison needs the full width for two values and a reason.
         if comparing && focus == Focus::Main
             || tier < SizeTier::Wide
@@ -180,16 +180,16 @@ impl App {
             .ui
             .session
             .as_deref()
-            .and_then(|session| session.pane_of(Focus::Main).selection(&main));
+            .and_then(|session| session.pane_for_focus(Focus::Main).selection(&main));
         let object = selection
             .as_ref()
             .and_then(LineSelection::target)
-            .and_then(OpenScenario::object_of)
+            .and_then(OpenScenario::target_kind_and_key)
             .is_some();
         let is_fact =
             matches!(selection.as_ref().and_then(LineSelection::target), Some(Target::Fact(_)));
         let causes = (object
-            || is_fact && !self.ui.session.as_deref().is_some_and(OpenScenario::is_large))
+            || is_fact && !self.ui.session.as_deref().is_some_and(OpenScenario::is_large_cluster))
             && main.picture().is_none()
             && self.has_causes();
         let Some(session) = self.ui.session.as_deref() else { return vec![focus] };
@@ -256,7 +256,7 @@ impl App {
 
     /// Whether the causes have their own column, with space for all known events.
     fn has_causes_column(&self, session: &OpenScenario) -> bool {
-        tier(self.ui.display.size) == SizeTier::Huge
+        tier_for_screen_size(self.ui.display.size) == SizeTier::Huge
             && !self.exercises.is_open()
             && !session.has_notes()
     }
@@ -316,7 +316,7 @@ impl App {
         if focus == Focus::Task {
             return Arc::new(self.exercises.task_page(&self.ui));
         }
-        if focus == Focus::Why && tier(self.ui.display.size) >= SizeTier::Wide {
+        if focus == Focus::Why && tier_for_screen_size(self.ui.display.size) >= SizeTier::Wide {
             // The causes page takes its target from the main page, so build that first.
             self.cached_page(Focus::Main);
         }
@@ -336,7 +336,7 @@ impl App {
 
     fn page_key(&self, focus: Focus) -> Option<PageKey> {
         let session = self.ui.session.as_deref()?;
-        let pane = session.pane_of(focus);
+        let pane = session.pane_for_focus(focus);
         let cursor = session.timeline().cursor();
         let why_target = match focus {
             Focus::Why => self.causes_panel_target(session),
@@ -427,7 +427,7 @@ impl App {
         let selection = || {
             let (_, _, page) =
                 self.ui.cache.pages.iter().find(|(panel, ..)| *panel == Focus::Main)?;
-            let pane = session.pane_of(Focus::Main);
+            let pane = session.pane_for_focus(Focus::Main);
             // A diagram without problems has no target until the user selects one.
             let is_healthy = page.picture().is_some_and(|picture| picture.focus().is_none());
             if is_healthy && pane.selected.is_none() {
@@ -435,7 +435,7 @@ impl App {
             }
             pane.selection(page)?.target().cloned()
         };
-        let always = tier(self.ui.display.size) >= SizeTier::Wide;
+        let always = tier_for_screen_size(self.ui.display.size) >= SizeTier::Wide;
         session.explained.clone().or_else(|| if always { selection() } else { None })
     }
 
@@ -452,7 +452,7 @@ impl App {
         match other {
             ComparisonBase::Moment(name, baseline) => {
                 let diff = compare(baseline, cx.seen);
-                compare_page(cx, (name, &now), &diff)
+                build_comparison_page(cx, (name, &now), &diff)
             }
             ComparisonBase::Branch(number) => {
                 let baseline =
@@ -460,7 +460,7 @@ impl App {
                 let diff = baseline.map(|baseline| compare(baseline, cx.seen)).unwrap_or_default();
                 let (left, right) =
                     (self.ui.branch_name(*number), self.ui.branch_name(session.current));
-                compare_page(cx, (&left, &right), &diff)
+                build_comparison_page(cx, (&left, &right), &diff)
             }
         }
     }
@@ -469,7 +469,7 @@ impl App {
 /// A panel's selection. The messages view shows the history of the object selected or opened in the previous
 /// view.
 fn selected_target(session: &OpenScenario, focus: Focus) -> Option<&Target> {
-    let pane = session.pane_of(focus);
+    let pane = session.pane_for_focus(focus);
     let is_history = VIEWS[session.view].id == "messages" && pane.open_targets.is_empty();
     if focus != Focus::Main || !is_history || !pane.filter.is_empty() {
         return pane.selected.as_ref().and_then(LineSelection::target);

@@ -7,8 +7,8 @@ use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::texts::dashboard::general::DashboardText;
 use crate::texts::{Key as _, Lang};
 
-use super::lessons::Lessons;
-use super::{App, Effect};
+use super::lessons::LessonNavigator;
+use super::{App, HostEffect};
 
 impl App {
     /// Executes a dashboard command.
@@ -17,28 +17,28 @@ impl App {
             return;
         }
         let is_in_task = self.exercises.is_task_focused(&self.ui);
+        let is_in_exercise = self.exercises.is_open();
+        let is_in_lesson = self.lessons.is_active();
         match command {
-            Command::Quit => self.ui.effects.push(Effect::Quit),
+            Command::Quit => self.ui.effects.push(HostEffect::Quit),
             Command::Help => self.ui.open_help(),
             Command::Palette => self.ui.open_command_palette(),
-            Command::Theme => self.next_theme(),
+            Command::Theme => self.cycle_theme(),
             Command::Ascii => self.ui.display.ascii = !self.ui.display.ascii,
             Command::Motion => self.toggle_animation(),
             Command::Projector => self.toggle_projector_mode(),
             Command::Language => self.switch_language(),
-            Command::Skip if self.lessons.is_active() => self.with_lessons(Lessons::skip_step),
-            Command::Lessons if self.lessons.is_active() => {
-                self.with_lessons(Lessons::leave_guided_path)
+            Command::Skip if is_in_lesson => self.with_lessons(LessonNavigator::skip_step),
+            Command::Lessons if is_in_lesson => {
+                self.with_lessons(LessonNavigator::leave_guided_path)
             }
-            Command::Up if self.is_at_prompt() => self.kubectl.scroll_kubectl(1),
-            Command::Down if self.is_at_prompt() => self.kubectl.scroll_kubectl(-1),
+            Command::Up if self.is_at_prompt() => self.kubectl.scroll_output(1),
+            Command::Down if self.is_at_prompt() => self.kubectl.scroll_output(-1),
             Command::StopServing => self.request_server_stop(),
             Command::Up => self.move_selection(-1),
             Command::Down => self.move_selection(1),
             Command::In | Command::Details => self.open_selection(),
-            Command::Hint if self.exercises.is_open() => {
-                self.exercises.show_next_hint(&mut self.ui)
-            }
+            Command::Hint if is_in_exercise => self.exercises.show_next_hint(&mut self.ui),
             Command::Hint => self.show_screen_hint(),
             Command::Exercises => self.exercises.open_exercise_list(&mut self.ui),
             Command::Edit => self.exercises.edit_exercise_file(&mut self.ui, &mut self.kubectl),
@@ -46,7 +46,7 @@ impl App {
             Command::Solution => self.exercises.show_solution(&mut self.ui),
             Command::Skip => self.exercises.skip_exercise(&mut self.ui, &mut self.kubectl),
             Command::Goto | Command::Why | Command::Compare | Command::Out if is_in_task => {
-                self.task_command(command);
+                self.handle_task_command(command);
             }
             Command::Play
             | Command::Forward
@@ -86,11 +86,11 @@ impl App {
     }
 
     /// In the task panel, these commands act on the verdict when applicable.
-    fn task_command(&mut self, command: Command) {
+    fn handle_task_command(&mut self, command: Command) {
         let App { ui, exercises, .. } = self;
         if command == Command::Goto && exercises.selected_check_has_time(ui) {
             exercises.go_to_selected_check(ui);
-        } else if command == Command::Why && exercises.selected_check_failed(ui) {
+        } else if command == Command::Why && exercises.has_selected_check_failed(ui) {
             exercises.explain_selected_check(ui);
         } else if command == Command::Compare && exercises.may_pass_on_other_seed(ui) {
             exercises.compare_with_passing_seed(ui);
@@ -106,11 +106,11 @@ impl App {
             Lang::Tr => Lang::En,
             Lang::En => Lang::Tr,
         };
-        self.with_lessons(Lessons::reload_lesson_language);
+        self.with_lessons(LessonNavigator::reload_lesson_language);
         self.exercises.translate_exercise(&mut self.ui, &mut self.kubectl);
     }
 
-    fn next_theme(&mut self) {
+    fn cycle_theme(&mut self) {
         let lang = self.ui.display.lang;
         self.ui.display.theme = self.ui.display.theme.next();
         let name = self.ui.display.theme.name.template(lang);
@@ -156,8 +156,8 @@ impl App {
             Command::Play => self.ui.toggle_playback(),
             Command::Forward => session.step_forward(),
             Command::Back => session.step_back(),
-            Command::NextFact => session.next_fact(),
-            Command::PreviousFact => session.previous_fact(),
+            Command::NextFact => session.step_to_next_fact(),
+            Command::PreviousFact => session.seek_to_previous_fact(),
             Command::Later => session.skip_seconds(10),
             Command::Earlier => session.skip_seconds(-10),
             Command::Begin => session.go_to_start(),
@@ -171,7 +171,7 @@ impl App {
                     self.tell(Role::Unknown, DashboardText::NoList.text(lang));
                 }
             }
-            Command::Layer => self.ui.next_layer(),
+            Command::Layer => self.ui.open_next_layer(),
             Command::Panel => self.next_panel().into_iter().for_each(|next| self.focus_panel(next)),
             Command::NextMatch => self.ui.seek_to_match(true),
             Command::PreviousMatch => self.ui.seek_to_match(false),

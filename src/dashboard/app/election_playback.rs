@@ -81,7 +81,7 @@ impl OpenScenario {
     pub(super) fn start_election_playback(&mut self, before: u32) {
         let members = self.observation().directory.counts().etcd_members;
         // A large cluster has no nearby checkpoint to rewind to.
-        if members < 2 || self.is_large() || !self.is_map_visible() {
+        if members < 2 || self.is_large_cluster() || !self.is_map_visible() {
             return;
         }
         let Some(first) = self.find_election_event(before, ElectionEvent::CampaignStarted) else {

@@ -156,7 +156,7 @@ pub(super) fn parse_predicate(
         input.to_owned()
     } else if let Some((kind, rest)) = input.split_once('=') {
         let (value, object) = rest.split_once(char::is_whitespace).unwrap_or((rest, ""));
-        let object = match (object.trim(), selected.and_then(OpenScenario::object_of)) {
+        let object = match (object.trim(), selected.and_then(OpenScenario::target_kind_and_key)) {
             ("", Some((kind, key))) => fact_sentence::object_name(kind, key),
             ("", None) => return Err(DashboardText::NoObjectForCondition.text(lang).to_owned()),
             (object, _) => object.to_owned(),

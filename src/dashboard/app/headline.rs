@@ -29,7 +29,7 @@ impl App {
 
     /// Returns the headline for `panels`. An override also replaces the headlines inside their diagrams.
     pub(super) fn headline(&mut self, panels: &mut [Panel]) -> Headline {
-        let Some(text) = self.headline_override() else { return self.headline_of_view(panels) };
+        let Some(text) = self.headline_override() else { return self.build_view_headline(panels) };
         for panel in panels.iter_mut().filter(|panel| panel.page.picture().is_some()) {
             let page = Arc::make_mut(&mut panel.page);
             let old = std::mem::replace(&mut page.title, Text::plain(text.says.as_str()));
@@ -46,7 +46,7 @@ impl App {
         text
     }
 
-    fn headline_of_view(&mut self, panels: &[Panel]) -> Headline {
+    fn build_view_headline(&mut self, panels: &[Panel]) -> Headline {
         let Some(focus) = self.ui.session.as_ref().map(|session| session.focus) else {
             return Headline::default();
         };
@@ -63,7 +63,7 @@ impl App {
         let mut result = match (focus, &session.comparison) {
             (Focus::Why, _) => headline::headline_for_causal_chain(&cx, &page),
             (_, Some(_)) => headline::headline_for_page(&page),
-            (_, None) => VIEWS[session.view].headline(&cx, &page),
+            (_, None) => VIEWS[session.view].build_headline(&cx, &page),
         };
         // Views have no access to the user's key bindings.
         result.more = result.more.replace("{key_list}", &self.words().key(Command::List));

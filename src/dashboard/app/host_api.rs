@@ -82,7 +82,7 @@ impl App {
 
     /// The id of the open exercise.
     #[doc(hidden)]
-    pub fn open_exercise(&self) -> Option<&str> {
+    pub fn current_exercise_id(&self) -> Option<&str> {
         self.exercises.open_exercise()
     }
 
@@ -94,19 +94,19 @@ impl App {
 
     /// Restores the lesson progress saved by earlier sessions.
     #[doc(hidden)]
-    pub fn set_lessons(&mut self, lessons: LessonProgress) {
+    pub fn set_lesson_progress(&mut self, lessons: LessonProgress) {
         self.lessons.set_lessons(lessons);
     }
 
     /// Returns the lesson progress if it has changed since the last call.
     #[doc(hidden)]
-    pub fn unsaved_lessons(&mut self) -> Option<&LessonProgress> {
+    pub fn take_unsaved_lessons(&mut self) -> Option<&LessonProgress> {
         self.lessons.unsaved_lessons()
     }
 
     /// The language, if the user has switched it since the last call.
     #[doc(hidden)]
-    pub fn unsaved_language(&mut self) -> Option<Lang> {
+    pub fn take_unsaved_language(&mut self) -> Option<Lang> {
         self.lessons.unsaved_language(&self.ui)
     }
 
@@ -129,7 +129,7 @@ impl App {
 
     /// The ID of the open chapter.
     #[doc(hidden)]
-    pub fn open_chapter_id(&self) -> Option<&str> {
+    pub fn current_chapter_id(&self) -> Option<&str> {
         self.lessons.open_chapter_id()
     }
 

@@ -6,8 +6,8 @@
 use crate::dashboard::page_model::{Role, Target};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{
-    PredicateSearch, RunsBySeed, SearchStatus, SeedLine, SeekTarget, TimeMarker, TimelinePosition,
-    TimelinePreview,
+    MultiSeedEvaluation, PredicateSearch, SearchStatus, SeedPredicateIntervals, SeekTarget,
+    TimeMarker, TimelinePosition, TimelinePreview,
 };
 use crate::observe::Observation;
 use crate::texts::dashboard::general::DashboardText;
@@ -28,7 +28,7 @@ const SMALL_CLUSTER_MAX_NODES: usize = 20;
 
 /// A seek in progress.
 #[derive(Debug)]
-pub(super) enum Seek {
+pub(super) enum PendingSeek {
     /// Seeks to a timeline position and optionally shows a message when that position is reached.
     To(SeekTarget, Option<SeekMessage>),
     /// The next notable fact in the part of the run that is not simulated yet.
@@ -44,7 +44,7 @@ pub(super) enum Seek {
     /// Computes the state at another time for comparison, without moving the timeline cursor.
     Moment(Box<TimelinePreview>, String),
     /// Evaluates a query with many random seeds, without moving the timeline cursor.
-    Seeds(Box<RunsBySeed>, String),
+    Seeds(Box<MultiSeedEvaluation>, String),
 }
 
 /// A notice shown to the user.
@@ -62,7 +62,7 @@ pub(super) struct PlaybackUpdate {
     pub(super) needs_redraw: bool,
     pub(super) message: Option<SeekMessage>,
     /// The per-seed results and their query.
-    pub(super) seeds: Option<(Vec<SeedLine>, String)>,
+    pub(super) seeds: Option<(Vec<SeedPredicateIntervals>, String)>,
 }
 
 /// The result of one batch of steps.
@@ -70,7 +70,7 @@ pub(super) enum SeekProgress {
     Pending,
     Done(PlaybackUpdate),
     /// Continue with another seek.
-    Then(Seek),
+    Then(PendingSeek),
 }
 
 impl SeekProgress {
@@ -100,14 +100,14 @@ impl OpenScenario {
     }
 
     /// Starts a seek and runs its first batch.
-    pub(super) fn start_seek(&mut self, seek: Seek) -> PlaybackUpdate {
+    pub(super) fn start_seek(&mut self, seek: PendingSeek) -> PlaybackUpdate {
         self.seek_start = self.now();
         self.seek = Some(seek);
         self.continue_seek(self.first_batch_size())
     }
 
     pub(super) fn seek_to(&mut self, goal: SeekTarget) {
-        self.start_seek(Seek::To(goal, None));
+        self.start_seek(PendingSeek::To(goal, None));
     }
 
     /// Runs one more batch.
@@ -128,19 +128,19 @@ impl OpenScenario {
         PlaybackUpdate { needs_redraw: true, ..PlaybackUpdate::default() }
     }
 
-    fn run_seek_batch(&mut self, seek: &mut Seek, steps: u64) -> SeekProgress {
+    fn run_seek_batch(&mut self, seek: &mut PendingSeek, steps: u64) -> SeekProgress {
         match seek {
-            Seek::To(goal, message) => {
+            PendingSeek::To(goal, message) => {
                 if self.timeline_mut().go_on(*goal, steps) {
                     SeekProgress::done(message.take())
                 } else {
                     SeekProgress::Pending
                 }
             }
-            Seek::Fact => self.advance_to_next_fact(steps),
-            Seek::Match(search) => self.advance_forward_search(search, steps),
-            Seek::Before(search) => self.advance_backward_search(search, steps),
-            Seek::Condition(search) => match self.timeline_mut().search_on(search, steps) {
+            PendingSeek::Fact => self.advance_to_next_fact(steps),
+            PendingSeek::Match(search) => self.advance_forward_search(search, steps),
+            PendingSeek::Before(search) => self.advance_backward_search(search, steps),
+            PendingSeek::Condition(search) => match self.timeline_mut().search_on(search, steps) {
                 SearchStatus::NotYet => SeekProgress::Pending,
                 SearchStatus::At(_) => {
                     SeekProgress::done_with_message(Role::Mark, DashboardText::NowAt)
@@ -149,8 +149,8 @@ impl OpenScenario {
                     SeekProgress::done_with_message(Role::Bad, DashboardText::NeverHolds)
                 }
             },
-            Seek::Bookmark(search) => self.advance_to_bookmark(search, steps),
-            Seek::Moment(probe, name) => {
+            PendingSeek::Bookmark(search) => self.advance_to_bookmark(search, steps),
+            PendingSeek::Moment(probe, name) => {
                 if !probe.go_on(steps) {
                     return SeekProgress::Pending;
                 }
@@ -161,7 +161,7 @@ impl OpenScenario {
                 }
                 SeekProgress::done(None)
             }
-            Seek::Seeds(runs, query) => match runs.go_on(steps) {
+            PendingSeek::Seeds(runs, query) => match runs.go_on(steps) {
                 Ok(None) => SeekProgress::Pending,
                 Ok(Some(lines)) => {
                     let seeds = Some((lines, std::mem::take(query)));
@@ -175,7 +175,7 @@ impl OpenScenario {
     }
 
     fn advance_to_bookmark(&mut self, search: &BookmarkSeek, steps: u64) -> SeekProgress {
-        if !self.is_large() {
+        if !self.is_large_cluster() {
             // Simulate a small cluster to its end without moving the cursor.
             let more = self.timeline_mut().explore(steps);
             return if more {
@@ -216,11 +216,11 @@ impl OpenScenario {
             Ok(target)
                 if ended || !self.may_match_pending_bookmark(&search.query, &marks, false) =>
             {
-                Some(SeekProgress::Then(self.seek_for_target(target)))
+                Some(SeekProgress::Then(self.build_seek_for_target(target)))
             }
             Err(error) if ended => {
                 let message = Some(SeekMessage::Text(Role::Bad, error));
-                Some(SeekProgress::Then(Seek::To(SeekTarget::Back(search.origin), message)))
+                Some(SeekProgress::Then(PendingSeek::To(SeekTarget::Back(search.origin), message)))
             }
             Ok(_) | Err(_) => None,
         }
@@ -255,19 +255,20 @@ impl OpenScenario {
         matches && !folded.is_empty() && !timeline.is_explored()
     }
 
-    fn seek_for_target(&self, target: GotoTarget) -> Seek {
+    fn build_seek_for_target(&self, target: GotoTarget) -> PendingSeek {
         let message = Some(SeekMessage::Key(Role::Mark, DashboardText::NowAt));
         let timeline = self.timeline();
         match target {
-            GotoTarget::Time(at) => {
-                Seek::To(SeekTarget::Time(at), message.filter(|_| self.is_simulated(at)))
-            }
-            GotoTarget::Step(step) => Seek::To(SeekTarget::Step(step), message),
+            GotoTarget::Time(at) => PendingSeek::To(
+                SeekTarget::Time(at),
+                message.filter(|_| self.is_simulated_up_to(at)),
+            ),
+            GotoTarget::Step(step) => PendingSeek::To(SeekTarget::Step(step), message),
             GotoTarget::First(predicate) => {
-                Seek::Condition(Box::new(timeline.begin_search(&predicate, true)))
+                PendingSeek::Condition(Box::new(timeline.begin_search(&predicate, true)))
             }
             GotoTarget::Last(predicate) => {
-                Seek::Condition(Box::new(timeline.begin_search(&predicate, false)))
+                PendingSeek::Condition(Box::new(timeline.begin_search(&predicate, false)))
             }
         }
     }
@@ -350,7 +351,7 @@ impl UiState {
     /// Cancels a running seed query when another prompt opens.
     pub(super) fn cancel_seed_query(&mut self) {
         let is_seed_query =
-            |session: &&mut Box<OpenScenario>| matches!(session.seek, Some(Seek::Seeds(..)));
+            |session: &&mut Box<OpenScenario>| matches!(session.seek, Some(PendingSeek::Seeds(..)));
         if self.overlay.is_some() && self.session.as_mut().filter(is_seed_query).is_some() {
             self.stop_playback();
         }
@@ -394,9 +395,9 @@ impl App {
         let target = goto_parser::parse_goto_target(query, &marks, selected.as_ref(), lang);
         let seek = if session.may_match_pending_bookmark(query, &marks, target.is_err()) {
             let (query, origin) = (query.to_owned(), session.timeline().cursor());
-            Seek::Bookmark(Box::new(BookmarkSeek { query, selected, lang, origin }))
+            PendingSeek::Bookmark(Box::new(BookmarkSeek { query, selected, lang, origin }))
         } else {
-            session.seek_for_target(target?)
+            session.build_seek_for_target(target?)
         };
         session.stop();
         let update = session.start_seek(seek);

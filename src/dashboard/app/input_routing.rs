@@ -3,14 +3,14 @@
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
-use crate::dashboard::screen_model::console_rows;
+use crate::dashboard::screen_model::console_height_and_panel_fit;
 use crate::kernel::Span;
 use crate::texts::dashboard::general::DashboardText;
 
 use super::kubectl_prompt::PromptRequest;
-use super::lessons::{KeyOutcome, Lessons};
+use super::lessons::{KeyOutcome, LessonNavigator};
 use super::prompt_overlay::{PromptKind, PromptOverlay};
-use super::{App, Effect};
+use super::{App, HostEffect};
 
 /// Maps an arrow key to its command in projector mode, where the arrow keys alone control the presentation.
 const fn projector_arrow_command(press: KeyPress) -> Option<Command> {
@@ -42,18 +42,18 @@ impl App {
         match self.with_lessons(|lessons, cx| lessons.handle_guided_key(cx, press)) {
             KeyOutcome::Handled => {}
             KeyOutcome::Entered(line) => self.run_lesson_command(&line),
-            KeyOutcome::Ignored if self.kubectl.is_in_kubectl(&self.ui) => {
+            KeyOutcome::Ignored if self.kubectl.has_keyboard_focus(&self.ui) => {
                 self.handle_kubectl_key(press)
             }
             KeyOutcome::Ignored => self.handle_panel_key(press),
         }
         self.poll_kubectl();
-        self.with_lessons(Lessons::update_guided_path);
+        self.with_lessons(LessonNavigator::update_guided_path);
     }
 
     fn handle_panel_key(&mut self, press: KeyPress) {
         if press.ctrl && press.key == Key::Letter('c') {
-            self.ui.effects.push(Effect::Quit);
+            self.ui.effects.push(HostEffect::Quit);
             return;
         }
         if self.ui.overlay.is_some() {
@@ -86,8 +86,8 @@ impl App {
     /// Inserts pasted text into the open input line, if there is one.
     pub fn paste(&mut self, text: &str) {
         self.kubectl.dismiss_text_overlay(&mut self.ui);
-        if self.kubectl.is_in_kubectl(&self.ui) {
-            return self.kubectl.paste_in_kubectl(text);
+        if self.kubectl.has_keyboard_focus(&self.ui) {
+            return self.kubectl.paste_text(text);
         }
         for ch in text.chars().filter(|ch| !ch.is_control()) {
             if self.ui.overlay.is_some() {
@@ -118,7 +118,7 @@ impl App {
     }
 
     fn handle_kubectl_key(&mut self, press: KeyPress) {
-        let height = self.output_rows();
+        let height = self.output_row_count();
         match self.kubectl.handle_key(&mut self.ui, press, height) {
             Some(PromptRequest::Command(command)) => self.command(command),
             Some(PromptRequest::Run(line)) => self.run_kubectl(&line),
@@ -131,7 +131,7 @@ impl App {
         while self.is_chasing() {
             self.tick(Span::ZERO);
         }
-        if self.lessons.run_line(&mut self.ui, &mut self.kubectl, line) {
+        if self.lessons.run_builtin_or_fill_prompt(&mut self.ui, &mut self.kubectl, line) {
             self.handle_kubectl_key(KeyPress::of(Key::Enter));
         }
     }
@@ -160,9 +160,9 @@ impl App {
     }
 
     /// The rows between the prompt's title and its input line.
-    pub(super) fn output_rows(&self) -> usize {
+    pub(super) fn output_row_count(&self) -> usize {
         // Reserve one row for the lesson's step indicator.
         let rows = self.ui.display.size.1.saturating_sub(u16::from(self.lessons.is_active()));
-        usize::from(console_rows(rows).0.saturating_sub(2))
+        usize::from(console_height_and_panel_fit(rows).0.saturating_sub(2))
     }
 }

@@ -1,6 +1,6 @@
 //! The key bar: the currently available keys, most important first.
 
-use crate::dashboard::default_key_bindings::{BINDINGS, Command, binding_of};
+use crate::dashboard::default_key_bindings::{BINDINGS, Command, find_default_binding};
 use crate::dashboard::screen_model::{Focus, KeyHint};
 use crate::texts::dashboard::command_labels;
 use crate::texts::dashboard::general::DashboardText;
@@ -13,7 +13,7 @@ use super::ui_state::UiState;
 
 impl UiState {
     /// A hint for a key that cannot be rebound.
-    pub(super) fn fixed_hint(&self, key: &str, label: impl TextKey) -> KeyHint {
+    pub(super) fn fixed_key_hint(&self, key: &str, label: impl TextKey) -> KeyHint {
         let symbols = if self.display.ascii && key == "↑↓" { "^v" } else { key };
         let label = label.text(self.display.lang).to_owned();
         KeyHint { key: symbols.to_owned(), said: key.to_owned(), word: label }
@@ -31,7 +31,7 @@ impl UiState {
         } else {
             label
         };
-        let label = label.or(binding_of(command)?.bar)?;
+        let label = label.or(find_default_binding(command)?.bar)?;
         let label = label.template(self.display.lang).to_owned();
         let key_label = |ascii: bool| self.keys.on_bar(command, ascii);
         Some(KeyHint { key: key_label(self.display.ascii)?, said: key_label(true)?, word: label })
@@ -49,7 +49,7 @@ impl App {
 
     /// Returns the key hints to show when no step-by-step lesson is active.
     pub(super) fn default_key_hints(&self) -> Vec<KeyHint> {
-        if self.kubectl.is_in_kubectl(&self.ui) {
+        if self.kubectl.has_keyboard_focus(&self.ui) {
             return self.kubectl.kubectl_key_hints(&self.ui);
         }
         let status_hint =
@@ -80,12 +80,15 @@ impl App {
                 DashboardText::BarTake
             };
             let mut keys = vec![("Enter", confirm), ("Esc", DashboardText::BarBack)];
-            if overlay.kind.is_text() {
+            if overlay.kind.is_read_only() {
                 keys = vec![("↑↓", DashboardText::BarRead), ("Esc", DashboardText::BarClose)];
             } else if !overlay.items.is_empty() {
                 keys.insert(0, ("↑↓", DashboardText::BarChoose));
             }
-            return keys.into_iter().map(|(key, label)| self.ui.fixed_hint(key, label)).collect();
+            return keys
+                .into_iter()
+                .map(|(key, label)| self.ui.fixed_key_hint(key, label))
+                .collect();
         }
         self.focused_panel_key_hints()
     }
@@ -106,7 +109,9 @@ impl App {
         };
         let rest =
             home.into_iter().filter_map(|command| self.command_hint(command, other(command)));
-        std::iter::once(self.ui.fixed_hint("↑↓", DashboardText::BarChoose)).chain(rest).collect()
+        std::iter::once(self.ui.fixed_key_hint("↑↓", DashboardText::BarChoose))
+            .chain(rest)
+            .collect()
     }
 
     fn focused_panel_key_hints(&self) -> Vec<KeyHint> {
@@ -141,7 +146,10 @@ impl App {
                     .chain(rest)
                     .filter_map(|command| self.command_hint(command, None));
                 let mut hints: Vec<KeyHint> = hints.collect();
-                hints.insert(hints.len().min(1), self.ui.fixed_hint("↑↓", DashboardText::BarRead));
+                hints.insert(
+                    hints.len().min(1),
+                    self.ui.fixed_key_hint("↑↓", DashboardText::BarRead),
+                );
                 hints
             }
             Some(session) => {

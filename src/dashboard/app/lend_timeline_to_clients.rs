@@ -25,7 +25,7 @@ pub(super) struct TimelineChanges {
 impl UiState {
     /// Returns the current timeline position. Returns `None` during a seek, because clients must not see
     /// intermediate states.
-    pub(super) fn position(&self) -> Option<ClientPosition> {
+    pub(super) fn client_position(&self) -> Option<ClientPosition> {
         let session = self.session.as_ref().filter(|session| session.seek.is_none())?;
         let moment = session.timeline().cursor();
         Some(ClientPosition { opened: self.open_count, branch: session.current, moment })
@@ -77,7 +77,7 @@ impl OpenScenario {
             has_branched: replaced.is_some(),
         };
         if let Some(replaced) = replaced {
-            self.branch_off(replaced, name);
+            self.move_timeline_to_new_branch(replaced, name);
         }
         self.saved &= !changes.has_written;
         if self.timeline().cursor() != before {
@@ -97,7 +97,7 @@ impl OpenScenario {
     }
 
     /// Moves the current timeline to a new branch and restores `previous` on the old one.
-    pub(super) fn branch_off(&mut self, mut previous: Timeline, name: &str) {
+    pub(super) fn move_timeline_to_new_branch(&mut self, mut previous: Timeline, name: &str) {
         let from = self.current;
         previous.take_bookmarks_of(self.timeline());
         let timeline = std::mem::replace(self.timeline_mut(), previous);

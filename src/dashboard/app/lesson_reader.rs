@@ -9,7 +9,7 @@ use crate::dashboard::effective_keymap::MessageFormatter;
 use crate::dashboard::lesson_panel::{LessonPanel, notes_page};
 use crate::dashboard::page_model::{Block, Page, Role, SizeTier, Text};
 use crate::dashboard::picture::{ClusterPicture, Headline, Picture};
-use crate::dashboard::screen_model::{Focus, Panel, tier};
+use crate::dashboard::screen_model::{Focus, Panel, tier_for_screen_size};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{MarkKind, TimeMarker};
 use crate::scenario::scalar_types::Duration;
@@ -28,7 +28,7 @@ const BOOTSTRAP_CHAPTER: &str = "02-kumenin-haritasi";
 
 /// The action to take when playback next pauses.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum OnPause {
+pub(super) enum PauseAction {
     /// Do nothing, because the user chose this position.
     #[default]
     Nothing,
@@ -153,13 +153,13 @@ impl UiState {
     }
 
     /// Whether the screen is too narrow to show the text and the diagram side by side.
-    fn is_narrow(&self) -> bool {
-        tier(self.display.size) < SizeTier::Wide
+    fn is_screen_narrow(&self) -> bool {
+        tier_for_screen_size(self.display.size) < SizeTier::Wide
     }
 
     /// Switches from the text to the view, so that playback is visible on a narrow screen.
     pub(super) fn focus_run_if_narrow(&mut self) {
-        let narrow = self.is_narrow();
+        let narrow = self.is_screen_narrow();
         let is_reading = |session: &&mut Box<OpenScenario>| {
             narrow && matches!(session.focus, Focus::Lesson | Focus::Task)
         };
@@ -169,7 +169,7 @@ impl UiState {
     }
 
     fn show_passage_notice(&mut self) -> bool {
-        let (words, narrow) = (self.words(), self.is_narrow());
+        let (words, narrow) = (self.words(), self.is_screen_narrow());
         let session = self.session.as_ref().filter(|_| narrow);
         let summary = session.and_then(|session| {
             session.with_lesson_reader(words, |reading| {
@@ -259,7 +259,7 @@ impl App {
     pub(super) fn on_playback_paused(&mut self) -> bool {
         let in_exercise = self.exercises.is_open();
         let Some(session) = &mut self.ui.session else { return false };
-        if session.playing || session.is_seeking() || session.on_pause == OnPause::Nothing {
+        if session.playing || session.is_seeking() || session.on_pause == PauseAction::Nothing {
             return false;
         }
         session.mark_time_reached();
@@ -269,7 +269,7 @@ impl App {
         if in_exercise
             || is_reading
             || self.ui.overlay.is_some()
-            || self.kubectl.is_in_kubectl(&self.ui)
+            || self.kubectl.has_keyboard_focus(&self.ui)
             || self.is_served()
         {
             return false;
@@ -283,7 +283,7 @@ impl App {
                 self.ui.prompt_for_prediction(&name);
                 true
             }
-            None => on_pause == OnPause::ShowPassage && self.ui.show_passage_notice(),
+            None => on_pause == PauseAction::ShowPassage && self.ui.show_passage_notice(),
         }
     }
 

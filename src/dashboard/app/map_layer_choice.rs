@@ -11,7 +11,7 @@ use super::ui_state::UiState;
 
 impl UiState {
     /// Opens the next layer like a detail page, so closing it restores automatic layer selection.
-    pub(super) fn next_layer(&mut self) {
+    pub(super) fn open_next_layer(&mut self) {
         let lang = self.display.lang;
         let Some(session) = self.session.as_deref() else { return };
         let mut cx = self.view_context(session, Focus::Main);
@@ -19,10 +19,11 @@ impl UiState {
             return self.notify(Role::Unknown, W::OnlyMachines.text(lang));
         }
         let opened = &session.panes[0].open_targets;
-        let selected = LayerKind::ALL.into_iter().find(|topic| opened.contains(&topic.target()));
+        let selected =
+            LayerKind::ALL.into_iter().find(|topic| opened.contains(&topic.selection_target()));
         cx.inside = None;
         let current = selected.unwrap_or_else(|| match VIEWS[0].page(&cx).picture() {
-            Some(Picture::Cluster(cluster)) => cluster.layer.subject(),
+            Some(Picture::Cluster(cluster)) => cluster.layer.layer_kind(),
             Some(Picture::Ballot(_) | Picture::Futures(_) | Picture::Chart(_)) | None => {
                 LayerKind::Machines
             }
@@ -34,7 +35,7 @@ impl UiState {
         }
         (session.focus, session.comparison) = (Focus::Main, None);
         session.panes[0].close_all();
-        session.panes[0].open(next.target());
+        session.panes[0].open_detail_page(next.selection_target());
         self.notify(Role::Accent, W::Chosen.fill(lang, &[("name", next.label().text(lang))]));
     }
 }

@@ -1,7 +1,7 @@
 //! The dashboard's state, and its updates on key presses and elapsed time.
 //!
 //! The host (a terminal loop, a test, a line reader) passes in key presses and elapsed time, requests a
-//! [`Screen`](super::screen_model::Screen) after a change, and executes the [`Effect`]s. The state never
+//! [`Screen`](super::screen_model::Screen) after a change, and executes the [`HostEffect`]s. The state never
 //! opens a file or reads a clock: text comes from the embedded course or from the host, and time is passed in
 //! as spans.
 //!
@@ -77,7 +77,7 @@ use crate::kernel::Span;
 use super::selectable_lines::LineSelection;
 use exercises::Exercises;
 use kubectl_prompt::KubectlPrompt;
-use lessons::{LessonContext, Lessons};
+use lessons::{LessonContext, LessonNavigator};
 use open_scenario_state::OpenScenario;
 use ui_state::UiState;
 
@@ -93,7 +93,7 @@ pub use crate::aliases::dashboard_app::*;
 
 /// A side effect for the host to execute.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Effect {
+pub enum HostEffect {
     /// Exit the dashboard.
     Quit,
     /// Create this exercise's files, watch the learner's file, and report its grading results.
@@ -155,7 +155,7 @@ pub struct App {
     ui: UiState,
     kubectl: KubectlPrompt,
     exercises: Exercises,
-    lessons: Lessons,
+    lessons: LessonNavigator,
 }
 
 impl App {
@@ -165,7 +165,7 @@ impl App {
             ui: UiState::new(display),
             kubectl: KubectlPrompt::default(),
             exercises: Exercises::new(progress),
-            lessons: Lessons::default(),
+            lessons: LessonNavigator::default(),
         }
     }
 
@@ -213,7 +213,7 @@ impl App {
     }
 
     /// Removes and returns the pending effects.
-    pub fn effects(&mut self) -> Vec<Effect> {
+    pub fn effects(&mut self) -> Vec<HostEffect> {
         std::mem::take(&mut self.ui.effects)
     }
 
@@ -254,7 +254,7 @@ impl App {
 
     /// Whether playback cannot keep up with its speed, so the host should not sleep.
     pub fn is_behind(&self) -> bool {
-        self.ui.session.as_ref().is_some_and(|session| session.is_behind())
+        self.ui.session.as_ref().is_some_and(|session| session.is_playback_lagging())
     }
 
     /// Advances by `elapsed` real time. Returns true if the screen changed.
@@ -264,7 +264,7 @@ impl App {
         let update = session.tick(elapsed);
         let changed = self.ui.apply_update(update);
         let polled = self.poll_kubectl();
-        let advanced = self.with_lessons(Lessons::update_guided_path);
+        let advanced = self.with_lessons(LessonNavigator::update_guided_path);
         self.on_playback_paused() || advanced || changed || polled
     }
 
@@ -285,9 +285,9 @@ impl App {
         match (&mut self.ui.session, &self.ui.overlay) {
             (_, Some(_)) => self.click_in_overlay(stop),
             (Some(session), None) => {
-                session.select(focus, stop);
+                session.select_line(focus, stop);
             }
-            (None, None) => self.standalone_pane().selected = Some(stop.clone()),
+            (None, None) => self.standalone_pane_mut().selected = Some(stop.clone()),
         }
     }
 
@@ -298,9 +298,9 @@ impl App {
             return;
         }
         let was_selected = match &mut self.ui.session {
-            Some(session) => session.select(focus, stop),
+            Some(session) => session.select_line(focus, stop),
             None => {
-                let pane = self.standalone_pane();
+                let pane = self.standalone_pane_mut();
                 let was_selected = pane.selected.as_ref() == Some(stop);
                 pane.selected = Some(stop.clone());
                 was_selected
@@ -322,7 +322,7 @@ impl App {
     /// Calls `update` with the lesson state and the dashboard components that lessons control.
     fn with_lessons<T>(
         &mut self,
-        update: impl FnOnce(&mut Lessons, &mut LessonContext<'_>) -> T,
+        update: impl FnOnce(&mut LessonNavigator, &mut LessonContext<'_>) -> T,
     ) -> T {
         let App { ui, kubectl, exercises, lessons } = self;
         update(lessons, &mut LessonContext { ui, kubectl, exercises })

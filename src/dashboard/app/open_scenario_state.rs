@@ -17,17 +17,17 @@ use crate::dashboard::views::{VIEWS, find_view, is_autoscaling_scenario};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::lab::{RunOptions, Timeline};
 use crate::observe::{FactId, Observation};
-use crate::scenario::check::LiveState;
+use crate::scenario::check::LiveClusterState;
 use crate::scenario::diagnostic::Severity;
 use crate::scenario::insert_source_entry::{is_valid_ron, rebase_paths};
 use crate::scenario::{Overrides, Plan, load, render_diagnostics};
 use crate::texts::Lang;
 
 use super::election_playback::ElectionPlayback;
-use super::incremental_seek::Seek;
-use super::lesson_reader::OnPause;
+use super::incremental_seek::PendingSeek;
+use super::lesson_reader::PauseAction;
 use super::playback_controls::{FastForward, PlaybackSpeed};
-use super::selection::Pane;
+use super::selection::PaneNavigation;
 use super::traffic_animation::TrafficAnimation;
 
 /// A scenario that the host has loaded for the dashboard to open.
@@ -74,11 +74,11 @@ pub(super) struct OpenScenario {
     pub(super) current: usize,
     pub(super) view: usize,
     pub(super) last_view: usize,
-    pub(super) panes: Vec<Pane>,
-    pub(super) lesson_pane: Pane,
-    pub(super) causes_pane: Pane,
-    pub(super) task_pane: Pane,
-    pub(super) comparison_pane: Pane,
+    pub(super) panes: Vec<PaneNavigation>,
+    pub(super) lesson_pane: PaneNavigation,
+    pub(super) causes_pane: PaneNavigation,
+    pub(super) task_pane: PaneNavigation,
+    pub(super) comparison_pane: PaneNavigation,
     pub(super) explained: Option<Target>,
     pub(super) comparison: Option<ComparisonBase>,
     /// Whether a branch comparison shows the field diff instead of the outcomes.
@@ -86,7 +86,7 @@ pub(super) struct OpenScenario {
     pub(super) focus: Focus,
     pub(super) pace: PlaybackSpeed,
     pub(super) playing: bool,
-    pub(super) seek: Option<Seek>,
+    pub(super) seek: Option<PendingSeek>,
     /// The cursor's time when the seek started.
     pub(super) seek_start: SimTime,
     /// The compared branch that is catching up, and its target time.
@@ -117,7 +117,7 @@ pub(super) struct OpenScenario {
     pub(super) has_open_questions: bool,
     /// The bookmarks for which a prediction was already requested.
     pub(super) prompted: OrderedSet<String>,
-    pub(super) on_pause: OnPause,
+    pub(super) on_pause: PauseAction,
     pub(super) election: Option<ElectionPlayback>,
     /// The ID of the first recorded fact of the most recently played Raft election.
     pub(super) last_election: Option<FactId>,
@@ -163,7 +163,7 @@ pub(super) fn find_lesson(
         };
         candidate.passages.iter().filter(is_relevant).count()
     };
-    let ids = embedded_assets::chapters();
+    let ids = embedded_assets::chapter_paths();
     let ids = ids.iter().filter_map(|path| path.rsplit('/').next()?.strip_suffix(".md"));
     let chapters = ids.filter_map(|id| chapter(id)?.value);
     let mut candidates: Vec<Chapter> =
@@ -202,11 +202,11 @@ impl OpenScenario {
             current: 0,
             view,
             last_view: 0,
-            panes: vec![Pane::default(); VIEWS.len()],
-            lesson_pane: Pane::default(),
-            causes_pane: Pane::default(),
-            task_pane: Pane::default(),
-            comparison_pane: Pane::default(),
+            panes: vec![PaneNavigation::default(); VIEWS.len()],
+            lesson_pane: PaneNavigation::default(),
+            causes_pane: PaneNavigation::default(),
+            task_pane: PaneNavigation::default(),
+            comparison_pane: PaneNavigation::default(),
             explained: None,
             comparison: None,
             shows_field_diff: false,
@@ -229,7 +229,7 @@ impl OpenScenario {
             predictions: OrderedMap::new(),
             has_open_questions: false,
             prompted: OrderedSet::new(),
-            on_pause: OnPause::default(),
+            on_pause: PauseAction::default(),
             election: None,
             last_election: None,
             continues: None,
@@ -263,13 +263,13 @@ impl OpenScenario {
 
     /// Returns the cluster state at the timeline cursor, which is used to validate a scenario step entered by
     /// the user.
-    pub(super) fn current_cluster_state(&self) -> LiveState<'_> {
+    pub(super) fn current_cluster_state(&self) -> LiveClusterState<'_> {
         let run = self.timeline().run();
         let done = run.actions().iter().map(|(_, action)| &action.action).collect();
-        LiveState { plan: run.plan(), done, cluster: run.sim().world() }
+        LiveClusterState { plan: run.plan(), done, cluster: run.sim().world() }
     }
 
-    pub(super) fn focused_pane_mut(&mut self) -> &mut Pane {
+    pub(super) fn focused_pane_mut(&mut self) -> &mut PaneNavigation {
         match self.focus {
             Focus::Main if self.comparison.is_some() => &mut self.comparison_pane,
             Focus::Main => &mut self.panes[self.view],
@@ -279,7 +279,7 @@ impl OpenScenario {
         }
     }
 
-    pub(super) fn pane_of(&self, focus: Focus) -> &Pane {
+    pub(super) fn pane_for_focus(&self, focus: Focus) -> &PaneNavigation {
         match focus {
             Focus::Main if self.comparison.is_some() => &self.comparison_pane,
             Focus::Main => &self.panes[self.view],
@@ -331,7 +331,7 @@ impl OpenScenario {
         (self.view, self.focus, self.comparison) = (index, Focus::Main, None);
         let pane = &mut self.panes[index];
         pane.close_all();
-        pane.open(Target::Named(format!("kind/{kind}")));
+        pane.open_detail_page(Target::Named(format!("kind/{kind}")));
         filter.clone_into(&mut pane.filter.text);
     }
 
@@ -344,7 +344,7 @@ impl OpenScenario {
         let is_open = matches!(pane.open_targets.last(), Some(Target::Named(name)) if name.split('/').next() == Some(list));
         pane.close_all();
         if !is_open {
-            pane.open(Target::Named(list.to_owned()));
+            pane.open_detail_page(Target::Named(list.to_owned()));
         }
         true
     }
@@ -386,7 +386,7 @@ impl OpenScenario {
         }
     }
 
-    pub(super) fn select(&mut self, focus: Focus, stop: &LineSelection) -> bool {
+    pub(super) fn select_line(&mut self, focus: Focus, stop: &LineSelection) -> bool {
         let before = self.focus;
         self.focus = focus;
         let pane = self.focused_pane_mut();
@@ -405,11 +405,11 @@ impl OpenScenario {
         if self.explained.is_none() && self.focus == Focus::Why {
             self.focus = Focus::Main;
         }
-        self.causes_pane = Pane::default();
+        self.causes_pane = PaneNavigation::default();
         for pane in &mut self.panes {
             if pane.open_targets.iter().any(numbered) {
                 let filter = std::mem::take(&mut pane.filter);
-                *pane = Pane::default();
+                *pane = PaneNavigation::default();
                 pane.filter = filter;
             }
             pane.selected =
@@ -434,11 +434,11 @@ impl OpenScenario {
     }
 
     /// Whether the cluster is too large to simulate ahead.
-    pub(super) fn is_large(&self) -> bool {
+    pub(super) fn is_large_cluster(&self) -> bool {
         self.timeline().run().is_large()
     }
 
-    pub(super) fn object_of(target: &Target) -> Option<(Kind, &crate::api::ObjectKey)> {
+    pub(super) fn target_kind_and_key(target: &Target) -> Option<(Kind, &crate::api::ObjectKey)> {
         match target {
             Target::Object(kind, key) => Some((*kind, key)),
             Target::Fact(_)
@@ -461,7 +461,7 @@ pub(super) fn load_builtin_scenario(scenario: &str, lang: Lang) -> Result<Loaded
         let errors =
             loaded.diagnostics.iter().filter(|diagnostic| diagnostic.severity == Severity::Error);
         let errors: Vec<_> = errors.cloned().collect();
-        return Err(render_diagnostics::all_to_text(&errors, &loaded.files, lang));
+        return Err(render_diagnostics::render_all_with_summary(&errors, &loaded.files, lang));
     };
     ScenarioTranslations::of(lang).put_into(&mut plan);
     let text = embedded_assets::text(&name).map(str::to_owned);

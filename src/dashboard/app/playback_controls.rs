@@ -10,8 +10,8 @@ use crate::lab::{MarkKind, SeekTarget, TimeMarker};
 use crate::observe::FactId;
 use crate::texts::dashboard::general::DashboardText;
 
-use super::incremental_seek::{PlaybackUpdate, Seek, SeekMessage};
-use super::lesson_reader::OnPause;
+use super::incremental_seek::{PendingSeek, PlaybackUpdate, SeekMessage};
+use super::lesson_reader::PauseAction;
 use super::open_scenario_state::OpenScenario;
 
 /// The number of simulation steps per batch. One batch takes a few milliseconds.
@@ -53,7 +53,7 @@ impl Default for PlaybackSpeed {
 
 impl PlaybackSpeed {
     /// Returns the speed in hundredths of a simulated second per real second, if the speed is constant.
-    pub(super) fn hundredths(self) -> Option<u64> {
+    pub(super) fn hundredths_per_second(self) -> Option<u64> {
         match self {
             PlaybackSpeed::Facts => None,
             PlaybackSpeed::Hundredths(hundredths) => Some(hundredths),
@@ -73,7 +73,7 @@ impl OpenScenario {
 
     /// Whether the current seek is a search that may find nothing.
     pub(super) fn is_searching(&self) -> bool {
-        matches!(self.seek, Some(Seek::Condition(_) | Seek::Bookmark(_)))
+        matches!(self.seek, Some(PendingSeek::Condition(_) | PendingSeek::Bookmark(_)))
     }
 
     pub(super) fn is_busy(&self) -> bool {
@@ -83,18 +83,18 @@ impl OpenScenario {
     /// Whether to simulate ahead of the cursor. This is disabled while API clients are served, because each
     /// write would discard the result.
     fn should_simulate_ahead(&self) -> bool {
-        let is_wanted = !self.is_large() && !self.is_served && !self.is_scratch;
+        let is_wanted = !self.is_large_cluster() && !self.is_served && !self.is_scratch;
         let is_allowed =
             self.max_lookahead_step.is_none_or(|max| self.timeline().frontier().step < max);
         is_wanted && is_allowed && !self.timeline().is_explored()
     }
 
     pub(super) fn batch_size(&self) -> u64 {
-        if self.is_large() { LARGE_CLUSTER_BATCH_STEPS } else { BATCH_STEPS }
+        if self.is_large_cluster() { LARGE_CLUSTER_BATCH_STEPS } else { BATCH_STEPS }
     }
 
     /// Whether the last batch was too small to keep up with the playback speed.
-    pub(super) fn is_behind(&self) -> bool {
+    pub(super) fn is_playback_lagging(&self) -> bool {
         self.playing && self.behind
     }
 
@@ -122,7 +122,7 @@ impl OpenScenario {
     }
 
     fn advance_playback(&mut self, elapsed: Span) -> PlaybackUpdate {
-        let moved = self.animation.advance(elapsed);
+        let moved = self.animation.advance_and_check_redraw(elapsed);
         if let Some(election) = self.election {
             return self.advance_election_playback(election, elapsed, moved);
         }
@@ -140,9 +140,9 @@ impl OpenScenario {
         self.pending_time += elapsed;
         self.behind = false;
         let end = self.timeline().end();
-        let Some(hundredths) = self.pace.hundredths() else {
+        let Some(hundredths) = self.pace.hundredths_per_second() else {
             return PlaybackUpdate {
-                needs_redraw: self.play_facts() || moved,
+                needs_redraw: self.advance_fact_playback() || moved,
                 ..PlaybackUpdate::default()
             };
         };
@@ -153,12 +153,13 @@ impl OpenScenario {
             to = mark;
             self.playing = false;
         }
-        let steps = if self.is_large() { LARGE_CLUSTER_BATCH_STEPS } else { 4 * BATCH_STEPS };
+        let steps =
+            if self.is_large_cluster() { LARGE_CLUSTER_BATCH_STEPS } else { 4 * BATCH_STEPS };
         let arrived = self.timeline_mut().go_on(SeekTarget::Time(to), steps);
         self.behind = !arrived;
         if !arrived && !self.playing {
             // Stop exactly at the bookmark.
-            self.seek = Some(Seek::To(SeekTarget::Time(to), None));
+            self.seek = Some(PendingSeek::To(SeekTarget::Time(to), None));
         }
         let mut update =
             PlaybackUpdate { needs_redraw: moved || !self.playing, ..PlaybackUpdate::default() };
@@ -171,7 +172,7 @@ impl OpenScenario {
     }
 
     /// Advances fact-by-fact playback. Returns true if the run advanced.
-    fn play_facts(&mut self) -> bool {
+    fn advance_fact_playback(&mut self) -> bool {
         if let Some(fast_forward) = self.fast_forward {
             let part = self.pending_time.as_nanos().min(FAST_FORWARD_DURATION.as_nanos());
             if part < FAST_FORWARD_DURATION.as_nanos() {
@@ -215,7 +216,7 @@ impl OpenScenario {
             Some((fact, to)) if to.since(from) > IDLE_THRESHOLD => {
                 self.fast_forward = Some(FastForward { from, to, fact: Some(fact) });
             }
-            Some(_) | None => self.seek_fact(),
+            Some(_) | None => self.seek_to_next_fact(),
         }
         true
     }
@@ -256,7 +257,7 @@ impl OpenScenario {
 
     pub(super) fn stop(&mut self) {
         self.animation.stepped = false;
-        (self.election, self.on_pause) = (None, OnPause::default());
+        (self.election, self.on_pause) = (None, PauseAction::default());
         self.playing = false;
         self.fast_forward = None;
         self.seek = None;
@@ -267,7 +268,7 @@ impl OpenScenario {
         if self.now() >= self.timeline().end() {
             self.timeline_mut().seek(SimTime::ZERO);
         }
-        (self.playing, self.on_pause) = (true, OnPause::ShowPassage);
+        (self.playing, self.on_pause) = (true, PauseAction::ShowPassage);
         // Show the first fact immediately, as feedback that playback has started.
         self.pending_time =
             if self.pace == PlaybackSpeed::Facts { FACT_INTERVAL } else { Span::ZERO };
@@ -286,20 +287,20 @@ impl OpenScenario {
         }
     }
 
-    pub(super) fn next_fact(&mut self) {
+    pub(super) fn step_to_next_fact(&mut self) {
         self.stop();
-        (self.animation.stepped, self.on_pause) = (true, OnPause::AskPrediction);
-        self.seek_fact();
+        (self.animation.stepped, self.on_pause) = (true, PauseAction::AskPrediction);
+        self.seek_to_next_fact();
     }
 
     /// Seeks to the next notable fact, simulating further if none is known yet.
-    fn seek_fact(&mut self) {
+    fn seek_to_next_fact(&mut self) {
         match self.next_known_fact() {
             Some(fact) => self.seek_to(SeekTarget::Fact(fact)),
             None if self.timeline().is_explored() => self.go_to_end(),
             None => {
                 self.seek_start = self.now();
-                self.seek = Some(Seek::Fact);
+                self.seek = Some(PendingSeek::Fact);
             }
         }
     }
@@ -321,8 +322,9 @@ impl OpenScenario {
     }
 
     /// Whether the run has been simulated up to `at`.
-    pub(super) fn is_simulated(&self, at: SimTime) -> bool {
-        at <= self.timeline().frontier().at || !self.is_large() && self.timeline().is_explored()
+    pub(super) fn is_simulated_up_to(&self, at: SimTime) -> bool {
+        at <= self.timeline().frontier().at
+            || !self.is_large_cluster() && self.timeline().is_explored()
     }
 
     pub(super) fn go_to_time(&mut self, at: SimTime) {
@@ -347,7 +349,7 @@ impl OpenScenario {
             now + span
         };
         self.go_to_time(at);
-        self.on_pause = if seconds > 0 { OnPause::AskPrediction } else { OnPause::Nothing };
+        self.on_pause = if seconds > 0 { PauseAction::AskPrediction } else { PauseAction::Nothing };
     }
 
     pub(super) fn go_to_start(&mut self) {
@@ -370,7 +372,8 @@ impl OpenScenario {
     pub(super) fn change_speed(&mut self, delta: i64) {
         self.pending_time = Span::ZERO;
         self.fast_forward = None;
-        let (now, mut speeds) = (self.pace.hundredths().unwrap_or(0), SPEEDS.iter().copied());
+        let (now, mut speeds) =
+            (self.pace.hundredths_per_second().unwrap_or(0), SPEEDS.iter().copied());
         self.pace = if delta > 0 {
             PlaybackSpeed::Hundredths(speeds.find(|speed| *speed > now).unwrap_or(MAX_SPEED))
         } else {

@@ -4,20 +4,20 @@ use crate::api::Kind;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::page_model::{Role, Text};
 use crate::kernel::{SimTime, Span};
-use crate::lab::{ForkChange, RunsBySeed, SeedLine, UserAction};
+use crate::lab::{ForkChange, MultiSeedEvaluation, SeedPredicateIntervals, UserAction};
 use crate::narration::number_format;
 use crate::scenario::insert_source_entry::has_comment;
 use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::source::Sources;
 use crate::scenario::steps::Action;
-use crate::scenario::{action_with_objects, parse_live_action, settings};
+use crate::scenario::{parse_action_with_objects, parse_live_action, settings};
 use crate::texts::dashboard::general::DashboardText;
 use crate::texts::{Key as _, fold_case_and_diacritics};
 
-use super::incremental_seek::Seek;
+use super::incremental_seek::PendingSeek;
 use super::prompt_overlay::{MenuItem, PromptKind};
 use super::ui_state::UiState;
-use super::{App, Effect, command_palette, goto_parser};
+use super::{App, HostEffect, command_palette, goto_parser};
 
 /// The action to run when a menu item is selected.
 #[derive(Clone, Debug, PartialEq)]
@@ -46,7 +46,7 @@ pub(super) enum MenuAction {
 }
 
 impl UiState {
-    pub(super) fn show_seed_results(&mut self, lines: &[SeedLine], query: &str) {
+    pub(super) fn show_seed_results(&mut self, lines: &[SeedPredicateIntervals], query: &str) {
         const BAR_WIDTH: u64 = 40;
         let lang = self.display.lang;
         let Some(session) = &self.session else { return };
@@ -106,7 +106,7 @@ impl App {
             }
         }
         match (&overlay.kind, item) {
-            (_, Some(action)) => self.execute(action),
+            (_, Some(action)) => self.execute_menu_action(action),
             (PromptKind::Text | PromptKind::Hint | PromptKind::Filter, None) => {}
             (_, None) if input.is_empty() => {}
             (kind, None) => {
@@ -133,7 +133,7 @@ impl App {
         let rest = rest.trim();
         if matches!(word, "kubectl" | "k") {
             self.command(Command::Kubectl);
-            if self.kubectl.is_in_kubectl(&self.ui) && !rest.is_empty() {
+            if self.kubectl.has_keyboard_focus(&self.ui) && !rest.is_empty() {
                 self.run_kubectl(rest);
             }
             return Ok(true);
@@ -210,7 +210,7 @@ impl App {
                 let text = self.session(input);
                 let text =
                     text.ok_or_else(|| DashboardText::NoScenarioText.text(lang).to_owned())?;
-                self.ui.effects.push(Effect::Save { name: input.to_owned(), text });
+                self.ui.effects.push(HostEffect::Save { name: input.to_owned(), text });
                 Ok(())
             }
             PromptKind::Filter => {
@@ -238,7 +238,7 @@ impl App {
         }
     }
 
-    fn execute(&mut self, action: MenuAction) {
+    fn execute_menu_action(&mut self, action: MenuAction) {
         let result = match action {
             MenuAction::Command(command) => {
                 self.command(command);
@@ -276,15 +276,15 @@ impl App {
             }
             MenuAction::OpenExercise(id) => self.sit(&id),
             MenuAction::ResetExercise => {
-                self.ui.effects.push(Effect::Again);
+                self.ui.effects.push(HostEffect::Again);
                 Ok(())
             }
             MenuAction::Edit(file) => {
-                self.ui.effects.push(Effect::Edit(file));
+                self.ui.effects.push(HostEffect::Edit(file));
                 Ok(())
             }
             MenuAction::Write(file, text) => {
-                self.ui.effects.push(Effect::Write { file, text });
+                self.ui.effects.push(HostEffect::Write { file, text });
                 Ok(())
             }
             MenuAction::LessonStep(step) => {
@@ -318,7 +318,7 @@ impl App {
                     let text = DashboardText::DefaultIs.fill(self.ui.display.lang, &args);
                     overlay.text = vec![Text::new(Role::Faint, text)];
                 }
-                self.ui.prefill(input);
+                self.ui.prefill_overlay_input(input);
             }
             PromptKind::Seed => self.ui.open_prompt(
                 PromptKind::Seed,
@@ -334,7 +334,7 @@ impl App {
                     Vec::new(),
                 );
                 self.ui.set_prompt_help(DashboardText::ActionHow);
-                self.ui.prefill(input);
+                self.ui.prefill_overlay_input(input);
             }
             PromptKind::Palette
             | PromptKind::Help
@@ -366,17 +366,17 @@ impl App {
             return Err(DashboardText::NoCommentHere.text(lang).to_owned());
         }
         if matches!(action, Action::Apply(_)) {
-            self.ui.effects.push(Effect::Apply(source.to_owned()));
+            self.ui.effects.push(HostEffect::Apply(source.to_owned()));
             return Ok(());
         }
         self.apply_user_action(UserAction::new(action, source))
     }
 
-    /// Executes the `apply` action requested by [`Effect::Apply`]. Errors are shown as a notice.
+    /// Executes the `apply` action requested by [`HostEffect::Apply`]. Errors are shown as a notice.
     pub fn apply(&mut self, source: &str, sources: &dyn Sources) {
         let lang = self.ui.display.lang;
         let Some(session) = &self.ui.session else { return };
-        let result = action_with_objects(source, &session.name, sources, lang);
+        let result = parse_action_with_objects(source, &session.name, sources, lang);
         let result = result.and_then(|(action, objects)| {
             self.apply_user_action(UserAction { objects, ..UserAction::new(action, source) })
         });
@@ -409,15 +409,16 @@ impl App {
         let lang = self.ui.display.lang;
         let selected = self.selected_target();
         let Some(session) = &mut self.ui.session else { return Ok(()) };
-        if session.is_large() {
+        if session.is_large_cluster() {
             return Err(DashboardText::TooLargeForSeeds.text(lang).to_owned());
         }
         let predicate = goto_parser::parse_predicate(query, selected.as_ref(), lang)?;
         session.stop();
         let run = session.timeline().run();
         let first = run.plan().seed;
-        let runs = RunsBySeed::begin(run, &predicate, first..=first.saturating_add(SEEDS - 1));
-        let update = session.start_seek(Seek::Seeds(Box::new(runs), query.to_owned()));
+        let runs =
+            MultiSeedEvaluation::begin(run, &predicate, first..=first.saturating_add(SEEDS - 1));
+        let update = session.start_seek(PendingSeek::Seeds(Box::new(runs), query.to_owned()));
         self.ui.apply_update(update);
         Ok(())
     }

@@ -61,7 +61,7 @@ pub(super) enum PromptKind {
 
 impl PromptKind {
     /// Whether the overlay is read-only.
-    pub(super) fn is_text(&self) -> bool {
+    pub(super) fn is_read_only(&self) -> bool {
         matches!(self, PromptKind::Text | PromptKind::Hint)
     }
 
@@ -174,7 +174,7 @@ impl PromptOverlay {
     }
 
     /// Builds the overlay's page and selection.
-    pub(super) fn page(&self, empty: &str) -> (Page, Option<LineSelection>) {
+    pub(super) fn build_page_and_selection(&self, empty: &str) -> (Page, Option<LineSelection>) {
         let mut blocks = Vec::new();
         if !self.text.is_empty() {
             blocks.push(Block::Prose(self.text.clone()));
@@ -197,7 +197,7 @@ impl PromptOverlay {
             blocks.push(Block::Table(Table { columns, rows, empty: empty.to_owned() }));
         }
         let page = Page { title: Text::new(Role::Title, self.title.as_str()), blocks };
-        let selected = if self.kind.is_text() {
+        let selected = if self.kind.is_read_only() {
             Some(LineSelection::Line(0, self.selected.unwrap_or(0)))
         } else {
             self.selected_index().map(|number| LineSelection::On(item_target(number)))
@@ -271,7 +271,7 @@ impl UiState {
         }
     }
 
-    pub(super) fn prefill(&mut self, typed: impl Into<String>) {
+    pub(super) fn prefill_overlay_input(&mut self, typed: impl Into<String>) {
         if let Some(overlay) = &mut self.overlay {
             overlay.typed = typed.into();
         }
@@ -289,7 +289,7 @@ impl UiState {
         if let Some(overlay) = &mut self.overlay {
             overlay.original_filter.clone_from(&text);
         }
-        self.prefill(text);
+        self.prefill_overlay_input(text);
         self.set_prompt_help(DashboardText::FilterHow);
     }
 
@@ -302,7 +302,7 @@ impl UiState {
     }
 
     pub(super) fn open_goto_prompt(&mut self) {
-        let items = self.mark_items();
+        let items = self.bookmark_menu_items();
         self.open_prompt(
             PromptKind::Goto,
             DashboardText::GotoTitle,
@@ -338,11 +338,11 @@ impl UiState {
             Some(DashboardText::SaveLabel),
             Vec::new(),
         );
-        self.prefill(name);
+        self.prefill_overlay_input(name);
     }
 
     pub(super) fn open_seeds_prompt(&mut self) {
-        if self.session.as_ref().is_some_and(|session| session.is_large()) {
+        if self.session.as_ref().is_some_and(|session| session.is_large_cluster()) {
             self.notify(Role::Unknown, DashboardText::TooLargeForSeeds.text(self.display.lang));
             return;
         }
@@ -373,7 +373,7 @@ impl App {
             return;
         }
         let Some(overlay) = &mut self.ui.overlay else { return };
-        let count = if overlay.kind.is_text() {
+        let count = if overlay.kind.is_read_only() {
             overlay.text.len()
         } else {
             overlay.matching_items().len()

@@ -32,7 +32,7 @@ impl App {
             (DashboardText::StateStands, Role::Waiting, ["❚❚", "||"])
         };
         let icon = icons[usize::from(self.ui.display.ascii)];
-        let pace = match session.pace.hundredths() {
+        let pace = match session.pace.hundredths_per_second() {
             None => DashboardText::PaceFacts.text(lang).to_owned(),
             Some(hundredths) => format_speed(hundredths, lang),
         };
@@ -82,7 +82,7 @@ impl App {
                 DashboardText::StateChasing.text(self.ui.display.lang).trim_end_matches([' ', '·']);
             title = title.and(Role::Faint, format!(" · {label}"));
         } else if session.playing
-            && let Some(hundredths) = session.pace.hundredths()
+            && let Some(hundredths) = session.pace.hundredths_per_second()
         {
             title = title
                 .and(Role::Faint, format!(" · {}", format_speed(hundredths, self.ui.display.lang)));
@@ -90,7 +90,7 @@ impl App {
         title
     }
 
-    pub(super) fn tabs(&self) -> Vec<Tab> {
+    pub(super) fn build_view_tabs(&self) -> Vec<Tab> {
         let Some(session) = &self.ui.session else { return Vec::new() };
         let tab = |(index, view): (usize, &View)| Tab {
             key: view.key,

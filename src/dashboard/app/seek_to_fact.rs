@@ -10,7 +10,7 @@ use crate::observe::{FactId, Observation, describe_fact};
 use crate::texts::Lang;
 use crate::texts::dashboard::general::DashboardText;
 
-use super::incremental_seek::{Seek, SeekMessage, SeekProgress};
+use super::incremental_seek::{PendingSeek, SeekMessage, SeekProgress};
 use super::open_scenario_state::OpenScenario;
 use super::playback_controls::saturating_u32;
 use super::ui_state::UiState;
@@ -63,18 +63,18 @@ fn fact_matches_filter(
 impl OpenScenario {
     /// Returns the number of facts to scan per batch. In a small cluster, all facts are scanned at once.
     pub(super) fn fact_batch_size(&self) -> u32 {
-        if self.is_large() { FACT_BATCH_SIZE } else { u32::MAX }
+        if self.is_large_cluster() { FACT_BATCH_SIZE } else { u32::MAX }
     }
 
     /// Seeks to the previous notable fact.
-    pub(super) fn previous_fact(&mut self) {
+    pub(super) fn seek_to_previous_fact(&mut self) {
         self.stop();
         self.animation.stepped = true;
         let (origin, below) =
             (self.timeline().cursor(), saturating_u32(self.observation().facts.len()));
         let from = below.saturating_sub(self.fact_batch_size());
         let criteria = FactCriteria::Notable(notable_facts(self.observation(), from, below), from);
-        self.start_seek(Seek::Before(Box::new(BackwardSearch {
+        self.start_seek(PendingSeek::Before(Box::new(BackwardSearch {
             criteria,
             below,
             origin,
@@ -140,7 +140,7 @@ impl OpenScenario {
             self.timeline_mut().go_to_frontier();
             if !self.timeline_mut().forward() {
                 let message = SeekMessage::Key(Role::Unknown, DashboardText::NoMatch);
-                return SeekProgress::Then(Seek::To(
+                return SeekProgress::Then(PendingSeek::To(
                     SeekTarget::Back(search.origin),
                     Some(message),
                 ));
@@ -170,13 +170,13 @@ impl OpenScenario {
                 search.below = id.0;
                 budget /= 2;
             }
-            search.target = self.previous_candidate(search, &mut budget);
+            search.target = self.find_previous_matching_fact(search, &mut budget);
             if search.target.is_none() && search.below == 0 {
                 return SeekProgress::Then(match search.criteria {
-                    FactCriteria::Notable(..) => Seek::To(SeekTarget::Step(0), None),
+                    FactCriteria::Notable(..) => PendingSeek::To(SeekTarget::Step(0), None),
                     FactCriteria::Matching(..) => {
                         let message = SeekMessage::Key(Role::Unknown, DashboardText::NoMatch);
-                        Seek::To(SeekTarget::Back(search.origin), Some(message))
+                        PendingSeek::To(SeekTarget::Back(search.origin), Some(message))
                     }
                 });
             }
@@ -188,7 +188,11 @@ impl OpenScenario {
 
     /// Returns the latest matching fact before the search's upper bound. Returns `None` if the work budget is
     /// exhausted or no facts remain.
-    fn previous_candidate(&self, search: &mut BackwardSearch, budget: &mut u64) -> Option<FactId> {
+    fn find_previous_matching_fact(
+        &self,
+        search: &mut BackwardSearch,
+        budget: &mut u64,
+    ) -> Option<FactId> {
         let observation = self.frontier_observation();
         while search.below > 0 && *budget > 0 {
             let last = FactId(search.below - 1);
@@ -233,10 +237,15 @@ impl UiState {
         let (origin, next) =
             (session.timeline().cursor(), saturating_u32(session.observation().facts.len()));
         let update = session.start_seek(if forward {
-            Seek::Match(Box::new(ForwardSearch { filter, lang, next, origin, found: None }))
+            PendingSeek::Match(Box::new(ForwardSearch { filter, lang, next, origin, found: None }))
         } else {
             let criteria = FactCriteria::Matching(filter, lang);
-            Seek::Before(Box::new(BackwardSearch { criteria, below: next, origin, target: None }))
+            PendingSeek::Before(Box::new(BackwardSearch {
+                criteria,
+                below: next,
+                origin,
+                target: None,
+            }))
         });
         self.apply_update(update);
     }

@@ -16,7 +16,7 @@ use super::prompt_overlay::PromptKind;
 
 /// The navigation state of a panel.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Pane {
+pub(super) struct PaneNavigation {
     /// The stack of open detail pages, outermost first.
     pub(super) open_targets: Vec<Target>,
     /// `None` until the user moves the selection.
@@ -35,14 +35,14 @@ pub(super) enum YamlOrigin {
     ListRow,
 }
 
-impl Pane {
+impl PaneNavigation {
     /// The selected row, or the page's default.
     pub(super) fn selection(&self, page: &Page) -> Option<LineSelection> {
         let exists = |stop: &&LineSelection| selectable_lines(page).contains(*stop);
         self.selected.as_ref().filter(exists).cloned().or_else(|| default_selection(page))
     }
 
-    pub(super) fn open(&mut self, target: Target) {
+    pub(super) fn open_detail_page(&mut self, target: Target) {
         if self.open_targets.last() == Some(&target) {
             return;
         }
@@ -56,16 +56,16 @@ impl Pane {
             self.yaml = self.yaml.or(Some(YamlOrigin::DetailPage));
             self.selected = None;
         } else {
-            self.open(object);
+            self.open_detail_page(object);
             self.yaml = Some(YamlOrigin::ListRow);
         }
     }
 
     pub(super) fn close_all(&mut self) {
-        while self.close() {}
+        while self.try_close_top_page() {}
     }
 
-    fn close(&mut self) -> bool {
+    fn try_close_top_page(&mut self) -> bool {
         if self.yaml.take() == Some(YamlOrigin::DetailPage) {
             self.selected = None;
             return true;
@@ -85,7 +85,7 @@ impl App {
         let rows = selectable_lines(&page);
         let pane = match &mut self.ui.session {
             Some(session) => session.focused_pane_mut(),
-            None => self.standalone_pane(),
+            None => self.standalone_pane_mut(),
         };
         if pane.selected.is_none() && page.picture().is_some() {
             // A diagram starts with nothing highlighted, so the first key press only shows the selection.
@@ -105,7 +105,7 @@ impl App {
         let (page, size) = (self.exercises.task_page(&self.ui), self.ui.display.size);
         let pane = match &mut self.ui.session {
             Some(session) => session.focused_pane_mut(),
-            None => self.standalone_pane(),
+            None => self.standalone_pane_mut(),
         };
         let stop = pane
             .selection(&page)
@@ -114,7 +114,7 @@ impl App {
     }
 
     /// The pane used when no run is open.
-    pub(super) fn standalone_pane(&mut self) -> &mut Pane {
+    pub(super) fn standalone_pane_mut(&mut self) -> &mut PaneNavigation {
         self.exercises.task_pane_mut().unwrap_or(&mut self.ui.home)
     }
 
@@ -122,7 +122,7 @@ impl App {
         let page = self.focused_page();
         let stop = match &mut self.ui.session {
             Some(session) => session.focused_pane_mut().selection(&page),
-            None => self.standalone_pane().selection(&page),
+            None => self.standalone_pane_mut().selection(&page),
         };
         stop.and_then(|stop| stop.target().cloned())
     }
@@ -162,15 +162,15 @@ impl App {
             (Focus::Why, Target::Fact(id)) => session.go_to_fact(id),
             (Focus::Main, target) if session.comparison.is_some() => {
                 (session.comparison, session.shows_field_diff) = (None, false);
-                session.focused_pane_mut().open(target);
+                session.focused_pane_mut().open_detail_page(target);
             }
             (Focus::Main, target) => {
-                session.panes[session.view].open(target);
+                session.panes[session.view].open_detail_page(target);
             }
             (Focus::Lesson | Focus::Why | Focus::Task, target) => {
                 session.focus = Focus::Main;
                 session.comparison = None;
-                session.panes[session.view].open(target);
+                session.panes[session.view].open_detail_page(target);
             }
         }
     }
@@ -216,7 +216,7 @@ impl App {
             Focus::Main if session.comparison.take().is_some() => {}
             Focus::Main => {
                 let pane = session.focused_pane_mut();
-                if pane.close() {
+                if pane.try_close_top_page() {
                     return;
                 }
                 if !pane.filter.text.is_empty() {
@@ -246,7 +246,7 @@ impl App {
         match target {
             Some(target) => {
                 session.explained = Some(target);
-                session.causes_pane = Pane::default();
+                session.causes_pane = PaneNavigation::default();
                 session.focus = Focus::Why;
             }
             None => self.tell(Role::Unknown, DashboardText::NothingChosen.text(lang)),
@@ -258,7 +258,7 @@ impl App {
         let selected = self.selected_target();
         let lang = self.ui.display.lang;
         let Some(session) = &mut self.ui.session else { return };
-        let is_object = |target: &Target| OpenScenario::object_of(target).is_some();
+        let is_object = |target: &Target| OpenScenario::target_kind_and_key(target).is_some();
         let pane = session.focused_pane_mut();
         let opened = pane.open_targets.last().cloned().filter(is_object);
         let selected = selected.filter(is_object);

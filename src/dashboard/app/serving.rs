@@ -17,7 +17,7 @@ use super::open_scenario_state::OpenScenario;
 use super::playback_controls::PlaybackSpeed;
 use super::prompt_overlay::PromptKind;
 use super::ui_state::UiState;
-use super::{App, Effect};
+use super::{App, HostEffect};
 
 /// A served run is extended when it gets this close to its end, so that a write can still complete.
 const END_MARGIN: Span = Span::secs(1);
@@ -64,13 +64,13 @@ impl App {
         self.ui.session.as_ref().map(|session| (session.name.as_str(), session.timeline()))
     }
 
-    /// Called when the host has executed [`Effect::Serve`]. Switches to real-time speed, which clients
+    /// Called when the host has executed [`HostEffect::Serve`]. Switches to real-time speed, which clients
     /// expect.
     pub fn on_server_started(&mut self, server: &str, file: &str, lines: Vec<String>) {
         let (server, file) = (server.to_owned(), file.to_owned());
         self.ui.server = Some(ServerSession { server, file, lines, position: None });
         self.set_speed(1);
-        self.show_server();
+        self.show_server_details();
     }
 
     pub fn on_server_stopped(&mut self) {
@@ -87,7 +87,7 @@ impl App {
         if self.is_served() {
             self.exercises.seek_to_journal_end(&mut self.ui);
         }
-        let (Some(serving), Some(before)) = (&self.ui.server, self.ui.position()) else {
+        let (Some(serving), Some(before)) = (&self.ui.server, self.ui.client_position()) else {
             return false;
         };
         let is_rewound = serving.position.is_some_and(|last| self.ui.is_rewound_since(last));
@@ -99,7 +99,7 @@ impl App {
             pump(timeline, is_rewound);
             None
         });
-        let position = self.ui.position();
+        let position = self.ui.client_position();
         if let Some(serving) = &mut self.ui.server {
             serving.position = position;
         }
@@ -111,18 +111,23 @@ impl App {
 
     /// The playback speed as a multiple of real time, at least 1.
     pub fn speed(&self) -> u32 {
-        let hundredths = self.ui.session.as_ref().and_then(|session| session.pace.hundredths());
+        let hundredths =
+            self.ui.session.as_ref().and_then(|session| session.pace.hundredths_per_second());
         u32::try_from(hundredths.unwrap_or(0) / 100).unwrap_or(u32::MAX).max(1)
     }
 
     /// Starts the server, or shows its connection details if it is already running.
     pub(super) fn request_server_start(&mut self) {
-        if self.is_served() { self.show_server() } else { self.ui.effects.push(Effect::Serve) }
+        if self.is_served() {
+            self.show_server_details()
+        } else {
+            self.ui.effects.push(HostEffect::Serve)
+        }
     }
 
     pub(super) fn request_server_stop(&mut self) {
         if self.is_served() {
-            self.ui.effects.push(Effect::StopServing);
+            self.ui.effects.push(HostEffect::StopServing);
         } else {
             self.tell(Role::Unknown, self.words().text(KubectlPromptText::NotServing));
         }
@@ -134,7 +139,7 @@ impl App {
         Some(KubectlPromptText::Serving.fill(self.ui.display.lang, &[("address", address)]))
     }
 
-    fn show_server(&mut self) {
+    fn show_server_details(&mut self) {
         let (lang, Some(serving)) = (self.ui.display.lang, &self.ui.server) else { return };
         let ready = ServeCommandText::Ready.fill(lang, &[("server", &serving.server)]);
         let help = self.words().fill(KubectlPromptText::ServeUsage, &[("file", &serving.file)]);
@@ -155,7 +160,7 @@ impl App {
 impl OpenScenario {
     /// Whether the run is extended when it reaches its end.
     pub(super) fn can_extend(&self) -> bool {
-        self.is_served && !self.is_large() && self.timeline().end() < MAX_END_TIME
+        self.is_served && !self.is_large_cluster() && self.timeline().end() < MAX_END_TIME
     }
 
     /// Doubles the length of a run that is about to end, by replaying it with its user actions. An original
@@ -169,7 +174,7 @@ impl OpenScenario {
         let Some(extended) = replay_with_end(self.timeline(), until) else { return false };
         let previous = std::mem::replace(self.timeline_mut(), extended);
         if self.branches[self.current].origin.is_some() {
-            self.branch_off(previous, name);
+            self.move_timeline_to_new_branch(previous, name);
         }
         self.snapshot = None;
         let until = format!("\"{}\"", until.since(SimTime::ZERO));

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use crate::dashboard::page_model::{Block, Page, Role, SizeTier, Target, Text};
-use crate::dashboard::screen_model::{Focus, Panel, tier};
+use crate::dashboard::screen_model::{Focus, Panel, tier_for_screen_size};
 use crate::dashboard::view_context::{TextFilter, ViewContext};
-use crate::dashboard::views::{VIEWS, last_events, recent_activity_page};
+use crate::dashboard::views::{VIEWS, latest_events_page, recent_activity_page};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::why::CauseViewText;
 
@@ -20,17 +20,17 @@ impl UiState {
         // The verdict view gets no extra pages.
         let is_verdict = VIEWS[session.view].id == "verdict";
         // The messages view shows extra pages only on a wide screen.
-        let is_messages =
-            VIEWS[session.view].id == "messages" && tier(self.display.size) < SizeTier::Wide;
+        let is_messages = VIEWS[session.view].id == "messages"
+            && tier_for_screen_size(self.display.size) < SizeTier::Wide;
         let is_plain = is_messages
             || self.display.projector.is_some()
             || session.comparison.is_some()
             || is_verdict;
         let has_picture = panels.iter().any(|panel| panel.page.picture().is_some());
-        if tier(self.display.size) < SizeTier::Normal
+        if tier_for_screen_size(self.display.size) < SizeTier::Normal
             || is_plain
             || has_picture
-            || session.is_large()
+            || session.is_large_cluster()
         {
             return;
         }
@@ -42,7 +42,7 @@ impl UiState {
             ..self.view_context(session, Focus::Main)
         };
         let has_causes = panels.iter().any(|panel| panel.focus == Focus::Why);
-        let (events, facts) = (last_events(&cx), recent_activity_page(&cx));
+        let (events, facts) = (latest_events_page(&cx), recent_activity_page(&cx));
         // A run without Kubernetes has no Events, so the causes panel shows recent facts instead.
         let (beside, below) = match (has_causes, events) {
             (true, None) => (facts, Vec::new()),
@@ -67,7 +67,7 @@ impl UiState {
 
 /// The detail page of the selected row, if it adds any information.
 fn selection_preview(session: &OpenScenario, panel: &Panel, cx: &ViewContext<'_>) -> Option<Page> {
-    let pane = session.pane_of(Focus::Main);
+    let pane = session.pane_for_focus(Focus::Main);
     let is_new = |target: &&Target| {
         pane.open_targets.last() != Some(*target) && !matches!(target, Target::Moment(_))
     };

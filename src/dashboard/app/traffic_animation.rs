@@ -30,13 +30,13 @@ pub(super) struct TrafficAnimation {
 
 impl TrafficAnimation {
     /// Returns true if a new frame is due.
-    pub(super) fn advance(&mut self, span: Span) -> bool {
-        let before = self.frame();
+    pub(super) fn advance_and_check_redraw(&mut self, span: Span) -> bool {
+        let before = self.frame_index();
         self.elapsed += span;
-        self.frame() != before
+        self.frame_index() != before
     }
 
-    fn frame(&self) -> u64 {
+    fn frame_index(&self) -> u64 {
         self.elapsed.as_nanos() / FRAME_DURATION.as_nanos()
     }
 
@@ -46,7 +46,7 @@ impl TrafficAnimation {
         if cluster.is_crowded() {
             return;
         }
-        let frame = self.frame();
+        let frame = self.frame_index();
         for node in cluster.nodes() {
             let pods = node.pods.len();
             let previous = self.assignments.insert(node.name.clone(), (pods, 0));
@@ -95,7 +95,7 @@ impl UiState {
                 ..AnimationState::default()
             };
         }
-        let frame = animation.frame();
+        let frame = animation.frame_index();
         let progress = |node: &Str, from: u64| {
             let frames = frame.checked_sub(from).filter(|_| from > 0)?;
             (frames < TRAVEL_FRAMES).then(|| (node.clone(), frames))

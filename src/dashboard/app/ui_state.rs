@@ -6,8 +6,8 @@ use crate::texts::dashboard::general::DashboardText;
 
 use super::open_scenario_state::OpenScenario;
 use super::prompt_overlay::PromptOverlay;
-use super::selection::Pane;
-use super::{DisplayOptions, Effect, build_screen, serving};
+use super::selection::PaneNavigation;
+use super::{DisplayOptions, HostEffect, build_screen, serving};
 
 /// The open scenario, its overlays, and the pending effects for the host.
 ///
@@ -17,12 +17,12 @@ pub(super) struct UiState {
     pub(super) display: DisplayOptions,
     pub(super) keys: Keymap,
     /// The selection in the list of lessons and scenarios.
-    pub(super) home: Pane,
+    pub(super) home: PaneNavigation,
     pub(super) session: Option<Box<OpenScenario>>,
     pub(super) overlay: Option<PromptOverlay>,
     pub(super) server: Option<serving::ServerSession>,
     pub(super) notice: Option<Text>,
-    pub(super) effects: Vec<Effect>,
+    pub(super) effects: Vec<HostEffect>,
     /// The number of scenarios opened so far.
     pub(super) open_count: usize,
     pub(super) cache: build_screen::PageCache,
@@ -34,7 +34,7 @@ impl UiState {
         UiState {
             display,
             keys: Keymap::default(),
-            home: Pane::default(),
+            home: PaneNavigation::default(),
             session: None,
             overlay: None,
             server: None,

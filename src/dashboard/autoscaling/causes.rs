@@ -101,7 +101,7 @@ fn describe_decision(
     lang: Lang,
 ) -> (Vec<String>, Option<FactId>) {
     let name = fact_sentence::object_name(Kind::HorizontalPodAutoscaler, &scaler.key());
-    let mut lines = vec![format!("{name}: {}", decision.formula(lang).to_sentence())];
+    let mut lines = vec![format!("{name}: {}", decision.build_formula(lang).to_sentence())];
     let Some(reading) = decision.deciding_metric() else { return (lines, None) };
     let is_above = reading.value > Some(reading.target);
     let args = [
@@ -139,5 +139,5 @@ fn describe_decision(
     };
     let shares = if shares.len() > 1 { format!(" ({})", shares.join(", ")) } else { String::new() };
     lines.push(format!("{}{shares}", key.fill(lang, &args)));
-    (lines, trend.and_then(|_| load.change_between(since, decision.at)))
+    (lines, trend.and_then(|_| load.last_load_change_between(since, decision.at)))
 }

@@ -120,11 +120,11 @@ fn recorded_decisions(run: &Run, key: &ObjectKey) -> Vec<ScalingDecision> {
         let measured = |(index, spec): (usize, &Option<MetricReading>)| {
             Some(spec.as_ref()?.with_status(new.status.current_metrics.get(index)))
         };
-        let desired = to_count(new.status.desired_replicas);
+        let desired = non_negative_count(new.status.desired_replicas);
         let mut decision = ScalingDecision {
             fact: id,
             at: fact.at,
-            current: to_count(new.status.current_replicas),
+            current: non_negative_count(new.status.current_replicas),
             desired,
             rescaled: old.status.last_scale_time != new.status.last_scale_time,
             readings: metrics.filter_map(measured).collect(),
@@ -167,10 +167,10 @@ fn pending_decision(
 pub(super) fn replica_change(kind: &FactKind) -> Option<(u64, u64)> {
     let FactKind::Changed(change) = kind else { return None };
     let (old, new) = (change.old.as_ref()?.replicas()?, change.new.as_ref()?.replicas()?);
-    (old != new).then(|| (to_count(old), to_count(new)))
+    (old != new).then(|| (non_negative_count(old), non_negative_count(new)))
 }
 
-fn to_count(number: i32) -> u64 {
+fn non_negative_count(number: i32) -> u64 {
     u64::try_from(number).unwrap_or(0)
 }
 
@@ -203,7 +203,8 @@ impl ScalingDecision {
         let tolerances = Tolerances::of(scaler.spec.behavior.as_ref(), config);
         let is_near = |reading: &MetricReading| {
             let near = 1.0 - tolerances.down..=1.0 + tolerances.up;
-            self.current > 0 && reading.ratio().is_some_and(|ratio| near.contains(&ratio))
+            self.current > 0
+                && reading.value_to_target_ratio().is_some_and(|ratio| near.contains(&ratio))
         };
         let proposals = self.readings.iter().enumerate().filter_map(|(index, reading)| {
             let (result, near) =
@@ -236,7 +237,7 @@ impl ScalingDecision {
             let stabilized = || self.stabilization_limit(scaler, (windows, is_lowered), earlier);
             scaling_limited_reason(scaler, is_lowered)
                 .or_else(stabilized)
-                .unwrap_or_else(|| self.fallback_limit())
+                .unwrap_or_else(|| self.infer_fallback_limit())
         });
     }
 
@@ -249,10 +250,10 @@ impl ScalingDecision {
         if let Some(condition) = failed("AbleToScale") {
             return Some(ScalingLimit::Failed(condition.message.clone()));
         }
-        if self.current > to_count(scaler.spec.max_replicas) {
+        if self.current > non_negative_count(scaler.spec.max_replicas) {
             return Some(ScalingLimit::MaxReplicas);
         }
-        if (1..to_count(scaler.spec.min_replicas)).contains(&self.current) {
+        if (1..non_negative_count(scaler.spec.min_replicas)).contains(&self.current) {
             return Some(ScalingLimit::MinReplicas);
         }
         let condition = failed("ScalingActive")?;
@@ -300,8 +301,9 @@ impl ScalingDecision {
 
     /// Returns the limit to report when no status condition explains the difference from the formula's
     /// result.
-    fn fallback_limit(&self) -> ScalingLimit {
-        let ratio = self.deciding_metric().and_then(MetricReading::ratio).unwrap_or(0.0);
+    fn infer_fallback_limit(&self) -> ScalingLimit {
+        let ratio =
+            self.deciding_metric().and_then(MetricReading::value_to_target_ratio).unwrap_or(0.0);
         let is_rounded =
             ((ratio * self.formula_replicas() as f64).ceil() - self.desired as f64).abs() < 0.5;
         if is_rounded { ScalingLimit::Rounding } else { ScalingLimit::UnmeasuredPods }

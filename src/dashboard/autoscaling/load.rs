@@ -50,11 +50,11 @@ impl ClientLoad {
                 load.clients.push((spec.name.value.clone(), vec![(SimTime::ZERO, curve)]));
             }
         }
-        load.add_changes(run, observation);
+        load.record_load_changes(run, observation);
         (!load.clients.is_empty()).then_some(load)
     }
 
-    fn add_changes(&mut self, run: &Run, observation: &Observation) {
+    fn record_load_changes(&mut self, run: &Run, observation: &Observation) {
         for (id, fact) in observation.facts.iter() {
             let FactKind::Noted(Note::Fault { name: "load_change", target, .. }) = &fact.what
             else {
@@ -106,7 +106,7 @@ impl ClientLoad {
     }
 
     /// The latest `load_change` step between `from` and `to`.
-    pub(super) fn change_between(&self, from: SimTime, to: SimTime) -> Option<FactId> {
+    pub(super) fn last_load_change_between(&self, from: SimTime, to: SimTime) -> Option<FactId> {
         let within = |at: SimTime| at + Span::secs(1) >= from && at <= to;
         self.changes.iter().rfind(|(at, _)| within(*at)).map(|(_, id)| *id)
     }

@@ -105,7 +105,7 @@ impl MetricReading {
     }
 
     /// The measured value divided by the target, as the controller computes it.
-    pub(super) fn ratio(&self) -> Option<f64> {
+    pub(super) fn value_to_target_ratio(&self) -> Option<f64> {
         Some(self.value? as f64 / self.target as f64)
     }
 

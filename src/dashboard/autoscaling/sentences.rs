@@ -1,6 +1,6 @@
 //! Describes an autoscaler's decision: its formula, its limit and a headline.
 
-use crate::dashboard::picture::{Formula, FormulaTerm, ValueUnit};
+use crate::dashboard::picture::{FormulaTerm, ScalingFormula, ValueUnit};
 use crate::kernel::Span;
 use crate::narration::number_format;
 use crate::texts::dashboard::views::chart::{ChartHeadline, ChartLabel as W, ScalingDecisionText};
@@ -10,7 +10,7 @@ use super::decision::{ScalingDecision, ScalingLimit};
 
 impl ScalingDecision {
     /// The formula with the actual values filled in.
-    pub(crate) fn formula(&self, lang: Lang) -> Formula {
+    pub(crate) fn build_formula(&self, lang: Lang) -> ScalingFormula {
         let pods = |count: u64| W::Pods.fill(lang, &[("count", count.to_string())]);
         let mut terms = Vec::new();
         if let Some((reading, (_, result))) = self.deciding_metric().zip(self.formula) {
@@ -32,7 +32,7 @@ impl ScalingDecision {
                 (FormulaTerm::Result, pods(result)),
             ];
         }
-        Formula { terms, outcome: self.describe_outcome(lang) }
+        ScalingFormula { terms, outcome: self.describe_outcome(lang) }
     }
 
     /// Describes whether the formula's result was applied or limited.

@@ -14,13 +14,13 @@ pub(super) fn convert_to_ascii(buffer: &mut Buffer) {
 
 pub(crate) fn to_ascii_char(ch: char) -> char {
     match ch {
-        'ç' | 'Ç' => keep_case(ch, 'c'),
-        'ğ' | 'Ğ' => keep_case(ch, 'g'),
+        'ç' | 'Ç' => with_matching_case(ch, 'c'),
+        'ğ' | 'Ğ' => with_matching_case(ch, 'g'),
         'ı' => 'i',
         'İ' => 'I',
-        'ö' | 'Ö' => keep_case(ch, 'o'),
-        'ş' | 'Ş' => keep_case(ch, 's'),
-        'ü' | 'Ü' => keep_case(ch, 'u'),
+        'ö' | 'Ö' => with_matching_case(ch, 'o'),
+        'ş' | 'Ş' => with_matching_case(ch, 's'),
+        'ü' | 'Ü' => with_matching_case(ch, 'u'),
         'â' => 'a',
         'î' => 'i',
         'û' => 'u',
@@ -54,7 +54,7 @@ pub(crate) fn to_ascii_char(ch: char) -> char {
     }
 }
 
-fn keep_case(ch: char, ascii: char) -> char {
+fn with_matching_case(ch: char, ascii: char) -> char {
     if ch.is_uppercase() { ascii.to_ascii_uppercase() } else { ascii }
 }
 

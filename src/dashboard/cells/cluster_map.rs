@@ -1,13 +1,15 @@
 //! Draws the cluster map: machines with their resource bars, and their contents as wrapping cells.
 
-use crate::dashboard::page_model::{Bar, Cell, MachineBox, MachineMap, Role};
+use crate::dashboard::page_model::{
+    MachineBox, MachineBoxCell, MachineMap, ResourceUsageBar, Role,
+};
 use crate::dashboard::selectable_lines::LineSelection;
 
 use super::page_to_lines::LayoutOptions;
-use super::styled_line::{StyledLine, StyledSpan, truncate, truncate_text, width};
+use super::styled_line::{StyledLine, StyledSpan, display_width, truncate, truncate_text};
 
 /// Renders the cluster map as lines of text. On wide screens, each machine is drawn in a box.
-pub(super) fn map_lines(map: &MachineMap, layout: LayoutOptions) -> Vec<StyledLine> {
+pub(super) fn render_machine_map(map: &MachineMap, layout: LayoutOptions) -> Vec<StyledLine> {
     let boxed = layout.boxed;
     let mut out = Vec::new();
     for (number, group) in map.groups.iter().enumerate() {
@@ -34,7 +36,7 @@ fn machine_lines(machine: &MachineBox, layout: LayoutOptions, indent: usize) -> 
     head.push_text(&machine.title);
     let mut notes = machine.notes.iter().peekable();
     while let Some(note) = notes.peek() {
-        if head.width() + 2 + width(&note.letters()) > layout.width {
+        if head.width() + 2 + display_width(&note.letters()) > layout.width {
             break;
         }
         head.push(Role::Plain, "  ");
@@ -49,12 +51,16 @@ fn machine_lines(machine: &MachineBox, layout: LayoutOptions, indent: usize) -> 
         out.push(line);
     }
     out.extend(resource_bar_lines(&machine.bars, layout, indent));
-    out.extend(cell_lines(&machine.cells, layout, indent));
+    out.extend(render_cell_lines(&machine.cells, layout, indent));
     out
 }
 
 /// Puts as many bars on each line as fit.
-fn resource_bar_lines(bars: &[Bar], layout: LayoutOptions, indent: usize) -> Vec<StyledLine> {
+fn resource_bar_lines(
+    bars: &[ResourceUsageBar],
+    layout: LayoutOptions,
+    indent: usize,
+) -> Vec<StyledLine> {
     let mut out: Vec<StyledLine> = Vec::new();
     for bar in bars {
         let mut bar_line = StyledLine::default();
@@ -79,7 +85,7 @@ fn resource_bar_lines(bars: &[Bar], layout: LayoutOptions, indent: usize) -> Vec
 }
 
 /// A six-cell bar that is empty only at zero usage and full only at capacity.
-fn format_bar(bar: &Bar, ascii: bool) -> String {
+fn format_bar(bar: &ResourceUsageBar, ascii: bool) -> String {
     const CELLS: u64 = 6;
     let share = (bar.used.min(bar.of) * CELLS).checked_div(bar.of).unwrap_or(0);
     let share = if bar.used > 0 { share.max(1) } else { 0 };
@@ -89,14 +95,18 @@ fn format_bar(bar: &Bar, ascii: bool) -> String {
     format!("{}{}", full.repeat(share), empty.repeat(free))
 }
 
-fn cell_lines(cells: &[Cell], layout: LayoutOptions, indent: usize) -> Vec<StyledLine> {
+fn render_cell_lines(
+    cells: &[MachineBoxCell],
+    layout: LayoutOptions,
+    indent: usize,
+) -> Vec<StyledLine> {
     let max = layout.width.saturating_sub(indent);
     let mut out: Vec<StyledLine> = Vec::new();
     for cell in cells {
         let sign = cell.role.sign(layout.ascii).map(|sign| format!("{sign} ")).unwrap_or_default();
         let text = truncate(&format!("{sign}{} {}", cell.name, cell.word), max);
         let selection = cell.target.clone().map(LineSelection::On);
-        let fits = |line: &StyledLine| line.width() + 2 + width(&text) <= layout.width;
+        let fits = |line: &StyledLine| line.width() + 2 + display_width(&text) <= layout.width;
         let span = StyledSpan { text: text.clone(), role: cell.role, selection };
         match out.last_mut().filter(|line| fits(line)) {
             Some(line) => {
@@ -146,7 +156,12 @@ mod tests {
 
     #[test]
     fn partial_usage_never_renders_as_an_empty_or_full_bar() {
-        let bar = |used, total| Bar { name: String::new(), used, of: total, words: String::new() };
+        let bar = |used, total| ResourceUsageBar {
+            name: String::new(),
+            used,
+            of: total,
+            words: String::new(),
+        };
         assert_eq!(format_bar(&bar(0, 4), true), "------");
         assert_eq!(format_bar(&bar(1, 1000), true), "#-----");
         assert_eq!(format_bar(&bar(999, 1000), true), "#####-");

@@ -3,19 +3,19 @@
 use ratatui::layout::{Constraint, Layout, Rect};
 
 use crate::dashboard::page_model::{Role, Text};
-use crate::dashboard::screen_model::{Console, console_rows};
+use crate::dashboard::screen_model::{Console, console_height_and_panel_fit};
 
 use super::ScreenRenderer;
-use super::picture::Footer;
+use super::picture::FooterLayout;
 use super::screen_chrome::truncate_start;
-use super::styled_line::{StyledLine, width};
+use super::styled_line::{StyledLine, display_width};
 
 const LABEL: &str = "kubectl❯ ";
 
 impl ScreenRenderer<'_> {
     /// Draws everything above the key bar while the prompt is open.
     pub(super) fn draw_body_with_console(&mut self, console: &Console, area: Rect) {
-        let (rows, is_beside_panels) = console_rows(area.height + 1);
+        let (rows, is_beside_panels) = console_height_and_panel_fit(area.height + 1);
         let height = Constraint::Length(rows);
         if is_beside_panels {
             let [above, prompt_area] = Layout::vertical([Constraint::Min(0), height]).areas(area);
@@ -23,7 +23,7 @@ impl ScreenRenderer<'_> {
             self.draw_console(console, prompt_area);
             return;
         }
-        let prompt_area = self.draw_frame(area, Footer::Axis);
+        let prompt_area = self.draw_frame(area, FooterLayout::Axis);
         let output = self.draw_console(console, prompt_area);
         if let Some(overlay) = &self.screen.overlay {
             self.draw_overlay(overlay, prompt_area);
@@ -46,8 +46,9 @@ impl ScreenRenderer<'_> {
         }
         let (before, after) = &console.input;
         // Keep some of the text after the cursor visible.
-        let available_width = available_width
-            .saturating_sub(width(LABEL) + 1 + width(after).min(available_width / 4));
+        let available_width = available_width.saturating_sub(
+            display_width(LABEL) + 1 + display_width(after).min(available_width / 4),
+        );
         let line = match &console.status {
             Some(status) => Text::state(Role::Waiting, status, self.screen.ascii),
             None if !console.placeholder.is_empty() => Text::new(Role::Act, LABEL)

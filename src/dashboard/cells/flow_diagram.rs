@@ -1,11 +1,11 @@
 //! Draws a flow diagram: a box per stage, arrows between them, and a gap where the flow stops.
 
-use crate::dashboard::flow_diagram_model::{Diagram, FlowStage, StageOutcome};
+use crate::dashboard::flow_diagram_model::{FlowDiagram, FlowStage, StageOutcome};
 use crate::dashboard::page_model::{Role, SizeTier, Text};
 use crate::dashboard::selectable_lines::LineSelection;
 
 use super::page_to_lines::LayoutOptions;
-use super::styled_line::{StyledLine, truncate, truncate_text, width, wrap};
+use super::styled_line::{StyledLine, display_width, truncate, truncate_text, wrap_styled_text};
 
 /// The number of rows in a box. It is fixed, so that the content below does not move when another path is
 /// shown.
@@ -18,10 +18,13 @@ const WIDE_LAYOUT_WIDTH: usize = 100;
 const MAX_WORD_WIDTH: usize = 13;
 const MAX_BOX_WIDTH: usize = 32;
 
-pub(super) fn diagram_lines(diagram: &Diagram, layout: LayoutOptions) -> Vec<StyledLine> {
+pub(super) fn diagram_lines(diagram: &FlowDiagram, layout: LayoutOptions) -> Vec<StyledLine> {
     let stop = diagram.target.clone().map(LineSelection::On);
-    let caption =
-        if diagram.says.0.is_empty() { Vec::new() } else { wrap(&diagram.says, layout.width) };
+    let caption = if diagram.says.0.is_empty() {
+        Vec::new()
+    } else {
+        wrap_styled_text(&diagram.says, layout.width)
+    };
     let mut out: Vec<StyledLine> = caption.iter().map(StyledLine::from_text).collect();
     if !diagram.stations.is_empty() {
         if out.len() == 1 && layout.width < WIDE_LAYOUT_WIDTH {
@@ -29,9 +32,9 @@ pub(super) fn diagram_lines(diagram: &Diagram, layout: LayoutOptions) -> Vec<Sty
         }
         match box_widths(&diagram.stations, layout) {
             Some((widths, margin)) => {
-                out.extend(box_lines(&diagram.stations, (&widths, margin), layout))
+                out.extend(render_stage_boxes(&diagram.stations, (&widths, margin), layout))
             }
-            None => out.extend(name_only_lines(&diagram.stations, layout)),
+            None => out.extend(render_stage_names(&diagram.stations, layout)),
         }
     }
     if let Some(first) = out.first_mut() {
@@ -61,7 +64,7 @@ fn format_arrow(before: &FlowStage, layout: LayoutOptions) -> String {
 }
 
 /// Renders each stage as an icon and a name.
-fn name_only_lines(stages: &[FlowStage], layout: LayoutOptions) -> Vec<StyledLine> {
+fn render_stage_names(stages: &[FlowStage], layout: LayoutOptions) -> Vec<StyledLine> {
     let mut out = Vec::new();
     let mut line = StyledLine::default();
     for (index, stage) in stages.iter().enumerate() {
@@ -70,7 +73,7 @@ fn name_only_lines(stages: &[FlowStage], layout: LayoutOptions) -> Vec<StyledLin
         if index > 0 {
             line.push(Role::Faint, format!("{} ", format_arrow(&stages[index - 1], layout)));
         }
-        if line.width() + width(&name) > layout.width {
+        if line.width() + display_width(&name) > layout.width {
             out.push(std::mem::take(&mut line));
         }
         line.push(role, name);
@@ -84,9 +87,10 @@ fn name_only_lines(stages: &[FlowStage], layout: LayoutOptions) -> Vec<StyledLin
 /// first, then statuses, then details.
 fn box_widths(stages: &[FlowStage], layout: LayoutOptions) -> Option<(Vec<usize>, usize)> {
     let arrows: usize =
-        stages.iter().skip(1).map(|stage| width(&format_arrow(stage, layout))).sum();
+        stages.iter().skip(1).map(|stage| display_width(&format_arrow(stage, layout))).sum();
     let free = layout.width.checked_sub(arrows).filter(|_| layout.width >= MIN_WIDTH_FOR_BOXES)?;
-    let mut widths: Vec<usize> = stages.iter().map(|stage| width(&stage.name).max(6) + 4).collect();
+    let mut widths: Vec<usize> =
+        stages.iter().map(|stage| display_width(&stage.name).max(6) + 4).collect();
     let mut left = free.checked_sub(widths.iter().sum())?;
     let needs: Vec<[usize; 3]> = stages.iter().map(preferred_widths).collect();
     let shortfalls =
@@ -113,8 +117,8 @@ fn box_widths(stages: &[FlowStage], layout: LayoutOptions) -> Option<(Vec<usize>
 /// Returns three inner widths for a stage's box: the minimum, the width that fits all its text, and a width
 /// with extra space.
 fn preferred_widths(stage: &FlowStage) -> [usize; 3] {
-    let word = width(stage.passing.look().0) + width(&stage.word);
-    let more = stage.more.iter().map(|line| width(line)).max().unwrap_or(0);
+    let word = display_width(stage.passing.look().0) + display_width(&stage.word);
+    let more = stage.more.iter().map(|line| display_width(line)).max().unwrap_or(0);
     let minimum = more.min(MAX_WORD_WIDTH - 3).max(word.min(MAX_WORD_WIDTH));
     [minimum, word.max(more), MAX_WORD_WIDTH + 2]
 }
@@ -129,7 +133,7 @@ fn box_contents(stage: &FlowStage, max_width: usize) -> Vec<Text> {
     let mut spare = BOX_ROWS - texts.len();
     let mut rows = Vec::new();
     for text in texts {
-        let parts = wrap(&text, max_width);
+        let parts = wrap_styled_text(&text, max_width);
         if parts.len() <= spare + 1 {
             spare -= parts.len() - 1;
             rows.extend(parts.iter().map(|part| truncate_text(part, max_width)));
@@ -153,7 +157,7 @@ const fn border_style(outcome: StageOutcome) -> (Role, [&'static str; 6]) {
     }
 }
 
-fn box_lines(
+fn render_stage_boxes(
     stages: &[FlowStage],
     (widths, margin): (&[usize], usize),
     layout: LayoutOptions,
@@ -167,7 +171,10 @@ fn box_lines(
         let quiet = stage.passing.look().1 == Role::Faint;
         out[0].push(edge, top_left);
         out[0].push(if quiet { Role::Faint } else { Role::Strong }, name.as_str());
-        out[0].push(edge, format!("{}{top_right}", line.repeat(box_width - 2 - width(&name))));
+        out[0].push(
+            edge,
+            format!("{}{top_right}", line.repeat(box_width - 2 - display_width(&name))),
+        );
         let texts = box_contents(stage, box_width - 2 - 2 * margin);
         for (number, row) in out[1..=BOX_ROWS].iter_mut().enumerate() {
             row.push(edge, side);

@@ -10,7 +10,7 @@ use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::picture::Picture;
 
 use super::ScreenRenderer;
-use super::styled_line::{StyledLine, width, wrap};
+use super::styled_line::{StyledLine, display_width, wrap_styled_text};
 
 /// The maximum width of the lesson text, because longer lines are hard to read.
 const TEXT_COLUMNS: u16 = 92;
@@ -24,7 +24,7 @@ const COVER_ROWS: u16 = 5;
 const MAX_CARD_ROWS: u16 = 10;
 
 /// The height of the lesson card, including its heading, and whether the diagram fits above it.
-fn card_rows(rows: u16) -> (u16, bool) {
+fn card_height_and_diagram_fit(rows: u16) -> (u16, bool) {
     // Reserve one row each for the step indicator and the key bar.
     match rows.saturating_sub(PICTURE_ROWS + 2) {
         left @ COVER_ROWS.. => (left.min(MAX_CARD_ROWS), true),
@@ -41,7 +41,7 @@ pub(crate) fn paginate(
     let available_width = usize::from(columns.min(TEXT_COLUMNS).saturating_sub(MARGIN));
     let height = match placement {
         CardPlacement::Page | CardPlacement::Nowhere => rows.saturating_sub(HEAD_ROWS + 1),
-        CardPlacement::Below => card_rows(rows).0 - 1,
+        CardPlacement::Below => card_height_and_diagram_fit(rows).0 - 1,
     };
     let height = usize::from(height.max(1));
     let paragraphs: Vec<Paragraph> = paragraphs
@@ -99,14 +99,15 @@ fn split_at_sentences(
 }
 
 fn paragraph_rows(paragraph: &Paragraph, available_width: usize) -> Vec<LessonRow> {
-    let indent = width(&paragraph.lead.letters());
+    let indent = display_width(&paragraph.lead.letters());
     let margin = if paragraph.is_code { 0 } else { usize::from(MARGIN) };
     let text = if paragraph.is_code {
         paragraph.text.clone()
     } else {
         highlight_inline_code(&paragraph.text)
     };
-    let parts = wrap(&text, available_width.saturating_sub(indent + margin)).into_iter();
+    let parts =
+        wrap_styled_text(&text, available_width.saturating_sub(indent + margin)).into_iter();
     let row = |(index, part): (usize, Text)| {
         let lead =
             if index == 0 { paragraph.lead.clone() } else { Text::plain(" ".repeat(indent)) };
@@ -128,7 +129,7 @@ fn highlight_inline_code(text: &Text) -> Text {
 }
 
 /// The centred part of `area` used for text.
-fn text_column(area: Rect) -> Rect {
+fn centered_text_area(area: Rect) -> Rect {
     let left = area.width.saturating_sub(TEXT_COLUMNS) / 2 + MARGIN.min(area.width);
     Rect { x: area.x + left, width: (area.width - left).min(TEXT_COLUMNS - MARGIN), ..area }
 }
@@ -140,11 +141,11 @@ impl ScreenRenderer<'_> {
             return self.draw_lesson_page(card, area);
         }
         let [top, rest] = Layout::vertical([Constraint::Length(1), Constraint::Min(0)]).areas(area);
-        self.draw_step_indicator(card, text_column(top));
+        self.draw_step_indicator(card, centered_text_area(top));
         if let Some(console) = &self.screen.console {
             return self.draw_body_with_console(console, rest);
         }
-        let (rows, has_room) = card_rows(area.height + 1);
+        let (rows, has_room) = card_height_and_diagram_fit(area.height + 1);
         let is_empty = card.rows.is_empty() || self.screen.overlay.is_some();
         if card.place == CardPlacement::Nowhere || is_empty && !has_room {
             return self.draw_body(rest);
@@ -170,11 +171,11 @@ impl ScreenRenderer<'_> {
         let [title, steps, rest] =
             Layout::vertical([one_row, one_row, Constraint::Min(0)]).areas(area);
         let chapter = Text::new(Role::Faint, format!("{}  ", card.chapter));
-        let fits =
-            width(&card.chapter) + width(&card.title) + 2 <= usize::from(text_column(title).width);
+        let fits = display_width(&card.chapter) + display_width(&card.title) + 2
+            <= usize::from(centered_text_area(title).width);
         let lead = if fits { chapter } else { Text::default() };
-        self.draw_text(text_column(title), &lead.and(Role::Title, card.title.as_str()));
-        self.draw_step_indicator(card, text_column(steps));
+        self.draw_text(centered_text_area(title), &lead.and(Role::Title, card.title.as_str()));
+        self.draw_step_indicator(card, centered_text_area(steps));
         self.draw_lesson_card(card, rest);
         if let Some(overlay) = &self.screen.overlay {
             self.draw_overlay(overlay, area);
@@ -197,7 +198,7 @@ impl ScreenRenderer<'_> {
             }
             text.and(Role::Faint, format!(" {}", card.count))
         };
-        let fits = width(&line(true).letters()) <= usize::from(area.width);
+        let fits = display_width(&line(true).letters()) <= usize::from(area.width);
         self.draw_text(area, &line(fits));
     }
 
@@ -207,7 +208,7 @@ impl ScreenRenderer<'_> {
             Layout::vertical([Constraint::Length(1), Constraint::Min(0)]).areas(area);
         let available_width = usize::from(head.width);
         let mut rule = StyledLine::default();
-        let left = usize::from(text_column(head).x - head.x);
+        let left = usize::from(centered_text_area(head).x - head.x);
         if !card.heading.0.is_empty() {
             rule.push(Role::Faint, format!("{} ", "─".repeat(left.saturating_sub(1))));
             rule.push_text(&card.heading);
@@ -216,11 +217,11 @@ impl ScreenRenderer<'_> {
         let page = if card.page.is_empty() { String::new() } else { format!(" {} ─", card.page) };
         rule.push(
             Role::Faint,
-            "─".repeat(available_width.saturating_sub(rule.width() + width(&page))),
+            "─".repeat(available_width.saturating_sub(rule.width() + display_width(&page))),
         );
         rule.push(Role::Faint, page);
         self.draw_line(head, &rule, None);
-        for (row, area) in card.rows.iter().zip(text_column(rest).rows()) {
+        for (row, area) in card.rows.iter().zip(centered_text_area(rest).rows()) {
             self.draw_line(area, &StyledLine::from_text(&row.text), None);
             if row.is_chosen {
                 let area = Rect { width: area.width.saturating_sub(MARGIN), ..area };

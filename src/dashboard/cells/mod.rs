@@ -42,20 +42,20 @@ use crate::texts::escaping::is_unprintable;
 
 use super::page_model::{Block, Page, Role, SizeTier, Text};
 use super::picture::Picture;
-use super::screen_model::{Focus, Panel, Screen, tier, tier_for_width};
+use super::screen_model::{Focus, Panel, Screen, tier_for_screen_size, tier_for_width};
 use super::selectable_lines::LineSelection;
 use super::theme::Theme;
 
 use page_to_lines::LayoutOptions;
-use picture::Footer;
-use styled_line::{StyledLine, drop_clipped_spans, truncate_text, width, wrap};
+use picture::FooterLayout;
+use styled_line::{StyledLine, display_width, drop_clipped_spans, truncate_text, wrap_styled_text};
 
 #[doc(hidden)]
 pub use crate::aliases::cells::*;
 
 /// A clickable region of the screen.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Hit {
+pub struct ClickableRegion {
     /// The cells that the region covers.
     pub area: Rect,
     /// The element drawn in the region.
@@ -73,7 +73,7 @@ pub enum HitTarget {
     Tab(usize),
 }
 
-impl Hit {
+impl ClickableRegion {
     /// Whether the region contains the given cell.
     pub fn holds(&self, column: u16, row: u16) -> bool {
         self.area.contains(Position { x: column, y: row })
@@ -81,7 +81,7 @@ impl Hit {
 }
 
 /// Draws a screen and returns its clickable regions, ordered from back to front.
-pub fn draw(screen: &Screen, theme: &Theme, buffer: &mut Buffer) -> Vec<Hit> {
+pub fn draw(screen: &Screen, theme: &Theme, buffer: &mut Buffer) -> Vec<ClickableRegion> {
     let area = buffer.area;
     buffer.set_style(area, theme.ground());
     let mut renderer = ScreenRenderer { screen, theme, buffer, hits: Vec::new() };
@@ -110,7 +110,7 @@ struct ScreenRenderer<'a> {
     screen: &'a Screen,
     theme: &'a Theme,
     buffer: &'a mut Buffer,
-    hits: Vec<Hit>,
+    hits: Vec<ClickableRegion>,
 }
 
 impl ScreenRenderer<'_> {
@@ -129,9 +129,9 @@ impl ScreenRenderer<'_> {
         let screen = self.screen;
         let picture = screen.panels.iter().find_map(|panel| panel.page.picture());
         let footer = match picture {
-            Some(Picture::Futures(_) | Picture::Chart(_)) => Footer::Tabs,
-            None if area.height < TALL_SCREEN_ROWS => Footer::Compact,
-            Some(Picture::Cluster(_) | Picture::Ballot(_)) | None => Footer::Full,
+            Some(Picture::Futures(_) | Picture::Chart(_)) => FooterLayout::Tabs,
+            None if area.height < TALL_SCREEN_ROWS => FooterLayout::Compact,
+            Some(Picture::Cluster(_) | Picture::Ballot(_)) | None => FooterLayout::Full,
         };
         let middle = self.draw_frame(area, footer);
         match picture {
@@ -145,19 +145,21 @@ impl ScreenRenderer<'_> {
     }
 
     /// Draws the shared frame, or only the top bar if no run is open. Returns the remaining area.
-    fn draw_frame(&mut self, area: Rect, footer: Footer) -> Rect {
+    fn draw_frame(&mut self, area: Rect, footer: FooterLayout) -> Rect {
         let screen = self.screen;
-        let (above, below) = if screen.strip.is_some() { (2, footer.rows()) } else { (1, 0) };
+        let (above, below) = if screen.strip.is_some() { (2, footer.row_count()) } else { (1, 0) };
         let rows = [Constraint::Length(above), Constraint::Min(0), Constraint::Length(below)];
         let [top, middle, _] = Layout::vertical(rows).areas(area);
         match screen.strip {
-            Some(_) => picture::draw_frame(&mut self.canvas(area, None), screen, footer),
+            Some(_) => {
+                picture::draw_frame(&mut self.create_picture_canvas(area, None), screen, footer)
+            }
             None => self.draw_text(top, &drop_clipped_spans(&screen.top, usize::from(top.width))),
         }
         middle
     }
 
-    fn canvas<'c>(
+    fn create_picture_canvas<'c>(
         &'c mut self,
         area: Rect,
         selected: Option<&'c LineSelection>,
@@ -206,7 +208,11 @@ impl ScreenRenderer<'_> {
                 };
                 let area = Rect { y: outer.y, height: outer.height, ..*area };
                 let selected = panel.chosen.as_ref().filter(|_| panel.moved && panel.active);
-                picture::draw(&mut self.canvas(area, selected), screen, picture);
+                picture::draw_picture(
+                    &mut self.create_picture_canvas(area, selected),
+                    screen,
+                    picture,
+                );
             }
         }
     }
@@ -241,7 +247,7 @@ impl ScreenRenderer<'_> {
         self.draw_text(top, &self.screen.top.clone());
         if let Some(panel) = self.screen.panels.iter().find(|panel| panel.active) {
             let available_width = usize::from(middle.width);
-            let lines = wrap(&panel.page.title, available_width);
+            let lines = wrap_styled_text(&panel.page.title, available_width);
             for (line, row) in lines.iter().zip(middle.rows()) {
                 self.draw_text(row, line);
             }
@@ -295,7 +301,7 @@ impl ScreenRenderer<'_> {
     }
 
     fn draw_panel(&mut self, panel: &Panel, area: Rect) {
-        let tier = tier(self.screen.size);
+        let tier = tier_for_screen_size(self.screen.size);
         let inner = if self.screen.panels.len() > 1 {
             let role = if panel.active { Role::Title } else { Role::Faint };
             let border = if panel.active { BorderType::Thick } else { BorderType::Plain };
@@ -387,7 +393,7 @@ impl ScreenRenderer<'_> {
         // Reserve the last column for the scroll indicators.
         let layout = self.layout_options(usize::from(area.width.saturating_sub(1)), tier);
         let page_lines = page_to_lines::layout_page(page, layout);
-        let fixed = side_panel_layout::fixed_rows(page, &page_lines, area);
+        let fixed = side_panel_layout::pinned_diagram_height(page, &page_lines, area);
         let (top, lines) = page_lines.split_at(fixed);
         let rows = Constraint::Length(u16::try_from(fixed).unwrap_or(0));
         let [above, area] = Layout::vertical([rows, Constraint::Min(0)]).areas(area);
@@ -395,7 +401,7 @@ impl ScreenRenderer<'_> {
         self.draw_rows(top, above, marked, focus);
         let height = usize::from(area.height);
         let selected_row =
-            selected.and_then(|stop| lines.iter().position(|line| line.contains(stop)));
+            selected.and_then(|stop| lines.iter().position(|line| line.has_selection_target(stop)));
         let max = lines.len().saturating_sub(height);
         // Scroll only when needed, keeping some lines visible below the selection. Prose keeps more, so that
         // a paragraph is not cut off.
@@ -445,14 +451,16 @@ impl ScreenRenderer<'_> {
 
     fn record_hit_areas(&mut self, line: &StyledLine, row: Rect, focus: Focus) {
         if let Some(stop) = &line.selection {
-            self.hits.push(Hit { area: row, what: HitTarget::Stop(focus, stop.clone()) });
+            self.hits
+                .push(ClickableRegion { area: row, what: HitTarget::Stop(focus, stop.clone()) });
         }
         let mut column = row.x;
         for span in &line.spans {
-            let span_width = u16::try_from(width(&span.text)).unwrap_or(0);
+            let span_width = u16::try_from(display_width(&span.text)).unwrap_or(0);
             if let Some(stop) = &span.selection {
                 let area = Rect { x: column, width: span_width, ..row };
-                self.hits.push(Hit { area, what: HitTarget::Stop(focus, stop.clone()) });
+                self.hits
+                    .push(ClickableRegion { area, what: HitTarget::Stop(focus, stop.clone()) });
             }
             column = column.saturating_add(span_width);
         }

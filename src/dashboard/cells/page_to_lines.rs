@@ -5,7 +5,7 @@ use crate::dashboard::page_model::{
 };
 use crate::dashboard::selectable_lines::{LineSelection, paragraph_line_index};
 
-use super::styled_line::{StyledLine, truncate, width, wrap};
+use super::styled_line::{StyledLine, display_width, truncate, wrap_styled_text};
 use super::{cluster_map, flow_diagram, space_time_diagram, table_layout};
 
 #[derive(Clone, Copy, Debug)]
@@ -35,7 +35,7 @@ pub(super) fn layout_page(page: &Page, layout: LayoutOptions) -> Vec<StyledLine>
             Block::Prose(texts) => {
                 for (line, text) in texts.iter().enumerate() {
                     let stop = LineSelection::Line(number, line);
-                    let parts = wrap(text, layout.width);
+                    let parts = wrap_styled_text(text, layout.width);
                     // A selected paragraph is marked only in the margin, because reversing all of it would
                     // be distracting.
                     let read = |part| StyledLine { is_prose: true, ..StyledLine::from_text(part) };
@@ -46,7 +46,7 @@ pub(super) fn layout_page(page: &Page, layout: LayoutOptions) -> Vec<StyledLine>
             }
             Block::Pairs(pairs) => out.extend(key_value_lines(number, pairs, layout)),
             Block::Table(table) => out.extend(table_layout::table_lines(number, table, layout)),
-            Block::Map(map) => out.extend(cluster_map::map_lines(map, layout)),
+            Block::Map(map) => out.extend(cluster_map::render_machine_map(map, layout)),
             // Pictures are drawn separately by their panel.
             Block::Picture(_) => {}
             Block::Diagram(diagram) => out.extend(flow_diagram::diagram_lines(diagram, layout)),
@@ -60,7 +60,7 @@ pub(super) fn layout_page(page: &Page, layout: LayoutOptions) -> Vec<StyledLine>
             }
             Block::Chain(links) => {
                 // Omit the time column if no entry in the causal chain has a timestamp.
-                let widest = links.iter().map(|link| width(&link.at)).max().unwrap_or(0);
+                let widest = links.iter().map(|link| display_width(&link.at)).max().unwrap_or(0);
                 let column = if widest == 0 { 0 } else { widest + 2 };
                 for (line, link) in links.iter().enumerate() {
                     out.extend(chain_link_lines((number, line), link, column, layout));
@@ -96,16 +96,16 @@ fn key_value_lines(
     pairs: &[(String, Text)],
     layout: LayoutOptions,
 ) -> Vec<StyledLine> {
-    let widest = pairs.iter().map(|(name, _)| width(name)).max().unwrap_or(0);
+    let widest = pairs.iter().map(|(name, _)| display_width(name)).max().unwrap_or(0);
     // Names get a third of the width, plus any space that the values don't need.
-    let values = pairs.iter().map(|(_, value)| width(&value.letters())).max().unwrap_or(0);
+    let values = pairs.iter().map(|(_, value)| display_width(&value.letters())).max().unwrap_or(0);
     let widest = widest.min((layout.width / 3).max(layout.width.saturating_sub(values + 2)));
     let mut out = Vec::new();
     for (line, (name, value)) in pairs.iter().enumerate() {
         let stop = Some(LineSelection::Line(number, line));
-        let parts = wrap(value, layout.width.saturating_sub(widest + 2));
+        let parts = wrap_styled_text(value, layout.width.saturating_sub(widest + 2));
         // A long name goes on its own line above the value.
-        let above = width(name) > widest;
+        let above = display_width(name) > widest;
         if above {
             out.push(
                 StyledLine::from_text(&Text::new(Role::Faint, truncate(name, layout.width)))
@@ -145,7 +145,7 @@ fn sparkline_row(
     (group, layout): (&[Sparkline], LayoutOptions),
 ) -> StyledLine {
     let widest = |field: fn(&Sparkline) -> &str| {
-        group.iter().map(|series| width(field(series))).max().unwrap_or(0)
+        group.iter().map(|series| display_width(field(series))).max().unwrap_or(0)
     };
     let name_width = widest(|series| &series.name).min((layout.width / 3).clamp(12, 30));
     let value_width = widest(|series| &series.last);
@@ -204,8 +204,8 @@ fn chain_link_lines(
         Some(time_width) => format!("{:>time_width$}  ", link.at),
         None => String::new(),
     };
-    let indent = width(&at) + width(&lead);
-    let parts = wrap(&link.text, layout.width.saturating_sub(indent));
+    let indent = display_width(&at) + display_width(&lead);
+    let parts = wrap_styled_text(&link.text, layout.width.saturating_sub(indent));
     let rows = parts.iter().enumerate().map(|(index, part)| {
         let mut row = StyledLine::default();
         if index == 0 {
@@ -243,7 +243,7 @@ fn passage_lines(
     }
     for (index, text) in passage.lines.iter().enumerate() {
         let stop = LineSelection::Line(number, paragraph_line_index(line, index + 1));
-        for part in wrap(text, layout.width.saturating_sub(2)) {
+        for part in wrap_styled_text(text, layout.width.saturating_sub(2)) {
             let mut row = StyledLine { is_prose: true, ..StyledLine::default() };
             row.push(Role::Key, bar);
             row.push_text(&part);

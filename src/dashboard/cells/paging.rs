@@ -1,7 +1,7 @@
 //! Estimates how much of a task fits on the screen, for PageUp and PageDown.
 
 use crate::dashboard::page_model::{Page, SizeTier};
-use crate::dashboard::screen_model::tier;
+use crate::dashboard::screen_model::tier_for_screen_size;
 use crate::dashboard::selectable_lines::LineSelection;
 
 use super::page_to_lines::{LayoutOptions, layout_page};
@@ -12,7 +12,7 @@ const FRAME_ROWS: u16 = 9;
 
 /// Returns a page's lines and a lower bound on how many are visible at once.
 fn estimate_layout(page: &Page, size: (u16, u16)) -> (Vec<StyledLine>, usize) {
-    let tier = tier(size);
+    let tier = tier_for_screen_size(size);
     let columns = if tier < SizeTier::Wide { size.0 } else { size.0 / 3 };
     let layout = LayoutOptions {
         width: usize::from(columns.saturating_sub(1)),
@@ -24,7 +24,7 @@ fn estimate_layout(page: &Page, size: (u16, u16)) -> (Vec<StyledLine>, usize) {
 }
 
 /// Whether the page may be taller than the screen.
-pub(crate) fn overflows(page: &Page, size: (u16, u16)) -> bool {
+pub(crate) fn may_overflow_screen(page: &Page, size: (u16, u16)) -> bool {
     let (content, rows) = estimate_layout(page, size);
     content.len() > rows
 }
@@ -38,9 +38,10 @@ pub(crate) fn selection_after_paging(
 ) -> Option<LineSelection> {
     let (content, rows) = estimate_layout(page, size);
     let (current, distance) =
-        (content.iter().position(|line| line.contains(from))?, (rows * 2 / 3).max(1));
+        (content.iter().position(|line| line.has_selection_target(from))?, (rows * 2 / 3).max(1));
     let stops = crate::dashboard::selectable_lines::selectable_lines(page);
-    let row = |stop: &LineSelection| content.iter().position(|line| line.contains(stop));
+    let row =
+        |stop: &LineSelection| content.iter().position(|line| line.has_selection_target(stop));
     if is_down {
         stops.iter().find(|stop| row(stop) >= Some(current + distance)).or(stops.last()).cloned()
     } else {

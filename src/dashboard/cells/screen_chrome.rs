@@ -5,18 +5,20 @@ use ratatui::style::Modifier;
 use ratatui::widgets::{Block as Frame, BorderType, Clear, Widget as _};
 
 use crate::dashboard::page_model::{Role, Text};
-use crate::dashboard::screen_model::{Focus, OverlayView, tier};
+use crate::dashboard::screen_model::{Focus, OverlayView, tier_for_screen_size};
 
-use super::styled_line::{StyledLine, width, wrap};
-use super::{Hit, HitTarget, ScreenRenderer, page_to_lines, timeline_strip};
+use super::styled_line::{StyledLine, display_width, wrap_styled_text};
+use super::{ClickableRegion, HitTarget, ScreenRenderer, page_to_lines, timeline_strip};
 
 impl ScreenRenderer<'_> {
     pub(super) fn draw_overlay(&mut self, overlay: &OverlayView, area: Rect) {
         let popup_width = if area.width >= 120 { area.width * 3 / 4 } else { area.width };
         let lines = {
             // Two columns for the border and one for the scroll indicator.
-            let layout = self
-                .layout_options(usize::from(popup_width.saturating_sub(3)), tier(self.screen.size));
+            let layout = self.layout_options(
+                usize::from(popup_width.saturating_sub(3)),
+                tier_for_screen_size(self.screen.size),
+            );
             page_to_lines::layout_page(&overlay.page, layout).len()
         };
         let input = u16::from(overlay.input.is_some());
@@ -41,21 +43,21 @@ impl ScreenRenderer<'_> {
             Layout::vertical([Constraint::Length(input), Constraint::Min(0)]).areas(inner);
         if let Some((label, typed)) = &overlay.input {
             let cursor = if self.screen.ascii { "_" } else { "▏" };
-            let available_width = usize::from(line.width).saturating_sub(width(label) + 3);
+            let available_width = usize::from(line.width).saturating_sub(display_width(label) + 3);
             let typed = truncate_start(typed, available_width);
             let text = Text::new(Role::Faint, format!("{label}: "))
                 .and(Role::Strong, typed)
                 .and(Role::Key, cursor);
             self.draw_text(line, &text);
         }
-        let tier = tier(self.screen.size);
+        let tier = tier_for_screen_size(self.screen.size);
         self.draw_page(&overlay.page, overlay.chosen.as_ref(), true, (list, tier, Focus::Main));
     }
 
     /// Draws the notice over the last rows of the panels.
     pub(super) fn draw_notice(&mut self, area: Rect) {
         let Some(notice) = self.screen.notice.clone() else { return };
-        let lines = wrap(&notice, usize::from(area.width));
+        let lines = wrap_styled_text(&notice, usize::from(area.width));
         let count = u16::try_from(lines.len()).unwrap_or(1).min(area.height);
         for (index, line) in (0..count).zip(&lines) {
             let row = Rect { y: area.bottom() - count + index, height: 1, ..area };
@@ -83,7 +85,7 @@ impl ScreenRenderer<'_> {
             width: u16::try_from(track.width).unwrap_or(area.width),
             ..area
         };
-        self.hits.push(Hit { area, what: HitTarget::Strip });
+        self.hits.push(ClickableRegion { area, what: HitTarget::Strip });
     }
 
     /// Draws the bar of key hints. Hints that do not fit are replaced by the help key.
@@ -91,13 +93,16 @@ impl ScreenRenderer<'_> {
         let (hints, more) = (&self.screen.bar, &self.screen.more);
         let available_width = usize::from(area.width);
         let remaining_width = |from: usize| -> usize {
-            hints[from..].iter().map(|hint| width(&hint.key) + width(&hint.word) + 3).sum()
+            hints[from..]
+                .iter()
+                .map(|hint| display_width(&hint.key) + display_width(&hint.word) + 3)
+                .sum()
         };
         let mut line = StyledLine::default();
         for (index, hint) in hints.iter().enumerate() {
-            let hint_width = width(&hint.key) + width(&hint.word) + 3;
+            let hint_width = display_width(&hint.key) + display_width(&hint.word) + 3;
             let all_fit = line.width() + remaining_width(index) <= available_width + 2;
-            let last = width(&more.key) + width(&more.word) + 1;
+            let last = display_width(&more.key) + display_width(&more.word) + 1;
             if !all_fit && line.width() + hint_width + last > available_width {
                 line.push(Role::Key, more.key.as_str());
                 line.push(Role::Plain, format!(" {}", more.word));
@@ -112,13 +117,15 @@ impl ScreenRenderer<'_> {
 
 /// Keeps the end of a long line, so that the text being typed stays visible.
 pub(super) fn truncate_start(text: &str, available_width: usize) -> String {
-    if width(text) <= available_width {
+    if display_width(text) <= available_width {
         return text.to_owned();
     }
     // A pasted line may be very long, and the loop below is quadratic.
     let hidden = text.chars().count().saturating_sub(2 * available_width);
     let mut chars: Vec<char> = text.chars().skip(hidden).collect();
-    while width(&chars.iter().collect::<String>()) + 1 > available_width && !chars.is_empty() {
+    while display_width(&chars.iter().collect::<String>()) + 1 > available_width
+        && !chars.is_empty()
+    {
         chars.remove(0);
     }
     let rest: String = chars.into_iter().collect();

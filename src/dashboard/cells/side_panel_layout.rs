@@ -8,7 +8,7 @@ use crate::dashboard::page_model::{Block, Page, Role, Text};
 use crate::dashboard::screen_model::tier_for_width;
 
 use super::page_to_lines::LayoutOptions;
-use super::styled_line::{StyledLine, truncate_text, width};
+use super::styled_line::{StyledLine, display_width, truncate_text};
 use super::{ScreenRenderer, page_to_lines};
 
 /// The minimum height that unused space must have to show an extra page.
@@ -25,7 +25,7 @@ fn is_truncated(line: &StyledLine) -> bool {
 /// Returns the width of a line, excluding trailing whitespace.
 fn content_width(line: &StyledLine) -> u16 {
     let text: String = line.spans.iter().map(|span| span.text.as_str()).collect();
-    u16::try_from(width(text.trim_end())).unwrap_or(u16::MAX)
+    u16::try_from(display_width(text.trim_end())).unwrap_or(u16::MAX)
 }
 
 /// Returns the page's area and the spare area. A full-height page is narrowed if that only rewraps its prose.
@@ -68,7 +68,7 @@ pub(super) fn spare_area_below_diagram(
     area: Rect,
 ) -> Option<Rect> {
     let lines = page_to_lines::layout_page(page, layout);
-    let (fixed, scrolling) = lines.split_at(fixed_rows(page, &lines, area));
+    let (fixed, scrolling) = lines.split_at(pinned_diagram_height(page, &lines, area));
     let height = u16::try_from(fixed.len()).ok().filter(|height| *height > 0)?;
     let used_width = scrolling.iter().map(content_width).max()?.min(area.width) / 4 * 4 + 5;
     let width = area
@@ -79,7 +79,7 @@ pub(super) fn spare_area_below_diagram(
 }
 
 /// The height of the pinned diagram. A diagram is pinned only if it takes at most half of `area`.
-pub(super) fn fixed_rows(page: &Page, lines: &[StyledLine], area: Rect) -> usize {
+pub(super) fn pinned_diagram_height(page: &Page, lines: &[StyledLine], area: Rect) -> usize {
     let drawn = matches!(page.blocks.first(), Some(Block::Diagram(_)));
     let fixed = lines.iter().take_while(|line| drawn && line.block == 0).count();
     if fixed * 2 <= usize::from(area.height) { fixed } else { 0 }

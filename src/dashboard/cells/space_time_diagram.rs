@@ -1,10 +1,10 @@
 //! Draws the space-time diagram: one lane per actor, time running down, and one arrow per line.
 
-use crate::dashboard::page_model::{LaneArrow, Lanes, Role, Target};
+use crate::dashboard::page_model::{LaneArrow, Role, SequenceDiagram, Target};
 use crate::dashboard::selectable_lines::LineSelection;
 
 use super::page_to_lines::LayoutOptions;
-use super::styled_line::{StyledLine, truncate, width};
+use super::styled_line::{StyledLine, display_width, truncate};
 
 const TIME_WIDTH: usize = 11;
 const MIN_LANE_WIDTH: usize = 5;
@@ -12,14 +12,14 @@ const MIN_LANE_WIDTH: usize = 5;
 const MAX_HEADER_ROWS: usize = 4;
 
 /// The centre of each lane, and the column where the labels start.
-struct Grid {
+struct LaneColumns {
     centres: Vec<usize>,
     end: usize,
 }
 
 pub(super) fn diagram_lines(
     number: usize,
-    lanes: &Lanes,
+    lanes: &SequenceDiagram,
     layout: LayoutOptions,
 ) -> Vec<StyledLine> {
     let is_message = |arrow: &LaneArrow| matches!(arrow.target, Some(Target::Message(_)));
@@ -32,22 +32,22 @@ pub(super) fn diagram_lines(
     let mut out = header_lines(lanes, &grid, 2);
     for (line, arrow) in lanes.arrows.iter().enumerate() {
         let stop = LineSelection::of(arrow.target.as_ref(), number, line);
-        out.push(arrow_line(arrow, &grid, layout).with_selection(Some(stop)));
+        out.push(render_arrow_line(arrow, &grid, layout).with_selection(Some(stop)));
     }
     out
 }
 
 /// Renders a few arrows at full width, each below its label.
-fn summary_lines(number: usize, lanes: &Lanes, layout: LayoutOptions) -> Vec<StyledLine> {
+fn summary_lines(number: usize, lanes: &SequenceDiagram, layout: LayoutOptions) -> Vec<StyledLine> {
     let count = lanes.lanes.len().max(1);
     let lane = (layout.width.saturating_sub(TIME_WIDTH) / count).clamp(MIN_LANE_WIDTH, 24);
     let centres = (0..count).map(|index| TIME_WIDTH + index * lane + lane / 2).collect();
-    let grid = Grid { centres, end: TIME_WIDTH + count * lane };
+    let grid = LaneColumns { centres, end: TIME_WIDTH + count * lane };
     let mut out = header_lines(lanes, &grid, 1);
     for (line, arrow) in lanes.arrows.iter().enumerate() {
         let left = grid.centres.get(arrow.from.min(arrow.to)).copied().unwrap_or(TIME_WIDTH);
         let label = truncate(&arrow.label, layout.width.saturating_sub(2));
-        let start = (left + 2).min(layout.width.saturating_sub(width(&label)));
+        let start = (left + 2).min(layout.width.saturating_sub(display_width(&label)));
         let mut above = StyledLine { is_prose: true, ..StyledLine::default() };
         let rail = |line: &mut StyledLine, centre: usize| {
             line.pad_to(centre);
@@ -63,27 +63,31 @@ fn summary_lines(number: usize, lanes: &Lanes, layout: LayoutOptions) -> Vec<Sty
             number,
             line,
         ))));
-        out.push(arrow_line(&LaneArrow { label: String::new(), ..arrow.clone() }, &grid, layout));
+        out.push(render_arrow_line(
+            &LaneArrow { label: String::new(), ..arrow.clone() },
+            &grid,
+            layout,
+        ));
     }
     out
 }
 
-fn lane_grid(lanes: &Lanes, layout: LayoutOptions) -> Grid {
+fn lane_grid(lanes: &SequenceDiagram, layout: LayoutOptions) -> LaneColumns {
     let count = lanes.lanes.len().max(1);
     let free = layout.width.saturating_sub(TIME_WIDTH);
     // Labels get at least two fifths of the width.
     let lane = (free * 3 / 5 / count).clamp(MIN_LANE_WIDTH, 16);
     let centres = (0..count).map(|index| TIME_WIDTH + index * lane + lane / 2).collect();
-    Grid { centres, end: TIME_WIDTH + count * lane }
+    LaneColumns { centres, end: TIME_WIDTH + count * lane }
 }
 
 /// Staggers the lane names over enough rows to avoid truncation.
-fn header_lines(lanes: &Lanes, grid: &Grid, min: usize) -> Vec<StyledLine> {
+fn header_lines(lanes: &SequenceDiagram, grid: &LaneColumns, min: usize) -> Vec<StyledLine> {
     let lane = match grid.centres.as_slice() {
         [first, second, ..] => second - first,
         _ => 12,
     };
-    let longest = lanes.lanes.iter().map(|name| width(name)).max().unwrap_or(0);
+    let longest = lanes.lanes.iter().map(|name| display_width(name)).max().unwrap_or(0);
     let rows = (longest + 1).div_ceil(lane).clamp(min, MAX_HEADER_ROWS);
     let row = |row_index: usize| {
         let mut line = StyledLine { is_header: true, ..StyledLine::default() };
@@ -91,7 +95,7 @@ fn header_lines(lanes: &Lanes, grid: &Grid, min: usize) -> Vec<StyledLine> {
             lanes.lanes.iter().enumerate().filter(|(index, _)| index % rows == row_index)
         {
             let name = truncate(name, (lane * rows).saturating_sub(1));
-            let start = grid.centres[index].saturating_sub(width(&name) / 2);
+            let start = grid.centres[index].saturating_sub(display_width(&name) / 2);
             line.pad_to(start.max(line.width() + usize::from(line.width() > 0)));
             line.push(Role::Title, name);
         }
@@ -100,7 +104,7 @@ fn header_lines(lanes: &Lanes, grid: &Grid, min: usize) -> Vec<StyledLine> {
     (0..rows).map(row).collect()
 }
 
-fn arrow_line(arrow: &LaneArrow, grid: &Grid, layout: LayoutOptions) -> StyledLine {
+fn render_arrow_line(arrow: &LaneArrow, grid: &LaneColumns, layout: LayoutOptions) -> StyledLine {
     let signs = if layout.ascii {
         ['|', '-', '>', '<', 'x', '*', '.']
     } else {
@@ -150,7 +154,7 @@ fn arrow_line(arrow: &LaneArrow, grid: &Grid, layout: LayoutOptions) -> StyledLi
     let short = arrow.label.replace("/kube-system/", "/").replace("/kube-node-lease/", "/");
     let kind = short.split('/').next().unwrap_or_default().to_owned();
     let forms = [format!("{}{latency}", arrow.label), format!("{short}{latency}"), short];
-    let label = forms.into_iter().find(|form| width(form) <= left_over).unwrap_or(kind);
+    let label = forms.into_iter().find(|form| display_width(form) <= left_over).unwrap_or(kind);
     row.push(role, format!(" {}", truncate(&label, left_over)));
     row
 }
@@ -173,7 +177,7 @@ mod tests {
             lit: false,
         };
         let names = ["etcd-1", "etcd-2", "etcd-3"].map(str::to_owned).to_vec();
-        let lanes = Lanes {
+        let lanes = SequenceDiagram {
             lanes: names,
             arrows: vec![arrow(0, 2, false), arrow(2, 0, true), arrow(1, 1, false)],
         };
@@ -187,7 +191,7 @@ mod tests {
         assert!(drawn[2].contains("●─") && drawn[2].contains("─▶"), "{text}");
         assert!(drawn[3].contains("✖╌") && drawn[3].contains("╌●"), "{text}");
         assert!(drawn[4].contains("│") && drawn[4].contains("●"), "{text}");
-        assert!(drawn.iter().all(|line| width(line) <= 80), "{text}");
+        assert!(drawn.iter().all(|line| display_width(line) <= 80), "{text}");
         assert!(drawn[0].contains("etcd-1") && drawn[1].contains("etcd-2"), "{text}");
     }
 }

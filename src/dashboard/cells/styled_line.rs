@@ -27,7 +27,7 @@ pub(super) struct StyledLine {
 }
 
 /// The display width in terminal columns.
-pub(super) fn width(text: &str) -> usize {
+pub(super) fn display_width(text: &str) -> usize {
     text.width()
 }
 
@@ -54,7 +54,7 @@ impl StyledLine {
     }
 
     pub(super) fn width(&self) -> usize {
-        self.spans.iter().map(|span| width(&span.text)).sum()
+        self.spans.iter().map(|span| display_width(&span.text)).sum()
     }
 
     pub(super) fn pad_to(&mut self, column: usize) {
@@ -65,7 +65,7 @@ impl StyledLine {
     }
 
     /// Whether the line or one of its spans has this selection target.
-    pub(super) fn contains(&self, selection: &LineSelection) -> bool {
+    pub(super) fn has_selection_target(&self, selection: &LineSelection) -> bool {
         self.selection.as_ref() == Some(selection)
             || self.spans.iter().any(|span| span.selection.as_ref() == Some(selection))
     }
@@ -73,14 +73,14 @@ impl StyledLine {
 
 /// Truncates text to `max_width` columns, ending it with an ellipsis if it was shortened.
 pub(super) fn truncate(text: &str, max_width: usize) -> String {
-    if width(text) <= max_width {
+    if display_width(text) <= max_width {
         return text.to_owned();
     }
     let mut out = String::new();
     for ch in text.chars() {
         let mut next = out.clone();
         next.push(ch);
-        if width(&next) + 1 > max_width {
+        if display_width(&next) + 1 > max_width {
             break;
         }
         out = next;
@@ -96,7 +96,7 @@ pub(super) fn truncate_text(text: &Text, max_width: usize) -> Text {
     let mut out = Text::default();
     let mut left = max_width;
     for span in &text.0 {
-        let piece_width = width(&span.text);
+        let piece_width = display_width(&span.text);
         if piece_width <= left {
             out = out.and(span.role, span.text.as_str());
             left -= piece_width;
@@ -112,15 +112,15 @@ pub(super) fn drop_clipped_spans(text: &Text, max_width: usize) -> Text {
     const MIN_VISIBLE_WIDTH: usize = 12;
     let mut left = max_width;
     let visible = text.0.iter().take_while(|span| {
-        let fits = left >= width(&span.text).min(MIN_VISIBLE_WIDTH);
-        left = left.saturating_sub(width(&span.text));
+        let fits = left >= display_width(&span.text).min(MIN_VISIBLE_WIDTH);
+        left = left.saturating_sub(display_width(&span.text));
         fits
     });
     Text(visible.cloned().collect())
 }
 
 /// Word-wraps `text` to `max_width` columns. A word that is too long is split.
-pub(super) fn wrap(text: &Text, max_width: usize) -> Vec<Text> {
+pub(super) fn wrap_styled_text(text: &Text, max_width: usize) -> Vec<Text> {
     let max_width = max_width.max(8);
     let mut lines = vec![Text::default()];
     let mut used = 0;
@@ -128,7 +128,7 @@ pub(super) fn wrap(text: &Text, max_width: usize) -> Vec<Text> {
     for span in &text.0 {
         for (blank, word) in split_words(&span.text) {
             gap.push_str(blank);
-            let needed = width(&gap) + width(word);
+            let needed = display_width(&gap) + display_width(word);
             // Split the word rather than leave its icon alone on a line.
             let is_icon = used == 1;
             if used + needed > max_width && used > 0 && !word.is_empty() && !is_icon {
@@ -137,14 +137,14 @@ pub(super) fn wrap(text: &Text, max_width: usize) -> Vec<Text> {
                 gap.clear();
             }
             for part in break_word(word, if is_icon { max_width - 2 } else { max_width }) {
-                if used > 0 && used + width(&gap) + width(part) > max_width {
+                if used > 0 && used + display_width(&gap) + display_width(part) > max_width {
                     lines.push(Text::default());
                     used = 0;
                     gap.clear();
                 }
                 let line = lines.last_mut().expect("there is always a line");
                 *line = std::mem::take(line).and(span.role, format!("{gap}{part}"));
-                used += width(&gap) + width(part);
+                used += display_width(&gap) + display_width(part);
                 gap.clear();
             }
         }
@@ -170,11 +170,11 @@ fn split_words(text: &str) -> Vec<(&str, &str)> {
 fn break_word(word: &str, max_width: usize) -> Vec<&str> {
     let mut out = Vec::new();
     let mut rest = word;
-    while width(rest) > max_width {
+    while display_width(rest) > max_width {
         let mut end = 0;
         for (offset, ch) in rest.char_indices() {
             let next = offset + ch.len_utf8();
-            if width(&rest[..next]) > max_width {
+            if display_width(&rest[..next]) > max_width {
                 break;
             }
             end = next;
@@ -208,7 +208,7 @@ mod tests {
     #[test]
     fn long_name_wraps_at_hyphen_and_keeps_icon_on_first_line() {
         let wrapped = |text: &str, max_width| -> Vec<String> {
-            wrap(&Text::plain(text), max_width).iter().map(Text::letters).collect()
+            wrap_styled_text(&Text::plain(text), max_width).iter().map(Text::letters).collect()
         };
         assert_eq!(wrapped("frontend-6fbd7cc8cd-tvsmm", 24), ["frontend-6fbd7cc8cd-", "tvsmm"]);
         assert_eq!(wrapped("● frontend-6fbd7cc8cd-tvsmm", 26), ["● frontend-6fbd7cc8cd-", "tvsmm"]);
@@ -221,9 +221,9 @@ mod tests {
             max_width in 8_usize..50,
         ) {
             let text = Text::plain(words.join(" ")).and(Role::Bad, " son");
-            let lines = wrap(&text, max_width);
+            let lines = wrap_styled_text(&text, max_width);
             for line in &lines {
-                prop_assert!(width(&line.letters()) <= max_width);
+                prop_assert!(display_width(&line.letters()) <= max_width);
             }
             let joined: String = lines.iter().map(Text::letters).collect();
             let plain = |text: &str| text.replace(' ', "");

@@ -4,7 +4,7 @@ use crate::dashboard::page_model::{Column, PageRow, Role, Table, Target, Text};
 use crate::dashboard::selectable_lines::LineSelection;
 
 use super::page_to_lines::LayoutOptions;
-use super::styled_line::{StyledLine, truncate_text, width, wrap};
+use super::styled_line::{StyledLine, display_width, truncate_text, wrap_styled_text};
 
 /// Spaces between two columns.
 const GAP: usize = 2;
@@ -23,7 +23,7 @@ pub(super) fn table_lines(number: usize, table: &Table, layout: LayoutOptions) -
     if visible.iter().any(|(_, column)| !column.head.is_empty()) {
         let heads = visible.iter().map(|(_, column)| Text::new(Role::Title, column.head.as_str()));
         let heads: Vec<Text> = heads.collect();
-        let heads = row_lines(&heads, &visible, &widths, None);
+        let heads = render_table_row(&heads, &visible, &widths, None);
         out.extend(heads.into_iter().take(1).map(|line| StyledLine { is_header: true, ..line }));
     }
     for (line, row) in table.rows.iter().enumerate() {
@@ -32,7 +32,7 @@ pub(super) fn table_lines(number: usize, table: &Table, layout: LayoutOptions) -
         let cell = |index: usize| row.cells.get(index).cloned().unwrap_or_default();
         let cells: Vec<Text> =
             visible.iter().map(|(index, _)| apply_problem_role(cell(*index), problem)).collect();
-        out.extend(row_lines(&cells, &visible, &widths, Some(stop)));
+        out.extend(render_table_row(&cells, &visible, &widths, Some(stop)));
     }
     out
 }
@@ -62,13 +62,14 @@ fn column_widths(
 ) -> Vec<usize> {
     let gaps = GAP * visible.len().saturating_sub(1);
     let available_width = available_width.saturating_sub(gaps);
-    let cell =
-        |row: &PageRow, index: usize| row.cells.get(index).map_or(0, |text| width(&text.letters()));
+    let cell = |row: &PageRow, index: usize| {
+        row.cells.get(index).map_or(0, |text| display_width(&text.letters()))
+    };
     let needed: Vec<usize> = visible
         .iter()
         .map(|(index, column)| {
             let widest = rows.iter().map(|row| cell(row, *index)).max().unwrap_or(0);
-            widest.max(width(&column.head)).max(1)
+            widest.max(display_width(&column.head)).max(1)
         })
         .collect();
     let min: Vec<usize> = visible
@@ -106,7 +107,7 @@ fn column_widths(
     widths
 }
 
-fn row_lines(
+fn render_table_row(
     cells: &[Text],
     visible: &[(usize, &Column)],
     widths: &[usize],
@@ -120,7 +121,7 @@ fn row_lines(
         .zip(widths)
         .map(|((cell, (_, column)), available_width)| match column.share {
             share if share > 0 && *available_width >= MIN_WRAP_WIDTH => {
-                wrap(cell, *available_width)
+                wrap_styled_text(cell, *available_width)
                     .iter()
                     .map(|part| truncate_text(part, *available_width))
                     .collect()
@@ -135,7 +136,7 @@ fn row_lines(
         let mut column = 0;
         for (index, cell) in wrapped.iter().enumerate() {
             let text = cell.get(part).cloned().unwrap_or_default();
-            let free = widths[index].saturating_sub(width(&text.letters()));
+            let free = widths[index].saturating_sub(display_width(&text.letters()));
             let right = visible[index].1.right;
             if right {
                 line.push(Role::Plain, " ".repeat(free));

@@ -11,7 +11,7 @@ use crate::lab::MarkKind;
 use crate::narration::number_format;
 use crate::texts::Lang;
 
-use super::styled_line::{StyledLine, width};
+use super::styled_line::{StyledLine, display_width};
 
 /// The columns that the time axis occupies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,9 +29,9 @@ pub(super) fn timeline_lines(
 ) -> ([StyledLine; 2], AxisRange) {
     let end = number_format::compact_duration(lang, strip.end.since(SimTime::ZERO));
     let tail = format!(" {end}");
-    let width_of_track = available_width.saturating_sub(width(&tail) + 1).max(8);
+    let width_of_track = available_width.saturating_sub(display_width(&tail) + 1).max(8);
     let track = AxisRange { from: 1, width: width_of_track };
-    ([axis_line(strip, ascii, track, &tail), label_line(strip, track)], track)
+    ([render_axis_line(strip, ascii, track, &tail), render_mark_labels(strip, track)], track)
 }
 
 pub(super) fn column_at(at: SimTime, strip: &TimelineStrip, track: AxisRange) -> usize {
@@ -49,7 +49,12 @@ fn mark_role(kind: MarkKind) -> Role {
     }
 }
 
-fn axis_line(strip: &TimelineStrip, ascii: bool, track: AxisRange, tail: &str) -> StyledLine {
+fn render_axis_line(
+    strip: &TimelineStrip,
+    ascii: bool,
+    track: AxisRange,
+    tail: &str,
+) -> StyledLine {
     let (past, ahead, unknown, cursor) =
         if ascii { ("=", "-", ".", "O") } else { ("━", "─", "·", "◉") };
     let now = column_at(strip.now, strip, track);
@@ -90,7 +95,7 @@ const GAP: usize = 2;
 const PREFERRED_LABEL_WIDTH: usize = 28;
 
 /// Places as many labels as fit, starting nearest to the cursor. A label that does not fit is omitted.
-pub(super) fn label_line(strip: &TimelineStrip, track: AxisRange) -> StyledLine {
+pub(super) fn render_mark_labels(strip: &TimelineStrip, track: AxisRange) -> StyledLine {
     let reached_marks = strip.marks.iter().filter(|mark| mark.at <= strip.known);
     let mut order: Vec<&TimelineMark> = reached_marks.collect();
     let distance = |mark: &&TimelineMark| mark.at.as_nanos().abs_diff(strip.now.as_nanos());
@@ -98,7 +103,7 @@ pub(super) fn label_line(strip: &TimelineStrip, track: AxisRange) -> StyledLine 
     order.sort_by_key(|mark| (distance(mark), mark.kind == MarkKind::Step));
     // Long labels must not take space from short ones, except for the label at the cursor.
     if let Some((_, others)) = order.split_first_mut() {
-        others.sort_by_key(|mark| width(&mark.name) > PREFERRED_LABEL_WIDTH);
+        others.sort_by_key(|mark| display_width(&mark.name) > PREFERRED_LABEL_WIDTH);
     }
     let available_width = track.from + track.width;
     let mut labels: Vec<MarkLabel<'_>> = Vec::new();
@@ -110,20 +115,20 @@ pub(super) fn label_line(strip: &TimelineStrip, track: AxisRange) -> StyledLine 
         let label = MarkLabel {
             column,
             min_start,
-            length: width(&mark.name).min(PREFERRED_LABEL_WIDTH),
+            length: display_width(&mark.name).min(PREFERRED_LABEL_WIDTH),
             mark,
         };
         // Marks in the same column share one icon and one label.
         if label.length == 0 || labels.iter().any(|other| other.column == column) {
             continue;
         }
-        let candidate = with_label(&labels, label);
+        let candidate = with_label_inserted(&labels, label);
         if position_labels(&candidate, available_width).is_some() {
             labels = candidate;
         }
     }
     for index in 0..labels.len() {
-        let full_width = width(&labels[index].mark.name);
+        let full_width = display_width(&labels[index].mark.name);
         let mut longer = (labels[index].length + 1..=full_width).rev().map(|length| {
             let mut candidate = labels.clone();
             candidate[index].length = length;
@@ -149,7 +154,7 @@ pub(super) fn label_line(strip: &TimelineStrip, track: AxisRange) -> StyledLine 
 }
 
 /// Returns a copy with `label` inserted in time order.
-fn with_label<'a>(labels: &[MarkLabel<'a>], label: MarkLabel<'a>) -> Vec<MarkLabel<'a>> {
+fn with_label_inserted<'a>(labels: &[MarkLabel<'a>], label: MarkLabel<'a>) -> Vec<MarkLabel<'a>> {
     let index = labels.partition_point(|other| other.column < label.column);
     let mut candidate = labels.to_vec();
     candidate.insert(index, label);
@@ -221,7 +226,7 @@ mod tests {
         let render = |marks: Vec<TimelineMark>| {
             let at = SimTime::from_secs;
             let strip = TimelineStrip { now: at(100), known: at(100), end: at(100), marks };
-            let line = label_line(&strip, AxisRange { from: 1, width: 100 });
+            let line = render_mark_labels(&strip, AxisRange { from: 1, width: 100 });
             line.spans.iter().map(|span| span.text.as_str()).collect::<String>()
         };
         for secs in [10, 90] {
@@ -247,7 +252,7 @@ mod tests {
             ] {
                 let expected = marks.clone();
                 let strip = TimelineStrip { now: at(100), known: at(100), end: at(100), marks };
-                let line = label_line(&strip, AxisRange { from: 4, width });
+                let line = render_mark_labels(&strip, AxisRange { from: 4, width });
                 let text: String = line.spans.iter().map(|span| span.text.as_str()).collect();
                 assert!(!text.contains('…'), "{width}: {text}");
                 assert!(expected.iter().all(|mark| text.contains(&mark.name)), "{width}: {text}");

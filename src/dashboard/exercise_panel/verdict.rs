@@ -44,8 +44,8 @@ impl TaskPanel<'_> {
         }
         blocks.push(Block::Prose(texts));
         let numbered = verdict.lines.iter().enumerate();
-        let links =
-            numbered.flat_map(|(number, line)| self.check_links(TaskItem::Line(number), line));
+        let links = numbered
+            .flat_map(|(number, line)| self.check_result_links(TaskItem::Line(number), line));
         blocks.push(Block::Chain(links.collect()));
         let is_value_failure = |line: &CheckResult| fails_on_one_value(self.exercise, line);
         if attempt.wants_seeds() && !verdict.lines.iter().any(is_value_failure) {
@@ -96,7 +96,7 @@ impl TaskPanel<'_> {
     }
 
     /// Shows whether a check passed and, if not, the evidence.
-    fn check_links(&self, item: TaskItem, line: &CheckResult) -> Vec<ChainLink> {
+    fn check_result_links(&self, item: TaskItem, line: &CheckResult) -> Vec<ChainLink> {
         let lang = self.words.lang;
         let role = if line.held { Role::Good } else { Role::Bad };
         let target = Some(item.target());
@@ -170,8 +170,8 @@ impl TaskPanel<'_> {
             let text = ExercisePanelText::SeedBroken.fill(lang, &[("seed", seed.to_string())]);
             blocks.push(self.status_block(Role::Bad, &text));
             let failed = lines.iter().enumerate().filter(|(_, line)| !line.held);
-            let links =
-                failed.flat_map(|(number, line)| self.check_links(TaskItem::Seed(number), line));
+            let links = failed
+                .flat_map(|(number, line)| self.check_result_links(TaskItem::Seed(number), line));
             blocks.push(Block::Chain(links.collect()));
         }
         let (role, message) = match (seeds.is_done(), passed) {

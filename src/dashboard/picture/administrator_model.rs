@@ -10,12 +10,12 @@ pub struct AdministratorView {
     /// A summary of how many containers are running.
     pub sum: String,
     /// The last known state of each machine, in machine order.
-    pub knows: Vec<MachineKnowledge>,
+    pub knows: Vec<LastKnownMachineState>,
 }
 
 /// The administrator's last known state of a machine.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct MachineKnowledge {
+pub struct LastKnownMachineState {
     /// The state at the last check, such as `4/4`.
     pub saw: String,
     /// Whether the administrator's last known state of the machine is out of date.

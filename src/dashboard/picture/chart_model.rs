@@ -23,7 +23,7 @@ pub struct MetricsChart {
     /// The plots, from top to bottom.
     pub plots: Vec<Plot>,
     /// The selected autoscaler's latest calculation.
-    pub formula: Option<Formula>,
+    pub formula: Option<ScalingFormula>,
     /// The selectable autoscalers.
     pub choices: Vec<AutoscalerChoice>,
     /// The selection target and name of the pod that the autoscaler added most recently. `None` if the
@@ -92,7 +92,7 @@ pub enum ValueUnit {
 
 /// `ceil(replicas × usage / target) = result`, and how the result was applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Formula {
+pub struct ScalingFormula {
     /// The terms from left to right. Empty if the formula was not evaluated.
     pub terms: Vec<(FormulaTerm, String)>,
     /// The decision and any limit that applied.
@@ -113,7 +113,7 @@ pub enum FormulaTerm {
     Result,
 }
 
-impl Formula {
+impl ScalingFormula {
     pub fn to_sentence(&self) -> String {
         let terms: String = self.terms.iter().map(|(_, text)| text.as_str()).collect();
         if terms.is_empty() { self.outcome.clone() } else { format!("{terms}. {}", self.outcome) }
@@ -153,7 +153,7 @@ impl StepCurve {
         points.filter_map(|(_, value)| *value)
     }
 
-    pub fn peak(&self) -> u64 {
+    pub fn peak_value(&self) -> u64 {
         self.points.iter().filter_map(|(_, value)| *value).max().unwrap_or(0)
     }
 }
@@ -161,7 +161,7 @@ impl StepCurve {
 impl Plot {
     /// The maximum of the actual and desired curves.
     pub fn peak(&self) -> u64 {
-        self.actual.peak().max(self.desired.as_ref().map_or(0, StepCurve::peak))
+        self.actual.peak_value().max(self.desired.as_ref().map_or(0, StepCurve::peak_value))
     }
 
     /// Returns the maximum of the value axis, which is a round number large enough to include the curves and
@@ -184,7 +184,7 @@ impl Plot {
         let rule = self.rule.iter().map(|(_, label)| label.as_str());
         let now: Vec<&str> =
             [self.actual.label.as_str()].into_iter().chain(desired).chain(rule).collect();
-        let peak = self.actual.peak();
+        let peak = self.actual.peak_value();
         let reached = self.actual.points.iter().find(|(_, value)| *value == Some(peak));
         let args = [
             ("title", self.title.clone()),
@@ -227,7 +227,7 @@ impl MetricsChart {
     }
 
     /// All selectable items in reading order.
-    pub(super) fn targets(&self) -> Vec<&Target> {
+    pub(super) fn selectable_targets(&self) -> Vec<&Target> {
         let mut targets = Vec::new();
         for choice in &self.choices {
             targets.push(&choice.target);

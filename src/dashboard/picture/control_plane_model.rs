@@ -78,7 +78,7 @@ pub enum ElectedComponent {
 
 /// A problem that degrades the control plane without stopping it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Degradation {
+pub struct ControlPlaneDegradation {
     /// The item to open for details.
     pub target: Target,
     /// A short label for the status band.

@@ -18,7 +18,7 @@ pub enum TimeoutKind {
 
 impl TimeoutKind {
     /// A short label for what happens on expiry.
-    pub const fn label(self) -> LayerLabel {
+    pub const fn expiry_label(self) -> LayerLabel {
         match self {
             TimeoutKind::Toleration => LayerLabel::Eviction,
             TimeoutKind::GracePeriod => LayerLabel::Kill,

@@ -7,18 +7,19 @@ use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel as W}
 use crate::texts::{Key as _, Lang};
 
 use super::{
-    Card, Chains, ClientRoute, ClusterPicture, Components, Countdown, ElementState, Layer,
-    LayerKind, PodStartup, Tile, TimeoutKind, WireState,
+    ClientRoute, ClusterPicture, ComponentsLayer, Countdown, ElementState, Layer, LayerChains,
+    LayerKind, ObjectCard, PodOrClientTile, PodStartup, TimeoutKind, WireState,
 };
 
 type LayerSentence<'a> = (Option<&'a Target>, String);
 
-pub(super) fn describe<'a>(
+pub(super) fn describe_layer<'a>(
     cluster: &'a ClusterPicture,
     lang: Lang,
     sentences: &mut Vec<LayerSentence<'a>>,
 ) {
-    sentences.extend(cluster.countdowns.iter().map(|countdown| (None, countdown.sentence(lang))));
+    sentences
+        .extend(cluster.countdowns.iter().map(|countdown| (None, countdown.describe_expiry(lang))));
     match &cluster.layer {
         Layer::Machines => {}
         Layer::Components(components) => describe_components(components, lang, sentences),
@@ -29,7 +30,7 @@ pub(super) fn describe<'a>(
 
 impl Countdown {
     /// Describes what happens on expiry, and when.
-    pub fn sentence(&self, lang: Lang) -> String {
+    pub fn describe_expiry(&self, lang: Lang) -> String {
         let key = match self.timeout {
             TimeoutKind::Toleration => LayerHeadline::EvictionIn,
             TimeoutKind::GracePeriod => LayerHeadline::KillIn,
@@ -54,7 +55,7 @@ impl ClientRoute {
     }
 }
 
-impl Chains {
+impl LayerChains {
     /// The text shown when there are no chains.
     pub const fn empty_label(&self) -> W {
         match self.subject {
@@ -70,12 +71,12 @@ fn join_parts<'t>(parts: impl IntoIterator<Item = &'t str>) -> String {
     parts.filter(|part| !part.is_empty()).collect::<Vec<_>>().join("; ")
 }
 
-fn describe_card(card: &Card) -> LayerSentence<'_> {
+fn describe_card(card: &ObjectCard) -> LayerSentence<'_> {
     let lines = card.lines.iter().chain([&card.footer]).map(String::as_str);
     (card.target.as_ref(), format!("{}: {}", card.kind, join_parts(lines)))
 }
 
-fn describe_tile<'a>(tile: &Tile, path: &str, lang: Lang) -> LayerSentence<'a> {
+fn describe_tile<'a>(tile: &PodOrClientTile, path: &str, lang: Lang) -> LayerSentence<'a> {
     let link = match tile.link {
         WireState::Open => "",
         WireState::Closed => W::Closed.text(lang),
@@ -86,7 +87,11 @@ fn describe_tile<'a>(tile: &Tile, path: &str, lang: Lang) -> LayerSentence<'a> {
     (None, join_parts([path, &tile.note, link]))
 }
 
-fn describe_chains<'a>(chains: &'a Chains, lang: Lang, sentences: &mut Vec<LayerSentence<'a>>) {
+fn describe_chains<'a>(
+    chains: &'a LayerChains,
+    lang: Lang,
+    sentences: &mut Vec<LayerSentence<'a>>,
+) {
     sentences.push((None, format!("{}:", chains.subject.label().text(lang))));
     if chains.all.is_empty() {
         sentences.push((None, chains.empty_label().text(lang).to_owned()));
@@ -116,7 +121,7 @@ fn describe_chains<'a>(chains: &'a Chains, lang: Lang, sentences: &mut Vec<Layer
 }
 
 fn describe_components<'a>(
-    components: &'a Components,
+    components: &'a ComponentsLayer,
     lang: Lang,
     sentences: &mut Vec<LayerSentence<'a>>,
 ) {

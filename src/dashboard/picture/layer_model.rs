@@ -45,7 +45,7 @@ impl LayerKind {
     }
 
     /// Returns the navigation target that is opened when the user selects this map layer manually.
-    pub fn target(self) -> Target {
+    pub fn selection_target(self) -> Target {
         Target::Named(format!("layer/{self:?}"))
     }
 }
@@ -56,13 +56,13 @@ pub enum Layer {
     #[default]
     Machines,
     /// Shows the Kubernetes components together with the machines.
-    Components(Box<Components>),
+    Components(Box<ComponentsLayer>),
     /// Shows API objects and their connections instead of the machines.
-    Chains(Chains),
+    Chains(LayerChains),
 }
 
 impl Layer {
-    pub const fn subject(&self) -> LayerKind {
+    pub const fn layer_kind(&self) -> LayerKind {
         match self {
             Layer::Machines => LayerKind::Machines,
             Layer::Components(_) => LayerKind::Components,
@@ -91,39 +91,39 @@ pub enum ElementState {
 
 /// The objects shown in one map layer, each with its connections.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Chains {
+pub struct LayerChains {
     pub subject: LayerKind,
     /// The objects and their connections, sorted by object name.
-    pub all: Vec<Chain>,
+    pub all: Vec<ConnectionChain>,
     /// The number of objects that are omitted from the layer.
     pub hidden: usize,
     /// The layer's status for each node, such as the state of its kube-proxy rules.
-    pub nodes: Vec<Tile>,
+    pub nodes: Vec<PodOrClientTile>,
 }
 
 /// An object with its incoming and outgoing connections.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Chain {
+pub struct ConnectionChain {
     /// The clients that call a Service, or the pods that mount a volume.
-    pub sources: Vec<Tile>,
-    pub card: Card,
+    pub sources: Vec<PodOrClientTile>,
+    pub card: ObjectCard,
     /// The endpoints of a Service, or the pods that use a configuration.
-    pub sinks: Vec<Tile>,
+    pub sinks: Vec<PodOrClientTile>,
     /// Where the data of a volume is stored.
-    pub disk: Option<Card>,
+    pub disk: Option<ObjectCard>,
     /// A placeholder for missing endpoints or data.
-    pub absent: Option<Card>,
+    pub absent: Option<ObjectCard>,
 }
 
-impl Chain {
+impl ConnectionChain {
     /// The worst state of any element.
-    pub fn state(&self) -> ElementState {
+    pub fn worst_state(&self) -> ElementState {
         let tiles = self.sources.iter().chain(&self.sinks).map(|tile| tile.state);
         tiles.chain(self.cards().map(|card| card.state)).max().unwrap_or_default()
     }
 
     /// The chain's cards from left to right.
-    pub fn cards(&self) -> impl Iterator<Item = &Card> {
+    pub fn cards(&self) -> impl Iterator<Item = &ObjectCard> {
         std::iter::once(&self.card).chain(&self.disk).chain(&self.absent)
     }
 
@@ -137,7 +137,7 @@ impl Chain {
 
 /// An object or storage location, drawn as a box.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Card {
+pub struct ObjectCard {
     pub target: Option<Target>,
     pub kind: String,
     /// The text lines of the card, with the most important first.
@@ -149,7 +149,7 @@ pub struct Card {
 
 /// A pod or a client that is drawn as a single line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Tile {
+pub struct PodOrClientTile {
     pub target: Option<Target>,
     pub name: String,
     /// A short location or status.
@@ -173,10 +173,10 @@ pub enum WireState {
 
 /// The Kubernetes components.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Components {
+pub struct ComponentsLayer {
     /// The controller manager.
-    pub controllers: Card,
-    pub scheduler: Card,
+    pub controllers: ObjectCard,
+    pub scheduler: ObjectCard,
     /// The name of each node's container runtime.
     pub runtimes: Vec<(Str, String)>,
     /// The pod being tracked.

@@ -42,23 +42,24 @@ use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::page_model::Target;
 
-pub use administrator_model::{AdministratorView, MachineKnowledge};
+pub use administrator_model::{AdministratorView, LastKnownMachineState};
 pub use branch_comparison_model::{
     AvailabilityGap, BranchComparison, BranchOutcome, TimeDifference, WorkloadAvailability,
 };
 #[doc(hidden)]
 pub use chart_model::{
-    AutoscalerChoice, Formula, FormulaTerm, MetricsChart, Plot, PlotKind, StepCurve, ValueUnit,
+    AutoscalerChoice, FormulaTerm, MetricsChart, Plot, PlotKind, ScalingFormula, StepCurve,
+    ValueUnit,
 };
 pub use control_plane_model::{
-    Degradation, ElectedComponent, EtcdMemberState, EtcdMemberView, WriteOutage,
+    ControlPlaneDegradation, ElectedComponent, EtcdMemberState, EtcdMemberView, WriteOutage,
 };
 #[doc(hidden)]
 pub use countdown_model::{Countdown, TimeoutKind};
 #[doc(hidden)]
 pub use layer_model::{
-    Card, Chain, Chains, Components, ElementState, Layer, LayerKind, PodStartup, StartupStep, Tile,
-    WireState,
+    ComponentsLayer, ConnectionChain, ElementState, Layer, LayerChains, LayerKind, ObjectCard,
+    PodOrClientTile, PodStartup, StartupStep, WireState,
 };
 pub use pod_model::{
     AutoscalerView, BlockedDrain, PendingPodView, PendingReason, PodDisplayState, PodView,
@@ -109,7 +110,7 @@ pub struct ClusterPicture {
     /// The components that have no active leader.
     pub idle: Vec<ElectedComponent>,
     /// Other control plane problems, worst first.
-    pub strains: Vec<Degradation>,
+    pub strains: Vec<ControlPlaneDegradation>,
     /// The most recent lost request, if losses are ongoing.
     pub loss: Option<Target>,
     /// The machines by zone, sorted by name. A node's position never changes.
@@ -296,7 +297,7 @@ impl Picture {
                 election.seats.iter().map(|member| &member.target).collect()
             }
             Picture::Futures(_) => Vec::new(),
-            Picture::Chart(chart) => chart.targets(),
+            Picture::Chart(chart) => chart.selectable_targets(),
         }
     }
 
@@ -346,7 +347,7 @@ impl ClusterPicture {
             let zone = self.zones.iter().find(has_fault);
             let unhealthy = self.ailing.as_ref().map(|pod| &pod.target);
             let zone = zone.and_then(|zone| zone.target.as_ref());
-            return zone.or(member).or(unhealthy).or_else(|| self.notable_activity());
+            return zone.or(member).or(unhealthy).or_else(|| self.notable_activity_target());
         }
         let faulty = self.nodes().filter(|node| node.fault.is_some());
         let node = faulty.min_by_key(|node| node.fault).map(|node| &node.target);
@@ -367,12 +368,12 @@ impl ClusterPicture {
             .or(blocked)
             .or(member)
             .or(unhealthy)
-            .or_else(|| self.notable_activity())
+            .or_else(|| self.notable_activity_target())
     }
 
     /// Returns the item that the headline describes when nothing has failed. This can be lost requests, a
     /// degraded control plane, a missing leader, or a pod that is starting or terminating.
-    fn notable_activity(&self) -> Option<&Target> {
+    fn notable_activity_target(&self) -> Option<&Target> {
         let strain = self.strains.first().map(|strain| &strain.target);
         let last = self.log.last().filter(|_| !self.idle.is_empty()).map(|entry| &entry.target);
         let pods = || self.nodes().flat_map(|node| &node.pods);
@@ -388,7 +389,7 @@ impl ClusterPicture {
         if let Layer::Chains(chains) = &self.layer {
             let nodes = self.nodes().filter(|_| !self.is_crowded()).map(|node| &node.target);
             let log = self.log.iter().map(|entry| &entry.target);
-            let chained = chains.all.iter().flat_map(Chain::targets);
+            let chained = chains.all.iter().flat_map(ConnectionChain::targets);
             for target in chained.chain(nodes).chain(log).chain(self.most_severe_problem()) {
                 if !targets.contains(&target) {
                     targets.push(target);

@@ -9,7 +9,7 @@ use crate::texts::{Key as _, Lang};
 
 use super::{
     BranchComparison, BranchOutcome, ClusterPicture, ElectedComponent, ElectionMessageKind,
-    ElectionPicture, EtcdMemberState, Headline, MachineFault, MachineKnowledge, NodeView,
+    ElectionPicture, EtcdMemberState, Headline, LastKnownMachineState, MachineFault, NodeView,
     PendingReason, Picture, PodDisplayState, PodView, ReportedStatus, WriteOutage,
 };
 
@@ -97,7 +97,7 @@ fn describe_cluster<'a>(
         out.push((None, PictureLabel::MorePods.fill(lang, &[("count", more)])));
     }
     describe_rollout_and_autoscaler(cluster, lang, out);
-    super::layer_description::describe(cluster, lang, out);
+    super::layer_description::describe_layer(cluster, lang, out);
     if let Some(clients) = cluster.customers {
         let rate = number_format::format_rate(lang, clients.rate);
         let lost = number_format::format_count(lang, clients.lost);
@@ -135,7 +135,7 @@ fn status_label(status: ReportedStatus, lang: Lang) -> &'static str {
 /// Describes a machine in a scenario without Kubernetes.
 fn describe_machine<'a>(
     node: &'a NodeView,
-    knowledge: &MachineKnowledge,
+    knowledge: &LastKnownMachineState,
     lang: Lang,
     out: &mut Vec<PictureSentence<'a>>,
 ) {

@@ -1,7 +1,7 @@
 //! The flow diagram of an API call: caller, authentication, authorization, admission and etcd,
 //! showing where it was rejected and what was mutated.
 
-use crate::dashboard::flow_diagram_model::{Diagram, FlowStage, StageOutcome};
+use crate::dashboard::flow_diagram_model::{FlowDiagram, FlowStage, StageOutcome};
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::texts::dashboard::views::api_requests::RequestViewText as Words;
@@ -9,15 +9,15 @@ use crate::texts::dashboard::views::flow_diagrams::AccessControlFlowText as W;
 use crate::texts::{Key as _, Lang};
 use crate::wire::observer_notes::CallNote;
 
-use super::api_requests::{CallStage, is_read_only, rejected_at};
+use super::api_requests::{CallStage, find_rejection_stage, is_read_only};
 
 /// The user name of requests without credentials.
 /// Source: kubernetes/apiserver:pkg/authentication/user/user.go, `Anonymous`.
 const ANONYMOUS: &str = "system:anonymous";
 
-pub(super) fn call_diagram(cx: &ViewContext<'_>, note: &CallNote) -> Diagram {
+pub(super) fn call_diagram(cx: &ViewContext<'_>, note: &CallNote) -> FlowDiagram {
     let lang = cx.lang;
-    let refused = note.refused.as_ref().map(|(reason, _)| rejected_at(note, *reason));
+    let refused = note.refused.as_ref().map(|(reason, _)| find_rejection_stage(note, *reason));
     let user = match short_user_name(&note.user) {
         _ if refused == Some(CallStage::Authenticate) => W::Nobody.text(lang),
         user => user,
@@ -34,12 +34,12 @@ pub(super) fn call_diagram(cx: &ViewContext<'_>, note: &CallNote) -> Diagram {
             Some(at) if stage > at => {
                 FlowStage::new(name, StageOutcome::Unreached, Words::NotReached.text(lang))
             }
-            Some(at) if stage == at => rejecting_stage(note, stage, lang),
-            Some(_) | None => passed_stage(note, stage, lang),
+            Some(at) if stage == at => build_rejecting_stage(note, stage, lang),
+            Some(_) | None => build_passed_stage(note, stage, lang),
         }
     });
     let stations = std::iter::once(caller).chain(stations).collect();
-    Diagram { target: None, says: summarize_call(cx, note), stations }
+    FlowDiagram { target: None, says: summarize_call(cx, note), stations }
 }
 
 /// Strips the common prefixes of system users.
@@ -60,7 +60,7 @@ fn stage_name(stage: CallStage, lang: Lang) -> &'static str {
     }
 }
 
-fn rejecting_stage(note: &CallNote, stage: CallStage, lang: Lang) -> FlowStage {
+fn build_rejecting_stage(note: &CallNote, stage: CallStage, lang: Lang) -> FlowStage {
     let reason = note.refused.as_ref().map(|(reason, _)| *reason);
     let code = reason.map(|reason| reason.code().to_string()).unwrap_or_default();
     let plugin = note.admitted.iter().find(|plugin| plugin.refused);
@@ -73,7 +73,7 @@ fn rejecting_stage(note: &CallNote, stage: CallStage, lang: Lang) -> FlowStage {
     FlowStage::new(stage_name(stage, lang), StageOutcome::Stops, &code).and(&cause)
 }
 
-fn passed_stage(note: &CallNote, stage: CallStage, lang: Lang) -> FlowStage {
+fn build_passed_stage(note: &CallNote, stage: CallStage, lang: Lang) -> FlowStage {
     let station =
         |passing: StageOutcome, word: &str| FlowStage::new(stage_name(stage, lang), passing, word);
     let passed = |word: W| station(StageOutcome::Passes, word.text(lang));
@@ -130,7 +130,7 @@ pub(super) fn summarize_call(cx: &ViewContext<'_>, note: &CallNote) -> Text {
         };
         return super::shared_helpers::status_line(cx, Role::Good, key.text(cx.lang));
     };
-    let key = match rejected_at(note, *reason) {
+    let key = match find_rejection_stage(note, *reason) {
         CallStage::Authenticate => W::SaysWho,
         CallStage::Authorize => W::SaysMay,
         CallStage::Queue => W::SaysQueue,

@@ -2,7 +2,7 @@
 
 use crate::api::Kind;
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
-use crate::dashboard::flow_diagram_model::Diagram;
+use crate::dashboard::flow_diagram_model::FlowDiagram;
 use crate::dashboard::page_model::{
     Block, ChainLink, Page, PageRow, Role, SizeTier, Table, Target, Text,
 };
@@ -15,9 +15,9 @@ use crate::texts::dashboard::views::api_requests as words;
 use crate::texts::dashboard::views::api_requests::RequestViewText as W;
 use crate::texts::dashboard::views::flow_diagrams::AccessControlFlowText;
 use crate::wire::api::StatusReason;
-use crate::wire::observer_notes::{CallNote, Denial};
+use crate::wire::observer_notes::{AuthFailureDetails, CallNote};
 
-use super::shared_helpers::{column, display_key, numeric_column, row};
+use super::shared_helpers::{display_key, linked_row, numeric_column, text_column};
 use super::{View, api_call_diagram};
 
 const MAX_ROWS: usize = 200;
@@ -27,17 +27,17 @@ const HIGHLIGHT_DURATION: Span = Span::secs(10);
 pub(super) const VIEW: View =
     View::new("request", Some('8'), (words::NAME, words::HINT), build_page)
         .with_selection_highlight()
-        .requiring_kubernetes();
+        .with_kubernetes_required();
 
 fn build_page(cx: &ViewContext<'_>) -> Page {
     let label = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(label(W::Time), SizeTier::Small, 10, 0),
-        column(label(W::User), SizeTier::Small, 14, 1),
-        column(label(W::Verb), SizeTier::Small, 6, 0),
-        column(label(W::Kind), SizeTier::Normal, 8, 0),
-        column(label(W::Object), SizeTier::Small, 14, 2),
-        column(label(W::Outcome), SizeTier::Small, 8, 0),
+        text_column(label(W::Time), SizeTier::Small, 10, 0),
+        text_column(label(W::User), SizeTier::Small, 14, 1),
+        text_column(label(W::Verb), SizeTier::Small, 6, 0),
+        text_column(label(W::Kind), SizeTier::Normal, 8, 0),
+        text_column(label(W::Object), SizeTier::Small, 14, 2),
+        text_column(label(W::Outcome), SizeTier::Small, 8, 0),
         numeric_column(label(W::Took), SizeTier::Wide, 7),
     ];
     // Most calls are Lease renewals, so show only the newest one.
@@ -114,10 +114,10 @@ fn call_row(cx: &ViewContext<'_>, call: &LoggedCall) -> PageRow {
         Text::plain(note.verb),
         Text::plain(kind_with_subresource(note)),
         Text::plain(name),
-        outcome_in_list(cx, note),
+        compact_outcome_text(cx, note),
         Text::plain(number_format::format_span(cx.lang, note.took)),
     ];
-    row(Target::Call(note.request), cells)
+    linked_row(Target::Call(note.request), cells)
 }
 
 /// Formats the call's kind with its subresource, so that an eviction is not mistaken for a pod creation.
@@ -140,7 +140,7 @@ fn success_text(cx: &ViewContext<'_>, label: &str) -> Text {
 }
 
 /// A narrow list shows only the status code of a rejection, to leave space for names.
-fn outcome_in_list(cx: &ViewContext<'_>, note: &CallNote) -> Text {
+fn compact_outcome_text(cx: &ViewContext<'_>, note: &CallNote) -> Text {
     match note.refused.as_ref().filter(|_| cx.tier < SizeTier::Wide) {
         Some((reason, _)) => Text::state(Role::Bad, reason.code().to_string(), cx.ascii),
         None => outcome_text(cx, note),
@@ -164,7 +164,7 @@ pub(super) fn call_detail_page(cx: &ViewContext<'_>, id: EventId) -> Page {
     let heading = |key: W| Block::Heading(Text::new(Role::Title, key.text(cx.lang)));
     let note = &call.note;
     let diagram =
-        Diagram { target: Some(Target::Call(id)), ..api_call_diagram::call_diagram(cx, note) };
+        FlowDiagram { target: Some(Target::Call(id)), ..api_call_diagram::call_diagram(cx, note) };
     let mut blocks = vec![Block::Diagram(diagram), Block::Pairs(call_properties(cx, call))];
     blocks.extend(super::request_details::changed_field_blocks(cx, note));
     blocks.extend([heading(W::Stages), stage_table(cx, note)]);
@@ -172,10 +172,10 @@ pub(super) fn call_detail_page(cx: &ViewContext<'_>, id: EventId) -> Page {
         blocks.extend([heading(W::Plugins), admission_plugin_table(cx, note)]);
     }
     blocks.extend([heading(W::Further), Block::Chain(related_links(cx, call))]);
-    Page { title: title(cx, note), blocks }
+    Page { title: format_call_title(cx, note), blocks }
 }
 
-fn title(cx: &ViewContext<'_>, note: &CallNote) -> Text {
+fn format_call_title(cx: &ViewContext<'_>, note: &CallNote) -> Text {
     let (verb, user) = (note.verb, &note.user);
     Text::new(
         Role::Strong,
@@ -195,7 +195,7 @@ pub(super) fn explain_call(cx: &ViewContext<'_>, id: EventId) -> Option<Page> {
         let heading = Text::new(Role::Title, AccessControlFlowText::SentFor.text(cx.lang));
         blocks.extend([Block::Heading(heading), super::why::fact_cause_chain(cx, fact)]);
     }
-    Some(Page { title: title(cx, note), blocks })
+    Some(Page { title: format_call_title(cx, note), blocks })
 }
 
 /// Returns the error message for a rejected request, followed by any details of the denial that the API
@@ -229,7 +229,7 @@ fn call_properties(cx: &ViewContext<'_>, call: &LoggedCall) -> Vec<(String, Text
 }
 
 /// The details of a 401 or 403 that the server does not return to the caller.
-fn denial_details(denial: &Denial) -> Vec<(W, Text)> {
+fn denial_details(denial: &AuthFailureDetails) -> Vec<(W, Text)> {
     let mut pairs = Vec::new();
     if denial.reason == StatusReason::Unauthorized {
         pairs.push((W::Log, Text::plain(denial.log.as_str())));
@@ -294,7 +294,7 @@ impl CallStage {
     ];
 
     /// The stage's name in a [`CallNote`].
-    const fn code(self) -> &'static str {
+    const fn recorded_name(self) -> &'static str {
         match self {
             CallStage::Authenticate => "authenticate",
             CallStage::Authorize => "authorize",
@@ -306,7 +306,7 @@ impl CallStage {
     }
 
     /// The stage's display name and description.
-    const fn labels(self) -> (W, W) {
+    const fn name_and_description(self) -> (W, W) {
         match self {
             CallStage::Authenticate => (W::Authenticate, W::AuthenticateDoes),
             CallStage::Authorize => (W::Authorize, W::AuthorizeDoes),
@@ -319,7 +319,8 @@ impl CallStage {
 }
 
 fn last_recorded_stage(note: &CallNote) -> CallStage {
-    let is_recorded = |stage: &CallStage| note.stages.iter().any(|(name, _)| *name == stage.code());
+    let is_recorded =
+        |stage: &CallStage| note.stages.iter().any(|(name, _)| *name == stage.recorded_name());
     CallStage::ALL.into_iter().rev().find(is_recorded).unwrap_or(CallStage::Authenticate)
 }
 
@@ -337,7 +338,7 @@ pub(super) fn is_from_cache(note: &CallNote) -> bool {
 /// The request log omits stages that took no time, and an etcd result (not found, already exists or version
 /// conflict) can return a request to an earlier stage. If the last recorded stage is ambiguous, the status
 /// reason determines the stage.
-pub(super) fn rejected_at(note: &CallNote, reason: StatusReason) -> CallStage {
+pub(super) fn find_rejection_stage(note: &CallNote, reason: StatusReason) -> CallStage {
     let last = last_recorded_stage(note);
     if note.admitted.iter().any(|plugin| plugin.refused) {
         return CallStage::Admission;
@@ -366,8 +367,8 @@ pub(super) fn rejected_at(note: &CallNote, reason: StatusReason) -> CallStage {
 /// Lists each change or rejection by an admission plugin.
 fn admission_plugin_table(cx: &ViewContext<'_>, note: &CallNote) -> Block {
     let columns = vec![
-        column(W::Plugin.text(cx.lang), SizeTier::Small, 24, 0),
-        column(W::Did.text(cx.lang), SizeTier::Small, 24, 1),
+        text_column(W::Plugin.text(cx.lang), SizeTier::Small, 24, 0),
+        text_column(W::Did.text(cx.lang), SizeTier::Small, 24, 1),
     ];
     let refused = || Text::state(Role::Bad, W::RefusedHere.text(cx.lang), cx.ascii);
     let rows = note.admitted.iter().flat_map(|plugin| {
@@ -384,7 +385,7 @@ fn admission_plugin_table(cx: &ViewContext<'_>, note: &CallNote) -> Block {
 /// Returns the time that a call spent in a stage. Any time not accounted for is attributed to the last stage.
 fn stage_duration(note: &CallNote, stage: CallStage, last: CallStage) -> Span {
     let duration_of = |stage: CallStage| {
-        let found = note.stages.iter().find(|(name, _)| *name == stage.code());
+        let found = note.stages.iter().find(|(name, _)| *name == stage.recorded_name());
         found.map_or(Span::ZERO, |(_, span)| *span)
     };
     if stage != last {
@@ -397,14 +398,14 @@ fn stage_duration(note: &CallNote, stage: CallStage, last: CallStage) -> Span {
 fn stage_table(cx: &ViewContext<'_>, note: &CallNote) -> Block {
     let label = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(label(W::Stage), SizeTier::Small, 18, 0),
-        column(label(W::Verdict), SizeTier::Small, 12, 0),
+        text_column(label(W::Stage), SizeTier::Small, 18, 0),
+        text_column(label(W::Verdict), SizeTier::Small, 12, 0),
         numeric_column(label(W::Took), SizeTier::Small, 7),
-        column(label(W::Does), SizeTier::Wide, 24, 1),
+        text_column(label(W::Does), SizeTier::Wide, 24, 1),
     ];
-    let refused = note.refused.as_ref().map(|(reason, _)| rejected_at(note, *reason));
+    let refused = note.refused.as_ref().map(|(reason, _)| find_rejection_stage(note, *reason));
     let rows = CallStage::ALL.into_iter().map(|stage| {
-        let (name, description) = stage.labels();
+        let (name, description) = stage.name_and_description();
         let (verdict, duration) = stage_result(cx, note, (stage, refused));
         let duration = duration.map_or_else(
             || "-".to_owned(),
@@ -412,7 +413,7 @@ fn stage_table(cx: &ViewContext<'_>, note: &CallNote) -> Block {
         );
         let name = Text::new(Role::Strong, label(name));
         let cells = vec![
-            name.and(Role::Faint, format!("  {}", stage.code())),
+            name.and(Role::Faint, format!("  {}", stage.recorded_name())),
             verdict,
             Text::plain(duration),
             Text::new(Role::Faint, label(description)),

@@ -6,7 +6,7 @@ use crate::dashboard::autoscaling::{
 };
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
-    AutoscalerChoice, Formula, MetricsChart, Plot, PlotKind, StepCurve, ValueUnit,
+    AutoscalerChoice, MetricsChart, Plot, PlotKind, ScalingFormula, StepCurve, ValueUnit,
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, Span};
@@ -31,7 +31,7 @@ pub(super) fn build_autoscaler_chart(cx: &ViewContext<'_>) -> Option<MetricsChar
     let latest = history.last();
     let mut chart = empty_chart(cx);
     let load = ClientLoad::for_workload(cx.run, (kind, &key));
-    chart.plots.extend(load.map(|load| load_plot(cx, &load, chart.end)));
+    chart.plots.extend(load.map(|load| build_load_plot(cx, &load, chart.end)));
     let readings = latest.into_iter().flat_map(|decision| &decision.readings);
     for (index, reading) in readings.enumerate() {
         let decides = latest
@@ -51,16 +51,16 @@ pub(super) fn build_autoscaler_chart(cx: &ViewContext<'_>) -> Option<MetricsChar
         pods.scalings = history.iter().filter(|decision| decision.rescaled).map(change).collect();
         chart.plots.push(pods);
     }
-    let pending = || Formula {
+    let pending = || ScalingFormula {
         terms: Vec::new(),
         outcome: ScalingDecisionText::NotYet.text(lang).to_owned(),
     };
-    chart.formula = Some(latest.map_or_else(pending, |decision| decision.formula(lang)));
+    chart.formula = Some(latest.map_or_else(pending, |decision| decision.build_formula(lang)));
     chart.head.says = latest.map_or_else(
         || ChartHeadline::NoMetrics.text(lang).to_owned(),
         |decision| decision.headline(lang),
     );
-    chart.head.more = summary(cx, &key, &chart.plots);
+    chart.head.more = summarize_load_and_pods(cx, &key, &chart.plots);
     let choice = |hpa: &&HorizontalPodAutoscaler| AutoscalerChoice {
         target: Target::Object(Kind::HorizontalPodAutoscaler, hpa.key()),
         name: display_key(&hpa.key()),
@@ -96,7 +96,7 @@ fn is_selected(cx: &ViewContext<'_>, scaler: &HorizontalPodAutoscaler) -> bool {
     *selected == Kind::HorizontalPodAutoscaler && *name == scaler.key()
 }
 
-fn load_plot(cx: &ViewContext<'_>, load: &ClientLoad, end: SimTime) -> Plot {
+fn build_load_plot(cx: &ViewContext<'_>, load: &ClientLoad, end: SimTime) -> Plot {
     let (lang, now) = (cx.lang, cx.run.now());
     let step = Span::nanos((end.as_nanos() / SAMPLES).max(1));
     let moments = (0..=SAMPLES).map(|index| SimTime::ZERO + step.saturating_mul(index));
@@ -128,7 +128,7 @@ fn usage_plot(cx: &ViewContext<'_>, reading: &MetricReading, history: &[ScalingD
 }
 
 /// The current load and pod counts, for the second line of the headline.
-fn summary(cx: &ViewContext<'_>, workload: &ObjectKey, plots: &[Plot]) -> String {
+fn summarize_load_and_pods(cx: &ViewContext<'_>, workload: &ObjectKey, plots: &[Plot]) -> String {
     let (lang, now) = (cx.lang, cx.run.now());
     let format_value =
         |curve: &StepCurve| ValueUnit::Rate.format_value(lang, curve.value_at(now).unwrap_or(0));

@@ -2,7 +2,7 @@
 //! with the link that failed.
 
 use crate::api::Kind;
-use crate::dashboard::flow_diagram_model::{Diagram, FlowStage, StageOutcome};
+use crate::dashboard::flow_diagram_model::{FlowDiagram, FlowStage, StageOutcome};
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::Span;
@@ -17,8 +17,8 @@ use crate::texts::network::RequestPathText;
 use crate::texts::{Key as _, Lang};
 use crate::wire::dns::DnsAnswer;
 use crate::wire::node_machine_messages::EntryPoint;
-use crate::wire::observer_notes::RequestLost;
-use crate::wire::request_hop::Hop;
+use crate::wire::observer_notes::RequestLossReason;
+use crate::wire::request_hop::ConnectionHop;
 
 use super::shared_helpers::status_line;
 use super::traffic_state;
@@ -38,7 +38,7 @@ enum ClientRequestStage {
 }
 
 /// A recent lost request, or else the client's last successful one.
-pub(super) fn request_to_show<'w>(
+pub(super) fn select_displayed_request<'w>(
     cx: &ViewContext<'_>,
     traces: &'w ClientRequestPaths,
 ) -> Option<&'w RequestPath> {
@@ -50,20 +50,22 @@ pub(super) fn request_to_show<'w>(
 }
 
 /// Whether a DNS lookup was sent and never answered.
-fn is_awaiting_dns(hop: &Hop) -> bool {
+fn is_awaiting_dns(hop: &ConnectionHop) -> bool {
     hop.lookup.as_ref().is_some_and(|lookup| matches!(lookup.answer, DnsAnswer::Awaited))
 }
 
 fn failed_stage(trace: &RequestPath) -> Option<ClientRequestStage> {
     let last = trace.hops.last();
     Some(match trace.end.lost? {
-        RequestLost::NoName | RequestLost::NoDns | RequestLost::Leaves => ClientRequestStage::Name,
-        RequestLost::Closed | RequestLost::Pending => ClientRequestStage::Entry,
-        RequestLost::NoEndpoint
-        | RequestLost::NoRule
-        | RequestLost::Unavailable
-        | RequestLost::BadBackend => ClientRequestStage::Rule,
-        RequestLost::TimedOut | RequestLost::Refused => match last {
+        RequestLossReason::NoName | RequestLossReason::NoDns | RequestLossReason::Leaves => {
+            ClientRequestStage::Name
+        }
+        RequestLossReason::Closed | RequestLossReason::Pending => ClientRequestStage::Entry,
+        RequestLossReason::NoEndpoint
+        | RequestLossReason::NoRule
+        | RequestLossReason::Unavailable
+        | RequestLossReason::BadBackend => ClientRequestStage::Rule,
+        RequestLossReason::TimedOut | RequestLossReason::Refused => match last {
             _ if trace.end.barred.is_some() => ClientRequestStage::Policy,
             Some(hop) if is_awaiting_dns(hop) => ClientRequestStage::Name,
             Some(hop) if hop.choice.is_some() => ClientRequestStage::Pod,
@@ -76,12 +78,12 @@ fn failed_stage(trace: &RequestPath) -> Option<ClientRequestStage> {
 
 /// Whether the request was, or should have been, routed by an ingress controller.
 fn uses_ingress(trace: &RequestPath) -> bool {
-    use RequestLost::{BadBackend, NoRule, Unavailable};
+    use RequestLossReason::{BadBackend, NoRule, Unavailable};
     trace.end.led.is_some() || matches!(trace.end.lost, Some(NoRule | Unavailable | BadBackend))
 }
 
 /// Shows each stage of a request, or each Service if it passed through several.
-pub(super) fn request_diagram(cx: &ViewContext<'_>, trace: &RequestPath) -> Diagram {
+pub(super) fn request_diagram(cx: &ViewContext<'_>, trace: &RequestPath) -> FlowDiagram {
     let (lang, end) = (cx.lang, &trace.end);
     let client =
         FlowStage::new(W::Client.text(lang), StageOutcome::Plain, client_name(lang, &end.client));
@@ -106,7 +108,7 @@ pub(super) fn request_diagram(cx: &ViewContext<'_>, trace: &RequestPath) -> Diag
             &number_format::format_span(lang, end.took),
         ),
     });
-    Diagram { target: None, says: summarize_request(cx, trace), stations }
+    FlowDiagram { target: None, says: summarize_request(cx, trace), stations }
 }
 
 /// Builds one diagram box for each Service that the request passed through.
@@ -125,7 +127,7 @@ fn service_stages(cx: &ViewContext<'_>, trace: &RequestPath) -> Vec<FlowStage> {
                 StageOutcome::Stops,
                 TrafficHeadline::NoPod.text(lang),
             ),
-            false => failure_stage(trace, (stage, &service.name), lang),
+            false => build_failed_stage(trace, (stage, &service.name), lang),
         }
     });
     stations.collect()
@@ -135,7 +137,7 @@ fn service_stages(cx: &ViewContext<'_>, trace: &RequestPath) -> Vec<FlowStage> {
 /// record is only a symptom of that.
 fn has_no_ready_pods(cx: &ViewContext<'_>, trace: &RequestPath) -> bool {
     let (model, service) = (&cx.seen.model, trace.end.told_of());
-    matches!(trace.end.lost, Some(RequestLost::NoName | RequestLost::NoEndpoint))
+    matches!(trace.end.lost, Some(RequestLossReason::NoName | RequestLossReason::NoEndpoint))
         && !model.slices_of(service).is_empty()
         && model.get(Kind::Service, service).is_some()
         && model.ready_endpoints(service) == 0
@@ -168,8 +170,8 @@ fn last_hop_stages(cx: &ViewContext<'_>, trace: &RequestPath) -> Vec<FlowStage> 
         let name = stage_name(cx, stage, uses_ingress(trace) && before.is_none());
         stations.push(match failed {
             _ if has_ended => unreached(name),
-            Some(at) if at == stage => failure_stage(trace, (stage, name), lang),
-            Some(_) | None => passed_stage(cx, (trace, entry), (stage, name)),
+            Some(at) if at == stage => build_failed_stage(trace, (stage, name), lang),
+            Some(_) | None => build_passed_stage(cx, (trace, entry), (stage, name)),
         });
         has_ended |= failed == Some(stage);
     }
@@ -179,7 +181,7 @@ fn last_hop_stages(cx: &ViewContext<'_>, trace: &RequestPath) -> Vec<FlowStage> 
 /// The stages that apply to a request, in order.
 fn expected_stages(
     cx: &ViewContext<'_>,
-    entry: Option<&Hop>,
+    entry: Option<&ConnectionHop>,
     failed: Option<ClientRequestStage>,
 ) -> Vec<ClientRequestStage> {
     let applies = |stage: &ClientRequestStage| match stage {
@@ -235,9 +237,9 @@ fn target_pod(trace: &RequestPath) -> (&str, &str) {
     }
 }
 
-fn passed_stage(
+fn build_passed_stage(
     cx: &ViewContext<'_>,
-    (trace, entry): (&RequestPath, Option<&Hop>),
+    (trace, entry): (&RequestPath, Option<&ConnectionHop>),
     (stage, name): (ClientRequestStage, &str),
 ) -> FlowStage {
     let lang = cx.lang;
@@ -266,7 +268,7 @@ fn passed_stage(
     }
 }
 
-fn failure_stage(
+fn build_failed_stage(
     trace: &RequestPath,
     (stage, name): (ClientRequestStage, &str),
     lang: Lang,
@@ -274,28 +276,28 @@ fn failure_stage(
     let end = &trace.end;
     let word = match end.lost {
         _ if stage == ClientRequestStage::Policy => W::Dropped.text(lang),
-        Some(RequestLost::NoName) => W::NoName.text(lang),
-        Some(RequestLost::Leaves) => W::Outward.text(lang),
-        Some(RequestLost::Closed) => W::Shut.text(lang),
-        Some(RequestLost::Pending) => W::NoAddress.text(lang),
-        Some(RequestLost::NoEndpoint) => W::NoEnd.text(lang),
-        Some(RequestLost::NoRule) => "404",
-        Some(RequestLost::BadBackend) => "500",
-        Some(RequestLost::Unavailable) => "503",
-        Some(RequestLost::Refused) => W::Refuses.text(lang),
-        Some(RequestLost::TimedOut | RequestLost::NoDns) | None => W::Silent.text(lang),
+        Some(RequestLossReason::NoName) => W::NoName.text(lang),
+        Some(RequestLossReason::Leaves) => W::Outward.text(lang),
+        Some(RequestLossReason::Closed) => W::Shut.text(lang),
+        Some(RequestLossReason::Pending) => W::NoAddress.text(lang),
+        Some(RequestLossReason::NoEndpoint) => W::NoEnd.text(lang),
+        Some(RequestLossReason::NoRule) => "404",
+        Some(RequestLossReason::BadBackend) => "500",
+        Some(RequestLossReason::Unavailable) => "503",
+        Some(RequestLossReason::Refused) => W::Refuses.text(lang),
+        Some(RequestLossReason::TimedOut | RequestLossReason::NoDns) | None => W::Silent.text(lang),
     };
     let station = FlowStage::new(name, StageOutcome::Stops, word);
     match stage {
         ClientRequestStage::Pod => station.and(target_pod(trace).0).and(target_pod(trace).1),
-        ClientRequestStage::Policy => station.and(blocking_policy(trace)),
+        ClientRequestStage::Policy => station.and(blocking_policy_name(trace)),
         ClientRequestStage::Entry | ClientRequestStage::Name | ClientRequestStage::Rule => {
             station.and(&end.told_of().name)
         }
     }
 }
 
-fn blocking_policy(trace: &RequestPath) -> &str {
+fn blocking_policy_name(trace: &RequestPath) -> &str {
     trace.end.barred.as_ref().map_or("", |denial| &denial.policy.name)
 }
 
@@ -319,7 +321,7 @@ pub(super) fn summarize_request(cx: &ViewContext<'_>, trace: &RequestPath) -> Te
         ("why", reason),
         ("took", &duration),
         ("pod", target_pod(trace).0),
-        ("policy", blocking_policy(trace)),
+        ("policy", blocking_policy_name(trace)),
     ];
     status_line(cx, role, &key.fill(lang, &args))
 }

@@ -6,7 +6,7 @@
 use crate::api::{Kind, Node, ObjectKey, Pod, Resource as _, Str, well_known_constants};
 use crate::cluster::{ActorRole, ClusterMachine as Host};
 use crate::dashboard::page_model::{
-    Block, Cell, MachineBox, MachineGroup, MachineMap, Page, Role, Target, Text,
+    Block, MachineBox, MachineBoxCell, MachineGroup, MachineMap, Page, Role, Target, Text,
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, OrderedMap};
@@ -17,8 +17,8 @@ use crate::texts::dashboard::views::headlines::CollapsedRowText;
 
 use super::objects::ROWS_MAX;
 use super::shared_helpers::{
-    StateCounts, count_all_pod_states, count_states, display_key, natural_sort_key, node_state,
-    pod_state,
+    StateCounts, add_pod_state_counts, count_all_pod_states, display_key, natural_sort_key,
+    node_state, pod_state,
 };
 use super::system_objects::{EXPANDED_SUFFIX, SystemObjectFilter, collapsed_row};
 use super::{process_detail, resource_request_bars, zone_summary};
@@ -45,7 +45,7 @@ pub(super) fn list_page_by_name(cx: &ViewContext<'_>, name: &str) -> Option<Page
 fn collapse_system_pods(cx: &ViewContext<'_>, list: &str, page: &mut Page) {
     let Some(Block::Map(map)) = page.blocks.first_mut() else { return };
     let fold = SystemObjectFilter::new(cx);
-    let hides = |cell: &Cell| fold.hides_target(cell.target.as_ref());
+    let hides = |cell: &MachineBoxCell| fold.is_target_hidden(cell.target.as_ref());
     let machines = map.groups.iter().flat_map(|group| &group.machines);
     let count = machines.flat_map(|machine| &machine.cells).filter(|cell| hides(cell)).count();
     if count > 1 {
@@ -78,7 +78,7 @@ fn machine_list_page(cx: &ViewContext<'_>, only: Option<&str>) -> Page {
             } else {
                 ClusterMapText::Nodes.text(cx.lang).to_owned()
             };
-            zone_group(cx, Text::new(Role::Title, title), nodes)
+            build_zone_machine_group(cx, Text::new(Role::Title, title), nodes)
         }));
     }
     groups.extend(pending_pod_group(cx).filter(|_| only.is_none()));
@@ -87,11 +87,15 @@ fn machine_list_page(cx: &ViewContext<'_>, only: Option<&str>) -> Page {
     } else {
         vec![Block::Map(MachineMap { groups })]
     };
-    Page { title: Text::plain(summary(cx)), blocks }
+    Page { title: Text::plain(format_cluster_summary(cx)), blocks }
 }
 
 /// A large zone is truncated, with the nodes that are not ready listed first.
-fn zone_group(cx: &ViewContext<'_>, mut title: Text, nodes: &[&Node]) -> MachineGroup {
+fn build_zone_machine_group(
+    cx: &ViewContext<'_>,
+    mut title: Text,
+    nodes: &[&Node],
+) -> MachineGroup {
     let mut visible = nodes.to_vec();
     if nodes.len() > MAX_NODES_PER_ZONE {
         visible.sort_by_cached_key(|node| node_state(node).0 == Role::Good);
@@ -108,7 +112,7 @@ fn zone_group(cx: &ViewContext<'_>, mut title: Text, nodes: &[&Node]) -> Machine
     MachineGroup { title, machines: visible.into_iter().map(|node| node_box(cx, node)).collect() }
 }
 
-fn summary(cx: &ViewContext<'_>) -> String {
+fn format_cluster_summary(cx: &ViewContext<'_>) -> String {
     let model = &cx.seen.model;
     let ready = model.of::<Node>().filter(|node| node_state(node).0 == Role::Good).count();
     let states = count_all_pod_states(model).into_iter();
@@ -163,7 +167,7 @@ fn control_plane_group(cx: &ViewContext<'_>) -> Option<MachineGroup> {
 }
 
 fn control_plane_box(cx: &ViewContext<'_>, host: &Host) -> MachineBox {
-    let mut cells: Vec<Cell> = host
+    let mut cells: Vec<MachineBoxCell> = host
         .slots
         .iter()
         .filter(|slot| cx.seen.directory.role(**slot).is_some_and(process_detail::is_control_plane))
@@ -176,7 +180,8 @@ fn control_plane_box(cx: &ViewContext<'_>, host: &Host) -> MachineBox {
     match node {
         Some(node) => {
             let (role, status) = node_state(node);
-            let title = title.and(Role::Plain, " ").and(role, with_icon(cx, role, status));
+            let title =
+                title.and(Role::Plain, " ").and(role, format_status_with_icon(cx, role, status));
             let notes = node_notes(cx, node, host);
             let target = Some(Target::Object(Kind::Node, key));
             MachineBox { target, title, notes, bars: Vec::new(), cells }
@@ -191,7 +196,7 @@ fn control_plane_box(cx: &ViewContext<'_>, host: &Host) -> MachineBox {
     }
 }
 
-fn with_icon(cx: &ViewContext<'_>, role: Role, status: &str) -> String {
+fn format_status_with_icon(cx: &ViewContext<'_>, role: Role, status: &str) -> String {
     Text::state(role, status, cx.ascii).letters()
 }
 
@@ -200,7 +205,7 @@ fn node_box(cx: &ViewContext<'_>, node: &Node) -> MachineBox {
     let (role, status) = node_state(node);
     let title = Text::new(Role::Strong, name.as_str())
         .and(Role::Plain, " ")
-        .and(role, with_icon(cx, role, status));
+        .and(role, format_status_with_icon(cx, role, status));
     let notes = match cx.seen.directory.machine(name) {
         Some(host) => node_notes(cx, node, host),
         None => Vec::new(),
@@ -264,14 +269,14 @@ fn fault_notes(cx: &ViewContext<'_>, host: &Host) -> Vec<Text> {
     notes.collect()
 }
 
-fn pod_cells(cx: &ViewContext<'_>, node: &Str) -> Vec<Cell> {
+fn pod_cells(cx: &ViewContext<'_>, node: &Str) -> Vec<MachineBoxCell> {
     cx.seen.model.pods_on(node).map(|pod| pod_cell(cx, pod)).collect()
 }
 
-fn pod_cell(cx: &ViewContext<'_>, pod: &Pod) -> Cell {
+fn pod_cell(cx: &ViewContext<'_>, pod: &Pod) -> MachineBoxCell {
     let (role, status) = pod_state(pod, &cx.seen.model);
     let key = pod.metadata.key();
-    Cell {
+    MachineBoxCell {
         name: display_key(&key),
         target: Some(Target::Object(Kind::Pod, key)),
         role,
@@ -289,7 +294,7 @@ fn pending_pod_group(cx: &ViewContext<'_>) -> Option<MachineGroup> {
     let args = [("count", count.to_string())];
     let cells = if count > 4 * MAX_NODE_BOXES {
         let mut states = StateCounts::new();
-        count_states(&mut states, "", groups, false);
+        add_pod_state_counts(&mut states, "", groups, false);
         zone_summary::pod_state_cells(&states)
     } else {
         pod_cells(cx, &Str::default())

@@ -9,13 +9,13 @@ use crate::narration::{fact_sentence, number_format};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::compare::CompareViewText as W;
 
-use super::shared_helpers::{column, fact_summary};
+use super::shared_helpers::{fact_summary, text_column};
 
 /// Builds the page of `differences`, with the sides labelled `left` and `right`.
 ///
 /// `cx` is the context for the right side of the comparison. The causes of the differences are looked up in
 /// its recorded history.
-pub fn compare_page(
+pub fn build_comparison_page(
     cx: &ViewContext<'_>,
     (left, right): (&str, &str),
     differences: &[ObjectDifference],
@@ -37,7 +37,7 @@ pub fn compare_page(
     let changed = select(|change| matches!(change, ObjectDiffKind::Changed(_)));
     blocks.extend(added_or_removed_section(cx, W::Added, Role::Added, &added));
     blocks.extend(added_or_removed_section(cx, W::Removed, Role::Removed, &removed));
-    blocks.extend(changed_section(cx, &changed));
+    blocks.extend(changed_object_blocks(cx, &changed));
     if blocks.is_empty() {
         blocks.push(Block::Prose(vec![Text::plain(W::Same.text(cx.lang))]));
     }
@@ -55,7 +55,7 @@ fn matches_filter(cx: &ViewContext<'_>, diff: &ObjectDifference) -> bool {
     cx.filter.lets_through(&text)
 }
 
-fn heading(cx: &ViewContext<'_>, key: W) -> Block {
+fn build_heading_block(cx: &ViewContext<'_>, key: W) -> Block {
     Block::Heading(Text::new(Role::Title, key.text(cx.lang)))
 }
 
@@ -70,8 +70,8 @@ fn added_or_removed_section(
         return Vec::new();
     }
     let columns = vec![
-        column(W::Object.text(cx.lang), SizeTier::Small, 20, 1),
-        column(W::Because.text(cx.lang), SizeTier::Normal, 20, 1),
+        text_column(W::Object.text(cx.lang), SizeTier::Small, 20, 1),
+        text_column(W::Because.text(cx.lang), SizeTier::Normal, 20, 1),
     ];
     let rows = diffs.iter().map(|diff| PageRow {
         target: Some(Target::Object(diff.kind, diff.key.clone())),
@@ -82,22 +82,22 @@ fn added_or_removed_section(
         now: false,
     });
     let table = Table { columns, rows: rows.collect(), empty: String::new() };
-    vec![heading(cx, key), Block::Table(table)]
+    vec![build_heading_block(cx, key), Block::Table(table)]
 }
 
 /// Lists each changed object with its cause, followed by a row for each changed field.
-fn changed_section(cx: &ViewContext<'_>, diffs: &[&ObjectDifference]) -> Vec<Block> {
+fn changed_object_blocks(cx: &ViewContext<'_>, diffs: &[&ObjectDifference]) -> Vec<Block> {
     if diffs.is_empty() {
         return Vec::new();
     }
-    let mut blocks = vec![heading(cx, W::Changed)];
+    let mut blocks = vec![build_heading_block(cx, W::Changed)];
     for diff in diffs {
         let ObjectDiffKind::Changed(fields) = &diff.difference else { continue };
         blocks.push(changed_object_row(cx, diff));
         let columns = vec![
-            column(&format!("  {}", W::Field.text(cx.lang)), SizeTier::Small, 20, 0),
-            column(W::Old.text(cx.lang), SizeTier::Small, 8, 1),
-            column(W::New.text(cx.lang), SizeTier::Small, 8, 1),
+            text_column(&format!("  {}", W::Field.text(cx.lang)), SizeTier::Small, 20, 0),
+            text_column(W::Old.text(cx.lang), SizeTier::Small, 8, 1),
+            text_column(W::New.text(cx.lang), SizeTier::Small, 8, 1),
         ];
         let rows = fields.iter().map(|(path, old, new)| PageRow {
             target: Some(Target::Object(diff.kind, diff.key.clone())),
@@ -121,7 +121,8 @@ fn changed_object_row(cx: &ViewContext<'_>, diff: &ObjectDifference) -> Block {
         cells: vec![Text::state(Role::Changed, name, cx.ascii), describe_cause(cx, diff)],
         now: false,
     };
-    let columns = vec![column("", SizeTier::Small, 20, 1), column("", SizeTier::Small, 30, 1)];
+    let columns =
+        vec![text_column("", SizeTier::Small, 20, 1), text_column("", SizeTier::Small, 30, 1)];
     Block::Table(Table { columns, rows: vec![row], empty: String::new() })
 }
 

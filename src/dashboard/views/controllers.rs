@@ -6,7 +6,7 @@
 use crate::api::Str;
 use crate::cluster::{ActorRole, ElectionGroup};
 use crate::controllers::QueueStatus;
-use crate::dashboard::flow_diagram_model::Diagram;
+use crate::dashboard::flow_diagram_model::FlowDiagram;
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::number_format;
@@ -16,14 +16,16 @@ use crate::texts::dashboard::views::controllers::ControllerViewText as W;
 use crate::texts::dashboard::views::flow_diagrams::ControllerFlowText;
 
 use super::View;
-use super::shared_helpers::{column, format_age, is_alive, numeric_column, row};
+use super::shared_helpers::{
+    format_age, is_process_running, linked_row, numeric_column, text_column,
+};
 use super::work_queue_diagram::{self, ControllerSnapshot};
 
 pub(super) const VIEW: View =
     View::new("controllers", None, (words::NAME, words::HINT), build_page)
         .with_detail_page(controller_detail_page)
         .with_selection_highlight()
-        .requiring_kubernetes();
+        .with_kubernetes_required();
 
 /// The prefix of the link target that identifies a controller's row. The controller's name follows it.
 const TARGET_PREFIX: &str = "controller:";
@@ -31,9 +33,9 @@ const TARGET_PREFIX: &str = "controller:";
 const MAX_KEYS: usize = 50;
 
 /// The name and index of the leading controller manager.
-fn active_manager(cx: &ViewContext<'_>) -> Option<(Str, u32)> {
+fn leading_controller_manager(cx: &ViewContext<'_>) -> Option<(Str, u32)> {
     let world = cx.run.sim().world();
-    let slot = world.leader(ElectionGroup::Controllers, |slot| is_alive(cx, slot))?;
+    let slot = world.leader(ElectionGroup::Controllers, |slot| is_process_running(cx, slot))?;
     let Some(ActorRole::Controllers(number)) = cx.seen.directory.role(slot) else { return None };
     Some((cx.seen.directory.name(slot), number))
 }
@@ -41,7 +43,7 @@ fn active_manager(cx: &ViewContext<'_>) -> Option<(Str, u32)> {
 /// Lists the controllers of the active controller manager, with up to `max` work queue keys for each queue
 /// state.
 fn list_controllers(cx: &ViewContext<'_>, max: usize) -> Vec<ControllerSnapshot> {
-    let Some((_, number)) = active_manager(cx) else { return Vec::new() };
+    let Some((_, number)) = leading_controller_manager(cx) else { return Vec::new() };
     let world = cx.run.sim().world();
     let statuses =
         world.controller_loads(number).into_iter().zip(world.controller_desks(number, max));
@@ -55,7 +57,7 @@ fn list_controllers(cx: &ViewContext<'_>, max: usize) -> Vec<ControllerSnapshot>
         .collect()
 }
 
-fn target(controller: &ControllerSnapshot) -> Target {
+fn controller_target(controller: &ControllerSnapshot) -> Target {
     Target::Named(format!("{TARGET_PREFIX}{}", controller.name))
 }
 
@@ -66,15 +68,15 @@ fn find_controller(cx: &ViewContext<'_>, target: &str) -> Option<ControllerSnaps
 
 fn build_page(cx: &ViewContext<'_>) -> Page {
     let label = |key: W| key.text(cx.lang);
-    let title = match &active_manager(cx) {
+    let title = match &leading_controller_manager(cx) {
         Some((name, _)) => Text::state(Role::Leader, name, cx.ascii),
         None => Text::state(Role::Bad, label(W::Nobody), cx.ascii),
     };
     let columns = vec![
-        column(label(W::Name), SizeTier::Small, 20, 0),
+        text_column(label(W::Name), SizeTier::Small, 20, 0),
         numeric_column(label(W::Waiting), SizeTier::Small, 5),
         numeric_column(label(W::Working), SizeTier::Normal, 5),
-        column(label(W::Last), SizeTier::Small, 16, 1),
+        text_column(label(W::Last), SizeTier::Small, 16, 1),
         numeric_column(label(W::When), SizeTier::Small, 8),
     ];
     let mut visible = list_controllers(cx, 1);
@@ -104,11 +106,12 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
         ];
         PageRow {
             now: now.is_some_and(|now| now.name == controller.name),
-            ..row(target(controller), cells)
+            ..linked_row(controller_target(controller), cells)
         }
     });
     let table = Table { columns, rows: rows.collect(), empty: label(W::Nothing).to_owned() };
-    let selected = visible.iter().find(|controller| cx.chosen == Some(&target(controller))).or(now);
+    let selected =
+        visible.iter().find(|controller| cx.chosen == Some(&controller_target(controller))).or(now);
     let diagram = selected
         .map(|controller| Block::Diagram(work_queue_diagram::build_diagram(cx, controller)));
     Page { title, blocks: diagram.into_iter().chain([Block::Table(table)]).collect() }
@@ -150,10 +153,10 @@ fn controller_detail_page(cx: &ViewContext<'_>, opened: &Target) -> Option<Page>
         line(key, W::Later.fill(cx.lang, &[("at", number_format::format_timestamp(cx.lang, *at))]))
     });
     let columns =
-        [W::Key, W::State].map(|head| column(&label(head), SizeTier::Small, 24, 1)).into();
+        [W::Key, W::State].map(|head| text_column(&label(head), SizeTier::Small, 24, 1)).into();
     let rows = working.chain(waiting).chain(later).collect();
     let table = Table { columns, rows, empty: label(W::Idle) };
-    let diagram = Diagram {
+    let diagram = FlowDiagram {
         target: Some(opened.clone()),
         ..work_queue_diagram::build_diagram(cx, &controller)
     };

@@ -3,7 +3,7 @@
 //! etcd holds all of a cluster's state. Anyone with access to the disk can read it unless it is encrypted.
 
 use crate::api::{Kind, Object};
-use crate::dashboard::flow_diagram_model::{Diagram, FlowStage, StageOutcome};
+use crate::dashboard::flow_diagram_model::{FlowDiagram, FlowStage, StageOutcome};
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::etcd_key_tree::{self, KeyTreeLine, KeyTreeNode};
@@ -13,14 +13,14 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::etcd as words;
 use crate::texts::dashboard::views::etcd::EtcdViewText as W;
 use crate::texts::dashboard::views::flow_diagrams::{AccessControlFlowText, StorageFlowText};
-use crate::wire::etcd::{KeyValue, NO_LEASE, stored_bytes};
+use crate::wire::etcd::{KeyValue, NO_LEASE, format_stored_value};
 
 use super::View;
-use super::shared_helpers::{column, number_text, numeric_column, row, status_line};
+use super::shared_helpers::{linked_row, number_text, numeric_column, status_line, text_column};
 
 pub(super) const VIEW: View = View::new("etcd", None, (words::NAME, words::HINT), build_page)
     .with_detail_page(detail_page)
-    .requiring_kubernetes();
+    .with_kubernetes_required();
 
 /// The prefix of all Kubernetes keys.
 /// Source: kubernetes/apiserver:pkg/server/options/etcd.go, `DefaultEtcdPathPrefix`.
@@ -118,7 +118,7 @@ fn large_folder_rows(cx: &ViewContext<'_>, folders: &PrefixCounts, path: &str) -
     let subfolders = folders.inside(path).into_iter().filter(|(name, _)| matches(name));
     let subfolders = subfolders.map(|(name, folder)| {
         let cells = collapsed_folder_cells(cx, Text::new(Role::Strong, format!("{name}/")), folder);
-        row(Target::Named(format!("{TARGET_PREFIX}{path}/{name}")), cells)
+        linked_row(Target::Named(format!("{TARGET_PREFIX}{path}/{name}")), cells)
     });
     let keys =
         folders.keys_in(path).take(MAX_KEYS_READ).filter(|key| matches(key)).filter_map(|key| {
@@ -147,10 +147,10 @@ fn folder_table_page(
     let title = Text::plain(W::Title.fill(lang, &args));
     let label = |key: W| key.text(lang);
     let columns = vec![
-        column(label(W::Key), SizeTier::Small, 24, 1),
+        text_column(label(W::Key), SizeTier::Small, 24, 1),
         numeric_column(label(W::Revision), SizeTier::Small, 8),
         numeric_column(label(W::Version), SizeTier::Wide, 6),
-        column(label(W::Disk), SizeTier::Small, 20, 1),
+        text_column(label(W::Disk), SizeTier::Small, 20, 1),
     ];
     let empty = label(W::Nothing).to_owned();
     let summary = match readable {
@@ -160,7 +160,7 @@ fn folder_table_page(
             status_line(cx, Role::Warning, &StorageFlowText::SaysSecrets.fill(lang, &args))
         }
     };
-    let summary = Block::Diagram(Diagram { says: summary, ..Diagram::default() });
+    let summary = Block::Diagram(FlowDiagram { says: summary, ..FlowDiagram::default() });
     Page { title, blocks: vec![summary, Block::Table(Table { columns, rows, empty })] }
 }
 
@@ -199,7 +199,7 @@ fn tree_row(cx: &ViewContext<'_>, line: &KeyTreeLine<'_>, branch: &str) -> PageR
             value_preview(cx, pair),
         ],
     };
-    row(target, cells)
+    linked_row(target, cells)
 }
 
 /// Shows the key count, the latest revision and the number of encrypted keys.
@@ -224,7 +224,7 @@ fn collapsed_folder_cells(
 fn value_preview(cx: &ViewContext<'_>, pair: &KeyValue) -> Text {
     let sign = usize::from(pair.value.seal().is_some()) * 10;
     let max = value_preview_width(cx.tier).saturating_sub(sign);
-    let text: String = stored_bytes(pair).chars().take(max).collect();
+    let text: String = format_stored_value(pair).chars().take(max).collect();
     match pair.value.seal() {
         Some(_) => {
             let label = W::Sealed.text(cx.lang);
@@ -247,7 +247,7 @@ fn key_detail_page(cx: &ViewContext<'_>, pair: &KeyValue) -> Page {
         pairs.push((label(W::Lease), Text::plain(format!("{:x}", pair.lease))));
     }
     let heading = Block::Heading(Text::new(Role::Title, label(W::OnDisk)));
-    let value = Block::Prose(vec![Text::plain(stored_bytes(pair))]);
+    let value = Block::Prose(vec![Text::plain(format_stored_value(pair))]);
     let title = Text::new(Role::Strong, pair.key.as_str());
     Page {
         title,
@@ -261,7 +261,7 @@ fn key_detail_page(cx: &ViewContext<'_>, pair: &KeyValue) -> Page {
 }
 
 /// Builds a diagram that shows how a value travels from the API server to the disk.
-fn storage_diagram(cx: &ViewContext<'_>, pair: &KeyValue) -> Diagram {
+fn storage_diagram(cx: &ViewContext<'_>, pair: &KeyValue) -> FlowDiagram {
     let lang = cx.lang;
     let station = |name: StorageFlowText, passing, label: StorageFlowText| {
         FlowStage::new(name.text(lang), passing, label.text(lang))
@@ -308,11 +308,11 @@ fn storage_diagram(cx: &ViewContext<'_>, pair: &KeyValue) -> Diagram {
     }
     stations.extend([FlowStage::new("etcd", StageOutcome::Plain, &revision), disk]);
     let target = Some(Target::Named(format!("{TARGET_PREFIX}{}", pair.key)));
-    Diagram { target, says: status_line(cx, role, summary.text(lang)), stations }
+    FlowDiagram { target, says: status_line(cx, role, summary.text(lang)), stations }
 }
 
 /// Explains a key's last write. For a folder, uses its most recently written key.
-pub(super) fn explain_key(cx: &ViewContext<'_>, target: &str) -> Option<Page> {
+pub(super) fn etcd_key_explanation_page(cx: &ViewContext<'_>, target: &str) -> Option<Page> {
     let (path, lang) = (target.strip_prefix(TARGET_PREFIX)?, cx.lang);
     let title = Text::new(Role::Strong, path);
     if cx.seen.folders.as_ref().is_some_and(|folders| folders.whole(path).keys > MAX_KEYS_READ) {

@@ -19,9 +19,9 @@ use crate::wire::observer_notes::RequestNote;
 
 use super::format_fact_fields::format_fields;
 use super::shared_helpers::{
-    column, fact_fields, fact_summary, fact_text, format_age, process_name,
+    fact_fields, fact_summary, fact_text, format_age, process_name, text_column,
 };
-use super::system_objects::{collapsed_row, is_system};
+use super::system_objects::{collapsed_row, is_in_system_namespace};
 use super::{View, why};
 
 /// The maximum number of rows in the event log. To see older rows, the user rewinds the simulation.
@@ -36,7 +36,7 @@ pub(super) const VIEW: View =
 
 /// Builds a headline from the latest entry in the cluster map's event log.
 fn build_headline(cx: &ViewContext<'_>) -> Headline {
-    let Some(last) = super::map::recent_events::latest_entries(cx, 1).pop() else {
+    let Some(last) = super::map::recent_events::latest_event_entries(cx, 1).pop() else {
         return super::headline::new(ViewHeadline::Quiet.text(cx.lang), "");
     };
     let fact = if let Target::Fact(id) = last.target { cx.seen.facts.get(id) } else { None };
@@ -58,7 +58,7 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
         next = number;
         let id = FactId(number);
         if let Some(fact) = facts.get(id).filter(|fact| !cx.hides(fact)) {
-            if cx.filter.is_empty() && count_loss(&mut streak, (id, fact)) {
+            if cx.filter.is_empty() && try_record_lost_request(&mut streak, (id, fact)) {
                 continue;
             }
             let new_rows = fact_rows(cx, id, fact);
@@ -86,8 +86,8 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
         EventLogText::NothingFits.fill(cx.lang, &[("filter", cx.filter.text.as_str())])
     };
     let columns = vec![
-        column(label(EventLogText::Time), SizeTier::Small, 10, 0),
-        column(label(EventLogText::What), SizeTier::Small, 30, 1),
+        text_column(label(EventLogText::Time), SizeTier::Small, 10, 0),
+        text_column(label(EventLogText::What), SizeTier::Small, 30, 1),
     ];
     let mut blocks = vec![Block::Table(Table { columns, rows, empty })];
     let count = number_format::format_count(cx.lang, system as u64);
@@ -100,7 +100,7 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
 fn is_routine_system_fact(cx: &ViewContext<'_>, fact: &Fact) -> bool {
     let entries = fact_fields(fact, cx);
     let object = entries.first().and_then(|entry| entry.object.as_ref());
-    object.is_some_and(|(_, key)| is_system(key)) && !is_notable(&entries)
+    object.is_some_and(|(_, key)| is_in_system_namespace(key)) && !is_notable(&entries)
 }
 
 /// Consecutive requests of one client that were lost for the same reason.
@@ -112,7 +112,7 @@ struct LossGroup<'f> {
 }
 
 /// Adds a recorded event to `streak` if it reports a lost request. The caller passes the newest event first.
-fn count_loss<'f>(streak: &mut Vec<LossGroup<'f>>, first: (FactId, &'f Fact)) -> bool {
+fn try_record_lost_request<'f>(streak: &mut Vec<LossGroup<'f>>, first: (FactId, &'f Fact)) -> bool {
     let FactKind::Noted(Note::Request(request)) = &first.1.what else { return false };
     let group_key = |note: &'f RequestNote| (note.lost, &note.client, &note.beyond, &note.pod);
     let is_new = !streak.iter().any(|group| group_key(group.request) == group_key(request));

@@ -2,7 +2,7 @@
 
 use crate::api::{Kind, Time};
 use crate::cluster::ActorRole;
-use crate::dashboard::flow_diagram_model::Diagram;
+use crate::dashboard::flow_diagram_model::FlowDiagram;
 use crate::dashboard::picture::{
     ClusterPicture, ElectionMessage, ElectionPicture, LayerKind, MetricsChart, ProcessView,
     StoredKey,
@@ -56,7 +56,7 @@ pub fn is_partitioned(cx: &ViewContext<'_>, members: [usize; 2]) -> bool {
 }
 
 /// The last call that was denied or came from a non-admin user, with its flow diagram.
-pub fn last_user_call<'s>(cx: &ViewContext<'s>) -> Option<(&'s LoggedCall, Diagram)> {
+pub fn last_user_call<'s>(cx: &ViewContext<'s>) -> Option<(&'s LoggedCall, FlowDiagram)> {
     let is_user_call = |call: &&LoggedCall| {
         let user = &call.note.user;
         call.note.denial.is_some() || !user.starts_with("system:") && user != "kubernetes-admin"

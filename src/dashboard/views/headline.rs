@@ -31,7 +31,7 @@ pub(super) fn new(summary: impl Into<String>, more: impl Into<String>) -> Headli
 
 impl View {
     /// The headline for a page that this view built.
-    pub(crate) fn headline(&self, cx: &ViewContext<'_>, page: &Page) -> Headline {
+    pub(crate) fn build_headline(&self, cx: &ViewContext<'_>, page: &Page) -> Headline {
         if let Some(summary) = self.empty_reason(cx) {
             return new(summary, "");
         }

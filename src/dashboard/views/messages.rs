@@ -2,7 +2,8 @@
 //! lane per process, and the detail page of a message.
 
 use crate::dashboard::page_model::{
-    Block, ChainLink, LaneArrow, Lanes, Page, PageRow, Role, SizeTier, Table, Target, Text,
+    Block, ChainLink, LaneArrow, Page, PageRow, Role, SequenceDiagram, SizeTier, Table, Target,
+    Text,
 };
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
@@ -14,7 +15,7 @@ use crate::texts::dashboard::views::messages as words;
 use crate::texts::dashboard::views::messages::MessageViewText as W;
 use crate::texts::dashboard::views::object_story::ObjectHistoryText;
 
-use super::shared_helpers::{column, numeric_column, process_name};
+use super::shared_helpers::{numeric_column, process_name, text_column};
 use super::{View, object_story, why};
 
 /// The maximum number of messages in the diagram.
@@ -32,7 +33,7 @@ pub(super) const VIEW: View =
         .with_headline(build_headline);
 
 /// Whether to show one object's history. Filtering or selecting a message switches to all messages.
-fn shows_object_history(cx: &ViewContext<'_>) -> bool {
+fn should_show_object_history(cx: &ViewContext<'_>) -> bool {
     let is_message_selected = matches!(cx.chosen, Some(Target::Message(_)));
     cx.inside.is_none() && cx.filter.is_empty() && !is_message_selected
 }
@@ -46,7 +47,7 @@ fn build_headline(cx: &ViewContext<'_>) -> Headline {
     if !cx.filter.is_empty() {
         return new(tr(ObjectHistoryText::HeadlineFiltered), String::new());
     }
-    if !shows_object_history(cx) {
+    if !should_show_object_history(cx) {
         return new(tr(ObjectHistoryText::HeadlineAll), tr(ObjectHistoryText::Back));
     }
     let summary = match object_story::focused_object(cx) {
@@ -69,7 +70,7 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
         let key = if cx.run.now() == SimTime::ZERO { W::Nothing } else { W::Brief };
         return Page { title: Text::default(), blocks: vec![paragraph(key)] };
     }
-    if shows_object_history(cx) {
+    if should_show_object_history(cx) {
         return object_story::build_page(cx);
     }
     let lanes = busiest_lanes(cx);
@@ -92,7 +93,7 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
         let text = W::Hidden.fill(cx.lang, &[("count", hidden.to_string())]);
         prose.push(Text::new(Role::Faint, text));
     }
-    let blocks = vec![Block::Lanes(Lanes { lanes: names, arrows }), Block::Prose(prose)];
+    let blocks = vec![Block::Lanes(SequenceDiagram { lanes: names, arrows }), Block::Prose(prose)];
     Page { title, blocks }
 }
 
@@ -371,9 +372,9 @@ fn cause_link(cx: &ViewContext<'_>, depth: u32, delivery: &Delivery) -> ChainLin
 fn consequences_table(cx: &ViewContext<'_>, by_id: &DeliveryIndex<'_>, id: EventId) -> Block {
     let tr = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(tr(W::At), SizeTier::Small, 10, 0),
-        column(tr(W::Route), SizeTier::Small, 16, 0),
-        column(tr(W::Word), SizeTier::Small, 14, 1),
+        text_column(tr(W::At), SizeTier::Small, 10, 0),
+        text_column(tr(W::Route), SizeTier::Small, 16, 0),
+        text_column(tr(W::Word), SizeTier::Small, 14, 1),
         numeric_column(tr(W::Took), SizeTier::Small, 7),
     ];
     let caused = by_id.values().filter(|delivery| delivery.cause == id && delivery.id != id);

@@ -10,7 +10,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::Span;
 use crate::narration::client_names::client_name;
 use crate::narration::{fact_sentence, number_format};
-use crate::observe::{Latency, RequestCounts};
+use crate::observe::{LatencyHistogram, RequestCounts};
 use crate::scenario::Plan;
 use crate::scenario::steps::Action;
 use crate::texts::dashboard::views::metrics as words;
@@ -19,7 +19,8 @@ use crate::texts::{Key as _, Lang};
 use crate::wire::api::StatusReason;
 
 use super::shared_helpers::{
-    column, display_key, format_percent, is_alive, number_text, numeric_column, row,
+    display_key, format_percent, is_process_running, linked_row, number_text, numeric_column,
+    text_column,
 };
 use super::{View, autoscaler_chart, time_series};
 
@@ -46,16 +47,16 @@ pub(crate) fn is_autoscaling_scenario(plan: &Plan) -> bool {
 fn build_page(cx: &ViewContext<'_>) -> Page {
     let mut chart = autoscaler_chart::build_autoscaler_chart(cx)
         .unwrap_or_else(|| time_series::build_chart(cx));
-    super::verdict::add_to_headline(&mut chart.head, cx);
+    super::verdict::add_verdict_to_headline(&mut chart.head, cx);
     let title = Text::plain(chart.head.says.as_str());
     Page { title, blocks: vec![Block::Picture(Picture::Chart(Box::new(chart)))] }
 }
 
 fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
-    matches!(target, Target::Named(name) if name == LIST_PAGE).then(|| list_page(cx))
+    matches!(target, Target::Named(name) if name == LIST_PAGE).then(|| build_metrics_list_page(cx))
 }
 
-fn list_page(cx: &ViewContext<'_>) -> Page {
+fn build_metrics_list_page(cx: &ViewContext<'_>) -> Page {
     let heading = |key: W| Block::Heading(Text::new(Role::Title, key.text(cx.lang)));
     let mut blocks = vec![heading(W::Workloads), workload_table(cx)];
     blocks.extend([heading(W::Requests), request_table(cx), heading(W::Figures)]);
@@ -66,7 +67,7 @@ fn list_page(cx: &ViewContext<'_>) -> Page {
 fn workload_table(cx: &ViewContext<'_>) -> Block {
     let tr = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(tr(W::Workload), SizeTier::Small, 14, 1),
+        text_column(tr(W::Workload), SizeTier::Small, 14, 1),
         numeric_column(tr(W::Desired), SizeTier::Small, 7),
         numeric_column(tr(W::Present), SizeTier::Normal, 8),
         numeric_column(tr(W::Ready), SizeTier::Small, 5),
@@ -97,7 +98,7 @@ fn workload_table(cx: &ViewContext<'_>) -> Block {
             Text::new(role, pods.ready.to_string()),
             number_text(pods.available),
         ];
-        row(Target::Object(kind, key), cells)
+        linked_row(Target::Object(kind, key), cells)
     });
     Block::Table(Table { columns, rows: rows.collect(), empty: tr(W::NoWorkloads).to_owned() })
 }
@@ -120,7 +121,7 @@ pub(super) fn workload_progress(object: &Object) -> Option<WorkloadProgress> {
 fn request_table(cx: &ViewContext<'_>) -> Block {
     let tr = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(tr(W::Client), SizeTier::Small, 12, 1),
+        text_column(tr(W::Client), SizeTier::Small, 12, 1),
         numeric_column(tr(W::Served), SizeTier::Small, 6),
         numeric_column(tr(W::Lost), SizeTier::Small, 6),
         numeric_column(tr(W::Availability), SizeTier::Small, 8),
@@ -150,7 +151,7 @@ fn request_cells(lang: Lang, name: &str, counts: &RequestCounts) -> Vec<Text> {
     ]
 }
 
-fn format_percentile(latency: &Latency, percent: u64, lang: Lang) -> String {
+fn format_percentile(latency: &LatencyHistogram, percent: u64, lang: Lang) -> String {
     latency
         .percentile(percent)
         .map_or_else(|| "-".to_owned(), |span| number_format::format_span(lang, span))
@@ -256,7 +257,7 @@ fn format_leaderless_time(cx: &ViewContext<'_>) -> Text {
 
 fn leader_role(cx: &ViewContext<'_>, group: ElectionGroup) -> Option<ActorRole> {
     let world = cx.run.sim().world();
-    let slot = world.leader(group, |slot| is_alive(cx, slot))?;
+    let slot = world.leader(group, |slot| is_process_running(cx, slot))?;
     cx.seen.directory.role(slot)
 }
 

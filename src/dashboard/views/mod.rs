@@ -75,9 +75,9 @@ mod work_queue_diagram;
 mod zone_summary;
 
 pub use branch_outcomes::branch_comparison_page;
-pub use compare::compare_page;
+pub use compare::build_comparison_page;
 pub(crate) use metrics::is_autoscaling_scenario;
-pub use why::{causes_page, last_events, recent_activity_page, side_panel_blocks};
+pub use why::{causes_page, latest_events_page, recent_activity_page, side_panel_blocks};
 
 use crate::texts::dashboard::views::cluster_picture::PictureHeadline;
 use crate::texts::etcd_properties::EtcdRunMessage;
@@ -168,7 +168,7 @@ impl View {
         View { list: Some(list), ..self }
     }
 
-    const fn requiring_kubernetes(self) -> View {
+    const fn with_kubernetes_required(self) -> View {
         View { needs_kubernetes: true, ..self }
     }
 
@@ -247,6 +247,6 @@ pub fn find_view(query: &str) -> Option<usize> {
 
 /// Returns the shortcut key of the view that [`find_view`] finds. Kept for compatibility.
 #[doc(hidden)]
-pub fn digit_of(query: &str) -> Option<char> {
+pub fn view_shortcut_key(query: &str) -> Option<char> {
     VIEWS[find_view(query)?].key
 }

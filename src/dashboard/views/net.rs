@@ -22,7 +22,7 @@ use crate::texts::verdict::VerdictText;
 use crate::wire::node_machine_messages::ServiceRules;
 
 use super::shared_helpers::{
-    column, display_key, format_percent, number_text, numeric_column, row,
+    display_key, format_percent, linked_row, number_text, numeric_column, text_column,
 };
 use super::{View, traffic_state};
 
@@ -106,10 +106,10 @@ fn heading_block(text: impl Into<String>) -> Block {
 fn service_table(cx: &ViewContext<'_>, only: Option<&ObjectKey>) -> Block {
     let tr = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(tr(W::Service), SizeTier::Small, 10, 1),
-        column("ClusterIP", SizeTier::Small, 14, 0),
+        text_column(tr(W::Service), SizeTier::Small, 10, 1),
+        text_column("ClusterIP", SizeTier::Small, 14, 0),
         numeric_column(tr(W::ReadyEnds), SizeTier::Small, 6),
-        column(tr(W::Rules), SizeTier::Small, 10, 0),
+        text_column(tr(W::Rules), SizeTier::Small, 10, 0),
         numeric_column(tr(W::Won), SizeTier::Normal, 6),
         numeric_column(tr(W::Lost), SizeTier::Small, 6),
     ];
@@ -172,7 +172,7 @@ fn service_row(cx: &ViewContext<'_>, service: &Service, checks_rules: bool) -> P
         Text::plain(number_format::format_count(cx.lang, served)),
         Text::new(lost_role, number_format::format_count(cx.lang, lost)),
     ];
-    row(Target::Object(Kind::Service, key), cells)
+    linked_row(Target::Object(Kind::Service, key), cells)
 }
 
 /// Whether the client table is shown first and includes request paths. This happens when there are several
@@ -187,15 +187,15 @@ fn client_table(cx: &ViewContext<'_>) -> Block {
     let tr = |key: W| key.text(cx.lang);
     let has_paths = shows_client_paths(cx);
     let mut columns = vec![
-        column(tr(W::Client), SizeTier::Small, 12, 0),
+        text_column(tr(W::Client), SizeTier::Small, 12, 0),
         numeric_column(tr(W::Won), SizeTier::Small, 6),
         numeric_column(tr(W::Lost), SizeTier::Small, 6),
         numeric_column(tr(W::Share), SizeTier::Normal, 8),
-        column(tr(W::Why), SizeTier::Small, 16, 1),
+        text_column(tr(W::Why), SizeTier::Small, 16, 1),
     ];
     if has_paths {
         columns.iter_mut().skip(3).for_each(|column| column.from = SizeTier::Wide);
-        columns.insert(1, column(TrafficHeadline::Now.text(cx.lang), SizeTier::Small, 16, 0));
+        columns.insert(1, text_column(TrafficHeadline::Now.text(cx.lang), SizeTier::Small, 16, 0));
     }
     let clients = cx.seen.metrics.clients.iter();
     let rows = clients.map(|(name, counts)| {
@@ -233,9 +233,9 @@ fn ingress_heading(cx: &ViewContext<'_>) -> &'static str {
 fn ingress_table(cx: &ViewContext<'_>) -> Block {
     let tr = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(tr(W::Address), SizeTier::Small, 16, 1),
-        column(ingress_heading(cx), SizeTier::Normal, 10, 0),
-        column(tr(W::Service), SizeTier::Small, 12, 0),
+        text_column(tr(W::Address), SizeTier::Small, 16, 1),
+        text_column(ingress_heading(cx), SizeTier::Normal, 10, 0),
+        text_column(tr(W::Service), SizeTier::Small, 12, 0),
         numeric_column(tr(W::Won), SizeTier::Small, 6),
         numeric_column(tr(W::Lost), SizeTier::Small, 6),
     ];
@@ -249,7 +249,7 @@ fn ingress_table(cx: &ViewContext<'_>) -> Block {
             Text::plain(number_format::format_count(cx.lang, counts.served)),
             Text::new(lost_role, number_format::format_count(cx.lang, counts.lost())),
         ];
-        row(Target::Object(Kind::Service, service.clone()), cells)
+        linked_row(Target::Object(Kind::Service, service.clone()), cells)
     });
     Block::Table(Table { columns, rows: rows.collect(), empty: String::new() })
 }
@@ -288,10 +288,10 @@ fn endpoint_pod(endpoint: &Endpoint) -> Option<ObjectKey> {
 fn endpoint_table(cx: &ViewContext<'_>, service: &ObjectKey) -> Block {
     let tr = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(tr(W::Pod), SizeTier::Small, 16, 1),
-        column(tr(W::Address), SizeTier::Normal, 12, 0),
-        column(tr(W::Node), SizeTier::Small, 6, 0),
-        column(tr(W::State), SizeTier::Small, 12, 0),
+        text_column(tr(W::Pod), SizeTier::Small, 16, 1),
+        text_column(tr(W::Address), SizeTier::Normal, 12, 0),
+        text_column(tr(W::Node), SizeTier::Small, 6, 0),
+        text_column(tr(W::State), SizeTier::Small, 12, 0),
         numeric_column(tr(W::Won), SizeTier::Normal, 6),
     ];
     let served = cx.seen.metrics.served_by.get(service);
@@ -380,7 +380,9 @@ fn rule_states_by_node(cx: &ViewContext<'_>, service: &ObjectKey) -> Vec<(Str, P
             (Some(rules), Some((previous, state))) if std::ptr::eq(rules, *previous) => {
                 state.clone()
             }
-            (Some(rules), _) => last.insert((rules, check_rules(cx, rules, &ready))).1.clone(),
+            (Some(rules), _) => {
+                last.insert((rules, classify_proxy_rules(cx, rules, &ready))).1.clone()
+            }
         };
         (node.clone(), state)
     };
@@ -388,7 +390,7 @@ fn rule_states_by_node(cx: &ViewContext<'_>, service: &ObjectKey) -> Vec<(Str, P
 }
 
 /// Compares proxy rules with the ready pods.
-fn check_rules(
+fn classify_proxy_rules(
     cx: &ViewContext<'_>,
     rules: &ServiceRules,
     ready: &OrderedSet<ObjectKey>,
@@ -416,9 +418,9 @@ fn check_rules(
 fn rules_table(cx: &ViewContext<'_>, service: &ObjectKey) -> Block {
     let tr = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(tr(W::Node), SizeTier::Small, 8, 0),
-        column(tr(W::State), SizeTier::Small, 12, 0),
-        column(tr(W::LeadsTo), SizeTier::Small, 16, 1),
+        text_column(tr(W::Node), SizeTier::Small, 8, 0),
+        text_column(tr(W::State), SizeTier::Small, 12, 0),
+        text_column(tr(W::LeadsTo), SizeTier::Small, 16, 1),
     ];
     let nodes = rule_states_by_node(cx, service);
     let many = nodes.len() > NODES_MAX;

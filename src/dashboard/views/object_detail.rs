@@ -10,7 +10,7 @@ use crate::texts::dashboard::views::objects::ObjectViewText as W;
 
 use super::object_table;
 use super::objects::ROWS_MAX;
-use super::shared_helpers::{column, format_age, pod_state, row};
+use super::shared_helpers::{format_age, linked_row, pod_state, text_column};
 
 pub(super) fn build_page(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Page {
     let title = Text::new(Role::Strong, fact_sentence::object_name(kind, key));
@@ -74,8 +74,8 @@ fn owner_block(cx: &ViewContext<'_>, object: &Object) -> Option<Block> {
     let owner = meta.controller()?;
     let key = ObjectKey::new(meta.namespace.clone(), owner.name.clone());
     let name = Text::plain(fact_sentence::object_name(owner.kind, &key));
-    let columns = vec![column(W::Owner.text(cx.lang), SizeTier::Small, 20, 1)];
-    let rows = vec![row(Target::Object(owner.kind, key), vec![name])];
+    let columns = vec![text_column(W::Owner.text(cx.lang), SizeTier::Small, 20, 1)];
+    let rows = vec![linked_row(Target::Object(owner.kind, key), vec![name])];
     Some(Block::Table(Table { columns, rows, empty: String::new() }))
 }
 
@@ -119,11 +119,11 @@ fn condition_blocks(cx: &ViewContext<'_>, object: &Object) -> Vec<Block> {
     }
     let tr = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(tr(W::Condition), SizeTier::Small, 16, 0),
-        column(tr(W::Status), SizeTier::Small, 7, 0),
-        column(tr(W::Since), SizeTier::Normal, 6, 0),
-        column(tr(W::Reason), SizeTier::Small, 12, 1),
-        column(tr(W::Message), SizeTier::Wide, 12, 2),
+        text_column(tr(W::Condition), SizeTier::Small, 16, 0),
+        text_column(tr(W::Status), SizeTier::Small, 7, 0),
+        text_column(tr(W::Since), SizeTier::Normal, 6, 0),
+        text_column(tr(W::Reason), SizeTier::Small, 12, 1),
+        text_column(tr(W::Message), SizeTier::Wide, 12, 2),
     ];
     let rows = conditions.iter().map(|condition| {
         let role = match condition.status {
@@ -156,7 +156,7 @@ fn events_for_object<'s>(cx: &ViewContext<'s>, kind: Kind, key: &ObjectKey) -> V
 }
 
 /// The latest Events about an object, one per line, for the side panel of a list.
-pub(super) fn last_events(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<Block> {
+pub(super) fn latest_event_blocks(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<Block> {
     const EVENTS_MAX: usize = 5;
     let events = events_for_object(cx, kind, key);
     let lines: Vec<Text> =
@@ -171,7 +171,7 @@ pub(super) fn last_events(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> 
 /// Formats an Event as one line, with `target` before the message.
 fn event_line(cx: &ViewContext<'_>, event: &Event, target: &str) -> Text {
     let role = if event.kind == EventType::Warning { Role::Warning } else { Role::Strong };
-    let age = format_age(last_seen(event), cx);
+    let age = format_age(event_last_seen_time(event), cx);
     let text = format!("{}{target}: {}", if target.is_empty() { "" } else { " " }, event.message);
     Text::new(Role::Faint, W::Ago.fill(cx.lang, &[("age", age.as_str())]))
         .and(Role::Plain, " ")
@@ -179,14 +179,14 @@ fn event_line(cx: &ViewContext<'_>, event: &Event, target: &str) -> Text {
         .and(Role::Plain, text)
 }
 
-fn last_seen(event: &Event) -> Option<SimTime> {
+fn event_last_seen_time(event: &Event) -> Option<SimTime> {
     event.last_timestamp.or(event.metadata.creation_timestamp).map(|Time(at)| at)
 }
 
 /// The cluster's latest Events, newest first. Events with the same reason and object kind are merged.
 pub(super) fn recent_events(cx: &ViewContext<'_>, max: usize) -> Vec<Text> {
     let mut events: Vec<&Event> = cx.seen.model.of::<Event>().collect();
-    events.sort_by_key(|event| std::cmp::Reverse(last_seen(event)));
+    events.sort_by_key(|event| std::cmp::Reverse(event_last_seen_time(event)));
     let mut groups: Vec<(&Event, usize)> = Vec::new();
     for event in events {
         let is_same_group = |(first, _): &&mut (&Event, usize)| {

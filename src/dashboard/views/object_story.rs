@@ -7,7 +7,9 @@
 //! the changed field. A watch event is drawn, without a time, once its receiver has acted on it.
 
 use crate::api::{Kind, Object, ObjectKey, Str};
-use crate::dashboard::page_model::{Block, ChainLink, LaneArrow, Lanes, Page, Role, Target, Text};
+use crate::dashboard::page_model::{
+    Block, ChainLink, LaneArrow, Page, Role, SequenceDiagram, Target, Text,
+};
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::fact_sentence::{field, object_name};
 use crate::narration::number_format;
@@ -18,7 +20,7 @@ use crate::wire::Note;
 
 use super::headline::text_without_icon;
 use super::shared_helpers::{fact_fields, fact_summary, fact_text};
-use super::system_objects::is_system;
+use super::system_objects::is_in_system_namespace;
 
 pub(super) const ALL_MESSAGES_PAGE: &str = "all";
 /// The maximum number of arrows in the diagram, which is enough to show a pod's startup.
@@ -64,7 +66,7 @@ pub(super) fn focused_object(cx: &ViewContext<'_>) -> Option<(Kind, ObjectKey)> 
     latest_facts(cx).find_map(|(id, fact)| match &fact.what {
         FactKind::Changed(change) => {
             let is_user_object =
-                !BOOKKEEPING_KINDS.contains(&change.kind) && !is_system(&change.key);
+                !BOOKKEEPING_KINDS.contains(&change.kind) && !is_in_system_namespace(&change.key);
             // A workload's counts change after every pod change. Prefer the pod, which is more informative.
             let is_notable = |fields: &FactFields| {
                 !["deployment.progress", "object.changed", "object.columns"].contains(&fields.what)
@@ -110,7 +112,7 @@ pub(super) fn build_page(cx: &ViewContext<'_>) -> Page {
         Block::Prose(vec![Text::plain(W::Nothing.text(lang))])
     } else {
         let lanes = parties.iter().map(|party| participant_name(cx, party)).collect();
-        Block::Lanes(Lanes { lanes, arrows: steps.iter().map(arrow).collect() })
+        Block::Lanes(SequenceDiagram { lanes, arrows: steps.iter().map(arrow).collect() })
     };
     let all_link = ChainLink {
         target: Some(Target::Named(ALL_MESSAGES_PAGE.to_owned())),

@@ -11,8 +11,8 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::objects::ObjectViewText as W;
 
 use super::shared_helpers::{
-    column, display_key, format_age, node_state, number_text, numeric_column, pod_state,
-    ready_containers, restart_count, row,
+    display_key, format_age, format_ready_containers, linked_row, node_state, number_text,
+    numeric_column, pod_state, restart_count, text_column,
 };
 
 use ColumnWidth::{Count, Fixed, Growing};
@@ -85,17 +85,19 @@ fn column_layout(kind: Kind) -> Option<&'static [(&'static str, W, SizeTier, Col
 }
 
 pub(super) fn build_columns(cx: &ViewContext<'_>, kind: Kind) -> Vec<Column> {
-    let mut columns = vec![column(W::Name.text(cx.lang), SizeTier::Small, 20, 2)];
+    let mut columns = vec![text_column(W::Name.text(cx.lang), SizeTier::Small, 20, 2)];
     match column_layout(kind) {
         Some(layout) => columns.extend(layout.iter().map(|&(_, label, tier, width)| match width {
             Count => numeric_column(label.text(cx.lang), tier, 5),
-            Fixed(min) => column(label.text(cx.lang), tier, min, 0),
-            Growing(min, share) => column(label.text(cx.lang), tier, min, share),
+            Fixed(min) => text_column(label.text(cx.lang), tier, min, 0),
+            Growing(min, share) => text_column(label.text(cx.lang), tier, min, share),
         })),
-        None => columns.extend(extra_columns(kind).map(|(_, name)| column(name, Normal, 8, 1))),
+        None => {
+            columns.extend(extra_columns(kind).map(|(_, name)| text_column(name, Normal, 8, 1)))
+        }
     }
     if kind != Kind::Event {
-        columns.push(column(W::Age.text(cx.lang), Normal, 5, 0));
+        columns.push(text_column(W::Age.text(cx.lang), Normal, 5, 0));
     }
     columns
 }
@@ -112,7 +114,7 @@ pub(super) fn object_row(cx: &ViewContext<'_>, object: &Object) -> PageRow {
     if object.kind() != Kind::Event {
         cells.push(Text::plain(format_age(meta.creation_timestamp.map(|Time(at)| at), cx)));
     }
-    row(Target::Object(object.kind(), meta.key()), cells)
+    linked_row(Target::Object(object.kind(), meta.key()), cells)
 }
 
 fn object_cells(cx: &ViewContext<'_>, object: &Object) -> Vec<Text> {
@@ -143,7 +145,7 @@ fn extra_columns(kind: Kind) -> impl Iterator<Item = (usize, &'static str)> {
 /// Formats a printer column's value. Some columns are coloured, shortened or translated.
 fn format_cell(cx: &ViewContext<'_>, object: &Object, column_name: &str, value: &str) -> Text {
     match (object, column_name) {
-        (Object::Pod(pod), "Ready") => Text::plain(ready_containers(pod)),
+        (Object::Pod(pod), "Ready") => Text::plain(format_ready_containers(pod)),
         (Object::Pod(pod), "Restarts") => number_text(restart_count(pod)),
         (Object::Pod(pod), "Status") => {
             let (role, word) = pod_state(pod, &cx.seen.model);
@@ -155,7 +157,7 @@ fn format_cell(cx: &ViewContext<'_>, object: &Object, column_name: &str, value: 
         {
             Text::new(Role::Warning, value)
         }
-        (Object::Service(service), "Port(s)") => service_ports(service),
+        (Object::Service(service), "Port(s)") => format_service_ports(service),
         (Object::EndpointSlice(slice), "Endpoints") => format_endpoints(slice),
         (Object::HorizontalPodAutoscaler(autoscaler), "Targets") => {
             Text::plain(format_utilization(autoscaler).as_deref().unwrap_or(value))
@@ -176,7 +178,7 @@ fn node_status(cx: &ViewContext<'_>, node: &Node) -> Text {
 }
 
 /// Formats a Service's ports, without the node ports.
-fn service_ports(service: &Service) -> Text {
+fn format_service_ports(service: &Service) -> Text {
     let ports = service.spec.ports.iter().map(|port| {
         let protocol = if port.protocol.is_empty() { "TCP" } else { port.protocol.as_str() };
         format!("{}/{protocol}", port.port)

@@ -15,7 +15,7 @@ use crate::texts::dashboard::views::objects::ObjectViewText;
 use crate::texts::{Key as _, fold_case_and_diacritics};
 
 use super::shared_helpers::{
-    StateCounts, column, count_all_pod_states, node_state, numeric_column, row,
+    StateCounts, count_all_pod_states, linked_row, node_state, numeric_column, text_column,
 };
 use super::system_objects::{self, EXPANDED_SUFFIX, SystemObjectFilter};
 use super::{View, object_table};
@@ -24,7 +24,7 @@ use super::{View, object_table};
 pub(super) const ROWS_MAX: usize = 500;
 
 /// The maximum number of objects for which the filter searches every row. With more objects, it searches only
-/// the results of `filter_candidates`.
+/// the results of `keys_matching_filter`.
 const FULL_SEARCH_MAX: usize = 6_000;
 const CANDIDATES_MAX: usize = 200;
 
@@ -41,7 +41,7 @@ fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
     let kind = Kind::from_str(unfolded.unwrap_or(name)).ok()?;
     // Do not collapse when filtering, or when the list is truncated before the system objects.
     let folds = cx.filter.is_empty() && cx.seen.model.count(kind) <= ROWS_MAX;
-    let mut page = kind_page(cx, kind);
+    let mut page = build_kind_list_page(cx, kind);
     if folds {
         collapse_system_rows(cx, (kind, unfolded.is_some()), &mut page);
     }
@@ -53,7 +53,7 @@ fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
 fn collapse_system_rows(cx: &ViewContext<'_>, (kind, is_unfolded): (Kind, bool), page: &mut Page) {
     let Some(Block::Table(table)) = page.blocks.first_mut() else { return };
     let fold = SystemObjectFilter::new(cx);
-    let hides = |row: &PageRow| fold.hides_target(row.target.as_ref());
+    let hides = |row: &PageRow| fold.is_target_hidden(row.target.as_ref());
     let count = table.rows.iter().filter(|row| hides(row)).count();
     if is_unfolded {
         table.rows.iter_mut().filter(|row| hides(row)).take(1).for_each(|row| row.now = true);
@@ -71,9 +71,9 @@ fn collapse_system_rows(cx: &ViewContext<'_>, (kind, is_unfolded): (Kind, bool),
 fn build_page(cx: &ViewContext<'_>) -> Page {
     let tr = |key: ObjectViewText| key.text(cx.lang);
     let columns = vec![
-        column(tr(ObjectViewText::Kind), SizeTier::Small, 14, 0),
+        text_column(tr(ObjectViewText::Kind), SizeTier::Small, 14, 0),
         numeric_column(tr(ObjectViewText::Count), SizeTier::Small, 5),
-        column(tr(ObjectViewText::Summary), SizeTier::Small, 20, 1),
+        text_column(tr(ObjectViewText::Summary), SizeTier::Small, 20, 1),
     ];
     let model = &cx.seen.model;
     let counts = Kind::ALL.into_iter().map(|kind| (kind, model.count(kind)));
@@ -83,7 +83,7 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
             let target = Target::Named(format!("kind/{kind}"));
             let count = number_format::format_count(cx.lang, count as u64);
             let name = Text::new(Role::Strong, kind.name());
-            row(target, vec![name, Text::plain(count), state_summary(cx, kind)])
+            linked_row(target, vec![name, Text::plain(count), state_summary(cx, kind)])
         });
     let rows = rows.collect();
     let empty = tr(ObjectViewText::NoObjects).to_owned();
@@ -110,7 +110,7 @@ fn state_summary(cx: &ViewContext<'_>, kind: Kind) -> Text {
     })
 }
 
-fn kind_page(cx: &ViewContext<'_>, kind: Kind) -> Page {
+fn build_kind_list_page(cx: &ViewContext<'_>, kind: Kind) -> Page {
     let model = &cx.seen.model;
     // List system pods and roles after the user's.
     let has_roles = kind.group() == Kind::Role.group();
@@ -129,7 +129,7 @@ fn kind_page(cx: &ViewContext<'_>, kind: Kind) -> Page {
         (rows.take(ROWS_MAX).collect(), model.count(kind))
     } else if prefilters {
         let candidates =
-            filter_candidates(cx, kind).into_iter().filter_map(|key| model.get(kind, key));
+            keys_matching_filter(cx, kind).into_iter().filter_map(|key| model.get(kind, key));
         filter_rows(cx, candidates.map(|object| object_table::object_row(cx, object)))
     } else {
         filter_rows(cx, rows)
@@ -153,7 +153,7 @@ fn kind_page(cx: &ViewContext<'_>, kind: Kind) -> Page {
 
 /// Returns the keys of the first objects whose name contains the first word of the filter. Pods also match by
 /// node or state. Reads only the indexes, not the objects.
-fn filter_candidates<'s>(cx: &ViewContext<'s>, kind: Kind) -> OrderedSet<&'s ObjectKey> {
+fn keys_matching_filter<'s>(cx: &ViewContext<'s>, kind: Kind) -> OrderedSet<&'s ObjectKey> {
     let model = &cx.seen.model;
     let mut words = cx.filter.text.split_whitespace();
     let word =

@@ -1,7 +1,7 @@
 //! Shows a simulated process as a cell of the map and as a detail page.
 
 use crate::cluster::{ActorRole, ElectionGroup};
-use crate::dashboard::page_model::{Block, Cell, ChainLink, Page, Role, Target, Text};
+use crate::dashboard::page_model::{Block, ChainLink, MachineBoxCell, Page, Role, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, Slot};
 use crate::narration::number_format;
@@ -9,7 +9,7 @@ use crate::raft::Role as RaftRole;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_map::ClusterMapText;
 
-use super::shared_helpers::{fact_summary, is_alive, process_name};
+use super::shared_helpers::{fact_summary, is_process_running, process_name};
 
 /// The maximum number of recent facts on a process page.
 const FACTS_MAX: usize = 30;
@@ -33,10 +33,10 @@ pub(super) const fn is_control_plane(role: ActorRole) -> bool {
     }
 }
 
-pub(super) fn process_cell(cx: &ViewContext<'_>, slot: Slot) -> Cell {
+pub(super) fn process_cell(cx: &ViewContext<'_>, slot: Slot) -> MachineBoxCell {
     let (role, status) = process_status(cx, slot);
     let name = cx.seen.directory.name(slot).to_string();
-    Cell { target: Some(Target::Process(slot)), role, name, word: status }
+    MachineBoxCell { target: Some(Target::Process(slot)), role, name, word: status }
 }
 
 /// The display style and label for the state of a process.
@@ -48,8 +48,9 @@ pub(super) fn process_status(cx: &ViewContext<'_>, slot: Slot) -> (Role, String)
         ActorState::Running => {}
     }
     let world = cx.run.sim().world();
-    let is_leader =
-        |group: ElectionGroup| world.leader(group, |slot| is_alive(cx, slot)) == Some(slot);
+    let is_leader = |group: ElectionGroup| {
+        world.leader(group, |slot| is_process_running(cx, slot)) == Some(slot)
+    };
     match cx.seen.directory.role(slot) {
         Some(ActorRole::Etcd(number)) => etcd_status(cx, number),
         Some(ActorRole::Scheduler(_)) if is_leader(ElectionGroup::Scheduler) => {

@@ -10,7 +10,7 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{OrderedSet, SimTime, Slot, Span};
-use crate::observe::{BrokenProperty, Delivery};
+use crate::observe::{Delivery, PropertyViolation};
 use crate::raft::{Index, NodeId, Role as RaftRole};
 use crate::texts::dashboard::views::cluster_picture::PictureHeadline as W;
 use crate::texts::{Key as _, Lang};
@@ -35,7 +35,7 @@ pub(super) fn is_election_in_progress(cx: &ViewContext<'_>) -> bool {
     let mut members = cx.run.sim().world().etcd().zip(member_slots(cx));
     let has_candidate = members.any(|(member, slot)| {
         let role = member.node().role();
-        super::shared_helpers::is_alive(cx, slot)
+        super::shared_helpers::is_process_running(cx, slot)
             && matches!(role, RaftRole::Candidate | RaftRole::PreCandidate)
     });
     let last = cx.seen.tape.deliveries().next_back();
@@ -48,7 +48,7 @@ pub(super) fn member_slots(cx: &ViewContext<'_>) -> Vec<Slot> {
 }
 
 /// The first etcd property that was violated within the last second.
-pub(super) fn recent_violation<'s>(cx: &ViewContext<'s>) -> Option<&'s BrokenProperty> {
+pub(super) fn recent_violation<'s>(cx: &ViewContext<'s>) -> Option<&'s PropertyViolation> {
     let now = cx.run.now();
     let mut violations = cx.run.broken_properties().iter();
     violations.find(|violation| violation.at <= now && now < violation.at + Span::secs(1))
@@ -56,7 +56,7 @@ pub(super) fn recent_violation<'s>(cx: &ViewContext<'s>) -> Option<&'s BrokenPro
 
 /// Returns the range of `length` log indexes to display. It ends at the latest entry, or just after the entry
 /// at which a violation occurred.
-pub(super) fn log_window(cx: &ViewContext<'_>, length: u64) -> RangeInclusive<Index> {
+pub(super) fn visible_log_index_range(cx: &ViewContext<'_>, length: u64) -> RangeInclusive<Index> {
     let members = cx.run.sim().world().etcd();
     let end = members.map(|member| member.node().last().index).max().unwrap_or(0);
     let mut values = recent_violation(cx).into_iter().flat_map(|violation| &violation.values);
@@ -69,11 +69,11 @@ pub(super) fn log_window(cx: &ViewContext<'_>, length: u64) -> RangeInclusive<In
 pub(super) fn build_picture(cx: &ViewContext<'_>) -> ElectionPicture {
     let world = cx.run.sim().world();
     let slots = member_slots(cx);
-    let (first, last) = log_window(cx, LOG_ENTRIES).into_inner();
+    let (first, last) = visible_log_index_range(cx, LOG_ENTRIES).into_inner();
     let members = world
         .etcd()
         .zip(&slots)
-        .map(|(member, slot)| member_state(cx, member, *slot, first..=last));
+        .map(|(member, slot)| build_election_member(cx, member, *slot, first..=last));
     let majority = world.etcd().next().map_or(0, |member| member.node().voters().majority());
     let mut picture = ElectionPicture {
         head: Headline::default(),
@@ -88,7 +88,7 @@ pub(super) fn build_picture(cx: &ViewContext<'_>) -> ElectionPicture {
     picture
 }
 
-fn member_state(
+fn build_election_member(
     cx: &ViewContext<'_>,
     member: &crate::etcd::Member,
     slot: Slot,

@@ -14,7 +14,7 @@ use crate::texts::dashboard::views::raft as words;
 use crate::texts::dashboard::views::raft::RaftViewText as W;
 
 use super::map::member_role;
-use super::shared_helpers::{column, number_text, numeric_column, row};
+use super::shared_helpers::{linked_row, number_text, numeric_column, text_column};
 use super::{View, raft_election};
 
 /// The width of the election timer bar, in cells.
@@ -24,7 +24,7 @@ pub(super) const VIEW: View =
     View::new("raft", Some('5'), (words::NAME, words::HINT), raft_election::build_page)
         .with_detail_page(detail_page)
         .with_list("members")
-        .requiring_kubernetes();
+        .with_kubernetes_required();
 
 /// Opens the tables of timers, logs and replication progress.
 fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
@@ -60,7 +60,7 @@ impl MemberSnapshot {
         matches!(self.state, ActorState::Running)
     }
 
-    const fn claims_leadership(&self) -> bool {
+    const fn is_claiming_leadership(&self) -> bool {
         matches!(self.role, RaftRole::Leader) && !matches!(self.state, ActorState::Crashed)
     }
 }
@@ -71,7 +71,7 @@ fn visible_log_range(cx: &ViewContext<'_>) -> RangeInclusive<Index> {
         SizeTier::Normal => 8,
         SizeTier::Wide | SizeTier::Huge => 12,
     };
-    raft_election::log_window(cx, length)
+    raft_election::visible_log_index_range(cx, length)
 }
 
 fn member_snapshots(cx: &ViewContext<'_>) -> Vec<MemberSnapshot> {
@@ -108,7 +108,7 @@ fn member_snapshots(cx: &ViewContext<'_>) -> Vec<MemberSnapshot> {
 
 /// The leader with the highest term, unless a majority has moved to a later term.
 fn current_leader(members: &[MemberSnapshot]) -> Option<&MemberSnapshot> {
-    let claimants = members.iter().filter(|member| member.claims_leadership());
+    let claimants = members.iter().filter(|member| member.is_claiming_leadership());
     let newest = claimants.max_by_key(|member| member.term)?;
     let later = members.iter().filter(|member| member.term > newest.term).count();
     (newest.is_running() && later < newest.majority).then_some(newest)
@@ -158,11 +158,11 @@ fn member_table(
 ) -> Block {
     let tr = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(tr(W::Member), SizeTier::Small, 6, 1),
-        column(tr(W::State), SizeTier::Small, 11, 0),
+        text_column(tr(W::Member), SizeTier::Small, 6, 1),
+        text_column(tr(W::State), SizeTier::Small, 11, 0),
         numeric_column(tr(W::Term), SizeTier::Small, 4),
-        column(tr(W::Vote), SizeTier::Normal, 6, 0),
-        column(tr(W::Clock), SizeTier::Small, 14, 0),
+        text_column(tr(W::Vote), SizeTier::Normal, 6, 0),
+        text_column(tr(W::Clock), SizeTier::Small, 14, 0),
         numeric_column(tr(W::Last), SizeTier::Small, 8),
         numeric_column(tr(W::Commit), SizeTier::Small, 5),
         numeric_column(tr(W::Applied), SizeTier::Wide, 5),
@@ -184,7 +184,7 @@ fn member_table(
             number_text(member.stable),
         ];
         let now = leader.is_some_and(|leader| leader.id == member.id);
-        PageRow { now, ..row(Target::Process(member.slot), cells) }
+        PageRow { now, ..linked_row(Target::Process(member.slot), cells) }
     });
     Block::Table(Table { columns, rows: rows.collect(), empty: tr(W::NoMembers).to_owned() })
 }
@@ -250,8 +250,8 @@ fn votes_table(
 ) -> Block {
     let tr = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(tr(W::Member), SizeTier::Small, 6, 0),
-        column(tr(W::Answer), SizeTier::Small, 12, 1),
+        text_column(tr(W::Member), SizeTier::Small, 6, 0),
+        text_column(tr(W::Answer), SizeTier::Small, 12, 1),
     ];
     let rows = members.iter().map(|member| {
         let answer = candidate.votes.iter().find(|(id, _)| *id == member.id);
@@ -261,7 +261,7 @@ fn votes_table(
             None => (Role::Waiting, W::Awaited),
         };
         let answer = Text::state(role, tr(key), cx.ascii);
-        row(Target::Process(member.slot), vec![Text::plain(member.name.as_str()), answer])
+        linked_row(Target::Process(member.slot), vec![Text::plain(member.name.as_str()), answer])
     });
     Block::Table(Table { columns, rows: rows.collect(), empty: String::new() })
 }
@@ -273,13 +273,13 @@ fn progress_table(
 ) -> Block {
     let tr = |key: W| key.text(cx.lang);
     let columns = vec![
-        column(tr(W::Member), SizeTier::Small, 6, 1),
-        column(tr(W::Mode), SizeTier::Small, 14, 0),
+        text_column(tr(W::Member), SizeTier::Small, 6, 1),
+        text_column(tr(W::Mode), SizeTier::Small, 14, 0),
         numeric_column(tr(W::Match), SizeTier::Small, 5),
         numeric_column(tr(W::Next), SizeTier::Small, 5),
         numeric_column(tr(W::Behind), SizeTier::Small, 6),
         numeric_column(tr(W::Inflight), SizeTier::Wide, 5),
-        column(tr(W::Heard), SizeTier::Small, 10, 0),
+        text_column(tr(W::Heard), SizeTier::Small, 10, 0),
     ];
     let rows = leader.progress.iter().map(|(id, progress)| {
         let (role, key) = match (*id == leader.id, progress.recent_active) {
@@ -316,7 +316,7 @@ fn log_table(
     leader: Option<&MemberSnapshot>,
 ) -> Block {
     let mut columns = vec![numeric_column(W::Index.text(cx.lang), SizeTier::Small, 5)];
-    columns.extend(members.iter().map(|member| column(&member.name, SizeTier::Small, 12, 1)));
+    columns.extend(members.iter().map(|member| text_column(&member.name, SizeTier::Small, 12, 1)));
     let window = visible_log_range(cx);
     let last = *window.end();
     let rows = window.enumerate().map(|(offset, index)| {

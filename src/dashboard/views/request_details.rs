@@ -2,7 +2,7 @@
 //! DNS records, and an object before and after a call.
 
 use crate::api::{Kind, ObjectKey};
-use crate::dashboard::flow_diagram_model::Diagram;
+use crate::dashboard::flow_diagram_model::FlowDiagram;
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::lab::differing_fields;
@@ -17,7 +17,7 @@ use crate::wire::Note;
 use crate::wire::observer_notes::CallNote;
 
 use super::client_request_diagram;
-use super::shared_helpers::{column, display_key, status_line};
+use super::shared_helpers::{display_key, status_line, text_column};
 use super::traffic_state::CLIENT_IDLE_TIMEOUT;
 
 /// The prefix of a link target that refers to a client's request diagram rather than to its table row.
@@ -26,13 +26,14 @@ const TARGET_PREFIX: &str = "way:";
 const SCANNED_FACTS_MAX: usize = 100_000;
 
 /// Draws the most relevant request. Prefers active clients, then lost requests.
-pub(super) fn current_request_diagram(cx: &ViewContext<'_>) -> Option<Diagram> {
+pub(super) fn current_request_diagram(cx: &ViewContext<'_>) -> Option<FlowDiagram> {
     let clients = cx.seen.metrics.clients.keys().filter_map(|name| cx.seen.ways.of(name));
-    let paths = clients.filter_map(|paths| client_request_diagram::request_to_show(cx, paths));
+    let paths =
+        clients.filter_map(|paths| client_request_diagram::select_displayed_request(cx, paths));
     let is_active = |path: &RequestPath| cx.run.now().since(path.at) <= CLIENT_IDLE_TIMEOUT;
     let path = paths.min_by_key(|path| (!is_active(path), path.end.lost.is_none()))?;
     let target = Some(Target::Named(format!("{TARGET_PREFIX}{}", path.end.client)));
-    Some(Diagram { target, ..client_request_diagram::request_diagram(cx, path) })
+    Some(FlowDiagram { target, ..client_request_diagram::request_diagram(cx, path) })
 }
 
 /// Shows a client's latest requests and the pods that served them. Returns `None` until a request has
@@ -41,14 +42,14 @@ pub(super) fn client_page(cx: &ViewContext<'_>, target: &str) -> Option<Page> {
     let name = target.strip_prefix(TARGET_PREFIX).unwrap_or(target);
     let paths = cx.seen.ways.of(name)?;
     let target = Some(Target::Named(target.to_owned()));
-    let diagram = Diagram {
+    let diagram = FlowDiagram {
         target,
         ..client_request_diagram::request_diagram(
             cx,
-            client_request_diagram::request_to_show(cx, paths)?,
+            client_request_diagram::select_displayed_request(cx, paths)?,
         )
     };
-    let sections = request_network_path::sections(paths, cx.seen, (cx.lang, cx.ascii));
+    let sections = request_network_path::build_path_sections(paths, cx.seen, (cx.lang, cx.ascii));
     let blocks = std::iter::once(Block::Diagram(diagram))
         .chain(sections.into_iter().flat_map(section_blocks));
     Some(Page {
@@ -114,7 +115,7 @@ pub(super) fn changed_field_blocks(cx: &ViewContext<'_>, note: &CallNote) -> Vec
         _ => [RequestViewText::Before, RequestViewText::After],
     };
     let headers = [RequestViewText::Field].into_iter().chain(headers);
-    let columns = headers.map(|header| column(tr(header), SizeTier::Small, 14, 1)).collect();
+    let columns = headers.map(|header| text_column(tr(header), SizeTier::Small, 14, 1)).collect();
     let rows = differing_fields(before, after).into_iter().map(|(path, old, new)| PageRow {
         cells: vec![Text::plain(path), Text::new(Role::Faint, old), Text::plain(new)],
         ..PageRow::default()

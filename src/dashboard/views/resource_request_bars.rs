@@ -1,13 +1,17 @@
 //! Bars that compare pod resource requests with node capacity.
 
-use crate::api::quantity::Format;
+use crate::api::quantity::QuantityFormat;
 use crate::api::{Node, Quantity};
-use crate::dashboard::page_model::Bar;
+use crate::dashboard::page_model::ResourceUsageBar;
 use crate::observe::RequestTotals;
 use crate::texts::{Lang, localize_decimal};
 
 /// Builds CPU, memory and pod count bars that compare requests with the nodes' total allocatable resources.
-pub(super) fn resource_bars(nodes: &[&Node], requested: RequestTotals, lang: Lang) -> Vec<Bar> {
+pub(super) fn resource_bars(
+    nodes: &[&Node],
+    requested: RequestTotals,
+    lang: Lang,
+) -> Vec<ResourceUsageBar> {
     let allocatable = |name: &str| -> i64 {
         let amount = |node: &&Node| {
             let found = node.status.allocatable.get(name);
@@ -35,9 +39,9 @@ pub(super) fn resource_bars(nodes: &[&Node], requested: RequestTotals, lang: Lan
     ]
 }
 
-fn build_usage_bar(name: &str, used: i64, total: i64, label: String) -> Bar {
+fn build_usage_bar(name: &str, used: i64, total: i64, label: String) -> ResourceUsageBar {
     let (used, total) = (u64::try_from(used).unwrap_or(0), u64::try_from(total).unwrap_or(0));
-    Bar { name: name.to_owned(), used, of: total, words: label }
+    ResourceUsageBar { name: name.to_owned(), used, of: total, words: label }
 }
 
 /// Formats millicores as cores, such as `1,5` or `0,25`.
@@ -49,5 +53,5 @@ fn format_cores(milli: i64, lang: Lang) -> String {
 /// Formats memory such as `512Mi`, rounding values above 1 MiB down to whole MiB.
 fn format_bytes(bytes: i64) -> String {
     let rounded = if bytes >= 1 << 20 { bytes >> 20 << 20 } else { bytes };
-    Quantity::from_units(rounded, Format::BinarySI).to_string()
+    Quantity::from_units(rounded, QuantityFormat::BinarySI).to_string()
 }

@@ -17,20 +17,22 @@ use crate::texts::dashboard::views::headlines::SchedulerHeadline;
 use crate::texts::dashboard::views::scheduler as words;
 use crate::texts::dashboard::views::scheduler::SchedulerViewText as W;
 use crate::wire::Note;
-use crate::wire::observer_notes::{DecisionNote, NodeScore};
+use crate::wire::observer_notes::{NodeScore, SchedulingDecisionNote};
 
 use super::View;
 use super::shared_helpers::{
-    column, display_key, fact_summary, is_alive, number_text, numeric_column, row,
+    display_key, fact_summary, is_process_running, linked_row, number_text, numeric_column,
+    text_column,
 };
 
 /// The maximum number of nodes in a decision's table, best first.
 const NODES_MAX: usize = 40;
 
-pub(super) const VIEW: View = View::new("scheduler", Some('6'), (words::NAME, words::HINT), page)
-    .with_detail_page(detail_page)
-    .with_headline(headline)
-    .requiring_kubernetes();
+pub(super) const VIEW: View =
+    View::new("scheduler", Some('6'), (words::NAME, words::HINT), build_scheduler_page)
+        .with_detail_page(detail_page)
+        .with_headline(headline)
+        .with_kubernetes_required();
 
 /// Builds a headline that explains why pods are pending. If no pod is pending, it explains the latest
 /// scheduling decision.
@@ -38,7 +40,8 @@ fn headline(cx: &ViewContext<'_>) -> Headline {
     let (lang, model) = (cx.lang, &cx.seen.model);
     let new = super::headline::new;
     let waiting: usize = model.tally().on("").iter().map(|group| group.pods).sum();
-    let leader = cx.run.sim().world().leader(ElectionGroup::Scheduler, |slot| is_alive(cx, slot));
+    let leader =
+        cx.run.sim().world().leader(ElectionGroup::Scheduler, |slot| is_process_running(cx, slot));
     let first = model.backlog().waiting().next().filter(|_| waiting > 0);
     let pending = first.map(|pod| match waiting {
         1 => SchedulerHeadline::Waits.fill(lang, &[("pod", display_key(pod))]),
@@ -93,7 +96,10 @@ fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
     decision_of_fact(cx, *id).map(|(fact, note)| decision_page(cx, fact, note))
 }
 
-fn decision_of_fact<'a>(cx: &ViewContext<'a>, id: FactId) -> Option<(&'a Fact, &'a DecisionNote)> {
+fn decision_of_fact<'a>(
+    cx: &ViewContext<'a>,
+    id: FactId,
+) -> Option<(&'a Fact, &'a SchedulingDecisionNote)> {
     let fact = cx.seen.facts.get(id)?;
     match &fact.what {
         FactKind::Noted(Note::Decision(note)) => Some((fact, note)),
@@ -105,7 +111,7 @@ fn decision_of_fact<'a>(cx: &ViewContext<'a>, id: FactId) -> Option<(&'a Fact, &
 fn latest_decisions<'a>(
     cx: &ViewContext<'a>,
     max: usize,
-) -> Vec<(FactId, &'a Fact, &'a DecisionNote)> {
+) -> Vec<(FactId, &'a Fact, &'a SchedulingDecisionNote)> {
     let count = u32::try_from(cx.seen.facts.len()).unwrap_or(u32::MAX);
     let matching = (0..count).rev().map(FactId).filter_map(|id| {
         let (fact, note) = decision_of_fact(cx, id)?;
@@ -116,7 +122,7 @@ fn latest_decisions<'a>(
     matching.take(max).collect()
 }
 
-fn page(cx: &ViewContext<'_>) -> Page {
+fn build_scheduler_page(cx: &ViewContext<'_>) -> Page {
     let max = match cx.tier {
         SizeTier::Small => 4,
         SizeTier::Normal => 6,
@@ -140,7 +146,7 @@ fn page(cx: &ViewContext<'_>) -> Page {
 fn queue_summary(cx: &ViewContext<'_>) -> Vec<(String, Text)> {
     let tr = |key: W| key.text(cx.lang).to_owned();
     let world = cx.run.sim().world();
-    let leader = world.leader(ElectionGroup::Scheduler, |slot| is_alive(cx, slot));
+    let leader = world.leader(ElectionGroup::Scheduler, |slot| is_process_running(cx, slot));
     let Some(slot) = leader else {
         let text = Text::state(Role::Bad, tr(W::NoLeader), cx.ascii);
         return vec![(tr(W::Leads), text)];
@@ -161,12 +167,15 @@ fn queue_summary(cx: &ViewContext<'_>) -> Vec<(String, Text)> {
     pairs
 }
 
-fn decision_table(cx: &ViewContext<'_>, decisions: &[(FactId, &Fact, &DecisionNote)]) -> Block {
+fn decision_table(
+    cx: &ViewContext<'_>,
+    decisions: &[(FactId, &Fact, &SchedulingDecisionNote)],
+) -> Block {
     let tr = |key: W| key.text(cx.lang);
     let score_table_columns = vec![
-        column(tr(W::Time), SizeTier::Small, 10, 0),
-        column(tr(W::Pod), SizeTier::Small, 16, 1),
-        column(tr(W::Outcome), SizeTier::Small, 12, 0),
+        text_column(tr(W::Time), SizeTier::Small, 10, 0),
+        text_column(tr(W::Pod), SizeTier::Small, 16, 1),
+        text_column(tr(W::Outcome), SizeTier::Small, 12, 0),
         numeric_column(tr(W::Filtered), SizeTier::Small, 6),
         numeric_column(tr(W::Scored), SizeTier::Small, 9),
     ];
@@ -181,7 +190,7 @@ fn decision_table(cx: &ViewContext<'_>, decisions: &[(FactId, &Fact, &DecisionNo
             number_text(note.filtered.len()),
             number_text(note.scored.len()),
         ];
-        PageRow { now: index == 0, ..row(Target::Fact(*id), cells) }
+        PageRow { now: index == 0, ..linked_row(Target::Fact(*id), cells) }
     });
     let empty = if cx.filter.text.is_empty() {
         tr(W::NoDecisions).to_owned()
@@ -191,7 +200,7 @@ fn decision_table(cx: &ViewContext<'_>, decisions: &[(FactId, &Fact, &DecisionNo
     Block::Table(Table { columns: score_table_columns, rows: rows.collect(), empty })
 }
 
-fn decision_page(cx: &ViewContext<'_>, fact: &Fact, note: &DecisionNote) -> Page {
+fn decision_page(cx: &ViewContext<'_>, fact: &Fact, note: &SchedulingDecisionNote) -> Page {
     let pod = ChainLink {
         target: Some(Target::Object(Kind::Pod, note.pod.clone())),
         depth: 0,
@@ -215,7 +224,7 @@ enum NodeVerdict<'a> {
 }
 
 /// Orders the nodes of a decision: the selected node, the others by score, then the filtered ones.
-fn node_verdicts(note: &DecisionNote) -> Vec<NodeVerdict<'_>> {
+fn node_verdicts(note: &SchedulingDecisionNote) -> Vec<NodeVerdict<'_>> {
     let wins = |node: &str| note.node.as_deref() == Some(node);
     let mut scored: Vec<&NodeScore> = note.scored.iter().collect();
     scored.sort_by_key(|score| (Reverse((wins(&score.node), score.total)), score.node.clone()));
@@ -233,7 +242,7 @@ fn node_verdicts(note: &DecisionNote) -> Vec<NodeVerdict<'_>> {
 }
 
 /// Builds a decision's score table, the scheduler's message and a legend.
-fn score_blocks(cx: &ViewContext<'_>, note: &DecisionNote) -> Vec<Block> {
+fn score_blocks(cx: &ViewContext<'_>, note: &SchedulingDecisionNote) -> Vec<Block> {
     let outcomes = node_verdicts(note);
     let plugins: Vec<&'static str> = note
         .scored
@@ -261,26 +270,26 @@ fn score_blocks(cx: &ViewContext<'_>, note: &DecisionNote) -> Vec<Block> {
 }
 
 /// Whether the screen is wide enough for one column per plugin.
-fn is_wide(cx: &ViewContext<'_>) -> bool {
+fn is_wide_screen(cx: &ViewContext<'_>) -> bool {
     cx.tier >= SizeTier::Wide
 }
 
 fn score_table_columns(cx: &ViewContext<'_>, plugins: &[&'static str]) -> Vec<Column> {
     let tr = |key: W| key.text(cx.lang);
     let mut score_table_columns = vec![
-        column(tr(W::Node), SizeTier::Small, 6, 0),
-        column(tr(W::Verdict), SizeTier::Small, 9, 0),
+        text_column(tr(W::Node), SizeTier::Small, 6, 0),
+        text_column(tr(W::Verdict), SizeTier::Small, 9, 0),
         numeric_column(tr(W::Total), SizeTier::Small, 6),
     ];
-    if is_wide(cx) {
+    if is_wide_screen(cx) {
         score_table_columns.extend(
             plugins
                 .iter()
                 .map(|plugin| numeric_column(short_plugin_name(plugin), SizeTier::Wide, 5)),
         );
-        score_table_columns.push(column(tr(W::Why), SizeTier::Small, 20, 1));
+        score_table_columns.push(text_column(tr(W::Why), SizeTier::Small, 20, 1));
     } else {
-        score_table_columns.push(column(tr(W::Scores), SizeTier::Small, 24, 1));
+        score_table_columns.push(text_column(tr(W::Scores), SizeTier::Small, 24, 1));
     }
     score_table_columns
 }
@@ -307,7 +316,8 @@ fn node_row(cx: &ViewContext<'_>, outcome: &NodeVerdict<'_>, plugins: &[&'static
                 true => state(Role::Leader, W::Chosen),
                 false => state(Role::Good, W::Suitable),
             };
-            let reason = if is_wide(cx) { String::new() } else { format_scores(&score.plugins) };
+            let reason =
+                if is_wide_screen(cx) { String::new() } else { format_scores(&score.plugins) };
             (
                 score.node.as_str(),
                 verdict,
@@ -326,7 +336,7 @@ fn node_row(cx: &ViewContext<'_>, outcome: &NodeVerdict<'_>, plugins: &[&'static
         }
     };
     let mut cells = vec![Text::new(Role::Strong, node), verdict, Text::plain(total)];
-    if is_wide(cx) {
+    if is_wide_screen(cx) {
         let score = |plugin: &&'static str| scores.iter().find(|(name, _)| name == plugin);
         cells.extend(plugins.iter().map(|plugin| {
             let score =
@@ -337,7 +347,7 @@ fn node_row(cx: &ViewContext<'_>, outcome: &NodeVerdict<'_>, plugins: &[&'static
     cells.push(Text::plain(reason));
     let target = Target::Object(Kind::Node, ObjectKey::new("", node));
     let now = matches!(outcome, NodeVerdict::Scored(_, true) | NodeVerdict::OnlyFeasible(_));
-    PageRow { now, ..row(target, cells) }
+    PageRow { now, ..linked_row(target, cells) }
 }
 
 /// Formats the nonzero scores, such as `Fit 92 + Taint 300`.

@@ -19,7 +19,7 @@ use crate::texts::dashboard::views::objects::ObjectViewText;
 use crate::texts::{Key as _, Lang};
 
 /// A left-aligned text column.
-pub(super) fn column(head: &str, from: SizeTier, min: u16, share: u16) -> Column {
+pub(super) fn text_column(head: &str, from: SizeTier, min: u16, share: u16) -> Column {
     Column { head: head.to_owned(), from, least: min, share, right: false }
 }
 
@@ -28,7 +28,7 @@ pub(super) fn numeric_column(head: &str, from: SizeTier, min: u16) -> Column {
 }
 
 /// A row that links to `target`.
-pub(super) fn row(target: Target, cells: Vec<Text>) -> PageRow {
+pub(super) fn linked_row(target: Target, cells: Vec<Text>) -> PageRow {
     PageRow { target: Some(target), cells, now: false }
 }
 
@@ -144,7 +144,7 @@ pub(super) fn pod_state(pod: &Pod, model: &CommittedState) -> (Role, String) {
     let state = PodState::of(pod);
     let node = &pod.spec.node_name;
     let is_ready = node.is_empty() || state.ended || is_node_ready(node, model);
-    (pod_role(&state, node, is_ready), state.word.into_owned())
+    (pod_display_role(&state, node, is_ready), state.word.into_owned())
 }
 
 /// The available and desired replicas of a workload.
@@ -163,7 +163,7 @@ pub(super) fn is_node_ready(node: &Str, model: &CommittedState) -> bool {
 /// The display style for a pod's state.
 ///
 /// If the node is not ready, the pod's status may be stale and is shown as unknown.
-pub(super) fn pod_role(state: &PodState, node: &str, is_ready: bool) -> Role {
+pub(super) fn pod_display_role(state: &PodState, node: &str, is_ready: bool) -> Role {
     if !is_ready && !node.is_empty() && !state.ended {
         return Role::Unknown;
     }
@@ -180,14 +180,14 @@ pub(super) fn pod_role(state: &PodState, node: &str, is_ready: bool) -> Role {
 pub(super) type StateCounts<'a> = OrderedMap<(Role, &'a str), usize>;
 
 /// Adds a node's pods to the counts.
-pub(super) fn count_states<'a>(
+pub(super) fn add_pod_state_counts<'a>(
     states: &mut StateCounts<'a>,
     node: &str,
     groups: &'a [PodStateGroup],
     is_ready: bool,
 ) {
     for group in groups {
-        let role = pod_role(&group.state, node, is_ready);
+        let role = pod_display_role(&group.state, node, is_ready);
         *states.entry((role, &group.state.word)).or_default() += group.pods;
     }
 }
@@ -195,13 +195,13 @@ pub(super) fn count_states<'a>(
 pub(super) fn count_all_pod_states(model: &CommittedState) -> StateCounts<'_> {
     let mut states = StateCounts::new();
     for (node, groups) in model.tally().nodes() {
-        count_states(&mut states, node, groups, is_node_ready(node, model));
+        add_pod_state_counts(&mut states, node, groups, is_node_ready(node, model));
     }
     states
 }
 
 /// Formats the ready container count, such as `1/2`.
-pub(super) fn ready_containers(pod: &Pod) -> String {
+pub(super) fn format_ready_containers(pod: &Pod) -> String {
     let ready = pod.status.container_statuses.iter().filter(|status| status.ready).count();
     format!("{ready}/{}", pod.spec.containers.len())
 }
@@ -211,7 +211,7 @@ pub(super) fn restart_count(pod: &Pod) -> i32 {
 }
 
 /// Whether the process is neither crashed nor paused.
-pub(super) fn is_alive(cx: &ViewContext<'_>, slot: Slot) -> bool {
+pub(super) fn is_process_running(cx: &ViewContext<'_>, slot: Slot) -> bool {
     cx.run.sim().state(slot) == ActorState::Running
 }
 

@@ -14,7 +14,7 @@ pub(super) const EXPANDED_SUFFIX: &str = "/system";
 /// Whether an object lives in one of the namespaces that Kubernetes reserves.
 ///
 /// Source: kubernetes.io/docs/concepts/overview/working-with-objects/namespaces, the prefix `kube-`.
-pub(super) fn is_system(key: &ObjectKey) -> bool {
+pub(super) fn is_in_system_namespace(key: &ObjectKey) -> bool {
     key.namespace.starts_with("kube-")
 }
 
@@ -50,12 +50,13 @@ impl<'s> SystemObjectFilter<'s> {
     pub(super) fn should_hide_object(&self, object: &Object) -> bool {
         let key = object.key();
         let is_role = object.kind().group() == crate::api::Kind::Role.group();
-        let is_builtin = is_system(&key) || is_role && rbac::is_default_object(object.kind(), &key);
+        let is_builtin =
+            is_in_system_namespace(&key) || is_role && rbac::is_default_object(object.kind(), &key);
         is_builtin && self.is_healthy(object) && !self.is_relevant_to_scenario(object)
     }
 
     /// Whether the object that a row or cell links to should be hidden. See `should_hide_object`.
-    pub(super) fn hides_target(&self, target: Option<&Target>) -> bool {
+    pub(super) fn is_target_hidden(&self, target: Option<&Target>) -> bool {
         matches!(target, Some(Target::Object(kind, key))
             if self.cx.seen.model.get(*kind, key).is_some_and(|object| self.should_hide_object(object)))
     }

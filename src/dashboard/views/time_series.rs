@@ -115,7 +115,7 @@ fn request_rate_curve(
 }
 
 /// The ready and desired pod counts in thousandths, or zeros if the workload does not exist.
-fn ready_and_desired(workload: Option<&Object>) -> [u64; 2] {
+fn ready_and_desired_millipods(workload: Option<&Object>) -> [u64; 2] {
     let pods =
         workload.and_then(workload_progress).map_or([0, 0], |pods| [pods.ready, pods.wanted]);
     pods.map(|count| u64::try_from(count).unwrap_or(0) * 1_000)
@@ -131,14 +131,14 @@ pub(super) fn pod_plots(cx: &ViewContext<'_>, workloads: &[(Kind, ObjectKey)]) -
         if let Some((_, history)) = entries.find(|((kind, key), _)| fact.is_about(*kind, key)) {
             if history.is_empty() {
                 // The workload may already exist when the run starts.
-                history.push((SimTime::ZERO, ready_and_desired(change.old.as_ref())));
+                history.push((SimTime::ZERO, ready_and_desired_millipods(change.old.as_ref())));
             }
-            history.push((fact.at, ready_and_desired(change.new.as_ref())));
+            history.push((fact.at, ready_and_desired_millipods(change.new.as_ref())));
         }
     }
     type ReplicaHistory = Vec<(SimTime, [u64; 2])>;
     let to_plot = |((kind, key), mut history): (&(Kind, ObjectKey), ReplicaHistory)| {
-        let now = ready_and_desired(Some(cx.seen.model.get(*kind, key)?));
+        let now = ready_and_desired_millipods(Some(cx.seen.model.get(*kind, key)?));
         history.push((if history.is_empty() { SimTime::ZERO } else { cx.run.now() }, now));
         let curve = |label: W, pick: fn([u64; 2]) -> u64| StepCurve {
             label: label.fill(lang, &[("count", ValueUnit::Count.format_value(lang, pick(now)))]),

@@ -14,14 +14,14 @@ use crate::texts::dashboard::views::headlines::TrafficHeadline as W;
 use super::client_request_diagram;
 use super::headline::new;
 use super::shared_helpers::display_key;
-use super::system_objects::is_system;
+use super::system_objects::is_in_system_namespace;
 
 /// A client is considered stopped after this much idle time.
 pub(super) const CLIENT_IDLE_TIMEOUT: Span = Span::secs(10);
 
 /// The request that represents a client's current state, or `None` if the client has stopped.
 pub(super) fn current_request<'s>(cx: &ViewContext<'s>, client: &str) -> Option<&'s RequestPath> {
-    let path = client_request_diagram::request_to_show(cx, cx.seen.ways.of(client)?)?;
+    let path = client_request_diagram::select_displayed_request(cx, cx.seen.ways.of(client)?)?;
     (cx.run.now().since(path.at) <= CLIENT_IDLE_TIMEOUT).then_some(path)
 }
 
@@ -89,7 +89,9 @@ pub(super) fn headline(cx: &ViewContext<'_>) -> Headline {
 fn describe_empty_service(cx: &ViewContext<'_>) -> Option<String> {
     let model = &cx.seen.model;
     let is_empty = |key: &&ObjectKey| {
-        !is_system(key) && !model.slices_of(key).is_empty() && model.ready_endpoints(key) == 0
+        !is_in_system_namespace(key)
+            && !model.slices_of(key).is_empty()
+            && model.ready_endpoints(key) == 0
     };
     let service = model.keys(Kind::Service).find(is_empty)?;
     Some(W::NoEndpoint.fill(cx.lang, &[("service", display_key(service))]))

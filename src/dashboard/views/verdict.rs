@@ -13,7 +13,8 @@ use crate::texts::dashboard::views::verdict::{self as words, VerdictViewText as 
 use super::View;
 
 pub(super) const VIEW: View =
-    View::new("verdict", None, (words::NAME, words::HINT), page).with_headline(headline);
+    View::new("verdict", None, (words::NAME, words::HINT), build_verdict_page)
+        .with_headline(headline);
 
 fn headline(cx: &ViewContext<'_>) -> Headline {
     let lang = cx.lang;
@@ -42,7 +43,7 @@ fn status_role(status: VerdictStatus) -> Role {
     }
 }
 
-fn page(cx: &ViewContext<'_>) -> Page {
+fn build_verdict_page(cx: &ViewContext<'_>) -> Page {
     let (run, lang) = (cx.run, cx.lang);
     let Some(report) = final_report(cx) else {
         let blocks = vec![Block::Prose(vec![Text::plain(W::NotYet.text(lang))])];
@@ -85,7 +86,7 @@ fn page(cx: &ViewContext<'_>) -> Page {
 
 /// Adds the run's result to the map's headline when the run ends. Before that, if the run can no longer pass,
 /// a warning replaces the headline that reports a healthy cluster.
-pub(super) fn add_to_headline(head: &mut Headline, cx: &ViewContext<'_>) {
+pub(super) fn add_verdict_to_headline(head: &mut Headline, cx: &ViewContext<'_>) {
     let (run, lang) = (cx.run, cx.lang);
     let is_healthy = head.says == Situation::Calm.text(lang);
     let Some(report) = final_report(cx) else {

@@ -47,7 +47,7 @@ pub fn causes_page(cx: &ViewContext<'_>, target: &Target) -> Page {
     };
     // Show the cluster's Events next to the simulator's causal chain.
     let events = if let Target::Object(kind, key) = target {
-        super::object_detail::last_events(cx, *kind, key)
+        super::object_detail::latest_event_blocks(cx, *kind, key)
     } else {
         Vec::new()
     };
@@ -60,7 +60,7 @@ fn view_specific_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
         Target::Call(id) => super::api_requests::explain_call(cx, *id),
         Target::Named(name) => {
             let explainers = [
-                super::etcd::explain_key,
+                super::etcd::etcd_key_explanation_page,
                 super::controllers::explain_controller,
                 super::request_details::explain_client,
             ];
@@ -110,7 +110,7 @@ pub fn side_panel_blocks(cx: &ViewContext<'_>, target: Option<&Target>) -> Vec<B
 const LINES_MAX: usize = 40;
 
 /// A page of the cluster's latest Events, or `None` if there are none.
-pub fn last_events(cx: &ViewContext<'_>) -> Option<Page> {
+pub fn latest_events_page(cx: &ViewContext<'_>) -> Option<Page> {
     let events = super::object_detail::recent_events(cx, LINES_MAX);
     let title = Text::new(Role::Faint, CauseViewText::Recent.text(cx.lang));
     (!events.is_empty()).then(|| Page { title, blocks: vec![Block::Prose(events)] })
@@ -118,7 +118,7 @@ pub fn last_events(cx: &ViewContext<'_>) -> Option<Page> {
 
 /// A longer version of the map's event log, newest first, or `None` if it is empty.
 pub fn recent_activity_page(cx: &ViewContext<'_>) -> Option<Page> {
-    let entries = super::map::recent_events::latest_entries(cx, LINES_MAX).into_iter().rev();
+    let entries = super::map::recent_events::latest_event_entries(cx, LINES_MAX).into_iter().rev();
     let link = |entry: RecentEvent| ChainLink {
         target: None,
         depth: 0,

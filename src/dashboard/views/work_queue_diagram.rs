@@ -3,7 +3,7 @@
 
 use crate::api::{Kind, ObjectKey};
 use crate::controllers::QueueStatus;
-use crate::dashboard::flow_diagram_model::{Diagram, FlowStage, StageOutcome};
+use crate::dashboard::flow_diagram_model::{FlowDiagram, FlowStage, StageOutcome};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::number_format;
@@ -88,7 +88,7 @@ pub(super) fn format_count_bar(count: usize, lang: Lang) -> String {
 }
 
 /// Builds the diagram that shows how a work queue key moves through a controller.
-pub(super) fn build_diagram(cx: &ViewContext<'_>, controller: &ControllerSnapshot) -> Diagram {
+pub(super) fn build_diagram(cx: &ViewContext<'_>, controller: &ControllerSnapshot) -> FlowDiagram {
     let (lang, queue) = (cx.lang, &controller.queue);
     let first =
         |keys: &[String]| keys.first().map(|key| format_queue_key(key, lang)).unwrap_or_default();
@@ -133,5 +133,5 @@ pub(super) fn build_diagram(cx: &ViewContext<'_>, controller: &ControllerSnapsho
     };
     let (waiting, working) = (controller.waiting.to_string(), controller.working.to_string());
     let args = [("name", controller.short_name()), ("waiting", &waiting), ("working", &working)];
-    Diagram { target: None, says: status_line(cx, role, &key.fill(lang, &args)), stations }
+    FlowDiagram { target: None, says: status_line(cx, role, &key.fill(lang, &args)), stations }
 }

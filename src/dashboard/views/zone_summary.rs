@@ -3,7 +3,7 @@
 //! The summary iterates over nodes rather than pods, so that a key press is handled within one frame.
 
 use crate::api::{Node, Str};
-use crate::dashboard::page_model::{Cell, MachineBox, MachineGroup, Role, Target, Text};
+use crate::dashboard::page_model::{MachineBox, MachineBoxCell, MachineGroup, Role, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::OrderedMap;
 use crate::observe::{PodStateGroup, RequestTotals};
@@ -11,7 +11,7 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_map::ClusterMapText;
 
 use super::resource_request_bars;
-use super::shared_helpers::{StateCounts, count_states, node_state};
+use super::shared_helpers::{StateCounts, add_pod_state_counts, node_state};
 
 pub(super) fn zone_group(
     cx: &ViewContext<'_>,
@@ -31,7 +31,7 @@ fn zone_box(cx: &ViewContext<'_>, zone: &str, nodes: &[&Node]) -> MachineBox {
         *states.entry((role, status)).or_default() += 1;
         let name = &node.metadata.name;
         let groups = tally.on(name);
-        count_states(&mut pods, name, groups, role == Role::Good);
+        add_pod_state_counts(&mut pods, name, groups, role == Role::Good);
         requested = requested.and(PodStateGroup::asked(groups));
     }
     let notes = states.iter().map(|((role, status), count)| {
@@ -50,8 +50,8 @@ fn zone_box(cx: &ViewContext<'_>, zone: &str, nodes: &[&Node]) -> MachineBox {
 }
 
 /// One cell per pod state, with its count.
-pub(super) fn pod_state_cells(states: &StateCounts<'_>) -> Vec<Cell> {
-    let cell = |((role, status), count): (&(Role, &str), &usize)| Cell {
+pub(super) fn pod_state_cells(states: &StateCounts<'_>) -> Vec<MachineBoxCell> {
+    let cell = |((role, status), count): (&(Role, &str), &usize)| MachineBoxCell {
         target: Some(Target::Named("kind/Pod".to_owned())),
         role: *role,
         name: (*status).to_owned(),

@@ -12,14 +12,14 @@ use crate::wire::etcd::{EtcdIn, EtcdReply, EtcdRequest, Key, WatchRequest};
 use crate::wire::external_writes::ExternalResult;
 use crate::wire::{Cx, Msg};
 
-use super::admission::{REGISTRATIONS, Registrations, Tolerations};
+use super::admission::{AdmissionRegistrations, REGISTRATIONS, Tolerations};
 use super::admission_webhook_calls::WebhookNetwork;
 use super::authorize::AuthzWebhookCache;
 use super::awaiting_authorization_webhook::PendingAccessReview;
 use super::bootstrap_objects::BootstrapProgress;
 use super::client_connections::ClientConnections;
 use super::config::Config;
-use super::encryption_at_rest::Encryption;
+use super::encryption_at_rest::EncryptionConfiguration;
 use super::etcd_client::{EtcdClient, EtcdRequester};
 use super::etcd_compaction::Compactor;
 use super::event_ttl_leases::EventLeases;
@@ -86,7 +86,7 @@ pub struct ApiServer {
     /// The denials that were already reported to observers, as pairs of component and reason.
     pub(super) reported_denials: OrderedSet<(Str, StatusReason)>,
     /// The registered admission webhooks and policies.
-    pub(super) registrations: Arc<Registrations>,
+    pub(super) registrations: Arc<AdmissionRegistrations>,
     /// The purpose of each etcd watch, by watch ID.
     pub(super) etcd_watches: FixedMap<i64, super::watches::EtcdWatchConsumer>,
     pub(super) next_etcd_watch: i64,
@@ -153,10 +153,10 @@ impl ApiServer {
             self.etcd.close_streams(cx);
         }
         for kind in self.watched_kinds() {
-            self.list_kind(cx, kind);
+            self.request_kind_list(cx, kind);
         }
         cx.after(HOUSEKEEPING_PERIOD, timer_message(ApiServerTimer::Housekeeping));
-        self.arm_endpoint_lease(cx);
+        self.schedule_lease_renewal(cx);
         if !self.config.etcd_compaction_interval.is_zero() {
             cx.after(self.config.etcd_compaction_interval, timer_message(ApiServerTimer::Compact));
         }
@@ -185,12 +185,12 @@ impl ApiServer {
     }
 
     /// Replaces the `EncryptionConfiguration`; the real server reads the file when it starts.
-    pub fn set_encryption(&mut self, encryption: Encryption) {
+    pub fn set_encryption(&mut self, encryption: EncryptionConfiguration) {
         self.config.encryption = encryption;
     }
 
     /// The encryption-at-rest configuration.
-    pub const fn encryption(&self) -> &Encryption {
+    pub const fn encryption(&self) -> &EncryptionConfiguration {
         &self.config.encryption
     }
 
@@ -219,25 +219,25 @@ impl ApiServer {
                 self.remove_client_watches(from);
                 self.connections.open(cx, from);
             }
-            ApiServerIn::Close => self.forget_client(from),
-            ApiServerIn::Refused(client) => self.forget_client(client),
+            ApiServerIn::Close => self.close_client_and_watches(from),
+            ApiServerIn::Refused(client) => self.close_client_and_watches(client),
             ApiServerIn::Request(request) => {
-                if self.connections.receive(cx, from) {
+                if self.connections.try_accept_message(cx, from) {
                     self.handle_request(cx, Some(from), request);
                 }
             }
             ApiServerIn::External(write) => self.handle_external_write(cx, write),
             ApiServerIn::Watch(start) => {
-                if self.connections.receive(cx, from) {
+                if self.connections.try_accept_message(cx, from) {
                     self.start_watch(cx, from, *start);
                 }
             }
             ApiServerIn::StopWatch(watch) => {
-                if self.connections.receive(cx, from) {
+                if self.connections.try_accept_message(cx, from) {
                     self.stop_watch(cx, (from, watch));
                 }
             }
-            ApiServerIn::Ping => self.connections.ping(cx, from),
+            ApiServerIn::Ping => self.connections.answer_ping(cx, from),
             ApiServerIn::Healthz => {
                 if self.is_ready() {
                     let probe = EtcdRequest::Range(read_request(&HEALTH_KEY));
@@ -280,7 +280,7 @@ impl ApiServer {
                 }
             }
             EtcdReply::Watch(response) => {
-                if from == self.etcd.watch_member() {
+                if from == self.etcd.current_watch_member() {
                     self.handle_watch_response(cx, &response);
                 }
             }
@@ -299,7 +299,7 @@ impl ApiServer {
             ApiServerTimer::EtcdDeadline => self.expire_etcd_requests(cx),
             ApiServerTimer::Housekeeping => self.run_housekeeping(cx),
             ApiServerTimer::Retry(task) => self.handle_retry_timer(cx, task),
-            ApiServerTimer::Compact => self.try_compact(cx),
+            ApiServerTimer::Compact => self.try_claim_compaction(cx),
             ApiServerTimer::RenewEndpoint => self.renew_endpoint(cx),
             ApiServerTimer::Gathered(kind) => {
                 self.caches[usize::from(kind)].flush_batches(cx, &mut self.connections);
@@ -307,7 +307,7 @@ impl ApiServer {
         }
     }
 
-    fn forget_client(&mut self, client: Slot) {
+    fn close_client_and_watches(&mut self, client: Slot) {
         self.connections.close(client);
         self.remove_client_watches(client);
     }
@@ -319,14 +319,14 @@ impl ApiServer {
             self.remove_client_watches(client);
         }
         self.maintain_watches(cx);
-        self.check_stream(cx);
-        for unresponsive in self.etcd.check_members(cx) {
+        self.restart_stream_if_stalled(cx);
+        for unresponsive in self.etcd.probe_and_list_unresponsive(cx) {
             self.on_member_lost(cx, unresponsive);
         }
         if self.config.registrations || self.config.flow_control {
             let is_idle = |kind: &Kind| self.caches[kind.index()].sync == CacheSyncState::Idle;
             let idle: Vec<Kind> = self.optional_kinds().filter(is_idle).collect();
-            idle.into_iter().for_each(|kind| self.list_kind(cx, kind));
+            idle.into_iter().for_each(|kind| self.request_kind_list(cx, kind));
         }
     }
 
@@ -357,7 +357,8 @@ impl ApiServer {
     pub(super) fn reload_dynamic_configuration(&mut self, kind: Kind) {
         if REGISTRATIONS.contains(&kind) {
             let models = &self.config.webhooks;
-            self.registrations = Arc::new(Registrations::from_caches(&self.caches, models));
+            self.registrations =
+                Arc::new(AdmissionRegistrations::from_caches(&self.caches, models));
         }
         // Apply the flow control configuration only once both caches are synced.
         let is_synced = |kind: Kind| self.caches[kind.index()].is_ready();
@@ -377,10 +378,10 @@ impl ApiServer {
 /// Source: kubernetes/kubernetes:pkg/kubeapiserver/default_storage_factory_builder.go
 /// (`DefaultWatchCacheSizes`: 0 for events).
 pub(super) fn cached_kinds() -> impl Iterator<Item = Kind> {
-    Kind::ALL.into_iter().filter(|kind| is_cached(*kind))
+    Kind::ALL.into_iter().filter(|kind| has_watch_cache(*kind))
 }
 
-pub(super) const fn is_cached(kind: Kind) -> bool {
+pub(super) const fn has_watch_cache(kind: Kind) -> bool {
     matches!(kind.facts().effect, KindSupport::Simulated)
         && !matches!(
             kind,

@@ -7,10 +7,10 @@ use std::sync::Arc;
 use crate::api::Str;
 use crate::kernel::{Purpose, Slot};
 use crate::wire::Cx;
-use crate::wire::admission_webhook_messages::{Review, ReviewState};
+use crate::wire::admission_webhook_messages::{AdmissionWebhookCall, ReviewState};
 use crate::wire::apiserver_messages::ApiServerTimer;
 use crate::wire::node_machine_messages::{RuntimeIn, TargetEndpoint};
-use crate::wire::pod_network_routes::Routes;
+use crate::wire::pod_network_routes::PodNetworkRoutes;
 
 use super::actor::{ApiServer, timer_message};
 use super::admission::WebhookCall;
@@ -23,7 +23,7 @@ const ENDPOINT: Purpose = Purpose::named("webhook endpoint");
 #[derive(Clone, Debug, Default)]
 pub struct WebhookNetwork {
     /// Maps nodes to their machines.
-    pub routes: Arc<Routes>,
+    pub routes: Arc<PodNetworkRoutes>,
     /// The address of the server's machine.
     pub address: Str,
     /// The service behind `authorization-mode: Webhook`, if there is one.
@@ -44,8 +44,16 @@ impl ApiServer {
             if let Some((target, machine)) = self.pick_endpoint(cx, webhook) {
                 let (server, from) = (cx.me(), self.network.address.clone());
                 let state = ReviewState::Sent;
-                let review =
-                    Review { server, from, call: id, since, place: index, target, latency, state };
+                let review = AdmissionWebhookCall {
+                    server,
+                    from,
+                    call: id,
+                    since,
+                    place: index,
+                    target,
+                    latency,
+                    state,
+                };
                 cx.stream(machine, RuntimeIn::Review(Box::new(review)));
             } else if latency < webhook.duration {
                 (webhook.duration, webhook.error) = (latency, None);
@@ -69,7 +77,11 @@ impl ApiServer {
     }
 
     /// Handles the result of a webhook call. Late results are ignored.
-    pub(super) fn handle_admission_review(&mut self, cx: &mut Cx<'_>, review: &Review) {
+    pub(super) fn handle_admission_review(
+        &mut self,
+        cx: &mut Cx<'_>,
+        review: &AdmissionWebhookCall,
+    ) {
         let Some(call) = self.calls.get_mut(review.call) else { return };
         let RequestState::Webhooks(since, webhooks) = &mut call.step else { return };
         let elapsed = cx.now().since(*since);

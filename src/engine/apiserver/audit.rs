@@ -16,7 +16,7 @@ use serde_json::Value;
 use crate::api::rbac::RequestTarget;
 use crate::api::{Kind, ObjectKey, Str};
 use crate::kernel::SimTime;
-use crate::wire::api::{ApiOk, Status, WatchStart};
+use crate::wire::api::{ApiOk, Status, WatchStartRequest};
 use crate::wire::audit_event::{AuditEvent, AuditLevel, AuditStage};
 use crate::wire::setting_definition::SettingValue;
 use crate::wire::{Cx, Note};
@@ -97,7 +97,7 @@ struct AuditAttributes<'a> {
 
 impl AuditPolicy {
     /// Returns the level at which a request is logged at the given audit stage.
-    fn level(&self, attrs: &AuditAttributes<'_>, stage: AuditStage) -> AuditLevel {
+    fn audit_level_for(&self, attrs: &AuditAttributes<'_>, stage: AuditStage) -> AuditLevel {
         let rule = self.rules.iter().find(|rule| rule.matches(attrs));
         let is_omitted = |rule: &AuditRule| {
             self.omit_stages.contains(&stage) || rule.omit_stages.contains(&stage)
@@ -197,7 +197,7 @@ impl ApiServer {
         let ((verb, subresource), kind) = (call.request.spelling(), request.kind());
         let attrs =
             AuditAttributes { identity: &identity, verb, kind, subresource, key: &call.key };
-        let level = self.config.audit.level(&attrs, stage);
+        let level = self.config.audit.audit_level_for(&attrs, stage);
         if level == AuditLevel::None {
             return;
         }
@@ -232,7 +232,7 @@ impl ApiServer {
     pub(super) fn audit_watch(
         &mut self,
         cx: &mut Cx<'_>,
-        start: &WatchStart,
+        start: &WatchStartRequest,
         identity: &UserIdentity,
     ) {
         if self.config.audit.rules.is_empty() {
@@ -247,7 +247,7 @@ impl ApiServer {
             key: &key,
         };
         let stage = AuditStage::ResponseStarted;
-        let level = self.config.audit.level(&attrs, stage);
+        let level = self.config.audit.audit_level_for(&attrs, stage);
         if level > AuditLevel::None {
             let mut event = new_audit_event((cx, level, stage), &attrs, cx.now());
             event.code = 200;
@@ -268,7 +268,7 @@ impl ApiServer {
         if identity.is_kubelet {
             return Str::new();
         }
-        let policy = self.current_policy();
+        let policy = self.get_or_build_policy();
         let target = RequestTarget::Resource {
             group: attrs.kind.group(),
             resource: attrs.kind.plural(),
@@ -333,11 +333,14 @@ mod tests {
                 let attrs =
                     AuditAttributes { identity: &identity, verb, kind, subresource, key: &key };
                 assert_eq!(
-                    policy.level(&attrs, AuditStage::ResponseComplete),
+                    policy.audit_level_for(&attrs, AuditStage::ResponseComplete),
                     expected,
                     "{user} {verb}"
                 );
-                assert_eq!(policy.level(&attrs, AuditStage::RequestReceived), AuditLevel::None);
+                assert_eq!(
+                    policy.audit_level_for(&attrs, AuditStage::RequestReceived),
+                    AuditLevel::None
+                );
             };
         let deployment = (Kind::Deployment, "");
         check("system:kube-scheduler", "delete", deployment, "shop", AuditLevel::None);

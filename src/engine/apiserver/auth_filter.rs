@@ -7,8 +7,10 @@ use crate::api::{Kind, ObjectKey, Str};
 use crate::kernel::{SimTime, Span};
 use crate::wire::api::{ApiOk, Status, StatusReason};
 use crate::wire::authorization_webhook_messages::AccessReview;
-use crate::wire::credentials::{ActsAs, Credential, Login, TokenClaims, TokenRequest};
-use crate::wire::observer_notes::Denial;
+use crate::wire::credentials::{
+    Credential, ImpersonatedIdentity, Login, TokenClaims, TokenRequest,
+};
+use crate::wire::observer_notes::AuthFailureDetails;
 use crate::wire::{Cx, Note};
 
 use super::actor::ApiServer;
@@ -34,9 +36,9 @@ const MIN_TOKEN_LIFETIME: Span = Span::mins(10);
 type CallerCredentials<'a> = (&'a Str, Option<&'a Login>);
 
 /// The reason why the auth filters reject or suspend a request.
-pub(super) enum AuthStop {
+pub(super) enum AuthFilterInterruption {
     /// Authentication or authorization was denied.
-    Denied(Status, Box<Denial>),
+    Denied(Status, Box<AuthFailureDetails>),
     /// This review must be sent to the authorization webhook first.
     NeedsWebhook(Box<AccessReview>),
     /// The webhook failed and no other authorizer allows the request.
@@ -44,11 +46,11 @@ pub(super) enum AuthStop {
 }
 
 /// Creates a record of a denied request. The requested object and the supporting details are left unset.
-fn new_denial(user: &Str, status: &Status, log: Str) -> Denial {
+fn new_denial(user: &Str, status: &Status, log: Str) -> AuthFailureDetails {
     let (user, reason) = (user.clone(), status.reason);
     let object = (Kind::Pod, ObjectKey::default());
     let (decisions, rules, suggestion) = (Vec::new(), Vec::new(), Str::new());
-    Denial {
+    AuthFailureDetails {
         user,
         reason,
         object,
@@ -69,7 +71,7 @@ fn authorizer_error(error: &str) -> Status {
 
 /// The permissions required for impersonation: one for the user or service account, and one per group.
 pub(super) fn impersonation_attributes(
-    target: &ActsAs,
+    target: &ImpersonatedIdentity,
 ) -> impl Iterator<Item = AuthzAttributes<'_>> {
     let account = target.user.strip_prefix("system:serviceaccount:");
     let user = match account.and_then(|rest| rest.split_once(':')) {
@@ -109,12 +111,12 @@ impl ApiServer {
                 call.identity = Some(identity);
                 Ok(None)
             }
-            Err(AuthStop::NeedsWebhook(review)) => Ok(Some(review)),
-            Err(AuthStop::Failed(status)) => {
+            Err(AuthFilterInterruption::NeedsWebhook(review)) => Ok(Some(review)),
+            Err(AuthFilterInterruption::Failed(status)) => {
                 call.stage = RequestStage::Authorize;
                 Err(status)
             }
-            Err(AuthStop::Denied(status, mut denial)) => {
+            Err(AuthFilterInterruption::Denied(status, mut denial)) => {
                 let credential = call.request.login.as_ref().map(|login| &login.credential);
                 denial.by_password = matches!(credential, Some(Credential::Password(_)));
                 denial.object = (call.request.call.kind(), call.key.clone());
@@ -136,7 +138,7 @@ impl ApiServer {
         now: SimTime,
         (subject, login): CallerCredentials<'_>,
         attrs: &AuthzAttributes<'_>,
-    ) -> Result<UserIdentity, AuthStop> {
+    ) -> Result<UserIdentity, AuthFilterInterruption> {
         let auth = AuthContext { access: &self.config.access, caches: &self.caches, now };
         let is_issued = login.is_some_and(|login| login.credential == Credential::Issued);
         let found = if is_issued && self.config.trusted.binary_search(subject).is_ok() {
@@ -146,7 +148,7 @@ impl ApiServer {
         };
         let mut identity = found.map_err(|AuthenticationFailure { status, log }| {
             let denial = Box::new(new_denial(&common_name(subject), &status, log));
-            AuthStop::Denied(status, denial)
+            AuthFilterInterruption::Denied(status, denial)
         })?;
         if let Some(acts_as) = login.and_then(|login| login.acts_as.as_ref()) {
             identity = self.impersonate(now, &identity, acts_as)?;
@@ -164,8 +166,8 @@ impl ApiServer {
         now: SimTime,
         identity: &UserIdentity,
         attrs: &AuthzAttributes<'_>,
-    ) -> Result<(), AuthStop> {
-        let policy = self.policy_for(identity);
+    ) -> Result<(), AuthFilterInterruption> {
+        let policy = self.load_policy_for_caller(identity);
         let (access, decisions) = (&self.config.access, &self.authz_cache);
         let (policy, initial) = (policy.as_deref(), self.initial_policy.as_deref());
         let authorizer = AuthzContext {
@@ -179,17 +181,17 @@ impl ApiServer {
         let mut failure = None;
         if let Some(review) = authorizer.webhook_review(identity, attrs) {
             let Some(decision) = decisions.get(now, &review) else {
-                return Err(AuthStop::NeedsWebhook(Box::new(review)));
+                return Err(AuthFilterInterruption::NeedsWebhook(Box::new(review)));
             };
             failure = decision.err().filter(|_| attrs.verb != "impersonate");
         }
         authorize(identity, attrs, &authorizer).map_err(|status| {
             if let Some(error) = failure {
-                return AuthStop::Failed(authorizer_error(error));
+                return AuthFilterInterruption::Failed(authorizer_error(error));
             }
             let mut denial = Box::new(new_denial(&identity.user, &status, status.message.clone()));
             add_denial_details(&mut denial, identity, attrs, &authorizer);
-            AuthStop::Denied(status, denial)
+            AuthFilterInterruption::Denied(status, denial)
         })
     }
 
@@ -200,8 +202,8 @@ impl ApiServer {
         &mut self,
         now: SimTime,
         identity: &UserIdentity,
-        target: &ActsAs,
-    ) -> Result<UserIdentity, AuthStop> {
+        target: &ImpersonatedIdentity,
+    ) -> Result<UserIdentity, AuthFilterInterruption> {
         for attrs in impersonation_attributes(target) {
             self.check_authorized(now, identity, &attrs)?;
         }
@@ -212,7 +214,7 @@ impl ApiServer {
     /// once per component and reason until the roles change. `caller` is the sender of the request.
     fn should_report_denial(
         &mut self,
-        denial: &Denial,
+        denial: &AuthFailureDetails,
         (caller, credential): (&Str, Option<&Credential>),
     ) -> bool {
         let is_manual =

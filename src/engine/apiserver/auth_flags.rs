@@ -37,12 +37,12 @@ pub struct AuthFlags {
     /// How long a denial from the webhook is cached. Default: 30 s.
     pub webhook_denied_ttl: Span,
     /// The trusted OpenID Connect provider. Default: none.
-    pub oidc: Oidc,
+    pub oidc: OidcSettings,
 }
 
 /// The settings that map an OpenID Connect token to a user.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Oidc {
+pub struct OidcSettings {
     /// The token issuer. Empty disables OIDC.
     pub issuer: FlagValue,
     /// The required audience.
@@ -74,7 +74,7 @@ impl Default for AuthFlags {
             webhook_policy: AbacPolicyFile::default(),
             webhook_allowed_ttl: Span::mins(5),
             webhook_denied_ttl: Span::secs(30),
-            oidc: Oidc::default(),
+            oidc: OidcSettings::default(),
         }
     }
 }

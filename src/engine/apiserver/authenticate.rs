@@ -6,7 +6,7 @@
 
 mod authenticators;
 
-use crate::api::rbac::{RbacUser, is_controller};
+use crate::api::rbac::{RbacUser, is_controller_account};
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, ObjectKey, Str};
@@ -119,7 +119,7 @@ impl UserIdentity {
     pub(super) fn uses_bootstrap_roles(&self) -> bool {
         let is_builtin =
             self.service_account().map_or(self.user != COMPONENTS[0], |(namespace, name)| {
-                namespace == NS_KUBE_SYSTEM && is_controller(name)
+                namespace == NS_KUBE_SYSTEM && is_controller_account(name)
             });
         self.class == UserClass::Component && is_builtin
     }
@@ -130,7 +130,7 @@ impl UserIdentity {
     }
 
     /// Whether this caller's reads may be served from the cache, like informer lists at resource version 0.
-    pub(super) const fn reads_from_cache(&self) -> bool {
+    pub(super) const fn can_read_from_cache(&self) -> bool {
         self.is_kubelet || matches!(self.class, UserClass::Component)
     }
 }
@@ -212,8 +212,8 @@ impl AuthContext<'_> {
             arcstr::literal!(AUTHENTICATED),
         ];
         let account = user.strip_prefix(ACCOUNT_PREFIX).and_then(|rest| rest.split_once(':'));
-        let Some((namespace, name)) = account else { return self.anonymous() };
-        if namespace == NS_KUBE_SYSTEM && (ADD_ONS.contains(&name) || is_controller(name)) {
+        let Some((namespace, name)) = account else { return self.authenticate_anonymous() };
+        if namespace == NS_KUBE_SYSTEM && (ADD_ONS.contains(&name) || is_controller_account(name)) {
             let (user, groups) = (user.clone(), GROUPS.into());
             return Ok(UserIdentity {
                 user,
@@ -239,7 +239,7 @@ impl AuthContext<'_> {
     /// a run. The server always renews its certificate in time.
     fn authenticate_cluster_cert(&self, subject: &Str) -> Result<UserIdentity, Str> {
         // A certificate without a name is treated as no certificate.
-        let Ok(identity) = authenticate(subject) else { return self.anonymous() };
+        let Ok(identity) = authenticate(subject) else { return self.authenticate_anonymous() };
         let expiry = self.access.certificates_made + self.access.certificate_validity;
         let has_certificate = matches!(identity.class, UserClass::Component | UserClass::Person);
         if has_certificate && self.now > expiry {
@@ -322,6 +322,6 @@ mod tests {
     fn kubelet_identity_has_its_node_name() {
         let kubelet = authenticate(&"system:node:n1".into()).expect("a kubelet");
         assert_eq!(kubelet.node_name(), Some("n1"));
-        assert!(kubelet.reads_from_cache());
+        assert!(kubelet.can_read_from_cache());
     }
 }

@@ -13,7 +13,7 @@ mod webhook;
 use crate::api::Kind;
 use crate::api::rbac::{RbacPolicy, RequestTarget};
 use crate::kernel::SimTime;
-use crate::wire::api::{ApiCall, ApiRequest, FieldSelector, Scope, Status};
+use crate::wire::api::{ApiCall, ApiRequest, FieldSelector, ListWatchScope, Status};
 use crate::wire::authorization_webhook_messages::AccessReview;
 
 use super::auth_flags::AuthFlags;
@@ -57,7 +57,7 @@ pub(super) struct AuthzAttributes<'a> {
     /// The object name, empty for collections.
     pub(super) name: &'a str,
     /// The selectors of a list or watch.
-    pub(super) scope: Option<&'a Scope>,
+    pub(super) scope: Option<&'a ListWatchScope>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -123,13 +123,13 @@ impl<'a> AuthzContext<'a> {
     ) -> Option<AccessReview> {
         let is_reached = self.access.authorization_mode.0.iter().any(|mode| mode == WEBHOOK)
             && !identity.is_in_group(MASTERS_GROUP)
-            && self.run_chain(identity, attrs).any(|(name, _)| name == WEBHOOK);
+            && self.authorizer_decisions(identity, attrs).any(|(name, _)| name == WEBHOOK);
         is_reached.then(|| webhook::access_review(identity, attrs))
     }
 
     /// Yields each authorizer's decision, stopping after the first authorizer that allows or denies the
     /// request.
-    fn run_chain<'q, 'w>(
+    fn authorizer_decisions<'q, 'w>(
         &'q self,
         identity: &'q UserIdentity,
         attrs: &'q AuthzAttributes<'w>,
@@ -154,7 +154,9 @@ pub(super) fn authorize(
     authz: &AuthzContext<'_>,
 ) -> Result<(), Status> {
     let is_master = || identity.as_rbac_user().groups.iter().any(|group| group == MASTERS_GROUP);
-    let allows = authz.run_chain(identity, attrs).any(|(_, decision)| decision == Decision::Allow);
+    let allows = authz
+        .authorizer_decisions(identity, attrs)
+        .any(|(_, decision)| decision == Decision::Allow);
     if allows || is_master() { Ok(()) } else { Err(forbidden_status(identity, attrs, authz)) }
 }
 
@@ -183,7 +185,7 @@ pub(super) fn request_attributes<'a>(
 /// The object name in the field selector of a list or watch, or an empty string.
 ///
 /// Source: kubernetes/apiserver:pkg/endpoints/request/requestinfo.go.
-pub(super) fn selected_name(scope: &Scope) -> &str {
+pub(super) fn selected_name(scope: &ListWatchScope) -> &str {
     if let Some(FieldSelector::Name(name)) = &scope.field { name } else { "" }
 }
 
@@ -208,7 +210,7 @@ fn forbidden_status(
         resource.group,
     );
     let reasons = authz
-        .run_chain(identity, attrs)
+        .authorizer_decisions(identity, attrs)
         .filter_map(|(name, _)| denial_reason(name, identity, attrs, authz));
     let reasons: Vec<String> = reasons.collect();
     if !reasons.is_empty() {
@@ -296,7 +298,12 @@ mod tests {
         )
     }
 
-    fn check(user: &'static str, verb: &'static str, kind: Kind, key: (&str, &str)) -> bool {
+    fn is_request_allowed(
+        user: &'static str,
+        verb: &'static str,
+        kind: Kind,
+        key: (&str, &str),
+    ) -> bool {
         let identity = authenticate(&user.into()).expect("a name");
         let (subresource, scope) = ("", None);
         let (resource, namespace, name) = (kind.into(), key.0, key.1);
@@ -310,19 +317,19 @@ mod tests {
     #[test]
     fn kubelet_access_is_limited_to_its_node_and_lease() {
         let kubelet = "system:node:n1";
-        assert!(check(kubelet, "patch", Kind::Node, ("", "n1")));
-        assert!(!check(kubelet, "get", Kind::Node, ("", "n2")));
-        assert!(!check(kubelet, "delete", Kind::Node, ("", "n1")));
-        assert!(check(kubelet, "update", Kind::Lease, ("kube-node-lease", "n1")));
-        assert!(!check(kubelet, "update", Kind::Lease, ("kube-node-lease", "n2")));
-        assert!(!check(kubelet, "create", Kind::Deployment, ("default", "x")));
+        assert!(is_request_allowed(kubelet, "patch", Kind::Node, ("", "n1")));
+        assert!(!is_request_allowed(kubelet, "get", Kind::Node, ("", "n2")));
+        assert!(!is_request_allowed(kubelet, "delete", Kind::Node, ("", "n1")));
+        assert!(is_request_allowed(kubelet, "update", Kind::Lease, ("kube-node-lease", "n1")));
+        assert!(!is_request_allowed(kubelet, "update", Kind::Lease, ("kube-node-lease", "n2")));
+        assert!(!is_request_allowed(kubelet, "create", Kind::Deployment, ("default", "x")));
     }
 
     #[test]
     fn kubelet_pod_watch_requires_a_node_name_selector() {
         let identity = authenticate(&"system:node:n1".into()).expect("a name");
-        let mut scope = Scope::default();
-        let can_watch = |scope: &Scope| {
+        let mut scope = ListWatchScope::default();
+        let can_watch = |scope: &ListWatchScope| {
             let (namespace, name, subresource, scope) = ("", "", "", Some(scope));
             let (verb, resource) = ("watch", Kind::Pod.into());
             authorize_without_roles(

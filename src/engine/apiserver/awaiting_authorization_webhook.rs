@@ -6,7 +6,7 @@
 
 use crate::kernel::{Slot, Span};
 use crate::wire::Cx;
-use crate::wire::api::{WatchId, WatchStart};
+use crate::wire::api::{WatchId, WatchStartRequest};
 use crate::wire::apiserver_messages::ApiServerTimer;
 use crate::wire::authorization_webhook_messages::{AccessReview, AuthorizerIn};
 
@@ -30,7 +30,7 @@ pub(super) struct PendingAccessReview {
 #[derive(Clone, Debug)]
 pub(super) enum AuthzWaiter {
     Call(Box<InFlightRequest>),
-    Watch(Slot, Box<WatchStart>),
+    Watch(Slot, Box<WatchStartRequest>),
 }
 
 impl ApiServer {

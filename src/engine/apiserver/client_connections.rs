@@ -49,7 +49,7 @@ impl ClientConnections {
     }
 
     /// Counts a received message. Returns false and sends a reset if there is no connection.
-    pub(super) fn receive(&mut self, cx: &mut Cx<'_>, client: Slot) -> bool {
+    pub(super) fn try_accept_message(&mut self, cx: &mut Cx<'_>, client: Slot) -> bool {
         let now = cx.now();
         if let Some(connection) = self.get(client) {
             connection.last_received = now;
@@ -61,7 +61,7 @@ impl ClientConnections {
     }
 
     /// Responds to a keep-alive ping.
-    pub(super) fn ping(&mut self, cx: &mut Cx<'_>, client: Slot) {
+    pub(super) fn answer_ping(&mut self, cx: &mut Cx<'_>, client: Slot) {
         let now = cx.now();
         match self.get(client) {
             Some(connection) => {

@@ -11,7 +11,7 @@ use crate::wire::setting_definition::{Setting, read};
 
 use super::audit::AuditPolicy;
 use super::auth_flags::AuthFlags;
-use super::encryption_at_rest::Encryption;
+use super::encryption_at_rest::EncryptionConfiguration;
 use super::flag_types::{Cidr, NodePortRange, PluginNames};
 
 /// The configuration of an API server.
@@ -55,7 +55,7 @@ pub struct Config {
     /// The feature gates that relax validation. Default: all on.
     pub gates: ValidationGates,
     /// Encryption at rest (`--encryption-provider-config`). Default: none.
-    pub encryption: Encryption,
+    pub encryption: EncryptionConfiguration,
     /// The audit policy. Default: no audit logging.
     pub audit: AuditPolicy,
     /// The disabled admission plugins. Default: none.
@@ -116,7 +116,7 @@ impl Default for Config {
             pod_resize_validator: true,
             access: AuthFlags::default(),
             gates: ValidationGates::all(true),
-            encryption: Encryption::default(),
+            encryption: EncryptionConfiguration::default(),
             audit: AuditPolicy::default(),
             disabled_plugins: PluginNames::default(),
             read_cost: Span::micros(300),

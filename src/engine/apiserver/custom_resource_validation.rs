@@ -57,10 +57,11 @@ pub(super) fn prune_and_default(
     }
     let submitted = object.clone();
     let mut unknown = custom_resources::prune_and_default(&crd, object);
-    if let Some(mut applied) = call.old.and_then(|_| last_applied(&submitted)) {
+    if let Some(mut applied) = call.old.and_then(|_| parse_last_applied(&submitted)) {
         unknown = custom_resources::prune_and_default(&crd, &mut applied);
     }
-    if unknown.is_empty() || !is_human_request(call) || only_labels_changed(&submitted, call.old) {
+    if unknown.is_empty() || !is_human_request(call) || has_only_label_changes(&submitted, call.old)
+    {
         return Ok(());
     }
     let unknown: Vec<String> =
@@ -90,7 +91,7 @@ fn serves_version(definition: &Unstructured, kind: Kind) -> bool {
 
 /// Parses the last-applied annotation. Unknown fields that are not in the annotation may come from another
 /// version or an older CRD, so they are pruned silently.
-fn last_applied(object: &Object) -> Option<Object> {
+fn parse_last_applied(object: &Object) -> Option<Object> {
     let text = object.meta().annotations.get(&ANNOTATION_LAST_APPLIED)?;
     let mut json: serde_json::Value = serde_json::from_str(text).ok()?;
     crate::api::json_deserializer::remove_nulls(json.get_mut("metadata")?);
@@ -98,7 +99,7 @@ fn last_applied(object: &Object) -> Option<Object> {
 }
 
 /// Whether an update changes only labels. This excludes `kubectl apply`, which also changes an annotation.
-fn only_labels_changed(new: &Object, old: Option<&Object>) -> bool {
+fn has_only_label_changes(new: &Object, old: Option<&Object>) -> bool {
     let Some(old) = old else { return false };
     let mut new = new.clone();
     new.meta_mut().labels = old.meta().labels.clone();

@@ -12,7 +12,7 @@ use crate::api::{Kind, Str};
 
 /// An `EncryptionConfiguration`. By default nothing is encrypted.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Encryption {
+pub struct EncryptionConfiguration {
     rules: Arc<[EncryptionRule]>,
 }
 
@@ -26,10 +26,10 @@ pub struct EncryptionRule {
     pub providers: Vec<Str>,
 }
 
-impl Encryption {
+impl EncryptionConfiguration {
     /// Creates a configuration. The first rule that matches a kind applies.
     pub fn new(rules: Vec<EncryptionRule>) -> Self {
-        Encryption { rules: rules.into() }
+        EncryptionConfiguration { rules: rules.into() }
     }
 
     fn rule_for(&self, kind: Kind) -> Option<&EncryptionRule> {
@@ -62,7 +62,7 @@ fn matches_kind(resource: &str, kind: Kind) -> bool {
 mod tests {
     use super::*;
 
-    fn rule(resources: &[&str], providers: &[&'static str]) -> EncryptionRule {
+    fn encryption_rule(resources: &[&str], providers: &[&'static str]) -> EncryptionRule {
         let resources = resources.iter().map(ToString::to_string).collect();
         EncryptionRule {
             resources,
@@ -74,20 +74,20 @@ mod tests {
     fn first_matching_rule_encrypts_with_its_first_provider() {
         let key = "k8s:enc:aescbc:v1:key1:";
         let rules = vec![
-            rule(&["secrets"], &[key, ""]),
-            rule(&["*.apps"], &["", "k8s:enc:secretbox:v1:old:"]),
-            rule(&["*.*"], &["k8s:enc:kms:v2:vault:"]),
+            encryption_rule(&["secrets"], &[key, ""]),
+            encryption_rule(&["*.apps"], &["", "k8s:enc:secretbox:v1:old:"]),
+            encryption_rule(&["*.*"], &["k8s:enc:kms:v2:vault:"]),
         ];
-        let encryption = Encryption::new(rules);
+        let encryption = EncryptionConfiguration::new(rules);
         assert_eq!(encryption.seal(Kind::Secret), Some(&Str::from(key)));
         assert_eq!(encryption.seal(Kind::Deployment), None);
         assert_eq!(encryption.seal(Kind::Pod), Some(&"k8s:enc:kms:v2:vault:".into()));
-        assert_eq!(Encryption::default().seal(Kind::Secret), None);
+        assert_eq!(EncryptionConfiguration::default().seal(Kind::Secret), None);
         let old = Str::from("k8s:enc:secretbox:v1:old:");
         assert!(
             encryption.opens(Kind::Deployment, Some(&old)) && encryption.opens(Kind::Secret, None)
         );
         assert!(!encryption.opens(Kind::Secret, Some(&old)) && !encryption.opens(Kind::Pod, None));
-        assert!(!Encryption::default().opens(Kind::Secret, Some(&old)));
+        assert!(!EncryptionConfiguration::default().opens(Kind::Secret, Some(&old)));
     }
 }

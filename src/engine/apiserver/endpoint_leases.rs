@@ -62,7 +62,7 @@ pub(super) fn endpoint_slice(addresses: impl IntoIterator<Item = Str>) -> Endpoi
 
 impl ApiServer {
     /// Schedules the next renewal.
-    pub(super) fn arm_endpoint_lease(&self, cx: &mut Cx<'_>) {
+    pub(super) fn schedule_lease_renewal(&self, cx: &mut Cx<'_>) {
         if self.config.servers.len() > 1 {
             cx.after(INTERVAL, timer_message(ApiServerTimer::RenewEndpoint));
         }
@@ -70,7 +70,7 @@ impl ApiServer {
 
     /// Requests a new lease for this server's key.
     pub(super) fn renew_endpoint(&mut self, cx: &mut Cx<'_>) {
-        self.arm_endpoint_lease(cx);
+        self.schedule_lease_renewal(cx);
         if self.is_ready() {
             let grant = EtcdRequest::LeaseGrant(LeaseGrantRequest { ttl: TTL, id: NO_LEASE });
             self.etcd.send_request(cx, EtcdRequester::EndpointLease, grant);

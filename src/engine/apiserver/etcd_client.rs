@@ -112,7 +112,7 @@ impl EtcdClient {
         (self.next_id, self.rotation) = (next_id, rotation);
     }
 
-    pub(super) fn watch_member(&self) -> Slot {
+    pub(super) fn current_watch_member(&self) -> Slot {
         self.members[self.current]
     }
 
@@ -142,7 +142,7 @@ impl EtcdClient {
 
     fn pick_member(&mut self, now: SimTime) -> Slot {
         let Some(next) = self.rotation.as_ref().map(|state| state.next) else {
-            return self.watch_member();
+            return self.current_watch_member();
         };
         let index = self.next_usable_index(next);
         let member = self.members[index];
@@ -180,11 +180,13 @@ impl EtcdClient {
 
     /// Whether the last failed request may have gone to the member that serves the watches.
     pub(super) fn watch_member_may_have_failed(&self) -> bool {
-        self.rotation.as_ref().is_none_or(|state| state.excluded.contains(&self.watch_member()))
+        self.rotation
+            .as_ref()
+            .is_none_or(|state| state.excluded.contains(&self.current_watch_member()))
     }
 
     /// Probes the excluded members and returns the unresponsive ones. Called once a second.
-    pub(super) fn check_members(&mut self, cx: &mut Cx<'_>) -> Vec<Slot> {
+    pub(super) fn probe_and_list_unresponsive(&mut self, cx: &mut Cx<'_>) -> Vec<Slot> {
         let Some(rotation) = &self.rotation else { return Vec::new() };
         for member in &rotation.excluded {
             // Probe with `MemberList`, because a learner responds to `Status` even though it rejects normal
@@ -198,7 +200,7 @@ impl EtcdClient {
     }
 
     pub(super) fn send_watch_request(&self, cx: &mut Cx<'_>, request: WatchRequest) {
-        cx.stream(self.watch_member(), Msg::Etcd(EtcdIn::Watch(Box::new(request))));
+        cx.stream(self.current_watch_member(), Msg::Etcd(EtcdIn::Watch(Box::new(request))));
     }
 
     /// Returns the operation that is waiting for this etcd response, or `None` if the response arrived too
@@ -210,7 +212,10 @@ impl EtcdClient {
 
     /// Removes and returns the timed-out requests. Also returns a request's etcd member if the client has
     /// received no response at all since sending that request.
-    pub(super) fn expire(&mut self, cx: &mut Cx<'_>) -> (Vec<EtcdRequester>, Option<Slot>) {
+    pub(super) fn expire_timed_out_requests(
+        &mut self,
+        cx: &mut Cx<'_>,
+    ) -> (Vec<EtcdRequester>, Option<Slot>) {
         self.timer_armed = false;
         let mut expired = Vec::new();
         let mut silent = None;

@@ -27,7 +27,7 @@ pub(super) struct Compactor {
 
 impl Compactor {
     /// Builds the transaction with which this server tries to claim the current compaction round.
-    pub(super) fn claim_request(&self) -> EtcdRequest {
+    pub(super) fn build_claim_request(&self) -> EtcdRequest {
         let compare =
             vec![Compare::new(KEY, CompareOp::Equal, CompareTarget::Version(self.version))];
         let put = PutRequest::new(KEY, self.revision.to_string());
@@ -41,7 +41,7 @@ impl Compactor {
         let previous = std::mem::replace(&mut self.revision, response.header.revision);
         if !response.succeeded {
             self.version =
-                write_txn::current_pair(response).map_or(0, |pair: &KeyValue| pair.version);
+                write_txn::current_key_value(response).map_or(0, |pair: &KeyValue| pair.version);
             return None;
         }
         self.version += 1;

@@ -9,13 +9,13 @@ use super::{service_allocator, write_txn};
 pub use crate::aliases::apiserver_etcd_keys::*;
 
 /// The key prefix of a kind, including the trailing slash.
-pub const fn prefix(kind: Kind) -> &'static str {
+pub const fn key_prefix_for_kind(kind: Kind) -> &'static str {
     kind.facts().etcd
 }
 
 /// The etcd key of an object.
 pub fn key(kind: Kind, object: &ObjectKey) -> Key {
-    let prefix = prefix(kind);
+    let prefix = key_prefix_for_kind(kind);
     let ObjectKey { namespace, name } = object;
     let mut text = String::with_capacity(prefix.len() + namespace.len() + 1 + name.len());
     text.push_str(prefix);
@@ -39,14 +39,14 @@ pub fn etcd_entries(object: &Object) -> impl Iterator<Item = (Key, Value)> {
 /// The key prefix of a kind, optionally limited to one namespace.
 pub(super) fn list_prefix(kind: Kind, namespace: Option<&Str>) -> Key {
     match namespace {
-        Some(namespace) => Key::from(format!("{}{namespace}/", prefix(kind))),
-        None => Key::from(prefix(kind)),
+        Some(namespace) => Key::from(format!("{}{namespace}/", key_prefix_for_kind(kind))),
+        None => Key::from(key_prefix_for_kind(kind)),
     }
 }
 
 /// Extracts the namespace and name from an etcd key.
 pub(super) fn parse_key(kind: Kind, key: &str) -> Option<ObjectKey> {
-    let rest = key.strip_prefix(prefix(kind))?;
+    let rest = key.strip_prefix(key_prefix_for_kind(kind))?;
     if kind.is_namespaced() {
         let (namespace, name) = rest.split_once('/')?;
         Some(ObjectKey::new(namespace, name))

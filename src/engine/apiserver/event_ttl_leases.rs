@@ -35,20 +35,24 @@ impl EventLeases {
     }
 
     /// Queues a write until the next lease is granted. Returns whether the caller must request that lease.
-    pub(super) fn enqueue(&mut self, call: u64, write: GuardedWrite) -> bool {
+    pub(super) fn enqueue_and_check_needs_grant(&mut self, call: u64, write: GuardedWrite) -> bool {
         self.waiting.push((call, write));
         self.waiting.len() == 1
     }
 
     /// Builds an etcd lease request. The lease lasts long enough for the last Event attached to it to get the
     /// full TTL.
-    pub(super) fn grant_request(ttl: Span) -> EtcdRequest {
+    pub(super) fn build_grant_request(ttl: Span) -> EtcdRequest {
         let ttl = i64::try_from((ttl + REUSE_DURATION).as_secs()).unwrap_or(i64::MAX);
         EtcdRequest::LeaseGrant(LeaseGrantRequest { ttl, id: NO_LEASE })
     }
 
     /// Stores a new lease and returns the writes that waited for it.
-    pub(super) fn on_granted(&mut self, id: LeaseId, now: SimTime) -> Vec<(u64, GuardedWrite)> {
+    pub(super) fn store_lease_and_take_waiting(
+        &mut self,
+        id: LeaseId,
+        now: SimTime,
+    ) -> Vec<(u64, GuardedWrite)> {
         self.current = id;
         self.granted_at = now;
         self.attached = 0;
@@ -70,7 +74,7 @@ mod tests {
         let mut leases = EventLeases::default();
         let at = SimTime::from_secs;
         assert_eq!(leases.try_reuse(at(10)), None);
-        leases.on_granted(7, at(10));
+        leases.store_lease_and_take_waiting(7, at(10));
         assert_eq!((leases.try_reuse(at(10)), leases.try_reuse(at(70))), (Some(7), Some(7)));
         assert_eq!(leases.try_reuse(at(71)), None);
     }
@@ -78,7 +82,7 @@ mod tests {
     #[test]
     fn lease_holds_at_most_1000_events() {
         let mut leases = EventLeases::default();
-        leases.on_granted(7, SimTime::ZERO);
+        leases.store_lease_and_take_waiting(7, SimTime::ZERO);
         let attached = (0..2_000).filter(|_| leases.try_reuse(SimTime::ZERO).is_some()).count();
         assert_eq!(attached, 1_000);
     }

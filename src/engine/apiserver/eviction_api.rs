@@ -45,7 +45,8 @@ pub(super) fn check_eviction(call: &Attributes<'_>, pod: &Pod) -> Result<(), Adm
         }
     };
     let name = &budget.metadata.name;
-    if call.is_written(Kind::PodDisruptionBudget, name) || can_evict_unhealthy(pod, budget) {
+    if call.has_completed_write(Kind::PodDisruptionBudget, name) || can_evict_unhealthy(pod, budget)
+    {
         return Ok(());
     }
     check_disruption_allowed(budget)?;
@@ -114,7 +115,11 @@ mod tests {
     use crate::api::Condition;
     use crate::api::well_known_constants::READY;
 
-    fn budget(allowed: i32, healthy: i32, desired: i32) -> PodDisruptionBudget {
+    fn disruption_budget_with_status(
+        allowed: i32,
+        healthy: i32,
+        desired: i32,
+    ) -> PodDisruptionBudget {
         let mut budget = PodDisruptionBudget::default();
         budget.metadata.name = "web".into();
         let status = &mut budget.status;
@@ -131,14 +136,14 @@ mod tests {
                 .err()
                 .map(|status| (status.reason.code(), status.cause.to_string()))
         };
-        assert_eq!(cause(&budget(1, 3, 2)), None);
+        assert_eq!(cause(&disruption_budget_with_status(1, 3, 2)), None);
         let needs = "The disruption budget web needs 3 healthy pods and has 3 currently";
-        assert_eq!(cause(&budget(0, 3, 3)), Some((429, needs.to_owned())));
-        let mut new = budget(1, 3, 2);
+        assert_eq!(cause(&disruption_budget_with_status(0, 3, 3)), Some((429, needs.to_owned())));
+        let mut new = disruption_budget_with_status(1, 3, 2);
         new.metadata.generation = 1;
         let busy = "The disruption budget web is still being processed by the server.";
         assert_eq!(cause(&new), Some((429, busy.to_owned())));
-        let mut failed = budget(0, 0, 0);
+        let mut failed = disruption_budget_with_status(0, 0, 0);
         let condition = Condition::new(DISRUPTION_ALLOWED, false, SYNC_FAILED, "hoge".into());
         failed.status.conditions.set(condition, Time::default());
         let message = "The disruption budget web does not allow evicting pods currently because it failed sync: hoge";
@@ -148,9 +153,9 @@ mod tests {
     #[test]
     fn unready_pod_is_evictable_while_enough_pods_are_healthy() {
         let mut pod = Pod::default();
-        assert!(can_evict_unhealthy(&pod, &budget(0, 2, 2)));
-        assert!(!can_evict_unhealthy(&pod, &budget(0, 1, 2)));
-        let mut lenient = budget(0, 1, 2);
+        assert!(can_evict_unhealthy(&pod, &disruption_budget_with_status(0, 2, 2)));
+        assert!(!can_evict_unhealthy(&pod, &disruption_budget_with_status(0, 1, 2)));
+        let mut lenient = disruption_budget_with_status(0, 1, 2);
         lenient.spec.unhealthy_pod_eviction_policy = Some(ALWAYS_ALLOW.into());
         assert!(can_evict_unhealthy(&pod, &lenient));
         let ready = Condition::new(READY, true, Str::new(), Str::new());

@@ -27,7 +27,7 @@ impl ApiServer {
         let mut identity =
             authenticate_login(&auth, subject, login).map_err(|failure| failure.status)?;
         if let Some(target) = login.and_then(|login| login.acts_as.as_ref()) {
-            let policy = self.read_policy();
+            let policy = self.rbac_policy_snapshot();
             for attrs in impersonation_attributes(target) {
                 authorize(&identity, &attrs, &self.authz_context(now, &policy))?;
             }
@@ -47,10 +47,10 @@ impl ApiServer {
         request: &RequestAttributes<'_>,
     ) -> Result<(), Status> {
         let identity = UserIdentity::authenticated(user.name.clone(), user.groups.clone());
-        let policy = self.read_policy();
+        let policy = self.rbac_policy_snapshot();
         let RequestAttributes { verb, group, resource: plural, subresource, .. } = *request;
         if plural.is_empty() {
-            return self.review_url(&identity, &policy, (verb, request.path));
+            return self.authorize_non_resource_url(&identity, &policy, (verb, request.path));
         }
         let is_match = |kind: &Kind| kind.plural() == plural && kind.group() == group;
         let resource = AuthzResource { kind: Kind::ALL.into_iter().find(is_match), group, plural };
@@ -61,7 +61,7 @@ impl ApiServer {
 
     /// Simplified: only RBAC and AlwaysAllow authorize non-resource URLs.
     /// Source: kubernetes/apiserver:pkg/endpoints/handlers/responsewriters/errors.go `forbiddenMessage`.
-    fn review_url(
+    fn authorize_non_resource_url(
         &self,
         identity: &UserIdentity,
         policy: &RbacPolicy,

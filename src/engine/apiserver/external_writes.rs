@@ -58,7 +58,7 @@ impl InFlightRequest {
 
     /// Returns an empty plugin trace if an observer or external client needs one. External clients get their
     /// warnings from it.
-    pub(super) fn admission_notes(&self, cx: &Cx<'_>) -> PluginTrace {
+    pub(super) fn new_plugin_trace(&self, cx: &Cx<'_>) -> PluginTrace {
         (cx.tells_details() || self.external.is_some()).then(Vec::new)
     }
 

@@ -6,7 +6,7 @@ use crate::api::{Kind, Object, ObjectKey};
 use crate::kernel::{EventId, FixedMap, SimTime, Slot, Span};
 use crate::wire::api::ApiRequest;
 use crate::wire::external_writes::ExternalWrite;
-use crate::wire::observer_notes::{AdmissionNotice, CallNote, Denial};
+use crate::wire::observer_notes::{AdmissionNotice, AuthFailureDetails, CallNote};
 use crate::wire::{Cx, Note};
 
 use super::authenticate::{UserClass, UserIdentity};
@@ -40,7 +40,7 @@ pub(super) struct InFlightRequest {
     /// The time spent waiting for the authorization webhook.
     pub(super) authz_wait: Span,
     /// The details of an authentication or authorization failure.
-    pub(super) denial: Option<Arc<Denial>>,
+    pub(super) denial: Option<Arc<AuthFailureDetails>>,
     /// The reads, writes and webhook calls made during admission.
     pub(super) side_effects: super::admission::AdmissionSideEffects,
     pub(super) plugin_notes: super::admission::PluginTrace,
@@ -177,7 +177,7 @@ impl InFlightRequests {
     }
 
     /// Reinserts a request that must keep waiting.
-    pub(super) fn put_back(&mut self, id: u64, call: Box<InFlightRequest>) {
+    pub(super) fn reinsert_request(&mut self, id: u64, call: Box<InFlightRequest>) {
         self.by_id.insert(id, call);
     }
 
@@ -204,7 +204,11 @@ impl InFlightRequests {
     }
 
     /// The `Retry-After` value for a rejected request, in seconds.
-    pub(super) fn retry_after(&mut self, now: SimTime, call: &InFlightRequest) -> u64 {
+    pub(super) fn record_rejection_retry_secs(
+        &mut self,
+        now: SimTime,
+        call: &InFlightRequest,
+    ) -> u64 {
         match (&mut self.fairness, call.seat) {
             (Some(fairness), Some(seat)) => fairness.record_rejection(now, seat),
             _ => 1,

@@ -85,7 +85,7 @@ pub use admission_webhook_calls::WebhookNetwork;
 pub use authorize::WebhookService;
 pub use bootstrap_objects::bootstrap_objects as first_objects;
 pub use config::{Config, SETTINGS};
-pub use encryption_at_rest::{Encryption, EncryptionRule};
+pub use encryption_at_rest::{EncryptionConfiguration, EncryptionRule};
 pub use flag_types::{Cidr, NodePortRange, PluginNames};
 pub use load_balancer::{ApiLoadBalancer, BALANCER_SETTINGS, BalancerConfig};
 

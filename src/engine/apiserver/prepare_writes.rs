@@ -15,7 +15,7 @@ use super::event_ttl_leases::EventLeases;
 use super::in_flight_requests::{InFlightRequest, PendingTxn, RequestStage, RequestState};
 use super::registry::{self, RegistryEnv, WriteOutcome};
 use super::request_handler::RequestPoll;
-use super::write_txn::{GuardedWrite, current_pair, decode_object};
+use super::write_txn::{GuardedWrite, current_key_value, decode_object};
 use super::{
     admission, custom_resource_validation, etcd_keys, eviction_api, service_allocator,
     status_errors,
@@ -97,7 +97,11 @@ impl ApiServer {
         } else if call.attempts > ATTEMPTS_MAX {
             return Some(Err(status_errors::deadline_exceeded()));
         } else {
-            call.side_effects.record_read(kind, key, current_pair(txn).and_then(decode_object));
+            call.side_effects.record_read(
+                kind,
+                key,
+                current_key_value(txn).and_then(decode_object),
+            );
         }
         self.restart_write(cx, id, call)
     }
@@ -148,12 +152,12 @@ impl ApiServer {
                 (&user.user, user.as_rbac_user().groups),
             );
         }
-        let mut notes = call.admission_notes(cx);
+        let mut notes = call.new_plugin_trace(cx);
         let admitted = admission::admit(&attributes, Some(&mut object), &mut notes);
         call.plugin_notes = notes;
-        admitted.map_err(
-            |stop| if is_unnamed { use_generate_name(stop, object.meta()) } else { stop },
-        )?;
+        admitted.map_err(|stop| {
+            if is_unnamed { with_generate_name_in_error(stop, object.meta()) } else { stop }
+        })?;
         object.complete();
         self.check_escalation(call, (&object, None))?;
         call.stage = RequestStage::Validation;
@@ -167,7 +171,11 @@ impl ApiServer {
         if !errors.is_empty() {
             return Err(status_errors::invalid(object.kind(), &object.meta().name, &errors).into());
         }
-        service_allocator::allocate(&mut object, &self.config, cx.chance(CLUSTER_IP));
+        service_allocator::allocate_ip_and_node_ports(
+            &mut object,
+            &self.config,
+            cx.chance(CLUSTER_IP),
+        );
         let attributes = Attributes { key: &key, ..self.admission_attributes(cx, call, None) };
         let mut notes = call.plugin_notes.clone();
         let admitted = admission::validate(&attributes, Some(&object), &mut notes);
@@ -183,7 +191,7 @@ impl ApiServer {
     /// Builds the RBAC policy if admission policies may query the authorizer.
     fn ensure_rbac_policy(&mut self) {
         if self.config.registrations {
-            self.current_policy();
+            self.get_or_build_policy();
         }
     }
 
@@ -274,7 +282,7 @@ impl ApiServer {
         let key = self.etcd_key_for(kind, &call.key);
         match self.prepare_update(cx, call, (key, current.as_ref())) {
             Ok(Some(pending)) => self.send_txn(cx, id, call, pending),
-            Ok(None) => match self.reencryption_write(call, pair, current.as_ref()) {
+            Ok(None) => match self.build_reencryption_write(call, pair, current.as_ref()) {
                 Some(pending) => self.send_txn(cx, id, call, pending),
                 None => Some(Ok(success_response(&call.request.call, current))),
             },
@@ -286,7 +294,7 @@ impl ApiServer {
     /// values with a new key.
     ///
     /// Source: kubernetes/apiserver:pkg/storage/etcd3/store.go, `GuaranteedUpdate` (`stale`).
-    fn reencryption_write(
+    fn build_reencryption_write(
         &self,
         call: &InFlightRequest,
         pair: Option<&KeyValue>,
@@ -333,7 +341,7 @@ impl ApiServer {
         let mut outcome = call.compute_outcome(&mut env, current)?;
         let attributes = self.admission_attributes(cx, call, current);
         custom_resource_validation::prepare_update(&attributes, &mut outcome)?;
-        let mut notes = call.admission_notes(cx);
+        let mut notes = call.new_plugin_trace(cx);
         let admitted = self.admit_change(&attributes, &mut outcome, &mut notes);
         call.plugin_notes = notes;
         admitted?;
@@ -350,7 +358,11 @@ impl ApiServer {
             WriteOutcome::Unchanged => return Ok(None),
             WriteOutcome::Delete(response) => (None, response),
             WriteOutcome::Put(mut object) => {
-                service_allocator::allocate(&mut object, &self.config, cx.chance(CLUSTER_IP));
+                service_allocator::allocate_ip_and_node_ports(
+                    &mut object,
+                    &self.config,
+                    cx.chance(CLUSTER_IP),
+                );
                 object.meta_mut().resource_version = 0;
                 if matches!(call.request.call, ApiCall::Bind { .. }) {
                     self.specs.intern(&mut object);
@@ -412,8 +424,8 @@ impl ApiServer {
             match self.leases.try_reuse(cx.now()) {
                 Some(lease) => write.lease = lease,
                 None => {
-                    if self.leases.enqueue(id, write.clone()) {
-                        let request = EventLeases::grant_request(self.config.event_ttl);
+                    if self.leases.enqueue_and_check_needs_grant(id, write.clone()) {
+                        let request = EventLeases::build_grant_request(self.config.event_ttl);
                         self.etcd.send_request(cx, EtcdRequester::Lease, request);
                     }
                     call.stage = RequestStage::Storage;
@@ -432,7 +444,7 @@ impl ApiServer {
 /// Upstream generates the name only after that phase.
 ///
 /// Source: kubernetes/apiserver:pkg/admission/errors.go `extractResourceName`.
-fn use_generate_name(stop: AdmissionStop, meta: &ObjectMeta) -> AdmissionStop {
+fn with_generate_name_in_error(stop: AdmissionStop, meta: &ObjectMeta) -> AdmissionStop {
     let AdmissionStop::Denied(status) = stop else { return stop };
     let (name, prefix) = (format!("\"{}\"", meta.name), format!("\"{}\"", meta.generate_name));
     AdmissionStop::Denied(Status {

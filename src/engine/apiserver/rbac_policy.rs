@@ -17,26 +17,29 @@ const RBAC_KINDS: [Kind; 4] =
 
 impl ApiServer {
     /// The current policy, or `None` if it is not needed to authorize this caller.
-    pub(super) fn policy_for(&mut self, identity: &UserIdentity) -> Option<Arc<RbacPolicy>> {
+    pub(super) fn load_policy_for_caller(
+        &mut self,
+        identity: &UserIdentity,
+    ) -> Option<Arc<RbacPolicy>> {
         if identity.is_kubelet
-            || identity.class == UserClass::Component && self.component_roles_unchanged()
+            || identity.class == UserClass::Component && self.has_initial_component_roles()
         {
             return None;
         }
-        Some(self.current_policy())
+        Some(self.get_or_build_policy())
     }
 
     /// Returns the policy, building and caching it if necessary.
-    pub(super) fn current_policy(&mut self) -> Arc<RbacPolicy> {
-        let policy = self.read_policy();
+    pub(super) fn get_or_build_policy(&mut self) -> Arc<RbacPolicy> {
+        let policy = self.rbac_policy_snapshot();
         self.policy.get_or_insert(policy).clone()
     }
 
-    /// Like `current_policy`, but does not cache the result.
-    pub(super) fn read_policy(&self) -> Arc<RbacPolicy> {
+    /// Like `get_or_build_policy`, but does not cache the result.
+    pub(super) fn rbac_policy_snapshot(&self) -> Arc<RbacPolicy> {
         self.policy.clone().unwrap_or_else(|| {
             let objects = RBAC_KINDS.into_iter().flat_map(|kind| self.caches[kind.index()].all());
-            Arc::new(if self.rbac_caches_synced() {
+            Arc::new(if self.are_rbac_caches_synced() {
                 RbacPolicy::stored(objects)
             } else {
                 RbacPolicy::of(objects)
@@ -48,21 +51,21 @@ impl ApiServer {
     ///
     /// Simplified: the bootstrap roles apply until the RBAC caches are synced. Upstream rejects requests and
     /// reports that it is not ready.
-    fn rbac_caches_synced(&self) -> bool {
+    fn are_rbac_caches_synced(&self) -> bool {
         self.config.stores_roles
             && RBAC_KINDS.into_iter().all(|kind| self.caches[kind.index()].is_ready())
     }
 
     /// Whether components still have their initial roles. If so, their requests are allowed without an RBAC
     /// check.
-    fn component_roles_unchanged(&mut self) -> bool {
-        if !self.rbac_caches_synced() {
+    fn has_initial_component_roles(&mut self) -> bool {
+        if !self.are_rbac_caches_synced() {
             return true;
         }
         if let Some(unchanged) = self.has_default_roles {
             return unchanged;
         }
-        let unchanged = self.current_policy().keeps_components(self.baseline_policy());
+        let unchanged = self.get_or_build_policy().keeps_components(self.baseline_policy());
         self.has_default_roles = Some(unchanged);
         unchanged
     }
@@ -80,8 +83,10 @@ impl ApiServer {
         if !RBAC_KINDS.contains(&kind) {
             return;
         }
-        let cached =
-            self.policy.take().filter(|_| kind != Kind::ClusterRole && self.rbac_caches_synced());
+        let cached = self
+            .policy
+            .take()
+            .filter(|_| kind != Kind::ClusterRole && self.are_rbac_caches_synced());
         self.invalidate_policy(kind);
         let Some(mut policy) = cached else { return };
         let updated = Arc::make_mut(&mut policy);
@@ -100,8 +105,8 @@ impl ApiServer {
         }
         (self.policy, self.has_default_roles) = (None, None);
         self.reported_denials.retain(|(_, reason)| *reason != StatusReason::Forbidden);
-        if self.config.was_there && self.initial_policy.is_none() && self.rbac_caches_synced() {
-            self.initial_policy = Some(self.current_policy());
+        if self.config.was_there && self.initial_policy.is_none() && self.are_rbac_caches_synced() {
+            self.initial_policy = Some(self.get_or_build_policy());
         }
     }
 
@@ -133,7 +138,7 @@ impl ApiServer {
         if identity.class == UserClass::Component {
             return Ok(());
         }
-        let policy = self.policy_for(identity);
+        let policy = self.load_policy_for_caller(identity);
         policy.map_or(Ok(()), |policy| confirm_no_escalation(identity, &policy, (object, stored)))
     }
 }
@@ -234,7 +239,7 @@ mod tests {
     use super::super::authenticate::authenticate;
     use super::*;
 
-    fn role(rules: serde_json::Value) -> Object {
+    fn role_with_rules(rules: serde_json::Value) -> Object {
         let json = json!({"metadata": {"name": "own", "namespace": "shop"}, "rules": rules});
         Object::from_json(Kind::Role, json).expect("a role")
     }
@@ -249,9 +254,9 @@ mod tests {
         let identity = authenticate(&"/O=dev/CN=ayse".into()).expect("a name");
         let check = |object: Object| confirm_no_escalation(&identity, &policy, (&object, None));
         let pods = json!({"apiGroups": [""], "resources": ["pods"], "verbs": ["get", "list"]});
-        assert!(check(role(json!([pods]))).is_ok());
+        assert!(check(role_with_rules(json!([pods]))).is_ok());
         let nodes = json!({"apiGroups": [""], "resources": ["nodes"], "verbs": ["get", "list"]});
-        let error = check(role(json!([pods, nodes]))).expect_err("too much");
+        let error = check(role_with_rules(json!([pods, nodes]))).expect_err("too much");
         assert_eq!(
             error.message,
             "roles.rbac.authorization.k8s.io \"own\" is forbidden: user \"ayse\" \

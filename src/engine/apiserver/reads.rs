@@ -2,10 +2,10 @@
 
 use crate::api::Kind;
 use crate::wire::Cx;
-use crate::wire::api::{ApiCall, ApiOk, Scope};
+use crate::wire::api::{ApiCall, ApiOk, ListWatchScope};
 use crate::wire::etcd::{EtcdRequest, KeyRange, RangeRequest, RangeResponse};
 
-use super::actor::{ApiServer, HEALTH_KEY, is_cached};
+use super::actor::{ApiServer, HEALTH_KEY, has_watch_cache};
 use super::in_flight_requests::{InFlightRequest, RequestState};
 use super::request_handler::RequestPoll;
 use super::watchcache::matches_scope;
@@ -43,7 +43,7 @@ impl ApiServer {
         call: &mut InFlightRequest,
     ) -> RequestPoll {
         let kind = call.request.call.kind();
-        if !is_cached(kind) {
+        if !has_watch_cache(kind) {
             call.step = RequestState::ReadList;
             let namespace =
                 list_scope(&call.request.call).and_then(|scope| scope.namespace.as_ref());
@@ -56,26 +56,26 @@ impl ApiServer {
             );
         }
         if !self.caches[kind.index()].is_ready() {
-            return Some(Err(status_errors::cache_initializing()));
+            return Some(Err(status_errors::cache_initializing_status()));
         }
-        if call.identity.as_ref().is_some_and(|identity| identity.reads_from_cache()) {
-            return Some(Ok(self.cached_list(call)));
+        if call.identity.as_ref().is_some_and(|identity| identity.can_read_from_cache()) {
+            return Some(Ok(self.list_from_cache(call)));
         }
         call.step = RequestState::ReadRevision;
         let range = RangeRequest { count_only: true, ..read_request(&HEALTH_KEY) };
         self.send_etcd_request(cx, id, call, EtcdRequest::Range(range))
     }
 
-    fn cached_list(&mut self, call: &InFlightRequest) -> ApiOk {
+    fn list_from_cache(&mut self, call: &InFlightRequest) -> ApiOk {
         let cache = &mut self.caches[call.request.call.kind().index()];
-        let unscoped = Scope::default();
+        let unscoped = ListWatchScope::default();
         let items = cache.list(list_scope(&call.request.call).unwrap_or(&unscoped));
         ApiOk::List { items, version: cache.revision }
     }
 
     /// Responds to a list request once the cache has reached the required revision.
     pub(super) fn on_cache_caught_up(&mut self, cx: &mut Cx<'_>, id: u64) {
-        self.advance_request(cx, id, |server, _, _, call| Some(Ok(server.cached_list(call))));
+        self.advance_request(cx, id, |server, _, _, call| Some(Ok(server.list_from_cache(call))));
     }
 
     /// Fails a list because the cache did not reach the required revision in time.
@@ -114,7 +114,7 @@ impl ApiServer {
                 let required = resource_version(range.header.revision);
                 let cache = &mut self.caches[call.request.call.kind().index()];
                 if cache.revision >= required {
-                    return Some(Ok(self.cached_list(call)));
+                    return Some(Ok(self.list_from_cache(call)));
                 }
                 cache.wait_for_revision(required, id);
                 call.step = RequestState::AwaitCache(required);
@@ -152,12 +152,12 @@ impl ApiServer {
     }
 }
 
-const fn list_scope(call: &ApiCall) -> Option<&Scope> {
+const fn list_scope(call: &ApiCall) -> Option<&ListWatchScope> {
     if let ApiCall::List { scope, .. } = call { Some(scope) } else { None }
 }
 
 fn list_from_range(call: &ApiCall, range: &RangeResponse) -> ApiOk {
-    let unscoped = Scope::default();
+    let unscoped = ListWatchScope::default();
     let scope = list_scope(call).unwrap_or(&unscoped);
     let objects = range.kvs.iter().filter_map(|pair| decode_object(pair));
     let items = objects.filter(|object| matches_scope(scope, object)).collect();

@@ -5,7 +5,7 @@
 
 use crate::kernel::{Slot, Span};
 use crate::wire::api::{
-    ApiCall, ApiOk, ApiReply, ApiRequest, ApiResponse, FieldSelector, Retry, Status,
+    ApiCall, ApiOk, ApiReply, ApiRequest, ApiResponse, FieldSelector, RetryAfterDirective, Status,
 };
 use crate::wire::apiserver_messages::ApiServerTimer;
 use crate::wire::audit_event::AuditStage;
@@ -57,7 +57,7 @@ impl ApiServer {
         let dispatched =
             self.calls.fairness.as_mut().map(|fairness| fairness.adjust_borrowing(now));
         dispatched.into_iter().flatten().for_each(|next| self.start_processing(cx, next));
-        call.objects = self.objects_to_read(&call.request.call);
+        call.objects = self.count_objects_to_scan(&call.request.call);
         let (id, admitted) = self.calls.admit(now, call, &self.config);
         match admitted {
             FlowDecision::Execute => self.start_processing(cx, id),
@@ -76,10 +76,10 @@ impl ApiServer {
     /// The number of objects that a list scans, or 0 for other verbs.
     ///
     /// Simplified: kinds without a cache are not counted.
-    fn objects_to_read(&self, call: &ApiCall) -> usize {
+    fn count_objects_to_scan(&self, call: &ApiCall) -> usize {
         let ApiCall::List { kind, scope } = call else { return 0 };
         let is_single = matches!(scope.field, Some(FieldSelector::Name(_)));
-        if is_single { 1 } else { self.caches[kind.index()].count() }
+        if is_single { 1 } else { self.caches[kind.index()].object_count() }
     }
 
     /// Rejects a request that was queued for too long.
@@ -92,11 +92,11 @@ impl ApiServer {
     /// Responds with 429 and `Retry-After`.
     fn reject_overloaded(&mut self, cx: &mut Cx<'_>, call: Box<InFlightRequest>) {
         let now = cx.now();
-        let wait = Span::secs(self.calls.retry_after(now, &call));
+        let wait = Span::secs(self.calls.record_rejection_retry_secs(now, &call));
         let refused = Err(status_errors::too_many_requests());
         self.record_audit_event(cx, &call, AuditStage::ResponseComplete, Some(&refused));
         let status = status_errors::too_many_requests();
-        self.note_call(cx, &call, Some(&status));
+        self.report_finished_request(cx, &call, Some(&status));
         if call.external.is_some() {
             return self.store_result(&call, Err(status));
         }
@@ -104,7 +104,7 @@ impl ApiServer {
             return self.handle_loopback_result(cx, call.request.id, Err(status));
         };
         let id = call.request.id;
-        let retry = Some(Box::new(Retry { after: wait, request: call.request }));
+        let retry = Some(Box::new(RetryAfterDirective { after: wait, request: call.request }));
         let response = ApiResponse { id, result: Err(status), retry };
         self.connections.send(cx, client, ApiReply::Response(Box::new(response)));
     }
@@ -149,7 +149,7 @@ impl ApiServer {
         let Some(mut call) = self.calls.take(id) else { return };
         match step(self, cx, id, &mut call) {
             Some(result) => self.respond(cx, call, result),
-            None => self.calls.put_back(id, call),
+            None => self.calls.reinsert_request(id, call),
         }
     }
 
@@ -163,7 +163,7 @@ impl ApiServer {
         let now = cx.now();
         self.record_audit_event(cx, &call, AuditStage::ResponseComplete, Some(&result));
         call.report_warnings(cx);
-        self.note_call(cx, &call, result.as_ref().err());
+        self.report_finished_request(cx, &call, result.as_ref().err());
         self.calls
             .release_seat(now, &call)
             .into_iter()
@@ -180,7 +180,12 @@ impl ApiServer {
     }
 
     /// Reports a finished request to observers.
-    fn note_call(&self, cx: &mut Cx<'_>, call: &InFlightRequest, refused: Option<&Status>) {
+    fn report_finished_request(
+        &self,
+        cx: &mut Cx<'_>,
+        call: &InFlightRequest,
+        refused: Option<&Status>,
+    ) {
         let now = cx.now();
         cx.note_in_detail(|| {
             let mut note = Box::new(call.to_note(now, refused));
@@ -250,7 +255,7 @@ impl ApiServer {
                     if can_retry {
                         server.retry_read(cx, id, call)
                     } else {
-                        Some(Err(status_errors::from_etcd(error)))
+                        Some(Err(status_errors::status_from_etcd_error(error)))
                     }
                 });
             }

@@ -54,7 +54,7 @@ pub(super) fn check_cluster_ip_range(object: &Object, config: &Config) -> Option
 }
 
 /// Assigns a Service's missing cluster IP and node ports.
-pub(super) fn allocate(object: &mut Object, config: &Config, rng: &mut Stream) {
+pub(super) fn allocate_ip_and_node_ports(object: &mut Object, config: &Config, rng: &mut Stream) {
     let Object::Service(service) = object else { return };
     if needs_cluster_ip(service) && service.spec.cluster_ip.is_empty() {
         let address = random_address(config.service_cluster_ip_range, rng);
@@ -108,7 +108,7 @@ mod tests {
         service.spec.ports.push(ServicePort { port: 80, ..ServicePort::default() });
         let mut object = service.into();
         let mut rng = Stream::new(1, Slot(1), Purpose::named("cluster-ip"));
-        allocate(&mut object, &Config::default(), &mut rng);
+        allocate_ip_and_node_ports(&mut object, &Config::default(), &mut rng);
         object
     }
 

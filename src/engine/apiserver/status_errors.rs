@@ -5,7 +5,7 @@
 use crate::api::validation::{ErrorType, FieldError};
 use crate::api::{Kind, Str, Uid};
 use crate::wire::api::{Status, StatusReason};
-use crate::wire::etcd::{Code, EtcdError};
+use crate::wire::etcd::{EtcdError, GrpcStatusCode};
 
 /// The error message for a stale write.
 /// Source: kubernetes/apiserver:pkg/registry/generic/registry/store.go, `OptimisticLockErrorMsg`.
@@ -166,7 +166,7 @@ pub(super) fn too_many_requests() -> Status {
 
 /// 429: the watch cache has not completed its initial list.
 /// Source: kubernetes/apiserver:pkg/storage/cacher/cacher.go (`ResilientWatchCacheInitialization`).
-pub(super) fn cache_initializing() -> Status {
+pub(super) fn cache_initializing_status() -> Status {
     error_status(StatusReason::TooManyRequests, arcstr::literal!("storage is (re)initializing"))
 }
 
@@ -198,7 +198,7 @@ pub(super) fn etcd_connection_lost() -> Status {
 ///
 /// Simplified: upstream returns 500 for all etcd errors. Here a timeout returns 504 and an unavailable
 /// cluster returns 503, so that clients and diagrams can distinguish them.
-pub(super) fn from_etcd(error: EtcdError) -> Status {
+pub(super) fn status_from_etcd_error(error: EtcdError) -> Status {
     let timed_out = matches!(
         error,
         EtcdError::Timeout
@@ -208,7 +208,7 @@ pub(super) fn from_etcd(error: EtcdError) -> Status {
     );
     let reason = if timed_out {
         StatusReason::Timeout
-    } else if error.code() == Code::Unavailable {
+    } else if error.code() == GrpcStatusCode::Unavailable {
         StatusReason::ServiceUnavailable
     } else {
         StatusReason::InternalError
@@ -245,7 +245,7 @@ mod tests {
             422,
             "Deployment.apps \"x\" is invalid: [spec.containers: Required value, spec: Forbidden: no]",
         );
-        check(from_etcd(EtcdError::Timeout), 504, "etcdserver: request timed out");
-        check(from_etcd(EtcdError::NoLeader), 503, "etcdserver: no leader");
+        check(status_from_etcd_error(EtcdError::Timeout), 504, "etcdserver: request timed out");
+        check(status_from_etcd_error(EtcdError::NoLeader), 503, "etcdserver: no leader");
     }
 }

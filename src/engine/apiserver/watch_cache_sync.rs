@@ -37,9 +37,9 @@ const PROGRESS: u8 = 251;
 pub(super) const BOOT: u8 = 252;
 
 impl ApiServer {
-    pub(super) fn list_kind(&mut self, cx: &mut Cx<'_>, kind: Kind) {
+    pub(super) fn request_kind_list(&mut self, cx: &mut Cx<'_>, kind: Kind) {
         self.caches[kind.index()].sync = CacheSyncState::Listing;
-        let range = RangeRequest::new(KeyRange::prefix(etcd_keys::prefix(kind)));
+        let range = RangeRequest::new(KeyRange::prefix(etcd_keys::key_prefix_for_kind(kind)));
         self.etcd.send_request(cx, EtcdRequester::List(kind), EtcdRequest::Range(range));
     }
 
@@ -56,9 +56,9 @@ impl ApiServer {
             }
         };
         let cache = &mut self.caches[kind.index()];
-        let closed = cache.close_all(cx, &mut self.connections);
+        let closed = cache.close_all_watches(cx, &mut self.connections);
         self.watching.remove_ended(&closed);
-        cache.replace(&range.kvs, resource_version(range.header.revision));
+        cache.replace_contents(&range.kvs, resource_version(range.header.revision));
         self.invalidate_policy(kind);
         self.reload_dynamic_configuration(kind);
         self.start_cache_watch(cx, kind);
@@ -87,7 +87,7 @@ impl ApiServer {
 
     /// Handles a member that refused the connection or timed out.
     pub(super) fn on_member_lost(&mut self, cx: &mut Cx<'_>, member: Slot) {
-        if member == self.etcd.watch_member() {
+        if member == self.etcd.current_watch_member() {
             self.etcd.fail_over(cx.now());
             self.restart_stream(cx);
         }
@@ -122,7 +122,7 @@ impl ApiServer {
 
     /// Restarts the etcd watch stream if it takes too long to start or to confirm a watch. Runs once a
     /// second.
-    pub(super) fn check_stream(&mut self, cx: &mut Cx<'_>) {
+    pub(super) fn restart_stream_if_stalled(&mut self, cx: &mut Cx<'_>) {
         let is_watching = |kind: Kind| self.caches[kind.index()].sync == CacheSyncState::Watching;
         let is_unconfirmed =
             |kind: Kind| is_watching(kind) && !self.caches[kind.index()].is_confirmed;
@@ -142,7 +142,7 @@ impl ApiServer {
 
     /// Fails the etcd requests that have timed out.
     pub(super) fn expire_etcd_requests(&mut self, cx: &mut Cx<'_>) {
-        let (expired, unresponsive) = self.etcd.expire(cx);
+        let (expired, unresponsive) = self.etcd.expire_timed_out_requests(cx);
         for requester in expired {
             match requester {
                 EtcdRequester::Call(call) => self.on_etcd_timeout(cx, call),
@@ -180,7 +180,7 @@ impl ApiServer {
                 if let Some(kind) =
                     kind.filter(|kind| self.caches[kind.index()].sync == CacheSyncState::Idle)
                 {
-                    self.list_kind(cx, kind);
+                    self.request_kind_list(cx, kind);
                 }
             }
         }
@@ -214,9 +214,9 @@ impl ApiServer {
     }
 
     /// Tries to claim this compaction round and schedules the next.
-    pub(super) fn try_compact(&mut self, cx: &mut Cx<'_>) {
+    pub(super) fn try_claim_compaction(&mut self, cx: &mut Cx<'_>) {
         cx.after(self.config.etcd_compaction_interval, timer_message(ApiServerTimer::Compact));
-        let request = self.compactor.claim_request();
+        let request = self.compactor.build_claim_request();
         self.etcd.send_request(cx, EtcdRequester::CompactClaim, request);
     }
 

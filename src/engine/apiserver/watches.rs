@@ -3,13 +3,13 @@
 use crate::api::Kind;
 use crate::kernel::{OrderedMap, SimTime, Slot, Span};
 use crate::wire::Cx;
-use crate::wire::api::{ApiReply, WatchChange, WatchEvent, WatchId, WatchStart};
+use crate::wire::api::{ApiReply, WatchChange, WatchEvent, WatchId, WatchStartRequest};
 use crate::wire::etcd::{
-    Event, KeyRange, PROGRESS_WATCH_ID, Revision, WatchCreate, WatchRequest, WatchResponse,
+    Event, KeyRange, PROGRESS_WATCH_ID, Revision, WatchCreateRequest, WatchRequest, WatchResponse,
 };
 
-use super::actor::{ApiServer, WATCH_TIMEOUT, is_cached};
-use super::auth_filter::AuthStop;
+use super::actor::{ApiServer, WATCH_TIMEOUT, has_watch_cache};
+use super::auth_filter::AuthFilterInterruption;
 use super::authorize::AuthzAttributes;
 use super::awaiting_authorization_webhook::AuthzWaiter;
 use super::etcd_keys;
@@ -56,12 +56,12 @@ impl ApiServer {
     /// Starts a client watch, replacing any with the same ID.
     ///
     /// The watch is closed immediately if it is unauthorized or its cache is not ready.
-    pub(super) fn start_watch(&mut self, cx: &mut Cx<'_>, client: Slot, start: WatchStart) {
+    pub(super) fn start_watch(&mut self, cx: &mut Cx<'_>, client: Slot, start: WatchStartRequest) {
         let id = (client, start.watch);
         self.stop_watch(cx, id);
         let kind = start.kind;
         let allowed = match self.authorize_watch(cx, &start) {
-            Err(AuthStop::NeedsWebhook(review)) => {
+            Err(AuthFilterInterruption::NeedsWebhook(review)) => {
                 return self.send_access_review(
                     cx,
                     review,
@@ -70,7 +70,7 @@ impl ApiServer {
             }
             result => result.is_ok(),
         };
-        if !allowed || is_cached(kind) && !self.caches[kind.index()].is_ready() {
+        if !allowed || has_watch_cache(kind) && !self.caches[kind.index()].is_ready() {
             let event = WatchEvent { watch: start.watch, place: 0, change: WatchChange::Closed };
             self.connections.send(cx, client, ApiReply::Watch(event));
             return;
@@ -78,7 +78,7 @@ impl ApiServer {
         let closes_at = self.random_watch_deadline(cx);
         let watcher = CacheWatcher::new(id, start.scope, start.from, (cx.now(), closes_at));
         let watcher = watcher.with_pace(start.pace);
-        if is_cached(kind) {
+        if has_watch_cache(kind) {
             let cache = &mut self.caches[kind.index()];
             if let Some(index) = cache.add_watcher(cx, &mut self.connections, watcher) {
                 self.watching.locations.insert(id, WatchLocation::Cache(kind, index));
@@ -89,7 +89,11 @@ impl ApiServer {
         }
     }
 
-    fn authorize_watch(&mut self, cx: &mut Cx<'_>, start: &WatchStart) -> Result<(), AuthStop> {
+    fn authorize_watch(
+        &mut self,
+        cx: &mut Cx<'_>,
+        start: &WatchStartRequest,
+    ) -> Result<(), AuthFilterInterruption> {
         let scope = Some(&start.scope);
         let namespace = start.scope.namespace.as_deref().unwrap_or_default();
         let (verb, subresource, name) =
@@ -182,7 +186,7 @@ impl ApiServer {
         cache.is_confirmed = false;
         self.stream_since = cx.now();
         cache.sync = CacheSyncState::Watching;
-        let range = KeyRange::prefix(etcd_keys::prefix(kind));
+        let range = KeyRange::prefix(etcd_keys::key_prefix_for_kind(kind));
         let start_revision = next_revision(cache.revision);
         let create = watch_create_request(watch, range, start_revision);
         self.etcd.send_watch_request(cx, WatchRequest::Create(create));
@@ -200,8 +204,10 @@ impl ApiServer {
         let namespace = watcher.scope.namespace.as_ref();
         let range = KeyRange::prefix(etcd_keys::list_prefix(*kind, namespace));
         let start_revision = if watcher.version == 0 { 0 } else { next_revision(watcher.version) };
-        let create =
-            WatchCreate { prev_kv: true, ..watch_create_request(watch, range, start_revision) };
+        let create = WatchCreateRequest {
+            prev_kv: true,
+            ..watch_create_request(watch, range, start_revision)
+        };
         self.etcd.send_watch_request(cx, WatchRequest::Create(create));
     }
 
@@ -274,7 +280,7 @@ impl ApiServer {
             if response.compact_revision == 0 {
                 return self.on_member_unavailable(cx);
             }
-            return self.list_kind(cx, kind);
+            return self.request_kind_list(cx, kind);
         }
         cache.is_confirmed |= response.created;
         let applied = cache.revision;
@@ -341,8 +347,13 @@ fn next_revision(version: u64) -> Revision {
 ///
 /// Simplified: the cache then resumes from its revision. Upstream relists.
 /// Source: kubernetes/apiserver:pkg/storage/etcd3/store.go, `watchContext`.
-fn watch_create_request(watch_id: i64, range: KeyRange, start_revision: i64) -> WatchCreate {
-    WatchCreate { watch_id, start_revision, require_leader: true, ..WatchCreate::new(range) }
+fn watch_create_request(watch_id: i64, range: KeyRange, start_revision: i64) -> WatchCreateRequest {
+    WatchCreateRequest {
+        watch_id,
+        start_revision,
+        require_leader: true,
+        ..WatchCreateRequest::new(range)
+    }
 }
 
 fn change_from_event(event: &Event) -> Option<CacheEvent> {

@@ -7,9 +7,9 @@ use std::sync::Arc;
 
 use crate::api::{Object, Str};
 use crate::wire::etcd::{
-    Compare, CompareOp, CompareTarget, DeleteRangeRequest, EtcdRequest, Key, KeyRange, KeyValue,
-    LeaseId, NO_LEASE, PutRequest, RangeRequest, RequestOp, ResponseOp, Revision, Sealed,
-    TxnRequest, TxnResponse, Value,
+    Compare, CompareOp, CompareTarget, DeleteRangeRequest, EncryptedObject, EtcdRequest, Key,
+    KeyRange, KeyValue, LeaseId, NO_LEASE, PutRequest, RangeRequest, RequestOp, ResponseOp,
+    Revision, TxnRequest, TxnResponse, Value,
 };
 
 /// The placeholder value stored in an etcd key that reserves a Service IP or node port.
@@ -68,7 +68,9 @@ impl GuardedWrite {
         let object = object.clone();
         match &self.seal {
             None => Value::Object(object),
-            Some(provider) => Value::Sealed(Arc::new(Sealed { by: provider.clone(), object })),
+            Some(provider) => {
+                Value::Sealed(Arc::new(EncryptedObject { by: provider.clone(), object }))
+            }
         }
     }
 }
@@ -83,8 +85,8 @@ pub(super) fn read_request(key: &Key) -> RangeRequest {
 }
 
 /// The current value of the object's key, from the failure branch of a transaction.
-pub(super) fn current_pair(response: &TxnResponse) -> Option<&KeyValue> {
-    first_pair(response.responses.first()?)
+pub(super) fn current_key_value(response: &TxnResponse) -> Option<&KeyValue> {
+    first_key_value(response.responses.first()?)
 }
 
 /// Returns the index of the first requested IP or port that is already allocated.
@@ -93,10 +95,10 @@ pub(super) fn first_conflicting_claim(
     response: &TxnResponse,
 ) -> Option<usize> {
     let claims = response.responses.iter().skip(1).take(write.claims.len());
-    claims.into_iter().position(|op| first_pair(op).is_some())
+    claims.into_iter().position(|op| first_key_value(op).is_some())
 }
 
-fn first_pair(op: &ResponseOp) -> Option<&KeyValue> {
+fn first_key_value(op: &ResponseOp) -> Option<&KeyValue> {
     match op {
         ResponseOp::Range(range) => range.kvs.first().map(AsRef::as_ref),
         ResponseOp::Put(_) | ResponseOp::DeleteRange(_) | ResponseOp::Txn(_) => None,

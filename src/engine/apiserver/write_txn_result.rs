@@ -5,12 +5,14 @@ use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, Status};
 use crate::wire::etcd::{EtcdResponse, EtcdResult, Key, TxnResponse};
 
-use super::actor::{ApiServer, is_cached};
+use super::actor::{ApiServer, has_watch_cache};
 use super::in_flight_requests::{InFlightRequest, PendingTxn, RequestState};
 use super::prepare_writes::ATTEMPTS_MAX;
 use super::request_handler::RequestPoll;
 use super::watchcache::with_resource_version;
-use super::write_txn::{GuardedWrite, current_pair, first_conflicting_claim, resource_version};
+use super::write_txn::{
+    GuardedWrite, current_key_value, first_conflicting_claim, resource_version,
+};
 use super::{service_allocator, status_errors};
 
 impl ApiServer {
@@ -18,7 +20,7 @@ impl ApiServer {
     pub(super) fn handle_event_lease_response(&mut self, cx: &mut Cx<'_>, result: EtcdResult) {
         match result {
             Ok(EtcdResponse::LeaseGrant(granted)) => {
-                for (id, write) in self.leases.on_granted(granted.id, cx.now()) {
+                for (id, write) in self.leases.store_lease_and_take_waiting(granted.id, cx.now()) {
                     let lease = self.leases.try_reuse(cx.now()).unwrap_or(granted.id);
                     self.advance_request(cx, id, |server, cx, id, call| {
                         let write = GuardedWrite { lease, ..write };
@@ -27,7 +29,9 @@ impl ApiServer {
                 }
             }
             Ok(_) => self.fail_waiting_events(cx, &status_errors::etcd_unreachable()),
-            Err(error) => self.fail_waiting_events(cx, &status_errors::from_etcd(error)),
+            Err(error) => {
+                self.fail_waiting_events(cx, &status_errors::status_from_etcd_error(error))
+            }
         }
     }
 
@@ -59,14 +63,14 @@ impl ApiServer {
             | RequestState::AwaitCache(_) => return None,
         };
         if txn.succeeded {
-            return Some(Ok(self.committed_response(
+            return Some(Ok(self.build_commit_response(
                 call,
                 *pending,
                 resource_version(txn.header.revision),
             )));
         }
         let PendingTxn { write, .. } = *pending;
-        let current = current_pair(txn);
+        let current = current_key_value(txn);
         if let Some(index) = first_conflicting_claim(&write, txn)
             && is_user_specified(&call.request.call, &write.claims[index])
         {
@@ -96,7 +100,7 @@ impl ApiServer {
     }
 
     /// Builds the response to a committed write.
-    fn committed_response(
+    fn build_commit_response(
         &mut self,
         call: &mut InFlightRequest,
         pending: PendingTxn,
@@ -108,7 +112,7 @@ impl ApiServer {
             return ApiOk::Done;
         }
         let cache = &mut self.caches[object.kind().index()];
-        if write.object.is_some() && is_cached(object.kind()) {
+        if write.object.is_some() && has_watch_cache(object.kind()) {
             ApiOk::Object(cache.object_written_at(&object, revision))
         } else {
             ApiOk::Object(with_resource_version(&object, revision))

@@ -58,7 +58,7 @@ impl ClusterSnapshot {
         }
     }
 
-    pub(super) fn start<T: Clone + std::fmt::Debug>(
+    pub(super) fn start_informers<T: Clone + std::fmt::Debug>(
         &self,
         cx: &mut Cx<'_>,
         client: &mut ApiClient<T>,

@@ -38,9 +38,9 @@ impl Autoscaler {
     /// Tracks the machines whose Node has not registered or was deleted.
     ///
     /// Source: clusterstate/clusterstate.go `updateUnregisteredNodes`.
-    pub(super) fn update_unregistered(&mut self, groups: &[NodeGroupInfo], now: SimTime) {
+    pub(super) fn track_unregistered_machines(&mut self, groups: &[NodeGroupInfo], now: SimTime) {
         let machines = groups.iter().flat_map(|group| &group.machines);
-        let unregistered = machines.filter(|machine| self.node_for(machine).is_none());
+        let unregistered = machines.filter(|machine| self.node_for_machine(machine).is_none());
         // Restart the timeout for a machine that was provisioned again.
         let since = |machine: &CloudInstanceInfo| {
             let previous = self.unregistered.get(&machine.name);
@@ -69,7 +69,7 @@ impl Autoscaler {
     /// Deletes the machines that did not register in time.
     ///
     /// Source: core/static_autoscaler.go `removeOldUnregisteredNodes`.
-    pub(super) fn remove_old_unregistered(
+    pub(super) fn delete_overdue_machines(
         &mut self,
         cx: &mut Cx<'_>,
         number: usize,
@@ -101,7 +101,7 @@ impl Autoscaler {
                  OutOfResource.RESOURCE_POOL_EXHAUSTED; source errors: no machine of this sort is left"
             );
             self.record_status_event(cx, EventDetails::warning("ScaleUpFailed", text));
-            self.back_off(number, now);
+            self.start_group_backoff(number, now);
             cx.stream(self.cloud, CloudIn::Delete { group, machine: Str::new() });
         }
     }
@@ -109,7 +109,7 @@ impl Autoscaler {
     /// Suspends scale-ups of a group, with exponential backoff.
     ///
     /// Source: utils/backoff/exponential_backoff.go.
-    fn back_off(&mut self, group: usize, now: SimTime) {
+    fn start_group_backoff(&mut self, group: usize, now: SimTime) {
         let backoff = &mut self.backoffs[group];
         let (initial, max) = (
             self.config.initial_node_group_backoff_duration,
@@ -128,13 +128,13 @@ impl Autoscaler {
         self.backoffs[group].until.is_some_and(|until| now < until)
     }
 
-    fn node_for(&self, machine: &CloudInstanceInfo) -> Option<&Arc<Node>> {
+    fn node_for_machine(&self, machine: &CloudInstanceInfo) -> Option<&Arc<Node>> {
         self.snapshot.nodes.get(&ObjectKey::new("", machine.name.clone()))
     }
 
     /// Whether a machine's Node is still expected to register or become ready.
     fn is_upcoming(&self, machine: &CloudInstanceInfo, now: SimTime) -> bool {
-        match self.node_for(machine) {
+        match self.node_for_machine(machine) {
             Some(node) => is_starting(node, now),
             None => !self.is_overdue(machine, now),
         }
@@ -162,7 +162,7 @@ impl Autoscaler {
             let (group, timeout) = (&self.groups[number].name, self.config.max_node_provision_time);
             let text = format!("Nodes added to group {group} failed to register within {timeout}");
             self.record_status_event(cx, EventDetails::warning("ScaleUpTimedOut", text));
-            self.back_off(number, now);
+            self.start_group_backoff(number, now);
         }
     }
 
@@ -171,7 +171,7 @@ impl Autoscaler {
     ///
     /// Source: core/static_autoscaler.go `addUpcomingNodesToClusterSnapshot`; clusterstate/clusterstate.go
     /// `GetUpcomingNodes`.
-    pub(super) fn add_upcoming(
+    pub(super) fn add_upcoming_nodes(
         &self,
         snapshot: &mut Snapshot,
         groups: &[NodeGroupInfo],

@@ -99,7 +99,7 @@ mod tests {
     use crate::kernel::SimTime;
     use serde_json::{Value, json};
 
-    fn check(meta: Value, spec: Value, expected: Drainability) {
+    fn assert_drainability(meta: Value, spec: Value, expected: Drainability) {
         let mut pod = json!({"metadata": {"name": "web", "namespace": "shop",
             "creationTimestamp": "2026-01-01T00:00:00Z", "ownerReferences": [
             {"kind": "ReplicaSet", "name": "x", "uid": Uid::new(7), "controller": true}]}});
@@ -121,15 +121,27 @@ mod tests {
         let disk = || json!({"volumes": [{"name": "tmp", "emptyDir": {}}]});
         let memory = json!({"volumes": [{"name": "tmp", "emptyDir": {"medium": "Memory"}}]});
         let host = json!({"volumes": [{"name": "log", "hostPath": {"path": "/var/log"}}]});
-        check(plain(), plain(), Drainability::Drain);
-        check(json!({"ownerReferences": []}), plain(), Drainability::Block("NotReplicated"));
-        check(safe("false"), plain(), Drainability::Block("NotSafeToEvictAnnotation"));
-        check(plain(), disk(), Drainability::Block("LocalStorageRequested"));
-        check(plain(), host, Drainability::Block("LocalStorageRequested"));
-        check(plain(), memory, Drainability::Drain);
-        check(safe("true"), disk(), Drainability::Drain);
-        check(json!({"annotations": {SAFE_VOLUMES: "a,tmp"}}), disk(), Drainability::Drain);
+        assert_drainability(plain(), plain(), Drainability::Drain);
+        assert_drainability(
+            json!({"ownerReferences": []}),
+            plain(),
+            Drainability::Block("NotReplicated"),
+        );
+        assert_drainability(
+            safe("false"),
+            plain(),
+            Drainability::Block("NotSafeToEvictAnnotation"),
+        );
+        assert_drainability(plain(), disk(), Drainability::Block("LocalStorageRequested"));
+        assert_drainability(plain(), host, Drainability::Block("LocalStorageRequested"));
+        assert_drainability(plain(), memory, Drainability::Drain);
+        assert_drainability(safe("true"), disk(), Drainability::Drain);
+        assert_drainability(
+            json!({"annotations": {SAFE_VOLUMES: "a,tmp"}}),
+            disk(),
+            Drainability::Drain,
+        );
         let system = json!({"namespace": "kube-system"});
-        check(system, plain(), Drainability::Block("UnmovableKubeSystemPod"));
+        assert_drainability(system, plain(), Drainability::Block("UnmovableKubeSystemPod"));
     }
 }

@@ -148,8 +148,8 @@ impl Autoscaler {
     /// Starts the informers and schedules the first scan.
     pub fn start(&mut self, cx: &mut Cx<'_>, _start: StartReason) {
         self.client.start(cx);
-        self.snapshot.start(cx, &mut self.client);
-        self.arm_scan(cx);
+        self.snapshot.start_informers(cx, &mut self.client);
+        self.arm_scan_timer(cx);
     }
 
     /// Discards all state, including how long nodes have been unneeded.
@@ -178,10 +178,10 @@ impl Autoscaler {
             AutoscalerIn::Scan(ticket) => {
                 if self.scan.rings(ticket) {
                     cx.stream(self.cloud, CloudIn::Describe);
-                    self.arm_scan(cx);
+                    self.arm_scan_timer(cx);
                 }
             }
-            AutoscalerIn::Groups(groups) => self.run_once(cx, &groups),
+            AutoscalerIn::Groups(groups) => self.run_scaling_iteration(cx, &groups),
             AutoscalerIn::Removal(ticket) => self.on_removal_timer(cx, ticket),
         }
         while let Some(incoming) = self.client.next() {
@@ -205,7 +205,7 @@ impl Autoscaler {
         }
     }
 
-    fn arm_scan(&mut self, cx: &mut Cx<'_>) {
+    fn arm_scan_timer(&mut self, cx: &mut Cx<'_>) {
         self.scan.arm(cx, self.config.scan_interval, |ticket| AutoscalerIn::Scan(ticket).into());
     }
 
@@ -215,15 +215,15 @@ impl Autoscaler {
     }
 
     /// Runs one autoscaling iteration with the node groups reported by the cloud.
-    fn run_once(&mut self, cx: &mut Cx<'_>, groups: &[NodeGroupInfo]) {
+    fn run_scaling_iteration(&mut self, cx: &mut Cx<'_>, groups: &[NodeGroupInfo]) {
         if !self.snapshot.has_synced() {
             return;
         }
-        self.update_unregistered(groups, cx.now());
+        self.track_unregistered_machines(groups, cx.now());
         for (number, group) in groups.iter().enumerate() {
             self.update_scale_request(cx, number, group);
             self.handle_creation_errors(cx, number, group);
-            self.remove_old_unregistered(cx, number, group);
+            self.delete_overdue_machines(cx, number, group);
         }
         if !self.is_cluster_healthy(cx.now()) {
             self.unneeded.clear();
@@ -233,7 +233,7 @@ impl Autoscaler {
             );
         }
         let mut snapshot = self.snapshot.cluster.clone();
-        self.add_upcoming(&mut snapshot, groups, cx.now());
+        self.add_upcoming_nodes(&mut snapshot, groups, cx.now());
         let unschedulable = self.filter_out_schedulable(&mut snapshot);
         let may_remove = self.scale_up(cx, (&snapshot, groups), &unschedulable);
         if self.config.scale_down_enabled {

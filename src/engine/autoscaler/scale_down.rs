@@ -35,7 +35,7 @@ impl Autoscaler {
     ) {
         let now = cx.now();
         let mut targets = self.pod_destinations(snapshot);
-        let limit = self.unneeded_limit();
+        let limit = self.max_unneeded_nodes();
         let mut unneeded = Vec::new();
         for (number, node) in self.scale_down_candidates((snapshot, groups), now) {
             if unneeded.len() >= limit {
@@ -99,7 +99,7 @@ impl Autoscaler {
     /// soon.
     ///
     /// Source: core/scaledown/planner/planner.go `unneededNodesLimit`.
-    fn unneeded_limit(&self) -> usize {
+    fn max_unneeded_nodes(&self) -> usize {
         let parallelism = MAX_PARALLELISM.0;
         let wait = self.config.scale_down_unneeded_time.as_nanos();
         let scans = (wait / self.config.scan_interval.as_nanos().max(1)).max(1);

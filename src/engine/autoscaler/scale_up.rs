@@ -20,9 +20,9 @@ use crate::wire::cloud_provider_messages::{CloudIn, NodeGroupInfo};
 use super::Autoscaler;
 use super::cluster_snapshot::EXPENDABLE_PRIORITY_CUTOFF;
 use super::scheduling_simulation::{
-    node_from_template, reasons_message, subtract_daemon_requests, try_schedule,
+    format_no_scale_up_reasons, node_from_template, subtract_daemon_requests, try_schedule,
 };
-use super::similar_pods_cache::SimilarPods;
+use super::similar_pods_cache::SimilarPodsCache;
 
 /// The random number stream used to choose between node groups that would waste the same amount of resources.
 const TIE_BREAK: Purpose = Purpose::named("autoscaler-tie");
@@ -66,7 +66,7 @@ impl Autoscaler {
             pods.map(|pod| Arc::new(PodInfo::of(Arc::clone(pod)))).collect();
         pods.sort_by_key(|pod| Reverse(pod.pod.spec.priority));
         let nodes = snapshot.order().to_vec();
-        let mut refused = SimilarPods::new();
+        let mut refused = SimilarPodsCache::new();
         pods.retain(|pod| {
             let cached = refused.get(&pod.pod).is_some();
             let is_refused =
@@ -97,11 +97,11 @@ impl Autoscaler {
         let mut reasons = NoScaleUpReasons::new();
         let mut skipped = Vec::new();
         for (number, status) in groups.iter().enumerate() {
-            match self.skip_reason(number, status, now) {
+            match self.scale_up_skip_reason(number, status, now) {
                 Some(reason) => skipped.push(reason.to_owned()),
                 None => {
                     let headroom = self.groups[number].max.saturating_sub(status.target);
-                    choices.extend(self.expansion_option(
+                    choices.extend(self.estimate_expansion(
                         (number, headroom),
                         snapshot,
                         waiting,
@@ -123,7 +123,7 @@ impl Autoscaler {
 
     /// The reason why a group cannot be scaled up, if any.
     /// Source: core/scaleup/orchestrator/skippedreasons.go.
-    fn skip_reason(
+    fn scale_up_skip_reason(
         &self,
         group: usize,
         status: &NodeGroupInfo,
@@ -145,7 +145,7 @@ impl Autoscaler {
     }
 
     /// Estimates the scale-up of a group that can grow by `headroom` machines.
-    fn expansion_option(
+    fn estimate_expansion(
         &self,
         (group, headroom): (usize, u32),
         snapshot: &Snapshot,
@@ -156,7 +156,7 @@ impl Autoscaler {
         let mut cluster = snapshot.clone();
         let ids = add_node(&mut cluster, node_from_template(&template, &"template-node".into()));
         let mut fit: Vec<Arc<PodInfo>> = Vec::new();
-        let mut similar: SimilarPods<Result<(), Vec<String>>> = SimilarPods::new();
+        let mut similar: SimilarPodsCache<Result<(), Vec<String>>> = SimilarPodsCache::new();
         for pod in waiting {
             let uid = pod.pod.metadata.uid;
             let found = similar.get(&pod.pod).cloned().unwrap_or_else(|| {
@@ -183,7 +183,7 @@ impl Autoscaler {
         if count == 0 {
             return None;
         }
-        let waste = size.waste(count, &pods);
+        let waste = size.wasted_fraction(count, &pods);
         Some(ExpansionOption { group, count, pods, waste })
     }
 
@@ -222,7 +222,7 @@ impl Autoscaler {
         for pod in waiting {
             let meta = &pod.pod.metadata;
             let filtered = reasons.get(&meta.uid).into_iter().flatten();
-            let reason = reasons_message(filtered.chain(skipped).cloned());
+            let reason = format_no_scale_up_reasons(filtered.chain(skipped).cloned());
             let reference = ObjectReference::to(Kind::Pod, meta);
             let text = format!("pod didn't trigger scale-up: {reason}");
             self.record_event(cx, &reference, EventDetails::normal("NotTriggerScaleUp", text));
@@ -288,7 +288,7 @@ impl MachineCapacity {
         requests.milli_cpu as f64 / self.cpu + requests.memory as f64 / self.memory
     }
 
-    fn waste(&self, count: u32, pods: &[Arc<PodInfo>]) -> f64 {
+    fn wasted_fraction(&self, count: u32, pods: &[Arc<PodInfo>]) -> f64 {
         let requested: f64 = pods.iter().map(|pod| self.requested_fraction(pod)).sum();
         2.0 - requested / f64::from(count)
     }

@@ -88,13 +88,13 @@ pub(super) fn subtract_daemon_requests<'d>(
 }
 
 fn to_quantity(units: i64) -> Quantity {
-    Quantity::from_units(units, crate::api::quantity::Format::DecimalSI)
+    Quantity::from_units(units, crate::api::quantity::QuantityFormat::DecimalSI)
 }
 
 /// Formats the reasons for not scaling up, each with the number of groups it applies to.
 ///
 /// Source: cluster-autoscaler/processors/status/eventing_scale_up_processor.go `ReasonsMessage`.
-pub(super) fn reasons_message(reasons: impl Iterator<Item = String>) -> String {
+pub(super) fn format_no_scale_up_reasons(reasons: impl Iterator<Item = String>) -> String {
     let mut counts: OrderedMap<String, usize> = OrderedMap::new();
     for reason in reasons {
         *counts.entry(reason).or_default() += 1;

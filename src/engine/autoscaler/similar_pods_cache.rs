@@ -15,13 +15,13 @@ const MAX_PODS_PER_OWNER: usize = 10;
 
 /// Cached results for pods, by controller UID.
 #[derive(Debug)]
-pub(super) struct SimilarPods<T> {
+pub(super) struct SimilarPodsCache<T> {
     by_owner: OrderedMap<Uid, Vec<(Arc<Pod>, T)>>,
 }
 
-impl<T> SimilarPods<T> {
+impl<T> SimilarPodsCache<T> {
     pub(super) const fn new() -> Self {
-        SimilarPods { by_owner: OrderedMap::new() }
+        SimilarPodsCache { by_owner: OrderedMap::new() }
     }
 
     /// The cached result for a pod with the same controller, labels and spec.

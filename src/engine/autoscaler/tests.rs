@@ -85,11 +85,11 @@ fn unregistered_machine_is_upcoming_until_it_times_out() {
     let (mut autoscaler, now) = (autoscaler(0), SimTime::from_secs(1_000));
     let count = |autoscaler: &Autoscaler| {
         let mut snapshot = Snapshot::default();
-        autoscaler.add_upcoming(&mut snapshot, &groups, now);
+        autoscaler.add_upcoming_nodes(&mut snapshot, &groups, now);
         snapshot.present().count()
     };
     assert_eq!(count(&autoscaler), 1);
-    autoscaler.update_unregistered(&groups, SimTime::ZERO);
+    autoscaler.track_unregistered_machines(&groups, SimTime::ZERO);
     assert_eq!(count(&autoscaler), 0);
 }
 
@@ -100,9 +100,9 @@ fn machine_without_a_node_is_removed_only_after_the_timeout() {
     let (missed, late) = (SimTime::from_secs(7_200), SimTime::from_secs(8_200));
     for (min, expected) in [(0, 1), (1, 0)] {
         let mut autoscaler = autoscaler(min);
-        autoscaler.update_unregistered(&groups, missed);
+        autoscaler.track_unregistered_machines(&groups, missed);
         assert!(autoscaler.overdue_machines((0, &groups[0]), missed).is_empty());
-        autoscaler.update_unregistered(&groups, late);
+        autoscaler.track_unregistered_machines(&groups, late);
         assert_eq!(
             autoscaler.overdue_machines((0, &groups[0]), late).len(),
             expected,

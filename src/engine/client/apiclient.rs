@@ -7,8 +7,8 @@ use std::sync::Arc;
 use crate::api::{Kind, Resource, Str};
 use crate::kernel::{SimTime, Slot};
 use crate::wire::api::{
-    ApiCall, ApiOk, ApiReply, ApiRequest, CallId, ClientTimer, Scope, Status, StatusReason,
-    VerbAndSubresource, WatchPace,
+    ApiCall, ApiOk, ApiReply, ApiRequest, CallId, ClientTimer, ListWatchScope, Status,
+    StatusReason, VerbAndSubresource, WatchRateLimit,
 };
 use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::credentials::Login;
@@ -156,7 +156,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         &mut self,
         cx: &mut Cx<'_>,
         informer: &Informer<R>,
-        pace: WatchPace,
+        pace: WatchRateLimit,
     ) {
         let resource = (R::KIND, informer.scope().clone());
         let mut reflector = Reflector::new(informer.id(), resource, &self.config);
@@ -166,7 +166,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
 
     /// Lists and watches all objects of a kind under informer ID `id`. The lists bypass the rate limit.
     pub fn follow(&mut self, cx: &mut Cx<'_>, id: InformerId, kind: Kind) {
-        let mut reflector = Reflector::new(id, (kind, Scope::default()), &self.config);
+        let mut reflector = Reflector::new(id, (kind, ListWatchScope::default()), &self.config);
         reflector.unlimited = true;
         self.start_reflector(cx, reflector);
     }
@@ -183,8 +183,8 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
                 self.reflectors.len() - 1
             }
         };
-        self.arm_resync(cx, index);
-        if self.connection.server().is_some() {
+        self.arm_resync_timer(cx, index);
+        if self.connection.connected_server().is_some() {
             self.list_or_watch(cx, index);
         }
     }
@@ -196,10 +196,10 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
 
     /// Makes a call with custom options.
     pub fn call_with(&mut self, cx: &mut Cx<'_>, tag: T, call: ApiCall, options: CallOptions) {
-        self.call_from(cx, CallOrigin::Caller(tag), call, options);
+        self.send_call_with_origin(cx, CallOrigin::Caller(tag), call, options);
     }
 
-    pub(super) fn call_from(
+    pub(super) fn send_call_with_origin(
         &mut self,
         cx: &mut Cx<'_>,
         origin: CallOrigin<T>,
@@ -214,10 +214,10 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         let options = waiting.options;
         let is_next = self.unlimited.is_empty() && self.limited.is_empty();
         if is_next
-            && self.connection.server().is_some()
+            && self.connection.connected_server().is_some()
             && (options.unlimited || self.bucket.try_take(cx.now()))
         {
-            return self.transmit(cx, waiting);
+            return self.transmit_call(cx, waiting);
         }
         if options.unlimited {
             self.unlimited.push_back(waiting);
@@ -231,7 +231,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
     ///
     /// In-flight calls fail with `ConnectionLost`.
     pub fn reconnect(&mut self, cx: &mut Cx<'_>) {
-        if self.connection.server().is_some() {
+        if self.connection.connected_server().is_some() {
             self.on_connection_lost(cx);
         }
     }
@@ -249,7 +249,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
 
     /// The API server that the client is connected to, if any.
     pub const fn server(&self) -> Option<Slot> {
-        self.connection.server()
+        self.connection.connected_server()
     }
 
     /// Returns the number of calls that are queued or waiting for a response.
@@ -270,8 +270,8 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
 
     /// Handles a message from the API server, load balancer or network. Drain [`ApiClient::next`] afterwards.
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, reply: ApiReply) {
-        let current = self.connection.server() == Some(from);
-        let event = self.connection.receive(cx, (from, &reply), &self.config);
+        let current = self.connection.connected_server() == Some(from);
+        let event = self.connection.handle_reply(cx, (from, &reply), &self.config);
         match reply {
             ApiReply::Response(response) if current => match response.retry {
                 Some(retry) => self.schedule_retry(cx, response.id, *retry),
@@ -344,7 +344,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
                     self.deliver_result(
                         cx,
                         waiting.origin,
-                        Err(connection_lost("no API server can be reached")),
+                        Err(connection_lost_error("no API server can be reached")),
                     );
                 }
             }
@@ -361,22 +361,26 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         let is_list = |waiting: &QueuedCall<T>| matches!(waiting.origin, CallOrigin::List(_));
         self.limited.retain(|waiting| !is_list(waiting));
         for pending in self.pending.drain() {
-            self.deliver_result(cx, pending.origin, Err(connection_lost("the connection broke")));
+            self.deliver_result(
+                cx,
+                pending.origin,
+                Err(connection_lost_error("the connection broke")),
+            );
         }
     }
 
     /// Sends as many queued calls as the rate limit allows.
     fn send_queued(&mut self, cx: &mut Cx<'_>) {
-        if self.connection.server().is_none() {
+        if self.connection.connected_server().is_none() {
             return;
         }
         while let Some(waiting) = self.unlimited.pop_front() {
-            self.transmit(cx, waiting);
+            self.transmit_call(cx, waiting);
         }
         let now = cx.now();
         while !self.limited.is_empty() && self.bucket.try_take(now) {
             if let Some(waiting) = self.limited.pop_front() {
-                self.transmit(cx, waiting);
+                self.transmit_call(cx, waiting);
             }
         }
         if !self.limited.is_empty() {
@@ -385,17 +389,17 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         }
     }
 
-    fn transmit(&mut self, cx: &mut Cx<'_>, waiting: QueuedCall<T>) {
+    fn transmit_call(&mut self, cx: &mut Cx<'_>, waiting: QueuedCall<T>) {
         let QueuedCall { origin, call, options, signer, spelling } = waiting;
-        let id = self.ids.next_call();
-        if !self.expects_traffic() {
+        let id = self.ids.allocate_call_id();
+        if !self.is_expecting_traffic() {
             self.connection.reset_idle_timer(cx.now());
         }
         let default =
             || Signer { user: self.config.user.clone(), login: self.config.login.clone() };
         let Signer { user, login } = signer.unwrap_or_else(default);
         let request = ApiRequest { id, user, login, call, spelled: spelling };
-        self.connection.send(cx, ApiServerIn::Request(Box::new(request)));
+        self.connection.try_send(cx, ApiServerIn::Request(Box::new(request)));
         let deadline = cx.now() + options.timeout.unwrap_or(self.config.timeout);
         self.pending.insert(id, SentCall { origin, deadline, retries: 0 });
         let check_at = self.connection.next_check_at(&self.config);
@@ -419,7 +423,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
     }
 
     /// Whether a call or watch is active, so that an idle connection may indicate a failure.
-    fn expects_traffic(&self) -> bool {
+    fn is_expecting_traffic(&self) -> bool {
         !self.pending.is_empty() || self.reflectors.iter().any(Reflector::is_watching)
     }
 
@@ -439,10 +443,14 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
             .collect();
         for id in late {
             if let Some(pending) = self.pending.remove(id) {
-                self.deliver_result(cx, pending.origin, Err(connection_lost("no answer in time")));
+                self.deliver_result(
+                    cx,
+                    pending.origin,
+                    Err(connection_lost_error("no answer in time")),
+                );
             }
         }
-        if self.expects_traffic() {
+        if self.is_expecting_traffic() {
             let event = self.connection.check_liveness(cx, &self.config);
             self.handle_connection_event(cx, event);
         }
@@ -451,7 +459,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
 
     fn schedule_health_check(&mut self, cx: &mut Cx<'_>) {
         let deadline = self.pending.iter().map(|(_, pending)| pending.deadline).min();
-        let open = self.connection.server().is_some() && self.expects_traffic();
+        let open = self.connection.connected_server().is_some() && self.is_expecting_traffic();
         let check_at = open.then(|| self.connection.next_check_at(&self.config));
         if let Some(at) = deadline.into_iter().chain(check_at).min() {
             self.arm_health_timer(cx, at);
@@ -460,6 +468,6 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
 }
 
 /// The error for a call whose outcome is unknown.
-fn connection_lost(message: &'static str) -> Status {
+fn connection_lost_error(message: &'static str) -> Status {
     Status::new(StatusReason::ConnectionLost, message)
 }

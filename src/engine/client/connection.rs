@@ -69,7 +69,7 @@ impl ServerConnection {
     }
 
     /// The server, if the connection is open.
-    pub(super) const fn server(&self) -> Option<Slot> {
+    pub(super) const fn connected_server(&self) -> Option<Slot> {
         if let DialState::Open(server) = self.state { Some(server) } else { None }
     }
 
@@ -88,7 +88,7 @@ impl ServerConnection {
     }
 
     /// Sends a message. Returns false if the connection is not open.
-    pub(super) fn send(&mut self, cx: &mut Cx<'_>, msg: ApiServerIn) -> bool {
+    pub(super) fn try_send(&mut self, cx: &mut Cx<'_>, msg: ApiServerIn) -> bool {
         let DialState::Open(server) = self.state else { return false };
         self.counts.sent += 1;
         cx.stream(server, msg);
@@ -96,7 +96,7 @@ impl ServerConnection {
     }
 
     /// Updates the connection state for a received message.
-    pub(super) fn receive(
+    pub(super) fn handle_reply(
         &mut self,
         cx: &mut Cx<'_>,
         (from, reply): (Slot, &ApiReply),

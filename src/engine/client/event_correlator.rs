@@ -109,13 +109,13 @@ impl Correlator {
         let group = finish_hash(digest);
         digest.fold_str(&event.message);
         let full = finish_hash(digest);
-        let combined = self.should_combine(group, full, now);
+        let combined = self.record_and_check_aggregation(group, full, now);
         let (key, message) = if combined {
             (group, Str::from(format!("{COMBINED_PREFIX}{}", event.message)))
         } else {
             (full, event.message.clone())
         };
-        let seen = self.seen.entry(key);
+        let seen = self.seen.get_or_insert_default(key);
         seen.count += 1;
         if seen.count == 1 {
             seen.first = now;
@@ -124,7 +124,7 @@ impl Correlator {
         // If the rate limiter dropped the first occurrence, the Event was counted but no Event object exists
         // yet.
         let name = Some(seen.name.clone()).filter(|name| !name.is_empty());
-        let bucket = self.rate_limits.entry(object);
+        let bucket = self.rate_limits.get_or_insert_default(object);
         let (refill, burst) = (self.config.refill, self.config.burst);
         let bucket = bucket.get_or_insert_with(|| TokenBucket::every(refill, burst));
         bucket.try_take(now).then_some(CorrelationResult { message, count, first, name, key })
@@ -132,7 +132,7 @@ impl Correlator {
 
     /// Stores the name of a newly created Event object.
     pub(super) fn set_event_name(&mut self, key: u64, name: Str) {
-        self.seen.entry(key).name = name;
+        self.seen.get_or_insert_default(key).name = name;
     }
 
     pub(super) fn clear(&mut self) {
@@ -142,8 +142,8 @@ impl Correlator {
     }
 
     /// Records a message and returns whether its group is large enough to aggregate.
-    fn should_combine(&mut self, group: u64, full: u64, now: SimTime) -> bool {
-        let similar = self.similar.entry(group);
+    fn record_and_check_aggregation(&mut self, group: u64, full: u64, now: SimTime) -> bool {
+        let similar = self.similar.get_or_insert_default(group);
         if now.since(similar.last) > self.config.similar_within {
             *similar = AggregateRecord::default();
         }

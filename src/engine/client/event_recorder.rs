@@ -329,7 +329,11 @@ impl EventRecorder {
         };
         self.in_flight.insert(self.last_write_id, write);
         let signer = self.config.signer.clone();
-        client.call_unlimited(cx, (CallOrigin::Event(self.last_write_id), signer), (call, None));
+        client.call_without_rate_limit(
+            cx,
+            (CallOrigin::Event(self.last_write_id), signer),
+            (call, None),
+        );
     }
 
     /// Recreates an Event that has expired, and retries after a lost connection. Other errors are final.

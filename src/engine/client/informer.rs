@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::api::{Object, ObjectKey, Resource};
 use crate::kernel::Span;
-use crate::wire::api::{Scope, WatchChange};
+use crate::wire::api::{ListWatchScope, WatchChange};
 
 use super::lister::{IndexFn, Lister};
 
@@ -55,7 +55,7 @@ pub struct Deltas<R> {
 #[derive(Clone, Debug)]
 pub struct Informer<R> {
     id: InformerId,
-    scope: Scope,
+    scope: ListWatchScope,
     resync: Option<Span>,
     lister: Lister<R>,
     synced: bool,
@@ -64,13 +64,13 @@ pub struct Informer<R> {
 impl<R: Resource> Informer<R> {
     /// Creates an informer for all objects of kind `R`.
     pub fn new(id: InformerId) -> Self {
-        let scope = Scope::default();
+        let scope = ListWatchScope::default();
         Informer { id, scope, resync: None, lister: Lister::default(), synced: false }
     }
 
     /// Restricts the informer to objects in `scope`.
     #[must_use]
-    pub fn within(mut self, scope: Scope) -> Self {
+    pub fn within(mut self, scope: ListWatchScope) -> Self {
         self.scope = scope;
         self
     }
@@ -94,7 +94,7 @@ impl<R: Resource> Informer<R> {
     }
 
     /// The namespace and selectors that the informer watches.
-    pub const fn scope(&self) -> &Scope {
+    pub const fn scope(&self) -> &ListWatchScope {
         &self.scope
     }
 

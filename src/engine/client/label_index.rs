@@ -86,7 +86,11 @@ impl<K: Ord + Clone, V: Clone> InvertedIndex<K, V> {
 
     /// Returns the index terms of the selector requirement with the fewest candidates, which avoids very
     /// common labels. Every matching label set is indexed under one of these terms.
-    fn most_selective_terms(&self, namespace: &Str, selector: Requirements<'_>) -> Vec<LabelTerm> {
+    fn most_selective_terms(
+        &self,
+        namespace: &Str,
+        selector: SelectorRequirements<'_>,
+    ) -> Vec<LabelTerm> {
         let pair =
             |key: &Str, value: &Str| LabelTerm::Pair(namespace.clone(), key.clone(), value.clone());
         let expression_terms =
@@ -105,9 +109,9 @@ impl<K: Ord + Clone, V: Clone> InvertedIndex<K, V> {
 }
 
 /// A selector's `matchLabels` and `matchExpressions`.
-pub(crate) type Requirements<'s> = (&'s Labels, &'s [LabelRequirement]);
+pub(crate) type SelectorRequirements<'s> = (&'s Labels, &'s [LabelRequirement]);
 
-pub(crate) fn selector_requirements(selector: &LabelSelector) -> Requirements<'_> {
+pub(crate) fn selector_requirements(selector: &LabelSelector) -> SelectorRequirements<'_> {
     (&selector.match_labels, &selector.match_expressions)
 }
 
@@ -135,7 +139,11 @@ impl<K: Ord + Clone> LabelIndex<K> {
     }
 
     /// Returns the sorted keys in a namespace whose labels satisfy all requirements of the selector.
-    pub(crate) fn matching_keys(&self, namespace: &Str, selector: Requirements<'_>) -> Vec<&K> {
+    pub(crate) fn matching_keys(
+        &self,
+        namespace: &Str,
+        selector: SelectorRequirements<'_>,
+    ) -> Vec<&K> {
         if self.0.0.is_empty() {
             return Vec::new();
         }
@@ -150,7 +158,11 @@ impl<K: Ord + Clone> LabelIndex<K> {
     }
 
     /// The number of label sets that [`Self::matching_keys`] must test.
-    pub(crate) fn candidate_count(&self, namespace: &Str, selector: Requirements<'_>) -> usize {
+    pub(crate) fn candidate_count(
+        &self,
+        namespace: &Str,
+        selector: SelectorRequirements<'_>,
+    ) -> usize {
         self.0.count_entries(&self.0.most_selective_terms(namespace, selector))
     }
 }

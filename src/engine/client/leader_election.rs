@@ -208,19 +208,19 @@ impl LeaderElector {
             self.observed.clone().filter(|_| self.is_leader && self.is_lease_valid(cx.now()));
         match owned_lease {
             Some(lease) => self.write_lease(cx, client, Some(&lease), ElectorPhase::Renewing),
-            None => self.get_lease(cx, client),
+            None => self.request_lease(cx, client),
         }
         self.arm_timer(cx, client);
     }
 
-    fn get_lease<T: Clone + std::fmt::Debug>(
+    fn request_lease<T: Clone + std::fmt::Debug>(
         &mut self,
         cx: &mut Cx<'_>,
         client: &mut ApiClient<T>,
     ) {
         self.phase = ElectorPhase::Getting;
         let call = ApiCall::Get { kind: Kind::Lease, key: self.config.lease.clone() };
-        client.call_from(cx, CallOrigin::Leader, call, self.call_options());
+        client.send_call_with_origin(cx, CallOrigin::Leader, call, self.call_options());
     }
 
     fn handle_response<T: Clone + std::fmt::Debug>(
@@ -246,7 +246,7 @@ impl LeaderElector {
                 return self.on_lease_written(cx, lease);
             }
             // The optimistic renewal may have failed on a stale resource version, so re-read the Lease.
-            (ElectorPhase::Renewing, None) => self.get_lease(cx, client),
+            (ElectorPhase::Renewing, None) => self.request_lease(cx, client),
             (ElectorPhase::Getting | ElectorPhase::Creating | ElectorPhase::Claiming, None) => {
                 self.schedule_retry(cx)
             }
@@ -306,7 +306,7 @@ impl LeaderElector {
             let metadata = ObjectMeta::named(key.namespace, key.name);
             ApiCall::Create { object: Lease { metadata, spec }.into() }
         };
-        client.call_from(cx, CallOrigin::Leader, call, self.call_options());
+        client.send_call_with_origin(cx, CallOrigin::Leader, call, self.call_options());
     }
 
     /// Handles a successful acquisition or renewal.

@@ -70,7 +70,7 @@ impl<R: Resource> Lister<R> {
         index: IndexId,
         key: &IndexKey,
     ) -> impl Iterator<Item = &'l Arc<R>> + use<'l, R> {
-        self.store.by_index(index, key).filter_map(R::of)
+        self.store.objects_by_index(index, key).filter_map(R::of)
     }
 
     /// The number of objects indexed under `key`.

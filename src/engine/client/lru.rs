@@ -31,7 +31,7 @@ impl<V: Default> Lru<V> {
     }
 
     /// Returns the value for `key`, inserting a default if needed, and marks it most recently used.
-    pub(super) fn entry(&mut self, key: u64) -> &mut V {
+    pub(super) fn get_or_insert_default(&mut self, key: u64) -> &mut V {
         let index = match self.indexes.get(&key).copied() {
             Some(index) => {
                 self.unlink(index);
@@ -101,14 +101,14 @@ mod tests {
     fn least_recently_used_entry_is_evicted() {
         let mut lru: Lru<u32> = Lru::new(3);
         for key in [1, 2, 3] {
-            *lru.entry(key) = 10 + u32::try_from(key).unwrap();
+            *lru.get_or_insert_default(key) = 10 + u32::try_from(key).unwrap();
         }
-        assert_eq!(*lru.entry(1), 11);
-        *lru.entry(4) = 14;
-        assert_eq!(*lru.entry(1), 11);
-        assert_eq!(*lru.entry(3), 13);
-        assert_eq!(*lru.entry(2), 0, "2 was evicted and is recreated");
-        assert_eq!(*lru.entry(4), 0, "2 pushed 4 out");
+        assert_eq!(*lru.get_or_insert_default(1), 11);
+        *lru.get_or_insert_default(4) = 14;
+        assert_eq!(*lru.get_or_insert_default(1), 11);
+        assert_eq!(*lru.get_or_insert_default(3), 13);
+        assert_eq!(*lru.get_or_insert_default(2), 0, "2 was evicted and is recreated");
+        assert_eq!(*lru.get_or_insert_default(4), 0, "2 pushed 4 out");
         assert_eq!(lru.len(), 3);
     }
 
@@ -116,7 +116,7 @@ mod tests {
     fn size_never_exceeds_the_capacity() {
         let mut lru: Lru<u64> = Lru::new(16);
         for key in 0..10_000u64 {
-            *lru.entry(key * key % 97) += 1;
+            *lru.get_or_insert_default(key * key % 97) += 1;
             assert!(lru.len() <= 16);
         }
     }

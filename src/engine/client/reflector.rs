@@ -3,7 +3,7 @@
 use crate::api::Kind;
 use crate::kernel::{Purpose, SimTime, Span};
 use crate::wire::Cx;
-use crate::wire::api::{CallId, Scope, WatchChange, WatchEvent, WatchId, WatchPace};
+use crate::wire::api::{CallId, ListWatchScope, WatchChange, WatchEvent, WatchId, WatchRateLimit};
 
 use super::backoff::ExponentialBackoff;
 use super::config::ClientConfig;
@@ -60,11 +60,11 @@ pub(super) enum ReflectorRequest {
 pub(super) struct Reflector {
     pub(super) id: InformerId,
     pub(super) kind: Kind,
-    pub(super) scope: Scope,
+    pub(super) scope: ListWatchScope,
     /// Whether lists bypass the client's rate limit.
     pub(super) unlimited: bool,
     /// The rate limit for batched watch events.
-    pub(super) pace: Option<WatchPace>,
+    pub(super) pace: Option<WatchRateLimit>,
     pub(super) retry_alarm: DeadlineTimer,
     pub(super) resync: Option<Span>,
     pub(super) resync_alarm: DeadlineTimer,
@@ -78,7 +78,11 @@ pub(super) struct Reflector {
 }
 
 impl Reflector {
-    pub(super) fn new(id: InformerId, (kind, scope): (Kind, Scope), config: &ClientConfig) -> Self {
+    pub(super) fn new(
+        id: InformerId,
+        (kind, scope): (Kind, ListWatchScope),
+        config: &ClientConfig,
+    ) -> Self {
         Reflector {
             id,
             kind,
@@ -220,12 +224,12 @@ pub(super) struct RequestIds {
 }
 
 impl RequestIds {
-    pub(super) fn next_call(&mut self) -> CallId {
+    pub(super) fn allocate_call_id(&mut self) -> CallId {
         self.call += 1;
         self.call
     }
 
-    pub(super) fn next_watch(&mut self) -> WatchId {
+    pub(super) fn allocate_watch_id(&mut self) -> WatchId {
         self.watch = self.watch.wrapping_add(1);
         self.watch
     }

@@ -106,7 +106,7 @@ impl TestComponent for PodWatcher {
     }
 }
 
-fn setup(servers: usize) -> Sim<ClientHarness<PodWatcher>> {
+fn build_mirror_sim(servers: usize) -> Sim<ClientHarness<PodWatcher>> {
     let reply = |reply: ApiReply| Msg::from(SchedulerIn::Api(reply));
     let mut sim = ClientHarness::start_simulation(servers, vec![PodWatcher::new()], reply);
     for n in 0..5 {
@@ -154,7 +154,7 @@ fn trigger_call(sim: &mut Sim<ClientHarness<PodWatcher>>) {
 
 #[test]
 fn informer_lists_then_applies_watch_events() {
-    let mut sim = setup(1);
+    let mut sim = build_mirror_sim(1);
     assert!(
         is_in_sync(&sim)
             && pod_watcher(&sim).pods.has_synced()
@@ -180,7 +180,7 @@ fn informer_lists_then_applies_watch_events() {
 #[test]
 fn informer_recovers_from_a_partition_without_lost_or_duplicate_deltas() {
     for seconds in [5, 20, 40, 60, 300] {
-        let mut sim = setup(2);
+        let mut sim = build_mirror_sim(2);
         partition_component(&mut sim, 0);
         put_pod(&mut sim, 8, "n1");
         remove_pod(&mut sim, 2);
@@ -199,7 +199,7 @@ fn informer_recovers_from_a_partition_without_lost_or_duplicate_deltas() {
 
 #[test]
 fn unresponsive_connection_is_dropped_after_45_seconds() {
-    let mut sim = setup(2);
+    let mut sim = build_mirror_sim(2);
     let before = pod_watcher(&sim).client.server();
     partition_component(&mut sim, 0);
     sim.run_for(Span::secs(44));
@@ -210,7 +210,7 @@ fn unresponsive_connection_is_dropped_after_45_seconds() {
 
 #[test]
 fn client_fails_over_when_its_server_crashes() {
-    let mut sim = setup(2);
+    let mut sim = build_mirror_sim(2);
     let first = pod_watcher(&sim).client.server().unwrap();
     sim.world_mut().healthy[first.index() - 1] = false;
     sim.crash(first);
@@ -225,7 +225,7 @@ fn client_fails_over_when_its_server_crashes() {
 
 #[test]
 fn ping_detects_a_server_restart() {
-    let mut sim = setup(1);
+    let mut sim = build_mirror_sim(1);
     let server = pod_watcher(&sim).client.server().unwrap();
     sim.crash(server);
     sim.restart(server);
@@ -238,7 +238,7 @@ fn ping_detects_a_server_restart() {
 
 #[test]
 fn expired_watch_relists_and_detects_missed_deletions() {
-    let mut sim = setup(1);
+    let mut sim = build_mirror_sim(1);
     partition_component(&mut sim, 0);
     remove_pod(&mut sim, 0);
     remove_pod(&mut sim, 4);
@@ -254,7 +254,7 @@ fn expired_watch_relists_and_detects_missed_deletions() {
 
 #[test]
 fn request_times_out_when_the_server_does_not_respond() {
-    let mut sim = setup(1);
+    let mut sim = build_mirror_sim(1);
     sim.world_mut().servers[0].unresponsive = true;
     trigger_call(&mut sim);
     sim.run_for(Span::secs(59));
@@ -269,7 +269,7 @@ fn request_times_out_when_the_server_does_not_respond() {
 
 #[test]
 fn requests_fail_and_client_keeps_reconnecting_when_all_servers_are_down() {
-    let mut sim = setup(2);
+    let mut sim = build_mirror_sim(2);
     for n in 0..2 {
         sim.crash(ClientHarness::<PodWatcher>::server_slot(n));
         sim.world_mut().healthy[n] = false;
@@ -289,7 +289,7 @@ fn requests_fail_and_client_keeps_reconnecting_when_all_servers_are_down() {
 
 #[test]
 fn calls_are_limited_to_the_burst_and_qps() {
-    let mut sim = setup(1);
+    let mut sim = build_mirror_sim(1);
     for _ in 0..30 {
         trigger_call(&mut sim);
     }
@@ -304,7 +304,7 @@ fn calls_are_limited_to_the_burst_and_qps() {
 
 #[test]
 fn restarted_component_resyncs_its_informers() {
-    let mut sim = setup(1);
+    let mut sim = build_mirror_sim(1);
     let me = sim.world().component_slot(0);
     sim.crash(me);
     remove_pod(&mut sim, 2);
@@ -315,7 +315,7 @@ fn restarted_component_resyncs_its_informers() {
 
 #[test]
 fn idle_client_uses_few_pings_and_timers() {
-    let mut sim = setup(1);
+    let mut sim = build_mirror_sim(1);
     let mut counts = MessageCounts::default();
     let until = sim.now() + Span::hours(1);
     sim.run_until(until, &mut counts);
@@ -326,7 +326,7 @@ fn idle_client_uses_few_pings_and_timers() {
 #[test]
 fn informer_converges_after_random_faults() {
     for seed in 0..40u64 {
-        let mut sim = setup(3);
+        let mut sim = build_mirror_sim(3);
         let mut rng = Stream::new(seed, Slot(99), Purpose::named("storm"));
         for _ in 0..60 {
             let server = ClientHarness::<PodWatcher>::server_slot(rng.index(3));

@@ -47,7 +47,7 @@ impl ErasedStore {
     }
 
     /// Iterates over the objects indexed under `key`, sorted by namespace and name.
-    pub(super) fn by_index<'s>(
+    pub(super) fn objects_by_index<'s>(
         &'s self,
         index: IndexId,
         key: &IndexKey,

@@ -122,7 +122,7 @@ mod tests {
     use serde_json::{Value, json};
 
     use super::*;
-    use crate::api::persistent_volume::best_match;
+    use crate::api::persistent_volume::find_best_volume;
 
     /// Generates the spec fields shared by volumes and claims.
     fn arb_storage_spec() -> impl Strategy<Value = (Value, Value)> {
@@ -167,8 +167,8 @@ mod tests {
                 let old = volumes.insert(volume.metadata.name.clone(), volume.clone());
                 index.update(old.as_ref(), Some(&volume));
                 let candidates = index.find_candidate_volumes(&claim, 1, |volume| volume.fits(&claim));
-                let best = best_match(&claim, candidates.into_iter(), false);
-                prop_assert_eq!(best, best_match(&claim, volumes.values(), false));
+                let best = find_best_volume(&claim, candidates.into_iter(), false);
+                prop_assert_eq!(best, find_best_volume(&claim, volumes.values(), false));
             }
             volumes.values().for_each(|volume| index.update(Some(volume), None));
             prop_assert!(index.reserved.is_empty() && index.pools.is_empty() && index.free.is_empty());

@@ -37,7 +37,7 @@ pub fn requeue_delay(base: Span, max: Span, failures: u32) -> Span {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct KeyState {
+struct QueueKeyState {
     /// The key is queued, or will be requeued by [`WorkQueue::done`].
     dirty: bool,
     /// A worker is processing the key.
@@ -55,7 +55,7 @@ pub struct WorkQueue<K> {
     limit: RetryLimit,
     bucket: TokenBucket,
     ready: VecDeque<K>,
-    states: OrderedMap<K, KeyState>,
+    states: OrderedMap<K, QueueKeyState>,
     failures: OrderedMap<K, u32>,
     /// Delayed keys by due time. A sequence number breaks ties.
     delayed: OrderedMap<(SimTime, u64), K>,
@@ -137,7 +137,7 @@ impl<K: Ord + Clone> WorkQueue<K> {
     pub fn get(&mut self, now: SimTime) -> Option<K> {
         self.wake(now);
         let key = self.ready.pop_front()?;
-        self.states.insert(key.clone(), KeyState { dirty: false, processing: true });
+        self.states.insert(key.clone(), QueueKeyState { dirty: false, processing: true });
         Some(key)
     }
 

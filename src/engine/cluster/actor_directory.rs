@@ -59,11 +59,11 @@ pub struct ClusterMachine {
 /// Maps slots to components, names and machines.
 #[derive(Clone, Debug)]
 pub struct Directory {
-    inner: Arc<Inner>,
+    inner: Arc<DirectoryTables>,
 }
 
 #[derive(Debug)]
-struct Inner {
+struct DirectoryTables {
     control_planes: u32,
     etcd_members: u32,
     nodes: u32,
@@ -211,7 +211,7 @@ impl Directory {
         let by_name = names.iter().cloned().zip(slots).collect();
         let machine_by_name =
             (0..).zip(&machines).map(|(number, machine)| (machine.name.clone(), number)).collect();
-        let inner = Inner {
+        let inner = DirectoryTables {
             control_planes: counts.control_planes,
             etcd_members: counts.etcd_members,
             nodes: counts.nodes,

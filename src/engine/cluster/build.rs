@@ -5,12 +5,12 @@ mod node_actors;
 use std::fmt;
 use std::sync::Arc;
 
-use crate::api::service_account::user_of_pods;
+use crate::api::service_account::pod_user_name;
 use crate::api::{Kind, Object, ObjectKey, Str, Taint, TaintEffect, rbac, well_known_constants};
 use crate::apiserver::{ApiLoadBalancer, ApiServer, WebhookNetwork, WebhookService, first_objects};
 use crate::controllers::ControllerManager;
 use crate::etcd::{Member, MemberSet};
-use crate::hosts::{DockerHost, Hosts};
+use crate::hosts::{DockerHost, ManualDeploymentActors};
 use crate::kernel::{Links, OrderedMap, OrderedSet, Shared, Sim, SiteId, Slot};
 use crate::metrics::MetricsServer;
 use crate::proxy::CacheUpdateMemo;
@@ -20,7 +20,7 @@ use crate::user_commands::UserCommands;
 use crate::wire::node_machine_messages::EntryPoint;
 
 use super::actor_directory::{ActorCounts, ActorRole, ClusterMachine, Directory};
-use super::cloud_provider_wiring::Provisioning;
+use super::cloud_provider_wiring::CloudProvisioningActors;
 use super::kubeadm;
 use super::message_dispatch::Cluster;
 use super::settings_by_flag_name::{Configs, SettingError};
@@ -99,7 +99,7 @@ pub fn build(spec: &ClusterSpec, seed: u64) -> Result<Sim<Cluster>, BuildError> 
         InitialSnapshot::default().restore_into(&mut cluster, bootstrap());
     }
     let mut sim = Sim::new(cluster, counts.total() as usize, links, seed);
-    Provisioning::disable_spare_machines(&mut sim, &nodes);
+    CloudProvisioningActors::disable_spare_machines(&mut sim, &nodes);
     Ok(sim)
 }
 
@@ -111,7 +111,7 @@ fn trusted_users(spec: &ClusterSpec) -> OrderedSet<Str> {
     let objects =
         spec.snapshot.iter().filter(|_| is_incomplete).flat_map(|snapshot| &snapshot.objects);
     objects
-        .filter_map(|object| Some(user_of_pods(&object.meta().namespace, object.pod_spec()?)))
+        .filter_map(|object| Some(pod_user_name(&object.meta().namespace, object.pod_spec()?)))
         .collect()
 }
 
@@ -299,7 +299,7 @@ impl ActorBuilder<'_> {
         };
         let scaling = (counts, &self.configs.autoscaler);
         Ok(Cluster {
-            provisioning: Provisioning::new(self.spec, scaling, (self.nodes, &nodes)),
+            provisioning: CloudProvisioningActors::new(self.spec, scaling, (self.nodes, &nodes)),
             authorizer: WebhookService::of(&self.configs.apiserver),
             directory: self.directory.clone(),
             kubectl: UserCommands::new(balancer),
@@ -349,7 +349,7 @@ impl ActorBuilder<'_> {
     }
 
     /// The manually administered hosts of a scenario without Kubernetes.
-    fn build_manual_hosts(&self) -> Option<Hosts> {
+    fn build_manual_hosts(&self) -> Option<ManualDeploymentActors> {
         let mut plan = self.spec.by_hand.clone()?;
         // A service that another program calls must be in the address table.
         let clients = &self.spec.traffic;
@@ -368,7 +368,11 @@ impl ActorBuilder<'_> {
             (node.name.clone(), slots[0], slots[1])
         };
         let machines: Vec<DockerHost> = (0u32..).zip(self.nodes).map(docker_host).collect();
-        Some(Hosts::new(&Arc::new(plan), &machines, self.counts.slot(ActorRole::Kubectl)))
+        Some(ManualDeploymentActors::new(
+            &Arc::new(plan),
+            &machines,
+            self.counts.slot(ActorRole::Kubectl),
+        ))
     }
 
     /// Builds an API server that prefers its local etcd member, or uses external members round-robin.

@@ -13,18 +13,18 @@ use super::spec::{ClusterSpec, GroupSpec, NodeSpec};
 
 /// The cloud provider and its autoscaler.
 #[derive(Clone, Debug)]
-pub(super) struct Provisioning {
+pub(super) struct CloudProvisioningActors {
     pub(super) cloud: SimulatedCloud,
     pub(super) autoscaler: Autoscaler,
 }
 
-impl Provisioning {
+impl CloudProvisioningActors {
     /// Creates the cloud provider and its autoscaler. Returns `None` if the specification has no node groups.
     pub(super) fn new(
         spec: &ClusterSpec,
         (counts, config): (ActorCounts, &Config),
         (nodes, actors): (&[NodeSpec], &[NodeActors]),
-    ) -> Option<Box<Provisioning>> {
+    ) -> Option<Box<CloudProvisioningActors>> {
         if spec.node_groups.is_empty() {
             return None;
         }
@@ -56,7 +56,7 @@ impl Provisioning {
         let balancer = counts.slot(ActorRole::Balancer);
         let clients = (0..counts.clients).map(|n| counts.slot(ActorRole::Traffic(n))).collect();
         let peers = (balancer, counts.slot(ActorRole::Cloud));
-        Some(Box::new(Provisioning {
+        Some(Box::new(CloudProvisioningActors {
             cloud: SimulatedCloud::new(cloud_groups, clients, balancer),
             autoscaler: Autoscaler::new(config.clone(), groups, peers),
         }))
@@ -99,7 +99,8 @@ impl Cluster {
         slot: Slot,
         start: StartReason,
     ) {
-        let is_fresh = |provider: &Provisioning, now: SimTime| provider.cloud.is_fresh(slot, now);
+        let is_fresh =
+            |provider: &CloudProvisioningActors, now: SimTime| provider.cloud.is_fresh(slot, now);
         let provider = self.provisioning.as_ref().filter(|_| start == StartReason::Restart);
         if !provider.is_some_and(|provider| is_fresh(provider, cx.now())) {
             return;

@@ -8,7 +8,7 @@
 //! not place them. The run reports when its result depends on this assumption.
 
 use crate::kernel::{Slot, Span};
-use crate::runtime::Lookups;
+use crate::runtime::DnsLookupMode;
 use crate::wire::Cx;
 use crate::wire::node_machine_messages::DialRequest;
 
@@ -20,12 +20,12 @@ const NEGLIGIBLE_LATENCY: Span = Span::millis(5);
 
 impl Cluster {
     /// Decides whether the current node must send DNS queries for a connection.
-    pub(super) fn dns_lookup_mode(
+    pub(super) fn decide_dns_lookup_mode(
         &mut self,
         cx: &mut Cx<'_>,
         node: u32,
         dial: &DialRequest,
-    ) -> Lookups {
+    ) -> DnsLookupMode {
         let (local, now) = (cx.me(), cx.now());
         let runtime = &self.nodes[node as usize].runtime;
         let mut is_assumed = false;
@@ -45,7 +45,7 @@ impl Cluster {
             is_reachable && host.answers_at_once(now, &server)
         });
         self.assumes_dns |= all_answer && is_assumed && !runtime.always_asks();
-        if all_answer { Lookups::AreAnswered } else { Lookups::Travel }
+        if all_answer { DnsLookupMode::AreAnswered } else { DnsLookupMode::Travel }
     }
 
     fn is_on_control_plane(&self, slot: Slot) -> bool {

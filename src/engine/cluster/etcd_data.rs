@@ -6,12 +6,12 @@
 
 use std::sync::Arc;
 
-use crate::apiserver::Encryption;
+use crate::apiserver::EncryptionConfiguration;
 use crate::etcd::Member;
 use crate::etcd::store::MvccStore;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Slot};
 use crate::wire::etcd::{Key, KeyRange, KeyValue, Revision, StoreImage, Value};
-use crate::wire::etcd_restore_losses::{Restored, RevertedChanges, RevertedObject};
+use crate::wire::etcd_restore_losses::{EtcdRestoreReport, RevertedChanges, RevertedObject};
 
 use super::{ActorRole, Cluster};
 
@@ -33,14 +33,14 @@ impl Cluster {
 
     /// Runs `etcdutl snapshot restore` on every member under a new cluster name, replacing their data. All
     /// members must be down. Returns the restored contents and the lost changes.
-    pub fn restore_snapshot(&mut self, backup: &Backup, bump: Revision) -> Restored {
+    pub fn restore_snapshot(&mut self, backup: &Backup, bump: Revision) -> EtcdRestoreReport {
         let all_keys = KeyRange::from_key("\0");
         let before: Vec<_> = self.etcd.newest().newest(&all_keys).cloned().collect();
         let image = MvccStore::for_new_cluster(&backup.image, bump);
         self.etcd.begin_anew(&image);
         let pairs: Vec<_> = self.etcd.newest().newest(&all_keys).cloned().collect();
         let forgotten = lost_changes(&before, &pairs);
-        Restored { saved: backup.at, revision: image.revision, pairs, forgotten }
+        EtcdRestoreReport { saved: backup.at, revision: image.revision, pairs, forgotten }
     }
 
     /// Returns the encryption providers that a snapshot uses but that are not configured on the current API
@@ -71,7 +71,10 @@ impl Cluster {
     ///
     /// Errors: the configuration lacks providers that are needed to decrypt the stored data. The error lists
     /// them, and nothing is changed.
-    pub fn set_encryption(&mut self, encryption: &Encryption) -> Result<(), OrderedSet<Key>> {
+    pub fn set_encryption(
+        &mut self,
+        encryption: &EncryptionConfiguration,
+    ) -> Result<(), OrderedSet<Key>> {
         let missing = missing_providers(&self.stored_pairs("/registry/"), encryption);
         if !missing.is_empty() {
             return Err(missing);
@@ -124,7 +127,10 @@ impl Cluster {
 
 /// Returns the encryption providers that are needed to decrypt `pairs` but are missing from the
 /// configuration.
-fn missing_providers(pairs: &[Arc<KeyValue>], encryption: &Encryption) -> OrderedSet<Key> {
+fn missing_providers(
+    pairs: &[Arc<KeyValue>],
+    encryption: &EncryptionConfiguration,
+) -> OrderedSet<Key> {
     let missing = pairs.iter().filter_map(|pair| {
         let (kind, seal) = (pair.value.as_object()?.kind(), pair.value.seal());
         (!encryption.opens(kind, seal)).then(|| seal.cloned().unwrap_or_default())

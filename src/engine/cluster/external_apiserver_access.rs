@@ -30,7 +30,7 @@ impl Cluster {
 
     /// The credentials of kubectl's current context.
     #[doc(hidden)]
-    pub fn current_context(&self) -> Credentials<'_> {
+    pub fn kubectl_credentials(&self) -> Credentials<'_> {
         self.kubectl.credentials()
     }
 }

@@ -3,7 +3,7 @@
 use crate::apiserver::{ApiLoadBalancer, ApiServer, WebhookService};
 use crate::controllers::ControllerManager;
 use crate::etcd::{Member, MemberSet};
-use crate::hosts::Hosts;
+use crate::hosts::ManualDeploymentActors;
 use crate::kernel::{Event, Shared, Slot, StartReason, World};
 use crate::kubelet::Kubelet;
 use crate::metrics::MetricsServer;
@@ -29,7 +29,7 @@ use crate::wire::scheduler_messages::SchedulerIn;
 use crate::wire::{Cx, Msg, Note};
 
 use super::actor_directory::{ActorRole, Directory};
-use super::cloud_provider_wiring::Provisioning;
+use super::cloud_provider_wiring::CloudProvisioningActors;
 
 /// The simulated cluster, which owns all actors.
 ///
@@ -52,9 +52,9 @@ pub struct Cluster {
     pub(super) assumes_dns: bool,
     pub(super) clients: Vec<TrafficGenerator>,
     /// The manually administered hosts. If set, no Kubernetes process runs.
-    pub(super) hosts: Option<Hosts>,
+    pub(super) hosts: Option<ManualDeploymentActors>,
     /// The cloud provider and autoscaler, if configured.
-    pub(super) provisioning: Option<Box<Provisioning>>,
+    pub(super) provisioning: Option<Box<CloudProvisioningActors>>,
     /// The authorization webhook, if configured.
     pub(super) authorizer: Option<WebhookService>,
 }
@@ -110,7 +110,7 @@ impl Cluster {
     }
 
     /// Delivers an API response to the API client of the actor that is currently running.
-    fn deliver_api(&mut self, cx: &mut Cx<'_>, from: Slot, reply: ApiReply) {
+    fn deliver_api_reply(&mut self, cx: &mut Cx<'_>, from: Slot, reply: ApiReply) {
         match self.actor_role(cx.me()) {
             ActorRole::Kubectl => self.kubectl.handle(cx, from, KubectlIn::Api(reply)),
             ActorRole::Scheduler(n) => {
@@ -165,7 +165,7 @@ impl World for Cluster {
             }
             (Msg::ApiServer(ApiServerIn::Etcd(reply)), ActorRole::Kubectl)
                 if self.kubectl.handle_load_reply(cx, from, &reply) => {}
-            (Msg::Api(reply), _) => self.deliver_api(cx, from, reply),
+            (Msg::Api(reply), _) => self.deliver_api_reply(cx, from, reply),
             // etcd replies also go to kubectl, which can query members directly.
             (Msg::ApiServer(ApiServerIn::Etcd(reply)), ActorRole::Kubectl) => {
                 self.kubectl.handle_member_reply(cx, from, reply);
@@ -217,7 +217,7 @@ impl World for Cluster {
                 self.nodes[n as usize].proxy.handle(cx, (from, msg), &mut self.proxy_cache);
             }
             (Msg::Runtime(RuntimeIn::Dial(dial)), ActorRole::Runtime(n)) => {
-                let lookups = self.dns_lookup_mode(cx, n, &dial);
+                let lookups = self.decide_dns_lookup_mode(cx, n, &dial);
                 self.nodes[n as usize].runtime.dial(cx, &dial, lookups);
             }
             (Msg::Runtime(msg), ActorRole::Runtime(n)) => {

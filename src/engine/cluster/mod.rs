@@ -45,12 +45,12 @@ mod sleeping_probes;
 mod snapshot;
 mod spec;
 
-pub use crate::apiserver::{Encryption, EncryptionRule};
+pub use crate::apiserver::{EncryptionConfiguration, EncryptionRule};
 pub use crate::controllers::WallClock;
 pub use actor_directory::{ActorCounts, ActorRole, ClusterMachine, Directory};
 pub use build::{BuildError, build};
 pub use etcd_data::Backup;
-pub use kubeadm::{SYSTEM_PODS, kube_system};
+pub use kubeadm::{SYSTEM_PODS, kube_system_objects};
 pub use kubernetes_versions::{CHANGED_DEFAULTS, ChangedDefault, KubernetesVersion};
 pub use message_dispatch::Cluster;
 pub use queries::ElectionGroup;

@@ -9,7 +9,7 @@ use crate::api::service::{Endpoint, EndpointSlice};
 use crate::api::{Kind, Object, ObjectKey, Pod, Str};
 use crate::controllers::QueueStatus;
 use crate::etcd::Member;
-use crate::hosts::Hosts;
+use crate::hosts::ManualDeploymentActors;
 use crate::kernel::{SimTime, Slot, Span};
 use crate::kubelet::Kubelet;
 use crate::raft::Role as RaftRole;
@@ -68,7 +68,7 @@ impl Cluster {
 
     /// All stored objects of one kind, sorted by key.
     pub fn stored(&self, kind: Kind) -> Vec<Object> {
-        let range = KeyRange::prefix(crate::apiserver::etcd_keys::prefix(kind));
+        let range = KeyRange::prefix(crate::apiserver::etcd_keys::key_prefix_for_kind(kind));
         let pairs = self.etcd.newest().newest(&range);
         pairs.filter_map(|pair| pair.value.object_at(pair.mod_revision)).collect()
     }
@@ -151,7 +151,7 @@ impl Cluster {
     }
 
     /// The manually administered hosts of a scenario without Kubernetes.
-    pub fn hosts(&self) -> Option<&Hosts> {
+    pub fn hosts(&self) -> Option<&ManualDeploymentActors> {
         self.hosts.as_ref()
     }
 

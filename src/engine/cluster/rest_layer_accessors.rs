@@ -24,7 +24,12 @@ impl Cluster {
     /// The `resourceVersion` of the ConfigMap or Secret mounted in a pod's volume. Returns 0 if the object
     /// was missing, and `None` if the kubelet has no record.
     #[doc(hidden)]
-    pub fn mounted_version(&self, pod: &Pod, volume: &str, object: (Kind, &str)) -> Option<u64> {
+    pub fn mounted_resource_version(
+        &self,
+        pod: &Pod,
+        volume: &str,
+        object: (Kind, &str),
+    ) -> Option<u64> {
         let role = self.directory.role(self.runtime_of(&pod.spec.node_name)?)?;
         let ActorRole::Runtime(number) = role else { return None };
         self.nodes.get(number as usize)?.kubelet.mounted_version(pod, volume, object)

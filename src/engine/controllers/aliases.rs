@@ -162,7 +162,7 @@ pub(crate) mod controller_revisions {
     pub use crate::controllers::controller_revisions::{
         DesiredRevision as Wanted, PendingRevisionCall as Seeking, RevisionHistory as History,
         RevisionLookup as Found, RevisionOwner as Subject, RevisionSearch as Search,
-        RevisionSearchStep as Searched, delete_revision as delete, revision_hash as hash_of,
+        RevisionSearchStep as Searched, delete_revision_call as delete, revision_hash as hash_of,
         sort_revisions as sort,
     };
 }
@@ -187,6 +187,7 @@ pub(crate) mod daemonset_plan_pod_changes {
 }
 
 pub(crate) mod deployment_proportional_scaling {
+    pub use crate::controllers::deployment::proportional_scaling::find_active_or_latest_set as active_or_latest;
     pub use crate::controllers::deployment::proportional_scaling::plan_scale_operations as scale;
     pub use crate::controllers::deployment::proportional_scaling::{
         ScaleOperation as Resize, replica_set_fraction as fraction,
@@ -196,20 +197,33 @@ pub(crate) mod deployment_proportional_scaling {
 
 pub(crate) mod deployment_replica_counts {
     pub use crate::controllers::deployment::replica_counts::{
-        compare_by_creation as by_creation, compare_by_size_then_newest as by_size_newer,
-        compare_by_size_then_oldest as by_size_older, filter_active as active,
+        active_replica_sets as active, compare_by_creation as by_creation,
+        compare_by_size_then_newest as by_size_newer, compare_by_size_then_oldest as by_size_older,
+    };
+    pub use crate::controllers::deployment::replica_counts::{
+        parse_replicas_annotations as replicas_annotations,
+        resolve_surge_and_unavailable as resolve_fenceposts,
     };
 }
 
 pub(crate) mod deployment_revision_history {
     pub use crate::controllers::deployment::revision_history::replica_sets_to_prune as superfluous;
+    pub use crate::controllers::deployment::revision_history::{
+        annotate_new_replica_set as set_new_annotations, parse_revision_annotation as revision,
+    };
 }
 
 pub(crate) mod deployment_rolling_update {
     pub use crate::controllers::deployment::rolling_update::next_rollout_step as step;
+    pub use crate::controllers::deployment::rolling_update::{
+        reconcile_new_replica_set as reconcile_new, reconcile_old_replica_sets as reconcile_old,
+        scale_down_old_replica_sets as scale_down_old,
+        scale_down_unhealthy_replicas as cleanup_unhealthy,
+    };
 }
 
 pub(crate) mod deployment_status {
+    pub use crate::controllers::deployment::status::progress_check_delay as requeue_after;
     pub use crate::controllers::deployment::status::{
         calculate_status as calculate, new_condition as condition, rollout_status as rollout,
     };
@@ -231,13 +245,14 @@ pub(crate) mod endpoint_slice_changes_since_sync {
 pub(crate) mod endpoint_slice_pods_to_endpoints {
     pub use crate::controllers::endpoint_slice::pods_to_endpoints::{
         DesiredEndpoints as Wanted, EndpointGroup as Group, ServiceSelectors as Selectors,
-        desired_endpoints as wanted, endpoint_changed as differ, endpoint_id as id,
-        endpoint_ports as ports, has_pod_selector as selects, pod_to_endpoint as endpoint,
+        desired_endpoints as wanted, endpoint_id as id, endpoint_ports as ports,
+        has_endpoint_changed as differ, has_pod_selector as selects, pod_to_endpoint as endpoint,
         should_be_endpoint as belongs,
     };
 }
 
 pub(crate) mod endpoint_slice_reconciler {
+    pub use crate::controllers::endpoint_slice::reconciler::has_same_unreserved_labels as same_labels;
     pub use crate::controllers::endpoint_slice::reconciler::{
         SliceChanges as Changes, plan_slice_changes as changes, slice_labels as labels,
     };
@@ -274,9 +289,9 @@ pub(crate) mod hpa_desired_replicas {
 pub(crate) mod hpa_replica_calculator {
     pub use crate::controllers::hpa::replica_calculator::{
         CalculatorContext as Scene, CalculatorError as Failure, PodMetricMap as Metrics,
-        ReplicaProposal as Proposal, average_value_replicas as average,
-        per_pod_value_replicas as whole_per_pod, resource_replicas as resource,
-        total_value_replicas as whole, utilization_replicas as utilized,
+        ReplicaProposal as Proposal, per_pod_value_replicas as whole_per_pod,
+        replicas_for_average_value as average, replicas_for_resource as resource,
+        replicas_for_total_value as whole, replicas_for_utilization as utilized,
     };
 }
 
@@ -292,11 +307,12 @@ pub(crate) mod hpa_scaling_behavior {
 pub(crate) mod hpa_stabilization {
     pub use crate::controllers::hpa::stabilization::StabilizationWindows as Windows;
     pub use crate::controllers::hpa::stabilization::stabilize_recommendation as stabilize;
+    pub use crate::controllers::hpa::stabilization::stabilize_scale_down as stabilize_down;
 }
 
 pub(crate) mod informers {
     pub use crate::controllers::informers::{
-        InformerEvent as Change, OldAndNew as Sides, PodSelector as Selects,
+        InformerEvent as Change, ObjectVersionPair as Sides, PodSelector as Selects,
     };
 }
 
@@ -309,6 +325,9 @@ pub(crate) mod job_completion_indexes {
         IndexIntervals as Indexes, completion_index as index_of,
         first_pending_indexes as first_pending, split_duplicate_pods as duplicates,
     };
+    pub use crate::controllers::job::completion_indexes::{
+        indexed_pod_name_prefix as generate_name, valid_completion_index as valid_index,
+    };
 }
 
 pub(crate) mod job_pod_failure_backoff {
@@ -319,6 +338,7 @@ pub(crate) mod job_pod_failure_backoff {
 }
 
 pub(crate) mod job_policy {
+    pub use crate::controllers::job::policy::should_replace_only_failed as replaces_only_failed;
     pub use crate::controllers::job::policy::{
         FailurePolicyMatch as Judgement, match_failure_policy as judge,
         match_success_policy as is_success,
@@ -332,7 +352,7 @@ pub(crate) mod longhorn_pod_labels {
 pub(crate) mod node_lifecycle_condition_taints {
     pub use crate::controllers::node_lifecycle::condition_taints::{
         NoExecuteAction as NoExecute, eviction_taint_change as turn, has_taint as has,
-        no_execute_action as no_execute, no_schedule_changes as no_schedule,
+        no_execute_action as no_execute, no_schedule_taint_change as no_schedule,
         remove_no_execute_taints as cleared,
     };
 }
@@ -351,6 +371,7 @@ pub(crate) mod node_lifecycle_zone_eviction_rates {
 }
 
 pub(crate) mod pod_control {
+    pub use crate::controllers::pod_control::cached_controller_key as owner_of;
     pub use crate::controllers::pod_control::{
         AdoptionProgress as Claimed, AdoptionState as Claiming, affected_owners as concerned,
         is_relevant_pod_change as matters, record_pod_creations as creations,
@@ -402,9 +423,14 @@ pub(crate) mod statefulset_plan_pod_changes {
 
 pub(crate) mod statefulset_pod_identity {
     pub use crate::controllers::statefulset::pod_identity::TemplateRevision as Version;
+    pub use crate::controllers::statefulset::pod_identity::{
+        has_all_claim_volumes as storage_matches, has_matching_identity as identity_matches,
+        parse_set_name_and_ordinal as parent_and_ordinal, pod_revision_label as revision_of,
+    };
 }
 
 pub(crate) mod statefulset_pvc_retention {
+    pub use crate::controllers::statefulset::pvc_retention::has_stale_owner as is_stale;
     pub use crate::controllers::statefulset::pvc_retention::owner_patches as patches;
 }
 
@@ -420,4 +446,21 @@ pub(crate) mod taint_eviction {
         TimerDecision as Decision, TolerationTime as Stay, min_toleration_time as shortest,
         no_execute_taints as no_execute, toleration_time as stay,
     };
+}
+
+pub(crate) mod controllers_deployment_recreate {
+    pub use crate::controllers::deployment::recreate::{
+        has_running_old_pods as old_pods_running, plan_scale_old_sets_to_zero as scale_down_old,
+    };
+}
+
+pub(crate) mod controllers_deployment_template_hash {
+    pub use crate::controllers::deployment::template_hash::{
+        find_new_replica_set as find_new, find_old_replica_sets as find_old,
+        hash_template_json as hash, is_equal_ignoring_hash as equal_ignore_hash,
+    };
+}
+
+pub(crate) mod controllers_root_ca_publisher {
+    pub use crate::controllers::root_ca_publisher::build_root_ca_config_map as root_ca;
 }

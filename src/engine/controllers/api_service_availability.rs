@@ -18,7 +18,7 @@ use crate::api::{
 
 use super::config::Config;
 use super::controller_trait::{
-    Controller, ControllerView, QueueHandle, ReconcilePlan, write_status,
+    Controller, ControllerView, QueueHandle, ReconcilePlan, status_update_call,
 };
 use super::informers::{Caches, InformerEvent};
 
@@ -73,18 +73,19 @@ impl Controller for ApiServiceController {
             },
         };
         let available = Condition::new(AVAILABLE, is_available, reason.into(), message.into());
-        let mut conditions = conditions(&api);
+        let mut conditions = parse_status_conditions(&api);
         if !conditions.set(available, view.now) {
             return ReconcilePlan::done();
         }
-        ReconcilePlan::last(vec![write_status(&api, json!({"conditions": conditions}))])
+        ReconcilePlan::last(vec![status_update_call(&api, json!({"conditions": conditions}))])
     }
 }
 
 /// The group versions whose APIService is not available, sorted: `metrics.k8s.io/v1beta1`.
 pub(super) fn unavailable_group_versions(caches: &Caches) -> Vec<String> {
-    let is_down =
-        |api: &&Unstructured| conditions(api).status(&AVAILABLE) == Some(ConditionStatus::False);
+    let is_down = |api: &&Unstructured| {
+        parse_status_conditions(api).status(&AVAILABLE) == Some(ConditionStatus::False)
+    };
     let name = |api: &Unstructured| {
         format!("{}/{}", string_at(api, "/spec/group"), string_at(api, "/spec/version"))
     };
@@ -103,7 +104,7 @@ fn string_at(api: &Unstructured, pointer: &str) -> Str {
     api.at(pointer).and_then(Value::as_str).unwrap_or_default().into()
 }
 
-fn conditions(api: &Unstructured) -> Conditions {
+fn parse_status_conditions(api: &Unstructured) -> Conditions {
     let raw = api.at("/status/conditions");
     raw.and_then(|list| crate::api::json_deserializer::read(list).ok()).unwrap_or_default()
 }

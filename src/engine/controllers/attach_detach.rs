@@ -97,13 +97,13 @@ fn pods_by_node<'v>(
 
 /// The API calls, Events and requeue delay produced by syncing one volume.
 #[derive(Default)]
-struct SyncActions {
+struct VolumeSyncActions {
     calls: Vec<ApiCall>,
     events: Vec<PendingEvent>,
     requeue_after: Option<Span>,
 }
 
-impl SyncActions {
+impl VolumeSyncActions {
     /// Requeues the volume after at most `span`.
     fn requeue_within(&mut self, span: Span) {
         self.requeue_after = Some(self.requeue_after.map_or(span, |current| current.min(span)));
@@ -121,7 +121,7 @@ impl AttachDetachController {
         now: Time,
         attachment: &VolumeAttachment,
         pods: &[&Arc<Pod>],
-        actions: &mut SyncActions,
+        actions: &mut VolumeSyncActions,
     ) {
         let volume = &attachment.spec.source.persistent_volume_name;
         let attachment_key = (volume.clone(), attachment.spec.node_name.clone());
@@ -150,7 +150,7 @@ impl AttachDetachController {
         &mut self,
         view: &ControllerView<'_>,
         attachment: &VolumeAttachment,
-        actions: &mut SyncActions,
+        actions: &mut VolumeSyncActions,
     ) {
         if let Some(since) = attachment.metadata.deletion_timestamp {
             let remaining = ATTACH_DETACH_DURATION.saturating_sub(view.now.0.since(since.0));
@@ -197,7 +197,7 @@ impl AttachDetachController {
         volume: &Str,
         pods: &[&Arc<Pod>],
         others: &[&Arc<Pod>],
-        actions: &mut SyncActions,
+        actions: &mut VolumeSyncActions,
     ) {
         for pod in pods {
             if !self.warned_pods.insert((volume.clone(), pod.metadata.uid)) {
@@ -295,7 +295,7 @@ impl Controller for AttachDetachController {
             return ReconcilePlan::done();
         }
         let users = volume.map(|volume| pods_by_node(view, volume)).unwrap_or_default();
-        let mut actions = SyncActions::default();
+        let mut actions = VolumeSyncActions::default();
         for attachment in &attachments {
             match users.get(&attachment.spec.node_name) {
                 Some(pods) if !attachment.metadata.is_terminating() => {
@@ -400,11 +400,11 @@ mod tests {
     fn volume_is_force_detached_from_a_failed_node_after_six_minutes() {
         let mut harness = harness_with_volume();
         create_running_pod(&mut harness, "a", "n1");
-        harness.advance(Span::secs(10));
+        harness.advance_clock(Span::secs(10));
         assert_eq!(attached_nodes(&harness), ["n1"]);
         fail_node(&mut harness, "n1");
         create_running_pod(&mut harness, "b", "n2");
-        harness.advance(Span::mins(20));
+        harness.advance_clock(Span::mins(20));
         assert_eq!(attached_nodes(&harness), ["n1"], "the pod on the dead machine still needs it");
         let events = harness.event_messages().join("\n");
         assert!(
@@ -413,9 +413,9 @@ mod tests {
             )
         );
         harness.remove(Kind::Pod, &default_namespace_key("a"));
-        harness.advance(Span::mins(5));
+        harness.advance_clock(Span::mins(5));
         assert_eq!(attached_nodes(&harness), ["n1"]);
-        harness.advance(Span::mins(2));
+        harness.advance_clock(Span::mins(2));
         assert_eq!(attached_nodes(&harness), ["n2"]);
     }
 
@@ -423,7 +423,7 @@ mod tests {
     fn volume_is_detached_immediately_from_an_out_of_service_node() {
         let mut harness = harness_with_volume();
         create_running_pod(&mut harness, "a", "n1");
-        harness.advance(Span::secs(10));
+        harness.advance_clock(Span::secs(10));
         fail_node(&mut harness, "n1");
         harness.modify::<Node>(&ObjectKey::new("", "n1"), |node| {
             let effect = TaintEffect::NoExecute;
@@ -431,7 +431,7 @@ mod tests {
         });
         harness.remove(Kind::Pod, &default_namespace_key("a"));
         create_running_pod(&mut harness, "b", "n2");
-        harness.advance(Span::secs(10));
+        harness.advance_clock(Span::secs(10));
         assert_eq!(attached_nodes(&harness), ["n2"]);
     }
 }

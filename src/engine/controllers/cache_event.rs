@@ -14,7 +14,7 @@ pub struct InformerEvent {
 }
 
 /// The old and new objects of an [`InformerEvent`], downcast to one kind.
-pub type OldAndNew<'a, R> = (Option<&'a Arc<R>>, Option<&'a Arc<R>>);
+pub type ObjectVersionPair<'a, R> = (Option<&'a Arc<R>>, Option<&'a Arc<R>>);
 
 impl InformerEvent {
     /// The new object, or the last known state of a deleted one.
@@ -31,7 +31,7 @@ impl InformerEvent {
     }
 
     /// The old and new objects as kind `R`, or `None` for another kind.
-    pub fn of<R: Resource>(&self) -> Option<OldAndNew<'_, R>> {
+    pub fn of<R: Resource>(&self) -> Option<ObjectVersionPair<'_, R>> {
         if self.kind() != R::KIND {
             return None;
         }

@@ -20,7 +20,7 @@ use crate::wire::api::{ApiCall, VerbAndSubresource};
 
 use super::config::Config;
 use super::controller_trait::{
-    Controller, ControllerView, QueueHandle, ReconcilePlan, write_status,
+    Controller, ControllerView, QueueHandle, ReconcilePlan, status_update_call,
 };
 use super::informers::InformerEvent;
 
@@ -47,10 +47,14 @@ fn unsigned_kubelet_csr(view: &ControllerView<'_>, key: &ObjectKey) -> Option<Ar
     (is_self_node_client_csr(&request) && certificate_expiry(&request).is_none()).then_some(request)
 }
 
-fn write_status_field(request: &Unstructured, field: &str, value: Value) -> ReconcilePlan<()> {
+fn plan_status_field_update(
+    request: &Unstructured,
+    field: &str,
+    value: Value,
+) -> ReconcilePlan<()> {
     let mut status = request.at("/status").cloned().unwrap_or_else(|| json!({}));
     status[field] = value;
-    ReconcilePlan::last(vec![write_status(request, status)])
+    ReconcilePlan::last(vec![status_update_call(request, status)])
 }
 
 impl Controller for CertificateApprover {
@@ -90,7 +94,7 @@ impl Controller for CertificateApprover {
         let message = "Auto approving self kubelet client certificate after SubjectAccessReview.";
         let approved = json!({"type": "Approved", "status": "True", "reason": "AutoApproved",
             "message": message, "lastUpdateTime": view.now});
-        write_status_field(&request, "conditions", json!([approved]))
+        plan_status_field_update(&request, "conditions", json!([approved]))
     }
 }
 
@@ -127,7 +131,7 @@ impl Controller for CertificateSigner {
         let validity = view.config.cluster_signing_duration;
         let validity =
             if validity < SHORT_VALIDITY { validity } else { validity.saturating_sub(BACKDATE) };
-        write_status_field(
+        plan_status_field_update(
             &request,
             "certificate",
             issue_certificate(&request, Time(view.now.0 + validity)).into(),

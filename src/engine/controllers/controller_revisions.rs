@@ -223,7 +223,7 @@ impl DesiredRevision {
     pub fn object(&self) -> ControllerRevision {
         let (kind, owner) = &self.owner;
         let json = serde_json::to_vec(&self.data).unwrap_or_default();
-        let hash = template_hash::hash(&json, Some(self.collisions));
+        let hash = template_hash::hash_template_json(&json, Some(self.collisions));
         let metadata = ObjectMeta {
             name: format!("{}-{hash}", owner.name).into(),
             namespace: owner.namespace.clone(),
@@ -275,7 +275,7 @@ impl PendingRevisionCall {
     }
 }
 
-pub fn delete_revision(revision: &ControllerRevision) -> ApiCall {
+pub fn delete_revision_call(revision: &ControllerRevision) -> ApiCall {
     let key: ObjectKey = revision.key();
     ApiCall::Delete { kind: Kind::ControllerRevision, key, options: DeleteOptions::default() }
 }

@@ -235,7 +235,7 @@ pub trait Controller: Clone + Debug + Send + Sync + 'static {
 }
 
 /// Builds the status update for an unstructured object.
-pub(super) fn write_status(object: &Unstructured, status: Value) -> ApiCall {
+pub(super) fn status_update_call(object: &Unstructured, status: Value) -> ApiCall {
     let mut new = object.clone();
     new.metadata.rest.set("status", Some(status));
     ApiCall::Update { object: Object::Stored(Arc::new(new)), part: ObjectPart::Status }

@@ -13,8 +13,8 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use crate::api::device_taint_rule::DeviceTaint;
-use crate::api::device_taints::{DeviceToleration, NO_EXECUTE, taints_of};
-use crate::api::resource_claims::{DeviceId, claim_allocation, reserved_for};
+use crate::api::device_taints::{DeviceToleration, NO_EXECUTE, collect_device_taints};
+use crate::api::resource_claims::{DeviceId, claim_allocation, reserved_pod_uids};
 use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{Condition, Kind, Object, ObjectKey, Pod, Time, Uid};
 use crate::kernel::{OrderedMap, Span};
@@ -80,8 +80,11 @@ fn eviction_time(view: &ControllerView<'_>, claim: &Object) -> Option<Time> {
     let rules: Vec<&Object> = view.caches.all_stored(Kind::DeviceTaintRule).collect();
     let mut times = Vec::new();
     for device in claim_allocation(claim)?.devices.results {
-        let taints =
-            taints_of(&device.id, find_device(view, &device.id).unwrap_or(&Value::Null), &rules);
+        let taints = collect_device_taints(
+            &device.id,
+            find_device(view, &device.id).unwrap_or(&Value::Null),
+            &rules,
+        );
         for taint in taints.iter().filter(|taint| taint.effect == NO_EXECUTE) {
             let since = taint.time_added.unwrap_or(view.now);
             times.extend(
@@ -94,7 +97,7 @@ fn eviction_time(view: &ControllerView<'_>, claim: &Object) -> Option<Time> {
 
 /// The non-terminating pods that the claim is reserved for.
 fn consuming_pods<'v>(view: &ControllerView<'v>, claim: &Object) -> Vec<&'v Arc<Pod>> {
-    let (meta, uids) = (claim.meta(), reserved_for(claim));
+    let (meta, uids) = (claim.meta(), reserved_pod_uids(claim));
     let entries = meta.rest.at("/status/reservedFor").and_then(Value::as_array);
     let names = entries.into_iter().flatten().filter_map(|consumer| consumer["name"].as_str());
     let pods = names

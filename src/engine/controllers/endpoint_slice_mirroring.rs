@@ -131,8 +131,8 @@ fn array_field<'v>(owner: &'v Value, field: &str) -> impl Iterator<Item = &'v Va
 
 /// Builds the unnamed slices that mirror an Endpoints object.
 fn mirrored_slices(endpoints: &Object) -> Vec<EndpointSlice> {
-    type ByAddress = OrderedMap<Vec<Str>, Endpoint>;
-    let mut groups: OrderedMap<(&str, Vec<EndpointPort>), ByAddress> = OrderedMap::new();
+    type EndpointsByAddress = OrderedMap<Vec<Str>, Endpoint>;
+    let mut groups: OrderedMap<(&str, Vec<EndpointPort>), EndpointsByAddress> = OrderedMap::new();
     let raw = endpoints.to_json();
     for subset in array_field(&raw, "subsets") {
         let mut ports: Vec<EndpointPort> =
@@ -232,7 +232,7 @@ fn plan_slice_calls(
 
 /// Ignores the order of ports and endpoints, which is arbitrary in slices from a real cluster.
 fn is_up_to_date(current: &EndpointSlice, desired: &EndpointSlice) -> bool {
-    fn compared_fields(endpoint: &Endpoint) -> (&[Str], bool, &Str, &Str) {
+    fn endpoint_comparison_key(endpoint: &Endpoint) -> (&[Str], bool, &Str, &Str) {
         (&endpoint.addresses, endpoint.conditions.ready, &endpoint.hostname, &endpoint.node_name)
     }
     let (mut ports, mut endpoints) = (current.ports.clone(), current.endpoints.clone());
@@ -242,5 +242,8 @@ fn is_up_to_date(current: &EndpointSlice, desired: &EndpointSlice) -> bool {
         && current.metadata.labels == desired.metadata.labels
         && current.metadata.annotations == desired.metadata.annotations
         && ports == desired.ports
-        && endpoints.iter().map(compared_fields).eq(desired.endpoints.iter().map(compared_fields))
+        && endpoints
+            .iter()
+            .map(endpoint_comparison_key)
+            .eq(desired.endpoints.iter().map(endpoint_comparison_key))
 }

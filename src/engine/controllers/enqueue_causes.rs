@@ -32,7 +32,7 @@ impl<K: Ord + Clone> EnqueueCauses<K> {
     }
 
     /// Records the event that caused a key to be enqueued with a delay.
-    pub(super) fn add_after(&mut self, key: &K, event: Option<EventId>) {
+    pub(super) fn record_delayed_cause(&mut self, key: &K, event: Option<EventId>) {
         if let Some(event) = event {
             self.delayed.insert(key.clone(), event);
         }

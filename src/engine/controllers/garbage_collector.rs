@@ -21,7 +21,7 @@ use std::collections::VecDeque;
 
 use crate::api::{Kind, Object, ObjectKey, ObjectMeta, ObjectReference, OwnerReference, Str, Uid};
 use crate::kernel::OrderedSet;
-use crate::wire::api::{ApiCall, DeleteOptions, Patch, Propagation, StatusReason};
+use crate::wire::api::{ApiCall, DeleteOptions, DeletionPropagation, Patch, StatusReason};
 
 use super::config::Config;
 use super::controller_trait::{
@@ -137,7 +137,8 @@ impl Controller for GarbageCollector {
         };
         if let Some(old) = old.filter(lost) {
             for owner in &old.meta().owner_references {
-                let waits = |owner: &Object| awaits_finalizer(owner.meta(), &FINALIZER_FOREGROUND);
+                let waits =
+                    |owner: &Object| is_awaiting_finalizer(owner.meta(), &FINALIZER_FOREGROUND);
                 if let Some(owner) = cached_owner(view, old.meta(), owner).filter(waits) {
                     queue.add(GcTask::Delete(identity(&owner)));
                 }
@@ -161,7 +162,7 @@ impl Controller for GarbageCollector {
                     let meta = object.meta();
                     meta.uid == id.uid
                         && meta.is_terminating()
-                        && !awaits_finalizer(meta, &FINALIZER_FOREGROUND)
+                        && !is_awaiting_finalizer(meta, &FINALIZER_FOREGROUND)
                 };
                 if cached.as_ref().is_some_and(is_deleting) {
                     return ReconcilePlan::done();
@@ -200,10 +201,13 @@ impl Controller for GarbageCollector {
             GcPhase::Orphaning | GcPhase::Unblocking(_) if results.iter().any(is_failure) => {
                 ReconcilePlan::retry()
             }
-            GcPhase::Orphaning => ReconcilePlan::last(vec![remove_finalizer(id, FINALIZER_ORPHAN)]),
-            GcPhase::Unblocking(latest) => {
-                ReconcilePlan::last(vec![build_delete_call(&latest, Propagation::Foreground)])
+            GcPhase::Orphaning => {
+                ReconcilePlan::last(vec![remove_finalizer_call(id, FINALIZER_ORPHAN)])
             }
+            GcPhase::Unblocking(latest) => ReconcilePlan::last(vec![build_delete_call(
+                &latest,
+                DeletionPropagation::Foreground,
+            )]),
         }
     }
 }
@@ -226,7 +230,7 @@ impl GarbageCollector {
         let Some(latest) = latest.filter(|latest| latest.meta().uid == id.uid) else {
             return ReconcilePlan::done();
         };
-        if awaits_finalizer(latest.meta(), &FINALIZER_FOREGROUND) {
+        if is_awaiting_finalizer(latest.meta(), &FINALIZER_FOREGROUND) {
             let blocks = |object: &Object| {
                 let owners = &object.meta().owner_references;
                 owners.iter().any(|owner| owner.uid == id.uid && owner.block_owner_deletion)
@@ -234,7 +238,7 @@ impl GarbageCollector {
             if view.caches.dependents(id.uid).any(|dependent| blocks(&dependent)) {
                 return ReconcilePlan::done();
             }
-            return ReconcilePlan::last(vec![remove_finalizer(id, FINALIZER_FOREGROUND)]);
+            return ReconcilePlan::last(vec![remove_finalizer_call(id, FINALIZER_FOREGROUND)]);
         }
         let owners = latest.meta().owner_references.clone();
         if owners.is_empty() {
@@ -286,7 +290,7 @@ impl GarbageCollector {
                     }
                     dangling.push(owner);
                 }
-                Some(found) if awaits_finalizer(found.meta(), &FINALIZER_FOREGROUND) => {
+                Some(found) if is_awaiting_finalizer(found.meta(), &FINALIZER_FOREGROUND) => {
                     waiting.push(owner);
                 }
                 Some(_) => solid += 1,
@@ -300,20 +304,21 @@ impl GarbageCollector {
             return ReconcilePlan::last(calls).saying(events);
         }
         let propagation = if !waiting.is_empty() && view.caches.count_dependents(uid) > 0 {
-            let waits = |object: Object| awaits_finalizer(object.meta(), &FINALIZER_FOREGROUND);
+            let waits =
+                |object: Object| is_awaiting_finalizer(object.meta(), &FINALIZER_FOREGROUND);
             if view.caches.dependents(uid).any(waits) {
                 // The objects may form an ownership cycle, which would deadlock the deletion.
                 let calls = unblock_owner_deletion(latest);
                 return ReconcilePlan::then(calls, GcPhase::Unblocking(latest.clone()))
                     .saying(events);
             }
-            Propagation::Foreground
+            DeletionPropagation::Foreground
         } else if has_finalizer(latest.meta(), &FINALIZER_ORPHAN) {
-            Propagation::Orphan
+            DeletionPropagation::Orphan
         } else if has_finalizer(latest.meta(), &FINALIZER_FOREGROUND) {
-            Propagation::Foreground
+            DeletionPropagation::Foreground
         } else {
-            Propagation::Background
+            DeletionPropagation::Background
         };
         ReconcilePlan::last(vec![build_delete_call(latest, propagation)]).saying(events)
     }
@@ -341,15 +346,15 @@ fn on_added_or_updated(
         // A new dependent must not block a foreground deletion forever.
         let absent_or_waiting = |owner: &OwnerReference| {
             cached_owner(view, new.meta(), owner)
-                .is_none_or(|cached| awaits_finalizer(cached.meta(), &FINALIZER_FOREGROUND))
+                .is_none_or(|cached| is_awaiting_finalizer(cached.meta(), &FINALIZER_FOREGROUND))
         };
         if owners.iter().any(absent_or_waiting) {
             queue.add(GcTask::Delete(identity(new)));
         }
     }
     let begins = |finalizer: &Str| {
-        awaits_finalizer(new.meta(), finalizer)
-            && !old.is_some_and(|old| awaits_finalizer(old.meta(), finalizer))
+        is_awaiting_finalizer(new.meta(), finalizer)
+            && !old.is_some_and(|old| is_awaiting_finalizer(old.meta(), finalizer))
     };
     if begins(&FINALIZER_ORPHAN) {
         queue.add(GcTask::Orphan(identity(new)));
@@ -416,7 +421,7 @@ fn has_finalizer(meta: &ObjectMeta, finalizer: &Str) -> bool {
 }
 
 /// Whether the object is terminating and has `finalizer`.
-fn awaits_finalizer(meta: &ObjectMeta, finalizer: &Str) -> bool {
+fn is_awaiting_finalizer(meta: &ObjectMeta, finalizer: &Str) -> bool {
     meta.is_terminating() && has_finalizer(meta, finalizer)
 }
 
@@ -424,7 +429,7 @@ fn build_get_call(kind: Kind, key: ObjectKey) -> ApiCall {
     ApiCall::Get { kind, key }
 }
 
-fn build_delete_call(object: &Object, propagation: Propagation) -> ApiCall {
+fn build_delete_call(object: &Object, propagation: DeletionPropagation) -> ApiCall {
     let options =
         DeleteOptions { uid: Some(object.meta().uid), propagation, ..DeleteOptions::default() };
     ApiCall::Delete { kind: object.kind(), key: object.key(), options }
@@ -449,7 +454,7 @@ fn remove_owner_reference(object: &Object, owner: Uid) -> Option<ApiCall> {
     Some(ApiCall::Patch { kind: object.kind(), key: object.key(), patch })
 }
 
-fn remove_finalizer(id: &ObjectIdentity, finalizer: Str) -> ApiCall {
+fn remove_finalizer_call(id: &ObjectIdentity, finalizer: Str) -> ApiCall {
     let patch = Box::new(Patch::RemoveFinalizers(vec![finalizer]));
     ApiCall::Patch { kind: id.kind, key: id.key.clone(), patch }
 }

@@ -19,7 +19,7 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use crate::api::gateway::{GATEWAY, GATEWAY_CLASS, HTTP_ROUTE, REFERENCE_GRANT};
-use crate::api::service_account::user_of_pods;
+use crate::api::service_account::pod_user_name;
 use crate::api::{
     EndpointSlice, Kind, Namespace, Object, ObjectKey, Pod, Service, Str, Unstructured,
 };
@@ -28,7 +28,7 @@ use crate::wire::gateway_routing_table::{GatewayProgram, GatewayTable};
 
 use super::config::Config;
 use super::controller_trait::{
-    Controller, ControllerView, QueueHandle, ReconcilePlan, write_status,
+    Controller, ControllerView, QueueHandle, ReconcilePlan, status_update_call,
 };
 use super::informers::{Caches, InformerEvent};
 
@@ -117,10 +117,10 @@ impl Controller for GatewayController {
     }
 
     fn reconcile(&mut self, view: &ControllerView<'_>, _key: &GatewaySyncKey) -> ReconcilePlan<()> {
-        let Some((pod, program)) = active_controller(view.caches) else {
+        let Some((pod, program)) = find_active_controller_pod(view.caches) else {
             return ReconcilePlan::done();
         };
-        self.user = Some(user_of_pods(&pod.metadata.namespace, &pod.spec));
+        self.user = Some(pod_user_name(&pod.metadata.namespace, &pod.spec));
         for namespace in view.caches.all::<Namespace>().iter() {
             self.table.set_namespace(&namespace.metadata.name, Some(namespace));
         }
@@ -158,7 +158,7 @@ fn update_status_if_changed(object: &Unstructured, status: Value) -> Option<ApiC
     if status.is_null() || object.at("/status") == Some(&status) {
         return None;
     }
-    Some(write_status(object, status))
+    Some(status_update_call(object, status))
 }
 
 /// Whether the slice contains a Gateway controller pod.
@@ -171,7 +171,7 @@ fn has_controller_pod(slice: &EndpointSlice, caches: &Caches) -> bool {
 }
 
 /// The first ready Gateway controller pod behind any Service.
-fn active_controller(caches: &Caches) -> Option<(&Arc<Pod>, GatewayProgram)> {
+fn find_active_controller_pod(caches: &Caches) -> Option<(&Arc<Pod>, GatewayProgram)> {
     let mut services = caches.all::<Service>().iter();
     services.find_map(|service| controller_pods(service, caches).find(|(pod, _)| pod.is_ready()))
 }

@@ -34,7 +34,7 @@ use label_indexes::LabelIndexes;
 use quota_totals::QuotaTotals;
 use zone_totals::ZoneTotals;
 
-pub use super::cache_event::{InformerEvent, OldAndNew};
+pub use super::cache_event::{InformerEvent, ObjectVersionPair};
 pub use super::pod_counts_by_owner::PodSelector;
 
 #[doc(hidden)]
@@ -267,14 +267,14 @@ const UNWATCHED: &[Kind] = &[
 
 /// Creates an informer with the indexes common to all kinds.
 fn new_indexed_informer<R: Resource>() -> Informer<R> {
-    Informer::new(builtin_informer_id(R::KIND)).index(controller_key).index(orphan_key)
+    Informer::new(builtin_informer_id(R::KIND)).index(controller_index_key).index(orphan_index_key)
 }
 
-fn controller_key<R: Resource>(object: &R) -> Option<IndexKey> {
+fn controller_index_key<R: Resource>(object: &R) -> Option<IndexKey> {
     object.meta().controller().map(|owner| IndexKey::Uid(owner.uid))
 }
 
-fn orphan_key<R: Resource>(object: &R) -> Option<IndexKey> {
+fn orphan_index_key<R: Resource>(object: &R) -> Option<IndexKey> {
     let meta = object.meta();
     meta.controller().is_none().then(|| IndexKey::Name(meta.namespace.clone()))
 }

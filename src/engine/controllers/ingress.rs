@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use crate::api::ingress::IngressRules;
 use crate::api::service::ServiceType;
-use crate::api::service_account::user_of_pods;
+use crate::api::service_account::pod_user_name;
 use crate::api::{EndpointSlice, Kind, Object, ObjectKey, Pod, Service, Str};
 use crate::kernel::OrderedSet;
 use crate::wire::api::ApiCall;
@@ -21,7 +21,7 @@ use crate::wire::ingress_routing_table::{IngressTable, controller_for_image};
 
 use super::config::Config;
 use super::controller_trait::{
-    Controller, ControllerView, EventBuilder, QueueHandle, ReconcilePlan, write_status,
+    Controller, ControllerView, EventBuilder, QueueHandle, ReconcilePlan, status_update_call,
 };
 use super::informers::{Caches, InformerEvent};
 
@@ -68,7 +68,9 @@ impl Controller for IngressController {
             return;
         }
         let is_relevant = || match change.new.as_ref().or(change.old.as_ref()) {
-            Some(Object::Service(service)) => ready_controller(service, view.caches).is_some(),
+            Some(Object::Service(service)) => {
+                find_ready_ingress_controller(service, view.caches).is_some()
+            }
             Some(Object::EndpointSlice(slice)) => has_controller_pod(slice, view.caches),
             Some(_) | None => true,
         };
@@ -89,7 +91,7 @@ impl Controller for IngressController {
             return ReconcilePlan::done();
         };
         self.user = Some(user);
-        let call = write_status(&ingress, json!({"loadBalancer": {"ingress": addresses}}));
+        let call = status_update_call(&ingress, json!({"loadBalancer": {"ingress": addresses}}));
         let mut events = EventBuilder::about(Kind::Ingress, &ingress.metadata);
         events.say("Sync", "Scheduled for sync");
         ReconcilePlan::last(vec![call]).saying(events.take())
@@ -108,7 +110,10 @@ fn controller_in_pod(pod: &Pod) -> Option<&'static str> {
 }
 
 /// The controller name and user name of a ready ingress controller pod behind the Service.
-fn ready_controller(service: &Service, caches: &Caches) -> Option<(&'static str, Str)> {
+fn find_ready_ingress_controller(
+    service: &Service,
+    caches: &Caches,
+) -> Option<(&'static str, Str)> {
     let selector = &service.spec.selector;
     if selector.is_empty() {
         return None;
@@ -116,7 +121,7 @@ fn ready_controller(service: &Service, caches: &Caches) -> Option<(&'static str,
     let mut pods = caches.pods_with(&service.metadata.namespace, selector);
     let (pod, program) =
         pods.find_map(|pod| Some((pod, controller_in_pod(pod).filter(|_| pod.is_ready())?)))?;
-    Some((program, user_of_pods(&pod.metadata.namespace, &pod.spec)))
+    Some((program, pod_user_name(&pod.metadata.namespace, &pod.spec)))
 }
 
 /// The addresses and user name of the Ingress's controller, if it has an address yet.
@@ -129,7 +134,7 @@ fn ingress_addresses(ingress: &IngressRules, caches: &Caches) -> Option<(Value, 
     }
     let mut services = caches.node_port_services();
     let (service, user) = services.find_map(|service| {
-        let (program, user) = ready_controller(service, caches)?;
+        let (program, user) = find_ready_ingress_controller(service, caches)?;
         table.belongs(ingress, program).then_some((service, user))
     })?;
     let entries: Vec<Value> = if service.spec.kind == ServiceType::LoadBalancer {

@@ -8,7 +8,7 @@
 //!
 //! Source: longhorn/longhorn-manager:app/daemon.go `startManager`, types/types.go.
 
-use crate::api::service_account::user_of_pods;
+use crate::api::service_account::pod_user_name;
 use crate::api::{DaemonSet, Kind, Labels, Object, ObjectKey, Pod, Str};
 use crate::programs::reference::repository;
 use crate::wire::api::{ApiCall, Patch, VerbAndSubresource};
@@ -53,7 +53,7 @@ impl Controller for LonghornManager {
     }
 
     fn spelled(call: &ApiCall) -> Option<VerbAndSubresource> {
-        super::patch_as_update(call)
+        super::update_spelling_for_patch(call)
     }
 
     fn caller(&self, _call: &ApiCall) -> Option<Str> {
@@ -76,7 +76,7 @@ impl Controller for LonghornManager {
             return ReconcilePlan::done();
         };
         let Some(labels) = manager_pod_labels(&set) else { return ReconcilePlan::done() };
-        self.user = set.pod_spec().map(|spec| user_of_pods(&key.namespace, spec));
+        self.user = set.pod_spec().map(|spec| pod_user_name(&key.namespace, spec));
         let set_all = || labels.iter().map(|(key, value)| (key.clone(), Some(value.clone())));
         let pods = view.caches.controlled_by::<Pod>(set.meta().uid);
         let unlabeled =

@@ -119,7 +119,7 @@ impl ControllerManager {
         } else {
             self.caches.inform(cx, &mut self.client);
         }
-        self.drain_client(cx);
+        self.process_client_input(cx);
     }
 
     /// Drops all state; a controller manager persists nothing.
@@ -143,7 +143,7 @@ impl ControllerManager {
             ControllersIn::Metrics(usage) => self.on_metrics(cx, &usage),
             ControllersIn::Timer(timer) => self.on_timer(cx, timer),
         }
-        self.drain_client(cx);
+        self.process_client_input(cx);
     }
 
     /// Whether this manager holds the Lease.
@@ -207,7 +207,7 @@ impl ControllerManager {
     }
 
     /// Processes all pending input from the API client.
-    fn drain_client(&mut self, cx: &mut Cx<'_>) {
+    fn process_client_input(&mut self, cx: &mut Cx<'_>) {
         while let Some(incoming) = self.client.next() {
             match incoming {
                 Incoming::Answer { tag, result } => self.on_response(cx, tag, result),

@@ -104,6 +104,6 @@ fn finish_after_create<P>(answers: &[CallResult]) -> controller_trait::Reconcile
 
 /// Reports a patch request as an update request. This is used where the upstream controller writes the whole
 /// object.
-fn patch_as_update(call: &ApiCall) -> Option<VerbAndSubresource> {
+fn update_spelling_for_patch(call: &ApiCall) -> Option<VerbAndSubresource> {
     matches!(call, ApiCall::Patch { .. }).then(|| ("update", call.subresource()))
 }

@@ -17,7 +17,7 @@ use crate::api::{Condition, Kind, Namespace, Object, ObjectKey, Str, Time};
 use crate::client::RetryLimit;
 use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{
-    ApiCall, ApiOk, DeleteOptions, ObjectPart, Patch, Scope, VerbAndSubresource,
+    ApiCall, ApiOk, DeleteOptions, ListWatchScope, ObjectPart, Patch, VerbAndSubresource,
 };
 
 use super::api_service_availability;
@@ -75,7 +75,7 @@ impl Controller for NamespaceController {
     }
 
     fn spelled(call: &ApiCall) -> Option<VerbAndSubresource> {
-        super::patch_as_update(call)
+        super::update_spelling_for_patch(call)
     }
 
     fn observe(
@@ -115,7 +115,7 @@ impl Controller for NamespaceController {
         match progress {
             NamespaceSyncPhase::Fresh => match results.first().and_then(response_object) {
                 Some(object) if needs_finalizing(object) => ReconcilePlan::then(
-                    list_all_kinds(view, &key.name),
+                    list_calls_for_all_kinds(view, &key.name),
                     NamespaceSyncPhase::List(object.clone()),
                 ),
                 Some(_) | None => ReconcilePlan::done(),
@@ -125,7 +125,7 @@ impl Controller for NamespaceController {
                 ReconcilePlan::then(calls, NamespaceSyncPhase::Delete(namespace))
             }
             NamespaceSyncPhase::Delete(namespace) => ReconcilePlan::then(
-                list_all_kinds(view, &key.name),
+                list_calls_for_all_kinds(view, &key.name),
                 NamespaceSyncPhase::Count(namespace),
             ),
             NamespaceSyncPhase::Count(namespace) => finalize_if_empty(view, &namespace, &results),
@@ -142,8 +142,8 @@ fn needs_finalizing(object: &Object) -> bool {
 }
 
 /// Lists every kind of object in a namespace, custom ones included.
-fn list_all_kinds(view: &ControllerView<'_>, namespace: &Str) -> Vec<ApiCall> {
-    let scope = Scope { namespace: Some(namespace.clone()), ..Scope::default() };
+fn list_calls_for_all_kinds(view: &ControllerView<'_>, namespace: &Str) -> Vec<ApiCall> {
+    let scope = ListWatchScope { namespace: Some(namespace.clone()), ..ListWatchScope::default() };
     let kinds = Kind::ALL.into_iter().chain(view.caches.custom_kinds());
     let kinds = kinds.filter(|kind| kind.is_namespaced());
     kinds.map(|kind| ApiCall::List { kind, scope: scope.clone() }).collect()
@@ -236,7 +236,11 @@ fn discovery_condition(undiscovered: &[String]) -> Condition {
 }
 
 /// Patches the conditions if any changed.
-fn update_conditions(namespace: &Object, desired: Vec<Condition>, now: Time) -> Option<ApiCall> {
+fn conditions_patch_call(
+    namespace: &Object,
+    desired: Vec<Condition>,
+    now: Time,
+) -> Option<ApiCall> {
     let mut conditions = namespace.conditions().cloned().unwrap_or_default();
     let mut changed = false;
     for condition in desired {
@@ -266,7 +270,7 @@ fn finalize_if_empty(
     };
     if let Some(next) = next {
         let call =
-            update_conditions(namespace, deletion_conditions(results, &undiscovered), view.now);
+            conditions_patch_call(namespace, deletion_conditions(results, &undiscovered), view.now);
         return ReconcilePlan { calls: call.into_iter().collect(), events: Vec::new(), next };
     }
     let Some(namespace) = namespace.as_kind::<Namespace>() else { return ReconcilePlan::done() };
@@ -305,9 +309,9 @@ mod tests {
         harness.modify::<Namespace>(&ObjectKey::new("", "default"), |namespace| {
             namespace.metadata.deletion_timestamp = Some(now);
         });
-        harness.advance(Span::secs(4));
+        harness.advance_clock(Span::secs(4));
         assert_eq!(harness.take_writes(), [""; 0]);
-        harness.advance(Span::secs(2));
+        harness.advance_clock(Span::secs(2));
         // Only the pod remains, because of its grace period.
         assert_eq!(
             (harness.list_objects::<ReplicaSet>().len(), harness.list_objects::<ConfigMap>().len()),
@@ -318,7 +322,7 @@ mod tests {
             (1, 1)
         );
         harness.remove(Kind::Pod, &pod.key());
-        harness.advance(Span::secs(16));
+        harness.advance_clock(Span::secs(16));
         assert!(harness.list_objects::<Namespace>().is_empty());
     }
 }

@@ -136,7 +136,10 @@ pub fn record_pod_deletions<'a>(
 }
 
 /// The key of an object's controller, if it is of kind `O` and is in the cache.
-pub fn owner_of<O: Cached>(view: &ControllerView<'_>, meta: &ObjectMeta) -> Option<ObjectKey> {
+pub fn cached_controller_key<O: Cached>(
+    view: &ControllerView<'_>,
+    meta: &ObjectMeta,
+) -> Option<ObjectKey> {
     let owner = meta.controller().filter(|owner| owner.kind == O::KIND)?;
     let key = ObjectKey { namespace: meta.namespace.clone(), name: owner.name.clone() };
     let found = view.caches.get::<O>(&key)?;
@@ -150,7 +153,9 @@ pub fn affected_owners<O: Cached>(
     (old, new): (Option<&Arc<Pod>>, Option<&Arc<Pod>>),
     selector: fn(&O) -> &LabelSelector,
 ) -> Vec<ObjectKey> {
-    let owner_key = |pod: Option<&Arc<Pod>>| pod.and_then(|pod| owner_of::<O>(view, &pod.metadata));
+    let owner_key = |pod: Option<&Arc<Pod>>| {
+        pod.and_then(|pod| cached_controller_key::<O>(view, &pod.metadata))
+    };
     let (before, after) = (owner_key(old), owner_key(new));
     let mut keys: Vec<ObjectKey> = before.into_iter().chain(after).collect();
     keys.dedup();

@@ -88,10 +88,10 @@ pub struct PodCounts {
 }
 
 /// A pod's controller UID, labels and readiness.
-type CountedFields<'p> = (Uid, &'p Labels, bool);
+type CountedPodFields<'p> = (Uid, &'p Labels, bool);
 
 /// Returns `None` for terminated, terminating and unowned pods.
-fn counted_fields(pod: &Arc<Pod>) -> Option<CountedFields<'_>> {
+fn counted_fields(pod: &Arc<Pod>) -> Option<CountedPodFields<'_>> {
     let active = !pod.is_terminal() && !pod.metadata.is_terminating();
     let owner = pod.metadata.controller().filter(|_| active)?;
     Some((owner.uid, &pod.metadata.labels, pod.is_ready()))
@@ -107,12 +107,12 @@ impl PodCounts {
     pub fn change(&mut self, old: Option<&Arc<Pod>>, new: Option<&Arc<Pod>>) {
         let (old, new) = (old.and_then(counted_fields), new.and_then(counted_fields));
         if old != new {
-            old.into_iter().for_each(|pod| self.add_pod(pod, -1));
-            new.into_iter().for_each(|pod| self.add_pod(pod, 1));
+            old.into_iter().for_each(|pod| self.adjust_pod_counts(pod, -1));
+            new.into_iter().for_each(|pod| self.adjust_pod_counts(pod, 1));
         }
     }
 
-    fn add_pod(&mut self, (controller, labels, ready): CountedFields<'_>, delta: i32) {
+    fn adjust_pod_counts(&mut self, (controller, labels, ready): CountedPodFields<'_>, delta: i32) {
         let labels = shared_labels(labels);
         let groups = self.groups.get_or_default(&controller);
         let index = groups.iter().position(|group| group.labels == labels).unwrap_or_else(|| {

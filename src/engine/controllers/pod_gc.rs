@@ -97,7 +97,7 @@ impl Controller for PodGarbageCollector {
         view: &ControllerView<'_>,
         _key: &PodGcKey,
     ) -> ReconcilePlan<PodGcPhase> {
-        let missing = self.nodes_past_quarantine(view);
+        let missing = self.collect_nodes_past_quarantine(view);
         if missing.is_empty() {
             return mark_failed_and_delete(find_candidates(view, &[]), view.now);
         }
@@ -130,7 +130,9 @@ impl Controller for PodGarbageCollector {
             PodGcPhase::Mark { marked, ended } => {
                 let marked = marked.into_iter().zip(&answers);
                 let marked = marked.filter(|(_, answer)| answer.is_ok()).map(|(pod, _)| pod);
-                ReconcilePlan::last(ended.into_iter().chain(marked).map(force_delete).collect())
+                ReconcilePlan::last(
+                    ended.into_iter().chain(marked).map(force_delete_pod_call).collect(),
+                )
             }
         }
     }
@@ -138,7 +140,7 @@ impl Controller for PodGarbageCollector {
 
 impl PodGarbageCollector {
     /// The nodes that have pods and have been missing for the quarantine time.
-    fn nodes_past_quarantine(&mut self, view: &ControllerView<'_>) -> Vec<Str> {
+    fn collect_nodes_past_quarantine(&mut self, view: &ControllerView<'_>) -> Vec<Str> {
         let is_missing = |name: &&Str| {
             let key = ObjectKey { namespace: Str::new(), name: (*name).clone() };
             view.caches.get::<Node>(&key).is_none()
@@ -164,7 +166,7 @@ fn find_candidates(view: &ControllerView<'_>, deleted_nodes: &[Str]) -> Vec<GcCa
     if threshold > 0 {
         let excess = view.caches.ended_pods().count().saturating_sub(threshold);
         if excess > 0 {
-            let ended = view.caches.ended_pods().filter(|pod| !waits_for_finalizers(pod));
+            let ended = view.caches.ended_pods().filter(|pod| !is_waiting_for_finalizers(pod));
             let mut ended: Vec<&Arc<Pod>> = ended.collect();
             // Sort evicted pods first, then sort by age, oldest first.
             ended.sort_by_cached_key(|pod| {
@@ -186,7 +188,7 @@ fn find_candidates(view: &ControllerView<'_>, deleted_nodes: &[Str]) -> Vec<GcCa
         let pods = view.caches.pods_on(node);
         candidates.extend(pods.map(|pod| (pod.clone(), Some(message.clone()))));
     }
-    candidates.retain(|(pod, _)| !waits_for_finalizers(pod));
+    candidates.retain(|(pod, _)| !is_waiting_for_finalizers(pod));
     candidates.sort_by_key(|(pod, _)| pod.key());
     candidates.dedup_by(|a, b| a.0.metadata.uid == b.0.metadata.uid);
     candidates
@@ -196,7 +198,7 @@ fn find_candidates(view: &ControllerView<'_>, deleted_nodes: &[Str]) -> Vec<GcCa
 /// its removal.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/podgc/gc_controller.go `isPodBlockedOnFinalizers`.
-fn waits_for_finalizers(pod: &Pod) -> bool {
+fn is_waiting_for_finalizers(pod: &Pod) -> bool {
     let meta = &pod.metadata;
     pod.is_terminal()
         && meta.is_terminating()
@@ -217,7 +219,7 @@ fn mark_failed_and_delete(candidates: Vec<GcCandidate>, now: Time) -> ReconcileP
     let (ended, running): (Vec<GcCandidate>, Vec<GcCandidate>) =
         candidates.into_iter().partition(|(pod, _)| pod.is_terminal());
     let identity = |(pod, _): &GcCandidate| (pod.key(), pod.metadata.uid);
-    let calls = running.iter().map(|candidate| mark_failed(candidate, now)).collect();
+    let calls = running.iter().map(|candidate| mark_pod_failed_call(candidate, now)).collect();
     let marked = running.iter().map(identity).collect();
     ReconcilePlan::then(
         calls,
@@ -225,7 +227,7 @@ fn mark_failed_and_delete(candidates: Vec<GcCandidate>, now: Time) -> ReconcileP
     )
 }
 
-fn mark_failed((pod, message): &GcCandidate, now: Time) -> ApiCall {
+fn mark_pod_failed_call((pod, message): &GcCandidate, now: Time) -> ApiCall {
     let mut failed = Pod::clone(pod);
     failed.status.phase = PodPhase::Failed;
     if let Some(message) = message {
@@ -237,7 +239,7 @@ fn mark_failed((pod, message): &GcCandidate, now: Time) -> ApiCall {
     ApiCall::Patch { kind: Kind::Pod, key: pod.key(), patch }
 }
 
-fn force_delete((key, uid): PodToDelete) -> ApiCall {
+fn force_delete_pod_call((key, uid): PodToDelete) -> ApiCall {
     let options =
         DeleteOptions { grace_period_seconds: Some(0), uid: Some(uid), ..Default::default() };
     ApiCall::Delete { kind: Kind::Pod, key, options }
@@ -269,10 +271,10 @@ mod tests {
         let mut harness = new_harness();
         create_pod(&mut harness, "lost", |pod| pod.spec.node_name = "n1".into());
         harness.tick();
-        harness.advance(Span::secs(20));
+        harness.advance_clock(Span::secs(20));
         harness.tick();
         assert_eq!(remaining_pods(&harness), ["lost"]);
-        harness.advance(Span::secs(20));
+        harness.advance_clock(Span::secs(20));
         harness.tick();
         assert_eq!(harness.take_writes(), ["patch Pod", "delete Pod"]);
         assert_eq!(remaining_pods(&harness), [""; 0]);
@@ -290,7 +292,7 @@ mod tests {
         create_pod(&mut harness, "kept", |pod| pod.spec.node_name = "n1".into());
         for _ in 0..4 {
             harness.tick();
-            harness.advance(Span::secs(20));
+            harness.advance_clock(Span::secs(20));
         }
         assert_eq!(remaining_pods(&harness), ["kept"]);
     }
@@ -333,7 +335,7 @@ mod tests {
         harness.config.terminated_pod_gc_threshold = 1;
         for name in ["first", "second", "third"] {
             create_pod(&mut harness, name, |pod| pod.status.phase = PodPhase::Succeeded);
-            harness.advance(Span::secs(1));
+            harness.advance_clock(Span::secs(1));
         }
         harness.tick();
         assert_eq!(remaining_pods(&harness), ["third"]);

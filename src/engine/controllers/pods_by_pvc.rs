@@ -38,7 +38,7 @@ impl PodsByPvc {
         }
     }
 
-    pub(super) fn pods_using<'u>(
+    pub(super) fn pods_using_claim<'u>(
         &'u self,
         claim: &ObjectKey,
     ) -> impl Iterator<Item = &'u Str> + use<'u> {
@@ -69,7 +69,10 @@ mod tests {
     fn index_tracks_the_pods_of_each_claim() {
         let mut users = PodsByPvc::default();
         let pods_using = |users: &PodsByPvc, claim: &str| -> Vec<String> {
-            users.pods_using(&ObjectKey::new("default", claim)).map(ToString::to_string).collect()
+            users
+                .pods_using_claim(&ObjectKey::new("default", claim))
+                .map(ToString::to_string)
+                .collect()
         };
         let (first, second) =
             (pod_with_claims("a", 1, &["x", "y"]), pod_with_claims("b", 2, &["x"]));

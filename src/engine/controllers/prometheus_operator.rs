@@ -14,7 +14,7 @@
 mod stateful_set;
 
 use crate::api::prometheus_operator::{self, ALERTMANAGER, PROMETHEUS};
-use crate::api::service_account::user_of_pods;
+use crate::api::service_account::pod_user_name;
 use crate::api::{Container, Deployment, Kind, Object, ObjectKey, StatefulSet, Str};
 use crate::kernel::OrderedSet;
 use crate::programs::reference::repository;
@@ -88,7 +88,7 @@ impl Controller for PrometheusOperator {
         let operator =
             self.ready_operators.first().and_then(|key| view.caches.object(Kind::Deployment, key));
         let user = |deployment: &Object| {
-            Some(user_of_pods(&deployment.meta().namespace, deployment.pod_spec()?))
+            Some(pod_user_name(&deployment.meta().namespace, deployment.pod_spec()?))
         };
         self.user = operator.as_ref().and_then(user).or(self.user.take());
         let Some(operator) = operator.as_ref().and_then(operator_container) else {
@@ -135,7 +135,7 @@ impl Controller for PrometheusOperator {
 
 /// The custom resource that a StatefulSet with this name belongs to.
 fn owning_resource(view: &ControllerView<'_>, set: &ObjectKey) -> Option<Object> {
-    let (kind, name) = stateful_set::owner_of(&set.name)?;
+    let (kind, name) = stateful_set::parse_owner_from_set_name(&set.name)?;
     let owner = view.caches.object(kind, &ObjectKey::new(set.namespace.clone(), name))?;
     (!owner.meta().is_terminating()).then_some(owner)
 }

@@ -33,7 +33,7 @@ impl Controller for PvcProtectionController {
     }
 
     fn spelled(call: &ApiCall) -> Option<VerbAndSubresource> {
-        super::patch_as_update(call)
+        super::update_spelling_for_patch(call)
     }
 
     fn observe(

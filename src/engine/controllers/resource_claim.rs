@@ -9,8 +9,8 @@
 use serde_json::json;
 
 use crate::api::resource_claims::{
-    POD_CLAIM_NAME, PodClaim, is_extended_claim_of, is_generated_for, pod_claims, referenced_claim,
-    with_status,
+    POD_CLAIM_NAME, PodClaim, is_extended_claim_of, is_generated_for, pod_claims,
+    referenced_claim_key, with_status,
 };
 use crate::api::{Kind, Object, ObjectKey, Pod, Uid};
 use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, ObjectPart, StatusReason};
@@ -132,7 +132,7 @@ impl ResourceClaimController {
         if !unknown.is_empty() {
             return ReconcilePlan::then(unknown, ResourceClaimKey::Claim(key.clone()));
         }
-        if Self::owner_is_done(view, &claim) && retained.is_empty() {
+        if Self::is_owner_pod_terminated(view, &claim) && retained.is_empty() {
             let options = DeleteOptions { uid: Some(claim.meta().uid), ..DeleteOptions::default() };
             let (kind, key) = (Kind::ResourceClaim, key.clone());
             return ReconcilePlan::last(vec![ApiCall::Delete { kind, key, options }]);
@@ -154,7 +154,7 @@ impl ResourceClaimController {
     }
 
     /// Whether the pod that owns the claim has terminated.
-    fn owner_is_done(view: &ControllerView<'_>, claim: &Object) -> bool {
+    fn is_owner_pod_terminated(view: &ControllerView<'_>, claim: &Object) -> bool {
         let meta = claim.meta();
         let owner = meta.controller().filter(|owner| owner.kind == Kind::Pod);
         owner.is_some_and(|owner| {
@@ -204,7 +204,7 @@ impl Controller for ResourceClaimController {
         }
         if new.is_none_or(|pod| pod.is_terminal()) {
             for pod_claim in pod_claims(pod) {
-                let claim_key = referenced_claim(pod, &pod_claim);
+                let claim_key = referenced_claim_key(pod, &pod_claim);
                 let claim_key = claim_key
                     .or_else(|| generated_claim(view, pod, &pod_claim).map(|claim| claim.key()));
                 claim_key.into_iter().for_each(|key| queue.add(ResourceClaimKey::Claim(key)));
@@ -232,7 +232,7 @@ impl Controller for ResourceClaimController {
     ) -> ReconcilePlan<ResourceClaimKey> {
         let ResourceClaimKey::Claim(key) = progress else { return ReconcilePlan::done() };
         let reserved = view.caches.object(Kind::ResourceClaim, &key);
-        let reserved = reserved.map(|claim| crate::api::resource_claims::reserved_for(&claim));
+        let reserved = reserved.map(|claim| crate::api::resource_claims::reserved_pod_uids(&claim));
         // A pod counts as deleted if it was not found or has a different UID.
         let mut deleted = reserved.unwrap_or_default();
         for answer in answers {

@@ -8,7 +8,7 @@
 //! Source: kubernetes/kubernetes:pkg/controller/resourcequota/{resource_quota_controller,
 //! resource_quota_monitor}.go, pkg/quota/v1/install/update_filter.go.
 
-use crate::api::quota_usage::{is_used_by, usage};
+use crate::api::quota_usage::{is_resource_consumed_by, object_quota_usage};
 use crate::api::{Kind, Object, ObjectKey, Resource, ResourceQuota};
 use crate::kernel::Span;
 use crate::wire::api::{ApiCall, ObjectPart};
@@ -60,9 +60,12 @@ impl Controller for ResourceQuotaController {
         }
         let Some(old) = &change.old else { return };
         for quota in view.caches.in_namespace::<ResourceQuota>(&old.meta().namespace) {
-            let counts = quota.spec.hard.keys().any(|name| is_used_by(name, old.kind()));
+            let counts =
+                quota.spec.hard.keys().any(|name| is_resource_consumed_by(name, old.kind()));
             let differs = || {
-                change.new.as_ref().is_none_or(|new| usage(new, view.now) != usage(old, view.now))
+                change.new.as_ref().is_none_or(|new| {
+                    object_quota_usage(new, view.now) != object_quota_usage(old, view.now)
+                })
             };
             if counts && differs() {
                 queue.add(quota.key());
@@ -84,7 +87,7 @@ impl Controller for ResourceQuotaController {
             let kinds = kinds.filter(|kind| {
                 (with_pods || *kind != Kind::Pod)
                     && kind.is_namespaced()
-                    && hard.keys().any(|name| is_used_by(name, *kind))
+                    && hard.keys().any(|name| is_resource_consumed_by(name, *kind))
             });
             let objects = kinds.flat_map(|kind| view.caches.objects_in(kind, &key.namespace));
             quota.used_by(objects, view.now)

@@ -13,12 +13,15 @@ use super::config::Config;
 use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
 use super::informers::InformerEvent;
 
+#[doc(hidden)]
+pub use crate::controllers::aliases::controllers_root_ca_publisher::*;
+
 /// The name of the ConfigMap.
 /// Source: same file, `RootCACertConfigMapName`.
 pub const ROOT_CA: Str = arcstr::literal!("kube-root-ca.crt");
 
 /// Builds the root CA ConfigMap for a namespace.
-pub fn root_ca(namespace: &Str) -> ConfigMap {
+pub fn build_root_ca_config_map(namespace: &Str) -> ConfigMap {
     let metadata = ObjectMeta::named(namespace.clone(), ROOT_CA);
     let data = Labels::from_iter([("ca.crt", "-----BEGIN CERTIFICATE-----")]);
     ConfigMap { metadata, data, ..ConfigMap::default() }
@@ -63,7 +66,10 @@ impl Controller for RootCaPublisher {
         if exists || namespace.metadata.is_terminating() {
             return ReconcilePlan::done();
         }
-        ReconcilePlan::then(vec![ApiCall::Create { object: root_ca(&key.name).into() }], ())
+        ReconcilePlan::then(
+            vec![ApiCall::Create { object: build_root_ca_config_map(&key.name).into() }],
+            (),
+        )
     }
 
     fn resume(

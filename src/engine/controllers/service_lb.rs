@@ -120,7 +120,7 @@ impl Controller for ServiceLbController {
             return ReconcilePlan::done_until(delay.saturating_sub(elapsed));
         }
         let mut provisioned = Service::clone(service);
-        provisioned.set_ingress(Some(&view.caches.free_balancer_address()));
+        provisioned.set_ingress(Some(&view.caches.next_free_balancer_address()));
         events.say("EnsuredLoadBalancer", "Ensured load balancer");
         ReconcilePlan::then(vec![build_update_call(provisioned, ObjectPart::Status)], None)
             .saying(events.take())
@@ -202,12 +202,12 @@ mod tests {
         let mut harness = harness_with_cloud_provider();
         create_service(&mut harness, "a");
         create_service(&mut harness, "b");
-        harness.advance(Span::secs(29));
+        harness.advance_clock(Span::secs(29));
         assert_eq!(
             (load_balancer_address(&harness, "a"), load_balancer_address(&harness, "b")),
             (None, None)
         );
-        harness.advance(Span::secs(2));
+        harness.advance_clock(Span::secs(2));
         assert_eq!(load_balancer_address(&harness, "a").as_deref(), Some("203.0.113.1"));
         assert_eq!(load_balancer_address(&harness, "b").as_deref(), Some("203.0.113.2"));
         assert_eq!(harness.event_messages().len(), 4, "{:?}", harness.event_messages());
@@ -217,7 +217,7 @@ mod tests {
     fn deleted_service_is_removed_after_load_balancer_cleanup() {
         let mut harness = harness_with_cloud_provider();
         create_service(&mut harness, "a");
-        harness.advance(Span::secs(31));
+        harness.advance_clock(Span::secs(31));
         harness.modify::<Service>(&default_namespace_key("a"), |service| {
             service.metadata.deletion_timestamp = Some(Time::default());
         });
@@ -241,7 +241,7 @@ mod tests {
     fn no_address_is_assigned_without_a_cloud_provider() {
         let mut harness = Harness::with_controller::<ServiceLbController>();
         create_service(&mut harness, "a");
-        harness.advance(Span::hours(1));
+        harness.advance_clock(Span::hours(1));
         assert_eq!((load_balancer_address(&harness, "a"), harness.take_writes()), (None, vec![]));
     }
 }

@@ -111,7 +111,7 @@ impl Harness {
     /// Runs until idle, calling `inspect` after each step.
     pub(super) fn run_until_idle_with(&mut self, inspect: &mut dyn FnMut(&Harness)) {
         for _ in 0..MAX_STEPS {
-            if !self.step() {
+            if !self.try_run_one_step() {
                 return;
             }
             inspect(self);
@@ -124,7 +124,7 @@ impl Harness {
     }
 
     /// Advances the clock by `span`, running all work that becomes due.
-    pub(super) fn advance(&mut self, span: Span) {
+    pub(super) fn advance_clock(&mut self, span: Span) {
         let until = self.now + span;
         loop {
             self.run_until_idle();
@@ -164,7 +164,7 @@ impl Harness {
     }
 
     /// Delivers one watch event, serves one call or runs one worker. Returns `false` if idle.
-    fn step(&mut self) -> bool {
+    fn try_run_one_step(&mut self) -> bool {
         if self.watching
             && let Some(change) = self.store.changes.pop_front()
         {
@@ -292,7 +292,7 @@ pub(super) fn replica_set(name: &str, replicas: i32) -> ReplicaSet {
 }
 
 /// Marks a pod as running and ready on `n1`.
-pub(super) fn make_ready(harness: &mut Harness, key: &ObjectKey) {
+pub(super) fn mark_pod_ready(harness: &mut Harness, key: &ObjectKey) {
     let now = Time(harness.now);
     harness.modify::<Pod>(key, |pod| {
         pod.spec.node_name = "n1".into();
@@ -311,7 +311,7 @@ pub(super) fn simulate_kubelet(harness: &mut Harness) -> bool {
             harness.remove(Kind::Pod, &pod.key());
             acted = true;
         } else if !pod.is_ready() && !pod.is_terminal() {
-            make_ready(harness, &pod.key());
+            mark_pod_ready(harness, &pod.key());
             acted = true;
         }
     }

@@ -77,7 +77,7 @@ impl Controller for VolumeBinderController {
     }
 
     fn spelled(call: &ApiCall) -> Option<VerbAndSubresource> {
-        super::patch_as_update(call)
+        super::update_spelling_for_patch(call)
     }
 
     fn observe(
@@ -159,7 +159,11 @@ impl Controller for VolumeBinderController {
                     .map(|claim_ref| claim_ref.uid)
                     .unwrap_or_default();
                 let exists = object.is_some_and(|claim| claim.meta().uid == uid);
-                if exists { ReconcilePlan::done() } else { set_phase(&volume, &RELEASED) }
+                if exists {
+                    ReconcilePlan::done()
+                } else {
+                    plan_volume_phase_update(&volume, &RELEASED)
+                }
             }
             VolumeBinderPhase::End => ReconcilePlan::done(),
         }
@@ -227,7 +231,10 @@ fn volume_phase_patch(volume: &PersistentVolume, phase: &Str) -> ApiCall {
 }
 
 /// Sets the volume's phase if it differs.
-fn set_phase(volume: &PersistentVolume, phase: &Str) -> ReconcilePlan<VolumeBinderPhase> {
+fn plan_volume_phase_update(
+    volume: &PersistentVolume,
+    phase: &Str,
+) -> ReconcilePlan<VolumeBinderPhase> {
     if volume.status.phase == *phase {
         return ReconcilePlan::done();
     }
@@ -241,12 +248,12 @@ fn sync_volume(
 ) -> ReconcilePlan<VolumeBinderPhase> {
     let owner = volume.spec.claim_ref.as_ref().filter(|claim_ref| !claim_ref.uid.is_unset());
     let Some((owner, key)) = owner.zip(volume.claim()) else {
-        return set_phase(volume, &AVAILABLE);
+        return plan_volume_phase_update(volume, &AVAILABLE);
     };
     match view.caches.get::<PersistentVolumeClaim>(&key) {
         Some(claim) if claim.metadata.uid == owner.uid => {
             let is_bound = claim.spec.volume_name == volume.metadata.name;
-            if is_bound { set_phase(volume, &BOUND) } else { ReconcilePlan::done() }
+            if is_bound { plan_volume_phase_update(volume, &BOUND) } else { ReconcilePlan::done() }
         }
         // Fetch the claim from the API server, because the cache may be stale.
         _ if volume.status.phase != RELEASED && volume.status.phase != reclaim::FAILED => {
@@ -311,7 +318,7 @@ fn sync_unbound_claim(
     let name = &claim.spec.volume_name;
     if !name.is_empty() {
         let volume = view.caches.get::<PersistentVolume>(&ObjectKey::new("", name.clone()));
-        let Some(volume) = volume else { return keep_pending(view, claim, events) };
+        let Some(volume) = volume else { return mark_claim_pending(view, claim, events) };
         if volume.spec.claim_ref.is_some() && !volume.is_kept_for(claim) {
             let message = format!("volume \"{name}\" already bound to a different claim.");
             events.warn("FailedBinding", message);
@@ -323,7 +330,7 @@ fn sync_unbound_claim(
         } else {
             return bind_claim_to_volume(claim.clone(), volume.clone());
         }
-        return keep_pending(view, claim, events);
+        return mark_claim_pending(view, claim, events);
     }
     let class = view.caches.get::<StorageClass>(&ObjectKey::new("", claim.class()));
     let delay_binding = class.is_some_and(|class| class.waits());
@@ -348,11 +355,11 @@ fn sync_unbound_claim(
         let message = "no persistent volumes available for this claim and no storage class is set";
         events.say("FailedBinding", message);
     }
-    keep_pending(view, claim, events)
+    mark_claim_pending(view, claim, events)
 }
 
 /// Marks an unbound claim as Pending and requeues it.
-fn keep_pending(
+fn mark_claim_pending(
     view: &ControllerView<'_>,
     claim: &Arc<PersistentVolumeClaim>,
     mut events: EventBuilder,

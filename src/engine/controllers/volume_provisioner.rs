@@ -108,7 +108,7 @@ fn plan_calls_after_capacity_update(
 
 impl VolumeProvisioner {
     /// The operation's remaining time, and whether it has just started.
-    fn remaining_time(&mut self, uid: Uid, now: Time) -> (Span, bool) {
+    fn start_or_poll_operation(&mut self, uid: Uid, now: Time) -> (Span, bool) {
         let first = !self.started_at.contains_key(&uid);
         let since = *self.started_at.entry(uid).or_insert(now);
         (PROVISION_DURATION.saturating_sub(now.0.since(since.0)), first)
@@ -152,7 +152,7 @@ impl VolumeProvisioner {
             events.warn("ProvisioningFailed", message);
             return ReconcilePlan::done().saying(events.take());
         }
-        let (remaining, first) = self.remaining_time(meta.uid, view.now);
+        let (remaining, first) = self.start_or_poll_operation(meta.uid, view.now);
         if first {
             let key = claim.key();
             let message =
@@ -228,7 +228,7 @@ impl VolumeProvisioner {
             return ReconcilePlan::done();
         };
         let mut events = EventBuilder::about(Kind::PersistentVolumeClaim, &claim.metadata);
-        let (remaining, first) = self.remaining_time(claim.metadata.uid, view.now);
+        let (remaining, first) = self.start_or_poll_operation(claim.metadata.uid, view.now);
         if first {
             events.say("Resizing", format!("External resizer is resizing volume {}", key.name));
         }
@@ -259,7 +259,7 @@ impl VolumeProvisioner {
         if view.caches.attachments_of(&meta.name).next().is_some() {
             return ReconcilePlan::done_until(PROVISION_DURATION);
         }
-        let (remaining, _) = self.remaining_time(meta.uid, view.now);
+        let (remaining, _) = self.start_or_poll_operation(meta.uid, view.now);
         if !remaining.is_zero() {
             return ReconcilePlan::done_until(remaining);
         }

@@ -32,7 +32,11 @@ pub use crate::controllers::aliases::runner::*;
 pub const SYNC_TIME: Span = Span::millis(1);
 
 /// The simulated processing time for `key`.
-fn sync_time<C: Controller>(controller: &C, view: &ControllerView<'_>, key: &C::Key) -> Span {
+fn simulated_sync_duration<C: Controller>(
+    controller: &C,
+    view: &ControllerView<'_>,
+    key: &C::Key,
+) -> Span {
     let objects = controller.looks_through(view, key);
     SYNC_TIME + C::LOOK_TIME.saturating_mul(u64::try_from(objects).unwrap_or(u64::MAX))
 }
@@ -221,7 +225,8 @@ impl<C: Controller> Runner<C> {
     ) {
         self.workers[usize::from(worker)] = None;
         self.last = Some((now, key.clone(), matches!(outcome, SyncOutcome::Succeeded(_))));
-        let keep_cause = |causes: &mut EnqueueCauses<C::Key>| causes.add_after(key, cause);
+        let keep_cause =
+            |causes: &mut EnqueueCauses<C::Key>| causes.record_delayed_cause(key, cause);
         match outcome {
             SyncOutcome::Succeeded(after) => {
                 self.queue.forget(key);
@@ -310,7 +315,7 @@ impl<C: Controller> DynRunner for Runner<C> {
         let free = self.workers.iter().position(Option::is_none)?;
         let key = self.queue.get(now)?;
         let cause = self.causes.take(&key, self.queue.is_delayed(&key));
-        let duration = sync_time(&self.controller, view, &key);
+        let duration = simulated_sync_duration(&self.controller, view, &key);
         self.workers[free] =
             Some(ActiveSync { key, cause, next: None, results: Vec::new(), outstanding: 0 });
         Some((u16::try_from(free).expect("there are fewer workers than MAX_WORKERS"), duration))
@@ -413,7 +418,7 @@ impl<K: Ord + Clone> QueueHandle<'_, K> {
             return self.add(key);
         }
         self.keys_added = true;
-        self.causes.add_after(&key, self.event);
+        self.causes.record_delayed_cause(&key, self.event);
         self.inner.add_after(key, delay, self.now);
     }
 }

@@ -3,10 +3,10 @@
 use crate::etcd::EtcdBug;
 use crate::etcd::request_validation::RequestLimits;
 use crate::etcd::store::StoreConfig;
-use crate::etcd::timing::{TimeoutRange, fine_ticks};
-use crate::kernel::{Dist, Span};
+use crate::etcd::timing::{TimeoutRange, count_fine_ticks};
+use crate::kernel::{DurationDistribution, Span};
 use crate::raft;
-use crate::raft::{ElectionTimer, NodeId, ReadOnly};
+use crate::raft::{ElectionTimerResetPolicy, NodeId, ReadConfirmationMode};
 use crate::setting;
 use crate::wire::setting_definition::{Setting, SettingValue};
 
@@ -62,7 +62,7 @@ pub struct EtcdConfig {
     /// etcd recommends a 99th percentile below 10 ms.
     ///
     /// Source: etcd.io/docs, "What does the etcd warning about slow fdatasync mean"; measured.
-    pub fsync: Dist,
+    pub fsync: DurationDistribution,
     /// The storage quota and lease settings.
     pub store: StoreConfig,
     /// Limits on requests.
@@ -80,13 +80,13 @@ pub struct EtcdConfig {
 #[non_exhaustive]
 pub struct RaftSettings {
     /// How a leader confirms reads. Default: by a quorum.
-    pub read_only: ReadOnly,
+    pub read_only: ReadConfirmationMode,
     /// The maximum payload of an append message in bytes. Default: 1 MiB.
     pub max_size_per_msg: raft::Bytes,
     /// The maximum number of in-flight append messages per follower. Default: 512.
     pub max_inflight_msgs: usize,
     /// Determines which events reset the election timer. The default matches etcd's behavior.
-    pub election_timer: ElectionTimer,
+    pub election_timer: ElectionTimerResetPolicy,
     /// A continuous election timeout range. Overrides the heartbeat interval and the election timeout.
     pub(super) election_timeout: Option<TimeoutRange>,
 }
@@ -94,24 +94,26 @@ pub struct RaftSettings {
 impl Default for RaftSettings {
     fn default() -> Self {
         RaftSettings {
-            read_only: ReadOnly::Safe,
+            read_only: ReadConfirmationMode::Safe,
             max_size_per_msg: raft::MAX_SIZE_PER_MSG,
             max_inflight_msgs: raft::MAX_INFLIGHT_MSGS,
-            election_timer: ElectionTimer::Etcd,
+            election_timer: ElectionTimerResetPolicy::Etcd,
             election_timeout: None,
         }
     }
 }
 
-impl SettingValue for ReadOnly {
+impl SettingValue for ReadConfirmationMode {
     const EXPECTED: &'static str = "safe (a quorum confirms reads) or lease (the clock does)";
 
     fn read(text: &str) -> Option<Self> {
-        [ReadOnly::Safe, ReadOnly::Lease].into_iter().find(|option| option.write() == text)
+        [ReadConfirmationMode::Safe, ReadConfirmationMode::Lease]
+            .into_iter()
+            .find(|option| option.write() == text)
     }
 
     fn write(&self) -> String {
-        if *self == ReadOnly::Lease { "lease" } else { "safe" }.to_owned()
+        if *self == ReadConfirmationMode::Lease { "lease" } else { "safe" }.to_owned()
     }
 }
 
@@ -129,7 +131,7 @@ impl Default for EtcdConfig {
             snapshot_catch_up_entries: 5_000,
             apply_gap_max: 5_000,
             snapshot_timeout: Span::secs(5),
-            fsync: Dist::LogNormal { median: Span::millis(3), spread_percent: 150 },
+            fsync: DurationDistribution::LogNormal { median: Span::millis(3), spread_percent: 150 },
             store: StoreConfig::default(),
             limits: RequestLimits::default(),
             raft: RaftSettings::default(),
@@ -160,7 +162,7 @@ impl EtcdConfig {
 
     /// The settings of the member's Raft node.
     pub fn raft(&self, id: NodeId) -> raft::Config {
-        let fine = self.raft.election_timeout.map(|range| fine_ticks(range.shortest));
+        let fine = self.raft.election_timeout.map(|range| count_fine_ticks(range.shortest));
         raft::Config {
             election_tick: fine.unwrap_or_else(|| self.election_ticks()),
             heartbeat_tick: fine.map_or(raft::HEARTBEAT_TICK, |ticks| ticks / 2),
@@ -174,13 +176,14 @@ impl EtcdConfig {
 
     pub(super) fn raft_options(&self) -> raft::Options {
         let trusts_clock = self.bug == Some(EtcdBug::LeaseReads);
-        let read_only = if trusts_clock { ReadOnly::Lease } else { self.raft.read_only };
+        let read_only =
+            if trusts_clock { ReadConfirmationMode::Lease } else { self.raft.read_only };
         let range = self.raft.election_timeout;
         raft::Options {
             // Lease-based reads need every Raft tick to be processed individually, but the deadline timer
             // skips ticks.
-            read_only: if range.is_some() { ReadOnly::Safe } else { read_only },
-            max_election_tick: range.map(|range| fine_ticks(range.longest)),
+            read_only: if range.is_some() { ReadConfirmationMode::Safe } else { read_only },
+            max_election_tick: range.map(|range| count_fine_ticks(range.longest)),
             election_timer: self.raft.election_timer,
             bug: if let Some(EtcdBug::Raft(bug)) = self.bug { Some(bug) } else { None },
             ..raft::Options::default()

@@ -11,18 +11,18 @@
 
 use std::sync::Arc;
 
-use crate::kernel::{Dist, Span, Stream};
+use crate::kernel::{DurationDistribution, Span, Stream};
 use crate::raft::{Index, Snapshot, Storage, VoterSet, Write, WriteNumber};
-use crate::wire::etcd::{Command, Image, PeerMessage};
+use crate::wire::etcd::{Command, PeerMessage, RaftSnapshotPayload};
 
-pub(super) type RaftStorage = Storage<Arc<Command>, Image>;
+pub(super) type RaftStorage = Storage<Arc<Command>, RaftSnapshotPayload>;
 
 #[derive(Debug, Clone)]
 pub struct MemberDisk {
     log: RaftStorage,
     /// The index of the last entry applied to the backend.
     consistent_index: Index,
-    fsync: Dist,
+    fsync: DurationDistribution,
     flush: Option<PendingFsync>,
     lost: bool,
     damage: WalDamage,
@@ -40,7 +40,7 @@ enum WalDamage {
 /// An fsync that is in progress, along with the messages to send when it completes.
 #[derive(Debug, Clone)]
 pub(super) struct PendingFsync {
-    write: Write<Arc<Command>, Image>,
+    write: Write<Arc<Command>, RaftSnapshotPayload>,
     messages: Vec<PeerMessage>,
 }
 
@@ -49,12 +49,12 @@ pub(super) struct CompletedFsync {
     pub(super) number: WriteNumber,
     pub(super) messages: Vec<PeerMessage>,
     /// The index and contents of a snapshot received from the leader.
-    pub(super) snapshot: Option<(Index, Image)>,
+    pub(super) snapshot: Option<(Index, RaftSnapshotPayload)>,
 }
 
 impl MemberDisk {
     /// Creates an empty disk for a cluster with these `voters`.
-    pub(super) fn new(voters: VoterSet, fsync: Dist) -> Self {
+    pub(super) fn new(voters: VoterSet, fsync: DurationDistribution) -> Self {
         let log = Storage::new(voters);
         MemberDisk {
             log,
@@ -67,7 +67,7 @@ impl MemberDisk {
     }
 
     /// The persisted write-ahead log.
-    pub fn log(&self) -> &Storage<Arc<Command>, Image> {
+    pub fn log(&self) -> &Storage<Arc<Command>, RaftSnapshotPayload> {
         &self.log
     }
 
@@ -77,12 +77,12 @@ impl MemberDisk {
     }
 
     /// Sets the latency of future fsyncs, to simulate a slow disk.
-    pub fn set_fsync(&mut self, fsync: Dist) {
+    pub fn set_fsync(&mut self, fsync: DurationDistribution) {
         self.fsync = fsync;
     }
 
     /// The current fsync latency distribution.
-    pub fn fsync(&self) -> Dist {
+    pub fn fsync(&self) -> DurationDistribution {
         self.fsync
     }
 
@@ -108,7 +108,7 @@ impl MemberDisk {
     /// Starts an fsync and returns its duration.
     pub(super) fn begin_fsync(
         &mut self,
-        write: Write<Arc<Command>, Image>,
+        write: Write<Arc<Command>, RaftSnapshotPayload>,
         messages: Vec<PeerMessage>,
         stream: &mut Stream,
     ) -> Span {
@@ -164,8 +164,8 @@ impl MemberDisk {
     }
 
     /// Whether a write would leave no gap in the log.
-    pub(super) fn can_append(&self, write: &Write<Arc<Command>, Image>) -> bool {
-        let index_of = |snapshot: &Snapshot<Image>| snapshot.position.index;
+    pub(super) fn can_append(&self, write: &Write<Arc<Command>, RaftSnapshotPayload>) -> bool {
+        let index_of = |snapshot: &Snapshot<RaftSnapshotPayload>| snapshot.position.index;
         let (snapshot_index, last) = match write.snapshot.as_ref().map(index_of) {
             Some(index) => (index, index),
             None => (self.log.snapshot().map_or(0, index_of), self.log.last_index()),
@@ -177,7 +177,7 @@ impl MemberDisk {
     }
 
     /// Saves a write that needs no fsync.
-    pub(super) fn save(&mut self, write: &Write<Arc<Command>, Image>) {
+    pub(super) fn save(&mut self, write: &Write<Arc<Command>, RaftSnapshotPayload>) {
         self.log.save(write);
     }
 

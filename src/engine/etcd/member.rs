@@ -36,19 +36,19 @@ use crate::etcd::config::EtcdConfig;
 use crate::etcd::disk::MemberDisk;
 use crate::etcd::store::MvccStore;
 use crate::etcd::watch::{PROGRESS_REPORT_INTERVAL, WatchHub};
-use crate::kernel::{Dist, Purpose, SimTime, Slot, Span, StartReason};
+use crate::kernel::{DurationDistribution, Purpose, SimTime, Slot, Span, StartReason};
 use crate::raft::{self, Index, Node, NodeId, Role, Storage, VoterSet};
 use crate::wire::Cx;
 use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::etcd::{
-    Command, EtcdIn, EtcdReply, EtcdResult, EtcdTimer, Image, MemberInfo, PeerMessage,
-    member_number,
+    Command, EtcdIn, EtcdReply, EtcdResult, EtcdTimer, MemberInfo, PeerMessage,
+    RaftSnapshotPayload, member_number,
 };
 
 use bugs::BugState;
 use deadline_timer::{RaftDeadlineTimer, election_timeout_jitter};
 use defragment::Defragmentation;
-use election_trial::ElectionTrialState;
+use election_trial::LeaderCrashTrial;
 pub use injected_faults::MemberFault;
 use injected_faults::{DelayedMessages, HostFaults};
 use lease_forwarding::ForwardedRequests;
@@ -74,7 +74,7 @@ pub struct Member {
     peers: Arc<[Slot]>,
     disk: MemberDisk,
     store: MvccStore,
-    node: Node<Arc<Command>, Image>,
+    node: Node<Arc<Command>, RaftSnapshotPayload>,
     requests: PendingRequests,
     reads: LinearizableReads,
     forwards: ForwardedRequests,
@@ -99,7 +99,7 @@ pub struct Member {
     /// The timer that is used instead of periodic Raft ticks when the election timeout is configured as a
     /// range.
     deadline: Option<RaftDeadlineTimer>,
-    trial: Option<Box<ElectionTrialState>>,
+    trial: Option<Box<LeaderCrashTrial>>,
     /// If set, the process exits for this reason after it has handled the current event.
     exit: Option<MemberExitReason>,
     /// The target of the leadership transfer before shutdown.
@@ -191,7 +191,7 @@ impl Member {
         }
         self.requests.init_ids(self.id, cx.now());
         let interval = self.config.heartbeat_interval;
-        let phase = Dist::Uniform { low: Span::ZERO, high: interval };
+        let phase = DurationDistribution::Uniform { low: Span::ZERO, high: interval };
         let phase = phase.draw(cx.chance(PHASE));
         self.next_tick = self.now(cx) + phase;
         self.deadline = self
@@ -204,7 +204,7 @@ impl Member {
         self.connect_to_peers(cx);
         self.start_read_batch(cx);
         self.process_ready(cx);
-        self.set_deadline(cx);
+        self.arm_raft_deadline_timer(cx);
     }
 
     /// Simulates a crash, dropping all state that is not on disk.
@@ -248,7 +248,7 @@ impl Member {
         self.dispatch_message(cx, from, message);
         self.process_ready(cx);
         if !self.removed && !self.exit_if_due(cx) {
-            self.set_deadline(cx);
+            self.arm_raft_deadline_timer(cx);
         }
     }
 
@@ -264,7 +264,7 @@ impl Member {
             EtcdIn::Peer(message) => {
                 // A peer that is behind may still send messages to the member that previously ran on this
                 // host.
-                if !self.reject_removed_peer(cx, (from, message.from)) && message.to == self.id {
+                if !self.reject_peer_if_removed(cx, (from, message.from)) && message.to == self.id {
                     self.connections.record_activity(message.from, self.now(cx));
                     if !self.is_rejection_of_acknowledged_entry(&message) {
                         self.node.step(*message);
@@ -311,7 +311,7 @@ impl Member {
             EtcdTimer::Trial => self.on_trial_timer(cx),
             EtcdTimer::LinkHeartbeat => self.send_link_heartbeats(cx, false),
             EtcdTimer::PeersConnected => self.advance_election_ticks_if_connected(cx),
-            EtcdTimer::Delayed(number) => self.send_delayed(cx, number),
+            EtcdTimer::Delayed(number) => self.send_delayed_message(cx, number),
             EtcdTimer::Stop => self.stop(cx),
             EtcdTimer::Defragmented => self.finish_defragmentation(cx),
             EtcdTimer::Snapshot(to) => self.on_snapshot_timeout(NodeId(to)),
@@ -364,7 +364,7 @@ impl Member {
 
     /// The member's monotonic clock reading at simulation time `now`.
     #[doc(hidden)]
-    pub fn clock_at(&self, now: SimTime) -> SimTime {
+    pub fn monotonic_time_at(&self, now: SimTime) -> SimTime {
         self.clock.monotonic_at(now)
     }
 
@@ -378,7 +378,7 @@ impl Member {
     }
 
     /// The Raft ID of the member at `slot`.
-    fn peer_at(&self, slot: Slot) -> Option<NodeId> {
+    fn peer_id_at_slot(&self, slot: Slot) -> Option<NodeId> {
         let index = self.peers.iter().position(|peer| *peer == slot)?;
         Some(NodeId(self.store.raft_id_for_host(index as u64 + 1)))
     }
@@ -399,7 +399,7 @@ impl Member {
         self.id
     }
 
-    pub fn node(&self) -> &Node<Arc<Command>, Image> {
+    pub fn node(&self) -> &Node<Arc<Command>, RaftSnapshotPayload> {
         &self.node
     }
 
@@ -444,7 +444,7 @@ impl Member {
     }
 }
 
-type RaftNode = Node<Arc<Command>, Image>;
+type RaftNode = Node<Arc<Command>, RaftSnapshotPayload>;
 
 /// Restores the Raft node from disk. On failure, returns a blank node and the exit reason.
 fn restart_raft_node(

@@ -96,18 +96,18 @@ impl MemberSet {
             listed.id == member.id().0 && !listed.started && member.has_empty_log()
         };
         self.is_replaced(index)
-            || self.listed_member(index).zip(self.get(index)).is_some_and(unused)
+            || self.latest_member_info(index).zip(self.get(index)).is_some_and(unused)
             || self.get(index).is_some_and(|member| member.bug_trusts_stale_peer(self.iter()))
     }
 
     /// Whether a replacement was added for this member, which may not know yet that it was removed.
     pub(crate) fn is_replaced(&self, index: usize) -> bool {
-        let both = self.listed_member(index).zip(self.get(index));
+        let both = self.latest_member_info(index).zip(self.get(index));
         both.is_some_and(|(listed, member)| listed.id > member.id().0)
     }
 
     /// The member assigned to a host, according to the newest member list on any disk.
-    fn listed_member(&self, index: usize) -> Option<&MemberInfo> {
+    fn latest_member_info(&self, index: usize) -> Option<&MemberInfo> {
         let stores = self.iter().filter(|member| !member.disk().is_lost()).map(Member::store);
         stores.max_by_key(|store| store.applied())?.member_on_host(index as u64 + 1)
     }
@@ -119,8 +119,9 @@ impl MemberSet {
             self.members[other].cut_log();
         }
         let before = &self.members[index];
-        let member = before
-            .joining(self.listed_member(index).map_or(before.id(), |listed| NodeId(listed.id)));
+        let member = before.joining(
+            self.latest_member_info(index).map_or(before.id(), |listed| NodeId(listed.id)),
+        );
         self.members[index] = Shared::new(member);
         self.unshared.insert(index, ());
     }
@@ -141,7 +142,7 @@ impl MemberSet {
         }
         (self.share, self.may_diverge) = (false, true);
         if let Some(member) = self.get_mut(index) {
-            member.copy_disk();
+            member.save_disk_copy();
         }
     }
 
@@ -174,7 +175,7 @@ impl MemberSet {
 
     /// The key versions of the most up-to-date member.
     pub fn newest(&self) -> &KeyVersions {
-        let is_unshared = |index: &usize| !self.shares_versions(*index);
+        let is_unshared = |index: &usize| !self.is_sharing_versions(*index);
         let applied = |index: &usize| self.members[*index].store().applied();
         let newest = (0..self.members.len()).filter(is_unshared).max_by_key(applied);
         let common = self.versions.applied_count().filter(|_| self.share);
@@ -214,14 +215,14 @@ impl MemberSet {
             return action(&mut self.members[index]);
         }
         self.resume_sharing(index);
-        if !self.shares_versions(index) {
+        if !self.is_sharing_versions(index) {
             let member = &mut *self.members[index];
             action(member);
             let applied = member.store().applied();
             return drop_applied_results(member.store_mut().versions_mut(), applied);
         }
-        let others =
-            (0..self.members.len()).filter(|other| *other != index && self.shares_versions(*other));
+        let others = (0..self.members.len())
+            .filter(|other| *other != index && self.is_sharing_versions(*other));
         let others = others.map(|other| self.members[other].store());
         let (slowest, applied) = others.fold((Revision::MAX, u64::MAX), |(slowest, min), other| {
             (slowest.min(other.revision()), min.min(other.applied()))
@@ -236,14 +237,14 @@ impl MemberSet {
         self.unshare_lagging_members(index);
     }
 
-    fn shares_versions(&self, index: usize) -> bool {
+    fn is_sharing_versions(&self, index: usize) -> bool {
         self.share && !self.unshared.contains(&index)
     }
 
     /// Switches a member back to the shared copy of the key versions once it has caught up.
     fn resume_sharing(&mut self, index: usize) {
         let applied = self.members[index].store().applied();
-        if !self.shares_versions(index) && self.versions.applied_count() == Some(applied) {
+        if !self.is_sharing_versions(index) && self.versions.applied_count() == Some(applied) {
             self.unshared.remove(&index);
             *self.members[index].store_mut().versions_mut() = Shared::default();
         }
@@ -253,18 +254,18 @@ impl MemberSet {
     /// compacted, and to the slowest member if it is too far behind.
     fn unshare_lagging_members(&mut self, index: usize) {
         let compacted = self.versions.has_pre_compaction_copy();
-        if !compacted && self.versions.cached_count() <= MAX_SHARED_LAG {
+        if !compacted && self.versions.cached_result_count() <= MAX_SHARED_LAG {
             return;
         }
         let compact_revision = self.members[index].store().compacted();
-        let first = self.versions.first_cached();
+        let first = self.versions.first_cached_command_number();
         let before = if compacted { self.versions.take_pre_compaction_copy() } else { None };
         let versions = before.unwrap_or_else(|| self.versions.clone());
         for other in 0..self.members.len() {
             let store = self.members[other].store();
             let reads = compacted && store.revision() < compact_revision;
             let behind = !compacted && Some(store.applied()) == first;
-            if self.shares_versions(other) && (reads || behind) {
+            if self.is_sharing_versions(other) && (reads || behind) {
                 *self.members[other].store_mut().versions_mut() = versions.clone();
                 self.unshared.insert(other, ());
             }
@@ -274,7 +275,7 @@ impl MemberSet {
 
 /// Drops the cached results of commands that all members have applied.
 fn drop_applied_results(versions: &mut Shared<KeyVersions>, applied: u64) {
-    if versions.first_cached().is_some_and(|first| first < applied) {
+    if versions.first_cached_command_number().is_some_and(|first| first < applied) {
         versions.drop_results_before(applied);
     }
 }

@@ -83,7 +83,7 @@ impl MvccStore {
             EtcdRequest::Txn(txn) if txn.is_read_only() => {
                 self.txn_read(txn).map(EtcdResponse::Txn)
             }
-            EtcdRequest::LeaseKeepAlive(id) => self.keep_alive(*id, now),
+            EtcdRequest::LeaseKeepAlive(id) => self.renew_lease(*id, now),
             EtcdRequest::LeaseTimeToLive(request) => {
                 Ok(EtcdResponse::LeaseTimeToLive(self.lease_time_to_live(*request, now)))
             }
@@ -105,7 +105,7 @@ impl MvccStore {
     }
 
     /// Renews a lease. A missing lease returns a TTL of 0 rather than an error.
-    fn keep_alive(&mut self, id: LeaseId, now: SimTime) -> EtcdResult {
+    fn renew_lease(&mut self, id: LeaseId, now: SimTime) -> EtcdResult {
         let ttl = match self.lessor_mut().renew(id, now) {
             Ok(ttl) => ttl,
             Err(EtcdError::LeaseNotFound) => 0,

@@ -48,7 +48,7 @@ impl RequestLimits {
                     // A single operation cannot modify a key twice.
                     if !matches!(branch.as_slice(), [] | [RequestOp::Put(_) | RequestOp::Range(_)])
                     {
-                        check_intervals(branch)?;
+                        check_write_conflicts(branch)?;
                     }
                 }
                 Ok(())
@@ -121,7 +121,7 @@ type WriteSet<'a> = (OrderedSet<&'a str>, Vec<&'a KeyRange>);
 ///
 /// As in etcd, unbounded deletes are ignored: their range end is `\0`, which sorts before every key. Source:
 /// etcd-io/etcd:server/etcdserver/api/v3rpc/key.go `checkIntervals`.
-fn check_intervals(ops: &[RequestOp]) -> Result<WriteSet<'_>, EtcdError> {
+fn check_write_conflicts(ops: &[RequestOp]) -> Result<WriteSet<'_>, EtcdError> {
     let mut deleted: Vec<&KeyRange> = Vec::new();
     for op in ops {
         if let RequestOp::DeleteRange(request) = op
@@ -133,8 +133,8 @@ fn check_intervals(ops: &[RequestOp]) -> Result<WriteSet<'_>, EtcdError> {
     let mut put_keys = OrderedSet::new();
     for op in ops {
         let RequestOp::Txn(nested) = op else { continue };
-        let (then_puts, then_deletes) = check_intervals(&nested.success)?;
-        let (else_puts, else_deletes) = check_intervals(&nested.failure)?;
+        let (then_puts, then_deletes) = check_write_conflicts(&nested.success)?;
+        let (else_puts, else_deletes) = check_write_conflicts(&nested.failure)?;
         for key in &then_puts {
             record_put(key, &mut put_keys, &deleted)?;
         }

@@ -1,7 +1,7 @@
 //! Settings that accept a duration range: the election timeout and the fsync latency.
 
-use crate::kernel::{Dist, Span};
-use crate::raft::ElectionTimer;
+use crate::kernel::{DurationDistribution, Span};
+use crate::raft::ElectionTimerResetPolicy;
 use crate::wire::setting_definition::SettingValue;
 
 /// The Raft tick interval when the election timeout is a [`TimeoutRange`].
@@ -20,7 +20,7 @@ pub(super) struct TimeoutRange {
 }
 
 /// Converts a duration to a whole number of `FINE_TICK` intervals.
-pub(super) fn fine_ticks(span: Span) -> u32 {
+pub(super) fn count_fine_ticks(span: Span) -> u32 {
     u32::try_from(span.as_nanos() / FINE_TICK.as_nanos()).unwrap_or(u32::MAX)
 }
 
@@ -52,40 +52,46 @@ impl SettingValue for Option<TimeoutRange> {
     }
 }
 
-impl SettingValue for ElectionTimer {
+impl SettingValue for ElectionTimerResetPolicy {
     const EXPECTED: &'static str =
         "etcd (every new term restarts the timer) or paper (it does not)";
 
     fn read(text: &str) -> Option<Self> {
-        [ElectionTimer::Etcd, ElectionTimer::Paper].into_iter().find(|timer| timer.write() == text)
+        [ElectionTimerResetPolicy::Etcd, ElectionTimerResetPolicy::Paper]
+            .into_iter()
+            .find(|timer| timer.write() == text)
     }
 
     fn write(&self) -> String {
-        if *self == ElectionTimer::Paper { "paper" } else { "etcd" }.to_owned()
+        if *self == ElectionTimerResetPolicy::Paper { "paper" } else { "etcd" }.to_owned()
     }
 }
 
-impl SettingValue for Dist {
+impl SettingValue for DurationDistribution {
     const EXPECTED: &'static str = "up to 1m: a duration (3ms), a range (1ms..6ms), or a median and a spread from 100% to 1000% (3ms~150%)";
 
     fn read(text: &str) -> Option<Self> {
         let dist = if let Some((low, high)) = parse_range(text) {
-            (high <= Span::mins(1)).then_some(Dist::Uniform { low, high })?
+            (high <= Span::mins(1)).then_some(DurationDistribution::Uniform { low, high })?
         } else if let Some((median, spread)) = text.split_once('~') {
             let spread = spread.strip_suffix('%')?.parse().ok();
             let spread_percent = spread.filter(|percent| (100..=1000).contains(percent))?;
-            Dist::LogNormal { median: median.parse().ok()?, spread_percent }
+            DurationDistribution::LogNormal { median: median.parse().ok()?, spread_percent }
         } else {
-            Dist::Constant(text.parse().ok()?)
+            DurationDistribution::Constant(text.parse().ok()?)
         };
         (dist.median() <= Span::mins(1)).then_some(dist)
     }
 
     fn write(&self) -> String {
         match *self {
-            Dist::Constant(_) | Dist::Exponential { .. } => self.median().to_string(),
-            Dist::Uniform { low, high } => format!("{low}..{high}"),
-            Dist::LogNormal { median, spread_percent } => format!("{median}~{spread_percent}%"),
+            DurationDistribution::Constant(_) | DurationDistribution::Exponential { .. } => {
+                self.median().to_string()
+            }
+            DurationDistribution::Uniform { low, high } => format!("{low}..{high}"),
+            DurationDistribution::LogNormal { median, spread_percent } => {
+                format!("{median}~{spread_percent}%")
+            }
         }
     }
 }

@@ -16,8 +16,8 @@ use std::sync::Arc;
 use crate::etcd::store::MvccStore;
 use crate::kernel::{FixedMap, OrderedMap, Span};
 use crate::wire::etcd::{
-    EtcdError, Event, EventType, Key, KeyRange, PROGRESS_WATCH_ID, RangeEnd, Revision, WatchCreate,
-    WatchId, WatchResponse,
+    EtcdError, Event, EventType, Key, KeyRange, PROGRESS_WATCH_ID, RangeEnd, Revision,
+    WatchCreateRequest, WatchId, WatchResponse,
 };
 
 #[doc(hidden)]
@@ -44,7 +44,7 @@ type WatcherIndex = usize;
 struct Watcher<A> {
     client: A,
     id: WatchId,
-    request: WatchCreate,
+    request: WatchCreateRequest,
     /// The lowest revision for which events are sent to this watcher.
     min_revision: Revision,
     /// Whether nothing was sent since the last progress report.
@@ -121,7 +121,7 @@ impl<A: Copy + Ord> WatchHub<A> {
         &mut self,
         store: &MvccStore,
         client: A,
-        request: WatchCreate,
+        request: WatchCreateRequest,
     ) -> WatchResponses<A> {
         let created =
             WatchResponse { revision: store.revision(), created: true, ..WatchResponse::default() };
@@ -143,7 +143,7 @@ impl<A: Copy + Ord> WatchHub<A> {
             Watcher { client, id, request, min_revision: start, idle: true, pending: Vec::new() };
         let index = self.add(watcher);
         let mut out = vec![(client, Arc::new(WatchResponse { watch_id: id, ..created }))];
-        self.catch_up(store, index, start, &mut out);
+        self.send_missed_events(store, index, start, &mut out);
         out
     }
 
@@ -164,11 +164,11 @@ impl<A: Copy + Ord> WatchHub<A> {
     }
 
     /// Rejects a watch that requires a leader.
-    pub(super) fn reject_without_leader(
+    pub(super) fn reject_watch_on_no_leader(
         &mut self,
         store: &MvccStore,
         client: A,
-        request: &WatchCreate,
+        request: &WatchCreateRequest,
     ) -> WatchResponses<A> {
         self.streams.entry(client).or_default();
         vec![(client, no_leader_response(store, request.watch_id))]
@@ -177,7 +177,7 @@ impl<A: Copy + Ord> WatchHub<A> {
     /// Cancels the watchers that require a leader.
     ///
     /// Simplified: upstream closes their whole stream.
-    pub(super) fn cancel_without_leader(&mut self, store: &MvccStore) -> WatchResponses<A> {
+    pub(super) fn cancel_watches_on_no_leader(&mut self, store: &MvccStore) -> WatchResponses<A> {
         let mut out = Vec::new();
         for index in 0..self.watchers.len() {
             if let Some(watcher) =
@@ -248,7 +248,7 @@ impl<A: Copy + Ord> WatchHub<A> {
         let WatchHub { watchers, key_watchers, prefixes, nested, ranges, .. } = self;
         for event in events {
             let by_key = key_watchers.get(&event.kv.key).into_iter();
-            let by_prefix = matching_prefixes(prefixes, &event.kv.key, *nested);
+            let by_prefix = prefix_watchers_for_key(prefixes, &event.kv.key, *nested);
             let by_range = ranges.iter().filter(|(range, _)| range.contains(&event.kv.key));
             let by_range = by_prefix.chain(by_range.map(|(_, indexes)| indexes));
             for index in by_key.chain(by_range).flatten() {
@@ -283,7 +283,7 @@ impl<A: Copy + Ord> WatchHub<A> {
         for index in 0..self.watchers.len() {
             if let Some(watcher) = &self.watchers[index] {
                 let start = watcher.min_revision.max(missed_from);
-                self.catch_up(store, index, start, &mut out);
+                self.send_missed_events(store, index, start, &mut out);
             }
         }
         self.notified = store.revision();
@@ -299,7 +299,7 @@ impl<A: Copy + Ord> WatchHub<A> {
     }
 
     /// Sends a watcher the events from `start` on, or cancels it if they are compacted.
-    fn catch_up(
+    fn send_missed_events(
         &mut self,
         store: &MvccStore,
         index: WatcherIndex,
@@ -342,7 +342,7 @@ impl<A: Copy + Ord> WatchHub<A> {
     fn allocate_watch_id(
         &mut self,
         client: A,
-        request: &WatchCreate,
+        request: &WatchCreateRequest,
     ) -> Result<WatchId, EtcdError> {
         // Open the stream even for a rejected watch, since the error is sent on it.
         let stream = self.streams.entry(client).or_default();
@@ -428,7 +428,7 @@ fn no_leader_response(store: &MvccStore, watch_id: WatchId) -> Arc<WatchResponse
 
 /// The watchers of all prefixes of `key`, longest first, found without scanning every watched prefix. Unless
 /// `nested`, only the greatest entry up to `key` can match.
-fn matching_prefixes<'a>(
+fn prefix_watchers_for_key<'a>(
     prefixes: &'a OrderedMap<Key, Vec<WatcherIndex>>,
     key: &'a str,
     nested: bool,

@@ -3,7 +3,7 @@
 
 use crate::api::Str;
 use crate::kernel::SimTime;
-use crate::wire::manual_deployment_messages::Address;
+use crate::wire::manual_deployment_messages::ContainerAddress;
 
 /// A snapshot of the administrator's state.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -44,7 +44,7 @@ pub struct MachineObservation {
 pub struct AddressTableRow {
     pub service: Str,
     /// The recorded address.
-    pub said: Address,
+    pub said: ContainerAddress,
     /// Whether the recorded address is still correct.
     pub is_there: bool,
 }

@@ -10,7 +10,8 @@ use crate::kernel::{OrderedMap, Slot, Span, Timer};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ContainerIndex, CriCall, RunState, RuntimeReply, SandboxId};
 use crate::wire::manual_deployment_messages::{
-    Address, AddressTable, ContainerListEntry, HostsIn, HostsTimer, ManualAction,
+    AddressTable, ContainerAddress, ContainerListEntry, HostsTimer, ManualAction,
+    ManualDeploymentMessage,
 };
 use crate::wire::node_machine_messages::{ProxyRules, RuntimeIn, ServiceRules};
 
@@ -82,8 +83,8 @@ impl DockerContainer {
         self.created && self.sandbox.is_none() && self.running.is_none()
     }
 
-    fn current_address(&self) -> Address {
-        Address {
+    fn current_address(&self) -> ContainerAddress {
+        ContainerAddress {
             container: self.config.name.clone(),
             machine: self.config.machine.clone(),
             address: self.address.clone(),
@@ -121,9 +122,9 @@ impl Docker {
         self.cron = Timer::default();
     }
 
-    pub(super) fn handle(&mut self, cx: &mut Cx<'_>, msg: HostsIn) {
+    pub(super) fn handle(&mut self, cx: &mut Cx<'_>, msg: ManualDeploymentMessage) {
         match msg {
-            HostsIn::Start(name, action) => {
+            ManualDeploymentMessage::Start(name, action) => {
                 let should_start = |entry: &DockerContainer| {
                     entry.config.name == name && (!entry.created || entry.is_down())
                 };
@@ -132,23 +133,25 @@ impl Docker {
                     self.run_container(cx, index);
                 }
             }
-            HostsIn::Table(table) => {
+            ManualDeploymentMessage::Table(table) => {
                 self.table = table;
                 self.update_name_resolution(cx);
             }
-            HostsIn::List => {
+            ManualDeploymentMessage::List => {
                 let created = self.containers.iter().filter(|entry| entry.created);
                 let line = |entry: &DockerContainer| ContainerListEntry {
                     container: entry.config.name.clone(),
                     address: entry.address.clone(),
                 };
-                cx.stream(self.admin, HostsIn::Listed(created.map(line).collect()));
+                cx.stream(self.admin, ManualDeploymentMessage::Listed(created.map(line).collect()));
             }
-            HostsIn::Timer(HostsTimer::Script(ticket)) if self.cron.rings(ticket) => {
+            ManualDeploymentMessage::Timer(HostsTimer::Script(ticket))
+                if self.cron.rings(ticket) =>
+            {
                 self.run_script(cx);
                 self.schedule_restart_script(cx);
             }
-            HostsIn::Listed(_) | HostsIn::Timer(_) => {}
+            ManualDeploymentMessage::Listed(_) | ManualDeploymentMessage::Timer(_) => {}
         }
     }
 
@@ -157,7 +160,7 @@ impl Docker {
     }
 
     /// Whether a container runs here at this address.
-    pub(super) fn runs_at(&self, address: &Address) -> bool {
+    pub(super) fn has_running_container_at(&self, address: &ContainerAddress) -> bool {
         self.containers
             .iter()
             .any(|entry| entry.running.is_some() && entry.current_address() == *address)
@@ -165,8 +168,9 @@ impl Docker {
 
     fn schedule_restart_script(&mut self, cx: &mut Cx<'_>) {
         if let Some(script) = &self.script {
-            self.cron
-                .arm(cx, script.every, |ticket| HostsIn::Timer(HostsTimer::Script(ticket)).into());
+            self.cron.arm(cx, script.every, |ticket| {
+                ManualDeploymentMessage::Timer(HostsTimer::Script(ticket)).into()
+            });
         }
     }
 
@@ -321,7 +325,7 @@ impl Docker {
 }
 
 /// Builds the rules that route a service name to `addresses`, even if they are stale.
-fn service_rules(service: &Str, addresses: &[Address]) -> ServiceRules {
+fn service_rules(service: &Str, addresses: &[ContainerAddress]) -> ServiceRules {
     let metadata = || ObjectMeta {
         name: service.clone(),
         namespace: "default".into(),
@@ -329,7 +333,7 @@ fn service_rules(service: &Str, addresses: &[Address]) -> ServiceRules {
     };
     let mut object = Service { metadata: metadata(), ..Service::default() };
     object.spec.ports = vec![ServicePort { port: PORT, ..ServicePort::default() }];
-    let endpoint = |to: &Address| Endpoint {
+    let endpoint = |to: &ContainerAddress| Endpoint {
         addresses: vec![to.address.clone()],
         conditions: EndpointConditions { ready: true, serving: true, terminating: false },
         node_name: to.machine.clone(),

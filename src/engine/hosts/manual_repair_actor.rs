@@ -7,7 +7,8 @@ use crate::api::Str;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Slot, Span, Timer};
 use crate::wire::Cx;
 use crate::wire::manual_deployment_messages::{
-    Address, AddressTable, ContainerListEntry, HostsIn, HostsTimer, ManualAction, SET_UP_AT,
+    AddressTable, ContainerAddress, ContainerListEntry, HostsTimer, ManualAction,
+    ManualDeploymentMessage, SET_UP_AT,
 };
 
 use super::administrator_activity::{AdminActivity, CurrentAdminTask, MachineObservation};
@@ -23,7 +24,7 @@ pub(super) struct Administrator {
     plan: Arc<ManualDeployment>,
     machines: Vec<ManagedMachine>,
     /// Each container's address at the last check.
-    addresses: OrderedMap<Str, Address>,
+    addresses: OrderedMap<Str, ContainerAddress>,
     check_timer: Timer,
     task_timer: Timer,
     tasks: VecDeque<AdminTask>,
@@ -72,10 +73,10 @@ impl Administrator {
     }
 
     pub(super) fn start(&mut self, cx: &mut Cx<'_>) {
-        cx.after(SET_UP_AT, HostsIn::Timer(HostsTimer::SetUp(0)));
+        cx.after(SET_UP_AT, ManualDeploymentMessage::Timer(HostsTimer::SetUp(0)));
         for (number, container) in (0..).zip(&self.plan.containers) {
             if let Some(at) = container.at {
-                cx.after(at, HostsIn::Timer(HostsTimer::Planned(number)));
+                cx.after(at, ManualDeploymentMessage::Timer(HostsTimer::Planned(number)));
             }
         }
     }
@@ -112,43 +113,56 @@ impl Administrator {
         AdminActivity { asleep_until, doing: current, waiting, machines: hosts.collect() }
     }
 
-    pub(super) fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: HostsIn) {
+    pub(super) fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: ManualDeploymentMessage) {
         match msg {
-            HostsIn::Listed(list) => self.on_container_list(cx, from, &list),
-            HostsIn::Timer(HostsTimer::SetUp(stage)) => self.set_up(cx, stage),
-            HostsIn::Timer(HostsTimer::Look(ticket)) if self.check_timer.rings(ticket) => {
+            ManualDeploymentMessage::Listed(list) => self.on_container_list(cx, from, &list),
+            ManualDeploymentMessage::Timer(HostsTimer::SetUp(stage)) => {
+                self.run_setup_stage(cx, stage)
+            }
+            ManualDeploymentMessage::Timer(HostsTimer::Look(ticket))
+                if self.check_timer.rings(ticket) =>
+            {
                 self.check_machines(cx)
             }
-            HostsIn::Timer(HostsTimer::Missed) => self.mark_unresponsive(cx),
-            HostsIn::Timer(HostsTimer::Done(ticket)) if self.task_timer.rings(ticket) => {
+            ManualDeploymentMessage::Timer(HostsTimer::Missed) => self.mark_unresponsive(cx),
+            ManualDeploymentMessage::Timer(HostsTimer::Done(ticket))
+                if self.task_timer.rings(ticket) =>
+            {
                 if let Some(task) = self.tasks.pop_front() {
                     self.execute_task(cx, &task);
                 }
                 self.start_next_task(cx);
             }
-            HostsIn::Timer(HostsTimer::Planned(number)) => {
+            ManualDeploymentMessage::Timer(HostsTimer::Planned(number)) => {
                 self.enqueue_task(AdminTask::Start(number as usize));
                 self.start_next_task(cx);
             }
-            HostsIn::Timer(_) | HostsIn::Start(..) | HostsIn::Table(_) | HostsIn::List => {}
+            ManualDeploymentMessage::Timer(_)
+            | ManualDeploymentMessage::Start(..)
+            | ManualDeploymentMessage::Table(_)
+            | ManualDeploymentMessage::List => {}
         }
     }
 
     /// The initial setup: starts all containers, records their addresses and distributes the tables.
     ///
     /// Simplified: these commands take no time, since traffic starts only afterwards.
-    fn set_up(&mut self, cx: &mut Cx<'_>, stage: u8) {
+    fn run_setup_stage(&mut self, cx: &mut Cx<'_>, stage: u8) {
         match stage {
             0 => {
                 let plan = self.plan.clone();
                 for container in plan.containers.iter().filter(|container| container.at.is_none()) {
-                    self.send_start(cx, (&container.machine, &container.name), ManualAction::SetUp);
+                    self.send_start_command(
+                        cx,
+                        (&container.machine, &container.name),
+                        ManualAction::SetUp,
+                    );
                 }
-                cx.after(FIRST_CHECK_DELAY, HostsIn::Timer(HostsTimer::SetUp(1)));
+                cx.after(FIRST_CHECK_DELAY, ManualDeploymentMessage::Timer(HostsTimer::SetUp(1)));
             }
             1 => {
                 self.request_container_lists(cx);
-                cx.after(RESPONSE_TIMEOUT, HostsIn::Timer(HostsTimer::SetUp(2)));
+                cx.after(RESPONSE_TIMEOUT, ManualDeploymentMessage::Timer(HostsTimer::SetUp(2)));
             }
             _ => {
                 for index in 0..self.machines.len() {
@@ -159,7 +173,7 @@ impl Administrator {
                             &self.machines[index].name,
                             &Str::new(),
                         );
-                        self.send_table(cx, index);
+                        self.send_address_table(cx, index);
                     }
                 }
                 self.setup_done = true;
@@ -168,18 +182,18 @@ impl Administrator {
         }
     }
 
-    fn send_start(
+    fn send_start_command(
         &self,
         cx: &mut Cx<'_>,
         (machine, container): (&Str, &Str),
         action: ManualAction,
     ) {
         if let Some(host) = self.machines.iter().find(|host| host.name == *machine) {
-            cx.stream(host.docker, HostsIn::Start(container.clone(), action));
+            cx.stream(host.docker, ManualDeploymentMessage::Start(container.clone(), action));
         }
     }
 
-    fn send_table(&self, cx: &mut Cx<'_>, index: usize) {
+    fn send_address_table(&self, cx: &mut Cx<'_>, index: usize) {
         let mut table = AddressTable::new();
         for container in &self.plan.containers {
             if let Some(address) = self.addresses.get(&container.name)
@@ -188,11 +202,13 @@ impl Administrator {
                 table.entry(container.service.clone()).or_default().push(address.clone());
             }
         }
-        cx.stream(self.machines[index].docker, HostsIn::Table(Arc::new(table)));
+        cx.stream(self.machines[index].docker, ManualDeploymentMessage::Table(Arc::new(table)));
     }
 
     fn schedule_check(&mut self, cx: &mut Cx<'_>, wait: Span) {
-        self.check_timer.arm(cx, wait, |ticket| HostsIn::Timer(HostsTimer::Look(ticket)).into());
+        self.check_timer.arm(cx, wait, |ticket| {
+            ManualDeploymentMessage::Timer(HostsTimer::Look(ticket)).into()
+        });
     }
 
     /// Checks all machines, or postpones the check until the administrator wakes up.
@@ -209,14 +225,14 @@ impl Administrator {
         }
         self.machines.iter_mut().for_each(|machine| machine.responded = false);
         self.request_container_lists(cx);
-        cx.after(RESPONSE_TIMEOUT, HostsIn::Timer(HostsTimer::Missed));
+        cx.after(RESPONSE_TIMEOUT, ManualDeploymentMessage::Timer(HostsTimer::Missed));
         self.schedule_check(cx, self.plan.looks_every);
         self.start_next_task(cx);
     }
 
     fn request_container_lists(&self, cx: &mut Cx<'_>) {
         for machine in &self.machines {
-            cx.stream(machine.docker, HostsIn::List);
+            cx.stream(machine.docker, ManualDeploymentMessage::List);
         }
     }
 
@@ -252,7 +268,7 @@ impl Administrator {
                 }
                 continue;
             }
-            let address = Address {
+            let address = ContainerAddress {
                 container: line.container.clone(),
                 machine: machine.clone(),
                 address: line.address.clone(),
@@ -293,7 +309,7 @@ impl Administrator {
         let awake = self.plan.sleeps_until(since).is_none();
         if awake && !self.tasks.is_empty() && !self.task_timer.armed() {
             self.task_timer.arm(cx, self.plan.task_takes, |ticket| {
-                HostsIn::Timer(HostsTimer::Done(ticket)).into()
+                ManualDeploymentMessage::Timer(HostsTimer::Done(ticket)).into()
             });
         }
     }
@@ -311,11 +327,15 @@ impl Administrator {
         match task {
             AdminTask::Start(index) => {
                 let container = &plan.containers[*index];
-                self.send_start(cx, (&container.machine, &container.name), ManualAction::Started);
+                self.send_start_command(
+                    cx,
+                    (&container.machine, &container.name),
+                    ManualAction::Started,
+                );
             }
             AdminTask::Copy(index) => {
                 report_action(cx, ManualAction::Copied, &self.machines[*index].name, &Str::new());
-                self.send_table(cx, *index);
+                self.send_address_table(cx, *index);
             }
         }
     }

@@ -24,7 +24,9 @@ use std::sync::Arc;
 use crate::api::Str;
 use crate::kernel::{SimTime, Slot, StartReason};
 use crate::wire::kubelet_messages::KubeletIn;
-use crate::wire::manual_deployment_messages::{Address, HostsIn, ManualAction, ManualActionNote};
+use crate::wire::manual_deployment_messages::{
+    ContainerAddress, ManualAction, ManualActionNote, ManualDeploymentMessage,
+};
 use crate::wire::{Cx, Note};
 
 pub use administrator_activity::{
@@ -39,7 +41,7 @@ pub use crate::aliases::hosts::*;
 
 /// The actors that exist only in a manual deployment.
 #[derive(Clone, Debug)]
-pub struct Hosts {
+pub struct ManualDeploymentActors {
     admin: Administrator,
     machines: Vec<Docker>,
 }
@@ -47,11 +49,11 @@ pub struct Hosts {
 /// A machine's name and the slots of its Docker engine and container runtime.
 pub type DockerHost = (Str, Slot, Slot);
 
-impl Hosts {
+impl ManualDeploymentActors {
     /// Creates the administrator and empty machines.
     pub fn new(plan: &Arc<ManualDeployment>, machines: &[DockerHost], admin: Slot) -> Self {
         let docker = |host: &DockerHost| Docker::new(plan, host, admin);
-        Hosts {
+        ManualDeploymentActors {
             admin: Administrator::new(plan.clone(), machines),
             machines: machines.iter().map(docker).collect(),
         }
@@ -88,10 +90,10 @@ impl Hosts {
 
     /// The address table of machine `number`, with each entry checked against the running containers.
     pub fn table(&self, number: usize) -> Vec<AddressTableRow> {
-        let line = |(service, address): (&Str, &Address)| AddressTableRow {
+        let line = |(service, address): (&Str, &ContainerAddress)| AddressTableRow {
             service: service.clone(),
             said: address.clone(),
-            is_there: self.machines.iter().any(|other| other.runs_at(address)),
+            is_there: self.machines.iter().any(|other| other.has_running_container_at(address)),
         };
         let table = self.machines.get(number).into_iter().flat_map(|machine| machine.table());
         let lines = table.flat_map(|(service, addresses)| {
@@ -101,12 +103,12 @@ impl Hosts {
     }
 
     /// Delivers a message to the administrator.
-    pub fn tell_person(&mut self, cx: &mut Cx<'_>, from: Slot, msg: HostsIn) {
+    pub fn tell_person(&mut self, cx: &mut Cx<'_>, from: Slot, msg: ManualDeploymentMessage) {
         self.admin.handle(cx, from, msg);
     }
 
     /// Delivers a message to the Docker engine of machine `number`.
-    pub fn tell_machine(&mut self, cx: &mut Cx<'_>, number: usize, msg: HostsIn) {
+    pub fn tell_machine(&mut self, cx: &mut Cx<'_>, number: usize, msg: ManualDeploymentMessage) {
         if let Some(machine) = self.machines.get_mut(number) {
             machine.handle(cx, msg);
         }

@@ -6,7 +6,7 @@
 //! Source: kubernetes/kubernetes:pkg/kubelet/lifecycle/predicate.go.
 
 use crate::api::pod::{Affinity, NodeSelectorTerm};
-use crate::api::toleration::find_untolerated;
+use crate::api::toleration::find_untolerated_taint;
 use crate::api::{Node, Pod, PodSpec, ResourceList, Str, Taint, TaintEffect, well_known_constants};
 
 use super::compute_pod_phase::is_sidecar;
@@ -49,16 +49,17 @@ impl AdmissionRequests {
             let requests = AdmissionRequests::from_resource_list(&container.resources.requests);
             if is_sidecar(container) {
                 sidecars = sidecars.plus(requests);
-                max_init = max_init.max(sidecars);
+                max_init = max_init.max_per_resource(sidecars);
             } else {
-                max_init = max_init.max(sidecars.plus(requests));
+                max_init = max_init.max_per_resource(sidecars.plus(requests));
             }
         }
         let lists = spec.containers.iter().map(|container| &container.resources.requests);
         let all =
             lists.fold(sidecars, |sum, list| sum.plus(AdmissionRequests::from_resource_list(list)));
-        let mut requests =
-            all.max(max_init).plus(AdmissionRequests::from_resource_list(&spec.overhead));
+        let mut requests = all
+            .max_per_resource(max_init)
+            .plus(AdmissionRequests::from_resource_list(&spec.overhead));
         requests.pods = 1;
         requests
     }
@@ -83,7 +84,7 @@ impl AdmissionRequests {
         }
     }
 
-    fn max(self, other: AdmissionRequests) -> Self {
+    fn max_per_resource(self, other: AdmissionRequests) -> Self {
         AdmissionRequests {
             cpu_milli: self.cpu_milli.max(other.cpu_milli),
             memory: self.memory.max(other.memory),
@@ -113,7 +114,7 @@ fn host_ports(spec: &PodSpec) -> impl Iterator<Item = HostPortBinding<'_>> {
 /// Rejects a pod whose host ports conflict with one of `others`.
 ///
 /// Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/nodeports/node_ports.go `Fits`.
-pub(super) fn admit_ports<'s>(
+pub(super) fn check_host_port_conflicts<'s>(
     spec: &PodSpec,
     others: impl Iterator<Item = &'s PodSpec>,
 ) -> Result<(), AdmissionRejection> {
@@ -135,7 +136,11 @@ pub(super) fn admit_ports<'s>(
 /// Rejects a pod that cannot run on `node`, where other pods already request `used`.
 ///
 /// Errors: the first failed check, in this order: resources, node affinity, `NoExecute` taints.
-pub fn admit(pod: &Pod, node: &Node, used: AdmissionRequests) -> Result<(), AdmissionRejection> {
+pub fn check_pod_admission(
+    pod: &Pod,
+    node: &Node,
+    used: AdmissionRequests,
+) -> Result<(), AdmissionRejection> {
     let requests = AdmissionRequests::of(&pod.spec);
     check_resources(requests, &node.status.allocatable, used)?;
     if !matches_node_affinity(&pod.spec, node) {
@@ -143,7 +148,7 @@ pub fn admit(pod: &Pod, node: &Node, used: AdmissionRequests) -> Result<(), Admi
         return Err(predicate_failure("NodeAffinity", message));
     }
     let is_no_execute = |taint: &Taint| taint.effect == TaintEffect::NoExecute;
-    match find_untolerated(&node.spec.taints, &pod.spec.tolerations, false, is_no_execute) {
+    match find_untolerated_taint(&node.spec.taints, &pod.spec.tolerations, false, is_no_execute) {
         Some(_) => Err(predicate_failure(
             "TaintToleration",
             "node(s) had taints that the pod didn't tolerate",
@@ -240,8 +245,9 @@ mod tests {
     #[test]
     fn pod_that_does_not_fit_is_rejected_with_the_upstream_message() {
         let used = AdmissionRequests { cpu_milli: 600, ..AdmissionRequests::default() };
-        assert_eq!(admit(&make_pod(400), &make_node(), used), Ok(()));
-        let rejection = admit(&make_pod(500), &make_node(), used).expect_err("it does not fit");
+        assert_eq!(check_pod_admission(&make_pod(400), &make_node(), used), Ok(()));
+        let rejection =
+            check_pod_admission(&make_pod(500), &make_node(), used).expect_err("it does not fit");
         assert_eq!(rejection.reason, "OutOfcpu");
         let expected =
             "Node didn't have enough resource: cpu, requested: 500, used: 600, capacity: 1000";
@@ -253,8 +259,9 @@ mod tests {
         let mut selective = make_pod(1);
         selective.spec.node_selector = Labels::default().with("disk", "hdd");
         let none = AdmissionRequests::default();
-        let reason =
-            |pod: &Pod, node: &Node| admit(pod, node, none).map_err(|rejection| rejection.reason);
+        let reason = |pod: &Pod, node: &Node| {
+            check_pod_admission(pod, node, none).map_err(|rejection| rejection.reason)
+        };
         assert_eq!(reason(&selective, &make_node()), Err("NodeAffinity".into()));
         let mut tainted = make_node();
         let taint = Taint { key: "k".into(), effect: TaintEffect::NoExecute, ..Taint::default() };
@@ -286,7 +293,7 @@ mod tests {
             (pod(0, ""), pod(0, ""), true),
         ];
         for (spec, other, fits) in rows {
-            let result = admit_ports(&spec, [&other].into_iter());
+            let result = check_host_port_conflicts(&spec, [&other].into_iter());
             assert_eq!(result.is_ok(), fits, "{result:?}");
         }
     }

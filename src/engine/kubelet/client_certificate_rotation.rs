@@ -25,7 +25,7 @@ use crate::wire::api::{ApiCall, ApiOk, Status};
 use crate::wire::credentials::{CLUSTER_CA, Certificate, Credential, Login};
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
-use super::node_registration::NodeTag;
+use super::node_registration::NodeRequestTag;
 use super::pod_worker_context::WorkerContext;
 
 /// How often to check whether the CSR was signed.
@@ -46,7 +46,7 @@ pub(super) struct ClientCertificate {
 
 impl ClientCertificate {
     /// Resets everything except the certificate on disk.
-    pub(super) fn crash(&mut self) {
+    pub(super) fn reset_volatile_state(&mut self) {
         *self = ClientCertificate { validity: self.validity, ..ClientCertificate::default() };
     }
 }
@@ -57,11 +57,11 @@ impl WorkerContext {
         let Some(lifetime) = self.config.certificate_life else { return };
         let now = cx.now();
         let (_, end) = *self.certificate.validity.get_or_insert((now, now + lifetime));
-        self.use_certificate(end);
+        self.install_client_certificate(end);
         self.schedule_rotation(cx);
     }
 
-    fn use_certificate(&mut self, not_after: SimTime) {
+    fn install_client_certificate(&mut self, not_after: SimTime) {
         let user = node_user_name(&self.facts.name);
         let (groups, issuer) = (vec![NODES], CLUSTER_CA);
         let certificate = Certificate { user: user.clone(), groups, issuer, not_after };
@@ -93,11 +93,15 @@ impl WorkerContext {
         match &self.certificate.pending_csr {
             Some((key, _)) => {
                 let (kind, key) = (Kind::CertificateSigningRequest, key.clone());
-                self.send_node_request(cx, NodeTag::Certificate, ApiCall::Get { kind, key });
+                self.send_node_request(cx, NodeRequestTag::Certificate, ApiCall::Get { kind, key });
             }
             None => {
                 if let Some(object) = kubelet_client_csr(&self.facts.name) {
-                    self.send_node_request(cx, NodeTag::Certificate, ApiCall::Create { object });
+                    self.send_node_request(
+                        cx,
+                        NodeRequestTag::Certificate,
+                        ApiCall::Create { object },
+                    );
                 }
             }
         }
@@ -110,7 +114,7 @@ impl WorkerContext {
             if let Some(end) = certificate_expiry(request) {
                 self.certificate.pending_csr = None;
                 self.certificate.validity = Some((now, end.0));
-                self.use_certificate(end.0);
+                self.install_client_certificate(end.0);
                 // Close connections that use the old certificate.
                 self.client.reconnect(cx);
                 return self.schedule_rotation(cx);

@@ -5,7 +5,7 @@
 use crate::api::pod::{ContainerStatus, PodStatus, RestartPolicy};
 use crate::api::{Container, PodPhase, PodSpec};
 
-use super::restart_policy::restarts_after_exit;
+use super::restart_policy::should_restart_after_exit;
 
 #[derive(Clone, Copy, Debug, Default)]
 struct PhaseCounts {
@@ -29,7 +29,7 @@ pub fn is_sidecar(container: &Container) -> bool {
 
 /// Whether any regular container has started. If so, the pod has been initialized, and a restarting sidecar
 /// does not make it Pending.
-pub fn has_started(statuses: &PodStatus) -> bool {
+pub fn has_any_container_started(statuses: &PodStatus) -> bool {
     let ran = |status: &ContainerStatus| {
         status.state.running.is_some() || status.state.terminated.is_some()
     };
@@ -39,7 +39,7 @@ pub fn has_started(statuses: &PodStatus) -> bool {
 /// The phase of a pod with these container statuses.
 ///
 /// `terminal` means that the kubelet has terminated the pod, so nothing restarts regardless of the restart
-/// policy. `initialized` is [`has_started`].
+/// policy. `initialized` is [`has_any_container_started`].
 pub fn pod_phase(
     spec: &PodSpec,
     statuses: &PodStatus,
@@ -52,11 +52,13 @@ pub fn pod_phase(
         if is_sidecar(container) {
             counts.count_sidecar(status);
         } else {
-            counts.count_init_container(status, &|code| restarts_after_exit(spec, container, code));
+            counts.count_init_container(status, &|code| {
+                should_restart_after_exit(spec, container, code)
+            });
         }
     }
     for container in &*spec.containers {
-        let restarts = |code| restarts_after_exit(spec, container, code);
+        let restarts = |code| should_restart_after_exit(spec, container, code);
         counts.count_regular_container(
             find_status(&statuses.container_statuses, container),
             &restarts,

@@ -182,7 +182,7 @@ const NANOS_PER_UNIT: i128 = 1_000_000_000;
 
 /// The properties of a node.
 #[derive(Clone, Debug)]
-pub struct NodeFacts {
+pub struct NodeProperties {
     pub name: Str,
     pub labels: Labels,
     /// The taints that the node registers with.
@@ -212,7 +212,7 @@ pub struct NodeFacts {
 const OS: Str = arcstr::literal!("linux");
 const ARCH: Str = arcstr::literal!("amd64");
 
-impl NodeFacts {
+impl NodeProperties {
     /// A node with the labels that every kubelet sets.
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet_node_status.go `initialNode`.
@@ -231,15 +231,18 @@ impl NodeFacts {
             (well_known_constants::CPU, Quantity::from_milli(cpu_milli)),
             (
                 well_known_constants::MEMORY,
-                Quantity::from_units(memory, quantity::Format::BinarySI),
+                Quantity::from_units(memory, quantity::QuantityFormat::BinarySI),
             ),
             (
                 well_known_constants::PODS,
-                Quantity::from_units(i64::from(config.max_pods), quantity::Format::DecimalSI),
+                Quantity::from_units(
+                    i64::from(config.max_pods),
+                    quantity::QuantityFormat::DecimalSI,
+                ),
             ),
         ]);
         let (address, pod_cidr) = (Str::new(), Str::new());
-        NodeFacts {
+        NodeProperties {
             name,
             labels,
             taints: Vec::new(),
@@ -481,7 +484,7 @@ mod tests {
     #[test]
     fn reserved_resources_are_not_allocatable() {
         let config = Config { reserved_cpu_milli: 100, ..Config::default() };
-        let facts = NodeFacts::new("n1".into(), (4000, 8 << 30), Slot(1), &config).numbered(3);
+        let facts = NodeProperties::new("n1".into(), (4000, 8 << 30), Slot(1), &config).numbered(3);
         let allocatable = config.allocatable(&facts.capacity);
         assert_eq!(allocatable[&well_known_constants::CPU].milli_value(), 3900);
         assert_eq!(allocatable[&well_known_constants::MEMORY].value(), (8 << 30) - (100 << 20));

@@ -11,7 +11,7 @@ use crate::api::{Kind, Object, ObjectKey, Str, Uid};
 use crate::client::CallOptions;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::wire::Cx;
-use crate::wire::api::{ApiCall, ApiOk, FieldSelector, Scope, Status};
+use crate::wire::api::{ApiCall, ApiOk, FieldSelector, ListWatchScope, Status};
 
 use super::pod_worker_context::{KubeletRequestTag, WorkerContext};
 use super::pod_worker_state::{PodWorker, SyncStep};
@@ -106,7 +106,8 @@ impl WorkerContext {
         }
         let ConfigRef { kind, key } = source.clone();
         let field = Some(FieldSelector::Name(key.name));
-        let scope = Scope { namespace: Some(key.namespace), field, ..Scope::default() };
+        let scope =
+            ListWatchScope { namespace: Some(key.namespace), field, ..ListWatchScope::default() };
         self.sources.last_number += 1;
         let number = self.sources.last_number;
         self.sources.in_flight.insert(number, (pod, source));
@@ -143,7 +144,7 @@ impl WorkerContext {
 
     /// Resumes a pod worker after a read succeeds or fails.
     pub(super) fn on_source_read(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
-        self.refresh_files(cx, worker);
+        self.refresh_mounted_files(cx, worker);
         match worker.step {
             SyncStep::Mount | SyncStep::Configure(_) if worker.is_deleting() => {
                 self.continue_sync(cx, worker)

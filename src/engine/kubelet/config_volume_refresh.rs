@@ -52,7 +52,7 @@ fn referenced_objects(volume: &Volume) -> impl Iterator<Item = (Kind, &Str)> {
     map.chain(secret).chain(projected)
 }
 
-fn cached_version(sources: &ConfigCache, source: &ConfigRef) -> Option<u64> {
+fn cached_resource_version(sources: &ConfigCache, source: &ConfigRef) -> Option<u64> {
     match sources.get(source, SimTime::ZERO)? {
         CachedObject::Object(object) => Some(object.meta().resource_version),
         CachedObject::Absent | CachedObject::Unreachable => None,
@@ -67,7 +67,8 @@ impl MountedFiles {
             let key = ObjectKey { namespace: namespace.clone(), name: name.clone() };
             let source = ConfigRef { kind, key };
             let read = sources.get(&source, SimTime::ZERO).is_some();
-            let version = read.then(|| cached_version(sources, &source).unwrap_or_default());
+            let version =
+                read.then(|| cached_resource_version(sources, &source).unwrap_or_default());
             MountedObject { volume: volume.name.clone(), source, version }
         };
         let volumes = pod.spec.mounted_volumes().filter(|volume| needs_api_objects(volume));
@@ -128,15 +129,17 @@ impl WorkerContext {
         if let Some(files) = &mut worker.extra_mut().files {
             files.resync_at = resync_at;
         }
-        self.refresh_files(cx, worker);
+        self.refresh_mounted_files(cx, worker);
     }
 
     /// Rewrites the files whose objects have changed.
-    pub(super) fn refresh_files(&self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
+    pub(super) fn refresh_mounted_files(&self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
         let pod = worker.pod.metadata.key();
         let files = worker.extra.as_deref_mut().and_then(|extra| extra.files.as_mut());
         for mounted in files.into_iter().flat_map(|files| &mut files.mounted) {
-            let Some(version) = cached_version(&self.sources, &mounted.source) else { continue };
+            let Some(version) = cached_resource_version(&self.sources, &mounted.source) else {
+                continue;
+            };
             if mounted.version.replace(version).is_some_and(|old| old != version) {
                 let source = (mounted.source.kind, mounted.source.key.clone());
                 let (pod, volume) = (pod.clone(), mounted.volume.clone());

@@ -32,16 +32,16 @@ fn check_env_sources(
     }
     for from in container.env.iter().filter_map(|var| var.value_from.as_ref()) {
         if let Some(key) = &from.config_map_key_ref {
-            check_key(view, Kind::ConfigMap, key)?;
+            check_env_key_exists(view, Kind::ConfigMap, key)?;
         }
         if let Some(key) = &from.secret_key_ref {
-            check_key(view, Kind::Secret, key)?;
+            check_env_key_exists(view, Kind::Secret, key)?;
         }
     }
     Ok(())
 }
 
-fn check_key(
+fn check_env_key_exists(
     view: ConfigCacheView<'_>,
     kind: Kind,
     from: &KeySelector,

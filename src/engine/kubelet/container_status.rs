@@ -91,7 +91,7 @@ fn waiting_state(reason: ContainerStateWaiting) -> ContainerState {
 }
 
 /// The state of a container whose termination was not observed.
-pub(super) fn terminated_unknown() -> ContainerState {
+pub(super) fn unknown_termination_state() -> ContainerState {
     let end = ContainerStateTerminated {
         exit_code: UNKNOWN_EXIT_CODE,
         reason: STATUS_UNKNOWN,
@@ -117,7 +117,7 @@ fn status_without_run(
     status.restart_count = previous.restart_count;
     status.last_state = previous.last_state.clone();
     if previous.state.running.is_some() && status.last_state.terminated.is_none() {
-        status.last_state = terminated_unknown();
+        status.last_state = unknown_termination_state();
         status.restart_count += i32::from(!pod.deleting);
     }
     status
@@ -134,7 +134,7 @@ fn status_of_unknown_run(
     status.container_id = observed.id.clone();
     status.restart_count = i32::try_from(observed.attempt).unwrap_or(i32::MAX);
     if let Some(previous) = was_running {
-        status.state = terminated_unknown();
+        status.state = unknown_termination_state();
         status.restart_count = previous.restart_count + 1;
     }
     status

@@ -23,7 +23,7 @@ use super::Kubelet;
 use super::admission::AdmissionRejection;
 use super::eviction_policy::{
     CrossedThreshold, EvictionCandidate, EvictionResource, IMMEDIATE_GRACE_PERIOD,
-    eviction_message, rank, storage_limit_violation,
+    eviction_message, sort_by_eviction_order, storage_limit_violation,
 };
 use super::pod_worker_context::WorkerContext;
 use super::pod_worker_state::{KubeletTermination, PodStage};
@@ -104,7 +104,7 @@ impl Kubelet {
         let violations: Vec<(Uid, String)> = violations.collect();
         let any = !violations.is_empty();
         for (pod, message) in violations {
-            self.evict(cx, pod, (message, false, IMMEDIATE_GRACE_PERIOD));
+            self.evict_pod(cx, pod, (message, false, IMMEDIATE_GRACE_PERIOD));
         }
         any
     }
@@ -126,17 +126,17 @@ impl Kubelet {
                 EvictionCandidate::of(threshold.resource, (*uid, spec.priority), spec, used(*uid))
             })
             .collect();
-        rank(&mut candidates);
+        sort_by_eviction_order(&mut candidates);
         let Some(victim) = candidates.first().map(|candidate| candidate.pod) else { return false };
         let spec = self.pods.get(&victim).map(|worker| Arc::clone(&worker.pod));
         let message = spec
             .map(|pod| eviction_message(threshold, &pod.spec, used(victim)))
             .unwrap_or_default();
-        self.evict(cx, victim, (message, true, threshold.grace));
+        self.evict_pod(cx, victim, (message, true, threshold.grace));
         true
     }
 
-    fn evict(
+    fn evict_pod(
         &mut self,
         cx: &mut Cx<'_>,
         pod: Uid,
@@ -153,7 +153,7 @@ impl Kubelet {
                 &worker.pod,
                 EventDetails::warning(EVICTED, termination.message.clone()),
             );
-            worker_cx.terminate_pod(cx, worker, termination);
+            worker_cx.terminate_pod_with_reason(cx, worker, termination);
         });
     }
 }

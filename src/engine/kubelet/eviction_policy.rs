@@ -4,7 +4,7 @@
 
 use std::cmp::Reverse;
 
-use crate::api::quantity::Format;
+use crate::api::quantity::QuantityFormat;
 use crate::api::{Container, PodSpec, Quantity, ResourceList, Str, Uid, well_known_constants};
 use crate::kernel::{SimTime, Span, Timer};
 use crate::wire::stats_summary::{NodeStats, PodStats, ResourceStats};
@@ -56,7 +56,7 @@ struct PressureHistory {
 }
 
 impl PressureHistory {
-    fn observe(&mut self, short: bool, now: SimTime) {
+    fn record_observation(&mut self, short: bool, now: SimTime) {
         if short {
             self.since.get_or_insert(now);
             self.last = Some(now);
@@ -68,7 +68,7 @@ impl PressureHistory {
 
 /// The eviction manager's state.
 #[derive(Clone, Debug, Default)]
-pub struct Pressure {
+pub struct EvictionManagerState {
     /// The timer that triggers the next eviction check.
     pub(super) timer: Timer,
     memory: PressureHistory,
@@ -98,7 +98,7 @@ pub struct CrossedThreshold {
 /// Source: eviction_manager.go `immediateEvictionGracePeriodSeconds`.
 pub(super) const IMMEDIATE_GRACE_PERIOD: Span = Span::secs(1);
 
-impl Pressure {
+impl EvictionManagerState {
     /// Records node usage and returns the crossed threshold, if any. Memory takes precedence.
     pub fn observe(
         &mut self,
@@ -108,7 +108,7 @@ impl Pressure {
     ) -> Option<CrossedThreshold> {
         let available = usage.memory.available();
         let (hard, soft) = (config.eviction_hard_memory, config.eviction_soft_memory);
-        self.memory.observe(available < hard.max(soft), now);
+        self.memory.record_observation(available < hard.max(soft), now);
         let grace_elapsed = |since: SimTime| now.since(since) >= config.eviction_soft_memory_grace;
         let memory = |threshold, grace| {
             Some(CrossedThreshold {
@@ -143,8 +143,8 @@ impl Pressure {
                     part(EvictionResource::Inodes, usage.inodes, config.eviction_hard_inodes)
                 });
         let of_pids = part(EvictionResource::Pids, usage.processes, config.eviction_hard_pids);
-        self.disk.observe(of_disk.is_some(), now);
-        self.pids.observe(of_pids.is_some(), now);
+        self.disk.record_observation(of_disk.is_some(), now);
+        self.pids.record_observation(of_pids.is_some(), now);
         of_memory.or(of_disk).or(of_pids)
     }
 
@@ -205,7 +205,7 @@ impl EvictionCandidate {
 /// Inodes and PIDs cannot be requested, so only the last two criteria apply to them.
 ///
 /// Source: helpers.go `rankMemoryPressure`, `rankDiskPressureFunc`, `rankPIDPressure`.
-pub fn rank(candidates: &mut [EvictionCandidate]) {
+pub fn sort_by_eviction_order(candidates: &mut [EvictionCandidate]) {
     candidates.sort_by_key(|candidate| {
         let above =
             i128::from(candidate.used.unwrap_or_default()) - i128::from(candidate.requested);
@@ -232,7 +232,7 @@ fn pod_request(resource: EvictionResource, spec: &PodSpec) -> u64 {
 }
 
 fn bytes_to_quantity(amount: u64) -> Quantity {
-    Quantity::from_units(i64::try_from(amount).unwrap_or(i64::MAX), Format::BinarySI)
+    Quantity::from_units(i64::try_from(amount).unwrap_or(i64::MAX), QuantityFormat::BinarySI)
 }
 
 /// The message for an evicted pod's status and Event.
@@ -323,7 +323,7 @@ mod tests {
             make_candidate(4, 0, 500, 200),
             make_candidate(5, -5, 50, 60),
         ];
-        rank(&mut all);
+        sort_by_eviction_order(&mut all);
         assert_eq!(all.map(|candidate| candidate.pod.bits()), [4, 3, 2, 5, 1]);
     }
 
@@ -341,7 +341,7 @@ mod tests {
             eviction_max_pod_grace_period: Span::secs(20),
             ..Config::default()
         };
-        let mut pressure = Pressure::default();
+        let mut pressure = EvictionManagerState::default();
         let mut observe =
             |left, at| pressure.observe(&config, &node_usage(left, 900), SimTime::from_secs(at));
         assert_eq!(observe(200, 0), None);
@@ -354,7 +354,7 @@ mod tests {
 
     #[test]
     fn pressure_condition_persists_for_the_transition_period() {
-        let (config, mut pressure) = (Config::default(), Pressure::default());
+        let (config, mut pressure) = (Config::default(), EvictionManagerState::default());
         let at = SimTime::from_secs;
         assert_eq!(pressure.next_check_at(&config, at(0)), None);
         let crossed =
@@ -376,7 +376,7 @@ mod tests {
                 processes: share(processes),
                 ..node_usage(500, 500)
             };
-            Pressure::default()
+            EvictionManagerState::default()
                 .observe(config, &usage, SimTime::from_secs(1))
                 .map(|crossed| crossed.resource)
         };

@@ -21,7 +21,7 @@ impl PullQueue {
     /// Cancels a pod's queued pulls. Returns whether it was waiting for an image.
     ///
     /// A pull in progress runs to completion.
-    pub(super) fn cancel(&mut self, pod: Uid) -> bool {
+    pub(super) fn cancel_pod_pulls(&mut self, pod: Uid) -> bool {
         let before = self.waiting.len();
         self.waiting.retain(|(uid, ..)| *uid != pod);
         self.waiting.len() != before || self.in_flight == Some(pod)
@@ -30,7 +30,13 @@ impl PullQueue {
 
 impl WorkerContext {
     /// Starts a pull, or queues it behind the current one.
-    pub(super) fn pull(&mut self, cx: &mut Cx<'_>, pod: Uid, index: ContainerIndex, image: Str) {
+    pub(super) fn start_or_queue_image_pull(
+        &mut self,
+        cx: &mut Cx<'_>,
+        pod: Uid,
+        index: ContainerIndex,
+        image: Str,
+    ) {
         if self.config.serialize_image_pulls && self.pulls.in_flight.is_some() {
             self.pulls.waiting.push_back((pod, index, image));
         } else {
@@ -43,7 +49,7 @@ impl WorkerContext {
     pub(super) fn on_pull_finished(&mut self, cx: &mut Cx<'_>) {
         self.pulls.in_flight = None;
         if let Some((pod, index, image)) = self.pulls.waiting.pop_front() {
-            self.pull(cx, pod, index, image);
+            self.start_or_queue_image_pull(cx, pod, index, image);
         }
     }
 }

@@ -93,17 +93,17 @@ use crate::api::{Node, ObjectKey, Pod, Time, Uid};
 use crate::client::{Incoming, Informer, InformerId};
 use crate::kernel::{OrderedMap, Shared, Slot, StartReason};
 use crate::wire::Cx;
-use crate::wire::api::{FieldSelector, Scope};
+use crate::wire::api::{FieldSelector, ListWatchScope};
 use crate::wire::cri::{CriCall, RuntimeReply, SandboxInfo};
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
-pub use admission::{AdmissionRejection, AdmissionRequests, admit};
-pub use compute_pod_phase::{has_started, is_sidecar, pod_phase};
-pub use config::{Config, NodeFacts, SETTINGS};
+pub use admission::{AdmissionRejection, AdmissionRequests, check_pod_admission};
+pub use compute_pod_phase::{has_any_container_started, is_sidecar, pod_phase};
+pub use config::{Config, NodeProperties, SETTINGS};
 pub use container_status::{ObservedContainer, PodStatusContext, container_status};
 use pod_worker_context::{KubeletRequestTag, WorkerContext};
 use pod_worker_state::PodWorker;
-pub use probe_thresholds::Thresholds;
+pub use probe_thresholds::ProbeOutcomeCounter;
 pub use restart_policy::{LastRun, should_restart};
 pub use start_container::container_name;
 
@@ -132,11 +132,13 @@ pub struct Kubelet {
 
 impl Kubelet {
     /// Creates the kubelet for a node. It connects to the API server through `balancer`.
-    pub fn new(config: Arc<Config>, facts: Arc<NodeFacts>, balancer: Slot) -> Self {
+    pub fn new(config: Arc<Config>, facts: Arc<NodeProperties>, balancer: Slot) -> Self {
         let field = Some(FieldSelector::NodeName(facts.name.clone()));
-        let informer = Informer::new(PODS).within(Scope { field, ..Scope::default() });
+        let informer =
+            Informer::new(PODS).within(ListWatchScope { field, ..ListWatchScope::default() });
         let field = Some(FieldSelector::Name(facts.name.clone()));
-        let node_informer = Informer::new(NODE).within(Scope { field, ..Scope::default() });
+        let node_informer =
+            Informer::new(NODE).within(ListWatchScope { field, ..ListWatchScope::default() });
         Kubelet {
             worker_cx: WorkerContext::new(config, facts, balancer),
             informer,
@@ -171,16 +173,16 @@ impl Kubelet {
                 self.worker_cx.scrapers.push(from);
                 self.worker_cx.call_runtime(cx, CriCall::ListPodSandboxStats);
             }
-            KubeletIn::Manifests => self.read_manifests(cx),
+            KubeletIn::Manifests => self.sync_static_pod_manifests(cx),
             KubeletIn::ShutDown => self.shut_down(cx),
             KubeletIn::Timer(timer) => self.handle_timer(cx, timer),
         }
         self.drain_client(cx);
         if std::mem::take(&mut self.worker_cx.reread_manifests) {
-            self.read_manifests(cx);
+            self.sync_static_pod_manifests(cx);
         }
         self.resync_if_network_ready(cx);
-        self.try_resizes(cx);
+        self.retry_pending_resizes(cx);
         if self.worker_cx.needs_every_tick() {
             self.worker_cx.wake_probes(cx, None);
         }
@@ -220,7 +222,7 @@ impl Kubelet {
     }
 
     /// The properties of the node.
-    pub fn facts(&self) -> &NodeFacts {
+    pub fn facts(&self) -> &NodeProperties {
         &self.worker_cx.facts
     }
 

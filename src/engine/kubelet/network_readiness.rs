@@ -28,7 +28,7 @@ impl WorkerContext {
     }
 
     /// Whether a pod must wait for the network. If so, records a warning Event.
-    pub(super) fn waits_for_network(&mut self, cx: &mut Cx<'_>, worker: &PodWorker) -> bool {
+    pub(super) fn warn_if_awaiting_network(&mut self, cx: &mut Cx<'_>, worker: &PodWorker) -> bool {
         let waits = !self.is_network_ready() && !worker.pod.spec.host_network;
         if waits {
             let message = format!("network is not ready: {NOT_READY}");

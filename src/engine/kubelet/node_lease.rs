@@ -15,7 +15,7 @@ use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, ObjectPart, Status, StatusReason};
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
-use super::node_registration::{MAX_ATTEMPTS, NodeTag, next_retry_delay};
+use super::node_registration::{MAX_ATTEMPTS, NodeRequestTag, next_retry_delay};
 use super::pod_worker_context::{JITTER_STREAM, KubeletRequestTag, WorkerContext};
 
 /// Heartbeat jitter of up to 4 %. Source: `leaseControllerJitter`.
@@ -37,13 +37,13 @@ impl WorkerContext {
                     well_known_constants::NS_KUBE_NODE_LEASE,
                     self.facts.name.clone(),
                 );
-                (NodeTag::LeaseFetch, ApiCall::Get { kind: Kind::Lease, key })
+                (NodeRequestTag::LeaseFetch, ApiCall::Get { kind: Kind::Lease, key })
             }
             Some(existing) => {
                 let spec = self.lease_spec(now);
                 let lease = Lease { metadata: existing.metadata.clone(), spec };
                 let call = ApiCall::Update { object: lease.into(), part: ObjectPart::Main };
-                (NodeTag::LeaseRenew, call)
+                (NodeRequestTag::LeaseRenew, call)
             }
         };
         let options = CallOptions::heartbeat(self.config.lease_renew_interval());
@@ -75,20 +75,25 @@ impl WorkerContext {
         let lease = Lease { metadata, spec: self.lease_spec(Time(cx.now())) };
         let options = CallOptions::heartbeat(self.config.lease_renew_interval());
         let call = ApiCall::Create { object: lease.into() };
-        self.client.call_with(cx, KubeletRequestTag::Node(NodeTag::LeaseCreate), call, options);
+        self.client.call_with(
+            cx,
+            KubeletRequestTag::Node(NodeRequestTag::LeaseCreate),
+            call,
+            options,
+        );
     }
 
     pub(super) fn on_lease_response(
         &mut self,
         cx: &mut Cx<'_>,
-        tag: NodeTag,
+        tag: NodeRequestTag,
         result: Result<ApiOk, Status>,
     ) {
         match result {
             Ok(ApiOk::Object(Object::Lease(lease))) => {
                 self.node.lease = Some(lease);
                 self.node.ensure_tries = 0;
-                if tag == NodeTag::LeaseFetch {
+                if tag == NodeRequestTag::LeaseFetch {
                     self.renew_lease(cx);
                 } else {
                     self.node.renew_tries = 0;
@@ -97,11 +102,11 @@ impl WorkerContext {
                 }
             }
             Err(status)
-                if tag == NodeTag::LeaseFetch && status.reason == StatusReason::NotFound =>
+                if tag == NodeRequestTag::LeaseFetch && status.reason == StatusReason::NotFound =>
             {
                 self.create_lease(cx);
             }
-            Err(status) if tag == NodeTag::LeaseRenew => {
+            Err(status) if tag == NodeRequestTag::LeaseRenew => {
                 self.on_renewal_failed(cx, status.reason == StatusReason::Conflict);
             }
             Ok(_) | Err(_) => {

@@ -20,7 +20,7 @@ use super::pod_worker_context::{KubeletRequestTag, WorkerContext};
 
 /// Identifies the kind of a node-related API request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum NodeTag {
+pub(super) enum NodeRequestTag {
     Register,
     Fetch,
     Status,
@@ -102,11 +102,20 @@ impl WorkerContext {
             self.renew_lease(cx);
         }
         let node = self.initial_node(Time(cx.now()));
-        self.send_node_request(cx, NodeTag::Register, ApiCall::Create { object: node.into() });
+        self.send_node_request(
+            cx,
+            NodeRequestTag::Register,
+            ApiCall::Create { object: node.into() },
+        );
         first
     }
 
-    pub(super) fn send_node_request(&mut self, cx: &mut Cx<'_>, tag: NodeTag, call: ApiCall) {
+    pub(super) fn send_node_request(
+        &mut self,
+        cx: &mut Cx<'_>,
+        tag: NodeRequestTag,
+        call: ApiCall,
+    ) {
         let options = CallOptions::heartbeat(self.config.node_status_update_frequency);
         self.client.call_with(cx, KubeletRequestTag::Node(tag), call, options);
     }
@@ -156,20 +165,24 @@ impl WorkerContext {
     pub(super) fn on_node_response(
         &mut self,
         cx: &mut Cx<'_>,
-        tag: NodeTag,
+        tag: NodeRequestTag,
         result: Result<ApiOk, Status>,
     ) {
         match tag {
-            NodeTag::Register | NodeTag::Fetch => self.on_register_response(cx, tag, result),
-            NodeTag::Status => self.on_node_status_response(cx, result),
-            NodeTag::Certificate => self.on_csr_response(cx, result),
-            NodeTag::Devices => {
+            NodeRequestTag::Register | NodeRequestTag::Fetch => {
+                self.on_register_response(cx, tag, result)
+            }
+            NodeRequestTag::Status => self.on_node_status_response(cx, result),
+            NodeRequestTag::Certificate => self.on_csr_response(cx, result),
+            NodeRequestTag::Devices => {
                 // If publishing any ResourceSlice fails, all of them are published again.
                 if result.is_err_and(|error| error.reason != StatusReason::AlreadyExists) {
                     self.node.slices_published = false;
                 }
             }
-            NodeTag::LeaseFetch | NodeTag::LeaseCreate | NodeTag::LeaseRenew => {
+            NodeRequestTag::LeaseFetch
+            | NodeRequestTag::LeaseCreate
+            | NodeRequestTag::LeaseRenew => {
                 self.on_lease_response(cx, tag, result);
             }
         }
@@ -188,14 +201,14 @@ impl WorkerContext {
         let slices: Vec<Object> =
             self.facts.devices.iter().filter_map(|offer| offer.slice(&self.facts.name)).collect();
         for object in slices {
-            self.send_node_request(cx, NodeTag::Devices, ApiCall::Create { object });
+            self.send_node_request(cx, NodeRequestTag::Devices, ApiCall::Create { object });
         }
     }
 
     fn on_register_response(
         &mut self,
         cx: &mut Cx<'_>,
-        tag: NodeTag,
+        tag: NodeRequestTag,
         result: Result<ApiOk, Status>,
     ) {
         match result {
@@ -203,7 +216,7 @@ impl WorkerContext {
                 let complete = node.status.conditions.is_true(&well_known_constants::READY);
                 self.node.node = Some(node);
                 self.node.register_tries = 0;
-                if complete && tag == NodeTag::Register {
+                if complete && tag == NodeRequestTag::Register {
                     self.on_node_status_posted(cx);
                 } else {
                     self.post_node_status(cx);
@@ -211,7 +224,11 @@ impl WorkerContext {
             }
             Err(status) if status.reason == StatusReason::AlreadyExists => {
                 let key = ObjectKey::new("", self.facts.name.clone());
-                self.send_node_request(cx, NodeTag::Fetch, ApiCall::Get { kind: Kind::Node, key });
+                self.send_node_request(
+                    cx,
+                    NodeRequestTag::Fetch,
+                    ApiCall::Get { kind: Kind::Node, key },
+                );
             }
             Ok(_) | Err(_) => {
                 let wait = next_retry_delay(&mut self.node.register_tries);

@@ -28,7 +28,7 @@ const MESSAGE: Str = arcstr::literal!("Pod was terminated in response to imminen
 
 /// The progress of a graceful node shutdown.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Shutdown {
+pub(super) struct NodeShutdownState {
     timer: Timer,
     stage: Option<ShutdownPhase>,
     deadline: SimTime,
@@ -42,7 +42,7 @@ enum ShutdownPhase {
     Done,
 }
 
-impl Shutdown {
+impl NodeShutdownState {
     pub(super) const fn is_in_progress(&self) -> bool {
         self.stage.is_some()
     }
@@ -105,7 +105,7 @@ impl Kubelet {
                 let seconds = worker.pod.spec.termination_grace_period_seconds;
                 let grace = Span::secs(u64::try_from(seconds).unwrap_or(0)).min(period);
                 let (reason, message) = (TERMINATED, MESSAGE);
-                worker_cx.terminate_pod(
+                worker_cx.terminate_pod_with_reason(
                     cx,
                     worker,
                     KubeletTermination { reason, message, disrupts: true, grace },
@@ -118,7 +118,9 @@ impl Kubelet {
     }
 
     pub(super) fn on_shutdown_timer(&mut self, cx: &mut Cx<'_>, ticket: TimerToken) {
-        let Shutdown { stage: Some(phase), deadline, .. } = self.worker_cx.shutdown else { return };
+        let NodeShutdownState { stage: Some(phase), deadline, .. } = self.worker_cx.shutdown else {
+            return;
+        };
         if !self.worker_cx.shutdown.timer.rings(ticket) {
             return;
         }

@@ -19,7 +19,7 @@ use crate::wire::cri::CriCall;
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
 use super::eviction_policy::EvictionResource;
-use super::node_registration::{MAX_ATTEMPTS, NodeTag};
+use super::node_registration::{MAX_ATTEMPTS, NodeRequestTag};
 use super::pod_worker_context::WorkerContext;
 
 impl WorkerContext {
@@ -199,7 +199,7 @@ impl WorkerContext {
         let (key, patch) = (node.metadata.key(), Box::new(Patch::Status(node.into())));
         self.send_node_request(
             cx,
-            NodeTag::Status,
+            NodeRequestTag::Status,
             ApiCall::Patch { kind: Kind::Node, key, patch },
         );
     }

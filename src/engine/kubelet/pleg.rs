@@ -18,7 +18,7 @@ use super::restart_policy::LastRun;
 
 /// The state changes that wait for the next relist.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Relist {
+pub(super) struct RelistState {
     /// The time offset within each relist period at which this kubelet lists its containers.
     pub(super) phase: Span,
     armed: bool,
@@ -77,11 +77,11 @@ impl WorkerContext {
         worker: &mut PodWorker,
         (container, state): (ContainerId, RunState),
     ) {
-        let Some(index) = worker.index_of(container) else { return };
+        let Some(index) = worker.find_container_index(container) else { return };
         let Some(spec) = index.of(&worker.pod.spec) else { return };
         let started = spec.startup_probe.is_none();
         let ready = spec.readiness_probe.is_none();
-        let id = self.container_name(container);
+        let id = self.format_container_id(container);
         let record = worker.container_record_mut(index);
         if record.launched {
             (record.launched, record.reset) = (false, record.reset && record.force_restart);

@@ -156,7 +156,7 @@ fn initialized_condition(spec: &PodSpec, status: &PodStatus) -> Condition {
         return Condition::new(kind, true, POD_COMPLETED, Str::new());
     }
     let good = unknown.is_empty() && incomplete.is_empty();
-    if good || super::compute_pod_phase::has_started(status) {
+    if good || super::compute_pod_phase::has_any_container_started(status) {
         return Condition::new(kind, true, Str::new(), Str::new());
     }
     false_condition(kind, CONTAINERS_NOT_INITIALIZED, &unknown, ("incomplete", &incomplete))

@@ -47,7 +47,7 @@ impl WorkerContext {
     /// Terminates a pod that was not deleted, and records the reason in its status.
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/pod_workers.go `SyncTerminatingPod`.
-    pub(super) fn terminate_pod(
+    pub(super) fn terminate_pod_with_reason(
         &mut self,
         cx: &mut Cx<'_>,
         worker: &mut PodWorker,
@@ -56,7 +56,7 @@ impl WorkerContext {
         if worker.stage != PodStage::Active {
             return;
         }
-        self.pulls.cancel(worker.uid());
+        self.pulls.cancel_pod_pulls(worker.uid());
         worker.termination = Some(Box::new(termination));
         self.begin_termination(cx, worker);
     }
@@ -73,7 +73,7 @@ impl WorkerContext {
     pub(super) fn continue_termination(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
         let runs = |index: &ContainerIndex| {
             let record = worker.container_record(*index);
-            record.is_up() && !record.stopping
+            record.is_running_or_starting() && !record.stopping
         };
         let (sidecars, others): (Vec<_>, Vec<_>) =
             worker.container_indexes().filter(runs).partition(|index| worker.is_sidecar(*index));
@@ -82,7 +82,7 @@ impl WorkerContext {
             self.kill_container(cx, worker, index, (effective_grace_period(worker), message));
         }
         self.send_stop_signals(cx, worker);
-        if worker.records.iter().any(|record| record.is_up()) {
+        if worker.records.iter().any(|record| record.is_running_or_starting()) {
             return;
         }
         match (&worker.sandbox, worker.step) {
@@ -126,12 +126,15 @@ impl WorkerContext {
     /// Signals the containers whose hooks have finished. Sidecars stop last, in reverse start order.
     fn send_stop_signals(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
         let Some(extra) = &worker.extra else { return };
-        let up =
-            || worker.container_indexes().filter(|index| worker.container_record(*index).is_up());
+        let up = || {
+            worker
+                .container_indexes()
+                .filter(|index| worker.container_record(*index).is_running_or_starting())
+        };
         let others = up().any(|index| !worker.is_sidecar(index));
         let last = up().next_back();
         let is_next = |stop: &&PendingStop| {
-            let Some(index) = worker.index_of(stop.container) else { return false };
+            let Some(index) = worker.find_container_index(stop.container) else { return false };
             let waits = worker.stage == PodStage::Stopping && worker.is_sidecar(index);
             !stop.hook && (!waits || !others && last == Some(index))
         };
@@ -174,7 +177,11 @@ impl WorkerContext {
             waiting.push(stop.container);
         }
         let timeout = grace.max(MIN_GRACE);
-        for record in worker.records.iter().filter(|record| record.stopping && record.is_up()) {
+        for record in worker
+            .records
+            .iter()
+            .filter(|record| record.stopping && record.is_running_or_starting())
+        {
             if let Some(container) = record.container.filter(|id| !waiting.contains(id)) {
                 self.call_runtime(cx, CriCall::StopContainer { container, timeout });
             }

@@ -9,9 +9,9 @@ use crate::wire::Cx;
 use crate::wire::cri::{ContainerInfo, CriCall, SandboxInfo};
 
 use super::Kubelet;
-use super::admission::{AdmissionRequests, admit, admit_ports};
+use super::admission::{AdmissionRequests, check_host_port_conflicts, check_pod_admission};
 use super::pod_worker_context::WorkerContext;
-use super::pod_worker_state::{PodStage, PodWorker, StatusPatch, SyncStep};
+use super::pod_worker_state::{PodStage, PodWorker, StatusWriteState, SyncStep};
 use super::restart_policy::LastRun;
 use super::static_pods::is_mirror;
 use super::unsupported_features::check_os_and_sysctls;
@@ -19,7 +19,7 @@ use super::unsupported_features::check_os_and_sysctls;
 impl Kubelet {
     /// Matches the API server's pods with the runtime's sandboxes once both are known.
     pub(super) fn reconcile_with_runtime(&mut self, cx: &mut Cx<'_>) {
-        self.begin_static_pods(cx);
+        self.start_static_pods(cx);
         if !self.informer.has_synced() {
             return;
         }
@@ -35,7 +35,7 @@ impl Kubelet {
             }
             for pod in pods {
                 let worker = PodWorker::new(pod, cx.now());
-                self.worker_cx.resizes.extend(worker.wants_resize().then(|| worker.uid()));
+                self.worker_cx.resizes.extend(worker.needs_resize().then(|| worker.uid()));
                 self.pods.insert(worker.uid(), Shared::new(worker));
             }
         }
@@ -90,8 +90,8 @@ impl Kubelet {
         if let Some(worker) = self.pods.get_mut(&uid) {
             if pod.metadata.resource_version > worker.pod.metadata.resource_version {
                 // Another client changed the status. The kubelet learns of its own writes from the response.
-                let foreign =
-                    matches!(worker.patch, StatusPatch::None) && worker.pod.status != pod.status;
+                let foreign = matches!(worker.patch, StatusWriteState::None)
+                    && worker.pod.status != pod.status;
                 if worker.update_pod(pod) {
                     self.worker_cx.resizes.insert(uid);
                 }
@@ -114,14 +114,14 @@ impl Kubelet {
             })
         };
         let ports = self.pods.get(&uid).map_or(Ok(()), |worker| {
-            admit_ports(&worker.pod.spec, others().map(|(_, other)| &*other.pod.spec))
+            check_host_port_conflicts(&worker.pod.spec, others().map(|(_, other)| &*other.pod.spec))
         });
         // Summing requests visits every pod, so try the cached upper bound first.
         let node = self.worker_cx.current_node(Time(cx.now()));
         let pod = self.pods.get(&uid).map(|worker| &worker.pod);
         let upper_bound = self
             .requests_upper_bound
-            .filter(|used| pod.is_some_and(|pod| admit(pod, &node, *used).is_ok()));
+            .filter(|used| pod.is_some_and(|pod| check_pod_admission(pod, &node, *used).is_ok()));
         let used = upper_bound.unwrap_or_else(|| {
             others()
                 .fold(AdmissionRequests::default(), |sum, (_, worker)| sum.plus(worker.requests))
@@ -136,7 +136,11 @@ impl Kubelet {
         let fits = || {
             self.worker_cx.shutdown.admit()?;
             self.worker_cx.admit_under_pressure(&worker.pod)?;
-            if upper_bound.is_some() { ports } else { admit(&worker.pod, &node, used).and(ports) }
+            if upper_bound.is_some() {
+                ports
+            } else {
+                check_pod_admission(&worker.pod, &node, used).and(ports)
+            }
         };
         if let Err(rejection) = check_os_and_sysctls(&worker.pod.spec).map_or_else(fits, Err)
             && !is_exempt
@@ -225,7 +229,7 @@ impl WorkerContext {
         if usize::from(container.index.0) >= worker.records.len() {
             return;
         }
-        let id = self.container_name(container.id);
+        let id = self.format_container_id(container.id);
         let record = worker.container_record_mut(container.index);
         if record.container.is_some_and(|id| id > container.id) {
             return;

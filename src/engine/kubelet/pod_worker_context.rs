@@ -12,13 +12,13 @@ use crate::wire::metrics_server_messages::{MetricsIn, PodSample};
 use crate::wire::node_machine_messages::RuntimeIn;
 
 use super::client_certificate_rotation::ClientCertificate;
-use super::config::{Config, NodeFacts};
+use super::config::{Config, NodeProperties};
 use super::config_data_cache::ConfigCache;
-use super::eviction_policy::Pressure;
+use super::eviction_policy::EvictionManagerState;
 use super::image_puller::PullQueue;
-use super::node_registration::{NodeReporter, NodeTag};
-use super::node_shutdown::Shutdown;
-use super::pleg::Relist;
+use super::node_registration::{NodeReporter, NodeRequestTag};
+use super::node_shutdown::NodeShutdownState;
+use super::pleg::RelistState;
 use super::probe_schedule::ProbeSchedule;
 
 /// Identifies the purpose of a kubelet API request.
@@ -33,7 +33,7 @@ pub(super) enum KubeletRequestTag {
     /// The deletion of a mirror pod. The response is ignored.
     DeleteMirror,
     /// A request for the Node or its Lease.
-    Node(NodeTag),
+    Node(NodeRequestTag),
     /// A ConfigMap or Secret read, with its request number.
     Source(u32),
 }
@@ -56,19 +56,19 @@ const COMPONENT: Str = arcstr::literal!("kubelet");
 #[derive(Clone, Debug)]
 pub(super) struct WorkerContext {
     pub(super) config: Arc<Config>,
-    pub(super) facts: Arc<NodeFacts>,
+    pub(super) facts: Arc<NodeProperties>,
     pub(super) client: ApiClient<KubeletRequestTag>,
     pub(super) recorder: EventRecorder,
     pub(super) certificate: ClientCertificate,
     pub(super) node: NodeReporter,
     pub(super) pulls: PullQueue,
-    pub(super) relist: Relist,
+    pub(super) relist: RelistState,
     pub(super) probes: ProbeSchedule,
     /// Whether probes that cannot fail may be skipped. If false, `probes` stays empty.
     pub(super) lets_probes_sleep: bool,
     pub(super) sources: ConfigCache,
-    pub(super) pressure: Pressure,
-    pub(super) shutdown: Shutdown,
+    pub(super) pressure: EvictionManagerState,
+    pub(super) shutdown: NodeShutdownState,
     /// The timer that triggers a retry of failed pod status updates.
     pub(super) statuses: Timer,
     /// Pods with a pending resize.
@@ -89,7 +89,7 @@ pub(super) struct WorkerContext {
 }
 
 impl WorkerContext {
-    pub(super) fn new(config: Arc<Config>, facts: Arc<NodeFacts>, balancer: Slot) -> Self {
+    pub(super) fn new(config: Arc<Config>, facts: Arc<NodeProperties>, balancer: Slot) -> Self {
         let user = Str::from(format!("system:node:{}", facts.name));
         let client = ClientConfig::new(user).limited_to(config.kube_api_qps, config.kube_api_burst);
         let events = EventsConfig::new(COMPONENT, facts.name.clone()).limited_to(
@@ -103,12 +103,12 @@ impl WorkerContext {
             certificate: ClientCertificate::default(),
             node: NodeReporter::default(),
             pulls: PullQueue::default(),
-            relist: Relist::default(),
+            relist: RelistState::default(),
             probes: ProbeSchedule::default(),
             lets_probes_sleep: true,
             sources: ConfigCache::default(),
-            pressure: Pressure::default(),
-            shutdown: Shutdown::default(),
+            pressure: EvictionManagerState::default(),
+            shutdown: NodeShutdownState::default(),
             statuses: Timer::default(),
             resizes: OrderedSet::new(),
             reread_manifests: false,
@@ -135,14 +135,14 @@ impl WorkerContext {
         self.is_preexisting = false;
         self.client.crash();
         self.recorder.crash();
-        self.certificate.crash();
+        self.certificate.reset_volatile_state();
         self.node = NodeReporter::default();
         self.pulls = PullQueue::default();
-        self.relist = Relist::default();
+        self.relist = RelistState::default();
         self.probes = ProbeSchedule::default();
         self.sources = ConfigCache::default();
-        self.pressure = Pressure::default();
-        self.shutdown = Shutdown::default();
+        self.pressure = EvictionManagerState::default();
+        self.shutdown = NodeShutdownState::default();
         self.statuses = Timer::default();
         self.resizes.clear();
         self.reread_manifests = false;

@@ -13,7 +13,7 @@ use super::compute_pod_phase::is_sidecar;
 use super::config_volume_refresh::MountedFiles;
 use super::container_status::ObservedContainer;
 use super::pod_termination::PendingStop;
-use super::probe_thresholds::Thresholds;
+use super::probe_thresholds::ProbeOutcomeCounter;
 use super::resize::ResizeState;
 use super::restart_policy::LastRun;
 use super::static_pods::MirrorPodState;
@@ -33,7 +33,7 @@ pub(super) struct PodWorker {
     pub(super) sandbox: Option<(SandboxId, Str)>,
     /// The state of each container, with init containers first.
     pub(super) records: Box<[ContainerRecord]>,
-    pub(super) patch: StatusPatch,
+    pub(super) patch: StatusWriteState,
     /// Whether the final delete request was sent.
     pub(super) removing: bool,
     pub(super) wake: Timer,
@@ -41,7 +41,7 @@ pub(super) struct PodWorker {
     /// Set if the kubelet itself terminated the pod.
     pub(super) termination: Option<Box<KubeletTermination>>,
     /// Additional state that most pods do not need.
-    pub(super) extra: Option<Box<PodWorkerExtra>>,
+    pub(super) extra: Option<Box<PodVolumeAndHookState>>,
 }
 
 /// The reason why the kubelet terminates a pod that was not deleted.
@@ -57,7 +57,7 @@ pub(super) struct KubeletTermination {
 
 /// State that only pods with volumes, environment references or hooks need.
 #[derive(Clone, Debug, Default)]
-pub(super) struct PodWorkerExtra {
+pub(super) struct PodVolumeAndHookState {
     /// Cached objects older than this are fetched again.
     pub(super) read_since: SimTime,
     /// Volumes that are not mounted yet.
@@ -103,7 +103,7 @@ pub(super) enum SyncStep {
 
 /// The state of the pod's status write.
 #[derive(Clone, Debug, Default)]
-pub(super) enum StatusPatch {
+pub(super) enum StatusWriteState {
     /// The API server has the latest status.
     #[default]
     None,
@@ -148,9 +148,9 @@ pub(super) struct ContainerRecord {
 /// The results of a container's three probes.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct ProbeCounters {
-    startup: Thresholds,
-    readiness: Thresholds,
-    liveness: Thresholds,
+    startup: ProbeOutcomeCounter,
+    readiness: ProbeOutcomeCounter,
+    liveness: ProbeOutcomeCounter,
 }
 
 impl ProbeCounters {
@@ -164,7 +164,7 @@ impl ProbeCounters {
         }
     }
 
-    pub(super) fn get_mut(&mut self, probe: ProbeKind) -> &mut Thresholds {
+    pub(super) fn get_mut(&mut self, probe: ProbeKind) -> &mut ProbeOutcomeCounter {
         match probe {
             ProbeKind::Startup => &mut self.startup,
             ProbeKind::Readiness => &mut self.readiness,
@@ -180,7 +180,7 @@ impl PodWorker {
         code: i32,
         message: Str,
     ) {
-        if let Some(index) = self.index_of(container) {
+        if let Some(index) = self.find_container_index(container) {
             self.container_record_mut(index).observed.last_words = Some(Box::new((code, message)));
         }
     }
@@ -202,18 +202,21 @@ impl PodWorker {
             deleted: false,
             sandbox: None,
             records: vec![ContainerRecord::default(); count].into_boxed_slice(),
-            patch: StatusPatch::None,
+            patch: StatusWriteState::None,
             removing: false,
             wake: Timer::default(),
             seen_at,
             termination: None,
             extra: resize.map(|resize| {
-                Box::new(PodWorkerExtra { resize: Some(resize), ..PodWorkerExtra::default() })
+                Box::new(PodVolumeAndHookState {
+                    resize: Some(resize),
+                    ..PodVolumeAndHookState::default()
+                })
             }),
         }
     }
 
-    pub(super) fn extra_mut(&mut self) -> &mut PodWorkerExtra {
+    pub(super) fn extra_mut(&mut self) -> &mut PodVolumeAndHookState {
         self.extra.get_or_insert_default()
     }
 
@@ -228,8 +231,8 @@ impl PodWorker {
     /// The pod status in the API server, including this kubelet's pending write.
     pub(super) fn reported_status(&self) -> &PodStatus {
         match &self.patch {
-            StatusPatch::Sent { status, .. } | StatusPatch::Failed(status) => status,
-            StatusPatch::None => &self.pod.status,
+            StatusWriteState::Sent { status, .. } | StatusWriteState::Failed(status) => status,
+            StatusWriteState::None => &self.pod.status,
         }
     }
 
@@ -268,7 +271,7 @@ impl PodWorker {
     }
 
     /// The index of the container whose newest run has this ID.
-    pub(super) fn index_of(&self, container: ContainerId) -> Option<ContainerIndex> {
+    pub(super) fn find_container_index(&self, container: ContainerId) -> Option<ContainerIndex> {
         self.container_indexes()
             .find(|index| self.container_record(*index).container == Some(container))
     }
@@ -293,7 +296,7 @@ impl PodWorker {
 
 impl ContainerRecord {
     /// Whether the container is running or starting.
-    pub(super) fn is_up(&self) -> bool {
+    pub(super) fn is_running_or_starting(&self) -> bool {
         self.launched || self.is_running()
     }
 

@@ -39,7 +39,7 @@ impl WorkerContext {
         worker: &mut PodWorker,
         (container, hook, outcome): (ContainerId, HookKind, ProbeOutcome),
     ) {
-        match (hook, worker.index_of(container)) {
+        match (hook, worker.find_container_index(container)) {
             (HookKind::PreStop, _) => self.on_pre_stop_finished(cx, worker, (container, outcome)),
             (HookKind::PostStart, Some(index)) if worker.step == SyncStep::PostStart(index) => {
                 let since = worker.extra_mut().started_at;
@@ -59,7 +59,7 @@ impl WorkerContext {
         worker: &mut PodWorker,
         (container, state): (ContainerId, RunState),
     ) {
-        let Some(index) = worker.index_of(container) else { return };
+        let Some(index) = worker.find_container_index(container) else { return };
         let ended = matches!(state, RunState::Exited { .. });
         if ended && worker.step == SyncStep::PostStart(index) {
             self.on_post_start_failed(cx, worker, (index, ProbeOutcome::Unhealthy));

@@ -48,33 +48,33 @@ enum ProbeRank {
 
 /// A scheduled execution of a probe.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Tick {
+pub(super) struct ProbeTick {
     order: TickOrder,
     pub(super) prober: Prober,
 }
 
-impl Tick {
-    pub(super) const fn due(&self) -> SimTime {
+impl ProbeTick {
+    pub(super) const fn due_at(&self) -> SimTime {
         self.order.due
     }
 
     /// Returns the probe's first scheduled execution at or after the time `at`.
-    fn at_or_after(self, at: SimTime) -> Tick {
+    fn first_tick_at_or_after(self, at: SimTime) -> ProbeTick {
         if at <= self.order.due {
             return self;
         }
         let period = self.prober.period;
         let ticks = at.since(self.order.due).as_nanos().div_ceil(period.as_nanos());
         let due = self.order.due + period.saturating_mul(ticks);
-        Tick {
+        ProbeTick {
             order: TickOrder { due, armed_at: due.saturating_sub(period), ..self.order },
             ..self
         }
     }
 
     /// Returns the probe's next scheduled execution, assuming that the current one runs at `now`.
-    fn next(self, now: SimTime) -> Tick {
-        Tick {
+    fn next_tick(self, now: SimTime) -> ProbeTick {
+        ProbeTick {
             order: TickOrder { due: now + self.prober.period, armed_at: now, ..self.order },
             ..self
         }
@@ -88,7 +88,7 @@ impl Tick {
 pub(super) struct ProbeSchedule {
     awake: OrderedMap<TickOrder, Prober>,
     /// For each suspended probe, the first scheduled execution that was skipped.
-    asleep: Vec<Tick>,
+    asleep: Vec<ProbeTick>,
     /// The active probes that are expected to keep succeeding until the runtime reports a change.
     steady: Vec<ProbeKey>,
     serial: u64,
@@ -104,7 +104,7 @@ impl ProbeSchedule {
 
     /// Removes and returns the next probe execution when a timer fires. The probe does not run again unless
     /// the caller reschedules or suspends it.
-    pub(super) fn pop(&mut self, now: SimTime) -> Option<Tick> {
+    pub(super) fn pop_next_tick(&mut self, now: SimTime) -> Option<ProbeTick> {
         let (mut order, prober) = self.awake.pop_first()?;
         debug_assert!(order.due <= now, "a timer fires only for a probe that is due");
         let is_late = order.due < now;
@@ -116,11 +116,11 @@ impl ProbeSchedule {
                 ProbeRank::Behind(self.serial)
             };
         }
-        Some(Tick { order: TickOrder { due: now, ..order }, prober })
+        Some(ProbeTick { order: TickOrder { due: now, ..order }, prober })
     }
 
-    pub(super) fn reschedule(&mut self, tick: Tick) {
-        self.awake.insert(tick.next(tick.due()).order, tick.prober);
+    pub(super) fn reschedule(&mut self, tick: ProbeTick) {
+        self.awake.insert(tick.next_tick(tick.due_at()).order, tick.prober);
     }
 
     /// Records that the runtime expects a probe to keep succeeding.
@@ -131,7 +131,7 @@ impl ProbeSchedule {
     }
 
     /// Suspends the probe from this execution on, if it is expected to keep succeeding.
-    pub(super) fn try_sleep(&mut self, tick: Tick) -> bool {
+    pub(super) fn try_suspend_probe(&mut self, tick: ProbeTick) -> bool {
         let Some(index) = self.steady.iter().position(|key| *key == tick.prober.key) else {
             return false;
         };
@@ -147,12 +147,16 @@ impl ProbeSchedule {
 
     /// Returns, in order, the executions of suspended probes that are due at `at` and that precede `before`.
     /// The caller runs them, but the probes remain suspended.
-    pub(super) fn take_tick(&mut self, at: SimTime, before: Option<&Tick>) -> Vec<Tick> {
+    pub(super) fn take_sleeping_ticks_at(
+        &mut self,
+        at: SimTime,
+        before: Option<&ProbeTick>,
+    ) -> Vec<ProbeTick> {
         let mut ticks = Vec::new();
         for sleeper in &mut self.asleep {
-            let tick = sleeper.at_or_after(at);
-            if tick.due() == at && before.is_none_or(|other| tick.order < other.order) {
-                *sleeper = tick.next(at);
+            let tick = sleeper.first_tick_at_or_after(at);
+            if tick.due_at() == at && before.is_none_or(|other| tick.order < other.order) {
+                *sleeper = tick.next_tick(at);
                 ticks.push(tick);
             }
         }
@@ -164,15 +168,16 @@ impl ProbeSchedule {
     /// only that pod's probes are included.
     pub(super) fn skipped_ticks(&self, pod: Option<Uid>, since: SimTime) -> Vec<SimTime> {
         let sleeping = self.asleep.iter().filter(|tick| matches_pod(pod, tick.prober.key));
-        sleeping.map(|tick| tick.at_or_after(since).due()).collect()
+        sleeping.map(|tick| tick.first_tick_at_or_after(since).due_at()).collect()
     }
 
     /// Resumes the suspended probes of `pod`, or of all pods if it is `None`. The caller must set a timer for
     /// each returned execution.
-    pub(super) fn wake(&mut self, pod: Option<Uid>, since: SimTime) -> Vec<Tick> {
+    pub(super) fn wake(&mut self, pod: Option<Uid>, since: SimTime) -> Vec<ProbeTick> {
         self.steady.retain(|key| !matches_pod(pod, *key));
         let sleeping = self.asleep.iter().filter(|tick| matches_pod(pod, tick.prober.key));
-        let woken: Vec<Tick> = sleeping.map(|tick| tick.at_or_after(since)).collect();
+        let woken: Vec<ProbeTick> =
+            sleeping.map(|tick| tick.first_tick_at_or_after(since)).collect();
         self.asleep.retain(|tick| !matches_pod(pod, tick.prober.key));
         for tick in &woken {
             self.awake.insert(tick.order, tick.prober);

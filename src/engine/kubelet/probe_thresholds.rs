@@ -8,7 +8,7 @@ use crate::wire::cri::ProbeKind;
 
 /// Counts consecutive probe outcomes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Thresholds {
+pub struct ProbeOutcomeCounter {
     /// The last outcome, if any.
     last: Option<bool>,
     /// The number of consecutive equal outcomes.
@@ -17,7 +17,7 @@ pub struct Thresholds {
     result: Option<bool>,
 }
 
-impl Thresholds {
+impl ProbeOutcomeCounter {
     /// Returns the probe result to use before any threshold is reached: success for a liveness probe, and
     /// failure for a readiness or startup probe.
     pub const fn initial(kind: ProbeKind) -> bool {
@@ -35,7 +35,7 @@ impl Thresholds {
     }
 
     /// Whether probing has ended, because the container has started or is being killed.
-    fn is_on_hold(&self, kind: ProbeKind) -> bool {
+    fn has_probing_ended(&self, kind: ProbeKind) -> bool {
         match kind {
             ProbeKind::Liveness => self.result == Some(false),
             ProbeKind::Startup => self.result.is_some(),
@@ -48,7 +48,7 @@ impl Thresholds {
     /// A container that fails its liveness or startup probe is killed. Later outcomes are ignored, and the
     /// next container starts with new counts.
     pub fn observe(&mut self, kind: ProbeKind, probe: &Probe, success: bool) -> Option<bool> {
-        if self.is_on_hold(kind) {
+        if self.has_probing_ended(kind) {
             return None;
         }
         if self.last == Some(success) {
@@ -71,7 +71,7 @@ mod tests {
     use super::*;
 
     fn results_for_outcomes(kind: ProbeKind, probe: &Probe, outcomes: &str) -> String {
-        let mut thresholds = Thresholds::default();
+        let mut thresholds = ProbeOutcomeCounter::default();
         let observe = |outcome| {
             thresholds.observe(kind, probe, outcome == '+');
             if thresholds.result(kind) { 'y' } else { 'n' }

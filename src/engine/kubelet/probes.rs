@@ -13,7 +13,7 @@ use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 use super::pod_termination::effective_grace_period;
 use super::pod_worker_context::WorkerContext;
 use super::pod_worker_state::{ContainerRecord, PodStage, PodWorker, ProbeCounters};
-use super::probe_schedule::{Prober, Tick};
+use super::probe_schedule::{ProbeTick, Prober};
 use super::restart_policy::LastRun;
 use super::sync_pod::container_name_at;
 
@@ -25,7 +25,7 @@ fn container_probe(container: &Container, kind: ProbeKind) -> Option<&Probe> {
     }
 }
 
-fn seconds(count: i32) -> Span {
+fn span_from_seconds(count: i32) -> Span {
     Span::secs(u64::try_from(count).unwrap_or(0))
 }
 
@@ -65,7 +65,7 @@ impl WorkerContext {
         // Also run the readiness probe immediately, so that traffic is not delayed.
         if let (Some(probe), Some(since)) =
             (self.probe_spec(worker, index, ProbeKind::Readiness), running_since(record))
-            && cx.now() >= since + seconds(probe.initial_delay_seconds)
+            && cx.now() >= since + span_from_seconds(probe.initial_delay_seconds)
         {
             self.run_probe(cx, container, (ProbeKind::Readiness, probe));
         }
@@ -88,7 +88,7 @@ impl WorkerContext {
         container: ContainerId,
         (probe, spec): (ProbeKind, &Probe),
     ) {
-        let timeout = seconds(spec.timeout_seconds.max(1));
+        let timeout = span_from_seconds(spec.timeout_seconds.max(1));
         self.call_runtime(cx, CriCall::Probe { container, probe, timeout });
     }
 
@@ -126,11 +126,11 @@ impl WorkerContext {
         let (Some(container), Some(since)) = (record.container, running_since(record)) else {
             return;
         };
-        let period = seconds(probe.period_seconds.max(1));
-        let timeout = seconds(probe.timeout_seconds.max(1));
+        let period = span_from_seconds(probe.period_seconds.max(1));
+        let timeout = span_from_seconds(probe.timeout_seconds.max(1));
         let now = cx.now();
         // Find the probe's next scheduled execution after the initial delay has passed.
-        let earliest = now.max(since + seconds(probe.initial_delay_seconds));
+        let earliest = now.max(since + span_from_seconds(probe.initial_delay_seconds));
         let base = self.probe_epoch(cx, worker, (index, kind, period));
         let elapsed = earliest.since(base).as_nanos();
         let ticks = elapsed.div_ceil(period.as_nanos());
@@ -157,9 +157,9 @@ impl WorkerContext {
         cx: &mut Cx<'_>,
         worker: &mut PodWorker,
         (container, kind): (ContainerId, ProbeKind),
-        tick: Option<Tick>,
+        tick: Option<ProbeTick>,
     ) {
-        let Some(index) = worker.index_of(container) else { return };
+        let Some(index) = worker.find_container_index(container) else { return };
         let Some(probe) = self.probe_spec(worker, index, kind) else { return };
         let record = worker.container_record(index);
         let finished = kind == ProbeKind::Startup && record.started;
@@ -172,7 +172,12 @@ impl WorkerContext {
             return;
         }
         self.run_probe(cx, container, (kind, probe));
-        self.schedule_probe(cx, worker, (container, kind), seconds(probe.period_seconds.max(1)));
+        self.schedule_probe(
+            cx,
+            worker,
+            (container, kind),
+            span_from_seconds(probe.period_seconds.max(1)),
+        );
     }
 
     pub(super) fn on_probe_result(
@@ -181,7 +186,7 @@ impl WorkerContext {
         worker: &mut PodWorker,
         (container, kind, outcome): (ContainerId, ProbeKind, ProbeOutcome),
     ) {
-        let Some(index) = worker.index_of(container) else { return };
+        let Some(index) = worker.find_container_index(container) else { return };
         let Some(probe) = self.probe_spec(worker, index, kind).cloned() else { return };
         let record = worker.container_record_mut(index);
         let finished = kind == ProbeKind::Startup && record.started;
@@ -215,12 +220,12 @@ impl WorkerContext {
                 self.sync(cx, worker);
             }
             (ProbeKind::Startup | ProbeKind::Liveness, Some(false)) => {
-                self.kill_unhealthy(cx, worker, index, kind);
+                self.kill_unhealthy_container(cx, worker, index, kind);
             }
         }
     }
 
-    fn kill_unhealthy(
+    fn kill_unhealthy_container(
         &mut self,
         cx: &mut Cx<'_>,
         worker: &mut PodWorker,

@@ -16,7 +16,7 @@ use crate::api::{
 };
 use crate::kernel::{SimTime, Span};
 
-use super::config::NodeFacts;
+use super::config::NodeProperties;
 use super::config_data_cache::{ConfigCacheView, ConfigLookupError};
 use super::pod_worker_context::WorkerContext;
 use super::unsupported_features::{NO_PLUGIN, has_no_plugin};
@@ -31,10 +31,10 @@ pub(super) const ATTACH_TIMEOUT: Span = Span::secs(123);
 /// Errors: the reason why the volume cannot be mounted.
 ///
 /// For an ephemeral volume, `owner` is the pod that must own the claim.
-pub(super) fn check_claim(
+pub(super) fn check_claim_mountable(
     view: ConfigCacheView<'_>,
     (claim, owner): (&Str, Option<&Pod>),
-    node: &NodeFacts,
+    node: &NodeProperties,
 ) -> Result<bool, ConfigLookupError> {
     let namespace = view.namespace;
     let failed = |reason: &str| {
@@ -133,7 +133,7 @@ fn backing_storage(volume: &PersistentVolume) -> Option<Value> {
 impl WorkerContext {
     /// The pod as passed to the runtime: in the untyped `spec.volumes`, each claim is replaced by the result
     /// of [`backing_storage`].
-    pub(super) fn with_storage(&self, pod: Arc<Pod>) -> Arc<Pod> {
+    pub(super) fn resolve_claim_volumes(&self, pod: Arc<Pod>) -> Arc<Pod> {
         let mut sources = Vec::new();
         for (index, volume) in pod.spec.volumes.iter().enumerate() {
             let since = SimTime::ZERO;

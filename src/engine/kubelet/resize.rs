@@ -173,7 +173,7 @@ impl PodWorker {
     }
 
     /// Whether the desired resources differ from the allocated ones.
-    pub(super) fn wants_resize(&self) -> bool {
+    pub(super) fn needs_resize(&self) -> bool {
         let spec = &self.pod.spec;
         self.resize_state().is_some_and(|resize| {
             resize.allocated != container_resources(spec)
@@ -184,7 +184,7 @@ impl PodWorker {
     /// The pod with its allocated resources.
     pub(super) fn allocated_pod(&self) -> Arc<Pod> {
         match self.resize_state() {
-            Some(resize) if self.wants_resize() => {
+            Some(resize) if self.needs_resize() => {
                 let spec = resize.allocated_spec(&self.pod.spec).into();
                 Arc::new(Pod { spec, ..Pod::clone(&self.pod) })
             }
@@ -208,7 +208,7 @@ impl PodWorker {
 
 impl Kubelet {
     /// Retries the pending resizes in priority order.
-    pub(super) fn try_resizes(&mut self, cx: &mut Cx<'_>) {
+    pub(super) fn retry_pending_resizes(&mut self, cx: &mut Cx<'_>) {
         if self.worker_cx.resizes.is_empty() || !self.is_synced {
             return;
         }
@@ -295,7 +295,7 @@ impl WorkerContext {
         let desired = AdmissionRequests::of(&worker.pod.spec);
         let pod = worker.pod.clone();
         let terminating = worker.is_deleting() || worker.stage != PodStage::Active;
-        let reverted = !worker.wants_resize();
+        let reverted = !worker.needs_resize();
         let Some(resize) = worker.resize_state_mut() else {
             self.resizes.remove(&uid);
             return;
@@ -372,7 +372,8 @@ impl WorkerContext {
         };
         let in_place: Vec<ContainerIndex> = changed.iter().copied().filter(is_in_place).collect();
         for index in changed {
-            let (position, is_up) = (usize::from(index.0), worker.container_record(index).is_up());
+            let (position, is_up) =
+                (usize::from(index.0), worker.container_record(index).is_running_or_starting());
             if let Some(resize) = worker.resize_state_mut().filter(|_| !is_up) {
                 resize.actual[position] = resize.allocated[position].clone();
             }

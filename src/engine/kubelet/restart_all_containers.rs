@@ -29,14 +29,14 @@ impl WorkerContext {
                 self.reset_container(cx, worker, index);
             }
         }
-        worker.records.iter().any(|record| record.reset && record.is_up())
+        worker.records.iter().any(|record| record.reset && record.is_running_or_starting())
     }
 
     fn reset_container(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker, index: ContainerIndex) {
         let record = worker.container_record_mut(index);
         let Some(container) = record.container else { return };
         (record.reset, record.force_restart) = (true, true);
-        if record.is_up() {
+        if record.is_running_or_starting() {
             record.stopping = true;
             self.call_runtime(cx, CriCall::StopContainer { container, timeout: Span::ZERO });
             let message = format!("Stopping container {}", container_name_at(worker, index));

@@ -75,7 +75,7 @@ pub(super) fn effective_restart_policy(
     if is_met { RestartPolicy::Always } else { policy }
 }
 
-pub(super) fn restarts_after_exit(spec: &PodSpec, container: &Container, code: i32) -> bool {
+pub(super) fn should_restart_after_exit(spec: &PodSpec, container: &Container, code: i32) -> bool {
     match effective_restart_policy(spec, container, Some(code)) {
         RestartPolicy::Always => true,
         RestartPolicy::OnFailure => code != 0,
@@ -97,7 +97,7 @@ mod tests {
         let pod = crate::api::Object::from_json(crate::api::Kind::Pod, json).expect("a pod");
         let spec = pod.pod_spec().expect("a pod has a spec");
         let restarts =
-            |index: usize, code| restarts_after_exit(spec, &spec.containers[index], code);
+            |index: usize, code| should_restart_after_exit(spec, &spec.containers[index], code);
         assert!(restarts(0, 0) && restarts(0, 1) && restarts(1, 42));
         assert!(!restarts(1, 0) && !restarts(1, 1));
     }

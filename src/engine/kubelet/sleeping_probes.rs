@@ -16,7 +16,7 @@ use crate::wire::{Cx, Note};
 use super::Kubelet;
 use super::pod_worker_context::{CRI_LATENCY, WorkerContext};
 use super::pod_worker_state::PodWorker;
-use super::probe_schedule::{ProbeKey, Prober, Tick};
+use super::probe_schedule::{ProbeKey, ProbeTick, Prober};
 
 /// When suspended probes resume, relative to other events at the same simulated time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,7 +45,7 @@ impl WorkerContext {
         &mut self,
         cx: &mut Cx<'_>,
         (worker, index): (&PodWorker, ContainerIndex),
-        tick: Tick,
+        tick: ProbeTick,
     ) -> bool {
         let (record, (.., kind)) = (worker.container_record(index), tick.prober.key);
         let is_settled =
@@ -54,20 +54,21 @@ impl WorkerContext {
         // The pod's active deadline can expire exactly when a probe is due, because both are whole numbers
         // of seconds from the same start time.
         let may_tie = worker.pod.spec.active_deadline_seconds.is_some();
-        if is_settled && !may_tie && !self.needs_every_tick() && self.probes.try_sleep(tick) {
+        if is_settled && !may_tie && !self.needs_every_tick() && self.probes.try_suspend_probe(tick)
+        {
             return true;
         }
         // First run the suspended probes that are ordered before this one. If they were resumed later, their
         // calls would reach the runtime out of order.
-        self.run_sleeping_probes(cx, tick.due(), Some(&tick));
+        self.run_sleeping_probes(cx, tick.due_at(), Some(&tick));
         self.probes.reschedule(tick);
         false
     }
 
     /// Sends the runtime calls for the suspended probes that are due at `at`. That time must be no further in
     /// the past than the latency of one CRI call.
-    fn run_sleeping_probes(&mut self, cx: &mut Cx<'_>, at: SimTime, before: Option<&Tick>) {
-        for tick in self.probes.take_tick(at, before) {
+    fn run_sleeping_probes(&mut self, cx: &mut Cx<'_>, at: SimTime, before: Option<&ProbeTick>) {
+        for tick in self.probes.take_sleeping_ticks_at(at, before) {
             let Prober { key: (_, container, probe), timeout, .. } = tick.prober;
             let call = RuntimeIn::Cri(CriCall::Probe { container, probe, timeout });
             cx.hand_over(self.facts.runtime, (at + CRI_LATENCY).since(cx.now()), call);
@@ -99,14 +100,14 @@ impl WorkerContext {
         for tick in self.probes.wake(pod, since) {
             let (pod, container, kind) = tick.prober.key;
             let timer = KubeletIn::Timer(KubeletTimer::Probe(pod, container, kind));
-            cx.hand_over(slot, tick.due().since(now), timer);
+            cx.hand_over(slot, tick.due_at().since(now), timer);
         }
     }
 }
 
 impl Kubelet {
     pub(super) fn on_probe_timer(&mut self, cx: &mut Cx<'_>, key: ProbeKey) {
-        let tick = self.worker_cx.probes.pop(cx.now());
+        let tick = self.worker_cx.probes.pop_next_tick(cx.now());
         if let Some(tick) = &tick {
             cx.note_in_detail(|| Note::Because(tick.prober.cause));
         }

@@ -131,7 +131,7 @@ impl WorkerContext {
         worker.step = SyncStep::Pull(index);
         let message = format!("Pulling image \"{image}\"");
         self.record_event(cx, &worker.pod, EventDetails::normal("Pulling", message));
-        self.pull(cx, worker.uid(), index, image);
+        self.start_or_queue_image_pull(cx, worker.uid(), index, image);
     }
 
     pub(super) fn on_image_pulled(
@@ -263,7 +263,7 @@ impl WorkerContext {
         worker: &mut PodWorker,
         (container, error): (ContainerId, Str),
     ) {
-        let Some(index) = worker.index_of(container) else { return };
+        let Some(index) = worker.find_container_index(container) else { return };
         if worker.step != SyncStep::Start(index) {
             return;
         }
@@ -295,7 +295,7 @@ impl WorkerContext {
         (container, since): (ContainerId, SimTime),
     ) {
         self.queue_lifecycle_event(cx, (worker.uid(), container, RunState::Running { since }));
-        if let Some(index) = worker.index_of(container) {
+        if let Some(index) = worker.find_container_index(container) {
             self.set_up_network_if_agent(cx, worker, index);
         }
         self.continue_sync(cx, worker);
@@ -304,7 +304,7 @@ impl WorkerContext {
     /// The container ID shown in the pod status.
     ///
     /// Simplified: derived from the node name and a counter instead of 64 random hex digits.
-    pub(super) fn container_name(&self, container: ContainerId) -> Str {
+    pub(super) fn format_container_id(&self, container: ContainerId) -> Str {
         let name = container_name(&self.facts.name, container);
         let program = self.facts.runtime_version.split("://").next().unwrap_or_default();
         if program.is_empty() || name.starts_with(program) {

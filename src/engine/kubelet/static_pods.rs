@@ -25,7 +25,7 @@ use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Status};
 
 use super::Kubelet;
 use super::pod_worker_context::{KubeletRequestTag, WorkerContext};
-use super::pod_worker_state::{PodStage, PodWorker, StatusPatch};
+use super::pod_worker_state::{PodStage, PodWorker, StatusWriteState};
 
 /// The mirror pod annotation with the hash of the manifest.
 const MIRROR: Str = arcstr::literal!("kubernetes.io/config.mirror");
@@ -129,7 +129,7 @@ impl Kubelet {
     }
 
     /// Starts the static pods once the runtime has listed its sandboxes.
-    pub(super) fn begin_static_pods(&mut self, cx: &mut Cx<'_>) {
+    pub(super) fn start_static_pods(&mut self, cx: &mut Cx<'_>) {
         let Some(sandboxes) = self.listed_sandboxes.as_ref().filter(|_| !self.reads_manifests)
         else {
             return;
@@ -164,7 +164,7 @@ impl Kubelet {
     }
 
     /// Reconciles the running static pods with the manifests.
-    pub(super) fn read_manifests(&mut self, cx: &mut Cx<'_>) {
+    pub(super) fn sync_static_pod_manifests(&mut self, cx: &mut Cx<'_>) {
         if !self.reads_manifests {
             return;
         }
@@ -186,7 +186,7 @@ impl Kubelet {
         }
         for (key, pod) in files {
             // A new version of a pod waits for the old one to terminate.
-            if self.static_pod(&key).is_none() {
+            if self.find_static_pod_uid(&key).is_none() {
                 let worker = PodWorker::for_static_pod(pod, cx.now());
                 let uid = worker.uid();
                 self.pods.insert(uid, Shared::new(worker));
@@ -197,7 +197,7 @@ impl Kubelet {
         }
     }
 
-    fn static_pod(&self, key: &ObjectKey) -> Option<Uid> {
+    fn find_static_pod_uid(&self, key: &ObjectKey) -> Option<Uid> {
         let mut workers = self.pods.values().filter(|worker| worker.is_static());
         workers.find(|worker| worker.pod.metadata.key() == *key).map(|worker| worker.uid())
     }
@@ -207,7 +207,7 @@ impl Kubelet {
         else {
             return;
         };
-        match (self.static_pod(&key), delta.new) {
+        match (self.find_static_pod_uid(&key), delta.new) {
             (None, None) => {}
             (None, Some(mirror)) => self.worker_cx.delete_mirror(cx, &mirror.metadata),
             (Some(uid), Some(mirror)) => self.with_worker(cx, uid, |worker_cx, cx, worker| {
@@ -215,14 +215,14 @@ impl Kubelet {
                     return worker_cx.delete_mirror(cx, &mirror.metadata);
                 }
                 let newer = mirror.metadata.resource_version > worker.pod.metadata.resource_version;
-                if newer && !matches!(worker.patch, StatusPatch::Sent { .. }) {
+                if newer && !matches!(worker.patch, StatusWriteState::Sent { .. }) {
                     worker.update_from_mirror(&mirror);
                     worker_cx.sync_mirror_status(cx, worker);
                 }
             }),
             (Some(uid), None) => self.with_worker(cx, uid, |worker_cx, cx, worker| {
                 Arc::make_mut(&mut worker.pod).status = PodStatus::default();
-                worker.patch = StatusPatch::None;
+                worker.patch = StatusWriteState::None;
                 if let Some(state) = worker.mirror_mut() {
                     *state = MirrorPodState::default();
                 }
@@ -235,7 +235,7 @@ impl Kubelet {
 impl WorkerContext {
     /// The UID to write the status to. For a static pod without a mirror, creates the mirror and returns
     /// `None`.
-    pub(super) fn status_target_uid(
+    pub(super) fn ensure_status_target_uid(
         &mut self,
         cx: &mut Cx<'_>,
         worker: &mut PodWorker,
@@ -289,10 +289,12 @@ impl WorkerContext {
     fn sync_mirror_status(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
         match std::mem::take(&mut worker.patch) {
             // A rejected pod is never synced again.
-            StatusPatch::Failed(status) if worker.stage == PodStage::Stopped => {
+            StatusWriteState::Failed(status) if worker.stage == PodStage::Stopped => {
                 self.write_status(cx, worker, *status);
             }
-            StatusPatch::None | StatusPatch::Sent { .. } | StatusPatch::Failed(_) => {
+            StatusWriteState::None
+            | StatusWriteState::Sent { .. }
+            | StatusWriteState::Failed(_) => {
                 self.report_status(cx, worker, worker.stage == PodStage::Stopped);
             }
         }

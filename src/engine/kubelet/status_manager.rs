@@ -15,12 +15,12 @@ use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
 use super::Kubelet;
 use super::admission::AdmissionRejection;
-use super::compute_pod_phase::{has_started, pod_phase};
-use super::container_status::{PodStatusContext, container_status, terminated_unknown};
+use super::compute_pod_phase::{has_any_container_started, pod_phase};
+use super::container_status::{PodStatusContext, container_status, unknown_termination_state};
 use super::pod_status::{has_succeeded, kubelet_conditions, set_conditions};
 use super::pod_updates::is_terminal_phase;
 use super::pod_worker_context::{KubeletRequestTag, WorkerContext};
-use super::pod_worker_state::{PodStage, PodWorker, StatusPatch};
+use super::pod_worker_state::{PodStage, PodWorker, StatusWriteState};
 
 impl WorkerContext {
     /// Computes the pod's status and writes it if it changed. Returns the phase.
@@ -70,7 +70,7 @@ impl WorkerContext {
         for index in worker.container_indexes() {
             self.add_container_status(worker, index, &mut status);
         }
-        status.phase = pod_phase(&pod.spec, &status, terminal, has_started(&status));
+        status.phase = pod_phase(&pod.spec, &status, terminal, has_any_container_started(&status));
         if is_terminal_phase(status.phase)
             && !terminal
             && worker.records.iter().any(|record| record.reset)
@@ -164,18 +164,18 @@ impl WorkerContext {
             return;
         }
         match &mut worker.patch {
-            StatusPatch::None => {}
-            StatusPatch::Sent { stale, .. } => {
+            StatusWriteState::None => {}
+            StatusWriteState::Sent { stale, .. } => {
                 *stale = true;
                 return;
             }
-            StatusPatch::Failed(waiting) => {
+            StatusWriteState::Failed(waiting) => {
                 **waiting = status;
                 return;
             }
         }
-        let Some(uid) = self.status_target_uid(cx, worker) else {
-            worker.patch = StatusPatch::Failed(Box::new(status));
+        let Some(uid) = self.ensure_status_target_uid(cx, worker) else {
+            worker.patch = StatusWriteState::Failed(Box::new(status));
             return;
         };
         let meta = &worker.pod.metadata;
@@ -196,7 +196,7 @@ impl WorkerContext {
         let patch = Box::new(ApiPatch::Status(Object::Pod(Arc::new(sent))));
         let call = ApiCall::Patch { kind: Kind::Pod, key: meta.key(), patch };
         self.client.call(cx, KubeletRequestTag::Status(meta.uid), call);
-        worker.patch = StatusPatch::Sent { status: Box::new(status), stale: false };
+        worker.patch = StatusWriteState::Sent { status: Box::new(status), stale: false };
     }
 
     pub(super) fn on_status_written(
@@ -205,7 +205,9 @@ impl WorkerContext {
         worker: &mut PodWorker,
         result: Result<ApiOk, Status>,
     ) {
-        let StatusPatch::Sent { status, stale } = std::mem::take(&mut worker.patch) else { return };
+        let StatusWriteState::Sent { status, stale } = std::mem::take(&mut worker.patch) else {
+            return;
+        };
         let mut foreign = false;
         match result {
             Ok(ApiOk::Object(Object::Pod(pod))) => {
@@ -220,7 +222,7 @@ impl WorkerContext {
             Ok(_) => {}
             Err(error) if is_permanent_error(error.reason) => return,
             Err(_) => {
-                worker.patch = StatusPatch::Failed(status);
+                worker.patch = StatusWriteState::Failed(status);
                 if stale {
                     self.report_status(cx, worker, worker.stage == PodStage::Stopped);
                 }
@@ -239,7 +241,7 @@ impl WorkerContext {
 
     /// Deletes a terminating pod once its final status is written.
     pub(super) fn delete_pod_if_terminated(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
-        let is_synced = matches!(worker.patch, StatusPatch::None);
+        let is_synced = matches!(worker.patch, StatusWriteState::None);
         let done = worker.stage == PodStage::Stopped && is_synced && !worker.deleted;
         if done && !worker.removing && worker.pod.metadata.is_terminating() {
             worker.removing = true;
@@ -282,7 +284,7 @@ impl WorkerContext {
 fn mark_terminated(status: &mut PodStatus) {
     for container in &mut status.container_statuses {
         if container.state.terminated.is_none() {
-            container.state = terminated_unknown();
+            container.state = unknown_termination_state();
         }
     }
     if !is_terminal_phase(status.phase) {
@@ -304,8 +306,8 @@ impl Kubelet {
             let worker: &mut PodWorker = worker;
             // Do not modify status updates that are still in flight, because their failures would then go
             // undetected.
-            if matches!(worker.patch, StatusPatch::Failed(_))
-                && let StatusPatch::Failed(status) = std::mem::take(&mut worker.patch)
+            if matches!(worker.patch, StatusWriteState::Failed(_))
+                && let StatusWriteState::Failed(status) = std::mem::take(&mut worker.patch)
             {
                 self.worker_cx.write_status(cx, worker, *status);
                 if worker.stage != PodStage::Stopped {

@@ -25,7 +25,7 @@ impl WorkerContext {
             PodStage::Stopping => return self.continue_termination(cx, worker),
             PodStage::Active => {}
         }
-        if worker.is_deleting() && self.pulls.cancel(worker.uid()) {
+        if worker.is_deleting() && self.pulls.cancel_pod_pulls(worker.uid()) {
             worker.step = SyncStep::Idle;
         }
         if worker.step != SyncStep::Idle {
@@ -58,7 +58,7 @@ impl WorkerContext {
             return self.sync(cx, worker);
         }
         if worker.sandbox.is_none() {
-            if self.waits_for_network(cx, worker) {
+            if self.warn_if_awaiting_network(cx, worker) {
                 return;
             }
             return self.mount_volumes(cx, worker);
@@ -92,7 +92,7 @@ impl WorkerContext {
             self.record_event(cx, &worker.pod, EventDetails::normal("SandboxChanged", message));
         }
         worker.step = SyncStep::Sandbox;
-        let pod = self.with_storage(worker.allocated_pod());
+        let pod = self.resolve_claim_volumes(worker.allocated_pod());
         self.call_runtime(cx, CriCall::RunPodSandbox(pod));
     }
 
@@ -133,8 +133,10 @@ impl WorkerContext {
     /// Arms the timer for the earliest retry, file resync or active deadline.
     pub(super) fn schedule_next_sync(&self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
         let now = cx.now();
-        let waiting =
-            worker.records.iter().filter(|record| !record.is_up() && record.retry_at > now);
+        let waiting = worker
+            .records
+            .iter()
+            .filter(|record| !record.is_running_or_starting() && record.retry_at > now);
         let retries = waiting.map(|record| record.retry_at);
         let mounts =
             worker.extra.iter().flat_map(|extra| &extra.mounts).map(|mount| mount.retry_at);
@@ -179,7 +181,7 @@ fn only_sidecars_remain(worker: &PodWorker) -> bool {
     others.all(|index| {
         let record = worker.container_record(index);
         record.exit_time_and_code().is_some()
-            && !record.is_up()
+            && !record.is_running_or_starting()
             && !record.force_restart
             && !should_restart(record.observed.newest, restart_policy_of(worker, index), false)
     })
@@ -201,7 +203,7 @@ fn next_container_to_start(worker: &PodWorker) -> Option<ContainerIndex> {
     let is_init = |index: &ContainerIndex| index.is_init(spec);
     let should_start = |index: &ContainerIndex, policy: RestartPolicy| {
         let record = worker.container_record(*index);
-        !record.is_up()
+        !record.is_running_or_starting()
             && (record.force_restart || should_restart(record.observed.newest, policy, false))
     };
     let mut indexes = worker.container_indexes();

@@ -11,7 +11,7 @@ use crate::client::EventDetails;
 use crate::kernel::{SimTime, Span};
 use crate::wire::Cx;
 
-use super::config::NodeFacts;
+use super::config::NodeProperties;
 use super::config_data_cache::{ConfigCacheView, ConfigLookupError, has_key};
 use super::pod_worker_context::WorkerContext;
 use super::pod_worker_state::{PodWorker, SyncStep};
@@ -83,14 +83,14 @@ fn pending_mounts(spec: &PodSpec) -> Vec<PendingMount> {
 fn check_volume(
     view: ConfigCacheView<'_>,
     (pod, volume): (&Pod, &Volume),
-    node: &NodeFacts,
+    node: &NodeProperties,
 ) -> Result<bool, ConfigLookupError> {
     if let Some(map) = &volume.config_map {
         check_volume_items(view, (Kind::ConfigMap, &map.name), &map.items, map.optional)?;
     }
     if let Some(claim) = volume.claim_of(&pod.metadata.name) {
         let owner = Some(pod).filter(|_| !volume.ephemeral.is_none());
-        return pvc_mount_checks::check_claim(view, (&claim, owner), node);
+        return pvc_mount_checks::check_claim_mountable(view, (&claim, owner), node);
     }
     if let Some(secret) = &volume.secret {
         check_volume_items(

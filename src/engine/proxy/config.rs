@@ -2,14 +2,14 @@
 
 use crate::kernel::Span;
 use crate::setting;
-use crate::wire::kube_proxy_messages::{Balancing, ProxyMode};
+use crate::wire::kube_proxy_messages::{LoadBalancingConfig, ProxyMode};
 use crate::wire::setting_definition::{Setting, SettingValue, parse_with_minimum};
 
 /// The configuration of all proxies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
     /// The proxy mode and load-balancing algorithm. Default: iptables, random.
-    pub balancing: Balancing,
+    pub balancing: LoadBalancingConfig,
     /// The minimum interval between rule syncs. Default: 1 s.
     pub min_sync_period: Span,
     /// The number of syncs allowed in a burst. Default: 2.
@@ -66,7 +66,7 @@ impl SettingValue for NetworkPlugin {
 impl Default for Config {
     fn default() -> Self {
         Config {
-            balancing: Balancing::default(),
+            balancing: LoadBalancingConfig::default(),
             min_sync_period: Span::secs(1),
             sync_burst: 2,
             api_qps: 5,

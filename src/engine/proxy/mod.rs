@@ -31,7 +31,7 @@ use std::sync::Arc;
 use crate::api::{Kind, ObjectKey, Str};
 use crate::client::{ApiClient, ClientConfig, Incoming};
 use crate::kernel::{OrderedSet, Purpose, SimTime, Slot, Span, StartReason, Timer, TimerToken};
-use crate::wire::api::WatchPace;
+use crate::wire::api::WatchRateLimit;
 use crate::wire::kube_proxy_messages::ProxyIn;
 use crate::wire::node_machine_messages::RuntimeIn;
 use crate::wire::observer_notes::Note;
@@ -219,8 +219,8 @@ impl Proxy {
             self.started = true;
             self.client.start(cx);
             let Config { min_sync_period: period, sync_burst: burst, .. } = *self.config;
-            self.client.inform_at(cx, &self.cache.services, WatchPace { period, burst });
-            self.client.inform_at(cx, &self.cache.slices, WatchPace { period, burst });
+            self.client.inform_at(cx, &self.cache.services, WatchRateLimit { period, burst });
+            self.client.inform_at(cx, &self.cache.slices, WatchRateLimit { period, burst });
             self.watch_policies(cx);
             self.watch_ingresses(cx);
             self.watch_gateways(cx);
@@ -249,7 +249,7 @@ impl Proxy {
     fn watch_policies(&mut self, cx: &mut Cx<'_>) {
         if self.enforces_policies && self.started {
             let Config { min_sync_period: period, sync_burst: burst, .. } = *self.config;
-            self.client.inform_at(cx, &self.cache.agent.pods, WatchPace { period, burst });
+            self.client.inform_at(cx, &self.cache.agent.pods, WatchRateLimit { period, burst });
             self.client.inform(cx, &self.cache.agent.namespaces);
             self.client.follow(cx, POLICIES, Kind::NetworkPolicy);
         }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use crate::api::network_policy::PolicyRules;
 use crate::api::{Namespace, Pod, Resource};
 use crate::client::{Informer, InformerId, InformerUpdate};
-use crate::wire::network_policy_table::Policies;
+use crate::wire::network_policy_table::NetworkPolicyTable;
 
 use super::object_version_tracker::{VersionFingerprint, VersionTracker};
 
@@ -22,7 +22,7 @@ pub(super) struct NetworkPolicyCache {
     pub(super) namespaces: Informer<Namespace>,
     tracker: VersionTracker,
     /// The policy rules derived from the objects.
-    pub(super) policies: Arc<Policies>,
+    pub(super) policies: Arc<NetworkPolicyTable>,
 }
 
 impl Default for NetworkPolicyCache {

@@ -5,18 +5,18 @@ use crate::kernel::Span;
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, Status, StatusReason};
 use crate::wire::node_machine_messages::RuntimeIn;
-use crate::wire::pod_api_calls::{ListOutcome, PodCalls};
+use crate::wire::pod_api_calls::{ListOutcome, PodApiCallSequence};
 
 use super::Proxy;
 
 /// The state attached to a request that is forwarded for a pod. It holds the remaining API calls and the
 /// result to report if the request fails.
 #[derive(Clone, Debug)]
-pub(super) struct RelayedCall(Box<PodCalls>, ListOutcome);
+pub(super) struct RelayedCall(Box<PodApiCallSequence>, ListOutcome);
 
 impl Proxy {
     /// Sends the next call. While the proxy is down, the calls are assumed to succeed.
-    pub(super) fn relay_next_call(&mut self, cx: &mut Cx<'_>, mut rest: Box<PodCalls>) {
+    pub(super) fn relay_next_call(&mut self, cx: &mut Cx<'_>, mut rest: Box<PodApiCallSequence>) {
         let Some(call) = rest.calls.pop().filter(|_| !self.stopped) else {
             let answer = RuntimeIn::Listed(rest.container, rest.duty, ListOutcome::Whole);
             return cx.hand_over(self.machine, Span::ZERO, answer);

@@ -5,7 +5,7 @@
 /// A deliberate bug that can be enabled in a node; see [`Options::bug`](super::Options::bug).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
-pub enum Bug {
+pub enum InjectedRaftBug {
     /// A leader commits an entry of an earlier term by counting its replicas (paper, figure 8).
     CommitOldTerm,
     /// The vote is left out of the hard state on disk, so a restarted member votes again.
@@ -31,9 +31,9 @@ pub enum Bug {
     ReusedReadContext,
 }
 
-impl Bug {
+impl InjectedRaftBug {
     /// All injectable bugs.
-    pub const ALL: [Bug; 11] = [
+    pub const ALL: [InjectedRaftBug; 11] = [
         Self::CommitOldTerm,
         Self::VoteNotPersisted,
         Self::NoLogCheck,

@@ -9,7 +9,7 @@ use super::quorum::VoterSet;
 /// A membership change for one node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Change {
+pub enum MembershipChange {
     /// Adds a voter, or promotes a learner.
     AddVoter(NodeId),
     /// Adds a learner, or demotes a voter.
@@ -21,7 +21,7 @@ pub enum Change {
 /// Whether a change uses joint consensus, and how the joint configuration ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 #[non_exhaustive]
-pub enum Transition {
+pub enum ConfChangeTransition {
     /// A single change is applied without joint consensus. Multiple changes are handled in the same way as
     /// with `Implicit`.
     #[default]
@@ -38,25 +38,28 @@ pub enum Transition {
 #[non_exhaustive]
 pub struct ConfChange {
     /// How the new configuration is reached.
-    pub transition: Transition,
+    pub transition: ConfChangeTransition,
     /// The membership changes, in order.
-    pub changes: Vec<Change>,
+    pub changes: Vec<MembershipChange>,
 }
 
 impl ConfChange {
     /// Creates a configuration change that applies all `changes` atomically.
-    pub fn new(transition: Transition, changes: impl IntoIterator<Item = Change>) -> Self {
+    pub fn new(
+        transition: ConfChangeTransition,
+        changes: impl IntoIterator<Item = MembershipChange>,
+    ) -> Self {
         Self { transition, changes: changes.into_iter().collect() }
     }
 
     /// The change that ends a joint configuration.
     pub fn leave_joint() -> Self {
-        Self::new(Transition::Auto, [])
+        Self::new(ConfChangeTransition::Auto, [])
     }
 
     /// Whether this is [`ConfChange::leave_joint`].
     pub fn leaves_joint(&self) -> bool {
-        self.transition == Transition::Auto && self.changes.is_empty()
+        self.transition == ConfChangeTransition::Auto && self.changes.is_empty()
     }
 }
 
@@ -74,32 +77,34 @@ impl VoterSet {
             (false, false) => {}
         }
         for step in &change.changes {
-            let (Change::AddVoter(id) | Change::AddLearner(id) | Change::Remove(id)) = *step;
+            let (MembershipChange::AddVoter(id)
+            | MembershipChange::AddLearner(id)
+            | MembershipChange::Remove(id)) = *step;
             voters.retain(|other| *other != id);
             learners.retain(|other| *other != id);
             match step {
-                Change::AddVoter(_) => voters.push(id),
-                Change::AddLearner(_) => learners.push(id),
-                Change::Remove(_) => {}
+                MembershipChange::AddVoter(_) => voters.push(id),
+                MembershipChange::AddLearner(_) => learners.push(id),
+                MembershipChange::Remove(_) => {}
             }
         }
         if voters.is_empty() {
             return Err("a configuration needs at least one voter");
         }
         let target = Self::new(voters).with_learners(learners);
-        if change.transition == Transition::Auto && change.changes.len() == 1 {
+        if change.transition == ConfChangeTransition::Auto && change.changes.len() == 1 {
             Ok(target)
         } else if self.ids().is_empty() {
             Err("a configuration without voters cannot become joint")
         } else {
-            Ok(target.joint_with(self.ids(), change.transition != Transition::Explicit))
+            Ok(target.joint_with(self.ids(), change.transition != ConfChangeTransition::Explicit))
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::Change::{AddLearner, AddVoter, Remove};
+    use super::MembershipChange::{AddLearner, AddVoter, Remove};
     use super::*;
     use crate::raft::quorum::Tally;
 
@@ -111,10 +116,10 @@ mod tests {
     fn joint_consensus_is_skipped_only_for_a_single_auto_transition_change() {
         let add = [AddVoter(NodeId(4)), AddVoter(NodeId(5))];
         let rows = [
-            (Transition::Auto, 1, (false, false)),
-            (Transition::Auto, 2, (true, true)),
-            (Transition::Implicit, 1, (true, true)),
-            (Transition::Explicit, 1, (true, false)),
+            (ConfChangeTransition::Auto, 1, (false, false)),
+            (ConfChangeTransition::Auto, 2, (true, true)),
+            (ConfChangeTransition::Implicit, 1, (true, true)),
+            (ConfChangeTransition::Explicit, 1, (true, false)),
         ];
         for (transition, count, expect) in rows {
             let next = three_voters().changed(&ConfChange::new(transition, add[..count].to_vec()));
@@ -124,7 +129,7 @@ mod tests {
 
     #[test]
     fn demoted_voter_becomes_learner_only_after_leaving_joint_config() {
-        let change = ConfChange::new(Transition::Explicit, [AddLearner(NodeId(3))]);
+        let change = ConfChange::new(ConfChangeTransition::Explicit, [AddLearner(NodeId(3))]);
         let joint = three_voters().changed(&change).unwrap();
         assert!(joint.contains(NodeId(3)) && joint.learners().is_empty());
         assert_eq!(joint.learners_next(), [NodeId(3)]);
@@ -145,8 +150,9 @@ mod tests {
 
     #[test]
     fn invalid_config_change_is_rejected() {
-        let all = ConfChange::new(Transition::Auto, [1, 2, 3].map(|id| Remove(NodeId(id))));
-        let single = ConfChange::new(Transition::Explicit, [Remove(NodeId(1))]);
+        let all =
+            ConfChange::new(ConfChangeTransition::Auto, [1, 2, 3].map(|id| Remove(NodeId(id))));
+        let single = ConfChange::new(ConfChangeTransition::Explicit, [Remove(NodeId(1))]);
         assert!(three_voters().changed(&all).is_err());
         assert!(three_voters().changed(&ConfChange::leave_joint()).is_err());
         assert!(three_voters().changed(&single).unwrap().changed(&single).is_err());

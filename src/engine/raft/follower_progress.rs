@@ -173,7 +173,7 @@ impl Progress {
     }
 
     /// Handles an acknowledgement. Returns false if it is stale.
-    pub(super) fn maybe_update(&mut self, index: Index) -> bool {
+    pub(super) fn try_advance_match_index(&mut self, index: Index) -> bool {
         if index <= self.matched {
             return false;
         }
@@ -191,7 +191,7 @@ impl Progress {
     }
 
     /// Moves `next` back after a rejection. Returns false if the rejection is stale.
-    pub(super) fn maybe_decrement(&mut self, rejected: Index, hint: Index) -> bool {
+    pub(super) fn try_rewind_next_index(&mut self, rejected: Index, hint: Index) -> bool {
         match self.state {
             ProgressState::Replicate => {
                 let current = rejected > self.matched;
@@ -223,8 +223,8 @@ mod tests {
     fn stale_rejection_is_ignored() {
         // Each test case holds the inputs (`state`, `matched`, `next`, `rejected`, `hint`), followed by
         // whether `next` should change and its expected value.
-        type Case = (ProgressState, Index, Index, Index, Index, bool, Index);
-        let rows: [Case; 7] = [
+        type RejectionTestCase = (ProgressState, Index, Index, Index, Index, bool, Index);
+        let rows: [RejectionTestCase; 7] = [
             (ProgressState::Replicate, 5, 10, 5, 5, false, 10),
             (ProgressState::Replicate, 5, 10, 4, 4, false, 10),
             (ProgressState::Replicate, 5, 10, 9, 9, true, 6),
@@ -236,7 +236,7 @@ mod tests {
         for (state, matched, next, rejected, hint, moved, after) in rows {
             let mut progress = Progress::new(0, 8);
             (progress.state, progress.matched, progress.next) = (state, matched, next);
-            assert_eq!(progress.maybe_decrement(rejected, hint), moved);
+            assert_eq!(progress.try_rewind_next_index(rejected, hint), moved);
             assert_eq!(progress.next, after, "{state:?} {matched} {next} {rejected} {hint}");
         }
     }
@@ -249,7 +249,7 @@ mod tests {
         progress.record_sent_entries(3, 0);
         assert!(progress.is_paused());
         assert_eq!(progress.next, 5, "a probe does not run ahead");
-        progress.maybe_update(4);
+        progress.try_advance_match_index(4);
         progress.become_replicate();
         progress.record_sent_entries(1, 0);
         assert!(!progress.is_paused());

@@ -16,7 +16,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::log_value_types::{
-    Bytes, Data, Entries, Entry, Index, Payload, Position, Snapshot, Term,
+    Bytes, Entries, Entry, Index, LogCommand, Payload, Position, Snapshot, Term,
 };
 use super::quorum::VoterSet;
 
@@ -25,7 +25,7 @@ pub(super) struct RaftLog<D, S> {
     snapshot: Option<Snapshot<S>>,
     floor: Position,
     entries: VecDeque<Entry<D>>,
-    incoming: IncomingSnapshot,
+    incoming: IncomingSnapshotState,
     handed: Index,
     stable: Index,
     committed: Index,
@@ -35,7 +35,7 @@ pub(super) struct RaftLog<D, S> {
 
 /// The persistence state of a snapshot received from the leader.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum IncomingSnapshot {
+enum IncomingSnapshotState {
     Nothing,
     Unwritten,
     Writing,
@@ -51,11 +51,11 @@ pub(super) struct AppendOutcome {
     pub(super) first_new: Option<Index>,
 }
 
-impl<D: Data, S: Clone> RaftLog<D, S> {
+impl<D: LogCommand, S: Clone> RaftLog<D, S> {
     /// Rebuilds the log from the persisted snapshot and entries. Both may be empty for a new member.
     ///
     /// Errors: a message if the entries are not consecutive or end before the commit index.
-    pub(super) fn restart(
+    pub(super) fn from_persisted_state(
         snapshot: Option<Snapshot<S>>,
         entries: VecDeque<Entry<D>>,
         commit: Index,
@@ -86,7 +86,7 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
             snapshot,
             floor: compacted,
             entries,
-            incoming: IncomingSnapshot::Nothing,
+            incoming: IncomingSnapshotState::Nothing,
             handed: last,
             stable: last,
             committed: commit.max(at.index),
@@ -95,7 +95,7 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
         })
     }
 
-    pub(super) fn committed(&self) -> Index {
+    pub(super) fn committed_index(&self) -> Index {
         self.committed
     }
 
@@ -125,8 +125,8 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
     }
 
     /// Whether a snapshot from the leader has not been persisted yet.
-    pub(super) fn awaits_snapshot(&self) -> bool {
-        self.incoming != IncomingSnapshot::Nothing
+    pub(super) fn has_unpersisted_snapshot(&self) -> bool {
+        self.incoming != IncomingSnapshotState::Nothing
     }
 
     /// The offset of `index` in `entries`. `index` must not be compacted.
@@ -224,17 +224,17 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
     }
 
     /// Copies up to `max` bytes of entries starting at `from`, but at least one entry.
-    pub(super) fn slice(&self, from: Index, max: Bytes) -> Entries<D> {
+    pub(super) fn copy_entries_from(&self, from: Index, max: Bytes) -> Entries<D> {
         if from > self.last_position().index {
             return Arc::from([]);
         }
         let start = self.offset(from);
-        let end = self.limit_by_size(start, self.entries.len(), max);
+        let end = self.batch_end_offset(start, self.entries.len(), max);
         self.entries.range(start..end).cloned().collect()
     }
 
     /// The end offset of a batch that begins at `start` and holds at most `max` bytes.
-    fn limit_by_size(&self, start: usize, end: usize, max: Bytes) -> usize {
+    fn batch_end_offset(&self, start: usize, end: usize, max: Bytes) -> usize {
         let mut size: Bytes = 0;
         let fits = self.entries.range(start..end).take_while(|entry| {
             let first = size == 0;
@@ -266,13 +266,14 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
     }
 
     pub(super) fn has_unwritten(&self) -> bool {
-        self.handed < self.last_position().index || self.incoming == IncomingSnapshot::Unwritten
+        self.handed < self.last_position().index
+            || self.incoming == IncomingSnapshotState::Unwritten
     }
 
     /// Returns the snapshot and the entries that must be persisted next.
     pub(super) fn take_unwritten(&mut self) -> (Option<Snapshot<S>>, Vec<Entry<D>>) {
-        let snapshot = if self.incoming == IncomingSnapshot::Unwritten {
-            self.incoming = IncomingSnapshot::Writing;
+        let snapshot = if self.incoming == IncomingSnapshotState::Unwritten {
+            self.incoming = IncomingSnapshotState::Writing;
             self.snapshot.clone()
         } else {
             None
@@ -283,24 +284,28 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
     }
 
     /// Marks the entries up to `index` as persisted.
-    pub(super) fn stable_to(&mut self, index: Index) {
+    pub(super) fn mark_persisted_up_to(&mut self, index: Index) {
         self.stable = self.stable.max(index.min(self.last_position().index));
     }
 
     /// Marks the leader's snapshot at `index` as persisted.
     pub(super) fn mark_snapshot_persisted(&mut self, index: Index) {
         let latest = self.snapshot.as_ref().map(|snapshot| snapshot.position.index);
-        if self.incoming == IncomingSnapshot::Writing && latest == Some(index) {
-            self.incoming = IncomingSnapshot::Nothing;
+        if self.incoming == IncomingSnapshotState::Writing && latest == Some(index) {
+            self.incoming = IncomingSnapshotState::Nothing;
         }
-        self.stable_to(index);
+        self.mark_persisted_up_to(index);
     }
 
     fn max_deliverable_index(&self) -> Index {
-        if self.awaits_snapshot() { self.delivered } else { self.committed.min(self.stable) }
+        if self.has_unpersisted_snapshot() {
+            self.delivered
+        } else {
+            self.committed.min(self.stable)
+        }
     }
 
-    pub(super) fn has_committed(&self) -> bool {
+    pub(super) fn has_deliverable_entries(&self) -> bool {
         self.max_deliverable_index() > self.delivered
     }
 
@@ -308,17 +313,17 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
     ///
     /// Only persisted entries are returned, so the state machine is never ahead of its log.
     pub(super) fn take_committed(&mut self, max: Bytes) -> Vec<Entry<D>> {
-        if !self.has_committed() {
+        if !self.has_deliverable_entries() {
             return Vec::new();
         }
         let start = self.offset(self.delivered + 1);
-        let end = self.limit_by_size(start, self.offset(self.max_deliverable_index() + 1), max);
+        let end = self.batch_end_offset(start, self.offset(self.max_deliverable_index() + 1), max);
         let taken: Vec<Entry<D>> = self.entries.range(start..end).cloned().collect();
         self.delivered += taken.len() as Index;
         taken
     }
 
-    pub(super) fn applied_to(&mut self, index: Index) {
+    pub(super) fn mark_applied_up_to(&mut self, index: Index) {
         assert!(index <= self.delivered, "only what was delivered can be applied");
         self.applied = self.applied.max(index);
     }
@@ -333,7 +338,7 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
         self.handed = snapshot.position.index;
         // No entry is stable until the snapshot is persisted.
         self.stable = 0;
-        self.incoming = IncomingSnapshot::Unwritten;
+        self.incoming = IncomingSnapshotState::Unwritten;
         self.snapshot = Some(snapshot);
     }
 
@@ -345,7 +350,7 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
         data: S,
     ) -> Option<&Snapshot<S>> {
         let newer = self.snapshot.as_ref().is_none_or(|old| old.position.index < index);
-        if !newer || self.awaits_snapshot() || index > self.applied {
+        if !newer || self.has_unpersisted_snapshot() || index > self.applied {
             return None;
         }
         let position = Position { index, term: self.term(index)? };

@@ -24,7 +24,7 @@ pub struct Message<D, S> {
     /// election.
     pub term: Term,
     /// The message type and its fields.
-    pub body: Body<D, S>,
+    pub body: MessageBody<D, S>,
 }
 
 /// Distinguishes a pre-vote from a real vote.
@@ -38,7 +38,7 @@ pub enum VoteKind {
 
 /// The content of a Raft message.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Body<D, S> {
+pub enum MessageBody<D, S> {
     /// The AppendEntries RPC, possibly with no entries (etcd's `MsgApp`).
     Append {
         /// The position preceding the new entries, which must match the follower's log.
@@ -119,7 +119,7 @@ pub enum Body<D, S> {
     },
 }
 
-impl<D, S> Body<D, S> {
+impl<D, S> MessageBody<D, S> {
     /// The message's name in etcd's traces, for logs and golden tests.
     pub fn name(&self) -> &'static str {
         match self {

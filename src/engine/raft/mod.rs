@@ -26,7 +26,7 @@
 //!   Otherwise a crash could let it be elected twice in one term, with two different entries at one index.
 //!
 //! Membership changes are single or joint ([`ConfChange`]), and learners are supported. [`Options`] selects
-//! lease reads, the election timeout range and a [`Bug`]. On a protocol violation, a node stops instead of
+//! lease reads, the election timeout range and a [`InjectedRaftBug`]. On a protocol violation, a node stops instead of
 //! panicking ([`Node::failure`]).
 //!
 //! Simplified: writes may overlap and finish late, but they finish in order, and are acknowledged
@@ -53,19 +53,22 @@ mod persistent_state;
 mod quorum;
 mod ready;
 
-pub use bugs::Bug;
-pub use conf_change::{Change, ConfChange, Transition};
+pub use bugs::InjectedRaftBug;
+pub use conf_change::{ConfChange, ConfChangeTransition, MembershipChange};
 pub use config::{
     Config, ELECTION_TICK, HEARTBEAT_TICK, MAX_INFLIGHT_MSGS, MAX_SIZE_PER_MSG,
     MAX_UNCOMMITTED_SIZE,
 };
 pub use follower_progress::{Progress, ProgressState};
 pub use log_value_types::{
-    Bytes, Data, Entries, Entry, HardState, Index, NodeId, Payload, Position, Snapshot, Term,
+    Bytes, Entries, Entry, HardState, Index, LogCommand, NodeId, Payload, Position, Snapshot, Term,
 };
-pub use message::{Body, Message, ReadContext, VoteKind};
-pub use node::{Node, ProposalDropped, Proposed};
-pub use options::{ElectionTimer, Options, ReadOnly};
+pub use message::{Message, MessageBody, ReadContext, VoteKind};
+pub use node::{Node, ProposalDropped, ProposalOutcome};
+pub use options::{ElectionTimerResetPolicy, Options, ReadConfirmationMode};
 pub use persistent_state::Storage;
 pub use quorum::{Tally, VoterSet, Votes};
-pub use ready::{Fact, ReadState, Ready, Role, Write, WriteNumber};
+pub use ready::{NodeStateChange, ReadState, Ready, Role, Write, WriteNumber};
+
+#[doc(hidden)]
+pub use crate::aliases::raft::*;

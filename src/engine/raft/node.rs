@@ -17,12 +17,12 @@ mod state_accessors;
 
 use super::config::Config;
 use super::log::RaftLog;
-use super::log_value_types::{Data, Index, NodeId, Payload, Term};
-use super::message::{Body, Message, VoteKind};
-use super::options::{ElectionTimer, Options};
+use super::log_value_types::{Index, LogCommand, NodeId, Payload, Term};
+use super::message::{Message, MessageBody, VoteKind};
+use super::options::{ElectionTimerResetPolicy, Options};
 use super::persistent_state::Storage;
 use super::quorum::{VoterSet, Votes};
-use super::ready::{Fact, ReadState, Role};
+use super::ready::{NodeStateChange, ReadState, Role};
 
 use leader::LeaderState;
 use ready_output::WriteTracker;
@@ -71,12 +71,12 @@ struct Outbox<D, S> {
     messages: Vec<Message<D, S>>,
     after_write: Vec<Message<D, S>>,
     reads: Vec<ReadState>,
-    facts: Vec<Fact>,
+    facts: Vec<NodeStateChange>,
 }
 
 /// The result of an accepted proposal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Proposed {
+pub enum ProposalOutcome {
     /// Appended to the leader's log. It may still be lost if the leader is deposed.
     Appended {
         /// The entry's index.
@@ -102,7 +102,7 @@ pub enum ProposalDropped {
     UncommittedLimit,
 }
 
-impl<D: Data, S: Clone> Node<D, S> {
+impl<D: LogCommand, S: Clone> Node<D, S> {
     /// Starts a member from its storage. Empty storage creates a new member.
     ///
     /// Errors: a message if the configuration or the stored state is invalid.
@@ -125,7 +125,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         let snapshot = disk.snapshot().cloned();
         // Applied entries are committed, even if the stored commit index lags.
         let commit = hard_state.commit.max(applied);
-        let log = RaftLog::restart(snapshot, disk.entries().clone(), commit, applied)?;
+        let log = RaftLog::from_persisted_state(snapshot, disk.entries().clone(), commit, applied)?;
         Ok(Self {
             // The node may have acknowledged a heartbeat just before it crashed.
             lease_promised: if hard_state.term > 0 { config.election_tick } else { 0 },
@@ -153,7 +153,7 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// Stops the node permanently after a protocol violation. The upstream Raft library panics in this
     /// situation.
-    fn fail(&mut self, reason: &'static str) {
+    fn halt_with_failure(&mut self, reason: &'static str) {
         self.failure.get_or_insert(reason);
     }
 
@@ -205,64 +205,70 @@ impl<D: Data, S: Clone> Node<D, S> {
             return;
         }
         match body {
-            Body::Vote { kind, last, .. } => self.handle_vote_request(from, (kind, term), last),
-            Body::VoteResponse { kind, granted } => self.count_vote(from, kind, granted),
-            Body::Append { prev, entries, commit } => {
+            MessageBody::Vote { kind, last, .. } => {
+                self.handle_vote_request(from, (kind, term), last)
+            }
+            MessageBody::VoteResponse { kind, granted } => self.count_vote(from, kind, granted),
+            MessageBody::Append { prev, entries, commit } => {
                 if self.accept_leader(from) {
                     self.handle_append(from, prev, &entries, commit);
                 }
             }
-            Body::Heartbeat { commit, context } => {
+            MessageBody::Heartbeat { commit, context } => {
                 if self.accept_leader(from) {
                     self.commit_to(self.bug_commit_unmatched_entries(commit, commit));
-                    self.send(from, Body::HeartbeatResponse { context });
+                    self.send(from, MessageBody::HeartbeatResponse { context });
                 }
             }
-            Body::Snapshot(snapshot) => {
+            MessageBody::Snapshot(snapshot) => {
                 if self.accept_leader(from) {
                     self.handle_snapshot(from, snapshot);
                 }
             }
-            Body::AppendAccepted { index } => self.handle_append_accepted(from, index),
-            Body::AppendRejected { rejected, hint } => {
+            MessageBody::AppendAccepted { index } => self.handle_append_accepted(from, index),
+            MessageBody::AppendRejected { rejected, hint } => {
                 self.handle_append_rejected(from, rejected, hint)
             }
-            Body::HeartbeatResponse { context } => self.handle_heartbeat_response(from, context),
-            Body::TimeoutNow => self.handle_timeout_now(),
-            Body::TransferLeader { to } => self.transfer_leader(to),
-            Body::Propose { data } => {
+            MessageBody::HeartbeatResponse { context } => {
+                self.handle_heartbeat_response(from, context)
+            }
+            MessageBody::TimeoutNow => self.handle_timeout_now(),
+            MessageBody::TransferLeader { to } => self.transfer_leader(to),
+            MessageBody::Propose { data } => {
                 // A forwarded proposal is dropped if there is no leader; its client will time out.
                 let _lost_if_dropped = self.propose(data);
             }
-            Body::ReadIndex { context } => self.handle_read_index(from, context),
-            Body::ReadIndexResponse { context, index } => self.push_read_state(context, index),
+            MessageBody::ReadIndex { context } => self.handle_read_index(from, context),
+            MessageBody::ReadIndexResponse { context, index } => {
+                self.push_read_state(context, index)
+            }
         }
     }
 
     /// Compares the message's term with the local one. Returns whether to process the message.
     ///
     /// Source: Raft paper 5.1: reject a stale term, and become a follower on a newer one.
-    fn check_term(&mut self, from: NodeId, term: Term, body: &Body<D, S>) -> bool {
+    fn check_term(&mut self, from: NodeId, term: Term, body: &MessageBody<D, S>) -> bool {
         if term > self.term {
             return self.handle_higher_term(from, term, body);
         }
         if term == self.term {
             return true;
         }
-        if let Body::Vote { kind: VoteKind::PreVote, .. } = body {
-            self.send(from, Body::VoteResponse { kind: VoteKind::PreVote, granted: false });
+        if let MessageBody::Vote { kind: VoteKind::PreVote, .. } = body {
+            self.send(from, MessageBody::VoteResponse { kind: VoteKind::PreVote, granted: false });
         } else if (self.config.check_quorum || self.config.pre_vote)
-            && matches!(body, Body::Append { .. } | Body::Heartbeat { .. })
+            && matches!(body, MessageBody::Append { .. } | MessageBody::Heartbeat { .. })
         {
             // This member cannot depose the old leader by campaigning, since the others ignore it while that
             // leader is active. Responding with the higher term makes the leader step down.
-            self.send(from, Body::AppendAccepted { index: 0 });
+            self.send(from, MessageBody::AppendAccepted { index: 0 });
         }
         false
     }
 
-    fn handle_higher_term(&mut self, from: NodeId, term: Term, body: &Body<D, S>) -> bool {
-        if let Body::Vote { kind, transfer, .. } = body {
+    fn handle_higher_term(&mut self, from: NodeId, term: Term, body: &MessageBody<D, S>) -> bool {
+        if let MessageBody::Vote { kind, transfer, .. } = body {
             if !transfer && self.is_in_lease() {
                 return false;
             }
@@ -271,7 +277,7 @@ impl<D: Data, S: Clone> Node<D, S> {
                 return true;
             }
         }
-        if matches!(body, Body::VoteResponse { kind: VoteKind::PreVote, granted: true }) {
+        if matches!(body, MessageBody::VoteResponse { kind: VoteKind::PreVote, granted: true }) {
             return true;
         }
         let leader = body.is_from_leader().then_some(from);
@@ -291,7 +297,7 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// Whether this member may campaign.
     fn is_promotable(&self) -> bool {
-        self.voters.contains(self.config.id) && !self.log.awaits_snapshot()
+        self.voters.contains(self.config.id) && !self.log.has_unpersisted_snapshot()
     }
 
     /// Switches the role and term, and resets the timers.
@@ -310,15 +316,18 @@ impl<D: Data, S: Clone> Node<D, S> {
     /// Reports a change of role, term or leader to observers.
     fn record_role_change(&mut self, role: Role, leader: Option<NodeId>, term: Term) {
         if (self.role(), self.term) != (role, term) {
-            self.record_fact(Fact::BecameRole { role: self.role(), term: self.term });
+            self.record_fact(NodeStateChange::BecameRole { role: self.role(), term: self.term });
         }
         if self.leader() != leader {
-            self.record_fact(Fact::LeaderChanged { leader: self.leader(), term: self.term });
+            self.record_fact(NodeStateChange::LeaderChanged {
+                leader: self.leader(),
+                term: self.term,
+            });
         }
     }
 
     fn become_follower(&mut self, term: Term, leader: Option<NodeId>) {
-        let keeps_timer = self.options.election_timer == ElectionTimer::Paper
+        let keeps_timer = self.options.election_timer == ElectionTimerResetPolicy::Paper
             && leader.is_none()
             && self.role() != Role::Leader;
         let clock = self.clock;
@@ -330,7 +339,7 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     fn restart_election_timer(&mut self) {
         self.clock.election_elapsed = 0;
-        if self.options.election_timer == ElectionTimer::Paper {
+        if self.options.election_timer == ElectionTimerResetPolicy::Paper {
             self.clock.timeout = None;
         }
     }
@@ -338,7 +347,7 @@ impl<D: Data, S: Clone> Node<D, S> {
     /// Proposes a command.
     ///
     /// Errors: [`ProposalDropped`] if it was dropped; the caller may retry.
-    pub fn propose(&mut self, data: D) -> Result<Proposed, ProposalDropped> {
+    pub fn propose(&mut self, data: D) -> Result<ProposalOutcome, ProposalDropped> {
         match &self.state {
             // A removed leader that has not stepped down accepts no new proposals.
             RoleState::Leader(_) if !self.voters.is_member(self.config.id) => {
@@ -350,12 +359,12 @@ impl<D: Data, S: Clone> Node<D, S> {
                 } else {
                     self.append_entry(Payload::Normal(data))?
                 };
-                Ok(Proposed::Appended { index, term: self.term })
+                Ok(ProposalOutcome::Appended { index, term: self.term })
             }
             RoleState::Follower { leader: Some(leader) } => {
                 let to = *leader;
-                self.send(to, Body::Propose { data });
-                Ok(Proposed::Forwarded { to })
+                self.send(to, MessageBody::Propose { data });
+                Ok(ProposalOutcome::Forwarded { to })
             }
             RoleState::Follower { leader: None }
             | RoleState::PreCandidate(_)
@@ -363,16 +372,16 @@ impl<D: Data, S: Clone> Node<D, S> {
         }
     }
 
-    fn record_fact(&mut self, fact: Fact) {
+    fn record_fact(&mut self, fact: NodeStateChange) {
         self.out.facts.push(fact);
     }
 
-    fn send(&mut self, to: NodeId, body: Body<D, S>) {
+    fn send(&mut self, to: NodeId, body: MessageBody<D, S>) {
         let term = if body.is_request_to_leader() { 0 } else { self.term };
         self.send_with_term(term, to, body);
     }
 
-    fn send_with_term(&mut self, term: Term, to: NodeId, body: Body<D, S>) {
+    fn send_with_term(&mut self, term: Term, to: NodeId, body: MessageBody<D, S>) {
         let message = Message { from: self.config.id, to, term, body };
         if message.body.requires_persistence() {
             self.out.after_write.push(message);

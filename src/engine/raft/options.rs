@@ -1,12 +1,12 @@
 //! Optional Raft node behavior: read mode, election timeout range, leader removal and injected bugs.
 
-use super::bugs::Bug;
+use super::bugs::InjectedRaftBug;
 use super::config::Config;
 
 /// How a leader confirms its leadership before serving a read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 #[non_exhaustive]
-pub enum ReadOnly {
+pub enum ReadConfirmationMode {
     /// A quorum must acknowledge a heartbeat sent after the read arrived. Does not rely on clocks.
     #[default]
     Safe,
@@ -20,7 +20,7 @@ pub enum ReadOnly {
 /// Selects which events reset the election timer, besides campaigns, leader messages and granted votes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 #[non_exhaustive]
-pub enum ElectionTimer {
+pub enum ElectionTimerResetPolicy {
     /// Follows etcd: the timer is also reset on every new term and after a lost election. A new random
     /// timeout is chosen only on those events and when an election starts.
     ///
@@ -39,13 +39,13 @@ pub enum ElectionTimer {
 #[non_exhaustive]
 pub struct Options {
     /// How reads are confirmed. `Lease` needs `check_quorum`, and all members must agree on it.
-    pub read_only: ReadOnly,
+    pub read_only: ReadConfirmationMode,
     /// The maximum election timeout in ticks, inclusive. The minimum is `election_tick`.
     ///
     /// Default: `None`, which means `2 * election_tick - 1`.
     pub max_election_tick: Option<u32>,
     /// The rule for resetting the election timer.
-    pub election_timer: ElectionTimer,
+    pub election_timer: ElectionTimerResetPolicy,
     /// Whether a leader that is removed or demoted becomes a follower at once.
     ///
     /// Default: true. Source: etcd-io/raft:raft.go `Config.StepDownOnRemoval`, false there.
@@ -57,15 +57,15 @@ pub struct Options {
     /// Source: etcd-io/raft:raft.go `Config.DisableConfChangeValidation`.
     pub validate_conf_changes: bool,
     /// The deliberate bug to enable. Default: none.
-    pub bug: Option<Bug>,
+    pub bug: Option<InjectedRaftBug>,
 }
 
 impl Default for Options {
     fn default() -> Self {
         Self {
-            read_only: ReadOnly::Safe,
+            read_only: ReadConfirmationMode::Safe,
             max_election_tick: None,
-            election_timer: ElectionTimer::Etcd,
+            election_timer: ElectionTimerResetPolicy::Etcd,
             step_down_on_removal: true,
             validate_conf_changes: true,
             bug: None,
@@ -78,7 +78,7 @@ impl Options {
     ///
     /// Errors: returns a message that identifies the invalid option.
     pub fn validate(&self, config: &Config) -> Result<(), &'static str> {
-        if self.read_only == ReadOnly::Lease && !config.check_quorum {
+        if self.read_only == ReadConfirmationMode::Lease && !config.check_quorum {
             Err("lease reads need check_quorum")
         } else if self.max_election_tick.is_some_and(|max| max < config.election_tick) {
             Err("max_election_tick must be at least election_tick")

@@ -30,7 +30,7 @@ pub struct Ready<D, S> {
     /// Reads that may be served once their index is applied.
     pub reads: Vec<ReadState>,
     /// State changes in order, for observers. They require no action.
-    pub facts: Vec<Fact>,
+    pub facts: Vec<NodeStateChange>,
 }
 
 /// State that must be durable before the messages that depend on it are sent.
@@ -88,7 +88,7 @@ impl Role {
 
 /// A state change in a node, reported for invariants, traces and lessons.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Fact {
+pub enum NodeStateChange {
     /// The node's role or term changed.
     BecameRole {
         /// The new role.

@@ -5,7 +5,7 @@
 
 use crate::kernel::SimTime;
 use crate::wire::Cx;
-use crate::wire::admission_webhook_messages::{Review, ReviewState};
+use crate::wire::admission_webhook_messages::{AdmissionWebhookCall, ReviewState};
 use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::network_policy_table::ConnectionSource;
 use crate::wire::node_machine_messages::{RuntimeIn, TargetEndpoint};
@@ -15,7 +15,11 @@ use super::Runtime;
 impl Runtime {
     /// Handles a webhook call. This runs when the call reaches the pod, and again after the response latency
     /// has elapsed.
-    pub(super) fn serve_webhook_call(&self, cx: &mut Cx<'_>, mut review: Box<Review>) {
+    pub(super) fn serve_webhook_call(
+        &self,
+        cx: &mut Cx<'_>,
+        mut review: Box<AdmissionWebhookCall>,
+    ) {
         let Some(state) = self.next_review_state(cx.now(), &review) else { return };
         review.state = state;
         if matches!(state, ReviewState::Taken(_)) {
@@ -34,7 +38,11 @@ impl Runtime {
     }
 
     /// Returns the next state of an admission review, or `None` if the API server gets no response.
-    fn next_review_state(&self, now: SimTime, review: &Review) -> Option<ReviewState> {
+    fn next_review_state(
+        &self,
+        now: SimTime,
+        review: &AdmissionWebhookCall,
+    ) -> Option<ReviewState> {
         let target = &review.target;
         if let ReviewState::Taken(id) = review.state {
             return match self.containers.get(&id).filter(|process| process.is_running()) {

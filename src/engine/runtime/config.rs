@@ -7,7 +7,7 @@ use crate::kernel::{OrderedMap, Span, fnv};
 use crate::programs::Catalog;
 use crate::programs::shell::TERMINATED;
 use crate::setting;
-use crate::wire::kube_proxy_messages::Balancing;
+use crate::wire::kube_proxy_messages::LoadBalancingConfig;
 use crate::wire::node_machine_messages::{AppModel, AppModelOverrides};
 use crate::wire::setting_definition::Setting;
 
@@ -36,7 +36,7 @@ pub struct Config {
     /// delayed or lost).
     pub dns_queries: bool,
     /// kube-proxy's load-balancing setting.
-    pub balancing: Balancing,
+    pub balancing: LoadBalancingConfig,
     /// Whether name resolution requires a ready cluster DNS pod. Default: false.
     pub asks_dns: bool,
     /// Image sizes and pull times.
@@ -103,7 +103,7 @@ impl Default for Config {
             name_cache: Span::ZERO,
             dns_ttl: Span::secs(30),
             dns_queries: false,
-            balancing: Balancing::default(),
+            balancing: LoadBalancingConfig::default(),
             asks_dns: false,
             images: ImageModel::default(),
             apps: AppModels::default(),

@@ -111,11 +111,11 @@ impl ContainerProcess {
         (spec, machine_milli): (&Container, u64),
         catalog: &Catalog,
     ) -> Self {
-        let memory = model.memory.unwrap_or_else(|| rules::memory_usage(catalog, spec));
+        let memory = model.memory.unwrap_or_else(|| rules::estimate_memory_bytes(catalog, spec));
         let background = model.idle_cpu_milli;
         let first_port = spec.ports.first().map(|port| port.container_port);
         let first_open_port =
-            first_port.filter(|port| rules::listens_on(catalog, spec, *port).unwrap_or(true));
+            first_port.filter(|port| rules::is_listening_on(catalog, spec, *port).unwrap_or(true));
         ContainerProcess {
             pod,
             sandbox,
@@ -138,7 +138,7 @@ impl ContainerProcess {
             disk: 0,
             files: 0,
             children: 0,
-            memory_limit: ContainerProcess::memory_limit_of(spec),
+            memory_limit: ContainerProcess::memory_limit_from_spec(spec),
             done: Timer::default(),
             queue: VecDeque::new(),
             work: CpuUsage {
@@ -163,7 +163,7 @@ impl ContainerProcess {
     }
 
     /// Returns the container's memory limit in bytes, or `u64::MAX` if it has none.
-    pub(super) fn memory_limit_of(spec: &Container) -> u64 {
+    pub(super) fn memory_limit_from_spec(spec: &Container) -> u64 {
         let limit = spec.resources.limits.get(&well_known_constants::MEMORY);
         let limit = limit.and_then(|bytes| u64::try_from(bytes.value()).ok());
         limit.filter(|limit| *limit > 0).unwrap_or(u64::MAX)
@@ -177,7 +177,7 @@ impl ContainerProcess {
     ///
     /// Simplified: the non-CPU waiting time of queued requests is rescaled too.
     pub(super) fn set_limits(&mut self, now: SimTime, spec: &Container, machine_milli: u64) {
-        self.memory_limit = ContainerProcess::memory_limit_of(spec);
+        self.memory_limit = ContainerProcess::memory_limit_from_spec(spec);
         let before = self.work.drain_rate();
         self.work.background_used = self.work.background_cpu_time(now);
         self.work.background_since = now;
@@ -219,7 +219,7 @@ impl ContainerProcess {
 
     /// Returns whether the process listens on a port, according to the image configuration or the manifest.
     /// If neither specifies this, the port is assumed to be open, and the assumption is reported.
-    pub(super) fn listens_on_port(
+    pub(super) fn is_listening_on_port(
         &self,
         catalog: &Catalog,
         container: &Container,
@@ -228,7 +228,7 @@ impl ContainerProcess {
         match &self.model.ports {
             Some(ports) => ports.contains(&port),
             None if self.first_open_port == Some(port) => true,
-            None => rules::listens_on(catalog, container, port).unwrap_or(true),
+            None => rules::is_listening_on(catalog, container, port).unwrap_or(true),
         }
     }
 
@@ -244,7 +244,7 @@ impl ContainerProcess {
     }
 
     /// Queues a request. Returns its completion time, or `None` if it gets no response.
-    pub(super) fn enqueue(
+    pub(super) fn enqueue_request(
         &mut self,
         now: SimTime,
         (client, number): (Slot, u64),
@@ -253,7 +253,7 @@ impl ContainerProcess {
         if self.hangs || self.queue.len() >= MAX_QUEUE_LEN {
             return None;
         }
-        let worked = self.work.enqueue(now, self.model.cpu_per_request);
+        let worked = self.work.enqueue_cpu_work(now, self.model.cpu_per_request);
         let done_at = worked + self.model.wait_per_request + slow;
         // Responses are sent in order, even after the latency drops.
         let done_at = self.queue.back().map_or(done_at, |last| done_at.max(last.done_at));
@@ -334,7 +334,7 @@ impl CpuUsage {
     }
 
     /// Adds `cost` of CPU time and returns when it completes.
-    fn enqueue(&mut self, now: SimTime, cost: Span) -> SimTime {
+    fn enqueue_cpu_work(&mut self, now: SimTime, cost: Span) -> SimTime {
         let rate = self.drain_rate();
         self.busy_until = self.busy_until.max(now) + cost.scaled(1000, rate);
         self.requested += cost;
@@ -379,7 +379,7 @@ mod tests {
     fn send_requests(process: &mut ContainerProcess, gap: Span) {
         let mut now = SimTime::from_secs(2);
         while now < SimTime::from_secs(3) {
-            process.enqueue(now, (Slot(9), 0), Span::ZERO);
+            process.enqueue_request(now, (Slot(9), 0), Span::ZERO);
             now += gap;
         }
     }

@@ -11,7 +11,7 @@ use crate::wire::cri::{
 };
 use crate::wire::metrics_server_messages::{ContainerSample, PodSample};
 use crate::wire::node_machine_messages::{RuntimeIn, RuntimeTimer};
-use crate::wire::observer_notes::RequestLost;
+use crate::wire::observer_notes::RequestLossReason;
 use crate::wire::traffic_client_messages::TrafficIn;
 
 use super::Runtime;
@@ -35,7 +35,7 @@ impl Runtime {
                 self.remove_sandbox(sandbox);
             }
             CriCall::ImageStatus { pod, index, image } => {
-                self.image_status(cx, (pod, index), &image)
+                self.send_image_status(cx, (pod, index), &image)
             }
             CriCall::PullImage { pod, index, image } => self.pull_image(cx, (pod, index), image),
             CriCall::CreateContainer { sandbox, index, attempt, given: resolved } => {
@@ -60,8 +60,8 @@ impl Runtime {
             CriCall::RunHook { container, hook, timeout } => {
                 self.run_hook(cx, container, (hook, timeout));
             }
-            CriCall::ListPodSandbox => self.list_sandboxes(cx),
-            CriCall::ListPodSandboxStats => self.list_sandbox_stats(cx),
+            CriCall::ListPodSandbox => self.send_sandbox_list(cx),
+            CriCall::ListPodSandboxStats => self.send_sandbox_stats(cx),
             CriCall::NodeUse { clean } => self.report_node_usage(cx, clean),
         }
     }
@@ -70,7 +70,7 @@ impl Runtime {
         let uid = pod.metadata.uid;
         // With no free address there is no reply and the kubelet retries. This cannot happen with at most
         // 110 pods per node.
-        if let Some((sandbox, ip)) = self.new_sandbox(pod) {
+        if let Some((sandbox, ip)) = self.allocate_sandbox(pod) {
             let reply = RuntimeReply::Sandbox { pod: uid, sandbox, ip };
             self.reply(cx, self.config.run_sandbox, reply);
         }
@@ -132,7 +132,7 @@ impl Runtime {
         } else {
             self.derive_model(&pod, index, &spec.image)
         };
-        let container = ContainerId(self.next_id());
+        let container = ContainerId(self.allocate_id());
         let ids = (pod.metadata.uid, id, index);
         let bounded = spec.bounded_by(&pod.spec);
         let mut process = ContainerProcess::new(
@@ -166,7 +166,7 @@ impl Runtime {
         let since = cx.now() + self.config.start_container;
         process.mark_running(since);
         let pod = process.pod;
-        self.check_port_conflict(id);
+        self.fail_on_port_conflict(id);
         self.schedule_natural_exit(cx, id, since);
         self.record_awaited_service(cx, id);
         // The Service that the container is waiting for may have become available since the container was
@@ -176,8 +176,8 @@ impl Runtime {
         }
         self.check_memory_pressure(cx);
         self.notify_proxy(cx, id, true);
-        self.begin_informers(cx, id, false);
-        let error = self.start_error(id);
+        self.start_informers(cx, id, false);
+        let error = self.container_start_error(id);
         let reply = RuntimeReply::Started { pod, container: id, error };
         self.reply(cx, self.config.start_container, reply);
     }
@@ -185,7 +185,7 @@ impl Runtime {
     /// containerd's error if the container's executable cannot be run, otherwise empty.
     ///
     /// Source: opencontainers/runc:libcontainer/{process_linux,standard_init_linux}.go.
-    fn start_error(&self, id: ContainerId) -> Str {
+    fn container_start_error(&self, id: ContainerId) -> Str {
         let Some(process) = self.containers.get(&id) else { return Str::new() };
         if process.behavior.as_ref().is_none_or(|behavior| behavior.starts) {
             return Str::new();
@@ -276,7 +276,10 @@ impl Runtime {
         let message = message.and_then(|behavior| behavior.last_words.clone());
         for request in std::mem::take(&mut process.queue) {
             let (request, client) = (request.number, request.client);
-            cx.send(client, TrafficIn::Refused { request, why: RequestLost::Refused, led: None });
+            cx.send(
+                client,
+                TrafficIn::Refused { request, why: RequestLossReason::Refused, led: None },
+            );
         }
         self.notify_proxy(cx, id, false);
         if let Some(message) = message {
@@ -296,7 +299,7 @@ impl Runtime {
         }
     }
 
-    fn list_sandboxes(&self, cx: &mut Cx<'_>) {
+    fn send_sandbox_list(&self, cx: &mut Cx<'_>) {
         let list = self.sandboxes.iter().map(|(id, sandbox)| SandboxInfo {
             id: *id,
             pod: sandbox.pod.metadata.uid,
@@ -321,7 +324,7 @@ impl Runtime {
         Some(ContainerInfo { id, index, attempt, state })
     }
 
-    fn list_sandbox_stats(&mut self, cx: &mut Cx<'_>) {
+    fn send_sandbox_stats(&mut self, cx: &mut Cx<'_>) {
         let now = cx.now();
         // Exclude terminating pods from the load imported from a cluster dump; autoscalers ignore them
         // anyway.

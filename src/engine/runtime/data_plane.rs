@@ -5,12 +5,12 @@ use std::sync::Arc;
 use crate::api::ObjectKey;
 use crate::kernel::{Slot, TimerToken};
 use crate::wire::cri::ContainerId;
-use crate::wire::dns::Lookup;
+use crate::wire::dns::DnsLookupResult;
 use crate::wire::node_machine_messages::{
     DialRequest, ProxyRules, RuntimeIn, RuntimeTimer, ServeRequest, TargetEndpoint,
 };
-use crate::wire::observer_notes::RequestLost;
-use crate::wire::request_hop::{EndpointChoice, Hop};
+use crate::wire::observer_notes::RequestLossReason;
+use crate::wire::request_hop::{ConnectionHop, EndpointChoice};
 use crate::wire::traffic_client_messages::TrafficIn;
 use crate::wire::{Cx, Note};
 
@@ -19,7 +19,7 @@ use super::ingress_forwarding::IngressRouting;
 use super::sandbox::Sandbox;
 use super::service_routing::{self, ConnectionRoute};
 use super::steady_probes::MAX_STEADY_LATENCY;
-use super::{Lookups, Runtime, handler_specs};
+use super::{DnsLookupMode, Runtime, handler_specs};
 
 impl Runtime {
     /// Installs the rules in the kernel (`iptables-restore`), where they outlive the proxy.
@@ -34,7 +34,7 @@ impl Runtime {
     ///
     /// Simplified: a connection and its single request are one message each way, and lost packets are not
     /// retransmitted.
-    pub fn dial(&mut self, cx: &mut Cx<'_>, dial: &DialRequest, lookups: Lookups) {
+    pub fn dial(&mut self, cx: &mut Cx<'_>, dial: &DialRequest, lookups: DnsLookupMode) {
         let DialRequest { client, request, .. } = *dial;
         let rules = self.rules.clone();
         if let (Some(pod), Some(url)) = (&dial.pod, &dial.url) {
@@ -50,7 +50,7 @@ impl Runtime {
                 IngressRouting::Forward(route, choice) => {
                     cx.note_in_detail(|| {
                         let (called, choice) = (route.service.clone(), Some(choice.clone()));
-                        Note::Hop(Arc::new(Hop { called, choice, ..self.base_hop(dial) }))
+                        Note::Hop(Arc::new(ConnectionHop { called, choice, ..self.base_hop(dial) }))
                     });
                     cx.send(client, TrafficIn::Led { request, way: Box::new(route) });
                     self.send_to_endpoint(cx, (&rules, dial), choice);
@@ -69,7 +69,12 @@ impl Runtime {
     }
 
     /// Connects to the resolved address, or through an external entry point.
-    pub(super) fn connect(&mut self, cx: &mut Cx<'_>, dial: &DialRequest, lookup: Option<Lookup>) {
+    pub(super) fn connect(
+        &mut self,
+        cx: &mut Cx<'_>,
+        dial: &DialRequest,
+        lookup: Option<DnsLookupResult>,
+    ) {
         let rules = self.rules.clone();
         let answer = lookup.as_ref().map(|lookup| &lookup.answer);
         let routing = self.route_connection(cx, (&rules, dial), answer);
@@ -81,7 +86,7 @@ impl Runtime {
             } else {
                 None
             };
-            Note::Hop(Arc::new(Hop {
+            Note::Hop(Arc::new(ConnectionHop {
                 lookup: lookup.clone(),
                 service,
                 choice,
@@ -101,8 +106,8 @@ impl Runtime {
     }
 
     /// The trace fields common to every connection through this node.
-    fn base_hop(&self, dial: &DialRequest) -> Hop {
-        Hop {
+    fn base_hop(&self, dial: &DialRequest) -> ConnectionHop {
+        ConnectionHop {
             request: (dial.client, dial.request),
             node: self.machine.node.clone(),
             called: dial.service.clone(),
@@ -132,7 +137,7 @@ impl Runtime {
         let from = self.connection_source(rules, dial, node);
         let serve = ServeRequest { client, request, target, from };
         match machine {
-            Some(local) if local == cx.me() => self.serve(cx, &serve),
+            Some(local) if local == cx.me() => self.serve_pod_request(cx, &serve),
             Some(remote) => cx.send(remote, RuntimeIn::Serve(Box::new(serve))),
             // There is no route: the packet is lost.
             None => {}
@@ -140,14 +145,14 @@ impl Runtime {
     }
 
     /// Responds to an external load balancer's health check if the node has rules for the Service.
-    pub(super) fn check_health(&self, cx: &mut Cx<'_>, balancer: Slot, service: &ObjectKey) {
+    pub(super) fn answer_health_check(&self, cx: &mut Cx<'_>, balancer: Slot, service: &ObjectKey) {
         if let Some(balanced) = self.health_check_result(service) {
             cx.send(balancer, TrafficIn::Healthy { balanced });
         }
     }
 
     /// Handles a request that arrives at a pod's address.
-    pub(super) fn serve(&mut self, cx: &mut Cx<'_>, serve: &ServeRequest) {
+    pub(super) fn serve_pod_request(&mut self, cx: &mut Cx<'_>, serve: &ServeRequest) {
         let now = cx.now();
         let ServeRequest { client, request, .. } = *serve;
         let found = self.sandboxes.values().find(|sandbox| sandbox.has_address(&serve.target));
@@ -160,11 +165,11 @@ impl Runtime {
         let container = found.and_then(|sandbox| self.find_listener(sandbox, serve.target.port));
         let process = container.and_then(|id| self.containers.get_mut(&id));
         let Some(process) = process.filter(|process| process.is_listening(now)) else {
-            let (reason, route) = (RequestLost::Refused, None);
+            let (reason, route) = (RequestLossReason::Refused, None);
             cx.send(client, TrafficIn::Refused { request, why: reason, led: route });
             return;
         };
-        let taken = process.enqueue(now, (client, request), slow);
+        let taken = process.enqueue_request(now, (client, request), slow);
         if let (Some(id), Some(done_at)) = (container, taken)
             && !process.done.armed()
         {
@@ -201,12 +206,12 @@ impl Runtime {
         };
         let opens = |process: &ContainerProcess| {
             process.index.of(spec).is_some_and(|container| {
-                process.listens_on_port(&self.config.catalog, container, port)
+                process.is_listening_on_port(&self.config.catalog, container, port)
             })
         };
         let named = running().find(|(_, process)| opens(process));
         let first = || {
-            let portless = handler_specs::declares_no_ports(spec);
+            let portless = handler_specs::has_no_declared_ports(spec);
             let mut portless =
                 running().filter(|(_, process)| portless && process.model.ports.is_none());
             portless.find(|(_, process)| !process.index.is_init(spec))

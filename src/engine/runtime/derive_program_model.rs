@@ -283,7 +283,8 @@ impl Runtime {
             let server = TargetEndpoint { port, protocol, ..TargetEndpoint::default() };
             let opens = need.port.is_none_or(|port| port == API_SERVICE_PORT);
             // No pod selector matches the API server, and it is unknown whether an `ipBlock` does.
-            return (!need.answers || !opens || self.policies_allow(pod, &server)).then_some(opens);
+            return (!need.answers || !opens || self.is_allowed_by_policies(pod, &server))
+                .then_some(opens);
         }
         let rules = self.rules.get(&service).map(|rules| (rules, need.pod.as_deref()));
         // A name such as `db-0.db` refers to a pod of a Service in the same namespace, unless it matches a
@@ -301,7 +302,7 @@ impl Runtime {
         if !need.answers {
             return Some(pod_name.is_none() || targets.next().is_some());
         }
-        Some(targets.any(|target| self.policies_allow(pod, &target)))
+        Some(targets.any(|target| self.is_allowed_by_policies(pod, &target)))
     }
 
     /// Re-evaluates the containers that wait for a Service after a rule change.
@@ -381,7 +382,7 @@ impl Runtime {
     ///
     /// Source: nginx/nginx:src/core/ngx_connection.c `ngx_open_listening_sockets`: five tries, half a
     /// second apart. Simplified: others try once.
-    pub(super) fn check_port_conflict(&mut self, id: ContainerId) {
+    pub(super) fn fail_on_port_conflict(&mut self, id: ContainerId) {
         let Some(process) = self.containers.get(&id) else { return };
         let Some(ports) = process.model.ports.clone() else { return };
         let Some(sandbox) = self.sandboxes.get(&process.sandbox) else { return };

@@ -6,16 +6,16 @@
 //!
 //! Simplified: all programs on a machine share one cache, as with NodeLocal DNSCache. The node's rules are
 //! used in place of CoreDNS's watch cache. While all DNS pods would respond immediately, a query takes no
-//! time ([`Lookups`]). A lost query is not retried: glibc waits 5 s to do so, longer than most clients.
+//! time ([`DnsLookupMode`]). A lost query is not retried: glibc waits 5 s to do so, longer than most clients.
 //! Commands that poll for a Service get answers as long as the rules contain a DNS pod.
 
 use std::sync::Arc;
 
-use crate::api::service::dns_service;
+use crate::api::service::dns_service_key;
 use crate::api::{ObjectKey, Pod, well_known_constants};
 use crate::kernel::{OrderedMap, Purpose, SimTime, Slot, Span};
 use crate::wire::Cx;
-use crate::wire::dns::{DnsAnswer, DnsQuery, Lookup};
+use crate::wire::dns::{DnsAnswer, DnsLookupResult, DnsQuery};
 use crate::wire::node_machine_messages::{
     DialRequest, ProxyRules, RuntimeIn, ServiceRules, TargetEndpoint,
 };
@@ -37,7 +37,7 @@ pub(super) const LAME_DUCK: Span = Span::secs(5);
 
 /// How a DNS query is simulated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Lookups {
+pub enum DnsLookupMode {
     /// The query and the response are sent as messages.
     Travel,
     /// Every DNS pod would respond immediately, so no messages are sent. Only the message router can
@@ -53,7 +53,7 @@ impl Runtime {
     pub(super) fn has_dns_server(&self) -> bool {
         let dns = || {
             self.rules
-                .get(&dns_service())
+                .get(&dns_service_key())
                 .is_some_and(|service| EndpointSelection::for_port(service, 0).count > 0)
         };
         !self.config.asks_dns || dns()
@@ -65,7 +65,7 @@ impl Runtime {
         dial: &DialRequest,
     ) -> impl Iterator<Item = (TargetEndpoint, Option<Slot>)> {
         let uses_dns = self.config.asks_dns && dial.url.is_none() && uses_dns(&self.rules, dial);
-        let servers = uses_dns.then(|| self.rules.get(&dns_service())).flatten();
+        let servers = uses_dns.then(|| self.rules.get(&dns_service_key())).flatten();
         let all = servers
             .into_iter()
             .flat_map(|service| EndpointSelection::for_port(service, 0).targets_with_nodes());
@@ -104,10 +104,10 @@ impl Runtime {
     }
 
     /// The cached answer for a name, unless it has expired.
-    pub(super) fn cached_lookup(&self, now: SimTime, name: &ObjectKey) -> Option<Lookup> {
+    pub(super) fn cached_lookup(&self, now: SimTime, name: &ObjectKey) -> Option<DnsLookupResult> {
         let (answer, cached_at) = self.dns_cache.0.get(name)?;
         let (age, ttl) = (now.since(*cached_at), self.config.dns_ttl);
-        (age < ttl.min(self.config.name_cache)).then(|| Lookup {
+        (age < ttl.min(self.config.name_cache)).then(|| DnsLookupResult {
             answer: answer.clone(),
             ttl: ttl.saturating_sub(age),
             is_cached: true,
@@ -120,15 +120,15 @@ impl Runtime {
         &mut self,
         cx: &mut Cx<'_>,
         dial: &DialRequest,
-        lookups: Lookups,
-    ) -> Lookup {
+        lookups: DnsLookupMode,
+    ) -> DnsLookupResult {
         let rules = self.rules.clone();
         if !self.has_dns_server() {
             return self.record_dns_answer(cx.now(), &dial.service, (DnsAnswer::NoServer, None));
         }
-        let sends_query = self.config.dns_queries || lookups == Lookups::Travel;
+        let sends_query = self.config.dns_queries || lookups == DnsLookupMode::Travel;
         let sends_query = self.config.asks_dns && sends_query;
-        let Some(servers) = rules.get(&dns_service()).filter(|_| sends_query) else {
+        let Some(servers) = rules.get(&dns_service_key()).filter(|_| sends_query) else {
             return self.record_dns_answer(
                 cx.now(),
                 &dial.service,
@@ -190,13 +190,13 @@ impl Runtime {
         now: SimTime,
         name: &ObjectKey,
         (answer, server): (DnsAnswer, Option<&TargetEndpoint>),
-    ) -> Lookup {
+    ) -> DnsLookupResult {
         let is_answer = matches!(answer, DnsAnswer::Found(_) | DnsAnswer::NoName);
         if is_answer && !self.config.name_cache.is_zero() {
             self.dns_cache.0.insert(name.clone(), (answer.clone(), now));
         }
         let server = server.map(|target| target.pod.name.clone());
-        Lookup { answer, ttl: self.config.dns_ttl, is_cached: false, server }
+        DnsLookupResult { answer, ttl: self.config.dns_ttl, is_cached: false, server }
     }
 }
 

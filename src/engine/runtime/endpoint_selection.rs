@@ -1,7 +1,7 @@
 //! Selects the endpoints that a connection to a Service may reach from this node.
 
 use crate::api::service::{Endpoint, EndpointConditions, EndpointPort, ServicePort};
-use crate::api::service_traffic::Hints;
+use crate::api::service_traffic::OptionalEndpointHints;
 use crate::api::{ObjectKey, Str};
 use crate::wire::node_machine_messages::{ServiceRules, TargetEndpoint};
 use crate::wire::request_hop::{EndpointChoice, EndpointScope, SelectionMethod};
@@ -81,7 +81,7 @@ impl<'r> EndpointSelection<'r> {
     ///
     /// Source: kubernetes/kubernetes:pkg/proxy/topology.go `topologyModeFromHints`.
     fn scope_from_hints(&self, origin: NodeTopology<'r>) -> TopologyScope<'r> {
-        let is_hinted = |is_for: &dyn Fn(&Hints) -> Option<bool>| {
+        let is_hinted = |is_for: &dyn Fn(&OptionalEndpointHints) -> Option<bool>| {
             let mut found = false;
             for (endpoint, _) in self.iter() {
                 let Some(matches) = is_for(&endpoint.hints) else { return false };

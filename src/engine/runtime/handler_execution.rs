@@ -43,7 +43,7 @@ impl Runtime {
             }
         } else if delay <= MAX_STEADY_LATENCY
             && !asks_service.get()
-            && self.stays_successful(cx.now(), (process, sandbox), request)
+            && self.is_probe_success_stable(cx.now(), (process, sandbox), request)
         {
             self.report_steady_probe(cx, container, request.0);
         }
@@ -108,7 +108,7 @@ impl Runtime {
         let spec = &sandbox.pod.spec;
         let opens = |other: &ContainerProcess| {
             other.index.of(spec).is_some_and(|container| {
-                other.listens_on_port(&self.config.catalog, container, port)
+                other.is_listening_on_port(&self.config.catalog, container, port)
             })
         };
         let all = sandbox.containers.iter().filter_map(|id| self.containers.get(id));
@@ -161,7 +161,7 @@ impl Runtime {
             Some(HookAction::Exec(..)) => (Span::ZERO, ProbeOutcome::Unhealthy),
             Some(HookAction::HttpGet(port)) => {
                 let opens = process.index.of(spec).is_some_and(|container| {
-                    process.listens_on_port(&self.config.catalog, container, port)
+                    process.is_listening_on_port(&self.config.catalog, container, port)
                 });
                 let request = (ProbeKind::Liveness, timeout);
                 let result = process.probe(cx.now(), request, (sandbox.extra_latency, false));

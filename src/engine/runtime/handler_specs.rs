@@ -23,7 +23,7 @@ pub(super) fn probed_port(container: &Container, kind: ProbeKind) -> Option<i32>
 }
 
 /// Whether no container declares a port, so that the open ports are unknown.
-pub(super) fn declares_no_ports(spec: &PodSpec) -> bool {
+pub(super) fn has_no_declared_ports(spec: &PodSpec) -> bool {
     spec.containers.iter().chain(&*spec.init_containers).all(|container| container.ports.is_empty())
 }
 

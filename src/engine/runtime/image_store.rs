@@ -80,7 +80,7 @@ impl ImageStore {
         }
     }
 
-    fn pull_fails(&self, image: &str) -> bool {
+    fn should_fail_pull(&self, image: &str) -> bool {
         self.all_failing || self.failing.iter().any(|pattern| matches_image(pattern, image))
     }
 
@@ -91,7 +91,7 @@ impl ImageStore {
     }
 
     /// Discards incomplete pulls.
-    pub(super) fn crash(&mut self) {
+    pub(super) fn discard_incomplete_pulls(&mut self) {
         self.pulls.clear();
     }
 }
@@ -107,7 +107,7 @@ impl Runtime {
         permanent_pull_error(image).or_else(absent).filter(|_| !is_configured)
     }
 
-    pub(super) fn image_status(
+    pub(super) fn send_image_status(
         &self,
         cx: &mut Cx<'_>,
         (pod, index): (Uid, ContainerIndex),
@@ -124,13 +124,14 @@ impl Runtime {
         image: Str,
     ) {
         // For a cached image, only the manifest is fetched.
-        let fails = self.images.pull_fails(&image) || self.permanent_pull_error(&image).is_some();
+        let fails =
+            self.images.should_fail_pull(&image) || self.permanent_pull_error(&image).is_some();
         let duration = match (fails, self.images.contains(&image)) {
             (true, _) => self.config.images.failure,
             (false, true) => self.config.images.registry,
             (false, false) => self.config.images.pull_time(&image),
         };
-        let number = self.next_id();
+        let number = self.allocate_id();
         self.images
             .pulls
             .insert(number, ImagePull { pod, index, image, duration, started_at: cx.now() });
@@ -147,7 +148,7 @@ impl Runtime {
                 "failed to pull and unpack image \"{image}\": failed to resolve reference \
                  \"{image}\": {reason}"
             )))
-        } else if self.images.pull_fails(&image) {
+        } else if self.images.should_fail_pull(&image) {
             Err(Str::from(format!(
                 "rpc error: code = Unavailable desc = failed to pull and unpack image \"{image}\": \
                  failed to resolve reference \"{image}\": the registry does not answer"
@@ -170,8 +171,8 @@ mod tests {
     fn trailing_star_matches_images_by_prefix() {
         let mut images = ImageStore::default();
         images.set_failing(Some("shop/w*".into()), true);
-        assert!(images.pull_fails("shop/web:1") && !images.pull_fails("shop/api:1"));
+        assert!(images.should_fail_pull("shop/web:1") && !images.should_fail_pull("shop/api:1"));
         images.set_failing(Some("shop/w*".into()), false);
-        assert!(!images.pull_fails("shop/web:1"));
+        assert!(!images.should_fail_pull("shop/web:1"));
     }
 }

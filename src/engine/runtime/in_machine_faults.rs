@@ -17,7 +17,7 @@ impl Runtime {
             RuntimeFault::CrashContainer { pod, container, code, oom } => {
                 let code = if oom { SIGKILLED } else { code };
                 let end = PlannedExit { at: cx.now(), code, oom };
-                for id in self.containers_of(&pod, container.as_ref()) {
+                for id in self.find_running_containers(&pod, container.as_ref()) {
                     self.end_process(cx, id, end);
                 }
             }
@@ -39,7 +39,7 @@ impl Runtime {
     }
 
     fn running_container_name(&self, pod: &ObjectKey, container: Option<&Str>) -> Option<Str> {
-        let first = self.containers_of(pod, container).into_iter().next()?;
+        let first = self.find_running_containers(pod, container).into_iter().next()?;
         let sandbox =
             self.sandboxes.values().find(|sandbox| sandbox.containers.contains(&first))?;
         let index = self.containers.get(&first)?.index;
@@ -47,7 +47,11 @@ impl Runtime {
     }
 
     /// The running container with this name, or all running regular containers of the pod.
-    pub(super) fn containers_of(&self, pod: &ObjectKey, name: Option<&Str>) -> Vec<ContainerId> {
+    pub(super) fn find_running_containers(
+        &self,
+        pod: &ObjectKey,
+        name: Option<&Str>,
+    ) -> Vec<ContainerId> {
         let sandboxes = self.sandboxes.values().filter(|sandbox| {
             let meta = &sandbox.pod.metadata;
             sandbox.ready && meta.name == pod.name && meta.namespace == pod.namespace
@@ -92,7 +96,7 @@ impl Runtime {
             | BehaviorChange::CpuLoad(_)
             | BehaviorChange::Memory(_)
             | BehaviorChange::MoreMemory(_) => {
-                for id in self.containers_of(pod, None) {
+                for id in self.find_running_containers(pod, None) {
                     self.change_process_behavior(cx, id, change);
                 }
                 self.check_memory_pressure(cx);

@@ -9,16 +9,16 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use crate::api::service_account::user_of_pods;
+use crate::api::service_account::pod_user_name;
 use crate::api::{Container, Kind, ObjectKey, Pod, Str};
 use crate::kernel::{Purpose, Span, Timer, TimerToken};
 use crate::programs::reference::repository;
 use crate::wire::Cx;
-use crate::wire::api::{ApiCall, Scope};
+use crate::wire::api::{ApiCall, ListWatchScope};
 use crate::wire::cri::ContainerId;
 use crate::wire::kube_proxy_messages::ProxyIn;
 use crate::wire::node_machine_messages::{ProxyRules, RuntimeIn, RuntimeTimer};
-use crate::wire::pod_api_calls::{InformerGroup, ListOutcome, PodCalls};
+use crate::wire::pod_api_calls::{InformerGroup, ListOutcome, PodApiCallSequence};
 
 use super::Runtime;
 use super::container_process::PlannedExit;
@@ -68,7 +68,7 @@ impl InPodInformers {
         }
     }
 
-    pub(super) fn watches_namespace(&self, namespace: &Str) -> bool {
+    pub(super) fn is_watching_namespace(&self, namespace: &Str) -> bool {
         self.spec.namespaces.is_empty() || self.spec.namespaces.contains(namespace)
     }
 
@@ -80,7 +80,7 @@ impl InPodInformers {
             let scopes = scopes.chain(is_global.then_some(None));
             scopes.map(move |namespace| ApiCall::List {
                 kind,
-                scope: Scope { namespace, ..Scope::default() },
+                scope: ListWatchScope { namespace, ..ListWatchScope::default() },
             })
         };
         kinds.iter().flat_map(calls_for).collect()
@@ -100,7 +100,7 @@ fn api_user(pod: &Pod) -> Str {
     if declines && pod.spec.volumes.iter().all(|volume| volume.projected.is_none()) {
         return arcstr::literal!("system:anonymous");
     }
-    user_of_pods(&pod.metadata.namespace, &pod.spec)
+    pod_user_name(&pod.metadata.namespace, &pod.spec)
 }
 
 impl Runtime {
@@ -117,7 +117,7 @@ impl Runtime {
 
     /// Starts a container's informers. `is_synced` skips the initial list for a container that predates the
     /// run.
-    pub(super) fn begin_informers(&mut self, cx: &mut Cx<'_>, id: ContainerId, is_synced: bool) {
+    pub(super) fn start_informers(&mut self, cx: &mut Cx<'_>, id: ContainerId, is_synced: bool) {
         let all =
             self.pod_and_container(id).map(|(pod, container)| required_watches(pod, container));
         for spec in all.unwrap_or_default() {
@@ -160,7 +160,8 @@ impl Runtime {
             );
         }
         calls.extend(reads_pod.then(|| ApiCall::Get { kind: Kind::Pod, key: pod.metadata.key() }));
-        let calls = Box::new(PodCalls { container: id, duty: role, user: api_user(pod), calls });
+        let calls =
+            Box::new(PodApiCallSequence { container: id, duty: role, user: api_user(pod), calls });
         cx.hand_over(self.machine.proxy, Span::ZERO, ProxyIn::Carry(calls));
     }
 

@@ -7,7 +7,7 @@ use crate::wire::Cx;
 use crate::wire::gateway_routing_table::{GatewayProgram, RouteDecision};
 use crate::wire::ingress_routing_table::{MatchedRoute, Url, controller_for_image};
 use crate::wire::node_machine_messages::ProxyRules;
-use crate::wire::observer_notes::RequestLost;
+use crate::wire::observer_notes::RequestLossReason;
 use crate::wire::pod_api_calls::InformerGroup;
 use crate::wire::request_hop::{EndpointChoice, SelectionMethod};
 
@@ -24,7 +24,7 @@ pub(super) enum IngressRouting {
     /// The program responds itself: it is not an ingress controller, or it redirects.
     Respond,
     Forward(MatchedRoute, EndpointChoice),
-    Error(Option<MatchedRoute>, RequestLost),
+    Error(Option<MatchedRoute>, RequestLossReason),
 }
 
 impl Runtime {
@@ -59,7 +59,7 @@ impl Runtime {
         if let Some((informer, rules)) = informers(InformerGroup::Ingresses) {
             let table = rules.ingress_rules();
             if let Some((route, backend)) = table.and_then(|table| {
-                table.lead((program, &|namespace| informer.watches_namespace(namespace)), url)
+                table.lead((program, &|namespace| informer.is_watching_namespace(namespace)), url)
             }) {
                 return pick_upstream(cx, rules, route, |service| backend.port_of(service));
             }
@@ -67,12 +67,12 @@ impl Runtime {
         let routed = informers(InformerGroup::Gateways).and_then(|(informer, rules)| {
             route_by_gateway(cx, rules, (spec, url)).filter(|routing| match routing {
                 IngressRouting::Forward(route, _) | IngressRouting::Error(Some(route), _) => {
-                    informer.watches_namespace(&route.by.namespace)
+                    informer.is_watching_namespace(&route.by.namespace)
                 }
                 IngressRouting::Respond | IngressRouting::Error(None, _) => true,
             })
         });
-        routed.unwrap_or(IngressRouting::Error(None, RequestLost::NoRule))
+        routed.unwrap_or(IngressRouting::Error(None, RequestLossReason::NoRule))
     }
 }
 
@@ -85,14 +85,14 @@ fn route_by_gateway(
     let table = rules.gateways()?;
     let program = GatewayProgram::of(spec)?;
     Some(match table.lead(&program, url, |sum| cx.chance(BACKEND_STREAM).below(sum)) {
-        None => IngressRouting::Error(None, RequestLost::NoRule),
+        None => IngressRouting::Error(None, RequestLossReason::NoRule),
         Some(RouteDecision::Elsewhere) => IngressRouting::Respond,
         // Source: traefik/traefik:pkg/server/service/loadbalancer/wrr/wrr.go `errNoAvailableServer`.
-        Some(RouteDecision::Nowhere) => IngressRouting::Error(None, RequestLost::Unavailable),
+        Some(RouteDecision::Nowhere) => IngressRouting::Error(None, RequestLossReason::Unavailable),
         Some(RouteDecision::To(route, backend)) => {
             let service = rules.get(&route.service).map(|rules| rules.service.as_ref());
             if table.fault(&route.by.namespace, backend, service).is_some() {
-                return Some(IngressRouting::Error(Some(route), RequestLost::BadBackend));
+                return Some(IngressRouting::Error(Some(route), RequestLossReason::BadBackend));
             }
             pick_upstream(cx, rules, route, |_| Some(backend.port()))
         }
@@ -116,11 +116,11 @@ fn pick_upstream(
     let Some(endpoints) =
         endpoints.filter(|endpoints| endpoints.count > 0 && !endpoints.is_terminating_only())
     else {
-        return IngressRouting::Error(Some(route), RequestLost::Unavailable);
+        return IngressRouting::Error(Some(route), RequestLossReason::Unavailable);
     };
     let index = cx.chance(UPSTREAM_POD_STREAM).index(endpoints.count);
     match endpoints.describe_choice(SelectionMethod::Controller, endpoints.endpoint_at(index)) {
         Some(choice) => IngressRouting::Forward(route, choice),
-        None => IngressRouting::Error(Some(route), RequestLost::Unavailable),
+        None => IngressRouting::Error(Some(route), RequestLossReason::Unavailable),
     }
 }

@@ -78,17 +78,17 @@ use crate::wire::node_machine_messages::{
     AppModel, ProxyRules, RuntimeIn, RuntimeTimer, ServiceRules,
 };
 
-pub use crate::wire::pod_network_routes::Routes;
+pub use crate::wire::pod_network_routes::PodNetworkRoutes;
 pub use actual_container_state::PodActivity;
 pub use config::{AppModels, Config, ImageModel, ImageOverrides, SETTINGS};
 use container_process::ContainerProcess;
-pub use dns_resolver::Lookups;
+pub use dns_resolver::DnsLookupMode;
 pub(crate) use dump_readiness::KnownHealthyContainers;
 use image_store::ImageStore;
 #[doc(hidden)]
 pub use image_store::matches_image;
 pub use kube_proxy_lifetime::is_kube_proxy;
-pub use node_usage::NodeUsage;
+pub use node_usage::NodeResourceLimits;
 #[doc(hidden)]
 pub use pod_inspection::{ConnectionOutcome, ContainerRun};
 use sandbox::Sandbox;
@@ -115,9 +115,9 @@ pub struct MachineSpec {
     /// CPU capacity \[millicores\].
     pub cpu_milli: u64,
     /// Memory and disk capacity.
-    pub stock: NodeUsage,
+    pub stock: NodeResourceLimits,
     /// The routes to the other machines.
-    pub routes: Arc<Routes>,
+    pub routes: Arc<PodNetworkRoutes>,
 }
 
 /// The container runtime actor of one machine.
@@ -192,12 +192,12 @@ impl Runtime {
         match msg {
             RuntimeIn::Cri(call) => self.handle_cri_call(cx, call),
             RuntimeIn::Rules(rules) => self.write_rules(cx, rules),
-            RuntimeIn::Dial(dial) => self.dial(cx, &dial, Lookups::Travel),
+            RuntimeIn::Dial(dial) => self.dial(cx, &dial, DnsLookupMode::Travel),
             RuntimeIn::Query(query) => self.serve_dns_query(cx, query),
             RuntimeIn::Resolved(query) => self.on_dns_response(cx, *query),
             RuntimeIn::Review(review) => self.serve_webhook_call(cx, review),
-            RuntimeIn::Serve(serve) => self.serve(cx, &serve),
-            RuntimeIn::CheckHealth(service) => self.check_health(cx, from, &service),
+            RuntimeIn::Serve(serve) => self.serve_pod_request(cx, &serve),
+            RuntimeIn::CheckHealth(service) => self.answer_health_check(cx, from, &service),
             RuntimeIn::Listed(container, role, listing) => {
                 self.on_list_result(cx, (container, role), listing)
             }
@@ -225,7 +225,7 @@ impl Runtime {
         self.balancer_state = service_routing::LoadBalancingState::default();
         self.dns_cache = dns_resolver::DnsCache::default();
         self.undelivered.clear();
-        self.images.crash();
+        self.images.discard_incomplete_pulls();
         self.daemon_up = true;
         self.pressure_reported = false;
     }
@@ -270,7 +270,7 @@ impl Runtime {
         }
     }
 
-    fn next_id(&mut self) -> u32 {
+    fn allocate_id(&mut self) -> u32 {
         self.last_id += 1;
         self.last_id
     }

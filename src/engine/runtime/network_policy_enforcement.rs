@@ -7,7 +7,7 @@
 use crate::api::{ObjectKey, Pod, Str};
 use crate::kernel::Slot;
 use crate::wire::Cx;
-use crate::wire::network_policy_table::{ConnectionSource, Policies, PolicyDenial};
+use crate::wire::network_policy_table::{ConnectionSource, NetworkPolicyTable, PolicyDenial};
 use crate::wire::node_machine_messages::{DialRequest, EntryPoint, ProxyRules, TargetEndpoint};
 use crate::wire::traffic_client_messages::TrafficIn;
 
@@ -88,7 +88,7 @@ impl Runtime {
     }
 
     /// Whether network policies allow a local pod to reach `target`.
-    pub(super) fn policies_allow(&self, pod: &Pod, target: &TargetEndpoint) -> bool {
+    pub(super) fn is_allowed_by_policies(&self, pod: &Pod, target: &TargetEndpoint) -> bool {
         self.rules
             .policies()
             .is_none_or(|policies| connection_denial(policies, pod, target).is_none())
@@ -123,7 +123,7 @@ impl Runtime {
 
 /// The egress or ingress policy that blocks a pod's traffic to `target`, if any.
 fn connection_denial(
-    policies: &Policies,
+    policies: &NetworkPolicyTable,
     pod: &Pod,
     target: &TargetEndpoint,
 ) -> Option<PolicyDenial> {

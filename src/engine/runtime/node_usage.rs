@@ -24,7 +24,7 @@ const MEMORY_PER_PROCESS: u64 = 128 << 10;
 
 /// A machine's memory and disk capacity and notification thresholds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct NodeUsage {
+pub struct NodeResourceLimits {
     /// The memory available to all pods \[bytes\]. Exceeding it triggers the OOM killer.
     pub memory: u64,
     /// The memory usage above which the kubelet is notified \[bytes\].
@@ -35,11 +35,11 @@ pub struct NodeUsage {
     pub disk_watched: u64,
 }
 
-impl Default for NodeUsage {
+impl Default for NodeResourceLimits {
     /// A machine with unlimited resources.
     fn default() -> Self {
         let all = u64::MAX;
-        NodeUsage { memory: all, memory_watched: all, disk: all, disk_watched: all }
+        NodeResourceLimits { memory: all, memory_watched: all, disk: all, disk_watched: all }
     }
 }
 
@@ -96,7 +96,7 @@ impl Runtime {
 
     /// Creates empty files in a pod's containers, up to the available inodes.
     pub(super) fn create_files(&mut self, cx: &mut Cx<'_>, pod: &ObjectKey, count: u64) {
-        for id in self.containers_of(pod, None) {
+        for id in self.find_running_containers(pod, None) {
             let more = u32::try_from(count.min(self.inode_usage().available())).unwrap_or(u32::MAX);
             if let Some(process) = self.containers.get_mut(&id) {
                 process.files = process.files.saturating_add(more);
@@ -107,7 +107,7 @@ impl Runtime {
 
     /// Starts processes in a pod's containers, up to the available PIDs.
     pub(super) fn start_processes(&mut self, cx: &mut Cx<'_>, pod: &ObjectKey, count: u64) {
-        for id in self.containers_of(pod, None) {
+        for id in self.find_running_containers(pod, None) {
             let more = u32::try_from(count.min(self.pid_usage().available())).unwrap_or(u32::MAX);
             if let Some(process) = self.containers.get_mut(&id) {
                 process.children = process.children.saturating_add(more);
@@ -133,7 +133,7 @@ impl Runtime {
     /// Writes to a volume or the writable layer, up to the free space.
     pub(super) fn write_data(&mut self, cx: &mut Cx<'_>, pod: &ObjectKey, write: DataWrite) {
         let free = self.machine.stock.disk.saturating_sub(self.used_disk());
-        let first = self.containers_of(pod, None).first().copied();
+        let first = self.find_running_containers(pod, None).first().copied();
         let Some(process) = first.and_then(|id| self.containers.get_mut(&id)) else { return };
         let Some(sandbox) = self.sandboxes.get_mut(&process.sandbox) else { return };
         let current = Arc::clone(&sandbox.pod);
@@ -172,7 +172,7 @@ impl Runtime {
 
     pub(super) fn report_node_usage(&mut self, cx: &mut Cx<'_>, clean: bool) {
         if clean {
-            self.remove_unused();
+            self.prune_images_and_layers();
         }
         let capacity = self.machine.stock;
         let (memory, disk) = (self.used_memory(), self.used_disk());
@@ -206,7 +206,7 @@ impl Runtime {
     /// Removes unused images and the writable layers of exited containers.
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/eviction/helpers.go `buildSignalToNodeReclaimFuncs`.
-    fn remove_unused(&mut self) {
+    fn prune_images_and_layers(&mut self) {
         for process in self.containers.values_mut().filter(|process| !process.is_running()) {
             (process.disk, process.files) = (0, 0);
         }

@@ -1,7 +1,7 @@
 //! Provides read-only access to a pod's containers and to the current network state, for the `logs` and
 //! `exec` commands.
 
-use crate::api::service::dns_service;
+use crate::api::service::dns_service_key;
 use crate::api::{Pod, Str};
 use crate::kernel::{SimTime, Span};
 use crate::programs::Catalog;
@@ -37,7 +37,7 @@ pub struct ContainerRun<'r> {
 impl ContainerRun<'_> {
     /// Returns whether the command could reach a Service when the container had been running for the given
     /// duration.
-    pub fn service_was_reachable(&self, need: &ServiceDependency, age: Span) -> Option<bool> {
+    pub fn was_service_reachable(&self, need: &ServiceDependency, age: Span) -> Option<bool> {
         if self.awaited.iter().any(|(other, appeared)| other == need && age < *appeared) {
             return Some(false);
         }
@@ -118,13 +118,17 @@ impl Runtime {
     #[doc(hidden)]
     pub fn dns_pods(&self) -> Option<Vec<(TargetEndpoint, Str)>> {
         let endpoints =
-            self.rules.get(&dns_service()).and_then(|rules| self.reachable_endpoints(rules, 0));
+            self.rules.get(&dns_service_key()).and_then(|rules| self.reachable_endpoints(rules, 0));
         self.config.asks_dns.then(|| endpoints.unwrap_or_default())
     }
 
     /// The Services cached by a local DNS pod, or `None` if it does not respond.
     #[doc(hidden)]
-    pub fn dns_view(&self, now: SimTime, server: &TargetEndpoint) -> Option<&ProxyRules> {
+    pub fn dns_server_cached_rules(
+        &self,
+        now: SimTime,
+        server: &TargetEndpoint,
+    ) -> Option<&ProxyRules> {
         let (_, hangs, rules) = self.dns_server_state(now, server)?;
         (!hangs).then_some(rules)
     }

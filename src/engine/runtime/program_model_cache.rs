@@ -119,7 +119,7 @@ mod tests {
         serde_json::from_value(json!({"spec": {"containers": [container]}})).expect("a pod")
     }
 
-    fn cache_with(pod: &Pod, lookups: ServiceLookupLog) -> ProgramModelCache {
+    fn build_test_cache(pod: &Pod, lookups: ServiceLookupLog) -> ProgramModelCache {
         let mut programs = ProgramModelCache::default();
         let program = (crate::runtime::AppModels::default().server, None);
         programs.insert((pod, FIRST, true), lookups, &program);
@@ -129,7 +129,7 @@ mod tests {
     #[test]
     fn cache_hits_only_for_identical_containers() {
         let web = pod_with_container(&json!({"name": "c", "image": "shop/web:v1"}));
-        let programs = cache_with(&web, ServiceLookupLog::default());
+        let programs = build_test_cache(&web, ServiceLookupLog::default());
         let is_cached = |start: ProgramKey<'_>| programs.get(start, |_| false).is_some();
         assert!(is_cached((&web.clone(), FIRST, true)));
         assert!(!is_cached((&web, FIRST, false)) && !is_cached((&web, ContainerIndex(1), true)));
@@ -143,7 +143,7 @@ mod tests {
         for json in [json!({"name": "c", "env": [var]}), json!({"name": "c", "args": ["hostname"]})]
         {
             let replica = pod_with_container(&json);
-            let programs = cache_with(&replica, ServiceLookupLog::default());
+            let programs = build_test_cache(&replica, ServiceLookupLog::default());
             assert!(
                 programs.get((&replica, FIRST, true), |_| false).is_none(),
                 "replicas have names"
@@ -156,12 +156,12 @@ mod tests {
         let web = pod_with_container(&json!({"name": "c", "image": "shop/web:v1"}));
         let lookups = ServiceLookupLog::default();
         lookups.record_missing("flower");
-        let programs = cache_with(&web, lookups);
+        let programs = build_test_cache(&web, lookups);
         assert!(programs.get((&web, FIRST, true), |name| name == "db").is_some());
         assert!(programs.get((&web, FIRST, true), |name| name == "flower").is_none());
 
         let lookups = ServiceLookupLog::default();
         lookups.record_result();
-        assert!(cache_with(&web, lookups).get((&web, FIRST, true), |_| false).is_none());
+        assert!(build_test_cache(&web, lookups).get((&web, FIRST, true), |_| false).is_none());
     }
 }

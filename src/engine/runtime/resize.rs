@@ -66,7 +66,7 @@ impl Runtime {
         }
         for process in processes() {
             let Some(container) = process.index.of(new) else { continue };
-            let limit = ContainerProcess::memory_limit_of(&container.bounded_by(new));
+            let limit = ContainerProcess::memory_limit_from_spec(&container.bounded_by(new));
             if limit < process.memory_limit() && process.memory >= limit {
                 errors.push(format!(
                     "attempting to set container {:?} memory limit ({limit}) below current usage ({})",

@@ -22,13 +22,14 @@ impl Runtime {
     pub fn take_over(&mut self, pod: &Arc<Pod>) -> Vec<(ContainerIndex, ContainerId)> {
         let count = pod.spec.init_containers.len() + pod.spec.containers.len();
         let indexes = (0..u16::try_from(count).unwrap_or(u16::MAX)).map(ContainerIndex);
-        let runs = indexes.filter_map(|index| Some((index, status_of(pod, index)?)));
+        let runs = indexes.filter_map(|index| Some((index, find_container_status(pod, index)?)));
         let runs: Vec<_> =
             runs.filter_map(|(at, status)| Some((at, status, last_run_state(status)?))).collect();
         if runs.is_empty() && pod.status.pod_ip.is_empty() {
             return Vec::new();
         }
-        let fresh = pod.status.pod_ip.is_empty().then(|| self.new_sandbox(pod.clone())).flatten();
+        let fresh =
+            pod.status.pod_ip.is_empty().then(|| self.allocate_sandbox(pod.clone())).flatten();
         let sandbox = match fresh {
             Some((sandbox, _)) => sandbox,
             None => self.restore_sandbox(pod.clone(), pod.status.pod_ip.clone()),
@@ -105,7 +106,7 @@ impl Runtime {
             RunState::Running { since } => process.mark_running(since),
             RunState::Created | RunState::Exited { .. } => process.state = state,
         }
-        let id = ContainerId(self.next_id());
+        let id = ContainerId(self.allocate_id());
         self.containers.insert(id, Shared::new(process));
         if let Some(sandbox) = self.sandboxes.get_mut(&ids.1) {
             sandbox.containers.push(id);
@@ -122,12 +123,12 @@ impl Runtime {
         let running: Vec<_> = running.collect();
         for (id, since) in running {
             self.schedule_natural_exit(cx, id, since);
-            self.begin_informers(cx, id, true);
+            self.start_informers(cx, id, true);
         }
     }
 }
 
-fn status_of(pod: &Pod, index: ContainerIndex) -> Option<&ContainerStatus> {
+fn find_container_status(pod: &Pod, index: ContainerIndex) -> Option<&ContainerStatus> {
     let name = &index.of(&pod.spec)?.name;
     let status = &pod.status;
     let all = if index.is_init(&pod.spec) {

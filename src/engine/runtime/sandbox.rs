@@ -58,7 +58,7 @@ const LAST_HOST: u8 = 254;
 
 impl Runtime {
     /// Allocates a sandbox and an IP for `pod`. Returns `None` if no IP is free.
-    pub(super) fn new_sandbox(&mut self, pod: Arc<Pod>) -> Option<(SandboxId, Str)> {
+    pub(super) fn allocate_sandbox(&mut self, pod: Arc<Pod>) -> Option<(SandboxId, Str)> {
         let (ip, host) = if pod.spec.host_network {
             (self.machine.address.clone(), 0)
         } else {
@@ -69,7 +69,7 @@ impl Runtime {
     }
 
     fn insert_sandbox(&mut self, pod: Arc<Pod>, ip: Str, host: u8) -> SandboxId {
-        let id = SandboxId(self.next_id());
+        let id = SandboxId(self.allocate_id());
         let sandbox = Sandbox {
             pod,
             ip,

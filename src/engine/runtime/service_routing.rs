@@ -7,7 +7,7 @@ use crate::wire::Cx;
 use crate::wire::dns::DnsAnswer;
 use crate::wire::kube_proxy_messages::IpvsScheduler;
 use crate::wire::node_machine_messages::{DialRequest, EntryPoint, ProxyRules, ServiceRules};
-use crate::wire::observer_notes::RequestLost;
+use crate::wire::observer_notes::RequestLossReason;
 use crate::wire::request_hop::{EndpointChoice, SelectionMethod};
 
 use super::dns_resolver::resolve_service;
@@ -20,7 +20,7 @@ const ENDPOINT_STREAM: Purpose = Purpose::named("endpoint");
 pub(super) enum ConnectionRoute {
     To(EndpointChoice),
     /// The client receives an error.
-    Rejected(RequestLost),
+    Rejected(RequestLossReason),
     /// The client receives no response.
     Dropped,
 }
@@ -78,17 +78,17 @@ impl Runtime {
             None => match target
                 .map(|target| (target, is_external_traffic(&target.service, dial.door)))
             {
-                None => ConnectionRoute::Rejected(RequestLost::Refused),
+                None => ConnectionRoute::Rejected(RequestLossReason::Refused),
                 Some((_, Err(reason))) => ConnectionRoute::Rejected(reason),
                 Some((target, Ok(external))) => self.route_by_rules(cx, (target, dial), external),
             },
-            Some(DnsAnswer::NoName) => ConnectionRoute::Rejected(RequestLost::NoName),
-            Some(DnsAnswer::NoServer) => ConnectionRoute::Rejected(RequestLost::NoDns),
+            Some(DnsAnswer::NoName) => ConnectionRoute::Rejected(RequestLossReason::NoName),
+            Some(DnsAnswer::NoServer) => ConnectionRoute::Rejected(RequestLossReason::NoDns),
             Some(DnsAnswer::Awaited) => ConnectionRoute::Dropped,
             Some(DnsAnswer::Found(found))
                 if found.service.spec.kind == ServiceType::ExternalName =>
             {
-                ConnectionRoute::Rejected(RequestLost::Leaves)
+                ConnectionRoute::Rejected(RequestLossReason::Leaves)
             }
             Some(DnsAnswer::Found(found)) if found.service.spec.is_headless() => {
                 route_headless(cx, found, dial)
@@ -109,7 +109,7 @@ impl Runtime {
         let endpoints = EndpointSelection::reachable_from(
             target,
             dial.port,
-            (topology_of(&self.machine), external),
+            (machine_topology(&self.machine), external),
         );
         if endpoints.count == 0 {
             // Packets are dropped if policy `Local` excludes all existing endpoints.
@@ -118,7 +118,7 @@ impl Runtime {
             return if elsewhere {
                 ConnectionRoute::Dropped
             } else {
-                ConnectionRoute::Rejected(RequestLost::NoEndpoint)
+                ConnectionRoute::Rejected(RequestLossReason::NoEndpoint)
             };
         }
         let balancing = self.config.balancing;
@@ -128,7 +128,7 @@ impl Runtime {
                 .describe_choice(SelectionMethod::Rules(balancing), endpoints.endpoint_at(index))
         };
         let Some(timeout) = target.service.affinity() else {
-            return route_to(choose(&mut self.balancer_state, cx));
+            return route_to_endpoint_or_drop(choose(&mut self.balancer_state, cx));
         };
         let client = (dial.service.clone(), dial.port, dial.client, dial.source);
         let sticky = self
@@ -141,7 +141,7 @@ impl Runtime {
         if let Some(choice) = &found {
             self.balancer_state.clients.insert(client, (choice.target.address.clone(), cx.now()));
         }
-        route_to(found)
+        route_to_endpoint_or_drop(found)
     }
 
     /// Returns `None` if an external load balancer must not use this node, otherwise whether a cloud
@@ -152,8 +152,9 @@ impl Runtime {
     pub(super) fn health_check_result(&self, service: &ObjectKey) -> Option<bool> {
         let target = self.rules.get(service)?;
         let balanced = target.service.ingress().next().is_some();
-        let endpoints =
-            || EndpointSelection::reachable_from(target, 0, (topology_of(&self.machine), true));
+        let endpoints = || {
+            EndpointSelection::reachable_from(target, 0, (machine_topology(&self.machine), true))
+        };
         let is_open = !target.service.is_on_nodes() || !target.service.keeps_outside_local() || {
             let endpoints = endpoints();
             endpoints.count > 0 && !endpoints.is_terminating_only()
@@ -167,13 +168,13 @@ impl Runtime {
 fn route_headless(cx: &mut Cx<'_>, answer: &ServiceRules, dial: &DialRequest) -> ConnectionRoute {
     let endpoints = EndpointSelection::for_port(answer, dial.port);
     if endpoints.count == 0 || endpoints.is_terminating_only() {
-        return ConnectionRoute::Rejected(RequestLost::NoEndpoint);
+        return ConnectionRoute::Rejected(RequestLossReason::NoEndpoint);
     }
     let found = endpoints.describe_choice(
         SelectionMethod::Client,
         endpoints.endpoint_at(cx.chance(ENDPOINT_STREAM).index(endpoints.count)),
     );
-    route_to(found.map(|mut choice| {
+    route_to_endpoint_or_drop(found.map(|mut choice| {
         choice.target.port = endpoints.service_port().unwrap_or(choice.target.port);
         choice
     }))
@@ -218,24 +219,24 @@ impl LoadBalancingState {
     }
 }
 
-fn topology_of(machine: &MachineSpec) -> NodeTopology<'_> {
+fn machine_topology(machine: &MachineSpec) -> NodeTopology<'_> {
     NodeTopology { node: &machine.node, zone: &machine.zone }
 }
 
-fn route_to(found: Option<EndpointChoice>) -> ConnectionRoute {
+fn route_to_endpoint_or_drop(found: Option<EndpointChoice>) -> ConnectionRoute {
     found.map_or(ConnectionRoute::Dropped, ConnectionRoute::To)
 }
 
 /// Simplified: an external client that dials a `ClusterIP` fails immediately; in reality it would time out.
-fn is_external_traffic(service: &Service, entry: EntryPoint) -> Result<bool, RequestLost> {
+fn is_external_traffic(service: &Service, entry: EntryPoint) -> Result<bool, RequestLossReason> {
     let is_open = service.is_on_nodes();
     let is_pending =
         || service.spec.kind == ServiceType::LoadBalancer && service.ingress().next().is_none();
     match entry {
         EntryPoint::Inside => Ok(false),
         EntryPoint::Any => Ok(is_open),
-        EntryPoint::Outside | EntryPoint::NodePort if !is_open => Err(RequestLost::Closed),
-        EntryPoint::Outside if is_pending() => Err(RequestLost::Pending),
+        EntryPoint::Outside | EntryPoint::NodePort if !is_open => Err(RequestLossReason::Closed),
+        EntryPoint::Outside if is_pending() => Err(RequestLossReason::Pending),
         EntryPoint::Outside | EntryPoint::NodePort => Ok(true),
     }
 }
@@ -258,10 +259,10 @@ mod tests {
         let check = |kind: &str, entry| {
             is_external_traffic(&make_service("a", json!({"type": kind})), entry)
         };
-        assert_eq!(check("ClusterIP", EntryPoint::Outside), Err(RequestLost::Closed));
+        assert_eq!(check("ClusterIP", EntryPoint::Outside), Err(RequestLossReason::Closed));
         assert_eq!(check("ClusterIP", EntryPoint::Any), Ok(false), "it starts inside then");
         assert_eq!(check("NodePort", EntryPoint::Outside), Ok(true));
-        assert_eq!(check("LoadBalancer", EntryPoint::Outside), Err(RequestLost::Pending));
+        assert_eq!(check("LoadBalancer", EntryPoint::Outside), Err(RequestLossReason::Pending));
         assert_eq!(check("LoadBalancer", EntryPoint::NodePort), Ok(true));
     }
 

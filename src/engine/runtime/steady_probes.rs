@@ -20,7 +20,7 @@ pub(super) const MAX_STEADY_LATENCY: Span = Span::millis(500);
 impl Runtime {
     /// Whether a probe that just succeeded, without depending on a Service, keeps succeeding until its pod
     /// changes.
-    pub(super) fn stays_successful(
+    pub(super) fn is_probe_success_stable(
         &self,
         now: SimTime,
         (process, sandbox): (&ContainerProcess, &Sandbox),

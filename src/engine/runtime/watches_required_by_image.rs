@@ -142,7 +142,7 @@ pub(super) fn required_watches(pod: &Pod, container: &Container) -> Vec<WatchSpe
 mod tests {
     use super::*;
 
-    fn watches_of(image: &str, args: &str) -> Vec<String> {
+    fn describe_required_watches(image: &str, args: &str) -> Vec<String> {
         let args = args.split_whitespace().map(Str::from).collect();
         let container = Container { image: image.into(), args, ..Container::default() };
         let all = required_watches(&Pod::default(), &container);
@@ -151,11 +151,17 @@ mod tests {
 
     #[test]
     fn ingress_controller_flags_determine_watched_resources_and_namespaces() {
-        assert_eq!(watches_of("nginx", "--watch-namespace=a"), [""; 0]);
-        assert_eq!(watches_of(NGINX, "/controller --watch-namespace a --v=2"), ["Ingresses a"]);
-        assert_eq!(watches_of("traefik", "--providers.kubernetescrd"), [""; 0]);
+        assert_eq!(describe_required_watches("nginx", "--watch-namespace=a"), [""; 0]);
+        assert_eq!(
+            describe_required_watches(NGINX, "/controller --watch-namespace a --v=2"),
+            ["Ingresses a"]
+        );
+        assert_eq!(describe_required_watches("traefik", "--providers.kubernetescrd"), [""; 0]);
         let both = "--providers.kubernetesIngress.namespaces=a,b --providers.kubernetesGateway";
-        assert_eq!(watches_of("traefik", both), ["Ingresses a+b", "Gateways "]);
-        assert_eq!(watches_of("traefik", &format!("{both}=false")), ["Ingresses a+b"]);
+        assert_eq!(describe_required_watches("traefik", both), ["Ingresses a+b", "Gateways "]);
+        assert_eq!(
+            describe_required_watches("traefik", &format!("{both}=false")),
+            ["Ingresses a+b"]
+        );
     }
 }

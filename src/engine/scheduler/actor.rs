@@ -25,11 +25,11 @@ use super::node_info::PodInfo;
 use super::nominator::Nominator;
 use super::owner_informers::OwnerInformers;
 use super::pods_awaiting_volumes::PodsAwaitingVolumes;
-use super::prebind_devices::{FIRST_DEVICE_INFORMER_ID, ReservingPods};
-use super::preemption_executor::{PreemptionResult, Preemptions};
+use super::prebind_devices::{DeviceReservationState, FIRST_DEVICE_INFORMER_ID};
+use super::preemption_executor::{ActivePreemptions, PreemptionResult};
 use super::profiles::{InactiveProfile, inactive_profiles};
 use super::queue::SchedulingQueue;
-use super::scheduling_cycle::{Algorithm, ScheduleResult};
+use super::scheduling_cycle::{ScheduleResult, SchedulingAlgorithm};
 
 const PODS: InformerId = InformerId(0);
 const NODES: InformerId = InformerId(1);
@@ -87,7 +87,7 @@ pub struct Scheduler {
     pub(super) pods: Informer<Pod>,
     pub(super) snapshot: Snapshot,
     pub(super) queue: SchedulingQueue,
-    pub(super) algorithm: Algorithm,
+    pub(super) algorithm: SchedulingAlgorithm,
     elector: LeaderElector,
     owners: OwnerInformers,
     nodes: Informer<Node>,
@@ -101,10 +101,10 @@ pub struct Scheduler {
     /// Assumed pods that wait for their volumes to be bound.
     pub(super) awaiting_volumes: PodsAwaitingVolumes,
     /// Assumed pods whose ResourceClaims are being written.
-    pub(super) reserving: ReservingPods,
+    pub(super) reserving: DeviceReservationState,
     pub(super) budgets: Informer<PodDisruptionBudget>,
     pub(super) nominated: Nominator,
-    pub(super) preemptions: Preemptions,
+    pub(super) preemptions: ActivePreemptions,
     cycle: Timer,
     decision: Option<CycleDecision>,
     /// Whether a scheduling failure is being written to a pod's status. The real scheduler does this inside
@@ -141,7 +141,7 @@ impl Scheduler {
             pods: Informer::new(PODS),
             snapshot: Snapshot::default(),
             queue: SchedulingQueue::new(config.queue()),
-            algorithm: Algorithm::new(config.percentage_of_nodes_to_score),
+            algorithm: SchedulingAlgorithm::new(config.percentage_of_nodes_to_score),
             elector: LeaderElector::new(config.leader(identity.into())),
             owners: OwnerInformers::new(),
             nodes: Informer::new(NODES),
@@ -153,10 +153,10 @@ impl Scheduler {
             classes: Informer::new(CLASSES),
             drivers: Informer::new(DRIVERS),
             awaiting_volumes: PodsAwaitingVolumes::default(),
-            reserving: ReservingPods::default(),
+            reserving: DeviceReservationState::default(),
             budgets: Informer::new(BUDGETS),
             nominated: Nominator::default(),
-            preemptions: Preemptions::default(),
+            preemptions: ActivePreemptions::default(),
             cycle: Timer::default(),
             decision: None,
             writes_failure: false,
@@ -191,7 +191,7 @@ impl Scheduler {
         self.client.inform(cx, &self.drivers);
         self.client.inform(cx, &self.budgets);
         self.client.inform(cx, &self.pods);
-        if self.config.elects_leader() {
+        if self.config.is_leader_election_enabled() {
             self.elector.start(cx, &mut self.client);
         }
     }
@@ -211,17 +211,17 @@ impl Scheduler {
         self.classes.crash();
         self.drivers.crash();
         self.awaiting_volumes = PodsAwaitingVolumes::default();
-        self.reserving = ReservingPods::default();
+        self.reserving = DeviceReservationState::default();
         self.budgets.crash();
         self.nominated = Nominator::default();
-        self.preemptions = Preemptions::default();
+        self.preemptions = ActivePreemptions::default();
         self.elector.crash();
         self.snapshot = Snapshot::default();
         self.queue = SchedulingQueue::new(self.config.queue());
         self.active_profile = NAME;
         self.profile = self.config.profile();
         self.inactive_profiles = inactive_profiles(&self.config);
-        self.algorithm = Algorithm::new(self.config.percentage_of_nodes_to_score);
+        self.algorithm = SchedulingAlgorithm::new(self.config.percentage_of_nodes_to_score);
         self.decision = None;
         self.writes_failure = false;
         self.cycle.stop();
@@ -261,7 +261,7 @@ impl Scheduler {
 
     /// Returns whether this scheduler is the leader. Always true if leader election is disabled.
     pub const fn is_leader(&self) -> bool {
-        !self.config.elects_leader() || self.elector.is_leader()
+        !self.config.is_leader_election_enabled() || self.elector.is_leader()
     }
 
     /// The scheduling queue.
@@ -376,7 +376,7 @@ impl Scheduler {
             && self.classes.has_synced()
             && self.drivers.has_synced()
             && self.budgets.has_synced()
-            && self.lazy_watches_synced()
+            && self.has_synced_lazy_watches()
     }
 
     /// Schedules the next pod, unless a cycle is in progress.
@@ -386,7 +386,7 @@ impl Scheduler {
             return;
         }
         while let Some(pod) = self.queue.pop() {
-            if self.skip_pod_schedule(cx, &pod) || self.waits_for_victims(&pod) {
+            if self.should_skip_scheduling(cx, &pod) || self.hold_if_awaiting_victims(&pod) {
                 continue;
             }
             self.activate_profile(&pod.pod);
@@ -423,7 +423,7 @@ impl Scheduler {
     /// Applies the cycle's decision.
     fn end_cycle(&mut self, cx: &mut Cx<'_>) {
         match self.decision.take() {
-            Some(CycleDecision::Bind(pod, node)) => self.reserve(cx, pod, node),
+            Some(CycleDecision::Bind(pod, node)) => self.start_binding_cycle(cx, pod, node),
             Some(CycleDecision::Unschedulable(pod, outcome, attempt)) => match attempt {
                 PreemptionResult::NotEligible => {
                     self.handle_unschedulable(cx, &pod, &outcome, None)

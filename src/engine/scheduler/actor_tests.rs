@@ -303,14 +303,14 @@ fn stored_claim(run: &TestSim) -> PersistentVolumeClaim {
     PersistentVolumeClaim::clone(claim.expect("the claim is there"))
 }
 
-fn node_of_claim(run: &TestSim) -> Option<Str> {
+fn claim_selected_node(run: &TestSim) -> Option<Str> {
     stored_claim(run).metadata.annotations.get(&SELECTED_NODE).cloned()
 }
 
 #[test]
 fn pod_is_retried_after_provisioning_fails_and_bound_once_it_succeeds() {
     let mut run = cluster_with_claim();
-    assert!(node_of_claim(&run).is_some());
+    assert!(claim_selected_node(&run).is_some());
     assert_eq!(stored_pod(&run, "db").spec.node_name, "", "its volume is not there yet");
     change_claim(&mut run, |claim| claim.metadata.annotations = Default::default());
     run.run_for(Span::millis(500));
@@ -320,9 +320,9 @@ fn pod_is_retried_after_provisioning_fails_and_bound_once_it_succeeds() {
         "{:?}",
         event_messages(&run)
     );
-    assert_eq!(node_of_claim(&run), None);
+    assert_eq!(claim_selected_node(&run), None);
     run.run_for(Span::secs(5));
-    let node = node_of_claim(&run).expect("it is tried again");
+    let node = claim_selected_node(&run).expect("it is tried again");
     change_claim(&mut run, |claim| {
         claim.spec.volume_name = "disk".into();
         claim.status.phase = "Bound".into();

@@ -86,7 +86,7 @@ impl AffinityIndex {
         (pod.metadata.namespace.clone(), labels)
     }
 
-    fn class_of(&self, key: &(Str, Labels), pod: &Pod) -> Option<u64> {
+    fn find_class_id(&self, key: &(Str, Labels), pod: &Pod) -> Option<u64> {
         let matches = |class: &Shared<AffinityClass>| class.pod.spec.affinity == pod.spec.affinity;
         self.ids.get(key)?.iter().copied().find(|id| self.classes.get(id).is_some_and(matches))
     }
@@ -94,7 +94,7 @@ impl AffinityIndex {
     /// Adds a pod on `node`. Returns its class ID, for `remove`.
     pub(super) fn add(&mut self, pod: &Arc<Pod>, node: NodeId) -> u64 {
         let key = self.class_key(pod);
-        let id = self.class_of(&key, pod).unwrap_or_else(|| {
+        let id = self.find_class_id(&key, pod).unwrap_or_else(|| {
             self.last_id += 1;
             let id = self.last_id;
             self.ids.get_or_default(&key).push(id);

@@ -10,7 +10,7 @@ use crate::api::{Kind, ObjectReference, Str, Time};
 use crate::client::EventDetails;
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, Patch, Status};
-use crate::wire::observer_notes::{DecisionNote, NodeScore, Note};
+use crate::wire::observer_notes::{NodeScore, Note, SchedulingDecisionNote};
 
 use super::actor::{Scheduler, SchedulerRequestTag};
 use super::framework::PluginSet;
@@ -30,7 +30,7 @@ const MAX_MESSAGE_LENGTH: usize = 1024;
 
 impl Scheduler {
     /// Whether to skip a pod because it is being deleted or is already assumed.
-    pub(super) fn skip_pod_schedule(&mut self, cx: &mut Cx<'_>, pod: &PodInfo) -> bool {
+    pub(super) fn should_skip_scheduling(&mut self, cx: &mut Cx<'_>, pod: &PodInfo) -> bool {
         let meta = &pod.pod.metadata;
         if meta.is_terminating() {
             let message = format!("skip schedule deleting pod: {}/{}", meta.namespace, meta.name);
@@ -46,7 +46,7 @@ impl Scheduler {
     }
 
     /// Writes the binding; the next cycle does not wait for it.
-    pub(super) fn bind(&mut self, cx: &mut Cx<'_>, pod: Arc<PodInfo>, node: Str) {
+    pub(super) fn send_pod_binding(&mut self, cx: &mut Cx<'_>, pod: Arc<PodInfo>, node: Str) {
         let call = binding(&pod.pod, &node);
         self.client.call(cx, SchedulerRequestTag::Bind(pod, node), call);
     }
@@ -176,7 +176,7 @@ impl Scheduler {
                 plugins: columns.iter().map(|c| (c.plugin.name(), c.scores[index])).collect(),
                 total: *total,
             });
-            Note::Decision(Box::new(DecisionNote {
+            Note::Decision(Box::new(SchedulingDecisionNote {
                 pod: pod.pod.metadata.key(),
                 node,
                 filtered: filtered.collect(),

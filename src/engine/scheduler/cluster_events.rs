@@ -56,7 +56,7 @@ impl ClusterEvent {
     }
 }
 
-pub fn labels_of(node: &Node) -> &Labels {
+pub fn node_labels(node: &Node) -> &Labels {
     &node.metadata.labels
 }
 

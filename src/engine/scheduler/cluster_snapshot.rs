@@ -20,8 +20,8 @@ use super::node_info::{NodeId, NodeInfo, PodInfo};
 use super::plugins::inter_pod_affinity::{
     all_terms, has_required_anti_affinity, has_scored_affinity,
 };
-use super::spread_count_index::{ClassId, GroupId, SpreadIndex};
-use super::topology_interning::{KeyId, TopologyIndex, ValueId};
+use super::spread_count_index::{PodClassId, SelectorGroupId, SpreadIndex};
+use super::topology_interning::{TopologyIndex, TopologyKeyId, TopologyValueId};
 use super::volume_binder::StorageCache;
 use super::zone_round_robin::NodeOrder;
 use crate::api::LabelSelector;
@@ -30,7 +30,7 @@ use crate::api::LabelSelector;
 struct AssignedPod {
     info: Arc<PodInfo>,
     node: NodeId,
-    class: Option<ClassId>,
+    class: Option<PodClassId>,
     /// The pod's class in the affinity index, if the index is built.
     affinity_class: u64,
     assumed: bool,
@@ -89,13 +89,13 @@ impl Snapshot {
         }
         if old.is_none() || info.values() != values {
             if old.is_some() {
-                self.topology.count_node(info.values(), false);
-                self.spread.count_node(info, false);
+                self.topology.update_node_counts(info.values(), false);
+                self.spread.update_counts_for_node(info, false);
             }
             self.topology.set_node_values(id, &values);
             info.set_values(values);
-            self.topology.count_node(info.values(), true);
-            self.spread.count_node(info, true);
+            self.topology.update_node_counts(info.values(), true);
+            self.spread.update_counts_for_node(info, true);
         }
         info.set_node(node);
         self.has_seen_soft_taints |= info.has_mild_taints;
@@ -112,8 +112,8 @@ impl Snapshot {
         self.bump_generation(id);
         let info = &mut self.nodes[id.index()];
         let Some(old) = info.node.take() else { return };
-        self.topology.count_node(info.values(), false);
-        self.spread.count_node(info, false);
+        self.topology.update_node_counts(info.values(), false);
+        self.spread.update_counts_for_node(info, false);
         self.images.update(id, Some(&old), None);
         self.order.remove(id, &old);
         info.allocatable = Default::default();
@@ -152,13 +152,13 @@ impl Snapshot {
     }
 
     /// Adds a pod's resource requests to a node's totals, without adding the pod itself.
-    pub(super) fn reserve(&mut self, info: &PodInfo, node: NodeId) {
+    pub(super) fn reserve_pod_requests(&mut self, info: &PodInfo, node: NodeId) {
         self.bump_generation(node);
         self.nodes[node.index()].add_pod(info);
     }
 
-    /// Undoes [`Snapshot::reserve`].
-    pub(super) fn release(&mut self, info: &PodInfo, node: NodeId) {
+    /// Undoes [`Snapshot::reserve_pod_requests`].
+    pub(super) fn release_pod_requests(&mut self, info: &PodInfo, node: NodeId) {
         self.bump_generation(node);
         self.nodes[node.index()].remove_pod(info);
     }
@@ -252,7 +252,10 @@ impl Snapshot {
 
     /// Returns the assigned pods that may match an affinity term of `pod`, or whose own terms may match
     /// `pod`.
-    pub(super) fn related_by_affinity(&mut self, pod: &Pod) -> Vec<Shared<AffinityClass>> {
+    pub(super) fn find_related_affinity_classes(
+        &mut self,
+        pod: &Pod,
+    ) -> Vec<Shared<AffinityClass>> {
         self.index_affinity_for(pod);
         self.affinity.as_ref().map(|index| index.related_classes(pod)).unwrap_or_default()
     }
@@ -262,12 +265,12 @@ impl Snapshot {
     pub(super) fn topology_counts<'s>(
         &'s self,
         class: &'s AffinityClass,
-        key: KeyId,
-    ) -> impl Iterator<Item = (ValueId, u32)> {
+        key: TopologyKeyId,
+    ) -> impl Iterator<Item = (TopologyValueId, u32)> {
         let nodes = class.nodes.iter().map(|(id, pods)| (self.node(*id), *pods));
         let present = nodes.filter(|(info, _)| info.node.is_some());
         let values = present.map(move |(info, pods)| (info.value(key), pods));
-        values.filter(|(value, _)| *value != ValueId::MISSING)
+        values.filter(|(value, _)| *value != TopologyValueId::MISSING)
     }
 
     fn get_or_insert_node(&mut self, name: &Str) -> NodeId {
@@ -306,7 +309,7 @@ impl Snapshot {
 
     /// The nodes in evaluation order.
     pub fn order(&mut self) -> &[NodeId] {
-        self.order.refresh();
+        self.order.rebuild_if_stale();
         self.order.list()
     }
 
@@ -364,9 +367,9 @@ impl Snapshot {
     }
 
     /// The value of a topology key on the node that the pod is on.
-    pub fn value_of(&self, uid: Uid, key: KeyId) -> Option<ValueId> {
+    pub fn value_of(&self, uid: Uid, key: TopologyKeyId) -> Option<TopologyValueId> {
         let value = self.node(self.present_node_of(uid)?).value(key);
-        (value != ValueId::MISSING).then_some(value)
+        (value != TopologyValueId::MISSING).then_some(value)
     }
 
     /// Sets a namespace's labels, or removes the namespace if `labels` is `None`.
@@ -412,7 +415,7 @@ impl Snapshot {
     }
 
     /// The ID of a topology key. The first use indexes its value on every node.
-    pub fn topology_key(&mut self, name: &Str) -> KeyId {
+    pub fn topology_key(&mut self, name: &Str) -> TopologyKeyId {
         if let Some(existing) = self.topology.key(name) {
             return existing;
         }
@@ -429,12 +432,12 @@ impl Snapshot {
     }
 
     /// The group of pods of `namespace` that `selector` selects.
-    pub fn spread_group(&mut self, namespace: &Str, selector: &LabelSelector) -> GroupId {
+    pub fn spread_group(&mut self, namespace: &Str, selector: &LabelSelector) -> SelectorGroupId {
         self.spread.get_or_insert_group(namespace, selector, &self.nodes)
     }
 
     /// The group's pod count for each value of the topology key, across existing nodes.
-    pub fn spread_by_value(&mut self, group: GroupId, key: KeyId) -> &[u32] {
+    pub fn spread_by_value(&mut self, group: SelectorGroupId, key: TopologyKeyId) -> &[u32] {
         self.spread.counts_by_topology_value(group, key, &self.nodes)
     }
 }

@@ -6,12 +6,12 @@ use crate::kernel::Span;
 use crate::setting;
 use crate::wire::setting_definition::{Setting, SettingValue, read};
 
-use super::framework::{Profile, Weights};
+use super::framework::{Profile, ScorePluginWeights};
 use super::plugins::inter_pod_affinity::InterPodAffinity;
 use super::plugins::node_resources_fit::{NodeResourcesFit, ScoringStrategy};
 use super::profiles::Profiles;
 use super::queue::{MAX_IN_UNSCHEDULABLE, QueueConfig};
-use super::scheduling_cycle::CycleWork;
+use super::scheduling_cycle::CycleNodeCounts;
 
 /// The scheduler's API user.
 pub const USER: Str = arcstr::literal!("system:kube-scheduler");
@@ -53,7 +53,7 @@ pub struct Config {
     /// The scoring strategy of NodeResourcesFit. Default: LeastAllocated.
     pub scoring_strategy: ScoringStrategy,
     /// The score weight of each plugin.
-    pub weights: Weights,
+    pub weights: ScorePluginWeights,
     /// The score weight of an existing pod's required affinity term. Default: 1.
     pub hard_pod_affinity_weight: i64,
     /// Additional scheduling profiles. Default: none.
@@ -80,7 +80,7 @@ impl Default for Config {
             leader_elect_renew_deadline: Span::secs(10),
             leader_elect_retry_period: Span::secs(2),
             scoring_strategy: ScoringStrategy::LeastAllocated,
-            weights: Weights::default(),
+            weights: ScorePluginWeights::default(),
             hard_pod_affinity_weight: 1,
             profiles: Profiles::default(),
             cost: CycleCost::default(),
@@ -120,7 +120,7 @@ impl Default for CycleCost {
 
 impl CycleCost {
     /// The duration of a cycle that does `work`.
-    pub fn of(&self, work: CycleWork) -> Span {
+    pub fn of(&self, work: CycleNodeCounts) -> Span {
         let times = |span: Span, count: usize| span.saturating_mul(count as u64);
         self.base
             + times(self.filtered, work.filtered)
@@ -136,7 +136,7 @@ impl Config {
     }
 
     /// Whether leader election is enabled (`--leader-elect`).
-    pub(super) const fn elects_leader(&self) -> bool {
+    pub(super) const fn is_leader_election_enabled(&self) -> bool {
         self.leader_elect_lease_duration.as_nanos() != 0
     }
 
@@ -269,12 +269,12 @@ pub const SETTINGS: &[Setting<Config>] = &[
         set: |config, text| {
             if !read::<bool>(text)? {
                 config.leader_elect_lease_duration = Span::ZERO;
-            } else if !config.elects_leader() {
+            } else if !config.is_leader_election_enabled() {
                 config.leader_elect_lease_duration = Config::default().leader_elect_lease_duration;
             }
             Ok(())
         },
-        get: |config| config.elects_leader().write(),
+        get: |config| config.is_leader_election_enabled().write(),
     },
     setting!(
         Config,
@@ -380,10 +380,10 @@ mod tests {
     #[test]
     fn throughput_at_5000_nodes_matches_upstream() {
         let cost = CycleCost::default();
-        let basic = CycleWork { filtered: 500, scored: 500, counted: 0 };
+        let basic = CycleNodeCounts { filtered: 500, scored: 500, counted: 0 };
         let per_second = 1_000_000_000 / cost.of(basic).as_nanos();
         assert!((680..=810).contains(&per_second), "{per_second} pods per second");
-        let spread = CycleWork { counted: 5_000, ..basic };
+        let spread = CycleNodeCounts { counted: 5_000, ..basic };
         let per_second = 1_000_000_000 / cost.of(spread).as_nanos();
         assert!((160..=460).contains(&per_second), "{per_second} pods per second");
     }

@@ -12,7 +12,7 @@ use crate::kernel::SimTime;
 
 use super::actor::Scheduler;
 use super::cluster_events::ClusterEvent;
-use super::devices::requests_extended_resources;
+use super::devices::has_extended_requests;
 use super::node_info::PodInfo;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,8 +71,7 @@ impl Scheduler {
             (SchedulingState::Pending, Some(pod)) => {
                 self.reserving.devices.is_requested |=
                     pod.spec.rest.get("resourceClaims").is_some()
-                        || self.config.extended_resources_by_class
-                            && requests_extended_resources(&pod);
+                        || self.config.extended_resources_by_class && has_extended_requests(&pod);
                 // An assumed pod appears pending while its binding is in flight.
                 if !self.snapshot.is_assumed(uid) {
                     if old.is_none() {

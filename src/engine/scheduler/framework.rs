@@ -114,7 +114,7 @@ pub trait ScorePlugin {
 /// Scales scores to 0 ..= 100 relative to the maximum; `reverse` inverts them.
 ///
 /// Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/helper/normalize_score.go.
-pub fn default_normalize(scores: &mut [i64], reverse: bool) {
+pub fn normalize_scores(scores: &mut [i64], reverse: bool) {
     let highest = scores.iter().copied().max().unwrap_or(0);
     for score in scores {
         let scaled = if highest == 0 { 0 } else { MAX_NODE_SCORE * *score / highest };
@@ -141,13 +141,13 @@ pub struct Profile {
     pub node_declared_features: NodeDeclaredFeatures,
     pub node_resources_balanced_allocation: NodeResourcesBalancedAllocation,
     pub image_locality: ImageLocality,
-    pub weights: Weights,
+    pub weights: ScorePluginWeights,
     pub disabled: PluginSet,
 }
 
 /// The score weight of each plugin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Weights {
+pub struct ScorePluginWeights {
     /// TaintToleration. Default: 3.
     pub taint_toleration: i64,
     /// NodeAffinity. Default: 2.
@@ -168,9 +168,9 @@ pub struct Weights {
     pub image_locality: i64,
 }
 
-impl Default for Weights {
+impl Default for ScorePluginWeights {
     fn default() -> Self {
-        Weights {
+        ScorePluginWeights {
             taint_toleration: PluginId::TaintToleration.entry().weight,
             node_affinity: PluginId::NodeAffinity.entry().weight,
             node_resources_fit: PluginId::NodeResourcesFit.entry().weight,
@@ -434,12 +434,12 @@ mod tests {
     #[test]
     fn scores_are_normalized_to_the_maximum() {
         let mut scores = [1, 4, 0];
-        default_normalize(&mut scores, false);
+        normalize_scores(&mut scores, false);
         assert_eq!(scores, [25, 100, 0]);
-        default_normalize(&mut scores, true);
+        normalize_scores(&mut scores, true);
         assert_eq!(scores, [75, 0, 100]);
         let mut none = [0, 0];
-        default_normalize(&mut none, true);
+        normalize_scores(&mut none, true);
         assert_eq!(none, [100, 100]);
     }
 }

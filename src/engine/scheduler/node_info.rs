@@ -9,7 +9,7 @@ use crate::api::pod::{PodSpec, RestartPolicy};
 use crate::api::{Container, Labels, Node, Pod, Str, Taint, Uid};
 
 use super::resource_amounts::{PodRequests, Resources};
-use super::topology_interning::{KeyId, ValueId};
+use super::topology_interning::{TopologyKeyId, TopologyValueId};
 use super::volume_binder::claim_names;
 
 /// A node's index in the snapshot, reused once the node and all its pods are removed.
@@ -147,13 +147,13 @@ const INLINE_KEYS: usize = 4;
 /// A node's topology values. The first few are inline, since a heap access would dominate the per-node cost.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct TopologyValues {
-    inline: [ValueId; INLINE_KEYS],
-    all: Vec<ValueId>,
+    inline: [TopologyValueId; INLINE_KEYS],
+    all: Vec<TopologyValueId>,
 }
 
 impl TopologyValues {
-    fn new(all: Vec<ValueId>) -> Self {
-        let mut inline = [ValueId::MISSING; INLINE_KEYS];
+    fn new(all: Vec<TopologyValueId>) -> Self {
+        let mut inline = [TopologyValueId::MISSING; INLINE_KEYS];
         inline.iter_mut().zip(&all).for_each(|(slot, value)| *slot = *value);
         TopologyValues { inline, all }
     }
@@ -205,22 +205,22 @@ impl NodeInfo {
         i64::try_from(self.pods.len()).unwrap_or(i64::MAX)
     }
 
-    /// The node's value for a topology key, or [`ValueId::MISSING`] if it lacks the label.
+    /// The node's value for a topology key, or [`TopologyValueId::MISSING`] if it lacks the label.
     #[inline]
-    pub fn value(&self, key: KeyId) -> ValueId {
+    pub fn value(&self, key: TopologyKeyId) -> TopologyValueId {
         let index = key.index();
         match self.topology.inline.get(index) {
             Some(value) => *value,
-            None => self.topology.all.get(index).copied().unwrap_or(ValueId::MISSING),
+            None => self.topology.all.get(index).copied().unwrap_or(TopologyValueId::MISSING),
         }
     }
 
     /// The node's value for each registered topology key.
-    pub fn values(&self) -> &[ValueId] {
+    pub fn values(&self) -> &[TopologyValueId] {
         &self.topology.all
     }
 
-    pub(super) fn set_values(&mut self, values: Vec<ValueId>) {
+    pub(super) fn set_values(&mut self, values: Vec<TopologyValueId>) {
         self.topology = TopologyValues::new(values);
     }
 

@@ -74,7 +74,7 @@ impl Nominator {
             if fully {
                 snapshot.assume(Arc::clone(other), *node);
             } else {
-                snapshot.reserve(other, *node);
+                snapshot.reserve_pod_requests(other, *node);
             }
         }
         let result = action(snapshot);
@@ -82,7 +82,7 @@ impl Nominator {
             if fully {
                 snapshot.remove_pod(other.pod.metadata.uid);
             } else {
-                snapshot.release(other, *node);
+                snapshot.release_pod_requests(other, *node);
             }
         }
         result

@@ -37,19 +37,19 @@ struct DeviceReservation {
 
 /// The state of a watch that starts on demand.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct LazyWatch {
+pub(super) struct LazyWatchState {
     pub(super) is_requested: bool,
     is_started: bool,
 }
 
 /// The pods whose claims are being written, and the state of the device and capacity watches.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ReservingPods {
+pub(super) struct DeviceReservationState {
     pods: OrderedMap<Uid, DeviceReservation>,
     /// Pods whose extended resource claim is being created, with their nodes.
     awaiting: OrderedMap<Uid, (Arc<PodInfo>, Str)>,
-    pub(super) devices: LazyWatch,
-    pub(super) capacities: LazyWatch,
+    pub(super) devices: LazyWatchState,
+    pub(super) capacities: LazyWatchState,
 }
 
 /// Returns a temporary cache key for an extended resource claim. It is used until the API server has
@@ -62,7 +62,7 @@ impl Scheduler {
     /// Starts the device watches once a pod requests a device, and the capacity watches once a StorageClass
     /// needs them.
     pub(super) fn watch_devices(&mut self, cx: &mut Cx<'_>) {
-        let ReservingPods { devices, capacities, .. } = &mut self.reserving;
+        let DeviceReservationState { devices, capacities, .. } = &mut self.reserving;
         for (watch, kinds, first) in [
             (devices, &KINDS[..], FIRST_DEVICE_INFORMER_ID),
             (capacities, &CAPACITY_KINDS[..], FIRST_CAPACITY_INFORMER_ID),
@@ -76,7 +76,7 @@ impl Scheduler {
     }
 
     /// Whether all requested watches have their initial lists.
-    pub(super) fn lazy_watches_synced(&self) -> bool {
+    pub(super) fn has_synced_lazy_watches(&self) -> bool {
         (!self.reserving.devices.is_requested || self.snapshot.devices.objects.has_listed(&KINDS))
             && (!self.reserving.capacities.is_requested
                 || self.snapshot.claims.capacities.has_listed(&CAPACITY_KINDS))
@@ -143,7 +143,7 @@ impl Scheduler {
         match result {
             Ok(ApiOk::Object(claim)) => {
                 cache.set(Kind::ResourceClaim, claim.key(), Some(claim));
-                self.reserve(cx, pod, node);
+                self.start_binding_cycle(cx, pod, node);
             }
             Ok(ApiOk::List { .. } | ApiOk::Token(_) | ApiOk::Done) => {}
             Err(status) => self.on_pre_bind_failed(cx, &pod, "DynamicResources", &status.message),
@@ -151,7 +151,7 @@ impl Scheduler {
     }
 
     /// Starts the binding cycle: devices, then volumes, then the binding.
-    pub(super) fn reserve(&mut self, cx: &mut Cx<'_>, pod: Arc<PodInfo>, node: Str) {
+    pub(super) fn start_binding_cycle(&mut self, cx: &mut Cx<'_>, pod: Arc<PodInfo>, node: Str) {
         if !self.reserving.devices.is_requested {
             return self.bind_volumes(cx, pod, node);
         }

@@ -32,7 +32,7 @@ impl Scheduler {
     /// Binds a pod immediately if it has no claims, otherwise once they are bound.
     pub(super) fn bind_volumes(&mut self, cx: &mut Cx<'_>, pod: Arc<PodInfo>, node: Str) {
         if claim_names(&pod.pod).next().is_none() {
-            return self.bind(cx, pod, node);
+            return self.send_pod_binding(cx, pod, node);
         }
         let labels = self.snapshot.find(&node).and_then(|info| info.labels()).cloned();
         let needs = self.snapshot.claims.wishes(&pod.pod).unwrap_or_default();
@@ -88,7 +88,7 @@ impl Scheduler {
             }
             let Some(entry) = self.awaiting_volumes.remove(uid) else { continue };
             match status {
-                VolumeBindStatus::Ready => self.bind(cx, entry.pod, entry.node),
+                VolumeBindStatus::Ready => self.send_pod_binding(cx, entry.pod, entry.node),
                 VolumeBindStatus::Failed(reason) => {
                     self.revert_assumed_volumes(&entry);
                     self.on_pre_bind_failed(cx, &entry.pod, "VolumeBinding", &reason);

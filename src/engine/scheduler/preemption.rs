@@ -27,7 +27,7 @@ pub const MIN_CANDIDATE_NODES_ABSOLUTE: usize = 100;
 
 /// A node where the pod would fit after preemption.
 #[derive(Clone, Debug)]
-pub struct Candidate {
+pub struct PreemptionCandidate {
     pub node: NodeId,
     /// The pods to evict, most important first.
     pub victims: Vec<Arc<PodInfo>>,
@@ -36,7 +36,7 @@ pub struct Candidate {
 }
 
 /// The number of candidates after which the search stops.
-pub fn candidates_to_find(nodes: usize, percentage: usize, absolute: usize) -> usize {
+pub fn target_candidate_count(nodes: usize, percentage: usize, absolute: usize) -> usize {
     (nodes * percentage / 100).max(absolute).min(nodes)
 }
 
@@ -60,8 +60,8 @@ pub fn find_candidates<E: Fn(&PodInfo) -> bool, O: Fn(&Pod, &Pod) -> Ordering>(
     (nodes, start, enough): (&[NodeId], usize, usize),
     budgets: &[&Arc<PodDisruptionBudget>],
     VictimPolicy { may_go, order }: &VictimPolicy<E, O>,
-) -> Vec<Candidate> {
-    let mut found: Vec<Candidate> = Vec::new();
+) -> Vec<PreemptionCandidate> {
+    let mut found: Vec<PreemptionCandidate> = Vec::new();
     let Ok((states, only)) = profile.pre_filter(pod, snapshot) else { return found };
     let is_allowed = |node: &NodeId| only.as_ref().is_none_or(|(only, _)| only.contains(node));
     let (before, after) = nodes.split_at(start.min(nodes.len()));
@@ -119,7 +119,7 @@ impl PreemptionDryRun<'_> {
         }
     }
 
-    fn fits(&mut self, (profile, pod): (&Profile, &PodInfo)) -> bool {
+    fn can_fit_pod(&mut self, (profile, pod): (&Profile, &PodInfo)) -> bool {
         match self {
             PreemptionDryRun::Node(node, states) => profile.filter(states, pod, node).is_ok(),
             PreemptionDryRun::Cluster(snapshot, node) => {
@@ -138,19 +138,19 @@ fn select_victims_on_node(
     node: NodeId,
     eligible: &[Arc<PodInfo>],
     (budgets, may_violate): (&[&Arc<PodDisruptionBudget>], bool),
-) -> Option<Candidate> {
+) -> Option<PreemptionCandidate> {
     for other in eligible {
         trial.remove_pod(other);
     }
-    let mut candidate = Candidate { node, victims: Vec::new(), violations: 0 };
-    let fits = trial.fits(pod);
+    let mut candidate = PreemptionCandidate { node, victims: Vec::new(), violations: 0 };
+    let fits = trial.can_fit_pod(pod);
     let (violating, free) = split_by_pdb_violation(eligible, budgets);
     let violating = violating.into_iter().map(|other| (other, 1));
     let mut removed = violating.chain(free.into_iter().map(|other| (other, 0)));
     let mut is_allowed = true;
     while is_allowed && let Some((other, violation)) = removed.next() {
         trial.add_pod(&other);
-        if fits && !trial.fits(pod) {
+        if fits && !trial.can_fit_pod(pod) {
             trial.remove_pod(&other);
             candidate.violations += violation;
             candidate.victims.push(other);
@@ -176,7 +176,7 @@ pub(super) fn pod_fits_node(
 /// Orders pods by descending priority, then oldest first.
 ///
 /// Source: pkg/scheduler/util/utils.go, `MoreImportantPod`.
-pub fn by_importance(first: &Pod, other: &Pod) -> Ordering {
+pub fn compare_by_importance(first: &Pod, other: &Pod) -> Ordering {
     let key = |pod: &Pod| (Reverse(pod.spec.priority), start_time_key(pod), pod.metadata.uid);
     key(first).cmp(&key(other))
 }
@@ -215,8 +215,8 @@ fn split_by_pdb_violation(
 /// Picks by fewest PDB violations, then lowest victim priority, then fewest victims, then latest start time.
 ///
 /// Source: preemption.go, `pickOneNodeForPreemption`.
-pub fn select_best_candidate(candidates: Vec<Candidate>) -> Option<Candidate> {
-    let cost = |candidate: &Candidate| {
+pub fn select_best_candidate(candidates: Vec<PreemptionCandidate>) -> Option<PreemptionCandidate> {
+    let cost = |candidate: &PreemptionCandidate| {
         let victims = &candidate.victims;
         let highest = victims.first().map(|victim| victim.pod.spec.priority);
         let sum: i64 = victims
@@ -245,8 +245,8 @@ mod tests {
             Arc::new(PodInfo::of(Arc::new(pod)))
         };
         let (waits, runs) = (pod(1, None), pod(2, Some(9)));
-        assert_eq!(by_importance(&waits.pod, &runs.pod), Ordering::Greater);
-        let candidate = |node: u32, victim: &Arc<PodInfo>| Candidate {
+        assert_eq!(compare_by_importance(&waits.pod, &runs.pod), Ordering::Greater);
+        let candidate = |node: u32, victim: &Arc<PodInfo>| PreemptionCandidate {
             node: NodeId(node),
             victims: vec![Arc::clone(victim)],
             violations: 0,

@@ -18,8 +18,9 @@ use super::fit_error::FilterRejection;
 use super::framework::PluginSet;
 use super::node_info::{NodeId, PodInfo};
 use super::preemption::{
-    Candidate, MIN_CANDIDATE_NODES_ABSOLUTE, MIN_CANDIDATE_NODES_PERCENTAGE, VictimPolicy,
-    by_importance, candidates_to_find, find_candidates, select_best_candidate,
+    MIN_CANDIDATE_NODES_ABSOLUTE, MIN_CANDIDATE_NODES_PERCENTAGE, PreemptionCandidate,
+    VictimPolicy, compare_by_importance, find_candidates, select_best_candidate,
+    target_candidate_count,
 };
 use super::scheduling_cycle::ScheduleResult;
 
@@ -31,7 +32,7 @@ pub(super) enum PreemptionResult {
     /// The pod may not preempt, or is waiting for earlier victims. Its nomination is kept.
     NotEligible,
     NoCandidate,
-    Found(Candidate),
+    Found(PreemptionCandidate),
 }
 
 /// The random stream for the first candidate node.
@@ -41,7 +42,7 @@ const CANDIDATE_OFFSET_STREAM: Purpose = Purpose::named("scheduler-preemption");
 ///
 /// Source: executor.go, `preempting`.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Preemptions(OrderedMap<Uid, Preemption>);
+pub(super) struct ActivePreemptions(OrderedMap<Uid, Preemption>);
 
 #[derive(Clone, Debug)]
 struct Preemption {
@@ -52,7 +53,7 @@ struct Preemption {
     requeue: bool,
 }
 
-impl Preemptions {
+impl ActivePreemptions {
     /// Whether the pod is already being preempted.
     fn is_victim(&self, victim: Uid) -> bool {
         self.0.values().any(|preemption| preemption.victims.contains(&victim))
@@ -63,7 +64,7 @@ impl Scheduler {
     /// Holds a pod back while its victims are being deleted.
     ///
     /// Source: default_preemption.go, `PreEnqueue`.
-    pub(super) fn waits_for_victims(&mut self, pod: &PodInfo) -> bool {
+    pub(super) fn hold_if_awaiting_victims(&mut self, pod: &PodInfo) -> bool {
         let uid = pod.pod.metadata.uid;
         let Some(preemption) = self.preemptions.0.get_mut(&uid) else { return false };
         preemption.requeue = true;
@@ -112,7 +113,7 @@ impl Scheduler {
             return PreemptionResult::NoCandidate;
         }
         let start = cx.chance(CANDIDATE_OFFSET_STREAM).index(nodes.len());
-        let enough = candidates_to_find(
+        let enough = target_candidate_count(
             nodes.len(),
             MIN_CANDIDATE_NODES_PERCENTAGE,
             MIN_CANDIDATE_NODES_ABSOLUTE,
@@ -121,7 +122,7 @@ impl Scheduler {
         let budgets: Vec<&Arc<PodDisruptionBudget>> = budgets.lister().iter().collect();
         let found = nominated.respected(pod, snapshot, |snapshot| {
             let less = |other: &PodInfo| other.pod.spec.priority < priority;
-            let rules = VictimPolicy { may_go: less, order: by_importance };
+            let rules = VictimPolicy { may_go: less, order: compare_by_importance };
             find_candidates((&*profile, pod), snapshot, (&nodes, start, enough), &budgets, &rules)
         });
         let Some(chosen) = select_best_candidate(found) else {
@@ -159,7 +160,7 @@ impl Scheduler {
         &mut self,
         cx: &mut Cx<'_>,
         pod: &Arc<PodInfo>,
-        chosen: Candidate,
+        chosen: PreemptionCandidate,
         outcome: &ScheduleResult,
     ) {
         let uid = pod.pod.metadata.uid;

@@ -16,7 +16,7 @@ use crate::wire::setting_definition::SettingValue;
 use super::actor::Scheduler;
 use super::config::{Config, NAME, SETTINGS};
 use super::framework::{PLUGINS, PluginId, PluginSet, Profile};
-use super::scheduling_cycle::Algorithm;
+use super::scheduling_cycle::SchedulingAlgorithm;
 
 /// The setting that disables a plugin.
 const DISABLED: &str = "disabled";
@@ -94,14 +94,14 @@ impl SettingValue for Profiles {
 pub(super) struct InactiveProfile {
     name: Str,
     profile: Profile,
-    algorithm: Algorithm,
+    algorithm: SchedulingAlgorithm,
 }
 
 pub(super) fn inactive_profiles(config: &Config) -> Vec<InactiveProfile> {
     let idle = |spec: &ProfileSpec| InactiveProfile {
         name: spec.name.clone(),
         profile: spec.build_profile().unwrap_or_default(),
-        algorithm: Algorithm::new(config.percentage_of_nodes_to_score),
+        algorithm: SchedulingAlgorithm::new(config.percentage_of_nodes_to_score),
     };
     config.profiles.0.iter().map(idle).collect()
 }

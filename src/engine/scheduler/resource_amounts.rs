@@ -92,7 +92,7 @@ impl Resources {
     }
 
     /// Raises every amount to at least that of `other`.
-    fn set_max(&mut self, other: &Resources) {
+    fn raise_to_at_least(&mut self, other: &Resources) {
         self.milli_cpu = self.milli_cpu.max(other.milli_cpu);
         self.memory = self.memory.max(other.memory);
         self.ephemeral_storage = self.ephemeral_storage.max(other.ephemeral_storage);
@@ -173,13 +173,13 @@ fn total_requests(spec: &PodSpec, read: impl Fn(&ResourceList) -> Resources) -> 
         if container.restart_policy == Some(RestartPolicy::Always) {
             running.add(&init);
             sidecars.add(&init);
-            starting.set_max(&sidecars);
+            starting.raise_to_at_least(&sidecars);
         } else {
             init.add(&sidecars);
-            starting.set_max(&init);
+            starting.raise_to_at_least(&init);
         }
     }
-    running.set_max(&starting);
+    running.raise_to_at_least(&starting);
     if !spec.overhead.is_empty() {
         running.add(&Resources::of(&spec.overhead));
     }

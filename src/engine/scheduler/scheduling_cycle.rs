@@ -47,7 +47,7 @@ pub enum ScheduleResult {
 
 /// The work done by a cycle, which determines its virtual duration.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct CycleWork {
+pub struct CycleNodeCounts {
     /// Nodes that were filtered.
     pub filtered: usize,
     /// Nodes that were scored.
@@ -58,7 +58,7 @@ pub struct CycleWork {
 
 /// The scheduling algorithm and its caches.
 #[derive(Clone, Debug, Default)]
-pub struct Algorithm {
+pub struct SchedulingAlgorithm {
     /// The percentage of nodes that must be feasible before the search stops. If it is 0, the percentage
     /// depends on the cluster size.
     percentage_of_nodes_to_score: u32,
@@ -67,14 +67,14 @@ pub struct Algorithm {
     rejected: Vec<(NodeId, FilterRejection)>,
     table: ScoreTable,
     cache: PluginResultCache,
-    work: CycleWork,
+    work: CycleNodeCounts,
 }
 
 /// The number of feasible nodes after which the search stops.
 ///
 /// If there are fewer than 100 nodes, all of them are searched. Otherwise, the target is a percentage that
 /// falls from 50% to 5% as the cluster grows, with a minimum of 100 nodes.
-pub fn nodes_to_find(percentage: u32, nodes: usize) -> usize {
+pub fn target_feasible_node_count(percentage: u32, nodes: usize) -> usize {
     if nodes < MIN_FEASIBLE_NODES_TO_FIND {
         return nodes;
     }
@@ -85,11 +85,11 @@ pub fn nodes_to_find(percentage: u32, nodes: usize) -> usize {
     (nodes * percentage / 100).max(MIN_FEASIBLE_NODES_TO_FIND)
 }
 
-impl Algorithm {
+impl SchedulingAlgorithm {
     /// Creates the scheduling algorithm. If `percentage_of_nodes_to_score` is 0, it adapts to the cluster
     /// size.
     pub fn new(percentage_of_nodes_to_score: u32) -> Self {
-        Algorithm { percentage_of_nodes_to_score, ..Algorithm::default() }
+        SchedulingAlgorithm { percentage_of_nodes_to_score, ..SchedulingAlgorithm::default() }
     }
 
     /// Finds a node for the pod. `rng` breaks ties between equally good nodes.
@@ -103,7 +103,7 @@ impl Algorithm {
         self.feasible.clear();
         self.rejected.clear();
         self.table.clear();
-        self.work = CycleWork::default();
+        self.work = CycleNodeCounts::default();
         let nodes = snapshot.order().len();
         if nodes == 0 {
             return ScheduleResult::NoNodes;
@@ -153,7 +153,7 @@ impl Algorithm {
             self.feasible = vec![node];
             self.rejected.clear();
             self.table.clear();
-            self.work = CycleWork { filtered: 1, ..CycleWork::default() };
+            self.work = CycleNodeCounts { filtered: 1, ..CycleNodeCounts::default() };
         }
         suits
     }
@@ -170,7 +170,7 @@ impl Algorithm {
     ) {
         let all = snapshot.listed();
         let nodes = only.unwrap_or(all);
-        let enough = nodes_to_find(self.percentage_of_nodes_to_score, nodes.len());
+        let enough = target_feasible_node_count(self.percentage_of_nodes_to_score, nodes.len());
         let start = if nodes.is_empty() { 0 } else { self.next_start % nodes.len() };
         let (before, after) = nodes.split_at(start);
         let cacheable = states.is_cacheable();
@@ -262,7 +262,7 @@ impl Algorithm {
     }
 
     /// The work done by the last cycle.
-    pub const fn work(&self) -> CycleWork {
+    pub const fn work(&self) -> CycleNodeCounts {
         self.work
     }
 }
@@ -311,7 +311,11 @@ mod tests {
             (40, 1_000, 400),
             (1, 200, 100),
         ] {
-            assert_eq!(nodes_to_find(percentage, nodes), expected, "{percentage} % of {nodes}");
+            assert_eq!(
+                target_feasible_node_count(percentage, nodes),
+                expected,
+                "{percentage} % of {nodes}"
+            );
         }
     }
 }

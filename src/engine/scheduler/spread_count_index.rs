@@ -11,15 +11,18 @@ use crate::client::{LabelIndex, SelectorIndex, selector_requirements};
 use crate::kernel::{FixedMap, OrderedMap};
 
 use super::node_info::{NodeId, NodeInfo};
-use super::topology_interning::KeyId;
+use super::topology_interning::TopologyKeyId;
+
+#[doc(hidden)]
+pub use crate::aliases::scheduler_spread_count_index::*;
 
 /// Identifies a set of pods that have the same namespace and labels.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct ClassId(u32);
+pub struct PodClassId(u32);
 
 /// A namespaced selector used by a spread constraint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct GroupId(u32);
+pub struct SelectorGroupId(u32);
 
 /// The maximum number of groups, each of which has a counter per node. The least recently used is evicted and
 /// recounted on demand.
@@ -31,7 +34,7 @@ struct PodClass {
     labels: Labels,
     pods: u32,
     nodes: OrderedMap<NodeId, u32>,
-    groups: Vec<GroupId>,
+    groups: Vec<SelectorGroupId>,
 }
 
 #[derive(Clone, Debug)]
@@ -39,28 +42,28 @@ struct SelectorGroup {
     namespace: Str,
     selector: LabelSelector,
     by_node: Vec<u32>,
-    by_value: Vec<(KeyId, Vec<u32>)>,
+    by_value: Vec<(TopologyKeyId, Vec<u32>)>,
     used: u64,
 }
 
 #[derive(Clone, Debug, Default)]
 pub struct SpreadIndex {
     classes: Vec<PodClass>,
-    free_classes: Vec<ClassId>,
-    class_ids: FixedMap<(Str, Labels), ClassId>,
+    free_classes: Vec<PodClassId>,
+    class_ids: FixedMap<(Str, Labels), PodClassId>,
     groups: Vec<SelectorGroup>,
-    group_ids: FixedMap<(Str, LabelSelector), GroupId>,
-    class_labels: LabelIndex<ClassId>,
-    group_selectors: SelectorIndex<GroupId>,
+    group_ids: FixedMap<(Str, LabelSelector), SelectorGroupId>,
+    class_labels: LabelIndex<PodClassId>,
+    group_selectors: SelectorIndex<SelectorGroupId>,
     /// All groups, keyed by a lower bound on their last use.
-    by_age: OrderedMap<u64, GroupId>,
+    by_age: OrderedMap<u64, SelectorGroupId>,
     clock: u64,
 }
 
 impl SpreadIndex {
     /// Adds a pod to the counts for `node`. Returns the pod's class ID, which the caller later passes to
     /// `remove`.
-    pub(super) fn add(&mut self, namespace: &Str, labels: &Labels, node: &NodeInfo) -> ClassId {
+    pub(super) fn add(&mut self, namespace: &Str, labels: &Labels, node: &NodeInfo) -> PodClassId {
         let id = self.get_or_insert_class(namespace, labels);
         let class = &mut self.classes[id.0 as usize];
         class.pods += 1;
@@ -72,7 +75,7 @@ impl SpreadIndex {
     }
 
     /// Removes one pod of this class from `node`.
-    pub(super) fn remove(&mut self, id: ClassId, node: &NodeInfo) {
+    pub(super) fn remove(&mut self, id: PodClassId, node: &NodeInfo) {
         let class = &mut self.classes[id.0 as usize];
         class.pods -= 1;
         let count = class.nodes.get_mut(&node.id).expect("a pod leaves the node it was counted on");
@@ -89,7 +92,7 @@ impl SpreadIndex {
     }
 
     /// Adds a node's pods to the counts of its topology domains, or subtracts them.
-    pub(super) fn count_node(&mut self, node: &NodeInfo, added: bool) {
+    pub(super) fn update_counts_for_node(&mut self, node: &NodeInfo, added: bool) {
         for group in &mut self.groups {
             let pods = group.by_node.get(node.id.index()).copied().unwrap_or(0);
             if pods > 0 {
@@ -105,7 +108,7 @@ impl SpreadIndex {
         namespace: &Str,
         selector: &LabelSelector,
         nodes: &[NodeInfo],
-    ) -> GroupId {
+    ) -> SelectorGroupId {
         self.clock += 1;
         let key = (namespace.clone(), selector.clone());
         if let Some(existing) = self.group_ids.get(&key) {
@@ -113,7 +116,7 @@ impl SpreadIndex {
             return *existing;
         }
         let id = self.allocate_group_id();
-        let group = self.count_group(id, key.clone(), nodes.len());
+        let group = self.build_selector_group(id, key.clone(), nodes.len());
         if id.0 as usize == self.groups.len() {
             self.groups.push(group);
         } else {
@@ -127,21 +130,21 @@ impl SpreadIndex {
 
     /// The number of the group's pods on a node.
     #[inline]
-    pub fn on_node(&self, group: GroupId, node: NodeId) -> u32 {
+    pub fn on_node(&self, group: SelectorGroupId, node: NodeId) -> u32 {
         self.by_node(group).get(node.index()).copied().unwrap_or(0)
     }
 
     /// The counts by node index. Missing entries are 0.
     #[inline]
-    pub fn by_node(&self, group: GroupId) -> &[u32] {
+    pub fn by_node(&self, group: SelectorGroupId) -> &[u32] {
         &self.groups[group.0 as usize].by_node
     }
 
     /// The group's pod count for each value of a topology key, across existing nodes.
     pub(super) fn counts_by_topology_value(
         &mut self,
-        group: GroupId,
-        key: KeyId,
+        group: SelectorGroupId,
+        key: TopologyKeyId,
         nodes: &[NodeInfo],
     ) -> &[u32] {
         let group = &mut self.groups[group.0 as usize];
@@ -162,7 +165,7 @@ impl SpreadIndex {
         &group.by_value[index].1
     }
 
-    fn get_or_insert_class(&mut self, namespace: &Str, labels: &Labels) -> ClassId {
+    fn get_or_insert_class(&mut self, namespace: &Str, labels: &Labels) -> PodClassId {
         let key = (namespace.clone(), labels.clone());
         if let Some(existing) = self.class_ids.get(&key) {
             return *existing;
@@ -183,7 +186,9 @@ impl SpreadIndex {
             }
             None => {
                 self.classes.push(class);
-                ClassId(u32::try_from(self.classes.len() - 1).expect("classes are fewer than 2^32"))
+                PodClassId(
+                    u32::try_from(self.classes.len() - 1).expect("classes are fewer than 2^32"),
+                )
             }
         };
         self.class_labels.insert(namespace, &id, labels);
@@ -191,7 +196,7 @@ impl SpreadIndex {
         id
     }
 
-    fn forget_class(&mut self, id: ClassId) {
+    fn forget_class(&mut self, id: PodClassId) {
         let class = &mut self.classes[id.0 as usize];
         let existing = (class.namespace.clone(), std::mem::take(&mut class.labels));
         class.groups.clear();
@@ -201,9 +206,9 @@ impl SpreadIndex {
     }
 
     /// Returns a new ID, or evicts the least recently used group.
-    fn allocate_group_id(&mut self) -> GroupId {
+    fn allocate_group_id(&mut self) -> SelectorGroupId {
         if self.groups.len() < MAX_GROUPS {
-            return GroupId(u32::try_from(self.groups.len()).expect("groups are few"));
+            return SelectorGroupId(u32::try_from(self.groups.len()).expect("groups are few"));
         }
         let id = loop {
             let (recorded, id) = self.by_age.pop_first().expect("every group has an age");
@@ -224,9 +229,9 @@ impl SpreadIndex {
         id
     }
 
-    fn count_group(
+    fn build_selector_group(
         &mut self,
-        id: GroupId,
+        id: SelectorGroupId,
         (namespace, selector): (Str, LabelSelector),
         nodes: usize,
     ) -> SelectorGroup {

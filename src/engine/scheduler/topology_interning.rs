@@ -13,9 +13,9 @@ pub use crate::aliases::scheduler_topology_interning::*;
 
 /// A registered topology key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct KeyId(u32);
+pub struct TopologyKeyId(u32);
 
-impl KeyId {
+impl TopologyKeyId {
     pub const fn index(self) -> usize {
         self.0 as usize
     }
@@ -23,11 +23,11 @@ impl KeyId {
 
 /// A value of a topology key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct ValueId(u32);
+pub struct TopologyValueId(u32);
 
-impl ValueId {
+impl TopologyValueId {
     /// The value ID used when a node does not have the topology label.
-    pub const MISSING: ValueId = ValueId(0);
+    pub const MISSING: TopologyValueId = TopologyValueId(0);
 
     pub const fn index(self) -> usize {
         self.0 as usize
@@ -37,12 +37,12 @@ impl ValueId {
 #[derive(Clone, Debug)]
 struct TopologyKey {
     name: Str,
-    ids: FixedMap<Str, ValueId>,
+    ids: FixedMap<Str, TopologyValueId>,
     names: Vec<Str>,
-    /// The node count for each value. [`ValueId::MISSING`] counts the nodes without the label.
+    /// The node count for each value. [`TopologyValueId::MISSING`] counts the nodes without the label.
     nodes: Vec<u32>,
     /// Each node's value, duplicated here for cache locality.
-    by_node: Vec<ValueId>,
+    by_node: Vec<TopologyValueId>,
 }
 
 /// All registered keys.
@@ -53,14 +53,15 @@ pub struct TopologyIndex {
 
 impl TopologyIndex {
     /// The ID of a registered key.
-    pub fn key(&self, name: &str) -> Option<KeyId> {
+    pub fn key(&self, name: &str) -> Option<TopologyKeyId> {
         let index = self.keys.iter().position(|key| key.name == name)?;
-        u32::try_from(index).ok().map(KeyId)
+        u32::try_from(index).ok().map(TopologyKeyId)
     }
 
     /// Registers a new key. The caller must then set each node's value.
-    pub(super) fn register(&mut self, name: &Str) -> KeyId {
-        let id = KeyId(u32::try_from(self.keys.len()).expect("there are few topology keys"));
+    pub(super) fn register(&mut self, name: &Str) -> TopologyKeyId {
+        let id =
+            TopologyKeyId(u32::try_from(self.keys.len()).expect("there are few topology keys"));
         let names = vec![Str::new()];
         self.keys.push(TopologyKey {
             name: name.clone(),
@@ -82,12 +83,12 @@ impl TopologyIndex {
     }
 
     /// Interns a node's label value for each registered key.
-    pub(super) fn intern_values(&mut self, labels: &Labels) -> Vec<ValueId> {
+    pub(super) fn intern_values(&mut self, labels: &Labels) -> Vec<TopologyValueId> {
         self.keys.iter_mut().map(|key| key.intern_value(labels)).collect()
     }
 
     /// Increments or decrements the node count of each value.
-    pub(super) fn count_node(&mut self, values: &[ValueId], added: bool) {
+    pub(super) fn update_node_counts(&mut self, values: &[TopologyValueId], added: bool) {
         for (key, value) in self.keys.iter_mut().zip(values) {
             let nodes = &mut key.nodes[value.index()];
             *nodes = if added { *nodes + 1 } else { *nodes - 1 };
@@ -95,55 +96,56 @@ impl TopologyIndex {
     }
 
     /// Counts a node for a newly registered key.
-    pub(super) fn count_node_for_key(&mut self, key: KeyId, value: ValueId) {
+    pub(super) fn count_node_for_key(&mut self, key: TopologyKeyId, value: TopologyValueId) {
         self.keys[key.index()].nodes[value.index()] += 1;
     }
 
-    pub(super) fn set_node_values(&mut self, node: NodeId, values: &[ValueId]) {
+    pub(super) fn set_node_values(&mut self, node: NodeId, values: &[TopologyValueId]) {
         for (key, value) in self.keys.iter_mut().zip(values) {
             if key.by_node.len() <= node.index() {
-                key.by_node.resize(node.index() + 1, ValueId::MISSING);
+                key.by_node.resize(node.index() + 1, TopologyValueId::MISSING);
             }
             key.by_node[node.index()] = *value;
         }
     }
 
-    /// A node's value for `key`, or [`ValueId::MISSING`].
+    /// A node's value for `key`, or [`TopologyValueId::MISSING`].
     #[inline]
-    pub fn value_on(&self, node: NodeId, key: KeyId) -> ValueId {
+    pub fn value_on(&self, node: NodeId, key: TopologyKeyId) -> TopologyValueId {
         let value = self.keys[key.index()].by_node.get(node.index());
-        value.copied().unwrap_or(ValueId::MISSING)
+        value.copied().unwrap_or(TopologyValueId::MISSING)
     }
 
     /// Returns the topology values, indexed by node. A node whose index is beyond the end of the slice has no
     /// value.
-    pub fn values_by_node(&self, key: KeyId) -> &[ValueId] {
+    pub fn values_by_node(&self, key: TopologyKeyId) -> &[TopologyValueId] {
         &self.keys[key.index()].by_node
     }
 
     /// The node count for each value of `key`.
-    pub fn nodes_by_value(&self, key: KeyId) -> &[u32] {
+    pub fn nodes_by_value(&self, key: TopologyKeyId) -> &[u32] {
         &self.keys[key.index()].nodes
     }
 
     /// Whether every existing node has the label `key`.
-    pub fn is_everywhere(&self, key: KeyId) -> bool {
-        self.keys[key.index()].nodes[ValueId::MISSING.index()] == 0
+    pub fn is_everywhere(&self, key: TopologyKeyId) -> bool {
+        self.keys[key.index()].nodes[TopologyValueId::MISSING.index()] == 0
     }
 
     /// Returns the label value string for an interned topology value.
-    pub fn value_name(&self, key: KeyId, index: usize) -> &Str {
+    pub fn value_name(&self, key: TopologyKeyId, index: usize) -> &Str {
         &self.keys[key.index()].names[index]
     }
 }
 
 impl TopologyKey {
-    fn intern_value(&mut self, labels: &Labels) -> ValueId {
-        let Some(text) = labels.get(&self.name) else { return ValueId::MISSING };
+    fn intern_value(&mut self, labels: &Labels) -> TopologyValueId {
+        let Some(text) = labels.get(&self.name) else { return TopologyValueId::MISSING };
         if let Some(value) = self.ids.get(text) {
             return *value;
         }
-        let id = ValueId(u32::try_from(self.names.len()).expect("values are fewer than 2^32"));
+        let id =
+            TopologyValueId(u32::try_from(self.names.len()).expect("values are fewer than 2^32"));
         self.ids.insert(text.clone(), id);
         self.names.push(text.clone());
         self.nodes.push(0);

@@ -6,7 +6,9 @@
 use std::sync::Arc;
 
 use crate::api::persistent_volume_claim::SELECTED_NODE;
-use crate::api::storage_capacity::{Capacity, requested_bytes, tracks_capacity};
+use crate::api::storage_capacity::{
+    CsiStorageCapacity, is_capacity_tracking_enabled, requested_bytes,
+};
 use crate::api::{
     CSINode, Kind, Labels, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass,
     Str,
@@ -78,7 +80,7 @@ pub struct DelayedClaim {
     /// The StorageClass used to provision a volume if no existing volume matches.
     class: Arc<StorageClass>,
     /// The driver's capacities, or `None` if they are not tracked.
-    capacity: Option<Vec<Capacity>>,
+    capacity: Option<Vec<CsiStorageCapacity>>,
 }
 
 /// How a claim is satisfied on a node.
@@ -167,7 +169,7 @@ impl VolumeRequirements {
 }
 
 impl DelayedClaim {
-    fn capacity_on_node(&self, labels: &Labels) -> Option<&Capacity> {
+    fn capacity_on_node(&self, labels: &Labels) -> Option<&CsiStorageCapacity> {
         self.capacity.iter().flatten().find(|capacity| {
             capacity.offers(requested_bytes(&self.claim)) && capacity.is_near(labels)
         })
@@ -312,8 +314,8 @@ impl StorageCache {
         volumes.sort_by_key(|volume| (!volume.is_kept_for(claim), size(volume)));
         let driver = self.capacities.get(Kind::CSIDriver, &ObjectKey::new("", class.driver()));
         let all = self.capacities.all(Kind::CSIStorageCapacity);
-        let all = all.filter_map(|object| Capacity::of(object, &class.metadata.name));
-        let capacity = driver.is_some_and(tracks_capacity).then(|| all.collect());
+        let all = all.filter_map(|object| CsiStorageCapacity::of(object, &class.metadata.name));
+        let capacity = driver.is_some_and(is_capacity_tracking_enabled).then(|| all.collect());
         let by_node = VolumesByNode::new(&volumes);
         DelayedClaim { claim: claim.clone(), volumes, by_node, class: class.clone(), capacity }
     }

@@ -20,14 +20,14 @@ pub struct NodeOrder {
 }
 
 /// Returns the zone of a node. All nodes without zone labels are placed in the same zone.
-fn zone_of(node: &Node) -> ZoneKey {
+fn node_zone_key(node: &Node) -> ZoneKey {
     let label = |key: &str| node.metadata.labels.get(key).cloned().unwrap_or_default();
     (label(&LABEL_REGION), label(&LABEL_ZONE))
 }
 
 impl NodeOrder {
     pub(super) fn add(&mut self, id: NodeId, node: &Node) {
-        let zone = zone_of(node);
+        let zone = node_zone_key(node);
         match self.zones.iter_mut().find(|(other, _)| *other == zone) {
             Some((_, nodes)) => nodes.push(id),
             None => self.zones.push((zone, vec![id])),
@@ -36,7 +36,7 @@ impl NodeOrder {
     }
 
     pub(super) fn remove(&mut self, id: NodeId, node: &Node) {
-        let zone = zone_of(node);
+        let zone = node_zone_key(node);
         if let Some(index) = self.zones.iter().position(|(other, _)| *other == zone) {
             let nodes = &mut self.zones[index].1;
             nodes.retain(|other| *other != id);
@@ -49,14 +49,14 @@ impl NodeOrder {
 
     /// Moves a node if its zone changed.
     pub(super) fn update(&mut self, id: NodeId, old: &Node, new: &Node) {
-        if zone_of(old) != zone_of(new) {
+        if node_zone_key(old) != node_zone_key(new) {
             self.remove(id, old);
             self.add(id, new);
         }
     }
 
     /// Rebuilds the round-robin order if it is stale.
-    pub(super) fn refresh(&mut self) {
+    pub(super) fn rebuild_if_stale(&mut self) {
         if !self.stale {
             return;
         }
@@ -94,11 +94,11 @@ mod tests {
         for (id, zone) in (0..).zip(["a", "a", "a", "b", "c", "c"]) {
             order.add(NodeId(id), &node(zone));
         }
-        order.refresh();
+        order.rebuild_if_stale();
         let ids: Vec<u32> = order.list().iter().map(|id| id.0).collect();
         assert_eq!(ids, [0, 3, 4, 1, 5, 2]);
         order.remove(NodeId(3), &node("b"));
-        order.refresh();
+        order.rebuild_if_stale();
         assert_eq!(order.list().len(), 5);
     }
 }

@@ -15,17 +15,19 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crate::api::{ObjectKey, Str};
-use crate::kernel::{Dist, Purpose, SimTime, Slot, Span, StartReason, Timer, TimerToken};
+use crate::kernel::{
+    DurationDistribution, Purpose, SimTime, Slot, Span, StartReason, Timer, TimerToken,
+};
 use crate::wire::Cx;
 use crate::wire::ingress_routing_table::{MatchedRoute, Url};
 use crate::wire::network_policy_table::PolicyDenial;
 use crate::wire::node_machine_messages::{DialRequest, EntryPoint, RuntimeIn};
-use crate::wire::observer_notes::{Note, RequestLost, RequestNote};
+use crate::wire::observer_notes::{Note, RequestLossReason, RequestNote};
 use crate::wire::traffic_client_messages::{RateCurve, TrafficIn, TrafficTimer};
 
 pub use config::{Config, SETTINGS};
 use node_load_balancer::NodeLoadBalancer;
-pub use request_stats::Stats;
+pub use request_stats::ClientRequestStats;
 
 #[doc(hidden)]
 pub use crate::aliases::traffic::*;
@@ -84,7 +86,7 @@ pub struct TrafficGenerator {
     pending: VecDeque<PendingRequest>,
     /// The load balancer that the client uses if it runs outside the cluster.
     balancer: Option<NodeLoadBalancer>,
-    stats: Stats,
+    stats: ClientRequestStats,
 }
 
 #[derive(Clone, Debug)]
@@ -123,7 +125,7 @@ impl TrafficGenerator {
             next: 0,
             pending: VecDeque::new(),
             balancer,
-            stats: Stats::default(),
+            stats: ClientRequestStats::default(),
         }
     }
 
@@ -181,14 +183,18 @@ impl TrafficGenerator {
             }
             TrafficIn::SetRate(curve) => {
                 self.client.curve = *curve;
-                self.advance(cx.now());
+                self.advance_arrival_countdown(cx.now());
                 self.curve_start = cx.now();
                 self.schedule_arrival(cx);
             }
             TrafficIn::Timer(TrafficTimer::Arrival(ticket)) => self.on_arrival_timer(cx, ticket),
             TrafficIn::Timer(TrafficTimer::Timeout(ticket)) => self.on_timeout_timer(cx, ticket),
             TrafficIn::Timer(TrafficTimer::CheckHealth(ticket)) => {
-                if self.balancer.as_mut().is_some_and(|balancer| balancer.timer_fires(ticket)) {
+                if self
+                    .balancer
+                    .as_mut()
+                    .is_some_and(|balancer| balancer.try_consume_check_timer(ticket))
+                {
                     self.check_health(cx);
                 }
             }
@@ -198,13 +204,13 @@ impl TrafficGenerator {
     /// Stops the client, keeping its statistics.
     pub fn crash(&mut self) {
         self.pending.clear();
-        self.balancer.iter_mut().for_each(NodeLoadBalancer::crash);
+        self.balancer.iter_mut().for_each(NodeLoadBalancer::reset_health_state);
         (self.arrival, self.timeout) = (Timer::default(), Timer::default());
         self.rate = 0;
     }
 
     /// The request statistics so far.
-    pub const fn stats(&self) -> &Stats {
+    pub const fn stats(&self) -> &ClientRequestStats {
         &self.stats
     }
 
@@ -229,11 +235,11 @@ impl TrafficGenerator {
             return ONE_REQUEST;
         }
         let mean = Span::nanos(ONE_REQUEST);
-        Dist::Exponential { mean }.draw(cx.chance(ARRIVALS)).as_nanos().max(1)
+        DurationDistribution::Exponential { mean }.draw(cx.chance(ARRIVALS)).as_nanos().max(1)
     }
 
     /// Reduces the wait for the next request by the elapsed time, scaled by the current request rate.
-    fn advance(&mut self, now: SimTime) {
+    fn advance_arrival_countdown(&mut self, now: SimTime) {
         let passed = u128::from(now.since(self.updated_at).as_nanos()) * u128::from(self.rate);
         self.remaining = self.remaining.saturating_sub(u64::try_from(passed).unwrap_or(u64::MAX));
         self.updated_at = now;
@@ -255,7 +261,7 @@ impl TrafficGenerator {
         if !self.arrival.rings(ticket) {
             return;
         }
-        self.advance(cx.now());
+        self.advance_arrival_countdown(cx.now());
         if self.remaining == 0 {
             self.remaining = self.sample_arrival_gap(cx);
             self.send_request(cx);
@@ -281,7 +287,7 @@ impl TrafficGenerator {
             finished: false,
         });
         if found.is_none() {
-            return self.finish_request(cx, number, Some(RequestLost::NoEndpoint));
+            return self.finish_request(cx, number, Some(RequestLossReason::NoEndpoint));
         }
         if !self.timeout.armed() {
             self.arm_timeout(cx, self.config.request_timeout);
@@ -356,7 +362,7 @@ impl TrafficGenerator {
     }
 
     /// Records a request as served or lost.
-    fn finish_request(&mut self, cx: &mut Cx<'_>, number: u64, lost: Option<RequestLost>) {
+    fn finish_request(&mut self, cx: &mut Cx<'_>, number: u64, lost: Option<RequestLossReason>) {
         let now = cx.now();
         let Some(request) = self.pending_request_mut(number).filter(|request| !request.finished)
         else {
@@ -367,8 +373,8 @@ impl TrafficGenerator {
         let entry = Some(request.machine).filter(|machine| *machine != Slot::OUTSIDE);
         let (pod, passed) = (request.pod.take(), request.passed);
         let (route, denial) = (request.route.take(), request.denial.take());
-        let name_server = request.name_server.filter(|_| lost == Some(RequestLost::TimedOut));
-        let lost = if name_server.is_some() { Some(RequestLost::NoDns) } else { lost };
+        let name_server = request.name_server.filter(|_| lost == Some(RequestLossReason::TimedOut));
+        let lost = if name_server.is_some() { Some(RequestLossReason::NoDns) } else { lost };
         match lost {
             None => self.stats.record_success(latency),
             Some(reason) => self.stats.record_loss(reason),
@@ -418,7 +424,7 @@ impl TrafficGenerator {
                 return;
             }
             let number = first.number;
-            self.finish_request(cx, number, Some(RequestLost::TimedOut));
+            self.finish_request(cx, number, Some(RequestLossReason::TimedOut));
         }
     }
 }

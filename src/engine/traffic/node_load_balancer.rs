@@ -61,7 +61,7 @@ impl NodeLoadBalancer {
     }
 
     /// Discards all health state.
-    pub(super) fn crash(&mut self) {
+    pub(super) fn reset_health_state(&mut self) {
         let machines: Vec<Slot> = self.backends.iter().map(|backend| backend.machine).collect();
         *self = NodeLoadBalancer::new(&machines);
     }
@@ -89,7 +89,7 @@ impl NodeLoadBalancer {
         });
     }
 
-    pub(super) fn timer_fires(&mut self, ticket: TimerToken) -> bool {
+    pub(super) fn try_consume_check_timer(&mut self, ticket: TimerToken) -> bool {
         self.check_timer.rings(ticket)
     }
 

@@ -1,7 +1,7 @@
 //! A client's statistics: requests served, requests lost by reason, and latencies.
 
 use crate::kernel::Span;
-use crate::wire::observer_notes::RequestLost;
+use crate::wire::observer_notes::RequestLossReason;
 
 /// The number of histogram buckets. Latencies are measured in microseconds, with eight buckets per power of
 /// two, up to half an hour.
@@ -11,7 +11,7 @@ const SUB_BUCKETS: u32 = 8;
 
 /// The cumulative request statistics of one client.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Stats {
+pub struct ClientRequestStats {
     pub sent: u64,
     /// Requests served in time.
     pub served: u64,
@@ -25,32 +25,40 @@ pub struct Stats {
     latencies: Box<[u32]>,
 }
 
-impl Default for Stats {
+impl Default for ClientRequestStats {
     fn default() -> Self {
         let latencies = vec![0; BUCKETS].into_boxed_slice();
         let (no_endpoint, refused, timed_out, no_way) = (0, 0, 0, 0);
-        Stats { sent: 0, served: 0, no_endpoint, refused, timed_out, no_way, latencies }
+        ClientRequestStats {
+            sent: 0,
+            served: 0,
+            no_endpoint,
+            refused,
+            timed_out,
+            no_way,
+            latencies,
+        }
     }
 }
 
-impl Stats {
+impl ClientRequestStats {
     pub(super) fn record_success(&mut self, latency: Span) {
         self.served += 1;
         self.latencies[bucket_index(latency)] += 1;
     }
 
-    pub(super) fn record_loss(&mut self, reason: RequestLost) {
+    pub(super) fn record_loss(&mut self, reason: RequestLossReason) {
         match reason {
-            RequestLost::NoEndpoint | RequestLost::Unavailable => self.no_endpoint += 1,
-            RequestLost::Refused => self.refused += 1,
-            RequestLost::TimedOut => self.timed_out += 1,
-            RequestLost::Closed
-            | RequestLost::Pending
-            | RequestLost::NoName
-            | RequestLost::Leaves
-            | RequestLost::NoRule
-            | RequestLost::BadBackend
-            | RequestLost::NoDns => self.no_way += 1,
+            RequestLossReason::NoEndpoint | RequestLossReason::Unavailable => self.no_endpoint += 1,
+            RequestLossReason::Refused => self.refused += 1,
+            RequestLossReason::TimedOut => self.timed_out += 1,
+            RequestLossReason::Closed
+            | RequestLossReason::Pending
+            | RequestLossReason::NoName
+            | RequestLossReason::Leaves
+            | RequestLossReason::NoRule
+            | RequestLossReason::BadBackend
+            | RequestLossReason::NoDns => self.no_way += 1,
         }
     }
 
@@ -68,7 +76,7 @@ impl Stats {
             seen += u64::from(*count);
             seen >= rank
         });
-        index.map(upper_bound)
+        index.map(bucket_upper_bound)
     }
 }
 
@@ -85,7 +93,7 @@ fn bucket_index(span: Span) -> usize {
 }
 
 /// The longest duration in a bucket.
-fn upper_bound(bucket: usize) -> Span {
+fn bucket_upper_bound(bucket: usize) -> Span {
     let (row, part) = (bucket / SUB_BUCKETS as usize, (bucket % SUB_BUCKETS as usize) as u64);
     if row == 0 {
         return Span::micros(part + 1);
@@ -99,7 +107,7 @@ mod tests {
 
     #[test]
     fn latency_quantile_is_within_bucket_error_bound() {
-        let mut stats = Stats::default();
+        let mut stats = ClientRequestStats::default();
         for millis in 1..=1000 {
             stats.record_success(Span::millis(millis));
         }
@@ -108,7 +116,7 @@ mod tests {
             let want = Span::millis(millis);
             assert!(got >= want && got <= want + want / 8 + Span::micros(1), "{permille}: {got}");
         }
-        assert_eq!(Stats::default().latency(500), None);
-        assert!(upper_bound(bucket_index(Span::hours(5))) > Span::mins(30));
+        assert_eq!(ClientRequestStats::default().latency(500), None);
+        assert!(bucket_upper_bound(bucket_index(Span::hours(5))) > Span::mins(30));
     }
 }

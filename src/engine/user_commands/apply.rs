@@ -72,10 +72,10 @@ impl ApplyCommand {
             return Some(ApiCall::Get { kind: Kind::CustomResourceDefinition, key });
         }
         self.remaining.front()?;
-        Some(self.get_current())
+        Some(self.start_live_object_fetch())
     }
 
-    fn get_current(&mut self) -> ApiCall {
+    fn start_live_object_fetch(&mut self) -> ApiCall {
         self.step = ApplyStep::Get;
         let object = self
             .remaining
@@ -90,7 +90,7 @@ impl ApplyCommand {
         let object = self.remaining.front().map(with_default_namespace)?;
         match (self.step, result) {
             (ApplyStep::Map(kind), Ok(response)) => {
-                if !crd_serves(&response, kind) {
+                if !is_kind_served_by_crd(&response, kind) {
                     self.skip_unmapped_kind(kind, None);
                 }
                 self.next_call()
@@ -123,7 +123,7 @@ impl ApplyCommand {
                 ) && self.retries < MAX_RETRIES =>
             {
                 self.retries += 1;
-                Some(self.get_current())
+                Some(self.start_live_object_fetch())
             }
             (_, Err(status)) => self.on_failed(status.message),
         }
@@ -156,15 +156,15 @@ impl ApplyCommand {
 
     fn on_applied(&mut self) -> Option<ApiCall> {
         self.applied += 1;
-        self.advance()
+        self.advance_to_next_object()
     }
 
     fn on_failed(&mut self, error: impl Into<Str>) -> Option<ApiCall> {
         self.errors.push(error.into());
-        self.advance()
+        self.advance_to_next_object()
     }
 
-    fn advance(&mut self) -> Option<ApiCall> {
+    fn advance_to_next_object(&mut self) -> Option<ApiCall> {
         self.retries = 0;
         self.remaining.pop_front();
         self.next_call()
@@ -172,7 +172,7 @@ impl ApplyCommand {
 }
 
 /// Whether the CRD serves this kind and version.
-fn crd_serves(response: &ApiOk, kind: Kind) -> bool {
+fn is_kind_served_by_crd(response: &ApiOk, kind: Kind) -> bool {
     let ApiOk::Object(Object::Stored(stored)) = response else { return false };
     stored.definition().is_some_and(|crd| crd.is_of(kind) && crd.serves(kind.api_version()))
 }
@@ -187,9 +187,9 @@ fn with_default_namespace(object: &Object) -> Object {
 
 /// The merge patch from `current` to `desired`, or `None` if nothing differs.
 fn three_way_patch(current: &Object, desired: &Object) -> Option<Value> {
-    let last = last_applied(current).unwrap_or(Value::Null);
+    let last = parse_last_applied_config(current).unwrap_or(Value::Null);
     let mut live = current.to_json();
-    let mut next = match last_applied(desired) {
+    let mut next = match parse_last_applied_config(desired) {
         Some(mut manifest) => {
             let text = desired.meta().annotations.get(&ANNOTATION_LAST_APPLIED).map(Str::as_str);
             manifest["metadata"]["annotations"][ANNOTATION_LAST_APPLIED.as_str()] = text.into();
@@ -209,16 +209,16 @@ fn three_way_patch(current: &Object, desired: &Object) -> Option<Value> {
         // A list that is replaced as a whole still has its `null` fields, which mean "not set".
         [&mut live, &mut next].into_iter().for_each(remove_nulls);
     }
-    merge_patch(&live, &next)
+    compute_merge_patch(&live, &next)
 }
 
 /// Parses the object's last-applied-configuration annotation.
-fn last_applied(object: &Object) -> Option<Value> {
+fn parse_last_applied_config(object: &Object) -> Option<Value> {
     serde_json::from_str(object.meta().annotations.get(&ANNOTATION_LAST_APPLIED)?).ok()
 }
 
 /// The merge patch (RFC 7386) from one value to another; none when they are equal.
-fn merge_patch(from: &Value, to: &Value) -> Option<Value> {
+fn compute_merge_patch(from: &Value, to: &Value) -> Option<Value> {
     if from == to {
         return None;
     }
@@ -230,7 +230,7 @@ fn merge_patch(from: &Value, to: &Value) -> Option<Value> {
         .collect();
     for (name, value) in to {
         let change = match from.get(name) {
-            Some(before) => merge_patch(before, value),
+            Some(before) => compute_merge_patch(before, value),
             None => Some(value.clone()),
         };
         patch.extend(change.map(|change| (name.clone(), change)));
@@ -245,7 +245,7 @@ mod tests {
 
     fn assert_merge_patch(live: Value, last: Value, now: Value, want: Option<Value>) {
         let next = MergeStrategy::TYPED.merged(&live, &last, &now);
-        assert_eq!(merge_patch(&live, &next), want);
+        assert_eq!(compute_merge_patch(&live, &next), want);
     }
 
     #[test]

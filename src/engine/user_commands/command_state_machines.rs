@@ -3,7 +3,7 @@
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::kernel::{SimTime, Span};
 use crate::wire::api::{
-    ApiCall, ApiOk, DeleteOptions, ObjectPart, Patch, Scope, Status, StatusReason,
+    ApiCall, ApiOk, DeleteOptions, ListWatchScope, ObjectPart, Patch, Status, StatusReason,
 };
 use crate::wire::kubectl_messages::KubectlCommand;
 
@@ -95,7 +95,7 @@ impl CommandStage {
             }
             KubectlCommand::Delete { kind, key, grace_period_seconds } => {
                 let options = DeleteOptions { grace_period_seconds, ..DeleteOptions::default() };
-                single_call(ApiCall::Delete { kind, key, options })
+                start_single_call(ApiCall::Delete { kind, key, options })
             }
             KubectlCommand::Scale { kind, key, replicas } => {
                 get_then_patch(kind, key, Patch::Scale(replicas))
@@ -143,9 +143,9 @@ impl CommandStage {
             | KubectlCommand::SignIn { .. }
             | KubectlCommand::Etcdctl { .. }
             | KubectlCommand::EtcdctlAt { .. }
-            | KubectlCommand::Flood(_) => done(Ok("ok".into())),
+            | KubectlCommand::Flood(_) => finish_command(Ok("ok".into())),
             KubectlCommand::CreateToken { account, request } => {
-                single_call(ApiCall::Token { account, request: Box::new(request) })
+                start_single_call(ApiCall::Token { account, request: Box::new(request) })
             }
         }
     }
@@ -156,10 +156,10 @@ impl CommandStage {
         now: SimTime,
     ) -> (CommandStage, CommandAction) {
         match self {
-            CommandStage::Single => done(result.map(|_| Str::from("ok"))),
+            CommandStage::Single => finish_command(result.map(|_| Str::from("ok"))),
             CommandStage::Find(change) => match result {
                 Ok(response) => patch_if_allowed(*change, &response),
-                Err(status) => done(Err(status)),
+                Err(status) => finish_command(Err(status)),
             },
             CommandStage::Applying(mut apply) => {
                 let next = apply.on_response(result);
@@ -167,34 +167,39 @@ impl CommandStage {
             }
             CommandStage::Read { target, edit } => match (result, &edit) {
                 (Ok(ApiOk::Object(deployment)), WorkloadEdit::Undo { .. }) => {
-                    let scope = Scope { namespace: Some(target.1.namespace), ..Scope::default() };
+                    let scope = ListWatchScope {
+                        namespace: Some(target.1.namespace),
+                        ..ListWatchScope::default()
+                    };
                     let next = CommandAction::Call(ApiCall::List { kind: Kind::ReplicaSet, scope });
                     (CommandStage::History { deployment, edit }, next)
                 }
                 (Ok(ApiOk::Object(workload)), _) => write_workload(&workload, edit, &[], now),
-                (other, _) => done(other.map(|_| Str::new())),
+                (other, _) => finish_command(other.map(|_| Str::new())),
             },
             CommandStage::Write { target, edit } => match result {
                 Err(status) if status.reason == StatusReason::Conflict => {
                     read_workload(target, edit)
                 }
-                other => done(other.map(|_| Str::from("ok"))),
+                other => finish_command(other.map(|_| Str::from("ok"))),
             },
             CommandStage::FromCronJob => match result {
                 Ok(ApiOk::Object(cron_job)) => edits::job_from_cron_job(&cron_job)
-                    .map_or_else(client_error, |object| single_call(ApiCall::Create { object })),
-                other => done(other.map(|_| Str::new())),
+                    .map_or_else(fail_with_client_error, |object| {
+                        start_single_call(ApiCall::Create { object })
+                    }),
+                other => finish_command(other.map(|_| Str::new())),
             },
             CommandStage::Replace => match result {
                 Ok(ApiOk::Object(object)) => {
-                    single_call(ApiCall::Update { object, part: ObjectPart::Main })
+                    start_single_call(ApiCall::Update { object, part: ObjectPart::Main })
                 }
-                Ok(_) => done(Ok(Str::new())),
-                Err(status) => done(Err(status)),
+                Ok(_) => finish_command(Ok(Str::new())),
+                Err(status) => finish_command(Err(status)),
             },
             CommandStage::History { deployment, edit } => match result {
                 Ok(ApiOk::List { items, .. }) => write_workload(&deployment, edit, &items, now),
-                other => done(other.map(|_| Str::new())),
+                other => finish_command(other.map(|_| Str::new())),
             },
             CommandStage::Draining(mut drain) => {
                 let next = drain.on_response(result, now);
@@ -204,12 +209,12 @@ impl CommandStage {
     }
 }
 
-fn done(result: Result<Str, Status>) -> (CommandStage, CommandAction) {
+fn finish_command(result: Result<Str, Status>) -> (CommandStage, CommandAction) {
     (CommandStage::Single, CommandAction::Done(result.map_err(|status| status.message)))
 }
 
 /// Fails on the client side, without another call.
-const fn client_error(message: Str) -> (CommandStage, CommandAction) {
+const fn fail_with_client_error(message: Str) -> (CommandStage, CommandAction) {
     (CommandStage::Single, CommandAction::Done(Err(message)))
 }
 
@@ -218,12 +223,12 @@ fn patch_if_allowed(change: ApiCall, response: &ApiOk) -> (CommandStage, Command
     if let (ApiCall::Patch { patch, .. }, ApiOk::Object(object)) = (&change, response)
         && let Some(message) = edits::patch_error(object, patch)
     {
-        return client_error(message);
+        return fail_with_client_error(message);
     }
-    single_call(change)
+    start_single_call(change)
 }
 
-fn single_call(call: ApiCall) -> (CommandStage, CommandAction) {
+fn start_single_call(call: ApiCall) -> (CommandStage, CommandAction) {
     (CommandStage::Single, CommandAction::Call(call))
 }
 
@@ -260,7 +265,7 @@ fn write_workload(
             let stage = CommandStage::Write { target: (workload.kind(), workload.key()), edit };
             (stage, CommandAction::Call(ApiCall::Update { object, part: ObjectPart::Main }))
         }
-        Ok(EditOutcome::Skipped(text)) => done(Ok(text)),
-        Err(message) => client_error(message),
+        Ok(EditOutcome::Skipped(text)) => finish_command(Ok(text)),
+        Err(message) => fail_with_client_error(message),
     }
 }

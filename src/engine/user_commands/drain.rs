@@ -8,13 +8,14 @@
 //! Source: kubernetes/kubectl:pkg/drain/drain.go, pkg/cmd/drain/drain.go.
 
 use prova_protocol::kubectl_rules::drain::{
-    DaemonSetLookup, DrainFilter, Flags, POLL_SECONDS, RETRY_SECONDS, daemon_set_of,
+    DaemonSetLookup, DrainFilter, DrainOverrideFlags, POLL_SECONDS, RETRY_SECONDS,
+    owning_daemon_set_name,
 };
 
 use crate::api::{Kind, Node, Object, ObjectKey, Resource as _, Str, Uid};
 use crate::kernel::{SimTime, Span};
 use crate::wire::api::{
-    ApiCall, ApiOk, DeleteOptions, FieldSelector, Patch, Scope, Status, StatusReason,
+    ApiCall, ApiOk, DeleteOptions, FieldSelector, ListWatchScope, Patch, Status, StatusReason,
 };
 use crate::wire::kubectl_messages::DrainFlags;
 
@@ -127,7 +128,7 @@ impl DrainCommand {
         let field = Some(FieldSelector::NodeName(self.node.clone()));
         CommandAction::Call(ApiCall::List {
             kind: Kind::Pod,
-            scope: Scope { field, ..Scope::default() },
+            scope: ListWatchScope { field, ..ListWatchScope::default() },
         })
     }
 
@@ -135,10 +136,13 @@ impl DrainCommand {
     /// evicted.
     fn select_pods(&mut self, items: &[Object], now: SimTime) {
         let DrainFlags { ignore_daemonsets, delete_emptydir_data, force, .. } = self.flags;
-        let mut filter = DrainFilter::new(Flags { ignore_daemonsets, delete_emptydir_data, force });
+        let mut filter =
+            DrainFilter::new(DrainOverrideFlags { ignore_daemonsets, delete_emptydir_data, force });
         for pod in items {
             let json = pod.to_json();
-            if filter.should_remove(&json, daemon_set_of(&json).map(|_| DaemonSetLookup::Found)) {
+            if filter
+                .should_remove(&json, owning_daemon_set_name(&json).map(|_| DaemonSetLookup::Found))
+            {
                 let (key, uid) = (pod.key(), pod.meta().uid);
                 self.pods.push(DrainingPod {
                     key,
@@ -151,7 +155,7 @@ impl DrainCommand {
         }
         self.errors = filter.errors();
         if self.errors.is_empty() {
-            self.lines.extend(filter.warning());
+            self.lines.extend(filter.format_warning_line());
         } else {
             self.pods.clear();
         }
@@ -162,7 +166,7 @@ impl DrainCommand {
             self.fail_with_timeout();
         }
         let earliest = self.pods.iter().enumerate().min_by_key(|(index, pod)| (pod.next, *index));
-        let Some((index, pod)) = earliest else { return CommandAction::Done(self.outcome()) };
+        let Some((index, pod)) = earliest else { return CommandAction::Done(self.finish_drain()) };
         self.step = DrainStep::Pod(index);
         let (key, next) = (pod.key.clone(), pod.next);
         let call = if pod.evicted {
@@ -251,7 +255,7 @@ impl DrainCommand {
         }
     }
 
-    fn outcome(&mut self) -> Result<Str, Str> {
+    fn finish_drain(&mut self) -> Result<Str, Str> {
         if self.errors.is_empty() {
             self.lines.push(format!("node/{} drained", self.node));
             return Ok(self.lines.join("\n").into());

@@ -1,6 +1,6 @@
 //! Read-modify-write commands, implemented with the built-in kubectl's logic.
 
-use prova_protocol::json_field_access::Json as _;
+use prova_protocol::json_field_access::JsonFieldAccess as _;
 use prova_protocol::kubectl_rules::{job, labels, pod_template, rollout, taints};
 use serde_json::{Value, json};
 
@@ -47,13 +47,13 @@ impl WorkloadEdit {
         match self {
             WorkloadEdit::Image { container, image } => {
                 let pattern = if container.is_empty() { "*" } else { container };
-                pod_template::set_image(json.at_mut("spec.template.spec"), pattern, image)?;
+                pod_template::set_image(json.value_at_mut("spec.template.spec"), pattern, image)?;
             }
             WorkloadEdit::Undo { revision } => {
                 let revisions =
                     rollout::owned_revisions(&json, replica_sets.iter().map(Object::to_json));
-                let target =
-                    rollout::undo_target(&json, &revisions, *revision).map_err(format_error)?;
+                let target = rollout::find_rollback_revision(&json, &revisions, *revision)
+                    .map_err(format_error)?;
                 if let Some(text) =
                     rollout::skipped_undo_message(&json, target, *revision).map_err(format_error)?
                 {
@@ -61,8 +61,8 @@ impl WorkloadEdit {
                 }
                 let (template, annotations) =
                     rollout::rollback_template_and_annotations(&json, target);
-                json.set("spec.template", template);
-                json.set("metadata.annotations", annotations);
+                json.set_value_at("spec.template", template);
+                json.set_value_at("metadata.annotations", annotations);
             }
             WorkloadEdit::Pause(true) => {
                 json = changed(&json, rollout::RolloutChange::Pause).map_err(format_error)?
@@ -102,7 +102,8 @@ pub(super) fn patch_error(object: &Object, patch: &Patch) -> Option<Str> {
     let Patch::Labels(changes) = patch else { return None };
     let json = object.to_json();
     changes.iter().find_map(|(key, value)| {
-        let old = labels::overwritten_value(json.at("metadata.labels"), key, value.as_deref())?;
+        let old =
+            labels::overwritten_value(json.value_at("metadata.labels"), key, value.as_deref())?;
         Some(format_error(labels::overwrite_error(key, old)))
     })
 }

@@ -11,7 +11,9 @@ mod watchers;
 
 use crate::kernel::{OrderedMap, Purpose, SimTime, Slot, Span};
 use crate::wire::etcd::{EtcdIn, EtcdReply, EtcdRequest, EtcdResult, Key, LeaseId, Revision};
-use crate::wire::etcd_load_messages::{ClientNote, KEY_PREFIX, Load, LoadIn};
+use crate::wire::etcd_load_messages::{
+    ClientHistoryEvent, EtcdLoadMessage, EtcdLoadSpec, KEY_PREFIX,
+};
 use crate::wire::kubectl_messages::KubectlIn;
 use crate::wire::{Cx, Note};
 
@@ -34,7 +36,7 @@ pub(super) struct EtcdLoadGenerators {
 #[derive(Clone, Debug)]
 struct LoadGenerator {
     number: u32,
-    load: Load,
+    load: EtcdLoadSpec,
     ends_at: SimTime,
     keys: Vec<Key>,
     clients: Vec<LoadClient>,
@@ -46,7 +48,7 @@ struct LoadGenerator {
 
 #[derive(Clone, Debug)]
 struct LoadClient {
-    routing: Routing,
+    routing: MemberRoutingPolicy,
     /// The index of the client's current member.
     member: usize,
     /// The revision of the last response.
@@ -58,7 +60,7 @@ struct LoadClient {
 
 /// How a client picks a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Routing {
+enum MemberRoutingPolicy {
     /// A random member for each request.
     Random,
     /// The client uses the same member until a request fails.
@@ -86,18 +88,20 @@ enum ResponseAction {
 }
 
 impl EtcdLoadGenerators {
-    pub(super) fn handle(&mut self, cx: &mut Cx<'_>, message: LoadIn) {
+    pub(super) fn handle_load_message(&mut self, cx: &mut Cx<'_>, message: EtcdLoadMessage) {
         match message {
-            LoadIn::Start(load) => {
+            EtcdLoadMessage::Start(load) => {
                 let number = u32::try_from(self.loads.len()).unwrap_or(u32::MAX);
                 self.loads.push(LoadGenerator::start(cx, number, *load));
             }
-            LoadIn::Arrival(load) => self.with_load(load, |running| running.on_arrival(cx)),
-            LoadIn::Renew(load, client) => {
-                self.with_load(load, |running| running.renew(cx, client as usize))
+            EtcdLoadMessage::Arrival(load) => {
+                self.with_load(load, |running| running.on_arrival(cx))
             }
-            LoadIn::Reconnect(load, watcher) => {
-                self.with_load(load, |running| running.reconnect(cx, watcher))
+            EtcdLoadMessage::Renew(load, client) => {
+                self.with_load(load, |running| running.renew_or_end_lease(cx, client as usize))
+            }
+            EtcdLoadMessage::Reconnect(load, watcher) => {
+                self.with_load(load, |running| running.reconnect_watcher(cx, watcher))
             }
         }
     }
@@ -129,8 +133,14 @@ impl EtcdLoadGenerators {
 }
 
 impl LoadGenerator {
-    fn start(cx: &mut Cx<'_>, number: u32, load: Load) -> LoadGenerator {
-        let routings = [Routing::Random, Routing::FailOver, Routing::Pinned].into_iter().cycle();
+    fn start(cx: &mut Cx<'_>, number: u32, load: EtcdLoadSpec) -> LoadGenerator {
+        let routings = [
+            MemberRoutingPolicy::Random,
+            MemberRoutingPolicy::FailOver,
+            MemberRoutingPolicy::Pinned,
+        ]
+        .into_iter()
+        .cycle();
         let clients = routings.take(load.clients as usize).map(|routing| LoadClient {
             routing,
             member: cx.chance(LOAD_RANDOM_STREAM).index(load.members.len()),
@@ -164,15 +174,15 @@ impl LoadGenerator {
         } else {
             self.load.timeout
         };
-        cx.after(pause, KubectlIn::EtcdLoad(LoadIn::Arrival(self.number)));
+        cx.after(pause, KubectlIn::EtcdLoad(EtcdLoadMessage::Arrival(self.number)));
     }
 
-    fn next_id(&mut self) -> u64 {
+    fn allocate_id(&mut self) -> u64 {
         self.last_id += 1;
         self.last_id
     }
 
-    fn send(
+    fn send_client_request(
         &mut self,
         cx: &mut Cx<'_>,
         client: usize,
@@ -181,13 +191,15 @@ impl LoadGenerator {
     ) {
         let Some(sender) = self.clients.get(client) else { return };
         let member = match sender.routing {
-            Routing::Random => cx.chance(LOAD_RANDOM_STREAM).index(self.load.members.len()),
-            Routing::FailOver | Routing::Pinned => sender.member,
+            MemberRoutingPolicy::Random => {
+                cx.chance(LOAD_RANDOM_STREAM).index(self.load.members.len())
+            }
+            MemberRoutingPolicy::FailOver | MemberRoutingPolicy::Pinned => sender.member,
         };
         let Some(to) = self.load.members.get(member).copied() else { return };
-        let (id, deadline) = (self.next_id(), cx.now() + self.load.timeout);
+        let (id, deadline) = (self.allocate_id(), cx.now() + self.load.timeout);
         self.pending.insert(id, PendingLoadRequest { client, member, deadline, purpose });
-        record_client_event(cx, || ClientNote::Sent(id, to, request.clone()));
+        record_client_event(cx, || ClientHistoryEvent::Sent(id, to, request.clone()));
         cx.stream(to, EtcdIn::Client { id, request: Box::new(request) });
     }
 
@@ -199,7 +211,7 @@ impl LoadGenerator {
             .is_some_and(|(_, request)| request.deadline <= cx.now())
         {
             let Some((id, pending)) = self.pending.pop_first() else { return };
-            record_client_event(cx, || ClientNote::Ended(id, None));
+            record_client_event(cx, || ClientHistoryEvent::Ended(id, None));
             self.on_failure(pending);
         }
     }
@@ -207,7 +219,7 @@ impl LoadGenerator {
     fn on_response(&mut self, cx: &mut Cx<'_>, id: u64, result: &EtcdResult) {
         self.expire_requests(cx);
         let Some(pending) = self.pending.remove(&id) else { return };
-        record_client_event(cx, || ClientNote::Ended(id, Some(result.clone())));
+        record_client_event(cx, || ClientHistoryEvent::Ended(id, Some(result.clone())));
         let Ok(response) = result else { return self.on_failure(pending) };
         let Some(client) = self.clients.get_mut(pending.client) else { return };
         client.revision = response.header().revision;
@@ -216,7 +228,7 @@ impl LoadGenerator {
             ResponseAction::Key(key) => {
                 client.mod_revisions.insert(key, requests::mod_revision(response));
             }
-            ResponseAction::Grant(lease) => self.acquire(cx, pending.client, lease),
+            ResponseAction::Grant(lease) => self.try_acquire_lock(cx, pending.client, lease),
             ResponseAction::Lock(lease) => {
                 self.on_acquire_response(cx, (pending.client, lease), response)
             }
@@ -225,7 +237,7 @@ impl LoadGenerator {
 
     fn on_failure(&mut self, pending: PendingLoadRequest) {
         let Some(client) = self.clients.get_mut(pending.client) else { return };
-        if client.routing == Routing::FailOver && client.member == pending.member {
+        if client.routing == MemberRoutingPolicy::FailOver && client.member == pending.member {
             client.member = (client.member + 1) % self.load.members.len();
         }
         if matches!(pending.purpose, ResponseAction::Grant(_) | ResponseAction::Lock(_)) {
@@ -238,6 +250,6 @@ fn load_index(id: u64) -> Option<u32> {
     u32::try_from((id >> LOAD_SHIFT).checked_sub(1)?).ok()
 }
 
-fn record_client_event(cx: &mut Cx<'_>, note: impl FnOnce() -> ClientNote) {
+fn record_client_event(cx: &mut Cx<'_>, note: impl FnOnce() -> ClientHistoryEvent) {
     cx.note(|| Note::EtcdClient(Box::new(note())));
 }

@@ -22,7 +22,7 @@ use crate::wire::etcdctl_commands::{self, EtcdctlRequest, LAST_LEASE};
 use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
 use crate::wire::{Cx, Note};
 
-use keep_alive::KeepAlive;
+use keep_alive::LeaseKeepAliveCommand;
 use watch::WatchCommands;
 
 /// Source: etcd-io/etcd:etcdctl/ctlv3/ctl.go, `defaultCommandTimeOut`.
@@ -30,10 +30,10 @@ const COMMAND_TIMEOUT: Span = Span::secs(5);
 
 /// The running `etcdctl` commands, by ID.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Etcdctl {
+pub(super) struct EtcdctlCommandRunner {
     waiting: OrderedMap<u64, PendingCommand>,
     watches: WatchCommands,
-    keep_alives: OrderedMap<u64, KeepAlive>,
+    keep_alives: OrderedMap<u64, LeaseKeepAliveCommand>,
     /// The leases granted by earlier commands, oldest first.
     leases: Vec<LeaseId>,
 }
@@ -49,7 +49,7 @@ struct PendingCommand {
     is_sent: bool,
 }
 
-impl Etcdctl {
+impl EtcdctlCommandRunner {
     pub(super) fn begin(&mut self, cx: &mut Cx<'_>, id: u64, command: KubectlCommand) {
         let text: Str = command.to_string().into();
         record_command_output(cx, &text, None);
@@ -62,7 +62,7 @@ impl Etcdctl {
             return;
         };
         if endpoints.is_empty()
-            && let Err(error) = text.parse::<etcdctl_commands::Etcdctl>()
+            && let Err(error) = text.parse::<etcdctl_commands::EtcdctlCommandLine>()
         {
             return record_command_output(
                 cx,
@@ -86,10 +86,11 @@ impl Etcdctl {
                 );
             }
             EtcdctlRequest::Watch(watch, duration) => {
-                self.watches.begin(cx, (id, text), (slots, watch), duration);
+                self.watches.start_watch(cx, (id, text), (slots, watch), duration);
             }
             EtcdctlRequest::KeepAlive(lease, duration) => {
-                let running = KeepAlive::begin(cx, (id, text), (slots, lease), duration);
+                let running =
+                    LeaseKeepAliveCommand::begin(cx, (id, text), (slots, lease), duration);
                 self.keep_alives.insert(id, running);
             }
             EtcdctlRequest::CompactAll => {
@@ -102,7 +103,7 @@ impl Etcdctl {
         let seeks_leader = matches!(command.request, EtcdRequest::MoveLeader(_));
         command.is_sent = command.endpoints.len() == 1 && !seeks_leader;
         let first = if command.is_sent { &command.request } else { &EtcdRequest::Status };
-        command.endpoints.iter().for_each(|(to, _)| send(cx, *to, id, first.clone()));
+        command.endpoints.iter().for_each(|(to, _)| send_etcd_request(cx, *to, id, first.clone()));
         cx.after(COMMAND_TIMEOUT, KubectlIn::GiveUp(id));
         self.waiting.insert(id, command);
     }
@@ -152,7 +153,7 @@ impl Etcdctl {
                     self.keep_alives.remove(&id);
                 }
                 if let Some(outcome) = self.on_response(cx, (from, id), &result) {
-                    self.finish(cx, id, outcome);
+                    self.finish_command(cx, id, outcome);
                 }
             }
             EtcdReply::Watch(response) => self.watches.on_response(cx, from, &response),
@@ -187,7 +188,7 @@ impl Etcdctl {
             }
         }
         if !command.is_sent {
-            send(cx, command.connected.pop()?, id, command.request.clone());
+            send_etcd_request(cx, command.connected.pop()?, id, command.request.clone());
             command.is_sent = true;
         }
         None
@@ -200,11 +201,11 @@ impl Etcdctl {
         }
         if let Some(command) = self.waiting.get(&id) {
             let error = output::format_error(&command.request, EtcdError::DeadlineExceeded);
-            self.finish(cx, id, Err(error));
+            self.finish_command(cx, id, Err(error));
         }
     }
 
-    fn finish(&mut self, cx: &mut Cx<'_>, id: u64, outcome: Result<Str, Str>) {
+    fn finish_command(&mut self, cx: &mut Cx<'_>, id: u64, outcome: Result<Str, Str>) {
         if let Some(command) = self.waiting.remove(&id) {
             record_command_output(cx, &command.text, Some(outcome));
         }
@@ -226,7 +227,7 @@ impl PendingCommand {
     }
 }
 
-fn send(cx: &mut Cx<'_>, to: Slot, id: u64, request: EtcdRequest) {
+fn send_etcd_request(cx: &mut Cx<'_>, to: Slot, id: u64, request: EtcdRequest) {
     cx.stream(to, EtcdIn::Client { id, request: Box::new(request) });
 }
 

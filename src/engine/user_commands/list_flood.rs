@@ -4,7 +4,7 @@
 
 use crate::api::Str;
 use crate::kernel::SimTime;
-use crate::wire::api::{ApiCall, Scope};
+use crate::wire::api::{ApiCall, ListWatchScope};
 use crate::wire::kubectl_messages::ListFlood;
 use crate::wire::{Cx, Note};
 
@@ -23,14 +23,14 @@ impl UserCommands {
     pub(super) fn start_flood(&mut self, cx: &mut Cx<'_>, flood: ListFlood, text: Str) {
         let (id, in_flight, ends_at) = (self.last_id, flood.at_once, cx.now() + flood.lasting);
         self.floods.insert(id, RunningFlood { flood, text, ends_at, in_flight });
-        (0..in_flight).for_each(|_| self.list_all(cx, id));
+        (0..in_flight).for_each(|_| self.send_flood_list_request(cx, id));
     }
 
     /// Called when a list request succeeds or fails.
     pub(super) fn on_flood_response(&mut self, cx: &mut Cx<'_>, id: u64) {
         let Some(running) = self.floods.get_mut(&id) else { return };
         if cx.now() < running.ends_at {
-            return self.list_all(cx, id);
+            return self.send_flood_list_request(cx, id);
         }
         running.in_flight -= 1;
         if running.in_flight == 0
@@ -40,12 +40,12 @@ impl UserCommands {
         }
     }
 
-    fn list_all(&mut self, cx: &mut Cx<'_>, id: u64) {
+    fn send_flood_list_request(&mut self, cx: &mut Cx<'_>, id: u64) {
         let Some(RunningFlood { flood: ListFlood { user, kind, .. }, .. }) = self.floods.get(&id)
         else {
             return;
         };
-        let call = ApiCall::List { kind: *kind, scope: Scope::default() };
+        let call = ApiCall::List { kind: *kind, scope: ListWatchScope::default() };
         let signer = crate::client::Signer { user: user.clone(), login: None };
         self.client.call_for(cx, (id, Some(signer)), (call, None));
     }

@@ -42,7 +42,7 @@ use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
 use crate::wire::{Cx, Note};
 
 use command_state_machines::{CommandAction, CommandStateMachine};
-use etcdctl::Etcdctl;
+use etcdctl::EtcdctlCommandRunner;
 use list_flood::RunningFlood;
 
 /// kubectl's request rate limit.
@@ -59,7 +59,7 @@ pub struct UserCommands {
     jobs: OrderedMap<u64, CommandStateMachine>,
     /// The API calls that are waiting to be sent after a delay, by job ID.
     delayed_calls: OrderedMap<u64, ApiCall>,
-    etcdctl: Etcdctl,
+    etcdctl: EtcdctlCommandRunner,
     floods: OrderedMap<u64, RunningFlood>,
     loads: etcd_load::EtcdLoadGenerators,
     last_id: u64,
@@ -73,7 +73,7 @@ impl UserCommands {
             client: ApiClient::new(config, balancer, |timer| KubectlIn::Client(timer).into()),
             jobs: OrderedMap::new(),
             delayed_calls: OrderedMap::new(),
-            etcdctl: Etcdctl::default(),
+            etcdctl: EtcdctlCommandRunner::default(),
             floods: OrderedMap::new(),
             loads: etcd_load::EtcdLoadGenerators::default(),
             last_id: 0,
@@ -91,7 +91,7 @@ impl UserCommands {
         self.jobs.clear();
         self.delayed_calls.clear();
         self.floods.clear();
-        self.etcdctl = Etcdctl::default();
+        self.etcdctl = EtcdctlCommandRunner::default();
     }
 
     /// Passes a member's reply to the load generators. Returns whether they consumed it.
@@ -119,8 +119,8 @@ impl UserCommands {
             KubectlIn::Api(reply) => self.client.handle(cx, from, reply),
             KubectlIn::Client(timer) => self.client.timer(cx, timer),
             KubectlIn::Do(command) => self.start_command(cx, *command),
-            KubectlIn::EtcdLoad(message) => self.loads.handle(cx, message),
-            KubectlIn::Retry(job) => self.retry(cx, job),
+            KubectlIn::EtcdLoad(message) => self.loads.handle_load_message(cx, message),
+            KubectlIn::Retry(job) => self.send_delayed_call(cx, job),
             KubectlIn::GiveUp(command) => self.etcdctl.on_timer(cx, command),
         }
         while let Some(incoming) = self.client.next() {
@@ -183,7 +183,7 @@ impl UserCommands {
         }
     }
 
-    fn retry(&mut self, cx: &mut Cx<'_>, job: u64) {
+    fn send_delayed_call(&mut self, cx: &mut Cx<'_>, job: u64) {
         if let Some(call) = self.delayed_calls.remove(&job) {
             self.advance_job(cx, job, CommandAction::Call(call));
         }

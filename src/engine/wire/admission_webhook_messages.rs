@@ -34,7 +34,7 @@ pub struct WebhookResponseSpec {
 
 /// A webhook call from an API server to a pod.
 #[derive(Clone, Debug)]
-pub struct Review {
+pub struct AdmissionWebhookCall {
     /// The calling API server.
     pub server: Slot,
     /// The source address that network policies see.
@@ -51,7 +51,7 @@ pub struct Review {
     pub state: ReviewState,
 }
 
-impl Review {
+impl AdmissionWebhookCall {
     /// Adds this call and its state to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         digest.fold_content(&(self.call, self.place));

@@ -17,7 +17,7 @@ use crate::kernel::{Digest, Span, TimerToken};
 use super::credentials::{Login, TokenRequest};
 
 pub use super::api_reply::{
-    ApiOk, ApiReply, ApiResponse, ConnectionCounters, Retry, WatchChange, WatchEvent,
+    ApiOk, ApiReply, ApiResponse, ConnectionCounters, RetryAfterDirective, WatchChange, WatchEvent,
 };
 pub use super::status_errors::{Status, StatusReason};
 
@@ -53,7 +53,7 @@ pub enum ApiCall {
     /// Read one object.
     Get { kind: Kind, key: ObjectKey },
     /// List objects at a single resource version.
-    List { kind: Kind, scope: Scope },
+    List { kind: Kind, scope: ListWatchScope },
     /// Create an object. `generateName` gets a random five-character suffix.
     Create { object: Object },
     /// Replace an object. Returns 409 if a nonzero `resourceVersion` differs from the stored one.
@@ -92,7 +92,7 @@ pub enum ObjectPart {
 
 /// Selects the objects of a list or watch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Scope {
+pub struct ListWatchScope {
     /// Restricts the scope to one namespace.
     pub namespace: Option<Str>,
     /// A label selector.
@@ -163,12 +163,12 @@ pub struct DeleteOptions {
     pub grace_period_seconds: Option<i64>,
     /// A UID precondition; a mismatch returns 409.
     pub uid: Option<Uid>,
-    pub propagation: Propagation,
+    pub propagation: DeletionPropagation,
 }
 
 /// The deletion propagation policy for dependents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Propagation {
+pub enum DeletionPropagation {
     /// Dependents are garbage-collected after the owner is deleted.
     #[default]
     Background,
@@ -180,17 +180,17 @@ pub enum Propagation {
 
 /// A request to start a watch.
 #[derive(Clone, Debug)]
-pub struct WatchStart {
+pub struct WatchStartRequest {
     pub watch: WatchId,
     pub user: Str,
     /// The caller's credentials, as in [`ApiRequest`].
     pub login: Option<Arc<Login>>,
     pub kind: Kind,
-    pub scope: Scope,
+    pub scope: ListWatchScope,
     /// The resource version after which the watch starts.
     pub from: u64,
     /// An optional rate limit on events. Applies only to watches of all objects of a kind.
-    pub pace: Option<WatchPace>,
+    pub pace: Option<WatchRateLimit>,
 }
 
 /// A rate limit for watch events. Changes in between are batched.
@@ -198,7 +198,7 @@ pub struct WatchStart {
 /// Simplified: upstream sends each change separately, and kube-proxy waits for `minSyncPeriod`. Here the
 /// server batches changes once for all proxies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct WatchPace {
+pub struct WatchRateLimit {
     /// The average interval between messages.
     pub period: Span,
     /// The number of messages allowed in a burst.

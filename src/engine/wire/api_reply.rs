@@ -40,14 +40,14 @@ pub struct ApiResponse {
     pub id: CallId,
     pub result: Result<ApiOk, Status>,
     /// Set if the call was throttled.
-    pub retry: Option<Box<Retry>>,
+    pub retry: Option<Box<RetryAfterDirective>>,
 }
 
 /// The `Retry-After` header.
 ///
 /// Includes the request, so that clients need not keep a copy.
 #[derive(Clone, Debug)]
-pub struct Retry {
+pub struct RetryAfterDirective {
     pub after: Span,
     /// The request to resend.
     pub request: Box<ApiRequest>,

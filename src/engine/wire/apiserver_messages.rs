@@ -2,8 +2,8 @@
 
 use crate::kernel::{Digest, Slot};
 
-use super::admission_webhook_messages::Review;
-use super::api::{ApiRequest, WatchId, WatchStart};
+use super::admission_webhook_messages::AdmissionWebhookCall;
+use super::api::{ApiRequest, WatchId, WatchStartRequest};
 use super::etcd::EtcdReply;
 
 #[doc(hidden)]
@@ -20,7 +20,7 @@ pub enum ApiServerIn {
     /// A client request. The reply is `ApiReply::Response`.
     Request(Box<ApiRequest>),
     /// Starts a watch.
-    Watch(Box<WatchStart>),
+    Watch(Box<WatchStartRequest>),
     /// Stops a watch.
     StopWatch(WatchId),
     /// A keepalive. The reply is `ApiReply::Pong`.
@@ -32,7 +32,7 @@ pub enum ApiServerIn {
     /// An etcd response or watch event.
     Etcd(EtcdReply),
     /// An admission webhook call has finished.
-    Reviewed(Box<Review>),
+    Reviewed(Box<AdmissionWebhookCall>),
     /// The response of the authorization webhook (`authorization-mode: Webhook`).
     AccessReviewed {
         /// The review's ID.

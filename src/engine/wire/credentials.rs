@@ -19,7 +19,7 @@ pub const CLUSTER_CA: Str = arcstr::literal!("kubernetes");
 pub struct Login {
     pub credential: Credential,
     /// The impersonated identity (`--as`, `--as-group`), if any.
-    pub acts_as: Option<ActsAs>,
+    pub acts_as: Option<ImpersonatedIdentity>,
 }
 
 /// An authentication credential.
@@ -80,7 +80,7 @@ pub struct TokenClaims {
 
 /// An impersonated identity.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct ActsAs {
+pub struct ImpersonatedIdentity {
     /// The value of `--as`.
     pub user: Str,
     /// The values of `--as-group`.
@@ -138,7 +138,7 @@ impl Login {
     }
 }
 
-impl fmt::Display for ActsAs {
+impl fmt::Display for ImpersonatedIdentity {
     /// Formats as flags, such as ` --as=ayse --as-group=dev`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, " --as={}", self.user)?;

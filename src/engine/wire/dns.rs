@@ -38,7 +38,7 @@ pub enum DnsAnswer {
 
 /// A DNS answer and its source.
 #[derive(Clone, Debug)]
-pub struct Lookup {
+pub struct DnsLookupResult {
     pub answer: DnsAnswer,
     /// The remaining time to live.
     pub ttl: Span,
@@ -63,7 +63,7 @@ pub struct DnsQuery {
 }
 
 /// A Service's fully qualified domain name.
-pub fn name_of(service: &ObjectKey) -> String {
+pub fn service_fqdn(service: &ObjectKey) -> String {
     format!("{}.{}.svc.cluster.local", service.name, service.namespace)
 }
 
@@ -72,7 +72,7 @@ pub fn records<'s>(
     service: &Service,
     slices: impl IntoIterator<Item = &'s Arc<EndpointSlice>>,
 ) -> Vec<DnsRecord> {
-    let (fqdn, spec) = (name_of(&service.metadata.key()), &service.spec);
+    let (fqdn, spec) = (service_fqdn(&service.metadata.key()), &service.spec);
     let record =
         |name: &str, kind, data: &str| DnsRecord { name: name.into(), kind, data: data.into() };
     // Only named ports have SRV records.

@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use crate::kernel::{Digest, Slot, Span};
 
-use super::etcd::{EtcdRequest, EtcdResult, WatchCreate, WatchId, WatchResponse};
+use super::etcd::{EtcdRequest, EtcdResult, WatchCreateRequest, WatchId, WatchResponse};
 
 /// The prefix of all keys that the load generator writes.
 pub const KEY_PREFIX: &str = "/load/";
 
 /// Clients that send requests straight to the members of etcd.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Load {
+pub struct EtcdLoadSpec {
     /// The addresses of the members.
     pub members: Vec<Slot>,
     /// How many clients send requests.
@@ -26,11 +26,11 @@ pub struct Load {
     pub timeout: Span,
     pub duration: Span,
     /// The operations with their weights.
-    pub mix: Vec<(Operation, u32)>,
+    pub mix: Vec<(EtcdLoadOperation, u32)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Operation {
+pub enum EtcdLoadOperation {
     /// Writes a unique value.
     Put,
     /// Reads linearizably.
@@ -48,9 +48,9 @@ pub enum Operation {
 
 /// A message to the etcd load generators. Timers identify a generator and its client or watcher by index.
 #[derive(Clone, Debug)]
-pub enum LoadIn {
+pub enum EtcdLoadMessage {
     /// Starts a load generator with this configuration.
-    Start(Box<Load>),
+    Start(Box<EtcdLoadSpec>),
     /// The next operation is due.
     Arrival(u32),
     /// The holder of a lease renews or releases it.
@@ -59,14 +59,14 @@ pub enum LoadIn {
     Reconnect(u32, u32),
 }
 
-impl LoadIn {
+impl EtcdLoadMessage {
     /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         let (tag, load, number) = match self {
-            LoadIn::Start(load) => return digest.fold_content(load),
-            LoadIn::Arrival(load) => (0x33, load, &0),
-            LoadIn::Renew(load, client) => (0x34, load, client),
-            LoadIn::Reconnect(load, watcher) => (0x35, load, watcher),
+            EtcdLoadMessage::Start(load) => return digest.fold_content(load),
+            EtcdLoadMessage::Arrival(load) => (0x33, load, &0),
+            EtcdLoadMessage::Renew(load, client) => (0x34, load, client),
+            EtcdLoadMessage::Reconnect(load, watcher) => (0x35, load, watcher),
         };
         digest.fold(u64::from(*load) << 40 | u64::from(*number) << 8 | tag);
     }
@@ -74,13 +74,13 @@ impl LoadIn {
 
 /// An event in the recorded history of etcd client operations.
 #[derive(Clone, Debug)]
-pub enum ClientNote {
+pub enum ClientHistoryEvent {
     /// A client sent the request with this number to a member.
     Sent(u64, Slot, EtcdRequest),
     /// The request completed with this response, or timed out (`None`).
     Ended(u64, Option<EtcdResult>),
     /// A client requested a watch. If the request specifies a start revision, it resumes an earlier watch.
-    Watches(WatchCreate),
+    Watches(WatchCreateRequest),
     /// A watch received a response on a connection that has not been interrupted.
     Heard(Arc<WatchResponse>),
     /// The client canceled the watch.

@@ -12,7 +12,7 @@ pub use crate::aliases::wire_etcd_restore_losses::*;
 
 /// An etcd cluster restored from a snapshot.
 #[derive(Clone, Debug)]
-pub struct Restored {
+pub struct EtcdRestoreReport {
     /// When the snapshot was saved.
     pub saved: SimTime,
     /// The revision at which the new cluster begins.

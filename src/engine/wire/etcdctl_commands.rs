@@ -7,11 +7,14 @@ use std::str::FromStr;
 
 use super::etcd::{
     AlarmAction, AlarmRequest, CompactRequest, EtcdRequest, LeaseGrantRequest, LeaseId,
-    LeaseTimeToLiveRequest, MemberChange, NO_LEASE, RequestOp, WatchCreate,
+    LeaseTimeToLiveRequest, MemberChange, NO_LEASE, RequestOp, WatchCreateRequest,
 };
 use crate::kernel::Span;
 
-use arguments::{Arguments, Error, parse_lease_id};
+use arguments::{Error, UnconsumedFlags, parse_lease_id};
+
+#[doc(hidden)]
+pub use crate::aliases::wire_etcdctl_commands::*;
 
 /// The placeholder ID for `$lease`, the most recently granted lease. The placeholders for `$lease1` (the
 /// first lease), `$lease2` and so on count down from this value.
@@ -24,7 +27,7 @@ pub const OUTPUT_FORMAT_ERROR: &str =
 
 /// A parsed `etcdctl` command line.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Etcdctl {
+pub struct EtcdctlCommandLine {
     /// The `etcdctl` arguments.
     pub text: String,
     pub endpoints: Endpoints,
@@ -49,12 +52,12 @@ pub enum EtcdctlRequest {
     /// `compact $rev`: compacts up to the latest revision.
     CompactAll,
     /// `watch`, until it is canceled or the duration elapses.
-    Watch(WatchCreate, Option<Span>),
+    Watch(WatchCreateRequest, Option<Span>),
     /// `lease keep-alive`, until the lease is gone or the duration elapses.
     KeepAlive(LeaseId, Option<Span>),
 }
 
-impl FromStr for Etcdctl {
+impl FromStr for EtcdctlCommandLine {
     type Err = &'static str;
 
     /// Parses the `etcdctl` arguments.
@@ -67,8 +70,8 @@ impl FromStr for Etcdctl {
         let split = txn::split_heredoc(text)
             .or_else(|| ["<<<", "\n"].into_iter().find_map(|mark| text.split_once(mark)));
         let (line, input) = split.filter(|(line, _)| is_txn(line)).unwrap_or((text, ""));
-        let (words, mut flags) = Arguments::parse(line)?;
-        let mut text = flags.with_equals_signs(line.trim());
+        let (words, mut flags) = UnconsumedFlags::parse(line)?;
+        let mut text = flags.join_flag_values(line.trim());
         let endpoints = parse_endpoints(&mut flags)?;
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         let request = match words.as_slice() {
@@ -87,11 +90,11 @@ impl FromStr for Etcdctl {
             words => EtcdctlRequest::Plain(parse_request(words, &mut flags)?),
         };
         flags.reject_unknown_flags()?;
-        Ok(Etcdctl { text, endpoints, request })
+        Ok(EtcdctlCommandLine { text, endpoints, request })
     }
 }
 
-fn parse_request(words: &[&str], flags: &mut Arguments) -> Result<EtcdRequest, Error> {
+fn parse_request(words: &[&str], flags: &mut UnconsumedFlags) -> Result<EtcdRequest, Error> {
     let member = |name: &str| parse_member_number(name).map(u64::from);
     Ok(match words {
         ["get" | "put" | "del", ..] => match flags.parse_operation(words)? {
@@ -152,7 +155,7 @@ fn parse_member_number(member: &str) -> Result<u32, &'static str> {
     number.ok().filter(|number| *number > 0).ok_or("members are called etcd-1, etcd-2, …")
 }
 
-fn parse_endpoints(flags: &mut Arguments) -> Result<Endpoints, Error> {
+fn parse_endpoints(flags: &mut UnconsumedFlags) -> Result<Endpoints, Error> {
     let names = flags.take_value("--endpoints");
     if flags.take_flag("--cluster") {
         return Ok(Endpoints::All);
@@ -167,7 +170,7 @@ mod tests {
 
     #[test]
     fn parses_command_lines_like_etcdctl() {
-        let read = |text: &str| text.parse::<Etcdctl>();
+        let read = |text: &str| text.parse::<EtcdctlCommandLine>();
         let stale =
             read("get /registry/pods --prefix --consistency=s --endpoints=http://etcd-2:2379");
         let stale = stale.expect("a good line");
@@ -197,7 +200,7 @@ mod tests {
 
     #[test]
     fn single_line_txn_and_heredoc_txn_parse_identically() {
-        let read = |text: &str| text.parse::<Etcdctl>();
+        let read = |text: &str| text.parse::<EtcdctlCommandLine>();
         let line = read("txn <<< value(k) = 1; ; put k 2; ; get k").expect("a good line");
         for (start, end) in [("<<EOF", "\nEOF"), ("<< 'END'", "\n\nEND"), ("<<-EOF", "")] {
             let text = format!("txn {start}\nvalue(k) = 1\n\nput k 2\n\nget k{end}");

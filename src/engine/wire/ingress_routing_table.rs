@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::api::ingress::{IngressBackend, IngressRules, rule_for};
+use crate::api::ingress::{IngressBackend, IngressRules, find_best_rule};
 use crate::api::{Kind, ObjectKey, Str, Time, Unstructured};
 use crate::kernel::OrderedMap;
 
@@ -136,7 +136,7 @@ impl IngressTable {
         let ingresses = self.ingresses.values().map(AsRef::as_ref);
         let ingresses = ingresses
             .filter(|ingress| self.belongs(ingress, controller) && watches(&ingress.key.namespace));
-        let (ingress, rule, backend) = rule_for(ingresses, (&url.host, &url.path))?;
+        let (ingress, rule, backend) = find_best_rule(ingresses, (&url.host, &url.path))?;
         let rule =
             rule.map(|rule| format!("{}{}", rule.host, rule.path).into()).unwrap_or_default();
         let (by, service) = (ingress.key.clone(), backend.service.clone());

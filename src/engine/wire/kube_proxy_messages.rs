@@ -3,8 +3,11 @@
 use crate::kernel::{Digest, TimerToken};
 
 use super::api::{ApiReply, ClientTimer};
-use super::pod_api_calls::PodCalls;
+use super::pod_api_calls::PodApiCallSequence;
 use super::setting_definition::SettingValue;
+
+#[doc(hidden)]
+pub use crate::aliases::wire_kube_proxy_messages::*;
 
 /// A message to a node's kube-proxy.
 #[derive(Clone, Debug)]
@@ -22,7 +25,7 @@ pub enum ProxyIn {
     /// Injected by the simulation: start watching Gateway API objects.
     Route,
     /// Forward a local pod's API requests. The reply is `RuntimeIn::Listed`.
-    Carry(Box<PodCalls>),
+    Carry(Box<PodApiCallSequence>),
     /// The kube-proxy container started or exited.
     Process { runs: bool },
 }
@@ -60,7 +63,7 @@ impl ProxyIn {
 
 /// The load-balancing configuration for Service endpoints.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Balancing {
+pub struct LoadBalancingConfig {
     pub mode: ProxyMode,
     /// Only used in IPVS mode.
     pub ipvs_scheduler: IpvsScheduler,
@@ -93,7 +96,7 @@ pub enum IpvsScheduler {
     SourceHashing,
 }
 
-impl Balancing {
+impl LoadBalancingConfig {
     /// The IPVS scheduler, or `None` if endpoints are picked at random.
     pub fn scheduler(self) -> Option<IpvsScheduler> {
         (self.mode == ProxyMode::Ipvs).then_some(self.ipvs_scheduler)

@@ -27,7 +27,7 @@ pub enum KubectlIn {
     Do(Box<KubectlCommand>),
     /// A message for the etcd load generator, whose clients run on the same machine as kubectl.
     #[doc(hidden)]
-    EtcdLoad(super::etcd_load_messages::LoadIn),
+    EtcdLoad(super::etcd_load_messages::EtcdLoadMessage),
     /// Resume a waiting command (a drain).
     Retry(u64),
     /// An `etcdctl` command timed out.

@@ -15,13 +15,13 @@ pub const SET_UP_AT: Span = Span::secs(5);
 
 /// The inbox of the administrator and of each machine's Docker engine.
 #[derive(Clone, Debug)]
-pub enum HostsIn {
+pub enum ManualDeploymentMessage {
     /// Tells a machine to run `docker start`. Contains the container name and the action to record. Has no
     /// effect if the container is already running.
     Start(Str, ManualAction),
     /// Tells a machine to replace its address table.
     Table(Arc<AddressTable>),
-    /// Lists a machine's containers, like `docker ps -a`. The reply is [`HostsIn::Listed`].
+    /// Lists a machine's containers, like `docker ps -a`. The reply is [`ManualDeploymentMessage::Listed`].
     List,
     /// Reports a machine's containers to the administrator.
     Listed(Box<[ContainerListEntry]>),
@@ -29,11 +29,11 @@ pub enum HostsIn {
 }
 
 /// Container addresses by service name. The table is maintained by hand, so it can be stale.
-pub type AddressTable = OrderedMap<Str, Vec<Address>>;
+pub type AddressTable = OrderedMap<Str, Vec<ContainerAddress>>;
 
 /// The last known address of a container.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Address {
+pub struct ContainerAddress {
     pub container: Str,
     pub machine: Str,
     pub address: Str,
@@ -113,29 +113,29 @@ impl ManualAction {
     }
 }
 
-impl HostsIn {
+impl ManualDeploymentMessage {
     /// The message name shown in traces and diagrams.
     pub const fn label(&self) -> &'static str {
         match self {
-            HostsIn::Start(..) => "DockerStart",
-            HostsIn::Table(_) => "AddressTable",
-            HostsIn::List => "DockerPs",
-            HostsIn::Listed(_) => "Containers",
-            HostsIn::Timer(_) => "Timer",
+            ManualDeploymentMessage::Start(..) => "DockerStart",
+            ManualDeploymentMessage::Table(_) => "AddressTable",
+            ManualDeploymentMessage::List => "DockerPs",
+            ManualDeploymentMessage::Listed(_) => "Containers",
+            ManualDeploymentMessage::Timer(_) => "Timer",
         }
     }
 
     /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         match self {
-            HostsIn::Start(name, _) => digest.fold_content(name),
-            HostsIn::Table(table) => digest.fold((table.len() as u64) << 8 | 2),
-            HostsIn::List => digest.fold(3),
-            HostsIn::Listed(list) => {
+            ManualDeploymentMessage::Start(name, _) => digest.fold_content(name),
+            ManualDeploymentMessage::Table(table) => digest.fold((table.len() as u64) << 8 | 2),
+            ManualDeploymentMessage::List => digest.fold(3),
+            ManualDeploymentMessage::Listed(list) => {
                 let up = list.iter().filter(|entry| !entry.address.is_empty()).count() as u64;
                 digest.fold(up << 32 | (list.len() as u64) << 8 | 4);
             }
-            HostsIn::Timer(timer) => digest.fold(match timer {
+            ManualDeploymentMessage::Timer(timer) => digest.fold(match timer {
                 HostsTimer::SetUp(stage) => u64::from(*stage) << 8 | 5,
                 HostsTimer::Look(_) => 6,
                 HostsTimer::Missed => 7,

@@ -13,7 +13,7 @@ use super::etcd::EtcdIn;
 use super::kube_proxy_messages::ProxyIn;
 use super::kubectl_messages::KubectlIn;
 use super::kubelet_messages::KubeletIn;
-use super::manual_deployment_messages::HostsIn;
+use super::manual_deployment_messages::ManualDeploymentMessage;
 use super::metrics_server_messages::MetricsIn;
 use super::node_machine_messages::RuntimeIn;
 use super::scheduler_messages::SchedulerIn;
@@ -65,7 +65,7 @@ inboxes! {
     Controllers(ControllersIn),
     Etcd(EtcdIn),
     /// For the administrator or a Docker engine in a deployment without Kubernetes.
-    Hosts(HostsIn),
+    Hosts(ManualDeploymentMessage),
     Kubelet(KubeletIn),
     Metrics(MetricsIn),
     Kubectl(KubectlIn),

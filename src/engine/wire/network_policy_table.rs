@@ -18,7 +18,7 @@ const NAMESPACE_NAME_LABEL: Str = arcstr::literal!("kubernetes.io/metadata.name"
 ///
 /// Nodes share this state, because the only difference between them is when they observe a change.
 #[derive(Clone, Debug)]
-pub struct Policies {
+pub struct NetworkPolicyTable {
     rules: SortedMap<ObjectKey, Arc<PolicyRules>>,
     pods: SharedMap<ObjectKey, Arc<Pod>>,
     namespaces: SharedMap<Str, Labels>,
@@ -47,9 +47,9 @@ pub struct PolicyDenial {
     pub by_name: bool,
 }
 
-impl Default for Policies {
+impl Default for NetworkPolicyTable {
     fn default() -> Self {
-        Policies {
+        NetworkPolicyTable {
             rules: SortedMap::default(),
             pods: SharedMap::default(),
             namespaces: SharedMap::default(),
@@ -79,7 +79,7 @@ fn default_dns_pod() -> Pod {
     pod
 }
 
-impl Policies {
+impl NetworkPolicyTable {
     /// Sets a policy's rules; `None` removes the policy.
     pub fn set_rules(&mut self, key: &ObjectKey, rules: Option<PolicyRules>) {
         match rules {

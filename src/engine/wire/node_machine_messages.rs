@@ -15,12 +15,12 @@ use std::sync::Arc;
 use crate::api::{EndpointSlice, ObjectKey, Service, Str};
 use crate::kernel::{Digest, SharedMap, Slot, Span, TimerToken};
 
-use super::admission_webhook_messages::Review;
+use super::admission_webhook_messages::AdmissionWebhookCall;
 use super::cri::{ContainerId, CriCall};
 use super::dns::DnsQuery;
 use super::gateway_routing_table::GatewayTable;
 use super::ingress_routing_table::{IngressTable, Url};
-use super::network_policy_table::{ConnectionSource, Policies};
+use super::network_policy_table::{ConnectionSource, NetworkPolicyTable};
 use super::pod_api_calls::{InformerGroup, ListOutcome};
 
 pub use app_model::{AppModel, AppModelOverrides};
@@ -42,7 +42,7 @@ pub enum RuntimeIn {
     /// The response to a DNS query.
     Resolved(Box<DnsQuery>),
     /// An API server calls a webhook pod on this node, or the webhook's processing time has elapsed.
-    Review(Box<Review>),
+    Review(Box<AdmissionWebhookCall>),
     /// A request arrives at the address of a pod on this node.
     Serve(Box<ServeRequest>),
     /// An external load balancer's health check for a Service. The reply, if any, is `TrafficIn::Healthy`.
@@ -65,7 +65,7 @@ pub struct ProxyRules {
     /// Changes whenever the underlying objects change.
     fingerprint: u64,
     /// `None` if no NetworkPolicy is in use.
-    policies: Option<Arc<Policies>>,
+    policies: Option<Arc<NetworkPolicyTable>>,
     /// `None` if there is no Ingress.
     ingress_rules: Option<Arc<IngressTable>>,
     /// `None` if the Gateway API is not in use.
@@ -94,11 +94,11 @@ impl ProxyRules {
     }
 
     /// The NetworkPolicy table, or `None` if policies are unused or not enforced.
-    pub fn policies(&self) -> Option<&Policies> {
+    pub fn policies(&self) -> Option<&NetworkPolicyTable> {
         self.policies.as_deref()
     }
 
-    pub fn set_policies(&mut self, policies: Arc<Policies>) {
+    pub fn set_policies(&mut self, policies: Arc<NetworkPolicyTable>) {
         self.policies = Some(policies);
     }
 

@@ -10,11 +10,11 @@ use super::api::StatusReason;
 use super::audit_event::AuditEvent;
 use super::cloud_provider_messages::MachineNote;
 use super::etcd::{Key, Revision, Value};
-use super::etcd_restore_losses::Restored;
+use super::etcd_restore_losses::EtcdRestoreReport;
 use super::ingress_routing_table::MatchedRoute;
 use super::manual_deployment_messages::ManualActionNote;
 use super::network_policy_table::PolicyDenial;
-use super::request_hop::Hop;
+use super::request_hop::ConnectionHop;
 
 #[doc(hidden)]
 pub use crate::aliases::wire_observer_notes::*;
@@ -30,11 +30,11 @@ pub enum Note {
     Applied(Arc<AppliedRevision>),
     /// An etcd load client sent a request or received a response.
     #[doc(hidden)]
-    EtcdClient(Box<super::etcd_load_messages::ClientNote>),
+    EtcdClient(Box<super::etcd_load_messages::ClientHistoryEvent>),
     /// An API server responded to a request.
     Call(Box<CallNote>),
     /// The scheduler made a scheduling decision for a pod.
-    Decision(Box<DecisionNote>),
+    Decision(Box<SchedulingDecisionNote>),
     /// A component won or lost its leader-election Lease.
     Leading {
         /// The Lease: `kube-scheduler`, `kube-controller-manager`.
@@ -73,7 +73,7 @@ pub enum Note {
         barred: Option<Box<PolicyDenial>>,
     },
     /// A machine routed a client's connection.
-    Hop(Arc<Hop>),
+    Hop(Arc<ConnectionHop>),
     /// A client's request to a Service ended.
     Request(Box<RequestNote>),
     /// A kubectl command started or finished.
@@ -84,7 +84,7 @@ pub enum Note {
         outcome: Option<Result<Str, Str>>,
     },
     /// An API server rejected a request with 401 or 403. Reported only once for a component that retries.
-    Denied(Arc<Denial>),
+    Denied(Arc<AuthFailureDetails>),
     /// An API server returned a warning for a user's write, which kubectl prints.
     Warned(Str),
     /// An API server recorded an audit event.
@@ -110,7 +110,7 @@ pub enum Note {
         pods: Arc<[ObjectKey]>,
     },
     /// etcd was restored to an earlier state.
-    Restored(Arc<Restored>),
+    Restored(Arc<EtcdRestoreReport>),
     /// A named point in time.
     Bookmark(Str),
     /// Attributes the current event to an earlier one, so that queued or delayed work is traced to its real
@@ -237,12 +237,12 @@ pub struct CallNote {
     /// The reason and message, if the request was rejected.
     pub refused: Option<(StatusReason, Str)>,
     /// Details of a 401 or 403 that are not returned to the caller.
-    pub denial: Option<Arc<Denial>>,
+    pub denial: Option<Arc<AuthFailureDetails>>,
 }
 
 /// The details of an authentication or authorization failure.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Denial {
+pub struct AuthFailureDetails {
     /// The user, if known.
     pub user: Str,
     /// 401 or 403.
@@ -283,7 +283,7 @@ pub enum AdmissionNotice {
 
 /// One decision of the scheduler.
 #[derive(Clone, Debug)]
-pub struct DecisionNote {
+pub struct SchedulingDecisionNote {
     pub pod: ObjectKey,
     /// The selected node, if any.
     pub node: Option<Str>,
@@ -321,7 +321,7 @@ pub struct RequestNote {
     /// How long the client waited.
     pub took: Span,
     /// The failure reason; `None` on success.
-    pub lost: Option<RequestLost>,
+    pub lost: Option<RequestLossReason>,
     /// The route that an ingress controller matched.
     pub led: Option<Box<MatchedRoute>>,
     /// The NetworkPolicy that dropped the request's packets, if any.
@@ -339,7 +339,7 @@ impl RequestNote {
 
 /// Why a request was lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum RequestLost {
+pub enum RequestLossReason {
     /// The node's proxy rules do not include the Service, or have no endpoints for it.
     NoEndpoint,
     /// Connection refused: the pod is gone but its node is up.

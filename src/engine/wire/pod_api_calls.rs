@@ -26,7 +26,7 @@ pub enum InformerGroup {
 
 /// API requests that are sent in sequence until one fails.
 #[derive(Clone, Debug)]
-pub struct PodCalls {
+pub struct PodApiCallSequence {
     pub container: ContainerId,
     pub duty: InformerGroup,
     pub user: Str,
@@ -34,7 +34,7 @@ pub struct PodCalls {
     pub calls: Vec<ApiCall>,
 }
 
-/// The result of [`PodCalls`].
+/// The result of [`PodApiCallSequence`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ListOutcome {
     /// All requests succeeded.

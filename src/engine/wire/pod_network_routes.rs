@@ -3,16 +3,19 @@
 use crate::api::Str;
 use crate::kernel::{FixedMap, Slot};
 
+#[doc(hidden)]
+pub use crate::aliases::wire_pod_network_routes::*;
+
 /// Maps node names to machines. All machines share these pod network routes.
 #[derive(Clone, Debug, Default)]
-pub struct Routes {
+pub struct PodNetworkRoutes {
     machines: FixedMap<Str, Slot>,
 }
 
-impl Routes {
+impl PodNetworkRoutes {
     /// Builds the routes from (node name, machine) pairs.
     pub fn to(machines: impl IntoIterator<Item = (Str, Slot)>) -> Self {
-        let mut routes = Routes::default();
+        let mut routes = PodNetworkRoutes::default();
         for (node, machine) in machines {
             routes.machines.insert(node, machine);
         }

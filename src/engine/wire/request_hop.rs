@@ -5,8 +5,8 @@ use std::sync::Arc;
 use crate::api::{ObjectKey, Service, Str};
 use crate::kernel::Slot;
 
-use super::dns::Lookup;
-use super::kube_proxy_messages::Balancing;
+use super::dns::DnsLookupResult;
+use super::kube_proxy_messages::LoadBalancingConfig;
 use super::node_machine_messages::{EntryPoint, TargetEndpoint};
 
 #[doc(hidden)]
@@ -14,7 +14,7 @@ pub use crate::aliases::wire_request_hop::*;
 
 /// One machine's routing decision for a connection.
 #[derive(Clone, Debug)]
-pub struct Hop {
+pub struct ConnectionHop {
     /// The client and its request ID.
     pub request: (Slot, u64),
     pub node: Str,
@@ -25,7 +25,7 @@ pub struct Hop {
     /// How the connection reached the Service.
     pub door: EntryPoint,
     /// The DNS lookup; `None` if the client used an IP address.
-    pub lookup: Option<Lookup>,
+    pub lookup: Option<DnsLookupResult>,
     /// The Service that the machine's proxy rules match to the destination address, if any.
     pub service: Option<Arc<Service>>,
     /// The selected endpoint, if any was available.
@@ -46,7 +46,7 @@ pub struct EndpointChoice {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SelectionMethod {
     /// kube-proxy's packet rules selected the endpoint.
-    Rules(Balancing),
+    Rules(LoadBalancingConfig),
     /// The same endpoint as for the client's previous request (`sessionAffinity`).
     Affinity,
     /// The client selected the endpoint from the DNS records of a headless Service.

@@ -5,7 +5,7 @@ use crate::kernel::{Digest, Slot, Span, TimerToken};
 
 use super::ingress_routing_table::MatchedRoute;
 use super::network_policy_table::PolicyDenial;
-use super::observer_notes::RequestLost;
+use super::observer_notes::RequestLossReason;
 
 /// A message to a client of Services.
 #[derive(Clone, Debug)]
@@ -22,7 +22,7 @@ pub enum TrafficIn {
     /// A request was rejected immediately.
     Refused {
         request: u64,
-        why: RequestLost,
+        why: RequestLossReason,
         /// The matched Ingress rule, if any.
         led: Option<Box<MatchedRoute>>,
     },
@@ -174,19 +174,19 @@ impl TrafficIn {
 }
 
 /// Reasons that follow from the node's rules share one code, because the digest already covers the rules.
-const fn digest_code(reason: RequestLost) -> u64 {
+const fn digest_code(reason: RequestLossReason) -> u64 {
     match reason {
-        RequestLost::NoEndpoint
-        | RequestLost::NoName
-        | RequestLost::Leaves
-        | RequestLost::NoDns => 0,
-        RequestLost::Refused => 1,
-        RequestLost::TimedOut => 2,
-        RequestLost::Closed => 3,
-        RequestLost::Pending => 4,
-        RequestLost::NoRule => 5,
-        RequestLost::Unavailable => 6,
-        RequestLost::BadBackend => 7,
+        RequestLossReason::NoEndpoint
+        | RequestLossReason::NoName
+        | RequestLossReason::Leaves
+        | RequestLossReason::NoDns => 0,
+        RequestLossReason::Refused => 1,
+        RequestLossReason::TimedOut => 2,
+        RequestLossReason::Closed => 3,
+        RequestLossReason::Pending => 4,
+        RequestLossReason::NoRule => 5,
+        RequestLossReason::Unavailable => 6,
+        RequestLossReason::BadBackend => 7,
     }
 }
 

@@ -18,16 +18,17 @@ impl Axis {
     /// `median` is the smallest median of any curve. A logarithmic axis cannot show zero.
     pub(super) fn new(min: f64, median: f64, max: f64) -> Axis {
         if min >= 1.0 && max > median * LOG_SCALE_THRESHOLD {
-            let low = round_numbers().take_while(|value| *value <= min).last().unwrap_or(1.0);
-            let high = round_numbers().find(|value| *value >= max).unwrap_or(max);
+            let low = round_tick_values().take_while(|value| *value <= min).last().unwrap_or(1.0);
+            let high = round_tick_values().find(|value| *value >= max).unwrap_or(max);
             let every = if high / low > 500.0 { 3 } else { 1 };
-            let ticks = round_numbers().step_by(every).filter(|value| (low..=high).contains(value));
+            let ticks =
+                round_tick_values().step_by(every).filter(|value| (low..=high).contains(value));
             return Axis { low, high, is_logarithmic: true, ticks: ticks.collect() };
         }
         // The second lower bound ensures that adjacent ticks remain distinct `f64` values when the data is
         // very large.
         let min_step = ((max - min) / STEPS_MAX).max(max / 1e12);
-        let step = round_numbers().find(|value| *value >= min_step).unwrap_or(1.0);
+        let step = round_tick_values().find(|value| *value >= min_step).unwrap_or(1.0);
         let (mut low, mut high) = ((min / step).floor() * step, (max / step).ceil() * step);
         if low >= high {
             (low, high) = ((low - step).max(0.0), high + step);
@@ -54,7 +55,7 @@ impl Axis {
 }
 
 /// Yields the tick values 1, 2, 5, 10, 20, … until they exceed `u64::MAX`.
-fn round_numbers() -> impl Iterator<Item = f64> {
+fn round_tick_values() -> impl Iterator<Item = f64> {
     let powers = std::iter::successors(Some(1.0), |power| Some(power * 10.0));
     powers.take(21).flat_map(|power| [power, power * 2.0, power * 5.0])
 }

@@ -92,7 +92,7 @@ pub fn all() -> impl Iterator<Item = &'static CodeText> {
 }
 
 /// Looks up a code, ignoring case. `p201` and `201` also match `P0201`.
-pub fn find(code: &str) -> Option<&'static CodeText> {
+pub fn find_diagnostic_code(code: &str) -> Option<&'static CodeText> {
     let digits = code.trim_start_matches(['P', 'p']);
     let normalized = format!("P{digits:0>4}");
     all().find(|entry| entry.code == normalized)
@@ -139,30 +139,30 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::texts::{assert_complete, assert_pair};
+    use crate::texts::{assert_all_keys_translated, assert_translation_complete};
 
     #[test]
     fn every_diagnostic_has_a_message_and_explanation_in_english_and_turkish() {
         for entry in all() {
-            assert_pair(entry.code, entry.message);
-            assert_pair(entry.code, entry.page);
+            assert_translation_complete(entry.code, entry.message);
+            assert_translation_complete(entry.code, entry.page);
             if let Some(help) = entry.help {
-                assert_pair(entry.code, help);
+                assert_translation_complete(entry.code, help);
             }
             assert!(entry.page.tr.chars().count() >= 60, "{}: the page is too short", entry.code);
         }
-        assert_complete::<schema_mismatch::ValueTypeName>();
-        assert_complete::<ron_syntax::RonTokenName>();
-        assert_complete::<component_flags::SettingTypeName>();
-        assert_complete::<component_flags::SettingOrigin>();
-        assert_complete::<component_flags::FlagFormat>();
-        assert_complete::<component_flags::StartupRule>();
-        assert_complete::<contradictions::ImplicitTarget>();
-        assert_complete::<contradictions::ResourceLabel>();
-        assert_complete::<input::CharacterName>();
-        assert_complete::<input::InputLimitMessage>();
-        assert_complete::<DiagnosticHeading>();
-        assert_complete::<SecondaryLabel>();
+        assert_all_keys_translated::<schema_mismatch::ValueTypeName>();
+        assert_all_keys_translated::<ron_syntax::RonTokenName>();
+        assert_all_keys_translated::<component_flags::SettingTypeName>();
+        assert_all_keys_translated::<component_flags::SettingOrigin>();
+        assert_all_keys_translated::<component_flags::FlagFormat>();
+        assert_all_keys_translated::<component_flags::StartupRule>();
+        assert_all_keys_translated::<contradictions::ImplicitTarget>();
+        assert_all_keys_translated::<contradictions::ResourceLabel>();
+        assert_all_keys_translated::<input::CharacterName>();
+        assert_all_keys_translated::<input::InputLimitMessage>();
+        assert_all_keys_translated::<DiagnosticHeading>();
+        assert_all_keys_translated::<SecondaryLabel>();
     }
 
     #[test]
@@ -173,9 +173,12 @@ mod tests {
         codes.dedup();
         assert_eq!(codes.len(), count, "two entries share a code");
         for code in codes {
-            assert_eq!(find(&code.to_lowercase()).map(|entry| entry.code), Some(code));
+            assert_eq!(
+                find_diagnostic_code(&code.to_lowercase()).map(|entry| entry.code),
+                Some(code)
+            );
         }
-        assert!(find("P9999").is_none() && find("").is_none());
+        assert!(find_diagnostic_code("P9999").is_none() && find_diagnostic_code("").is_none());
     }
 
     #[test]

@@ -60,7 +60,7 @@ super::codes! {
 crate::texts! {
     /// Localized messages for the `--catalog` option.
     #[non_exhaustive]
-    pub enum CatalogOption {
+    pub enum CatalogOptionText {
         Help {
             tr: "bu klasördeki *.ron girdilerini program kataloğuna ekler (ya da: --katalog)",
             en: "Add the *.ron entries in this folder to the catalogue of programs",

@@ -34,9 +34,9 @@ use super::expect::event_filter::EventFilter;
 use super::expect::predicate::Predicate;
 use super::scalar_types::ObjectRef;
 use super::schema::Traffic;
-use crate::api::persistent_volume_claim::class_of_template;
+use crate::api::persistent_volume_claim::template_storage_class;
 use crate::api::service::ServiceType;
-use crate::api::storage_capacity::{Capacity, tracks_capacity};
+use crate::api::storage_capacity::{CsiStorageCapacity, is_capacity_tracking_enabled};
 use crate::api::{Kind, Object, PersistentVolumeClaim, Resource as _, StorageClass};
 use crate::kernel::OrderedSet;
 use crate::programs::Catalog;
@@ -233,12 +233,13 @@ fn storage_driver_caveats(
     });
     classes.extend(claims.filter_map(PersistentVolumeClaim::of).map(|claim| claim.class()));
     let volumes = object.pod_spec().into_iter().flat_map(|spec| spec.volumes.iter());
-    let ephemeral = volumes
-        .filter_map(|volume| class_of_template(&volume.ephemeral.get()?.volume_claim_template));
+    let ephemeral = volumes.filter_map(|volume| {
+        template_storage_class(&volume.ephemeral.get()?.volume_claim_template)
+    });
     classes.extend(ephemeral);
     if let Object::StatefulSet(set) = object {
         let templates = set.spec.volume_claim_templates.iter();
-        classes.extend(templates.filter_map(|template| class_of_template(template)));
+        classes.extend(templates.filter_map(|template| template_storage_class(template)));
     }
     // An unused claim is provisioned immediately, unless its class waits for a consumer or the manifests
     // have a matching volume.
@@ -257,7 +258,7 @@ fn storage_driver_caveats(
     let mut caveats = Vec::new();
     for class in found {
         caveats.push(Caveat::with_source(object, class, "provisioner", CaveatKind::Asks));
-        if StorageClass::of(class).is_some_and(|class| awaits_capacity(class, objects)) {
+        if StorageClass::of(class).is_some_and(|class| needs_published_capacity(class, objects)) {
             // The pods' Services are affected too.
             let affected = objects.services_selecting(object).into_iter().chain([object]);
             let caveat = |subject| {
@@ -270,11 +271,13 @@ fn storage_driver_caveats(
 }
 
 /// Whether pods of this class must wait for the driver to publish its CSIStorageCapacity.
-fn awaits_capacity(class: &StorageClass, objects: &ObjectIndex<'_>) -> bool {
-    let mut published = objects.of_kind(Kind::CSIStorageCapacity);
+fn needs_published_capacity(class: &StorageClass, objects: &ObjectIndex<'_>) -> bool {
+    let mut published = objects.objects_of_kind(Kind::CSIStorageCapacity);
     class.waits()
-        && objects.find_by_name(Kind::CSIDriver, ("", &class.driver())).is_some_and(tracks_capacity)
-        && published.all(|object| Capacity::of(object, &class.metadata.name).is_none())
+        && objects
+            .find_by_name(Kind::CSIDriver, ("", &class.driver()))
+            .is_some_and(is_capacity_tracking_enabled)
+        && published.all(|object| CsiStorageCapacity::of(object, &class.metadata.name).is_none())
 }
 
 impl Caveat {
@@ -313,7 +316,7 @@ impl Caveat {
         self.field != EXTERNAL_NAME
             || traffic
                 .iter()
-                .any(|client| super::check::split_service(&client.service.value) == key)
+                .any(|client| super::check::split_namespace_and_name(&client.service.value) == key)
     }
 
     /// Scenarios specify program behavior and assume that external dependencies exist, so those caveats do
@@ -388,7 +391,7 @@ impl Caveat {
                 None => failed && self.turn != CaveatKind::Blocks,
             },
             Predicate::Endpoints(args) => {
-                let (namespace, _) = super::check::split_service(&args.service.value);
+                let (namespace, _) = super::check::split_namespace_and_name(&args.service.value);
                 failed && namespace == self.subject.namespace && self.turn != CaveatKind::Blocks
             }
             Predicate::Event(filter) => self.affects_event_filter(filter, failed),
@@ -443,7 +446,7 @@ mod tests {
     use crate::scenario::load::load_manifests;
     use crate::scenario::source::InMemorySources;
 
-    pub(super) fn caveats_in(text: String) -> Vec<Caveat> {
+    pub(super) fn find_caveats_in_yaml(text: String) -> Vec<Caveat> {
         let sources = InMemorySources::new().with("a.yaml", text);
         let read = load_manifests(&["a.yaml"], &sources).value.expect("manifests");
         find_caveats(Catalog::built_in(), &read.iter().collect::<Vec<_>>())
@@ -458,7 +461,10 @@ mod tests {
                  metadata: {{name: a}}\nspec: {{accessModes: [ReadWriteOnce], storageClassName: fast, resources: \
                  {{requests: {{storage: 1Gi}}}}}}\n{more}"
             );
-            caveats_in(text).iter().filter(|caveat| caveat.turn == CaveatKind::Asks).count()
+            find_caveats_in_yaml(text)
+                .iter()
+                .filter(|caveat| caveat.turn == CaveatKind::Asks)
+                .count()
         };
         let volume = "---\napiVersion: v1\nkind: PersistentVolume\nmetadata: {name: v}\nspec: {accessModes: \
                       [ReadWriteOnce], storageClassName: fast, capacity: {storage: 1Gi}, hostPath: {path: /x}}\n";

@@ -16,7 +16,7 @@ use crate::scenario::expect::predicate::{
 };
 use crate::scenario::expect::sometime::Sometime;
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
-use crate::scenario::manifest::{Manifest, apply_boundaries};
+use crate::scenario::manifest::{Manifest, find_apply_start_indexes};
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::schema::{Cluster, ManifestSource, Scalar, Scenario, Step};
 use crate::scenario::steps::Action;
@@ -42,7 +42,7 @@ const DELAY_PER_APPLY: TimeSpan = TimeSpan::mins(1);
 
 /// The time of a generated step that depends on the manifests up to `index`.
 fn generated_step_time(manifests: &[Manifest], index: usize) -> TimeSpan {
-    let further = apply_boundaries(manifests);
+    let further = find_apply_start_indexes(manifests);
     further
         .iter()
         .filter(|begin| **begin <= index)
@@ -303,7 +303,7 @@ pub fn should_have_pods(object: &Object) -> bool {
 /// Whether a Service selects workloads, all of which are scaled to zero or suspended.
 fn has_idle_pods_only(object: &Object, all: &ObjectIndex<'_>) -> bool {
     let Object::Service(service) = object else { return false };
-    let backends = all.selected_by(service);
+    let backends = all.workloads_selected_by(service);
     !backends.is_empty() && !backends.into_iter().any(should_have_pods)
 }
 

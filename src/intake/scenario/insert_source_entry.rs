@@ -6,7 +6,7 @@
 use super::diagnostic::Diagnostics;
 use super::normalize_windows_paths::{is_absolute, normalize_path};
 use super::schema::Scenario;
-use super::source::{SourceFiles, Span, join};
+use super::source::{SourceFiles, Span, resolve_relative_path};
 use super::syntax_tree::deserializer::{self, DeserializeContext};
 use super::syntax_tree::{SyntaxNode, Value};
 use super::{ron, settings};
@@ -16,12 +16,12 @@ pub use crate::aliases::scenario_insert_source_entry::*;
 
 /// Appends `entry` to the list `list` (`steps`, `expect`), creating it if needed. Returns `None` if the text
 /// is not a scenario.
-pub fn with_entry(text: &str, list: &str, entry: &str) -> Option<String> {
-    with_entries(text, list, [entry.to_owned()])
+pub fn append_list_entry(text: &str, list: &str, entry: &str) -> Option<String> {
+    append_list_entries(text, list, [entry.to_owned()])
 }
 
-/// Like `with_entry`, for any number of entries.
-pub fn with_entries(
+/// Like `append_list_entry`, for any number of entries.
+pub fn append_list_entries(
     text: &str,
     list: &str,
     entries: impl IntoIterator<Item = String>,
@@ -162,8 +162,8 @@ pub(super) fn parse_scenario(text: &str) -> Option<Scenario> {
     let mut files = SourceFiles::new();
     let id = files.add("scenario", text);
     let file = files.get(id)?.clone();
-    let root = ron::read(&file, id, &mut Diagnostics::new())?;
-    deserializer::read(&root, "scenario", &mut DeserializeContext::new(&file, id))
+    let root = ron::parse_ron_file(&file, id, &mut Diagnostics::new())?;
+    deserializer::deserialize_node(&root, "scenario", &mut DeserializeContext::new(&file, id))
 }
 
 /// Whether the text parses as RON.
@@ -181,7 +181,7 @@ pub(super) fn parse_tree(text: &str) -> Option<SyntaxNode> {
     let id = files.add("scenario", text);
     let file = files.get(id)?.clone();
     let mut diagnostics = Diagnostics::new();
-    ron::read(&file, id, &mut diagnostics).filter(|_| !diagnostics.has_errors())
+    ron::parse_ron_file(&file, id, &mut diagnostics).filter(|_| !diagnostics.has_errors())
 }
 
 /// Rewrites manifest paths for a scenario that moves from `old` to `new`. Returns `None` if the text is not a
@@ -196,7 +196,7 @@ pub fn rebase_paths(text: &str, old: &str, new: &str) -> Option<String> {
     let depth = new.split('/').filter(|part| !part.is_empty() && *part != ".").count();
     let up = if is_absolute(&new) { String::new() } else { "../".repeat(depth.saturating_sub(1)) };
     paths.into_iter().try_fold(text.to_owned(), |text, (span, path)| {
-        let resolved = join(old, &path);
+        let resolved = resolve_relative_path(old, &path);
         let name = if is_absolute(&resolved) { resolved } else { format!("{up}{resolved}") };
         replace_span(&text, span, &format!("{name:?}"))
     })
@@ -280,7 +280,7 @@ mod tests {
     use super::*;
 
     fn assert_appended_entry(text: &str, expect: &str) {
-        let edited = with_entry(text, "steps", "x()").expect("a scenario");
+        let edited = append_list_entry(text, "steps", "x()").expect("a scenario");
         let flat: String = edited.split_whitespace().collect();
         assert_eq!(flat, expect, "{edited}");
     }
@@ -371,7 +371,7 @@ mod tests {
 
     #[test]
     fn editing_an_invalid_scenario_returns_none() {
-        assert_eq!(with_entry("[1, 2]", "steps", "x()"), None);
-        assert_eq!(with_entry("(title: ", "steps", "x()"), None);
+        assert_eq!(append_list_entry("[1, 2]", "steps", "x()"), None);
+        assert_eq!(append_list_entry("(title: ", "steps", "x()"), None);
     }
 }

@@ -30,7 +30,7 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::{caveats, check, default_scenario, manifest, overrides, ron};
 use crate::texts::diagnostics::{unknown_names, unreadable_files as file_texts};
 
-pub use fragments::{action_with_objects, parse_action, parse_live_action, parse_predicate};
+pub use fragments::{parse_action, parse_action_with_objects, parse_live_action, parse_predicate};
 #[doc(hidden)]
 pub use loaded_dump::LoadedDump;
 
@@ -39,7 +39,7 @@ pub use crate::aliases::scenario_load::*;
 
 /// The result of a load: the value, if there were no errors, and all diagnostics.
 #[derive(Clone, Debug)]
-pub struct Loaded<T> {
+pub struct LoadOutcome<T> {
     /// The loaded value; `None` if there were errors.
     pub value: Option<T>,
     /// The source files, for rendering diagnostics.
@@ -48,11 +48,11 @@ pub struct Loaded<T> {
     pub diagnostics: Vec<Diagnostic>,
 }
 
-impl<T> Loaded<T> {
+impl<T> LoadOutcome<T> {
     /// Discards the value if there are errors.
-    fn new(value: Option<T>, files: SourceFiles, diagnostics: Diagnostics) -> Loaded<T> {
+    fn new(value: Option<T>, files: SourceFiles, diagnostics: Diagnostics) -> LoadOutcome<T> {
         let value = value.filter(|_| !diagnostics.has_errors());
-        Loaded { value, files, diagnostics: diagnostics.into_sorted() }
+        LoadOutcome { value, files, diagnostics: diagnostics.into_sorted() }
     }
 
     /// Whether any diagnostic is an error.
@@ -85,7 +85,7 @@ pub const KUSTOMIZED: &str = "kustomize://";
 ///
 /// `-` (standard input) is a manifest, as in `kubectl apply -f -`. A file with another extension is read only
 /// if it is named explicitly and looks like a manifest.
-pub fn is_manifest(name: &str) -> Option<bool> {
+pub fn classify_manifest_name(name: &str) -> Option<bool> {
     if name == "-" || name.starts_with(KUSTOMIZED) {
         return Some(true);
     }
@@ -114,10 +114,10 @@ pub fn looks_like_scenario(text: &str) -> bool {
 /// Loads either manifests to run on a default cluster, or one scenario plus extra manifests.
 ///
 /// On errors, `value` is `None` and `diagnostics` lists all of them.
-pub fn load(names: &[&str], overrides: &Overrides, sources: &dyn Sources) -> Loaded<Plan> {
+pub fn load(names: &[&str], overrides: &Overrides, sources: &dyn Sources) -> LoadOutcome<Plan> {
     let mut loader = ScenarioLoader::new(sources);
     let (scenarios, manifests): (Vec<&str>, Vec<&str>) =
-        names.iter().copied().partition(|name| is_manifest(name) == Some(false));
+        names.iter().copied().partition(|name| classify_manifest_name(name) == Some(false));
     let plan = match scenarios.as_slice() {
         [] => loader.load_without_scenario(&manifests, overrides),
         [name] => loader.load_scenario(name, &manifests, overrides),
@@ -155,7 +155,7 @@ pub fn check_with_extras(
 
 /// Loads all objects from the given Kubernetes manifests, validates each object, and then runs cross-object
 /// checks.
-pub fn load_manifests(names: &[&str], sources: &dyn Sources) -> Loaded<Vec<Manifest>> {
+pub fn load_manifests(names: &[&str], sources: &dyn Sources) -> LoadOutcome<Vec<Manifest>> {
     let mut loader = ScenarioLoader::new(sources);
     let loaded = loader.load_manifests(names, &Overrides::default());
     loader.finish(Some(loaded))
@@ -191,7 +191,7 @@ impl<'s> ScenarioLoader<'s> {
 
     /// Reads a file, reporting a diagnostic on failure.
     fn read_or_report(&mut self, name: &str) -> Option<String> {
-        match self.read(name) {
+        match self.read_source_text(name) {
             Ok(text) => Some(text),
             Err(error) => {
                 let file = self.files.add(name, "");
@@ -209,7 +209,7 @@ impl<'s> ScenarioLoader<'s> {
         let mut loaded = self.load_arguments(names, &overrides.folders, 0);
         self.report_empty_files(&loaded);
         self.add_missing_namespaces(&mut loaded, &OrderedMap::new(), overrides);
-        self.check_together(&loaded);
+        self.cross_check_manifests(&loaded);
         loaded
     }
 
@@ -259,7 +259,7 @@ impl<'s> ScenarioLoader<'s> {
         let later = self.add_generated_secrets(&catalog, &mut scenario, &manifests);
         self.validate_scenario(&scenario, &manifests, &later, file.unwrap_or_default());
         let all: Vec<&Manifest> = manifests.iter().chain(later.values().flatten()).collect();
-        manifest::note_stored_only(&all, &mut self.diagnostics);
+        manifest::report_unsimulated_objects(&all, &mut self.diagnostics);
         let mut caveats = caveats::find_caveats(&catalog, &all);
         caveats.retain(Caveat::can_block_pods);
         let plan = Plan::new(scenario, &manifests, &later);
@@ -291,9 +291,9 @@ impl<'s> ScenarioLoader<'s> {
         let text = self.read_or_report(name)?;
         let id = self.files.add(name, text);
         let file = self.files.get(id)?.clone();
-        let root = ron::read(&file, id, &mut self.diagnostics)?;
+        let root = ron::parse_ron_file(&file, id, &mut self.diagnostics)?;
         let mut cx = DeserializeContext::new(&file, id);
-        let scenario: Option<Scenario> = deserializer::read(&root, "scenario", &mut cx);
+        let scenario: Option<Scenario> = deserializer::deserialize_node(&root, "scenario", &mut cx);
         // For a newer format version, report the version instead of the parse errors.
         let later = NewerFormatVersion::from_tree(&root, LANGUAGE_VERSION);
         if let Some(later) = later.filter(|_| cx.found.has_errors()) {
@@ -314,14 +314,14 @@ impl<'s> ScenarioLoader<'s> {
         self.apply_dump_defaults(&mut scenario.cluster);
         let mut manifests = Vec::new();
         for (argument, apply) in scenario.apply.iter().enumerate() {
-            let loaded = self.load_apply(from, apply).into_iter();
+            let loaded = self.load_apply_entry(from, apply).into_iter();
             manifests.extend(loaded.map(|manifest| Manifest { argument, ..manifest }));
         }
         manifests.extend(self.load_arguments(&more, &overrides.folders, scenario.apply.len()));
         let mut later = OrderedMap::new();
         for (number, step) in scenario.steps.iter().enumerate() {
             if let Some(apply) = step_manifest(&step.action.value) {
-                let manifests = self.load_apply(from, apply);
+                let manifests = self.load_apply_entry(from, apply);
                 if matches!(step.action.value, Action::PutManifest(_)) {
                     manifest::check_static_pods(&manifests, &mut self.diagnostics);
                 }
@@ -331,7 +331,7 @@ impl<'s> ScenarioLoader<'s> {
         self.report_empty_files(&manifests);
         later.values().for_each(|manifests| self.report_empty_files(manifests));
         self.add_missing_namespaces(&mut manifests, &later, overrides);
-        self.check_together(&manifests);
+        self.cross_check_manifests(&manifests);
         self.apply_overrides(&mut scenario, overrides);
         self.shortened = overrides.until.is_some();
         self.validate_scenario(&scenario, &manifests, &later, id);
@@ -339,7 +339,7 @@ impl<'s> ScenarioLoader<'s> {
         let is_bare = scenario.expect.is_empty();
         default_scenario::drop_expectations_after_end(&mut scenario);
         let all: Vec<&Manifest> = manifests.iter().chain(later.values().flatten()).collect();
-        manifest::note_stored_only(&all, &mut self.diagnostics);
+        manifest::report_unsimulated_objects(&all, &mut self.diagnostics);
         let caveats = Self::scenario_caveats(&scenario, &all, &catalog, is_bare);
         Some(self.finish_plan(
             Plan { is_bare, doubts: caveats, ..Plan::new(scenario, &manifests, &later) },

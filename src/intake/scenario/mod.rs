@@ -49,8 +49,8 @@ pub mod target;
 pub use crate::aliases::scenario::*;
 
 pub use load::{
-    Loaded, Overrides, ScenarioExtras, action_with_objects, check_with_extras, load,
-    load_manifests, parse_action, parse_live_action,
+    LoadOutcome, Overrides, ScenarioExtras, check_with_extras, load, load_manifests, parse_action,
+    parse_action_with_objects, parse_live_action,
 };
 pub use plan::Plan;
 use prova_syntax::lookalike_characters;

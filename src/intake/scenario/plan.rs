@@ -13,10 +13,10 @@ use crate::cluster::{DEFAULT_ZONE, InitialSnapshot, KubernetesVersion, NodeSpec}
 use crate::hosts::ManualDeployment;
 use crate::kernel::{OrderedMap, SimTime, Span as TimeSpan};
 use crate::scenario::caveats::{Caveat, CaveatKind};
-use crate::scenario::check::{machine_names, scale_up_node_names, split_service};
+use crate::scenario::check::{machine_names, scale_up_node_names, split_namespace_and_name};
 use crate::scenario::dump::ClusterDump;
 use crate::scenario::expect::Expectation;
-use crate::scenario::manifest::{CustomKinds, Manifest, apply_boundaries};
+use crate::scenario::manifest::{CustomKinds, Manifest, find_apply_start_indexes};
 use crate::scenario::schema::{
     Addon, Autoscale, Bookmark, Cluster, Image, Link, ManifestSource, RuntimeName, Scenario,
     Traffic, Webhook, devices_by_driver,
@@ -201,7 +201,7 @@ impl Plan {
             .map(|service| &service.metadata)
             .collect();
         self.traffic.iter().filter(move |client| {
-            let called = split_service(&client.service.value);
+            let called = split_namespace_and_name(&client.service.value);
             let is_called =
                 |meta: &&ObjectMeta| (meta.namespace.as_str(), meta.name.as_str()) == called;
             let is_closed = client.from.is_none() && internal.iter().any(is_called);
@@ -240,7 +240,7 @@ impl Plan {
         });
         let objects: Vec<Vec<Object>> = manifests.iter().map(objects_of).collect();
         let before = |index: usize| objects[..index].iter().map(Vec::len).sum();
-        let further = apply_boundaries(manifests).into_iter().map(before).collect();
+        let further = find_apply_start_indexes(manifests).into_iter().map(before).collect();
         Plan {
             // Keep the title on one line, because a second line could be mistaken for Prova's own output.
             title: scenario.title.replace('\n', " "),

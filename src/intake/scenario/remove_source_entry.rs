@@ -50,7 +50,8 @@ pub fn without_entry(text: &str, list: &str, number: usize) -> Option<String> {
     let Value::Seq(entries) = &list.value else { return None };
     let entry = entries.get(number)?.span;
     // Keep everything up to the previous entry's comma.
-    let past_comma = |end: usize| Some(after_comma(text, end)).filter(|(_, comma)| *comma);
+    let past_comma =
+        |end: usize| Some(find_offset_after_comma(text, end)).filter(|(_, comma)| *comma);
     let min_start = match number.checked_sub(1).and_then(|before| entries.get(before)) {
         Some(before) => past_comma(before.span.end)?.0,
         None => list.span.start + 1,
@@ -74,7 +75,7 @@ fn removal_span(text: &str, entry: Span, min_start: usize) -> Option<Span> {
             start = from;
         }
     }
-    let (mut end, _) = after_comma(text, entry.end);
+    let (mut end, _) = find_offset_after_comma(text, entry.end);
     let rest = text.get(end..)?;
     let line_rest = rest.find('\n').map_or(rest, |at| &rest[..at]);
     let trailing = line_rest.trim();
@@ -94,7 +95,7 @@ fn removal_span(text: &str, entry: Span, min_start: usize) -> Option<Span> {
 }
 
 /// The offset after the next comma, skipping comments, and whether a comma was found.
-fn after_comma(text: &str, end: usize) -> (usize, bool) {
+fn find_offset_after_comma(text: &str, end: usize) -> (usize, bool) {
     let mut at = end;
     loop {
         let rest = text.get(at..).unwrap_or_default();

@@ -119,7 +119,7 @@ impl FromStr for Size {
 impl fmt::Display for Size {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let bytes = i64::try_from(self.0).unwrap_or(i64::MAX);
-        Quantity::from_units(bytes, crate::api::quantity::Format::BinarySI).fmt(f)
+        Quantity::from_units(bytes, crate::api::quantity::QuantityFormat::BinarySI).fmt(f)
     }
 }
 

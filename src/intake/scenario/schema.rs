@@ -46,13 +46,13 @@ pub struct Scenario {
     #[serde(default)]
     pub notes: String,
     /// The version of the language. Default: 1.
-    #[serde(default = "defaults::version")]
+    #[serde(default = "defaults::default_language_version")]
     pub version: Spanned<u32>,
     /// The random seed. Default: 1.
-    #[serde(default = "defaults::seed")]
+    #[serde(default = "defaults::default_seed")]
     pub seed: u64,
     /// The length of the run in virtual time. Default: 10 min.
-    #[serde(default = "defaults::until")]
+    #[serde(default = "defaults::default_run_duration")]
     pub until: Spanned<Duration>,
     /// The machines and what runs on them.
     #[serde(default)]
@@ -123,13 +123,13 @@ pub struct NodeGroup {
     #[serde(default)]
     pub count: Option<Spanned<u32>>,
     /// CPU per node. Default: 4.
-    #[serde(default = "defaults::cpu")]
+    #[serde(default = "defaults::default_cpu")]
     pub cpu: Cpu,
     /// Memory per node. Default: 16Gi.
-    #[serde(default = "defaults::memory")]
+    #[serde(default = "defaults::default_memory")]
     pub memory: Size,
     /// Ephemeral storage per node, for logs, layers and emptyDir. Default: 100Gi.
-    #[serde(default = "defaults::storage")]
+    #[serde(default = "defaults::default_storage")]
     pub storage: Size,
     /// The maximum number of pods per node. Default: 110 (kubelet `--max-pods`).
     #[serde(default = "defaults::pods")]
@@ -303,38 +303,38 @@ mod defaults {
     use crate::cluster::KubernetesVersion;
     use crate::kernel::Span as TimeSpan;
 
-    pub(super) fn version() -> Spanned<u32> {
+    pub(super) fn default_language_version() -> Spanned<u32> {
         Spanned::bare(super::LANGUAGE_VERSION)
     }
-    pub(super) fn seed() -> u64 {
+    pub(super) fn default_seed() -> u64 {
         1
     }
-    pub(super) fn until() -> Spanned<Duration> {
+    pub(super) fn default_run_duration() -> Spanned<Duration> {
         Spanned::bare(Duration(TimeSpan::mins(10)))
     }
-    pub(super) fn cpu() -> Cpu {
+    pub(super) fn default_cpu() -> Cpu {
         Cpu(4000)
     }
-    pub(super) fn memory() -> Size {
+    pub(super) fn default_memory() -> Size {
         Size(16 << 30)
     }
-    pub(super) fn storage() -> Size {
+    pub(super) fn default_storage() -> Size {
         Size(100 << 30)
     }
     /// Source: kubernetes/kubernetes:pkg/kubelet/apis/config/v1beta1/defaults.go (`MaxPods`).
     pub(super) fn pods() -> u32 {
         110
     }
-    pub(super) fn looks_every() -> Duration {
+    pub(super) fn default_inspection_interval() -> Duration {
         Duration(TimeSpan::mins(10))
     }
-    pub(super) fn task_takes() -> Duration {
+    pub(super) fn default_task_duration() -> Duration {
         Duration(TimeSpan::mins(3))
     }
-    pub(super) fn script_every() -> Duration {
+    pub(super) fn default_script_interval() -> Duration {
         Duration(TimeSpan::mins(1))
     }
-    pub(super) fn one() -> u32 {
+    pub(super) fn default_count() -> u32 {
         1
     }
     pub(super) fn timeout() -> Duration {
@@ -346,9 +346,9 @@ mod defaults {
             let workers = NodeGroup {
                 name: Spanned::bare("n".to_owned()),
                 count: Some(Spanned::bare(3)),
-                cpu: cpu(),
-                memory: memory(),
-                storage: storage(),
+                cpu: default_cpu(),
+                memory: default_memory(),
+                storage: default_storage(),
                 pods: pods(),
                 zone: None,
                 labels: Default::default(),

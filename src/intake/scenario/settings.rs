@@ -25,7 +25,7 @@ use std::sync::LazyLock;
 
 use crate::cluster::{self, Configs, settings};
 use crate::scenario::diagnostic::Diagnostics;
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::source::SourceFiles;
 use crate::scenario::yaml;
 use crate::texts::diagnostics::component_flags::{FlagFormat, SettingTypeName as Expected};
@@ -34,7 +34,7 @@ use crate::wire::setting_definition::AT_LEAST;
 
 pub(crate) use conflicts::{Conflict, find_conflicts};
 pub(crate) use resolve_assignments::{
-    EffectiveSetting, ScenarioSettings, effective_settings, engine_values, is_known,
+    EffectiveSetting, ScenarioSettings, effective_settings, engine_values, is_known_setting,
     override_setting, resolve, split_assignment,
 };
 #[doc(hidden)]
@@ -123,7 +123,7 @@ impl SettingInfo {
         let id = files.add(self.flag, text);
         let Some(file) = files.get(id) else { return text.to_owned() };
         let mut diagnostics = Diagnostics::new();
-        let documents = yaml::read(file, (id, file.whole()), &mut diagnostics);
+        let documents = yaml::parse_yaml_documents(file, (id, file.whole()), &mut diagnostics);
         match documents.as_slice() {
             [only] if !diagnostics.has_errors() => only.root.json().to_string(),
             _ => text.to_owned(),
@@ -181,11 +181,11 @@ pub fn describe_expected(expected: &'static str, lang: Lang) -> String {
     if let Some(max) = expected.strip_prefix(AT_MOST) {
         return FlagFormat::AtMost.fill(lang, &[("most", max)]);
     }
-    expected_pair(expected).map_or(expected, |words| words.template(lang)).to_owned()
+    localized_expected_format(expected).map_or(expected, |words| words.template(lang)).to_owned()
 }
 
 /// An expected-format description in both languages.
-fn expected_pair(expected: &str) -> Option<LocalizedText> {
+fn localized_expected_format(expected: &str) -> Option<LocalizedText> {
     let form = || FlagFormat::ALL.iter().find(|form| form.text(Lang::En) == expected);
     expected_kind(expected).map(|kind| kind.pair()).or_else(|| form().map(|form| form.pair()))
 }
@@ -256,7 +256,7 @@ fn suggest_names(name: &str) -> Vec<String> {
             candidates.extend([flag.to_owned(), format!("{}.{flag}", setting.component)]);
         }
     }
-    nearest(name.trim_start_matches("--"), candidates.iter().map(String::as_str))
+    find_similar_words(name.trim_start_matches("--"), candidates.iter().map(String::as_str))
 }
 
 /// Splits off the component prefix, if any.
@@ -289,7 +289,11 @@ mod tests {
             assert_eq!(setting.accepts(&setting.default), Ok(()), "{}", setting.full_name());
             // Every expected-format description must have a translation.
             if let Err(expected) = setting.accepts("\u{0}") {
-                assert!(expected_pair(expected).is_some(), "{}: {expected}", setting.full_name());
+                assert!(
+                    localized_expected_format(expected).is_some(),
+                    "{}: {expected}",
+                    setting.full_name()
+                );
             }
         }
     }

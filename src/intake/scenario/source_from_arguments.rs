@@ -9,13 +9,15 @@ use crate::kernel::SimTime;
 use crate::scenario::default_scenario::PUBLIC_REGISTRY_SETTING;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
-use crate::scenario::insert_source_entry::{with_entry, with_field, with_nodes, with_setting};
-use crate::scenario::load::{KUSTOMIZED, Overrides, is_manifest, load};
+use crate::scenario::insert_source_entry::{
+    append_list_entry, with_field, with_nodes, with_setting,
+};
+use crate::scenario::load::{KUSTOMIZED, Overrides, classify_manifest_name, load};
 use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::remove_source_entry::without_entries_after_end;
 use crate::scenario::schema::ManifestSource;
 use crate::scenario::settings;
-use crate::scenario::source::{ReadError, Sources, join};
+use crate::scenario::source::{ReadError, Sources, resolve_relative_path};
 use crate::scenario::steps::Action;
 
 #[doc(hidden)]
@@ -39,7 +41,7 @@ pub fn scenario_source(
     sources: &dyn Sources,
 ) -> Option<ScenarioSource> {
     let (scenarios, manifests): (Vec<&str>, Vec<&str>) =
-        names.iter().copied().partition(|name| is_manifest(name) == Some(false));
+        names.iter().copied().partition(|name| classify_manifest_name(name) == Some(false));
     let (name, text) = match scenarios.as_slice() {
         // Standalone manifests get a new scenario in the working directory.
         [] => (format!("{}.ron", names.first()?.rsplit('/').next()?), scenario_skeleton(plan)),
@@ -50,7 +52,7 @@ pub fn scenario_source(
     // Inline the catalog files, so that the session replays without the option and its directory.
     let entries = sources.catalog_files();
     let text = entries.iter().try_fold(text, |text, entry| {
-        with_entry(&text, "programs", &format_inline(&sources.read(entry).ok()?))
+        append_list_entry(&text, "programs", &format_inline(&sources.read(entry).ok()?))
     })?;
     let unchanged =
         manifests.is_empty() && entries.is_empty() && *overrides == Overrides::default();
@@ -65,7 +67,7 @@ pub fn scenario_source(
         with_field(&text, &["cluster", "from"], &format!("[{}]", dumps?.join(", ")))?
     };
     let text = manifests.iter().try_fold(text, |text, manifest| {
-        with_entry(&text, "apply", &manifest_reference(&name, manifest, sources)?)
+        append_list_entry(&text, "apply", &manifest_reference(&name, manifest, sources)?)
     })?;
     let is_public = settings::find(PUBLIC_REGISTRY_SETTING).is_ok_and(|setting| {
         plan.cluster.settings.get(&setting.full_name()).is_some_and(|value| value == "true")
@@ -129,7 +131,7 @@ fn with_namespaces(text: &str, plan: &Plan) -> Option<String> {
     let namespaces = plan.objects.iter().take_while(|object| object.kind() == Kind::Namespace);
     namespaces.map(|object| &object.meta().name).try_fold(text.to_owned(), |text, name| {
         let object = format!("apiVersion: v1\nkind: Namespace\nmetadata:\n  name: {name:?}\n");
-        with_entry(&text, "apply", &format!("inline({object:?})"))
+        append_list_entry(&text, "apply", &format!("inline({object:?})"))
     })
 }
 
@@ -141,7 +143,9 @@ fn manifest_reference(name: &str, manifest: &str, sources: &dyn Sources) -> Opti
     }
     let depth = name.split('/').count() - 1;
     let path = format!("{}{manifest}", "../".repeat(depth));
-    let path = [manifest.to_owned(), path].into_iter().find(|path| join(name, path) == manifest)?;
+    let path = [manifest.to_owned(), path]
+        .into_iter()
+        .find(|path| resolve_relative_path(name, path) == manifest)?;
     Some(format!("{path:?}"))
 }
 

@@ -13,7 +13,7 @@ use super::super::event::Event;
 use super::super::queue::Queue;
 use super::super::random_streams::{Purpose, RandomStreams};
 use super::super::time::SimTime;
-use super::{CutId, DeliveryOutcome, Links, RETRANSMIT_AFTER, StreamState};
+use super::{DeliveryOutcome, LinkFaultId, Links, RETRANSMIT_AFTER, StreamState};
 
 impl Links {
     /// Heals a fault and reschedules the queued messages of the affected streams. Returns false if it was
@@ -22,7 +22,7 @@ impl Links {
     /// Invariant: no message arrives later than it would have, and each stream keeps its order.
     pub(in super::super) fn heal_and_resend<M>(
         &mut self,
-        id: CutId,
+        id: LinkFaultId,
         queue: &mut Queue<Event<M>>,
         rng: &mut RandomStreams,
         now: SimTime,
@@ -30,13 +30,13 @@ impl Links {
         let Some(cut) = self.cuts.remove(&id) else { return false };
         self.invalidate_routes();
         let resend_at = now + RETRANSMIT_AFTER;
-        let mut backlog = queue.take_later(resend_at, |event| {
+        let mut backlog = queue.take_matching_after(resend_at, |event| {
             let (from, to) = (event.from.slot, event.to.slot);
             let (a, b) = (self.site_of(from), self.site_of(to));
             let is_behind = |state: &StreamState| state.last_arrival > resend_at;
             a != b
                 && self.streams.get(&(from, to)).is_some_and(is_behind)
-                && self.cut_applies(&cut, a, b)
+                && self.is_route_affected_by_fault(&cut, a, b)
         });
         backlog.sort_by_key(|event| event.id.0);
         let mut arrivals = OrderedMap::new();

@@ -3,7 +3,7 @@
 use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::join;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::SelectOptions;
 use crate::output_formats::Printer;
 use crate::verbs::{Verb, label};
@@ -32,9 +32,12 @@ fn run(cx: &mut Context<'_>) -> Result {
     if !selection.is_single && args.get("resource-version").is_some() {
         return fail("--resource-version may only be used with a single resource");
     }
-    cx.visit(&selection, |cx, item| {
-        let mut existing =
-            label::overwrite_conflicts(args, item.object.at("metadata.annotations"), &changes);
+    cx.for_each_selected_object(&selection, |cx, item| {
+        let mut existing = label::find_overwrite_conflicts(
+            args,
+            item.object.value_at("metadata.annotations"),
+            &changes,
+        );
         existing.retain(|(key, _)| *key != super::rollout::CHANGE_CAUSE);
         if !existing.is_empty() {
             let existing = join(
@@ -46,7 +49,7 @@ fn run(cx: &mut Context<'_>) -> Result {
             ));
         }
         let (_, stored) = label::update_metadata(cx, &printer, item, "annotations", &changes)?;
-        match args.is_on("list") {
+        match args.is_flag_enabled("list") {
             true => label::print_entries(cx, item, selection.is_single, "annotations", &stored),
             false => printer.print(cx, &stored, "annotated"),
         }

@@ -34,7 +34,7 @@ fn reject_operands(cx: &Context<'_>) -> Result {
 
 fn run_api_versions(cx: &mut Context<'_>) -> Result {
     reject_operands(cx)?;
-    let mut versions = cx.discovery()?.api_versions.clone();
+    let mut versions = cx.get_or_fetch_discovery()?.api_versions.clone();
     versions.sort();
     cx.println(versions.join("\n"))
 }
@@ -47,7 +47,7 @@ fn run_api_resources(cx: &mut Context<'_>) -> Result {
     } else if !["", "name", "kind"].contains(&args.get_str("sort-by")) {
         return fail("--sort-by accepts only name or kind");
     }
-    let discovery = cx.discovery()?;
+    let discovery = cx.get_or_fetch_discovery()?;
     let mut resources = discovery.preferred_resources();
     let has_all = |flag, values: &[String]| {
         args.get_list(flag).iter().all(|filter| values.iter().any(|v| v == filter))
@@ -65,7 +65,7 @@ fn run_api_resources(cx: &mut Context<'_>) -> Result {
         _ => (&r.group, &r.plural),
     });
     let mut text = String::new();
-    if output != "name" && !args.is_on("no-headers") {
+    if output != "name" && !args.is_flag_enabled("no-headers") {
         let wide = if output == "wide" { "\tVERBS\tCATEGORIES" } else { "" };
         text = format!("NAME\tSHORTNAMES\tAPIVERSION\tNAMESPACED\tKIND{wide}\n");
     }

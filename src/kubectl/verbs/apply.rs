@@ -3,11 +3,11 @@
 use prova_protocol::{merge_patch, strategic_merge};
 use serde_json::{Value, json};
 
-use crate::api_client::{JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH, decode, with_query};
+use crate::api_client::{JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH, decode_json_body, with_query};
 use crate::context::Context;
-use crate::error::{Catch, Error, Result, aggregate_errors, fail};
+use crate::error::{Error, Result, VerbResultExt, aggregate_errors, fail};
 use crate::go_formatting::quote;
-use crate::json_field_access::{Json, go_json, is_empty};
+use crate::json_field_access::{JsonFieldAccess, go_json, is_empty};
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, PrintFormat, Printer};
 use crate::verbs::mutation_helpers::{LAST_APPLIED, require_files, with_last_applied};
@@ -49,8 +49,8 @@ fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     require_files(args)?;
     let printer = Printer::new(cx)?;
-    let is_server_side = args.is_on("server-side");
-    if args.is_on("force-conflicts") && !is_server_side {
+    let is_server_side = args.is_flag_enabled("server-side");
+    if args.is_flag_enabled("force-conflicts") && !is_server_side {
         return fail("--force-conflicts only works with --server-side");
     }
     if printer.is_client_dry_run() && is_server_side {
@@ -65,7 +65,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     }
     let prints_objects = !matches!(printer.format, PrintFormat::Report | PrintFormat::Name);
     let start = (0, Vec::<Value>::new(), selection.errors.clone());
-    cx.repeat(start, |cx, (index, objects, errors)| {
+    cx.repeat_until_done(start, |cx, (index, objects, errors)| {
         let Some(item) = selection.items.get(*index) else {
             aggregate_errors(errors.clone())?;
             match &objects[..] {
@@ -94,15 +94,15 @@ fn apply_object(
     printer: &Printer,
     item: &ResourceInfo,
 ) -> Result<(Value, &'static str)> {
-    let prefix = item.object.text("metadata.generateName");
+    let prefix = item.object.str_at("metadata.generateName");
     if item.name.is_empty() && !prefix.is_empty() {
         return fail(format!("from {prefix}: cannot use generate name with apply"));
     }
-    let (object, operation) = match cx.args.is_on("server-side") {
+    let (object, operation) = match cx.args.is_flag_enabled("server-side") {
         true => (server_side_apply(cx, item)?, "serverside-applied"),
         false => client_side_apply(cx, printer, item)?,
     };
-    if object.has("metadata.deletionTimestamp") {
+    if object.has_value_at("metadata.deletionTimestamp") {
         let name = &item.name;
         cx.eprintln(format!(
             "Warning: Detected changes to resource {name} which is currently being deleted."
@@ -139,7 +139,12 @@ fn client_side_apply(
         remove_nulls(&mut modified);
         if !printer.is_client_dry_run() {
             modified.remove("metadata", "resourceVersion");
-            let created = cx.write("POST", &item.collection_path(), CLIENT_SIDE_MANAGER, &modified);
+            let created = cx.send_write_request(
+                "POST",
+                &item.collection_path(),
+                CLIENT_SIDE_MANAGER,
+                &modified,
+            );
             modified = created.map_err(|error| error.with_source("creating", &item.source))?;
         }
         return Ok((modified, "created"));
@@ -187,7 +192,7 @@ fn three_way_patch(
     modified: &Value,
     current: &Value,
 ) -> Result<(&'static str, Value)> {
-    let original = decode(
+    let original = decode_json_body(
         crate::go_formatting::non_empty_or(
             current.annotation(LAST_APPLIED).unwrap_or_default(),
             "{}",
@@ -208,14 +213,14 @@ fn remove_nulls(value: &mut Value) {
         fields.retain(|_, field| !field.is_null());
         fields.values_mut().for_each(remove_nulls);
     }
-    value.list_mut("").iter_mut().for_each(remove_nulls);
+    value.array_at_mut("").iter_mut().for_each(remove_nulls);
 }
 
 fn server_side_apply(cx: &mut Context<'_>, item: &ResourceInfo) -> Result<Value> {
     if item.name.is_empty() {
         return fail("resource name may not be empty");
     }
-    let force = cx.args.is_on("force-conflicts").to_string();
+    let force = cx.args.is_flag_enabled("force-conflicts").to_string();
     let target = with_query(&item.path(), &[("force", &force)]);
     let applied = cx.patch(&target, "kubectl", APPLY_PATCH, &item.object).map_err(|error| {
         match error.status_code() {
@@ -247,32 +252,35 @@ fn upgrade_managed_fields(
 ) -> Result<bool> {
     let manager = cx.args.get("field-manager").unwrap_or("kubectl");
     let owns_annotation = |entry: &Value, operation: &str| {
-        let annotations = entry.at("fieldsV1.f:metadata.f:annotations");
+        let annotations = entry.value_at("fieldsV1.f:metadata.f:annotations");
         entry["operation"] == operation && annotations.get(format!("f:{LAST_APPLIED}")).is_some()
     };
-    let is_saved =
-        object.list("metadata.managedFields").iter().any(|entry| owns_annotation(entry, "Apply"));
+    let is_saved = object
+        .array_at("metadata.managedFields")
+        .iter()
+        .any(|entry| owns_annotation(entry, "Apply"));
     if let Some(text) = object
         .annotation(LAST_APPLIED)
         .filter(|_| cx.args.get("field-manager").is_none() && !is_saved)
     {
         let mut part = json!({"apiVersion": object["apiVersion"], "kind": object["kind"]});
-        part.set("metadata.name", object.name());
+        part.set_value_at("metadata.name", object.name());
         part.set_unless_empty("metadata.namespace", object.namespace());
         part.insert("metadata.annotations", LAST_APPLIED, text);
         object = cx.patch(&item.path(), "kubectl-last-applied", APPLY_PATCH, &part)?;
     }
-    let entries = object.list("metadata.managedFields").iter().cloned();
+    let entries = object.array_at("metadata.managedFields").iter().cloned();
     let (old, mut remaining): (Vec<_>, Vec<_>) =
         entries.partition(|entry| owns_annotation(entry, "Update"));
     let is_ours = |entry: &&mut Value| entry["manager"] == manager && entry["operation"] == "Apply";
     let Some(ours) = remaining.iter_mut().find(is_ours).filter(|_| !old.is_empty()) else {
         return Ok(false);
     };
-    old.iter().for_each(|entry| merge_patch::apply(ours.at_mut("fieldsV1"), &entry["fieldsV1"]));
+    old.iter()
+        .for_each(|entry| merge_patch::apply(ours.value_at_mut("fieldsV1"), &entry["fieldsV1"]));
     let patch = json!([
         {"op": "replace", "path": "/metadata/managedFields", "value": remaining},
-        {"op": "replace", "path": "/metadata/resourceVersion", "value": object.at("metadata.resourceVersion")},
+        {"op": "replace", "path": "/metadata/resourceVersion", "value": object.value_at("metadata.resourceVersion")},
     ]);
     cx.patch(&item.path(), "kubectl", JSON_PATCH, &patch).map(|_| true)
 }

@@ -4,11 +4,11 @@ use serde_json::{Value, json};
 
 use crate::context::Context;
 use crate::error::{Error, Result, fail};
-use crate::json_field_access::{Json, go_format};
+use crate::json_field_access::{JsonFieldAccess, go_format};
 use crate::output_formats::{self, PrintFormat, Printer};
 use crate::tab_writer;
 use crate::verbs::Verb;
-use crate::verbs::describe::rule_rows;
+use crate::verbs::describe::format_policy_rule_rows;
 
 pub(super) const CAN_I: Verb = Verb {
     name: "auth can-i",
@@ -36,12 +36,17 @@ fn create_review(cx: &mut Context<'_>, group: &str, kind: &str, spec: Value) -> 
     let mut review =
         json!({"apiVersion": format!("{group}.k8s.io/v1"), "kind": kind, "metadata": {}});
     review.set_unless_empty("spec", spec);
-    cx.write("POST", &format!("/apis/{group}.k8s.io/v1/{}s", kind.to_lowercase()), "", &review)
+    cx.send_write_request(
+        "POST",
+        &format!("/apis/{group}.k8s.io/v1/{}s", kind.to_lowercase()),
+        "",
+        &review,
+    )
 }
 
 fn run_can_i(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    if args.is_on("list") {
+    if args.is_flag_enabled("list") {
         return list_permissions(cx);
     }
     let [verb, target] = &args.operands[..] else {
@@ -55,33 +60,34 @@ fn run_can_i(cx: &mut Context<'_>) -> Result {
             return fail("--subresource can not be used with NonResourceURL");
         }
         true => (json!({"nonResourceAttributes": {"verb": verb, "path": target}}), URL_VERBS),
-        false => {
-            (json!({"resourceAttributes": resource_attributes(cx, verb, target)?}), RESOURCE_VERBS)
-        }
+        false => (
+            json!({"resourceAttributes": build_resource_attributes(cx, verb, target)?}),
+            RESOURCE_VERBS,
+        ),
     };
     if !known_verbs.split(' ').any(|name| name == verb) {
         cx.warn(&format!("verb '{verb}' is not a known verb\n"));
     }
-    if args.is_on("no-headers") {
+    if args.is_flag_enabled("no-headers") {
         return fail("--no-headers cannot be set without --list specified");
     }
     let status = create_review(cx, "authorization", "SelfSubjectAccessReview", spec)?
-        .at_mut("status")
+        .value_at_mut("status")
         .take();
     let parts = match status.is_true("allowed") {
         true => vec!["yes"],
-        false => ["no", status.text("reason"), status.text("evaluationError")]
+        false => ["no", status.str_at("reason"), status.str_at("evaluationError")]
             .into_iter()
             .filter(|w| !w.is_empty())
             .collect(),
     };
-    if !args.is_on("quiet") {
+    if !args.is_flag_enabled("quiet") {
         cx.println(parts.join(" - "))?;
     }
     if status.is_true("allowed") { Ok(()) } else { Err(Error::Exit(String::new(), 1)) }
 }
 
-fn resource_attributes(cx: &mut Context<'_>, verb: &str, target: &str) -> Result<Value> {
+fn build_resource_attributes(cx: &mut Context<'_>, verb: &str, target: &str) -> Result<Value> {
     let (kind, name) = target.split_once('/').unwrap_or((target, ""));
     let mut attributes = json!({"verb": verb, "resource": kind});
     attributes.set_unless_empty("namespace", cx.args.list_namespace());
@@ -90,9 +96,9 @@ fn resource_attributes(cx: &mut Context<'_>, verb: &str, target: &str) -> Result
     let in_group = |group: &str| {
         if group.is_empty() { "\n".to_owned() } else { format!(" in group '{group}'\n") }
     };
-    match cx.discovery()?.find_resource(kind) {
+    match cx.get_or_fetch_discovery()?.find_resource(kind) {
         Ok(resource) => {
-            attributes.set("resource", resource.plural.as_str());
+            attributes.set_value_at("resource", resource.plural.as_str());
             attributes.set_unless_empty("group", resource.group.as_str());
             if !resource.is_namespaced && !cx.args.list_namespace().is_empty() {
                 cx.warn(&format!(
@@ -118,8 +124,8 @@ fn list_permissions(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     if !args.operands.is_empty() {
         return fail("list option must be specified with no arguments");
-    } else if args.is_on("quiet")
-        || args.is_on("all-namespaces")
+    } else if args.is_flag_enabled("quiet")
+        || args.is_flag_enabled("all-namespaces")
         || args.get("subresource").is_some()
     {
         return fail(
@@ -134,17 +140,23 @@ fn list_permissions(cx: &mut Context<'_>) -> Result {
         json!({"namespace": args.namespace()}),
     )?;
     if review.is_true("status.incomplete") {
-        cx.warn(&format!("the list may be incomplete: {}", review.text("status.evaluationError")));
+        cx.warn(&format!(
+            "the list may be incomplete: {}",
+            review.str_at("status.evaluationError")
+        ));
     }
     let rules =
-        [review.list("status.resourceRules"), review.list("status.nonResourceRules")].concat();
-    let header = if args.is_on("no-headers") {
+        [review.array_at("status.resourceRules"), review.array_at("status.nonResourceRules")]
+            .concat();
+    let header = if args.is_flag_enabled("no-headers") {
         ""
     } else {
         "Resources\tNon-Resource URLs\tResource Names\tVerbs\n"
     };
     cx.print(tab_writer::align_table(
-        &rule_rows(&rules).iter().fold(header.to_owned(), |text, row| text + row + "\n"),
+        &format_policy_rule_rows(&rules)
+            .iter()
+            .fold(header.to_owned(), |text, row| text + row + "\n"),
     ))
 }
 
@@ -154,9 +166,9 @@ fn run_whoami(cx: &mut Context<'_>) -> Result {
     if printer.format != PrintFormat::Report {
         return printer.print(cx, &review, "");
     }
-    let (user, mut text) = (review.at("status.userInfo"), "ATTRIBUTE\tVALUE\n".to_owned());
+    let (user, mut text) = (review.value_at("status.userInfo"), "ATTRIBUTE\tVALUE\n".to_owned());
     for (title, key) in [("Username", "username"), ("UID", "uid"), ("Groups", "groups")] {
-        if user.has(key) {
+        if user.has_value_at(key) {
             text += &format!("{title}\t{}\n", user.display_at(key));
         }
     }

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::context::Context;
 use crate::error::{Result, fail};
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::SelectOptions;
 use crate::output_formats::{self, Printer};
 use crate::quantity::{Quantity, QuantityExt};
@@ -56,10 +56,10 @@ fn run(cx: &mut Context<'_>) -> Result {
     ];
     let metrics = targets
         .into_iter()
-        .filter_map(|(name, target, unit)| Some(resource_metric(name, target?, unit)));
+        .filter_map(|(name, target, unit)| Some(parse_resource_metric(name, target?, unit)));
     let metrics = metrics.collect::<Result<Vec<_>>>()?;
     let selection = cx.select_objects(SelectOptions::by_name(&args.operands))?;
-    cx.visit(&selection, |cx, item| {
+    cx.for_each_selected_object(&selection, |cx, item| {
         let (kind, api_version) = (&item.resource.kind, item.resource.api_version());
         if !item.resource.has_scale {
             return fail(format!(
@@ -80,14 +80,14 @@ fn run(cx: &mut Context<'_>) -> Result {
             return printer.print(cx, &autoscaler, "created");
         }
         let path = resource_discovery::resource_path("autoscaling/v2", "horizontalpodautoscalers", &item.namespace, "");
-        let created = cx.write("POST", &path, "kubectl-autoscale", &with_saved_config(args, &autoscaler))?;
+        let created = cx.send_write_request("POST", &path, "kubectl-autoscale", &with_saved_config(args, &autoscaler))?;
         printer.print(cx, &created, "autoscaled")
     })
 }
 
 /// Builds an HPA resource metric from a percentage or a quantity. A number without a suffix is given the unit
 /// `unit`.
-fn resource_metric(name: &str, text: &str, unit: &str) -> Result<Value> {
+fn parse_resource_metric(name: &str, text: &str, unit: &str) -> Result<Value> {
     let target = if let Some(percent) = text.strip_suffix('%') {
         let percent: u32 =
             percent.parse().map_err(|_| format!("invalid percentage value: {percent}"))?;

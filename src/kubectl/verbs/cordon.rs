@@ -6,9 +6,9 @@ use serde_json::json;
 
 use crate::api_client::STRATEGIC_PATCH;
 use crate::context::Context;
-use crate::error::{Catch, Result, fail};
+use crate::error::{Result, VerbResultExt, fail};
 use crate::go_formatting::quote;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::{ObjectSelection, SelectOptions};
 use crate::output_formats::Printer;
 use crate::verbs::Verb;
@@ -60,7 +60,7 @@ pub(super) fn set_unschedulable(
         ));
     }
     let verb = if is_cordoned { "cordon" } else { "uncordon" };
-    cx.visit(&nodes, |cx, node| {
+    cx.for_each_selected_object(&nodes, |cx, node| {
         if node.object.is_true("spec.unschedulable") == is_cordoned {
             return printer.print(cx, &node.object, &format!("already {verb}ed"));
         }

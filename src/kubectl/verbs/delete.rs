@@ -5,8 +5,8 @@ use serde_json::{Value, json};
 
 use crate::argument_parser::{DryRun, KubectlArgs};
 use crate::context::Context;
-use crate::error::{Catch, Result, aggregate_errors, fail};
-use crate::json_field_access::Json;
+use crate::error::{Result, VerbResultExt, aggregate_errors, fail};
+use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::verbs::mutation_helpers::reject_all_with_selector;
 use crate::verbs::{FILE_FLAGS, Verb, wait};
@@ -31,9 +31,9 @@ pub(super) const FLAGS: &str = "cascade=?background force grace-period=int timeo
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     reject_all_with_selector(args)?;
-    let options = delete_options(args)?;
+    let options = build_delete_options(args)?;
     if let Some(old @ ("true" | "false")) = args.get("cascade") {
-        let new = options.text("propagationPolicy").to_lowercase();
+        let new = options.str_at("propagationPolicy").to_lowercase();
         cx.eprintln(format!(
             "warning: --cascade={old} is deprecated (boolean value) and can be replaced with \
              --cascade={new}."
@@ -55,8 +55,8 @@ fn run(cx: &mut Context<'_>) -> Result {
              terminated. The resource may continue to run on the cluster indefinitely.",
         );
     }
-    let selects =
-        args.is_on("all") || args.get("selector").or(args.get("field-selector")).is_some();
+    let selects = args.is_flag_enabled("all")
+        || args.get("selector").or(args.get("field-selector")).is_some();
     let ignores_missing = args.get_bool("ignore-not-found").unwrap_or(selects);
     if selection.items.is_empty() {
         aggregate_errors(selection.errors.clone())?;
@@ -65,7 +65,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     delete_all(cx, &selection.items, &options, ignores_missing, selection.errors.clone())
 }
 
-pub(super) fn delete_options(args: &KubectlArgs) -> Result<Value> {
+pub(super) fn build_delete_options(args: &KubectlArgs) -> Result<Value> {
     let policy = match args.get("cascade").unwrap_or("background") {
         "background" | "true" => "Background",
         "foreground" => "Foreground",
@@ -79,19 +79,19 @@ pub(super) fn delete_options(args: &KubectlArgs) -> Result<Value> {
     };
     let mut options = json!({"propagationPolicy": policy});
     let grace = args.get_int("grace-period").filter(|seconds| *seconds >= 0);
-    if args.is_on("now") && grace.is_some() {
+    if args.is_flag_enabled("now") && grace.is_some() {
         return fail("--now and --grace-period cannot be specified together");
     }
-    match (grace.or(args.is_on("now").then_some(1)), args.is_on("force")) {
+    match (grace.or(args.is_flag_enabled("now").then_some(1)), args.is_flag_enabled("force")) {
         (None, false) => {}
-        (None | Some(0), true) => options.set("gracePeriodSeconds", 0),
+        (None | Some(0), true) => options.set_value_at("gracePeriodSeconds", 0),
         (Some(_), true) => {
             return fail("--force and --grace-period greater than 0 cannot be specified together");
         }
-        (Some(seconds), false) => options.set("gracePeriodSeconds", seconds.max(1)),
+        (Some(seconds), false) => options.set_value_at("gracePeriodSeconds", seconds.max(1)),
     }
     if args.dry_run()? == DryRun::Server {
-        options.set("dryRun", ["All"]);
+        options.set_value_at("dryRun", ["All"]);
     }
     Ok(options)
 }
@@ -105,7 +105,7 @@ pub(super) fn delete_all(
     errors: Vec<crate::error::Error>,
 ) -> Result {
     let (args, dry_run) = (cx.args, cx.args.dry_run()?);
-    let uids = cx.repeat((Vec::<String>::new(), errors), |cx, (uids, errors)| {
+    let uids = cx.repeat_until_done((Vec::<String>::new(), errors), |cx, (uids, errors)| {
         let Some(item) = items.get(uids.len()) else {
             return aggregate_errors(errors.clone())
                 .map(|()| Some(std::sync::Arc::new(uids.clone())));
@@ -116,7 +116,7 @@ pub(super) fn delete_all(
             .extend(result.err().filter(|error| !(ignores_missing && error.status_code() == 404)));
         Ok(None)
     })?;
-    if args.is_off("wait") || dry_run != DryRun::None {
+    if args.is_flag_disabled("wait") || dry_run != DryRun::None {
         return Ok(());
     }
     let deadline =
@@ -137,7 +137,7 @@ fn delete_object(cx: &mut Context<'_>, item: &ResourceInfo, options: &Value) -> 
     }
     if !item.resource.is_namespaced
         && args.get("namespace").is_some()
-        && !args.is_on("all-namespaces")
+        && !args.is_flag_enabled("all-namespaces")
     {
         cx.warn("deleting cluster-scoped resources, not scoped to the provided namespace");
     }
@@ -158,8 +158,8 @@ fn delete_object(cx: &mut Context<'_>, item: &ResourceInfo, options: &Value) -> 
         _ => cx.println(format!("{kind} \"{name}\" {force}deleted{scope}{}", dry_run.suffix()))?,
     }
     Ok(crate::go_formatting::non_empty_or(
-        response.text("metadata.uid"),
-        response.text("details.uid"),
+        response.str_at("metadata.uid"),
+        response.str_at("details.uid"),
     )
     .to_owned())
 }

@@ -3,16 +3,17 @@
 //! Source: kubernetes/kubectl:pkg/drain/drain.go.
 
 use prova_protocol::kubectl_rules::drain::{
-    DaemonSetLookup, DrainFilter, Flags, POLL_SECONDS, RETRY_SECONDS, daemon_set_of,
+    DaemonSetLookup, DrainFilter, DrainOverrideFlags, POLL_SECONDS, RETRY_SECONDS,
+    owning_daemon_set_name,
 };
 use prova_protocol::message::{JSON, Request};
 use serde_json::{Value, json};
 
 use crate::argument_parser::DryRun;
 use crate::context::Context;
-use crate::error::{Catch, Error, Result, aggregate_errors};
+use crate::error::{Error, Result, VerbResultExt, aggregate_errors};
 use crate::go_formatting::{SECOND_NANOS, format_duration, join, quote};
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::resource_discovery;
 use crate::verbs::{Verb, cordon};
 
@@ -55,7 +56,7 @@ struct DrainPlan {
 fn run(cx: &mut Context<'_>) -> Result {
     let nodes = cordon::set_unschedulable(cx, true)?;
     let suffix = cx.args.dry_run()?.suffix();
-    let (errors, failed) = cx.repeat(
+    let (errors, failed) = cx.repeat_until_done(
         (0, Vec::new(), String::new()),
         |cx, (index, errors, failed): &mut (usize, Vec<Error>, String)| {
             let Some(node) = nodes.items.get(*index) else {
@@ -87,7 +88,7 @@ fn run(cx: &mut Context<'_>) -> Result {
 fn drain_node(cx: &mut Context<'_>, node: &str) -> Result {
     let plan = cx.run_once(|cx| plan_drain(cx, node))?;
     aggregate_errors(plan.filter.errors().into_iter().map(Error::from).collect())?;
-    if let Some(warning) = plan.filter.warning() {
+    if let Some(warning) = plan.filter.format_warning_line() {
         cx.eprintln(warning);
     }
     if cx.args.dry_run()? == DryRun::Client {
@@ -112,10 +113,10 @@ fn drain_node(cx: &mut Context<'_>, node: &str) -> Result {
 
 fn plan_drain(cx: &mut Context<'_>, node: &str) -> Result<DrainPlan> {
     let args = cx.args;
-    let mut filter = DrainFilter::new(Flags {
-        ignore_daemonsets: args.is_on("ignore-daemonsets"),
-        delete_emptydir_data: args.is_on("delete-emptydir-data"),
-        force: args.is_on("force"),
+    let mut filter = DrainFilter::new(DrainOverrideFlags {
+        ignore_daemonsets: args.is_flag_enabled("ignore-daemonsets"),
+        delete_emptydir_data: args.is_flag_enabled("delete-emptydir-data"),
+        force: args.is_flag_enabled("force"),
     });
     let pods = cx.run_once(|cx| {
         cx.list("/api/v1/pods", args.get_str("pod-selector"), &format!("spec.nodeName={node}"))
@@ -126,7 +127,7 @@ fn plan_drain(cx: &mut Context<'_>, node: &str) -> Result<DrainPlan> {
             evictions.push(PodToEvict {
                 namespace: pod.namespace().to_owned(),
                 name: pod.name().to_owned(),
-                uid: pod.text("metadata.uid").to_owned(),
+                uid: pod.str_at("metadata.uid").to_owned(),
                 is_evicted: false,
                 due_nanos: i64::MIN,
             });
@@ -136,7 +137,7 @@ fn plan_drain(cx: &mut Context<'_>, node: &str) -> Result<DrainPlan> {
 }
 
 fn lookup_daemon_set(cx: &mut Context<'_>, pod: &Value) -> Result<Option<DaemonSetLookup>> {
-    let Some(name) = daemon_set_of(pod) else { return Ok(None) };
+    let Some(name) = owning_daemon_set_name(pod) else { return Ok(None) };
     let path = resource_discovery::resource_path("apps/v1", "daemonsets", pod.namespace(), name);
     Ok(Some(match cx.get(&path).catch_failure()? {
         Ok(_) => DaemonSetLookup::Found,
@@ -148,7 +149,7 @@ fn lookup_daemon_set(cx: &mut Context<'_>, pod: &Value) -> Result<Option<DaemonS
 /// kubectl evicts all pods concurrently; here the pod with the earliest due time is processed next.
 fn evict_all(cx: &mut Context<'_>, evictions: &[PodToEvict]) -> Result {
     let deadline = cx.deadline(cx.args.duration_nanos("timeout").unwrap_or(0));
-    cx.repeat(
+    cx.repeat_until_done(
         (evictions.to_vec(), Vec::new()),
         |cx, (pending, errors): &mut (Vec<PodToEvict>, Vec<Error>)| {
             let Some(index) = (0..pending.len()).min_by_key(|index| pending[*index].due_nanos)
@@ -162,7 +163,7 @@ fn evict_all(cx: &mut Context<'_>, evictions: &[PodToEvict]) -> Result {
             let timed_out = deadline.is_some_and(|deadline| cx.now_nanos >= deadline);
             let pod = &mut pending[index];
             let is_done = if pod.is_evicted {
-                poll_deleted(cx, pod, timed_out)
+                poll_pod_deletion(cx, pod, timed_out)
             } else {
                 evict_pod(cx, pod, timed_out)
             }
@@ -183,12 +184,12 @@ fn evict_pod(cx: &mut Context<'_>, pod: &mut PodToEvict, timed_out: bool) -> Res
         format!("error when evicting pods/{} -n {}", quote(&pod.name), quote(&pod.namespace));
     let mut options = json!({});
     if let Some(seconds) = args.get_int("grace-period").filter(|seconds| *seconds >= 0) {
-        options.set("gracePeriodSeconds", seconds);
+        options.set_value_at("gracePeriodSeconds", seconds);
     }
     if dry_run == DryRun::Server {
-        options.set("dryRun", ["All"]);
+        options.set_value_at("dryRun", ["All"]);
     }
-    let request = if args.is_on("disable-eviction") {
+    let request = if args.is_flag_enabled("disable-eviction") {
         Request::new("DELETE", pod.path()).with_body(JSON, &options)
     } else {
         cx.println(format!("evicting pod {}/{}{}", pod.namespace, pod.name, dry_run.suffix()))?;
@@ -212,7 +213,7 @@ fn evict_pod(cx: &mut Context<'_>, pod: &mut PodToEvict, timed_out: bool) -> Res
     Ok(pod.is_evicted && dry_run == DryRun::Server)
 }
 
-fn poll_deleted(cx: &mut Context<'_>, pod: &mut PodToEvict, timed_out: bool) -> Result<bool> {
+fn poll_pod_deletion(cx: &mut Context<'_>, pod: &mut PodToEvict, timed_out: bool) -> Result<bool> {
     let (name, namespace) = (quote(&pod.name), quote(&pod.namespace));
     let subject =
         format!("error when waiting for pod {name} in namespace {namespace} to terminate");
@@ -223,10 +224,10 @@ fn poll_deleted(cx: &mut Context<'_>, pod: &mut PodToEvict, timed_out: bool) -> 
         .get(&pod.path())
         .ignore_not_found()
         .map_err_message(|error| format!("{subject}: {error}"))?;
-    if current.is_some_and(|current| current.text("metadata.uid") == pod.uid) {
+    if current.is_some_and(|current| current.str_at("metadata.uid") == pod.uid) {
         pod.due_nanos = cx.now_nanos.saturating_add(i64::from(POLL_SECONDS) * SECOND_NANOS);
         return Ok(false);
     }
-    let operation = if cx.args.is_on("disable-eviction") { "deleted" } else { "evicted" };
+    let operation = if cx.args.is_flag_enabled("disable-eviction") { "deleted" } else { "evicted" };
     cx.println(format!("pod/{} {operation}", pod.name)).map(|()| true)
 }

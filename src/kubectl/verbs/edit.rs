@@ -9,7 +9,7 @@ use crate::api_client::into_list_items;
 use crate::context::Context;
 use crate::error::{Result, aggregate_errors, fail};
 use crate::invocation_state_machine::IoRequest;
-use crate::json_field_access::{Json, go_json};
+use crate::json_field_access::{JsonFieldAccess, go_json};
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, PrintFormat, Printer};
 use crate::verbs::mutation_helpers::{LAST_APPLIED, two_way_patch, with_last_applied};
@@ -71,7 +71,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     printer.format = PrintFormat::Report;
     let errors = cx.for_each(&edited, |cx, object| {
         let identity = |o: &Value| {
-            [o.text("apiVersion"), o.text("kind"), o.namespace(), o.name()].map(str::to_owned)
+            [o.str_at("apiVersion"), o.str_at("kind"), o.namespace(), o.name()].map(str::to_owned)
         };
         match items.iter().find(|item| identity(&item.object) == identity(object)) {
             Some(item) => save_edit(cx, &printer, item, object),
@@ -88,12 +88,13 @@ fn save_edit(
     edited: &Value,
 ) -> Result {
     let args = cx.args;
-    let saves_config = args.is_on("save-config") && edited.annotation(LAST_APPLIED).is_some();
+    let saves_config =
+        args.is_flag_enabled("save-config") && edited.annotation(LAST_APPLIED).is_some();
     let edited = if saves_config { with_last_applied(edited) } else { edited.clone() };
     let Some((patch_type, patch)) = two_way_patch(item, &edited)? else {
         return printer.print(cx, &edited, "skipped");
     };
-    if args.is_on("output-patch") {
+    if args.is_flag_enabled("output-patch") {
         cx.println(format!("Patch: {}", go_json(&patch)))?;
     }
     let target = format!("{}/{}", item.path(), args.get_str("subresource"));

@@ -4,11 +4,11 @@ use prova_protocol::message::Request;
 use prova_protocol::time;
 use serde_json::{Value, json};
 
-use crate::api_client::{decode, with_query};
+use crate::api_client::{decode_json_body, with_query};
 use crate::context::Context;
 use crate::error::{Error, Result, fail};
 use crate::go_formatting::{escape_terminal, format_age, non_empty_or};
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::split_type_and_name;
 use crate::output_formats::{self, PrintFormat, Printer};
 use crate::resource_discovery;
@@ -30,27 +30,27 @@ pub(super) const VERB: Verb = Verb {
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     let printer = Printer::for_typed_objects(cx)?;
-    let fields = field_selector(cx)?;
+    let fields = build_event_field_selector(cx)?;
     let types: Vec<String> = args.get_list("types").into_iter().map(str::to_lowercase).collect();
     if types.iter().any(|name| name != "normal" && name != "warning") {
         return fail("valid --types are Normal or Warning");
     }
     let matches_type =
-        |event: &Value| types.is_empty() || types.contains(&event.text("type").to_lowercase());
+        |event: &Value| types.is_empty() || types.contains(&event.str_at("type").to_lowercase());
     let namespace = if args.list_namespace().is_empty() { "NAMESPACE\t" } else { "" };
-    let header = match args.is_on("no-headers") {
+    let header = match args.is_flag_enabled("no-headers") {
         true => String::new(),
         false => format!("{namespace}LAST SEEN\tTYPE\tREASON\tOBJECT\tMESSAGE\n"),
     };
     let path = resource_discovery::resource_path("v1", "events", args.list_namespace(), "");
-    if args.is_on("watch") {
+    if args.is_flag_enabled("watch") {
         let url = with_query(&path, &[("fieldSelector", &fields), ("watch", "true")]);
         let request = Request::new("GET", url);
         let state = (header, TabWriter::for_table(), "");
         let watch =
             cx.stream_lines(&request, None, state, |cx, (header, tabs, separator), bytes| {
-                let change = decode(bytes)?;
-                match (change.text("type"), &change["object"]) {
+                let change = decode_json_body(bytes)?;
+                match (change.str_at("type"), &change["object"]) {
                     ("ERROR", status) => return Err(Error::Status(status.clone())),
                     ("ADDED" | "MODIFIED", event)
                         if matches_type(event) && printer.format == PrintFormat::Report =>
@@ -76,8 +76,8 @@ fn run(cx: &mut Context<'_>) -> Result {
     events.retain(matches_type);
     events.sort_by_cached_key(|event| {
         time::parse(non_empty_or(
-            event.text("series.lastObservedTime"),
-            non_empty_or(event.text("lastTimestamp"), event.text("eventTime")),
+            event.str_at("series.lastObservedTime"),
+            non_empty_or(event.str_at("lastTimestamp"), event.str_at("eventTime")),
         ))
     });
     match args.list_namespace() {
@@ -99,13 +99,13 @@ fn run(cx: &mut Context<'_>) -> Result {
     Ok(())
 }
 
-fn field_selector(cx: &mut Context<'_>) -> Result<String> {
+fn build_event_field_selector(cx: &mut Context<'_>) -> Result<String> {
     let (kind, name) = match cx.args.get_str("for") {
         "" => return Ok(String::new()),
         object if object.contains('/') => split_type_and_name(object)?,
         _ => return fail("--for must be in resource/name form"),
     };
-    let resource = cx.discovery()?.find_resource(kind)?;
+    let resource = cx.get_or_fetch_discovery()?.find_resource(kind)?;
     let (kind, version) = (&resource.kind, resource.api_version());
     Ok(format!(
         "involvedObject.kind={kind},involvedObject.apiVersion={version},involvedObject.name={name}"
@@ -114,11 +114,15 @@ fn field_selector(cx: &mut Context<'_>) -> Result<String> {
 
 /// Formats an event's age and repeat count, such as `5s (x3 over 2m)`.
 pub(super) fn format_interval(event: &Value, now_nanos: i64) -> String {
-    let first =
-        format_age(non_empty_or(event.text("eventTime"), event.text("firstTimestamp")), now_nanos);
-    let (last, count) = match event.has("series") {
-        true => (event.text("series.lastObservedTime"), event.int("series.count")),
-        false if event.int("count") > 1 => (event.text("lastTimestamp"), event.int("count")),
+    let first = format_age(
+        non_empty_or(event.str_at("eventTime"), event.str_at("firstTimestamp")),
+        now_nanos,
+    );
+    let (last, count) = match event.has_value_at("series") {
+        true => (event.str_at("series.lastObservedTime"), event.i64_at("series.count")),
+        false if event.i64_at("count") > 1 => {
+            (event.str_at("lastTimestamp"), event.i64_at("count"))
+        }
         false => return first,
     };
     format!("{} (x{count} over {first})", format_age(last, now_nanos))
@@ -132,7 +136,7 @@ fn format_event_row(cx: &Context<'_>, event: &Value) -> String {
     };
     let [event_type, reason, kind, name, message] =
         ["type", "reason", "involvedObject.kind", "involvedObject.name", "message"]
-            .map(|path| event.text(path).trim());
+            .map(|path| event.str_at(path).trim());
     let last_seen = format_interval(event, cx.now_nanos);
     escape_terminal(&format!(
         "{namespace}{last_seen}\t{event_type}\t{reason}\t{kind}/{name}\t{message}\n"

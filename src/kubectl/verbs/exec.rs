@@ -6,7 +6,7 @@ use crate::api_client::with_query;
 use crate::context::Context;
 use crate::error::{Error, Result, fail};
 use crate::go_formatting::url_encode;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::SelectOptions;
 use crate::resource_discovery;
 use crate::verbs::{Verb, target_pod};
@@ -39,16 +39,19 @@ fn run(cx: &mut Context<'_>) -> Result {
         pod = target_pod::find_pods(cx, &pod, "attach to", 60)?.swap_remove(0);
     }
     if target_pod::is_finished(&pod) {
-        let phase = pod.text("status.phase");
+        let phase = pod.str_at("status.phase");
         return fail(format!(
             "cannot exec into a container in a completed pod; current phase is {phase}"
         ));
     }
     let container = match args.get_str("container") {
-        "" => target_pod::default_container(cx, &pod, args.is_on("quiet")),
+        "" => target_pod::default_container(cx, &pod, args.is_flag_enabled("quiet")),
         name => name,
     };
-    if args.is_on("tty") && args.is_on("stdin") && !args.is_on("quiet") {
+    if args.is_flag_enabled("tty")
+        && args.is_flag_enabled("stdin")
+        && !args.is_flag_enabled("quiet")
+    {
         cx.eprintln("Unable to use a TTY - input is not a terminal or the right kind of file");
     }
     let params: Vec<_> = command.iter().map(|arg| format!("command={}", url_encode(arg))).collect();
@@ -61,9 +64,9 @@ fn run(cx: &mut Context<'_>) -> Result {
         with_query(&path, &[("container", container), ("stderr", "true"), ("stdout", "true")]);
     let result =
         cx.send(Request { accept: EXEC_RESULT.to_owned(), ..Request::new("POST", target) })?;
-    cx.print(result.text("stdout"))?;
-    cx.eprint(result.text("stderr"));
-    match i32::try_from(result.int("exitCode")).unwrap_or(1) {
+    cx.print(result.str_at("stdout"))?;
+    cx.eprint(result.str_at("stderr"));
+    match i32::try_from(result.i64_at("exitCode")).unwrap_or(1) {
         0 => Ok(()),
         code => Err(Error::Exit(format!("command terminated with exit code {code}"), code)),
     }

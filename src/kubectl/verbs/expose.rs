@@ -5,12 +5,12 @@ use serde_json::{Value, json};
 use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::{non_empty_or, quote};
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::label_selector_text;
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
 use crate::resource_discovery::qualified_name;
-use crate::verbs::mutation_helpers::{apply_overrides, int_or_string};
+use crate::verbs::mutation_helpers::{apply_overrides, parse_int_or_string};
 use crate::verbs::{FILE_FLAGS, Verb, WRITE_FLAGS, create, target_pod};
 
 pub(super) const VERB: Verb = Verb {
@@ -37,7 +37,7 @@ fn run(cx: &mut Context<'_>) -> Result {
         ignores_selector: true,
         ..SelectOptions::by_name(&args.operands)
     })?;
-    cx.visit(&selection, |cx, item| {
+    cx.for_each_selected_object(&selection, |cx, item| {
         let mut service = build_service(cx, item)?;
         apply_overrides(args, &mut service)?;
         let service = create::create_object(cx, &printer, "services", "kubectl-expose", service)?;
@@ -49,21 +49,21 @@ fn build_service(cx: &Context<'_>, item: &ResourceInfo) -> Result<Value> {
     let (args, object) = (cx.args, &item.object);
     let kind = item.resource.kind.as_str();
     let default_selector = match kind {
-        "Pod" => object.at("metadata.labels"),
-        "Service" | "ReplicationController" => object.at("spec.selector"),
-        "Deployment" | "ReplicaSet" => object.at("spec.selector.matchLabels"),
+        "Pod" => object.value_at("metadata.labels"),
+        "Service" | "ReplicationController" => object.value_at("spec.selector"),
+        "Deployment" | "ReplicaSet" => object.value_at("spec.selector.matchLabels"),
         _ => {
             return fail(format!("cannot expose a {}", qualified_name(kind, &item.resource.group)));
         }
     };
     let problem = "couldn't retrieve selectors via --selector flag or introspection";
     let selector = match args.get_str("selector") {
-        "" if object.has("spec.selector.matchExpressions") => {
+        "" if object.has_value_at("spec.selector.matchExpressions") => {
             return fail(format!(
                 "{problem}: couldn't convert expressions to map-based selector format"
             ));
         }
-        "" if default_selector.pairs("").is_empty() => {
+        "" if default_selector.string_entries_at("").is_empty() => {
             let reason = if kind == "Pod" {
                 "pod has no labels and cannot be exposed"
             } else {
@@ -76,11 +76,11 @@ fn build_service(cx: &Context<'_>, item: &ResourceInfo) -> Result<Value> {
     };
     let name: String = non_empty_or(args.get_str("name"), &item.name).chars().take(63).collect();
     let mut service = create::new_service(&name);
-    service.set("spec.selector", selector);
+    service.set_value_at("spec.selector", selector);
     let labels = args.get("labels").map(label_selector_text::parse_labels).transpose()?;
     service.set_unless_empty(
         "metadata.labels",
-        labels.unwrap_or(object.at("metadata.labels").clone()),
+        labels.unwrap_or(object.value_at("metadata.labels").clone()),
     );
     service.set_unless_empty("spec.ports", service_ports(cx, object)?);
     service.set_unless_empty("spec.externalIPs", Vec::from_iter(args.get("external-ip")));
@@ -100,15 +100,18 @@ fn build_service(cx: &Context<'_>, item: &ResourceInfo) -> Result<Value> {
 
 fn service_ports(cx: &Context<'_>, object: &Value) -> Result<Vec<Value>> {
     let args = cx.args;
-    let containers = target_pod::spec_path(object.text("kind"))
-        .map_or(&[][..], |path| object.at(path).list("containers"));
+    let containers = target_pod::spec_path(object.str_at("kind"))
+        .map_or(&[][..], |path| object.value_at(path).array_at("containers"));
     let declared = containers
         .iter()
-        .flat_map(|container| container.list("ports"))
-        .chain(object.list("spec.ports"));
+        .flat_map(|container| container.array_at("ports"))
+        .chain(object.array_at("spec.ports"));
     let declared: Vec<(i64, &str)> = declared
         .map(|p| {
-            (p.int("containerPort").max(p.int("port")), non_empty_or(p.text("protocol"), "TCP"))
+            (
+                p.i64_at("containerPort").max(p.i64_at("port")),
+                non_empty_or(p.str_at("protocol"), "TCP"),
+            )
         })
         .collect();
     let mut numbers = Vec::new();
@@ -133,12 +136,15 @@ fn service_ports(cx: &Context<'_>, object: &Value) -> Result<Vec<Value>> {
             protocols = vec![non_empty_or(args.get_str("protocol"), "TCP")];
         }
         for protocol in &protocols {
-            let target = args.get("target-port").map_or((*number).into(), int_or_string);
+            let target = args.get("target-port").map_or((*number).into(), parse_int_or_string);
             let mut port = json!({"port": number, "protocol": protocol, "targetPort": target});
             if protocols.len() > 1 {
-                port.set("name", format!("port-{}-{}", index + 1, protocol.to_lowercase()));
+                port.set_value_at(
+                    "name",
+                    format!("port-{}-{}", index + 1, protocol.to_lowercase()),
+                );
             } else if numbers.len() > 1 {
-                port.set("name", format!("port-{}", index + 1));
+                port.set_value_at("name", format!("port-{}", index + 1));
             }
             ports.push(port);
         }

@@ -3,11 +3,11 @@
 use prova_protocol::message::Request;
 use serde_json::{Value, json};
 
-use crate::api_client::{decode, into_list_items, with_query};
+use crate::api_client::{decode_json_body, into_list_items, with_query};
 use crate::context::Context;
 use crate::error::{Error, Result, aggregate_errors, fail};
 use crate::invocation_state_machine::IoRequest;
-use crate::json_field_access::{Json, go_json};
+use crate::json_field_access::{JsonFieldAccess, go_json};
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, PrintFormat, Printer};
 use crate::tab_writer::{self, TabWriter};
@@ -29,7 +29,7 @@ pub(super) const VERB: Verb = Verb {
     run,
 };
 
-enum GetOutput {
+enum GetOutputFormat {
     Table,
     Columns(Vec<(String, String)>),
     Objects(Printer),
@@ -37,7 +37,7 @@ enum GetOutput {
 
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    let is_watch = args.is_on("watch") || args.is_on("watch-only");
+    let is_watch = args.is_flag_enabled("watch") || args.is_flag_enabled("watch-only");
     let format = args.get_str("output");
     if !args.get_str("raw").is_empty() {
         return get_raw(cx, is_watch);
@@ -50,10 +50,10 @@ fn run(cx: &mut Context<'_>) -> Result {
         );
     }
     let as_table = format == "wide" || format.is_empty() && args.get_str("template").is_empty();
-    if args.is_on("show-labels") && !as_table {
+    if args.is_flag_enabled("show-labels") && !as_table {
         return fail(format!("--show-labels option cannot be used with {format} printer"));
     }
-    if args.is_on("output-watch-events") && !is_watch {
+    if args.is_flag_enabled("output-watch-events") && !is_watch {
         return fail("--output-watch-events option can only be used with --watch or --watch-only");
     }
     let select = SelectOptions {
@@ -63,11 +63,12 @@ fn run(cx: &mut Context<'_>) -> Result {
     };
     let selection = cx.select_objects(select)?;
     let mut errors = selection.errors.clone();
-    errors.retain(|error| !(args.is_on("ignore-not-found") && error.status_code() == 404));
+    errors
+        .retain(|error| !(args.is_flag_enabled("ignore-not-found") && error.status_code() == 404));
     let output = match table_output::parse_custom_columns(cx)? {
-        Some(columns) => GetOutput::Columns(columns),
-        None if as_table => GetOutput::Table,
-        None => GetOutput::Objects(Printer::new(cx)?),
+        Some(columns) => GetOutputFormat::Columns(columns),
+        None if as_table => GetOutputFormat::Table,
+        None => GetOutputFormat::Objects(Printer::new(cx)?),
     };
     if is_watch {
         aggregate_errors(errors)?;
@@ -76,24 +77,29 @@ fn run(cx: &mut Context<'_>) -> Result {
     if as_table {
         return print_tables(cx, &selection.items, errors);
     }
-    if selection.items.is_empty() && (selection.is_single || args.is_on("ignore-not-found")) {
+    if selection.items.is_empty()
+        && (selection.is_single || args.is_flag_enabled("ignore-not-found"))
+    {
         return aggregate_errors(errors);
     }
     let mut objects: Vec<Value> = selection.items.iter().map(|item| item.object.clone()).collect();
-    table_output::sort_by(&mut objects, "", args.get_str("sort-by"))?;
+    table_output::sort_by_jsonpath(&mut objects, "", args.get_str("sort-by"))?;
     match (&output, &objects[..]) {
-        (GetOutput::Objects(printer), [object]) if selection.is_single => {
+        (GetOutputFormat::Objects(printer), [object]) if selection.is_single => {
             printer.print(cx, object, "")?
         }
-        (GetOutput::Objects(printer), _) => {
+        (GetOutputFormat::Objects(printer), _) => {
             printer.print(cx, &output_formats::to_list_object(objects), "")?
         }
-        (GetOutput::Columns(columns), _) => {
-            let lines =
-                table_output::format_custom_columns(columns, &objects, !args.is_on("no-headers"))?;
+        (GetOutputFormat::Columns(columns), _) => {
+            let lines = table_output::format_custom_columns(
+                columns,
+                &objects,
+                !args.is_flag_enabled("no-headers"),
+            )?;
             cx.print(tab_writer::align_table(&lines))?;
         }
-        (GetOutput::Table, _) => {}
+        (GetOutputFormat::Table, _) => {}
     }
     aggregate_errors(errors)
 }
@@ -140,17 +146,21 @@ fn get_raw(cx: &mut Context<'_>, is_watch: bool) -> Result {
     cx.print(String::from_utf8_lossy(&response.body))
 }
 
-fn table_printer(cx: &Context<'_>, item: &ResourceInfo, with_kind: bool) -> TablePrinter {
-    let with_kind = with_kind || cx.args.is_on("show-kind");
+fn build_table_printer(cx: &Context<'_>, item: &ResourceInfo, with_kind: bool) -> TablePrinter {
+    let with_kind = with_kind || cx.args.is_flag_enabled("show-kind");
     let prefix = if with_kind { item.resource.qualified_kind() + "/" } else { String::new() };
-    TablePrinter::new(cx.args.is_on("all-namespaces") && item.resource.is_namespaced, prefix)
+    TablePrinter::new(
+        cx.args.is_flag_enabled("all-namespaces") && item.resource.is_namespaced,
+        prefix,
+    )
 }
 
 fn sorted_table(cx: &Context<'_>, response: &Value) -> Value {
-    let mut table = table_output::as_table(response, cx.now_nanos);
-    let rows = table.list_mut("rows");
+    let mut table = table_output::convert_to_table(response, cx.now_nanos);
+    let rows = table.array_at_mut("rows");
     // If kubectl cannot sort a table, it prints the table as if it were empty.
-    if rows.len() > 1 && table_output::sort_by(rows, "object", cx.args.get_str("sort-by")).is_err()
+    if rows.len() > 1
+        && table_output::sort_by_jsonpath(rows, "object", cx.args.get_str("sort-by")).is_err()
     {
         table.remove("", "rows");
     }
@@ -162,17 +172,17 @@ fn print_tables(cx: &mut Context<'_>, items: &[ResourceInfo], errors: Vec<Error>
         items.chunk_by(|a, b| a.resource.format_gvr() == b.resource.format_gvr()).collect();
     let mut tables = Vec::new();
     for group in &groups {
-        let mut printer = table_printer(cx, &group[0], groups.len() > 1);
+        let mut printer = build_table_printer(cx, &group[0], groups.len() > 1);
         let mut lines = String::new();
         for item in *group {
             lines += &printer.format_rows(cx.args, &sorted_table(cx, &item.object), "");
         }
         tables.extend((!lines.is_empty()).then(|| tab_writer::align_table(&lines)));
     }
-    if tables.is_empty() && errors.is_empty() && !cx.args.is_on("ignore-not-found") {
+    if tables.is_empty() && errors.is_empty() && !cx.args.is_flag_enabled("ignore-not-found") {
         print_no_resources(cx, items.iter().all(|item| item.resource.is_namespaced));
     }
-    cx.print(tables.join(if cx.args.is_on("no-headers") { "" } else { "\n" }))?;
+    cx.print(tables.join(if cx.args.is_flag_enabled("no-headers") { "" } else { "\n" }))?;
     aggregate_errors(errors)
 }
 
@@ -188,11 +198,11 @@ impl WatchPrinter {
     fn print(
         &mut self,
         cx: &mut Context<'_>,
-        output: &GetOutput,
+        output: &GetOutputFormat,
         event: &str,
         objects: &[Value],
     ) -> Result {
-        let event = if cx.args.is_on("output-watch-events") { event } else { "" };
+        let event = if cx.args.is_flag_enabled("output-watch-events") { event } else { "" };
         let mut text = String::new();
         for object in objects {
             let is_first = !std::mem::replace(&mut self.has_printed, true);
@@ -202,32 +212,34 @@ impl WatchPrinter {
                 json!({"type": event, "object": object})
             };
             text += &match output {
-                GetOutput::Table => self.table.format_rows(
+                GetOutputFormat::Table => self.table.format_rows(
                     cx.args,
-                    &table_output::as_table(object, cx.now_nanos),
+                    &table_output::convert_to_table(object, cx.now_nanos),
                     event,
                 ),
-                GetOutput::Columns(columns) => table_output::format_custom_columns(
+                GetOutputFormat::Columns(columns) => table_output::format_custom_columns(
                     columns,
                     &[wrapped],
-                    is_first && !cx.args.is_on("no-headers"),
+                    is_first && !cx.args.is_flag_enabled("no-headers"),
                 )?,
-                GetOutput::Objects(printer)
+                GetOutputFormat::Objects(printer)
                     if printer.format == PrintFormat::Json && !event.is_empty() =>
                 {
                     let object = go_json(object);
                     format!("{{\"type\":\"{event}\",\"object\":{object}}}\n")
                 }
-                GetOutput::Objects(printer) if printer.format == PrintFormat::Name => {
+                GetOutputFormat::Objects(printer) if printer.format == PrintFormat::Name => {
                     printer.render(object, "")?
                 }
-                GetOutput::Objects(printer) if printer.format == PrintFormat::Yaml && !is_first => {
+                GetOutputFormat::Objects(printer)
+                    if printer.format == PrintFormat::Yaml && !is_first =>
+                {
                     format!("---\n{}", printer.render(&wrapped, "")?)
                 }
-                GetOutput::Objects(printer) => printer.render(&wrapped, "")?,
+                GetOutputFormat::Objects(printer) => printer.render(&wrapped, "")?,
             };
         }
-        cx.print(if matches!(output, GetOutput::Objects(_)) {
+        cx.print(if matches!(output, GetOutputFormat::Objects(_)) {
             text
         } else {
             self.tabs.align(&text)
@@ -239,7 +251,7 @@ fn watch(
     cx: &mut Context<'_>,
     select: SelectOptions<'_>,
     items: &[ResourceInfo],
-    output: &GetOutput,
+    output: &GetOutputFormat,
 ) -> Result {
     let args = cx.args;
     let item = match items {
@@ -251,7 +263,7 @@ fn watch(
         _ => return fail("you may only watch a single resource or type of resource at a time"),
     };
     let watcher = (*cx.run_once(|cx| {
-        let table = table_printer(cx, item, false);
+        let table = build_table_printer(cx, item, false);
         let mut watcher = WatchPrinter { table, tabs: TabWriter::for_table(), has_printed: false };
         if !args.get_str("sort-by").is_empty() {
             cx.eprintln(
@@ -259,12 +271,12 @@ fn watch(
             );
         }
         let first = match output {
-            _ if args.is_on("watch-only") => Vec::new(),
-            GetOutput::Table => vec![sorted_table(cx, &item.object)],
-            GetOutput::Columns(_) | GetOutput::Objects(_) if item.name.is_empty() => {
+            _ if args.is_flag_enabled("watch-only") => Vec::new(),
+            GetOutputFormat::Table => vec![sorted_table(cx, &item.object)],
+            GetOutputFormat::Columns(_) | GetOutputFormat::Objects(_) if item.name.is_empty() => {
                 into_list_items(item.object.clone())
             }
-            GetOutput::Columns(_) | GetOutput::Objects(_) => vec![item.object.clone()],
+            GetOutputFormat::Columns(_) | GetOutputFormat::Objects(_) => vec![item.object.clone()],
         };
         watcher.print(cx, output, "ADDED", &first)?;
         Ok(watcher)
@@ -274,7 +286,7 @@ fn watch(
     // A single-object watch first sends the current object, which was already printed.
     let (fields, version, skips_first) = match item.name.is_empty() {
         true => {
-            (args.get_str("field-selector"), item.object.text("metadata.resourceVersion"), false)
+            (args.get_str("field-selector"), item.object.str_at("metadata.resourceVersion"), false)
         }
         false => (by_name.as_str(), "0", true),
     };
@@ -284,9 +296,9 @@ fn watch(
         ("resourceVersion", version),
         ("watch", "true"),
     ];
-    let request = cx.read_request(select, &with_query(&item.collection_path(), &query));
+    let request = cx.build_get_request(select, &with_query(&item.collection_path(), &query));
     cx.stream_lines(&request, None, (watcher, skips_first), |cx, (watcher, skips), line| {
-        let event = decode(line)?;
+        let event = decode_json_body(line)?;
         if event["type"] == "ERROR" {
             return Err(Error::Status(event["object"].clone()));
         }
@@ -294,7 +306,7 @@ fn watch(
             watcher.print(
                 cx,
                 output,
-                event.text("type"),
+                event.str_at("type"),
                 std::slice::from_ref(&event["object"]),
             )?;
         }

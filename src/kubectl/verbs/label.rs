@@ -9,7 +9,7 @@ use crate::argument_parser::KubectlArgs;
 use crate::context::Context;
 use crate::error::{Result, aggregate_errors, fail};
 use crate::go_formatting::quote;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
 use crate::verbs::mutation_helpers::split_objects_and_changes;
@@ -62,10 +62,10 @@ pub(super) fn parse_changes<'a>(
         None => (spec.strip_suffix('-').unwrap_or(spec), None),
     };
     let changes: Vec<_> = specs.iter().map(change).collect();
-    if changes.is_empty() && !args.is_on("list") {
+    if changes.is_empty() && !args.is_flag_enabled("list") {
         return fail(format!("at least one {noun} update is required"));
     }
-    if args.is_on("list") && !args.get_str("output").is_empty() {
+    if args.is_flag_enabled("list") && !args.get_str("output").is_empty() {
         return fail("--list and --output may not be specified together");
     }
     Ok((objects, changes))
@@ -79,7 +79,7 @@ pub(super) fn conflicting_keys<'a>(changes: &[KeyChange<'a>]) -> Vec<&'a str> {
 }
 
 /// Returns the keys, and their current values, that cannot be changed because `--overwrite` was not given.
-pub(super) fn overwrite_conflicts<'a>(
+pub(super) fn find_overwrite_conflicts<'a>(
     args: &KubectlArgs,
     map: &'a Value,
     changes: &[KeyChange<'a>],
@@ -87,7 +87,7 @@ pub(super) fn overwrite_conflicts<'a>(
     let conflict = |(key, new): &(&'a str, Option<&str>)| {
         Some((*key, labels::overwritten_value(map, key, *new)?))
     };
-    changes.iter().filter(|_| !args.is_on("overwrite")).filter_map(conflict).collect()
+    changes.iter().filter(|_| !args.is_flag_enabled("overwrite")).filter_map(conflict).collect()
 }
 
 /// Updates the map `metadata.FIELD`. Returns the locally modified object and the server's response.
@@ -106,7 +106,7 @@ pub(super) fn update_metadata(
             None => drop(changed.remove(&path, key)),
         }
     }
-    if printer.is_client_dry_run() || args.is_on("list") {
+    if printer.is_client_dry_run() || args.is_flag_enabled("list") {
         return Ok((changed.clone(), changed));
     }
     let mut patch = merge_patch::create_two_way_patch(&item.object, &changed);
@@ -129,7 +129,7 @@ pub(super) fn print_entries(
     }
     let indent = if is_single { "" } else { " " };
     object["metadata"]
-        .pairs(field)
+        .string_entries_at(field)
         .iter()
         .try_for_each(|(key, value)| cx.println(format!("{indent}{key}={value}")))
 }
@@ -155,8 +155,8 @@ fn run(cx: &mut Context<'_>) -> Result {
     if !selection.is_single && args.get("resource-version").is_some() {
         return fail("--resource-version may only be used with a single resource");
     }
-    cx.visit(&selection, |cx, item| {
-        let labels = item.object.at("metadata.labels");
+    cx.for_each_selected_object(&selection, |cx, item| {
+        let labels = item.object.value_at("metadata.labels");
         for (key, _) in
             changes.iter().filter(|(key, value)| value.is_none() && labels[key].is_null())
         {
@@ -166,16 +166,16 @@ fn run(cx: &mut Context<'_>) -> Result {
         }
         let conflict = |(key, old)| labels::overwrite_error(key, old).into();
         aggregate_errors(
-            overwrite_conflicts(args, labels, &changes).into_iter().map(conflict).collect(),
+            find_overwrite_conflicts(args, labels, &changes).into_iter().map(conflict).collect(),
         )?;
         let (changed, _) = update_metadata(cx, &printer, item, "labels", &changes)?;
-        if args.is_on("list") {
+        if args.is_flag_enabled("list") {
             return print_entries(cx, item, selection.is_single, "labels", &changed);
         }
         let is_shorter = changed.to_string().len() < item.object.to_string().len();
         let operation = match changed == item.object {
             true => "not labeled",
-            false if is_shorter && !args.is_on("overwrite") => "unlabeled",
+            false if is_shorter && !args.is_flag_enabled("overwrite") => "unlabeled",
             false => "labeled",
         };
         printer.print(cx, &changed, operation)

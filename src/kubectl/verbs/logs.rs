@@ -6,10 +6,10 @@ use serde_json::Value;
 use crate::api_client::with_query;
 use crate::argument_parser::KubectlArgs;
 use crate::context::Context;
-use crate::error::{Catch, Result, fail, not_built_in_message};
+use crate::error::{Result, VerbResultExt, fail, not_built_in_message};
 use crate::go_formatting::{SECOND_NANOS, quote};
 use crate::invocation_state_machine::IoRequest;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::SelectOptions;
 use crate::resource_discovery;
 use crate::verbs::{Verb, get, target_pod};
@@ -31,7 +31,7 @@ struct LogSource {
     prefix: String,
 }
 
-fn named_container(args: &KubectlArgs) -> Option<&str> {
+fn requested_container_name(args: &KubectlArgs) -> Option<&str> {
     args.get("container").or(args.operands.get(1).map(String::as_str))
 }
 
@@ -55,7 +55,9 @@ fn validate_args(args: &KubectlArgs) -> Result {
     }
     if args.get("since").is_some() && args.get("since-time").is_some() {
         fail("at most one of `sinceTime` or `sinceSeconds` may be specified")
-    } else if let Some(name) = named_container(args).filter(|_| args.is_on("all-containers")) {
+    } else if let Some(name) =
+        requested_container_name(args).filter(|_| args.is_flag_enabled("all-containers"))
+    {
         fail(format!("--all-containers=true should not be specified with container name {name}"))
     } else if args.get_int("limit-bytes").is_some_and(i64::is_negative) {
         fail("--limit-bytes must be greater than 0")
@@ -74,27 +76,32 @@ fn run(cx: &mut Context<'_>) -> Result {
     let sources = cx.run_once(|cx| {
         let mut sources = Vec::new();
         for pod in find_pods(cx)? {
-            let names = match named_container(args) {
-                _ if args.is_on("all-containers") => target_pod::container_names(&pod),
+            let names = match requested_container_name(args) {
+                _ if args.is_flag_enabled("all-containers") => target_pod::container_names(&pod),
                 Some(name) if target_pod::container_names(&pod).contains(&name) => {
                     vec![name]
                 }
                 Some(name) => {
                     return fail(format!("container {name} is not valid for pod {}", pod.name()));
                 }
-                None => vec![target_pod::default_container(cx, &pod, args.is_on("all-pods"))],
+                None => {
+                    vec![target_pod::default_container(cx, &pod, args.is_flag_enabled("all-pods"))]
+                }
             };
-            sources.extend(names.into_iter().map(|container| log_source(args, &pod, container)));
+            sources
+                .extend(names.into_iter().map(|container| build_log_source(args, &pod, container)));
         }
         Ok(sources)
     })?;
-    if args.is_on("follow") && sources.len() > 1 {
+    if args.is_flag_enabled("follow") && sources.len() > 1 {
         return fail(not_built_in_message("following several logs at once"));
     }
-    cx.repeat(0, |cx, index: &mut usize| {
+    cx.repeat_until_done(0, |cx, index: &mut usize| {
         let Some(source) = sources.get(*index) else { return Ok(Some(())) };
         match print_log(cx, source).catch_failure()? {
-            Err(error) if args.is_on("ignore-errors") => cx.println(format!("error: {error}"))?,
+            Err(error) if args.is_flag_enabled("ignore-errors") => {
+                cx.println(format!("error: {error}"))?
+            }
             other => other?,
         }
         *index += 1;
@@ -121,7 +128,7 @@ fn find_pods(cx: &mut Context<'_>) -> Result<Vec<Value>> {
         [] => get::print_no_resources(cx, true),
         [owner] if owner.resource.kind != "Pod" => {
             let mut pods = target_pod::find_pods(cx, &owner.object, "get the logs from", 20)?;
-            if pods.len() > 1 && !args.is_on("all-pods") {
+            if pods.len() > 1 && !args.is_flag_enabled("all-pods") {
                 cx.eprintln(format!("Found {} pods, using pod/{}", pods.len(), pods[0].name()));
                 pods.truncate(1);
             }
@@ -132,8 +139,8 @@ fn find_pods(cx: &mut Context<'_>) -> Result<Vec<Value>> {
     Ok(selection.items.iter().map(|item| item.object.clone()).collect())
 }
 
-fn log_source(args: &KubectlArgs, pod: &Value, container: &str) -> LogSource {
-    let switch = |name| if args.is_on(name) { "true" } else { "" };
+fn build_log_source(args: &KubectlArgs, pod: &Value, container: &str) -> LogSource {
+    let switch = |name| if args.is_flag_enabled(name) { "true" } else { "" };
     let number = |number: Option<i64>| number.map(|number| number.to_string()).unwrap_or_default();
     let tail =
         args.get_int("tail").or(args.get("selector").map(|_| 10)).filter(|lines| *lines >= 0);
@@ -154,7 +161,7 @@ fn log_source(args: &KubectlArgs, pod: &Value, container: &str) -> LogSource {
         &(resource_discovery::resource_path("v1", "pods", pod.namespace(), pod.name()) + "/log"),
         &query,
     );
-    let has_prefix = args.is_on("prefix") || args.is_on("all-pods");
+    let has_prefix = args.is_flag_enabled("prefix") || args.is_flag_enabled("all-pods");
     LogSource {
         target,
         prefix: if has_prefix {
@@ -171,7 +178,7 @@ fn print_log(cx: &mut Context<'_>, source: &LogSource) -> Result {
     let print = |cx: &mut Context<'_>, line: &[u8]| {
         cx.print(format!("{}{}", source.prefix, String::from_utf8_lossy(line)))
     };
-    if cx.args.is_on("follow") {
+    if cx.args.is_flag_enabled("follow") {
         return cx
             .stream_lines(&request, None, (), |cx, (), line| print(cx, line).map(|()| false))
             .map(drop);

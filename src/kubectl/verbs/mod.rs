@@ -146,7 +146,7 @@ const WRITE_FLAGS: &str = "dry-run=?unchanged field-manager=";
 /// The `--validate` flag, accepted by subcommands whose write requests are checked for unknown fields.
 const VALIDATE_FLAG: &str = "validate=?strict";
 
-pub(crate) fn find(path: &str) -> Option<&'static Verb> {
+pub(crate) fn find_verb_by_path(path: &str) -> Option<&'static Verb> {
     VERBS.iter().find(|verb| verb.name == path)
 }
 
@@ -169,6 +169,7 @@ pub(crate) fn resolve_subcommand(path: &str, word: &str) -> Option<String> {
     let paths = subcommands(path)
         .into_iter()
         .map(|child| (child, format!("{path} {child}").trim_start().to_owned()));
-    let has_alias = |path: &str| find(path).is_some_and(|verb| verb.aliases.contains(&word));
+    let has_alias =
+        |path: &str| find_verb_by_path(path).is_some_and(|verb| verb.aliases.contains(&word));
     paths.into_iter().find(|(child, path)| *child == word || has_alias(path)).map(|(_, path)| path)
 }

@@ -7,7 +7,7 @@ use crate::api_client::{MERGE_PATCH, STRATEGIC_PATCH};
 use crate::argument_parser::KubectlArgs;
 use crate::context::Context;
 use crate::error::{Result, fail};
-use crate::json_field_access::{Json, go_json, is_empty};
+use crate::json_field_access::{JsonFieldAccess, go_json, is_empty};
 use crate::object_selection::ResourceInfo;
 use crate::output_formats::Printer;
 
@@ -17,8 +17,8 @@ pub(super) use prova_protocol::kubectl_rules::LAST_APPLIED;
 pub(super) fn with_last_applied(manifest: &Value) -> Value {
     let mut object = manifest.clone();
     object.remove("metadata.annotations", LAST_APPLIED);
-    if !object.has("metadata.annotations") {
-        object.set("metadata.annotations", serde_json::Map::new());
+    if !object.has_value_at("metadata.annotations") {
+        object.set_value_at("metadata.annotations", serde_json::Map::new());
     }
     object.insert("metadata.annotations", LAST_APPLIED, go_json(&object) + "\n");
     object
@@ -26,7 +26,7 @@ pub(super) fn with_last_applied(manifest: &Value) -> Value {
 
 /// Implements `--save-config`.
 pub(super) fn with_saved_config(args: &KubectlArgs, object: &Value) -> Value {
-    if args.is_on("save-config") { with_last_applied(object) } else { object.clone() }
+    if args.is_flag_enabled("save-config") { with_last_applied(object) } else { object.clone() }
 }
 
 /// Computes the patch that turns the object into `changed`, along with the patch's media type. Returns `None`
@@ -86,7 +86,7 @@ pub(super) fn split_objects_and_changes<'a>(
 
 pub(super) fn reject_all_with_selector(args: &KubectlArgs) -> Result {
     match ["selector", "field-selector"].into_iter().find(|flag| !args.get_str(flag).is_empty()) {
-        Some(flag) if args.is_on("all") => {
+        Some(flag) if args.is_flag_enabled("all") => {
             fail(format!("cannot set --all and --{flag} at the same time"))
         }
         _ => Ok(()),
@@ -101,7 +101,7 @@ pub(super) fn require_files(args: &KubectlArgs) -> Result {
 }
 
 /// Converts a port or a count to the JSON form of Go's `IntOrString` type.
-pub(super) fn int_or_string(text: &str) -> Value {
+pub(super) fn parse_int_or_string(text: &str) -> Value {
     text.parse::<i32>().map_or(text.into(), Value::from)
 }
 
@@ -122,7 +122,7 @@ pub(super) fn apply_overrides(args: &KubectlArgs, object: &mut Value) -> Result 
         return Ok(());
     }
     let patch = parse_json("overrides", args.get_str("overrides"))?;
-    let schema = prova_protocol::schema::Schema::built_in("v1", object.text("kind"));
+    let schema = prova_protocol::schema::Schema::built_in("v1", object.str_at("kind"));
     *object = super::patch::apply_locally(
         args.get("override-type").unwrap_or("merge"),
         schema.as_ref(),
@@ -132,8 +132,10 @@ pub(super) fn apply_overrides(args: &KubectlArgs, object: &mut Value) -> Result 
     if let Some(schema) = schema {
         schema.prune(object);
     }
-    for container in object.list_mut("spec.containers").iter_mut().filter(|c| !c.has("resources")) {
-        container.set("resources", serde_json::Map::new());
+    for container in
+        object.array_at_mut("spec.containers").iter_mut().filter(|c| !c.has_value_at("resources"))
+    {
+        container.set_value_at("resources", serde_json::Map::new());
     }
     Ok(())
 }

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::api_client::{JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH};
 use crate::context::Context;
-use crate::error::{Catch, Result, fail};
+use crate::error::{Result, VerbResultExt, fail};
 use crate::go_formatting::quote;
 use crate::invocation_state_machine::IoRequest;
 use crate::object_selection::SelectOptions;
@@ -55,7 +55,7 @@ fn run(cx: &mut Context<'_>) -> Result {
         }
     };
     let selection = cx.select_objects(SelectOptions::by_name(&args.operands))?;
-    cx.visit(&selection, |cx, item| {
+    cx.for_each_selected_object(&selection, |cx, item| {
         let patched = if printer.is_client_dry_run() {
             apply_locally(&name.to_lowercase(), item.schema().as_ref(), &item.object, &patch)?
         } else {

@@ -2,8 +2,8 @@
 
 use crate::argument_parser::DryRun;
 use crate::context::Context;
-use crate::error::{Catch, Result, fail};
-use crate::json_field_access::Json;
+use crate::error::{Result, VerbResultExt, fail};
+use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
 use crate::verbs::mutation_helpers::{
@@ -33,7 +33,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     require_files(args)?;
     let printer = Printer::new(cx)?;
-    let is_forced = args.is_on("force");
+    let is_forced = args.is_flag_enabled("force");
     if let Some(flag) =
         ["grace-period", "timeout"].into_iter().find(|flag| args.get(flag).is_some() && !is_forced)
     {
@@ -45,13 +45,13 @@ fn run(cx: &mut Context<'_>) -> Result {
     let selection =
         cx.select_objects(SelectOptions { is_offline: true, ..SelectOptions::default() })?;
     if is_forced {
-        let mut options = delete::delete_options(args)?;
+        let mut options = delete::build_delete_options(args)?;
         if args.get("grace-period").is_none() {
             options.remove("", "gracePeriodSeconds");
         }
         delete::delete_all(cx, &selection.items, &options, true, selection.errors.clone())?;
     }
-    cx.visit(&selection, |cx, item| {
+    cx.for_each_selected_object(&selection, |cx, item| {
         let object = replace(cx, &printer, item)?;
         printer.print(cx, &object, "replaced")
     })
@@ -69,15 +69,15 @@ fn replace(
     if printer.is_client_dry_run() {
         return Ok(object);
     }
-    if cx.args.is_on("force") {
+    if cx.args.is_flag_enabled("force") {
         object.remove("metadata", "resourceVersion");
-        return cx.write("POST", &item.collection_path(), MANAGER, &object);
+        return cx.send_write_request("POST", &item.collection_path(), MANAGER, &object);
     }
-    if object.text("metadata.resourceVersion").is_empty()
+    if object.str_at("metadata.resourceVersion").is_empty()
         && let Ok(current) = cx.get(&item.path()).catch_failure()?
     {
-        object.set("metadata.resourceVersion", current.text("metadata.resourceVersion"));
+        object.set_value_at("metadata.resourceVersion", current.str_at("metadata.resourceVersion"));
     }
-    cx.write("PUT", &item.path(), MANAGER, &object)
+    cx.send_write_request("PUT", &item.path(), MANAGER, &object)
         .map_err(|error| error.with_source("replacing", &item.source))
 }

@@ -6,7 +6,7 @@ use crate::argument_parser::KubectlArgs;
 use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::quote;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::label_selector_text;
 use crate::output_formats::{self, PrintFormat, Printer};
 use crate::verbs::mutation_helpers::apply_overrides;
@@ -37,7 +37,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     let Some(name) = args.split_at_dash().0.first() else {
         return args.usage_error("NAME is required for run");
     };
-    if args.is_on("expose") && args.get("port").is_none() {
+    if args.is_flag_enabled("expose") && args.get("port").is_none() {
         return args.usage_error("--port must be set when exposing a service");
     }
     let restart = args.get("restart").unwrap_or("Always");
@@ -60,17 +60,17 @@ fn run(cx: &mut Context<'_>) -> Result {
     }
     apply_overrides(args, &mut pod)?;
     let pod = create::create_object(cx, &printer, "pods", MANAGER, pod)?;
-    if args.is_on("expose") {
+    if args.is_flag_enabled("expose") {
         let mut service = create::new_service(name);
-        service.set("spec", json!({"selector": labels, "ports": [{"port": port, "protocol": "TCP", "targetPort": port}]}));
+        service.set_value_at("spec", json!({"selector": labels, "ports": [{"port": port, "protocol": "TCP", "targetPort": port}]}));
         if args.get("labels").is_some() {
-            service.set("metadata.labels", labels);
+            service.set_value_at("metadata.labels", labels);
         }
         let service = create::create_object(cx, &printer, "services", MANAGER, service)?;
         printer.print(cx, &service, "created")?;
         cx.print(if printer.format == PrintFormat::Yaml { "---\n" } else { "" })?;
     }
-    printer.print_next(cx, &pod, "created", !args.is_on("expose"))
+    printer.print_next(cx, &pod, "created", !args.is_flag_enabled("expose"))
 }
 
 fn build_container(args: &KubectlArgs, name: &str) -> Result<Value> {
@@ -93,10 +93,10 @@ fn build_container(args: &KubectlArgs, name: &str) -> Result<Value> {
         other => return args.usage_error(format!("invalid image pull policy: {other}")),
     }
     container.set_unless_empty(
-        if args.is_on("command") { "command" } else { "args" },
+        if args.is_flag_enabled("command") { "command" } else { "args" },
         &args.operands[1..],
     );
-    container.set_unless_empty("securityContext.privileged", args.is_on("privileged"));
+    container.set_unless_empty("securityContext.privileged", args.is_flag_enabled("privileged"));
     let mut variables = Vec::new();
     for pair in args.get_all("env") {
         let (name, value) = pair
@@ -112,7 +112,7 @@ fn build_container(args: &KubectlArgs, name: &str) -> Result<Value> {
         let port: i32 = text
             .parse()
             .map_err(|_| format!("strconv.Atoi: parsing {}: invalid syntax", quote(text)))?;
-        container.set("ports", json!([{"containerPort": port}]));
+        container.set_value_at("ports", json!([{"containerPort": port}]));
     }
     Ok(container)
 }

@@ -7,7 +7,7 @@ use crate::argument_parser::DryRun;
 use crate::context::Context;
 use crate::error::{Result, aggregate_errors, fail};
 use crate::go_formatting::quote;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
 use crate::verbs::{FILE_FLAGS, Verb};
@@ -46,7 +46,7 @@ fn run(cx: &mut Context<'_>) -> Result {
             aggregate_errors(selection.errors.clone()).err().map(|error| format!(" {error}"));
         return fail(format!("no objects passed to scale{}", reason.unwrap_or_default()));
     }
-    cx.repeat(0, |cx, index: &mut usize| {
+    cx.repeat_until_done(0, |cx, index: &mut usize| {
         let Some(item) = selection.items.get(*index) else { return Ok(Some(())) };
         if !printer.is_client_dry_run() {
             scale(cx, item, replicas)?;
@@ -66,7 +66,7 @@ fn scale(cx: &mut Context<'_>, item: &ResourceInfo, replicas: i64) -> Result {
     } else {
         let mut scale = cx.get(&target)?;
         let (actual, actual_version) =
-            (scale.int("spec.replicas"), scale.text("metadata.resourceVersion"));
+            (scale.i64_at("spec.replicas"), scale.str_at("metadata.resourceVersion"));
         if let Some(expected) = expected.filter(|expected| *expected != actual) {
             return fail(format!("Expected replicas to be {expected}, was {actual}"));
         } else if !version.is_empty() && version != actual_version {
@@ -74,17 +74,18 @@ fn scale(cx: &mut Context<'_>, item: &ResourceInfo, replicas: i64) -> Result {
                 "Expected resource version to be {version}, was {actual_version}"
             ));
         }
-        scale.set("spec.replicas", replicas);
-        cx.write("PUT", &target, "", &scale)?;
+        scale.set_value_at("spec.replicas", replicas);
+        cx.send_write_request("PUT", &target, "", &scale)?;
     }
     let deadline = cx.deadline(args.duration_nanos("timeout").unwrap_or(0));
     let Some(deadline) = deadline.filter(|_| args.dry_run().is_ok_and(|d| d == DryRun::None))
     else {
         return Ok(());
     };
-    cx.repeat((), |cx, ()| {
+    cx.repeat_until_done((), |cx, ()| {
         let scale = cx.get(&target)?;
-        if scale.int("spec.replicas") != replicas || scale.int("status.replicas") == replicas {
+        if scale.i64_at("spec.replicas") != replicas || scale.i64_at("status.replicas") == replicas
+        {
             Ok(Some(()))
         } else if cx.now_nanos >= deadline {
             fail(format!("timed out waiting for {} to be synced", quote(&item.name)))

@@ -4,9 +4,9 @@ use prova_protocol::kubectl_rules::taints::{self, matches_taint};
 use serde_json::{Value, json};
 
 use crate::context::Context;
-use crate::error::{Catch, Error, Result, aggregate_errors, fail};
+use crate::error::{Error, Result, VerbResultExt, aggregate_errors, fail};
 use crate::go_formatting::join;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
 use crate::verbs::{VALIDATE_FLAG, Verb, WRITE_FLAGS, label, mutation_helpers};
@@ -42,27 +42,29 @@ fn run(cx: &mut Context<'_>) -> Result {
             .or_else(|problem| args.usage_error(problem.to_string()))?;
         if arg.ends_with('-') { &mut removed } else { &mut added }.push(taint);
     }
-    if cx.discovery()?.find_resource(kind)?.kind != "Node" {
+    if cx.get_or_fetch_discovery()?.find_resource(kind)?.kind != "Node" {
         return fail(format!("invalid resource type {kind}, only node types are supported"));
     }
     let conflicts = removed.iter().filter(|old| added.iter().any(|new| matches_taint(old, new)));
     let conflicts = join(
-        conflicts.map(|taint| format!("{}={}", taint.text("key"), taint.text("effect"))),
+        conflicts.map(|taint| format!("{}={}", taint.str_at("key"), taint.str_at("effect"))),
         ", ",
     );
     if !conflicts.is_empty() {
         return fail(format!(
             "can not both modify and remove the following taint(s) in the same command: {conflicts}"
         ));
-    } else if args.is_on("all") && args.get("selector").is_some() {
+    } else if args.is_flag_enabled("all") && args.get("selector").is_some() {
         return fail("setting 'all' parameter with a non empty selector is prohibited");
-    } else if !args.is_on("all") && args.get("selector").is_none() && objects.len() < 2 {
+    } else if !args.is_flag_enabled("all") && args.get("selector").is_none() && objects.len() < 2 {
         return fail(
             "at least one resource name must be specified since 'all' parameter is not set",
         );
     }
     let selection = cx.select_objects(SelectOptions::by_name(objects))?;
-    cx.visit(&selection, |cx, node| update_taints(cx, &printer, node, &added, &removed))
+    cx.for_each_selected_object(&selection, |cx, node| {
+        update_taints(cx, &printer, node, &added, &removed)
+    })
 }
 
 /// Parses a taint of the form `KEY[=VALUE]:EFFECT`. The effect is optional when the taint is being removed.
@@ -94,7 +96,8 @@ fn update_taints(
     added: &[Value],
     removed: &[Value],
 ) -> Result {
-    let updated = taints::update_taints(&node.object, (added, removed), cx.args.is_on("overwrite"));
+    let updated =
+        taints::update_taints(&node.object, (added, removed), cx.args.is_flag_enabled("overwrite"));
     let (taints, operation) = match updated {
         Ok(updated) => updated,
         Err(errors) => return aggregate_errors(errors.into_iter().map(Error::from).collect()),

@@ -10,7 +10,7 @@ use serde_json::Value;
 use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::{SECOND_NANOS, join, quote};
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::{label_selector_text, resource_discovery};
 
 const DEFAULT_CONTAINER: &str = "kubectl.kubernetes.io/default-container";
@@ -31,11 +31,11 @@ pub(super) fn spec_path(kind: &str) -> Option<&'static str> {
 }
 
 /// The name of the object's type in Go, which some of kubectl's errors show.
-pub(super) fn go_type(object: &Value) -> String {
+pub(super) fn go_type_name(object: &Value) -> String {
     format!(
         "*{}.{}",
-        object.text("apiVersion").rsplit('/').next().unwrap_or_default(),
-        object.text("kind")
+        object.str_at("apiVersion").rsplit('/').next().unwrap_or_default(),
+        object.str_at("kind")
     )
 }
 
@@ -53,7 +53,7 @@ pub(super) fn find_pods(
     action: &str,
     timeout_seconds: i64,
 ) -> Result<Vec<Value>> {
-    let (kind, go_type) = (object.text("kind"), go_type(object));
+    let (kind, go_type) = (object.str_at("kind"), go_type_name(object));
     let selector = label_selector_text::pod_selector(object);
     if kind == "Service" && selector.is_empty() {
         let name = object.name();
@@ -68,7 +68,7 @@ pub(super) fn find_pods(
         cx.args.duration_nanos("pod-running-timeout").unwrap_or(timeout_seconds * SECOND_NANOS);
     let deadline = cx.now_nanos.saturating_add(timeout);
     let path = resource_discovery::resource_path("v1", "pods", object.namespace(), "");
-    let mut pods = cx.repeat((), |cx, ()| match cx.list(&path, &selector, "")? {
+    let mut pods = cx.repeat_until_done((), |cx, ()| match cx.list(&path, &selector, "")? {
         pods if !pods.is_empty() => Ok(Some(pods)),
         _ if cx.now_nanos >= deadline => fail(super::wait::TIMED_OUT),
         _ => cx.sleep(1000).map(|()| None),
@@ -76,18 +76,18 @@ pub(super) fn find_pods(
     pods.sort_by_cached_key(|pod| {
         let phase = ["Running", "Unknown", "Pending"]
             .iter()
-            .position(|phase| *phase == pod.text("status.phase"));
+            .position(|phase| *phase == pod.str_at("status.phase"));
         let is_ready = |c: &&Value| c["type"] == "Ready" && c["status"] == "True";
         let ready_since = pod
-            .list("status.conditions")
+            .array_at("status.conditions")
             .iter()
             .find(is_ready)
             .map(|c| c.display_at("lastTransitionTime"));
         let restarts =
-            pod.list("status.containerStatuses").iter().map(|c| c.int("restartCount")).max();
+            pod.array_at("status.containerStatuses").iter().map(|c| c.i64_at("restartCount")).max();
         let created = pod.display_at("metadata.creationTimestamp");
         (
-            !pod.has("spec.nodeName"),
+            !pod.has_value_at("spec.nodeName"),
             phase.unwrap_or(0),
             ready_since.is_none(),
             ready_since,
@@ -101,7 +101,10 @@ pub(super) fn find_pods(
 /// The names of all containers, in the order in which they start.
 pub(super) fn container_names(pod: &Value) -> Vec<&str> {
     let lists = ["initContainers", "containers", "ephemeralContainers"].into_iter();
-    lists.flat_map(|list| pod["spec"].list(list)).map(|container| container.text("name")).collect()
+    lists
+        .flat_map(|list| pod["spec"].array_at(list))
+        .map(|container| container.str_at("name"))
+        .collect()
 }
 
 /// The container to use when none is named.
@@ -120,7 +123,7 @@ pub(super) fn default_container<'a>(
         )),
         None => {}
     }
-    let first = pod.at("spec.containers")[0].text("name");
+    let first = pod.value_at("spec.containers")[0].str_at("name");
     if names.len() > 1 && !is_quiet {
         let lists = [
             ("containers", ""),
@@ -128,7 +131,7 @@ pub(super) fn default_container<'a>(
             ("initContainers", " (init)"),
         ];
         let names_list = lists.iter().flat_map(|(list, note)| {
-            pod["spec"].list(list).iter().map(move |c| format!("{}{note}", c.text("name")))
+            pod["spec"].array_at(list).iter().map(move |c| format!("{}{note}", c.str_at("name")))
         });
         cx.eprintln(format!(
             "Defaulted container {} out of: {}",

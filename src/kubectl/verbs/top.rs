@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::{SECOND_NANOS, format_duration};
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::quantity::{Quantity, QuantityExt};
 use crate::verbs::{Verb, get};
 use crate::{resource_discovery, tab_writer};
@@ -71,7 +71,7 @@ fn fetch_metrics(
         && args.get("selector").or(args.get("field-selector")).is_some()
     {
         return fail(format!("only one of NAME or {selector_flag} can be provided"));
-    } else if !cx.discovery()?.api_versions.iter().any(|version| version == METRICS) {
+    } else if !cx.get_or_fetch_discovery()?.api_versions.iter().any(|version| version == METRICS) {
         return fail("Metrics API not available");
     }
     let mut metrics = get_or_list(cx, METRICS, plural, namespace)?;
@@ -81,9 +81,9 @@ fn fetch_metrics(
 
 /// The usage of a node, a container, or all containers of a pod.
 fn resource_usage(metrics: &Value, resource: &str) -> Quantity {
-    let parts = metrics.list("containers").iter().chain([metrics]);
+    let parts = metrics.array_at("containers").iter().chain([metrics]);
     parts.fold(Quantity::default(), |sum, part| {
-        sum.plus(Quantity::parse_or_zero(part["usage"].text(resource)))
+        sum.plus(Quantity::parse_or_zero(part["usage"].str_at(resource)))
     })
 }
 
@@ -99,7 +99,7 @@ fn sort_by_usage(metrics: &mut [Value], resource: &str) {
     });
 }
 
-fn usage_cells(metrics: &[&Value]) -> [String; 2] {
+fn format_usage_cells(metrics: &[&Value]) -> [String; 2] {
     let sum = |resource| {
         metrics
             .iter()
@@ -115,24 +115,28 @@ fn run_top_nodes(cx: &mut Context<'_>) -> Result {
         return fail("metrics not available yet");
     }
     let nodes = get_or_list(cx, "v1", "nodes", "")?;
-    let mut text = if args.is_on("no-headers") {
+    let mut text = if args.is_flag_enabled("no-headers") {
         ""
     } else {
         "NAME\tCPU(cores)\tCPU(%)\tMEMORY(bytes)\tMEMORY(%)\t\n"
     }
     .to_owned();
-    let total_path =
-        if args.is_on("show-capacity") { "status.capacity" } else { "status.allocatable" };
+    let total_path = if args.is_flag_enabled("show-capacity") {
+        "status.capacity"
+    } else {
+        "status.allocatable"
+    };
     for entry in &metrics {
         text += &format!("{}\t", entry.name());
         let node = nodes.iter().find(|node| node.name() == entry.name());
-        for (resource, cell) in ["cpu", "memory"].into_iter().zip(usage_cells(&[entry])) {
+        for (resource, cell) in ["cpu", "memory"].into_iter().zip(format_usage_cells(&[entry])) {
             text += &cell;
             if let Some(node) = node {
                 text += &format!(
                     "{}%\t",
-                    resource_usage(entry, resource)
-                        .percent_of(Quantity::parse_or_zero(node.at(total_path).text(resource)))
+                    resource_usage(entry, resource).percent_of(Quantity::parse_or_zero(
+                        node.value_at(total_path).str_at(resource)
+                    ))
                 );
             }
         }
@@ -152,35 +156,42 @@ fn run_top_pods(cx: &mut Context<'_>) -> Result {
         return explain_missing_metrics(cx);
     }
     let (with_namespace, with_containers) =
-        (args.list_namespace().is_empty(), args.is_on("containers"));
+        (args.list_namespace().is_empty(), args.is_flag_enabled("containers"));
     let leading = [(with_namespace, "NAMESPACE\t"), (with_containers, "POD\t")];
     let leading: Vec<_> = leading
         .iter()
-        .filter(|(is_on, _)| *is_on && !args.is_on("no-headers"))
+        .filter(|(is_on, _)| *is_on && !args.is_flag_enabled("no-headers"))
         .map(|(_, title)| *title)
         .collect();
     let mut text = leading.concat()
-        + if args.is_on("no-headers") { "" } else { "NAME\tCPU(cores)\tMEMORY(bytes)\t\n" };
+        + if args.is_flag_enabled("no-headers") {
+            ""
+        } else {
+            "NAME\tCPU(cores)\tMEMORY(bytes)\t\n"
+        };
     for pod in &mut metrics {
         let namespace =
             if with_namespace { format!("{}\t", pod.namespace()) } else { String::new() };
         let start = format!("{namespace}{}\t", pod.name());
         if !with_containers {
-            text += &format!("{start}{}\n", usage_cells(&[pod]).concat());
+            text += &format!("{start}{}\n", format_usage_cells(&[pod]).concat());
             continue;
         }
-        sort_by_usage(pod.list_mut("containers"), args.get_str("sort-by"));
-        for container in pod.list("containers") {
+        sort_by_usage(pod.array_at_mut("containers"), args.get_str("sort-by"));
+        for container in pod.array_at("containers") {
             text += &format!(
                 "{start}{}\t{}\n",
-                container.text("name"),
-                usage_cells(&[container]).concat()
+                container.str_at("name"),
+                format_usage_cells(&[container]).concat()
             );
         }
     }
-    if args.is_on("sum") {
+    if args.is_flag_enabled("sum") {
         let (indent, all) = ("\t".repeat(leading.len() + 1), metrics.iter().collect::<Vec<_>>());
-        text += &format!("{indent}________\t________\t\n{indent}{}\n", usage_cells(&all).concat());
+        text += &format!(
+            "{indent}________\t________\t\n{indent}{}\n",
+            format_usage_cells(&all).concat()
+        );
     }
     cx.print(tab_writer::align_table(&text))
 }
@@ -188,8 +199,8 @@ fn run_top_pods(cx: &mut Context<'_>) -> Result {
 fn explain_missing_metrics(cx: &mut Context<'_>) -> Result {
     let pods = get_or_list(cx, "v1", "pods", cx.args.namespace())?;
     for pod in &pods {
-        let (created, _) =
-            prova_protocol::time::parse(pod.text("metadata.creationTimestamp")).unwrap_or_default();
+        let (created, _) = prova_protocol::time::parse(pod.str_at("metadata.creationTimestamp"))
+            .unwrap_or_default();
         let age_nanos = cx.now_nanos.saturating_sub(created.saturating_mul(SECOND_NANOS));
         if age_nanos > 120 * SECOND_NANOS {
             let (namespace, name, age) = (pod.namespace(), pod.name(), format_duration(age_nanos));

@@ -3,7 +3,7 @@
 use crate::api_client::VERSION;
 use crate::context::Context;
 use crate::error::{Result, fail};
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::verbs::Verb;
 
 pub(super) const VERB: Verb = Verb {
@@ -21,9 +21,9 @@ fn run(cx: &mut Context<'_>) -> Result {
         return fail(format!("extra arguments: [{}]", cx.args.operands.join(" ")));
     }
     cx.println(format!("Client Version: {VERSION}+prova"))?;
-    if cx.args.is_on("client") {
+    if cx.args.is_flag_enabled("client") {
         return Ok(());
     }
     let version = cx.get("/version")?;
-    cx.println(format!("Server Version: {}", version.text("gitVersion")))
+    cx.println(format!("Server Version: {}", version.str_at("gitVersion")))
 }

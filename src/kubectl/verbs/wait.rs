@@ -4,12 +4,12 @@ use prova_protocol::jsonpath;
 use serde_json::Value;
 
 use crate::context::Context;
-use crate::error::{Catch, Result, aggregate_errors, fail};
+use crate::error::{Result, VerbResultExt, aggregate_errors, fail};
 use crate::go_formatting::{SECOND_NANOS, quote};
-use crate::json_field_access::{Json, go_format};
+use crate::json_field_access::{JsonFieldAccess, go_format};
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
-use crate::table_output::relaxed_jsonpath;
+use crate::table_output::normalize_jsonpath;
 use crate::verbs::Verb;
 
 pub(super) const VERB: Verb = Verb {
@@ -55,14 +55,14 @@ impl WaitCondition {
                 .collect::<Vec<_>>()
                 .as_slice()
             {
-                [path] => Ok(WaitCondition::Field { path: relaxed_jsonpath(path)?, value: None }),
+                [path] => Ok(WaitCondition::Field { path: normalize_jsonpath(path)?, value: None }),
                 [_, value] if value.is_empty() => fail(
                     "jsonpath wait has to have a value after equal sign, like \
                      --for=jsonpath='{.status.readyReplicas}'=3",
                 ),
                 [path, value] => {
                     let value = Some(value.trim_matches(['\'', '"']).trim().to_owned());
-                    Ok(WaitCondition::Field { path: relaxed_jsonpath(path)?, value })
+                    Ok(WaitCondition::Field { path: normalize_jsonpath(path)?, value })
                 }
                 _ => fail(
                     "jsonpath wait format must be --for=jsonpath='{.status.readyReplicas}'=3 or \
@@ -78,19 +78,20 @@ impl WaitCondition {
             WaitCondition::Created => Ok(true),
             WaitCondition::Deleted => Ok(false),
             WaitCondition::Status { condition_type, status } => {
-                let has_type = |c: &&Value| c.text("type").eq_ignore_ascii_case(condition_type);
-                let Some(condition) = object.list("status.conditions").iter().find(has_type) else {
+                let has_type = |c: &&Value| c.str_at("type").eq_ignore_ascii_case(condition_type);
+                let Some(condition) = object.array_at("status.conditions").iter().find(has_type)
+                else {
                     return Ok(false);
                 };
                 let observed = condition["observedGeneration"]
                     .as_i64()
-                    .or(object.at("status.observedGeneration").as_i64());
-                let is_stale =
-                    observed.is_some_and(|observed| observed < object.int("metadata.generation"));
-                Ok(!is_stale && condition.text("status").eq_ignore_ascii_case(status))
+                    .or(object.value_at("status.observedGeneration").as_i64());
+                let is_stale = observed
+                    .is_some_and(|observed| observed < object.i64_at("metadata.generation"));
+                Ok(!is_stale && condition.str_at("status").eq_ignore_ascii_case(status))
             }
             WaitCondition::Field { path, value } => {
-                match (&jsonpath::find(path, object)?[..], value) {
+                match (&jsonpath::find_values_at_path(path, object)?[..], value) {
                     ([], _) => Ok(false),
                     ([_], None) => Ok(true),
                     ([Value::Array(_) | Value::Object(_)], _) => {
@@ -110,7 +111,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     let condition = WaitCondition::parse(args.get_str("for"))?;
     let timeout = args.duration_nanos("timeout").unwrap_or(30 * SECOND_NANOS);
     let deadline = Some(cx.now_nanos.saturating_add(timeout)).filter(|_| timeout >= 0);
-    let selection = cx.repeat((), |cx, ()| {
+    let selection = cx.repeat_until_done((), |cx, ()| {
         let selection = cx.select_objects(SelectOptions::by_name(&args.operands))?;
         let is_missing = selection.errors.iter().all(|error| error.status_code() == 404)
             && (selection.items.is_empty() || !selection.errors.is_empty());
@@ -133,7 +134,7 @@ fn run(cx: &mut Context<'_>) -> Result {
             return fail(format!("condition not met for {}", item.short_name()));
         }
         if is_deletion {
-            wait_for_deletion(cx, item, item.object.text("metadata.uid"), deadline)?;
+            wait_for_deletion(cx, item, item.object.str_at("metadata.uid"), deadline)?;
             return printer.print(cx, &item.object, "condition met");
         }
         let is_met =
@@ -158,7 +159,7 @@ pub(super) fn wait_for_deletion(
     deadline_nanos: Option<i64>,
 ) -> Result {
     let is_deleted = |object: Option<&Value>| {
-        object.is_none_or(|o| !uid.is_empty() && o.text("metadata.uid") != uid)
+        object.is_none_or(|o| !uid.is_empty() && o.str_at("metadata.uid") != uid)
     };
     if is_deleted(cx.get(&item.path()).ignore_not_found()?.as_ref())
         || cx.await_object(

@@ -2,7 +2,7 @@
 
 use crate::api::{Kind, Object, ObjectKey};
 use crate::kernel::{OrderedMap, SharedMap, SimTime};
-use crate::wire::etcd_restore_losses::Restored;
+use crate::wire::etcd_restore_losses::EtcdRestoreReport;
 
 use super::{CommittedState, ObjectChange, as_pod, is_high_volume};
 
@@ -12,7 +12,7 @@ impl CommittedState {
     pub(in crate::observe) fn restore(
         &mut self,
         at: SimTime,
-        restored: &Restored,
+        restored: &EtcdRestoreReport,
     ) -> Vec<ObjectChange> {
         let revision = restored.revision;
         let mut snapshot = OrderedMap::new();

@@ -62,7 +62,7 @@ impl ClientHistory {
                 continue;
             };
             if attempt.has_failed {
-                findings.mark_reached(Situation::TimedOutWriteApplied);
+                findings.mark_situation_reached(Situation::TimedOutWriteApplied);
             }
             if let Some(first) = attempt.revision.replace(store.revision) {
                 findings.report_violation(
@@ -83,8 +83,8 @@ impl EtcdChecks {
         } else if let EtcdRequest::LeaseRevoke(lease) = request {
             self.leases.on_revoke_requested(*lease);
         }
-        let txn = as_txn(request);
-        for value in put_values(&txn) {
+        let txn = request_to_txn(request);
+        for value in values_written_by_txn(&txn) {
             self.history.attempts.insert(Arc::clone(value), WriteAttempt::default());
         }
         let (min_revision, committed) = (self.history.min_revision, self.store.revision);
@@ -106,17 +106,17 @@ impl EtcdChecks {
             if self.leases.was_leader_stable(pending.sent) && self.leaders().count() == 1 {
                 self.leases.extend_deadline(renewed.id, pending.sent, renewed.ttl);
             }
-        } else if let Some((succeeded, responses)) = as_responses(response) {
+        } else if let Some((succeeded, responses)) = extract_txn_outcome(response) {
             self.check_response(&pending, response.header(), (succeeded, &responses));
         }
     }
 
     fn on_failure(&mut self, pending: &InFlightOperation, error: Option<&EtcdError>) {
-        for value in put_values(&pending.txn) {
+        for value in values_written_by_txn(&pending.txn) {
             let attempt = self.history.attempts.get_or_default(value);
             attempt.has_failed = true;
             if attempt.revision.is_some() {
-                self.results.mark_reached(Situation::TimedOutWriteApplied);
+                self.results.mark_situation_reached(Situation::TimedOutWriteApplied);
             }
         }
         let Some(read) = as_single_read(&pending.txn) else { return };
@@ -153,7 +153,7 @@ impl EtcdChecks {
             ("floor", &pending.min_revision),
         ];
         if !answer.0 {
-            self.results.mark_reached(Situation::TxnConflict);
+            self.results.mark_situation_reached(Situation::TxnConflict);
         }
         if wrote && !self.revision_matches_write(pending, revision, answer.0) {
             self.results.report_violation(Evidence::AcknowledgedWriteUnknown, None, &values);
@@ -169,13 +169,13 @@ impl EtcdChecks {
         }
         if is_serializable {
             if revision < pending.min_revision {
-                self.results.mark_reached(Situation::StaleSerializableRead);
+                self.results.mark_situation_reached(Situation::StaleSerializableRead);
             }
             return;
         }
         if revision < pending.min_revision {
             let lease = self.lease_reads.filter(|_| !wrote && self.has_uneven_ticks);
-            let exemption = self.state_loss_fault(header.raft_term).or(lease);
+            let exemption = self.state_loss_exemption(header.raft_term).or(lease);
             self.results.report_violation(Evidence::StaleAnswer, exemption, &values);
         }
         self.history.min_revision = self.history.min_revision.max(revision);
@@ -238,12 +238,12 @@ fn matches_model(
         }
         _ => false,
     };
-    store.comparisons_hold(txn, at) == succeeded
+    store.are_comparisons_satisfied(txn, at) == succeeded
         && operations.len() == responses.len()
         && operations.iter().zip(responses).all(agree)
 }
 
-fn as_txn(request: &EtcdRequest) -> TxnRequest {
+fn request_to_txn(request: &EtcdRequest) -> TxnRequest {
     let operation = if let EtcdRequest::Range(read) = request {
         RequestOp::Range(read.clone())
     } else if let EtcdRequest::Put(put) = request {
@@ -260,7 +260,7 @@ fn as_txn(request: &EtcdRequest) -> TxnRequest {
 
 /// Returns whether the comparisons succeeded and each operation's response, or `None` for other request
 /// types.
-fn as_responses(response: &EtcdResponse) -> Option<(bool, Vec<ResponseOp>)> {
+fn extract_txn_outcome(response: &EtcdResponse) -> Option<(bool, Vec<ResponseOp>)> {
     let single = if let EtcdResponse::Range(range) = response {
         ResponseOp::Range(range.clone())
     } else if let EtcdResponse::Put(reply) = response {
@@ -281,7 +281,7 @@ fn as_single_read(txn: &TxnRequest) -> Option<&RangeRequest> {
 }
 
 /// The values that a request may write.
-fn put_values(txn: &TxnRequest) -> impl Iterator<Item = &Arc<str>> {
+fn values_written_by_txn(txn: &TxnRequest) -> impl Iterator<Item = &Arc<str>> {
     txn.success.iter().chain(&txn.failure).filter_map(|operation| {
         let RequestOp::Put(put) = operation else { return None };
         if let Value::Text(text) = &put.value { Some(text) } else { None }

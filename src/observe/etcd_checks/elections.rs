@@ -12,7 +12,7 @@ const PARTITION_WINDOW: Span = Span::millis(300);
 
 /// The history of terms and configurations.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Elections {
+pub(super) struct ElectionHistory {
     leaders: OrderedMap<Term, NodeId>,
     votes: OrderedMap<(NodeId, Term), NodeId>,
     /// The highest term with a candidate, and its number of candidates.
@@ -30,7 +30,8 @@ impl EtcdChecks {
     pub fn record_vote(&mut self, member: NodeId, term: Term, candidate: NodeId) {
         let first = *self.elections.votes.entry((member, term)).or_insert(candidate);
         if first != candidate {
-            let exemption = self.member_by_id(member).and_then(|view| view.state_loss_since(term));
+            let exemption =
+                self.member_by_id(member).and_then(|view| view.state_loss_exemption_since(term));
             let (member, first, second) =
                 (member_name(member), member_name(first), member_name(candidate));
             self.results.report_violation(
@@ -42,7 +43,7 @@ impl EtcdChecks {
     }
 
     /// Checks a change of term or role. Returns whether the member just became leader.
-    pub(super) fn check_role(
+    pub(super) fn check_role_transition(
         &mut self,
         old: Option<&ObservedMemberState>,
         new: &ObservedMemberState,
@@ -58,42 +59,42 @@ impl EtcdChecks {
             self.leases.last_leader_change = self.results.now;
         }
         if new.role == Role::Candidate {
-            self.count_candidate(new.term);
+            self.record_candidacy(new.term);
         }
         if new.role == Role::Leader {
-            self.on_elected(new);
+            self.on_leader_elected(new);
         }
         new.role == Role::Leader
     }
 
-    fn count_candidate(&mut self, term: Term) {
+    fn record_candidacy(&mut self, term: Term) {
         let (newest, count) = self.elections.campaign;
         if term == newest {
             self.elections.campaign.1 += 1;
         } else if term > newest {
             if count > 1 && !self.elections.leaders.contains_key(&newest) {
-                self.results.mark_reached(Situation::SplitVote);
+                self.results.mark_situation_reached(Situation::SplitVote);
             }
             self.elections.campaign = (term, 1);
             self.campaigns.push(self.results.now);
         }
     }
 
-    fn on_elected(&mut self, leader: &ObservedMemberState) {
+    fn on_leader_elected(&mut self, leader: &ObservedMemberState) {
         let (id, term) = (leader.id, leader.term);
         self.record_vote(id, term, id);
         self.elected_at.push(self.results.now);
         self.leases.last_leader_change = self.results.now;
         if self.leaders().any(|other| other.term < term) {
-            self.results.mark_reached(Situation::DeposedLeader);
+            self.results.mark_situation_reached(Situation::DeposedLeader);
         }
         if self.elections.successor.is_some_and(|(to, before)| (to, before + 1) == (id, term)) {
-            self.results.mark_reached(Situation::LeaderTransfer);
+            self.results.mark_situation_reached(Situation::LeaderTransfer);
         }
         let first = *self.elections.leaders.entry(term).or_insert(id);
         if first != id {
             let (exemption, first, second) =
-                (self.state_loss_fault(term), member_name(first), member_name(id));
+                (self.state_loss_exemption(term), member_name(first), member_name(id));
             self.results.report_fork(
                 Evidence::TwoLeaders,
                 exemption,
@@ -109,13 +110,13 @@ impl EtcdChecks {
     }
 
     /// The fault that made a member lose durable state from this term or a later one.
-    pub(super) fn state_loss_fault(&self, term: Term) -> Exemption {
+    pub(super) fn state_loss_exemption(&self, term: Term) -> Exemption {
         self.state_loss.filter(|(_, newest)| term <= *newest).map(|(fault, _)| fault)
     }
 
     /// Checks that a member's state never moves backward, except that a restart may lose state that was not
     /// synced to disk.
-    pub(super) fn check_monotonic(
+    pub(super) fn check_state_monotonicity(
         &mut self,
         index: usize,
         (old, new): (&ObservedMemberState, &ObservedMemberState),
@@ -171,13 +172,13 @@ impl EtcdChecks {
             return;
         }
         let Some((before, _)) = newest.replace((voters.clone(), applied)) else { return };
-        self.results.mark_reached(Situation::MembershipChange);
+        self.results.mark_situation_reached(Situation::MembershipChange);
         if self
             .elections
             .last_partition_drop
             .is_some_and(|at| self.results.now <= at + PARTITION_WINDOW)
         {
-            self.results.mark_reached(Situation::MembershipChangeUnderPartition);
+            self.results.mark_situation_reached(Situation::MembershipChangeUnderPartition);
         }
         if have_disjoint_quorums(&before, voters) {
             let names = |set: &VoterSet| {

@@ -66,7 +66,7 @@ impl LeaseChecker {
         findings: &mut CheckResults,
     ) {
         if self.deadlines.remove(&lease).is_some() {
-            findings.mark_reached(Situation::LeaseExpired);
+            findings.mark_situation_reached(Situation::LeaseExpired);
         }
         if let Some((early, exemption)) = self.early.remove(&(entry.index, entry.term)) {
             let (lease, early) = (format!("{lease:016x}"), early.as_millis());

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use crate::kernel::{Chunks, SharedMap};
+use crate::kernel::{ChunkedList, SharedMap};
 use crate::raft::{Entry, Index, Position, Role, Term};
 use crate::wire::etcd::{Command, MemberChange, Mutation, Revision};
 
@@ -15,7 +15,7 @@ use super::{EtcdChecks, member_name};
 
 /// A Raft log entry, recorded when it was first observed on any member.
 #[derive(Clone, Debug)]
-struct CreatedEntry {
+struct FirstSeenLogEntry {
     previous: Term,
     command: Option<Arc<Command>>,
 }
@@ -34,10 +34,10 @@ pub(super) struct CommittedEntry {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct LogHistory {
-    created: SharedMap<(Index, Term), CreatedEntry>,
+    created: SharedMap<(Index, Term), FirstSeenLogEntry>,
     /// The index of the first element of `committed`.
     base: Index,
-    committed: Chunks<CommittedEntry>,
+    committed: ChunkedList<CommittedEntry>,
 }
 
 impl LogHistory {
@@ -88,7 +88,7 @@ impl EtcdChecks {
             if has_entry(old.last) {
                 from = old.last.index + 1;
             } else {
-                self.check_removal(member, old, new);
+                self.check_log_truncation(member, old, new);
             }
         }
         for entry in member.entries_from(from) {
@@ -110,7 +110,7 @@ impl EtcdChecks {
             self.needs_reset |= may_be_dropped && previous == term;
             self.logs
                 .created
-                .insert((index, term), CreatedEntry { previous, command: command.cloned() });
+                .insert((index, term), FirstSeenLogEntry { previous, command: command.cloned() });
             if let Some(command) = command {
                 self.check_proposal(member, state, (entry.position(), command));
             }
@@ -118,7 +118,7 @@ impl EtcdChecks {
         };
         if recorded.previous != previous || recorded.command.as_ref() != command && !may_be_dropped
         {
-            let exemption = self.state_loss_fault(term);
+            let exemption = self.state_loss_exemption(term);
             self.results.report_fork(
                 Evidence::EntriesDiffer,
                 exemption,
@@ -143,13 +143,13 @@ impl EtcdChecks {
                 clock.unwrap_or_default(),
             );
         }
-        if !changes_configuration(command) || state.role != Role::Leader {
+        if !is_configuration_change(command) || state.role != Role::Leader {
             return;
         }
         let pending = member.entries_from(state.commit.max(state.applied) + 1);
         let mut earlier = pending.take_while(|other| other.index < entry.index);
-        if let Some(other) =
-            earlier.find(|other| other.data().is_some_and(|command| changes_configuration(command)))
+        if let Some(other) = earlier
+            .find(|other| other.data().is_some_and(|command| is_configuration_change(command)))
         {
             self.results.report_violation(
                 Evidence::TwoPendingChanges,
@@ -164,7 +164,7 @@ impl EtcdChecks {
     }
 
     /// Checks a log whose tail was truncated or replaced by a snapshot.
-    fn check_removal(
+    fn check_log_truncation(
         &mut self,
         member: &impl InspectMember,
         old: &ObservedMemberState,
@@ -172,7 +172,7 @@ impl EtcdChecks {
     ) {
         let is_snapshot = new.first > old.first && new.first > new.applied + 1;
         if !is_snapshot && old.last.index >= new.first {
-            self.results.mark_reached(Situation::LogTruncated);
+            self.results.mark_situation_reached(Situation::LogTruncated);
         }
         let is_leader =
             |state: &ObservedMemberState| state.role == Role::Leader && state.term == new.term;
@@ -199,7 +199,7 @@ impl EtcdChecks {
             (recorded.committed_in <= new.term).then_some((entry.index, recorded.committed_in))
         });
         if let Some((index, term)) = committed {
-            let exemption = self.state_loss_fault(term);
+            let exemption = self.state_loss_exemption(term);
             self.results.report_violation(
                 Evidence::CommittedEntryDropped,
                 exemption,
@@ -209,20 +209,20 @@ impl EtcdChecks {
     }
 
     /// A new leader must have the last entry that was committed up to its term.
-    pub(super) fn check_completeness(
+    pub(super) fn check_leader_completeness(
         &mut self,
         member: &impl InspectMember,
         leader: &ObservedMemberState,
     ) {
         let count = self.logs.committed.partition_point(|entry| entry.committed_in <= leader.term);
         let index = self.logs.base + (count as u64).saturating_sub(1);
-        if let Some(missing) = self.first_difference(member, leader, index) {
+        if let Some(missing) = self.find_first_missing_entry(member, leader, index) {
             self.report_history_fork(Evidence::LeaderLacksEntry, leader, missing);
         }
     }
 
     /// The first committed entry up to `index` that a member lacks.
-    fn first_difference(
+    fn find_first_missing_entry(
         &self,
         member: &impl InspectMember,
         state: &ObservedMemberState,
@@ -244,8 +244,9 @@ impl EtcdChecks {
         let term = self.logs.get(index).map_or(0, |entry| entry.committed_in);
         // A member running from an outdated disk also has an outdated configuration, under which it may win
         // the election for any term.
-        let member_fault = self.member_by_id(state.id).and_then(|view| view.state_loss_since(0));
-        let exemption = self.state_loss_fault(term.min(state.term)).or(member_fault);
+        let member_fault =
+            self.member_by_id(state.id).and_then(|view| view.state_loss_exemption_since(0));
+        let exemption = self.state_loss_exemption(term.min(state.term)).or(member_fault);
         let member = member_name(state.id);
         self.results.report_fork(
             evidence,
@@ -282,7 +283,7 @@ impl EtcdChecks {
             );
             return None;
         };
-        if let Some(conflict) = self.first_difference(member, state, index.min(last)) {
+        if let Some(conflict) = self.find_first_missing_entry(member, state, index.min(last)) {
             self.report_history_fork(Evidence::CommitsDiffer, state, conflict);
             return None;
         }
@@ -302,7 +303,7 @@ impl EtcdChecks {
 
     fn record_commit(&mut self, entry: Position, term: Term) {
         if entry.term < term {
-            self.results.mark_reached(Situation::OldTermCommitted);
+            self.results.mark_situation_reached(Situation::OldTermCommitted);
         }
         let created = self.logs.created.get(&(entry.index, entry.term));
         let command = created.and_then(|created| created.command.clone());
@@ -325,6 +326,6 @@ impl EtcdChecks {
     }
 }
 
-fn changes_configuration(command: &Command) -> bool {
+fn is_configuration_change(command: &Command) -> bool {
     matches!(command.mutation, Mutation::Member(change) if !matches!(change, MemberChange::Publish(_)))
 }

@@ -36,7 +36,7 @@ pub trait InspectMember {
     fn term_at(&self, index: Index) -> Option<Term>;
     /// The log entries starting at `index`.
     fn entries_from(&self, index: Index) -> impl Iterator<Item = &Entry<Arc<Command>>>;
-    fn has_on_disk(&self, entry: Position) -> bool;
+    fn has_entry_on_disk(&self, entry: Position) -> bool;
     /// All key-value pairs, or `None` if the member has no copy of the store.
     fn key_values(&self) -> Option<Vec<Arc<KeyValue>>>;
 }
@@ -60,7 +60,7 @@ impl InspectMember for Member {
     }
 
     fn clock_at(&self, now: SimTime) -> SimTime {
-        Member::clock_at(self, now)
+        Member::monotonic_time_at(self, now)
     }
 
     fn voters(&self) -> &VoterSet {
@@ -76,7 +76,7 @@ impl InspectMember for Member {
         self.node().entries().skip(usize::try_from(skip).unwrap_or(usize::MAX))
     }
 
-    fn has_on_disk(&self, entry: Position) -> bool {
+    fn has_entry_on_disk(&self, entry: Position) -> bool {
         let log = self.disk().log();
         let offset = log.entries().front().and_then(|first| entry.index.checked_sub(first.index));
         let stored = offset.and_then(|offset| log.entries().get(usize::try_from(offset).ok()?));

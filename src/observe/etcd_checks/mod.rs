@@ -26,18 +26,18 @@ mod watches;
 
 use std::fmt;
 
-use crate::kernel::{Chunks, EventId, SimTime, Slot, Span};
+use crate::kernel::{ChunkedList, EventId, SimTime, Slot, Span};
 use crate::raft::{NodeId, Position, Role, Term, VoterSet};
 use crate::wire::etcd::member_number;
-use crate::wire::etcd_load_messages::ClientNote;
+use crate::wire::etcd_load_messages::ClientHistoryEvent;
 use crate::wire::etcd_properties::Property;
 
 pub use member_state::{InspectMember, ObservedMemberState};
 pub use reference_store::StoreBaseline;
-pub use violations::{BrokenProperty, Evidence, Situation};
+pub use violations::{Evidence, PropertyViolation, Situation};
 
 use client_history::ClientHistory;
-use elections::Elections;
+use elections::ElectionHistory;
 use leases::LeaseChecker;
 use logs::LogHistory;
 use reference_store::ReferenceStore;
@@ -49,7 +49,7 @@ use watches::WatchChecker;
 pub struct EtcdChecks {
     results: CheckResults,
     views: Vec<TrackedMember>,
-    elections: Elections,
+    elections: ElectionHistory,
     logs: LogHistory,
     store: ReferenceStore,
     history: ClientHistory,
@@ -71,17 +71,17 @@ pub struct EtcdChecks {
     last_fault: SimTime,
     /// Whether a write and a linearizable read sent after `last_fault` have succeeded.
     served: (bool, bool),
-    requests: LoadCounts,
+    requests: LoadOutcomeCounts,
     last_summary: (usize, bool, bool),
-    elected_at: Chunks<SimTime>,
+    elected_at: ChunkedList<SimTime>,
     /// The time at which the first candidate started an election in each term.
-    campaigns: Chunks<SimTime>,
+    campaigns: ChunkedList<SimTime>,
 }
 
 /// The numbers of successful and failed requests across all etcd load generators.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct LoadCounts {
+pub struct LoadOutcomeCounts {
     /// The number of successful requests.
     pub answered: u64,
     /// The number of errors and timeouts.
@@ -107,12 +107,12 @@ struct TrackedMember {
 }
 
 impl TrackedMember {
-    fn read_clock(&mut self, now: SimTime, reading: SimTime) {
+    fn record_clock_reading(&mut self, now: SimTime, reading: SimTime) {
         let (last, last_reading) = std::mem::replace(&mut self.clock, (now, reading));
         self.clock_gain += (last + reading.since(last_reading)).since(now);
     }
 
-    fn state_loss_since(&self, term: Term) -> Exemption {
+    fn state_loss_exemption_since(&self, term: Term) -> Exemption {
         self.state_loss.filter(|(_, newest)| term <= *newest).map(|(fault, _)| fault)
     }
 }
@@ -134,12 +134,12 @@ fn member_name(id: NodeId) -> MemberName {
 impl EtcdChecks {
     /// Returns the first violation of each property, in order. If a fault or setting explains that violation,
     /// the first unexplained violation is also included.
-    pub fn violations(&self) -> &[BrokenProperty] {
+    pub fn violations(&self) -> &[PropertyViolation] {
         &self.results.violations
     }
 
     /// The first violation of `property`, or of any property if `None`.
-    pub fn first_violation(&self, property: Option<Property>) -> Option<&BrokenProperty> {
+    pub fn first_violation(&self, property: Option<Property>) -> Option<&PropertyViolation> {
         self.violations()
             .iter()
             .find(|violation| property.is_none_or(|expected| violation.property == expected))
@@ -165,25 +165,26 @@ impl EtcdChecks {
         self.served == (true, true)
     }
 
-    pub fn request_counts(&self) -> LoadCounts {
+    pub fn request_counts(&self) -> LoadOutcomeCounts {
         self.requests
     }
 
     /// The number of elections started and won since `from`.
-    pub fn elections_since(&self, from: SimTime) -> (usize, usize) {
-        let since = |times: &Chunks<SimTime>| times.len() - times.partition_point(|at| *at < from);
+    pub fn election_counts_since(&self, from: SimTime) -> (usize, usize) {
+        let since =
+            |times: &ChunkedList<SimTime>| times.len() - times.partition_point(|at| *at < from);
         (since(&self.campaigns), since(&self.elected_at))
     }
 
     /// A value that changes whenever a predicate's result may change.
-    fn summary(&self) -> (usize, bool, bool) {
+    fn predicate_fingerprint(&self) -> (usize, bool, bool) {
         (self.results.violations.len(), self.is_converged, self.is_serving())
     }
 }
 
 impl EtcdChecks {
     /// Resets the history to the store state `base` after `entry`. Recorded violations are kept.
-    pub fn reset_at(&mut self, members: usize, entry: Position, base: StoreBaseline) {
+    pub fn reset_to_baseline(&mut self, members: usize, entry: Position, base: StoreBaseline) {
         let reset = |view: &TrackedMember| TrackedMember {
             is_down: view.is_down,
             clock_fault: view.clock_fault,
@@ -211,8 +212,10 @@ impl EtcdChecks {
     /// Handles a member that exited on a failed assertion.
     pub fn on_panic(&mut self, index: usize, reason: &str) {
         // The leader may still rely on entries that this member has lost.
-        let exemption =
-            self.views.get(index).and_then(|view| view.state_loss_since(view.state?.term));
+        let exemption = self
+            .views
+            .get(index)
+            .and_then(|view| view.state_loss_exemption_since(view.state?.term));
         let member = MemberName(index as u64 + 1);
         self.results.report_violation(
             Evidence::Panicked,
@@ -224,25 +227,25 @@ impl EtcdChecks {
     /// Processes a load client's note. `member_index` maps an address to a member.
     pub fn on_client_note(
         &mut self,
-        note: &ClientNote,
+        note: &ClientHistoryEvent,
         member_index: impl Fn(Slot) -> Option<usize>,
     ) {
         match note {
-            ClientNote::Sent(id, to, request) => {
+            ClientHistoryEvent::Sent(id, to, request) => {
                 let target = member_index(*to).and_then(|index| self.views.get(index)?.state);
                 if let Some(target) = target.filter(|state| state.role == Role::Leader)
                     && self.leaders().any(|other| other.term > target.term)
                 {
-                    self.results.mark_reached(Situation::DeposedLeaderAsked);
+                    self.results.mark_situation_reached(Situation::DeposedLeaderAsked);
                 }
                 self.on_request(*id, request);
             }
-            ClientNote::Ended(id, result) => self.on_result(*id, result.as_ref()),
-            ClientNote::Watches(request) => self.watches.open(request),
-            ClientNote::Heard(response) => {
+            ClientHistoryEvent::Ended(id, result) => self.on_result(*id, result.as_ref()),
+            ClientHistoryEvent::Watches(request) => self.watches.open(request),
+            ClientHistoryEvent::Heard(response) => {
                 self.watches.check_response(response, &self.store, &mut self.results);
             }
-            ClientNote::Unwatches(id) => self.watches.close(*id),
+            ClientHistoryEvent::Unwatches(id) => self.watches.close(*id),
         }
     }
 
@@ -255,7 +258,7 @@ impl EtcdChecks {
         let (Some(member), Some(view)) = (members(index), self.views.get_mut(index)) else {
             return;
         };
-        view.read_clock(self.results.now, member.clock_at(self.results.now));
+        view.record_clock_reading(self.results.now, member.clock_at(self.results.now));
         let new = member.observed_state();
         let restarted = std::mem::take(&mut view.restarted);
         if view.state == Some(new) && !restarted {
@@ -269,14 +272,14 @@ impl EtcdChecks {
             .then(|| std::mem::replace(&mut view.voters, member.voters().clone()));
         let old = before.filter(|_| !restarted);
         if let Some(before) = &before {
-            self.check_monotonic(index, (before, &new), restarted);
+            self.check_state_monotonicity(index, (before, &new), restarted);
             if restarted && before.last.index > new.last.index.max(before.durable_last) {
-                self.results.mark_reached(Situation::UnsyncedEntriesLost);
+                self.results.mark_situation_reached(Situation::UnsyncedEntriesLost);
             }
         }
         self.check_log(member, old.as_ref(), &new);
-        if self.check_role(before.as_ref(), &new) {
-            self.check_completeness(member, &new);
+        if self.check_role_transition(before.as_ref(), &new) {
+            self.check_leader_completeness(member, &new);
         }
         if old.is_none_or(|old| (old.commit, old.applied) != (new.commit, new.applied))
             && let Some(entry) = self.check_commit(member, &new)
@@ -291,7 +294,7 @@ impl EtcdChecks {
         if old.is_none_or(|old| (old.applied, old.revision) != (new.applied, new.revision)) {
             let is_installed = old.is_some_and(|old| old.first > old.applied + 1);
             if is_installed {
-                self.results.mark_reached(Situation::SnapshotInstalled);
+                self.results.mark_situation_reached(Situation::SnapshotInstalled);
             }
             self.check_store(member, &new, is_installed || restarted);
         }
@@ -315,8 +318,10 @@ impl EtcdChecks {
                 .is_some_and(|state| state.id > id);
             is_replaced
                 || self.member_by_id(id).is_some_and(|view| {
-                    view.state_loss_since(entry.term).is_some()
-                        || index.and_then(members).is_some_and(|member| member.has_on_disk(entry))
+                    view.state_loss_exemption_since(entry.term).is_some()
+                        || index
+                            .and_then(members)
+                            .is_some_and(|member| member.has_entry_on_disk(entry))
                 })
         };
         if !sets.into_iter().flatten().any(|voters| voters.is_quorum(has_entry)) {

@@ -3,7 +3,7 @@
 use crate::cluster::{ActorRole, Cluster, Directory};
 use crate::etcd::Member;
 use crate::kernel::{DropReason, Event, EventId, KernelNote, NoteRecord, Slot};
-use crate::raft::{Body, Position, VoteKind};
+use crate::raft::{MessageBody, Position, VoteKind};
 use crate::wire::etcd::{EtcdIn, EtcdRequest};
 use crate::wire::{FaultEffect, Msg, Note};
 
@@ -43,7 +43,7 @@ impl Observation {
 
     /// Records the setting that lets leaders serve reads without a quorum.
     #[doc(hidden)]
-    pub fn allow_lease_reads(&mut self, setting: Option<&'static str>) {
+    pub fn set_lease_read_setting(&mut self, setting: Option<&'static str>) {
         self.lease_reads = setting;
     }
 
@@ -56,9 +56,9 @@ impl Observation {
     #[inline]
     pub(crate) fn run_etcd_checks(&mut self, world: &Cluster, notes: &[NoteRecord<Note>]) {
         let Some(checks) = &mut self.etcd_checks else { return };
-        checks.after_event(world, notes);
-        // `before_event` also finds violations, so compare with the previous event's summary.
-        let summary = checks.summary();
+        checks.run_post_event_checks(world, notes);
+        // `observe_incoming_event` also finds violations, so compare with the previous event's summary.
+        let summary = checks.predicate_fingerprint();
         if std::mem::replace(&mut checks.last_summary, summary) != summary {
             self.changes += 1;
             self.journal.push(JournalEntry::Etcd);
@@ -86,12 +86,12 @@ impl EtcdChecks {
             alarms: store.alarms().copied().collect(),
         };
         let entry = Position { index, term: member.term_at(index).unwrap_or(0) };
-        self.reset_at(world.etcd().len(), entry, base);
+        self.reset_to_baseline(world.etcd().len(), entry, base);
         self.since = event;
-        self.inspect_all(world);
+        self.inspect_all_members(world);
     }
 
-    pub(crate) fn before_event(&mut self, event: &Event<Msg>, directory: &Directory) {
+    pub(crate) fn observe_incoming_event(&mut self, event: &Event<Msg>, directory: &Directory) {
         (self.results.now, self.results.event) = (event.at, event.id);
         let Msg::Etcd(message) = &event.msg else { return };
         self.active_member = member_index(event.to.slot, directory);
@@ -102,22 +102,25 @@ impl EtcdChecks {
         } else if let EtcdIn::Peer(message) = message
             && event.id > self.since
         {
-            if matches!(message.body, Body::VoteResponse { kind: VoteKind::Vote, granted: true }) {
+            if matches!(
+                message.body,
+                MessageBody::VoteResponse { kind: VoteKind::Vote, granted: true }
+            ) {
                 self.record_vote(message.from, message.term, message.to);
-            } else if matches!(message.body, Body::TimeoutNow) {
+            } else if matches!(message.body, MessageBody::TimeoutNow) {
                 self.elections.successor = Some((message.to, message.term));
             }
         }
     }
 
-    fn after_event(&mut self, world: &Cluster, notes: &[NoteRecord<Note>]) {
+    fn run_post_event_checks(&mut self, world: &Cluster, notes: &[NoteRecord<Note>]) {
         let mut had_fault = false;
         for record in notes {
             had_fault |= self.handle_fault_note(record, world);
         }
         let active = self.active_member.take();
         if had_fault {
-            self.inspect_all(world);
+            self.inspect_all_members(world);
         } else if let Some(index) = active {
             self.inspect_member(index, &|index| world.etcd_member(index));
         }
@@ -133,7 +136,7 @@ impl EtcdChecks {
         }
     }
 
-    fn inspect_all(&mut self, world: &Cluster) {
+    fn inspect_all_members(&mut self, world: &Cluster) {
         for index in 0..world.etcd().len() {
             self.inspect_member::<Member>(index, &|index| world.etcd_member(index));
         }

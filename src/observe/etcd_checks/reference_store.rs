@@ -7,7 +7,7 @@
 use std::cmp::Ordering;
 use std::sync::Arc;
 
-use crate::kernel::{Chunks, OrderedMap, OrderedSet, SharedMap};
+use crate::kernel::{ChunkedList, OrderedMap, OrderedSet, SharedMap};
 use crate::wire::etcd::{
     AlarmAction, AlarmMember, AlarmRequest, AlarmType, Compare, CompareOp, CompareTarget, Key,
     KeyRange, KeyValue, LeaseId, Mutation, NO_LEASE, PutRequest, RequestOp, Revision, TxnRequest,
@@ -34,10 +34,10 @@ pub(super) struct ReferenceStore {
     pub(super) base: Revision,
     pub(super) revision: Revision,
     pub(super) compacted: Revision,
-    versions: OrderedMap<Key, Chunks<KeyValueRef, 16>>,
-    changes: Chunks<KeyValueRef>,
+    versions: OrderedMap<Key, ChunkedList<KeyValueRef, 16>>,
+    changes: ChunkedList<KeyValueRef>,
     /// The keys that were ever attached to each lease.
-    leases: SharedMap<LeaseId, Chunks<Key, 16>>,
+    leases: SharedMap<LeaseId, ChunkedList<Key, 16>>,
     alarms: OrderedSet<AlarmMember>,
 }
 
@@ -47,7 +47,7 @@ impl ReferenceStore {
         let alarms = alarms.into_iter().collect();
         let mut model = Self { base: revision, revision, compacted, alarms, ..Self::default() };
         for lease in leases {
-            model.leases.insert(lease, Chunks::default());
+            model.leases.insert(lease, ChunkedList::default());
         }
         pairs.into_iter().for_each(|pair| model.store_version(pair));
         model
@@ -80,7 +80,7 @@ impl ReferenceStore {
     }
 
     /// Whether all comparisons of a transaction hold at a revision.
-    pub(super) fn comparisons_hold(&self, txn: &TxnRequest, at: Revision) -> bool {
+    pub(super) fn are_comparisons_satisfied(&self, txn: &TxnRequest, at: Revision) -> bool {
         txn.compare.iter().all(|compare| {
             let mut pairs = self.range(&compare.range, at).peekable();
             match pairs.peek() {
@@ -147,7 +147,7 @@ impl ReferenceStore {
     }
 
     fn select_branch<'t>(&self, txn: &'t TxnRequest) -> &'t [RequestOp] {
-        if self.comparisons_hold(txn, self.revision) { &txn.success } else { &txn.failure }
+        if self.are_comparisons_satisfied(txn, self.revision) { &txn.success } else { &txn.failure }
     }
 
     fn is_valid_put(&self, put: &PutRequest) -> bool {
@@ -212,7 +212,7 @@ impl ReferenceStore {
     }
 }
 
-fn version_at(versions: &Chunks<KeyValueRef, 16>, at: Revision) -> Option<&KeyValueRef> {
+fn version_at(versions: &ChunkedList<KeyValueRef, 16>, at: Revision) -> Option<&KeyValueRef> {
     let count = versions.partition_point(|pair| pair.mod_revision <= at);
     versions.get(count.checked_sub(1)?).filter(|pair| !pair.is_tombstone())
 }

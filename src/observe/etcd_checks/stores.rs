@@ -46,7 +46,7 @@ impl EtcdChecks {
         let reference = self.store.range(&all, expected);
         let reference =
             reference.map(|pair| (&pair.key, (comparable_text(&pair.value), metadata(pair))));
-        if let Some(key) = first_difference(actual, reference) {
+        if let Some(key) = find_first_differing_key(actual, reference) {
             self.report_store_mismatch(Evidence::StoreDiffers, state.id, (&key, expected));
         }
     }
@@ -62,7 +62,7 @@ impl EtcdChecks {
         let reference = self.store.changes(revision, revision);
         let reference = reference
             .map(|pair| (&pair.key, (!pair.is_tombstone()).then(|| comparable_text(&pair.value))));
-        let Some(key) = first_difference(actual, reference) else { return };
+        let Some(key) = find_first_differing_key(actual, reference) else { return };
         let is_revoke =
             self.logs.entry_for_revision(revision).is_some_and(|entry| entry.revokes_lease);
         let evidence = if is_revoke { Evidence::LeaseKeysDiffer } else { Evidence::StoreDiffers };
@@ -90,7 +90,7 @@ fn comparable_text(value: &Value) -> Option<&str> {
 }
 
 /// The first key at which two lists differ.
-fn first_difference<'k, T: PartialEq>(
+fn find_first_differing_key<'k, T: PartialEq>(
     mut actual: impl Iterator<Item = (&'k Key, T)>,
     mut reference: impl Iterator<Item = (&'k Key, T)>,
 ) -> Option<Key> {

@@ -54,7 +54,7 @@ pub(super) type Exemption = Option<&'static str>;
 /// The first violation of a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct BrokenProperty {
+pub struct PropertyViolation {
     /// The violated property.
     pub property: Property,
     /// The time of the violation.
@@ -129,7 +129,7 @@ situations! {
 pub(super) struct CheckResults {
     pub(super) now: SimTime,
     pub(super) event: EventId,
-    pub(super) violations: Vec<BrokenProperty>,
+    pub(super) violations: Vec<PropertyViolation>,
     /// The fault that caused the members' histories to diverge. The checks track only one history, so all
     /// later violations are attributed to this fault.
     pub(super) fork: Exemption,
@@ -147,13 +147,13 @@ impl CheckResults {
         values: &[(&'static str, &dyn Display)],
     ) {
         let (property, exemption) = (evidence.property(), exemption.or(self.fork));
-        let covers = |existing: &BrokenProperty| {
+        let covers = |existing: &PropertyViolation| {
             existing.property == property && (existing.excuse.is_none() || exemption.is_some())
         };
         if !self.violations.iter().any(covers) {
             let values = values.iter().map(|(name, value)| (*name, value.to_string())).collect();
             let (at, event) = (self.now, self.event);
-            self.violations.push(BrokenProperty {
+            self.violations.push(PropertyViolation {
                 property,
                 at,
                 event,
@@ -175,7 +175,7 @@ impl CheckResults {
         self.fork = self.fork.or(exemption);
     }
 
-    pub(super) fn mark_reached(&mut self, situation: Situation) {
+    pub(super) fn mark_situation_reached(&mut self, situation: Situation) {
         self.reached |= 1 << situation as u32;
     }
 }

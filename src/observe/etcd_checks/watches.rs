@@ -3,14 +3,14 @@
 //! Source: etcd-io/etcd:tests/robustness/validate/watch.go.
 
 use crate::kernel::FixedMap;
-use crate::wire::etcd::{Event, Key, Revision, WatchCreate, WatchId, WatchResponse};
+use crate::wire::etcd::{Event, Key, Revision, WatchCreateRequest, WatchId, WatchResponse};
 
 use super::reference_store::ReferenceStore;
 use super::violations::{CheckResults, Evidence, Situation};
 
 #[derive(Clone, Debug)]
 struct TrackedWatch {
-    request: WatchCreate,
+    request: WatchCreateRequest,
     /// The next revision to deliver; 0 until the member confirms the start revision.
     next: Revision,
     /// The revision of the member when it created the watch.
@@ -26,7 +26,7 @@ pub(super) struct WatchChecker {
 type WatchViolation = (Evidence, Key, Revision);
 
 impl WatchChecker {
-    pub(super) fn open(&mut self, request: &WatchCreate) {
+    pub(super) fn open(&mut self, request: &WatchCreateRequest) {
         let (next, request) = (request.start_revision, request.clone());
         self.open.insert(
             request.watch_id,
@@ -56,7 +56,7 @@ impl WatchChecker {
             let compacted = response.compact_revision;
             let is_compacted = watch.next < compacted && compacted <= store.compacted;
             if is_compacted {
-                findings.mark_reached(Situation::WatchCompacted);
+                findings.mark_situation_reached(Situation::WatchCompacted);
             }
             (!is_compacted)
                 .then(|| (Evidence::ResumedElsewhere, watch.request.range.key.clone(), watch.next))
@@ -66,7 +66,7 @@ impl WatchChecker {
                 .first()
                 .is_some_and(|event| event.kv.mod_revision <= watch.created_at)
             {
-                findings.mark_reached(Situation::WatchResumed);
+                findings.mark_situation_reached(Situation::WatchResumed);
             }
             watch.check_delivery(response, store)
         };

@@ -6,7 +6,9 @@ use crate::kernel::KernelNote;
 use crate::wire::Note;
 use crate::wire::etcd::member_number;
 use crate::wire::manual_deployment_messages::ManualAction;
-use crate::wire::observer_notes::{Denial, RaftNote, RaftRole, RequestLost, RequestNote};
+use crate::wire::observer_notes::{
+    AuthFailureDetails, RaftNote, RaftRole, RequestLossReason, RequestNote,
+};
 
 use super::{FactFields, cloud_machines, etcd_restore_losses, network_rules};
 
@@ -100,7 +102,7 @@ fn describe_command(command: &Str, outcome: Option<&Result<Str, Str>>) -> FactFi
     }
 }
 
-fn describe_denial(denial: &Denial) -> FactFields {
+fn describe_denial(denial: &AuthFailureDetails) -> FactFields {
     let fields = FactFields::new("access.denied")
         .with_field("user", &denial.user)
         .with_field("code", denial.reason.code())
@@ -158,18 +160,18 @@ pub fn role_name(role: RaftRole) -> &'static str {
 }
 
 /// The machine-readable name of the reason that a request was lost.
-pub fn loss_reason_name(reason: RequestLost) -> &'static str {
+pub fn loss_reason_name(reason: RequestLossReason) -> &'static str {
     match reason {
-        RequestLost::NoEndpoint => "no-endpoint",
-        RequestLost::Refused => "refused",
-        RequestLost::TimedOut => "timed-out",
-        RequestLost::Closed => "closed",
-        RequestLost::Pending => "pending",
-        RequestLost::NoName => "no-name",
-        RequestLost::Leaves => "leaves",
-        RequestLost::NoRule => "no-rule",
-        RequestLost::Unavailable => "unavailable",
-        RequestLost::BadBackend => "bad-backend",
-        RequestLost::NoDns => "no-dns",
+        RequestLossReason::NoEndpoint => "no-endpoint",
+        RequestLossReason::Refused => "refused",
+        RequestLossReason::TimedOut => "timed-out",
+        RequestLossReason::Closed => "closed",
+        RequestLossReason::Pending => "pending",
+        RequestLossReason::NoName => "no-name",
+        RequestLossReason::Leaves => "leaves",
+        RequestLossReason::NoRule => "no-rule",
+        RequestLossReason::Unavailable => "unavailable",
+        RequestLossReason::BadBackend => "bad-backend",
+        RequestLossReason::NoDns => "no-dns",
     }
 }

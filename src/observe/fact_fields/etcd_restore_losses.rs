@@ -1,11 +1,11 @@
 //! The fields that describe the data lost by an etcd restore.
 
-use crate::wire::etcd_restore_losses::{Restored, RevertedObject};
+use crate::wire::etcd_restore_losses::{EtcdRestoreReport, RevertedObject};
 
 use super::FactFields;
 
 /// Describes the changes lost by a restore: the counts, and the names of objects without a controller.
-pub(super) fn describe_restore(restored: &Restored) -> FactFields {
+pub(super) fn describe_restore(restored: &EtcdRestoreReport) -> FactFields {
     let names = |objects: &[RevertedObject]| {
         let top_level = objects.iter().filter(|object| object.is_own);
         let name = |object: &RevertedObject| {

@@ -1,15 +1,15 @@
 //! Infers the cause of a recorded fact when the simulation event that produced the fact does not reveal the
 //! cause.
 
-use crate::api::service::dns_service;
+use crate::api::service::dns_service_key;
 use crate::api::{Kind, Object, ObjectKey};
 use crate::cluster::Directory;
 use crate::kernel::{KernelNote, NoteRecord, SimTime};
 use crate::wire::Note;
 use crate::wire::etcd::Revision;
-use crate::wire::observer_notes::{CallNote, RaftNote, RaftRole, RequestLost, RequestNote};
+use crate::wire::observer_notes::{CallNote, RaftNote, RaftRole, RequestLossReason, RequestNote};
 
-use super::{Fact, FactId, FactKind, Facts};
+use super::{Fact, FactId, FactKind, FactStore};
 use crate::observe::active_faults::runtime_slot;
 use crate::observe::committed_state::ObjectChange;
 use crate::observe::notable_changes::is_node_ready;
@@ -33,7 +33,7 @@ pub(super) enum CauseSource {
     Explicit(Option<FactId>),
 }
 
-impl Facts {
+impl FactStore {
     /// Determines a note's cause. The enclosing event may come from the actor's earlier, unrelated work.
     pub(super) fn infer_cause(
         &self,
@@ -45,7 +45,7 @@ impl Facts {
                 CauseSource::Explicit(self.newest(Kind::Pod, &decision.pod))
             }
             Note::Request(request) => {
-                CauseSource::Explicit(self.request_loss_cause(record, request, directory))
+                CauseSource::Explicit(self.infer_request_loss_cause(record, request, directory))
             }
             Note::Rules { service, .. } => self
                 .endpoints
@@ -62,7 +62,7 @@ impl Facts {
                 let pod = note.pod.as_ref().map(|pod| self.newest(Kind::Pod, pod));
                 CauseSource::Explicit(pod.unwrap_or_else(node))
             }
-            Note::Kernel(kernel) => self.lifecycle_cause(record.at, *kernel, directory),
+            Note::Kernel(kernel) => self.infer_lifecycle_cause(record.at, *kernel, directory),
             Note::Raft(_)
             | Note::Applied(_)
             | Note::Call(_)
@@ -86,7 +86,12 @@ impl Facts {
 
     /// A crash, restart, pause or resume is caused by the fault or recovery on its machine at the same
     /// instant.
-    fn lifecycle_cause(&self, at: SimTime, note: KernelNote, directory: &Directory) -> CauseSource {
+    fn infer_lifecycle_cause(
+        &self,
+        at: SimTime,
+        note: KernelNote,
+        directory: &Directory,
+    ) -> CauseSource {
         let (KernelNote::Crashed(slot)
         | KernelNote::Restarted(slot)
         | KernelNote::Paused(slot)
@@ -126,7 +131,7 @@ impl Facts {
 
     /// The cause of a lost request: a fault on its path while it was in flight, or else the latest fact about
     /// the pod or endpoints. Faults elsewhere are ignored.
-    fn request_loss_cause(
+    fn infer_request_loss_cause(
         &self,
         record: &NoteRecord<Note>,
         request: &RequestNote,
@@ -140,26 +145,28 @@ impl Facts {
         };
         let sent = SimTime::ZERO + record.at.since(SimTime::ZERO + request.took);
         match request.lost? {
-            RequestLost::NoEndpoint | RequestLost::Unavailable => endpoints(request.told_of()),
-            RequestLost::NoDns => {
+            RequestLossReason::NoEndpoint | RequestLossReason::Unavailable => {
+                endpoints(request.told_of())
+            }
+            RequestLossReason::NoDns => {
                 let hops =
                     request.name_server.into_iter().flat_map(|dns| [Some(dns), request.asked]);
                 let fault = hops
                     .flatten()
                     .find_map(|slot| self.active_faults.process_fault_since(slot, sent));
-                fault.or_else(|| endpoints(&dns_service()))
+                fault.or_else(|| endpoints(&dns_service_key()))
             }
-            RequestLost::NoRule | RequestLost::BadBackend => None,
-            RequestLost::Closed
-            | RequestLost::Pending
-            | RequestLost::NoName
-            | RequestLost::Leaves => self.newest(Kind::Service, &request.service),
-            RequestLost::Refused => failing,
-            RequestLost::TimedOut if request.barred.is_some() => {
+            RequestLossReason::NoRule | RequestLossReason::BadBackend => None,
+            RequestLossReason::Closed
+            | RequestLossReason::Pending
+            | RequestLossReason::NoName
+            | RequestLossReason::Leaves => self.newest(Kind::Service, &request.service),
+            RequestLossReason::Refused => failing,
+            RequestLossReason::TimedOut if request.barred.is_some() => {
                 let policy = request.barred.as_ref().map(|block| &block.policy);
                 policy.and_then(|policy| self.newest(Kind::NetworkPolicy, policy))
             }
-            RequestLost::TimedOut => {
+            RequestLossReason::TimedOut => {
                 let node = pod.and_then(|pod| self.get(pod)).and_then(Fact::pod_node_name);
                 let server = node.and_then(|node| runtime_slot(node, directory));
                 let hops = [server, request.asked, Some(record.actor)].into_iter().flatten();
@@ -185,14 +192,14 @@ impl Facts {
 
     /// Infers why an object became unready, since no message causes this directly. For a node, the cause is
     /// the fault on its machine. For a pod, it is an unready node or a fault in the pod's program.
-    pub(super) fn unready_cause(
+    pub(super) fn infer_unready_cause(
         &self,
         change: &ObjectChange,
         directory: &Directory,
     ) -> Option<FactId> {
         match (&change.old, &change.new) {
             (_, Some(Object::Node(node))) if !is_node_ready(node) => {
-                self.active_faults.node_fault(&node.metadata.name, directory)
+                self.active_faults.latest_node_fault(&node.metadata.name, directory)
             }
             (Some(Object::Pod(old)), Some(Object::Pod(new)))
                 if old.is_ready() && !new.is_ready() =>
@@ -212,7 +219,7 @@ impl Facts {
     pub(super) fn link_revision_to_call(&mut self, call: &CallNote) {
         let revision = Revision::try_from(call.version).unwrap_or(0);
         let Some(id) = self.fact_for_revision(revision) else { return };
-        let cause = self.call_change_cause(id, call);
+        let cause = self.infer_api_call_change_cause(id, call);
         let unrelated: Vec<FactId> =
             self.graph.causes(id).filter(|linked| !self.is_inferred_cause(*linked, id)).collect();
         for stale in unrelated {
@@ -225,7 +232,7 @@ impl Facts {
 
     /// The cause of a change requested by a call. The scheduler handles several pods per event, so use its
     /// decision for this pod. A kubelet syncs all pods in one loop, so use the previous fact about this pod.
-    fn call_change_cause(&self, id: FactId, call: &CallNote) -> Option<FactId> {
+    fn infer_api_call_change_cause(&self, id: FactId, call: &CallNote) -> Option<FactId> {
         let origin = self.behind(call.request);
         let FactKind::Changed(change) = &self.get(id)?.what else { return origin };
         let origin = origin
@@ -243,7 +250,7 @@ impl Facts {
                 let Some(owner) = claim.meta().controller() else { return origin };
                 &ObjectKey::new(change.key.namespace.clone(), owner.name.clone())
             }
-            Some(_) | None => return self.metric_change_cause(origin).or(origin),
+            Some(_) | None => return self.infer_metric_change_cause(origin).or(origin),
         };
         let is_other_pod = |fact: &Fact| matches!(&fact.what, FactKind::Noted(Note::Decision(decision)) if decision.pod != *pod);
         let origin_fact = origin.and_then(|origin| self.get(origin));
@@ -312,7 +319,7 @@ impl Facts {
 
     /// An HPA runs on a timer, so its inherited cause (`origin`) is only its own previous action. If it uses
     /// only adapter metrics, returns the latest change to one of them.
-    fn metric_change_cause(&self, origin: Option<FactId>) -> Option<FactId> {
+    fn infer_metric_change_cause(&self, origin: Option<FactId>) -> Option<FactId> {
         let FactKind::Changed(change) = &self.get(origin?)?.what else { return None };
         if change.kind != Kind::HorizontalPodAutoscaler || self.metrics.is_empty() {
             return None;

@@ -4,17 +4,17 @@
 //! rest requires a replay.
 
 use crate::api::{Kind, Object, Time};
-use crate::kernel::{Chunks, SimTime};
+use crate::kernel::{ChunkedList, SimTime};
 use crate::wire::Note;
 
-use super::{Fact, FactId, FactKind, Facts};
+use super::{Fact, FactId, FactKind, FactStore};
 
 /// The facts recorded since pruning started.
 #[derive(Clone, Debug)]
 pub(super) struct PrunedFacts {
     since: Time,
     /// Older facts that are kept because they are needed to decide whether the run passed.
-    retained: Chunks<(FactId, Fact), 64>,
+    retained: ChunkedList<(FactId, Fact), 64>,
     /// The unread facts. `first` is the ID of the oldest one.
     recent: Vec<Fact>,
     first: u32,
@@ -57,7 +57,7 @@ fn is_needed_by_verdict(fact: &Fact, since: Time) -> bool {
             let deleted = change.old.as_ref().filter(|_| change.new.is_none());
             deleted.filter(|_| change.kind != Kind::Event).is_some_and(|object| {
                 let meta = object.meta();
-                !is_generated(object) || meta.creation_timestamp <= Some(since)
+                !is_cluster_generated(object) || meta.creation_timestamp <= Some(since)
             })
         }
     }
@@ -65,7 +65,7 @@ fn is_needed_by_verdict(fact: &Fact, since: Time) -> bool {
 
 /// Whether the cluster created and named the object. Provisioned volumes and attachments have no owner, so
 /// they are recognized by name.
-fn is_generated(object: &Object) -> bool {
+fn is_cluster_generated(object: &Object) -> bool {
     let meta = object.meta();
     if let Object::PersistentVolume(volume) = object
         && let Some(claim) = &volume.spec.claim_ref
@@ -77,7 +77,7 @@ fn is_generated(object: &Object) -> bool {
         || object.kind() == Kind::VolumeAttachment && meta.name.starts_with("csi-")
 }
 
-impl Facts {
+impl FactStore {
     /// Whether the history is incomplete because facts were dropped or recorded without their causes.
     #[doc(hidden)]
     pub fn is_incomplete(&self) -> bool {
@@ -89,7 +89,7 @@ impl Facts {
         let first = u32::try_from(self.facts.len()).unwrap_or(u32::MAX);
         let pruned = self.pruned.get_or_insert_with(|| PrunedFacts {
             since: Time(now),
-            retained: Chunks::default(),
+            retained: ChunkedList::default(),
             recent: Vec::new(),
             first,
         });

@@ -11,7 +11,7 @@ pub use super::nginx_directive_contexts::{DirectiveContext, find_misplaced_direc
 pub const CONFIG_DIR: &str = "/etc/nginx";
 
 /// Whether a container runs nginx with the configuration in [`CONFIG_DIR`].
-pub fn runs_nginx(catalog: &Catalog, container: &Container) -> bool {
+pub fn is_nginx_container(catalog: &Catalog, container: &Container) -> bool {
     container.command.is_empty()
         && catalog.with_origin(&container.image).any(|program| program.is(ProgramModel::Nginx))
 }

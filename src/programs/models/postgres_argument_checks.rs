@@ -96,7 +96,7 @@ fn is_setting_rejected(
         return false;
     }
     let is_newer = major.is_none_or(|major| major >= FIRST_UNKNOWN_VERSION);
-    if !settings.has(&name) {
+    if !settings.contains_name(&name) {
         return !is_newer || settings.iter().any(|setting| is_typo_of(&name, setting));
     }
     let in_row = |table: &[(u32, &str)], applies: &dyn Fn(u32) -> bool| {
@@ -105,11 +105,11 @@ fn is_setting_rejected(
     in_row(ADDED_IN, &|first| major.is_some_and(|major| major < first))
         || in_row(REMOVED_IN, &|first| major.is_some_and(|major| major >= first))
         || contains_word(READ_ONLY_SETTINGS, &name)
-        || !accepts_value(&name, value, is_newer)
+        || !is_valid_setting_value(&name, value, is_newer)
 }
 
 /// Whether `value` is valid for a setting. Free-text settings accept anything.
-fn accepts_value(name: &str, value: &str, is_newer: bool) -> bool {
+fn is_valid_setting_value(name: &str, value: &str, is_newer: bool) -> bool {
     let lower = value.to_ascii_lowercase();
     if contains_word(BOOL_SETTINGS, name) {
         // Unambiguous prefixes are accepted: `t` and `tr`, but not `o`.
@@ -258,7 +258,7 @@ mod tests {
         let enums = ENUM_SETTINGS.iter().map(|(_, names)| *names);
         let lists = rows.chain(versions).chain(enums).chain([READ_ONLY_SETTINGS, BOOL_SETTINGS]);
         for name in lists.flat_map(|names| names.split(' ')) {
-            assert!(postgres_settings().has(name), "{name}");
+            assert!(postgres_settings().contains_name(name), "{name}");
         }
     }
 }

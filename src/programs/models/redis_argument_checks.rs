@@ -33,7 +33,7 @@ pub(crate) fn has_bad_setting(
                 && !settings.iter().any(|setting| is_typo_of(name, setting))
         };
         let is_module_setting = MODULE_PREFIXES.iter().any(|prefix| name.starts_with(prefix));
-        let is_known = || is_module_setting || settings.has(name) || may_be_new();
+        let is_known = || is_module_setting || settings.contains_name(name) || may_be_new();
         // The value is in the same argument or in the next one.
         let next = next.filter(|arg| !arg.starts_with("--")).map(|arg| arg.to_ascii_lowercase());
         let value = word.split(' ').nth(1).or(next.as_deref()).unwrap_or_default();

@@ -91,7 +91,7 @@ const COMMON_TAGS: [&str; 5] = ["alpine", "bookworm", "latest", "slim", "stable"
 const MIN_TYPO_LENGTH: usize = 5;
 
 /// Whether the first path component is a registry host rather than an owner.
-fn is_host(part: &str) -> bool {
+fn is_registry_host(part: &str) -> bool {
     part.bytes().any(|byte| matches!(byte, b'.' | b':')) || part == "localhost"
 }
 
@@ -105,7 +105,7 @@ fn split_reference(image: &str) -> (&str, &str, &str) {
 
     let (name, digest) = split_at_byte(image, b'@').unwrap_or((image, "latest"));
     let (host, rest) =
-        split_at_byte(name, b'/').filter(|(host, _)| is_host(host)).unwrap_or(("", name));
+        split_at_byte(name, b'/').filter(|(host, _)| is_registry_host(host)).unwrap_or(("", name));
     let (repository, tag) = split_at_byte(rest, b':').unwrap_or((rest, digest));
     (host, repository.strip_prefix("library/").unwrap_or(repository), tag)
 }
@@ -126,7 +126,7 @@ pub fn official_name(image: &str) -> Option<&str> {
     let name = image.split('@').next()?;
     let (prefix, last) = name.rsplit_once('/').unwrap_or(("", name));
     let base_name = last.split(':').next()?;
-    let rest = prefix.split('/').skip_while(|part| is_host(part));
+    let rest = prefix.split('/').skip_while(|part| is_registry_host(part));
     let mut rest = rest.filter(|part| !part.is_empty());
     let owners = (rest.next(), rest.next(), rest.next());
     matches!(owners, (None | Some("library"), None, _) | (Some("docker"), Some("library"), None))
@@ -203,7 +203,10 @@ pub fn public_pull_error(image: &str) -> Option<String> {
         || tag.len() >= MIN_TYPO_LENGTH && COMMON_TAGS.iter().any(|common| is_typo_of(tag, common));
     let is_official = contains_word(OFFICIAL_IMAGES, repository);
     if is_docker_hub && (is_removed || is_official && has_tag_typo()) {
-        return Some(format!("docker.io/{}:{tag}: not found", with_owner(repository)));
+        return Some(format!(
+            "docker.io/{}:{tag}: not found",
+            qualify_with_library_owner(repository)
+        ));
     }
     // Other images without an owner may be preloaded on the nodes, unless the name is a typo of an official
     // image.
@@ -225,7 +228,7 @@ pub fn public_pull_error(image: &str) -> Option<String> {
 }
 
 /// Adds the implicit `library/` owner to official images.
-fn with_owner(repository: &str) -> String {
+fn qualify_with_library_owner(repository: &str) -> String {
     let owner = if repository.contains('/') { "" } else { "library/" };
     format!("{owner}{repository}")
 }
@@ -254,7 +257,7 @@ fn has_schema1_manifest(host: &str, repository: &str, tag: &str) -> bool {
 }
 
 /// Whether the name is probably a mistake or a placeholder, although the image could exist.
-pub fn is_suspicious(image: &str) -> bool {
+pub fn is_suspicious_image_name(image: &str) -> bool {
     let (host, repository, tag) = split_reference(image);
     if public_pull_error(image).is_some() {
         return false;
@@ -390,12 +393,12 @@ mod tests {
     #[test]
     fn is_suspicious_flags_placeholder_local_and_outdated_images() {
         for image in ["harbor.local/a", "your-name/image", "redis:2.6", "my-registry.io/a/b"] {
-            assert!(is_suspicious(image), "{image}");
+            assert!(is_suspicious_image_name(image), "{image}");
         }
         for image in
             ["nginx", "shop/ngnix", "node", "web:1", "nginx:1.27", "quay.io/ngnix/a:1", "redis:7"]
         {
-            assert!(!is_suspicious(image), "{image}");
+            assert!(!is_suspicious_image_name(image), "{image}");
         }
     }
 }

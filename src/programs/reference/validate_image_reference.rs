@@ -28,7 +28,7 @@ pub fn validate_reference(image: &str) -> Result<(), String> {
     let official = domain == DEFAULT_DOMAIN && !rest.contains('/');
     let rest = if official { format!("library/{rest}") } else { rest.to_owned() };
     let path = rest.split(':').next().unwrap_or_default();
-    if has_upper(path) {
+    if has_ascii_uppercase(path) {
         return Err(format!(
             "invalid reference format: repository name ({path}) must be lowercase"
         ));
@@ -42,7 +42,7 @@ pub fn validate_reference(image: &str) -> Result<(), String> {
         None => (tagged_name, None),
     };
     let is_valid = is_domain(domain)
-        && path.split('/').all(is_component)
+        && path.split('/').all(is_valid_path_component)
         && tag.is_none_or(is_tag)
         && digest.is_none_or(is_digest);
     if !is_valid {
@@ -54,7 +54,7 @@ pub fn validate_reference(image: &str) -> Result<(), String> {
     digest.map_or(Ok(()), check_digest)
 }
 
-fn has_upper(text: &str) -> bool {
+fn has_ascii_uppercase(text: &str) -> bool {
     text.bytes().any(|byte| byte.is_ascii_uppercase())
 }
 
@@ -62,9 +62,9 @@ fn check_digest(digest: &str) -> Result<(), String> {
     let (algorithm, hex) = digest.split_once(':').unwrap_or((digest, ""));
     let length = ALGORITHMS.iter().find(|(name, _)| *name == algorithm).map(|(_, length)| *length);
     let message = match length {
-        None if !has_upper(algorithm) => "unsupported digest algorithm",
+        None if !has_ascii_uppercase(algorithm) => "unsupported digest algorithm",
         Some(length) if hex.len() != length => "invalid checksum digest length",
-        Some(_) if !has_upper(hex) => return Ok(()),
+        Some(_) if !has_ascii_uppercase(hex) => return Ok(()),
         Some(_) | None => "invalid checksum digest format",
     };
     Err(message.to_owned())
@@ -72,7 +72,7 @@ fn check_digest(digest: &str) -> Result<(), String> {
 
 /// Splits a reference into the registry and the remainder.
 fn split_domain(image: &str) -> (&str, &str) {
-    let is_domain = |first: &str| super::is_host(first) || has_upper(first);
+    let is_domain = |first: &str| super::is_registry_host(first) || has_ascii_uppercase(first);
     match image.split_once('/') {
         Some((LEGACY_DOMAIN, rest)) => (DEFAULT_DOMAIN, rest),
         Some((first, rest)) if is_domain(first) => (first, rest),
@@ -102,7 +102,7 @@ fn is_domain(domain: &str) -> bool {
 
 /// Whether the text is a valid path component: lowercase letters and digits, separated by one dot, one or two
 /// underscores, or any number of hyphens.
-fn is_component(text: &str) -> bool {
+fn is_valid_path_component(text: &str) -> bool {
     let is_letter = |byte: &u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9');
     let edges = [text.as_bytes().first(), text.as_bytes().last()];
     let separators = text.split(|ch: char| matches!(ch, 'a'..='z' | '0'..='9'));

@@ -18,16 +18,16 @@ pub fn probe_port(container: &Container, probe: &Probe) -> Option<i32> {
 ///
 /// Simplified: a declared port is open unless the options of a known program show otherwise. In reality,
 /// declared ports can be incomplete or wrong.
-pub fn listens_on(catalog: &Catalog, container: &Container, port: i32) -> Option<bool> {
+pub fn is_listening_on(catalog: &Catalog, container: &Container, port: i32) -> Option<bool> {
     if let Some(is_open) = shell::answers_health(catalog, container, port) {
         return Some(is_open);
     }
-    if shell::binds_only_localhost(container) {
+    if shell::is_bound_only_to_localhost(container) {
         return Some(false);
     }
     // Any argument or variable that mentions the number may still open the port.
     let by_options = shell::is_port_opened_by_options(catalog, container, port);
-    if let Some(opens) = by_options.filter(|opens| *opens || !mentions_port(container, port)) {
+    if let Some(opens) = by_options.filter(|opens| *opens || !is_port_mentioned(container, port)) {
         return Some(opens);
     }
     if port > 0 && container.ports.iter().any(|declared| declared.container_port == port) {
@@ -44,10 +44,10 @@ pub fn listens_on(catalog: &Catalog, container: &Container, port: i32) -> Option
     if port <= 0 || !probed() && !hooked() {
         return Some(false);
     }
-    if mentions_port(container, port) || !declares_any_port(container) {
+    if is_port_mentioned(container, port) || !declares_any_port(container) {
         return Some(true);
     }
-    image_listens_on(catalog, container, port)
+    is_image_listening_on(catalog, container, port)
 }
 
 /// Servers that listen only on the port set by their options. Without such an option, a file or a variable
@@ -57,7 +57,7 @@ const EXPLICIT_PORT_SERVERS: [&str; 3] = ["gunicorn", "hypercorn", "uvicorn"];
 
 /// Whether the image listens on a port that the manifest does not declare. `None` if unknown, for example
 /// with a mounted configuration file, which is not read here.
-fn image_listens_on(catalog: &Catalog, container: &Container, port: i32) -> Option<bool> {
+fn is_image_listening_on(catalog: &Catalog, container: &Container, port: i32) -> Option<bool> {
     let words = container.command.iter().chain(&container.args);
     let mut names = words.flat_map(|arg| arg.split_whitespace());
     if names.any(|arg| EXPLICIT_PORT_SERVERS.contains(&arg.rsplit('/').next().unwrap_or(arg))) {
@@ -76,7 +76,7 @@ fn image_listens_on(catalog: &Catalog, container: &Container, port: i32) -> Opti
 }
 
 /// Whether the port number appears in the container's command, arguments or environment.
-fn mentions_port(container: &Container, port: i32) -> bool {
+fn is_port_mentioned(container: &Container, port: i32) -> bool {
     let number = port.to_string();
     let Container { command, args, env, env_from, .. } = container;
     let mut words = command.iter().chain(args).chain(env.iter().map(|var| &var.value));
@@ -142,7 +142,7 @@ mod tests {
             });
             let container = serde_json::from_value(json).expect("a container");
             assert_eq!(
-                listens_on(Catalog::built_in(), &container, port),
+                is_listening_on(Catalog::built_in(), &container, port),
                 Some(expected),
                 "{image} {args:?}"
             );
@@ -187,7 +187,7 @@ mod tests {
             json.as_object_mut().expect("fields").extend(fields);
             let container: Container = serde_json::from_value(json).expect("a container");
             let actual = [80, 8081, 9000, 8080]
-                .map(|port| listens_on(Catalog::built_in(), &container, port));
+                .map(|port| is_listening_on(Catalog::built_in(), &container, port));
             assert_eq!(actual, expected, "{extra}");
         }
     }
@@ -201,7 +201,7 @@ mod tests {
             });
             let fields = extra.as_object().expect("fields").clone();
             json.as_object_mut().expect("fields").extend(fields);
-            listens_on(
+            is_listening_on(
                 Catalog::built_in(),
                 &serde_json::from_value(json).expect("a container"),
                 port,
@@ -252,7 +252,7 @@ mod tests {
                 "image": image, "ports": [{"containerPort": 8080}],
                 "readinessProbe": {"httpGet": {"port": port}},
             });
-            listens_on(
+            is_listening_on(
                 Catalog::built_in(),
                 &serde_json::from_value(json).expect("a container"),
                 port,

@@ -8,7 +8,7 @@ use crate::word_list::ContainsName as _;
 
 impl Program {
     /// Whether the program exits at startup because of an unsupported variable or option.
-    pub(crate) fn rejects_settings<'a>(
+    pub(crate) fn has_rejected_settings<'a>(
         &self,
         image: &str,
         mut variables: impl Iterator<Item = (&'a str, &'a str)>,

@@ -16,7 +16,7 @@ const DEFAULT_MEMORY: u64 = 48 << 20;
 const MIN_MEMORY: u64 = 6 << 20;
 
 /// Estimates a container's memory usage in bytes: half of its request, or else half of its limit.
-pub fn memory_usage(catalog: &Catalog, container: &Container) -> u64 {
+pub fn estimate_memory_bytes(catalog: &Catalog, container: &Container) -> u64 {
     let amount = |list: &ResourceList| {
         let bytes = list.get(&well_known_constants::MEMORY)?.value();
         u64::try_from(bytes).ok().filter(|bytes| *bytes > 0)
@@ -25,7 +25,8 @@ pub fn memory_usage(catalog: &Catalog, container: &Container) -> u64 {
     let request = amount(&resources.requests).or_else(|| amount(&resources.limits));
     let Container { image, command, args, env, .. } = container;
     let words = command.iter().chain(args).chain(env.iter().map(|var| &var.value));
-    let heap = pretouched_heap(catalog, image, words.map(|word| word.as_str())).unwrap_or_default();
+    let heap =
+        pretouched_heap_bytes(catalog, image, words.map(|word| word.as_str())).unwrap_or_default();
     // If the container has a custom command, assume that it runs a client, or a server configured to use
     // little memory.
     let program = catalog.program(image);
@@ -94,7 +95,7 @@ pub(crate) fn memory_for_version(memory: Option<MemoryRule>, image: &str) -> u64
 }
 
 /// The heap size in bytes that the JVM options commit at startup.
-pub fn pretouched_heap<'a>(
+pub fn pretouched_heap_bytes<'a>(
     catalog: &Catalog,
     image: &str,
     args: impl Iterator<Item = &'a str>,
@@ -131,7 +132,7 @@ mod tests {
             ("{}", r#"{"memory": "1Mi"}"#, 6),
         ] {
             assert_eq!(
-                memory_usage(Catalog::built_in(), &container(requests, limits)),
+                estimate_memory_bytes(Catalog::built_in(), &container(requests, limits)),
                 mebibytes << 20,
                 "{requests} {limits}"
             );
@@ -145,8 +146,10 @@ mod tests {
                 "image": image, "env": [{"name": env, "value": "-Xms200m -Xmx200m"}],
                 "resources": {"limits": {"memory": "256Mi"}},
             });
-            memory_usage(Catalog::built_in(), &serde_json::from_value(json).expect("a container"))
-                >> 20
+            estimate_memory_bytes(
+                Catalog::built_in(),
+                &serde_json::from_value(json).expect("a container"),
+            ) >> 20
         };
         assert!(usage_mib("apache/kafka:3.8.0", "A") > 256);
         assert!(usage_mib("apache/kafka:3.8.0", "KAFKA_HEAP_OPTS") < 256);
@@ -160,8 +163,10 @@ mod tests {
             let mut json = extra;
             json["image"] = image.into();
             json["resources"] = serde_json::json!({"limits": {"memory": "320Mi"}});
-            memory_usage(Catalog::built_in(), &serde_json::from_value(json).expect("a container"))
-                >> 20
+            estimate_memory_bytes(
+                Catalog::built_in(),
+                &serde_json::from_value(json).expect("a container"),
+            ) >> 20
         };
         let off = serde_json::json!({"args": ["--performance-schema=OFF"]});
         let file = serde_json::json!({"volumeMounts": [{"name": "v", "mountPath": "/etc/my.cnf"}]});

@@ -44,7 +44,7 @@ struct ArithmeticParser<'p, 's> {
 }
 
 impl ArithmeticParser<'_, '_> {
-    fn eat(&mut self, op: &str) -> bool {
+    fn consume_operator(&mut self, op: &str) -> bool {
         let rest = self.chars.get(self.position..).unwrap_or_default();
         let found =
             rest.len() >= op.len() && op.chars().zip(rest).all(|(left, right)| left == *right);
@@ -55,7 +55,7 @@ impl ArithmeticParser<'_, '_> {
     fn eval_binary(&mut self, level: usize) -> Option<i64> {
         let Some(ops) = BINARY_OPERATORS.get(level) else { return self.eval_operand() };
         let mut value = self.eval_binary(level + 1)?;
-        while let Some(op) = ops.iter().find(|op| self.eat(op)) {
+        while let Some(op) = ops.iter().find(|op| self.consume_operator(op)) {
             let rhs = self.eval_binary(level + 1)?;
             value = match *op {
                 "||" => i64::from(value != 0 || rhs != 0),
@@ -85,26 +85,26 @@ impl ArithmeticParser<'_, '_> {
 
     fn eval_unary(&mut self) -> Option<i64> {
         for (op, delta) in [("++", 1), ("--", -1)] {
-            if self.eat(op) {
+            if self.consume_operator(op) {
                 let name = self.parse_name();
                 let value = self.operand_value(&name)?.checked_add(delta)?;
                 self.interpreter.set_variable(&name, Some(value.to_string()));
                 return Some(value);
             }
         }
-        if self.eat("-") {
+        if self.consume_operator("-") {
             return self.eval_operand()?.checked_neg();
         }
-        if self.eat("!") {
+        if self.consume_operator("!") {
             return self.eval_operand().map(|value| i64::from(value == 0));
         }
-        if self.eat("(") {
+        if self.consume_operator("(") {
             let value = self.eval_binary(0)?;
-            return self.eat(")").then_some(value);
+            return self.consume_operator(")").then_some(value);
         }
-        let braced = self.eat("$") && self.eat("{");
+        let braced = self.consume_operator("$") && self.consume_operator("{");
         let name = self.parse_name();
-        if name.is_empty() || braced && !self.eat("}") {
+        if name.is_empty() || braced && !self.consume_operator("}") {
             return None;
         }
         self.eval_assignment(&name)
@@ -126,17 +126,17 @@ impl ArithmeticParser<'_, '_> {
     /// Evaluates a number, a variable or an assignment: `i`, `i++`, `i += 2`, `i = 3`.
     fn eval_assignment(&mut self, name: &str) -> Option<i64> {
         for (op, delta) in [("++", 1), ("--", -1)] {
-            if self.eat(op) {
+            if self.consume_operator(op) {
                 let value = self.operand_value(name)?;
                 self.interpreter.set_variable(name, Some(value.checked_add(delta)?.to_string()));
                 return Some(value);
             }
         }
         let ops = ["+=", "-=", "*=", "/=", "%="];
-        let op = ops.into_iter().find(|op| self.eat(op));
+        let op = ops.into_iter().find(|op| self.consume_operator(op));
         let is_equal =
             self.chars.get(self.position..).is_some_and(|rest| rest.starts_with(&['=', '=']));
-        if op.is_none() && (is_equal || !self.eat("=")) {
+        if op.is_none() && (is_equal || !self.consume_operator("=")) {
             return self.operand_value(name);
         }
         let rhs = self.eval_binary(0)?;

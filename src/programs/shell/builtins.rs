@@ -1,7 +1,9 @@
 //! Shell builtins: `exit`, `exec`, `wait`, `trap`, `set`, `[`, functions.
 
 use super::command_duration_models::Argument;
-use super::interpreter::{CommandPosition, Interpreter, MAX_STEPS, ShellFlow, Termination, Trap};
+use super::interpreter::{
+    CommandPosition, Interpreter, MAX_STEPS, ShellFlow, SigtermTrapEffect, Termination,
+};
 
 /// The nesting limit for compound commands, functions and wrapper programs.
 pub(super) const MAX_DEPTH: u32 = 120;
@@ -90,7 +92,7 @@ impl Interpreter<'_> {
             "eval" => {
                 let text: Option<Vec<&str>> = arguments.iter().map(Option::as_deref).collect();
                 if text.is_none() {
-                    self.print_unknown();
+                    self.print_unknown_placeholder();
                 }
                 return self.run_script(&text.unwrap_or_default().join(" "), position);
             }
@@ -112,7 +114,7 @@ impl Interpreter<'_> {
     ) -> ShellFlow {
         // Without arguments, these builtins print the current state.
         if arguments.is_empty() && ["set", "export", "declare", "alias", "trap"].contains(&name) {
-            self.print_unknown();
+            self.print_unknown_placeholder();
         }
         match name {
             "trap" => self.set_trap(arguments),
@@ -193,16 +195,16 @@ impl Interpreter<'_> {
         self.trap = match handler.split_once("exit") {
             Some((_, code)) => {
                 let code = code.trim().split(|ch: char| !ch.is_ascii_digit()).next();
-                Some(Trap::Exits(code.and_then(|code| code.parse().ok()).unwrap_or(0)))
+                Some(SigtermTrapEffect::Exits(code.and_then(|code| code.parse().ok()).unwrap_or(0)))
             }
             // A trap handler that calls `kill` usually terminates the process that the shell is waiting for.
-            None if handler.contains("kill") => Some(Trap::Exits(143)),
+            None if handler.contains("kill") => Some(SigtermTrapEffect::Exits(143)),
             None if handler == "-" => None,
-            None => Some(Trap::Continues),
+            None => Some(SigtermTrapEffect::Continues),
         };
     }
 
-    pub(super) fn set_files_exist(&mut self, arguments: &[Argument], exists: bool) {
+    pub(super) fn record_file_existence(&mut self, arguments: &[Argument], exists: bool) {
         for file in arguments.iter().flatten().filter(|arg| !arg.starts_with('-')) {
             self.files.record_change(file.clone(), self.elapsed, exists);
         }

@@ -137,7 +137,7 @@ pub(super) fn can_listen(name: &str) -> bool {
     is_server || INTERPRETERS.iter().any(|(program, ..)| *program == name)
 }
 
-const fn exit_immediately(code: i32) -> CommandModel {
+const fn immediate_exit_model(code: i32) -> CommandModel {
     CommandModel::Done { duration: Span::ZERO, code: Some(code) }
 }
 
@@ -150,11 +150,11 @@ pub(super) fn model_command(name: &str, arguments: &[Argument], stdin: bool) -> 
         args().any(|arg| arg.starts_with('-') && !arg.starts_with("--") && arg.contains(flag))
     };
     if has_option(&["--version", "--help"]) {
-        return exit_immediately(0);
+        return immediate_exit_model(0);
     }
     match name {
-        "true" | ":" => exit_immediately(0),
-        "false" => exit_immediately(1),
+        "true" | ":" => immediate_exit_model(0),
+        "false" => immediate_exit_model(1),
         "sleep" => model_sleep(arguments),
         "pause" => CommandModel::RunsForever,
         "yes" | "watch" | "inotifywait" => CommandModel::RunsForever,
@@ -186,7 +186,7 @@ pub(super) fn model_command(name: &str, arguments: &[Argument], stdin: bool) -> 
         "stress" | "stress-ng" => {
             CommandModel::GeneratesLoad(stress_resource_usage::parse_load(arguments))
         }
-        "nginx" if has_option(&["-t", "-T", "-v", "-V", "-h", "-s"]) => exit_immediately(0),
+        "nginx" if has_option(&["-t", "-T", "-v", "-V", "-h", "-s"]) => immediate_exit_model(0),
         "timeout" => {
             let time =
                 arguments.iter().flatten().find_map(|arg| parse_sleep_duration(arg).flatten());
@@ -210,7 +210,7 @@ fn model_from_tables(name: &str, arguments: &[Argument], stdin: bool) -> Command
         None => {}
     }
     if contains_word(INSTANT_COMMANDS, name) {
-        exit_immediately(0)
+        immediate_exit_model(0)
     } else if contains_word(NETWORK_CLIENTS, name) {
         CommandModel::AssumedSuccess
     } else if contains_word(CHECK_COMMANDS, name) {
@@ -241,7 +241,7 @@ fn model_wrapper(arguments: &[Argument], operands: usize) -> CommandModel {
         argument.as_deref().is_some_and(|text| text.starts_with('-') || text.contains('='))
     };
     let first = arguments.iter().take_while(is_option).count() + operands;
-    if first < arguments.len() { CommandModel::Wraps(first, None) } else { exit_immediately(0) }
+    if first < arguments.len() { CommandModel::Wraps(first, None) } else { immediate_exit_model(0) }
 }
 
 /// Models `sh -ec 'script'`, `sh file`, or an interactive shell.
@@ -270,9 +270,9 @@ fn model_shell(arguments: &[Argument], stdin: bool) -> CommandModel {
         }
     }
     match (reads_script, stdin) {
-        (true, _) => exit_immediately(2),
+        (true, _) => immediate_exit_model(2),
         (false, true) => CommandModel::RunsForever,
-        (false, false) => exit_immediately(0),
+        (false, false) => immediate_exit_model(0),
     }
 }
 
@@ -299,7 +299,7 @@ fn model_interpreter(
             }
             Some(_) => CommandModel::Unknown,
             None if stdin => CommandModel::RunsForever,
-            None => exit_immediately(0),
+            None => immediate_exit_model(0),
         },
     }
 }
@@ -343,11 +343,11 @@ fn model_sleep(arguments: &[Argument]) -> CommandModel {
         match parse_sleep_duration(text) {
             Some(Some(span)) => total += span,
             Some(None) => return CommandModel::RunsForever,
-            None => return exit_immediately(1),
+            None => return immediate_exit_model(1),
         }
     }
     if arguments.is_empty() {
-        exit_immediately(1)
+        immediate_exit_model(1)
     } else {
         CommandModel::Done { duration: total, code: Some(0) }
     }

@@ -12,7 +12,7 @@ use super::interpreter::{CommandPosition, Interpreter, ShellFlow, ShellOptions, 
 use super::lexer::is_name_char;
 use super::parser::parse_script;
 use super::program_argument_checks::{self, ProgramInvocation};
-use super::script_stdout::fully_known;
+use super::script_stdout::value_if_fully_known;
 use super::{ServiceDependency, contacted_hosts, required_privileges, required_startup_files};
 
 /// The assumed duration of an unknown program that is not the last command.
@@ -37,15 +37,15 @@ impl Interpreter<'_> {
         position: CommandPosition,
     ) -> ShellFlow {
         // Only `echo` can use a partly unknown argument.
-        let known_args: Vec<Argument> = arguments.iter().map(fully_known).collect();
+        let known_args: Vec<Argument> = arguments.iter().map(value_if_fully_known).collect();
         let arguments = if name == "echo" { arguments } else { &known_args };
         if !contains_word(BUILTINS, name) && self.is_program_missing(name) {
-            self.print_unknown();
+            self.print_unknown_placeholder();
             self.status = Some(NOT_FOUND);
             return self.apply_errexit(position);
         }
         if let Some(code) = self.startup_failure_code(name, arguments) {
-            self.print_unknown();
+            self.print_unknown_placeholder();
             self.status = Some(code);
             return self.apply_errexit(position);
         }
@@ -61,7 +61,7 @@ impl Interpreter<'_> {
             return self.apply_errexit(position);
         }
         let localhost = contacted_hosts::implicit_localhost_target(name, arguments)
-            .filter(|_| self.defaults_to_localhost());
+            .filter(|_| self.is_localhost_default_host());
         let mut model = localhost
             .map_or_else(|| model_command(name, arguments, self.stdin), CommandModel::Contacts);
         if let CommandModel::Done { code: code @ None, .. } = &mut model
@@ -110,7 +110,7 @@ impl Interpreter<'_> {
     ///
     /// Simplified: only checked in probes and hooks, because the container's main command may get a host from
     /// its image.
-    fn defaults_to_localhost(&self) -> bool {
+    fn is_localhost_default_host(&self) -> bool {
         let has_host_env = |fs: ContainerFs<'_>| {
             let mut env = fs.container.env.iter();
             !fs.container.env_from.is_empty()
@@ -138,13 +138,13 @@ impl Interpreter<'_> {
     /// Records the files that a program creates or removes. Returns false if a file cannot be created.
     fn apply_file_changes(&mut self, name: &str, arguments: &[Argument]) -> bool {
         match name.rsplit('/').next().unwrap_or(name) {
-            "rm" | "unlink" => self.set_files_exist(arguments, false),
+            "rm" | "unlink" => self.record_file_existence(arguments, false),
             "touch" | "tee"
-                if arguments.iter().flatten().any(|arg| self.cannot_create_file(arg)) =>
+                if arguments.iter().flatten().any(|arg| self.is_file_creation_blocked(arg)) =>
             {
                 return false;
             }
-            "touch" | "tee" | "mkdir" => self.set_files_exist(arguments, true),
+            "touch" | "tee" | "mkdir" => self.record_file_existence(arguments, true),
             program => {
                 self.files.has_untracked |=
                     contains_word(FILE_CREATING_COMMANDS, program) || may_create_files(program)
@@ -263,7 +263,7 @@ impl Interpreter<'_> {
     }
 
     /// Whether the file's directory is known to be missing or not writable.
-    pub(super) fn cannot_create_file(&self, file: &str) -> bool {
+    pub(super) fn is_file_creation_blocked(&self, file: &str) -> bool {
         let folder = file.rsplit_once('/').map(|(folder, _)| folder);
         file.starts_with('/')
             && (folder.is_some_and(|folder| self.file_exists(folder) == Some(false))
@@ -348,7 +348,7 @@ impl Interpreter<'_> {
 
     fn run_unmodeled_step(&mut self, position: CommandPosition) -> ShellFlow {
         self.files.has_untracked = true;
-        self.print_unknown();
+        self.print_unknown_placeholder();
         if position.last {
             self.longest = Span::MAX;
             return ShellFlow::End(Termination::Unknown);

@@ -4,8 +4,8 @@ use super::command_duration_models::Argument;
 use super::endless_loop_transcript::WhileLoop;
 use super::interpreter::{CommandPosition, Interpreter, MAX_STEPS, ShellFlow, Termination};
 use super::lexer::ShellWord;
-use super::parser::{ShellNode, can_exit_loop, is_constant};
-use super::script_stdout::fully_known;
+use super::parser::{ShellNode, can_exit_loop, is_constant_condition};
+use super::script_stdout::value_if_fully_known;
 use super::transcript::CommandEffect;
 
 /// The maximum length of a word or pattern. Pattern matching is skipped for longer input.
@@ -39,7 +39,7 @@ impl Interpreter<'_> {
         position: CommandPosition,
     ) -> ShellFlow {
         let inner = CommandPosition { last: false, ..position };
-        let is_fixed = matches!(&parts.0, ShellNode::List(nodes) if is_constant(nodes));
+        let is_fixed = matches!(&parts.0, ShellNode::List(nodes) if is_constant_condition(nodes));
         let mut iterations = 0;
         loop {
             let before = (self.changes, self.files.changes.len(), self.jobs.len());
@@ -94,7 +94,7 @@ impl Interpreter<'_> {
         for value in self.expand_loop_items(words) {
             if value.is_none() {
                 // The number of iterations is unknown.
-                self.print_unknown();
+                self.print_unknown_placeholder();
             }
             self.set_variable(name, value);
             if let LoopControl::Exit(flow) = self.run_node(body, position).loop_control() {
@@ -163,7 +163,7 @@ impl Interpreter<'_> {
                 return Some(true);
             }
             self.steps += 1;
-            let (value, pattern) = (fully_known(value), fully_known(&pattern));
+            let (value, pattern) = (value_if_fully_known(value), value_if_fully_known(&pattern));
             let pair = value.as_deref().zip(pattern.as_deref());
             match pair.and_then(|(value, pattern)| glob_match(value, pattern)) {
                 Some(true) => return Some(true),

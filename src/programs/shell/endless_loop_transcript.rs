@@ -54,7 +54,7 @@ impl Interpreter<'_> {
             let is_waiting = after.missed > before.missed;
             if after.found > before.found && !is_waiting {
                 // It is unknown whether the Service kept responding.
-                self.print_unknown();
+                self.print_unknown_placeholder();
                 self.record_change("/");
                 return never;
             }
@@ -85,7 +85,7 @@ impl Interpreter<'_> {
             return Some(flow);
         }
         let Some(code) = self.status else {
-            self.print_unknown();
+            self.print_unknown_placeholder();
             return Some(ShellFlow::End(Termination::Never));
         };
         if (code == 0) == repeated.until {

@@ -10,7 +10,7 @@ use super::container_filesystem::ContainerFs;
 use super::environment::{Environment, host_name};
 use super::interpreter::Interpreter;
 use super::parser::{ShellNode, SimpleCommand, parse_script};
-use super::script_stdout::{echo_output, fully_known};
+use super::script_stdout::{echo_output, value_if_fully_known};
 use super::transcript::{TargetContainer, format_printf};
 use super::{FileChanges, ServiceDependency, ServiceLinks, service_env_vars};
 
@@ -89,7 +89,7 @@ pub fn execute(
     }
     environment.insert("HOSTNAME".to_owned(), Some(host_name.clone()));
     for (name, value) in
-        services.iter().flat_map(|service| service_env_vars::all_variables(service))
+        services.iter().flat_map(|service| service_env_vars::service_env_variables(service))
     {
         environment.insert(name, Some(value));
     }
@@ -198,7 +198,8 @@ impl Shell<'_> {
                 return Err("a command of more than 1000 words".to_owned());
             }
         }
-        let Some(words) = fields.iter().map(fully_known).collect::<Option<Vec<String>>>() else {
+        let Some(words) = fields.iter().map(value_if_fully_known).collect::<Option<Vec<String>>>()
+        else {
             return Err(format!(
                 "the value of {}",
                 self.interpreter.unknown_value.as_deref().unwrap_or("a word")

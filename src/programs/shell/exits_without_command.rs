@@ -32,7 +32,7 @@ pub(super) fn invalid_settings_failure(
     let variables = env.variables.iter();
     let variables = variables.filter_map(|(name, value)| Some((name.as_str(), value.as_deref()?)));
     let options = container.command.iter().chain(&container.args).map(|arg| arg.as_str());
-    let refuses = || fs.program().rejects_settings(&container.image, variables, options);
+    let refuses = || fs.program().has_rejected_settings(&container.image, variables, options);
     let first = container.command.iter().chain(&container.args).next();
     // Without an entrypoint script, all options go directly to the program.
     let passes_options = official_name(&container.image).is_none()
@@ -76,7 +76,7 @@ pub(super) fn default_command_exit(
     let is_set = |variable: &str| {
         env.variables.get(variable).is_some_and(|value| value.as_deref() != Some(""))
     };
-    if program.is(ProgramModel::Ghost) && ghost_lacks_database(container, &is_set) {
+    if program.is(ProgramModel::Ghost) && is_ghost_database_missing(container, &is_set) {
         return Some(behavior_with_end(ProcessEnd::Exits(TIME_TO_EXIT, 2), !env.has_more));
     }
     if program.is(ProgramModel::PostgresImage)
@@ -112,7 +112,7 @@ pub(super) fn default_command_exit(
 }
 
 /// Since version 5, Ghost requires an external database unless it runs in development mode.
-fn ghost_lacks_database(container: &Container, is_set: &dyn Fn(&str) -> bool) -> bool {
+fn is_ghost_database_missing(container: &Container, is_set: &dyn Fn(&str) -> bool) -> bool {
     let first = tag(&container.image).split(['.', '-']).next().unwrap_or_default();
     let names = ["NODE_ENV", "database__client", "database__connection__host", "url__database"];
     !contains_word("1 2 3 4", first) && !names.into_iter().any(is_set)

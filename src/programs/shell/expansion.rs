@@ -3,9 +3,9 @@
 use super::command_duration_models::{Argument, CommandModel, contains_word, model_command};
 use super::control_flow::glob_match;
 use super::interpreter::{Interpreter, MAX_STEPS};
-use super::lexer::{Fallback, ShellWord, WordPart, is_name_char};
+use super::lexer::{ShellWord, VariableFallback, WordPart, is_name_char};
 use super::parser::{ShellNode, parse_script};
-use super::script_stdout::{UNKNOWN_WORD, fully_known};
+use super::script_stdout::{UNKNOWN_WORD, value_if_fully_known};
 use super::service_env_vars::may_be_service_variable;
 
 /// The maximum size of a tracked value. Longer values are treated as unknown, because a script could keep
@@ -42,7 +42,7 @@ impl Interpreter<'_> {
                 WordPart::Trimmed { name, pattern, at_end, longest } => {
                     let (value, pattern) =
                         (self.expand_variable(name, None), self.expand_word(pattern));
-                    match trim_pattern((fully_known(&value), pattern), *at_end, *longest) {
+                    match trim_pattern((value_if_fully_known(&value), pattern), *at_end, *longest) {
                         Some(rest) => text.push_str(&rest),
                         None => return self.record_unknown_value(format!("${name}")),
                     }
@@ -79,7 +79,7 @@ impl Interpreter<'_> {
     }
 
     /// Expands a shell variable. A variable that is not set here may still be defined by the container image.
-    fn expand_variable(&mut self, name: &str, default: Option<&Fallback>) -> Argument {
+    fn expand_variable(&mut self, name: &str, default: Option<&VariableFallback>) -> Argument {
         let stored = match name {
             "?" => return self.status.map(|code| code.to_string()),
             "!" => return Some(self.jobs_started.to_string()),

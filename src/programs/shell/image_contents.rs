@@ -128,8 +128,8 @@ impl ImageContents {
     pub(super) fn has_executable(&self, tag: &str, program: &str) -> Option<bool> {
         // Strip the version suffix from names such as `python3.12` and `pip3`.
         let unversioned = program.trim_end_matches(|ch: char| ch.is_ascii_digit() || ch == '.');
-        if self.executables.has(program)
-            || self.executables.has(unversioned)
+        if self.executables.contains_name(program)
+            || self.executables.contains_name(unversioned)
             || program == ENTRYPOINT_SCRIPT
         {
             return Some(true);

@@ -76,7 +76,7 @@ fn default_ports(catalog: &Catalog, container: &Container) -> Option<Vec<i32>> {
     {
         // `mirror/prom/prometheus` counts as a mirror, but `shop/nginx` does not.
         let name = rest.split([':', '@']).next().unwrap_or_default();
-        let origin = catalog.by_repository(name);
+        let origin = catalog.program_for_repository(name);
         if name.contains('/') || origin.is(ProgramModel::AnyOwner) {
             program = origin;
         }

@@ -14,7 +14,7 @@ use super::container_filesystem::ContainerFs;
 use super::parser::{ShellNode, SimpleCommand};
 use super::script_stdout::CapturedOutput;
 use super::stress_resource_usage::StressLoad;
-use super::transcript::Recorder;
+use super::transcript::CommandEffectRecorder;
 use super::{FileChanges, NOT_STARTED, ServiceDependency, ServiceLookup};
 
 /// How a script terminates.
@@ -58,7 +58,7 @@ pub(super) struct CommandPosition {
 
 /// The effect of a script's SIGTERM trap.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Trap {
+pub(super) enum SigtermTrapEffect {
     /// The script exits with this code.
     Exits(i32),
     Continues,
@@ -98,7 +98,7 @@ pub(super) struct Interpreter<'s> {
     /// Captured output, or `None` if it is not needed.
     pub(super) output: Option<CapturedOutput>,
     /// Records output and file writes. Only set when a client requests them.
-    pub(super) recorder: Option<&'s Recorder<'s>>,
+    pub(super) recorder: Option<&'s CommandEffectRecorder<'s>>,
     /// The number of enclosing blocks whose execution or timing is uncertain.
     pub(super) forks: u32,
     pub(super) elapsed: Span,
@@ -119,7 +119,7 @@ pub(super) struct Interpreter<'s> {
     /// The time of the first failed attempt to reach a Service.
     pub(super) first_failed_lookup: Option<Span>,
     pub(super) missing_service: Option<ServiceDependency>,
-    pub(super) trap: Option<Trap>,
+    pub(super) trap: Option<SigtermTrapEffect>,
     /// When the first process that can listen on a port started.
     pub(super) listens_after: Option<Span>,
     /// Listening ports. Unknown ports are `None`.
@@ -269,7 +269,7 @@ impl<'s> Interpreter<'s> {
                 self.run_in_subshell(position, |shell| shell.run_node(node, position))
             }
             ShellNode::Redirected(node) => {
-                self.print_unknown();
+                self.print_unknown_placeholder();
                 self.record_change("/");
                 self.run_uncaptured(|shell| shell.run_node(node, position))
             }
@@ -440,7 +440,7 @@ impl<'s> Interpreter<'s> {
         let mut writes_message = false;
         for file in &command.writes {
             if let Some(file) = self.expand_word(file) {
-                if self.cannot_create_file(&file) {
+                if self.is_file_creation_blocked(&file) {
                     // The redirection fails, so the command does not run.
                     self.status = Some(1);
                     return self.apply_errexit(position);
@@ -467,7 +467,8 @@ impl<'s> Interpreter<'s> {
             return ShellFlow::Next;
         }
         if writes_message {
-            self.termination_message = Some(super::termination_message::from_command(&words));
+            self.termination_message =
+                Some(super::termination_message::message_from_command(&words));
         }
         if self.is_captured(command) {
             return self

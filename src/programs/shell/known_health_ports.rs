@@ -23,7 +23,11 @@ const KEYCLOAK_MAIN_PORT_SETTINGS: [&[&str]; 2] = [
 
 /// Whether the container serves health checks on `port`. `None` if it is not the health port of a well-known
 /// image.
-pub fn serves_health_checks(catalog: &Catalog, container: &Container, port: i32) -> Option<bool> {
+pub fn is_serving_health_checks(
+    catalog: &Catalog,
+    container: &Container,
+    port: i32,
+) -> Option<bool> {
     let program =
         Some(catalog.program(&container.image)).filter(|program| program.has_health_port(port))?;
     let Some(switch) =
@@ -249,7 +253,7 @@ mod tests {
             ("shop/web", json!({}), 8081, None),
         ] {
             assert_eq!(
-                serves_health_checks(Catalog::built_in(), &make_container(image, &extra), port),
+                is_serving_health_checks(Catalog::built_in(), &make_container(image, &extra), port),
                 open,
                 "{image} {extra} {port}"
             );

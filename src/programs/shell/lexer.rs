@@ -9,7 +9,7 @@ pub(super) enum WordPart {
     /// A variable expansion, such as `$NAME`, `${NAME}` or `${NAME:-default}`.
     Variable {
         name: String,
-        default: Option<Box<Fallback>>,
+        default: Option<Box<VariableFallback>>,
     },
     /// A variable expansion that removes a prefix or suffix: `${NAME#pattern}`, `${NAME%pattern}`, or the
     /// `##` and `%%` forms.
@@ -28,7 +28,7 @@ pub(super) enum WordPart {
 
 /// The fallback for an unset variable: `${NAME:-word}`, `${NAME-word}`, `${NAME:=word}`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Fallback {
+pub(super) struct VariableFallback {
     pub(super) word: ShellWord,
     /// Whether the fallback also applies to an empty value.
     pub(super) for_empty: bool,
@@ -129,7 +129,7 @@ impl ShellLexer {
         Some(ch)
     }
 
-    fn eat(&mut self, expected: char) -> bool {
+    fn consume_char(&mut self, expected: char) -> bool {
         let found = self.peek(0) == Some(expected);
         self.position += usize::from(found);
         found
@@ -204,13 +204,13 @@ impl ShellLexer {
     fn read_operator(&mut self, ch: char) -> &'static str {
         self.position += 1;
         match ch {
-            ';' if self.eat(';') => ";;",
+            ';' if self.consume_char(';') => ";;",
             ';' => ";",
-            '&' if self.eat('&') => "&&",
+            '&' if self.consume_char('&') => "&&",
             '&' => "&",
-            '|' if self.eat('|') => "||",
+            '|' if self.consume_char('|') => "||",
             '|' => {
-                self.eat('&');
+                self.consume_char('&');
                 "|"
             }
             '(' => "(",
@@ -224,16 +224,16 @@ impl ShellLexer {
         let is_output = !std::mem::take(&mut self.is_other_stream);
         let writes = first == Some('>');
         let appends = writes && self.peek(0) == Some('>');
-        let is_heredoc = !writes && self.eat('<');
-        let is_here_string = is_heredoc && self.eat('<');
-        if !is_heredoc && self.eat('(') {
+        let is_heredoc = !writes && self.consume_char('<');
+        let is_here_string = is_heredoc && self.consume_char('<');
+        if !is_heredoc && self.consume_char('(') {
             self.read_balanced('(', ')')?;
             return Some(None);
         }
         while matches!(self.peek(0), Some('>' | '|' | '-')) {
             self.position += 1;
         }
-        let stream = self.eat('&');
+        let stream = self.consume_char('&');
         while matches!(self.peek(0), Some(' ' | '\t')) {
             self.position += 1;
         }
@@ -364,7 +364,7 @@ impl ShellLexer {
                 self.position += 1;
                 let inner = self.read_balanced('(', ')')?;
                 // Each level is tokenized again when it runs, so the cost grows with the depth.
-                if is_too_deep(&inner) {
+                if is_nested_too_deeply(&inner) {
                     return Some(WordPart::Unsupported);
                 }
                 let expr = inner.strip_prefix('(').and_then(|rest| rest.strip_suffix(')'));
@@ -394,7 +394,7 @@ impl ShellLexer {
 }
 
 /// Whether the brackets in `$(…)` nest beyond the limit.
-fn is_too_deep(inner: &str) -> bool {
+fn is_nested_too_deeply(inner: &str) -> bool {
     let mut depth = 1_u32;
     inner.bytes().any(|ch| {
         depth = (depth + u32::from(ch == b'(')).saturating_sub(u32::from(ch == b')'));
@@ -424,7 +424,7 @@ fn parse_braced_expansion(inner: &str, depth: u32) -> WordPart {
     let default = rest.strip_prefix(['-', '=', '?']).filter(|_| depth < MAX_DEPTH);
     let word = default.and_then(|text| ShellLexer::new(text, depth + 1).read_word(""));
     let (assigns, is_error) = (rest.starts_with('='), rest.starts_with('?'));
-    let default = word.map(|word| Fallback { word, for_empty, assigns, is_error });
+    let default = word.map(|word| VariableFallback { word, for_empty, assigns, is_error });
     if name.is_empty() || !simple && default.is_none() {
         return WordPart::Unsupported;
     }

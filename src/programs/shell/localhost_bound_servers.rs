@@ -62,7 +62,7 @@ fn basename(word: &str) -> &str {
 }
 
 /// Whether the container's server is known to listen only on `127.0.0.1`.
-pub fn binds_only_localhost(container: &Container) -> bool {
+pub fn is_bound_only_to_localhost(container: &Container) -> bool {
     let Container { command, args, env, env_from, .. } = container;
     let words =
         command.iter().chain(args).flat_map(|word| word.split([' ', '\n', '\t', '\'', '"']));
@@ -121,7 +121,7 @@ mod tests {
     #[test]
     fn detects_servers_bound_to_localhost() {
         let local = |json: serde_json::Value| {
-            binds_only_localhost(&serde_json::from_value(json).expect("a container"))
+            is_bound_only_to_localhost(&serde_json::from_value(json).expect("a container"))
         };
         let runs = |words: &str| local(serde_json::json!({"command": ["sh", "-c", words]}));
         for (words, expected) in [

@@ -81,9 +81,11 @@ pub use image_defaults::{
     first_arg_is_operand, is_long_running, is_private_lookalike, is_server, known_ports,
     may_override_ports,
 };
-use interpreter::{Interpreter, PossibleExit, Termination, Trap};
-pub use known_health_ports::{is_port_opened_by_options, serves_health_checks as answers_health};
-pub use localhost_bound_servers::binds_only_localhost;
+use interpreter::{Interpreter, PossibleExit, SigtermTrapEffect, Termination};
+pub use known_health_ports::{
+    is_port_opened_by_options, is_serving_health_checks as answers_health,
+};
+pub use localhost_bound_servers::is_bound_only_to_localhost;
 #[doc(hidden)]
 pub use parser::MAX_DEPTH as NESTING_MAX;
 pub use probe_responses::known_probe_failure;
@@ -250,7 +252,7 @@ fn interpret_command(
     (spec, index): (&PodSpec, ContainerIndex),
     meta: &ObjectMeta,
     (lookup, links): (ServiceLookup<'_>, Option<ServiceLinks<'_>>),
-    recorder: Option<&transcript::Recorder<'_>>,
+    recorder: Option<&transcript::CommandEffectRecorder<'_>>,
 ) -> Option<CommandBehavior> {
     let container = index.of(spec)?;
     let environment = Environment::for_container(catalog, container, (meta, spec), links);
@@ -284,7 +286,7 @@ fn interpret_command(
         is_log,
         ..script_stdout::CapturedOutput::default()
     };
-    shell.output = termination_message::needs_log(fs).then_some(log);
+    shell.output = termination_message::should_capture_log(fs).then_some(log);
     let words = environment.expand_command(&words);
     (shell.variables, shell.has_more) = (environment.variables, environment.has_more);
     shell.has_links = environment.has_links;
@@ -302,7 +304,7 @@ fn interpret_command(
         termination = Termination::Exits(command_results::NOT_FOUND);
         shell.starts = true;
     }
-    let is_pid1 = !shares_processes(spec);
+    let is_pid1 = !has_shared_pid_namespace(spec);
     Some(select_behavior(shell, termination, (restarts, is_pid1)))
 }
 
@@ -392,8 +394,8 @@ fn select_behavior(
     let log = output.filter(|_| {
         termination == last.termination && !matches!(termination, Termination::Exits(0))
     });
-    let last_words =
-        termination_message.or_else(|| Some(termination_message::from_log_tail(&log?.text)));
+    let last_words = termination_message
+        .or_else(|| Some(termination_message::message_from_log_tail(&log?.text)));
     let last_words = last_words.and_then(|message| termination_message::format_message(&message));
     CommandBehavior {
         starts,
@@ -419,7 +421,7 @@ fn sigterm_response(
 ) -> SigtermResponse {
     match (termination, shell.trap) {
         (Termination::Unknown, None) => SigtermResponse::Unknown,
-        (_, Some(Trap::Exits(code))) if shell.longest < Span::MAX => {
+        (_, Some(SigtermTrapEffect::Exits(code))) if shell.longest < Span::MAX => {
             SigtermResponse::Ends(shell.longest, code)
         }
         (_, None) if !is_pid1 => SigtermResponse::Ends(Span::ZERO, TERMINATED),
@@ -431,7 +433,7 @@ fn sigterm_response(
 pub const TERMINATED: i32 = 143;
 
 /// Whether the container shares the PID namespace of the pod or the node.
-fn shares_processes(spec: &PodSpec) -> bool {
+fn has_shared_pid_namespace(spec: &PodSpec) -> bool {
     ["shareProcessNamespace", "hostPID"]
         .iter()
         .any(|field| spec.rest.get(field).and_then(serde_json::Value::as_bool) == Some(true))

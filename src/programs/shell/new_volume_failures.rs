@@ -26,7 +26,7 @@ pub(super) fn new_volume_failure(fs: ContainerFs<'_>) -> Option<CommandBehavior>
     let data_dir = fs.program().data_directory.as_ref();
     let unwritable = data_dir.filter(|dir| {
         let folder = setting_value(container, &dir.moved_by).unwrap_or(&dir.path);
-        runs_main_program(container, &dir.executable)
+        is_running_main_program(container, &dir.executable)
             && fs.is_not_root()
             && fs.is_root_only_volume(folder)
     });
@@ -50,7 +50,7 @@ fn fails_on_lost_and_found(fs: ContainerFs<'_>) -> bool {
     // Simplified: mounted configuration files are not read.
     let may_ignore = program.is(ProgramModel::Mysql)
         && MYSQL_CONFIG_PATHS.iter().any(|path| fs.is_mounted(path));
-    runs_main_program(container, &rule.executable)
+    is_running_main_program(container, &rule.executable)
         && !may_ignore
         && !words.any(|arg| arg.contains(MYSQL_IGNORE_OPTION))
         && fs.is_new_disk(setting_value(container, &rule.moved_by).unwrap_or(&rule.path))
@@ -64,7 +64,7 @@ fn database_version(tag: &str) -> (u32, u32) {
 }
 
 /// Whether a container runs its image's main program, directly or through the entrypoint.
-fn runs_main_program(container: &Container, program: &str) -> bool {
+fn is_running_main_program(container: &Container, program: &str) -> bool {
     let is_program = |arg: &str| arg.rsplit('/').next() == Some(program);
     let mut words = container.command.iter().chain(&container.args).peekable();
     let is_entry = |arg: &&Str| arg.rsplit('/').next() == Some(ENTRYPOINT_SCRIPT);

@@ -367,7 +367,7 @@ fn parse_assignment(word: &ShellWord) -> Option<(String, ShellWord)> {
 }
 
 /// Whether a test always has the same result: `true`, `:`, `[ 1 ]`.
-pub(super) fn is_constant(test: &[ShellNode]) -> bool {
+pub(super) fn is_constant_condition(test: &[ShellNode]) -> bool {
     let [ShellNode::SimpleCommand(command)] = test else { return false };
     command.words.iter().all(|word| word.as_literal().is_some())
         && matches!(

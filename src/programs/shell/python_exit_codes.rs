@@ -6,7 +6,7 @@
 
 use super::command_duration_models::{Argument, option_value};
 use super::interpreter::Interpreter;
-use super::script_stdout::fully_known;
+use super::script_stdout::value_if_fully_known;
 
 const SUPPORTED_MODULES: [&str; 2] = ["os", "sys"];
 /// The prefix and suffix of each expression that reads an environment variable.
@@ -85,7 +85,7 @@ impl Interpreter<'_> {
         let (name, rest) = ENV_ACCESSORS
             .iter()
             .find_map(|(start, end)| test.strip_prefix(start)?.split_once(end))?;
-        let value = fully_known(self.variables.get(parse_string_literal(name)?)?)?;
+        let value = value_if_fully_known(self.variables.get(parse_string_literal(name)?)?)?;
         if !is_number {
             let (op, other) = rest.trim().split_at_checked(2)?;
             let is_same = parse_string_literal(other.trim())? == value;

@@ -25,7 +25,7 @@ fn path_with_override<'a>(container: &'a Container, (path, variable): (&'a str, 
 }
 
 /// Whether a default capability was dropped and not added back.
-fn lacks_capability(capabilities: Option<&Value>, capability: &str) -> bool {
+fn is_capability_dropped(capabilities: Option<&Value>, capability: &str) -> bool {
     let is_listed = |field: &str, word: &str| {
         let list = capabilities.and_then(|caps| caps.get(field)?.as_array());
         let matches = |name: &Value| {
@@ -54,7 +54,10 @@ pub(super) fn privilege_failure(
         .program(image)
         .needs_net_bind_service
         .is_some_and(|versions| versions.matches_image(image));
-    if binds && container.command.is_empty() && lacks_capability(capabilities, "NET_BIND_SERVICE") {
+    if binds
+        && container.command.is_empty()
+        && is_capability_dropped(capabilities, "NET_BIND_SERVICE")
+    {
         return Some(exits_without_command::behavior_with_end(
             ProcessEnd::Exits(Span::ZERO, 1),
             true,
@@ -78,7 +81,7 @@ pub(super) fn privilege_failure(
         user == 0
             && rule.versions.matches_image(image)
             && (rule.with_command || container.command.is_empty())
-            && rule.names.iter().any(|capability| lacks_capability(capabilities, capability))
+            && rule.names.iter().any(|capability| is_capability_dropped(capabilities, capability))
     });
     let lacks_ownership =
         program.is(ProgramModel::PostgresImage) && user != 0 && is_pgdata_root_owned(container, fs);
@@ -145,7 +148,7 @@ pub(super) fn is_chown_or_chmod_denied(
         && !is_privileged
         && !["", "0", "root"].contains(&owner)
         && words.next().is_some()
-        && lacks_capability(fs.security_context_field("capabilities"), "CHOWN")
+        && is_capability_dropped(fs.security_context_field("capabilities"), "CHOWN")
 }
 
 #[cfg(test)]

@@ -39,19 +39,20 @@ impl CapturedOutput {
         };
         self.text.push_str(text);
         if self.text.len() > MAX_OUTPUT_BYTES {
-            self.text = format!("{UNKNOWN_OUTPUT}{}", tail(&self.text, MAX_OUTPUT_BYTES / 2));
+            self.text =
+                format!("{UNKNOWN_OUTPUT}{}", tail_within_bytes(&self.text, MAX_OUTPUT_BYTES / 2));
         }
     }
 }
 
 /// Returns at most the last `bytes` bytes of `text`, starting at a character boundary.
-pub(super) fn tail(text: &str, bytes: usize) -> &str {
+pub(super) fn tail_within_bytes(text: &str, bytes: usize) -> &str {
     let mut starts = text.char_indices().map(|(offset, _)| offset);
     starts.find(|offset| text.len() - offset <= bytes).map_or("", |offset| &text[offset..])
 }
 
 /// Returns the value unless it contains [`UNKNOWN_WORD`].
-pub(super) fn fully_known(value: &Argument) -> Argument {
+pub(super) fn value_if_fully_known(value: &Argument) -> Argument {
     value.clone().filter(|arg| !arg.contains(UNKNOWN_WORD))
 }
 
@@ -79,7 +80,7 @@ impl Interpreter<'_> {
         }
     }
 
-    pub(super) fn print_unknown(&mut self) {
+    pub(super) fn print_unknown_placeholder(&mut self) {
         self.print(UNKNOWN_OUTPUT.encode_utf8(&mut [0; 4]));
     }
 
@@ -94,7 +95,7 @@ impl Interpreter<'_> {
         if name == "command"
             && matches!(arguments.first(), Some(Some(arg)) if arg == "-v" || arg == "-V")
         {
-            return self.print_unknown();
+            return self.print_unknown_placeholder();
         }
         // The wrapped command or script prints its own output.
         if self.output.is_none()
@@ -122,7 +123,7 @@ impl Interpreter<'_> {
                 self.print("PONG\n");
             }
             (program, ..) if contains_word(SILENT_COMMANDS, program) && !is_verbose() => {}
-            _ => self.print_unknown(),
+            _ => self.print_unknown_placeholder(),
         }
     }
 
@@ -169,7 +170,7 @@ impl Interpreter<'_> {
                 pairs.take_while(|(left, right)| left == right).map(|(left, _)| left.len_utf8());
             let same = same.sum();
             output.text.truncate(same);
-            self.print_unknown();
+            self.print_unknown_placeholder();
         }
     }
 

@@ -49,7 +49,7 @@ pub(super) fn lookup_variable(links: ServiceLinks<'_>, variable: &str) -> Option
 }
 
 /// The names and values of a Service's environment variables.
-pub(super) fn all_variables(service: &Service) -> Vec<(String, String)> {
+pub(super) fn service_env_variables(service: &Service) -> Vec<(String, String)> {
     let mut suffixes = ["_SERVICE_HOST", "_SERVICE_PORT", "_PORT"].map(str::to_owned).to_vec();
     for port in &service.spec.ports {
         let protocol = if port.protocol.is_empty() { "TCP" } else { port.protocol.as_str() };

@@ -81,7 +81,7 @@ impl Interpreter<'_> {
         (self.elapsed, self.output) = (end, outer);
         match piped {
             Some(text) => self.print(&text),
-            None => self.print_unknown(),
+            None => self.print_unknown_placeholder(),
         }
         if let Some(termination) = blocked {
             return ShellFlow::End(termination);
@@ -101,7 +101,7 @@ impl Interpreter<'_> {
             termination: job.resolve_termination(flow),
             depends_on: None,
         };
-        self.print_unknown();
+        self.print_unknown_placeholder();
         self.jobs_started += 1;
         self.jobs.push(BackgroundJob { pid: self.jobs_started, exit });
         self.listens_after = self.listens_after.or(job.listens_after);

@@ -10,7 +10,7 @@ use super::CommandBehavior;
 use super::command_duration_models::Argument;
 use super::container_filesystem::ContainerFs;
 use super::interpreter::Interpreter;
-use super::script_stdout::{UNKNOWN_OUTPUT, UNKNOWN_WORD, echo_output, tail};
+use super::script_stdout::{UNKNOWN_OUTPUT, UNKNOWN_WORD, echo_output, tail_within_bytes};
 
 /// Source: kubernetes/api:core/v1/types.go `TerminationMessagePathDefault`.
 const DEFAULT_PATH: &str = "/dev/termination-log";
@@ -29,7 +29,7 @@ impl Interpreter<'_> {
 }
 
 /// Whether the policy is `FallbackToLogsOnError` or a client reads the log.
-pub(super) fn needs_log(fs: Option<ContainerFs<'_>>) -> bool {
+pub(super) fn should_capture_log(fs: Option<ContainerFs<'_>>) -> bool {
     fs.is_some_and(|fs| {
         fs.is_log_read
             || fs.untyped_field("terminationMessagePolicy") == Some("FallbackToLogsOnError")
@@ -37,19 +37,19 @@ pub(super) fn needs_log(fs: Option<ContainerFs<'_>>) -> bool {
 }
 
 /// The text that a command writes to the termination message file.
-pub(super) fn from_command(command: &[Argument]) -> Str {
+pub(super) fn message_from_command(command: &[Argument]) -> Str {
     let text = match command.split_first() {
         Some((Some(name), arguments)) if name == "echo" => echo_output(arguments),
         Some(_) | None => UNKNOWN_OUTPUT.to_string(),
     };
-    tail(&text, MAX_MESSAGE_BYTES).into()
+    tail_within_bytes(&text, MAX_MESSAGE_BYTES).into()
 }
 
 /// Truncates a log to the kubelet's limits.
-pub(super) fn from_log_tail(log: &str) -> Str {
+pub(super) fn message_from_log_tail(log: &str) -> Str {
     let lines: Vec<&str> = log.split_inclusive('\n').collect();
     let last = lines[lines.len().saturating_sub(MAX_LOG_LINES)..].concat();
-    tail(&last, MAX_LOG_BYTES).into()
+    tail_within_bytes(&last, MAX_LOG_BYTES).into()
 }
 
 /// Returns `None` if the whole message is unknown.
@@ -65,7 +65,7 @@ impl CommandBehavior {
         line: &str,
         fs: Option<ContainerFs<'_>>,
     ) -> CommandBehavior {
-        let is_read = self.is_sure && !line.is_empty() && needs_log(fs);
+        let is_read = self.is_sure && !line.is_empty() && should_capture_log(fs);
         CommandBehavior {
             last_words: is_read.then(|| format!("{line}\n{UNKNOWN_OUTPUT}").into()),
             ..self

@@ -14,7 +14,7 @@ fn make_metadata() -> ObjectMeta {
 }
 
 /// The behavior of a container under the given restart policy.
-fn behavior_of(
+fn predict_container_behavior(
     container: serde_json::Value,
     policy: &str,
     lookup: ServiceLookup<'_>,
@@ -27,7 +27,7 @@ fn behavior_of(
 
 fn run_script(script: &str, policy: &str) -> CommandBehavior {
     let container = serde_json::json!({"image": "shop/tools", "command": ["sh", "-c", script]});
-    behavior_of(container, policy, &|_| Some(true))
+    predict_container_behavior(container, policy, &|_| Some(true))
 }
 
 fn exits_after(seconds: u64, code: i32) -> ProcessEnd {
@@ -81,7 +81,11 @@ fn simple_commands_have_expected_duration_and_exit_code() {
     ];
     for (command, end) in rows {
         let container = serde_json::json!({"image": "shop/web", "command": command});
-        assert_eq!(behavior_of(container, "Never", &|_| Some(true)).end, end, "{command:?}");
+        assert_eq!(
+            predict_container_behavior(container, "Never", &|_| Some(true)).end,
+            end,
+            "{command:?}"
+        );
     }
 }
 
@@ -249,7 +253,10 @@ fn script_reads_container_environment() {
         "image": "busybox", "command": ["sh", "-c", "sleep $(WAIT); exit ${CODE:-9}"],
         "env": [{"name": "WAIT", "value": "7"}, {"name": "CODE", "value": "3"}],
     });
-    assert_eq!(behavior_of(container, "Never", &|_| Some(true)).end, exits_after(7, 3));
+    assert_eq!(
+        predict_container_behavior(container, "Never", &|_| Some(true)).end,
+        exits_after(7, 3)
+    );
 }
 
 #[test]
@@ -274,14 +281,17 @@ fn variable_expansion_matches_the_kubelet() {
         let container = serde_json::json!({
             "image": "busybox", "command": ["sh", "-c", script], "env": env,
         });
-        let behavior = behavior_of(container, "Never", &|_| Some(true));
+        let behavior = predict_container_behavior(container, "Never", &|_| Some(true));
         assert_eq!((behavior.end, behavior.is_sure), (end, sure), "{script}");
     }
     let container = serde_json::json!({
         "image": "busybox", "envFrom": [{"configMapRef": {"name": "c"}}],
         "command": ["sh", "-c", "[ ${MODE:-dev} = prod ] || exit 1; sleep 2"],
     });
-    assert_eq!(behavior_of(container, "Never", &|_| Some(true)).end, exits_after(2, 0));
+    assert_eq!(
+        predict_container_behavior(container, "Never", &|_| Some(true)).end,
+        exits_after(2, 0)
+    );
 }
 
 #[test]
@@ -303,7 +313,7 @@ fn contacted_service_is_extracted_from_arguments() {
         ("curl http://10.0.0.1/", None),
     ];
     for (script, expected) in rows {
-        let behavior = sh_without_services(script);
+        let behavior = run_script_without_services(script);
         let found = behavior.asks.map(|need| {
             let namespace = need.namespace.map(|name| format!(".{name}")).unwrap_or_default();
             let port = need.port.map(|port| format!(":{port}")).unwrap_or_default();
@@ -314,9 +324,9 @@ fn contacted_service_is_extracted_from_arguments() {
     assert_eq!(run_script("nc -lk -p 8080 -e cat", "Always").end, ProcessEnd::Never);
 }
 
-fn sh_without_services(script: &str) -> CommandBehavior {
+fn run_script_without_services(script: &str) -> CommandBehavior {
     let container = serde_json::json!({"image": "shop/tools", "command": ["sh", "-c", script]});
-    behavior_of(container, "Never", &|_| Some(false))
+    predict_container_behavior(container, "Never", &|_| Some(false))
 }
 
 #[test]
@@ -329,13 +339,16 @@ fn wait_loop_exits_when_the_service_is_available() {
     ];
     for script in scripts {
         let container = serde_json::json!({"image": "busybox", "command": ["sh", "-c", script]});
-        let behavior = behavior_of(container.clone(), "Never", &|need| Some(need.service != "db"));
+        let behavior = predict_container_behavior(container.clone(), "Never", &|need| {
+            Some(need.service != "db")
+        });
         assert_eq!(
             (behavior.end, behavior.in_vain),
             (ProcessEnd::Never, Some(Span::ZERO)),
             "{script}"
         );
-        let behavior = behavior_of(container, "Never", &|need| Some(need.service == "db"));
+        let behavior =
+            predict_container_behavior(container, "Never", &|need| Some(need.service == "db"));
         assert!(matches!(behavior.end, ProcessEnd::Exits(span, 0) if span < MINUTE), "{script}");
         assert_eq!(behavior.in_vain, None, "{script}");
     }
@@ -407,7 +420,10 @@ fn pathological_scripts_do_not_hang_or_panic() {
     let container = serde_json::json!({
         "image": "busybox", "command": ["sh", "-c", "echo $(A59); sleep 1"], "env": env,
     });
-    assert_eq!(behavior_of(container, "Never", &|_| Some(true)).end, exits_after(1, 0));
+    assert_eq!(
+        predict_container_behavior(container, "Never", &|_| Some(true)).end,
+        exits_after(1, 0)
+    );
     // Truncated scripts must not panic.
     let script = "f() { a=${B:-c}; }\nif [ \"$a\" = 'b' ]; then f | g >>h 2>&1; else for i in `seq 3`; do echo $((i*2)); done; fi <<E\nx\nE\ncase $x in a|b) exit 1;; esac; trap 'exit 0' TERM; { sleep 1 & wait; }";
     for end in 0..=script.len() {

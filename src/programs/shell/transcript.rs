@@ -84,7 +84,7 @@ pub(super) struct RecorderCounts {
 }
 
 /// Collects effects. Kept separate from the interpreter state, which is cloned at each branch.
-pub(super) struct Recorder<'r> {
+pub(super) struct CommandEffectRecorder<'r> {
     pub(super) until: Span,
     pub(super) date: &'r dyn Fn(Span) -> String,
     pub(super) counts: Cell<RecorderCounts>,
@@ -96,7 +96,7 @@ pub(super) struct Recorder<'r> {
     next: Cell<Option<Span>>,
 }
 
-impl Recorder<'_> {
+impl CommandEffectRecorder<'_> {
     pub(super) fn update_counts(&self, change: impl FnOnce(&mut RecorderCounts)) {
         let mut counts = self.counts.get();
         change(&mut counts);
@@ -145,7 +145,7 @@ pub fn record_transcript(
     lookup_at: &dyn Fn(&ServiceDependency, Span) -> Option<bool>,
     date: &dyn Fn(Span) -> String,
 ) -> CommandTranscript {
-    let recorder = Recorder {
+    let recorder = CommandEffectRecorder {
         until,
         date,
         counts: Cell::default(),

@@ -30,10 +30,14 @@ pub fn check_syntax(template: &str) -> Result<(), String> {
 ///
 /// # Errors
 /// client-go's message for bad syntax, an index out of bounds, or a missing key unless allowed.
-pub fn render(template: &str, object: &Value, allow_missing: bool) -> Result<String, String> {
+pub fn render_template(
+    template: &str,
+    object: &Value,
+    allow_missing: bool,
+) -> Result<String, String> {
     let mut text = String::new();
     let mut evaluator = JsonPathEvaluator { allow_missing, budget: WORK_BUDGET };
-    evaluator.print(&parse::parse_template(template)?, object, &mut text, 0)?;
+    evaluator.render_actions(&parse::parse_template(template)?, object, &mut text, 0)?;
     Ok(text)
 }
 
@@ -42,7 +46,7 @@ pub fn render(template: &str, object: &Value, allow_missing: bool) -> Result<Str
 ///
 /// # Errors
 /// client-go's message for bad syntax or an index out of bounds.
-pub fn find<'a>(path: &str, object: &'a Value) -> Result<Vec<&'a Value>, String> {
+pub fn find_values_at_path<'a>(path: &str, object: &'a Value) -> Result<Vec<&'a Value>, String> {
     let braced = if path.starts_with('{') { path.to_owned() } else { format!("{{{path}}}") };
     let mut evaluator = JsonPathEvaluator { allow_missing: true, budget: WORK_BUDGET };
     let mut values = vec![object];
@@ -53,7 +57,7 @@ pub fn find<'a>(path: &str, object: &'a Value) -> Result<Vec<&'a Value>, String>
 }
 
 /// Formats one result: strings without quotes, collections as JSON.
-pub fn to_text(value: &Value) -> String {
+pub fn format_result_value(value: &Value) -> String {
     if value.is_string() || value.is_number() {
         go_formatting::format_value(value)
     } else {
@@ -81,7 +85,7 @@ impl JsonPathEvaluator {
         }
     }
 
-    fn print(
+    fn render_actions(
         &mut self,
         mut actions: &[Vec<JsonPathStep>],
         current: &Value,
@@ -95,7 +99,7 @@ impl JsonPathEvaluator {
             }
             let Some(path) = strip_keyword(action, "range") else {
                 for (index, value) in self.evaluate(action, current)?.into_iter().enumerate() {
-                    let printed = to_text(value);
+                    let printed = format_result_value(value);
                     self.consume_budget(printed.len() / 4 + 1)?;
                     text.push_str(if index > 0 { " " } else { "" });
                     text.push_str(&printed);
@@ -114,7 +118,7 @@ impl JsonPathEvaluator {
             let (body, after) = rest.split_at(end.unwrap_or(rest.len()));
             self.consume_budget(body.len())?;
             for item in self.evaluate(path, current)? {
-                self.print(body, item, text, depth + 1)?;
+                self.render_actions(body, item, text, depth + 1)?;
             }
             actions = after.get(1..).unwrap_or_default();
         }

@@ -114,7 +114,7 @@ fn take_until<'a>(rest: &mut &'a str, is_end: impl FnMut(char) -> bool) -> &'a s
 }
 
 /// Consumes text up to the first unescaped terminator.
-fn take_escaped<'a>(rest: &mut &'a str, is_end: impl Fn(char) -> bool) -> &'a str {
+fn take_until_unescaped<'a>(rest: &mut &'a str, is_end: impl Fn(char) -> bool) -> &'a str {
     let mut is_escaped = false;
     take_until(rest, |ch| {
         let ends = !is_escaped && is_end(ch);
@@ -124,14 +124,14 @@ fn take_escaped<'a>(rest: &mut &'a str, is_end: impl Fn(char) -> bool) -> &'a st
 }
 
 fn parse_field(rest: &mut &str) -> JsonPathStep {
-    match take_escaped(rest, is_terminator) {
+    match take_until_unescaped(rest, is_terminator) {
         "*" => JsonPathStep::Wildcard,
         name => JsonPathStep::Field(name.replace('\\', "")),
     }
 }
 
 fn parse_quoted(rest: &mut &str, quote: char) -> Result<String, String> {
-    let raw = take_escaped(rest, |ch| ch == quote || ch == '\n');
+    let raw = take_until_unescaped(rest, |ch| ch == quote || ch == '\n');
     *rest = rest.strip_prefix(quote).ok_or("unterminated quoted string")?;
     unescape(raw).ok_or_else(|| format!("unquote string {quote}{raw}{quote} error invalid syntax"))
 }

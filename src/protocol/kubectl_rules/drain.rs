@@ -5,7 +5,7 @@
 use serde_json::Value;
 
 use super::{controller_reference, is_finished};
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 
 /// The delay before retrying an eviction that returned 429.
 ///
@@ -17,7 +17,7 @@ pub const POLL_SECONDS: u32 = 1;
 
 /// Flags that override the checks which block a drain.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Flags {
+pub struct DrainOverrideFlags {
     /// Whether the `--ignore-daemonsets` flag is set.
     pub ignore_daemonsets: bool,
     /// Whether the `--delete-emptydir-data` flag is set.
@@ -26,7 +26,7 @@ pub struct Flags {
     pub force: bool,
 }
 
-/// The result of fetching the DaemonSet whose name [`daemon_set_of`] returned.
+/// The result of fetching the DaemonSet whose name [`owning_daemon_set_name`] returned.
 #[derive(Clone, Debug)]
 pub enum DaemonSetLookup {
     Found,
@@ -37,10 +37,10 @@ pub enum DaemonSetLookup {
 }
 
 /// The name of the DaemonSet that controls a running pod.
-pub fn daemon_set_of(pod: &Value) -> Option<&str> {
+pub fn owning_daemon_set_name(pod: &Value) -> Option<&str> {
     let owner =
         controller_reference(pod).filter(|owner| owner["kind"] == "DaemonSet" && !is_finished(pod));
-    owner.map(|owner| owner.text("name"))
+    owner.map(|owner| owner.str_at("name"))
 }
 
 /// Pod names grouped by message, in order of first occurrence.
@@ -48,7 +48,7 @@ pub fn daemon_set_of(pod: &Value) -> Option<&str> {
 struct PodsByMessage(Vec<(String, Vec<String>)>);
 
 impl PodsByMessage {
-    fn add(&mut self, message: &str, pod: &Value) {
+    fn add_pod(&mut self, message: &str, pod: &Value) {
         let pod = format!("{}/{}", pod.namespace(), pod.name());
         match self.0.iter_mut().find(|(existing, _)| existing == message) {
             Some((_, pods)) => pods.push(pod),
@@ -64,13 +64,13 @@ impl PodsByMessage {
 /// Filters the pods of one node and collects warnings and errors.
 #[derive(Clone, Debug, Default)]
 pub struct DrainFilter {
-    flags: Flags,
+    flags: DrainOverrideFlags,
     warnings: PodsByMessage,
     errors: PodsByMessage,
 }
 
 impl DrainFilter {
-    pub fn new(flags: Flags) -> DrainFilter {
+    pub fn new(flags: DrainOverrideFlags) -> DrainFilter {
         DrainFilter { flags, ..DrainFilter::default() }
     }
 
@@ -79,10 +79,11 @@ impl DrainFilter {
         const UNMANAGED: &str =
             "cannot delete Pods that declare no controller (use --force to override)";
         let flags = self.flags;
-        let is_local = pod.list("spec.volumes").iter().any(|volume| volume.has("emptyDir"));
+        let is_local =
+            pod.array_at("spec.volumes").iter().any(|volume| volume.has_value_at("emptyDir"));
         let error = match daemon_set {
             Some(DaemonSetLookup::Found) if flags.ignore_daemonsets => {
-                self.warnings.add("ignoring DaemonSet-managed Pods", pod);
+                self.warnings.add_pod("ignoring DaemonSet-managed Pods", pod);
                 return false;
             }
             Some(DaemonSetLookup::Found) => {
@@ -97,12 +98,12 @@ impl DrainFilter {
             }
             _ if controller_reference(pod).is_some() => return true,
             _ if flags.force => {
-                self.warnings.add("deleting Pods that declare no controller", pod);
+                self.warnings.add_pod("deleting Pods that declare no controller", pod);
                 return true;
             }
             Some(DaemonSetLookup::NotFound(_)) | None => UNMANAGED.to_owned(),
         };
-        self.errors.add(&error, pod);
+        self.errors.add_pod(&error, pod);
         false
     }
 
@@ -112,7 +113,7 @@ impl DrainFilter {
     }
 
     /// The line that is printed before the first eviction.
-    pub fn warning(&self) -> Option<String> {
+    pub fn format_warning_line(&self) -> Option<String> {
         let lines: Vec<String> = self.warnings.lines().collect();
         (!lines.is_empty()).then(|| format!("Warning: {}", lines.join("; ")))
     }

@@ -4,18 +4,18 @@
 
 use serde_json::{Value, json};
 
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 
 /// Copies the template of `cron_job` into `job` and sets the owner reference.
 pub fn fill_from_cron_job(job: &mut Value, cron_job: &Value) {
-    let template = cron_job.at("spec.jobTemplate");
+    let template = cron_job.value_at("spec.jobTemplate");
     job.insert("metadata.annotations", "cronjob.kubernetes.io/instantiate", "manual");
-    for (key, value) in template.pairs("metadata.annotations") {
+    for (key, value) in template.string_entries_at("metadata.annotations") {
         job.insert("metadata.annotations", key, value);
     }
-    job.set_unless_empty("metadata.labels", template.at("metadata.labels").clone());
-    let (name, uid) = (cron_job.name(), cron_job.at("metadata.uid"));
+    job.set_unless_empty("metadata.labels", template.value_at("metadata.labels").clone());
+    let (name, uid) = (cron_job.name(), cron_job.value_at("metadata.uid"));
     let owner = json!({"apiVersion": "batch/v1", "kind": "CronJob", "name": name, "uid": uid, "controller": true});
-    job.set("metadata.ownerReferences", [owner]);
-    job.set("spec", template["spec"].clone());
+    job.set_value_at("metadata.ownerReferences", [owner]);
+    job.set_value_at("spec", template["spec"].clone());
 }

@@ -21,23 +21,23 @@ pub mod taints;
 
 use serde_json::Value;
 
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 
 /// The annotation in which `kubectl apply` keeps the manifest.
 pub const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 
 /// Whether a pod has succeeded or failed.
 pub fn is_finished(pod: &Value) -> bool {
-    matches!(pod.text("status.phase"), "Succeeded" | "Failed")
+    matches!(pod.str_at("status.phase"), "Succeeded" | "Failed")
 }
 
 /// The owner reference of the object's controller.
 pub fn controller_reference(object: &Value) -> Option<&Value> {
-    object.list("metadata.ownerReferences").iter().find(|owner| owner.is_true("controller"))
+    object.array_at("metadata.ownerReferences").iter().find(|owner| owner.is_true("controller"))
 }
 
 /// Whether `owner` is the controller of `object`.
 pub fn is_controlled_by(object: &Value, owner: &Value) -> bool {
     controller_reference(object)
-        .is_some_and(|reference| reference["uid"] == *owner.at("metadata.uid"))
+        .is_some_and(|reference| reference["uid"] == *owner.value_at("metadata.uid"))
 }

@@ -5,7 +5,7 @@
 use serde_json::Value;
 
 use crate::go_formatting::quote;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 
 /// Calls `change` for each container whose name matches a wildcard pattern. Returns whether any container
 /// matched.
@@ -28,7 +28,7 @@ pub fn update_matching_containers<E>(
     let mut is_found = false;
     for list in ["containers", "initContainers"] {
         for container in
-            spec.list_mut(list).iter_mut().filter(|container| matches(container.text("name")))
+            spec.array_at_mut(list).iter_mut().filter(|container| matches(container.str_at("name")))
         {
             is_found = true;
             change(container)?;
@@ -42,7 +42,7 @@ pub fn update_matching_containers<E>(
 /// Errors: no container matches.
 pub fn set_image(spec: &mut Value, pattern: &str, image: &str) -> Result<(), String> {
     let is_found = update_matching_containers::<String>(spec, pattern, |container| {
-        container.set("image", image);
+        container.set_value_at("image", image);
         Ok(())
     })?;
     let error = || format!("error: unable to find container named {}", quote(pattern));

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use super::{LAST_APPLIED, is_controlled_by};
 use crate::go_formatting::quote;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 
 /// The annotation that numbers a Deployment's ReplicaSets.
 pub const REVISION: &str = "deployment.kubernetes.io/revision";
@@ -43,7 +43,7 @@ pub fn apply_change(
     resource: &str,
     change: &RolloutChange,
 ) -> Result<Value, String> {
-    let (mut new, kind) = (workload.clone(), workload.text("kind"));
+    let (mut new, kind) = (workload.clone(), workload.str_at("kind"));
     let is_paused = workload.is_true("spec.paused");
     let refuse =
         |reason: &str| Err(format!("error: {resource} {} {reason}", quote(workload.name())));
@@ -62,7 +62,7 @@ pub fn apply_change(
         }
         RolloutChange::Pause if kind != "Deployment" => return refuse("pausing is not supported"),
         RolloutChange::Pause if is_paused => return refuse("is already paused"),
-        RolloutChange::Pause => new.set("spec.paused", true),
+        RolloutChange::Pause => new.set_value_at("spec.paused", true),
         RolloutChange::Resume if kind != "Deployment" => {
             return refuse("resuming is not supported");
         }
@@ -86,7 +86,7 @@ pub fn owned_revisions(
 ) -> BTreeMap<i64, Value> {
     let number = |revision: &Value| {
         let annotated = revision.annotation(REVISION).and_then(|text| text.parse().ok());
-        annotated.unwrap_or(revision.int("revision"))
+        annotated.unwrap_or(revision.i64_at("revision"))
     };
     let owned = candidates.into_iter().filter(|revision| is_controlled_by(revision, workload));
     owned.map(|revision| (number(&revision), revision)).collect()
@@ -94,14 +94,14 @@ pub fn owned_revisions(
 
 /// The pod template of a ReplicaSet or ControllerRevision.
 pub fn template_of(revision: &Value) -> Value {
-    let path = if revision.has("data") { "data.spec.template" } else { "spec.template" };
-    let mut template = revision.at(path).clone();
+    let path = if revision.has_value_at("data") { "data.spec.template" } else { "spec.template" };
+    let mut template = revision.value_at(path).clone();
     template.remove("", "$patch");
     template
 }
 
 /// Whether two pod templates are equal apart from the label `pod-template-hash`.
-pub fn same_template(a: &Value, b: &Value) -> bool {
+pub fn is_same_pod_template(a: &Value, b: &Value) -> bool {
     let normalize = |template: &Value| {
         let mut template = template.clone();
         template.remove("metadata.labels", "pod-template-hash");
@@ -114,14 +114,14 @@ pub fn same_template(a: &Value, b: &Value) -> bool {
 /// Finds the revision to roll back to; 0 selects the previous revision.
 ///
 /// Errors: the revision does not exist.
-pub fn undo_target<'a>(
+pub fn find_rollback_revision<'a>(
     workload: &Value,
     revisions: &'a BTreeMap<i64, Value>,
     to_revision: i64,
 ) -> Result<&'a Value, String> {
     let target =
         if to_revision == 0 { revisions.values().nth_back(1) } else { revisions.get(&to_revision) };
-    target.ok_or_else(|| match workload.text("kind") {
+    target.ok_or_else(|| match workload.str_at("kind") {
         _ if to_revision != 0 => {
             format!("unable to find specified revision {to_revision} in history")
         }
@@ -145,7 +145,7 @@ pub fn skipped_undo_message(
                     rollout resume' and try again"
             .to_owned());
     }
-    let is_same = same_template(&template_of(revision), workload.at("spec.template"));
+    let is_same = is_same_pod_template(&template_of(revision), workload.value_at("spec.template"));
     Ok(is_same.then(|| {
         format!("skipped rollback (current template already matches revision {to_revision})")
     }))
@@ -158,8 +158,8 @@ pub fn rollback_template_and_annotations(
 ) -> (Value, Value) {
     let mut template = template_of(replica_set);
     template.remove("metadata.labels", "pod-template-hash");
-    let preserved = deployment.pairs("metadata.annotations").into_iter();
-    let restored = replica_set.pairs("metadata.annotations").into_iter();
+    let preserved = deployment.string_entries_at("metadata.annotations").into_iter();
+    let restored = replica_set.string_entries_at("metadata.annotations").into_iter();
     let preserved = preserved.filter(|(key, _)| PRESERVED_ANNOTATIONS.contains(key));
     (
         template,

@@ -5,7 +5,7 @@
 use serde_json::Value;
 
 use crate::go_formatting::quote;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 
 /// Whether the keys are equal and the effect of `pattern` is equal or empty.
 pub fn matches_taint(pattern: &Value, taint: &Value) -> bool {
@@ -21,9 +21,9 @@ pub fn update_taints(
     (added, removed): (&[Value], &[Value]),
     overwrites: bool,
 ) -> Result<(Vec<Value>, &'static str), Vec<String>> {
-    let old = node.list("spec.taints");
+    let old = node.array_at("spec.taints");
     let conflicts = added.iter().filter(|new| old.iter().any(|taint| matches_taint(new, taint)));
-    let conflicts = conflicts.map(|taint| taint.text("key")).collect::<Vec<_>>().join(",");
+    let conflicts = conflicts.map(|taint| taint.str_at("key")).collect::<Vec<_>>().join(",");
     if !conflicts.is_empty() && !overwrites {
         let name = node.name();
         return Err(vec![format!(
@@ -43,7 +43,7 @@ pub fn update_taints(
     let missing =
         removed.iter().filter(|pattern| !taints.iter().any(|taint| matches_taint(pattern, taint)));
     let not_found = |taint: &Value| {
-        let name = format!("{}:{}", taint.text("key"), taint.text("effect"));
+        let name = format!("{}:{}", taint.str_at("key"), taint.str_at("effect"));
         format!("taint {} not found", quote(name.trim_end_matches(':')))
     };
     let errors: Vec<String> = missing.map(not_found).collect();

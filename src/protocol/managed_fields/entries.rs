@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use super::Manager;
-use super::set::Set;
+use super::set::FieldPathSet;
 
 /// The maximum number of Update entries per object. Older ones are merged.
 const MAX_UPDATE_MANAGERS: usize = 10;
@@ -31,7 +31,7 @@ pub(super) struct ManagerEntry {
     pub(super) api_version: String,
     /// Empty if the entry has no timestamp.
     pub(super) time: String,
-    pub(super) fields: Set,
+    pub(super) fields: FieldPathSet,
 }
 
 pub(super) type ManagerEntries = BTreeMap<ManagerKey, ManagerEntry>;
@@ -60,12 +60,12 @@ impl ManagerKey {
 }
 
 /// Parses an object's entries. The result is empty if any entry is malformed.
-pub(super) fn read(object: &Value) -> ManagerEntries {
+pub(super) fn parse_manager_entries(object: &Value) -> ManagerEntries {
     let list = object["metadata"]["managedFields"].as_array().into_iter().flatten();
-    list.map(read_entry).collect::<Option<_>>().unwrap_or_default()
+    list.map(parse_manager_entry).collect::<Option<_>>().unwrap_or_default()
 }
 
-fn read_entry(json: &Value) -> Option<(ManagerKey, ManagerEntry)> {
+fn parse_manager_entry(json: &Value) -> Option<(ManagerKey, ManagerEntry)> {
     let text = |key: &str| json[key].as_str().unwrap_or_default().to_owned();
     let (is_update, api_version) = (json["operation"] == "Update", text("apiVersion"));
     let has_operation = is_update || json["operation"] == "Apply";
@@ -75,9 +75,9 @@ fn read_entry(json: &Value) -> Option<(ManagerKey, ManagerEntry)> {
         return None;
     }
     let mut fields = if json["fieldsV1"].is_null() {
-        Set::new(false)
+        FieldPathSet::new(false)
     } else {
-        Set::from_json(&json["fieldsV1"])?
+        FieldPathSet::from_json(&json["fieldsV1"])?
     };
     fields.is_member = false;
     let owner = ManagerKey {
@@ -90,7 +90,7 @@ fn read_entry(json: &Value) -> Option<(ManagerKey, ManagerEntry)> {
 }
 
 /// Writes the non-empty entries, sorted by operation (Apply first) and then by time.
-pub(super) fn write(object: &mut Value, entries: &ManagerEntries) {
+pub(super) fn write_manager_entries(object: &mut Value, entries: &ManagerEntries) {
     let mut sorted: Vec<_> = entries.iter().filter(|(_, entry)| !entry.fields.is_empty()).collect();
     sorted.sort_by_key(|(owner, entry)| {
         (owner.is_update, &entry.time, &owner.name, &entry.api_version)
@@ -140,7 +140,7 @@ pub(super) fn cap_update_managers(entries: &mut ManagerEntries) {
         let bucket = ManagerKey { name, subresource: String::new(), ..owner.clone() };
         let existing = entries.remove(&bucket).or_else(|| entries.remove(first));
         let mut fields = entries.remove(&owner).unwrap_or_default().fields;
-        fields.add(&existing.unwrap_or_default().fields);
+        fields.union_with(&existing.unwrap_or_default().fields);
         entries.insert(bucket, ManagerEntry { api_version, time, fields });
     }
 }

@@ -14,8 +14,8 @@ use serde_json::{Value, json};
 use crate::go_formatting;
 use crate::schema::{Schema, SchemaCursor};
 use entries::{ManagerEntries, ManagerEntry, ManagerKey};
-use set::Set;
-use typed_value_operations::{Comparison, field_set, remove_fields};
+use set::FieldPathSet;
+use typed_value_operations::{FieldSetDiff, field_set, remove_fields};
 
 /// The annotation in which client-side apply keeps its configuration.
 pub const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
@@ -78,7 +78,7 @@ pub fn apply(
 ) -> Result<Value, ApplyError> {
     validate_apply(schema, live, applied, manager)?;
     let (shape, empty) = (schema.root(), json!({}));
-    let mut entries = live.map(entries::read).unwrap_or_default();
+    let mut entries = live.map(entries::parse_manager_entries).unwrap_or_default();
     if entries.is_empty()
         && let Some(live) = live
     {
@@ -91,7 +91,7 @@ pub fn apply(
     let mut fields = field_set(shape, applied);
     strip_ignored(&mut fields, schema, applied, manager);
     let mut owned = fields.clone();
-    entries.values().for_each(|entry| owned.add(&entry.fields));
+    entries.values().for_each(|entry| owned.union_with(&entry.fields));
     strip_unowned(&mut fields);
     let merge = |live, drops_emptied| {
         let merged = typed_value_operations::merge(shape, live, applied);
@@ -107,7 +107,7 @@ pub fn apply(
     };
     // Ownership is computed on the normalized object, as a real API server stores it. The result is based on
     // the unmodified live object, so that untouched fields gain no empty values.
-    let stored = normalized(schema, live);
+    let stored = normalize_for_storage(schema, live);
     let (mut merged, stored_merged) = (merge(live, true), merge(&stored, false));
     let comparison = compare_normalized(schema, &stored, &stored_merged, manager);
     if !force {
@@ -123,7 +123,7 @@ pub fn apply(
     if manager.name == "kubectl" {
         refresh_last_applied(&mut merged, applied);
     }
-    entries::write(&mut merged, &entries);
+    entries::write_manager_entries(&mut merged, &entries);
     keep_times_if_unchanged(schema, live, &mut merged);
     Ok(merged)
 }
@@ -132,19 +132,25 @@ pub fn apply(
 ///
 /// The writer may replace `managedFields`, or clear it with `[{}]`. An existing object without
 /// entries stays without them until its first apply.
-pub fn update(schema: &Schema, live: Option<&Value>, new: &mut Value, manager: &Manager) {
+pub fn update_field_ownership(
+    schema: &Schema,
+    live: Option<&Value>,
+    new: &mut Value,
+    manager: &Manager,
+) {
     let sent = &new["metadata"]["managedFields"];
     let may_replace = manager.subresource.is_empty();
     let is_reset = may_replace && (*sent == json!([]) || *sent == json!([{}]));
-    let mut entries = if may_replace { entries::read(new) } else { ManagerEntries::new() };
+    let mut entries =
+        if may_replace { entries::parse_manager_entries(new) } else { ManagerEntries::new() };
     if entries.is_empty() && !is_reset {
-        entries = live.map(entries::read).unwrap_or_default();
+        entries = live.map(entries::parse_manager_entries).unwrap_or_default();
     }
     if live.is_none() || !entries.is_empty() {
         let comparison = compare_objects(schema, live.unwrap_or(&json!({})), new, manager);
         record_update(&mut entries, &comparison, manager);
     }
-    entries::write(new, &entries);
+    entries::write_manager_entries(new, &entries);
 }
 
 /// Restores the live object's entries if only their times differ, so that the write changes nothing.
@@ -153,12 +159,12 @@ pub fn update(schema: &Schema, live: Option<&Value>, new: &mut Value, manager: &
 /// Source: kubernetes/apiserver:pkg/endpoints/handlers/fieldmanager/equality.go.
 pub fn keep_times_if_unchanged(schema: &Schema, live: &Value, new: &mut Value) {
     let without_times = |object: &Value| {
-        let mut entries = entries::read(object);
+        let mut entries = entries::parse_manager_entries(object);
         entries.values_mut().for_each(|entry| entry.time.clear());
-        (entries, normalized(schema, object))
+        (entries, normalize_for_storage(schema, object))
     };
     if without_times(live) == without_times(new) {
-        entries::write(new, &entries::read(live));
+        entries::write_manager_entries(new, &entries::parse_manager_entries(live));
     }
 }
 
@@ -196,18 +202,28 @@ fn validate_apply(
 }
 
 /// Returns the object as the API server would store it, without `managedFields`.
-fn normalized(schema: &Schema, object: &Value) -> Value {
+fn normalize_for_storage(schema: &Schema, object: &Value) -> Value {
     let mut object = object.clone();
-    entries::write(&mut object, &ManagerEntries::new());
+    entries::write_manager_entries(&mut object, &ManagerEntries::new());
     schema.normalize(&mut object);
     object
 }
 
-fn compare_objects(schema: &Schema, old: &Value, new: &Value, manager: &Manager) -> Comparison {
-    compare_normalized(schema, &normalized(schema, old), &normalized(schema, new), manager)
+fn compare_objects(schema: &Schema, old: &Value, new: &Value, manager: &Manager) -> FieldSetDiff {
+    compare_normalized(
+        schema,
+        &normalize_for_storage(schema, old),
+        &normalize_for_storage(schema, new),
+        manager,
+    )
 }
 
-fn compare_normalized(schema: &Schema, old: &Value, new: &Value, manager: &Manager) -> Comparison {
+fn compare_normalized(
+    schema: &Schema,
+    old: &Value,
+    new: &Value,
+    manager: &Manager,
+) -> FieldSetDiff {
     let mut comparison = typed_value_operations::compare(schema.root(), Some(old), Some(new));
     for set in [&mut comparison.changed, &mut comparison.removed] {
         strip_ignored(set, schema, new, manager);
@@ -219,21 +235,24 @@ fn compare_normalized(schema: &Schema, old: &Value, new: &Value, manager: &Manag
 /// Removes the fields that the endpoint ignores.
 ///
 /// Source: kubernetes/kubernetes:pkg/registry, the strategies' `GetResetFields`.
-fn strip_ignored(set: &mut Set, schema: &Schema, object: &Value, manager: &Manager) {
+fn strip_ignored(set: &mut FieldPathSet, schema: &Schema, object: &Value, manager: &Manager) {
     if manager.subresource == "status" {
         let (status, mut metadata) = (set.take_child("f:status"), set.take_child("f:metadata"));
         if object["kind"] == "Deployment" {
             metadata.take_child("f:labels");
         }
-        *set = Set::new(false);
+        *set = FieldPathSet::new(false);
         set.set_child("f:status", status);
-        set.set_child("f:metadata", if schema.is_custom() { Set::new(false) } else { metadata });
+        set.set_child(
+            "f:metadata",
+            if schema.is_custom() { FieldPathSet::new(false) } else { metadata },
+        );
     } else if manager.has_status_subresource {
         set.take_child("f:status");
     }
 }
 
-fn strip_unowned(set: &mut Set) {
+fn strip_unowned(set: &mut FieldPathSet) {
     set.is_member = false;
     set.take_child("f:apiVersion");
     set.take_child("f:kind");
@@ -244,18 +263,18 @@ fn strip_unowned(set: &mut Set) {
 }
 
 /// Removes changed and deleted fields from their previous managers.
-fn release_ownership(entries: &mut ManagerEntries, comparison: &Comparison) {
+fn release_ownership(entries: &mut ManagerEntries, comparison: &FieldSetDiff) {
     for entry in entries.values_mut() {
         entry.fields.subtract(&comparison.changed);
         entry.fields.subtract(&comparison.removed);
     }
 }
 
-fn record_update(entries: &mut ManagerEntries, comparison: &Comparison, manager: &Manager) {
+fn record_update(entries: &mut ManagerEntries, comparison: &FieldSetDiff, manager: &Manager) {
     release_ownership(entries, comparison);
     if !comparison.changed.is_empty() {
         let entry = entries.entry(ManagerKey::from_manager(manager, true)).or_default();
-        entry.fields.add(&comparison.changed);
+        entry.fields.union_with(&comparison.changed);
         entry.api_version.clone_from(&manager.api_version);
         // The real API server does not record a timestamp for writes to the `scale` subresource.
         entry.time =
@@ -265,7 +284,12 @@ fn record_update(entries: &mut ManagerEntries, comparison: &Comparison, manager:
 }
 
 /// The fields that the manager applied last time and that no manager owns now.
-fn fields_to_prune(shape: SchemaCursor<'_>, merged: &Value, last: &Set, owned: &Set) -> Set {
+fn fields_to_prune(
+    shape: SchemaCursor<'_>,
+    merged: &Value,
+    last: &FieldPathSet,
+    owned: &FieldPathSet,
+) -> FieldPathSet {
     let (last, mut owned) = (last.clone(), owned.clone());
     // Never prune `metadata` itself, because it holds unowned fields such as the name.
     let mut metadata = owned.take_child("f:metadata");
@@ -273,7 +297,7 @@ fn fields_to_prune(shape: SchemaCursor<'_>, merged: &Value, last: &Set, owned: &
     owned.set_child("f:metadata", metadata);
     let fields_of = |value: &Value| field_set(shape, value).with_named_parents(shape);
     let (all, last) = (fields_of(merged), last.with_named_parents(shape));
-    let lost_without = |set: &Set| {
+    let lost_without = |set: &FieldPathSet| {
         let mut lost = all.clone();
         lost.subtract(&fields_of(&remove_fields(shape, merged, set, false)));
         lost
@@ -283,7 +307,7 @@ fn fields_to_prune(shape: SchemaCursor<'_>, merged: &Value, last: &Set, owned: &
     lost_without(&unowned).intersection(&last)
 }
 
-fn check_conflicts(entries: &ManagerEntries, changed: &Set) -> Result<(), ApplyError> {
+fn check_conflicts(entries: &ManagerEntries, changed: &FieldPathSet) -> Result<(), ApplyError> {
     let (mut causes, mut lines, mut budget) = (Vec::new(), Vec::new(), MAX_CONFLICT_BYTES);
     for (owner, entry) in entries {
         let (owner, mut paths) = (owner.describe(), Vec::new());
@@ -303,17 +327,17 @@ fn check_conflicts(entries: &ManagerEntries, changed: &Set) -> Result<(), ApplyE
 
 /// The fields that still have the values of the last client-side apply. kubectl takes them over
 /// without a conflict when it moves to server-side apply.
-fn client_side_applied_fields(schema: &Schema, live: &Value, manager: &Manager) -> Set {
+fn client_side_applied_fields(schema: &Schema, live: &Value, manager: &Manager) -> FieldPathSet {
     let text = live["metadata"]["annotations"][LAST_APPLIED].as_str().unwrap_or_default();
     let last: Value = serde_json::from_str(text).unwrap_or_default();
     if last["apiVersion"] != *manager.api_version {
-        return Set::new(false);
+        return FieldPathSet::new(false);
     }
     let mut fields = field_set(schema.root(), &last);
     let comparison = typed_value_operations::compare(
         schema.root(),
         Some(&last),
-        Some(&normalized(schema, live)),
+        Some(&normalize_for_storage(schema, live)),
     );
     fields.subtract(&comparison.changed);
     fields.subtract(&comparison.removed);

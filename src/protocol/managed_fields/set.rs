@@ -13,15 +13,15 @@ use crate::schema::SchemaCursor;
 ///
 /// Invariant: no child is empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Set {
+pub(super) struct FieldPathSet {
     /// Whether the path to this node is itself in the set.
     pub(super) is_member: bool,
-    children: BTreeMap<String, Set>,
+    children: BTreeMap<String, FieldPathSet>,
 }
 
-impl Set {
-    pub(super) const fn new(is_member: bool) -> Set {
-        Set { is_member, children: BTreeMap::new() }
+impl FieldPathSet {
+    pub(super) const fn new(is_member: bool) -> FieldPathSet {
+        FieldPathSet { is_member, children: BTreeMap::new() }
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -32,12 +32,12 @@ impl Set {
         !self.children.is_empty()
     }
 
-    pub(super) fn child(&self, element: &str) -> Option<&Set> {
+    pub(super) fn child(&self, element: &str) -> Option<&FieldPathSet> {
         self.children.get(element)
     }
 
     /// Replaces the subtree at `element`.
-    pub(super) fn set_child(&mut self, element: &str, child: Set) {
+    pub(super) fn set_child(&mut self, element: &str, child: FieldPathSet) {
         if child.is_empty() {
             self.children.remove(element);
         } else {
@@ -46,18 +46,18 @@ impl Set {
     }
 
     /// Removes and returns the subtree at `element`.
-    pub(super) fn take_child(&mut self, element: &str) -> Set {
+    pub(super) fn take_child(&mut self, element: &str) -> FieldPathSet {
         self.children.remove(element).unwrap_or_default()
     }
 
-    pub(super) fn add(&mut self, other: &Set) {
+    pub(super) fn union_with(&mut self, other: &FieldPathSet) {
         self.is_member |= other.is_member;
         for (element, child) in &other.children {
-            self.children.entry(element.clone()).or_default().add(child);
+            self.children.entry(element.clone()).or_default().union_with(child);
         }
     }
 
-    pub(super) fn subtract(&mut self, other: &Set) {
+    pub(super) fn subtract(&mut self, other: &FieldPathSet) {
         self.is_member &= !other.is_member;
         self.children.retain(|element, child| {
             other.child(element).into_iter().for_each(|other| child.subtract(other));
@@ -65,8 +65,8 @@ impl Set {
         });
     }
 
-    pub(super) fn intersection(&self, other: &Set) -> Set {
-        let mut both = Set::new(self.is_member && other.is_member);
+    pub(super) fn intersection(&self, other: &FieldPathSet) -> FieldPathSet {
+        let mut both = FieldPathSet::new(self.is_member && other.is_member);
         for (element, child) in &self.children {
             both.set_child(
                 element,
@@ -77,7 +77,7 @@ impl Set {
     }
 
     /// Adds each member's declared parent fields, so that a struct is pruned with its last field.
-    pub(super) fn with_named_parents(mut self, shape: SchemaCursor<'_>) -> Set {
+    pub(super) fn with_named_parents(mut self, shape: SchemaCursor<'_>) -> FieldPathSet {
         for (element, child) in &mut self.children {
             let name = element.strip_prefix("f:");
             *child = std::mem::take(child)
@@ -120,9 +120,9 @@ impl Set {
         map.into()
     }
 
-    pub(super) fn from_json(json: &Value) -> Option<Set> {
+    pub(super) fn from_json(json: &Value) -> Option<FieldPathSet> {
         let map = json.as_object()?;
-        let mut set = Set::new(map.is_empty() || map.contains_key("."));
+        let mut set = FieldPathSet::new(map.is_empty() || map.contains_key("."));
         for (element, child) in map.iter().filter(|(element, _)| *element != ".") {
             let element = match element.split_once(':')? {
                 ("f", _) => element.clone(),
@@ -131,7 +131,7 @@ impl Set {
                 }
                 _ => continue,
             };
-            set.set_child(&element, Set::from_json(child)?);
+            set.set_child(&element, FieldPathSet::from_json(child)?);
         }
         Some(set)
     }

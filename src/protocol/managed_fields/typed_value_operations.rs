@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Map, Value};
 
-use super::set::Set;
+use super::set::FieldPathSet;
 use crate::go_formatting;
 use crate::schema::{ListType, SchemaCursor};
 
@@ -87,12 +87,16 @@ pub(super) fn is_associative(list: SchemaCursor<'_>) -> bool {
 }
 
 /// The fields that a manager owns by applying a value.
-pub(super) fn field_set(shape: SchemaCursor<'_>, value: &Value) -> Set {
+pub(super) fn field_set(shape: SchemaCursor<'_>, value: &Value) -> FieldPathSet {
     let parts = child_values(shape, Some(value));
-    let mut set = Set::new(parts.is_empty() && !(value.is_array() && is_associative(shape)));
+    let mut set =
+        FieldPathSet::new(parts.is_empty() && !(value.is_array() && is_associative(shape)));
     for (element, part) in parts {
-        let mut child =
-            if let [only] = part.values[..] { field_set(part.shape, only) } else { Set::new(true) };
+        let mut child = if let [only] = part.values[..] {
+            field_set(part.shape, only)
+        } else {
+            FieldPathSet::new(true)
+        };
         child.is_member |= !part.is_declared;
         set.set_child(&element, child);
     }
@@ -100,18 +104,18 @@ pub(super) fn field_set(shape: SchemaCursor<'_>, value: &Value) -> Set {
 }
 
 #[derive(Default)]
-pub(super) struct Comparison {
+pub(super) struct FieldSetDiff {
     /// The fields that were added or modified.
-    pub(super) changed: Set,
-    pub(super) removed: Set,
+    pub(super) changed: FieldPathSet,
+    pub(super) removed: FieldPathSet,
 }
 
 pub(super) fn compare(
     shape: SchemaCursor<'_>,
     old: Option<&Value>,
     new: Option<&Value>,
-) -> Comparison {
-    let mut result = Comparison::default();
+) -> FieldSetDiff {
+    let mut result = FieldSetDiff::default();
     if old == new {
         return result;
     }
@@ -199,7 +203,7 @@ fn merge_lists(shape: SchemaCursor<'_>, live: &[Value], applied: &[Value]) -> Ve
 pub(super) fn remove_fields(
     shape: SchemaCursor<'_>,
     value: &Value,
-    set: &Set,
+    set: &FieldPathSet,
     drops_emptied: bool,
 ) -> Value {
     let keep = |shape, element: &str, value: &Value| match set.child(element) {

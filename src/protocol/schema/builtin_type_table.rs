@@ -10,7 +10,7 @@ static TABLE: LazyLock<TypeTable> =
 
 struct TypeTable {
     kinds: Vec<BuiltinKind>,
-    structs: BTreeMap<&'static str, (&'static str, OnceLock<Struct>)>,
+    structs: BTreeMap<&'static str, (&'static str, OnceLock<StructDefinition>)>,
 }
 
 /// One version of a built-in kind.
@@ -25,7 +25,7 @@ pub struct BuiltinKind {
 
 /// A type with named fields.
 #[derive(Debug)]
-pub struct Struct {
+pub struct StructDefinition {
     /// The field names, sorted.
     pub names: Vec<&'static str>,
     /// The fields, in the same order as `names`.
@@ -96,22 +96,26 @@ impl TypeTable {
     }
 }
 
-impl Struct {
+impl StructDefinition {
     /// Looks up a type by a name such as `core.v1.Pod`.
-    pub fn by_name(name: &str) -> Option<&'static Struct> {
+    pub fn by_name(name: &str) -> Option<&'static StructDefinition> {
         let (line, parsed) = TABLE.structs.get(name)?;
-        Some(parsed.get_or_init(|| Struct::parse(line)))
+        Some(parsed.get_or_init(|| StructDefinition::parse(line)))
     }
 
     pub fn field(&self, name: &str) -> Option<&StructField> {
         self.fields.get(self.names.binary_search(&name).ok()?)
     }
 
-    fn parse(line: &'static str) -> Struct {
+    fn parse(line: &'static str) -> StructDefinition {
         let mut words = line.split(' ');
         let is_atomic = words.next().is_some_and(|name| name.ends_with(";map=atomic"));
         let fields: Vec<_> = words.filter_map(StructField::parse).collect();
-        Struct { names: fields.iter().map(|field| field.name).collect(), fields, is_atomic }
+        StructDefinition {
+            names: fields.iter().map(|field| field.name).collect(),
+            fields,
+            is_atomic,
+        }
     }
 }
 
@@ -166,8 +170,8 @@ impl BuiltinType {
         }
     }
 
-    pub fn as_struct(&self) -> Option<&'static Struct> {
-        if let BuiltinType::Struct(name) = self { Struct::by_name(name) } else { None }
+    pub fn as_struct(&self) -> Option<&'static StructDefinition> {
+        if let BuiltinType::Struct(name) = self { StructDefinition::by_name(name) } else { None }
     }
 
     /// The type of the field or map entry `key`.
@@ -208,7 +212,7 @@ mod tests {
 
     fn assert_resolves(shape: &BuiltinType) {
         if let BuiltinType::Struct(name) = shape {
-            assert!(Struct::by_name(name).is_some(), "{name}");
+            assert!(StructDefinition::by_name(name).is_some(), "{name}");
         } else if let BuiltinType::List(element) | BuiltinType::Map(element) = shape {
             assert_resolves(element);
         } else if let BuiltinType::Either(left, right) = shape {
@@ -220,7 +224,7 @@ mod tests {
     fn all_types_resolve_and_fields_are_sorted_with_unique_numbers() {
         kinds().iter().for_each(|kind| assert_resolves(&kind.shape));
         for name in TABLE.structs.keys() {
-            let definition = Struct::by_name(name).unwrap();
+            let definition = StructDefinition::by_name(name).unwrap();
             assert!(definition.names.is_sorted(), "{name}");
             definition.fields.iter().for_each(|field| assert_resolves(&field.shape));
             for field in definition.fields.iter().filter(|field| !field.numbers.is_empty()) {

@@ -20,10 +20,10 @@ const MAX_ERROR_BYTES: usize = 64 << 10;
 
 /// The schema of one version of a kind. It is cheap to clone.
 #[derive(Clone, Debug)]
-pub struct Schema(Root);
+pub struct Schema(SchemaRoot);
 
 #[derive(Clone, Debug)]
-enum Root {
+enum SchemaRoot {
     BuiltIn(&'static BuiltinType),
     Custom(Arc<Value>),
 }
@@ -31,7 +31,7 @@ enum Root {
 impl Schema {
     /// The schema of a built-in kind, or of a request body such as Scale or DeleteOptions.
     pub fn built_in(api_version: &str, kind: &str) -> Option<Schema> {
-        built_in_type(api_version, kind).map(|ty| Schema(Root::BuiltIn(ty)))
+        built_in_type(api_version, kind).map(|ty| Schema(SchemaRoot::BuiltIn(ty)))
     }
 
     /// The schema of one version of a CustomResourceDefinition; without one, any field is allowed.
@@ -39,12 +39,12 @@ impl Schema {
         let open = || json!({"type": "object", "x-kubernetes-preserve-unknown-fields": true});
         let schema =
             open_api_v3_schema.filter(|schema| schema.is_object()).cloned().unwrap_or_else(open);
-        Schema(Root::Custom(Arc::new(schema)))
+        Schema(SchemaRoot::Custom(Arc::new(schema)))
     }
 
     /// Whether this is a custom kind's schema. Custom kinds do not support strategic merge patches.
     pub fn is_custom(&self) -> bool {
-        matches!(self.0, Root::Custom(_))
+        matches!(self.0, SchemaRoot::Custom(_))
     }
 
     /// Removes unknown fields and returns their paths, such as `spec.containers[0].foo`.
@@ -61,9 +61,11 @@ impl Schema {
     /// The decoder's message for the first value that has the wrong type or format.
     pub fn check_types(&self, object: &Value) -> Result<(), String> {
         match self.0 {
-            Root::BuiltIn(ty) => type_check::check(ty, object),
-            Root::Custom(_) => match self.root().child_or_unknown("metadata") {
-                SchemaCursor::BuiltIn(ty, _) => type_check::check(ty, &object["metadata"]),
+            SchemaRoot::BuiltIn(ty) => type_check::check_value_type(ty, object),
+            SchemaRoot::Custom(_) => match self.root().child_or_unknown("metadata") {
+                SchemaCursor::BuiltIn(ty, _) => {
+                    type_check::check_value_type(ty, &object["metadata"])
+                }
                 SchemaCursor::Custom(..) | SchemaCursor::Unknown => Ok(()),
             },
         }
@@ -92,8 +94,8 @@ impl Schema {
 
     pub(crate) fn root(&self) -> SchemaCursor<'_> {
         match &self.0 {
-            Root::BuiltIn(ty) => SchemaCursor::BuiltIn(ty, None),
-            Root::Custom(schema) => SchemaCursor::Custom(schema, true),
+            SchemaRoot::BuiltIn(ty) => SchemaCursor::BuiltIn(ty, None),
+            SchemaRoot::Custom(schema) => SchemaCursor::Custom(schema, true),
         }
     }
 }

@@ -8,13 +8,13 @@ use serde_json::Value;
 use super::builtin_type_table::BuiltinType;
 use crate::time;
 
-pub(super) fn check(shape: &BuiltinType, value: &Value) -> Result<(), String> {
-    visit(shape, value, "", &mut Vec::new())
+pub(super) fn check_value_type(shape: &BuiltinType, value: &Value) -> Result<(), String> {
+    check_type_at_path(shape, value, "", &mut Vec::new())
 }
 
 /// Checks the type of a value. `owner` is the innermost enclosing struct, and `path` lists the fields that
 /// lead from the root to the value.
-fn visit(
+fn check_type_at_path(
     shape: &BuiltinType,
     value: &Value,
     owner: &str,
@@ -33,20 +33,20 @@ fn visit(
         (BuiltinType::Bytes, Value::String(text)) => check_base64(text),
         (BuiltinType::Time(name), Value::String(text)) => check_time(text, *name != "Time"),
         (BuiltinType::Either(left, right), _) => {
-            visit(if value.is_object() { left } else { right }, value, owner, path)
+            check_type_at_path(if value.is_object() { left } else { right }, value, owner, path)
         }
         (BuiltinType::List(element), Value::Array(items)) => {
-            items.iter().try_for_each(|child| visit(element, child, owner, path))
+            items.iter().try_for_each(|child| check_type_at_path(element, child, owner, path))
         }
         (BuiltinType::Map(element), Value::Object(map)) => {
-            map.values().try_for_each(|child| visit(element, child, owner, path))
+            map.values().try_for_each(|child| check_type_at_path(element, child, owner, path))
         }
         (BuiltinType::Struct(_), Value::Object(map)) => map.iter().try_for_each(|(key, child)| {
             let Some(field) = shape.as_struct().and_then(|all| all.field(key)) else {
                 return Ok(());
             };
             path.push(field.name);
-            visit(&field.shape, child, shape.name(), path)?;
+            check_type_at_path(&field.shape, child, shape.name(), path)?;
             path.pop();
             Ok(())
         }),

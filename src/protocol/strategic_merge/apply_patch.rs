@@ -5,7 +5,7 @@ use std::mem::{discriminant, take};
 
 use serde_json::Value;
 
-use super::list_order::{Positions, identity, is_deletion, positions, reorder_items};
+use super::list_order::{Positions, identity, index_item_positions, is_deletion, reorder_items};
 use super::{DELETE_FROM_LIST, Object, PATCH, RETAIN_KEYS, SET_ORDER};
 use crate::go_formatting;
 use crate::schema::SchemaCursor;
@@ -61,7 +61,7 @@ impl MergeMode {
         for (key, value) in patch.iter().filter(|_| self == MergeMode::IntoObject) {
             let list = key.strip_prefix(DELETE_FROM_LIST).and_then(|name| target.get_mut(name));
             if let (Some(Value::Array(items)), Value::Array(unwanted)) = (list, value) {
-                let unwanted = positions(unwanted, None)?;
+                let unwanted = index_item_positions(unwanted, None)?;
                 items.retain(|item| !unwanted.contains_key(&item.to_string()));
             }
         }
@@ -124,14 +124,14 @@ impl MergeMode {
                 (items, before)
             }
             (Some(Value::Array(items)), patch) => {
-                let before = positions(&items, key)?;
+                let before = index_item_positions(&items, key)?;
                 (patch.cloned().unwrap_or(items), before)
             }
             (Some(other), _) => return Err(not_list(&other)),
         };
         target.insert(
             name.to_owned(),
-            reorder_items(items, &positions(order, key)?, &before, key)?.into(),
+            reorder_items(items, &index_item_positions(order, key)?, &before, key)?.into(),
         );
         Ok(())
     }
@@ -157,7 +157,7 @@ impl MergeMode {
             }
         }
         if replaces {
-            return positions(&std::mem::replace(items, changes), key);
+            return index_item_positions(&std::mem::replace(items, changes), key);
         }
         let length = items.len();
         let mut seen = BTreeSet::new();
@@ -165,7 +165,7 @@ impl MergeMode {
             let id = identity(item, key).unwrap_or_default();
             !deleted.contains(&id) && (key.is_some() || seen.insert(id))
         });
-        let mut indexes = positions(items, key)?;
+        let mut indexes = index_item_positions(items, key)?;
         let mut merges = BTreeMap::new();
         for change in &changes {
             let position = *indexes.entry(identity(change, key)?).or_insert(items.len());
@@ -188,7 +188,7 @@ impl MergeMode {
         // Upstream deletes and appends in place, so a new item that reuses a deleted item's slot counts as
         // an existing item.
         indexes.retain(|_, position| *position < length);
-        *items = reorder_items(take(items), &positions(&changes, key)?, &indexes, key)?;
+        *items = reorder_items(take(items), &index_item_positions(&changes, key)?, &indexes, key)?;
         Ok(indexes)
     }
 }

@@ -5,20 +5,20 @@ use std::collections::{BTreeMap, VecDeque};
 use serde_json::{Value, json};
 
 use super::apply_patch::merge_key;
-use super::list_order::{identity, positions};
+use super::list_order::{identity, index_item_positions};
 use super::{DELETE_FROM_LIST, Object, PATCH, RETAIN_KEYS, SET_ORDER};
 use crate::go_formatting;
 use crate::schema::SchemaCursor;
 
 /// Selects which differences the patch includes.
 #[derive(Clone, Copy)]
-pub(super) struct Diff {
+pub(super) struct DiffOptions {
     /// Whether the patch includes added and modified fields.
     pub(super) has_changes: bool,
     pub(super) has_deletions: bool,
 }
 
-impl Diff {
+impl DiffOptions {
     /// Compares two maps. If `retains_keys` is set, the object is a union, so the patch lists the fields to
     /// keep.
     pub(super) fn diff_maps(
@@ -117,7 +117,7 @@ impl Diff {
             sorted.sort_by_cached_key(go_formatting::format_value);
             is_reordered = sorted != new || (is_reordered && self.has_deletions);
         }
-        let order = positions(new, key)?;
+        let order = index_item_positions(new, key)?;
         items.sort_by_cached_key(|item| order.get(&identity(item, key).unwrap_or_default()));
         let name = |item: &Value| key.map_or(item.clone(), |key| json!({key: item[key]}));
         let removed = unpaired.into_values().flatten().filter(|_| self.has_deletions);

@@ -22,7 +22,10 @@ pub(super) fn identity(item: &Value, key: Option<&str>) -> Result<String, String
     item.get(key).map(Value::to_string).ok_or_else(missing)
 }
 
-pub(super) fn positions(items: &[Value], key: Option<&str>) -> Result<Positions, String> {
+pub(super) fn index_item_positions(
+    items: &[Value],
+    key: Option<&str>,
+) -> Result<Positions, String> {
     let mut positions = Positions::new();
     for (position, item) in items.iter().enumerate() {
         positions.entry(identity(item, key)?).or_insert(position);

@@ -10,7 +10,7 @@ use serde_json::{Map, Value};
 
 use crate::schema::Schema;
 use apply_patch::MergeMode;
-use create_patch::Diff;
+use create_patch::DiffOptions;
 
 const PATCH: &str = "$patch";
 const RETAIN_KEYS: &str = "$retainKeys";
@@ -38,7 +38,7 @@ pub fn create_two_way_patch(
     original: &Value,
     modified: &Value,
 ) -> Result<Value, String> {
-    let diff = Diff { has_changes: true, has_deletions: true };
+    let diff = DiffOptions { has_changes: true, has_deletions: true };
     Ok(diff.diff_maps(schema.root(), &to_object(original)?, &to_object(modified)?, false)?.into())
 }
 
@@ -55,7 +55,7 @@ pub fn create_three_way_patch(
 ) -> Result<Value, String> {
     let modified = to_object(modified)?;
     let part = |from: &Value, has_deletions: bool| {
-        let diff = Diff { has_changes: !has_deletions, has_deletions };
+        let diff = DiffOptions { has_changes: !has_deletions, has_deletions };
         diff.diff_maps(schema.root(), &to_object(from)?, &modified, false)
     };
     let (changes, mut patch) = (part(current, false)?, part(original, true)?);

@@ -11,14 +11,14 @@ const DEFAULTED: &str = "imagePullPolicy terminationMessagePath terminationMessa
     restartPolicy schedulerName securityContext terminationGracePeriodSeconds protocol strategy \
     progressDeadlineSeconds revisionHistoryLimit namespace";
 
-fn without_defaults(value: &mut Value) {
+fn strip_defaulted_fields(value: &mut Value) {
     if let Value::Object(map) = value {
         map.retain(|key, _| !DEFAULTED.split(' ').any(|name| name == key));
         // A volume without a source becomes an emptyDir.
         map.retain(|key, value| key != "emptyDir" || *value != json!({}));
-        map.values_mut().for_each(without_defaults);
+        map.values_mut().for_each(strip_defaulted_fields);
     } else if let Value::Array(items) = value {
-        items.iter_mut().for_each(without_defaults);
+        items.iter_mut().for_each(strip_defaulted_fields);
     }
 }
 
@@ -26,7 +26,7 @@ fn without_defaults(value: &mut Value) {
 /// for comparison.
 fn normalize_for_comparison(schema: &Schema, mut object: Value, subresource: &str) -> Value {
     schema.normalize(&mut object);
-    without_defaults(&mut object);
+    strip_defaulted_fields(&mut object);
     let entries = object["metadata"]["managedFields"].take();
     object[if subresource == "status" { "spec" } else { "status" }] = Value::Null;
     for (index, entry) in entries.as_array().into_iter().flatten().enumerate() {
@@ -65,7 +65,7 @@ fn replay_step(schema: &Schema, step: &Value, live: &Value) -> Result<Value, App
     }
     let mut new = step["after"].clone();
     new["metadata"]["managedFields"] = step["body"]["metadata"]["managedFields"].clone();
-    managed_fields::update(schema, live, &mut new, &manager);
+    managed_fields::update_field_ownership(schema, live, &mut new, &manager);
     Ok(new)
 }
 

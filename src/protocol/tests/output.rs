@@ -24,7 +24,7 @@ fn jsonpath_output_and_errors_match_kubectl() {
     let cases = parse_cases(include_str!("records/jsonpath.jsonl"));
     for case in &cases[1..] {
         let template = str_or_empty(&case["template"]);
-        match jsonpath::render(template, &cases[0]["object"], case["strict"] == false) {
+        match jsonpath::render_template(template, &cases[0]["object"], case["strict"] == false) {
             Ok(output) => differences.compare(template, &output.into(), &case["output"]),
             Err(error) if str_or_empty(&case["error"]).contains(&error) => {}
             Err(error) => differences.compare(template, &error.into(), case),
@@ -37,16 +37,16 @@ fn jsonpath_output_and_errors_match_kubectl() {
 fn jsonpath_find_accepts_paths_with_or_without_braces() {
     let object = json!({"a": [{"b": 1}, {"b": 2}, {}]});
     for path in [".a[*].b", "{.a[*].b}"] {
-        assert_eq!(jsonpath::find(path, &object).unwrap(), [&json!(1), &json!(2)]);
+        assert_eq!(jsonpath::find_values_at_path(path, &object).unwrap(), [&json!(1), &json!(2)]);
     }
-    assert_eq!(jsonpath::find(".missing", &object).unwrap().len(), 0);
+    assert_eq!(jsonpath::find_values_at_path(".missing", &object).unwrap().len(), 0);
 }
 
 #[test]
 fn exponential_jsonpath_template_hits_the_budget() {
     let template = format!("{{.a{}}}", "[0,0,0,0,0,0,0,0]".repeat(12));
     let object = json!({"a": [[[[[[[[[[[[1]]]]]]]]]]]]});
-    let error = jsonpath::render(&template, &object, true).unwrap_err();
+    let error = jsonpath::render_template(&template, &object, true).unwrap_err();
     assert_eq!(error, "the expression has too many results");
 }
 

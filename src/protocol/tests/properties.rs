@@ -10,9 +10,9 @@ const KEYS: &str = "$patch $retainKeys $setElementOrder/env $setElementOrder/fin
     $deleteFromPrimitiveList/finalizers metadata managedFields annotations . k:{ f: properties items";
 
 /// A xorshift generator.
-struct Random(u64);
+struct XorshiftRng(u64);
 
-impl Random {
+impl XorshiftRng {
     fn next_index(&mut self, limit: usize) -> usize {
         self.0 ^= self.0 << 13;
         self.0 ^= self.0 >> 7;
@@ -62,7 +62,7 @@ impl Random {
 #[test]
 fn a_two_way_patch_turns_the_original_into_the_modified_object() {
     let cases = parse_cases(include_str!("records/created_patches.jsonl"));
-    let mut random = Random(1);
+    let mut random = XorshiftRng(1);
     for _ in 0..2000 {
         let (original, modified) =
             (&random.pick(&cases)["original"], &random.pick(&cases)["modified"]);
@@ -83,7 +83,7 @@ fn a_two_way_patch_turns_the_original_into_the_modified_object() {
 fn mutated_protobuf_does_not_panic() {
     let cases = parse_cases(include_str!("records/protobuf.jsonl"));
     let bodies: Vec<_> = cases.iter().map(|case| decode_hex(str_or_empty(&case["body"]))).collect();
-    let (mut random, mut decoded, alphabet) = (Random(2), 0, Vec::from_iter(0..=255));
+    let (mut random, mut decoded, alphabet) = (XorshiftRng(2), 0, Vec::from_iter(0..=255));
     for round in 0..6000 {
         let mut body = random.pick(&bodies).clone();
         if round % 4 == 0 {
@@ -100,7 +100,7 @@ fn mutated_protobuf_does_not_panic() {
 #[test]
 fn mutated_patches_do_not_panic() {
     let cases = parse_cases(include_str!("records/strategic_merge.jsonl"));
-    let (mut random, mut applied) = (Random(3), 0);
+    let (mut random, mut applied) = (XorshiftRng(3), 0);
     for _ in 0..3000 {
         let case = random.pick(&cases);
         let schema = schema_of(&case["before"], &Value::Null);
@@ -121,7 +121,7 @@ fn mutated_apply_inputs_do_not_panic() {
     let widget =
         steps.iter().map(|step| &step["schema"]).find(|schema| schema.is_object()).unwrap();
     let steps: Vec<_> = steps.iter().filter(|step| step["after"].is_object()).collect();
-    let (mut random, mut applied) = (Random(4), 0);
+    let (mut random, mut applied) = (XorshiftRng(4), 0);
     for _ in 0..1000 {
         let step = *random.pick(&steps);
         let mut values = [step["after"].clone(), step["body"].clone(), widget.clone()];
@@ -134,10 +134,10 @@ fn mutated_apply_inputs_do_not_panic() {
         let manager = Manager { name, api_version, ..Manager::default() };
         applied +=
             usize::from(managed_fields::apply(&schema, Some(&live), &body, &manager, true).is_ok());
-        managed_fields::update(&schema, Some(&live), &mut body, &manager);
+        managed_fields::update_field_ownership(&schema, Some(&live), &mut body, &manager);
         let resource =
             openapi::OpenApiResource { custom_schema: Some(custom), ..Default::default() };
-        assert!(openapi::document("", "", &[resource]).is_some());
+        assert!(openapi::build_group_document("", "", &[resource]).is_some());
     }
     assert!((100..900).contains(&applied), "{applied}");
 }
@@ -145,8 +145,8 @@ fn mutated_apply_inputs_do_not_panic() {
 #[test]
 fn mutated_templates_and_timestamps_do_not_panic() {
     let cases = parse_cases(include_str!("records/jsonpath.jsonl"));
-    let (mut random, mut rendered) = (Random(5), 0);
-    let mutated = |random: &mut Random, text: &str| {
+    let (mut random, mut rendered) = (XorshiftRng(5), 0);
+    let mutated = |random: &mut XorshiftRng, text: &str| {
         let mut bytes = text.as_bytes().to_vec();
         random.mutate_bytes(&mut bytes, b"{}[]()?@.,:*'\"\\-+=<09 uTZ\xff");
         String::from_utf8_lossy(&bytes).into_owned()
@@ -154,7 +154,8 @@ fn mutated_templates_and_timestamps_do_not_panic() {
     for _ in 0..10_000 {
         let template = str_or_empty(&random.pick(&cases)["template"]);
         let template = mutated(&mut random, template);
-        rendered += usize::from(jsonpath::render(&template, &cases[0]["object"], true).is_ok());
+        rendered +=
+            usize::from(jsonpath::render_template(&template, &cases[0]["object"], true).is_ok());
         let stamp = mutated(&mut random, "2026-01-02T03:04:05.678+09:00");
         drop((time::parse(&stamp), yaml::to_string(&json!({&stamp: template}))));
     }

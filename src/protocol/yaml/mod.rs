@@ -9,7 +9,7 @@ use std::cmp::Ordering;
 use serde_json::Value;
 
 use crate::go_formatting;
-use string_quoting::{QuoteStyle, is_break, is_printable};
+use string_quoting::{QuoteStyle, is_line_break, is_printable};
 
 /// Past this column a scalar is folded at its next space.
 const WIDTH: usize = 80;
@@ -35,7 +35,7 @@ struct YamlWriter {
 impl YamlWriter {
     fn write_char(&mut self, ch: char) {
         self.text.push(ch);
-        self.is_indentation = is_break(ch);
+        self.is_indentation = is_line_break(ch);
         self.column = if self.is_indentation { 0 } else { self.column + 1 };
     }
 
@@ -89,7 +89,7 @@ impl YamlWriter {
     }
 
     fn write_entry(&mut self, key: &str, value: &Value, column: usize) {
-        let is_simple = key.len() <= MAX_SIMPLE_KEY_LEN && !key.contains(is_break);
+        let is_simple = key.len() <= MAX_SIMPLE_KEY_LEN && !key.contains(is_line_break);
         if is_simple {
             self.indent(column);
             self.write_scalar(key, column + 2, false);
@@ -119,14 +119,14 @@ impl YamlWriter {
             let next = chars.peek().copied();
             let is_inner_space = ch == ' ' && previous.is_some_and(|prev| prev != ' ');
             let folds = may_fold && is_inner_space && self.column > WIDTH && next.is_some();
-            let is_special = !is_printable(ch) || is_break(ch) || "\"\\".contains(ch);
+            let is_special = !is_printable(ch) || is_line_break(ch) || "\"\\".contains(ch);
             if is_double && (is_special || escapes_all) {
                 self.write(&escape(ch));
             } else if folds && (is_double || next != Some(' ')) {
                 self.indent(column);
                 self.write(if next == Some(' ') { "\\" } else { "" });
             } else {
-                if self.column == 0 && previous.is_some() && !is_break(ch) {
+                if self.column == 0 && previous.is_some() && !is_line_break(ch) {
                     self.indent(column);
                 }
                 self.write(if ch == '\'' && style == QuoteStyle::SingleQuoted { "'" } else { "" });
@@ -138,18 +138,18 @@ impl YamlWriter {
     }
 
     fn write_literal(&mut self, text: &str, column: usize) {
-        self.write(if text.starts_with(|first| first == ' ' || is_break(first)) {
+        self.write(if text.starts_with(|first| first == ' ' || is_line_break(first)) {
             "|2"
         } else {
             "|"
         });
-        self.write(match text.strip_suffix(is_break) {
+        self.write(match text.strip_suffix(is_line_break) {
             None => "-\n",
-            Some(rest) if rest.is_empty() || rest.ends_with(is_break) => "+\n",
+            Some(rest) if rest.is_empty() || rest.ends_with(is_line_break) => "+\n",
             Some(_) => "\n",
         });
         for ch in text.chars() {
-            if self.column == 0 && !is_break(ch) {
+            if self.column == 0 && !is_line_break(ch) {
                 self.indent(column);
             }
             self.write_char(ch);

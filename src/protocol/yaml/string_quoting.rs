@@ -19,7 +19,7 @@ pub(super) enum QuoteStyle {
 impl QuoteStyle {
     pub(super) fn for_text(text: &str) -> QuoteStyle {
         let pairs = || text.chars().zip(text.chars().skip(1));
-        if !text.chars().all(is_printable) || pairs().any(|(a, b)| a == ' ' && is_break(b)) {
+        if !text.chars().all(is_printable) || pairs().any(|(a, b)| a == ' ' && is_line_break(b)) {
             return QuoteStyle::DoubleQuoted;
         }
         if text.contains('\n') {
@@ -29,7 +29,7 @@ impl QuoteStyle {
                 QuoteStyle::Literal
             };
         }
-        if resolves_to_non_string(text) || pairs().any(|(a, b)| is_break(a) && b == ' ') {
+        if resolves_to_non_string(text) || pairs().any(|(a, b)| is_line_break(a) && b == ' ') {
             return QuoteStyle::DoubleQuoted;
         }
         let has_indicator = text.starts_with(|ch| " #,[]{}&*!|>'\"%@`".contains(ch))
@@ -38,7 +38,7 @@ impl QuoteStyle {
             || text.ends_with([' ', ':'])
             || text.contains(": ")
             || text.contains(" #");
-        if has_indicator || text.contains(is_break) {
+        if has_indicator || text.contains(is_line_break) {
             QuoteStyle::SingleQuoted
         } else {
             QuoteStyle::Plain
@@ -46,7 +46,7 @@ impl QuoteStyle {
     }
 }
 
-pub(super) fn is_break(ch: char) -> bool {
+pub(super) fn is_line_break(ch: char) -> bool {
     matches!(ch, '\n' | '\r' | '\u{85}' | '\u{2028}' | '\u{2029}')
 }
 

@@ -1,6 +1,6 @@
 //! Defaults that the real API server stores and the simulation does not.
 //!
-//! Defaults are added to responses. On a write, [`align`] restores the stored object's form, because
+//! Defaults are added to responses. On a write, [`align_defaults_with_stored`] restores the stored object's form, because
 //! controllers treat any template difference as a change.
 //!
 //! Invariant: the simulation treats an absent field as its default, so neither direction changes
@@ -16,10 +16,10 @@ type DefaultRule = (&'static str, &'static str, fn() -> Value);
 const POD_SPEC: [DefaultRule; 9] = [
     ("", "dnsPolicy", || "ClusterFirst".into()),
     ("", "securityContext", || json!({})),
-    ("volumes/*/configMap", "defaultMode", file_mode),
-    ("volumes/*/secret", "defaultMode", file_mode),
-    ("volumes/*/projected", "defaultMode", file_mode),
-    ("volumes/*/downwardAPI", "defaultMode", file_mode),
+    ("volumes/*/configMap", "defaultMode", default_file_mode),
+    ("volumes/*/secret", "defaultMode", default_file_mode),
+    ("volumes/*/projected", "defaultMode", default_file_mode),
+    ("volumes/*/downwardAPI", "defaultMode", default_file_mode),
     ("volumes/*/downwardAPI/items/*/fieldRef", "apiVersion", || "v1".into()),
     ("volumes/*/projected/sources/*/downwardAPI/items/*/fieldRef", "apiVersion", || "v1".into()),
     ("volumes/*/hostPath", "type", || "".into()),
@@ -39,12 +39,12 @@ const HANDLERS: [&str; 5] =
 const HTTP_GET: [DefaultRule; 2] =
     [("httpGet", "path", || "/".into()), ("httpGet", "scheme", || "HTTP".into())];
 
-fn file_mode() -> Value {
+fn default_file_mode() -> Value {
     0o644.into()
 }
 
 /// A callback that receives each object at a path and its counterpart in the stored object.
-type Visit<'a> = &'a mut dyn FnMut(&mut Map<String, Value>, &Value);
+type ObjectFieldsVisitor<'a> = &'a mut dyn FnMut(&mut Map<String, Value>, &Value);
 
 /// The JSON pointer to the pod spec of a kind.
 fn pod_spec_pointer(kind: Kind) -> Option<&'static str> {
@@ -77,7 +77,7 @@ pub(super) fn fill_defaults(kind: Kind, json: &mut Value) {
 ///
 /// A pod spec that is equivalent to one in `revisions` is aligned with that revision instead, so that a
 /// rollback finds its ReplicaSet or ControllerRevision.
-pub(crate) fn align(json: &mut Value, stored: &Object, revisions: &[Object]) {
+pub(crate) fn align_defaults_with_stored(json: &mut Value, stored: &Object, revisions: &[Object]) {
     let (kind, mut model) = (stored.kind(), stored.to_json());
     let pointer = pod_spec_pointer(kind);
     if let Some(at) = pointer.filter(|_| !revisions.is_empty())
@@ -168,7 +168,7 @@ fn for_each_default(
 
 /// Follows the same path in `json` and `stored`. List items are matched by name, or by position if they have
 /// no name.
-fn visit_path(json: &mut Value, stored: &Value, path: &str, callback: Visit<'_>) {
+fn visit_path(json: &mut Value, stored: &Value, path: &str, callback: ObjectFieldsVisitor<'_>) {
     let path = path.trim_start_matches('/');
     let (step, rest) = path.split_once('/').unwrap_or((path, ""));
     if step.is_empty() {

@@ -38,13 +38,13 @@ impl ConversionDirection {
     }
 }
 
-pub(super) fn apply(kind: Kind, direction: ConversionDirection, json: &mut Value) {
+pub(super) fn convert_derived_fields(kind: Kind, direction: ConversionDirection, json: &mut Value) {
     let rules: fn(ConversionDirection, &mut Value) = match kind.name() {
         _ if matches!(kind, Kind::Custom(_)) => return,
         "Pod" => convert_pod,
         "Node" => convert_node,
         "Service" => convert_service,
-        "Ingress" => load_balancer_status,
+        "Ingress" => convert_load_balancer_status,
         "Event" => convert_event,
         "CustomResourceDefinition" => convert_crd,
         // kubectl dereferences the port's name pointer, so the name must always be present.
@@ -130,7 +130,7 @@ fn convert_node(direction: ConversionDirection, json: &mut Value) {
 /// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go `SetDefaults_Service`;
 /// pkg/registry/core/service/storage/alloc.go `initIPFamilies`.
 fn convert_service(direction: ConversionDirection, json: &mut Value) {
-    load_balancer_status(direction, json);
+    convert_load_balancer_status(direction, json);
     let kind = non_empty_string_at(json, "/spec/type").unwrap_or_default();
     let address = non_empty_string_at(json, "/spec/clusterIP");
     let mut rules = Vec::new();
@@ -156,7 +156,7 @@ fn convert_service(direction: ConversionDirection, json: &mut Value) {
     }
 }
 
-fn load_balancer_status(direction: ConversionDirection, json: &mut Value) {
+fn convert_load_balancer_status(direction: ConversionDirection, json: &mut Value) {
     direction.apply_field(json, "", "status", json!({"loadBalancer": {}}));
 }
 

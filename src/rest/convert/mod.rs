@@ -25,7 +25,7 @@ use serde_json::{Value, json};
 use self::derived_fields::ConversionDirection;
 use crate::served_resources::ServedResource;
 
-pub(crate) use self::defaults::align as align_defaults;
+pub(crate) use self::defaults::align_defaults_with_stored as align_defaults;
 
 /// The range of timestamps to shift, in Unix seconds (years 1971 to 9000). Values outside it mean "never" or
 /// "always".
@@ -42,17 +42,17 @@ pub(crate) fn to_response_json(
     if matches!(resource.kind, Kind::Custom(_)) {
         for field in ["/metadata/creationTimestamp", "/metadata/deletionTimestamp"] {
             if let Some(Value::String(text)) = json.pointer_mut(field) {
-                canonical_time(text, false);
+                canonicalize_timestamp(text, false);
             }
         }
     } else {
-        resource.schema.visit_times(&mut json, &mut canonical_time);
+        resource.schema.visit_times(&mut json, &mut canonicalize_timestamp);
         normalize_status(&resource.schema, &mut json);
     }
     json
 }
 
-fn canonical_time(text: &mut String, is_micro_time: bool) {
+fn canonicalize_timestamp(text: &mut String, is_micro_time: bool) {
     if let Some((at, nanos)) = time::parse(text) {
         *text = time::format(at, is_micro_time.then_some(nanos / 1_000));
     }
@@ -73,7 +73,7 @@ fn normalize_status(schema: &Schema, json: &mut Value) {
 /// microseconds, so that [`from_served`] restores them.
 pub(crate) fn to_served(resource: &ServedResource, object: &Object, time_offset: i64) -> Value {
     let mut json = object.to_json();
-    derived_fields::apply(resource.kind, ConversionDirection::Fill, &mut json);
+    derived_fields::convert_derived_fields(resource.kind, ConversionDirection::Fill, &mut json);
     defaults::fill_defaults(resource.kind, &mut json);
     api_versions::to_served(resource, &mut json);
     json["apiVersion"] = resource.api_version().into();
@@ -98,7 +98,7 @@ pub(crate) fn from_served(resource: &ServedResource, mut json: Value) -> Result<
         json_deserializer::remove_nulls(metadata);
     }
     api_versions::from_served(resource, &mut json)?;
-    derived_fields::apply(resource.kind, ConversionDirection::Strip, &mut json);
+    derived_fields::convert_derived_fields(resource.kind, ConversionDirection::Strip, &mut json);
     check_referenced_kinds(resource.kind, &json)?;
     Object::from_json(resource.kind, json).map_err(|error| error.to_string())
 }
@@ -121,7 +121,7 @@ fn check_referenced_kinds(kind: Kind, json: &Value) -> Result<(), String> {
         let is_built_in =
             |builtin: &Kind| builtin.name() == name && builtin.api_version() == api_version;
         let is_known = reference.is_null() || Kind::ALL.iter().any(is_built_in);
-        if !is_known && CustomKind::try_named(api_version, name).is_none() {
+        if !is_known && CustomKind::try_from_name(api_version, name).is_none() {
             return Err(
                 "a reference names a kind that is too long, or one of too many distinct kinds"
                     .into(),

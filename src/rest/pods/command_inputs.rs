@@ -90,7 +90,7 @@ impl<'a> ContainerInputs<'a> {
             );
         let until = if has_ended_early { age + Span::mins(5) } else { age };
         let lookup_at =
-            |need: &ServiceDependency, age: Span| self.run.service_was_reachable(need, age);
+            |need: &ServiceDependency, age: Span| self.run.was_service_reachable(need, age);
         let date = |age: Span| format_date(unix_seconds(env, self.started + age));
         let mut transcript =
             shell::record_transcript(self.target_container(), until, &lookup_at, &date);
@@ -144,14 +144,14 @@ fn linked_services(env: RestContext<'_>, pod: &Pod, started: SimTime) -> Vec<Arc
         let has_address = !service.spec.cluster_ip.is_empty() && !service.spec.is_headless();
         has_address && (is_api || is_older && is_local(service) && links != Some(false))
     };
-    let mut services = services(env);
+    let mut services = list_stored_services(env);
     services.retain(|service| is_linked(service));
     services.sort_by_key(|service| is_local(service));
     services
 }
 
 /// Every stored Service.
-pub(super) fn services(env: RestContext<'_>) -> Vec<Arc<Service>> {
+pub(super) fn list_stored_services(env: RestContext<'_>) -> Vec<Arc<Service>> {
     let stored = env.sim.world().stored(Kind::Service);
     stored.iter().filter_map(|object| object.as_kind::<Service>().cloned()).collect()
 }

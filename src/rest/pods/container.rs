@@ -41,7 +41,7 @@ pub(super) fn select_container<'p>(
 
 /// Why the API server cannot connect to a kubelet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Unreachable {
+pub(super) enum KubeletUnreachableReason {
     /// The machine is powered off or removed.
     MachineDown,
     /// The machine is up but its kubelet is not running.
@@ -56,31 +56,31 @@ pub(super) enum Unreachable {
 pub(super) fn connect_to_kubelet<'a>(
     env: RestContext<'a>,
     pod: &Pod,
-) -> Result<&'a Runtime, Unreachable> {
+) -> Result<&'a Runtime, KubeletUnreachableReason> {
     let (cluster, node) = (env.sim.world(), pod.spec.node_name.as_str());
     let machine =
         cluster.runtime_of(node).filter(|slot| env.sim.state(*slot) != ActorState::Crashed);
     let role = machine.and_then(|slot| cluster.directory().role(slot));
     let (Some(ActorRole::Runtime(number)), Some(runtime)) = (role, cluster.runtime(node)) else {
-        return Err(Unreachable::MachineDown);
+        return Err(KubeletUnreachableReason::MachineDown);
     };
     let kubelet = cluster.directory().slot(ActorRole::Kubelet(number));
     if env.sim.state(kubelet) == ActorState::Crashed {
-        Err(Unreachable::KubeletDown)
+        Err(KubeletUnreachableReason::KubeletDown)
     } else if api_server_reachability::is_reachable_from_server(env, kubelet) {
         Ok(runtime)
     } else {
-        Err(Unreachable::TimedOut)
+        Err(KubeletUnreachableReason::TimedOut)
     }
 }
 
-impl Unreachable {
+impl KubeletUnreachableReason {
     /// Go's error for the connection to the kubelet at `endpoint`.
     pub(super) fn dial_error(self, endpoint: &str) -> String {
         let reason = match self {
-            Unreachable::MachineDown => "connect: no route to host",
-            Unreachable::KubeletDown => "connect: connection refused",
-            Unreachable::TimedOut => "i/o timeout",
+            KubeletUnreachableReason::MachineDown => "connect: no route to host",
+            KubeletUnreachableReason::KubeletDown => "connect: connection refused",
+            KubeletUnreachableReason::TimedOut => "i/o timeout",
         };
         format!("dial tcp {endpoint}: {reason}")
     }

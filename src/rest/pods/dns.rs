@@ -3,7 +3,7 @@
 //! Simplified: a DNS query succeeds as long as any DNS pod can respond, as if the client had retried.
 //! Responses are not cached.
 
-use prova_engine::api::service::dns_service;
+use prova_engine::api::service::dns_service_key;
 use prova_engine::api::{Kind, ObjectKey, Service};
 use prova_engine::programs::shell::ExecOutput;
 use prova_engine::wire::dns::{self, DnsRecord};
@@ -40,7 +40,7 @@ fn uses_cluster_dns(context: &ExecContext<'_>) -> bool {
 }
 
 fn nameserver_address(context: &ExecContext<'_>) -> String {
-    let stored = EtcdReader::new(context.env).get(Kind::Service, &dns_service());
+    let stored = EtcdReader::new(context.env).get(Kind::Service, &dns_service_key());
     let service = stored.as_ref().and_then(|object| object.as_kind::<Service>());
     service.map_or(DEFAULT_SERVER, |service| service.spec.cluster_ip.as_str()).to_owned()
 }
@@ -63,9 +63,9 @@ fn dns_server_rules<'a>(context: &ExecContext<'a>) -> Option<&'a ProxyRules> {
     servers.iter().find_map(|(server, node)| match env.sim.world().runtime(node) {
         // A DNS pod outside the simulated machines never fails.
         None => Some(rules),
-        Some(host) => {
-            host.dns_view(env.sim.now(), server).filter(|_| network::can_reach_node(context, node))
-        }
+        Some(host) => host
+            .dns_server_cached_rules(env.sim.now(), server)
+            .filter(|_| network::can_reach_node(context, node)),
     })
 }
 
@@ -121,7 +121,7 @@ fn is_internal(context: &ExecContext<'_>, rules: &ProxyRules, name: &str) -> boo
 }
 
 /// Simplified: BusyBox also reports each search domain that lacks the name.
-pub(super) fn nslookup(
+pub(super) fn run_nslookup(
     context: &ExecContext<'_>,
     arguments: &[&str],
 ) -> Result<ExecOutput, String> {

@@ -28,7 +28,7 @@ pub(super) struct ExecContext<'a> {
     files: OnceCell<FileSystem>,
 }
 
-pub(super) fn handle(
+pub(super) fn handle_exec_request(
     env: RestContext<'_>,
     pod: &Pod,
     query: &QueryParams,
@@ -89,12 +89,12 @@ impl ExecContext<'_> {
     fn run(&self, name: &str, arguments: &[&str]) -> Result<ExecOutput, String> {
         let files = || self.files.get_or_init(|| FileSystem::for_container(self));
         match name {
-            "cat" => files().cat(arguments),
-            "ls" => files().list(arguments),
+            "cat" => files().run_cat(arguments),
+            "ls" => files().run_ls(arguments),
             "date" => self.run_date(arguments),
-            "nslookup" => dns::nslookup(self, arguments),
-            "wget" => http_clients::wget(self, arguments),
-            "curl" => http_clients::curl(self, arguments),
+            "nslookup" => dns::run_nslookup(self, arguments),
+            "wget" => http_clients::run_wget(self, arguments),
+            "curl" => http_clients::run_curl(self, arguments),
             _ => Err(format!("the command {name:?}")),
         }
     }

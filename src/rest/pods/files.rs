@@ -87,7 +87,7 @@ impl FileSystem {
 
     /// Whether all files at or below `path` are known. Returns `None` if the path is not inside a mounted
     /// volume.
-    fn is_complete(&self, path: &str) -> Option<bool> {
+    fn are_all_files_known(&self, path: &str) -> Option<bool> {
         let enclosing = self.mounts.iter().filter(|(dir, _)| relative_to(path, dir).is_some());
         enclosing.max_by_key(|(dir, _)| dir.len()).map(|(_, is_complete)| *is_complete)
     }
@@ -101,10 +101,10 @@ impl FileSystem {
         (!children.is_empty()).then(|| names.collect())
     }
 
-    pub(super) fn cat(&self, arguments: &[&str]) -> Result<ExecOutput, String> {
+    pub(super) fn run_cat(&self, arguments: &[&str]) -> Result<ExecOutput, String> {
         let mut result = ExecOutput::default();
         for (arg, path) in parse_path_operands("cat", arguments)? {
-            let error = match (self.files.get(&path), self.is_complete(&path)) {
+            let error = match (self.files.get(&path), self.are_all_files_known(&path)) {
                 (Some(Some(text)), _) => {
                     result.stdout.push_str(text);
                     continue;
@@ -125,7 +125,7 @@ impl FileSystem {
         Ok(result)
     }
 
-    pub(super) fn list(&self, arguments: &[&str]) -> Result<ExecOutput, String> {
+    pub(super) fn run_ls(&self, arguments: &[&str]) -> Result<ExecOutput, String> {
         let arguments: Vec<&str> = arguments.iter().copied().filter(|arg| *arg != "-1").collect();
         let operands = parse_path_operands("ls", &arguments)?;
         let [(arg, path)] = operands.as_slice() else {
@@ -134,7 +134,7 @@ impl FileSystem {
         if self.files.contains_key(path) {
             return Ok(ExecOutput::success(format!("{arg}\n")));
         }
-        match (self.entries(path), self.is_complete(path)) {
+        match (self.entries(path), self.are_all_files_known(path)) {
             (Some(names), Some(is_complete)) => Ok(ExecOutput {
                 stdout: names.into_iter().flat_map(|name| [name, "\n"]).collect(),
                 stderr: if is_complete { "" } else { INCOMPLETE }.to_owned(),

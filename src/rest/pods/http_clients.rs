@@ -129,7 +129,10 @@ fn success_output(target: &TargetEndpoint) -> ExecOutput {
     ExecOutput { stderr, ..ExecOutput::default() }
 }
 
-pub(super) fn wget(context: &ExecContext<'_>, arguments: &[&str]) -> Result<ExecOutput, String> {
+pub(super) fn run_wget(
+    context: &ExecContext<'_>,
+    arguments: &[&str],
+) -> Result<ExecOutput, String> {
     let HttpClientArgs { host, port, .. } = WGET.parse(arguments)?;
     let error = match network::connect(context, host, port)? {
         ConnectOutcome::Answered(target) => return Ok(success_output(&target)),
@@ -142,7 +145,10 @@ pub(super) fn wget(context: &ExecContext<'_>, arguments: &[&str]) -> Result<Exec
     Ok(ExecOutput::failure(1, format!("wget: {error}\n")))
 }
 
-pub(super) fn curl(context: &ExecContext<'_>, arguments: &[&str]) -> Result<ExecOutput, String> {
+pub(super) fn run_curl(
+    context: &ExecContext<'_>,
+    arguments: &[&str],
+) -> Result<ExecOutput, String> {
     let HttpClientArgs { host, port, switches } = CURL.parse(arguments)?;
     let failed = format!("Failed to connect to {host} port {port}");
     let (code, error) = match network::connect(context, host, port)? {

@@ -10,7 +10,7 @@ use prova_protocol::message::Response;
 use prova_protocol::time;
 
 use super::command_inputs::{ContainerInputs, unix_seconds};
-use super::container::{self, Unreachable};
+use super::container::{self, KubeletUnreachableReason};
 use super::log_lines::{ContainerLog, TimedLogLine};
 use crate::resource_routing::QueryParams;
 use crate::{
@@ -42,7 +42,7 @@ pub(crate) struct LogFollower {
     next: Option<SimTime>,
 }
 
-pub(super) fn handle(
+pub(super) fn handle_log_request(
     env: RestContext<'_>,
     pod: &Arc<Pod>,
     query: &QueryParams,
@@ -69,7 +69,7 @@ pub(super) fn handle(
     let ContainerLog { mut lines, closing, next, .. } = ContainerLog::from_inputs(env, &inputs);
     let has_ended = !closing.is_empty();
     lines.extend(closing);
-    let bytes = format.write(env, &lines, tail);
+    let bytes = format.format_tail_lines(env, &lines, tail);
     let head = status_responses::text_response(200, "");
     if query.flag("follow") != Some(true) {
         return Ok(RequestOutcome::Response(Response { body: bytes, ..head }));
@@ -88,9 +88,9 @@ fn parse_options(
     query: &QueryParams,
 ) -> Result<(LogFormat, usize), Response> {
     let invalid = |reason: &str, field: &str, message: &str| {
-        status_responses::invalid(
+        status_responses::invalid_object_response(
             "PodLogOptions",
-            &[status_responses::cause(reason, field, message)],
+            &[status_responses::build_status_cause(reason, field, message)],
         )
     };
     let number = |name: &str, min: i64| -> Result<Option<u64>, Response> {
@@ -180,7 +180,12 @@ fn to_unix_time(env: RestContext<'_>, at: SimTime) -> (i64, u32) {
 
 impl LogFormat {
     /// Formats the last `tail` lines.
-    fn write(&mut self, env: RestContext<'_>, lines: &[TimedLogLine], tail: usize) -> Vec<u8> {
+    fn format_tail_lines(
+        &mut self,
+        env: RestContext<'_>,
+        lines: &[TimedLogLine],
+        tail: usize,
+    ) -> Vec<u8> {
         let mut bytes = Vec::new();
         for (at, text) in lines.iter().skip(lines.len().saturating_sub(tail.min(MAX_LINES))) {
             let (seconds, nanos) = to_unix_time(env, *at);
@@ -209,8 +214,10 @@ impl LogFollower {
         let end = StreamChunk { bytes: Vec::new(), is_last: true };
         let runs = match container::connect_to_kubelet(env, &self.pod) {
             Ok(runtime) => runtime.container_runs(&self.pod),
-            Err(Unreachable::TimedOut) => return StreamChunk::default(),
-            Err(Unreachable::MachineDown | Unreachable::KubeletDown) => return end,
+            Err(KubeletUnreachableReason::TimedOut) => return StreamChunk::default(),
+            Err(KubeletUnreachableReason::MachineDown | KubeletUnreachableReason::KubeletDown) => {
+                return end;
+            }
         };
         let Some(run) = runs.into_iter().find(|run| run.id == self.run) else { return end };
         let has_ended = matches!(run.state, RunState::Exited { .. });
@@ -222,7 +229,7 @@ impl LogFollower {
         lines.retain(|(at, _)| *at > self.sent_until);
         lines.extend(closing);
         (self.sent_until, self.next) = (env.sim.now(), next);
-        let bytes = self.format.write(env, &lines, usize::MAX);
+        let bytes = self.format.format_tail_lines(env, &lines, usize::MAX);
         StreamChunk { bytes, is_last: has_ended || self.format.bytes_left == 0 }
     }
 }

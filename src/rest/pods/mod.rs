@@ -33,7 +33,7 @@ use crate::{RequestOutcome, RestContext, status_responses};
 pub(crate) use log::LogFollower;
 
 /// Handles an authorized request for `pods/log` or `pods/exec`.
-pub(crate) fn handle(
+pub(crate) fn handle_pod_subresource(
     env: RestContext<'_>,
     route: &ResourceRoute,
 ) -> Result<RequestOutcome, Response> {
@@ -41,8 +41,8 @@ pub(crate) fn handle(
     let pod = object.as_ref().and_then(|object| object.as_kind::<Pod>());
     let pod = pod.ok_or_else(|| status_responses::not_found("pods", &route.name))?;
     if route.subresource == "log" {
-        log::handle(env, pod, &route.query)
+        log::handle_log_request(env, pod, &route.query)
     } else {
-        exec::handle(env, pod, &route.query).map(RequestOutcome::Response)
+        exec::handle_exec_request(env, pod, &route.query).map(RequestOutcome::Response)
     }
 }

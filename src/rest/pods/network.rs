@@ -36,7 +36,7 @@ pub(super) fn connect(
     if is_loopback || host == pod_ip {
         let local = target_endpoint(context.pod, pod_ip, port);
         let address = if is_loopback { "127.0.0.1" } else { host };
-        return deliver(context, address, (local, context.pod.spec.node_name.clone()));
+        return deliver_connection(context, address, (local, context.pod.spec.node_name.clone()));
     }
     if host.split('.').all(|number| number.parse::<u8>().is_ok()) {
         return connect_to_address(context, host, port);
@@ -76,7 +76,7 @@ fn connect_to_address(
     address: &str,
     port: i32,
 ) -> Result<ConnectOutcome, String> {
-    let services = command_inputs::services(context.env);
+    let services = command_inputs::list_stored_services(context.env);
     if let Some(service) = services.iter().find(|service| service.spec.cluster_ip == address) {
         let rules = context.runtime.packet_rules().get(&service.metadata.key());
         // A cluster IP is virtual, so without a proxy rule the connection times out.
@@ -91,7 +91,11 @@ fn connect_to_address(
     // A terminated pod keeps its IP in its status, although a newer pod may have reused it.
     let pod = holders.max_by_key(|pod| pod.metadata.creation_timestamp.map(|created| created.0));
     let pod = pod.ok_or_else(|| format!("the address {address}, which no pod or Service has,"))?;
-    deliver(context, address, (target_endpoint(pod, address, port), pod.spec.node_name.clone()))
+    deliver_connection(
+        context,
+        address,
+        (target_endpoint(pod, address, port), pod.spec.node_name.clone()),
+    )
 }
 
 fn connect_via_service(
@@ -114,13 +118,13 @@ fn connect_via_service(
         return Ok(ConnectOutcome::TimedOut);
     };
     match choose_by_hash(context, endpoints, rules.service.affinity().is_some()) {
-        Some(endpoint) => deliver(context, &spec.cluster_ip, endpoint),
+        Some(endpoint) => deliver_connection(context, &spec.cluster_ip, endpoint),
         None => Ok(ConnectOutcome::Refused(spec.cluster_ip.to_string())),
     }
 }
 
 /// Delivers a connection for `address` to a pod on a node.
-fn deliver(
+fn deliver_connection(
     context: &ExecContext<'_>,
     address: &str,
     (target, node): (TargetEndpoint, Str),

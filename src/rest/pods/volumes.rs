@@ -91,7 +91,7 @@ fn mounted_object(
 ) -> Option<Option<Object>> {
     let (store, pod) = (EtcdReader::new(context.env), context.pod);
     let key = ObjectKey::new(pod.metadata.namespace.as_str(), name);
-    let version = context.env.sim.world().mounted_version(pod, &mount.name, (kind, name));
+    let version = context.env.sim.world().mounted_resource_version(pod, &mount.name, (kind, name));
     let revision = match version {
         Some(0) => return Some(None),
         Some(version) => i64::try_from(version).ok()?,

@@ -20,7 +20,7 @@ pub(super) fn create(
     mut json: Value,
 ) -> Result<WriteRequest, Response> {
     let refuse = |status: Status| response::failure_response(&status, route);
-    request_body::match_url(route, &mut json).map_err(refuse)?;
+    request_body::reconcile_body_with_url(route, &mut json).map_err(refuse)?;
     let warnings = request_body::validate_fields(route, &mut json).map_err(|reason| {
         refuse(Status::new(
             StatusReason::BadRequest,
@@ -28,8 +28,8 @@ pub(super) fn create(
         ))
     })?;
     let mut object = request_body::to_object(route, json).map_err(refuse)?;
-    let mut defaulted = with_defaults(route, &object);
-    managed_fields::update(
+    let mut defaulted = defaulted_object_json(route, &object);
+    managed_fields::update_field_ownership(
         &route.resource.schema,
         None,
         &mut defaulted,
@@ -47,7 +47,7 @@ pub(super) fn build_create_request(object: Object) -> WriteRequest {
 }
 
 /// The object as the field manager sees it: defaulted, with canonical quantities.
-pub(super) fn with_defaults(route: &ResourceRoute, object: &Object) -> Value {
+pub(super) fn defaulted_object_json(route: &ResourceRoute, object: &Object) -> Value {
     let mut defaulted = object.clone();
     defaulted.complete();
     convert::to_served(&route.resource, &defaulted, 0)

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use prova_engine::api::{Kind, Object};
 use prova_engine::kernel::SimTime;
-use prova_engine::wire::api::{ApiCall, DeleteOptions, Propagation, Status, StatusReason};
+use prova_engine::wire::api::{ApiCall, DeleteOptions, DeletionPropagation, Status, StatusReason};
 use prova_engine::wire::external_writes::UpdatedObject;
 use prova_protocol::message::{Request, Response};
 use serde_json::Value;
@@ -27,9 +27,9 @@ pub(super) struct ParsedDeleteOptions {
 
 /// A `resourceVersion` precondition.
 #[derive(Debug)]
-struct ResourceVersion(String);
+struct ResourceVersionPrecondition(String);
 
-impl UpdatedObject for ResourceVersion {
+impl UpdatedObject for ResourceVersionPrecondition {
     fn updated(&self, current: &Object, _: SimTime) -> Result<Object, Status> {
         let (expected, stored) = (&self.0, current.meta().resource_version);
         if *expected == stored.to_string() {
@@ -83,15 +83,15 @@ pub(super) fn parse_delete_options(
     let grace = grace.map_err(|_| bad_request("gracePeriodSeconds must be an integer"))?;
     let orphans = text("orphanDependents").map(|text| text.eq_ignore_ascii_case("true"));
     let propagation = match (text("propagationPolicy").as_deref(), orphans) {
-        (Some("Background"), None) | (None, Some(false)) => Propagation::Background,
-        (Some("Foreground"), None) => Propagation::Foreground,
-        (Some("Orphan"), None) | (None, Some(true)) => Propagation::Orphan,
+        (Some("Background"), None) | (None, Some(false)) => DeletionPropagation::Background,
+        (Some("Foreground"), None) => DeletionPropagation::Foreground,
+        (Some("Orphan"), None) | (None, Some(true)) => DeletionPropagation::Orphan,
         // Source: kubernetes/kubernetes:pkg/registry/{batch/job,core/replicationcontroller}/strategy.go.
         (None, None) if matches!(route.resource.kind, Kind::Job | Kind::ReplicationController) => {
-            Propagation::Orphan
+            DeletionPropagation::Orphan
         }
-        (None, None) => Propagation::Background,
-        (Some(policy), orphans) => return Err(invalid_policy(policy, orphans.is_some())),
+        (None, None) => DeletionPropagation::Background,
+        (Some(policy), orphans) => return Err(invalid_policy_response(policy, orphans.is_some())),
     };
     let preconditions = &body["preconditions"];
     let uid = serde_json::from_value(preconditions["uid"].clone());
@@ -100,14 +100,15 @@ pub(super) fn parse_delete_options(
     let grace_period_seconds = grace.map(|seconds| seconds.min(MAX_GRACE_SECONDS));
     Ok(ParsedDeleteOptions {
         options: DeleteOptions { grace_period_seconds, uid, propagation },
-        precondition: version
-            .map(|version| Arc::new(ResourceVersion(version)) as Arc<dyn UpdatedObject>),
-        dry_run: body["dryRun"][0].as_str().map_or(Ok(false), super::is_dry_run)?,
+        precondition: version.map(|version| {
+            Arc::new(ResourceVersionPrecondition(version)) as Arc<dyn UpdatedObject>
+        }),
+        dry_run: body["dryRun"][0].as_str().map_or(Ok(false), super::parse_dry_run)?,
     })
 }
 
 /// Source: kubernetes/apimachinery:pkg/apis/meta/v1/validation/validation.go `ValidateDeleteOptions`.
-fn invalid_policy(policy: &str, also_orphans: bool) -> Response {
+fn invalid_policy_response(policy: &str, also_orphans: bool) -> Response {
     let reason = if also_orphans {
         format!(
             "Invalid value: {policy:?}: orphanDependents and deletionPropagation cannot be both set"

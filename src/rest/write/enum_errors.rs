@@ -9,7 +9,7 @@ use prova_engine::wire::api::Status;
 use serde_json::Value;
 
 use crate::served_resources::ServedResource;
-use crate::status_responses::{cause, invalid_status};
+use crate::status_responses::{build_status_cause, invalid_status};
 
 /// The fields that may be enums, and whether their supported values are listed alphabetically.
 const FIELDS: [(&str, bool); 11] = [
@@ -49,7 +49,11 @@ pub(super) fn unsupported_value_status(
     };
     let dot = if resource.group.is_empty() { "" } else { "." };
     let kind = format!("{}{dot}{}", resource.kind_name, resource.group);
-    Some(invalid_status(&kind, name, &[cause(reason, &format!("spec{path}"), &message)]))
+    Some(invalid_status(
+        &kind,
+        name,
+        &[build_status_cause(reason, &format!("spec{path}"), &message)],
+    ))
 }
 
 /// The path of the first field in [`FIELDS`] with this value, in decoding order.

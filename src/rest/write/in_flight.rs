@@ -55,7 +55,7 @@ pub fn prepare(env: RestContext<'_>, request: &Request) -> Result<PreparedWrite,
     let prepared = || -> Result<PreparedWrite, Response> {
         let route = resource_routing::resolve(env, request)?;
         let caller = auth::credentials(env, &request.caller)?;
-        let write = super::translate(env, &route, request)?;
+        let write = super::translate_to_api_calls(env, &route, request)?;
         let mut fingerprint = Digest::default();
         fingerprint.fold_content(&(&request.method, &request.target, &caller.0));
         fingerprint.fold_str(&String::from_utf8_lossy(&request.body));
@@ -86,13 +86,13 @@ impl PreparedWrite {
         let calls = std::mem::take(&mut self.write.calls).into();
         let (deadline, deleted) = (sim.now(), Vec::new());
         let mut write = InFlight { prepared: self, calls, cause, sent: None, deadline, deleted };
-        write.send(sim);
+        write.send_next_call(sim);
         write
     }
 }
 
 impl InFlight {
-    fn send(&mut self, sim: &mut Sim<Cluster>) {
+    fn send_next_call(&mut self, sim: &mut Sim<Cluster>) {
         let Some(WriteCall { call, verb_override, updated }) = self.calls.front().cloned() else {
             return;
         };
@@ -152,7 +152,7 @@ impl InFlight {
             }
             Err(status) => return Some(self.complete(sim, RestWriteOutcome::Failure(status))),
         }
-        self.send(sim);
+        self.send_next_call(sim);
         self.poll(sim)
     }
 

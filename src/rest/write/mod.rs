@@ -1,6 +1,6 @@
 //! Translates HTTP write requests into calls to the simulated API server, and the results into responses.
 //!
-//! A write has two stages. [`normalize`] is read-only: it rejects malformed requests and converts the rest to
+//! A write has two stages. [`normalize_for_journal`] is read-only: it rejects malformed requests and converts the rest to
 //! the journaled form. [`prepare`] and [`PreparedWrite::submit`] send that form into the simulation, both
 //! live and in replays.
 //!
@@ -67,7 +67,7 @@ impl WriteCall {
 ///
 /// Errors: the response to a malformed or unauthenticated request. An authenticated but forbidden request
 /// still enters the simulation, where it is audited.
-pub(crate) fn normalize(
+pub(crate) fn normalize_for_journal(
     env: RestContext<'_>,
     route: ResourceRoute,
     request: &Request,
@@ -79,7 +79,7 @@ pub(crate) fn normalize(
     }
     let normalized = with_json_body(env, &route, request).and_then(|normalized| {
         let route = crate::resource_routing::resolve(env, &normalized)?;
-        translate(env, &route, &normalized).map(|_| normalized)
+        translate_to_api_calls(env, &route, &normalized).map(|_| normalized)
     });
     normalized.map_err(|malformed| allowed.err().unwrap_or(malformed))
 }
@@ -142,7 +142,7 @@ fn access_attributes<'a>(route: &'a ResourceRoute, method: &str) -> AccessAttrib
 }
 
 /// Translates a request with a JSON body into API calls.
-fn translate(
+fn translate_to_api_calls(
     env: RestContext<'_>,
     route: &ResourceRoute,
     request: &Request,
@@ -161,14 +161,14 @@ fn translate(
         _ => return Err(method_not_allowed()),
     };
     if let Some(value) = route.query.get("dryRun") {
-        write.dry_run |= is_dry_run(value)?;
+        write.dry_run |= parse_dry_run(value)?;
     }
     write.warnings.splice(..0, route.resource.deprecation_warning(env));
     Ok(write)
 }
 
 /// Source: kubernetes/apimachinery:pkg/apis/meta/v1/validation/validation.go `ValidateDryRun`.
-fn is_dry_run(value: &str) -> Result<bool, Response> {
+fn parse_dry_run(value: &str) -> Result<bool, Response> {
     if value == "All" {
         return Ok(true);
     }

@@ -9,7 +9,7 @@ use prova_i18n::Lang;
 use prova_protocol::message::{JSON, Request, Response};
 use prova_protocol::protobuf;
 use prova_syntax::diagnostic::{Diagnostics, Severity};
-use prova_syntax::render_diagnostics::in_one_line;
+use prova_syntax::render_diagnostics::render_single_line;
 use prova_syntax::source::SourceFiles;
 use prova_syntax::syntax_tree::{self, SyntaxNode};
 use prova_syntax::{text_encoding, yaml};
@@ -82,11 +82,11 @@ pub fn parse_documents(name: &str, bytes: Vec<u8>) -> Result<Vec<Value>, String>
     let id = files.add(name, text_encoding::decode(bytes).text);
     let Some(file) = files.get(id) else { return Ok(Vec::new()) };
     let mut diagnostics = Diagnostics::new();
-    let documents = yaml::read(file, (id, file.whole()), &mut diagnostics);
+    let documents = yaml::parse_yaml_documents(file, (id, file.whole()), &mut diagnostics);
     if let Some(error) =
         diagnostics.iter().find(|diagnostic| diagnostic.severity == Severity::Error)
     {
-        return Err(in_one_line(error, &files, Lang::En));
+        return Err(render_single_line(error, &files, Lang::En));
     }
     Ok(documents
         .iter()
@@ -112,7 +112,10 @@ fn to_json_with_nulls(node: &SyntaxNode) -> Value {
 /// Checks the body's version, kind, namespace and name against the URL, and fills in missing ones.
 ///
 /// Errors: the body is not a JSON object or conflicts with the URL.
-pub(super) fn match_url(route: &ResourceRoute, json: &mut Value) -> Result<(), Status> {
+pub(super) fn reconcile_body_with_url(
+    route: &ResourceRoute,
+    json: &mut Value,
+) -> Result<(), Status> {
     let refuse = |message: String| Err(Status::new(StatusReason::BadRequest, message));
     if !json.is_object() || !(json["metadata"].is_object() || json["metadata"].is_null()) {
         return refuse(decode_error_message(route, "the body and its metadata must be objects"));

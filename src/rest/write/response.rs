@@ -87,7 +87,7 @@ impl RestWriteOutcome {
         }
         match (call.verb(), stored) {
             ("create", Some(stored)) => {
-                RestWriteOutcome::Failure(already_exists(stored.kind(), &stored))
+                RestWriteOutcome::Failure(already_exists_status(stored.kind(), &stored))
             }
             ("create", None) => RestWriteOutcome::Created(object),
             ("delete", _) => RestWriteOutcome::Deleted(object),
@@ -96,7 +96,7 @@ impl RestWriteOutcome {
     }
 }
 
-fn already_exists(kind: Kind, stored: &Object) -> Status {
+fn already_exists_status(kind: Kind, stored: &Object) -> Status {
     let dot = if kind.group().is_empty() { "" } else { "." };
     let (plural, group, name) = (kind.plural(), kind.group(), &stored.meta().name);
     let message = format!("{plural}{dot}{group} \"{name}\" already exists");
@@ -215,7 +215,7 @@ fn render(
             Response::json(200, &list)
         }
         RestWriteOutcome::Token(claims) => {
-            Response::json(201, &token_request(route, claims, at, time_offset))
+            Response::json(201, &render_token_request(route, claims, at, time_offset))
         }
         RestWriteOutcome::Accepted => {
             let mut status = success;
@@ -226,7 +226,7 @@ fn render(
     }
 }
 
-fn token_request(
+fn render_token_request(
     route: &ResourceRoute,
     claims: &TokenClaims,
     at: SimTime,

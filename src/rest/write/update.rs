@@ -14,11 +14,11 @@ use prova_protocol::schema::Schema;
 use prova_protocol::{merge_patch, strategic_merge};
 use serde_json::{Value, json};
 
-use super::create::{self, copy_managed_fields, field_manager, with_defaults};
+use super::create::{self, copy_managed_fields, defaulted_object_json, field_manager};
 use super::request_body::{self, APPLY_PATCH, JSON_PATCH, MERGE_PATCH, STRATEGIC_MERGE_PATCH};
 use super::{WriteCall, WriteRequest, bad_request, response};
 use crate::resource_routing::ResourceRoute;
-use crate::status_responses::{self, cause, invalid_status};
+use crate::status_responses::{self, build_status_cause, invalid_status};
 use crate::{RestContext, auth, convert};
 
 /// Kinds that `PUT` creates when they are missing.
@@ -54,7 +54,7 @@ enum UpdateBody {
 
 /// A change of one object or subresource.
 #[derive(Debug)]
-struct Update {
+struct ObjectUpdateRequest {
     route: ResourceRoute,
     change: UpdateBody,
     /// The ReplicaSets or ControllerRevisions of a workload.
@@ -72,8 +72,9 @@ pub(super) fn update(
     let change = parse_update_body(route, content_type, json)?;
     let current = env.sim.world().find(route.resource.kind, &route.key());
     let workload = current.as_ref().filter(|_| subresource.is_empty());
-    let revisions = workload.map(|workload| revisions(env, workload)).unwrap_or_default();
-    let update = Update { route: route.clone(), change, revisions };
+    let revisions =
+        workload.map(|workload| list_workload_revisions(env, workload)).unwrap_or_default();
+    let update = ObjectUpdateRequest { route: route.clone(), change, revisions };
     // An unauthorized caller must not learn whether the object exists, so let the API server reject the
     // update.
     let may_create = || {
@@ -109,7 +110,7 @@ pub(super) fn update(
     Ok(WriteRequest { calls: vec![call], dry_run: false, warnings })
 }
 
-fn revisions(env: RestContext<'_>, workload: &Object) -> Vec<Object> {
+fn list_workload_revisions(env: RestContext<'_>, workload: &Object) -> Vec<Object> {
     let kind = if workload.kind() == Kind::Deployment {
         Kind::ReplicaSet
     } else if matches!(workload.kind(), Kind::DaemonSet | Kind::StatefulSet) {
@@ -147,7 +148,10 @@ fn parse_update_body(
     mut json: Value,
 ) -> Result<UpdateBody, Response> {
     let invalid = |reason: &str, field: &str, message: &str| {
-        Err(status_responses::invalid("PatchOptions.meta.k8s.io", &[cause(reason, field, message)]))
+        Err(status_responses::invalid_object_response(
+            "PatchOptions.meta.k8s.io",
+            &[build_status_cause(reason, field, message)],
+        ))
     };
     if content_type == APPLY_PATCH {
         if route.query.get("fieldManager").is_none_or(str::is_empty) {
@@ -176,7 +180,7 @@ fn parse_update_body(
     }
     let is_full_object = content_type == APPLY_PATCH || content_type == JSON;
     if is_full_object && route.subresource != "scale" {
-        request_body::match_url(route, &mut json)
+        request_body::reconcile_body_with_url(route, &mut json)
             .map_err(|status| response::failure_response(&status, route))?;
     }
     Ok(match content_type {
@@ -194,7 +198,7 @@ fn parse_update_body(
     })
 }
 
-impl UpdatedObject for Update {
+impl UpdatedObject for ObjectUpdateRequest {
     fn updated(&self, current: &Object, now: SimTime) -> Result<Object, Status> {
         let route = &self.route;
         let live = convert::to_served(&route.resource, current, 0);
@@ -203,13 +207,18 @@ impl UpdatedObject for Update {
         let mut object = request_body::to_object(route, desired)?;
         if object.meta().resource_version == 0 && matches!(route.resource.kind, Kind::Custom(_)) {
             let detail = "Invalid value: 0: must be specified for an update";
-            let cause = cause("FieldValueInvalid", "metadata.resourceVersion", detail);
+            let cause = build_status_cause("FieldValueInvalid", "metadata.resourceVersion", detail);
             return Err(invalid_status(&route.resource.qualified_name(), &route.name, &[cause]));
         }
-        let mut defaulted = with_defaults(route, &object);
-        if !matches!(self.change, UpdateBody::Apply(_)) && self.is_tracked(&live) {
+        let mut defaulted = defaulted_object_json(route, &object);
+        if !matches!(self.change, UpdateBody::Apply(_)) && self.should_record_manager(&live) {
             let schema = &route.resource.schema;
-            managed_fields::update(schema, Some(&live), &mut defaulted, &field_manager(route, now));
+            managed_fields::update_field_ownership(
+                schema,
+                Some(&live),
+                &mut defaulted,
+                &field_manager(route, now),
+            );
             copy_managed_fields(&mut object, &defaulted);
         }
         let is_unchanged = without_manager_times(defaulted) == without_manager_times(live);
@@ -217,12 +226,12 @@ impl UpdatedObject for Update {
     }
 }
 
-impl Update {
+impl ObjectUpdateRequest {
     /// Whether an update records its field manager. A `Scale` inherits only the `managedFields` entries that
     /// own the replica count, and an object without entries is not tracked until it is first applied.
     ///
     /// Source: kubernetes/apimachinery:pkg/util/managedfields/{scalehandler,internal/skipnonapplied}.go.
-    fn is_tracked(&self, live: &Value) -> bool {
+    fn should_record_manager(&self, live: &Value) -> bool {
         let owns_replicas = |entry: &Value| {
             let steps = self.replicas_path().split('.').filter(|step| !step.is_empty());
             !steps.fold(&entry["fieldsV1"], |set, step| &set[format!("f:{step}")]).is_null()
@@ -248,7 +257,7 @@ impl Update {
             | UpdateBody::Merge(_)
             | UpdateBody::StrategicMerge(_) => self.apply_patch(&route.resource.schema, live)?,
         };
-        request_body::match_url(route, &mut desired)?;
+        request_body::reconcile_body_with_url(route, &mut desired)?;
         let warnings = request_body::validate_fields(route, &mut desired).map_err(|detail| {
             if matches!(self.change, UpdateBody::Replace(_)) {
                 Status::new(
@@ -334,7 +343,7 @@ impl Update {
         let mut partial = steps.fold(Value::from(replicas), |inner, step| json!({step: inner}));
         let mut scaled = live.clone();
         if matches!(self.change, UpdateBody::Apply(_)) {
-            request_body::match_url(&self.route, &mut partial)?;
+            request_body::reconcile_body_with_url(&self.route, &mut partial)?;
             scaled = self.apply(Some(live), &partial, now)?;
         } else {
             merge_patch::apply(&mut scaled, &partial);
@@ -349,7 +358,7 @@ impl Update {
 
     fn invalid_field_status(&self, field: &str, detail: &str) -> Status {
         let (kind, name) = (&self.route.resource.kind_name, &self.route.name);
-        invalid_status(kind, name, &[cause("FieldValueInvalid", field, detail)])
+        invalid_status(kind, name, &[build_status_cause("FieldValueInvalid", field, detail)])
     }
 }
 

@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use crate::api::Object;
-use crate::kernel::{Chunks, SimTime};
-use crate::scenario::insert_source_entry::with_entries;
+use crate::kernel::{ChunkedList, SimTime};
+use crate::scenario::insert_source_entry::append_list_entries;
 use crate::scenario::steps::Action;
 
 /// An action that the user performs at the current position in the timeline.
@@ -37,7 +37,7 @@ type TimedAction = (SimTime, Arc<UserAction>);
 /// an action.
 #[derive(Clone, Debug, Default)]
 pub struct UserActions {
-    list: Chunks<TimedAction, 64>,
+    list: ChunkedList<TimedAction, 64>,
 }
 
 impl UserActions {
@@ -97,7 +97,7 @@ impl UserActions {
         let step = |(at, action): (SimTime, &UserAction)| {
             format!("(at: \"{}\", do: {})", format_seconds(at), action.words)
         };
-        with_entries(scenario, "steps", all.into_iter().map(step))
+        append_list_entries(scenario, "steps", all.into_iter().map(step))
     }
 }
 

@@ -31,7 +31,7 @@ pub enum ClientOutput {
 
 /// The open requests of all clients.
 #[derive(Debug, Default)]
-pub struct Clients {
+pub struct OpenClientRequests {
     time_offset: i64,
     /// New and blocked requests, oldest first.
     queued: Vec<(u64, Request)>,
@@ -44,14 +44,14 @@ pub struct Clients {
     branches: Vec<Timeline>,
 }
 
-impl Clients {
+impl OpenClientRequests {
     /// Sets the offset added to every timestamp in a response.
     pub const fn set_time_offset(&mut self, seconds: i64) {
         self.time_offset = seconds;
     }
 
     /// Queues a request with a caller-assigned ID.
-    pub fn accept(&mut self, id: u64, request: Request) {
+    pub fn enqueue_request(&mut self, id: u64, request: Request) {
         self.queued.push((id, request));
     }
 
@@ -78,10 +78,10 @@ impl Clients {
     pub fn poll(&mut self, timeline: &mut Timeline, is_paused: bool) -> Vec<(u64, ClientOutput)> {
         let mut outputs = Vec::new();
         if std::mem::take(&mut self.is_rewound) || timeline.cursor().step < self.step {
-            self.end_all(&mut outputs);
+            self.close_all_after_rewind(&mut outputs);
         }
         for (id, request) in std::mem::take(&mut self.queued) {
-            match prova_rest::handle(timeline.run().rest_env(self.time_offset), &request) {
+            match prova_rest::handle(timeline.run().rest_context(self.time_offset), &request) {
                 RequestOutcome::Response(response) => {
                     outputs.push((id, ClientOutput::Response(response)))
                 }
@@ -97,7 +97,7 @@ impl Clients {
                     outputs.push((id, ClientOutput::Response(ended)));
                 }
                 RequestOutcome::Write(write) => {
-                    let action = self.write(timeline, &write, is_paused);
+                    let action = self.journal_and_run_write(timeline, &write, is_paused);
                     self.writes.insert(id, action);
                     self.poll_writes(timeline, &mut outputs);
                 }
@@ -110,7 +110,12 @@ impl Clients {
     }
 
     /// Journals a write and runs until it completes. Returns the index of its user action.
-    fn write(&mut self, timeline: &mut Timeline, request: &Request, is_paused: bool) -> usize {
+    fn journal_and_run_write(
+        &mut self,
+        timeline: &mut Timeline,
+        request: &Request,
+        is_paused: bool,
+    ) -> usize {
         self.branches.extend(timeline.drop_later_actions());
         let step = SendRequest::of(request);
         let (action, words) = (timeline.actions().len(), step.written());
@@ -137,7 +142,7 @@ impl Clients {
     }
 
     fn poll_streams(&mut self, timeline: &Timeline, outputs: &mut Vec<(u64, ClientOutput)>) {
-        let env = timeline.run().rest_env(self.time_offset);
+        let env = timeline.run().rest_context(self.time_offset);
         self.streams.retain(|id, stream| {
             let chunk = stream.poll(env);
             if !chunk.bytes.is_empty() {
@@ -152,7 +157,7 @@ impl Clients {
 
     /// After a rewind, ends watches with 410 so that clients relist, and drops the connections of in-flight
     /// writes, which belong to the abandoned branch.
-    fn end_all(&mut self, outputs: &mut Vec<(u64, ClientOutput)>) {
+    fn close_all_after_rewind(&mut self, outputs: &mut Vec<(u64, ClientOutput)>) {
         for (id, stream) in std::mem::take(&mut self.streams).iter() {
             outputs.extend([(*id, ClientOutput::Data(stream.expire())), (*id, ClientOutput::End)]);
         }

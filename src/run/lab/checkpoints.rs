@@ -43,7 +43,7 @@ impl Checkpoints {
     }
 
     /// Takes a checkpoint if enough steps have passed since the last one.
-    pub(super) fn take_if_due(&mut self, run: &Run) {
+    pub(super) fn capture_if_due(&mut self, run: &Run) {
         let last = self.later.last().unwrap_or(&self.first).steps();
         if run.steps() < last + self.spacing {
             return;

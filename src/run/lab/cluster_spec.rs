@@ -34,7 +34,7 @@ pub fn build_cluster_spec(plan: &Plan) -> ClusterSpec {
             .nodes
             .iter()
             .map(|machine| NodeSpec {
-                joins_later: joins_later(plan, &machine.name),
+                joins_later: is_late_joining_machine(plan, &machine.name),
                 ..node_spec(machine)
             })
             .chain(cluster.groups.iter().flat_map(|group| group.spares.iter().map(spare_node_spec)))
@@ -86,7 +86,7 @@ fn group_spec(plan: &GroupPlan) -> GroupSpec {
 }
 
 /// Whether a machine starts powered off and joins the cluster when powered on.
-fn joins_later(plan: &Plan, name: &str) -> bool {
+fn is_late_joining_machine(plan: &Plan, name: &str) -> bool {
     let mut first = plan.steps.iter().take_while(|step| step.at == SimTime::ZERO);
     first.any(|step| {
         let Action::Crash(crash) = &step.action.value else { return false };
@@ -209,7 +209,7 @@ fn traffic_spec(plan: &Plan, config: &Traffic) -> TrafficSpec {
             (service_key(&config.service.value), url)
         }
     };
-    let url = url.map(|url| Url { headers: headers(config), ..url });
+    let url = url.map(|url| Url { headers: lowercase_request_headers(config), ..url });
     let from = match (&config.via, config.from.as_ref().map(|from| &from.value)) {
         (Some(node), _) => ClientLocation::OutsideAt(node.value.as_str().into()),
         (None, Some(FaultTarget::Node(name))) => ClientLocation::Node(name.value.as_str().into()),
@@ -236,7 +236,7 @@ fn traffic_spec(plan: &Plan, config: &Traffic) -> TrafficSpec {
 }
 
 /// The request headers, with names in lowercase.
-fn headers(config: &Traffic) -> Vec<(Str, Str)> {
+fn lowercase_request_headers(config: &Traffic) -> Vec<(Str, Str)> {
     let all = config.headers.iter();
     all.map(|(name, value)| (name.to_ascii_lowercase().into(), value.into())).collect()
 }

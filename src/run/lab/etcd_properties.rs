@@ -2,7 +2,7 @@
 
 use crate::kernel::{SimTime, Span};
 use crate::observe::{
-    BrokenProperty, EtcdChecks, Evidence, InvariantViolation, Observation, Situation,
+    EtcdChecks, Evidence, InvariantViolation, Observation, PropertyViolation, Situation,
 };
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::{EtcdState, Holds, Predicate};
@@ -34,7 +34,7 @@ impl Run {
     }
 
     /// The etcd property violations so far, in order.
-    pub fn broken_properties(&self) -> &[BrokenProperty] {
+    pub fn broken_properties(&self) -> &[PropertyViolation] {
         self.etcd_checks().map_or(&[], EtcdChecks::violations)
     }
 
@@ -45,7 +45,7 @@ impl Run {
 
     /// Leadership statistics since `from`, or `None` if the etcd checks are disabled.
     pub fn leader_stability(&self, from: SimTime) -> Option<LeaderStability> {
-        let (campaigns, elections) = self.etcd_checks()?.elections_since(from);
+        let (campaigns, elections) = self.etcd_checks()?.election_counts_since(from);
         let periods = self.seen()?.metrics.leaderless_until(self.now());
         let leaderless = periods.map(|(since, span)| (since + span).since(since.max(from))).sum();
         Some(LeaderStability { campaigns, elections, leaderless })
@@ -58,7 +58,7 @@ pub(super) fn plan_needs_checks(plan: &Plan) -> bool {
     let is_about_etcd =
         |(leaf, _): (&Predicate, bool)| matches!(leaf, Predicate::Holds(_) | Predicate::Etcd(_));
     plan.is_etcd_alone()
-        || has_bug(plan)
+        || has_injected_etcd_bug(plan)
         || plan.steps.iter().any(|step| needs_checks(&step.action.value))
         || leaf_predicates(plan).into_iter().any(is_about_etcd)
 }
@@ -67,10 +67,10 @@ pub(super) fn plan_needs_checks(plan: &Plan) -> bool {
 pub(super) fn lease_read_setting(plan: &Plan) -> Option<&'static str> {
     let is_set =
         plan.cluster.settings.get("etcd.raft.read_only").is_some_and(|value| value == "lease");
-    (is_set && !has_bug(plan)).then_some("raft.read_only=lease")
+    (is_set && !has_injected_etcd_bug(plan)).then_some("raft.read_only=lease")
 }
 
-fn has_bug(plan: &Plan) -> bool {
+fn has_injected_etcd_bug(plan: &Plan) -> bool {
     plan.cluster.settings.get("etcd.bug").is_some_and(|name| !["", "none"].contains(&name.as_str()))
 }
 
@@ -86,7 +86,7 @@ fn exceeds_fault_model(action: &Action) -> bool {
 fn is_scenario_induced(run: &Run) -> bool {
     let planned = run.plan().steps.iter().map(|step| &step.action.value);
     let typed = run.actions().iter().map(|(_, entry)| &entry.action);
-    has_bug(run.plan()) || planned.chain(typed).any(exceeds_fault_model)
+    has_injected_etcd_bug(run.plan()) || planned.chain(typed).any(exceeds_fault_model)
 }
 
 /// Returns the plan's leaf predicates (those other than `all`, `any` and `not`), each paired with whether it
@@ -152,7 +152,7 @@ pub(super) fn verdict_causes(run: &Run) -> Vec<(VerdictStatus, VerdictCause)> {
         .broken_properties()
         .iter()
         .filter(|broken| is_scenario_induced || broken.excuse.is_some());
-    let status = |broken: &BrokenProperty| {
+    let status = |broken: &PropertyViolation| {
         if is_expected || broken.excuse.is_some() {
             VerdictStatus::Passed
         } else {
@@ -178,7 +178,7 @@ pub(super) fn evaluate_state(state: EtcdState, observation: &Observation) -> Eva
 }
 
 /// Describes the evidence for a violated property.
-pub fn describe_violation(broken: &BrokenProperty, lang: Lang) -> String {
+pub fn describe_violation(broken: &PropertyViolation, lang: Lang) -> String {
     macro_rules! by_name {
         ($($name:ident)+) => { match broken.evidence { $(Evidence::$name => ViolationDetail::$name,)+ } };
     }

@@ -156,12 +156,12 @@ impl UnhealthyReason {
 ///
 /// In a plan with steps, a container may have been killed once on purpose, so only a second restart counts.
 pub fn unhealthy_objects(run: &Run) -> OrderedMap<(Kind, ObjectKey), UnhealthyReason> {
-    unhealthy_and_exempt(run).0
+    find_unhealthy_and_exempt(run).0
 }
 
 /// Returns the unhealthy objects, and separately those that are exempt because they were already unhealthy in
 /// the initial cluster dump.
-pub(super) fn unhealthy_and_exempt(
+pub(super) fn find_unhealthy_and_exempt(
     run: &Run,
 ) -> (OrderedMap<ObjectId, UnhealthyReason>, Vec<ObjectId>) {
     let Some(observation) = run.seen() else { return Default::default() };
@@ -201,7 +201,8 @@ pub(super) fn unhealthy_and_exempt(
             .entry(root_owner(pod, model))
             .or_insert(UnhealthyReason::Unnoticed(pod.metadata.key()));
     }
-    let exempt = dump_baseline::exempt_preexisting(&mut found, plan, (model, &unresponsive));
+    let exempt =
+        dump_baseline::remove_preexisting_failures(&mut found, plan, (model, &unresponsive));
     (found, exempt)
 }
 
@@ -236,9 +237,10 @@ fn check_pod(
     }
     let all = &pod.status.container_statuses;
     let restarted = all.iter().any(|container| {
-        container.restart_count >= min_restarts && restarted_recently(container, now)
+        container.restart_count >= min_restarts && has_restarted_recently(container, now)
     });
-    (restarted || ended && is_replaced_early(pod, now)).then_some(UnhealthyReason::Again(key))
+    (restarted || ended && is_replacement_too_young(pod, now))
+        .then_some(UnhealthyReason::Again(key))
 }
 
 /// Whether a pod is blocked by a non-transient problem.
@@ -257,15 +259,15 @@ fn is_blocked(pod: &Pod) -> bool {
 }
 
 /// Whether a container has restarted and has not yet run for longer than it did before the restart.
-fn restarted_recently(container: &ContainerStatus, now: SimTime) -> bool {
+fn has_restarted_recently(container: &ContainerStatus, now: SimTime) -> bool {
     let ContainerState { running: Some(runs), .. } = &container.state else { return false };
     let Some(end) = &container.last_state.terminated else { return false };
     let before = end.finished_at.0.since(end.started_at.0);
-    now.since(runs.started_at.0) <= with_margin(before)
+    now.since(runs.started_at.0) <= add_run_time_margin(before)
 }
 
 /// Whether the replacement for a terminated pod has not yet run for longer than the terminated pod did.
-fn is_replaced_early(pod: &Pod, now: SimTime) -> bool {
+fn is_replacement_too_young(pod: &Pod, now: SimTime) -> bool {
     let ends = pod
         .status
         .container_statuses
@@ -273,11 +275,11 @@ fn is_replaced_early(pod: &Pod, now: SimTime) -> bool {
         .filter_map(|container| container.state.terminated.as_ref());
     let Some(end) = ends.map(|end| end.finished_at.0).max() else { return false };
     let lived = pod.status.start_time.map_or(Span::ZERO, |start| end.since(start.0));
-    now.since(end) <= with_margin(lived)
+    now.since(end) <= add_run_time_margin(lived)
 }
 
 /// Adds a margin, since run times vary.
-fn with_margin(before: Span) -> Span {
+fn add_run_time_margin(before: Span) -> Span {
     before + before / 8 + Span::secs(1)
 }
 
@@ -414,7 +416,7 @@ fn has_no_endpoints<'m>(service: &'m Service, index: &FinalStateIndex<'m>) -> bo
     if service.spec.selector.is_empty() || model.ready_endpoints(&service.metadata.key()) > 0 {
         return false;
     }
-    let mut backends = index.selected_by(service).peekable();
+    let mut backends = index.objects_selected_by(service).peekable();
     backends.peek().is_none() || backends.any(should_have_pods)
 }
 
@@ -424,7 +426,7 @@ fn find_closed_port<'m>(
     service: &'m Service,
     index: &FinalStateIndex<'m>,
 ) -> Option<i32> {
-    let pods = index.selected_by(service).filter_map(Pod::of).map(AsRef::as_ref);
+    let pods = index.objects_selected_by(service).filter_map(Pod::of).map(AsRef::as_ref);
     let mut pods = pods.filter(|pod: &&Pod| pod.is_ready());
     let first = pods.next()?;
     let pods: Vec<&Pod> = std::iter::once(first).chain(pods).collect();

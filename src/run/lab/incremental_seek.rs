@@ -54,7 +54,7 @@ pub struct PredicateSearch {
 
 impl PredicateSearch {
     /// Evaluates the predicate and returns the cost in steps.
-    fn evaluate(&mut self, run: &Run) -> u64 {
+    fn evaluate_and_return_cost(&mut self, run: &Run) -> u64 {
         let Some(observation) =
             run.seen().filter(|observation| self.last_change != Some(observation.changes()))
         else {
@@ -242,7 +242,7 @@ impl Timeline {
         }
         let mut left = steps;
         while search.target.is_none() {
-            left = left.saturating_sub(search.evaluate(&self.cursor));
+            left = left.saturating_sub(search.evaluate_and_return_cost(&self.cursor));
             let found = search.found.filter(|_| search.first);
             if found.is_some() || !self.forward() {
                 let target = search.found.map(|found| SeekTarget::Step(found.step));
@@ -267,7 +267,8 @@ impl Timeline {
         let candidate = [self.known(), &self.cursor].into_iter().find(is_usable);
         let checkpoint = self.checkpoints.last_matching(|run| run.now() <= to);
         let nearest = candidate.filter(|candidate| candidate.steps() >= checkpoint.steps());
-        let run = nearest.map_or_else(|| self.with_actions(checkpoint.clone()), Run::clone);
+        let run =
+            nearest.map_or_else(|| self.sync_checkpoint_actions(checkpoint.clone()), Run::clone);
         TimelinePreview { run, to }
     }
 }

@@ -117,7 +117,7 @@ impl DependencyIndex {
         found
     }
 
-    fn edge_at(&self, number: usize) -> SimTime {
+    fn window_edge_time(&self, number: usize) -> SimTime {
         self.edges.get(number).map_or(SimTime::MAX, |(at, ..)| *at)
     }
 }
@@ -131,7 +131,7 @@ impl ExpectationEvaluator {
         ExpectationEvaluator {
             cases,
             edges_passed: 0,
-            next_edge: index.edge_at(0),
+            next_edge: index.window_edge_time(0),
             position: 0,
             evaluations: 0,
             index,
@@ -152,8 +152,9 @@ impl ExpectationEvaluator {
             for entry in entries {
                 for (number, watch, leaf) in self.index.affected_leaves(entry, observation) {
                     let case = &mut self.cases[number];
-                    if case.is_watching()
-                        && case.predicates[watch].leaves[leaf].on_entry(entry, &observation.model)
+                    if case.is_open_and_undecided()
+                        && case.predicates[watch].leaves[leaf]
+                            .apply_journal_entry(entry, &observation.model)
                     {
                         stale.push(number);
                     }
@@ -169,9 +170,9 @@ impl ExpectationEvaluator {
         }
         self.position = observation.journal().position();
         // `Run` has already processed the boundaries before the event, but other callers may not have.
-        self.advance(now, observation);
+        self.process_due_window_edges(now, observation);
         for number in stale {
-            if self.cases[number].is_watching() {
+            if self.cases[number].is_open_and_undecided() {
                 self.evaluations += 1;
                 self.cases[number].evaluate(now, observation);
             }
@@ -180,13 +181,13 @@ impl ExpectationEvaluator {
 
     /// Opens and closes the expectation time windows that start or end before the events at time `next`.
     #[inline]
-    pub(super) fn advance(&mut self, next: SimTime, observation: &Observation) {
+    pub(super) fn process_due_window_edges(&mut self, next: SimTime, observation: &Observation) {
         while self.next_edge <= next {
             let Some(&(_, edge, number)) = self.index.edges.get(self.edges_passed) else { return };
             self.evaluations += 1;
             self.cases[number].on_window_boundary(edge, observation);
             self.edges_passed += 1;
-            self.next_edge = self.index.edge_at(self.edges_passed);
+            self.next_edge = self.index.window_edge_time(self.edges_passed);
         }
     }
 
@@ -194,7 +195,7 @@ impl ExpectationEvaluator {
     pub fn verdict(&self, end: SimTime, observation: &Observation) -> Vec<ExpectationOutcome> {
         let mut judge = self.clone();
         judge.look(end, observation);
-        judge.advance(end + Span::nanos(1), observation);
+        judge.process_due_window_edges(end + Span::nanos(1), observation);
         judge.cases.iter().map(|case| case.outcome(end, observation)).collect()
     }
 

@@ -8,7 +8,7 @@ use prova_protocol::message::{Request, Response};
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::kernel::{SimTime, Span};
 
-use super::api_clients::{ClientOutput, Clients};
+use super::api_clients::{ClientOutput, OpenClientRequests};
 use super::timeline::Timeline;
 
 /// The request timeout. Source: kubernetes/apiserver:pkg/server/config.go `RequestTimeout`.
@@ -33,7 +33,7 @@ pub enum KubectlProgress {
 #[derive(Debug)]
 pub struct KubectlSession {
     invocation: Invocation,
-    clients: Clients,
+    clients: OpenClientRequests,
     state: SessionState,
     /// The ID of the last request.
     last_request: u64,
@@ -61,7 +61,7 @@ impl KubectlSession {
     pub fn new(args: &[String]) -> Result<KubectlSession, String> {
         Ok(KubectlSession {
             invocation: Invocation::new(args)?,
-            clients: Clients::default(),
+            clients: OpenClientRequests::default(),
             state: SessionState::Ready(IoReply::Start),
             last_request: 0,
             stream: None,
@@ -134,7 +134,7 @@ impl KubectlSession {
 
     fn send(&mut self, request: Request, now: SimTime) -> SessionState {
         self.last_request += 1;
-        self.clients.accept(self.last_request, request);
+        self.clients.enqueue_request(self.last_request, request);
         SessionState::Sent(now + REQUEST_TIMEOUT)
     }
 

@@ -6,16 +6,16 @@ use std::sync::Arc;
 use crate::cluster::BuildError;
 use crate::kernel::SimTime;
 use crate::scenario::expect::predicate::Predicate;
-use crate::scenario::insert_source_entry::with_entries;
+use crate::scenario::insert_source_entry::append_list_entries;
 use crate::scenario::plan::Plan;
 
-use super::predicate_across_seeds::{RunsBySeed, SeedLine};
+use super::predicate_across_seeds::{MultiSeedEvaluation, SeedPredicateIntervals};
 use super::run::{Run, RunOptions};
 use super::timeline::Timeline;
 
 /// One user action.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Entry {
+pub struct UserActionEntry {
     /// The time at which the action takes effect.
     pub at: SimTime,
     /// The action in scenario syntax.
@@ -25,12 +25,12 @@ pub struct Entry {
 /// A copy of [`Timeline::actions`], sorted by time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Journal {
-    entries: Vec<Entry>,
+    entries: Vec<UserActionEntry>,
 }
 
 impl Journal {
     /// The actions.
-    pub fn entries(&self) -> &[Entry] {
+    pub fn entries(&self) -> &[UserActionEntry] {
         &self.entries
     }
 
@@ -41,9 +41,10 @@ impl Journal {
 
     /// Appends the actions to a scenario's steps. Returns `None` if the text is not a scenario.
     pub fn written_into(&self, scenario: &str) -> Option<String> {
-        let step =
-            |entry: &Entry| format!("(at: \"{}ns\", do: {})", entry.at.as_nanos(), entry.words);
-        with_entries(scenario, "steps", self.entries.iter().map(step))
+        let step = |entry: &UserActionEntry| {
+            format!("(at: \"{}ns\", do: {})", entry.at.as_nanos(), entry.words)
+        };
+        append_list_entries(scenario, "steps", self.entries.iter().map(step))
     }
 }
 
@@ -52,23 +53,23 @@ impl Timeline {
     #[doc(hidden)]
     pub fn journal(&self) -> Journal {
         let all = self.actions().iter();
-        let mut entries: Vec<Entry> =
-            all.map(|(at, action)| Entry { at, words: action.words.clone() }).collect();
+        let mut entries: Vec<UserActionEntry> =
+            all.map(|(at, action)| UserActionEntry { at, words: action.words.clone() }).collect();
         entries.sort_by_key(|entry| entry.at);
         Journal { entries }
     }
 }
 
-/// Runs [`RunsBySeed`] to completion.
+/// Runs [`MultiSeedEvaluation`] to completion.
 ///
 /// Errors: the cluster cannot be built.
-pub fn strip(
+pub fn evaluate_across_seeds(
     plan: &Arc<Plan>,
     predicate: &Predicate,
     seeds: RangeInclusive<u64>,
-) -> Result<Vec<SeedLine>, BuildError> {
+) -> Result<Vec<SeedPredicateIntervals>, BuildError> {
     let run = Run::new(plan.clone(), RunOptions::default())?;
-    let mut runs = RunsBySeed::begin(&run, predicate, seeds);
+    let mut runs = MultiSeedEvaluation::begin(&run, predicate, seeds);
     loop {
         if let Some(lines) = runs.go_on(u64::MAX)? {
             return Ok(lines);

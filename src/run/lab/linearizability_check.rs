@@ -111,7 +111,7 @@ fn parse_read_value<'h>(read: &RangeRequest, text: &'h str, key: &str) -> Option
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::wire::etcdctl_commands::{Etcdctl, EtcdctlRequest};
+    use crate::wire::etcdctl_commands::{EtcdctlCommandLine, EtcdctlRequest};
 
     /// Each entry is (command, start, end, response). The response `!` is an error.
     fn is_linearizable(history: &[(&str, u64, u64, &str)]) -> bool {
@@ -127,7 +127,7 @@ mod tests {
         let history: Vec<EtcdctlOperation> = history.iter().map(operation).collect();
         let request = |op: &EtcdctlOperation| match op
             .command
-            .parse::<Etcdctl>()
+            .parse::<EtcdctlCommandLine>()
             .map(|parsed| parsed.request)
         {
             Ok(EtcdctlRequest::Plain(request)) => request,

@@ -61,7 +61,7 @@ pub(crate) mod verdict;
 
 pub use action_journal::{UserAction, UserActions};
 #[doc(hidden)]
-pub use api_clients::{ClientOutput, Clients};
+pub use api_clients::{ClientOutput, OpenClientRequests};
 pub use cluster_spec::build_cluster_spec;
 pub use digest_recording::{
     CHECKPOINT_EVERY, Checkpoint, DigestDivergence, DigestRecording, checkpoint, first_difference,
@@ -83,20 +83,22 @@ pub use judge::{ExpectationEvaluator, ExpectationFailure, ExpectationOutcome};
 #[doc(hidden)]
 pub use kubectl_session::{KubectlProgress, KubectlSession};
 #[doc(hidden)]
-pub use legacy_wrappers::{Entry, Journal, strip};
+pub use legacy_wrappers::{Journal, UserActionEntry, evaluate_across_seeds};
 pub use operating_cost::OperatingCost;
 pub use parallel_map::each;
 #[doc(hidden)]
 pub use parallel_map::running_seed;
-pub use predicate_across_seeds::{RunsBySeed, SeedLine};
-pub use predicate_evaluation::{check_access, event_matches, holds, policy_of, rule_target};
+pub use predicate_across_seeds::{MultiSeedEvaluation, SeedPredicateIntervals};
+pub use predicate_evaluation::{
+    build_rbac_policy, check_access, event_matches, holds, parse_rbac_target,
+};
 pub use run::{Run, RunOptions, RunReport};
 pub use shrink::shrink;
 pub use state_diff::{
     ObjectDiffKind as FieldDifference, ObjectDifference, compare, differing_fields,
 };
-pub use sweep::{DistributionSummary, Sample, SweepResult, quantiles, sweep};
-pub use sweep_measurements::{MEASURES, SweepMeasure, measure};
+pub use sweep::{DistributionSummary, Sample, SweepResult, summarize_distribution, sweep};
+pub use sweep_measurements::{MEASURES, SweepMeasure, find_measure_by_name};
 pub use timeline::{MarkKind, TimeMarker, Timeline, TimelinePosition};
 #[doc(hidden)]
 pub use verdict::expectation_subject::narrow_to_deciding_part;

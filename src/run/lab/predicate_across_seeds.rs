@@ -17,7 +17,7 @@ use super::run::{Run, RunOptions};
 
 /// The intervals during which a predicate held for one seed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SeedLine {
+pub struct SeedPredicateIntervals {
     /// The seed.
     pub seed: u64,
     /// The (start, end) intervals in which the predicate held, in time order.
@@ -26,44 +26,55 @@ pub struct SeedLine {
 
 /// An in-progress evaluation of one predicate over many seeds.
 #[derive(Debug)]
-pub struct RunsBySeed {
+pub struct MultiSeedEvaluation {
     plan: Arc<Plan>,
     actions: UserActions,
     predicate: Predicate,
     waiting: VecDeque<u64>,
     /// The runs in progress. There is at most one per thread.
     running: Vec<SeedRun>,
-    lines: Vec<SeedLine>,
+    lines: Vec<SeedPredicateIntervals>,
 }
 
 #[derive(Debug)]
 struct SeedRun {
     run: Run,
-    line: SeedLine,
+    line: SeedPredicateIntervals,
     since: Option<SimTime>,
     last_change: Option<u64>,
     finished: bool,
 }
 
-impl RunsBySeed {
+impl MultiSeedEvaluation {
     /// Starts evaluating `predicate` for each seed, using the plan and user actions of `run`.
-    pub fn begin(run: &Run, predicate: &Predicate, seeds: RangeInclusive<u64>) -> RunsBySeed {
+    pub fn begin(
+        run: &Run,
+        predicate: &Predicate,
+        seeds: RangeInclusive<u64>,
+    ) -> MultiSeedEvaluation {
         let (plan, actions) = (run.plan().clone(), run.actions().clone());
         let (predicate, waiting) = (predicate.clone(), seeds.collect());
-        RunsBySeed { plan, actions, predicate, waiting, running: Vec::new(), lines: Vec::new() }
+        MultiSeedEvaluation {
+            plan,
+            actions,
+            predicate,
+            waiting,
+            running: Vec::new(),
+            lines: Vec::new(),
+        }
     }
 
     /// Advances each active run by at most `steps` steps. Once all have finished, returns the results in seed
     /// order, regardless of thread count.
     ///
     /// Errors: the cluster cannot be built, which never happens for a validated plan.
-    pub fn go_on(&mut self, steps: u64) -> Result<Option<Vec<SeedLine>>, BuildError> {
+    pub fn go_on(&mut self, steps: u64) -> Result<Option<Vec<SeedPredicateIntervals>>, BuildError> {
         let free_threads = thread_count().saturating_sub(self.running.len());
         for seed in self.waiting.drain(..free_threads.min(self.waiting.len())) {
             let options = RunOptions { seed: Some(seed), observe: true };
             let mut run = Run::new(self.plan.clone(), options)?;
             run.sync_actions(&self.actions);
-            let line = SeedLine { seed, held: Vec::new() };
+            let line = SeedPredicateIntervals { seed, held: Vec::new() };
             self.running.push(SeedRun {
                 run,
                 line,

@@ -58,7 +58,7 @@ pub fn holds(predicate: &Predicate, observation: &Observation) -> (bool, String)
             (cordoned, format!("unschedulable={cordoned}"))
         }
         Predicate::Can(spec) => check_access(spec, model),
-        Predicate::WhoCan(spec) => who_can(spec, model),
+        Predicate::WhoCan(spec) => check_permitted_subjects(spec, model),
         Predicate::Event(filter) => {
             let fits = |event: &crate::api::Event| event_matches(filter, event);
             // Expired Events still count.
@@ -137,14 +137,14 @@ fn check_encrypted(target: &ObjectRef, model: &CommittedState) -> (bool, String)
 }
 
 /// The current RBAC policy.
-pub fn policy_of(model: &CommittedState) -> RbacPolicy {
+pub fn build_rbac_policy(model: &CommittedState) -> RbacPolicy {
     let kinds = [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding];
     RbacPolicy::stored(kinds.into_iter().flat_map(|kind| model.all(kind)))
 }
 
 /// Parses an RBAC target: a resource (`pods/log`, `deployments.apps`, `deployments`) or a non-resource URL
 /// (`/healthz`).
-pub fn rule_target(text: &str) -> RequestTarget<'_> {
+pub fn parse_rbac_target(text: &str) -> RequestTarget<'_> {
     if text.starts_with('/') {
         return RequestTarget::Url(text);
     }
@@ -177,7 +177,7 @@ pub fn check_access(spec: &AccessCheck, model: &CommittedState) -> (bool, String
     groups.push(
         if is_authenticated { "system:authenticated" } else { "system:unauthenticated" }.into(),
     );
-    let (namespace, target) = match rule_target(&spec.resource) {
+    let (namespace, target) = match parse_rbac_target(&spec.resource) {
         RequestTarget::Resource { group, resource, subresource, .. } => {
             // A RoleBinding does not apply to cluster-scoped resources, except its own Namespace.
             let is_resource = |kind: &Kind| kind.plural() == resource && kind.group() == group;
@@ -189,15 +189,17 @@ pub fn check_access(spec: &AccessCheck, model: &CommittedState) -> (bool, String
         }
         path @ RequestTarget::Url(_) => ("", path),
     };
-    let (policy, caller) = (policy_of(model), RbacUser { name: &spec.user, groups: &groups });
+    let (policy, caller) =
+        (build_rbac_policy(model), RbacUser { name: &spec.user, groups: &groups });
     let found = policy.allows(caller, namespace, (&spec.verb, target));
     (found.is_some(), found.map_or("no".to_owned(), |binding| format!("yes: {binding}")))
 }
 
 /// Whether exactly the listed subjects have a permission, ignoring default bindings.
-fn who_can(spec: &WhoCan, model: &CommittedState) -> (bool, String) {
-    let policy = policy_of(model);
-    let found = policy.who_else_can(&spec.namespace, (&spec.verb, rule_target(&spec.resource)));
+fn check_permitted_subjects(spec: &WhoCan, model: &CommittedState) -> (bool, String) {
+    let policy = build_rbac_policy(model);
+    let found =
+        policy.who_else_can(&spec.namespace, (&spec.verb, parse_rbac_target(&spec.resource)));
     let found: OrderedSet<String> = found.into_iter().map(|(subject, _)| subject).collect();
     let expected: OrderedSet<String> = spec.are.iter().cloned().collect();
     (found == expected, found.into_iter().collect::<Vec<_>>().join(", "))
@@ -223,7 +225,7 @@ fn matching_objects<'a>(
     let all = target
         .name
         .strip_suffix('*')
-        .map(|start| model.with_prefix(target.kind, (namespace, start)));
+        .map(|start| model.objects_with_name_prefix(target.kind, (namespace, start)));
     named.into_iter().chain(all.into_iter().flatten())
 }
 
@@ -325,7 +327,7 @@ fn check_pods(spec: &PodsPredicate, model: &CommittedState) -> Evaluation {
             pods_of(&target.value, model).into_iter().filter(fits).count() as u64
         }),
     };
-    pod_count(spec, count)
+    evaluate_pod_count(spec, count)
 }
 
 /// Whether a pod matches the phase, readiness and node in `spec`.
@@ -335,7 +337,7 @@ fn pod_matches(spec: &PodsPredicate, pod: &Pod) -> bool {
         && spec.on.as_ref().is_none_or(|node| pod.spec.node_name == node.value)
 }
 
-fn pod_count(spec: &PodsPredicate, count: u64) -> Evaluation {
+fn evaluate_pod_count(spec: &PodsPredicate, count: u64) -> Evaluation {
     (is_within_bounds(count, (spec.at_least, spec.at_most, spec.exactly)), format!("{count} pods"))
 }
 
@@ -414,12 +416,12 @@ fn check_leader(election: Election, observation: &Observation) -> (bool, String)
 
 /// Whether the audit log has a matching entry.
 fn check_audited(spec: &Audited, observation: &Observation) -> Evaluation {
-    let found = observation.trail.iter().find_map(|(_, event)| audit_match(spec, event));
+    let found = observation.trail.iter().find_map(|(_, event)| evaluate_audit_event(spec, event));
     found.unwrap_or_else(|| (false, "no such entry".into()))
 }
 
 /// The result of an audit predicate, if this event satisfies it.
-pub(super) fn audit_match(spec: &Audited, event: &AuditEvent) -> Option<Evaluation> {
+pub(super) fn evaluate_audit_event(spec: &Audited, event: &AuditEvent) -> Option<Evaluation> {
     let matches = |expected: &Option<String>, found: &str| {
         expected.as_ref().is_none_or(|value| value == found)
     };

@@ -17,7 +17,7 @@ use std::sync::{Arc, OnceLock};
 use crate::api::Object;
 use crate::cluster::{ActorRole, BuildError, Cluster, build};
 use crate::kernel::{
-    Detail, Digest, Livelock, NoopObserver, Observer, OrderedMap, Sim, SimTime, Slot, Span,
+    Digest, Livelock, NoopObserver, NoteDetailLevel, Observer, OrderedMap, Sim, SimTime, Slot, Span,
 };
 use crate::observe::{InvariantViolation, Observation};
 use crate::scenario::context::{ActiveFaults, StepContext};
@@ -30,7 +30,7 @@ use super::cluster_spec::{
     is_ingress, is_network_policy,
 };
 use super::etcd_properties;
-use super::guarantees::Guarantees;
+use super::guarantees::GuaranteeMonitor;
 use super::judge::{ExpectationEvaluator, ExpectationOutcome};
 use super::verdict::{Verdict, VerdictStatus};
 use in_flight_steps::InFlightSteps;
@@ -70,7 +70,7 @@ pub struct Run {
     active: ActiveFaults,
     observation: Option<Box<Observation>>,
     evaluator: ExpectationEvaluator,
-    guarantees: Option<Box<Guarantees>>,
+    guarantees: Option<Box<GuaranteeMonitor>>,
     bookmarks: OrderedMap<usize, SimTime>,
     pending_bookmarks: PendingBookmarks,
     requests: InFlightSteps,
@@ -118,11 +118,11 @@ impl Run {
         let spec = build_cluster_spec(&plan);
         let mut sim = build(&spec, seed)?;
         let detail = if !options.observe {
-            Detail::Nothing
+            NoteDetailLevel::Nothing
         } else if plan.cluster.nodes.len() > LARGE_CLUSTER {
-            Detail::Brief
+            NoteDetailLevel::Brief
         } else {
-            Detail::Full
+            NoteDetailLevel::Full
         };
         sim.observe(detail);
         let directory = sim.world().directory().clone();
@@ -136,11 +136,11 @@ impl Run {
             .as_mut()
             .filter(|_| evaluator.needs_details() || pending_bookmarks.needs_details())
         {
-            observation.keep_details();
+            observation.enable_detail_recording();
         }
         if let Some(observation) = observation.as_mut().filter(|_| spec.etcd_members > 0) {
             observation.know(&sim.world().everything());
-            observation.allow_lease_reads(etcd_properties::lease_read_setting(&plan));
+            observation.set_lease_read_setting(etcd_properties::lease_read_setting(&plan));
             if etcd_properties::plan_needs_checks(&plan) {
                 observation.enable_etcd_checks(sim.world());
             }
@@ -151,12 +151,12 @@ impl Run {
                 snapshot.silent().filter_map(|name| sim.world().directory().machine(name));
             let dead: Vec<Slot> = machines.flat_map(|machine| machine.slots.clone()).collect();
             // These nodes failed before the run, so do not record their crashes.
-            sim.observe(Detail::Nothing);
+            sim.observe(NoteDetailLevel::Nothing);
             dead.into_iter().for_each(|slot| sim.crash(slot));
             sim.observe(detail);
         }
         let mut run = Run {
-            guarantees: Guarantees::from_plan(&plan),
+            guarantees: GuaranteeMonitor::from_plan(&plan),
             plan,
             actions: UserActions::default(),
             sim,
@@ -433,9 +433,9 @@ impl Run {
     /// Opens and closes the time windows that start or end before the events at time `next`.
     fn advance_windows(&mut self, next: SimTime) {
         let Some(observation) = &self.observation else { return };
-        self.evaluator.advance(next, observation);
+        self.evaluator.process_due_window_edges(next, observation);
         if let Some(guarantees) = &mut self.guarantees {
-            guarantees.advance(next, &self.sim, observation);
+            guarantees.open_due_windows(next, &self.sim, observation);
         }
         let reached = self.pending_bookmarks.advance(next, observation);
         reached.into_iter().for_each(|number| self.mark_bookmark_reached(number));
@@ -470,8 +470,8 @@ impl Run {
 
 /// A run can be moved to another thread.
 const _: fn() = || {
-    fn is_send<T: Send>() {}
-    is_send::<Run>();
+    fn assert_send<T: Send>() {}
+    assert_send::<Run>();
     fn assert_observer<T: Observer<Cluster>>() {}
     assert_observer::<Observation>();
 };

@@ -122,12 +122,12 @@ fn diff_values(path: &str, old: &Value, new: &Value, diffs: &mut Vec<(String, St
 }
 
 /// The value of a list entry's merge key.
-fn name_of(entry: &Value) -> Option<&str> {
+fn merge_key_value(entry: &Value) -> Option<&str> {
     ["type", "name"].iter().find_map(|key| entry.get(key)?.as_str())
 }
 
 fn has_unique_names(list: &[Value]) -> bool {
-    let mut names: Vec<&str> = list.iter().filter_map(name_of).collect();
+    let mut names: Vec<&str> = list.iter().filter_map(merge_key_value).collect();
     let all = names.len() == list.len();
     names.sort_unstable();
     names.dedup();
@@ -142,9 +142,12 @@ fn diff_by_name(
     diffs: &mut Vec<(String, String, String)>,
 ) {
     let find = |list: &[Value], name: &str| {
-        list.iter().find(|entry| name_of(entry) == Some(name)).cloned().unwrap_or(Value::Null)
+        list.iter()
+            .find(|entry| merge_key_value(entry) == Some(name))
+            .cloned()
+            .unwrap_or(Value::Null)
     };
-    let mut names: Vec<&str> = left.iter().chain(right).filter_map(name_of).collect();
+    let mut names: Vec<&str> = left.iter().chain(right).filter_map(merge_key_value).collect();
     names.sort_unstable();
     names.dedup();
     for name in names {

@@ -147,7 +147,7 @@ impl SweepResult {
 }
 
 /// Computes summary statistics, or `None` for empty input.
-pub fn quantiles(values: &[u64]) -> Option<DistributionSummary> {
+pub fn summarize_distribution(values: &[u64]) -> Option<DistributionSummary> {
     let mut sorted = values.to_vec();
     sorted.sort_unstable();
     let (first, last) = (*sorted.first()?, *sorted.last()?);
@@ -181,9 +181,9 @@ mod tests {
 
     #[test]
     fn quantiles_use_linear_interpolation() {
-        let found = quantiles(&[1, 2, 3, 4]).expect("four values");
+        let found = summarize_distribution(&[1, 2, 3, 4]).expect("four values");
         assert_eq!((found.min, found.median, found.max, found.mean), (1.0, 2.5, 4.0, 2.5));
         assert_eq!(found.p25, 1.75);
-        assert_eq!(quantiles(&[]), None);
+        assert_eq!(summarize_distribution(&[]), None);
     }
 }

@@ -33,7 +33,9 @@ pub const MEASURES: &[SweepMeasure] = &[
         unit: "ms",
         about: "the longest time between two committed writes",
         extract: |run| {
-            from_observation(run, |observation| Some(observation.metrics.write_gap().as_millis()))
+            extract_observed_values(run, |observation| {
+                Some(observation.metrics.write_gap().as_millis())
+            })
         },
     },
     SweepMeasure {
@@ -47,7 +49,7 @@ pub const MEASURES: &[SweepMeasure] = &[
         unit: "1",
         about: "requests of all clients that failed or timed out",
         extract: |run| {
-            from_observation(run, |observation| Some(observation.metrics.all_requests().1))
+            extract_observed_values(run, |observation| Some(observation.metrics.all_requests().1))
         },
     },
     SweepMeasure {
@@ -55,7 +57,7 @@ pub const MEASURES: &[SweepMeasure] = &[
         unit: "1",
         about: "requests of all clients that were answered",
         extract: |run| {
-            from_observation(run, |observation| Some(observation.metrics.all_requests().0))
+            extract_observed_values(run, |observation| Some(observation.metrics.all_requests().0))
         },
     },
     SweepMeasure {
@@ -63,7 +65,7 @@ pub const MEASURES: &[SweepMeasure] = &[
         unit: "ms",
         about: "how long one request after the other was lost, from the fifth in a row on",
         extract: |run| {
-            from_observation(run, |observation| {
+            extract_observed_values(run, |observation| {
                 Some(observation.upkeep.downtime(run.now()).as_millis())
             })
         },
@@ -72,14 +74,14 @@ pub const MEASURES: &[SweepMeasure] = &[
         name: "human-actions",
         unit: "1",
         about: "commands that people typed after everything was set up",
-        extract: |run| from_observation(run, |observation| Some(observation.upkeep.actions)),
+        extract: |run| extract_observed_values(run, |observation| Some(observation.upkeep.actions)),
     },
     SweepMeasure {
         name: "pods-pending",
         unit: "1",
         about: "pods that are Pending at the end, but for those of kube-system",
         extract: |run| {
-            from_observation(run, |observation| {
+            extract_observed_values(run, |observation| {
                 let pods = observation.model.of::<Pod>();
                 let pending =
                     |pod: &&Pod| pod.status.phase == PodPhase::Pending && !is_system_pod(pod);
@@ -92,7 +94,7 @@ pub const MEASURES: &[SweepMeasure] = &[
         unit: "1",
         about: "pods that were created, but for those of kube-system",
         extract: |run| {
-            from_observation(run, |observation| {
+            extract_observed_values(run, |observation| {
                 Some(observation.metrics.created.get(&Kind::Pod).copied().unwrap_or(0))
             })
         },
@@ -101,7 +103,9 @@ pub const MEASURES: &[SweepMeasure] = &[
         name: "elections",
         unit: "1",
         about: "Raft elections that were won",
-        extract: |run| from_observation(run, |observation| Some(observation.metrics.elections)),
+        extract: |run| {
+            extract_observed_values(run, |observation| Some(observation.metrics.elections))
+        },
     },
     SweepMeasure {
         name: "events-delivered",
@@ -112,7 +116,7 @@ pub const MEASURES: &[SweepMeasure] = &[
 ];
 
 /// Looks up a measure by name.
-pub fn measure(name: &str) -> Option<&'static SweepMeasure> {
+pub fn find_measure_by_name(name: &str) -> Option<&'static SweepMeasure> {
     MEASURES.iter().find(|measure| measure.name == name)
 }
 
@@ -123,7 +127,7 @@ impl SweepMeasure {
     }
 }
 
-fn from_observation(
+fn extract_observed_values(
     run: &Run,
     extract: impl Fn(&crate::observe::Observation) -> Option<u64>,
 ) -> Vec<u64> {
@@ -147,7 +151,7 @@ fn leaderless_times(run: &Run) -> Vec<u64> {
 
 /// The time from the first fault until all pods last became ready.
 fn recovery_time(run: &Run) -> Vec<u64> {
-    from_observation(run, |observation| {
+    extract_observed_values(run, |observation| {
         let fault = observation.facts.first_fault()?;
         let recovered = observation.metrics.last_unready_end()?;
         let span = if recovered > fault { recovered.since(fault) } else { Span::ZERO };
@@ -165,6 +169,9 @@ mod tests {
         names.sort_unstable();
         names.dedup();
         assert_eq!(names.len(), MEASURES.len());
-        assert!(measure("write-gap").is_some() && measure("nonsense").is_none());
+        assert!(
+            find_measure_by_name("write-gap").is_some()
+                && find_measure_by_name("nonsense").is_none()
+        );
     }
 }

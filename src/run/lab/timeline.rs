@@ -138,7 +138,7 @@ impl Timeline {
                 return false;
             }
             frontier.sort_new_keys();
-            self.checkpoints.take_if_due(frontier);
+            self.checkpoints.capture_if_due(frontier);
         }
         true
     }
@@ -186,14 +186,14 @@ impl Timeline {
             if let Some(passed) = self.frontier.take().filter(|passed| passed.is_large()) {
                 drop_in_background(passed);
             }
-            self.checkpoints.take_if_due(&self.cursor);
+            self.checkpoints.capture_if_due(&self.cursor);
         }
         moved
     }
 
     /// Moves the cursor to a checkpoint, keeping the furthest state as the frontier.
     pub(super) fn restore_checkpoint(&mut self, checkpoint: Run) {
-        let state = self.with_actions(checkpoint);
+        let state = self.sync_checkpoint_actions(checkpoint);
         let previous = std::mem::replace(&mut self.cursor, state);
         if self.frontier.is_none() {
             self.frontier = Some(Box::new(previous));
@@ -203,7 +203,7 @@ impl Timeline {
     }
 
     /// Schedules the user actions added since the checkpoint was taken, so that the replay includes them.
-    pub(super) fn with_actions(&self, mut checkpoint: Run) -> Run {
+    pub(super) fn sync_checkpoint_actions(&self, mut checkpoint: Run) -> Run {
         checkpoint.sync_actions(self.cursor.actions());
         checkpoint
     }

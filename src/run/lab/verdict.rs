@@ -11,13 +11,13 @@ mod unknown_objects;
 
 use crate::api::{Kind, ObjectKey, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::observe::{BrokenProperty, InvariantViolation};
+use crate::observe::{InvariantViolation, PropertyViolation};
 use crate::scenario::caveats::Caveat;
 use crate::scenario::expect::Expectation;
 
 use super::final_health::{
     CommandFailure, ControlPlaneOutage, UnhealthyReason, control_plane_outage, failed_commands,
-    unhealthy_and_exempt,
+    find_unhealthy_and_exempt,
 };
 use super::final_health_without_kubernetes::{HostFailure, failing_clients, host_failures};
 use super::judge::ExpectationOutcome;
@@ -59,7 +59,7 @@ pub enum VerdictCause {
     /// An invariant of the engine was violated: a bug in Prova.
     Invariant(InvariantViolation),
     /// An etcd safety property was violated under an injected bug or a fault outside Raft's model.
-    Property(BrokenProperty),
+    Property(PropertyViolation),
     /// A command failed.
     Command(CommandFailure),
     /// A drain has not finished.
@@ -144,14 +144,14 @@ impl Verdict {
         let mut unknown = OrderedSet::new();
         let mut caveats = CaveatSelector::new(run.plan());
         for (number, (expected, outcome)) in run.plan().expect.iter().zip(outcomes).enumerate() {
-            let status = caveats.status(&expected.value, outcome.is_broken());
+            let status = caveats.evaluate_expectation_status(&expected.value, outcome.is_broken());
             let pending = (status == VerdictStatus::Passed)
-                .then(|| pending_requests::overdue_in_window(&expected.value, run))
+                .then(|| pending_requests::find_overdue_client(&expected.value, run))
                 .flatten();
             let missing = (status == VerdictStatus::Passed)
                 .then(|| unknown_objects::find_in_expectation(&expected.value, run))
                 .flatten();
-            verdict.add(
+            verdict.add_reason(
                 if pending.is_some() || missing.is_some() {
                     VerdictStatus::Inconclusive
                 } else {
@@ -163,38 +163,42 @@ impl Verdict {
             unknown.extend(missing);
         }
         for (kind, key) in unknown {
-            verdict.add(VerdictStatus::Inconclusive, VerdictCause::NeverExisted(kind, key));
+            verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::NeverExisted(kind, key));
         }
         for (client, count) in unanswered {
-            verdict.add(VerdictStatus::Inconclusive, VerdictCause::RequestsWaiting(client, count));
+            verdict.add_reason(
+                VerdictStatus::Inconclusive,
+                VerdictCause::RequestsWaiting(client, count),
+            );
         }
         for violation in violations {
-            verdict.add(VerdictStatus::Failed, VerdictCause::Invariant(violation.clone()));
+            verdict.add_reason(VerdictStatus::Failed, VerdictCause::Invariant(violation.clone()));
         }
         for (status, cause) in super::etcd_properties::verdict_causes(run) {
             if status == VerdictStatus::Passed {
                 verdict.remarks.push(cause);
             } else {
-                verdict.add(status, cause);
+                verdict.add_reason(status, cause);
             }
         }
         if run.seen().is_none() {
-            verdict.add(VerdictStatus::Inconclusive, VerdictCause::NotObserved);
+            verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::NotObserved);
         }
         verdict.remarks.extend(control_plane_outage(run).map(VerdictCause::ControlPlane));
-        failed_commands(run)
-            .for_each(|failure| verdict.add(VerdictStatus::Failed, VerdictCause::Command(failure)));
+        failed_commands(run).for_each(|failure| {
+            verdict.add_reason(VerdictStatus::Failed, VerdictCause::Command(failure))
+        });
         verdict.check_drains(run);
         if run.plan().is_bare {
             verdict.check_final_health(run, outcomes, &mut caveats);
         }
         for caveat in caveats.finish(run, verdict.status) {
-            verdict.add(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat.clone()));
+            verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat.clone()));
         }
         verdict
     }
 
-    fn add(&mut self, status: VerdictStatus, cause: VerdictCause) {
+    fn add_reason(&mut self, status: VerdictStatus, cause: VerdictCause) {
         if status != VerdictStatus::Passed {
             self.status = self.status.max(status);
             self.reasons.push(VerdictReason { status, cause });
@@ -206,7 +210,7 @@ impl Verdict {
         for drain in run.seen().map(unfinished_drains::unfinished_drains).unwrap_or_default() {
             match (run.plan().is_bare, &drain.why) {
                 (true, unfinished_drains::DrainStatus::Held(_)) => {
-                    self.add(VerdictStatus::Failed, VerdictCause::Drain(drain))
+                    self.add_reason(VerdictStatus::Failed, VerdictCause::Drain(drain))
                 }
                 // Already reported as a failed command.
                 (true, unfinished_drains::DrainStatus::Failed(_)) => {}
@@ -229,22 +233,22 @@ impl Verdict {
         let reported: OrderedSet<(Kind, ObjectKey)> = broken
             .filter_map(|(expected, _)| expectation_subject::subject_of(&expected.value))
             .collect();
-        let (down, exempt) = unhealthy_and_exempt(run);
+        let (down, exempt) = find_unhealthy_and_exempt(run);
         if !exempt.is_empty() {
             self.remarks.push(VerdictCause::DownInDump(exempt));
         }
         for (id, reason) in down.into_iter().filter(|(id, _)| !reported.contains(id)) {
-            let is_up: Expectation = expectation_subject::expect_ready(&id);
+            let is_up: Expectation = expectation_subject::build_ready_expectation(&id);
             let (is_fault, cause) = (reason.is_fault(), VerdictCause::Object(id.0, id.1, reason));
             if is_fault {
-                self.add(caveats.unhealthy_status(&is_up), cause);
+                self.add_reason(caveats.evaluate_unhealthy_status(&is_up), cause);
             } else {
                 self.remarks.push(cause);
             }
         }
         host_failures(run)
             .into_iter()
-            .for_each(|host| self.add(VerdictStatus::Failed, VerdictCause::Host(host)));
+            .for_each(|host| self.add_reason(VerdictStatus::Failed, VerdictCause::Host(host)));
         if run.plan().by_hand.is_none() {
             self.remarks.extend(failing_clients(run).map(VerdictCause::Host));
         }

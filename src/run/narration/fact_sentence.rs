@@ -2,7 +2,7 @@
 
 use crate::api::{Kind, ObjectKey};
 use crate::observe::{FactFields, Observation};
-use crate::texts::narration::Narration;
+use crate::texts::narration::NarrationMessage;
 use crate::texts::{Key as _, Lang};
 
 use super::client_names::client_name;
@@ -21,7 +21,7 @@ pub fn format_fact(fact: &FactFields, lang: Lang) -> (LineSeverity, String) {
         return etcd_restore_losses::describe_restore(fact, lang);
     }
     let (tone, key) = message_for(fact);
-    if key == Narration::Unknown {
+    if key == NarrationMessage::Unknown {
         return (LineSeverity::Faint, describe_unknown(fact, lang));
     }
     (tone, key.fill(lang, &message_args(fact, lang)))
@@ -33,123 +33,137 @@ pub fn field<'t>(fact: &'t FactFields, name: &str) -> &'t str {
 }
 
 /// Selects the severity and message for a fact.
-fn message_for(fact: &FactFields) -> (LineSeverity, Narration) {
+fn message_for(fact: &FactFields) -> (LineSeverity, NarrationMessage) {
     match fact.what {
         "object.created" if fact.field("owner").is_some() => {
-            (LineSeverity::Faint, Narration::CreatedBy)
+            (LineSeverity::Faint, NarrationMessage::CreatedBy)
         }
-        "object.created" => (LineSeverity::Faint, Narration::Created),
-        "object.changed" => (LineSeverity::Faint, Narration::Changed),
-        "object.columns" => (LineSeverity::Faint, Narration::Columns),
-        "object.deleted" => (LineSeverity::Neutral, Narration::Deleted),
-        "object.terminating" => (LineSeverity::Neutral, Narration::Terminating),
-        "object.scaled" => (LineSeverity::Neutral, Narration::Scaled),
-        "deployment.template" => (LineSeverity::Neutral, Narration::NewTemplate),
-        "deployment.progress" => (LineSeverity::Faint, Narration::Rollout),
-        "endpoints.ready" => (LineSeverity::Neutral, Narration::EndpointsChanged),
-        "lease.holder" => (LineSeverity::Faint, Narration::LeaseHolder),
-        "bookmark" => (LineSeverity::Mark, Narration::Bookmark),
+        "object.created" => (LineSeverity::Faint, NarrationMessage::Created),
+        "object.changed" => (LineSeverity::Faint, NarrationMessage::Changed),
+        "object.columns" => (LineSeverity::Faint, NarrationMessage::Columns),
+        "object.deleted" => (LineSeverity::Neutral, NarrationMessage::Deleted),
+        "object.terminating" => (LineSeverity::Neutral, NarrationMessage::Terminating),
+        "object.scaled" => (LineSeverity::Neutral, NarrationMessage::Scaled),
+        "deployment.template" => (LineSeverity::Neutral, NarrationMessage::NewTemplate),
+        "deployment.progress" => (LineSeverity::Faint, NarrationMessage::Rollout),
+        "endpoints.ready" => (LineSeverity::Neutral, NarrationMessage::EndpointsChanged),
+        "lease.holder" => (LineSeverity::Faint, NarrationMessage::LeaseHolder),
+        "bookmark" => (LineSeverity::Mark, NarrationMessage::Bookmark),
         "event" => event_message(fact),
         _ => pod_or_node_message(fact)
             .or_else(|| process_message(fact))
-            .unwrap_or((LineSeverity::Faint, Narration::Unknown)),
+            .unwrap_or((LineSeverity::Faint, NarrationMessage::Unknown)),
     }
 }
 
-fn event_message(fact: &FactFields) -> (LineSeverity, Narration) {
+fn event_message(fact: &FactFields) -> (LineSeverity, NarrationMessage) {
     let tone =
         if field(fact, "type") == "Warning" { LineSeverity::Warning } else { LineSeverity::Faint };
     let once = matches!(field(fact, "count"), "" | "0" | "1");
-    (tone, if once { Narration::EventTold } else { Narration::EventMany })
+    (tone, if once { NarrationMessage::EventTold } else { NarrationMessage::EventMany })
 }
 
-fn pod_or_node_message(fact: &FactFields) -> Option<(LineSeverity, Narration)> {
+fn pod_or_node_message(fact: &FactFields) -> Option<(LineSeverity, NarrationMessage)> {
     let field_is = |name: &str, value: &str| field(fact, name) == value;
     Some(match fact.what {
-        "pod.bound" => (LineSeverity::Faint, Narration::PodBound),
-        "pod.failed" => (LineSeverity::Bad, Narration::PodFailed),
-        "pod.phase" if field_is("to", "Running") => (LineSeverity::Good, Narration::PodPhase),
-        "pod.phase" if field_is("to", "Failed") => (LineSeverity::Bad, Narration::PodPhase),
-        "pod.phase" => (LineSeverity::Neutral, Narration::PodPhase),
-        "pod.ready" if field_is("ready", "true") => (LineSeverity::Good, Narration::PodReady),
-        "pod.ready" => (LineSeverity::Warning, Narration::PodUnready),
-        "pod.unschedulable" => (LineSeverity::Warning, Narration::PodUnschedulable),
-        "pod.restarted" => (LineSeverity::Warning, Narration::PodRestarted),
-        "pod.files" => (LineSeverity::Neutral, Narration::PodFiles),
+        "pod.bound" => (LineSeverity::Faint, NarrationMessage::PodBound),
+        "pod.failed" => (LineSeverity::Bad, NarrationMessage::PodFailed),
+        "pod.phase" if field_is("to", "Running") => {
+            (LineSeverity::Good, NarrationMessage::PodPhase)
+        }
+        "pod.phase" if field_is("to", "Failed") => (LineSeverity::Bad, NarrationMessage::PodPhase),
+        "pod.phase" => (LineSeverity::Neutral, NarrationMessage::PodPhase),
+        "pod.ready" if field_is("ready", "true") => {
+            (LineSeverity::Good, NarrationMessage::PodReady)
+        }
+        "pod.ready" => (LineSeverity::Warning, NarrationMessage::PodUnready),
+        "pod.unschedulable" => (LineSeverity::Warning, NarrationMessage::PodUnschedulable),
+        "pod.restarted" => (LineSeverity::Warning, NarrationMessage::PodRestarted),
+        "pod.files" => (LineSeverity::Neutral, NarrationMessage::PodFiles),
         "pod.waits" if fact.field("policy").is_some() => {
-            (LineSeverity::Warning, Narration::PodBarred)
+            (LineSeverity::Warning, NarrationMessage::PodBarred)
         }
-        "pod.waits" => (LineSeverity::Warning, Narration::PodWaits),
-        "pod.held" => (LineSeverity::Warning, Narration::PodHeld),
-        "budget.counted" => (LineSeverity::Faint, Narration::BudgetCounted),
-        "quota.used" => (LineSeverity::Faint, Narration::QuotaUsed),
-        "node.ready" if field_is("status", "True") => (LineSeverity::Good, Narration::NodeReady),
-        "node.ready" => (LineSeverity::Bad, Narration::NodeNotReady),
-        "node.pressure" if field_is("holds", "true") => (LineSeverity::Bad, Narration::NodeShort),
-        "node.pressure" => (LineSeverity::Good, Narration::NodeRelieved),
-        "node.tainted" => (LineSeverity::Warning, Narration::NodeTainted),
-        "node.untainted" => (LineSeverity::Neutral, Narration::NodeUntainted),
+        "pod.waits" => (LineSeverity::Warning, NarrationMessage::PodWaits),
+        "pod.held" => (LineSeverity::Warning, NarrationMessage::PodHeld),
+        "budget.counted" => (LineSeverity::Faint, NarrationMessage::BudgetCounted),
+        "quota.used" => (LineSeverity::Faint, NarrationMessage::QuotaUsed),
+        "node.ready" if field_is("status", "True") => {
+            (LineSeverity::Good, NarrationMessage::NodeReady)
+        }
+        "node.ready" => (LineSeverity::Bad, NarrationMessage::NodeNotReady),
+        "node.pressure" if field_is("holds", "true") => {
+            (LineSeverity::Bad, NarrationMessage::NodeShort)
+        }
+        "node.pressure" => (LineSeverity::Good, NarrationMessage::NodeRelieved),
+        "node.tainted" => (LineSeverity::Warning, NarrationMessage::NodeTainted),
+        "node.untainted" => (LineSeverity::Neutral, NarrationMessage::NodeUntainted),
         "node.cordoned" if field_is("cordoned", "true") => {
-            (LineSeverity::Neutral, Narration::NodeCordoned)
+            (LineSeverity::Neutral, NarrationMessage::NodeCordoned)
         }
-        "node.cordoned" => (LineSeverity::Neutral, Narration::NodeUncordoned),
+        "node.cordoned" => (LineSeverity::Neutral, NarrationMessage::NodeUncordoned),
         _ => return None,
     })
 }
 
-fn process_message(fact: &FactFields) -> Option<(LineSeverity, Narration)> {
+fn process_message(fact: &FactFields) -> Option<(LineSeverity, NarrationMessage)> {
     let has_field = |name: &str| fact.field(name).is_some();
     Some(match fact.what {
-        "raft.role" if field(fact, "role") == "leader" => (LineSeverity::Lead, Narration::Elected),
+        "raft.role" if field(fact, "role") == "leader" => {
+            (LineSeverity::Lead, NarrationMessage::Elected)
+        }
         "raft.role" if field(fact, "role") == "candidate" => {
-            (LineSeverity::Neutral, Narration::Candidate)
+            (LineSeverity::Neutral, NarrationMessage::Candidate)
         }
-        "raft.role" => (LineSeverity::Faint, Narration::RaftRole),
+        "raft.role" => (LineSeverity::Faint, NarrationMessage::RaftRole),
         "lease.leader" if field(fact, "leads") == "true" => {
-            (LineSeverity::Lead, Narration::Leading)
+            (LineSeverity::Lead, NarrationMessage::Leading)
         }
-        "lease.leader" => (LineSeverity::Warning, Narration::LeadingLost),
+        "lease.leader" => (LineSeverity::Warning, NarrationMessage::LeadingLost),
         "scheduler.decision" if field(fact, "node").is_empty() => {
-            (LineSeverity::Warning, Narration::Undecided)
+            (LineSeverity::Warning, NarrationMessage::Undecided)
         }
-        "scheduler.decision" => (LineSeverity::Faint, Narration::Decided),
-        "proxy.rules" => (LineSeverity::Faint, Narration::Rules),
+        "scheduler.decision" => (LineSeverity::Faint, NarrationMessage::Decided),
+        "proxy.rules" => (LineSeverity::Faint, NarrationMessage::Rules),
         "request.lost" if !field(fact, "pod").is_empty() => {
-            (LineSeverity::Bad, Narration::RequestLostPod)
+            (LineSeverity::Bad, NarrationMessage::RequestLostPod)
         }
         "request.lost" if !field(fact, "node").is_empty() => {
-            (LineSeverity::Bad, Narration::RequestLostNode)
+            (LineSeverity::Bad, NarrationMessage::RequestLostNode)
         }
-        "request.lost" => (LineSeverity::Bad, Narration::RequestLost),
-        "kubectl" if has_field("error") => (LineSeverity::Bad, Narration::CommandFailed),
-        "kubectl" if has_field("answer") => (LineSeverity::Faint, Narration::Answer),
-        "kubectl" => (LineSeverity::Act, Narration::Command),
-        "access.denied" if has_field("shown") => (LineSeverity::Faint, Narration::DeniedPassword),
-        "access.denied" if has_field("enough") => (LineSeverity::Faint, Narration::DeniedRights),
-        "access.denied" => (LineSeverity::Faint, Narration::DeniedUnknown),
-        "access.warned" => (LineSeverity::Warning, Narration::Warned),
-        "hand.set-up" => (LineSeverity::Act, Narration::HandSetUp),
-        "hand.first-table" => (LineSeverity::Act, Narration::HandFirstTable),
-        "hand.started" => (LineSeverity::Act, Narration::HandStarted),
-        "hand.copied" => (LineSeverity::Act, Narration::HandCopied),
+        "request.lost" => (LineSeverity::Bad, NarrationMessage::RequestLost),
+        "kubectl" if has_field("error") => (LineSeverity::Bad, NarrationMessage::CommandFailed),
+        "kubectl" if has_field("answer") => (LineSeverity::Faint, NarrationMessage::Answer),
+        "kubectl" => (LineSeverity::Act, NarrationMessage::Command),
+        "access.denied" if has_field("shown") => {
+            (LineSeverity::Faint, NarrationMessage::DeniedPassword)
+        }
+        "access.denied" if has_field("enough") => {
+            (LineSeverity::Faint, NarrationMessage::DeniedRights)
+        }
+        "access.denied" => (LineSeverity::Faint, NarrationMessage::DeniedUnknown),
+        "access.warned" => (LineSeverity::Warning, NarrationMessage::Warned),
+        "hand.set-up" => (LineSeverity::Act, NarrationMessage::HandSetUp),
+        "hand.first-table" => (LineSeverity::Act, NarrationMessage::HandFirstTable),
+        "hand.started" => (LineSeverity::Act, NarrationMessage::HandStarted),
+        "hand.copied" => (LineSeverity::Act, NarrationMessage::HandCopied),
         "hand.found-down" if field(fact, "count") != "1" => {
-            (LineSeverity::Warning, Narration::HandFoundMany)
+            (LineSeverity::Warning, NarrationMessage::HandFoundMany)
         }
-        "hand.found-down" => (LineSeverity::Warning, Narration::HandFoundDown),
-        "hand.found-silent" => (LineSeverity::Bad, Narration::HandFoundSilent),
-        "hand.found-moved" => (LineSeverity::Warning, Narration::HandFoundMoved),
-        "hand.slept" => (LineSeverity::Neutral, Narration::HandSlept),
-        "hand.woke" => (LineSeverity::Neutral, Narration::HandWoke),
-        "hand.script" => (LineSeverity::Good, Narration::HandScript),
-        "hand.forgotten" => (LineSeverity::Bad, Narration::HandForgotten),
-        "machine.ordered" => (LineSeverity::Act, Narration::MachineOrdered),
-        "machine.booted" => (LineSeverity::Good, Narration::MachineBooted),
-        "machine.returned" => (LineSeverity::Neutral, Narration::MachineReturned),
-        "machine.exhausted" => (LineSeverity::Bad, Narration::MachineExhausted),
-        "process.crashed" => (LineSeverity::Bad, Narration::ProcessCrashed),
-        "process.started" => (LineSeverity::Good, Narration::ProcessStarted),
-        "process.paused" => (LineSeverity::Bad, Narration::ProcessPaused),
-        "process.resumed" => (LineSeverity::Good, Narration::ProcessResumed),
+        "hand.found-down" => (LineSeverity::Warning, NarrationMessage::HandFoundDown),
+        "hand.found-silent" => (LineSeverity::Bad, NarrationMessage::HandFoundSilent),
+        "hand.found-moved" => (LineSeverity::Warning, NarrationMessage::HandFoundMoved),
+        "hand.slept" => (LineSeverity::Neutral, NarrationMessage::HandSlept),
+        "hand.woke" => (LineSeverity::Neutral, NarrationMessage::HandWoke),
+        "hand.script" => (LineSeverity::Good, NarrationMessage::HandScript),
+        "hand.forgotten" => (LineSeverity::Bad, NarrationMessage::HandForgotten),
+        "machine.ordered" => (LineSeverity::Act, NarrationMessage::MachineOrdered),
+        "machine.booted" => (LineSeverity::Good, NarrationMessage::MachineBooted),
+        "machine.returned" => (LineSeverity::Neutral, NarrationMessage::MachineReturned),
+        "machine.exhausted" => (LineSeverity::Bad, NarrationMessage::MachineExhausted),
+        "process.crashed" => (LineSeverity::Bad, NarrationMessage::ProcessCrashed),
+        "process.started" => (LineSeverity::Good, NarrationMessage::ProcessStarted),
+        "process.paused" => (LineSeverity::Bad, NarrationMessage::ProcessPaused),
+        "process.resumed" => (LineSeverity::Good, NarrationMessage::ProcessResumed),
         _ => return None,
     })
 }
@@ -169,9 +183,11 @@ fn message_args(fact: &FactFields, lang: Lang) -> Vec<(&str, String)> {
     for (name, value) in &fact.fields {
         let (name, value) = match *name {
             "grace_s" => ("grace", value.clone()),
-            "role" if value == "follower" => ("role", Narration::Follower.text(lang).to_owned()),
+            "role" if value == "follower" => {
+                ("role", NarrationMessage::Follower.text(lang).to_owned())
+            }
             "role" if value == "pre-candidate" => {
-                ("role", Narration::PreCandidate.text(lang).to_owned())
+                ("role", NarrationMessage::PreCandidate.text(lang).to_owned())
             }
             // Keep only the machine name of an identity such as `cp-1_6b0c…`.
             "identity" | "holder" => {
@@ -183,7 +199,7 @@ fn message_args(fact: &FactFields, lang: Lang) -> Vec<(&str, String)> {
             "reason" if fact.what == "request.lost" => ("why", describe_lost_request(fact, lang)),
             "policy" => ("barred", describe_blocking_policy(fact, lang).unwrap_or_default()),
             "pod" => ("pod", value.trim_start_matches("default/").to_owned()),
-            "node" if value.is_empty() => ("node", Narration::NoNode.text(lang).to_owned()),
+            "node" if value.is_empty() => ("node", NarrationMessage::NoNode.text(lang).to_owned()),
             name => (name, value.clone()),
         };
         args.push((name, value));
@@ -218,24 +234,28 @@ pub fn describe_lost_request(fact: &FactFields, lang: Lang) -> String {
 pub fn describe_blocking_policy(fact: &FactFields, lang: Lang) -> Option<String> {
     let policy = fact.field("policy")?.trim_start_matches("default/").to_owned();
     let args = [("policy", policy), ("direction", field(fact, "direction").to_owned())];
-    let key = if fact.field("asks").is_some() { Narration::BarredName } else { Narration::Barred };
+    let key = if fact.field("asks").is_some() {
+        NarrationMessage::BarredName
+    } else {
+        NarrationMessage::Barred
+    };
     Some(key.fill(lang, &args))
 }
 
 /// The localized text for a request loss reason.
 pub fn loss_reason_text(name: &str, lang: Lang) -> &'static str {
     match name {
-        "no-endpoint" => Narration::NoEndpoint,
-        "refused" => Narration::Refused,
-        "closed" => Narration::Closed,
-        "pending" => Narration::PendingAddress,
-        "no-name" => Narration::NoName,
-        "leaves" => Narration::Leaves,
-        "no-rule" => Narration::NoRule,
-        "unavailable" => Narration::Unavailable,
-        "bad-backend" => Narration::BadBackend,
-        "no-dns" => Narration::NoDns,
-        _ => Narration::TimedOut,
+        "no-endpoint" => NarrationMessage::NoEndpoint,
+        "refused" => NarrationMessage::Refused,
+        "closed" => NarrationMessage::Closed,
+        "pending" => NarrationMessage::PendingAddress,
+        "no-name" => NarrationMessage::NoName,
+        "leaves" => NarrationMessage::Leaves,
+        "no-rule" => NarrationMessage::NoRule,
+        "unavailable" => NarrationMessage::Unavailable,
+        "bad-backend" => NarrationMessage::BadBackend,
+        "no-dns" => NarrationMessage::NoDns,
+        _ => NarrationMessage::TimedOut,
     }
     .text(lang)
 }
@@ -244,7 +264,7 @@ fn describe_unknown(fact: &FactFields, lang: Lang) -> String {
     let fields: Vec<String> =
         fact.fields.iter().map(|(name, value)| format!("{name}={value}")).collect();
     let args = [("what", fact.what.to_owned()), ("fields", fields.join(" "))];
-    Narration::Unknown.fill(lang, &args)
+    NarrationMessage::Unknown.fill(lang, &args)
 }
 
 /// Formats an object name in kubectl style: `pod/web-1`, or `deployment/shop/web` outside `default`.

@@ -10,6 +10,9 @@ use crate::observe::{CommittedState, format_quota_usage, status_columns};
 use crate::texts::verdict::ExplainText;
 use crate::texts::{Key as _, Lang};
 
+#[doc(hidden)]
+pub use crate::aliases::narration_object_state::*;
+
 /// Formats an object name in kubectl style.
 pub fn name(kind: Kind, key: &ObjectKey) -> String {
     super::fact_sentence::object_name(kind, key)
@@ -22,7 +25,7 @@ pub fn rows(object: &Object, model: &CommittedState, lang: Lang) -> Vec<(&'stati
     match object {
         Object::Pod(pod) => {
             rows.push((ExplainText::Phase, format_phase(pod)));
-            rows.push((ExplainText::Node, or_none(&pod.spec.node_name, lang)));
+            rows.push((ExplainText::Node, text_or_none_label(&pod.spec.node_name, lang)));
             rows.push((ExplainText::Conditions, format_conditions(&pod.status.conditions.0)));
             let all =
                 describe_containers(pod, lang).chain(pull_error(pod, model).map(str::to_owned));
@@ -86,14 +89,14 @@ pub fn rows(object: &Object, model: &CommittedState, lang: Lang) -> Vec<(&'stati
     rows.into_iter().map(|(label, value)| (label.text(lang), value)).collect()
 }
 
-fn or_none(text: &str, lang: Lang) -> String {
+fn text_or_none_label(text: &str, lang: Lang) -> String {
     if text.is_empty() { ExplainText::None.text(lang).to_owned() } else { text.to_owned() }
 }
 
 fn format_taints(node: &Node, lang: Lang) -> String {
     let taints =
         node.spec.taints.iter().map(|taint| format!("{}:{}", taint.key, taint.effect.name()));
-    or_none(&taints.collect::<Vec<_>>().join(", "), lang)
+    text_or_none_label(&taints.collect::<Vec<_>>().join(", "), lang)
 }
 
 /// The pod phase, with `Terminating` if the pod is being deleted.
@@ -169,7 +172,7 @@ fn describe_container_state(state: &ContainerState, lang: Lang) -> String {
 }
 
 /// Explains why a pod is not ready, from container waiting reasons, the last termination or volume events.
-pub fn why_not_ready(pod: &Pod, model: &CommittedState) -> String {
+pub fn explain_pod_not_ready(pod: &Pod, model: &CommittedState) -> String {
     let status = &pod.status;
     let init = status.init_container_statuses.iter().map(|container| ("Init:", container));
     let others = status.container_statuses.iter().map(|container| ("", container));

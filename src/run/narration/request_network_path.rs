@@ -4,11 +4,11 @@ use crate::kernel::Span;
 use crate::observe::{ClientRequestPaths, Observation, RequestPath, loss_reason_name};
 use crate::texts::network::RequestPathText as W;
 use crate::texts::{Key as _, Lang};
-use crate::wire::dns::{self, DnsAnswer, DnsRecord, Lookup};
+use crate::wire::dns::{self, DnsAnswer, DnsLookupResult, DnsRecord};
 use crate::wire::kube_proxy_messages::IpvsScheduler;
 use crate::wire::node_machine_messages::EntryPoint;
-use crate::wire::observer_notes::RequestLost;
-use crate::wire::request_hop::{EndpointChoice, EndpointScope, Hop, SelectionMethod};
+use crate::wire::observer_notes::RequestLossReason;
+use crate::wire::request_hop::{ConnectionHop, EndpointChoice, EndpointScope, SelectionMethod};
 use crate::wire::setting_definition::SettingValue as _;
 
 use super::{fact_sentence, number_format};
@@ -24,7 +24,7 @@ const MAX_PODS: usize = 12;
 pub type PathSection = (String, Vec<(String, String)>);
 
 /// Describes a client's latest requests and the responses per pod.
-pub fn sections(
+pub fn build_path_sections(
     client: &ClientRequestPaths,
     observation: &Observation,
     (lang, ascii): (Lang, bool),
@@ -38,7 +38,7 @@ pub fn sections(
             describe_path(path, observation, lang),
         ))
     });
-    let pods = histogram(client, (lang, ascii));
+    let pods = build_pod_histogram_rows(client, (lang, ascii));
     let pods = (!pods.is_empty()).then(|| (W::Pods.text(lang).to_owned(), pods));
     requests.chain(pods).collect()
 }
@@ -48,7 +48,10 @@ pub fn format_dns_record(record: &DnsRecord, ttl: Span) -> String {
     format!("{} IN {} {}", ttl.as_secs(), record.kind, record.data)
 }
 
-fn histogram(client: &ClientRequestPaths, (lang, ascii): (Lang, bool)) -> Vec<(String, String)> {
+fn build_pod_histogram_rows(
+    client: &ClientRequestPaths,
+    (lang, ascii): (Lang, bool),
+) -> Vec<(String, String)> {
     let mut pods: Vec<(String, u64)> =
         client.pods.iter().map(|(name, count)| (name.to_string(), *count)).collect();
     pods.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
@@ -115,8 +118,8 @@ fn describe_path(
     lines.into_iter().map(|(word, text)| (word.text(lang).to_owned(), text)).collect()
 }
 
-fn describe_dns_lookup(hop: &Hop, lookup: &Lookup, lang: Lang) -> String {
-    let name = dns::name_of(&hop.called);
+fn describe_dns_lookup(hop: &ConnectionHop, lookup: &DnsLookupResult, lang: Lang) -> String {
+    let name = dns::service_fqdn(&hop.called);
     let server = lookup.server.as_deref().unwrap_or_default();
     let answer = match &lookup.answer {
         DnsAnswer::NoServer => return W::NoServer.fill(lang, &[("name", name)]),
@@ -129,7 +132,7 @@ fn describe_dns_lookup(hop: &Hop, lookup: &Lookup, lang: Lang) -> String {
             return hop.called.name.to_string();
         }
         DnsAnswer::Found(found) => {
-            let canonical = dns::name_of(&found.service.metadata.key());
+            let canonical = dns::service_fqdn(&found.service.metadata.key());
             let records = dns::records(&found.service, &found.slices).into_iter();
             let data: Vec<String> = records
                 .filter(|record| record.name == canonical)
@@ -153,7 +156,7 @@ fn describe_dns_lookup(hop: &Hop, lookup: &Lookup, lang: Lang) -> String {
 }
 
 /// Describes how an external client entered the cluster.
-fn describe_entry_point(hop: &Hop, lang: Lang) -> String {
+fn describe_entry_point(hop: &ConnectionHop, lang: Lang) -> String {
     let service = hop.service.as_deref();
     let mut ports = service.into_iter().flat_map(|service| &service.spec.ports);
     let port = ports.find(|port| hop.port == 0 || port.port == hop.port).map(|port| port.node_port);
@@ -170,7 +173,7 @@ fn describe_entry_point(hop: &Hop, lang: Lang) -> String {
 }
 
 /// Describes which component selected the pod, how, and from which endpoints.
-fn describe_endpoint_choice(hop: &Hop, choice: &EndpointChoice, lang: Lang) -> String {
+fn describe_endpoint_choice(hop: &ConnectionHop, choice: &EndpointChoice, lang: Lang) -> String {
     let endpoints = match choice.reach {
         EndpointScope::Everywhere => W::Everywhere,
         EndpointScope::Local => W::Local,
@@ -200,13 +203,19 @@ fn describe_endpoint_choice(hop: &Hop, choice: &EndpointChoice, lang: Lang) -> S
 }
 
 /// Explains why the proxy rules selected no pod. `None` if the request failed earlier.
-fn describe_missing_endpoint(hop: &Hop, lost: Option<RequestLost>, lang: Lang) -> Option<String> {
+fn describe_missing_endpoint(
+    hop: &ConnectionHop,
+    lost: Option<RequestLossReason>,
+    lang: Lang,
+) -> Option<String> {
     let has_address = hop.lookup.as_ref().is_none_or(|lookup| match &lookup.answer {
         DnsAnswer::Found(found) => !found.service.spec.is_headless(),
         DnsAnswer::NoName | DnsAnswer::NoServer | DnsAnswer::Awaited => false,
     });
-    let is_closed =
-        matches!(lost, Some(RequestLost::Closed | RequestLost::Pending | RequestLost::Leaves));
+    let is_closed = matches!(
+        lost,
+        Some(RequestLossReason::Closed | RequestLossReason::Pending | RequestLossReason::Leaves)
+    );
     let message = if hop.service.is_some() { W::NoPod } else { W::NoRule };
     (has_address && !is_closed).then(|| message.fill(lang, &[("node", hop.node.as_str())]))
 }

@@ -7,7 +7,7 @@ use crate::lab::{
     Assumption, CommandFailure, ControlPlaneOutage, ExpectationOutcome, Run, RunReport, Verdict,
     VerdictCause, VerdictReason, VerdictStatus,
 };
-use crate::observe::BrokenProperty;
+use crate::observe::PropertyViolation;
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;
 use crate::texts::etcd_properties::EtcdRunMessage;
@@ -206,7 +206,7 @@ pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang:
 }
 
 /// Describes a violated etcd property with its time and evidence.
-pub fn describe_broken_property(broken: &BrokenProperty, lang: Lang) -> String {
+pub fn describe_broken_property(broken: &PropertyViolation, lang: Lang) -> String {
     let args = [
         ("property", broken.property.name().to_owned()),
         ("at", number_format::format_timestamp(lang, broken.at)),

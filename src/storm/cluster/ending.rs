@@ -6,7 +6,9 @@ use crate::scenario::expect::guarantee::Property;
 use crate::storm::plan::{ConvergenceTimeout, PropertyCheck, RecoveryPhase, StormStep};
 
 use super::START;
-use super::steps::{TAINT, destroys_data, remove_finalizer, replace_member_steps, target_member};
+use super::steps::{
+    TAINT, finalizer_removal_action, is_data_destroying_step, replace_member_steps, target_member,
+};
 use super::topology::ClusterTopology;
 use super::workloads::WorkloadFeature;
 
@@ -43,7 +45,7 @@ pub(super) fn build_recovery_phase(
     steps: &[StormStep],
     timeout: ConvergenceTimeout,
 ) -> RecoveryPhase {
-    let faults_end = steps.iter().map(StormStep::end).max().unwrap_or(START);
+    let faults_end = steps.iter().map(StormStep::end_time).max().unwrap_or(START);
     let first = Span::secs(faults_end.as_secs()) + REPAIR_DELAY;
     let mut healing = repair_steps(topology, steps, first);
     let settled = match timeout {
@@ -75,7 +77,9 @@ fn repair_steps(topology: &ClusterTopology, steps: &[StormStep], at: Span) -> Ve
             has_step(format!("scale({target:?}")).then(|| format!("scale({target:?}, {replicas})")),
         );
         repairs.extend(
-            workload.has_feature(WorkloadFeature::Finalizer).then(|| remove_finalizer(workload)),
+            workload
+                .has_feature(WorkloadFeature::Finalizer)
+                .then(|| finalizer_removal_action(workload)),
         );
     }
     // A paused member handles SIGTERM on resume, possibly after the step's `for` has elapsed.
@@ -86,7 +90,7 @@ fn repair_steps(topology: &ClusterTopology, steps: &[StormStep], at: Span) -> Ve
     let mut repairs: Vec<StormStep> =
         repairs.into_iter().map(|source| StormStep::new(at, source)).collect();
     let changes_members =
-        |step: &&StormStep| destroys_data(step) || step.source.starts_with("etcdctl(");
+        |step: &&StormStep| is_data_destroying_step(step) || step.source.starts_with("etcdctl(");
     if let Some(member) = steps.iter().filter(changes_members).find_map(target_member) {
         let pause = Span::secs(6);
         repairs.extend(replace_member_steps(member, (at + pause, pause), false));

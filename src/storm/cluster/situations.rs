@@ -25,7 +25,7 @@ situations! {
     "taint-eviction" "bir pod leke yüzünden tahliye edildi" "a pod was evicted by a taint"
         |run| has_disruption(run, "DeletionByTaintManager");
     "pressure-eviction" "kubelet, kaynak sıkışınca bir podu tahliye etti" "a kubelet evicted a pod under pressure"
-        |run| pods(run).any(|pod| pod.status.reason == "Evicted");
+        |run| recorded_pod_versions(run).any(|pod| pod.status.reason == "Evicted");
     "preemption" "bir pod, öncelikli bir poda yer açtı" "a pod was preempted"
         |run| has_disruption(run, "PreemptionByScheduler");
     "no-room" "bir pod hiçbir düğüme sığmadı" "a pod fitted on no node"
@@ -35,11 +35,11 @@ situations! {
     "forced-ordinal" "çalışan bir StatefulSet podu zorla silindi" "a running pod of a StatefulSet was deleted by force"
         |run| changes(run).any(is_forced_ordinal);
     "finalizer-wait" "silinen bir nesne sonlandırıcısını bekledi" "a deleted object waited for its finalizer"
-        |run| changes(run).any(waits_for_finalizer);
+        |run| changes(run).any(is_waiting_for_finalizer);
     "oom-kill" "bir konteyner, bellek yetmediği için öldürüldü" "a container was killed for lack of memory"
-        |run| pods(run).any(was_oom_killed);
+        |run| recorded_pod_versions(run).any(was_oom_killed);
     "job-pod-failed" "bir Job'un podu başarısız oldu" "a pod of a Job failed"
-        |run| pods(run).any(|pod| is_owned_by(pod, Kind::Job) && pod.status.phase == PodPhase::Failed);
+        |run| recorded_pod_versions(run).any(|pod| is_owned_by(pod, Kind::Job) && pod.status.phase == PodPhase::Failed);
     "controller-failover" "başka bir denetleyici yöneticisi lider oldu" "another controller manager took over"
         |run| leader_count(run, "kube-controller-manager") > 1;
     "scheduler-failover" "başka bir zamanlayıcı lider oldu" "another scheduler took over"
@@ -47,7 +47,7 @@ situations! {
     "etcd-election" "etcd yeniden lider seçti" "etcd elected a leader again"
         |run| run.seen().is_some_and(|observation| observation.metrics.elections > 1);
     "learner-promoted" "yeni bir etcd üyesi oy hakkı kazandı" "a new etcd member was promoted to a voter"
-        |run| command_succeeded(run, "etcdctl member promote");
+        |run| has_command_succeeded(run, "etcdctl member promote");
 }
 
 fn facts(run: &Run) -> impl Iterator<Item = &FactKind> {
@@ -68,7 +68,7 @@ fn notes(run: &Run) -> impl Iterator<Item = &Note> {
 }
 
 /// Iterates over the pod versions in the recorded object changes.
-fn pods(run: &Run) -> impl Iterator<Item = &Pod> {
+fn recorded_pod_versions(run: &Run) -> impl Iterator<Item = &Pod> {
     changes(run).filter_map(|change| change.either()?.as_kind::<Pod>()).map(AsRef::as_ref)
 }
 
@@ -77,7 +77,7 @@ fn is_owned_by(pod: &Pod, kind: Kind) -> bool {
 }
 
 fn has_disruption(run: &Run, reason: &str) -> bool {
-    pods(run)
+    recorded_pod_versions(run)
         .filter_map(|pod| pod.status.conditions.get(&DISRUPTION_TARGET))
         .any(|condition| condition.reason == reason)
 }
@@ -93,7 +93,7 @@ fn is_forced_ordinal(change: &ObjectChange) -> bool {
     ran && change.new.is_none()
 }
 
-fn waits_for_finalizer(change: &ObjectChange) -> bool {
+fn is_waiting_for_finalizer(change: &ObjectChange) -> bool {
     let meta = change.new.as_ref().map(|object| object.meta());
     meta.is_some_and(|meta| {
         meta.is_terminating() && meta.finalizers.iter().any(|name| name == FINALIZER)
@@ -115,7 +115,7 @@ fn leader_count(run: &Run, name: &str) -> usize {
     holders.collect::<OrderedSet<_>>().len()
 }
 
-fn command_succeeded(run: &Run, start: &str) -> bool {
+fn has_command_succeeded(run: &Run, start: &str) -> bool {
     let mut answers = run.seen().into_iter().flat_map(|observation| observation.answers.iter());
     answers.any(|(command, answer)| command.starts_with(start) && answer.is_ok())
 }

@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use crate::kernel::{Span, Stream};
-use crate::storm::draw::{FaultMix, choose, one_of, parse_fault, random_time, with_probability};
+use crate::storm::draw::{
+    FaultMix, choose, parse_fault, pick_random_value, random_time, sample_bool_with_percent,
+};
 use crate::storm::plan::StormStep;
 
 use super::START;
@@ -29,27 +31,27 @@ pub(super) fn generate_steps(
     let victim = (topology.etcd >= 3).then(|| rng.between(1, topology.etcd));
     let fits = |step: &StormStep| {
         let is_repairable =
-            !destroys_data(step) || victim.is_some() && target_member(step) == victim;
-        is_repairable && step.end() <= START + time + MAX_FAULT_OVERRUN
+            !is_data_destroying_step(step) || victim.is_some() && target_member(step) == victim;
+        is_repairable && step.end_time() <= START + time + MAX_FAULT_OVERRUN
     };
     let mix = FaultMix::new(rng, topology.clone(), fault_weight);
     let mut steps = Vec::new();
-    for _ in 0..per_minute(one_of(rng, [2, 4, 6, 10, 16])) {
+    for _ in 0..per_minute(pick_random_value(rng, [2, 4, 6, 10, 16])) {
         let at = random_time(rng, START, time);
-        if with_probability(rng, 20) {
+        if sample_bool_with_percent(rng, 20) {
             let longest = (START + time + MAX_FAULT_OVERRUN).saturating_sub(at).as_secs().min(90);
             steps.extend(parse_fault(at, &random_outage(rng, topology, longest)));
         } else {
             steps.extend(mix.sample(rng, at, fits));
         }
     }
-    for _ in 0..per_minute(one_of(rng, [2, 5, 9])) {
+    for _ in 0..per_minute(pick_random_value(rng, [2, 5, 9])) {
         let at = random_time(rng, START, time);
         steps.extend(random_user_action(rng, topology).map(|source| StormStep::new(at, source)));
     }
-    if let Some(member) = victim.filter(|_| with_probability(rng, 40)) {
+    if let Some(member) = victim.filter(|_| sample_bool_with_percent(rng, 40)) {
         let (at, pause) = (random_time(rng, START, time), Span::secs(rng.between(1, 7)));
-        steps.extend(replace_member_steps(member, (at, pause), with_probability(rng, 50)));
+        steps.extend(replace_member_steps(member, (at, pause), sample_bool_with_percent(rng, 50)));
     }
     steps
 }
@@ -59,7 +61,7 @@ fn fault_weight(word: &str) -> usize {
     if ["crash", "pause", "partition"].contains(&word) { 5 } else { 1 }
 }
 
-pub(super) fn destroys_data(step: &StormStep) -> bool {
+pub(super) fn is_data_destroying_step(step: &StormStep) -> bool {
     step.fault.as_ref().is_some_and(|fault| DESTROYS_DATA.contains(&fault.word()))
 }
 
@@ -95,11 +97,11 @@ fn random_outage(rng: &mut Stream, topology: &ClusterTopology, longest: u64) -> 
         (1..=topology.control_planes).map(|number| format!("control_plane({number})")).collect();
     let nodes = topology.nodes();
     let node = choose(rng, &nodes).cloned().unwrap_or_default();
-    if with_probability(rng, 50) {
+    if sample_bool_with_percent(rng, 50) {
         return format!("partition([node({node:?})], [{}], {duration})", planes.join(", "));
     }
-    let leader = one_of(rng, ["controller_manager", "scheduler", "etcd"]);
-    format!("{}(leader({leader}), {duration})", one_of(rng, ["pause", "crash"]))
+    let leader = pick_random_value(rng, ["controller_manager", "scheduler", "etcd"]);
+    format!("{}(leader({leader}), {duration})", pick_random_value(rng, ["pause", "crash"]))
 }
 
 fn random_user_action(rng: &mut Stream, topology: &ClusterTopology) -> Option<String> {
@@ -119,14 +121,14 @@ fn random_user_action(rng: &mut Stream, topology: &ClusterTopology) -> Option<St
 fn random_workload_action(rng: &mut Stream, workload: &StormWorkload) -> String {
     let (target, StormWorkload { name, shape, replicas, .. }) = (workload.reference(), workload);
     let delete = |rng: &mut Stream| {
-        let cascade = one_of(rng, ["background", "foreground"]);
+        let cascade = pick_random_value(rng, ["background", "foreground"]);
         format!("kubectl(\"delete {target} --cascade={cascade} --wait=false\")")
     };
-    if workload.has_feature(WorkloadFeature::Finalizer) && with_probability(rng, 25) {
-        return remove_finalizer(workload);
+    if workload.has_feature(WorkloadFeature::Finalizer) && sample_bool_with_percent(rng, 25) {
+        return finalizer_removal_action(workload);
     }
     if matches!(shape, StormWorkloadKind::Pod | StormWorkloadKind::Job) {
-        let is_forced = *shape == StormWorkloadKind::Pod && with_probability(rng, 40);
+        let is_forced = *shape == StormWorkloadKind::Pod && sample_bool_with_percent(rng, 40);
         return if is_forced { format!("delete({target:?}, grace: \"0s\")") } else { delete(rng) };
     }
     let ordinal =
@@ -147,7 +149,7 @@ fn random_workload_action(rng: &mut Stream, workload: &StormWorkload) -> String 
 
 /// Builds a step that removes the user's finalizer, which is first in the list. The Kubernetes finalizers are
 /// kept.
-pub(super) fn remove_finalizer(workload: &StormWorkload) -> String {
+pub(super) fn finalizer_removal_action(workload: &StormWorkload) -> String {
     let (path, name) = ("/metadata/finalizers/0", super::workloads::FINALIZER);
     let patch = format!(
         r#"[{{"op":"test","path":"{path}","value":"{name}"}},{{"op":"remove","path":"{path}"}}]"#

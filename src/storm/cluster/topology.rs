@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::kernel::{Span, Stream};
-use crate::storm::draw::{one_of, with_probability};
+use crate::storm::draw::{pick_random_value, sample_bool_with_percent};
 use crate::storm::plan::{ConvergenceTimeout, RecoveryPhase, StormSetup, StormStep};
 
 use super::workloads::{self, StormWorkload};
@@ -45,23 +45,24 @@ pub(super) struct ClusterTopology {
 
 impl ClusterTopology {
     pub(super) fn generate(rng: &mut Stream) -> ClusterTopology {
-        let (control_planes, etcd) = one_of(
+        let (control_planes, etcd) = pick_random_value(
             rng,
             [(1, 1), (1, 1), (1, 1), (1, 3), (2, 1), (2, 3), (2, 3), (3, 3), (3, 3), (2, 5)],
         );
-        let workers = one_of(rng, [2, 2, 3, 3, 4, 5]);
+        let workers = pick_random_value(rng, [2, 2, 3, 3, 4, 5]);
         let setting =
             |(names, share, values): &(&'static [&'static str], u32, [&'static str; 2])| {
-                with_probability(rng, *share).then(|| (*names, one_of(rng, *values)))
+                sample_bool_with_percent(rng, *share)
+                    .then(|| (*names, pick_random_value(rng, *values)))
             };
         let settings = SETTINGS.iter().filter_map(setting).collect();
         ClusterTopology {
             control_planes,
             etcd,
-            external_etcd: etcd != control_planes || with_probability(rng, 30),
+            external_etcd: etcd != control_planes || sample_bool_with_percent(rng, 30),
             workers,
-            zones: one_of(rng, [1, 2, 3]),
-            slow_heartbeats: with_probability(rng, 70),
+            zones: pick_random_value(rng, [1, 2, 3]),
+            slow_heartbeats: sample_bool_with_percent(rng, 70),
             settings,
             workloads: workloads::generate(rng),
         }
@@ -123,7 +124,7 @@ impl StormSetup for ClusterTopology {
         all.map(|(name, value)| (name, value.to_owned())).collect()
     }
 
-    fn load_fields(&self) -> Vec<String> {
+    fn extra_scenario_fields(&self) -> Vec<String> {
         let yaml = workloads::render_manifests(&self.workloads);
         (!yaml.is_empty())
             .then(|| format!("apply: [inline(r#\"\n{yaml}\"#)]"))
@@ -131,7 +132,7 @@ impl StormSetup for ClusterTopology {
             .collect()
     }
 
-    fn start(&self) -> Span {
+    fn earliest_step_time(&self) -> Span {
         super::START
     }
 

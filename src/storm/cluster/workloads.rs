@@ -1,7 +1,7 @@
 //! The workloads of a `cluster` storm, and their manifests.
 
 use crate::kernel::Stream;
-use crate::storm::draw::{one_of, with_probability};
+use crate::storm::draw::{pick_random_value, sample_bool_with_percent};
 
 /// The finalizer that only a user removes.
 pub(super) const FINALIZER: &str = "example.com/hold";
@@ -44,7 +44,8 @@ pub(super) struct StormWorkload {
 }
 
 /// A workload's name, kind, probability in percent, and features with their probabilities.
-type Template = (&'static str, StormWorkloadKind, u32, &'static [(WorkloadFeature, u32)]);
+type StormWorkloadTemplate =
+    (&'static str, StormWorkloadKind, u32, &'static [(WorkloadFeature, u32)]);
 
 const DEPLOYMENT_FEATURES: &[(WorkloadFeature, u32)] = &[
     (WorkloadFeature::Service, 85),
@@ -68,7 +69,7 @@ const STATEFUL_SET_FEATURES: &[(WorkloadFeature, u32)] = &[
     (WorkloadFeature::SlowStop, 60),
 ];
 
-const TEMPLATES: &[Template] = &[
+const TEMPLATES: &[StormWorkloadTemplate] = &[
     ("web", StormWorkloadKind::Deployment, 100, DEPLOYMENT_FEATURES),
     ("api", StormWorkloadKind::Deployment, 35, DEPLOYMENT_FEATURES),
     ("db", StormWorkloadKind::StatefulSet, 75, STATEFUL_SET_FEATURES),
@@ -88,10 +89,10 @@ const TEMPLATES: &[Template] = &[
 ];
 
 pub(super) fn generate(rng: &mut Stream) -> Vec<StormWorkload> {
-    let instantiate = |(name, shape, share, features): &Template| {
+    let instantiate = |(name, shape, share, features): &StormWorkloadTemplate| {
         let mut features: Vec<WorkloadFeature> = features
             .iter()
-            .filter(|(_, share)| with_probability(rng, *share))
+            .filter(|(_, share)| sample_bool_with_percent(rng, *share))
             .map(|entry| entry.0)
             .collect();
         // The Eviction API rejects evictions of a pod that has two PodDisruptionBudgets.
@@ -99,13 +100,15 @@ pub(super) fn generate(rng: &mut Stream) -> Vec<StormWorkload> {
             features.retain(|feature| *feature != WorkloadFeature::MaxUnavailable);
         }
         let (replicas, cpu) = match shape {
-            StormWorkloadKind::Deployment => (rng.between(2, 5), one_of(rng, [200, 300, 500])),
+            StormWorkloadKind::Deployment => {
+                (rng.between(2, 5), pick_random_value(rng, [200, 300, 500]))
+            }
             StormWorkloadKind::StatefulSet | StormWorkloadKind::Job => {
-                (rng.between(2, 3), one_of(rng, [100, 300]))
+                (rng.between(2, 3), pick_random_value(rng, [100, 300]))
             }
             StormWorkloadKind::DaemonSet | StormWorkloadKind::Pod => (1, 100),
         };
-        with_probability(rng, *share).then_some(StormWorkload {
+        sample_bool_with_percent(rng, *share).then_some(StormWorkload {
             name,
             shape: *shape,
             replicas,
@@ -134,7 +137,7 @@ fn manifest_header(version: &str, kind: &str, metadata: &str) -> String {
     format!("apiVersion: {version}\nkind: {kind}\nmetadata: {{name: {metadata}}}\n")
 }
 
-fn indented(text: &str, depth: usize) -> String {
+fn indent_lines(text: &str, depth: usize) -> String {
     text.lines().map(|line| format!("{:depth$}{line}\n", "")).collect()
 }
 
@@ -210,7 +213,7 @@ impl StormWorkload {
         }
     }
 
-    fn text_if(&self, extra: WorkloadFeature, text: &'static str) -> &'static str {
+    fn text_if_feature_enabled(&self, extra: WorkloadFeature, text: &'static str) -> &'static str {
         if self.has_feature(extra) { text } else { "" }
     }
 
@@ -219,13 +222,14 @@ impl StormWorkload {
         let class = self.priority().map(|_| format!("priorityClassName: {name}\n"));
         let restart =
             if self.shape == StormWorkloadKind::Job { "restartPolicy: Never\n" } else { "" };
-        let limit = self.text_if(WorkloadFeature::MemoryLimit, ", limits: {memory: 512Mi}");
-        let probes = self.text_if(
+        let limit =
+            self.text_if_feature_enabled(WorkloadFeature::MemoryLimit, ", limits: {memory: 512Mi}");
+        let probes = self.text_if_feature_enabled(
             WorkloadFeature::Probes,
             "    readinessProbe: {httpGet: {port: 8080}, periodSeconds: 5}\n    \
              livenessProbe: {httpGet: {port: 8080}, periodSeconds: 5, initialDelaySeconds: 5}\n",
         );
-        let mount = self.text_if(
+        let mount = self.text_if_feature_enabled(
             WorkloadFeature::Volume,
             "    volumeMounts: [{name: data, mountPath: /data}]\n",
         );
@@ -252,17 +256,21 @@ impl StormWorkload {
         let selector = format!("selector: {{matchLabels: {{app: {name}}}}}\n");
         let (version, spec) = match self.shape {
             StormWorkloadKind::Pod => {
-                return format!("{}spec:\n{}", head("v1"), indented(&self.pod_spec(), 2));
+                return format!("{}spec:\n{}", head("v1"), indent_lines(&self.pod_spec(), 2));
             }
             StormWorkloadKind::Deployment => {
-                let strategy =
-                    self.text_if(WorkloadFeature::OtherStrategy, "strategy: {type: Recreate}\n");
+                let strategy = self.text_if_feature_enabled(
+                    WorkloadFeature::OtherStrategy,
+                    "strategy: {type: Recreate}\n",
+                );
                 ("apps/v1", format!("replicas: {replicas}\n{strategy}{selector}"))
             }
             StormWorkloadKind::StatefulSet => {
-                let policy =
-                    self.text_if(WorkloadFeature::OtherStrategy, "podManagementPolicy: Parallel\n");
-                let claims = self.text_if(
+                let policy = self.text_if_feature_enabled(
+                    WorkloadFeature::OtherStrategy,
+                    "podManagementPolicy: Parallel\n",
+                );
+                let claims = self.text_if_feature_enabled(
                     WorkloadFeature::Volume,
                     "volumeClaimTemplates:\n  - metadata: {name: data}\n    \
                      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}\n",
@@ -275,10 +283,10 @@ impl StormWorkload {
                 ("batch/v1", format!("parallelism: {replicas}\ncompletions: {}\n", replicas * 3))
             }
         };
-        let pod = indented(&self.pod_spec(), 4);
+        let pod = indent_lines(&self.pod_spec(), 4);
         let template =
             format!("template:\n  metadata: {{labels: {{app: {name}}}}}\n  spec:\n{pod}");
-        format!("{}spec:\n{}", head(version), indented(&(spec + &template), 2))
+        format!("{}spec:\n{}", head(version), indent_lines(&(spec + &template), 2))
     }
 
     fn service_yaml(&self) -> Option<String> {

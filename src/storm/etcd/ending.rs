@@ -52,7 +52,7 @@ pub(super) fn build_recovery_phase(
     if is_resized && !(keeps_two && destroyed.is_empty()) {
         return RecoveryPhase { until: faults_end + window, ..phases.ending };
     }
-    phases.restart_stopped(topology, steps);
+    phases.restart_stopped_members(topology, steps);
     let has_minority = !topology.minority_members().is_empty();
     if is_resized {
         phases.restore_cluster_size(&touched);
@@ -81,7 +81,7 @@ pub(super) fn build_recovery_phase(
 fn step_end(step: &StormStep) -> Span {
     let restored = step.source.split_once("after: \"").and_then(|(_, rest)| rest.split_once('"'));
     let after = restored.and_then(|(after, _)| after.parse::<Span>().ok());
-    if step.fault.is_some() { step.end() + after.unwrap_or_default() } else { step.at }
+    if step.fault.is_some() { step.end_time() + after.unwrap_or_default() } else { step.at }
 }
 
 impl RecoveryBuilder {
@@ -111,7 +111,7 @@ impl RecoveryBuilder {
     }
 
     /// A paused member handles SIGTERM on resume, possibly after the step's `for` has elapsed.
-    fn restart_stopped(&mut self, topology: &EtcdTopology, steps: &[StormStep]) {
+    fn restart_stopped_members(&mut self, topology: &EtcdTopology, steps: &[StormStep]) {
         let has_step = |word: &str| steps.iter().any(|step| step.source.starts_with(word));
         if has_step("stop_member") && has_step("pause") {
             self.ending.until += SETTLE_DELAY;

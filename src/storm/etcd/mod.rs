@@ -23,11 +23,11 @@ use std::sync::Arc;
 
 use crate::kernel::{Span, Stream};
 use crate::lab::{Run, etcd_evidence};
-use crate::observe::BrokenProperty;
+use crate::observe::PropertyViolation;
 use crate::texts::Lang;
 use crate::wire::etcd_properties::Property;
 
-use super::draw::with_probability;
+use super::draw::sample_bool_with_percent;
 use super::plan::StormPlan;
 use super::{StormKind, StormViolation};
 use schedule::MembershipMode;
@@ -46,13 +46,13 @@ const START: Span = Span::secs(2);
 fn generate_plan(rng: &mut Stream, time: Span) -> StormPlan {
     let mut topology = EtcdTopology::generate(rng);
     let mut steps = schedule::generate_steps(rng, &topology, time, MembershipMode::Replaced);
-    if with_probability(rng, 15) {
-        topology = topology.for_one_pattern(rng);
+    if sample_bool_with_percent(rng, 15) {
+        topology = topology.adapt_for_single_pattern(rng);
         steps = schedule::generate_single_pattern(rng, &topology, time);
-    } else if with_probability(rng, 12) {
+    } else if sample_bool_with_percent(rng, 12) {
         steps = schedule::generate_steps(rng, &topology, time, MembershipMode::Resized);
     }
-    topology.lease_reads = with_probability(rng, 12);
+    topology.lease_reads = sample_bool_with_percent(rng, 12);
     StormPlan::new(Arc::new(topology), steps)
 }
 
@@ -65,7 +65,7 @@ pub(super) fn add_safety_violations(run: &Run, violations: &mut Vec<StormViolati
         Property::LeaderCompleteness,
         Property::StateMachineSafety,
     ];
-    let splits = |broken: &&BrokenProperty| {
+    let splits = |broken: &&PropertyViolation| {
         broken.excuse.is_some() && log_properties.contains(&broken.property)
     };
     if let Some(split) = run.broken_properties().iter().filter(splits).map(|broken| broken.at).min()

@@ -5,7 +5,9 @@
 //! Source: Groce et al., "Swarm Testing" (2012).
 
 use crate::kernel::{Span, Stream};
-use crate::storm::draw::{choose, one_of, parse_fault, random_time, with_probability};
+use crate::storm::draw::{
+    choose, parse_fault, pick_random_value, random_time, sample_bool_with_percent,
+};
 use crate::storm::plan::StormStep;
 
 use super::topology::EtcdTopology;
@@ -51,28 +53,28 @@ pub(super) fn generate_steps(
         membership::resize_cluster(&mut schedule);
     } else if topology.members >= 3 {
         patterns.extend(membership::PATTERNS);
-        if with_probability(schedule.rng, 10) {
+        if sample_bool_with_percent(schedule.rng, 10) {
             membership::begin_with_a_learner(&mut schedule);
         }
         if topology.flow_limits.is_some() {
-            patterns.push((faults::alternating_leaders, 12));
+            patterns.push((faults::schedule_alternating_leaders, 12));
         }
     }
     let weighted = |(pattern, weight): (FaultPattern, usize)| std::iter::repeat_n(pattern, weight);
     let patterns: Vec<FaultPattern> = patterns.into_iter().flat_map(weighted).collect();
-    for _ in 0..one_of(schedule.rng, [1, 1, 2, 2, 3, 4, 6, 9]) {
+    for _ in 0..pick_random_value(schedule.rng, [1, 1, 2, 2, 3, 4, 6, 9]) {
         let Some(pattern) = choose(schedule.rng, &patterns).copied() else { continue };
-        let per_minute: u64 = one_of(schedule.rng, [2, 2, 4, 8]);
+        let per_minute: u64 = pick_random_value(schedule.rng, [2, 2, 4, 8]);
         for _ in 0..(per_minute * time.as_millis()).div_ceil(Span::mins(1).as_millis()) {
             schedule.now = random_time(schedule.rng, START, time);
             pattern(&mut schedule);
         }
     }
-    if topology.members >= 2 && with_probability(schedule.rng, 25) {
+    if topology.members >= 2 && sample_bool_with_percent(schedule.rng, 25) {
         schedule.now = START;
         faults::duplicate_or_reorder(&mut schedule, None, time);
     }
-    if topology.members >= 3 && with_probability(schedule.rng, 25) {
+    if topology.members >= 3 && sample_bool_with_percent(schedule.rng, 25) {
         faults::end_without_a_leader(&mut schedule);
     }
     schedule.steps
@@ -91,9 +93,9 @@ pub(super) fn generate_single_pattern(
         "etcd_load(\"{time}\", rate: 30, watchers: 0, mix: (put: 1, get: 1))"
     ));
     let (pattern, timeouts): (FaultPattern, u64) = match topology.flow_limits {
-        Some(_) => (faults::alternating_leaders, 25),
-        None if with_probability(schedule.rng, 60) => (faults::one_way_isolated_leader, 10),
-        None => (faults::paused_leader, 10),
+        Some(_) => (faults::schedule_alternating_leaders, 25),
+        None if sample_bool_with_percent(schedule.rng, 60) => (faults::one_way_isolated_leader, 10),
+        None => (faults::schedule_leader_pause, 10),
     };
     let period = topology.election_timeout.saturating_mul(timeouts);
     for episode in 0..(time.as_millis() / period.as_millis()).max(1) {
@@ -106,7 +108,7 @@ pub(super) fn generate_single_pattern(
 impl FaultSchedule<'_> {
     /// Adds a client load that lasts for `time`.
     fn add_client_load(&mut self, time: Span) {
-        let mix = one_of(
+        let mix = pick_random_value(
             self.rng,
             [
                 "",
@@ -117,9 +119,10 @@ impl FaultSchedule<'_> {
                 ", mix: (put: 2, get: 2, serializable_get: 1, delete: 1, lock: 2)",
             ],
         );
-        let (rate, keys) = (one_of(self.rng, [5, 15, 30, 45]), one_of(self.rng, [1, 3, 20]));
-        let (clients, watchers) = (one_of(self.rng, [1, 4, 9]), self.rng.below(3));
-        let timeout = one_of(self.rng, [1, 3, 8]);
+        let (rate, keys) =
+            (pick_random_value(self.rng, [5, 15, 30, 45]), pick_random_value(self.rng, [1, 3, 20]));
+        let (clients, watchers) = (pick_random_value(self.rng, [1, 4, 9]), self.rng.below(3));
+        let timeout = pick_random_value(self.rng, [1, 3, 8]);
         let options = format!("clients: {clients}, watchers: {watchers}, timeout: \"{timeout}s\"");
         let source = format!("etcd_load(\"{time}\", rate: {rate}, keys: {keys}, {options}{mix})");
         self.steps.push(StormStep::new(self.now, source));
@@ -132,7 +135,7 @@ impl FaultSchedule<'_> {
     }
 
     /// Advances by `min` to `max` percent of the election timeout.
-    pub(super) fn wait(&mut self, min: u64, max: u64) {
+    pub(super) fn advance_by_random_duration(&mut self, min: u64, max: u64) {
         let pause = self.random_duration(min, max);
         self.now += pause;
     }
@@ -162,7 +165,7 @@ impl FaultSchedule<'_> {
 
     /// Picks either the leader or a specific member.
     pub(super) fn random_target(&mut self) -> String {
-        if with_probability(self.rng, 40) {
+        if sample_bool_with_percent(self.rng, 40) {
             LEADER.to_owned()
         } else {
             etcd_target(self.random_member())
@@ -184,7 +187,7 @@ impl FaultSchedule<'_> {
     }
 
     /// Adds a fault with the given keyword, arguments and duration.
-    pub(super) fn timed_fault(&mut self, word: &str, arguments: &str, duration: Span) {
+    pub(super) fn push_timed_fault(&mut self, word: &str, arguments: &str, duration: Span) {
         let duration = duration.min(self.end.saturating_sub(self.now)).max(Span::millis(1));
         self.push_fault(&format!("{word}({arguments}, for: \"{duration}\")"));
     }
@@ -197,7 +200,7 @@ impl FaultSchedule<'_> {
         (min, max): (u64, u64),
     ) {
         let duration = self.random_duration(min, max);
-        self.timed_fault(word, arguments, duration);
+        self.push_timed_fault(word, arguments, duration);
     }
 }
 

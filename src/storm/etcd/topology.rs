@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use crate::kernel::{Span, Stream};
-use crate::storm::draw::{one_of, with_probability};
+use crate::storm::draw::{pick_random_value, sample_bool_with_percent};
 use crate::storm::plan::{ConvergenceTimeout, RecoveryPhase, StormSetup, StormStep};
 
 use super::START;
@@ -40,27 +40,28 @@ pub(super) enum IsolatedRole {
 
 impl EtcdTopology {
     pub(super) fn generate(rng: &mut Stream) -> EtcdTopology {
-        let members = one_of(rng, [1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7]);
-        let snapshots = (one_of(rng, [5, 20, 100]), one_of(rng, [1, 5, 30]));
-        let flow_limits = (one_of(rng, [1, 1, 200]), one_of(rng, [1, 1, 2, 8]));
-        let role = one_of(rng, [IsolatedRole::Leader, IsolatedRole::Any]);
+        let members = pick_random_value(rng, [1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7]);
+        let snapshots = (pick_random_value(rng, [5, 20, 100]), pick_random_value(rng, [1, 5, 30]));
+        let flow_limits =
+            (pick_random_value(rng, [1, 1, 200]), pick_random_value(rng, [1, 1, 2, 8]));
+        let role = pick_random_value(rng, [IsolatedRole::Leader, IsolatedRole::Any]);
         EtcdTopology {
             members,
-            election_timeout: Span::millis(one_of(rng, [500, 1_000])),
-            pre_vote: with_probability(rng, 75),
-            advances_ticks: with_probability(rng, 75),
+            election_timeout: Span::millis(pick_random_value(rng, [500, 1_000])),
+            pre_vote: sample_bool_with_percent(rng, 75),
+            advances_ticks: sample_bool_with_percent(rng, 75),
             lease_reads: false,
-            snapshots: with_probability(rng, 45).then_some(snapshots),
-            flow_limits: with_probability(rng, 40).then_some(flow_limits),
-            has_outage: with_probability(rng, 60),
-            isolated_member: with_probability(rng, 25).then_some(role),
+            snapshots: sample_bool_with_percent(rng, 45).then_some(snapshots),
+            flow_limits: sample_bool_with_percent(rng, 40).then_some(flow_limits),
+            has_outage: sample_bool_with_percent(rng, 60),
+            isolated_member: sample_bool_with_percent(rng, 25).then_some(role),
         }
     }
 
     /// Returns the topology for a single fault pattern: three members without log compaction. In half of the
     /// runs, each append message is limited to one entry.
-    pub(super) fn for_one_pattern(self, rng: &mut Stream) -> EtcdTopology {
-        let flow_limits = with_probability(rng, 50).then_some((1, 1));
+    pub(super) fn adapt_for_single_pattern(self, rng: &mut Stream) -> EtcdTopology {
+        let flow_limits = sample_bool_with_percent(rng, 50).then_some((1, 1));
         EtcdTopology { members: 3, pre_vote: true, snapshots: None, flow_limits, ..self }
     }
 
@@ -108,11 +109,11 @@ impl StormSetup for EtcdTopology {
         self.lease_reads.then(|| ("raft.read_only", "lease".into())).into_iter().collect()
     }
 
-    fn load_fields(&self) -> Vec<String> {
+    fn extra_scenario_fields(&self) -> Vec<String> {
         Vec::new()
     }
 
-    fn start(&self) -> Span {
+    fn earliest_step_time(&self) -> Span {
         START
     }
 

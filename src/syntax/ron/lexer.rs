@@ -2,7 +2,7 @@
 
 use crate::diagnostic::{Diagnostic, Diagnostics};
 use crate::limits;
-use crate::lookalike_characters::{self, Lookalike};
+use crate::lookalike_characters::{self, LookalikeKind};
 use crate::source::{FileId, SourceFile, SourceLocation, Span};
 use crate::texts::diagnostics::{CodeText, input, ron_syntax, yaml_syntax};
 
@@ -83,7 +83,7 @@ struct Lexer<'t, 'd> {
 }
 
 impl<'t> Lexer<'t, '_> {
-    fn rest(&self) -> &'t str {
+    fn remaining_text(&self) -> &'t str {
         &self.text[self.offset..]
     }
 
@@ -113,7 +113,7 @@ impl<'t> Lexer<'t, '_> {
     /// Lexes a string that starts with a curly quote, up to the next quote of any kind.
     fn lex_curly_quoted_string(&mut self, start: usize) -> RonTokenKind {
         self.report_lookalike(start);
-        let rest = self.rest();
+        let rest = self.remaining_text();
         let is_single = self.text[start..].starts_with(|first| first < '“');
         let closes = |ch: char| match ch {
             '\n' => true,
@@ -130,10 +130,11 @@ impl<'t> Lexer<'t, '_> {
     fn skip_attributes(&mut self) {
         loop {
             self.skip_trivia();
-            if !self.rest().starts_with("#!") {
+            if !self.remaining_text().starts_with("#!") {
                 return;
             }
-            let end = self.rest().find(']').map_or(self.rest().len(), |end| end + 1);
+            let end =
+                self.remaining_text().find(']').map_or(self.remaining_text().len(), |end| end + 1);
             self.offset += end;
         }
     }
@@ -141,10 +142,10 @@ impl<'t> Lexer<'t, '_> {
     /// Skips whitespace and comments. Block comments may be nested.
     fn skip_trivia(&mut self) {
         loop {
-            let rest = self.rest();
+            let rest = self.remaining_text();
             let blank = rest.len() - rest.trim_start().len();
             self.offset += blank;
-            let rest = self.rest();
+            let rest = self.remaining_text();
             if rest.starts_with("//") {
                 self.offset += rest.find('\n').unwrap_or(rest.len());
             } else if rest.starts_with("/*") {
@@ -166,10 +167,13 @@ impl<'t> Lexer<'t, '_> {
     fn skip_block_comment(&mut self) {
         let start = self.offset;
         let mut depth = 0usize;
-        while let Some(next) =
-            self.rest().as_bytes().windows(2).position(|pair| matches!(pair, b"/*" | b"*/"))
+        while let Some(next) = self
+            .remaining_text()
+            .as_bytes()
+            .windows(2)
+            .position(|pair| matches!(pair, b"/*" | b"*/"))
         {
-            let opens = self.rest()[next..].starts_with("/*");
+            let opens = self.remaining_text()[next..].starts_with("/*");
             self.offset += next + 2;
             depth = if opens { depth + 1 } else { depth.saturating_sub(1) };
             if depth == 0 {
@@ -182,7 +186,7 @@ impl<'t> Lexer<'t, '_> {
 
     fn next_token(&mut self) -> RonToken {
         let start = self.offset;
-        let Some(first) = self.rest().chars().next() else {
+        let Some(first) = self.remaining_text().chars().next() else {
             return RonToken { kind: RonTokenKind::End, span: Span::new(start, start) };
         };
         self.offset += first.len_utf8();
@@ -196,7 +200,7 @@ impl<'t> Lexer<'t, '_> {
             'r' if self.raw_string_hash_count().is_some() => self.lex_raw_string(start),
             '0'..='9' | '+' | '-' | '.' => self.lex_number(start),
             _ if is_word_start(first) => self.lex_identifier(start),
-            _ if Lookalike::from_char(first) == Some(Lookalike::Quote) => {
+            _ if LookalikeKind::from_char(first) == Some(LookalikeKind::Quote) => {
                 self.lex_curly_quoted_string(start)
             }
             _ => {
@@ -208,8 +212,8 @@ impl<'t> Lexer<'t, '_> {
     }
 
     fn lex_identifier(&mut self, start: usize) -> RonTokenKind {
-        let rest = self.rest();
-        let ends = |ch| !is_word(ch) && !is_invisible(ch);
+        let rest = self.remaining_text();
+        let ends = |ch| !is_word_char(ch) && !is_invisible(ch);
         self.offset += rest.find(ends).unwrap_or(rest.len());
         let word = &self.text[start..self.offset];
         if let Some(at) = word.find(is_invisible) {
@@ -222,13 +226,13 @@ impl<'t> Lexer<'t, '_> {
     fn lex_string(&mut self, start: usize) -> RonTokenKind {
         let mut out = String::new();
         loop {
-            let Some(ch) = self.rest().chars().next() else {
+            let Some(ch) = self.remaining_text().chars().next() else {
                 self.report_unclosed_string(start);
                 return RonTokenKind::Bad;
             };
             self.offset += ch.len_utf8();
             match ch {
-                '"' if out.contains('\n') && self.rest().starts_with(is_word) => {
+                '"' if out.contains('\n') && self.remaining_text().starts_with(is_word_char) => {
                     // A word follows directly, so this quote opens a new string and the previous one was
                     // never closed.
                     self.report_unclosed_string(start);
@@ -257,7 +261,7 @@ impl<'t> Lexer<'t, '_> {
 
     fn lex_escape(&mut self, out: &mut String) {
         let start = self.offset - 1;
-        let Some(ch) = self.rest().chars().next() else { return };
+        let Some(ch) = self.remaining_text().chars().next() else { return };
         self.offset += ch.len_utf8();
         let plain = match ch {
             'n' => Some('\n'),
@@ -265,14 +269,14 @@ impl<'t> Lexer<'t, '_> {
             't' => Some('\t'),
             '0' => Some('\0'),
             '\\' | '"' | '\'' => Some(ch),
-            'x' => self.code_point(2),
-            'u' => self.unicode_escape(),
+            'x' => self.parse_hex_code_point(2),
+            'u' => self.parse_unicode_escape(),
             _ => None,
         };
         match plain {
             Some(plain) => out.push(plain),
             None => {
-                let braces = self.rest().bytes().take(9).position(|byte| byte == b'}');
+                let braces = self.remaining_text().bytes().take(9).position(|byte| byte == b'}');
                 let braces = braces.filter(|_| ch == 'u');
                 let end = self.offset + braces.map_or(0, |end| end + 1);
                 self.report(&ron_syntax::RON_ESCAPE, Span::new(start, end));
@@ -281,16 +285,16 @@ impl<'t> Lexer<'t, '_> {
     }
 
     /// Parses exactly `digits` hexadecimal digits.
-    fn code_point(&mut self, digits: usize) -> Option<char> {
-        let hex = self.rest().get(..digits)?;
+    fn parse_hex_code_point(&mut self, digits: usize) -> Option<char> {
+        let hex = self.remaining_text().get(..digits)?;
         let ch = u32::from_str_radix(hex, 16).ok().and_then(char::from_u32)?;
         self.offset += digits;
         Some(ch)
     }
 
     /// Parses an escape such as `\u{11f}`.
-    fn unicode_escape(&mut self) -> Option<char> {
-        let inner = self.rest().strip_prefix('{')?;
+    fn parse_unicode_escape(&mut self) -> Option<char> {
+        let inner = self.remaining_text().strip_prefix('{')?;
         let end = inner.bytes().take(7).position(|byte| byte == b'}')?;
         let ch = u32::from_str_radix(&inner[..end], 16).ok().and_then(char::from_u32)?;
         self.offset += end + 2;
@@ -299,31 +303,31 @@ impl<'t> Lexer<'t, '_> {
 
     /// The number of `#` characters, if a raw string starts here.
     fn raw_string_hash_count(&self) -> Option<usize> {
-        let hashes = self.rest().bytes().take_while(|byte| *byte == b'#').count();
-        self.rest()[hashes..].starts_with('"').then_some(hashes)
+        let hashes = self.remaining_text().bytes().take_while(|byte| *byte == b'#').count();
+        self.remaining_text()[hashes..].starts_with('"').then_some(hashes)
     }
 
     fn lex_raw_string(&mut self, start: usize) -> RonTokenKind {
         let hashes = self.raw_string_hash_count().unwrap_or(0);
         self.offset += hashes + 1;
         let closing = format!("\"{}", "#".repeat(hashes));
-        let Some(end) = self.rest().find(&closing) else {
+        let Some(end) = self.remaining_text().find(&closing) else {
             self.report_unclosed_string(start);
             return RonTokenKind::Bad;
         };
-        let text = self.rest()[..end].to_owned();
+        let text = self.remaining_text()[..end].to_owned();
         self.offset += end + closing.len();
         RonTokenKind::Str(text)
     }
 
     /// `'x'` is a char in RON. `'text'` is reported and treated as a string.
     fn lex_single_quoted(&mut self, start: usize) -> RonTokenKind {
-        let end = self.rest().find(['\'', '\n']);
-        let Some(end) = end.filter(|end| self.rest()[*end..].starts_with('\'')) else {
+        let end = self.remaining_text().find(['\'', '\n']);
+        let Some(end) = end.filter(|end| self.remaining_text()[*end..].starts_with('\'')) else {
             self.report_unclosed_string(start);
             return RonTokenKind::Bad;
         };
-        let text = self.rest()[..end].to_owned();
+        let text = self.remaining_text()[..end].to_owned();
         self.offset += end + 1;
         if text.chars().count() != 1 {
             self.report(&ron_syntax::RON_SINGLE_QUOTES, Span::new(start, self.offset));
@@ -332,12 +336,12 @@ impl<'t> Lexer<'t, '_> {
     }
 
     fn lex_number(&mut self, start: usize) -> RonTokenKind {
-        let rest = self.rest();
+        let rest = self.remaining_text();
         let mut end = 0;
         let mut before = self.text[start..self.offset].chars().next().unwrap_or('0');
         for ch in rest.chars() {
             let sign = matches!(ch, '+' | '-') && matches!(before, 'e' | 'E');
-            if !is_word(ch) && ch != '.' && !sign {
+            if !is_word_char(ch) && ch != '.' && !sign {
                 break;
             }
             end += ch.len_utf8();
@@ -386,13 +390,13 @@ fn parse_number(text: &str) -> Option<RonTokenKind> {
 }
 
 fn is_invisible(ch: char) -> bool {
-    !ch.is_whitespace() && Lookalike::from_char(ch) == Some(Lookalike::Invisible)
+    !ch.is_whitespace() && LookalikeKind::from_char(ch) == Some(LookalikeKind::Invisible)
 }
 
 fn is_word_start(ch: char) -> bool {
     ch == '_' || ch.is_alphabetic()
 }
 
-fn is_word(ch: char) -> bool {
+fn is_word_char(ch: char) -> bool {
     ch == '_' || ch.is_alphanumeric()
 }

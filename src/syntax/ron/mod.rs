@@ -7,4 +7,7 @@
 mod lexer;
 mod parser;
 
-pub use parser::read;
+pub use parser::parse_ron_file;
+
+#[doc(hidden)]
+pub use crate::aliases::ron::*;

@@ -3,7 +3,7 @@
 mod bracketed_values;
 
 use super::lexer::{RonToken, RonTokenKind, tokenize};
-use crate::diagnostic::{Arg, Diagnostic, Diagnostics};
+use crate::diagnostic::{Diagnostic, Diagnostics, PlaceholderValue};
 use crate::limits;
 use crate::source::{FileId, SourceFile, SourceLocation, Span};
 use crate::syntax_tree::{Identifier, SyntaxNode, Value};
@@ -22,7 +22,11 @@ fn closing_bracket(open: char) -> char {
 /// Parses RON text and reports its syntax errors.
 ///
 /// Returns `None` when the text holds no value at all.
-pub fn read(file: &SourceFile, id: FileId, diagnostics: &mut Diagnostics) -> Option<SyntaxNode> {
+pub fn parse_ron_file(
+    file: &SourceFile,
+    id: FileId,
+    diagnostics: &mut Diagnostics,
+) -> Option<SyntaxNode> {
     let tokens = tokenize(file, id, diagnostics)?;
     let mut parser = RonParser {
         tokens,
@@ -78,7 +82,7 @@ impl RonParser<'_> {
     }
 
     /// Returns the end offset of the previous token.
-    fn last_end(&self) -> usize {
+    fn previous_token_end(&self) -> usize {
         let before = self.position.checked_sub(1).and_then(|at| self.tokens.get(at));
         before.map_or(0, |token| token.span.end)
     }
@@ -89,7 +93,7 @@ impl RonParser<'_> {
         before.is_some_and(|token| token.kind == RonTokenKind::Bad)
     }
 
-    fn next(&mut self) -> (RonTokenKind, Span) {
+    fn consume_token(&mut self) -> (RonTokenKind, Span) {
         let token = (self.peek().clone(), self.span());
         self.position = (self.position + 1).min(self.tokens.len());
         token
@@ -105,7 +109,7 @@ impl RonParser<'_> {
     }
 
     /// Whether the next token is any closing bracket or the end of input.
-    fn at_end(&self) -> bool {
+    fn is_at_close_or_end(&self) -> bool {
         matches!(self.peek(), RonTokenKind::Close(_) | RonTokenKind::End)
     }
 
@@ -118,19 +122,19 @@ impl RonParser<'_> {
             RonTokenKind::Open(_) => self.parse_map(),
             RonTokenKind::Word(word) => self.parse_identifier(word, span),
             RonTokenKind::Str(text) => {
-                self.next();
+                self.consume_token();
                 self.new_node(span, Value::Str(text))
             }
             RonTokenKind::Int(number) => {
-                self.next();
+                self.consume_token();
                 self.new_node(span, Value::Int(number))
             }
             RonTokenKind::Float(number) => {
-                self.next();
+                self.consume_token();
                 self.new_node(span, Value::Float(number))
             }
             RonTokenKind::Bad => {
-                self.next();
+                self.consume_token();
                 None
             }
             RonTokenKind::Comma
@@ -145,23 +149,28 @@ impl RonParser<'_> {
 
     fn report_unexpected(&mut self, expected: Word) {
         let found = match self.peek() {
-            RonTokenKind::End => Arg::Words(Word::End.pair()),
-            RonTokenKind::Comma => Arg::from("`,`"),
-            RonTokenKind::Colon => Arg::from("`:`"),
-            RonTokenKind::Open(ch) | RonTokenKind::Close(ch) => Arg::from(format!("`{ch}`")),
-            RonTokenKind::Str(_) => Arg::Words(Word::Text.pair()),
-            RonTokenKind::Int(_) | RonTokenKind::Float(_) => Arg::Words(Word::Number.pair()),
-            RonTokenKind::Word(word) => Arg::from(format!("`{word}`")),
+            RonTokenKind::End => PlaceholderValue::Words(Word::End.pair()),
+            RonTokenKind::Comma => PlaceholderValue::from("`,`"),
+            RonTokenKind::Colon => PlaceholderValue::from("`:`"),
+            RonTokenKind::Open(ch) | RonTokenKind::Close(ch) => {
+                PlaceholderValue::from(format!("`{ch}`"))
+            }
+            RonTokenKind::Str(_) => PlaceholderValue::Words(Word::Text.pair()),
+            RonTokenKind::Int(_) | RonTokenKind::Float(_) => {
+                PlaceholderValue::Words(Word::Number.pair())
+            }
+            RonTokenKind::Word(word) => PlaceholderValue::from(format!("`{word}`")),
             RonTokenKind::Bad => return,
         };
         let location = SourceLocation { file: self.id, span: self.span() };
         let error = Diagnostic::error(&ron_syntax::RON_UNEXPECTED, location);
-        self.diagnostics
-            .push(error.arg("expected", Arg::Words(expected.pair())).arg("found", found));
+        self.diagnostics.push(
+            error.arg("expected", PlaceholderValue::Words(expected.pair())).arg("found", found),
+        );
     }
 
     fn parse_identifier(&mut self, word: String, span: Span) -> Option<SyntaxNode> {
-        self.next();
+        self.consume_token();
         if *self.peek() == RonTokenKind::Open('(') {
             return self.parse_tuple_or_struct(Some(Identifier { text: word, span }));
         }
@@ -175,7 +184,7 @@ impl RonParser<'_> {
 
     /// Consumes an opening bracket. Returns `None` if the nesting limit is exceeded.
     fn enter_bracket(&mut self) -> Option<Span> {
-        let (kind, open) = self.next();
+        let (kind, open) = self.consume_token();
         if let RonTokenKind::Open(ch) = kind {
             self.open.push(closing_bracket(ch));
         }
@@ -194,7 +203,7 @@ impl RonParser<'_> {
     fn advance_to_next_item(&mut self, open: Span, close: char) -> bool {
         match self.peek().clone() {
             RonTokenKind::Comma => {
-                self.next();
+                self.consume_token();
                 true
             }
             RonTokenKind::Close(ch) if ch == close => true,
@@ -204,7 +213,7 @@ impl RonParser<'_> {
             }
             RonTokenKind::Bad => {
                 // Treat an already reported character, such as `;`, as a separator.
-                self.next();
+                self.consume_token();
                 true
             }
             RonTokenKind::Colon => {
@@ -217,7 +226,7 @@ impl RonParser<'_> {
             | RonTokenKind::Int(_)
             | RonTokenKind::Float(_)
             | RonTokenKind::Word(_) => {
-                let end = self.last_end();
+                let end = self.previous_token_end();
                 if !self.follows_invalid_token() {
                     self.report(&ron_syntax::RON_COMMA, Span::new(end, end));
                 }
@@ -231,7 +240,7 @@ impl RonParser<'_> {
         self.open.pop();
         let kind = self.peek().clone();
         if kind == RonTokenKind::Close(close) {
-            self.next();
+            self.consume_token();
             return;
         }
         let opened = SourceLocation { file: self.id, span: open };
@@ -247,7 +256,7 @@ impl RonParser<'_> {
                 .arg("found", ch.to_string())
                 .also(opened, SecondaryLabel::OpenedHere);
             self.diagnostics.push(error);
-            self.next();
+            self.consume_token();
             return;
         }
         if self.tokens.len() > self.position {
@@ -273,7 +282,7 @@ impl RonParser<'_> {
                 | RonTokenKind::Int(_) => {}
                 RonTokenKind::Float(_) | RonTokenKind::Word(_) | RonTokenKind::Bad => {}
             }
-            self.next();
+            self.consume_token();
         }
     }
 }
@@ -281,7 +290,7 @@ impl RonParser<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::render_diagnostics::all_to_text;
+    use crate::render_diagnostics::render_all_with_summary;
     use crate::source::SourceFiles;
     use crate::texts::Lang;
 
@@ -290,8 +299,8 @@ mod tests {
         let id = files.add("a.ron", text);
         let mut diagnostics = Diagnostics::new();
         let file = files.get(id).cloned();
-        let root = file.and_then(|file| read(&file, id, &mut diagnostics));
-        (root, all_to_text(&diagnostics.into_sorted(), &files, Lang::En))
+        let root = file.and_then(|file| parse_ron_file(&file, id, &mut diagnostics));
+        (root, render_all_with_summary(&diagnostics.into_sorted(), &files, Lang::En))
     }
 
     #[test]

@@ -20,7 +20,7 @@ use super::deserializer_errors::{
 use super::spanned::SPANNED;
 use super::value_path::ValuePath;
 use super::{MapEntry, SyntaxNode, Value};
-use crate::diagnostic::{Arg, Diagnostic};
+use crate::diagnostic::{Diagnostic, PlaceholderValue};
 use crate::limits;
 use crate::texts::diagnostics::schema_mismatch::{self, ValueTypeName};
 use crate::texts::diagnostics::{api_validation, ron_syntax};
@@ -32,16 +32,16 @@ pub use crate::aliases::syntax_tree_deserializer::*;
 ///
 /// `root` is the document name used in messages, such as `Deployment` or `scenario`. Returns `None` if a
 /// required value is invalid. The result may be incomplete if `cx` has errors.
-pub fn read<T: DeserializeOwned>(
+pub fn deserialize_node<T: DeserializeOwned>(
     node: &SyntaxNode,
     root: &str,
     cx: &mut DeserializeContext<'_>,
 ) -> Option<T> {
-    read_with_seed(PhantomData::<T>, (node, root), cx)
+    deserialize_with_seed(PhantomData::<T>, (node, root), cx)
 }
 
 #[doc(hidden)]
-pub fn read_with_seed<'n, S: DeserializeSeed<'n> + Copy>(
+pub fn deserialize_with_seed<'n, S: DeserializeSeed<'n> + Copy>(
     seed: S,
     (node, root): (&'n SyntaxNode, &str),
     cx: &mut DeserializeContext<'_>,
@@ -138,7 +138,11 @@ impl<'n, 'p, 't> NodeDeserializer<'n, 'p, 't> {
             | Value::Seq(_) => false,
         };
         if !is_struct {
-            return Err(report_type_mismatch(cx, (node, path), Arg::from(ValueTypeName::Object)));
+            return Err(report_type_mismatch(
+                cx,
+                (node, path),
+                PlaceholderValue::from(ValueTypeName::Object),
+            ));
         }
         let positional = node.entries().iter().take_while(|entry| entry.key.is_empty()).count();
         if count.max(positional) > fields.len() {
@@ -155,8 +159,8 @@ impl<'n, 'p, 't> NodeDeserializer<'n, 'p, 't> {
         Ok(NodeDeserializer { node, path, format, args, cx })
     }
 
-    fn type_mismatch(self, expected: ValueTypeName) -> DeserializeError {
-        report_type_mismatch(self.cx, (self.node, self.path), Arg::from(expected))
+    fn reject_type_mismatch(self, expected: ValueTypeName) -> DeserializeError {
+        report_type_mismatch(self.cx, (self.node, self.path), PlaceholderValue::from(expected))
     }
 
     fn deserialize_bounded_integer<V: Visitor<'n>>(
@@ -166,7 +170,11 @@ impl<'n, 'p, 't> NodeDeserializer<'n, 'p, 't> {
     ) -> Result<V::Value, DeserializeError> {
         let NodeDeserializer { node, path, format, cx, .. } = self.unwrap_single_arg()?;
         let Value::Int(number) = node.value else {
-            return Err(report_type_mismatch(cx, (node, path), Arg::from(ValueTypeName::Integer)));
+            return Err(report_type_mismatch(
+                cx,
+                (node, path),
+                PlaceholderValue::from(ValueTypeName::Integer),
+            ));
         };
         if number < min || number > max {
             let error = Diagnostic::error(&schema_mismatch::OUT_OF_RANGE, cx.place(node.span))
@@ -224,7 +232,7 @@ impl<'n> de::Deserializer<'n> for NodeDeserializer<'n, '_, '_> {
     fn deserialize_bool<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
         let reader = self.unwrap_single_arg()?;
         let Value::Bool(value) = reader.node.value else {
-            return Err(reader.type_mismatch(ValueTypeName::Boolean));
+            return Err(reader.reject_type_mismatch(ValueTypeName::Boolean));
         };
         reader.visit_scalar(|| visitor.visit_bool(value))
     }
@@ -240,7 +248,7 @@ impl<'n> de::Deserializer<'n> for NodeDeserializer<'n, '_, '_> {
             return reader.visit_scalar(|| visitor.visit_f64(number));
         }
         let Value::Int(number) = reader.node.value else {
-            return Err(reader.type_mismatch(ValueTypeName::Number));
+            return Err(reader.reject_type_mismatch(ValueTypeName::Number));
         };
         reader.visit_scalar(|| visitor.visit_f64(number as f64))
     }
@@ -252,7 +260,7 @@ impl<'n> de::Deserializer<'n> for NodeDeserializer<'n, '_, '_> {
     fn deserialize_str<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
         let reader = self.unwrap_single_arg()?;
         let Value::Str(text) = &reader.node.value else {
-            return Err(reader.type_mismatch(ValueTypeName::Text));
+            return Err(reader.reject_type_mismatch(ValueTypeName::Text));
         };
         reader.visit_scalar(|| visitor.visit_str(text))
     }
@@ -297,7 +305,7 @@ impl<'n> de::Deserializer<'n> for NodeDeserializer<'n, '_, '_> {
         if empty || self.node.value == Value::Null {
             return visitor.visit_unit();
         }
-        Err(self.type_mismatch(ValueTypeName::Nothing))
+        Err(self.reject_type_mismatch(ValueTypeName::Nothing))
     }
 
     fn deserialize_unit_struct<V: Visitor<'n>>(
@@ -337,7 +345,7 @@ impl<'n> de::Deserializer<'n> for NodeDeserializer<'n, '_, '_> {
     fn deserialize_seq<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
         let reader = self.unwrap_single_arg()?;
         if !matches!(reader.node.value, Value::Seq(_) | Value::Tuple(None, _)) {
-            return Err(reader.type_mismatch(ValueTypeName::List));
+            return Err(reader.reject_type_mismatch(ValueTypeName::List));
         }
         let NodeDeserializer { node, path, format, cx, .. } = reader;
         let result = visitor.visit_seq(SeqReader::new((node, path), &mut *cx));
@@ -354,7 +362,7 @@ impl<'n> de::Deserializer<'n> for NodeDeserializer<'n, '_, '_> {
             self = self.unwrap_single_arg()?;
         }
         if !matches!(self.node.value, Value::Tuple(None, _)) && !self.args {
-            return Err(self.type_mismatch(ValueTypeName::Tuple));
+            return Err(self.reject_type_mismatch(ValueTypeName::Tuple));
         }
         let NodeDeserializer { node, path, format, cx, .. } = self;
         let count = node.items().len();
@@ -378,7 +386,7 @@ impl<'n> de::Deserializer<'n> for NodeDeserializer<'n, '_, '_> {
     fn deserialize_map<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
         let reader = self.unwrap_single_arg()?;
         if !matches!(reader.node.value, Value::Map(_)) {
-            return Err(reader.type_mismatch(ValueTypeName::Map));
+            return Err(reader.reject_type_mismatch(ValueTypeName::Map));
         }
         let NodeDeserializer { node, path, format, cx, .. } = reader;
         let result = visitor.visit_map(MapReader::new((node, path), &mut *cx, None));
@@ -411,7 +419,7 @@ impl<'n> de::Deserializer<'n> for NodeDeserializer<'n, '_, '_> {
             return Err(reader.cx.reject(node, error));
         }
         if !EnumReader::is_variant(node) {
-            return Err(reader.type_mismatch(ValueTypeName::Word));
+            return Err(reader.reject_type_mismatch(ValueTypeName::Word));
         }
         let format = reader.format;
         let cx = reader.cx;

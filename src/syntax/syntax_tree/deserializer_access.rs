@@ -7,7 +7,7 @@ use super::spanned::SPANNED;
 use super::value_path::ValuePath;
 use super::{Identifier, MapEntry, SyntaxNode, Value};
 use crate::diagnostic::Diagnostic;
-use crate::did_you_mean::nearest;
+use crate::did_you_mean::find_similar_words;
 use crate::source::Span;
 use crate::texts::diagnostics::schema_mismatch;
 
@@ -184,7 +184,7 @@ impl<'n, 'p, 't> EnumReader<'n, 'p, 't> {
             .arg("path", path.to_string())
             .arg("found", name)
             .arg("choices", variants.join(", "))
-            .suggest(nearest(name, variants.iter().copied()));
+            .suggest(find_similar_words(name, variants.iter().copied()));
         Err(cx.reject(node, error))
     }
 }

@@ -5,7 +5,7 @@ use super::SyntaxNode;
 use super::deserializer_errors::DeserializeError;
 use super::value_path::ValuePath;
 use crate::diagnostic::{Diagnostic, Diagnostics};
-use crate::did_you_mean::nearest;
+use crate::did_you_mean::find_similar_words;
 use crate::kernel::OrderedSet;
 use crate::source::{FileId, SourceFile, SourceLocation, Span};
 use crate::texts::diagnostics::schema_mismatch;
@@ -77,7 +77,7 @@ impl<'t> DeserializeContext<'t> {
             return;
         }
         let location = self.place(entry.key_span);
-        let mut suggestions = nearest(&entry.key, fields.iter().copied());
+        let mut suggestions = find_similar_words(&entry.key, fields.iter().copied());
         if suggestions.is_empty() && fields.len() <= 8 {
             suggestions = fields.iter().map(|field| (*field).to_owned()).collect();
         }

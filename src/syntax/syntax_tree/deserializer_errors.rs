@@ -8,8 +8,8 @@ use super::deserializer::DeserializeContext;
 use super::value_path::ValuePath;
 use super::{SyntaxNode, Value};
 use crate::api::quantity::{Quantity, QuantityParts};
-use crate::diagnostic::{Arg, Diagnostic};
-use crate::did_you_mean::nearest;
+use crate::diagnostic::{Diagnostic, PlaceholderValue};
+use crate::did_you_mean::find_similar_words;
 use crate::source::Span;
 use crate::texts::diagnostics::schema_mismatch::{self, ValueTypeName};
 use crate::texts::diagnostics::{CodeText, api_validation, ron_syntax};
@@ -99,7 +99,7 @@ pub(super) fn report_error(
                 .arg("path", path.to_string())
                 .arg("found", name.as_str())
                 .arg("choices", variants.join(", "))
-                .suggest(nearest(&name, variants.iter().copied()))
+                .suggest(find_similar_words(&name, variants.iter().copied()))
         }
         DeserializeError::Other(detail) => match format.and_then(error_code_for_format) {
             Some(code) => {
@@ -160,7 +160,7 @@ pub(super) fn arity_error(
 }
 
 /// Maps a visitor's expected type to its localized name, if there is one.
-fn expected_type_name(expected: &str) -> Arg {
+fn expected_type_name(expected: &str) -> PlaceholderValue {
     let word = match expected {
         "IntOrString" => ValueTypeName::IntOrPercent,
         "Duration" => ValueTypeName::Duration,
@@ -170,7 +170,7 @@ fn expected_type_name(expected: &str) -> Arg {
         "Rps" => ValueTypeName::Rate,
         "ObjectRef" => ValueTypeName::ObjectRef,
         "a manifest" => ValueTypeName::Manifest,
-        _ => return Arg::from(expected),
+        _ => return PlaceholderValue::from(expected),
     };
     word.into()
 }
@@ -178,9 +178,9 @@ fn expected_type_name(expected: &str) -> Arg {
 pub(super) fn report_type_mismatch(
     cx: &mut DeserializeContext<'_>,
     (node, path): (&SyntaxNode, &ValuePath<'_>),
-    expected: Arg,
+    expected: PlaceholderValue,
 ) -> DeserializeError {
-    let wants_text = expected == Arg::from(ValueTypeName::Text);
+    let wants_text = expected == PlaceholderValue::from(ValueTypeName::Text);
     let is_scalar = matches!(node.value, Value::Bool(_) | Value::Int(_) | Value::Float(_));
     let location = cx.place(head_span(node));
     let source = cx.file.slice(node.span).to_owned();
@@ -210,6 +210,6 @@ pub(super) fn is_quantity(text: &str) -> bool {
 
 /// Whether the node has a key that looks like a typo of `field`.
 fn has_misspelled_key(node: &SyntaxNode, field: &str) -> bool {
-    let is_similar = |key: &str| key != field && !nearest(key, [field]).is_empty();
+    let is_similar = |key: &str| key != field && !find_similar_words(key, [field]).is_empty();
     field.len() > 2 && node.entries().iter().any(|entry| is_similar(&entry.key))
 }

@@ -72,7 +72,7 @@ impl<'t> Scanner<'t> {
     }
 
     /// Moves to the next line. Returns `None` if the current line does not end at `end`.
-    pub(super) fn end_line(&mut self, end: usize) -> Option<()> {
+    pub(super) fn consume_line_break(&mut self, end: usize) -> Option<()> {
         let length = match self.byte_at(end) {
             b'\n' => 1,
             b'\r' => 2,
@@ -106,7 +106,7 @@ impl<'t> Scanner<'t> {
             self.pos = colon + 2;
             return self.scan_leaf(column);
         }
-        self.end_line(colon + 1)?;
+        self.consume_line_break(colon + 1)?;
         if self.is_at_dash() && self.column() >= column {
             // The parser starts an unindented sequence after its first dash.
             let start = if self.column() == column { self.pos + 2 } else { self.pos };
@@ -213,18 +213,18 @@ impl<'t> Scanner<'t> {
         };
         self.events.push((first, Span { start, end: start + 1 }));
         self.events.push((last, Span { start: start + 1, end: start + 2 }));
-        self.end_line(start + 2)
+        self.consume_line_break(start + 2)
     }
 
     fn scan_plain(&mut self, parent: usize) -> Option<()> {
         self.can_start_plain_scalar().then_some(())?;
         let (start, mut end) = (self.pos, self.plain_scalar_end()?);
         let mut text = Cow::Borrowed(self.text.get(start..end)?);
-        self.end_line(end)?;
+        self.consume_line_break(end)?;
         while self.column() > parent {
             end = self.plain_scalar_end().filter(|_| self.byte_at(self.pos) != b'#')?;
             text.to_mut().extend([" ", self.text.get(self.pos..end)?]);
-            self.end_line(end)?;
+            self.consume_line_break(end)?;
         }
         self.push_scalar(text, ScalarStyle::Plain, Span { start, end });
         Some(())
@@ -256,7 +256,7 @@ impl<'t> Scanner<'t> {
                 (b'\'', b'\'') => text.push('\''),
                 (b'"' | b'\'', _) => {
                     self.push_scalar(Cow::Owned(text), style, Span { start, end: end + 1 });
-                    return self.end_line(end + 1);
+                    return self.consume_line_break(end + 1);
                 }
                 (b'\\', escaped @ (b'"' | b'\\' | b' ')) => text.push(char::from(escaped)),
                 (b'\\', b'n') => text.push('\n'),
@@ -274,14 +274,14 @@ impl<'t> Scanner<'t> {
 
     /// Returns the offset where a quoted scalar continues after the line break at `end`.
     fn continue_on_next_line(&mut self, end: usize, parent: usize) -> Option<usize> {
-        self.end_line(end)?;
+        self.consume_line_break(end)?;
         (self.column() > parent && self.byte_at(self.pos) > b' ').then_some(self.pos)
     }
 
     /// Reads a block after `|` or `|-`.
     fn scan_literal(&mut self, parent: usize) -> Option<()> {
         let strips = self.byte_at(self.pos + 1) == b'-';
-        self.end_line(self.pos + 1 + usize::from(strips))?;
+        self.consume_line_break(self.pos + 1 + usize::from(strips))?;
         let (start, indent) = (self.pos, self.column());
         (indent > parent && self.byte_at(start) > b' ').then_some(())?;
         let (mut text, mut content_len) = (String::new(), 0);

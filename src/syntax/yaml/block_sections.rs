@@ -23,7 +23,11 @@ pub(super) fn has_only_supported_chars(text: &str) -> bool {
 /// Passes the events of the document in `text[start..]` to `emit`. An empty document has no events.
 ///
 /// Returns `None` if the document is not a block-style mapping, has anchors, or is invalid.
-pub(super) fn read(text: &str, start: usize, emit: &mut EventSink<'_>) -> Option<()> {
+pub(super) fn emit_document_events(
+    text: &str,
+    start: usize,
+    emit: &mut EventSink<'_>,
+) -> Option<()> {
     let scanner = Scanner { text, line: start, pos: start, events: Vec::new() };
     SectionReader { scanner, emit }.read_document()
 }
@@ -41,8 +45,8 @@ enum SectionKind {
 
 impl SectionReader<'_, '_> {
     fn read_document(&mut self) -> Option<()> {
-        if self.rest().starts_with("---") {
-            self.scanner.end_line(self.scanner.pos + 3)?;
+        if self.remaining_text().starts_with("---") {
+            self.scanner.consume_line_break(self.scanner.pos + 3)?;
         } else {
             self.scanner.enter_line(self.scanner.pos);
         }
@@ -53,7 +57,8 @@ impl SectionReader<'_, '_> {
         self.emit_marker(Event::DocumentStart(false), self.scanner.pos)?;
         self.emit_marker(Event::MappingStart(0, None), self.scanner.pos)?;
         while !self.scanner.is_at_end() {
-            if self.scanner.column() > 0 || !self.rest().starts_with(char::is_alphabetic) {
+            if self.scanner.column() > 0 || !self.remaining_text().starts_with(char::is_alphabetic)
+            {
                 return None;
             }
             let key = self.scanner.pos;
@@ -67,7 +72,7 @@ impl SectionReader<'_, '_> {
         self.emit_marker(Event::MappingEnd, self.scanner.pos)
     }
 
-    fn rest(&self) -> &str {
+    fn remaining_text(&self) -> &str {
         self.scanner.text.get(self.scanner.pos..).unwrap_or_default()
     }
 
@@ -76,7 +81,8 @@ impl SectionReader<'_, '_> {
     }
 
     fn skip_line(&mut self) {
-        let length = self.rest().find('\n').map_or(self.rest().len(), |end| end + 1);
+        let length =
+            self.remaining_text().find('\n').map_or(self.remaining_text().len(), |end| end + 1);
         self.scanner.enter_line(self.scanner.pos + length);
     }
 
@@ -92,12 +98,16 @@ impl SectionReader<'_, '_> {
 
     /// If the scanner is at `items:`, advances to the first dash.
     fn try_enter_items(&mut self) -> bool {
-        let is_key = self.rest().strip_prefix(ITEMS).is_some_and(|rest| rest.starts_with(':'));
-        if !is_key || self.scanner.end_line(self.scanner.pos + ITEMS.len() + 1).is_none() {
+        let is_key =
+            self.remaining_text().strip_prefix(ITEMS).is_some_and(|rest| rest.starts_with(':'));
+        if !is_key || self.scanner.consume_line_break(self.scanner.pos + ITEMS.len() + 1).is_none()
+        {
             return false;
         }
         self.skip_comments();
-        self.rest().strip_prefix("- ").is_some_and(|rest| rest.starts_with(char::is_alphabetic))
+        self.remaining_text()
+            .strip_prefix("- ")
+            .is_some_and(|rest| rest.starts_with(char::is_alphabetic))
     }
 
     fn read_items(&mut self, key: usize) -> Option<()> {
@@ -139,11 +149,11 @@ impl SectionReader<'_, '_> {
             self.skip_line();
         }
         let end = if self.scanner.is_at_end() { self.scanner.pos } else { self.scanner.line };
-        self.parse(Span::new(line, end))
+        self.parse_with_full_parser(Span::new(line, end))
     }
 
     /// Parses `lines` as a document with the full parser and forwards the events inside its outermost block.
-    fn parse(&mut self, lines: Span) -> Option<()> {
+    fn parse_with_full_parser(&mut self, lines: Span) -> Option<()> {
         let (text, offsets) = SyntaxFixups::default().apply(self.scanner.text, lines);
         // When the whole file is parsed, a span that reaches the end of these lines also includes the next
         // line's indentation.

@@ -20,7 +20,7 @@ pub(super) enum JsonReadError {
 }
 
 /// Passes the events of all values in `text[start..]` to `sink`, which can reject them.
-pub(super) fn read(
+pub(super) fn emit_json_events(
     text: &str,
     start: usize,
     sink: &mut dyn FnMut(Event<'_>, Span) -> bool,
@@ -54,7 +54,7 @@ impl<'t> JsonReader<'t, '_> {
         if pos < bytes.len() { Some(bytes[pos]) } else { None }
     }
 
-    fn eat(&mut self, byte: u8) -> bool {
+    fn consume_if_next(&mut self, byte: u8) -> bool {
         let matched = matches!(self.peek(), Some(next) if next == byte);
         self.pos += usize::from(matched);
         matched
@@ -86,13 +86,13 @@ impl<'t> JsonReader<'t, '_> {
         self.pos += 1;
         self.emit(first, self.pos - 1)?;
         let mut is_first = true;
-        while !self.eat(close) {
-            if !std::mem::take(&mut is_first) && !self.eat(b',') {
+        while !self.consume_if_next(close) {
+            if !std::mem::take(&mut is_first) && !self.consume_if_next(b',') {
                 return Err(JsonReadError::Syntax(self.pos, expected));
             }
             if is_object {
                 self.read_string()?;
-                if !self.eat(b':') {
+                if !self.consume_if_next(b':') {
                     return Err(JsonReadError::Syntax(self.pos, "`:`"));
                 }
             }
@@ -114,7 +114,7 @@ impl<'t> JsonReader<'t, '_> {
     }
 
     fn read_string(&mut self) -> Result<(), JsonReadError> {
-        if !self.eat(b'"') {
+        if !self.consume_if_next(b'"') {
             return Err(JsonReadError::Syntax(self.pos, "`\"`"));
         }
         let (start, bytes) = (self.pos, self.text.as_bytes());

@@ -14,7 +14,7 @@ pub mod text_prescan;
 
 #[doc(hidden)]
 pub use reader::object_by_object::{DocumentPart, read_streaming};
-pub use reader::{YamlDocument, read};
+pub use reader::{YamlDocument, parse_yaml_documents};
 
 #[doc(hidden)]
 pub use crate::aliases::yaml::*;

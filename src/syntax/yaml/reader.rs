@@ -32,7 +32,7 @@ pub struct YamlDocument {
 /// Parses every document in a span of `file` and appends the problems to `diagnostics`.
 ///
 /// The span covers a whole YAML file or the content of a raw string in a scenario.
-pub fn read(
+pub fn parse_yaml_documents(
     file: &SourceFile,
     (id, part): (FileId, Span),
     diagnostics: &mut Diagnostics,
@@ -73,7 +73,7 @@ impl FileReader<'_> {
     fn read_json(&mut self, part: Span) -> Diagnostics {
         let mut builder = TreeBuilder::new(self, part);
         let text = &self.file.text[..part.end];
-        let result = json_reader::read(text, part.start, &mut |event, span| {
+        let result = json_reader::emit_json_events(text, part.start, &mut |event, span| {
             builder.handle_event(event, span).is_ok()
         });
         let Err(JsonReadError::Syntax(offset, expected)) = result else {
@@ -104,7 +104,7 @@ impl FileReader<'_> {
         let mut start = Some(part.start);
         while let Some(from) = start {
             let mut builder = TreeBuilder::new(self, Span::new(from, part.end));
-            let outcome = builder.run(&mut fixups);
+            let outcome = builder.parse_until_interrupted(&mut fixups);
             diagnostics.extend(self.collect_documents(&mut builder));
             start = match outcome {
                 ParseOutcome::Retry => {
@@ -112,7 +112,7 @@ impl FileReader<'_> {
                     self.documents.truncate(self.documents.len() - usize::from(builder.finished));
                     Some(builder.document_start)
                 }
-                ParseOutcome::ErrorAt(offset) => next_document(text, offset.max(from)),
+                ParseOutcome::ErrorAt(offset) => find_next_document_start(text, offset.max(from)),
                 ParseOutcome::End => None,
             };
             if outcome != ParseOutcome::Retry {
@@ -141,7 +141,7 @@ enum ParseOutcome {
 }
 
 /// The start of the first `---` line after `offset`.
-fn next_document(text: &str, offset: usize) -> Option<usize> {
+fn find_next_document_start(text: &str, offset: usize) -> Option<usize> {
     let mut from = offset;
     loop {
         let line = from + text.get(from..)?.find('\n')? + 1;
@@ -218,7 +218,7 @@ impl<'t> TreeBuilder<'t> {
     }
 
     /// Parses until the end of the text, the first error, or syntax that needs a fixup.
-    fn run(&mut self, fixups: &mut SyntaxFixups) -> ParseOutcome {
+    fn parse_until_interrupted(&mut self, fixups: &mut SyntaxFixups) -> ParseOutcome {
         let file = self.file;
         let (text, offsets) = fixups.apply(&file.text, self.part);
         self.offsets = offsets;
@@ -272,7 +272,7 @@ impl<'t> TreeBuilder<'t> {
             Event::Alias(anchor) => {
                 if let Some(size) = self.anchors.get(&anchor).map(|(_, size)| *size) {
                     self.check_object_limits(size, span)?;
-                    self.charge_copy(size, span)?;
+                    self.charge_copy_budget(size, span)?;
                     let node = SyntaxNode { span, ..self.anchors[&anchor].0.clone() };
                     self.attach_value(node);
                 } else {
@@ -330,14 +330,14 @@ impl<'t> TreeBuilder<'t> {
     fn register_anchor(&mut self, anchor: usize, node: &SyntaxNode) -> Result<(), usize> {
         if anchor > 0 {
             let size = ExpandedSize::from_node(node);
-            self.charge_copy(size, node.span)?;
+            self.charge_copy_budget(size, node.span)?;
             self.anchors.insert(anchor, (node.clone(), size));
         }
         Ok(())
     }
 
     /// Deducts a copied value from the file's copy budget.
-    fn charge_copy(&mut self, size: ExpandedSize, span: Span) -> Result<(), usize> {
+    fn charge_copy_budget(&mut self, size: ExpandedSize, span: Span) -> Result<(), usize> {
         self.copy_budget =
             self.copy_budget.and_then(|budget| budget.checked_sub(size.memory_bytes()));
         if self.copy_budget.is_none() {

@@ -145,7 +145,7 @@ impl SyntaxFixups {
                     None => return pos + offset,
                 },
                 '"' | '\'' if opens => {
-                    let end = quote_end(&text[pos + offset..]);
+                    let end = quoted_prefix_len(&text[pos + offset..]);
                     while chars.next_if(|(next, _)| *next < offset + end).is_some() {}
                     self.indent_lines(text, Span::new(pos + offset, pos + offset + end));
                 }
@@ -168,7 +168,7 @@ impl SyntaxFixups {
             self.changes.insert(line, Fixup::Indent);
             return;
         }
-        let end = pos + quote_end(&text[pos..]);
+        let end = pos + quoted_prefix_len(&text[pos..]);
         if !escapes {
             return self.indent_lines(text, Span::new(pos, end));
         }
@@ -195,7 +195,7 @@ fn is_separator(text: &str) -> bool {
 }
 
 /// The length of the leading quoted string, including quotes, or of all of `text` if it is unterminated.
-fn quote_end(text: &str) -> usize {
+fn quoted_prefix_len(text: &str) -> usize {
     let quote = text.chars().next().unwrap_or('"');
     let mut chars = text.char_indices().skip(1).peekable();
     while let Some((pos, ch)) = chars.next() {

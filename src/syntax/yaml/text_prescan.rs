@@ -44,10 +44,13 @@ fn find_dash_line(text: &str, from: usize) -> Option<usize> {
 
 /// Returns whether the text ends with a directive such as `%YAML 1.1`, which belongs to the next document.
 fn ends_with_directive(text: &str) -> bool {
-    text.lines().rev().find(|line| !is_blank(line)).is_some_and(|line| line.starts_with('%'))
+    text.lines()
+        .rev()
+        .find(|line| !is_blank_or_comment(line))
+        .is_some_and(|line| line.starts_with('%'))
 }
 
-fn is_blank(line: &str) -> bool {
+fn is_blank_or_comment(line: &str) -> bool {
     let line = line.trim_start();
     line.is_empty() || line.starts_with('#')
 }
@@ -70,7 +73,8 @@ fn has_key(text: &str, key: &str) -> bool {
 /// Whether a text is empty or appears to be a manifest, valid or not.
 pub fn looks_like_manifest(text: &str) -> bool {
     let is_empty = |line: &str| {
-        is_blank(line.trim_start_matches("---")) || ["...", "null", "~"].contains(&line.trim())
+        is_blank_or_comment(line.trim_start_matches("---"))
+            || ["...", "null", "~"].contains(&line.trim())
     };
     has_key(text, "apiVersion")
         || has_key(text, "kind") && has_key(text, "metadata")

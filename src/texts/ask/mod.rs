@@ -9,17 +9,17 @@ pub use command::{AskCommandText, AskQuestionText, AskReportLabel, AssumptionTex
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::texts::assert_complete;
+    use crate::texts::assert_all_keys_translated;
 
     #[test]
     fn all_messages_have_english_and_turkish_text() {
-        assert_complete::<AskQuestionText>();
-        assert_complete::<AssumptionText>();
-        assert_complete::<RemedyText>();
-        assert_complete::<AskCommandText>();
-        assert_complete::<ProblemText>();
-        assert_complete::<AskReportLabel>();
-        assert_complete::<AnswerNoteText>();
-        assert_complete::<AnswerSummaryText>();
+        assert_all_keys_translated::<AskQuestionText>();
+        assert_all_keys_translated::<AssumptionText>();
+        assert_all_keys_translated::<RemedyText>();
+        assert_all_keys_translated::<AskCommandText>();
+        assert_all_keys_translated::<ProblemText>();
+        assert_all_keys_translated::<AskReportLabel>();
+        assert_all_keys_translated::<AnswerNoteText>();
+        assert_all_keys_translated::<AnswerSummaryText>();
     }
 }

@@ -113,6 +113,6 @@ crate::texts! {
 mod tests {
     #[test]
     fn every_text_has_both_languages() {
-        crate::texts::assert_complete::<super::ExercisePanelText>();
+        crate::texts::assert_all_keys_translated::<super::ExercisePanelText>();
     }
 }

@@ -4,7 +4,7 @@ use prova_course::{ExerciseState, learner_progress};
 use prova_dashboard::hosting::PROGRESS_FILE;
 use serde_json::json;
 
-use crate::page::{StoredFiles, TestPage, upload};
+use crate::page::{StoredFiles, TestPage, upload_json};
 
 const KEY_PREFIX: &str = "prova:file:";
 const SESSION: &str = ".prova/oturum.ron";
@@ -76,7 +76,7 @@ fn lesson_progress_and_edits_are_restored_from_browser_storage() {
 #[test]
 fn opening_a_stored_session_replays_its_api_requests() {
     let mut page = TestPage::with_files(stored_files(), "home");
-    let session = upload(SESSION, &page.files[SESSION]);
+    let session = upload_json(SESSION, &page.files[SESSION]);
     page.send(json!({"add": {"files": [session], "purpose": "open"}}));
     page.enter_line(":goto 25s");
     assert_prints(&mut page, ":kubectl get pods --show-labels", "color=blue");

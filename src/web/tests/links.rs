@@ -9,7 +9,7 @@ use prova_run::scenario::{Overrides, load};
 use prova_web::Engine;
 use serde_json::{Value, json};
 
-use crate::page::{MANIFEST, StoredFiles, TestPage, expect_string, upload};
+use crate::page::{MANIFEST, StoredFiles, TestPage, expect_string, upload_json};
 
 fn text_fragment(scenario: &str) -> String {
     let packed = miniz_oxide::deflate::compress_to_vec_zlib(scenario.as_bytes(), 6);
@@ -51,7 +51,7 @@ fn shared_link_reproduces_the_digest_without_writing_to_storage() {
 #[test]
 fn downloaded_and_stored_sessions_replay_to_the_same_digest() {
     let mut page = modified_run();
-    page.send(json!({"add": {"files": [upload("my pod.yaml", MANIFEST)], "purpose": "keep"}}));
+    page.send(json!({"add": {"files": [upload_json("my pod.yaml", MANIFEST)], "purpose": "keep"}}));
     page.enter_line(":apply(\"my pod.yaml\")");
     page.send(json!({"input": {"scrub": 10_000}}));
     page.send(json!("download"));
@@ -72,9 +72,9 @@ fn downloaded_and_stored_sessions_replay_to_the_same_digest() {
 #[test]
 fn cli_session_opens_with_its_referenced_files() {
     let session = r#"(title: "t", until: "30s", apply: ["../mine.yaml", "../scenarios/manifests/shop/cache.yaml"])"#;
-    let files = [upload("oturum.ron", session)];
+    let files = [upload_json("oturum.ron", session)];
     let mut page = TestPage::open("home");
-    page.send(json!({"add": {"files": [upload("mine.yaml", MANIFEST)], "purpose": "keep"}}));
+    page.send(json!({"add": {"files": [upload_json("mine.yaml", MANIFEST)], "purpose": "keep"}}));
     page.send(json!({"add": {"files": files, "purpose": "drop"}}));
     page.enter_line(":goto 20s");
     assert_eq!(TestPage::open(&page.share_link()).digest(), page.digest());
@@ -83,7 +83,7 @@ fn cli_session_opens_with_its_referenced_files() {
 #[test]
 fn drag_and_drop_of_scenario_and_manifest_does_not_duplicate_objects() {
     let scenario = r#"(title: "t", until: "30s", apply: ["manifests/mine.yaml"])"#;
-    let files = [upload("s.ron", scenario), upload("mine.yaml", MANIFEST)];
+    let files = [upload_json("s.ron", scenario), upload_json("mine.yaml", MANIFEST)];
     let mut page = TestPage::open("home");
     page.send(json!({"add": {"files": files, "purpose": "drop"}}));
     page.send(json!("download"));
@@ -96,7 +96,7 @@ fn drag_and_drop_of_scenario_and_manifest_does_not_duplicate_objects() {
 #[test]
 fn link_embeds_a_pasted_manifest() {
     let mut page = TestPage::open("home");
-    page.send(json!({"add": {"files": [upload("pasted.yaml", MANIFEST)], "purpose": "drop"}}));
+    page.send(json!({"add": {"files": [upload_json("pasted.yaml", MANIFEST)], "purpose": "drop"}}));
     page.enter_line(":goto 20s");
     let mut opened = TestPage::open(&page.share_link());
     assert_eq!(opened.digest(), page.digest());
@@ -108,17 +108,24 @@ fn link_embeds_a_pasted_manifest() {
 fn truncated_or_modified_link_reports_an_error() {
     let link = modified_run().share_link();
     for end in (link.find('&').expect("a version") + 1..link.len()).step_by(7) {
-        let message = TestPage::open(&link[..end]).message();
+        let message = TestPage::open(&link[..end]).read_message_text();
         assert!(message.contains("damaged"), "{end}: {message}");
     }
     let other_seed = link.replace("seed=7", "seed=8");
-    assert!(TestPage::open(&other_seed).message().contains("differs from the one that was shared"));
+    assert!(
+        TestPage::open(&other_seed)
+            .read_message_text()
+            .contains("differs from the one that was shared")
+    );
     for fragment in ["nonsense", "scenario=%zz", "seed=1", "scenario=first-pod&seed=-1"] {
-        assert!(TestPage::open(fragment).message().contains("damaged"), "{fragment}");
+        assert!(TestPage::open(fragment).read_message_text().contains("damaged"), "{fragment}");
     }
     for fragment in ["scenario=no-such", "scenario=first-pod&lesson=99", "lesson=99", "exercise=0"]
     {
-        assert!(TestPage::open(fragment).message().contains("does not have"), "{fragment}");
+        assert!(
+            TestPage::open(fragment).read_message_text().contains("does not have"),
+            "{fragment}"
+        );
     }
 }
 
@@ -135,12 +142,12 @@ fn link_from_another_version_requires_confirmation() {
 fn link_is_rejected_when_over_size_machine_or_duration_limits() {
     let long = format!("scenario={}", "a".repeat(40_000));
     for fragment in [long, text_fragment(&" ".repeat(2 << 20))] {
-        assert!(TestPage::open(&fragment).message().contains("too large"));
+        assert!(TestPage::open(&fragment).read_message_text().contains("too large"));
     }
     let large = r#"(title: "t", until: "1m", cluster: (nodes: [(name: "n", count: 300)]))"#;
     for scenario in [large, r#"(title: "t", until: "25h")"#] {
         let mut page = TestPage::open(&text_fragment(scenario));
-        let message = page.message();
+        let message = page.read_message_text();
         assert!(
             message.contains("at most 200 machines") && page.frame["run"].is_null(),
             "{message}"
@@ -179,7 +186,7 @@ fn link_is_rejected_when_over_object_replica_step_or_rate_limits() {
     for (fields, expected) in cases {
         let mut page =
             TestPage::open(&text_fragment(&format!(r#"(title: "t", until: "1m", {fields})"#)));
-        let message = page.message();
+        let message = page.read_message_text();
         assert!(
             message.starts_with("A link may") && message.contains(expected),
             "{expected}: {message}"
@@ -197,9 +204,9 @@ fn link_stops_at_the_step_limit_with_a_warning() {
         let mut page = TestPage::start(StoredFiles::new(), &format!("{day}&at={at}"), Some(45_000));
         assert_eq!(page.state["seeking"], true, "{at}: the first response does not wait for it");
         page.tick_until_idle();
-        assert!(page.message().contains("not reached in 45000 simulation steps"), "{at}");
+        assert!(page.read_message_text().contains("not reached in 45000 simulation steps"), "{at}");
         let tick = json!({"dashboard": {"tick": {"millis": 0, "idle": true}}});
-        (0..3).for_each(|_| page.call(&tick));
+        (0..3).for_each(|_| page.call_engine(&tick));
         assert_eq!(page.state["busy"], false, "{at}: nothing is played ahead");
     }
 }
@@ -208,7 +215,7 @@ fn link_stops_at_the_step_limit_with_a_warning() {
 fn stop_input_cancels_seeking_while_a_link_opens() {
     let link = text_fragment(r#"(title: "t", until: "24h")"#) + "&at=86000s";
     let mut page = TestPage::start(StoredFiles::new(), &link, None);
-    page.call(&json!({"dashboard": {"input": "stop"}}));
+    page.call_engine(&json!({"dashboard": {"input": "stop"}}));
     assert_eq!(page.state["seeking"], false);
     assert!(!page.frame["run"].is_null());
 }
@@ -223,7 +230,9 @@ fn figure_link_opens_same_state_and_warns_on_version_mismatch() {
     let page = TestPage::open(&link);
     assert_eq!(page.digest(), TestPage::open("scenario=first-pod&at=10s").digest());
     assert!(page.outputs.is_empty(), "{:?}", page.outputs);
-    assert!(TestPage::open(&link.replace("&v=", "&v=9")).message().contains("was made with"));
+    assert!(
+        TestPage::open(&link.replace("&v=", "&v=9")).read_message_text().contains("was made with")
+    );
 }
 
 #[test]
@@ -234,7 +243,7 @@ fn dump_secrets_are_redacted_in_links_storage_and_downloads() {
         "apiVersion: v1\nkind: Secret\nmetadata:\n  name: exported\n  namespace: default\n  \
          resourceVersion: \"812\"\n  uid: 0b0e7c52-6f0c-4a4e-9d55-0a3c1d2e4f60\ndata:\n  password: {MARKED}\n"
     );
-    let add = json!({"add": {"files": [upload("s.yaml", &export)], "purpose": "keep"}});
+    let add = json!({"add": {"files": [upload_json("s.yaml", &export)], "purpose": "keep"}});
     let mut page = TestPage::open("scenario=first-pod&at=20s");
     page.send(add.clone());
     page.enter_line(":apply(\"s.yaml\")");
@@ -259,7 +268,7 @@ fn dump_secrets_are_redacted_in_links_storage_and_downloads() {
 fn link_cannot_read_files_from_browser_storage() {
     let files = StoredFiles::from([("alistirmalar/x/own.yaml".to_owned(), MANIFEST.to_owned())]);
     let link = text_fragment(r#"(title: "t", until: "1m", apply: ["alistirmalar/x/own.yaml"])"#);
-    assert!(TestPage::with_files(files, &link).message().contains("cannot be loaded"));
+    assert!(TestPage::with_files(files, &link).read_message_text().contains("cannot be loaded"));
 }
 
 #[test]
@@ -271,5 +280,7 @@ fn course_links_open_their_target_without_writing_to_storage() {
         assert!(page.screen().contains(expected), "{fragment}: {}", page.screen());
         assert_eq!(page.files, StoredFiles::new(), "{fragment}");
     }
-    assert!(TestPage::open("exercise=05-d").message().contains("needs the installed program"));
+    assert!(
+        TestPage::open("exercise=05-d").read_message_text().contains("needs the installed program")
+    );
 }

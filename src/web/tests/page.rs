@@ -39,12 +39,12 @@ impl TestPage {
         });
         let (frame, state) = (Value::Null, Value::Null);
         let mut page = TestPage { engine: Engine::new(), files, frame, outputs: vec![], state };
-        page.call(&json!({ "start": start }));
+        page.call_engine(&json!({ "start": start }));
         page
     }
 
     pub(crate) fn send(&mut self, request: Value) {
-        self.call(&json!({ "dashboard": request }));
+        self.call_engine(&json!({ "dashboard": request }));
         self.tick_until_idle();
     }
 
@@ -52,11 +52,11 @@ impl TestPage {
     pub(crate) fn tick_until_idle(&mut self) {
         let tick = json!({"dashboard": {"tick": {"millis": 0, "idle": false}}});
         while self.state["seeking"] == true || self.state["grading"]["awaited"] == true {
-            self.call(&tick);
+            self.call_engine(&tick);
         }
     }
 
-    pub(crate) fn call(&mut self, request: &Value) {
+    pub(crate) fn call_engine(&mut self, request: &Value) {
         let response: Value =
             serde_json::from_str(&self.engine.call(&request.to_string())).expect("JSON");
         for (name, text) in response["writes"].as_object().unwrap_or_else(|| panic!("{response}")) {
@@ -92,7 +92,7 @@ impl TestPage {
         self.outputs.remove(index.unwrap_or_else(|| panic!("no {kind} in {:?}", self.outputs)))
     }
 
-    pub(crate) fn message(&mut self) -> String {
+    pub(crate) fn read_message_text(&mut self) -> String {
         expect_string(&self.take_output("message")["text"])
     }
 
@@ -118,6 +118,6 @@ pub(crate) fn expect_string(value: &Value) -> String {
     value.as_str().unwrap_or_else(|| panic!("{value} is not text")).to_owned()
 }
 
-pub(crate) fn upload(name: &str, text: &str) -> Value {
+pub(crate) fn upload_json(name: &str, text: &str) -> Value {
     json!({"name": name, "bytes": STANDARD.encode(text)})
 }

@@ -6,13 +6,14 @@ use prova_course::{ExerciseState, LearnerProgress, embedded_assets};
 use prova_dashboard::hosting::{LESSONS_FILE, PROGRESS_FILE};
 use serde_json::json;
 
-use crate::page::{MANIFEST, StoredFiles, TestPage, expect_string, upload};
+use crate::page::{MANIFEST, StoredFiles, TestPage, expect_string, upload_json};
 
 const EXERCISE: &str = "09-a-bos-rehber";
 const FILE: &str = "alistirmalar/09-a-bos-rehber/servis.yaml";
 
 fn exercise_file(id: &str, file: &str) -> &'static str {
-    embedded_assets::text(&embedded_assets::path_of(id, file)).expect("a file of the exercise")
+    embedded_assets::text(&embedded_assets::exercise_file_path(id, file))
+        .expect("a file of the exercise")
 }
 
 fn stored_progress(page: &TestPage) -> LearnerProgress {
@@ -68,7 +69,7 @@ fn kubectl_applies_a_dropped_file_and_edits_an_object() {
     page.press_button("kubectl");
     page.enter_line("apply -f mine.yaml");
     assert!(page.screen().contains("does not exist"), "{}", page.screen());
-    page.send(json!({"add": {"files": [upload("mine.yaml", MANIFEST)], "purpose": "drop"}}));
+    page.send(json!({"add": {"files": [upload_json("mine.yaml", MANIFEST)], "purpose": "drop"}}));
     page.enter_line("apply -f .");
     assert!(page.screen().contains("pod/mine created"), "{}", page.screen());
     page.enter_line("edit pod mine");
@@ -96,7 +97,7 @@ fn progress_from_another_tab_and_from_an_import_is_merged() {
         "home",
     );
     page.send(json!({"stored": {"name": PROGRESS_FILE, "text": solved_progress("02-a"), "conflict": true}}));
-    page.send(json!({"import": [upload("ilerleme (1).ron", &solved_progress("03-a"))]}));
+    page.send(json!({"import": [upload_json("ilerleme (1).ron", &solved_progress("03-a"))]}));
     assert_eq!(
         ["01-a", "02-a", "03-a"].map(|id| stored_progress(&page).state(id)),
         [ExerciseState::Done; 3]
@@ -107,9 +108,9 @@ fn progress_from_another_tab_and_from_an_import_is_merged() {
 fn import_does_not_overwrite_existing_files() {
     let mut page =
         TestPage::with_files(StoredFiles::from([(FILE.to_owned(), "mine".to_owned())]), "home");
-    page.send(json!({"import": [upload(&format!("work/{FILE}"), "theirs"), upload("a.txt", "")]}));
+    page.send(json!({"import": [upload_json(&format!("work/{FILE}"), "theirs"), upload_json("a.txt", "")]}));
     assert_eq!([&page.files[FILE], &page.files[&format!("{FILE}.gelen")]], ["mine", "theirs"]);
-    let message = page.message();
+    let message = page.read_message_text();
     assert!(message.contains("was kept") && message.contains("a.txt is neither"), "{message}");
 }
 
@@ -126,8 +127,8 @@ fn corrupt_progress_file_is_backed_up_and_newer_format_is_not_overwritten() {
     let later =
         StoredFiles::from([(PROGRESS_FILE.to_owned(), "(version: 99, exercises: {})".to_owned())]);
     let mut page = TestPage::with_files(later.clone(), "home");
-    assert!(page.message().contains("later version"));
-    page.send(json!({"import": [upload("ilerleme.ron", &solved_progress("03-a"))]}));
+    assert!(page.read_message_text().contains("later version"));
+    page.send(json!({"import": [upload_json("ilerleme.ron", &solved_progress("03-a"))]}));
     assert_eq!(page.files, later);
 }
 
@@ -165,7 +166,7 @@ fn import_keeps_local_predictions() {
         StoredFiles::from([(LESSONS_FILE.to_owned(), serialized_lesson_progress(&[("a", 1)]))]),
         "home",
     );
-    page.send(json!({"import": [upload("dersler.ron", &serialized_lesson_progress(&[("a", 0), ("b", 2)]))]}));
+    page.send(json!({"import": [upload_json("dersler.ron", &serialized_lesson_progress(&[("a", 0), ("b", 2)]))]}));
     let guesses = &stored_lessons(&page).chapters[CHAPTER].guesses;
     assert_eq!([guesses["a"], guesses["b"]], [1, 2]);
 }
@@ -174,7 +175,7 @@ fn import_keeps_local_predictions() {
 fn session_too_large_for_browser_storage_warns_once_and_is_marked_unsaved() {
     let large = format!("{MANIFEST}{}", "# padding\n".repeat(14_000));
     let mut page = TestPage::open("home");
-    page.send(json!({"add": {"files": [upload("large.yaml", &large)], "purpose": "open"}}));
+    page.send(json!({"add": {"files": [upload_json("large.yaml", &large)], "purpose": "open"}}));
     assert_eq!(page.state["unstored"], false, "nothing was changed yet");
     page.enter_line(":crash(node(\"n1\"))");
     assert!(expect_string(&page.take_output("unstored")["text"]).contains("larger than 128 KiB"));
@@ -189,6 +190,6 @@ fn session_too_large_for_browser_storage_warns_once_and_is_marked_unsaved() {
 #[test]
 fn exported_editor_manifest_can_be_imported() {
     let mut page = TestPage::open("home");
-    page.send(json!({"import": [upload("manifest.yaml", MANIFEST)]}));
+    page.send(json!({"import": [upload_json("manifest.yaml", MANIFEST)]}));
     assert_eq!(page.files["manifest.yaml"], MANIFEST);
 }

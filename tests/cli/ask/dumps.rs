@@ -49,17 +49,21 @@ impl Dump {
             let labels = json!({"kubernetes.io/hostname": name, "topology.kubernetes.io/zone": zone, "pool": pool});
             let status = json!({"capacity": size, "allocatable": size, "conditions": true_conditions(&["Ready"]),
                 "nodeInfo": {"kubeletVersion": "v1.33.4"}});
-            dump.add(
+            dump.add_object(
                 ("v1", "Node", name),
                 json!({"metadata": {"namespace": "", "labels": labels}, "status": status}),
             );
         }
-        dump.add(("v1", "Secret", "key"), json!({"stringData": {"key": CANARY}}));
+        dump.add_object(("v1", "Secret", "key"), json!({"stringData": {"key": CANARY}}));
         dump
     }
 
     /// Adds an object to the namespace `shop`.
-    pub(super) fn add(&mut self, (version, kind, name): (&str, &str, &str), rest: Value) -> Value {
+    pub(super) fn add_object(
+        &mut self,
+        (version, kind, name): (&str, &str, &str),
+        rest: Value,
+    ) -> Value {
         let uid = format!("a0000000-0000-4000-8000-{:012}", self.0.len());
         let mut object = json!({"apiVersion": version, "kind": kind, "metadata": {
             "name": name, "namespace": "shop", "uid": uid, "resourceVersion": "7", "generation": 1, "creationTimestamp": TIMESTAMP,
@@ -89,7 +93,7 @@ impl Dump {
             "containerStatuses": [{"name": "app", "ready": true, "started": true, "restartCount": 0,
                 "image": spec["containers"][0]["image"], "state": {"running": {"startedAt": TIMESTAMP}}}],
         });
-        self.add(
+        self.add_object(
             ("v1", "Pod", name),
             json!({"metadata": metadata, "spec": spec, "status": status}),
         );
@@ -112,18 +116,22 @@ impl Dump {
                 "status": {"replicas": count, "readyReplicas": count, "availableReplicas": count, "observedGeneration": 1},
             })
         };
-        let top =
-            self.add(("apps/v1", "Deployment", name), workload(&json!({"app": name}), json!({})));
+        let top = self.add_object(
+            ("apps/v1", "Deployment", name),
+            workload(&json!({"app": name}), json!({})),
+        );
         let metadata = json!({"labels": labels, "ownerReferences": owner_references(&top)});
-        let set =
-            self.add(("apps/v1", "ReplicaSet", &format!("{name}-h")), workload(&labels, metadata));
+        let set = self.add_object(
+            ("apps/v1", "ReplicaSet", &format!("{name}-h")),
+            workload(&labels, metadata),
+        );
         for (number, node) in nodes.iter().enumerate() {
             let metadata = json!({"labels": labels, "ownerReferences": owner_references(&set)});
             self.add_pod((&format!("{name}-h-{number}"), node), &spec, metadata);
         }
         let spec = json!({"clusterIP": format!("10.96.1.{}", self.0.len()), "selector": {"app": name},
             "ports": [{"port": 80, "protocol": "TCP", "targetPort": 8080}]});
-        self.add(("v1", "Service", name), json!({ "spec": spec }));
+        self.add_object(("v1", "Service", name), json!({ "spec": spec }));
     }
 
     /// Adds a DaemonSet and its Service to a single-node cluster.
@@ -131,11 +139,11 @@ impl Dump {
         let (labels, spec) = (json!({"app": name}), pod_spec(name, "500m"));
         let template = json!({"metadata": {"labels": labels}, "spec": spec});
         let rest = json!({"spec": {"selector": {"matchLabels": labels}, "template": template}});
-        let set = self.add(("apps/v1", "DaemonSet", name), rest);
+        let set = self.add_object(("apps/v1", "DaemonSet", name), rest);
         let metadata = json!({"labels": labels, "ownerReferences": owner_references(&set)});
         self.add_pod((&format!("{name}-0"), node), &spec, metadata);
         let spec = json!({"clusterIP": "10.96.2.1", "selector": labels, "ports": [{"port": 8080}]});
-        self.add(("v1", "Service", name), json!({ "spec": spec }));
+        self.add_object(("v1", "Service", name), json!({ "spec": spec }));
     }
 
     pub(super) fn set_crash_looping(&mut self, pod: &str) {
@@ -150,7 +158,7 @@ impl Dump {
 
     pub(super) fn add_pdb(&mut self, name: &str, mut spec: Value) {
         spec["selector"] = json!({"matchLabels": {"app": name}});
-        self.add(("policy/v1", "PodDisruptionBudget", name), json!({ "spec": spec }));
+        self.add_object(("policy/v1", "PodDisruptionBudget", name), json!({ "spec": spec }));
     }
 
     pub(super) fn to_json_string(&self) -> String {
@@ -161,7 +169,7 @@ impl Dump {
 
 /// Builds a cluster with six old nodes and two new ones. Each old node runs a large pod protected by a
 /// PodDisruptionBudget.
-pub(super) fn upgrade_cluster() -> Dump {
+pub(super) fn cluster_under_upgrade() -> Dump {
     let old = ["old-1", "old-2", "old-3", "old-4", "old-5", "old-6"];
     let nodes: Vec<(&str, &str)> =
         old.iter().chain(&["new-1", "new-2"]).map(|name| (*name, "a")).collect();
@@ -196,7 +204,7 @@ pub(super) fn two_node_cluster() -> Dump {
     let mut dump = Dump::with_nodes(&[("n-1", "a"), ("n-2", "a")]);
     dump.add_deployment(("web", "500m"), &["n-1", "n-2"], &json!({}));
     let cpu = |field: &str, value: Value| json!([{"type": "Resource", "resource": {"name": "cpu", field: value}}]);
-    dump.add(("autoscaling/v2", "HorizontalPodAutoscaler", "web-scaler"), json!({
+    dump.add_object(("autoscaling/v2", "HorizontalPodAutoscaler", "web-scaler"), json!({
         "spec": {"minReplicas": 2, "maxReplicas": 4, "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"},
             "metrics": cpu("target", json!({"type": "Utilization", "averageUtilization": 80}))},
         "status": {"currentReplicas": 2, "desiredReplicas": 2,

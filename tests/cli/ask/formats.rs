@@ -6,7 +6,7 @@ use serde_json::json;
 
 use super::dumps::{CANARY, Dump, pod_spec, two_node_cluster};
 use super::{dir_with_dump, run_in_english};
-use crate::{code, err, out, prova};
+use crate::{process_exit_code, prova, stderr_text, stdout_text};
 
 #[test]
 fn report_defaults_to_turkish_and_is_identical_for_any_thread_count() {
@@ -14,10 +14,10 @@ fn report_defaults_to_turkish_and_is_identical_for_any_thread_count() {
     let report = |threads| prova(&["ask", "dump.json", "--seeds", "1", "--threads", threads], &dir);
     let single_thread = report("1");
     assert_eq!(
-        (code(&single_thread), out(&single_thread)),
-        (1, out(&report("3"))),
+        (process_exit_code(&single_thread), stdout_text(&single_thread)),
+        (1, stdout_text(&report("3"))),
         "{}",
-        err(&single_thread)
+        stderr_text(&single_thread)
     );
     for part in [
         "düğümünün",
@@ -26,12 +26,16 @@ fn report_defaults_to_turkish_and_is_identical_for_any_thread_count() {
         "çıkarılabilir",
         "Varsayımlar",
     ] {
-        assert!(out(&single_thread).contains(part), "no `{part}` in\n{}", out(&single_thread));
+        assert!(
+            stdout_text(&single_thread).contains(part),
+            "no `{part}` in\n{}",
+            stdout_text(&single_thread)
+        );
     }
     assert!(
-        !out(&single_thread).contains(CANARY) && !out(&single_thread).contains('{'),
+        !stdout_text(&single_thread).contains(CANARY) && !stdout_text(&single_thread).contains('{'),
         "{}",
-        out(&single_thread)
+        stdout_text(&single_thread)
     );
 }
 
@@ -44,17 +48,18 @@ fn names_from_the_dump_are_escaped_in_every_format() {
     let args = ["ask", "dump.json", "lose-zone", zone, "--seeds", "1", "--lang", "en"];
     let markdown =
         prova(&[&args[..], &["--markdown", "--junit", "r.xml", "--keep", "kept"]].concat(), &dir);
-    assert_eq!(code(&markdown), 1, "{}", err(&markdown));
+    assert_eq!(process_exit_code(&markdown), 1, "{}", stderr_text(&markdown));
     let escaped = r#"&lt;b&gt;\|\*x\*"\u001b\[1m #<!-- --> @<!-- -->all"#;
-    assert!(out(&markdown).contains(escaped), "{}", out(&markdown));
+    assert!(stdout_text(&markdown).contains(escaped), "{}", stdout_text(&markdown));
     let xml = std::fs::read_to_string(dir.join("r.xml")).unwrap();
     assert!(xml.contains(r#"name="lose-zone &lt;b&gt;|*x*&quot;\u001b[1m&#10;# @all""#), "{xml}");
     assert!(
-        xml.contains(r#"failures="1""#) && !format!("{xml}{}", out(&markdown)).contains(CANARY)
+        xml.contains(r#"failures="1""#)
+            && !format!("{xml}{}", stdout_text(&markdown)).contains(CANARY)
     );
-    let text = out(&prova(&args, &dir));
+    let text = stdout_text(&prova(&args, &dir));
     assert!(!text.contains('\u{1b}') && !text.contains("\n# @all"), "{text}");
-    assert_eq!(code(&run_in_english("run kept/lose-zone-b-x-1m-all.ron -q", &dir)), 1);
+    assert_eq!(process_exit_code(&run_in_english("run kept/lose-zone-b-x-1m-all.ron -q", &dir)), 1);
 }
 
 #[test]
@@ -63,10 +68,13 @@ fn keep_flag_rejects_stdin_input_and_does_not_overwrite_user_files() {
     let mut command = crate::program::command();
     command.args("ask - remove-nodes --keep kept".split(' ')).current_dir(&dir);
     let piped = command.stdin(std::fs::File::open(dir.join("dump.json")).unwrap()).output();
-    assert!(code(&piped.unwrap()) == 2 && !dir.join("kept").exists());
+    assert!(process_exit_code(&piped.unwrap()) == 2 && !dir.join("kept").exists());
     std::fs::create_dir(dir.join("kept")).unwrap();
     std::fs::write(dir.join("kept/remove-nodes.ron"), "mine").unwrap();
-    assert_eq!(code(&run_in_english("ask dump.json remove-nodes --keep kept", &dir)), 6);
+    assert_eq!(
+        process_exit_code(&run_in_english("ask dump.json remove-nodes --keep kept", &dir)),
+        6
+    );
     assert_eq!(std::fs::read_to_string(dir.join("kept/remove-nodes.ron")).unwrap(), "mine");
 }
 
@@ -85,9 +93,11 @@ fn fits_query_errors_show_the_location_without_leaking_values() {
     ] {
         std::fs::write(dir.join("new.yaml"), text).unwrap();
         let output = run_in_english("ask dump.json fits new.yaml", &dir);
-        let printed = out(&output) + &err(&output);
+        let printed = stdout_text(&output) + &stderr_text(&output);
         assert!(
-            code(&output) == 3 && printed.contains("new.yaml:") && printed.contains(expected),
+            process_exit_code(&output) == 3
+                && printed.contains("new.yaml:")
+                && printed.contains(expected),
             "{printed}"
         );
         assert!(!printed.contains(secret), "{printed}");
@@ -99,7 +109,7 @@ fn report_includes_drain_check_for_old_node_pool_when_newer_pool_exists() {
     let mut dump = Dump::with_nodes(&[("old-1", "a"), ("old-2", "a"), ("new-1", "a")]);
     dump.add_deployment(("web", "3"), &["old-1", "old-2"], &json!({}));
     dump.patch("new-1", &json!({"metadata": {"creationTimestamp": "2026-05-02T00:00:00Z"}}));
-    let text = out(&run_in_english(
+    let text = stdout_text(&run_in_english(
         "ask dump.json --seeds 1 --node-time 5s -q",
         &dir_with_dump("pool", &dump),
     ));
@@ -123,11 +133,12 @@ fn bad_input_is_reported_with_a_location_or_hint() {
     ] {
         std::fs::write(dir.join(name), text).unwrap();
         let output = run_in_english(&format!("ask {name}"), &dir);
-        assert_eq!(code(&output), 3, "{name}: {}", err(&output));
+        assert_eq!(process_exit_code(&output), 3, "{name}: {}", stderr_text(&output));
         assert!(
-            err(&output).contains(&format!("{name}:")) && !err(&output).contains(CANARY),
+            stderr_text(&output).contains(&format!("{name}:"))
+                && !stderr_text(&output).contains(CANARY),
             "{}",
-            err(&output)
+            stderr_text(&output)
         );
     }
     for (args, hint) in [
@@ -140,7 +151,11 @@ fn bad_input_is_reported_with_a_location_or_hint() {
         ("drain-all --selector pool=none", "pool=none"),
     ] {
         let output = run_in_english(&format!("ask dump.json {args}"), &dir);
-        assert!(code(&output) == 2 && err(&output).contains(hint), "{args}: {}", err(&output));
+        assert!(
+            process_exit_code(&output) == 2 && stderr_text(&output).contains(hint),
+            "{args}: {}",
+            stderr_text(&output)
+        );
     }
 }
 
@@ -154,7 +169,7 @@ fn manual_samples_of_ask_are_real_output() {
     let mut real = parts.next().unwrap().to_owned();
     for part in parts {
         let command = real.rsplit_once("`prova ").unwrap().1;
-        let output = out(&prova(&command.split(' ').collect::<Vec<_>>(), &root));
+        let output = stdout_text(&prova(&command.split(' ').collect::<Vec<_>>(), &root));
         assert!(!output.is_empty(), "{command}");
         real = format!("{real}`:\n\n```answer\n{output}```{}", part.split_once("```").unwrap().1);
     }
@@ -178,10 +193,17 @@ fn documented_ci_recipe_fails_for_an_unschedulable_change() {
     for (cpu, exit) in [("1", 0), ("9", 1)] {
         super::write_deployment(&dir.join("deploy"), (2, cpu), "");
         let output = prova(&args.split(' ').collect::<Vec<_>>(), &dir);
-        assert_eq!(code(&output), exit, "{}{}", out(&output), err(&output));
+        assert_eq!(
+            process_exit_code(&output),
+            exit,
+            "{}{}",
+            stdout_text(&output),
+            stderr_text(&output)
+        );
         let xml = std::fs::read_to_string(dir.join("fits.xml")).unwrap();
         assert!(
-            xml.contains(&format!("failures=\"{exit}\"")) && out(&output).starts_with("## "),
+            xml.contains(&format!("failures=\"{exit}\""))
+                && stdout_text(&output).starts_with("## "),
             "{xml}"
         );
     }

@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use serde_json::{Value, json};
 
-use crate::{code, err, folder, out, prova};
-use dumps::{CANARY, Dump, pod_spec, three_zone_cluster, two_node_cluster, upgrade_cluster};
+use crate::{folder, process_exit_code, prova, stderr_text, stdout_text};
+use dumps::{CANARY, Dump, cluster_under_upgrade, pod_spec, three_zone_cluster, two_node_cluster};
 
 mod dumps;
 mod formats;
@@ -31,16 +31,28 @@ fn ask_and_verify(question: &str, status: &str, dir: &PathBuf) -> Value {
         .1;
     let output =
         run_in_english(&format!("ask dump.json {question} --seeds 1 --json --keep kept"), dir);
-    assert_eq!(code(&output), exit, "{}{}", out(&output), err(&output));
-    let report: Value = serde_json::from_str(&out(&output)).unwrap();
+    assert_eq!(
+        process_exit_code(&output),
+        exit,
+        "{}{}",
+        stdout_text(&output),
+        stderr_text(&output)
+    );
+    let report: Value = serde_json::from_str(&stdout_text(&output)).unwrap();
     let answer = report["answers"][0].clone();
     assert_eq!(answer["status"], status, "{answer:#}");
-    let mut printed = out(&output) + &err(&output);
+    let mut printed = stdout_text(&output) + &stderr_text(&output);
     for (file, exit) in [(&answer["scenario"], exit), (&answer["change"]["scenario"], 0)] {
         let Some(file) = file.as_str() else { continue };
         let run = run_in_english(&format!("run {file} -q"), dir);
-        assert_eq!(code(&run), exit, "{file}: {}{}", out(&run), err(&run));
-        printed.extend([out(&run), std::fs::read_to_string(dir.join(file)).unwrap()]);
+        assert_eq!(
+            process_exit_code(&run),
+            exit,
+            "{file}: {}{}",
+            stdout_text(&run),
+            stderr_text(&run)
+        );
+        printed.extend([stdout_text(&run), std::fs::read_to_string(dir.join(file)).unwrap()]);
     }
     assert!(answer["scenario"].is_string() && !printed.contains(CANARY), "{printed}");
     answer
@@ -87,7 +99,7 @@ fn drain_all_reports_blocking_pdb_and_suggests_adding_nodes() {
     let answer = ask_and_verify(
         "drain-all --selector pool=old",
         "failed",
-        &dir_with_dump("drain", &upgrade_cluster()),
+        &dir_with_dump("drain", &cluster_under_upgrade()),
     );
     assert_eq!(answer["first_break"]["object"], "node/old-4");
     assert_contains(&answer["first_break"]["text"], "shop/checkout");
@@ -102,7 +114,7 @@ fn in_place_upgrade_finishes() {
     let answer = ask_and_verify(
         "drain-all --selector pool=old --in-place --node-time 5s",
         "passed",
-        &dir_with_dump("in-place", &upgrade_cluster()),
+        &dir_with_dump("in-place", &cluster_under_upgrade()),
     );
     assert_eq!(answer["measure"]["name"], "duration_seconds");
 }
@@ -138,8 +150,9 @@ fn node_loss_query_fails_for_single_replica_workload_and_suggests_scaling_up() {
     assert!(
         dir.join("kept/lose-node-n-1.ron").exists() && !dir.join("kept/lose-node-n-2.ron").exists()
     );
-    let frame =
-        |more: &str| out(&run_in_english(&format!("frame kept/lose-node-n-3.ron{more}"), &dir));
+    let frame = |more: &str| {
+        stdout_text(&run_in_english(&format!("frame kept/lose-node-n-3.ron{more}"), &dir))
+    };
     assert_eq!(frame(""), frame(&format!(" --at {}s", answer["first_break"]["scenario_seconds"])));
     assert_ne!(frame(""), frame(" --at 0s"));
 }
@@ -162,7 +175,7 @@ fn fits_query_suggests_raising_an_exceeded_quota() {
     let hard = json!({"requests.cpu": "2"});
     let quota =
         json!({"spec": {"hard": hard}, "status": {"hard": hard, "used": {"requests.cpu": "1"}}});
-    dump.add(("v1", "ResourceQuota", "team"), quota);
+    dump.add_object(("v1", "ResourceQuota", "team"), quota);
     let dir = dir_with_dump("quota", &dump);
     write_deployment(&dir, (3, "1"), "");
     let answer = ask_and_verify("fits new.yaml", "failed", &dir);
@@ -267,7 +280,7 @@ fn relevant_unsimulated_objects_make_the_answer_inconclusive() {
     );
     // The clients send no requests to pods that the operator manages.
     let rollout = run_in_english("ask dump.json rollout shop/web --seeds 1 -q", &dir);
-    assert_eq!(code(&rollout), 1, "{}", out(&rollout));
+    assert_eq!(process_exit_code(&rollout), 1, "{}", stdout_text(&rollout));
     // The only pod fails together with its node, which no operator could prevent.
     ask_and_verify("lose-node n-1", "failed", &dir);
     write_deployment(&dir, (9, "1"), "");
@@ -298,7 +311,7 @@ fn existing_problems_in_the_dump_are_reported_separately() {
     let dir = dir_with_dump("broken", &dump);
     ask_and_verify("lose-node n-1", "passed", &dir);
     write_deployment(&dir, (1, "4"), "");
-    let text = out(&run_in_english("ask dump.json fits new.yaml --seeds 1", &dir));
+    let text = stdout_text(&run_in_english("ask dump.json fits new.yaml --seeds 1", &dir));
     for part in [
         "Already wrong in the dump",
         "node/n-3: not ready",
@@ -324,7 +337,10 @@ fn always_allow_is_suggested_when_a_pdb_blocks_a_crashing_pod() {
     );
     // The rollout question is rejected, because this workload's new pods would not crash in the simulation.
     let rollout = run_in_english("ask dump.json rollout shop/bad", &dir);
-    assert!(code(&rollout) == 2 && err(&rollout).contains("has no ready pod in the dump"));
+    assert!(
+        process_exit_code(&rollout) == 2
+            && stderr_text(&rollout).contains("has no ready pod in the dump")
+    );
 }
 
 #[test]
@@ -355,7 +371,12 @@ fn saved_node_loss_scenario_passes_with_a_replica_on_another_node() {
         for (nodes, is_fixed) in [(&["n-1", "n-2"][..], true), (&["n-1", "n-1", "n-1"], false)] {
             std::fs::write(dir.join("dump.json"), dump(nodes).to_json_string()).unwrap();
             let run = run_in_english("run kept/lose-node-n-1.ron -q", &dir);
-            assert_eq!(code(&run), i32::from(!is_fixed), "{more} {nodes:?}: {}", out(&run));
+            assert_eq!(
+                process_exit_code(&run),
+                i32::from(!is_fixed),
+                "{more} {nodes:?}: {}",
+                stdout_text(&run)
+            );
         }
     }
 }
@@ -408,7 +429,7 @@ fn fits_query_fails_when_a_job_is_rejected_or_never_scheduled() {
     );
     let none = json!({"count/jobs.batch": "0"});
     let quota = json!({"spec": {"hard": none}, "status": {"hard": none, "used": none}});
-    dump.add(("v1", "ResourceQuota", "team"), quota);
+    dump.add_object(("v1", "ResourceQuota", "team"), quota);
     let dir = dir_with_dump("deadline", &dump);
     write(&dir, "CronJob", json!({"schedule": "0 3 1 7 *", "jobTemplate": {"spec": job("1")}}));
     let answer = ask_and_verify("fits job.json", "failed", &dir);
@@ -432,7 +453,7 @@ fn fits_query_ignores_existing_crash_loop_in_unchanged_workload() {
             "spec": {"replicas": replicas, "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": spec}}});
         std::fs::write(dir.join("bad.json"), deployment.to_string()).unwrap();
         let output = run_in_english("ask dump.json fits bad.json --seeds 1 --json", &dir);
-        let report: Value = serde_json::from_str(&out(&output)).unwrap();
+        let report: Value = serde_json::from_str(&stdout_text(&output)).unwrap();
         assert_eq!(report["status"], status, "{report:#}");
     }
 }

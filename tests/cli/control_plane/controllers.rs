@@ -2,7 +2,7 @@
 
 use super::{
     POD_SPEC, apply_step, core_object, deployment_manifest, expect_at, expect_event,
-    field_predicate, run_scenario, step,
+    field_predicate, format_step, run_scenario,
 };
 
 #[test]
@@ -49,10 +49,10 @@ fn endpoints_are_mirrored_while_their_service_has_no_selector() {
         apply_step(10, &[endpoints("{ip: 192.0.2.1}")]),
         apply_step(20, &[service("")]),
         apply_step(30, &[endpoints("{ip: 192.0.2.1}, {ip: 192.0.2.2}")]),
-        step(40, "delete(\"endpointslice/db-*\")"),
+        format_step(40, "delete(\"endpointslice/db-*\")"),
         apply_step(50, &[service("selector: {app: none},")]),
         apply_step(60, &[service("")]),
-        step(70, "delete(\"endpoints/db\")"),
+        format_step(70, "delete(\"endpoints/db\")"),
     ];
     let ready = |at_s, count: u32| {
         expect_at(at_s, &format!("endpoints(service: \"db\", exactly: {count})"))
@@ -105,7 +105,8 @@ fn released_pv_enters_failed_phase_when_no_plugin_supports_reclaim_policy() {
             expect.push(expect_event(&volume, &format!("VolumeFailed{policy}"), message));
         }
     }
-    let steps = [apply_step(10, &objects), step(40, "delete(\"persistentvolumeclaim/c-*\")")];
+    let steps =
+        [apply_step(10, &objects), format_step(40, "delete(\"persistentvolumeclaim/c-*\")")];
     run_scenario("reclaim", &steps, &expect);
 }
 
@@ -122,7 +123,7 @@ fn unavailable_api_service_blocks_namespace_deletion() {
     ];
     let steps = [
         apply_step(10, &objects),
-        step(15, "delete(\"namespace/old\")"),
+        format_step(15, "delete(\"namespace/old\")"),
         apply_step(40, &[deployment_manifest("", POD_SPEC)]),
     ];
     let reason = |expected| {
@@ -159,7 +160,7 @@ fn event_messages_match_kubernetes() {
         pod.to_owned(),
     ];
     let steps = [
-        step(8, "taint(node: \"n1\", key: \"busy\", effect: NoSchedule)"),
+        format_step(8, "taint(node: \"n1\", key: \"busy\", effect: NoSchedule)"),
         apply_step(10, &objects),
     ];
     let several = "Pod \"default\"/\"p\" matches multiple PodDisruptionBudgets.  Chose \"a\"";

@@ -2,7 +2,7 @@
 
 use super::{
     POD_SPEC, apply_step, core_object, deployment_manifest, expect_at, field_predicate,
-    run_scenario, step,
+    format_step, run_scenario,
 };
 
 const WEB: &str = "deployment/web";
@@ -15,17 +15,17 @@ fn rollout_and_taint_commands_fail_when_preconditions_are_not_met() {
     };
     let steps = [
         apply_step(10, &[deployment_manifest("", POD_SPEC)]),
-        step(20, "rollback(\"deployment/web\")"),
-        step(22, "resume_rollout(\"deployment/web\")"),
-        step(25, "restart(\"deployment/web\")"),
+        format_step(20, "rollback(\"deployment/web\")"),
+        format_step(22, "resume_rollout(\"deployment/web\")"),
+        format_step(25, "restart(\"deployment/web\")"),
         "(at: \"25500ms\", do: restart(\"deployment/web\"))".to_owned(),
-        step(50, "pause_rollout(\"deployment/web\")"),
-        step(52, "pause_rollout(\"deployment/web\")"),
-        step(54, "rollback(\"deployment/web\")"),
-        step(56, "restart(\"deployment/web\")"),
-        step(58, "resume_rollout(\"deployment/web\")"),
-        step(60, &taint("one")),
-        step(62, &taint("two")),
+        format_step(50, "pause_rollout(\"deployment/web\")"),
+        format_step(52, "pause_rollout(\"deployment/web\")"),
+        format_step(54, "rollback(\"deployment/web\")"),
+        format_step(56, "restart(\"deployment/web\")"),
+        format_step(58, "resume_rollout(\"deployment/web\")"),
+        format_step(60, &taint("one")),
+        format_step(62, &taint("two")),
     ];
     let expect = [
         expect_at(90, &field_predicate(WEB, REVISION, "2")),
@@ -54,8 +54,8 @@ fn rollout_undo_restores_annotations_from_target_revision() {
             30,
             &[deployment_manifest("kubernetes.io/change-cause: second, ticket: t2", &second)],
         ),
-        step(50, "rollback(\"deployment/web\")"),
-        step(70, "rollback(\"deployment/web\")"),
+        format_step(50, "rollback(\"deployment/web\")"),
+        format_step(70, "rollback(\"deployment/web\")"),
     ];
     let cause = "metadata.annotations['kubernetes.io/change-cause']";
     let expect = [
@@ -77,10 +77,10 @@ fn null_clears_a_field_that_was_never_applied() {
         .replace("{metadata: {labels", "{metadata: {annotations: null, labels");
     let steps = [
         apply_step(10, &[deployment_manifest("", POD_SPEC)]),
-        step(20, "cordon(\"n1\")"),
-        step(21, "taint(node: \"n1\", key: \"busy\", effect: NoSchedule)"),
-        step(22, "scale(\"deployment/web\", 3)"),
-        step(23, "restart(\"deployment/web\")"),
+        format_step(20, "cordon(\"n1\")"),
+        format_step(21, "taint(node: \"n1\", key: \"busy\", effect: NoSchedule)"),
+        format_step(22, "scale(\"deployment/web\", 3)"),
+        format_step(23, "restart(\"deployment/web\")"),
         apply_step(60, &[node.to_owned(), cleared]),
     ];
     let arch = "metadata.labels['kubernetes.io/arch']";

@@ -1,6 +1,6 @@
 //! Short scenarios that check behavior against a real control plane and kubectl (1.34.3).
 
-use super::{code, dir_with_file, err, out, prova};
+use super::{dir_with_file, process_exit_code, prova, stderr_text, stdout_text};
 
 mod controllers;
 mod kubectl;
@@ -22,13 +22,13 @@ fn core_object(kind: &str, name: &str, body: &str) -> String {
     format!("{{apiVersion: v1, kind: {kind}, metadata: {{name: {name}}}, {body}}}")
 }
 
-fn step(at_s: u32, action: &str) -> String {
+fn format_step(at_s: u32, action: &str) -> String {
     format!("(at: \"{at_s}s\", do: {action})")
 }
 
 /// A step that applies these objects.
 fn apply_step(at_s: u32, objects: &[String]) -> String {
-    step(at_s, &format!("apply(inline(r#\"{}\"#))", objects.join("\n---\n")))
+    format_step(at_s, &format!("apply(inline(r#\"{}\"#))", objects.join("\n---\n")))
 }
 
 fn field_predicate(object: &str, path: &str, expected: &str) -> String {
@@ -56,6 +56,12 @@ fn run_scenario(name: &str, steps: &[String], expect: &[String]) -> String {
     );
     let dir = dir_with_file(&format!("control-plane-{name}"), "s.ron", &text);
     let output = prova(&["run", "s.ron", "--lang", "en", "--plain"], &dir);
-    assert_eq!(code(&output), 0, "{text}\n{}\n{}", out(&output), err(&output));
-    out(&output)
+    assert_eq!(
+        process_exit_code(&output),
+        0,
+        "{text}\n{}\n{}",
+        stdout_text(&output),
+        stderr_text(&output)
+    );
+    stdout_text(&output)
 }

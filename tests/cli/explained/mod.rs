@@ -4,13 +4,13 @@
 mod failures;
 mod remedies;
 
-use super::{code, dir_with_file, err, folder, out, prova};
+use super::{dir_with_file, folder, process_exit_code, prova, stderr_text, stdout_text};
 
 /// Runs a command in English, asserts success, and returns its output.
 fn run_ok(args: &[&str], dir: &std::path::PathBuf) -> String {
     let output = prova(&[args, &["--lang", "en", "--plain"]].concat(), dir);
-    assert_eq!(code(&output), 0, "{}{}", out(&output), err(&output));
-    out(&output).split_whitespace().collect::<Vec<_>>().join(" ")
+    assert_eq!(process_exit_code(&output), 0, "{}{}", stdout_text(&output), stderr_text(&output));
+    stdout_text(&output).split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 fn assert_contains_all(text: &str, parts: &[&str]) {
@@ -52,7 +52,7 @@ fn explain_traces_a_request_from_dns_lookup_to_response() {
         &explain_request("service-types", "buluttan", "2m"),
         &["load balancer (203.0.113.1)"],
     );
-    assert_eq!(code(&prova(&["explain", "proxy-modes", "request nobody"], &dir)), 2);
+    assert_eq!(process_exit_code(&prova(&["explain", "proxy-modes", "request nobody"], &dir)), 2);
 }
 
 #[test]
@@ -183,7 +183,10 @@ fn webhook_is_reinvoked_only_after_a_later_mutation() {
             steps: [(at: "15s", do: apply(inline(r#"{{apiVersion: v1, kind: Pod, metadata: {{name: p}}, spec: {{containers: [{{name: c, image: "a/c:1"}}]}}}}"#)))],
             expect: [eventually(that: ready("pod/p"))])"##
         );
-        code(&prova(&["run", "a.ron"], &dir_with_file("explained-again", "a.ron", &scenario)))
+        process_exit_code(&prova(
+            &["run", "a.ron"],
+            &dir_with_file("explained-again", "a.ron", &scenario),
+        ))
     };
     assert_eq!((exit(false), exit(true)), (0, 1));
 }

@@ -2,7 +2,10 @@
 
 use std::fmt::Write as _;
 
-use super::{assert_contains_all, code, dir_with_file, err, folder, out, prova, run_ok};
+use super::{
+    assert_contains_all, dir_with_file, folder, process_exit_code, prova, run_ok, stderr_text,
+    stdout_text,
+};
 
 const POD: &str = "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\n\
     spec: {containers: [{name: web, image: \"shop/web:1\"}]}\n";
@@ -13,7 +16,7 @@ const DUMP: &str = "apiVersion: v1\nkind: Node\nmetadata:\n  name: only\n  resou
     status:\n  allocatable: {cpu: \"2\", memory: 4Gi, pods: \"110\"}\n  nodeInfo: {kubeletVersion: v1.33.0}\n  \
     conditions: [{type: Ready, status: \"True\"}]\n";
 
-fn scenario(rest: &str) -> String {
+fn pod_scenario_text(rest: &str) -> String {
     format!("(title: \"t\", apply: [inline(r#\"{POD}\"#)], {rest})")
 }
 
@@ -21,7 +24,7 @@ fn scenario(rest: &str) -> String {
 fn run_on_file(args: &[&str], (file, text): (&str, &str)) -> (i32, String) {
     let dir = dir_with_file(&format!("cures-{file}"), file, text);
     let output = prova(&[args, &[file, "--lang", "en", "--plain"]].concat(), &dir);
-    (code(&output), format!("{}{}", out(&output), err(&output)))
+    (process_exit_code(&output), format!("{}{}", stdout_text(&output), stderr_text(&output)))
 }
 
 fn numbered_documents(count: usize, template: &str) -> String {
@@ -103,13 +106,13 @@ fn helm_chart_input_suggests_helm_template() {
     );
     std::fs::write(chart.join("values.yaml"), "replicas: 2\n").unwrap();
     let output = prova(&["run", "shop", "--lang", "en"], &folder("cures-helm"));
-    assert_eq!(code(&output), 3);
-    assert_contains_all(&err(&output), &["helm template shop", "1 error"]);
+    assert_eq!(process_exit_code(&output), 3);
+    assert_contains_all(&stderr_text(&output), &["helm template shop", "1 error"]);
 }
 
 #[test]
 fn pull_failure_matches_an_untagged_image_and_reports_the_cause() {
-    let text = scenario(
+    let text = pod_scenario_text(
         r#"until: "1m", steps: [(at: "1s", do: image_pull_failure("shop/web"))],
         expect: [never(that: ready("pod/web"))]"#,
     );
@@ -128,7 +131,7 @@ fn pull_failure_matches_an_untagged_image_and_reports_the_cause() {
 
 #[test]
 fn full_etcd_is_reported_while_its_alarm_is_active() {
-    let text = scenario(
+    let text = pod_scenario_text(
         r#"until: "9m", cluster: (settings: {"quota-backend-bytes": 560000, "etcd-compaction-interval": "0s"}),
         steps: [(at: "480s", do: etcdctl("compact $rev")), (at: "490s", do: etcdctl("defrag")),
             (at: "500s", do: etcdctl("alarm disarm"))],
@@ -145,7 +148,7 @@ fn full_etcd_is_reported_while_its_alarm_is_active() {
 
 #[test]
 fn cordon_accepts_control_plane_node_and_zero_grace_delete_prints_force_flag() {
-    let text = scenario(
+    let text = pod_scenario_text(
         r#"until: "40s", steps: [(at: "10s", do: cordon("cp-1")), (at: "20s", do: delete("pod/web", grace: "0s"))],
         expect: [eventually(that: cordoned("cp-1")), never(that: event(reason: "OutOfcpu"))]"#,
     );
@@ -172,7 +175,7 @@ fn mistake_in_a_scenario_gets_a_suggestion() {
             "`through`",
         ),
     ] {
-        let (exit, text) = run_on_file(&["check"], ("slip.ron", &scenario(rest)));
+        let (exit, text) = run_on_file(&["check"], ("slip.ron", &pod_scenario_text(rest)));
         assert_eq!(exit, 3, "{text}");
         assert_contains_all(&text, &[suggestion, "1 error\n"]);
     }

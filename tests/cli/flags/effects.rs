@@ -1,6 +1,6 @@
 //! Tests that settings change the behavior of the components.
 
-use crate::{MANIFEST, code, dir_with_file, out, prova};
+use crate::{MANIFEST, dir_with_file, process_exit_code, prova, stdout_text};
 
 /// Runs a scenario without and then with the given `--set` options, and returns both exit codes.
 fn exit_codes(name: &str, scenario: &str, options: &[&str]) -> [i32; 2] {
@@ -9,8 +9,8 @@ fn exit_codes(name: &str, scenario: &str, options: &[&str]) -> [i32; 2] {
         let options = options.iter().flat_map(|option| ["--set", option]);
         let args: Vec<&str> = ["run", "s.ron", "--lang", "en"].into_iter().chain(options).collect();
         let output = prova(&args, &dir);
-        assert!(!out(&output).contains("no scheduler works"), "{}", out(&output));
-        code(&output)
+        assert!(!stdout_text(&output).contains("no scheduler works"), "{}", stdout_text(&output));
+        process_exit_code(&output)
     })
 }
 

@@ -2,15 +2,15 @@
 
 use serde_json::Value;
 
-use super::{changed_settings, load};
-use crate::{code, folder, out, prova};
+use super::{changed_settings, load_plan_with_settings};
+use crate::{folder, process_exit_code, prova, stdout_text};
 
 const MANUAL: &str = include_str!("../../../book/manual/settings.md");
 
 fn run_ok(args: &[&str]) -> String {
     let output = prova(args, &folder("flags"));
-    assert_eq!(code(&output), 0, "{args:?}");
-    out(&output)
+    assert_eq!(process_exit_code(&output), 0, "{args:?}");
+    stdout_text(&output)
 }
 
 fn catalog() -> Value {
@@ -69,7 +69,8 @@ fn settings_listed_as_not_simulated_are_rejected() {
     let options: Vec<String> = names.iter().map(|name| format!("{name}=1")).collect();
     let options: Vec<&str> = options.iter().map(String::as_str).collect();
     // The number of diagnostics per code is limited in each load.
-    let found: Vec<String> = options.chunks(500).flat_map(|chunk| load("", chunk).1).collect();
+    let found: Vec<String> =
+        options.chunks(500).flat_map(|chunk| load_plan_with_settings("", chunk).1).collect();
     assert_eq!(found.len(), names.len());
     assert_eq!(found.iter().find(|line| !line.starts_with("P0457")), None);
 }
@@ -100,7 +101,7 @@ fn settings_tables_in_the_manual_are_correct() {
     assert!(rows.len() > 12);
     for row in rows {
         if row[1].starts_with("P04") {
-            let (_, found) = load("", &row[..1]);
+            let (_, found) = load_plan_with_settings("", &row[..1]);
             assert!(found.len() == 1 && found[0].starts_with(row[1]), "{row:?}: {found:?}");
         } else {
             assert_ne!(changed_settings(&row[..1]), "", "{row:?}");

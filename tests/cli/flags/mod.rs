@@ -15,7 +15,7 @@ mod refusals;
 mod spellings;
 
 /// Loads a plan with the given file and command-line settings. Also returns one line per diagnostic.
-fn load(in_file: &str, options: &[&str]) -> (Option<Plan>, Vec<String>) {
+fn load_plan_with_settings(in_file: &str, options: &[&str]) -> (Option<Plan>, Vec<String>) {
     let text = format!("(title: \"t\", cluster: (settings: {{{in_file}}}))");
     let settings = options.iter().map(|option| (*option).to_owned()).collect();
     let overrides = Overrides { settings, ..Overrides::default() };
@@ -42,7 +42,7 @@ fn format_setting_entries(options: &[&str]) -> String {
 }
 
 fn load_configs(in_file: &str, options: &[&str]) -> Configs {
-    let (plan, diagnostics) = load(in_file, options);
+    let (plan, diagnostics) = load_plan_with_settings(in_file, options);
     assert_eq!(diagnostics, [""; 0], "{in_file} {options:?}");
     Configs::of(&build_cluster_spec(&plan.unwrap())).unwrap()
 }

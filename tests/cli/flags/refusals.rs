@@ -1,12 +1,12 @@
 //! Invalid and unsupported settings are rejected with a specific reason.
 
-use super::{format_setting_entries, load};
-use crate::{code, err, folder, out, prova};
+use super::{format_setting_entries, load_plan_with_settings};
+use crate::{folder, process_exit_code, prova, stderr_text, stdout_text};
 
 /// The only diagnostic for these options. Asserts that a scenario file gives the same one.
 fn single_diagnostic(options: &[&str], is_refused: bool) -> String {
-    let (plan, found) = load("", options);
-    assert_eq!(found, load(&format_setting_entries(options), &[]).1);
+    let (plan, found) = load_plan_with_settings("", options);
+    assert_eq!(found, load_plan_with_settings(&format_setting_entries(options), &[]).1);
     assert_eq!((plan.is_none(), found.len()), (is_refused, 1), "{options:?}: {found:?}");
     found.concat()
 }
@@ -130,7 +130,7 @@ fn ineffective_or_misleading_setting_produces_a_warning() {
     ] {
         assert!(single_diagnostic(&[option], false).starts_with(expected), "{option}");
     }
-    let (_, found) = load(r#""max-pods": 5, "maxPods": 6"#, &[]);
+    let (_, found) = load_plan_with_settings(r#""max-pods": 5, "maxPods": 6"#, &[]);
     assert_eq!(found, ["P0463 `max-pods` has no effect with `maxPods=6` []"]);
 }
 
@@ -138,8 +138,8 @@ fn ineffective_or_misleading_setting_produces_a_warning() {
 fn cli_error_shows_the_rejected_option() {
     let args = ["run", "node-failure", "--lang", "en", "--set", "--podInitialBackoffSeconds=11"];
     let refused = prova(&args, &folder("flags"));
-    assert_eq!(code(&refused), 3);
-    let stderr = err(&refused);
+    assert_eq!(process_exit_code(&refused), 3);
+    let stderr = stderr_text(&refused);
     assert!(
         stderr.contains("P0459") && stderr.contains("--set --podInitialBackoffSeconds=11"),
         "{stderr}"
@@ -156,7 +156,7 @@ fn dashboard_reports_the_same_setting_errors() {
     ] {
         let keys = format!(": set space {setting} enter");
         let args = ["frame", "--lang", "en", "--size", "200x40", "--until", "5s", "--keys", &keys];
-        let frame = out(&prova(&args, &folder("flags")));
+        let frame = stdout_text(&prova(&args, &folder("flags")));
         assert!(frame.contains(expected), "{setting}:\n{frame}");
     }
 }

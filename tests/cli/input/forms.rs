@@ -7,7 +7,7 @@ use prova::scenario::text_encoding::decode;
 use serde_json::json;
 
 use super::{CONFIG_MAP, WEB, check_files, check_manifest, parse_documents};
-use crate::{code, err, folder, out, prova};
+use crate::{folder, process_exit_code, prova, stderr_text, stdout_text};
 
 fn encode_utf16(text: &str, unit: fn(u16) -> [u8; 2]) -> Vec<u8> {
     text.encode_utf16().flat_map(unit).collect()
@@ -48,7 +48,7 @@ fn guessed_encoding_is_reported_and_mixed_encoding_is_rejected() {
     let check = |bytes: &[u8]| {
         std::fs::write(dir.join("a.yaml"), bytes).unwrap();
         let output = prova(&["check", "a.yaml", "--lang", "en"], &dir);
-        (code(&output), out(&output) + &err(&output))
+        (process_exit_code(&output), stdout_text(&output) + &stderr_text(&output))
     };
     let (exit, printed) = check(&[b"# ma\xf0aza\n", CONFIG_MAP.as_bytes()].concat());
     assert!(exit == 0 && printed.contains("read as Windows-1254"), "{printed}");
@@ -150,9 +150,9 @@ fn piped_input_is_read_once_and_detected_by_content() {
             child.stdin.take().unwrap().write_all(&bytes).unwrap();
             let output = child.wait_with_output().unwrap();
             assert!(
-                code(&output) == 0 && out(&output).contains(file_name),
+                process_exit_code(&output) == 0 && stdout_text(&output).contains(file_name),
                 "{name}: {}",
-                out(&output)
+                stdout_text(&output)
             );
         }
     }
@@ -171,12 +171,16 @@ fn utf16_trace_key_binding_and_progress_files_are_accepted() {
     prova(&["run", "a.ron", "--trace", "t.jsonl"], &dir);
     save_again("t.jsonl");
     let replayed = prova(&["replay", "t.jsonl"], &dir);
-    assert_eq!(code(&replayed), 0, "{}", err(&replayed));
+    assert_eq!(process_exit_code(&replayed), 0, "{}", stderr_text(&replayed));
 
     std::fs::write(dir.join(".prova/tuslar.ron"), powershell_encode("(keys: {\"play\": [\"p\"]})"))
         .unwrap();
     let opened = prova(&["dashboard", "a.ron", "--plain"], &dir);
-    assert!(!(out(&opened) + &err(&opened)).contains("tuslar.ron"), "{}", err(&opened));
+    assert!(
+        !(stdout_text(&opened) + &stderr_text(&opened)).contains("tuslar.ron"),
+        "{}",
+        stderr_text(&opened)
+    );
 
     prova(&["learn", "14-b", "--hint"], &dir);
     save_again(".prova/ilerleme.ron");

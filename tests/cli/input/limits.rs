@@ -6,7 +6,7 @@ use prova::scenario::limits::{
 use serde_json::json;
 
 use super::{CONFIG_MAP, check_files, check_manifest, check_scenario, parse_documents};
-use crate::{code, err, folder, prova};
+use crate::{folder, process_exit_code, prova, stderr_text};
 
 #[test]
 fn the_manual_lists_every_limit_with_its_value() {
@@ -90,7 +90,11 @@ fn oversized_or_infinite_file_is_rejected() {
     let names: &[&str] = if cfg!(unix) { &["a.yaml", "/dev/zero"] } else { &["a.yaml"] };
     for name in names {
         let output = prova(&["check", name, "--lang", "en"], &dir);
-        assert!(code(&output) == 6 && err(&output).contains("at most"), "{}", err(&output));
+        assert!(
+            process_exit_code(&output) == 6 && stderr_text(&output).contains("at most"),
+            "{}",
+            stderr_text(&output)
+        );
     }
     std::fs::remove_file(dir.join("a.yaml")).unwrap();
 }
@@ -152,7 +156,7 @@ fn script_continues_after_a_too_deeply_nested_substitution() {
         let pod = json!({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p"},
             "spec": {"containers": [container]}});
         let dir = crate::dir_with_file("input-shell", "a.json", &pod.to_string());
-        code(&prova(&["run", "-q", "--until", "40s", "a.json"], &dir))
+        process_exit_code(&prova(&["run", "-q", "--until", "40s", "a.json"], &dir))
     };
     assert_eq!([exit_of(limits::SHELL_DEPTH as usize), exit_of(30_000)], [1, 1]);
 }

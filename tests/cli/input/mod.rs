@@ -37,7 +37,7 @@ const CONFIG_MAP: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: c}\n
 /// Returns the documents of a YAML or JSON text, and the diagnostic codes.
 fn parse_documents(text: &str) -> (Vec<Value>, Vec<&'static str>) {
     let (file, mut found) = (SourceFile::new("a.yaml", text), Diagnostics::new());
-    let documents = yaml::read(&file, (FileId(0), file.whole()), &mut found);
+    let documents = yaml::parse_yaml_documents(&file, (FileId(0), file.whole()), &mut found);
     let codes = found.iter().map(|diagnostic| diagnostic.code.code).collect();
     (documents.iter().map(|document| document.root.json()).collect(), codes)
 }
@@ -61,7 +61,11 @@ fn check_files(files: &[(&str, &str)]) -> CheckResult {
     CheckResult {
         is_accepted: loaded.value.is_some(),
         diagnostics: diagnostics.collect(),
-        rendered: render_diagnostics::all_to_text(&loaded.diagnostics, &loaded.files, Lang::En),
+        rendered: render_diagnostics::render_all_with_summary(
+            &loaded.diagnostics,
+            &loaded.files,
+            Lang::En,
+        ),
     }
 }
 

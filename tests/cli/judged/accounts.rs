@@ -1,7 +1,7 @@
 //! Controllers and in-cluster programs are limited by the RBAC roles of their service accounts.
 
-use super::Expected::{Failed, Passed};
-use super::{exit_code_mismatch, pod};
+use super::ExpectedOutcome::{Failed, Passed};
+use super::{exit_code_mismatch, pod_manifest};
 
 const REPLICA_SET: &str = "{apiVersion: apps/v1, kind: ReplicaSet, metadata: {name: a}, spec: {replicas: 2, selector: \
     {matchLabels: {app: p}}, template: {metadata: {labels: {app: p}}, spec: {containers: [{name: c, image: nginx}]}}}}\n";
@@ -104,7 +104,7 @@ fn ingress_manifests(image: &str, controller: &str, resources: &str) -> String {
          subjects: [{{kind: ServiceAccount, name: default, namespace: default}}]}}\n---\n\
          {{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {{name: a}}, spec: {{ingressClassName: c, \
          defaultBackend: {{service: {{name: a, port: {{number: 80}}}}}}}}}}\n---\n{}{SERVICE}",
-        pod("", "")
+        pod_manifest("", "")
     )
 }
 
@@ -203,7 +203,7 @@ fn runtime_class_sets_node_selector_and_overhead() {
         ),
     ];
     for (expected, class, fields, predicate) in rows {
-        let manifest = pod(&format!("runtimeClassName: r, {fields}"), "");
+        let manifest = pod_manifest(&format!("runtimeClassName: r, {fields}"), "");
         let text = format!(
             r##"(title: "t", until: "30s", apply: [inline(r#"{class}{manifest}"#)], expect: [always(that: {predicate}, from: "25s")])"##
         );
@@ -219,12 +219,15 @@ fn conflicting_priorities_and_default_classes_are_rejected() {
         )
     };
     let rows = [
-        (Passed, class("a") + &pod("priorityClassName: a, priority: 7,", "")),
-        (Failed("priority (0) must not be provided"), class("a") + &pod("priority: 0,", "")),
-        (Passed, pod("priority: 0,", "")),
+        (Passed, class("a") + &pod_manifest("priorityClassName: a, priority: 7,", "")),
+        (
+            Failed("priority (0) must not be provided"),
+            class("a") + &pod_manifest("priority: 0,", ""),
+        ),
+        (Passed, pod_manifest("priority: 0,", "")),
         (
             Failed("a is already marked as default"),
-            class("a") + &pod("", "") + "---\n" + &class("b"),
+            class("a") + &pod_manifest("", "") + "---\n" + &class("b"),
         ),
     ];
     super::assert_exit_codes("judged-priority", &rows);

@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
-use super::Expected::Inconclusive;
-use crate::{code, dir_with_file, err, out, prova};
+use super::ExpectedOutcome::Inconclusive;
+use crate::{dir_with_file, process_exit_code, prova, stderr_text, stdout_text};
 
 const DEFINITION: &str = r#"
 apiVersion: apiextensions.k8s.io/v1
@@ -57,7 +57,7 @@ fn create_dir(name: &str) -> PathBuf {
 
 fn run(args: &[&str], dir: &PathBuf) -> (i32, String) {
     let output = prova(&[&["run", "--lang", "en", "--until", "4m"], args].concat(), dir);
-    (code(&output), out(&output) + &err(&output))
+    (process_exit_code(&output), stdout_text(&output) + &stderr_text(&output))
 }
 
 #[test]
@@ -97,10 +97,13 @@ fn check_validates_custom_resources_against_their_crd() {
     let dir = create_dir("defined");
     std::fs::write(dir.join("wrong.yaml"), SHOP.replace("size", "seize")).unwrap();
     let check = |files: &[&str]| prova(&[&["check", "--lang", "en"], files].concat(), &dir);
-    assert_eq!(code(&check(&["crd.yaml", "shop.yaml"])), 0);
+    assert_eq!(process_exit_code(&check(&["crd.yaml", "shop.yaml"])), 0);
     let invalid = check(&["crd.yaml", "wrong.yaml"]);
-    assert_eq!(code(&invalid), 3);
-    assert!(err(&invalid).contains("wrong.yaml:4:8") && err(&invalid).contains("`size`"));
+    assert_eq!(process_exit_code(&invalid), 3);
+    assert!(
+        stderr_text(&invalid).contains("wrong.yaml:4:8")
+            && stderr_text(&invalid).contains("`size`")
+    );
 }
 
 #[test]

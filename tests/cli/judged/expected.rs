@@ -3,11 +3,11 @@
 use std::process::Output;
 
 use super::{FAILED, INCONCLUSIVE, PASSED};
-use crate::{code, err, out};
+use crate::{process_exit_code, stderr_text, stdout_text};
 
 /// Each cause must match within one line of the output; `…` matches any text.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Expected {
+pub(super) enum ExpectedOutcome {
     Passed,
     Failed(&'static str),
     /// A probe fails repeatedly with this message, which only `-v` prints. A single failure is
@@ -19,20 +19,22 @@ pub(super) enum Expected {
     Refused(&'static str),
 }
 
-impl Expected {
+impl ExpectedOutcome {
     /// Describes how the output differs from this result, if it does.
     pub(super) fn describe_mismatch(self, output: &Output) -> Option<String> {
         let (exit_code, marker, cause) = match self {
-            Expected::Passed => (PASSED, "", ""),
-            Expected::Failed(cause) => (FAILED, "", cause),
-            Expected::FailedProbe(cause) => (FAILED, "Unhealthy (4 times)", cause),
-            Expected::Inconclusive(cause) => (INCONCLUSIVE, "? ", cause),
-            Expected::Refused(cause) => (3, "error[", cause),
+            ExpectedOutcome::Passed => (PASSED, "", ""),
+            ExpectedOutcome::Failed(cause) => (FAILED, "", cause),
+            ExpectedOutcome::FailedProbe(cause) => (FAILED, "Unhealthy (4 times)", cause),
+            ExpectedOutcome::Inconclusive(cause) => (INCONCLUSIVE, "? ", cause),
+            ExpectedOutcome::Refused(cause) => (3, "error[", cause),
         };
-        let (text, pattern) = (out(output) + &err(output), format!("{marker}…{cause}"));
+        let (text, pattern) =
+            (stdout_text(output) + &stderr_text(output), format!("{marker}…{cause}"));
         let has_cause = text.lines().any(|line| matches_pattern(line, &pattern));
-        (code(output) != exit_code || !has_cause)
-            .then(|| format!("expected {self:?}, got exit code {}:\n{text}", code(output)))
+        (process_exit_code(output) != exit_code || !has_cause).then(|| {
+            format!("expected {self:?}, got exit code {}:\n{text}", process_exit_code(output))
+        })
     }
 }
 

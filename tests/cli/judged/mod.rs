@@ -1,8 +1,8 @@
 //! Tests verdicts for small manifests and scenarios without explicit expectations. Each exit code must match
 //! the outcome on a real cluster.
 
-use super::{code, dir_with_file, out, prova};
-use expected::Expected::{self, Failed, Inconclusive, Passed};
+use super::{dir_with_file, process_exit_code, prova, stdout_text};
+use expected::ExpectedOutcome::{self, Failed, Inconclusive, Passed};
 
 mod accounts;
 mod applies;
@@ -21,7 +21,7 @@ const FAILED: i32 = 1;
 const INCONCLUSIVE: i32 = 7;
 
 /// A single-container pod with extra spec and container fields.
-fn pod(fields: &str, container: &str) -> String {
+fn pod_manifest(fields: &str, container: &str) -> String {
     format!(
         "{{apiVersion: v1, kind: Pod, metadata: {{name: p, labels: {{app: p}}}}, \
          spec: {{{fields} containers: [{{name: c, image: nginx, {container}}}]}}}}\n"
@@ -29,18 +29,26 @@ fn pod(fields: &str, container: &str) -> String {
 }
 
 fn pod_with_volume(source: &str) -> String {
-    pod(&format!("volumes: [{{name: v, {source}}}],"), "volumeMounts: [{name: v, mountPath: /v}]")
+    pod_manifest(
+        &format!("volumes: [{{name: v, {source}}}],"),
+        "volumeMounts: [{name: v, mountPath: /v}]",
+    )
 }
 
-fn exit_code_mismatch(name: &str, file: &str, text: &str, expected: Expected) -> Option<String> {
+fn exit_code_mismatch(
+    name: &str,
+    file: &str,
+    text: &str,
+    expected: ExpectedOutcome,
+) -> Option<String> {
     let dir = dir_with_file(name, file, text);
     let mut args = vec!["run", file, "--nodes", "2", "--lang", "en", "--plain"];
-    args.extend(matches!(expected, Expected::FailedProbe(_)).then_some("-v"));
+    args.extend(matches!(expected, ExpectedOutcome::FailedProbe(_)).then_some("-v"));
     expected.describe_mismatch(&prova(&args, &dir)).map(|mismatch| format!("{text}\n{mismatch}"))
 }
 
 /// Runs each manifest and reports all unexpected exit codes.
-fn assert_exit_codes(name: &str, rows: &[(Expected, String)]) {
+fn assert_exit_codes(name: &str, rows: &[(ExpectedOutcome, String)]) {
     let mismatches: Vec<String> = rows
         .iter()
         .filter_map(|(expected, text)| exit_code_mismatch(name, "m.yaml", text, *expected))
@@ -51,26 +59,35 @@ fn assert_exit_codes(name: &str, rows: &[(Expected, String)]) {
 #[test]
 fn pod_fails_if_the_node_lacks_a_required_feature() {
     let rows = [
-        (Passed, pod("", "")),
-        (Failed("PodOSNotSupported"), pod("os: {name: windows},", "")),
+        (Passed, pod_manifest("", "")),
+        (Failed("PodOSNotSupported"), pod_manifest("os: {name: windows},", "")),
         (
             Failed("forbidden sysctl: \"kernel.msgmax\""),
-            pod("securityContext: {sysctls: [{name: kernel.msgmax, value: \"1\"}]},", ""),
+            pod_manifest("securityContext: {sysctls: [{name: kernel.msgmax, value: \"1\"}]},", ""),
         ),
         (
             Passed,
-            pod("securityContext: {sysctls: [{name: net.ipv4.tcp_syncookies, value: \"1\"}]},", ""),
+            pod_manifest(
+                "securityContext: {sysctls: [{name: net.ipv4.tcp_syncookies, value: \"1\"}]},",
+                "",
+            ),
         ),
         (
             Failed("ReadinessGatesNotReady"),
-            pod("readinessGates: [{conditionType: example.com/gate}],", ""),
+            pod_manifest("readinessGates: [{conditionType: example.com/gate}],", ""),
         ),
-        (Failed("RuntimeClass \"gvisor\" not found"), pod("runtimeClassName: gvisor,", "")),
+        (
+            Failed("RuntimeClass \"gvisor\" not found"),
+            pod_manifest("runtimeClassName: gvisor,", ""),
+        ),
         (
             Failed("resourceclaim…\"none\" not found"),
-            pod("resourceClaims: [{name: gpu, resourceClaimName: none}],", ""),
+            pod_manifest("resourceClaims: [{name: gpu, resourceClaimName: none}],", ""),
         ),
-        (Failed("OutOfcpu"), pod("nodeName: n1,", "resources: {requests: {cpu: \"100\"}}")),
+        (
+            Failed("OutOfcpu"),
+            pod_manifest("nodeName: n1,", "resources: {requests: {cpu: \"100\"}}"),
+        ),
         (
             Failed("driver name example.com not found"),
             pod_with_volume("csi: {driver: example.com}"),
@@ -94,7 +111,7 @@ fn pod_fails_if_the_node_lacks_a_required_feature() {
 #[test]
 fn nodes_have_a_zone_label_only_if_configured() {
     let zone = "topology.kubernetes.io/zone";
-    let chosen = pod(&format!("nodeSelector: {{{zone}: a}},"), "");
+    let chosen = pod_manifest(&format!("nodeSelector: {{{zone}: a}},"), "");
     let scenario = |zone: &str| {
         format!(
             "(title: \"t\", until: \"1m\", cluster: (nodes: [(name: \"n\"{zone})]), apply: [inline(r#\"{chosen}\"#)])"
@@ -182,7 +199,7 @@ fn service_target_port_must_match_a_pod_port() {
         format!(
             "{}---\n{{apiVersion: v1, kind: Service, metadata: {{name: s}}, \
              spec: {{selector: {{app: p}}, ports: [{{port: 80, targetPort: {port}}}]}}}}",
-            pod("", "ports: [{name: http, containerPort: 80}]")
+            pod_manifest("", "ports: [{name: http, containerPort: 80}]")
         )
     };
     assert_exit_codes(
@@ -194,7 +211,7 @@ fn service_target_port_must_match_a_pod_port() {
 #[test]
 fn namespace_enforces_its_pod_security_level() {
     let with_level = |level: &str| {
-        let pod = pod("", "").replace("{name: p,", "{name: p, namespace: shop,");
+        let pod = pod_manifest("", "").replace("{name: p,", "{name: p, namespace: shop,");
         format!(
             "{{apiVersion: v1, kind: Namespace, metadata: {{name: shop, labels: {{pod-security.kubernetes.io/enforce: {level}}}}}}}\n---\n{pod}"
         )
@@ -212,8 +229,9 @@ fn namespace_enforces_its_pod_security_level() {
 fn object_applied_before_its_namespace_is_rejected() {
     let map = "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: late}}";
     let namespace = "{apiVersion: v1, kind: Namespace, metadata: {name: late}}";
-    let (pod, join) =
-        (pod("", ""), |first: &str, second: &str| format!("{first}\n---\n{second}\n---\n"));
+    let (pod, join) = (pod_manifest("", ""), |first: &str, second: &str| {
+        format!("{first}\n---\n{second}\n---\n")
+    });
     let rows = [
         (Passed, join(namespace, map) + &pod),
         (Failed("namespaces \"late\" not found"), join(map, namespace) + &pod),
@@ -225,9 +243,12 @@ fn object_applied_before_its_namespace_is_rejected() {
 fn run_waits_for_delays_declared_in_the_manifest() {
     let probe = "readinessProbe: {initialDelaySeconds: 720, httpGet: {path: /, port: 80}}";
     let rows = [
-        (Passed, pod("", probe)),
-        (Failed("pod/p…(1 time)…(Error, 1)"), pod("", "command: [sh, -c, \"sleep 900; exit 1\"]")),
-        (Passed, pod("", "command: [sh, -c, \"sleep 900000; exit 1\"]")),
+        (Passed, pod_manifest("", probe)),
+        (
+            Failed("pod/p…(1 time)…(Error, 1)"),
+            pod_manifest("", "command: [sh, -c, \"sleep 900; exit 1\"]"),
+        ),
+        (Passed, pod_manifest("", "command: [sh, -c, \"sleep 900000; exit 1\"]")),
     ];
     assert_exit_codes("judged-late", &rows);
 }
@@ -237,7 +258,8 @@ fn token_secret_is_populated_only_if_its_service_account_exists() {
     let secret = "{apiVersion: v1, kind: Secret, type: kubernetes.io/service-account-token, metadata: \
          {name: t, annotations: {kubernetes.io/service-account.name: robot}}}\n---\n";
     let account = "{apiVersion: v1, kind: ServiceAccount, metadata: {name: robot}}\n---\n";
-    let consumer = pod("", "env: [{name: T, valueFrom: {secretKeyRef: {name: t, key: token}}}]");
+    let consumer =
+        pod_manifest("", "env: [{name: T, valueFrom: {secretKeyRef: {name: t, key: token}}}]");
     let rows = [
         (Passed, format!("{account}{secret}{consumer}")),
         (
@@ -261,22 +283,22 @@ fn scenario_without_expectations_checks_the_final_state() {
         "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, finalizers: [example.com/x]}}";
     let lost = "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: nowhere}}";
     let rows = [
-        (Passed, scenario("2m", &pod("", ""), "")),
-        (Passed, scenario("2m", &pod("", ""), crash)),
+        (Passed, scenario("2m", &pod_manifest("", ""), "")),
+        (Passed, scenario("2m", &pod_manifest("", ""), crash)),
         (
             Failed("CrashLoopBackOff…(Error, 1)"),
-            scenario("5m", &pod("", "command: [\"false\"]"), ""),
+            scenario("5m", &pod_manifest("", "command: [\"false\"]"), ""),
         ),
         (
             Failed("pod/p…(1 time)…(Error, 1)"),
-            scenario("65s", &pod("", "command: [sh, -c, \"sleep 40; exit 1\"]"), ""),
+            scenario("65s", &pod_manifest("", "command: [sh, -c, \"sleep 40; exit 1\"]"), ""),
         ),
         (
             Failed("configmap/c…finalizers: example.com/x"),
             scenario("2m", with_finalizer, "(at: \"30s\", do: delete(\"configmap/c\"))"),
         ),
         // The other objects are still applied; the missing namespace gets a warning.
-        (Passed, scenario("1m", &format!("{}---\n{lost}", pod("", "")), "")),
+        (Passed, scenario("1m", &format!("{}---\n{lost}", pod_manifest("", "")), "")),
     ];
     let mismatches: Vec<String> = rows
         .iter()
@@ -291,13 +313,13 @@ fn scenario_without_expectations_checks_the_final_state() {
 fn sweep_gives_the_same_verdict_as_a_single_run() {
     let refused = format!(
         "{}---\n{{apiVersion: a.example/v1, kind: B, metadata: {{name: c}}}}\n",
-        pod("", "")
+        pod_manifest("", "")
     );
     let profile = "securityContext: {seccompProfile: {type: Localhost, localhostProfile: a.json}},";
     for (expected, text) in [
-        (Passed, pod("", "")),
+        (Passed, pod_manifest("", "")),
         (Failed("2 seeds…applied"), refused),
-        (Inconclusive("localhostProfile"), pod(profile, "")),
+        (Inconclusive("localhostProfile"), pod_manifest(profile, "")),
     ] {
         let dir = dir_with_file("judged-sweep", "m.yaml", &text);
         let output = prova(&["sweep", "m.yaml", "--seeds", "1..2", "--lang", "en"], &dir);

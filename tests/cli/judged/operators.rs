@@ -1,6 +1,6 @@
 //! Pods that an operator creates or labels.
 
-use super::Expected::{self, Failed, Inconclusive, Passed};
+use super::ExpectedOutcome::{self, Failed, Inconclusive, Passed};
 use super::assert_exit_codes;
 
 const DEFINITION: &str = include_str!("../../../scenarios/manifests/prometheus-definition.yaml");
@@ -14,7 +14,7 @@ fn service_manifest(selector: &str, port: &str) -> String {
 }
 
 /// Applies the CRD, the operator and then a Prometheus with these fields, and checks the result.
-fn run_prometheus(operator: &str, fields: &str, more: &str, expected: Expected) {
+fn run_prometheus(operator: &str, fields: &str, more: &str, expected: ExpectedOutcome) {
     let dir =
         super::dir_with_file("judged-operator", "a.yaml", &format!("{DEFINITION}---\n{operator}"));
     let manifest = format!(

@@ -1,16 +1,16 @@
 //! The verdict uses the actual final state, even if the cluster reports a stale one.
 
-use super::Expected::{self, Failed, Passed, Refused};
-use super::{exit_code_mismatch, pod};
+use super::ExpectedOutcome::{self, Failed, Passed, Refused};
+use super::{exit_code_mismatch, pod_manifest};
 
 /// Runs a pod on `n1` for three minutes. Each step is (seconds, action).
-fn assert_outcomes(folder: &str, planes: u32, rows: &[(Expected, &[(u32, &str)])]) {
+fn assert_outcomes(folder: &str, planes: u32, rows: &[(ExpectedOutcome, &[(u32, &str)])]) {
     for (expected, steps) in rows {
         let steps = steps.iter().map(|(at, action)| format!(r#"(at: "{at}s", do: {action}),"#));
         let text = format!(
             r##"(title: "t", until: "3m", apply: [inline(r#"{}"#)], steps: [{}],
             cluster: (control_planes: {planes}, etcd: {planes}, nodes: [(name: "n1")]))"##,
-            pod("nodeName: n1,", ""),
+            pod_manifest("nodeName: n1,", ""),
             steps.collect::<String>()
         );
         assert_eq!(exit_code_mismatch(folder, "s.ron", &text, *expected), None);
@@ -21,7 +21,7 @@ fn assert_outcomes(folder: &str, planes: u32, rows: &[(Expected, &[(u32, &str)])
 fn pod_with_a_stale_ready_status_fails_the_run() {
     let (plane, node) = ((60, "crash(control_plane(1))"), r#"crash(node("n1"))"#);
     let unnoticed = Failed("failed: pod/p…on n1; Kubernetes still");
-    let rows: [(Expected, &[_]); 5] = [
+    let rows: [(ExpectedOutcome, &[_]); 5] = [
         (Passed, &[plane]),
         (unnoticed, &[plane, (70, node)]),
         (unnoticed, &[plane, (70, r#"hang(of: "pod/p")"#)]),
@@ -39,7 +39,7 @@ fn snapshot_restore_needs_a_majority_of_members() {
     );
     let off = [(90, "crash(control_plane(1))"), (90, "crash(control_plane(2))")];
     let put = (150, r#"etcdctl("put a b")"#);
-    let rows: [(Expected, &[_]); 3] = [
+    let rows: [(ExpectedOutcome, &[_]); 3] = [
         (Passed, &[save, (40, "crash(etcd(1))"), (40, "crash(etcd(2))"), restore, put]),
         (Failed("majority…1/3"), &[save, off[0], off[1], restore]),
         (

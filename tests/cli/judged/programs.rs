@@ -1,7 +1,7 @@
 //! Programs, images and configurations that would fail on a real cluster, or whose outcome is unknown.
 
-use super::Expected::{Failed, FailedProbe, Inconclusive, Passed};
-use super::{assert_exit_codes, pod};
+use super::ExpectedOutcome::{Failed, FailedProbe, Inconclusive, Passed};
+use super::{assert_exit_codes, pod_manifest};
 
 fn job_manifest(command: &str) -> String {
     format!(
@@ -60,7 +60,8 @@ fn job_with_an_unknown_outcome_is_inconclusive() {
 
 #[test]
 fn images_must_exist_and_have_required_configuration() {
-    let image = |image: &str| pod("", "").replace("image: nginx", &format!("image: \"{image}\""));
+    let image =
+        |image: &str| pod_manifest("", "").replace("image: nginx", &format!("image: \"{image}\""));
     let hello = "{apiVersion: v1, kind: Service, metadata: {name: hello}, \
                  spec: {selector: {app: p}, ports: [{port: 80}]}}";
     let mongo = "{apiVersion: v1, kind: Service, metadata: {name: mongo}, \
@@ -76,7 +77,7 @@ fn images_must_exist_and_have_required_configuration() {
         (Failed("CrashLoopBackOff…(Error, 1)"), image("mcr.microsoft.com/mssql/server")),
         (
             Passed,
-            pod("", "env: [{name: ACCEPT_EULA, value: 'Y'}]")
+            pod_manifest("", "env: [{name: ACCEPT_EULA, value: 'Y'}]")
                 .replace("nginx", "mcr.microsoft.com/mssql/server"),
         ),
         (Failed("ImagePullBackOff…not found"), image("bitnami/redis:7.2")),
@@ -98,7 +99,7 @@ fn images_must_exist_and_have_required_configuration() {
 fn probe_must_target_a_listening_port() {
     let probed_pod = |image: &str, more: &str| {
         let probe = format!("readinessProbe: {{httpGet: {{path: /healthz, port: 8081}}}}, {more}");
-        pod("", &probe).replace("image: nginx", &format!("image: {image}"))
+        pod_manifest("", &probe).replace("image: nginx", &format!("image: {image}"))
     };
     let rows = [
         // The declared ports are only informational.
@@ -128,8 +129,9 @@ fn probe_must_target_a_listening_port() {
 
 #[test]
 fn known_programs_fail_on_invalid_configuration() {
-    let runs =
-        |image: &str, more: &str| pod("", more).replace("image: nginx", &format!("image: {image}"));
+    let runs = |image: &str, more: &str| {
+        pod_manifest("", more).replace("image: nginx", &format!("image: {image}"))
+    };
     let password = "{name: MYSQL_ROOT_PASSWORD, value: x}";
     let root = format!("env: [{password}, {{name: MYSQL_USER, value: root}}]");
     let option =
@@ -159,11 +161,12 @@ fn known_programs_fail_on_invalid_configuration() {
 fn config_files_in_arguments_must_exist() {
     let reads = |key: &str| {
         let mount = "args: [\"--config=/etc/app/config.yml\"], volumeMounts: [{name: v, mountPath: /etc/app}]";
-        let pod = pod("volumes: [{name: v, configMap: {name: m}}],", mount);
+        let pod = pod_manifest("volumes: [{name: v, configMap: {name: m}}],", mount);
         format!("{}{}", config_map(key, "a: b"), pod.replace("image: nginx", "image: shop/web"))
     };
-    let runs =
-        |image: &str, more: &str| pod("", more).replace("image: nginx", &format!("image: {image}"));
+    let runs = |image: &str, more: &str| {
+        pod_manifest("", more).replace("image: nginx", &format!("image: {image}"))
+    };
     let rows = [
         (Passed, reads("config.yml")),
         (Inconclusive("args (/etc/app/config.yml)"), reads("config.yaml")),
@@ -189,7 +192,7 @@ fn config_files_in_arguments_must_exist() {
 fn first_container_arg_is_treated_as_executable_or_config_depending_on_image() {
     let pod_with_arg = |image: &str, path: &str, source: &str| {
         let mount = format!("args: [{path}], volumeMounts: [{{name: v, mountPath: /given}}]");
-        let pod = pod(&format!("volumes: [{{name: v, {source}}}],"), &mount);
+        let pod = pod_manifest(&format!("volumes: [{{name: v, {source}}}],"), &mount);
         format!(
             "{}{}",
             config_map("a.conf", "a b"),
@@ -325,18 +328,20 @@ fn verdict_reflects_config_files_defined_in_manifests() {
         let mounts = format!(
             "readinessProbe: {{httpGet: {{path: /, port: {port}}}}}, volumeMounts: [{{name: v, mountPath: /etc/nginx/conf.d}}]"
         );
-        config_map("d.conf", text) + &pod("volumes: [{name: v, configMap: {name: m}}],", &mounts)
+        config_map("d.conf", text)
+            + &pod_manifest("volumes: [{name: v, configMap: {name: m}}],", &mounts)
     };
     let script = |text: &str| {
         let command = "command: [sh, /s/run.sh], volumeMounts: [{name: v, mountPath: /s}]";
-        config_map("run.sh", text) + &pod("volumes: [{name: v, configMap: {name: m}}],", command)
+        config_map("run.sh", text)
+            + &pod_manifest("volumes: [{name: v, configMap: {name: m}}],", command)
     };
     let writes = |count: u32| {
         let command = format!("dd if=/dev/zero of=/tmp/f bs=1M count={count}; sleep 3600");
         let more = format!(
             "command: [sh, -c, \"{command}\"], resources: {{limits: {{ephemeral-storage: 50Mi}}}}"
         );
-        pod("", &more)
+        pod_manifest("", &more)
     };
     let rows = [
         (Passed, web("server {\n  listen 8080;\n}", 8080)),
@@ -364,7 +369,7 @@ fn verdict_reflects_config_files_defined_in_manifests() {
 fn unverifiable_sub_path_mount_makes_verdict_inconclusive() {
     let mount = |source: &str, path: &str, part: &str| {
         let mount = format!("volumeMounts: [{{name: v, mountPath: {path}, subPath: {part}}}]");
-        let pod = pod(&format!("volumes: [{{name: v, {source}}}],"), &mount);
+        let pod = pod_manifest(&format!("volumes: [{{name: v, {source}}}],"), &mount);
         format!("{}{pod}", config_map("a.conf", "server { listen 80; }"))
     };
     let (map, empty) = ("configMap: {name: m}", "emptyDir: {}");
@@ -379,7 +384,10 @@ fn unverifiable_sub_path_mount_makes_verdict_inconclusive() {
             Inconclusive("volumeMounts (/etc/nginx/conf.d)"),
             mount(map, "/etc/nginx/conf.d", "a.conf"),
         ),
-        (Inconclusive("container.apparmor"), pod("", "").replace("labels: {app: p}", profile)),
+        (
+            Inconclusive("container.apparmor"),
+            pod_manifest("", "").replace("labels: {app: p}", profile),
+        ),
     ];
     assert_exit_codes("judged-mounts", &rows);
 }

@@ -1,7 +1,7 @@
 //! PersistentVolumeClaim binding, and the verdict for claims that no pod uses.
 
-use super::Expected::{Failed, Inconclusive, Passed};
-use super::{assert_exit_codes, dir_with_file, out, pod, pod_with_volume, prova};
+use super::ExpectedOutcome::{Failed, Inconclusive, Passed};
+use super::{assert_exit_codes, dir_with_file, pod_manifest, pod_with_volume, prova, stdout_text};
 
 /// A claim with these fields in its metadata and in its spec.
 fn claim_manifest(meta: &str, spec: &str) -> String {
@@ -63,7 +63,7 @@ fn beta_storage_class_annotation_takes_precedence() {
 #[test]
 fn claim_unsupported_by_the_provisioner_gets_no_volume() {
     let user = pod_with_volume("persistentVolumeClaim: {claimName: c}");
-    let raw = pod(
+    let raw = pod_manifest(
         "volumes: [{name: v, persistentVolumeClaim: {claimName: c}}],",
         "volumeDevices: [{name: v, devicePath: /dev/x}]",
     );
@@ -127,6 +127,6 @@ fn unused_unbound_claim_is_reported() {
     ];
     assert_exit_codes("judged-lone-claims", &rows);
     let dir = dir_with_file("judged-lone-claim", "m.yaml", &typo);
-    let output = out(&prova(&["run", "m.yaml", "--lang", "en", "--plain"], &dir));
+    let output = stdout_text(&prova(&["run", "m.yaml", "--lang", "en", "--plain"], &dir));
     assert!(output.contains("it gets no volume: storageclass.storage.k8s.io \"typo\""), "{output}");
 }

@@ -1,7 +1,7 @@
 //! Scenarios that would pass only because a feature is not simulated.
 
-use super::Expected::{self, Inconclusive, Passed};
-use super::{exit_code_mismatch, pod};
+use super::ExpectedOutcome::{self, Inconclusive, Passed};
+use super::{exit_code_mismatch, pod_manifest};
 
 fn service_manifest(name: &str, fields: &str, port: &str) -> String {
     format!(
@@ -16,30 +16,40 @@ fn unsimulated_network_restrictions_are_inconclusive() {
     let through = r#"through: ["b"]"#;
     let balancer = "type: LoadBalancer, loadBalancerSourceRanges: [10.9.0.0/24],";
     let rows = [
-        (Passed, pod("", "") + &two, through, ""),
-        (Passed, pod("dnsPolicy: Default,", "") + &two, "", ""),
-        (Inconclusive("spec.dnsPolicy"), pod("dnsPolicy: Default,", "") + &two, through, ""),
-        (Inconclusive("spec.dnsPolicy"), pod("hostNetwork: true,", "") + &two, through, ""),
+        (Passed, pod_manifest("", "") + &two, through, ""),
+        (Passed, pod_manifest("dnsPolicy: Default,", "") + &two, "", ""),
+        (
+            Inconclusive("spec.dnsPolicy"),
+            pod_manifest("dnsPolicy: Default,", "") + &two,
+            through,
+            "",
+        ),
+        (
+            Inconclusive("spec.dnsPolicy"),
+            pod_manifest("hostNetwork: true,", "") + &two,
+            through,
+            "",
+        ),
         (
             Inconclusive("spec.ports[].protocol"),
-            pod("", "") + &service_manifest("a", "", "protocol: UDP"),
+            pod_manifest("", "") + &service_manifest("a", "", "protocol: UDP"),
             "",
             "",
         ),
         (
             Inconclusive("spec.loadBalancerSourceRanges"),
-            pod("", "") + &service_manifest("a", balancer, ""),
+            pod_manifest("", "") + &service_manifest("a", balancer, ""),
             "",
             "",
         ),
         (
             Inconclusive("ServiceAccount/coredns"),
-            pod("", "") + &two,
+            pod_manifest("", "") + &two,
             "",
             r#"(at: "20s", do: delete("serviceaccount/kube-system/coredns"))"#,
         ),
     ];
-    let run = |(expected, manifests, client, steps): &(Expected, String, &str, &str)| {
+    let run = |(expected, manifests, client, steps): &(ExpectedOutcome, String, &str, &str)| {
         let text = format!(
             r##"(title: "t", until: "40s", apply: [inline(r#"{manifests}"#)], steps: [{steps}],
             traffic: [(name: "c", service: "a", rate: constant(2), start: "30s", {client})],
@@ -72,7 +82,7 @@ fn ingress_with_a_source_denylist_is_inconclusive() {
             r##"(title: "t", until: "40s", apply: [inline(r#"{controller}{}{}{ingress}"#)],
             traffic: [(name: "c", service: "a", from: outside, rate: constant(2), start: "30s")],
             expect: [requests(lost_at_most: 0)])"##,
-            pod("", ""),
+            pod_manifest("", ""),
             service_manifest("a", "", "")
         );
         assert_eq!(exit_code_mismatch("judged-guard", "s.ron", &text, expected), None);

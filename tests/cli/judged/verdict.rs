@@ -7,14 +7,17 @@ use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, load};
 use serde_json::Value;
 
-use super::Expected::{self, Failed, Passed, Refused};
-use super::{FAILED, INCONCLUSIVE, PASSED, code, dir_with_file, out, pod, pod_with_volume, prova};
+use super::ExpectedOutcome::{self, Failed, Passed, Refused};
+use super::{
+    FAILED, INCONCLUSIVE, PASSED, dir_with_file, pod_manifest, pod_with_volume, process_exit_code,
+    prova, stdout_text,
+};
 
 /// A manifest for each status, with its exit code.
-fn manifests() -> [(VerdictStatus, i32, String); 3] {
+fn manifests_by_verdict() -> [(VerdictStatus, i32, String); 3] {
     [
-        (VerdictStatus::Passed, PASSED, pod("", "")),
-        (VerdictStatus::Failed, FAILED, pod("nodeSelector: {disk: none},", "")),
+        (VerdictStatus::Passed, PASSED, pod_manifest("", "")),
+        (VerdictStatus::Failed, FAILED, pod_manifest("nodeSelector: {disk: none},", "")),
         (
             VerdictStatus::Inconclusive,
             INCONCLUSIVE,
@@ -27,18 +30,18 @@ fn manifests() -> [(VerdictStatus, i32, String); 3] {
 fn run(folder: &str, file: &str, text: &str, more: &[&str]) -> (i32, String) {
     let args = [&["run", file, "-q", "--plain", "--lang", "en"], more].concat();
     let output = prova(&args, &dir_with_file(folder, file, text));
-    let all = format!("{} {}", out(&output), String::from_utf8_lossy(&output.stderr));
-    (code(&output), all.split_whitespace().collect::<Vec<_>>().join(" "))
+    let all = format!("{} {}", stdout_text(&output), String::from_utf8_lossy(&output.stderr));
+    (process_exit_code(&output), all.split_whitespace().collect::<Vec<_>>().join(" "))
 }
 
 #[track_caller]
-fn assert_result(folder: &str, file: &str, text: &str, flags: &[&str], expected: Expected) {
+fn assert_result(folder: &str, file: &str, text: &str, flags: &[&str], expected: ExpectedOutcome) {
     let args = [&["run", file, "-q", "--plain", "--lang", "en"], flags].concat();
     assert_eq!(expected.describe_mismatch(&prova(&args, &dir_with_file(folder, file, text))), None);
 }
 
 fn scenario(cluster: &str, expect: &str) -> String {
-    let manifest = pod("", "");
+    let manifest = pod_manifest("", "");
     format!(
         r##"(title: "t", until: "50s", cluster: ({cluster}), apply: [inline(r#"{manifest}"#)],
         expect: [{expect}])"##
@@ -47,7 +50,7 @@ fn scenario(cluster: &str, expect: &str) -> String {
 
 #[test]
 fn every_front_end_shows_the_same_status() {
-    for (status, exit, manifest) in manifests() {
+    for (status, exit, manifest) in manifests_by_verdict() {
         let (dir, word) = (dir_with_file("verdict-same", "m.yaml", &manifest), status.word());
         let ask =
             |args: &[&str]| prova(&[args, &["--until", "40s", "--lang", "en"]].concat(), &dir);
@@ -58,25 +61,26 @@ fn every_front_end_shows_the_same_status() {
         ];
         for (args, field) in commands {
             let output = ask(&[args, &["--json"]].concat());
-            let json: Value = serde_json::from_str(out(&output).lines().last().unwrap()).unwrap();
+            let json: Value =
+                serde_json::from_str(stdout_text(&output).lines().last().unwrap()).unwrap();
             assert_eq!(
-                (code(&output), json.pointer(field)),
+                (process_exit_code(&output), json.pointer(field)),
                 (exit, Some(&word.into())),
                 "{args:?}"
             );
         }
-        let map = out(&ask(&["frame", "m.yaml", "--keys", "end"]));
+        let map = stdout_text(&ask(&["frame", "m.yaml", "--keys", "end"]));
         assert!(map.contains(&format!("Verdict: {word}.")), "{map}");
-        let view = out(&ask(&["frame", "m.yaml", "--keys", "end : verdict enter"]));
+        let view = stdout_text(&ask(&["frame", "m.yaml", "--keys", "end : verdict enter"]));
         assert!(view.contains(&format!("Verdict  {word}")), "{view}");
-        let before_the_end = out(&ask(&["frame", "m.yaml", "--at", "30s"]));
+        let before_the_end = stdout_text(&ask(&["frame", "m.yaml", "--at", "30s"]));
         assert_eq!(before_the_end.contains("All is well"), status == VerdictStatus::Passed);
     }
 }
 
 #[test]
 fn library_exposes_status_and_assumptions() {
-    for (status, _, manifest) in manifests() {
+    for (status, _, manifest) in manifests_by_verdict() {
         let overrides = Overrides { until: Some("40s".to_owned()), ..Overrides::default() };
         let plan =
             load(&["m.yaml"], &overrides, &InMemorySources::new().with("m.yaml", manifest)).value;
@@ -97,7 +101,7 @@ fn library_exposes_status_and_assumptions() {
 
 #[test]
 fn failure_takes_precedence_over_inconclusive_in_a_comparison() {
-    let [_, (_, _, failing), (_, _, inconclusive)] = manifests();
+    let [_, (_, _, failing), (_, _, inconclusive)] = manifests_by_verdict();
     dir_with_file("verdict-compare", "a.yaml", &inconclusive);
     let dir = dir_with_file("verdict-compare", "b.yaml", &failing);
     let output = prova(&["compare", "a.yaml", "b.yaml", "--until", "40s", "--lang", "en"], &dir);
@@ -108,7 +112,7 @@ fn failure_takes_precedence_over_inconclusive_in_a_comparison() {
 
 #[test]
 fn verdict_lists_the_image_pull_assumption() {
-    let manifest = pod("", "").replace("nginx", "ghcr.io/shop/wbe");
+    let manifest = pod_manifest("", "").replace("nginx", "ghcr.io/shop/wbe");
     let (exit, text) = run("verdict-images", "m.yaml", &manifest, &["--until", "40s"]);
     assert_eq!(exit, PASSED);
     assert!(text.contains("images exist and can be pulled: ghcr.io/shop/wbe"), "{text}");
@@ -178,7 +182,7 @@ fn repeated_messages_are_collapsed_unless_verbose() {
         let copy = |number| manifest.replace("name: p,", &format!("name: p{number},")) + "---\n";
         (0..30).map(copy).collect()
     };
-    let [_, (_, _, failing), (_, _, inconclusive)] = manifests();
+    let [_, (_, _, failing), (_, _, inconclusive)] = manifests_by_verdict();
     let (exit, text) =
         run("verdict-folded", "m.yaml", &numbered(inconclusive), &["--until", "40s"]);
     assert_eq!((exit, text.matches("needs storage").count()), (INCONCLUSIVE, 1), "{text}");
@@ -187,7 +191,7 @@ fn repeated_messages_are_collapsed_unless_verbose() {
     let (_, text) = run("verdict-folded", "m.yaml", &failing, &["--until", "40s"]);
     assert!(text.contains("and 18 more") && !text.contains("pod/p29 ready"), "{text}");
     let dir = dir_with_file("verdict-folded", "m.yaml", &failing);
-    let all = out(&prova(&["run", "m.yaml", "--until", "40s", "-v", "--lang", "en"], &dir));
+    let all = stdout_text(&prova(&["run", "m.yaml", "--until", "40s", "-v", "--lang", "en"], &dir));
     assert!(all.contains("pod/p29 ready"), "{all}");
 }
 
@@ -210,7 +214,7 @@ fn a_pod_beyond_max_pods_stays_pending() {
         [("max-pods=2", Failed("pod/p…3 Too many pods")), ("max-pods=20", Passed)]
     {
         let flags = ["--until", "40s", "--set", setting];
-        assert_result("verdict-max-pods", "m.yaml", &pod("", ""), &flags, expected);
+        assert_result("verdict-max-pods", "m.yaml", &pod_manifest("", ""), &flags, expected);
     }
 }
 
@@ -229,7 +233,8 @@ fn availability_expectation_does_not_pass_without_requests() {
 #[test]
 fn verdict_lists_the_nfs_server_assumption() {
     let text = scenario("", r#"eventually(that: ready("pod/p"))"#);
-    let with_nfs = text.replace(&pod("", ""), &pod_with_volume("nfs: {server: 10.0.0.9, path: /}"));
+    let with_nfs =
+        text.replace(&pod_manifest("", ""), &pod_with_volume("nfs: {server: 10.0.0.9, path: /}"));
     for (text, is_assumed) in [(text, false), (with_nfs, true)] {
         let (exit, output) = run("verdict-nfs", "s.ron", &text, &[]);
         assert_eq!(
@@ -247,7 +252,7 @@ fn requests_pending_at_the_end_are_inconclusive() {
         r##"(title: "t", until: "70s", apply: [inline(r#"{}"#), inline("{service}")],
         traffic: [(name: "c", service: "p", rate: constant(2), start: "30s", timeout: "5m")],
         steps: [(at: "40s", do: hang("pod/p"))], expect: [requests(lost_at_most: 0)])"##,
-        pod("", "")
+        pod_manifest("", "")
     );
     let (exit, output) = run("verdict-waiting", "s.ron", &text, &[]);
     assert_eq!((exit, output.contains("still waiting")), (INCONCLUSIVE, true), "{output}");

@@ -1,7 +1,9 @@
 //! Workloads under load and faults, and their `explain` output.
 
-use super::Expected::{FailedProbe, Inconclusive, Passed};
-use super::{assert_exit_codes, dir_with_file, exit_code_mismatch, out, pod, prova};
+use super::ExpectedOutcome::{FailedProbe, Inconclusive, Passed};
+use super::{
+    assert_exit_codes, dir_with_file, exit_code_mismatch, pod_manifest, prova, stdout_text,
+};
 
 /// A one-replica Deployment that requests 100m CPU.
 const WEB: &str = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 1, selector: \
@@ -14,7 +16,12 @@ fn assert_passes(name: &str, manifests: &[&str], fields: &str) {
     let text = format!("(title: \"t\", apply: [inline(r#\"{manifests}\"#)], {fields})");
     let output =
         prova(&["run", "s.ron", "--lang", "en", "--plain"], &dir_with_file(name, "s.ron", &text));
-    assert!(output.status.success(), "{text}\n{}\n{}", out(&output), super::super::err(&output));
+    assert!(
+        output.status.success(),
+        "{text}\n{}\n{}",
+        stdout_text(&output),
+        super::super::stderr_text(&output)
+    );
 }
 
 fn hpa_manifest(metric: &str) -> String {
@@ -111,7 +118,8 @@ fn job_pod_on_a_failed_node_is_replaced() {
 #[test]
 fn pod_is_scheduled_only_on_nodes_that_declare_its_features() {
     let rules = "restartPolicy: Never, restartPolicyRules: [{action: RestartAllContainers, exitCodes: {operator: In, values: [88]}}]";
-    let (with_feature, plain) = (pod("restartPolicy: Never,", rules), pod("", ""));
+    let (with_feature, plain) =
+        (pod_manifest("restartPolicy: Never,", rules), pod_manifest("", ""));
     let fields = |expect: &str| {
         format!(
             r#"until: "1m", cluster: (settings: {{"kubelet.NodeDeclaredFeatures": false}}), expect: [{expect}]"#
@@ -160,7 +168,7 @@ fn private_registry_image_is_not_assumed_to_match_official_image() {
     let serves = |image: &str, port: u16, more: &str| {
         let probe = format!("readinessProbe: {{httpGet: {{path: /healthz, port: {port}}}}}");
         let fields = format!("ports: [{{containerPort: {port}}}], {probe}, {more}");
-        pod("", &fields).replace("image: nginx", &format!("image: \"{image}\""))
+        pod_manifest("", &fields).replace("image: nginx", &format!("image: \"{image}\""))
     };
     let strict = "securityContext: {runAsNonRoot: true, readOnlyRootFilesystem: true}";
     let rows = [
@@ -206,7 +214,7 @@ fn script_fails_when_a_per_replica_service_is_missing() {
 
 #[test]
 fn explain_shows_workload_status_and_causes() {
-    let fallback = pod("", "terminationMessagePolicy: FallbackToLogsOnError")
+    let fallback = pod_manifest("", "terminationMessagePolicy: FallbackToLogsOnError")
         .replace("nginx", "\"postgres:16\"");
     let dir = dir_with_file("explained-workloads", "m.yaml", &fallback);
     let rows: [(&[&str], &[&str]); 6] = [
@@ -222,10 +230,10 @@ fn explain_shows_workload_status_and_causes() {
     ];
     for (args, parts) in rows {
         let output =
-            out(&prova(&[&["explain"], args, &["--lang", "en", "--plain"]].concat(), &dir));
+            stdout_text(&prova(&[&["explain"], args, &["--lang", "en", "--plain"]].concat(), &dir));
         let output = output.split_whitespace().collect::<Vec<_>>().join(" ");
         assert!(parts.iter().all(|part| output.contains(part)), "{parts:?}\n{output}");
     }
     let checked = prova(&["check", "m.yaml", "--lang", "en"], &dir);
-    assert!(!(out(&checked) + &super::super::err(&checked)).contains("P0210"));
+    assert!(!(stdout_text(&checked) + &super::super::stderr_text(&checked)).contains("P0210"));
 }

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use super::{READMES, manual_pages, pages, read, root};
+use super::{READMES, documentation_page_paths, manual_pages, read_page, repository_root};
 
 /// Returns the text of a page with its code blocks removed.
 fn strip_code_blocks(page: &str) -> String {
@@ -27,17 +27,18 @@ fn anchors(page: &str) -> Vec<String> {
 
 fn link_resolves(page: &str, target: &str) -> bool {
     let (file, anchor) = target.split_once('#').unwrap_or((target, ""));
-    let page = root().join(page);
+    let page = repository_root().join(page);
     let file = if file.is_empty() { page } else { page.parent().unwrap().join(Path::new(file)) };
     file.exists()
-        && (anchor.is_empty() || anchors(&read(file)).iter().any(|candidate| candidate == anchor))
+        && (anchor.is_empty()
+            || anchors(&read_page(file)).iter().any(|candidate| candidate == anchor))
 }
 
 #[test]
 fn every_relative_link_resolves() {
     let mut broken = Vec::new();
-    for page in pages() {
-        let targets = link_targets(&read(&page));
+    for page in documentation_page_paths() {
+        let targets = link_targets(&read_page(&page));
         let missing = targets.iter().filter(|target| !link_resolves(&page, target));
         broken.extend(missing.map(|target| format!("{page}: {target}")));
     }
@@ -46,7 +47,7 @@ fn every_relative_link_resolves() {
 
 #[test]
 fn the_index_links_every_page() {
-    let targets = link_targets(&read("book/manual/README.md"));
+    let targets = link_targets(&read_page("book/manual/README.md"));
     for page in manual_pages().iter().filter(|page| *page != "README.md") {
         assert!(targets.contains(page), "the index does not link {page}");
     }
@@ -54,10 +55,10 @@ fn the_index_links_every_page() {
 
 #[test]
 fn the_readmes_link_every_section_of_the_index() {
-    let sections = &anchors(&read("book/manual/README.md"))[1..];
+    let sections = &anchors(&read_page("book/manual/README.md"))[1..];
     assert_eq!(sections, ["start", "guides", "reference", "internals"]);
     for readme in READMES {
-        let targets = link_targets(&read(readme));
+        let targets = link_targets(&read_page(readme));
         for section in sections {
             let link = format!("book/manual/README.md#{section}");
             assert!(targets.contains(&link), "{readme} does not link {link}");
@@ -67,8 +68,8 @@ fn the_readmes_link_every_section_of_the_index() {
 
 #[test]
 fn the_ci_readme_links_every_script() {
-    let targets = link_targets(&read(".ci/README.md"));
-    for entry in std::fs::read_dir(root().join(".ci")).unwrap() {
+    let targets = link_targets(&read_page(".ci/README.md"));
+    for entry in std::fs::read_dir(repository_root().join(".ci")).unwrap() {
         let name = entry.unwrap().file_name().to_string_lossy().into_owned();
         assert!(name == "README.md" || targets.contains(&name), ".ci/README.md lacks {name}");
     }

@@ -5,7 +5,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::{code, dir_with_file, err, out, prova};
+use crate::{dir_with_file, process_exit_code, prova, stderr_text, stdout_text};
 
 mod links;
 mod reference;
@@ -16,17 +16,17 @@ const READMES: [&str; 2] = ["README.md", "README.tr.md"];
 const README_BYTES_MAX: usize = 8_000;
 const TEST_COMMAND: &str = "cargo test --all-features --no-fail-fast";
 
-fn root() -> PathBuf {
+fn repository_root() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR"))
 }
 
-fn read(page: impl AsRef<Path>) -> String {
-    std::fs::read_to_string(root().join(page)).unwrap()
+fn read_page(page: impl AsRef<Path>) -> String {
+    std::fs::read_to_string(repository_root().join(page)).unwrap()
 }
 
 /// The file names of the manual's pages, sorted.
 fn manual_pages() -> Vec<String> {
-    let folder = std::fs::read_dir(root().join("book/manual")).unwrap();
+    let folder = std::fs::read_dir(repository_root().join("book/manual")).unwrap();
     let names = folder.map(|entry| entry.unwrap().file_name().to_string_lossy().into_owned());
     let mut names: Vec<String> = names.filter(|name| name.ends_with(".md")).collect();
     names.sort();
@@ -34,7 +34,7 @@ fn manual_pages() -> Vec<String> {
 }
 
 /// The paths of both READMEs and of every page of the manual.
-fn pages() -> Vec<String> {
+fn documentation_page_paths() -> Vec<String> {
     let manual = manual_pages().into_iter().map(|name| format!("book/manual/{name}"));
     READMES.into_iter().map(str::to_owned).chain(manual).collect()
 }
@@ -53,16 +53,16 @@ fn has_word(text: &str, word: &str) -> bool {
 #[test]
 fn readme_files_are_within_size_limit() {
     for name in READMES {
-        let size = read(name).len();
+        let size = read_page(name).len();
         assert!(size <= README_BYTES_MAX, "{name} has {size} bytes; move details to book/manual");
     }
 }
 
 #[test]
 fn readme_test_command_matches_ci_script() {
-    assert!(read(".ci/run").lines().any(|line| line == TEST_COMMAND));
+    assert!(read_page(".ci/run").lines().any(|line| line == TEST_COMMAND));
     for name in READMES {
-        let page = read(name);
+        let page = read_page(name);
         let commands = page.lines().filter_map(|line| line.split('#').next());
         let tests: Vec<&str> =
             commands.map(str::trim_end).filter(|line| line.starts_with("cargo test")).collect();
@@ -73,7 +73,7 @@ fn readme_test_command_matches_ci_script() {
 /// A `ron` block is checked and run; a `ron check-only` block is only checked.
 #[test]
 fn the_example_scenarios_pass_without_a_warning() {
-    let page = read("book/manual/scenarios.md");
+    let page = read_page("book/manual/scenarios.md");
     for (info, verbs) in [("ron", &["check", "run"][..]), ("ron check-only", &["check"][..])] {
         let examples = code_blocks(&page, info);
         assert!(!examples.is_empty(), "no `{info}` block");
@@ -81,8 +81,8 @@ fn the_example_scenarios_pass_without_a_warning() {
             let dir = dir_with_file("manual", "example.ron", example);
             for &verb in verbs {
                 let output = prova(&[verb, "example.ron", "--lang", "en"], &dir);
-                let printed = format!("{}{}", err(&output), out(&output));
-                assert_eq!(code(&output), 0, "{verb}:\n{example}\n{printed}");
+                let printed = format!("{}{}", stderr_text(&output), stdout_text(&output));
+                assert_eq!(process_exit_code(&output), 0, "{verb}:\n{example}\n{printed}");
                 assert!(!printed.contains("warning["), "{verb}:\n{example}\n{printed}");
             }
         }
@@ -91,8 +91,10 @@ fn the_example_scenarios_pass_without_a_warning() {
 
 #[test]
 fn cli_manual_documents_every_command_and_option() {
-    let page = read("book/manual/command-line.md");
-    let help = |args: &[&str]| out(&prova(&[args, &["--lang", "en", "--help"]].concat(), &root()));
+    let page = read_page("book/manual/command-line.md");
+    let help = |args: &[&str]| {
+        stdout_text(&prova(&[args, &["--lang", "en", "--help"]].concat(), &repository_root()))
+    };
     let overview = help(&[]);
     let listed = overview.lines().skip_while(|line| *line != "Commands:").skip(1);
     let verbs: Vec<&str> = listed
@@ -120,7 +122,7 @@ fn cli_manual_documents_every_command_and_option() {
 
 #[test]
 fn dashboard_manual_documents_every_view() {
-    let page = read("book/manual/dashboard.md");
+    let page = read_page("book/manual/dashboard.md");
     for view in prova::dashboard::views::VIEWS {
         assert!(page.contains(&format!("| `{}` |", view.id)), "dashboard.md lacks `{}`", view.id);
     }
@@ -129,7 +131,7 @@ fn dashboard_manual_documents_every_view() {
 /// Checks the example files shown in the manual. The `.ci/test-double` script runs them.
 #[test]
 fn test_double_docs_code_blocks_match_example_files() {
-    let page = read("book/manual/test-double.md");
+    let page = read_page("book/manual/test-double.md");
     for (info, files) in [
         ("yaml", &["web.yaml"][..]),
         ("python", &["python/failover.py", "python/test_failover.py"][..]),
@@ -137,7 +139,7 @@ fn test_double_docs_code_blocks_match_example_files() {
         ("rust", &["rust/src/lib.rs", "rust/tests/failover.rs"][..]),
     ] {
         let texts: Vec<String> =
-            files.iter().map(|file| read(format!("book/manual/test-double/{file}"))).collect();
+            files.iter().map(|file| read_page(format!("book/manual/test-double/{file}"))).collect();
         assert_eq!(code_blocks(&page, info), texts, "the `{info}` blocks are not {files:?}");
     }
 }

@@ -10,7 +10,7 @@ use prova::scenario::schema::{Many, Scenario};
 use serde::de::value::{Error, MapAccessDeserializer, MapDeserializer, SeqDeserializer};
 use serde::de::{DeserializeOwned, Deserializer, Error as _, IntoDeserializer, Visitor};
 
-use super::read;
+use super::read_page;
 
 type MemberNames = &'static [&'static str];
 
@@ -185,12 +185,12 @@ fn missing_entries(page: &str) -> Vec<ReferenceEntry> {
 
 #[test]
 fn scenario_reference_documents_every_keyword() {
-    assert_eq!(missing_entries(&read("book/manual/scenarios.md")), []);
+    assert_eq!(missing_entries(&read_page("book/manual/scenarios.md")), []);
 }
 
 #[test]
 fn missing_reference_entry_is_detected() {
-    let page = read("book/manual/scenarios.md");
+    let page = read_page("book/manual/scenarios.md");
     for name in ["one_way", "ignores_sigterm", "host_of", "without", "secretbox", "boot", "rps"] {
         assert_ne!(missing_entries(&page.replace(name, "")), [], "{name}");
     }
@@ -199,7 +199,7 @@ fn missing_reference_entry_is_detected() {
 #[test]
 fn catalog_docs_cover_every_entry_field_and_keyword() {
     use prova::programs::Program;
-    let page = read("book/manual/catalog.md").replace('?', "");
+    let page = read_page("book/manual/catalog.md").replace('?', "");
     let found = Cell::new(None);
     let _ = <Program as serde::Deserialize>::deserialize(Probe { path: &[], found: &found });
     let Some(TypeShape::Struct(fields)) = found.get() else { panic!("an entry is a struct") };

@@ -3,8 +3,8 @@
 //! A line ``` `prova …`: ``` introduces a `screen` block (the whole output) or a `shortened` block (the
 //! output of `run` with two cuts). A comment `<!-- prova … -->` introduces the image on the next line.
 
-use super::{code_blocks, pages, read, root};
-use crate::{code, err, out, prova};
+use super::{code_blocks, documentation_page_paths, read_page, repository_root};
+use crate::{process_exit_code, prova, stderr_text, stdout_text};
 
 fn should_update_snapshots() -> bool {
     std::env::var_os("PROVA_BLESS").is_some()
@@ -16,17 +16,17 @@ fn command_output(command: &str) -> String {
         0 => part.split_whitespace().collect(),
         _ => vec![part],
     });
-    let output = prova(&args.collect::<Vec<&str>>(), &root());
-    assert_eq!(code(&output), 0, "prova {command}: {}", err(&output));
-    out(&output)
+    let output = prova(&args.collect::<Vec<&str>>(), &repository_root());
+    assert_eq!(process_exit_code(&output), 0, "prova {command}: {}", stderr_text(&output));
+    stdout_text(&output)
 }
 
 #[test]
 fn manual_samples_are_real_output() {
     for (info, min) in [("screen", 3), ("shortened", 1)] {
         let mut count = 0;
-        for name in pages() {
-            let page = read(&name);
+        for name in documentation_page_paths() {
+            let page = read_page(&name);
             let fence = format!("```{info}\n");
             let mut regenerated = String::new();
             let mut rest = page.as_str();
@@ -47,7 +47,7 @@ fn manual_samples_are_real_output() {
             }
             regenerated.push_str(rest);
             if regenerated != page {
-                std::fs::write(root().join(&name), regenerated).unwrap();
+                std::fs::write(repository_root().join(&name), regenerated).unwrap();
             }
         }
         assert!(count >= min, "only {count} `{info}` blocks were found");
@@ -57,25 +57,25 @@ fn manual_samples_are_real_output() {
 #[test]
 fn manual_samples_include_current_unclipped_pictures() {
     let mut checked = Vec::new();
-    for name in pages() {
-        let page = read(&name);
+    for name in documentation_page_paths() {
+        let page = read_page(&name);
         let lines: Vec<&str> = page.lines().collect();
         let pictures = lines.windows(2).filter_map(|pair| {
             let command = pair[0].strip_prefix("<!-- prova ")?.strip_suffix(" -->")?;
             Some((command, pair[1].split_once("](")?.1.strip_suffix(')')?))
         });
         for (command, link) in pictures {
-            let file = root().join(&name).parent().unwrap().join(link);
+            let file = repository_root().join(&name).parent().unwrap().join(link);
             let svg = command_output(command);
             if should_update_snapshots() {
                 std::fs::write(&file, &svg).unwrap();
             }
-            assert!(read(&file) == svg, "{link} is not what `prova {command}` draws");
+            assert!(read_page(&file) == svg, "{link} is not what `prova {command}` draws");
             assert_eq!(find_overflow(&svg), None, "{link}: its right edge is cut off");
             checked.push(file.file_name().unwrap().to_owned());
         }
     }
-    for entry in std::fs::read_dir(root().join("book/pictures")).unwrap() {
+    for entry in std::fs::read_dir(repository_root().join("book/pictures")).unwrap() {
         let file = entry.unwrap().file_name();
         assert!(checked.contains(&file), "no page shows {file:?} under its command");
     }

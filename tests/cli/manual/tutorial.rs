@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use super::read;
-use crate::{code, err, folder, out};
+use super::read_page;
+use crate::{folder, process_exit_code, stderr_text, stdout_text};
 
 /// Runs the command of a `console` block. A line `…` in the block matches any lines.
 fn assert_transcript(block: &str, exit_code: i32, directory: &Path) {
@@ -12,8 +12,13 @@ fn assert_transcript(block: &str, exit_code: i32, directory: &Path) {
     let mut program = crate::program::command();
     program.args(args).current_dir(directory).env("PROVA_LANG", "en");
     let output = program.output().unwrap();
-    let stdout = out(&output);
-    assert_eq!(code(&output), exit_code, "{command}\n{stdout}{}", err(&output));
+    let stdout = stdout_text(&output);
+    assert_eq!(
+        process_exit_code(&output),
+        exit_code,
+        "{command}\n{stdout}{}",
+        stderr_text(&output)
+    );
 
     let mut actual_lines = stdout.lines();
     let mut may_skip = false;
@@ -31,7 +36,7 @@ fn assert_transcript(block: &str, exit_code: i32, directory: &Path) {
 fn tutorial_transcripts_match_actual_cli_output() {
     let directory = folder("tutorial");
     let manifest = directory.join("web.yaml");
-    let page = read("book/manual/tutorial.md");
+    let page = read_page("book/manual/tutorial.md");
     assert!(page.contains("```console failed\n"), "the tutorial has no failing run");
     for block in page.split("```").skip(1).step_by(2) {
         match block.split_once('\n').unwrap() {
@@ -39,7 +44,8 @@ fn tutorial_transcripts_match_actual_cli_output() {
             ("ron", text) => std::fs::write(directory.join("crash.ron"), text).unwrap(),
             ("diff", text) => {
                 let (old, new) = text.strip_prefix('-').unwrap().split_once("\n+").unwrap();
-                std::fs::write(&manifest, read(&manifest).replace(old, new.trim_end())).unwrap();
+                std::fs::write(&manifest, read_page(&manifest).replace(old, new.trim_end()))
+                    .unwrap();
             }
             ("console", text) => assert_transcript(text, 0, &directory),
             ("console failed", text) => assert_transcript(text, 1, &directory),

@@ -1,8 +1,8 @@
 //! Invalid destinations and write failures for recordings, new scenarios and stdout.
 
 use super::{
-    MANIFEST, assert_exit_code, err, file_contains, file_names, out, read, spawn_shell, test_dir,
-    wait_until, write_file,
+    MANIFEST, assert_exit_code, file_contains, file_names, read, spawn_shell, stderr_text,
+    stdout_text, test_dir, wait_until, write_file,
 };
 
 #[test]
@@ -22,8 +22,11 @@ fn recording_never_overwrites_other_file_types() {
     ] {
         let before = read(&dir, name);
         for option in ["--trace", "--record"] {
-            let stderr =
-                err(&assert_exit_code(6, &format!("prova run green.ron {option} {name}"), &dir));
+            let stderr = stderr_text(&assert_exit_code(
+                6,
+                &format!("prova run green.ron {option} {name}"),
+                &dir,
+            ));
             assert!(stderr.contains(reason) && stderr.contains(option), "{stderr}");
             assert_eq!(read(&dir, name), before);
         }
@@ -42,7 +45,7 @@ fn overwriting_a_recording_preserves_symlinks_and_permissions() {
     );
     assert_exit_code(0, "prova run -q green.ron --seed 7 --record link && prova replay t", &dir);
     assert!(file_contains(&dir, "t", r#""seed":7"#) && dir.join("link").is_symlink());
-    assert_eq!(out(&assert_exit_code(0, "stat -c %a t", &dir)), "600\n");
+    assert_eq!(stdout_text(&assert_exit_code(0, "stat -c %a t", &dir)), "600\n");
 }
 
 #[test]
@@ -59,7 +62,7 @@ fn trace_and_recording_cannot_share_a_path() {
     assert!(!dir.join("t").exists());
     let output =
         assert_exit_code(0, "prova run green.ron --trace /dev/null --record /dev/null", &dir);
-    assert!(out(&output).contains("1/1"), "{}", out(&output));
+    assert!(stdout_text(&output).contains("1/1"), "{}", stdout_text(&output));
 }
 
 #[test]
@@ -78,7 +81,8 @@ fn streamed_recording_is_not_mixed_with_other_output() {
         assert!(read(&dir, "t") == read(&dir, "whole"), "{redirect}");
     }
     assert!(
-        err(&assert_exit_code(1, "prova run red.ron --record -", &dir)).contains("dokuz kopya")
+        stderr_text(&assert_exit_code(1, "prova run red.ron --record -", &dir))
+            .contains("dokuz kopya")
     );
 }
 
@@ -100,7 +104,7 @@ fn failed_write_leaves_files_unchanged() {
         "prova new deep/down/a.ron",
         "prova new deep/a.ron --from big --course course",
     ] {
-        let stderr = err(&assert_exit_code(6, &format!("ulimit -f 1; {line}"), &dir));
+        let stderr = stderr_text(&assert_exit_code(6, &format!("ulimit -f 1; {line}"), &dir));
         assert!(stderr.contains("cannot be written"), "{stderr}");
         assert_eq!((file_names(&dir), read(&dir, "t")), before, "{line}");
     }
@@ -139,7 +143,7 @@ fn stdout_write_failure_exits_with_6() {
         "--help",
         "--version",
     ] {
-        let stderr = err(&assert_exit_code(6, &format!("prova {args} >/dev/full"), &dir));
+        let stderr = stderr_text(&assert_exit_code(6, &format!("prova {args} >/dev/full"), &dir));
         assert!(stderr.contains("standard output: there is no space"), "{args}: {stderr}");
     }
     assert_exit_code(6, "prova run green.ron --trace - >/dev/full", &dir);
@@ -161,11 +165,14 @@ fn saving_a_scenario_requires_the_ron_extension() {
     let dir = test_dir("endings");
     let before = file_names(&dir);
     for name in ["x.yaml", "x.json", "x"] {
-        assert!(err(&assert_exit_code(2, &format!("prova new {name}"), &dir)).contains("`x.ron`"));
+        assert!(
+            stderr_text(&assert_exit_code(2, &format!("prova new {name}"), &dir))
+                .contains("`x.ron`")
+        );
         assert_eq!(file_names(&dir), before);
     }
     let typed = r#"printf ':do cordon("n1")\n:save x.yaml\n' | prova dashboard green.ron --at 9s"#;
-    assert!(out(&assert_exit_code(0, typed, &dir)).contains("`x.ron`"));
+    assert!(stdout_text(&assert_exit_code(0, typed, &dir)).contains("`x.ron`"));
     assert!(!dir.join("x.yaml").exists());
 }
 
@@ -173,12 +180,12 @@ fn saving_a_scenario_requires_the_ron_extension() {
 fn dashboard_reports_a_failed_session_save() {
     let dir = test_dir("unkept");
     let typed = r#"ulimit -f 0; echo ':do cordon("n1")' | prova dashboard green.ron --at 9s"#;
-    assert!(err(&assert_exit_code(6, typed, &dir)).contains("the session is not kept"));
+    assert!(stderr_text(&assert_exit_code(6, typed, &dir)).contains("the session is not kept"));
 }
 
 #[test]
 fn checking_embedded_book_fails_when_tmpdir_does_not_exist() {
-    let stderr = err(&assert_exit_code(
+    let stderr = stderr_text(&assert_exit_code(
         6,
         "TMPDIR=no-such-folder prova book check",
         &test_dir("built-in-book"),
@@ -195,7 +202,7 @@ fn book_build_does_not_overwrite_unrelated_files() {
     let dir = test_dir("book");
     write_file(&dir, "book/src/SUMMARY.md", "# Summary\n");
     write_file(&dir, "target/book/notes.txt", "mine");
-    let stderr = err(&assert_exit_code(6, "prova book build", &dir));
+    let stderr = stderr_text(&assert_exit_code(6, "prova book build", &dir));
     assert!(stderr.contains("other than a built book"), "{stderr}");
     assert_eq!(read(&dir, "target/book/notes.txt"), "mine");
 }

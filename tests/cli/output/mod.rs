@@ -4,7 +4,7 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Output, Stdio};
 
-use super::{FAILING, MANIFEST, PASSING, code, err, out, scenario};
+use super::{FAILING, MANIFEST, PASSING, process_exit_code, scenario, stderr_text, stdout_text};
 
 mod files;
 mod sharing;
@@ -57,11 +57,17 @@ fn run_shell(line: &str, dir: &Path) -> Output {
 #[track_caller]
 fn assert_exit_code(expected: i32, line: &str, dir: &Path) -> Output {
     let output = run_shell(line, dir);
-    assert_eq!(code(&output), expected, "{line}\n{}{}", out(&output), err(&output));
+    assert_eq!(
+        process_exit_code(&output),
+        expected,
+        "{line}\n{}{}",
+        stdout_text(&output),
+        stderr_text(&output)
+    );
     output
 }
 
-fn type_into(child: &mut Child, text: &str) {
+fn write_to_stdin(child: &mut Child, text: &str) {
     child.stdin.as_mut().unwrap().write_all(text.as_bytes()).unwrap();
 }
 

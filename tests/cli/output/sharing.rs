@@ -4,8 +4,8 @@ use prova::course::embedded_assets::exercise_ids;
 use prova::course::learner_progress::{LearnerProgress, parse};
 
 use super::{
-    assert_exit_code, code, err, file_contains, file_names, read, spawn_shell, test_dir, type_into,
-    wait_until, write_file,
+    assert_exit_code, file_contains, file_names, process_exit_code, read, spawn_shell, stderr_text,
+    test_dir, wait_until, write_file, write_to_stdin,
 };
 
 const PROGRESS: &str = ".prova/ilerleme.ron";
@@ -24,7 +24,7 @@ fn concurrent_processes_keep_all_progress_records() {
         ids.iter().map(|id| spawn_shell(&format!("prova learn {id} --hint"), &dir)).collect();
     for child in all {
         let output = child.wait_with_output().unwrap();
-        assert_eq!(code(&output), 0, "{}", err(&output));
+        assert_eq!(process_exit_code(&output), 0, "{}", stderr_text(&output));
     }
     let mut progress = progress(&dir);
     assert!(ids.iter().all(|id| progress.of(id).hint == 1), "{progress:?}");
@@ -37,7 +37,7 @@ fn hint_progress_is_kept_when_two_processes_open_an_exercise() {
     let mut open = spawn_shell(&format!("prova learn {EXERCISE} --line"), &dir);
     wait_until(|| file_contains(&dir, PROGRESS, EXERCISE));
     assert_exit_code(0, &format!("for _ in 1 2 3; do prova learn {EXERCISE} --hint; done"), &dir);
-    type_into(&mut open, "h\nq\n");
+    write_to_stdin(&mut open, "h\nq\n");
     open.wait_with_output().unwrap();
     assert_eq!(progress(&dir).of(EXERCISE).hint, 3);
 }
@@ -48,7 +48,7 @@ fn previous_session_is_kept_and_converts_to_a_scenario() {
     let cordon =
         |node| format!(r#"echo ':do cordon("{node}")' | prova dashboard green.ron --at 9s"#);
     assert_exit_code(0, &cordon("n1"), &dir);
-    let stderr = err(&assert_exit_code(0, &cordon("n2"), &dir));
+    let stderr = stderr_text(&assert_exit_code(0, &cordon("n2"), &dir));
     let (_, command) = stderr.trim_end().split_once("scenario: ").unwrap();
     assert_exit_code(0, &format!("{command} && prova new --from-session last.ron"), &dir);
     assert_exit_code(0, "prova check earlier.ron", &dir);
@@ -67,7 +67,7 @@ fn concurrent_dashboards_save_separate_session_files() {
         (0, r#"uncordon("n1")"#),
         (1, r#"uncordon("n2")"#),
     ] {
-        type_into(&mut both[index], &format!(":do {step}\n"));
+        write_to_stdin(&mut both[index], &format!(":do {step}\n"));
         wait_until(|| file_contains(&dir, SESSION, step));
     }
     for child in both {

@@ -2,7 +2,10 @@
 
 use std::path::Path;
 
-use super::{assert_exit_code, err, file_contains, file_names, out, read, test_dir, write_file};
+use super::{
+    assert_exit_code, file_contains, file_names, read, stderr_text, stdout_text, test_dir,
+    write_file,
+};
 
 /// The glossary runs no scenario, but every page is still written.
 const BUILD: &str = "prova book build --only sozluk";
@@ -20,14 +23,17 @@ fn site_build_reports_missing_or_mismatched_web_engine() {
     let dir = test_dir("site-engine");
     write_fake_engine(&dir);
     let with_engine = format!("{BUILD} --out a/site --engine web");
-    let stderr = err(&assert_exit_code(6, &with_engine, &dir));
+    let stderr = stderr_text(&assert_exit_code(6, &with_engine, &dir));
     assert!(stderr.contains("0.0.1 0123") && stderr.contains(".ci/web-engine"), "{stderr}");
     assert!(!dir.join("a").exists());
 
     let version = stderr.split("this program: ").nth(1).and_then(|rest| rest.split(')').next());
     write_file(&dir, "web/version.txt", &version.unwrap().replace(' ', "\r\n"));
     let built = assert_exit_code(0, &with_engine, &dir);
-    assert!(out(&built).contains("a/site/en/index.html") && !err(&built).contains("no engine"));
+    assert!(
+        stdout_text(&built).contains("a/site/en/index.html")
+            && !stderr_text(&built).contains("no engine")
+    );
     let site = dir.join("a/site");
     assert_eq!(file_names(&site.join("engine")), file_names(&dir.join("web")));
     for page in ["index.html", "dashboard.html", "14-ariza-gunu.html"] {
@@ -37,13 +43,13 @@ fn site_build_reports_missing_or_mismatched_web_engine() {
     }
     assert!(!file_contains(&site, "en/index.html", "has no engine"));
 
-    let stderr = err(&assert_exit_code(0, &format!("{BUILD} --out a/site"), &dir));
+    let stderr = stderr_text(&assert_exit_code(0, &format!("{BUILD} --out a/site"), &dir));
     assert!(stderr.contains("no engine") && stderr.contains("--engine"), "{stderr}");
     assert!(!site.join("engine").exists() && !file_contains(&site, "index.html", "data-engine"));
     assert!(file_contains(&site, "en/index.html", "has no engine"));
 
     write_file(&site, "en/mine.html", "mine");
-    let stderr = err(&assert_exit_code(6, &format!("{BUILD} --out a/site"), &dir));
+    let stderr = stderr_text(&assert_exit_code(6, &format!("{BUILD} --out a/site"), &dir));
     assert!(
         stderr.contains("en/mine.html") && file_contains(&site, "en/mine.html", "mine"),
         "{stderr}"
@@ -68,7 +74,7 @@ fn invalid_directory_is_rejected_and_left_unchanged() {
         (6, "build --engine web", "editor.js"),
         (2, "check --out site", "book build"),
     ] {
-        let stderr = err(&assert_exit_code(code, &format!("prova book {line}"), &dir));
+        let stderr = stderr_text(&assert_exit_code(code, &format!("prova book {line}"), &dir));
         assert!(stderr.contains(reason), "{line}: {stderr}");
     }
     assert!(file_names(&dir) == before && file_contains(&dir, "sources/theme/prova.css", "mine"));

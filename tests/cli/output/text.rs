@@ -7,7 +7,9 @@ use prova::texts::escaping::{escape_unprintable, shell_quote, unescape_printable
 use prova::texts::output_files::OutputFileText;
 use serde_json::{Value, json};
 
-use super::{assert_exit_code, err, file_names, out, read, run_shell, test_dir, write_file};
+use super::{
+    assert_exit_code, file_names, read, run_shell, stderr_text, stdout_text, test_dir, write_file,
+};
 
 /// Text that must be escaped: a window title sequence, a colour sequence that Prova also uses, the
 /// single-character CSI, DEL, a carriage return, a bidirectional override and isolate, a line separator, and
@@ -44,7 +46,7 @@ fn dir_with_control_chars(name: &str) -> PathBuf {
 
 #[test]
 fn output_messages_have_english_and_turkish_text() {
-    prova::texts::assert_complete::<OutputFileText>();
+    prova::texts::assert_all_keys_translated::<OutputFileText>();
 }
 
 #[test]
@@ -66,10 +68,10 @@ fn control_characters_from_files_never_reach_the_output() {
         "dashboard nasty.ron --at 15s --plain",
     ] {
         let output = assert_exit_code(0, &format!("prova {args}"), &dir);
-        assert_escaped(&(out(&output) + &err(&output)), args);
+        assert_escaped(&(stdout_text(&output) + &stderr_text(&output)), args);
     }
     for args in ["run \"$(echo file*)x\"", "\"$(echo file*)\"", "new file*"] {
-        let stderr = err(&run_shell(&format!("prova {args}"), &dir));
+        let stderr = stderr_text(&run_shell(&format!("prova {args}"), &dir));
         assert!(stderr.contains(r"\u001b"), "{stderr}");
         assert_escaped(&stderr, args);
     }
@@ -78,7 +80,7 @@ fn control_characters_from_files_never_reach_the_output() {
 #[test]
 fn color_codes_are_escaped_only_if_they_come_from_input() {
     let dir = dir_with_control_chars("colours");
-    let text = out(&assert_exit_code(0, "prova run nasty.ron --color always", &dir));
+    let text = stdout_text(&assert_exit_code(0, "prova run nasty.ron --color always", &dir));
     assert!(text.contains("\u{1b}[94m✔\u{1b}[0m"), "{text}");
     assert!(text.contains(r"a\u001b]0;t\u0007\u001b[1m\u009b5m"), "{text}");
 }
@@ -86,7 +88,7 @@ fn color_codes_are_escaped_only_if_they_come_from_input() {
 #[test]
 fn escaped_control_characters_round_trip_in_json_and_recordings() {
     let dir = dir_with_control_chars("json");
-    let report = out(&assert_exit_code(0, "prova run nasty.ron --json --trace t", &dir));
+    let report = stdout_text(&assert_exit_code(0, "prova run nasty.ron --json --trace t", &dir));
     assert_eq!(serde_json::from_str::<Value>(&report).unwrap()["title"], CONTROL_CHARS);
     assert_escaped(&read(&dir, "t"), "the trace");
     assert_exit_code(0, "prova replay t", &dir);
@@ -99,7 +101,7 @@ fn suggested_command_can_be_pasted_into_a_shell() {
     let dir = test_dir("pasted");
     for name in ["a b;c.ron", "it's $(this).ron", "-dash.ron", "line\nbreak\u{1b}'\\.ron"] {
         let stderr =
-            err(&assert_exit_code(0, &format!("prova new -- {}", shell_quote(name)), &dir));
+            stderr_text(&assert_exit_code(0, &format!("prova new -- {}", shell_quote(name)), &dir));
         assert!(dir.join(name).is_file(), "{name}");
         let (_, argument) = stderr.trim_end().split_once("prova run ").unwrap();
         assert_exit_code(0, &format!("prova check {argument}"), &dir);
@@ -108,7 +110,7 @@ fn suggested_command_can_be_pasted_into_a_shell() {
         ("'a b;c.ron'", "prova run 'a b;c.ron'"),
         ("run 'https://example.invalid/a?b&c'", "curl -L 'https://example.invalid/a?b&c' |"),
     ] {
-        let stderr = err(&run_shell(&format!("prova {args}"), &dir));
+        let stderr = stderr_text(&run_shell(&format!("prova {args}"), &dir));
         assert!(stderr.contains(proposed), "{stderr}");
     }
 }
@@ -117,11 +119,15 @@ fn suggested_command_can_be_pasted_into_a_shell() {
 fn write_course(dir: &Path, folder: &str, id: &str) {
     let built_in = "14-b-alarmi-kisalt";
     for file in ["exercise.ron", "start.ron", "solution.ron", "text.md"] {
-        let text = embedded_assets::text(&embedded_assets::path_of(built_in, file))
+        let text = embedded_assets::text(&embedded_assets::exercise_file_path(built_in, file))
             .unwrap()
             .replace(built_in, id);
         let text = if file == "text.md" { format!("{text}{CONTROL_CHARS}\n") } else { text };
-        write_file(dir, &format!("course/{}", embedded_assets::path_of(folder, file)), &text);
+        write_file(
+            dir,
+            &format!("course/{}", embedded_assets::exercise_file_path(folder, file)),
+            &text,
+        );
     }
 }
 
@@ -132,12 +138,12 @@ fn exercise_id_cannot_cause_path_traversal() {
     write_file(&dir, "desk/.keep", "");
     let before = file_names(&dir);
     let learn = "cd desk && prova learn --course ../course 99-a";
-    let text = out(&assert_exit_code(1, &format!("{learn} --once"), &dir));
+    let text = stdout_text(&assert_exit_code(1, &format!("{learn} --once"), &dir));
     assert_eq!(file_names(&dir), before);
     assert_eq!(file_names(&dir.join("desk/alistirmalar")), ["99-a b;c"]);
     assert!(text.contains("prova learn '99-a b;c' --hint"), "{text}");
     assert!(text.contains(r"\u202e"), "{text}");
     assert_escaped(&text, "the task");
-    let verified = out(&assert_exit_code(1, &format!("{learn} --verify --seeds 1"), &dir));
+    let verified = stdout_text(&assert_exit_code(1, &format!("{learn} --verify --seeds 1"), &dir));
     assert!(verified.contains("differs from the id ../../outside"), "{verified}");
 }

@@ -33,7 +33,7 @@ fn send(client: &LoopbackClient, bytes: &[u8], timeout: Duration) -> impl Read +
 }
 
 /// Reads the status and text until the connection closes or times out.
-fn receive(stream: &mut impl Read) -> Option<(u16, String)> {
+fn read_status_and_text(stream: &mut impl Read) -> Option<(u16, String)> {
     let mut bytes = Vec::new();
     let _ = stream.read_to_end(&mut bytes);
     let text = String::from_utf8_lossy(&bytes).into_owned();
@@ -57,7 +57,7 @@ fn authorization_header(server: &ServerProcess) -> String {
 }
 
 /// The server's peak resident memory; zero on a system without `/proc`.
-fn peak_kib(server: &ServerProcess) -> u64 {
+fn peak_resident_memory_kib(server: &ServerProcess) -> u64 {
     if !cfg!(target_os = "linux") {
         return 0;
     }
@@ -69,7 +69,7 @@ fn peak_kib(server: &ServerProcess) -> u64 {
 /// Asserts that the server still accepts writes, has bounded memory growth, and exits without a panic.
 fn assert_healthy(server: ServerProcess, kib_before: u64) {
     server.create_config_map("afterwards", "1");
-    let growth = peak_kib(&server).saturating_sub(kib_before);
+    let growth = peak_resident_memory_kib(&server).saturating_sub(kib_before);
     eprintln!("peak memory grew by {growth} KiB");
     assert!(growth < GROWTH_MAX_KIB);
     let stderr = server.stop();
@@ -79,8 +79,11 @@ fn assert_healthy(server: ServerProcess, kib_before: u64) {
 #[test]
 fn malformed_and_oversized_requests_get_the_right_status() {
     let server = ServerProcess::start(empty_dir("raw-framing"), &["--paused"]);
-    let (before, kib, bearer) =
-        (server.run_clock_command(&[]), peak_kib(&server), authorization_header(&server));
+    let (before, kib, bearer) = (
+        server.run_clock_command(&[]),
+        peak_resident_memory_kib(&server),
+        authorization_header(&server),
+    );
     let with =
         |headers: &str, body: &str| build_post_request(&format!("{bearer}{headers}\r\n"), body);
     let sized = |body: &str| with(&format!("Content-Length: {}", body.len()), body);
@@ -102,7 +105,8 @@ fn malformed_and_oversized_requests_get_the_right_status() {
         ("no credentials", build_post_request("Content-Length: 2\r\n", "{}"), 403),
         ("unknown token", build_post_request("Authorization: Bearer x\r\n", ""), 401),
     ] {
-        let response = receive(&mut send_with_long_timeout(&server.client, request.as_bytes()));
+        let response =
+            read_status_and_text(&mut send_with_long_timeout(&server.client, request.as_bytes()));
         assert_eq!(
             response.as_ref().map(|(status, _)| *status),
             Some(status),
@@ -111,7 +115,8 @@ fn malformed_and_oversized_requests_get_the_right_status() {
     }
     // The server stops reading, so the connection reset may arrive before the response.
     let endless = with(&format!("A: {}", "x".repeat(256 * MAX_HEAD_BYTES)), "");
-    let response = receive(&mut send_with_long_timeout(&server.client, endless.as_bytes()));
+    let response =
+        read_status_and_text(&mut send_with_long_timeout(&server.client, endless.as_bytes()));
     assert!(response.as_ref().is_none_or(|(status, _)| *status == 431), "{response:?}");
     assert_eq!(server.run_clock_command(&[]), before);
     assert_healthy(server, kib);
@@ -120,7 +125,7 @@ fn malformed_and_oversized_requests_get_the_right_status() {
 #[test]
 fn slow_senders_do_not_block_authenticated_clients() {
     let server = ServerProcess::start(empty_dir("raw-slow"), &["--paused"]);
-    let (client, kib) = (&server.client, peak_kib(&server));
+    let (client, kib) = (&server.client, peak_resident_memory_kib(&server));
     let _silent: Vec<_> = (0..50).map(|_| client.connect().unwrap()).collect();
     let _heads: Vec<_> =
         (0..50).map(|_| send_with_long_timeout(client, b"GET /version HTTP/1.1\r\nA")).collect();
@@ -151,7 +156,7 @@ fn slow_senders_do_not_block_authenticated_clients() {
             assert_eq!(server.get(&format!("{CONFIG_MAPS}/slow")).0, 404);
         }
     }
-    assert_eq!(receive(&mut slow).unwrap().0, 201);
+    assert_eq!(read_status_and_text(&mut slow).unwrap().0, 201);
     assert_healthy(server, kib);
 }
 
@@ -228,7 +233,7 @@ fn send_mutated(server: &ServerProcess, headers: &str, check: impl Fn(&str) -> b
         // Requests are handled in order, so all complete requests of the batch have been processed.
         assert_eq!(server.get("/version").0, 200);
         for (request, mut stream) in requests.iter().zip(streams) {
-            let Some((status, text)) = receive(&mut stream) else { continue };
+            let Some((status, text)) = read_status_and_text(&mut stream) else { continue };
             assert!(check(&text), "{:?}\n{text}", String::from_utf8_lossy(request));
             *statuses.entry(status).or_default() += 1;
         }
@@ -242,7 +247,7 @@ fn fuzzed_requests_do_not_bypass_authentication_or_crash_the_server() {
     let server = ServerProcess::start(empty_dir("raw-mutated"), &["--paused"]);
     server.run_clock_command(&["goto", "30s"]);
     server.create_config_map("private", PRIVATE);
-    let (before, kib) = (server.run_clock_command(&[]), peak_kib(&server));
+    let (before, kib) = (server.run_clock_command(&[]), peak_resident_memory_kib(&server));
     send_mutated(&server, "", |text| !text.contains(PRIVATE) && !text.contains("prova.clock/1"));
     assert_eq!(server.run_clock_command(&[]), before);
     send_mutated(&server, &authorization_header(&server), |text| !text.starts_with("HTTP/1.1 5"));

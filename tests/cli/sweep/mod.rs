@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::process::Output;
 
-use crate::{code, err, folder, out, prova};
+use crate::{folder, process_exit_code, prova, stderr_text, stdout_text};
 
 mod plots;
 mod recipes;
@@ -30,8 +30,12 @@ fn run_sweep(line: &str, dir: &PathBuf) -> Output {
 #[track_caller]
 fn assert_stderr(line: &str, dir: &PathBuf, expected: i32, parts: &[&str]) -> String {
     let output = run_sweep(line, dir);
-    let stderr = err(&output);
-    assert_eq!((code(&output), out(&output).as_str()), (expected, ""), "{line}\n{stderr}");
+    let stderr = stderr_text(&output);
+    assert_eq!(
+        (process_exit_code(&output), stdout_text(&output).as_str()),
+        (expected, ""),
+        "{line}\n{stderr}"
+    );
     for part in parts {
         assert!(stderr.contains(part), "{line}: no `{part}` in\n{stderr}");
     }

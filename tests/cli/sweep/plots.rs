@@ -10,7 +10,7 @@ use serde_json::Value;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::{SHORT, assert_stderr, dir_with_scenario, run_sweep};
-use crate::{code, out};
+use crate::{process_exit_code, stdout_text};
 
 fn make_chart(curves: &[(&str, Vec<u64>)]) -> DistributionChart {
     let curve = |(label, values): &(&str, Vec<u64>)| SampleCurve {
@@ -114,10 +114,10 @@ fn plot_renders_reference_curve_and_scales_axis_to_fit() {
 fn plot_flag_writes_escaped_accessible_svg_without_changing_json_output() {
     let dir = dir_with_scenario("plots-svg", &SHORT.replace("short", r"</title><script>&\u{1b}"));
     let job = "a.ron --seeds 1..3 --measure events-delivered --json";
-    let json = out(&run_sweep(job, &dir));
+    let json = stdout_text(&run_sweep(job, &dir));
     for _ in 0..2 {
         let output = run_sweep(&format!("{job} --plot p.svg"), &dir);
-        assert_eq!((code(&output), &out(&output)), (0, &json));
+        assert_eq!((process_exit_code(&output), &stdout_text(&output)), (0, &json));
     }
     let json: Value = serde_json::from_str(&json).unwrap();
     for name in ["p10", "p25", "median", "p75", "p90", "p99", "max", "mean"] {

@@ -1,7 +1,7 @@
 //! Tests the example commands in `book/manual/many-machines.md`. The Slurm example is run by `.ci/slurm`.
 
 use super::dir_with_scenario;
-use crate::{code, err, out, prova};
+use crate::{process_exit_code, prova, stderr_text, stdout_text};
 
 const PAGE: &str = include_str!("../../../book/manual/many-machines.md");
 const SBATCH: &str = include_str!("../../../book/manual/many-machines/sweep.sbatch");
@@ -14,7 +14,7 @@ fn simulate_job(name: &str, job: &str) -> (i32, String) {
     std::fs::write(dir.join("sweep-job.yaml"), job).unwrap();
     std::fs::write(dir.join("merge-job.yaml"), MERGE).unwrap();
     let output = prova(&["run", "a.ron", "--lang", "en"], &dir);
-    (code(&output), out(&output) + &err(&output))
+    (process_exit_code(&output), stdout_text(&output) + &stderr_text(&output))
 }
 
 #[test]

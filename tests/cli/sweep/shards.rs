@@ -4,7 +4,7 @@ use std::fs;
 use std::process::Stdio;
 
 use super::{SHORT, assert_stderr, dir_with_scenario, run_sweep};
-use crate::{FAILING, code, err, out, scenario};
+use crate::{FAILING, process_exit_code, scenario, stderr_text, stdout_text};
 
 /// Asserts that merging from the shard directory alone gives the same output as an unsharded run, in each
 /// format.
@@ -26,15 +26,19 @@ fn assert_merge_matches_unsharded(
     for (form, unsharded) in forms.iter().zip(&unsharded) {
         let merged = run_sweep(&format!("--merge o {form}"), &dir);
         assert_eq!(
-            (code(unsharded), code(&merged)),
+            (process_exit_code(unsharded), process_exit_code(&merged)),
             (expected, expected),
             "{form}: {}",
-            err(&merged)
+            stderr_text(&merged)
         );
-        assert!(!out(unsharded).is_empty());
-        assert_eq!((out(&merged), err(&merged)), (out(unsharded), err(unsharded)), "{form}");
+        assert!(!stdout_text(unsharded).is_empty());
+        assert_eq!(
+            (stdout_text(&merged), stderr_text(&merged)),
+            (stdout_text(unsharded), stderr_text(unsharded)),
+            "{form}"
+        );
     }
-    unsharded.iter().map(out).collect()
+    unsharded.iter().map(stdout_text).collect()
 }
 
 #[test]
@@ -110,7 +114,12 @@ fn unusable_shards_are_reported_with_commands_to_rerun_them() {
         assert_stderr(command, &dir, 0, &["written"]);
     }
     let merged = run_sweep(&format!("{job} --merge o --csv"), &dir);
-    assert_eq!((code(&merged), out(&merged).lines().count()), (0, 8), "{}", err(&merged));
+    assert_eq!(
+        (process_exit_code(&merged), stdout_text(&merged).lines().count()),
+        (0, 8),
+        "{}",
+        stderr_text(&merged)
+    );
     fs::write(file("o", 1), text(1).replace(r#""values":[[1]]"#, r#""values":[[2]]"#)).unwrap();
     assert_stderr("--merge o", &dir, 6, &["not finished: 1\n", "damaged"]);
 }
@@ -127,7 +136,7 @@ fn concurrent_shards_share_a_new_directory() {
         assert!(child.wait().unwrap().success());
     }
     assert_eq!(fs::read_dir(dir.join("new/o")).unwrap().count(), 4);
-    assert!(out(&run_sweep("--merge new/o", &dir)).contains("3 seeds: 1 – 3"));
+    assert!(stdout_text(&run_sweep("--merge new/o", &dir)).contains("3 seeds: 1 – 3"));
 }
 
 #[test]
@@ -155,7 +164,7 @@ fn shard_directory_from_another_job_or_version_is_rejected() {
         assert_stderr("--merge o", &dir, 6, &[part]);
     }
     assert_stderr(job, &dir, 0, &["skipped"]);
-    assert_eq!(code(&run_sweep("--merge o", &dir)), 0);
+    assert_eq!(process_exit_code(&run_sweep("--merge o", &dir)), 0);
 }
 
 #[test]

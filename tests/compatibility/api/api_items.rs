@@ -858,7 +858,7 @@ items! {
     fn check<This: api::Describe>(a: &This, b: &mut Vec<api::validation::FieldError>) { <This as api::Describe>::check(a, b) }
     fn check<This: api::Describe>(a: &This, b: &This, c: &mut Vec<api::validation::FieldError>) { <This as api::Describe>::check_update(a,
         b, c) }
-    impl<This: api::Describe> api::Describe for Implementor<This> where Self: Clone + 'static { const FACTS: api::Facts = This::FACTS; }
+    impl<This: api::Describe> api::Describe for MinimalTraitImpl<This> where Self: Clone + 'static { const FACTS: api::Facts = This::FACTS; }
     fn check(a: &api::DeviceTaintRule, b: &api::resource_claims::DeviceId) -> bool { api::DeviceTaintRule::means(a, b) }
     fn check(a: &api::Facts) -> &'static str { api::Facts::group(a) }
     fn check(a: &api::IntOrString, b: i32, c: bool) -> Result<i32, String> { api::IntOrString::scaled(a, b, c) }
@@ -981,7 +981,7 @@ items! {
     fn check<This: api::Resource>(a: api::Object) -> Option<Arc<This>> { <This as api::Resource>::out_of(a) }
     fn check<This: api::Resource>(a: Arc<This>) -> api::Object { <This as api::Resource>::into_object(a) }
     fn check<This: api::Resource>(a: &This) -> api::ObjectKey { <This as api::Resource>::key(a) }
-    impl<This: api::Resource> api::Resource for Implementor<This> where Self: api::Describe + PartialEq + Hash + Debug + Serialize +
+    impl<This: api::Resource> api::Resource for MinimalTraitImpl<This> where Self: api::Describe + PartialEq + Hash + Debug + Serialize +
         DeserializeOwned + Send + Sync + 'static { const KIND: api::Kind = This::KIND; fn meta(&self) -> &api::ObjectMeta {
         unreachable!() } fn meta_mut(&mut self) -> &mut api::ObjectMeta { unreachable!() } fn of(_: &api::Object) ->
         Option<&Arc<Self>> { unreachable!() } fn out_of(_: api::Object) -> Option<Arc<Self>> { unreachable!() } fn into_object(self:
@@ -1048,7 +1048,7 @@ items! {
     fn check(a: &api::cel::Expression, b: &dyn api::cel::Variables) -> (Result<api::cel::Value, String>, u64) {
         api::cel::Expression::count(a, b) }
     fn check<This: api::cel::Fields>(a: This, b: &str) -> Option<api::cel::CelType<This>> { <This as api::cel::Fields>::field(a, b) }
-    impl<This: api::cel::Fields> api::cel::Fields for Implementor<This> where Self: Copy + PartialEq { fn field(self, _: &str) ->
+    impl<This: api::cel::Fields> api::cel::Fields for MinimalTraitImpl<This> where Self: Copy + PartialEq { fn field(self, _: &str) ->
         Option<api::cel::CelType<Self>> { unreachable!() } }
     fn check(a: &mut api::cel::Own, b: kernel::OrderedMap<String, api::cel::Type>) { *a = b }
     const _: [&str; 21] = api::cel::RESERVED;
@@ -1056,7 +1056,7 @@ items! {
     fn check<This: api::cel::Sizes>(a: This) -> Option<This> { <This as api::cel::Sizes>::items(a) }
     fn check<This: api::cel::Sizes>(a: This) -> bool { <This as api::cel::Sizes>::is_list(a) }
     fn check<This: api::cel::Sizes>(a: This) -> u64 { <This as api::cel::Sizes>::most(a) }
-    impl<This: api::cel::Sizes> api::cel::Sizes for Implementor<This> where Self: Copy + PartialEq { fn field(self, _: &str) ->
+    impl<This: api::cel::Sizes> api::cel::Sizes for MinimalTraitImpl<This> where Self: Copy + PartialEq { fn field(self, _: &str) ->
         Option<Self> { unreachable!() } fn items(self) -> Option<Self> { unreachable!() } fn is_list(self) -> bool {
         unreachable!() } fn most(self) -> u64 { unreachable!() } }
     fn check(a: &mut api::cel::Type, b: Option<&'static str>) { *a = b }
@@ -1073,7 +1073,7 @@ items! {
         api::cel::Variables>::get(a, b) }
     fn check<This: api::cel::Variables>(a: &This, b: &api::cel::Check, c: &str) -> api::cel::Decision { <This as
         api::cel::Variables>::decide(a, b, c) }
-    impl<This: api::cel::Variables> api::cel::Variables for Implementor<This> { fn get(&self, _: &str) ->
+    impl<This: api::cel::Variables> api::cel::Variables for MinimalTraitImpl<This> { fn get(&self, _: &str) ->
         Option<Result<api::cel::Value, String>> { unreachable!() } }
     fn check(a: &str, b: &str) -> bool { api::cel::has_format(a, b) }
     fn check(a: &str) -> bool { api::cel::is_beyond(a) }

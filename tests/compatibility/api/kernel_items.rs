@@ -148,13 +148,13 @@ items! {
     fn check(a: &kernel::Links, b: kernel::Slot, c: kernel::Slot) -> bool { kernel::Links::severs(a, b, c) }
     fn check<'a, T>(a: &mut kernel::Members<'a, T>, b: std::iter::Map<kernel::Iter<'a, T, ()>, fn((&'a T, &'a ())) -> &'a T>) { *a = b }
     fn check<This: kernel::Message>(a: &This, b: &mut kernel::Digest) { <This as kernel::Message>::digest(a, b) }
-    impl<This: kernel::Message> kernel::Message for Implementor<This> where Self: Clone + Debug { fn digest(&self, _: &mut
+    impl<This: kernel::Message> kernel::Message for MinimalTraitImpl<This> where Self: Clone + Debug { fn digest(&self, _: &mut
         kernel::Digest) { unreachable!() } }
     fn check<This: kernel::Observer<W>, W: kernel::World>(a: &mut This, b: &kernel::Event<W::Msg>) { <This as
         kernel::Observer<W>>::before(a, b) }
     fn check<This: kernel::Observer<W>, W: kernel::World>(a: &mut This, b: &W, c: &mut Vec<kernel::Noted<W::Note>>) { <This as
         kernel::Observer<W>>::after(a, b, c) }
-    impl<W: kernel::World, This: kernel::Observer<W>> kernel::Observer<W> for Implementor<This> { fn before(&mut self, _:
+    impl<W: kernel::World, This: kernel::Observer<W>> kernel::Observer<W> for MinimalTraitImpl<This> { fn before(&mut self, _:
         &kernel::Event<W::Msg>) { unreachable!() } fn after(&mut self, _: &W, _: &mut Vec<kernel::Noted<W::Note>>) { unreachable!() }
         }
     const fn check<K, V>() -> kernel::OrderedMap<K, V> { <kernel::OrderedMap<K, V>>::new() }
@@ -330,7 +330,7 @@ items! {
     fn check<This: kernel::World>(a: &mut This, b: kernel::Slot) { <This as kernel::World>::crash(a, b) }
     fn check<This: kernel::World>(a: &mut This, b: &mut kernel::Cx<'_, This::Msg, This::Note>, c: &kernel::Event<This::Msg>) { <This as
         kernel::World>::refused(a, b, c) }
-    impl<This: kernel::World> kernel::World for Implementor<This> where Self: Clone { type Msg = This::Msg; type Note = This::Note; fn
+    impl<This: kernel::World> kernel::World for MinimalTraitImpl<This> where Self: Clone { type Msg = This::Msg; type Note = This::Note; fn
         deliver(&mut self, _: &mut kernel::Cx<'_, Self::Msg, Self::Note>, _: kernel::Event<Self::Msg>) { unreachable!() } fn
         start(&mut self, _: &mut kernel::Cx<'_, Self::Msg, Self::Note>, _: kernel::Slot, _: kernel::Start) { unreachable!() } fn
         crash(&mut self, _: kernel::Slot) { unreachable!() } fn refused(&mut self, _: &mut kernel::Cx<'_, Self::Msg,

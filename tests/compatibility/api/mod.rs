@@ -17,7 +17,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 /// Implements each trait with only the items that the release required.
-struct Implementor<T>(T);
+struct MinimalTraitImpl<T>(T);
 
 /// Captures the exact type of a field. Checking through a plain reference would allow deref coercion.
 fn type_of<T>(_: &T) -> PhantomData<T> {

@@ -103,7 +103,7 @@ items! {
     fn check<This: raft::Data>(a: &This) -> bool { <This as raft::Data>::changes_members(a) }
     fn check<This: raft::Data>(a: &This) -> bool { <This as raft::Data>::leaves_joint(a) }
     fn check<This: raft::Data>() -> Option<This> { <This as raft::Data>::leave_joint() }
-    impl<This: raft::Data> raft::Data for Implementor<This> where Self: Clone { fn size(&self) -> raft::Bytes { unreachable!() } }
+    impl<This: raft::Data> raft::Data for MinimalTraitImpl<This> where Self: Clone { fn size(&self) -> raft::Bytes { unreachable!() } }
     const _: u32 = raft::ELECTION_TICK;
     fn check<D>(a: &mut raft::Entries<D>, b: Arc<[raft::Entry<D>]>) { *a = b }
     fn check<D: raft::Data>(a: &raft::Entry<D>) -> raft::Bytes { <raft::Entry<D>>::size(a) }

@@ -902,7 +902,7 @@ items! {
         }
     fn check<This: scenario::expect::Demand>(a: &This) -> &str { <This as scenario::expect::Demand>::note(a) }
     fn check<This: scenario::expect::Demand>(a: &This) -> scenario::scalar_types::Duration { <This as scenario::expect::Demand>::begins(a) }
-    impl<This: scenario::expect::Demand> scenario::expect::Demand for Implementor<This> { fn check(&self, _: &mut
+    impl<This: scenario::expect::Demand> scenario::expect::Demand for MinimalTraitImpl<This> { fn check(&self, _: &mut
         scenario::check::Check<'_>) { unreachable!() } fn note(&self) -> &str { unreachable!() } }
     const _: &[&str] = scenario::expect::EXPECTATIONS;
     fn check(a: &scenario::expect::Expectation) -> &'static str { scenario::expect::Expectation::word(a) }
@@ -913,7 +913,7 @@ items! {
         scenario::faults::Fault>::draw(a, b) }
     fn check<This: scenario::faults::Fault>(a: &This) -> Vec<This> { <This as scenario::faults::Fault>::simpler(a) }
     fn check<This: scenario::faults::Fault>(a: &This) -> String { <This as scenario::faults::Fault>::written(a) }
-    impl<This: scenario::faults::Fault> scenario::faults::Fault for Implementor<This> where Self: scenario::steps::Act + Sized { fn draw(_:
+    impl<This: scenario::faults::Fault> scenario::faults::Fault for MinimalTraitImpl<This> where Self: scenario::steps::Act + Sized { fn draw(_:
         &mut kernel::Stream, _: &scenario::faults::Targets) -> Option<Self> { unreachable!() } fn simpler(&self) -> Vec<Self> {
         unreachable!() } fn written(&self) -> String { unreachable!() } }
     fn check(a: &scenario::Plan) -> scenario::faults::Targets { scenario::faults::Targets::of(a) }
@@ -1015,7 +1015,7 @@ items! {
     fn check<This: scenario::source::Sources>(a: &This, b: &str, c: &str) { <This as scenario::source::Sources>::keep_instead(a, b, c) }
     fn check<This: scenario::source::Sources>(a: &This, b: &str) -> Option<&'static str> { <This as
         scenario::source::Sources>::guessed_encoding(a, b) }
-    impl<This: scenario::source::Sources> scenario::source::Sources for Implementor<This> { fn read(&self, _: &str) -> Result<String,
+    impl<This: scenario::source::Sources> scenario::source::Sources for MinimalTraitImpl<This> { fn read(&self, _: &str) -> Result<String,
         scenario::source::ReadError> { unreachable!() } }
     fn check(a: usize, b: usize) -> scenario::source::Span { scenario::source::Span::new(a, b) }
     fn check(a: scenario::source::Span, b: scenario::source::Span) -> scenario::source::Span { scenario::source::Span::to(a, b) }
@@ -1037,7 +1037,7 @@ items! {
         scenario::steps::Act>::carry_out(a, b) }
     fn check<This: scenario::steps::Act>(a: &scenario::steps::Chosen) -> Vec<scenario::steps::Offer> { <This as
         scenario::steps::Act>::offers(a) }
-    impl<This: scenario::steps::Act> scenario::steps::Act for Implementor<This> { const NAME: texts::Pair = This::NAME; fn check(&self, _: &mut scenario::check::Check<'_>) { unreachable!() } fn carry_out(&self, _: &mut scenario::context::StepContext<'_>)
+    impl<This: scenario::steps::Act> scenario::steps::Act for MinimalTraitImpl<This> { const NAME: texts::Pair = This::NAME; fn check(&self, _: &mut scenario::check::Check<'_>) { unreachable!() } fn carry_out(&self, _: &mut scenario::context::StepContext<'_>)
         { unreachable!() } }
     fn check() { let _: &[&str] = scenario::steps::Action::WORDS; }
     fn check() { let _: &[fn(&mut kernel::Stream, &scenario::faults::Targets) -> Option<scenario::steps::Action>] =

@@ -225,7 +225,7 @@ fn command_digest(command: KubectlCommand) -> Digest {
 fn run_digest(harness: &ApiServerHarness, object: Object) -> Digest {
     let mut harness = harness.clone();
     harness.send((0, 0), ADMIN, ApiCall::Create { object });
-    harness.run(prova::kernel::Span::secs(1));
+    harness.advance_by(prova::kernel::Span::secs(1));
     harness.sim.digest()
 }
 
@@ -296,22 +296,22 @@ fn patch_strategy() -> impl Strategy<Value = Patch> {
         prop::collection::vec(string_strategy(), 0..3).prop_map(Patch::RemoveFinalizers),
         (string_strategy(), any::<bool>()).prop_map(|(reason, flag)| {
             let status = if flag { "True" } else { "False" };
-            Patch::Conditions(vec![read(
+            Patch::Conditions(vec![deserialize_json(
                 json!({"type": "Ready", "status": status, "reason": reason.as_str()}),
             )])
         }),
         (string_strategy(), string_strategy(), any::<bool>()).prop_map(|(key, value, adds)| {
             let taint =
                 json!({"key": key.as_str(), "value": value.as_str(), "effect": "NoSchedule"});
-            let (some, none) = (vec![read(taint)], Vec::new());
+            let (some, none) = (vec![deserialize_json(taint)], Vec::new());
             let (add, remove) = if adds { (some, none) } else { (none, some) };
             Patch::Taints { add, remove }
         }),
         (string_strategy(), any::<bool>(), prop::option::of(string_strategy())).prop_map(
             |(name, adopt, finalizer)| {
-                let owner = read(json!({"apiVersion": "apps/v1", "kind": "ReplicaSet",
+                let owner = deserialize_json(json!({"apiVersion": "apps/v1", "kind": "ReplicaSet",
                 "name": name.as_str(), "uid": UID}));
-                Patch::Owner { owner, adopt, uid: read(json!(UID)), finalizer }
+                Patch::Owner { owner, adopt, uid: deserialize_json(json!(UID)), finalizer }
             }
         ),
     ]
@@ -319,7 +319,7 @@ fn patch_strategy() -> impl Strategy<Value = Patch> {
 
 const UID: &str = "00000000-0000-4000-8000-000000000001";
 
-fn read<T: serde::de::DeserializeOwned>(json: Value) -> T {
+fn deserialize_json<T: serde::de::DeserializeOwned>(json: Value) -> T {
     serde_json::from_value(json).expect("the form of the API")
 }
 

@@ -14,7 +14,8 @@ use prova::apiserver::Config;
 use prova::kernel::Span;
 use prova::wire::admission_webhook_messages::WebhookResponseSpec;
 use prova::wire::api::{
-    ApiCall, ApiOk, DeleteOptions, FieldSelector, ObjectPart, Patch, Propagation, Scope, Status,
+    ApiCall, ApiOk, DeleteOptions, DeletionPropagation, FieldSelector, ListWatchScope, ObjectPart,
+    Patch, Status,
 };
 use serde_json::{Value, json};
 
@@ -63,7 +64,7 @@ fn api_server_responses_match_the_transcripts() {
     let begin = || {
         let mut harness = ApiServerHarness::new(1, 1, &Config::default());
         harness.wait_until_ready();
-        harness.open(0, 0);
+        harness.connect_client(0, 0);
         DialogueState { harness, user: "kubernetes-admin".to_owned(), last_seen: BTreeMap::new() }
     };
     dialogue::run_dialogues("apiserver", begin, execute);
@@ -91,7 +92,7 @@ fn api_server_errors_match_kubernetes() {
         };
         let mut harness = ApiServerHarness::new(1, 1, &config);
         harness.wait_until_ready();
-        harness.open(0, 0);
+        harness.connect_client(0, 0);
         DialogueState { harness, user: "kubernetes-admin".to_owned(), last_seen: BTreeMap::new() }
     };
     dialogue::run_dialogues("refusals", begin, execute);
@@ -121,11 +122,11 @@ fn execute(state: &mut DialogueState, line: &str) -> String {
             let from = args.named.get("from").map_or(0, |text| text.parse().expect("a number"));
             let number = args.positional[2].parse().expect("a number");
             let watch = (number, args.kind(), from);
-            state.harness.watch((0, 0), &state.user.clone(), watch, scope(&args));
+            state.harness.watch((0, 0), &state.user.clone(), watch, parse_scope(&args));
             format_watch_events(state)
         }
         "heard" => {
-            state.harness.run(Span::millis(100));
+            state.harness.advance_by(Span::millis(100));
             format_watch_events(state)
         }
         _ => {
@@ -162,10 +163,10 @@ fn format_watch_events(state: &mut DialogueState) -> String {
     if out.is_empty() { "nothing\n".to_owned() } else { out }
 }
 
-fn scope(args: &CommandArgs<'_>) -> Scope {
+fn parse_scope(args: &CommandArgs<'_>) -> ListWatchScope {
     let named = |name: &str| args.named.get(name).map(|text| (*text).into());
     let labels = args.named.get("label").and_then(|text| text.split_once(':'));
-    Scope {
+    ListWatchScope {
         namespace: named("ns"),
         labels: labels.map(|pair| LabelSelector::of([pair].into_iter().collect())),
         field: named("node")
@@ -177,7 +178,7 @@ fn scope(args: &CommandArgs<'_>) -> Scope {
 fn build_call(state: &DialogueState, args: &CommandArgs<'_>) -> ApiCall {
     let kind = args.kind();
     match args.positional[0] {
-        "list" => return ApiCall::List { kind, scope: scope(args) },
+        "list" => return ApiCall::List { kind, scope: parse_scope(args) },
         "create" => return ApiCall::Create { object: build_object(args) },
         _ => {}
     }
@@ -244,9 +245,9 @@ fn parse_delete_options(args: &CommandArgs<'_>) -> DeleteOptions {
         grace_period_seconds: args.named.get("grace").and_then(|text| text.parse().ok()),
         uid: args.named.get("uid").map(|_| Uid::new(1)),
         propagation: match args.named.get("propagation").copied() {
-            Some("foreground") => Propagation::Foreground,
-            Some("orphan") => Propagation::Orphan,
-            _ => Propagation::Background,
+            Some("foreground") => DeletionPropagation::Foreground,
+            Some("orphan") => DeletionPropagation::Orphan,
+            _ => DeletionPropagation::Background,
         },
     }
 }

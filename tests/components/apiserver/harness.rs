@@ -7,12 +7,12 @@ use prova::api::Object;
 use prova::apiserver::{ApiLoadBalancer, ApiServer, BalancerConfig, Config};
 use prova::etcd::{EtcdConfig, Member};
 use prova::kernel::{
-    Cx, Dist, Event, LinkSpec, Links, NoteRecord, Observer, Sim, SiteId, Slot, Span, StartReason,
-    World,
+    Cx, DurationDistribution, Event, LinkSpec, Links, NoteRecord, Observer, Sim, SiteId, Slot,
+    Span, StartReason, World,
 };
 use prova::wire::api::{
-    ApiCall, ApiOk, ApiReply, ApiRequest, Scope, Status, WatchChange, WatchEvent, WatchPace,
-    WatchStart,
+    ApiCall, ApiOk, ApiReply, ApiRequest, ListWatchScope, Status, WatchChange, WatchEvent,
+    WatchRateLimit, WatchStartRequest,
 };
 use prova::wire::apiserver_balancer_messages::BalancerIn;
 use prova::wire::apiserver_messages::ApiServerIn;
@@ -35,7 +35,7 @@ pub(crate) struct TestWorld {
 }
 
 impl TestWorld {
-    fn first_server(&self) -> usize {
+    fn first_server_index(&self) -> usize {
         self.members.len()
     }
 
@@ -44,7 +44,7 @@ impl TestWorld {
     }
 
     pub(crate) fn server_slot(&self, index: usize) -> Slot {
-        slot(self.first_server() + index)
+        slot(self.first_server_index() + index)
     }
 
     pub(crate) fn balancer_slot(&self) -> Slot {
@@ -66,7 +66,7 @@ impl World for TestWorld {
 
     fn deliver(&mut self, cx: &mut Cx<'_, Msg, Note>, event: Event<Msg>) {
         let (index, from) = (event.to.slot.index(), event.from.slot);
-        let (servers, balancer) = (self.first_server(), self.balancer_index());
+        let (servers, balancer) = (self.first_server_index(), self.balancer_index());
         if index > balancer {
             let client = index - balancer - 1;
             if let Msg::Api(reply) = event.msg {
@@ -85,7 +85,7 @@ impl World for TestWorld {
     }
 
     fn start(&mut self, cx: &mut Cx<'_, Msg, Note>, slot: Slot, start: StartReason) {
-        let (index, servers) = (slot.index(), self.first_server());
+        let (index, servers) = (slot.index(), self.first_server_index());
         if let Some(member) = self.members.get_mut(index) {
             member.start(cx, start);
         } else if let Some(server) = self.servers.get_mut(index - servers) {
@@ -96,7 +96,7 @@ impl World for TestWorld {
     }
 
     fn crash(&mut self, slot: Slot) {
-        let (index, servers) = (slot.index(), self.first_server());
+        let (index, servers) = (slot.index(), self.first_server_index());
         if let Some(member) = self.members.get_mut(index) {
             member.crash();
         } else if let Some(server) = self.servers.get_mut(index - servers) {
@@ -141,13 +141,16 @@ pub(crate) struct ApiServerHarness {
     pub(crate) sites: Vec<SiteId>,
     next_call: u64,
     /// The rate limit for new watches.
-    pub(crate) pace: Option<WatchPace>,
+    pub(crate) pace: Option<WatchRateLimit>,
 }
 
 impl ApiServerHarness {
     /// Creates a cluster with lossless links and a 3 ms fsync.
     pub(crate) fn new(members: usize, servers: usize, config: &Config) -> Self {
-        let etcd = EtcdConfig { fsync: Dist::Constant(Span::millis(3)), ..EtcdConfig::default() };
+        let etcd = EtcdConfig {
+            fsync: DurationDistribution::Constant(Span::millis(3)),
+            ..EtcdConfig::default()
+        };
         let peers: Arc<[Slot]> = (0..members).map(slot).collect();
         let server_slots: Vec<Slot> = (0..servers).map(|index| slot(members + index)).collect();
         // Each server prefers a different etcd member.
@@ -174,22 +177,22 @@ impl ApiServerHarness {
             links.place(slot(index), *site);
         }
         let mut sim = Sim::new(world, actors, links, 1);
-        sim.observe(prova::kernel::Detail::Full);
+        sim.observe(prova::kernel::NoteDetailLevel::Full);
         sim.boot();
         ApiServerHarness { sim, recorder: CallRecorder::default(), sites, next_call: 1, pace: None }
     }
 
     pub(crate) fn wait_until_ready(&mut self) {
         for _ in 0..400 {
-            self.run(Span::millis(50));
+            self.advance_by(Span::millis(50));
             if self.sim.world().servers.iter().all(prova::apiserver::ApiServer::is_ready) {
-                return self.run(Span::secs(1));
+                return self.advance_by(Span::secs(1));
             }
         }
         panic!("the servers become healthy");
     }
 
-    pub(crate) fn run(&mut self, span: Span) {
+    pub(crate) fn advance_by(&mut self, span: Span) {
         let until = self.sim.now() + span;
         self.sim.run_until(until, &mut self.recorder);
     }
@@ -199,7 +202,7 @@ impl ApiServerHarness {
         let (end, server) = (self.sim.now() + span, self.sim.world().server_slot(0));
         while self.sim.now() < end {
             self.send_message(client, server, ApiServerIn::Ping);
-            self.run(Span::mins(1).min(end.since(self.sim.now())));
+            self.advance_by(Span::mins(1).min(end.since(self.sim.now())));
         }
     }
 
@@ -207,14 +210,15 @@ impl ApiServerHarness {
         let sender = self.sim.world().client_slot(client);
         self.sim.world_mut().targets[client] = to;
         self.sim.inject(sender, msg);
-        self.run(Span::ZERO);
+        self.advance_by(Span::ZERO);
     }
 
     /// Connects a client to a server.
-    pub(crate) fn open(&mut self, client: usize, server: usize) {
+    pub(crate) fn connect_client(&mut self, client: usize, server: usize) {
         let to = self.sim.world().server_slot(server);
         self.send_message(client, to, ApiServerIn::Open);
-        let opened = self.wait(client, |_, reply| matches!(reply, ApiReply::Opened).then_some(()));
+        let opened =
+            self.wait_for_reply(client, |_, reply| matches!(reply, ApiReply::Opened).then_some(()));
         assert!(opened.is_some(), "a server opens a connection");
     }
 
@@ -241,14 +245,14 @@ impl ApiServerHarness {
         call: ApiCall,
     ) -> Option<Result<ApiOk, Status>> {
         let id = self.send((client, server), user, call);
-        self.wait(client, |_, reply| match reply {
+        self.wait_for_reply(client, |_, reply| match reply {
             ApiReply::Response(response) if response.id == id => Some(response.result.clone()),
             _ => None,
         })
     }
 
     /// Runs until the client receives a reply that `matcher` accepts, and removes that reply.
-    pub(crate) fn wait<T>(
+    pub(crate) fn wait_for_reply<T>(
         &mut self,
         client: usize,
         matcher: impl Fn(Slot, &ApiReply) -> Option<T>,
@@ -275,10 +279,10 @@ impl ApiServerHarness {
         (client, server): (usize, usize),
         user: &str,
         (watch, kind, from): (u32, prova::api::Kind, u64),
-        scope: Scope,
+        scope: ListWatchScope,
     ) {
         let to = self.sim.world().server_slot(server);
-        let start = WatchStart {
+        let start = WatchStartRequest {
             watch,
             user: user.into(),
             login: None,
@@ -288,7 +292,7 @@ impl ApiServerHarness {
             pace: self.pace,
         };
         self.send_message(client, to, ApiServerIn::Watch(Box::new(start)));
-        self.run(Span::millis(20));
+        self.advance_by(Span::millis(20));
     }
 
     pub(crate) fn take_watch_events(&mut self, client: usize) -> Vec<WatchEvent> {

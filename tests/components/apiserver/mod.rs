@@ -18,8 +18,8 @@ use prova::apiserver::Config;
 use prova::kernel::{Slot, Span};
 use prova::wire::Note;
 use prova::wire::api::{
-    ApiCall, ApiOk, ApiReply, DeleteOptions, FieldSelector, Patch, Scope, StatusReason,
-    WatchChange, WatchPace,
+    ApiCall, ApiOk, ApiReply, DeleteOptions, FieldSelector, ListWatchScope, Patch, StatusReason,
+    WatchChange, WatchRateLimit,
 };
 use prova::wire::apiserver_balancer_messages::BalancerIn;
 use prova::wire::apiserver_messages::ApiServerIn;
@@ -30,7 +30,7 @@ fn start_cluster(members: usize, servers: usize) -> ApiServerHarness {
     let mut harness = ApiServerHarness::new(members, servers, &Config::default());
     harness.wait_until_ready();
     for server in 0..servers {
-        harness.open(server, server);
+        harness.connect_client(server, server);
     }
     harness
 }
@@ -59,7 +59,7 @@ fn status_code(result: Option<Result<ApiOk, prova::wire::api::Status>>) -> u16 {
 }
 
 fn list(harness: &mut ApiServerHarness, server: usize, kind: Kind) -> (Vec<Object>, u64) {
-    let call = ApiCall::List { kind, scope: Scope::default() };
+    let call = ApiCall::List { kind, scope: ListWatchScope::default() };
     match harness.call((server, server), ADMIN, call) {
         Some(Ok(ApiOk::List { items, version })) => (items.to_vec(), version),
         other => panic!("no list: {other:?}"),
@@ -72,7 +72,7 @@ fn concurrent_create_succeeds_on_exactly_one_server() {
     let first = harness.send((0, 0), ADMIN, create_call("a"));
     let second = harness.send((1, 1), ADMIN, create_call("a"));
     let answer = |harness: &mut ApiServerHarness, client: usize, id: u64| {
-        harness.wait(client, |_, reply| match reply {
+        harness.wait_for_reply(client, |_, reply| match reply {
             ApiReply::Response(response) if response.id == id => Some(response.result.is_ok()),
             _ => None,
         })
@@ -97,7 +97,7 @@ fn user_reads_are_consistent_across_servers() {
 fn watch_survives_a_crash_of_the_preferred_member() {
     let mut harness = start_cluster(3, 1);
     let (_, version) = list(&mut harness, 0, Kind::ConfigMap);
-    harness.watch((0, 0), ADMIN, (1, Kind::ConfigMap, version), Scope::default());
+    harness.watch((0, 0), ADMIN, (1, Kind::ConfigMap, version), ListWatchScope::default());
     assert_eq!(status_code(harness.call((0, 0), ADMIN, create_call("before"))), 200);
     harness.sim.crash(Slot(0));
     let mut created = 0;
@@ -124,7 +124,7 @@ fn server_switches_etcd_member_after_one_timeout() {
     let sent_at = harness.sim.now();
     assert_eq!(status_code(harness.call((0, 0), ADMIN, create_call("a"))), 504);
     assert!(harness.sim.now().since(sent_at) < Span::secs(36));
-    harness.run(Span::secs(1));
+    harness.advance_by(Span::secs(1));
     let result = status_code(harness.call((0, 0), ADMIN, create_call("a")));
     assert!(result == 200 || result == 409, "the write itself may have happened: {result}");
     let (items, _) = list(&mut harness, 0, Kind::ConfigMap);
@@ -133,7 +133,7 @@ fn server_switches_etcd_member_after_one_timeout() {
 
 /// Counts the ConfigMaps in the watch cache, from which components read.
 fn cached_count(harness: &mut ApiServerHarness, server: usize) -> usize {
-    let call = ApiCall::List { kind: Kind::ConfigMap, scope: Scope::default() };
+    let call = ApiCall::List { kind: Kind::ConfigMap, scope: ListWatchScope::default() };
     match harness.call((server, server), "system:kube-controller-manager", call) {
         Some(Ok(ApiOk::List { items, .. })) => items.len(),
         other => panic!("no list: {other:?}"),
@@ -149,14 +149,14 @@ fn cache_catches_up_after_a_partition() {
         for n in 0..5 {
             let name = format!("m{round}-{n}");
             assert_eq!(status_code(harness.call((1, 1), ADMIN, create_call(&name))), 200);
-            harness.run(Span::millis(200));
+            harness.advance_by(Span::millis(200));
         }
         harness.run_with_keepalive(0, Span::secs(seconds));
         harness.sim.links_mut().heal_all();
         harness.call((1, 1), ADMIN, create_call(&format!("late-{round}")));
         harness.run_with_keepalive(0, Span::secs(20));
-        harness.open(0, 0);
-        harness.open(1, 1);
+        harness.connect_client(0, 0);
+        harness.connect_client(1, 1);
         assert_eq!(cached_count(&mut harness, 0), 6 * (round + 1), "round {round}");
     }
 }
@@ -169,7 +169,7 @@ fn watch_cache_stays_current_after_an_undetected_etcd_restart() {
     for n in 0..5 {
         assert_eq!(status_code(harness.call((1, 1), ADMIN, create_call(&format!("m{n}")))), 200);
     }
-    harness.run(Span::secs(10));
+    harness.advance_by(Span::secs(10));
     assert_eq!(cached_count(&mut harness, 0), 5);
 }
 
@@ -184,7 +184,7 @@ fn retries_to_a_crashed_member_are_rate_limited() {
     harness.sim.restart(Slot(0));
     harness.run_with_keepalive(0, Span::secs(10));
     assert_eq!(status_code(harness.call((0, 0), ADMIN, create_call("a"))), 200);
-    harness.run(Span::millis(50));
+    harness.advance_by(Span::millis(50));
     assert_eq!(cached_count(&mut harness, 0), 1);
 }
 
@@ -195,7 +195,7 @@ fn quorum_loss_fails_writes_and_leaves_no_healthy_backend() {
     let balancer = harness.sim.world().balancer_slot();
     harness.send_message(1, balancer, BalancerIn::Connect);
     let connected = |harness: &mut ApiServerHarness| {
-        harness.wait(1, |_, reply| match reply {
+        harness.wait_for_reply(1, |_, reply| match reply {
             ApiReply::Connected(server) => Some(*server),
             _ => None,
         })
@@ -222,21 +222,21 @@ fn restarted_server_keeps_objects_but_drops_connections() {
     assert_eq!(status_code(harness.call((0, 0), ADMIN, create_call("a"))), 200);
     let server = harness.sim.world().server_slot(0);
     harness.sim.crash(server);
-    harness.run(Span::secs(1));
+    harness.advance_by(Span::secs(1));
     harness.sim.restart(server);
     harness.wait_until_ready();
     harness.send((0, 0), ADMIN, create_call("b"));
-    let refused = harness.wait(0, |_, reply| match reply {
+    let refused = harness.wait_for_reply(0, |_, reply| match reply {
         ApiReply::Refused(slot) => Some(*slot),
         _ => None,
     });
     assert_eq!(refused, Some(server));
-    harness.open(0, 0);
+    harness.connect_client(0, 0);
     let (items, version) = list(&mut harness, 0, Kind::ConfigMap);
     assert_eq!(items.len(), 1);
     // The restarted server's watch history begins at its first list.
-    harness.watch((0, 0), ADMIN, (1, Kind::ConfigMap, 1), Scope::default());
-    harness.watch((0, 0), ADMIN, (2, Kind::ConfigMap, version), Scope::default());
+    harness.watch((0, 0), ADMIN, (1, Kind::ConfigMap, 1), ListWatchScope::default());
+    harness.watch((0, 0), ADMIN, (2, Kind::ConfigMap, version), ListWatchScope::default());
     let events: Vec<String> = harness
         .take_watch_events(0)
         .iter()
@@ -251,7 +251,7 @@ fn pod_change_is_sent_only_to_its_kubelet() {
     for node in 0..200 {
         let user = format!("system:node:n{node}");
         let field = Some(FieldSelector::NodeName(format!("n{node}").into()));
-        let scope = Scope { field, ..Scope::default() };
+        let scope = ListWatchScope { field, ..ListWatchScope::default() };
         harness.watch((0, 0), &user, (node, Kind::Pod, 10), scope);
     }
     let json = serde_json::json!({"metadata": {"name": "web", "namespace": "default"},
@@ -276,7 +276,7 @@ fn pod_change_is_sent_only_to_its_kubelet() {
     let key = ObjectKey::new("default", "web");
     let bind = ApiCall::Bind { pod: key, uid: Uid::default(), node: "n7".into() };
     assert_eq!(status_code(harness.call((0, 0), ADMIN, bind)), 200);
-    harness.run(Span::millis(100));
+    harness.advance_by(Span::millis(100));
     let events = harness.take_watch_events(0);
     assert_eq!(events.len(), 1);
     assert!(events[0].watch == 7 && matches!(events[0].change, WatchChange::Added(_)));
@@ -286,15 +286,15 @@ fn pod_change_is_sent_only_to_its_kubelet() {
 fn rate_limited_watch_batches_changes_without_loss() {
     let mut harness = start_cluster(1, 1);
     let (_, version) = list(&mut harness, 0, Kind::ConfigMap);
-    harness.pace = Some(WatchPace { period: Span::secs(1), burst: 2 });
-    harness.watch((0, 0), ADMIN, (1, Kind::ConfigMap, version), Scope::default());
+    harness.pace = Some(WatchRateLimit { period: Span::secs(1), burst: 2 });
+    harness.watch((0, 0), ADMIN, (1, Kind::ConfigMap, version), ListWatchScope::default());
     for name in ["a", "b", "c", "d"] {
         harness.call((0, 0), ADMIN, create_call(name));
     }
     // A watch that starts while changes are pending receives them immediately, and only once.
-    harness.watch((0, 0), ADMIN, (2, Kind::ConfigMap, version), Scope::default());
+    harness.watch((0, 0), ADMIN, (2, Kind::ConfigMap, version), ListWatchScope::default());
     harness.call((0, 0), ADMIN, create_call("e"));
-    harness.run(Span::secs(2));
+    harness.advance_by(Span::secs(2));
     let events = harness.take_watch_events(0);
     let events_for = |watch: u32| {
         let matching = events.iter().filter(move |event| event.watch == watch);
@@ -316,9 +316,9 @@ fn excess_writes_are_queued_then_rejected() {
     for n in 0..total {
         harness.send((0, 0), ADMIN, create_call(&format!("m{n}")));
     }
-    harness.run(Span::secs(20));
+    harness.advance_by(Span::secs(20));
     let mut codes: BTreeMap<u16, usize> = BTreeMap::new();
-    while let Some(code) = harness.wait(0, |_, reply| match reply {
+    while let Some(code) = harness.wait_for_reply(0, |_, reply| match reply {
         ApiReply::Response(response) => {
             Some(response.result.as_ref().err().map_or(200, |status| status.reason.code()))
         }
@@ -332,7 +332,7 @@ fn excess_writes_are_queued_then_rejected() {
     assert_eq!(codes.values().sum::<usize>(), total, "{codes:?}");
     assert!(codes.contains_key(&200) && codes.len() <= 2, "{codes:?}");
     harness.send_message(0, server, ApiServerIn::Ping);
-    let tally = harness.wait(0, |_, reply| match reply {
+    let tally = harness.wait_for_reply(0, |_, reply| match reply {
         ApiReply::Pong(tally) => Some(*tally),
         _ => None,
     });
@@ -367,7 +367,7 @@ fn etcd_compaction_preserves_objects() {
     }
     harness.run_with_keepalive(0, Span::mins(16));
     assert!(harness.sim.world().members[0].store().compacted() >= 20);
-    harness.open(0, 0);
+    harness.connect_client(0, 0);
     let (items, _) = list(&mut harness, 0, Kind::ConfigMap);
     assert_eq!(items.len(), 20);
 }
@@ -415,7 +415,7 @@ impl TestInformer {
         self.number += 1;
         self.next = 0;
         let watch = (self.number, Kind::ConfigMap, version);
-        harness.watch((server, server), ADMIN, watch, Scope::default());
+        harness.watch((server, server), ADMIN, watch, ListWatchScope::default());
     }
 
     /// Applies the received events. Returns false if the watch has ended.
@@ -480,7 +480,7 @@ fn execute(harness: &mut ApiServerHarness, operation: &WatchTestOp, server: usiz
         }
         WatchTestOp::Heal => harness.sim.links_mut().heal_all(),
         WatchTestOp::Restart => (0..3).for_each(|member| harness.sim.restart(Slot(member))),
-        WatchTestOp::Wait(millis) => harness.run(Span::millis(u64::from(*millis))),
+        WatchTestOp::Wait(millis) => harness.advance_by(Span::millis(u64::from(*millis))),
     }
 }
 
@@ -494,7 +494,7 @@ proptest! {
         let mut informers = [TestInformer::default(), TestInformer::default()];
         for (server, informer) in informers.iter_mut().enumerate() {
             // The second watch is rate-limited, like kube-proxy's.
-            harness.pace = (server == 1).then_some(WatchPace { period: Span::secs(1), burst: 2 });
+            harness.pace = (server == 1).then_some(WatchRateLimit { period: Span::secs(1), burst: 2 });
             informer.list_and_watch(&mut harness, server);
         }
         for (turn, operation) in operations.iter().enumerate() {
@@ -502,11 +502,11 @@ proptest! {
         }
         (0..3).for_each(|member| harness.sim.restart(Slot(member)));
         harness.sim.links_mut().heal_all();
-        harness.run(Span::secs(60));
+        harness.advance_by(Span::secs(60));
         for (server, informer) in informers.iter_mut().enumerate() {
             // The connection may have been closed as idle.
             let follows = informer.process_events(&mut harness, server);
-            harness.open(server, server);
+            harness.connect_client(server, server);
             if follows {
                 let (items, _) = list(&mut harness, server, Kind::ConfigMap);
                 let seen: BTreeMap<_, _> =

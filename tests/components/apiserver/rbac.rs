@@ -3,7 +3,7 @@
 use prova::api::{Kind, Object, ObjectKey, rbac};
 use prova::apiserver::Config;
 use prova::kernel::Span;
-use prova::wire::api::{ApiCall, ApiOk, ObjectPart, Patch, Scope};
+use prova::wire::api::{ApiCall, ApiOk, ListWatchScope, ObjectPart, Patch};
 use serde_json::{Value, json};
 
 use super::harness::ApiServerHarness;
@@ -79,9 +79,9 @@ fn server_creates_missing_default_roles() {
     let config = Config { stores_roles: true, ..Config::default() };
     let mut harness = ApiServerHarness::new(1, 1, &config);
     harness.wait_until_ready();
-    harness.run(Span::secs(10));
-    harness.open(0, 0);
-    let list = || ApiCall::List { kind: Kind::ClusterRole, scope: Scope::default() };
+    harness.advance_by(Span::secs(10));
+    harness.connect_client(0, 0);
+    let list = || ApiCall::List { kind: Kind::ClusterRole, scope: ListWatchScope::default() };
     let Some(Ok(ApiOk::List { items, .. })) =
         harness.call((0, 0), "/O=system:masters/CN=root", list())
     else {

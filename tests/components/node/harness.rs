@@ -8,13 +8,13 @@ use prova::api::{
     Time, Uid,
 };
 use prova::kernel::{Event, LinkSpec, Links, Sim, SimTime, Slot, Span, StartReason, World};
-use prova::kubelet::{Config as KubeletConfig, Kubelet, NodeFacts};
+use prova::kubelet::{Config as KubeletConfig, Kubelet, NodeProperties};
 use prova::proxy::{CacheUpdateMemo, Config as ProxyConfig, Proxy};
-use prova::runtime::{Config as RuntimeConfig, MachineSpec, Routes, Runtime};
+use prova::runtime::{Config as RuntimeConfig, MachineSpec, PodNetworkRoutes, Runtime};
 use prova::traffic::{ClientOrigin, Config as TrafficConfig, TrafficClient, TrafficGenerator};
 use prova::wire::api::{
     ApiCall, ApiOk, ApiReply, ApiRequest, ApiResponse, ConnectionCounters, DeleteOptions,
-    FieldSelector, Patch, Scope, Status, StatusReason, WatchChange, WatchEvent,
+    FieldSelector, ListWatchScope, Patch, Status, StatusReason, WatchChange, WatchEvent,
 };
 use prova::wire::apiserver_messages::ApiServerIn;
 use prova::wire::cri::RuntimeReply;
@@ -60,11 +60,11 @@ struct FakeWatch {
     client: Slot,
     number: u32,
     kind: Kind,
-    scope: Scope,
+    scope: ListWatchScope,
     sequence: u32,
 }
 
-fn in_scope(scope: &Scope, object: &Object) -> bool {
+fn is_in_scope(scope: &ListWatchScope, object: &Object) -> bool {
     match (&scope.field, object) {
         (Some(FieldSelector::NodeName(node)), Object::Pod(pod)) => pod.spec.node_name == *node,
         (Some(FieldSelector::Name(name)), _) => object.meta().name == *name,
@@ -132,7 +132,7 @@ impl FakeApi {
             ApiCall::List { kind, scope } => {
                 let of_kind = self.objects.iter().filter(|((existing, _), _)| *existing == kind);
                 let items =
-                    of_kind.map(|(_, object)| object).filter(|object| in_scope(&scope, object));
+                    of_kind.map(|(_, object)| object).filter(|object| is_in_scope(&scope, object));
                 Ok(ApiOk::List { items: items.cloned().collect(), version: self.version })
             }
             ApiCall::Create { object } => {
@@ -188,7 +188,7 @@ impl FakeApi {
     ) {
         for index in 0..self.watches.len() {
             let watch = &mut self.watches[index];
-            if watch.kind != object.kind() || !in_scope(&watch.scope, object) {
+            if watch.kind != object.kind() || !is_in_scope(&watch.scope, object) {
                 continue;
             }
             let event = WatchEvent {
@@ -367,7 +367,7 @@ impl NodeHarness {
     pub(crate) fn with_create_time(rate: u64, create_container: Span) -> Self {
         let config =
             Arc::new(KubeletConfig { start_spread: Span::millis(1), ..KubeletConfig::default() });
-        let facts = NodeFacts::new("n1".into(), (2000, 4 << 30), MACHINE, &config).numbered(1);
+        let facts = NodeProperties::new("n1".into(), (2000, 4 << 30), MACHINE, &config).numbered(1);
         let mut runtime = RuntimeConfig { create_container, ..RuntimeConfig::default() };
         runtime.images.size_min = 80_000_000;
         runtime.images.size_max = 80_000_000;
@@ -380,8 +380,8 @@ impl NodeHarness {
             address: facts.address.clone(),
             pod_prefix: facts.pod_prefix(),
             cpu_milli: 2000,
-            stock: prova::runtime::NodeUsage::default(),
-            routes: Arc::new(Routes::to([("n1".into(), MACHINE)])),
+            stock: prova::runtime::NodeResourceLimits::default(),
+            routes: Arc::new(PodNetworkRoutes::to([("n1".into(), MACHINE)])),
         };
         let client = TrafficClient {
             name: "shopper".into(),

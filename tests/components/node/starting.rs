@@ -2,7 +2,7 @@
 
 use prova::api::pod::ContainerStateWaiting;
 use prova::api::{ConfigMap, Container, Labels, ObjectMeta, Str};
-use prova::kernel::{Detail, NoteRecord, Observer, SimTime, Span};
+use prova::kernel::{NoteDetailLevel, NoteRecord, Observer, SimTime, Span};
 use prova::wire::node_machine_messages::RuntimeFault;
 use prova::wire::{Msg, Note};
 use serde_json::{Value, json};
@@ -11,7 +11,7 @@ use super::harness::{API, KUBELET, NodeHarness, NodeWorld, make_pod};
 use super::{log_times, without_times};
 
 /// A pod with extra container `fields` and the given `volumes`.
-fn pod_with(name: &str, fields: Value, volumes: Value) -> prova::api::Pod {
+fn pod_with_fields_and_volumes(name: &str, fields: Value, volumes: Value) -> prova::api::Pod {
     make_pod(name, |pod, container| {
         let mut json = serde_json::to_value(&*container).unwrap();
         json.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
@@ -33,7 +33,7 @@ fn waiting_state(harness: &NodeHarness, name: &str) -> Option<ContainerStateWait
 fn container_starts_once_its_configmap_exists() {
     let mut harness = NodeHarness::new(0);
     let from = json!({"envFrom": [{"configMapRef": {"name": "recipe"}}]});
-    harness.create(pod_with("oven", from, json!([])));
+    harness.create(pod_with_fields_and_volumes("oven", from, json!([])));
     harness.run_until(60);
     let state = waiting_state(&harness, "oven").unwrap();
     assert_eq!(state.reason, "CreateContainerConfigError");
@@ -53,7 +53,7 @@ fn container_restarts_from_a_cached_configmap_without_an_api_server() {
     let mut harness = NodeHarness::new(0);
     harness.create(config_map("recipe", "SALT"));
     let from = json!({"envFrom": [{"configMapRef": {"name": "recipe"}}]});
-    harness.create(pod_with("oven", from, json!([])));
+    harness.create(pod_with_fields_and_volumes("oven", from, json!([])));
     harness.run_until(10);
     harness.sim.crash(API);
     harness.run_until(12);
@@ -76,7 +76,7 @@ fn volume_mount_is_retried_with_backoff() {
         {"name": "conf", "configMap": {"name": "recipe", "items": [{"key": "salt", "path": "s"}]}},
         {"name": "unused", "secret": {"secretName": "nobody-asks"}},
     ]);
-    harness.create(pod_with("oven", mounts, volumes));
+    harness.create(pod_with_fields_and_volumes("oven", mounts, volumes));
     harness.run_until(20);
     assert_eq!(waiting_state(&harness, "oven").unwrap().reason, "ContainerCreating");
     assert_eq!(harness.pod("oven").unwrap().status.pod_ip, "");
@@ -106,7 +106,7 @@ fn pod_with_node_name_waits_for_its_claim() {
     let mut harness = NodeHarness::new(0);
     let mounts = json!({"volumeMounts": [{"name": "data", "mountPath": "/data"}]});
     let claim = json!([{"name": "data", "persistentVolumeClaim": {"claimName": "cellar"}}]);
-    harness.create(pod_with("oven", mounts, claim));
+    harness.create(pod_with_fields_and_volumes("oven", mounts, claim));
     harness.run_until(20);
     let log = harness.take_log(&["FailedMount"]);
     assert!(log[0].ends_with("persistentvolumeclaims \"cellar\" not found"), "{log:?}");
@@ -117,7 +117,7 @@ fn pod_with_node_name_waits_for_its_claim() {
 fn a_pod_that_waits_for_a_volume_can_be_deleted() {
     let mut harness = NodeHarness::new(0);
     let mounts = json!({"volumeMounts": [{"name": "conf", "mountPath": "/etc/app"}]});
-    harness.create(pod_with(
+    harness.create(pod_with_fields_and_volumes(
         "oven",
         mounts,
         json!([{"name": "conf", "secret": {"secretName": "s"}}]),
@@ -159,7 +159,7 @@ fn restarted_kubelet_does_not_refetch_config_of_running_pods() {
     let mut harness = NodeHarness::new(0);
     harness.create(config_map("recipe", "SALT"));
     let from = json!({"envFrom": [{"configMapRef": {"name": "recipe"}}]});
-    harness.create(pod_with("oven", from, json!([])));
+    harness.create(pod_with_fields_and_volumes("oven", from, json!([])));
     harness.run_until(10);
     harness.call(prova::wire::api::ApiCall::Delete {
         kind: prova::api::Kind::ConfigMap,
@@ -192,7 +192,7 @@ fn mounted_configmap_updates_within_90_seconds() {
     let mut harness = NodeHarness::new(0);
     harness.create(config_map("recipe", "salt"));
     let mounts = json!({"volumeMounts": [{"name": "conf", "mountPath": "/etc/app"}]});
-    harness.create(pod_with(
+    harness.create(pod_with_fields_and_volumes(
         "oven",
         mounts,
         json!([{"name": "conf", "configMap": {"name": "recipe"}}]),
@@ -204,7 +204,7 @@ fn mounted_configmap_updates_within_90_seconds() {
         part: prova::wire::api::ObjectPart::Main,
     });
     let mut updates = FileUpdates::default();
-    harness.sim.observe(Detail::Full);
+    harness.sim.observe(NoteDetailLevel::Full);
     harness.sim.run_until(SimTime::from_secs(300), &mut updates);
     let [at] = updates.0[..] else { panic!("{updates:?}") };
     assert!(at > SimTime::from_secs(60) && at <= SimTime::from_secs(105), "{at}");

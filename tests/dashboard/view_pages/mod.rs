@@ -9,15 +9,15 @@ use prova::api::{Kind, ObjectKey};
 use prova::dashboard::page_model::{LaneArrow, Page, PageRow, SizeTier, Target};
 use prova::dashboard::view_context::{TextFilter, ViewContext};
 use prova::dashboard::views::VIEWS;
-use prova::kernel::{Detail, EventId};
+use prova::kernel::{EventId, NoteDetailLevel};
 use prova::lab::{Run, RunOptions};
 use prova::observe::Observation;
 use prova::texts::Lang;
 
 use stage::{
-    ViewSelection, assert_contains, calls, cells, default_selection, deliveries, detail_of, lanes,
-    millis, page_text, render_page, rows, run_at, run_with_steps, secs, selection_with_filter,
-    tables,
+    ViewSelection, assert_contains, calls, cells, default_selection, deliveries, lanes, millis,
+    page_text, render_page, rows, run_at, run_with_steps, secs, selection_with_filter,
+    selection_with_opened, tables,
 };
 
 /// The members' states, by name.
@@ -107,7 +107,7 @@ fn stale_leader_is_not_marked_as_leader() {
 
 /// Returns the selection that makes the messages view list every message.
 fn all_messages() -> ViewSelection {
-    detail_of(Target::Named("all".to_owned()))
+    selection_with_opened(Target::Named("all".to_owned()))
 }
 
 /// The leader election scenario, just after etcd has replicated a write.
@@ -189,7 +189,7 @@ fn selection_highlights_only_causes_and_effects() {
     let dark = render_page(&run, "messages", &all_messages());
     assert!(lanes(&dark).arrows.iter().all(|arrow| !arrow.lit));
 
-    let detail = render_page(&run, "messages", &detail_of(Target::Message(chosen)));
+    let detail = render_page(&run, "messages", &selection_with_opened(Target::Message(chosen)));
     assert_contains(
         &detail,
         &["ileti adı: AppendEntries", "durum: ● ulaştı", "gönderildi: ", "yolda: "],
@@ -199,7 +199,10 @@ fn selection_highlights_only_causes_and_effects() {
         detail.targets().into_iter().filter(|entry| matches!(entry, Target::Message(_))).count();
     assert!(causes >= 2, "{}", page_text(&detail, Lang::Tr));
     let missing = Target::Message(EventId(1));
-    assert_contains(&render_page(&run, "messages", &detail_of(missing)), &["artık saklanmıyor"]);
+    assert_contains(
+        &render_page(&run, "messages", &selection_with_opened(missing)),
+        &["artık saklanmıyor"],
+    );
 }
 
 #[test]
@@ -210,8 +213,11 @@ fn diagram_shows_messages_lost_in_a_partition() {
     assert!(!arrows.is_empty() && arrows.iter().all(|arrow| arrow.lost), "{arrows:?}");
     assert!(arrows.iter().any(|arrow| arrow.label.starts_with("ileti")), "{arrows:?}");
     assert_contains(&messages, &["yolda kayboldu"]);
-    let detail =
-        render_page(&run, "messages", &detail_of(arrows[0].target.clone().expect("a target")));
+    let detail = render_page(
+        &run,
+        "messages",
+        &selection_with_opened(arrows[0].target.clone().expect("a target")),
+    );
     assert_contains(&detail, &["durum: ✖ kayboldu: ağ bölünmesi yolu kesti", "kayboldu: 9"]);
 }
 
@@ -255,7 +261,8 @@ fn scheduler_view_shows_the_chosen_node_and_filter_reasons() {
         &render_page(&run, "scheduler", &selection_with_filter("yokböyle")),
         &["uyan karar yok: yokböyle"],
     );
-    let pod = render_page(&run, "scheduler", &detail_of(Target::Object(Kind::Pod, key)));
+    let pod =
+        render_page(&run, "scheduler", &selection_with_opened(Target::Object(Kind::Pod, key)));
     assert_contains(&pod, &["YAML"]);
 }
 
@@ -266,7 +273,7 @@ fn pod_create_request_passes_all_stages() {
         call.note.verb == "create" && call.note.kind == Kind::Pod && call.note.refused.is_none()
     });
     let id = created.expect("the pod was created").note.request;
-    let request = render_page(&run, "request", &detail_of(Target::Call(id)));
+    let request = render_page(&run, "request", &selection_with_opened(Target::Call(id)));
     let stages: Vec<_> = rows(&request, "Aşama").into_iter().map(cells).collect();
     assert_eq!(stages.len(), 6);
     assert!(stages.iter().all(|stage| stage[1] == "✔ geçti"), "{stages:?}");
@@ -285,9 +292,9 @@ fn pod_create_request_passes_all_stages() {
     let list = render_page(&run, "request", &selection_with_filter("create Pod ilk-pod"));
     assert!(rows(&list, "Zaman").iter().any(|row| row.target == Some(Target::Call(id))));
     assert_contains(&list, &["✔ tamam"]);
-    let message = render_page(&run, "request", &detail_of(Target::Message(id)));
+    let message = render_page(&run, "request", &selection_with_opened(Target::Message(id)));
     assert!(message.targets().contains(&&Target::Call(id)), "{}", page_text(&message, Lang::Tr));
-    let missing = render_page(&run, "request", &detail_of(Target::Call(EventId(1))));
+    let missing = render_page(&run, "request", &selection_with_opened(Target::Call(EventId(1))));
     assert_contains(&missing, &["artık saklanmıyor"]);
 }
 
@@ -297,7 +304,7 @@ fn rejected_call_does_not_reach_later_stages() {
     for (name, at) in [("first-pod", 10), ("leader-election", 70), ("node-failure", 60)] {
         let run = run_at(name, secs(at));
         for call in calls(&run) {
-            let choice = detail_of(Target::Call(call.note.request));
+            let choice = selection_with_opened(Target::Call(call.note.request));
             let request = render_page(&run, "request", &choice);
             let stages: Vec<_> = rows(&request, "Aşama").into_iter().map(cells).collect();
             let count =
@@ -337,7 +344,7 @@ fn detail_pages_have_well_formed_tables() {
 fn views_show_a_notice_when_details_were_not_recorded() {
     let run = run_at("first-pod", secs(10));
     let directory = run.seen().expect("the run is observed").directory.clone();
-    let brief = Observation::new(directory, Detail::Brief);
+    let brief = Observation::new(directory, NoteDetailLevel::Brief);
     let (lang, filter) = (Lang::Tr, TextFilter::default());
     for (id, expected) in [
         ("messages", "yalnızca özet"),

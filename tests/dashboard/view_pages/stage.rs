@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use prova::dashboard::page_model::{Block, Lanes, Page, PageRow, SizeTier, Table, Target, Text};
+use prova::dashboard::page_model::{
+    Block, Page, PageRow, SequenceDiagram, SizeTier, Table, Target, Text,
+};
 use prova::dashboard::screen_reader::describe_page;
 use prova::dashboard::view_context::{TextFilter, ViewContext};
 use prova::dashboard::views::VIEWS;
@@ -88,7 +90,7 @@ pub(crate) fn default_selection() -> ViewSelection {
     ViewSelection { tier: SizeTier::Normal, ..ViewSelection::default() }
 }
 
-pub(crate) fn detail_of(target: Target) -> ViewSelection {
+pub(crate) fn selection_with_opened(target: Target) -> ViewSelection {
     ViewSelection { opened: Some(target), ..default_selection() }
 }
 
@@ -113,7 +115,7 @@ pub(crate) fn tables(page: &Page) -> Vec<&Table> {
     tables.collect()
 }
 
-pub(crate) fn lanes(page: &Page) -> &Lanes {
+pub(crate) fn lanes(page: &Page) -> &SequenceDiagram {
     let lanes = page.blocks.iter().find_map(|block| match block {
         Block::Lanes(lanes) => Some(lanes),
         Block::Heading(_)

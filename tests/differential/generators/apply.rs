@@ -1,7 +1,7 @@
 //! Server-side apply: shared fields, conflicts, force, removal, and other writes in between.
 
 use super::*;
-use crate::situation::{APPLY, object};
+use crate::situation::{APPLY, with_kind_and_name};
 
 pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     let (kind, fields, update): (ResourceKind, fn(&mut SplitMix64) -> Value, Value) =
@@ -16,7 +16,7 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
             1..=3 => "&force=true",
             4 => "&force=true&dryRun=All",
             5 if kind == DEPLOYMENT => {
-                situation.merge(
+                situation.add_merge_patch_step(
                     kind,
                     "web/scale?fieldManager=scaler",
                     json!({"spec": {"replicas": 4}}),
@@ -24,16 +24,16 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
                 continue;
             }
             5 | 6 => {
-                situation.merge(kind, "web?fieldManager=editor", update.clone());
+                situation.add_merge_patch_step(kind, "web?fieldManager=editor", update.clone());
                 continue;
             }
             _ => "",
         };
-        let body = object(kind, "web", fields(rng));
+        let body = with_kind_and_name(kind, "web", fields(rng));
         situation.patch(APPLY, kind, &format!("web?fieldManager={manager}{options}"), body);
     }
-    if rng.one_in(4) {
-        situation.patch(APPLY, kind, "web", object(kind, "web", fields(rng)));
+    if rng.sample_one_in(4) {
+        situation.patch(APPLY, kind, "web", with_kind_and_name(kind, "web", fields(rng)));
     }
     situation.send("GET", kind, "web", Value::Null);
 }
@@ -43,7 +43,7 @@ fn random_data(rng: &mut SplitMix64) -> Value {
     let mut map = json!({});
     let certain = rng.pick(&["a", "b", "c"]);
     for key in ["a", "b", "c"] {
-        if key == certain || rng.one_in(2) {
+        if key == certain || rng.sample_one_in(2) {
             map[key] = json!(rng.pick(&["1", "1", "2"]));
         }
     }
@@ -56,7 +56,7 @@ fn random_metadata(rng: &mut SplitMix64) -> Value {
 
 fn config_map(rng: &mut SplitMix64) -> Value {
     let mut metadata = random_metadata(rng);
-    if rng.one_in(3) {
+    if rng.sample_one_in(3) {
         metadata["finalizers"] = json!([rng.pick(&[FINALIZER, "example.com/audit"])]);
     }
     json!({"metadata": metadata, "data": random_data(rng)})
@@ -69,7 +69,7 @@ fn random_service(rng: &mut SplitMix64) -> Value {
         {"name": "dns", "port": 53, "protocol": "UDP"},
     ]));
     let mut spec = json!({"ports": [port]});
-    if rng.one_in(2) {
+    if rng.sample_one_in(2) {
         // A selector is atomic: it has one owner, unlike labels.
         spec["selector"] = rng.pick_json(json!([{"app": "web"}, {"tier": "front"}]));
     }
@@ -91,7 +91,7 @@ fn deployment(rng: &mut SplitMix64) -> Value {
     }
     let mut spec =
         json!({"paused": true, "selector": {"matchLabels": {"app": "web"}}, "template": template});
-    if rng.one_in(2) {
+    if rng.sample_one_in(2) {
         spec["replicas"] = json!(2 + rng.next_below(2));
     }
     json!({"spec": spec})

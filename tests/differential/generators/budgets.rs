@@ -5,7 +5,7 @@ use super::*;
 pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     let is_managed = rng.variant(3) != 0;
     let replicas = 2 + rng.next_below(2);
-    let has_unready = rng.one_in(2);
+    let has_unready = rng.sample_one_in(2);
     if is_managed {
         situation.create(REPLICA_SET, "web", make_workload(replicas, make_pod("web", 1, true)));
         situation.settle();
@@ -21,20 +21,20 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.settle();
     let mut spec = random_pdb_spec(rng);
     spec["selector"] = rng.pick_json(json!([{"matchLabels": {"app": "web"}}, {"matchLabels": {"app": "web"}}, {"matchLabels": {"app": "web"}}, {}]));
-    if rng.one_in(3) {
+    if rng.sample_one_in(3) {
         spec["unhealthyPodEvictionPolicy"] = json!("AlwaysAllow");
     }
     situation.create(BUDGET, "web", json!({"spec": spec}));
     situation.settle();
     for round in 0..3 {
-        if round == 2 && rng.one_in(2) {
+        if round == 2 && rng.sample_one_in(2) {
             set_spec(situation, BUDGET, "web", random_pdb_spec(rng));
             situation.settle();
         }
-        evict(situation, rng.next_below(4), if rng.one_in(6) { "?dryRun=All" } else { "" });
+        evict(situation, rng.next_below(4), if rng.sample_one_in(6) { "?dryRun=All" } else { "" });
         situation.settle();
     }
-    if rng.one_in(4) {
+    if rng.sample_one_in(4) {
         situation.create(
             BUDGET,
             "second",

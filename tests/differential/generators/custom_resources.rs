@@ -1,7 +1,7 @@
 //! Custom resources: schemas, defaults, pruning, validation rules, subresources and deletion.
 
 use super::*;
-use crate::situation::{APPLY, STRATEGIC, object};
+use crate::situation::{APPLY, STRATEGIC, with_kind_and_name};
 
 const NAME: &str = "widgets.$NS.example.com";
 
@@ -23,7 +23,7 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
             2..=4 => set_spec(situation, WIDGET, "alpha", random_spec(rng)),
             5 => {
                 let patch = json!({"spec": {"size": 3}, "status": {"phase": "Ready", "size": 2}});
-                situation.merge(WIDGET, rng.pick(&["alpha", "alpha/status"]), patch);
+                situation.add_merge_patch_step(WIDGET, rng.pick(&["alpha", "alpha/status"]), patch);
             }
             6 => scale(situation, WIDGET, "alpha", rng.pick(&[4, 5])),
             7 => situation.patch(STRATEGIC, WIDGET, "alpha", json!({"spec": {"size": 1}})),
@@ -31,10 +31,10 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
                 "PUT",
                 WIDGET,
                 "alpha",
-                object(WIDGET, "alpha", json!({"spec": {"size": 1}})),
+                with_kind_and_name(WIDGET, "alpha", json!({"spec": {"size": 1}})),
             ),
             _ => {
-                let body = object(
+                let body = with_kind_and_name(
                     WIDGET,
                     "alpha",
                     json!({"spec": {"parts": [{"name": rng.pick(&["lid", "base"])}]}}),
@@ -43,14 +43,14 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
             }
         }
     }
-    if rng.one_in(2) {
+    if rng.sample_one_in(2) {
         set_finalizers(situation, WIDGET, "alpha", &[FINALIZER]);
         situation.delete(WIDGET, "alpha");
         situation.settle();
         set_finalizers(situation, WIDGET, "alpha", &[]);
     }
     situation.settle();
-    if rng.one_in(3) {
+    if rng.sample_one_in(3) {
         situation.delete(CRD, NAME);
         situation.wait_until(CRD, NAME, "/metadata/name", Value::Null);
         situation.send("GET", WIDGET, "alpha", Value::Null);
@@ -84,7 +84,7 @@ fn random_crd(rng: &mut SplitMix64) -> Value {
         "extra": {"type": "object", "x-kubernetes-preserve-unknown-fields": true},
         "parts": {"type": "array", "items": part, "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"]},
     }});
-    if rng.one_in(3) {
+    if rng.sample_one_in(3) {
         spec["x-kubernetes-validations"] =
             json!([{"rule": "self.size >= oldSelf.size", "message": "size may not shrink"}]);
     }

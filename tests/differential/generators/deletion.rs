@@ -9,7 +9,7 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     match rng.variant(4) {
         0 => deployment_deletion_steps(situation, rng, policy),
         1 => owner_chain_steps(situation, rng, policy),
-        2 => two_owners(situation, rng, policy),
+        2 => add_two_owner_steps(situation, rng, policy),
         _ => namespace_deletion_steps(situation, rng),
     }
 }
@@ -19,13 +19,13 @@ fn deployment_deletion_steps(situation: &mut TestCase, rng: &mut SplitMix64, pol
     situation.create(DEPLOYMENT, "web", deployment.clone());
     situation.settle();
     let with_finalizer = rng.pick(&[POD, REPLICA_SET]);
-    situation.pick(with_finalizer, "app=web", 0).merge(
+    situation.pick(with_finalizer, "app=web", 0).add_merge_patch_step(
         with_finalizer,
         "$NAME",
         json!({"metadata": {"finalizers": [FINALIZER], "labels": {"held": "yes"}}}),
     );
     situation.settle();
-    situation.delete_with(DEPLOYMENT, "web", policy);
+    situation.delete_with_propagation(DEPLOYMENT, "web", policy);
     situation.settle();
     set_finalizers(situation.pick(with_finalizer, "held=yes", 0), with_finalizer, "$NAME", &[]);
     situation.settle();
@@ -50,13 +50,13 @@ fn owner_chain_steps(situation: &mut TestCase, rng: &mut SplitMix64, policy: &st
         let mut metadata =
             if name == with_finalizer { json!({"finalizers": [FINALIZER]}) } else { json!({}) };
         if index > 0 {
-            metadata["ownerReferences"] = owner_references(!rng.one_in(4));
+            metadata["ownerReferences"] = owner_references(!rng.sample_one_in(4));
             situation.pick(CONFIG_MAP, &format!("name={}", names[index - 1]), 0);
         }
         create_named(situation, name, metadata);
     }
     situation.settle();
-    situation.delete_with(CONFIG_MAP, rng.pick(&["top", "top", "middle"]), policy);
+    situation.delete_with_propagation(CONFIG_MAP, rng.pick(&["top", "top", "middle"]), policy);
     situation.settle();
     set_finalizers(situation, CONFIG_MAP, with_finalizer, &[FINALIZER, "example.com/late"]);
     situation.settle();
@@ -64,12 +64,13 @@ fn owner_chain_steps(situation: &mut TestCase, rng: &mut SplitMix64, policy: &st
     situation.settle();
 }
 
-fn two_owners(situation: &mut TestCase, rng: &mut SplitMix64, policy: &str) {
+fn add_two_owner_steps(situation: &mut TestCase, rng: &mut SplitMix64, policy: &str) {
     create_named(situation, "left", json!({}));
     create_named(situation, "right", json!({}));
     create_named(situation, "shared", json!({}));
     for name in ["name=left", "name=right"] {
-        let patch = json!({"metadata": {"ownerReferences": owner_references(rng.one_in(2))}});
+        let patch =
+            json!({"metadata": {"ownerReferences": owner_references(rng.sample_one_in(2))}});
         situation.pick(CONFIG_MAP, name, 0).patch(
             crate::situation::STRATEGIC,
             CONFIG_MAP,
@@ -82,19 +83,19 @@ fn two_owners(situation: &mut TestCase, rng: &mut SplitMix64, policy: &str) {
     missing_owner[0]["uid"] = json!("00000000-0000-4000-8000-000000000000");
     create_named(situation, "dangling", json!({"ownerReferences": missing_owner}));
     situation.settle();
-    situation.delete_with(CONFIG_MAP, "left", policy);
+    situation.delete_with_propagation(CONFIG_MAP, "left", policy);
     situation.settle();
-    situation.delete_with(CONFIG_MAP, "right", rng.pick(&POLICIES));
+    situation.delete_with_propagation(CONFIG_MAP, "right", rng.pick(&POLICIES));
     situation.settle();
 }
 
 fn namespace_deletion_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
-    let is_held = !rng.one_in(3);
+    let is_held = !rng.sample_one_in(3);
     let finalizers =
         &[FINALIZER, "example.com/audit"][..if is_held { 1 + rng.next_below(2) } else { 0 }];
     create_named(situation, "settings", json!({"finalizers": finalizers}));
     situation.create(SECRET, "password", json!({}));
-    if rng.one_in(2) {
+    if rng.sample_one_in(2) {
         situation.create(
             REPLICA_SET,
             "web",

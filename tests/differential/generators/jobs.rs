@@ -5,16 +5,20 @@ use super::*;
 
 pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     match rng.variant(7) {
-        0 => success_steps(situation, rng),
-        1 | 2 => failure_steps(situation, rng),
-        3 => suspend_steps(situation, rng),
-        4 => running_steps(situation, rng),
-        5 => rejection_steps(situation, rng),
-        _ => policy_steps(situation, rng),
+        0 => add_success_steps(situation, rng),
+        1 | 2 => add_failure_steps(situation, rng),
+        3 => add_suspend_steps(situation, rng),
+        4 => add_running_job_steps(situation, rng),
+        5 => add_rejection_steps(situation, rng),
+        _ => add_policy_steps(situation, rng),
     }
-    if rng.one_in(3) {
-        situation.delete_with(JOB, "work", rng.pick(&["Background", "Foreground", "Orphan"]));
-    } else if rng.one_in(2) {
+    if rng.sample_one_in(3) {
+        situation.delete_with_propagation(
+            JOB,
+            "work",
+            rng.pick(&["Background", "Foreground", "Orphan"]),
+        );
+    } else if rng.sample_one_in(2) {
         set_spec(situation, JOB, "work", json!({"ttlSecondsAfterFinished": 0}));
     }
     situation.settle();
@@ -38,9 +42,9 @@ fn random_completion_mode(rng: &mut SplitMix64) -> &'static str {
     rng.pick(&["NonIndexed", "Indexed"])
 }
 
-fn success_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_success_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let mut spec = json!({"parallelism": 1 + rng.next_below(3)});
-    if !rng.one_in(4) {
+    if !rng.sample_one_in(4) {
         spec["completions"] = json!(1 + rng.next_below(3));
         spec["completionMode"] = json!(random_completion_mode(rng));
     }
@@ -51,7 +55,7 @@ fn success_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.settle();
 }
 
-fn failure_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_failure_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let spec = match rng.next_below(3) {
         0 => {
             json!({"completions": 1 + rng.next_below(2), "completionMode": "Indexed", "backoffLimitPerIndex": rng.next_below(2)})
@@ -67,8 +71,8 @@ fn failure_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     wait_until_finished(situation);
 }
 
-fn suspend_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
-    let starts_suspended = rng.one_in(2);
+fn add_suspend_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let starts_suspended = rng.sample_one_in(2);
     let spec = json!({"suspend": starts_suspended, "parallelism": 1 + rng.next_below(2), "completions": 2, "completionMode": random_completion_mode(rng)});
     situation.create(JOB, "work", make_job(NEVER, 0, spec));
     situation.settle();
@@ -78,13 +82,13 @@ fn suspend_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.settle();
 }
 
-fn running_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_running_job_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let spec = json!({"parallelism": 2, "completions": 3, "completionMode": random_completion_mode(rng), "backoffLimit": 0});
     situation.create(JOB, "work", make_job(NEVER, 0, spec));
     situation.settle();
     set_spec(situation, JOB, "work", json!({"parallelism": rng.pick(&[3, 5])}));
     situation.settle();
-    if rng.one_in(2) {
+    if rng.sample_one_in(2) {
         set_spec(situation, JOB, "work", json!({"activeDeadlineSeconds": 1}));
     } else {
         situation.pick(POD, "app=work", rng.next_below(3)).delete(POD, "$NAME");
@@ -92,7 +96,7 @@ fn running_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     wait_until_finished(situation);
 }
 
-fn rejection_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_rejection_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let mut job = make_job(
         1,
         0,
@@ -105,7 +109,7 @@ fn rejection_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     wait_until_finished(situation);
 }
 
-fn policy_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_policy_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let mut spec = json!({"completions": 2, "completionMode": "Indexed"});
     let on_exit = json!({"operator": rng.pick(&["In", "NotIn"]), "values": [42]});
     let mut exit_code = rng.pick(&[42, 7]);

@@ -24,26 +24,26 @@ use serde_json::{Value, json};
 
 use crate::Result;
 use crate::kinds::*;
-use crate::situation::{Detail, TestCase};
+use crate::situation::{RecordDetailLevel, TestCase};
 
 pub(crate) struct Generator {
     pub(crate) name: &'static str,
     observed: &'static [ResourceKind],
-    detail: Detail,
+    detail: RecordDetailLevel,
     generate: fn(&mut TestCase, &mut SplitMix64),
 }
 
 const fn generator(
     name: &'static str,
     observed: &'static [ResourceKind],
-    detail: Detail,
+    detail: RecordDetailLevel,
     generate: fn(&mut TestCase, &mut SplitMix64),
 ) -> Generator {
     Generator { name, observed, detail, generate }
 }
 
 pub(crate) static GENERATORS: [Generator; 15] = {
-    use Detail::{Behavior, Fields, Managers};
+    use RecordDetailLevel::{Behavior, Fields, Managers};
     [
         generator("apply", &[], Managers, apply::generate),
         generator("budgets", &[BUDGET, POD], Behavior, budgets::generate),
@@ -112,7 +112,7 @@ impl SplitMix64 {
         usize::try_from((mixed ^ (mixed >> 31)) % limit as u64).unwrap_or_default()
     }
 
-    fn one_in(&mut self, count: usize) -> bool {
+    fn sample_one_in(&mut self, count: usize) -> bool {
         self.next_below(count) == 0
     }
 
@@ -153,7 +153,7 @@ fn make_workload(replicas: usize, template: Value) -> Value {
 }
 
 fn set_spec(situation: &mut TestCase, kind: ResourceKind, name: &str, spec: Value) {
-    situation.merge(kind, name, json!({"spec": spec}));
+    situation.add_merge_patch_step(kind, name, json!({"spec": spec}));
 }
 
 fn scale(situation: &mut TestCase, kind: ResourceKind, name: &str, replicas: usize) {
@@ -161,7 +161,7 @@ fn scale(situation: &mut TestCase, kind: ResourceKind, name: &str, replicas: usi
 }
 
 fn set_finalizers(situation: &mut TestCase, kind: ResourceKind, name: &str, finalizers: &[&str]) {
-    situation.merge(kind, name, json!({"metadata": {"finalizers": finalizers}}));
+    situation.add_merge_patch_step(kind, name, json!({"metadata": {"finalizers": finalizers}}));
 }
 
 /// A PersistentVolume called `$NS-name`, of the class `$NS`.

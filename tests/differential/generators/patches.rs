@@ -1,18 +1,18 @@
 //! JSON, merge and strategic merge patches, updates, dry runs and lists.
 
 use super::*;
-use crate::situation::{JSON_PATCH, MERGE, STRATEGIC, object};
+use crate::situation::{JSON_PATCH, MERGE, STRATEGIC, with_kind_and_name};
 
 pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     if rng.variant(3) == 0 {
-        config_map_steps(situation, rng)
+        add_config_map_patch_steps(situation, rng)
     } else {
-        deployment_steps(situation, rng)
+        add_deployment_patch_steps(situation, rng)
     }
 }
 
 /// The Deployment is paused, so its controller writes only the status.
-fn deployment_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_deployment_patch_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let mut template = make_pod("web", 1, true);
     template["spec"] = json!({
         "containers": [
@@ -34,7 +34,7 @@ fn deployment_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
             3 | 4 => (STRATEGIC, plain_patch(rng)),
             _ => (STRATEGIC, directive_patch(rng)),
         };
-        let name = if rng.one_in(8) { "web?dryRun=All" } else { "web" };
+        let name = if rng.sample_one_in(8) { "web?dryRun=All" } else { "web" };
         situation.patch(content_type, DEPLOYMENT, name, patch);
     }
     situation.send("GET", DEPLOYMENT, "web", Value::Null);
@@ -96,7 +96,7 @@ fn json_patch(rng: &mut SplitMix64) -> Value {
     ]))
 }
 
-fn config_map_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_config_map_patch_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     for (name, tier) in [("alpha", "front"), ("beta", "back"), ("gamma", "front")] {
         let body = json!({"metadata": {"labels": {"tier": tier}}, "data": {"a": "1", "b": "2"}});
         situation.create(CONFIG_MAP, name, body);
@@ -104,7 +104,7 @@ fn config_map_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     for _ in 0..8 {
         let name = rng.pick(&["alpha", "alpha", "beta", "absent"]);
         let config_map = |metadata: Value| {
-            object(CONFIG_MAP, name, json!({"metadata": metadata, "data": {"c": "3"}}))
+            with_kind_and_name(CONFIG_MAP, name, json!({"metadata": metadata, "data": {"c": "3"}}))
         };
         match rng.next_below(11) {
             0 => situation.send("PUT", CONFIG_MAP, name, config_map(json!({}))),
@@ -112,8 +112,12 @@ fn config_map_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
                 situation.send("PUT", CONFIG_MAP, name, config_map(json!({"resourceVersion": "1"})))
             }
             2 => situation.send("PUT", CONFIG_MAP, "gamma", config_map(json!({}))),
-            3 => situation.merge(CONFIG_MAP, name, json!({"data": {"a": null, "d": "4"}})),
-            4 => situation.merge(CONFIG_MAP, name, json!({"immutable": true})),
+            3 => situation.add_merge_patch_step(
+                CONFIG_MAP,
+                name,
+                json!({"data": {"a": null, "d": "4"}}),
+            ),
+            4 => situation.add_merge_patch_step(CONFIG_MAP, name, json!({"immutable": true})),
             5 => situation.create(CONFIG_MAP, &format!("{name}?dryRun=All"), json!({})),
             6 => situation.delete(CONFIG_MAP, &format!("{name}{}", rng.pick(&["", "?dryRun=All"]))),
             7 => situation.delete(CONFIG_MAP, "?labelSelector=tier%3Dback"),

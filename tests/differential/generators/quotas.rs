@@ -4,10 +4,10 @@ use super::*;
 
 pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     match rng.variant(4) {
-        0 => retry_steps(situation, rng),
-        1 => object_count_steps(situation, rng),
-        2 => compute_quota_steps(situation, rng),
-        _ => limit_range_steps(situation, rng),
+        0 => add_retry_steps(situation, rng),
+        1 => add_object_count_steps(situation, rng),
+        2 => add_compute_quota_steps(situation, rng),
+        _ => add_limit_range_steps(situation, rng),
     }
 }
 
@@ -30,7 +30,7 @@ fn random_resources(rng: &mut SplitMix64) -> Value {
 
 /// A ReplicaSet's pods are rejected until the cause is removed. The controller notices that only when it
 /// retries.
-fn retry_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_retry_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let replicas = 2 + rng.next_below(2);
     let mut template = pod_with_resources(json!({"requests": {"cpu": "10m"}}));
     let obstacle = rng.next_below(4);
@@ -61,7 +61,7 @@ fn retry_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.wait_until(kind, "web", "/status/readyReplicas", json!(replicas));
 }
 
-fn object_count_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_object_count_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let node_port = json!({"spec": {"type": "NodePort", "ports": [{"port": 80}]}});
     let mut unbound = claim("2Gi");
     unbound["spec"]["storageClassName"] = json!("");
@@ -94,7 +94,7 @@ fn object_count_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.settle();
 }
 
-fn compute_quota_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_compute_quota_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let spec = rng.pick_json(json!([
         {"hard": {"requests.cpu": "30m", "requests.memory": "64Mi"}},
         {"hard": {"cpu": "40m", "pods": "2"}},
@@ -112,7 +112,7 @@ fn compute_quota_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.settle();
 }
 
-fn limit_range_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_limit_range_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let limit = rng.pick_json(json!([
         {"type": "Container", "default": {"cpu": "20m", "memory": "32Mi"}},
         {"type": "Container", "defaultRequest": {"cpu": "5m"}, "max": {"cpu": "50m"}},

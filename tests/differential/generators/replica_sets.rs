@@ -6,31 +6,35 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     let orphans = &["alpha", "beta", "gamma"][..1 + rng.next_below(3)];
     for (index, name) in orphans.iter().enumerate() {
         let cost = [-20, 30, -10][index];
-        situation.create(POD, name, with_deletion_cost(make_pod("web", 9, !rng.one_in(4)), cost));
+        situation.create(
+            POD,
+            name,
+            with_deletion_cost(make_pod("web", 9, !rng.sample_one_in(4)), cost),
+        );
     }
     situation.create(POD, "other", with_deletion_cost(make_pod("other", 9, true), 40));
     situation.settle();
     let mut replicas = 1 + rng.next_below(4);
     let mut set = make_workload(replicas, template(1, true));
-    if rng.one_in(3) {
+    if rng.sample_one_in(3) {
         set["spec"]["selector"] = json!({"matchExpressions": [{"key": "app", "operator": "In", "values": ["web", "api"]}]});
     }
-    if rng.one_in(4) {
+    if rng.sample_one_in(4) {
         set["spec"]["minReadySeconds"] = json!(NEVER);
     }
     situation.create(REPLICA_SET, "web", set.clone());
     situation.settle();
     for round in 0..3 {
         match if round == 0 { rng.variant(6) } else { rng.next_below(8) } {
-            0 => situation.pick(POD, "app=web", rng.next_below(4)).merge(
+            0 => situation.pick(POD, "app=web", rng.next_below(4)).add_merge_patch_step(
                 POD,
                 "$NAME",
                 app_label_patch(rng.pick(&["api", "debug"])),
             ),
-            1 => situation.merge(POD, "other", app_label_patch("web")),
+            1 => situation.add_merge_patch_step(POD, "other", app_label_patch("web")),
             2 => situation.pick(POD, "app=web", rng.next_below(4)).delete(POD, "$NAME"),
             3 => {
-                let template = template(round + 2, rng.one_in(2));
+                let template = template(round + 2, rng.sample_one_in(2));
                 replicas += 1;
                 set_spec(
                     situation,
@@ -40,7 +44,7 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
                 );
             }
             4 if round == 0 => {
-                situation.delete_with(REPLICA_SET, "web", "Orphan");
+                situation.delete_with_propagation(REPLICA_SET, "web", "Orphan");
                 situation.settle();
                 situation.create(REPLICA_SET, "web", set.clone());
             }
@@ -50,7 +54,9 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
             4 => {
                 let patch =
                     json!({"metadata": {"ownerReferences": null, "labels": {"app": "debug"}}});
-                situation.pick(POD, "app=web", rng.next_below(4)).merge(POD, "$NAME", patch);
+                situation
+                    .pick(POD, "app=web", rng.next_below(4))
+                    .add_merge_patch_step(POD, "$NAME", patch);
             }
             _ => {
                 replicas = (replicas + 1 + rng.next_below(4)) % 5;

@@ -13,12 +13,12 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     );
     situation.settle();
     match rng.variant(6) {
-        0 => unschedulable_steps(situation, rng),
-        1 => affinity_steps(situation, rng, node),
-        2 => topology_spread_steps(situation, rng),
-        3 => scheduling_gate_steps(situation, rng),
-        4 => binding_steps(situation, rng),
-        _ => preemption_steps(situation, rng),
+        0 => add_unschedulable_steps(situation, rng),
+        1 => add_affinity_steps(situation, rng, node),
+        2 => add_topology_spread_steps(situation, rng),
+        3 => add_scheduling_gate_steps(situation, rng),
+        4 => add_binding_steps(situation, rng),
+        _ => add_preemption_steps(situation, rng),
     }
     situation.settle();
 }
@@ -38,7 +38,7 @@ fn node_affinity(operator: &str, names: Value) -> Value {
     json!({"affinity": {"nodeAffinity": {REQUIRED: {"nodeSelectorTerms": terms}}}})
 }
 
-fn unschedulable_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_unschedulable_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let mut large = pinned_pod("large", json!({}));
     let requests = rng.pick_json(json!([{"cpu": "64"}, {"memory": "1Ti"}, {"cpu": "64", "memory": "1Ti"}, {"example.com/gpu": "1"}]));
     large["spec"]["containers"][0]["resources"] = json!({"limits": requests});
@@ -58,7 +58,7 @@ fn unschedulable_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.patch(crate::situation::JSON_PATCH, POD, "admin", patch);
 }
 
-fn affinity_steps(situation: &mut TestCase, rng: &mut SplitMix64, node: &str) {
+fn add_affinity_steps(situation: &mut TestCase, rng: &mut SplitMix64, node: &str) {
     let term = |app: &str| json!({REQUIRED: [{"labelSelector": {"matchLabels": {"app": app}}, "topologyKey": HOSTNAME}]});
     let target_app = rng.pick(&["anchor", "absent"]);
     situation.create(
@@ -74,10 +74,10 @@ fn affinity_steps(situation: &mut TestCase, rng: &mut SplitMix64, node: &str) {
     situation.delete(POD, "anchor");
 }
 
-fn topology_spread_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_topology_spread_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let mut pod = make_pod("web", 1, true);
     let selector = json!({"matchLabels": {"app": "web"}});
-    if rng.one_in(3) {
+    if rng.sample_one_in(3) {
         pod["spec"]["affinity"] = json!({"podAntiAffinity": {REQUIRED: [{"labelSelector": selector, "topologyKey": HOSTNAME}]}});
     } else {
         // Unless taints are honoured, the empty control plane node counts as a domain.
@@ -92,7 +92,7 @@ fn topology_spread_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     scale(situation, REPLICA_SET, "web", 4 + rng.next_below(2));
 }
 
-fn scheduling_gate_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_scheduling_gate_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let gates = json!([{"name": "example.com/quota"}, {"name": "example.com/review"}]);
     situation.create(POD, "gated", pinned_pod("gated", json!({"schedulingGates": gates})));
     situation.settle();
@@ -108,7 +108,7 @@ fn scheduling_gate_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     set_spec(situation, POD, "gated", json!({"schedulingGates": null}));
 }
 
-fn binding_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_binding_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.create(POD, "manual", pinned_pod("manual", json!({"schedulerName": "nobody"})));
     situation.create(
         POD,
@@ -125,7 +125,7 @@ fn binding_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
 
 /// Creates a high-priority pod with anti-affinity to one pod in this namespace, which is thus its only
 /// possible victim.
-fn preemption_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_preemption_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let policy = rng.pick(&["PreemptLowerPriority", "PreemptLowerPriority", "Never"]);
     situation.create(POD, "early", pinned_pod("early", json!({"priorityClassName": "$NS"})));
     situation.create(

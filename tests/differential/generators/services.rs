@@ -4,20 +4,20 @@ use super::*;
 
 pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     if rng.variant(3) == 0 {
-        without_selector(situation, rng)
+        add_selectorless_steps(situation, rng)
     } else {
-        with_selector(situation, rng)
+        add_selector_service_steps(situation, rng)
     }
 }
 
-fn with_selector(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_selector_service_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     for (name, app) in [("alpha", "web"), ("beta", "web"), ("gamma", "api")] {
-        let mut pod = make_pod(app, 1, name == "alpha" || rng.one_in(2));
-        if !rng.one_in(4) {
+        let mut pod = make_pod(app, 1, name == "alpha" || rng.sample_one_in(2));
+        if !rng.sample_one_in(4) {
             pod["spec"]["containers"][0]["ports"] =
                 json!([{"name": "http", "containerPort": rng.pick(&[8080, 8080, 9090])}]);
         }
-        if rng.one_in(2) {
+        if rng.sample_one_in(2) {
             pod["spec"]["hostname"] = json!(name);
             pod["spec"]["subdomain"] = json!("web");
         }
@@ -37,15 +37,15 @@ fn with_selector(situation: &mut TestCase, rng: &mut SplitMix64) {
             0 => set_spec(situation, SERVICE, "web", json!({"selector": {"app": rng.pick(&["api", "nothing"])}})),
             1 => set_spec(situation, SERVICE, "web", json!({"publishNotReadyAddresses": true})),
             2 => set_spec(situation, SERVICE, "web", json!({"ports": random_ports(rng)})),
-            3 => situation.merge(POD, name, json!({"metadata": {"labels": {"app": if name == "gamma" { "web" } else { "api" }}}})),
+            3 => situation.add_merge_patch_step(POD, name, json!({"metadata": {"labels": {"app": if name == "gamma" { "web" } else { "api" }}}})),
             4 => situation.delete(POD, name),
-            5 => situation.merge(SERVICE, "web", json!({"metadata": {"labels": {"tier": name}}})),
+            5 => situation.add_merge_patch_step(SERVICE, "web", json!({"metadata": {"labels": {"tier": name}}})),
             6 => set_spec(situation, SERVICE, "web", json!({"type": rng.pick(&["ClusterIP", "NodePort"])})),
             _ => set_spec(situation, SERVICE, "web", json!({"sessionAffinity": "ClientIP"})),
         }
         situation.settle();
     }
-    if rng.one_in(3) {
+    if rng.sample_one_in(3) {
         situation.delete(SERVICE, "web");
         situation.settle();
     }
@@ -59,22 +59,22 @@ fn random_ports(rng: &mut SplitMix64) -> Value {
     ]))
 }
 
-fn without_selector(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_selectorless_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let mut spec = rng.pick_json(json!([{}, {"clusterIP": "None"}]));
     spec["ports"] = json!([{"name": "sql", "port": 5432}]);
     situation.create(SERVICE, "db", json!({"spec": spec}));
     situation.create(ENDPOINTS, "db", json!({"subsets": random_subsets(rng)}));
     situation.settle();
-    situation.merge(ENDPOINTS, "db", json!({"subsets": random_subsets(rng)}));
+    situation.add_merge_patch_step(ENDPOINTS, "db", json!({"subsets": random_subsets(rng)}));
     situation.settle();
     let label = |name: &str, value: &str| json!({"metadata": {"labels": {name: value}}});
     match rng.next_below(5) {
-        0 => situation.merge(
+        0 => situation.add_merge_patch_step(
             ENDPOINTS,
             "db",
             label("endpointslice.kubernetes.io/skip-mirror", "true"),
         ),
-        1 => situation.merge(ENDPOINTS, "db", label("tier", "data")),
+        1 => situation.add_merge_patch_step(ENDPOINTS, "db", label("tier", "data")),
         2 => situation.delete(ENDPOINTS, "db"),
         3 => set_spec(
             situation,
@@ -101,10 +101,10 @@ fn random_subsets(rng: &mut SplitMix64) -> Value {
     let ports = |port: u16| json!([{"name": "sql", "port": port}]);
     let ready: Vec<Value> = (1..=1 + rng.next_below(2)).map(address).collect();
     let mut subsets = vec![json!({"addresses": ready, "ports": ports(5432)})];
-    if rng.one_in(2) {
+    if rng.sample_one_in(2) {
         subsets[0]["notReadyAddresses"] = json!([address(5)]);
     }
-    if rng.one_in(3) {
+    if rng.sample_one_in(3) {
         subsets.push(json!({"addresses": [address(7)], "ports": ports(5433)}));
     }
     subsets.into()

@@ -5,11 +5,11 @@ use super::*;
 pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     let has_claims = rng.variant(4) == 0;
     let mut replicas = if has_claims { 2 } else { 1 + rng.next_below(3) };
-    let mut set = make_workload(replicas, make_pod("db", 1, has_claims || !rng.one_in(6)));
+    let mut set = make_workload(replicas, make_pod("db", 1, has_claims || !rng.sample_one_in(6)));
     set["spec"]["serviceName"] = json!("db");
     set["spec"]["podManagementPolicy"] = json!(rng.pick(&["OrderedReady", "Parallel"]));
     if has_claims {
-        return with_claims(situation, rng, set);
+        return add_bound_claim_steps(situation, rng, set);
     }
     set["spec"]["updateStrategy"] = random_strategy(rng);
     situation.create(STATEFUL_SET, "db", set.clone());
@@ -58,7 +58,7 @@ fn random_strategy(rng: &mut SplitMix64) -> Value {
 }
 
 /// The claims are bound before the pods exist; otherwise the scheduler would race with the binder.
-fn with_claims(situation: &mut TestCase, rng: &mut SplitMix64, mut set: Value) {
+fn add_bound_claim_steps(situation: &mut TestCase, rng: &mut SplitMix64, mut set: Value) {
     for (ordinal, size) in ["1Gi", "2Gi"].into_iter().enumerate() {
         situation.create(VOLUME, &format!("$NS-{ordinal}"), volume(&ordinal.to_string(), size));
     }
@@ -88,6 +88,10 @@ fn with_claims(situation: &mut TestCase, rng: &mut SplitMix64, mut set: Value) {
         json!({"persistentVolumeClaimRetentionPolicy": retention()}),
     );
     situation.settle();
-    situation.delete_with(STATEFUL_SET, "db", rng.pick(&["Background", "Background", "Orphan"]));
+    situation.delete_with_propagation(
+        STATEFUL_SET,
+        "db",
+        rng.pick(&["Background", "Background", "Orphan"]),
+    );
     situation.settle();
 }

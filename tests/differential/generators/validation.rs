@@ -19,7 +19,7 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     for _ in 0..5 {
         let change = changes.swap_remove(rng.next_below(changes.len()));
         let (pointer, value) = (crate::str_or_empty(&change[0]), change[1].clone());
-        if rng.one_in(3) {
+        if rng.sample_one_in(3) {
             let patch = json!([{"op": "add", "path": pointer, "value": value}]);
             situation.patch(crate::situation::JSON_PATCH, kind, "valid?dryRun=All", patch);
         } else {
@@ -35,9 +35,9 @@ pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
 }
 
 /// Validation test data: a resource kind, a valid object, and the (JSON pointer, value) changes to try on it.
-type Cases = (ResourceKind, Value, Value);
+type ValidationCases = (ResourceKind, Value, Value);
 
-fn pod_cases() -> Cases {
+fn pod_cases() -> ValidationCases {
     let mut valid = make_pod("web", 1, true);
     valid["spec"]["schedulerName"] = json!("nobody");
     let changes = json!([
@@ -57,7 +57,7 @@ fn pod_cases() -> Cases {
     (POD, valid, changes)
 }
 
-fn deployment_cases() -> Cases {
+fn deployment_cases() -> ValidationCases {
     let mut valid = make_workload(1, make_pod("web", 1, true));
     valid["spec"]["paused"] = json!(true);
     let changes = json!([
@@ -74,7 +74,7 @@ fn deployment_cases() -> Cases {
     (DEPLOYMENT, valid, changes)
 }
 
-fn stateful_set_cases() -> Cases {
+fn stateful_set_cases() -> ValidationCases {
     let changes = json!([
         ["/spec/serviceName", "other"],
         ["/spec/podManagementPolicy", "Random"],
@@ -94,7 +94,7 @@ fn job_spec() -> Value {
     json!({"suspend": true, "template": template})
 }
 
-fn job_cases() -> Cases {
+fn job_cases() -> ValidationCases {
     let changes = json!([
         ["/spec/parallelism", -1],
         ["/spec/parallelism", 3],
@@ -108,7 +108,7 @@ fn job_cases() -> Cases {
     (JOB, json!({"spec": job_spec()}), changes)
 }
 
-fn cron_job_cases() -> Cases {
+fn cron_job_cases() -> ValidationCases {
     let valid = json!({"spec": {"schedule": "0 3 * * *", "suspend": true, "jobTemplate": {"spec": job_spec()}}});
     let changes = json!([
         ["/spec/schedule", "0 3 * *"],
@@ -123,7 +123,7 @@ fn cron_job_cases() -> Cases {
     (CRON_JOB, valid, changes)
 }
 
-fn service_cases() -> Cases {
+fn service_cases() -> ValidationCases {
     let changes = json!([
         ["/spec/ports", []],
         ["/spec/ports", [{"port": 80}, {"port": 443}]],
@@ -139,7 +139,7 @@ fn service_cases() -> Cases {
     (SERVICE, json!({"spec": {"ports": [{"port": 80}]}}), changes)
 }
 
-fn claim_cases() -> Cases {
+fn claim_cases() -> ValidationCases {
     let changes = json!([
         ["/spec/resources/requests/storage", "0"],
         ["/spec/resources/requests/storage", "1.5Gi"],

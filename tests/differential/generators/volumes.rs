@@ -4,9 +4,9 @@ use super::*;
 
 pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     match rng.variant(3) {
-        0 => matching_steps(situation, rng),
-        1 => reclaim_steps(situation, rng),
-        _ => late_binding_steps(situation, rng),
+        0 => add_volume_matching_steps(situation, rng),
+        1 => add_reclaim_steps(situation, rng),
+        _ => add_late_binding_steps(situation, rng),
     }
 }
 
@@ -31,7 +31,7 @@ fn local_volume(name: &str, size: &str, node: &str) -> Value {
     volume
 }
 
-fn matching_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_volume_matching_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     for (name, size) in [("small", "1Gi"), ("medium", "3Gi"), ("large", "8Gi")] {
         let mut volume = volume(name, size);
         volume["metadata"] = json!({"labels": {"size": name}});
@@ -60,7 +60,7 @@ fn matching_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     }
 }
 
-fn reclaim_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_reclaim_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     // No plugin deletes a local volume, so the real controller touches no file.
     let mut volume = local_volume("disk", "2Gi", rng.pick(&["n1", "n3"]));
     let policy = rng.pick(&["Retain", "Retain", "Delete"]);
@@ -73,11 +73,11 @@ fn reclaim_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     pod["metadata"]["labels"]["pinned"] = json!("yes");
     situation.create(POD, "db", pod);
     situation.settle();
-    let deletes_volume = rng.one_in(3);
+    let deletes_volume = rng.sample_one_in(3);
     if deletes_volume {
         situation.delete(VOLUME, "$NS-disk");
     }
-    if rng.one_in(2) {
+    if rng.sample_one_in(2) {
         set_spec(situation, CLAIM, "data", json!({"resources": {"requests": {"storage": "4Gi"}}}));
     }
     situation.delete(CLAIM, "data");
@@ -90,7 +90,7 @@ fn reclaim_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     }
 }
 
-fn late_binding_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn add_late_binding_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     create_class(situation, "WaitForFirstConsumer");
     let nodes = rng.pick(&[["n1", "n2"], ["n3", "n1"], ["n2", "cp-1"]]);
     situation.create(VOLUME, "$NS-small", local_volume("small", "1Gi", nodes[0]));

@@ -3,9 +3,10 @@
 use prova::kernel::{SimTime, Slot, Span};
 use prova::wire::etcd::{
     EtcdRequest, EtcdResponse, Event, KeyRange, LeaseGrantRequest, LeaseGrantResponse, PutResponse,
-    RangeRequest, RangeResponse, RequestOp, ResponseHeader, TxnRequest, WatchCreate, WatchResponse,
+    RangeRequest, RangeResponse, RequestOp, ResponseHeader, TxnRequest, WatchCreateRequest,
+    WatchResponse,
 };
-use prova::wire::etcd_load_messages::ClientNote;
+use prova::wire::etcd_load_messages::ClientHistoryEvent;
 
 use super::*;
 
@@ -13,16 +14,16 @@ const KEY: &str = "/load/k";
 const NO_VIOLATIONS: [&str; 0] = [];
 
 impl CheckHarness {
-    fn record(&mut self, note: &ClientNote) {
+    fn record(&mut self, note: &ClientHistoryEvent) {
         self.checks.on_client_note(note, |_| None);
     }
 
     fn send(&mut self, id: u64, request: EtcdRequest) {
-        self.record(&ClientNote::Sent(id, Slot(0), request));
+        self.record(&ClientHistoryEvent::Sent(id, Slot(0), request));
     }
 
     fn respond(&mut self, id: u64, response: EtcdResponse) {
-        self.record(&ClientNote::Ended(id, Some(Ok(response))));
+        self.record(&ClientHistoryEvent::Ended(id, Some(Ok(response))));
     }
 
     /// Sends a put request whose value is derived from the revision, such as `v2` for revision 2.
@@ -38,7 +39,7 @@ impl CheckHarness {
 
     fn write(&mut self, revision: i64) {
         self.send_put(revision);
-        self.commit(&put(KEY, &format!("v{revision}")));
+        self.commit(&put_mutation(KEY, &format!("v{revision}")));
         self.acknowledge(revision);
     }
 
@@ -90,7 +91,10 @@ fn checker_allows_stale_reads_only_if_serializable_and_rejects_wrong_values() {
 
 #[test]
 fn checker_detects_duplicated_and_lost_writes() {
-    assert_eq!(violations_after(|harness| harness.commit(&put(KEY, "v3"))), ["linearizability"]);
+    assert_eq!(
+        violations_after(|harness| harness.commit(&put_mutation(KEY, "v3"))),
+        ["linearizability"]
+    );
     let uncommitted = violations_after(|harness| {
         harness.send_put(5);
         harness.acknowledge(5);
@@ -108,9 +112,9 @@ fn long_history_with_timed_out_writes_is_fully_checked() {
         harness.send_put(revision);
         let times_out = revision % 3 == 0;
         if times_out {
-            harness.record(&ClientNote::Ended(revision.cast_unsigned(), None));
+            harness.record(&ClientHistoryEvent::Ended(revision.cast_unsigned(), None));
         }
-        harness.commit(&put(KEY, &format!("v{revision}")));
+        harness.commit(&put_mutation(KEY, &format!("v{revision}")));
         if !times_out {
             harness.acknowledge(revision);
         }
@@ -171,15 +175,15 @@ fn watch_violations(responses: Vec<Vec<Event>>) -> Vec<String> {
         let puts = [KEY, "/load/other"].map(|key| RequestOp::Put(PutRequest::new(key, "v5")));
         let txn = TxnRequest { success: puts.into(), ..TxnRequest::default() };
         harness.commit(&Mutation::Txn(Arc::new(txn)));
-        let all = WatchCreate::new(KeyRange::all());
-        harness.record(&ClientNote::Watches(WatchCreate {
+        let all = WatchCreateRequest::new(KeyRange::all());
+        harness.record(&ClientHistoryEvent::Watches(WatchCreateRequest {
             start_revision: 2,
             prev_kv: true,
             ..all
         }));
         for events in responses {
             let response = WatchResponse { events, revision: 4, ..WatchResponse::default() };
-            harness.record(&ClientNote::Heard(Arc::new(response)));
+            harness.record(&ClientHistoryEvent::Heard(Arc::new(response)));
         }
     })
 }
@@ -188,8 +192,8 @@ fn watch_violations(responses: Vec<Vec<Event>>) -> Vec<String> {
 fn missed_events_are_detected_when_a_watch_is_cancelled() {
     for (delivered, expected) in [(&[2, 3][..], &[][..]), (&[2], &["watch-reliable"])] {
         let violations = violations_after(|harness| {
-            let all = WatchCreate::new(KeyRange::all());
-            harness.record(&ClientNote::Watches(WatchCreate {
+            let all = WatchCreateRequest::new(KeyRange::all());
+            harness.record(&ClientHistoryEvent::Watches(WatchCreateRequest {
                 start_revision: 2,
                 prev_kv: true,
                 ..all
@@ -197,7 +201,7 @@ fn missed_events_are_detected_when_a_watch_is_cancelled() {
             let events = delivered.iter().copied().map(event).collect();
             let last = WatchResponse { revision: 3, canceled: true, ..WatchResponse::default() };
             for response in [WatchResponse { events, ..WatchResponse::default() }, last] {
-                harness.record(&ClientNote::Heard(Arc::new(response)));
+                harness.record(&ClientHistoryEvent::Heard(Arc::new(response)));
             }
         });
         assert_eq!(violations, expected);

@@ -8,7 +8,7 @@ use super::*;
 /// Runs `action` after one committed put and returns the violated properties.
 fn violations_after(action: impl FnOnce(&mut CheckHarness)) -> Vec<String> {
     let mut harness = CheckHarness::new();
-    harness.commit(&put("a", "1"));
+    harness.commit(&put_mutation("a", "1"));
     action(&mut harness);
     harness.violations()
 }
@@ -18,9 +18,9 @@ const NO_VIOLATIONS: [&str; 0] = [];
 #[test]
 fn valid_leader_change_has_no_violations() {
     let violations = violations_after(|harness| {
-        harness.update_member(0, |old| old.append(1, put("a", "uncommitted")));
+        harness.update_member(0, |old| old.append(1, put_mutation("a", "uncommitted")));
         harness.update_member(1, |new| new.become_leader(2));
-        harness.update_member(1, |new| new.append(2, put("a", "2")));
+        harness.update_member(1, |new| new.append(2, put_mutation("a", "2")));
         let log = harness.members[1].log.clone();
         harness.update_member(0, |old| {
             (old.term, old.role, old.vote, old.log) = (2, Role::Follower, None, log)
@@ -50,19 +50,19 @@ fn two_leaders_or_two_votes_in_one_term_are_detected() {
 #[test]
 fn log_violations_are_detected() {
     let cut = violations_after(|harness| {
-        harness.update_member(0, |leader| leader.append(1, put("b", "1")));
+        harness.update_member(0, |leader| leader.append(1, put_mutation("b", "1")));
         harness.update_member(0, |leader| leader.log.truncate(1));
     });
     assert_eq!(cut, ["leader-append-only"]);
     assert_eq!(
         violations_after(
-            |harness| harness.update_member(2, |member| member.append(1, put("a", "1")))
+            |harness| harness.update_member(2, |member| member.append(1, put_mutation("a", "1")))
         ),
         NO_VIOLATIONS
     );
     assert_eq!(
         violations_after(
-            |harness| harness.update_member(2, |member| member.append(1, put("a", "x")))
+            |harness| harness.update_member(2, |member| member.append(1, put_mutation("a", "x")))
         ),
         ["log-matching"]
     );
@@ -71,7 +71,7 @@ fn log_violations_are_detected() {
         ["leader-completeness"]
     );
     let other = violations_after(|harness| {
-        harness.update_member(2, |third| third.append(2, put("a", "x")));
+        harness.update_member(2, |third| third.append(2, put_mutation("a", "x")));
         harness.update_member(2, |third| third.commit = 1);
     });
     assert_eq!(other, ["state-machine-safety"]);
@@ -81,7 +81,7 @@ fn log_violations_are_detected() {
 fn committed_entry_must_be_durable_on_a_quorum() {
     let early = violations_after(|harness| {
         harness.members[1].synced = Some(1);
-        harness.commit(&put("a", "2"));
+        harness.commit(&put_mutation("a", "2"));
     });
     assert_eq!(early, ["commit-durability"]);
     assert_eq!(
@@ -196,7 +196,7 @@ fn checker_attributes_only_data_loss_violations_to_disk_rollback() {
     assert_eq!(lost, ["monotonic-state (old_disk)", "leader-completeness (old_disk)"]);
     let later = violations_after(|harness| {
         forget(harness);
-        harness.update_member(2, |third| third.append(1, put("a", "1")));
+        harness.update_member(2, |third| third.append(1, put_mutation("a", "1")));
         [0, 2]
             .into_iter()
             .for_each(|index| harness.update_member(index, |member| member.become_leader(2)));

@@ -75,7 +75,7 @@ impl InspectMember for FakeMember {
         self.log.iter().skip(usize::try_from(index - 1).expect("a short log"))
     }
 
-    fn has_on_disk(&self, entry: Position) -> bool {
+    fn has_entry_on_disk(&self, entry: Position) -> bool {
         self.term_at(entry.index) == Some(entry.term)
             && entry.index <= self.observed_state().durable_last
     }
@@ -109,7 +109,7 @@ impl CheckHarness {
         };
         let mut checks = EtcdChecks::default();
         let base = StoreBaseline { revision: 1, compacted: -1, ..StoreBaseline::default() };
-        checks.reset_at(3, Position::default(), base);
+        checks.reset_to_baseline(3, Position::default(), base);
         let mut harness = CheckHarness { members: (1..=3).map(member).collect(), checks };
         (0..3).for_each(|index| harness.update_member(index, |_| {}));
         harness.update_member(0, |first| first.become_leader(1));
@@ -141,7 +141,7 @@ impl CheckHarness {
     }
 }
 
-fn put(key: &str, value: &str) -> Mutation {
+fn put_mutation(key: &str, value: &str) -> Mutation {
     Mutation::Put(Arc::new(PutRequest::new(key, value)))
 }
 

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use prova::kernel::SimTime;
-use prova::lab::{ExpectationOutcome, Run, RunOptions, measure};
-use prova::scenario::load::Loaded;
+use prova::lab::{ExpectationOutcome, Run, RunOptions, find_measure_by_name};
+use prova::scenario::load::LoadOutcome;
 use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, Plan, load};
 
@@ -19,14 +19,14 @@ const FAULTS: &str = r#"
     (at: "23s", do: crash(etcd(2), for: "2s")),
 "#;
 
-fn load_scenario(cluster: &str, steps: &str, expect: &str) -> Loaded<Plan> {
+fn load_scenario(cluster: &str, steps: &str, expect: &str) -> LoadOutcome<Plan> {
     let text = format!(
         r#"(title: "t", until: "36s", cluster: ({cluster}), steps: [{steps}], expect: [{expect}])"#
     );
     load(&["t.ron"], &Overrides::default(), &InMemorySources::new().with("t.ron", text))
 }
 
-fn run_to_end(loaded: Loaded<Plan>, seed: u64) -> Run {
+fn run_to_end(loaded: LoadOutcome<Plan>, seed: u64) -> Run {
     let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
     let options = RunOptions { seed: Some(seed), observe: true };
     let mut run = Run::new(Arc::new(plan), options).expect("a checked plan is built");
@@ -121,7 +121,7 @@ fn write_gap_measures_time_between_commits_across_keys() {
     let gap = |fault: &str| {
         let steps =
             format!(r#"(at: "3s", do: etcd_load("8s", watchers: 0, mix: (put: 1))), {fault}"#);
-        measure("write-gap")
+        find_measure_by_name("write-gap")
             .expect("a measure")
             .of(&run_to_end(load_scenario(ETCD_ONLY, &steps, ""), 1))[0]
     };

@@ -11,11 +11,11 @@ mod formatting;
 use std::fmt::Write as _;
 
 use prova::etcd::EtcdConfig;
-use prova::kernel::{Dist, SimTime, Slot, Span};
+use prova::kernel::{DurationDistribution, SimTime, Slot, Span};
 use prova::wire::Note;
 use prova::wire::etcd::{
     CompactRequest, DeleteRangeRequest, EtcdRequest, KeyRange, LeaseGrantRequest, LeaseId,
-    LeaseTimeToLiveRequest, PutRequest, RangeRequest, WatchCreate, WatchRequest,
+    LeaseTimeToLiveRequest, PutRequest, RangeRequest, WatchCreateRequest, WatchRequest,
 };
 
 use etcd_harness::EtcdHarness;
@@ -45,9 +45,12 @@ impl Interpreter {
         let mut out = String::new();
         match *words.first()? {
             "cluster" => out = self.create_cluster(&words)?,
-            "run" => out = self.run(words.get(1)?.parse().ok()?, words.contains(&"raft"))?,
+            "run" => {
+                out =
+                    self.advance_and_report(words.get(1)?.parse().ok()?, words.contains(&"raft"))?
+            }
             "ask" => self.send_async(&words[1..], command)?,
-            "status" => out = self.status()?,
+            "status" => out = self.format_member_statuses()?,
             "names" => out = self.assign_role_names()?,
             "crash" => {
                 let slot = self.slot(words.get(1)?)?;
@@ -76,7 +79,7 @@ impl Interpreter {
                 let (index, span) =
                     (self.member_index(words.get(1)?)?, words.get(2)?.parse().ok()?);
                 let member = &mut self.harness.as_mut()?.sim.world_mut().members[index];
-                member.disk_mut().set_fsync(Dist::Constant(span));
+                member.disk_mut().set_fsync(DurationDistribution::Constant(span));
             }
             "watch" => self.watch(&words)?,
             _ => {
@@ -187,13 +190,13 @@ impl Interpreter {
         let range = KeyRange::prefix(*words.get(2)?);
         let from = words.iter().find_map(|word| word.strip_prefix("from="));
         let start_revision = from.map_or(Some(0), |revision| revision.parse().ok())?;
-        let request = WatchCreate { start_revision, ..WatchCreate::new(range) };
+        let request = WatchCreateRequest { start_revision, ..WatchCreateRequest::new(range) };
         self.harness.as_mut()?.watch(index, WatchRequest::Create(request));
         Some(())
     }
 
     /// Advances time and returns the responses, the watch events and, if `raft` is set, the Raft events.
-    fn run(&mut self, span: Span, raft: bool) -> Option<String> {
+    fn advance_and_report(&mut self, span: Span, raft: bool) -> Option<String> {
         let harness = self.harness.as_mut()?;
         let begin = harness.sim.now();
         let mut lines: Vec<(SimTime, String)> = Vec::new();
@@ -226,7 +229,7 @@ impl Interpreter {
         Some(out)
     }
 
-    fn status(&self) -> Option<String> {
+    fn format_member_statuses(&self) -> Option<String> {
         let harness = self.harness.as_ref()?;
         let mut out = String::new();
         for (index, member) in harness.sim.world().members.iter().enumerate() {

@@ -67,7 +67,10 @@ fn watch_resumes_at_another_endpoint_without_gaps_or_duplicates() {
         (11, "DELETE; k1; DELETE; k2"),
         (12, "has been compacted"),
     ]);
-    assert_eq!((log.count("PUT; k1"), log.count("PUT; k2")), (1, 1));
+    assert_eq!(
+        (log.count_lines_containing("PUT; k1"), log.count_lines_containing("PUT; k2")),
+        (1, 1)
+    );
 }
 
 #[test]
@@ -86,5 +89,8 @@ fn command_is_sent_once_to_a_responsive_endpoint() {
         (6, "Error: no leader endpoint given at [etcd-3]"),
         (7, "Leadership transferred from 1 to 3"),
     ]);
-    assert_eq!((log.count("put k 1"), log.count("leader etcd-3, raft")), (1, 2));
+    assert_eq!(
+        (log.count_lines_containing("put k 1"), log.count_lines_containing("leader etcd-3, raft")),
+        (1, 2)
+    );
 }

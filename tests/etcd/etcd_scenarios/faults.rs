@@ -66,7 +66,12 @@ fn network_fault_targeting_the_leader_is_skipped_without_a_leader() {
         (4, r#"slow_link(etcd(2), leader(etcd), latency: "1s", for: "1s")"#),
     ];
     let log = run_steps(3, "", &steps);
-    assert_eq!((log.count("no_target"), log.count("heal")), (2, 0), "{:?}", log.lines);
+    assert_eq!(
+        (log.count_lines_containing("no_target"), log.count_lines_containing("heal")),
+        (2, 0),
+        "{:?}",
+        log.lines
+    );
 }
 
 #[test]
@@ -101,7 +106,7 @@ fn member_with_a_corrupted_disk_must_be_replaced() {
     ];
     let log = run_steps(3, "", &steps);
     log.assert_safe_and_logged(&[(11, "0 keys")]);
-    assert_eq!(log.count("crc mismatch"), 2);
+    assert_eq!(log.count_lines_containing("crc mismatch"), 2);
 }
 
 #[test]
@@ -188,9 +193,13 @@ fn injected_bugs_take_effect_only_when_enabled() {
         ),
     ];
     for (bug, steps, symptom) in cases {
-        assert_eq!(run_steps(3, "", steps).assert_safe_and_logged(&[]).count(symptom), 0, "{bug}");
+        assert_eq!(
+            run_steps(3, "", steps).assert_safe_and_logged(&[]).count_lines_containing(symptom),
+            0,
+            "{bug}"
+        );
         let log = run_steps(3, &format!(r#""etcd.bug": "{bug}""#), steps);
-        assert_eq!(log.count(symptom), 1, "{bug}: {:#?}", log.lines);
+        assert_eq!(log.count_lines_containing(symptom), 1, "{bug}: {:#?}", log.lines);
     }
 }
 

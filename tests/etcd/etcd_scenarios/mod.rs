@@ -76,7 +76,7 @@ impl RunLog {
         self
     }
 
-    fn count(&self, text: &str) -> usize {
+    fn count_lines_containing(&self, text: &str) -> usize {
         self.lines.iter().filter(|(_, line)| line.contains(text)).count()
     }
 }

@@ -27,7 +27,7 @@ fn member_without_quorum_cancels_watches_and_is_unavailable_after_restart() {
         (11, "-> 0 keys"),
         (24, "context deadline exceeded"),
     ]);
-    assert_eq!(log.count("recover"), 1);
+    assert_eq!(log.count_lines_containing("recover"), 1);
 }
 
 #[test]

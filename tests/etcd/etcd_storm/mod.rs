@@ -8,11 +8,11 @@ mod schedules;
 use std::collections::{BTreeMap, BTreeSet};
 
 use prova::etcd::{EtcdConfig, Member};
-use prova::kernel::{ActorState, Dist, NoteRecord, Slot, Span};
+use prova::kernel::{ActorState, DurationDistribution, NoteRecord, Slot, Span};
 use prova::wire::Note;
 use prova::wire::etcd::{
     EtcdRequest, EtcdResponse, KeyRange, LeaseGrantRequest, PutRequest, RangeRequest, Revision,
-    WatchCreate, WatchRequest,
+    WatchCreateRequest, WatchRequest,
 };
 use prova::wire::observer_notes::{RaftNote, RaftRole};
 
@@ -106,7 +106,10 @@ impl Storm {
     /// Watches all keys, starting after the last received revision.
     fn open_watch(&mut self) {
         let start_revision = self.watched_revisions.last().map_or(1, |last| last + 1);
-        let request = WatchCreate { start_revision, ..WatchCreate::new(KeyRange::from_key("\0")) };
+        let request = WatchCreateRequest {
+            start_revision,
+            ..WatchCreateRequest::new(KeyRange::from_key("\0"))
+        };
         self.harness.watch(self.watch_member, WatchRequest::Create(request));
     }
 
@@ -137,7 +140,7 @@ impl Storm {
         }
     }
 
-    fn run(&mut self, span: Span) {
+    fn advance_and_check(&mut self, span: Span) {
         let checker = &mut self.checker;
         self.harness.run(span, &mut |record| checker.check_note(record));
         self.check_watch();
@@ -196,7 +199,7 @@ impl Storm {
             _ => {
                 let span = Span::millis(1 + self.rng.next_below(60));
                 let member = &mut self.harness.sim.world_mut().members[slot.index()];
-                member.disk_mut().set_fsync(Dist::Constant(span));
+                member.disk_mut().set_fsync(DurationDistribution::Constant(span));
             }
         }
     }
@@ -210,13 +213,13 @@ impl Storm {
             self.harness.sim.resume(slot);
             assert_eq!(self.harness.sim.state(slot), ActorState::Running);
             let disk = self.harness.sim.world_mut().members[index].disk_mut();
-            disk.set_fsync(Dist::Constant(Span::millis(3)));
+            disk.set_fsync(DurationDistribution::Constant(Span::millis(3)));
         }
-        self.run(Span::secs(30));
+        self.advance_and_check(Span::secs(30));
         assert!(self.harness.leader().is_some(), "a healthy cluster has a leader");
         let (_, last) = self.harness.call(0, EtcdRequest::Put(PutRequest::new("last", "v")));
         assert!(last.is_ok(), "a healthy cluster takes a write: {last:?}");
-        self.run(Span::secs(1));
+        self.advance_and_check(Span::secs(1));
         let members = &self.harness.sim.world().members;
         let hash = |member: &Member| member.store().hash_kv(0).map(|hash| hash.hash);
         for member in members {
@@ -243,7 +246,7 @@ fn run_storm(members: usize, seed: u64) -> (u64, usize, usize) {
             storm.inject_random_fault();
         }
         let span = Span::millis(1 + storm.rng.next_below(400));
-        storm.run(span);
+        storm.advance_and_check(span);
     }
     storm.heal_and_verify();
     (storm.harness.sim.digest().value(), storm.acknowledged.len(), storm.checker.snapshots)

@@ -18,13 +18,13 @@ use prova::raft::{
 
 use formatting::{describe_entry, describe_fact, describe_message, format_position, payload_text};
 
-type Packet = Message<String, String>;
+type RaftTestMessage = Message<String, String>;
 
 /// A write from `ready` that has not been persisted yet.
 struct PendingWrite {
     number: u64,
     write: Option<Write<String, String>>,
-    after_write: Vec<Packet>,
+    after_write: Vec<RaftTestMessage>,
 }
 
 struct TestNode {
@@ -40,7 +40,7 @@ struct TestNode {
 struct RaftGroup {
     members: Vec<TestNode>,
     config: Option<Config>,
-    network: Vec<Packet>,
+    network: Vec<RaftTestMessage>,
     out: String,
 }
 
@@ -84,40 +84,42 @@ impl RaftGroup {
         let id = args.number(1);
         match args.positional(0)? {
             "add-nodes" => self.add_nodes(id?, args),
-            "jitter" => self.member(id?)?.jitter = u32::try_from(args.number(2)?).ok()?,
+            "jitter" => self.member_mut(id?)?.jitter = u32::try_from(args.number(2)?).ok()?,
             "tick" => self.tick(id?, args.named_arg("times").unwrap_or(1))?,
             "tick-election" => {
                 let ticks = self.config.as_ref()?.election_tick;
                 self.tick(id?, ticks)?;
             }
-            "campaign" => self.node(id?)?.campaign(),
+            "campaign" => self.running_node_mut(id?)?.campaign(),
             "propose" => {
                 let data = args.positional(2)?.to_owned();
-                let outcome = self.node(id?)?.propose(data);
+                let outcome = self.running_node_mut(id?)?.propose(data);
                 writeln!(self.out, "{outcome:?}").ok()?;
             }
             "read-index" => {
-                let outcome = self.node(id?)?.read_index(ReadContext(args.number(2)?));
+                let outcome = self.running_node_mut(id?)?.read_index(ReadContext(args.number(2)?));
                 writeln!(self.out, "{outcome:?}").ok()?;
             }
-            "transfer-leader" => self.node(id?)?.transfer_leader(NodeId(args.number(2)?)),
-            "forget-leader" => self.node(id?)?.forget_leader(),
+            "transfer-leader" => {
+                self.running_node_mut(id?)?.transfer_leader(NodeId(args.number(2)?))
+            }
+            "forget-leader" => self.running_node_mut(id?)?.forget_leader(),
             "report-unreachable" => {
-                self.node(id?)?.report_unreachable(NodeId(args.number(2)?));
+                self.running_node_mut(id?)?.report_unreachable(NodeId(args.number(2)?));
             }
             "report-snapshot" => {
                 let delivered = args.positional(3)? == "ok";
-                self.node(id?)?.report_snapshot(NodeId(args.number(2)?), delivered);
+                self.running_node_mut(id?)?.report_snapshot(NodeId(args.number(2)?), delivered);
             }
             "compact" => self.compact(id?, args.number(2)?)?,
             "ready" => self.handle_ready(id?)?,
             "persist" => self.persist(id?)?,
-            "process" => self.process(id?)?,
+            "process" => self.process_until_idle(id?)?,
             "deliver" => self.deliver(args)?,
             "drop" => self.drop_messages(args),
             "messages" => self.show_network()?,
-            "isolate" => self.member(id?)?.isolated = true,
-            "join" => self.member(id?)?.isolated = false,
+            "isolate" => self.member_mut(id?)?.isolated = true,
+            "join" => self.member_mut(id?)?.isolated = false,
             "stabilize" => self.stabilize(args)?,
             // Like `stabilize`, but without output.
             "settle" => {
@@ -125,13 +127,13 @@ impl RaftGroup {
                 self.out.clear();
             }
             "crash" => self.crash(id?)?,
-            "write-log" => self.write_log(id?, args)?,
+            "write-log" => self.restart_with_log(id?, args)?,
             "restart" => self.restart(id?)?,
             "raft-state" => self.show_states()?,
             "raft-log" => self.show_log(id?)?,
             "status" => self.show_progress(id?)?,
             "applied" => {
-                let applied = self.member(id?)?.applied.join(" ");
+                let applied = self.member_mut(id?)?.applied.join(" ");
                 writeln!(self.out, "{applied}").ok()?;
             }
             _ => return None,
@@ -162,31 +164,31 @@ impl RaftGroup {
         self.config = Some(config);
     }
 
-    fn member(&mut self, id: u64) -> Option<&mut TestNode> {
+    fn member_mut(&mut self, id: u64) -> Option<&mut TestNode> {
         self.members.get_mut(usize::try_from(id.checked_sub(1)?).ok()?)
     }
 
-    fn node(&mut self, id: u64) -> Option<&mut Node<String, String>> {
-        self.member(id)?.node.as_mut()
+    fn running_node_mut(&mut self, id: u64) -> Option<&mut Node<String, String>> {
+        self.member_mut(id)?.node.as_mut()
     }
 
     fn tick(&mut self, id: u64, times: u32) -> Option<()> {
-        let jitter = self.member(id)?.jitter;
-        let node = self.node(id)?;
+        let jitter = self.member_mut(id)?.jitter;
+        let node = self.running_node_mut(id)?;
         (0..times).for_each(|_| node.tick(|_| jitter));
         Some(())
     }
 
     /// Handles the node's `Ready`. Writes and the messages that depend on them wait for `persist`.
     fn handle_ready(&mut self, id: u64) -> Option<()> {
-        let node = self.node(id)?;
+        let node = self.running_node_mut(id)?;
         if !node.has_ready() {
             return Some(());
         }
         let ready = node.ready();
         self.show_ready(id, &ready);
         self.send(ready.messages);
-        let member = self.member(id)?;
+        let member = self.member_mut(id)?;
         for entry in &ready.committed {
             member.applied.push(payload_text(entry));
         }
@@ -205,7 +207,7 @@ impl RaftGroup {
 
     /// Completes the oldest pending write.
     fn persist(&mut self, id: u64) -> Option<()> {
-        let member = self.member(id)?;
+        let member = self.member_mut(id)?;
         let Some(pending) = member.pending.pop_front() else { return Some(()) };
         let node = member.node.as_mut()?;
         if let Some(write) = &pending.write {
@@ -221,23 +223,24 @@ impl RaftGroup {
     }
 
     /// Repeats `ready` and `persist` until the node is idle.
-    fn process(&mut self, id: u64) -> Option<()> {
+    fn process_until_idle(&mut self, id: u64) -> Option<()> {
         loop {
-            let member = self.member(id)?;
+            let member = self.member_mut(id)?;
             let idle = member.node.as_ref().is_none_or(|node| !node.has_ready());
             if idle && member.pending.is_empty() {
                 return Some(());
             }
             self.handle_ready(id)?;
-            while !self.member(id)?.pending.is_empty() {
+            while !self.member_mut(id)?.pending.is_empty() {
                 self.persist(id)?;
             }
         }
     }
 
-    fn send(&mut self, messages: Vec<Packet>) {
+    fn send(&mut self, messages: Vec<RaftTestMessage>) {
         for message in messages {
-            let mut isolated = |id: NodeId| self.member(id.0).is_none_or(|member| member.isolated);
+            let mut isolated =
+                |id: NodeId| self.member_mut(id.0).is_none_or(|member| member.isolated);
             if !(isolated(message.from) || isolated(message.to)) {
                 self.network.push(message);
             }
@@ -245,10 +248,10 @@ impl RaftGroup {
     }
 
     /// Removes the messages that match the optional filters `to=`, `from=` and `type=`.
-    fn take_matching(&mut self, args: &CommandArgs<'_>) -> Vec<Packet> {
+    fn take_matching(&mut self, args: &CommandArgs<'_>) -> Vec<RaftTestMessage> {
         let (to, from) = (args.named_arg("to"), args.named_arg("from"));
         let name: Option<String> = args.named_arg("type");
-        let matches = |message: &Packet| {
+        let matches = |message: &RaftTestMessage| {
             to.is_none_or(|to| message.to == NodeId(to))
                 && from.is_none_or(|from| message.from == NodeId(from))
                 && name.as_ref().is_none_or(|name| message.body.name() == name)
@@ -265,7 +268,7 @@ impl RaftGroup {
             if keep {
                 self.network.push(message.clone());
             }
-            if let Some(node) = self.node(message.to.0) {
+            if let Some(node) = self.running_node_mut(message.to.0) {
                 node.step(message);
             }
         }
@@ -287,17 +290,17 @@ impl RaftGroup {
         loop {
             let before = self.out.len();
             for id in &ids {
-                if self.node(*id).is_some() {
-                    self.process(*id)?;
+                if self.running_node_mut(*id).is_some() {
+                    self.process_until_idle(*id)?;
                 }
             }
             let (deliverable, others) = std::mem::take(&mut self.network)
                 .into_iter()
-                .partition(|m: &Packet| ids.contains(&m.to.0));
+                .partition(|m: &RaftTestMessage| ids.contains(&m.to.0));
             self.network = others;
-            let deliverable: Vec<Packet> = deliverable;
+            let deliverable: Vec<RaftTestMessage> = deliverable;
             for message in &deliverable {
-                if let Some(node) = self.node(message.to.0) {
+                if let Some(node) = self.running_node_mut(message.to.0) {
                     node.step(message.clone());
                 }
             }
@@ -308,14 +311,14 @@ impl RaftGroup {
     }
 
     fn crash(&mut self, id: u64) -> Option<()> {
-        let member = self.member(id)?;
+        let member = self.member_mut(id)?;
         member.node = None;
         member.pending.clear();
         Some(())
     }
 
     /// Restarts a member with a log whose entries have the given terms.
-    fn write_log(&mut self, id: u64, args: &CommandArgs<'_>) -> Option<()> {
+    fn restart_with_log(&mut self, id: u64, args: &CommandArgs<'_>) -> Option<()> {
         let terms: Vec<u64> = (2..).map_while(|index| args.number(index)).collect();
         let entries = (1..)
             .zip(&terms)
@@ -334,13 +337,13 @@ impl RaftGroup {
             must_sync: true,
         };
         self.crash(id)?;
-        self.member(id)?.disk.save(&write);
+        self.member_mut(id)?.disk.save(&write);
         self.restart(id)
     }
 
     fn restart(&mut self, id: u64) -> Option<()> {
         let config = Config { id: NodeId(id), ..self.config.clone()? };
-        let member = self.member(id)?;
+        let member = self.member_mut(id)?;
         member.applied =
             member.disk.snapshot().map(|snapshot| snapshot.data.clone()).into_iter().collect();
         member.node = Some(Node::start(config, &member.disk).ok()?);
@@ -348,7 +351,7 @@ impl RaftGroup {
     }
 
     fn compact(&mut self, id: u64, index: u64) -> Option<()> {
-        let member = self.member(id)?;
+        let member = self.member_mut(id)?;
         let image = member.applied.join("+");
         let node = member.node.as_mut()?;
         let applied = node.applied_index();
@@ -425,7 +428,7 @@ impl RaftGroup {
     }
 
     fn show_log(&mut self, id: u64) -> Option<()> {
-        let node = self.member(id)?.node.as_ref()?;
+        let node = self.member_mut(id)?.node.as_ref()?;
         let mut lines = format!("commit={} applied={}\n", node.commit(), node.applied_index());
         if let Some(snapshot) = node.snapshot() {
             writeln!(
@@ -444,7 +447,7 @@ impl RaftGroup {
     }
 
     fn show_progress(&mut self, id: u64) -> Option<()> {
-        let node = self.member(id)?.node.as_ref()?;
+        let node = self.member_mut(id)?.node.as_ref()?;
         let mut lines = String::new();
         if node.role() != Role::Leader {
             lines.push_str("not the leader\n");

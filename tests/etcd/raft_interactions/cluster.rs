@@ -1,8 +1,8 @@
 //! Executes the commands of the interaction files on our nodes.
 
 use prova::raft::{
-    Body, Change, ConfChange, Config, HardState, Message, Node, NodeId, Options, Position,
-    ReadOnly, Snapshot, Storage, Transition, VoterSet, Write,
+    ConfChange, ConfChangeTransition, Config, HardState, MembershipChange, Message, MessageBody,
+    Node, NodeId, Options, Position, ReadConfirmationMode, Snapshot, Storage, VoterSet, Write,
 };
 
 use super::member::{Delivery, NodeDriver};
@@ -11,18 +11,18 @@ use super::transcript::{self, TestProposal};
 /// The election time-out of upstream's test environment \[ticks\].
 const ELECTION_TICK: u32 = 3;
 
-struct Args<'a>(Vec<&'a str>);
+struct InteractionArgs<'a>(Vec<&'a str>);
 
-impl Args<'_> {
+impl InteractionArgs<'_> {
     fn value(&self, key: &str) -> Option<&str> {
         self.0.iter().find_map(|word| word.strip_prefix(key)?.strip_prefix('='))
     }
 
-    fn is_on(&self, key: &str) -> bool {
+    fn is_flag_enabled(&self, key: &str) -> bool {
         self.value(key) == Some("true")
     }
 
-    fn list(&self, key: &str) -> Vec<u64> {
+    fn parse_number_list(&self, key: &str) -> Vec<u64> {
         let items = self.value(key).unwrap_or_default().split(['(', ',', ')']);
         items.filter_map(|item| item.parse().ok()).collect()
     }
@@ -44,8 +44,8 @@ pub(super) struct InteractionEnv {
 type NodeTask = (&'static str, fn(&mut NodeDriver, &mut Vec<Delivery>) -> String);
 
 const READY: NodeTask = ("handling Ready", NodeDriver::process_ready);
-const APPEND: NodeTask = ("processing append thread", NodeDriver::append_thread);
-const APPLY: NodeTask = ("processing apply thread", NodeDriver::apply_thread);
+const APPEND: NodeTask = ("processing append thread", NodeDriver::process_append_work);
+const APPLY: NodeTask = ("processing apply thread", NodeDriver::process_apply_work);
 
 fn member_index(id: u64) -> usize {
     usize::try_from(id - 1).expect("few nodes")
@@ -57,7 +57,7 @@ impl InteractionEnv {
         let command = command.replace(", ", ",");
         let mut words = command.split_whitespace();
         let verb = words.next().unwrap_or_default();
-        let args = Args(words.collect());
+        let args = InteractionArgs(words.collect());
         let ids = args.numbers();
         let mut out = String::new();
         match (verb, &ids[..]) {
@@ -71,7 +71,7 @@ impl InteractionEnv {
             ("process-append-thread", _) => out = self.run_task(&ids, APPEND),
             ("process-apply-thread", _) => out = self.run_task(&ids, APPLY),
             ("deliver-msgs", _) => {
-                let drops = args.list("drop").into_iter().map(|id| (id, true));
+                let drops = args.parse_number_list("drop").into_iter().map(|id| (id, true));
                 for (id, drop) in ids.iter().map(|id| (*id, false)).chain(drops) {
                     out += &self.deliver(id, args.value("type"), drop).unwrap_or_default();
                 }
@@ -79,14 +79,15 @@ impl InteractionEnv {
             ("raft-state", []) => out = self.members.iter().map(describe_role).collect(),
             ("send-snapshot", [from, to]) => {
                 let node = &self.members[member_index(*from)].node;
-                let body = Body::Snapshot(node.snapshot().ok_or("no snapshot")?.clone());
+                let body = MessageBody::Snapshot(node.snapshot().ok_or("no snapshot")?.clone());
                 let message = Message { from: node.id(), to: NodeId(*to), term: node.term(), body };
                 out = transcript::format_message(&message);
                 self.network.push(Delivery::Peer(message));
             }
             ("transfer-leadership", []) => {
-                let (from, to) = (args.list("from")[0], NodeId(args.list("to")[0]));
-                self.members[member_index(from)].input(|node| node.transfer_leader(to));
+                let (from, to) =
+                    (args.parse_number_list("from")[0], NodeId(args.parse_number_list("to")[0]));
+                self.members[member_index(from)].feed_node_input(|node| node.transfer_leader(to));
             }
             (_, [id, ..]) => {
                 out = run_node_command(&mut self.members[member_index(*id)], verb, &args, input)?
@@ -100,10 +101,10 @@ impl InteractionEnv {
         Ok(if is_muted { String::new() } else { out })
     }
 
-    fn add_node(&mut self, args: &Args<'_>) -> Result<(), String> {
-        let ids = |key| args.list(key).into_iter().map(NodeId);
+    fn add_node(&mut self, args: &InteractionArgs<'_>) -> Result<(), String> {
+        let ids = |key| args.parse_number_list(key).into_iter().map(NodeId);
         let mut disk = Storage::new(VoterSet::default());
-        if let [index] = args.list("index")[..] {
+        if let [index] = args.parse_number_list("index")[..] {
             let voters = VoterSet::new(ids("voters")).with_learners(ids("learners"));
             disk.save(&Write {
                 number: 0,
@@ -121,19 +122,19 @@ impl InteractionEnv {
         let config = Config {
             election_tick: ELECTION_TICK,
             max_inflight_msgs: inflight.unwrap_or(usize::MAX),
-            pre_vote: args.is_on("prevote"),
-            check_quorum: args.is_on("checkquorum"),
+            pre_vote: args.is_flag_enabled("prevote"),
+            check_quorum: args.is_flag_enabled("checkquorum"),
             ..Config::new(NodeId(self.members.len() as u64 + 1))
         };
         let mut options = Options::default();
         options.max_election_tick = Some(u32::MAX);
-        options.step_down_on_removal = args.is_on("step-down-on-removal");
-        options.validate_conf_changes = !args.is_on("disable-conf-change-validation");
+        options.step_down_on_removal = args.is_flag_enabled("step-down-on-removal");
+        options.validate_conf_changes = !args.is_flag_enabled("disable-conf-change-validation");
         if args.value("read-only") == Some("lease-based") {
-            options.read_only = ReadOnly::Lease;
+            options.read_only = ReadConfirmationMode::Lease;
         }
         let mut member = NodeDriver::new(Node::start(config, &disk)?.with_options(options)?, disk);
-        member.is_async = args.is_on("async-storage-writes");
+        member.is_async = args.is_flag_enabled("async-storage-writes");
         member.applies_singly = args.value("max-committed-size-per-ready") == Some("1");
         self.members.push(member);
         Ok(())
@@ -167,7 +168,7 @@ impl InteractionEnv {
                 }
                 Delivery::Peer(message) => {
                     *out += &transcript::format_message(&message);
-                    self.members[member_index(id)].input(|node| node.step(message));
+                    self.members[member_index(id)].feed_node_input(|node| node.step(message));
                 }
                 Delivery::Written(_, number) => self.members[member_index(id)].on_persisted(number),
                 Delivery::Applied(_, index) => self.members[member_index(id)].on_applied(index),
@@ -212,24 +213,24 @@ impl InteractionEnv {
 fn run_node_command(
     member: &mut NodeDriver,
     verb: &str,
-    args: &Args<'_>,
+    args: &InteractionArgs<'_>,
     input: &[&str],
 ) -> Result<String, String> {
     let mut out = String::new();
     let extra = member.timeout - ELECTION_TICK;
     match (verb, &args.0[1..]) {
-        ("campaign", []) => member.input(Node::campaign),
-        ("forget-leader", []) => member.input(Node::forget_leader),
-        ("tick-heartbeat", []) => member.input(|node| node.tick(|_| extra)),
+        ("campaign", []) => member.feed_node_input(Node::campaign),
+        ("forget-leader", []) => member.feed_node_input(Node::forget_leader),
+        ("tick-heartbeat", []) => member.feed_node_input(|node| node.tick(|_| extra)),
         ("tick-election", []) => {
-            (0..ELECTION_TICK).for_each(|_| member.input(|node| node.tick(|_| extra)));
+            (0..ELECTION_TICK).for_each(|_| member.feed_node_input(|node| node.tick(|_| extra)));
         }
         ("set-randomized-election-timeout", [_]) => {
             member.timeout =
                 args.value("timeout").and_then(|t| t.parse().ok()).ok_or("no timeout")?;
         }
         ("report-unreachable", [_]) => {
-            member.input(|node| node.report_unreachable(NodeId(args.numbers()[1])));
+            member.feed_node_input(|node| node.report_unreachable(NodeId(args.numbers()[1])));
         }
         ("propose", [data]) => {
             out = propose(
@@ -237,9 +238,11 @@ fn run_node_command(
                 TestProposal { text: format!("EntryNormal {data:?}"), change: None },
             );
         }
-        ("propose-conf-change", _) => out = propose(member, conf_change(args, &input.join(" "))?),
+        ("propose-conf-change", _) => {
+            out = propose(member, parse_conf_change(args, &input.join(" "))?)
+        }
         ("compact", [_]) => {
-            member.input(|node| node.compact(args.numbers()[1]));
+            member.feed_node_input(|node| node.compact(args.numbers()[1]));
             member.disk.compact(args.numbers()[1]);
             out = member.describe_log();
         }
@@ -257,25 +260,25 @@ fn run_node_command(
 }
 
 fn propose(member: &mut NodeDriver, command: TestProposal) -> String {
-    let is_accepted = member.input(|node| node.propose(command)).is_ok();
+    let is_accepted = member.feed_node_input(|node| node.propose(command)).is_ok();
     if is_accepted { "ok" } else { "raft proposal dropped" }.to_owned()
 }
 
-fn conf_change(args: &Args<'_>, words: &str) -> Result<TestProposal, String> {
+fn parse_conf_change(args: &InteractionArgs<'_>, words: &str) -> Result<TestProposal, String> {
     let change = |word: &str| match word.split_at_checked(1).map(|(kind, id)| (kind, id.parse())) {
-        Some(("v", Ok(id))) => Ok(Change::AddVoter(NodeId(id))),
-        Some(("l", Ok(id))) => Ok(Change::AddLearner(NodeId(id))),
-        Some(("r", Ok(id))) => Ok(Change::Remove(NodeId(id))),
+        Some(("v", Ok(id))) => Ok(MembershipChange::AddVoter(NodeId(id))),
+        Some(("l", Ok(id))) => Ok(MembershipChange::AddLearner(NodeId(id))),
+        Some(("r", Ok(id))) => Ok(MembershipChange::Remove(NodeId(id))),
         _ => Err(format!("unknown change `{word}`")),
     };
     let changes = words.split_whitespace().map(change).collect::<Result<Vec<_>, _>>()?;
     let transition = match args.value("transition") {
-        None | Some("auto") => Transition::Auto,
-        Some("implicit") => Transition::Implicit,
-        Some("explicit") => Transition::Explicit,
+        None | Some("auto") => ConfChangeTransition::Auto,
+        Some("implicit") => ConfChangeTransition::Implicit,
+        Some("explicit") => ConfChangeTransition::Explicit,
         Some(other) => return Err(format!("unknown transition `{other}`")),
     };
-    let kind = if args.is_on("v1") { "EntryConfChange" } else { "EntryConfChangeV2" };
+    let kind = if args.is_flag_enabled("v1") { "EntryConfChange" } else { "EntryConfChangeV2" };
     let text = format!("{kind} {words}").trim_end().to_owned();
     Ok(TestProposal { text, change: Some(ConfChange::new(transition, changes)) })
 }

@@ -5,7 +5,7 @@
 
 use std::collections::VecDeque;
 
-use prova::raft::{Body, Entry, Index, Message, Node, NodeId, Role, Storage, Write};
+use prova::raft::{Entry, Index, Message, MessageBody, Node, NodeId, Role, Storage, Write};
 
 use super::transcript::{self, TestProposal, format_field};
 
@@ -58,7 +58,10 @@ impl NodeDriver {
     }
 
     /// Gives the node one input and stages its output.
-    pub(super) fn input<T>(&mut self, call: impl FnOnce(&mut Node<TestProposal, ()>) -> T) -> T {
+    pub(super) fn feed_node_input<T>(
+        &mut self,
+        call: impl FnOnce(&mut Node<TestProposal, ()>) -> T,
+    ) -> T {
         let result = call(&mut self.node);
         while self.node.has_ready() {
             let ready = self.node.ready();
@@ -69,9 +72,9 @@ impl NodeDriver {
             for message in ready.messages.into_iter().chain(ready.messages_after_write) {
                 let waits = matches!(
                     message.body,
-                    Body::AppendAccepted { .. }
-                        | Body::AppendRejected { .. }
-                        | Body::VoteResponse { .. }
+                    MessageBody::AppendAccepted { .. }
+                        | MessageBody::AppendRejected { .. }
+                        | MessageBody::VoteResponse { .. }
                 );
                 if waits { &mut self.work.responses } else { &mut self.messages }.push(message);
             }
@@ -101,7 +104,7 @@ impl NodeDriver {
             self.to_apply.extend((!committed.is_empty()).then(|| committed.clone()));
         } else {
             self.apply_conf_changes(&committed);
-            if let Some(number) = self.save(work, network) {
+            if let Some(number) = self.persist_disk_work(work, network) {
                 self.on_persisted(number);
             }
             // We return committed entries only once they are on disk; upstream returns them in the same
@@ -155,7 +158,7 @@ impl NodeDriver {
     }
 
     /// Persists the pending writes and returns the sequence number of the last one.
-    fn save(&mut self, work: DiskWork, network: &mut Vec<Delivery>) -> Option<u64> {
+    fn persist_disk_work(&mut self, work: DiskWork, network: &mut Vec<Delivery>) -> Option<u64> {
         work.writes.iter().for_each(|write| self.disk.save(write));
         network.extend(work.responses.into_iter().map(Delivery::Peer));
         work.writes.last().map(|write| write.number)
@@ -163,20 +166,21 @@ impl NodeDriver {
 
     fn apply_conf_changes(&mut self, entries: &[Entry<TestProposal>]) {
         for change in entries.iter().filter_map(|entry| entry.data()?.change.as_ref()) {
-            self.input(|node| node.apply_conf_change(change)).expect("a change that fits");
+            self.feed_node_input(|node| node.apply_conf_change(change))
+                .expect("a change that fits");
         }
     }
 
     pub(super) fn on_persisted(&mut self, number: u64) {
-        self.input(|node| node.persisted(number));
+        self.feed_node_input(|node| node.persisted(number));
         if let Some(index) = self.disk.snapshot().map(|snapshot| snapshot.position.index) {
-            self.input(|node| node.applied(index));
+            self.feed_node_input(|node| node.applied(index));
         }
     }
 
     /// Upstream's environment always has a snapshot of everything that is applied.
     pub(super) fn on_applied(&mut self, index: Index) {
-        let snapshot = self.input(|node| {
+        let snapshot = self.feed_node_input(|node| {
             node.applied(index);
             node.create_snapshot(index, ()).cloned()
         });
@@ -185,17 +189,17 @@ impl NodeDriver {
         }
     }
 
-    pub(super) fn append_thread(&mut self, network: &mut Vec<Delivery>) -> String {
+    pub(super) fn process_append_work(&mut self, network: &mut Vec<Delivery>) -> String {
         let Some(work) = self.to_append.pop_front() else {
             return "no append work to perform\n".to_owned();
         };
         let out = work.responses.iter().map(transcript::format_message).collect();
-        let number = self.save(work, network);
+        let number = self.persist_disk_work(work, network);
         network.extend(number.map(|number| Delivery::Written(self.node.id(), number)));
         out
     }
 
-    pub(super) fn apply_thread(&mut self, network: &mut Vec<Delivery>) -> String {
+    pub(super) fn process_apply_work(&mut self, network: &mut Vec<Delivery>) -> String {
         let Some(entries) = self.to_apply.pop_front() else {
             return "no apply work to perform\n".to_owned();
         };

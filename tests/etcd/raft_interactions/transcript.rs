@@ -1,7 +1,8 @@
 //! Formats Prova's Raft values as they appear in upstream transcripts, and selects the lines to compare.
 
 use prova::raft::{
-    Body, ConfChange, Data, Entry, Message, NodeId, Position, Progress, ProgressState, Snapshot,
+    ConfChange, Entry, LogCommand, Message, MessageBody, NodeId, Position, Progress, ProgressState,
+    Snapshot,
 };
 
 /// A proposal and its text in upstream's format.
@@ -11,7 +12,7 @@ pub(super) struct TestProposal {
     pub(super) change: Option<ConfChange>,
 }
 
-impl Data for TestProposal {
+impl LogCommand for TestProposal {
     fn size(&self) -> u64 {
         self.text.size()
     }
@@ -107,25 +108,29 @@ pub(super) fn format_message(
         _ => format!(" Entries:[\n{}]", format_entries(list)),
     };
     let (log, rest) = match body {
-        Body::Append { prev, entries, commit } => {
+        MessageBody::Append { prev, entries, commit } => {
             (*prev, format_field("Commit", *commit) + &format_list(entries))
         }
-        Body::AppendAccepted { index } => (Position { index: *index, term: 0 }, String::new()),
-        Body::AppendRejected { rejected, hint } => (
+        MessageBody::AppendAccepted { index } => {
+            (Position { index: *index, term: 0 }, String::new())
+        }
+        MessageBody::AppendRejected { rejected, hint } => (
             Position { index: *rejected, term: hint.term },
             format!(" Rejected (Hint: {})", hint.index),
         ),
-        Body::Heartbeat { commit, .. } => (none, format_field("Commit", *commit)),
-        Body::Vote { last, .. } => (*last, String::new()),
-        Body::VoteResponse { granted: false, .. } => (none, " Rejected (Hint: 0)".to_owned()),
-        Body::Snapshot(image) => (none, format!("\nSnapshot: {}", format_snapshot(image))),
-        Body::Propose { data } => (none, format!(" Entries:[0/0 {}]", data.text)),
-        Body::VoteResponse { granted: true, .. }
-        | Body::HeartbeatResponse { .. }
-        | Body::TimeoutNow
-        | Body::TransferLeader { .. }
-        | Body::ReadIndex { .. }
-        | Body::ReadIndexResponse { .. } => (none, String::new()),
+        MessageBody::Heartbeat { commit, .. } => (none, format_field("Commit", *commit)),
+        MessageBody::Vote { last, .. } => (*last, String::new()),
+        MessageBody::VoteResponse { granted: false, .. } => {
+            (none, " Rejected (Hint: 0)".to_owned())
+        }
+        MessageBody::Snapshot(image) => (none, format!("\nSnapshot: {}", format_snapshot(image))),
+        MessageBody::Propose { data } => (none, format!(" Entries:[0/0 {}]", data.text)),
+        MessageBody::VoteResponse { granted: true, .. }
+        | MessageBody::HeartbeatResponse { .. }
+        | MessageBody::TimeoutNow
+        | MessageBody::TransferLeader { .. }
+        | MessageBody::ReadIndex { .. }
+        | MessageBody::ReadIndexResponse { .. } => (none, String::new()),
     };
     format!("{from}->{to} {} Term:{term} Log:{}/{}{rest}\n", body.name(), log.term, log.index)
 }

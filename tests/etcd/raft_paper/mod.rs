@@ -6,15 +6,15 @@
 use std::collections::BTreeSet;
 
 use prova::raft::{
-    Body, Config, Index, Node, NodeId, Payload, Position, ProposalDropped, ReadContext, Role,
-    Snapshot, Storage, Term, VoteKind, VoterSet,
+    Config, Index, MessageBody, Node, NodeId, Payload, Position, ProposalDropped, ReadContext,
+    Role, Snapshot, Storage, Term, VoteKind, VoterSet,
 };
 
 mod node;
 
 use node::{
     Raft, append_request, config, drain_messages, elect, message_from, new_node, node_with_log,
-    position, responses_to, terms, vote_request, vote_response,
+    position, step_and_collect_responses, terms, vote_request, vote_response,
 };
 
 /// 5.1: a server that sees a larger term adopts it; a candidate or leader becomes a follower.
@@ -34,8 +34,10 @@ fn any_role_becomes_follower_on_a_higher_term() {
 #[test]
 fn append_entries_with_stale_term_is_ignored() {
     let (mut node, _) = node_with_log((1, 3), 5, &[5]);
-    let responses =
-        responses_to(&mut node, message_from(2, 4, append_request(position(1, 5), &[4], 1)));
+    let responses = step_and_collect_responses(
+        &mut node,
+        message_from(2, 4, append_request(position(1, 5), &[4], 1)),
+    );
     assert!(responses.is_empty());
     assert_eq!((terms(&node), node.leader(), node.commit()), (vec![5], None, 0));
 }
@@ -56,7 +58,7 @@ fn leader_sends_heartbeats_to_all_followers() {
     let messages = drain_messages(&mut node);
     let recipients: Vec<u64> = messages.iter().map(|message| message.to.0).collect();
     assert_eq!(recipients, [2, 3]);
-    assert!(messages.iter().all(|message| matches!(message.body, Body::Heartbeat { .. })));
+    assert!(messages.iter().all(|message| matches!(message.body, MessageBody::Heartbeat { .. })));
 }
 
 /// 5.2: a follower that receives nothing for an election timeout starts an election: it increments its term,
@@ -79,7 +81,7 @@ fn heartbeat_resets_the_election_timeout() {
     let mut node = new_node(1, 3);
     for _ in 0..10 {
         (0..9).for_each(|_| node.tick(|_| 0));
-        node.step(message_from(2, 1, Body::Heartbeat { commit: 0, context: None }));
+        node.step(message_from(2, 1, MessageBody::Heartbeat { commit: 0, context: None }));
     }
     assert_eq!((node.role(), node.term()), (Role::Follower, 1));
 }
@@ -115,15 +117,15 @@ fn candidate_wins_only_with_a_majority() {
 fn one_vote_per_term() {
     let mut node = new_node(1, 3);
     let request = |candidate, term| message_from(candidate, term, vote_request(position(0, 0)));
-    assert_eq!(responses_to(&mut node, request(2, 1)), [vote_response(true)]);
-    assert_eq!(responses_to(&mut node, request(3, 1)), [vote_response(false)]);
+    assert_eq!(step_and_collect_responses(&mut node, request(2, 1)), [vote_response(true)]);
+    assert_eq!(step_and_collect_responses(&mut node, request(3, 1)), [vote_response(false)]);
     assert_eq!(
-        responses_to(&mut node, request(2, 1)),
+        step_and_collect_responses(&mut node, request(2, 1)),
         [vote_response(true)],
         "the same answer to the same question"
     );
     assert_eq!(
-        responses_to(&mut node, request(3, 2)),
+        step_and_collect_responses(&mut node, request(3, 2)),
         [vote_response(true)],
         "a new term, a new vote"
     );
@@ -207,12 +209,12 @@ fn leader_appends_proposal_and_replicates_it_to_followers() {
     let mut node = new_node(1, 3);
     elect(&mut node);
     for other in [2, 3] {
-        node.step(message_from(other, 1, Body::AppendAccepted { index: 1 }));
+        node.step(message_from(other, 1, MessageBody::AppendAccepted { index: 1 }));
     }
     drain_messages(&mut node);
     assert!(node.propose(42).is_ok());
     for message in drain_messages(&mut node) {
-        let Body::Append { prev, entries, commit } = message.body else {
+        let MessageBody::Append { prev, entries, commit } = message.body else {
             panic!("only appends are due")
         };
         assert_eq!((prev, commit), (position(1, 1), 1));
@@ -229,8 +231,9 @@ fn current_term_entry_is_committed_by_a_majority() {
     for (count, acks, committed) in rows {
         let mut node = new_node(1, count);
         elect(&mut node);
-        (2..2 + acks)
-            .for_each(|id| node.step(message_from(id, 1, Body::AppendAccepted { index: 1 })));
+        (2..2 + acks).for_each(|id| {
+            node.step(message_from(id, 1, MessageBody::AppendAccepted { index: 1 }))
+        });
         assert_eq!(node.commit() == 1, committed, "{count} {acks}");
     }
 }
@@ -245,7 +248,7 @@ fn leader_counts_itself_only_for_persisted_entries() {
     node.step(message_from(2, 1, vote_response(true)));
     let ready = node.ready();
     assert_eq!(ready.messages.len(), 2, "the appends do not wait for the own disk");
-    node.step(message_from(2, 1, Body::AppendAccepted { index: 1 }));
+    node.step(message_from(2, 1, MessageBody::AppendAccepted { index: 1 }));
     assert_eq!(node.commit(), 0, "one of three disks");
     node.persisted(ready.number);
     assert_eq!(node.commit(), 1);
@@ -256,7 +259,7 @@ fn leader_counts_itself_only_for_persisted_entries() {
 fn commit_includes_all_preceding_entries() {
     let (mut node, _) = node_with_log((1, 3), 2, &[1, 2]);
     elect(&mut node);
-    node.step(message_from(2, 3, Body::AppendAccepted { index: 3 }));
+    node.step(message_from(2, 3, MessageBody::AppendAccepted { index: 3 }));
     assert_eq!(node.commit(), 3);
 }
 
@@ -282,8 +285,11 @@ fn append_is_rejected_without_a_matching_previous_entry() {
         (position(2, 1), position(1, 1)),
     ] {
         let (mut node, _) = node_with_log((1, 3), 3, &[1, 2]);
-        let responses = responses_to(&mut node, message_from(2, 3, append_request(prev, &[3], 0)));
-        assert_eq!(responses, [Body::AppendRejected { rejected: prev.index, hint }]);
+        let responses = step_and_collect_responses(
+            &mut node,
+            message_from(2, 3, append_request(prev, &[3], 0)),
+        );
+        assert_eq!(responses, [MessageBody::AppendRejected { rejected: prev.index, hint }]);
         assert_eq!(terms(&node), [1, 2]);
     }
 }
@@ -327,10 +333,15 @@ fn figure_7_follower_logs_converge_to_the_leader_log() {
 #[test]
 fn a_reordered_append_does_not_shorten_the_log() {
     let mut node = new_node(1, 3);
-    responses_to(&mut node, message_from(2, 1, append_request(position(0, 0), &[1, 1, 1], 0)));
-    let responses =
-        responses_to(&mut node, message_from(2, 1, append_request(position(0, 0), &[1], 0)));
-    assert_eq!(responses, [Body::AppendAccepted { index: 1 }]);
+    step_and_collect_responses(
+        &mut node,
+        message_from(2, 1, append_request(position(0, 0), &[1, 1, 1], 0)),
+    );
+    let responses = step_and_collect_responses(
+        &mut node,
+        message_from(2, 1, append_request(position(0, 0), &[1], 0)),
+    );
+    assert_eq!(responses, [MessageBody::AppendAccepted { index: 1 }]);
     assert_eq!(terms(&node), [1, 1, 1]);
 }
 
@@ -339,7 +350,10 @@ fn a_reordered_append_does_not_shorten_the_log() {
 #[test]
 fn commit_index_is_capped_at_the_last_matched_entry() {
     let (mut node, _) = node_with_log((1, 3), 2, &[1, 1, 1]);
-    responses_to(&mut node, message_from(2, 2, append_request(position(1, 1), &[], 3)));
+    step_and_collect_responses(
+        &mut node,
+        message_from(2, 2, append_request(position(1, 1), &[], 3)),
+    );
     assert_eq!(node.commit(), 1, "2 and 3 may be a deposed leader's");
 }
 
@@ -358,7 +372,8 @@ fn a_vote_needs_a_log_at_least_as_up_to_date() {
     ];
     for (log, last, granted) in rows {
         let (mut node, _) = node_with_log((1, 3), 3, log);
-        let responses = responses_to(&mut node, message_from(2, 4, vote_request(last)));
+        let responses =
+            step_and_collect_responses(&mut node, message_from(2, 4, vote_request(last)));
         assert_eq!(responses, [vote_response(granted)], "{log:?} {last:?}");
     }
 }
@@ -368,9 +383,9 @@ fn a_vote_needs_a_log_at_least_as_up_to_date() {
 fn figure_8_old_term_entry_commits_only_with_a_current_term_entry() {
     let (mut node, _) = node_with_log((1, 3), 4, &[1, 2]);
     elect(&mut node);
-    node.step(message_from(2, 5, Body::AppendAccepted { index: 2 }));
+    node.step(message_from(2, 5, MessageBody::AppendAccepted { index: 2 }));
     assert_eq!(node.commit(), 0, "a majority has 2t2, and yet");
-    node.step(message_from(2, 5, Body::AppendAccepted { index: 3 }));
+    node.step(message_from(2, 5, MessageBody::AppendAccepted { index: 3 }));
     assert_eq!(node.commit(), 3);
 }
 
@@ -379,9 +394,9 @@ fn figure_8_old_term_entry_commits_only_with_a_current_term_entry() {
 fn messages_are_idempotent() {
     let mut node = new_node(1, 3);
     let message = message_from(2, 1, append_request(position(0, 0), &[1, 1], 0));
-    let first = responses_to(&mut node, message.clone());
+    let first = step_and_collect_responses(&mut node, message.clone());
     let before = (terms(&node), node.commit());
-    let second = responses_to(&mut node, message);
+    let second = step_and_collect_responses(&mut node, message);
     assert_eq!((first, before), (second, (terms(&node), node.commit())));
 }
 
@@ -398,7 +413,10 @@ fn vote_and_log_survive_a_restart() {
         (2, Some(NodeId(2)), vec![1])
     );
     assert_eq!(
-        responses_to(&mut restarted, message_from(3, 2, vote_request(position(1, 1)))),
+        step_and_collect_responses(
+            &mut restarted,
+            message_from(3, 2, vote_request(position(1, 1)))
+        ),
         [vote_response(false)]
     );
 }
@@ -411,11 +429,14 @@ fn follower_with_an_active_leader_ignores_vote_requests() {
     node.step(message_from(2, 1, append_request(position(0, 0), &[], 0)));
     drain_messages(&mut node);
     (0..9).for_each(|_| node.tick(|_| 5));
-    assert!(responses_to(&mut node, message_from(3, 9, vote_request(position(9, 9)))).is_empty());
+    assert!(
+        step_and_collect_responses(&mut node, message_from(3, 9, vote_request(position(9, 9))))
+            .is_empty()
+    );
     assert_eq!(node.term(), 1, "not even the term is adopted");
     node.tick(|_| 5);
     assert_eq!(
-        responses_to(&mut node, message_from(3, 9, vote_request(position(9, 9)))),
+        step_and_collect_responses(&mut node, message_from(3, 9, vote_request(position(9, 9)))),
         [vote_response(true)]
     );
 }
@@ -424,18 +445,18 @@ fn follower_with_an_active_leader_ignores_vote_requests() {
 #[test]
 fn snapshot_replaces_a_conflicting_log_and_stale_snapshot_is_ignored() {
     let snapshot = |index, term| {
-        Body::Snapshot(Snapshot {
+        MessageBody::Snapshot(Snapshot {
             position: position(index, term),
             voters: VoterSet::new((1..=3).map(NodeId)),
             data: (),
         })
     };
     let (mut node, _) = node_with_log((1, 3), 2, &[1, 1, 1]);
-    let responses = responses_to(&mut node, message_from(2, 3, snapshot(5, 2)));
-    assert_eq!(responses, [Body::AppendAccepted { index: 5 }]);
+    let responses = step_and_collect_responses(&mut node, message_from(2, 3, snapshot(5, 2)));
+    assert_eq!(responses, [MessageBody::AppendAccepted { index: 5 }]);
     assert_eq!((terms(&node), node.commit(), node.last()), (vec![], 5, position(5, 2)));
-    let responses = responses_to(&mut node, message_from(2, 3, snapshot(4, 2)));
-    assert_eq!(responses, [Body::AppendAccepted { index: 5 }], "an old snapshot is ignored");
+    let responses = step_and_collect_responses(&mut node, message_from(2, 3, snapshot(4, 2)));
+    assert_eq!(responses, [MessageBody::AppendAccepted { index: 5 }], "an old snapshot is ignored");
 }
 
 /// Section 7: if a follower's log already contains the snapshot's last entry, the follower keeps the entries
@@ -445,7 +466,7 @@ fn snapshot_matching_log_prefix_preserves_later_entries() {
     let (mut node, _) = node_with_log((1, 3), 2, &[1, 1, 2]);
     let voters = VoterSet::new((1..=3).map(NodeId));
     let snapshot = Snapshot { position: position(2, 1), voters, data: () };
-    responses_to(&mut node, message_from(2, 2, Body::Snapshot(snapshot)));
+    step_and_collect_responses(&mut node, message_from(2, 2, MessageBody::Snapshot(snapshot)));
     assert_eq!((terms(&node), node.commit()), (vec![1, 1, 2], 2));
 }
 
@@ -465,11 +486,13 @@ fn read_index_waits_for_a_current_term_commit_and_a_quorum() {
     let mut node = new_node(1, 3);
     elect(&mut node);
     assert_eq!(node.read_index(ReadContext(7)), Ok(()));
-    assert!(!drain_messages(&mut node).iter().any(|m| matches!(m.body, Body::Heartbeat { .. })));
-    node.step(message_from(2, 1, Body::AppendAccepted { index: 1 }));
+    assert!(
+        !drain_messages(&mut node).iter().any(|m| matches!(m.body, MessageBody::Heartbeat { .. }))
+    );
+    node.step(message_from(2, 1, MessageBody::AppendAccepted { index: 1 }));
     let ready = node.ready();
     assert!(ready.reads.is_empty(), "leadership is not proved yet");
-    node.step(message_from(3, 1, Body::HeartbeatResponse { context: Some(ReadContext(1)) }));
+    node.step(message_from(3, 1, MessageBody::HeartbeatResponse { context: Some(ReadContext(1)) }));
     let reads = node.ready().reads;
     assert_eq!(reads.iter().map(|read| (read.context.0, read.index)).collect::<Vec<_>>(), [(7, 1)]);
 }
@@ -507,7 +530,7 @@ fn pre_vote_does_not_increment_the_term() {
     assert_eq!((node.role(), node.term(), node.vote()), (Role::PreCandidate, 0, None));
     let requests = drain_messages(&mut node);
     assert!(requests.iter().all(|m| m.term == 1 && m.body.name() == "MsgPreVote"));
-    let yes = Body::VoteResponse { kind: VoteKind::PreVote, granted: true };
+    let yes = MessageBody::VoteResponse { kind: VoteKind::PreVote, granted: true };
     node.step(message_from(2, 1, yes));
     assert_eq!((node.role(), node.term()), (Role::Candidate, 1));
 }

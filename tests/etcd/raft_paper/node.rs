@@ -1,8 +1,8 @@
 //! Helpers for driving a single Raft node.
 
 use prova::raft::{
-    Body, Config, Entries, Entry, HardState, Index, Message, Node, NodeId, Payload, Position, Role,
-    Storage, Term, VoteKind, VoterSet, Write,
+    Config, Entries, Entry, HardState, Index, Message, MessageBody, Node, NodeId, Payload,
+    Position, Role, Storage, Term, VoteKind, VoterSet, Write,
 };
 
 pub(crate) type Raft = Node<u64, ()>;
@@ -38,22 +38,26 @@ pub(crate) fn position(index: Index, term: Term) -> Position {
     Position { index, term }
 }
 
-pub(crate) fn message_from(sender: u64, term: Term, body: Body<u64, ()>) -> Packet {
+pub(crate) fn message_from(sender: u64, term: Term, body: MessageBody<u64, ()>) -> Packet {
     Message { from: NodeId(sender), to: NodeId(1), term, body }
 }
 
-pub(crate) fn append_request(prev: Position, terms: &[Term], commit: Index) -> Body<u64, ()> {
+pub(crate) fn append_request(
+    prev: Position,
+    terms: &[Term],
+    commit: Index,
+) -> MessageBody<u64, ()> {
     let entries: Entries<u64> =
         (prev.index + 1..).zip(terms).map(|(index, term)| entry(index, *term)).collect();
-    Body::Append { prev, entries, commit }
+    MessageBody::Append { prev, entries, commit }
 }
 
-pub(crate) fn vote_request(last: Position) -> Body<u64, ()> {
-    Body::Vote { kind: VoteKind::Vote, last, transfer: false }
+pub(crate) fn vote_request(last: Position) -> MessageBody<u64, ()> {
+    MessageBody::Vote { kind: VoteKind::Vote, last, transfer: false }
 }
 
-pub(crate) fn vote_response(granted: bool) -> Body<u64, ()> {
-    Body::VoteResponse { kind: VoteKind::Vote, granted }
+pub(crate) fn vote_response(granted: bool) -> MessageBody<u64, ()> {
+    MessageBody::VoteResponse { kind: VoteKind::Vote, granted }
 }
 
 /// Returns all outgoing messages, persisting writes immediately.
@@ -73,7 +77,10 @@ pub(crate) fn drain_messages(node: &mut Raft) -> Vec<Packet> {
     messages
 }
 
-pub(crate) fn responses_to(node: &mut Raft, message: Packet) -> Vec<Body<u64, ()>> {
+pub(crate) fn step_and_collect_responses(
+    node: &mut Raft,
+    message: Packet,
+) -> Vec<MessageBody<u64, ()>> {
     node.step(message);
     drain_messages(node).into_iter().map(|message| message.body).collect()
 }

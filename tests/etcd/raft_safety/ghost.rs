@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use prova::raft::{Entry, Fact, Index, NodeId, Ready, Role, Storage, Term};
+use prova::raft::{Entry, Index, NodeId, NodeStateChange, Ready, Role, Storage, Term};
 
 use super::{HashState, RaftCluster, TestCommand, member_index};
 
@@ -48,19 +48,21 @@ impl RaftCluster {
     fn check_facts(&mut self, slot: usize, ready: &Ready<TestCommand, HashState>) {
         for fact in &ready.facts {
             match *fact {
-                Fact::BecameRole { role, term } => {
+                NodeStateChange::BecameRole { role, term } => {
                     self.members[slot].role = role;
                     if role == Role::Leader {
                         self.check_leader(slot, term);
                     }
                 }
-                Fact::Truncated { .. } | Fact::Restored { .. } => {
+                NodeStateChange::Truncated { .. } | NodeStateChange::Restored { .. } => {
                     let leads = self.members[slot].role == Role::Leader;
                     assert!(!leads, "2 a leader only appends to its log");
                 }
-                Fact::Appended { first, last, .. } => self.check_appended(slot, first, last),
-                Fact::Committed { to } => self.check_committed(slot, to),
-                Fact::LeaderChanged { .. } | Fact::Voted { .. } => {}
+                NodeStateChange::Appended { first, last, .. } => {
+                    self.check_appended(slot, first, last)
+                }
+                NodeStateChange::Committed { to } => self.check_committed(slot, to),
+                NodeStateChange::LeaderChanged { .. } | NodeStateChange::Voted { .. } => {}
             }
         }
     }

@@ -1,14 +1,14 @@
 //! Tests that lease reads need no heartbeat round, are safe while clocks agree, and can be stale if the
 //! leader is paused.
 
-use prova::raft::ReadOnly;
+use prova::raft::ReadConfirmationMode;
 
 use super::*;
 
 /// Creates a cluster in which member 1 is the leader and holds a read lease.
 fn cluster_with_lease() -> RaftCluster {
     let mut options = Options::default();
-    options.read_only = ReadOnly::Lease;
+    options.read_only = ReadConfirmationMode::Lease;
     let mut cluster = RaftCluster::with_options((3, 3), Config::new(NodeId(1)), options);
     cluster.with_node(0, Node::campaign);
     cluster.run_rounds(10);
@@ -20,7 +20,7 @@ fn cluster_with_lease() -> RaftCluster {
 #[test]
 fn leader_with_a_lease_serves_reads_locally() {
     let mut cluster = cluster_with_lease();
-    cluster.read(0);
+    cluster.start_tracked_read(0);
     assert_eq!((cluster.checker.answered, cluster.network.len()), (1, 0));
 }
 
@@ -31,7 +31,7 @@ fn read_lease_expires_before_election_timeout() {
     cluster.tick(0, 8, 0);
     assert!(cluster.node(0).holds_read_lease());
     cluster.tick(0, 1, 0);
-    cluster.read(0);
+    cluster.start_tracked_read(0);
     assert_eq!((cluster.node(0).role(), cluster.checker.answered), (Role::Leader, 0));
 }
 
@@ -62,7 +62,7 @@ fn paused_leader_serves_a_stale_read() {
     cluster.tick(2, 10, 9);
     cluster.tick(1, 10, 0);
     cluster.run_rounds(10);
-    cluster.read(0);
+    cluster.start_tracked_read(0);
 }
 
 proptest! {
@@ -78,7 +78,7 @@ proptest! {
             }
             for index in 0..3 {
                 cluster.tick(index, 1, u32::from(arg >> index));
-                cluster.read(index);
+                cluster.start_tracked_read(index);
             }
             cluster.run_rounds(usize::from(target % 3));
         }

@@ -1,6 +1,6 @@
 //! Membership change commands for the test cluster, and their tests.
 
-use prova::raft::{Change, ConfChange, ProposalDropped, Transition};
+use prova::raft::{ConfChange, ConfChangeTransition, MembershipChange, ProposalDropped};
 
 use super::*;
 
@@ -8,18 +8,24 @@ use super::*;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum TestCommand {
     Put(u64),
-    Members(Transition, [Option<Change>; 3]),
+    Members(ConfChangeTransition, [Option<MembershipChange>; 3]),
 }
 
-const LEAVE: TestCommand = TestCommand::Members(Transition::Auto, [None; 3]);
+const LEAVE: TestCommand = TestCommand::Members(ConfChangeTransition::Auto, [None; 3]);
 
 impl TestCommand {
-    pub(super) fn members(transition: Transition, changes: &[Change]) -> Self {
+    pub(super) fn membership_change(
+        transition: ConfChangeTransition,
+        changes: &[MembershipChange],
+    ) -> Self {
         Self::Members(transition, [0, 1, 2].map(|index| changes.get(index).copied()))
     }
 
-    pub(super) fn add(id: u64) -> Self {
-        Self::members(Transition::Auto, &[Change::AddVoter(NodeId(id))])
+    pub(super) fn add_voter(id: u64) -> Self {
+        Self::membership_change(
+            ConfChangeTransition::Auto,
+            &[MembershipChange::AddVoter(NodeId(id))],
+        )
     }
 
     pub(super) fn number(&self) -> u64 {
@@ -32,7 +38,7 @@ impl TestCommand {
     }
 }
 
-impl Data for TestCommand {
+impl LogCommand for TestCommand {
     fn size(&self) -> u64 {
         8
     }
@@ -59,15 +65,21 @@ impl RaftCluster {
         }
         let change = |bits: u8| {
             let id = NodeId(u64::from(bits % 5) + 1);
-            [Change::AddVoter, Change::AddVoter, Change::AddLearner, Change::Remove]
-                [usize::from(bits / 5 % 4)](id)
+            [
+                MembershipChange::AddVoter,
+                MembershipChange::AddVoter,
+                MembershipChange::AddLearner,
+                MembershipChange::Remove,
+            ][usize::from(bits / 5 % 4)](id)
         };
         let changes = [arg, target, (arg / 3) ^ target].map(change);
         let command = match verb % 32 {
-            11 | 12 => TestCommand::members(Transition::Auto, &changes[..1]),
-            13 => TestCommand::members(Transition::Auto, &changes),
-            14 if verb < 192 => TestCommand::members(Transition::Implicit, &changes[..1]),
-            14 => TestCommand::members(Transition::Explicit, &changes[..2]),
+            11 | 12 => TestCommand::membership_change(ConfChangeTransition::Auto, &changes[..1]),
+            13 => TestCommand::membership_change(ConfChangeTransition::Auto, &changes),
+            14 if verb < 192 => {
+                TestCommand::membership_change(ConfChangeTransition::Implicit, &changes[..1])
+            }
+            14 => TestCommand::membership_change(ConfChangeTransition::Explicit, &changes[..2]),
             _ => LEAVE,
         };
         for index in 0..self.members.len() {
@@ -106,16 +118,19 @@ impl RaftCluster {
     }
 }
 
-fn add_two_remove_one(transition: Transition) -> TestCommand {
-    let changes =
-        [Change::AddVoter(NodeId(4)), Change::AddVoter(NodeId(5)), Change::Remove(NodeId(3))];
-    TestCommand::members(transition, &changes)
+fn add_two_remove_one(transition: ConfChangeTransition) -> TestCommand {
+    let changes = [
+        MembershipChange::AddVoter(NodeId(4)),
+        MembershipChange::AddVoter(NodeId(5)),
+        MembershipChange::Remove(NodeId(3)),
+    ];
+    TestCommand::membership_change(transition, &changes)
 }
 
 #[test]
 fn leader_exits_joint_consensus_automatically_with_auto_transition() {
     let mut cluster = RaftCluster::with_leader((3, 5), Options::default());
-    cluster.submit(0, add_two_remove_one(Transition::Auto));
+    cluster.submit(0, add_two_remove_one(ConfChangeTransition::Auto));
     cluster.run_rounds(16);
     for index in [0, 1, 3, 4] {
         assert_eq!(*cluster.node(index).voters(), VoterSet::new([1, 2, 4, 5].map(NodeId)));
@@ -126,12 +141,12 @@ fn leader_exits_joint_consensus_automatically_with_auto_transition() {
 fn joint_configuration_needs_both_majorities_to_commit_read_and_elect() {
     for half in [&[1, 4, 5][..], &[1, 3]] {
         let mut cluster = RaftCluster::with_leader((3, 5), Options::default());
-        cluster.submit(0, add_two_remove_one(Transition::Explicit));
+        cluster.submit(0, add_two_remove_one(ConfChangeTransition::Explicit));
         cluster.run_rounds(16);
         assert_eq!(cluster.node(4).voters().outgoing(), [1, 2, 3].map(NodeId));
         let commit = cluster.node(0).commit();
         cluster.propose(0);
-        cluster.read(0);
+        cluster.start_tracked_read(0);
         cluster.run_among(half, 6);
         assert_eq!((cluster.node(0).commit(), cluster.checker.answered), (commit, 0));
         cluster.crash(0, 0);
@@ -141,7 +156,7 @@ fn joint_configuration_needs_both_majorities_to_commit_read_and_elect() {
         assert_eq!(cluster.node(0).role(), Role::Candidate);
         cluster.with_node(0, Node::campaign);
         cluster.run_among(&[1, 3, 4, 5], 10);
-        cluster.read(0);
+        cluster.start_tracked_read(0);
         cluster.run_among(&[1, 3, 4, 5], 2);
         assert_eq!((cluster.node(0).commit(), cluster.checker.answered), (commit + 2, 1));
     }
@@ -152,7 +167,7 @@ fn leader_steps_down_without_both_joint_majorities() {
     let mut cluster = RaftCluster::with_options((3, 5), Config::new(NodeId(1)), Options::default());
     cluster.with_node(0, Node::campaign);
     cluster.run_rounds(10);
-    cluster.submit(0, add_two_remove_one(Transition::Explicit));
+    cluster.submit(0, add_two_remove_one(ConfChangeTransition::Explicit));
     cluster.run_rounds(16);
     for _ in 0..20 {
         cluster.tick(0, 1, 0);
@@ -164,7 +179,7 @@ fn leader_steps_down_without_both_joint_majorities() {
 #[test]
 fn a_member_with_an_unapplied_change_does_not_campaign() {
     let mut cluster = RaftCluster::with_leader((3, 4), Options::default());
-    cluster.submit(0, TestCommand::add(4));
+    cluster.submit(0, TestCommand::add_voter(4));
     cluster.run_rounds(10);
     let mut node = Node::start(Config::new(NodeId(2)), &cluster.members[1].disk).expect("a disk");
     node.campaign();
@@ -183,7 +198,7 @@ fn new_leader_rejects_conf_changes_until_its_log_is_applied() {
     cluster.with_node(1, Node::campaign);
     cluster.run_among(&[2, 3], 3);
     assert_eq!(cluster.node(1).pending_conf_index(), Some(2));
-    cluster.submit(1, TestCommand::add(4));
+    cluster.submit(1, TestCommand::add_voter(4));
     assert_eq!(cluster.node(1).entry(4).map(|entry| &entry.payload), Some(&Payload::Empty));
 }
 
@@ -193,7 +208,13 @@ fn removed_leader_drops_proposals_and_steps_down_if_configured() {
         let mut options = Options::default();
         options.step_down_on_removal = steps_down;
         let mut cluster = RaftCluster::with_leader((3, 3), options);
-        cluster.submit(0, TestCommand::members(Transition::Auto, &[Change::Remove(NodeId(1))]));
+        cluster.submit(
+            0,
+            TestCommand::membership_change(
+                ConfChangeTransition::Auto,
+                &[MembershipChange::Remove(NodeId(1))],
+            ),
+        );
         cluster.run_rounds(6);
         let mut node = cluster.node(0).clone();
         assert_eq!(node.role(), role);
@@ -204,7 +225,13 @@ fn removed_leader_drops_proposals_and_steps_down_if_configured() {
 #[test]
 fn leadership_is_not_transferred_to_a_learner() {
     let mut cluster = RaftCluster::with_leader((3, 4), Options::default());
-    cluster.submit(0, TestCommand::members(Transition::Auto, &[Change::AddLearner(NodeId(4))]));
+    cluster.submit(
+        0,
+        TestCommand::membership_change(
+            ConfChangeTransition::Auto,
+            &[MembershipChange::AddLearner(NodeId(4))],
+        ),
+    );
     cluster.run_rounds(12);
     cluster.with_node(0, |node| node.transfer_leader(NodeId(4)));
     assert_eq!((cluster.node(0).progress().len(), cluster.node(0).transferee()), (4, None));
@@ -213,7 +240,7 @@ fn leadership_is_not_transferred_to_a_learner() {
 #[test]
 fn forwarded_read_is_answered_to_the_original_requester() {
     let mut cluster = RaftCluster::with_leader((3, 3), Options::default());
-    cluster.read(2);
+    cluster.start_tracked_read(2);
     cluster.network[0].to = NodeId(2);
     cluster.run_rounds(4);
     let answer = cluster.network.last().expect("an answer");
@@ -240,9 +267,15 @@ fn election_timeouts_span_the_configured_range() {
 #[test]
 fn late_response_from_a_removed_member_does_not_depose_the_leader() {
     let mut cluster = RaftCluster::with_leader((3, 3), Options::default());
-    cluster.submit(0, TestCommand::members(Transition::Auto, &[Change::Remove(NodeId(3))]));
+    cluster.submit(
+        0,
+        TestCommand::membership_change(
+            ConfChangeTransition::Auto,
+            &[MembershipChange::Remove(NodeId(3))],
+        ),
+    );
     cluster.run_rounds(6);
-    let body = Body::AppendAccepted { index: 0 };
+    let body = MessageBody::AppendAccepted { index: 0 };
     cluster.deliver(Message { from: NodeId(3), to: NodeId(1), term: 9, body });
     assert_eq!(cluster.node(0).role(), Role::Leader);
 }

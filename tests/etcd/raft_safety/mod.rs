@@ -8,8 +8,8 @@ use std::collections::VecDeque;
 
 use proptest::prelude::*;
 use prova::raft::{
-    Body, Bug, Config, Data, Entry, Index, Message, Node, NodeId, Options, Payload, ReadContext,
-    Role, Storage, VoteKind, VoterSet, Write,
+    Config, Entry, Index, InjectedRaftBug, LogCommand, Message, MessageBody, Node, NodeId, Options,
+    Payload, ReadContext, Role, Storage, VoteKind, VoterSet, Write,
 };
 
 mod bugs;
@@ -183,7 +183,8 @@ impl RaftCluster {
 
     fn send(&mut self, index: usize, messages: Vec<Packet>) {
         for message in messages {
-            if let Body::VoteResponse { kind: VoteKind::Vote, granted: true } = message.body {
+            if let MessageBody::VoteResponse { kind: VoteKind::Vote, granted: true } = message.body
+            {
                 self.checker.record_vote(message.from, message.term, message.to);
             }
             if self.members[index].isolated || self.members[member_index(message.to)].isolated {
@@ -202,7 +203,7 @@ impl RaftCluster {
 
     /// Reports to the sender whether a snapshot was delivered, as etcd's transport does.
     fn report_snapshot_status(&mut self, message: &Packet, delivered: bool) {
-        if let (Body::Snapshot(_), Some(node)) =
+        if let (MessageBody::Snapshot(_), Some(node)) =
             (&message.body, &mut self.members[member_index(message.from)].node)
         {
             node.report_snapshot(message.to, delivered);
@@ -247,7 +248,7 @@ impl RaftCluster {
         }
     }
 
-    fn read(&mut self, index: usize) {
+    fn start_tracked_read(&mut self, index: usize) {
         self.next += 1;
         let context = self.next;
         let min_index = self.checker.committed.keys().next_back().copied().unwrap_or(0);
@@ -331,7 +332,7 @@ impl RaftCluster {
             21 => self.members[index].isolated = true,
             22 | 23 => self.members.iter_mut().for_each(|member| member.isolated = false),
             24 => self.compact(index, Index::from(arg % 3)),
-            25 if arg % 2 == 0 => self.read(index),
+            25 if arg % 2 == 0 => self.start_tracked_read(index),
             25 => self.repeat_read(index, arg / 2),
             26 => self.with_node(index, |node| node.transfer_leader(NodeId(other as u64 + 1))),
             27..=30 => self.run_rounds_masked(target, arg >> 3, usize::from(arg % 4)),
@@ -403,7 +404,7 @@ impl RaftCluster {
                 self.propose(leader);
                 let goal = self.members[leader].node.as_ref().map_or(0, |n| n.last().index);
                 self.run_rounds(6);
-                if self.converged(leader, goal) {
+                if self.has_converged(leader, goal) {
                     return;
                 }
                 // Take a new snapshot, because a member cannot use one that was taken before it was added.
@@ -417,7 +418,7 @@ impl RaftCluster {
         panic!("16 no leader and no convergence after the faults stopped: {states:#?}");
     }
 
-    fn converged(&self, leader: usize, goal: Index) -> bool {
+    fn has_converged(&self, leader: usize, goal: Index) -> bool {
         let state = self.members[leader].state;
         let members = self.node(leader).voters().everybody();
         state.index >= goal

@@ -83,7 +83,7 @@ fn single_member_delays_reads_until_its_commit_index_is_known() {
     cluster.persist(0);
     assert_eq!(cluster.members[0].role, Role::Leader);
     assert!(cluster.checker.committed.contains_key(&(cluster.members[0].commit + 1)));
-    cluster.read(0);
+    cluster.start_tracked_read(0);
     cluster.heal();
 }
 

@@ -9,10 +9,10 @@ fn cluster_with_delayed_ack() -> (RaftCluster, Packet) {
     let mut cluster = RaftCluster::new(3, config);
     cluster.tick(0, 10, 0);
     cluster.run_rounds(6);
-    cluster.read(0);
+    cluster.start_tracked_read(0);
     cluster.run_rounds(1);
     let late = cluster.network.remove(0);
-    assert!(matches!(late.body, Body::HeartbeatResponse { context: Some(_) }), "{late:?}");
+    assert!(matches!(late.body, MessageBody::HeartbeatResponse { context: Some(_) }), "{late:?}");
     cluster.run_rounds(2);
     (cluster, late)
 }
@@ -32,7 +32,7 @@ fn depose_first_member(cluster: &mut RaftCluster) {
 fn delayed_ack_does_not_confirm_a_new_read_when_a_context_is_reused() {
     let (mut cluster, late) = cluster_with_delayed_ack();
     depose_first_member(&mut cluster);
-    cluster.read(0);
+    cluster.start_tracked_read(0);
     cluster.repeat_read(0, 1);
     // The checker fails the test if the new read is answered with the old commit index.
     cluster.deliver(late);
@@ -49,7 +49,7 @@ proptest! {
         depose_first_member(&mut cluster);
         for (verb, back) in script {
             match verb {
-                0 => cluster.read(0),
+                0 => cluster.start_tracked_read(0),
                 1 => cluster.repeat_read(0, back),
                 _ => cluster.deliver(late.clone()),
             }

@@ -12,12 +12,12 @@ use prova::kernel::SimTime;
 use prova::wire::etcd::{
     CompactRequest, Compare, CompareOp, CompareTarget, DeleteRangeRequest, EtcdRequest, Event,
     KeyRange, KeyValue, Mutation, PutRequest, RangeFilter, RangeRequest, RequestOp, Revision,
-    SortOrder, SortTarget, TxnRequest, WatchCreate,
+    SortOrder, SortTarget, TxnRequest, WatchCreateRequest,
 };
 
 mod model;
 
-use model::{Pairs, StoreModel};
+use model::{KeyValueMap, StoreModel};
 
 /// One step of a random history.
 #[derive(Debug, Clone)]
@@ -87,7 +87,7 @@ fn txn_strategy() -> impl Strategy<Value = TxnRequest> {
         })
 }
 
-fn step() -> impl Strategy<Value = HistoryStep> {
+fn history_step_strategy() -> impl Strategy<Value = HistoryStep> {
     prop_oneof![
         6 => put_strategy().prop_map(|put| HistoryStep::Change(Mutation::Put(Arc::new(put)))),
         3 => key_range_strategy().prop_map(|range| {
@@ -100,7 +100,7 @@ fn step() -> impl Strategy<Value = HistoryStep> {
     ]
 }
 
-fn read() -> impl Strategy<Value = RangeRequest> {
+fn range_request_strategy() -> impl Strategy<Value = RangeRequest> {
     let order = prop_oneof![
         prop::sample::select(vec![
             (SortOrder::Ascend, SortTarget::Key),
@@ -149,7 +149,7 @@ fn run_history(
     watches.create(
         &store,
         0_u8,
-        WatchCreate { prev_kv: true, ..WatchCreate::new(KeyRange::all()) },
+        WatchCreateRequest { prev_kv: true, ..WatchCreateRequest::new(KeyRange::all()) },
     );
     let mut live = Vec::new();
     for step in steps {
@@ -170,7 +170,7 @@ fn run_history(
 }
 
 /// Applies watch events to the given key-value pairs, one revision at a time.
-fn replay(mut pairs: Pairs, events: &[Event]) -> BTreeMap<Revision, Pairs> {
+fn replay(mut pairs: KeyValueMap, events: &[Event]) -> BTreeMap<Revision, KeyValueMap> {
     let mut states = BTreeMap::new();
     for event in events {
         let kv = &event.kv;
@@ -189,7 +189,7 @@ proptest! {
 
     #[test]
     fn reads_match_the_model_at_every_uncompacted_revision(
-        steps in vec(step(), 0..40), reads in vec(read(), 1..20),
+        steps in vec(history_step_strategy(), 0..40), reads in vec(range_request_strategy(), 1..20),
     ) {
         let (store, model, _) = run_history(&steps)?;
         for revision in model.compacted.max(1)..=model.revision() {
@@ -208,12 +208,12 @@ proptest! {
 
     #[test]
     fn watch_from_an_uncompacted_revision_returns_all_later_changes(
-        steps in vec(step(), 0..40), range in key_range_strategy(),
+        steps in vec(history_step_strategy(), 0..40), range in key_range_strategy(),
     ) {
         let (store, model, live) = run_history(&steps)?;
         let mut watches = WatchHub::default();
         for start in model.compacted.max(2)..=model.revision() {
-            let request = WatchCreate { start_revision: start, prev_kv: true, ..WatchCreate::new(range.clone()) };
+            let request = WatchCreateRequest { start_revision: start, prev_kv: true, ..WatchCreateRequest::new(range.clone()) };
             let out = watches.create(&store, 0_u8, request);
             let events: Vec<Event> = out.iter().flat_map(|(_, r)| r.events.clone()).collect();
             let in_range = |kv: &KeyValue| range.contains(&kv.key);
@@ -238,11 +238,11 @@ proptest! {
     }
 
     #[test]
-    fn watch_from_a_compacted_revision_is_cancelled(steps in vec(step(), 0..40)) {
+    fn watch_from_a_compacted_revision_is_cancelled(steps in vec(history_step_strategy(), 0..40)) {
         let (store, model, _) = run_history(&steps)?;
         for start in 1..model.compacted {
             let mut watches = WatchHub::default();
-            let request = WatchCreate { start_revision: start, ..WatchCreate::new(KeyRange::all()) };
+            let request = WatchCreateRequest { start_revision: start, ..WatchCreateRequest::new(KeyRange::all()) };
             let out = watches.create(&store, 0_u8, request);
             prop_assert_eq!(out.len(), 2);
             prop_assert!(out[0].1.created && !out[0].1.canceled);
@@ -252,7 +252,7 @@ proptest! {
     }
 
     #[test]
-    fn every_event_has_the_correct_prev_kv(steps in vec(step(), 0..40)) {
+    fn every_event_has_the_correct_prev_kv(steps in vec(history_step_strategy(), 0..40)) {
         let (_, model, live) = run_history(&steps)?;
         for event in live {
             let before = model.state_at(event.kv.mod_revision - 1).get(&*event.kv.key);
@@ -262,7 +262,7 @@ proptest! {
 
     #[test]
     fn store_hashes_match_only_for_equal_histories(
-        steps in vec(step(), 0..30), more in put_strategy(),
+        steps in vec(history_step_strategy(), 0..30), more in put_strategy(),
     ) {
         let (mut first, ..) = run_history(&steps)?;
         let (second, ..) = run_history(&steps)?;
@@ -278,7 +278,7 @@ proptest! {
 
     #[test]
     fn cloned_store_is_independent_of_the_original(
-        steps in vec(step(), 0..20), original_steps in vec(step(), 0..10), clone_steps in vec(step(), 0..10),
+        steps in vec(history_step_strategy(), 0..20), original_steps in vec(history_step_strategy(), 0..10), clone_steps in vec(history_step_strategy(), 0..10),
     ) {
         let (mut original, ..) = run_history(&steps)?;
         let mut clone = original.clone();
@@ -300,7 +300,7 @@ proptest! {
     }
 
     #[test]
-    fn compaction_frees_unreachable_versions(steps in vec(step(), 0..40)) {
+    fn compaction_frees_unreachable_versions(steps in vec(history_step_strategy(), 0..40)) {
         let (mut store, model, _) = run_history(&steps)?;
         let compact = CompactRequest { revision: store.revision(), physical: true };
         store.apply(&Mutation::Compact(compact), SimTime::ZERO);

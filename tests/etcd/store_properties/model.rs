@@ -8,11 +8,11 @@ use prova::wire::etcd::{
 };
 
 /// The key-value pairs at one revision.
-pub(crate) type Pairs = BTreeMap<String, KeyValue>;
+pub(crate) type KeyValueMap = BTreeMap<String, KeyValue>;
 
 /// The model: `maps[r]` is the state at revision `r`.
 pub(crate) struct StoreModel {
-    pub(crate) maps: Vec<Pairs>,
+    pub(crate) maps: Vec<KeyValueMap>,
     pub(crate) compacted: Revision,
     pub(crate) leases: BTreeSet<LeaseId>,
 }
@@ -21,7 +21,7 @@ impl StoreModel {
     /// An empty store at revision 1.
     pub(crate) fn new() -> Self {
         StoreModel {
-            maps: vec![Pairs::new(), Pairs::new()],
+            maps: vec![KeyValueMap::new(), KeyValueMap::new()],
             compacted: -1,
             leases: BTreeSet::new(),
         }
@@ -31,7 +31,7 @@ impl StoreModel {
         self.maps.len() as Revision - 1
     }
 
-    pub(crate) fn state_at(&self, revision: Revision) -> &Pairs {
+    pub(crate) fn state_at(&self, revision: Revision) -> &KeyValueMap {
         &self.maps[usize::try_from(revision).unwrap_or(0)]
     }
 
@@ -41,7 +41,7 @@ impl StoreModel {
         let revision = self.revision() + 1;
         let changes = match mutation {
             Mutation::Put(put) => {
-                if !self.may_put(put.lease) {
+                if !self.is_lease_valid_for_put(put.lease) {
                     return false;
                 }
                 put_pair(&mut next, put.key.as_ref(), put, revision);
@@ -77,18 +77,23 @@ impl StoreModel {
         true
     }
 
-    fn may_put(&self, lease: LeaseId) -> bool {
+    fn is_lease_valid_for_put(&self, lease: LeaseId) -> bool {
         lease == NO_LEASE || self.leases.contains(&lease)
     }
 
-    fn apply_txn(&self, next: &mut Pairs, txn: &TxnRequest, revision: Revision) -> Option<usize> {
+    fn apply_txn(
+        &self,
+        next: &mut KeyValueMap,
+        txn: &TxnRequest,
+        revision: Revision,
+    ) -> Option<usize> {
         let now = self.state_at(self.revision());
         let holds = txn.compare.iter().all(|compare| evaluate_compare(compare, now));
         let ops = if holds { &txn.success } else { &txn.failure };
         let mut changes = 0;
         for op in ops {
             match op {
-                RequestOp::Put(put) if !self.may_put(put.lease) => return None,
+                RequestOp::Put(put) if !self.is_lease_valid_for_put(put.lease) => return None,
                 RequestOp::Put(put) => {
                     put_pair(next, put.key.as_ref(), put, revision);
                     changes += 1;
@@ -112,7 +117,7 @@ impl StoreModel {
         if at < self.compacted || at > self.revision() {
             return None;
         }
-        let in_range = |kv: &&KeyValue| in_range(&request.range, &kv.key);
+        let in_range = |kv: &&KeyValue| is_key_in_range(&request.range, &kv.key);
         let mut kvs: Vec<KeyValue> = self.state_at(at).values().filter(in_range).cloned().collect();
         let count = kvs.len() as i64;
         if request.count_only {
@@ -143,7 +148,7 @@ impl StoreModel {
 }
 
 /// Returns whether `key` is in `range`, without using the code under test.
-fn in_range(range: &KeyRange, key: &str) -> bool {
+fn is_key_in_range(range: &KeyRange, key: &str) -> bool {
     use prova::wire::etcd::RangeEnd::{FromKey, Prefix, Single, Until};
     let key = key.as_bytes();
     let start = range.key.as_bytes();
@@ -155,7 +160,12 @@ fn in_range(range: &KeyRange, key: &str) -> bool {
     }
 }
 
-fn put_pair(pairs: &mut Pairs, key: &str, put: &prova::wire::etcd::PutRequest, revision: Revision) {
+fn put_pair(
+    pairs: &mut KeyValueMap,
+    key: &str,
+    put: &prova::wire::etcd::PutRequest,
+    revision: Revision,
+) {
     let before = pairs.get(key);
     let kv = KeyValue {
         key: put.key.clone(),
@@ -168,13 +178,13 @@ fn put_pair(pairs: &mut Pairs, key: &str, put: &prova::wire::etcd::PutRequest, r
     pairs.insert(key.to_owned(), kv);
 }
 
-fn delete_pairs(pairs: &mut Pairs, delete: &DeleteRangeRequest) -> usize {
+fn delete_pairs(pairs: &mut KeyValueMap, delete: &DeleteRangeRequest) -> usize {
     let before = pairs.len();
-    pairs.retain(|key, _| !in_range(&delete.range, key));
+    pairs.retain(|key, _| !is_key_in_range(&delete.range, key));
     before - pairs.len()
 }
 
-fn evaluate_compare(compare: &Compare, pairs: &Pairs) -> bool {
+fn evaluate_compare(compare: &Compare, pairs: &KeyValueMap) -> bool {
     let matches = |kv: Option<&KeyValue>| {
         let fits = |stored: i64, expected: i64| match compare.op {
             CompareOp::Equal => stored == expected,
@@ -197,6 +207,7 @@ fn evaluate_compare(compare: &Compare, pairs: &Pairs) -> bool {
             }),
         }
     };
-    let keys: Vec<_> = pairs.values().filter(|kv| in_range(&compare.range, &kv.key)).collect();
+    let keys: Vec<_> =
+        pairs.values().filter(|kv| is_key_in_range(&compare.range, &kv.key)).collect();
     if keys.is_empty() { matches(None) } else { keys.into_iter().all(|kv| matches(Some(kv))) }
 }

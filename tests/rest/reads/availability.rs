@@ -13,7 +13,7 @@ fn connections_are_refused_and_watches_end_while_no_api_server_is_alive() {
     let mut watch = cluster.watch(&format!("{PODS}?watch=true"));
     cluster.run_until(60);
     assert!(matches!(cluster.handle("/version"), RequestOutcome::Refused));
-    assert!(cluster.events(&mut watch).1);
+    assert!(cluster.drain_ready_events(&mut watch).1);
     cluster.run_until(90);
     assert_eq!(cluster.response(PODS).status, 200);
 }
@@ -25,7 +25,7 @@ fn requests_hang_while_the_api_server_is_paused_or_cut_off() {
         let mut watch = cluster.watch(&format!("{PODS}?watch=true"));
         cluster.run_until(60);
         assert!(matches!(cluster.handle("/version"), RequestOutcome::Hangs), "{fault}");
-        assert_eq!(cluster.events(&mut watch), (Vec::new(), false), "{fault}");
+        assert_eq!(cluster.drain_ready_events(&mut watch), (Vec::new(), false), "{fault}");
     }
 }
 

@@ -56,16 +56,16 @@ impl ReadCluster {
         self.run.play_until(SimTime::from_secs(seconds));
     }
 
-    fn env(&self) -> RestContext<'_> {
+    fn rest_context(&self) -> RestContext<'_> {
         RestContext { sim: self.run.sim(), plan: self.run.plan(), time_offset: self.time_offset }
     }
 
     fn handle(&self, target: &str) -> RequestOutcome {
-        handle(self.env(), &Request::new("GET", target))
+        handle(self.rest_context(), &Request::new("GET", target))
     }
 
     fn send(&self, request: &Request) -> Response {
-        let handled = handle(self.env(), request);
+        let handled = handle(self.rest_context(), request);
         let RequestOutcome::Response(response) = handled else {
             panic!("{request:?}: {handled:?}")
         };
@@ -88,7 +88,7 @@ impl ReadCluster {
     }
 
     fn watch_as(&self, target: &str, accept: &str) -> ResponseStream {
-        let handled = handle(self.env(), &request_with_accept(target, accept));
+        let handled = handle(self.rest_context(), &request_with_accept(target, accept));
         let RequestOutcome::Stream(_, stream) = handled else { panic!("{target}: {handled:?}") };
         stream
     }
@@ -98,10 +98,10 @@ impl ReadCluster {
     }
 
     /// Returns the pending watch events and whether the watch has ended.
-    fn events(&self, stream: &mut ResponseStream) -> (Vec<Value>, bool) {
+    fn drain_ready_events(&self, stream: &mut ResponseStream) -> (Vec<Value>, bool) {
         let mut events = Vec::new();
         loop {
-            let chunk = stream.poll(self.env());
+            let chunk = stream.poll(self.rest_context());
             let lines = serde_json::Deserializer::from_slice(&chunk.bytes).into_iter::<Value>();
             events.extend(lines.map(|event| event.expect("a JSON event")));
             if chunk.is_last || chunk.bytes.is_empty() {
@@ -166,7 +166,7 @@ fn reads_do_not_change_the_digest() {
     for second in 51..70 {
         read.get_as("/api/v1/pods", TABLE);
         read.get("/apis/metrics.k8s.io/v1beta1/nodes");
-        read.events(&mut watch);
+        read.drain_ready_events(&mut watch);
         read.run_until(second);
     }
     unread.run_until(69);

@@ -1,7 +1,8 @@
 //! `k8s/cel`: results and errors of CEL expressions.
 
 use prova::api::cel::{
-    AuthorizerCheck, AuthorizerDecision, Expression, OpaqueValue, Value, VariableTypes, Variables,
+    AuthorizerCheck, AuthorizerDecision, Expression, OpaqueValue, Value, VariableResolver,
+    VariableTypes,
 };
 use serde_json::Value as Json;
 
@@ -14,7 +15,7 @@ struct CaseVariables<'a> {
     allowed: &'a Json,
 }
 
-impl Variables for CaseVariables<'_> {
+impl VariableResolver for CaseVariables<'_> {
     fn get(&self, name: &str) -> Option<Result<Value, String>> {
         if name == "authorizer" {
             return Some(Ok(OpaqueValue::Check(AuthorizerCheck::default()).into()));

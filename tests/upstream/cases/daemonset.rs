@@ -18,12 +18,12 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
                 node.spec.taints.extend(fixtures::taints(&taint)?);
             }
             node.spec.taints.extend(fixtures::taints(&input["taints"])?);
-            let verdict = NodeEligibility::of(&spec(&input["template"])?).verdict(&node);
+            let verdict = NodeEligibility::of(&parse_pod_spec(&input["template"])?).verdict(&node);
             check_eq("run", &Some(verdict.run), &expect["run"].as_bool())?;
             check_eq("keep", &Some(verdict.keep), &expect["keep"].as_bool())
         }
         "node_update" => {
-            let eligibility = NodeEligibility::of(&spec(input)?);
+            let eligibility = NodeEligibility::of(&parse_pod_spec(input)?);
             let (old, new) = (node(&input["old"])?, node(&input["new"])?);
             let affected = eligibility.is_affected(&old, &new);
             check_eq("enqueued", &Some(affected), &expect["enqueued"].as_bool())
@@ -39,10 +39,10 @@ fn node(raw: &Value) -> Result<Node, String> {
     Ok(node)
 }
 
-fn spec(raw: &Value) -> Result<PodSpec, String> {
+fn parse_pod_spec(raw: &Value) -> Result<PodSpec, String> {
     let requirement =
         |part: &Value| json!({"key": part[0], "operator": part[1], "values": part[2]});
-    let terms: Vec<Value> = fixtures::list(&raw["affinity"]).map(requirement).collect();
+    let terms: Vec<Value> = fixtures::array_elements(&raw["affinity"]).map(requirement).collect();
     let mut spec = json!({"nodeName": raw["nodeName"].as_str().unwrap_or_default()});
     if raw["nodeSelector"].is_object() {
         spec["nodeSelector"] = raw["nodeSelector"].clone();

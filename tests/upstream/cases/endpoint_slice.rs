@@ -4,17 +4,19 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use prova::api::service::{Endpoint, EndpointPort};
-use prova::api::service_traffic::{HintTarget, Hints};
+use prova::api::service_traffic::{HintTarget, OptionalEndpointHints};
 use prova::api::well_known_constants::LABEL_ZONE;
 use prova::api::{EndpointSlice, Kind, Labels, Node, Object, Pod, Resource, Service, Str};
 use prova::controllers::endpoint_slice::changes_since_sync::SyncScope;
 use prova::controllers::endpoint_slice::pods_to_endpoints;
-use prova::controllers::endpoint_slice::reconciler::{self, SliceChanges, same_labels};
+use prova::controllers::endpoint_slice::reconciler::{
+    self, SliceChanges, has_same_unreserved_labels,
+};
 use prova::controllers::endpoint_slice::topology_hints::{self, ZoneAmounts};
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq, text_or};
-use super::fixtures::{self, list, pairs, text};
+use super::fixtures::{self, array_elements, object_entries, string_or_empty};
 
 pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
@@ -22,7 +24,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let pod = || parse_object::<Pod>(Kind::Pod, &input["pod"]);
     match case.kind() {
         "endpoint" => {
-            let zone = text(&input["zone"]);
+            let zone = string_or_empty(&input["zone"]);
             let labels = Labels::default().with(LABEL_ZONE, zone.clone());
             let node = (!zone.is_empty()).then(|| fixtures::node("node-1", labels));
             let endpoint = pods_to_endpoints::pod_to_endpoint(
@@ -44,7 +46,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
                     port.app_protocol.as_str()
                 ])
             });
-            let mut expected: Vec<Value> = list(&expect["ports"]).cloned().collect();
+            let mut expected: Vec<Value> = array_elements(&expect["ports"]).cloned().collect();
             expected.sort_by_key(|port| port[0].as_str().map(str::to_owned));
             check_eq("ports", &got.collect::<Vec<_>>(), &expected)
         }
@@ -52,7 +54,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
             let (labels, current) =
                 (reconciler::slice_labels(service()?.as_ref()), &input["slice_labels"]);
             check_eq("labels", &labels, &fixtures::labels(&expect["labels"]))?;
-            let updated = !same_labels(&labels, &fixtures::labels(current));
+            let updated = !has_same_unreserved_labels(&labels, &fixtures::labels(current));
             check_eq("updated", &updated, &expect["updated"].as_bool().unwrap_or(updated))
         }
         "belongs" => check_eq(
@@ -64,29 +66,43 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
         "hints" => {
             let service = service()?;
             let convert = |endpoint| hints_to_json(&service.hints_for(&endpoint));
-            let got: Vec<Value> =
-                list(&input["endpoints"]).map(|raw| convert(parse_endpoint(raw))).collect();
+            let got: Vec<Value> = array_elements(&input["endpoints"])
+                .map(|raw| convert(parse_endpoint(raw)))
+                .collect();
             check_eq("hints", &Value::from(got), &expect["hints"])
         }
         "topology_mode" => {
             check_eq("auto", &Some(service()?.shares_out_by_zone()), &expect["auto"].as_bool())
         }
-        "cpu_by_zone" => {
-            let nodes: Result<Vec<Arc<Node>>, String> =
-                list(&input["nodes"]).map(|node| parse_object(Kind::Node, node)).collect();
-            let got = topology_hints::cpu_by_zone(nodes?.iter());
-            let milli = |(zone, cpu): (Str, i128)| (zone, cpu / 1_000_000);
-            let got = got.map(|zones| zones.into_iter().map(milli).collect::<ZoneAmounts>());
-            check_eq("cpu", &got, &expect["cpu_m"].is_object().then(|| zones(&expect["cpu_m"])))
-        }
-        "exchange" => {
-            let (desired, current) = (zones(&input["wanted_tenths"]), zones(&input["has"]));
-            let got = topology_hints::giving_and_receiving_zones(&desired, &current, 10);
-            check_eq("given and got", &got, &(zones(&expect["gives"]), zones(&expect["gets"])))
-        }
+        "cpu_by_zone" => check_cpu_by_zone(input, expect),
+        "exchange" => check_zone_exchange(input, expect),
         "share_out" => check_zone_allocation(input, expect),
         _ => case.unknown_kind(),
     }
+}
+
+fn check_cpu_by_zone(input: &Value, expect: &Value) -> Result<(), String> {
+    let nodes: Result<Vec<Arc<Node>>, String> =
+        array_elements(&input["nodes"]).map(|node| parse_object(Kind::Node, node)).collect();
+    let got = topology_hints::cpu_by_zone(nodes?.iter());
+    let milli = |(zone, cpu): (Str, i128)| (zone, cpu / 1_000_000);
+    let got = got.map(|zones| zones.into_iter().map(milli).collect::<ZoneAmounts>());
+    check_eq(
+        "cpu",
+        &got,
+        &expect["cpu_m"].is_object().then(|| parse_zone_amounts(&expect["cpu_m"])),
+    )
+}
+
+fn check_zone_exchange(input: &Value, expect: &Value) -> Result<(), String> {
+    let (desired, current) =
+        (parse_zone_amounts(&input["wanted_tenths"]), parse_zone_amounts(&input["has"]));
+    let got = topology_hints::giving_and_receiving_zones(&desired, &current, 10);
+    check_eq(
+        "given and got",
+        &got,
+        &(parse_zone_amounts(&expect["gives"]), parse_zone_amounts(&expect["gets"])),
+    )
 }
 
 fn parse_object<R: Resource>(kind: Kind, json: &Value) -> Result<Arc<R>, String> {
@@ -97,25 +113,28 @@ fn parse_object<R: Resource>(kind: Kind, json: &Value) -> Result<Arc<R>, String>
 
 /// Parses an endpoint from a `[zone, node, ready, hint?]` array.
 fn parse_endpoint(value: &Value) -> Endpoint {
-    let mut endpoint =
-        Endpoint { zone: text(&value[0]), node_name: text(&value[1]), ..Endpoint::default() };
+    let mut endpoint = Endpoint {
+        zone: string_or_empty(&value[0]),
+        node_name: string_or_empty(&value[1]),
+        ..Endpoint::default()
+    };
     endpoint.conditions.ready = value[2] == true;
     if let Some(zone) = value[3].as_str() {
-        endpoint.hints = Hints::for_zone(&zone.into());
+        endpoint.hints = OptionalEndpointHints::for_zone(&zone.into());
     }
     endpoint
 }
 
 /// Converts topology hints to `[[zones], [nodes]]`, or to null if there are none.
-fn hints_to_json(hints: &Hints) -> Value {
+fn hints_to_json(hints: &OptionalEndpointHints) -> Value {
     let names = |targets: &[HintTarget]| -> Vec<String> {
         targets.iter().map(|hint| hint.name.to_string()).collect()
     };
     if hints.is_empty() { Value::Null } else { json!([names(hints.zones()), names(hints.nodes())]) }
 }
 
-fn zones(value: &Value) -> ZoneAmounts {
-    pairs(value)
+fn parse_zone_amounts(value: &Value) -> ZoneAmounts {
+    object_entries(value)
         .map(|(zone, number)| (zone.as_str().into(), number.as_i64().unwrap_or(0).into()))
         .collect()
 }
@@ -127,15 +146,15 @@ fn expand_ranges(value: &Value) -> Vec<u32> {
         let step = number(&range[2]).and_then(|step| usize::try_from(step).ok()).unwrap_or(1);
         (number(&range[0]).unwrap_or(0)..number(&range[1]).unwrap_or(0)).step_by(step)
     };
-    list(value).flat_map(convert).collect()
+    array_elements(value).flat_map(convert).collect()
 }
 
 /// Builds a pod for an EndpointSlice packing test case, in either its current state or the state it had when
 /// the slices were written.
 fn pod(input: &Value, number: u32, now: bool) -> Result<Arc<Pod>, String> {
     let every = |field: &str| input[field].as_u64().and_then(|number| u32::try_from(number).ok());
-    let fails =
-        now && list(&input["now_unready"]).any(|value| value.as_u64() == Some(number.into()));
+    let fails = now
+        && array_elements(&input["now_unready"]).any(|value| value.as_u64() == Some(number.into()));
     let ready = !fails && every("unready_every").is_none_or(|every| !number.is_multiple_of(every));
     let port = 8080 + every("kinds_of_ports").map_or(0, |kinds| number % kinds);
     let node = input["own_nodes"] == true;
@@ -155,7 +174,7 @@ fn pod(input: &Value, number: u32, now: bool) -> Result<Arc<Pod>, String> {
 fn check_packing(input: &Value, expect: &Value) -> Result<(), String> {
     let service = parse_object::<Service>(Kind::Service, &input["service"])?;
     let mut existing = Vec::new();
-    for (index, raw) in list(&input["existing"]).enumerate() {
+    for (index, raw) in array_elements(&input["existing"]).enumerate() {
         let mut slice = EndpointSlice { address_type: "IPv4".into(), ..EndpointSlice::default() };
         slice.metadata.name = format!("slice-{index}").into();
         slice.metadata.labels = fixtures::labels(&raw["labels"]);
@@ -175,8 +194,13 @@ fn check_packing(input: &Value, expect: &Value) -> Result<(), String> {
     let pods: Result<Vec<Arc<Pod>>, String> =
         expand_ranges(&input["pods"]).into_iter().map(|number| pod(input, number, true)).collect();
     let nodes = if input["nodes"].is_null() { json!(["node-1"]) } else { input["nodes"].clone() };
-    let nodes: BTreeMap<Str, Arc<Node>> = list(&nodes)
-        .map(|name| (text(name), Arc::new(fixtures::node(&text(name), Labels::default()))))
+    let nodes: BTreeMap<Str, Arc<Node>> = array_elements(&nodes)
+        .map(|name| {
+            (
+                string_or_empty(name),
+                Arc::new(fixtures::node(&string_or_empty(name), Labels::default())),
+            )
+        })
         .collect();
     let pods = pods?;
     let desired =
@@ -204,12 +228,12 @@ fn check_packing(input: &Value, expect: &Value) -> Result<(), String> {
 fn check_zone_allocation(input: &Value, expect: &Value) -> Result<(), String> {
     let slices = |field: &str| -> Vec<EndpointSlice> {
         let convert = |(index, ends): (usize, &Value)| {
-            let endpoints = list(ends).map(parse_endpoint).collect();
+            let endpoints = array_elements(ends).map(parse_endpoint).collect();
             let mut slice = EndpointSlice { endpoints, ..EndpointSlice::default() };
             slice.metadata.name = format!("{field}-{index}").into();
             slice
         };
-        list(&input[field]).enumerate().map(convert).collect()
+        array_elements(&input[field]).enumerate().map(convert).collect()
     };
     let mut changes = SliceChanges {
         create: slices("create"),
@@ -217,7 +241,7 @@ fn check_zone_allocation(input: &Value, expect: &Value) -> Result<(), String> {
         ..SliceChanges::default()
     };
     let existing: Vec<Arc<EndpointSlice>> = slices("unchanged").into_iter().map(Arc::new).collect();
-    let cpu = input["cpu"].is_object().then(|| zones(&input["cpu"]));
+    let cpu = input["cpu"].is_object().then(|| parse_zone_amounts(&input["cpu"]));
     let outcome = topology_hints::add_hints(&mut changes, &existing, cpu.as_ref());
     let error = outcome.err().unwrap_or_default();
     let expected = text_or(expect, "refused", "");

@@ -64,7 +64,7 @@ fn execute_step(server: &mut ReplayServer, op: &str, args: &Value) -> Result<Val
         "pause" => return server.pause(args),
         "resume" => return server.resume(args["member"].as_str()),
         "start" => return server.start(args["member"].as_str()),
-        "process_exited" => return server.has_exited(args["member"].as_str()),
+        "process_exited" => return server.wait_and_report_exit(args["member"].as_str()),
         "add_learner_and_promote" => return membership::add_learner_and_promote(server, args),
         "restore_quorum_after_timed_out_put" => return restore_quorum(server, args),
         "kill" => return server.kill(args["member"].as_str()),
@@ -85,12 +85,12 @@ fn execute_step(server: &mut ReplayServer, op: &str, args: &Value) -> Result<Val
             }
             return Ok(show::result_to_json(&result, server.leases()));
         }
-        "watch_open" => return server.watch_open(text_or(args, "name", ""), args),
+        "watch_open" => return server.open_watch(text_or(args, "name", ""), args),
         "watch_read" => {
             let events = args["events"].as_u64().ok_or("watch_read needs events")?;
-            return server.watch_read(text_or(args, "name", ""), events);
+            return server.read_watch_responses(text_or(args, "name", ""), events);
         }
-        "watch_cancel" => return server.watch_cancel(text_or(args, "name", "")),
+        "watch_cancel" => return server.cancel_watch(text_or(args, "name", "")),
         "fill" => return put_until_rejected(server, args),
         _ => {
             let request = parse::parse_request(op, args, server.leases())?;

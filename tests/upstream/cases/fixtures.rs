@@ -16,26 +16,26 @@ use prova::scheduler::node_info::PodInfo;
 use serde_json::Value;
 
 /// Iterates over the elements of a JSON array. Yields nothing if the value is not an array.
-pub(crate) fn list(value: &Value) -> impl Iterator<Item = &Value> {
+pub(crate) fn array_elements(value: &Value) -> impl Iterator<Item = &Value> {
     value.as_array().into_iter().flatten()
 }
 
 /// Iterates over the key-value pairs of a JSON object. Yields nothing if the value is not an object.
-pub(crate) fn pairs(value: &Value) -> impl Iterator<Item = (&String, &Value)> {
+pub(crate) fn object_entries(value: &Value) -> impl Iterator<Item = (&String, &Value)> {
     value.as_object().into_iter().flatten()
 }
 
 /// Returns the contents of a JSON string, or an empty string if the value is not a string.
-pub(crate) fn text(value: &Value) -> Str {
+pub(crate) fn string_or_empty(value: &Value) -> Str {
     value.as_str().unwrap_or("").into()
 }
 
-pub(crate) fn number(value: &Value) -> Result<i64, String> {
+pub(crate) fn parse_integer(value: &Value) -> Result<i64, String> {
     value.as_i64().ok_or_else(|| format!("not a whole number: {value}"))
 }
 
 pub(crate) fn labels(value: &Value) -> Labels {
-    pairs(value).map(|(key, value)| (key.as_str(), text(value))).collect()
+    object_entries(value).map(|(key, value)| (key.as_str(), string_or_empty(value))).collect()
 }
 
 /// Parses a quantity from a string or a number.
@@ -47,10 +47,10 @@ pub(crate) fn quantity(value: &Value) -> Result<Quantity, String> {
 /// A resource list; `cpu_m` means millicores.
 pub(crate) fn resources(value: &Value) -> Result<ResourceList, String> {
     let convert = |(name, amount): (&String, &Value)| match name.as_str() {
-        "cpu_m" => Ok(("cpu".into(), Quantity::from_milli(number(amount)?))),
+        "cpu_m" => Ok(("cpu".into(), Quantity::from_milli(parse_integer(amount)?))),
         name => Ok((name.into(), quantity(amount)?)),
     };
-    pairs(value).map(convert).collect()
+    object_entries(value).map(convert).collect()
 }
 
 /// Builds one container for each list of resource requests.
@@ -70,7 +70,7 @@ pub(crate) fn containers(value: &Value) -> Result<Arc<[Container]>, String> {
             ..Container::default()
         })
     };
-    let all: Result<Vec<Container>, String> = list(value).map(convert).collect();
+    let all: Result<Vec<Container>, String> = array_elements(value).map(convert).collect();
     Ok(all?.into())
 }
 
@@ -109,7 +109,7 @@ pub(crate) fn snapshot(nodes: Vec<Node>, pods: Vec<Pod>) -> Snapshot {
 /// The effect defaults to NoSchedule, as in `node.kubernetes.io/unschedulable`, the only taint in upstream's
 /// spreading tests. Stored taints always have an effect, because the API server requires one.
 pub(crate) fn taints(value: &Value) -> Result<Vec<Taint>, String> {
-    list(value).map(taint).collect()
+    array_elements(value).map(taint).collect()
 }
 
 fn taint(taint: &Value) -> Result<Taint, String> {
@@ -119,13 +119,19 @@ fn taint(taint: &Value) -> Result<Taint, String> {
             let (key, value) = pair.split_once('=').unwrap_or((pair, ""));
             (key.into(), value.into(), effect.into())
         }
-        Value::Object(_) => (text(&taint["key"]), text(&taint["value"]), text(&taint["effect"])),
+        Value::Object(_) => (
+            string_or_empty(&taint["key"]),
+            string_or_empty(&taint["value"]),
+            string_or_empty(&taint["effect"]),
+        ),
         Value::Array(parts)
             if parts.len() == 2 && parse_taint_effect(&parts[1]).is_ok_and(|e| e.is_some()) =>
         {
-            (text(&parts[0]), Str::new(), text(&parts[1]))
+            (string_or_empty(&parts[0]), Str::new(), string_or_empty(&parts[1]))
         }
-        Value::Array(_) => (text(&taint[0]), text(&taint[1]), text(&taint[2])),
+        Value::Array(_) => {
+            (string_or_empty(&taint[0]), string_or_empty(&taint[1]), string_or_empty(&taint[2]))
+        }
         Value::Null | Value::Bool(_) | Value::Number(_) => return Err(format!("a taint: {taint}")),
     };
     let effect = parse_taint_effect(&Value::from(last.as_str()))?.unwrap_or_default();
@@ -146,14 +152,14 @@ fn parse_taint_effect(value: &Value) -> Result<Option<TaintEffect>, String> {
 pub(crate) fn tolerations(value: &Value) -> Result<Vec<Toleration>, String> {
     let convert = |toleration: &Value| {
         Ok(Toleration {
-            key: text(&toleration["key"]),
-            operator: text(&toleration["op"]),
-            value: text(&toleration["value"]),
+            key: string_or_empty(&toleration["key"]),
+            operator: string_or_empty(&toleration["op"]),
+            value: string_or_empty(&toleration["value"]),
             effect: parse_taint_effect(&toleration["effect"])?,
             toleration_seconds: None,
         })
     };
-    list(value).map(convert).collect()
+    array_elements(value).map(convert).collect()
 }
 
 /// An unknown operator is reported as an error at `path`.
@@ -163,8 +169,12 @@ pub(crate) fn requirement(
 ) -> Result<LabelRequirement, NodeSelectorError> {
     let (key, operator, values) = parts;
     let operator = Operator::named(operator.as_str().unwrap_or(""))
-        .ok_or_else(|| prova::api::node_selector::unsupported_operator(path))?;
-    Ok(LabelRequirement { key: text(key), operator, values: list(values).map(text).collect() })
+        .ok_or_else(|| prova::api::node_selector::unsupported_operator_error(path))?;
+    Ok(LabelRequirement {
+        key: string_or_empty(key),
+        operator,
+        values: array_elements(values).map(string_or_empty).collect(),
+    })
 }
 
 /// Parses a node selector term. Each entry in its `expressions` and `fields` has the form `[key, operator,
@@ -172,7 +182,7 @@ pub(crate) fn requirement(
 pub(crate) fn parse_selector_term(value: &Value) -> Result<NodeSelectorTerm, String> {
     let all = |part: &Value| -> Result<Vec<LabelRequirement>, String> {
         let convert = |item: &Value| requirement((&item[0], &item[1], &item[2]), "");
-        list(part).map(|item| convert(item).map_err(|e| format!("{e:?}"))).collect()
+        array_elements(part).map(|item| convert(item).map_err(|e| format!("{e:?}"))).collect()
     };
     let (match_expressions, match_fields) = (all(&value["expressions"])?, all(&value["fields"])?);
     Ok(NodeSelectorTerm { match_expressions, match_fields })
@@ -181,17 +191,18 @@ pub(crate) fn parse_selector_term(value: &Value) -> Result<NodeSelectorTerm, Str
 /// Parses a list of terms. A null or missing list means no selector.
 pub(crate) fn selector(value: Option<&Value>) -> Result<Option<NodeSelector>, String> {
     let Some(terms) = value.filter(|value| value.is_array()) else { return Ok(None) };
-    let node_selector_terms = list(terms).map(parse_selector_term).collect::<Result<_, _>>()?;
+    let node_selector_terms =
+        array_elements(terms).map(parse_selector_term).collect::<Result<_, _>>()?;
     Ok(Some(NodeSelector { node_selector_terms }))
 }
 
 /// Preferred terms as `[weight, term]`.
 pub(crate) fn parse_preferred_terms(value: &Value) -> Result<Vec<PreferredSchedulingTerm>, String> {
     let convert = |item: &Value| {
-        let weight = i32::try_from(number(&item[0])?).map_err(|e| e.to_string())?;
+        let weight = i32::try_from(parse_integer(&item[0])?).map_err(|e| e.to_string())?;
         Ok(PreferredSchedulingTerm { weight, preference: parse_selector_term(&item[1])? })
     };
-    list(value).map(convert).collect()
+    array_elements(value).map(convert).collect()
 }
 
 pub(crate) fn affinity(
@@ -216,8 +227,8 @@ pub(crate) fn check_scores(
     let named = nodes.iter().map(|id| snapshot.node(*id).name.to_string());
     let got: std::collections::BTreeMap<String, i64> = named.zip(scores.iter().copied()).collect();
     let mut want = std::collections::BTreeMap::new();
-    for (name, score) in pairs(expect) {
-        want.insert(name.clone(), number(score)?);
+    for (name, score) in object_entries(expect) {
+        want.insert(name.clone(), parse_integer(score)?);
     }
     super::case::check_eq("scores", &got, &want)
 }

@@ -9,7 +9,8 @@ use prova::api::{Container, ObjectMeta, Pod, Quantity, Str, Time};
 use prova::controllers::hpa::Config;
 use prova::controllers::hpa::replica_calculator::{
     CalculatorContext, PodMetric, PodMetricMap, ReplicaProposal, Tolerances,
-    average_value_replicas, per_pod_value_replicas, resource_replicas, total_value_replicas,
+    per_pod_value_replicas, replicas_for_average_value, replicas_for_resource,
+    replicas_for_total_value,
 };
 use prova::controllers::hpa::scaling_behavior::{
     BehaviorRules, DirectionRules, PolicyAmount, RatePolicy, ReplicaRange, ScaleEvent, ScaleEvents,
@@ -29,15 +30,15 @@ const NOW: SimTime = SimTime::from_secs(1_000_000);
 pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     match case.kind() {
-        "replica_calc" => replica_calc(input, expect),
-        "behavior_rate" => behavior_rate(input, expect),
+        "replica_calc" => check_replica_calculation(input, expect),
+        "behavior_rate" => check_behavior_rate(input, expect),
         "stabilize" => check_stabilization(input, expect),
-        "scale_events" => scale_events(input, expect),
+        "scale_events" => check_scale_events(input, expect),
         _ => case.unknown_kind(),
     }
 }
 
-fn int(value: &Value) -> i32 {
+fn i32_or_zero(value: &Value) -> i32 {
     value.as_i64().and_then(|number| i32::try_from(number).ok()).unwrap_or_default()
 }
 
@@ -49,7 +50,7 @@ fn time_ago(age: Span) -> Time {
     Time(NOW.saturating_sub(age))
 }
 
-fn list(value: &Value) -> &[Value] {
+fn array_or_empty(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 
@@ -99,8 +100,8 @@ fn metric(value: i64) -> PodMetric {
 
 /// Builds one pod metric per value, starting at `pod-0`. Each value is multiplied by `factor`, the number of
 /// containers per pod.
-fn samples(values: &Value, factor: i64) -> PodMetricMap {
-    let values = list(values).iter().filter_map(Value::as_i64);
+fn build_pod_metrics(values: &Value, factor: i64) -> PodMetricMap {
+    let values = array_or_empty(values).iter().filter_map(Value::as_i64);
     let sample = |(index, value)| (Str::from(format!("pod-{index}")), metric(value * factor));
     values.enumerate().map(sample).collect()
 }
@@ -111,30 +112,35 @@ fn tolerances(input: &Value, config: &Config) -> Tolerances {
     Tolerances { down: tolerance(0), up: tolerance(1) }
 }
 
-fn replica_calc(input: &Value, expect: &Value) -> Result<(), String> {
-    let pods: Vec<Arc<Pod>> =
-        list(&input["pods"]).iter().enumerate().map(|(index, raw)| pod(index, raw)).collect();
+fn check_replica_calculation(input: &Value, expect: &Value) -> Result<(), String> {
+    let pods: Vec<Arc<Pod>> = array_or_empty(&input["pods"])
+        .iter()
+        .enumerate()
+        .map(|(index, raw)| pod(index, raw))
+        .collect();
     let config = config();
-    let current = int(&input["current"]);
+    let current = i32_or_zero(&input["current"]);
     let tolerances = tolerances(input, &config);
     let cx =
         CalculatorContext { now: Time(NOW), config: &config, pods: &pods, current, tolerances };
     let spec = &input["metric"];
     let target = spec["target_m"].as_i64().unwrap_or_default();
-    let total = list(&spec["values_m"]).iter().filter_map(Value::as_i64);
+    let total = array_or_empty(&spec["values_m"]).iter().filter_map(Value::as_i64);
     let total = total.fold(0i64, i64::saturating_add);
     let result = match text_or(spec, "type", "") {
         "resource" => {
-            let mut metrics = samples(&spec["usage_m"], 2);
+            let mut metrics = build_pod_metrics(&spec["usage_m"], 2);
             for (name, value) in spec["usage_by_pod"].as_object().into_iter().flatten() {
                 let value = value.as_i64().unwrap_or_default();
                 metrics.insert(name.as_str().into(), metric(value * 2));
             }
             let name = Str::from(text_or(spec, "resource", "cpu"));
-            resource_replicas(&cx, &name, int(&spec["target_utilization"]), metrics)
+            replicas_for_resource(&cx, &name, i32_or_zero(&spec["target_utilization"]), metrics)
         }
-        "pods" => average_value_replicas(&cx, None, target, samples(&spec["values_m"], 1)),
-        "object" | "external" => total_value_replicas(&cx, target, total),
+        "pods" => {
+            replicas_for_average_value(&cx, None, target, build_pod_metrics(&spec["values_m"], 1))
+        }
+        "object" | "external" => replicas_for_total_value(&cx, target, total),
         "object_per_pod" | "external_per_pod" => {
             Ok(per_pod_value_replicas(&cx, current, target, total))
         }
@@ -161,7 +167,7 @@ fn check_proposal(result: Result<ReplicaProposal, Str>, expect: &Value) -> Resul
             Err(format!("{proposal:?} instead of error {expected:?}"))
         }
         (Ok(proposal), None) => {
-            check_eq("replicas", &proposal.replicas, &int(&expect["replicas"]))?;
+            check_eq("replicas", &proposal.replicas, &i32_or_zero(&expect["replicas"]))?;
             check_eq("usage", &Some(proposal.usage), &expect["utilization"].as_i64())?;
             match expect["raw_m"].as_i64() {
                 Some(raw) => check_eq("raw", &proposal.raw, &raw),
@@ -177,9 +183,9 @@ fn parse_scaling_rules(raw: &Value, mut defaults: DirectionRules) -> DirectionRu
         return defaults;
     }
     let policy = |name: &str, amount: fn(i32) -> PolicyAmount| {
-        let pair = list(&raw[name]);
+        let pair = array_or_empty(&raw[name]);
         let [value, period] = pair else { return None };
-        Some(RatePolicy { amount: amount(int(value)), period: secs(period) })
+        Some(RatePolicy { amount: amount(i32_or_zero(value)), period: secs(period) })
     };
     defaults.select = match text_or(raw, "select", "Max") {
         "Min" => SelectPolicy::Min,
@@ -196,20 +202,20 @@ fn parse_scaling_rules(raw: &Value, mut defaults: DirectionRules) -> DirectionRu
 
 /// Builds scale events that are spread evenly within the period.
 fn spread_events(raw: &Value) -> Vec<ScaleEvent> {
-    let changes = list(&raw["changes"]);
+    let changes = array_or_empty(&raw["changes"]);
     let parts = u64::try_from(changes.len()).unwrap_or(u64::MAX) + 1;
     let period = secs(&raw["total_period_s"]);
     (1u64..)
         .zip(changes)
         .map(|(index, change)| ScaleEvent {
-            change: int(change),
+            change: i32_or_zero(change),
             at: time_ago(period.scaled(index, parts)),
             outdated: false,
         })
         .collect()
 }
 
-fn behavior_rate(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_behavior_rate(input: &Value, expect: &Value) -> Result<(), String> {
     let directions = BehaviorRules {
         up: parse_scaling_rules(&input["up"], DirectionRules::default_up()),
         down: parse_scaling_rules(&input["down"], DirectionRules::default_down()),
@@ -218,58 +224,61 @@ fn behavior_rate(input: &Value, expect: &Value) -> Result<(), String> {
         up: spread_events(&input["up_events"]),
         down: spread_events(&input["down_events"]),
     };
-    let range = ReplicaRange { min: int(&input["min"]), max: int(&input["max"]) };
-    let numbers = (int(&input["current"]), int(&input["desired"]));
+    let range = ReplicaRange { min: i32_or_zero(&input["min"]), max: i32_or_zero(&input["max"]) };
+    let numbers = (i32_or_zero(&input["current"]), i32_or_zero(&input["desired"]));
     let limited = apply_limits(numbers, range, (&directions, &events), Time(NOW));
-    check_eq("replicas", &limited.replicas, &int(&expect["replicas"]))?;
+    check_eq("replicas", &limited.replicas, &i32_or_zero(&expect["replicas"]))?;
     check_eq("condition", &limited.reason.as_str(), &text_or(expect, "condition", ""))
 }
 
 fn check_stabilization(input: &Value, expect: &Value) -> Result<(), String> {
-    let mut past: Vec<Recommendation> = list(&input["recommendations"])
+    let mut past: Vec<Recommendation> = array_or_empty(&input["recommendations"])
         .iter()
-        .map(|pair| Recommendation { replicas: int(&pair[0]), at: time_ago(secs(&pair[1])) })
+        .map(|pair| Recommendation {
+            replicas: i32_or_zero(&pair[0]),
+            at: time_ago(secs(&pair[1])),
+        })
         .collect();
     let windows = StabilizationWindows {
         up: secs(&input["up_window_s"]),
         down: secs(&input["down_window_s"]),
     };
-    let numbers = (int(&input["current"]), int(&input["desired"]));
+    let numbers = (i32_or_zero(&input["current"]), i32_or_zero(&input["desired"]));
     let (replicas, reason, _) = stabilize_recommendation(&mut past, numbers, windows, Time(NOW));
-    check_eq("replicas", &replicas, &int(&expect["replicas"]))?;
+    check_eq("replicas", &replicas, &i32_or_zero(&expect["replicas"]))?;
     if let Some(expected) = expect["condition"].as_str() {
         check_eq("condition", &reason.as_str(), &expected)?;
     }
     if expect["kept"].is_array() {
         let retained: Vec<i32> = past.iter().map(|entry| entry.replicas).collect();
-        let expected: Vec<i32> = list(&expect["kept"]).iter().map(int).collect();
+        let expected: Vec<i32> = array_or_empty(&expect["kept"]).iter().map(i32_or_zero).collect();
         check_eq("kept", &retained, &expected)?;
     }
     Ok(())
 }
 
-fn scale_events(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_scale_events(input: &Value, expect: &Value) -> Result<(), String> {
     let event = |pair: &Value| ScaleEvent {
-        change: int(&pair[0]),
+        change: i32_or_zero(&pair[0]),
         at: time_ago(secs(&pair[1])),
         outdated: false,
     };
-    let up: Vec<ScaleEvent> = list(&input["events"]).iter().map(event).collect();
+    let up: Vec<ScaleEvent> = array_or_empty(&input["events"]).iter().map(event).collect();
     let mut events = ScaleEvents { up, down: Vec::new() };
     let changed = replica_change_in_period(&events.up, Span::mins(1), Time(NOW));
-    check_eq("change in the last minute", &changed, &int(&expect["change_in_last_60s"]))?;
+    check_eq("change in the last minute", &changed, &i32_or_zero(&expect["change_in_last_60s"]))?;
     let directions = input["policies_periods_s"].as_array().map(|periods| {
         let policy = |period| RatePolicy { amount: PolicyAmount::Pods(7), period: secs(period) };
         let mut up = DirectionRules::default_up();
         up.policies = periods.iter().map(policy).collect();
         BehaviorRules { up, down: DirectionRules::default_down() }
     });
-    events.store(directions.as_ref(), (0, int(&input["store_change"])), Time(NOW));
+    events.store(directions.as_ref(), (0, i32_or_zero(&input["store_change"])), Time(NOW));
     let retained: Vec<(i32, bool)> =
         events.up.iter().map(|event| (event.change, event.outdated)).collect();
-    let expected: Vec<(i32, bool)> = list(&expect["events_after"])
+    let expected: Vec<(i32, bool)> = array_or_empty(&expect["events_after"])
         .iter()
-        .map(|pair| (int(&pair[0]), pair[1].as_bool().unwrap_or_default()))
+        .map(|pair| (i32_or_zero(&pair[0]), pair[1].as_bool().unwrap_or_default()))
         .collect();
     check_eq("events", &retained, &expected)
 }

@@ -21,7 +21,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let pod = fixtures::pod_info(pod(1000, &input["pod"])?);
     let mut plugin = InterPodAffinity::default();
     if let Some(weight) = input.get("hardPodAffinityWeight") {
-        plugin.hard_pod_affinity_weight = fixtures::number(weight)?;
+        plugin.hard_pod_affinity_weight = fixtures::parse_integer(weight)?;
     }
     let filtered = plugin.pre_filter(&pod, &mut snapshot);
     match case.kind() {
@@ -74,7 +74,7 @@ fn check_filter<S>(
         };
         got.insert(node.name.to_string(), word);
     }
-    let nodes = fixtures::pairs(&expect["nodes"]);
+    let nodes = fixtures::object_entries(&expect["nodes"]);
     let want = nodes.map(|(name, word)| (name.clone(), word.as_str().unwrap_or(""))).collect();
     check_eq("nodes", &got, &want)
 }
@@ -95,17 +95,17 @@ fn rejection_label(rejection: &FilterRejection) -> Result<&'static str, String> 
 }
 
 fn build_snapshot(input: &Value) -> Result<Snapshot, String> {
-    let nodes = fixtures::pairs(&input["nodes"]);
+    let nodes = fixtures::object_entries(&input["nodes"]);
     let nodes =
         nodes.map(|(name, labels)| fixtures::node(name, fixtures::labels(labels))).collect();
     let mut pods = Vec::new();
-    for (number, existing) in (0..).zip(fixtures::list(&input["existing"])) {
+    for (number, existing) in (0..).zip(fixtures::array_elements(&input["existing"])) {
         let mut pod = pod(number, &existing[1])?;
-        pod.spec.node_name = fixtures::text(&existing[0]);
+        pod.spec.node_name = fixtures::string_or_empty(&existing[0]);
         pods.push(pod);
     }
     let mut snapshot = fixtures::snapshot(nodes, pods);
-    for (name, labels) in fixtures::pairs(&input["namespaces"]) {
+    for (name, labels) in fixtures::object_entries(&input["namespaces"]) {
         snapshot.set_namespace(&name.as_str().into(), Some(&fixtures::labels(labels)));
     }
     Ok(snapshot)
@@ -113,13 +113,18 @@ fn build_snapshot(input: &Value) -> Result<Snapshot, String> {
 
 fn pod(number: u64, value: &Value) -> Result<Pod, String> {
     let rule = |required: &str, preferred: &str| -> Result<Option<PodAffinity>, String> {
-        let required: Result<Vec<_>, String> = fixtures::list(&value[required]).map(term).collect();
+        let required: Result<Vec<_>, String> =
+            fixtures::array_elements(&value[required]).map(parse_affinity_term).collect();
         let weighed = |item: &Value| -> Result<WeightedPodAffinityTerm, String> {
-            let weight = i32::try_from(fixtures::number(&item[0])?).map_err(|e| e.to_string())?;
-            Ok(WeightedPodAffinityTerm { weight, pod_affinity_term: term(&item[1])? })
+            let weight =
+                i32::try_from(fixtures::parse_integer(&item[0])?).map_err(|e| e.to_string())?;
+            Ok(WeightedPodAffinityTerm {
+                weight,
+                pod_affinity_term: parse_affinity_term(&item[1])?,
+            })
         };
         let preferred: Result<Vec<_>, String> =
-            fixtures::list(&value[preferred]).map(weighed).collect();
+            fixtures::array_elements(&value[preferred]).map(weighed).collect();
         let rule = PodAffinity {
             required_during_scheduling_ignored_during_execution: required?,
             preferred_during_scheduling_ignored_during_execution: preferred?,
@@ -134,11 +139,11 @@ fn pod(number: u64, value: &Value) -> Result<Pod, String> {
     let affinity = (affinity != Affinity::default()).then(|| Arc::new(affinity));
     let spec = PodSpec { affinity, ..PodSpec::default() };
     let mut pod = fixtures::pod(number, fixtures::labels(&value["labels"]), spec);
-    pod.metadata.namespace = fixtures::text(&value["namespace"]);
+    pod.metadata.namespace = fixtures::string_or_empty(&value["namespace"]);
     Ok(pod)
 }
 
-fn term(value: &Value) -> Result<PodAffinityTerm, String> {
+fn parse_affinity_term(value: &Value) -> Result<PodAffinityTerm, String> {
     let selector = |value: &Value| -> Result<Option<LabelSelector>, String> {
         if !value.is_array() {
             return Ok(None);
@@ -146,15 +151,18 @@ fn term(value: &Value) -> Result<PodAffinityTerm, String> {
         let parse = |item: &Value| -> Result<LabelRequirement, String> {
             fixtures::requirement((&item[0], &item[1], &item[2]), "").map_err(|e| format!("{e:?}"))
         };
-        let match_expressions = fixtures::list(value).map(parse).collect::<Result<_, _>>()?;
+        let match_expressions =
+            fixtures::array_elements(value).map(parse).collect::<Result<_, _>>()?;
         Ok(Some(LabelSelector { match_expressions, ..LabelSelector::default() }))
     };
-    let keys = |field: &str| fixtures::list(&value[field]).map(fixtures::text).collect();
+    let keys = |field: &str| {
+        fixtures::array_elements(&value[field]).map(fixtures::string_or_empty).collect()
+    };
     Ok(PodAffinityTerm {
         label_selector: selector(&value["sel"])?,
         namespaces: keys("namespaces"),
         namespace_selector: selector(&value["namespaceSelector"])?,
-        topology_key: fixtures::text(&value["topologyKey"]),
+        topology_key: fixtures::string_or_empty(&value["topologyKey"]),
         match_label_keys: keys("matchLabelKeys"),
         mismatch_label_keys: keys("mismatchLabelKeys"),
     })

@@ -18,7 +18,7 @@ use prova::kernel::{SimTime, Span};
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq, first_field, text_or};
-use super::fixtures::list;
+use super::fixtures::array_elements;
 
 /// The current time in the tests, large enough that subtracting an age cannot underflow.
 const NOW: Time = Time(SimTime::from_secs(1_000_000));
@@ -29,19 +29,22 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
         "sync" => sync::sync(input, expect),
         "backoff_record" => check_backoff_record(input, expect),
         "backoff_remaining" => check_remaining_backoff(input, expect),
-        "backoff_remaining_per_index" => remaining_per_index(input, expect),
-        "finish_time" => finish_time(input, expect),
+        "backoff_remaining_per_index" => check_per_index_backoff(input, expect),
+        "finish_time" => check_finish_time(input, expect),
         "succeeded_indexes" => check_succeeded_indexes(input, expect),
         "has_index" => {
-            let all = list(&input["intervals"]).flat_map(|value| int(&value[0])..=int(&value[1]));
-            let contains = IndexIntervals::default().with(all).has(int(&input["index"]));
+            let all = array_elements(&input["intervals"])
+                .flat_map(|value| i32_or_zero(&value[0])..=i32_or_zero(&value[1]));
+            let contains = IndexIntervals::default().with(all).has(i32_or_zero(&input["index"]));
             check_eq("has", &Some(contains), &expect["has"].as_bool())
         }
-        "first_pending" => first_pending(input, expect),
+        "first_pending" => check_first_pending_indexes(input, expect),
         "duplicates" => check_duplicates(input, expect),
         "generate_name" => {
-            let name =
-                completion_indexes::generate_name(text_or(input, "job", ""), int(&input["index"]));
+            let name = completion_indexes::indexed_pod_name_prefix(
+                text_or(input, "job", ""),
+                i32_or_zero(&input["index"]),
+            );
             check_eq("generateName", &name.as_str(), &text_or(expect, "generateName", ""))
         }
         "cron_missed" | "cron_recent" => cron::check_most_recent(input, expect),
@@ -51,12 +54,12 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     }
 }
 
-fn int(value: &Value) -> i32 {
+fn i32_or_zero(value: &Value) -> i32 {
     value.as_i64().and_then(|number| i32::try_from(number).ok()).unwrap_or(0)
 }
 
 fn optional_int(value: &Value) -> Option<i32> {
-    (!value.is_null()).then(|| int(value))
+    (!value.is_null()).then(|| i32_or_zero(value))
 }
 
 /// The time at `offset` units from `NOW`.
@@ -83,7 +86,7 @@ fn pods(raw: &Value) -> Vec<Arc<Pod>> {
         let phase = serde_json::from_value(raw[1].clone()).unwrap_or_default();
         Arc::new(pod(number, phase, raw[0].as_str()))
     };
-    (0..).zip(list(raw)).map(convert).collect()
+    (0..).zip(array_elements(raw)).map(convert).collect()
 }
 
 fn set_ready(pod: &mut Pod, since: Time, ready: bool) {
@@ -94,10 +97,10 @@ fn set_ready(pod: &mut Pod, since: Time, ready: bool) {
 
 fn check_backoff_record(input: &Value, expect: &Value) -> Result<(), String> {
     let times = |field: &str| -> Vec<Time> {
-        let all = list(&input[field]).filter_map(Value::as_i64);
+        let all = array_elements(&input[field]).filter_map(Value::as_i64);
         all.map(|ms| time_at(ms, Span::millis(1))).collect()
     };
-    let count = |value: &Value| u32::try_from(int(value)).unwrap_or(0);
+    let count = |value: &Value| u32::try_from(i32_or_zero(value)).unwrap_or(0);
     let before = BackoffRecord { count: count(&input["stored_failures"]), last: None };
     let after = before.after_times(&times("succeeded_ms"), &times("failed_ms"));
     check_eq("failures", &after.count, &count(&expect["failures_after_last_success"]))?;
@@ -107,7 +110,7 @@ fn check_backoff_record(input: &Value, expect: &Value) -> Result<(), String> {
 
 fn check_remaining_backoff(input: &Value, expect: &Value) -> Result<(), String> {
     let secs = |value: &Value| Span::secs(value.as_u64().unwrap_or(0));
-    let count = u32::try_from(int(&input["failures"])).unwrap_or(0);
+    let count = u32::try_from(i32_or_zero(&input["failures"])).unwrap_or(0);
     let last = Time(NOW.0.saturating_sub(secs(&input["seconds_since_last_failure"])));
     let delays = (secs(&input["base_s"]), secs(&input["max_s"]));
     let left = BackoffRecord { count, last: Some(last) }.remaining(delays, NOW);
@@ -115,7 +118,7 @@ fn check_remaining_backoff(input: &Value, expect: &Value) -> Result<(), String> 
 }
 
 /// The backoff of a pod that just failed depends on the earlier failures of its index.
-fn remaining_per_index(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_per_index_backoff(input: &Value, expect: &Value) -> Result<(), String> {
     let secs = |value: &Value| Span::secs(value.as_u64().unwrap_or(0));
     let last = &input["last_failed_pod"];
     let failed = (!last.is_null()).then(|| {
@@ -126,7 +129,7 @@ fn remaining_per_index(input: &Value, expect: &Value) -> Result<(), String> {
             (backoff_per_index::IGNORED_COUNT, "ignored"),
         ];
         for (annotation, field) in before {
-            let count = int(&last[field]).to_string();
+            let count = i32_or_zero(&last[field]).to_string();
             pod.metadata.annotations = pod.metadata.annotations.with(annotation, count);
         }
         Arc::new(pod)
@@ -146,15 +149,16 @@ fn container_status(name: &Str, at_second: &Value) -> ContainerStatus {
     ContainerStatus { name: name.clone(), state, ..ContainerStatus::default() }
 }
 
-fn finish_time(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_finish_time(input: &Value, expect: &Value) -> Result<(), String> {
     let second = Span::secs(1);
     let mut pod = Pod::default();
-    for at_second in list(&input["containers_finished_s"]) {
+    for at_second in array_elements(&input["containers_finished_s"]) {
         pod.status.container_statuses.push(container_status(&Str::new(), at_second));
     }
     let mut sidecars = Vec::new();
     for (index, at_second) in
-        list(first_field(input, &["sidecars_finished_s", "sidecar_finished_s"])).enumerate()
+        array_elements(first_field(input, &["sidecars_finished_s", "sidecar_finished_s"]))
+            .enumerate()
     {
         let restart_policy = Some(RestartPolicy::Always);
         let name = Str::from(format!("sidecar-{index}"));
@@ -176,7 +180,7 @@ fn finish_time(input: &Value, expect: &Value) -> Result<(), String> {
 }
 
 fn intervals(value: &Value) -> Vec<(i32, i32)> {
-    list(value).map(|value| (int(&value[0]), int(&value[1]))).collect()
+    array_elements(value).map(|value| (i32_or_zero(&value[0]), i32_or_zero(&value[1]))).collect()
 }
 
 fn check_succeeded_indexes(input: &Value, expect: &Value) -> Result<(), String> {
@@ -189,19 +193,20 @@ fn check_succeeded_indexes(input: &Value, expect: &Value) -> Result<(), String> 
     check_eq("all", &all.intervals().to_vec(), &intervals(&expect["all"]))
 }
 
-fn first_pending(input: &Value, expect: &Value) -> Result<(), String> {
-    let completions = int(&input["completions"]);
+fn check_first_pending_indexes(input: &Value, expect: &Value) -> Result<(), String> {
+    let completions = i32_or_zero(&input["completions"]);
     // A test case specifies the finished indexes either as pods or as index ranges.
     let done = |field: &str| {
-        let intervals = list(&input[field]).filter(|value| value[0].is_i64());
-        let intervals = intervals.flat_map(|value| int(&value[0])..=int(&value[1]));
+        let intervals = array_elements(&input[field]).filter(|value| value[0].is_i64());
+        let intervals = intervals.flat_map(|value| i32_or_zero(&value[0])..=i32_or_zero(&value[1]));
         let ended = pods(&input[field]);
-        let ended =
-            ended.iter().filter_map(|pod| completion_indexes::valid_index(pod, completions));
+        let ended = ended
+            .iter()
+            .filter_map(|pod| completion_indexes::valid_completion_index(pod, completions));
         IndexIntervals::default().with(ended.chain(intervals))
     };
     let (succeeded, failed) = (done("succeeded"), done("failed"));
-    let count = usize::try_from(int(&input["count"])).unwrap_or(0);
+    let count = usize::try_from(i32_or_zero(&input["count"])).unwrap_or(0);
     let active = pods(&input["active"]);
     let got = completion_indexes::first_pending_indexes(
         count,
@@ -209,14 +214,17 @@ fn first_pending(input: &Value, expect: &Value) -> Result<(), String> {
         &active,
         &[&succeeded, &failed],
     );
-    check_eq("indexes", &got, &list(&expect["indexes"]).map(int).collect())
+    check_eq("indexes", &got, &array_elements(&expect["indexes"]).map(i32_or_zero).collect())
 }
 
 fn check_duplicates(input: &Value, expect: &Value) -> Result<(), String> {
     let ranking = DeletionOrder { now: NOW, deletion_cost: false, logarithmic: false };
     let input_pods = pods(&input["pods"]);
-    let (remove, keep) =
-        completion_indexes::split_duplicate_pods(&input_pods, int(&input["completions"]), ranking);
+    let (remove, keep) = completion_indexes::split_duplicate_pods(
+        &input_pods,
+        i32_or_zero(&input["completions"]),
+        ranking,
+    );
     let to_json = |pods: &[Arc<Pod>]| -> Vec<Value> {
         let convert = |pod: &Arc<Pod>| {
             let index = pod.metadata.annotations.get(&COMPLETION_INDEX);
@@ -224,6 +232,6 @@ fn check_duplicates(input: &Value, expect: &Value) -> Result<(), String> {
         };
         pods.iter().map(convert).collect()
     };
-    check_eq("remove", &to_json(&remove), &list(&expect["remove"]).cloned().collect())?;
-    check_eq("keep", &to_json(&keep), &list(&expect["keep"]).cloned().collect())
+    check_eq("remove", &to_json(&remove), &array_elements(&expect["remove"]).cloned().collect())?;
+    check_eq("keep", &to_json(&keep), &array_elements(&expect["keep"]).cloned().collect())
 }

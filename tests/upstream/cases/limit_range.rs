@@ -7,8 +7,8 @@ use super::case::{ConformanceCase, check_eq};
 
 pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
-    let rule = json!({"type": input["type"], "min": list(input, "min"), "max": list(input, "max"),
-        "maxLimitRequestRatio": list(input, "ratio")});
+    let rule = json!({"type": input["type"], "min": object_field_or_empty(input, "min"), "max": object_field_or_empty(input, "max"),
+        "maxLimitRequestRatio": object_field_or_empty(input, "ratio")});
     let read = |kind, json: Value| Object::from_json(kind, json).map_err(|e| e.to_string());
     let range = read(Kind::LimitRange, json!({"spec": {"limits": [rule]}}))?;
     let object = if input["type"] == "PersistentVolumeClaim" {
@@ -20,12 +20,12 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     check_eq("allowed", &Some(refusal.is_none()), &expect["allowed"].as_bool())
 }
 
-fn list(value: &Value, name: &str) -> Value {
+fn object_field_or_empty(value: &Value, name: &str) -> Value {
     value.get(name).filter(|list| list.is_object()).cloned().unwrap_or_else(|| json!({}))
 }
 
 fn resources(value: &Value) -> Value {
-    json!({"requests": list(value, "requests"), "limits": list(value, "limits")})
+    json!({"requests": object_field_or_empty(value, "requests"), "limits": object_field_or_empty(value, "limits")})
 }
 
 /// A pod with identical containers, plus `init` containers (optionally `sidecar: true`), `pod`-level
@@ -43,7 +43,7 @@ fn pod(input: &Value) -> Result<Value, String> {
         container
     });
     let mut spec = json!({"containers": containers, "initContainers": init.collect::<Vec<_>>(),
-        "overhead": list(input, "overhead")});
+        "overhead": object_field_or_empty(input, "overhead")});
     if input["pod"].is_object() {
         spec["resources"] = resources(&input["pod"]);
     }

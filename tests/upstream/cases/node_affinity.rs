@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use prova::api::label_selector_parser::Selector;
 use prova::api::node_selector::{
-    NodeSelectorError, RequiredNodeAffinity, checked_requirement, preferred_errors,
-    preferred_weight,
+    NodeSelectorError, RequiredNodeAffinity, sum_matching_term_weights, try_convert_requirement,
+    validate_preferred_terms,
 };
 use prova::api::pod::{NodeAffinity as Affinity, PodSpec};
 use prova::api::{Labels, Pod};
@@ -19,9 +19,9 @@ use super::fixtures;
 pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     match case.kind() {
         "match" => check_match(case),
-        "selector_error" => selector_error(case),
+        "selector_error" => check_selector_errors(case),
         "preferred_raw" => check_raw_preferred_score(case),
-        "score" => score(case),
+        "score" => check_affinity_scores(case),
         "requirements" => check_requirements(case),
         "requeue" => check_requeue(case),
         _ => case.unknown_kind(),
@@ -49,21 +49,26 @@ fn check_match(case: &ConformanceCase) -> Result<(), String> {
     let pod = pod(case.input())?;
     let required = RequiredNodeAffinity::of(&pod.spec).matches(&name, &labels);
     // Covers the scheduler's added affinity: a new node triggers a requeue only if it matches.
-    let suits = plugin(case.input())?.node_change_helps(&pod, None, &fixtures::node(&name, labels));
+    let suits = build_affinity_plugin(case.input())?.node_change_helps(
+        &pod,
+        None,
+        &fixtures::node(&name, labels),
+    );
     check_eq("match", &Some(required && suits), &case.expect()["match"].as_bool())
 }
 
 fn check_errors(actual: &[NodeSelectorError], expected: &Value) -> Result<(), String> {
     let actual: Vec<(&str, &str)> = actual.iter().map(|e| (e.field.as_str(), e.kind)).collect();
-    let expected: Vec<(&str, &str)> = fixtures::list(expected)
+    let expected: Vec<(&str, &str)> = fixtures::array_elements(expected)
         .map(|e| (text_or(e, "field", ""), text_or(e, "kind", "")))
         .collect();
     check_eq("errors", &actual, &expected)
 }
 
-fn selector_error(case: &ConformanceCase) -> Result<(), String> {
+fn check_selector_errors(case: &ConformanceCase) -> Result<(), String> {
     let input = case.input();
-    let mut actual = preferred_errors(&fixtures::parse_preferred_terms(&input["preferred"])?);
+    let mut actual =
+        validate_preferred_terms(&fixtures::parse_preferred_terms(&input["preferred"])?);
     if let Some(selector) = fixtures::selector(input.get("required"))? {
         actual.extend(selector.errors());
     }
@@ -73,15 +78,15 @@ fn selector_error(case: &ConformanceCase) -> Result<(), String> {
 fn check_raw_preferred_score(case: &ConformanceCase) -> Result<(), String> {
     let terms = fixtures::parse_preferred_terms(&case.input()["preferred"])?;
     if let Some(expected) = case.expect().get("errors") {
-        return check_errors(&preferred_errors(&terms), expected);
+        return check_errors(&validate_preferred_terms(&terms), expected);
     }
-    check_eq("errors", &preferred_errors(&terms), &Vec::new())?;
+    check_eq("errors", &validate_preferred_terms(&terms), &Vec::new())?;
     let (name, labels) = node_name_and_labels(case.input());
-    let want = fixtures::number(&case.expect()["score"])?;
-    check_eq("score", &preferred_weight(&terms, &name, &labels), &want)
+    let want = fixtures::parse_integer(&case.expect()["score"])?;
+    check_eq("score", &sum_matching_term_weights(&terms, &name, &labels), &want)
 }
 
-fn plugin(input: &Value) -> Result<NodeAffinity, String> {
+fn build_affinity_plugin(input: &Value) -> Result<NodeAffinity, String> {
     let added = Affinity {
         required_during_scheduling_ignored_during_execution: fixtures::selector(
             input.get("added_required"),
@@ -93,10 +98,10 @@ fn plugin(input: &Value) -> Result<NodeAffinity, String> {
     Ok(NodeAffinity { added: (added != Affinity::default()).then(|| Arc::new(added)) })
 }
 
-fn score(case: &ConformanceCase) -> Result<(), String> {
+fn check_affinity_scores(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
-    let plugin = plugin(input)?;
-    let nodes = fixtures::pairs(&input["nodes"]);
+    let plugin = build_affinity_plugin(input)?;
+    let nodes = fixtures::object_entries(&input["nodes"]);
     let nodes =
         nodes.map(|(name, labels)| fixtures::node(name, fixtures::labels(labels))).collect();
     let mut snapshot = fixtures::snapshot(nodes, Vec::new());
@@ -116,10 +121,10 @@ fn check_requirements(case: &ConformanceCase) -> Result<(), String> {
     let read = |(i, item): (usize, &Value)| {
         let path = format!("root[{i}]");
         let requirement = fixtures::requirement((&item[0], &item[1], &item[2]), &path)?;
-        checked_requirement(&requirement, &path)
+        try_convert_requirement(&requirement, &path)
     };
     let read: Result<Vec<_>, NodeSelectorError> =
-        fixtures::list(&case.input()["requirements"]).enumerate().map(read).collect();
+        fixtures::array_elements(&case.input()["requirements"]).enumerate().map(read).collect();
     let mut actual = match (read, expect.get("error")) {
         (Err(error), Some(expected)) => {
             let expected = (text_or(expected, "field", ""), text_or(expected, "kind", ""));
@@ -147,6 +152,6 @@ fn check_requeue(case: &ConformanceCase) -> Result<(), String> {
     };
     let new = node("new_labels").ok_or("a node event without its node")?;
     let old = node("old_labels");
-    let helps = plugin(input)?.node_change_helps(&pod(input)?, old.as_ref(), &new);
+    let helps = build_affinity_plugin(input)?.node_change_helps(&pod(input)?, old.as_ref(), &new);
     check_eq("hint", &if helps { "Queue" } else { "Skip" }, &text_or(case.expect(), "hint", ""))
 }

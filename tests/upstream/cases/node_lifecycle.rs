@@ -30,25 +30,27 @@ const T0: u64 = 200_000_000;
 pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     match case.kind() {
-        "zone_state" => zone_state(input, expect),
+        "zone_state" => check_zone_state(input, expect),
         "monitor" => check_node_monitor(input, expect),
-        "pods_not_ready" => pods_not_ready(input, expect),
-        "evict" => evict(input, expect),
-        "evict_update" if input.get("taint_steps").is_some() => evict_steps(input, expect),
-        "evict_update" => evict_update(input, expect),
-        "evict_many" => evict_many(input, expect),
-        "evict_steps" => evict_steps(input, expect),
+        "pods_not_ready" => check_pods_marked_not_ready(input, expect),
+        "evict" => check_taint_eviction(input, expect),
+        "evict_update" if input.get("taint_steps").is_some() => {
+            check_eviction_timer_steps(input, expect)
+        }
+        "evict_update" => check_eviction_after_update(input, expect),
+        "evict_many" => check_multi_pod_eviction(input, expect),
+        "evict_steps" => check_eviction_timer_steps(input, expect),
         "delay" => check_eviction_delay(input, expect),
         kind if kind.contains("event") => check_pod_event(case),
         _ => case.unknown_kind(),
     }
 }
 
-fn at(secs: u64) -> Time {
+fn time_after_start(secs: u64) -> Time {
     Time(SimTime::from_secs(T0 + secs))
 }
 
-fn list(value: &Value) -> &[Value] {
+fn array_or_empty(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 
@@ -76,15 +78,15 @@ fn zone_node(raw: &Value) -> Node {
     node
 }
 
-fn zone_state(input: &Value, expect: &Value) -> Result<(), String> {
-    let nodes: Vec<Node> = list(&input["nodes"]).iter().map(zone_node).collect();
+fn check_zone_state(input: &Value, expect: &Value) -> Result<(), String> {
+    let nodes: Vec<Node> = array_or_empty(&input["nodes"]).iter().map(zone_node).collect();
     let config = config();
     let mut zones = ZoneTracker::default();
     for (pass, (field, expected)) in
         [("ready_before", "initial"), ("ready_after", "following")].into_iter().enumerate()
     {
         let mut counts: OrderedMap<NodeZone, ReadyCounts> = OrderedMap::new();
-        for (node, ready) in nodes.iter().zip(list(&input[field])) {
+        for (node, ready) in nodes.iter().zip(array_or_empty(&input[field])) {
             zones.ensure(&NodeZone::of(node), &config);
             if node.metadata.labels.get(&LABEL_EXCLUDE_DISRUPTION).is_none() {
                 let ready = ready.as_str().map(parse_status);
@@ -123,8 +125,8 @@ fn zone_state_name(state: ZoneState) -> &'static str {
 }
 
 /// The latest of the given times, in seconds, that is not after `now`.
-fn latest(moments: &Value, now: u64) -> Option<u64> {
-    list(moments).iter().filter_map(Value::as_u64).filter(|moment| *moment <= now).max()
+fn latest_time_not_after(moments: &Value, now: u64) -> Option<u64> {
+    array_or_empty(moments).iter().filter_map(Value::as_u64).filter(|moment| *moment <= now).max()
 }
 
 /// The node's state at `now`.
@@ -137,8 +139,9 @@ fn node(input: &Value, now: u64) -> Node {
     for (kind, status) in status.as_object().into_iter().flatten() {
         let status = parse_status(status.as_str().unwrap_or_default());
         let mut condition = Condition::new(kind.as_str().into(), status, Str::new(), Str::new());
-        condition.last_heartbeat_time = latest(&input["status_heartbeats"], now).map(at);
-        condition.last_transition_time = Some(at(0));
+        condition.last_heartbeat_time =
+            latest_time_not_after(&input["status_heartbeats"], now).map(time_after_start);
+        condition.last_transition_time = Some(time_after_start(0));
         node.status.conditions.0.push(condition);
     }
     node
@@ -150,14 +153,15 @@ fn run_monitor_passes(input: &Value) -> Option<(Conditions, bool, u64)> {
     let config = config();
     let mut health = None;
     let mut last_write = None;
-    for now in list(&input["observe_at_s"]).iter().filter_map(Value::as_u64) {
+    for now in array_or_empty(&input["observe_at_s"]).iter().filter_map(Value::as_u64) {
         let node = node(input, now);
         let mut lease = Lease::default();
-        lease.spec.renew_time = latest(&input["lease_renewed"], now).map(at);
+        lease.spec.renew_time =
+            latest_time_not_after(&input["lease_renewed"], now).map(time_after_start);
         let lease = lease.spec.renew_time.is_some().then_some(lease);
-        let observed = NodeHealthData::look(health, &node, lease.as_ref(), at(now));
-        if observed.is_silent(&config, at(now))
-            && let Some(conditions) = unknown_conditions(&node, at(now))
+        let observed = NodeHealthData::look(health, &node, lease.as_ref(), time_after_start(now));
+        if observed.is_silent(&config, time_after_start(now))
+            && let Some(conditions) = unknown_conditions(&node, time_after_start(now))
         {
             last_write = Some((conditions, node.status.conditions.is_true(&READY), now));
         }
@@ -176,7 +180,7 @@ fn check_node_monitor(input: &Value, expect: &Value) -> Result<(), String> {
     };
     check_eq("moment", &Some(now), &expect["at_s"].as_u64())?;
     let mut expected = Vec::new();
-    for row in list(&expect["conditions"]) {
+    for row in array_or_empty(&expect["conditions"]) {
         let text = |index: usize| row[index].as_str().unwrap_or_default();
         expected.push((text(0), parse_status(text(1)), text(2)));
     }
@@ -202,7 +206,7 @@ fn ready_pod() -> Pod {
     pod
 }
 
-fn pods_not_ready(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_pods_marked_not_ready(input: &Value, expect: &Value) -> Result<(), String> {
     let nodes = input["nodes"].as_u64().unwrap_or(1);
     let pods_per_node = input["pods_per_node"].as_u64().unwrap_or(1);
     let mut updates = 0u64;
@@ -210,10 +214,10 @@ fn pods_not_ready(input: &Value, expect: &Value) -> Result<(), String> {
         let Some((_, true, now)) = run_monitor_passes(input) else { continue };
         for _ in 0..pods_per_node {
             let mut pod = ready_pod();
-            let marked =
-                pod_not_ready_condition(&pod, at(now)).ok_or("a ready pod is not marked")?;
-            pod.status.conditions.set(marked, at(now));
-            check_eq("marked again", &pod_not_ready_condition(&pod, at(now)), &None)?;
+            let marked = pod_not_ready_condition(&pod, time_after_start(now))
+                .ok_or("a ready pod is not marked")?;
+            pod.status.conditions.set(marked, time_after_start(now));
+            check_eq("marked again", &pod_not_ready_condition(&pod, time_after_start(now)), &None)?;
             updates += 1;
         }
     }
@@ -234,7 +238,7 @@ fn taints(numbers: &Value) -> Vec<Taint> {
         effect: TaintEffect::NoExecute,
         time_added: None,
     };
-    list(numbers).iter().map(taint).collect()
+    array_or_empty(numbers).iter().map(taint).collect()
 }
 
 fn tolerations(pairs: &Value) -> Vec<Toleration> {
@@ -245,7 +249,7 @@ fn tolerations(pairs: &Value) -> Vec<Toleration> {
         toleration_seconds: pair[1].as_i64(),
         ..Toleration::default()
     };
-    list(pairs).iter().map(toleration).collect()
+    array_or_empty(pairs).iter().map(toleration).collect()
 }
 
 /// How long the pod tolerates the taints; forever if it is unscheduled.
@@ -284,7 +288,7 @@ fn check_eviction(evicted_at: Option<Time>, case: &Value, expect: &Value) -> Res
     check_eq("condition patched", &Some(deleted), &expect["condition_patched"].as_bool())
 }
 
-fn evict(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_taint_eviction(input: &Value, expect: &Value) -> Result<(), String> {
     let (taints, tolerations) = (taints(&input["taints"]), tolerations(&input["tolerations"]));
     check_eviction(
         eviction_time(&[tolerated_time(text_or(input, "pod_node", ""), &taints, &tolerations)]),
@@ -293,7 +297,7 @@ fn evict(input: &Value, expect: &Value) -> Result<(), String> {
     )
 }
 
-fn evict_update(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_eviction_after_update(input: &Value, expect: &Value) -> Result<(), String> {
     let states = if input.get("before").is_some() {
         let taints = taints(&input["taints"]);
         ["before", "after"].map(|state| {
@@ -313,10 +317,12 @@ fn evict_update(input: &Value, expect: &Value) -> Result<(), String> {
 }
 
 /// Changes a node's taints step by step and checks the pod's eviction timer after each step.
-fn evict_steps(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_eviction_timer_steps(input: &Value, expect: &Value) -> Result<(), String> {
     let tolerations = tolerations(&input["tolerations"]);
     let (mut timer, mut runs) = (None, Vec::new());
-    for (now, numbers) in (0u64..).zip(list(first_field(input, &["taint_steps", "taints"]))) {
+    for (now, numbers) in
+        (0u64..).zip(array_or_empty(first_field(input, &["taint_steps", "taints"])))
+    {
         let now = Time(SimTime::from_secs(T0) + Span::millis(10 * now));
         timer = match EvictionTimer::decide(
             timer,
@@ -330,7 +336,7 @@ fn evict_steps(input: &Value, expect: &Value) -> Result<(), String> {
         };
         runs.push(timer.is_some());
     }
-    let queued = list(first_field(expect, &["queued", "queued_for_deletion"]));
+    let queued = array_or_empty(first_field(expect, &["queued", "queued_for_deletion"]));
     let expected: Vec<bool> = queued.iter().map(|value| *value == true).collect();
     check_eq("queued", &runs, &expected)?;
     // If the eviction timer is still running after the last step, the pod will be deleted.
@@ -383,14 +389,14 @@ fn check_pod_event(case: &ConformanceCase) -> Result<(), String> {
     Ok(())
 }
 
-fn evict_many(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_multi_pod_eviction(input: &Value, expect: &Value) -> Result<(), String> {
     let taints = taints(&input["taints_added"]);
     for (name, pairs) in input["pods"].as_object().into_iter().flatten() {
         let expected = expect["deleted_at_s"][name].as_u64();
         let got = eviction_time(&[tolerated_time("node1", &taints, &tolerations(pairs))]);
         let got = got.map(|at| at.0.since(SimTime::from_secs(T0)).as_secs());
         check_eq(name, &got, &expected)?;
-        let is_kept = list(&expect["kept"]).iter().any(|pod| pod == name);
+        let is_kept = array_or_empty(&expect["kept"]).iter().any(|pod| pod == name);
         check_eq("kept", &got.is_none(), &is_kept)?;
     }
     Ok(())
@@ -398,7 +404,7 @@ fn evict_many(input: &Value, expect: &Value) -> Result<(), String> {
 
 fn check_eviction_delay(input: &Value, expect: &Value) -> Result<(), String> {
     let times: Vec<Option<i64>> =
-        list(&input["tolerationSeconds"]).iter().map(Value::as_i64).collect();
+        array_or_empty(&input["tolerationSeconds"]).iter().map(Value::as_i64).collect();
     let expected = match expect["delay_s"].as_u64() {
         Some(secs) => TolerationTime::For(Span::secs(secs)),
         None => TolerationTime::Forever,

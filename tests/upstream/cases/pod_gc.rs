@@ -9,7 +9,7 @@ use prova::kernel::{SimTime, Span};
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq, text_or};
-use super::fixtures::list;
+use super::fixtures::array_elements;
 use super::world::ControllerHarness;
 
 /// Runs one GC pass, applies the case's changes, and runs another after the given delay.
@@ -21,13 +21,13 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let mut world = ControllerHarness::new();
     let threshold = input["threshold"].as_i64().and_then(|value| i32::try_from(value).ok());
     world.config.terminated_pod_gc_threshold = threshold.unwrap_or(0);
-    for (index, pod) in list(&input["pods"]).enumerate() {
+    for (index, pod) in array_elements(&input["pods"]).enumerate() {
         world.put(parse_object(Kind::Pod, pod, index)?);
     }
-    for node in list(&input["nodes"]) {
+    for node in array_elements(&input["nodes"]) {
         world.put(parse_object(Kind::Node, node, 0)?);
     }
-    for node in list(&input["unseen_nodes"]) {
+    for node in array_elements(&input["unseen_nodes"]) {
         let node = parse_object(Kind::Node, node, 0)?;
         world.uncached.insert((Kind::Node, node.key()), node);
     }
@@ -36,14 +36,14 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     if let Some(halves) = input["after_half_quarantines"].as_u64() {
         check_eq("deleted at once", &world.writes, &Vec::new())?;
         world.now += Span::nanos(QUARANTINE_TIME.as_nanos() / 2 * halves);
-        for name in list(&input["then_gone"]).filter_map(Value::as_str) {
+        for name in array_elements(&input["then_gone"]).filter_map(Value::as_str) {
             world.uncached.remove(&(Kind::Node, ObjectKey::new("", name)));
             world.remove(Kind::Node, &ObjectKey::new("", name));
         }
-        for node in list(&input["then_there"]) {
+        for node in array_elements(&input["then_there"]) {
             world.put(parse_object(Kind::Node, node, 0)?);
         }
-        for node in list(&input["then_unseen"]) {
+        for node in array_elements(&input["then_unseen"]) {
             let node = parse_object(Kind::Node, node, 0)?;
             world.uncached.insert((Kind::Node, node.key()), node);
         }
@@ -54,7 +54,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
         world.writes.iter().filter_map(matching).collect()
     };
     let expected = |field: &str| -> BTreeSet<String> {
-        list(&expect[field]).filter_map(Value::as_str).map(str::to_owned).collect()
+        array_elements(&expect[field]).filter_map(Value::as_str).map(str::to_owned).collect()
     };
     check_eq("deleted", &done("delete"), &expected("deleted"))?;
     check_eq("marked as failed", &done("patch"), &expected("patched"))
@@ -77,7 +77,7 @@ fn parse_object(kind: Kind, value: &Value, index: usize) -> Result<Object, Strin
         json["metadata"]["namespace"] = "default".into();
     } else {
         let status = if value["ready"] == false { "False" } else { "True" };
-        json["spec"] = json!({"taints": list(&value["taints"]).collect::<Vec<_>>()});
+        json["spec"] = json!({"taints": array_elements(&value["taints"]).collect::<Vec<_>>()});
         json["status"] = json!({"conditions": [{"type": "Ready", "status": status}]});
     }
     let mut object = Object::from_json(kind, json).map_err(|error| error.to_string())?;

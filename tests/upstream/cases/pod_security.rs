@@ -1,8 +1,9 @@
 //! `k8s/pod_security`: Pod Security Standards and namespace policies.
 
 use prova::api::pod_security::{
-    NamespacePolicy, PodSecurityViolation, SecurityLevel, Standard, changes_images,
-    default_volume_sources, existing_pod_warnings, label_errors, violations,
+    NamespacePolicy, PodSecurityStandard, PodSecurityViolation, SecurityLevel,
+    apply_volume_source_defaults, existing_pod_warnings, has_image_changes, label_errors,
+    violations,
 };
 use prova::api::{Kind, Labels, Object, Pod, Resource};
 use serde_json::{Value, json};
@@ -15,14 +16,14 @@ const LATEST_MINOR: u32 = 37;
 pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     match case.kind() {
-        "check" => check(input, expect),
+        "check" => check_single_rule(input, expect),
         "standard" => check_standard(input, expect),
         "policy" => check_policy(input, expect),
         "namespace" => check_namespace_update(input, expect),
         "update" => {
             let (now, before) = (pod(input["pod"].clone())?, pod(input["old"].clone())?);
             let (now, before) = (Pod::of(&now).ok_or("no pod")?, Pod::of(&before).ok_or("no pod")?);
-            check_eq("significant", &json!(changes_images(now, before)), &expect["significant"])
+            check_eq("significant", &json!(has_image_changes(now, before)), &expect["significant"])
         }
         _ => case.unknown_kind(),
     }
@@ -40,7 +41,7 @@ fn labels(json: &Value) -> Result<Labels, String> {
     })
 }
 
-fn number(value: &Value, default: u32) -> u32 {
+fn u32_or_fallback(value: &Value, default: u32) -> u32 {
     value.as_u64().and_then(|raw| raw.try_into().ok()).unwrap_or(default)
 }
 
@@ -50,13 +51,20 @@ fn find_violations(input: &Value, pod: &Value, version: Option<u32>) -> Vec<PodS
         "privileged" => SecurityLevel::Privileged,
         _ => SecurityLevel::Baseline,
     };
-    violations(pod, Standard { level, version }, number(&input["newest"], LATEST_MINOR))
+    violations(
+        pod,
+        PodSecurityStandard { level, version },
+        u32_or_fallback(&input["newest"], LATEST_MINOR),
+    )
 }
 
 /// Runs one check at one version.
-fn check(input: &Value, expect: &Value) -> Result<(), String> {
-    let broken =
-        find_violations(input, &input["pod"], Some(number(&input["version"], LATEST_MINOR)));
+fn check_single_rule(input: &Value, expect: &Value) -> Result<(), String> {
+    let broken = find_violations(
+        input,
+        &input["pod"],
+        Some(u32_or_fallback(&input["version"], LATEST_MINOR)),
+    );
     let broken = broken.iter().find(|violation| violation.check == text_or(input, "check", ""));
     check_eq("allowed", &Some(broken.is_none()), &expect["allowed"].as_bool())?;
     let reason = broken.map_or("", |violation| violation.reason);
@@ -68,11 +76,12 @@ fn check(input: &Value, expect: &Value) -> Result<(), String> {
 /// Checks a whole standard in each of `versions`, or in the latest version.
 fn check_standard(input: &Value, expect: &Value) -> Result<(), String> {
     let bounds = &input["versions"];
-    let versions = number(&bounds[0], LATEST_MINOR)..=number(&bounds[1], LATEST_MINOR);
+    let versions =
+        u32_or_fallback(&bounds[0], LATEST_MINOR)..=u32_or_fallback(&bounds[1], LATEST_MINOR);
     let versions: Vec<Option<u32>> =
         if bounds.is_array() { versions.map(Some).collect() } else { vec![None] };
     let mut pod = input["pod"].clone();
-    default_volume_sources(&mut pod);
+    apply_volume_source_defaults(&mut pod);
     for version in versions {
         let broken = find_violations(input, &pod, version);
         let reasons: Vec<&str> = broken.iter().map(|violation| violation.reason).collect();
@@ -121,7 +130,8 @@ fn check_namespace_update(input: &Value, expect: &Value) -> Result<(), String> {
         .map(existing_pod)
         .collect::<Result<_, _>>()?;
     let pods: Vec<&Pod> = objects.iter().filter_map(Pod::of).map(|pod| &**pod).collect();
-    let bound = usize::try_from(number(&input["bound"], 3_000)).map_err(|e| e.to_string())?;
+    let bound =
+        usize::try_from(u32_or_fallback(&input["bound"], 3_000)).map_err(|e| e.to_string())?;
     let reasons = |pod: &Pod| {
         pod.metadata.annotations.get("error").map(ToString::to_string).unwrap_or_default()
     };

@@ -10,8 +10,8 @@ use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::framework::Profile;
 use prova::scheduler::node_info::{NodeId, PodInfo};
 use prova::scheduler::preemption::{
-    Candidate, VictimPolicy, by_importance, candidates_to_find, find_candidates,
-    select_best_candidate,
+    PreemptionCandidate, VictimPolicy, compare_by_importance, find_candidates,
+    select_best_candidate, target_candidate_count,
 };
 use serde_json::{Value, json};
 
@@ -22,7 +22,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     let mut snapshot = build_snapshot(input)?;
     let found = case_candidates(input, &mut snapshot)?;
-    let name = |candidate: &Candidate| snapshot.node(candidate.node).name.to_string();
+    let name = |candidate: &PreemptionCandidate| snapshot.node(candidate.node).name.to_string();
     match case.kind() {
         "custom_ordering" if expect["victims"].is_array() => {
             let victims = found.iter().flat_map(|candidate| &candidate.victims);
@@ -30,7 +30,9 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
             check_eq(
                 "victims",
                 &got,
-                &fixtures::list(&expect["victims"]).map(fixtures::text).collect(),
+                &fixtures::array_elements(&expect["victims"])
+                    .map(fixtures::string_or_empty)
+                    .collect(),
             )
         }
         "dry_run" | "custom_eligibility" | "custom_ordering" => {
@@ -42,14 +44,17 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
                     (name(candidate), victims.collect())
                 })
                 .collect();
-            let expected = fixtures::pairs(&expect["candidates"]).map(|(node, victims)| {
-                (
-                    node.clone(),
-                    fixtures::list(victims).map(|raw| fixtures::text(raw).to_string()).collect(),
-                )
-            });
+            let expected =
+                fixtures::object_entries(&expect["candidates"]).map(|(node, victims)| {
+                    (
+                        node.clone(),
+                        fixtures::array_elements(victims)
+                            .map(|raw| fixtures::string_or_empty(raw).to_string())
+                            .collect(),
+                    )
+                });
             check_eq("candidates", &got, &expected.collect())?;
-            for (node, count) in fixtures::pairs(&expect["pdb_violations"]) {
+            for (node, count) in fixtures::object_entries(&expect["pdb_violations"]) {
                 let candidate = found.iter().find(|candidate| name(candidate) == *node);
                 let got = candidate.map(|candidate| candidate.violations as u64);
                 check_eq("pdb_violations", &got, &count.as_u64())?;
@@ -60,7 +65,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
             let chosen = select_best_candidate(found.clone())
                 .map(|candidate| name(&candidate))
                 .unwrap_or_default();
-            let any = fixtures::list(&expect["node_any_of"]).any(|node| *node == *chosen);
+            let any = fixtures::array_elements(&expect["node_any_of"]).any(|node| *node == *chosen);
             if any { Ok(()) } else { Err(format!("chosen: {chosen}")) }
         }
         _ => case.unknown_kind(),
@@ -69,7 +74,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
 
 fn build_snapshot(input: &Value) -> Result<Snapshot, String> {
     let (mut nodes, mut pods) = (Vec::new(), Vec::new());
-    for (name, on_node) in fixtures::pairs(&input["nodes"]) {
+    for (name, on_node) in fixtures::object_entries(&input["nodes"]) {
         let labels = fixtures::labels(&input["node_labels"][name]);
         // Upstream tests set this label to the node's name.
         let labels = labels.with("hostname", name.as_str());
@@ -77,7 +82,7 @@ fn build_snapshot(input: &Value) -> Result<Snapshot, String> {
         node.status.allocatable =
             fixtures::resources(&json!({"cpu": "500m", "memory": "500", "pods": 1000}))?;
         nodes.push(node);
-        for raw in fixtures::list(on_node) {
+        for raw in fixtures::array_elements(on_node) {
             pods.push(pod(raw, name, pods.len() as u64 + 2)?);
         }
     }
@@ -92,7 +97,7 @@ fn anti_affinity_terms(raw: &Value) -> Vec<Value> {
             let mut found = parts.iter().flat_map(|raw| names.iter().map(|name| &raw[*name]));
             found.find(|raw| raw.is_string()).cloned().unwrap_or_default()
         };
-        let mut expressions: Vec<Value> = fixtures::list(&term["sel"])
+        let mut expressions: Vec<Value> = fixtures::array_elements(&term["sel"])
             .map(|raw| json!({"key": raw[0], "operator": raw[1], "values": raw[2]}))
             .collect();
         if expressions.is_empty() {
@@ -112,8 +117,8 @@ fn anti_affinity_terms(raw: &Value) -> Vec<Value> {
 /// Builds a pod from `[name, priority, cpu_m, memory, {start?, labels?, antiAffinity?}]`.
 fn pod(raw: &Value, node: &str, uid: u64) -> Result<Pod, String> {
     let requests = json!({
-        "cpu": format!("{}m", fixtures::number(&raw[2])?),
-        "memory": fixtures::number(&raw[3])?.to_string(),
+        "cpu": format!("{}m", fixtures::parse_integer(&raw[2])?),
+        "memory": fixtures::parse_integer(&raw[3])?.to_string(),
     });
     let labels = raw[4].get("labels").cloned().unwrap_or_else(|| json!({}));
     let json = json!({
@@ -131,21 +136,27 @@ fn pod(raw: &Value, node: &str, uid: u64) -> Result<Pod, String> {
     Ok(pod)
 }
 
-fn case_candidates(input: &Value, snapshot: &mut Snapshot) -> Result<Vec<Candidate>, String> {
+fn case_candidates(
+    input: &Value,
+    snapshot: &mut Snapshot,
+) -> Result<Vec<PreemptionCandidate>, String> {
     let mut preemptor = pod(&input["preemptor"], "", 1)?;
     let constraint = |raw: &Value| {
         json!({"maxSkew": raw["maxSkew"], "topologyKey": raw["key"], "whenUnsatisfiable": raw["when"],
             "labelSelector": {"matchExpressions": [
                 {"key": raw["selector"]["matchExists"], "operator": "Exists"}]}})
     };
-    let constraints: Vec<Value> = fixtures::list(&input["constraints"]).map(constraint).collect();
+    let constraints: Vec<Value> =
+        fixtures::array_elements(&input["constraints"]).map(constraint).collect();
     preemptor.spec.topology_spread_constraints =
         serde_json::from_value(json!(constraints)).map_err(|e| e.to_string())?;
     let preemptor = fixtures::pod_info(preemptor);
     let budget = |raw: &Value| -> Result<Arc<PodDisruptionBudget>, String> {
-        let disrupted = fixtures::list(&raw["disrupted_pods"]);
+        let disrupted = fixtures::array_elements(&raw["disrupted_pods"]);
         let disrupted: serde_json::Map<String, Value> = disrupted
-            .map(|name| (fixtures::text(name).to_string(), "2026-01-01T00:00:00Z".into()))
+            .map(|name| {
+                (fixtures::string_or_empty(name).to_string(), "2026-01-01T00:00:00Z".into())
+            })
             .collect();
         let json = json!({
             "metadata": {"name": "b", "namespace": "default"},
@@ -156,7 +167,8 @@ fn case_candidates(input: &Value, snapshot: &mut Snapshot) -> Result<Vec<Candida
             Object::from_json(Kind::PodDisruptionBudget, json).map_err(|e| e.to_string())?;
         PodDisruptionBudget::of(&object).cloned().ok_or_else(|| "no budget".to_owned())
     };
-    let budgets = fixtures::list(&input["pdbs"]).map(budget).collect::<Result<Vec<_>, _>>()?;
+    let budgets =
+        fixtures::array_elements(&input["pdbs"]).map(budget).collect::<Result<Vec<_>, _>>()?;
     let budgets: Vec<_> = budgets.iter().collect();
     let mut nodes: Vec<NodeId> = snapshot.order().to_vec();
     nodes.sort_by_key(|node| snapshot.node(*node).name.clone());
@@ -166,7 +178,7 @@ fn case_candidates(input: &Value, snapshot: &mut Snapshot) -> Result<Vec<Candida
     };
     let (percentage, absolute) =
         (argument("minCandidateNodesPercentage", 10), argument("minCandidateNodesAbsolute", 100));
-    let enough = candidates_to_find(nodes.len(), percentage, absolute);
+    let enough = target_candidate_count(nodes.len(), percentage, absolute);
     let start = input["start_offset"].as_u64().unwrap_or(0);
     let start = usize::try_from(start).unwrap_or(0) % nodes.len().max(1);
     let rule = text_or(input, "rule", "");
@@ -186,7 +198,7 @@ fn pod_comparator(rule: &str) -> fn(&Pod, &Pod) -> Ordering {
     } else if mentions(&["start", "old", "new"]) {
         |a, b| a.status.start_time.cmp(&b.status.start_time)
     } else {
-        by_importance
+        compare_by_importance
     }
 }
 

@@ -8,8 +8,8 @@ use prova::api::{Container, PodPhase, PodSpec, PodStatus};
 use prova::client::{BackOff, requeue_delay};
 use prova::kernel::{SharedList, SimTime, Span};
 use prova::kubelet::{
-    LastRun, ObservedContainer, PodStatusContext, Thresholds, container_status, has_started,
-    pod_phase, should_restart,
+    LastRun, ObservedContainer, PodStatusContext, ProbeOutcomeCounter, container_status,
+    has_any_container_started, pod_phase, should_restart,
 };
 use prova::wire::cri::{ProbeKind, RunState};
 use serde_json::{Value, json};
@@ -43,12 +43,12 @@ fn terminated_state(code: i32) -> ContainerState {
     ContainerState { terminated: Some(Box::new(end)), ..Default::default() }
 }
 
-fn running() -> ContainerState {
+fn running_state() -> ContainerState {
     let running = Some(ContainerStateRunning::default());
     ContainerState { running, ..Default::default() }
 }
 
-fn waiting() -> ContainerState {
+fn waiting_state() -> ContainerState {
     let waiting = Some(ContainerStateWaiting::default());
     ContainerState { waiting, ..Default::default() }
 }
@@ -57,13 +57,13 @@ fn waiting() -> ContainerState {
 fn status(name: &str, word: &str) -> Result<Option<ContainerStatus>, String> {
     let (state, last_state, started) = match word {
         "none" => return Ok(None),
-        "running" => (running(), ContainerState::default(), None),
-        "started" => (running(), ContainerState::default(), Some(true)),
+        "running" => (running_state(), ContainerState::default(), None),
+        "started" => (running_state(), ContainerState::default(), Some(true)),
         "stopped" | "succeeded" => (terminated_state(0), ContainerState::default(), None),
         "failed" => (terminated_state(-1), ContainerState::default(), None),
-        "waiting" => (waiting(), ContainerState::default(), None),
-        "waiting_after_ok" => (waiting(), terminated_state(0), None),
-        "waiting_after_fail" => (waiting(), terminated_state(-1), None),
+        "waiting" => (waiting_state(), ContainerState::default(), None),
+        "waiting_after_ok" => (waiting_state(), terminated_state(0), None),
+        "waiting_after_fail" => (waiting_state(), terminated_state(-1), None),
         other => return Err(format!("unknown state {other}")),
     };
     let name = name.into();
@@ -100,7 +100,7 @@ fn check_phase(input: &Value, expect: &Value) -> Result<(), String> {
     };
     let statuses = PodStatus { init_container_statuses, container_statuses, ..Default::default() };
     let terminal = input["pod_terminal"].as_bool().unwrap_or(false);
-    let initialized = has_started(&statuses);
+    let initialized = has_any_container_started(&statuses);
     let got = pod_phase(&spec, &statuses, terminal, initialized);
     let want = match text_or(expect, "phase", "") {
         "Pending" => PodPhase::Pending,
@@ -281,7 +281,7 @@ fn check_probe_thresholds(input: &Value, expect: &Value) -> Result<(), String> {
         ..Default::default()
     };
     let answers = input["results"].as_array().ok_or("no results")?;
-    let mut thresholds = Thresholds::default();
+    let mut thresholds = ProbeOutcomeCounter::default();
     let (mut results, mut decided) = (Vec::new(), Vec::new());
     for answer in answers {
         let success = answer.as_bool().unwrap_or(answer.as_str() == Some("success"));

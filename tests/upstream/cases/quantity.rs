@@ -1,7 +1,7 @@
 //! `k8s/quantity`: parsing, canonical form, arithmetic.
 
 use prova::api::Quantity;
-use prova::api::quantity::{Format, QuantityParts};
+use prova::api::quantity::{QuantityFormat, QuantityParts};
 use serde_json::Value;
 
 use super::case::{ConformanceCase, check_eq, text_or};
@@ -33,20 +33,24 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
         }
         "round_up" => {
             let mut quantity = parse_quantity(text_or(input, "text", ""))?;
-            let exact = quantity.round_up(number(input, "scale"));
+            let exact = quantity.round_up(i32_field_or_zero(input, "scale"));
             check_eq("exact", &Some(exact), &expect["exact"].as_bool())?;
-            check_eq("value", &decimal(quantity), &text_or(expect, "value", "").to_owned())
+            check_eq(
+                "value",
+                &format_exact_decimal(quantity),
+                &text_or(expect, "value", "").to_owned(),
+            )
         }
         "cmp" => {
             let (a, b) = (
                 parse_quantity(text_or(input, "a", ""))?,
                 parse_quantity(text_or(input, "b", ""))?,
             );
-            check_eq("order", &(a.cmp(&b) as i32), &number(expect, "cmp"))
+            check_eq("order", &(a.cmp(&b) as i32), &i32_field_or_zero(expect, "cmp"))
         }
         "scaled_value" => {
-            let unit = parse_quantity(&format!("1e{}", number(input, "one_at_power")))?;
-            let got = unit.scaled_value(number(input, "read_at_power"));
+            let unit = parse_quantity(&format!("1e{}", i32_field_or_zero(input, "one_at_power")))?;
+            let got = unit.scaled_value(i32_field_or_zero(input, "read_at_power"));
             check_eq("value", &Some(got), &expect["value"].as_i64())
         }
         "add" | "sub" => {
@@ -71,7 +75,7 @@ fn check_parse(text: &str, expect: &Value) -> Result<(), String> {
     let (value, format) = (text_or(expect, "value", ""), text_or(expect, "format", ""));
     let check = |text: &str, value: &str| {
         let quantity = parse_quantity(text)?;
-        check_eq("value", &decimal(quantity).as_str(), &value)?;
+        check_eq("value", &format_exact_decimal(quantity).as_str(), &value)?;
         check_eq("format", &format!("{:?}", quantity.format).as_str(), &format)
     };
     check(text, value)?;
@@ -90,16 +94,16 @@ fn parse_quantity(text: &str) -> Result<Quantity, String> {
 fn parse_with_format(value: &Value) -> Result<Quantity, String> {
     let mut quantity = parse_quantity(text_or(value, "value", ""))?;
     quantity.format = match text_or(value, "format", "") {
-        "DecimalSI" => Format::DecimalSI,
-        "BinarySI" => Format::BinarySI,
-        "DecimalExponent" => Format::DecimalExponent,
+        "DecimalSI" => QuantityFormat::DecimalSI,
+        "BinarySI" => QuantityFormat::BinarySI,
+        "DecimalExponent" => QuantityFormat::DecimalExponent,
         other => return Err(format!("unknown format {other:?}")),
     };
     Ok(quantity)
 }
 
 /// The exact decimal value.
-fn decimal(quantity: Quantity) -> String {
+fn format_exact_decimal(quantity: Quantity) -> String {
     let magnitude = quantity.nano.unsigned_abs();
     let sign = if quantity.nano < 0 { "-" } else { "" };
     let fraction = format!("{:09}", magnitude % 1_000_000_000);
@@ -108,6 +112,6 @@ fn decimal(quantity: Quantity) -> String {
     format!("{sign}{}{point}{fraction}", magnitude / 1_000_000_000)
 }
 
-fn number(value: &Value, field: &str) -> i32 {
+fn i32_field_or_zero(value: &Value, field: &str) -> i32 {
     value[field].as_i64().and_then(|n| i32::try_from(n).ok()).unwrap_or(0)
 }

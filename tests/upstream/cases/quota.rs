@@ -40,7 +40,7 @@ fn parse_object(kind: Kind, json: Value) -> Result<Object, String> {
 fn check_usage(object: &Object, expect: &Value) -> Result<(), String> {
     let expected: ResourceList =
         serde_json::from_value(expect["usage"].clone()).map_err(|e| e.to_string())?;
-    check_eq("usage", &quota_usage::usage(object, Time(NOW)), &expected)
+    check_eq("usage", &quota_usage::object_quota_usage(object, Time(NOW)), &expected)
 }
 
 fn check_constraints(pod: &Object, input: &Value, expect: &Value) -> Result<(), String> {

@@ -8,14 +8,14 @@ use super::case::{ConformanceCase, check_eq};
 
 pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     match case.kind() {
-        "rule_match" => rule_match(case),
-        "authorize" => authorize(case),
+        "rule_match" => check_rule_match(case),
+        "authorize" => check_authorization(case),
         "covers" => check_covers(case),
         _ => case.unknown_kind(),
     }
 }
 
-fn read<T: for<'de> serde::Deserialize<'de>>(value: &Value) -> Result<T, String> {
+fn deserialize_json<T: for<'de> serde::Deserialize<'de>>(value: &Value) -> Result<T, String> {
     T::deserialize(value).map_err(|error| error.to_string())
 }
 
@@ -32,23 +32,23 @@ fn target(request: &Value) -> RequestTarget<'_> {
     }
 }
 
-fn rule_match(case: &ConformanceCase) -> Result<(), String> {
-    let rule: PolicyRule = read(&case.input()["rule"])?;
+fn check_rule_match(case: &ConformanceCase) -> Result<(), String> {
+    let rule: PolicyRule = deserialize_json(&case.input()["rule"])?;
     let requests = case.input()["requests"].as_array().ok_or("no requests")?;
     let verb = |request: &Value| request["verb"].as_str().unwrap_or_default().to_owned();
     let allowed: Vec<bool> =
         requests.iter().map(|request| rule.allows(&verb(request), target(request))).collect();
-    check_eq("allow", &allowed, &read(&case.expect()["allow"])?)
+    check_eq("allow", &allowed, &deserialize_json(&case.expect()["allow"])?)
 }
 
 fn check_covers(case: &ConformanceCase) -> Result<(), String> {
-    let rules = |field: &str| read::<Vec<PolicyRule>>(&case.input()[field]);
+    let rules = |field: &str| deserialize_json::<Vec<PolicyRule>>(&case.input()[field]);
     let left = uncovered_rules(&rules("owner")?, &rules("servant")?);
     check_eq("covered", &Some(left.is_empty()), &case.expect()["covered"].as_bool())?;
-    check_eq("uncovered", &left, &read(&case.expect()["uncovered"])?)
+    check_eq("uncovered", &left, &deserialize_json(&case.expect()["uncovered"])?)
 }
 
-fn authorize(case: &ConformanceCase) -> Result<(), String> {
+fn check_authorization(case: &ConformanceCase) -> Result<(), String> {
     let mut objects = Vec::new();
     // Prefix the names, because some collide with built-in roles.
     let prefixed = |name: &str| format!("case:{name}");
@@ -58,7 +58,7 @@ fn authorize(case: &ConformanceCase) -> Result<(), String> {
         objects.push(parse(Kind::ClusterRole, role)?);
     }
     for (index, binding) in case.input()["bindings"].as_array().into_iter().flatten().enumerate() {
-        let subjects: Vec<Value> = read::<Vec<String>>(&binding["subjects"])?
+        let subjects: Vec<Value> = deserialize_json::<Vec<String>>(&binding["subjects"])?
             .iter()
             .filter_map(|subject| subject.split_once(':'))
             .map(|(kind, name)| json!({"kind": kind, "name": name}))
@@ -76,7 +76,7 @@ fn authorize(case: &ConformanceCase) -> Result<(), String> {
     for (field, expected) in [("allow_requests", true), ("deny_requests", false)] {
         for request in case.input()[field].as_array().into_iter().flatten() {
             let text = |field: &str| request[field].as_str().unwrap_or_default();
-            let groups: Vec<Str> = read(&request["groups"])?;
+            let groups: Vec<Str> = deserialize_json(&request["groups"])?;
             let caller = RbacUser { name: text("user"), groups: &groups };
             let found = policy.allows(caller, text("namespace"), (text("verb"), target(request)));
             if found.is_some() != expected {

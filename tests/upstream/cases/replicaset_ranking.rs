@@ -50,14 +50,14 @@ fn ranked_pod(value: &Value, rank: &Value) -> RankedPod {
     (Arc::new(pod(value)), rank.as_u64().and_then(|rank| usize::try_from(rank).ok()).unwrap_or(0))
 }
 
-fn ago(value: &Value) -> Option<Time> {
+fn parse_time_from_age(value: &Value) -> Option<Time> {
     value.as_u64().map(|secs| Time(NOW.0.saturating_sub(Span::secs(secs))))
 }
 
 fn pod(value: &Value) -> Pod {
     let mut pod = Pod::default();
     pod.metadata.name = text_or(value, "name", "").into();
-    pod.metadata.creation_timestamp = ago(&value["age_s"]);
+    pod.metadata.creation_timestamp = parse_time_from_age(&value["age_s"]);
     if !value["deletion_cost"].is_null() {
         let cost = &value["deletion_cost"];
         let text = cost.as_str().map_or_else(|| cost.to_string(), str::to_owned);
@@ -73,7 +73,7 @@ fn pod(value: &Value) -> Pod {
     };
     if value["ready"] == true {
         let mut ready = Condition::new(READY, true, Str::new(), Str::new());
-        ready.last_transition_time = ago(&value["ready_age_s"]);
+        ready.last_transition_time = parse_time_from_age(&value["ready_age_s"]);
         pod.status.conditions.0.push(ready);
     }
     let restart_count = value["restarts"].as_i64().and_then(|n| i32::try_from(n).ok());

@@ -24,14 +24,14 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     match case.kind() {
         "resolve_fenceposts" => check_fenceposts(input, expect),
-        "new_rs_new_replicas" => new_replicas(input, expect),
+        "new_rs_new_replicas" => check_new_replica_count(input, expect),
         "max_unavailable" => {
             let got = replica_counts::max_unavailable(&deployment(input, "replicas"));
-            check_eq("maxUnavailable", &got, &int(&expect["maxUnavailable"]))
+            check_eq("maxUnavailable", &got, &i32_or_zero(&expect["maxUnavailable"]))
         }
         "min_available" => {
             let got = replica_counts::min_available(&deployment(input, "replicas"));
-            check_eq("minAvailable", &got, &int(&expect["minAvailable"]))
+            check_eq("minAvailable", &got, &i32_or_zero(&expect["minAvailable"]))
         }
         "complete" => check_complete(input, expect),
         "progressing" => {
@@ -47,27 +47,27 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
         "rs_annotations_need_update" => check_annotations(input, expect),
         "template_equal" => check_template_equal(input, expect),
         "find_new_rs" => check_find_new_replica_set(input, expect),
-        "reconcile_new_rs" => reconcile_new(input, expect),
-        "reconcile_old_rs" => reconcile_old(input, expect),
-        "cleanup_unhealthy" => cleanup_unhealthy(input, expect),
-        "scale_down_old" => scale_down_old(input, expect),
+        "reconcile_new_rs" => check_reconcile_new_set(input, expect),
+        "reconcile_old_rs" => check_reconcile_old_sets(input, expect),
+        "cleanup_unhealthy" => check_unhealthy_cleanup(input, expect),
+        "scale_down_old" => check_old_set_scale_down(input, expect),
         _ => case.unknown_kind(),
     }
 }
 
-fn int(value: &Value) -> i32 {
+fn i32_or_zero(value: &Value) -> i32 {
     value.as_i64().and_then(|number| i32::try_from(number).ok()).unwrap_or(0)
 }
 
 fn parse_int_or_string(value: &Value) -> Option<IntOrString> {
     let text = value.as_str().map(|text| IntOrString::String(text.into()));
-    text.or_else(|| (!value.is_null()).then(|| IntOrString::Int(int(value))))
+    text.or_else(|| (!value.is_null()).then(|| IntOrString::Int(i32_or_zero(value))))
 }
 
 /// A Deployment with the case's bounds. `replicas` names the field that holds the replica count.
 fn deployment(input: &Value, replicas: &str) -> Deployment {
     let mut deployment = Deployment::default();
-    deployment.spec.replicas = int(&input[replicas]);
+    deployment.spec.replicas = i32_or_zero(&input[replicas]);
     if text_or(input, "strategy", "RollingUpdate") == "Recreate" {
         deployment.spec.strategy.kind = StrategyType::Recreate;
     }
@@ -92,10 +92,10 @@ fn replica_set(name: &str, replicas: i32, age: u64) -> ReplicaSet {
 
 fn parse_status(value: &Value) -> DeploymentStatus {
     DeploymentStatus {
-        replicas: int(&value["replicas"]),
-        updated_replicas: int(&value["updated"]),
-        ready_replicas: int(&value["ready"]),
-        available_replicas: int(&value["available"]),
+        replicas: i32_or_zero(&value["replicas"]),
+        updated_replicas: i32_or_zero(&value["updated"]),
+        ready_replicas: i32_or_zero(&value["ready"]),
+        available_replicas: i32_or_zero(&value["available"]),
         ..DeploymentStatus::default()
     }
 }
@@ -103,20 +103,24 @@ fn parse_status(value: &Value) -> DeploymentStatus {
 fn check_fenceposts(input: &Value, expect: &Value) -> Result<(), String> {
     let (surge, unavailable) =
         (parse_int_or_string(&input["maxSurge"]), parse_int_or_string(&input["maxUnavailable"]));
-    let got = replica_counts::resolve_fenceposts(
+    let got = replica_counts::resolve_surge_and_unavailable(
         surge.as_ref(),
         unavailable.as_ref(),
-        int(&input["desired"]),
+        i32_or_zero(&input["desired"]),
     );
     if expect["error"].as_bool() == Some(true) {
         return check_eq("error", &got.is_err(), &true);
     }
-    check_eq("bounds", &got, &Ok((int(&expect["surge"]), int(&expect["unavailable"]))))
+    check_eq(
+        "bounds",
+        &got,
+        &Ok((i32_or_zero(&expect["surge"]), i32_or_zero(&expect["unavailable"]))),
+    )
 }
 
-fn new_replicas(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_new_replica_count(input: &Value, expect: &Value) -> Result<(), String> {
     let field = |names: &[&str]| {
-        names.iter().map(|name| &input[*name]).find(|value| !value.is_null()).map_or(0, int)
+        names.iter().map(|name| &input[*name]).find(|value| !value.is_null()).map_or(0, i32_or_zero)
     };
     let mut deployment = deployment(input, "replicas");
     deployment.spec.replicas = field(&["deployment_replicas", "replicas", "desired"]);
@@ -125,14 +129,18 @@ fn new_replicas(input: &Value, expect: &Value) -> Result<(), String> {
     let old = Arc::new(replica_set("old", field(&["old_replicas", "old_rs"]), 1));
     let got = replica_counts::new_rs_new_replicas(&deployment, &[old, new.clone()], &new);
     let want = names.iter().chain(&["replicas"]).map(|name| &expect[*name]);
-    check_eq("replicas", &got, &want.into_iter().find(|value| !value.is_null()).map_or(0, int))
+    check_eq(
+        "replicas",
+        &got,
+        &want.into_iter().find(|value| !value.is_null()).map_or(0, i32_or_zero),
+    )
 }
 
 fn check_complete(input: &Value, expect: &Value) -> Result<(), String> {
     let status = DeploymentStatus {
-        replicas: int(&input["status_replicas"]),
-        updated_replicas: int(&input["updated"]),
-        available_replicas: int(&input["available"]),
+        replicas: i32_or_zero(&input["status_replicas"]),
+        updated_replicas: i32_or_zero(&input["updated"]),
+        available_replicas: i32_or_zero(&input["available"]),
         ..DeploymentStatus::default()
     };
     let got = status::is_complete(&deployment(input, "desired"), &status);
@@ -143,7 +151,7 @@ fn check_timed_out(input: &Value, expect: &Value) -> Result<(), String> {
     let mut deployment = Deployment::default();
     let seconds = &input["progressDeadlineSeconds"];
     deployment.spec.progress_deadline_seconds =
-        if seconds.is_null() { i32::MAX } else { int(seconds) };
+        if seconds.is_null() { i32::MAX } else { i32_or_zero(seconds) };
     let raw = &input["condition"];
     if raw.is_object() {
         let holds = match text_or(raw, "status", "") {
@@ -166,12 +174,12 @@ fn check_timed_out(input: &Value, expect: &Value) -> Result<(), String> {
 /// scaling.
 fn annotated_replica_set(item: &Value, input: &Value, age: u64) -> Arc<ReplicaSet> {
     let name = item[0].as_str().unwrap_or("");
-    let mut rs = replica_set(name, int(&item[1]), age);
-    rs.status.available_replicas = int(&item[2]["available"]);
+    let mut rs = replica_set(name, i32_or_zero(&item[1]), age);
+    rs.status.available_replicas = i32_or_zero(&item[2]["available"]);
     let desired = &input["annotated_desired_override"][name];
-    let desired = int(if desired.is_null() { &input["old_size"] } else { desired });
+    let desired = i32_or_zero(if desired.is_null() { &input["old_size"] } else { desired });
     let surge = parse_int_or_string(&input["old_maxSurge"]).unwrap_or(IntOrString::Int(0));
-    let surge = surge.scaled(int(&input["old_size"]), true).unwrap_or(0);
+    let surge = surge.scaled(i32_or_zero(&input["old_size"]), true).unwrap_or(0);
     replica_counts::set_replicas_annotations(&mut rs, desired, desired + surge);
     Arc::new(rs)
 }
@@ -194,11 +202,11 @@ fn check_scale(input: &Value, expect: &Value) -> Result<(), String> {
         all.iter().find(|other| other.metadata.uid == rs.metadata.uid).map(|rs| rs.spec.replicas)
     };
     let want = &expect["new_rs"];
-    let want_new = (!want.is_null()).then(|| int(want));
+    let want_new = (!want.is_null()).then(|| i32_or_zero(want));
     check_eq("new", &new.as_ref().and_then(size), &want_new)?;
     let got: Vec<i32> = old.iter().filter_map(size).collect();
     let want: Vec<i32> =
-        expect["old_rs_newest_first"].as_array().into_iter().flatten().map(int).collect();
+        expect["old_rs_newest_first"].as_array().into_iter().flatten().map(i32_or_zero).collect();
     check_eq("old", &got, &want)
 }
 
@@ -215,11 +223,11 @@ fn check_cleanup(case: &ConformanceCase) -> Result<(), String> {
     let all_deleting = input.as_object().into_iter().flatten().any(marked)
         || remarked.iter().any(|words| remark.contains(words));
     let mut deployment = Deployment::default();
-    deployment.spec.revision_history_limit = int(&input["revisionHistoryLimit"]);
+    deployment.spec.revision_history_limit = i32_or_zero(&input["revisionHistoryLimit"]);
     let items = input["old_rs"].as_array().cloned().unwrap_or_default();
     let set = |(item, age): (&Value, u64)| {
-        let mut rs = replica_set("old", int(&item[0]), age);
-        rs.status.replicas = int(&item[1]);
+        let mut rs = replica_set("old", i32_or_zero(&item[0]), age);
+        rs.status.replicas = i32_or_zero(&item[1]);
         // Any flag after the two sizes marks the ReplicaSet as being deleted.
         let mut marks = item.as_array().into_iter().flatten().skip(2);
         if all_deleting || marks.any(is_flag_set) {
@@ -244,16 +252,16 @@ fn is_flag_set(mark: &Value) -> bool {
 
 fn check_fraction(input: &Value, expect: &Value) -> Result<(), String> {
     let mut deployment = deployment(input, "deployment_replicas");
-    deployment.status.replicas = int(&input["deployment_status_replicas"]);
-    let mut rs = replica_set("rs", int(&input["rs_replicas"]), 0);
+    deployment.status.replicas = i32_or_zero(&input["deployment_status_replicas"]);
+    let mut rs = replica_set("rs", i32_or_zero(&input["rs_replicas"]), 0);
     if !input["max_replicas_annotation"].is_null() {
-        let max = int(&input["max_replicas_annotation"]);
+        let max = i32_or_zero(&input["max_replicas_annotation"]);
         replica_counts::set_replicas_annotations(&mut rs, 0, max);
     }
     check_eq(
         "fraction",
         &proportional_scaling::replica_set_fraction(&deployment, &rs),
-        &int(&expect["fraction"]),
+        &i32_or_zero(&expect["fraction"]),
     )
 }
 
@@ -268,7 +276,7 @@ fn check_annotations(input: &Value, expect: &Value) -> Result<(), String> {
     let desired = pair("desired", replica_counts::ANNOTATION_DESIRED_REPLICAS);
     let max = pair("max", replica_counts::ANNOTATION_MAX_REPLICAS);
     rs.metadata.annotations = desired.into_iter().chain(max).collect();
-    let (desired, max) = (int(&input["want_desired"]), int(&input["want_max"]));
+    let (desired, max) = (i32_or_zero(&input["want_desired"]), i32_or_zero(&input["want_max"]));
     let got = replica_counts::replicas_annotations_need_update(&rs, desired, max);
     check_eq("needs update", &Some(got), &expect["needs_update"].as_bool())
 }
@@ -288,8 +296,8 @@ fn pod_template(value: &Value) -> PodTemplateSpec {
 fn check_template_equal(input: &Value, expect: &Value) -> Result<(), String> {
     let (a, b) = (pod_template(&input["a"]), pod_template(&input["b"]));
     let want = expect["equal"].as_bool();
-    check_eq("a = b", &Some(template_hash::equal_ignore_hash(&a, &b)), &want)?;
-    check_eq("b = a", &Some(template_hash::equal_ignore_hash(&b, &a)), &want)
+    check_eq("a = b", &Some(template_hash::is_equal_ignoring_hash(&a, &b)), &want)?;
+    check_eq("b = a", &Some(template_hash::is_equal_ignoring_hash(&b, &a)), &want)
 }
 
 fn check_find_new_replica_set(input: &Value, expect: &Value) -> Result<(), String> {
@@ -303,7 +311,7 @@ fn check_find_new_replica_set(input: &Value, expect: &Value) -> Result<(), Strin
     // The second entry is the relative creation time in seconds.
     let set = |item: &Value| {
         let mut rs = replica_set(item[0].as_str().unwrap_or(""), 1, 0);
-        let at = 1_000 + i64::from(int(&item[1]));
+        let at = 1_000 + i64::from(i32_or_zero(&item[1]));
         let at = SimTime::from_secs(u64::try_from(at).unwrap_or(0));
         rs.metadata.creation_timestamp = Some(Time(at));
         rs.spec.template = image(item[2].as_str().unwrap_or(""));
@@ -311,7 +319,8 @@ fn check_find_new_replica_set(input: &Value, expect: &Value) -> Result<(), Strin
     };
     let sets: Vec<Arc<ReplicaSet>> =
         input["rs_oldest_first"].as_array().into_iter().flatten().map(set).collect();
-    let got = template_hash::find_new(&deployment, &sets).map(|rs| rs.metadata.name.to_string());
+    let got = template_hash::find_new_replica_set(&deployment, &sets)
+        .map(|rs| rs.metadata.name.to_string());
     check_eq("new", &got.as_deref(), &expect["new_rs"].as_str())
 }
 
@@ -323,45 +332,59 @@ fn check_resize(
     size: &str,
 ) -> Result<(), String> {
     check_eq("scaled", &Some(!steps.is_empty()), &expect["scaled"].as_bool())?;
-    if expect[size].is_null() { Ok(()) } else { check_eq(size, &to, &int(&expect[size])) }
+    if expect[size].is_null() { Ok(()) } else { check_eq(size, &to, &i32_or_zero(&expect[size])) }
 }
 
-fn reconcile_new(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_reconcile_new_set(input: &Value, expect: &Value) -> Result<(), String> {
     let deployment = deployment(input, "deployment_replicas");
-    let new = Arc::new(replica_set("new", int(&input["new_replicas"]), 0));
-    let old = Arc::new(replica_set("old", int(&input["old_replicas"]), 1));
+    let new = Arc::new(replica_set("new", i32_or_zero(&input["new_replicas"]), 0));
+    let old = Arc::new(replica_set("old", i32_or_zero(&input["old_replicas"]), 1));
     let steps: Vec<ScaleOperation> =
-        rolling_update::reconcile_new(&deployment, &[old, new.clone()], &new).into_iter().collect();
+        rolling_update::reconcile_new_replica_set(&deployment, &[old, new.clone()], &new)
+            .into_iter()
+            .collect();
     let to = steps.first().map_or(new.spec.replicas, |step| step.to);
     check_resize(&steps, to, expect, "new_replicas")
 }
 
-fn reconcile_old(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_reconcile_old_sets(input: &Value, expect: &Value) -> Result<(), String> {
     let deployment = deployment(input, "deployment_replicas");
-    let mut new = replica_set("new", int(&input["new_replicas"]), 0);
-    new.status.available_replicas = int(&input["available_new"]);
-    let mut old = replica_set("old", int(&input["old_replicas"]), 1);
-    old.status.available_replicas = int(&input["available_old"]);
+    let mut new = replica_set("new", i32_or_zero(&input["new_replicas"]), 0);
+    new.status.available_replicas = i32_or_zero(&input["available_new"]);
+    let mut old = replica_set("old", i32_or_zero(&input["old_replicas"]), 1);
+    old.status.available_replicas = i32_or_zero(&input["available_old"]);
     let (new, old) = (Arc::new(new), Arc::new(old));
     let all = [old.clone(), new.clone()];
-    let steps = rolling_update::reconcile_old(&deployment, &all, std::slice::from_ref(&old), &new);
+    let steps = rolling_update::reconcile_old_replica_sets(
+        &deployment,
+        &all,
+        std::slice::from_ref(&old),
+        &new,
+    );
     let to = steps.last().map_or(old.spec.replicas, |step| step.to);
     check_resize(&steps, to, expect, "old_replicas")
 }
 
-fn cleanup_unhealthy(input: &Value, expect: &Value) -> Result<(), String> {
-    let mut old = replica_set("old", int(&input["old_replicas"]), 1);
-    old.status.available_replicas = int(&input["available"]);
-    let steps = rolling_update::cleanup_unhealthy(&[Arc::new(old)], int(&input["max_cleanup"]));
+fn check_unhealthy_cleanup(input: &Value, expect: &Value) -> Result<(), String> {
+    let mut old = replica_set("old", i32_or_zero(&input["old_replicas"]), 1);
+    old.status.available_replicas = i32_or_zero(&input["available"]);
+    let steps = rolling_update::scale_down_unhealthy_replicas(
+        &[Arc::new(old)],
+        i32_or_zero(&input["max_cleanup"]),
+    );
     let got: i32 = steps.iter().map(|step| step.from - step.to).sum();
-    check_eq("cleaned up", &got, &int(&expect["cleaned_up"]))
+    check_eq("cleaned up", &got, &i32_or_zero(&expect["cleaned_up"]))
 }
 
-fn scale_down_old(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_old_set_scale_down(input: &Value, expect: &Value) -> Result<(), String> {
     let deployment = deployment(input, "deployment_replicas");
-    let old = Arc::new(replica_set("old", int(&input["old_replicas"]), 1));
-    let available = int(&input["available_pods"]);
-    let steps = rolling_update::scale_down_old(&deployment, std::slice::from_ref(&old), available);
+    let old = Arc::new(replica_set("old", i32_or_zero(&input["old_replicas"]), 1));
+    let available = i32_or_zero(&input["available_pods"]);
+    let steps = rolling_update::scale_down_old_replica_sets(
+        &deployment,
+        std::slice::from_ref(&old),
+        available,
+    );
     let to = steps.last().map_or(old.spec.replicas, |step| step.to);
     check_resize(&steps, to, expect, "old_replicas")
 }

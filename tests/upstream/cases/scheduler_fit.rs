@@ -6,7 +6,7 @@ use prova::scheduler::fit_error::{FilterReason, FitError};
 use prova::scheduler::framework::FilterPlugin;
 use prova::scheduler::plugins::node_resources_fit::NodeResourcesFit;
 use prova::scheduler::queue::backoff_duration;
-use prova::scheduler::scheduling_cycle::nodes_to_find;
+use prova::scheduler::scheduling_cycle::target_feasible_node_count;
 use serde_json::Value;
 
 use super::case::{ConformanceCase, check_eq, text_or};
@@ -17,11 +17,15 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
         "" | "filter" => check_fit(case),
         "fit_error_message" => check_fit_error(case),
         "nodes_to_find" => {
-            let read = |field: &str| fixtures::number(&case.input()[field]);
+            let read = |field: &str| fixtures::parse_integer(&case.input()[field]);
             let percentage = u32::try_from(read("percentage")?).map_err(|e| e.to_string())?;
             let nodes = usize::try_from(read("num_nodes")?).map_err(|e| e.to_string())?;
-            let want = fixtures::number(&case.expect()["nodes_to_find"])?;
-            check_eq("nodes to find", &i64::try_from(nodes_to_find(percentage, nodes)), &Ok(want))
+            let want = fixtures::parse_integer(&case.expect()["nodes_to_find"])?;
+            check_eq(
+                "nodes to find",
+                &i64::try_from(target_feasible_node_count(percentage, nodes)),
+                &Ok(want),
+            )
         }
         "queue_backoff" => check_backoff(case),
         _ => case.unknown_kind(),
@@ -46,13 +50,14 @@ fn check_fit(case: &ConformanceCase) -> Result<(), String> {
     let mut node = fixtures::node("node", Labels::default());
     node.status.allocatable = fixtures::resources(&input["node"]["allocatable"])?;
     let mut existing = Vec::new();
-    for (number, pod) in (0..).zip(fixtures::list(&input["existing"])) {
+    for (number, pod) in (0..).zip(fixtures::array_elements(&input["existing"])) {
         let spec = PodSpec { node_name: "node".into(), ..spec(pod)? };
         existing.push(fixtures::pod(number, Labels::default(), spec));
     }
     let mut snapshot = fixtures::snapshot(vec![node], existing);
-    let names =
-        |field: &str| fixtures::list(&input["ignored"][field]).map(fixtures::text).collect();
+    let names = |field: &str| {
+        fixtures::array_elements(&input["ignored"][field]).map(fixtures::string_or_empty).collect()
+    };
     let plugin = NodeResourcesFit {
         ignored_resources: names("resources"),
         ignored_resource_groups: names("groups"),
@@ -63,14 +68,16 @@ fn check_fit(case: &ConformanceCase) -> Result<(), String> {
     let verdict = plugin.filter(&Vec::new(), &pod, snapshot.node(id));
     check_eq("fits", &Some(verdict.is_ok()), &expect["fits"].as_bool())?;
     let reasons = verdict.err().map(|rejection| rejection.reason.texts()).unwrap_or_default();
-    let expected: Vec<String> =
-        fixtures::list(&expect["reasons"]).map(|text| fixtures::text(text).to_string()).collect();
+    let expected: Vec<String> = fixtures::array_elements(&expect["reasons"])
+        .map(|text| fixtures::string_or_empty(text).to_string())
+        .collect();
     check_eq("reasons", &reasons, &expected)?;
     let Some(insufficient) = expect.get("insufficient") else { return Ok(()) };
     let mut expected: Vec<(Str, Vec<i64>)> = Vec::new();
-    for item in fixtures::list(insufficient) {
-        let amounts: Result<_, _> = fixtures::list(item).skip(1).map(fixtures::number).collect();
-        expected.push((fixtures::text(&item[0]), amounts?));
+    for item in fixtures::array_elements(insufficient) {
+        let amounts: Result<_, _> =
+            fixtures::array_elements(item).skip(1).map(fixtures::parse_integer).collect();
+        expected.push((fixtures::string_or_empty(&item[0]), amounts?));
     }
     let found = plugin.insufficient(&pod, snapshot.node(id)).into_iter();
     let found: Vec<(Str, Vec<i64>)> = found
@@ -81,25 +88,25 @@ fn check_fit(case: &ConformanceCase) -> Result<(), String> {
 
 fn check_fit_error(case: &ConformanceCase) -> Result<(), String> {
     let input = case.input();
-    let nodes =
-        usize::try_from(fixtures::number(&input["num_nodes"])?).map_err(|e| e.to_string())?;
+    let nodes = usize::try_from(fixtures::parse_integer(&input["num_nodes"])?)
+        .map_err(|e| e.to_string())?;
     let mut error = FitError {
         nodes,
         pre_filter: text_or(input, "prefilter_message", "").to_owned(),
         post_filter: text_or(input, "postfilter_message", "").to_owned(),
         ..FitError::default()
     };
-    for reason in fixtures::list(&input["node_reasons"]) {
-        error.count(&FilterReason::Text(fixtures::text(reason)), 1);
+    for reason in fixtures::array_elements(&input["node_reasons"]) {
+        error.count(&FilterReason::Text(fixtures::string_or_empty(reason)), 1);
     }
     check_eq("message", &error.to_string().as_str(), &text_or(case.expect(), "message", ""))
 }
 
 /// Returns the value of the first field whose name starts with one of `words`. A value with a time unit is
 /// converted to nanoseconds.
-fn amount(value: &Value, words: &[&str]) -> Result<u64, String> {
+fn parse_amount_by_prefix(value: &Value, words: &[&str]) -> Result<u64, String> {
     let named = |name: &str| words.iter().any(|word| name.starts_with(word));
-    let (name, value) = fixtures::pairs(value)
+    let (name, value) = fixtures::object_entries(value)
         .find(|(name, _)| named(name))
         .ok_or_else(|| format!("no field of {words:?}"))?;
     if let Some(text) = value.as_str() {
@@ -117,12 +124,12 @@ fn amount(value: &Value, words: &[&str]) -> Result<u64, String> {
 
 fn check_backoff(case: &ConformanceCase) -> Result<(), String> {
     let input = case.input();
-    let initial = amount(input, &["initial"])?;
-    let max = amount(input, &["max", "greatest"])?;
-    let attempts = fixtures::pairs(input).find(|(name, _)| name.contains("attempt"));
-    let attempts = fixtures::number(attempts.ok_or("no attempts")?.1)?;
+    let initial = parse_amount_by_prefix(input, &["initial"])?;
+    let max = parse_amount_by_prefix(input, &["max", "greatest"])?;
+    let attempts = fixtures::object_entries(input).find(|(name, _)| name.contains("attempt"));
+    let attempts = fixtures::parse_integer(attempts.ok_or("no attempts")?.1)?;
     let attempts = u32::try_from(attempts).map_err(|e| e.to_string())?;
     let span = prova::kernel::Span::nanos;
     let got = backoff_duration(span(initial), span(max), attempts).as_nanos();
-    check_eq("back-off", &got, &amount(case.expect(), &[""])?)
+    check_eq("back-off", &got, &parse_amount_by_prefix(case.expect(), &[""])?)
 }

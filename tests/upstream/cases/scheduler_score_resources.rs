@@ -7,7 +7,7 @@ use prova::scheduler::framework::ScorePlugin;
 use prova::scheduler::node_info::{NodeId, PodInfo};
 use prova::scheduler::plugins::node_resources_balanced_allocation::NodeResourcesBalancedAllocation;
 use prova::scheduler::plugins::node_resources_fit::{
-    NodeResourcesFit, ScoringStrategy, broken_linear,
+    NodeResourcesFit, ScoringStrategy, interpolate_piecewise_linear,
 };
 use prova::scheduler::plugins::resource_scoring_inputs::{ConfigError, WeightedResource};
 use serde_json::Value;
@@ -17,12 +17,17 @@ use super::fixtures;
 
 pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     match case.kind() {
-        "score" => score(case),
+        "score" => check_resource_scores(case),
         "broken_linear" => {
             let points = pairs_of_numbers(&case.input()["points"])?;
-            for pair in fixtures::list(&case.expect()["values"]) {
-                let (x, want) = (fixtures::number(&pair[0])?, fixtures::number(&pair[1])?);
-                check_eq(&format!("value at {x}"), &broken_linear(&points, x, 1), &want)?;
+            for pair in fixtures::array_elements(&case.expect()["values"]) {
+                let (x, want) =
+                    (fixtures::parse_integer(&pair[0])?, fixtures::parse_integer(&pair[1])?);
+                check_eq(
+                    &format!("value at {x}"),
+                    &interpolate_piecewise_linear(&points, x, 1),
+                    &want,
+                )?;
             }
             Ok(())
         }
@@ -31,8 +36,9 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
 }
 
 fn pairs_of_numbers(value: &Value) -> Result<Vec<(i64, i64)>, String> {
-    let parse = |pair: &Value| Ok((fixtures::number(&pair[0])?, fixtures::number(&pair[1])?));
-    fixtures::list(value).map(parse).collect()
+    let parse =
+        |pair: &Value| Ok((fixtures::parse_integer(&pair[0])?, fixtures::parse_integer(&pair[1])?));
+    fixtures::array_elements(value).map(parse).collect()
 }
 
 /// A common interface to the two resource scoring plugins.
@@ -45,12 +51,12 @@ impl Scorer {
     fn from_input(input: &Value) -> Result<Scorer, String> {
         let parse = |pair: &Value| {
             Ok(WeightedResource {
-                name: fixtures::text(&pair[0]),
-                weight: fixtures::number(&pair[1])?,
+                name: fixtures::string_or_empty(&pair[0]),
+                weight: fixtures::parse_integer(&pair[1])?,
             })
         };
         let resources: Result<Vec<_>, String> =
-            fixtures::list(&input["resources"]).map(parse).collect();
+            fixtures::array_elements(&input["resources"]).map(parse).collect();
         let resources = resources?;
         let strategy = match text_or(input, "strategy", "") {
             "LeastAllocated" => ScoringStrategy::LeastAllocated,
@@ -94,7 +100,7 @@ impl Scorer {
     }
 }
 
-fn score(case: &ConformanceCase) -> Result<(), String> {
+fn check_resource_scores(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     let scorer = Scorer::from_input(input)?;
     let errors = scorer.config_errors();
@@ -105,15 +111,15 @@ fn score(case: &ConformanceCase) -> Result<(), String> {
     }
     check_eq("config errors", &errors, &Vec::new())?;
     let mut nodes = Vec::new();
-    for (name, capacity) in fixtures::pairs(&input["nodes"]) {
+    for (name, capacity) in fixtures::object_entries(&input["nodes"]) {
         let mut node = fixtures::node(name, Labels::default());
         node.status.allocatable = fixtures::resources(capacity)?;
         node.status.capacity.clone_from(&node.status.allocatable);
         nodes.push(node);
     }
     let mut existing = Vec::new();
-    for (number, pod) in (0..).zip(fixtures::list(&input["existing"])) {
-        let node_name = fixtures::text(&pod[0]);
+    for (number, pod) in (0..).zip(fixtures::array_elements(&input["existing"])) {
+        let node_name = fixtures::string_or_empty(&pod[0]);
         let spec =
             PodSpec { node_name, containers: fixtures::containers(&pod[1])?, ..PodSpec::default() };
         existing.push(fixtures::pod(number, Labels::default(), spec));

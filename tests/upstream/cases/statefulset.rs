@@ -19,7 +19,7 @@ use prova::controllers::controller_revisions::{
 use prova::controllers::statefulset::plan_pod_changes::{
     OperationPhases, PodOperationKind, StatefulSetSnapshot, max_unavailable, plan_operations,
 };
-use prova::controllers::statefulset::pod_identity::{self, TemplateRevision, revision_of};
+use prova::controllers::statefulset::pod_identity::{self, TemplateRevision, pod_revision_label};
 use prova::controllers::statefulset::{status, truncate_history};
 use prova::kernel::SimTime;
 use prova::wire::api::{ApiCall, ApiOk};
@@ -38,7 +38,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
         "invariant" => check_invariants(input),
         "history" => check_history_limit(input, expect),
         "parent_ordinal" => {
-            let got = pod_identity::parent_and_ordinal(text_or(input, "pod", ""));
+            let got = pod_identity::parse_set_name_and_ordinal(text_or(input, "pod", ""));
             let ordinal = expect["ordinal"].as_i64().unwrap_or_default();
             check_eq("parent", &got.0, &text_or(expect, "parent", ""))?;
             check_eq("ordinal", &i64::from(got.1), &ordinal)
@@ -52,7 +52,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
         "identity" => {
             let set = stateful_set("foo", 3);
             let pod = pod_from_case(&set, input);
-            check_eq("identity", &pod_identity::identity_matches(&set, &pod), &expected)
+            check_eq("identity", &pod_identity::has_matching_identity(&set, &pod), &expected)
         }
         "storage" | "storage_repair" => check_storage(input, expect),
         "ready" => {
@@ -74,7 +74,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
         "max_unavailable" => {
             let max: Option<IntOrString> = serde_json::from_value(input["maxUnavailable"].clone())
                 .map_err(|error| error.to_string())?;
-            let got = max_unavailable(max.as_ref(), number(&input["replicas"]));
+            let got = max_unavailable(max.as_ref(), i32_or_zero(&input["replicas"]));
             let expected = expect["max_unavailable"].as_u64();
             check_eq("most", &u64::try_from(got).ok(), &expected)
         }
@@ -144,26 +144,26 @@ fn check_storage(input: &Value, expect: &Value) -> Result<(), String> {
             serde_json::from_value(volumes).map_err(|error| error.to_string())?;
         pod.spec.volumes = volumes.into();
     }
-    let before = pod_identity::storage_matches(&set, &pod);
+    let before = pod_identity::has_all_claim_volumes(&set, &pod);
     if let Some(result) = expect["result"].as_bool() {
         return check_eq("storage", &before, &result);
     }
     check_eq("before", &Some(before), &expect["result_before"].as_bool())?;
     pod_identity::update_storage(&set, &mut pod);
-    let after = pod_identity::storage_matches(&set, &pod);
+    let after = pod_identity::has_all_claim_volumes(&set, &pod);
     check_eq("after", &Some(after), &expect["result_after_update"].as_bool())
 }
 
 /// Whether the new template becomes the current one.
 fn check_complete(input: &Value, expect: &Value) -> Result<(), String> {
-    let mut set = stateful_set("foo", number(&input["wanted"]));
+    let mut set = stateful_set("foo", i32_or_zero(&input["wanted"]));
     if input["strategy"] == "OnDelete" {
         set.spec.update_strategy.kind = UpdateStrategyType::OnDelete;
     }
     let mut status = StatefulSetStatus {
-        replicas: number(&input["replicas"]),
-        ready_replicas: number(&input["ready"]),
-        updated_replicas: number(&input["updated"]),
+        replicas: i32_or_zero(&input["replicas"]),
+        ready_replicas: i32_or_zero(&input["ready"]),
+        updated_replicas: i32_or_zero(&input["updated"]),
         current_revision: "old".into(),
         update_revision: "new".into(),
         ..StatefulSetStatus::default()
@@ -322,7 +322,7 @@ impl StatefulSetHarness {
 
 fn check_images(label: &str, harness: &StatefulSetHarness, expect: &Value) -> Result<(), String> {
     let mut expected = Vec::new();
-    for part in super::fixtures::list(expect) {
+    for part in super::fixtures::array_elements(expect) {
         let number = |index: usize| i32::try_from(part[index].as_i64().unwrap_or(0)).unwrap_or(0);
         let image = part[2].as_str().unwrap_or_default().to_owned();
         expected.extend((number(0)..=number(1)).map(|ordinal| (ordinal, image.clone())));
@@ -330,7 +330,7 @@ fn check_images(label: &str, harness: &StatefulSetHarness, expect: &Value) -> Re
     check_eq(label, &harness.images(), &expected)
 }
 
-fn number(value: &Value) -> i32 {
+fn i32_or_zero(value: &Value) -> i32 {
     value.as_i64().and_then(|number| i32::try_from(number).ok()).unwrap_or_default()
 }
 
@@ -355,7 +355,7 @@ fn check_deletion_order(input: &Value) -> Result<(), String> {
 }
 
 fn check_update(input: &Value, expect: &Value) -> Result<(), String> {
-    let (before, after) = (number(&input["replicas"][0]), number(&input["replicas"][1]));
+    let (before, after) = (i32_or_zero(&input["replicas"][0]), i32_or_zero(&input["replicas"][1]));
     let mut harness = StatefulSetHarness::new(input, before)?;
     harness.sync_until_stable()?;
     set_image(&mut harness.set, "new");
@@ -384,7 +384,8 @@ fn check_invariants(input: &Value) -> Result<(), String> {
         harness.scale(replicas)?;
         let set = &harness.set;
         let fits = |pod: &Arc<Pod>| {
-            pod_identity::identity_matches(set, pod) && pod_identity::storage_matches(set, pod)
+            pod_identity::has_matching_identity(set, pod)
+                && pod_identity::has_all_claim_volumes(set, pod)
         };
         check_eq("identity and storage", &harness.pods.iter().all(fits), &true)?;
     }
@@ -405,7 +406,7 @@ fn check_invariants(input: &Value) -> Result<(), String> {
     }
     let is_unchanged = harness.pods.iter().all(|pod| before.contains(&pod.metadata.uid));
     check_eq("pods that were kept", &is_unchanged, &!rolls)?;
-    let revisions: Vec<&str> = harness.pods.iter().map(|pod| revision_of(pod)).collect();
+    let revisions: Vec<&str> = harness.pods.iter().map(|pod| pod_revision_label(pod)).collect();
     check_eq("revisions", &revisions.iter().all(|revision| *revision == revisions[0]), &true)
 }
 
@@ -432,16 +433,16 @@ fn check_ordered_ready(
 
 fn check_history_limit(input: &Value, expect: &Value) -> Result<(), String> {
     let mut harness = StatefulSetHarness::new(input, 3)?;
-    harness.set.spec.revision_history_limit = number(&input["revisionHistoryLimit"]);
+    harness.set.spec.revision_history_limit = i32_or_zero(&input["revisionHistoryLimit"]);
     harness.sync_until_stable()?;
     let mut max = harness.revisions.len();
-    for update in 0..number(&input["updates"]) {
+    for update in 0..i32_or_zero(&input["updates"]) {
         set_image(&mut harness.set, &format!("v{update}"));
         while harness.sync()? {
             max = max.max(harness.revisions.len());
         }
     }
-    let allowed = number(&expect["max_revisions"]);
+    let allowed = i32_or_zero(&expect["max_revisions"]);
     let max = i32::try_from(max).unwrap_or(i32::MAX);
     if max <= allowed { Ok(()) } else { Err(format!("{max} revisions, {allowed} allowed")) }
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use prova::api::pod::PodSpec;
-use prova::api::toleration::find_untolerated;
+use prova::api::toleration::find_untolerated_taint;
 use prova::api::{Labels, Pod, Taint};
 use prova::scheduler::framework::{FilterPlugin, ScorePlugin};
 use prova::scheduler::plugins::taint_toleration::TaintToleration;
@@ -35,7 +35,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
         }
         "score" => {
             let mut nodes = Vec::new();
-            for (name, taints) in fixtures::pairs(&input["nodes"]) {
+            for (name, taints) in fixtures::object_entries(&input["nodes"]) {
                 let mut node = fixtures::node(name, Labels::default());
                 node.spec.taints = fixtures::taints(taints)?;
                 nodes.push(node);
@@ -56,7 +56,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
                 None => considered != "none",
                 Some((_, effect)) => taint.effect.name() == effect,
             };
-            let found = find_untolerated(&taints, &tolerations, comparison, admit);
+            let found = find_untolerated_taint(&taints, &tolerations, comparison, admit);
             check_eq("all tolerated", &Some(found.is_none()), &expect["all_tolerated"].as_bool())
         }
         _ => case.unknown_kind(),

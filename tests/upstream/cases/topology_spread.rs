@@ -32,8 +32,8 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
                 let code = verdict.map_or_else(|rejection| rejection.code(), |()| "Success");
                 got.insert(node.name.to_string(), code.to_owned());
             }
-            let want = fixtures::pairs(&case.expect()["status"])
-                .map(|(name, code)| (name.clone(), fixtures::text(code).to_string()))
+            let want = fixtures::object_entries(&case.expect()["status"])
+                .map(|(name, code)| (name.clone(), fixtures::string_or_empty(code).to_string()))
                 .collect();
             check_eq("status", &got, &want)
         }
@@ -65,17 +65,17 @@ fn filter_state(filtered: PreFiltered<FilterState>) -> Result<Option<FilterState
 
 fn check_counts(counts: &[(OrderedMap<Str, i64>, [i64; 2])], expect: &Value) -> Result<(), String> {
     let mut expected = Vec::new();
-    for entry in fixtures::list(&expect["counts"]) {
+    for entry in fixtures::array_elements(&expect["counts"]) {
         let mut values = OrderedMap::new();
-        for (value, pods) in fixtures::pairs(entry) {
-            values.insert(Str::from(value.as_str()), fixtures::number(pods)?);
+        for (value, pods) in fixtures::object_entries(entry) {
+            values.insert(Str::from(value.as_str()), fixtures::parse_integer(pods)?);
         }
         expected.push(values);
     }
     let found: Vec<_> = counts.iter().map(|(values, _)| values.clone()).collect();
     check_eq("counts", &found, &expected)?;
-    for (pair, (_, found)) in fixtures::list(&expect["min_two"]).zip(counts) {
-        for (want, got) in fixtures::list(pair).zip(found) {
+    for (pair, (_, found)) in fixtures::array_elements(&expect["min_two"]).zip(counts) {
+        for (want, got) in fixtures::array_elements(pair).zip(found) {
             // Without a second domain, upstream reports `i32::MAX`.
             check_eq("least counts", got, &want.as_i64().unwrap_or(i64::from(i32::MAX)))?;
         }
@@ -84,7 +84,7 @@ fn check_counts(counts: &[(OrderedMap<Str, i64>, [i64; 2])], expect: &Value) -> 
 }
 
 fn candidates(input: &Value, snapshot: &Snapshot) -> Result<Vec<NodeId>, String> {
-    let names = fixtures::pairs(&input["nodes"]).map(|(name, _)| name);
+    let names = fixtures::object_entries(&input["nodes"]).map(|(name, _)| name);
     names.map(|name| Ok(snapshot.find(name).ok_or("a node is missing")?.id)).collect()
 }
 
@@ -92,25 +92,26 @@ fn candidates(input: &Value, snapshot: &Snapshot) -> Result<Vec<NodeId>, String>
 /// Service.
 fn build_snapshot(input: &Value) -> Result<Snapshot, String> {
     let mut nodes: Vec<Node> = Vec::new();
-    for (name, value) in
-        fixtures::pairs(&input["nodes"]).chain(fixtures::pairs(&input["other_nodes"]))
+    for (name, value) in fixtures::object_entries(&input["nodes"])
+        .chain(fixtures::object_entries(&input["other_nodes"]))
     {
         let mut node = fixtures::node(name, fixtures::labels(&value["labels"]));
         node.spec.taints = fixtures::taints(&value["taints"])?;
         nodes.push(node);
     }
     let mut pods = Vec::new();
-    for (number, existing) in (0..).zip(fixtures::list(&input["existing"])) {
-        let spec = PodSpec { node_name: fixtures::text(&existing[0]), ..PodSpec::default() };
+    for (number, existing) in (0..).zip(fixtures::array_elements(&input["existing"])) {
+        let spec =
+            PodSpec { node_name: fixtures::string_or_empty(&existing[0]), ..PodSpec::default() };
         let mut pod = fixtures::pod(number, fixtures::labels(&existing[1]), spec);
-        pod.metadata.namespace = fixtures::text(&existing[2]["namespace"]);
+        pod.metadata.namespace = fixtures::string_or_empty(&existing[2]["namespace"]);
         if existing[2]["terminating"] == Value::Bool(true) {
             pod.metadata.deletion_timestamp = Some(Time::default());
         }
         pods.push(pod);
     }
     let mut snapshot = fixtures::snapshot(nodes, pods);
-    if fixtures::list(&input["pod"]["constraints"]).next().is_none() {
+    if fixtures::array_elements(&input["pod"]["constraints"]).next().is_none() {
         // The default constraints apply to pods that a Service selects.
         let mut service = Service::default();
         service.spec.selector = fixtures::labels(&input["pod"]["labels"]);
@@ -121,9 +122,9 @@ fn build_snapshot(input: &Value) -> Result<Snapshot, String> {
 
 fn pod(input: &Value) -> Result<Pod, String> {
     let constraints: Result<Vec<_>, String> =
-        fixtures::list(&input["constraints"]).map(parse_constraint).collect();
+        fixtures::array_elements(&input["constraints"]).map(parse_constraint).collect();
     let mut expressions = Vec::new();
-    for item in fixtures::list(&input["nodeAffinity"]) {
+    for item in fixtures::array_elements(&input["nodeAffinity"]) {
         let parts = (&item["key"], &item["op"], &item["values"]);
         expressions.push(fixtures::requirement(parts, "").map_err(|e| format!("{e:?}"))?);
     }
@@ -138,12 +139,13 @@ fn pod(input: &Value) -> Result<Pod, String> {
         ..PodSpec::default()
     };
     let mut pod = fixtures::pod(1000, fixtures::labels(&input["labels"]), spec);
-    pod.metadata.namespace = fixtures::text(&input["namespace"]);
+    pod.metadata.namespace = fixtures::string_or_empty(&input["namespace"]);
     Ok(pod)
 }
 
 fn parse_constraint(value: &Value) -> Result<TopologySpreadConstraint, String> {
-    let int = |value: &Value| i32::try_from(fixtures::number(value)?).map_err(|e| e.to_string());
+    let int =
+        |value: &Value| i32::try_from(fixtures::parse_integer(value)?).map_err(|e| e.to_string());
     let policy = |field: &str| value.get(field).and_then(Value::as_str).map(Str::from);
     let min_domains = value.get("minDomains").filter(|v| !v.is_null()).map(int);
     Ok(TopologySpreadConstraint {
@@ -154,7 +156,9 @@ fn parse_constraint(value: &Value) -> Result<TopologySpreadConstraint, String> {
         min_domains: min_domains.transpose()?,
         node_affinity_policy: policy("nodeAffinityPolicy"),
         node_taints_policy: policy("nodeTaintsPolicy"),
-        match_label_keys: fixtures::list(&value["matchLabelKeys"]).map(fixtures::text).collect(),
+        match_label_keys: fixtures::array_elements(&value["matchLabelKeys"])
+            .map(fixtures::string_or_empty)
+            .collect(),
     })
 }
 
@@ -164,7 +168,7 @@ fn label_selector(value: &Value) -> Result<Option<LabelSelector>, String> {
     }
     let mut selector = LabelSelector::of(fixtures::labels(&value["matchLabels"]));
     let keys = match &value["matchExists"] {
-        Value::Array(keys) => keys.iter().map(fixtures::text).collect(),
+        Value::Array(keys) => keys.iter().map(fixtures::string_or_empty).collect(),
         Value::String(key) => vec![key.as_str().into()],
         Value::Null | Value::Bool(_) | Value::Number(_) | Value::Object(_) => Vec::new(),
     };
@@ -172,7 +176,7 @@ fn label_selector(value: &Value) -> Result<Option<LabelSelector>, String> {
         let operator = Operator::Exists;
         selector.match_expressions.push(LabelRequirement { key, operator, values: Vec::new() });
     }
-    for item in fixtures::list(&value["matchExpressions"]) {
+    for item in fixtures::array_elements(&value["matchExpressions"]) {
         let (key, op, values) = if item.is_array() {
             (&item[0], &item[1], &item[2])
         } else {

@@ -10,8 +10,8 @@ use super::fixtures;
 pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     match case.kind() {
-        "name_check" => name_check(input, expect),
-        "int_or_percent" => int_or_percent(input, expect),
+        "name_check" => check_name_validation(input, expect),
+        "int_or_percent" => check_int_or_percent(input, expect),
         "object" => check_object(input, expect),
         "url_covers" => {
             let text = |field| text_or(input, field, "");
@@ -22,7 +22,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     }
 }
 
-fn name_check(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_name_validation(input: &Value, expect: &Value) -> Result<(), String> {
     let validator = text_or(input, "validator", "");
     let text: Option<fn(&str) -> bool> = match validator.split(" (").next().unwrap_or("") {
         "DNS-1123 label" => Some(name_syntax::is_dns1123_label),
@@ -49,7 +49,7 @@ fn name_check(input: &Value, expect: &Value) -> Result<(), String> {
         "rejected" => false,
         other => return Err(format!("unknown expectation {other:?}")),
     };
-    for value in fixtures::list(&input["values"]) {
+    for value in fixtures::array_elements(&input["values"]) {
         let accepted = match (value.as_str(), value.as_i64(), text, number) {
             (Some(value), _, Some(check), _) => check(value),
             (_, Some(value), _, Some(check)) => check(value),
@@ -60,7 +60,7 @@ fn name_check(input: &Value, expect: &Value) -> Result<(), String> {
     Ok(())
 }
 
-fn int_or_percent(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_int_or_percent(input: &Value, expect: &Value) -> Result<(), String> {
     let value: IntOrString =
         serde_json::from_value(input["value"].clone()).map_err(|e| e.to_string())?;
     let total = input["total"].as_i64().and_then(|total| i32::try_from(total).ok()).unwrap_or(0);

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use prova::api::persistent_volume::best_match;
+use prova::api::persistent_volume::find_best_volume;
 use prova::api::{
     Kind, Object, ObjectKey, PersistentVolume, PersistentVolumeClaim, Resource, StorageClass, Str,
 };
@@ -14,12 +14,12 @@ use prova::scheduler::volume_binder::VolumeChoice;
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq, text_or};
-use super::fixtures::{self, list};
+use super::fixtures::{self, array_elements};
 use super::world::ControllerHarness;
 
 pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
-    let volumes: Result<Vec<Arc<PersistentVolume>>, String> = list(&input["volumes"])
+    let volumes: Result<Vec<Arc<PersistentVolume>>, String> = array_elements(&input["volumes"])
         .map(|raw| parse_object(Kind::PersistentVolume, volume_json(raw)))
         .collect();
     let volumes = volumes?;
@@ -31,7 +31,8 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     };
     match case.kind() {
         "match" => {
-            let found = best_match(read_claim()?.as_ref(), volumes.iter(), input["waits"] == true);
+            let found =
+                find_best_volume(read_claim()?.as_ref(), volumes.iter(), input["waits"] == true);
             let found = found.map(|volume| volume.metadata.name.as_str());
             check_eq("volume", &found, &expect["volume"].as_str())
         }
@@ -61,7 +62,7 @@ fn parse_access_modes(value: &Value) -> Vec<&str> {
         Some("RWOP") => "ReadWriteOncePod",
         Some(_) | None => "",
     };
-    list(value).map(long).collect()
+    array_elements(value).map(long).collect()
 }
 
 /// Derives a UID from a short string; null if it is empty or absent.
@@ -147,12 +148,12 @@ fn check_pod_filter(
     for volume in volumes {
         snapshot.claims.set_volume(&volume.metadata.name.clone(), Some(volume));
     }
-    for raw in list(&input["classes"]) {
+    for raw in array_elements(&input["classes"]) {
         let storage_class =
             parse_object::<StorageClass>(Kind::StorageClass, storage_class_json(raw))?;
         snapshot.claims.set_class(&storage_class.metadata.name.clone(), Some(storage_class));
     }
-    for raw in list(&input["claims"]) {
+    for raw in array_elements(&input["claims"]) {
         let pvc =
             parse_object::<PersistentVolumeClaim>(Kind::PersistentVolumeClaim, claim_json(raw))?;
         snapshot.claims.set_claim(pvc.metadata.key(), Some(pvc));
@@ -162,7 +163,7 @@ fn check_pod_filter(
         let name = raw.as_str().unwrap_or_else(|| text_or(raw, "name", ""));
         json!({"name": name, "persistentVolumeClaim": {"claimName": name}})
     };
-    let mounts: Vec<Value> = list(mounted).map(mount).collect();
+    let mounts: Vec<Value> = array_elements(mounted).map(mount).collect();
     let pod =
         json!({"metadata": {"namespace": "myns", "name": "pod"}, "spec": {"volumes": mounts}});
     let pod = parse_object::<prova::api::Pod>(Kind::Pod, pod)?;
@@ -199,11 +200,11 @@ fn sync(input: &Value, volumes: Vec<Arc<PersistentVolume>>, expect: &Value) -> R
     let mut world = ControllerHarness::new();
     let first = volumes.first().map(|volume| volume.metadata.name.clone()).unwrap_or_default();
     volumes.into_iter().for_each(|volume| world.put(Object::PersistentVolume(volume)));
-    for raw in list(&input["classes"]) {
+    for raw in array_elements(&input["classes"]) {
         world.put(Object::StorageClass(parse_object(Kind::StorageClass, storage_class_json(raw))?));
     }
     let mut sync_key = VolumeBinderKey::Volume(ObjectKey::new("", first));
-    for raw in list(&input["claims"]) {
+    for raw in array_elements(&input["claims"]) {
         let pvc =
             parse_object::<PersistentVolumeClaim>(Kind::PersistentVolumeClaim, claim_json(raw))?;
         if text_or(input, "look_at", "claim") == "claim" {

@@ -78,7 +78,7 @@ pub(super) fn translate(text: &str) -> Result<Option<String>, String> {
         has_unicode_class: false,
     };
     while let Some(ch) = translator.rest.chars().next() {
-        translator.parse_next(ch)?;
+        translator.parse_next_token(ch)?;
     }
     if !translator.outer.is_empty() {
         return Err(syntax_error("missing closing )", text));
@@ -91,7 +91,7 @@ fn syntax_error(reason: &str, text: &str) -> String {
 }
 
 impl<'a> RegexTranslator<'a> {
-    fn parse_next(&mut self, ch: char) -> Result<(), String> {
+    fn parse_next_token(&mut self, ch: char) -> Result<(), String> {
         let before = self.last_repeat.take();
         match ch {
             '(' => self.parse_group()?,
@@ -99,11 +99,11 @@ impl<'a> RegexTranslator<'a> {
                 let outer = self.outer.pop();
                 let outer = outer.ok_or_else(|| syntax_error("unexpected )", self.pattern))?;
                 let inner = std::mem::replace(&mut self.group, outer);
-                self.skip(1);
+                self.skip_bytes(1);
                 self.push_atom(")", inner.max_repeats.max(1));
             }
             '|' => {
-                self.skip(1);
+                self.skip_bytes(1);
                 self.out.push('|');
                 self.group.last_repeats = None;
             }
@@ -115,7 +115,7 @@ impl<'a> RegexTranslator<'a> {
             },
             '\\' => self.parse_escape()?,
             '^' | '$' | '.' => {
-                self.skip(1);
+                self.skip_bytes(1);
                 self.push_atom(ch.encode_utf8(&mut [0; 4]), 1);
             }
             _ => self.push_literal(ch),
@@ -123,7 +123,7 @@ impl<'a> RegexTranslator<'a> {
         Ok(())
     }
 
-    fn skip(&mut self, length: usize) {
+    fn skip_bytes(&mut self, length: usize) {
         self.rest = &self.rest[length..];
     }
 
@@ -135,7 +135,7 @@ impl<'a> RegexTranslator<'a> {
     }
 
     fn push_literal(&mut self, ch: char) {
-        self.skip(ch.len_utf8());
+        self.skip_bytes(ch.len_utf8());
         self.push_atom(&quote_char(ch), 1);
     }
 
@@ -164,7 +164,7 @@ impl<'a> RegexTranslator<'a> {
         if min.max(max.unwrap_or(0)) >= 2 && times > MAX_REPEATS {
             return bad_count(operator);
         }
-        self.skip(operator.len());
+        self.skip_bytes(operator.len());
         self.push_atom(operator, times);
         self.last_repeat = Some(start);
         Ok(())
@@ -179,7 +179,7 @@ impl<'a> RegexTranslator<'a> {
     fn parse_group(&mut self) -> Result<(), String> {
         let text = self.rest;
         let Some(inner) = text.strip_prefix("(?") else {
-            self.skip(1);
+            self.skip_bytes(1);
             self.enter_group("(?:");
             return Ok(());
         };
@@ -191,7 +191,7 @@ impl<'a> RegexTranslator<'a> {
         if end == 0 || !named[..end].bytes().all(is_word) {
             return Err(syntax_error(BAD_NAME, &text[..length]));
         }
-        self.skip(length);
+        self.skip_bytes(length);
         self.enter_group("(?:");
         Ok(())
     }
@@ -213,7 +213,7 @@ impl<'a> RegexTranslator<'a> {
                     let enabled = select(&|ch| enabled.contains(ch) && !disabled.contains(ch));
                     let disabled = select(&|ch| disabled.contains(ch));
                     let sign = if disabled.is_empty() { "" } else { "-" };
-                    self.skip(index + 1);
+                    self.skip_bytes(index + 1);
                     if ch == ':' {
                         self.enter_group(&format!("(?{enabled}{sign}{disabled}:"));
                     } else if !enabled.is_empty() || !disabled.is_empty() {
@@ -235,13 +235,13 @@ impl<'a> RegexTranslator<'a> {
             quoted.chars().for_each(|ch| self.push_atom(&quote_char(ch), 1));
             self.rest = rest;
         } else if ["\\A", "\\b", "\\B", "\\z"].iter().any(|prefix| text.starts_with(prefix)) {
-            self.skip(2);
+            self.skip_bytes(2);
             self.push_atom(&format!("(?:{})", &text[..2]), 1);
         } else if let Some(class) = self.parse_class_escape()? {
             self.push_atom(&format!("[{class}]"), 1);
         } else {
             let (ch, length) = decode_escape(text)?;
-            self.skip(length);
+            self.skip_bytes(length);
             self.push_atom(&quote_char(ch), 1);
         }
         Ok(())
@@ -252,7 +252,7 @@ impl<'a> RegexTranslator<'a> {
     fn parse_class_escape(&mut self) -> Result<Option<&'static str>, String> {
         let text = self.rest;
         if let Some((_, parts)) = PERL_CLASSES.iter().find(|(prefix, _)| text.starts_with(prefix)) {
-            self.skip(2);
+            self.skip_bytes(2);
             return Ok(Some(*parts));
         }
         let Some(name) = text.strip_prefix("\\p").or_else(|| text.strip_prefix("\\P")) else {
@@ -267,7 +267,7 @@ impl<'a> RegexTranslator<'a> {
         if !is_unicode_class(name.strip_prefix('^').unwrap_or(name)) {
             return Err(syntax_error(BAD_RANGE, &text[..length]));
         }
-        self.skip(length);
+        self.skip_bytes(length);
         self.has_unicode_class = true;
         Ok(Some(""))
     }
@@ -276,7 +276,7 @@ impl<'a> RegexTranslator<'a> {
     fn parse_bracket_class(&mut self) -> Result<(), String> {
         let pattern = self.rest;
         let negated = pattern.starts_with("[^");
-        self.skip(1 + usize::from(negated));
+        self.skip_bytes(1 + usize::from(negated));
         let mut out = String::from(if negated { "[^" } else { "[" });
         // A leading `]` is a literal.
         let mut is_first = true;
@@ -284,7 +284,7 @@ impl<'a> RegexTranslator<'a> {
             is_first = false;
             out.push_str(&self.parse_class_item(pattern)?);
         }
-        self.skip(1);
+        self.skip_bytes(1);
         out.push(']');
         self.push_atom(&out, 1);
         Ok(())
@@ -299,7 +299,7 @@ impl<'a> RegexTranslator<'a> {
             if !POSIX_CLASSES.contains(&name.strip_prefix('^').unwrap_or(name)) {
                 return Err(syntax_error(BAD_RANGE, class));
             }
-            self.skip(class.len());
+            self.skip_bytes(class.len());
             return Ok(class.to_owned());
         }
         if let Some(class) = self.parse_class_escape()? {
@@ -309,7 +309,7 @@ impl<'a> RegexTranslator<'a> {
         if !self.rest.starts_with('-') || self.rest.len() < 2 || self.rest.starts_with("-]") {
             return Ok(quote_char(first));
         }
-        self.skip(1);
+        self.skip_bytes(1);
         let last = self.parse_class_char(pattern)?;
         if last < first {
             return Err(syntax_error(BAD_RANGE, &text[..text.len() - self.rest.len()]));
@@ -321,7 +321,7 @@ impl<'a> RegexTranslator<'a> {
         let ch = self.rest.chars().next();
         let ch = ch.ok_or_else(|| syntax_error("missing closing ]", pattern))?;
         let (ch, length) = if ch == '\\' { decode_escape(self.rest)? } else { (ch, ch.len_utf8()) };
-        self.skip(length);
+        self.skip_bytes(length);
         Ok(ch)
     }
 }

@@ -39,14 +39,14 @@ impl BackendRefError {
 #[serde(default)]
 #[serde(rename = "Grant")]
 pub struct ReferenceGrantSpec {
-    from: Vec<GrantPeer>,
-    to: Vec<GrantPeer>,
+    from: Vec<ReferenceGrantPeer>,
+    to: Vec<ReferenceGrantPeer>,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
 #[serde(rename = "Granted")]
-struct GrantPeer {
+struct ReferenceGrantPeer {
     group: Str,
     kind: Str,
     namespace: Str,
@@ -61,10 +61,10 @@ impl ReferenceGrantSpec {
 
     /// Whether HTTPRoutes in `route_ns` may reference a Service in the grant's namespace.
     pub fn allows(&self, route_ns: &str, service: &str) -> bool {
-        let is_from = |peer: &GrantPeer| {
+        let is_from = |peer: &ReferenceGrantPeer| {
             peer.group == GROUP && peer.kind == "HTTPRoute" && peer.namespace == route_ns
         };
-        let is_to = |peer: &GrantPeer| {
+        let is_to = |peer: &ReferenceGrantPeer| {
             let is_named = peer.name.as_ref().is_none_or(|name| name == service);
             peer.group.is_empty() && peer.kind == "Service" && is_named
         };

@@ -266,14 +266,14 @@ fn parse_spec<T: DeserializeOwned>(object: &Unstructured) -> Option<T> {
 
 /// Returns the error message if a field of the spec has the wrong type.
 pub fn spec_parse_error(object: &Unstructured) -> Option<String> {
-    fn parse_error<'v, T: Deserialize<'v>>(spec: &'v Value) -> Option<String> {
+    fn deserialization_error<'v, T: Deserialize<'v>>(spec: &'v Value) -> Option<String> {
         json_deserializer::read::<T>(spec).err().map(|error| error.to_string())
     }
     let spec = object.at("/spec")?;
     match object.kind {
-        kind if kind == GATEWAY => parse_error::<GatewaySpec>(spec),
-        kind if kind == HTTP_ROUTE => parse_error::<RouteSpec>(spec),
-        kind if kind == REFERENCE_GRANT => parse_error::<ReferenceGrantSpec>(spec),
+        kind if kind == GATEWAY => deserialization_error::<GatewaySpec>(spec),
+        kind if kind == HTTP_ROUTE => deserialization_error::<RouteSpec>(spec),
+        kind if kind == REFERENCE_GRANT => deserialization_error::<ReferenceGrantSpec>(spec),
         _ => None,
     }
 }

@@ -141,7 +141,7 @@ impl HttpHeaderMatch {
 
 impl HttpRouteMatch {
     /// Returns `None` if the request does not match.
-    fn score(&self, request: &RouteRequest<'_>) -> Option<PathScore> {
+    fn match_score(&self, request: &RouteRequest<'_>) -> Option<PathScore> {
         let matched = self.path.matches(request.path)
             && self.method.as_ref().is_none_or(|method| method == "GET")
             && self.headers.iter().all(|header| header.matches(request.headers))
@@ -165,7 +165,7 @@ impl super::HttpRouteRule {
         let host = hosts.iter().filter_map(|pattern| host_score(pattern, request.host)).max()?;
         let match_all = [HttpRouteMatch::default()];
         let matches = if self.matches.is_empty() { &match_all[..] } else { &self.matches };
-        let path = matches.iter().filter_map(|entry| entry.score(request)).max()?;
+        let path = matches.iter().filter_map(|entry| entry.match_score(request)).max()?;
         Some((host, path))
     }
 

@@ -19,8 +19,10 @@ fn each_claim_matches_a_distinct_volume() {
     };
     let assign = |volumes: &[PersistentVolume], claims: &[&str]| -> Vec<String> {
         let claims: Vec<_> = claims.iter().map(|name| claim(name)).collect();
-        let matched =
-            match_volumes(&claims.iter().collect::<Vec<_>>(), &volumes.iter().collect::<Vec<_>>());
+        let matched = match_claims_to_volumes(
+            &claims.iter().collect::<Vec<_>>(),
+            &volumes.iter().collect::<Vec<_>>(),
+        );
         let name = |volume: Option<&PersistentVolume>| {
             volume.map_or("-".into(), |volume| volume.metadata.name.to_string())
         };

@@ -3,13 +3,13 @@
 use clap::{Arg, ArgMatches};
 
 use crate::api::label_selector_parser::Selector;
-use crate::ask::{AskOptions, QUESTIONS, QuestionSpec, Study, localize};
+use crate::ask::{AskOptions, ClusterDumpStudy, QUESTIONS, QuestionSpec, localize};
 use crate::cli::clap_command_tree::{
     flag, number_option, option, positional_arg, repeatable_option, subcommand, value_name,
 };
 use crate::cli::shared_options::{integer_value, is_set, string_value, string_values};
 use crate::kernel::Span;
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::texts::ask::AskCommandText;
 use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::minor_commands::MinorCommandText;
@@ -40,7 +40,7 @@ pub(super) struct AskArgs {
 
 impl AskArgs {
     /// The arguments that name files.
-    pub(super) fn manifests(&self) -> Vec<String> {
+    pub(super) fn manifest_paths(&self) -> Vec<String> {
         let kinds = self.question.map(|spec| spec.arguments).unwrap_or_default();
         let files = self.arguments.iter().zip(kinds).filter(|(_, kind)| **kind == "DOSYA");
         files.map(|(name, _)| name.clone()).collect()
@@ -66,7 +66,7 @@ fn format_usage(question: &QuestionSpec, lang: Lang) -> String {
         .join(" ")
 }
 
-pub(super) fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
+pub(super) fn build_ask_command(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let line = |spec: &QuestionSpec| {
         format!("\n  {:<19}{}", format_usage(spec, lang), spec.about.text(lang))
     };
@@ -131,7 +131,7 @@ pub(super) fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::C
 }
 
 /// Parses the arguments. On failure, returns a message about the first invalid argument.
-pub(super) fn parse(matches: &ArgMatches, lang: Lang) -> Result<AskArgs, String> {
+pub(super) fn parse_ask_args(matches: &ArgMatches, lang: Lang) -> Result<AskArgs, String> {
     let arguments = string_values(matches, "arguments");
     let question = string_value(matches, "question")
         .map(|name| find_question(&name, arguments.len(), lang))
@@ -174,7 +174,7 @@ pub(super) fn parse(matches: &ArgMatches, lang: Lang) -> Result<AskArgs, String>
             .find(|(name, _)| is_set(matches, name))
             .map_or(AskFormat::Text, |entry| entry.1),
     };
-    if args.dump == "-" && args.manifests().contains(&args.dump) {
+    if args.dump == "-" && args.manifest_paths().contains(&args.dump) {
         return Err(localize!(lang, AskCommandText::BothPiped));
     }
     Ok(args)
@@ -187,7 +187,7 @@ fn find_question(
 ) -> Result<&'static QuestionSpec, String> {
     let Some(spec) = QUESTIONS.iter().find(|spec| spec.name == name) else {
         let names = || QUESTIONS.iter().map(|spec| spec.name);
-        let similar = Some(nearest(name, names())).filter(|similar| !similar.is_empty());
+        let similar = Some(find_similar_words(name, names())).filter(|similar| !similar.is_empty());
         let similar = similar.unwrap_or_else(|| names().map(str::to_owned).collect());
         let hint = localize!(lang, CliMessage::DidYouMean, names = similar.join(", "));
         return Err(format!(
@@ -249,7 +249,7 @@ fn parse_options(matches: &ArgMatches, lang: Lang) -> Result<AskOptions, String>
         autoscale: count("autoscale", 1_000)?,
         rate: count("rate", 10_000)?,
         load: count("load", 1_000)?,
-        seeds: count("seeds", Study::MAX_SEEDS)?,
+        seeds: count("seeds", ClusterDumpStudy::MAX_SEEDS)?,
         classes: count("classes", 100_000)?,
         ignore,
         settings: string_values(matches, "set"),

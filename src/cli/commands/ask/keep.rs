@@ -7,7 +7,7 @@ use std::io::Read as _;
 use std::path::{Component, Path, PathBuf};
 
 use crate::ask::{
-    AskInputs, QuestionAnswer, RemedyResult, SIGNATURE, ScenarioScript, Study, localize,
+    AskInputs, ClusterDumpStudy, QuestionAnswer, RemedyResult, SIGNATURE, ScenarioScript, localize,
 };
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::{InputSources, built_in_path};
@@ -16,11 +16,11 @@ use crate::cli::output::console::CliScreen;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::load::LoadedDump;
 use crate::scenario::normalize_windows_paths::normalize_path;
-use crate::scenario::source::{Sources as _, join};
+use crate::scenario::source::{Sources as _, resolve_relative_path};
 use crate::texts::ask::AskCommandText;
 
 use super::print_error;
-use crate::cli::output::file_error::write_error;
+use crate::cli::output::file_error::write_error_mapper;
 
 /// The first line of a copied dump.
 const DUMP_SIGNATURE: &str = "# prova ask\n";
@@ -62,7 +62,7 @@ impl ScenarioSaver {
             ));
         }
         std::fs::create_dir_all(folder)
-            .map_err(|error| write_error(folder)(error).report(screen))?;
+            .map_err(|error| write_error_mapper(folder)(error).report(screen))?;
         let (paths, stems) = (OrderedMap::new(), OrderedSet::new());
         let mut saver = ScenarioSaver {
             folder: normalize_path(folder).trim_end_matches('/').to_owned(),
@@ -71,7 +71,9 @@ impl ScenarioSaver {
         };
         for name in dump.names().iter().chain(&inputs.manifests) {
             let path = if is_file(name) {
-                saver.path_to(name).map_err(|error| write_error(name)(error).report(screen))?
+                saver
+                    .relative_path_to(name)
+                    .map_err(|error| write_error_mapper(name)(error).report(screen))?
             } else {
                 let text = format!("{DUMP_SIGNATURE}{}", sources.read(name).unwrap_or_default());
                 saver.write("dump.yaml", (&text, DUMP_SIGNATURE), screen)?;
@@ -84,14 +86,15 @@ impl ScenarioSaver {
 
     /// Returns a relative path, so that the directory can be moved with its inputs, or an absolute one if a
     /// symbolic link would break the relative path.
-    fn path_to(&self, name: &str) -> std::io::Result<String> {
+    fn relative_path_to(&self, name: &str) -> std::io::Result<String> {
         let (from, to) = (Path::new(&self.folder).canonicalize()?, Path::new(name).canonicalize()?);
         let shared = from.components().zip(to.components()).take_while(|(a, b)| a == b).count();
         let up = from.components().skip(shared).map(|_| Component::ParentDir);
         let relative: PathBuf = up.chain(to.components().skip(shared)).collect();
         let relative = normalize_path(&relative.to_string_lossy());
         let resolved =
-            Path::new(&join(&format!("{}/x.ron", self.folder), &relative)).canonicalize();
+            Path::new(&resolve_relative_path(&format!("{}/x.ron", self.folder), &relative))
+                .canonicalize();
         Ok(if resolved.is_ok_and(|path| path == to) {
             relative
         } else {
@@ -117,8 +120,8 @@ impl ScenarioSaver {
                 screen,
             ));
         }
-        atomic_write::replace(path, text.as_bytes())
-            .map_err(|error| write_error(&name)(error).report(screen))?;
+        atomic_write::replace_file(path, text.as_bytes())
+            .map_err(|error| write_error_mapper(&name)(error).report(screen))?;
         Ok(name)
     }
 
@@ -126,7 +129,7 @@ impl ScenarioSaver {
     pub(super) fn save(
         &mut self,
         answer: &QuestionAnswer,
-        study: &Study,
+        study: &ClusterDumpStudy,
         screen: &mut CliScreen,
     ) -> Result<SavedScenarios, CliExit> {
         let args = answer.args.iter().filter(|arg| *arg != "--selector");

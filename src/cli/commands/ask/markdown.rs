@@ -5,12 +5,12 @@ use crate::texts::Key as _;
 use crate::texts::ask::AskReportLabel;
 
 use super::report::{AskReport, LabeledLines};
-use super::text::{one_line, row_icon, status_icon, truncate_rows, with_flag};
+use super::text::{append_flag_hint, flatten_to_one_line, row_icon, status_icon, truncate_rows};
 
 /// Escapes text so that it cannot become markup, HTML, a link, a mention or an issue reference.
 fn escape_markdown(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
-    for ch in one_line(text).chars() {
+    for ch in flatten_to_one_line(text).chars() {
         match ch {
             '\\' | '`' | '*' | '_' | '[' | ']' | '|' | '~' | '$' | '!' => out.extend(['\\', ch]),
             '<' => out.push_str("&lt;"),
@@ -75,7 +75,7 @@ pub(super) fn render_markdown(report: &AskReport, is_verbose: bool) -> String {
     let assumptions = report
         .assumptions()
         .into_iter()
-        .map(|assumption| with_flag(&assumption, &escape_markdown(&assumption.text), "`"));
+        .map(|assumption| append_flag_hint(&assumption, &escape_markdown(&assumption.text), "`"));
     let lists: [(_, Vec<String>); 2] = [
         (AskReportLabel::AlreadyBroken, broken.collect()),
         (AskReportLabel::Assumptions, assumptions.collect()),

@@ -2,7 +2,7 @@
 
 use crate::api::Kind;
 use crate::ask::{
-    AnswerAssumption, QuestionAnswer, RemedyResult, Study, format_duration, localize,
+    AnswerAssumption, ClusterDumpStudy, QuestionAnswer, RemedyResult, format_duration, localize,
 };
 use crate::cli::exit_codes::CliExit;
 use crate::kernel::Span;
@@ -35,7 +35,7 @@ pub(super) struct AnswerEntry {
 }
 
 impl AskReport {
-    pub(super) fn new(dump: &str, study: &Study, lang: Lang) -> AskReport {
+    pub(super) fn new(dump: &str, study: &ClusterDumpStudy, lang: Lang) -> AskReport {
         AskReport {
             lang,
             dump: dump.to_owned(),
@@ -141,7 +141,7 @@ impl AskReport {
             .zip(self.assumptions())
             .map(|(number, assumption)| (format!("assumption.{number}"), assumption.text));
         let status = ("status".to_owned(), self.status().word().to_owned());
-        junit::cases_report(
+        junit::render_cases_report(
             &self.dump,
             &[status].into_iter().chain(properties).collect::<Vec<_>>(),
             cases,

@@ -55,18 +55,19 @@ fn icon_prefix((icon, paint): (&str, CliTextStyle), screen: &CliScreen) -> Strin
 }
 
 /// Replaces line breaks and tabs, so that a name from the dump cannot start a new line.
-pub(super) fn one_line(text: &str) -> String {
+pub(super) fn flatten_to_one_line(text: &str) -> String {
     text.replace(['\n', '\t'], " ")
 }
 
 fn print_item(head: &str, text: &str, screen: &mut CliScreen) {
-    screen.write_wrapped(head, &one_line(text), CliTextStyle::Plain, 4);
+    screen.write_wrapped(head, &flatten_to_one_line(text), CliTextStyle::Plain, 4);
 }
 
 /// Prints the dump's summary and existing problems.
 fn print_header(report: &AskReport, screen: &mut CliScreen) {
     if !screen.options.quiet {
-        screen.write_line(&screen.styled(&one_line(&report.title()), CliTextStyle::Bold));
+        screen
+            .write_line(&screen.styled(&flatten_to_one_line(&report.title()), CliTextStyle::Bold));
         print_already_broken(report, screen);
     }
 }
@@ -84,8 +85,10 @@ pub(super) fn print_answers(report: &AskReport, from: usize, screen: &mut CliScr
         }
         follows_brief = is_brief;
         let prefix = icon_prefix(status_icon(entry.answer.outcome.status), screen);
-        let (title, verdict) =
-            (one_line(&entry.answer.title), one_line(&entry.format_verdict(report.lang)));
+        let (title, verdict) = (
+            flatten_to_one_line(&entry.answer.title),
+            flatten_to_one_line(&entry.format_verdict(report.lang)),
+        );
         if is_brief {
             screen.write_wrapped(&prefix, &format!("{title} {verdict}"), CliTextStyle::Plain, 2);
         } else {
@@ -122,7 +125,12 @@ fn print_details(report: &AskReport, entry: &AnswerEntry, screen: &mut CliScreen
             for line in lines {
                 let pad = " ".repeat(LABEL_WIDTH.saturating_sub(label.width()));
                 let head = format!("  {}{pad}", screen.styled(label, CliTextStyle::Dim));
-                screen.write_wrapped(&head, &one_line(&line), CliTextStyle::Plain, LABEL_WIDTH + 2);
+                screen.write_wrapped(
+                    &head,
+                    &flatten_to_one_line(&line),
+                    CliTextStyle::Plain,
+                    LABEL_WIDTH + 2,
+                );
                 label = "";
             }
         }
@@ -137,7 +145,7 @@ fn print_details(report: &AskReport, entry: &AnswerEntry, screen: &mut CliScreen
     print(entry.additional_details(report.lang), screen);
 }
 
-pub(super) fn with_flag(assumption: &AnswerAssumption, text: &str, mark: &str) -> String {
+pub(super) fn append_flag_hint(assumption: &AnswerAssumption, text: &str, mark: &str) -> String {
     assumption.flag.map_or_else(|| text.to_owned(), |flag| format!("{text} ({mark}{flag}{mark})"))
 }
 
@@ -162,7 +170,7 @@ pub(super) fn print_footer(report: &AskReport, screen: &mut CliScreen) {
     ));
     let bullet = if screen.options.plain { "  " } else { "  · " };
     for assumption in report.assumptions() {
-        print_item(bullet, &with_flag(&assumption, &assumption.text, ""), screen);
+        print_item(bullet, &append_flag_hint(&assumption, &assumption.text, ""), screen);
     }
     if report.entries.len() > 1 {
         screen.write_line(&format!(
@@ -173,6 +181,6 @@ pub(super) fn print_footer(report: &AskReport, screen: &mut CliScreen) {
     if report.status() != VerdictStatus::Passed
         && report.entries.iter().all(|entry| entry.saved.scenario.is_none())
     {
-        screen.info(AskReportLabel::KeepHint.text(lang));
+        screen.print_info(AskReportLabel::KeepHint.text(lang));
     }
 }

@@ -86,7 +86,7 @@ impl SubprocessGrader {
                 if exercise.program.is_some() && !self.runs_programs {
                     not_graded(GradeCommandText::NotRun.text(self.lang))
                 } else {
-                    self.run(folder, &exercise.id)
+                    self.run_grading_process(folder, &exercise.id)
                         .unwrap_or_else(|error| not_graded(&error.to_string()))
                 }
             }
@@ -97,7 +97,7 @@ impl SubprocessGrader {
         grade
     }
 
-    fn run(&self, folder: &Path, id: &str) -> io::Result<Value> {
+    fn run_grading_process(&self, folder: &Path, id: &str) -> io::Result<Value> {
         let (mut output, writer) = io::pipe()?;
         let mut child =
             self.build_command(folder, id)?.stdout(writer.try_clone()?).stderr(writer).spawn()?;

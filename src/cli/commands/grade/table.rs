@@ -52,7 +52,7 @@ pub(super) fn to_csv(ids: &[&str], rows: &[StudentGrades]) -> String {
 fn escape_csv_cell(text: &str) -> String {
     let mut safe = String::new();
     let mut is_at_start = true;
-    for ch in one_line(text).chars() {
+    for ch in replace_control_chars(text).chars() {
         if is_at_start && matches!(ch, '=' | '+' | '-' | '@') {
             safe.push('\'');
         }
@@ -62,7 +62,7 @@ fn escape_csv_cell(text: &str) -> String {
     if safe.contains([',', ';', '"']) { format!("\"{}\"", safe.replace('"', "\"\"")) } else { safe }
 }
 
-fn one_line(text: &str) -> String {
+fn replace_control_chars(text: &str) -> String {
     text.replace(char::is_control, " ")
 }
 
@@ -71,7 +71,8 @@ pub(super) fn print_table(ids: &[&str], rows: &[StudentGrades], screen: &mut Cli
     let lang = screen.lang;
     let (heading, total) =
         (GradeCommandText::Student.text(lang), GradeCommandText::Passed.text(lang));
-    let names: Vec<String> = rows.iter().map(|row| one_line(&row.student.name)).collect();
+    let names: Vec<String> =
+        rows.iter().map(|row| replace_control_chars(&row.student.name)).collect();
     let width = names.iter().map(|name| name.width()).fold(heading.width(), usize::max);
     let pad =
         |text: &str, to: usize| format!("{text}{}", " ".repeat(to.saturating_sub(text.width())));
@@ -103,7 +104,11 @@ pub(super) fn print_table(ids: &[&str], rows: &[StudentGrades], screen: &mut Cli
         }
         for (grade, id) in row.grades.iter().zip(ids) {
             if let Some(reason) = grade["why"].as_str().and_then(|reason| reason.lines().next()) {
-                screen.write_line(&format!("{name}, {}: {}", short(id), one_line(reason)));
+                screen.write_line(&format!(
+                    "{name}, {}: {}",
+                    short(id),
+                    replace_control_chars(reason)
+                ));
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::lab::{DistributionSummary, SweepMeasure, quantiles};
+use crate::lab::{DistributionSummary, SweepMeasure, summarize_distribution};
 use crate::texts::verdict::VerdictText;
 use crate::texts::{Key as _, Lang};
 
@@ -36,11 +36,11 @@ fn series_json(series: &SweepSeries, measures: &[&SweepMeasure], lang: Lang) -> 
     let assumes = series.seeds.iter().any(|sample| sample.assumes_dns);
     let remark = assumes.then(|| VerdictText::DnsAssumed.text(lang));
     let to_object = |(index, measure): (usize, &&SweepMeasure)| {
-        let values = series.values(index);
+        let values = series.measure_values(index);
         let mut object = json!({
             "schema": "prova.sweep/1",
             "measure": measure.name, "unit": measure.unit, "n": values.len(),
-            "quantiles": quantiles(&values).map(|stats| distribution_json(&stats)),
+            "quantiles": summarize_distribution(&values).map(|stats| distribution_json(&stats)),
             "samples": values,
             "seeds": series.seeds.len(),
             "status": series.status().word(),
@@ -71,7 +71,7 @@ fn distribution_json(stats: &DistributionSummary) -> Value {
 }
 
 /// Prints the results as CSV, one line per value. With `--vary`, an extra column names the setting.
-pub(super) fn to_csv(
+pub(super) fn print_csv(
     all_series: &[SweepSeries],
     measures: &[&SweepMeasure],
     screen: &mut CliScreen,
@@ -79,10 +79,10 @@ pub(super) fn to_csv(
     let last =
         if all_series.iter().any(|series| series.setting.is_some()) { ",setting" } else { "" };
     screen.write_line(&format!("seed,measure,unit,value,expectations_broken,digest{last}"));
-    all_series.iter().for_each(|series| csv_lines(series, measures, screen));
+    all_series.iter().for_each(|series| print_series_csv_rows(series, measures, screen));
 }
 
-fn csv_lines(series: &SweepSeries, measures: &[&SweepMeasure], screen: &mut CliScreen) {
+fn print_series_csv_rows(series: &SweepSeries, measures: &[&SweepMeasure], screen: &mut CliScreen) {
     let quoted = |setting: &String| format!(",\"{}\"", setting.replace('"', "\"\""));
     let last = series.setting.as_ref().map(quoted).unwrap_or_default();
     for sample in &series.seeds {

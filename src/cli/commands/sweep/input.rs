@@ -15,7 +15,7 @@ use crate::cli::catalog_option;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::InputSources;
 use crate::cli::output::console::CliScreen;
-use crate::cli::prepared_run::{PreparedPlan, command_line};
+use crate::cli::prepared_run::{PreparedPlan, format_command_line};
 use crate::cli::run_setup::load_resolved;
 use crate::cli::shards::ShardedJob;
 
@@ -47,7 +47,7 @@ impl SweepInput {
         let common = prepared.overrides.clone();
         // A setting may refer to another file.
         for setting in &args.vary {
-            let overrides = with_setting(&common, Some(setting));
+            let overrides = overrides_with_setting(&common, Some(setting));
             prepared = load_resolved(
                 prepared.names,
                 &overrides,
@@ -68,7 +68,7 @@ impl SweepInput {
             folders,
             catalog: prepared.sources.catalog.clone(),
             measures: measures.iter().map(|measure| measure.name.to_owned()).collect(),
-            texts: prepared.sources.read_so_far(),
+            texts: prepared.sources.loaded_texts(),
         })
     }
 
@@ -91,7 +91,7 @@ impl SweepInput {
         let load_series = |setting: Option<&String>| {
             let mut sources = InputSources::from_recorded_texts(self.texts.clone());
             sources.catalog.clone_from(&self.catalog);
-            let overrides = with_setting(&self.overrides(), setting);
+            let overrides = overrides_with_setting(&self.overrides(), setting);
             let prepared =
                 load_resolved(self.files.clone(), &overrides, sources, screen.is_json, screen)?;
             Ok(SweepSeries::new(setting.cloned(), prepared))
@@ -104,13 +104,14 @@ impl SweepInput {
         options.extend(self.measures.iter().map(|name| format!("--measure {name}")));
         options.extend(self.vary.iter().map(|setting| format!("--vary {}", shell_quote(setting))));
         options.extend(self.seed.map(|seed| format!("--seed {seed}")));
-        let command = command_line(VERB.name, &self.files, &self.overrides(), &options.join(" "))
-            + &catalog_option::format_options(&self.catalog);
+        let command =
+            format_command_line(VERB.name, &self.files, &self.overrides(), &options.join(" "))
+                + &catalog_option::format_options(&self.catalog);
         ShardedJob { verb: VERB.name, command, seeds, description: self }
     }
 }
 
-fn with_setting(common: &Overrides, setting: Option<&String>) -> Overrides {
+fn overrides_with_setting(common: &Overrides, setting: Option<&String>) -> Overrides {
     let settings = common.settings.iter().chain(setting).cloned().collect();
     Overrides { settings, ..common.clone() }
 }

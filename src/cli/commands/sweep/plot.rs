@@ -19,7 +19,7 @@ fn build_charts(
     let chart = |(index, measure): (usize, &&SweepMeasure)| {
         let curve = |series: &SweepSeries| SampleCurve {
             label: series.setting.clone().unwrap_or_default(),
-            values: series.values(index),
+            values: series.measure_values(index),
         };
         DistributionChart {
             title: format!("{}: {}", measure.name, describe_measure(measure, lang)),
@@ -32,7 +32,7 @@ fn build_charts(
 }
 
 /// Draws a chart for each metric that has values. Each chart is followed by a blank line.
-pub(super) fn to_terminal(
+pub(super) fn print_terminal_plots(
     all_series: &[SweepSeries],
     measures: &[&SweepMeasure],
     screen: &mut CliScreen,
@@ -48,7 +48,11 @@ pub(super) fn to_terminal(
     }
 }
 
-pub(super) fn to_svg(all_series: &[SweepSeries], measures: &[&SweepMeasure], lang: Lang) -> String {
+pub(super) fn render_svg_plots(
+    all_series: &[SweepSeries],
+    measures: &[&SweepMeasure],
+    lang: Lang,
+) -> String {
     let title = all_series
         .first()
         .map(|series| text_report::format_title(series, lang))

@@ -115,7 +115,7 @@ impl SweepSeries {
     }
 
     /// All values of one measure, in the order of the seeds.
-    pub(super) fn values(&self, index: usize) -> Vec<u64> {
+    pub(super) fn measure_values(&self, index: usize) -> Vec<u64> {
         self.seeds.iter().filter_map(|result| result.values.get(index)).flatten().copied().collect()
     }
 

@@ -1,7 +1,7 @@
 //! The results of `prova sweep` as text.
 
 use crate::kernel::SimTime;
-use crate::lab::{DistributionSummary, SweepMeasure, quantiles};
+use crate::lab::{DistributionSummary, SweepMeasure, summarize_distribution};
 use crate::texts::verdict::{SweepText, VerdictStatusText, VerdictText};
 use crate::texts::{Key as _, Lang};
 
@@ -26,7 +26,7 @@ pub(super) fn print_distributions(
     let title = format_title(series, lang) + &setting;
     screen.write_line(&screen.styled(&title, CliTextStyle::Bold));
     for (index, measure) in measures.iter().enumerate() {
-        let values = series.values(index);
+        let values = series.measure_values(index);
         // Show seconds unless most values are below one second. `--json` and `--csv` keep the original unit.
         let short = values.iter().filter(|value| (1..1_000).contains(*value)).count();
         let in_seconds = measure.unit == "ms" && short * 2 <= values.len();
@@ -38,7 +38,7 @@ pub(super) fn print_distributions(
             screen.styled(measure.name, CliTextStyle::Bold),
             describe_measure(measure, lang)
         ));
-        match quantiles(&values) {
+        match summarize_distribution(&values) {
             Some(stats) => print_quantiles(&stats, divisor, screen),
             None => screen.write_line(&format!("  {}", SweepText::NoValues.text(lang))),
         }
@@ -200,7 +200,7 @@ fn print_counterexample(
 pub(super) fn step_source(prepared: &PreparedPlan, number: usize) -> String {
     let step = &prepared.plan.steps[number];
     let (name, span) = (step.action.value.word(), step.action.span);
-    let texts = prepared.sources.read_so_far();
+    let texts = prepared.sources.loaded_texts();
     let files = prepared.names.iter().filter_map(|name| texts.get(name));
     let mut snippets =
         files.filter_map(|text| text.trim_start_matches('\u{feff}').get(span.start..span.end));

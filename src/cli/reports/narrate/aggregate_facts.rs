@@ -10,7 +10,7 @@ use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::observe::{FactFields, Observation};
 use crate::scenario::Plan;
 use crate::texts::etcd_properties::EtcdRunMessage;
-use crate::texts::narration::Narration;
+use crate::texts::narration::NarrationMessage;
 use crate::texts::{Key as _, Lang};
 
 use super::fact_group_summaries::{FactGroup, FactGroupKey};
@@ -76,10 +76,10 @@ impl FactAggregator {
             lang,
             boot_message: snapshot.is_none().then(|| match &plan.by_hand {
                 None if plan.is_etcd_alone() => EtcdRunMessage::Started.fill(lang, &counts),
-                None => Narration::Booted.fill(lang, &counts),
+                None => NarrationMessage::Booted.fill(lang, &counts),
                 Some(manual) => {
                     let count = ("count", manual.containers.len().to_string());
-                    Narration::SetUpByHand.fill(lang, &[count, counts[2].clone()])
+                    NarrationMessage::SetUpByHand.fill(lang, &[count, counts[2].clone()])
                 }
             }),
             notes: plan.steps.iter().map(|step| (step.at, step.note.clone())).collect(),
@@ -145,7 +145,7 @@ impl FactAggregator {
     }
 
     /// Whether the cluster is too large to report each workload.
-    pub(super) fn is_large(&self) -> bool {
+    pub(super) fn is_large_cluster(&self) -> bool {
         self.large
     }
 
@@ -254,7 +254,7 @@ impl FactAggregator {
         fact: &FactFields,
         observation: &Observation,
     ) -> NarratedPod {
-        let large = self.large.then(|| Narration::AllWorkloads.text(self.lang).to_owned());
+        let large = self.large.then(|| NarrationMessage::AllWorkloads.text(self.lang).to_owned());
         let tracked = self.pods.entry(key.clone()).or_insert_with(|| {
             let owner = || workload_of(Kind::Pod, key, fact.field("owner"), observation);
             NarratedPod { owner: large.unwrap_or_else(owner), ..NarratedPod::default() }
@@ -355,7 +355,9 @@ impl FactAggregator {
         {
             return;
         }
-        let Some(message) = self.with_pull_error(key, field(fact, "message")) else { return };
+        let Some(message) = self.merge_pull_error_message(key, field(fact, "message")) else {
+            return;
+        };
         let owner = tracked.map_or_else(|| object_name(*kind, key), |tracked| tracked.owner);
         // Compare only the prefix, such as "Readiness probe failed", because the details vary.
         let prefix = field(fact, "message").split(':').next().unwrap_or_default();
@@ -395,7 +397,7 @@ impl FactAggregator {
 
     /// Returns an Event's message. A failed pull causes three Events: only the last is reported, with the
     /// error from the first.
-    fn with_pull_error(&mut self, pod: &ObjectKey, message: &str) -> Option<String> {
+    fn merge_pull_error_message(&mut self, pod: &ObjectKey, message: &str) -> Option<String> {
         let Some(tracked) = self.pods.get_mut(pod) else { return Some(message.to_owned()) };
         if message.contains("Failed to pull image") {
             tracked.pull_error = Some(message.to_owned());
@@ -417,7 +419,7 @@ impl FactAggregator {
         group: FactGroupKey,
         (name, detail): (String, String),
     ) {
-        self.touch_group(buffer, at, group).members.insert(name, detail);
+        self.get_or_open_group(buffer, at, group).members.insert(name, detail);
     }
 
     fn record_transition(
@@ -427,14 +429,14 @@ impl FactAggregator {
         group: FactGroupKey,
         (from, to): (String, String),
     ) {
-        let state = self.touch_group(buffer, at, group);
+        let state = self.get_or_open_group(buffer, at, group);
         if state.from.is_empty() {
             state.from = from;
         }
         state.to = to;
     }
 
-    fn touch_group(
+    fn get_or_open_group(
         &mut self,
         buffer: &mut OrderedLineBuffer,
         at: SimTime,

@@ -1,7 +1,7 @@
 //! Groups of related facts, and their summary lines.
 
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
-use crate::texts::narration::Narration;
+use crate::texts::narration::NarrationMessage;
 use crate::texts::{Key as _, Lang};
 
 use super::ordered_line_buffer::{LineSlot, NarrationLine};
@@ -77,37 +77,43 @@ fn summarize(
         FactGroupKey::Rules => rules_summary(lang, state),
         FactGroupKey::Evicted => {
             let workloads = format_name_list(lang, state.members.keys().map(String::as_str));
-            (LineSeverity::Warning, Narration::Evicted.fill(lang, &[("workloads", workloads)]))
+            (
+                LineSeverity::Warning,
+                NarrationMessage::Evicted.fill(lang, &[("workloads", workloads)]),
+            )
         }
         FactGroupKey::Event(owner, reason, kind) => event_line(lang, (owner, reason), kind, state),
         FactGroupKey::Created(owner) => {
-            pods_summary(lang, (LineSeverity::Neutral, Narration::PodsCreated), owner, state)
+            pods_summary(lang, (LineSeverity::Neutral, NarrationMessage::PodsCreated), owner, state)
         }
         FactGroupKey::Ready(owner) => {
-            pods_summary(lang, (LineSeverity::Good, Narration::PodsReady), owner, state)
+            pods_summary(lang, (LineSeverity::Good, NarrationMessage::PodsReady), owner, state)
         }
         FactGroupKey::Unready(owner) => {
-            pods_summary(lang, (LineSeverity::Warning, Narration::PodsUnready), owner, state)
+            pods_summary(lang, (LineSeverity::Warning, NarrationMessage::PodsUnready), owner, state)
         }
-        FactGroupKey::Terminating(owner) => {
-            pods_summary(lang, (LineSeverity::Neutral, Narration::PodsTerminating), owner, state)
-        }
+        FactGroupKey::Terminating(owner) => pods_summary(
+            lang,
+            (LineSeverity::Neutral, NarrationMessage::PodsTerminating),
+            owner,
+            state,
+        ),
         FactGroupKey::Deleted(owner) => {
-            pods_summary(lang, (LineSeverity::Neutral, Narration::PodsDeleted), owner, state)
+            pods_summary(lang, (LineSeverity::Neutral, NarrationMessage::PodsDeleted), owner, state)
         }
         FactGroupKey::Restarted(owner, reason) => {
-            let key = (LineSeverity::Warning, Narration::PodsRestarted);
+            let key = (LineSeverity::Warning, NarrationMessage::PodsRestarted);
             pods_summary_with_reason(lang, key, (owner, reason), state)
         }
         FactGroupKey::Files(owner, source) => pods_summary_with_reason(
             lang,
-            (LineSeverity::Neutral, Narration::PodsFiles),
+            (LineSeverity::Neutral, NarrationMessage::PodsFiles),
             (owner, source),
             state,
         ),
         FactGroupKey::Waits(owner, service) => pods_summary_with_reason(
             lang,
-            (LineSeverity::Warning, Narration::PodsWait),
+            (LineSeverity::Warning, NarrationMessage::PodsWait),
             (owner, service),
             state,
         ),
@@ -118,20 +124,20 @@ fn summarize(
                 ("count", state.members.len().to_string()),
                 ("phase", phase.clone()),
             ];
-            (tone, Narration::PodsFailed.fill(lang, &args))
+            (tone, NarrationMessage::PodsFailed.fill(lang, &args))
         }
         FactGroupKey::Unschedulable(owner, message) => {
             let count = state.members.len().to_string();
             let args =
                 [("workload", owner.clone()), ("count", count), ("message", message.clone())];
-            (LineSeverity::Warning, Narration::PodsUnschedulable.fill(lang, &args))
+            (LineSeverity::Warning, NarrationMessage::PodsUnschedulable.fill(lang, &args))
         }
     })
 }
 
 fn pods_summary(
     lang: Lang,
-    key: (LineSeverity, Narration),
+    key: (LineSeverity, NarrationMessage),
     owner: &str,
     state: &FactGroup,
 ) -> (LineSeverity, String) {
@@ -140,14 +146,14 @@ fn pods_summary(
 
 fn pods_summary_with_reason(
     lang: Lang,
-    (tone, key): (LineSeverity, Narration),
+    (tone, key): (LineSeverity, NarrationMessage),
     (owner, reason): (&str, &str),
     state: &FactGroup,
 ) -> (LineSeverity, String) {
     let nodes: OrderedSet<&str> =
         state.members.values().map(String::as_str).filter(|node| !node.is_empty()).collect();
     let nodes = if nodes.is_empty() {
-        Narration::NoNode.text(lang).to_owned()
+        NarrationMessage::NoNode.text(lang).to_owned()
     } else {
         format_name_list(lang, nodes.into_iter())
     };
@@ -162,7 +168,7 @@ fn pods_summary_with_reason(
         return (tone, text);
     }
     let args = [("text", text), ("at", number_format::format_timestamp(lang, state.last))];
-    (tone, Narration::LastAt.fill(lang, &args))
+    (tone, NarrationMessage::LastAt.fill(lang, &args))
 }
 
 fn endpoints_summary(
@@ -181,21 +187,21 @@ fn endpoints_summary(
     };
     let args =
         [("service", service.to_owned()), ("from", state.from.clone()), ("to", state.to.clone())];
-    let text = Narration::EndpointsChanged.fill(lang, &args);
+    let text = NarrationMessage::EndpointsChanged.fill(lang, &args);
     if state.members.is_empty() {
         return Some((tone, text));
     }
     let args = [("text", text), ("count", state.members.len().to_string())];
-    Some((tone, Narration::WithRules.fill(lang, &args)))
+    Some((tone, NarrationMessage::WithRules.fill(lang, &args)))
 }
 
 fn nodes_summary(lang: Lang, state: &FactGroup) -> (LineSeverity, String) {
     let list = format_name_list(lang, state.members.keys().map(String::as_str));
     if state.members.len() == 1 {
-        return (LineSeverity::Good, Narration::NodeReady.fill(lang, &[("node", list)]));
+        return (LineSeverity::Good, NarrationMessage::NodeReady.fill(lang, &[("node", list)]));
     }
     let args = [("count", state.members.len().to_string()), ("names", list)];
-    (LineSeverity::Good, Narration::NodesReady.fill(lang, &args))
+    (LineSeverity::Good, NarrationMessage::NodesReady.fill(lang, &args))
 }
 
 fn rules_summary(lang: Lang, state: &FactGroup) -> (LineSeverity, String) {
@@ -206,7 +212,7 @@ fn rules_summary(lang: Lang, state: &FactGroup) -> (LineSeverity, String) {
         ("count", nodes.len().to_string()),
         ("services", format_name_list(lang, services.into_iter())),
     ];
-    (LineSeverity::Faint, Narration::ProxyRules.fill(lang, &args))
+    (LineSeverity::Faint, NarrationMessage::ProxyRules.fill(lang, &args))
 }
 
 fn event_line(
@@ -223,7 +229,11 @@ fn event_line(
         ("count", state.members.len().to_string()),
         ("message", message),
     ];
-    let key = if state.members.len() == 1 { Narration::EventTold } else { Narration::EventMany };
+    let key = if state.members.len() == 1 {
+        NarrationMessage::EventTold
+    } else {
+        NarrationMessage::EventMany
+    };
     (tone, key.fill(lang, &args))
 }
 
@@ -234,7 +244,10 @@ pub(super) fn format_name_list<'n>(lang: Lang, names: impl Iterator<Item = &'n s
     match names.len().saturating_sub(MAX_LISTED_NAMES) {
         0 => listed,
         omitted => {
-            format!("{listed} {}", Narration::AndMore.fill(lang, &[("count", omitted.to_string())]))
+            format!(
+                "{listed} {}",
+                NarrationMessage::AndMore.fill(lang, &[("count", omitted.to_string())])
+            )
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::observe::FactFields;
-use crate::texts::narration::Narration;
+use crate::texts::narration::NarrationMessage;
 use crate::texts::{Key as _, Lang};
 
 use super::ordered_line_buffer::{LineSlot, NarrationLine, OrderedLineBuffer};
@@ -63,7 +63,7 @@ impl RequestLossTracker {
         }
         let reason = describe_lost_request(fact, self.lang);
         let args = [("service", service.clone()), ("why", reason)];
-        let text = Narration::RequestsLost.fill(self.lang, &args);
+        let text = NarrationMessage::RequestsLost.fill(self.lang, &args);
         buffer.push(NarrationLine { at, tone: LineSeverity::Bad, text, note: String::new() });
         self.episodes.insert(service, RequestLossPeriod { count: 1, ..RequestLossPeriod::new(at) });
     }
@@ -85,7 +85,7 @@ impl RequestLossTracker {
                 ("to", number_format::format_timestamp(lang, episode.last)),
                 ("times", episode.recurrence.map_or(1, |(_, times)| times).to_string()),
             ];
-            let line = |at, tone, key: Narration| NarrationLine {
+            let line = |at, tone, key: NarrationMessage| NarrationLine {
                 at,
                 tone,
                 text: key.fill(lang, &args),
@@ -93,16 +93,21 @@ impl RequestLossTracker {
             };
             match episode.recurrence {
                 Some((slot, _)) => {
-                    let summary =
-                        line(episode.from, LineSeverity::Warning, Narration::RequestsLostAgain);
+                    let summary = line(
+                        episode.from,
+                        LineSeverity::Warning,
+                        NarrationMessage::RequestsLostAgain,
+                    );
                     buffer.fill(slot, Some(summary));
                 }
-                None if is_final => {
-                    buffer.push(line(episode.last, LineSeverity::Bad, Narration::RequestsStillLost))
-                }
+                None if is_final => buffer.push(line(
+                    episode.last,
+                    LineSeverity::Bad,
+                    NarrationMessage::RequestsStillLost,
+                )),
                 None => {
                     let at = episode.last + episode.recovery_time();
-                    buffer.push(line(at, LineSeverity::Good, Narration::RequestsServed));
+                    buffer.push(line(at, LineSeverity::Good, NarrationMessage::RequestsServed));
                 }
             }
         }

@@ -63,10 +63,10 @@ impl<'s> Narrator<'s> {
     /// Closes all open groups and prints the remaining lines.
     pub(crate) fn finish(&mut self) {
         self.aggregator.flush_expired(&mut self.buffer, SimTime::MAX);
-        self.print();
+        self.print_finished_lines();
     }
 
-    fn print(&mut self) {
+    fn print_finished_lines(&mut self) {
         for mut line in self.buffer.take_finished() {
             if !self.screen.options.verbose {
                 line.text = truncate_lines(&line.text);
@@ -80,7 +80,7 @@ impl RunReader for Narrator<'_> {
     fn on_fact(&mut self, id: FactId, observation: &Observation) {
         let Some(fact) = observation.facts.get(id) else { return };
         let is_proxy_rules = matches!(&fact.what, FactKind::Noted(Note::Rules { .. }));
-        if is_proxy_rules && self.aggregator.is_large() && !self.screen.options.verbose {
+        if is_proxy_rules && self.aggregator.is_large_cluster() && !self.screen.options.verbose {
             return;
         }
         for fields in describe_fact(fact, &observation.directory) {
@@ -109,7 +109,7 @@ impl RunReader for Narrator<'_> {
     fn on_checkpoint(&mut self, run: &Run, _checkpoint: &Checkpoint) {
         self.aggregator.flush_expired(&mut self.buffer, run.now());
         self.aggregator.forget_old_events(run.now());
-        self.print();
+        self.print_finished_lines();
         self.screen.flush();
     }
 

@@ -15,7 +15,7 @@ impl UiState {
         focus: Focus,
     ) -> ViewContext<'s> {
         let lang = self.display.lang;
-        let pane = session.pane_of(focus);
+        let pane = session.pane_for_focus(focus);
         let selection = selected_target(session, focus);
         let run = session.timeline().run();
         let observation = session.observation();

@@ -2,14 +2,14 @@
 
 use crate::course::exercise_schema::localized_exercise;
 use crate::course::{ExerciseState, embedded_assets};
-use crate::dashboard::app::Effect;
+use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::build_screen::PageCache;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
 use crate::dashboard::app::prompt_actions::MenuAction;
 use crate::dashboard::app::prompt_overlay::{MenuItem, PromptKind};
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{
-    GradingStatus, hints, next_unfinished_exercise, state_label,
+    GradingStatus, format_revealed_hints, next_unfinished_exercise, state_label,
 };
 use crate::dashboard::page_model::{Role, Text};
 use crate::texts::Key as _;
@@ -37,11 +37,15 @@ impl Exercises {
         {
             lines.push(ExercisePanelText::MistakeNote.fill(lang, &[("note", note.as_str())]));
         }
-        lines.extend(hints(&exercise_session.exercise, level, lang).iter().map(Text::letters));
+        lines.extend(
+            format_revealed_hints(&exercise_session.exercise, level, lang)
+                .iter()
+                .map(Text::letters),
+        );
         if usize::try_from(before).is_ok_and(|before| before >= total) {
             lines.push(ui.words().text(ExercisePanelText::HintLast));
         }
-        ui.effects.push(Effect::Progress(id));
+        ui.effects.push(HostEffect::Progress(id));
         ui.cache = PageCache::default();
         let last = lines.len().saturating_sub(1);
         ui.show_text(PromptKind::Hint, ExercisePanelText::HintTitle.text(lang), &lines.join("\n"));
@@ -140,7 +144,7 @@ impl Exercises {
         if record.state != ExerciseState::Done {
             record.state = ExerciseState::Skipped;
         }
-        ui.effects.push(Effect::Progress(id.clone()));
+        ui.effects.push(HostEffect::Progress(id.clone()));
         if let Some(next) = next_unfinished_exercise(&id, |id| self.progress.state(id)) {
             self.open_exercise_or_notify(ui, kubectl, next);
         }
@@ -169,7 +173,7 @@ impl Exercises {
             );
         } else {
             // The browser's editor opens all files at once.
-            ui.effects.extend(files.into_iter().take(1).map(Effect::Edit));
+            ui.effects.extend(files.into_iter().take(1).map(HostEffect::Edit));
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::course::exercise_schema::{ExerciseQuestion, ExpectedAnswer};
 use crate::course::prediction_checks::shuffled_options;
-use crate::dashboard::app::Effect;
+use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::prompt_overlay::PromptKind;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::GradingStatus;
@@ -107,7 +107,7 @@ impl Exercises {
             message.fill(lang, &[("count", count.to_string())])
         })?;
         let (file, name) = (session.exercise.desk_file(), name.to_owned());
-        ui.effects.push(Effect::Answer { file, name, value });
+        ui.effects.push(HostEffect::Answer { file, name, value });
         if let Some(session) = &mut self.exercise_session {
             session.is_answering = true;
         }

@@ -1,7 +1,7 @@
 //! Reruns an exercise solution with additional seeds, so that it cannot pass by luck.
 
 use crate::course::grading::CheckResult;
-use crate::dashboard::app::Effect;
+use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{
     GradingStatus, SeedResults, TaskItem, fails_on_one_value, next_unfinished_exercise,
@@ -42,7 +42,7 @@ impl Exercises {
         if let Some((seed, _)) = seeds.broken.as_ref().filter(|_| seeds.is_done()) {
             let record = self.progress.exercises.get(&exercise_session.exercise.id);
             exercise_session.revision =
-                exercise_session.revision.with_failure(record, &exercise_session.text);
+                exercise_session.revision.refine_after_failure(record, &exercise_session.text);
             // So far the user has only seen the result of the first seed.
             let message =
                 ExercisePanelText::SeedBroken.fill(ui.display.lang, &[("seed", seed.to_string())]);
@@ -57,7 +57,7 @@ impl Exercises {
             if let Some(session) = &mut ui.session {
                 session.task_pane.selected = next;
             }
-            ui.effects.push(Effect::Progress(id));
+            ui.effects.push(HostEffect::Progress(id));
             ui.notify(Role::Good, ui.words().text(ExercisePanelText::SolvedNow));
             ui.close_hint(true);
         }

@@ -5,7 +5,7 @@ use crate::api::{Kind, ObjectKey};
 use crate::course::exercise_attempt::FIRST_SEED;
 use crate::course::grading::CheckResult;
 use crate::dashboard::app::open_scenario_state::Branch;
-use crate::dashboard::app::selection::Pane;
+use crate::dashboard::app::selection::PaneNavigation;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{GradingStatus, TaskItem};
 use crate::dashboard::page_model::{Role, Target};
@@ -62,7 +62,7 @@ impl Exercises {
         ui.session.is_some() && self.selected_check(ui).is_some_and(|(_, line)| line.at.is_some())
     }
 
-    pub(crate) fn selected_check_failed(&self, ui: &UiState) -> bool {
+    pub(crate) fn has_selected_check_failed(&self, ui: &UiState) -> bool {
         ui.session.is_none() || self.selected_check(ui).is_some_and(|(_, line)| !line.held)
     }
 
@@ -79,7 +79,8 @@ impl Exercises {
             GradingStatus::Judged(attempt) => attempt.verdict.passed(),
             GradingStatus::Judging | GradingStatus::Wrong(_) => false,
         };
-        self.selected_check_failed(ui) && (first || !seeds.passed.is_empty() || !seeds.is_done())
+        self.has_selected_check_failed(ui)
+            && (first || !seeds.passed.is_empty() || !seeds.is_done())
     }
 
     /// Reports that all checks passed or that there is no verdict.
@@ -139,7 +140,7 @@ impl Exercises {
         let object = explained.map(|(kind, key)| Target::Object(kind, key));
         if let Some(target) = object.or(line.fact.map(Target::Fact)) {
             session.explained = Some(target);
-            session.causes_pane = Pane::default();
+            session.causes_pane = PaneNavigation::default();
             session.focus = Focus::Why;
         }
     }

@@ -12,9 +12,9 @@ use crate::course::{ExerciseState, LearnerProgress};
 use crate::dashboard::screen_model::Focus;
 use crate::texts::dashboard::kubectl::KubectlPromptText;
 
-use super::Effect;
+use super::HostEffect;
 use super::build_screen::PageCache;
-use super::selection::Pane;
+use super::selection::PaneNavigation;
 use super::ui_state::UiState;
 use open_exercise::ExerciseSession;
 
@@ -41,11 +41,11 @@ impl Exercises {
     }
 
     /// Returns the selection state of the task panel, which is used while no run is open.
-    pub(super) fn task_pane(&self) -> Option<&Pane> {
+    pub(super) fn task_pane(&self) -> Option<&PaneNavigation> {
         self.exercise_session.as_ref().map(|session| &session.pane)
     }
 
-    pub(super) fn task_pane_mut(&mut self) -> Option<&mut Pane> {
+    pub(super) fn task_pane_mut(&mut self) -> Option<&mut PaneNavigation> {
         self.exercise_session.as_mut().map(|session| &mut session.pane)
     }
 
@@ -53,7 +53,7 @@ impl Exercises {
     pub(super) fn mark_skipped(&mut self, ui: &mut UiState, id: &str) {
         if self.progress.state(id) != ExerciseState::Done {
             self.progress.of(id).state = ExerciseState::Skipped;
-            ui.effects.push(Effect::Progress(id.to_owned()));
+            ui.effects.push(HostEffect::Progress(id.to_owned()));
         }
     }
 

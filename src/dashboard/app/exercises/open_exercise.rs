@@ -14,13 +14,13 @@ use crate::course::exercise_revision::RevisionStatus;
 use crate::course::exercise_schema::{ExerciseKind, ScenarioPart, localized_exercise};
 use crate::course::grading::{CheckResult, Submission};
 use crate::course::{Exercise, ExerciseAttempt, ExerciseState, embedded_assets};
-use crate::dashboard::app::Effect;
+use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::build_screen::PageCache;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
 use crate::dashboard::app::open_scenario_state::LoadedScenario;
 use crate::dashboard::app::prompt_actions::MenuAction;
 use crate::dashboard::app::prompt_overlay::{MenuItem, PromptKind, PromptOverlay};
-use crate::dashboard::app::selection::Pane;
+use crate::dashboard::app::selection::PaneNavigation;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{
     GradingStatus, SeedResults, TaskItem, TaskPanel, is_diagnostic, next_unfinished_exercise,
@@ -28,12 +28,12 @@ use crate::dashboard::exercise_panel::{
 use crate::dashboard::page_model::{Block, Page, Role, Text};
 use crate::kernel::SimTime;
 use crate::lab::UserAction;
-use crate::scenario::insert_source_entry::{is_valid_ron, with_entries, with_field};
+use crate::scenario::insert_source_entry::{append_list_entries, is_valid_ron, with_field};
 use crate::scenario::steps::Action;
 use crate::texts::course::CourseMessage;
 use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::texts::learner_program::LearnerProgramMessage;
-use crate::texts::version_compatibility::Compatibility;
+use crate::texts::version_compatibility::VersionCompatibilityMessage;
 use crate::texts::{Key as _, Lang};
 
 use super::Exercises;
@@ -73,7 +73,7 @@ pub(super) struct ExerciseSession {
     /// The writes made to an incident's running cluster.
     pub(super) journal: super::open_incident::IncidentJournal,
     /// The selection in the task panel while no run is open.
-    pub(super) pane: Pane,
+    pub(super) pane: PaneNavigation,
     /// Whether an answer entered in the dashboard is being graded.
     pub(super) is_answering: bool,
     /// Whether the files of a repair exercise are still unmodified.
@@ -94,7 +94,7 @@ impl Exercises {
         let lang = ui.display.lang;
         let loaded = localized_exercise(id, lang)
             .ok_or_else(|| CourseMessage::NoExercise.fill(lang, &[("id", id)]))?;
-        let errors = crate::course::ron_loader::errors(&loaded, lang);
+        let errors = crate::course::ron_loader::render_load_errors(&loaded, lang);
         let exercise = loaded.value.ok_or(errors)?;
         if exercise.program.is_some() && ui.is_in_browser {
             return Err(ExercisePanelText::NeedsInstalled.fill(lang, &[("id", id)]));
@@ -111,13 +111,13 @@ impl Exercises {
             seeds: SeedResults::default(),
             text: String::new(),
             journal: super::open_incident::IncidentJournal::default(),
-            pane: Pane::default(),
+            pane: PaneNavigation::default(),
             is_answering: false,
             is_untried: false,
             folder: RevisionStatus::Current,
             revision: RevisionStatus::Current,
         }));
-        ui.effects.push(Effect::Sit(id.to_owned()));
+        ui.effects.push(HostEffect::Sit(id.to_owned()));
         Ok(())
     }
 
@@ -131,7 +131,7 @@ impl Exercises {
             return;
         };
         exercise_session.exercise = exercise;
-        ui.effects.push(Effect::Sit(id));
+        ui.effects.push(HostEffect::Sit(id));
         if self.is_in_incident() && ui.session.is_some() {
             self.print_task(ui, kubectl);
         }
@@ -140,7 +140,7 @@ impl Exercises {
     pub(crate) fn set_revision(&mut self, folder: RevisionStatus) {
         let Some(exercise_session) = &mut self.exercise_session else { return };
         (exercise_session.folder, exercise_session.revision) =
-            (folder, folder.with_work(&exercise_session.exercise, None));
+            (folder, folder.refine_with_submission(&exercise_session.exercise, None));
     }
 
     pub(crate) fn on_grading_update(
@@ -172,11 +172,11 @@ impl Exercises {
             GradingUpdate::Judged { text, mut attempt, saved } => {
                 let mut revision = exercise_session
                     .folder
-                    .with_work(&exercise_session.exercise, Some(&attempt.work));
+                    .refine_with_submission(&exercise_session.exercise, Some(&attempt.work));
                 let failed = !attempt.verdict.passed();
                 if failed {
                     let record = self.progress.exercises.get(&exercise_session.exercise.id);
-                    revision = revision.with_failure(record, &text);
+                    revision = revision.refine_after_failure(record, &text);
                 }
                 revision.neutralize_messages(&mut attempt.verdict, ui.display.lang);
                 attempt.verdict.hide_causes(&exercise_session.exercise, &text);
@@ -185,7 +185,10 @@ impl Exercises {
                 exercise_session.revision = revision;
                 self.on_graded(ui, kubectl, (text, attempt), saved);
                 if failed && revision != RevisionStatus::Current && (saved || ui.notice.is_none()) {
-                    ui.notify(Role::Warning, ui.words().text(Compatibility::OtherRevision));
+                    ui.notify(
+                        Role::Warning,
+                        ui.words().text(VersionCompatibilityMessage::OtherRevision),
+                    );
                 }
             }
             GradingUpdate::Seed { seed, lines } => self.record_seed_result(ui, seed, lines),
@@ -224,7 +227,7 @@ impl Exercises {
         let mut page = task.page();
         if let Some(notice) = exercise_session.revision.notice() {
             let notice = Text::state(Role::Warning, notice.text(ui.display.lang), ui.display.ascii);
-            let offer = Text::plain(ui.words().text(Compatibility::ResetKey));
+            let offer = Text::plain(ui.words().text(VersionCompatibilityMessage::ResetKey));
             page.blocks.insert(0, Block::Prose(vec![notice, offer]));
         }
         page
@@ -294,7 +297,7 @@ impl Exercises {
         }
         let millis = at.as_nanos().div_ceil(1_000_000);
         let step = format!("(at: \"{millis}ms\", do: {})", action.words);
-        let text = with_entries(&exercise_session.text, "steps", std::iter::once(step));
+        let text = append_list_entries(&exercise_session.text, "steps", std::iter::once(step));
         let Some(text) = text.filter(|text| is_valid_ron(text)) else { return };
         let file = exercise.desk_file();
         let yes = ExercisePanelText::WriteYes.fill(lang, &[("file", file.as_str())]);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use crate::course::grading_texts::GradingMessage;
 use crate::course::{Submission, incident_journal};
-use crate::dashboard::app::Effect;
+use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
 use crate::dashboard::app::open_scenario_state::{LoadedScenario, OpenScenario};
 use crate::dashboard::app::ui_state::UiState;
@@ -136,7 +136,8 @@ impl Exercises {
             || journal.text == exercise_session.text;
         if ui.session.is_none() || !is_current {
             let clock = plans.0.until;
-            let mut plan = incident_journal::live_plan(&plans.0, clock + INITIAL_RUN_LENGTH);
+            let mut plan =
+                incident_journal::build_interactive_plan(&plans.0, clock + INITIAL_RUN_LENGTH);
             plan.title.clone_from(&exercise_session.exercise.title);
             *journal = IncidentJournal {
                 text: exercise_session.text.clone(),
@@ -220,7 +221,7 @@ impl Exercises {
                 .for_each(|session| session.journal.command = format!("kubectl {line}"));
             return false;
         }
-        kubectl.echo(line);
+        kubectl.echo_command(line);
         match (word.as_str(), incident_journal::parse_sleep_duration(rest), &mut ui.session) {
             ("check" | "denetle", ..) => {
                 kubectl.print(Role::Faint, IncidentText::Checking.text(lang));
@@ -268,7 +269,7 @@ impl Exercises {
     /// Records new writes and pauses an idle clock. Called after each key press, tick and request.
     pub(crate) fn update_incident(&mut self, ui: &mut UiState, kubectl: &KubectlPrompt) {
         let (are_views_locked, is_used) =
-            (self.are_views_locked(), ui.is_served() || kubectl.is_waiting());
+            (self.are_views_locked(), ui.is_served() || kubectl.has_running_command());
         let (Some(session), Some(exercise_session)) = (&mut ui.session, &mut self.exercise_session)
         else {
             return;
@@ -314,9 +315,9 @@ impl Exercises {
             journal.checked = Some(text.clone());
         }
         ui.effects.push(if is_checked {
-            Effect::Write { file, text }
+            HostEffect::Write { file, text }
         } else {
-            Effect::Journal { file, text }
+            HostEffect::Journal { file, text }
         });
     }
 }

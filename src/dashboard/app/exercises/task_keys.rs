@@ -43,7 +43,7 @@ impl Exercises {
                 self.selected_check_has_time(ui).then_some(command_labels::VIOLATION_BAR),
             ));
             entries.push((Command::Play, None));
-            if !self.has_questions() && self.selected_check_failed(ui) {
+            if !self.has_questions() && self.has_selected_check_failed(ui) {
                 entries.push((Command::Why, None));
             }
             if self.may_pass_on_other_seed(ui) {
@@ -63,15 +63,15 @@ impl Exercises {
         }));
         let hints = entries.into_iter().filter_map(|(command, label)| key_hint(command, label));
         let mut hints: Vec<KeyHint> = hints.collect();
-        if paging::overflows(&self.task_page(ui), ui.display.size) {
-            hints.insert(hints.len().min(1), ui.fixed_hint("↑↓", DashboardText::BarRead));
+        if paging::may_overflow_screen(&self.task_page(ui), ui.display.size) {
+            hints.insert(hints.len().min(1), ui.fixed_key_hint("↑↓", DashboardText::BarRead));
         }
         hints
     }
 
     /// Whether the open exercise is solved and no overlay or prompt would consume Enter.
     pub(crate) fn can_advance_from_exercise(&self, ui: &UiState, kubectl: &KubectlPrompt) -> bool {
-        let is_typing = kubectl.is_in_kubectl(ui) && !kubectl.line().is_empty();
+        let is_typing = kubectl.has_keyboard_focus(ui) && !kubectl.input_line().is_empty();
         self.is_solved() && ui.overlay.is_none() && !is_typing
     }
 

@@ -22,7 +22,7 @@ impl LineEditor {
     }
 
     /// Empties the line and returns it.
-    pub(super) fn take(&mut self) -> String {
+    pub(super) fn take_line(&mut self) -> String {
         self.recalled = None;
         std::mem::take(&mut self.before) + &std::mem::take(&mut self.after)
     }
@@ -59,7 +59,7 @@ impl LineEditor {
             (Key::Letter('u'), true) => self.before.clear(),
             (Key::Letter('k'), true) => self.after.clear(),
             (Key::Letter('w'), true) => {
-                self.before.truncate(before_last_word(self.before.trim_end()).len());
+                self.before.truncate(strip_last_word(self.before.trim_end()).len());
             }
             (Key::Up, _) => self.recall_older(),
             (Key::Down, _) => self.recall_newer(),
@@ -71,7 +71,7 @@ impl LineEditor {
         let current = self.recalled.as_ref().map_or(self.history.len(), |(index, _)| *index);
         let Some(index) = current.checked_sub(1) else { return };
         let recalled = self.recalled.take();
-        let typed = self.take();
+        let typed = self.take_line();
         self.recall_history_entry(index, recalled.map_or(typed, |(_, draft)| draft));
     }
 
@@ -93,6 +93,6 @@ impl LineEditor {
 }
 
 /// Returns `text` up to and including its last whitespace.
-pub(super) fn before_last_word(text: &str) -> &str {
+pub(super) fn strip_last_word(text: &str) -> &str {
     text.trim_end_matches(|ch: char| !ch.is_whitespace())
 }

@@ -10,10 +10,10 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::general::DashboardText;
 use crate::texts::dashboard::kubectl::KubectlPromptText;
 
-use super::Effect;
+use super::HostEffect;
 use super::lend_timeline_to_clients::ClientPosition;
 use super::ui_state::UiState;
-use line_editor::{LineEditor, before_last_word};
+use line_editor::{LineEditor, strip_last_word};
 use scrollback::Scrollback;
 
 mod line_editor;
@@ -73,29 +73,29 @@ impl KubectlPrompt {
     pub(super) fn reset(&mut self) {
         self.close();
         (self.greeted, self.output) = (None, Scrollback::default());
-        self.editor.take();
+        self.editor.take_line();
     }
 
-    pub(super) fn is_waiting(&self) -> bool {
+    pub(super) fn has_running_command(&self) -> bool {
         self.running.is_some()
     }
 
     /// Opens an empty prompt and suppresses the welcome message for this run.
-    pub(super) fn open_empty(&mut self, opened: usize) {
+    pub(super) fn open_without_greeting(&mut self, opened: usize) {
         (self.is_open, self.greeted, self.output) = (true, Some(opened), Scrollback::default());
-        self.editor.take();
+        self.editor.take_line();
     }
 
-    pub(super) fn line(&self) -> String {
+    pub(super) fn input_line(&self) -> String {
         format!("{}{}", self.editor.before, self.editor.after)
     }
 
     pub(super) fn clear_line(&mut self) {
-        self.editor.take();
+        self.editor.take_line();
     }
 
     /// Echoes a command other than kubectl.
-    pub(super) fn echo(&mut self, line: &str) {
+    pub(super) fn echo_command(&mut self, line: &str) {
         self.output.begin_command();
         self.print(Role::Strong, &format!("$ {line}"));
     }
@@ -117,14 +117,14 @@ impl KubectlPrompt {
     }
 
     /// Whether the kubectl prompt has keyboard focus.
-    pub(super) fn is_in_kubectl(&self, ui: &UiState) -> bool {
+    pub(super) fn has_keyboard_focus(&self, ui: &UiState) -> bool {
         self.is_open && ui.session.is_some() && ui.overlay.is_none()
     }
 
     /// Closes a text overlay that covers the prompt, so that the prompt receives input.
     pub(super) fn dismiss_text_overlay(&self, ui: &mut UiState) {
         if self.is_open && ui.session.is_some() {
-            ui.overlay.take_if(|overlay| overlay.kind.is_text());
+            ui.overlay.take_if(|overlay| overlay.kind.is_read_only());
         }
     }
 
@@ -141,7 +141,7 @@ impl KubectlPrompt {
 
     /// Stops the running command and adds the line to the history. Returns it without `kubectl`.
     pub(super) fn accept_line<'a>(&mut self, line: &'a str) -> &'a str {
-        self.stop_kubectl();
+        self.interrupt_command();
         let (first, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
         let line = if matches!(first, "kubectl" | "k") { rest.trim_start() } else { line };
         self.editor.add_to_history(line);
@@ -151,8 +151,9 @@ impl KubectlPrompt {
     /// Starts kubectl with these arguments. Returns false if they are invalid.
     pub(super) fn start_command(&mut self, line: &str) -> bool {
         let echo = format!("kubectl {line}");
-        self.echo(&echo);
-        let words = prova_kubectl::split(&echo).map_err(|error| format!("error: {error}"));
+        self.echo_command(&echo);
+        let words =
+            prova_kubectl::split_shell_words(&echo).map_err(|error| format!("error: {error}"));
         match words.and_then(|words| KubectlSession::new(&words)) {
             Ok(session) => {
                 let branch_name = echo.chars().take(BRANCH_NAME_CHARS).collect();
@@ -165,7 +166,7 @@ impl KubectlPrompt {
             }
             Err(error) => self.output.print_line(Role::Warning, &error),
         }
-        self.is_waiting()
+        self.has_running_command()
     }
 
     pub(super) fn provide_files(&mut self, files: Result<Vec<(String, Vec<u8>)>, String>) {
@@ -177,7 +178,7 @@ impl KubectlPrompt {
 
     pub(super) fn poll_command(&mut self, ui: &mut UiState) -> bool {
         let lang = ui.display.lang;
-        let is_ready = ui.position().is_some();
+        let is_ready = ui.client_position().is_some();
         let running = self.running.take_if(|running| is_ready && !running.needs_host);
         let Some(mut running) = running else { return false };
         if running.position.is_some_and(|before| ui.is_rewound_since(before)) {
@@ -204,17 +205,17 @@ impl KubectlPrompt {
         let effect = match progress {
             KubectlProgress::Exited(_) => return true,
             KubectlProgress::Waiting => None,
-            KubectlProgress::NeedsManifests(name) => Some(Effect::ReadManifests(name)),
-            KubectlProgress::NeedsFile(name) => Some(Effect::ReadFile(name)),
-            KubectlProgress::NeedsEdit(text) => Some(Effect::EditText(text)),
+            KubectlProgress::NeedsManifests(name) => Some(HostEffect::ReadManifests(name)),
+            KubectlProgress::NeedsFile(name) => Some(HostEffect::ReadFile(name)),
+            KubectlProgress::NeedsEdit(text) => Some(HostEffect::EditText(text)),
         };
-        (running.position, running.needs_host) = (ui.position(), effect.is_some());
+        (running.position, running.needs_host) = (ui.client_position(), effect.is_some());
         ui.effects.extend(effect);
         self.running = Some(running);
         changes.has_written || !stdout.is_empty() || !stderr.is_empty()
     }
 
-    pub(super) fn stop_kubectl(&mut self) {
+    pub(super) fn interrupt_command(&mut self) {
         if self.running.take().is_some() {
             self.output.print_line(Role::Faint, "^C");
         }
@@ -228,20 +229,20 @@ impl KubectlPrompt {
         height: usize,
     ) -> Option<PromptRequest> {
         let is_interrupt = press.key == Key::Esc || press.plain() == KeyPress::ctrl('c');
-        let (is_waiting, is_empty) = (self.is_waiting(), self.editor.is_empty());
+        let (is_waiting, is_empty) = (self.has_running_command(), self.editor.is_empty());
         let page = isize::try_from(height.saturating_sub(1).max(1)).unwrap_or(1);
         // No command starts with a space or a colon, so on an empty line these keys remain shortcuts.
         let is_shortcut = press.ctrl || is_empty && matches!(press.typed(), Some(' ' | ':'));
         let command =
             ui.keys.command_of(press).filter(|command| COMMANDS_WHILE_WAITING.contains(command));
         if is_interrupt && is_waiting {
-            self.stop_kubectl();
+            self.interrupt_command();
         } else if is_interrupt && is_empty {
             self.close();
         } else if is_interrupt {
-            self.editor.take();
+            self.editor.take_line();
         } else if matches!(press.key, Key::PageUp | Key::PageDown) {
-            self.scroll_kubectl(if press.key == Key::PageUp { page } else { -page });
+            self.scroll_output(if press.key == Key::PageUp { page } else { -page });
         } else if let Some(command) = command.filter(|_| is_waiting || is_shortcut) {
             return Some(PromptRequest::Command(command));
         } else if is_waiting {
@@ -249,7 +250,7 @@ impl KubectlPrompt {
         } else if press.key == Key::Enter {
             return self.submit_kubectl_line();
         } else if press.key == Key::Tab {
-            self.complete(ui);
+            self.complete_word(ui);
         } else {
             self.editor.handle_key(press);
         }
@@ -257,18 +258,18 @@ impl KubectlPrompt {
     }
 
     /// Inserts pasted text as a single line without running it.
-    pub(super) fn paste_in_kubectl(&mut self, text: &str) {
+    pub(super) fn paste_text(&mut self, text: &str) {
         let text = text.replace("\r\n", "\n").replace('\r', "\n").replace("\\\n", "");
         let chars = text.chars().map(|ch| if ch.is_control() { ' ' } else { ch });
         self.editor.before.extend(chars);
     }
 
-    pub(super) fn scroll_kubectl(&mut self, rows: isize) {
+    pub(super) fn scroll_output(&mut self, rows: isize) {
         self.output.scroll(rows);
     }
 
     fn submit_kubectl_line(&mut self) -> Option<PromptRequest> {
-        match self.editor.take().trim() {
+        match self.editor.take_line().trim() {
             "" => {}
             "clear" => self.output = Scrollback::default(),
             "exit" => self.close(),
@@ -278,12 +279,12 @@ impl KubectlPrompt {
     }
 
     /// Completes the word before the cursor to the candidates' common prefix, or else lists them.
-    fn complete(&mut self, ui: &UiState) {
+    fn complete_word(&mut self, ui: &UiState) {
         let Some(session) = &ui.session else { return };
         let line = &mut self.editor.before;
-        let start = before_last_word(line).len();
+        let start = strip_last_word(line).len();
         let (head, typed) = line.split_at(start);
-        let Ok(mut words) = prova_kubectl::split(head) else { return };
+        let Ok(mut words) = prova_kubectl::split_shell_words(head) else { return };
         words.push(typed.to_owned());
         let names = |resource: &str, namespace: &str| -> Vec<String> {
             let Ok(kind) = resource.parse::<Kind>() else { return Vec::new() };
@@ -353,13 +354,15 @@ impl KubectlPrompt {
     }
 
     pub(super) fn kubectl_key_hints(&self, ui: &UiState) -> Vec<KeyHint> {
-        let (play_hint, scroll) =
-            (ui.key_hint(Command::Play, None), ui.fixed_hint("PgUp", KubectlPromptText::BarScroll));
-        let keys = if self.is_waiting() {
+        let (play_hint, scroll) = (
+            ui.key_hint(Command::Play, None),
+            ui.fixed_key_hint("PgUp", KubectlPromptText::BarScroll),
+        );
+        let keys = if self.has_running_command() {
             let [step, fact] =
                 [Command::Forward, Command::NextFact].map(|command| ui.key_hint(command, None));
             vec![
-                Some(ui.fixed_hint("Esc", KubectlPromptText::BarStop)),
+                Some(ui.fixed_key_hint("Esc", KubectlPromptText::BarStop)),
                 play_hint,
                 step,
                 fact,
@@ -367,12 +370,12 @@ impl KubectlPrompt {
             ]
         } else {
             vec![
-                Some(ui.fixed_hint("Enter", KubectlPromptText::BarRun)),
-                Some(ui.fixed_hint("Tab", KubectlPromptText::BarComplete)),
-                Some(ui.fixed_hint("↑↓", KubectlPromptText::BarHistory)),
+                Some(ui.fixed_key_hint("Enter", KubectlPromptText::BarRun)),
+                Some(ui.fixed_key_hint("Tab", KubectlPromptText::BarComplete)),
+                Some(ui.fixed_key_hint("↑↓", KubectlPromptText::BarHistory)),
                 Some(scroll),
                 play_hint.filter(|hint| hint.key == "Space"),
-                Some(ui.fixed_hint("Esc", DashboardText::BarClose)),
+                Some(ui.fixed_key_hint("Esc", DashboardText::BarClose)),
             ]
         };
         keys.into_iter().flatten().collect()

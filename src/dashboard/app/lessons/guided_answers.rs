@@ -17,7 +17,7 @@ use crate::dashboard::page_model::Text;
 use crate::texts::Key as _;
 use crate::texts::dashboard::guided_path::GuidedPathText;
 
-use super::{KeyOutcome, LessonContext, Lessons};
+use super::{KeyOutcome, LessonContext, LessonNavigator};
 
 const MAX_ANSWER_CHARS: usize = 60;
 
@@ -41,7 +41,7 @@ pub(super) struct AnswerForm {
 
 /// The type of input that the learner uses to answer a lesson step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum AnswerInput {
+pub(super) enum AnswerInputKind {
     SingleChoice,
     MultipleChoice,
     Order,
@@ -49,37 +49,37 @@ pub(super) enum AnswerInput {
     Word,
 }
 
-impl AnswerInput {
-    pub(super) fn for_question(question: &Quiz) -> AnswerInput {
+impl AnswerInputKind {
+    pub(super) fn for_question(question: &Quiz) -> AnswerInputKind {
         match &question.kind {
             QuizKind::Choice(choice)
                 if choice.options.iter().filter(|option| option.right).count() > 1 =>
             {
-                AnswerInput::MultipleChoice
+                AnswerInputKind::MultipleChoice
             }
-            QuizKind::Choice(_) => AnswerInput::SingleChoice,
-            QuizKind::Order(_) => AnswerInput::Order,
-            QuizKind::Number(_) => AnswerInput::Number,
-            QuizKind::Short(_) => AnswerInput::Word,
+            QuizKind::Choice(_) => AnswerInputKind::SingleChoice,
+            QuizKind::Order(_) => AnswerInputKind::Order,
+            QuizKind::Number(_) => AnswerInputKind::Number,
+            QuizKind::Short(_) => AnswerInputKind::Word,
         }
     }
 
     pub(super) fn is_text_input(self) -> bool {
-        matches!(self, AnswerInput::Number | AnswerInput::Word)
+        matches!(self, AnswerInputKind::Number | AnswerInputKind::Word)
     }
 }
 
 impl AnswerForm {
     /// Returns the answer in the format of `prova quiz`, or `None` if it is incomplete.
-    pub(super) fn answer(&self, input: AnswerInput, options: usize) -> Option<String> {
+    pub(super) fn format_answer(&self, input: AnswerInputKind, options: usize) -> Option<String> {
         let numbers = |indices: &[usize]| {
             indices.iter().map(|index| (index + 1).to_string()).collect::<Vec<_>>().join(",")
         };
         let answer = match input {
-            AnswerInput::SingleChoice => numbers(self.cursor.as_slice()),
-            AnswerInput::Order if self.marked.len() < options => String::new(),
-            AnswerInput::MultipleChoice | AnswerInput::Order => numbers(&self.marked),
-            AnswerInput::Number | AnswerInput::Word => self.typed.trim().to_owned(),
+            AnswerInputKind::SingleChoice => numbers(self.cursor.as_slice()),
+            AnswerInputKind::Order if self.marked.len() < options => String::new(),
+            AnswerInputKind::MultipleChoice | AnswerInputKind::Order => numbers(&self.marked),
+            AnswerInputKind::Number | AnswerInputKind::Word => self.typed.trim().to_owned(),
         };
         (!answer.is_empty()).then_some(answer)
     }
@@ -89,10 +89,10 @@ impl AnswerForm {
         &mut self,
         press: KeyPress,
         command: Option<Command>,
-        (input, count): (AnswerInput, usize),
+        (input, count): (AnswerInputKind, usize),
     ) -> bool {
         let is_numeric = |ch: &char| ch.is_ascii_digit() || ",.-".contains(*ch);
-        let ch = press.typed().filter(|ch| input == AnswerInput::Word || is_numeric(ch));
+        let ch = press.typed().filter(|ch| input == AnswerInputKind::Word || is_numeric(ch));
         let digit = press.typed().and_then(|ch| ch.to_digit(10));
         let digit = digit.and_then(|digit| usize::try_from(digit).ok()?.checked_sub(1));
         let last = count.saturating_sub(1);
@@ -119,8 +119,8 @@ impl AnswerForm {
         true
     }
 
-    fn toggle_mark(&mut self, input: AnswerInput) {
-        let Some(index) = self.cursor.filter(|_| input != AnswerInput::SingleChoice) else {
+    fn toggle_mark(&mut self, input: AnswerInputKind) {
+        let Some(index) = self.cursor.filter(|_| input != AnswerInputKind::SingleChoice) else {
             return;
         };
         if self.marked.contains(&index) {
@@ -131,23 +131,24 @@ impl AnswerForm {
     }
 }
 
-impl Lessons {
+impl LessonNavigator {
     /// Returns the input type and option count, or `None` if the step needs no answer.
     pub(super) fn current_answer_input(
         &self,
         ui: &UiState,
         exercises: &Exercises,
-    ) -> Option<(AnswerInput, usize)> {
+    ) -> Option<(AnswerInputKind, usize)> {
         let guide = self.guide.as_ref().filter(|_| !exercises.is_open())?;
         match guide.current_step() {
             LessonStep::Predict(prediction) if !prediction.options.is_empty() => {
-                Some((AnswerInput::SingleChoice, prediction.options.len()))
+                Some((AnswerInputKind::SingleChoice, prediction.options.len()))
             }
-            LessonStep::Exercise(id) => {
-                Some((AnswerInput::SingleChoice, self.exercise_options(ui, exercises, id).len()))
-            }
+            LessonStep::Exercise(id) => Some((
+                AnswerInputKind::SingleChoice,
+                self.exercise_options(ui, exercises, id).len(),
+            )),
             LessonStep::Question(question) if guide.form.submitted.is_none() => {
-                Some((AnswerInput::for_question(question), question.options().len()))
+                Some((AnswerInputKind::for_question(question), question.options().len()))
             }
             LessonStep::Read(_)
             | LessonStep::Predict(_)
@@ -173,14 +174,14 @@ impl Lessons {
 
     /// Submits the answer. Skipping takes two presses of Enter, so that an accidental one does not reveal the
     /// solution.
-    pub(super) fn submit(
+    pub(super) fn submit_answer(
         &mut self,
         cx: &mut LessonContext<'_>,
-        (input, count): (AnswerInput, usize),
+        (input, count): (AnswerInputKind, usize),
     ) {
         let Some(guide) = &mut self.guide else { return };
         let (lesson, form) = (Arc::clone(&guide.lesson), &mut guide.form);
-        let (answer, cursor) = (form.answer(input, count), form.cursor);
+        let (answer, cursor) = (form.format_answer(input, count), form.cursor);
         if answer.is_none() && !std::mem::replace(&mut form.is_warned, true) {
             return;
         }
@@ -197,14 +198,14 @@ impl Lessons {
                 match self.exercise_options(cx.ui, cx.exercises, id).get(cursor.unwrap_or(0)) {
                     Some(GuidedPathText::Begin) => self.begin_exercise(cx, id),
                     Some(GuidedPathText::Later) => self.skip_step(cx),
-                    Some(_) | None => self.next_step(cx),
+                    Some(_) | None => self.go_to_next_step(cx),
                 }
             }
             step => {
                 if let (Some(LessonStep::Predict(prediction)), Some(guess)) = (step, cursor) {
                     record.guesses.insert(prediction.name.clone(), guess);
                 }
-                self.next_step(cx);
+                self.go_to_next_step(cx);
             }
         }
     }
@@ -239,7 +240,7 @@ impl Lessons {
     }
 
     /// Whether the learner has only pressed Enter in the open exercise and made no attempt.
-    pub(super) fn is_stuck(&self, ui: &UiState, exercises: &Exercises) -> bool {
+    pub(super) fn is_learner_stuck(&self, ui: &UiState, exercises: &Exercises) -> bool {
         let accepts_enter =
             ui.overlay.as_ref().is_none_or(|overlay| matches!(overlay.kind, PromptKind::Answer(_)));
         let id = exercises.open_exercise();
@@ -259,10 +260,10 @@ impl Lessons {
         cx: &mut LessonContext<'_>,
         press: KeyPress,
     ) -> KeyOutcome {
-        let has_focus = cx.ui.overlay.is_none() && !cx.kubectl.is_in_kubectl(cx.ui);
+        let has_focus = cx.ui.overlay.is_none() && !cx.kubectl.has_keyboard_focus(cx.ui);
         let (can_advance, is_stuck) = (
             cx.exercises.can_advance_from_exercise(cx.ui, cx.kubectl),
-            self.is_stuck(cx.ui, cx.exercises),
+            self.is_learner_stuck(cx.ui, cx.exercises),
         );
         let Some(form) = self.guide.as_mut().map(|guide| &mut guide.form) else {
             return KeyOutcome::Ignored;
@@ -270,13 +271,13 @@ impl Lessons {
         form.is_warned = true;
         form.is_working |= press.key != Key::Enter || is_stuck;
         if press.key == Key::Enter && can_advance {
-            self.next_step(cx);
+            self.go_to_next_step(cx);
         } else if press.key == Key::Enter && is_stuck {
             offer_to_skip(cx.ui);
         } else if has_focus
             && (press.key == Key::Backspace || cx.exercises.is_leave_task_key(cx.ui, press))
         {
-            self.previous_page(cx);
+            self.go_to_previous_page(cx);
         } else {
             return KeyOutcome::Ignored;
         }
@@ -284,7 +285,7 @@ impl Lessons {
     }
 
     /// Whether the current step is answered by typing.
-    pub(crate) fn expects_text(&self, ui: &UiState, exercises: &Exercises) -> bool {
+    pub(crate) fn is_expecting_text_answer(&self, ui: &UiState, exercises: &Exercises) -> bool {
         self.current_answer_input(ui, exercises).is_some_and(|(input, _)| input.is_text_input())
     }
 }

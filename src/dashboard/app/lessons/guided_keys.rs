@@ -15,8 +15,8 @@ use crate::texts::dashboard::general::DashboardText;
 use crate::texts::dashboard::guided_path::GuidedPathText;
 use crate::texts::dashboard::kubectl::KubectlPromptText;
 
-use super::guided_answers::AnswerInput;
-use super::{KeyOutcome, LessonContext, Lessons};
+use super::guided_answers::AnswerInputKind;
+use super::{KeyOutcome, LessonContext, LessonNavigator};
 
 /// The commands that work without a run.
 const PAGE_COMMANDS: [Command; 10] = [
@@ -32,7 +32,7 @@ const PAGE_COMMANDS: [Command; 10] = [
     Command::Projector,
 ];
 
-impl Lessons {
+impl LessonNavigator {
     /// Handles the keys that are specific to the guided path and ignores all others.
     pub(crate) fn handle_guided_key(
         &mut self,
@@ -48,7 +48,7 @@ impl Lessons {
         } else if self.is_in_kubectl_step(cx.ui, cx.kubectl) {
             return self.handle_kubectl_step_key(cx, press);
         } else if cx.ui.overlay.is_some()
-            || cx.kubectl.is_in_kubectl(cx.ui)
+            || cx.kubectl.has_keyboard_focus(cx.ui)
             || press.plain() == KeyPress::ctrl('c')
         {
             return KeyOutcome::Ignored;
@@ -57,17 +57,17 @@ impl Lessons {
             |session: &OpenScenario| session.has_open_detail() || session.focus != Focus::Main;
         if press.key == Key::Enter {
             match self.current_answer_input(cx.ui, cx.exercises) {
-                Some(input) => self.submit(cx, input),
+                Some(input) => self.submit_answer(cx, input),
                 None if is_kubectl => {
                     cx.kubectl.open_kubectl(cx.ui, cx.exercises.prompt_greeting())
                 }
                 None if is_watching => self.fast_forward(),
-                None => self.next_page(cx),
+                None => self.go_to_next_page(cx),
             }
         } else if self.handle_form_key(cx.ui, cx.exercises, press) {
             return KeyOutcome::Handled;
         } else if press.key == Key::Backspace {
-            self.previous_page(cx);
+            self.go_to_previous_page(cx);
         } else if command == Some(Command::Out) && !cx.ui.session.as_deref().is_some_and(is_inside)
         {
             self.leave_guided_path(cx);
@@ -87,11 +87,11 @@ impl Lessons {
             |commands: &[Command]| command.is_some_and(|command| commands.contains(&command));
         let turns = is_any_of(&[Command::Forward, Command::Later, Command::Play, Command::Down]);
         if turns && self.current_answer_input(cx.ui, cx.exercises).is_none() {
-            self.next_page(cx);
+            self.go_to_next_page(cx);
         } else if is_any_of(&[Command::Back, Command::Earlier])
             || is_any_of(&[Command::Up]) && self.current_answer_input(cx.ui, cx.exercises).is_none()
         {
-            self.previous_page(cx);
+            self.go_to_previous_page(cx);
         } else if is_any_of(&[Command::Goto, Command::Panel]) {
             self.open_step_menu(cx.ui);
         } else if is_any_of(&[Command::Hint]) {
@@ -115,12 +115,12 @@ impl Lessons {
             return Some(self.exercise_key_hints(ui, kubectl, exercises, default_bar));
         } else if self.is_in_kubectl_step(ui, kubectl) {
             return Some(self.kubectl_step_key_hints(ui, kubectl, default_bar));
-        } else if ui.overlay.is_some() || kubectl.is_in_kubectl(ui) {
+        } else if ui.overlay.is_some() || kubectl.has_keyboard_focus(ui) {
             return None;
         }
         let (input, has_run) = (self.current_answer_input(ui, exercises), ui.session.is_some());
         let is_answered =
-            input.is_some_and(|(kind, count)| guide.form.answer(kind, count).is_some());
+            input.is_some_and(|(kind, count)| guide.form.format_answer(kind, count).is_some());
         let enter = match guide.current_step() {
             _ if input.is_some() && !is_answered && guide.form.is_warned => GuidedPathText::BarPass,
             LessonStep::Predict(_) => GuidedPathText::BarWatch,
@@ -142,14 +142,14 @@ impl Lessons {
         let labeled = |command, label: GuidedPathText| ui.key_hint(command, Some(label.pair()));
         // Letter shortcuts are unavailable while the learner types an answer.
         let unless_typing =
-            |hint: Option<KeyHint>| hint.filter(|_| kind != Some(AnswerInput::Word));
+            |hint: Option<KeyHint>| hint.filter(|_| kind != Some(AnswerInputKind::Word));
         let hints = [
-            Some(ui.fixed_hint("Enter", enter)),
+            Some(ui.fixed_key_hint("Enter", enter)),
             kind.filter(|kind| !kind.is_text_input())
-                .map(|_| ui.fixed_hint("↑↓", GuidedPathText::BarChoose)),
-            kind.filter(|kind| *kind == AnswerInput::MultipleChoice)
-                .map(|_| ui.fixed_hint("Space", GuidedPathText::BarMark)),
-            (!is_first).then(|| ui.fixed_hint("Backspace", GuidedPathText::BarBack)),
+                .map(|_| ui.fixed_key_hint("↑↓", GuidedPathText::BarChoose)),
+            kind.filter(|kind| *kind == AnswerInputKind::MultipleChoice)
+                .map(|_| ui.fixed_key_hint("Space", GuidedPathText::BarMark)),
+            (!is_first).then(|| ui.fixed_key_hint("Backspace", GuidedPathText::BarBack)),
             ui.key_hint(Command::Play, None)
                 .filter(|_| has_run && enter != GuidedPathText::BarPrompt),
             labeled(Command::Skip, GuidedPathText::BarSkip)
@@ -176,7 +176,7 @@ impl Lessons {
         let mut hints = default_bar();
         let enter = match (
             exercises.can_advance_from_exercise(ui, kubectl),
-            self.is_stuck(ui, exercises),
+            self.is_learner_stuck(ui, exercises),
         ) {
             (true, _) => Some(GuidedPathText::BarContinue),
             (false, true) => Some(GuidedPathText::BarStuck),
@@ -184,10 +184,10 @@ impl Lessons {
         };
         if let Some(label) = enter {
             hints.retain(|hint| hint.key != "Enter");
-            hints.insert(0, ui.fixed_hint("Enter", label));
+            hints.insert(0, ui.fixed_key_hint("Enter", label));
         }
         if ui.overlay.is_none()
-            && !kubectl.is_in_kubectl(ui)
+            && !kubectl.has_keyboard_focus(ui)
             && enter != Some(GuidedPathText::BarContinue)
         {
             let skip = ui.key_hint(Command::Skip, Some(GuidedPathText::BarSkip.pair()));
@@ -204,30 +204,30 @@ impl Lessons {
         default_bar: impl FnOnce() -> Vec<KeyHint>,
     ) -> Vec<KeyHint> {
         let state = self.guide.as_ref().map(|guide| guide.kubectl_step).unwrap_or_default();
-        let scroll = ui.fixed_hint("PgUp", KubectlPromptText::BarScroll);
-        if kubectl.is_waiting() {
+        let scroll = ui.fixed_key_hint("PgUp", KubectlPromptText::BarScroll);
+        if kubectl.has_running_command() {
             let enter = if state.enter_stops {
                 GuidedPathText::BarStop
             } else {
                 GuidedPathText::BarForward
             };
             return vec![
-                ui.fixed_hint("Enter", enter),
-                ui.fixed_hint("Esc", KubectlPromptText::BarStop),
+                ui.fixed_key_hint("Enter", enter),
+                ui.fixed_key_hint("Esc", KubectlPromptText::BarStop),
                 scroll,
             ];
-        } else if !kubectl.line().is_empty() {
+        } else if !kubectl.input_line().is_empty() {
             return default_bar();
         }
         let suggests = self.has_suggestion();
         let hints = [
-            Some(ui.fixed_hint(
+            Some(ui.fixed_key_hint(
                 "Enter",
                 if suggests { GuidedPathText::BarSuggested } else { GuidedPathText::BarContinue },
             )),
-            suggests.then(|| ui.fixed_hint("Tab", GuidedPathText::BarCopy)),
-            (!state.has_typed).then(|| ui.fixed_hint("Backspace", GuidedPathText::BarBack)),
-            Some(ui.fixed_hint("Esc", GuidedPathText::BarMap)),
+            suggests.then(|| ui.fixed_key_hint("Tab", GuidedPathText::BarCopy)),
+            (!state.has_typed).then(|| ui.fixed_key_hint("Backspace", GuidedPathText::BarBack)),
+            Some(ui.fixed_key_hint("Esc", GuidedPathText::BarMap)),
             Some(scroll).filter(|_| !suggests || state.has_typed),
         ];
         hints.into_iter().flatten().collect()

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::course::lesson_steps::{CommandsStep, LessonStep};
-use crate::dashboard::app::Effect;
+use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
 use crate::dashboard::app::playback_controls::PlaybackSpeed;
 use crate::dashboard::app::ui_state::UiState;
@@ -18,7 +18,7 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::guided_path::GuidedPathText;
 
 use super::guided_run::WatchPhase;
-use super::{KeyOutcome, LessonContext, Lessons};
+use super::{KeyOutcome, LessonContext, LessonNavigator};
 
 /// How far the run is extended beyond the end of the scenario, so that blocking commands have time to finish.
 const RUN_EXTENSION: Span = Span::secs(1_800);
@@ -41,7 +41,7 @@ pub(super) struct KubectlStepState {
     pub(super) has_typed: bool,
 }
 
-impl Lessons {
+impl LessonNavigator {
     fn step_commands(&self) -> Option<&CommandsStep> {
         let step = self.guide.as_ref()?.current_step();
         if let LessonStep::Kubectl(commands) = step { Some(commands) } else { None }
@@ -49,7 +49,7 @@ impl Lessons {
 
     /// Whether the prompt of a kubectl step has keyboard focus.
     pub(super) fn is_in_kubectl_step(&self, ui: &UiState, kubectl: &KubectlPrompt) -> bool {
-        self.step_commands().is_some() && kubectl.is_in_kubectl(ui)
+        self.step_commands().is_some() && kubectl.has_keyboard_focus(ui)
     }
 
     fn suggested_command(&self) -> Option<&str> {
@@ -61,7 +61,7 @@ impl Lessons {
     }
 
     /// The text shown in the empty input line.
-    pub(crate) fn placeholder(&self, ui: &UiState) -> Option<String> {
+    pub(crate) fn input_placeholder(&self, ui: &UiState) -> Option<String> {
         self.step_commands()?;
         let line =
             self.suggested_command().unwrap_or(GuidedPathText::PromptDone.text(ui.display.lang));
@@ -75,13 +75,13 @@ impl Lessons {
         kubectl: &mut KubectlPrompt,
         commands: &CommandsStep,
     ) {
-        self.open_for_step(ui, &commands.moment.scenario, RUN_EXTENSION);
+        self.open_step_scenario(ui, &commands.moment.scenario, RUN_EXTENSION);
         let (Some(guide), Some(session)) = (&mut self.guide, &mut ui.session) else { return };
         // This is a scratch run, so writes don't need a new branch.
         session.branches.iter_mut().for_each(|branch| branch.origin = None);
         session.is_scratch = true;
         guide.phase = WatchPhase::Finding { plays: false };
-        kubectl.open_empty(ui.open_count);
+        kubectl.open_without_greeting(ui.open_count);
         print_commentary(ui, kubectl, &commands.before);
         kubectl.print(Role::Faint, GuidedPathText::TryIt.text(ui.display.lang));
     }
@@ -102,21 +102,21 @@ impl Lessons {
         cx: &mut LessonContext<'_>,
         press: KeyPress,
     ) -> KeyOutcome {
-        let (is_waiting, typed) = (cx.kubectl.is_waiting(), cx.kubectl.line());
+        let (is_waiting, typed) = (cx.kubectl.has_running_command(), cx.kubectl.input_line());
         let suggested = self.suggested_command().map(str::to_owned);
         let Some(state) = self.guide.as_mut().map(|guide| &mut guide.kubectl_step) else {
             return KeyOutcome::Ignored;
         };
         state.has_typed |= !typed.is_empty();
         match (press.key, suggested) {
-            (Key::Enter, _) if is_waiting && state.enter_stops => cx.kubectl.stop_kubectl(),
+            (Key::Enter, _) if is_waiting && state.enter_stops => cx.kubectl.interrupt_command(),
             (Key::Enter, _) if is_waiting => {
                 state.enter_stops = true;
                 play_at_speed(cx.ui, FAST_FORWARD_SPEED);
             }
             (Key::Enter, None) if typed.trim().is_empty() => {
                 if !self.print_next_commentary(cx.ui, cx.kubectl) {
-                    self.next_step(cx);
+                    self.go_to_next_step(cx);
                 }
             }
             (Key::Enter, suggested) => {
@@ -131,9 +131,9 @@ impl Lessons {
                 return KeyOutcome::Entered(line.trim().to_owned());
             }
             (Key::Right | Key::Tab, Some(line)) if typed.is_empty() && !is_waiting => {
-                cx.kubectl.paste_in_kubectl(strip_kubectl_prefix(&line));
+                cx.kubectl.paste_text(strip_kubectl_prefix(&line));
             }
-            (Key::Backspace, _) if !state.has_typed && !is_waiting => self.previous_page(cx),
+            (Key::Backspace, _) if !state.has_typed && !is_waiting => self.go_to_previous_page(cx),
             _ => return KeyOutcome::Ignored,
         }
         KeyOutcome::Handled
@@ -141,7 +141,7 @@ impl Lessons {
 
     /// Runs `sleep`, `cat` or `ls`. For any other line, fills the prompt and returns true; the caller must
     /// submit it.
-    pub(crate) fn run_line(
+    pub(crate) fn run_builtin_or_fill_prompt(
         &mut self,
         ui: &mut UiState,
         kubectl: &mut KubectlPrompt,
@@ -151,7 +151,7 @@ impl Lessons {
         kubectl.clear_line();
         match line.split_once(' ').unwrap_or((line, "")) {
             ("sleep", span) => {
-                kubectl.echo(line);
+                kubectl.echo_command(line);
                 let span = span
                     .trim()
                     .parse::<Duration>()
@@ -166,15 +166,15 @@ impl Lessons {
                 kubectl.print(Role::Faint, &GuidedPathText::Slept.fill(lang, &args));
             }
             ("cat" | "ls", name) => {
-                kubectl.echo(line);
+                kubectl.echo_command(line);
                 let manifests = self.guide.iter().flat_map(|guide| &guide.lesson.manifests);
                 let names: Vec<&str> = manifests.map(|(name, _)| name.as_str()).collect();
                 let listed = GuidedPathText::CatUsage.fill(lang, &[("names", names.join(" "))]);
-                let text = self.manifest(name.trim()).unwrap_or(listed);
+                let text = self.find_chapter_manifest(name.trim()).unwrap_or(listed);
                 kubectl.print(Role::Plain, text.trim_end());
             }
             _ => {
-                kubectl.paste_in_kubectl(line);
+                kubectl.paste_text(line);
                 let follows = line.contains("logs") && line.contains(" -f");
                 let never_ends = follows || line.contains(" -w") || line.contains(" --watch");
                 if let Some(guide) = &mut self.guide {
@@ -187,15 +187,17 @@ impl Lessons {
     }
 
     /// Returns the chapter's manifest with this file name.
-    fn manifest(&self, name: &str) -> Option<String> {
+    fn find_chapter_manifest(&self, name: &str) -> Option<String> {
         let count = self.step_commands().map_or(usize::MAX, |commands| commands.manifests);
         self.guide.as_ref()?.lesson.find_manifest(name, count).map(str::to_owned)
     }
 
     /// Supplies the chapter's manifests when kubectl requests a file.
     fn provide_manifests(&self, ui: &mut UiState, kubectl: &mut KubectlPrompt) {
-        while let Some(Effect::ReadManifests(name) | Effect::ReadFile(name)) = ui.effects.last() {
-            let Some(text) = self.manifest(name) else { return };
+        while let Some(HostEffect::ReadManifests(name) | HostEffect::ReadFile(name)) =
+            ui.effects.last()
+        {
+            let Some(text) = self.find_chapter_manifest(name) else { return };
             let file = (name.clone(), text.into_bytes());
             ui.effects.pop();
             kubectl.provide_files(Ok(vec![file]));
@@ -211,7 +213,7 @@ impl Lessons {
         kubectl: &mut KubectlPrompt,
     ) -> bool {
         self.provide_manifests(ui, kubectl);
-        let (is_waiting, is_seeking) = (kubectl.is_waiting(), self.is_seeking(ui));
+        let (is_waiting, is_seeking) = (kubectl.has_running_command(), self.is_seeking(ui));
         let Some(guide) = self.guide.as_mut().filter(|_| !is_seeking) else { return false };
         let (lesson, state) = (Arc::clone(&guide.lesson), &mut guide.kubectl_step);
         let Some(LessonStep::Kubectl(commands)) = lesson.steps.get(guide.step) else {

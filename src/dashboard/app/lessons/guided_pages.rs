@@ -15,8 +15,8 @@ use crate::dashboard::page_model::{Role, Text};
 use crate::texts::Key as _;
 use crate::texts::dashboard::guided_path::GuidedPathText;
 
-use super::Lessons;
-use super::guided_answers::{AnswerForm, AnswerInput};
+use super::LessonNavigator;
+use super::guided_answers::{AnswerForm, AnswerInputKind};
 use super::guided_path::GuidedPath;
 use super::home_page::{chapter_number, chapter_outlines};
 
@@ -33,7 +33,7 @@ const PARTS: [GuidedPathText; 9] = [
     GuidedPathText::PartSummary,
 ];
 
-impl Lessons {
+impl LessonNavigator {
     pub(super) fn step_pages(
         &self,
         ui: &UiState,
@@ -46,7 +46,7 @@ impl Lessons {
         let paragraphs = if placement == CardPlacement::Nowhere {
             Vec::new()
         } else {
-            self.step_text(ui, exercises, guide, placement)
+            self.build_step_paragraphs(ui, exercises, guide, placement)
         };
         paginate(&paragraphs, placement, ui.display.size)
     }
@@ -131,7 +131,7 @@ impl Lessons {
         Text::state(role, message.text(lang), ui.display.ascii)
     }
 
-    fn step_text(
+    fn build_step_paragraphs(
         &self,
         ui: &UiState,
         exercises: &Exercises,
@@ -147,15 +147,15 @@ impl Lessons {
         }
         paragraphs.extend(match guide.current_step() {
             LessonStep::Read(blocks) => blocks_to_paragraphs(blocks, ui.display.size.0),
-            LessonStep::Predict(prediction) => prediction_text(ui, guide, prediction),
-            LessonStep::Watch(watch) => self.watch_text(ui, guide, watch, placement),
+            LessonStep::Predict(prediction) => build_prediction_paragraphs(ui, guide, prediction),
+            LessonStep::Watch(watch) => self.build_watch_paragraphs(ui, guide, watch, placement),
             LessonStep::Kubectl(_) if ui.session.is_none() => Vec::new(),
             LessonStep::Kubectl(_) => {
                 vec![message_paragraph(ui, Role::Plain, GuidedPathText::PromptClosed)]
             }
-            LessonStep::Exercise(id) => self.exercise_text(ui, exercises, guide, id),
-            LessonStep::Question(question) => question_text(ui, guide, question),
-            LessonStep::Summary => self.summary_text(ui, exercises, guide),
+            LessonStep::Exercise(id) => self.build_exercise_paragraphs(ui, exercises, guide, id),
+            LessonStep::Question(question) => build_question_paragraphs(ui, guide, question),
+            LessonStep::Summary => self.build_summary_paragraphs(ui, exercises, guide),
         });
         if guide.step == 0 && is_read && self.chapter_at_offset(-1).is_none() {
             paragraphs.push(message_paragraph(ui, Role::Faint, GuidedPathText::Welcome));
@@ -163,7 +163,7 @@ impl Lessons {
         paragraphs
     }
 
-    fn watch_text(
+    fn build_watch_paragraphs(
         &self,
         ui: &UiState,
         guide: &GuidedPath,
@@ -181,10 +181,14 @@ impl Lessons {
         let option = |index: Option<usize>| prediction.options.get(index?).map(String::as_str);
         let guess = option(self.saved_prediction(guide, prediction));
         let guess = guess.unwrap_or(GuidedPathText::NoGuess.text(ui.display.lang));
-        let mut paragraphs = vec![labeled_value(ui, GuidedPathText::YourGuess, Role::Plain, guess)];
+        let mut paragraphs =
+            vec![render_labeled_value(ui, GuidedPathText::YourGuess, Role::Plain, guess)];
         paragraphs.push(match option(prediction.correct) {
-            Some(correct) => labeled_value(ui, GuidedPathText::Outcome, Role::Strong, correct),
-            None => message_paragraph(ui, Role::Plain, GuidedPathText::CompareYourself).joined(),
+            Some(correct) => {
+                render_labeled_value(ui, GuidedPathText::Outcome, Role::Strong, correct)
+            }
+            None => message_paragraph(ui, Role::Plain, GuidedPathText::CompareYourself)
+                .joined_to_previous(),
         });
         let mut question = prediction.question.clone();
         if let Some(ProseBlock::Text(text)) = question.first_mut()
@@ -197,7 +201,7 @@ impl Lessons {
         if paginate(&combined, index, ui.display.size).len() == 1 { combined } else { paragraphs }
     }
 
-    fn exercise_text(
+    fn build_exercise_paragraphs(
         &self,
         ui: &UiState,
         exercises: &Exercises,
@@ -218,7 +222,7 @@ impl Lessons {
             let args = [("minutes", exercise.minutes.to_string()), ("id", id.to_owned())];
             let details = format!(" · {}", GuidedPathText::ExerciseAbout.fill(lang, &args));
             let state = Text::state(role, state.text(lang), ui.display.ascii);
-            paragraphs.push(Paragraph::new(state.and(Role::Faint, details)).joined());
+            paragraphs.push(Paragraph::new(state.and(Role::Faint, details)).joined_to_previous());
             let help = match ui.is_in_browser {
                 true => crate::texts::dashboard::exercise_panel::ExercisePanelText::NeedsInstalled
                     .pair(),
@@ -238,13 +242,13 @@ impl Lessons {
         paragraphs.extend(option_paragraphs(
             ui,
             &guide.form,
-            AnswerInput::SingleChoice,
+            AnswerInputKind::SingleChoice,
             &options.collect::<Vec<_>>(),
         ));
         paragraphs
     }
 
-    fn summary_text(
+    fn build_summary_paragraphs(
         &self,
         ui: &UiState,
         exercises: &Exercises,
@@ -267,7 +271,7 @@ impl Lessons {
             paragraphs.push(Paragraph {
                 text,
                 is_joined,
-                ..labeled_value(ui, name, Role::Plain, "")
+                ..render_labeled_value(ui, name, Role::Plain, "")
             });
         }
         paragraphs.push(message_paragraph(ui, Role::Faint, GuidedPathText::Revisit));
@@ -284,7 +288,7 @@ impl Lessons {
 }
 
 fn card_placement(ui: &UiState, kubectl: &KubectlPrompt, exercises: &Exercises) -> CardPlacement {
-    if exercises.is_open() || kubectl.is_in_kubectl(ui) {
+    if exercises.is_open() || kubectl.has_keyboard_focus(ui) {
         CardPlacement::Nowhere
     } else if ui.session.is_some() {
         CardPlacement::Below
@@ -301,18 +305,19 @@ fn message_paragraph(ui: &UiState, role: Role, text: GuidedPathText) -> Paragrap
 fn option_paragraphs(
     ui: &UiState,
     form: &AnswerForm,
-    input: AnswerInput,
+    input: AnswerInputKind,
     options: &[String],
 ) -> Vec<Paragraph> {
     let option = |(index, text): (usize, &String)| {
         let position = form.marked.iter().position(|marked| *marked == index);
         let mark = match (input, position) {
-            (AnswerInput::MultipleChoice, Some(_)) => "[x] ".to_owned(),
-            (AnswerInput::Order, Some(position)) => format!("[{}] ", position + 1),
-            (AnswerInput::MultipleChoice | AnswerInput::Order, None) => "[ ] ".to_owned(),
-            (AnswerInput::SingleChoice | AnswerInput::Number | AnswerInput::Word, _) => {
-                String::new()
-            }
+            (AnswerInputKind::MultipleChoice, Some(_)) => "[x] ".to_owned(),
+            (AnswerInputKind::Order, Some(position)) => format!("[{}] ", position + 1),
+            (AnswerInputKind::MultipleChoice | AnswerInputKind::Order, None) => "[ ] ".to_owned(),
+            (
+                AnswerInputKind::SingleChoice | AnswerInputKind::Number | AnswerInputKind::Word,
+                _,
+            ) => String::new(),
         };
         let is_chosen = form.cursor == Some(index);
         let sign = if is_chosen { Role::Act.sign(ui.display.ascii) } else { None };
@@ -321,22 +326,25 @@ fn option_paragraphs(
         Paragraph { lead, text, is_joined: index > 0, is_chosen, ..Paragraph::default() }
     };
     let help = match input {
-        AnswerInput::SingleChoice => GuidedPathText::ChooseOne,
-        AnswerInput::MultipleChoice => GuidedPathText::ChooseSeveral,
-        AnswerInput::Order => GuidedPathText::ChooseOrder,
-        AnswerInput::Number => GuidedPathText::TypeNumber,
-        AnswerInput::Word => GuidedPathText::TypeWord,
+        AnswerInputKind::SingleChoice => GuidedPathText::ChooseOne,
+        AnswerInputKind::MultipleChoice => GuidedPathText::ChooseSeveral,
+        AnswerInputKind::Order => GuidedPathText::ChooseOrder,
+        AnswerInputKind::Number => GuidedPathText::TypeNumber,
+        AnswerInputKind::Word => GuidedPathText::TypeWord,
     };
     let mut paragraphs: Vec<Paragraph> = options.iter().enumerate().map(option).collect();
     paragraphs.push(message_paragraph(ui, Role::Faint, help));
-    paragraphs.extend(
-        form.is_warned
-            .then(|| message_paragraph(ui, Role::Warning, GuidedPathText::Unanswered).joined()),
-    );
+    paragraphs.extend(form.is_warned.then(|| {
+        message_paragraph(ui, Role::Warning, GuidedPathText::Unanswered).joined_to_previous()
+    }));
     paragraphs
 }
 
-fn prediction_text(ui: &UiState, guide: &GuidedPath, prediction: &Prediction) -> Vec<Paragraph> {
+fn build_prediction_paragraphs(
+    ui: &UiState,
+    guide: &GuidedPath,
+    prediction: &Prediction,
+) -> Vec<Paragraph> {
     let columns = ui.display.size.0;
     let mut paragraphs = blocks_to_paragraphs(&prediction.question, columns);
     paragraphs
@@ -347,7 +355,7 @@ fn prediction_text(ui: &UiState, guide: &GuidedPath, prediction: &Prediction) ->
         paragraphs.extend(option_paragraphs(
             ui,
             &guide.form,
-            AnswerInput::SingleChoice,
+            AnswerInputKind::SingleChoice,
             &prediction.options,
         ));
     }
@@ -364,15 +372,15 @@ fn prediction_text(ui: &UiState, guide: &GuidedPath, prediction: &Prediction) ->
 }
 
 /// Renders a label and a value, aligned in columns.
-fn labeled_value(ui: &UiState, name: GuidedPathText, role: Role, value: &str) -> Paragraph {
+fn render_labeled_value(ui: &UiState, name: GuidedPathText, role: Role, value: &str) -> Paragraph {
     let lead =
         Text::new(Role::Faint, format!("{:<13}", format!("{}:", name.text(ui.display.lang))));
-    Paragraph { lead, ..Paragraph::new(Text::new(role, value)) }.joined()
+    Paragraph { lead, ..Paragraph::new(Text::new(role, value)) }.joined_to_previous()
 }
 
-fn question_text(ui: &UiState, guide: &GuidedPath, question: &Quiz) -> Vec<Paragraph> {
+fn build_question_paragraphs(ui: &UiState, guide: &GuidedPath, question: &Quiz) -> Vec<Paragraph> {
     let (lang, input, options) =
-        (ui.display.lang, AnswerInput::for_question(question), question.options());
+        (ui.display.lang, AnswerInputKind::for_question(question), question.options());
     let number =
         Text::new(Role::Title, GuidedPathText::QuestionOf.fill(lang, &guide.step_number_args()));
     let ask = Text::new(Role::Strong, question.ask.as_str());
@@ -393,11 +401,16 @@ fn question_text(ui: &UiState, guide: &GuidedPath, question: &Quiz) -> Vec<Parag
     if verdict == GuidedPathText::Wrong {
         let option = |number: &str| options.get(number.parse::<usize>().ok()?.checked_sub(1)?);
         let chosen: Vec<&str> = answer.split(',').filter_map(option).map(String::as_str).collect();
-        let chosen = chosen.join(if input == AnswerInput::Order { " → " } else { "; " });
+        let chosen = chosen.join(if input == AnswerInputKind::Order { " → " } else { "; " });
         let answer_text = if input.is_text_input() { answer } else { &chosen };
-        paragraphs.push(labeled_value(ui, GuidedPathText::YourAnswer, Role::Plain, answer_text));
+        paragraphs.push(render_labeled_value(
+            ui,
+            GuidedPathText::YourAnswer,
+            Role::Plain,
+            answer_text,
+        ));
     }
-    paragraphs.push(labeled_value(
+    paragraphs.push(render_labeled_value(
         ui,
         GuidedPathText::RightAnswer,
         Role::Strong,

@@ -18,7 +18,7 @@ use super::guided_answers::AnswerForm;
 use super::guided_kubectl::KubectlStepState;
 use super::guided_run::WatchPhase;
 use super::home_page::chapter_outlines;
-use super::{LessonContext, Lessons};
+use super::{LessonContext, LessonNavigator};
 
 /// The open chapter, and the state of its current step.
 #[derive(Debug)]
@@ -93,7 +93,7 @@ impl GuidedPath {
     }
 }
 
-impl Lessons {
+impl LessonNavigator {
     pub(crate) fn set_lessons(&mut self, lessons: LessonProgress) {
         self.lessons = lessons;
     }
@@ -232,17 +232,17 @@ impl Lessons {
     }
 
     /// Advances to the next page, step or chapter, or to the overview after the last chapter.
-    pub(super) fn next_page(&mut self, cx: &mut LessonContext<'_>) {
+    pub(super) fn go_to_next_page(&mut self, cx: &mut LessonContext<'_>) {
         let pages = self.step_pages(cx.ui, cx.kubectl, cx.exercises).len();
         let Some(guide) = &mut self.guide else { return };
         if guide.page < pages.saturating_sub(1) {
             guide.page += 1;
         } else {
-            self.next_step(cx);
+            self.go_to_next_step(cx);
         }
     }
 
-    pub(super) fn next_step(&mut self, cx: &mut LessonContext<'_>) {
+    pub(super) fn go_to_next_step(&mut self, cx: &mut LessonContext<'_>) {
         let Some(guide) = &self.guide else { return };
         let is_text = |index| {
             ![GuidedPathText::PartExercise, GuidedPathText::PartQuiz, GuidedPathText::PartSummary]
@@ -262,7 +262,7 @@ impl Lessons {
     }
 
     /// Returns to the previous page, step or chapter.
-    pub(super) fn previous_page(&mut self, cx: &mut LessonContext<'_>) {
+    pub(super) fn go_to_previous_page(&mut self, cx: &mut LessonContext<'_>) {
         let pages = self.step_pages(cx.ui, cx.kubectl, cx.exercises).len();
         let Some(guide) = &mut self.guide else { return };
         let (page, step) = (guide.page.min(pages.saturating_sub(1)), guide.step);
@@ -294,7 +294,7 @@ impl Lessons {
         {
             cx.exercises.mark_skipped(cx.ui, id);
         }
-        self.next_step(cx);
+        self.go_to_next_step(cx);
     }
 
     pub(super) fn open_step_menu(&self, ui: &mut UiState) {

@@ -6,7 +6,7 @@ use crate::dashboard::app::open_scenario_state::{
     LoadedScenario, OpenScenario, load_builtin_scenario, short_name,
 };
 use crate::dashboard::app::playback_controls::PlaybackSpeed;
-use crate::dashboard::app::selection::Pane;
+use crate::dashboard::app::selection::PaneNavigation;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::screen_model::Focus;
 use crate::kernel::{SimTime, Span};
@@ -14,7 +14,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::texts::Key as _;
 use crate::texts::dashboard::guided_path::GuidedPathText;
 
-use super::Lessons;
+use super::LessonNavigator;
 use super::guided_path::EntryDirection;
 
 /// How long before the target time playback starts if the passage sets no start time.
@@ -88,9 +88,9 @@ impl OpenScenario {
     }
 }
 
-impl Lessons {
+impl LessonNavigator {
     /// Opens a built-in scenario for the current step and extends its run by `extension`.
-    pub(super) fn open_for_step(&mut self, ui: &mut UiState, scenario: &str, extension: Span) {
+    pub(super) fn open_step_scenario(&mut self, ui: &mut UiState, scenario: &str, extension: Span) {
         let built = load_builtin_scenario(scenario, ui.display.lang).and_then(|mut opened| {
             if extension != Span::ZERO {
                 let plan = std::sync::Arc::make_mut(&mut opened.plan);
@@ -125,9 +125,9 @@ impl Lessons {
         match &mut ui.session {
             Some(session) => {
                 (session.focus, session.explained, session.comparison) = (Focus::Main, None, None);
-                session.panes.iter_mut().for_each(|pane| *pane = Pane::default());
+                session.panes.iter_mut().for_each(|pane| *pane = PaneNavigation::default());
             }
-            None => self.open_for_step(ui, &watch.scenario, Span::ZERO),
+            None => self.open_step_scenario(ui, &watch.scenario, Span::ZERO),
         }
         if let (Some(guide), true) = (&mut self.guide, ui.session.is_some()) {
             guide.phase = WatchPhase::Finding { plays: direction == EntryDirection::Forward };

@@ -5,7 +5,9 @@ use std::sync::LazyLock;
 use crate::course::chapter::{FrontMatter, localized_chapter};
 use crate::course::lesson_progress::{AnswerOutcome, ChapterRecord};
 use crate::course::scenario_translations::ScenarioTranslations;
-use crate::course::{ExerciseState, chapter, embedded_assets, exercise, lesson_steps, quiz};
+use crate::course::{
+    ExerciseState, chapter, embedded_assets, lesson_steps, load_embedded_exercise, quiz,
+};
 use crate::dashboard::app::exercises::Exercises;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::page_model::{
@@ -15,7 +17,7 @@ use crate::texts::dashboard::general::DashboardText;
 use crate::texts::dashboard::guided_path::GuidedPathText;
 use crate::texts::{Key as _, Lang};
 
-use super::Lessons;
+use super::LessonNavigator;
 
 /// The chapter data shown in the overview.
 #[derive(Debug)]
@@ -35,7 +37,7 @@ impl ChapterOutline {
     }
 }
 
-impl Lessons {
+impl LessonNavigator {
     /// Lists the chapters and scenarios.
     pub(crate) fn home_page(&self, ui: &UiState, exercises: &Exercises) -> Page {
         if self.guide.is_some() {
@@ -225,7 +227,7 @@ pub(super) fn chapter_outlines() -> &'static [ChapterOutline] {
         })
     }
     static OUTLINES: LazyLock<Vec<ChapterOutline>> = LazyLock::new(|| {
-        let paths = embedded_assets::chapters();
+        let paths = embedded_assets::chapter_paths();
         let ids = paths.iter().filter_map(|path| path.rsplit('/').next()?.strip_suffix(".md"));
         ids.filter_map(load_outline).collect()
     });
@@ -234,9 +236,9 @@ pub(super) fn chapter_outlines() -> &'static [ChapterOutline] {
 
 /// Whether an exercise is an incident. To keep startup fast, only files that contain "incident" are parsed.
 fn is_incident(id: &str) -> bool {
-    let text = embedded_assets::text(&embedded_assets::path_of(id, "exercise.ron"));
+    let text = embedded_assets::text(&embedded_assets::exercise_file_path(id, "exercise.ron"));
     text.is_some_and(|text| text.contains("incident"))
-        && exercise(id)
+        && load_embedded_exercise(id)
             .and_then(|loaded| loaded.value)
             .is_some_and(|exercise| exercise.incident.is_some())
 }

@@ -16,7 +16,7 @@ use super::ui_state::UiState;
 
 /// The open chapter, and the learner's progress in all chapters.
 #[derive(Debug, Default)]
-pub(super) struct Lessons {
+pub(super) struct LessonNavigator {
     lessons: LessonProgress,
     unsaved: guided_path::UnsavedChanges,
     /// The open chapter of the guided path. Its runs are in `session`.
@@ -39,7 +39,7 @@ pub(super) enum KeyOutcome {
     Entered(String),
 }
 
-impl Lessons {
+impl LessonNavigator {
     pub(super) fn is_active(&self) -> bool {
         self.guide.is_some()
     }

@@ -22,7 +22,7 @@ impl UiState {
     }
 
     pub(crate) fn open_bookmark_list(&mut self) {
-        let items = self.mark_items();
+        let items = self.bookmark_menu_items();
         let is_empty = items.is_empty();
         self.open_prompt(
             PromptKind::Marks,
@@ -36,7 +36,7 @@ impl UiState {
     }
 
     /// The timeline's marks as menu items.
-    pub(super) fn mark_items(&self) -> Vec<MenuItem> {
+    pub(super) fn bookmark_menu_items(&self) -> Vec<MenuItem> {
         let (lang, ascii) = (self.display.lang, self.display.ascii);
         let Some(session) = &self.session else { return Vec::new() };
         let marks = session.visible_marks();

@@ -1,8 +1,10 @@
 //! Draws the machine state last seen by the administrator, in scenarios without Kubernetes.
 
-use crate::dashboard::cells::styled_line::{truncate, width};
+use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
-use crate::dashboard::picture::{AdministratorView, ClusterPicture, MachineKnowledge, NodeView};
+use crate::dashboard::picture::{
+    AdministratorView, ClusterPicture, LastKnownMachineState, NodeView,
+};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
@@ -16,8 +18,8 @@ pub(super) fn draw_administrator(
     person: &AdministratorView,
 ) {
     let name = format!(" {} ", PictureLabel::Person.text(canvas.lang));
-    let total_width =
-        (width(&person.does) + 6).clamp(width(&name) + 6, canvas.width().saturating_sub(4));
+    let total_width = (display_width(&person.does) + 6)
+        .clamp(display_width(&name) + 6, canvas.width().saturating_sub(4));
     let x = canvas.width().saturating_sub(total_width) / 2;
     canvas.draw_border((x, y), (total_width, 3), Tint::Rest, person.sleeps);
     canvas.draw_text(x + 2, y, &name, Tint::Text);
@@ -43,11 +45,11 @@ pub(super) fn draw_last_known_band(
     framed: bool,
 ) {
     let total_width = canvas.width();
-    canvas.fill((2, y), (total_width.saturating_sub(4), 3), Tint::Band);
+    canvas.fill_background((2, y), (total_width.saturating_sub(4), 3), Tint::Band);
     let left = canvas.draw_text(4, y, PictureLabel::Known.text(canvas.lang), Tint::Quiet) + 3;
     if !framed {
         let available_width = total_width.saturating_sub(left + 4);
-        let text_width = width(&person.does).min(available_width);
+        let text_width = display_width(&person.does).min(available_width);
         draw_activity(
             canvas,
             (total_width.saturating_sub(4 + text_width), y),
@@ -71,14 +73,14 @@ pub(super) fn draw_last_known_state(
     canvas: &mut PictureCanvas<'_>,
     (x, y): (usize, usize),
     available_width: usize,
-    entry: (&NodeView, &MachineKnowledge),
+    entry: (&NodeView, &LastKnownMachineState),
 ) {
     let (node, knowledge) = entry;
     let tint = if knowledge.is_wrong { Tint::Wait } else { Tint::Quiet };
     let end = canvas.draw_text(x, y, &truncate(&node.name, available_width), Tint::Text);
-    canvas.add_target((x, y), (end - x, 1), &node.target);
+    canvas.add_selectable_region((x, y), (end - x, 1), &node.target);
     let fit = |full: &str, brief: &str, available_width| {
-        truncate(if width(full) <= available_width { full } else { brief }, available_width)
+        truncate(if display_width(full) <= available_width { full } else { brief }, available_width)
     };
     let [status, ago] = &knowledge.brief;
     canvas.draw_text(

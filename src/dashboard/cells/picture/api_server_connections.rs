@@ -43,7 +43,7 @@ pub(super) fn draw_connection(
     rect: CellRect,
     node: &NodeView,
 ) {
-    let x = rect.middle();
+    let x = rect.center_column();
     match node.fault {
         Some(MachineFault::Dead | MachineFault::Frozen) => {
             canvas.draw_text(x, top, "╵", Tint::Wait);
@@ -164,7 +164,7 @@ fn draw_pending_pods(
         let text = crate::dashboard::cells::styled_line::truncate(&format!("○ {}", pod.name), tile);
         let text = format!("{text:<tile$}");
         canvas.draw_on_background(x, bottom - 2, &text, (Tint::Loud, Tint::Pod));
-        canvas.add_target((x, bottom - 2), (tile, 1), &pod.target);
+        canvas.add_selectable_region((x, bottom - 2), (tile, 1), &pod.target);
     }
     if visible < total {
         let more =

@@ -1,6 +1,6 @@
 //! Draws the results of two branches as numbers side by side: recovered at 154 s instead of 424 s.
 
-use crate::dashboard::cells::styled_line::width;
+use crate::dashboard::cells::styled_line::display_width;
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{BranchComparison, WorkloadAvailability};
 use crate::kernel::SimTime;
@@ -50,7 +50,7 @@ fn format_recovery_time(lang: Lang, row: &WorkloadAvailability) -> String {
 /// Draws the results of both branches as a table, highlighting the values that differ.
 pub(super) fn draw_result_table(canvas: &mut PictureCanvas<'_>, top: usize, results: &[ResultRow]) {
     let column_width =
-        |index: usize| results.iter().map(|row| width(&row[index])).max().unwrap_or(0);
+        |index: usize| results.iter().map(|row| display_width(&row[index])).max().unwrap_or(0);
     let first = 4 + column_width(0) + GAP + column_width(1);
     let second = first + GAP + column_width(2);
     for (row, [label, old, new]) in (top..).zip(results) {

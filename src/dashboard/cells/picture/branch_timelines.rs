@@ -1,9 +1,9 @@
 //! Draws two branches on a shared time axis. Each bar shows a period in which a workload was missing some of
 //! its pods.
 
-use crate::dashboard::cells::styled_line::{truncate, width, wrap};
+use crate::dashboard::cells::styled_line::{display_width, truncate, wrap_styled_text};
 use crate::dashboard::cells::timeline_strip::{AxisRange, column_at};
-use crate::dashboard::cells::{Hit, HitTarget};
+use crate::dashboard::cells::{ClickableRegion, HitTarget};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::page_model::Text;
 use crate::dashboard::picture::{AvailabilityGap, BranchComparison, BranchOutcome, TimeDifference};
@@ -34,11 +34,11 @@ struct BranchLayout {
 }
 
 impl BranchLayout {
-    fn column(&self, at: SimTime) -> usize {
+    fn column_for_time(&self, at: SimTime) -> usize {
         self.track.from + column_at(at, &self.strip, self.track)
     }
 
-    fn end(&self) -> usize {
+    fn end_column(&self) -> usize {
         self.track.from + self.track.width
     }
 
@@ -65,13 +65,15 @@ pub(super) fn draw_branch_comparison(
         marks: Vec::new(),
     };
     let from = if total_width >= 100 { 24 } else { 17 };
-    let tail = width(&strip.end_words(canvas.lang)) + 3;
+    let tail = display_width(&strip.end_words(canvas.lang)) + 3;
     let track = AxisRange { from, width: total_width.saturating_sub(from + tail).max(8) };
     let losses = comparison.sides.iter().any(|side| side.lost > 0);
     let rows = comparison.sides[0].rows.len().min(MAX_WORKLOADS);
     let mut layout = BranchLayout { strip, track, rows, losses, step: MAX_ROWS_PER_WORKLOAD };
-    let reasons =
-        comparison.why.iter().flat_map(|text| wrap(&Text::plain(text.as_str()), total_width - 4));
+    let reasons = comparison
+        .why
+        .iter()
+        .flat_map(|text| wrap_styled_text(&Text::plain(text.as_str()), total_width - 4));
     let reasons: Vec<Text> = reasons.collect();
     // Reserve rows for the time difference, the labelled axis, and the explanations.
     let around = top + 3 + 1 + reasons.len();
@@ -110,17 +112,22 @@ fn draw_branch(
 ) {
     let name = canvas.draw_text(2, y, &truncate(&side.name, layout.track.from - 3), Tint::Loud);
     let note = format!(" · {}", side.note);
-    let fits = !side.note.is_empty() && name + width(&note) < layout.track.from;
+    let fits = !side.note.is_empty() && name + display_width(&note) < layout.track.from;
     let name = if fits { canvas.draw_text(name, y, &note, Tint::Quiet) } else { name };
-    let names = side.marks.iter().map(|(at, name)| (layout.column(*at), name.as_str()));
-    draw_mark_labels(canvas, (name + 2, y), layout.end(), names);
+    let names = side.marks.iter().map(|(at, name)| (layout.column_for_time(*at), name.as_str()));
+    draw_mark_labels(canvas, (name + 2, y), layout.end_column(), names);
     let mut row = y + 1;
     for workload in side.rows.iter().take(layout.rows) {
         canvas.draw_text(4, row, &truncate(&workload.name, layout.track.from - 6), Tint::Text);
         canvas.draw_text(layout.track.from, row, &"─".repeat(layout.track.width), Tint::Rest);
-        let mut next = workload.gaps.iter().skip(1).map(|gap| layout.column(gap.from));
+        let mut next = workload.gaps.iter().skip(1).map(|gap| layout.column_for_time(gap.from));
         for gap in &workload.gaps {
-            draw_outage_bar(canvas, row, layout, (*gap, next.next().unwrap_or(layout.end())));
+            draw_outage_bar(
+                canvas,
+                row,
+                layout,
+                (*gap, next.next().unwrap_or(layout.end_column())),
+            );
         }
         row += layout.step;
     }
@@ -151,8 +158,9 @@ fn draw_outage_bar(
     (gap, next): (AvailabilityGap, usize),
 ) {
     let is_down = gap.works == 0;
-    let from = layout.column(gap.from);
-    let to = gap.until.map_or(layout.end(), |until| layout.column(until)).max(from + 1);
+    let from = layout.column_for_time(gap.from);
+    let to =
+        gap.until.map_or(layout.end_column(), |until| layout.column_for_time(until)).max(from + 1);
     let (sign, tint) = if is_down { ("█", Tint::Held) } else { ("▄", Tint::Lit) };
     for row in y..y + if is_down { layout.bar_height() } else { 1 } {
         canvas.draw_text(from, row, &sign.repeat(to - from), tint);
@@ -162,7 +170,7 @@ fn draw_outage_bar(
     } else {
         format!(" {}/{} ", gap.works, gap.wanted)
     };
-    if width(&label) + 2 <= to - from {
+    if display_width(&label) + 2 <= to - from {
         if is_down {
             canvas.draw_on_background(from + 1, y, &label, (Tint::OnHeld, Tint::Held));
         } else {
@@ -171,7 +179,7 @@ fn draw_outage_bar(
     }
     let duration =
         gap.until.map(|until| format!(" {} ", format_seconds(canvas, until.since(gap.from))));
-    if let Some(duration) = duration.filter(|duration| to + width(duration) <= next) {
+    if let Some(duration) = duration.filter(|duration| to + display_width(duration) <= next) {
         canvas.draw_text(to, y, &duration, if is_down { Tint::Wait } else { Tint::Quiet });
     }
 }
@@ -191,7 +199,7 @@ fn draw_time_difference(
     layout: &BranchLayout,
     gain: &TimeDifference,
 ) {
-    let [old, new] = gain.moments.map(|at| layout.column(at));
+    let [old, new] = gain.moments.map(|at| layout.column_for_time(at));
     let (from, to) = (old.min(new), old.max(new));
     let sooner = new < old;
     let tint = if sooner { Tint::Live } else { Tint::Wait };
@@ -200,9 +208,9 @@ fn draw_time_difference(
     canvas.draw_text(from, y, if sooner { "◀" } else { "┣" }, tint);
     canvas.draw_text(to, y, if sooner { "┫" } else { "▶" }, tint);
     let text = format!(" {} ", gain.text);
-    if width(&text) + 4 <= to - from {
+    if display_width(&text) + 4 <= to - from {
         canvas.draw_centered((from + to) / 2, y, &text, tint);
-    } else if to + 1 + width(&text) <= layout.end() {
+    } else if to + 1 + display_width(&text) <= layout.end_column() {
         canvas.draw_text(to + 1, y, &text, tint);
     } else {
         canvas.draw_right_aligned(from, y, &text, tint);
@@ -224,12 +232,13 @@ fn draw_time_axis(
         Tint::Quiet,
     );
     for (at, _) in &comparison.marks {
-        canvas.draw_text(layout.column(*at), y, "◆", Tint::Text);
+        canvas.draw_text(layout.column_for_time(*at), y, "◆", Tint::Text);
     }
-    canvas.draw_text(layout.column(comparison.now), y, "◉", Tint::Loud);
-    canvas.draw_text(layout.end() + 1, y, &layout.strip.end_words(canvas.lang), Tint::Quiet);
-    let names = comparison.marks.iter().map(|(at, name)| (layout.column(*at), name.as_str()));
-    draw_mark_labels(canvas, (2, y + 1), layout.end(), names);
+    canvas.draw_text(layout.column_for_time(comparison.now), y, "◉", Tint::Loud);
+    canvas.draw_text(layout.end_column() + 1, y, &layout.strip.end_words(canvas.lang), Tint::Quiet);
+    let names =
+        comparison.marks.iter().map(|(at, name)| (layout.column_for_time(*at), name.as_str()));
+    draw_mark_labels(canvas, (2, y + 1), layout.end_column(), names);
     let number = |value: usize| u16::try_from(value).unwrap_or(0);
     let area = ratatui::layout::Rect {
         x: canvas.area.x + number(layout.track.from),
@@ -237,7 +246,7 @@ fn draw_time_axis(
         width: number(layout.track.width),
         height: 1,
     };
-    canvas.hits.push(Hit { area, what: HitTarget::Strip });
+    canvas.hits.push(ClickableRegion { area, what: HitTarget::Strip });
 }
 
 /// Draws the labels of the timeline markers, omitting those that do not fit.
@@ -249,7 +258,7 @@ fn draw_mark_labels<'n>(
 ) {
     for (column, name) in names {
         // Near the right edge, shift the label left.
-        let start = column.min(end.saturating_sub(width(name)));
+        let start = column.min(end.saturating_sub(display_width(name)));
         if start >= free {
             free = canvas.draw_text(start, y, name, Tint::Quiet) + 2;
         }

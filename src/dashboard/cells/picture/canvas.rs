@@ -4,8 +4,8 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 
-use crate::dashboard::cells::styled_line::width;
-use crate::dashboard::cells::{Hit, HitTarget};
+use crate::dashboard::cells::styled_line::display_width;
+use crate::dashboard::cells::{ClickableRegion, HitTarget};
 use crate::dashboard::color_palette::{Palette, Tint};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::screen_model::{AnimationState, Focus};
@@ -25,7 +25,7 @@ pub(in crate::dashboard::cells) struct PictureCanvas<'a> {
     /// `None` until the user moves the selection.
     pub(in crate::dashboard::cells) selected: Option<&'a LineSelection>,
     pub(in crate::dashboard::cells) motion: &'a AnimationState,
-    pub(in crate::dashboard::cells) hits: &'a mut Vec<Hit>,
+    pub(in crate::dashboard::cells) hits: &'a mut Vec<ClickableRegion>,
 }
 
 impl PictureCanvas<'_> {
@@ -44,7 +44,7 @@ impl PictureCanvas<'_> {
 
     /// Draws text over the existing background and returns the column after the text.
     pub(super) fn draw_text(&mut self, x: usize, y: usize, text: &str, tint: Tint) -> usize {
-        self.write((x, y), text, tint, None)
+        self.write_tinted_text((x, y), text, tint, None)
     }
 
     pub(super) fn draw_on_background(
@@ -54,19 +54,19 @@ impl PictureCanvas<'_> {
         text: &str,
         (tint, background): (Tint, Tint),
     ) -> usize {
-        self.write((x, y), text, tint, Some(background))
+        self.write_tinted_text((x, y), text, tint, Some(background))
     }
 
     /// Draws text so that it ends just before column `x`.
     pub(super) fn draw_right_aligned(&mut self, x: usize, y: usize, text: &str, tint: Tint) {
-        self.draw_text(x.saturating_sub(width(text)), y, text, tint);
+        self.draw_text(x.saturating_sub(display_width(text)), y, text, tint);
     }
 
     pub(super) fn draw_centered(&mut self, x: usize, y: usize, text: &str, tint: Tint) {
-        self.draw_text(x.saturating_sub(width(text) / 2), y, text, tint);
+        self.draw_text(x.saturating_sub(display_width(text) / 2), y, text, tint);
     }
 
-    fn write(
+    fn write_tinted_text(
         &mut self,
         (x, y): (usize, usize),
         text: &str,
@@ -76,9 +76,9 @@ impl PictureCanvas<'_> {
         // Don't reverse block characters, which would make them invisible.
         let is_block = |ch: char| matches!(ch, ' ' | '▚' | '▞' | '\u{2580}'..='\u{2588}');
         let solid = self.palette.is_none() && background.is_none() && text.chars().all(is_block);
-        let style = self.style(if solid { Tint::Loud } else { tint }, background);
+        let style = self.style_for_tint(if solid { Tint::Loud } else { tint }, background);
         if x >= self.width() || y >= self.height() {
-            return x + width(text);
+            return x + display_width(text);
         }
         let display: String = match self.ascii {
             true => text.chars().map(to_ascii_symbol).collect(),
@@ -88,11 +88,11 @@ impl PictureCanvas<'_> {
         let available_width = self.width() - x;
         let at = (self.area.x + column, self.area.y + row);
         self.buffer.set_stringn(at.0, at.1, &display, available_width, style);
-        x + width(text)
+        x + display_width(text)
     }
 
     /// Without colours, losses are shown in reverse video and warnings in bold.
-    fn style(&self, tint: Tint, background: Option<Tint>) -> Style {
+    fn style_for_tint(&self, tint: Tint, background: Option<Tint>) -> Style {
         let strong = matches!(tint, Tint::Loud | Tint::Wait | Tint::Lost | Tint::OnHeld);
         let bold = if strong { Modifier::BOLD } else { Modifier::empty() };
         let Some(palette) = self.palette else {
@@ -109,7 +109,7 @@ impl PictureCanvas<'_> {
     }
 
     /// Fills a rectangle with a background colour.
-    pub(super) fn fill(
+    pub(super) fn fill_background(
         &mut self,
         (x, y): (usize, usize),
         (width, height): (usize, usize),
@@ -147,9 +147,9 @@ impl PictureCanvas<'_> {
         label: &str,
     ) {
         let full = format!(" {sign} {label} ");
-        let text = if width(&full) <= length { full } else { format!(" {sign} ") };
-        let left = length.saturating_sub(width(&text)) / 2;
-        let right = length.saturating_sub(width(&text) + left);
+        let text = if display_width(&full) <= length { full } else { format!(" {sign} ") };
+        let left = length.saturating_sub(display_width(&text)) / 2;
+        let right = length.saturating_sub(display_width(&text) + left);
         let line = format!("{}{text}{}", " ".repeat(left), " ".repeat(right));
         self.draw_on_background(x, y, &line, (Tint::OnHeld, Tint::Held));
         if self.palette.is_none() {
@@ -164,7 +164,7 @@ impl PictureCanvas<'_> {
     }
 
     /// Makes a rectangle selectable, and highlights it if it is selected.
-    pub(super) fn add_target(
+    pub(super) fn add_selectable_region(
         &mut self,
         (x, y): (usize, usize),
         (width, height): (usize, usize),
@@ -183,7 +183,7 @@ impl PictureCanvas<'_> {
             let first = Rect { height: area.height.min(1), ..area };
             self.buffer.set_style(first, Modifier::REVERSED);
         }
-        self.hits.push(Hit { area, what: HitTarget::Stop(Focus::Main, stop) });
+        self.hits.push(ClickableRegion { area, what: HitTarget::Stop(Focus::Main, stop) });
     }
 }
 

@@ -1,10 +1,11 @@
 //! Lays out the Services, configuration and volumes layers. Each object is drawn with its connections, from
 //! left to right.
 
-use crate::dashboard::cells::styled_line::{truncate, width};
+use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{
-    Chain, Chains, ClusterPicture, ElementState, LayerKind, MachineFault, Tile, WireState,
+    ClusterPicture, ConnectionChain, ElementState, LayerChains, LayerKind, MachineFault,
+    PodOrClientTile, WireState,
 };
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
@@ -35,7 +36,7 @@ struct ChainColumns {
 }
 
 impl ChainColumns {
-    fn new(screen: usize, chains: &Chains) -> ChainColumns {
+    fn new(screen: usize, chains: &LayerChains) -> ChainColumns {
         let width = screen.saturating_sub(4).min(104);
         let x = screen.saturating_sub(width) / 2;
         let has_sources = chains.all.iter().any(|chain| !chain.sources.is_empty());
@@ -60,7 +61,7 @@ pub(super) fn draw_chains(
     canvas: &mut PictureCanvas<'_>,
     frame: PictureBounds,
     cluster: &ClusterPicture,
-    chains: &Chains,
+    chains: &LayerChains,
 ) {
     let top = draw_node_band(canvas, frame, cluster, chains);
     let mut bottom = frame.bottom;
@@ -103,7 +104,7 @@ fn draw_node_band(
     canvas: &mut PictureCanvas<'_>,
     frame: PictureBounds,
     cluster: &ClusterPicture,
-    chains: &Chains,
+    chains: &LayerChains,
 ) -> usize {
     let top = frame.top - 1;
     let rows = frame.bottom.saturating_sub(top);
@@ -111,7 +112,7 @@ fn draw_node_band(
         return top + usize::from(rows >= 9);
     }
     let top = top + usize::from(rows >= 16);
-    canvas.fill((2, top), (canvas.width().saturating_sub(4), 2), Tint::Band);
+    canvas.fill_background((2, top), (canvas.width().saturating_sub(4), 2), Tint::Band);
     for (host, (x, width)) in cluster.nodes().zip(machine_columns(canvas.width(), cluster)) {
         let available_width = width - 4;
         let status = chains.nodes.iter().find(|status| status.name == host.name.as_str());
@@ -145,7 +146,7 @@ fn draw_node_band(
 }
 
 /// The rows that a chain needs for the given card height.
-fn chain_height(chain: &Chain, height: usize) -> usize {
+fn chain_height(chain: &ConnectionChain, height: usize) -> usize {
     let sinks = match (height, &chain.absent) {
         (1, _) => 1,
         (_, Some(_)) if chain.disk.is_none() => {
@@ -158,14 +159,15 @@ fn chain_height(chain: &Chain, height: usize) -> usize {
 }
 
 /// The chains that fit, in their original order. Healthy ones are dropped first.
-fn visible_chains(chains: &Chains, rows: usize) -> Vec<&Chain> {
-    let mut visible: Vec<&Chain> = chains.all.iter().collect();
-    let required_rows = |visible: &[&Chain]| {
+fn visible_chains(chains: &LayerChains, rows: usize) -> Vec<&ConnectionChain> {
+    let mut visible: Vec<&ConnectionChain> = chains.all.iter().collect();
+    let required_rows = |visible: &[&ConnectionChain]| {
         let counts = visible.len() < chains.all.len() || chains.hidden > 0;
         visible.iter().map(|chain| chain_height(chain, 1)).sum::<usize>() + usize::from(counts)
     };
     while visible.len() > 1 && required_rows(&visible) > rows {
-        let healthiest = visible.iter().enumerate().rev().min_by_key(|(_, chain)| chain.state());
+        let healthiest =
+            visible.iter().enumerate().rev().min_by_key(|(_, chain)| chain.worst_state());
         let Some((index, _)) = healthiest else { break };
         visible.remove(index);
     }
@@ -174,7 +176,7 @@ fn visible_chains(chains: &Chains, rows: usize) -> Vec<&Chain> {
 
 /// Returns each chain's card height and row count. All chains grow equally while they fit, and then the
 /// unhealthy ones grow further.
-fn chain_sizes(chains: &[&Chain], rows: usize) -> Vec<(usize, usize)> {
+fn chain_sizes(chains: &[&ConnectionChain], rows: usize) -> Vec<(usize, usize)> {
     let total = |heights: &[usize]| {
         chains
             .iter()
@@ -191,8 +193,8 @@ fn chain_sizes(chains: &[&Chain], rows: usize) -> Vec<(usize, usize)> {
             heights = uniform;
             continue;
         }
-        let needs_emphasis = |chain: &Chain| {
-            chain.absent.is_some() || height == 3 && chain.state() >= ElementState::Degraded
+        let needs_emphasis = |chain: &ConnectionChain| {
+            chain.absent.is_some() || height == 3 && chain.worst_state() >= ElementState::Degraded
         };
         for index in (0..chains.len()).filter(|index| needs_emphasis(chains[*index])) {
             let before = std::mem::replace(&mut heights[index], height);
@@ -210,10 +212,10 @@ fn chain_sizes(chains: &[&Chain], rows: usize) -> Vec<(usize, usize)> {
 
 /// Returns the tiles that fit, in their original order, and the number hidden. Healthy ones are dropped
 /// first.
-fn visible_tiles(tiles: &[Tile], capacity: usize) -> (Vec<&Tile>, usize) {
+fn visible_tiles(tiles: &[PodOrClientTile], capacity: usize) -> (Vec<&PodOrClientTile>, usize) {
     let visible =
         if tiles.len() > capacity { capacity.saturating_sub(1).max(1) } else { tiles.len() };
-    let mut ranked: Vec<(usize, &Tile)> = tiles.iter().enumerate().collect();
+    let mut ranked: Vec<(usize, &PodOrClientTile)> = tiles.iter().enumerate().collect();
     ranked.sort_by_key(|(_, tile)| std::cmp::Reverse(tile.state));
     ranked.truncate(visible);
     ranked.sort_by_key(|(index, _)| *index);
@@ -242,7 +244,7 @@ fn draw_chain(
     canvas: &mut PictureCanvas<'_>,
     columns: ChainColumns,
     (top, rows, height): (usize, usize, usize),
-    chain: &Chain,
+    chain: &ConnectionChain,
     subject: LayerKind,
 ) {
     let has_unlinked = chain.absent.is_some() && chain.disk.is_none();
@@ -310,14 +312,14 @@ fn draw_sources(
     canvas: &mut PictureCanvas<'_>,
     columns: ChainColumns,
     (top, rows, middle): (usize, usize, usize),
-    sources: &[Tile],
+    sources: &[PodOrClientTile],
 ) {
     let ((x, tile_width), (card, _)) = (columns.sources, columns.card);
     let (tiles, hidden) = visible_tiles(sources, rows);
     let tile_rows =
         distribute_rows(tiles.len() + usize::from(hidden > 0 && rows > 1), (top, rows), middle);
     let joint = (x + tile_width + card).saturating_sub(1) / 2;
-    let wire_tint = |source: &Tile| match source.target {
+    let wire_tint = |source: &PodOrClientTile| match source.target {
         None if source.state >= ElementState::Degraded => Tint::Lost,
         None => state_tint(source.state, Tint::Live),
         Some(_) if source.link == WireState::Closed => Tint::Wait,
@@ -326,12 +328,15 @@ fn draw_sources(
     for (source, y) in tiles.iter().zip(&tile_rows) {
         let has_row_below = y + 1 < top + rows && !tile_rows.contains(&(y + 1));
         let both = format!("{} {}", source.name, source.note);
-        let text =
-            if !has_row_below && width(&both) + 2 <= tile_width { &both } else { &source.name };
+        let text = if !has_row_below && display_width(&both) + 2 <= tile_width {
+            &both
+        } else {
+            &source.name
+        };
         let taken = if source.target.is_some() {
             tile_width
         } else {
-            (width(text) + 3).min(tile_width + 1)
+            (display_width(text) + 3).min(tile_width + 1)
         };
         draw_tile(canvas, (x, *y), tile_width, source, text);
         if has_row_below {
@@ -368,15 +373,15 @@ fn draw_sinks(
     canvas: &mut PictureCanvas<'_>,
     columns: ChainColumns,
     (top, rows, middle): (usize, usize, usize),
-    sinks: &[Tile],
+    sinks: &[PodOrClientTile],
     open: Tint,
 ) {
     let (from, (x, available_width)) = (columns.card.0 + columns.card.1, columns.end);
     let (tiles, hidden) = visible_tiles(sinks, rows);
     let tile_rows =
         distribute_rows(tiles.len() + usize::from(hidden > 0 && rows > 1), (top, rows), middle);
-    let notes = tiles.iter().map(|sink| width(&sink.note) + 1).max().unwrap_or(0);
-    let names = tiles.iter().map(|sink| width(&sink.name) + 3).max().unwrap_or(0);
+    let notes = tiles.iter().map(|sink| display_width(&sink.note) + 1).max().unwrap_or(0);
+    let names = tiles.iter().map(|sink| display_width(&sink.name) + 3).max().unwrap_or(0);
     let width = names.max(14).min(available_width.saturating_sub(notes).max(available_width / 3));
     let joint = (from + x).saturating_sub(2) / 2;
     let mut linked = Vec::new();
@@ -421,15 +426,17 @@ fn draw_sinks_inline(
     canvas: &mut PictureCanvas<'_>,
     columns: ChainColumns,
     y: usize,
-    chain: &Chain,
+    chain: &ConnectionChain,
     subject: LayerKind,
 ) {
     let (x, available_width) = columns.end;
-    let text = |sink: &Tile| match (subject, &sink.target) {
+    let text = |sink: &PodOrClientTile| match (subject, &sink.target) {
         (LayerKind::Services, Some(_)) => sink.note.clone(),
         (_, _) => sink.name.clone(),
     };
-    let Some(longest) = chain.sinks.iter().map(|sink| width(&text(sink)) + 3).max() else { return };
+    let Some(longest) = chain.sinks.iter().map(|sink| display_width(&text(sink)) + 3).max() else {
+        return;
+    };
     let width = longest.min(available_width);
     let is_open = chain.sinks.iter().any(|sink| sink.link == WireState::Open);
     let link =

@@ -1,8 +1,8 @@
 //! Lays out a chart: its plots above one time axis, the cursor, and the autoscaler's formula.
 
-use crate::dashboard::cells::styled_line::{truncate, width};
+use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
-use crate::dashboard::picture::{Formula, FormulaTerm, MetricsChart, Plot, PlotKind};
+use crate::dashboard::picture::{FormulaTerm, MetricsChart, Plot, PlotKind, ScalingFormula};
 use crate::dashboard::screen_model::TimelineStrip;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::chart::ChartLabel as W;
@@ -108,10 +108,10 @@ fn draw_new_pod_label(
     let short = format!("…{}", name.rsplit('-').next().unwrap_or(name));
     let available_width = canvas.width().saturating_sub(after + 4);
     let texts = [name, &short].map(|name| W::NewPod.fill(canvas.lang, &[("name", name)]));
-    if let Some(text) = texts.iter().find(|text| width(text) <= available_width) {
-        let x = canvas.width().saturating_sub(width(text) + 2);
+    if let Some(text) = texts.iter().find(|text| display_width(text) <= available_width) {
+        let x = canvas.width().saturating_sub(display_width(text) + 2);
         canvas.draw_text(x, y, text, Tint::Quiet);
-        canvas.add_target((x, y), (width(text), 1), pod);
+        canvas.add_selectable_region((x, y), (display_width(text), 1), pod);
     }
 }
 
@@ -129,8 +129,8 @@ fn draw_time_axis(
         if x > GUTTER {
             canvas.draw_text(x, y, if canvas.ascii { "+" } else { "┬" }, Tint::Quiet);
         }
-        let start = x.saturating_sub(width(&label) / 2);
-        let start = start.min(canvas.width().saturating_sub(width(&label) + 1));
+        let start = x.saturating_sub(display_width(&label) / 2);
+        let start = start.min(canvas.width().saturating_sub(display_width(&label) + 1));
         canvas.draw_text(start, y + 1, &label, Tint::Quiet);
     }
     canvas.draw_text(scale.cursor_column(), y, "◉", Tint::Loud);
@@ -149,7 +149,7 @@ fn draw_bookmarks(
         if x < scale.cursor_column() {
             canvas.draw_text(x, y, "◆", Tint::Text);
         }
-        if named && x >= free && x + width(&mark.name) + 2 < canvas.width() {
+        if named && x >= free && x + display_width(&mark.name) + 2 < canvas.width() {
             free = canvas.draw_text(x, y + 2, &format!("◆ {}", mark.name), Tint::Quiet) + 1;
         }
     }
@@ -160,12 +160,12 @@ fn draw_formula(
     canvas: &mut PictureCanvas<'_>,
     (y, is_tall): (usize, bool),
     chart: &MetricsChart,
-    formula: &Formula,
+    formula: &ScalingFormula,
 ) {
     let band_width = canvas.width().saturating_sub(4);
-    canvas.fill((2, y), (band_width, 2 + usize::from(is_tall)), Tint::Band);
-    let terms: usize = formula.terms.iter().map(|(_, text)| width(text)).sum();
-    let left = if is_tall && GUTTER + terms.max(width(&formula.outcome)) < band_width {
+    canvas.fill_background((2, y), (band_width, 2 + usize::from(is_tall)), Tint::Band);
+    let terms: usize = formula.terms.iter().map(|(_, text)| display_width(text)).sum();
+    let left = if is_tall && GUTTER + terms.max(display_width(&formula.outcome)) < band_width {
         GUTTER + 1
     } else {
         3
@@ -197,8 +197,9 @@ fn draw_autoscaler_selector(
     chart: &MetricsChart,
 ) {
     let keys = if chart.choices.len() > 1 { "↑↓" } else { "HPA" };
-    let available_width = canvas.width().saturating_sub(after + 3 + width(keys));
-    let total_width: usize = chart.choices.iter().map(|choice| width(&choice.name) + 2).sum();
+    let available_width = canvas.width().saturating_sub(after + 3 + display_width(keys));
+    let total_width: usize =
+        chart.choices.iter().map(|choice| display_width(&choice.name) + 2).sum();
     let listed = chart
         .choices
         .iter()
@@ -217,7 +218,7 @@ fn draw_autoscaler_selector(
             ),
         });
     let named: Vec<_> = named.collect();
-    let list_width: usize = named.iter().map(|(_, text)| width(text)).sum();
+    let list_width: usize = named.iter().map(|(_, text)| display_width(text)).sum();
     if available_width < 5 {
         return;
     }
@@ -231,7 +232,7 @@ fn draw_autoscaler_selector(
     for (choice, text) in named {
         let end =
             canvas.draw_text(x, y, &text, if choice.shown { Tint::Text } else { Tint::Quiet });
-        canvas.add_target((x, y), (end - x, 1), &choice.target);
+        canvas.add_selectable_region((x, y), (end - x, 1), &choice.target);
         x = end;
     }
 }

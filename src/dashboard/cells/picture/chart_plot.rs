@@ -1,6 +1,6 @@
 //! Draws one plot as a filled area with its value axis and reference line, at a resolution of 1/8 row.
 
-use crate::dashboard::cells::styled_line::{truncate, width};
+use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{Plot, PlotKind};
 use crate::kernel::SimTime;
@@ -31,26 +31,26 @@ fn saturating_usize(count: u64) -> usize {
 
 impl TimeScale {
     /// The index of the column that contains `at`.
-    fn column(self, at: SimTime) -> usize {
+    fn column_index_at(self, at: SimTime) -> usize {
         let column = mul_div(at.as_nanos(), self.end.as_nanos(), self.columns as u64);
         saturating_usize(column).min(self.columns.saturating_sub(1))
     }
 
     /// Returns the screen column for a time. Time zero is on the value axis.
     pub(super) fn screen_column(self, at: SimTime) -> usize {
-        if at == SimTime::ZERO { self.left - 1 } else { self.left + self.column(at) }
+        if at == SimTime::ZERO { self.left - 1 } else { self.left + self.column_index_at(at) }
     }
 
     /// The screen column just after the current time.
     pub(super) fn cursor_column(self) -> usize {
-        self.left + self.column(self.now) + 1
+        self.left + self.column_index_at(self.now) + 1
     }
 
     /// The time range that a column covers. The last column covers only the current time.
     fn time_range(self, column: usize) -> (SimTime, SimTime) {
         let begin =
             |column: usize| mul_div(column as u64, self.columns as u64, self.end.as_nanos());
-        if column >= self.column(self.now) {
+        if column >= self.column_index_at(self.now) {
             return (self.now, self.now);
         }
         let last = begin(column + 1).saturating_sub(1);
@@ -104,7 +104,7 @@ pub(super) fn draw_title(
     let Some(desired) = &plot.desired else {
         return canvas.draw_text(x, y, &plot.actual.label, Tint::Text);
     };
-    x = canvas.draw_text(x, y, "■ ", subject_tint(plot.subject));
+    x = canvas.draw_text(x, y, "■ ", tint_for_plot_kind(plot.subject));
     x = canvas.draw_text(x, y, &plot.actual.label, Tint::Text) + 2;
     let (sign, sign_tint) = unready_pods_symbol(canvas, 8);
     // A full block would merge with the plots above and below.
@@ -112,7 +112,7 @@ pub(super) fn draw_title(
     canvas.draw_text(x, y, &desired.label, Tint::Text)
 }
 
-const fn subject_tint(subject: PlotKind) -> Tint {
+const fn tint_for_plot_kind(subject: PlotKind) -> Tint {
     match subject {
         PlotKind::Requests => Tint::Quiet,
         PlotKind::Losses => Tint::Lost,
@@ -146,7 +146,7 @@ pub(super) fn draw_scaling_events(
     canvas.draw_right_aligned(scale.left - 2, y, W::Autoscaler.text(canvas.lang), Tint::Text);
     let mut marks: Vec<(usize, i64)> = Vec::new();
     for (at, pods) in &plot.scalings {
-        let x = scale.left + scale.column(*at);
+        let x = scale.left + scale.column_index_at(*at);
         match marks.last_mut().filter(|(last, _)| *last == x) {
             Some((_, sum)) => *sum += pods,
             None => marks.push((x, *pods)),
@@ -156,7 +156,8 @@ pub(super) fn draw_scaling_events(
     let marks: Vec<_> = marks.iter().zip(limits).filter(|((_, pods), _)| *pods != 0).collect();
     let label = |pods: i64| format!("{pods:+}");
     // Label all arrows or none, so that they look consistent.
-    let numbered = marks.iter().all(|((x, pods), next)| x + 1 + width(&label(*pods)) < *next);
+    let numbered =
+        marks.iter().all(|((x, pods), next)| x + 1 + display_width(&label(*pods)) < *next);
     for ((x, pods), _) in marks {
         let sign = match (*pods > 0, canvas.ascii) {
             (true, false) => "▲",
@@ -167,7 +168,7 @@ pub(super) fn draw_scaling_events(
         let after = canvas.draw_text(*x, y, sign, Tint::Loud);
         if numbered {
             let overlaps_cursor =
-                (after..after + width(&label(*pods))).contains(&scale.cursor_column());
+                (after..after + display_width(&label(*pods))).contains(&scale.cursor_column());
             canvas.draw_text(
                 if overlaps_cursor { scale.cursor_column() + 1 } else { after },
                 y,
@@ -188,7 +189,7 @@ pub(super) fn draw_plot(
     let scale = ValueScale::new(plot, rows);
     let bottom = (y + rows).saturating_sub(1);
     draw_value_axis(canvas, bottom, plot, (scale, time));
-    for column in 0..=time.column(time.now) {
+    for column in 0..=time.column_index_at(time.now) {
         let (from, to) = time.time_range(column);
         let values = plot.actual.values_between(from, to);
         // Keep short usage peaks and short drops in pod count visible.
@@ -212,7 +213,7 @@ fn draw_value_axis(
         let y = bottom - row;
         let rule = plot.rule.as_ref().filter(|_| row == scale.target.unwrap_or(highest));
         let (label, tint) = match rule {
-            Some((_, label)) if width(label) < axis => (label.clone(), Tint::Text),
+            Some((_, label)) if display_width(label) < axis => (label.clone(), Tint::Text),
             Some((value, _)) => (plot.unit.format_value(canvas.lang, *value), Tint::Text),
             None if row == highest => (plot.unit.format_value(canvas.lang, top), Tint::Quiet),
             None if row == 0 => ("0".to_owned(), Tint::Quiet),
@@ -252,7 +253,7 @@ fn draw_bar(
                 x,
                 y,
                 block_symbol(filled, false),
-                (subject_tint(plot.subject), Tint::Held),
+                (tint_for_plot_kind(plot.subject), Tint::Held),
             );
         } else if desired_fill > filled {
             let (sign, sign_tint) = unready_pods_symbol(canvas, desired_fill);
@@ -271,7 +272,7 @@ fn draw_bar(
                 x,
                 y,
                 block_symbol(filled - usize::from(gap), canvas.ascii),
-                subject_tint(plot.subject),
+                tint_for_plot_kind(plot.subject),
             );
         }
     }

@@ -1,11 +1,11 @@
 //! The component layout: the API server between the components that watch it, and a pod's startup steps
 //! below. Components connect only to the API server, never to each other.
 
-use crate::dashboard::cells::styled_line::{truncate, width};
+use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{
-    Card, ClusterPicture, Components, ElectedComponent, ElementState, MachineFault, NodeView,
-    PendingReason, PodStartup, StartupStep, WriteOutage,
+    ClusterPicture, ComponentsLayer, ElectedComponent, ElementState, MachineFault, NodeView,
+    ObjectCard, PendingReason, PodStartup, StartupStep, WriteOutage,
 };
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
@@ -58,7 +58,7 @@ pub(super) fn draw_components(
     canvas: &mut PictureCanvas<'_>,
     frame: PictureBounds,
     cluster: &ClusterPicture,
-    components: &Components,
+    components: &ComponentsLayer,
 ) {
     let top = frame.top - usize::from(frame.bottom < frame.top + 21);
     let rows = SectionHeights::new(
@@ -96,7 +96,7 @@ pub(super) fn draw_components(
 /// Draws a box labelled as the API server around the reported node statuses.
 fn draw_api_server(canvas: &mut PictureCanvas<'_>, rect: CellRect, cluster: &ClusterPicture) {
     let is_down = cluster.shut == Some(WriteOutage::NoApi);
-    canvas.fill((rect.x, rect.y), (rect.width, rect.height), Tint::Band);
+    canvas.fill_background((rect.x, rect.y), (rect.width, rect.height), Tint::Band);
     let (edge, tint) =
         if is_down { (BorderChars::DASHED, Tint::Wait) } else { (BorderChars::THIN, Tint::Quiet) };
     draw_outline(canvas, rect, edge, tint);
@@ -113,7 +113,7 @@ fn draw_control_plane(
     canvas: &mut PictureCanvas<'_>,
     (top, rows): (usize, SectionHeights),
     cluster: &ClusterPicture,
-    components: &Components,
+    components: &ComponentsLayer,
 ) {
     let (screen, height) = (canvas.width(), rows.programs);
     let store =
@@ -149,12 +149,12 @@ fn draw_control_plane(
         };
         let is_left = x == left;
         let footer = if card_width >= 26 { program.footer.clone() } else { String::new() };
-        let content = Card { state, footer: String::new(), ..program.clone() };
+        let content = ObjectCard { state, footer: String::new(), ..program.clone() };
         draw_card(canvas, CellRect { x, y: top, width: card_width, height }, &content, edge);
         let wire = if is_left { x + card_width - 4 } else { x + 3 };
         if height > 1 && !footer.is_empty() {
             let text = format!(" {footer} ");
-            let start = if is_left { x + 1 } else { x + card_width - 1 - width(&text) };
+            let start = if is_left { x + 1 } else { x + card_width - 1 - display_width(&text) };
             canvas.draw_text(start, top + height - 1, &text, Tint::Quiet);
         }
         joint(canvas, wire, state);
@@ -167,17 +167,17 @@ fn draw_control_plane(
     draw_etcd_icons(
         canvas,
         (
-            rect.middle().saturating_sub(cluster.etcd.len() + 2 * usize::from(height < 3)),
+            rect.center_column().saturating_sub(cluster.etcd.len() + 2 * usize::from(height < 3)),
             top + height / 2,
         ),
         &cluster.etcd,
         height < 3,
     );
-    joint(canvas, rect.middle(), ElementState::Well);
+    joint(canvas, rect.center_column(), ElementState::Well);
     if let Some(strain) = cluster.strains.first() {
         let label = format!(" ▲ {} ", strain.word);
         canvas.draw_on_background(
-            screen.saturating_sub(width(&label) + 3),
+            screen.saturating_sub(display_width(&label) + 3),
             server,
             &label,
             (Tint::OnHeld, Tint::Held),
@@ -193,7 +193,7 @@ fn draw_kubelet_connection(
     node: &NodeView,
     startup: Option<&PodStartup>,
 ) {
-    let (x, edge) = (rect.middle(), server.y + server.height - 1);
+    let (x, edge) = (rect.center_column(), server.y + server.height - 1);
     if rect.y > edge + 1 {
         draw_connection(canvas, (edge + 1, rect.y), rect, node);
         if node.fault == Some(MachineFault::Cut) {
@@ -224,7 +224,7 @@ fn draw_kubelet_connection(
         let label = W::Picked.text(canvas.lang);
         let long = score
             .map(|score| format!("✔ {label}: {score}"))
-            .filter(|text| width(text) + 2 <= rect.width);
+            .filter(|text| display_width(text) + 2 <= rect.width);
         let text = long.unwrap_or_else(|| format!("✔ {label}"));
         canvas.draw_text(rect.x + 1, server.y + 2, &format!(" {text} "), Tint::Live);
     } else if let Some(score) = score {
@@ -254,7 +254,7 @@ fn draw_worker_node(
     canvas: &mut PictureCanvas<'_>,
     rect: CellRect,
     (cluster, node): (&ClusterPicture, &NodeView),
-    components: &Components,
+    components: &ComponentsLayer,
 ) {
     let shows_requests = cluster.waiting.iter().any(|pod| pod.lack == PendingReason::Cpu);
     let is_down = matches!(node.fault, Some(MachineFault::Dead | MachineFault::Frozen));
@@ -266,7 +266,7 @@ fn draw_worker_node(
         .iter()
         .find(|(name, _)| *name == node.name)
         .map_or("runtime", |(_, name)| name);
-    let in_one_row = |runtime: &str| width(runtime) + 12 <= rect.width - 2;
+    let in_one_row = |runtime: &str| display_width(runtime) + 12 <= rect.width - 2;
     let runtime = if in_one_row(runtime) || !in_one_row("runtime") { runtime } else { "runtime" };
     let is_stacked = !in_one_row(runtime) && rect.height > 4;
     draw_machine(canvas, rect, (cluster, node), (false, 1 + usize::from(is_stacked)));
@@ -319,7 +319,7 @@ fn draw_startup_progress(
     let now = if startup.is_stuck { Tint::Wait } else { Tint::Live };
     let done = if is_over { Tint::Quiet } else { Tint::Live };
     let available_width = canvas.width().saturating_sub(4);
-    let labels_width: usize = startup.steps.iter().map(|(_, name)| width(name)).sum();
+    let labels_width: usize = startup.steps.iter().map(|(_, name)| display_width(name)).sum();
     let count = startup.steps.len().max(1);
     let name = truncate(
         &startup.name,
@@ -328,9 +328,10 @@ fn draw_startup_progress(
     let gap = if rows < 2 {
         2
     } else {
-        (available_width.saturating_sub(labels_width + width(&name)) / count).clamp(1, 7)
+        (available_width.saturating_sub(labels_width + display_width(&name)) / count).clamp(1, 7)
     };
-    let mut x = 2 + available_width.saturating_sub(width(&name) + labels_width + gap * count) / 2;
+    let mut x =
+        2 + available_width.saturating_sub(display_width(&name) + labels_width + gap * count) / 2;
     x = canvas.draw_text(x, y, &name, if is_over { Tint::Quiet } else { Tint::Loud });
     let mut last = None;
     for (index, (_, label)) in startup.steps.iter().enumerate() {
@@ -340,7 +341,7 @@ fn draw_startup_progress(
             std::cmp::Ordering::Greater => ("○", "╌", Tint::Quiet),
         };
         x += gap;
-        let station = if rows < 2 { x - 1 } else { x + width(label) / 2 };
+        let station = if rows < 2 { x - 1 } else { x + display_width(label) / 2 };
         if let Some(from) = last.filter(|_| rows > 1) {
             canvas.draw_text(from, y, &line.repeat(station.saturating_sub(from)), tint);
         }

@@ -1,7 +1,7 @@
 //! The layout for more than 60 machines. Machines are grouped by zone and shrink to half cells or dots as
 //! needed.
 
-use crate::dashboard::cells::styled_line::width;
+use crate::dashboard::cells::styled_line::display_width;
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{ClusterPicture, MachineFault, NodeView, ReportedStatus, ZoneView};
 use crate::narration::number_format;
@@ -23,7 +23,7 @@ pub(super) fn draw_large_cluster(
     let zones = &cluster.zones;
     let count = zones.len().max(1);
     let available_width = (canvas.width().saturating_sub(4) / count).saturating_sub(3).max(4);
-    canvas.fill((2, frame.top), (canvas.width().saturating_sub(4), 2), Tint::Band);
+    canvas.fill_background((2, frame.top), (canvas.width().saturating_sub(4), 2), Tint::Band);
     let client_height = client_rows(cluster);
     let (top, bottom) = (frame.top + 4, frame.bottom - client_height);
     let mut x = canvas.width().saturating_sub((available_width + 3) * count - 3) / 2;
@@ -37,7 +37,11 @@ pub(super) fn draw_large_cluster(
             &zone.places(),
         );
         if let Some(target) = &zone.target {
-            canvas.add_target((x, frame.top), (width(&zone.name).max(1), 1), target);
+            canvas.add_selectable_region(
+                (x, frame.top),
+                (display_width(&zone.name).max(1), 1),
+                target,
+            );
         }
         x += available_width + 3;
     }
@@ -70,13 +74,13 @@ fn draw_zone_header(
     let start = if zone.name.is_empty() { x } else { name + 1 };
     let number = number_format::format_count(lang, ready);
     let label = format!("{number} Ready");
-    let fits = start + width(&label) <= x + available_width;
+    let fits = start + display_width(&label) <= x + available_width;
     canvas.draw_text(start, y, if fits { &label } else { &number }, Tint::Quiet);
     if unknown > 0 {
         let args = [("count", number_format::format_count(lang, unknown))];
         let full = format!("{} Unknown", args[0].1);
         let short = PictureLabel::GivenUp.fill(lang, &args);
-        let text = if width(&full) <= available_width { full } else { short };
+        let text = if display_width(&full) <= available_width { full } else { short };
         canvas.draw_text(x, y + 1, &text, Tint::Wait);
     }
 }
@@ -145,7 +149,7 @@ fn draw_squares(
     for (index, node) in nodes.iter().enumerate() {
         let (column, line) = (x + index % row * across, y + index / row * down);
         let is_monochrome = canvas.palette.is_none();
-        let sign = match severity(node_tint(node)) {
+        let sign = match tint_severity_rank(node_tint(node)) {
             3 if is_monochrome => "✖",
             2 if is_monochrome => "?",
             // Full blocks in adjacent rows would merge into a bar.
@@ -157,7 +161,9 @@ fn draw_squares(
             canvas.draw_text(column, row, &sign.repeat(length), node_tint(node));
         }
         let shows_name = |machine: &&NodeView| {
-            down > 1 && severity(node_tint(node)) > 1 && width(&machine.name) <= length
+            down > 1
+                && tint_severity_rank(node_tint(node)) > 1
+                && display_width(&machine.name) <= length
         };
         if let Some(machine) = node.filter(shows_name) {
             canvas.draw_text(column, line + down - 1, &machine.name, node_tint(node));
@@ -200,7 +206,11 @@ fn draw_dots(
     let groups: Vec<Tint> = nodes
         .chunks(per_dot)
         .map(|group| {
-            group.iter().map(node_tint).max_by_key(|tint| severity(*tint)).unwrap_or(Tint::Lit)
+            group
+                .iter()
+                .map(node_tint)
+                .max_by_key(|tint| tint_severity_rank(*tint))
+                .unwrap_or(Tint::Lit)
         })
         .collect();
     // With fewer machines, use two dots each to fill the area and stay visible from a distance.
@@ -212,14 +222,15 @@ fn draw_dots(
             .filter(|(tint, _)| matches!(tint, Tint::Lit | Tint::Quiet))
             .map(|(_, bit)| bit)
             .sum();
-        let worst = tints.iter().copied().max_by_key(|tint| severity(*tint)).unwrap_or(Tint::Lit);
+        let worst =
+            tints.iter().copied().max_by_key(|tint| tint_severity_rank(*tint)).unwrap_or(Tint::Lit);
         let sign = char::from_u32(0x2800 + dots).unwrap_or(' ').to_string();
         canvas.draw_text(column, row, &sign, if worst == Tint::Lit { Tint::Live } else { worst });
     }
 }
 
 /// Ranks a colour by the severity of the state that it represents. Higher values are more severe.
-const fn severity(tint: Tint) -> u8 {
+const fn tint_severity_rank(tint: Tint) -> u8 {
     if matches!(tint, Tint::Lost) {
         3
     } else if matches!(tint, Tint::Wait) {

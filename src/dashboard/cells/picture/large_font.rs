@@ -101,7 +101,7 @@ pub(super) fn draw_large_status(canvas: &mut PictureCanvas<'_>, rect: CellRect, 
             }
         }
         None => canvas.draw_centered(
-            rect.middle(),
+            rect.center_column(),
             rect.y + if rect.height >= 5 { 2 } else { 1 },
             word,
             tint,
@@ -117,7 +117,12 @@ pub(super) fn draw_large_status(canvas: &mut PictureCanvas<'_>, rect: CellRect, 
     let signs: Vec<&str> = node.pods.iter().map(|pod| sign(pod.look)).collect();
     let fit = rect.width.saturating_sub(2) / 2;
     let signs = signs[..signs.len().min(fit)].join(" ");
-    canvas.draw_centered(rect.middle(), rect.y + rect.height.saturating_sub(2), &signs, tint);
+    canvas.draw_centered(
+        rect.center_column(),
+        rect.y + rect.height.saturating_sub(2),
+        &signs,
+        tint,
+    );
 }
 
 #[cfg(test)]

@@ -1,8 +1,8 @@
 //! Draws the shapes used by layers: cards, tiles and connecting wires.
 
-use crate::dashboard::cells::styled_line::{truncate, width};
+use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
-use crate::dashboard::picture::{Card, ElementState, Tile, WireState};
+use crate::dashboard::picture::{ElementState, ObjectCard, PodOrClientTile, WireState};
 
 use super::canvas::PictureCanvas;
 use super::machine_with_pods::CellRect;
@@ -54,7 +54,7 @@ pub(super) fn draw_outline(
 pub(super) fn draw_card(
     canvas: &mut PictureCanvas<'_>,
     rect: CellRect,
-    card: &Card,
+    card: &ObjectCard,
     edge: BorderChars,
 ) {
     let edge = if card.state >= ElementState::Broken { BorderChars::DASHED } else { edge };
@@ -69,7 +69,8 @@ pub(super) fn draw_card(
             ""
         };
         let texts = [format!("{sign}{}: {line}", card.kind), format!("{sign}{line}")];
-        let text = texts.iter().find(|text| width(text) <= available_width).unwrap_or(&texts[1]);
+        let text =
+            texts.iter().find(|text| display_width(text) <= available_width).unwrap_or(&texts[1]);
         canvas.draw_text(rect.x, rect.y, &format!("[ {:<available_width$} ]", ""), tint);
         canvas.draw_text(
             rect.x + 2,
@@ -101,30 +102,34 @@ pub(super) fn draw_card(
         }
     }
     if let Some(target) = &card.target {
-        canvas.add_target((rect.x + 1, rect.y), (rect.width.saturating_sub(2), 1), target);
+        canvas.add_selectable_region(
+            (rect.x + 1, rect.y),
+            (rect.width.saturating_sub(2), 1),
+            target,
+        );
     }
 }
 
 /// Draws a dashed placeholder, crossed out if the element is lost.
-pub(super) fn draw_missing_card(canvas: &mut PictureCanvas<'_>, rect: CellRect, card: &Card) {
+pub(super) fn draw_missing_card(canvas: &mut PictureCanvas<'_>, rect: CellRect, card: &ObjectCard) {
     if card.state < ElementState::Broken || rect.height < 3 {
         return draw_card(canvas, rect, card, BorderChars::DASHED);
     }
     let tint = state_tint(card.state, Tint::Wait);
     let first = card.lines.first().map_or("", String::as_str);
-    let longest = card.lines.iter().map(|line| width(line)).max().unwrap_or(0);
+    let longest = card.lines.iter().map(|line| display_width(line)).max().unwrap_or(0);
     let is_beside = rect.width >= longest + 11;
     // Draw the large cross only if the text fits too.
     if rect.height < 5 || rect.height == 5 && !is_beside {
         return draw_card(
             canvas,
             rect,
-            &Card { lines: vec![format!("✖ {first}")], ..card.clone() },
+            &ObjectCard { lines: vec![format!("✖ {first}")], ..card.clone() },
             BorderChars::DASHED,
         );
     }
-    draw_card(canvas, rect, &Card { lines: Vec::new(), ..card.clone() }, BorderChars::DASHED);
-    let x = if is_beside { rect.x + 2 } else { rect.middle().saturating_sub(2) };
+    draw_card(canvas, rect, &ObjectCard { lines: Vec::new(), ..card.clone() }, BorderChars::DASHED);
+    let x = if is_beside { rect.x + 2 } else { rect.center_column().saturating_sub(2) };
     let top =
         rect.y + 1 + (rect.height - 5 - usize::from(!is_beside && rect.height > 5)).div_ceil(2);
     for (y, line) in (top..).zip(["▀▄ ▄▀", "  █  ", "▄▀ ▀▄"]) {
@@ -138,7 +143,7 @@ pub(super) fn draw_missing_card(canvas: &mut PictureCanvas<'_>, rect: CellRect, 
         }
     } else if rect.height > 5 {
         canvas.draw_centered(
-            rect.middle(),
+            rect.center_column(),
             rect.y + rect.height - 2,
             &truncate(first, available_width),
             Tint::Text,
@@ -163,7 +168,7 @@ pub(super) fn draw_tile(
     canvas: &mut PictureCanvas<'_>,
     (x, y): (usize, usize),
     width: usize,
-    tile: &Tile,
+    tile: &PodOrClientTile,
     text: &str,
 ) {
     let Some(target) = &tile.target else {
@@ -181,7 +186,7 @@ pub(super) fn draw_tile(
         Some(background) => canvas.draw_on_background(x, y, &text, (tint, background)),
         None => canvas.draw_text(x, y, &text, tint),
     };
-    canvas.add_target((x, y), (width, 1), target);
+    canvas.add_selectable_region((x, y), (width, 1), target);
 }
 
 /// Draws a horizontal wire with an optional arrowhead.
@@ -197,7 +202,7 @@ pub(super) fn draw_wire(
         WireState::Closed => "╌",
         WireState::Missing => return,
     };
-    let length = to.saturating_sub(from + width(head));
+    let length = to.saturating_sub(from + display_width(head));
     canvas.draw_text(from, y, &format!("{}{head}", line.repeat(length)), tint);
 }
 

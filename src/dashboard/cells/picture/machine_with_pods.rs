@@ -2,7 +2,7 @@
 
 use std::mem::discriminant;
 
-use crate::dashboard::cells::styled_line::{truncate, width};
+use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{
     ClusterPicture, Countdown, MachineFault, NodeView, PodDisplayState, PodView, TimeoutKind,
@@ -22,7 +22,7 @@ pub(super) struct CellRect {
 }
 
 impl CellRect {
-    pub(super) const fn middle(self) -> usize {
+    pub(super) const fn center_column(self) -> usize {
         self.x + self.width / 2
     }
 }
@@ -46,7 +46,7 @@ pub(super) fn draw_machine(
     if down {
         canvas.draw_border((rect.x, rect.y), (rect.width, rect.height), tint, true);
     } else {
-        canvas.fill((rect.x, rect.y), (rect.width, rect.height), Tint::Node);
+        canvas.fill_background((rect.x, rect.y), (rect.width, rect.height), Tint::Node);
         if canvas.needs_frames() {
             canvas.draw_border((rect.x, rect.y), (rect.width, rect.height), Tint::Text, false);
         }
@@ -54,7 +54,7 @@ pub(super) fn draw_machine(
     let end = canvas.draw_text(rect.x + 2, rect.y, &format!(" {} ", node.name), tint);
     // Also show the fault's label if there is enough space.
     let fault = node.label().filter(|_| down).map(|label| label.text(canvas.lang));
-    if let Some(word) = fault.filter(|word| end + width(word) + 2 < rect.x + rect.width) {
+    if let Some(word) = fault.filter(|word| end + display_width(word) + 2 < rect.x + rect.width) {
         canvas.draw_text(end + 1, rect.y, &format!(" {word} "), tint);
     } else if node.cordoned {
         canvas.draw_text(
@@ -84,7 +84,7 @@ pub(super) fn draw_machine(
         // Include the pod's name in the label, because the machine itself may have spare capacity.
         let key = if pod.lags { PictureLabel::SlowOf } else { PictureLabel::FullOf };
         let word = |name: &str| key.fill(canvas.lang, &[("name", name)]);
-        let available_width = rect.width.saturating_sub(width(&word("")) + 4);
+        let available_width = rect.width.saturating_sub(display_width(&word("")) + 4);
         let word = word(&truncate(&pod.name, available_width.max(1)));
         canvas.draw_barrier((rect.x, rect.y + rect.height - 1), rect.width, "▲", &word);
     }
@@ -172,7 +172,8 @@ fn group_pods(pods: &[PodView], capacity: usize) -> Vec<PodGroup<'_>> {
 
 /// The width of a pod's icon, name and version.
 fn tile_width(pod: &PodView) -> usize {
-    2 + width(&pod.name) + pod.version.as_ref().map_or(0, |version| 1 + width(version))
+    2 + display_width(&pod.name)
+        + pod.version.as_ref().map_or(0, |version| 1 + display_width(version))
 }
 
 /// A running pod is filled, a starting pod fills from the left, and a deleted pod is hollow.
@@ -194,16 +195,20 @@ fn draw_pod_tile(
     };
     let mut name = pod.name.clone();
     if let Some(version) = &pod.version {
-        name = format!("{} {version}", truncate(&name, columns.saturating_sub(3 + width(version))));
+        name = format!(
+            "{} {version}",
+            truncate(&name, columns.saturating_sub(3 + display_width(version)))
+        );
     }
     let end = match wait {
         Some(wait) => format!(" {} s", wait.remaining_secs()),
         None if count > 1 => format!(" ×{count}"),
         None => String::new(),
     };
-    let available_width = columns.saturating_sub(width(&end));
+    let available_width = columns.saturating_sub(display_width(&end));
     let text = truncate(&format!("{sign} {name}"), available_width);
-    let text = format!("{text}{}{end}", " ".repeat(available_width.saturating_sub(width(&text))));
+    let text =
+        format!("{text}{}{end}", " ".repeat(available_width.saturating_sub(display_width(&text))));
     match background {
         Some(background) => canvas.draw_on_background(x, y, &text, (tint, background)),
         None => canvas.draw_text(x, y, &text, tint),
@@ -215,7 +220,7 @@ fn draw_pod_tile(
         let done: String = text.chars().take(full).collect();
         canvas.draw_on_background(x, y, &done, (Tint::Loud, Tint::New));
     }
-    canvas.add_target((x, y), (columns, 1), &pod.target);
+    canvas.add_selectable_region((x, y), (columns, 1), &pod.target);
 }
 
 /// Draws a cross over a machine that is down.
@@ -230,8 +235,11 @@ fn draw_pause_icon(canvas: &mut PictureCanvas<'_>, rect: CellRect) {
 
 /// Draws a three-row icon centred in the machine's lower half, or at the right of a narrow machine.
 fn draw_large_icon(canvas: &mut PictureCanvas<'_>, rect: CellRect, rows: [&str; 3], tint: Tint) {
-    let middle =
-        if rect.width >= 2 * TILE_WIDTH + 2 { rect.middle() } else { rect.x + rect.width - 5 };
+    let middle = if rect.width >= 2 * TILE_WIDTH + 2 {
+        rect.center_column()
+    } else {
+        rect.x + rect.width - 5
+    };
     let top = (rect.y + rect.height).saturating_sub(4).max(rect.y + 1);
     for (row, line) in (top..).zip(rows) {
         canvas.draw_text(middle.saturating_sub(2), row, line, tint);

@@ -1,7 +1,7 @@
 //! The layout for 7 to 60 machines. Draws machines as cards and pods as squares. If cards don't fit, draws
 //! machines as squares and labels only the unhealthy ones.
 
-use crate::dashboard::cells::styled_line::{truncate, width};
+use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{
     ClusterPicture, Countdown, MachineFault, NodeView, PendingReason, PodDisplayState, PodView,
@@ -65,7 +65,7 @@ pub(super) fn draw_medium_cluster(
 
 /// Returns a left margin that fits all zone names, limited to a quarter of the screen width.
 fn left_margin(width: usize, zones: &[ZoneView]) -> usize {
-    let longest = zones.iter().map(|zone| self::width(&zone.name)).max().unwrap_or(0);
+    let longest = zones.iter().map(|zone| self::display_width(&zone.name)).max().unwrap_or(0);
     (longest + 4).clamp(MIN_LEFT_MARGIN, (width / 4).max(MIN_LEFT_MARGIN))
 }
 
@@ -73,7 +73,7 @@ fn left_margin(width: usize, zones: &[ZoneView]) -> usize {
 fn draw_zone_name(canvas: &mut PictureCanvas<'_>, y: usize, left: usize, zone: &ZoneView) {
     let available_width = left.saturating_sub(3);
     let mut name = zone.name.to_string();
-    if width(&name) > available_width {
+    if display_width(&name) > available_width {
         let skipped = name.chars().count().saturating_sub(available_width.saturating_sub(1));
         name = format!("…{}", name.chars().skip(skipped).collect::<String>());
     }
@@ -121,7 +121,7 @@ pub(super) fn draw_status_summary(
             "{}: {} s → {}",
             countdown.name,
             countdown.remaining_secs(),
-            countdown.timeout.label().text(canvas.lang)
+            countdown.timeout.expiry_label().text(canvas.lang)
         );
         canvas.draw_text(x + 1, y, &text, Tint::Wait);
     }
@@ -204,7 +204,7 @@ fn draw_node_card(
     let CardLayout { width, height, .. } = cards;
     let dead = matches!(node.fault, Some(MachineFault::Dead | MachineFault::Frozen));
     if !dead {
-        canvas.fill((x, y), (width, height), Tint::Node);
+        canvas.fill_background((x, y), (width, height), Tint::Node);
     }
     let (sign, tint) = match (node.cordoned, &node.pressure) {
         (_, Some(_)) => ("▲ ".to_owned(), Tint::Wait),
@@ -213,7 +213,7 @@ fn draw_node_card(
     };
     let tint = if dead { Tint::Lost } else { tint };
     canvas.draw_text(x + 1, y, &truncate(&format!("{sign}{}", node.name), width - 2), tint);
-    canvas.add_target((x, y), (width, height), &node.target);
+    canvas.add_selectable_region((x, y), (width, height), &node.target);
     // On a narrow card, the cross must not cover the name, pods or heartbeat age.
     let tight = dead && width < 17;
     let cross = if height > 2 { 5 } else { 2 };
@@ -228,7 +228,7 @@ fn draw_node_card(
         if pod_x + 1 >= end {
             break;
         }
-        let (sign, tint) = pod_square(pod, dead);
+        let (sign, tint) = pod_symbol_and_tint(pod, dead);
         pod_x = canvas.draw_text(pod_x, y + 1, sign, tint) + 1;
     }
     if node.is_late() {
@@ -271,7 +271,7 @@ fn draw_node_card(
     }
 }
 
-fn pod_square(pod: &PodView, dead: bool) -> (&'static str, Tint) {
+fn pod_symbol_and_tint(pod: &PodView, dead: bool) -> (&'static str, Tint) {
     match pod.look {
         _ if dead => ("□", Tint::Lost),
         PodDisplayState::Works => ("■", Tint::Live),
@@ -320,7 +320,7 @@ fn draw_as_squares(
                 None => ("□", Tint::Live),
             };
             canvas.draw_text(x, row, sign, tint);
-            canvas.add_target((x, row), (1, 1), &node.target);
+            canvas.add_selectable_region((x, row), (1, 1), &node.target);
         }
         y += zone.room.div_ceil(per_row);
         let faulty = zone.nodes.iter().filter(|node| node.fault.is_some());

@@ -45,7 +45,7 @@ use crate::dashboard::picture::{Layer, Picture};
 use crate::dashboard::screen_model::Screen;
 
 pub(super) use canvas::PictureCanvas;
-pub(super) use view_frame::{Footer, draw_frame};
+pub(super) use view_frame::{FooterLayout, draw_frame};
 
 /// Pod names are shown for up to this many machines.
 const MAX_DETAILED_MACHINES: usize = 6;
@@ -54,7 +54,7 @@ const MIN_LAYER_WIDTH: usize = 60;
 /// The minimum screen size for the cluster diagram. Smaller screens show text instead.
 const MIN_PICTURE_SIZE: (usize, usize) = (72, 21);
 
-pub(super) fn draw(canvas: &mut PictureCanvas<'_>, screen: &Screen, picture: &Picture) {
+pub(super) fn draw_picture(canvas: &mut PictureCanvas<'_>, screen: &Screen, picture: &Picture) {
     match picture {
         Picture::Cluster(cluster) => {
             let frame = view_frame::draw_log_and_get_bounds(canvas, screen, &cluster.log);
@@ -93,12 +93,13 @@ pub(super) fn draw(canvas: &mut PictureCanvas<'_>, screen: &Screen, picture: &Pi
             raft_election::draw_election(canvas, frame, election);
         }
         Picture::Chart(chart) => {
-            let bottom = canvas.height().saturating_sub(usize::from(Footer::Tabs.rows()));
+            let bottom =
+                canvas.height().saturating_sub(usize::from(FooterLayout::Tabs.row_count()));
             let frame = view_frame::PictureBounds { top: 2, bottom };
             chart::draw_chart(canvas, frame, chart, screen.strip.as_ref());
         }
         Picture::Futures(comparison) => {
-            canvas.area.height = canvas.area.height.saturating_sub(Footer::Tabs.rows());
+            canvas.area.height = canvas.area.height.saturating_sub(FooterLayout::Tabs.row_count());
             branch_timelines::draw_branch_comparison(canvas, 3, comparison);
         }
     }

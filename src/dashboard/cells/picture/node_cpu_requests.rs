@@ -1,7 +1,7 @@
 //! Draws a machine's CPU allocation. A pod's width is proportional to its request, which shows why a pending
 //! pod does not fit.
 
-use crate::dashboard::cells::styled_line::{truncate, width};
+use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::NodeView;
 use crate::narration::number_format;
@@ -53,7 +53,7 @@ pub(super) fn draw_cpu_requests(canvas: &mut PictureCanvas<'_>, rect: CellRect, 
             let text = pad_label(if cell == name_cell { &pod.name } else { "" }, length);
             canvas.draw_on_background(x, y, &text, (Tint::Text, Tint::Pod));
             canvas.draw_on_background(x, y, "▏", (Tint::Node, Tint::Pod));
-            canvas.add_target((x, y), (length, 1), &pod.target);
+            canvas.add_selectable_region((x, y), (length, 1), &pod.target);
             cell = stop;
         }
     }
@@ -65,11 +65,14 @@ fn draw_cpu_caption(canvas: &mut PictureCanvas<'_>, rect: CellRect, node: &NodeV
     let free = [("free", number_format::format_cores(lang, (node.cpu - node.taken).max(0)))];
     // On a cordoned node, the label takes up the row that contains the node's name, so draw the caption at
     // the bottom.
-    let (y, taken) =
-        if node.cordoned { (rect.y + rect.height - 1, 2) } else { (rect.y, width(&node.name) + 4) };
+    let (y, taken) = if node.cordoned {
+        (rect.y + rect.height - 1, 2)
+    } else {
+        (rect.y, display_width(&node.name) + 4)
+    };
     let captions = [PictureLabel::CoresFree, PictureLabel::CpuFree, PictureLabel::Cpu];
     let captions = captions.map(|key| format!("{} ", key.fill(lang, &free)));
-    let fits = captions.iter().find(|text| taken + width(text) < rect.width);
+    let fits = captions.iter().find(|text| taken + display_width(text) < rect.width);
     match fits {
         Some(text) => canvas.draw_text(rect.x + taken, y, text, Tint::Quiet),
         None => canvas.draw_text(
@@ -84,5 +87,5 @@ fn draw_cpu_caption(canvas: &mut PictureCanvas<'_>, rect: CellRect, node: &NodeV
 /// Adds a leading space, then truncates or pads to `length`.
 fn pad_label(name: &str, length: usize) -> String {
     let text = truncate(&format!(" {name}"), length);
-    format!("{text}{}", " ".repeat(length.saturating_sub(width(&text))))
+    format!("{text}{}", " ".repeat(length.saturating_sub(display_width(&text))))
 }

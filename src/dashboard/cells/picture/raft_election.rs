@@ -1,6 +1,6 @@
 //! Draws a Raft election: members with their election timeouts, votes in flight, and log entries.
 
-use crate::dashboard::cells::styled_line::{truncate, width};
+use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{
     ElectionMember, ElectionMessage, ElectionMessageKind, ElectionPicture, EtcdMemberState,
@@ -70,7 +70,7 @@ pub(super) fn draw_election(
         .zip([PictureLabel::Rule1, PictureLabel::Rule2])
     {
         let text = key.text(canvas.lang);
-        if width(text) + 4 <= canvas.width() {
+        if display_width(text) + 4 <= canvas.width() {
             canvas.draw_text(3, row, text, Tint::Quiet);
         }
     }
@@ -91,7 +91,7 @@ fn draw_member(
         EtcdMemberState::Follower | EtcdMemberState::Leader | EtcdMemberState::Learner
     );
     if is_stable {
-        canvas.fill((x, y), (box_width, height), Tint::Node);
+        canvas.fill_background((x, y), (box_width, height), Tint::Node);
     }
     if !is_stable || canvas.needs_frames() {
         canvas.draw_border((x, y), (box_width, height), tint, down);
@@ -102,13 +102,15 @@ fn draw_member(
     let start = (left - 1).max(x + 1);
     let name = truncate(&format!(" {} ", member.name), x + box_width - 1 - start);
     canvas.draw_text(start, y, &name, if down { tint } else { Tint::Text });
-    canvas.add_target((start + 1, y), (width(name.trim()), 1), &member.target);
+    canvas.add_selectable_region((start + 1, y), (display_width(name.trim()), 1), &member.target);
     if member.is_cut {
         canvas.draw_barrier((x, y + 1), box_width, "✂", PictureLabel::Cut.text(lang));
     }
     let key = match member.standing {
         EtcdMemberState::Leader => PictureLabel::Leader,
-        _ if member.led && available_width > width(PictureLabel::OldLeader.text(lang)) + 1 => {
+        _ if member.led
+            && available_width > display_width(PictureLabel::OldLeader.text(lang)) + 1 =>
+        {
             PictureLabel::OldLeader
         }
         EtcdMemberState::Follower => PictureLabel::Follower,
@@ -119,16 +121,16 @@ fn draw_member(
         EtcdMemberState::Frozen => PictureLabel::Frozen,
     };
     let state = format!("{sign} {}", key.text(lang));
-    let state = if width(&state) <= available_width {
+    let state = if display_width(&state) <= available_width {
         state
     } else {
         truncate(key.text(lang), available_width)
     };
     let end = canvas.draw_text(left, y + 2, &state, tint);
     let term = PictureLabel::Term.fill(lang, &[("term", member.term.to_string())]);
-    let term = if width(&term) <= available_width { term } else { member.term.to_string() };
+    let term = if display_width(&term) <= available_width { term } else { member.term.to_string() };
     // Move the term to the next row if the role is too long.
-    if end + width(&term) < left + available_width {
+    if end + display_width(&term) < left + available_width {
         canvas.draw_right_aligned(left + available_width, y + 2, &term, Tint::Quiet);
     } else {
         canvas.draw_text(left, y + 3, &term, Tint::Quiet);
@@ -174,7 +176,7 @@ fn draw_votes_or_timer(
         for index in 0..members.min(available_width) {
             let background = if index < member.votes { Tint::New } else { Tint::Band };
             let column = start + index * (vote_width + gap);
-            canvas.fill((column, row), (vote_width, height), background);
+            canvas.fill_background((column, row), (vote_width, height), background);
             if canvas.palette.is_none() {
                 let sign = if index < member.votes { "■" } else { "□" };
                 canvas.draw_text(column, row, sign, Tint::Text);
@@ -195,8 +197,11 @@ fn draw_votes_or_timer(
     }
     if let Some(name) = &member.voted {
         let text = PictureLabel::VotedFor.fill(lang, &[("name", name.as_str())]);
-        let words: Vec<&str> =
-            if width(&text) <= available_width { vec![&text] } else { text.split(' ').collect() };
+        let words: Vec<&str> = if display_width(&text) <= available_width {
+            vec![&text]
+        } else {
+            text.split(' ').collect()
+        };
         for (row, word) in (y + 2..y + 4).zip(words) {
             canvas.draw_text(x, row, &truncate(word, available_width), Tint::Text);
         }
@@ -291,7 +296,7 @@ fn draw_adjacent_message(
     let Some(label) = message_label(canvas, message) else { return };
     // Draw each direction on its own row, so that both are readable.
     let row = y + usize::from(message.to < message.from) * 2;
-    if width(label) <= length {
+    if display_width(label) <= length {
         canvas.draw_centered(x + length / 2, row, label, message_tint(message));
     }
     draw_message_arrow(canvas, (x, row + 1), length, message);
@@ -317,9 +322,9 @@ fn draw_distant_messages<'m>(
         let column = draw_message_arrow(canvas, (from, top + line), to - from, message);
         // Put the label next to the message, on the side with space.
         let text = format!(" {label} ");
-        if column + 1 + width(&text) < to {
+        if column + 1 + display_width(&text) < to {
             canvas.draw_text(column + 1, top + line, &text, message_tint(message));
-        } else if from + width(&text) < column {
+        } else if from + display_width(&text) < column {
             canvas.draw_right_aligned(column, top + line, &text, message_tint(message));
         }
     }

@@ -1,6 +1,6 @@
 //! Draws the status that Kubernetes reports for each node, directly above its machine.
 
-use crate::dashboard::cells::styled_line::{truncate, width};
+use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{
     ClusterPicture, ElectedComponent, EtcdMemberState, EtcdMemberView, MachineFault, NodeView,
@@ -19,7 +19,7 @@ pub(super) fn draw_status_band(
     members: bool,
 ) {
     let total_width = canvas.width();
-    canvas.fill((2, y), (total_width.saturating_sub(4), 3), Tint::Band);
+    canvas.fill_background((2, y), (total_width.saturating_sub(4), 3), Tint::Band);
     let left = canvas.draw_text(4, y, PictureLabel::Believed.text(canvas.lang), Tint::Quiet);
     let mut right = total_width.saturating_sub(4);
     let idle = cluster.idle.iter().map(|lease| match lease {
@@ -31,10 +31,10 @@ pub(super) fn draw_status_band(
         idle.chain(cluster.strains.iter().map(|strain| format!(" ▲ {} ", strain.word))).collect();
     let signs = if members { 7 + 2 * cluster.etcd.len() } else { 2 };
     for (number, label) in labels.into_iter().enumerate() {
-        if number >= cluster.idle.len() && left + signs + width(&label) > right {
+        if number >= cluster.idle.len() && left + signs + display_width(&label) > right {
             break;
         }
-        right = right.saturating_sub(width(&label));
+        right = right.saturating_sub(display_width(&label));
         canvas.draw_on_background(right, y, &label, (Tint::OnHeld, Tint::Held));
         right = right.saturating_sub(2);
     }
@@ -58,7 +58,7 @@ pub(super) fn draw_etcd_icons(
         let (sign, tint) =
             if member.is_cut { ("✂", Tint::Wait) } else { member_icon(member.standing) };
         let end = canvas.draw_text(x, y, sign, tint);
-        canvas.add_target((x, y), (1, 1), &member.target);
+        canvas.add_selectable_region((x, y), (1, 1), &member.target);
         x = end + 1;
     }
 }
@@ -105,7 +105,7 @@ fn draw_rollout_or_autoscaler(
             parts.push((format!("  {}", PictureLabel::ScalerNext.fill(lang, &args)), Tint::Quiet));
         }
     }
-    let length: usize = parts.iter().map(|(text, _)| width(text)).sum();
+    let length: usize = parts.iter().map(|(text, _)| display_width(text)).sum();
     if length == 0 || left + length > right {
         return;
     }
@@ -137,7 +137,7 @@ pub(super) fn draw_node_status(
     };
     let name = canvas.draw_text(x, y, &node.name, Tint::Text);
     canvas.draw_text(name + 1, y, label, tint);
-    canvas.add_target((x, y), (node.name.chars().count(), 1), &node.target);
+    canvas.add_selectable_region((x, y), (node.name.chars().count(), 1), &node.target);
     let beat = node.beat.filter(|_| node.is_late() && node.belief != ReportedStatus::Unknown);
     // "Ago" distinguishes the heartbeat's age from the countdown in the row below.
     let age = beat.map(|beat| {
@@ -145,7 +145,7 @@ pub(super) fn draw_node_status(
         [PictureLabel::Silent.fill(canvas.lang, &args), format!("♥ {} s", args[0].1)]
     });
     let taken = node.name.chars().count() + 1 + label.len() + 1;
-    let fits = |text: &&String| taken + width(text) <= available_width;
+    let fits = |text: &&String| taken + display_width(text) <= available_width;
     if let Some(text) = age.iter().flatten().find(fits) {
         canvas.draw_right_aligned(x + available_width, y, text, Tint::Wait);
     }
@@ -153,7 +153,7 @@ pub(super) fn draw_node_status(
         draw_grace_period(canvas, (x, y + 1), below, node);
     } else if let Some(pressure) = &node.pressure {
         let short = pressure.trim_end_matches("Pressure");
-        let label = if width(pressure) + 2 <= below { pressure.as_str() } else { short };
+        let label = if display_width(pressure) + 2 <= below { pressure.as_str() } else { short };
         canvas.draw_text(x, y + 1, &truncate(&format!("▲ {label}"), below), Tint::Wait);
     }
 }
@@ -169,9 +169,9 @@ pub(super) fn draw_countdown(
     let waits = cluster.countdowns.iter().filter(|countdown| countdown.target == node.target);
     let Some(countdown) = waits.min_by_key(|countdown| countdown.remaining) else { return };
     let secs = format!(" {} s", countdown.remaining_secs());
-    let long = format!("{secs} → {}", countdown.timeout.label().text(canvas.lang));
-    let end = if width(&long) <= available_width + 1 { long } else { secs };
-    let bar = available_width.saturating_sub(width(&end));
+    let long = format!("{secs} → {}", countdown.timeout.expiry_label().text(canvas.lang));
+    let end = if display_width(&long) <= available_width + 1 { long } else { secs };
+    let bar = available_width.saturating_sub(display_width(&end));
     let cells = u64::try_from(bar).unwrap_or(0).saturating_mul(countdown.remaining_secs());
     let left =
         usize::try_from(cells.div_ceil(countdown.total.as_secs().max(1))).unwrap_or(bar).min(bar);
@@ -191,9 +191,9 @@ pub(super) fn draw_grace_period(
 ) {
     let secs = node.grace.saturating_sub(node.beat.unwrap_or_default()).as_secs();
     let ends = [format!(" {secs} s → Unknown"), " → Unknown".to_owned(), " → ?".to_owned()];
-    let fits = |text: &&String| MIN_COUNTDOWN_BAR_WIDTH + width(text) <= available_width;
+    let fits = |text: &&String| MIN_COUNTDOWN_BAR_WIDTH + display_width(text) <= available_width;
     let end = ends.iter().filter(|_| node.belief != ReportedStatus::Unknown).find(fits);
-    let bar = available_width - end.map_or(0, |text| width(text));
+    let bar = available_width - end.map_or(0, |text| display_width(text));
     let left = usize::try_from(node.left()).unwrap_or(0) * bar / 1_000;
     let left = if node.left() > 0 { left.max(1) } else { 0 };
     let next_x = canvas.draw_text(x, y, &"━".repeat(left), Tint::Wait);

@@ -1,6 +1,6 @@
 //! Draws one row per client, showing the Services on its route and where requests fail.
 
-use crate::dashboard::cells::styled_line::{truncate, width};
+use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{ClientRoute, ClusterPicture, ElementState};
 use crate::narration::number_format;
@@ -43,12 +43,13 @@ pub(super) fn draw_clients(
         routes.iter().map(|route| format_route(route, &routes, form, lang)).collect::<Vec<_>>()
     };
     let fits = |rows: &Vec<Vec<TintedText>>| {
-        rows.iter()
-            .all(|row| row.iter().map(|part| width(&part.0)).sum::<usize>() <= available_width)
+        rows.iter().all(|row| {
+            row.iter().map(|part| display_width(&part.0)).sum::<usize>() <= available_width
+        })
     };
     let rows = (0..FORMAT_COUNT - 1).map(rows).find(fits).unwrap_or_else(|| rows(FORMAT_COUNT - 1));
     for (y, row) in (top..).zip(rows) {
-        canvas.fill((2, y), (canvas.width().saturating_sub(4), 1), Tint::Band);
+        canvas.fill_background((2, y), (canvas.width().saturating_sub(4), 1), Tint::Band);
         row.into_iter().fold(4, |x, (text, tint, background)| {
             canvas.draw_on_background(x, y, &text, (tint, background))
         });
@@ -72,9 +73,13 @@ fn format_route(
             _ => String::new(),
         }
     };
-    let names =
-        routes.iter().map(|route| width(&route.name)).max().unwrap_or(0).min(MAX_NAME_WIDTH);
-    let rates = routes.iter().map(|route| width(&rate(route))).max().unwrap_or(0);
+    let names = routes
+        .iter()
+        .map(|route| display_width(&route.name))
+        .max()
+        .unwrap_or(0)
+        .min(MAX_NAME_WIDTH);
+    let rates = routes.iter().map(|route| display_width(&rate(route))).max().unwrap_or(0);
     let plain = |text: String, tint: Tint| (text, tint, Tint::Band);
     let mut parts = vec![
         plain(format!("{:<names$} ", truncate(&route.name, names)), Tint::Text),

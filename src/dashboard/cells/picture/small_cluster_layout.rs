@@ -153,7 +153,7 @@ pub(super) fn draw_small_cluster(
             let width = rect.width;
             draw_request_streaks(
                 canvas,
-                rect.middle(),
+                rect.center_column(),
                 (rows.requests, rows.client_row),
                 width,
                 node.answers,
@@ -236,7 +236,7 @@ fn draw_etcd_members(
         canvas.draw_border((x, y), (width, 3), edge, broken);
         canvas.draw_text(x + 2, y, &format!(" {} ", member.name), Tint::Text);
         canvas.draw_text(x + 2, y + 1, &format!("{mark} {}", key.text(canvas.lang)), tint);
-        canvas.add_target((x + 3, y), (member.name.chars().count(), 1), &member.target);
+        canvas.add_selectable_region((x + 3, y), (member.name.chars().count(), 1), &member.target);
         if member.is_cut {
             canvas.draw_barrier((x, y + 2), width, "✂", PictureLabel::Cut.text(canvas.lang));
         } else if member.is_slow && !broken {

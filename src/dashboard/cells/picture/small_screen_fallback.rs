@@ -1,6 +1,6 @@
 //! The fallback for a screen too small for the picture: headline, reported status and time.
 
-use crate::dashboard::cells::styled_line::width;
+use crate::dashboard::cells::styled_line::display_width;
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{ClusterPicture, MachineFault};
 use crate::texts::Key as _;
@@ -48,14 +48,19 @@ pub(super) fn draw_compact_cluster(
                 );
             }
             None => {
-                let below = node_width.saturating_sub(width(&label));
+                let below = node_width.saturating_sub(display_width(&label));
                 draw_node_status(canvas, (x, y), (node_width, below), node);
                 draw_countdown(canvas, (x, y + 1), below, cluster, node);
             }
         }
         if let Some(fault) = node.fault {
             let tint = if fault == MachineFault::Dead { Tint::Lost } else { Tint::Wait };
-            canvas.draw_text(x + node_width.saturating_sub(width(&label)), y + 1, &label, tint);
+            canvas.draw_text(
+                x + node_width.saturating_sub(display_width(&label)),
+                y + 1,
+                &label,
+                tint,
+            );
         }
     }
     draw_clients(canvas, frame.bottom, cluster);

@@ -9,7 +9,7 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::canvas::PictureCanvas;
-use super::view_frame::Footer;
+use super::view_frame::FooterLayout;
 
 /// The height of the timeline. It has one row each for successful requests, the axis, lost requests and
 /// marker labels.
@@ -18,27 +18,29 @@ pub(super) const ROWS: usize = 4;
 /// Draws the axis in row `y`, plus the rows that `footer` includes. Returns the axis's column range.
 pub(super) fn draw_timeline(
     canvas: &mut PictureCanvas<'_>,
-    (y, footer): (usize, Footer),
+    (y, footer): (usize, FooterLayout),
     strip: &TimelineStrip,
     seconds: &[ResponseCounts],
 ) -> AxisRange {
     let end = strip.end_words(canvas.lang);
     let from = if seconds.iter().any(|counts| counts.all() > 0) { 11 } else { 4 };
-    let tail = crate::dashboard::cells::styled_line::width(&end) + 4;
+    let tail = crate::dashboard::cells::styled_line::display_width(&end) + 4;
     let track = AxisRange { from, width: canvas.width().saturating_sub(from + tail).max(8) };
-    if footer != Footer::Axis {
-        let above = y.checked_sub(1).filter(|_| footer == Footer::Full);
+    if footer != FooterLayout::Axis {
+        let above = y.checked_sub(1).filter(|_| footer == FooterLayout::Full);
         draw_request_bars(canvas, (above, y + 1), track, (strip, seconds));
     }
     draw_axis(canvas, y, track, strip);
     canvas.draw_text(track.from + track.width + 2, y, &end, Tint::Quiet);
-    let names =
-        timeline_strip::label_line(&TimelineStrip { known: strip.now, ..strip.clone() }, track);
+    let names = timeline_strip::render_mark_labels(
+        &TimelineStrip { known: strip.now, ..strip.clone() },
+        track,
+    );
     let text: String = names.spans.iter().map(|span| span.text.as_str()).collect();
     let indent = text.len() - text.trim_start().len();
     canvas.draw_text(
         indent,
-        y + if footer == Footer::Axis { 1 } else { 2 },
+        y + if footer == FooterLayout::Axis { 1 } else { 2 },
         text.trim(),
         Tint::Quiet,
     );

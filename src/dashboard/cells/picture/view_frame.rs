@@ -1,8 +1,8 @@
 //! Draws the frame that all views share: the clock and the headline above, the timeline and the
 //! tabs below.
 
-use crate::dashboard::cells::styled_line::{truncate, width};
-use crate::dashboard::cells::{Hit, HitTarget};
+use crate::dashboard::cells::styled_line::{display_width, truncate};
+use crate::dashboard::cells::{ClickableRegion, HitTarget};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{ClusterPicture, RecentEvent};
 use crate::dashboard::screen_model::{Screen, TimelineStrip};
@@ -15,7 +15,7 @@ use super::time_axis::{self, draw_timeline};
 
 /// The parts of the frame shown below the panels.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::dashboard::cells) enum Footer {
+pub(in crate::dashboard::cells) enum FooterLayout {
     /// Shows the tabs and the timeline, including successful and lost requests.
     Full,
     /// Omits the row of successful requests, to save space on a short screen.
@@ -27,13 +27,13 @@ pub(in crate::dashboard::cells) enum Footer {
     Axis,
 }
 
-impl Footer {
-    pub(in crate::dashboard::cells) const fn rows(self) -> u16 {
+impl FooterLayout {
+    pub(in crate::dashboard::cells) const fn row_count(self) -> u16 {
         match self {
-            Footer::Full => 5,
-            Footer::Compact => 4,
-            Footer::Tabs => 1,
-            Footer::Axis => 2,
+            FooterLayout::Full => 5,
+            FooterLayout::Compact => 4,
+            FooterLayout::Tabs => 1,
+            FooterLayout::Axis => 2,
         }
     }
 }
@@ -73,7 +73,7 @@ fn draw_headline(canvas: &mut PictureCanvas<'_>, screen: &Screen, strip: &Timeli
     let first = canvas.draw_text(indent, 0, &summary, Tint::Loud);
     // The second row has no clock, so a long sentence can start further left.
     let text = truncate_at_clause(detail, canvas.width().saturating_sub(3));
-    let start = canvas.width().saturating_sub(width(&text) + 1).clamp(2, indent);
+    let start = canvas.width().saturating_sub(display_width(&text) + 1).clamp(2, indent);
     let second = canvas.draw_text(start, 1, &text, Tint::Text);
     draw_title(canvas, screen, [first, second]);
 }
@@ -83,7 +83,9 @@ fn draw_headline(canvas: &mut PictureCanvas<'_>, screen: &Screen, strip: &Timeli
 fn draw_title(canvas: &mut PictureCanvas<'_>, screen: &Screen, ends: [usize; 2]) {
     let suffix: String = screen.title.0.iter().skip(1).map(|span| span.text.as_str()).collect();
     for title in [screen.title.letters().as_str(), suffix.trim_start_matches([' ', '·'])] {
-        if let Some(row) = ends.iter().position(|end| end + width(title) + 6 <= canvas.width()) {
+        if let Some(row) =
+            ends.iter().position(|end| end + display_width(title) + 6 <= canvas.width())
+        {
             return canvas.draw_right_aligned(canvas.width() - 2, row, title, Tint::Quiet);
         }
     }
@@ -91,13 +93,16 @@ fn draw_title(canvas: &mut PictureCanvas<'_>, screen: &Screen, ends: [usize; 2])
 
 /// Wraps a long sentence onto the second row, preferably at a clause boundary.
 fn split_into_two_rows(text: &str, available_width: usize) -> (String, &str) {
-    if width(text) <= available_width {
+    if display_width(text) <= available_width {
         return (text.to_owned(), "");
     }
-    let spaces =
-        || text.match_indices(' ').filter(|(offset, _)| width(&text[..*offset]) <= available_width);
+    let spaces = || {
+        text.match_indices(' ')
+            .filter(|(offset, _)| display_width(&text[..*offset]) <= available_width)
+    };
     let is_clause = |(offset, _): &(usize, &str)| {
-        text[..*offset].ends_with(['.', ':', ';']) && width(&text[*offset..]) <= available_width
+        text[..*offset].ends_with(['.', ':', ';'])
+            && display_width(&text[*offset..]) <= available_width
     };
     match spaces().rfind(is_clause).or_else(|| spaces().next_back()) {
         Some((offset, _)) => (text[..offset].to_owned(), &text[offset + 1..]),
@@ -116,14 +121,15 @@ fn format_clock(lang: Lang, at: SimTime) -> String {
 
 /// Shortens a sentence by dropping whole clauses where possible.
 fn truncate_at_clause(text: &str, available_width: usize) -> String {
-    if width(text) <= available_width {
+    if display_width(text) <= available_width {
         return text.to_owned();
     }
     // The dots in a field path are not clause boundaries.
     let ends = text.match_indices(['.', ':', ';']);
     let ends = ends.filter(|(offset, _)| text[offset + 1..].starts_with(' '));
-    let mut fits =
-        ends.map(|(offset, _)| &text[..offset]).filter(|text| width(text) < available_width);
+    let mut fits = ends
+        .map(|(offset, _)| &text[..offset])
+        .filter(|text| display_width(text) < available_width);
     fits.next_back().map_or_else(|| truncate(text, available_width), |text| format!("{text}."))
 }
 
@@ -131,28 +137,28 @@ fn truncate_at_clause(text: &str, available_width: usize) -> String {
 pub(in crate::dashboard::cells) fn draw_frame(
     canvas: &mut PictureCanvas<'_>,
     screen: &Screen,
-    footer: Footer,
+    footer: FooterLayout,
 ) {
     let Some(strip) = &screen.strip else { return };
     draw_headline(canvas, screen, strip);
     let last = canvas.height().saturating_sub(1);
-    if !screen.projector && footer != Footer::Axis {
+    if !screen.projector && footer != FooterLayout::Axis {
         draw_tabs(canvas, screen, last);
     }
     let axis = match footer {
-        Footer::Full | Footer::Compact => last.saturating_sub(time_axis::ROWS - 1),
-        Footer::Axis => last.saturating_sub(1),
-        Footer::Tabs => return,
+        FooterLayout::Full | FooterLayout::Compact => last.saturating_sub(time_axis::ROWS - 1),
+        FooterLayout::Axis => last.saturating_sub(1),
+        FooterLayout::Tabs => return,
     };
     let track = draw_timeline(canvas, (axis, footer), strip, &screen.requests);
     let number = |value: usize| u16::try_from(value).unwrap_or(0);
     let area = ratatui::layout::Rect {
         x: canvas.area.x + number(track.from),
-        y: canvas.area.bottom().saturating_sub(footer.rows()),
+        y: canvas.area.bottom().saturating_sub(footer.row_count()),
         width: number(track.width),
-        height: footer.rows() - u16::from(footer != Footer::Axis),
+        height: footer.row_count() - u16::from(footer != FooterLayout::Axis),
     };
-    canvas.hits.push(Hit { area, what: HitTarget::Strip });
+    canvas.hits.push(ClickableRegion { area, what: HitTarget::Strip });
 }
 
 /// Returns the rows available to a picture. On a tall screen, draws the log below them.
@@ -162,7 +168,7 @@ pub(super) fn draw_log_and_get_bounds(
     log: &[RecentEvent],
 ) -> PictureBounds {
     let height = canvas.height();
-    let bottom = height.saturating_sub(usize::from(Footer::Full.rows()));
+    let bottom = height.saturating_sub(usize::from(FooterLayout::Full.row_count()));
     if height < 33 || screen.projector {
         return PictureBounds { top: 3, bottom };
     }
@@ -170,13 +176,13 @@ pub(super) fn draw_log_and_get_bounds(
         canvas.draw_right_aligned(12, row, &entry.at, Tint::Quiet);
         let text = truncate(&entry.text, canvas.width().saturating_sub(17));
         canvas.draw_text(15, row, &text, Tint::Quiet);
-        canvas.add_target((2, row), (10, 1), &entry.target);
+        canvas.add_selectable_region((2, row), (10, 1), &entry.target);
     }
     PictureBounds { top: 3, bottom: bottom - 5 }
 }
 
 fn draw_tabs(canvas: &mut PictureCanvas<'_>, screen: &Screen, y: usize) {
-    let total_width: usize = screen.tabs.iter().map(|tab| width(&tab.words())).sum();
+    let total_width: usize = screen.tabs.iter().map(|tab| display_width(&tab.words())).sum();
     let gaps = screen.tabs.len().saturating_sub(1);
     // Try a smaller gap before hiding the names.
     let gap = [2, 1].into_iter().find(|gap| 2 + total_width + gaps * gap <= canvas.width());
@@ -190,7 +196,7 @@ fn draw_tabs(canvas: &mut PictureCanvas<'_>, screen: &Screen, y: usize) {
         let number = |value: usize| u16::try_from(value).unwrap_or(0);
         let (left, top) = (canvas.area.x + number(x), canvas.area.y + number(y));
         let area = ratatui::layout::Rect { x: left, y: top, width: number(end - x), height: 1 };
-        canvas.hits.push(Hit { area, what: HitTarget::Tab(tab.view) });
+        canvas.hits.push(ClickableRegion { area, what: HitTarget::Tab(tab.view) });
         x = end + gap.unwrap_or(2);
     }
 }
@@ -203,7 +209,7 @@ pub(super) fn draw_client_summary(
 ) {
     let Some(clients) = cluster.customers else { return };
     let width = canvas.width().saturating_sub(4);
-    canvas.fill((2, y), (width, 1), Tint::Band);
+    canvas.fill_background((2, y), (width, 1), Tint::Band);
     let x = canvas.draw_text(4, y, PictureLabel::Customers.text(canvas.lang), Tint::Quiet);
     let rate = crate::narration::number_format::format_rate(canvas.lang, clients.rate);
     let x = canvas.draw_text(

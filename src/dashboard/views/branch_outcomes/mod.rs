@@ -48,7 +48,7 @@ pub fn branch_comparison_page(
     let rows = availability_rows([old, new], frontier, lang);
     let differences =
         initial_difference::branch_differences(timelines[0].known(), timelines[1].known(), lang);
-    let marks = timelines.map(|timeline| named_marks(timeline, lang));
+    let marks = timelines.map(|timeline| timeline_mark_labels(timeline, lang));
     let common: Vec<(SimTime, String)> =
         marks[0].iter().filter(|mark| marks[1].contains(mark)).cloned().collect();
     let names = branches.map(|(_, name)| name);
@@ -102,7 +102,7 @@ fn availability_rows(
     for key in names {
         let mut take = |side: usize| histories[side].remove(&key).unwrap_or_default();
         let histories = [take(0), take(1)];
-        let starts = startup_differs(&histories, end);
+        let starts = has_startup_difference(&histories, end);
         let row = |history: AvailabilityHistory| {
             let start = history.start.filter(|_| starts);
             WorkloadAvailability {
@@ -132,7 +132,7 @@ fn difference_rank(pair: &[WorkloadAvailability; 2], end: SimTime) -> (Span, Spa
 }
 
 /// Whether a workload started much later, or never, in one of the branches.
-fn startup_differs(histories: &[AvailabilityHistory; 2], end: SimTime) -> bool {
+fn has_startup_difference(histories: &[AvailabilityHistory; 2], end: SimTime) -> bool {
     let durations =
         [&histories[0], &histories[1]].map(|history| history.start.map(|start| start.long(end)));
     let [Some(old), Some(new)] = durations else { return false };
@@ -161,7 +161,7 @@ fn write_outage_row(observation: &Observation, lang: Lang) -> WorkloadAvailabili
 
 /// Returns the time and name of each bookmark in the timeline, and of each scenario step that does not
 /// coincide with a bookmark.
-fn named_marks(timeline: &Timeline, lang: Lang) -> Vec<(SimTime, String)> {
+fn timeline_mark_labels(timeline: &Timeline, lang: Lang) -> Vec<(SimTime, String)> {
     let mut marks: OrderedMap<SimTime, (MarkKind, String)> = OrderedMap::new();
     for mark in timeline.marks() {
         let name = match mark.kind {

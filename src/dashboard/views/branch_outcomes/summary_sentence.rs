@@ -44,9 +44,10 @@ pub(super) fn format_rounded_time(lang: Lang, at: SimTime) -> String {
 pub(super) fn summarize_outcome(comparison: &BranchComparison, lang: Lang) -> OutcomeSummary {
     let [old, new] = &comparison.sides;
     let pairs = old.rows.iter().zip(&new.rows);
-    let workload =
-        pairs.filter_map(|(old, new)| compare_workload(old, new, comparison.known, lang)).next();
-    let losses = compare_losses(comparison, lang);
+    let workload = pairs
+        .filter_map(|(old, new)| summarize_workload_difference(old, new, comparison.known, lang))
+        .next();
+    let losses = describe_loss_difference(comparison, lang);
     match (workload, losses) {
         (Some((summary, time_difference)), losses) => {
             let summary = losses.map_or(summary.clone(), |lost| format!("{summary} {lost}"));
@@ -64,7 +65,7 @@ pub(super) fn summarize_outcome(comparison: &BranchComparison, lang: Lang) -> Ou
 }
 
 /// Compares the lost requests of the two branches, or returns `None` if there are no clients.
-fn compare_losses(comparison: &BranchComparison, lang: Lang) -> Option<String> {
+fn describe_loss_difference(comparison: &BranchComparison, lang: Lang) -> Option<String> {
     let [old, new] = &comparison.sides;
     if old.seconds.is_empty() && new.seconds.is_empty() {
         return None;
@@ -78,7 +79,7 @@ fn compare_losses(comparison: &BranchComparison, lang: Lang) -> Option<String> {
 }
 
 /// Returns `None` if the workload's availability is the same in both branches.
-fn compare_workload(
+fn summarize_workload_difference(
     old: &WorkloadAvailability,
     new: &WorkloadAvailability,
     end: SimTime,

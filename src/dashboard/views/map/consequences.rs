@@ -66,7 +66,7 @@ pub(super) fn append_consequences(
         .iter()
         .filter(|countdown| !countdown.remaining.is_zero())
         .min_by_key(|countdown| countdown.remaining);
-    let wait = wait.map(|countdown| countdown.sentence(lang));
+    let wait = wait.map(|countdown| countdown.describe_expiry(lang));
     if first.is_none() && detail.is_empty() && is_broken {
         first = other(&concerns.configuration);
     }

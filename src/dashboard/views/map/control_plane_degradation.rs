@@ -3,7 +3,7 @@
 use crate::api::Kind;
 use crate::cluster::ActorRole;
 use crate::dashboard::page_model::Target;
-use crate::dashboard::picture::{Degradation, EtcdMemberView};
+use crate::dashboard::picture::{ControlPlaneDegradation, EtcdMemberView};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, Span};
 use crate::observe::{FactId, FactKind, ObjectChange};
@@ -19,12 +19,12 @@ const THROTTLE_WINDOW: Span = Span::secs(5);
 pub(super) fn collect_degradations(
     cx: &ViewContext<'_>,
     members: &[EtcdMemberView],
-) -> Vec<Degradation> {
+) -> Vec<ControlPlaneDegradation> {
     let candidates = [
         detect_unauthorized_component(cx),
         detect_forbidden_component(cx),
         detect_api_servers_down(cx),
-        throttled_api_server(cx),
+        detect_api_throttling(cx),
         detect_slow_disks(cx, members),
     ];
     candidates.into_iter().flatten().collect()
@@ -35,13 +35,15 @@ fn build_degradation(
     target: Target,
     (label, summary, detail): (PictureLabel, W, W),
     args: &[(&str, String)],
-) -> Degradation {
+) -> ControlPlaneDegradation {
     let sentences = (summary.fill(cx.lang, args), detail.text(cx.lang).to_owned());
-    Degradation { target, word: label.fill(cx.lang, args), said: sentences }
+    ControlPlaneDegradation { target, word: label.fill(cx.lang, args), said: sentences }
 }
 
 /// Detects a rejected scheduler or controller manager certificate.
-pub(super) fn detect_unauthorized_component(cx: &ViewContext<'_>) -> Option<Degradation> {
+pub(super) fn detect_unauthorized_component(
+    cx: &ViewContext<'_>,
+) -> Option<ControlPlaneDegradation> {
     let mut calls = cx.seen.tape.calls().rev().map(|call| &call.note);
     let newest = calls.find(|note| note.user.starts_with("system:kube-"))?;
     newest.denial.as_ref().filter(|denial| denial.reason == StatusReason::Unauthorized)?;
@@ -54,7 +56,7 @@ pub(super) fn detect_unauthorized_component(cx: &ViewContext<'_>) -> Option<Degr
 }
 
 /// Detects a system component that was denied access since the last RBAC change.
-fn detect_forbidden_component(cx: &ViewContext<'_>) -> Option<Degradation> {
+fn detect_forbidden_component(cx: &ViewContext<'_>) -> Option<ControlPlaneDegradation> {
     if !cx.run.sim().world().misses_roles() {
         return None;
     }
@@ -84,7 +86,7 @@ fn detect_forbidden_component(cx: &ViewContext<'_>) -> Option<Degradation> {
     ))
 }
 
-fn detect_api_servers_down(cx: &ViewContext<'_>) -> Option<Degradation> {
+fn detect_api_servers_down(cx: &ViewContext<'_>) -> Option<ControlPlaneDegradation> {
     let (sim, directory) = (cx.run.sim(), &cx.seen.directory);
     let total = directory.counts().control_planes;
     let slots = (0..total).map(|number| directory.slot(ActorRole::ApiServer(number)));
@@ -97,7 +99,7 @@ fn detect_api_servers_down(cx: &ViewContext<'_>) -> Option<Degradation> {
 }
 
 /// Detects an API server that is over its concurrency limit.
-fn throttled_api_server(cx: &ViewContext<'_>) -> Option<Degradation> {
+fn detect_api_throttling(cx: &ViewContext<'_>) -> Option<ControlPlaneDegradation> {
     let calls = cx.seen.tape.calls().rev();
     let mut recent = calls.take_while(|call| cx.run.now().since(call.at) <= THROTTLE_WINDOW);
     let rejected = recent.find(|call| {
@@ -113,7 +115,10 @@ fn throttled_api_server(cx: &ViewContext<'_>) -> Option<Degradation> {
     Some(build_degradation(cx, Target::Call(rejected.note.request), messages, &[]))
 }
 
-fn detect_slow_disks(cx: &ViewContext<'_>, members: &[EtcdMemberView]) -> Option<Degradation> {
+fn detect_slow_disks(
+    cx: &ViewContext<'_>,
+    members: &[EtcdMemberView],
+) -> Option<ControlPlaneDegradation> {
     let slow: Vec<&EtcdMemberView> =
         members.iter().filter(|member| member.is_slow && !member.standing.is_down()).collect();
     let messages = (PictureLabel::SlowDisk, W::SlowDisks, W::SlowDisksMore);

@@ -36,7 +36,7 @@ pub(super) fn collect_countdowns(cx: &ViewContext<'_>, cluster: &ClusterPicture)
             continue;
         };
         let waits = [
-            (TimeoutKind::Toleration, next_eviction(cx, object)),
+            (TimeoutKind::Toleration, next_eviction_window(cx, object)),
             (TimeoutKind::Detach, (!is_crowded).then(|| next_forced_detach(cx, object)).flatten()),
         ];
         for (timeout, wait) in waits {
@@ -63,7 +63,7 @@ fn build_countdown(
 }
 
 /// Returns the countdown to the next pod eviction from a node that has `NoExecute` taints.
-fn next_eviction(cx: &ViewContext<'_>, node: &NodeObject) -> Option<TimeoutWindow> {
+fn next_eviction_window(cx: &ViewContext<'_>, node: &NodeObject) -> Option<TimeoutWindow> {
     let taints = no_execute_taints(&node.spec.taints);
     let first = taints.first()?;
     let has_taint = |object: &Option<Object>| matches!(object, Some(Object::Node(node)) if node.spec.taints.contains(first));

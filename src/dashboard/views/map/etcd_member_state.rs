@@ -4,7 +4,7 @@ use crate::cluster::{ActorRole, ElectionGroup};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{EtcdMemberState, EtcdMemberView, WriteOutage};
 use crate::dashboard::view_context::ViewContext;
-use crate::dashboard::views::shared_helpers::is_alive;
+use crate::dashboard::views::shared_helpers::is_process_running;
 use crate::kernel::{ActorState, Slot};
 use crate::raft::{Role as RaftRole, VoterSet};
 use crate::wire::etcd::AlarmType;
@@ -30,7 +30,7 @@ pub(super) fn collect_member_states(cx: &ViewContext<'_>) -> Vec<EtcdMemberView>
 
 /// The live leader with the highest term.
 pub(in crate::dashboard::views) fn current_leader(cx: &ViewContext<'_>) -> Option<Slot> {
-    cx.run.sim().world().leader(ElectionGroup::Etcd, |slot| is_alive(cx, slot))
+    cx.run.sim().world().leader(ElectionGroup::Etcd, |slot| is_process_running(cx, slot))
 }
 
 /// Whether a running member is partitioned from the majority.
@@ -42,7 +42,7 @@ pub(in crate::dashboard::views) fn is_partitioned(cx: &ViewContext<'_>, slot: Sl
         .filter(|other| *other != slot);
     let is_severed =
         |other: &Slot| sim.links().severs(slot, *other) || sim.links().severs(*other, slot);
-    is_alive(cx, slot) && others.filter(is_severed).count() * 2 >= total as usize
+    is_process_running(cx, slot) && others.filter(is_severed).count() * 2 >= total as usize
 }
 
 /// The cluster membership according to the member with the highest applied index.
@@ -76,7 +76,7 @@ pub(in crate::dashboard::views) fn member_role(
 }
 
 /// The reason why the cluster cannot accept writes, if any.
-pub(super) fn write_outage(
+pub(super) fn detect_write_outage(
     cx: &ViewContext<'_>,
     members: &[EtcdMemberView],
 ) -> Option<WriteOutage> {

@@ -56,8 +56,9 @@ fn describe_last_step_fact(cx: &ViewContext<'_>) -> Option<String> {
             found = Some(recent_events::describe_fault(cx, (id, fact), entry));
             break;
         }
-        found =
-            Some(full_sentence(entry, cx.lang).unwrap_or_else(|| format_fact(entry, cx.lang).1));
+        found = Some(
+            format_fact_sentence(entry, cx.lang).unwrap_or_else(|| format_fact(entry, cx.lang).1),
+        );
         if entry.what == "bookmark" {
             break;
         }
@@ -68,7 +69,7 @@ fn describe_last_step_fact(cx: &ViewContext<'_>) -> Option<String> {
 
 /// Formats a recorded event as a full sentence. Applies to events that the log displays as a heading followed
 /// by a note.
-fn full_sentence(fields: &FactFields, lang: Lang) -> Option<String> {
+fn format_fact_sentence(fields: &FactFields, lang: Lang) -> Option<String> {
     let object_name = fields.object.as_ref().map(|(kind, key)| object_name(*kind, key));
     let field = |name: &str| fields.field(name).unwrap_or_default().to_owned();
     let key = match fields.what {

@@ -43,7 +43,7 @@ pub(super) fn workloads_with_replica_counts<'s>(
 }
 
 /// Counts the desired pods that do not exist, excluding system pods.
-pub(super) fn count_missing(cx: &ViewContext<'_>) -> usize {
+pub(super) fn count_missing_pods(cx: &ViewContext<'_>) -> usize {
     let missing: u64 = workloads_with_replica_counts(cx)
         .map(|(_, [actual, desired])| desired.saturating_sub(actual))
         .sum();

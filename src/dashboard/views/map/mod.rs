@@ -49,7 +49,7 @@ use crate::texts::dashboard::views::cluster_map as words;
 pub(super) use etcd_member_state::{current_leader, is_partitioned, member_role};
 pub(super) use tables_without_kubernetes::explanation_page as why_by_hand;
 
-use super::shared_helpers::is_alive;
+use super::shared_helpers::is_process_running;
 use super::{View, cluster_map_list};
 
 pub(super) const VIEW: View = View::new("map", Some('1'), (words::NAME, words::HINT), build_page)
@@ -61,7 +61,9 @@ fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
     if let Some(plan) = &cx.run.plan().by_hand {
         return tables_without_kubernetes::detail_page(cx, plan, target);
     }
-    if let Some(subject) = LayerKind::ALL.into_iter().find(|topic| topic.target() == *target) {
+    if let Some(subject) =
+        LayerKind::ALL.into_iter().find(|topic| topic.selection_target() == *target)
+    {
         return Some(page_for_topic(cx, Some(subject)));
     }
     let Target::Named(name) = target else { return None };
@@ -77,7 +79,7 @@ fn page_for_topic(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> Page {
     let Some(mut cluster) = build_picture(cx, subject) else {
         return tables_without_kubernetes::build_page(cx);
     };
-    super::verdict::add_to_headline(&mut cluster.head, cx);
+    super::verdict::add_verdict_to_headline(&mut cluster.head, cx);
     let title = Text::plain(cluster.head.says.as_str());
     Page { title, blocks: vec![Block::Picture(Picture::Cluster(Box::new(cluster)))] }
 }
@@ -100,7 +102,7 @@ fn build_cluster(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> ClusterPic
     );
     let versions = workload_state::version_labels(&sets);
     let etcd = etcd_member_state::collect_member_states(cx);
-    let outage = etcd_member_state::write_outage(cx, &etcd);
+    let outage = etcd_member_state::detect_write_outage(cx, &etcd);
     let (queue, waiting) = pod_states::unscheduled_pods(cx);
     let mut cluster = ClusterPicture {
         zones: node_states::build_zones(cx, &versions),
@@ -120,10 +122,10 @@ fn build_cluster(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> ClusterPic
     // Skip counting missing pods in a large cluster with pending pods, because the map already shows that
     // some pods are not running.
     if cluster.queue == 0 || !cluster.is_crowded() {
-        cluster.missing = missing_pods::count_missing(cx);
+        cluster.missing = missing_pods::count_missing_pods(cx);
     }
     let overloaded = first_overloaded_workload(&cluster);
-    cluster.scaler = workload_state::relevant_autoscaler(cx, overloaded.as_deref());
+    cluster.scaler = workload_state::find_relevant_autoscaler(cx, overloaded.as_deref());
     // Leases cannot be renewed during a write outage, so a lost Lease is not reported separately.
     if cluster.shut.is_none() {
         cluster.idle = leaderless_components(cx);
@@ -155,7 +157,7 @@ fn leaderless_components(cx: &ViewContext<'_>) -> Vec<ElectedComponent> {
         world.find(Kind::Lease, &key).is_some()
     };
     let has_leader =
-        |group: ElectionGroup| world.leader(group, |slot| is_alive(cx, slot)).is_some();
+        |group: ElectionGroup| world.leader(group, |slot| is_process_running(cx, slot)).is_some();
     let components = [
         (ElectedComponent::Scheduler, ElectionGroup::Scheduler, "kube-scheduler"),
         (ElectedComponent::Controllers, ElectionGroup::Controllers, "kube-controller-manager"),

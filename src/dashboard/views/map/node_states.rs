@@ -42,9 +42,13 @@ pub(super) fn build_zones(cx: &ViewContext<'_>, versions: &VersionLabels) -> Vec
         let capacity = workers.len();
         let indexed = workers.into_iter().enumerate();
         let nodes = indexed.filter_map(|(index, (name, object))| match object {
-            Some(object) => Some(registered_node(cx, (index, object), &shared, versions)),
-            None if booting.contains(name) => Some(booting_node((index, name), shared.grace)),
-            None => unregistered_node(cx, (index, name), &shared, versions),
+            Some(object) => {
+                Some(build_registered_node_view(cx, (index, object), &shared, versions))
+            }
+            None if booting.contains(name) => {
+                Some(build_booting_node_view((index, name), shared.grace))
+            }
+            None => build_unregistered_node_view(cx, (index, name), &shared, versions),
         });
         let target = Some(Target::Named(format!("zone/{name}")));
         ZoneView { target, nodes: nodes.collect(), room: capacity, name: name.into() }
@@ -67,7 +71,7 @@ fn workers_by_zone<'s>(
     let spares = cluster.groups.iter().flat_map(|group| &group.spares);
     for plan in cluster.nodes.iter().chain(spares).filter(registers) {
         let name = plan.name.as_str();
-        zones.entry(zone_of(plan)).or_default().push((name, get_node(name)));
+        zones.entry(planned_node_zone(plan)).or_default().push((name, get_node(name)));
     }
     let runs_control_plane = |host: &&ClusterMachine| {
         host.slots.iter().filter_map(|slot| directory.role(*slot)).any(is_control_plane)
@@ -97,7 +101,7 @@ fn workers_by_zone<'s>(
     zones
 }
 
-fn zone_of(plan: &NodePlan) -> &str {
+fn planned_node_zone(plan: &NodePlan) -> &str {
     if let Some(spec) = &plan.known {
         let labels = spec.known.as_ref().map_or(&spec.labels, |node| &node.metadata.labels);
         let zone = if spec.tells_zone { spec.zone.as_str() } else { "" };
@@ -145,7 +149,7 @@ pub(super) fn count_pending_as_lost(
 }
 
 /// A running machine whose Node object does not exist yet or was deleted.
-fn unregistered_node(
+fn build_unregistered_node_view(
     cx: &ViewContext<'_>,
     (index, name): (usize, &str),
     shared: &NodeScanContext,
@@ -161,7 +165,7 @@ fn unregistered_node(
     if fault.is_some_and(|fault| !was_registered || fault == MachineFault::Dead) {
         return None;
     }
-    let mut node = booting_node((index, name), shared.grace);
+    let mut node = build_booting_node_view((index, name), shared.grace);
     if was_registered {
         (node.belief, node.fault) = (ReportedStatus::Deleted, fault);
         node.answers = shared.answers.get(name).copied().unwrap_or_default();
@@ -173,7 +177,7 @@ fn unregistered_node(
 }
 
 /// A machine that was powered on or requested from the cloud and has not registered yet.
-fn booting_node((index, name): (usize, &str), grace: Span) -> NodeView {
+fn build_booting_node_view((index, name): (usize, &str), grace: Span) -> NodeView {
     NodeView {
         target: Target::Object(Kind::Node, ObjectKey::new("", name)),
         name: name.into(),
@@ -192,7 +196,7 @@ fn booting_node((index, name): (usize, &str), grace: Span) -> NodeView {
     }
 }
 
-fn registered_node(
+fn build_registered_node_view(
     cx: &ViewContext<'_>,
     (index, object): (usize, &NodeText),
     shared: &NodeScanContext,

@@ -62,7 +62,7 @@ pub(super) fn pods_on_node(
     // Sort the newest pod last, so existing pods keep their positions.
     pods.sort_by_key(|(pod, _)| (pod.metadata.creation_timestamp, pod.metadata.name.clone()));
     let to_tile = |(object, display): (&PodText, PodDisplayState)| {
-        let mut tile = build_pod(cx, object, display, versions);
+        let mut tile = build_pod_view(cx, object, display, versions);
         tile.lags = running.iter().any(|(pod, activity)| {
             *activity == PodActivity::Lags && pod.metadata.uid == object.metadata.uid
         });
@@ -115,7 +115,7 @@ fn display_state(object: &PodText, activity: PodActivity) -> Option<PodDisplaySt
     })
 }
 
-fn build_pod(
+fn build_pod_view(
     cx: &ViewContext<'_>,
     object: &PodText,
     display: PodDisplayState,

@@ -21,11 +21,11 @@ const LOSS_STREAK_GAP: Span = Span::secs(10);
 
 /// The latest events that changed the map, oldest first.
 pub(in crate::dashboard::views) fn recent_entries(cx: &ViewContext<'_>) -> Vec<RecentEvent> {
-    latest_entries(cx, ENTRIES_MAX)
+    latest_event_entries(cx, ENTRIES_MAX)
 }
 
 /// Like `entries`, but returns at most `max` entries.
-pub(in crate::dashboard::views) fn latest_entries(
+pub(in crate::dashboard::views) fn latest_event_entries(
     cx: &ViewContext<'_>,
     max: usize,
 ) -> Vec<RecentEvent> {

@@ -1,12 +1,12 @@
 //! Tables of each machine's containers and addresses, for scenarios without Kubernetes.
 
 use crate::api::{Kind, ObjectKey};
-use crate::dashboard::flow_diagram_model::{Diagram, FlowStage, StageOutcome};
+use crate::dashboard::flow_diagram_model::{FlowDiagram, FlowStage, StageOutcome};
 use crate::dashboard::page_model::{
     Block, ChainLink, Page, PageRow, Role, SizeTier, Table, Target, Text,
 };
 use crate::dashboard::view_context::ViewContext;
-use crate::dashboard::views::shared_helpers::{column, fact_summary, status_line};
+use crate::dashboard::views::shared_helpers::{fact_summary, status_line, text_column};
 use crate::hosts::{AddressTableRow, ManualDeployment};
 use crate::lab::{HostContainers, host_containers};
 use crate::narration::number_format;
@@ -51,9 +51,9 @@ pub(super) fn build_page(cx: &ViewContext<'_>) -> Page {
     let machines = cx.run.plan().cluster.nodes.iter();
     let table = Table {
         columns: vec![
-            column(text(ManualHostsText::Machine), SizeTier::Small, 8, 0),
-            column(text(ManualHostsText::Runs), SizeTier::Small, 10, 0),
-            column(text(ManualHostsText::Down), SizeTier::Small, 20, 1),
+            text_column(text(ManualHostsText::Machine), SizeTier::Small, 8, 0),
+            text_column(text(ManualHostsText::Runs), SizeTier::Small, 10, 0),
+            text_column(text(ManualHostsText::Down), SizeTier::Small, 20, 1),
         ],
         rows: machines.map(|machine| machine_row(cx, &machine.name)).collect(),
         empty: String::new(),
@@ -116,13 +116,13 @@ fn machine_page(cx: &ViewContext<'_>, plan: &ManualDeployment, machine: &str) ->
         PageRow { cells, ..PageRow::default() }
     });
     let columns = vec![
-        column(text(ManualHostsText::Container), SizeTier::Small, 16, 1),
-        column(text(ManualHostsText::State), SizeTier::Small, 12, 0),
-        column(text(ManualHostsText::Image), SizeTier::Small, 16, 1),
+        text_column(text(ManualHostsText::Container), SizeTier::Small, 16, 1),
+        text_column(text(ManualHostsText::State), SizeTier::Small, 12, 0),
+        text_column(text(ManualHostsText::Image), SizeTier::Small, 16, 1),
     ];
     let containers = Table { columns, rows: rows.collect(), empty: String::new() };
     let lines = address_table(cx, machine);
-    let lookup = lookup_diagram(cx, machine, &host, &lines);
+    let lookup = address_lookup_diagram(cx, machine, &host, &lines);
     let mut blocks = vec![Block::Diagram(lookup), Block::Table(containers)];
     if !lines.is_empty() {
         blocks.push(Block::Heading(Text::new(Role::Title, text(ManualHostsText::Sheet))));
@@ -136,9 +136,9 @@ fn machine_page(cx: &ViewContext<'_>, plan: &ManualDeployment, machine: &str) ->
 fn address_block(cx: &ViewContext<'_>, lines: &[AddressTableRow]) -> Block {
     let text = |key: ManualHostsText| key.text(cx.lang);
     let columns = vec![
-        column(text(ManualHostsText::Service), SizeTier::Small, 12, 0),
-        column(text(ManualHostsText::Address), SizeTier::Small, 14, 0),
-        column(text(ManualHostsText::Leads), SizeTier::Small, 20, 1),
+        text_column(text(ManualHostsText::Service), SizeTier::Small, 12, 0),
+        text_column(text(ManualHostsText::Address), SizeTier::Small, 14, 0),
+        text_column(text(ManualHostsText::Leads), SizeTier::Small, 20, 1),
     ];
     let rows = lines.iter().map(|line| {
         let destination = match line.is_there {
@@ -156,17 +156,17 @@ fn address_block(cx: &ViewContext<'_>, lines: &[AddressTableRow]) -> Block {
 }
 
 /// Illustrates an address lookup, using the first stale table entry or else the first entry.
-fn lookup_diagram(
+fn address_lookup_diagram(
     cx: &ViewContext<'_>,
     machine: &str,
     host: &HostContainers,
     lines: &[AddressTableRow],
-) -> Diagram {
+) -> FlowDiagram {
     let lang = cx.lang;
     let target = Some(Target::Object(Kind::Node, ObjectKey::new("", machine)));
     let line = lines.iter().find(|line| !line.is_there).or(lines.first());
     let Some(line) = line.filter(|_| !host.is_off) else {
-        return Diagram {
+        return FlowDiagram {
             target,
             says: status_headline(cx, (machine, None), host),
             stations: Vec::new(),
@@ -198,7 +198,7 @@ fn lookup_diagram(
         true => status_headline(cx, (machine, None), host),
         false => status_line(cx, role, &summary.fill(lang, &service)),
     };
-    Diagram { target, says: summary, stations }
+    FlowDiagram { target, says: summary, stations }
 }
 
 /// Describes the state of a machine or one of its containers, and who can fix it.

@@ -3,7 +3,7 @@
 use crate::api::{Kind, ObjectKey, Str};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
-    AdministratorView, ClusterPicture, Headline, MachineFault, MachineKnowledge, NodeView,
+    AdministratorView, ClusterPicture, Headline, LastKnownMachineState, MachineFault, NodeView,
     PodDisplayState, PodView, ReportedStatus, ZoneView,
 };
 use crate::dashboard::view_context::ViewContext;
@@ -159,18 +159,18 @@ fn last_known_state(
     node: &NodeView,
     watch: &AdminActivity,
     stale: usize,
-) -> MachineKnowledge {
+) -> LastKnownMachineState {
     let lang = cx.lang;
     let record = watch.machines.iter().find(|record| record.machine == node.name);
     let text = W::Stale.fill(lang, &[("count", stale.to_string())]);
     let stale = if stale > 0 && node.fault.is_none() { text } else { String::new() };
     let Some((record, at)) = record.and_then(|record| Some((record, record.looked?))) else {
         let brief = ["?".to_owned(), String::new()];
-        return MachineKnowledge {
+        return LastKnownMachineState {
             saw: W::Never.text(lang).to_owned(),
             brief,
             stale,
-            ..MachineKnowledge::default()
+            ..LastKnownMachineState::default()
         };
     };
     let actual = host_containers(cx.run, &node.name);
@@ -185,7 +185,7 @@ fn last_known_state(
     let status =
         if record.silent { "✖".to_owned() } else { format!("{}/{}", record.up, record.of) };
     let brief = [status, ObjectViewText::Ago.fill(lang, &[("age", span.as_str())])];
-    MachineKnowledge {
+    LastKnownMachineState {
         saw: observed,
         is_wrong,
         ago: W::Ago.fill(lang, &[("span", span)]),

@@ -82,7 +82,7 @@ pub(super) fn first_rollout(
 }
 
 /// Returns the autoscaler of the overloaded workload. Falls back to an autoscaler that is currently scaling.
-pub(super) fn relevant_autoscaler(
+pub(super) fn find_relevant_autoscaler(
     cx: &ViewContext<'_>,
     overloaded: Option<&str>,
 ) -> Option<AutoscalerView> {

@@ -65,7 +65,7 @@ impl Plugin for MutatingAdmissionWebhook {
         true
     }
 
-    fn remarks(&self, call: &Attributes<'_>, _object: Option<&Object>) -> Vec<String> {
+    fn observer_remarks(&self, call: &Attributes<'_>, _object: Option<&Object>) -> Vec<String> {
         describe_calls(call, &call.context.registrations.mutating_webhooks)
     }
 }
@@ -76,13 +76,13 @@ fn apply_mutating_webhook(
     webhook: &RegisteredWebhook,
     object: Option<&mut Object>,
 ) -> Result<(), AdmissionStop> {
-    let Some(result) = find_result(call, webhook) else {
+    let Some(result) = find_webhook_call(call, webhook) else {
         return Err(AdmissionStop::NeedsWebhooks(vec![prepare_call(call, webhook)]));
     };
-    if !check_responded(webhook, result)? {
+    if !has_webhook_responded(webhook, result)? {
         return Ok(());
     }
-    match (webhook.response(call, object.as_deref())?, object) {
+    match (webhook.simulate_response(call, object.as_deref())?, object) {
         (WebhookResponse::Allowed, _) | (WebhookResponse::Patched(_), None) => {}
         (WebhookResponse::Denied(reason), _) => return Err(denial_error(webhook, reason)),
         (WebhookResponse::Patched(patch), Some(object)) => {
@@ -114,16 +114,16 @@ impl Plugin for ValidatingAdmissionWebhook {
                 matching.push(webhook);
             }
         }
-        let pending = matching.iter().filter(|webhook| find_result(call, webhook).is_none());
+        let pending = matching.iter().filter(|webhook| find_webhook_call(call, webhook).is_none());
         let pending: Vec<WebhookCall> =
             pending.map(|webhook| prepare_call(call, webhook)).collect();
         if !pending.is_empty() {
             return Err(AdmissionStop::NeedsWebhooks(pending));
         }
         for webhook in matching {
-            let Some(result) = find_result(call, webhook) else { continue };
-            if check_responded(webhook, result)?
-                && let WebhookResponse::Denied(reason) = webhook.response(call, object)?
+            let Some(result) = find_webhook_call(call, webhook) else { continue };
+            if has_webhook_responded(webhook, result)?
+                && let WebhookResponse::Denied(reason) = webhook.simulate_response(call, object)?
             {
                 return Err(denial_error(webhook, reason));
             }
@@ -131,7 +131,7 @@ impl Plugin for ValidatingAdmissionWebhook {
         Ok(())
     }
 
-    fn remarks(&self, call: &Attributes<'_>, _object: Option<&Object>) -> Vec<String> {
+    fn observer_remarks(&self, call: &Attributes<'_>, _object: Option<&Object>) -> Vec<String> {
         describe_calls(call, &call.context.registrations.validating_webhooks)
     }
 }
@@ -144,7 +144,10 @@ impl WebhookCall {
 }
 
 /// The result of this write's call to `webhook`, if it has been called.
-fn find_result<'a>(call: &Attributes<'a>, webhook: &RegisteredWebhook) -> Option<&'a WebhookCall> {
+fn find_webhook_call<'a>(
+    call: &Attributes<'a>,
+    webhook: &RegisteredWebhook,
+) -> Option<&'a WebhookCall> {
     let mut calls = call.context.side_effects.webhook_calls.iter();
     calls.find(|result| {
         result.webhook == webhook.id && result.is_reinvocation == call.is_reinvocation
@@ -170,7 +173,7 @@ fn prepare_call(call: &Attributes<'_>, webhook: &RegisteredWebhook) -> WebhookCa
 /// Returns whether the webhook responded.
 ///
 /// Errors: `InternalError` if the call failed and the failure policy is not `Ignore`.
-fn check_responded(
+fn has_webhook_responded(
     webhook: &RegisteredWebhook,
     result: &WebhookCall,
 ) -> Result<bool, AdmissionStop> {
@@ -210,7 +213,7 @@ mod tests {
 
     use crate::api::Kind;
 
-    use super::super::registrations::Registrations;
+    use super::super::registrations::AdmissionRegistrations;
     use super::super::tests::with_create_attributes;
     use super::super::{AdmissionContext, AdmissionSideEffects};
     use super::*;
@@ -224,7 +227,7 @@ mod tests {
                 "rules": [{"operations": ["*"], "apiGroups": ["*"], "apiVersions": ["*"], "resources": ["*"]}]}]});
             let kind = Kind::ValidatingWebhookConfiguration;
             let configuration = Object::from_json(kind, configuration).expect("a configuration");
-            let registrations = Registrations::from_objects(&[configuration]);
+            let registrations = AdmissionRegistrations::from_objects(&[configuration]);
             let mut side_effects = AdmissionSideEffects::default();
             for _ in 0..2 {
                 let verdict = with_create_attributes(Kind::Pod, |call| {

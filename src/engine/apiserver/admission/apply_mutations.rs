@@ -35,7 +35,7 @@ const LIST_MAP_KEYS: &[(&str, &[&str])] = &[
 pub(super) fn apply_configuration(object: &Object, desired: &Value) -> Result<Object, String> {
     let mut json = object.to_json();
     merge_json(&mut json, desired, "");
-    parse_mutated(object, json)
+    parse_mutated_object(object, json)
 }
 
 #[derive(Debug)]
@@ -65,7 +65,7 @@ pub(super) fn apply_json_patch(object: &Object, patch: &Value) -> Result<Object,
         // A path whose parent is missing makes the patch invalid. It is not a failed test.
         let is_test = matches!(operation, PatchOperation::Test(_))
             && (json.pointer(&path).is_some() || has_object_parent(&json, &path));
-        let operation = add_if_missing(&json, operation);
+        let operation = convert_missing_replace_to_add(&json, operation);
         let replaces = matches!(operation, PatchOperation::Replace(_));
         json_patch::patch(&mut json, &[operation]).map_err(|error| {
             let message = if replaces {
@@ -77,11 +77,11 @@ pub(super) fn apply_json_patch(object: &Object, patch: &Value) -> Result<Object,
             failed(is_test, format!("JSON Patch: {message}"))
         })?;
     }
-    parse_mutated(object, json).map_err(|error| failed(false, error))
+    parse_mutated_object(object, json).map_err(|error| failed(false, error))
 }
 
 /// Converts a `replace` of a missing field to an `add`, as the Go library does.
-fn add_if_missing(json: &Value, operation: PatchOperation) -> PatchOperation {
+fn convert_missing_replace_to_add(json: &Value, operation: PatchOperation) -> PatchOperation {
     let PatchOperation::Replace(replace) = operation else { return operation };
     let path = replace.path.to_string();
     if json.pointer(&path).is_none() && has_object_parent(json, &path) {
@@ -96,7 +96,7 @@ fn has_object_parent(json: &Value, path: &str) -> bool {
     parent.is_some_and(Value::is_object)
 }
 
-fn parse_mutated(before: &Object, json: Value) -> Result<Object, String> {
+fn parse_mutated_object(before: &Object, json: Value) -> Result<Object, String> {
     if json == before.to_json() {
         return Ok(before.clone());
     }

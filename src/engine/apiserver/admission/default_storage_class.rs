@@ -22,7 +22,7 @@ impl Plugin for DefaultStorageClass {
         object: Option<&mut Object>,
     ) -> Result<(), AdmissionStop> {
         if let Some(Object::PersistentVolumeClaim(claim)) = object
-            && call.creates_object()
+            && call.is_object_creation()
             && !claim.names_class()
             && let Some(class) = default_class(call.list_cached::<StorageClass>())
         {

@@ -23,7 +23,7 @@ impl Plugin for LimitRanger {
         object: Option<&mut Object>,
     ) -> Result<(), AdmissionStop> {
         if let Some(Object::Pod(pod)) = object
-            && call.creates_object()
+            && call.is_object_creation()
         {
             call.list_in_namespace::<LimitRange>().for_each(|range| range.complete_pod(pod));
         }

@@ -44,7 +44,7 @@ use super::watchcache::KindCache;
 
 pub(super) use admission_webhooks::WebhookCall;
 pub(super) use default_toleration_seconds::Tolerations;
-pub(super) use registrations::{KINDS as REGISTRATIONS, Registrations};
+pub(super) use registrations::{AdmissionRegistrations, KINDS as REGISTRATIONS};
 
 /// The admission operation. Posting a subresource (`binding`, `eviction`) is also a create.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -91,7 +91,7 @@ pub(super) struct AdmissionContext<'a> {
     /// Whether to report to observers which fields each plugin set.
     pub(super) lists_changes: bool,
     /// The registered webhooks and policies.
-    pub(super) registrations: &'a Registrations,
+    pub(super) registrations: &'a AdmissionRegistrations,
     pub(super) disabled: &'a PluginNames,
     /// The authorization state, for CEL expressions that use `authorizer`.
     pub(super) authorizer: Option<AuthzContext<'a>>,
@@ -160,7 +160,7 @@ trait Plugin: Sync {
     }
 
     /// Extra information for observers. It does not affect the result.
-    fn remarks(&self, _call: &Attributes<'_>, _object: Option<&Object>) -> Vec<String> {
+    fn observer_remarks(&self, _call: &Attributes<'_>, _object: Option<&Object>) -> Vec<String> {
         Vec::new()
     }
 
@@ -230,14 +230,14 @@ pub(super) fn admit(
 ) -> Result<(), AdmissionStop> {
     let reinvocations = reinvocation::ReinvocationTracker::default();
     let call = &Attributes { reinvocations: Some(&reinvocations), ..*call };
-    if admit_once(call, object.as_deref_mut(), trace)? {
-        admit_once(&Attributes { is_reinvocation: true, ..*call }, object, trace)?;
+    if run_mutating_pass(call, object.as_deref_mut(), trace)? {
+        run_mutating_pass(&Attributes { is_reinvocation: true, ..*call }, object, trace)?;
     }
     Ok(())
 }
 
 /// Runs each plugin once. Returns whether a webhook or policy changed the object.
-fn admit_once(
+fn run_mutating_pass(
     call: &Attributes<'_>,
     mut object: Option<&mut Object>,
     trace: &mut PluginTrace,
@@ -252,7 +252,8 @@ fn admit_once(
         let change = before.as_ref().zip(current).filter(|(before, current)| !current.same(before));
         is_changed |= is_dynamic && change.is_some();
         if let Some(trace) = trace.as_mut().filter(|_| lists_changes) {
-            let remarks = if is_dynamic { plugin.remarks(call, current) } else { Vec::new() };
+            let remarks =
+                if is_dynamic { plugin.observer_remarks(call, current) } else { Vec::new() };
             let changes =
                 change.map(|(before, current)| apply_mutations::changed_fields(before, current));
             trace.extend(record_plugin_actions(
@@ -278,7 +279,8 @@ pub(super) fn validate(
         let verdict = plugin.validate(call, object);
         if let Some(trace) = trace {
             let is_dynamic = plugin.is_dynamic_mutator();
-            let remarks = if is_dynamic { Vec::new() } else { plugin.remarks(call, object) };
+            let remarks =
+                if is_dynamic { Vec::new() } else { plugin.observer_remarks(call, object) };
             let note = record_plugin_actions(name, &verdict, (Vec::new(), remarks));
             trace.extend(note.map(|note| AdmissionPluginResult {
                 notices: plugin.notices(call, object),
@@ -321,7 +323,7 @@ impl Operation {
 
 impl Attributes<'_> {
     /// Whether the request creates an object, as opposed to a subresource.
-    fn creates_object(&self) -> bool {
+    fn is_object_creation(&self) -> bool {
         self.operation == Operation::Create && self.subresource.is_empty()
     }
 
@@ -340,7 +342,7 @@ impl Attributes<'_> {
         if let Some((tracker, object)) =
             self.reinvocations.zip(object).filter(|_| !self.is_reinvocation)
         {
-            tracker.record(name, object);
+            tracker.record_invocation(name, object);
         }
     }
 
@@ -404,7 +406,7 @@ impl Attributes<'_> {
 
     /// Whether this request has already written the given object, which admission required to be updated
     /// first.
-    pub(super) fn is_written(&self, kind: Kind, name: &Str) -> bool {
+    pub(super) fn has_completed_write(&self, kind: Kind, name: &Str) -> bool {
         let mut writes = self.context.side_effects.writes.iter();
         writes.any(|(written_kind, key)| *written_kind == kind && key.name == *name)
     }
@@ -444,7 +446,7 @@ mod tests {
         let tolerations = Tolerations::new(&super::super::config::Config::default());
         let caches: Vec<KindCache> = Kind::ALL.into_iter().map(KindCache::new).collect();
         let (side_effects, registrations) =
-            (AdmissionSideEffects::default(), Registrations::default());
+            (AdmissionSideEffects::default(), AdmissionRegistrations::default());
         test(Attributes {
             operation: Operation::Create,
             subresource: "",

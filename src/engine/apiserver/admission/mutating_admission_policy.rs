@@ -74,7 +74,8 @@ fn apply_policy(
     };
     for params in &params {
         let input = AdmissionCelInput::new(call, Some(object))?;
-        match policy.matches_conditions(&input.bind(params, &policy.variables)) {
+        match policy.matches_conditions(&input.bind_params_and_variables(params, &policy.variables))
+        {
             Ok(true) => {}
             Ok(false) => continue,
             Err(error) => {
@@ -88,7 +89,7 @@ fn apply_policy(
             if !expression.lacks().is_empty() {
                 continue;
             }
-            let activation = input.bind(params, &policy.variables);
+            let activation = input.bind_params_and_variables(params, &policy.variables);
             let evaluated = CelCostBudget::new().evaluate(expression, &activation);
             let next =
                 evaluated.and_then(|value| apply_mutation(object, mutation, &value.to_json()));

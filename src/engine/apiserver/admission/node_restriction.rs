@@ -49,16 +49,16 @@ impl Plugin for NodeRestriction {
         };
         let (name, object) = (&call.key.name, object.as_deref());
         let reason = match call.old.or(object) {
-            Some(Object::Pod(pod)) if call.creates_object() => {
-                check_mirror_pod(node, pod, identity.is_kubelet)
+            Some(Object::Pod(pod)) if call.is_object_creation() => {
+                mirror_pod_denial_reason(node, pod, identity.is_kubelet)
             }
-            Some(Object::Pod(pod)) => check_pod_write(node, call, pod),
+            Some(Object::Pod(pod)) => pod_write_denial_reason(node, call, pod),
             Some(Object::Node(_)) if name != node => {
                 Some(format!("node \"{node}\" is not allowed to modify node \"{name}\""))
             }
             Some(Object::Node(_)) if !identity.is_kubelet => {
                 let old = call.old.and_then(Node::of).map(AsRef::as_ref);
-                object.and_then(Node::of).and_then(|new| check_node_write(node, old, new))
+                object.and_then(Node::of).and_then(|new| node_write_denial_reason(node, old, new))
             }
             Some(_) if call.kind == Kind::Lease && name != node => Some(
                 "can only access node lease with the same name as the requesting node".to_owned(),
@@ -70,7 +70,7 @@ impl Plugin for NodeRestriction {
 }
 
 /// Returns the reason to deny a pod creation. A node may create only mirror pods.
-fn check_mirror_pod(node: &str, pod: &Pod, is_kubelet: bool) -> Option<String> {
+fn mirror_pod_denial_reason(node: &str, pod: &Pod, is_kubelet: bool) -> Option<String> {
     let only =
         |condition: &str| Some(format!("node \"{node}\" can only create pods with {condition}"));
     if pod.metadata.annotations.get(MIRROR_ANNOTATION).is_none() {
@@ -96,7 +96,7 @@ fn check_mirror_pod(node: &str, pod: &Pod, is_kubelet: bool) -> Option<String> {
 }
 
 /// Returns the reason to deny a node's operation on an existing pod.
-fn check_pod_write(node: &str, call: &Attributes<'_>, pod: &Pod) -> Option<String> {
+fn pod_write_denial_reason(node: &str, call: &Attributes<'_>, pod: &Pod) -> Option<String> {
     let action = match (call.subresource, call.operation) {
         ("status", _) => "update pod status for pods",
         ("eviction", _) => "evict pods",
@@ -121,7 +121,7 @@ fn check_pod_write(node: &str, call: &Attributes<'_>, pod: &Pod) -> Option<Strin
 
 /// Returns the reason to deny a write to the kubelet's Node. Changing taints or labels could attract pods and
 /// expose their Secrets.
-fn check_node_write(node: &str, old: Option<&Node>, new: &Node) -> Option<String> {
+fn node_write_denial_reason(node: &str, old: Option<&Node>, new: &Node) -> Option<String> {
     let empty = Labels::default();
     let labels = changed_restricted_labels(
         old.map_or(&empty, |old| &old.metadata.labels),

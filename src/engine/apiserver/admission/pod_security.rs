@@ -72,7 +72,7 @@ impl Plugin for PodSecurity {
         Err(forbidden(Kind::Pod, &object.meta().name, &reason).into())
     }
 
-    fn remarks(&self, call: &Attributes<'_>, object: Option<&Object>) -> Vec<String> {
+    fn observer_remarks(&self, call: &Attributes<'_>, object: Option<&Object>) -> Vec<String> {
         let text = |(AdmissionNotice::Warning(text) | AdmissionNotice::Audit(_, text)): AdmissionNotice| text.to_string();
         let mut remarks: Vec<String> = self.notices(call, object).into_iter().map(text).collect();
         remarks.dedup();
@@ -128,7 +128,7 @@ impl Plugin for PodSecurity {
 fn needs_evaluation(call: &Attributes<'_>, pod: &Pod) -> bool {
     let before = call.old.and_then(Pod::of).filter(|_| call.operation == Operation::Update);
     !IGNORED_SUBRESOURCES.contains(&call.subresource)
-        && before.is_none_or(|before| pod_security::changes_images(pod, before))
+        && before.is_none_or(|before| pod_security::has_image_changes(pod, before))
 }
 
 /// Reads the Pod Security policy from a namespace's labels.
@@ -148,7 +148,7 @@ fn namespace_policy(
 /// Returns the pod or pod template at `pointer`, if there is one.
 fn extract_pod(object: &Object, pointer: &str) -> Option<Value> {
     let mut pod = object.to_json().pointer_mut(pointer)?.take();
-    pod_security::default_volume_sources(&mut pod);
+    pod_security::apply_volume_source_defaults(&mut pod);
     Some(pod)
 }
 

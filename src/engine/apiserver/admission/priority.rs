@@ -34,7 +34,7 @@ impl Plugin for Priority {
         object: Option<&mut Object>,
     ) -> Result<(), AdmissionStop> {
         match object {
-            Some(Object::Pod(pod)) if call.creates_object() => resolve_priority(call, pod),
+            Some(Object::Pod(pod)) if call.is_object_creation() => resolve_priority(call, pod),
             Some(_) | None => Ok(()),
         }
     }

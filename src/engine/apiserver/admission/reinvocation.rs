@@ -17,7 +17,7 @@ type MutatorName<'a> = (&'a str, &'a str);
 pub(in super::super) struct ReinvocationTracker(Cell<Vec<((Str, Str), Object)>>);
 
 impl ReinvocationTracker {
-    pub(super) fn record(&self, (first, second): MutatorName<'_>, object: &Object) {
+    pub(super) fn record_invocation(&self, (first, second): MutatorName<'_>, object: &Object) {
         let mut entries = self.0.take();
         entries.push(((first.into(), second.into()), object.clone()));
         self.0.set(entries);

@@ -40,7 +40,7 @@ impl Plugin for ResourceQuotaPlugin {
         }
         let mut first = None;
         for quota in call.list_in_namespace::<ResourceQuota>() {
-            if call.is_written(Kind::ResourceQuota, &quota.metadata.name) {
+            if call.has_completed_write(Kind::ResourceQuota, &quota.metadata.name) {
                 continue;
             }
             let charged = quota

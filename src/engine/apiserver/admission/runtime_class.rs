@@ -30,7 +30,7 @@ impl Plugin for RuntimeClass {
         call: &Attributes<'_>,
         object: Option<&mut Object>,
     ) -> Result<(), AdmissionStop> {
-        let Some(Object::Pod(pod)) = object.filter(|_| call.creates_object()) else {
+        let Some(Object::Pod(pod)) = object.filter(|_| call.is_object_creation()) else {
             return Ok(());
         };
         let Some(class) = find_class(call, pod)? else { return Ok(()) };
@@ -39,7 +39,7 @@ impl Plugin for RuntimeClass {
         let tolerations: Vec<Toleration> = field_or_default(&class, "/scheduling/tolerations");
         if !overhead.is_empty() && pod.spec.overhead != overhead {
             if !pod.spec.overhead.is_empty() {
-                return Err(forbid_pod(pod, OVERHEAD_MISMATCH));
+                return Err(pod_forbidden_error(pod, OVERHEAD_MISMATCH));
             }
             Arc::make_mut(pod).spec.overhead = overhead;
         }
@@ -51,7 +51,7 @@ impl Plugin for RuntimeClass {
                         "conflict: runtimeClass.scheduling.nodeSelector[{key}] = {value}; \
                          pod.spec.nodeSelector[{key}] = {existing}"
                     );
-                    return Err(forbid_pod(pod, &reason));
+                    return Err(pod_forbidden_error(pod, &reason));
                 }
                 None => {
                     let merged = pod.spec.node_selector.with(key, value);
@@ -72,7 +72,7 @@ impl Plugin for RuntimeClass {
         call: &Attributes<'_>,
         object: Option<&Object>,
     ) -> Result<(), AdmissionStop> {
-        let Some(Object::Pod(pod)) = object.filter(|_| call.creates_object()) else {
+        let Some(Object::Pod(pod)) = object.filter(|_| call.is_object_creation()) else {
             return Ok(());
         };
         let class = find_class(call, pod)?;
@@ -81,7 +81,10 @@ impl Plugin for RuntimeClass {
         if pod.spec.overhead == overhead {
             return Ok(());
         }
-        Err(forbid_pod(pod, if overhead.is_empty() { NO_OVERHEAD } else { OVERHEAD_MISMATCH }))
+        Err(pod_forbidden_error(
+            pod,
+            if overhead.is_empty() { NO_OVERHEAD } else { OVERHEAD_MISMATCH },
+        ))
     }
 }
 
@@ -90,7 +93,8 @@ fn find_class(call: &Attributes<'_>, pod: &Pod) -> Result<Option<Object>, Admiss
     let name = pod.spec.rest.get("runtimeClassName").and_then(|name| name.as_str());
     let Some(name) = name.filter(|name| !name.is_empty()) else { return Ok(None) };
     let class = call.find_object(Kind::RuntimeClass, ObjectKey::new("", name))?;
-    let missing = || forbid_pod(pod, &format!("pod rejected: RuntimeClass {name:?} not found"));
+    let missing =
+        || pod_forbidden_error(pod, &format!("pod rejected: RuntimeClass {name:?} not found"));
     class.ok_or_else(missing).map(Some)
 }
 
@@ -100,6 +104,6 @@ fn field_or_default<T: DeserializeOwned + Default>(class: &Object, pointer: &str
     found.and_then(|json| T::deserialize(json).ok()).unwrap_or_default()
 }
 
-fn forbid_pod(pod: &Pod, reason: &str) -> AdmissionStop {
+fn pod_forbidden_error(pod: &Pod, reason: &str) -> AdmissionStop {
     forbidden(Kind::Pod, &pod.metadata.name, reason).into()
 }

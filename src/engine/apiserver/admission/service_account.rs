@@ -32,14 +32,16 @@ impl Plugin for ServiceAccountPlugin {
             Some(Object::Pod(pod)) if pod.metadata.annotations.get(MIRROR_ANNOTATION).is_some() => {
                 Ok(())
             }
-            Some(Object::Pod(pod)) if call.creates_object() => resolve_account(call, pod),
+            Some(Object::Pod(pod)) if call.is_object_creation() => {
+                resolve_service_account(call, pod)
+            }
             Some(_) | None => Ok(()),
         }
     }
 }
 
 /// Sets the `default` service account if the pod specifies none.
-fn resolve_account(call: &Attributes<'_>, pod: &mut Arc<Pod>) -> Result<(), AdmissionStop> {
+fn resolve_service_account(call: &Attributes<'_>, pod: &mut Arc<Pod>) -> Result<(), AdmissionStop> {
     // Source: pkg/apis/core/v1/conversion.go `Convert_v1_PodSpec_To_core_PodSpec`.
     let deprecated =
         pod.spec.rest.get("serviceAccount").and_then(|value| value.as_str()).map(Str::from);

@@ -22,7 +22,7 @@ impl Plugin for StorageObjectInUseProtection {
         call: &Attributes<'_>,
         object: Option<&mut Object>,
     ) -> Result<(), AdmissionStop> {
-        if let Some(object) = object.filter(|_| call.creates_object()) {
+        if let Some(object) = object.filter(|_| call.is_object_creation()) {
             if object.kind() == Kind::PersistentVolumeClaim {
                 object.meta_mut().set_finalizer(&FINALIZER_PVC_PROTECTION, true);
             } else if object.kind() == Kind::PersistentVolume {

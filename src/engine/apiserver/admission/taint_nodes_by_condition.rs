@@ -23,7 +23,7 @@ impl Plugin for TaintNodesByCondition {
         object: Option<&mut Object>,
     ) -> Result<(), AdmissionStop> {
         if let Some(Object::Node(node)) = object
-            && call.creates_object()
+            && call.is_object_creation()
         {
             add_not_ready_taint(node);
         }

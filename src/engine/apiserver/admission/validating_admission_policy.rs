@@ -48,7 +48,7 @@ impl Plugin for ValidatingAdmissionPolicy {
         denial.map_or(Ok(()), |status| Err(status.into()))
     }
 
-    fn remarks(&self, call: &Attributes<'_>, object: Option<&Object>) -> Vec<String> {
+    fn observer_remarks(&self, call: &Attributes<'_>, object: Option<&Object>) -> Vec<String> {
         let mut remarks = Vec::new();
         let result = for_each_violation(call, object, &mut |violation| {
             if violation.binding.has_action("Warn") || violation.binding.has_action("Audit") {
@@ -151,7 +151,8 @@ fn for_each_violation(
                 None => AdmissionCelInput::new(call, object)?,
             };
             for params in &params {
-                let failures = policy.find_violations(&cached.bind(params, &policy.variables));
+                let failures = policy
+                    .find_violations(&cached.bind_params_and_variables(params, &policy.variables));
                 failures.into_iter().for_each(|failure| report(violation(failure, false)));
             }
             input = Some(cached);
@@ -166,7 +167,7 @@ mod tests {
 
     use crate::api::{Kind, ObjectKey};
 
-    use super::super::registrations::Registrations;
+    use super::super::registrations::AdmissionRegistrations;
     use super::super::tests::with_create_attributes;
     use super::super::{AdmissionContext, AdmissionSideEffects};
     use super::*;
@@ -177,7 +178,7 @@ mod tests {
         let policy = json!({"metadata": {"name": "limit"}, "spec": spec});
         let binding = json!({"metadata": {"name": "here"},
             "spec": {"policyName": "limit", "validationActions": actions}});
-        let registrations = Registrations::from_objects(&[
+        let registrations = AdmissionRegistrations::from_objects(&[
             read(Kind::ValidatingAdmissionPolicy, policy),
             read(Kind::ValidatingAdmissionPolicyBinding, binding),
         ]);
@@ -195,7 +196,7 @@ mod tests {
                 ..call.context
             };
             let call = Attributes { context, ..call };
-            let remarks = ValidatingAdmissionPolicy.remarks(&call, Some(&web));
+            let remarks = ValidatingAdmissionPolicy.observer_remarks(&call, Some(&web));
             match ValidatingAdmissionPolicy.validate(&call, Some(&web)) {
                 Ok(()) => (201, String::new(), remarks),
                 Err(AdmissionStop::Denied(status)) => {

@@ -7,7 +7,7 @@ use crate::api::{Kind, ObjectKey, Str, Time};
 use crate::kernel::{SimTime, Span};
 use crate::wire::credentials::{Credential, TokenClaims};
 
-use super::super::auth_flags::{AuthFlags, Oidc};
+use super::super::auth_flags::{AuthFlags, OidcSettings};
 use super::super::watchcache::KindCache;
 use super::UserIdentity;
 
@@ -52,7 +52,7 @@ impl AuthContext<'_> {
         }
         match errors.as_slice() {
             // Invalid credentials do not fall back to anonymous access.
-            [] => self.anonymous(),
+            [] => self.authenticate_anonymous(),
             [error] => Err(error.into()),
             several => Err(arcstr::format!("[{}]", several.join(", "))),
         }
@@ -61,7 +61,7 @@ impl AuthContext<'_> {
     /// The identity of a caller without recognized credentials.
     ///
     /// Errors: anonymous access is disabled.
-    pub(super) fn anonymous(&self) -> Result<UserIdentity, Str> {
+    pub(super) fn authenticate_anonymous(&self) -> Result<UserIdentity, Str> {
         let error = arcstr::literal!("no credentials, and --anonymous-auth=false");
         self.access.anonymous.then(UserIdentity::anonymous).ok_or(error)
     }
@@ -170,7 +170,7 @@ fn authenticate_service_account(
 /// Source: kubernetes/apiserver:plugin/pkg/authenticator/token/oidc/oidc.go.
 fn authenticate_oidc(auth: &AuthContext<'_>, credential: &Credential) -> AuthenticatorResult {
     let Credential::Signed(claims) = credential else { return Ok(None) };
-    let Oidc { issuer, client_id, groups_claim, groups_prefix, .. } = &auth.access.oidc;
+    let OidcSettings { issuer, client_id, groups_claim, groups_prefix, .. } = &auth.access.oidc;
     if issuer.0.is_empty() || claims.issuer != issuer.0 {
         return Ok(None);
     }
@@ -189,7 +189,7 @@ fn authenticate_oidc(auth: &AuthContext<'_>, credential: &Credential) -> Authent
 }
 
 /// Derives the user name from the claims.
-fn oidc_user(flags: &Oidc, claims: &TokenClaims) -> Result<Str, String> {
+fn oidc_user(flags: &OidcSettings, claims: &TokenClaims) -> Result<Str, String> {
     let claim = match flags.username_claim.0.as_str() {
         "" => "sub",
         other => other,
@@ -216,7 +216,10 @@ mod tests {
 
     /// Authenticates a credential at one hour of simulated time. Returns the user and groups on success, or
     /// the server's log message on failure.
-    fn identify(access: &AuthFlags, credential: Credential) -> Result<String, String> {
+    fn authenticate_after_one_hour(
+        access: &AuthFlags,
+        credential: Credential,
+    ) -> Result<String, String> {
         let caches: Vec<KindCache> = Kind::ALL.into_iter().map(KindCache::new).collect();
         let auth = AuthContext { access, caches: &caches, now: SimTime::ZERO + Span::hours(1) };
         let found = auth.authenticate_credential(&credential).map_err(|log| log.to_string());
@@ -234,7 +237,7 @@ mod tests {
         let check = |issuer: Str, not_after| {
             let (user, groups) = ("ayse".into(), vec!["dev".into()]);
             let cert = Certificate { user, groups, issuer, not_after };
-            identify(&AuthFlags::default(), Credential::Certificate(cert))
+            authenticate_after_one_hour(&AuthFlags::default(), Credential::Certificate(cert))
         };
         assert_eq!(check(CLUSTER_CA, at(61)), Ok("ayse: dev system:authenticated".to_owned()));
         let expired = check(CLUSTER_CA, at(59)).expect_err("too late");
@@ -251,12 +254,15 @@ mod tests {
     fn missing_credentials_are_anonymous_and_invalid_ones_are_rejected() {
         let mut access = AuthFlags::default();
         let anonymous = Ok("system:anonymous: system:unauthenticated".to_owned());
-        assert_eq!(identify(&access, Credential::Nothing), anonymous);
-        assert_eq!(identify(&access, Credential::Password("ayse".into())), anonymous);
-        let rejected = identify(&access, Credential::Token("guess".into()));
+        assert_eq!(authenticate_after_one_hour(&access, Credential::Nothing), anonymous);
+        assert_eq!(
+            authenticate_after_one_hour(&access, Credential::Password("ayse".into())),
+            anonymous
+        );
+        let rejected = authenticate_after_one_hour(&access, Credential::Token("guess".into()));
         assert_eq!(rejected, Err("invalid bearer token".to_owned()));
         access.anonymous = false;
-        assert!(identify(&access, Credential::Nothing).is_err());
+        assert!(authenticate_after_one_hour(&access, Credential::Nothing).is_err());
     }
 
     #[test]
@@ -270,7 +276,7 @@ mod tests {
             account: Some((ObjectKey::new("shop", "robot"), crate::api::Uid::default())),
             ..TokenClaims::default()
         };
-        let check = |claims| identify(&access, Credential::Signed(claims));
+        let check = |claims| authenticate_after_one_hour(&access, Credential::Signed(claims));
         assert!(check(claims(at(59))).is_ok(), "a minute more, since clocks differ");
         let error = |claims| check(claims).expect_err("a bad token");
         let expired = "[invalid bearer token, service account token has expired]";
@@ -301,7 +307,9 @@ mod tests {
             ],
             ..TokenClaims::default()
         };
-        let check = |access: &AuthFlags| identify(access, Credential::Signed(claims.clone()));
+        let check = |access: &AuthFlags| {
+            authenticate_after_one_hour(access, Credential::Signed(claims.clone()))
+        };
         let groups = "oidc:dev system:authenticated";
         assert_eq!(check(&access), Ok(format!("https://login#42: {groups}")));
         access.oidc.username_claim = word("email");

@@ -1,7 +1,7 @@
 //! Explains a denial: the authorizers and rules that were checked, and a role that would allow the request.
 
 use crate::api::Str;
-use crate::wire::observer_notes::Denial;
+use crate::wire::observer_notes::AuthFailureDetails;
 
 use super::super::authenticate::{UserClass, UserIdentity};
 use super::{AuthzAttributes, AuthzContext};
@@ -12,13 +12,13 @@ const COLLECTION_VERBS: [&str; 4] = ["list", "watch", "create", "deletecollectio
 /// Adds diagnostic details to a denial: each authorizer's decision, the caller's RBAC rules, and the smallest
 /// role that would allow the request.
 pub(in super::super) fn add_denial_details(
-    denial: &mut Denial,
+    denial: &mut AuthFailureDetails,
     identity: &UserIdentity,
     attrs: &AuthzAttributes<'_>,
     authz: &AuthzContext<'_>,
 ) {
     denial.asked = authz
-        .run_chain(identity, attrs)
+        .authorizer_decisions(identity, attrs)
         .map(|(name, decision)| (name, decision.as_str()))
         .collect();
     if let Some(policy) = authz.policy {

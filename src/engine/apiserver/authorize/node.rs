@@ -77,17 +77,21 @@ fn check_request(
         }
     } else if kind == Kind::CSINode {
         let reason = "can only access CSINode with the same name as the requesting node";
-        require(attrs.verb == "create" || attrs.name == node, reason)
+        require_or_deny(attrs.verb == "create" || attrs.name == node, reason)
     } else if kind == Kind::CertificateSigningRequest {
-        require(attrs.subresource.is_empty() && (reads || attrs.verb == "create"), "")
+        require_or_deny(attrs.subresource.is_empty() && (reads || attrs.verb == "create"), "")
     } else if kind == Kind::ResourceSlice {
-        if attrs.verb == "create" { Ok(()) } else { check_related(node, kind, attrs, authz) }
+        if attrs.verb == "create" {
+            Ok(())
+        } else {
+            check_related_to_node(node, kind, attrs, authz)
+        }
     } else {
-        require(kind == Kind::Event && writes || reads && READ_BY_ALL.contains(&kind), "")
+        require_or_deny(kind == Kind::Event && writes || reads && READ_BY_ALL.contains(&kind), "")
     }
 }
 
-fn require(condition: bool, reason: &str) -> NodeAuthzResult {
+fn require_or_deny(condition: bool, reason: &str) -> NodeAuthzResult {
     if condition { Ok(()) } else { Err(reason.to_owned()) }
 }
 
@@ -100,14 +104,17 @@ fn check_pod_access(
         ("status", "update" | "patch") | ("", "create" | "delete") | ("eviction", "create") => {
             Ok(())
         }
-        ("", "get") => check_related(node, Kind::Pod, attrs, authz),
+        ("", "get") => check_related_to_node(node, Kind::Pod, attrs, authz),
         ("", "list" | "watch") if !attrs.name.is_empty() => {
-            check_related(node, Kind::Pod, attrs, authz)
+            check_related_to_node(node, Kind::Pod, attrs, authz)
         }
         ("", "list" | "watch") => {
             let field = attrs.scope.and_then(|scope| scope.field.as_ref());
             let selects_node = matches!(field, Some(FieldSelector::NodeName(name)) if name == node);
-            require(selects_node, "can only list/watch pods with spec.nodeName field selector")
+            require_or_deny(
+                selects_node,
+                "can only list/watch pods with spec.nodeName field selector",
+            )
         }
         _ => Err(String::new()),
     }
@@ -115,16 +122,16 @@ fn check_pod_access(
 
 fn check_lease_access(node: &str, attrs: &AuthzAttributes<'_>) -> NodeAuthzResult {
     let verbs = ["get", "create", "update", "patch", "delete"];
-    require(
+    require_or_deny(
         verbs.contains(&attrs.verb),
         "can only get, create, update, patch, or delete a node lease",
     )?;
-    require(
+    require_or_deny(
         attrs.namespace == NS_KUBE_NODE_LEASE,
         "can only access leases in the \"kube-node-lease\" system namespace",
     )?;
     let reason = "can only access node lease with the same name as the requesting node";
-    require(attrs.verb == "create" || attrs.name == node, reason)
+    require_or_deny(attrs.verb == "create" || attrs.name == node, reason)
 }
 
 fn check_node_access(
@@ -133,7 +140,7 @@ fn check_node_access(
     (reads, writes): (bool, bool),
 ) -> NodeAuthzResult {
     match attrs.name {
-        _ if !reads => require(writes, ""),
+        _ if !reads => require_or_deny(writes, ""),
         name if name == node => Ok(()),
         "" => Err(format!("node '{node}' cannot read all nodes, only its own Node object")),
         name => Err(format!("node '{node}' cannot read '{name}', only its own Node object")),
@@ -152,22 +159,27 @@ fn check_pod_dependency(
         | (Kind::PersistentVolumeClaim, "status", "update" | "patch") => {}
         (Kind::Secret | Kind::ConfigMap, _, verb) => {
             let reads = matches!(verb, "get" | "list" | "watch");
-            require(reads, "can only read resources of this type")?;
-            require(!attrs.namespace.is_empty(), "can only read namespaced object of this type")?;
+            require_or_deny(reads, "can only read resources of this type")?;
+            require_or_deny(
+                !attrs.namespace.is_empty(),
+                "can only read namespaced object of this type",
+            )?;
         }
-        (_, _, verb) => require(verb == "get", "can only get individual resources of this type")?,
+        (_, _, verb) => {
+            require_or_deny(verb == "get", "can only get individual resources of this type")?
+        }
     }
-    check_related(node, kind, attrs, authz)
+    check_related_to_node(node, kind, attrs, authz)
 }
 
 /// Requires the object to be related to the node.
-fn check_related(
+fn check_related_to_node(
     node: &str,
     kind: Kind,
     attrs: &AuthzAttributes<'_>,
     authz: &AuthzContext<'_>,
 ) -> NodeAuthzResult {
-    require(!attrs.name.is_empty(), "No Object name found")?;
+    require_or_deny(!attrs.name.is_empty(), "No Object name found")?;
     let key = ObjectKey::new(attrs.namespace, attrs.name);
     if has_path_from_node(node, (kind, &key), authz) {
         return Ok(());
@@ -193,7 +205,7 @@ fn has_path_from_node(
         });
     }
     let pods =
-        authz.caches.get(Kind::Pod.index()).into_iter().flat_map(|cache| cache.on_node(node));
+        authz.caches.get(Kind::Pod.index()).into_iter().flat_map(|cache| cache.pods_on_node(node));
     pods.filter_map(Pod::of).any(|pod| {
         pod.spec.node_name == node
             && pod.metadata.namespace == key.namespace

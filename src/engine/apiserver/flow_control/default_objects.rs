@@ -14,9 +14,9 @@ use crate::api::{Kind, Object};
 use super::super::authorize::MASTERS_GROUP;
 
 /// Name, concurrency shares, lendable percent, queue count and hand size.
-type LevelRow = (&'static str, u32, u32, u32, u32);
+type PriorityLevelDefaults = (&'static str, u32, u32, u32, u32);
 
-const LEVELS: [LevelRow; 6] = [
+const LEVELS: [PriorityLevelDefaults; 6] = [
     ("system", 30, 33, 64, 6),
     ("node-high", 40, 25, 64, 6),
     ("leader-election", 10, 0, 16, 4),
@@ -36,10 +36,20 @@ pub(super) fn mandatory_objects() -> Vec<Object> {
         "nominalConcurrencyShares": 5, "lendablePercent": 0, "limitResponse": {"type": "Reject"},
     }});
     vec![
-        level("exempt", &exempt),
-        level("catch-all", &catch_all),
-        schema(("exempt", "exempt", 1), None, &[group_subject(MASTERS_GROUP)], &all_resources()),
-        schema(("catch-all", "catch-all", 10_000), Some("ByUser"), &all_users(), &all_resources()),
+        build_priority_level("exempt", &exempt),
+        build_priority_level("catch-all", &catch_all),
+        build_flow_schema(
+            ("exempt", "exempt", 1),
+            None,
+            &[group_subject(MASTERS_GROUP)],
+            &wildcard_resource_rules(),
+        ),
+        build_flow_schema(
+            ("catch-all", "catch-all", 10_000),
+            Some("ByUser"),
+            &all_user_subjects(),
+            &wildcard_resource_rules(),
+        ),
     ]
 }
 
@@ -52,7 +62,7 @@ pub(in super::super) fn default_objects() -> Vec<Object> {
             "nominalConcurrencyShares": shares, "lendablePercent": lendable,
             "limitResponse": {"type": "Queue", "queuing": queuing},
         }});
-        level(name, &spec)
+        build_priority_level(name, &spec)
     }));
     objects.extend(suggested_schemas());
     objects
@@ -61,8 +71,8 @@ pub(in super::super) fn default_objects() -> Vec<Object> {
 fn suggested_schemas() -> [Object; 8] {
     let (user, namespace) = (Some("ByUser"), Some("ByNamespace"));
     let nodes = [group_subject("system:nodes")];
-    let manager = [subject("User", "user", "system:kube-controller-manager")];
-    let scheduler = [subject("User", "user", "system:kube-scheduler")];
+    let manager = [subject_json("User", "user", "system:kube-controller-manager")];
+    let scheduler = [subject_json("User", "user", "system:kube-scheduler")];
     let system = [json!({"kind": "ServiceAccount",
         "serviceAccount": {"name": WILDCARD, "namespace": "kube-system"}})];
     let accounts = [group_subject("system:serviceaccounts")];
@@ -72,36 +82,61 @@ fn suggested_schemas() -> [Object; 8] {
         [resource_rule((&[WILDCARD], "", &["nodes", "nodes/status"]), true), leases(&[WILDCARD])];
     let elections = [leases(&["get", "create", "update"])];
     [
-        schema(("system-leader-election", "leader-election", 100), user, &leaders, &elections),
-        schema(("system-node-high", "node-high", 400), user, &nodes, &heartbeats),
-        schema(("system-nodes", "system", 500), user, &nodes, &all_resources()),
-        schema(
+        build_flow_schema(
+            ("system-leader-election", "leader-election", 100),
+            user,
+            &leaders,
+            &elections,
+        ),
+        build_flow_schema(("system-node-high", "node-high", 400), user, &nodes, &heartbeats),
+        build_flow_schema(
+            ("system-nodes", "system", 500),
+            user,
+            &nodes,
+            &wildcard_resource_rules(),
+        ),
+        build_flow_schema(
             ("kube-controller-manager", "workload-high", 800),
             namespace,
             &manager,
-            &all_resources(),
+            &wildcard_resource_rules(),
         ),
-        schema(("kube-scheduler", "workload-high", 800), namespace, &scheduler, &all_resources()),
-        schema(
+        build_flow_schema(
+            ("kube-scheduler", "workload-high", 800),
+            namespace,
+            &scheduler,
+            &wildcard_resource_rules(),
+        ),
+        build_flow_schema(
             ("kube-system-service-accounts", "workload-high", 900),
             namespace,
             &system,
-            &all_resources(),
+            &wildcard_resource_rules(),
         ),
-        schema(("service-accounts", "workload-low", 9000), user, &accounts, &all_resources()),
-        schema(("global-default", "global-default", 9900), user, &all_users(), &all_resources()),
+        build_flow_schema(
+            ("service-accounts", "workload-low", 9000),
+            user,
+            &accounts,
+            &wildcard_resource_rules(),
+        ),
+        build_flow_schema(
+            ("global-default", "global-default", 9900),
+            user,
+            &all_user_subjects(),
+            &wildcard_resource_rules(),
+        ),
     ]
 }
 
-fn subject(kind: &str, field: &str, name: &str) -> Value {
+fn subject_json(kind: &str, field: &str, name: &str) -> Value {
     json!({"kind": kind, field: {"name": name}})
 }
 
 fn group_subject(name: &str) -> Value {
-    subject("Group", "group", name)
+    subject_json("Group", "group", name)
 }
 
-fn all_users() -> [Value; 2] {
+fn all_user_subjects() -> [Value; 2] {
     [group_subject("system:unauthenticated"), group_subject("system:authenticated")]
 }
 
@@ -112,11 +147,11 @@ fn resource_rule((verbs, api, resources): (&[&str], &str, &[&str]), cluster_scop
     })
 }
 
-fn all_resources() -> [Value; 1] {
+fn wildcard_resource_rules() -> [Value; 1] {
     [resource_rule((&[WILDCARD], WILDCARD, &[WILDCARD]), true)]
 }
 
-fn schema(
+fn build_flow_schema(
     (name, level, precedence): (&str, &str, u32),
     distinguisher: Option<&str>,
     subjects: &[Value],
@@ -133,7 +168,7 @@ fn schema(
     object(Kind::FlowSchema, name, &spec)
 }
 
-fn level(name: &str, spec: &Value) -> Object {
+fn build_priority_level(name: &str, spec: &Value) -> Object {
     object(Kind::PriorityLevelConfiguration, name, spec)
 }
 

@@ -169,7 +169,7 @@ impl PriorityLevel {
         if self.queues.len() < count {
             self.queues.resize_with(count, FairQueue::default);
         }
-        let hand = deal_hand(flow, count, queuing.hand_size as usize);
+        let hand = pick_shuffle_shard_queues(flow, count, queuing.hand_size as usize);
         let first = self.enqueue_count % hand.len();
         self.enqueue_count += 1;
         let rotated = hand[first..].iter().chain(&hand[..first]).copied();
@@ -180,7 +180,7 @@ impl PriorityLevel {
 /// Deterministically picks `size` distinct numbers below `deck` from a hash.
 ///
 /// Source: kubernetes/apiserver:pkg/util/shufflesharding/shufflesharding.go.
-fn deal_hand(mut hash: u64, deck: usize, size: usize) -> Vec<usize> {
+fn pick_shuffle_shard_queues(mut hash: u64, deck: usize, size: usize) -> Vec<usize> {
     let mut remainders: Vec<usize> = Vec::with_capacity(size);
     for cards in (1..=deck as u64).rev().take(size.max(1)) {
         remainders.push(usize::try_from(hash % cards).unwrap_or_default());

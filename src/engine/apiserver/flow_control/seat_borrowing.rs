@@ -33,12 +33,12 @@ pub(super) struct SeatDemand {
 impl SeatDemand {
     /// Updates the current demand.
     pub(super) fn set(&mut self, now: SimTime, seats: u32) {
-        self.integrate(now);
+        self.accumulate_seat_seconds(now);
         self.current = seats;
         self.peak = self.peak.max(seats);
     }
 
-    fn integrate(&mut self, now: SimTime) {
+    fn accumulate_seat_seconds(&mut self, now: SimTime) {
         let (seconds, seats) = (now.since(self.changed).as_secs_f64(), f64::from(self.current));
         self.integrals.0 += seats * seconds;
         self.integrals.1 += seats * seats * seconds;
@@ -46,8 +46,8 @@ impl SeatDemand {
     }
 
     /// Starts a new period. Returns the previous period's peak demand and the smoothed demand.
-    fn next_period(&mut self, now: SimTime) -> (u32, f64) {
-        self.integrate(now);
+    fn finish_period(&mut self, now: SimTime) -> (u32, f64) {
+        self.accumulate_seat_seconds(now);
         let seconds = now.since(self.period_start).as_secs_f64();
         let (mean, squares) = if seconds > 0.0 {
             (self.integrals.0 / seconds, self.integrals.1 / seconds)
@@ -90,7 +90,7 @@ pub(super) fn update_borrowing(now: SimTime, levels: &mut [PriorityLevel]) {
     let claims: Vec<SeatClaim> = levels
         .iter_mut()
         .map(|level| {
-            let (peak, smoothed) = level.demand.next_period(now);
+            let (peak, smoothed) = level.demand.finish_period(now);
             if level.spec.is_exempt {
                 return SeatClaim { min: 0.0, max: 0.0, target: MIN_TARGET };
             }

@@ -4,7 +4,7 @@ use super::super::authenticate::authenticate;
 use super::*;
 
 /// Submits a request and returns its priority level, seat and admission result.
-fn admit(
+fn admit_test_request(
     fairness: &mut FlowController,
     call: u64,
     user: &'static str,
@@ -27,7 +27,11 @@ fn default_schemas_assign_upstream_priority_levels() {
         assert!(limits.contains(&level), "{level:?} in {limits:?}");
     }
     let mut check = |user, request, level: &str| {
-        assert_eq!(admit(&mut fairness, 0, user, request).0, level, "{user} {request:?}");
+        assert_eq!(
+            admit_test_request(&mut fairness, 0, user, request).0,
+            level,
+            "{user} {request:?}"
+        );
     };
     check("system:node:n1", ("update", Kind::Lease, "kube-node-lease"), "node-high");
     check("system:node:n1", ("get", Kind::Secret, "shop"), "system");
@@ -46,7 +50,7 @@ fn flooding_flow_does_not_starve_other_flows_in_its_level() {
     let mut seats = Vec::new();
     let mut rejected = 0;
     for call in 0..1000 {
-        match admit(&mut fairness, call, "system:serviceaccount:a:flood", list) {
+        match admit_test_request(&mut fairness, call, "system:serviceaccount:a:flood", list) {
             (_, seat, FlowDecision::Execute) => seats.push(seat),
             (_, _, FlowDecision::Queue) => {}
             (_, _, FlowDecision::Reject) => rejected += 1,
@@ -54,7 +58,8 @@ fn flooding_flow_does_not_starve_other_flows_in_its_level() {
     }
     // The flow can use six queues of 50 requests each.
     assert_eq!(seats.len() + 300 + rejected, 1000);
-    let (_, _, admitted) = admit(&mut fairness, 1000, "system:serviceaccount:b:calm", list);
+    let (_, _, admitted) =
+        admit_test_request(&mut fairness, 1000, "system:serviceaccount:b:calm", list);
     assert_eq!(admitted, FlowDecision::Queue);
     let dispatched: Vec<u64> =
         seats.into_iter().flat_map(|seat| fairness.release(SimTime::ZERO, seat)).collect();
@@ -70,8 +75,12 @@ fn busy_level_borrows_only_lendable_seats() {
     };
     let _ = fairness.adjust_borrowing(at(0));
     for call in 0..500 {
-        let _ =
-            admit(&mut fairness, call, "system:serviceaccount:a:flood", ("list", Kind::Pod, ""));
+        let _ = admit_test_request(
+            &mut fairness,
+            call,
+            "system:serviceaccount:a:flood",
+            ("list", Kind::Pod, ""),
+        );
     }
     assert!(!fairness.adjust_borrowing(at(10)).is_empty());
     let flooded = limit(&fairness, "workload-low");

@@ -9,7 +9,7 @@ use crate::api::small_core_kinds::NamespacePhase;
 use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{Condition, Object, ObjectMeta, Pod, Str, Time};
 use crate::kernel::Span;
-use crate::wire::api::{DeleteOptions, Propagation, Status};
+use crate::wire::api::{DeleteOptions, DeletionPropagation, Status};
 
 use super::super::status_errors::uid_conflict;
 use super::update::namespace_finalizers;
@@ -37,7 +37,7 @@ pub(super) fn delete(
     }
     let mut next = current.clone();
     let grace = next.as_kind::<Pod>().map_or(0, |pod| pod_grace_seconds(pod, options));
-    if meta.is_terminating() && grace > 0 && !shortens_grace(meta, grace) {
+    if meta.is_terminating() && grace > 0 && !is_shorter_grace_period(meta, grace) {
         return Ok(WriteOutcome::Unchanged);
     }
     if !meta.is_terminating() {
@@ -89,18 +89,18 @@ fn pod_grace_seconds(pod: &Pod, options: &DeleteOptions) -> i64 {
 }
 
 /// Whether `grace` is shorter than the grace period of the deletion that is already in progress.
-fn shortens_grace(meta: &ObjectMeta, grace: i64) -> bool {
+fn is_shorter_grace_period(meta: &ObjectMeta, grace: i64) -> bool {
     meta.deletion_grace_period_seconds.is_some_and(|pending| grace < pending)
 }
 
-fn add_finalizers(meta: &mut ObjectMeta, propagation: Propagation) {
+fn add_finalizers(meta: &mut ObjectMeta, propagation: DeletionPropagation) {
     let (requested, other) = match propagation {
-        Propagation::Foreground => (Some(FOREGROUND), Some(ORPHAN)),
-        Propagation::Orphan => (Some(ORPHAN), Some(FOREGROUND)),
-        Propagation::Background => (None, None),
+        DeletionPropagation::Foreground => (Some(FOREGROUND), Some(ORPHAN)),
+        DeletionPropagation::Orphan => (Some(ORPHAN), Some(FOREGROUND)),
+        DeletionPropagation::Background => (None, None),
     };
     meta.finalizers.retain(|finalizer| {
-        let dropped = propagation == Propagation::Background
+        let dropped = propagation == DeletionPropagation::Background
             && (*finalizer == FOREGROUND || *finalizer == ORPHAN);
         !dropped && Some(finalizer) != other.as_ref()
     });
@@ -120,7 +120,7 @@ fn mark_terminating(object: &mut Object, env: &RegistryEnv<'_>, grace: i64) {
     if meta.deletion_timestamp.is_none() && meta.generation > 0 {
         meta.generation += 1;
     }
-    if meta.deletion_timestamp.is_none() || shortens_grace(meta, grace) {
+    if meta.deletion_timestamp.is_none() || is_shorter_grace_period(meta, grace) {
         let Time(until) = super::truncate_to_seconds(started + span_from_secs(grace));
         meta.deletion_timestamp = Some(Time(until));
         meta.deletion_grace_period_seconds = Some(grace);
@@ -203,8 +203,10 @@ mod tests {
             run_delete(&deployment, &DeleteOptions::default()),
             WriteOutcome::Delete(_)
         ));
-        let foreground =
-            DeleteOptions { propagation: Propagation::Foreground, ..DeleteOptions::default() };
+        let foreground = DeleteOptions {
+            propagation: DeletionPropagation::Foreground,
+            ..DeleteOptions::default()
+        };
         let terminating = expect_put(run_delete(&deployment, &foreground));
         assert_eq!(terminating.meta().finalizers, [FOREGROUND]);
         assert!(terminating.meta().is_terminating());

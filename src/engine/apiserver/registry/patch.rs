@@ -74,7 +74,7 @@ pub(super) fn patch(current: &Object, patch: &Patch) -> Result<WriteOutcome, Sta
         }
         Patch::Owner { owner, adopt, uid, finalizer } => {
             check_uid(current, *uid)?;
-            set_owner(&mut next, owner, *adopt);
+            adopt_or_release_object(&mut next, owner, *adopt);
             if let Some(finalizer) = finalizer {
                 next.meta_mut().set_finalizer(finalizer, *adopt);
             }
@@ -165,7 +165,7 @@ fn apply_label_changes(labels: &Labels, changes: &[(Str, Option<Str>)]) -> Label
     })
 }
 
-fn set_owner(object: &mut Object, owner: &OwnerReference, adopt: bool) {
+fn adopt_or_release_object(object: &mut Object, owner: &OwnerReference, adopt: bool) {
     let owners = &mut object.meta_mut().owner_references;
     owners.retain(|existing| existing.uid != owner.uid);
     if adopt {
@@ -183,14 +183,14 @@ fn remove_finalizers(object: &mut Object, finalizers: &[Str]) {
 /// Applies an RFC 7386 merge patch and processes the result as an update.
 fn merge_patch(current: &Object, patch: &Value) -> Result<WriteOutcome, Status> {
     let mut json = current.to_json();
-    merge(&mut json, patch);
+    merge_json_values(&mut json, patch);
     let next = Object::from_json(current.kind(), json)
         .map_err(|error| bad_request(format!("the patch does not fit: {error}")))?;
     update(current, &next, ObjectPart::Main)
 }
 
 /// Merges objects by key. `null` removes a key, and any other value replaces it.
-fn merge(target: &mut Value, patch: &Value) {
+fn merge_json_values(target: &mut Value, patch: &Value) {
     let Value::Object(changes) = patch else {
         target.clone_from(patch);
         return;
@@ -203,7 +203,7 @@ fn merge(target: &mut Value, patch: &Value) {
         if change.is_null() {
             fields.remove(key);
         } else {
-            merge(fields.entry(key.clone()).or_insert(Value::Null), change);
+            merge_json_values(fields.entry(key.clone()).or_insert(Value::Null), change);
         }
     }
 }
@@ -214,7 +214,7 @@ mod tests {
     use crate::api::{ConfigMap, ObjectMeta, TaintEffect};
     use serde_json::json;
 
-    fn patched(object: &Object, change: &Patch) -> Result<WriteOutcome, Status> {
+    fn apply_test_patch(object: &Object, change: &Patch) -> Result<WriteOutcome, Status> {
         patch(object, change)
     }
 
@@ -230,7 +230,7 @@ mod tests {
         // These test cases are the examples in RFC 7386, appendix A, that have an object as the top-level
         // value.
         let check = |mut target: Value, patch: Value, expected: Value| {
-            merge(&mut target, &patch);
+            merge_json_values(&mut target, &patch);
             assert_eq!(target, expected);
         };
         check(json!({"a": "b"}), json!({"a": "c"}), json!({"a": "c"}));
@@ -250,9 +250,10 @@ mod tests {
     fn merge_patch_sets_a_field_and_is_idempotent() {
         let metadata = ObjectMeta::named("default", "settings");
         let map: Object = ConfigMap { metadata, ..ConfigMap::default() }.into();
-        let next = expect_put(patched(&map, &Patch::Merge(json!({"data": {"colour": "red"}}))));
+        let next =
+            expect_put(apply_test_patch(&map, &Patch::Merge(json!({"data": {"colour": "red"}}))));
         assert_eq!(next.to_json()["data"], json!({"colour": "red"}));
-        let same = patched(&next, &Patch::Merge(json!({"data": {"colour": "red"}})));
+        let same = apply_test_patch(&next, &Patch::Merge(json!({"data": {"colour": "red"}})));
         assert!(matches!(same, Ok(WriteOutcome::Unchanged)));
     }
 
@@ -262,10 +263,12 @@ mod tests {
         let node: Object = Node { metadata, ..Node::default() }.into();
         let taint = Taint { key: "k".into(), effect: TaintEffect::NoExecute, ..Taint::default() };
         let add = Patch::Taints { add: vec![taint.clone()], remove: vec![] };
-        let tainted = expect_put(patched(&node, &add));
-        assert!(matches!(patched(&tainted, &add), Ok(WriteOutcome::Unchanged)));
-        let clean =
-            expect_put(patched(&tainted, &Patch::Taints { add: vec![], remove: vec![taint] }));
+        let tainted = expect_put(apply_test_patch(&node, &add));
+        assert!(matches!(apply_test_patch(&tainted, &add), Ok(WriteOutcome::Unchanged)));
+        let clean = expect_put(apply_test_patch(
+            &tainted,
+            &Patch::Taints { add: vec![], remove: vec![taint] },
+        ));
         assert!(matches!(clean, Object::Node(node) if node.spec.taints.is_empty()));
     }
 
@@ -287,10 +290,13 @@ mod tests {
             uid: Uid::default(),
             finalizer: finalizer.clone(),
         };
-        let owned = expect_put(patched(&map, &owner_patch(true)));
+        let owned = expect_put(apply_test_patch(&map, &owner_patch(true)));
         assert_eq!((owned.meta().finalizers.len(), owned.meta().owner_references.len()), (1, 1));
-        assert!(matches!(patched(&owned, &owner_patch(true)), Ok(WriteOutcome::Unchanged)));
-        assert_eq!(expect_put(patched(&owned, &owner_patch(false))), map);
+        assert!(matches!(
+            apply_test_patch(&owned, &owner_patch(true)),
+            Ok(WriteOutcome::Unchanged)
+        ));
+        assert_eq!(expect_put(apply_test_patch(&owned, &owner_patch(false))), map);
     }
 
     #[test]
@@ -300,9 +306,11 @@ mod tests {
         metadata.deletion_timestamp = Some(Default::default());
         metadata.deletion_grace_period_seconds = Some(0);
         let map: Object = ConfigMap { metadata, ..ConfigMap::default() }.into();
-        let first =
-            expect_put(patched(&map, &Patch::RemoveFinalizers(vec!["example.com/a".into()])));
-        let last = patched(&first, &Patch::RemoveFinalizers(vec!["example.com/b".into()]));
+        let first = expect_put(apply_test_patch(
+            &map,
+            &Patch::RemoveFinalizers(vec!["example.com/a".into()]),
+        ));
+        let last = apply_test_patch(&first, &Patch::RemoveFinalizers(vec!["example.com/b".into()]));
         assert!(matches!(last, Ok(WriteOutcome::Delete(_))));
     }
 }

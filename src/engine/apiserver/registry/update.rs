@@ -125,7 +125,7 @@ pub(super) fn finish_update(
     mut next: Object,
     part: ObjectPart,
 ) -> Result<WriteOutcome, Status> {
-    keep_system_fields(next.meta_mut(), current.meta());
+    restore_system_fields(next.meta_mut(), current.meta());
     if part == ObjectPart::Main {
         next.prepare_for_update(current);
         next.complete();
@@ -148,7 +148,7 @@ pub(super) fn finish_update(
 }
 
 /// Restores the metadata fields that only the server may set.
-fn keep_system_fields(meta: &mut ObjectMeta, stored: &ObjectMeta) {
+fn restore_system_fields(meta: &mut ObjectMeta, stored: &ObjectMeta) {
     meta.name = stored.name.clone();
     meta.namespace = stored.namespace.clone();
     meta.generate_name = stored.generate_name.clone();

@@ -6,14 +6,14 @@
 use std::sync::Arc;
 
 use crate::kernel::{OrderedSet, SimTime, Span};
-use crate::wire::api::{WatchChange, WatchPace};
+use crate::wire::api::{WatchChange, WatchRateLimit};
 
 use super::history::CacheEvent;
 
 /// The pending batch of changes for all watchers that have the same rate limit.
 #[derive(Clone, Debug)]
 pub(crate) struct WatchBatch {
-    pub(super) pace: WatchPace,
+    pub(super) pace: WatchRateLimit,
     pub(super) watchers: OrderedSet<u32>,
     /// The undelivered changes, oldest first.
     pending: Vec<CacheEvent>,
@@ -22,7 +22,7 @@ pub(crate) struct WatchBatch {
 }
 
 impl WatchBatch {
-    pub(super) fn new(pace: WatchPace) -> Self {
+    pub(super) fn new(pace: WatchRateLimit) -> Self {
         let (watchers, pending) = (OrderedSet::new(), Vec::new());
         WatchBatch { pace, watchers, pending, next_due: SimTime::ZERO }
     }
@@ -33,7 +33,7 @@ impl WatchBatch {
             return None;
         }
         self.pending.push(change.clone());
-        (self.pending.len() == 1).then(|| self.send_delay(now))
+        (self.pending.len() == 1).then(|| self.time_until_next_send(now))
     }
 
     pub(super) fn has_pending(&self) -> bool {
@@ -43,7 +43,7 @@ impl WatchBatch {
     /// The time until the rate limit allows the next batch.
     ///
     /// Uses the same formula as kube-proxy (see `proxy`), so the proxy's rate limiter adds no further delay.
-    pub(super) fn send_delay(&self, now: SimTime) -> Span {
+    pub(super) fn time_until_next_send(&self, now: SimTime) -> Span {
         let slack = self.pace.period.saturating_mul(self.pace.burst.saturating_sub(1));
         self.next_due.since(now).saturating_sub(slack)
     }

@@ -1,7 +1,7 @@
 //! The recent changes of one kind, oldest first, bounded by count and age.
 
 use crate::api::Object;
-use crate::kernel::{Chunks, SimTime, Span};
+use crate::kernel::{ChunkedList, SimTime, Span};
 use crate::wire::api::WatchChange;
 
 /// The minimum capacity. Source: kubernetes/apiserver:pkg/storage/cacher/watch_cache.go.
@@ -35,14 +35,14 @@ impl CacheEvent {
 
 #[derive(Clone, Debug)]
 pub(crate) struct EventHistory {
-    changes: Chunks<(SimTime, CacheEvent)>,
+    changes: ChunkedList<(SimTime, CacheEvent)>,
     capacity: usize,
     oldest_version: u64,
 }
 
 impl Default for EventHistory {
     fn default() -> Self {
-        EventHistory { changes: Chunks::default(), capacity: CAPACITY_MIN, oldest_version: 0 }
+        EventHistory { changes: ChunkedList::default(), capacity: CAPACITY_MIN, oldest_version: 0 }
     }
 }
 
@@ -95,7 +95,7 @@ impl EventHistory {
 mod tests {
     use super::*;
 
-    fn history_with(count: u64, interval: Span) -> EventHistory {
+    fn history_with_changes(count: u64, interval: Span) -> EventHistory {
         let mut history = EventHistory::default();
         history.reset(10);
         for n in 0..count {
@@ -107,26 +107,26 @@ mod tests {
 
     #[test]
     fn history_grows_to_keep_recent_changes() {
-        let history = history_with(1_000, Span::millis(1));
+        let history = history_with_changes(1_000, Span::millis(1));
         assert_eq!((history.oldest_version(), history.changes_after(10).count()), (10, 1_000));
         assert_eq!(history.changes_after(1_000).count(), 10);
     }
 
     #[test]
     fn old_changes_are_evicted() {
-        let history = history_with(1_000, Span::secs(10));
+        let history = history_with_changes(1_000, Span::secs(10));
         assert_eq!((history.oldest_version(), history.changes_after(0).count()), (910, 100));
     }
 
     #[test]
     fn capacity_is_bounded() {
-        let history = history_with(200_000, Span::nanos(1));
+        let history = history_with_changes(200_000, Span::nanos(1));
         assert_eq!(history.changes_after(0).count(), CAPACITY_MAX);
     }
 
     #[test]
     fn capacity_shrinks_when_changes_slow_down() {
-        let mut history = history_with(400, Span::millis(1));
+        let mut history = history_with_changes(400, Span::millis(1));
         for n in 0..500 {
             let now = SimTime::from_secs(1_000 + 10 * n);
             history.push(CacheEvent { version: 1_000 + n, old: None, new: None }, now);

@@ -15,7 +15,7 @@ use std::sync::Arc;
 use crate::api::{KeyRef, Kind, Object, ObjectKey, Str};
 use crate::kernel::{OrderedSet, Shared, SharedMap, Slot, SortedMap};
 use crate::wire::Cx;
-use crate::wire::api::{FieldSelector, Scope, WatchChange, WatchId};
+use crate::wire::api::{FieldSelector, ListWatchScope, WatchChange, WatchId};
 use crate::wire::etcd::{Key, KeyValue};
 
 use super::client_connections::ClientConnections;
@@ -24,7 +24,7 @@ use super::write_txn::{decode_object, resource_version};
 
 pub(super) use history::{CacheEvent, EventHistory};
 pub(super) use selector_matching::{is_unfiltered, matches_scope, with_resource_version};
-pub(super) use watchers::{CacheWatcher, Watchers};
+pub(super) use watchers::{CacheWatcher, WatcherRegistry};
 
 /// The cache's synchronization state with etcd.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -57,7 +57,7 @@ pub(super) struct KindCache {
     pub(super) is_confirmed: bool,
     /// The cache reflects all changes up to this revision.
     pub(super) revision: u64,
-    pub(super) watchers: Watchers,
+    pub(super) watchers: WatcherRegistry,
     ready: bool,
     entries: SharedMap<ObjectKey, WatchCacheEntry>,
     order: SortedMap<ObjectKey, ()>,
@@ -78,7 +78,7 @@ impl KindCache {
             etcd_watch: 0,
             is_confirmed: false,
             revision: 0,
-            watchers: Watchers::default(),
+            watchers: WatcherRegistry::default(),
             ready: false,
             entries: SharedMap::default(),
             order: SortedMap::default(),
@@ -89,7 +89,7 @@ impl KindCache {
         }
     }
 
-    pub(super) fn count(&self) -> usize {
+    pub(super) fn object_count(&self) -> usize {
         self.entries.len()
     }
 
@@ -115,13 +115,13 @@ impl KindCache {
     }
 
     /// The pods of a node, sorted by key.
-    pub(super) fn on_node(&self, node: &str) -> impl Iterator<Item = &Object> {
+    pub(super) fn pods_on_node(&self, node: &str) -> impl Iterator<Item = &Object> {
         let keys = self.by_node.get(node).into_iter().flat_map(|keys| keys.iter());
         keys.filter_map(|key| self.entries.get(key)).map(|entry| &entry.object)
     }
 
     /// Replaces the contents with a new list and clears the history.
-    pub(super) fn replace(&mut self, pairs: &[Arc<KeyValue>], revision: u64) {
+    pub(super) fn replace_contents(&mut self, pairs: &[Arc<KeyValue>], revision: u64) {
         self.entries.clear();
         self.order = SortedMap::default();
         self.by_node.clear();
@@ -131,7 +131,7 @@ impl KindCache {
         self.ready = true;
         for pair in pairs {
             if let Some(object) = decode_object(pair) {
-                self.store(WatchCacheEntry { key: pair.key.clone(), object });
+                self.insert_entry(WatchCacheEntry { key: pair.key.clone(), object });
             }
         }
     }
@@ -148,19 +148,20 @@ impl KindCache {
         let same_revision = revision == self.revision;
         self.revision = revision;
         let change = if pair.is_tombstone() {
-            self.remove(pair, revision)
+            self.apply_delete(pair, revision)
         } else {
-            self.put(pair, revision)
+            self.apply_put(pair, revision)
         };
         if let Some(change) = change {
-            self.watchers.dispatch(cx, conns, (&change, same_revision));
+            self.watchers.dispatch_change(cx, conns, (&change, same_revision));
             self.history.push(change, cx.now());
         }
     }
 
-    fn put(&mut self, pair: &KeyValue, revision: u64) -> Option<CacheEvent> {
+    fn apply_put(&mut self, pair: &KeyValue, revision: u64) -> Option<CacheEvent> {
         let object = decode_object(pair)?;
-        let old = self.store(WatchCacheEntry { key: pair.key.clone(), object: object.clone() });
+        let old =
+            self.insert_entry(WatchCacheEntry { key: pair.key.clone(), object: object.clone() });
         Some(CacheEvent {
             version: revision,
             old: old.map(|entry| entry.object),
@@ -168,10 +169,10 @@ impl KindCache {
         })
     }
 
-    fn remove(&mut self, pair: &KeyValue, revision: u64) -> Option<CacheEvent> {
+    fn apply_delete(&mut self, pair: &KeyValue, revision: u64) -> Option<CacheEvent> {
         let key = etcd_keys::parse_key(self.kind, &pair.key)?;
         let old = self.entries.remove(&key)?.object;
-        self.index_node(&key, node_name(&old), None);
+        self.update_node_index(&key, node_name(&old), None);
         self.order.remove(&key);
         Some(CacheEvent {
             version: revision,
@@ -180,10 +181,10 @@ impl KindCache {
         })
     }
 
-    fn store(&mut self, entry: WatchCacheEntry) -> Option<WatchCacheEntry> {
+    fn insert_entry(&mut self, entry: WatchCacheEntry) -> Option<WatchCacheEntry> {
         let Some(cached) = self.entries.get_mut(&KeyRef::from(entry.object.meta())) else {
             let key = entry.object.key();
-            self.index_node(&key, None, node_name(&entry.object).cloned());
+            self.update_node_index(&key, None, node_name(&entry.object).cloned());
             self.entries.insert(key.clone(), entry);
             self.order.add(key, ());
             return None;
@@ -192,12 +193,12 @@ impl KindCache {
         let (before, after) = (node_name(&old.object), node_name(&cached.object));
         if before != after {
             let after = after.cloned();
-            self.index_node(&old.object.key(), before, after);
+            self.update_node_index(&old.object.key(), before, after);
         }
         Some(old)
     }
 
-    fn index_node(&mut self, key: &ObjectKey, before: Option<&Str>, after: Option<Str>) {
+    fn update_node_index(&mut self, key: &ObjectKey, before: Option<&Str>, after: Option<Str>) {
         if let Some(before) = before
             && let Some(keys) = self.by_node.get_mut(before)
         {
@@ -229,14 +230,14 @@ impl KindCache {
     }
 
     /// All objects in scope, sorted by key.
-    pub(super) fn list(&mut self, scope: &Scope) -> Arc<[Object]> {
+    pub(super) fn list(&mut self, scope: &ListWatchScope) -> Arc<[Object]> {
         if is_unfiltered(scope) {
             if let Some((revision, items)) = &self.last_list
                 && *revision == self.revision
             {
                 return items.clone();
             }
-            let items: Arc<[Object]> = self.objects_for(self.order.keys()).collect();
+            let items: Arc<[Object]> = self.objects_for_keys(self.order.keys()).collect();
             self.last_list = Some((self.revision, items.clone()));
             return items;
         }
@@ -244,7 +245,7 @@ impl KindCache {
         match (&scope.field, &scope.namespace) {
             (Some(FieldSelector::NodeName(node)), _) => {
                 let keys = self.by_node.get(node).into_iter().flat_map(|keys| keys.iter());
-                self.objects_for(keys).filter(in_scope).collect()
+                self.objects_for_keys(keys).filter(in_scope).collect()
             }
             (Some(FieldSelector::Name(name)), Some(_)) => self.list_by_name(scope, name),
             (Some(FieldSelector::Name(name)), None) if !self.kind.is_namespaced() => {
@@ -257,19 +258,19 @@ impl KindCache {
                     .from(&first)
                     .map(|(key, ())| key)
                     .take_while(|key| key.namespace == *namespace);
-                self.objects_for(keys).filter(in_scope).collect()
+                self.objects_for_keys(keys).filter(in_scope).collect()
             }
-            (_, None) => self.objects_for(self.order.keys()).filter(in_scope).collect(),
+            (_, None) => self.objects_for_keys(self.order.keys()).filter(in_scope).collect(),
         }
     }
 
-    fn list_by_name(&self, scope: &Scope, name: &Str) -> Arc<[Object]> {
+    fn list_by_name(&self, scope: &ListWatchScope, name: &Str) -> Arc<[Object]> {
         let key = ObjectKey::new(scope.namespace.clone().unwrap_or_default(), name.clone());
         let found = self.get(&key).map(|entry| entry.object.clone());
         found.into_iter().filter(|object| matches_scope(scope, object)).collect()
     }
 
-    fn objects_for<'a>(
+    fn objects_for_keys<'a>(
         &'a self,
         keys: impl Iterator<Item = &'a ObjectKey>,
     ) -> impl Iterator<Item = Object> {
@@ -340,7 +341,7 @@ impl KindCache {
     }
 
     /// Closes all watches, because they would miss events across a relist.
-    pub(super) fn close_all(
+    pub(super) fn close_all_watches(
         &mut self,
         cx: &mut Cx<'_>,
         conns: &mut ClientConnections,
@@ -355,7 +356,7 @@ impl KindCache {
         conns: &mut ClientConnections,
         (round, force_renewal): (usize, bool),
     ) -> Vec<(Slot, WatchId)> {
-        self.watchers.maintain(cx, conns, (round, self.revision, force_renewal))
+        self.watchers.send_bookmarks_and_expire(cx, conns, (round, self.revision, force_renewal))
     }
 }
 
@@ -370,7 +371,7 @@ mod tests {
     use crate::api::{Node, ObjectMeta, Pod};
     use crate::wire::etcd::Value;
 
-    fn pair(object: impl Into<Object>, revision: i64) -> Arc<KeyValue> {
+    fn stored_key_value(object: impl Into<Object>, revision: i64) -> Arc<KeyValue> {
         let object = object.into();
         let key = etcd_keys::key(object.kind(), &object.key());
         let value = Value::Object(object).written_at(revision);
@@ -387,19 +388,23 @@ mod tests {
     #[test]
     fn lists_are_sorted_scoped_and_shared() {
         let mut cache = KindCache::new(Kind::Pod);
-        cache.replace(&[pair(pod("b", "n1"), 4), pair(pod("a", "n2"), 3)], 7);
-        let all = cache.list(&Scope::default());
+        cache.replace_contents(
+            &[stored_key_value(pod("b", "n1"), 4), stored_key_value(pod("a", "n2"), 3)],
+            7,
+        );
+        let all = cache.list(&ListWatchScope::default());
         let names: Vec<_> = all.iter().map(|object| object.meta().name.as_str()).collect();
         assert_eq!(names, ["a", "b"]);
         assert_eq!(all[1].meta().resource_version, 4);
-        assert!(Arc::ptr_eq(&all, &cache.list(&Scope::default())));
-        let count = |cache: &mut KindCache, scope: &Scope| cache.list(scope).len();
-        let on_node = |node: &'static str| Scope {
+        assert!(Arc::ptr_eq(&all, &cache.list(&ListWatchScope::default())));
+        let count = |cache: &mut KindCache, scope: &ListWatchScope| cache.list(scope).len();
+        let on_node = |node: &'static str| ListWatchScope {
             field: Some(FieldSelector::NodeName(node.into())),
-            ..Scope::default()
+            ..ListWatchScope::default()
         };
         assert_eq!((count(&mut cache, &on_node("n1")), count(&mut cache, &on_node("n3"))), (1, 0));
-        let elsewhere = Scope { namespace: Some("other".into()), ..Scope::default() };
+        let elsewhere =
+            ListWatchScope { namespace: Some("other".into()), ..ListWatchScope::default() };
         assert_eq!(count(&mut cache, &elsewhere), 0);
     }
 
@@ -407,15 +412,15 @@ mod tests {
     fn list_with_name_field_selector_returns_cluster_scoped_object() {
         let mut cache = KindCache::new(Kind::Node);
         let node = Node { metadata: ObjectMeta::named("", "n1"), ..Node::default() };
-        cache.replace(&[pair(node, 4)], 4);
+        cache.replace_contents(&[stored_key_value(node, 4)], 4);
         let field = Some(FieldSelector::Name("n1".into()));
-        assert_eq!(cache.list(&Scope { field, ..Scope::default() }).len(), 1);
+        assert_eq!(cache.list(&ListWatchScope { field, ..ListWatchScope::default() }).len(), 1);
     }
 
     #[test]
     fn reads_wait_until_the_cache_reaches_their_revision() {
         let mut cache = KindCache::new(Kind::Pod);
-        cache.replace(&[], 5);
+        cache.replace_contents(&[], 5);
         cache.wait_for_revision(6, 1);
         cache.wait_for_revision(9, 2);
         assert!(cache.take_ready_reads().is_empty());

@@ -1,9 +1,9 @@
 //! Matches objects against the namespace and selectors of a list or watch.
 
 use crate::api::Object;
-use crate::wire::api::{FieldSelector, Scope};
+use crate::wire::api::{FieldSelector, ListWatchScope};
 
-pub(crate) fn matches_scope(scope: &Scope, object: &Object) -> bool {
+pub(crate) fn matches_scope(scope: &ListWatchScope, object: &Object) -> bool {
     let meta = object.meta();
     in_namespace(scope, object)
         && scope.labels.as_ref().is_none_or(|selector| selector.matches(&meta.labels))
@@ -16,16 +16,16 @@ pub(crate) fn matches_scope(scope: &Scope, object: &Object) -> bool {
         }
 }
 
-pub(crate) fn in_namespace(scope: &Scope, object: &Object) -> bool {
+pub(crate) fn in_namespace(scope: &ListWatchScope, object: &Object) -> bool {
     scope.namespace.as_ref().is_none_or(|namespace| *namespace == object.meta().namespace)
 }
 
-pub(crate) const fn has_selectors(scope: &Scope) -> bool {
+pub(crate) const fn has_selectors(scope: &ListWatchScope) -> bool {
     scope.labels.is_some() || scope.field.is_some()
 }
 
 /// Whether every object is in `scope`.
-pub(crate) const fn is_unfiltered(scope: &Scope) -> bool {
+pub(crate) const fn is_unfiltered(scope: &ListWatchScope) -> bool {
     scope.namespace.is_none() && scope.labels.is_none() && scope.field.is_none()
 }
 

@@ -7,7 +7,7 @@ use crate::api::{Object, Str};
 use crate::kernel::{FixedMap, OrderedSet, SimTime, Slot, Span};
 use crate::wire::Cx;
 use crate::wire::api::{
-    ApiReply, FieldSelector, Scope, WatchChange, WatchEvent, WatchId, WatchPace,
+    ApiReply, FieldSelector, ListWatchScope, WatchChange, WatchEvent, WatchId, WatchRateLimit,
 };
 use crate::wire::apiserver_messages::ApiServerTimer;
 
@@ -36,9 +36,9 @@ pub(crate) const MAINTENANCE_ROUNDS: usize = 60;
 pub(crate) struct CacheWatcher {
     pub(crate) client: Slot,
     pub(crate) watch: WatchId,
-    pub(crate) scope: Scope,
+    pub(crate) scope: ListWatchScope,
     /// The rate limit for batched delivery. Applies only to unfiltered watches.
-    pace: Option<WatchPace>,
+    pace: Option<WatchRateLimit>,
     /// All changes up to this version were sent or filtered out.
     pub(crate) version: u64,
     /// When the server ends the stream.
@@ -50,7 +50,7 @@ pub(crate) struct CacheWatcher {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Watchers {
+pub(crate) struct WatcherRegistry {
     slots: Vec<Option<CacheWatcher>>,
     free: Vec<u32>,
     unfiltered: OrderedSet<u32>,
@@ -66,7 +66,7 @@ pub(crate) struct Watchers {
 impl CacheWatcher {
     pub(crate) fn new(
         (client, watch): (Slot, WatchId),
-        scope: Scope,
+        scope: ListWatchScope,
         version: u64,
         (now, closes_at): (SimTime, SimTime),
     ) -> Self {
@@ -86,7 +86,7 @@ impl CacheWatcher {
         }
     }
 
-    pub(crate) fn with_pace(self, pace: Option<WatchPace>) -> Self {
+    pub(crate) fn with_pace(self, pace: Option<WatchRateLimit>) -> Self {
         let pace = pace.filter(|_| is_unfiltered(&self.scope));
         CacheWatcher { pace, ..self }
     }
@@ -144,20 +144,20 @@ impl CacheWatcher {
     }
 }
 
-impl Watchers {
+impl WatcherRegistry {
     pub(crate) fn add(&mut self, watcher: CacheWatcher) -> u32 {
         let id = self.free.pop().unwrap_or_else(|| {
             self.slots.push(None);
             u32::try_from(self.slots.len() - 1).expect("fewer than 2^32 watchers")
         });
-        self.index_for(&watcher).insert(id);
+        self.index_set_mut(&watcher).insert(id);
         self.slots[id as usize] = Some(watcher);
         id
     }
 
     pub(crate) fn remove(&mut self, id: u32) {
         let Some(watcher) = self.slots.get_mut(id as usize).and_then(Option::take) else { return };
-        self.index_for(&watcher).remove(&id);
+        self.index_set_mut(&watcher).remove(&id);
         self.free.push(id);
     }
 
@@ -166,7 +166,7 @@ impl Watchers {
     }
 
     /// The index set that holds this watcher.
-    fn index_for(&mut self, watcher: &CacheWatcher) -> &mut OrderedSet<u32> {
+    fn index_set_mut(&mut self, watcher: &CacheWatcher) -> &mut OrderedSet<u32> {
         if let Some(pace) = watcher.pace {
             let existing = self.batches.iter().position(|group| group.pace == pace);
             let index = existing.unwrap_or_else(|| {
@@ -191,7 +191,7 @@ impl Watchers {
 
     /// Sends a change to all matching watchers. `same_revision` is true if the previous change had the same
     /// revision.
-    pub(crate) fn dispatch(
+    pub(crate) fn dispatch_change(
         &mut self,
         cx: &mut Cx<'_>,
         conns: &mut ClientConnections,
@@ -254,7 +254,7 @@ impl Watchers {
     pub(crate) fn flush_batches(&mut self, cx: &mut Cx<'_>, conns: &mut ClientConnections) {
         let now = cx.now();
         for group in &mut self.batches {
-            if !group.has_pending() || !group.send_delay(now).is_zero() {
+            if !group.has_pending() || !group.time_until_next_send(now).is_zero() {
                 continue;
             }
             let changes = group.take_pending(now);
@@ -289,7 +289,7 @@ impl Watchers {
     /// Visits one in [`MAINTENANCE_ROUNDS`] watchers, closing expired watches and sending bookmarks to idle
     /// ones. With `force_renewal`, watches also close at their informer's timeout. Returns the closed
     /// watches.
-    pub(crate) fn maintain(
+    pub(crate) fn send_bookmarks_and_expire(
         &mut self,
         cx: &mut Cx<'_>,
         conns: &mut ClientConnections,

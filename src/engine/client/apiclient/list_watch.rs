@@ -2,7 +2,7 @@
 
 use crate::kernel::TimerToken;
 use crate::wire::Cx;
-use crate::wire::api::{ApiCall, ApiOk, ClientTimer, Status, WatchEvent, WatchStart};
+use crate::wire::api::{ApiCall, ApiOk, ClientTimer, Status, WatchEvent, WatchStartRequest};
 use crate::wire::apiserver_messages::ApiServerIn;
 
 use super::super::config::CallOptions;
@@ -18,7 +18,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
     /// Sends the reflector's next list or watch request.
     pub(super) fn list_or_watch(&mut self, cx: &mut Cx<'_>, index: usize) {
         let now = cx.now();
-        let listening = self.expects_traffic();
+        let listening = self.is_expecting_traffic();
         let reflector = &mut self.reflectors[index];
         let (kind, scope, pace) = (reflector.kind, reflector.scope.clone(), reflector.pace);
         match reflector.next_request() {
@@ -27,18 +27,18 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
                 let origin = CallOrigin::List(reflector.id);
                 let options =
                     CallOptions { unlimited: reflector.unlimited, ..CallOptions::default() };
-                self.call_from(cx, origin, ApiCall::List { kind, scope }, options);
+                self.send_call_with_origin(cx, origin, ApiCall::List { kind, scope }, options);
             }
             ReflectorRequest::Watch(from) => {
-                let watch = self.ids.next_watch();
+                let watch = self.ids.allocate_watch_id();
                 reflector.mark_watching(watch, now);
                 if !listening {
                     self.connection.reset_idle_timer(now);
                 }
                 let user = self.config.user.clone();
                 let login = self.config.login.clone();
-                let start = WatchStart { watch, user, login, kind, scope, from, pace };
-                self.connection.send(cx, ApiServerIn::Watch(Box::new(start)));
+                let start = WatchStartRequest { watch, user, login, kind, scope, from, pace };
+                self.connection.try_send(cx, ApiServerIn::Watch(Box::new(start)));
                 let at = self.connection.next_check_at(&self.config);
                 self.arm_health_timer(cx, at);
             }
@@ -52,7 +52,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         result: Result<ApiOk, Status>,
     ) {
         let Some(index) = self.reflector_index(informer) else { return };
-        if self.connection.server().is_none() {
+        if self.connection.connected_server().is_none() {
             self.reflectors[index].on_disconnected();
             return;
         }
@@ -77,7 +77,9 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
 
     pub(super) fn relist(&mut self, cx: &mut Cx<'_>, informer: InformerId, ticket: TimerToken) {
         let Some(index) = self.reflector_index(informer) else { return };
-        if self.reflectors[index].retry_alarm.rings(ticket) && self.connection.server().is_some() {
+        if self.reflectors[index].retry_alarm.rings(ticket)
+            && self.connection.connected_server().is_some()
+        {
             self.list_or_watch(cx, index);
         }
     }
@@ -86,11 +88,11 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         let Some(index) = self.reflector_index(informer) else { return };
         if self.reflectors[index].resync_alarm.rings(ticket) {
             self.incoming.push_back(Incoming::Feed(informer, InformerUpdate::Resync));
-            self.arm_resync(cx, index);
+            self.arm_resync_timer(cx, index);
         }
     }
 
-    pub(super) fn arm_resync(&mut self, cx: &mut Cx<'_>, index: usize) {
+    pub(super) fn arm_resync_timer(&mut self, cx: &mut Cx<'_>, index: usize) {
         let wrap = self.wrap;
         let reflector = &mut self.reflectors[index];
         let at = reflector.resync.map(|period| cx.now() + period);

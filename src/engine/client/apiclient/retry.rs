@@ -5,7 +5,9 @@
 
 use crate::kernel::TimerToken;
 use crate::wire::Cx;
-use crate::wire::api::{ApiRequest, CallId, ClientTimer, Retry, Status, StatusReason};
+use crate::wire::api::{
+    ApiRequest, CallId, ClientTimer, RetryAfterDirective, Status, StatusReason,
+};
 use crate::wire::apiserver_messages::ApiServerIn;
 
 use super::ApiClient;
@@ -16,7 +18,12 @@ const MAX_RETRIES: u8 = 10;
 
 impl<T: Clone + std::fmt::Debug> ApiClient<T> {
     /// Retries a rejected call after the server's `Retry-After` delay, up to `MAX_RETRIES` times.
-    pub(super) fn schedule_retry(&mut self, cx: &mut Cx<'_>, id: CallId, retry: Retry) {
+    pub(super) fn schedule_retry(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: CallId,
+        retry: RetryAfterDirective,
+    ) {
         let Some(pending) = self.pending.get_mut(id) else { return };
         pending.retries += 1;
         if pending.retries <= MAX_RETRIES {
@@ -41,7 +48,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
             if self.pending.get_mut(request.id).is_some() {
                 // A retry takes a rate limiter token before any queued call does.
                 self.bucket.reserve(now);
-                self.connection.send(cx, ApiServerIn::Request(request));
+                self.connection.try_send(cx, ApiServerIn::Request(request));
             }
         }
         self.arm_retry_timer(cx);

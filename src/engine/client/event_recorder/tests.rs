@@ -46,7 +46,7 @@ impl TestComponent for EventEmitter {
     }
 }
 
-fn setup() -> Sim<ClientHarness<EventEmitter>> {
+fn build_emitter_sim() -> Sim<ClientHarness<EventEmitter>> {
     let wrap = |timer| Msg::from(SchedulerIn::Client(timer));
     let emitter = EventEmitter {
         client: ApiClient::new(ClientConfig::new("teller"), BALANCER, wrap),
@@ -76,7 +76,7 @@ fn stored_events(sim: &Sim<ClientHarness<EventEmitter>>) -> Vec<Arc<Event>> {
 
 #[test]
 fn repeated_event_increments_the_count() {
-    let mut sim = setup();
+    let mut sim = build_emitter_sim();
     for _ in 0..3 {
         record_event(&mut sim, "web", EventDetails::warning("BackOff", "Back-off restarting"));
         sim.run_for(Span::secs(10));
@@ -92,7 +92,7 @@ fn repeated_event_increments_the_count() {
 
 #[test]
 fn events_recorded_at_the_same_time_get_unique_names() {
-    let mut sim = setup();
+    let mut sim = build_emitter_sim();
     for n in 0..9 {
         record_event(
             &mut sim,
@@ -106,7 +106,7 @@ fn events_recorded_at_the_same_time_get_unique_names() {
 
 #[test]
 fn expired_event_is_recreated_with_its_count() {
-    let mut sim = setup();
+    let mut sim = build_emitter_sim();
     record_event(&mut sim, "web", EventDetails::normal("Pulled", "again"));
     sim.run_for(Span::secs(1));
     let key = stored_events(&sim)[0].key();
@@ -118,7 +118,7 @@ fn expired_event_is_recreated_with_its_count() {
 
 #[test]
 fn events_are_queued_during_a_partition_and_overflow_is_dropped() {
-    let mut sim = setup();
+    let mut sim = build_emitter_sim();
     partition_component(&mut sim, 0);
     for n in 0..1100 {
         record_event(&mut sim, format!("web-{n}"), EventDetails::normal("Made", "so"));

@@ -67,7 +67,7 @@ impl TestComponent for ElectionCandidate {
     }
 }
 
-fn setup() -> Sim<ClientHarness<ElectionCandidate>> {
+fn build_election_sim() -> Sim<ClientHarness<ElectionCandidate>> {
     let reply = |reply: ApiReply| Msg::from(SchedulerIn::Api(reply));
     let candidates =
         vec![ElectionCandidate::new("a"), ElectionCandidate::new("b"), ElectionCandidate::new("c")];
@@ -81,7 +81,7 @@ fn current_leaders(sim: &Sim<ClientHarness<ElectionCandidate>>) -> Vec<usize> {
 
 #[test]
 fn exactly_one_candidate_becomes_and_stays_leader() {
-    let mut sim = setup();
+    let mut sim = build_election_sim();
     sim.run_for(Span::secs(3));
     let first = current_leaders(&sim);
     assert_eq!(first.len(), 1);
@@ -97,7 +97,7 @@ fn exactly_one_candidate_becomes_and_stays_leader() {
 
 #[test]
 fn new_leader_is_elected_after_a_crashed_leaders_lease_expires() {
-    let mut sim = setup();
+    let mut sim = build_election_sim();
     sim.run_for(Span::secs(60));
     let old = current_leaders(&sim)[0];
     let slot = sim.world().component_slot(old);
@@ -111,7 +111,7 @@ fn new_leader_is_elected_after_a_crashed_leaders_lease_expires() {
 
 #[test]
 fn partitioned_leader_steps_down_before_another_takes_over() {
-    let mut sim = setup();
+    let mut sim = build_election_sim();
     sim.run_for(Span::secs(60));
     let old = current_leaders(&sim)[0];
     partition_component(&mut sim, old);
@@ -129,7 +129,7 @@ fn partitioned_leader_steps_down_before_another_takes_over() {
 
 #[test]
 fn leader_survives_a_short_partition() {
-    let mut sim = setup();
+    let mut sim = build_election_sim();
     sim.run_for(Span::secs(60));
     let old = current_leaders(&sim);
     partition_component(&mut sim, old[0]);

@@ -4,11 +4,12 @@ use crate::api::Kind;
 use crate::kernel::{OrderedMap, Slot};
 use crate::wire::Cx;
 use crate::wire::api::{
-    ApiReply, ApiResponse, ConnectionCounters, Scope, WatchChange, WatchEvent, WatchId, WatchStart,
+    ApiReply, ApiResponse, ConnectionCounters, ListWatchScope, WatchChange, WatchEvent, WatchId,
+    WatchStartRequest,
 };
 use crate::wire::apiserver_messages::ApiServerIn;
 
-use super::fake_server_store::{FakeStore, in_scope};
+use super::fake_server_store::{FakeStore, is_in_scope};
 
 #[derive(Clone, Debug, Default)]
 pub struct FakeServer {
@@ -27,7 +28,7 @@ struct FakeConnection {
 #[derive(Clone, Debug)]
 struct FakeWatch {
     kind: Kind,
-    scope: Scope,
+    scope: ListWatchScope,
     sequence: u32,
 }
 
@@ -55,7 +56,7 @@ impl FakeServer {
             ApiServerIn::Request(_)
             | ApiServerIn::Watch(_)
             | ApiServerIn::StopWatch(_)
-            | ApiServerIn::Ping => self.on_connection(cx, (from, msg), store),
+            | ApiServerIn::Ping => self.handle_connection_message(cx, (from, msg), store),
             ApiServerIn::Refused(_)
             | ApiServerIn::Healthz
             | ApiServerIn::External(_)
@@ -67,7 +68,7 @@ impl FakeServer {
         store.revision() != before
     }
 
-    fn on_connection(
+    fn handle_connection_message(
         &mut self,
         cx: &mut Cx<'_>,
         (from, msg): (Slot, ApiServerIn),
@@ -122,7 +123,7 @@ impl FakeConnection {
     fn start_watch(
         &mut self,
         cx: &mut Cx<'_>,
-        (from, start): (Slot, WatchStart),
+        (from, start): (Slot, WatchStartRequest),
         store: &FakeStore,
     ) {
         let Some(changes) = store.changes_since(start.from) else {
@@ -145,7 +146,7 @@ impl FakeConnection {
     fn send_change(&mut self, cx: &mut Cx<'_>, (to, change): (Slot, &WatchChange)) {
         let Some(object) = change.object() else { return };
         for (watch, state) in &mut self.watches {
-            if state.kind == object.kind() && in_scope(object, &state.scope) {
+            if state.kind == object.kind() && is_in_scope(object, &state.scope) {
                 let event =
                     WatchEvent { watch: *watch, place: state.sequence, change: change.clone() };
                 state.sequence += 1;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::api::{Conditions, Kind, Object, ObjectKey, Pod, Str, Uid};
 use crate::kernel::OrderedMap;
-use crate::wire::api::{ApiCall, ApiOk, Patch, Scope, Status, StatusReason, WatchChange};
+use crate::wire::api::{ApiCall, ApiOk, ListWatchScope, Patch, Status, StatusReason, WatchChange};
 
 /// The current objects and their change history.
 #[derive(Clone, Debug, Default)]
@@ -71,11 +71,11 @@ impl FakeStore {
     pub fn handle_request(&mut self, call: ApiCall) -> Result<ApiOk, Status> {
         match call {
             ApiCall::Get { kind, key } => {
-                self.get(kind, &key).cloned().map(ApiOk::Object).ok_or_else(not_found)
+                self.get(kind, &key).cloned().map(ApiOk::Object).ok_or_else(not_found_error)
             }
             ApiCall::List { kind, scope } => {
                 let items: Arc<[Object]> =
-                    self.list(kind).filter(|object| in_scope(object, &scope)).cloned().collect();
+                    self.list(kind).filter(|object| is_in_scope(object, &scope)).cloned().collect();
                 Ok(ApiOk::List { items, version: self.revision })
             }
             ApiCall::Create { object } => {
@@ -87,10 +87,10 @@ impl FakeStore {
             ApiCall::Update { object, .. } => self.update(object),
             ApiCall::Patch { kind, key, patch } => self.patch(kind, &key, &patch),
             ApiCall::Evict { pod, .. } => {
-                self.remove(Kind::Pod, &pod).map(ApiOk::Object).ok_or_else(not_found)
+                self.remove(Kind::Pod, &pod).map(ApiOk::Object).ok_or_else(not_found_error)
             }
             ApiCall::Delete { kind, key, .. } => {
-                self.remove(kind, &key).map(ApiOk::Object).ok_or_else(not_found)
+                self.remove(kind, &key).map(ApiOk::Object).ok_or_else(not_found_error)
             }
             ApiCall::Bind { pod, uid, node } => self.bind_pod(&pod, uid, node),
             ApiCall::Token { .. } => Err(error_status(StatusReason::BadRequest, "no tokens here")),
@@ -98,7 +98,7 @@ impl FakeStore {
     }
 
     fn update(&mut self, object: Object) -> Result<ApiOk, Status> {
-        let old = self.get(object.kind(), &object.key()).ok_or_else(not_found)?;
+        let old = self.get(object.kind(), &object.key()).ok_or_else(not_found_error)?;
         let version = object.meta().resource_version;
         if version != 0 && version != old.meta().resource_version {
             return Err(error_status(StatusReason::Conflict, "somebody was first"));
@@ -108,7 +108,7 @@ impl FakeStore {
 
     fn bind_pod(&mut self, key: &ObjectKey, uid: Uid, node: Str) -> Result<ApiOk, Status> {
         let pod = self.get(Kind::Pod, key).and_then(Object::as_kind::<Pod>);
-        let mut pod = Pod::clone(pod.ok_or_else(not_found)?);
+        let mut pod = Pod::clone(pod.ok_or_else(not_found_error)?);
         if pod.metadata.uid != uid || !pod.spec.node_name.is_empty() {
             return Err(error_status(StatusReason::Conflict, "is already assigned to a node"));
         }
@@ -118,7 +118,7 @@ impl FakeStore {
     }
 
     fn patch(&mut self, kind: Kind, key: &ObjectKey, patch: &Patch) -> Result<ApiOk, Status> {
-        let old = self.get(kind, key).ok_or_else(not_found)?;
+        let old = self.get(kind, key).ok_or_else(not_found_error)?;
         if let (Patch::Conditions(conditions), Object::Pod(pod)) = (patch, old) {
             let mut pod = Pod::clone(pod);
             pod.status.conditions.merge(&Conditions(conditions.clone().into()));
@@ -155,11 +155,11 @@ impl FakeStore {
 }
 
 /// Whether an object is in scope. Only the namespace is checked.
-pub(super) fn in_scope(object: &Object, scope: &Scope) -> bool {
+pub(super) fn is_in_scope(object: &Object, scope: &ListWatchScope) -> bool {
     scope.namespace.as_ref().is_none_or(|namespace| *namespace == object.meta().namespace)
 }
 
-fn not_found() -> Status {
+fn not_found_error() -> Status {
     error_status(StatusReason::NotFound, "not found")
 }
 

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use crate::api::quantity::Format;
+use crate::api::quantity::QuantityFormat;
 use crate::api::{Pod, Quantity, Resource as _, Str, well_known_constants};
 use crate::controllers::SIGNING_DURATION;
 use crate::kernel::{Shared, Slot};
-use crate::kubelet::{Kubelet, NodeFacts};
+use crate::kubelet::{Kubelet, NodeProperties};
 use crate::proxy::Proxy;
-use crate::runtime::{NodeUsage, Routes, Runtime, is_kube_proxy};
+use crate::runtime::{NodeResourceLimits, PodNetworkRoutes, Runtime, is_kube_proxy};
 
 use super::super::actor_directory::ActorRole;
 use super::super::kubeadm;
@@ -17,17 +17,17 @@ use super::super::spec::{NodeSpec, PODS_MAX};
 use super::ActorBuilder;
 
 impl ActorBuilder<'_> {
-    pub(super) fn build_routes(&self) -> Arc<Routes> {
+    pub(super) fn build_routes(&self) -> Arc<PodNetworkRoutes> {
         let machines = (0u32..)
             .zip(self.nodes)
             .map(|(n, node)| (node.name.clone(), self.counts.slot(ActorRole::Runtime(n))));
-        Arc::new(Routes::to(machines))
+        Arc::new(PodNetworkRoutes::to(machines))
     }
 
     pub(super) fn build_node_actors(
         &self,
         balancer: Slot,
-        routes: &Arc<Routes>,
+        routes: &Arc<PodNetworkRoutes>,
     ) -> Vec<NodeActors> {
         let cert_duration = self.configs.controllers.cluster_signing_duration;
         let kubelet_config = Arc::new(crate::kubelet::Config {
@@ -72,12 +72,13 @@ impl ActorBuilder<'_> {
         (0u32..).zip(self.nodes).map(build).collect()
     }
 
-    pub(super) fn node_facts(&self, n: u32, node: &NodeSpec) -> NodeFacts {
+    pub(super) fn node_facts(&self, n: u32, node: &NodeSpec) -> NodeProperties {
         let runtime = self.counts.slot(ActorRole::Runtime(n));
         let size = (node.cpu_milli, node.memory);
         let index = u16::try_from(n).unwrap_or(u16::MAX);
         let mut facts =
-            NodeFacts::new(node.name.clone(), size, runtime, &self.configs.kubelet).numbered(index);
+            NodeProperties::new(node.name.clone(), size, runtime, &self.configs.kubelet)
+                .numbered(index);
         if node.tells_zone {
             facts = facts.in_zone("r1", node.zone.clone());
         }
@@ -87,16 +88,20 @@ impl ActorBuilder<'_> {
         }
         facts.taints.clone_from(&node.taints);
         facts.runtime_version = node.runtime.clone();
-        let mut add = |name: Str, units: i64, format: Format| {
+        let mut add = |name: Str, units: i64, format: QuantityFormat| {
             facts.capacity.insert(name, Quantity::from_units(units, format));
         };
         // The kubelet's `maxPods` applies unless the node group or a dump overrides it.
         let is_default = node.known.is_none() && node.pods == PODS_MAX;
         let pods = if is_default { i64::from(self.configs.kubelet.max_pods) } else { node.pods };
-        add(well_known_constants::PODS, pods, Format::DecimalSI);
-        add(well_known_constants::EPHEMERAL_STORAGE, node.ephemeral_storage, Format::BinarySI);
+        add(well_known_constants::PODS, pods, QuantityFormat::DecimalSI);
+        add(
+            well_known_constants::EPHEMERAL_STORAGE,
+            node.ephemeral_storage,
+            QuantityFormat::BinarySI,
+        );
         for (name, units) in &node.extended {
-            add(name.clone(), *units, Format::DecimalSI);
+            add(name.clone(), *units, QuantityFormat::DecimalSI);
         }
         facts.registers = node.registers;
         facts.devices.clone_from(&node.devices);
@@ -123,16 +128,16 @@ impl ActorBuilder<'_> {
         config.asks_dns = self.has_system_pods();
         if let Some(snapshot) = &self.spec.snapshot {
             config.apps.by_owner.clone_from(&snapshot.habits);
-            config.asks_dns = kubeadm::has_dns(&snapshot.objects);
+            config.asks_dns = kubeadm::has_ready_dns_pod(&snapshot.objects);
         }
         config
     }
 }
 
 /// A machine's memory and disk capacity, and the usage thresholds at which the kubelet is notified.
-fn resource_limits(config: &crate::kubelet::Config, node: &NodeSpec) -> NodeUsage {
+fn resource_limits(config: &crate::kubelet::Config, node: &NodeSpec) -> NodeResourceLimits {
     let amount = |size: i64| u64::try_from(size).ok().filter(|bytes| *bytes > 0);
-    let defaults = NodeUsage::default();
+    let defaults = NodeResourceLimits::default();
     let (memory, memory_watched) =
         amount(node.memory).map_or((defaults.memory, defaults.memory_watched), |bytes| {
             let memory = config.memory_for_pods(bytes);
@@ -142,5 +147,5 @@ fn resource_limits(config: &crate::kubelet::Config, node: &NodeSpec) -> NodeUsag
         .map_or((defaults.disk, defaults.disk_watched), |bytes| {
             (bytes, bytes.saturating_sub(config.disk_kept_free(bytes)))
         });
-    NodeUsage { memory, memory_watched, disk, disk_watched }
+    NodeResourceLimits { memory, memory_watched, disk, disk_watched }
 }

@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use crate::api::deployment::{ReplicaSetSpec, ReplicaSetStatus};
 use crate::api::pod::{ContainerState, ContainerStateRunning, ContainerStatus, PodStatus};
-use crate::api::service::dns_service;
+use crate::api::service::dns_service_key;
 use crate::api::{
     Condition, DaemonSet, Deployment, Kind, Labels, Object, ObjectMeta, Pod, PodPhase, ReplicaSet,
     Resource as _, Service, ServiceAccount, Str, TaintEffect, Time, Toleration,
@@ -66,7 +66,7 @@ pub(super) const SETTINGS: &[Setting<Config>] = &[setting!(
 const DNS_IP_OFFSET: u32 = 10;
 
 /// The top-level `kube-system` objects, as defined by their manifests.
-pub fn kube_system(version: KubernetesVersion) -> Vec<Object> {
+pub fn kube_system_objects(version: KubernetesVersion) -> Vec<Object> {
     vec![
         objects::kube_proxy_daemon_set(version).into(),
         objects::kindnet_daemon_set().into(),
@@ -77,8 +77,8 @@ pub fn kube_system(version: KubernetesVersion) -> Vec<Object> {
 }
 
 /// Whether a snapshot has a ready pod behind the DNS Service.
-pub(super) fn has_dns(objects: &[Object]) -> bool {
-    let key = dns_service();
+pub(super) fn has_ready_dns_pod(objects: &[Object]) -> bool {
+    let key = dns_service_key();
     let service =
         objects.iter().filter_map(Service::of).find(|service| service.metadata.key() == key);
     let Some(service) = service.filter(|service| !service.spec.selector.is_empty()) else {
@@ -179,7 +179,7 @@ fn add_daemon_set(mut set: Arc<DaemonSet>, machines: &[InitialNode], objects: &m
     let first = u32::try_from(objects.len()).unwrap_or(0).saturating_mul(100_003);
     for (number, machine) in (first..).zip(machines) {
         let pod = template.pod_for(&machine.name);
-        objects.push(running_pod(pod, number, (machine, machine.address.clone())));
+        objects.push(build_running_pod(pod, number, (machine, machine.address.clone())));
     }
 }
 
@@ -226,7 +226,7 @@ fn add_coredns(
         let Some(machine) = machines.get(number as usize % machines.len().max(1)) else { break };
         // The first address of a node's pod range belongs to the bridge.
         let address = format!("{}{}", machine.pod_prefix, 2 + number);
-        objects.push(running_pod(pod.clone(), number, (machine, address.into())));
+        objects.push(build_running_pod(pod.clone(), number, (machine, address.into())));
     }
     objects.extend([Object::from(set), Object::from(deployment)]);
 }
@@ -271,13 +271,13 @@ fn build_replica_set(deployment: &Deployment) -> ReplicaSet {
 }
 
 /// Assigns a name to a pod, binds it to a machine, and sets its status to running and ready.
-fn running_pod(mut pod: Pod, number: u32, (machine, address): (&InitialNode, Str)) -> Object {
+fn build_running_pod(mut pod: Pod, number: u32, (machine, address): (&InitialNode, Str)) -> Object {
     let since = Time::default();
     let meta = &mut pod.metadata;
     meta.name = format!("{}{}", meta.generate_name, name_suffix(number)).into();
     assign_identity(meta, Kind::Pod);
     pod.spec.node_name = machine.name.clone();
-    pod.spec.priority = objects::priority_of(&pod.spec.priority_class_name);
+    pod.spec.priority = objects::system_class_priority(&pod.spec.priority_class_name);
     let mut status = PodStatus {
         phase: PodPhase::Running,
         host_ip: machine.address.clone(),

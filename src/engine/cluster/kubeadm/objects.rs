@@ -32,7 +32,7 @@ fn parse_object<R: Resource>(kind: Kind, json: Value) -> Arc<R> {
 }
 
 /// The value of a system PriorityClass.
-pub(super) fn priority_of(class: &str) -> i32 {
+pub(super) fn system_class_priority(class: &str) -> i32 {
     SYSTEM_CLASSES.iter().find(|(name, _)| *name == class).map_or(0, |(_, value)| *value)
 }
 
@@ -207,7 +207,7 @@ pub(super) fn control_plane_pods(version: KubernetesVersion, with_etcd: bool) ->
             let spec = json!({
                 "hostNetwork": true,
                 "priorityClassName": NODE_CRITICAL,
-                "priority": priority_of(NODE_CRITICAL),
+                "priority": system_class_priority(NODE_CRITICAL),
                 "containers": [container],
             });
             let metadata = json!({"namespace": "kube-system", "name": name, "labels": labels});

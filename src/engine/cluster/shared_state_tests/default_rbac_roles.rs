@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::make_deployment;
 use crate::api::{Kind, Object, ObjectKey, Pod, PodPhase, Resource as _, Str, rbac};
 use crate::cluster::{ActorRole, Cluster, ClusterSpec, InitialSnapshot, build};
-use crate::kernel::{Detail, Event, NoteRecord, Observer, OrderedSet, Sim, Span};
+use crate::kernel::{Event, NoteDetailLevel, NoteRecord, Observer, OrderedSet, Sim, Span};
 use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
 use crate::wire::{Msg, Note};
 
@@ -28,7 +28,7 @@ impl Observer<Cluster> for DeniedUsers {
 
 fn boot_cluster() -> Sim<Cluster> {
     let mut sim = build(&ClusterSpec::with_workers(2), 1).expect("there are no settings");
-    sim.observe(Detail::Full);
+    sim.observe(NoteDetailLevel::Full);
     sim.boot();
     sim.run_for(Span::secs(10));
     sim
@@ -164,7 +164,7 @@ fn deleting_role_binding_denies_scheduler_in_cluster_loaded_from_snapshot() {
     let snapshot = Some(Arc::new(InitialSnapshot { objects, ..InitialSnapshot::default() }));
     let spec = ClusterSpec { snapshot, ..ClusterSpec::with_workers(2) };
     let mut sim = build(&spec, 1).expect("there are no settings");
-    sim.observe(Detail::Full);
+    sim.observe(NoteDetailLevel::Full);
     sim.boot();
     sim.run_for(Span::secs(10));
     let denied =

@@ -16,12 +16,12 @@ use crate::api::{
 };
 use crate::controllers::attach_detach::{needs_volumes, new_attachment};
 use crate::controllers::controller_revisions::{DesiredRevision, LABEL_HASH, LABEL_REVISION};
-use crate::controllers::deployment::template_hash::equal_ignore_hash;
+use crate::controllers::deployment::template_hash::is_equal_ignoring_hash;
 use crate::controllers::endpoint_slice::changes_since_sync::SyncScope;
 use crate::controllers::endpoint_slice::pods_to_endpoints::{desired_endpoints, has_pod_selector};
 use crate::controllers::endpoint_slice::reconciler;
 use crate::controllers::pods_by_pvc::claim_keys;
-use crate::controllers::root_ca_publisher::root_ca;
+use crate::controllers::root_ca_publisher::build_root_ca_config_map;
 use crate::controllers::service_account::SYSTEM_ACCOUNTS;
 use crate::kernel::{OrderedMap, OrderedSet, fnv};
 
@@ -44,7 +44,7 @@ pub(super) fn distinguish_old_replica_sets(objects: &mut [Object]) {
         let owner = set.metadata.controller().and_then(|owner| deployments.get(&owner.uid));
         let Some(owner) = owner else { continue };
         let (number, current) = (revision(&set.metadata), revision(&owner.metadata));
-        let same_template = || equal_ignore_hash(&owner.spec.template, &set.spec.template);
+        let same_template = || is_equal_ignoring_hash(&owner.spec.template, &set.spec.template);
         if let Some(number) = number
             .filter(|number| current.is_some_and(|current| current != *number) && same_template())
         {
@@ -70,7 +70,8 @@ pub(super) fn add_implied_objects(objects: &mut Vec<Object>, bootstrap: Vec<Obje
         .collect();
     for ObjectKey { name, .. } in namespaces {
         let metadata = ObjectMeta::named(name.clone(), DEFAULT_SERVICE_ACCOUNT);
-        implied.extend([root_ca(&name).into(), ServiceAccount { metadata }.into()]);
+        implied
+            .extend([build_root_ca_config_map(&name).into(), ServiceAccount { metadata }.into()]);
         let system =
             if name == well_known_constants::NS_KUBE_SYSTEM { SYSTEM_ACCOUNTS } else { &[] };
         implied.extend(system.iter().map(|account| {
@@ -80,9 +81,9 @@ pub(super) fn add_implied_objects(objects: &mut Vec<Object>, bootstrap: Vec<Obje
     for object in objects.iter() {
         implied.extend(Node::of(object).map(|node| node_lease(node).into()));
     }
-    implied.extend(volume_attachments(objects).into_iter().map(Object::from));
+    implied.extend(infer_volume_attachments(objects).into_iter().map(Object::from));
     implied.extend(controller_revisions(objects).into_iter().map(Object::from));
-    implied.extend(endpoint_slices(objects).into_iter().map(Object::from));
+    implied.extend(infer_endpoint_slices(objects).into_iter().map(Object::from));
     let existing: OrderedSet<(Kind, ObjectKey)> =
         objects.iter().map(|object| (object.kind(), object.key())).collect();
     implied.retain(|object| !existing.contains(&(object.kind(), object.key())));
@@ -122,7 +123,7 @@ fn node_lease(node: &Node) -> Lease {
 }
 
 /// Creates a VolumeAttachment for each disk of a scheduled pod.
-fn volume_attachments(objects: &[Object]) -> Vec<VolumeAttachment> {
+fn infer_volume_attachments(objects: &[Object]) -> Vec<VolumeAttachment> {
     let volumes = objects.iter().filter_map(PersistentVolume::of);
     let mut by_claim: OrderedMap<ObjectKey, &Arc<PersistentVolume>> = OrderedMap::new();
     for volume in volumes.filter(|volume| volume.attacher().is_some()) {
@@ -143,7 +144,7 @@ fn volume_attachments(objects: &[Object]) -> Vec<VolumeAttachment> {
 }
 
 /// Creates EndpointSlices for the Services that have none.
-fn endpoint_slices(objects: &[Object]) -> Vec<EndpointSlice> {
+fn infer_endpoint_slices(objects: &[Object]) -> Vec<EndpointSlice> {
     let nodes = objects.iter().filter_map(Node::of);
     let nodes: OrderedMap<&Str, &Arc<Node>> =
         nodes.map(|node| (&node.metadata.name, node)).collect();

@@ -26,7 +26,7 @@ use crate::kernel::{SimTime, Span};
 use super::config::Config;
 use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
 use super::informers::InformerEvent;
-use super::pod_control::owner_of;
+use super::pod_control::cached_controller_key;
 
 pub use sync::{CronJobSync, compare_by_start_time};
 
@@ -78,7 +78,7 @@ impl Controller for CronJobController {
             let mut owners: Vec<ObjectKey> = [old, new]
                 .into_iter()
                 .flatten()
-                .filter_map(|job| owner_of::<CronJob>(view, &job.metadata))
+                .filter_map(|job| cached_controller_key::<CronJob>(view, &job.metadata))
                 .collect();
             owners.dedup();
             owners.into_iter().for_each(|key| queue.add(key));

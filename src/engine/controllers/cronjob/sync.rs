@@ -9,7 +9,7 @@ use std::sync::Arc;
 use crate::api::cron_job::ConcurrencyPolicy;
 use crate::api::cron_schedule::wrap_like_go_duration;
 use crate::api::job::{COMPLETE, FAILED};
-use crate::api::time_zone::{TimeZone, UnixSeconds, date_from_days, weekday};
+use crate::api::time_zone::{TimeZone, UnixSeconds, date_from_days, weekday_from_days};
 use crate::api::{
     CronJob, Job, Kind, Object, ObjectKey, ObjectMeta, ObjectReference, Resource, Str, Uid,
 };
@@ -82,7 +82,7 @@ impl CronJobSync {
             let mut finished: Vec<Arc<Job>> = sync
                 .jobs
                 .iter()
-                .filter(|job| finished_condition(job) == Some(&kind))
+                .filter(|job| finished_condition_type(job) == Some(&kind))
                 .cloned()
                 .collect();
             finished.sort_by(|a, b| compare_by_start_time(a, b));
@@ -96,10 +96,10 @@ impl CronJobSync {
         sync.missing = active.filter(|job| !cached_uids.contains(&job.uid)).cloned().collect();
         let get = |kind, key| ApiCall::Get { kind, key };
         let mut calls: Vec<ApiCall> =
-            sync.to_delete.iter().map(|(name, _)| sync.delete_job(name)).collect();
+            sync.to_delete.iter().map(|(name, _)| sync.delete_job_call(name)).collect();
         calls.extend(sync.missing.iter().map(|job| get(Kind::Job, job.key())));
         let untracked = |job: &Arc<Job>| {
-            finished_condition(job).is_none() && !is_active(&sync.cron, job.metadata.uid)
+            finished_condition_type(job).is_none() && !has_active_job(&sync.cron, job.metadata.uid)
         };
         if sync.jobs.iter().any(untracked) {
             calls.push(get(Kind::CronJob, cron.key()));
@@ -117,7 +117,7 @@ impl CronJobSync {
         ReconcilePlan::then(calls, self).saying(events)
     }
 
-    fn delete_job(&self, name: &Str) -> ApiCall {
+    fn delete_job_call(&self, name: &Str) -> ApiCall {
         let key = ObjectKey::new(self.cached.metadata.namespace.clone(), name.clone());
         ApiCall::Delete { kind: Kind::Job, key, options: DeleteOptions::default() }
     }
@@ -183,7 +183,7 @@ impl CronJobSync {
             let fresh = response_object(fresh).and_then(Object::as_kind::<CronJob>);
             let Some(fresh) = fresh else { return ReconcilePlan::retry().saying(self.events.said) };
             let active = fresh.status.active.clone();
-            if active.iter().any(|job| !is_active(&self.cron, job.uid)) {
+            if active.iter().any(|job| !has_active_job(&self.cron, job.uid)) {
                 // The cache was stale.
                 self.cached = fresh.clone();
                 self.cron = CronJob::clone(fresh);
@@ -195,8 +195,8 @@ impl CronJobSync {
     /// Updates `status.active`, then starts a Job if one is due.
     fn sync_active_jobs(mut self: Box<Self>, view: &ControllerView<'_>) -> CronJobPlan {
         for job in std::mem::take(&mut self.jobs) {
-            let (meta, listed) = (&job.metadata, is_active(&self.cron, job.metadata.uid));
-            let Some(condition) = finished_condition(&job) else {
+            let (meta, listed) = (&job.metadata, has_active_job(&self.cron, job.metadata.uid));
+            let Some(condition) = finished_condition_type(&job) else {
                 if !listed {
                     let text = "Saw a job that the controller did not create or forgot";
                     self.events.warn("UnexpectedJob", format!("{text}: {}", meta.name));
@@ -214,14 +214,14 @@ impl CronJobSync {
         if self.cron.metadata.is_terminating() || self.cron.spec.suspend {
             return self.update_status(view);
         }
-        match self.due_schedule_time(view) {
+        match self.resolve_due_schedule_time(view) {
             Some(at) => self.start_job(view, at),
             None => self.update_status(view),
         }
     }
 
     /// The schedule time that is due and within the starting deadline.
-    fn due_schedule_time(&mut self, view: &ControllerView<'_>) -> Option<UnixSeconds> {
+    fn resolve_due_schedule_time(&mut self, view: &ControllerView<'_>) -> Option<UnixSeconds> {
         let (epoch, spec) = (WallEpoch::from_config(view.config), self.cron.spec.clone());
         let schedule = match spec.times() {
             Ok(schedule) => schedule,
@@ -284,7 +284,7 @@ impl CronJobSync {
             return self.create_job(view, at);
         }
         self.to_delete = active.iter().map(|job| (job.name.clone(), job.uid)).collect();
-        let calls = self.to_delete.iter().map(|(name, _)| self.delete_job(name)).collect();
+        let calls = self.to_delete.iter().map(|(name, _)| self.delete_job_call(name)).collect();
         self.send_calls(calls, CronJobPhase::Replace(at))
     }
 
@@ -338,7 +338,7 @@ impl CronJobSync {
         };
         let owned =
             job.meta().controller().is_some_and(|owner| owner.uid == self.cron.metadata.uid);
-        if owned && !is_active(&self.cron, job.meta().uid) {
+        if owned && !has_active_job(&self.cron, job.meta().uid) {
             return self.record_job_started(view, at, Some(&job));
         }
         self.update_status(view)
@@ -378,11 +378,11 @@ impl CronJobSync {
     }
 }
 
-fn is_active(cron: &CronJob, uid: Uid) -> bool {
+fn has_active_job(cron: &CronJob, uid: Uid) -> bool {
     cron.status.active.iter().any(|job| job.uid == uid)
 }
 
-fn finished_condition(job: &Job) -> Option<&Str> {
+fn finished_condition_type(job: &Job) -> Option<&Str> {
     let finished = |condition: &&crate::api::Condition| {
         (condition.kind == COMPLETE || condition.kind == FAILED) && condition.status == true.into()
     };
@@ -428,7 +428,7 @@ fn format_rfc1123(at: UnixSeconds) -> String {
     };
     let (days, second) = (at.div_euclid(86_400), at.rem_euclid(86_400));
     let (year, month, day) = date_from_days(days);
-    let (weekday, month) = (name(&DAYS, weekday(days)), name(&MONTHS, month - 1));
+    let (weekday, month) = (name(&DAYS, weekday_from_days(days)), name(&MONTHS, month - 1));
     let (hour, minute, second) = (second / 3600, second / 60 % 60, second % 60);
     format!("{weekday}, {day:02} {month} {year:04} {hour:02}:{minute:02}:{second:02} +0000")
 }

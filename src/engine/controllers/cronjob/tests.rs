@@ -44,9 +44,9 @@ fn finish_jobs(harness: &mut Harness, kind: &crate::api::Str) {
 #[test]
 fn creates_jobs_on_schedule_and_prunes_history() {
     let mut harness = harness_with_cron_job("*/10 * * * *", |_| {});
-    harness.advance(Span::secs(199));
+    harness.advance_clock(Span::secs(199));
     assert_eq!(list_jobs(&harness).len(), 0);
-    harness.advance(Span::secs(2));
+    harness.advance_clock(Span::secs(2));
     let created = list_jobs(&harness);
     // The name suffix is 2026-01-01T00:20:00Z in minutes since the Unix epoch.
     assert_eq!(created[0].metadata.name, "nightly-29453780");
@@ -54,7 +54,7 @@ fn creates_jobs_on_schedule_and_prunes_history() {
     assert_eq!(stamp, "2026-01-01T00:20:00Z");
     for _ in 0..6 {
         finish_jobs(&mut harness, &COMPLETE);
-        harness.advance(Span::mins(10));
+        harness.advance_clock(Span::mins(10));
     }
     assert_eq!(list_jobs(&harness).len(), 4);
     let events = harness.event_messages();
@@ -73,7 +73,7 @@ fn concurrency_policy_allows_forbids_or_replaces_jobs() {
     ] {
         let mut harness =
             harness_with_cron_job("*/10 * * * *", |cron| cron.spec.concurrency_policy = policy);
-        harness.advance(Span::mins(25));
+        harness.advance_clock(Span::mins(25));
         assert_eq!(list_jobs(&harness).len(), count, "{policy:?}");
         let first = list_jobs(&harness)[0].metadata.name == "nightly-29453780";
         assert_eq!(first, policy != ConcurrencyPolicy::Replace);
@@ -90,9 +90,9 @@ fn schedule_respects_the_time_zone() {
         cron.spec.time_zone = Some("Europe/Istanbul".into())
     });
     // Istanbul is UTC+3, so 03:00 there is midnight UTC, which has just passed.
-    harness.advance(Span::hours(23));
+    harness.advance_clock(Span::hours(23));
     assert_eq!(list_jobs(&harness).len(), 0);
-    harness.advance(Span::hours(1));
+    harness.advance_clock(Span::hours(1));
     assert_eq!(list_jobs(&harness).len(), 1);
 }
 
@@ -105,7 +105,7 @@ fn missed_schedule_runs_only_within_the_starting_deadline() {
             cron.spec.suspend = true;
             cron.spec.starting_deadline_seconds = deadline;
         });
-        harness.advance(Span::mins(60));
+        harness.advance_clock(Span::mins(60));
         harness
             .modify::<CronJob>(&default_namespace_key("nightly"), |cron| cron.spec.suspend = false);
         harness.run_until_idle();
@@ -117,7 +117,7 @@ fn missed_schedule_runs_only_within_the_starting_deadline() {
 fn failed_jobs_have_a_separate_history_limit() {
     let mut harness = harness_with_cron_job("*/10 * * * *", |_| {});
     for _ in 0..5 {
-        harness.advance(Span::mins(10));
+        harness.advance_clock(Span::mins(10));
         finish_jobs(&mut harness, &FAILED);
     }
     assert_eq!(list_jobs(&harness).len(), 1);

@@ -34,7 +34,7 @@ use super::config::Config;
 use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
 use super::expectations::Expectations;
 use super::informers::InformerEvent;
-use super::pod_control::{affected_owners, is_relevant_pod_change, owner_of};
+use super::pod_control::{affected_owners, cached_controller_key, is_relevant_pod_change};
 
 use node_eligibility::NodeEligibility;
 use sync::DaemonSetControllerState;
@@ -152,7 +152,7 @@ impl DaemonSetController {
             cache.add_pod(pod);
         }
         if let Some(pod) = new.or(old)
-            && let Some(key) = owner_of::<DaemonSet>(view, &pod.metadata)
+            && let Some(key) = cached_controller_key::<DaemonSet>(view, &pod.metadata)
         {
             let is_deleted = new.is_none_or(|pod| pod.metadata.is_terminating());
             if is_deleted {

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use crate::api::node_selector::RequiredNodeAffinity;
 use crate::api::pod::{Affinity, NodeSelector, NodeSelectorTerm};
-use crate::api::toleration::find_untolerated;
+use crate::api::toleration::find_untolerated_taint;
 use crate::api::well_known_constants::{
     TAINT_DISK_PRESSURE, TAINT_MEMORY_PRESSURE, TAINT_NOT_READY, TAINT_PID_PRESSURE,
     TAINT_UNREACHABLE, TAINT_UNSCHEDULABLE,
@@ -70,8 +70,10 @@ impl NodeEligibility {
         }
         let has_untolerated = |considered: fn(TaintEffect) -> bool| {
             let taints = &node.spec.taints;
-            find_untolerated(taints, &self.tolerations, false, |taint| considered(taint.effect))
-                .is_some()
+            find_untolerated_taint(taints, &self.tolerations, false, |taint| {
+                considered(taint.effect)
+            })
+            .is_some()
         };
         if has_untolerated(TaintEffect::forbids_placing) {
             // An existing pod keeps running unless a NoExecute taint evicts it.

@@ -78,7 +78,7 @@ impl<'a> DaemonSetSnapshot<'a> {
         DaemonSetSnapshot { set, hash, now, nodes, pods }
     }
 
-    fn pods_on(&self, node: &Str) -> &[NodePod<'a>] {
+    fn pods_on_node(&self, node: &Str) -> &[NodePod<'a>] {
         let first = self.pods.partition_point(|(pod_node, _)| *pod_node < node);
         let count = self.pods[first..].iter().take_while(|(pod_node, _)| *pod_node == node).count();
         &self.pods[first..first + count]
@@ -139,7 +139,11 @@ impl<'a> DaemonSetSnapshot<'a> {
             if eligible.run && pods.is_empty() {
                 changes.create.push(name.clone());
             } else if eligible.keep {
-                self.plan_node(name, (pods, eligible.run && surges, surges), &mut changes);
+                self.plan_pod_changes_on_node(
+                    name,
+                    (pods, eligible.run && surges, surges),
+                    &mut changes,
+                );
             } else {
                 let is_live = |pod: &Pod| !pod.metadata.is_terminating();
                 let node_pods = pods.iter().map(|(_, pod)| *pod);
@@ -158,7 +162,7 @@ impl<'a> DaemonSetSnapshot<'a> {
 
     /// Plans the deletions on a node that is allowed to keep its daemon pod. Terminated and duplicate pods
     /// are deleted, leaving one running pod (two during a surge).
-    fn plan_node(
+    fn plan_pod_changes_on_node(
         &self,
         node: &Str,
         (pods, refills, surges): (&[NodePod<'a>], bool, bool),
@@ -228,7 +232,7 @@ impl<'a> DaemonSetSnapshot<'a> {
     fn plan_replacement(&self, max: usize) -> DaemonPodChanges {
         let (mut unavailable, mut down, mut up) = (0usize, Vec::new(), Vec::new());
         for (node, _) in self.target_nodes() {
-            match self.new_and_old_pod(self.pods_on(&node)) {
+            match self.new_and_old_pod(self.pods_on_node(&node)) {
                 Some((Some(new), None)) => unavailable += usize::from(!self.is_available(&new)),
                 Some((None, Some(old))) if self.is_available(&old) => up.push(old),
                 Some((None, Some(old))) => {
@@ -251,7 +255,7 @@ impl<'a> DaemonSetSnapshot<'a> {
         let mut desired = 0usize;
         for (node, run) in self.target_nodes() {
             desired += usize::from(run);
-            let Some((new, old)) = self.new_and_old_pod(self.pods_on(&node)) else {
+            let Some((new, old)) = self.new_and_old_pod(self.pods_on_node(&node)) else {
                 surging += 1;
                 continue;
             };
@@ -304,7 +308,8 @@ impl<'a> DaemonSetSnapshot<'a> {
 
     pub(super) fn node_state(&self, name: &Str) -> DaemonNodeState {
         let index = self.nodes.binary_search_by(|(node, _)| node.metadata.name.cmp(name));
-        let (eligible, pods) = (index.ok().map(|index| self.nodes[index].1), self.pods_on(name));
+        let (eligible, pods) =
+            (index.ok().map(|index| self.nodes[index].1), self.pods_on_node(name));
         let is_settled = match pods {
             [] => eligible.is_none_or(|eligible| !eligible.run),
             [(_, only)] => {

@@ -146,7 +146,7 @@ impl DaemonSetSync {
             DaemonSetPhase::UpdateStatus(is_retry) => {
                 self.on_status_updated(view, is_retry, results)
             }
-            DaemonSetPhase::Reread => self.on_refetched(view, state, results),
+            DaemonSetPhase::Reread => self.on_daemon_set_refetched(view, state, results),
         }
     }
 
@@ -185,7 +185,8 @@ impl DaemonSetSync {
             self.generation_observed = false;
             return self.update_status(view, state, false);
         }
-        let mut changes = self.status_cache(view, state).snapshot_of_pending_nodes(view).manage();
+        let mut changes =
+            self.refresh_status_cache(view, state).snapshot_of_pending_nodes(view).manage();
         debug_assert!(
             is_large_cluster(view)
                 || changes.node_and_pod_names()
@@ -196,7 +197,7 @@ impl DaemonSetSync {
     }
 
     /// Refreshes and returns the DaemonSet's status cache.
-    fn status_cache<'m>(
+    fn refresh_status_cache<'m>(
         &self,
         view: &ControllerView<'_>,
         state: &'m mut DaemonSetControllerState,
@@ -279,7 +280,7 @@ impl DaemonSetSync {
         state: &mut DaemonSetControllerState,
     ) -> DaemonSetPlan {
         if self.create.is_empty() {
-            let calls: Vec<ApiCall> = self.delete.iter().map(delete_pod).collect();
+            let calls: Vec<ApiCall> = self.delete.iter().map(delete_pod_call).collect();
             return if calls.is_empty() {
                 self.on_nodes_synced(view, state)
             } else {
@@ -341,7 +342,7 @@ impl DaemonSetSync {
         let satisfied = state.expectations.satisfied(&self.set.key(), view.now);
         if is_rolling && satisfied && !self.updating {
             self.updating = true;
-            let has_work = self.status_cache(view, state).has_old_pods();
+            let has_work = self.refresh_status_cache(view, state).has_old_pods();
             let changes = if has_work {
                 self.full_snapshot(view).update()
             } else {
@@ -349,7 +350,7 @@ impl DaemonSetSync {
             };
             return self.sync_nodes(view, state, changes);
         }
-        let calls = self.prune_revisions(view);
+        let calls = self.plan_revision_deletions(view);
         if !calls.is_empty() {
             return self.send_calls(calls, DaemonSetPhase::CleanUp);
         }
@@ -357,7 +358,7 @@ impl DaemonSetSync {
     }
 
     /// Deletes the oldest unused revisions beyond the history limit.
-    fn prune_revisions(&self, view: &ControllerView<'_>) -> Vec<ApiCall> {
+    fn plan_revision_deletions(&self, view: &ControllerView<'_>) -> Vec<ApiCall> {
         let limit = usize::try_from(self.set.spec.revision_history_limit).unwrap_or(usize::MAX);
         let is_old = |revision: &&Arc<ControllerRevision>| {
             revision.metadata.uid != self.history.present.metadata.uid
@@ -375,7 +376,7 @@ impl DaemonSetSync {
             .filter(|revision| !live.contains(&controller_revisions::revision_hash(revision)));
         unused
             .take(excess)
-            .map(|revision| controller_revisions::delete_revision(revision))
+            .map(|revision| controller_revisions::delete_revision_call(revision))
             .collect()
     }
 
@@ -387,7 +388,7 @@ impl DaemonSetSync {
         is_retry: bool,
     ) -> DaemonSetPlan {
         let (collisions, generation_observed) = (self.history.collisions, self.generation_observed);
-        let status = self.status_cache(view, state).compute_status(
+        let status = self.refresh_status_cache(view, state).compute_status(
             &self.set,
             collisions,
             generation_observed,
@@ -421,7 +422,7 @@ impl DaemonSetSync {
         self.send_calls(vec![call], DaemonSetPhase::Reread)
     }
 
-    fn on_refetched(
+    fn on_daemon_set_refetched(
         mut self: Box<Self>,
         view: &ControllerView<'_>,
         state: &mut DaemonSetControllerState,
@@ -474,7 +475,7 @@ fn revision_owner(set: &DaemonSet) -> RevisionOwner<'_> {
     }
 }
 
-fn delete_pod(pod: &Arc<Pod>) -> ApiCall {
+fn delete_pod_call(pod: &Arc<Pod>) -> ApiCall {
     let key: ObjectKey = pod.key();
     ApiCall::Delete { kind: Kind::Pod, key, options: DeleteOptions::default() }
 }

@@ -4,7 +4,7 @@ use crate::api::daemon_set::RollingUpdateDaemonSet;
 use crate::api::stateful_set::UpdateStrategyType;
 use crate::api::{IntOrString, PodPhase, Taint, TaintEffect};
 
-use super::super::test_harness::{Harness, default_namespace_key, make_ready, set_image};
+use super::super::test_harness::{Harness, default_namespace_key, mark_pod_ready, set_image};
 use super::node_eligibility::target_node;
 use super::*;
 
@@ -54,7 +54,7 @@ fn simulate_node_step(harness: &mut Harness, broken: &str) -> bool {
             acted = true;
         } else if !pod.is_ready() && pod.spec.containers[0].image != *broken {
             let node = target_node(&pod).unwrap().clone();
-            make_ready(harness, &pod.key());
+            mark_pod_ready(harness, &pod.key());
             harness.modify::<Pod>(&pod.key(), |pod| pod.spec.node_name = node);
             acted = true;
         }
@@ -205,7 +205,7 @@ fn failed_pod_is_replaced_with_backoff() {
     assert!(fail(&mut harness));
     simulate_node_step(&mut harness, "v1");
     assert!(!fail(&mut harness));
-    harness.advance(Span::secs(2));
+    harness.advance_clock(Span::secs(2));
     assert!(harness.list_objects::<Pod>()[0].metadata.is_terminating());
     let events = harness.event_messages();
     let failures: Vec<&String> =

@@ -16,10 +16,10 @@ use super::super::controller_trait::{
 };
 use super::super::replicaset::is_namespace_terminating;
 use super::replica_counts::new_rs_new_replicas;
-use super::revision_history::{max_revision, set_new_annotations};
+use super::revision_history::{annotate_new_replica_set, max_revision};
 use super::status::{has_progress_deadline, reason};
 use super::sync::{DeploymentStep, DeploymentSync};
-use super::template_hash::{compute_hash, equal_ignore_hash};
+use super::template_hash::{compute_hash, is_equal_ignoring_hash};
 
 impl DeploymentSync {
     /// Brings the ReplicaSet and the Deployment's revision up to date, one write at a time.
@@ -37,7 +37,7 @@ impl DeploymentSync {
         };
         let mut updated = ReplicaSet::clone(&rs);
         let annotated =
-            set_new_annotations(&self.deployment, &mut updated, max_revision(&old) + 1, true);
+            annotate_new_replica_set(&self.deployment, &mut updated, max_revision(&old) + 1, true);
         let min_ready_seconds = self.deployment.spec.min_ready_seconds;
         if annotated || updated.spec.min_ready_seconds != min_ready_seconds {
             updated.spec.min_ready_seconds = min_ready_seconds;
@@ -49,7 +49,7 @@ impl DeploymentSync {
         if has_progress_deadline(&self.deployment) && unknown {
             let message = format!("Found new replica set \"{}\"", rs.metadata.name);
             let reason_and_message = (reason::FOUND_NEW_REPLICA_SET, message.into());
-            self.set_progressing(view, ConditionStatus::True, reason_and_message);
+            self.set_progressing_condition(view, ConditionStatus::True, reason_and_message);
             changed = true;
         }
         if changed {
@@ -58,7 +58,7 @@ impl DeploymentSync {
         Vec::new()
     }
 
-    pub(super) fn create_replica_set(&self) -> ApiCall {
+    pub(super) fn create_replica_set_call(&self) -> ApiCall {
         ApiCall::Create { object: self.new_replica_set().into() }
     }
 
@@ -84,7 +84,7 @@ impl DeploymentSync {
         };
         rs.spec.replicas = 0;
         rs.spec.replicas = new_rs_new_replicas(deployment, &self.sets, &rs);
-        set_new_annotations(deployment, &mut rs, max_revision(&self.sets) + 1, false);
+        annotate_new_replica_set(deployment, &mut rs, max_revision(&self.sets) + 1, false);
         rs
     }
 
@@ -102,7 +102,7 @@ impl DeploymentSync {
                 if has_progress_deadline(&self.deployment) {
                     let message = format!("Created new replica set \"{}\"", rs.metadata.name);
                     let reason_and_message = (reason::NEW_REPLICA_SET, message.into());
-                    self.set_progressing(view, ConditionStatus::True, reason_and_message);
+                    self.set_progressing_condition(view, ConditionStatus::True, reason_and_message);
                 }
                 self.copy_revision_from(&rs);
                 self.steps.push_front(DeploymentStep::WriteRevision);
@@ -152,7 +152,7 @@ impl DeploymentSync {
             return ReconcilePlan::retry().saying(self.events);
         }
         let reason_and_message = (reason::FAILED_CREATE, message);
-        self.set_progressing(view, ConditionStatus::False, reason_and_message);
+        self.set_progressing_condition(view, ConditionStatus::False, reason_and_message);
         self.fail_sync(view)
     }
 
@@ -183,5 +183,5 @@ impl DeploymentSync {
 fn is_current_replica_set(deployment: &Deployment, rs: &ReplicaSet) -> bool {
     let owner = rs.metadata.controller();
     owner.is_some_and(|owner| owner.uid == deployment.metadata.uid)
-        && equal_ignore_hash(&deployment.spec.template, &rs.spec.template)
+        && is_equal_ignoring_hash(&deployment.spec.template, &rs.spec.template)
 }

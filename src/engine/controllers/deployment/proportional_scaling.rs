@@ -8,8 +8,9 @@ use std::sync::Arc;
 use crate::api::{Deployment, ReplicaSet, Uid};
 
 use super::replica_counts::{
-    compare_by_creation, compare_by_size_then_newest, compare_by_size_then_oldest, filter_active,
-    is_rolling_update, max_replicas, replica_count, replicas_annotations,
+    active_replica_sets, compare_by_creation, compare_by_size_then_newest,
+    compare_by_size_then_oldest, is_rolling_update, max_replicas, parse_replicas_annotations,
+    replica_count,
 };
 
 #[doc(hidden)]
@@ -43,7 +44,7 @@ impl ScaleOperation {
 /// Whether `spec.replicas` changed since the ReplicaSets were last scaled.
 pub fn is_scaling_event(deployment: &Deployment, sets: &[Arc<ReplicaSet>]) -> bool {
     let resized = |rs: &Arc<ReplicaSet>| {
-        replicas_annotations(rs).0.is_some_and(|desired| desired != deployment.spec.replicas)
+        parse_replicas_annotations(rs).0.is_some_and(|desired| desired != deployment.spec.replicas)
     };
     sets.iter().filter(|rs| rs.spec.replicas > 0).any(resized)
 }
@@ -54,21 +55,24 @@ pub fn plan_scale_operations(
     new_rs: Option<&Arc<ReplicaSet>>,
     old: &[Arc<ReplicaSet>],
 ) -> Vec<ScaleOperation> {
-    if let Some(only) = active_or_latest(new_rs, old) {
+    if let Some(only) = find_active_or_latest_set(new_rs, old) {
         return ScaleOperation::of(&only, deployment.spec.replicas).into_iter().collect();
     }
     if new_rs.is_some_and(|rs| is_saturated(deployment, rs)) {
-        return filter_active(old).iter().filter_map(|rs| ScaleOperation::of(rs, 0)).collect();
+        return active_replica_sets(old)
+            .iter()
+            .filter_map(|rs| ScaleOperation::of(rs, 0))
+            .collect();
     }
     if !is_rolling_update(deployment) {
         return Vec::new();
     }
     let sets: Vec<Arc<ReplicaSet>> = old.iter().chain(new_rs).cloned().collect();
-    scale_proportionally(deployment, filter_active(&sets))
+    scale_proportionally(deployment, active_replica_sets(&sets))
 }
 
 /// The only active ReplicaSet, or the newest if none is active. `None` if several are active.
-pub fn active_or_latest(
+pub fn find_active_or_latest_set(
     new_rs: Option<&Arc<ReplicaSet>>,
     old: &[Arc<ReplicaSet>],
 ) -> Option<Arc<ReplicaSet>> {
@@ -85,7 +89,7 @@ pub fn active_or_latest(
 /// Whether the new ReplicaSet has all desired replicas available.
 pub fn is_saturated(deployment: &Deployment, rs: &ReplicaSet) -> bool {
     let want = deployment.spec.replicas;
-    let desired = replicas_annotations(rs).0;
+    let desired = parse_replicas_annotations(rs).0;
     rs.spec.replicas == want && desired == Some(want) && rs.status.available_replicas == want
 }
 
@@ -139,7 +143,7 @@ pub fn replica_set_fraction(deployment: &Deployment, rs: &ReplicaSet) -> i32 {
     if deployment.spec.replicas == 0 {
         return -size;
     }
-    let before = match replicas_annotations(rs).1 {
+    let before = match parse_replicas_annotations(rs).1 {
         Some(max) if max != 0 => max,
         Some(_) | None => deployment.status.replicas,
     };

@@ -7,15 +7,18 @@ use std::sync::Arc;
 use crate::api::{Pod, ReplicaSet};
 
 use super::proportional_scaling::ScaleOperation;
-use super::replica_counts::{actual_replica_count, filter_active};
+use super::replica_counts::{active_replica_sets, actual_replica_count};
+
+#[doc(hidden)]
+pub use crate::controllers::aliases::controllers_deployment_recreate::*;
 
 /// Scales every old ReplicaSet to zero.
-pub fn scale_down_old(old: &[Arc<ReplicaSet>]) -> Vec<ScaleOperation> {
-    filter_active(old).iter().filter_map(|rs| ScaleOperation::of(rs, 0)).collect()
+pub fn plan_scale_old_sets_to_zero(old: &[Arc<ReplicaSet>]) -> Vec<ScaleOperation> {
+    active_replica_sets(old).iter().filter_map(|rs| ScaleOperation::of(rs, 0)).collect()
 }
 
 /// Whether any old pod is still running, including terminating pods, which a ReplicaSet's status omits.
-pub fn old_pods_running<'a>(
+pub fn has_running_old_pods<'a>(
     old: &[Arc<ReplicaSet>],
     mut pods: impl Iterator<Item = &'a Arc<Pod>>,
 ) -> bool {

@@ -28,7 +28,7 @@ pub const ANNOTATION_MAX_REPLICAS: Str = arcstr::literal!("deployment.kubernetes
 /// rollout can progress.
 ///
 /// Errors: a string is not a valid percentage.
-pub fn resolve_fenceposts(
+pub fn resolve_surge_and_unavailable(
     max_surge: Option<&IntOrString>,
     max_unavailable: Option<&IntOrString>,
     desired: i32,
@@ -48,7 +48,7 @@ fn rolling_update_bounds(deployment: &Deployment) -> (i32, i32) {
     let defaults = RollingUpdate::default();
     let bounds = deployment.spec.strategy.rolling_update.as_ref().unwrap_or(&defaults);
     let (surge, unavailable) = (Some(&bounds.max_surge), Some(&bounds.max_unavailable));
-    resolve_fenceposts(surge, unavailable, deployment.spec.replicas).unwrap_or((0, 0))
+    resolve_surge_and_unavailable(surge, unavailable, deployment.spec.replicas).unwrap_or((0, 0))
 }
 
 pub fn is_rolling_update(deployment: &Deployment) -> bool {
@@ -121,7 +121,7 @@ fn sum_by(sets: &[Arc<ReplicaSet>], count: impl Fn(&ReplicaSet) -> i32) -> i32 {
 }
 
 /// The ReplicaSets with a nonzero replica count.
-pub fn filter_active(sets: &[Arc<ReplicaSet>]) -> Vec<Arc<ReplicaSet>> {
+pub fn active_replica_sets(sets: &[Arc<ReplicaSet>]) -> Vec<Arc<ReplicaSet>> {
     sets.iter().filter(|rs| rs.spec.replicas > 0).cloned().collect()
 }
 
@@ -142,13 +142,13 @@ pub fn compare_by_size_then_newest(a: &ReplicaSet, b: &ReplicaSet) -> Ordering {
 }
 
 /// Parses the `desired-replicas` and `max-replicas` annotations.
-pub fn replicas_annotations(rs: &ReplicaSet) -> (Option<i32>, Option<i32>) {
+pub fn parse_replicas_annotations(rs: &ReplicaSet) -> (Option<i32>, Option<i32>) {
     let read = |key: &str| rs.metadata.annotations.get(key).and_then(|text| text.parse().ok());
     (read(&ANNOTATION_DESIRED_REPLICAS), read(&ANNOTATION_MAX_REPLICAS))
 }
 
 pub fn replicas_annotations_need_update(rs: &ReplicaSet, desired: i32, max: i32) -> bool {
-    replicas_annotations(rs) != (Some(desired), Some(max))
+    parse_replicas_annotations(rs) != (Some(desired), Some(max))
 }
 
 /// Sets both annotations and returns whether they changed.
@@ -170,10 +170,10 @@ mod tests {
 
     #[test]
     fn max_unavailable_is_one_when_both_bounds_are_zero() {
-        assert_eq!(resolve_fenceposts(None, None, 4), Ok((0, 1)));
+        assert_eq!(resolve_surge_and_unavailable(None, None, 4), Ok((0, 1)));
         let tenth = IntOrString::String("10%".into());
-        assert_eq!(resolve_fenceposts(None, Some(&tenth), 4), Ok((0, 1)));
-        assert_eq!(resolve_fenceposts(Some(&tenth), Some(&tenth), 4), Ok((1, 0)));
+        assert_eq!(resolve_surge_and_unavailable(None, Some(&tenth), 4), Ok((0, 1)));
+        assert_eq!(resolve_surge_and_unavailable(Some(&tenth), Some(&tenth), 4), Ok((1, 0)));
     }
 
     #[test]

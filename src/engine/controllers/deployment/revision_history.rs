@@ -36,17 +36,17 @@ const NOT_COPIED: [Str; 5] = [
 ];
 
 /// Parses the revision annotation, defaulting to 0.
-pub fn revision(annotations: &Labels) -> i64 {
+pub fn parse_revision_annotation(annotations: &Labels) -> i64 {
     annotations.get(&ANNOTATION_REVISION).and_then(|text| text.parse().ok()).unwrap_or(0)
 }
 
 pub fn max_revision(sets: &[Arc<ReplicaSet>]) -> i64 {
-    sets.iter().map(|rs| revision(&rs.metadata.annotations)).max().unwrap_or(0)
+    sets.iter().map(|rs| parse_revision_annotation(&rs.metadata.annotations)).max().unwrap_or(0)
 }
 
 /// Copies the Deployment's annotations and revision to the new ReplicaSet. If the ReplicaSet has not been
 /// created yet, also sets the replica count annotations. Returns whether anything changed.
-pub fn set_new_annotations(
+pub fn annotate_new_replica_set(
     deployment: &Deployment,
     rs: &mut ReplicaSet,
     new_revision: i64,
@@ -59,7 +59,7 @@ pub fn set_new_annotations(
         }
     }
     let previous = before.get(&ANNOTATION_REVISION);
-    if revision(&before) < new_revision {
+    if parse_revision_annotation(&before) < new_revision {
         let mut annotations = rs.metadata.annotations.clone();
         if let Some(previous) = previous {
             annotations = append_revision_history(&annotations, previous);
@@ -100,7 +100,7 @@ pub fn replica_sets_to_prune(
         (Ok(_), true) | (Err(_), _) => 0,
     };
     alive.sort_by(|a, b| {
-        let revision_of = |rs: &ReplicaSet| revision(&rs.metadata.annotations);
+        let revision_of = |rs: &ReplicaSet| parse_revision_annotation(&rs.metadata.annotations);
         revision_of(a).cmp(&revision_of(b)).then_with(|| compare_by_creation(a, b))
     });
     let empty = |rs: &&Arc<ReplicaSet>| {
@@ -119,11 +119,11 @@ mod tests {
     fn rollback_assigns_a_new_revision_and_adds_the_old_one_to_the_history() {
         let deployment = Deployment::default();
         let mut rs = ReplicaSet::default();
-        assert!(set_new_annotations(&deployment, &mut rs, 1, true));
-        assert!(!set_new_annotations(&deployment, &mut rs, 1, true));
-        assert!(set_new_annotations(&deployment, &mut rs, 3, true));
-        assert!(set_new_annotations(&deployment, &mut rs, 5, true));
-        assert_eq!(revision(&rs.metadata.annotations), 5);
+        assert!(annotate_new_replica_set(&deployment, &mut rs, 1, true));
+        assert!(!annotate_new_replica_set(&deployment, &mut rs, 1, true));
+        assert!(annotate_new_replica_set(&deployment, &mut rs, 3, true));
+        assert!(annotate_new_replica_set(&deployment, &mut rs, 5, true));
+        assert_eq!(parse_revision_annotation(&rs.metadata.annotations), 5);
         let history = rs.metadata.annotations.get(&ANNOTATION_REVISION_HISTORY);
         assert_eq!(history.map(Str::as_str), Some("1,3"));
     }
@@ -136,7 +136,7 @@ mod tests {
             (ANNOTATION_LAST_APPLIED, arcstr::literal!("{}")),
         ]);
         let mut rs = ReplicaSet::default();
-        assert!(set_new_annotations(&deployment, &mut rs, 1, false));
+        assert!(annotate_new_replica_set(&deployment, &mut rs, 1, false));
         assert_eq!(rs.metadata.annotations.len(), 4); // The annotations are change-cause, revision, desired-replicas and max-replicas.
     }
 }

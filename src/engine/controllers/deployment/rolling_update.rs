@@ -9,7 +9,7 @@ use crate::api::{Deployment, ReplicaSet};
 
 use super::proportional_scaling::ScaleOperation;
 use super::replica_counts::{
-    available_replica_count, compare_by_creation, filter_active, max_unavailable,
+    active_replica_sets, available_replica_count, compare_by_creation, max_unavailable,
     new_rs_new_replicas, replica_count,
 };
 
@@ -23,14 +23,14 @@ pub fn next_rollout_step(
     old: &[Arc<ReplicaSet>],
 ) -> Vec<ScaleOperation> {
     let sets: Vec<Arc<ReplicaSet>> = old.iter().chain([new_rs]).cloned().collect();
-    if let Some(resize) = reconcile_new(deployment, &sets, new_rs) {
+    if let Some(resize) = reconcile_new_replica_set(deployment, &sets, new_rs) {
         return vec![resize];
     }
-    reconcile_old(deployment, &sets, &filter_active(old), new_rs)
+    reconcile_old_replica_sets(deployment, &sets, &active_replica_sets(old), new_rs)
 }
 
 /// Scales the new ReplicaSet if needed.
-pub fn reconcile_new(
+pub fn reconcile_new_replica_set(
     deployment: &Deployment,
     sets: &[Arc<ReplicaSet>],
     new_rs: &ReplicaSet,
@@ -41,7 +41,7 @@ pub fn reconcile_new(
 }
 
 /// Scales down the active old ReplicaSets. One ReplicaSet may appear in several operations.
-pub fn reconcile_old(
+pub fn reconcile_old_replica_sets(
     deployment: &Deployment,
     sets: &[Arc<ReplicaSet>],
     old: &[Arc<ReplicaSet>],
@@ -66,16 +66,19 @@ pub fn reconcile_old(
         resize.apply(&mut remaining);
     }
     let available = available_replica_count(old) + new_rs.status.available_replicas;
-    steps.extend(scale_down_old(deployment, &remaining, available));
+    steps.extend(scale_down_old_replica_sets(deployment, &remaining, available));
     steps
 }
 
 /// Removes up to `max_cleanup` unavailable pods from the old ReplicaSets, oldest first.
-pub fn cleanup_unhealthy(old: &[Arc<ReplicaSet>], max_cleanup: i32) -> Vec<ScaleOperation> {
+pub fn scale_down_unhealthy_replicas(
+    old: &[Arc<ReplicaSet>],
+    max_cleanup: i32,
+) -> Vec<ScaleOperation> {
     plan_cleanup(old, max_cleanup).steps
 }
 
-/// The scale operations planned by [`cleanup_unhealthy`], and whether it is safe to scale down further.
+/// The scale operations planned by [`scale_down_unhealthy_replicas`], and whether it is safe to scale down further.
 struct CleanupPlan {
     steps: Vec<ScaleOperation>,
     /// A ReplicaSet reports more available pods than `spec.replicas`. Trusting that stale status would remove
@@ -105,7 +108,7 @@ fn plan_cleanup(old: &[Arc<ReplicaSet>], max_cleanup: i32) -> CleanupPlan {
 
 /// Scales down the old ReplicaSets, oldest first, by the number of available pods above the minimum.
 /// `available` covers all ReplicaSets.
-pub fn scale_down_old(
+pub fn scale_down_old_replica_sets(
     deployment: &Deployment,
     old: &[Arc<ReplicaSet>],
     available: i32,
@@ -150,10 +153,14 @@ mod tests {
         // The old ReplicaSet was just scaled from 10 to 8 and still reports 10 available pods.
         let (old, new) = (replica_set(1, 8, 10), replica_set(2, 4, 4));
         let sets = [old.clone(), new.clone()];
-        assert_eq!(reconcile_old(&deployment, &sets, std::slice::from_ref(&old), &new), []);
+        assert_eq!(
+            reconcile_old_replica_sets(&deployment, &sets, std::slice::from_ref(&old), &new),
+            []
+        );
         let old = replica_set(1, 8, 8);
         let sets = [old.clone(), new.clone()];
-        let steps = reconcile_old(&deployment, &sets, std::slice::from_ref(&old), &new);
+        let steps =
+            reconcile_old_replica_sets(&deployment, &sets, std::slice::from_ref(&old), &new);
         assert_eq!(steps.iter().map(|step| step.to).collect::<Vec<_>>(), [4]);
     }
 }

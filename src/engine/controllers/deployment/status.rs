@@ -123,12 +123,12 @@ pub fn rollout_status(
         if progress.reason == reason::REPLICA_SET_UPDATED {
             // Replace the condition even if it is unchanged, because the deadline is measured from its
             // update time.
-            replace_progressing(&mut status.conditions, progress, current);
+            replace_progressing_condition(&mut status.conditions, progress, current);
         } else {
             set_condition(&mut status.conditions, progress);
         }
     }
-    match replica_failure(sets, new_rs) {
+    match replica_failure_condition(sets, new_rs) {
         Some(failure) => set_condition(&mut status.conditions, failure),
         None => {
             status.conditions.remove(&REPLICA_FAILURE);
@@ -167,7 +167,7 @@ fn progressing_condition(
     Some(new_condition(PROGRESSING, is_true.into(), (reason, message), now))
 }
 
-fn replace_progressing(
+fn replace_progressing_condition(
     conditions: &mut Conditions,
     mut new: Condition,
     current: Option<&Condition>,
@@ -207,7 +207,7 @@ pub fn is_timed_out(deployment: &Deployment, status: &DeploymentStatus, now: Tim
 }
 
 /// The delay after which to check whether the rollout has exceeded its deadline.
-pub fn requeue_after(deployment: &Deployment, now: Time) -> Option<Span> {
+pub fn progress_check_delay(deployment: &Deployment, now: Time) -> Option<Span> {
     let status = &deployment.status;
     let existing = status.conditions.get(&PROGRESSING)?;
     let settled = is_complete(deployment, status) || existing.reason == reason::TIMED_OUT;
@@ -226,7 +226,7 @@ fn progress_deadline(deployment: &Deployment) -> Span {
 
 /// Returns the `ReplicaFailure` condition of the new ReplicaSet, or of an old ReplicaSet if the new one has
 /// none.
-fn replica_failure(
+fn replica_failure_condition(
     sets: &[Arc<ReplicaSet>],
     new_rs: Option<&Arc<ReplicaSet>>,
 ) -> Option<Condition> {

@@ -137,7 +137,8 @@ impl DeploymentSync {
                 return ReconcilePlan::then(calls, self).saying(events);
             }
         }
-        let after = self.is_rolling_out.then(|| status::requeue_after(&self.deployment, view.now));
+        let after =
+            self.is_rolling_out.then(|| status::progress_check_delay(&self.deployment, view.now));
         after
             .flatten()
             .map_or_else(ReconcilePlan::done, ReconcilePlan::done_until)
@@ -157,13 +158,15 @@ impl DeploymentSync {
             DeploymentStep::SelectingAll => self.handle_empty_selector(),
             DeploymentStep::Pause => self.sync_paused_condition(view),
             DeploymentStep::Revision { create } => self.sync_revision(view, *create),
-            DeploymentStep::Create => vec![self.create_replica_set()],
-            DeploymentStep::WriteRevision | DeploymentStep::Fail => vec![self.write_status()],
+            DeploymentStep::Create => vec![self.create_replica_set_call()],
+            DeploymentStep::WriteRevision | DeploymentStep::Fail => vec![self.status_update_call()],
             DeploymentStep::ChooseStrategy => self.choose_strategy(),
             DeploymentStep::Roll => self.plan_rolling_update(),
             DeploymentStep::RecreateDown => self.scale_down_for_recreate(view),
             DeploymentStep::RecreateUp => self.scale_up_for_recreate(),
-            DeploymentStep::Resize(resize) => self.scale_replica_set(resize).into_iter().collect(),
+            DeploymentStep::Resize(resize) => {
+                self.scale_replica_set_call(resize).into_iter().collect()
+            }
             DeploymentStep::CleanUp => self.delete_old_replica_sets(),
             DeploymentStep::UpdateStatus { rollout } => self.update_status(view, *rollout),
         }
@@ -247,17 +250,17 @@ impl DeploymentSync {
     }
 
     pub(super) fn split_new_and_old(&self) -> (Option<Arc<ReplicaSet>>, Vec<Arc<ReplicaSet>>) {
-        let new_rs = template_hash::find_new(&self.deployment, &self.sets).cloned();
-        let old = template_hash::find_old(&self.sets, new_rs.as_ref());
+        let new_rs = template_hash::find_new_replica_set(&self.deployment, &self.sets).cloned();
+        let old = template_hash::find_old_replica_sets(&self.sets, new_rs.as_ref());
         (new_rs, old)
     }
 
     /// Writes the status and annotations of the working copy.
-    pub(super) fn write_status(&self) -> ApiCall {
+    pub(super) fn status_update_call(&self) -> ApiCall {
         ApiCall::Update { object: self.deployment.clone().into(), part: ObjectPart::Status }
     }
 
-    pub(super) fn set_progressing(
+    pub(super) fn set_progressing_condition(
         &mut self,
         view: &ControllerView<'_>,
         condition_status: ConditionStatus,
@@ -275,7 +278,7 @@ impl DeploymentSync {
             return Vec::new();
         }
         Arc::make_mut(&mut self.deployment).status.observed_generation = generation;
-        vec![self.write_status()]
+        vec![self.status_update_call()]
     }
 
     /// Pausing suspends the progress deadline, and resuming restarts it.
@@ -291,8 +294,8 @@ impl DeploymentSync {
             (false, true) => (reason::RESUMED, arcstr::literal!("Deployment is resumed")),
             (true, true) | (false, false) => return Vec::new(),
         };
-        self.set_progressing(view, ConditionStatus::Unknown, reason_and_message);
-        vec![self.write_status()]
+        self.set_progressing_condition(view, ConditionStatus::Unknown, reason_and_message);
+        vec![self.status_update_call()]
     }
 
     fn choose_strategy(&mut self) -> Vec<ApiCall> {
@@ -333,7 +336,7 @@ impl DeploymentSync {
 
     fn scale_down_for_recreate(&mut self, view: &ControllerView<'_>) -> Vec<ApiCall> {
         let (new_rs, old) = self.split_new_and_old();
-        let resizes = recreate::scale_down_old(&old);
+        let resizes = recreate::plan_scale_old_sets_to_zero(&old);
         let is_new = |rs: &Arc<ReplicaSet>| {
             new_rs.as_ref().is_some_and(|new| new.metadata.uid == rs.metadata.uid)
         };
@@ -342,7 +345,7 @@ impl DeploymentSync {
             .iter()
             .filter(|rs| !is_new(rs))
             .flat_map(|rs| view.caches.controlled_by::<Pod>(rs.metadata.uid));
-        if resizes.is_empty() && !recreate::old_pods_running(&old, old_pods) {
+        if resizes.is_empty() && !recreate::has_running_old_pods(&old, old_pods) {
             self.steps
                 .extend([DeploymentStep::Revision { create: true }, DeploymentStep::RecreateUp]);
         } else {
@@ -369,7 +372,7 @@ impl DeploymentSync {
     }
 
     /// Updates the replica count and its annotations. Returns `None` if nothing changed.
-    fn scale_replica_set(&self, resize: &ScaleOperation) -> Option<ApiCall> {
+    fn scale_replica_set_call(&self, resize: &ScaleOperation) -> Option<ApiCall> {
         let rs = self.sets.iter().find(|rs| rs.metadata.uid == resize.uid)?;
         let (desired, max) = (self.deployment.spec.replicas, max_replicas(&self.deployment));
         let same_size = rs.spec.replicas == resize.to;
@@ -415,7 +418,7 @@ impl DeploymentSync {
             return Vec::new();
         }
         Arc::make_mut(&mut self.deployment).status = status;
-        vec![self.write_status()]
+        vec![self.status_update_call()]
     }
 
     /// Records a scaling Event if the ReplicaSet was created with replicas.

@@ -8,6 +8,9 @@ use crate::kernel::fnv;
 
 use super::replica_counts::compare_by_creation;
 
+#[doc(hidden)]
+pub use crate::controllers::aliases::controllers_deployment_template_hash::*;
+
 /// The alphabet for generated names. It has no vowels, to avoid forming words.
 /// Source: k8s.io/apimachinery `pkg/util/rand`.
 const SAFE_ALPHABET: &[u8; 27] = b"bcdfghjklmnpqrstvwxz2456789";
@@ -25,11 +28,11 @@ pub fn safe_encode(text: &str) -> String {
 /// maps sorted) with the same FNV-32a. The hashes therefore differ from a real cluster's, but are equally
 /// stable.
 pub fn compute_hash(template: &PodTemplateSpec, collisions: Option<i32>) -> Str {
-    hash(&serde_json::to_vec(template).unwrap_or_default(), collisions)
+    hash_template_json(&serde_json::to_vec(template).unwrap_or_default(), collisions)
 }
 
 /// Hashes a template's JSON and encodes the result for use in names.
-pub fn hash(json: &[u8], collisions: Option<i32>) -> Str {
+pub fn hash_template_json(json: &[u8], collisions: Option<i32>) -> Str {
     let mut hash = fnv::hash_32(json);
     if let Some(count) = collisions {
         let mut bytes = [0u8; 8];
@@ -42,7 +45,7 @@ pub fn hash(json: &[u8], collisions: Option<i32>) -> Str {
 /// Whether two templates are equal except for the hash label.
 ///
 /// The label is ignored because the Deployment's template does not have it.
-pub fn equal_ignore_hash(a: &PodTemplateSpec, b: &PodTemplateSpec) -> bool {
+pub fn is_equal_ignoring_hash(a: &PodTemplateSpec, b: &PodTemplateSpec) -> bool {
     fn labels_without_hash(template: &PodTemplateSpec) -> impl Iterator<Item = (&Str, &Str)> {
         let labels = template.metadata.labels.iter();
         labels.filter(|(key, _)| **key != LABEL_POD_TEMPLATE_HASH)
@@ -53,17 +56,17 @@ pub fn equal_ignore_hash(a: &PodTemplateSpec, b: &PodTemplateSpec) -> bool {
 
 /// The ReplicaSet that matches the current template. If several match, the oldest wins, to keep the choice
 /// stable.
-pub fn find_new<'a>(
+pub fn find_new_replica_set<'a>(
     deployment: &Deployment,
     sets: &'a [Arc<ReplicaSet>],
 ) -> Option<&'a Arc<ReplicaSet>> {
     sets.iter()
-        .filter(|rs| equal_ignore_hash(&rs.spec.template, &deployment.spec.template))
+        .filter(|rs| is_equal_ignoring_hash(&rs.spec.template, &deployment.spec.template))
         .min_by(|a, b| compare_by_creation(a, b))
 }
 
 /// All ReplicaSets except `new_rs`.
-pub fn find_old(
+pub fn find_old_replica_sets(
     sets: &[Arc<ReplicaSet>],
     new_rs: Option<&Arc<ReplicaSet>>,
 ) -> Vec<Arc<ReplicaSet>> {
@@ -102,7 +105,7 @@ mod tests {
     fn template_comparison_ignores_the_hash_label() {
         let mut stamped = template_with_image("a");
         stamped.metadata.labels = stamped.metadata.labels.with(LABEL_POD_TEMPLATE_HASH, "x");
-        assert!(equal_ignore_hash(&template_with_image("a"), &stamped));
-        assert!(!equal_ignore_hash(&template_with_image("b"), &stamped));
+        assert!(is_equal_ignoring_hash(&template_with_image("a"), &stamped));
+        assert!(!is_equal_ignoring_hash(&template_with_image("b"), &stamped));
     }
 }

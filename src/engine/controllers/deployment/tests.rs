@@ -10,11 +10,11 @@ use crate::kernel::Span;
 use super::super::replicaset::ReplicaSetController;
 use super::super::replicaset::deletion_order::is_active;
 use super::super::test_harness::{
-    Harness, default_namespace_key, make_ready, set_image, simulate_kubelet, web_deployment,
+    Harness, default_namespace_key, mark_pod_ready, set_image, simulate_kubelet, web_deployment,
 };
 use super::super::work_queue_runner::Runner;
 use super::replica_counts::{max_replicas, max_unavailable, min_available};
-use super::revision_history::{ANNOTATION_REVISION_HISTORY, revision};
+use super::revision_history::{ANNOTATION_REVISION_HISTORY, parse_revision_annotation};
 use super::*;
 
 fn new_harness() -> Harness {
@@ -85,7 +85,7 @@ fn new_deployment_creates_a_replica_set_and_pods() {
     );
     let minimum = (ConditionStatus::False, status::reason::MINIMUM_UNAVAILABLE);
     assert_eq!(condition_reason(&harness, &AVAILABLE), minimum);
-    assert_eq!(revision(&get_deployment(&harness).metadata.annotations), 1);
+    assert_eq!(parse_revision_annotation(&get_deployment(&harness).metadata.annotations), 1);
 
     run_until_converged(&mut harness);
     let available = (ConditionStatus::True, status::reason::MINIMUM_AVAILABLE);
@@ -107,7 +107,7 @@ fn converged_deployment_causes_no_extra_writes() {
     harness.run_until_idle();
     // Only `observedGeneration` changed.
     assert_eq!(harness.take_writes(), ["update Deployment"]);
-    harness.advance(Span::hours(2));
+    harness.advance_clock(Span::hours(2));
     assert_eq!(harness.take_writes(), [""; 0]);
 }
 
@@ -123,9 +123,9 @@ fn rollback_reuses_the_old_replica_set_with_a_new_revision() {
     assert_eq!(harness.list_objects::<ReplicaSet>().len(), 2);
     let sets = harness.list_objects::<ReplicaSet>();
     let active = sets.iter().find(|rs| rs.spec.replicas > 0).unwrap();
-    assert_eq!(revision(&active.metadata.annotations), 3);
+    assert_eq!(parse_revision_annotation(&active.metadata.annotations), 3);
     assert_eq!(active.metadata.annotations.get(&ANNOTATION_REVISION_HISTORY).unwrap(), "1");
-    assert_eq!(revision(&get_deployment(&harness).metadata.annotations), 3);
+    assert_eq!(parse_revision_annotation(&get_deployment(&harness).metadata.annotations), 3);
 }
 
 #[test]
@@ -139,7 +139,7 @@ fn replica_sets_beyond_the_history_limit_are_deleted() {
     let revisions: Vec<i64> = harness
         .list_objects::<ReplicaSet>()
         .iter()
-        .map(|rs| revision(&rs.metadata.annotations))
+        .map(|rs| parse_revision_annotation(&rs.metadata.annotations))
         .collect();
     assert_eq!(revisions.len(), 3);
     assert!(revisions.iter().all(|revision| *revision >= 3), "{revisions:?}");
@@ -174,13 +174,13 @@ fn paused_rollout_scales_proportionally_and_suspends_the_deadline() {
     update_deployment(&mut harness, |deployment| deployment.spec.replicas = 20);
     harness.run_until_idle();
     assert_eq!(sorted(&harness), [("a".into(), 15), ("broken".into(), 10)]);
-    harness.advance(Span::hours(1));
+    harness.advance_clock(Span::hours(1));
     let paused = (ConditionStatus::Unknown, status::reason::PAUSED);
     assert_eq!(condition_reason(&harness, &PROGRESSING), paused);
     update_deployment(&mut harness, |deployment| deployment.spec.paused = false);
-    harness.advance(Span::secs(590));
+    harness.advance_clock(Span::secs(590));
     assert_ne!(condition_reason(&harness, &PROGRESSING).1, status::reason::TIMED_OUT);
-    harness.advance(Span::secs(20));
+    harness.advance_clock(Span::secs(20));
     assert_eq!(condition_reason(&harness, &PROGRESSING).1, status::reason::TIMED_OUT);
 }
 
@@ -188,13 +188,13 @@ fn paused_rollout_scales_proportionally_and_suspends_the_deadline() {
 fn stalled_rollout_exceeds_the_progress_deadline() {
     let mut harness = harness_with_running_deployment(2);
     update_deployment(&mut harness, |deployment| set_image(deployment, "broken"));
-    harness.advance(Span::secs(590));
+    harness.advance_clock(Span::secs(590));
     assert_eq!(condition_reason(&harness, &PROGRESSING).1, status::reason::REPLICA_SET_UPDATED);
-    harness.advance(Span::secs(20));
+    harness.advance_clock(Span::secs(20));
     let late = (ConditionStatus::False, status::reason::TIMED_OUT);
     assert_eq!(condition_reason(&harness, &PROGRESSING), late);
     harness.take_writes();
-    harness.advance(Span::hours(1));
+    harness.advance_clock(Span::hours(1));
     assert_eq!(harness.take_writes(), [""; 0]);
     // The rollout is not abandoned: it continues once the pods become ready.
     run_until_converged(&mut harness);
@@ -231,7 +231,7 @@ fn hash_collision_increments_the_collision_count() {
     };
     harness.create(colliding);
     harness.create(web_deployment(1, "a"));
-    harness.advance(Span::secs(1));
+    harness.advance_clock(Span::secs(1));
     assert_eq!(get_deployment(&harness).status.collision_count, Some(1));
     assert_eq!(active_replica_set_sizes(&harness), [("a".into(), 1)]);
 }
@@ -241,7 +241,7 @@ fn failing_deployment_is_dropped_from_the_queue_after_fifteen_retries() {
     let mut harness = new_harness();
     harness.store.failing.push(("create", Kind::ReplicaSet, 1_000));
     harness.create(web_deployment(1, "a"));
-    harness.advance(Span::hours(1));
+    harness.advance_clock(Span::hours(1));
     let creations =
         harness.take_writes().iter().filter(|write| *write == "create ReplicaSet").count();
     // Expect the initial attempt, one attempt triggered by the status update, and fifteen retries.
@@ -304,7 +304,7 @@ proptest! {
                 pods.iter().filter(|pod| pod.metadata.is_terminating() || !pod.is_ready()).collect();
             match idle.get(choice % idle.len().max(1)) {
                 Some(pod) if pod.metadata.is_terminating() => harness.remove(Kind::Pod, &pod.key()),
-                Some(pod) => make_ready(&mut harness, &pod.key()),
+                Some(pod) => mark_pod_ready(&mut harness, &pod.key()),
                 None if harness.watching && turn > 1_000 => break,
                 None => {}
             }
@@ -315,7 +315,7 @@ proptest! {
         prop_assert!(status::is_complete(&deployment, &deployment.status));
         prop_assert!(max_unavailable(&deployment) <= replicas);
         harness.take_writes();
-        harness.advance(Span::hours(1));
+        harness.advance_clock(Span::hours(1));
         prop_assert_eq!(harness.take_writes(), Vec::<String>::new());
     }
 
@@ -338,7 +338,7 @@ proptest! {
                         harness.remove(Kind::Pod, &pod.key());
                     }
                 }
-                _ => harness.advance(Span::secs(30)),
+                _ => harness.advance_clock(Span::secs(30)),
             }
             for _ in 0..turns {
                 harness.run_until_idle();
@@ -347,9 +347,9 @@ proptest! {
         }
         update_deployment(&mut harness, |deployment| deployment.spec.paused = false);
         harness.store.failing.clear();
-        harness.advance(Span::hours(1));
+        harness.advance_clock(Span::hours(1));
         run_until_converged(&mut harness);
-        harness.advance(Span::hours(1));
+        harness.advance_clock(Span::hours(1));
         let deployment = get_deployment(&harness);
         let replicas = deployment.spec.replicas;
         let image = deployment.spec.template.spec.containers[0].image.clone();

@@ -74,7 +74,7 @@ fn disrupted_pod_entry_expires_after_two_minutes() {
             .disruptions_allowed
     };
     assert_eq!(allowed(&harness), 0);
-    harness.advance(Span::mins(3));
+    harness.advance_clock(Span::mins(3));
     harness.run_until_idle();
     assert_eq!(allowed(&harness), 1);
 }

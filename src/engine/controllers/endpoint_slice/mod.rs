@@ -44,7 +44,7 @@ use super::controller_trait::{
     CallResult, Controller, ControllerView, PendingEvent, QueueHandle, ReconcilePlan, is_failure,
     response_object,
 };
-use super::informers::{InformerEvent, OldAndNew};
+use super::informers::{InformerEvent, ObjectVersionPair};
 use super::replicaset::is_namespace_terminating;
 use changes_since_sync::{InputVersions, ServiceChanges, SyncScope};
 use pods_to_endpoints::{DesiredEndpoints, ServiceSelectors};
@@ -183,7 +183,7 @@ impl Controller for EndpointSliceController {
         if needs_retry || service.metadata.is_terminating() || service.shares_out_by_zone() {
             tracked.doubt();
         }
-        write_slices(service, changes, needs_retry).saying(events)
+        plan_slice_writes(service, changes, needs_retry).saying(events)
     }
 
     fn resume(
@@ -236,7 +236,7 @@ impl EndpointSliceController {
             (Some(_) | None, _) => false,
         };
         let differs =
-            pods_to_endpoints::endpoint_changed(old.map(Arc::as_ref), new.map(Arc::as_ref));
+            pods_to_endpoints::has_endpoint_changed(old.map(Arc::as_ref), new.map(Arc::as_ref));
         if !relabelled && !differs {
             return;
         }
@@ -268,7 +268,7 @@ impl EndpointSliceController {
     fn on_slice_changed(
         &mut self,
         view: &ControllerView<'_>,
-        (old, new): OldAndNew<'_, EndpointSlice>,
+        (old, new): ObjectVersionPair<'_, EndpointSlice>,
         queue: &mut QueueHandle<'_, ObjectKey>,
     ) {
         let Some(slice) = new.or(old) else { return };
@@ -326,7 +326,7 @@ fn desired_endpoints(
 }
 
 /// Builds the API calls that apply `changes`.
-fn write_slices(
+fn plan_slice_writes(
     service: &Service,
     changes: SliceChanges,
     needs_retry: bool,

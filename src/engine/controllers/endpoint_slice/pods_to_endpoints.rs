@@ -7,7 +7,7 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use crate::api::service::{Endpoint, EndpointConditions, EndpointPort, ServicePort};
-use crate::api::service_traffic::Hints;
+use crate::api::service_traffic::OptionalEndpointHints;
 use crate::api::well_known_constants::LABEL_ZONE;
 use crate::api::{
     IntOrString, Kind, LabelSelector, Labels, Node, ObjectKey, ObjectReference, Pod, Service, Str,
@@ -56,7 +56,7 @@ fn endpoint_fields(pod: &Pod) -> Option<EndpointFields<'_>> {
 }
 
 /// Whether a pod update can affect its endpoint, ignoring label changes.
-pub fn endpoint_changed(old: Option<&Pod>, new: Option<&Pod>) -> bool {
+pub fn has_endpoint_changed(old: Option<&Pod>, new: Option<&Pod>) -> bool {
     old.and_then(endpoint_fields) != new.and_then(endpoint_fields)
 }
 
@@ -126,7 +126,7 @@ pub fn pod_to_endpoint(service: &Service, pod: &Pod, node: Option<&Node>) -> End
         node_name: pod.spec.node_name.clone(),
         zone: zone.cloned().unwrap_or_default(),
         target_ref: Some(ObjectReference::to(Kind::Pod, &pod.metadata)),
-        hints: Hints::default(),
+        hints: OptionalEndpointHints::default(),
     };
     endpoint.hints = service.hints_for(&endpoint);
     endpoint

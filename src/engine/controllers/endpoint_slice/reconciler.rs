@@ -67,13 +67,13 @@ pub fn plan_slice_changes(
         let slices = by_ports.remove(&ports).unwrap_or_default();
         let empty = || new_slice(service, &labels, &ports);
         let mut packer = SlicePacker::new(slices, max, service.shares_out_by_zone());
-        packer.update_existing(group, &labels, scope);
-        packer.fill_changed();
-        packer.assign_remaining(&empty);
+        packer.update_existing_slices(group, &labels, scope);
+        packer.fill_changed_slices();
+        packer.assign_remaining_endpoints(&empty);
         packer.collect_changes(&mut changes);
     }
     if existing.len() == changes.delete.len() && changes.create.is_empty() {
-        keep_placeholder(&mut changes, new_slice(service, &labels, &[]));
+        ensure_placeholder_slice(&mut changes, new_slice(service, &labels, &[]));
     }
     reuse_deleted_slices(changes)
 }
@@ -82,7 +82,7 @@ pub fn plan_slice_changes(
 /// equal.
 ///
 /// Source: reconciler.go `placeholderSliceCompare`.
-fn keep_placeholder(changes: &mut SliceChanges, placeholder: EndpointSlice) {
+fn ensure_placeholder_slice(changes: &mut SliceChanges, placeholder: EndpointSlice) {
     let contains = |labels: &Labels, others: &Labels| {
         let has_label = |key: &Str, value: &Str| labels.get(key).map_or("", Str::as_str) == value;
         others.iter().all(|(key, value)| has_label(key, value))
@@ -141,7 +141,7 @@ pub fn slice_labels(service: &Service) -> Labels {
 /// Compares labels, ignoring the reserved ones, which never trigger an update.
 ///
 /// Source: utils.go `setEndpointSliceLabels`.
-pub fn same_labels(left: &Labels, right: &Labels) -> bool {
+pub fn has_same_unreserved_labels(left: &Labels, right: &Labels) -> bool {
     let is_copied = |(key, _): &(&Str, &Str)| !RESERVED_LABELS.contains(key);
     left.iter().filter(is_copied).eq(right.iter().filter(is_copied))
 }
@@ -192,7 +192,12 @@ impl SlicePacker {
     }
 
     /// Keeps desired endpoints in their current slice, updating them as needed.
-    fn update_existing(&mut self, mut desired: EndpointGroup, labels: &Labels, scope: &SyncScope) {
+    fn update_existing_slices(
+        &mut self,
+        mut desired: EndpointGroup,
+        labels: &Labels,
+        scope: &SyncScope,
+    ) {
         for (index, (slice, changed)) in self.slices.iter_mut().enumerate() {
             if !scope.has_slice(slice) {
                 continue;
@@ -213,7 +218,8 @@ impl SlicePacker {
             let lost = retained.len() != slice.endpoints.len();
             if retained.is_empty() {
                 self.emptied.insert(index);
-            } else if lost || updated || !same_labels(&slice.metadata.labels, labels) {
+            } else if lost || updated || !has_same_unreserved_labels(&slice.metadata.labels, labels)
+            {
                 let mut new = EndpointSlice::clone(slice);
                 new.endpoints = retained;
                 new.metadata.labels = labels.clone();
@@ -224,7 +230,7 @@ impl SlicePacker {
     }
 
     /// Fills the slices that already need an update, fullest first.
-    fn fill_changed(&mut self) {
+    fn fill_changed_slices(&mut self) {
         let mut changed: Vec<&mut EndpointSlice> =
             self.slices.iter_mut().filter_map(|(_, changed)| changed.as_mut()).collect();
         changed.sort_by_key(|slice| std::cmp::Reverse(slice.endpoints.len()));
@@ -234,7 +240,7 @@ impl SlicePacker {
     }
 
     /// Puts the remaining endpoints into the best-fitting slice or into new ones.
-    fn assign_remaining(&mut self, empty: &dyn Fn() -> EndpointSlice) {
+    fn assign_remaining_endpoints(&mut self, empty: &dyn Fn() -> EndpointSlice) {
         while !self.unassigned.is_empty() {
             let size = self.unassigned.len();
             if size < self.max

@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 
-use super::super::test_harness::{Harness, make_ready};
+use super::super::test_harness::{Harness, mark_pod_ready};
 use super::pods_to_endpoints::{DesiredEndpoints, EndpointGroup, endpoint_id};
 use super::reconciler::plan_slice_changes;
 use super::*;
@@ -46,10 +46,10 @@ fn harness_with_node() -> Harness {
 fn run_pod(harness: &mut Harness, pod: Pod, ip: &str) -> ObjectKey {
     let key = pod.key();
     harness.create(pod);
-    make_ready(harness, &key);
+    mark_pod_ready(harness, &key);
     harness.modify::<Pod>(&key, |pod| pod.status.pod_ip = ip.into());
     // A stale cache fails the sync, so allow time for the retry.
-    harness.advance(Span::secs(10));
+    harness.advance_clock(Span::secs(10));
     key
 }
 
@@ -82,10 +82,10 @@ fn placeholder_slice_is_reused_for_the_first_endpoint() {
     assert_eq!(slice.metadata.labels.get(&SERVICE_NAME_LABEL), Some(&"web".into()));
     assert!(slice.metadata.controller().is_some_and(|owner| owner.kind == Kind::Service));
     harness.modify::<Pod>(&key, |pod| pod.status.phase = PodPhase::Failed);
-    harness.advance(Span::secs(10));
+    harness.advance_clock(Span::secs(10));
     assert_eq!(slice_summaries(&harness), [(vec![], vec![])], "the placeholder is back");
     harness.take_writes();
-    harness.advance(Span::secs(10));
+    harness.advance_clock(Span::secs(10));
     assert_eq!(harness.take_writes(), [""; 0]);
 }
 
@@ -109,13 +109,13 @@ fn irrelevant_pod_changes_cause_no_writes() {
     harness.take_writes();
     harness.modify::<Pod>(&key, |pod| pod.status.message = "still here".into());
     harness.modify::<Pod>(&key, |pod| pod.metadata.deletion_timestamp = Some(Default::default()));
-    harness.advance(Span::secs(10));
+    harness.advance_clock(Span::secs(10));
     assert_eq!(harness.take_writes(), ["update EndpointSlice"]);
     let conditions = harness.list_objects::<EndpointSlice>()[0].endpoints[0].conditions;
     assert_eq!((conditions.ready, conditions.serving, conditions.terminating), (false, true, true));
     harness
         .modify::<Pod>(&key, |pod| pod.metadata.labels = [("app", "other")].into_iter().collect());
-    harness.advance(Span::secs(10));
+    harness.advance_clock(Span::secs(10));
     assert_eq!(slice_summaries(&harness), [(vec![], vec![])]);
 }
 
@@ -126,7 +126,7 @@ fn deleted_slice_is_recreated() {
     run_pod(&mut harness, make_pod("p1", "web", 8080), "10.0.0.1");
     let slice = harness.list_objects::<EndpointSlice>()[0].clone();
     harness.remove(Kind::EndpointSlice, &slice.key());
-    harness.advance(Span::secs(2));
+    harness.advance_clock(Span::secs(2));
     assert_eq!(slice_summaries(&harness).len(), 1);
 }
 
@@ -168,7 +168,7 @@ fn apply_pod_action(harness: &mut Harness, (number, action): (u8, u8)) {
         (None, _) => {
             let port = 8080 + i32::from(number % 2);
             harness.create(make_pod(&name, "web", port));
-            make_ready(harness, &key);
+            mark_pod_ready(harness, &key);
             harness.modify::<Pod>(&key, |pod| pod.status.pod_ip = address.into());
         }
         (Some(_), 0) => harness.remove(Kind::Pod, &key),
@@ -187,7 +187,7 @@ fn apply_pod_action(harness: &mut Harness, (number, action): (u8, u8)) {
         (Some(_), 3) => harness.modify::<Pod>(&key, |pod| {
             pod.metadata.labels = [("app", "web")].into_iter().collect();
         }),
-        (Some(_), _) => make_ready(harness, &key),
+        (Some(_), _) => mark_pod_ready(harness, &key),
     }
 }
 
@@ -201,7 +201,7 @@ proptest! {
         for harness in [&mut incremental, &mut full] {
             harness.config.max_endpoints_per_slice = 3;
             harness.create(make_service("web"));
-            harness.advance(Span::secs(10));
+            harness.advance_clock(Span::secs(10));
         }
         for (number, step) in steps.into_iter().enumerate() {
             for harness in [&mut incremental, &mut full] {
@@ -211,8 +211,8 @@ proptest! {
             full.modify::<Service>(&ObjectKey::new("default", "web"), |service| {
                 service.metadata.annotations = [("step", number.to_string().as_str())].into_iter().collect();
             });
-            incremental.advance(Span::secs(100));
-            full.advance(Span::secs(100));
+            incremental.advance_clock(Span::secs(100));
+            full.advance_clock(Span::secs(100));
             prop_assert_eq!(slice_summaries(&incremental), slice_summaries(&full));
         }
     }

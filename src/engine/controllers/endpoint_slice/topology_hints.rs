@@ -8,7 +8,7 @@
 use std::sync::Arc;
 
 use crate::api::service::Endpoint;
-use crate::api::service_traffic::Hints;
+use crate::api::service_traffic::OptionalEndpointHints;
 use crate::api::well_known_constants::{LABEL_ZONE, READY};
 use crate::api::{EndpointSlice, Kind, Node, ObjectReference, Service, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
@@ -168,7 +168,7 @@ fn slice_names<'s>(slices: impl Iterator<Item = &'s EndpointSlice>) -> OrderedSe
 }
 
 fn clear_hints(endpoint: &mut Endpoint) {
-    endpoint.hints = Hints::default();
+    endpoint.hints = OptionalEndpointHints::default();
 }
 
 fn try_add_hints(
@@ -208,7 +208,7 @@ fn try_add_hints(
             if endpoint.zone.is_empty() {
                 return Err("One or more endpoints do not have a zone specified".to_owned());
             }
-            endpoint.hints = Hints::for_zone(&endpoint.zone);
+            endpoint.hints = OptionalEndpointHints::for_zone(&endpoint.zone);
             *assigned.entry(endpoint.zone.clone()).or_default() += 1;
         }
     }
@@ -288,7 +288,7 @@ fn redistribute_hints(
     for endpoint in endpoints.iter_mut().filter(|endpoint| endpoint.conditions.ready) {
         let Some(left) = gives.get_mut(&endpoint.zone).filter(|left| **left > 0) else { continue };
         let Some((taker, open)) = gets.iter_mut().find(|(_, open)| **open > 0) else { return };
-        endpoint.hints = Hints::for_zone(taker);
+        endpoint.hints = OptionalEndpointHints::for_zone(taker);
         *left -= 1;
         *open -= 1;
     }

@@ -185,11 +185,11 @@ fn dependent_is_kept_until_the_owner_kind_is_served() {
     let config = ConfigMap { metadata: ObjectMeta::named("default", "c"), ..Default::default() };
     let config = harness.create(config);
     set_owner(&mut harness, config, &owner);
-    harness.advance(Span::mins(5));
+    harness.advance_clock(Span::mins(5));
     assert_eq!(count_objects(&harness, "ConfigMap"), 1);
     // Once the kind is served, the owner is found to be absent.
     create_policy_crd(&mut harness);
-    harness.advance(Span::mins(10));
+    harness.advance_clock(Span::mins(10));
     assert_eq!(count_objects(&harness, "ConfigMap"), 0);
 }
 
@@ -222,7 +222,7 @@ fn cluster_scoped_object_with_a_namespaced_owner_is_kept() {
     let volume = harness.create(volume.expect("a volume"));
     set_owner(&mut harness, volume, &owner);
     harness.remove(Kind::ReplicaSet, &default_namespace_key("web"));
-    harness.advance(Span::mins(5));
+    harness.advance_clock(Span::mins(5));
     assert_eq!(count_objects(&harness, "PersistentVolume"), 1);
 }
 

@@ -99,7 +99,7 @@ impl CustomMetric<'_> {
     ) -> Result<ReplicaProposal, Str> {
         let cx = &workload.scene;
         match (self.metric_type, self.average_target(), self.target_milli("value")) {
-            (MetricType::Pods, Some(target), _) => replica_calculator::average_value_replicas(
+            (MetricType::Pods, Some(target), _) => replica_calculator::replicas_for_average_value(
                 cx,
                 None,
                 target,
@@ -108,7 +108,9 @@ impl CustomMetric<'_> {
             (_, Some(target), _) => {
                 Ok(replica_calculator::per_pod_value_replicas(cx, workload.existing, target, value))
             }
-            (_, None, Some(target)) => replica_calculator::total_value_replicas(cx, target, value),
+            (_, None, Some(target)) => {
+                replica_calculator::replicas_for_total_value(cx, target, value)
+            }
             (_, None, None) => {
                 Err("neither a value target nor an average value target was set".into())
             }

@@ -17,7 +17,7 @@ use super::replicas_from_resource_metrics::{MetricError, ResourceMetricSource};
 use super::scaling_behavior::{
     BehaviorRules, LimitedReplicas, ReplicaRange, ScaleEvents, apply_default_limits, apply_limits,
 };
-use super::stabilization::{Recommendation, stabilize_down, stabilize_recommendation};
+use super::stabilization::{Recommendation, stabilize_recommendation, stabilize_scale_down};
 
 #[doc(hidden)]
 pub use crate::controllers::aliases::hpa_desired_replicas::*;
@@ -284,7 +284,7 @@ fn normalize_replicas(
     let past = &mut history.recommendations;
     let (stable, reason, message) = match &rules {
         Some(rules) => stabilize_recommendation(past, (current, desired), rules.windows(down), now),
-        None => stabilize_down(past, desired, down, now),
+        None => stabilize_scale_down(past, desired, down, now),
     };
     let reason_and_message = if stable == desired {
         (READY_FOR_NEW_SCALE, SIZE_MATCHES_MESSAGE)

@@ -117,7 +117,7 @@ impl Controller for HorizontalPodAutoscalerController {
     }
 
     fn spelled(call: &ApiCall) -> Option<VerbAndSubresource> {
-        super::patch_as_update(call)
+        super::update_spelling_for_patch(call)
     }
 
     fn observe(

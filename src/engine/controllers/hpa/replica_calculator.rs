@@ -70,7 +70,7 @@ impl Tolerances {
     /// than 0.1 in floating point.
     ///
     /// Source: replica_calculator.go `isWithin`.
-    fn is_within(&self, ratio: f64) -> bool {
+    fn contains_ratio(&self, ratio: f64) -> bool {
         (1.0 - self.down..=1.0 + self.up).contains(&ratio)
     }
 }
@@ -124,19 +124,19 @@ struct PodGroups<'a> {
 /// The replica count that keeps `resource` at `target` percent of the pods' requests.
 ///
 /// Errors: there are no pods or no usable samples, or a container has no request.
-pub fn resource_replicas(
+pub fn replicas_for_resource(
     cx: &CalculatorContext<'_>,
     resource: &Str,
     target: i32,
     metrics: PodMetricMap,
 ) -> Result<ReplicaProposal, CalculatorError> {
-    utilization_replicas(cx, (resource, None), target, metrics)
+    replicas_for_utilization(cx, (resource, None), target, metrics)
 }
 
 /// The replica count for a utilization target, optionally for a single container.
 ///
-/// Errors: the same as `resource_replicas`, or a pod lacks the container.
-pub fn utilization_replicas(
+/// Errors: the same as `replicas_for_resource`, or a pod lacks the container.
+pub fn replicas_for_utilization(
     cx: &CalculatorContext<'_>,
     (resource, container): (&Str, Option<&Str>),
     target: i32,
@@ -158,7 +158,7 @@ pub fn utilization_replicas(
 /// metrics.
 ///
 /// Errors: there are no pods or no usable samples.
-pub fn average_value_replicas(
+pub fn replicas_for_average_value(
     cx: &CalculatorContext<'_>,
     resource: Option<&Str>,
     target: i64,
@@ -177,7 +177,7 @@ pub fn average_value_replicas(
 /// The replica count that keeps an Object or External metric at `target`.
 ///
 /// Errors: there are no pods.
-pub fn total_value_replicas(
+pub fn replicas_for_total_value(
     cx: &CalculatorContext<'_>,
     target: i64,
     usage: i64,
@@ -185,7 +185,7 @@ pub fn total_value_replicas(
     let ratio = usage_to_target_ratio(usage, target);
     let replicas = if cx.current == 0 {
         ceil_to_i32(ratio)
-    } else if cx.tolerances.is_within(ratio) {
+    } else if cx.tolerances.contains_ratio(ratio) {
         cx.current
     } else {
         if cx.pods.is_empty() {
@@ -205,7 +205,7 @@ pub fn per_pod_value_replicas(
     usage: i64,
 ) -> ReplicaProposal {
     let ratio = usage as f64 / (target as f64 * f64::from(existing));
-    let replicas = if cx.tolerances.is_within(ratio) {
+    let replicas = if cx.tolerances.contains_ratio(ratio) {
         existing
     } else {
         ceil_to_i32(usage as f64 / target as f64)
@@ -311,7 +311,7 @@ fn average_usage_ratio(metrics: &PodMetricMap, target: i64) -> (f64, i64) {
 
 /// Two callbacks: one returns the usage to assume on scale-down for a pod without a sample, and the other
 /// recomputes the usage ratio.
-type FallbackFns<'a> =
+type MissingMetricFallbacks<'a> =
     (&'a dyn Fn(&Str) -> i64, &'a dyn Fn(&PodMetricMap) -> Result<f64, CalculatorError>);
 
 /// Computes the replica count with conservative values for unready pods and missing samples.
@@ -319,11 +319,11 @@ fn conservative_replicas(
     cx: &CalculatorContext<'_>,
     groups: &PodGroups<'_>,
     (ratio, mut metrics): (f64, PodMetricMap),
-    (fallback, recompute): FallbackFns<'_>,
+    (fallback, recompute): MissingMetricFallbacks<'_>,
 ) -> Result<i32, CalculatorError> {
     let up_with_unready = !groups.unready.is_empty() && ratio > 1.0;
     if !up_with_unready && groups.missing.is_empty() {
-        let same = cx.tolerances.is_within(ratio);
+        let same = cx.tolerances.contains_ratio(ratio);
         return Ok(if same { cx.current } else { ceil_to_i32(ratio * f64::from(groups.ready)) });
     }
     let guess = |value| PodMetric { at: cx.now, window: Span::ZERO, value };
@@ -341,7 +341,7 @@ fn conservative_replicas(
     }
     let new = recompute(&metrics)?;
     let reversed = (ratio < 1.0 && new > 1.0) || (ratio > 1.0 && new < 1.0);
-    if cx.tolerances.is_within(new) || reversed {
+    if cx.tolerances.contains_ratio(new) || reversed {
         return Ok(cx.current);
     }
     let replicas = ceil_to_i32(new * count_as_f64(metrics.len()));
@@ -387,7 +387,7 @@ mod tests {
         let metrics: PodMetricMap =
             [("a".into(), sample), ("b".into(), sample)].into_iter().collect();
         // The third pod has no sample, so it is assumed to use its full request.
-        let proposal = utilization_replicas(&cx, (&memory, None), 50, metrics);
+        let proposal = replicas_for_utilization(&cx, (&memory, None), 50, metrics);
         assert_eq!(proposal, Ok(ReplicaProposal { replicas: 1, usage: 0, raw: 1 }));
     }
 }

@@ -6,7 +6,7 @@
 use serde_json::{Value, json};
 
 use crate::api::horizontal_pod_autoscaler::{MetricSpec, MetricTarget};
-use crate::api::quantity::Format;
+use crate::api::quantity::QuantityFormat;
 use crate::api::well_known_constants::{CPU, MEMORY};
 use crate::api::{ObjectKey, Quantity, Str};
 
@@ -69,7 +69,7 @@ impl<'a> ResourceMetricSource<'a> {
         let cx = &workload.scene;
         if let Some(average) = &target.average_value {
             let proposal = self.pod_metrics(workload).and_then(|metrics| {
-                replica_calculator::average_value_replicas(
+                replica_calculator::replicas_for_average_value(
                     cx,
                     Some(resource),
                     average.milli_value(),
@@ -87,7 +87,12 @@ impl<'a> ResourceMetricSource<'a> {
             return Err(self.metric_error(message.to_owned()));
         };
         let proposal = self.pod_metrics(workload).and_then(|metrics| {
-            replica_calculator::utilization_replicas(cx, (resource, container), percent, metrics)
+            replica_calculator::replicas_for_utilization(
+                cx,
+                (resource, container),
+                percent,
+                metrics,
+            )
         });
         let proposal = proposal.map_err(|message| {
             self.metric_error(format!("failed to get {resource} utilization: {message}"))
@@ -98,7 +103,11 @@ impl<'a> ResourceMetricSource<'a> {
     }
 
     fn metric_proposal(&self, proposal: ReplicaProposal, name: String) -> MetricProposal {
-        let format = if *self.resource == MEMORY { Format::BinarySI } else { Format::DecimalSI };
+        let format = if *self.resource == MEMORY {
+            QuantityFormat::BinarySI
+        } else {
+            QuantityFormat::DecimalSI
+        };
         let average = Quantity { format, ..Quantity::from_milli(proposal.raw) };
         let mut source = json!({"name": self.resource, "current": {"averageValue": average}});
         if self.target.average_value.is_none() {

@@ -64,7 +64,7 @@ pub fn stabilize_recommendation(
 }
 
 /// Stabilizes scale-down only, for an HPA without `behavior`.
-pub fn stabilize_down(
+pub fn stabilize_scale_down(
     recommendations: &mut Vec<Recommendation>,
     desired: i32,
     window: Span,

@@ -1,6 +1,6 @@
 //! Tests HorizontalPodAutoscalers using a metrics server that responds immediately.
 
-use super::super::test_harness::{Harness, default_namespace_key, make_ready, web_deployment};
+use super::super::test_harness::{Harness, default_namespace_key, mark_pod_ready, web_deployment};
 use super::*;
 use crate::api::horizontal_pod_autoscaler::{
     MetricSpec, MetricTarget, ResourceMetric, ScalingBehavior, ScalingPolicy, ScalingRules,
@@ -50,7 +50,7 @@ fn set_pods(harness: &mut Harness, count: i32, milli: u64) {
         pod.status.start_time = Some(Time::default());
         let key = pod.key();
         harness.create(pod);
-        make_ready(harness, &key);
+        mark_pod_ready(harness, &key);
         harness.cpu.insert(key.name, milli);
     }
     harness.run_until_idle();
@@ -97,7 +97,7 @@ fn container_metric(container: &str) -> Value {
 #[test]
 fn hpa_does_not_scale_when_usage_equals_the_target() {
     let mut harness = harness_with_hpa(3);
-    harness.advance(Span::secs(16));
+    harness.advance_clock(Span::secs(16));
     assert_eq!(harness.take_writes(), ["update HorizontalPodAutoscaler"]);
     assert_eq!(hpa_condition(&harness, &ABLE_TO_SCALE).1, "ReadyForNewScale");
     assert_eq!(hpa_condition(&harness, &desired_replicas::SCALING_ACTIVE).1, "ValidMetricFound");
@@ -105,7 +105,7 @@ fn hpa_does_not_scale_when_usage_equals_the_target() {
         hpa_condition(&harness, &desired_replicas::SCALING_LIMITED).0,
         ConditionStatus::False
     );
-    harness.advance(Span::secs(60));
+    harness.advance_clock(Span::secs(60));
     assert_eq!(harness.take_writes(), [""; 0], "nothing changed, nothing is written");
 }
 
@@ -113,9 +113,9 @@ fn hpa_does_not_scale_when_usage_equals_the_target() {
 fn doubled_load_doubles_replicas_at_the_next_sync() {
     let mut harness = harness_with_hpa(3);
     set_pods(&mut harness, 3, 500);
-    harness.advance(Span::secs(14));
+    harness.advance_clock(Span::secs(14));
     assert_eq!(deployment_replicas(&harness), 3);
-    harness.advance(Span::secs(2));
+    harness.advance_clock(Span::secs(2));
     assert_eq!(deployment_replicas(&harness), 6);
     let reason = "cpu resource utilization (percentage of request) above target";
     assert_eq!(
@@ -128,12 +128,12 @@ fn doubled_load_doubles_replicas_at_the_next_sync() {
 #[test]
 fn scale_down_waits_for_the_stabilization_window() {
     let mut harness = harness_with_hpa(6);
-    harness.advance(Span::secs(20));
+    harness.advance_clock(Span::secs(20));
     set_pods(&mut harness, 6, 50);
-    harness.advance(Span::secs(280));
+    harness.advance_clock(Span::secs(280));
     assert_eq!(deployment_replicas(&harness), 6);
     assert_eq!(hpa_condition(&harness, &ABLE_TO_SCALE).1, "ScaleDownStabilized");
-    harness.advance(Span::secs(45));
+    harness.advance_clock(Span::secs(45));
     assert_eq!(deployment_replicas(&harness), 2);
     assert_eq!(
         harness.event_messages(),
@@ -145,7 +145,7 @@ fn scale_down_waits_for_the_stabilization_window() {
 fn missing_metrics_prevent_scaling_and_record_events() {
     let mut harness = harness_with_hpa(3);
     harness.cpu.clear();
-    harness.advance(Span::secs(16));
+    harness.advance_clock(Span::secs(16));
     assert_eq!(deployment_replicas(&harness), 3);
     let no_metrics = "failed to get cpu utilization: unable to get metrics for resource cpu: no \
                       metrics returned from resource metrics API";
@@ -172,13 +172,13 @@ fn policy_limits_the_scale_up_rate() {
         scaler.spec.behavior = Some(ScalingBehavior { scale_up: Some(up), scale_down: None });
     });
     set_pods(&mut harness, 2, 500);
-    harness.advance(Span::secs(16));
+    harness.advance_clock(Span::secs(16));
     assert_eq!(deployment_replicas(&harness), 3, "one pod a minute");
     assert_eq!(hpa_condition(&harness, &desired_replicas::SCALING_LIMITED).1, "ScaleUpLimit");
     set_pods(&mut harness, 3, 500);
-    harness.advance(Span::secs(45));
+    harness.advance_clock(Span::secs(45));
     assert_eq!(deployment_replicas(&harness), 3);
-    harness.advance(Span::secs(30));
+    harness.advance_clock(Span::secs(30));
     assert_eq!(deployment_replicas(&harness), 4);
 }
 
@@ -190,10 +190,10 @@ fn behavior_overrides_the_default_tolerance() {
         scaler.spec.behavior = Some(ScalingBehavior { scale_up: Some(up), scale_down: None });
     });
     set_pods(&mut harness, 3, 350);
-    harness.advance(Span::secs(16));
+    harness.advance_clock(Span::secs(16));
     assert_eq!(deployment_replicas(&harness), 3, "40 % above the target");
     set_pods(&mut harness, 3, 400);
-    harness.advance(Span::secs(35));
+    harness.advance_clock(Span::secs(35));
     assert_eq!(deployment_replicas(&harness), 5, "60 % above the target");
 }
 
@@ -203,7 +203,7 @@ fn replica_bounds_apply_without_metrics() {
     harness.modify::<HorizontalPodAutoscaler>(&default_namespace_key("web"), |scaler| {
         scaler.spec.max_replicas = 2
     });
-    harness.advance(Span::secs(16));
+    harness.advance_clock(Span::secs(16));
     assert_eq!(deployment_replicas(&harness), 2);
     assert_eq!(
         harness.event_messages(),
@@ -212,7 +212,7 @@ fn replica_bounds_apply_without_metrics() {
         ]
     );
     harness.modify::<Deployment>(&default_namespace_key("web"), |web| web.spec.replicas = 0);
-    harness.advance(Span::secs(16));
+    harness.advance_clock(Span::secs(16));
     assert_eq!(deployment_replicas(&harness), 0, "a target of zero is left alone");
     assert_eq!(hpa_condition(&harness, &desired_replicas::SCALING_ACTIVE).1, "ScalingDisabled");
 }
@@ -232,7 +232,7 @@ fn target_in_another_api_group_is_not_scaled() {
         ("apps/v1", "StatefulSet", "statefulsets.apps \"web\" not found"),
     ] {
         set_scale_target(&mut harness, version, kind);
-        harness.advance(Span::secs(16));
+        harness.advance_clock(Span::secs(16));
         assert_eq!(deployment_replicas(&harness), 3);
         assert_eq!(take_unique_events(&mut harness), [format!("FailedGetScale: {message}")]);
         let (status, reason) = hpa_condition(&harness, &ABLE_TO_SCALE);
@@ -240,7 +240,7 @@ fn target_in_another_api_group_is_not_scaled() {
     }
     // The API version is ignored; only the group must match.
     set_scale_target(&mut harness, "apps/v1beta1", "Deployment");
-    harness.advance(Span::secs(16));
+    harness.advance_clock(Span::secs(16));
     assert_eq!(deployment_replicas(&harness), 6);
 }
 
@@ -254,7 +254,7 @@ fn replication_controller_can_be_scaled() {
     harness.create(old);
     set_scale_target(&mut harness, "v1", "ReplicationController");
     set_pods(&mut harness, 3, 500);
-    harness.advance(Span::secs(16));
+    harness.advance_clock(Span::secs(16));
     let old = harness.get::<ReplicationController>(&default_namespace_key("web"));
     assert_eq!(old.map(|old| old.spec.replicas), Some(6));
 }
@@ -271,7 +271,7 @@ fn container_metric_uses_the_container_request() {
         });
     }
     set_metrics(&mut harness, container_metric("app"));
-    harness.advance(Span::secs(16));
+    harness.advance_clock(Span::secs(16));
     assert_eq!(deployment_replicas(&harness), 4, "250m of 250m are twice the target");
     let reason = "cpu container resource utilization (percentage of request) above target";
     assert_eq!(
@@ -280,7 +280,7 @@ fn container_metric_uses_the_container_request() {
     );
 
     set_metrics(&mut harness, container_metric("proxy"));
-    harness.advance(Span::secs(16));
+    harness.advance_clock(Span::secs(16));
     assert_eq!(deployment_replicas(&harness), 4);
     let message = "failed to get cpu utilization: unable to get metrics for resource cpu: failed to get \
                container metrics: container proxy not present in metrics for pod default/web-0";
@@ -316,11 +316,11 @@ fn unavailable_metric_blocks_scale_down_but_not_scale_up() {
                fetch metrics from external metrics API: the server could not find the requested \
                resource (get queue.external.metrics.k8s.io)";
     set_pods(&mut harness, 3, 50);
-    harness.advance(Span::mins(6));
+    harness.advance_clock(Span::mins(6));
     assert_eq!(deployment_replicas(&harness), 3, "fewer might not be enough");
     assert_eq!(take_unique_events(&mut harness).first().map(String::as_str), Some(message));
     set_pods(&mut harness, 3, 500);
-    harness.advance(Span::secs(16));
+    harness.advance_clock(Span::secs(16));
     assert_eq!(deployment_replicas(&harness), 6);
 }
 
@@ -333,9 +333,9 @@ fn overlapping_hpas_disable_scaling() {
     let mut second = HorizontalPodAutoscaler::clone(&first);
     second.metadata = ObjectMeta::named("default", "second");
     harness.create(second);
-    harness.advance(Span::secs(31));
+    harness.advance_clock(Span::secs(31));
     set_pods(&mut harness, 3, 500);
-    harness.advance(Span::mins(1));
+    harness.advance_clock(Span::mins(1));
     assert_eq!(deployment_replicas(&harness), 3);
     let (status, reason) = hpa_condition(&harness, &desired_replicas::SCALING_ACTIVE);
     assert_eq!((status, reason), (ConditionStatus::False, desired_replicas::AMBIGUOUS_SELECTOR));
@@ -343,6 +343,6 @@ fn overlapping_hpas_disable_scaling() {
                (e.g. [default/second default/web])";
     assert!(take_unique_events(&mut harness).iter().any(|event| event == message));
     harness.remove(Kind::HorizontalPodAutoscaler, &default_namespace_key("second"));
-    harness.advance(Span::secs(31));
+    harness.advance_clock(Span::secs(31));
     assert_eq!(deployment_replicas(&harness), 6);
 }

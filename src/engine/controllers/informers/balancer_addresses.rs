@@ -23,7 +23,7 @@ fn nth_address(number: u32) -> String {
 }
 
 impl BalancerAddresses {
-    pub(super) fn first_free(&self) -> String {
+    pub(super) fn first_free_address(&self) -> String {
         nth_address(self.first_free)
     }
 
@@ -48,7 +48,7 @@ impl BalancerAddresses {
                 self.first_free = 0;
             }
         }
-        while self.taken.get(&self.first_free()).is_some() {
+        while self.taken.get(&self.first_free_address()).is_some() {
             self.first_free += 1;
         }
     }

@@ -30,7 +30,7 @@ impl BudgetCounts {
         self.owners.values().map(|(_, pod)| pod).collect()
     }
 
-    fn add_pod(&mut self, pod: &Arc<Pod>, delta: i32) {
+    fn adjust_pod_counts(&mut self, pod: &Arc<Pod>, delta: i32) {
         self.pods += delta;
         self.healthy += if is_healthy(pod) { delta } else { 0 };
         let owner =
@@ -61,7 +61,8 @@ impl Caches {
             self.budget_counts.remove(&key);
             if let Some(selector) = after {
                 let mut counts = BudgetCounts::default();
-                self.pods_with(&key.namespace, selector).for_each(|pod| counts.add_pod(pod, 1));
+                self.pods_with(&key.namespace, selector)
+                    .for_each(|pod| counts.adjust_pod_counts(pod, 1));
                 self.budget_counts.insert(key, counts);
             }
         } else if !self.budget_counts.is_empty()
@@ -75,7 +76,7 @@ impl Caches {
                 {
                     let key = ObjectKey::new(pod.metadata.namespace.clone(), name.clone());
                     if let Some(counts) = self.budget_counts.get_mut(&key) {
-                        counts.add_pod(pod, delta);
+                        counts.adjust_pod_counts(pod, delta);
                     }
                 }
             }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::api::job::LABEL_CONTROLLER_UID;
-use crate::api::persistent_volume::best_match;
+use crate::api::persistent_volume::find_best_volume;
 use crate::api::{
     LabelSelector, ObjectKey, ObjectMeta, PersistentVolume, PersistentVolumeClaim, Pod, Secret,
     Service, Str, Uid, VolumeAttachment,
@@ -68,8 +68,8 @@ impl Caches {
         &self.zones
     }
 
-    pub(crate) fn free_balancer_address(&self) -> String {
-        self.balancer_addresses.first_free()
+    pub(crate) fn next_free_balancer_address(&self) -> String {
+        self.balancer_addresses.first_free_address()
     }
 
     /// The objects in a namespace that have no controller.
@@ -119,7 +119,7 @@ impl Caches {
             |volume: &PersistentVolume| volume.fits(claim) && !volume.metadata.is_terminating();
         let candidates =
             self.volume_index.find_candidate_volumes(claim, usize::from(!delay_binding), fits);
-        best_match(claim, candidates.into_iter(), delay_binding)
+        find_best_volume(claim, candidates.into_iter(), delay_binding)
     }
 
     pub(crate) fn token_secrets(&self, account: ObjectKey) -> impl Iterator<Item = &Arc<Secret>> {
@@ -160,7 +160,7 @@ impl Caches {
     ) -> impl Iterator<Item = &'a Arc<Pod>> + use<'a> {
         let namespace = claim.namespace.clone();
         let key = move |name: &Str| ObjectKey::new(namespace.clone(), name.clone());
-        self.claim_users.pods_using(claim).filter_map(move |name| self.pods.get(&key(name)))
+        self.claim_users.pods_using_claim(claim).filter_map(move |name| self.pods.get(&key(name)))
     }
 
     /// The VolumeAttachments of a volume.

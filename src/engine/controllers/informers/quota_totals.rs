@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::api::quantity::Format;
-use crate::api::quota_usage::{is_used_by, usage};
+use crate::api::quantity::QuantityFormat;
+use crate::api::quota_usage::{is_resource_consumed_by, object_quota_usage};
 use crate::api::{
     Kind, Object, ObjectKey, Pod, Quantity, ResourceList, ResourceQuota, Str, Time, Uid,
 };
@@ -17,7 +17,7 @@ use super::{Caches, InformerEvent};
 pub(super) struct QuotaTotals {
     quota: Arc<ResourceQuota>,
     /// The nonzero sums by resource and quantity format.
-    sums: OrderedMap<(Str, Format), i128>,
+    sums: OrderedMap<(Str, QuantityFormat), i128>,
     /// Terminating pods, ordered by the end of their grace period.
     terminating: Shared<OrderedSet<(SimTime, Uid)>>,
 }
@@ -39,7 +39,7 @@ impl QuotaTotals {
             }
         }
         // Compute the usage at time zero, when no deletion grace period can have expired.
-        for (name, amount) in usage(object, Time(SimTime::ZERO)) {
+        for (name, amount) in object_quota_usage(object, Time(SimTime::ZERO)) {
             if !self.quota.spec.hard.contains_key(&name) {
                 continue;
             }
@@ -98,7 +98,7 @@ impl Caches {
         let mut quotas = self.quota_totals.remove(&key.namespace).unwrap_or_default();
         quotas.remove(&key.name);
         if let Some(quota) = quota
-            && quota.spec.hard.keys().any(|name| is_used_by(name, Kind::Pod))
+            && quota.spec.hard.keys().any(|name| is_resource_consumed_by(name, Kind::Pod))
         {
             let (sums, terminating) = (OrderedMap::new(), Shared::default());
             let mut totals = QuotaTotals { quota: quota.clone(), sums, terminating };

@@ -29,11 +29,11 @@ fn add_to_zone_total(sums: &mut OrderedMap<Str, i128>, zone: &Str, amount: i128)
 
 impl ZoneTotals {
     pub(super) fn update(&mut self, old: Option<&Arc<Node>>, new: Option<&Arc<Node>>) {
-        new.into_iter().for_each(|node| self.add_node(node, 1));
-        old.into_iter().for_each(|node| self.add_node(node, -1));
+        new.into_iter().for_each(|node| self.adjust_node_totals(node, 1));
+        old.into_iter().for_each(|node| self.adjust_node_totals(node, -1));
     }
 
-    fn add_node(&mut self, node: &Node, delta: i128) {
+    fn adjust_node_totals(&mut self, node: &Node, delta: i128) {
         if let Some(zone) = node.metadata.labels.get(&LABEL_ZONE) {
             add_to_zone_total(&mut self.nodes, zone, delta);
         }

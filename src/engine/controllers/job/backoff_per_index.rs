@@ -10,7 +10,7 @@ use crate::api::{Job, Labels, Pod, Str, Time, Uid};
 use crate::kernel::{OrderedMap, OrderedSet, Span};
 
 use super::super::replicaset::deletion_order::is_active;
-use super::completion_indexes::{IndexIntervals, completion_index, valid_index};
+use super::completion_indexes::{IndexIntervals, completion_index, valid_completion_index};
 use super::pod_failure_backoff::{BackoffRecord, pod_finish_time};
 use super::policy::{is_failed, match_failure_policy};
 use super::sync_plan::has_tracking_finalizer;
@@ -26,7 +26,7 @@ pub const FAILURE_COUNT: Str = arcstr::literal!("batch.kubernetes.io/job-index-f
 pub const IGNORED_COUNT: Str =
     arcstr::literal!("batch.kubernetes.io/job-index-ignored-failure-count");
 
-fn annotation_count(pod: &Pod, annotation: &str) -> i32 {
+fn parse_count_annotation(pod: &Pod, annotation: &str) -> i32 {
     let text = pod.metadata.annotations.get(annotation);
     text.and_then(|text| text.parse().ok()).filter(|count| *count >= 0).unwrap_or(0)
 }
@@ -39,10 +39,11 @@ pub(super) fn failed_indexes(job: &Job, pods: &[Arc<Pod>]) -> IndexIntervals {
     let fails_index = |pod: &&Arc<Pod>| {
         let result = match_failure_policy(job.spec.pod_failure_policy.as_ref(), pod);
         let by_rule = result.action == Some(FailureAction::FailIndex);
-        let over_limit = result.counts && annotation_count(pod, &FAILURE_COUNT) >= limit;
+        let over_limit = result.counts && parse_count_annotation(pod, &FAILURE_COUNT) >= limit;
         has_tracking_finalizer(pod) && is_failed(pod, job) && (by_rule || over_limit)
     };
-    let new = pods.iter().filter(fails_index).filter_map(|pod| valid_index(pod, completions));
+    let new =
+        pods.iter().filter(fails_index).filter_map(|pod| valid_completion_index(pod, completions));
     IndexIntervals::parse(&text, completions).with(new)
 }
 
@@ -64,11 +65,13 @@ pub(super) fn pods_awaiting_replacement(
     let waits =
         |pod: &&Arc<Pod>| has_tracking_finalizer(pod) && !handled.contains(&pod.metadata.uid);
     for pod in pods.iter().filter(waits).filter(|pod| is_failed(pod, job)) {
-        let Some(index) = valid_index(pod, completions).filter(|index| open(*index)) else {
+        let Some(index) = valid_completion_index(pod, completions).filter(|index| open(*index))
+        else {
             continue;
         };
         let count = |pod: &Pod| {
-            annotation_count(pod, &FAILURE_COUNT) + annotation_count(pod, &IGNORED_COUNT)
+            parse_count_annotation(pod, &FAILURE_COUNT)
+                + parse_count_annotation(pod, &IGNORED_COUNT)
         };
         // If the failure counts are equal, prefer the pod that finished later.
         let is_later = |previous: &Pod| {
@@ -84,7 +87,8 @@ pub(super) fn pods_awaiting_replacement(
 /// Returns the remaining backoff before the last failed pod of a completion index may be replaced.
 pub fn remaining_backoff(last: Option<&Arc<Pod>>, delays: (Span, Span), now: Time) -> Span {
     let Some(pod) = last else { return Span::ZERO };
-    let before = annotation_count(pod, &FAILURE_COUNT) + annotation_count(pod, &IGNORED_COUNT);
+    let before =
+        parse_count_annotation(pod, &FAILURE_COUNT) + parse_count_annotation(pod, &IGNORED_COUNT);
     let count = u32::try_from(before).unwrap_or(0) + 1;
     BackoffRecord { count, last: Some(pod_finish_time(pod)) }.remaining(delays, now)
 }
@@ -96,7 +100,7 @@ pub(super) fn add_failure_annotations(
     last: Option<&Arc<Pod>>,
 ) -> Labels {
     let mut counts = last.map_or((0, 0), |pod| {
-        (annotation_count(pod, &FAILURE_COUNT), annotation_count(pod, &IGNORED_COUNT))
+        (parse_count_annotation(pod, &FAILURE_COUNT), parse_count_annotation(pod, &IGNORED_COUNT))
     });
     if let Some(pod) = last {
         let counted = match_failure_policy(job.spec.pod_failure_policy.as_ref(), pod).counts;

@@ -11,7 +11,7 @@ use crate::api::{Container, Job, Kind, ObjectMeta, Pod, PodSpec, Str};
 
 use super::super::controller_ref_manager::owner_reference;
 use super::backoff_per_index;
-use super::completion_indexes::{COMPLETION_INDEX, generate_name};
+use super::completion_indexes::{COMPLETION_INDEX, indexed_pod_name_prefix};
 use super::sync_plan::FINALIZER;
 
 const INDEX_ENV_VAR: Str = arcstr::literal!("JOB_COMPLETION_INDEX");
@@ -63,7 +63,7 @@ pub(super) fn pod_for_index(
     let mut pod = base_pod.clone();
     let Some(index) = index else { return pod };
     let (meta, name) = (&mut pod.metadata, &job.metadata.name);
-    meta.generate_name = generate_name(name, index).into();
+    meta.generate_name = indexed_pod_name_prefix(name, index).into();
     meta.labels = meta.labels.with(COMPLETION_INDEX, index.to_string());
     meta.annotations = meta.annotations.with(COMPLETION_INDEX, index.to_string());
     if job.spec.backoff_limit_per_index.is_some() {

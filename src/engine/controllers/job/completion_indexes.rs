@@ -103,7 +103,7 @@ pub fn completion_index(pod: &Pod) -> Option<i32> {
 }
 
 /// The pod's completion index, if it is below `completions`.
-pub fn valid_index(pod: &Pod, completions: i32) -> Option<i32> {
+pub fn valid_completion_index(pod: &Pod, completions: i32) -> Option<i32> {
     completion_index(pod).filter(|index| *index < completions)
 }
 
@@ -153,7 +153,7 @@ pub fn split_duplicate_pods(
 }
 
 /// The `generateName` prefix for an index. Long Job names are truncated.
-pub fn generate_name(job: &str, index: i32) -> String {
+pub fn indexed_pod_name_prefix(job: &str, index: i32) -> String {
     /// Source: kubernetes/apiserver:pkg/storage/names/generate.go `MaxGeneratedNameLength`.
     const MAX_LENGTH: usize = 58;
     let suffix = format!("-{index}-");

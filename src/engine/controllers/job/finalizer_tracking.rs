@@ -10,7 +10,7 @@ use crate::api::job::{COMPLETE, FAILED, SUCCESS_CRITERIA_MET};
 use crate::api::{Pod, PodPhase, Uid};
 use crate::kernel::OrderedSet;
 
-use super::completion_indexes::{completion_index, valid_index};
+use super::completion_indexes::{completion_index, valid_completion_index};
 use super::policy::{is_failed, match_failure_policy};
 use super::sync_plan::{
     JobEvent, SyncPlan, ensure_condition, has_tracking_finalizer, new_condition,
@@ -33,7 +33,7 @@ impl SyncPlan {
         }
         pods.retain(|pod| has_tracking_finalizer(pod) && !self.handled.contains(&pod.metadata.uid));
         let tracked = pods.iter().map(|pod| pod.metadata.uid).collect();
-        self.flush_uncounted(&tracked);
+        self.flush_uncounted_pods(&tracked);
         let mut release = Vec::new();
         let mut indexes = Vec::new();
         for pod in &pods {
@@ -77,7 +77,7 @@ impl SyncPlan {
 
     fn record_finished_pod(&mut self, pod: &Pod, indexes: &mut Vec<i32>) {
         let completions = self.job.spec.completions.unwrap_or(0);
-        let (indexed, index) = (self.is_indexed(), valid_index(pod, completions));
+        let (indexed, index) = (self.is_indexed(), valid_completion_index(pod, completions));
         let failed = is_failed(pod, &self.job);
         let fails =
             self.finished.as_ref().is_some_and(|condition| condition.kind != SUCCESS_CRITERIA_MET);
@@ -100,7 +100,7 @@ impl SyncPlan {
     }
 
     /// Moves pods without a finalizer from `uncountedTerminatedPods` to the counters.
-    fn flush_uncounted(&mut self, tracked: &OrderedSet<Uid>) {
+    fn flush_uncounted_pods(&mut self, tracked: &OrderedSet<Uid>) {
         let status = &mut self.job.status;
         let uncounted = status.uncounted_terminated_pods.get_or_insert_default();
         let number = |before: usize, after: usize| i32::try_from(before - after).unwrap_or(0);
@@ -127,7 +127,7 @@ impl SyncPlan {
     pub fn counted(&mut self, released: &OrderedSet<Uid>) -> Vec<JobEvent> {
         let tracked = self.pods.iter().map(|pod| pod.metadata.uid);
         let tracked: OrderedSet<Uid> = tracked.filter(|uid| !released.contains(uid)).collect();
-        self.flush_uncounted(&tracked);
+        self.flush_uncounted_pods(&tracked);
         let status = &mut self.job.status;
         let uncounted = status.uncounted_terminated_pods.get_or_insert_default();
         let open = !uncounted.succeeded.is_empty() || !uncounted.failed.is_empty();

@@ -40,7 +40,7 @@ use crate::kernel::Span;
 use super::config::Config;
 use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
 use super::informers::InformerEvent;
-use super::pod_control::{is_relevant_pod_change, owner_of};
+use super::pod_control::{cached_controller_key, is_relevant_pod_change};
 
 pub use sync::JobSync;
 use sync::{JobControllerState, remove_tracking_finalizer};
@@ -151,7 +151,7 @@ impl JobController {
             return;
         }
         let Some(pod) = new.or(old) else { return };
-        let Some(key) = owner_of::<Job>(view, &pod.metadata) else {
+        let Some(key) = cached_controller_key::<Job>(view, &pod.metadata) else {
             if new.is_some_and(|pod| has_tracking_finalizer(pod)) {
                 queue.add(JobQueueKey::Orphan(pod.key()));
             } else if new.is_some() && pod.metadata.controller().is_none() {
@@ -162,7 +162,7 @@ impl JobController {
         };
         let uid = pod.metadata.uid;
         if new.is_none_or(|pod| !has_tracking_finalizer(pod)) {
-            self.state.finalizer_removal_observed(&key, uid);
+            self.state.observe_finalizer_removal(&key, uid);
         }
         if new.is_none_or(|pod| pod.metadata.is_terminating()) {
             self.state.expectations.deletion_observed(&key, uid);
@@ -208,7 +208,7 @@ fn sync_orphan_pod(view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<
     if pod.metadata.controller().is_some_and(|owner| owner.kind != Kind::Job) {
         return ReconcilePlan::done();
     }
-    let job = owner_of::<Job>(view, &pod.metadata);
+    let job = cached_controller_key::<Job>(view, &pod.metadata);
     let job = job.and_then(|key| view.caches.get::<Job>(&key));
     if job.is_some_and(|job| !job.is_finished()) {
         return ReconcilePlan::done();

@@ -25,7 +25,7 @@ pub struct FailurePolicyMatch {
 }
 
 /// Whether terminating pods are replaced only once they have failed.
-pub fn replaces_only_failed(job: &Job) -> bool {
+pub fn should_replace_only_failed(job: &Job) -> bool {
     job.spec.pod_replacement_policy == Some(PodReplacementPolicy::Failed)
         || job.spec.pod_failure_policy.is_some()
 }
@@ -34,7 +34,7 @@ pub fn replaces_only_failed(job: &Job) -> bool {
 /// immediately.
 pub fn is_failed(pod: &Pod, job: &Job) -> bool {
     let terminating = pod.metadata.is_terminating() && pod.status.phase != PodPhase::Succeeded;
-    pod.status.phase == PodPhase::Failed || terminating && !replaces_only_failed(job)
+    pod.status.phase == PodPhase::Failed || terminating && !should_replace_only_failed(job)
 }
 
 /// Applies the first rule that matches the failed pod.

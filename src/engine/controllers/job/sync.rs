@@ -39,7 +39,7 @@ impl JobControllerState {
         self.removed_finalizers.remove(key);
     }
 
-    pub(super) fn finalizer_removal_observed(&mut self, key: &ObjectKey, uid: Uid) {
+    pub(super) fn observe_finalizer_removal(&mut self, key: &ObjectKey, uid: Uid) {
         if let Some(handled) = self.removed_finalizers.get_mut(key) {
             handled.remove(&uid);
         }
@@ -78,14 +78,14 @@ enum JobPhase {
     Finish(Vec<JobEvent>),
 }
 
-type JobStep = ReconcilePlan<Box<JobSync>>;
+type JobReconcilePlan = ReconcilePlan<Box<JobSync>>;
 
 impl JobSync {
     pub(super) fn start_sync(
         view: &ControllerView<'_>,
         state: &mut JobControllerState,
         job: &Arc<Job>,
-    ) -> JobStep {
+    ) -> JobReconcilePlan {
         let sync = Box::new(JobSync {
             job: job.clone(),
             plan: None,
@@ -110,7 +110,7 @@ impl JobSync {
         sync.on_pods_claimed(view, state, claimed)
     }
 
-    fn send_calls(mut self: Box<Self>, calls: Vec<ApiCall>, phase: JobPhase) -> JobStep {
+    fn send_calls(mut self: Box<Self>, calls: Vec<ApiCall>, phase: JobPhase) -> JobReconcilePlan {
         self.phase = phase;
         let events = self.events.take();
         ReconcilePlan::then(calls, self).saying(events)
@@ -121,7 +121,7 @@ impl JobSync {
         view: &ControllerView<'_>,
         state: &mut JobControllerState,
         results: &[CallResult],
-    ) -> JobStep {
+    ) -> JobReconcilePlan {
         match std::mem::replace(&mut self.phase, JobPhase::Flush) {
             JobPhase::Claim(claiming) => {
                 let job = self.job.clone();
@@ -142,7 +142,7 @@ impl JobSync {
         view: &ControllerView<'_>,
         state: &mut JobControllerState,
         claimed: AdoptionProgress<Pod>,
-    ) -> JobStep {
+    ) -> JobReconcilePlan {
         let pods = match claimed {
             AdoptionProgress::Failed => return ReconcilePlan::retry(),
             AdoptionProgress::Asks(calls, claiming) => {
@@ -196,7 +196,7 @@ impl JobSync {
         self.create_next_batch(state)
     }
 
-    fn create_next_batch(mut self: Box<Self>, state: &mut JobControllerState) -> JobStep {
+    fn create_next_batch(mut self: Box<Self>, state: &mut JobControllerState) -> JobReconcilePlan {
         if self.create.is_empty() {
             return self.flush_status(state);
         }
@@ -211,7 +211,7 @@ impl JobSync {
         mut self: Box<Self>,
         state: &mut JobControllerState,
         results: &[CallResult],
-    ) -> JobStep {
+    ) -> JobReconcilePlan {
         self.outcome.made += count_i32(results.iter().filter(|result| result.is_ok()));
         let mut missing = record_pod_creations(&mut self.events, results).len();
         if missing > 0 {
@@ -229,7 +229,7 @@ impl JobSync {
         mut self: Box<Self>,
         state: &mut JobControllerState,
         results: &[CallResult],
-    ) -> JobStep {
+    ) -> JobReconcilePlan {
         let JobAction::Shrink(pods) = &mut self.action else { return self.flush_status(state) };
         let mut results = results.iter();
         let key = self.job.key();
@@ -246,7 +246,7 @@ impl JobSync {
         self.delete_pods(state)
     }
 
-    fn delete_pods(self: Box<Self>, state: &mut JobControllerState) -> JobStep {
+    fn delete_pods(self: Box<Self>, state: &mut JobControllerState) -> JobReconcilePlan {
         let (JobAction::End(pods) | JobAction::Shrink(pods)) = &self.action else {
             return self.flush_status(state);
         };
@@ -266,7 +266,7 @@ impl JobSync {
         mut self: Box<Self>,
         state: &mut JobControllerState,
         results: &[CallResult],
-    ) -> JobStep {
+    ) -> JobReconcilePlan {
         let (JobAction::End(pods) | JobAction::Shrink(pods)) = self.action.clone() else {
             return self.flush_status(state);
         };
@@ -279,7 +279,7 @@ impl JobSync {
     }
 
     /// Writes any status change before finalizers are removed.
-    fn flush_status(mut self: Box<Self>, state: &mut JobControllerState) -> JobStep {
+    fn flush_status(mut self: Box<Self>, state: &mut JobControllerState) -> JobReconcilePlan {
         let Some(plan) = &mut self.plan else { return ReconcilePlan::retry() };
         let event = plan.worked(&self.action, self.outcome);
         self.release = plan.count();
@@ -309,20 +309,20 @@ impl JobSync {
         mut self: Box<Self>,
         state: &mut JobControllerState,
         results: &[CallResult],
-    ) -> JobStep {
+    ) -> JobReconcilePlan {
         if !self.store_updated_job(results) {
             return ReconcilePlan::retry().saying(self.events.said);
         }
         self.remove_finalizers(state)
     }
 
-    fn remove_finalizers(self: Box<Self>, state: &mut JobControllerState) -> JobStep {
+    fn remove_finalizers(self: Box<Self>, state: &mut JobControllerState) -> JobReconcilePlan {
         let key = self.job.key();
         if let Some(plan) = &self.plan {
             state.failures.insert(key.clone(), plan.failures);
         }
         if self.release.is_empty() {
-            return self.write_counts();
+            return self.write_status_counts();
         }
         let uids = self.release.iter().map(|pod| pod.metadata.uid);
         state.removed_finalizers.entry(key).or_default().extend(uids);
@@ -334,12 +334,12 @@ impl JobSync {
         mut self: Box<Self>,
         state: &mut JobControllerState,
         results: &[CallResult],
-    ) -> JobStep {
+    ) -> JobReconcilePlan {
         let key = self.job.key();
         for (pod, result) in std::mem::take(&mut self.release).iter().zip(results) {
             let uid = pod.metadata.uid;
             if result.is_err() {
-                state.finalizer_removal_observed(&key, uid);
+                state.observe_finalizer_removal(&key, uid);
             }
             if is_failure(result) {
                 self.finalizer_failed = true;
@@ -347,10 +347,10 @@ impl JobSync {
                 self.released.insert(uid);
             }
         }
-        self.write_counts()
+        self.write_status_counts()
     }
 
-    fn write_counts(mut self: Box<Self>) -> JobStep {
+    fn write_status_counts(mut self: Box<Self>) -> JobReconcilePlan {
         let released = std::mem::take(&mut self.released);
         let Some(plan) = &mut self.plan else { return ReconcilePlan::retry() };
         let events = if self.finalizer_failed { Vec::new() } else { plan.counted(&released) };
@@ -364,7 +364,7 @@ impl JobSync {
         mut self: Box<Self>,
         events: Vec<JobEvent>,
         results: &[CallResult],
-    ) -> JobStep {
+    ) -> JobReconcilePlan {
         if !self.store_updated_job(results) {
             return ReconcilePlan::retry().saying(self.events.said);
         }
@@ -372,7 +372,7 @@ impl JobSync {
         self.finish_sync()
     }
 
-    fn finish_sync(self: Box<Self>) -> JobStep {
+    fn finish_sync(self: Box<Self>) -> JobReconcilePlan {
         if self.failed || self.finalizer_failed {
             return ReconcilePlan::retry().saying(self.events.said);
         }

@@ -18,7 +18,7 @@ use crate::kernel::{OrderedMap, OrderedSet, Span};
 
 use super::super::replicaset::deletion_order::{DeletionOrder, is_active};
 use super::backoff_per_index;
-use super::completion_indexes::{self, IndexIntervals, valid_index};
+use super::completion_indexes::{self, IndexIntervals, valid_completion_index};
 use super::pod_failure_backoff::{self, BackoffRecord};
 use super::policy::{self, is_failed, match_failure_policy};
 
@@ -139,8 +139,8 @@ impl SyncPlan {
     /// Evaluates the Job and its pods, and decides which pods to create or delete.
     pub fn begin(snapshot: JobSnapshot<'_>) -> (SyncPlan, JobAction) {
         let mut plan = SyncPlan::from_snapshot(snapshot);
-        plan.check_failure();
-        plan.check_indexes();
+        plan.evaluate_job_failure();
+        plan.evaluate_completion_indexes();
         let active = active_pods(&plan.pods);
         if plan.finished.is_some() {
             return (plan, JobAction::End(active));
@@ -165,7 +165,7 @@ impl SyncPlan {
         let indexed = job.spec.completion_mode == CompletionMode::Indexed;
         let fresh = |pod: &&Arc<Pod>, listed: &[Uid]| {
             let uid = pod.metadata.uid;
-            let valid = !indexed || valid_index(pod, completions).is_some();
+            let valid = !indexed || valid_completion_index(pod, completions).is_some();
             has_tracking_finalizer(pod)
                 && !listed.contains(&uid)
                 && !handled.contains(&uid)
@@ -215,7 +215,7 @@ impl SyncPlan {
     }
 
     /// Checks the existing conditions, the pod failure policy, the backoff limit and the deadline.
-    fn check_failure(&mut self) {
+    fn evaluate_job_failure(&mut self) {
         let (spec, conditions) = (&self.job.spec, &self.job.status.conditions);
         if let Some(met) = conditions
             .get(&SUCCESS_CRITERIA_MET)
@@ -267,7 +267,7 @@ impl SyncPlan {
     }
 
     /// Computes an Indexed Job's succeeded and failed indexes, and checks whether they finish the Job.
-    fn check_indexes(&mut self) {
+    fn evaluate_completion_indexes(&mut self) {
         if !self.is_indexed() {
             return;
         }
@@ -323,7 +323,8 @@ impl SyncPlan {
         if !remove.is_empty() || spec.suspend {
             return if remove.is_empty() { JobAction::Nothing } else { JobAction::Shrink(remove) };
         }
-        let waits = if policy::replaces_only_failed(&self.job) { self.terminating } else { 0 };
+        let waits =
+            if policy::should_replace_only_failed(&self.job) { self.terminating } else { 0 };
         let missing = usize::try_from(desired - waits - self.active).unwrap_or(0);
         if missing == 0 {
             return JobAction::Nothing;
@@ -355,7 +356,7 @@ impl SyncPlan {
     ///
     /// Source: kubernetes/kubernetes:pkg/controller/job/indexed_job_utils.go `firstPendingIndexes`.
     fn pending_indexes(&self, count: usize) -> Vec<i32> {
-        let only_failed = policy::replaces_only_failed(&self.job);
+        let only_failed = policy::should_replace_only_failed(&self.job);
         let holds =
             |pod: &&Arc<Pod>| !pod.is_terminal() && (only_failed || !pod.metadata.is_terminating());
         let holders: Vec<Arc<Pod>> = self.pods.iter().filter(holds).cloned().collect();
@@ -440,6 +441,6 @@ pub fn succeeded_indexes(job: &Job, pods: &[Arc<Pod>]) -> (IndexIntervals, Index
     let new = pods
         .iter()
         .filter(|pod| pod.status.phase == PodPhase::Succeeded && has_tracking_finalizer(pod));
-    let after = before.with(new.filter_map(|pod| valid_index(pod, completions)));
+    let after = before.with(new.filter_map(|pod| valid_completion_index(pod, completions)));
     (before, after)
 }

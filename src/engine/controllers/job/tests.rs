@@ -8,7 +8,7 @@ use crate::api::job_policy::{
 use crate::api::pod::{ContainerState, ContainerStateTerminated, ContainerStatus, RestartPolicy};
 use crate::api::{Object, PodPhase, Time};
 
-use super::super::test_harness::{Harness, default_namespace_key, make_ready};
+use super::super::test_harness::{Harness, default_namespace_key, mark_pod_ready};
 use super::super::work_queue_runner::Runner;
 use super::completion_indexes::completion_index;
 use super::*;
@@ -65,7 +65,7 @@ fn finish_all_pods(harness: &mut Harness, exit_code: i32) {
     for pod in active_pods(harness) {
         finish_pod(harness, &pod, exit_code);
     }
-    harness.advance(Span::secs(2));
+    harness.advance_clock(Span::secs(2));
 }
 
 fn status_pod_counts(harness: &Harness) -> (i32, i32, i32) {
@@ -98,9 +98,9 @@ fn failed_pod_is_retried_with_backoff_up_to_the_limit() {
     for wait in [10, 20] {
         finish_all_pods(&mut harness, 1);
         assert_eq!(active_pods(&harness).len(), 0);
-        harness.advance(Span::secs(wait - 4));
+        harness.advance_clock(Span::secs(wait - 4));
         assert_eq!(active_pods(&harness).len(), 0);
-        harness.advance(Span::secs(3));
+        harness.advance_clock(Span::secs(3));
         assert_eq!(active_pods(&harness).len(), 1, "after {wait} s");
     }
     finish_all_pods(&mut harness, 1);
@@ -130,7 +130,7 @@ fn indexed_job_completes_when_every_index_succeeds() {
     assert!(second.metadata.name.starts_with("sum-1-"));
     assert_eq!(second.spec.rest.get("hostname").unwrap(), "sum-1");
     finish_pod(&mut harness, &second, 0);
-    harness.advance(Span::secs(2));
+    harness.advance_clock(Span::secs(2));
     assert_eq!(
         (indexes(&harness), get_job(&harness).status.completed_indexes.as_str()),
         (vec![0, 2, 3], "1")
@@ -152,7 +152,7 @@ fn exceeding_backoff_limit_per_index_does_not_fail_other_indexes() {
         for pod in active_pods(&harness) {
             finish_pod(&mut harness, &pod, i32::from(completion_index(&pod) == Some(0)));
         }
-        harness.advance(Span::secs(30));
+        harness.advance_clock(Span::secs(30));
     }
     let finished = get_job(&harness);
     assert_eq!(finished.status.failed_indexes.as_deref(), Some("0"));
@@ -178,7 +178,7 @@ fn pod_failure_policy_fails_the_job_or_ignores_the_failure() {
         job.spec.pod_failure_policy = Some(PodFailurePolicy { rules });
     });
     finish_all_pods(&mut harness, 3);
-    harness.advance(Span::secs(60));
+    harness.advance_clock(Span::secs(60));
     assert_eq!((status_pod_counts(&harness), active_pods(&harness).len()), ((1, 0, 0), 1));
     finish_all_pods(&mut harness, 42);
     assert!(get_job(&harness).status.conditions.is_true(&FAILED));
@@ -202,7 +202,7 @@ fn success_policy_completes_the_job_when_one_index_succeeds() {
         active_pods(&harness).into_iter().find(|pod| completion_index(pod) == Some(0)).unwrap();
     finish_pod(&mut harness, &leader, 0);
     for _ in 0..3 {
-        harness.advance(Span::secs(2));
+        harness.advance_clock(Span::secs(2));
         let terminating: Vec<_> = harness
             .list_objects::<Pod>()
             .into_iter()
@@ -224,7 +224,7 @@ fn job_can_be_suspended_and_resumed() {
             job.spec.suspend = suspend;
             job.metadata.generation += 1;
         });
-        harness.advance(Span::secs(2));
+        harness.advance_clock(Span::secs(2));
     };
     set_suspend(&mut harness, false);
     assert_eq!(active_pods(&harness).len(), 1);
@@ -250,13 +250,13 @@ fn tracking_finalizer_is_added_on_adoption_and_removed_on_release() {
         pod.metadata.finalizers.clear();
     });
     harness.modify::<Pod>(&released.key(), |pod| pod.metadata.labels = Default::default());
-    harness.advance(Span::secs(2));
+    harness.advance_clock(Span::secs(2));
     let (adopted, released) =
         (harness.get::<Pod>(&adopted.key()).unwrap(), harness.get::<Pod>(&released.key()).unwrap());
     assert!(has_tracking_finalizer(&adopted) && adopted.metadata.controller().is_some());
     assert!(!has_tracking_finalizer(&released) && released.metadata.controller().is_none());
     finish_pod(&mut harness, &adopted, 0);
-    harness.advance(Span::secs(2));
+    harness.advance_clock(Span::secs(2));
     assert_eq!(status_pod_counts(&harness), (1, 1, 0));
     assert!(!has_tracking_finalizer(&harness.get::<Pod>(&adopted.key()).unwrap()));
 }
@@ -265,15 +265,15 @@ fn tracking_finalizer_is_added_on_adoption_and_removed_on_release() {
 fn active_deadline_fails_the_job_and_deletes_its_pods() {
     let mut harness = harness_with_job(|job| job.spec.active_deadline_seconds = Some(30));
     let pod = active_pods(&harness)[0].key();
-    make_ready(&mut harness, &pod);
-    harness.advance(Span::secs(29));
+    mark_pod_ready(&mut harness, &pod);
+    harness.advance_clock(Span::secs(29));
     assert!(!harness.get::<Pod>(&pod).unwrap().metadata.is_terminating());
-    harness.advance(Span::secs(2));
+    harness.advance_clock(Span::secs(2));
     assert!(harness.get::<Pod>(&pod).unwrap().metadata.is_terminating());
     // The Job finishes only after its last pod has terminated.
     assert!(!get_job(&harness).is_finished());
     harness.remove(Kind::Pod, &pod);
-    harness.advance(Span::secs(2));
+    harness.advance_clock(Span::secs(2));
     assert!(get_job(&harness).status.conditions.is_true(&FAILED));
     assert!(harness.event_messages().last().unwrap().starts_with("DeadlineExceeded"));
 }
@@ -282,7 +282,7 @@ fn active_deadline_fails_the_job_and_deletes_its_pods() {
 fn deadline_that_overflows_a_go_duration_expires_immediately() {
     let failed = |seconds| {
         let mut harness = harness_with_job(|job| job.spec.active_deadline_seconds = Some(seconds));
-        harness.advance(Span::secs(2));
+        harness.advance_clock(Span::secs(2));
         get_job(&harness).status.conditions.is_true(&FAILED)
     };
     assert_eq!([9_223_372_036, i64::MAX].map(failed), [false, true]);
@@ -293,9 +293,9 @@ fn finished_job_is_deleted_after_its_ttl() {
     let mut harness = harness_with_job(|job| job.spec.ttl_seconds_after_finished = Some(60));
     finish_all_pods(&mut harness, 0);
     assert!(get_job(&harness).is_finished());
-    harness.advance(Span::secs(50));
+    harness.advance_clock(Span::secs(50));
     assert!(!get_job(&harness).metadata.is_terminating());
-    harness.advance(Span::secs(20));
+    harness.advance_clock(Span::secs(20));
     assert!(get_job(&harness).metadata.is_terminating());
 }
 
@@ -305,7 +305,7 @@ fn deleted_pod_counts_as_failed_and_job_deletion_removes_finalizers() {
     let pod = active_pods(&harness)[0].clone();
     let now = Time(harness.now);
     harness.modify::<Pod>(&pod.key(), |pod| pod.metadata.deletion_timestamp = Some(now));
-    harness.advance(Span::secs(15));
+    harness.advance_clock(Span::secs(15));
     assert_eq!((active_pods(&harness).len(), status_pod_counts(&harness)), (1, (1, 0, 1)));
     harness.remove(Kind::Job, &default_namespace_key("sum"));
     harness.run_until_idle();

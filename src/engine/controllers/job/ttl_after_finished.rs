@@ -5,7 +5,7 @@
 use crate::api::job::{COMPLETE, FAILED};
 use crate::api::{Job, Kind, ObjectKey, Time};
 use crate::kernel::Span;
-use crate::wire::api::{ApiCall, DeleteOptions, Propagation};
+use crate::wire::api::{ApiCall, DeleteOptions, DeletionPropagation};
 
 use super::super::config::Config;
 use super::super::controller_trait::{
@@ -72,7 +72,7 @@ impl Controller for TtlAfterFinishedController {
         };
         let options = DeleteOptions {
             uid: Some(job.metadata.uid),
-            propagation: Propagation::Foreground,
+            propagation: DeletionPropagation::Foreground,
             ..DeleteOptions::default()
         };
         ReconcilePlan::last(vec![ApiCall::Delete { kind: Kind::Job, key: key.clone(), options }])

@@ -57,7 +57,7 @@ pub fn has_taint(node: &Node, key: &Str, effect: TaintEffect) -> bool {
 }
 
 /// The changes that make the NoSchedule taints match the conditions.
-pub fn no_schedule_changes(node: &Node, now: Time) -> TaintChange {
+pub fn no_schedule_taint_change(node: &Node, now: Time) -> TaintChange {
     let effect = TaintEffect::NoSchedule;
     let mut change = TaintChange::default();
     let mut reconcile = |key: Str, desired: bool| {
@@ -77,7 +77,7 @@ pub fn no_schedule_changes(node: &Node, now: Time) -> TaintChange {
 
 /// Returns which NoExecute taint key to add and which to remove, given the status of a node's Ready
 /// condition.
-fn no_execute_keys(ready: ConditionStatus) -> Option<(Str, Str)> {
+fn no_execute_taint_keys(ready: ConditionStatus) -> Option<(Str, Str)> {
     match ready {
         ConditionStatus::True => None,
         ConditionStatus::False => Some((TAINT_NOT_READY, TAINT_UNREACHABLE)),
@@ -99,7 +99,7 @@ pub enum NoExecuteAction {
 /// Decides how to update a node's NoExecute taints, based on the status of its Ready condition.
 pub fn no_execute_action(node: &Node, ready: ConditionStatus, now: Time) -> NoExecuteAction {
     let effect = TaintEffect::NoExecute;
-    let Some((desired, forbidden)) = no_execute_keys(ready) else {
+    let Some((desired, forbidden)) = no_execute_taint_keys(ready) else {
         return NoExecuteAction::Now(remove_no_execute_taints(node));
     };
     if has_taint(node, &forbidden, effect) {
@@ -115,7 +115,7 @@ pub fn no_execute_action(node: &Node, ready: ConditionStatus, now: Time) -> NoEx
 /// The taint change for a node taken from the eviction queue, or `None` if it has recovered.
 pub fn eviction_taint_change(node: &Node, now: Time) -> Option<TaintChange> {
     let effect = TaintEffect::NoExecute;
-    let (desired, forbidden) = no_execute_keys(node.status.conditions.status(&READY)?)?;
+    let (desired, forbidden) = no_execute_taint_keys(node.status.conditions.status(&READY)?)?;
     let forbidden = has_taint(node, &forbidden, effect).then(|| Taint {
         key: forbidden,
         effect,
@@ -135,7 +135,7 @@ pub fn remove_no_execute_taints(node: &Node) -> TaintChange {
 }
 
 /// The patch that applies a taint change. Empty if nothing changes.
-pub(super) fn patch_taints(node: &Node, change: TaintChange) -> Vec<ApiCall> {
+pub(super) fn taint_patch_calls(node: &Node, change: TaintChange) -> Vec<ApiCall> {
     if change.is_empty() {
         return Vec::new();
     }
@@ -170,7 +170,7 @@ mod tests {
         let stale = (TAINT_NOT_READY, TaintEffect::NoSchedule);
         let mut node = make_node(ConditionStatus::Unknown, &[foreign, stale]);
         node.spec.unschedulable = true;
-        let change = no_schedule_changes(&node, Time::default());
+        let change = no_schedule_taint_change(&node, Time::default());
         assert_eq!(taint_keys(&change.add), [TAINT_UNREACHABLE, TAINT_UNSCHEDULABLE]);
         assert_eq!(taint_keys(&change.remove), [TAINT_NOT_READY]);
     }

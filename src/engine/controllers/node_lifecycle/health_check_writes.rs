@@ -78,7 +78,7 @@ impl NodeLifecycleController {
         } else {
             condition_taints::TaintChange::default()
         };
-        let calls = condition_taints::patch_taints(node, change);
+        let calls = condition_taints::taint_patch_calls(node, change);
         let lost = before == ConditionStatus::True && ready != ConditionStatus::True;
         if lost {
             let message = format!("Node {name} status is now: {NODE_NOT_READY}");
@@ -118,7 +118,7 @@ impl NodeLifecycleController {
                 && let Some(change) = condition_taints::eviction_taint_change(node, view.now)
             {
                 return ReconcilePlan::then(
-                    condition_taints::patch_taints(node, change),
+                    condition_taints::taint_patch_calls(node, change),
                     NodeLifecyclePhase::Taint(name),
                 );
             }

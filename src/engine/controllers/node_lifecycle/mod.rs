@@ -133,7 +133,7 @@ impl Controller for NodeLifecycleController {
     }
 
     fn spelled(call: &ApiCall) -> Option<VerbAndSubresource> {
-        super::patch_as_update(call).filter(|_| call.kind() == Kind::Pod)
+        super::update_spelling_for_patch(call).filter(|_| call.kind() == Kind::Pod)
     }
 
     fn observe(
@@ -183,9 +183,9 @@ impl Controller for NodeLifecycleController {
         match key {
             NodeLifecycleKey::Health(name) => self.sync_node(view, name),
             NodeLifecycleKey::NoSchedule(name) => match get_node(view, name) {
-                Some(node) => ReconcilePlan::last(condition_taints::patch_taints(
+                Some(node) => ReconcilePlan::last(condition_taints::taint_patch_calls(
                     node,
-                    condition_taints::no_schedule_changes(node, view.now),
+                    condition_taints::no_schedule_taint_change(node, view.now),
                 )),
                 None => ReconcilePlan::done(),
             },
@@ -271,7 +271,7 @@ impl NodeLifecycleController {
         queue: &mut QueueHandle<'_, NodeLifecycleKey>,
     ) {
         let name = &node.metadata.name;
-        if !condition_taints::no_schedule_changes(node, view.now).is_empty() {
+        if !condition_taints::no_schedule_taint_change(node, view.now).is_empty() {
             queue.add(NodeLifecycleKey::NoSchedule(name.clone()));
         }
         let Some(state) = self.nodes.get_mut(name) else { return };

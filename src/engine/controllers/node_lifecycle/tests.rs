@@ -61,7 +61,7 @@ fn run_with_heartbeats(harness: &mut Harness, secs: u64, alive: &[&str]) {
         }
         harness.run_until_idle();
         harness.tick();
-        harness.advance(Span::secs(5));
+        harness.advance_clock(Span::secs(5));
     }
 }
 
@@ -227,7 +227,7 @@ fn node_is_tainted_without_rate_limit_delay_once_stale_cache_syncs() {
     harness.run_until_idle();
     harness.watching = false;
     harness.tick();
-    harness.advance(Span::millis(50));
+    harness.advance_clock(Span::millis(50));
     assert_eq!(node_taints(&harness, "n1"), [""; 0]);
     harness.watching = true;
     harness.run_until_idle();

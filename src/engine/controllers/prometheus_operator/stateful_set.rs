@@ -89,7 +89,7 @@ pub fn stateful_set_key(owner: &Object) -> ObjectKey {
 }
 
 /// The kind and name of the custom resource that owns the named StatefulSet.
-pub(super) fn owner_of(set: &str) -> Option<(Kind, &str)> {
+pub(super) fn parse_owner_from_set_name(set: &str) -> Option<(Kind, &str)> {
     SERVERS
         .iter()
         .find_map(|server| Some((server.kind, set.strip_prefix(server.name)?.strip_prefix('-')?)))
@@ -109,7 +109,7 @@ pub(super) fn needs_update(existing: &StatefulSet, desired: &StatefulSet, owner:
         || existing.spec.replicas != desired.spec.replicas
 }
 
-fn spec_of(owner: &Object) -> Map<String, Value> {
+fn owner_spec_fields(owner: &Object) -> Map<String, Value> {
     let spec = owner.meta().rest.at("/spec").and_then(Value::as_object);
     spec.cloned().unwrap_or_default()
 }
@@ -127,7 +127,7 @@ pub fn unknown_fields(owner: &Object) -> Vec<String> {
         [json!(false), json!(""), json!([]), json!({})].contains(value)
             || field == "shards" && *value == 1
     };
-    let spec = spec_of(owner);
+    let spec = owner_spec_fields(owner);
     let unknown =
         spec.iter().filter(|(field, value)| !is_known(field) && !is_default(field, value));
     let mut fields: Vec<String> = unknown.map(|(field, _)| format!("spec.{field}")).collect();
@@ -156,7 +156,7 @@ pub fn unknown_fields(owner: &Object) -> Vec<String> {
 /// spec.
 pub fn stateful_set(owner: &Object, operator: &Container) -> Option<StatefulSet> {
     let (server, meta, spec) =
-        (server_profile(owner.kind()), owner.meta(), Value::Object(spec_of(owner)));
+        (server_profile(owner.kind()), owner.meta(), Value::Object(owner_spec_fields(owner)));
     if spec["paused"] == true {
         return None;
     }
@@ -174,7 +174,8 @@ pub fn stateful_set(owner: &Object, operator: &Container) -> Option<StatefulSet>
     let mut labels = spec["podMetadata"]["labels"].as_object().cloned().unwrap_or_default();
     labels.extend(selector.as_object().cloned().unwrap_or_default());
     let ObjectKey { namespace, name } = stateful_set_key(owner);
-    let (data, mut volumes, claims) = data_storage(&spec["storage"], &format!("{name}-db"));
+    let (data, mut volumes, claims) =
+        build_data_volume_sources(&spec["storage"], &format!("{name}-db"));
     volumes.extend(extra_volumes(&spec));
     let mut pod = json!({
         "containers": [server_container(server, &spec, &data), reloader_container(operator)],
@@ -208,7 +209,7 @@ fn copy_fields(fields: &str, from: &Value, to: &mut Value) {
 }
 
 /// The data volume's name, and the volumes or claim templates that provide it.
-fn data_storage(storage: &Value, default: &str) -> (String, Vec<Value>, Vec<Value>) {
+fn build_data_volume_sources(storage: &Value, default: &str) -> (String, Vec<Value>, Vec<Value>) {
     let source = ["emptyDir", "ephemeral"].into_iter().find(|field| !storage[field].is_null());
     let claim = &storage["volumeClaimTemplate"];
     if source.is_some() || storage.is_null() {

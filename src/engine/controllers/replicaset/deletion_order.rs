@@ -47,8 +47,8 @@ impl DeletionOrder {
         let ((a, rank_a), (b, rank_b)) = (a, b);
         let both_ready = a.is_ready() && b.is_ready();
         let cost = |pod| if self.deletion_cost { deletion_cost(pod) } else { 0 };
-        is_assigned(a)
-            .cmp(&is_assigned(b))
+        is_assigned_to_node(a)
+            .cmp(&is_assigned_to_node(b))
             .then_with(|| phase_order(a).cmp(&phase_order(b)))
             .then_with(|| a.is_ready().cmp(&b.is_ready()))
             .then_with(|| cost(a).cmp(&cost(b)))
@@ -84,7 +84,7 @@ impl DeletionOrder {
     }
 }
 
-fn is_assigned(pod: &Pod) -> bool {
+fn is_assigned_to_node(pod: &Pod) -> bool {
     !pod.spec.node_name.is_empty()
 }
 

@@ -93,7 +93,7 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
         count: usize,
     ) -> ReconcilePlan<ReplicaSetSync> {
         let ranking = DeletionOrder::at(view.now);
-        let related = related_sets(view, &sync.rs);
+        let related = related_replica_sets(view, &sync.rs);
         let related =
             related.iter().flat_map(|rs| view.caches.controlled_by::<Pod>(rs.metadata.uid));
         let pods = pods_to_delete(sync.pods.as_pod_slice(), related, count, ranking);
@@ -133,7 +133,7 @@ impl ReplicaSetSync {
 }
 
 /// The ReplicaSets of the same Deployment, including this one.
-fn related_sets(view: &ControllerView<'_>, rs: &Arc<ReplicaSet>) -> Vec<Arc<ReplicaSet>> {
+fn related_replica_sets(view: &ControllerView<'_>, rs: &Arc<ReplicaSet>) -> Vec<Arc<ReplicaSet>> {
     match rs.metadata.controller() {
         Some(owner) => view.caches.controlled_by::<ReplicaSet>(owner.uid).cloned().collect(),
         None => vec![rs.clone()],

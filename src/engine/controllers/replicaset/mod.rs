@@ -43,7 +43,7 @@ use super::controller_trait::{
 };
 use super::expectations::Expectations;
 use super::informers::InformerEvent;
-use super::pod_control::owner_of;
+use super::pod_control::cached_controller_key;
 
 use deletion_order::is_active;
 use manage_replicas::SlowStartBatch;
@@ -206,7 +206,7 @@ impl<O: ReplicaSetLike> Controller for ReplicaSetController<O> {
             ReplicaSetPhase::UpdateStatus(is_retry) => {
                 Self::on_status_updated(view, sync, is_retry, &results)
             }
-            ReplicaSetPhase::Reread => Self::on_refetched(view, sync, &results),
+            ReplicaSetPhase::Reread => Self::on_replica_set_refetched(view, sync, &results),
         }
     }
 }
@@ -224,8 +224,9 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
         {
             return;
         }
-        let owner_key =
-            |pod: Option<&Arc<Pod>>| pod.and_then(|pod| owner_of::<O>(view, &pod.metadata));
+        let owner_key = |pod: Option<&Arc<Pod>>| {
+            pod.and_then(|pod| cached_controller_key::<O>(view, &pod.metadata))
+        };
         let (old_owner, new_owner) = (owner_key(old), owner_key(new));
         let is_terminating = |pod: &Arc<Pod>| pod.metadata.is_terminating();
         let (Some(pod), false) = (new, new.is_some_and(is_terminating)) else {
@@ -338,7 +339,7 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
         ReconcilePlan::then(vec![call], sync)
     }
 
-    fn on_refetched(
+    fn on_replica_set_refetched(
         view: &ControllerView<'_>,
         mut sync: ReplicaSetSync,
         results: &[CallResult],

@@ -4,7 +4,7 @@ use crate::api::well_known_constants::REPLICA_FAILURE;
 use crate::api::{Kind, PodPhase, ReplicationController};
 
 use super::super::test_harness::{
-    Harness, default_namespace_key, make_ready, replica_set, simulate_kubelet,
+    Harness, default_namespace_key, mark_pod_ready, replica_set, simulate_kubelet,
 };
 use super::*;
 
@@ -42,7 +42,7 @@ fn slow_start_stops_at_the_first_failed_batch() {
     assert_eq!(harness.take_writes()[..3], ["create Pod", "update ReplicaSet", "create Pod"]);
     assert_eq!(harness.event_messages()[0], "FailedCreate: Error creating: exceeded quota");
     assert_eq!(observed, Some(("FailedCreate".into(), "exceeded quota".into())));
-    harness.advance(Span::secs(1));
+    harness.advance_clock(Span::secs(1));
     assert_eq!(harness.list_objects::<Pod>().len(), 10);
     assert!(get_replica_set(&harness).status.conditions.is_empty());
 }
@@ -85,8 +85,8 @@ fn scale_down_deletes_unready_pods_first() {
     harness.create(replica_set("web", 3));
     harness.run_until_idle();
     let pods = harness.list_objects::<Pod>();
-    make_ready(&mut harness, &pods[0].key());
-    make_ready(&mut harness, &pods[2].key());
+    mark_pod_ready(&mut harness, &pods[0].key());
+    mark_pod_ready(&mut harness, &pods[2].key());
     scale_replica_set(&mut harness, 2);
     harness.run_until_idle();
     let remaining: Vec<_> = harness.list_objects::<Pod>().iter().map(|pod| pod.key()).collect();
@@ -105,14 +105,14 @@ fn a_pod_counts_as_available_after_min_ready_seconds() {
     harness.create(rs);
     harness.run_until_idle();
     let pods = harness.list_objects::<Pod>();
-    make_ready(&mut harness, &pods[0].key());
-    harness.advance(Span::secs(4));
-    make_ready(&mut harness, &pods[1].key());
+    mark_pod_ready(&mut harness, &pods[0].key());
+    harness.advance_clock(Span::secs(4));
+    mark_pod_ready(&mut harness, &pods[1].key());
     harness.run_until_idle();
     assert_eq!(status_replica_counts(&harness), (2, 2, 0));
-    harness.advance(Span::secs(6));
+    harness.advance_clock(Span::secs(6));
     assert_eq!(status_replica_counts(&harness), (2, 2, 1));
-    harness.advance(Span::secs(4));
+    harness.advance_clock(Span::secs(4));
     assert_eq!(status_replica_counts(&harness), (2, 2, 2));
 }
 

@@ -66,7 +66,8 @@ impl Controller for StatefulSetController {
     }
 
     fn spelled(call: &ApiCall) -> Option<VerbAndSubresource> {
-        super::patch_as_update(call).filter(|_| call.kind() == Kind::PersistentVolumeClaim)
+        super::update_spelling_for_patch(call)
+            .filter(|_| call.kind() == Kind::PersistentVolumeClaim)
     }
 
     fn observe(
@@ -92,7 +93,7 @@ impl Controller for StatefulSetController {
         } else if let Some((_, new)) = change.of::<PersistentVolumeClaim>() {
             let ObjectKey { namespace, name } = change.key();
             // A claim is named TEMPLATE-SET-ORDINAL, and either name may contain dashes.
-            let (parent, ordinal) = pod_identity::parent_and_ordinal(&name);
+            let (parent, ordinal) = pod_identity::parse_set_name_and_ordinal(&name);
             let mut sets: Vec<&str> =
                 parent.match_indices('-').map(|(dash, _)| &parent[dash + 1..]).collect();
             sets.sort_unstable();

@@ -19,7 +19,7 @@ use crate::kernel::OrderedMap;
 use crate::wire::api::{ApiCall, ObjectPart};
 
 use super::super::replicaset::status::is_available;
-use super::pod_identity::{self, TemplateRevision, revision_of};
+use super::pod_identity::{self, TemplateRevision, pod_revision_label};
 use super::pvc_retention;
 
 #[doc(hidden)]
@@ -123,7 +123,7 @@ pub(super) fn plan_for_ordinals(
     };
     plan.extend((!ordered).then(Vec::new));
     for replica in &replicas {
-        let (operation, stops) = state.process_replica(replica, ordered);
+        let (operation, stops) = state.plan_replica_operation(replica, ordered);
         push(&mut plan, operation.into_iter().collect());
         if stops && ordered {
             return plan;
@@ -214,7 +214,7 @@ impl StatefulSetSnapshot<'_> {
         }
         if pod_identity::is_in_range(spec, pod_identity::ordinal(pod)) {
             return matches!(
-                self.process_replica(&Replica::Existing(pod.clone()), ordered),
+                self.plan_replica_operation(&Replica::Existing(pod.clone()), ordered),
                 (None, false)
             );
         }
@@ -222,7 +222,11 @@ impl StatefulSetSnapshot<'_> {
     }
 
     /// The operation that a replica needs, and whether later replicas must wait.
-    fn process_replica(&self, replica: &Replica, ordered: bool) -> (Option<PodOperation>, bool) {
+    fn plan_replica_operation(
+        &self,
+        replica: &Replica,
+        ordered: bool,
+    ) -> (Option<PodOperation>, bool) {
         let pod = match replica {
             Replica::Missing(pod) if self.has_stale_claim(pod) => return (None, true),
             Replica::Missing(pod) => {
@@ -255,7 +259,9 @@ impl StatefulSetSnapshot<'_> {
         }
         let mut calls = self.retention_patches(pod);
         let set = self.set;
-        if !pod_identity::identity_matches(set, pod) || !pod_identity::storage_matches(set, pod) {
+        if !pod_identity::has_matching_identity(set, pod)
+            || !pod_identity::has_all_claim_volumes(set, pod)
+        {
             let mut repaired = Pod::clone(pod);
             pod_identity::update_identity(set, &mut repaired);
             pod_identity::update_storage(set, &mut repaired);
@@ -277,7 +283,8 @@ impl StatefulSetSnapshot<'_> {
         let bounds = spec.update_strategy.rolling_update.as_ref();
         let first = bounds.map_or(0, |bounds| bounds.partition);
         let newest = self.versions.1.revision.as_str();
-        let is_old = |pod: &Arc<Pod>| revision_of(pod) != newest && !pod.metadata.is_terminating();
+        let is_old =
+            |pod: &Arc<Pod>| pod_revision_label(pod) != newest && !pod.metadata.is_terminating();
         let in_partition =
             |pod: &&Arc<Pod>| pod_identity::ordinal(pod).saturating_sub(spec.start()) >= first;
         let updatable = replicas.iter().rev().map(Replica::pod).take_while(in_partition);
@@ -334,7 +341,7 @@ impl StatefulSetSnapshot<'_> {
         policy.when_scaled == ClaimRetention::Delete
             && self
                 .existing_claims(pod)
-                .any(|claim| pvc_retention::is_stale(&claim, Kind::Pod, meta))
+                .any(|claim| pvc_retention::has_stale_owner(&claim, Kind::Pod, meta))
     }
 }
 

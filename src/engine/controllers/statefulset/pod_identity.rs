@@ -23,7 +23,7 @@ pub const LABEL_POD_NAME: Str = arcstr::literal!("statefulset.kubernetes.io/pod-
 pub const LABEL_POD_INDEX: Str = arcstr::literal!("apps.kubernetes.io/pod-index");
 
 /// Splits a pod name into StatefulSet name and ordinal. Returns `("", -1)` if there is no ordinal.
-pub fn parent_and_ordinal(name: &str) -> (&str, i32) {
+pub fn parse_set_name_and_ordinal(name: &str) -> (&str, i32) {
     match name.rsplit_once('-') {
         Some((parent, digits))
             if !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit()) =>
@@ -36,12 +36,12 @@ pub fn parent_and_ordinal(name: &str) -> (&str, i32) {
 
 /// The pod's ordinal, or -1.
 pub fn ordinal(pod: &Pod) -> i32 {
-    parent_and_ordinal(&pod.metadata.name).1
+    parse_set_name_and_ordinal(&pod.metadata.name).1
 }
 
 /// Whether the pod's name belongs to the StatefulSet.
 pub fn is_member_of(set: &StatefulSet, pod: &Pod) -> bool {
-    parent_and_ordinal(&pod.metadata.name).0 == set.metadata.name
+    parse_set_name_and_ordinal(&pod.metadata.name).0 == set.metadata.name
 }
 
 /// Whether `ordinal` is within the desired range.
@@ -51,9 +51,9 @@ pub fn is_in_range(spec: &StatefulSetSpec, ordinal: i32) -> bool {
 }
 
 /// Whether the pod's name, namespace and name label match the StatefulSet.
-pub fn identity_matches(set: &StatefulSet, pod: &Pod) -> bool {
+pub fn has_matching_identity(set: &StatefulSet, pod: &Pod) -> bool {
     let meta = &pod.metadata;
-    let (parent, ordinal) = parent_and_ordinal(&meta.name);
+    let (parent, ordinal) = parse_set_name_and_ordinal(&meta.name);
     ordinal >= 0
         && parent == set.metadata.name
         && meta.name == format!("{}-{ordinal}", set.metadata.name)
@@ -91,7 +91,7 @@ pub(super) fn build_claims(set: &StatefulSet, ordinal: i32) -> Vec<Object> {
 }
 
 /// Whether the pod has a volume for each of its claims.
-pub fn storage_matches(set: &StatefulSet, pod: &Pod) -> bool {
+pub fn has_all_claim_volumes(set: &StatefulSet, pod: &Pod) -> bool {
     let ordinal = ordinal(pod);
     let has_volume = |template: &Value| {
         let mut volumes = pod.spec.volumes.iter();
@@ -201,6 +201,6 @@ pub fn new_versioned_pod(
 }
 
 /// The pod's revision label, or an empty string.
-pub fn revision_of(pod: &Pod) -> &str {
+pub fn pod_revision_label(pod: &Pod) -> &str {
     pod.metadata.labels.get(&LABEL_REVISION).map_or("", Str::as_str)
 }

@@ -20,20 +20,24 @@ use super::pod_identity;
 pub use crate::controllers::aliases::statefulset_pvc_retention::*;
 
 /// Returns whether an owner reference matches the owner's kind and name. The UID is not compared.
-fn refers_to(reference: &OwnerReference, kind: Kind, owner: &ObjectMeta) -> bool {
+fn is_reference_to_owner(reference: &OwnerReference, kind: Kind, owner: &ObjectMeta) -> bool {
     reference.kind == kind && reference.name == owner.name
 }
 
 /// Whether the claim is owned by a previous object with the same name but a different UID.
-pub fn is_stale(claim: &PersistentVolumeClaim, kind: Kind, owner: &ObjectMeta) -> bool {
+pub fn has_stale_owner(claim: &PersistentVolumeClaim, kind: Kind, owner: &ObjectMeta) -> bool {
     let mut owners = claim.metadata.owner_references.iter();
-    owners.any(|reference| refers_to(reference, kind, owner) && reference.uid != owner.uid)
+    owners.any(|reference| {
+        is_reference_to_owner(reference, kind, owner) && reference.uid != owner.uid
+    })
 }
 
 /// The patches that make a claim's owner references match the retention policy.
 pub fn owner_patches(claim: &PersistentVolumeClaim, set: &StatefulSet, pod: &Pod) -> Vec<ApiCall> {
     let (set_meta, pod_meta) = (&set.metadata, &pod.metadata);
-    if is_stale(claim, Kind::StatefulSet, set_meta) || is_stale(claim, Kind::Pod, pod_meta) {
+    if has_stale_owner(claim, Kind::StatefulSet, set_meta)
+        || has_stale_owner(claim, Kind::Pod, pod_meta)
+    {
         return Vec::new();
     }
     let policy = set.spec.persistent_volume_claim_retention_policy;

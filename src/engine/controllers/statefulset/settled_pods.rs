@@ -11,7 +11,7 @@ use crate::kernel::{OrderedMap, OrderedSet, Shared};
 
 use super::super::controller_trait::ControllerView;
 use super::plan_pod_changes::{StatefulSetSnapshot, max_unavailable};
-use super::pod_identity::{self, parent_and_ordinal, revision_of};
+use super::pod_identity::{self, parse_set_name_and_ordinal, pod_revision_label};
 use super::status;
 
 /// A pod whose ordinal is this far above the highest cached ordinal is not cached, which bounds the size of
@@ -76,7 +76,7 @@ impl SettledPods {
     }
 
     pub(super) fn invalidate_pod(&mut self, name: &Str) {
-        self.invalidate_ordinal(parent_and_ordinal(name).1);
+        self.invalidate_ordinal(parse_set_name_and_ordinal(name).1);
         self.unsettled.insert(name.clone());
     }
 
@@ -87,7 +87,7 @@ impl SettledPods {
         self.unsettled.insert(pod.metadata.name.clone());
         self.unavailable.remove(&ordinal);
         self.outdated.remove(&ordinal);
-        if let Some(count) = self.by_revision.get_mut(revision_of(&pod)) {
+        if let Some(count) = self.by_revision.get_mut(pod_revision_label(&pod)) {
             *count -= 1;
         }
         self.by_revision.retain(|_, count| *count > 0);
@@ -116,7 +116,7 @@ impl SettledPods {
                 self.unsettled.remove(&key.name);
                 continue;
             };
-            if !pod_identity::identity_matches(set, pod)
+            if !pod_identity::has_matching_identity(set, pod)
                 || !set.spec.selector.matches(&pod.metadata.labels)
             {
                 return None;
@@ -146,12 +146,12 @@ impl SettledPods {
         ];
         self.total.iter_mut().zip(counts).for_each(|(sum, part)| *sum += part);
         self.settled.insert(ordinal, (pod.clone(), counts));
-        *self.by_revision.entry(revision_of(pod).into()).or_default() += 1;
+        *self.by_revision.entry(pod_revision_label(pod).into()).or_default() += 1;
         self.unsettled.remove(name);
         if pod_identity::is_in_range(&state.set.spec, ordinal) {
             if state.is_unavailable(pod) {
                 self.unavailable.insert(ordinal);
-            } else if self.revisions[1] != revision_of(pod) {
+            } else if self.revisions[1] != pod_revision_label(pod) {
                 self.outdated.insert(ordinal);
             }
             self.gaps.extend(self.settled_end..ordinal);
@@ -170,7 +170,7 @@ impl SettledPods {
         let (spec, [current, update]) = (&state.set.spec, &self.revisions);
         let is_updated = current == update
             && self.by_revision.keys().all(|revision| revision == update)
-            && others.iter().all(|pod| *update == revision_of(pod));
+            && others.iter().all(|pod| *update == pod_revision_label(pod));
         if is_updated || spec.update_strategy.kind != UpdateStrategyType::RollingUpdate {
             return Vec::new();
         }

@@ -9,7 +9,7 @@ use crate::api::stateful_set::StatefulSetStatus;
 use crate::api::{Pod, PodPhase, StatefulSet, Str, Time};
 
 use super::super::replicaset::status::is_available;
-use super::pod_identity::revision_of;
+use super::pod_identity::pod_revision_label;
 
 #[doc(hidden)]
 pub use crate::controllers::aliases::statefulset_status::*;
@@ -36,7 +36,7 @@ pub fn calculate_status(
         status.ready_replicas += i32::from(ready);
         status.available_replicas += i32::from(available);
         if !pod.metadata.is_terminating() {
-            let revision = revision_of(pod);
+            let revision = pod_revision_label(pod);
             status.current_replicas += i32::from(*current == revision);
             status.updated_replicas += i32::from(*update == revision);
         }

@@ -29,7 +29,7 @@ use super::super::replicaset::status::time_until_available;
 use super::plan_pod_changes::{
     MAX_BATCH_SIZE, PodOperation, PodOperationKind, StatefulSetSnapshot,
 };
-use super::pod_identity::{TemplateRevision, revision_of};
+use super::pod_identity::{TemplateRevision, pod_revision_label};
 use super::settled_pods::SettledPods;
 use super::{plan_pod_changes, pod_identity, status};
 
@@ -117,7 +117,7 @@ impl StatefulSetSync {
         let live = [current.revision.clone(), update.revision.clone()];
         cache.take_if(|settled| !settled.is_valid_for(set, &live));
         let settled = cache.get_or_insert_with(|| SettledPods::new(view, set, &live));
-        let claim = claim_finder(view, set);
+        let claim = build_claim_lookup(view, set);
         let without_pods = snapshot_without_pods(view, set, (&current, &update), &claim);
         let pods = settled.reevaluate_pods(view, &without_pods)?;
         let mut candidates = settled.rolling_update_candidates(&without_pods, &pods);
@@ -207,7 +207,7 @@ impl StatefulSetSync {
         let [current, update] = current_and_update_revisions(&set, &history);
         let names = (&current.revision, &update.revision, history.collisions);
         self.status = status::calculate_status(&set, &self.pods, names, view.now);
-        let claim = claim_finder(view, &set);
+        let claim = build_claim_lookup(view, &set);
         let without_pods = snapshot_without_pods(view, &set, (&current, &update), &claim);
         let phases = plan_pod_changes::plan_operations(&StatefulSetSnapshot {
             pods: &self.pods,
@@ -400,7 +400,7 @@ fn current_and_update_revisions(
 }
 
 /// Returns a function that looks up claims by name in the StatefulSet's namespace.
-fn claim_finder<'v>(
+fn build_claim_lookup<'v>(
     view: &ControllerView<'v>,
     set: &StatefulSet,
 ) -> impl Fn(&str) -> Option<Arc<PersistentVolumeClaim>> + use<'v> {
@@ -456,11 +456,14 @@ pub fn truncate_history(
     if revisions.len() <= limit {
         return Vec::new();
     }
-    let in_use = pods.iter().map(|pod| revision_of(pod));
+    let in_use = pods.iter().map(|pod| pod_revision_label(pod));
     let live: OrderedSet<&str> = live.into_iter().chain(in_use).collect();
     let is_old =
         |revision: &&Arc<ControllerRevision>| !live.contains(Str::as_str(&revision.metadata.name));
     let old: Vec<_> = revisions.iter().filter(is_old).collect();
     let excess = old.len().saturating_sub(limit);
-    old[..excess].iter().map(|revision| controller_revisions::delete_revision(revision)).collect()
+    old[..excess]
+        .iter()
+        .map(|revision| controller_revisions::delete_revision_call(revision))
+        .collect()
 }

@@ -11,10 +11,10 @@ use crate::api::{ControllerRevision, IntOrString, Resource, Str};
 use crate::kernel::Span;
 
 use super::super::test_harness::{
-    Harness, default_namespace_key, make_ready, set_image, simulate_kubelet,
+    Harness, default_namespace_key, mark_pod_ready, set_image, simulate_kubelet,
 };
 use super::plan_pod_changes::StatefulSetSnapshot;
-use super::pod_identity::{LABEL_POD_INDEX, TemplateRevision, revision_of};
+use super::pod_identity::{LABEL_POD_INDEX, TemplateRevision, pod_revision_label};
 use super::*;
 
 fn stateful_set(replicas: i32) -> StatefulSet {
@@ -61,7 +61,7 @@ fn run_until_converged(harness: &mut Harness, broken: &str) {
                 harness.remove(Kind::Pod, &pod.key());
                 acted = true;
             } else if !pod.is_ready() && pod.spec.containers[0].image != *broken {
-                make_ready(harness, &pod.key());
+                mark_pod_ready(harness, &pod.key());
                 acted = true;
             }
         }
@@ -90,7 +90,7 @@ fn ordered_pod_is_created_after_its_predecessor_is_ready() {
         harness.event_messages(),
         ["SuccessfulCreate: create Pod db-0 in StatefulSet db successful"]
     );
-    make_ready(&mut harness, &default_namespace_key("db-0"));
+    mark_pod_ready(&mut harness, &default_namespace_key("db-0"));
     harness.run_until_idle();
     assert_eq!(pod_names(&harness), ["db-0", "db-1"]);
     run_until_converged(&mut harness, "");
@@ -116,7 +116,7 @@ fn parallel_pods_are_created_together_from_the_start_ordinal() {
 #[test]
 fn sync_cost_does_not_depend_on_the_replica_count() {
     let mut ordered = harness_with_stateful_set(stateful_set(i32::MAX));
-    make_ready(&mut ordered, &default_namespace_key("db-0"));
+    mark_pod_ready(&mut ordered, &default_namespace_key("db-0"));
     ordered.run_until_idle();
     assert_eq!(pod_names(&ordered), ["db-0", "db-1"]);
     let mut parallel = stateful_set(i32::MAX);
@@ -175,7 +175,7 @@ fn rolling_update_proceeds_in_reverse_ordinal_order() {
     harness.remove(Kind::Pod, &default_namespace_key("db-2"));
     harness.run_until_idle();
     assert_eq!(format_pod_images(&harness), "v1 v1 v2");
-    make_ready(&mut harness, &default_namespace_key("db-2"));
+    mark_pod_ready(&mut harness, &default_namespace_key("db-2"));
     harness.run_until_idle();
     assert_eq!(format_pod_images(&harness), "v1 v1! v2");
     run_until_converged(&mut harness, "");
@@ -214,7 +214,7 @@ fn pod_stuck_terminating_is_not_replaced() {
     harness.modify::<Pod>(&default_namespace_key("db-0"), |pod| {
         pod.metadata.deletion_timestamp = Some(now)
     });
-    harness.advance(Span::mins(60));
+    harness.advance_clock(Span::mins(60));
     assert_eq!(format_pod_images(&harness), "v1! v1");
     harness.remove(Kind::Pod, &default_namespace_key("db-0"));
     harness.run_until_idle();
@@ -319,7 +319,7 @@ fn revisions_beyond_the_history_limit_are_deleted() {
         harness
             .list_objects::<ControllerRevision>()
             .iter()
-            .any(|revision| revision.metadata.name == revision_of(&pod))
+            .any(|revision| revision.metadata.name == pod_revision_label(&pod))
     );
 }
 

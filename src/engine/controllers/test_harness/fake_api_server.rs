@@ -8,7 +8,7 @@ use crate::api::{
 };
 use crate::kernel::{OrderedMap, SimTime};
 use crate::wire::api::{
-    ApiCall, ApiOk, DeleteOptions, ObjectPart, Patch, Propagation, Status, StatusReason,
+    ApiCall, ApiOk, DeleteOptions, DeletionPropagation, ObjectPart, Patch, Status, StatusReason,
     WatchChange,
 };
 
@@ -200,9 +200,9 @@ impl FakeApiServer {
         let waits = Namespace::of(&object).is_some();
         let meta = object.meta_mut();
         match options.propagation {
-            Propagation::Background => {}
-            Propagation::Foreground => meta.finalizers.push(FINALIZER_FOREGROUND),
-            Propagation::Orphan => meta.finalizers.push(FINALIZER_ORPHAN),
+            DeletionPropagation::Background => {}
+            DeletionPropagation::Foreground => meta.finalizers.push(FINALIZER_FOREGROUND),
+            DeletionPropagation::Orphan => meta.finalizers.push(FINALIZER_ORPHAN),
         }
         if graceful || waits || !meta.finalizers.is_empty() {
             meta.deletion_timestamp = Some(Time(now));

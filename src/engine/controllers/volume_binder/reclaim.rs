@@ -27,7 +27,7 @@ pub(super) fn reclaim_volume(volume: &PersistentVolume) -> ReconcilePlan<VolumeB
     } else if policy == "Delete" && !is_provisioned {
         delete_volume(volume)
     } else if policy == "Recycle" && spec.host_path.is_none() && spec.nfs.is_none() {
-        mark_failed(
+        mark_volume_failed(
             volume,
             "VolumeFailedRecycle",
             "No recycler plugin found for the volume!".to_owned(),
@@ -45,7 +45,7 @@ fn delete_volume(volume: &PersistentVolume) -> ReconcilePlan<VolumeBinderPhase> 
         if path.split_once("/tmp/").is_none_or(|(_, below)| below.is_empty()) {
             let message =
                 format!("host_path deleter only supports /tmp/.+ but received provided {path}");
-            return mark_failed(volume, FAILED_DELETE, message);
+            return mark_volume_failed(volume, FAILED_DELETE, message);
         }
         let options = DeleteOptions { uid: Some(meta.uid), ..DeleteOptions::default() };
         let call = ApiCall::Delete { kind: Kind::PersistentVolume, key: volume.key(), options };
@@ -63,11 +63,11 @@ fn delete_volume(volume: &PersistentVolume) -> ReconcilePlan<VolumeBinderPhase> 
     };
     let message =
         format!("error getting deleter volume plugin for volume \"{}\": {cause}", meta.name);
-    mark_failed(volume, FAILED_DELETE, message)
+    mark_volume_failed(volume, FAILED_DELETE, message)
 }
 
 /// Marks the volume as Failed and records an Event.
-fn mark_failed(
+fn mark_volume_failed(
     volume: &PersistentVolume,
     reason: &str,
     message: String,

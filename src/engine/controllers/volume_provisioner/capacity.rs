@@ -6,7 +6,7 @@
 
 use crate::api::persistent_volume::VolumeNodeAffinity;
 use crate::api::pod::{NodeSelector, NodeSelectorTerm};
-use crate::api::storage_capacity::Capacity;
+use crate::api::storage_capacity::CsiStorageCapacity;
 use crate::api::{Kind, LabelRequirement, Node, Operator, PersistentVolume};
 use crate::wire::api::{ApiCall, ObjectPart};
 
@@ -16,10 +16,10 @@ use super::ControllerView;
 pub(super) const EXHAUSTED: &str =
     "rpc error: code = ResourceExhausted desc = not enough free space";
 
-fn capacities_for_class(view: &ControllerView<'_>, class: &str) -> Vec<Capacity> {
+fn capacities_for_class(view: &ControllerView<'_>, class: &str) -> Vec<CsiStorageCapacity> {
     view.caches
         .all_stored(Kind::CSIStorageCapacity)
-        .filter_map(|object| Capacity::of(object, class))
+        .filter_map(|object| CsiStorageCapacity::of(object, class))
         .collect()
 }
 
@@ -41,8 +41,9 @@ pub(super) fn reserve_capacity(
         return Ok(None);
     }
     let bytes = size_bytes(volume);
-    let is_accessible =
-        |capacity: &Capacity| node.is_none_or(|node| capacity.is_near(&node.metadata.labels));
+    let is_accessible = |capacity: &CsiStorageCapacity| {
+        node.is_none_or(|node| capacity.is_near(&node.metadata.labels))
+    };
     let capacity = capacities
         .iter()
         .find(|capacity| capacity.holds(bytes) && is_accessible(capacity))
@@ -66,7 +67,7 @@ pub(super) fn release_capacity(
     view: &ControllerView<'_>,
     volume: &PersistentVolume,
 ) -> Option<ApiCall> {
-    let reaches = |capacity: &Capacity| {
+    let reaches = |capacity: &CsiStorageCapacity| {
         let mut nodes = view.caches.all::<Node>().iter().map(|node| &node.metadata);
         nodes.any(|node| capacity.is_near(&node.labels) && volume.is_near(&node.name, &node.labels))
     };

@@ -45,7 +45,7 @@ fn harness_with_claim_spec(provisioner: &str, mode: &str, overrides: &Value) -> 
         Kind::PersistentVolumeClaim,
         json!({"metadata": meta, "spec": spec}),
     );
-    harness.advance(PROVISION_DURATION * 3);
+    harness.advance_clock(PROVISION_DURATION * 3);
     harness
 }
 
@@ -62,7 +62,7 @@ fn volume_is_provisioned_on_the_selected_node_and_deleted_with_its_claim() {
     harness.modify::<PersistentVolumeClaim>(&default_namespace_key("data"), |claim| {
         claim.metadata.annotations = claim.metadata.annotations.with(SELECTED_NODE, "n1");
     });
-    harness.advance(PROVISION_DURATION * 3);
+    harness.advance_clock(PROVISION_DURATION * 3);
     assert!(
         harness
             .get::<PersistentVolumeClaim>(&default_namespace_key("data"))
@@ -70,7 +70,7 @@ fn volume_is_provisioned_on_the_selected_node_and_deleted_with_its_claim() {
     );
     assert!(node_affinity_json(&harness).contains("hostname"), "{}", node_affinity_json(&harness));
     harness.remove(Kind::PersistentVolumeClaim, &default_namespace_key("data"));
-    harness.advance(PROVISION_DURATION * 3);
+    harness.advance_clock(PROVISION_DURATION * 3);
     assert!(harness.list_objects::<PersistentVolume>().is_empty());
 }
 
@@ -157,7 +157,7 @@ fn drivers_reject_unsupported_claims() {
 fn failed_provisioning_is_retried_with_backoff() {
     let mut shared = harness_with_claim("ebs.csi.aws.com", "Immediate", "ReadWriteMany");
     let mut failures = |after: Span| -> usize {
-        shared.advance(after);
+        shared.advance_clock(after);
         shared
             .event_messages()
             .iter()
@@ -177,7 +177,7 @@ fn volume_is_expanded_when_its_claim_grows() {
         let size = "5Gi".parse().expect("a size");
         claim.spec.resources.requests.insert(arcstr::literal!("storage"), size);
     });
-    harness.advance(PROVISION_DURATION * 3);
+    harness.advance_clock(PROVISION_DURATION * 3);
     let claim =
         harness.get::<PersistentVolumeClaim>(&default_namespace_key("data")).expect("the claim");
     assert_eq!(claim.status.capacity.get("storage").map(ToString::to_string), Some("5Gi".into()));

@@ -11,7 +11,8 @@ use crate::etcd::lease::{LEASE_CHECK_INTERVAL, LEASE_REVOKE_RATE};
 use crate::raft::{Entry, Index, Payload, ProgressState, Snapshot};
 use crate::wire::Cx;
 use crate::wire::etcd::{
-    AlarmAction, AlarmRequest, AlarmType, Command, EtcdTimer, Event, Image, Key, Mutation, Value,
+    AlarmAction, AlarmRequest, AlarmType, Command, EtcdTimer, Event, Key, Mutation,
+    RaftSnapshotPayload, Value,
 };
 use crate::wire::observer_notes::{AppliedRevision, Note, RaftNote};
 
@@ -66,7 +67,7 @@ impl Member {
             let out = self.watch_hub.notify(revision, events);
             send_watch_responses(cx, &mut self.watch_hub, out);
         }
-        if let Some(client) = self.requests.take_client(command.id) {
+        if let Some(client) = self.requests.take_reply_address(command.id) {
             self.send_response(cx, client, applied.result());
         }
         if is_member_change(command) {
@@ -123,7 +124,7 @@ impl Member {
     /// Source: etcd-io/etcd:server/etcdserver/server.go, `snapshotIfNeededAndCompactRaftLog`.
     fn snapshot_if_due(&mut self) {
         let applied = self.disk.consistent_index();
-        let since = |last: Option<&Snapshot<Image>>| {
+        let since = |last: Option<&Snapshot<RaftSnapshotPayload>>| {
             applied.saturating_sub(last.map_or(0, |last| last.position.index))
         };
         let to_disk = since(self.disk.log().snapshot()) > self.config.snapshot_count;

@@ -8,9 +8,9 @@ use super::Member;
 use super::pending_requests::PendingRequestId;
 use crate::etcd::EtcdBug;
 use crate::kernel::{OrderedMap, SimTime, Span};
-use crate::raft::{self, Body, Index};
+use crate::raft::{self, Index, MessageBody};
 use crate::wire::Cx;
-use crate::wire::etcd::{Command, LeaseId, Mutation, PeerMessage, WatchCreate};
+use crate::wire::etcd::{Command, LeaseId, Mutation, PeerMessage, WatchCreateRequest};
 
 /// How long to wait for a response before proposing a request again.
 const RETRY_AFTER: Span = Span::millis(500);
@@ -34,7 +34,7 @@ impl Member {
     pub(super) fn inject_bugs_on_tick(&mut self, now: SimTime) {
         self.bugs.saved_index = self.disk.consistent_index();
         if self.has_bug(EtcdBug::RetryWithoutId) {
-            self.propose_again(now);
+            self.repropose_pending_commands(now);
         }
         if self.has_bug(EtcdBug::FollowerExpiresLeases) {
             self.expire_leases_as_follower(now);
@@ -57,10 +57,11 @@ impl Member {
         deferred: &mut Vec<PeerMessage>,
     ) {
         if self.has_bug(EtcdBug::AckBeforeFsync) {
-            let accepts =
-                |message: &mut PeerMessage| matches!(message.body, Body::AppendAccepted { .. });
+            let accepts = |message: &mut PeerMessage| {
+                matches!(message.body, MessageBody::AppendAccepted { .. })
+            };
             let early = deferred.extract_if(.., accepts).collect();
-            self.send_all(cx, early);
+            self.send_peer_messages(cx, early);
         }
     }
 
@@ -71,18 +72,21 @@ impl Member {
         }
     }
 
-    pub(super) fn inject_skipped_revision_bug(&self, request: WatchCreate) -> WatchCreate {
+    pub(super) fn inject_skipped_revision_bug(
+        &self,
+        request: WatchCreateRequest,
+    ) -> WatchCreateRequest {
         let skips = self.has_bug(EtcdBug::WatchSkipsRevision) && request.start_revision > 0;
-        WatchCreate {
+        WatchCreateRequest {
             start_revision: request.start_revision.saturating_add(skips.into()),
             ..request
         }
     }
 
-    /// Returns whether [`raft::Bug::ReusedReadContext`] is enabled. If so, the member retries a read with the
+    /// Returns whether [`raft::InjectedRaftBug::ReusedReadContext`] is enabled. If so, the member retries a read with the
     /// context of its first attempt.
     pub(super) fn has_reused_read_context_bug(&self) -> bool {
-        self.has_bug(EtcdBug::Raft(raft::Bug::ReusedReadContext))
+        self.has_bug(EtcdBug::Raft(raft::InjectedRaftBug::ReusedReadContext))
     }
 
     /// Returns whether any peer lists this member as never started, even if that peer's member list is out of
@@ -98,7 +102,7 @@ impl Member {
             })
     }
 
-    fn propose_again(&mut self, now: SimTime) {
+    fn repropose_pending_commands(&mut self, now: SimTime) {
         let mut proposed = std::mem::take(&mut self.bugs.proposed);
         proposed.retain(|(_, command)| self.is_pending(PendingRequestId::Proposal(command.id)));
         for (at, command) in proposed.iter_mut().filter(|(at, _)| *at <= now) {

@@ -4,7 +4,7 @@
 //! the Raft node's next deadline.
 
 use super::{ELECTION, Member, timer_msg};
-use crate::etcd::timing::{FINE_TICK, fine_ticks};
+use crate::etcd::timing::{FINE_TICK, count_fine_ticks};
 use crate::kernel::{SimTime, Span};
 use crate::wire::Cx;
 use crate::wire::etcd::EtcdTimer;
@@ -34,10 +34,11 @@ impl Member {
         let Some(deadline) = &mut self.deadline else { return };
         let elapsed = self.clock.monotonic_at(cx.now()).since(deadline.ticked);
         deadline.ticked += FINE_TICK * (elapsed.as_nanos() / FINE_TICK.as_nanos());
-        self.node.advance(fine_ticks(elapsed), |bound| election_timeout_jitter(cx, bound));
+        self.node
+            .advance_ticks(count_fine_ticks(elapsed), |bound| election_timeout_jitter(cx, bound));
     }
 
-    pub(super) fn set_deadline(&mut self, cx: &mut Cx<'_>) {
+    pub(super) fn arm_raft_deadline_timer(&mut self, cx: &mut Cx<'_>) {
         let Some(deadline) = &mut self.deadline else { return };
         let ticks = self.node.ticks_until_due(|bound| election_timeout_jitter(cx, bound));
         let due = deadline.ticked + FINE_TICK * u64::from(ticks);

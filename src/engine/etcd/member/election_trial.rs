@@ -6,8 +6,8 @@
 //! Source: Raft paper 9.3; dissertation 9.4.
 
 use super::{Member, MemberExitReason, timer_msg};
-use crate::kernel::{Dist, Purpose, Span};
-use crate::raft::{Body, Index, NodeId, Position};
+use crate::kernel::{DurationDistribution, Purpose, Span};
+use crate::raft::{Index, MessageBody, NodeId, Position};
 use crate::wire::Cx;
 use crate::wire::etcd::{EtcdTimer, PeerMessage};
 
@@ -15,7 +15,7 @@ use crate::wire::etcd::{EtcdTimer, PeerMessage};
 const TRIAL: Purpose = Purpose::named("etcd.trial");
 
 #[derive(Debug, Clone)]
-pub(super) struct ElectionTrialState {
+pub(super) struct LeaderCrashTrial {
     uneven_logs: bool,
     /// The delay between the last heartbeat and the crash. If `None`, the delay is chosen uniformly at random
     /// within the heartbeat interval.
@@ -32,9 +32,9 @@ enum TrialPhase {
     Silent,
 }
 
-impl ElectionTrialState {
+impl LeaderCrashTrial {
     pub(super) fn new(uneven_logs: bool, crash_after: Option<Span>) -> Box<Self> {
-        Box::new(ElectionTrialState { uneven_logs, crash_after, phase: TrialPhase::Requested })
+        Box::new(LeaderCrashTrial { uneven_logs, crash_after, phase: TrialPhase::Requested })
     }
 }
 
@@ -68,7 +68,7 @@ impl Member {
                 let mut limits = Vec::new();
                 while !followers.is_empty() {
                     if trial.uneven_logs && !limits.is_empty() {
-                        self.node.append_empty();
+                        self.node.try_append_noop_entry();
                     }
                     let follower = followers.swap_remove(cx.chance(TRIAL).index(followers.len()));
                     limits.push((follower, self.node.last().index));
@@ -92,17 +92,18 @@ impl Member {
             TrialPhase::Silent => batch.clear(),
             // The member lost leadership, so the trial restarts with the next leader.
             TrialPhase::Replicating(_) if !self.is_leader() => return,
-            TrialPhase::Replicating(limits) if !self.followers_reached_limits(cx, limits) => {
+            TrialPhase::Replicating(limits) if !self.have_followers_reached_limits(cx, limits) => {
                 for message in batch {
                     let limit = limits.iter().find(|(id, _)| *id == message.to);
                     limit.into_iter().for_each(|(_, limit)| self.truncate_append(message, *limit));
                 }
             }
             TrialPhase::Replicating(_) => {
-                batch.retain(|message| matches!(message.body, Body::Heartbeat { .. }));
+                batch.retain(|message| matches!(message.body, MessageBody::Heartbeat { .. }));
                 if !batch.is_empty() {
                     let high = self.config.heartbeat_interval;
-                    let delay = Dist::Uniform { low: Span::ZERO, high }.draw(cx.chance(TRIAL));
+                    let delay = DurationDistribution::Uniform { low: Span::ZERO, high }
+                        .draw(cx.chance(TRIAL));
                     cx.after(trial.crash_after.unwrap_or(delay), timer_msg(EtcdTimer::Trial));
                     trial.phase = TrialPhase::Silent;
                 }
@@ -112,7 +113,7 @@ impl Member {
     }
 
     /// Returns whether every connected follower has acknowledged all entries up to its index in `limits`.
-    fn followers_reached_limits(&self, cx: &Cx<'_>, limits: &[(NodeId, Index)]) -> bool {
+    fn have_followers_reached_limits(&self, cx: &Cx<'_>, limits: &[(NodeId, Index)]) -> bool {
         limits.iter().all(|(id, limit)| {
             let mut progress = self.node.progress().iter();
             self.connections.active_since(id.0, self.now(cx)).is_none()
@@ -122,7 +123,7 @@ impl Member {
 
     /// Removes the entries after `limit` from an append message.
     fn truncate_append(&self, message: &mut PeerMessage, limit: Index) {
-        let Body::Append { prev, entries, .. } = &mut message.body else { return };
+        let MessageBody::Append { prev, entries, .. } = &mut message.body else { return };
         *entries = entries.iter().filter(|entry| entry.index <= limit).cloned().collect();
         if let Some(term) = self.node.term_at(limit).filter(|_| prev.index > limit) {
             *prev = Position { index: limit, term };

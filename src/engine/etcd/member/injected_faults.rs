@@ -2,10 +2,10 @@
 //! messages.
 
 use super::process_exit::MemberExitReason;
-use super::{ElectionTrialState, Member, peer_msg, timer_msg};
+use super::{LeaderCrashTrial, Member, peer_msg, timer_msg};
 use crate::etcd::clock::NOMINAL_RATE;
-use crate::kernel::{Dist, OrderedMap, Purpose, SimTime, Slot, Span};
-use crate::raft::Body;
+use crate::kernel::{DurationDistribution, OrderedMap, Purpose, SimTime, Slot, Span};
+use crate::raft::MessageBody;
 use crate::wire::etcd::{EtcdTimer, PeerMessage};
 use crate::wire::{Cx, FaultEffect};
 
@@ -82,7 +82,7 @@ impl Member {
             MemberFault::Duplicate(ppm, delay) => self.faults.duplicate = (ppm, delay),
             MemberFault::Reorder(ppm, delay) => self.faults.reorder = (ppm, delay),
             MemberFault::ElectionTrial { uneven_logs, crash_after } => {
-                self.trial = Some(ElectionTrialState::new(uneven_logs, crash_after));
+                self.trial = Some(LeaderCrashTrial::new(uneven_logs, crash_after));
             }
         }
     }
@@ -102,7 +102,7 @@ impl Member {
     ///
     /// Simplified: real etcd can keep writing for a while after the disk fills up, because its WAL file is
     /// preallocated.
-    pub(super) fn has_space(&mut self) -> bool {
+    pub(super) fn check_disk_space_or_exit(&mut self) -> bool {
         if self.faults.is_full {
             self.exit = Some(MemberExitReason::Fatal(NO_SPACE));
         }
@@ -127,7 +127,7 @@ impl Member {
     /// prevent that.
     pub(super) fn send_peer_message(&mut self, cx: &mut Cx<'_>, to: Slot, message: PeerMessage) {
         let HostFaults { duplicate, reorder, .. } = self.faults;
-        let is_proposal = matches!(message.body, Body::Propose { .. });
+        let is_proposal = matches!(message.body, MessageBody::Propose { .. });
         if duplicate.0 > 0 && !is_proposal && cx.chance(FAULTS).happens(duplicate.0) {
             self.delay_message(cx, (to, message.clone()), duplicate.1);
         }
@@ -144,27 +144,28 @@ impl Member {
     /// Simplified: upstream resends the append immediately and indefinitely, so duplicates would multiply.
     /// Here it is resent with the next heartbeat.
     pub(super) fn is_rejection_of_acknowledged_entry(&self, message: &PeerMessage) -> bool {
-        let Body::AppendRejected { rejected, .. } = message.body else { return false };
+        let MessageBody::AppendRejected { rejected, .. } = message.body else { return false };
         let mut followers = self.node.progress().iter();
         message.term == self.node.term()
             && followers.any(|(id, progress)| *id == message.from && rejected <= progress.matched)
     }
 
     fn delay_message(&mut self, cx: &mut Cx<'_>, envelope: (Slot, PeerMessage), max: Span) {
-        let span = Dist::Uniform { low: Span::ZERO, high: max }.draw(cx.chance(FAULTS));
+        let span =
+            DurationDistribution::Uniform { low: Span::ZERO, high: max }.draw(cx.chance(FAULTS));
         self.delayed.last += 1;
         self.delayed.messages.insert(self.delayed.last, envelope);
         cx.after(span, timer_msg(EtcdTimer::Delayed(self.delayed.last)));
     }
 
-    pub(super) fn send_delayed(&mut self, cx: &mut Cx<'_>, number: u64) {
+    pub(super) fn send_delayed_message(&mut self, cx: &mut Cx<'_>, number: u64) {
         if let Some((to, message)) = self.delayed.messages.remove(&number) {
             cx.stream(to, peer_msg(message));
         }
     }
 
     /// Saves a copy of the data directory, like a VM snapshot.
-    pub(in crate::etcd) fn copy_disk(&mut self) {
+    pub(in crate::etcd) fn save_disk_copy(&mut self) {
         self.old_disk = None;
         let mut copy = self.clone();
         copy.crash();
@@ -175,13 +176,13 @@ impl Member {
 
     /// Whether a copy of the current data directory was saved.
     #[doc(hidden)]
-    pub fn has_old_disk(&self) -> bool {
+    pub fn has_saved_disk_copy(&self) -> bool {
         self.old_disk.is_some()
     }
 
     /// Replaces the data directory with the saved copy. The process must be down.
     #[doc(hidden)]
-    pub fn restore_old_disk(&mut self) {
+    pub fn restore_disk_copy(&mut self) {
         let Some(mut old) = self.old_disk.take() else { return };
         old.disk.set_fsync(self.disk.fsync());
         let forgotten_term = self.faults.forgotten_term.max(Some(self.node.term()));

@@ -80,7 +80,7 @@ impl Member {
 
     fn serve_as_leader(&mut self, cx: &mut Cx<'_>, client: ReplyAddress, request: &EtcdRequest) {
         if let EtcdRequest::Member(change) = request {
-            self.change_members(cx, client, *change);
+            self.handle_member_change(cx, client, *change);
         } else if let Some(result) = self.store.answer(request, self.now(cx)) {
             self.send_response(cx, client, result);
         }

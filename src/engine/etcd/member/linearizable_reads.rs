@@ -110,7 +110,7 @@ impl Member {
     }
 
     /// Fails the unconfirmed reads after a leader change, so that clients retry.
-    pub(super) fn fail_reads(&mut self, cx: &mut Cx<'_>) {
+    pub(super) fn fail_unconfirmed_reads(&mut self, cx: &mut Cx<'_>) {
         if let Some(batch) = self.reads.batch.take_if(|batch| batch.index.is_none()) {
             self.fail_read_batch(cx, batch, EtcdError::LeaderChanged);
         }

@@ -16,7 +16,7 @@ impl Member {
         request: &EtcdRequest,
     ) {
         if let EtcdRequest::Member(change) = request {
-            self.change_members(cx, client, *change);
+            self.handle_member_change(cx, client, *change);
         } else if let EtcdRequest::MoveLeader(to) = request {
             self.transfer_leadership(cx, client, NodeId(self.store.raft_id_for_host(*to)));
         } else if matches!(request, EtcdRequest::Defragment) {
@@ -27,7 +27,7 @@ impl Member {
         }
     }
 
-    pub(super) fn reply_transferred(&mut self, cx: &mut Cx<'_>, client: ReplyAddress) {
+    pub(super) fn reply_leadership_transferred(&mut self, cx: &mut Cx<'_>, client: ReplyAddress) {
         let header = ResponseHeader::at(self.store.revision());
         self.send_response(cx, client, Ok(EtcdResponse::MoveLeader(header)));
     }

@@ -25,7 +25,7 @@ const READY_PERCENT: u64 = 90;
 
 impl Member {
     /// Handles a client's membership change request.
-    pub(super) fn change_members(
+    pub(super) fn handle_member_change(
         &mut self,
         cx: &mut Cx<'_>,
         client: ReplyAddress,
@@ -53,7 +53,7 @@ impl Member {
                 if !learner && !self.has_started_quorum(None, (1, 0)) {
                     return Err(EtcdError::NotEnoughStarted);
                 }
-                let (active, voters) = self.active_voters(now);
+                let (active, voters) = self.active_and_total_voter_counts(now);
                 // The connected voters must still form a quorum after the new member is added. A
                 // single-member cluster cannot meet this requirement, so it is exempt.
                 // Source: etcd-io/etcd:server/etcdserver/util.go,
@@ -62,16 +62,16 @@ impl Member {
                 if is_healthy { Ok(()) } else { Err(EtcdError::Unhealthy) }
             }
             MemberChange::Remove(number) => {
-                self.check_remove(self.store.raft_id_for_host(number), now)
+                self.check_member_removal(self.store.raft_id_for_host(number), now)
             }
             MemberChange::Promote(number) => {
-                self.check_promote(self.store.raft_id_for_host(number))
+                self.check_learner_promotion(self.store.raft_id_for_host(number))
             }
             MemberChange::Publish(_) => Ok(()),
         }
     }
 
-    fn check_remove(&self, id: u64, now: SimTime) -> Result<(), EtcdError> {
+    fn check_member_removal(&self, id: u64, now: SimTime) -> Result<(), EtcdError> {
         if self.store.member(id).is_some_and(|member| member.learner) {
             return Ok(());
         }
@@ -82,12 +82,12 @@ impl Member {
         if id != self.id.0 && self.connections.active_since(id, now).is_none() {
             return Ok(());
         }
-        let (active, voters) = self.active_voters(now);
+        let (active, voters) = self.active_and_total_voter_counts(now);
         let needed = 1 + voters.saturating_sub(1) / 2;
         if active < 1 + needed { Err(EtcdError::Unhealthy) } else { Ok(()) }
     }
 
-    fn check_promote(&self, id: u64) -> Result<(), EtcdError> {
+    fn check_learner_promotion(&self, id: u64) -> Result<(), EtcdError> {
         let matched = |target: NodeId| {
             let mut followers = self.node.progress().iter();
             followers.find(|(id, _)| *id == target).map(|(_, progress)| progress.matched)
@@ -118,7 +118,7 @@ impl Member {
 
     /// Returns how many voters, including this member, have been connected for at least `HEALTH_INTERVAL`,
     /// and the total number of voters.
-    fn active_voters(&self, now: SimTime) -> (usize, usize) {
+    fn active_and_total_voter_counts(&self, now: SimTime) -> (usize, usize) {
         let since = now.saturating_sub(HEALTH_INTERVAL);
         (self.count_connected_since(self.voter_ids(), since, now), self.voter_ids().count())
     }
@@ -155,7 +155,7 @@ impl Member {
     /// Returns whether the member `from` was removed, and notifies it if so. The reply goes to the sending
     /// process, because a new member may now run on that host. A peer that only forwarded the removed
     /// member's read is not notified.
-    pub(super) fn reject_removed_peer(
+    pub(super) fn reject_peer_if_removed(
         &self,
         cx: &mut Cx<'_>,
         (slot, from): (Slot, NodeId),

@@ -7,7 +7,7 @@
 
 use super::{Member, host_index, timer_msg};
 use crate::kernel::{SimTime, Slot, Span};
-use crate::raft::{NodeId, ReadOnly};
+use crate::raft::{NodeId, ReadConfirmationMode};
 use crate::wire::etcd::{EtcdIn, EtcdTimer};
 use crate::wire::{Cx, FaultEffect};
 
@@ -76,8 +76,8 @@ impl Member {
         }
         // The leader may hold a read lease, which assumes that this member will not vote for a full election
         // timeout.
-        let may_owe_lease =
-            self.config.raft_options().read_only == ReadOnly::Lease && self.node.term() > 0;
+        let may_owe_lease = self.config.raft_options().read_only == ReadConfirmationMode::Lease
+            && self.node.term() > 0;
         if self.store.members().count() == 1 {
             self.advance_ticks(cx, 1);
         } else if self.config.initial_election_tick_advance && !may_owe_lease {
@@ -113,12 +113,12 @@ impl Member {
             if number != self.host_number()
                 && (has_no_members || self.store.member_on_host(number).is_some())
             {
-                cx.stream(*peer, self.link_heartbeat(cx.now(), dials));
+                cx.stream(*peer, self.build_link_heartbeat(cx.now(), dials));
             }
         }
     }
 
-    fn link_heartbeat(&self, now: SimTime, dials: bool) -> EtcdIn {
+    fn build_link_heartbeat(&self, now: SimTime, dials: bool) -> EtcdIn {
         EtcdIn::LinkHeartbeat { from: self.id.0, skew_ms: self.clock.skew_ms(now), dials }
     }
 
@@ -129,12 +129,12 @@ impl Member {
         skew_ms: i64,
         dials: bool,
     ) {
-        if self.reject_removed_peer(cx, (slot, id)) {
+        if self.reject_peer_if_removed(cx, (slot, id)) {
             return;
         }
         self.connections.record_activity(id, self.now(cx));
         if dials {
-            cx.stream(slot, self.link_heartbeat(cx.now(), false));
+            cx.stream(slot, self.build_link_heartbeat(cx.now(), false));
         }
         // Simplified: only the member with the larger skew warns, and only once. In etcd both warn
         // repeatedly.

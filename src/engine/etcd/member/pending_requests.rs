@@ -61,7 +61,7 @@ impl PendingRequests {
     }
 
     /// Removes and returns the client waiting for `command`.
-    pub(super) fn take_client(&mut self, command: u64) -> Option<ReplyAddress> {
+    pub(super) fn take_reply_address(&mut self, command: u64) -> Option<ReplyAddress> {
         self.proposals.remove(&command)
     }
 }
@@ -135,7 +135,7 @@ impl Member {
     }
 
     /// Proposes the commands that were waiting for a leader.
-    pub(super) fn propose_queued(&mut self) {
+    pub(super) fn propose_queued_commands(&mut self) {
         while let Some(command) = self.requests.awaiting_leader.pop_front() {
             if self.node.propose(Arc::clone(&command)) == Err(ProposalDropped::NoLeader) {
                 self.requests.awaiting_leader.push_front(command);
@@ -161,16 +161,16 @@ impl Member {
         self.requests.transfers.push((number, client, to));
         self.set_request_deadline(cx, PendingRequestId::Transfer(number));
         self.node.transfer_leader(to);
-        self.finish_transfers(cx);
+        self.finish_leadership_transfers(cx);
     }
 
     /// Responds to the transfer requests whose target is now the leader.
-    pub(super) fn finish_transfers(&mut self, cx: &mut Cx<'_>) {
+    pub(super) fn finish_leadership_transfers(&mut self, cx: &mut Cx<'_>) {
         let leader = self.node.leader();
         let transfers = std::mem::take(&mut self.requests.transfers);
         for (number, client, to) in transfers {
             if leader == Some(to) {
-                self.reply_transferred(cx, client);
+                self.reply_leadership_transferred(cx, client);
             } else {
                 self.requests.transfers.push((number, client, to));
             }

@@ -72,7 +72,7 @@ impl Member {
     }
 
     /// Exits after the member learns of its removal from the log or from a peer.
-    pub(super) fn stop_as_removed(&mut self, cx: &mut Cx<'_>) {
+    pub(super) fn exit_after_removal(&mut self, cx: &mut Cx<'_>) {
         self.crash();
         self.report_fault(cx, ("member_removed", FaultEffect::Silences), None);
         let slot = cx.me();

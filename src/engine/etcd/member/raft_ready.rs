@@ -8,9 +8,11 @@ use std::sync::Arc;
 
 use super::{FSYNC, Member, MemberExitReason, send_watch_responses, timer_msg};
 use crate::kernel::Slot;
-use crate::raft::{Body, Fact, Index, NodeId, ProgressState, Ready, Role, Snapshot};
+use crate::raft::{
+    Index, MessageBody, NodeId, NodeStateChange, ProgressState, Ready, Role, Snapshot,
+};
 use crate::wire::Cx;
-use crate::wire::etcd::{Command, EtcdTimer, Image, PeerMessage};
+use crate::wire::etcd::{Command, EtcdTimer, PeerMessage, RaftSnapshotPayload};
 use crate::wire::observer_notes::{Note, RaftNote, RaftRole};
 
 impl Member {
@@ -21,15 +23,15 @@ impl Member {
             self.handle_ready(cx, ready);
         }
         if self.removed {
-            self.stop_as_removed(cx);
+            self.exit_after_removal(cx);
         }
     }
 
-    fn handle_ready(&mut self, cx: &mut Cx<'_>, ready: Ready<Arc<Command>, Image>) {
+    fn handle_ready(&mut self, cx: &mut Cx<'_>, ready: Ready<Arc<Command>, RaftSnapshotPayload>) {
         self.report_raft_facts(cx, &ready.facts);
         let mut after = ready.messages_after_write;
         if self.is_leader() {
-            self.send_all(cx, ready.messages);
+            self.send_peer_messages(cx, ready.messages);
         } else {
             after.splice(0..0, ready.messages);
         }
@@ -39,7 +41,7 @@ impl Member {
                 return;
             }
             Some(write) if write.must_sync => {
-                if !self.has_space() {
+                if !self.check_disk_space_or_exit() {
                     return;
                 }
                 self.inject_early_ack_bug(cx, &mut after);
@@ -49,9 +51,9 @@ impl Member {
             Some(write) => {
                 self.disk.save(&write);
                 self.node.persisted(write.number);
-                self.send_all(cx, after);
+                self.send_peer_messages(cx, after);
             }
-            None => self.send_all(cx, after),
+            None => self.send_peer_messages(cx, after),
         }
         for read in ready.reads {
             self.on_read_index(read);
@@ -78,7 +80,7 @@ impl Member {
         self.node.persisted(flushed.number);
         self.node.applied(self.disk.consistent_index());
         self.report_persisted_state(cx);
-        self.send_all(cx, flushed.messages);
+        self.send_peer_messages(cx, flushed.messages);
     }
 
     pub(super) fn report_persisted_state(&self, cx: &mut Cx<'_>) {
@@ -87,11 +89,11 @@ impl Member {
         cx.note(|| Note::Raft(RaftNote::Persisted { member, index: last, term }));
     }
 
-    pub(super) fn send_all(&mut self, cx: &mut Cx<'_>, mut messages: Vec<PeerMessage>) {
+    pub(super) fn send_peer_messages(&mut self, cx: &mut Cx<'_>, mut messages: Vec<PeerMessage>) {
         self.filter_trial_messages(cx, &mut messages);
         for mut message in messages {
             let Some(to) = self.slot_of(message.to) else { continue };
-            if let Body::Snapshot(snapshot) = &mut message.body {
+            if let MessageBody::Snapshot(snapshot) = &mut message.body {
                 self.fill_snapshot(snapshot);
                 cx.after(
                     self.config.snapshot_timeout,
@@ -106,7 +108,7 @@ impl Member {
     /// the follower needs fewer entries to catch up.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/server.go, `createMergedSnapshotMessage`.
-    fn fill_snapshot(&self, snapshot: &mut Snapshot<Image>) {
+    fn fill_snapshot(&self, snapshot: &mut Snapshot<RaftSnapshotPayload>) {
         let index = self.disk.consistent_index();
         if let Some(term) = self.node.term_at(index) {
             snapshot.position.index = index;
@@ -124,7 +126,7 @@ impl Member {
 
     /// Reports the peer as unreachable, so that Raft throttles messages to it.
     pub(super) fn on_peer_refused(&mut self, slot: Slot) {
-        if let Some(id) = self.peer_at(slot) {
+        if let Some(id) = self.peer_id_at_slot(slot) {
             self.connections.mark_disconnected(id);
             self.node.report_unreachable(id);
             let in_snapshot = self.node.progress().iter().any(|(other, progress)| {
@@ -149,54 +151,60 @@ impl Member {
             self.store.lessor_mut().demote();
         }
         if leader.is_some() {
-            self.fail_reads(cx);
-            self.propose_queued();
-            self.finish_transfers(cx);
+            self.fail_unconfirmed_reads(cx);
+            self.propose_queued_commands();
+            self.finish_leadership_transfers(cx);
         }
         self.send_forwarded_requests(cx);
     }
 
     /// Reports Raft state changes to the observers, if there are any.
-    fn report_raft_facts(&self, cx: &mut Cx<'_>, facts: &[Fact]) {
+    fn report_raft_facts(&self, cx: &mut Cx<'_>, facts: &[NodeStateChange]) {
         let mut truncation = None;
         let mut reported = None;
         for fact in facts {
-            if let Fact::Truncated { from } = fact {
+            if let NodeStateChange::Truncated { from } = fact {
                 truncation = Some(*from);
                 continue;
             }
-            if matches!(fact, Fact::BecameRole { .. } | Fact::LeaderChanged { .. }) {
-                let state = self.role_state(*fact);
+            if matches!(
+                fact,
+                NodeStateChange::BecameRole { .. } | NodeStateChange::LeaderChanged { .. }
+            ) {
+                let state = self.term_role_and_leader_after(*fact);
                 if reported.replace(state) == Some(state) {
                     continue;
                 }
             }
-            let truncated_from =
-                if matches!(fact, Fact::Appended { .. }) { truncation.take() } else { None };
+            let truncated_from = if matches!(fact, NodeStateChange::Appended { .. }) {
+                truncation.take()
+            } else {
+                None
+            };
             cx.note(|| Note::Raft(self.raft_note(*fact, truncated_from)));
         }
     }
 
-    fn raft_note(&self, fact: Fact, truncated_from: Option<Index>) -> RaftNote {
+    fn raft_note(&self, fact: NodeStateChange, truncated_from: Option<Index>) -> RaftNote {
         let member = self.id.0;
         match fact {
-            Fact::BecameRole { .. } | Fact::LeaderChanged { .. } => {
-                let (term, role, leader) = self.role_state(fact);
+            NodeStateChange::BecameRole { .. } | NodeStateChange::LeaderChanged { .. } => {
+                let (term, role, leader) = self.term_role_and_leader_after(fact);
                 RaftNote::Role { member, term, role, leader }
             }
-            Fact::Voted { candidate, term } => {
+            NodeStateChange::Voted { candidate, term } => {
                 RaftNote::Voted { member, term, candidate: candidate.0 }
             }
-            Fact::Appended { first, last, term } => RaftNote::Appended {
+            NodeStateChange::Appended { first, last, term } => RaftNote::Appended {
                 member,
                 entries: (first..=last).map(|index| (index, term)).collect(),
                 truncated_from,
             },
-            Fact::Truncated { from } => {
+            NodeStateChange::Truncated { from } => {
                 RaftNote::Appended { member, entries: Arc::from([]), truncated_from: Some(from) }
             }
-            Fact::Restored { index, term } => RaftNote::Restored { member, index, term },
-            Fact::Committed { to } => {
+            NodeStateChange::Restored { index, term } => RaftNote::Restored { member, index, term },
+            NodeStateChange::Committed { to } => {
                 let term = self.node.term_at(to).unwrap_or(0);
                 RaftNote::Committed { member, index: to, term }
             }
@@ -204,8 +212,8 @@ impl Member {
     }
 
     /// The term, role and leader after the given state change.
-    fn role_state(&self, fact: Fact) -> (u64, RaftRole, u64) {
-        let (role, term) = if let Fact::BecameRole { role, term } = fact {
+    fn term_role_and_leader_after(&self, fact: NodeStateChange) -> (u64, RaftRole, u64) {
+        let (role, term) = if let NodeStateChange::BecameRole { role, term } = fact {
             (role, term)
         } else {
             (self.node.role(), self.node.term())

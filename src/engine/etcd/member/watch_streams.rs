@@ -38,7 +38,7 @@ impl Member {
             WatchRequest::Create(create)
                 if create.require_leader && self.node.leader().is_none() =>
             {
-                self.watch_hub.reject_without_leader(&self.store, client, &create)
+                self.watch_hub.reject_watch_on_no_leader(&self.store, client, &create)
             }
             WatchRequest::Create(create) => {
                 let create = self.inject_skipped_revision_bug(create);
@@ -66,7 +66,7 @@ impl Member {
         let misses = if self.node.leader().is_none() { monitor.misses + 1 } else { 0 };
         *monitor = LeaderMonitor { ticks: 0, misses: misses.min(MAX_NO_LEADER_COUNT) };
         if misses >= MAX_NO_LEADER_COUNT {
-            let out = self.watch_hub.cancel_without_leader(&self.store);
+            let out = self.watch_hub.cancel_watches_on_no_leader(&self.store);
             send_watch_responses(cx, &mut self.watch_hub, out);
         }
     }

@@ -45,7 +45,7 @@ impl KeyEntry {
 
     /// The number of older versions that compaction can remove: all up to `compact_revision` except the last,
     /// which is removed only if it is a tombstone.
-    fn compactable_count(&self, compact_revision: Revision) -> usize {
+    fn compactable_version_count(&self, compact_revision: Revision) -> usize {
         if self.latest.mod_revision <= compact_revision {
             return self.older.len();
         }
@@ -115,7 +115,7 @@ impl KeyIndex {
     }
 
     /// Adds a version from a snapshot. A key's versions must arrive oldest first.
-    pub(super) fn restore(&mut self, kv: Arc<KeyValue>) {
+    pub(super) fn restore_version(&mut self, kv: Arc<KeyValue>) {
         let Some(id) = self.find(&kv.key) else { return self.insert(kv) };
         let entry = self.entries.get_mut(id);
         let before = std::mem::replace(&mut entry.latest, kv);
@@ -130,7 +130,7 @@ impl KeyIndex {
     ) {
         for id in 0..self.entries.id_limit() {
             let Some(entry) = self.entries.try_get(id) else { continue };
-            let obsolete = entry.compactable_count(compact_revision);
+            let obsolete = entry.compactable_version_count(compact_revision);
             let dead = entry.latest.mod_revision <= compact_revision && entry.latest.is_tombstone();
             if obsolete > 0 {
                 let entry = self.entries.get_mut(id);

@@ -3,14 +3,14 @@
 use super::MvccStore;
 use super::shared_key_versions::CommandResult;
 use super::write::WriteTxn;
-use crate::kernel::{Chunks, SimTime};
+use crate::kernel::{ChunkedList, SimTime};
 use crate::wire::etcd::{
     EtcdResponse, EtcdResult, Key, LeaseGrantResponse, LeaseId, LeaseLeasesResponse,
     LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, ResponseHeader,
 };
 
 impl MvccStore {
-    pub(super) fn lease_grant(&mut self, id: LeaseId, ttl: i64, now: SimTime) -> EtcdResult {
+    pub(super) fn grant_lease(&mut self, id: LeaseId, ttl: i64, now: SimTime) -> EtcdResult {
         let ttl = self.lessor.grant(id, ttl, now)?;
         Ok(EtcdResponse::LeaseGrant(LeaseGrantResponse {
             header: ResponseHeader::at(self.revision),
@@ -20,7 +20,7 @@ impl MvccStore {
     }
 
     /// Revokes a lease and deletes its keys in one revision, in key order.
-    pub(super) fn lease_revoke(&mut self, id: LeaseId) -> CommandResult {
+    pub(super) fn revoke_lease(&mut self, id: LeaseId) -> CommandResult {
         if let Err(error) = self.lessor.revoke(id) {
             return CommandResult::without_events(Err(error));
         }
@@ -35,7 +35,7 @@ impl MvccStore {
 
     /// The keys attached to a lease, sorted.
     fn lease_keys(&self, id: LeaseId) -> Vec<Key> {
-        let attached = self.versions.lease_keys.get(&id).into_iter().flat_map(Chunks::iter);
+        let attached = self.versions.lease_keys.get(&id).into_iter().flat_map(ChunkedList::iter);
         let is_attached = |key: &&Key| self.get(key).is_some_and(|kv| kv.lease == id);
         let mut keys: Vec<Key> = attached.filter(is_attached).cloned().collect();
         keys.sort_unstable();

@@ -21,7 +21,7 @@ impl MvccStore {
         }
         self.compacted = revision;
         let freed = self.versions.compact(revision, self.min_peer_revision);
-        self.space.free(freed);
+        self.space.release_bytes(freed);
         let result = Ok(EtcdResponse::Compact(ResponseHeader::at(self.revision)));
         CommandResult { freed, ..CommandResult::without_events(result) }
     }
@@ -69,7 +69,7 @@ impl MvccStore {
     /// Errors: the revision is in the future or has been compacted.
     pub fn hash_kv(&self, revision: Revision) -> Result<HashKvResponse, EtcdError> {
         let at = self.resolve_revision(revision, self.revision)?;
-        let mut hash = Fnv::default();
+        let mut hash = FnvHasher::default();
         for kv in self.versions.index.versions().filter(|kv| kv.mod_revision <= at) {
             hash.write_field(kv.key.as_bytes());
             kv.value.feed(&mut |bytes| hash.write_field(bytes));
@@ -86,12 +86,12 @@ impl MvccStore {
 
     /// The size of the database file in bytes.
     pub fn db_size(&self) -> u64 {
-        self.space.size()
+        self.space.file_size_bytes()
     }
 
     /// The bytes of the database file that are in use.
     pub fn db_size_in_use(&self) -> u64 {
-        self.space.in_use()
+        self.space.bytes_in_use()
     }
 
     /// Shrinks the database file to the size in use.
@@ -102,15 +102,15 @@ impl MvccStore {
 
 /// A platform-independent FNV-1a hash. etcd uses a CRC over its pages, which are not modelled, so only
 /// equality of hashes is meaningful.
-struct Fnv(u64);
+struct FnvHasher(u64);
 
-impl Default for Fnv {
+impl Default for FnvHasher {
     fn default() -> Self {
-        Fnv(fnv::OFFSET_64)
+        FnvHasher(fnv::OFFSET_64)
     }
 }
 
-impl Fnv {
+impl FnvHasher {
     /// Hashes `bytes` and a terminator, so that field boundaries affect the hash.
     fn write_field(&mut self, bytes: &[u8]) {
         self.0 = fnv::extend_64(fnv::extend_64(self.0, bytes), &[0xff]);

@@ -170,7 +170,7 @@ impl MvccStore {
             outcome
         } else {
             let outcome = Arc::new(self.execute(mutation, now));
-            if self.versions.caches_results() {
+            if self.versions.is_caching_results() {
                 self.versions.cache_result(&outcome);
             }
             outcome
@@ -200,9 +200,9 @@ impl MvccStore {
             }
             Mutation::Compact(compact) => self.compact(compact.revision),
             Mutation::LeaseGrant { id, ttl } => {
-                CommandResult::without_events(self.lease_grant(*id, *ttl, now))
+                CommandResult::without_events(self.grant_lease(*id, *ttl, now))
             }
-            Mutation::LeaseRevoke(id) => self.lease_revoke(*id),
+            Mutation::LeaseRevoke(id) => self.revoke_lease(*id),
             Mutation::Alarm(alarm) => {
                 CommandResult::without_events(self.handle_alarm_request(alarm))
             }
@@ -216,7 +216,7 @@ impl MvccStore {
             return;
         }
         match mutation {
-            Mutation::LeaseGrant { id, ttl } => drop(self.lease_grant(*id, *ttl, now)),
+            Mutation::LeaseGrant { id, ttl } => drop(self.grant_lease(*id, *ttl, now)),
             Mutation::LeaseRevoke(id) => drop(self.lessor.revoke(*id)),
             Mutation::Compact(compact) => self.compacted = compact.revision,
             Mutation::Alarm(alarm) => drop(self.handle_alarm_request(alarm)),
@@ -225,7 +225,7 @@ impl MvccStore {
         }
         self.revision = outcome.revision.unwrap_or(self.revision);
         self.space.add_bytes(outcome.added);
-        self.space.free(outcome.freed);
+        self.space.release_bytes(outcome.freed);
     }
 
     /// The error with which an active alarm rejects the command, if any.
@@ -248,13 +248,13 @@ impl MvccStore {
     /// [`AlarmType::NoSpace`] if not.
     pub fn fits(&self, mutation: &Mutation) -> bool {
         // Skip computing the cost when far below the quota.
-        if self.space.size().saturating_add(space_quota::MAX_COST)
+        if self.space.file_size_bytes().saturating_add(space_quota::MAX_COST)
             < self.config.effective_quota_bytes()
         {
             return true;
         }
         let cost = space_quota::mutation_cost(mutation);
-        cost == 0 || self.space.size() + cost < self.config.effective_quota_bytes()
+        cost == 0 || self.space.file_size_bytes() + cost < self.config.effective_quota_bytes()
     }
 
     pub fn revision(&self) -> Revision {

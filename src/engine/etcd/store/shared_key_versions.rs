@@ -11,7 +11,7 @@ use std::sync::Arc;
 use super::change_history::ChangeHistory;
 use super::key_index::KeyIndex;
 use super::space_quota::version_size;
-use crate::kernel::{Chunks, OrderedMap, Shared};
+use crate::kernel::{ChunkedList, OrderedMap, Shared};
 use crate::wire::etcd::{EtcdResult, Event, Key, KeyRange, KeyValue, LeaseId, NO_LEASE, Revision};
 
 #[derive(Debug)]
@@ -46,7 +46,7 @@ pub struct KeyVersions {
     pub(super) history: ChangeHistory,
     /// The keys attached to each lease, in attachment order. Some may since have been deleted or moved to
     /// another lease.
-    pub(super) lease_keys: OrderedMap<LeaseId, Chunks<Key>>,
+    pub(super) lease_keys: OrderedMap<LeaseId, ChunkedList<Key>>,
     /// The revision of the last compaction, which may have been applied by a member that is ahead of the
     /// reader.
     pub(super) compact_revision: Option<Revision>,
@@ -85,7 +85,7 @@ impl KeyVersions {
         }
     }
 
-    pub(super) fn caches_results(&self) -> bool {
+    pub(super) fn is_caching_results(&self) -> bool {
         self.log.is_some()
     }
 
@@ -114,7 +114,7 @@ impl KeyVersions {
         self.log.as_ref().map(ResultLog::next_command_number)
     }
 
-    pub(in crate::etcd) fn cached_count(&self) -> usize {
+    pub(in crate::etcd) fn cached_result_count(&self) -> usize {
         self.log.as_ref().map_or(0, |log| log.results.len())
     }
 
@@ -128,7 +128,7 @@ impl KeyVersions {
     }
 
     /// The command number of the first cached result.
-    pub(in crate::etcd) fn first_cached(&self) -> Option<u64> {
+    pub(in crate::etcd) fn first_cached_command_number(&self) -> Option<u64> {
         self.log.as_ref().map(|log| log.first)
     }
 

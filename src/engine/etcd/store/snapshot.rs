@@ -14,7 +14,7 @@ impl KeyVersions {
     /// Builds a private copy of the key versions from a snapshot.
     pub(in crate::etcd) fn from_image(image: &StoreImage) -> Self {
         let mut versions = KeyVersions::default();
-        image.versions.iter().for_each(|kv| versions.index.restore(Arc::clone(kv)));
+        image.versions.iter().for_each(|kv| versions.index.restore_version(Arc::clone(kv)));
         image.history.iter().for_each(|kv| versions.history.push(Arc::clone(kv)));
         image.versions.iter().for_each(|kv| versions.attach_to_lease(kv.lease, &kv.key));
         versions.compact_revision = Some(image.compacted);
@@ -77,7 +77,7 @@ impl MvccStore {
             leases: self.lessor.granted_ttls().collect(),
             alarms: self.alarms.iter().copied().collect(),
             members: self.members().copied().collect(),
-            file_bytes: self.space.size(),
+            file_bytes: self.space.file_size_bytes(),
         }
     }
 

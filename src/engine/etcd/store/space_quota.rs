@@ -41,7 +41,7 @@ impl SpaceUsage {
         self.file = self.file.max(self.in_use);
     }
 
-    pub(super) fn free(&mut self, bytes: u64) {
+    pub(super) fn release_bytes(&mut self, bytes: u64) {
         self.in_use = self.in_use.saturating_sub(bytes);
     }
 
@@ -54,11 +54,11 @@ impl SpaceUsage {
     }
 
     /// The size of the file.
-    pub(super) fn size(&self) -> u64 {
+    pub(super) fn file_size_bytes(&self) -> u64 {
         self.file
     }
 
-    pub(super) fn in_use(&self) -> u64 {
+    pub(super) fn bytes_in_use(&self) -> u64 {
         self.in_use
     }
 }

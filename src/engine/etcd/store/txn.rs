@@ -20,7 +20,7 @@ impl MvccStore {
     ///
     /// Errors: a requested revision is in the future or has been compacted.
     pub fn txn_read(&self, request: &TxnRequest) -> Result<TxnResponse, EtcdError> {
-        let path = self.compare_to_path(request);
+        let path = self.evaluate_branch_path(request);
         self.check_branch(request, &path)?;
         let succeeded = path.first().copied().unwrap_or(true);
         let mut responses = Vec::new();
@@ -40,30 +40,30 @@ impl MvccStore {
         &mut self,
         request: &TxnRequest,
     ) -> (Result<TxnResponse, EtcdError>, Vec<Event>) {
-        let path = self.compare_to_path(request);
+        let path = self.evaluate_branch_path(request);
         if let Err(error) = self.check_branch(request, &path) {
             return (Err(error), Vec::new());
         }
         let mut write = WriteTxn::new(self);
-        let mut response = write.run(request, &mut path.iter().copied());
+        let mut response = write.execute_branches(request, &mut path.iter().copied());
         response.header = ResponseHeader::at(write.revision());
         (Ok(response), write.finish())
     }
 
     /// The comparison results of the transaction and of those nested in the chosen branches, in execution
     /// order.
-    fn compare_to_path(&self, request: &TxnRequest) -> Vec<bool> {
+    fn evaluate_branch_path(&self, request: &TxnRequest) -> Vec<bool> {
         let mut path = Vec::with_capacity(1);
-        self.extend_path(request, &mut path);
+        self.extend_branch_path(request, &mut path);
         path
     }
 
-    fn extend_path(&self, request: &TxnRequest, path: &mut Vec<bool>) {
+    fn extend_branch_path(&self, request: &TxnRequest, path: &mut Vec<bool>) {
         let succeeded = request.compare.iter().all(|compare| self.evaluate_compare(compare));
         path.push(succeeded);
         for op in branch_ops(request, succeeded) {
             if let RequestOp::Txn(nested) = op {
-                self.extend_path(nested, path);
+                self.extend_branch_path(nested, path);
             }
         }
     }
@@ -110,7 +110,11 @@ impl MvccStore {
 
 impl WriteTxn<'_> {
     /// Executes the chosen branches, which must have been validated.
-    fn run(&mut self, request: &TxnRequest, path: &mut dyn Iterator<Item = bool>) -> TxnResponse {
+    fn execute_branches(
+        &mut self,
+        request: &TxnRequest,
+        path: &mut dyn Iterator<Item = bool>,
+    ) -> TxnResponse {
         let succeeded = path.next().expect("the path has a step for every transaction on it");
         let ops = branch_ops(request, succeeded);
         let mut responses = Vec::with_capacity(ops.len());
@@ -130,7 +134,7 @@ impl WriteTxn<'_> {
                 RequestOp::DeleteRange(delete) => {
                     ResponseOp::DeleteRange(self.delete_range(delete))
                 }
-                RequestOp::Txn(nested) => ResponseOp::Txn(self.run(nested, path)),
+                RequestOp::Txn(nested) => ResponseOp::Txn(self.execute_branches(nested, path)),
             });
         }
         TxnResponse { header: ResponseHeader::default(), succeeded, responses }

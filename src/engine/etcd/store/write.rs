@@ -64,7 +64,7 @@ impl<'a> WriteTxn<'a> {
     }
 
     pub(super) fn delete_range(&mut self, request: &DeleteRangeRequest) -> DeleteRangeResponse {
-        let kvs = self.live_in_range(&request.range);
+        let kvs = self.live_key_values_in_range(&request.range);
         kvs.iter().for_each(|kv| self.delete(kv));
         DeleteRangeResponse {
             deleted: i64::try_from(kvs.len()).expect("fewer than 2^63 keys"),
@@ -82,7 +82,7 @@ impl<'a> WriteTxn<'a> {
         }
     }
 
-    fn live_in_range(&self, range: &KeyRange) -> Vec<Arc<KeyValue>> {
+    fn live_key_values_in_range(&self, range: &KeyRange) -> Vec<Arc<KeyValue>> {
         self.store.versions.index.range(range, self.revision()).cloned().collect()
     }
 

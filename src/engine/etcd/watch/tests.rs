@@ -15,8 +15,8 @@ fn delete(store: &mut MvccStore, range: KeyRange) -> Vec<Event> {
     store.apply(&delete, SimTime::ZERO).events().to_vec()
 }
 
-fn watch_all(start_revision: Revision) -> WatchCreate {
-    WatchCreate { start_revision, ..WatchCreate::new(KeyRange::all()) }
+fn watch_all(start_revision: Revision) -> WatchCreateRequest {
+    WatchCreateRequest { start_revision, ..WatchCreateRequest::new(KeyRange::all()) }
 }
 
 #[test]
@@ -24,7 +24,7 @@ fn filtered_events_produce_no_response() {
     let mut store = MvccStore::new(StoreConfig::default());
     let mut watch_hub = WatchHub::default();
     let filters = WatchFilters { no_put: true, no_delete: false };
-    watch_hub.create(&store, 1_u8, WatchCreate { filters, ..watch_all(0) });
+    watch_hub.create(&store, 1_u8, WatchCreateRequest { filters, ..watch_all(0) });
     let events = put(&mut store, "a");
     assert!(watch_hub.notify(store.revision(), &events).is_empty());
     let events = delete(&mut store, KeyRange::all());
@@ -48,7 +48,7 @@ fn catch_up_batches_never_split_a_revision() {
 fn watch_ids_are_unique_only_within_a_stream() {
     let store = MvccStore::new(StoreConfig::default());
     let mut watch_hub = WatchHub::default();
-    let request = WatchCreate { watch_id: 1, ..watch_all(0) };
+    let request = WatchCreateRequest { watch_id: 1, ..watch_all(0) };
     let ids = |out: WatchResponses<u8>| out[0].1.watch_id;
     assert_eq!(ids(watch_hub.create(&store, 1, request.clone())), 1);
     assert_eq!(ids(watch_hub.create(&store, 2, request.clone())), 1);
@@ -56,7 +56,7 @@ fn watch_ids_are_unique_only_within_a_stream() {
     assert_eq!(ids(watch_hub.create(&store, 1, watch_all(0))), 2, "1 is taken");
     let refused = watch_hub.create(&store, 1, request);
     assert_eq!(refused[0].1.cancel_reason, Some(EtcdError::DuplicateWatchId));
-    let empty = WatchCreate::new(KeyRange::until("b", "a"));
+    let empty = WatchCreateRequest::new(KeyRange::until("b", "a"));
     let refused = watch_hub.create(&store, 1, empty);
     assert_eq!(refused[0].1.cancel_reason, Some(EtcdError::EmptyWatcherRange));
     watch_hub.close(1);
@@ -68,7 +68,7 @@ fn watch_ids_are_unique_only_within_a_stream() {
 fn progress_is_sent_only_to_idle_watchers_that_request_it() {
     let mut store = MvccStore::new(StoreConfig::default());
     let mut watch_hub = WatchHub::default();
-    watch_hub.create(&store, 1_u8, WatchCreate { progress_notify: true, ..watch_all(0) });
+    watch_hub.create(&store, 1_u8, WatchCreateRequest { progress_notify: true, ..watch_all(0) });
     watch_hub.create(&store, 1_u8, watch_all(0));
     assert_eq!(watch_hub.report_progress(&store).len(), 1);
     let events = put(&mut store, "a");

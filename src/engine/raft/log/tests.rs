@@ -4,7 +4,7 @@ use super::*;
 
 fn log_with_terms(terms: &[Term]) -> RaftLog<u64, ()> {
     let entries = (1..).zip(terms).map(|(index, term)| make_entry(index, *term)).collect();
-    RaftLog::restart(None, entries, 0, 0).unwrap()
+    RaftLog::from_persisted_state(None, entries, 0, 0).unwrap()
 }
 
 fn make_entry(index: Index, term: Term) -> Entry<u64> {
@@ -26,9 +26,9 @@ fn append(
 
 #[test]
 fn append_requires_a_matching_previous_entry_and_truncates_only_on_conflict() {
-    type Case<'a> =
+    type AppendTestCase<'a> =
         (&'a [Term], (Index, Term), &'a [Term], Option<(Index, Option<Index>)>, &'a [Term]);
-    let rows: [Case<'_>; 7] = [
+    let rows: [AppendTestCase<'_>; 7] = [
         (&[1, 1], (2, 1), &[2], Some((3, None)), &[1, 1, 2]),
         (&[1, 1], (3, 1), &[2], None, &[1, 1]),
         (&[1, 1], (2, 2), &[2], None, &[1, 1]),
@@ -76,7 +76,7 @@ fn truncation_lowers_the_stable_index_until_new_entries_are_persisted() {
     let mut log = log_with_terms(&[1]);
     append(&mut log, (1, 1), &[1, 1]);
     assert_eq!(log.take_unwritten().1.len(), 2);
-    log.stable_to(3);
+    log.mark_persisted_up_to(3);
     append(&mut log, (1, 1), &[2]);
     assert_eq!(log.stable(), 1);
     assert_eq!(log.take_unwritten().1, [make_entry(2, 2)]);
@@ -89,10 +89,10 @@ fn committed_entries_are_delivered_once_and_only_when_stable() {
     log.commit_to(3);
     assert_eq!(log.take_committed(Bytes::MAX).len(), 1);
     log.take_unwritten();
-    log.stable_to(3);
+    log.mark_persisted_up_to(3);
     assert_eq!(log.take_committed(8).len(), 1, "a batch is limited by its size");
     assert_eq!(log.take_committed(0).len(), 1, "but one entry is always sent");
-    assert!(!log.has_committed());
+    assert!(!log.has_deliverable_entries());
 }
 
 #[test]
@@ -100,7 +100,7 @@ fn compaction_stops_at_the_snapshot_and_keeps_the_last_compacted_term() {
     let mut log = log_with_terms(&[1, 2, 3]);
     log.commit_to(3);
     log.take_committed(Bytes::MAX);
-    log.applied_to(2);
+    log.mark_applied_up_to(2);
     assert!(!log.compact(2), "no snapshot covers the entries yet");
     assert!(log.create_snapshot(3, VoterSet::default(), ()).is_none(), "3 is not applied");
     assert!(log.create_snapshot(2, VoterSet::default(), ()).is_some());
@@ -116,9 +116,9 @@ fn restart_keeps_entries_older_than_the_snapshot() {
         data: (),
     };
     let entries = VecDeque::from([make_entry(2, 1), make_entry(3, 2), make_entry(4, 2)]);
-    let log = RaftLog::restart(Some(snapshot.clone()), entries, 4, 0).unwrap();
-    assert_eq!((log.first_index(), log.applied(), log.committed()), (3, 3, 4));
+    let log = RaftLog::from_persisted_state(Some(snapshot.clone()), entries, 4, 0).unwrap();
+    assert_eq!((log.first_index(), log.applied(), log.committed_index()), (3, 3, 4));
     let gap = VecDeque::from([make_entry(5, 2)]);
-    assert!(RaftLog::<u64, ()>::restart(Some(snapshot), gap, 0, 0).is_err());
-    assert!(RaftLog::<u64, ()>::restart(None, VecDeque::new(), 1, 0).is_err());
+    assert!(RaftLog::<u64, ()>::from_persisted_state(Some(snapshot), gap, 0, 0).is_err());
+    assert!(RaftLog::<u64, ()>::from_persisted_state(None, VecDeque::new(), 1, 0).is_err());
 }

@@ -1,12 +1,12 @@
 //! The candidate role: pre-vote, then the election.
 
 use super::{Node, RoleState};
-use crate::raft::log_value_types::{Data, NodeId};
-use crate::raft::message::{Body, VoteKind};
+use crate::raft::log_value_types::{LogCommand, NodeId};
+use crate::raft::message::{MessageBody, VoteKind};
 use crate::raft::quorum::{Tally, Votes};
-use crate::raft::ready::Fact;
+use crate::raft::ready::NodeStateChange;
 
-impl<D: Data, S: Clone> Node<D, S> {
+impl<D: LogCommand, S: Clone> Node<D, S> {
     /// Starts an election, as if the election timeout had expired.
     pub fn campaign(&mut self) {
         let kind = if self.config.pre_vote { VoteKind::PreVote } else { VoteKind::Vote };
@@ -29,7 +29,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         let last = self.log.last_position();
         for to in self.voters.all_voters() {
             if to != self.config.id {
-                self.send_with_term(term, to, Body::Vote { kind, last, transfer });
+                self.send_with_term(term, to, MessageBody::Vote { kind, last, transfer });
             }
         }
         self.tally_votes();
@@ -49,7 +49,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         let (id, term) = (self.config.id, self.term + 1);
         self.enter_role(term, RoleState::Candidate(Votes::default()));
         self.vote = Some(id);
-        self.record_fact(Fact::Voted { candidate: id, term });
+        self.record_fact(NodeStateChange::Voted { candidate: id, term });
     }
 
     /// Records a vote response if its kind matches the current campaign.

@@ -1,9 +1,9 @@
 //! Advances many ticks at once, for callers whose ticks are too short to simulate individually.
 
 use super::{Node, RoleState};
-use crate::raft::log_value_types::Data;
+use crate::raft::log_value_types::LogCommand;
 
-impl<D: Data, S: Clone> Node<D, S> {
+impl<D: LogCommand, S: Clone> Node<D, S> {
     /// Returns the number of ticks until the next timer fires, which is at least 1. For `jitter`, see
     /// [`Node::tick`].
     pub(crate) fn ticks_until_due(&mut self, jitter: impl FnOnce(u32) -> u32) -> u32 {
@@ -21,7 +21,7 @@ impl<D: Data, S: Clone> Node<D, S> {
     /// Advances by `ticks`, but not past the first due timer, as a paused process would.
     ///
     /// Invariant: never used with lease reads, which must record every tick.
-    pub(crate) fn advance(&mut self, ticks: u32, mut jitter: impl FnMut(u32) -> u32) {
+    pub(crate) fn advance_ticks(&mut self, ticks: u32, mut jitter: impl FnMut(u32) -> u32) {
         let Some(idle) = ticks.min(self.ticks_until_due(&mut jitter)).checked_sub(1) else {
             return;
         };

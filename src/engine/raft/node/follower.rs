@@ -1,14 +1,14 @@
 //! The follower role: appends entries from the leader and responds to vote requests.
 
 use super::{Node, RoleState};
-use crate::raft::bugs::Bug;
+use crate::raft::bugs::InjectedRaftBug;
 use crate::raft::log::AppendOutcome;
-use crate::raft::log_value_types::{Data, Entries, Index, NodeId, Position, Snapshot, Term};
-use crate::raft::message::{Body, VoteKind};
-use crate::raft::options::ReadOnly;
-use crate::raft::ready::Fact;
+use crate::raft::log_value_types::{Entries, Index, LogCommand, NodeId, Position, Snapshot, Term};
+use crate::raft::message::{MessageBody, VoteKind};
+use crate::raft::options::ReadConfirmationMode;
+use crate::raft::ready::NodeStateChange;
 
-impl<D: Data, S: Clone> Node<D, S> {
+impl<D: LogCommand, S: Clone> Node<D, S> {
     /// Accepts `from` as this term's leader. Returns whether to process its message.
     pub(super) fn accept_leader(&mut self, from: NodeId) -> bool {
         self.lease_promised = self.config.election_tick;
@@ -37,26 +37,26 @@ impl<D: Data, S: Clone> Node<D, S> {
         entries: &Entries<D>,
         commit: Index,
     ) {
-        self.bug_truncate_after(prev);
-        let committed = self.log.committed();
+        self.apply_truncate_on_append_bug(prev);
+        let committed = self.log.committed_index();
         if prev.index < committed {
-            self.send(from, Body::AppendAccepted { index: committed });
+            self.send(from, MessageBody::AppendAccepted { index: committed });
         } else if let Some(outcome) = self.log.try_append(prev, entries) {
             self.record_append(outcome, entries);
             // Commit only up to the match index, since later entries may be from a deposed leader.
             self.commit_to(self.bug_commit_unmatched_entries(commit.min(outcome.matched), commit));
-            self.send(from, Body::AppendAccepted { index: outcome.matched });
+            self.send(from, MessageBody::AppendAccepted { index: outcome.matched });
         } else {
             let index = prev.index.min(self.log.last_position().index);
             let hint = self.log.find_conflict_by_term(index, prev.term);
-            self.send(from, Body::AppendRejected { rejected: prev.index, hint });
+            self.send(from, MessageBody::AppendRejected { rejected: prev.index, hint });
         }
     }
 
     fn record_append(&mut self, outcome: AppendOutcome, entries: &Entries<D>) {
         if let Some(from) = outcome.truncated {
             self.writes.truncate(from);
-            self.record_fact(Fact::Truncated { from });
+            self.record_fact(NodeStateChange::Truncated { from });
         }
         let Some(first_new) = outcome.first_new else { return };
         let new = entries.iter().skip_while(|entry| entry.index < first_new);
@@ -66,7 +66,8 @@ impl<D: Data, S: Clone> Node<D, S> {
             match &mut run {
                 Some((_, last, term)) if *term == entry.term => *last = entry.index,
                 Some((first, last, term)) => {
-                    let fact = Fact::Appended { first: *first, last: *last, term: *term };
+                    let fact =
+                        NodeStateChange::Appended { first: *first, last: *last, term: *term };
                     self.out.facts.push(fact);
                     run = Some((entry.index, entry.index, entry.term));
                 }
@@ -74,33 +75,38 @@ impl<D: Data, S: Clone> Node<D, S> {
             }
         }
         if let Some((first, last, term)) = run {
-            self.record_fact(Fact::Appended { first, last, term });
+            self.record_fact(NodeStateChange::Appended { first, last, term });
         }
     }
 
     pub(super) fn commit_to(&mut self, index: Index) {
         if index > self.log.last_position().index {
-            self.fail("the leader commits entries that this member acknowledged and no longer has");
+            self.halt_with_failure(
+                "the leader commits entries that this member acknowledged and no longer has",
+            );
         } else if self.log.commit_to(index) {
-            self.record_fact(Fact::Committed { to: index });
+            self.record_fact(NodeStateChange::Committed { to: index });
         }
     }
 
     /// Restores from a snapshot unless the log already contains its position.
     pub(super) fn handle_snapshot(&mut self, from: NodeId, snapshot: Snapshot<S>) {
         let position = snapshot.position;
-        let is_known = position.index <= self.log.committed() || self.log.matches(position);
-        if is_known && !self.has_bug(Bug::SnapshotOverwritesLog) {
+        let is_known = position.index <= self.log.committed_index() || self.log.matches(position);
+        if is_known && !self.has_bug(InjectedRaftBug::SnapshotOverwritesLog) {
             // The log has these entries, so only advance the commit index.
             self.commit_to(position.index);
         } else if snapshot.voters.is_member(self.config.id) {
             self.voters = snapshot.voters.clone();
             self.log.restore(snapshot);
             self.writes.truncate(0);
-            self.record_fact(Fact::Restored { index: position.index, term: position.term });
-            self.record_fact(Fact::Committed { to: position.index });
+            self.record_fact(NodeStateChange::Restored {
+                index: position.index,
+                term: position.term,
+            });
+            self.record_fact(NodeStateChange::Committed { to: position.index });
         }
-        self.send(from, Body::AppendAccepted { index: self.log.committed() });
+        self.send(from, MessageBody::AppendAccepted { index: self.log.committed_index() });
     }
 
     /// Source: Raft paper 5.2 (one vote per term, first come first served) and 5.4.1 (the candidate's log
@@ -117,17 +123,17 @@ impl<D: Data, S: Clone> Node<D, S> {
             None => self.leader().is_none(),
         };
         let can_vote = free || (kind == VoteKind::PreVote && term > self.term);
-        let up_to_date = self.log.is_up_to_date(last) || self.has_bug(Bug::NoLogCheck);
+        let up_to_date = self.log.is_up_to_date(last) || self.has_bug(InjectedRaftBug::NoLogCheck);
         if !(can_vote && up_to_date) {
-            self.bug_reset_timer();
-            self.send(from, Body::VoteResponse { kind, granted: false });
+            self.apply_timer_reset_bug();
+            self.send(from, MessageBody::VoteResponse { kind, granted: false });
             return;
         }
-        self.send_with_term(term, from, Body::VoteResponse { kind, granted: true });
+        self.send_with_term(term, from, MessageBody::VoteResponse { kind, granted: true });
         if kind == VoteKind::Vote {
             self.restart_election_timer();
             if self.vote.replace(from).is_none() {
-                self.record_fact(Fact::Voted { candidate: from, term });
+                self.record_fact(NodeStateChange::Voted { candidate: from, term });
             }
         }
     }
@@ -138,7 +144,7 @@ impl<D: Data, S: Clone> Node<D, S> {
     /// lease-based reads are enabled, because the leader relies on its lease.
     /// Source: etcd-io/raft `MsgForgetLeader`.
     pub fn forget_leader(&mut self) {
-        if self.options.read_only == ReadOnly::Safe
+        if self.options.read_only == ReadConfirmationMode::Safe
             && let RoleState::Follower { leader } = &mut self.state
         {
             let before = leader.take();

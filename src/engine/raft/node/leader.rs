@@ -1,12 +1,12 @@
 //! The leader role: orders proposals, counts replicas, and detects the loss of its quorum.
 
 use super::{Node, ProposalDropped, RoleState};
-use crate::raft::bugs::Bug;
+use crate::raft::bugs::InjectedRaftBug;
 use crate::raft::follower_progress::{AppendDue, Progress};
-use crate::raft::log_value_types::{Bytes, Data, Entry, Index, NodeId, Payload};
-use crate::raft::message::Body;
+use crate::raft::log_value_types::{Bytes, Entry, Index, LogCommand, NodeId, Payload};
+use crate::raft::message::MessageBody;
 use crate::raft::quorum::VoterSet;
-use crate::raft::ready::Fact;
+use crate::raft::ready::NodeStateChange;
 
 use super::read_index::ReadQueue;
 
@@ -64,7 +64,7 @@ impl LeaderState {
     }
 }
 
-impl<D: Data, S: Clone> Node<D, S> {
+impl<D: LogCommand, S: Clone> Node<D, S> {
     /// Resets all progress and appends an empty entry.
     ///
     /// Entries from earlier terms can only be committed through this entry. Source: Raft paper 5.4.2 and 8.
@@ -83,7 +83,7 @@ impl<D: Data, S: Clone> Node<D, S> {
     }
 
     /// Appends a no-op entry. Returns whether it succeeded.
-    pub(crate) fn append_empty(&mut self) -> bool {
+    pub(crate) fn try_append_noop_entry(&mut self) -> bool {
         self.append_entry(Payload::Empty).is_ok()
     }
 
@@ -106,7 +106,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         lead.uncommitted = total;
         lead.schedule_append_to_all(AppendDue::Always);
         let index = self.log.append(self.term, payload);
-        self.record_fact(Fact::Appended { first: index, last: index, term: self.term });
+        self.record_fact(NodeStateChange::Appended { first: index, last: index, term: self.term });
         Ok(index)
     }
 
@@ -123,7 +123,7 @@ impl<D: Data, S: Clone> Node<D, S> {
     /// Counting replicas of an older entry would be wrong: figure 8 of the paper shows how such
     /// an entry can still be overwritten. Source: Raft paper 5.4.2.
     pub(super) fn maybe_commit(&mut self) -> bool {
-        let any_term = self.has_bug(Bug::CommitOldTerm);
+        let any_term = self.has_bug(InjectedRaftBug::CommitOldTerm);
         let RoleState::Leader(lead) = &mut self.state else { return false };
         let index = self.voters.committed(|id| lead.match_index(id));
         let can_commit = self.log.term(index).is_some_and(|term| term == self.term || any_term);
@@ -131,7 +131,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             return false;
         }
         lead.schedule_append_to_all(AppendDue::Always);
-        self.record_fact(Fact::Committed { to: index });
+        self.record_fact(NodeStateChange::Committed { to: index });
         self.release_waiting_reads();
         true
     }
@@ -141,7 +141,10 @@ impl<D: Data, S: Clone> Node<D, S> {
     pub(super) fn acknowledge_local_write(&mut self) {
         let stable = self.log.stable();
         let RoleState::Leader(lead) = &mut self.state else { return };
-        if lead.progress_mut(self.config.id).is_some_and(|progress| progress.maybe_update(stable)) {
+        if lead
+            .progress_mut(self.config.id)
+            .is_some_and(|progress| progress.try_advance_match_index(stable))
+        {
             self.maybe_commit();
         }
     }
@@ -179,7 +182,7 @@ impl<D: Data, S: Clone> Node<D, S> {
     /// Sends a heartbeat to every member. The heartbeat includes the number of read requests received so far.
     pub(super) fn broadcast_heartbeat(&mut self) {
         let RoleState::Leader(lead) = &self.state else { return };
-        let context = self.bug_send_context(lead.reads.next_heartbeat_context());
+        let context = self.apply_sent_context_bug(lead.reads.next_heartbeat_context());
         for index in 0..lead.progress.len() {
             let RoleState::Leader(lead) = &mut self.state else { return };
             let (to, progress) = &mut lead.progress[index];
@@ -188,9 +191,12 @@ impl<D: Data, S: Clone> Node<D, S> {
                 continue;
             }
             // Cap at the match index: the follower's later entries may be from a deposed leader.
-            let commit = progress.matched.min(self.log.committed());
+            let commit = progress.matched.min(self.log.committed_index());
             progress.record_sent_commit(commit);
-            self.send(to, Body::Heartbeat { commit: self.bug_announce_commit(commit), context });
+            self.send(
+                to,
+                MessageBody::Heartbeat { commit: self.apply_uncapped_commit_bug(commit), context },
+            );
         }
     }
 }

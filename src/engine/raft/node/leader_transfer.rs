@@ -4,10 +4,10 @@
 
 use super::{Node, RoleState};
 use crate::raft::follower_progress::AppendDue;
-use crate::raft::log_value_types::{Data, NodeId};
-use crate::raft::message::{Body, VoteKind};
+use crate::raft::log_value_types::{LogCommand, NodeId};
+use crate::raft::message::{MessageBody, VoteKind};
 
-impl<D: Data, S: Clone> Node<D, S> {
+impl<D: LogCommand, S: Clone> Node<D, S> {
     /// Requests a leadership transfer to `to`, unless it is a learner. A follower forwards the request.
     ///
     /// The leader drops proposals until `to` has taken over or an election time-out has passed.
@@ -16,7 +16,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             RoleState::Leader(_) => self.start_transfer(to),
             RoleState::Follower { leader: Some(leader) } => {
                 let leader = *leader;
-                self.send(leader, Body::TransferLeader { to });
+                self.send(leader, MessageBody::TransferLeader { to });
             }
             RoleState::Follower { leader: None }
             | RoleState::PreCandidate(_)
@@ -54,7 +54,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             && lead.progress_mut(follower).is_some_and(|progress| progress.matched == last)
         {
             lead.reads.give_up_lease();
-            self.send(follower, Body::TimeoutNow);
+            self.send(follower, MessageBody::TimeoutNow);
         }
     }
 

@@ -2,13 +2,13 @@
 
 use super::{Node, RoleState};
 use crate::raft::follower_progress::{AppendDue, ProgressState};
-use crate::raft::log_value_types::{Data, Entries, Index, NodeId, Position};
-use crate::raft::message::{Body, ReadContext};
+use crate::raft::log_value_types::{Entries, Index, LogCommand, NodeId, Position};
+use crate::raft::message::{MessageBody, ReadContext};
 
 /// A batch of entries that can be reused for the next follower.
 type SharedBatch<D> = Option<(Index, Entries<D>)>;
 
-impl<D: Data, S: Clone> Node<D, S> {
+impl<D: LogCommand, S: Clone> Node<D, S> {
     /// Sends the scheduled appends. Followers at the same index share one batch.
     pub(super) fn flush_appends(&mut self) {
         let RoleState::Leader(lead) = &mut self.state else { return };
@@ -47,7 +47,8 @@ impl<D: Data, S: Clone> Node<D, S> {
             _ if full => Entries::from([]),
             Some((from, entries)) if *from == progress.next => entries.clone(),
             Some(_) | None => {
-                let entries = self.log.slice(progress.next, self.config.max_size_per_msg);
+                let entries =
+                    self.log.copy_entries_from(progress.next, self.config.max_size_per_msg);
                 *shared = Some((progress.next, entries.clone()));
                 entries
             }
@@ -55,9 +56,9 @@ impl<D: Data, S: Clone> Node<D, S> {
         if entries.is_empty() && due != AppendDue::Always {
             return false;
         }
-        let commit = self.log.committed();
+        let commit = self.log.committed_index();
         progress.record_sent_entries(entries.len() as Index, commit);
-        self.send(to, Body::Append { prev: Position { index, term }, entries, commit });
+        self.send(to, MessageBody::Append { prev: Position { index, term }, entries, commit });
         true
     }
 
@@ -71,7 +72,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         }
         let snapshot = self.log.snapshot().expect("a snapshot covers the compacted entries");
         progress.become_snapshot(snapshot.position.index);
-        let body = Body::Snapshot(snapshot.clone());
+        let body = MessageBody::Snapshot(snapshot.clone());
         self.send(to, body);
         true
     }
@@ -82,10 +83,12 @@ impl<D: Data, S: Clone> Node<D, S> {
         let RoleState::Leader(lead) = &mut self.state else { return };
         let Some(progress) = lead.progress_mut(from) else { return };
         if index > self.log.last_position().index {
-            return self.fail("a follower acknowledges entries that its leader does not have");
+            return self.halt_with_failure(
+                "a follower acknowledges entries that its leader does not have",
+            );
         }
         progress.recent_active = true;
-        let updated = progress.maybe_update(index);
+        let updated = progress.try_advance_match_index(index);
         let ends_probing = progress.state == ProgressState::Probe && progress.matched == index;
         if !(updated || ends_probing) {
             return;
@@ -102,7 +105,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             ProgressState::Replicate => progress.free_inflight(index),
         }
         let committed = self.maybe_commit();
-        let commit = self.log.committed();
+        let commit = self.log.committed_index();
         let RoleState::Leader(lead) = &mut self.state else { return };
         let can_bump =
             lead.progress_mut(from).is_some_and(|progress| progress.can_bump_commit(commit));
@@ -122,7 +125,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             0 => hint.index,
             term => self.log.find_conflict_by_term(hint.index, term).index,
         };
-        if progress.maybe_decrement(rejected, next) {
+        if progress.try_rewind_next_index(rejected, next) {
             if progress.state == ProgressState::Replicate {
                 progress.become_probe();
             }
@@ -141,7 +144,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             lead.schedule_append(from, AppendDue::Always);
         }
         if let Some(context) = context {
-            self.confirm_reads(from, self.bug_match_context(context));
+            self.confirm_reads(from, self.apply_context_match_bug(context));
         }
     }
 

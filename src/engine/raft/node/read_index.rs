@@ -17,10 +17,10 @@
 use std::collections::VecDeque;
 
 use super::{Node, ProposalDropped, RoleState};
-use crate::raft::bugs::Bug;
-use crate::raft::log_value_types::{Data, Index, NodeId};
-use crate::raft::message::{Body, Message, ReadContext};
-use crate::raft::options::ReadOnly;
+use crate::raft::bugs::InjectedRaftBug;
+use crate::raft::log_value_types::{Index, LogCommand, NodeId};
+use crate::raft::message::{Message, MessageBody, ReadContext};
+use crate::raft::options::ReadConfirmationMode;
 use crate::raft::ready::ReadState;
 
 /// The leader's pending reads, oldest first.
@@ -82,7 +82,7 @@ impl ReadQueue {
     }
 }
 
-impl<D: Data, S: Clone> Node<D, S> {
+impl<D: LogCommand, S: Clone> Node<D, S> {
     /// Requests the read index for a linearizable read. The result is returned in `Ready::reads`.
     ///
     /// Errors: [`ProposalDropped::NoLeader`]. A forwarded request may be lost; etcd retries every 500 ms.
@@ -91,7 +91,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             RoleState::Leader(_) => self.handle_read_index(self.config.id, context),
             RoleState::Follower { leader: Some(leader) } => {
                 let to = *leader;
-                self.send(to, Body::ReadIndex { context });
+                self.send(to, MessageBody::ReadIndex { context });
             }
             RoleState::Follower { leader: None }
             | RoleState::PreCandidate(_)
@@ -104,10 +104,11 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// Handles a read request on the leader. A follower forwards it.
     pub(super) fn handle_read_index(&mut self, from: NodeId, context: ReadContext) {
-        let committed = self.log.committed();
+        let committed = self.log.committed_index();
         let knows_commit = self.log.term(committed) == Some(self.term);
-        let knows_commit = knows_commit || self.has_bug(Bug::ReadBeforeCommit);
-        let is_confirmed = self.holds_read_lease() || self.has_bug(Bug::ReadWithoutQuorum);
+        let knows_commit = knows_commit || self.has_bug(InjectedRaftBug::ReadBeforeCommit);
+        let is_confirmed =
+            self.holds_read_lease() || self.has_bug(InjectedRaftBug::ReadWithoutQuorum);
         // A leader that is the only voter can confirm reads without heartbeats, but its commit index may be
         // out of date after a restart.
         let inherits_nothing = knows_commit || self.log.term(committed + 1) == Some(self.term);
@@ -123,7 +124,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             }
             RoleState::Follower { leader: Some(leader) } => {
                 // Keep the original sender, so that it receives the response directly.
-                let body = Body::ReadIndex { context };
+                let body = MessageBody::ReadIndex { context };
                 self.out.messages.push(Message { from, to: *leader, term: 0, body });
             }
             RoleState::Follower { leader: None }
@@ -164,7 +165,7 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// Advances the read lease by one tick.
     pub(super) fn tick_read_lease(&mut self) {
-        if self.options.read_only == ReadOnly::Lease
+        if self.options.read_only == ReadConfirmationMode::Lease
             && let RoleState::Leader(lead) = &mut self.state
         {
             lead.reads.count += 1;
@@ -179,10 +180,10 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// Returns whether the message is a vote request that arrived while a leader may still hold a read lease
     /// granted by this member.
-    pub(super) fn breaks_read_lease(&self, body: &Body<D, S>) -> bool {
-        self.options.read_only == ReadOnly::Lease
+    pub(super) fn breaks_read_lease(&self, body: &MessageBody<D, S>) -> bool {
+        self.options.read_only == ReadConfirmationMode::Lease
             && self.lease_promised > 0
-            && matches!(body, Body::Vote { transfer: false, .. })
+            && matches!(body, MessageBody::Vote { transfer: false, .. })
     }
 
     pub(super) fn release_confirmed_reads(&mut self) {
@@ -200,7 +201,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         if from == self.config.id {
             self.push_read_state(context, index);
         } else {
-            self.send(from, Body::ReadIndexResponse { context, index });
+            self.send(from, MessageBody::ReadIndexResponse { context, index });
         }
     }
 

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use super::{Node, RoleState};
-use crate::raft::log_value_types::{Data, HardState, Index, NodeId, Snapshot, Term};
+use crate::raft::log_value_types::{HardState, Index, LogCommand, NodeId, Snapshot, Term};
 use crate::raft::message::VoteKind;
 use crate::raft::quorum::VoterSet;
 use crate::raft::ready::{Ready, Write, WriteNumber};
@@ -50,7 +50,7 @@ impl WriteTracker {
     }
 }
 
-impl<D: Data, S: Clone> Node<D, S> {
+impl<D: LogCommand, S: Clone> Node<D, S> {
     /// Whether `ready` would return any work.
     pub fn has_ready(&self) -> bool {
         if self.failure.is_some() {
@@ -64,7 +64,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             || !self.out.facts.is_empty()
             || self.hard_state() != self.writes.last_issued
             || self.log.has_unwritten()
-            || self.log.has_committed()
+            || self.log.has_deliverable_entries()
     }
 
     /// Returns all pending work; see [`Ready`] for the required order.
@@ -107,7 +107,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         });
         Some(Write {
             number: self.writes.issued,
-            hard_state: changed.then_some(self.bug_drop_vote(hard_state)),
+            hard_state: changed.then_some(self.apply_unpersisted_vote_bug(hard_state)),
             must_sync: voted || snapshot.is_some() || !entries.is_empty(),
             snapshot,
             entries,
@@ -123,7 +123,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             if let Some(index) = write.snapshot {
                 self.log.mark_snapshot_persisted(index);
             }
-            self.log.stable_to(write.last);
+            self.log.mark_persisted_up_to(write.last);
             self.writes.durable_vote = write.vote;
         }
         let self_vote = (self.term, Some(self.config.id));
@@ -136,10 +136,11 @@ impl<D: Data, S: Clone> Node<D, S> {
     /// Reports that the state machine has applied the entries up to `index`.
     pub fn applied(&mut self, index: Index) {
         if index > self.log.delivered_index() {
-            return self
-                .fail("the state machine has applied entries that the log has not committed");
+            return self.halt_with_failure(
+                "the state machine has applied entries that the log has not committed",
+            );
         }
-        self.log.applied_to(index);
+        self.log.mark_applied_up_to(index);
         self.leave_joint_if_due();
     }
 

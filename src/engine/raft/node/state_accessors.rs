@@ -4,13 +4,13 @@ use super::{Node, RoleState};
 use crate::raft::config::Config;
 use crate::raft::follower_progress::Progress;
 use crate::raft::log_value_types::{
-    Data, Entry, HardState, Index, NodeId, Position, Snapshot, Term,
+    Entry, HardState, Index, LogCommand, NodeId, Position, Snapshot, Term,
 };
 use crate::raft::options::Options;
 use crate::raft::quorum::VoterSet;
 use crate::raft::ready::Role;
 
-impl<D: Data, S: Clone> Node<D, S> {
+impl<D: LogCommand, S: Clone> Node<D, S> {
     /// This node's ID.
     pub fn id(&self) -> NodeId {
         self.config.id
@@ -76,7 +76,7 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// The highest index known to be committed.
     pub fn commit(&self) -> Index {
-        self.log.committed()
+        self.log.committed_index()
     }
 
     /// The highest applied index.
@@ -116,7 +116,7 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// The current term, vote and commit index.
     pub fn hard_state(&self) -> HardState {
-        HardState { term: self.term, vote: self.vote, commit: self.log.committed() }
+        HardState { term: self.term, vote: self.vote, commit: self.log.committed_index() }
     }
 
     /// The replication progress of each member, including the leader. Empty unless this node is the leader.

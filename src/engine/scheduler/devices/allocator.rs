@@ -11,7 +11,7 @@ use crate::api::resource_claims::DeviceId;
 use crate::api::{Object, Str};
 
 use super::Device;
-use super::requests::{DeviceCount, DeviceRequest, DeviceSubRequest, attribute_of};
+use super::requests::{DeviceCount, DeviceRequest, DeviceSubRequest, find_device_attribute};
 
 /// The maximum number of devices per claim.
 /// Source: kubernetes/api:resource/v1/types.go `AllocationResultsMaxSize`.
@@ -50,18 +50,23 @@ impl DeviceConstraint {
     }
 
     /// Whether `new` is compatible with the devices already picked.
-    fn allows(&self, picked: &[(Str, &Device)], (request, new): (&Str, &Device)) -> bool {
+    fn is_device_compatible(
+        &self,
+        picked: &[(Str, &Device)],
+        (request, new): (&Str, &Device),
+    ) -> bool {
         if !self.applies_to(request) {
             return true;
         }
         let mut others = picked.iter().filter(|(request, _)| self.applies_to(request));
         if let Some(name) = &self.match_attribute {
-            let Some(value) = attribute_of(new, name) else { return false };
-            return others.all(|(_, device)| attribute_of(device, name).as_ref() == Some(&value));
+            let Some(value) = find_device_attribute(new, name) else { return false };
+            return others
+                .all(|(_, device)| find_device_attribute(device, name).as_ref() == Some(&value));
         }
         let Some(name) = &self.distinct_attribute else { return true };
-        let Some(value) = attribute_of(new, name) else { return false };
-        others.all(|(_, device)| attribute_of(device, name).as_ref() != Some(&value))
+        let Some(value) = find_device_attribute(new, name) else { return false };
+        others.all(|(_, device)| find_device_attribute(device, name).as_ref() != Some(&value))
     }
 }
 
@@ -136,7 +141,7 @@ impl<'d> DeviceSearch<'d> {
             let is_free = alternative.is_admin
                 || !device.is_taken && !self.picked.iter().any(|(_, other)| other.id == device.id);
             let fits = |constraint: &DeviceConstraint| {
-                constraint.allows(&self.picked, (&alternative.name, device))
+                constraint.is_device_compatible(&self.picked, (&alternative.name, device))
             };
             let is_tolerated = can_be_allocated(&device.taints, &alternative.tolerations);
             if !is_free || !is_tolerated || !self.constraints.iter().all(fits) {

@@ -47,7 +47,7 @@ fn extended_requests(pod: &Pod) -> impl Iterator<Item = (&Str, (usize, usize), i
 }
 
 /// Whether a pod requests a resource that a DeviceClass might provide.
-pub(in crate::scheduler) fn requests_extended_resources(pod: &Pod) -> bool {
+pub(in crate::scheduler) fn has_extended_requests(pod: &Pod) -> bool {
     extended_requests(pod).next().is_some()
 }
 

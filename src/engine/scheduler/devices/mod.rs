@@ -23,10 +23,10 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use crate::api::device_taint_rule::DeviceTaint;
-use crate::api::device_taints::taints_of;
+use crate::api::device_taints::collect_device_taints;
 use crate::api::resource_claims::{
-    AllocationResult, DeviceId, can_be_reserved, claim_allocation, is_generated_for, pod_claims,
-    referenced_claim, reservation, reserved_for, with_status,
+    AllocationResult, DeviceId, build_reservation_entry, can_be_reserved, claim_allocation,
+    is_generated_for, pod_claims, referenced_claim_key, reserved_pod_uids, with_status,
 };
 use crate::api::{Kind, Labels, Object, ObjectKey, Pod, Str};
 use crate::kernel::OrderedSet;
@@ -35,7 +35,7 @@ use super::lazy_watch_cache::LazyWatchCache;
 use super::resource_amounts::Resources;
 use allocator::Pick;
 use extended_resources::ExtendedRequest;
-pub(super) use extended_resources::requests_extended_resources;
+pub(super) use extended_resources::has_extended_requests;
 use requests::DeviceRequest;
 
 #[doc(hidden)]
@@ -107,7 +107,8 @@ impl DeviceCache {
         }
         match claim_allocation(claim) {
             Some(_)
-                if !can_be_reserved(claim) && !reserved_for(claim).contains(&pod.metadata.uid) =>
+                if !can_be_reserved(claim)
+                    && !reserved_pod_uids(claim).contains(&pod.metadata.uid) =>
             {
                 return Err("resourceclaim in use".to_owned());
             }
@@ -132,7 +133,7 @@ impl DeviceCache {
             return Err("the device claims of the cluster are not known yet".to_owned());
         }
         for entry in &pod_entries {
-            let claim = match referenced_claim(pod, entry) {
+            let claim = match referenced_claim_key(pod, entry) {
                 Some(key) => self.claim(&key).ok_or_else(|| {
                     format!("resourceclaim.resource.k8s.io \"{}\" not found", key.name)
                 })?,
@@ -181,7 +182,8 @@ impl DeviceCache {
                     pool: pool.clone().unwrap_or_default(),
                     device: entry["name"].as_str().unwrap_or_default().into(),
                 };
-                let (taints, is_taken) = (taints_of(&id, entry, &rules), taken.contains(&id));
+                let (taints, is_taken) =
+                    (collect_device_taints(&id, entry, &rules), taken.contains(&id));
                 let (node, entry) = (node.clone(), entry.clone());
                 devices.push(Device { id, node, entry, taints, is_taken });
             }
@@ -271,10 +273,11 @@ impl DeviceRequirements {
                 status["allocation"] = allocation;
             }
             let consumers = status["reservedFor"].as_array().cloned().unwrap_or_default();
-            status["reservedFor"] = consumers.into_iter().chain([reservation(pod)]).collect();
+            status["reservedFor"] =
+                consumers.into_iter().chain([build_reservation_entry(pod)]).collect();
             with_status(claim, Some(status))
         };
-        let is_new = |claim: &Object| !reserved_for(claim).contains(&pod.metadata.uid);
+        let is_new = |claim: &Object| !reserved_pod_uids(claim).contains(&pod.metadata.uid);
         let settled = self.allocated.iter().filter(|(claim, _)| is_new(claim));
         let settled = settled.map(|(claim, _)| reserve(claim, None));
         let new = self.unallocated.iter().zip(chosen).map(|((claim, _), picks)| {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde_json::Value as Json;
 
-use crate::api::cel::{Expression, MapKey, Value, Variables};
+use crate::api::cel::{Expression, MapKey, Value, VariableResolver};
 use crate::api::device_taints::DeviceToleration;
 use crate::api::{Object, Quantity, Str};
 use crate::kernel::OrderedMap;
@@ -117,7 +117,7 @@ impl DeviceSubRequest {
 /// The CEL variables of a selector: only `device`.
 struct DeviceVariables(Value);
 
-impl Variables for DeviceVariables {
+impl VariableResolver for DeviceVariables {
     fn get(&self, name: &str) -> Option<Result<Value, String>> {
         (name == "device").then(|| Ok(self.0.clone()))
     }
@@ -166,7 +166,7 @@ fn capacity_to_cel(value: &Json) -> Option<Value> {
 }
 
 /// Looks up an attribute by its qualified name, such as `gpu.example.com/model`.
-pub(super) fn attribute_of(device: &Device, name: &str) -> Option<Json> {
+pub(super) fn find_device_attribute(device: &Device, name: &str) -> Option<Json> {
     let short =
         name.strip_prefix(device.id.driver.as_str()).and_then(|rest| rest.strip_prefix('/'));
     let attributes = &device.entry["attributes"];

@@ -9,7 +9,7 @@ fn object_from_json(kind: Kind, json: Value) -> Object {
 }
 
 /// Two nodes: `a` has two small GPUs and a large one, `b` has a large one.
-fn cache_with(claims: &[Value]) -> DeviceCache {
+fn build_cache_with_claims(claims: &[Value]) -> DeviceCache {
     let card = |name: &str, memory: &str, bus: i64| {
         json!({"name": name, "attributes": {"bus": {"int": bus}, "model": {"string": memory}},
             "capacity": {"memory": {"value": memory}}})
@@ -55,8 +55,8 @@ fn pod_with_claims(claims: usize) -> Pod {
 }
 
 /// The allocation on a node, formatted as `gpu=gpu-0 gpu=gpu-1`.
-fn allocate(claims: &[Value], node: &str) -> String {
-    let needs = cache_with(claims).wishes(&pod_with_claims(claims.len()));
+fn describe_allocation(claims: &[Value], node: &str) -> String {
+    let needs = build_cache_with_claims(claims).wishes(&pod_with_claims(claims.len()));
     let needs = match needs {
         Ok(needs) => needs.expect("the pod has claims"),
         Err(error) => return error,
@@ -86,32 +86,35 @@ fn claim_gets_the_first_devices_that_satisfy_its_requests() {
     let large = "device.capacity['gpu.example.com'].memory.compareTo(quantity('40Gi')) >= 0";
     let large = json!([{"cel": {"expression": large}}]);
     let two = exactly(json!({"count": 2}));
-    assert_eq!(allocate(std::slice::from_ref(&two), "a"), "gpu=gpu-0 gpu=gpu-1");
-    assert_eq!(allocate(std::slice::from_ref(&two), "b"), "nothing");
-    assert_eq!(allocate(&[exactly(json!({"selectors": large}))], "a"), "gpu=gpu-2");
+    assert_eq!(describe_allocation(std::slice::from_ref(&two), "a"), "gpu=gpu-0 gpu=gpu-1");
+    assert_eq!(describe_allocation(std::slice::from_ref(&two), "b"), "nothing");
+    assert_eq!(describe_allocation(&[exactly(json!({"selectors": large}))], "a"), "gpu=gpu-2");
     assert_eq!(
-        allocate(&[exactly(json!({"allocationMode": "All"}))], "a"),
+        describe_allocation(&[exactly(json!({"allocationMode": "All"}))], "a"),
         "gpu=gpu-0 gpu=gpu-1 gpu=gpu-2"
     );
     // The second claim gets the remaining device.
-    assert_eq!(allocate(&[two.clone(), exactly(json!({}))], "a"), "gpu=gpu-0 gpu=gpu-1 gpu=gpu-2");
-    assert_eq!(allocate(&[two.clone(), two.clone()], "a"), "nothing");
+    assert_eq!(
+        describe_allocation(&[two.clone(), exactly(json!({}))], "a"),
+        "gpu=gpu-0 gpu=gpu-1 gpu=gpu-2"
+    );
+    assert_eq!(describe_allocation(&[two.clone(), two.clone()], "a"), "nothing");
 
     let mut same = two;
     same["constraints"] = json!([{"matchAttribute": "gpu.example.com/bus"}]);
-    assert_eq!(allocate(&[same], "a"), "gpu=gpu-1 gpu=gpu-2");
+    assert_eq!(describe_allocation(&[same], "a"), "gpu=gpu-1 gpu=gpu-2");
 
     let large = json!({"name": "large", "deviceClassName": "gpu", "selectors": large, "count": 2});
     let small = json!({"name": "small", "deviceClassName": "gpu"});
     let either = json!({"requests": [{"name": "gpu", "firstAvailable": [large, small]}]});
-    assert_eq!(allocate(&[either], "a"), "gpu/small=gpu-0");
+    assert_eq!(describe_allocation(&[either], "a"), "gpu/small=gpu-0");
 
     let absent = json!({"requests": [{"name": "gpu", "exactly": {"deviceClassName": "tpu"}}]});
-    assert_eq!(allocate(&[absent], "a"), "request gpu: device class tpu does not exist");
+    assert_eq!(describe_allocation(&[absent], "a"), "request gpu: device class tpu does not exist");
     let invalid_selectors =
         json!([{"cel": {"expression": "device.attributes['gpu.example.com'].speed > 1"}}]);
     assert_eq!(
-        allocate(&[exactly(json!({"selectors": invalid_selectors}))], "a"),
+        describe_allocation(&[exactly(json!({"selectors": invalid_selectors}))], "a"),
         "claim default/c1: CEL runtime error: no such key: speed"
     );
 }
@@ -119,7 +122,7 @@ fn claim_gets_the_first_devices_that_satisfy_its_requests() {
 #[test]
 fn allocated_device_is_exclusive_and_local_to_its_node() {
     let single = json!({"requests": [{"name": "gpu", "exactly": {"deviceClassName": "gpu"}}]});
-    let mut devices = cache_with(&[single.clone(), single]);
+    let mut devices = build_cache_with_claims(&[single.clone(), single]);
     let first = pod_with_claims(1);
     let needs = devices.wishes(&first).expect("it is available").expect("a claim");
     let chosen = needs.choose("b").expect("no error").expect("a device");
@@ -137,7 +140,8 @@ fn allocated_device_is_exclusive_and_local_to_its_node() {
 #[test]
 fn tainted_device_requires_a_toleration() {
     let first = |selector: Value, effect: &str, request: Value| {
-        let mut devices = cache_with(&[json!({"requests": [{"name": "gpu", "exactly": request}]})]);
+        let mut devices =
+            build_cache_with_claims(&[json!({"requests": [{"name": "gpu", "exactly": request}]})]);
         let spec = json!({"deviceSelector": selector, "taint": {"key": "hot", "effect": effect}});
         let rule = object_from_json(
             Kind::DeviceTaintRule,

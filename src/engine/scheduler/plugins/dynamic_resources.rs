@@ -8,10 +8,10 @@
 use crate::api::resource_claims::pod_claims;
 use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::cluster_snapshot::Snapshot;
-use crate::scheduler::devices::{DeviceRequirements, requests_extended_resources};
+use crate::scheduler::devices::{DeviceRequirements, has_extended_requests};
 use crate::scheduler::fit_error::{FilterReason, FilterRejection};
 use crate::scheduler::framework::{
-    FilterPlugin, PluginId, PreFiltered, ScorePlugin, default_normalize,
+    FilterPlugin, PluginId, PreFiltered, ScorePlugin, normalize_scores,
 };
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 
@@ -64,7 +64,7 @@ impl FilterPlugin for DynamicResources {
     fn hint(&self, info: &PodInfo, event: &ClusterEvent) -> bool {
         match event {
             ClusterEvent::Devices | ClusterEvent::Node { .. } => {
-                !pod_claims(&info.pod).is_empty() || requests_extended_resources(&info.pod)
+                !pod_claims(&info.pod).is_empty() || has_extended_requests(&info.pod)
             }
             ClusterEvent::Storage(_)
             | ClusterEvent::NodeDeleted(_)
@@ -99,6 +99,6 @@ impl ScorePlugin for DynamicResources {
     }
 
     fn normalize(&self, _: &DeviceRequirements, scores: &mut [i64]) {
-        default_normalize(scores, false);
+        normalize_scores(scores, false);
     }
 }

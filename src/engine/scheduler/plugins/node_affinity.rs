@@ -4,14 +4,14 @@
 
 use std::sync::Arc;
 
-use crate::api::node_selector::{RequiredNodeAffinity, preferred_weight};
+use crate::api::node_selector::{RequiredNodeAffinity, sum_matching_term_weights};
 use crate::api::pod::{NodeAffinity as Affinity, PreferredSchedulingTerm};
 use crate::api::{Node, Pod};
 use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::fit_error::{FilterReason, FilterRejection};
 use crate::scheduler::framework::{
-    FilterPlugin, PluginId, PreFiltered, ScorePlugin, default_normalize,
+    FilterPlugin, PluginId, PreFiltered, ScorePlugin, normalize_scores,
 };
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 
@@ -28,7 +28,7 @@ pub struct NodeAffinity {
 }
 
 impl NodeAffinity {
-    fn enforced_matches(&self, node: &Node) -> bool {
+    fn matches_added_affinity(&self, node: &Node) -> bool {
         let added = self.added.as_ref();
         let required =
             added.and_then(|a| a.required_during_scheduling_ignored_during_execution.as_ref());
@@ -39,7 +39,7 @@ impl NodeAffinity {
     pub fn node_change_helps(&self, pod: &Pod, old: Option<&Node>, new: &Node) -> bool {
         let required = RequiredNodeAffinity::of(&pod.spec);
         let matches = |node: &Node| {
-            self.enforced_matches(node)
+            self.matches_added_affinity(node)
                 && required.matches(&node.metadata.name, &node.metadata.labels)
         };
         matches(new) && old.is_none_or(|old| !matches(old))
@@ -77,7 +77,7 @@ impl FilterPlugin for NodeAffinity {
             Err(FilterRejection::unresolvable(PluginId::NodeAffinity, reason))
         };
         let Some(object) = &node.node else { return reject(NO_MATCH) };
-        if self.added.is_some() && !self.enforced_matches(object) {
+        if self.added.is_some() && !self.matches_added_affinity(object) {
             return reject(NO_MATCH_ENFORCED);
         }
         if !required.matches(&node.name, &object.metadata.labels) {
@@ -109,10 +109,10 @@ impl ScorePlugin for NodeAffinity {
     }
 
     fn score(&self, terms: &Self::State, node: &NodeInfo, _: &Snapshot) -> i64 {
-        node.labels().map_or(0, |labels| preferred_weight(terms, &node.name, labels))
+        node.labels().map_or(0, |labels| sum_matching_term_weights(terms, &node.name, labels))
     }
 
     fn normalize(&self, _: &Self::State, scores: &mut [i64]) {
-        default_normalize(scores, false);
+        normalize_scores(scores, false);
     }
 }

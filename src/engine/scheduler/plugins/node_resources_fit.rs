@@ -7,7 +7,7 @@
 use crate::api::{Node, Str};
 use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::cluster_snapshot::Snapshot;
-use crate::scheduler::devices::requests_extended_resources;
+use crate::scheduler::devices::has_extended_requests;
 use crate::scheduler::fit_error::{FilterReason, FilterRejection, InsufficientResources};
 use crate::scheduler::framework::{
     FilterPlugin, MAX_NODE_SCORE, PluginId, PreFiltered, ScorePlugin,
@@ -239,7 +239,7 @@ impl FilterPlugin for NodeResourcesFit {
             | ClusterEvent::PodAdded(_)
             | ClusterEvent::PodChanged { .. }
             | ClusterEvent::Storage(_) => false,
-            ClusterEvent::Devices => requests_extended_resources(&pod.pod),
+            ClusterEvent::Devices => has_extended_requests(&pod.pod),
         }
     }
 }
@@ -287,7 +287,11 @@ fn score_by_shape(state: &[ScoredRequest], node: &NodeInfo, shape: &[(i64, i64)]
     for resource in state {
         let Some((available, taken)) = resource.on(node, true) else { continue };
         let utilization = if taken > available { 100 } else { taken * 100 / available };
-        let score = broken_linear(shape, utilization, MAX_NODE_SCORE / MAX_CUSTOM_PRIORITY_SCORE);
+        let score = interpolate_piecewise_linear(
+            shape,
+            utilization,
+            MAX_NODE_SCORE / MAX_CUSTOM_PRIORITY_SCORE,
+        );
         if score > 0 {
             sum += score * resource.weight;
             weights += resource.weight;
@@ -300,7 +304,7 @@ fn score_by_shape(state: &[ScoredRequest], node: &NodeInfo, shape: &[(i64, i64)]
 /// Outside the range of the points, the value is constant.
 ///
 /// Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/helper/shape_score.go.
-pub fn broken_linear(points: &[(i64, i64)], x: i64, factor: i64) -> i64 {
+pub fn interpolate_piecewise_linear(points: &[(i64, i64)], x: i64, factor: i64) -> i64 {
     let after = points.iter().position(|(at, _)| x <= *at);
     let value = |index: usize| points.get(index).map_or(0, |(_, value)| value * factor);
     match after {

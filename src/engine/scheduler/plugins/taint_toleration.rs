@@ -3,13 +3,13 @@
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/tainttoleration.
 
-use crate::api::toleration::{find_untolerated, is_tolerated};
+use crate::api::toleration::{find_untolerated_taint, is_tolerated};
 use crate::api::{Node, TaintEffect, Toleration};
 use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::fit_error::{FilterReason, FilterRejection};
 use crate::scheduler::framework::{
-    FilterPlugin, MAX_NODE_SCORE, PluginId, PreFiltered, ScorePlugin, default_normalize,
+    FilterPlugin, MAX_NODE_SCORE, PluginId, PreFiltered, ScorePlugin, normalize_scores,
 };
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 
@@ -32,9 +32,10 @@ impl FilterPlugin for TaintToleration {
         }
         let taints = node.taints();
         let tolerations = &pod.pod.spec.tolerations;
-        let found = find_untolerated(taints, tolerations, self.comparison_operators, |taint| {
-            taint.effect.forbids_placing()
-        });
+        let found =
+            find_untolerated_taint(taints, tolerations, self.comparison_operators, |taint| {
+                taint.effect.forbids_placing()
+            });
         found.map_or(Ok(()), |taint| {
             let (key, value) = (taint.key.clone(), taint.value.clone());
             let reason = FilterReason::Untolerated { key, value };
@@ -47,8 +48,10 @@ impl FilterPlugin for TaintToleration {
         let tolerations = &pod.pod.spec.tolerations;
         let blocks = |node: &Node| {
             let gate = self.comparison_operators;
-            find_untolerated(&node.spec.taints, tolerations, gate, |t| t.effect.forbids_placing())
-                .is_some()
+            find_untolerated_taint(&node.spec.taints, tolerations, gate, |t| {
+                t.effect.forbids_placing()
+            })
+            .is_some()
         };
         !blocks(new) && old.as_ref().is_none_or(|old| blocks(old))
     }
@@ -82,6 +85,6 @@ impl ScorePlugin for TaintToleration {
     }
 
     fn normalize(&self, _: &Self::State, scores: &mut [i64]) {
-        default_normalize(scores, true);
+        normalize_scores(scores, true);
     }
 }

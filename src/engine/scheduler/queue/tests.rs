@@ -21,7 +21,7 @@ fn node_unschedulable_plugin_set() -> PluginSet {
     set
 }
 
-fn node_added() -> ClusterEvent {
+fn node_added_event() -> ClusterEvent {
     ClusterEvent::Node { old: None, new: Arc::new(Node::default()) }
 }
 
@@ -57,7 +57,7 @@ fn unschedulable_pod_is_requeued_only_by_a_relevant_event() {
     assert_eq!(queue.sizes().unschedulable, 1);
     queue.on_event(&ClusterEvent::PodAdded(Arc::new(Pod::default())), &profile, at_secs(3));
     assert_eq!(queue.sizes().unschedulable, 1);
-    queue.on_event(&node_added(), &profile, at_secs(3));
+    queue.on_event(&node_added_event(), &profile, at_secs(3));
     assert_eq!((queue.sizes().unschedulable, pop_uid(&mut queue)), (0, Some(1)));
 }
 
@@ -67,7 +67,7 @@ fn cluster_event_during_a_scheduling_attempt_requeues_the_pod() {
     let mut queue = SchedulingQueue::new(QueueConfig::default());
     queue.add(pod_with_priority(1, 0), at_secs(0));
     queue.pop();
-    queue.on_event(&node_added(), &profile, at_secs(0));
+    queue.on_event(&node_added_event(), &profile, at_secs(0));
     queue.give_back(Uid::new(1), node_unschedulable_plugin_set(), &profile, at_secs(0));
     assert_eq!((queue.sizes().unschedulable, queue.sizes().backoff), (0, 1));
     assert!(queue.events.is_empty(), "no in-flight pod still needs the event");

@@ -7,7 +7,7 @@ use crate::wire::etcd::{
     EtcdResponse, Key, KeyRange, PutRequest, RangeRequest, RangeResponse, RequestOp, ResponseOp,
     Revision, TxnRequest,
 };
-use crate::wire::etcd_load_messages::{KEY_PREFIX, Operation};
+use crate::wire::etcd_load_messages::{EtcdLoadOperation, KEY_PREFIX};
 
 use super::{LOAD_RANDOM_STREAM, LoadGenerator, ResponseAction};
 
@@ -30,15 +30,15 @@ impl LoadGenerator {
         let recent = (state.revision - rng.below(REVISIONS_BACK).cast_signed()).max(1);
         let variant = rng.below(5);
         let (request, purpose) = match operation {
-            Operation::Put => {
+            EtcdLoadOperation::Put => {
                 (EtcdRequest::Put(self.unique_put_request(key)), ResponseAction::Key(number))
             }
-            Operation::Delete => {
+            EtcdLoadOperation::Delete => {
                 (EtcdRequest::DeleteRange(delete_request(key)), ResponseAction::Key(number))
             }
-            Operation::Get | Operation::SerializableGet => {
+            EtcdLoadOperation::Get | EtcdLoadOperation::SerializableGet => {
                 let mut read = RangeRequest::new(KeyRange::single(key));
-                read.serializable = operation == Operation::SerializableGet;
+                read.serializable = operation == EtcdLoadOperation::SerializableGet;
                 match variant {
                     0 => read.revision = recent,
                     1 if self.keys.len() <= MAX_LISTED_KEYS => {
@@ -50,7 +50,7 @@ impl LoadGenerator {
                     if variant > 1 { ResponseAction::Key(number) } else { ResponseAction::Nothing };
                 (EtcdRequest::Range(read), purpose)
             }
-            Operation::Txn => {
+            EtcdLoadOperation::Txn => {
                 let change = match variant {
                     0 => RequestOp::DeleteRange(delete_request(key.clone())),
                     _ => RequestOp::Put(self.unique_put_request(key.clone())),
@@ -60,23 +60,23 @@ impl LoadGenerator {
                     ResponseAction::Key(number),
                 )
             }
-            Operation::Compact => {
+            EtcdLoadOperation::Compact => {
                 let compact = CompactRequest { revision: recent, physical: false };
                 (EtcdRequest::Compact(compact), ResponseAction::Nothing)
             }
-            Operation::Lock => return self.begin_lock(cx, client),
+            EtcdLoadOperation::Lock => return self.begin_lock(cx, client),
         };
-        self.send(cx, client, request, purpose);
+        self.send_client_request(cx, client, request, purpose);
     }
 
     /// Builds a put request whose value is unique within the simulation run.
     pub(super) fn unique_put_request(&mut self, key: Key) -> PutRequest {
-        let count = self.next_id() & ((1 << super::LOAD_SHIFT) - 1);
+        let count = self.allocate_id() & ((1 << super::LOAD_SHIFT) - 1);
         PutRequest { prev_kv: true, ..PutRequest::new(key, format!("v{}.{count}", self.number)) }
     }
 }
 
-fn pick_operation(mix: &[(Operation, u32)], rng: &mut Stream) -> Option<Operation> {
+fn pick_operation(mix: &[(EtcdLoadOperation, u32)], rng: &mut Stream) -> Option<EtcdLoadOperation> {
     let total: u64 = mix.iter().map(|(_, weight)| u64::from(*weight)).sum();
     let mut left = rng.below(total.max(1));
     mix.iter().find_map(|(operation, weight)| {

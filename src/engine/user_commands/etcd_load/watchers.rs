@@ -10,8 +10,10 @@ use std::sync::Arc;
 
 use crate::kernel::{Slot, Span};
 use crate::wire::Cx;
-use crate::wire::etcd::{EtcdIn, KeyRange, WatchCreate, WatchId, WatchRequest, WatchResponse};
-use crate::wire::etcd_load_messages::{ClientNote, KEY_PREFIX, LoadIn};
+use crate::wire::etcd::{
+    EtcdIn, KeyRange, WatchCreateRequest, WatchId, WatchRequest, WatchResponse,
+};
+use crate::wire::etcd_load_messages::{ClientHistoryEvent, EtcdLoadMessage, KEY_PREFIX};
 use crate::wire::kubectl_messages::KubectlIn;
 
 use super::{LOAD_RANDOM_STREAM, LoadGenerator, record_client_event};
@@ -22,7 +24,7 @@ const CONNECTION_LIFETIME_MS: (u64, u64) = (500, 6_000);
 #[derive(Clone, Debug)]
 pub(super) struct LoadWatcher {
     /// The current watch request. Its start revision is the revision at which the next watch will resume.
-    request: WatchCreate,
+    request: WatchCreateRequest,
     member: Option<Slot>,
     is_created: bool,
     /// The previous watch, until its member confirms the cancellation.
@@ -35,20 +37,23 @@ impl LoadGenerator {
         for number in 0..self.load.watchers {
             let key = self.keys.first().filter(|_| number % 2 == 1).cloned();
             let range = key.map_or_else(|| KeyRange::prefix(KEY_PREFIX), KeyRange::single);
-            let request =
-                WatchCreate { prev_kv: true, progress_notify: true, ..WatchCreate::new(range) };
+            let request = WatchCreateRequest {
+                prev_kv: true,
+                progress_notify: true,
+                ..WatchCreateRequest::new(range)
+            };
             self.watchers.push(LoadWatcher {
                 request,
                 member: None,
                 is_created: false,
                 closing: None,
             });
-            self.reconnect(cx, number);
+            self.reconnect_watcher(cx, number);
         }
     }
 
-    pub(super) fn reconnect(&mut self, cx: &mut Cx<'_>, number: u32) {
-        let id = self.next_id().cast_signed();
+    pub(super) fn reconnect_watcher(&mut self, cx: &mut Cx<'_>, number: u32) {
+        let id = self.allocate_id().cast_signed();
         let Some(watcher) = self.watchers.get_mut(number as usize) else { return };
         let previous = watcher.member;
         watcher.close(cx);
@@ -62,13 +67,13 @@ impl LoadGenerator {
             return;
         };
         (watcher.member, watcher.request.watch_id) = (Some(to), id);
-        record_client_event(cx, || ClientNote::Watches(watcher.request.clone()));
+        record_client_event(cx, || ClientHistoryEvent::Watches(watcher.request.clone()));
         cx.stream(to, EtcdIn::Watch(Box::new(WatchRequest::Create(watcher.request.clone()))));
         let lifetime = Span::millis(
             cx.chance(LOAD_RANDOM_STREAM)
                 .between(CONNECTION_LIFETIME_MS.0, CONNECTION_LIFETIME_MS.1),
         );
-        cx.after(lifetime, KubectlIn::EtcdLoad(LoadIn::Reconnect(self.number, number)));
+        cx.after(lifetime, KubectlIn::EtcdLoad(EtcdLoadMessage::Reconnect(self.number, number)));
     }
 
     /// Handles a lost response from this member as a broken TCP connection.
@@ -92,7 +97,7 @@ impl LoadGenerator {
     ) {
         let id = response.watch_id;
         if self.watchers.iter().any(|watcher| watcher.closing == Some((from, id))) {
-            record_client_event(cx, || ClientNote::Heard(Arc::clone(response)));
+            record_client_event(cx, || ClientHistoryEvent::Heard(Arc::clone(response)));
         }
         let has_id =
             |watcher: &&mut LoadWatcher| watcher.member.is_some() && watcher.request.watch_id == id;
@@ -107,7 +112,7 @@ impl LoadGenerator {
         if !watcher.is_created {
             return watcher.disconnect(cx);
         }
-        record_client_event(cx, || ClientNote::Heard(Arc::clone(response)));
+        record_client_event(cx, || ClientHistoryEvent::Heard(Arc::clone(response)));
         let next = &mut watcher.request.start_revision;
         if let Some(last) = response.events.last() {
             *next = last.kv.mod_revision + 1;
@@ -140,7 +145,7 @@ impl LoadWatcher {
 
     fn forget_cancelled_watch(&mut self, cx: &mut Cx<'_>) {
         if let Some((_, id)) = self.closing.take() {
-            record_client_event(cx, || ClientNote::Unwatches(id));
+            record_client_event(cx, || ClientHistoryEvent::Unwatches(id));
         }
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! Source: etcd-io/etcd:client/v3/lease.go, `recvKeepAlive`, `sendKeepAliveLoop`, `deadlineLoop`.
 
-use super::{COMMAND_TIMEOUT, output, record_command_output, send};
+use super::{COMMAND_TIMEOUT, output, record_command_output, send_etcd_request};
 use crate::api::Str;
 use crate::kernel::{SimTime, Slot, Span};
 use crate::wire::Cx;
@@ -13,7 +13,7 @@ use crate::wire::kubectl_messages::KubectlIn;
 const INTERVAL: Span = Span::millis(500);
 
 #[derive(Clone, Debug)]
-pub(super) struct KeepAlive {
+pub(super) struct LeaseKeepAliveCommand {
     id: u64,
     text: Str,
     /// The etcd members to connect to, starting with the one in use.
@@ -26,7 +26,7 @@ pub(super) struct KeepAlive {
     interrupted_at: Option<SimTime>,
 }
 
-impl KeepAlive {
+impl LeaseKeepAliveCommand {
     pub(super) fn begin(
         cx: &mut Cx<'_>,
         (id, text): (u64, Str),
@@ -34,7 +34,7 @@ impl KeepAlive {
         duration: Option<Span>,
     ) -> Self {
         let now = cx.now();
-        let mut keep_alive = KeepAlive {
+        let mut keep_alive = LeaseKeepAliveCommand {
             id,
             text,
             endpoints,
@@ -60,7 +60,12 @@ impl KeepAlive {
         if self.next_renewal <= now && !self.endpoints.is_empty() {
             self.endpoints.rotate_left(self.is_unanswered.into());
             self.is_unanswered = true;
-            send(cx, self.endpoints[0], self.id, EtcdRequest::LeaseKeepAlive(self.lease));
+            send_etcd_request(
+                cx,
+                self.endpoints[0],
+                self.id,
+                EtcdRequest::LeaseKeepAlive(self.lease),
+            );
         }
         cx.after(INTERVAL, KubectlIn::GiveUp(self.id));
         true

@@ -8,7 +8,7 @@ use crate::api::Str;
 use crate::wire::etcd::{
     AlarmMember, AlarmType, DeleteRangeResponse, EtcdError, EtcdRequest, EtcdResponse, EtcdResult,
     Event, EventType, KeyValue, LeaseKeepAliveResponse, LeaseTimeToLiveResponse, MemberInfo,
-    PutResponse, ResponseOp, StatusResponse, TxnResponse, stored_bytes,
+    PutResponse, ResponseOp, StatusResponse, TxnResponse, format_stored_value,
 };
 
 pub(super) fn format_response(request: &EtcdRequest, result: &EtcdResult) -> Result<Str, Str> {
@@ -87,7 +87,7 @@ fn join_lines(parts: impl Iterator<Item = String>) -> String {
 }
 
 fn format_key_value(pair: &Arc<KeyValue>) -> String {
-    match stored_bytes(pair) {
+    match format_stored_value(pair) {
         bytes if bytes.is_empty() => pair.key.to_string(),
         bytes => format!("{}  {bytes}", pair.key),
     }

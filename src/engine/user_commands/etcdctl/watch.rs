@@ -7,7 +7,7 @@ use crate::api::Str;
 use crate::kernel::{OrderedMap, SimTime, Slot, Span};
 use crate::wire::Cx;
 use crate::wire::etcd::{
-    EtcdError, EtcdIn, PROGRESS_WATCH_ID, WatchCreate, WatchId, WatchRequest, WatchResponse,
+    EtcdError, EtcdIn, PROGRESS_WATCH_ID, WatchCreateRequest, WatchId, WatchRequest, WatchResponse,
 };
 use crate::wire::kubectl_messages::KubectlIn;
 
@@ -31,7 +31,7 @@ struct WatchCommand {
     /// The etcd members to connect to, starting with the one in use.
     endpoints: Vec<Slot>,
     /// The start revision is the first revision not yet printed.
-    request: WatchCreate,
+    request: WatchCreateRequest,
     /// When the last response arrived, or `None` if a message on the stream was lost.
     last_response_at: Option<SimTime>,
     /// Whether the member has confirmed the watch.
@@ -40,11 +40,11 @@ struct WatchCommand {
 }
 
 impl WatchCommands {
-    pub(super) fn begin(
+    pub(super) fn start_watch(
         &mut self,
         cx: &mut Cx<'_>,
         (id, text): (u64, Str),
-        (endpoints, request): (Vec<Slot>, WatchCreate),
+        (endpoints, request): (Vec<Slot>, WatchCreateRequest),
         duration: Option<Span>,
     ) {
         let interrupted_at = duration.map(|span| cx.now() + span);

@@ -6,7 +6,7 @@ use std::fmt;
 ///
 /// Source: etcd-io/etcd:api/v3rpc/rpctypes/error.go.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Code {
+pub enum GrpcStatusCode {
     /// The request is invalid regardless of the state of the store.
     InvalidArgument,
     /// The revision is outside the stored history.
@@ -28,20 +28,20 @@ pub enum Code {
     Unknown,
 }
 
-impl Code {
+impl GrpcStatusCode {
     /// Returns the gRPC name of this status code.
     pub fn name(self) -> &'static str {
         match self {
-            Code::InvalidArgument => "InvalidArgument",
-            Code::OutOfRange => "OutOfRange",
-            Code::NotFound => "NotFound",
-            Code::ResourceExhausted => "ResourceExhausted",
-            Code::FailedPrecondition => "FailedPrecondition",
-            Code::Unavailable => "Unavailable",
-            Code::Canceled => "Canceled",
-            Code::DeadlineExceeded => "DeadlineExceeded",
-            Code::DataLoss => "DataLoss",
-            Code::Unknown => "Unknown",
+            GrpcStatusCode::InvalidArgument => "InvalidArgument",
+            GrpcStatusCode::OutOfRange => "OutOfRange",
+            GrpcStatusCode::NotFound => "NotFound",
+            GrpcStatusCode::ResourceExhausted => "ResourceExhausted",
+            GrpcStatusCode::FailedPrecondition => "FailedPrecondition",
+            GrpcStatusCode::Unavailable => "Unavailable",
+            GrpcStatusCode::Canceled => "Canceled",
+            GrpcStatusCode::DeadlineExceeded => "DeadlineExceeded",
+            GrpcStatusCode::DataLoss => "DataLoss",
+            GrpcStatusCode::Unknown => "Unknown",
         }
     }
 }
@@ -126,8 +126,8 @@ pub enum EtcdError {
 }
 
 impl EtcdError {
-    fn code_and_message(self) -> (Code, &'static str) {
-        use Code::{
+    fn code_and_message(self) -> (GrpcStatusCode, &'static str) {
+        use GrpcStatusCode::{
             DataLoss, DeadlineExceeded, FailedPrecondition, InvalidArgument, NotFound, OutOfRange,
             ResourceExhausted, Unavailable, Unknown,
         };
@@ -200,13 +200,13 @@ impl EtcdError {
     }
 
     /// The gRPC status code.
-    pub fn code(self) -> Code {
+    pub fn code(self) -> GrpcStatusCode {
         self.code_and_message().0
     }
 
     /// Whether the error is due to unavailability rather than an invalid request.
     pub fn is_of_the_cluster(self) -> bool {
-        matches!(self.code(), Code::Unavailable | Code::DeadlineExceeded)
+        matches!(self.code(), GrpcStatusCode::Unavailable | GrpcStatusCode::DeadlineExceeded)
     }
 }
 

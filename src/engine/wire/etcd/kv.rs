@@ -29,15 +29,15 @@ pub enum Value {
     /// share one copy.
     Object(Object),
     /// An object encrypted by the API server.
-    Sealed(Arc<Sealed>),
+    Sealed(Arc<EncryptedObject>),
 }
 
 /// An encrypted object.
 ///
 /// Simplified: nothing is really encrypted. [`Value::as_object`] returns the plaintext, and
-/// [`stored_bytes`](super::stored_bytes) the bytes on disk.
+/// [`format_stored_value`](super::stored_bytes) the bytes on disk.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-pub struct Sealed {
+pub struct EncryptedObject {
     /// The prefix that names the provider and key: `k8s:enc:aescbc:v1:key1:`.
     pub by: Key,
     pub object: Object,
@@ -91,7 +91,7 @@ impl Value {
             }
             Value::Sealed(sealed) => {
                 let object = with_resource_version(sealed.object.clone(), revision);
-                Value::Sealed(Arc::new(Sealed { by: sealed.by.clone(), object }))
+                Value::Sealed(Arc::new(EncryptedObject { by: sealed.by.clone(), object }))
             }
             value @ (Value::Text(_) | Value::Object(_)) => value,
         }

@@ -37,12 +37,12 @@ pub struct StoreImage {
 }
 
 /// The payload of a Raft snapshot. `None` for a local snapshot, whose data is the member's store.
-pub type Image = Option<Arc<StoreImage>>;
+pub type RaftSnapshotPayload = Option<Arc<StoreImage>>;
 
 /// A Raft message between two members.
-pub type PeerMessage = raft::Message<Arc<Command>, Image>;
+pub type PeerMessage = raft::Message<Arc<Command>, RaftSnapshotPayload>;
 
-impl raft::Data for Command {
+impl raft::LogCommand for Command {
     fn size(&self) -> Bytes {
         Command::size(self) as Bytes
     }
@@ -87,24 +87,24 @@ pub enum EtcdTimer {
 }
 
 pub(super) fn digest_peer_message(message: &PeerMessage, digest: &mut Digest) {
-    use crate::raft::Body;
+    use crate::raft::MessageBody;
     digest.fold(message.term << 8 | 3);
     let (tag, first, second) = match &message.body {
-        Body::Append { prev, entries, commit } => {
+        MessageBody::Append { prev, entries, commit } => {
             (1, prev.index << 16 | entries.len() as u64, *commit)
         }
-        Body::AppendAccepted { index } => (2, *index, 0),
-        Body::AppendRejected { rejected, hint } => (3, *rejected, hint.index),
-        Body::Heartbeat { commit, context } => (4, *commit, context.map_or(0, |c| c.0)),
-        Body::HeartbeatResponse { context } => (5, 0, context.map_or(0, |c| c.0)),
-        Body::Vote { kind, last, .. } => (6, *kind as u64, last.index),
-        Body::VoteResponse { kind, granted } => (7, *kind as u64, u64::from(*granted)),
-        Body::Snapshot(snapshot) => (8, snapshot.position.index, snapshot.position.term),
-        Body::TimeoutNow => (9, 0, 0),
-        Body::TransferLeader { to } => (10, to.0, 0),
-        Body::Propose { data } => (11, data.id, 0),
-        Body::ReadIndex { context } => (12, context.0, 0),
-        Body::ReadIndexResponse { context, index } => (13, context.0, *index),
+        MessageBody::AppendAccepted { index } => (2, *index, 0),
+        MessageBody::AppendRejected { rejected, hint } => (3, *rejected, hint.index),
+        MessageBody::Heartbeat { commit, context } => (4, *commit, context.map_or(0, |c| c.0)),
+        MessageBody::HeartbeatResponse { context } => (5, 0, context.map_or(0, |c| c.0)),
+        MessageBody::Vote { kind, last, .. } => (6, *kind as u64, last.index),
+        MessageBody::VoteResponse { kind, granted } => (7, *kind as u64, u64::from(*granted)),
+        MessageBody::Snapshot(snapshot) => (8, snapshot.position.index, snapshot.position.term),
+        MessageBody::TimeoutNow => (9, 0, 0),
+        MessageBody::TransferLeader { to } => (10, to.0, 0),
+        MessageBody::Propose { data } => (11, data.id, 0),
+        MessageBody::ReadIndex { context } => (12, context.0, 0),
+        MessageBody::ReadIndexResponse { context, index } => (13, context.0, *index),
     };
     digest.fold(first << 4 | tag);
     digest.fold(second);

@@ -19,10 +19,10 @@ mod stored_value_bytes;
 mod txn;
 mod watch;
 
-pub use error::{Code, EtcdError};
+pub use error::{EtcdError, GrpcStatusCode};
 pub use key_range::{KeyRange, RangeEnd};
-pub use kv::{Key, KeyValue, LeaseId, NO_LEASE, Revision, Sealed, Value};
-pub use member_messages::{EtcdTimer, Image, PeerMessage, StoreImage};
+pub use kv::{EncryptedObject, Key, KeyValue, LeaseId, NO_LEASE, Revision, Value};
+pub use member_messages::{EtcdTimer, PeerMessage, RaftSnapshotPayload, StoreImage};
 #[doc(hidden)]
 pub use membership::member_number;
 pub use membership::{MemberChange, MemberInfo, MembersResponse};
@@ -38,12 +38,15 @@ pub use response::{
     LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseTimeToLiveResponse,
     PutResponse, RangeResponse, ResponseHeader, ResponseOp, StatusResponse, TxnResponse,
 };
-pub use stored_value_bytes::stored_bytes;
+pub use stored_value_bytes::format_stored_value;
 pub use txn::{Compare, CompareOp, CompareTarget, RequestOp, TxnRequest};
 pub use watch::{
-    Event, EventType, PROGRESS_WATCH_ID, WatchCreate, WatchFilters, WatchId, WatchRequest,
+    Event, EventType, PROGRESS_WATCH_ID, WatchCreateRequest, WatchFilters, WatchId, WatchRequest,
     WatchResponse,
 };
+
+#[doc(hidden)]
+pub use crate::aliases::wire_etcd::*;
 
 /// A message to an etcd member.
 #[derive(Debug, Clone)]

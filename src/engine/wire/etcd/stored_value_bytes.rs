@@ -19,7 +19,7 @@ const CIPHERTEXT_BYTES: u64 = 48;
 ///
 /// Simplified: only an object's strings are shown, in JSON order, like `strings` output. Ciphertext is
 /// derived from the key and revision, so neither its bytes nor its length reveal the content.
-pub fn stored_bytes(pair: &KeyValue) -> String {
+pub fn format_stored_value(pair: &KeyValue) -> String {
     match &pair.value {
         Value::Text(text) => text.to_string(),
         Value::Sealed(sealed) => {
@@ -55,7 +55,7 @@ fn collect_strings(json: &Json, texts: &mut Vec<String>) {
         Json::Object(fields) => {
             for (name, value) in fields {
                 // Protobuf encodes field names as numbers but map keys as strings.
-                if is_map(value) {
+                if is_string_map(value) {
                     for (key, inner) in value.as_object().into_iter().flatten() {
                         texts.push(key.clone());
                         collect_strings(inner, texts);
@@ -70,7 +70,7 @@ fn collect_strings(json: &Json, texts: &mut Vec<String>) {
 }
 
 /// Whether the value is a string map, such as labels, annotations or data.
-fn is_map(json: &Json) -> bool {
+fn is_string_map(json: &Json) -> bool {
     let Json::Object(fields) = json else { return false };
     !fields.is_empty() && fields.values().all(Json::is_string)
 }

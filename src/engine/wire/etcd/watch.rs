@@ -17,7 +17,7 @@ pub const PROGRESS_WATCH_ID: WatchId = -1;
 /// A message from the client on its stream.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum WatchRequest {
-    Create(WatchCreate),
+    Create(WatchCreateRequest),
     Cancel(WatchId),
     /// Requests a progress notification with the revision up to which all events have been sent.
     Progress,
@@ -32,7 +32,7 @@ pub struct WatchFilters {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-pub struct WatchCreate {
+pub struct WatchCreateRequest {
     /// The requested ID, unique on the stream; 0 lets the server choose.
     pub watch_id: WatchId,
     pub range: KeyRange,
@@ -48,10 +48,10 @@ pub struct WatchCreate {
     pub require_leader: bool,
 }
 
-impl WatchCreate {
+impl WatchCreateRequest {
     /// Watches future changes in `range`.
     pub fn new(range: KeyRange) -> Self {
-        WatchCreate {
+        WatchCreateRequest {
             watch_id: 0,
             range,
             start_revision: 0,

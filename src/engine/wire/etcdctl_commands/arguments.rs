@@ -6,7 +6,7 @@ use super::{LAST_LEASE, OUTPUT_FORMAT_ERROR};
 use crate::kernel::Span;
 use crate::wire::etcd::{
     DeleteRangeRequest, KeyRange, LeaseId, NO_LEASE, PutRequest, RangeRequest, RequestOp,
-    WatchCreate,
+    WatchCreateRequest,
 };
 
 pub(super) type Error = &'static str;
@@ -16,17 +16,17 @@ const VALUE_FLAGS: [&str; 7] =
     ["--endpoints", "--rev", "--limit", "--consistency", "--lease", "--peer-urls", "--for"];
 
 /// The flags that have not been consumed yet.
-pub(super) struct Arguments {
+pub(super) struct UnconsumedFlags {
     flags: Vec<String>,
     /// The flags whose value was a separate argument.
     spaced: Vec<String>,
 }
 
-impl Arguments {
+impl UnconsumedFlags {
     /// Splits a line into positional arguments and flags.
-    pub(super) fn parse(line: &str) -> Result<(Vec<String>, Arguments), Error> {
+    pub(super) fn parse(line: &str) -> Result<(Vec<String>, UnconsumedFlags), Error> {
         let mut plain = Vec::new();
-        let mut arguments = Arguments { flags: Vec::new(), spaced: Vec::new() };
+        let mut arguments = UnconsumedFlags { flags: Vec::new(), spaced: Vec::new() };
         let mut words = split_words(line)?.into_iter();
         while let Some(word) = words.next() {
             if is_output_flag(&word) {
@@ -45,7 +45,7 @@ impl Arguments {
     }
 
     /// Rewrites `--rev 3` as `--rev=3`, so that flag values are distinguishable from keys.
-    pub(super) fn with_equals_signs(&self, line: &str) -> String {
+    pub(super) fn join_flag_values(&self, line: &str) -> String {
         self.spaced.iter().fold(line.to_owned(), |line, flag| {
             let Some((before, after)) = line.split_once(&format!("{flag} ")) else { return line };
             format!("{before}{flag}={}", after.trim_start())
@@ -92,13 +92,13 @@ impl Arguments {
     }
 
     /// Source: etcd-io/etcd:etcdctl/ctlv3/command/watch_command.go, `getWatchChan`.
-    pub(super) fn parse_watch(&mut self, keys: &[&str]) -> Result<WatchCreate, Error> {
-        Ok(WatchCreate {
+    pub(super) fn parse_watch(&mut self, keys: &[&str]) -> Result<WatchCreateRequest, Error> {
+        Ok(WatchCreateRequest {
             start_revision: self.take_number("--rev", "a revision is a number")?,
             prev_kv: self.take_flag("--prev-kv"),
             progress_notify: self.take_flag("--progress-notify"),
             require_leader: true,
-            ..WatchCreate::new(self.parse_key_range(keys)?)
+            ..WatchCreateRequest::new(self.parse_key_range(keys)?)
         })
     }
 

@@ -4,7 +4,7 @@
 //! written on one line.
 //! Source: etcd-io/etcd:etcdctl/ctlv3/command/txn_command.go.
 
-use super::arguments::{Arguments, Error, next_word, parse_lease_id, split_words};
+use super::arguments::{Error, UnconsumedFlags, next_word, parse_lease_id, split_words};
 use crate::wire::etcd::{Compare, CompareOp, CompareTarget, RequestOp, TxnRequest};
 
 const MALFORMED: Error =
@@ -86,7 +86,7 @@ fn parse_compare(line: &str) -> Result<Compare, Error> {
 }
 
 fn parse_request(line: &str) -> Result<RequestOp, Error> {
-    let (words, mut flags) = Arguments::parse(line)?;
+    let (words, mut flags) = UnconsumedFlags::parse(line)?;
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     let request = flags.parse_operation(&words)?;
     flags.reject_unknown_flags().map(|()| request)

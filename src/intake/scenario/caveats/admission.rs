@@ -36,13 +36,13 @@ pub(super) fn admission_caveats(objects: &ObjectIndex<'_>) -> Vec<Caveat> {
                 add_caveats((&webhook["rules"], webhook), &field, CaveatKind::Answers);
                 // A scenario can specify the webhook's response, but not whether it is called.
                 let mut unsupported = Vec::new();
-                collect_unsupported(&webhook["matchConditions"], &mut unsupported);
+                collect_unsupported_functions(&webhook["matchConditions"], &mut unsupported);
                 if !unsupported.is_empty() {
                     let field = describe_unsupported(&field, &mut unsupported);
                     add_caveats((&webhook["rules"], webhook), &field, CaveatKind::Vetoes);
                 }
             }
-        } else if let Some((policy, mut unsupported)) = unsupported_policy(config, objects) {
+        } else if let Some((policy, mut unsupported)) = find_unsupported_policy(config, objects) {
             let constraints = &policy["spec"]["matchConstraints"];
             let field = describe_unsupported(&field, &mut unsupported);
             add_caveats((&constraints["resourceRules"], constraints), &field, CaveatKind::Vetoes);
@@ -53,7 +53,10 @@ pub(super) fn admission_caveats(objects: &ObjectIndex<'_>) -> Vec<Caveat> {
 
 /// Returns the admission policy that a binding references and the unsupported functions in that policy, if it
 /// uses any.
-fn unsupported_policy(binding: &Object, objects: &ObjectIndex<'_>) -> Option<(Value, Vec<String>)> {
+fn find_unsupported_policy(
+    binding: &Object,
+    objects: &ObjectIndex<'_>,
+) -> Option<(Value, Vec<String>)> {
     let kind = if binding.kind() == Kind::ValidatingAdmissionPolicyBinding {
         Kind::ValidatingAdmissionPolicy
     } else if binding.kind() == Kind::MutatingAdmissionPolicyBinding {
@@ -72,7 +75,7 @@ fn unsupported_policy(binding: &Object, objects: &ObjectIndex<'_>) -> Option<(Va
         .find(|object| object.kind() == kind && object.meta().name == named)?
         .to_json();
     let mut unsupported = Vec::new();
-    collect_unsupported(&policy["spec"], &mut unsupported);
+    collect_unsupported_functions(&policy["spec"], &mut unsupported);
     if !can_resolve_params(&policy["spec"]["paramKind"], objects) {
         unsupported.push("paramKind".to_owned());
     }
@@ -101,7 +104,7 @@ fn can_resolve_params(param_kind: &Value, objects: &ObjectIndex<'_>) -> bool {
 
 /// Collects the unsupported functions in all nested expressions. Message expressions are skipped, since they
 /// reject nothing.
-fn collect_unsupported(value: &Value, unsupported: &mut Vec<String>) {
+fn collect_unsupported_functions(value: &Value, unsupported: &mut Vec<String>) {
     if let Some(text) = value.get("expression").and_then(Value::as_str)
         && let Ok(expression) = Expression::read(text)
     {
@@ -111,12 +114,12 @@ fn collect_unsupported(value: &Value, unsupported: &mut Vec<String>) {
         .as_array()
         .into_iter()
         .flatten()
-        .for_each(|child| collect_unsupported(child, unsupported));
+        .for_each(|child| collect_unsupported_functions(child, unsupported));
     value
         .as_object()
         .into_iter()
         .flatten()
-        .for_each(|(_, child)| collect_unsupported(child, unsupported));
+        .for_each(|(_, child)| collect_unsupported_functions(child, unsupported));
 }
 
 fn selectors_match(from: &Value, object: &Object, objects: &ObjectIndex<'_>) -> bool {

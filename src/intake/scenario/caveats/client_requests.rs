@@ -3,8 +3,8 @@
 
 use super::{Caveat, CaveatKind};
 use crate::api::{Kind, Object, PodSpec, Service};
-use crate::scenario::check::split_service;
-use crate::scenario::manifest::selects;
+use crate::scenario::check::split_namespace_and_name;
+use crate::scenario::manifest::is_selected_by_service;
 use crate::scenario::schema::Traffic;
 use crate::scenario::target::FaultTarget;
 
@@ -20,7 +20,7 @@ pub(in crate::scenario) fn request_caveats(
     traffic: &[Traffic],
 ) -> Vec<Caveat> {
     let find = |reference: &str| {
-        let (namespace, name) = split_service(reference);
+        let (namespace, name) = split_namespace_and_name(reference);
         let matches = |service: &Service| {
             service.metadata.namespace == namespace && service.metadata.name == name
         };
@@ -44,8 +44,9 @@ pub(in crate::scenario) fn request_caveats(
                 add_caveat(object, "spec.ports[].protocol");
             }
             // The pods behind this Service call the next Service by its DNS name.
-            let callers =
-                objects.iter().filter(|object| index + 1 < chain.len() && selects(service, object));
+            let callers = objects.iter().filter(|object| {
+                index + 1 < chain.len() && is_selected_by_service(service, object)
+            });
             for caller in
                 callers.filter(|object| object.pod_spec().is_some_and(bypasses_cluster_dns))
             {

@@ -47,7 +47,7 @@ pub(super) fn command_caveats(
                     .into_iter()
                     .map(|need| need.service)
                     .collect();
-            let script = inline_script(objects.catalog, &resolved, spec, &find);
+            let script = inline_mounted_script(objects.catalog, &resolved, spec, &find);
             let inlined = script.as_ref().map_or(container, |(_, read)| read);
             let cx = MountContext { object, spec, objects, bound: &VolumeBindings::new() };
             if let Some(file) = find_missing_file(cx, inlined) {
@@ -107,7 +107,7 @@ pub(super) fn command_caveats(
 
 /// If the container runs a script from a ConfigMap or Secret, returns its path and the container with the
 /// script inlined.
-pub(super) fn inline_script<'o>(
+pub(super) fn inline_mounted_script<'o>(
     catalog: &Catalog,
     container: &Container,
     spec: &PodSpec,
@@ -118,8 +118,8 @@ pub(super) fn inline_script<'o>(
     }
     let argv = container.command.iter().chain(&container.args).map(Str::as_str);
     let argv: Vec<&str> = argv.collect();
-    let file = Str::from(script_file(&argv)?);
-    let (kind, name, key) = file_source(&file, container, spec)?;
+    let file = Str::from(find_script_path(&argv)?);
+    let (kind, name, key) = find_mounted_file_source(&file, container, spec)?;
     let text = find(kind, name).filter(|object| !is_placeholder_secret(object))?.text_of(&key)?;
     let first = text.lines().next().filter(|line| line.starts_with("#!"));
     // Without a command the image's entrypoint runs, and the file may be its configuration.
@@ -131,7 +131,7 @@ pub(super) fn inline_script<'o>(
 
 /// The ConfigMap or Secret and the key that provide a mounted file. The key is empty if `items` lacks the
 /// file.
-fn file_source<'s>(
+fn find_mounted_file_source<'s>(
     file: &str,
     container: &'s Container,
     spec: &'s PodSpec,
@@ -160,7 +160,7 @@ fn is_shell(word: &str) -> bool {
 
 /// The file that a command runs: `/s/run.sh`, `sh -e /s/run.sh`, `sh -c "sh /s/run.sh"`. Options count only
 /// after a shell.
-pub(super) fn script_file<'w>(argv: &[&'w str]) -> Option<&'w str> {
+pub(super) fn find_script_path<'w>(argv: &[&'w str]) -> Option<&'w str> {
     let mut rest = argv.iter().copied().skip_while(|word| is_shell(word));
     let word = rest.next()?;
     if !word.starts_with('-') {
@@ -176,7 +176,7 @@ pub(super) fn script_file<'w>(argv: &[&'w str]) -> Option<&'w str> {
     // A compound command is interpreted as is, without inlining the file.
     let is_simple = !text.contains([';', '&', '|', '\n', '$', '(']);
     let argv: Vec<&str> = text.split_whitespace().collect();
-    is_simple.then(|| script_file(&argv)).flatten()
+    is_simple.then(|| find_script_path(&argv)).flatten()
 }
 
 /// A caveat if the script fails or exits when it should keep running.
@@ -220,7 +220,7 @@ pub(in crate::scenario) fn is_built_in_name(name: &str) -> bool {
 
 fn service_exists(name: &str, objects: &ObjectIndex<'_>) -> bool {
     is_built_in_name(name)
-        || objects.of_kind(Kind::Service).any(|service| service.meta().name == name)
+        || objects.objects_of_kind(Kind::Service).any(|service| service.meta().name == name)
 }
 
 /// Whether the Service reliably resolves from `namespace`. A headless Service resolves only while it has
@@ -355,8 +355,10 @@ mod tests {
             let read = |kind, json| Object::from_json(kind, json).expect("an object");
             let (pod, map) = (read(Kind::Pod, pod), read(Kind::ConfigMap, map));
             let spec = pod.pod_spec().expect("a pod");
-            inline_script(Catalog::built_in(), &spec.containers[0], spec, &|_, _| Some(&map))
-                .is_some()
+            inline_mounted_script(Catalog::built_in(), &spec.containers[0], spec, &|_, _| {
+                Some(&map)
+            })
+            .is_some()
         };
         assert!(!runs(json!([]), json!(["-conf", "/s/run"])));
         assert!(!runs(json!([]), json!(["/s/run"])), "the image's program may read it");

@@ -6,10 +6,10 @@ use serde_json::Value;
 use super::{Caveat, CaveatKind};
 use crate::api::{Kind, Object, PodPhase, Service};
 use crate::kernel::Span;
-use crate::scenario::check::split_service;
+use crate::scenario::check::split_namespace_and_name;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
-use crate::scenario::manifest::selects;
+use crate::scenario::manifest::is_selected_by_service;
 use crate::scenario::plan::Plan;
 use crate::texts::diagnostics::cluster_dump::DumpCaveat as Text;
 use crate::texts::{Key as _, Lang};
@@ -40,14 +40,16 @@ const POD_FIELDS: [&str; 6] =
 const MIN_CONTROLLER_REACTION_TIME: Span = Span::secs(1);
 
 /// Returns the caveats for a run that starts from a cluster dump.
-pub(in crate::scenario) fn dump_caveats(plan: &Plan) -> Vec<Caveat> {
+pub(in crate::scenario) fn find_dump_caveats(plan: &Plan) -> Vec<Caveat> {
     let dumped = || plan.cluster.snapshot.iter().flat_map(|dump| &dump.objects);
     let applied = || plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
     let mut caveats = Vec::new();
     let called = called_services(plan);
     let mut add = |object, field| {
         let caveat = Caveat::new(object, field, CaveatKind::Brings);
-        for (client, _) in called.iter().filter(|(_, service)| selects(service, object)) {
+        for (client, _) in
+            called.iter().filter(|(_, service)| is_selected_by_service(service, object))
+        {
             caveats.push(Caveat { client: Some((*client).to_owned()), ..caveat.clone() });
         }
         caveats.push(caveat);
@@ -86,7 +88,7 @@ fn called_services(plan: &Plan) -> Vec<(&str, &Service)> {
     let applied = || plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
     let mut called = Vec::new();
     for client in &plan.traffic {
-        let (namespace, name) = split_service(&client.service.value);
+        let (namespace, name) = split_namespace_and_name(&client.service.value);
         let services = dumped().chain(applied()).filter_map(Object::as_kind::<Service>);
         let named = services.filter(|service| {
             service.metadata.namespace == namespace && service.metadata.name == name

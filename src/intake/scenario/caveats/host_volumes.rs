@@ -3,10 +3,10 @@
 
 use serde_json::Value;
 
-use super::impossible_mounts::{MountContext, invalid_mounts};
+use super::impossible_mounts::{MountContext, find_invalid_mounts};
 use super::object_index::ObjectIndex;
 use super::{Caveat, CaveatKind};
-use crate::api::persistent_volume::match_volumes;
+use crate::api::persistent_volume::match_claims_to_volumes;
 use crate::api::pod_volumes::Volume;
 use crate::api::{
     Container, Kind, Object, ObjectKey, PersistentVolume, PersistentVolumeClaim, PodSpec,
@@ -104,21 +104,21 @@ pub(super) fn volume_caveats(
         let source = spec.rest.at(&format!("/volumes/{index}")).unwrap_or(&Value::Null);
         // The simulated kubelet reports missing drivers itself.
         if let Some(field) =
-            unverifiable_field(source).filter(|field| !DRIVER_SOURCES.contains(field))
+            find_unverifiable_field(source).filter(|field| !DRIVER_SOURCES.contains(field))
         {
             add_caveat(object, format!("spec.volumes[{}].{field}", volume.name));
         }
         if let Some(claim) = &volume.persistent_volume_claim
             && let Some(pv) = bound
                 .get(&ObjectKey::new(object.meta().namespace.clone(), claim.claim_name.clone()))
-            && let Some(field) = unverifiable_field(&pv.to_json()["spec"])
+            && let Some(field) = find_unverifiable_field(&pv.to_json()["spec"])
         {
             add_caveat(pv, format!("spec.{field}"));
         }
     }
     let cx = MountContext { object, spec, objects, bound };
     for container in spec.init_containers.iter().chain(&*spec.containers) {
-        for path in invalid_mounts(cx, container) {
+        for path in find_invalid_mounts(cx, container) {
             add_caveat(
                 object,
                 format!("spec.containers[{}].volumeMounts ({path})", container.name),
@@ -126,7 +126,7 @@ pub(super) fn volume_caveats(
         }
     }
     for container in spec.containers.iter() {
-        if let Some(path) = mount_hiding_config(object, (spec, container), objects) {
+        if let Some(path) = find_mount_hiding_config(object, (spec, container), objects) {
             add_caveat(
                 object,
                 format!("spec.containers[{}].volumeMounts ({path})", container.name),
@@ -137,7 +137,7 @@ pub(super) fn volume_caveats(
 }
 
 /// The volume source field that refers to something that might not exist.
-fn unverifiable_field(source: &Value) -> Option<&'static str> {
+fn find_unverifiable_field(source: &Value) -> Option<&'static str> {
     let text = |pointer: &str| source.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
     let standard = STANDARD_HOST_PATHS.iter().find(|(kind, _)| *kind == text("/hostPath/type"));
     let path = text("/hostPath/path");
@@ -168,7 +168,7 @@ pub(super) fn bind_volumes<'m>(objects: &[&'m Object]) -> VolumeBindings<'m> {
     let named: OrderedMap<&Str, &Object> =
         volumes.iter().map(|(object, volume)| (&volume.metadata.name, *object)).collect();
     let volumes: Vec<&PersistentVolume> = volumes.into_iter().map(|(_, volume)| volume).collect();
-    let matched = match_volumes(&claims, &volumes);
+    let matched = match_claims_to_volumes(&claims, &volumes);
     let pairs = claims.iter().zip(matched);
     let binding = |(claim, volume): (&&PersistentVolumeClaim, Option<&PersistentVolume>)| {
         Some((claim.metadata.key(), *named.get(&volume?.metadata.name)?))
@@ -177,7 +177,7 @@ pub(super) fn bind_volumes<'m>(objects: &[&'m Object]) -> VolumeBindings<'m> {
 }
 
 /// The mount path that hides configuration files needed by the image's program.
-fn mount_hiding_config(
+fn find_mount_hiding_config(
     object: &Object,
     (spec, container): (&PodSpec, &Container),
     objects: &ObjectIndex<'_>,

@@ -71,7 +71,7 @@ struct VolumeFiles<'m> {
 
 impl VolumeFiles<'_> {
     /// Whether the file names are known from the manifests.
-    fn are_known(&self) -> bool {
+    fn has_known_file_names(&self) -> bool {
         !self.items.is_empty() || !is_placeholder_secret(self.source)
     }
 
@@ -98,14 +98,16 @@ impl VolumeFiles<'_> {
 
 /// The mounts that keep a container from starting: `subPath a.conf` for a missing subpath, otherwise the
 /// mount path.
-pub(super) fn invalid_mounts(cx: MountContext<'_, '_>, container: &Container) -> Vec<String> {
+pub(super) fn find_invalid_mounts(cx: MountContext<'_, '_>, container: &Container) -> Vec<String> {
     let mut found = Vec::new();
     for mount in &container.volume_mounts {
         let path = mount.mount_path.trim_end_matches('/');
         let parent = |mount: &&VolumeMount| is_subpath_of(path, &mount.mount_path);
         let parent = container.volume_mounts.iter().filter(parent);
         let files = cx.mounted_files(mount);
-        let part = files.as_ref().filter(|files| !mount.sub_path.is_empty() && files.are_known());
+        let part = files
+            .as_ref()
+            .filter(|files| !mount.sub_path.is_empty() && files.has_known_file_names());
         let part = part.map(|files| files.path_kind(&mount.sub_path));
         let form = || part.unwrap_or_else(|| cx.mounted_path_kind(mount, container));
         if part == Some(None) {
@@ -119,7 +121,7 @@ pub(super) fn invalid_mounts(cx: MountContext<'_, '_>, container: &Container) ->
             conflicts_with_image(form, cx.objects.catalog.program(&container.image), path)
         }) {
             found.push(mount.mount_path.to_string());
-        } else if files.is_some() && cx.hides_token(path) {
+        } else if files.is_some() && cx.is_token_hidden_by_mount(path) {
             found.push(format!("{path}, {TOKEN_MOUNT_PATH}"));
         }
     }
@@ -176,14 +178,16 @@ impl<'m> MountContext<'m, '_> {
         let inner = path.strip_prefix(mount.mount_path.trim_end_matches('/')).unwrap_or_default();
         let full_path = format!("{}{inner}", mount.sub_path);
         let part = full_path.trim_matches('/');
-        let lacks = |files: &VolumeFiles<'_>| files.are_known() && files.path_kind(part).is_none();
+        let lacks = |files: &VolumeFiles<'_>| {
+            files.has_known_file_names() && files.path_kind(part).is_none()
+        };
         !part.is_empty() && self.mounted_files(mount).as_ref().is_some_and(lacks)
     }
 
     /// Returns whether a mounted ConfigMap or Secret defined in the manifests contains the given file.
     pub(super) fn has_file(&self, mount: &VolumeMount, name: &str) -> bool {
         self.mounted_files(mount).is_some_and(|files| {
-            files.are_known() && files.path_kind(name) == Some(FsEntryKind::File)
+            files.has_known_file_names() && files.path_kind(name) == Some(FsEntryKind::File)
         })
     }
 
@@ -202,7 +206,7 @@ impl<'m> MountContext<'m, '_> {
             };
             return is_whole.then_some(form);
         }
-        let is_new = || self.starts_empty(mount, container);
+        let is_new = || self.is_volume_initially_empty(mount, container);
         let is_whole = mount.sub_path.is_empty() && !self.has_sub_path_expr();
         (is_whole || is_new()).then_some(FsEntryKind::Directory)
     }
@@ -218,7 +222,7 @@ impl<'m> MountContext<'m, '_> {
     ///
     /// A mount below `/var/run` is harmless: the token's path has that prefix, so the kubelet creates the
     /// mount point.
-    fn hides_token(&self, path: &str) -> bool {
+    fn is_token_hidden_by_mount(&self, path: &str) -> bool {
         // In most images `/var/run` is a link to `/run`.
         let linked = TOKEN_MOUNT_PATH.strip_prefix("/var").unwrap_or(TOKEN_MOUNT_PATH);
         if !is_subpath_of(linked, path) {
@@ -234,7 +238,7 @@ impl<'m> MountContext<'m, '_> {
     }
 
     /// Whether a volume is certainly empty when the container starts.
-    fn starts_empty(&self, mount: &VolumeMount, container: &Container) -> bool {
+    fn is_volume_initially_empty(&self, mount: &VolumeMount, container: &Container) -> bool {
         let volume = self.find_volume(mount);
         let all = self.spec.init_containers.iter().chain(self.spec.containers.iter());
         let mut others = all.filter(|other| other.name != container.name);
@@ -275,7 +279,7 @@ impl<'m> MountContext<'m, '_> {
 
 #[cfg(test)]
 mod tests {
-    use crate::scenario::caveats::tests::caveats_in;
+    use crate::scenario::caveats::tests::find_caveats_in_yaml;
 
     const SUPPORTING_MANIFESTS: &str = r#"
 apiVersion: v1
@@ -298,7 +302,7 @@ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
              {{name: m, configMap: {{name: m}}}}, {{name: d, persistentVolumeClaim: {{claimName: disk}}}}, \
              {{name: h, hostPath: {{path: /etc/localtime}}}}]\n"
         );
-        let found = caveats_in(format!("{SUPPORTING_MANIFESTS}{pod}"));
+        let found = find_caveats_in_yaml(format!("{SUPPORTING_MANIFESTS}{pod}"));
         let fields =
             found.iter().filter_map(|caveat| caveat.field.strip_prefix("spec.containers[c].v"));
         fields.map(|field| field.trim_start_matches("olumeMounts ").to_owned()).collect()
@@ -368,7 +372,7 @@ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
                  /certs}}, {{name: s, mountPath: /ca.crt, subPath: ca.crt}}]}}]\n  volumes: [{{name: s, \
                  secret: {{secretName: s}}}}]\n"
             );
-            caveats_in(text).len()
+            find_caveats_in_yaml(text).len()
         };
         assert_eq!((count("prova/stand-in"), count("other")), (0, 2));
     }

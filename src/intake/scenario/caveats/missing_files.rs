@@ -1,7 +1,7 @@
 //! Caveats for files that a command references but the manifests do not provide. A file may be missing from a
 //! mounted ConfigMap or Secret, or mounted in a different directory.
 
-use super::container_commands::script_file;
+use super::container_commands::find_script_path;
 use super::impossible_mounts::{FILE_EXTENSIONS, MountContext, is_subpath_of};
 use crate::api::pod_volumes::VolumeMount;
 use crate::api::{Container, Str};
@@ -23,7 +23,7 @@ const CONDITIONAL_KEYWORDS: [&str; 5] = ["elif", "for", "if", "until", "while"];
 pub(super) fn find_missing_file(cx: MountContext<'_, '_>, container: &Container) -> Option<String> {
     let words = || container.command.iter().chain(&container.args).map(Str::as_str);
     let all: Vec<&str> = words().collect();
-    let run = script_file(&all).filter(|word| !container.command.is_empty() && is_path(word));
+    let run = find_script_path(&all).filter(|word| !container.command.is_empty() && is_path(word));
     let reads = container.command.first().is_some_and(|word| FILE_READERS.contains(&word.as_str()));
     let operands = all.iter().copied().filter(|word| reads && is_path(word) && !all.contains(&"!"));
     let mut named = run.into_iter().chain(operands).chain(words().flat_map(required_paths));
@@ -113,7 +113,7 @@ fn tolerates_missing_files(statement: &str, words: &[&str], rest: &str) -> bool 
         ["echo", "printf"].contains(&first) && !statement.contains(['$', '`', '<', '&', '|']);
     let is_tested_later = || {
         let value = statement.trim().split_once('=').filter(|(name, _)| *name == first);
-        value.is_some_and(|_| FILE_TESTS.iter().any(|test| tests_variable(rest, test, first)))
+        value.is_some_and(|_| FILE_TESTS.iter().any(|test| has_variable_test(rest, test, first)))
     };
     let is_silent =
         first != "exec" && STDERR_REDIRECTS.iter().any(|redirect| statement.contains(redirect));
@@ -135,7 +135,7 @@ fn tolerates_missing_files(statement: &str, words: &[&str], rest: &str) -> bool 
 }
 
 /// Whether a script tests a variable like this: `-f "$NAME"`, `-f ${NAME}`.
-fn tests_variable(script: &str, test: &str, name: &str) -> bool {
+fn has_variable_test(script: &str, test: &str, name: &str) -> bool {
     let is_used = |mark: &str| script.contains(&format!("{test} {mark}{name}"));
     ["$", "\"$", "${", "\"${"].into_iter().any(is_used)
 }

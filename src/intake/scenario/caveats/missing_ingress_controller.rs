@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::{Caveat, CaveatKind};
 use crate::api::{Object, Service};
-use crate::scenario::check::split_service;
+use crate::scenario::check::split_namespace_and_name;
 use crate::scenario::plan::ExternalEntryPoint;
 use crate::scenario::schema::Traffic;
 use crate::scenario::target::FaultTarget;
@@ -24,7 +24,7 @@ pub(in crate::scenario) fn unsimulated_route_caveats(
     });
     let mut caveats = Vec::new();
     for client in outside {
-        let (namespace, name) = split_service(&client.service.value);
+        let (namespace, name) = split_namespace_and_name(&client.service.value);
         let called = objects.iter().filter_map(|object| object.as_kind::<Service>());
         let mut called = called
             .filter(|service| {

@@ -1,6 +1,6 @@
 //! Caveats for programs in pods that call the API server without permission.
 
-use super::container_commands::inline_script;
+use super::container_commands::inline_mounted_script;
 use super::object_index::ObjectIndex;
 use super::{Caveat, CaveatKind};
 use crate::api::rbac::{RbacPolicy, RbacUser, RequestTarget};
@@ -54,8 +54,8 @@ pub(super) fn missing_permission_caveats(objects: &ObjectIndex<'_>) -> Vec<Cavea
         ];
         let find = |kind: Kind, name: &Str| objects.find_by_name(kind, (namespace, name));
         for container in spec.init_containers.iter().chain(&*spec.containers) {
-            let read =
-                inline_script(objects.catalog, container, spec, &find).map(|(_, inlined)| inlined);
+            let read = inline_mounted_script(objects.catalog, container, spec, &find)
+                .map(|(_, inlined)| inlined);
             let container = read.as_ref().unwrap_or(container);
             let words: Vec<&str> =
                 container.command.iter().chain(&container.args).map(Str::as_str).collect();
@@ -65,7 +65,7 @@ pub(super) fn missing_permission_caveats(objects: &ObjectIndex<'_>) -> Vec<Cavea
             let is_other = ["--kubeconfig", "KUBECONFIG"].iter().any(|word| text.contains(word))
                 || text.split_whitespace().any(is_token)
                 || container.env.iter().any(|var| var.name == "KUBECONFIG");
-            for (verbs, kind) in kubectl_requests(&text).into_iter().filter(|_| !is_other) {
+            for (verbs, kind) in parse_kubectl_requests(&text).into_iter().filter(|_| !is_other) {
                 let policy = policy.get_or_insert_with(|| RbacPolicy::of(objects.iter().copied()));
                 let target = RequestTarget::Resource {
                     group: kind.group(),
@@ -150,7 +150,7 @@ pub(super) fn wrong_namespace_caveats(objects: &ObjectIndex<'_>) -> Vec<Caveat> 
 }
 
 /// The verbs and kind of each kubectl command in a script.
-fn kubectl_requests(text: &str) -> Vec<(&'static [&'static str], Kind)> {
+fn parse_kubectl_requests(text: &str) -> Vec<(&'static [&'static str], Kind)> {
     let commands = text.split(COMMAND_SEPARATORS).filter_map(|command| {
         let mut words = command.split_whitespace().skip_while(|word| !is_kubectl(word)).skip(1);
         let plain = |word: &&str| !word.starts_with('-');
@@ -241,11 +241,11 @@ mod tests {
 
     #[test]
     fn kinds_are_extracted_from_kubectl_commands() {
-        let found = kubectl_requests(
+        let found = parse_kubectl_requests(
             "set -e; kubectl -n shop rollout restart deployment/web && kubectl get po",
         );
         let kinds: Vec<Kind> = found.into_iter().map(|(_, kind)| kind).collect();
         assert_eq!(kinds, [Kind::Deployment, Kind::Pod]);
-        assert!(kubectl_requests("kubectl version; echo kubectl").is_empty());
+        assert!(parse_kubectl_requests("kubectl version; echo kubectl").is_empty());
     }
 }

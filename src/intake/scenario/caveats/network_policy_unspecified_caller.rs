@@ -5,8 +5,8 @@ use crate::api::network_policy::{PolicyDirection, PolicyRules};
 use crate::api::{Object, ObjectMeta, PodSpec, Service};
 use crate::programs::Catalog;
 use crate::programs::shell::{self, ServiceDependency};
-use crate::scenario::check::split_service;
-use crate::scenario::manifest::selects;
+use crate::scenario::check::split_namespace_and_name;
+use crate::scenario::manifest::is_selected_by_service;
 use crate::scenario::schema::Traffic;
 use crate::wire::cri::ContainerIndex;
 
@@ -18,7 +18,7 @@ pub(in crate::scenario) fn unspecified_caller_caveats(
 ) -> Vec<Caveat> {
     let mut caveats = Vec::new();
     for client in traffic.iter().filter(|client| client.from.is_none() && client.via.is_none()) {
-        let (namespace, name) = split_service(&client.service.value);
+        let (namespace, name) = split_namespace_and_name(&client.service.value);
         let services = objects.iter().filter_map(|object| object.as_kind::<Service>());
         let mut called = services.filter(|service| {
             service.metadata.namespace == namespace
@@ -26,7 +26,8 @@ pub(in crate::scenario) fn unspecified_caller_caveats(
                 && !service.is_on_nodes()
         });
         let Some(service) = called.next() else { continue };
-        let backends: Vec<_> = objects.iter().filter(|object| selects(service, object)).collect();
+        let backends: Vec<_> =
+            objects.iter().filter(|object| is_selected_by_service(service, object)).collect();
         for policy in objects.iter().filter(|object| object.meta().namespace == namespace) {
             let Object::Stored(stored) = policy else { continue };
             let rules =

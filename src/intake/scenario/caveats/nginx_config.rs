@@ -20,7 +20,7 @@ pub(super) fn nginx_caveats(
     for container in spec
         .containers
         .iter()
-        .filter(|container| nginx_config_parser::runs_nginx(objects.catalog, container))
+        .filter(|container| nginx_config_parser::is_nginx_container(objects.catalog, container))
     {
         let files = config_files(object, (spec, container), objects);
         for (source, file, text, context) in &files {
@@ -39,7 +39,9 @@ pub(super) fn nginx_caveats(
                     let names = spec.rest.get("hostAliases").map(ToString::to_string);
                     names.is_some_and(|aliases| aliases.contains(&format!("\"{host}\"")))
                 };
-                if !may_resolve(&host, &object.meta().namespace, objects) && !is_alias() {
+                if !is_host_possibly_resolvable(&host, &object.meta().namespace, objects)
+                    && !is_alias()
+                {
                     add_caveat(&host, CaveatKind::Unready);
                 }
             }
@@ -111,14 +113,14 @@ fn config_files<'m>(
 }
 
 /// Whether the mounted configuration makes an nginx container listen on `port`.
-pub(super) fn nginx_listens_on(
+pub(super) fn is_nginx_listening_on(
     (object, spec): (&Object, &PodSpec),
     objects: &ObjectIndex<'_>,
     port: i32,
 ) -> bool {
     spec.containers
         .iter()
-        .filter(|container| nginx_config_parser::runs_nginx(objects.catalog, container))
+        .filter(|container| nginx_config_parser::is_nginx_container(objects.catalog, container))
         .any(|container| {
             let files = config_files(object, (spec, container), objects);
             files.iter().any(|(_, _, text, _)| listen_ports(text).contains(&port))
@@ -126,7 +128,7 @@ pub(super) fn nginx_listens_on(
 }
 
 /// Whether `host` is a Service in the manifests or possibly an external name.
-fn may_resolve(host: &str, namespace: &str, objects: &ObjectIndex<'_>) -> bool {
+fn is_host_possibly_resolvable(host: &str, namespace: &str, objects: &ObjectIndex<'_>) -> bool {
     let mut parts = host.split('.');
     let (name, qualifier) = (parts.next().unwrap_or_default(), parts.next());
     let rest: Vec<&str> = parts.collect();

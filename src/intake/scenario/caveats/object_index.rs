@@ -5,7 +5,7 @@ use std::ops::Deref;
 use crate::api::{Kind, Labels, Object, Service};
 use crate::kernel::OrderedMap;
 use crate::programs::Catalog;
-use crate::scenario::manifest::{Manifest, selects};
+use crate::scenario::manifest::{Manifest, is_selected_by_service};
 
 /// A pod label, represented as a (namespace, key, value) tuple.
 type PodLabel<'m> = (&'m str, &'m str, &'m str);
@@ -74,18 +74,22 @@ impl<'m> ObjectIndex<'m> {
     }
 
     /// All objects of a kind, by namespace and name.
-    pub(super) fn of_kind(&self, kind: Kind) -> impl Iterator<Item = &'m Object> {
+    pub(super) fn objects_of_kind(&self, kind: Kind) -> impl Iterator<Item = &'m Object> {
         let rest = self.by_name.range((kind, "", "")..);
         rest.take_while(move |((other, ..), _)| *other == kind).map(|(_, object)| *object)
     }
 
     /// The pods and workloads that a Service selects.
-    pub(in crate::scenario) fn selected_by(&self, service: &Service) -> Vec<&'m Object> {
+    pub(in crate::scenario) fn workloads_selected_by(&self, service: &Service) -> Vec<&'m Object> {
         let lookup = |label| self.pods.get(&namespaced_label(&service.metadata.namespace, label));
         let lists =
             service.spec.selector.iter().map(|label| lookup(label).map_or(&[][..], |list| list));
         let fewest = lists.min_by_key(|list| list.len()).unwrap_or_default();
-        fewest.iter().copied().filter(|candidate| selects(service, candidate)).collect()
+        fewest
+            .iter()
+            .copied()
+            .filter(|candidate| is_selected_by_service(service, candidate))
+            .collect()
     }
 
     /// The Services that select the pods of an object.
@@ -95,7 +99,9 @@ impl<'m> ObjectIndex<'m> {
         let candidates =
             labels.filter_map(|label| self.services.get(&namespaced_label(namespace, label)));
         let is_match = |candidate: &&Object| {
-            candidate.as_kind::<Service>().is_some_and(|service| selects(service, object))
+            candidate
+                .as_kind::<Service>()
+                .is_some_and(|service| is_selected_by_service(service, object))
         };
         candidates.flatten().copied().filter(is_match).collect()
     }
@@ -144,7 +150,7 @@ mod tests {
             let expected: Vec<&Object> =
                 expected.into_iter().map(|index: usize| &pods[index]).collect();
             let typed = service.as_kind::<Service>().expect("a Service");
-            assert_eq!(all.selected_by(typed), expected);
+            assert_eq!(all.workloads_selected_by(typed), expected);
             let is_selected = |pod: &&Object| !all.services_selecting(pod).is_empty();
             assert_eq!(pods.iter().filter(is_selected).collect::<Vec<_>>(), expected);
         }

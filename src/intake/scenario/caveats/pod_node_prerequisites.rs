@@ -65,7 +65,9 @@ pub(super) fn node_dependent_fields(
     objects: &ObjectIndex<'_>,
 ) -> Vec<(&'static str, CaveatKind)> {
     let has_object = |kind: Kind, name: Option<&str>| {
-        objects.of_kind(kind).any(|object| name.is_none_or(|name| object.meta().name == name))
+        objects
+            .objects_of_kind(kind)
+            .any(|object| name.is_none_or(|name| object.meta().name == name))
     };
     let class = spec.rest.get("runtimeClassName").and_then(|name| name.as_str());
     // Every node has the default handler. Source: containerd/containerd:docs/cri/config.md.
@@ -76,7 +78,7 @@ pub(super) fn node_dependent_fields(
     let is_flex = |object: &Object| object.meta().rest.at("/spec/flexVolume").is_some();
     let claims = spec.volumes.iter().any(|volume| volume.persistent_volume_claim.is_some());
     let uses_flex = !volume_field_values(spec, "flexVolume/driver").is_empty()
-        || claims && objects.of_kind(Kind::PersistentVolume).any(is_flex);
+        || claims && objects.objects_of_kind(Kind::PersistentVolume).any(is_flex);
     let installs = |object: &&Object| {
         let paths = object
             .pod_spec()
@@ -122,14 +124,14 @@ pub(super) fn has_unknown_user(catalog: &Catalog, spec: &PodSpec) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use crate::scenario::caveats::tests::caveats_in;
+    use crate::scenario::caveats::tests::find_caveats_in_yaml;
 
     fn caveat_fields(metadata: &str, volume: &str, more: &str) -> Vec<String> {
         let pod = format!(
             "apiVersion: v1\nkind: Pod\nmetadata: {{name: p, {metadata}}}\nspec: {{containers: [{{name: c, image: \
              shop/web:1}}], volumes: [{{name: v, {volume}}}]}}\n{more}"
         );
-        caveats_in(pod).into_iter().map(|caveat| caveat.field).collect()
+        find_caveats_in_yaml(pod).into_iter().map(|caveat| caveat.field).collect()
     }
 
     #[test]

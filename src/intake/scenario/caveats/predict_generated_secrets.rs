@@ -63,7 +63,7 @@ pub(in crate::scenario) fn generated_secrets(
     let objects = ObjectIndex::from_manifests(manifests.iter().copied());
     let policy = RbacPolicy::of(objects.iter().copied());
     let may_make = |object: &&Object| {
-        might_create_secrets(object) && may_create(object, &policy, Kind::Secret)
+        might_create_secrets(object) && is_authorized_to_create(object, &policy, Kind::Secret)
     };
     let creators: Vec<&Object> = objects.iter().copied().filter(may_make).collect();
     let issued = cert_manager_secrets(catalog, &items().collect::<Vec<_>>());
@@ -77,7 +77,7 @@ pub(in crate::scenario) fn generated_secrets(
         for name in needed {
             let makes = |other: &&Object| {
                 let itself = std::ptr::eq(*other, &item.object);
-                other.meta().namespace == namespace && creates_secret(other, name, itself)
+                other.meta().namespace == namespace && is_secret_creator(other, name, itself)
             };
             let is_issued = issued.contains(&(namespace.to_owned(), name.to_owned()));
             if !is_issued && !creators.iter().any(makes) {
@@ -143,7 +143,7 @@ fn cert_manager_secrets(
 }
 
 /// Whether the pods' ServiceAccount may create `kind` in the object's namespace.
-pub(super) fn may_create(object: &Object, policy: &RbacPolicy, kind: Kind) -> bool {
+pub(super) fn is_authorized_to_create(object: &Object, policy: &RbacPolicy, kind: Kind) -> bool {
     is_authorized(object, policy, ("create", kind), &object.meta().namespace)
 }
 
@@ -165,7 +165,7 @@ pub(super) fn is_authorized(
     policy.allows(caller, scope, (verb, target)).is_some()
 }
 
-/// Whether anything in an object's pods could make [`creates_secret`] true.
+/// Whether anything in an object's pods could make [`is_secret_creator`] true.
 fn might_create_secrets(object: &Object) -> bool {
     let Some(spec) = object.pod_spec() else { return false };
     spec.init_containers.iter().chain(&*spec.containers).any(|container| {
@@ -183,7 +183,7 @@ fn might_create_secrets(object: &Object) -> bool {
 ///
 /// If the pod needs the Secret `itself`, only an init container can create it, and not for a volume: volumes
 /// are mounted before any container starts.
-fn creates_secret(object: &Object, name: &str, itself: bool) -> bool {
+fn is_secret_creator(object: &Object, name: &str, itself: bool) -> bool {
     let Some(spec) = object.pod_spec() else { return false };
     let mounts =
         |volume: &Volume| volume.secret.as_ref().is_some_and(|source| source.secret_name == name);

@@ -7,13 +7,13 @@
 use super::host_volumes::VolumeBindings;
 use super::impossible_mounts::MountContext;
 use super::missing_files::find_missing_file;
-use super::nginx_config::nginx_listens_on;
+use super::nginx_config::is_nginx_listening_on;
 use super::object_index::ObjectIndex;
 use super::{Caveat, CaveatKind};
 use crate::api::pod_probes::Probe;
 use crate::api::{Container, Object, PodSpec};
 use crate::programs::models::vault_seal_status;
-use crate::programs::rules::{listens_on, probe_port};
+use crate::programs::rules::{is_listening_on, probe_port};
 use crate::programs::{Catalog, shell};
 
 /// Caveats for probes that might never succeed.
@@ -32,10 +32,11 @@ pub(super) fn probe_caveats(
             ("livenessProbe", &container.liveness_probe),
         ];
         for (name, probe) in probes {
-            let port =
-                probe.as_ref().and_then(|probe| unverifiable_port(catalog, container, probe, spec));
+            let port = probe
+                .as_ref()
+                .and_then(|probe| find_unverifiable_port(catalog, container, probe, spec));
             if let Some(port) =
-                port.filter(|port| !nginx_listens_on((object, spec), objects, *port))
+                port.filter(|port| !is_nginx_listening_on((object, spec), objects, *port))
             {
                 let field = format!("spec.containers[{}].{name} ({port})", container.name);
                 caveats.push(Caveat::new(object, &field, CaveatKind::Unready));
@@ -59,7 +60,7 @@ pub(super) fn probe_caveats(
 }
 
 /// The probe's port, if it is unknown whether anything listens on it.
-fn unverifiable_port(
+fn find_unverifiable_port(
     catalog: &Catalog,
     container: &Container,
     probe: &Probe,
@@ -67,10 +68,13 @@ fn unverifiable_port(
 ) -> Option<i32> {
     let port = probe_port(container, probe)?;
     // Known programs' ports are simulated, and a pod's containers share one address.
-    let is_open =
-        spec.containers.iter().any(|container| listens_on(catalog, container, port) == Some(true));
+    let is_open = spec
+        .containers
+        .iter()
+        .any(|container| is_listening_on(catalog, container, port) == Some(true));
     let is_simulated = shell::known_ports(catalog, container).is_some();
-    (listens_on(catalog, container, port).is_none() && !is_open && !is_simulated).then_some(port)
+    (is_listening_on(catalog, container, port).is_none() && !is_open && !is_simulated)
+        .then_some(port)
 }
 
 /// Returns a copy of the container that runs the probe's command instead of its own.
@@ -81,7 +85,7 @@ fn exec_probe_container(container: &Container, probe: &Probe) -> Option<Containe
 
 #[cfg(test)]
 mod tests {
-    use crate::scenario::caveats::tests::caveats_in;
+    use crate::scenario::caveats::tests::find_caveats_in_yaml;
 
     fn exec_probe_caveat(image: &str, command: &str) -> String {
         let pod = format!(
@@ -90,7 +94,7 @@ mod tests {
              [{{containerPort: 8080}}], readinessProbe: {{exec: {{command: {command}}}}}, volumeMounts: [{{name: \
              m, mountPath: /h}}]}}]\n  volumes: [{{name: m, configMap: {{name: m, defaultMode: 0755}}}}]\n"
         );
-        let found = caveats_in(pod);
+        let found = find_caveats_in_yaml(pod);
         let fields = found.iter().filter_map(|caveat| caveat.field.split_once("readinessProbe "));
         fields.map(|(_, reason)| reason.to_owned()).collect()
     }
@@ -103,7 +107,7 @@ mod tests {
                  ports: [{{containerPort: 8080}}], readinessProbe: {{httpGet: {{port: {port}}}}}}}{more}]}}\n"
             );
             let expected = format!("spec.containers[c].readinessProbe ({port})");
-            caveats_in(pod).iter().any(|caveat| caveat.field == expected)
+            find_caveats_in_yaml(pod).iter().any(|caveat| caveat.field == expected)
         };
         let sidecar = ", {name: d, image: \"shop/health:1\", ports: [{containerPort: 8081}]}";
         assert!(has_caveat("shop/web:1", 8081, ""));

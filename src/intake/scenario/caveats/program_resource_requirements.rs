@@ -5,8 +5,8 @@ use super::{Caveat, CaveatKind};
 use crate::api::pod_volumes::EmptyDirVolumeSource;
 use crate::api::{Container, Object, PodSpec, Quantity};
 use crate::programs::Catalog;
-use crate::programs::reference::{is_suspicious, tag};
-use crate::programs::rules::pretouched_heap;
+use crate::programs::reference::{is_suspicious_image_name, tag};
+use crate::programs::rules::pretouched_heap_bytes;
 use crate::programs::shell::is_private_lookalike;
 
 pub(super) fn requirement_caveats(
@@ -18,13 +18,13 @@ pub(super) fn requirement_caveats(
     let mut add_caveat = |field: String, turn| caveats.push(Caveat::new(object, &field, turn));
     for container in spec.init_containers.iter().chain(&*spec.containers) {
         let name = &container.name;
-        if is_suspicious(&container.image) || is_private_lookalike(catalog, container) {
+        if is_suspicious_image_name(&container.image) || is_private_lookalike(catalog, container) {
             add_caveat(
                 format!("spec.containers[{name}].image ({})", container.image),
                 CaveatKind::Unready,
             );
         }
-        if let Some(size) = heap_over_limit(catalog, container) {
+        if let Some(size) = find_heap_size_over_limit(catalog, container) {
             add_caveat(
                 format!("spec.containers[{name}].resources.limits.memory (-Xmx{size})"),
                 CaveatKind::Unready,
@@ -65,10 +65,10 @@ fn quantity_to_bytes(size: &Quantity) -> i128 {
 }
 
 /// The maximum heap size, if it exceeds the container's memory limit.
-fn heap_over_limit<'c>(catalog: &Catalog, container: &'c Container) -> Option<&'c str> {
+fn find_heap_size_over_limit<'c>(catalog: &Catalog, container: &'c Container) -> Option<&'c str> {
     let limit = quantity_to_bytes(container.resources.limits.get("memory")?);
     // An initial heap above the limit is a certain failure, not a caveat.
-    if pretouched_heap(catalog, &container.image, args_and_env(container))
+    if pretouched_heap_bytes(catalog, &container.image, args_and_env(container))
         .is_some_and(|size| i128::from(size) > limit)
     {
         return None;

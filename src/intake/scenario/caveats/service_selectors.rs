@@ -26,7 +26,9 @@ pub(super) fn unmatched_selector_caveats(
         }
         let policy = RbacPolicy::of(items().map(|item| &item.object));
         kinds.any(|kind| {
-            items().any(|item| predict_generated_secrets::may_create(&item.object, &policy, kind))
+            items().any(|item| {
+                predict_generated_secrets::is_authorized_to_create(&item.object, &policy, kind)
+            })
         })
     };
     if !allowed("patch", Kind::Pod) && !allowed("update", Kind::Pod) && !creates_pods() {
@@ -35,7 +37,7 @@ pub(super) fn unmatched_selector_caveats(
     let services =
         items().filter_map(|entry| Some((&entry.object, entry.object.as_kind::<Service>()?)));
     let unmatched = services.filter(|(_, service)| {
-        !service.spec.selector.is_empty() && objects.selected_by(service).is_empty()
+        !service.spec.selector.is_empty() && objects.workloads_selected_by(service).is_empty()
     });
     unmatched.map(|(object, _)| Caveat::new(object, "spec.selector", CaveatKind::Brings)).collect()
 }

@@ -28,7 +28,7 @@ fn is_port_closed(
     if catalog.program(&container.image).has_health_port(port) {
         return false;
     }
-    if shell::binds_only_localhost(container) {
+    if shell::is_bound_only_to_localhost(container) {
         return true;
     }
     // Configuration often changes the client port, but rarely the peer ports.
@@ -169,7 +169,7 @@ pub(super) fn target_port_caveats(
             let is_udp = port.protocol == "UDP";
             // If this is the only port, the Service has no ready endpoints, which already fails.
             let is_unresolved = || {
-                let backends = objects.selected_by(typed);
+                let backends = objects.workloads_selected_by(typed);
                 let mut specs = backends.iter().filter_map(|object| object.pod_spec());
                 let has_port =
                     |spec: &PodSpec| spec.resolve_port(&target, &port.protocol) > Some(0);

@@ -49,14 +49,16 @@ pub(super) fn operator_caveats(objects: &ObjectIndex<'_>) -> Vec<Caveat> {
             predict_generated_secrets::is_authorized(object, &policy, (verb, kind), namespace);
         (!is_allowed).then(|| Caveat::new(object, &field, CaveatKind::Forbidden))
     };
-    let managers =
-        objects.of_kind(Kind::DaemonSet).filter(|object| manager_pod_labels(object).is_some());
+    let managers = objects
+        .objects_of_kind(Kind::DaemonSet)
+        .filter(|object| manager_pod_labels(object).is_some());
     let mut caveats: Vec<Caveat> = managers
         .filter_map(|object| forbidden(object, ("update", Kind::Pod), &object.meta().namespace))
         .collect();
-    let owners = || prometheus_operator::KINDS.into_iter().flat_map(|kind| objects.of_kind(kind));
+    let owners =
+        || prometheus_operator::KINDS.into_iter().flat_map(|kind| objects.objects_of_kind(kind));
     let operator = objects
-        .of_kind(Kind::Deployment)
+        .objects_of_kind(Kind::Deployment)
         .find_map(|object| Some((object, operator_container(object)?)));
     let Some((object, operator)) = operator.filter(|_| owners().next().is_some()) else {
         return caveats;

@@ -6,7 +6,7 @@ use super::{ScenarioChecker, check_contradictions, initial_node_count};
 use crate::cluster::KubernetesVersion;
 use crate::kernel::{OrderedMap, SimTime};
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::expect::ExpectationSpec;
 use crate::scenario::manifest::Manifest;
 use crate::scenario::manifest::rules::{is_dns_subdomain, is_label_key, is_label_value};
@@ -42,14 +42,16 @@ pub(crate) fn check_scenario(
                 .arg("at", step.at.value.to_string())
                 .arg("until", until.value.to_string())
                 .also_if(location, SecondaryLabel::UntilHere);
-            check.push(late);
+            check.push_diagnostic(late);
         }
         step.action.value.check(check);
         if SimTime::ZERO + step.at.value.0 < APPLY_AT && step.action.value.is_of_objects() {
             let early =
                 Diagnostic::warning(&contradictions::STEP_TOO_EARLY, check.location(step.at.span));
             let begun = Duration(APPLY_AT.since(SimTime::ZERO));
-            check.push(early.arg("at", step.at.value.to_string()).arg("begun", begun.to_string()));
+            check.push_diagnostic(
+                early.arg("at", step.at.value.to_string()).arg("begun", begun.to_string()),
+            );
         }
     }
     check_manual_deployment(scenario, check);
@@ -72,12 +74,12 @@ fn check_version_and_duration(scenario: &Scenario, check: &mut ScenarioChecker<'
             Diagnostic::error(&unknown_names::LANGUAGE_VERSION, check.location(version.span))
                 .arg("found", version.value.to_string())
                 .arg("known", LANGUAGE_VERSION.to_string());
-        check.push(diagnostic);
+        check.push_diagnostic(diagnostic);
     }
     if scenario.until.value.0.is_zero() {
         let diagnostic =
             Diagnostic::error(&contradictions::ZERO_DURATION, check.location(scenario.until.span));
-        check.push(diagnostic);
+        check.push_diagnostic(diagnostic);
     }
 }
 
@@ -95,7 +97,7 @@ fn check_unique_names<'a>(
                     .arg("name", name.value.as_str())
                     .arg("list", list)
                     .also(location, SecondaryLabel::FirstHere);
-            check.push(duplicate);
+            check.push_diagnostic(duplicate);
         } else {
             first.insert(&name.value, name.span);
         }
@@ -111,8 +113,8 @@ pub(crate) fn check_cluster(cluster: &Cluster, check: &mut ScenarioChecker<'_>) 
         let diagnostic =
             Diagnostic::error(&unknown_names::KUBERNETES_VERSION, check.location(version.span))
                 .arg("found", version.value.as_str())
-                .suggest(nearest(&version.value, versions.iter().map(String::as_str)));
-        check.push(diagnostic.arg("known", versions.join(", ")));
+                .suggest(find_similar_words(&version.value, versions.iter().map(String::as_str)));
+        check.push_diagnostic(diagnostic.arg("known", versions.join(", ")));
     }
     check_member_counts(cluster, check);
     check_node_groups(&cluster.nodes, check);
@@ -134,17 +136,17 @@ fn check_member_counts(cluster: &Cluster, check: &mut ScenarioChecker<'_>) {
     }
     if !(1..=7).contains(&etcd.value) {
         let diagnostic = Diagnostic::error(&unknown_names::ETCD_MEMBERS, check.location(etcd.span));
-        check.push(diagnostic.arg("found", etcd.value.to_string()));
+        check.push_diagnostic(diagnostic.arg("found", etcd.value.to_string()));
     } else if etcd.value.is_multiple_of(2) {
         let diagnostic = Diagnostic::warning(&unknown_names::ETCD_EVEN, check.location(etcd.span));
         let less = (etcd.value - 1).to_string();
-        check.push(diagnostic.arg("found", etcd.value.to_string()).arg("less", less));
+        check.push_diagnostic(diagnostic.arg("found", etcd.value.to_string()).arg("less", less));
     }
     let planes = &cluster.control_planes;
     if !(1..=7).contains(&planes.value) {
         let diagnostic =
             Diagnostic::error(&unknown_names::CONTROL_PLANES, check.location(planes.span));
-        check.push(diagnostic.arg("found", planes.value.to_string()));
+        check.push_diagnostic(diagnostic.arg("found", planes.value.to_string()));
     }
 }
 
@@ -156,7 +158,7 @@ fn check_node_groups(groups: &[NodeGroup], check: &mut ScenarioChecker<'_>) {
         if !is_dns_subdomain(&name.value) {
             let diagnostic =
                 Diagnostic::error(&api_validation::BAD_NAME, check.location(name.span));
-            check.push(
+            check.push_diagnostic(
                 diagnostic.arg("path", "cluster.nodes.name").arg("found", name.value.as_str()),
             );
         }
@@ -164,7 +166,7 @@ fn check_node_groups(groups: &[NodeGroup], check: &mut ScenarioChecker<'_>) {
             if !is_label_key(&key.value) {
                 let diagnostic =
                     Diagnostic::error(&api_validation::BAD_LABEL_KEY, check.location(key.span));
-                check.push(
+                check.push_diagnostic(
                     diagnostic.arg("path", "cluster.nodes.labels").arg("found", key.value.as_str()),
                 );
             }
@@ -172,14 +174,16 @@ fn check_node_groups(groups: &[NodeGroup], check: &mut ScenarioChecker<'_>) {
                 let diagnostic =
                     Diagnostic::error(&api_validation::BAD_LABEL_VALUE, check.location(value.span));
                 let path = format!("cluster.nodes.labels.{key}");
-                check.push(diagnostic.arg("path", path).arg("found", value.value.as_str()));
+                check.push_diagnostic(
+                    diagnostic.arg("path", path).arg("found", value.value.as_str()),
+                );
             }
         }
         let span = group.count.as_ref().map_or(name.span, |count| count.span);
         if node_count(group) > NODE_LIMIT {
             let diagnostic =
                 Diagnostic::error(&contradictions::TOO_MANY_NODES, check.location(span));
-            check.push(
+            check.push_diagnostic(
                 diagnostic.arg("count", total.to_string()).arg("most", NODE_LIMIT.to_string()),
             );
             continue;
@@ -193,7 +197,7 @@ fn check_node_groups(groups: &[NodeGroup], check: &mut ScenarioChecker<'_>) {
                         .arg("name", machine)
                         .arg("list", "cluster.nodes")
                         .also(location, SecondaryLabel::FirstHere);
-                check.push(duplicate);
+                check.push_diagnostic(duplicate);
                 break;
             }
             first.insert(machine, name.span);
@@ -202,7 +206,7 @@ fn check_node_groups(groups: &[NodeGroup], check: &mut ScenarioChecker<'_>) {
     if let Some(group) = groups.last().filter(|_| total > NODES_MAX && total <= NODE_LIMIT) {
         let span = group.count.as_ref().map_or(group.name.span, |count| count.span);
         let diagnostic = Diagnostic::warning(&contradictions::MANY_NODES, check.location(span));
-        check.push(diagnostic.arg("count", total.to_string()));
+        check.push_diagnostic(diagnostic.arg("count", total.to_string()));
     }
 }
 
@@ -219,19 +223,23 @@ fn check_autoscaling(cluster: &Cluster, check: &mut ScenarioChecker<'_>) {
             let diagnostic =
                 Diagnostic::error(&unknown_names::GROUP_SIZES, check.location(sizes.max.span));
             let diagnostic = diagnostic.arg("min", min.to_string()).arg("max", max.to_string());
-            check.push(diagnostic.arg("count", initial.to_string()));
+            check.push_diagnostic(diagnostic.arg("count", initial.to_string()));
         } else if max as usize > NODE_LIMIT {
             let diagnostic =
                 Diagnostic::error(&contradictions::TOO_MANY_NODES, check.location(sizes.max.span));
-            check
-                .push(diagnostic.arg("count", max.to_string()).arg("most", NODE_LIMIT.to_string()));
+            check.push_diagnostic(
+                diagnostic.arg("count", max.to_string()).arg("most", NODE_LIMIT.to_string()),
+            );
         }
     }
     let autoscaler = cluster.addons.iter().find(|addon| addon.value == Addon::ClusterAutoscaler);
     if let Some(addon) =
         autoscaler.filter(|_| cluster.nodes.iter().all(|group| group.autoscale.is_none()))
     {
-        check.push(Diagnostic::error(&unknown_names::NO_GROUP, check.location(addon.span)));
+        check.push_diagnostic(Diagnostic::error(
+            &unknown_names::NO_GROUP,
+            check.location(addon.span),
+        ));
     }
 }
 
@@ -243,7 +251,7 @@ fn check_traffic(traffic: &Traffic, check: &mut ScenarioChecker<'_>) {
     }
     if let Some(url) = traffic.url.as_ref().filter(|url| Url::read(&url.value).is_none()) {
         let diagnostic = Diagnostic::error(&unknown_names::BAD_URL, check.location(url.span));
-        check.push(diagnostic.arg("found", url.value.as_str()));
+        check.push_diagnostic(diagnostic.arg("found", url.value.as_str()));
     }
     traffic.via.iter().for_each(|node| check.node(node));
     if let Some(from) = &traffic.from {
@@ -253,7 +261,7 @@ fn check_traffic(traffic: &Traffic, check: &mut ScenarioChecker<'_>) {
         if !is_internal && from.value != FaultTarget::Outside {
             let diagnostic =
                 Diagnostic::error(&unknown_names::BAD_CLIENT_LOCATION, check.location(from.span));
-            check.push(diagnostic.arg("target", from.value.to_string()));
+            check.push_diagnostic(diagnostic.arg("target", from.value.to_string()));
         }
     }
     check.rate(&traffic.rate);
@@ -265,7 +273,7 @@ fn check_bookmark(bookmark: &Bookmark, check: &mut ScenarioChecker<'_>) {
     if bookmark.at.is_some() == bookmark.first.is_some() {
         let diagnostic =
             Diagnostic::error(&contradictions::BOOKMARK_MOMENT, check.location(bookmark.name.span));
-        check.push(diagnostic.arg("name", bookmark.name.value.as_str()));
+        check.push_diagnostic(diagnostic.arg("name", bookmark.name.value.as_str()));
     }
     if let Some(at) = bookmark.at.as_ref().filter(|at| at.value > check.inventory.until.value) {
         let until = check.inventory.until.clone();
@@ -273,7 +281,7 @@ fn check_bookmark(bookmark: &Bookmark, check: &mut ScenarioChecker<'_>) {
             .after_end_diagnostic(&contradictions::STEP_AFTER_END, at.span)
             .arg("at", at.value.to_string())
             .arg("until", until.value.to_string());
-        check.push(late);
+        check.push_diagnostic(late);
     }
     if let Some(first) = &bookmark.first {
         check.current_span = first.span;
@@ -295,7 +303,7 @@ fn check_capacity(scenario: &Scenario, manifests: &[&Manifest], check: &mut Scen
     let (mut used_cpu, mut used_memory, mut used_pods) = (0i128, 0i128, 0i128);
     let objects = manifests.iter().flat_map(|manifest| &manifest.objects);
     for object in objects.map(|item| &item.object) {
-        let replicas = i128::from(super::numeric_limits::concurrent_pods(object));
+        let replicas = i128::from(super::numeric_limits::concurrent_pod_count(object));
         let Some(spec) = object.pod_spec() else { continue };
         used_pods += replicas;
         for container in spec.containers.iter() {
@@ -319,7 +327,7 @@ fn check_capacity(scenario: &Scenario, manifests: &[&Manifest], check: &mut Scen
                     .arg("what", resource)
                     .arg("asked", format_amount(requested, unit, resource))
                     .arg("there", format_amount(available, unit, resource));
-            check.push(diagnostic);
+            check.push_diagnostic(diagnostic);
         }
     }
 }

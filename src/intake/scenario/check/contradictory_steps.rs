@@ -3,13 +3,13 @@
 
 use super::ScenarioChecker;
 use crate::kernel::OrderedMap;
-use crate::scenario::diagnostic::{Arg, Diagnostic};
+use crate::scenario::diagnostic::{Diagnostic, PlaceholderValue};
 use crate::scenario::schema::Step;
 use crate::scenario::source::Span;
 use crate::scenario::steps::{Action, StepEffect};
 use crate::texts::diagnostics::{SecondaryLabel, contradictions};
 use crate::wire::etcd::{EtcdRequest, MemberChange};
-use crate::wire::etcdctl_commands::{Etcdctl, EtcdctlRequest};
+use crate::wire::etcdctl_commands::{EtcdctlCommandLine, EtcdctlRequest};
 
 /// An active fault: its source span and its end time in nanoseconds.
 struct OpenFault {
@@ -22,7 +22,7 @@ fn invalidates_etcd_member(action: &Action) -> bool {
     let Action::Etcdctl(step) = action else {
         return matches!(action, Action::LoseDisk(_) | Action::CorruptDisk(_) | Action::OldDisk(_));
     };
-    step.command.value.parse::<Etcdctl>().is_ok_and(|command| {
+    step.command.value.parse::<EtcdctlCommandLine>().is_ok_and(|command| {
         matches!(
             command.request,
             EtcdctlRequest::Plain(EtcdRequest::Member(MemberChange::Remove(_)))
@@ -51,7 +51,7 @@ pub(crate) fn check_contradictions(steps: &[Step], check: &mut ScenarioChecker<'
                             .arg("what", word)
                             .arg("whom", key.1.as_str())
                             .also(first, SecondaryLabel::FirstHere);
-                    check.push(diagnostic);
+                    check.push_diagnostic(diagnostic);
                 }
                 let ends = duration.map(|length| now.saturating_add(length.0.as_nanos()));
                 active.insert(key, OpenFault { span, ends });
@@ -75,12 +75,12 @@ pub(crate) fn check_contradictions(steps: &[Step], check: &mut ScenarioChecker<'
                     && !target.is_empty()
                     && !check.inventory.faults.contains(&target);
                 if !hit && !is_uncertain && !unknown {
-                    let named = Arg::from(target.as_str());
-                    let all = Arg::from(contradictions::ImplicitTarget::NetworkFaults);
+                    let named = PlaceholderValue::from(target.as_str());
+                    let all = PlaceholderValue::from(contradictions::ImplicitTarget::NetworkFaults);
                     let never =
                         Diagnostic::warning(&contradictions::NEVER_BEGUN, check.location(span));
                     let target = if target.is_empty() { all } else { named };
-                    check.push(never.arg("what", word).arg("whom", target));
+                    check.push_diagnostic(never.arg("what", word).arg("whom", target));
                 }
                 active.retain(|key, _| !matches(key));
             }

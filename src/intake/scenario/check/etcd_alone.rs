@@ -65,7 +65,9 @@ pub(super) fn check_etcd_only_sections(
         check.check_step_is_supported(&step.action.value, step.action.span);
     }
     for object in manifests.iter().filter_map(|manifest| manifest.objects.first()) {
-        check.push(Diagnostic::error(&codes::NEEDS_KUBERNETES, object.place).arg("what", "apply"));
+        check.push_diagnostic(
+            Diagnostic::error(&codes::NEEDS_KUBERNETES, object.place).arg("what", "apply"),
+        );
     }
     for client in &scenario.traffic {
         check.report_needs_kubernetes("traffic", client.name.span);
@@ -83,7 +85,7 @@ pub(super) fn check_etcd_only_sections(
 
 impl ScenarioChecker<'_> {
     fn report_needs_kubernetes(&mut self, feature: &str, span: Span) {
-        self.push(
+        self.push_diagnostic(
             Diagnostic::error(&codes::NEEDS_KUBERNETES, self.location(span)).arg("what", feature),
         );
     }
@@ -129,7 +131,7 @@ impl ScenarioChecker<'_> {
         );
         let refuses = !is_possible && self.inventory.is_etcd_only();
         if refuses {
-            self.push(Diagnostic::error(
+            self.push_diagnostic(Diagnostic::error(
                 &codes::PREDICATE_NEEDS_KUBERNETES,
                 self.location(self.current_span),
             ));
@@ -156,6 +158,6 @@ impl ScenarioChecker<'_> {
     ) {
         let diagnostic =
             Diagnostic::error(&codes::OUT_OF_RANGE, self.location(span)).arg("field", field);
-        self.push(diagnostic.arg("least", min.to_string()).arg("most", max.to_string()));
+        self.push_diagnostic(diagnostic.arg("least", min.to_string()).arg("most", max.to_string()));
     }
 }

@@ -6,7 +6,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::{Election, FaultTarget};
 use crate::texts::diagnostics::{contradictions, unknown_names};
-use crate::wire::etcdctl_commands::{Endpoints, Etcdctl, OUTPUT_FORMAT_ERROR};
+use crate::wire::etcdctl_commands::{Endpoints, EtcdctlCommandLine, OUTPUT_FORMAT_ERROR};
 
 impl ScenarioChecker<'_> {
     /// Checks that some step saves the named snapshot.
@@ -56,10 +56,10 @@ impl ScenarioChecker<'_> {
 
     /// Checks an `etcdctl` command and its endpoints.
     pub fn etcdctl(&mut self, command: &Spanned<String>) {
-        let parsed: Result<Etcdctl, _> = command.value.parse();
+        let parsed: Result<EtcdctlCommandLine, _> = command.value.parse();
         let reason = match parsed {
             Err(reason) => reason.to_owned(),
-            Ok(Etcdctl { endpoints: Endpoints::Members(numbers), .. })
+            Ok(EtcdctlCommandLine { endpoints: Endpoints::Members(numbers), .. })
                 if numbers.iter().any(|number| *number > self.inventory.etcd) =>
             {
                 format!("1 … {}", self.inventory.etcd)
@@ -70,7 +70,7 @@ impl ScenarioChecker<'_> {
         let diagnostic =
             if reason == OUTPUT_FORMAT_ERROR { Diagnostic::warning } else { Diagnostic::error };
         let diagnostic = diagnostic(&contradictions::BAD_ETCDCTL, self.location(command.span));
-        self.push(diagnostic.arg("command", command.value.as_str()).arg("why", reason));
+        self.push_diagnostic(diagnostic.arg("command", command.value.as_str()).arg("why", reason));
     }
 
     /// Checks that the target is an etcd member.
@@ -78,7 +78,7 @@ impl ScenarioChecker<'_> {
         if !matches!(target.value, FaultTarget::Etcd(_) | FaultTarget::Leader(Election::Etcd)) {
             let diagnostic =
                 Diagnostic::error(&contradictions::NOT_A_MEMBER, self.location(target.span));
-            self.push(diagnostic.arg("target", target.value.to_string()));
+            self.push_diagnostic(diagnostic.arg("target", target.value.to_string()));
         }
     }
 }

@@ -11,7 +11,7 @@ use crate::texts::diagnostics::{SecondaryLabel, component_flags as texts};
 const CORES_MAX: u32 = 32;
 
 /// Whether the span is in the scenario file. `--set` values are checked by [`apply_set_options`].
-fn is_in_text(span: Span) -> bool {
+fn is_in_scenario_file(span: Span) -> bool {
     span != Span::default()
 }
 
@@ -21,12 +21,14 @@ pub(super) fn check_settings(configured: &ScenarioSettings, check: &mut Scenario
         check_setting((&name.value, name.span), (&value.value.0, value.span), check);
     }
     let entries = settings::effective_settings(configured);
-    for entry in entries.values().filter(|entry| is_in_text(entry.name.span)) {
+    for entry in entries.values().filter(|entry| is_in_scenario_file(entry.name.span)) {
         for name in &entry.overrides {
             let ignored = Diagnostic::warning(&texts::IGNORED_SETTING, check.location(name.span))
                 .arg("name", name.value.as_str())
                 .arg("other", format!("{}={}", entry.name.value, entry.value.value.0));
-            check.push(ignored.also(check.location(entry.name.span), SecondaryLabel::OtherHere));
+            check.push_diagnostic(
+                ignored.also(check.location(entry.name.span), SecondaryLabel::OtherHere),
+            );
         }
     }
     for Conflict { names, diagnostic } in
@@ -35,9 +37,12 @@ pub(super) fn check_settings(configured: &ScenarioSettings, check: &mut Scenario
         let explicit: Vec<&EffectiveSetting<'_>> =
             names.iter().filter_map(|name| entries.get(name)).collect();
         if let Some(first) = explicit.first()
-            && explicit.iter().all(|entry| is_in_text(entry.name.span))
+            && explicit.iter().all(|entry| is_in_scenario_file(entry.name.span))
         {
-            check.push(Diagnostic { place: check.location(first.value.span), ..diagnostic });
+            check.push_diagnostic(Diagnostic {
+                place: check.location(first.value.span),
+                ..diagnostic
+            });
         }
     }
 }
@@ -65,7 +70,7 @@ pub(crate) fn apply_set_options(
         settings::find_conflicts(&settings::engine_values(configured))
     {
         if let Some(span) = names.iter().find_map(|name| spans.get(name)) {
-            check.push(Diagnostic { place: check.location(*span), ..diagnostic });
+            check.push_diagnostic(Diagnostic { place: check.location(*span), ..diagnostic });
         }
     }
 }
@@ -77,14 +82,14 @@ fn check_setting(
     check: &mut ScenarioChecker<'_>,
 ) {
     if let Err(error) = settings::resolve(name, value) {
-        let span = if settings::is_known(name) { value_span } else { name_span };
-        return check.push(Diagnostic { place: check.location(span), ..error });
+        let span = if settings::is_known_setting(name) { value_span } else { name_span };
+        return check.push_diagnostic(Diagnostic { place: check.location(span), ..error });
     }
     let is_cpu =
         settings::find(name).is_ok_and(|definition| definition.flag == "systemReserved.cpu");
     let is_small = value.parse().is_ok_and(|count: u32| (1..=CORES_MAX).contains(&count));
-    if is_cpu && is_small && is_in_text(value_span) {
+    if is_cpu && is_small && is_in_scenario_file(value_span) {
         let warning = Diagnostic::warning(&texts::MILLI_CPU, check.location(value_span));
-        check.push(warning.arg("name", name).arg("found", value));
+        check.push_diagnostic(warning.arg("name", name).arg("found", value));
     }
 }

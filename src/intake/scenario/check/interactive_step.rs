@@ -10,7 +10,7 @@ use super::{DeclaredNames, NameInventory};
 
 /// A running cluster with its plan and user actions.
 #[derive(Clone, Debug)]
-pub struct LiveState<'r> {
+pub struct LiveClusterState<'r> {
     /// The plan of the run.
     pub plan: &'r Plan,
     /// The actions that the user has performed so far.
@@ -22,7 +22,7 @@ pub struct LiveState<'r> {
 impl NameInventory {
     /// The names that `action` can use now. API actions see only registered nodes; faults can also target
     /// unregistered machines.
-    pub(crate) fn from_live_state(now: &LiveState<'_>, action: &Action) -> NameInventory {
+    pub(crate) fn from_live_state(now: &LiveClusterState<'_>, action: &Action) -> NameInventory {
         let plan = &now.plan.cluster;
         let mut names = DeclaredNames::default();
         let planned = now.plan.steps.iter().map(|step| &step.action.value);

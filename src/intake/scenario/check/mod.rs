@@ -23,10 +23,10 @@ pub use super::steps::{StepAction, StepEffect};
 pub(crate) use all_sections::{check_cluster, check_scenario};
 use contradictory_steps::check_contradictions;
 pub(crate) use flags::apply_set_options;
-pub use interactive_step::LiveState;
+pub use interactive_step::LiveClusterState;
 use name_inventory::initial_node_count;
 pub(crate) use name_inventory::{NameInventory, machine_names, scale_up_node_names};
-pub(crate) use name_resolution::split_service;
+pub(crate) use name_resolution::split_namespace_and_name;
 pub(crate) use numeric_limits::check_limits;
 pub(crate) use webhooks::check_webhooks;
 
@@ -84,7 +84,7 @@ impl ScenarioChecker<'_> {
         SourceLocation { file: self.file, span }
     }
 
-    pub(crate) fn push(&mut self, diagnostic: Diagnostic) {
+    pub(crate) fn push_diagnostic(&mut self, diagnostic: Diagnostic) {
         self.diagnostics.push(diagnostic);
     }
 
@@ -99,7 +99,7 @@ impl ScenarioChecker<'_> {
                 .after_end_diagnostic(&contradictions::WINDOW_AFTER_END, from.span)
                 .arg("from", from.value.to_string())
                 .arg("until", until.to_string());
-            return self.push(
+            return self.push_diagnostic(
                 late.also_if(end_of_run, crate::texts::diagnostics::SecondaryLabel::UntilHere),
             );
         }
@@ -108,12 +108,14 @@ impl ScenarioChecker<'_> {
         let moment = base.saturating_add(end.value.0.as_nanos());
         if moment <= from.value.0.as_nanos() {
             let empty = Diagnostic::error(&contradictions::WINDOW_EMPTY, self.location(end.span));
-            self.push(empty.arg("from", from.value.to_string()).arg("end", end.value.to_string()));
+            self.push_diagnostic(
+                empty.arg("from", from.value.to_string()).arg("end", end.value.to_string()),
+            );
         } else if moment > until.0.as_nanos() {
             let diagnostic =
                 Diagnostic::warning(&contradictions::WINDOW_PAST_END, self.location(end.span))
                     .arg("until", until.to_string());
-            self.push(
+            self.push_diagnostic(
                 diagnostic
                     .also_if(end_of_run, crate::texts::diagnostics::SecondaryLabel::UntilHere),
             );
@@ -134,7 +136,7 @@ impl ScenarioChecker<'_> {
     pub fn roles_alone(&mut self) {
         if let Some(mode) = self.inventory.other_authorizers.clone() {
             let location = self.location(self.current_span);
-            self.push(
+            self.push_diagnostic(
                 Diagnostic::error(&component_flags::ONLY_RBAC_CHECKED, location).arg("mode", mode),
             );
         }
@@ -144,7 +146,7 @@ impl ScenarioChecker<'_> {
     pub fn trail(&mut self) {
         if !self.inventory.is_audited {
             let location = self.location(self.current_span);
-            self.push(Diagnostic::error(&component_flags::NO_AUDIT_LOG, location));
+            self.push_diagnostic(Diagnostic::error(&component_flags::NO_AUDIT_LOG, location));
         }
     }
 
@@ -152,7 +154,7 @@ impl ScenarioChecker<'_> {
     pub fn bounds<const N: usize>(&mut self, bounds: [Option<u64>; N]) {
         if bounds.iter().all(Option::is_none) {
             let location = self.location(self.current_span);
-            self.push(Diagnostic::error(&contradictions::NO_BOUND, location));
+            self.push_diagnostic(Diagnostic::error(&contradictions::NO_BOUND, location));
         }
         if let [Some(min), Some(max), ..] = bounds.as_slice()
             && N == 3
@@ -160,14 +162,14 @@ impl ScenarioChecker<'_> {
         {
             let location = self.location(self.current_span);
             let empty = Diagnostic::error(&contradictions::BOUNDS_EMPTY, location);
-            self.push(empty.arg("least", min.to_string()).arg("most", max.to_string()));
+            self.push_diagnostic(empty.arg("least", min.to_string()).arg("most", max.to_string()));
         }
     }
 
     /// Reports a partition with an empty side.
     pub fn empty_side(&mut self) {
         let location = self.location(self.current_span);
-        self.push(Diagnostic::error(&contradictions::EMPTY_SIDE, location));
+        self.push_diagnostic(Diagnostic::error(&contradictions::EMPTY_SIDE, location));
     }
 
     /// Warns about a fault with no effect. Skipped if the step has an error, because unparsable values
@@ -181,7 +183,7 @@ impl ScenarioChecker<'_> {
                 && step.contains(&diagnostic.place.span.start)
         };
         if !self.diagnostics.iter().any(is_inside) {
-            self.push(
+            self.push_diagnostic(
                 Diagnostic::warning(&contradictions::DOES_NOTHING, location).arg("fields", fields),
             );
         }

@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use super::DeclaredNames;
 use crate::api::{Kind, Object, Pod};
-use crate::cluster::{KubernetesVersion, SYSTEM_PODS, kube_system};
+use crate::cluster::{KubernetesVersion, SYSTEM_PODS, kube_system_objects};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::caveats::missing_service_account_tokens::ADD_ON_ACCOUNTS;
 use crate::scenario::caveats::simulated_operator_outputs;
@@ -122,7 +122,7 @@ impl NameInventory {
             world.objects.entry(Kind::Service).or_default().insert(first);
         }
         if scenario.before_kubernetes.is_none() && has_system_pods(&scenario.cluster) {
-            kube_system(KubernetesVersion::default())
+            kube_system_objects(KubernetesVersion::default())
                 .iter()
                 .for_each(|object| world.add_object(object));
             let accounts = ADD_ON_ACCOUNTS.map(|name| ("kube-system".to_owned(), name.to_owned()));
@@ -228,7 +228,7 @@ impl NameInventory {
     }
 
     /// Returns the names of all objects of the given kind, formatted in scenario syntax.
-    pub(crate) fn names_of(&self, kind: Kind) -> Vec<String> {
+    pub(crate) fn object_names_of_kind(&self, kind: Kind) -> Vec<String> {
         let all = self.objects.get(&kind).into_iter().flatten();
         all.map(|(namespace, name)| match namespace.as_str() {
             "" | "default" => name.clone(),

@@ -6,7 +6,7 @@ use crate::api::priority_class::SYSTEM_CLASSES;
 use crate::api::{Kind, ObjectKey, rbac};
 use crate::runtime::matches_image;
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::expect::field_path::FieldPath;
 use crate::scenario::manifest::rules::is_label_key;
 use crate::scenario::manifest::{SYSTEM_NAMESPACES, kind_has_field};
@@ -39,13 +39,13 @@ impl ScenarioChecker<'_> {
         candidates: impl IntoIterator<Item = &'a str>,
     ) {
         let candidates: Vec<&str> = candidates.into_iter().collect();
-        let mut suggestions = nearest(word.0, candidates.iter().copied());
+        let mut suggestions = find_similar_words(word.0, candidates.iter().copied());
         if suggestions.is_empty() && candidates.len() <= 4 {
             suggestions = candidates.iter().map(|name| (*name).to_owned()).collect();
         }
         let diagnostic =
             Diagnostic::error(code, self.location(word.1)).arg("name", word.0).suggest(suggestions);
-        self.push(diagnostic);
+        self.push_diagnostic(diagnostic);
     }
 
     /// Checks that a worker or control plane node exists.
@@ -81,7 +81,7 @@ impl ScenarioChecker<'_> {
                     .arg("what", component)
                     .arg("number", number.value.to_string())
                     .arg("count", count.to_string());
-            self.push(diagnostic);
+            self.push_diagnostic(diagnostic);
         }
     }
 
@@ -90,7 +90,7 @@ impl ScenarioChecker<'_> {
         if self.inventory.without_kubernetes && !target.value.is_of_machines() {
             let diagnostic =
                 Diagnostic::error(&contradictions::NO_SUCH_COMPONENT, self.location(target.span));
-            return self.push(diagnostic.arg("target", target.value.to_string()));
+            return self.push_diagnostic(diagnostic.arg("target", target.value.to_string()));
         }
         if self.reject_kubernetes_target(target) {
             return;
@@ -123,7 +123,7 @@ impl ScenarioChecker<'_> {
         if target.value == FaultTarget::Outside {
             let diagnostic =
                 Diagnostic::error(&contradictions::NOT_A_PROGRAM, self.location(target.span));
-            self.push(diagnostic.arg("target", target.value.to_string()));
+            self.push_diagnostic(diagnostic.arg("target", target.value.to_string()));
         }
     }
 
@@ -140,7 +140,7 @@ impl ScenarioChecker<'_> {
         if !has_disk {
             let diagnostic =
                 Diagnostic::error(&contradictions::NO_DISK, self.location(target.span));
-            self.push(diagnostic.arg("target", target.value.to_string()));
+            self.push_diagnostic(diagnostic.arg("target", target.value.to_string()));
         }
     }
 
@@ -167,8 +167,8 @@ impl ScenarioChecker<'_> {
             return;
         }
         let word = kind.name().to_ascii_lowercase();
-        let candidates = self.inventory.names_of(*kind);
-        let mut suggestions = nearest(name, candidates.iter().map(String::as_str));
+        let candidates = self.inventory.object_names_of_kind(*kind);
+        let mut suggestions = find_similar_words(name, candidates.iter().map(String::as_str));
         if suggestions.is_empty() && candidates.len() <= 4 {
             suggestions = candidates;
             suggestions.retain(|name| !name.starts_with("kube-system/"));
@@ -182,7 +182,7 @@ impl ScenarioChecker<'_> {
             .arg("kind", kind.name())
             .arg("name", reference.value.to_string())
             .suggest(suggestions.into_iter().map(|name| format!("{word}/{name}")));
-        self.push(diagnostic);
+        self.push_diagnostic(diagnostic);
     }
 
     /// Whether the cluster creates the object automatically, at startup or in each namespace.
@@ -211,7 +211,9 @@ impl ScenarioChecker<'_> {
         if !kind_has_field(kind, &path.value) {
             let diagnostic =
                 Diagnostic::error(&unknown_names::UNKNOWN_PATH, self.location(path.span));
-            self.push(diagnostic.arg("kind", kind.name()).arg("path", path.value.to_string()));
+            self.push_diagnostic(
+                diagnostic.arg("kind", kind.name()).arg("path", path.value.to_string()),
+            );
         }
     }
 
@@ -229,7 +231,7 @@ impl ScenarioChecker<'_> {
             Diagnostic::error(&unknown_names::WRONG_KIND, self.location(reference.span))
                 .arg("name", reference.value.to_string())
                 .arg("kinds", words.join(", "));
-        self.push(diagnostic);
+        self.push_diagnostic(diagnostic);
         false
     }
 
@@ -288,12 +290,12 @@ impl ScenarioChecker<'_> {
 
     /// Checks a Service name, written as `frontend` or `shop/frontend`.
     pub fn service(&mut self, name: &Spanned<String>) {
-        let (namespace, service) = split_service(&name.value);
+        let (namespace, service) = split_namespace_and_name(&name.value);
         let key = (namespace.to_owned(), service.to_owned());
         let is_known =
             self.inventory.objects.get(&Kind::Service).is_some_and(|keys| keys.contains(&key));
         if !is_known && !self.inventory.mentioned.contains(service) {
-            let candidates = self.inventory.names_of(Kind::Service);
+            let candidates = self.inventory.object_names_of_kind(Kind::Service);
             let candidates = candidates.iter().map(String::as_str);
             self.report_unknown_name(
                 &unknown_names::UNKNOWN_SERVICE,
@@ -304,7 +306,7 @@ impl ScenarioChecker<'_> {
     }
 
     pub(super) fn check_port(&mut self, service: &Spanned<String>, port: &Spanned<u16>) {
-        let (namespace, name) = split_service(&service.value);
+        let (namespace, name) = split_namespace_and_name(&service.value);
         let Some(ports) = self.inventory.ports.get(&(namespace.to_owned(), name.to_owned())) else {
             return;
         };
@@ -315,7 +317,7 @@ impl ScenarioChecker<'_> {
                     .arg("service", service.value.as_str())
                     .arg("port", port.value.to_string())
                     .suggest(ports);
-            self.push(diagnostic);
+            self.push_diagnostic(diagnostic);
         }
     }
 
@@ -351,20 +353,22 @@ impl ScenarioChecker<'_> {
             .chain(&self.inventory.mentioned)
             .any(|used| matches_image(&image.value, used))
         {
-            let suggestions = nearest(&image.value, images.iter().map(String::as_str));
+            let suggestions = find_similar_words(&image.value, images.iter().map(String::as_str));
             let diagnostic =
                 Diagnostic::warning(&unknown_names::UNKNOWN_IMAGE, self.location(image.span));
-            self.push(diagnostic.arg("name", image.value.as_str()).suggest(suggestions));
+            self.push_diagnostic(diagnostic.arg("name", image.value.as_str()).suggest(suggestions));
         }
     }
 
     /// Warns about an unknown Event reason.
     pub fn reason(&mut self, reason: &Spanned<String>) {
         if !REASONS.contains(&reason.value.as_str()) {
-            let suggestions = nearest(&reason.value, REASONS.iter().copied());
+            let suggestions = find_similar_words(&reason.value, REASONS.iter().copied());
             let diagnostic =
                 Diagnostic::warning(&unknown_names::UNKNOWN_REASON, self.location(reason.span));
-            self.push(diagnostic.arg("name", reason.value.as_str()).suggest(suggestions));
+            self.push_diagnostic(
+                diagnostic.arg("name", reason.value.as_str()).suggest(suggestions),
+            );
         }
     }
 
@@ -375,7 +379,7 @@ impl ScenarioChecker<'_> {
                 &crate::texts::diagnostics::api_validation::BAD_LABEL_KEY,
                 self.location(key.span),
             );
-            self.push(diagnostic.arg("path", "key").arg("found", key.value.as_str()));
+            self.push_diagnostic(diagnostic.arg("path", "key").arg("found", key.value.as_str()));
         }
     }
 
@@ -391,7 +395,7 @@ impl ScenarioChecker<'_> {
         if points.is_empty() {
             let diagnostic =
                 Diagnostic::error(&contradictions::CURVE_EMPTY, self.location(rate.span));
-            self.push(diagnostic);
+            self.push_diagnostic(diagnostic);
         }
         for pair in points.windows(2) {
             let [before, after] = pair else { continue };
@@ -402,14 +406,14 @@ impl ScenarioChecker<'_> {
                         .arg("at", after.value.at.to_string())
                         .arg("before", before.value.at.to_string())
                         .also(first, SecondaryLabel::FirstHere);
-                self.push(diagnostic);
+                self.push_diagnostic(diagnostic);
             }
         }
     }
 }
 
 /// Splits `shop/frontend` into namespace and name. The namespace defaults to `default`.
-pub(crate) fn split_service(text: &str) -> (&str, &str) {
+pub(crate) fn split_namespace_and_name(text: &str) -> (&str, &str) {
     let text = text.strip_prefix("service/").unwrap_or(text);
     text.split_once('/').unwrap_or(("default", text))
 }

@@ -17,16 +17,18 @@ pub(crate) fn check_limits(
     check: &mut ScenarioChecker<'_>,
 ) {
     for item in manifests.iter().flat_map(|manifest| &manifest.objects) {
-        if job_spec(&item.object).is_some_and(|job| parallelism(job) > limits::JOB_PARALLELISM) {
+        if job_spec(&item.object)
+            .is_some_and(|job| effective_parallelism(job) > limits::JOB_PARALLELISM)
+        {
             let diagnostic = Diagnostic::error(&input::PARALLELISM_TOO_HIGH, item.place);
-            check.push(diagnostic.arg("most", limits::JOB_PARALLELISM.to_string()));
+            check.push_diagnostic(diagnostic.arg("most", limits::JOB_PARALLELISM.to_string()));
         }
     }
     let until = &scenario.until;
     if until.value.0.as_secs() > limits::RUN_HOURS_WARNING * 3600 {
         let long = Diagnostic::warning(&input::LONG_RUN, check.location(until.span));
         let hours = limits::RUN_HOURS_WARNING.to_string();
-        check.push(long.arg("until", until.value.to_string()).arg("hours", hours));
+        check.push_diagnostic(long.arg("until", until.value.to_string()).arg("hours", hours));
     }
     let groups = &scenario.cluster.nodes;
     let counts = groups.iter().map(|group| initial_node_count(group).unwrap_or(1) as usize);
@@ -36,7 +38,7 @@ pub(crate) fn check_limits(
     if let Some(last) = groups.last().filter(|_| is_new) {
         let diagnostic =
             Diagnostic::error(&contradictions::TOO_MANY_NODES, check.location(last.name.span));
-        check.push(
+        check.push_diagnostic(
             diagnostic.arg("count", total.to_string()).arg("most", limits::NODES.to_string()),
         );
     }
@@ -47,7 +49,7 @@ pub(super) fn check_peak_rate(rate: &Spanned<Rate>, check: &mut ScenarioChecker<
     // Rates are stored in thousandths of a request per second.
     if points.iter().any(|(_, rate)| *rate > limits::REQUESTS_PER_SECOND * 1000) {
         let diagnostic = Diagnostic::error(&input::RATE_TOO_HIGH, check.location(rate.span));
-        check.push(diagnostic.arg("most", limits::REQUESTS_PER_SECOND.to_string()));
+        check.push_diagnostic(diagnostic.arg("most", limits::REQUESTS_PER_SECOND.to_string()));
     }
 }
 
@@ -58,13 +60,13 @@ fn job_spec(object: &Object) -> Option<&JobSpec> {
     if let Object::Job(job) = object { Some(&job.spec) } else { None }
 }
 
-fn parallelism(job: &JobSpec) -> i32 {
+fn effective_parallelism(job: &JobSpec) -> i32 {
     job.parallelism.unwrap_or(1).min(job.completions.unwrap_or(i32::MAX))
 }
 
-pub(super) fn concurrent_pods(object: &Object) -> i32 {
+pub(super) fn concurrent_pod_count(object: &Object) -> i32 {
     if let Object::Job(job) = object {
-        return if job.spec.suspend { 0 } else { parallelism(&job.spec) };
+        return if job.spec.suspend { 0 } else { effective_parallelism(&job.spec) };
     }
     object.replicas().unwrap_or(i32::from(matches!(object, Object::Pod(_))))
 }

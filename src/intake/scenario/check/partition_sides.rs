@@ -39,6 +39,6 @@ impl ScenarioChecker<'_> {
         let diagnostic = Diagnostic::error(&contradictions::BOTH_SIDES, self.location(target.span))
             .arg("target", self.machine_of(&target.value).to_string())
             .also(first, SecondaryLabel::FirstHere);
-        self.push(diagnostic);
+        self.push_diagnostic(diagnostic);
     }
 }

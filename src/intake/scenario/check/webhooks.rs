@@ -5,7 +5,7 @@ use crate::api::cel::Expression;
 use crate::api::{Kind, Object};
 use crate::kernel::OrderedSet;
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::manifest::Manifest;
 use crate::scenario::schema::Cluster;
 use crate::scenario::source::SourceLocation;
@@ -30,28 +30,29 @@ pub(crate) fn check_webhooks(
             let kind = item.node.get("kind").map_or(item.place.span, |node| node.span);
             let location = SourceLocation { span: kind, ..item.place };
             let diagnostic = Diagnostic::note(&texts::WEBHOOK_ASSUMED_TO_ALLOW, location);
-            check.push(diagnostic.arg("names", unconfigured.join(", ")));
+            check.push_diagnostic(diagnostic.arg("names", unconfigured.join(", ")));
         }
         registered.extend(names);
     }
     for (name, config) in &cluster.webhooks {
         if !registered.contains(&name.value) && !check.inventory.from_dump {
-            let suggestions = nearest(&name.value, registered.iter().map(String::as_str));
+            let suggestions =
+                find_similar_words(&name.value, registered.iter().map(String::as_str));
             let diagnostic =
                 Diagnostic::warning(&texts::UNKNOWN_WEBHOOK, check.location(name.span));
-            check.push(diagnostic.arg("name", name.value.as_str()).suggest(suggestions));
+            check.push_diagnostic(diagnostic.arg("name", name.value.as_str()).suggest(suggestions));
         }
         if let Some(when) = &config.when
             && let Some(error) = expression_error(&when.value)
         {
             let diagnostic = Diagnostic::error(&texts::WEBHOOK_WHEN, check.location(when.span));
-            check.push(diagnostic.arg("why", error));
+            check.push_diagnostic(diagnostic.arg("why", error));
         }
         if let Some(patch) = &config.patch
             && let Err(error) = serde_json::from_str::<json_patch::Patch>(&patch.value)
         {
             let diagnostic = Diagnostic::error(&texts::WEBHOOK_PATCH, check.location(patch.span));
-            check.push(diagnostic.arg("why", error.to_string()));
+            check.push_diagnostic(diagnostic.arg("why", error.to_string()));
         }
     }
 }

@@ -47,7 +47,7 @@ pub(super) fn check_manual_deployment(scenario: &Scenario, check: &mut ScenarioC
             check.location(section_span),
         );
         let max = CONTAINERS_MAX.to_string();
-        check.push(diagnostic.arg("count", count.to_string()).arg("most", max));
+        check.push_diagnostic(diagnostic.arg("count", count.to_string()).arg("most", max));
     } else {
         check_unique_containers(manual, check);
     }
@@ -64,7 +64,10 @@ pub(super) fn check_manual_deployment(scenario: &Scenario, check: &mut ScenarioC
         .chain(unsupported.map(|expectation| expectation.span))
         .chain(marks.map(|first| first.span));
     for span in spans {
-        check.push(Diagnostic::error(&contradictions::NO_KUBERNETES, check.location(span)));
+        check.push_diagnostic(Diagnostic::error(
+            &contradictions::NO_KUBERNETES,
+            check.location(span),
+        ));
     }
 }
 
@@ -83,7 +86,7 @@ fn check_unique_containers(manual: &BeforeKubernetes, check: &mut ScenarioChecke
             let duplicate = Diagnostic::error(&unknown_names::DUPLICATE_NAME, check.location(span))
                 .arg("name", name)
                 .arg("list", "before_kubernetes.containers");
-            check.push(duplicate.also(before, SecondaryLabel::FirstHere));
+            check.push_diagnostic(duplicate.also(before, SecondaryLabel::FirstHere));
         }
     }
 }
@@ -93,7 +96,10 @@ impl ScenarioChecker<'_> {
     pub(crate) fn check_step_is_supported(&mut self, action: &Action, span: Span) {
         self.check_etcd_only_step(action, span);
         if self.inventory.without_kubernetes && !action.is_for_plain_machines() {
-            self.push(Diagnostic::error(&contradictions::NO_KUBERNETES, self.location(span)));
+            self.push_diagnostic(Diagnostic::error(
+                &contradictions::NO_KUBERNETES,
+                self.location(span),
+            ));
         }
     }
 }

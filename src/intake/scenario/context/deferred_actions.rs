@@ -1,12 +1,12 @@
 //! Deferred actions: the end of a fault, or another step.
 
-use crate::kernel::{CutId, Dist, EventId, SimTime, Slot, Span};
+use crate::kernel::{DurationDistribution, EventId, LinkFaultId, SimTime, Slot, Span};
 use crate::scenario::faults::recover;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Action, FaultDescription};
 use crate::wire::node_machine_messages::RuntimeFault;
 
-use super::{MemberEnding, StepContext};
+use super::{MemberFaultEnding, StepContext};
 
 /// An action that runs after a delay.
 #[derive(Clone, Debug)]
@@ -25,9 +25,9 @@ pub enum FaultEnding {
     /// Paused processes resume.
     Resume(Vec<Slot>),
     /// A partition or slow link is healed.
-    Heal(CutId),
+    Heal(LinkFaultId),
     /// An etcd member's disk latency is restored.
-    Disk(u32, Dist),
+    Disk(u32, DurationDistribution),
     /// A runtime fault is cleared.
     Runtime(Slot, RuntimeFault),
     /// Continues a runtime fault that was already reported.
@@ -35,7 +35,7 @@ pub enum FaultEnding {
     /// A machine powers off once its kubelet allows it.
     PowerOff(PendingShutdown),
     /// A fault of an etcd member's clock, disk or messages ends.
-    Member(MemberEnding),
+    Member(MemberFaultEnding),
 }
 
 /// A machine that is shutting down.

@@ -8,7 +8,7 @@ use crate::scenario::steps::election_trial::{ElectionTrial, TRIAL_OVER};
 use crate::scenario::target::{Election, FaultTarget};
 use crate::wire::etcd::{EtcdIn, EtcdTimer};
 
-use super::{DeferredAction, FaultEnding, MemberEnding, StepContext};
+use super::{DeferredAction, FaultEnding, MemberFaultEnding, StepContext};
 
 impl StepContext<'_> {
     /// Advances the election trial once per heartbeat interval. `victim` contains the leader selected to
@@ -47,7 +47,7 @@ impl StepContext<'_> {
             }
             Some(_) | None => {}
         }
-        let next = FaultEnding::Member(MemberEnding::Trial(trial, victim));
+        let next = FaultEnding::Member(MemberFaultEnding::Trial(trial, victim));
         self.deferred.push((interval, DeferredAction::End(&TRIAL_OVER, next)));
     }
 

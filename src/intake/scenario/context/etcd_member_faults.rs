@@ -24,7 +24,7 @@ pub(super) struct ActiveMemberFault {
 
 /// The action that ends a fault on an etcd member.
 #[derive(Clone, Debug)]
-pub enum MemberEnding {
+pub enum MemberFaultEnding {
     /// Heals the fault with this number.
     Heal(u64),
     /// Repairs the disk and restarts the member if it has exited.
@@ -48,7 +48,7 @@ impl StepContext<'_> {
     ) {
         for slot in self.strike(description, target) {
             self.apply_member_fault(slot, fault(true));
-            let ending = MemberEnding::Disk(slot, fault(false));
+            let ending = MemberFaultEnding::Disk(slot, fault(false));
             self.ends(duration, &heal::FAULT_ENDED, FaultEnding::Member(ending));
         }
     }
@@ -115,7 +115,11 @@ impl StepContext<'_> {
             });
             self.apply_member_fault(slot, fault);
         }
-        self.ends(duration, &heal::FAULT_ENDED, FaultEnding::Member(MemberEnding::Heal(number)));
+        self.ends(
+            duration,
+            &heal::FAULT_ENDED,
+            FaultEnding::Member(MemberFaultEnding::Heal(number)),
+        );
     }
 
     /// Clears the etcd member faults with the given name, or all of them if `name` is `None`.
@@ -131,13 +135,13 @@ impl StepContext<'_> {
     }
 
     /// Before a manual start, clears disk faults and ends a stuck leadership transfer.
-    pub(crate) fn prepare_member(&mut self, slot: Slot) {
+    pub(crate) fn prepare_member_for_start(&mut self, slot: Slot) {
         self.apply_member_fault(slot, MemberFault::FullDisk(false));
         self.apply_member_fault(slot, MemberFault::TornWrite(false));
-        self.finish_stopping(slot);
+        self.crash_member_if_stopping(slot);
     }
 
-    fn finish_stopping(&mut self, slot: Slot) {
+    fn crash_member_if_stopping(&mut self, slot: Slot) {
         if self.member(slot).is_some_and(Member::is_stopping) {
             self.crash(slot);
         }
@@ -165,10 +169,10 @@ impl StepContext<'_> {
     }
 }
 
-impl MemberEnding {
+impl MemberFaultEnding {
     pub(super) fn execute(self, description: &'static FaultDescription, cx: &mut StepContext<'_>) {
         match self {
-            MemberEnding::Heal(number) => {
+            MemberFaultEnding::Heal(number) => {
                 // An earlier `heal` step may already have cleared the fault.
                 let slots = cx.clear_member_faults(|fault| fault.number == number);
                 let names: Vec<String> =
@@ -177,26 +181,28 @@ impl MemberEnding {
                     cx.tell(description, names.join(", "), &slots);
                 }
             }
-            MemberEnding::Disk(slot, undo) => {
+            MemberFaultEnding::Disk(slot, undo) => {
                 cx.apply_member_fault(slot, undo);
                 if cx.sim.state(slot) != ActorState::Crashed {
                     cx.tell(description, cx.describe_slots(&[slot]), &[slot]);
                 }
                 cx.start_if_down(slot);
             }
-            MemberEnding::Start(slot) => {
-                cx.finish_stopping(slot);
+            MemberFaultEnding::Start(slot) => {
+                cx.crash_member_if_stopping(slot);
                 cx.start_if_down(slot);
             }
-            MemberEnding::OldDisk(slot) if cx.member(slot).is_some_and(Member::has_old_disk) => {
+            MemberFaultEnding::OldDisk(slot)
+                if cx.member(slot).is_some_and(Member::has_saved_disk_copy) =>
+            {
                 cx.tell(description, cx.describe_slots(&[slot]), &[slot]);
                 cx.crash(slot);
-                cx.change_member(slot, Member::restore_old_disk);
+                cx.change_member(slot, Member::restore_disk_copy);
                 cx.start_if_down(slot);
             }
             // The copy was lost when the member was replaced or the cluster restored.
-            MemberEnding::OldDisk(_) => {}
-            MemberEnding::Trial(trial, victim) => cx.advance_trial(trial, victim),
+            MemberFaultEnding::OldDisk(_) => {}
+            MemberFaultEnding::Trial(trial, victim) => cx.advance_trial(trial, victim),
         }
     }
 }

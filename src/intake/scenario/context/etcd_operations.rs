@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use crate::api::Str;
-use crate::cluster::{ActorRole, Encryption};
+use crate::cluster::{ActorRole, EncryptionConfiguration};
 use crate::kernel::{ActorState, OrderedSet, Slot};
 use crate::scenario::steps::FaultDescription;
 use crate::wire::Note;
@@ -91,7 +91,7 @@ impl StepContext<'_> {
         &mut self,
         description: &FaultDescription,
         target: String,
-        encryption: &Encryption,
+        encryption: &EncryptionConfiguration,
     ) -> Result<(), OrderedSet<Str>> {
         self.sim.world_mut().set_encryption(encryption)?;
         let mut servers = self.of_role(|role| matches!(role, ActorRole::ApiServer(_)));

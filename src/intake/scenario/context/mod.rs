@@ -16,7 +16,10 @@ use std::sync::Arc;
 
 use crate::api::{Kind, Object, ObjectKey, Pod, Str};
 use crate::cluster::{ActorRole, Backup, Cluster};
-use crate::kernel::{CutId, Dist, EventId, LinkSpec, OrderedMap, Sim, SimTime, SiteId, Slot, Span};
+use crate::kernel::{
+    DurationDistribution, EventId, LinkFaultId, LinkSpec, OrderedMap, Sim, SimTime, SiteId, Slot,
+    Span,
+};
 use crate::scenario::faults::{crash, lose_disk};
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::etcdctl::STAYS_REMOVED;
@@ -34,7 +37,7 @@ use crate::wire::traffic_client_messages::{RateCurve, TrafficIn};
 use deferred_actions::PendingShutdown;
 pub use deferred_actions::{DeferredAction, FaultEnding};
 #[doc(hidden)]
-pub use etcd_member_faults::MemberEnding;
+pub use etcd_member_faults::MemberFaultEnding;
 
 #[doc(hidden)]
 pub use crate::aliases::scenario_context::*;
@@ -54,7 +57,7 @@ struct NetworkFault {
 /// State shared between steps: active network and etcd member faults, and saved etcd snapshots.
 #[derive(Clone, Debug, Default)]
 pub struct ActiveFaults {
-    cuts: OrderedMap<CutId, NetworkFault>,
+    cuts: OrderedMap<LinkFaultId, NetworkFault>,
     members: Vec<etcd_member_faults::ActiveMemberFault>,
     last_member_fault: u64,
     backups: OrderedMap<String, Backup>,
@@ -249,7 +252,7 @@ impl<'r> StepContext<'r> {
         (a, b): (&[SiteId], &[SiteId]),
         both_ways: bool,
         (name, between): (Option<&str>, String),
-    ) -> CutId {
+    ) -> LinkFaultId {
         let cut = self.sim.links_mut().cut(a, b, both_ways);
         self.active.cuts.insert(cut, NetworkFault { name: name.map(str::to_owned), between });
         cut
@@ -261,7 +264,7 @@ impl<'r> StepContext<'r> {
         (a, b): (&[SiteId], &[SiteId]),
         extra: LinkSpec,
         (name, between): (Option<&str>, String),
-    ) -> CutId {
+    ) -> LinkFaultId {
         let cut = self.sim.links_mut().slow(a, b, extra);
         self.active.cuts.insert(cut, NetworkFault { name: name.map(str::to_owned), between });
         cut
@@ -272,7 +275,8 @@ impl<'r> StepContext<'r> {
         self.heal_members(name);
         let named = |cut: &NetworkFault| name.is_none() || cut.name.as_deref() == name;
         let all = self.active.cuts.iter();
-        let matching: Vec<CutId> = all.filter(|(_, cut)| named(cut)).map(|(id, _)| *id).collect();
+        let matching: Vec<LinkFaultId> =
+            all.filter(|(_, cut)| named(cut)).map(|(id, _)| *id).collect();
         for cut in matching {
             self.active.cuts.remove(&cut);
             self.sim.heal(cut);
@@ -280,7 +284,11 @@ impl<'r> StepContext<'r> {
     }
 
     /// Sets an etcd member's fsync latency and returns the previous value.
-    pub fn set_fsync(&mut self, member: u32, fsync: Dist) -> Option<Dist> {
+    pub fn set_fsync(
+        &mut self,
+        member: u32,
+        fsync: DurationDistribution,
+    ) -> Option<DurationDistribution> {
         let slot = self.sim.world().directory().slot(ActorRole::Etcd(member));
         self.sim.intervene(slot, 21);
         let etcd = self.sim.world_mut().etcd_member_mut(member as usize)?;

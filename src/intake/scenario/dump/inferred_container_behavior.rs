@@ -47,7 +47,7 @@ impl BehaviorCollector {
     fn add_pod(&mut self, pod: &Json, dumped_at: u64) {
         let controller = controller_uid(pod);
         for status in container_statuses(pod) {
-            if let (Some(ran), Some(owner)) = (time_to_succeed(status), controller) {
+            if let (Some(ran), Some(owner)) = (successful_run_nanos(status), controller) {
                 self.succeeded.push(((owner, str_at(status, &["name"]).into()), ran));
             }
         }
@@ -58,7 +58,7 @@ impl BehaviorCollector {
         for status in container_statuses(pod) {
             let name = str_at(status, &["name"]);
             if IMAGE_PULL_ERRORS.contains(&str_at(status, &["state", "waiting", "reason"])) {
-                self.missing_images.insert(Str::from(image_of(pod, name)));
+                self.missing_images.insert(Str::from(container_image(pod, name)));
             }
             if let Some(behavior) = infer_behavior(pod, status, dumped_at) {
                 self.unusual.push(((uid, name.into()), controller, behavior));
@@ -102,7 +102,7 @@ impl BehaviorCollector {
 }
 
 /// The run time of a successful container, in nanoseconds.
-fn time_to_succeed(status: &Json) -> Option<u64> {
+fn successful_run_nanos(status: &Json) -> Option<u64> {
     let end = value_at(status, &["state", "terminated"])
         .filter(|end| end["exitCode"].as_i64() == Some(0))?;
     Some(timestamp_at(end, &["finishedAt"])?.saturating_sub(timestamp_at(end, &["startedAt"])?))
@@ -158,7 +158,7 @@ fn find_container<'a>(pod: &'a Json, name: &str) -> Option<&'a Json> {
     all.find(|spec| str_at(spec, &["name"]) == name)
 }
 
-fn image_of<'a>(pod: &'a Json, name: &str) -> &'a str {
+fn container_image<'a>(pod: &'a Json, name: &str) -> &'a str {
     find_container(pod, name).map_or("", |spec| str_at(spec, &["image"]))
 }
 
@@ -172,7 +172,7 @@ fn parse_quantity(json: Option<&Json>) -> Option<Quantity> {
     serde_json::from_value(json?.clone()).ok()
 }
 
-/// Looks up a nested value by a sequence of keys. This avoids [`Json::pointer`], which would copy each key
+/// Looks up a nested value by a sequence of keys. This avoids [`JsonFieldAccess::pointer`], which would copy each key
 /// twice.
 fn value_at<'a>(json: &'a Json, path: &[&str]) -> Option<&'a Json> {
     path.iter().try_fold(json, |json, key| json.get(key))

@@ -3,8 +3,8 @@
 use serde_json::{Value as Json, json};
 
 use crate::api::persistent_volume::PROVISIONED_BY;
-use crate::api::persistent_volume_claim::{PROVISIONER, SELECTED_NODE, class_of_template};
-use crate::api::storage_capacity::tracks_capacity;
+use crate::api::persistent_volume_claim::{PROVISIONER, SELECTED_NODE, template_storage_class};
+use crate::api::storage_capacity::is_capacity_tracking_enabled;
 use crate::api::volume_source::is_file_server_driver;
 use crate::api::well_known_constants::LABEL_ZONE;
 use crate::api::{
@@ -16,7 +16,7 @@ use crate::kernel::OrderedMap;
 const UNKNOWN_PROVISIONER: &str = "nfs.example.com";
 
 /// Generates the PersistentVolumes and StorageClasses that `objects` reference but do not contain.
-pub(super) fn missing_storage_objects(objects: &[&Object]) -> Vec<Object> {
+pub(super) fn generate_missing_storage(objects: &[&Object]) -> Vec<Object> {
     let exists = |kind: Kind, name: &str| {
         objects.iter().any(|object| object.kind() == kind && object.meta().name == name)
     };
@@ -65,14 +65,14 @@ pub(super) fn missing_storage_objects(objects: &[&Object]) -> Vec<Object> {
             );
         }
     }
-    let capacities: Vec<Object> = missing_capacities(objects, &generated).collect();
+    let capacities: Vec<Object> = generate_missing_capacities(objects, &generated).collect();
     generated.extend(capacities);
     generated
 }
 
 /// Generates unlimited capacity for drivers with capacity tracking, if the dump has no CSIStorageCapacity
 /// objects.
-fn missing_capacities<'o>(
+fn generate_missing_capacities<'o>(
     objects: &'o [&'o Object],
     generated: &'o [Object],
 ) -> impl Iterator<Item = Object> {
@@ -81,7 +81,9 @@ fn missing_capacities<'o>(
     let tracked = classes.filter(move |class| {
         let mut drivers = objects.iter().filter(|object| object.kind() == Kind::CSIDriver);
         is_left_out
-            && drivers.any(|object| object.meta().name == class.driver() && tracks_capacity(object))
+            && drivers.any(|object| {
+                object.meta().name == class.driver() && is_capacity_tracking_enabled(object)
+            })
     });
     tracked.filter_map(|class| {
         let name = class.metadata.name.as_str();
@@ -104,7 +106,7 @@ fn uses_default_class(objects: &[&Object], claim: &PersistentVolumeClaim) -> boo
             && set.spec.volume_claim_templates.iter().any(|template| {
                 let name =
                     template.pointer("/metadata/name").and_then(Json::as_str).unwrap_or_default();
-                class_of_template(template).is_none()
+                template_storage_class(template).is_none()
                     && claim.metadata.name.starts_with(&format!("{name}-{}-", set.metadata.name))
             })
     })

@@ -51,7 +51,7 @@ use inferred_container_behavior::BehaviorCollector;
 use shift_timestamps::TimestampShift;
 use syntax_tree_to_json::RawObject;
 
-pub(crate) use redact_secrets::{has_server_metadata, is_dump, read as veiled};
+pub(crate) use redact_secrets::{has_server_metadata, is_dump, redact_exported_file as veiled};
 
 #[doc(hidden)]
 pub use crate::aliases::scenario_dump::*;
@@ -157,7 +157,8 @@ pub(crate) fn read_dump(
     let (mut done, half) = (0, ids.iter().map(|id| size(files, *id)).sum::<u64>());
     for id in ids {
         let read = |bytes: usize| progress(done + bytes as u64, 2 * half);
-        let (mut objects, redaction) = read_objects::read((files, *id), diagnostics, &read);
+        let (mut objects, redaction) =
+            read_objects::read_dump_objects((files, *id), diagnostics, &read);
         done += size(files, *id);
         redacted += redaction.count;
         redacted_files.extend((redaction.count > 0).then_some(*id));

@@ -47,7 +47,8 @@ impl PackedTree {
     /// Converts the packed tree to JSON, with the same result as calling [`SyntaxNode::json`] on the original
     /// tree.
     pub(super) fn to_json(&self) -> Json {
-        Cursor { tokens: &self.tokens, texts: &self.texts, others: &self.others }.read_value()
+        PackedTreeCursor { tokens: &self.tokens, texts: &self.texts, others: &self.others }
+            .read_value()
     }
 
     fn push_text(&mut self, text: &str) {
@@ -87,13 +88,13 @@ impl PackedTree {
 }
 
 /// The part of a tree that remains to be unpacked.
-struct Cursor<'p> {
+struct PackedTreeCursor<'p> {
     tokens: &'p [PackedToken],
     texts: &'p str,
     others: &'p [Json],
 }
 
-impl Cursor<'_> {
+impl PackedTreeCursor<'_> {
     fn read_value(&mut self) -> Json {
         let [token, rest @ ..] = self.tokens else { return Json::Null };
         self.tokens = rest;
@@ -134,7 +135,9 @@ mod tests {
         let text = "b: [ğ, '', ~, 1.5, -7, 5000000000, 18446744073709551615, {}]\na: ~\nc: {d: no}";
         let file = SourceFile::new("a.yaml", text);
         let part = (FileId::default(), file.whole());
-        let root = &crate::scenario::yaml::read(&file, part, &mut Diagnostics::new())[0].root;
+        let root =
+            &crate::scenario::yaml::parse_yaml_documents(&file, part, &mut Diagnostics::new())[0]
+                .root;
         assert_eq!(PackedTree::from_node(root).to_json(), root.json());
     }
 }

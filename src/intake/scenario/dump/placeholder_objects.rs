@@ -31,7 +31,7 @@ pub(in crate::scenario) fn add_placeholders(objects: &mut Vec<Object>) -> Vec<St
             collect_other_refs(spec, &object.meta().namespace, &mut required);
         }
     }
-    let missing = reported_missing(objects);
+    let missing = find_configs_reported_missing(objects);
     let exists = |(kind, key): &(Kind, ObjectKey)| {
         let is_built_in = *kind == Kind::ConfigMap && key.name == ROOT_CA
             || *kind == Kind::ServiceAccount && key.name == DEFAULT_SERVICE_ACCOUNT;
@@ -44,7 +44,7 @@ pub(in crate::scenario) fn add_placeholders(objects: &mut Vec<Object>) -> Vec<St
         generated.extend(Object::from_json(kind, placeholder_json(kind, &key, (&keys, priority))));
     }
     let all: Vec<&Object> = objects.iter().chain(&generated).collect();
-    let volumes = super::missing_volumes::missing_storage_objects(&all);
+    let volumes = super::missing_volumes::generate_missing_storage(&all);
     generated.extend(volumes);
     let mut names: Vec<String> =
         generated.iter().map(|object| format!("{} {}", object.kind(), object.key())).collect();
@@ -186,7 +186,7 @@ fn infer_priority_values(objects: &[Object]) -> OrderedMap<Str, i32> {
 }
 
 /// ConfigMaps and Secrets that container statuses report as missing.
-fn reported_missing(objects: &[Object]) -> OrderedSet<(Kind, ObjectKey)> {
+fn find_configs_reported_missing(objects: &[Object]) -> OrderedSet<(Kind, ObjectKey)> {
     let mut missing = OrderedSet::new();
     for pod in objects.iter().filter_map(Pod::of) {
         let status = &pod.status;

@@ -8,7 +8,7 @@ use crate::scenario::syntax_tree::{MapEntry, SyntaxNode};
 use crate::scenario::yaml::{self, DocumentPart};
 
 /// Returns the objects and a redaction summary. `progress` receives the number of bytes read.
-pub(super) fn read(
+pub(super) fn read_dump_objects(
     (files, id): (&mut SourceFiles, FileId),
     diagnostics: &mut Diagnostics,
     progress: &dyn Fn(usize),

@@ -28,7 +28,7 @@ pub(crate) struct RedactionResult {
 }
 
 /// Reads an exported file and replaces its source with a redacted copy.
-pub(crate) fn read(
+pub(crate) fn redact_exported_file(
     files: &mut SourceFiles,
     id: FileId,
     diagnostics: &mut Diagnostics,
@@ -46,7 +46,7 @@ pub(super) fn read_documents(
 ) -> (Vec<YamlDocument>, RedactionResult) {
     let Some(file) = files.get(id).cloned() else { return Default::default() };
     let mut local = Diagnostics::new();
-    let mut documents = yaml::read(&file, (id, file.whole()), &mut local);
+    let mut documents = yaml::parse_yaml_documents(&file, (id, file.whole()), &mut local);
     if local.has_errors() {
         files.replace(id, blank_all(&file.text));
         diagnostics.extend(local.iter().cloned().map(strip_source_text));
@@ -223,7 +223,7 @@ mod tests {
     fn redact(text: &str) -> (String, usize) {
         let (mut files, mut diagnostics) = (SourceFiles::new(), Diagnostics::new());
         let id = files.add("dump.yaml", text);
-        let result = read(&mut files, id, &mut diagnostics);
+        let result = redact_exported_file(&mut files, id, &mut diagnostics);
         assert!(!diagnostics.has_errors(), "{text}");
         (files.get(id).map(|file| file.text.clone()).unwrap_or_default(), result.count)
     }
@@ -269,7 +269,8 @@ mod tests {
             let (mut files, mut diagnostics) = (SourceFiles::new(), Diagnostics::new());
             let id = files.add("dump.yaml", text);
             assert!(
-                read(&mut files, id, &mut diagnostics).is_broken && diagnostics.has_errors(),
+                redact_exported_file(&mut files, id, &mut diagnostics).is_broken
+                    && diagnostics.has_errors(),
                 "{text}"
             );
             let output = files.get(id).map(|file| file.text.clone()).unwrap_or_default();

@@ -62,7 +62,7 @@ pub(super) fn collect_objects(root: &mut SyntaxNode, out: &mut Vec<RawObject>) {
             items.iter_mut().for_each(|node| collect_list_item((&version, &kind), node, out))
         }
         Some(_) => {}
-        None => out.extend(raw_object((&version, &kind), root)),
+        None => out.extend(extract_raw_object((&version, &kind), root)),
     }
 }
 
@@ -75,11 +75,11 @@ pub(super) fn collect_list_item(
     if str_at(item, &["kind"]).is_some() {
         collect_objects(item, out);
     } else if let Some(kind) = list.strip_suffix("List").filter(|kind| !kind.is_empty()) {
-        out.extend(raw_object((version, kind), item));
+        out.extend(extract_raw_object((version, kind), item));
     }
 }
 
-fn raw_object((version, kind): (&str, &str), node: &mut SyntaxNode) -> Option<RawObject> {
+fn extract_raw_object((version, kind): (&str, &str), node: &mut SyntaxNode) -> Option<RawObject> {
     node.at(&["metadata", "name"])?;
     if let Some(Value::Map(meta)) = field_mut(node, "metadata") {
         meta.retain(|entry| !IGNORED_METADATA.contains(&entry.key.as_str()));
@@ -93,7 +93,7 @@ fn raw_object((version, kind): (&str, &str), node: &mut SyntaxNode) -> Option<Ra
         namespace => format!("{namespace}/{name}"),
     };
     let mut raw = RawObject {
-        kind: kind_of(version, kind),
+        kind: resolve_kind(version, kind),
         key,
         uid,
         timestamps: Timestamps::from_tree(node),
@@ -109,7 +109,7 @@ fn raw_object((version, kind): (&str, &str), node: &mut SyntaxNode) -> Option<Ra
 
 /// Resolves an API version and kind name. Clusters older than 1.16 report workloads in the `extensions`
 /// group, with the same fields as in the current API groups.
-fn kind_of(version: &str, kind: &str) -> Kind {
+fn resolve_kind(version: &str, kind: &str) -> Kind {
     let has_moved = version == "extensions/v1beta1" && EXTENSIONS_KINDS.contains(&kind);
     Kind::in_version(if has_moved { "" } else { version }, kind)
 }

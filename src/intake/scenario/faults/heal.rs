@@ -64,7 +64,7 @@ fn fault_name(name: Option<&Spanned<String>>) -> String {
 }
 
 /// The effect of a fault that lasts for `duration` or until a `heal` step.
-pub(super) fn until_healed(
+pub(super) fn effect_until_healed(
     name: Option<&Spanned<String>>,
     duration: Option<Duration>,
 ) -> StepEffect {

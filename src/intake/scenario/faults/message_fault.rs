@@ -72,7 +72,7 @@ impl<D: MessageFaultKind> StepAction for MessageFault<D> {
     }
 
     fn effect(&self) -> StepEffect {
-        heal::until_healed(self.name.as_ref(), self.lasting)
+        heal::effect_until_healed(self.name.as_ref(), self.lasting)
     }
 
     fn names(&self, names: &mut DeclaredNames) {

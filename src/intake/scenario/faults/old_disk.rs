@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::kernel::{Span, Stream};
 use crate::scenario::check::ScenarioChecker;
-use crate::scenario::context::{FaultEnding, MemberEnding, StepContext};
+use crate::scenario::context::{FaultEnding, MemberFaultEnding, StepContext};
 use crate::scenario::faults::{
     Fault, FaultTargets, format_arg, format_call, format_quoted_arg, halve_duration,
 };
@@ -66,7 +66,7 @@ impl StepAction for OldDisk {
             cx.ends(
                 Some(self.after),
                 &Self::TOLD[1],
-                FaultEnding::Member(MemberEnding::OldDisk(slot)),
+                FaultEnding::Member(MemberFaultEnding::OldDisk(slot)),
             );
         }
     }

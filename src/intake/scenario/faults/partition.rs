@@ -73,7 +73,7 @@ impl StepAction for Partition {
     }
 
     fn effect(&self) -> StepEffect {
-        heal::until_healed(self.name.as_ref(), self.lasting)
+        heal::effect_until_healed(self.name.as_ref(), self.lasting)
     }
 
     fn names(&self, names: &mut DeclaredNames) {

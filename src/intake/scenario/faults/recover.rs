@@ -47,7 +47,7 @@ impl StepAction for Recover {
             if matches!(self.target.value, FaultTarget::Runtime(_)) {
                 cx.misbehave(EventId::NONE, slot, RuntimeFault::Daemon { up: true });
             } else {
-                cx.prepare_member(slot);
+                cx.prepare_member_for_start(slot);
                 cx.start(slot);
             }
         }

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::cluster::ActorRole;
-use crate::kernel::{Dist, Span, Stream};
+use crate::kernel::{DurationDistribution, Span, Stream};
 use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::{FaultEnding, StepContext};
 use crate::scenario::faults::{
@@ -65,7 +65,7 @@ impl StepAction for SlowDisk {
     fn carry_out(&self, cx: &mut StepContext<'_>) {
         for slot in cx.strike(&Self::TOLD[0], &self.target.value) {
             let Some(ActorRole::Etcd(member)) = cx.world().directory().role(slot) else { continue };
-            let before = cx.set_fsync(member, Dist::Constant(self.fsync.0));
+            let before = cx.set_fsync(member, DurationDistribution::Constant(self.fsync.0));
             if let Some(before) = before {
                 cx.ends(self.lasting, &Self::TOLD[1], FaultEnding::Disk(member, before));
             }

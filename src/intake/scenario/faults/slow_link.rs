@@ -74,7 +74,7 @@ impl StepAction for SlowLink {
     }
 
     fn effect(&self) -> StepEffect {
-        heal::until_healed(self.name.as_ref(), self.lasting)
+        heal::effect_until_healed(self.name.as_ref(), self.lasting)
     }
 
     fn names(&self, names: &mut DeclaredNames) {

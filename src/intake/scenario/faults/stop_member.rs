@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::scenario::check::ScenarioChecker;
-use crate::scenario::context::{FaultEnding, MemberEnding, StepContext};
+use crate::scenario::context::{FaultEnding, MemberFaultEnding, StepContext};
 use crate::scenario::faults::recover;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{
@@ -79,7 +79,7 @@ impl StepAction for StopMember {
             cx.ends(
                 self.lasting,
                 &recover::RECOVERED,
-                FaultEnding::Member(MemberEnding::Start(slot)),
+                FaultEnding::Member(MemberFaultEnding::Start(slot)),
             );
         }
     }

@@ -3,7 +3,7 @@
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::manifest::Manifest;
 use crate::scenario::schema::ManifestSource;
-use crate::scenario::source::{FileId, SourceLocation, Span, join};
+use crate::scenario::source::{FileId, SourceLocation, Span, resolve_relative_path};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::{limits, manifest};
 use crate::texts::diagnostics::{contradictions, input};
@@ -12,7 +12,7 @@ use super::{ScenarioLoader, read_error_diagnostic, verbatim_span};
 
 impl ScenarioLoader<'_> {
     /// Loads the manifests of one `apply` entry.
-    pub(super) fn load_apply(
+    pub(super) fn load_apply_entry(
         &mut self,
         from: (&str, FileId),
         apply: &Spanned<ManifestSource>,
@@ -22,13 +22,19 @@ impl ScenarioLoader<'_> {
         {
             // The text appears verbatim in the scenario, so diagnostics can point into it.
             let part = Span::new(apply.span.start + part.start, apply.span.start + part.end);
-            return vec![manifest::read(&self.files, (from.1, Some(part)), &mut self.diagnostics)];
+            return vec![manifest::parse_and_diagnose_manifest(
+                &self.files,
+                (from.1, Some(part)),
+                &mut self.diagnostics,
+            )];
         }
         let ManifestSource::Many(many) = &apply.value else {
-            let Some((name, text)) = self.manifest_source(from, apply) else { return Vec::new() };
-            return vec![self.manifest_from(&apply.value, name, text)];
+            let Some((name, text)) = self.read_manifest_source(from, apply) else {
+                return Vec::new();
+            };
+            return vec![self.parse_manifest_from_source(&apply.value, name, text)];
         };
-        let Some((name, text)) = self.manifest_source(from, &many.manifest) else {
+        let Some((name, text)) = self.read_manifest_source(from, &many.manifest) else {
             return Vec::new();
         };
         // Treat zero as one, because the earlier placeholders are still expanded.
@@ -63,7 +69,7 @@ impl ScenarioLoader<'_> {
         }
         let mut manifests = Vec::new();
         for (name, text) in texts {
-            manifests.push(self.manifest_from(&many.manifest.value, name, text));
+            manifests.push(self.parse_manifest_from_source(&many.manifest.value, name, text));
             if self.diagnostics.has_errors() {
                 // The copies differ only in numbers, so one set of errors is enough.
                 break;
@@ -72,7 +78,12 @@ impl ScenarioLoader<'_> {
         manifests
     }
 
-    fn manifest_from(&mut self, source: &ManifestSource, name: String, text: String) -> Manifest {
+    fn parse_manifest_from_source(
+        &mut self,
+        source: &ManifestSource,
+        name: String,
+        text: String,
+    ) -> Manifest {
         if matches!(source, ManifestSource::File(_)) {
             self.parse_referenced_manifest(name, text)
         } else {
@@ -86,7 +97,7 @@ impl ScenarioLoader<'_> {
     }
 
     /// Returns the file name and contents of a manifest that a scenario references.
-    pub(super) fn manifest_source(
+    pub(super) fn read_manifest_source(
         &mut self,
         (scenario, id): (&str, FileId),
         apply: &Spanned<ManifestSource>,
@@ -95,7 +106,7 @@ impl ScenarioLoader<'_> {
         match &apply.value {
             ManifestSource::Inline(text) => Some((format!("{scenario}#inline"), text.clone())),
             ManifestSource::File(path) => {
-                let name = join(scenario, path);
+                let name = resolve_relative_path(scenario, path);
                 match self.sources.read(&name) {
                     Ok(text) => {
                         self.check_referenced_file(&name, &text, location).then_some((name, text))

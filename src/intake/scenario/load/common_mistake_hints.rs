@@ -6,9 +6,9 @@ use super::ScenarioLoader;
 use crate::api::custom_resources::is_same_version;
 use crate::api::{Kind, Object};
 use crate::kernel::OrderedSet;
-use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
+use crate::scenario::diagnostic::{Diagnostic, Diagnostics, PlaceholderValue};
 use crate::scenario::dump;
-use crate::scenario::manifest::{Manifest, ManifestObject, apply_boundaries};
+use crate::scenario::manifest::{Manifest, ManifestObject, find_apply_start_indexes};
 use crate::scenario::source::SourceLocation;
 use crate::texts::diagnostics::{prerequisite_command_hints, schema_mismatch, unknown_names};
 
@@ -18,7 +18,7 @@ const FIELD_CORRECTIONS: [(&str, &str); 3] =
 
 impl ScenarioLoader<'_> {
     /// Filters out Helm chart files and reports an error for each chart.
-    pub(super) fn without_charts<'n>(&mut self, names: &[&'n str]) -> Vec<&'n str> {
+    pub(super) fn filter_out_helm_charts<'n>(&mut self, names: &[&'n str]) -> Vec<&'n str> {
         let mut charts = Vec::new();
         for name in names.iter().filter(|name| Path::new(name).ends_with("Chart.yaml")) {
             let Ok(text) = self.sources.read(name) else { continue };
@@ -55,7 +55,7 @@ pub(super) fn warn_crd_in_same_apply(
     let includes =
         |kinds: &[Kind], kind: Kind| kinds.iter().any(|other| is_same_version(*other, kind));
     let (mut available, mut begin, mut unsent) = (defined_kinds(before.iter()), 0, Vec::new());
-    for end in apply_boundaries(manifests).into_iter().chain([manifests.len()]) {
+    for end in find_apply_start_indexes(manifests).into_iter().chain([manifests.len()]) {
         let apply = manifests.get(begin..end).unwrap_or_default();
         let items = apply.iter().flat_map(|manifest| &manifest.objects);
         let added = defined_kinds(items.clone().map(|item| &item.object));
@@ -108,8 +108,8 @@ pub(super) fn warn_dump_without_nodes(manifests: &[Manifest], diagnostics: &mut 
 /// The value of the placeholder `name`.
 fn text_argument<'d>(diagnostic: &'d Diagnostic, name: &str) -> &'d str {
     match diagnostic.args.iter().find(|(key, _)| *key == name) {
-        Some((_, Arg::Text(text))) => text,
-        Some((_, Arg::Words(_))) | None => "",
+        Some((_, PlaceholderValue::Text(text))) => text,
+        Some((_, PlaceholderValue::Words(_))) | None => "",
     }
 }
 

@@ -4,7 +4,7 @@ use serde::de::DeserializeOwned;
 
 use super::ScenarioLoader;
 use crate::api::Object;
-use crate::scenario::check::{LiveState, NameInventory, ScenarioChecker};
+use crate::scenario::check::{LiveClusterState, NameInventory, ScenarioChecker};
 use crate::scenario::diagnostic::{Diagnostics, Severity};
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::plan::step_manifest;
@@ -29,7 +29,11 @@ pub fn parse_action(text: &str, lang: Lang) -> Result<Action, String> {
 /// Parses an action and checks its names against a running cluster.
 ///
 /// Errors: the first diagnostic and its location, on one line.
-pub fn parse_live_action(text: &str, now: &LiveState<'_>, lang: Lang) -> Result<Action, String> {
+pub fn parse_live_action(
+    text: &str,
+    now: &LiveClusterState<'_>,
+    lang: Lang,
+) -> Result<Action, String> {
     let parsed = parse_action(text, lang)?;
     let (mut files, mut diagnostics) = (SourceFiles::new(), Diagnostics::new());
     let (file, world) = (files.add(INPUT_NAME, text), NameInventory::from_live_state(now, &parsed));
@@ -44,7 +48,7 @@ pub fn parse_live_action(text: &str, now: &LiveState<'_>, lang: Lang) -> Result<
 /// Parses an action and loads the objects that it applies. Paths are relative to `scenario`.
 ///
 /// Errors: the first diagnostic and its location, on one line.
-pub fn action_with_objects(
+pub fn parse_action_with_objects(
     text: &str,
     scenario: &str,
     sources: &dyn Sources,
@@ -54,7 +58,7 @@ pub fn action_with_objects(
     let Some(apply) = step_manifest(&parsed) else { return Ok((parsed, Vec::new())) };
     let mut loader = ScenarioLoader::new(sources);
     let id = loader.files.add(INPUT_NAME, text);
-    let manifests = loader.load_apply((scenario, id), apply);
+    let manifests = loader.load_apply_entry((scenario, id), apply);
     loader.report_empty_files(&manifests);
     if loader.diagnostics.has_errors() {
         return Err(first_error(loader.diagnostics, &loader.files, lang));
@@ -78,9 +82,9 @@ fn parse_value<T: DeserializeOwned>(text: &str, root: &str, lang: Lang) -> Resul
     let mut diagnostics = Diagnostics::new();
     let file = files.get(id).cloned();
     let parsed = file.and_then(|file| {
-        let tree = ron::read(&file, id, &mut diagnostics)?;
+        let tree = ron::parse_ron_file(&file, id, &mut diagnostics)?;
         let mut cx = DeserializeContext::new(&file, id);
-        let value: Option<T> = deserializer::read(&tree, root, &mut cx);
+        let value: Option<T> = deserializer::deserialize_node(&tree, root, &mut cx);
         diagnostics.extend(std::mem::take(&mut cx.found));
         value
     });
@@ -94,7 +98,8 @@ fn first_error(diagnostics: Diagnostics, files: &SourceFiles, lang: Lang) -> Str
         .into_iter()
         .find(|diagnostic| diagnostic.severity == Severity::Error);
     let Some(first) = first else { return String::new() };
-    let mut parts = vec![crate::scenario::render_diagnostics::in_one_line(&first, files, lang)];
+    let mut parts =
+        vec![crate::scenario::render_diagnostics::render_single_line(&first, files, lang)];
     if !first.suggestions.is_empty() {
         let text = first.suggestions.join("`, `");
         parts.push(format!("{}: `{text}`", DiagnosticHeading::Suggestion.text(lang)));

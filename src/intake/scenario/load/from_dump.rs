@@ -14,10 +14,10 @@ use crate::texts::diagnostics::cluster_dump as dump_texts;
 
 impl ScenarioLoader<'_> {
     /// Checks the manifests against each other and against the dump.
-    pub(super) fn check_together(&mut self, manifests: &[Manifest]) {
+    pub(super) fn cross_check_manifests(&mut self, manifests: &[Manifest]) {
         let dump = self.dump.as_ref().map(|(dump, _)| dump.as_manifest(manifests));
         let all: Vec<&Manifest> = dump.iter().chain(manifests).collect();
-        manifest::check_together(&all, &mut self.diagnostics);
+        manifest::check_cross_object_rules(&all, &mut self.diagnostics);
         let before = self.dump.as_ref().map(|(dump, _)| dump.snapshot.objects.as_slice());
         common_mistake_hints::warn_crd_in_same_apply(
             before.unwrap_or_default(),
@@ -32,7 +32,8 @@ impl ScenarioLoader<'_> {
 
     /// Imports the files that form a cluster dump, and returns the remaining names.
     pub(super) fn extract_dump<'n>(&mut self, names: &[&'n str]) -> Vec<&'n str> {
-        let texts: Vec<Option<String>> = names.iter().map(|name| self.read(name).ok()).collect();
+        let texts: Vec<Option<String>> =
+            names.iter().map(|name| self.read_source_text(name).ok()).collect();
         let is_valid =
             |text: &&String| text_prescan::check_limits(text, (FileId::default(), 0)).is_none();
         if !texts.iter().flatten().filter(is_valid).any(|text| dump::is_dump(text)) {
@@ -89,7 +90,7 @@ impl ScenarioLoader<'_> {
                 self.store_redacted(id);
             }
         }
-        manifest::read(&self.files, (id, None), &mut self.diagnostics)
+        manifest::parse_and_diagnose_manifest(&self.files, (id, None), &mut self.diagnostics)
     }
 
     /// Imports the dump named in `cluster.from`.
@@ -99,7 +100,7 @@ impl ScenarioLoader<'_> {
         let files =
             dump.value.0.iter().map(|source| Spanned { value: source.clone(), span: dump.span });
         let texts: Vec<(String, String)> =
-            files.filter_map(|source| self.manifest_source(from, &source)).collect();
+            files.filter_map(|source| self.read_manifest_source(from, &source)).collect();
         if texts.len() < dump.value.0.len() {
             return;
         }
@@ -129,7 +130,7 @@ impl ScenarioLoader<'_> {
             plan.cluster.start_from_dump(&dump, names);
             plan.doubts.extend(unreadable_dump_objects::skipped_object_caveats(&self.diagnostics));
             if !plan.is_bare {
-                plan.doubts.extend(dump_controllers::dump_caveats(&plan));
+                plan.doubts.extend(dump_controllers::find_dump_caveats(&plan));
             }
         }
         plan

@@ -14,7 +14,7 @@ impl ScenarioLoader<'_> {
         folders: &[String],
         first: usize,
     ) -> Vec<Manifest> {
-        let names = self.without_charts(names);
+        let names = self.filter_out_helm_charts(names);
         let mut manifests = Vec::new();
         let mut argument = first;
         for (index, name) in names.iter().enumerate() {
@@ -49,7 +49,7 @@ mod tests {
     const SETTINGS: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n";
 
     /// Returns the number of objects in each `kubectl apply` call.
-    fn apply_sizes(names: &[&str], folders: &[&str]) -> Vec<usize> {
+    fn count_objects_per_apply(names: &[&str], folders: &[&str]) -> Vec<usize> {
         let sources = InMemorySources::new()
             .with("setup/shop.yaml", DEFINITION)
             .with("app/a.yaml", SETTINGS)
@@ -64,19 +64,28 @@ mod tests {
 
     #[test]
     fn custom_resources_are_applied_after_earlier_crds() {
-        assert_eq!(apply_sizes(&["setup/shop.yaml", "app/a.yaml", "app/b.yaml"], &[]), [2, 1]);
         assert_eq!(
-            apply_sizes(&["setup/shop.yaml", "app/a.yaml", "app/b.yaml"], &["app/"]),
+            count_objects_per_apply(&["setup/shop.yaml", "app/a.yaml", "app/b.yaml"], &[]),
+            [2, 1]
+        );
+        assert_eq!(
+            count_objects_per_apply(&["setup/shop.yaml", "app/a.yaml", "app/b.yaml"], &["app/"]),
             [1, 2]
         );
-        assert_eq!(apply_sizes(&["app/a.yaml", "app/b.yaml", "setup/shop.yaml"], &[]), [3]);
-        assert_eq!(apply_sizes(&["s.ron"], &[]), [1, 1]);
-        assert_eq!(apply_sizes(&["s.ron", "app/a.yaml"], &[]), [1, 2]);
+        assert_eq!(
+            count_objects_per_apply(&["app/a.yaml", "app/b.yaml", "setup/shop.yaml"], &[]),
+            [3]
+        );
+        assert_eq!(count_objects_per_apply(&["s.ron"], &[]), [1, 1]);
+        assert_eq!(count_objects_per_apply(&["s.ron", "app/a.yaml"], &[]), [1, 2]);
     }
 
     #[test]
     fn directory_with_crd_and_custom_resources_is_applied_in_one_call() {
-        assert_eq!(apply_sizes(&["app/shop.yaml", "app/a.yaml", "app/b.yaml"], &["app"]), [3]);
+        assert_eq!(
+            count_objects_per_apply(&["app/shop.yaml", "app/a.yaml", "app/b.yaml"], &["app"]),
+            [3]
+        );
         assert!(in_same_listed_folder("a.yaml", "b.yaml", &[String::new()]));
         assert!(!in_same_listed_folder("a/a.yaml", "b.yaml", &[String::new()]));
     }

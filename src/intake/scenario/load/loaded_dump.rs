@@ -1,6 +1,6 @@
 //! A cluster dump that is read once, for many scenarios that start from it.
 
-use super::{Loaded, Overrides, ScenarioLoader};
+use super::{LoadOutcome, Overrides, ScenarioLoader};
 use crate::api::{Kind, Object};
 use crate::cluster::InitialSnapshot;
 use crate::scenario::caveats::{Caveat, unreadable_dump_objects};
@@ -21,7 +21,7 @@ pub struct LoadedDump {
 
 impl LoadedDump {
     /// Reads the named files, as `cluster: (from: …)` does.
-    pub fn read(names: &[&str], sources: &dyn Sources) -> Loaded<LoadedDump> {
+    pub fn read(names: &[&str], sources: &dyn Sources) -> LoadOutcome<LoadedDump> {
         let mut loader = ScenarioLoader::new(sources);
         let fetch = |name: &&str| Some(((*name).to_owned(), loader.read_or_report(name)?));
         let Some(texts) = names.iter().map(fetch).collect::<Option<Vec<_>>>() else {
@@ -48,7 +48,7 @@ impl LoadedDump {
         name: &str,
         flags: &Overrides,
         sources: &dyn Sources,
-    ) -> Loaded<Plan> {
+    ) -> LoadOutcome<Plan> {
         let dump = Some((self.dump.clone(), self.names.clone()));
         let mut loader = ScenarioLoader { dump, ..ScenarioLoader::new(sources) };
         let mut plan = loader.load_scenario(name, &[], flags);

@@ -3,9 +3,9 @@
 use super::{ScenarioLoader, looks_like_scenario, read_error_diagnostic, verbatim_span};
 use crate::programs::{Catalog, CatalogEntry, EntryError, EntryErrorKind};
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::schema::ManifestSource;
-use crate::scenario::source::{FileId, SourceLocation, Span, join};
+use crate::scenario::source::{FileId, SourceLocation, Span, resolve_relative_path};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::program_catalog as texts;
 
@@ -45,7 +45,7 @@ impl ScenarioLoader<'_> {
                 self.parse_catalog_entry(text, (id, source.span.start + part.start))
             }
             ManifestSource::File(path) => {
-                let name = join(scenario, path);
+                let name = resolve_relative_path(scenario, path);
                 let text = self.sources.read(&name);
                 let text = text.map_err(|error| {
                     self.diagnostics.push(read_error_diagnostic(path, error, location))
@@ -91,9 +91,8 @@ impl ScenarioLoader<'_> {
 fn entry_diagnostic(problem: EntryErrorKind, location: SourceLocation) -> Diagnostic {
     let error = |code, name: &str| Diagnostic::error(code, location).arg("name", name);
     match problem {
-        EntryErrorKind::UnknownName(name, candidates) => {
-            error(&texts::UNKNOWN_NAME, &name).suggest(nearest(&name, candidates.iter().copied()))
-        }
+        EntryErrorKind::UnknownName(name, candidates) => error(&texts::UNKNOWN_NAME, &name)
+            .suggest(find_similar_words(&name, candidates.iter().copied())),
         EntryErrorKind::MissingField(name) => error(&texts::MISSING_FIELD, name),
         EntryErrorKind::BadVersions(range) => error(&texts::BAD_VERSIONS, &range),
         EntryErrorKind::BadRepository(name) => error(&texts::BAD_REPOSITORY, &name),

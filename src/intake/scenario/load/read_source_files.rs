@@ -3,9 +3,9 @@
 //! A scenario can reference any file that the user can read, so diagnostics never quote files or documents
 //! that are not manifests.
 
-use super::{Loaded, ScenarioLoader};
-use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics, Severity};
-use crate::scenario::lookalike_characters::{self, Lookalike};
+use super::{LoadOutcome, ScenarioLoader};
+use crate::scenario::diagnostic::{Diagnostic, Diagnostics, PlaceholderValue, Severity};
+use crate::scenario::lookalike_characters::{self, LookalikeKind};
 use crate::scenario::manifest::Manifest;
 use crate::scenario::source::{FileId, ReadError, SourceLocation, Span};
 use crate::scenario::yaml::text_prescan;
@@ -14,14 +14,14 @@ use crate::texts::diagnostics::{input, unreadable_files as file_texts};
 
 impl ScenarioLoader<'_> {
     /// Reads a file, using the cached text if there is one.
-    pub(super) fn read(&mut self, name: &str) -> Result<String, ReadError> {
+    pub(super) fn read_source_text(&mut self, name: &str) -> Result<String, ReadError> {
         self.cached_texts.remove(name).map_or_else(|| self.sources.read(name), Ok)
     }
 
     /// Reads a manifest named on the command line. As in `kubectl`, any file name is accepted.
     pub(super) fn fetch_manifest_file(&mut self, name: &str) -> Option<FileId> {
         let text = self.read_or_report(name)?;
-        let has_extension = load::is_manifest(name) == Some(true);
+        let has_extension = load::classify_manifest_name(name) == Some(true);
         let code = if has_extension {
             (text.len() > limits::OBJECT_BYTES && !text_prescan::looks_like_manifest(&text))
                 .then_some(&input::NOT_A_MANIFEST)
@@ -104,7 +104,10 @@ impl ScenarioLoader<'_> {
     pub(super) fn report_invisible_character(&mut self, id: FileId) {
         let Some(file) = self.files.get(id) else { return };
         let is_invisible = |(_, ch): &(usize, char)| {
-            matches!(Lookalike::from_char(*ch), Some(Lookalike::Space | Lookalike::Invisible))
+            matches!(
+                LookalikeKind::from_char(*ch),
+                Some(LookalikeKind::Space | LookalikeKind::Invisible)
+            )
         };
         let errors = self.diagnostics.iter().filter(|error| error.severity == Severity::Error);
         let cause = errors.filter(|error| error.place.file == id).find_map(|error| {
@@ -117,7 +120,7 @@ impl ScenarioLoader<'_> {
     }
 
     /// Finishes loading and emits a warning for each file whose encoding had to be guessed.
-    pub(super) fn finish<T>(mut self, value: Option<T>) -> Loaded<T> {
+    pub(super) fn finish<T>(mut self, value: Option<T>) -> LoadOutcome<T> {
         let mut guesses = Diagnostics::new();
         for (number, file) in
             self.files.iter().enumerate().filter(|(_, file)| !file.text.is_empty())
@@ -129,14 +132,14 @@ impl ScenarioLoader<'_> {
             guesses.push(guess.arg("file", file.name.as_str()).arg("encoding", encoding));
         }
         self.diagnostics.extend(guesses);
-        Loaded::new(value, self.files, self.diagnostics)
+        LoadOutcome::new(value, self.files, self.diagnostics)
     }
 }
 
 fn strip_quoted_args(mut diagnostic: Diagnostic) -> Diagnostic {
     let quotes = ["key", "written", "value", "tag", "kind", "owner", "path", "found", "detail"];
     for (_, arg) in diagnostic.args.iter_mut().filter(|(name, _)| quotes.contains(name)) {
-        if matches!(arg, Arg::Text(_)) {
+        if matches!(arg, PlaceholderValue::Text(_)) {
             *arg = "…".into();
         }
     }

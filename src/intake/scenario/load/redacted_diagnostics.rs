@@ -1,14 +1,14 @@
 //! Removes Secret and environment values from manifest diagnostics.
 
-use super::Loaded;
-use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
+use super::LoadOutcome;
+use crate::scenario::diagnostic::{Diagnostic, Diagnostics, PlaceholderValue};
 use crate::scenario::dump;
 use crate::scenario::source::{FileId, Span};
 
 /// Longer tokens are not names and may be sensitive.
 const MAX_TOKEN_LEN: usize = 63;
 
-impl<T> Loaded<T> {
+impl<T> LoadOutcome<T> {
     /// Blanks these manifests except for the non-secret tokens that diagnostics point at. Offsets are
     /// preserved.
     #[doc(hidden)]
@@ -44,7 +44,7 @@ fn redact_diagnostic(diagnostic: &mut Diagnostic, secret: &str) {
     let secret = secret.trim_matches(['"', '\'']);
     diagnostic.suggestions.clear();
     for (_, arg) in &mut diagnostic.args {
-        let Arg::Text(text) = arg else { continue };
+        let PlaceholderValue::Text(text) = arg else { continue };
         let is_part = secret.contains(text.trim_matches(['"', '\'', '`']));
         *text = if is_part { "…".to_owned() } else { text.replace(secret, "…") };
     }

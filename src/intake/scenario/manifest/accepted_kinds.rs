@@ -6,7 +6,7 @@ use prova_protocol::schema::builtin_type_table;
 
 use super::schema_check::{BuiltinType, SchemaValidator};
 use crate::api::Kind;
-use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
+use crate::scenario::diagnostic::{Diagnostic, Diagnostics, PlaceholderValue};
 use crate::scenario::expect::field_path::FieldPath;
 use crate::scenario::source::SourceFiles;
 use crate::scenario::syntax_tree::SyntaxNode;
@@ -23,7 +23,7 @@ pub(super) struct AcceptedKind {
 
 impl AcceptedKind {
     /// The kind that its objects are stored as.
-    pub(super) fn stored_as(&self) -> Kind {
+    pub(super) fn storage_kind(&self) -> Kind {
         // The core and `events.k8s.io` API groups serve the same Event objects.
         let same = self.api_version == "events.k8s.io/v1";
         Kind::in_version(if same { "v1" } else { self.api_version }, self.kind)
@@ -35,7 +35,8 @@ impl AcceptedKind {
         node: &SyntaxNode,
         cx: &mut DeserializeContext<'_>,
     ) -> bool {
-        deserializer::read_with_seed(SchemaValidator(self.schema), (node, self.kind), cx).is_some()
+        deserializer::deserialize_with_seed(SchemaValidator(self.schema), (node, self.kind), cx)
+            .is_some()
     }
 }
 
@@ -70,14 +71,14 @@ pub(crate) fn kind_has_field(kind: Kind, path: &FieldPath) -> bool {
     let mut files = SourceFiles::new();
     let id = files.add("", path.skeleton_object().to_string());
     let Some(file) = files.get(id).cloned() else { return true };
-    let documents = yaml::read(&file, (id, file.whole()), &mut Diagnostics::new());
+    let documents = yaml::parse_yaml_documents(&file, (id, file.whole()), &mut Diagnostics::new());
     let Some(document) = documents.first() else { return true };
     let mut cx = DeserializeContext::new(&file, id);
     cx.yaml = true;
     row.validate_schema(&document.root, &mut cx);
     let is_path_error = |diagnostic: &Diagnostic| {
-        let is_empty = |(name, value): &(&str, Arg)| {
-            *name == "found" && *value == Arg::from(ValueTypeName::Nothing)
+        let is_empty = |(name, value): &(&str, PlaceholderValue)| {
+            *name == "found" && *value == PlaceholderValue::from(ValueTypeName::Nothing)
         };
         std::ptr::eq(diagnostic.code, &schema_mismatch::UNKNOWN_FIELD)
             || std::ptr::eq(diagnostic.code, &schema_mismatch::WRONG_TYPE)
@@ -102,9 +103,9 @@ mod tests {
     fn every_builtin_kind_is_accepted_in_manifests() {
         for kind in Kind::ALL {
             let row = find_kind(kind.name(), Some(kind.api_version()));
-            assert_eq!(row.map(AcceptedKind::stored_as), Some(kind), "{kind}");
+            assert_eq!(row.map(AcceptedKind::storage_kind), Some(kind), "{kind}");
         }
-        assert!(all_kinds().iter().all(|row| Kind::ALL.contains(&row.stored_as())));
+        assert!(all_kinds().iter().all(|row| Kind::ALL.contains(&row.storage_kind())));
     }
 
     #[test]

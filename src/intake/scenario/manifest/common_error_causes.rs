@@ -5,7 +5,7 @@ use super::document_to_object::{Manifest, parse};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::limits;
-use crate::scenario::lookalike_characters::{self, Lookalike};
+use crate::scenario::lookalike_characters::{self, LookalikeKind};
 use crate::scenario::source::{FileId, SourceFile, SourceLocation, Span};
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::texts::diagnostics::input::{self, CharacterName};
@@ -34,7 +34,7 @@ pub(super) fn replace_with_root_cause(
     }
     let causes =
         detect_helm_output(file, part).or_else(|| detect_foreign_markup(file, part, &diagnostics));
-    let causes = causes.or_else(|| detect_lookalikes(file, part, &diagnostics));
+    let causes = causes.or_else(|| diagnose_lookalike_characters(file, part, &diagnostics));
     let Some(causes) = causes else {
         return diagnostics;
     };
@@ -82,7 +82,7 @@ fn detect_foreign_markup(
 
 /// Reparses the text without Unicode lookalike characters. Only errors that disappear are attributed to those
 /// characters, so harmless lookalikes are not reported.
-fn detect_lookalikes(
+fn diagnose_lookalike_characters(
     file: &SourceFile,
     part: SourceLocation,
     diagnostics: &Diagnostics,
@@ -107,7 +107,7 @@ fn detect_lookalikes(
     let replaced = replaced.into_iter().map(|(at, ch)| (part.span.start + at, ch));
     let mut causes = OrderedMap::new();
     for (at, ch) in replaced.clone().filter(|(at, _)| vanished.contains(&line(*at))) {
-        causes.entry(Lookalike::from_char(ch)).or_insert((at, ch));
+        causes.entry(LookalikeKind::from_char(ch)).or_insert((at, ch));
     }
     if causes.is_empty() {
         let (at, ch) = replaced.min_by_key(|(at, _)| line(*at).abs_diff(first))?;
@@ -116,7 +116,7 @@ fn detect_lookalikes(
         if broke {
             return None;
         }
-        causes.insert(Lookalike::from_char(ch), (at, ch));
+        causes.insert(LookalikeKind::from_char(ch), (at, ch));
     }
     let causes = causes.into_values();
     let causes =
@@ -150,7 +150,7 @@ fn collect_lookalikes(
 ) {
     let keys = node.entries().iter().map(|entry| (entry.key.as_str(), entry.key_span));
     for (text, span) in keys.chain(node.text().map(|text| (text, node.span))) {
-        if let Some(name) = accidental_lookalike(text, file.slice(span)) {
+        if let Some(name) = find_accidental_lookalike(text, file.slice(span)) {
             first.entry(name).or_insert(span);
         }
     }
@@ -159,21 +159,21 @@ fn collect_lookalikes(
 }
 
 /// Lookalikes are allowed in prose, but not at the edge of an unquoted value or inside a single word.
-fn accidental_lookalike(text: &str, source: &str) -> Option<CharacterName> {
+fn find_accidental_lookalike(text: &str, source: &str) -> Option<CharacterName> {
     if text.is_ascii() || source.is_ascii() || text.contains('\n') {
         return None;
     }
     let (is_plain, is_word) = (!source.starts_with(['"', '\'']), !text.contains(' '));
-    let is_quote = |ch| Lookalike::from_char(ch) == Some(Lookalike::Quote);
+    let is_quote = |ch| LookalikeKind::from_char(ch) == Some(LookalikeKind::Quote);
     text.char_indices().find_map(|(at, ch)| {
-        let (kind, name) = lookalike_characters::classify(ch)?;
+        let (kind, name) = lookalike_characters::classify_lookalike(ch)?;
         let is_edge = at == 0 || at + ch.len_utf8() == text.len();
         let is_accident = match kind {
-            Lookalike::Space => is_edge && (is_plain || is_word),
+            LookalikeKind::Space => is_edge && (is_plain || is_word),
             // Joiners and direction marks belong to emoji and to scripts such as Arabic.
-            Lookalike::Invisible => name != CharacterName::Formatting && (is_edge || is_word),
-            Lookalike::Quote => is_plain && at == 0 && text.ends_with(is_quote),
-            Lookalike::Dash => is_word && at == 0 && text.ends_with(char::is_alphanumeric),
+            LookalikeKind::Invisible => name != CharacterName::Formatting && (is_edge || is_word),
+            LookalikeKind::Quote => is_plain && at == 0 && text.ends_with(is_quote),
+            LookalikeKind::Dash => is_word && at == 0 && text.ends_with(char::is_alphanumeric),
         };
         is_accident.then_some(name)
     })

@@ -7,7 +7,7 @@ use crate::api::{Kind, Object, Pod, Service};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::caveats::simulated_operator_outputs;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::source::SourceLocation;
 use crate::texts::diagnostics::{SecondaryLabel, api_validation};
 
@@ -16,7 +16,7 @@ pub(crate) const SYSTEM_NAMESPACES: &[&str] =
     &["default", "kube-system", "kube-public", "kube-node-lease"];
 
 /// Runs cross-object checks on the objects from all loaded files.
-pub(crate) fn check_together(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
+pub(crate) fn check_cross_object_rules(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
     check_duplicates(manifests, diagnostics);
     CustomKinds::from_manifests(manifests.iter().copied())
         .warn_missing_crds(manifests, diagnostics);
@@ -79,7 +79,7 @@ fn check_namespaces(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
         }
         let span = item.node.at(&["metadata", "namespace"]).map(|node| node.span);
         let location = SourceLocation { span: span.unwrap_or(item.place.span), ..item.place };
-        let suggestions = nearest(namespace, declared.iter().copied());
+        let suggestions = find_similar_words(namespace, declared.iter().copied());
         let missing = Diagnostic::warning(&api_validation::NAMESPACE_MISSING, location);
         diagnostics.push(missing.arg("name", namespace).suggest(suggestions));
     }
@@ -148,7 +148,9 @@ impl<'a> PodsByLabel<'a> {
             self.0.get(&(namespace, key.as_str(), value.as_str())).map_or(&[][..], Vec::as_slice)
         });
         let fewest = with_label.min_by_key(|objects| objects.len());
-        fewest.is_some_and(|objects| !objects.iter().any(|object| selects(service, object)))
+        fewest.is_some_and(|objects| {
+            !objects.iter().any(|object| is_selected_by_service(service, object))
+        })
     }
 }
 
@@ -164,7 +166,7 @@ fn format_reference(target: &CrossVersionObjectReference) -> String {
 }
 
 /// Whether the Service selects this pod or this workload's pods.
-pub fn selects(service: &Service, object: &Object) -> bool {
+pub fn is_selected_by_service(service: &Service, object: &Object) -> bool {
     let selector = &service.spec.selector;
     template_labels(object).is_some_and(|(namespace, labels)| {
         service.metadata.namespace == *namespace

@@ -7,7 +7,7 @@ use super::{
 };
 use crate::api::{Kind, Object};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::source::{FileId, SourceFile, SourceFiles, SourceLocation, Span};
 use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::syntax_tree::{SyntaxNode, Value};
@@ -42,7 +42,7 @@ pub struct ManifestObject {
 /// Parses all objects of a manifest and reports its diagnostics.
 ///
 /// `part` is the manifest's span in the file, or `None` for the whole file.
-pub fn read(
+pub fn parse_and_diagnose_manifest(
     files: &SourceFiles,
     (id, part): (FileId, Option<Span>),
     diagnostics: &mut Diagnostics,
@@ -64,7 +64,7 @@ pub fn read(
 
 pub(super) fn parse(file: &SourceFile, part: SourceLocation) -> (Manifest, Diagnostics) {
     let (mut manifest, mut syntax, id) = (Manifest::default(), Diagnostics::new(), part.file);
-    let documents = yaml::read(file, (id, part.span), &mut syntax);
+    let documents = yaml::parse_yaml_documents(file, (id, part.span), &mut syntax);
     let mut diagnostics = Diagnostics::new();
     // `kubectl` drops a tag that it does not know and applies the manifest.
     diagnostics.extend(syntax.into_iter().map(|diagnostic| {
@@ -102,7 +102,8 @@ impl DocumentReader<'_> {
     /// Reads one YAML document, which may be a single object or a list of objects.
     fn read_document(&mut self, root: SyntaxNode, manifest: &mut Manifest) {
         if !matches!(root.value, Value::Map(_)) {
-            let location = SourceLocation { file: self.id, span: first_line(self.file, &root) };
+            let location =
+                SourceLocation { file: self.id, span: first_line_span(self.file, &root) };
             let error = Diagnostic::error(&schema_mismatch::NOT_AN_OBJECT, location);
             self.diagnostics.push(error.arg("found", root.type_word()));
             return;
@@ -116,7 +117,7 @@ impl DocumentReader<'_> {
         let is_list = root.get("kind").and_then(SyntaxNode::text) == Some("List");
         if is_list || root.entry("items").is_some() {
             for item in root.get("items").map(SyntaxNode::items).unwrap_or_default() {
-                self.read_document(list_item(&root, item), manifest);
+                self.read_document(inherit_list_type_meta(&root, item), manifest);
             }
             return;
         }
@@ -184,7 +185,8 @@ impl DocumentReader<'_> {
             self.diagnostics.push(diagnostic);
             return Some(row);
         }
-        let suggestions = nearest(kind, accepted_kinds::all_kinds().iter().map(|row| row.kind));
+        let suggestions =
+            find_similar_words(kind, accepted_kinds::all_kinds().iter().map(|row| row.kind));
         let unknown = Diagnostic::error(&schema_mismatch::UNKNOWN_KIND, self.location(kind_node));
         self.diagnostics.push(unknown.arg("kind", kind).suggest(suggestions));
         None
@@ -202,7 +204,7 @@ impl DocumentReader<'_> {
         normalize_to_stored_form::normalize_metadata(&mut root, true);
         let mut cx = DeserializeContext::new(self.file, self.id);
         cx.yaml = true;
-        let json: Option<serde_json::Value> = deserializer::read(&root, kind, &mut cx);
+        let json: Option<serde_json::Value> = deserializer::deserialize_node(&root, kind, &mut cx);
         rules::check_name(&root, &mut cx);
         let custom_kind = Kind::in_version(version, kind);
         let view = json
@@ -262,7 +264,9 @@ impl DocumentReader<'_> {
         }
         let mut plain = DeserializeContext::new(self.file, self.id);
         plain.yaml = true;
-        let Some(json) = deserializer::read(&root, row.kind, &mut plain) else { return };
+        let Some(json) = deserializer::deserialize_node(&root, row.kind, &mut plain) else {
+            return;
+        };
         let location = root.at(&["metadata", "name"]).map_or(root.span, |node| node.span);
         let location = SourceLocation { file: self.id, span: location };
         let object = match json_to_api_types::to_object((row, json), (&root, &nulls), self.ignored)
@@ -292,7 +296,7 @@ pub(super) const FREE_FORM_MAPS: &[&str] =
 /// Items of a typed list, such as `ConfigMapList`, inherit their kind and version.
 ///
 /// Source: kubernetes/apimachinery:pkg/apis/meta/v1/unstructured/helpers.go, `decodeToList`.
-fn list_item(list: &SyntaxNode, item: &SyntaxNode) -> SyntaxNode {
+fn inherit_list_type_meta(list: &SyntaxNode, item: &SyntaxNode) -> SyntaxNode {
     let mut item = item.clone();
     let kind = list.entry("kind").and_then(|entry| entry.value.text()?.strip_suffix("List"));
     let (Value::Map(entries), Some(kind)) = (&mut item.value, kind.filter(|kind| !kind.is_empty()))
@@ -315,7 +319,7 @@ fn list_item(list: &SyntaxNode, item: &SyntaxNode) -> SyntaxNode {
 }
 
 /// Returns the span of a value's first line, so that a diagnostic does not underline a whole document.
-fn first_line(file: &SourceFile, node: &SyntaxNode) -> Span {
+fn first_line_span(file: &SourceFile, node: &SyntaxNode) -> Span {
     let text = file.slice(node.span);
     let length = text.find('\n').unwrap_or(text.len());
     Span::new(node.span.start, node.span.start + length)

@@ -106,10 +106,10 @@ pub(super) fn to_object(
     (root, nulls): (&SyntaxNode, &ExplicitNullFields),
     ignored: &mut IgnoredFields,
 ) -> Result<(Object, bool), String> {
-    let kind = row.stored_as();
+    let kind = row.storage_kind();
     convert_to_storage_version(kind, row, &mut json);
     let mut note = |path: &str| {
-        ignored.add(kind, &without_indexes(path), root);
+        ignored.add(kind, &strip_path_indexes(path), root);
     };
     let mut applied = json.clone();
     nulls.restore(&mut applied);
@@ -127,7 +127,7 @@ pub(super) fn to_object(
 ///
 /// Errors: the JSON does not deserialize into the API type.
 pub(super) fn object_for_validation(row: &AcceptedKind, mut json: Json) -> Result<Object, String> {
-    let kind = row.stored_as();
+    let kind = row.storage_kind();
     convert_to_storage_version(kind, row, &mut json);
     Object::from_json(kind, json).map_err(|error| error.to_string())
 }
@@ -275,7 +275,7 @@ pub(crate) fn convert_autoscaling_v1(json: &mut Json) {
 
 /// Removes list indexes from a field path. For example, `spec.containers.0.image` becomes
 /// `spec.containers[].image`.
-fn without_indexes(path: &str) -> String {
+fn strip_path_indexes(path: &str) -> String {
     let mut out = String::new();
     for part in path.split('.') {
         if part.bytes().all(|byte| byte.is_ascii_digit()) {
@@ -357,6 +357,6 @@ mod tests {
 
     #[test]
     fn list_indexes_are_removed_from_paths() {
-        assert_eq!(without_indexes("spec.containers.0.image"), "spec.containers[].image");
+        assert_eq!(strip_path_indexes("spec.containers.0.image"), "spec.containers[].image");
     }
 }

@@ -19,11 +19,16 @@ mod unsimulated_objects;
 mod validation_errors;
 
 pub(crate) use accepted_kinds::kind_has_field;
-pub use cross_object_checks::selects;
-pub(crate) use cross_object_checks::{SYSTEM_NAMESPACES, check_together, missing_namespaces};
-pub use document_to_object::{Manifest, ManifestObject, read};
+pub use cross_object_checks::is_selected_by_service;
+pub(crate) use cross_object_checks::{
+    SYSTEM_NAMESPACES, check_cross_object_rules, missing_namespaces,
+};
+pub use document_to_object::{Manifest, ManifestObject, parse_and_diagnose_manifest};
 pub(crate) use json_to_api_types::convert_autoscaling_v1;
-pub(crate) use prerequisites::{CustomKinds, apply_boundaries, rules_match_create};
+pub(crate) use prerequisites::{CustomKinds, find_apply_start_indexes, rules_match_create};
 pub(crate) use static_pod_checks::check_static_pods;
-pub(crate) use unsimulated_objects::note_stored_only;
+pub(crate) use unsimulated_objects::report_unsimulated_objects;
 pub(crate) use validation_errors::check_custom_resources;
+
+#[doc(hidden)]
+pub use crate::aliases::scenario_manifest::*;

@@ -150,10 +150,11 @@ mod tests {
     use crate::scenario::source::SourceFiles;
 
     /// Returns `None` if the manifest has errors.
-    fn read(text: &str) -> Option<Vec<Object>> {
+    fn parse_manifest_objects(text: &str) -> Option<Vec<Object>> {
         let (mut files, mut diagnostics) = (SourceFiles::new(), Diagnostics::new());
         let id = files.add("a.yaml", text.to_owned());
-        let manifest = super::super::read(&files, (id, None), &mut diagnostics);
+        let manifest =
+            super::super::parse_and_diagnose_manifest(&files, (id, None), &mut diagnostics);
         let objects = manifest.objects.into_iter().map(|item| item.object).collect();
         (!diagnostics.has_errors()).then_some(objects)
     }
@@ -208,9 +209,13 @@ mod tests {
             ("ResourceClaim", claim, "allocationMode: \"\""),
         ] {
             let text = manifest_template(kind, body);
-            let without = read(&text.replace('@', ""));
+            let without = parse_manifest_objects(&text.replace('@', ""));
             assert!(without.as_ref().is_some_and(|objects| objects.len() == 1), "{text}");
-            assert_eq!(read(&text.replace('@', &format!(", {empty}"))), without, "{text}: {empty}");
+            assert_eq!(
+                parse_manifest_objects(&text.replace('@', &format!(", {empty}"))),
+                without,
+                "{text}: {empty}"
+            );
         }
     }
 
@@ -228,20 +233,23 @@ mod tests {
             [("Deployment", sized, "2.0", "2"), ("Pod", &args, "null", "''")]
         {
             let text = manifest_template(kind, body);
-            assert!(read(&text.replace('@', expected)).is_some(), "{text}");
+            assert!(parse_manifest_objects(&text.replace('@', expected)).is_some(), "{text}");
             assert_eq!(
-                read(&text.replace('@', input)),
-                read(&text.replace('@', expected)),
+                parse_manifest_objects(&text.replace('@', input)),
+                parse_manifest_objects(&text.replace('@', expected)),
                 "{text}"
             );
         }
-        assert_eq!(read(&manifest_template("Deployment", sized).replace('@', "2.5")), None);
+        assert_eq!(
+            parse_manifest_objects(&manifest_template("Deployment", sized).replace('@', "2.5")),
+            None
+        );
     }
 
     #[test]
     fn micro_times_require_six_decimals() {
         let lease = |time: &str| {
-            read(&format!(
+            parse_manifest_objects(&format!(
                 "{{apiVersion: coordination.k8s.io/v1, kind: Lease, metadata: {{name: a}}, \
                 spec: {{renewTime: '2026-01-01T00:00:00{time}Z'}}}}"
             ))
@@ -249,7 +257,7 @@ mod tests {
         };
         assert_eq!([".000000", "", ".123", ".1234567"].map(lease), [true, false, false, false]);
         let event = |series: &str| {
-            read(&format!("{{apiVersion: events.k8s.io/v1, kind: Event, metadata: {{name: a}}, type: Normal, \
+            parse_manifest_objects(&format!("{{apiVersion: events.k8s.io/v1, kind: Event, metadata: {{name: a}}, type: Normal, \
                 eventTime: '2026-01-01T00:00:00.000000Z', reportingController: a.b/c, reportingInstance: c, \
                 action: Look, reason: Seen, regarding: {{kind: Node, name: n1}}, {series}}}")).is_some()
         };
@@ -277,8 +285,11 @@ mod tests {
         ] {
             let text = manifest_template(kind, body);
             let valid = ["NoSchedule", "Exists", "Always"];
-            assert!(valid.iter().any(|word| read(&text.replace('@', word)).is_some()), "{text}");
-            assert_eq!(read(&text.replace('@', "\"\"")), None, "{text}");
+            assert!(
+                valid.iter().any(|word| parse_manifest_objects(&text.replace('@', word)).is_some()),
+                "{text}"
+            );
+            assert_eq!(parse_manifest_objects(&text.replace('@', "\"\"")), None, "{text}");
         }
     }
 }

@@ -74,7 +74,7 @@ impl CustomKinds {
 /// A separate apply matters only if an argument uses a kind that an earlier one defines (kubectl resolves all
 /// kinds up front), or is matched by an earlier webhook (which must be ready). Other arguments are applied
 /// together.
-pub(crate) fn apply_boundaries(manifests: &[Manifest]) -> Vec<usize> {
+pub(crate) fn find_apply_start_indexes(manifests: &[Manifest]) -> Vec<usize> {
     let (mut begins, mut index) = (Vec::new(), 0);
     let (mut custom_kinds, mut rules) = (CustomKinds::default(), Vec::new());
     for argument in manifests.chunk_by(|first, other| first.argument == other.argument) {
@@ -131,7 +131,7 @@ fn served_kinds(object: &Object) -> Vec<Kind> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::manifest::read;
+    use crate::scenario::manifest::parse_and_diagnose_manifest;
     use crate::scenario::source::SourceFiles;
     use serde_json::json;
 
@@ -142,7 +142,7 @@ mod tests {
             let mut files = SourceFiles::new();
             let id = files.add("a.yaml", format!("{definition}{shop}"));
             let mut diagnostics = Diagnostics::new();
-            let manifest = read(&files, (id, None), &mut diagnostics);
+            let manifest = parse_and_diagnose_manifest(&files, (id, None), &mut diagnostics);
             CustomKinds::from_manifests([&manifest])
                 .warn_missing_crds(&[&manifest], &mut diagnostics);
             diagnostics.iter().map(|diagnostic| diagnostic.code.code).collect::<Vec<_>>()
@@ -178,9 +178,12 @@ mod tests {
             let (mut files, mut diagnostics) = (SourceFiles::new(), Diagnostics::new());
             let manifests = texts.iter().enumerate().map(|(argument, text)| {
                 let id = files.add("a.yaml", (*text).to_owned());
-                Manifest { argument, ..read(&files, (id, None), &mut diagnostics) }
+                Manifest {
+                    argument,
+                    ..parse_and_diagnose_manifest(&files, (id, None), &mut diagnostics)
+                }
             });
-            apply_boundaries(&manifests.collect::<Vec<_>>())
+            find_apply_start_indexes(&manifests.collect::<Vec<_>>())
         };
         assert_eq!(begins(&[webhook, map, ingress, ingress]), [2]);
         assert_eq!(begins(&[ingress, webhook, map]), [0; 0]);

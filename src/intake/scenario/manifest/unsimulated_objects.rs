@@ -14,7 +14,7 @@ const PASSIVE_KINDS: [Kind; 2] = [Kind::PodTemplate, Kind::RuntimeClass];
 
 /// Emits a single note that covers all objects that are stored but not simulated. Kinds without a CRD get a
 /// separate warning.
-pub(crate) fn note_stored_only(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
+pub(crate) fn report_unsimulated_objects(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
     let defined = CustomKinds::from_manifests(manifests.iter().copied());
     let all = || manifests.iter().flat_map(|manifest| &manifest.objects);
     let has_operator = all().any(|item| operator_container(&item.object).is_some());

@@ -3,8 +3,8 @@
 
 use crate::api::ingress::{IngressRules, PathRule};
 use crate::api::{Kind, Object, ObjectKey, Service};
-use crate::scenario::check::split_service;
-use crate::scenario::manifest::selects;
+use crate::scenario::check::split_namespace_and_name;
+use crate::scenario::manifest::is_selected_by_service;
 use crate::scenario::schema::Traffic;
 use crate::scenario::target::FaultTarget;
 use crate::wire::gateway_routing_table::{GatewayProgram, GatewayTable, RouteDecision};
@@ -39,7 +39,7 @@ impl ExternalEntryPoint {
         if !outside || client.via.is_some() || client.url.is_some() {
             return None;
         }
-        let called = split_service(&client.service.value);
+        let called = split_namespace_and_name(&client.service.value);
         let services = || objects.iter().filter_map(|object| object.as_kind::<Service>());
         let key = |service: &Service| service.metadata.key();
         let is_called = |key: &ObjectKey| (key.namespace.as_str(), key.name.as_str()) == called;
@@ -81,7 +81,7 @@ fn find_via_gateway(
     }
     let services = objects.iter().filter_map(|object| object.as_kind::<Service>());
     let programs = services.filter(|service| service.is_on_nodes()).filter_map(|service| {
-        let backends = objects.iter().filter(|object| selects(service, object));
+        let backends = objects.iter().filter(|object| is_selected_by_service(service, object));
         let mut programs =
             backends.filter_map(|object| object.pod_spec()).filter_map(GatewayProgram::of);
         Some((service.metadata.key(), programs.next()?))
@@ -128,7 +128,7 @@ fn exposes_controller(
     ingress: &IngressRules,
     (table, objects): (&IngressTable, &[&Object]),
 ) -> bool {
-    let backends = objects.iter().filter(|object| selects(service, object));
+    let backends = objects.iter().filter(|object| is_selected_by_service(service, object));
     let containers =
         backends.filter_map(|object| object.pod_spec()).flat_map(|spec| spec.containers.iter());
     let mut programs = containers.filter_map(|container| controller_for_image(&container.image));

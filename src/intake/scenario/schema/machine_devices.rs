@@ -16,7 +16,7 @@ pub struct Devices {
     /// `gpu-1`.
     pub driver: String,
     /// The number of devices. Range: 0 ..= 255. Default: 1.
-    #[serde(default = "one")]
+    #[serde(default = "default_device_count")]
     pub count: u8,
     /// The attributes for selectors, such as `device.attributes["gpu.example.com"].model`. Default: none.
     #[serde(default)]
@@ -26,7 +26,7 @@ pub struct Devices {
     pub capacity: OrderedMap<String, Scalar>,
 }
 
-fn one() -> u8 {
+fn default_device_count() -> u8 {
     1
 }
 

@@ -12,19 +12,19 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Autoscale {
     /// The minimum number of nodes. Default: 1.
-    #[serde(default = "super::defaults::one")]
+    #[serde(default = "super::defaults::default_count")]
     pub min: u32,
     /// The maximum number of nodes.
     pub max: Spanned<u32>,
     /// The time from a scale-up request until the kubelet starts. Default: 90 s; real clouds take one to
     /// three minutes.
-    #[serde(default = "boot")]
+    #[serde(default = "default_boot_duration")]
     pub boot: Duration,
     /// The cloud provider's capacity for this machine type. Default: unlimited.
     #[serde(default)]
     pub available: Option<u32>,
 }
 
-fn boot() -> Duration {
+fn default_boot_duration() -> Duration {
     Duration(TimeSpan::secs(90))
 }

@@ -15,11 +15,11 @@ pub struct BeforeKubernetes {
     /// The containers that the administrator starts.
     pub containers: Vec<ManualContainers>,
     /// The interval between the administrator's checks, at least 1 s. Default: 10 min.
-    #[serde(default = "defaults::looks_every")]
+    #[serde(default = "defaults::default_inspection_interval")]
     pub looks_every: Duration,
     /// The time that the administrator needs for one manual task, including finding the machine and typing
     /// the command. Default: 3 min.
-    #[serde(default = "defaults::task_takes")]
+    #[serde(default = "defaults::default_task_duration")]
     pub task_takes: Duration,
     /// The periods in which the administrator sleeps, in order. Default: none.
     #[serde(default)]
@@ -41,7 +41,7 @@ pub struct ManualContainers {
     #[serde(default)]
     pub on: Vec<Spanned<String>>,
     /// The number of copies per machine. Default: 1.
-    #[serde(default = "defaults::one")]
+    #[serde(default = "defaults::default_count")]
     pub copies: u32,
     /// Whether Docker restarts them (`--restart=always`). Default: false, as in Docker.
     #[serde(default)]
@@ -65,7 +65,7 @@ pub struct Night {
 #[serde(rename = "HandScript")]
 pub struct RestartScriptSpec {
     /// The interval at which cron runs the script, which must be at least 1 s. Default: 1 min.
-    #[serde(default = "defaults::script_every")]
+    #[serde(default = "defaults::default_script_interval")]
     pub every: Duration,
     /// The names of the containers to restart.
     pub starts: Vec<Spanned<String>>,

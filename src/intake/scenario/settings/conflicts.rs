@@ -6,7 +6,7 @@ use crate::scenario::source::SourceLocation;
 use crate::texts::diagnostics::component_flags::{self as texts, StartupRule};
 use crate::texts::diagnostics::unknown_names::ELECTION_TIMEOUT_TOO_SHORT;
 
-use super::resolve_assignments::error;
+use super::resolve_assignments::error_without_location;
 use super::value_conversion::parse_amount;
 
 /// A set of incompatible settings.
@@ -87,8 +87,9 @@ impl ComponentSettings<'_> {
         let explicit =
             flags.iter().filter(|flag| self.is_set(flag) || self.numeric_value(flag) > 0);
         let values = explicit.map(describe).collect::<Vec<_>>().join(", ");
-        let diagnostic =
-            error(&texts::DOES_NOT_START).arg("component", self.name).arg("found", values);
+        let diagnostic = error_without_location(&texts::DOES_NOT_START)
+            .arg("component", self.name)
+            .arg("found", values);
         self.report_conflict(flags, diagnostic.arg("rule", rule));
     }
 }

@@ -2,11 +2,12 @@
 
 use crate::api::Quantity;
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::texts::diagnostics::component_flags::{self as texts, FlagFormat, SettingOrigin};
 
 use super::resolve_assignments::{
-    Assignment, SettingPrecedence, error, not_simulated_error, resolve_single, value_not_simulated,
+    Assignment, SettingPrecedence, error_without_location, not_simulated_error, resolve_single,
+    unsimulated_value_error,
 };
 use super::upstream_flag_list::{self, KUBERNETES};
 use super::value_conversion::{SettingUnit, setting_unit};
@@ -101,7 +102,10 @@ fn split_list(list: &str) -> impl Iterator<Item = &str> {
 }
 
 fn malformed_list_error(flag: &str, item: &str, example: &str) -> Diagnostic {
-    error(&texts::BAD_LIST).arg("name", flag).arg("found", item).arg("example", example)
+    error_without_location(&texts::BAD_LIST)
+        .arg("name", flag)
+        .arg("found", item)
+        .arg("example", example)
 }
 
 impl MapFlag {
@@ -145,7 +149,7 @@ fn with_unit(setting: &SettingInfo, value: &str) -> Result<String, Diagnostic> {
     match (setting_unit(setting), value.parse::<Quantity>()) {
         (SettingUnit::Cpu, Ok(cpu)) => Ok(format!("{}m", cpu.milli_value())),
         (SettingUnit::Percent, Ok(amount)) if amount.value() > 0 => {
-            Err(value_not_simulated(setting.flag, value, FlagFormat::Percent.into()))
+            Err(unsimulated_value_error(setting.flag, value, FlagFormat::Percent.into()))
         }
         _ => Ok(value.to_owned()),
     }
@@ -193,11 +197,12 @@ fn expand_feature_gate(
             not_simulated_error(name, SettingOrigin::FeatureGate, component.unwrap_or(KUBERNETES));
         return Err(refused.suggest(everywhere().map(SettingInfo::full_name)));
     }
-    Err(unknown_item_error(name, SettingOrigin::FeatureGate).suggest(nearest(name, candidates())))
+    Err(unknown_item_error(name, SettingOrigin::FeatureGate)
+        .suggest(find_similar_words(name, candidates())))
 }
 
 fn unknown_item_error(name: &str, origin: SettingOrigin) -> Diagnostic {
-    error(&texts::UNKNOWN_ITEM).arg("name", name).arg("what", origin)
+    error_without_location(&texts::UNKNOWN_ITEM).arg("name", name).arg("what", origin)
 }
 
 pub(super) fn is_simulated_plugin(name: &str) -> bool {
@@ -213,6 +218,7 @@ pub(super) fn unsupported_plugin_error(list: &str) -> Option<Diagnostic> {
     Some(if real().any(|plugin| plugin == name) {
         not_simulated_error(name, SettingOrigin::AdmissionPlugin, "kube-apiserver")
     } else {
-        unknown_item_error(name, SettingOrigin::AdmissionPlugin).suggest(nearest(name, real()))
+        unknown_item_error(name, SettingOrigin::AdmissionPlugin)
+            .suggest(find_similar_words(name, real()))
     })
 }

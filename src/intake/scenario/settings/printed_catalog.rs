@@ -66,7 +66,7 @@ pub fn display_default(setting: &SettingInfo) -> String {
     match (setting_unit(setting), setting.default.parse::<i64>()) {
         (SettingUnit::Percent, Ok(percent)) => format!("{percent}%"),
         (SettingUnit::Threshold, Ok(bytes)) => {
-            Quantity::from_units(bytes, quantity::Format::BinarySI).to_string()
+            Quantity::from_units(bytes, quantity::QuantityFormat::BinarySI).to_string()
         }
         _ => setting.default.clone(),
     }

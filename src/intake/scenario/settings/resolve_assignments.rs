@@ -3,8 +3,8 @@
 //! Diagnostics have no location; the caller sets it.
 
 use crate::kernel::OrderedMap;
-use crate::scenario::diagnostic::{Arg, Diagnostic, Severity};
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::diagnostic::{Diagnostic, PlaceholderValue, Severity};
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::schema::Scalar;
 use crate::scenario::source::SourceLocation;
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -15,8 +15,8 @@ use crate::wire::setting_definition::AT_LEAST;
 use super::upstream_flag_list::{self, UPSTREAM_NAMES};
 use super::value_conversion::{self, AT_MOST};
 use super::{
-    SettingInfo, SettingLookupError, expected_pair, find, find_conflicts, list_valued_flags,
-    names_match, settings_named, split_component,
+    SettingInfo, SettingLookupError, find, find_conflicts, list_valued_flags,
+    localized_expected_format, names_match, settings_named, split_component,
 };
 
 pub(crate) type ScenarioSettings = OrderedMap<Spanned<String>, Spanned<Scalar>>;
@@ -58,7 +58,7 @@ impl Assignment {
     }
 }
 
-pub(super) fn error(code: &'static CodeText) -> Diagnostic {
+pub(super) fn error_without_location(code: &'static CodeText) -> Diagnostic {
     Diagnostic::error(code, SourceLocation::default())
 }
 
@@ -67,11 +67,21 @@ pub(super) fn not_simulated_error(
     origin: SettingOrigin,
     component: &str,
 ) -> Diagnostic {
-    error(&texts::NOT_SIMULATED).arg("name", name).arg("what", origin).arg("component", component)
+    error_without_location(&texts::NOT_SIMULATED)
+        .arg("name", name)
+        .arg("what", origin)
+        .arg("component", component)
 }
 
-pub(super) fn value_not_simulated(name: &str, value: &str, kind: Arg) -> Diagnostic {
-    error(&texts::VALUE_NOT_SIMULATED).arg("name", name).arg("found", value).arg("kind", kind)
+pub(super) fn unsimulated_value_error(
+    name: &str,
+    value: &str,
+    kind: PlaceholderValue,
+) -> Diagnostic {
+    error_without_location(&texts::VALUE_NOT_SIMULATED)
+        .arg("name", name)
+        .arg("found", value)
+        .arg("kind", kind)
 }
 
 /// Resolves a name and value into assignments.
@@ -83,7 +93,7 @@ pub(crate) fn resolve(name: &str, value: &str) -> Result<Vec<Assignment>, Diagno
 }
 
 /// Returns whether the setting name is recognized. If it is, any error must be caused by the value.
-pub(crate) fn is_known(name: &str) -> bool {
+pub(crate) fn is_known_setting(name: &str) -> bool {
     find(name).is_ok() || list_valued_flags::find_list_flag(name).is_some()
 }
 
@@ -91,7 +101,7 @@ pub(super) fn resolve_single(name: &str, value: &str) -> Result<Assignment, Diag
     let setting = find(name).map_err(|cause| match cause {
         SettingLookupError::Unknown(suggestions) => unknown_setting_error(name, suggestions),
         SettingLookupError::Ambiguous(all) => {
-            error(&texts::AMBIGUOUS_SETTING).arg("name", name).suggest(all)
+            error_without_location(&texts::AMBIGUOUS_SETTING).arg("name", name).suggest(all)
         }
     })?;
     setting
@@ -124,12 +134,12 @@ fn unknown_setting_error(name: &str, suggestions: Vec<String>) -> Diagnostic {
             .extend(others.take(3).map(|entry| format!("{}.{}", entry.component, entry.name)));
     }
     if suggestions.is_empty() && flag.len() > 2 {
-        suggestions = nearest(
+        suggestions = find_similar_words(
             flag,
             UPSTREAM_NAMES.iter().map(|entry| entry.name).filter(|entry| *entry != flag),
         );
     }
-    error(&texts::UNKNOWN_SETTING).arg("name", name).suggest(suggestions)
+    error_without_location(&texts::UNKNOWN_SETTING).arg("name", name).suggest(suggestions)
 }
 
 fn invalid_value_error(
@@ -137,26 +147,30 @@ fn invalid_value_error(
     (name, value): (&str, &str),
     expected: &'static str,
 ) -> Diagnostic {
-    let describe =
-        |expected| expected_pair(expected).map_or_else(|| Arg::from(expected), Arg::Words);
+    let describe = |expected| {
+        localized_expected_format(expected)
+            .map_or_else(|| PlaceholderValue::from(expected), PlaceholderValue::Words)
+    };
     if setting.flag.ends_with("-admission-plugins")
         && let Some(diagnostic) = list_valued_flags::unsupported_plugin_error(value)
     {
         return diagnostic;
     }
     if value_conversion::is_valid_upstream(setting, value) {
-        return value_not_simulated(
+        return unsimulated_value_error(
             name,
             value,
             describe(value_conversion::expected_format(setting, expected)),
         );
     }
     let diagnostic = if let Some(min) = expected.strip_prefix(AT_LEAST) {
-        error(&texts::SMALL_SETTING).arg("least", min)
+        error_without_location(&texts::SMALL_SETTING).arg("least", min)
     } else if let Some(max) = expected.strip_prefix(AT_MOST) {
-        error(&texts::LARGE_SETTING).arg("most", max).arg("component", setting.component)
+        error_without_location(&texts::LARGE_SETTING)
+            .arg("most", max)
+            .arg("component", setting.component)
     } else {
-        error(&texts::BAD_SETTING).arg("kind", describe(expected))
+        error_without_location(&texts::BAD_SETTING).arg("kind", describe(expected))
     };
     diagnostic
         .arg("name", name)

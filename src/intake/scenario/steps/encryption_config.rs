@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::api::Str;
-use crate::cluster::{Encryption, EncryptionRule};
+use crate::cluster::{EncryptionConfiguration, EncryptionRule};
 use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::steps::{FaultDescription, StepAction};
@@ -92,7 +92,8 @@ impl StepAction for EncryptionConfig {
             providers.iter().map(|prefix| provider_name(prefix)).collect();
         let target =
             format!("{}: {}", names.collect::<Vec<_>>().join(" "), provider_names.join(", "));
-        let encryption = Encryption::new(vec![EncryptionRule { resources, providers }]);
+        let encryption =
+            EncryptionConfiguration::new(vec![EncryptionRule { resources, providers }]);
         if let Err(missing) = cx.encrypt(&Self::TOLD[0], target, &encryption) {
             let missing: Vec<&str> = missing.iter().map(|prefix| provider_name(prefix)).collect();
             cx.tell(&Self::TOLD[1], missing.join(", "), &[]);

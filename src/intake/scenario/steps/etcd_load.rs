@@ -12,7 +12,7 @@ use crate::scenario::steps::{FaultDescription, OfferedAction, SelectedTarget, St
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
-use crate::wire::etcd_load_messages::{Load, Operation};
+use crate::wire::etcd_load_messages::{EtcdLoadOperation, EtcdLoadSpec};
 
 /// Generates client load on etcd, for example `etcd_load("60s")` or `etcd_load(duration: "1m", clients: 8,
 /// rate: 50, mix: (put: 1, get: 1))`. Clients send requests directly to the members, and every response is
@@ -67,15 +67,15 @@ const DEFAULT_MIX: Mix =
     Mix { put: 30, get: 35, serializable_get: 10, delete: 5, txn: 15, lock: 4, compact: 1 };
 
 impl Mix {
-    fn weights(self) -> Vec<(Operation, u32)> {
+    fn weights(self) -> Vec<(EtcdLoadOperation, u32)> {
         vec![
-            (Operation::Put, self.put),
-            (Operation::Get, self.get),
-            (Operation::SerializableGet, self.serializable_get),
-            (Operation::Delete, self.delete),
-            (Operation::Txn, self.txn),
-            (Operation::Lock, self.lock),
-            (Operation::Compact, self.compact),
+            (EtcdLoadOperation::Put, self.put),
+            (EtcdLoadOperation::Get, self.get),
+            (EtcdLoadOperation::SerializableGet, self.serializable_get),
+            (EtcdLoadOperation::Delete, self.delete),
+            (EtcdLoadOperation::Txn, self.txn),
+            (EtcdLoadOperation::Lock, self.lock),
+            (EtcdLoadOperation::Compact, self.compact),
         ]
     }
 }
@@ -127,7 +127,7 @@ impl StepAction for EtcdLoad {
             value.as_ref().map_or(default, |count| count.value)
         };
         let rate = self.rate.as_ref().map_or(20_000, |rate| rate.value.0.max(1));
-        let load = Load {
+        let load = EtcdLoadSpec {
             members: cx.of_role(|role| matches!(role, ActorRole::Etcd(_))),
             clients: count(&self.clients, 6).max(1),
             watchers: count(&self.watchers, 2),

@@ -65,7 +65,8 @@ impl StepAction for RunEtcdctl {
     }
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
-        let Ok(etcdctl_commands::Etcdctl { text, endpoints, request }) = self.command.value.parse()
+        let Ok(etcdctl_commands::EtcdctlCommandLine { text, endpoints, request }) =
+            self.command.value.parse()
         else {
             // Without endpoints no request is sent, and the command prints its parse error.
             return cx.types(KubectlCommand::EtcdctlAt {

@@ -35,7 +35,7 @@ struct KubectlStepArgs {
 
 impl From<KubectlStepArgs> for RunKubectl {
     fn from(KubectlStepArgs { command, stdin }: KubectlStepArgs) -> RunKubectl {
-        let args = prova_kubectl::split(&command.value).unwrap_or_default();
+        let args = prova_kubectl::split_shell_words(&command.value).unwrap_or_default();
         let file = manifest_files(&args).into_iter().find(|file| *file != "-");
         let file = file
             .map(|file| Spanned { value: ManifestSource::File(file.into()), span: command.span });
@@ -61,7 +61,7 @@ impl RunKubectl {
     /// Errors: kubectl's usage error.
     #[doc(hidden)]
     pub fn parse_invocation(&self) -> Result<Invocation, String> {
-        Invocation::new(&prova_kubectl::split(&self.command.value)?)
+        Invocation::new(&prova_kubectl::split_shell_words(&self.command.value)?)
     }
 
     /// The command line, as the timeline shows it.
@@ -81,14 +81,16 @@ impl StepAction for RunKubectl {
             Err(message) => {
                 let message =
                     message.lines().next().unwrap_or_default().trim_start_matches("error: ");
-                check.push(Diagnostic::error(&BAD_KUBECTL, location).arg("why", message));
+                check
+                    .push_diagnostic(Diagnostic::error(&BAD_KUBECTL, location).arg("why", message));
             }
             Ok(invocation) => {
-                let args = prova_kubectl::split(&self.command.value).unwrap_or_default();
+                let args =
+                    prova_kubectl::split_shell_words(&self.command.value).unwrap_or_default();
                 let provided = usize::from(self.manifest.is_some());
                 let needed = invocation.referenced_files().len().max(manifest_files(&args).len());
                 if needed != provided || args.first().is_some_and(|verb| verb == "edit") {
-                    check.push(Diagnostic::error(&KUBECTL_INPUT, location));
+                    check.push_diagnostic(Diagnostic::error(&KUBECTL_INPUT, location));
                 }
             }
         }

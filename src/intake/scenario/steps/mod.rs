@@ -266,17 +266,17 @@ mod tests {
     use crate::scenario::load::{load, parse_action};
     use crate::scenario::source::InMemorySources;
     use crate::scenario::{Overrides, template};
-    use crate::texts::assert_pair;
+    use crate::texts::assert_translation_complete;
 
     #[test]
     fn every_step_has_texts_in_both_languages() {
         for (word, name) in Action::WORDS.iter().zip(Action::NAMES) {
-            assert_pair(word, *name);
+            assert_translation_complete(word, *name);
         }
         for description in Action::EVENTS.iter().copied().flatten() {
-            assert_pair(description.name, description.text);
+            assert_translation_complete(description.name, description.text);
             assert_eq!(
-                crate::texts::placeholders(description.text.en),
+                crate::texts::extract_placeholder_names(description.text.en),
                 ["target"],
                 "{}",
                 description.name

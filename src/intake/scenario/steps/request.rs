@@ -133,7 +133,7 @@ impl StepAction for SendRequest {
     fn check(&self, check: &mut ScenarioChecker<'_>) {
         let mut reject = |field: &Spanned<String>, expected: String| {
             let diagnostic = Diagnostic::error(&BAD_REQUEST, check.location(field.span));
-            check.push(diagnostic.arg("expected", expected));
+            check.push_diagnostic(diagnostic.arg("expected", expected));
         };
         if !["POST", "PUT", "PATCH", "DELETE"].contains(&self.method.value.as_str()) {
             reject(&self.method, "POST, PUT, PATCH, DELETE".to_owned());

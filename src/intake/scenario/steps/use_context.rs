@@ -11,7 +11,9 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{StepAction, StepEffect};
 use crate::texts::LocalizedText;
-use crate::wire::credentials::{ActsAs, CLUSTER_CA, Certificate, Credential, Login, TokenClaims};
+use crate::wire::credentials::{
+    CLUSTER_CA, Certificate, Credential, ImpersonatedIdentity, Login, TokenClaims,
+};
 use crate::wire::kubectl_messages::KubectlCommand;
 
 #[doc(hidden)]
@@ -103,7 +105,7 @@ impl UseContext {
     /// Builds the credentials for this context, using `now` as the time at which they are issued.
     #[doc(hidden)]
     pub fn login(&self, now: SimTime) -> Login {
-        let acts_as = self.acts_as.as_ref().map(|user| ActsAs {
+        let acts_as = self.acts_as.as_ref().map(|user| ImpersonatedIdentity {
             user: user.as_str().into(),
             groups: self.as_group.iter().map(|group| group.as_str().into()).collect(),
         });

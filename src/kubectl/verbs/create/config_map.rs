@@ -7,9 +7,9 @@ use base64::prelude::BASE64_STANDARD;
 use serde_json::Value;
 
 use crate::context::Context;
-use crate::error::{Catch, Result, fail};
+use crate::error::{Result, VerbResultExt, fail};
 use crate::go_formatting::quote;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::verbs::Verb;
 use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, new_object};
 
@@ -58,7 +58,7 @@ pub(super) fn read_data_sources(cx: &mut Context<'_>, object: &Value) -> Result<
             entries.push((key.to_owned(), value.into()));
         }
     }
-    let (mut data, kind) = (DataEntries::new(), object.text("kind"));
+    let (mut data, kind) = (DataEntries::new(), object.str_at("kind"));
     for (key, value) in entries {
         if key.is_empty() || !key.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c)) {
             let article = if kind == "Secret" { "" } else { "a " };

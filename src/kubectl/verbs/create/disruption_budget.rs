@@ -4,11 +4,11 @@ use serde_json::json;
 
 use crate::context::Context;
 use crate::error::{Result, fail};
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::label_selector_text;
 use crate::verbs::Verb;
 use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, new_object};
-use crate::verbs::mutation_helpers::int_or_string;
+use crate::verbs::mutation_helpers::parse_int_or_string;
 
 pub(in crate::verbs) const DISRUPTION_BUDGET: Verb = Verb {
     name: "create poddisruptionbudget",
@@ -36,8 +36,11 @@ fn create_disruption_budget(cx: &mut Context<'_>) -> Result {
     if amount.strip_suffix('%').unwrap_or(amount).parse::<u32>().is_err() {
         return fail(format!("invalid format specified for {flag}"));
     }
-    object.set(field, int_or_string(amount));
-    object.set("spec.selector", label_selector_text::parse_selector(args.get_str("selector"))?);
-    object.set("status", json!({"currentHealthy": 0, "desiredHealthy": 0, "disruptionsAllowed": 0, "expectedPods": 0}));
+    object.set_value_at(field, parse_int_or_string(amount));
+    object.set_value_at(
+        "spec.selector",
+        label_selector_text::parse_selector(args.get_str("selector"))?,
+    );
+    object.set_value_at("status", json!({"currentHealthy": 0, "desiredHealthy": 0, "disruptionsAllowed": 0, "expectedPods": 0}));
     create_and_print(cx, "poddisruptionbudgets", "poddisruptionbudgets:", object)
 }

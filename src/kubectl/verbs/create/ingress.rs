@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::context::Context;
 use crate::error::{Result, fail};
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::verbs::Verb;
 use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, new_object};
 
@@ -69,7 +69,7 @@ fn create_ingress(cx: &mut Context<'_>) -> Result {
         object.insert("metadata.annotations", key, value);
     }
     if let Some(text) = args.get("default-backend") {
-        object.set(
+        object.set_value_at(
             "spec.defaultBackend",
             parse_backend(text)
                 .ok_or("default-backend should be in format servicename:serviceport".to_owned())?,
@@ -78,20 +78,20 @@ fn create_ingress(cx: &mut Context<'_>) -> Result {
     object.set_unless_empty("spec.ingressClassName", args.get_str("class"));
     object.set_unless_empty("spec.rules", rules);
     object.set_unless_empty("spec.tls", tls);
-    object.set("status.loadBalancer", json!({}));
+    object.set_value_at("status.loadBalancer", json!({}));
     create_and_print(cx, "ingresses", "ingress:", object)
 }
 
 /// Finds or creates the group in which the field `key.0` equals `key.1`, and appends `item` to that group's
 /// list at `path`.
 fn append_to_group(groups: &mut Vec<Value>, key: (&str, &str), path: &str, item: Value) {
-    let index = groups.iter().position(|group| group.text(key.0) == key.1).unwrap_or_else(|| {
+    let index = groups.iter().position(|group| group.str_at(key.0) == key.1).unwrap_or_else(|| {
         groups.push(json!({}));
         groups.len() - 1
     });
     let group = &mut groups[index];
     group.set_unless_empty(key.0, key.1);
-    if item != "" && !group.list(path).contains(&item) {
-        group.set(path, [group.list(path), &[item]].concat());
+    if item != "" && !group.array_at(path).contains(&item) {
+        group.set_value_at(path, [group.array_at(path), &[item]].concat());
     }
 }

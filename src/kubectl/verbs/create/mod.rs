@@ -15,8 +15,8 @@ use serde_json::{Value, json};
 
 use crate::argument_parser::KubectlArgs;
 use crate::context::Context;
-use crate::error::{Catch, Error, Result, fail};
-use crate::json_field_access::Json;
+use crate::error::{Error, Result, VerbResultExt, fail};
+use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::SelectOptions;
 use crate::output_formats::{self, Printer};
 use crate::resource_discovery;
@@ -68,11 +68,11 @@ fn run(cx: &mut Context<'_>) -> Result {
     if selection.items.is_empty() && selection.errors.is_empty() {
         return fail("no objects passed to create");
     }
-    cx.visit(&selection, |cx, item| {
+    cx.for_each_selected_object(&selection, |cx, item| {
         let mut object = with_saved_config(args, &item.object);
         if !printer.is_client_dry_run() {
             object.remove("metadata", "resourceVersion");
-            let created = cx.write("POST", &item.collection_path(), MANAGER, &object);
+            let created = cx.send_write_request("POST", &item.collection_path(), MANAGER, &object);
             object = created.map_err(|error| error.with_source("creating", &item.source))?;
         }
         printer.print_next(cx, &object, "created", selection.is_first(item))
@@ -109,9 +109,9 @@ pub(super) fn create_object(
     if printer.is_client_dry_run() {
         return Ok(object);
     }
-    cx.write(
+    cx.send_write_request(
         "POST",
-        &resource_discovery::resource_path(object.text("apiVersion"), plural, namespace, ""),
+        &resource_discovery::resource_path(object.str_at("apiVersion"), plural, namespace, ""),
         manager,
         &object,
     )

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::verbs::Verb;
 use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, new_object};
 
@@ -14,8 +14,8 @@ pub(in crate::verbs) const NAMESPACE: Verb = Verb {
     flags: &[GENERATOR_FLAGS],
     run: |cx| {
         let mut object = new_object(cx.args, "v1", "Namespace")?;
-        object.set("spec", json!({}));
-        object.set("status", json!({}));
+        object.set_value_at("spec", json!({}));
+        object.set_value_at("status", json!({}));
         create_and_print(cx, "namespaces", "", object)
     },
 };

@@ -2,7 +2,7 @@
 
 use crate::context::Context;
 use crate::error::Result;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::verbs::Verb;
 use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, new_object};
 
@@ -18,9 +18,12 @@ pub(in crate::verbs) const PRIORITY_CLASS: Verb = Verb {
 fn create_priority_class(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     let mut object = new_object(args, "scheduling.k8s.io/v1", "PriorityClass")?;
-    object.set("value", args.get_int("value").unwrap_or(0));
-    object.set("preemptionPolicy", args.get("preemption-policy").unwrap_or("PreemptLowerPriority"));
-    object.set_unless_empty("globalDefault", args.is_on("global-default"));
+    object.set_value_at("value", args.get_int("value").unwrap_or(0));
+    object.set_value_at(
+        "preemptionPolicy",
+        args.get("preemption-policy").unwrap_or("PreemptLowerPriority"),
+    );
+    object.set_unless_empty("globalDefault", args.is_flag_enabled("global-default"));
     object.set_unless_empty("description", args.get_str("description"));
     create_and_print(cx, "priorityclasses", "priorityclass:", object)
 }

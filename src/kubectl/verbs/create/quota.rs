@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::context::Context;
 use crate::error::Result;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::quantity::{Quantity, QuantityError, QuantityExt};
 use crate::verbs::Verb;
 use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, new_object};
@@ -36,8 +36,8 @@ pub(in crate::verbs) fn parse_resource_list(text: &str) -> Result<Value> {
 
 fn create_quota(cx: &mut Context<'_>) -> Result {
     let mut object = new_object(cx.args, "v1", "ResourceQuota")?;
-    object.set("spec", json!({}));
-    object.set("status", json!({}));
+    object.set_value_at("spec", json!({}));
+    object.set_value_at("status", json!({}));
     object.set_unless_empty("spec.hard", parse_resource_list(cx.args.get_str("hard"))?);
     object.set_unless_empty("spec.scopes", cx.args.get_list("scopes"));
     create_and_print(cx, "resourcequotas", "quota:", object)

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use crate::context::Context;
-use crate::error::{Catch, Result, fail};
+use crate::error::{Result, VerbResultExt, fail};
 use crate::go_formatting::SECOND_NANOS;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::output_formats::{self, PrintFormat, Printer};
 use crate::verbs::Verb;
 use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, name_operand, new_object};
@@ -118,7 +118,7 @@ fn create_token(cx: &mut Context<'_>) -> Result {
             return fail("--bound-object-name is required if --bound-object-kind is provided");
         }
         (kind @ ("Node" | "Pod" | "Secret"), name) => {
-            request.set(
+            request.set_value_at(
                 "spec.boundObjectRef",
                 json!({"apiVersion": "v1", "kind": kind, "name": name}),
             );
@@ -127,10 +127,10 @@ fn create_token(cx: &mut Context<'_>) -> Result {
         _ => return fail("supported --bound-object-kind values are Node, Pod, Secret"),
     }
     let response = cx
-        .write("POST", &path, "", &request)
+        .send_write_request("POST", &path, "", &request)
         .map_err_message(|error| format!("failed to create token: {error}"))?;
     match printer.format == PrintFormat::Report {
-        true => cx.print(response.text("status.token")),
+        true => cx.print(response.str_at("status.token")),
         false => printer.print(cx, &response, "created"),
     }
 }
@@ -156,11 +156,11 @@ fn create_role(cx: &mut Context<'_>, kind: &str, subject: &str) -> Result {
                  resourceNames",
             );
         }
-        object.set(
+        object.set_value_at(
             "aggregationRule.clusterRoleSelectors",
             json!([{"matchLabels": label_selector_text::parse_labels(selector)?}]),
         );
-        object.set("rules", Value::Null);
+        object.set_value_at("rules", Value::Null);
         return create_and_print(cx, &plural, subject, object);
     }
     if verbs.is_empty() {
@@ -185,7 +185,7 @@ fn create_role(cx: &mut Context<'_>, kind: &str, subject: &str) -> Result {
     for text in args.get_list("resource") {
         let (type_name, subresource) = text.split_at(text.find('/').unwrap_or(text.len()));
         let (plural, group) = type_name.split_once('.').unwrap_or((type_name, ""));
-        let (plural, group) = match cx.discovery()?.find_resource(type_name) {
+        let (plural, group) = match cx.get_or_fetch_discovery()?.find_resource(type_name) {
             _ if plural == "*" => (plural.to_owned(), group.to_owned()),
             Ok(resource) => (resource.plural.clone(), resource.group.clone()),
             Err(_) if verbs == ["impersonate"] => (plural.to_owned(), group.to_owned()),
@@ -201,7 +201,7 @@ fn create_role(cx: &mut Context<'_>, kind: &str, subject: &str) -> Result {
     };
     let mut rules: Vec<Value> = groups.into_iter().map(rule).collect();
     rules.extend((!urls.is_empty()).then(|| json!({"nonResourceURLs": urls, "verbs": verbs})));
-    object.set("rules", rules);
+    object.set_value_at("rules", rules);
     create_and_print(cx, &plural, subject, object)
 }
 
@@ -213,7 +213,7 @@ fn create_binding(cx: &mut Context<'_>, kind: &str) -> Result {
         (None, Some(role)) => ("ClusterRole", role),
         _ => return fail("exactly one of clusterrole or role must be specified"),
     };
-    object.set("roleRef", json!({"apiGroup": GROUP, "kind": role_kind, "name": role}));
+    object.set_value_at("roleRef", json!({"apiGroup": GROUP, "kind": role_kind, "name": role}));
     let mut subjects = Vec::new();
     for (flag, kind) in [("user", "User"), ("group", "Group")] {
         subjects.extend(

@@ -5,8 +5,8 @@ use base64::prelude::BASE64_STANDARD;
 use serde_json::{Value, json};
 
 use crate::context::Context;
-use crate::error::{Catch, Result, fail};
-use crate::json_field_access::{Json, go_json};
+use crate::error::{Result, VerbResultExt, fail};
+use crate::json_field_access::{JsonFieldAccess, go_json};
 use crate::verbs::Verb;
 use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, new_object};
 

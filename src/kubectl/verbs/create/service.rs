@@ -5,10 +5,10 @@ use serde_json::{Value, json};
 use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::quote;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::verbs::Verb;
 use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, name_operand};
-use crate::verbs::mutation_helpers::int_or_string;
+use crate::verbs::mutation_helpers::parse_int_or_string;
 
 pub(in crate::verbs) const CLUSTER_IP: Verb = Verb {
     name: "create service clusterip",
@@ -65,13 +65,13 @@ fn create_service(cx: &mut Context<'_>, service_type: &str) -> Result {
         let number: u16 = port
             .parse()
             .map_err(|_| format!("strconv.ParseUint: parsing {}: invalid syntax", quote(port)))?;
-        let mut port = json!({"name": pair.replace(':', "-"), "port": number, "protocol": "TCP", "targetPort": int_or_string(target)});
+        let mut port = json!({"name": pair.replace(':', "-"), "port": number, "protocol": "TCP", "targetPort": parse_int_or_string(target)});
         port.set_unless_empty("nodePort", args.get_int("node-port"));
         ports.push(port);
     }
     let labels = json!({"app": object.name()});
-    object.set("spec", json!({"type": service_type, "selector": labels}));
-    object.set("metadata.labels", labels);
+    object.set_value_at("spec", json!({"type": service_type, "selector": labels}));
+    object.set_value_at("metadata.labels", labels);
     object.set_unless_empty("spec.ports", ports);
     object.set_unless_empty("spec.clusterIP", args.get_str("clusterip"));
     object.set_unless_empty("spec.externalName", args.get_str("external-name"));

@@ -7,7 +7,7 @@ use crate::argument_parser::KubectlArgs;
 use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::non_empty_or;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::SelectOptions;
 use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, new_object};
 use crate::verbs::{Verb, target_pod};
@@ -65,7 +65,7 @@ fn create_deployment(cx: &mut Context<'_>) -> Result {
     let mut containers: Vec<Value> =
         images.iter().map(|image| new_container(args, &name(image), image)).collect();
     if let (Some(first), Some(port @ 0..)) = (containers.first_mut(), args.get_int("port")) {
-        first.set("ports", json!([{"containerPort": port}]));
+        first.set_value_at("ports", json!([{"containerPort": port}]));
     }
     let labels = json!({"app": object.name()});
     let spec = json!({
@@ -74,9 +74,9 @@ fn create_deployment(cx: &mut Context<'_>) -> Result {
         "strategy": {},
         "template": {"metadata": {"labels": labels}, "spec": {"containers": containers}},
     });
-    object.set("spec", spec);
-    object.set("metadata.labels", labels);
-    object.set("status", json!({}));
+    object.set_value_at("spec", spec);
+    object.set_value_at("metadata.labels", labels);
+    object.set_value_at("status", json!({}));
     create_and_print(cx, "deployments", "deployment:", object)
 }
 
@@ -88,11 +88,11 @@ fn job_spec(args: &KubectlArgs, name: &str, restart_policy: &str) -> Value {
 fn create_job(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     let mut object = new_object(args, "batch/v1", "Job")?;
-    object.set("status", json!({}));
+    object.set_value_at("status", json!({}));
     if args.get_str("image").is_empty() == args.get_str("from").is_empty() {
         return fail("either --image or --from must be specified");
     } else if args.get_str("from").is_empty() {
-        object.set("spec", job_spec(args, object.name(), "Never"));
+        object.set_value_at("spec", job_spec(args, object.name(), "Never"));
         return create_and_print(cx, "jobs", "job:", object);
     } else if args.operands.len() > 1 {
         return fail("cannot specify --from and command");
@@ -100,7 +100,7 @@ fn create_job(cx: &mut Context<'_>) -> Result {
     let selection = cx.select_all(SelectOptions::by_name(&[args.get_str("from").to_owned()]))?;
     let [item] = &selection.items[..] else { return fail("from must be an existing cronjob") };
     if item.resource.kind != "CronJob" {
-        return fail(format!("unknown object type {}", target_pod::go_type(&item.object)));
+        return fail(format!("unknown object type {}", target_pod::go_type_name(&item.object)));
     }
     job::fill_from_cron_job(&mut object, &item.object);
     create_and_print(cx, "jobs", "job:", object)
@@ -111,8 +111,11 @@ fn create_cron_job(cx: &mut Context<'_>) -> Result {
     args.require_flags(&["image", "schedule"])?;
     let mut object = new_object(args, "batch/v1", "CronJob")?;
     let spec = job_spec(args, object.name(), non_empty_or(args.get_str("restart"), "OnFailure"));
-    object.set("spec.jobTemplate", json!({"metadata": {"name": object.name()}, "spec": spec}));
-    object.set("spec.schedule", args.get_str("schedule"));
-    object.set("status", json!({}));
+    object.set_value_at(
+        "spec.jobTemplate",
+        json!({"metadata": {"name": object.name()}, "spec": spec}),
+    );
+    object.set_value_at("spec.schedule", args.get_str("schedule"));
+    object.set_value_at("status", json!({}));
     create_and_print(cx, "cronjobs", "cronjob:", object)
 }

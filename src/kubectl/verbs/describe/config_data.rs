@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::context::Context;
 use crate::error::Result;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::verbs::describe::output_templates::{METADATA, fill_template};
 
 fn decode_base64(text: &str) -> Vec<u8> {
@@ -15,12 +15,12 @@ fn decode_base64(text: &str) -> Vec<u8> {
 
 pub(super) fn describe_config_map(_: &mut Context<'_>, object: &Value) -> Result<String> {
     let data: String = object
-        .pairs("data")
+        .string_entries_at("data")
         .iter()
         .map(|(key, value)| format!("{key}:\n----\n{value}\n\n"))
         .collect();
     let binary = object
-        .pairs("binaryData")
+        .string_entries_at("binaryData")
         .into_iter()
         .map(|(key, value)| format!("{key}: {} bytes\n", decode_base64(value).len()));
     Ok(format!(
@@ -31,12 +31,12 @@ pub(super) fn describe_config_map(_: &mut Context<'_>, object: &Value) -> Result
 }
 
 pub(super) fn describe_secret(_: &mut Context<'_>, secret: &Value) -> Result<String> {
-    let entry = |(key, value): (&str, &str)| match (key, secret.text("type")) {
+    let entry = |(key, value): (&str, &str)| match (key, secret.str_at("type")) {
         ("token", "kubernetes.io/service-account-token") => {
             format!("{key}:\t{}\n", String::from_utf8_lossy(&decode_base64(value)))
         }
         _ => format!("{key}:\t{} bytes\n", decode_base64(value).len()),
     };
-    let data: String = secret.pairs("data").into_iter().map(entry).collect();
+    let data: String = secret.string_entries_at("data").into_iter().map(entry).collect();
     Ok(fill_template(secret, &[METADATA, "\nType:\t{type}\n\nData\n====\n"].concat()) + &data)
 }

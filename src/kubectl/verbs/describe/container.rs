@@ -3,9 +3,11 @@
 use serde_json::Value;
 
 use crate::go_formatting::{join, non_empty_or};
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::quantity::{Quantity, QuantityExt};
-use crate::verbs::describe::output_templates::{fill_template, list_section, map_section};
+use crate::verbs::describe::output_templates::{
+    fill_template, format_list_section, format_map_section,
+};
 
 /// Describes a list of containers. `pod` is null for a pod template.
 pub(super) fn describe_containers(
@@ -21,7 +23,7 @@ pub(super) fn describe_containers(
         let status = statuses.iter().find(|status| status["name"] == container["name"]);
         let fill_status =
             |template| status.map(|status| fill_template(status, template)).unwrap_or_default();
-        text += &format!("{name_indent}{}:\n", container.text("name"));
+        text += &format!("{name_indent}{}:\n", container.str_at("name"));
         text += &fill_status("    Container ID:\t{containerID}\n");
         text += &fill_template(container, "    Image:\t{image}\n");
         text += &fill_status("    Image ID:\t{imageID}\n");
@@ -36,7 +38,7 @@ pub(super) fn describe_containers(
         );
         if let Some(status) = status {
             text += &format_state("State", &status["state"]);
-            if status.has("lastState.terminated") {
+            if status.has_value_at("lastState.terminated") {
                 text += &format_state("Last State", &status["lastState"]);
             }
         }
@@ -47,7 +49,7 @@ pub(super) fn describe_containers(
             ("Readiness", "readinessProbe"),
             ("Startup", "startupProbe"),
         ] {
-            if container.has(key) {
+            if container.has_value_at(key) {
                 text += &format!("    {title}:\t{}\n", format_probe(&container[key]));
             }
         }
@@ -58,12 +60,12 @@ pub(super) fn describe_containers(
 }
 
 pub(super) fn format_resources(resources: &Value, indent: &str) -> String {
-    map_section(&resources["limits"], indent, "Limits")
-        + &map_section(&resources["requests"], indent, "Requests")
+    format_map_section(&resources["limits"], indent, "Limits")
+        + &format_map_section(&resources["requests"], indent, "Requests")
 }
 
 fn format_ports(container: &Value, title: &str, template: &str) -> String {
-    let ports = container.list("ports");
+    let ports = container.array_at("ports");
     let texts = join(
         ports.iter().map(|port| fill_template(port, template) + &fill_template(port, "? ({name})")),
         ", ",
@@ -76,9 +78,9 @@ fn format_ports(container: &Value, title: &str, template: &str) -> String {
 }
 
 fn format_state(title: &str, state: &Value) -> String {
-    let details = if state.has("running") {
+    let details = if state.has_value_at("running") {
         fill_template(&state["running"], "Running\n      Started:\t{startedAt:time}\n")
-    } else if state.has("terminated") {
+    } else if state.has_value_at("terminated") {
         fill_template(
             &state["terminated"],
             "Terminated\n?      Reason:\t{reason}\n?      Message:\t{message}\n      Exit Code:\t{exitCode|0}\n\
@@ -91,20 +93,20 @@ fn format_state(title: &str, state: &Value) -> String {
 }
 
 fn format_probe(probe: &Value) -> String {
-    let action = if probe.has("exec") {
+    let action = if probe.has_value_at("exec") {
         fill_template(probe, "exec {exec.command|[]}")
-    } else if probe.has("httpGet") {
+    } else if probe.has_value_at("httpGet") {
         let (scheme, path) =
-            (probe.text("httpGet.scheme").to_lowercase(), probe.text("httpGet.path"));
+            (probe.str_at("httpGet.scheme").to_lowercase(), probe.str_at("httpGet.path"));
         let slash = if path.is_empty() || path.starts_with('/') { "" } else { "/" };
         let path = path.replace('?', "%3F").replace(' ', "%20");
         format!(
             "http-get {scheme}://{}{slash}{path}",
             fill_template(probe, "{httpGet.host}:{httpGet.port}")
         )
-    } else if probe.has("tcpSocket") {
+    } else if probe.has_value_at("tcpSocket") {
         fill_template(probe, "tcp-socket {tcpSocket.host}:{tcpSocket.port}")
-    } else if probe.has("grpc") {
+    } else if probe.has_value_at("grpc") {
         fill_template(probe, "grpc <pod>:{grpc.port} {grpc.service}")
     } else {
         "unknown".to_owned()
@@ -117,45 +119,45 @@ fn format_probe(probe: &Value) -> String {
 
 fn format_env(container: &Value, pod: &Value) -> String {
     let mut text = fill_template(container, "?{envFrom:if}    Environment Variables from:\n");
-    for source in container.list("envFrom") {
-        let (kind, key) = if source.has("secretRef") {
+    for source in container.array_at("envFrom") {
+        let (kind, key) = if source.has_value_at("secretRef") {
             ("Secret", "secretRef")
         } else {
             ("ConfigMap", "configMapRef")
         };
         let (name, prefix) =
-            (source[key].text("name"), fill_template(source, "? with prefix '{prefix}'"));
+            (source[key].str_at("name"), fill_template(source, "? with prefix '{prefix}'"));
         text += &format!(
             "      {name}\t{kind}{prefix}\tOptional: {}\n",
             source[key].is_true("optional")
         );
     }
-    text += if container.list("env").is_empty() {
+    text += if container.array_at("env").is_empty() {
         "    Environment:\t<none>\n"
     } else {
         "    Environment:\n"
     };
-    for variable in container.list("env") {
+    for variable in container.array_at("env") {
         let from = &variable["valueFrom"];
-        let value = if from.has("fieldRef") {
-            resolve_field_ref(pod, from.text("fieldRef.fieldPath"))
+        let value = if from.has_value_at("fieldRef") {
+            resolve_field_ref(pod, from.str_at("fieldRef.fieldPath"))
                 + &fill_template(&from["fieldRef"], " ({apiVersion}:{fieldPath})")
-        } else if from.has("resourceFieldRef") {
+        } else if from.has_value_at("resourceFieldRef") {
             resolve_resource_field_ref(container, &from["resourceFieldRef"])
-        } else if from.has("secretKeyRef") {
+        } else if from.has_value_at("secretKeyRef") {
             fill_template(
                 &from["secretKeyRef"],
                 "<set to the key '{key}' in secret '{name}'>\tOptional: {optional|false}",
             )
-        } else if from.has("configMapKeyRef") {
+        } else if from.has_value_at("configMapKeyRef") {
             fill_template(
                 &from["configMapKeyRef"],
                 "<set to the key '{key}' of config map '{name}'>\tOptional: {optional|false}",
             )
         } else {
-            variable.text("value").replace('\n', "\n      \t")
+            variable.str_at("value").replace('\n', "\n      \t")
         };
-        text += &format!("      {}:\t{value}\n", variable.text("name"));
+        text += &format!("      {}:\t{value}\n", variable.str_at("name"));
     }
     text
 }
@@ -170,12 +172,12 @@ fn resolve_field_ref(pod: &Value, path: &str) -> String {
 }
 
 fn resolve_resource_field_ref(container: &Value, selector: &Value) -> String {
-    let resource = selector.text("resource");
+    let resource = selector.str_at("resource");
     let (list, name) = resource.split_once('.').unwrap_or_default();
-    let amount = Quantity::parse_or_zero(container["resources"][list][name].text(""))
+    let amount = Quantity::parse_or_zero(container["resources"][list][name].str_at(""))
         .millis()
         .unsigned_abs();
-    let divisor = Some(Quantity::parse_or_zero(selector.text("divisor")).millis().unsigned_abs())
+    let divisor = Some(Quantity::parse_or_zero(selector.str_at("divisor")).millis().unsigned_abs())
         .filter(|d| *d > 0);
     match amount.div_ceil(divisor.unwrap_or(1000)) {
         0 if ["limits.cpu", "limits.memory"].contains(&resource) => {
@@ -186,8 +188,8 @@ fn resolve_resource_field_ref(container: &Value, selector: &Value) -> String {
 }
 
 fn format_mounts(container: &Value) -> String {
-    let mut mounts: Vec<&Value> = container.list("volumeMounts").iter().collect();
-    mounts.sort_by_key(|mount| mount.text("mountPath"));
+    let mut mounts: Vec<&Value> = container.array_at("volumeMounts").iter().collect();
+    mounts.sort_by_key(|mount| mount.str_at("mountPath"));
     let none = if mounts.is_empty() { "\t<none>" } else { "" };
     let mut text = format!("    Mounts:{none}\n");
     for mount in mounts {
@@ -198,7 +200,7 @@ fn format_mounts(container: &Value) -> String {
             fill_template(mount, "?,path=\"{subPath}\"")
         );
     }
-    text + &list_section(
+    text + &format_list_section(
         container,
         "volumeDevices",
         &format!("    Devices:{none}\n"),

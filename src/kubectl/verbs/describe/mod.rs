@@ -18,9 +18,9 @@ mod workload;
 use serde_json::Value;
 
 use crate::context::Context;
-use crate::error::{Catch, Result, fail};
+use crate::error::{Result, VerbResultExt, fail};
 use crate::go_formatting::{escape_terminal, non_empty_or};
-use crate::json_field_access::{Json, go_format};
+use crate::json_field_access::{JsonFieldAccess, go_format};
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::resource_discovery::{self, qualified_name};
 use crate::tab_writer;
@@ -28,7 +28,7 @@ use crate::verbs::{FILE_FLAGS, Verb, events, get};
 
 use output_templates::{METADATA, fill_template};
 pub(super) use pod::describe_pod_template as template_text;
-pub(super) use rbac::rule_rows;
+pub(super) use rbac::format_policy_rule_rows;
 
 pub(super) const VERB: Verb = Verb {
     name: "describe",
@@ -106,7 +106,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     if selection.items.is_empty() && selection.errors.is_empty() {
         get::print_no_resources(cx, true);
     }
-    cx.visit(&selection, |cx, item| {
+    cx.for_each_selected_object(&selection, |cx, item| {
         let text = describe(cx, item)?;
         cx.print(if selection.is_first(item) { text } else { format!("\n\n{text}") })
     })
@@ -118,16 +118,16 @@ fn describe(cx: &mut Context<'_>, item: &ResourceInfo) -> Result<String> {
     let (describer, has_events) =
         entry.map_or((describe_generic as Describer, EVENTS), |(_, f, events)| (*f, *events));
     let mut text = describer(cx, &item.object)?;
-    if has_events && !cx.args.is_off("show-events") {
+    if has_events && !cx.args.is_flag_disabled("show-events") {
         text += &describe_events(cx, &item.object)?;
     }
     Ok(tab_writer::align_description(&escape_terminal(&text)))
 }
 
 fn describe_events(cx: &mut Context<'_>, object: &Value) -> Result<String> {
-    let (name, namespace, kind) = (object.name(), object.namespace(), object.text("kind"));
+    let (name, namespace, kind) = (object.name(), object.namespace(), object.str_at("kind"));
     let mut uids = vec![
-        object.annotation("kubernetes.io/config.mirror").unwrap_or(object.text("metadata.uid")),
+        object.annotation("kubernetes.io/config.mirror").unwrap_or(object.str_at("metadata.uid")),
     ];
     // In Events, the kubelet uses its node's name in place of the node's UID.
     uids.extend((kind == "Node" && uids[0] != name).then_some(name));
@@ -150,13 +150,14 @@ fn describe_events(cx: &mut Context<'_>, object: &Value) -> Result<String> {
                     ----\t------\t----\t----\t-------\n"
         .to_owned();
     for event in &events {
-        let source = non_empty_or(event.text("source.component"), event.text("reportingComponent"));
+        let source =
+            non_empty_or(event.str_at("source.component"), event.str_at("reportingComponent"));
         let (age, message) =
-            (events::format_interval(event, cx.now_nanos), event.text("message").trim());
+            (events::format_interval(event, cx.now_nanos), event.str_at("message").trim());
         text += &format!(
             "  {}\t{}\t{age}\t{source}\t{message}\n",
-            event.text("type"),
-            event.text("reason")
+            event.str_at("type"),
+            event.str_at("reason")
         );
     }
     Ok(text)

@@ -7,10 +7,10 @@ use serde_json::Value;
 use crate::context::Context;
 use crate::error::Result;
 use crate::go_formatting::non_empty_or;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::resource_discovery;
 use crate::verbs::describe::output_templates::{
-    LABELS_AND_ANNOTATIONS, NAME, NAME_AND_NAMESPACE, fill_template, list_section,
+    LABELS_AND_ANNOTATIONS, NAME, NAME_AND_NAMESPACE, fill_template, format_list_section,
 };
 
 pub(super) fn describe_namespace(cx: &mut Context<'_>, namespace: &Value) -> Result<String> {
@@ -28,7 +28,7 @@ pub(super) fn describe_namespace(cx: &mut Context<'_>, namespace: &Value) -> Res
         namespace,
         &[NAME, LABELS_AND_ANNOTATIONS, "Status:\t{status.phase}\n"].concat(),
     );
-    text += &list_section(
+    text += &format_list_section(
         namespace,
         "status.conditions",
         "Conditions:\n  Type\tStatus\tLastTransitionTime\tReason\tMessage\n  \
@@ -50,7 +50,7 @@ pub(super) fn describe_quota(_: &mut Context<'_>, quota: &Value) -> Result<Strin
 }
 
 fn format_quota(quota: &Value, indent: &str, rule: &str) -> String {
-    let mut scopes = quota.strings("spec.scopes");
+    let mut scopes = quota.strings_at("spec.scopes");
     scopes.sort_unstable();
     let mut text = if scopes.is_empty() {
         String::new()
@@ -80,10 +80,10 @@ fn format_quota(quota: &Value, indent: &str, rule: &str) -> String {
         text += &format!("{}* Matches all pods that {pods}.\n", non_empty_or(indent, " "));
     }
     text += &format!("{indent}Resource\tUsed\tHard\n{indent}--------\t{rule}\t{rule}\n");
-    for (resource, hard) in quota.pairs("status.hard") {
+    for (resource, hard) in quota.string_entries_at("status.hard") {
         text += &format!(
             "{indent}{resource}\t{}\t{hard}\n",
-            non_empty_or(quota.at("status.used")[resource].text(""), "0")
+            non_empty_or(quota.value_at("status.used")[resource].str_at(""), "0")
         );
     }
     text
@@ -100,12 +100,16 @@ fn format_limits(ranges: &[Value], indent: &str) -> String {
          \t-----------------------\n"
     );
     let columns = ["min", "max", "defaultRequest", "default", "maxLimitRequestRatio"];
-    for limit in ranges.iter().flat_map(|range| range.list("spec.limits")) {
-        let resources: BTreeSet<&str> =
-            columns.iter().flat_map(|key| limit.pairs(key)).map(|(name, _)| name).collect();
+    for limit in ranges.iter().flat_map(|range| range.array_at("spec.limits")) {
+        let resources: BTreeSet<&str> = columns
+            .iter()
+            .flat_map(|key| limit.string_entries_at(key))
+            .map(|(name, _)| name)
+            .collect();
         for resource in resources {
-            let cells = columns.map(|key| non_empty_or(limit[key][resource].text(""), "-"));
-            text += &format!("{indent}{}\t{resource}\t{}\n", limit.text("type"), cells.join("\t"));
+            let cells = columns.map(|key| non_empty_or(limit[key][resource].str_at(""), "-"));
+            text +=
+                &format!("{indent}{}\t{resource}\t{}\n", limit.str_at("type"), cells.join("\t"));
         }
     }
     text

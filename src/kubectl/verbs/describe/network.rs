@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use serde_json::Value;
 
 use crate::context::Context;
-use crate::error::{Catch, Result};
+use crate::error::{Result, VerbResultExt};
 use crate::go_formatting::{join, non_empty_or};
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::verbs::describe::output_templates::{
-    LABELS_AND_ANNOTATIONS, METADATA, NAME, NAME_AND_NAMESPACE, fill_each, fill_template,
-    list_section,
+    LABELS_AND_ANNOTATIONS, METADATA, NAME, NAME_AND_NAMESPACE, fill_template,
+    fill_template_per_item, format_list_section,
 };
 use crate::{label_selector_text, resource_discovery};
 
@@ -28,16 +28,16 @@ fn list_endpoint_slices(
 fn format_addresses(slices: &[Value], port_name: &str) -> String {
     let mut addresses = Vec::new();
     for slice in slices {
-        let named = slice.list("ports").iter().filter(|port| port.text("name") == port_name);
+        let named = slice.array_at("ports").iter().filter(|port| port.str_at("name") == port_name);
         let mut suffixes: Vec<String> = named.map(|port| fill_template(port, ":{port}")).collect();
-        suffixes.extend(slice.list("ports").is_empty().then(String::new));
+        suffixes.extend(slice.array_at("ports").is_empty().then(String::new));
         for suffix in suffixes {
             let ready = slice
-                .list("endpoints")
+                .array_at("endpoints")
                 .iter()
-                .filter(|endpoint| *endpoint.at("conditions.ready") != false);
+                .filter(|endpoint| *endpoint.value_at("conditions.ready") != false);
             addresses.extend(
-                ready.map(|endpoint| format!("{}{suffix}", endpoint["addresses"][0].text(""))),
+                ready.map(|endpoint| format!("{}{suffix}", endpoint["addresses"][0].str_at(""))),
             );
         }
     }
@@ -60,21 +60,21 @@ pub(super) fn describe_service(cx: &mut Context<'_>, service: &Value) -> Result<
          commas|<none>}\n?External IPs:\t{externalIPs:commas}\n?Desired LoadBalancer \
          IP:\t{loadBalancerIP}\n?External Name:\t{externalName}\n",
     );
-    let balancers = service.list("status.loadBalancer.ingress");
+    let balancers = service.array_at("status.loadBalancer.ingress");
     if !balancers.is_empty() {
         let address = |entry: &Value| {
-            non_empty_or(entry.text("ip"), entry.text("hostname")).to_owned()
+            non_empty_or(entry.str_at("ip"), entry.str_at("hostname")).to_owned()
                 + &fill_template(entry, "? ({ipMode})")
         };
         text += &format!("LoadBalancer Ingress:\t{}\n", join(balancers.iter().map(address), ", "));
     }
-    for port in service.list("spec.ports") {
+    for port in service.array_at("spec.ports") {
         text += &fill_template(
             port,
             "Port:\t{name|<unset>}\t{port}/{protocol}\nTargetPort:\t{targetPort|0}/{protocol}\n?\
              {nodePort:if}NodePort:\t{name|<unset>}\t{nodePort}/{protocol}\n",
         );
-        text += &format!("Endpoints:\t{}\n", format_addresses(&slices, port.text("name")));
+        text += &format!("Endpoints:\t{}\n", format_addresses(&slices, port.str_at("name")));
     }
     let policies = "Session Affinity:\t{sessionAffinity}\n?External Traffic \
                     Policy:\t{externalTrafficPolicy}\n?Internal Traffic \
@@ -87,29 +87,37 @@ pub(super) fn describe_service(cx: &mut Context<'_>, service: &Value) -> Result<
 
 pub(super) fn describe_endpoints(_: &mut Context<'_>, object: &Value) -> Result<String> {
     let mut text = fill_template(object, METADATA) + "Subsets:\n";
-    for subset in object.list("subsets") {
+    for subset in object.array_at("subsets") {
         for (title, key) in [("Addresses", "addresses"), ("NotReadyAddresses", "notReadyAddresses")]
         {
-            let addresses = join(subset.list(key).iter().map(|address| address.text("ip")), ",");
+            let addresses =
+                join(subset.array_at(key).iter().map(|address| address.str_at("ip")), ",");
             text += &format!("  {title}:\t{}\n", non_empty_or(&addresses, "<none>"));
         }
         let heading = "  Ports:\n    Name\tPort\tProtocol\n    ----\t----\t--------\n";
-        text +=
-            &(list_section(subset, "ports", heading, "    {name|<unset>}\t{port}\t{protocol}\n")
-                + "\n");
+        text += &(format_list_section(
+            subset,
+            "ports",
+            heading,
+            "    {name|<unset>}\t{port}\t{protocol}\n",
+        ) + "\n");
     }
     Ok(text)
 }
 
 pub(super) fn describe_endpoint_slice(_: &mut Context<'_>, slice: &Value) -> Result<String> {
     let heading = "Ports:\n  Name\tPort\tProtocol\n  ----\t----\t--------\n";
-    let ports =
-        list_section(slice, "ports", heading, "  {name|<unset>}\t{port|<unset>}\t{protocol}\n");
+    let ports = format_list_section(
+        slice,
+        "ports",
+        heading,
+        "  {name|<unset>}\t{port|<unset>}\t{protocol}\n",
+    );
     let endpoint = "  - Addresses:\t{addresses:spaced|<none>}\n    Conditions:\n      \
                     Ready:\t{conditions.ready|<unset>}\n    Hostname:\t{hostname|<unset>}\n?    \
                     TargetRef:\t{targetRef.kind}/{targetRef.name}\n    \
                     NodeName:\t{nodeName|<unset>}\n    Zone:\t{zone|<unset>}\n";
-    let endpoints = list_section(slice, "endpoints", "Endpoints:\n", endpoint);
+    let endpoints = format_list_section(slice, "endpoints", "Endpoints:\n", endpoint);
     let head = fill_template(slice, &[METADATA, "AddressType:\t{addressType}\n"].concat());
     Ok(head
         + non_empty_or(&ports, "Ports: <unset>\n")
@@ -117,13 +125,13 @@ pub(super) fn describe_endpoint_slice(_: &mut Context<'_>, slice: &Value) -> Res
 }
 
 fn describe_backend(cx: &mut Context<'_>, namespace: &str, backend: &Value) -> Result<String> {
-    if !backend.has("service") {
+    if !backend.has_value_at("service") {
         return Ok(fill_template(
             &backend["resource"],
             "APIGroup: {apiGroup|<none>}, Kind: {kind}, Name: {name}",
         ));
     }
-    let (name, backend_port) = (backend.text("service.name"), backend.at("service.port"));
+    let (name, backend_port) = (backend.str_at("service.name"), backend.value_at("service.port"));
     let slices = list_endpoint_slices(cx, namespace, name).catch_failure()?;
     let service = cx
         .get(&resource_discovery::resource_path("v1", "services", namespace, name))
@@ -131,7 +139,7 @@ fn describe_backend(cx: &mut Context<'_>, namespace: &str, backend: &Value) -> R
     let endpoints = match (slices, service) {
         (Ok(slices), Ok(service)) => {
             let matches = |port: &&Value| {
-                if backend_port.has("number") {
+                if backend_port.has_value_at("number") {
                     port["port"] == backend_port["number"]
                 } else {
                     port["name"] == backend_port["name"]
@@ -140,10 +148,10 @@ fn describe_backend(cx: &mut Context<'_>, namespace: &str, backend: &Value) -> R
             format_addresses(
                 &slices,
                 service
-                    .list("spec.ports")
+                    .array_at("spec.ports")
                     .iter()
                     .find(matches)
-                    .map_or("", |port| port.text("name")),
+                    .map_or("", |port| port.str_at("name")),
             )
         }
         (Err(error), _) | (_, Err(error)) => format!("<error: {error}>"),
@@ -153,10 +161,10 @@ fn describe_backend(cx: &mut Context<'_>, namespace: &str, backend: &Value) -> R
 
 pub(super) fn describe_ingress(cx: &mut Context<'_>, ingress: &Value) -> Result<String> {
     let (namespace, spec) = (ingress.namespace(), &ingress["spec"]);
-    let balancers = ingress.list("status.loadBalancer.ingress").iter();
+    let balancers = ingress.array_at("status.loadBalancer.ingress").iter();
     let addresses: BTreeSet<&str> =
-        balancers.map(|entry| non_empty_or(entry.text("ip"), entry.text("hostname"))).collect();
-    let default = if spec.has("defaultBackend") {
+        balancers.map(|entry| non_empty_or(entry.str_at("ip"), entry.str_at("hostname"))).collect();
+    let default = if spec.has_value_at("defaultBackend") {
         describe_backend(cx, namespace, &spec["defaultBackend"])?
     } else {
         "<default>".to_owned()
@@ -172,10 +180,10 @@ pub(super) fn describe_ingress(cx: &mut Context<'_>, ingress: &Value) -> Result<
         fill_template(spec, "Ingress Class:\t{ingressClassName|<none>}\n")
     );
     text += &format!("Default backend:\t{default}\n{}", fill_template(spec, "?{tls:if}TLS:\n"));
-    for entry in spec.list("tls") {
+    for entry in spec.array_at("tls") {
         text += &fill_template(
             entry,
-            if entry.has("secretName") {
+            if entry.has_value_at("secretName") {
                 "  {secretName} terminates {hosts:commas}\n"
             } else {
                 "  SNI routes {hosts:commas}\n"
@@ -183,12 +191,12 @@ pub(super) fn describe_ingress(cx: &mut Context<'_>, ingress: &Value) -> Result<
         );
     }
     let mut rules = String::new();
-    for rule in spec.list("rules").iter().filter(|rule| rule.has("http")) {
+    for rule in spec.array_at("rules").iter().filter(|rule| rule.has_value_at("http")) {
         rules += &fill_template(rule, "  {host|*}\t\n");
-        for path in rule.list("http.paths") {
+        for path in rule.array_at("http.paths") {
             rules += &format!(
                 "    \t{} \t{}\n",
-                path.text("path"),
+                path.str_at("path"),
                 describe_backend(cx, namespace, &path["backend"])?
             );
         }
@@ -209,8 +217,8 @@ pub(super) fn describe_ingress_class(_: &mut Context<'_>, class: &Value) -> Resu
 
 pub(super) fn describe_network_policy(_: &mut Context<'_>, policy: &Value) -> Result<String> {
     let created =
-        policy.text("metadata.creationTimestamp").replace('T', " ").replace('Z', " +0000 UTC");
-    let selector = label_selector_text::format_selector(policy.at("spec.podSelector"));
+        policy.str_at("metadata.creationTimestamp").replace('T', " ").replace('Z', " +0000 UTC");
+    let selector = label_selector_text::format_selector(policy.value_at("spec.podSelector"));
     let selector = non_empty_or(
         &selector,
         "<none> (Allowing the specific traffic to all pods in this namespace)",
@@ -224,13 +232,13 @@ pub(super) fn describe_network_policy(_: &mut Context<'_>, policy: &Value) -> Re
         [("Ingress", "From", "source"), ("Egress", "To", "destination")]
     {
         let direction = policy_type.to_lowercase();
-        if !policy.strings("spec.policyTypes").contains(&policy_type) {
+        if !policy.strings_at("spec.policyTypes").contains(&policy_type) {
             text += &format!("  Not affecting {direction} traffic\n");
             continue;
         }
         let rules = join(
             policy["spec"]
-                .list(&direction)
+                .array_at(&direction)
                 .iter()
                 .map(|entry| format_policy_rule(entry, title, peer)),
             "    ----------\n",
@@ -243,15 +251,16 @@ pub(super) fn describe_network_policy(_: &mut Context<'_>, policy: &Value) -> Re
 }
 
 fn format_policy_rule(rule: &Value, title: &str, peer: &str) -> String {
-    let port = |port: &Value| match port.has("endPort") {
+    let port = |port: &Value| match port.has_value_at("endPort") {
         true => fill_template(port, "    To Port Range: {port}-{endPort}/{protocol|TCP}\n"),
         false => fill_template(port, "    To Port: {port|<nil>}/{protocol|TCP}\n"),
     };
-    let ports: String = rule.list("ports").iter().map(port).collect();
+    let ports: String = rule.array_at("ports").iter().map(port).collect();
     let template = "?      NamespaceSelector: {namespaceSelector:selector}\n?      PodSelector: \
                     {podSelector:selector}\n?{ipBlock:if}      IPBlock:\n?        CIDR: \
                     {ipBlock.cidr}\n?{ipBlock:if}        Except: {ipBlock.except:spaced}\n";
-    let peers = fill_each(rule, &title.to_lowercase(), &format!("    {title}:\n{template}"));
+    let peers =
+        fill_template_per_item(rule, &title.to_lowercase(), &format!("    {title}:\n{template}"));
     let any_peer = format!("    {title}: <any> (traffic not restricted by {peer})\n");
     [
         non_empty_or(&ports, "    To Port: <any> (traffic allowed to all ports)\n"),

@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 use serde_json::Value;
 
 use crate::context::Context;
-use crate::error::{Catch, Result};
+use crate::error::{Result, VerbResultExt};
 use crate::go_formatting::{format_age, join, non_empty_or};
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::quantity::{Quantity, QuantityExt};
 use crate::resource_discovery;
 use crate::verbs::describe::output_templates::{
-    LABELS_AND_ANNOTATIONS, NAME, fill_each, fill_template, format_column, list_section,
-    map_section,
+    LABELS_AND_ANNOTATIONS, NAME, fill_template, fill_template_per_item, format_column,
+    format_list_section, format_map_section,
 };
 
 const SYSTEM_INFO: &str = "System Info:\n  Machine ID:\t{machineID}\n  System \
@@ -46,13 +46,13 @@ pub(super) fn describe_node(cx: &mut Context<'_>, node: &Value) -> Result<String
         }
     };
     let roles: BTreeSet<&str> = node
-        .pairs("metadata.labels")
+        .string_entries_at("metadata.labels")
         .into_iter()
         .filter_map(role)
         .filter(|role| !role.is_empty())
         .collect();
-    let mut taints: Vec<&Value> = node.list("spec.taints").iter().collect();
-    taints.sort_by_key(|taint| (taint.text("effect"), taint.text("key")));
+    let mut taints: Vec<&Value> = node.array_at("spec.taints").iter().collect();
+    taints.sort_by_key(|taint| (taint.str_at("effect"), taint.str_at("key")));
     let taints = format_column(taints.into_iter().map(|taint| {
         ["{key}", "?={value}", ":{effect}"].map(|part| fill_template(taint, part)).concat()
     }));
@@ -68,7 +68,7 @@ pub(super) fn describe_node(cx: &mut Context<'_>, node: &Value) -> Result<String
         |error| format!("Lease:\tFailed to get lease: {error}\n"),
         |lease| fill_template(&lease["spec"], LEASE),
     );
-    text += &list_section(
+    text += &format_list_section(
         node,
         "status.conditions",
         "Conditions:\n  Type\tStatus\tLastHeartbeatTime\tLastTransitionTime\tReason\tMessage\n  \
@@ -76,11 +76,13 @@ pub(super) fn describe_node(cx: &mut Context<'_>, node: &Value) -> Result<String
         "  {type} \t{status} \t{lastHeartbeatTime:time} \t{lastTransitionTime:time} \t{reason} \
          \t{message}\n",
     );
-    text +=
-        &format!("Addresses:\n{}", fill_each(node, "status.addresses", "  {type}:\t{address}\n"));
-    text += &(map_section(node.at("status.capacity"), "", "Capacity")
-        + &map_section(node.at("status.allocatable"), "", "Allocatable"));
-    text += &fill_template(node.at("status.nodeInfo"), SYSTEM_INFO);
+    text += &format!(
+        "Addresses:\n{}",
+        fill_template_per_item(node, "status.addresses", "  {type}:\t{address}\n")
+    );
+    text += &(format_map_section(node.value_at("status.capacity"), "", "Capacity")
+        + &format_map_section(node.value_at("status.allocatable"), "", "Allocatable"));
+    text += &fill_template(node.value_at("status.nodeInfo"), SYSTEM_INFO);
     text += &fill_template(
         &node["spec"],
         "?PodCIDR:\t{podCIDR}\n?PodCIDRs:\t{podCIDRs:commas}\n?ProviderID:\t{providerID}\n",
@@ -95,12 +97,15 @@ pub(super) fn describe_node(cx: &mut Context<'_>, node: &Value) -> Result<String
 /// A pod's effective request or limit: the larger of the running total and the peak during initialization.
 fn effective_pod_resource(pod: &Value, list: &str, resource: &str) -> Quantity {
     let amount = |container: &Value| {
-        Quantity::parse_or_zero(container["resources"][list][resource].text(""))
+        Quantity::parse_or_zero(container["resources"][list][resource].str_at(""))
     };
-    let mut running =
-        pod.list("spec.containers").iter().map(amount).fold(Quantity::default(), Quantity::plus);
+    let mut running = pod
+        .array_at("spec.containers")
+        .iter()
+        .map(amount)
+        .fold(Quantity::default(), Quantity::plus);
     let (mut sidecars, mut peak) = (Quantity::default(), Quantity::default());
-    for container in pod.list("spec.initContainers") {
+    for container in pod.array_at("spec.initContainers") {
         let with_sidecars = amount(container).plus(sidecars);
         if container["restartPolicy"] == "Always" {
             (running, sidecars) = (running.plus(amount(container)), with_sidecars);
@@ -109,12 +114,14 @@ fn effective_pod_resource(pod: &Value, list: &str, resource: &str) -> Quantity {
     }
     match std::cmp::max_by_key(peak, running, |quantity| quantity.nano) {
         total if list == "limits" && total.nano == 0 => total,
-        total => total.plus(Quantity::parse_or_zero(pod.at("spec.overhead")[resource].text(""))),
+        total => {
+            total.plus(Quantity::parse_or_zero(pod.value_at("spec.overhead")[resource].str_at("")))
+        }
     }
 }
 
 fn format_allocated_resources(node: &Value, pods: &[Value], now_nanos: i64) -> String {
-    let allocatable = node.at(if node.has("status.allocatable") {
+    let allocatable = node.value_at(if node.has_value_at("status.allocatable") {
         "status.allocatable"
     } else {
         "status.capacity"
@@ -125,7 +132,7 @@ fn format_allocated_resources(node: &Value, pods: &[Value], now_nanos: i64) -> S
                 .iter()
                 .map(|pod| effective_pod_resource(pod, list, resource))
                 .fold(Quantity::default(), Quantity::plus);
-            let share = total.percent_of(Quantity::parse_or_zero(allocatable[resource].text("")));
+            let share = total.percent_of(Quantity::parse_or_zero(allocatable[resource].str_at("")));
             if with_share { format!("{total} ({share}%)") } else { total.to_string() }
         };
         ["requests", "limits"].map(cell).join("\t")
@@ -139,14 +146,14 @@ fn format_allocated_resources(node: &Value, pods: &[Value], now_nanos: i64) -> S
     for pod in pods {
         let [cpu, memory] =
             ["cpu", "memory"].map(|resource| cells(std::slice::from_ref(pod), resource, true));
-        let age = format_age(pod.text("metadata.creationTimestamp"), now_nanos);
+        let age = format_age(pod.str_at("metadata.creationTimestamp"), now_nanos);
         text += &format!("  {}\t{}\t\t{cpu}\t{memory}\t{age}\n", pod.namespace(), pod.name());
     }
     text += "Allocated resources:\n  (Total limits may be over 100 percent, i.e., \
              overcommitted.)\n  Resource\tRequests\tLimits\n  --------\t--------\t------\n";
     let standard = ["cpu", "memory", "ephemeral-storage"];
     let others = allocatable
-        .pairs("")
+        .string_entries_at("")
         .into_iter()
         .map(|(name, _)| name)
         .filter(|name| *name != "pods" && !standard.contains(name));

@@ -4,7 +4,7 @@ use prova_protocol::time;
 use serde_json::Value;
 
 use crate::go_formatting::{format_age, join, non_empty_or};
-use crate::json_field_access::{Json, go_format};
+use crate::json_field_access::{JsonFieldAccess, go_format};
 use crate::label_selector_text;
 use crate::verbs::mutation_helpers::LAST_APPLIED;
 use crate::verbs::target_pod;
@@ -35,7 +35,7 @@ pub(super) fn fill_template(object: &Value, template: &str) -> String {
             let (field, rest) = part.split_once('}').unwrap_or((part, ""));
             let (field, fallback) = field.split_once('|').unwrap_or((field, ""));
             let (path, name) = field.split_once(':').unwrap_or((field, ""));
-            let value = object.at(path);
+            let value = object.value_at(path);
             let is_missing =
                 value.is_null() || value == "" || value.as_array().is_some_and(Vec::is_empty);
             if std::mem::take(&mut is_conditional) && is_missing {
@@ -55,23 +55,31 @@ pub(super) fn fill_template(object: &Value, template: &str) -> String {
 }
 
 /// Fills the template for each item of the list at `path`.
-pub(super) fn fill_each(object: &Value, path: &str, template: &str) -> String {
-    object.list(path).iter().map(|item| fill_template(item, template)).collect()
+pub(super) fn fill_template_per_item(object: &Value, path: &str, template: &str) -> String {
+    object.array_at(path).iter().map(|item| fill_template(item, template)).collect()
 }
 
-/// Like [`fill_each`], but adds a heading. Returns an empty string if the list is empty.
-pub(super) fn list_section(object: &Value, path: &str, heading: &str, template: &str) -> String {
-    if object.list(path).is_empty() {
+/// Like [`fill_template_per_item`], but adds a heading. Returns an empty string if the list is empty.
+pub(super) fn format_list_section(
+    object: &Value,
+    path: &str,
+    heading: &str,
+    template: &str,
+) -> String {
+    if object.array_at(path).is_empty() {
         String::new()
     } else {
-        heading.to_owned() + &fill_each(object, path, template)
+        heading.to_owned() + &fill_template_per_item(object, path, template)
     }
 }
 
 /// Formats a map as indented key-value lines under a heading. Returns an empty string for an empty map.
-pub(super) fn map_section(map: &Value, indent: &str, title: &str) -> String {
-    let lines: String =
-        map.pairs("").iter().map(|(key, value)| format!("{indent}  {key}:\t{value}\n")).collect();
+pub(super) fn format_map_section(map: &Value, indent: &str, title: &str) -> String {
+    let lines: String = map
+        .string_entries_at("")
+        .iter()
+        .map(|(key, value)| format!("{indent}  {key}:\t{value}\n"))
+        .collect();
     if lines.is_empty() { lines } else { format!("{indent}{title}:\n{lines}") }
 }
 
@@ -82,7 +90,7 @@ pub(super) fn format_column(values: impl IntoIterator<Item = impl AsRef<str>>) -
 
 /// Returns the object's phase, or a text such as `Terminating (lasts 5s)` if it is being deleted.
 pub(super) fn format_phase(object: &Value, now_nanos: i64) -> String {
-    match object.text("metadata.deletionTimestamp") {
+    match object.str_at("metadata.deletionTimestamp") {
         since if since.is_empty() || target_pod::is_finished(object) => {
             object.display_at("status.phase")
         }
@@ -99,17 +107,17 @@ pub(super) fn format_controlled_by(object: &Value) -> String {
 fn format_field(value: &Value, name: &str) -> String {
     match name {
         "if" => String::new(),
-        "time" => format_rfc_1123(value.text("")),
-        "commas" => value.strings("").join(","),
-        "spaced" => value.strings("").join(", "),
+        "time" => format_rfc_1123(value.str_at("")),
+        "commas" => value.strings_at("").join(","),
+        "spaced" => value.strings_at("").join(", "),
         "bool" => if value == true { "True" } else { "False" }.to_owned(),
-        "lines" => value.strings("").join("\n").replace('\n', "\n      "),
-        "labels" => {
-            format_column(value.pairs("").iter().map(|(key, value)| format!("{key}={value}")))
-        }
+        "lines" => value.strings_at("").join("\n").replace('\n', "\n      "),
+        "labels" => format_column(
+            value.string_entries_at("").iter().map(|(key, value)| format!("{key}={value}")),
+        ),
         "annotations" => format_column(
             value
-                .pairs("")
+                .string_entries_at("")
                 .into_iter()
                 .filter(|(key, _)| *key != LAST_APPLIED)
                 .map(format_annotation),
@@ -128,7 +136,7 @@ fn format_field(value: &Value, name: &str) -> String {
             join(
                 modes
                     .iter()
-                    .filter(|(mode, _)| value.strings("").contains(mode))
+                    .filter(|(mode, _)| value.strings_at("").contains(mode))
                     .map(|(_, short)| short),
                 ",",
             )

@@ -5,10 +5,10 @@ use serde_json::Value;
 use crate::context::Context;
 use crate::error::Result;
 use crate::go_formatting::join;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::verbs::describe::output_templates::{
-    LABELS_AND_ANNOTATIONS, NAME_AND_NAMESPACE, fill_each, fill_template, format_column,
-    format_controlled_by, format_phase, list_section,
+    LABELS_AND_ANNOTATIONS, NAME_AND_NAMESPACE, fill_template, fill_template_per_item,
+    format_column, format_controlled_by, format_list_section, format_phase,
 };
 use crate::verbs::describe::{container, storage};
 
@@ -22,7 +22,7 @@ pub(super) fn describe_pod(cx: &mut Context<'_>, pod: &Value) -> Result<String> 
     );
     text += &fill_template(
         pod,
-        if spec.has("nodeName") {
+        if spec.has_value_at("nodeName") {
             "Node:\t{spec.nodeName}/{status.hostIP}\n"
         } else {
             "Node:\t<none>\n"
@@ -44,8 +44,9 @@ pub(super) fn describe_pod(cx: &mut Context<'_>, pod: &Value) -> Result<String> 
          securityContext.seccompProfile.type}\n?LocalhostProfile:\t{spec.securityContext.\
          seccompProfile.localhostProfile}\nIP:\t{status.podIP}\n",
     );
-    text += if pod.list("status.podIPs").is_empty() { "IPs:\t<none>\n" } else { "IPs:\n" };
-    text += &(fill_each(pod, "status.podIPs", "  IP:\t{ip}\n") + &format_controlled_by(pod));
+    text += if pod.array_at("status.podIPs").is_empty() { "IPs:\t<none>\n" } else { "IPs:\n" };
+    text += &(fill_template_per_item(pod, "status.podIPs", "  IP:\t{ip}\n")
+        + &format_controlled_by(pod));
     text += &fill_template(
         pod,
         "?NominatedNodeName:\t{status.nominatedNodeName}\n?{spec.resources:if}Resources:\n",
@@ -56,16 +57,16 @@ pub(super) fn describe_pod(cx: &mut Context<'_>, pod: &Value) -> Result<String> 
         spec,
         "?{readinessGates:if}Readiness Gates:\n?{readinessGates:if}  Type\tStatus\n",
     );
-    for gate in spec.list("readinessGates") {
+    for gate in spec.array_at("readinessGates") {
         let condition =
-            pod.list("status.conditions").iter().find(|c| c["type"] == gate["conditionType"]);
+            pod.array_at("status.conditions").iter().find(|c| c["type"] == gate["conditionType"]);
         text += &format!(
             "  {} \t{} \n",
-            gate.text("conditionType"),
-            condition.map_or("<none>", |c| c.text("status"))
+            gate.str_at("conditionType"),
+            condition.map_or("<none>", |c| c.str_at("status"))
         );
     }
-    text += &list_section(
+    text += &format_list_section(
         pod,
         "status.conditions",
         "Conditions:\n  Type\tStatus\n",
@@ -104,34 +105,39 @@ fn format_containers(spec: &Value, pod: &Value) -> String {
         ("Containers", "containers", "status.containerStatuses"),
         ("Ephemeral Containers", "ephemeralContainers", "status.ephemeralContainerStatuses"),
     ];
-    let present =
-        lists.into_iter().filter(|(_, key, _)| *key == "containers" || !spec.list(key).is_empty());
+    let present = lists
+        .into_iter()
+        .filter(|(_, key, _)| *key == "containers" || !spec.array_at(key).is_empty());
     present
         .map(|(title, key, statuses)| {
-            container::describe_containers(title, spec.list(key), pod.list(statuses), pod)
+            container::describe_containers(title, spec.array_at(key), pod.array_at(statuses), pod)
         })
         .collect()
 }
 
 fn format_volumes(spec: &Value, indent: &str) -> String {
-    if spec.list("volumes").is_empty() {
+    if spec.array_at("volumes").is_empty() {
         return format!("{indent}Volumes:\t<none>\n");
     }
     let name_indent = if indent.is_empty() { "  " } else { "   " };
     let volume = |volume: &Value| {
-        format!("{name_indent}{}:\n{}", volume.text("name"), storage::format_volume_source(volume))
+        format!(
+            "{name_indent}{}:\n{}",
+            volume.str_at("name"),
+            storage::format_volume_source(volume)
+        )
     };
-    format!("{indent}Volumes:\n{}", spec.list("volumes").iter().map(volume).collect::<String>())
+    format!("{indent}Volumes:\n{}", spec.array_at("volumes").iter().map(volume).collect::<String>())
 }
 
 fn format_tolerations(spec: &Value, indent: &str) -> String {
-    let mut tolerations: Vec<&Value> = spec.list("tolerations").iter().collect();
-    tolerations.sort_by_key(|toleration| toleration.text("key"));
+    let mut tolerations: Vec<&Value> = spec.array_at("tolerations").iter().collect();
+    tolerations.sort_by_key(|toleration| toleration.str_at("key"));
     let line = |toleration: &Value| {
         let mut text = ["{key}", "?={value}", "?:{effect}"]
             .map(|part| fill_template(toleration, part))
             .concat();
-        if toleration["operator"] == "Exists" && toleration.text("value").is_empty() {
+        if toleration["operator"] == "Exists" && toleration.str_at("value").is_empty() {
             text += if text.is_empty() { "op=Exists" } else { " op=Exists" };
         }
         text + &fill_template(toleration, "? for {tolerationSeconds}s")
@@ -140,11 +146,11 @@ fn format_tolerations(spec: &Value, indent: &str) -> String {
 }
 
 fn format_spread_constraints(spec: &Value, indent: &str) -> String {
-    let mut constraints: Vec<&Value> = spec.list("topologySpreadConstraints").iter().collect();
+    let mut constraints: Vec<&Value> = spec.array_at("topologySpreadConstraints").iter().collect();
     if constraints.is_empty() {
         return String::new();
     }
-    constraints.sort_by_key(|constraint| constraint.text("topologyKey"));
+    constraints.sort_by_key(|constraint| constraint.str_at("topologyKey"));
     let line = |constraint: &Value| {
         fill_template(
             constraint,

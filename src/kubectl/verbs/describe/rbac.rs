@@ -3,11 +3,11 @@
 use serde_json::Value;
 
 use crate::context::Context;
-use crate::error::{Catch, Result};
-use crate::json_field_access::Json;
+use crate::error::{Result, VerbResultExt};
+use crate::json_field_access::JsonFieldAccess;
 use crate::resource_discovery::{self, qualified_name};
 use crate::verbs::describe::output_templates::{
-    LABELS_AND_ANNOTATIONS, METADATA, NAME, fill_each, fill_template, format_column,
+    LABELS_AND_ANNOTATIONS, METADATA, NAME, fill_template, fill_template_per_item, format_column,
 };
 
 pub(super) fn describe_service_account(cx: &mut Context<'_>, account: &Value) -> Result<String> {
@@ -16,29 +16,32 @@ pub(super) fn describe_service_account(cx: &mut Context<'_>, account: &Value) ->
         .catch_failure()?
         .ok();
     let reference = |reference: &Value| {
-        let name = reference.text("name");
+        let name = reference.str_at("name");
         let is_missing = secrets
             .as_ref()
             .is_some_and(|secrets| !secrets.iter().any(|secret| secret.name() == name));
         format!("{name}{}", if is_missing { " (not found)" } else { "" })
     };
     let is_token = |secret: &&Value| {
-        secret.annotation("kubernetes.io/service-account.uid") == Some(account.text("metadata.uid"))
+        secret.annotation("kubernetes.io/service-account.uid")
+            == Some(account.str_at("metadata.uid"))
     };
     Ok(format!(
         "{}Image pull secrets:\t{}\nMountable secrets: \t{}\nTokens:            \t{}\n",
         fill_template(account, METADATA),
-        format_column(account.list("imagePullSecrets").iter().map(reference)),
-        format_column(account.list("secrets").iter().map(reference)),
-        format_column(secrets.iter().flatten().filter(is_token).map(Json::name)),
+        format_column(account.array_at("imagePullSecrets").iter().map(reference)),
+        format_column(account.array_at("secrets").iter().map(reference)),
+        format_column(secrets.iter().flatten().filter(is_token).map(JsonFieldAccess::name)),
     ))
 }
 
 pub(super) fn describe_role(_: &mut Context<'_>, role: &Value) -> Result<String> {
     let heading = "PolicyRule:\n  Resources\tNon-Resource URLs\tResource Names\tVerbs\n  \
                    ---------\t-----------------\t--------------\t-----\n";
-    let rows: String =
-        rule_rows(role.list("rules")).iter().map(|row| format!("  {row}\n")).collect();
+    let rows: String = format_policy_rule_rows(role.array_at("rules"))
+        .iter()
+        .map(|row| format!("  {row}\n"))
+        .collect();
     Ok(fill_template(role, &[NAME, LABELS_AND_ANNOTATIONS, heading].concat()) + &rows)
 }
 
@@ -46,20 +49,20 @@ pub(super) fn describe_binding(_: &mut Context<'_>, binding: &Value) -> Result<S
     let details = "Role:\n  Kind:\t{roleRef.kind}\n  Name:\t{roleRef.name}\nSubjects:\n  \
                    Kind\tName\tNamespace\n  ----\t----\t---------\n";
     Ok(fill_template(binding, &[NAME, LABELS_AND_ANNOTATIONS, details].concat())
-        + &fill_each(binding, "subjects", "  {kind}\t{name}\t{namespace}\n"))
+        + &fill_template_per_item(binding, "subjects", "  {kind}\t{name}\t{namespace}\n"))
 }
 
 /// Policy rules as tab-separated rows: one for each resource and name, and one for each URL and verb.
-pub(in crate::verbs) fn rule_rows(rules: &[Value]) -> Vec<String> {
+pub(in crate::verbs) fn format_policy_rule_rows(rules: &[Value]) -> Vec<String> {
     // Each row pairs a (group, resource, name, URL) key with its verbs.
     let mut rows: Vec<([&str; 4], Vec<&str>)> = Vec::new();
     for rule in rules {
-        let (verbs, mut names) = (rule.strings("verbs"), rule.strings("resourceNames"));
+        let (verbs, mut names) = (rule.strings_at("verbs"), rule.strings_at("resourceNames"));
         names.extend(names.is_empty().then_some(""));
         for (group, resource) in rule
-            .strings("apiGroups")
+            .strings_at("apiGroups")
             .into_iter()
-            .flat_map(|g| rule.strings("resources").into_iter().map(move |r| (g, r)))
+            .flat_map(|g| rule.strings_at("resources").into_iter().map(move |r| (g, r)))
         {
             for key in names.iter().map(|name| [group, resource, name, ""]) {
                 match rows.iter_mut().find(|(row_key, _)| *row_key == key) {
@@ -70,7 +73,7 @@ pub(in crate::verbs) fn rule_rows(rules: &[Value]) -> Vec<String> {
                 }
             }
         }
-        for url in rule.strings("nonResourceURLs") {
+        for url in rule.strings_at("nonResourceURLs") {
             rows.extend(verbs.iter().map(|verb| (["", "", "", url], vec![*verb])));
         }
     }

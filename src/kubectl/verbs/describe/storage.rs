@@ -5,11 +5,11 @@ use serde_json::Value;
 use crate::context::Context;
 use crate::error::Result;
 use crate::go_formatting::join;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::resource_discovery;
 use crate::verbs::describe::output_templates::{
-    LABELS_AND_ANNOTATIONS, NAME, NAME_AND_NAMESPACE, fill_each, fill_template, format_column,
-    format_phase, list_section,
+    LABELS_AND_ANNOTATIONS, NAME, NAME_AND_NAMESPACE, fill_template, fill_template_per_item,
+    format_column, format_list_section, format_phase,
 };
 
 /// Each volume source's field name, description and details template.
@@ -75,14 +75,15 @@ const PROJECTION: &str = "?SecretName:\t{secret.name}\n?{secret:if}Optional:\t{s
 
 /// Formats the volume source of a pod volume or a PersistentVolume.
 pub(super) fn format_volume_source(volume: &Value) -> String {
-    let Some((key, label, template)) = SOURCES.iter().find(|(key, ..)| volume.has(key)) else {
+    let Some((key, label, template)) = SOURCES.iter().find(|(key, ..)| volume.has_value_at(key))
+    else {
         return "  <unknown>\n".to_owned();
     };
     let source = &volume[key];
     let mut text = format!("Type:\t{label}\n{}", fill_template(source, template));
     text += &match *key {
-        "projected" => fill_each(source, "sources", PROJECTION),
-        "downwardAPI" => fill_each(
+        "projected" => fill_template_per_item(source, "sources", PROJECTION),
+        "downwardAPI" => fill_template_per_item(
             source,
             "items",
             "  {fieldRef.fieldPath}{resourceFieldRef.resource} -> {path}\n",
@@ -90,7 +91,7 @@ pub(super) fn format_volume_source(volume: &Value) -> String {
         "ephemeral" => format_claim(&source["volumeClaimTemplate"], ""),
         "csi" => {
             let attributes = source
-                .pairs("volumeAttributes")
+                .string_entries_at("volumeAttributes")
                 .into_iter()
                 .map(|(key, value)| format!("    {key}={value}"));
             format!(
@@ -108,13 +109,13 @@ fn format_selector_terms(terms: &[Value], indent: &str, list: &str) -> String {
     let requirement = |r: &Value| {
         format!(
             "{} {}{}",
-            r.text("key"),
+            r.str_at("key"),
             fill_template(r, "{operator|in}").to_lowercase(),
             fill_template(r, "? [{values:spaced}]")
         )
     };
     let term = |(index, term): (usize, &Value)| {
-        let text = join(term.list(list).iter().map(requirement), &format!("\n{indent}\t"));
+        let text = join(term.array_at(list).iter().map(requirement), &format!("\n{indent}\t"));
         format!("{indent}Term {index}:\t{}\n", crate::go_formatting::non_empty_or(&text, "<none>"))
     };
     terms.iter().enumerate().map(term).collect()
@@ -134,7 +135,7 @@ pub(super) fn describe_volume(cx: &mut Context<'_>, volume: &Value) -> Result<St
          Modes:\t{accessModes:modes}\n?VolumeMode:\t{volumeMode}\nCapacity:\t{capacity.storage|0}\
          \nNode Affinity:\t",
     );
-    text += &match volume.list("spec.nodeAffinity.required.nodeSelectorTerms") {
+    text += &match volume.array_at("spec.nodeAffinity.required.nodeSelectorTerms") {
         [] => "<none>\n".to_owned(),
         required => {
             format!(
@@ -156,7 +157,7 @@ fn format_claim(claim: &Value, status: &str) -> String {
     if !status.is_empty() {
         text += &fill_template(claim, "Finalizers:\t{metadata.finalizers|[]}\n");
     }
-    text += &match claim.text("spec.volumeName") {
+    text += &match claim.str_at("spec.volumeName") {
         "" => "Capacity:\t\nAccess Modes:\t\n".to_owned(),
         _ => fill_template(
             claim,
@@ -175,17 +176,17 @@ pub(super) fn describe_claim(cx: &mut Context<'_>, claim: &Value) -> Result<Stri
     let pods =
         cx.list(&resource_discovery::resource_path("v1", "pods", claim.namespace(), ""), "", "")?;
     let uses = |pod: &&Value| {
-        pod.list("spec.volumes")
+        pod.array_at("spec.volumes")
             .iter()
-            .any(|volume| volume.text("persistentVolumeClaim.claimName") == claim.name())
+            .any(|volume| volume.str_at("persistentVolumeClaim.claimName") == claim.name())
             || claim
-                .list("metadata.ownerReferences")
+                .array_at("metadata.ownerReferences")
                 .iter()
-                .any(|owner| owner["uid"] == *pod.at("metadata.uid"))
+                .any(|owner| owner["uid"] == *pod.value_at("metadata.uid"))
     };
     let text = fill_template(claim, NAME_AND_NAMESPACE)
         + &format_claim(claim, &format!("Status:\t{}\n", format_phase(claim, cx.now_nanos)));
-    let conditions = list_section(
+    let conditions = format_list_section(
         claim,
         "status.conditions",
         "Conditions:\n  Type\tStatus\tLastProbeTime\tLastTransitionTime\tReason\tMessage\n  \
@@ -195,7 +196,7 @@ pub(super) fn describe_claim(cx: &mut Context<'_>, claim: &Value) -> Result<Stri
     );
     Ok(format!(
         "{text}Used By:\t{}\n{conditions}",
-        format_column(pods.iter().filter(uses).map(Json::name))
+        format_column(pods.iter().filter(uses).map(JsonFieldAccess::name))
     ))
 }
 
@@ -209,17 +210,21 @@ pub(super) fn describe_storage_class(_: &mut Context<'_>, class: &Value) -> Resu
         "Annotations:\t{metadata.annotations:set}\nProvisioner:\t{provisioner}\nParameters:\
          \t{parameters:set}\nAllowVolumeExpansion:\t{allowVolumeExpansion:bool|<unset>}\n",
     );
-    text += if class.list("mountOptions").is_empty() {
+    text += if class.array_at("mountOptions").is_empty() {
         "MountOptions:\t<none>\n"
     } else {
         "MountOptions:\n"
     };
-    text += &fill_each(class, "mountOptions", "  {}\n");
+    text += &fill_template_per_item(class, "mountOptions", "  {}\n");
     text += &fill_template(
         class,
         "?ReclaimPolicy:\t{reclaimPolicy}\n?VolumeBindingMode:\t{volumeBindingMode}\n?\
          {allowedTopologies:if}AllowedTopologies:\t\n",
     );
     Ok(text
-        + &format_selector_terms(class.list("allowedTopologies"), "  ", "matchLabelExpressions"))
+        + &format_selector_terms(
+            class.array_at("allowedTopologies"),
+            "  ",
+            "matchLabelExpressions",
+        ))
 }

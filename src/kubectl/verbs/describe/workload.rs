@@ -4,12 +4,12 @@ use prova_protocol::time;
 use serde_json::Value;
 
 use crate::context::Context;
-use crate::error::{Catch, Result};
+use crate::error::{Result, VerbResultExt};
 use crate::go_formatting::{join, non_empty_or};
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::verbs::describe::output_templates::{
-    LABELS_AND_ANNOTATIONS, METADATA, NAME_AND_NAMESPACE, fill_each, fill_template,
-    format_controlled_by, list_section,
+    LABELS_AND_ANNOTATIONS, METADATA, NAME_AND_NAMESPACE, fill_template, fill_template_per_item,
+    format_controlled_by, format_list_section,
 };
 use crate::verbs::describe::pod::describe_pod_template;
 use crate::verbs::{rollout, target_pod};
@@ -19,11 +19,11 @@ const CREATED: &str = "CreationTimestamp:\t{metadata.creationTimestamp:time}\n";
 
 fn format_conditions(object: &Value) -> String {
     let heading = "Conditions:\n  Type\tStatus\tReason\n  ----\t------\t------\n";
-    list_section(object, "status.conditions", heading, "  {type} \t{status}\t{reason}\n")
+    format_list_section(object, "status.conditions", heading, "  {type} \t{status}\t{reason}\n")
 }
 
 /// The objects that a workload controls.
-fn list_owned(
+fn list_owned_objects(
     cx: &mut Context<'_>,
     owner: &Value,
     api_version: &str,
@@ -40,10 +40,10 @@ fn list_owned(
 
 /// Formats the number of a workload's pods in each phase, along with its pod template.
 fn describe_pods_and_template(cx: &mut Context<'_>, owner: &Value) -> Result<String> {
-    let pods = list_owned(cx, owner, "v1", "pods")?;
+    let pods = list_owned_objects(cx, owner, "v1", "pods")?;
     let [running, waiting, succeeded, failed] = ["Running", "Pending", "Succeeded", "Failed"]
-        .map(|phase| pods.iter().filter(|pod| pod.text("status.phase") == phase).count());
-    let template = describe_pod_template(owner.at("spec.template"));
+        .map(|phase| pods.iter().filter(|pod| pod.str_at("status.phase") == phase).count());
+    let template = describe_pod_template(owner.value_at("spec.template"));
     Ok(format!(
         "Pods Status:\t{running} Running / {waiting} Waiting / {succeeded} Succeeded / {failed} \
          Failed\n{template}"
@@ -62,15 +62,19 @@ pub(super) fn describe_deployment(cx: &mut Context<'_>, object: &Value) -> Resul
          minReadySeconds|0}\n?RollingUpdateStrategy:\t{spec.strategy.rollingUpdate.\
          maxUnavailable} max unavailable, {spec.strategy.rollingUpdate.maxSurge} max surge\n",
     );
-    text += &(describe_pod_template(object.at("spec.template")) + &format_conditions(object));
-    let mut old =
-        list_owned(cx, object, "apps/v1", "replicasets").catch_failure()?.unwrap_or_default();
+    text += &(describe_pod_template(object.value_at("spec.template")) + &format_conditions(object));
+    let mut old = list_owned_objects(cx, object, "apps/v1", "replicasets")
+        .catch_failure()?
+        .unwrap_or_default();
     if !old.is_empty() {
         old.sort_by_cached_key(|set| {
             (set.display_at("metadata.creationTimestamp"), set.name().to_owned())
         });
         let new = old.iter().position(|set| {
-            rollout::same_template(set.at("spec.template"), object.at("spec.template"))
+            rollout::is_same_pod_template(
+                set.value_at("spec.template"),
+                object.value_at("spec.template"),
+            )
         });
         let new = Vec::from_iter(new.map(|index| old.remove(index)));
         for (title, sets) in [("OldReplicaSets", old), ("NewReplicaSet", new)] {
@@ -125,7 +129,7 @@ pub(super) fn describe_stateful_set(cx: &mut Context<'_>, object: &Value) -> Res
         .concat(),
     );
     text += &describe_pods_and_template(cx, object)?;
-    text += if object.list("spec.volumeClaimTemplates").is_empty() {
+    text += if object.array_at("spec.volumeClaimTemplates").is_empty() {
         "Volume Claims:\t<none>\n"
     } else {
         "Volume Claims:\n"
@@ -135,7 +139,7 @@ pub(super) fn describe_stateful_set(cx: &mut Context<'_>, object: &Value) -> Res
                  Annotations:\t{metadata.annotations:labels}\n  \
                  Capacity:\t{spec.resources.requests.storage|<default>}\n  Access \
                  Modes:\t{spec.accessModes|[]}\n";
-    Ok(text + &fill_each(object, "spec.volumeClaimTemplates", claim))
+    Ok(text + &fill_template_per_item(object, "spec.volumeClaimTemplates", claim))
 }
 
 pub(super) fn describe_daemon_set(cx: &mut Context<'_>, object: &Value) -> Result<String> {
@@ -168,7 +172,7 @@ pub(super) fn describe_job(_: &mut Context<'_>, job: &Value) -> Result<String> {
          Time:\t{status.startTime:time}\n?Completed At:\t{status.completionTime:time}\n",
     );
     if let [Some((start, _)), Some((end, _))] =
-        ["status.startTime", "status.completionTime"].map(|path| time::parse(job.text(path)))
+        ["status.startTime", "status.completionTime"].map(|path| time::parse(job.str_at(path)))
     {
         text += &format!("Duration:\t{}\n", time::human_duration(end - start));
     }
@@ -179,10 +183,10 @@ pub(super) fn describe_job(_: &mut Context<'_>, job: &Value) -> Result<String> {
     );
     text += &(fill_template(job, "? ({status.ready} Ready)")
         + &fill_template(job, " / {status.succeeded|0} Succeeded / {status.failed|0} Failed\n"));
-    if job.text("spec.completionMode") == "Indexed" {
+    if job.str_at("spec.completionMode") == "Indexed" {
         text += &fill_template(job, "Completed Indexes:\t{status.completedIndexes|<none>}\n");
     }
-    Ok(text + &describe_pod_template(job.at("spec.template")))
+    Ok(text + &describe_pod_template(job.value_at("spec.template")))
 }
 
 pub(super) fn describe_cron_job(_: &mut Context<'_>, object: &Value) -> Result<String> {
@@ -198,7 +202,7 @@ pub(super) fn describe_cron_job(_: &mut Context<'_>, object: &Value) -> Result<S
         "Starting Deadline Seconds:\t{}\n",
         non_empty_or(&fill_template(object, "?{spec.startingDeadlineSeconds}s"), "<unset>")
     );
-    let job = object.at("spec.jobTemplate.spec");
+    let job = object.value_at("spec.jobTemplate.spec");
     text += &fill_template(
         job,
         "Selector:\t{selector:selector|<unset>}\nParallelism:\t{parallelism|<unset>}\nCompletions:\
@@ -206,7 +210,7 @@ pub(super) fn describe_cron_job(_: &mut Context<'_>, object: &Value) -> Result<S
     );
     text += &(describe_pod_template(&job["template"])
         + &fill_template(object, "Last Schedule Time:\t{status.lastScheduleTime:time|<unset>}\n"));
-    let active = join(object.list("status.active").iter().map(|job| job.text("name")), ", ");
+    let active = join(object.array_at("status.active").iter().map(|job| job.str_at("name")), ", ");
     Ok(format!("{text}Active Jobs:\t{}\n", non_empty_or(&active, "<none>")))
 }
 
@@ -229,8 +233,8 @@ pub(super) fn describe_autoscaler(cx: &mut Context<'_>, object: &Value) -> Resul
     let reference = "Reference:\t{spec.scaleTargetRef.kind}/{spec.scaleTargetRef.name}\nMetrics:\
                      \t( current / target )\n";
     let mut text = fill_template(object, &[METADATA, CREATED, reference].concat());
-    for (index, spec) in object.list("spec.metrics").iter().enumerate() {
-        text += &format_metric(spec, &object.at("status.currentMetrics")[index]);
+    for (index, spec) in object.array_at("spec.metrics").iter().enumerate() {
+        text += &format_metric(spec, &object.value_at("status.currentMetrics")[index]);
     }
     text += &fill_template(
         &object["spec"],
@@ -240,7 +244,7 @@ pub(super) fn describe_autoscaler(cx: &mut Context<'_>, object: &Value) -> Resul
     for (title, path) in
         [("Scale Up", "spec.behavior.scaleUp"), ("Scale Down", "spec.behavior.scaleDown")]
     {
-        let rules = object.at(path);
+        let rules = object.value_at(path);
         if !rules.is_null() {
             text += &format!(
                 "  {title}:\n{}",
@@ -251,7 +255,7 @@ pub(super) fn describe_autoscaler(cx: &mut Context<'_>, object: &Value) -> Resul
             );
             let heading =
                 fill_template(rules, "    Select Policy: {selectPolicy|Max}\n    Policies:\n");
-            text += &list_section(
+            text += &format_list_section(
                 rules,
                 "policies",
                 &heading,
@@ -266,7 +270,7 @@ pub(super) fn describe_autoscaler(cx: &mut Context<'_>, object: &Value) -> Resul
     );
     let heading = "Conditions:\n  Type\tStatus\tReason\tMessage\n  ----\t------\t------\t-------\n";
     Ok(text
-        + &list_section(
+        + &format_list_section(
             object,
             "status.conditions",
             heading,
@@ -275,7 +279,7 @@ pub(super) fn describe_autoscaler(cx: &mut Context<'_>, object: &Value) -> Resul
 }
 
 fn format_metric(spec: &Value, status: &Value) -> String {
-    let (key, title) = match spec.text("type") {
+    let (key, title) = match spec.str_at("type") {
         "Resource" => ("resource", "resource {name} on pods"),
         "ContainerResource" => {
             ("containerResource", "resource {name} of container \"{container}\" on pods")
@@ -287,7 +291,7 @@ fn format_metric(spec: &Value, status: &Value) -> String {
         _ => ("external", "\"{metric.name}\""),
     };
     let (target, current) = (&spec[key]["target"], &status[key]["current"]);
-    let field = if target.has("averageValue") { "averageValue" } else { "value" };
+    let field = if target.has_value_at("averageValue") { "averageValue" } else { "value" };
     let (note, current, target) = match (key, field) {
         ("resource" | "containerResource", "value") => (
             "  (as a percentage of request)",

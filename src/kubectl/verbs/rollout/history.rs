@@ -8,7 +8,7 @@ use serde_json::Value;
 use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::quote;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::ResourceInfo;
 use crate::output_formats::{self, PrintFormat, Printer};
 use crate::verbs::describe::template_text;
@@ -48,7 +48,7 @@ fn run_history(cx: &mut Context<'_>) -> Result {
     let printer = Printer::for_typed_objects(cx)?;
     let requested = cx.args.get_int("revision").unwrap_or(0);
     let selection = select_workloads(cx)?;
-    cx.visit(&selection, |cx, item| {
+    cx.for_each_selected_object(&selection, |cx, item| {
         let mut revisions = list_revisions(cx, item, "history viewer")?;
         let is_empty = revisions.is_empty();
         revisions.retain(|number, _| requested == 0 || *number == requested);
@@ -57,8 +57,9 @@ fn run_history(cx: &mut Context<'_>) -> Result {
         }
         if printer.format != PrintFormat::Report {
             for (index, revision) in revisions.values().enumerate() {
-                let mut object = if revision.has("data") { &item.object } else { revision }.clone();
-                object.set("spec.template", template_of(revision));
+                let mut object =
+                    if revision.has_value_at("data") { &item.object } else { revision }.clone();
+                object.set_value_at("spec.template", template_of(revision));
                 printer.print_next(cx, &object, "", index == 0)?;
             }
             return Ok(());
@@ -68,7 +69,7 @@ fn run_history(cx: &mut Context<'_>) -> Result {
             Some(revision) => {
                 let mut template = template_of(revision);
                 if let Some(cause) =
-                    revision.annotation(CHANGE_CAUSE).filter(|_| !revision.has("data"))
+                    revision.annotation(CHANGE_CAUSE).filter(|_| !revision.has_value_at("data"))
                 {
                     template.insert("metadata.annotations", CHANGE_CAUSE, cause);
                 }

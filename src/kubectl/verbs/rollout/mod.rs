@@ -6,12 +6,12 @@ mod undo;
 
 use std::sync::Arc;
 
-pub(super) use prova_protocol::kubectl_rules::rollout::same_template;
+pub(super) use prova_protocol::kubectl_rules::rollout::is_same_pod_template;
 use prova_protocol::kubectl_rules::rollout::{REVISION, RolloutChange, apply_change};
 use prova_protocol::time;
 
 use crate::context::Context;
-use crate::error::{Catch, Result, fail};
+use crate::error::{Result, VerbResultExt, fail};
 use crate::go_formatting::SECOND_NANOS;
 use crate::object_selection::{ObjectSelection, ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
@@ -78,7 +78,7 @@ fn update_workloads(
     let printer = Printer::for_typed_objects(cx)?;
     let selection = select_workloads(cx)?;
     let change = change(time::format(cx.now_nanos / SECOND_NANOS, None));
-    cx.visit(&selection, |cx, item| {
+    cx.for_each_selected_object(&selection, |cx, item| {
         let resource = qualified_name(&item.resource.plural, &item.resource.group);
         let changed = apply_change(&item.object, &resource, &change)?;
         let result = mutation_helpers::send_patch(cx, &printer, item, "kubectl-rollout", changed);

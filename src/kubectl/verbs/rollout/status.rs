@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::quote;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::verbs::rollout::{REVISION, USAGE, group_kind, select_workloads};
 use crate::verbs::{FILE_FLAGS, Verb, wait};
 
@@ -28,7 +28,7 @@ enum RolloutProgress {
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     let selection = select_workloads(cx)?;
-    cx.visit(&selection, |cx, item| {
+    cx.for_each_selected_object(&selection, |cx, item| {
         let progress = match group_kind(item).as_str() {
             "Deployment.apps" => deployment_status,
             "DaemonSet.apps" => daemon_set_status,
@@ -48,7 +48,8 @@ fn run(cx: &mut Context<'_>) -> Result {
                         "desired revision ({desired}) is different from the running revision \
                          ({running})"
                     ));
-                } else if !["", "RollingUpdate"].contains(&object.text("spec.updateStrategy.type"))
+                } else if !["", "RollingUpdate"]
+                    .contains(&object.str_at("spec.updateStrategy.type"))
                 {
                     return fail(
                         "rollout status is only available for RollingUpdate strategy type",
@@ -56,7 +57,7 @@ fn run(cx: &mut Context<'_>) -> Result {
                 }
                 match progress(object)? {
                     RolloutProgress::Waiting(text) => {
-                        cx.println(text + "...").map(|()| args.is_off("watch"))
+                        cx.println(text + "...").map(|()| args.is_flag_disabled("watch"))
                     }
                     RolloutProgress::Done(text) => cx.println(text).map(|()| true),
                 }
@@ -66,21 +67,21 @@ fn run(cx: &mut Context<'_>) -> Result {
 }
 
 fn is_generation_observed(object: &Value) -> bool {
-    object.int("metadata.generation") <= object.int("status.observedGeneration")
+    object.i64_at("metadata.generation") <= object.i64_at("status.observedGeneration")
 }
 
 fn deployment_status(object: &Value) -> Result<RolloutProgress> {
     let name = quote(object.name());
-    let [total, updated, available] =
-        ["replicas", "updatedReplicas", "availableReplicas"].map(|key| object["status"].int(key));
-    let desired = object.int("spec.replicas");
+    let [total, updated, available] = ["replicas", "updatedReplicas", "availableReplicas"]
+        .map(|key| object["status"].i64_at(key));
+    let desired = object.i64_at("spec.replicas");
     let deadline_exceeded =
         |c: &Value| c["type"] == "Progressing" && c["reason"] == "ProgressDeadlineExceeded";
     let reason = if !is_generation_observed(object) {
         return Ok(RolloutProgress::Waiting(
             "Waiting for deployment spec update to be observed".to_owned(),
         ));
-    } else if object.list("status.conditions").iter().any(deadline_exceeded) {
+    } else if object.array_at("status.conditions").iter().any(deadline_exceeded) {
         return fail(format!("deployment {name} exceeded its progress deadline"));
     } else if updated < desired {
         format!("{updated} out of {desired} new replicas have been updated")
@@ -100,7 +101,7 @@ fn daemon_set_status(object: &Value) -> Result<RolloutProgress> {
     let name = quote(object.name());
     let [desired, updated, available] =
         ["desiredNumberScheduled", "updatedNumberScheduled", "numberAvailable"]
-            .map(|key| object["status"].int(key));
+            .map(|key| object["status"].i64_at(key));
     let reason = if !is_generation_observed(object) {
         return Ok(RolloutProgress::Waiting(
             "Waiting for daemon set spec update to be observed".to_owned(),
@@ -119,12 +120,13 @@ fn daemon_set_status(object: &Value) -> Result<RolloutProgress> {
 
 fn stateful_set_status(object: &Value) -> Result<RolloutProgress> {
     let [ready, updated, current] = ["readyReplicas", "updatedReplicas", "currentReplicas"]
-        .map(|key| object["status"].int(key));
-    let (desired, revision) = (object.int("spec.replicas"), object.text("status.updateRevision"));
+        .map(|key| object["status"].i64_at(key));
+    let (desired, revision) =
+        (object.i64_at("spec.replicas"), object.str_at("status.updateRevision"));
     let to_update =
-        desired.saturating_sub(object.int("spec.updateStrategy.rollingUpdate.partition"));
-    let is_partitioned = object.has("spec.updateStrategy.rollingUpdate");
-    Ok(if !is_generation_observed(object) || object.int("status.observedGeneration") == 0 {
+        desired.saturating_sub(object.i64_at("spec.updateStrategy.rollingUpdate.partition"));
+    let is_partitioned = object.has_value_at("spec.updateStrategy.rollingUpdate");
+    Ok(if !is_generation_observed(object) || object.i64_at("status.observedGeneration") == 0 {
         RolloutProgress::Waiting("Waiting for statefulset spec update to be observed".to_owned())
     } else if ready < desired {
         RolloutProgress::Waiting(format!(
@@ -140,7 +142,7 @@ fn stateful_set_status(object: &Value) -> Result<RolloutProgress> {
         RolloutProgress::Done(format!(
             "partitioned roll out complete: {updated} new pods have been updated..."
         ))
-    } else if revision != object.text("status.currentRevision") {
+    } else if revision != object.str_at("status.currentRevision") {
         RolloutProgress::Waiting(format!(
             "waiting for statefulset rolling update to complete {updated} pods at revision \
              {revision}"

@@ -5,7 +5,7 @@ use serde_json::json;
 
 use crate::api_client::{JSON_PATCH, STRATEGIC_PATCH};
 use crate::context::Context;
-use crate::error::{Catch, Result};
+use crate::error::{Result, VerbResultExt};
 use crate::object_selection::ResourceInfo;
 use crate::output_formats::{self, Printer};
 use crate::verbs::describe::template_text;
@@ -26,7 +26,7 @@ pub(in crate::verbs) const UNDO: Verb = Verb {
 fn run_undo(cx: &mut Context<'_>) -> Result {
     let printer = Printer::for_typed_objects(cx)?;
     let selection = select_workloads(cx)?;
-    cx.visit(&selection, |cx, item| {
+    cx.for_each_selected_object(&selection, |cx, item| {
         let operation = roll_back(cx, &printer, item)?;
         printer.print(cx, &item.object, &operation)
     })
@@ -37,7 +37,7 @@ fn roll_back(cx: &mut Context<'_>, printer: &Printer, item: &ResourceInfo) -> Re
     let (requested, is_deployment) =
         (cx.args.get_int("to-revision").unwrap_or(0), item.resource.kind == "Deployment");
     let revisions = list_revisions(cx, item, "rollbacker")?;
-    let revision = rollout::undo_target(&item.object, &revisions, requested)?;
+    let revision = rollout::find_rollback_revision(&item.object, &revisions, requested)?;
     if printer.is_client_dry_run() {
         return Ok(format!(
             "{}{}",

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::quote;
-use crate::json_field_access::Json;
+use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::SelectOptions;
 use crate::output_formats;
 use crate::verbs::mutation_helpers::split_objects_and_changes;
@@ -44,7 +44,8 @@ fn run(cx: &mut Context<'_>) -> Result {
     }
     added.extend(env_from_source(cx)?);
     for variable in &mut added {
-        variable.set("name", format!("{}{}", args.get_str("prefix"), variable.text("name")));
+        variable
+            .set_value_at("name", format!("{}{}", args.get_str("prefix"), variable.str_at("name")));
     }
     let pattern = args.get("containers").unwrap_or("*");
     update_pod_specs(
@@ -55,15 +56,16 @@ fn run(cx: &mut Context<'_>) -> Result {
             let (kind, name) = (&item.resource.kind, &item.name);
             let is_found =
                 update_matching_containers::<crate::error::Error>(spec, pattern, |container| {
-                    let mut variables = container.list("env").to_vec();
-                    variables.retain(|variable| !removed.contains(&variable.text("name")));
+                    let mut variables = container.array_at("env").to_vec();
+                    variables.retain(|variable| !removed.contains(&variable.str_at("name")));
                     for new in &added {
                         match variables.iter_mut().find(|old| old["name"] == new["name"]) {
                             Some(old)
-                                if args.is_off("overwrite") && old["value"] != new["value"] =>
+                                if args.is_flag_disabled("overwrite")
+                                    && old["value"] != new["value"] =>
                             {
                                 let (object, key, value) =
-                                    (item.short_name(), old.text("name"), old.text("value"));
+                                    (item.short_name(), old.str_at("name"), old.str_at("value"));
                                 return fail(format!(
                                     "error: {object} '{key}' already has a value ({value}), and \
                              --overwrite is false"
@@ -73,10 +75,10 @@ fn run(cx: &mut Context<'_>) -> Result {
                             None => variables.push(new.clone()),
                         }
                     }
-                    if args.is_on("list") {
+                    if args.is_flag_enabled("list") {
                         cx.println(format!(
                             "# {kind} {name}, container {}",
-                            container.text("name")
+                            container.str_at("name")
                         ))?;
                         variables
                             .iter()
@@ -116,7 +118,7 @@ fn env_from_source(cx: &mut Context<'_>) -> Result<Vec<Value>> {
         let keys = args.get_list("keys");
         for (key, _) in item
             .object
-            .pairs("data")
+            .string_entries_at("data")
             .into_iter()
             .filter(|(key, _)| keys.is_empty() || keys.contains(key))
         {
@@ -132,17 +134,17 @@ fn env_from_source(cx: &mut Context<'_>) -> Result<Vec<Value>> {
 }
 
 fn format_env_var(variable: &Value) -> String {
-    let (name, from) = (variable.text("name"), &variable["valueFrom"]);
+    let (name, from) = (variable.str_at("name"), &variable["valueFrom"]);
     let key = |kind, field: &str| {
-        format!("{kind} {}, key {}", from[field].text("name"), from[field].text("key"))
+        format!("{kind} {}, key {}", from[field].str_at("name"), from[field].str_at("key"))
     };
     let source = match from.as_object().and_then(|fields| fields.keys().next()).map(String::as_str)
     {
-        None => return format!("{name}={}", variable.text("value")),
+        None => return format!("{name}={}", variable.str_at("value")),
         Some(field @ "configMapKeyRef") => key("configmap", field),
         Some(field @ "secretKeyRef") => key("secret", field),
-        Some("fieldRef") => format!("field path {}", from.text("fieldRef.fieldPath")),
-        Some(_) => format!("resource field {}", from.text("resourceFieldRef.resource")),
+        Some("fieldRef") => format!("field path {}", from.str_at("fieldRef.fieldPath")),
+        Some(_) => format!("resource field {}", from.str_at("resourceFieldRef.resource")),
     };
     format!("# {name} from {source}")
 }

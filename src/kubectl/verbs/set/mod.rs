@@ -6,8 +6,8 @@ use prova_protocol::kubectl_rules::pod_template::{set_image, update_matching_con
 use serde_json::Value;
 
 use crate::context::Context;
-use crate::error::{Catch, Error, Result, aggregate_errors, fail};
-use crate::json_field_access::Json;
+use crate::error::{Error, Result, VerbResultExt, aggregate_errors, fail};
+use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
 use crate::verbs::mutation_helpers::{self, reject_all_with_selector, split_objects_and_changes};
@@ -64,16 +64,16 @@ fn update_pod_specs(
 ) -> Result {
     let printer = Printer::for_typed_objects(cx)?;
     let selection = cx.select_all(SelectOptions::by_name(operands))?;
-    cx.visit(&selection, |cx, item| {
+    cx.for_each_selected_object(&selection, |cx, item| {
         let Some(path) = target_pod::spec_path(&item.resource.kind) else {
-            let (name, go_type) = (item.short_name(), target_pod::go_type(&item.object));
+            let (name, go_type) = (item.short_name(), target_pod::go_type_name(&item.object));
             return fail(format!(
                 "error: {name} the object is not a pod or does not have a pod template: {go_type}"
             ));
         };
         let mut changed = item.object.clone();
-        let errors = change(cx, item, changed.at_mut(path))?;
-        if changed != item.object && !cx.args.is_on("list") {
+        let errors = change(cx, item, changed.value_at_mut(path))?;
+        if changed != item.object && !cx.args.is_flag_enabled("list") {
             let result = mutation_helpers::send_patch(cx, &printer, item, "kubectl-set", changed);
             let result = result
                 .map_err_message(|error| format!("failed to patch {} {error}", messages[1]))?;
@@ -126,7 +126,7 @@ fn run_set_resources(cx: &mut Context<'_>) -> Result {
     update_pod_specs(cx, &args.operands, messages, &mut |_, _, spec| {
         let is_found = update_matching_containers::<Error>(spec, pattern, |container| {
             for (path, list) in &lists {
-                list.pairs("")
+                list.string_entries_at("")
                     .into_iter()
                     .for_each(|(name, amount)| container.insert(path, name, amount));
             }
@@ -147,7 +147,7 @@ fn run_set_service_account(cx: &mut Context<'_>) -> Result {
         objects,
         ["serviceaccount updated", "ServiceAccountName"],
         &mut |_, _, spec| {
-            spec.set("serviceAccountName", account.as_str());
+            spec.set_value_at("serviceAccountName", account.as_str());
             Ok(Vec::new())
         },
     )

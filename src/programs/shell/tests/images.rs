@@ -22,7 +22,7 @@ fn missing_programs_and_files_fail_in_known_images() {
     ];
     for (image, script, end) in rows {
         let container = serde_json::json!({"image": image, "command": ["sh", "-c", script]});
-        let behavior = behavior_of(container, "Never", &|_| Some(true));
+        let behavior = predict_container_behavior(container, "Never", &|_| Some(true));
         assert_eq!((behavior.end, behavior.is_sure), (end, true), "{image} {script}");
     }
     let rows = [
@@ -32,7 +32,7 @@ fn missing_programs_and_files_fail_in_known_images() {
         (serde_json::json!({"image": "nginx", "args": ["sleep 1000"]}), 127),
     ];
     for (container, code) in rows {
-        let end = behavior_of(container.clone(), "Always", &|_| Some(true)).end;
+        let end = predict_container_behavior(container.clone(), "Always", &|_| Some(true)).end;
         assert_eq!(end, exits_after(0, code), "{container}");
     }
 }
@@ -139,6 +139,6 @@ fn stress_memory_usage_follows_its_arguments() {
         "image": "polinux/stress", "command": ["stress"],
         "args": ["--vm", "1", "--vm-bytes", "250M", "--vm-hang", "1"],
     });
-    let behavior = behavior_of(container, "Always", &|_| Some(true));
+    let behavior = predict_container_behavior(container, "Always", &|_| Some(true));
     assert_eq!((behavior.end, behavior.load.memory), (ProcessEnd::Never, Some(250 << 20)));
 }

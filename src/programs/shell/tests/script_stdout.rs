@@ -7,7 +7,7 @@ use super::*;
 /// The exit code of a script, unless it depends on an unknown value.
 fn exit_code_of(script: &str, services_up: bool) -> Option<i32> {
     let container = json!({"image": "shop/tools", "command": ["sh", "-c", script]});
-    let behavior = behavior_of(container, "Never", &|_| Some(services_up));
+    let behavior = predict_container_behavior(container, "Never", &|_| Some(services_up));
     let ProcessEnd::Exits(_, code) = behavior.end else { return None };
     behavior.hangs_on.is_none().then_some(code)
 }
@@ -80,7 +80,7 @@ fn python_exit_code_depends_on_the_environment() {
         let env = json!([{"name": "N", "value": index}]);
         let container =
             json!({"image": "python", "command": ["python3", "-c", program], "env": env});
-        let behavior = behavior_of(container, "Never", &|_| None);
+        let behavior = predict_container_behavior(container, "Never", &|_| None);
         let ProcessEnd::Exits(_, code) = behavior.end else { return None };
         behavior.hangs_on.is_none().then_some(code)
     };

@@ -49,7 +49,7 @@ fn undeclared_env_var_is_unset_in_base_images_and_unknown_in_custom_images() {
     ];
     for (image, script, end, value) in rows {
         let container = serde_json::json!({"image": image, "command": ["sh", "-c", script]});
-        let behavior = behavior_of(container, "Never", &|_| Some(true));
+        let behavior = predict_container_behavior(container, "Never", &|_| Some(true));
         assert_eq!((behavior.end, behavior.hangs_on.as_deref()), (end, value), "{image} {script}");
     }
 }
@@ -65,7 +65,11 @@ fn unset_required_variable_aborts_the_script() {
     ];
     for (script, end) in rows {
         let container = serde_json::json!({"image": "busybox", "command": ["sh", "-c", script]});
-        assert_eq!(behavior_of(container, "Always", &|_| Some(true)).end, end, "{script}");
+        assert_eq!(
+            predict_container_behavior(container, "Always", &|_| Some(true)).end,
+            end,
+            "{script}"
+        );
     }
 }
 
@@ -81,7 +85,7 @@ fn inline_script_exit_code_is_inferred() {
     ];
     for (command, code) in rows {
         let container = serde_json::json!({"image": "shop/tool", "command": command});
-        let behavior = behavior_of(container, "Never", &|_| Some(true));
+        let behavior = predict_container_behavior(container, "Never", &|_| Some(true));
         let ProcessEnd::Exits(_, found) = behavior.end else { panic!("{command:?} ends") };
         assert_eq!(behavior.hangs_on.is_none().then_some(found), code, "{command:?}");
     }
@@ -216,7 +220,7 @@ fn script_reads_the_http_status_code() {
             let container = serde_json::json!({
                 "image": "shop/tools", "command": ["sh", "-ec", waits(request)],
             });
-            behavior_of(container, "Never", &|_| reachable)
+            predict_container_behavior(container, "Never", &|_| reachable)
         };
         let good = run(Some(true));
         assert_eq!((good.end, good.hangs_on), (exits_after(0, 0), None), "{request}");

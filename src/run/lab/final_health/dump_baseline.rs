@@ -17,7 +17,7 @@ fn object_id(object: &Object) -> ObjectId {
 /// Removes and returns the objects that were already unhealthy in the cluster dump and were not reapplied,
 /// except for workloads that have since lost working pods. `unresponsive` lists the pods that are reported as
 /// ready but do not work.
-pub(super) fn exempt_preexisting(
+pub(super) fn remove_preexisting_failures(
     down: &mut OrderedMap<ObjectId, UnhealthyReason>,
     plan: &Plan,
     (model, unresponsive): (&CommittedState, &[&Pod]),
@@ -25,7 +25,7 @@ pub(super) fn exempt_preexisting(
     let Some(snapshot) = &plan.cluster.snapshot else { return Vec::new() };
     let later = plan.steps.iter().flat_map(|step| &step.objects);
     let applied: OrderedSet<ObjectId> = plan.objects.iter().chain(later).map(object_id).collect();
-    let baseline = working_pods(snapshot);
+    let baseline = count_working_pods_by_owner(snapshot);
     let unresponsive: OrderedSet<Uid> = unresponsive.iter().map(|pod| pod.metadata.uid).collect();
     let mut exempt = Vec::new();
     for object in snapshot.objects.iter().filter(|object| !is_healthy(object)) {
@@ -66,7 +66,7 @@ fn is_serving(pod: &Pod) -> bool {
 }
 
 /// Counts each controller's working pods, including those of its ReplicaSets.
-fn working_pods(snapshot: &InitialSnapshot) -> OrderedMap<Uid, i32> {
+fn count_working_pods_by_owner(snapshot: &InitialSnapshot) -> OrderedMap<Uid, i32> {
     let dead: OrderedSet<_> = snapshot.silent().collect();
     let controller = |object: &Object| object.meta().controller().map(|owner| owner.uid);
     let sets = snapshot.objects.iter().filter(|object| object.kind() == Kind::ReplicaSet);

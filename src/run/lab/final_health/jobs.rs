@@ -6,7 +6,7 @@ use crate::kernel::SimTime;
 use crate::observe::CommittedState;
 
 use super::object_index::FinalStateIndex;
-use super::{JOB_START_TIMEOUT, UnhealthyReason, is_blocked, restarted_recently};
+use super::{JOB_START_TIMEOUT, UnhealthyReason, has_restarted_recently, is_blocked};
 
 /// `Ok` if the Job is complete or running, `Err` if it is failing, `None` if it is too early to tell.
 pub(super) fn check_job(
@@ -27,7 +27,7 @@ pub(super) fn check_job(
         pod.status
             .container_statuses
             .iter()
-            .any(|container| container.restart_count > 0 && restarted_recently(container, now))
+            .any(|container| container.restart_count > 0 && has_restarted_recently(container, now))
     });
     if let Some(pod) = failed {
         return Some(Err(UnhealthyReason::Pod(pod.metadata.key())));

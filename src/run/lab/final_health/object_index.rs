@@ -59,7 +59,10 @@ impl<'m> FinalStateIndex<'m> {
     }
 
     /// The pods and pod templates that match a Service's selector.
-    pub(super) fn selected_by(&self, service: &'m Service) -> impl Iterator<Item = &'m Object> {
+    pub(super) fn objects_selected_by(
+        &self,
+        service: &'m Service,
+    ) -> impl Iterator<Item = &'m Object> {
         let selector = &service.spec.selector;
         let candidates =
             |(key, value)| self.labelled.get(&(&service.metadata.namespace, key, value));

@@ -13,7 +13,7 @@ use crate::api::{IntOrString, Kind, ObjectKey, Pod, PodDisruptionBudget, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::{CommittedState, ObjectChange};
 
-use super::{GuaranteeViolation, is_active, pod_of};
+use super::{GuaranteeViolation, downcast_to_pod, is_active};
 
 /// The condition reason that the Eviction API sets on a pod.
 const EVICTED: &str = "EvictionByEvictionAPI";
@@ -61,7 +61,7 @@ impl BudgetChecker {
         let history = self.histories.entry(new.metadata.key()).or_default();
         let disrupted = &new.status.disrupted_pods;
         let pods = model.in_namespace(Kind::Pod, &new.metadata.namespace);
-        let healthy = pods.filter_map(|pod| pod_of(Some(pod))).filter(|pod| {
+        let healthy = pods.filter_map(|pod| downcast_to_pod(Some(pod))).filter(|pod| {
             new.selects(pod) && is_healthy(pod) && !disrupted.contains_key(&pod.metadata.name)
         });
         let healthy = i32::try_from(healthy.count()).unwrap_or(i32::MAX);
@@ -91,8 +91,8 @@ impl BudgetChecker {
         change: &ObjectChange,
         model: &CommittedState,
     ) -> Option<GuaranteeViolation> {
-        let old = pod_of(change.old.as_ref()).filter(|pod| is_healthy(pod))?;
-        let new = pod_of(change.new.as_ref());
+        let old = downcast_to_pod(change.old.as_ref()).filter(|pod| is_healthy(pod))?;
+        let new = downcast_to_pod(change.new.as_ref());
         if new.is_some_and(is_healthy) {
             return None;
         }

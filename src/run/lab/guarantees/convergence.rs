@@ -7,7 +7,7 @@ use crate::api::{EndpointSlice, Kind, Node, Object, ObjectKey, Pod, Service, Str
 use crate::kernel::OrderedSet;
 
 use super::finalizers::has_user_finalizer;
-use super::running_pods::running_on;
+use super::running_pods::pods_running_on_node;
 use super::{ClusterView, GuaranteeViolation, is_active};
 
 /// Finds the first node, pod or workload that has not converged, checking causes before effects.
@@ -41,7 +41,7 @@ fn check_node(node: &Node, view: ClusterView<'_>) -> Option<String> {
         let stored = view.model.get(Kind::Pod, &pod.metadata.key());
         stored.is_none_or(|object| object.meta().uid != pod.metadata.uid && !is_mirror(object))
     };
-    let stray = running_on(&node.metadata.name, view).find(is_stray)?;
+    let stray = pods_running_on_node(&node.metadata.name, view).find(is_stray)?;
     Some(format!("pod/{} Running, NotFound", stray.metadata.name))
 }
 
@@ -69,7 +69,7 @@ fn check_pod(pod: &Pod, view: ClusterView<'_>) -> Option<String> {
         return Some(format!("{:?}, Ready=False @{node}", pod.status.phase));
     }
     let is_simulated = view.world.runtime(node).is_some();
-    let runs = running_on(node, view).any(|running| running.metadata.uid == meta.uid);
+    let runs = pods_running_on_node(node, view).any(|running| running.metadata.uid == meta.uid);
     (is_simulated && !runs).then(|| format!("Ready=True, containers 0 @{node}"))
 }
 

@@ -64,7 +64,7 @@ struct GuaranteeWindow {
 
 /// The guarantees of one run, with the history that their checkers keep.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Guarantees {
+pub(super) struct GuaranteeMonitor {
     windows: Vec<GuaranteeWindow>,
     /// The start time of the next window in which a guarantee is checked.
     next_opening: SimTime,
@@ -74,12 +74,12 @@ pub(super) struct Guarantees {
     running: running_pods::RunningPods,
     budgets: budgets::BudgetChecker,
     finalizers: finalizers::FinalizerChecker,
-    surplus: surplus_pods::SurplusPods,
+    surplus: surplus_pods::SurplusPodChecker,
 }
 
-impl Guarantees {
+impl GuaranteeMonitor {
     /// Returns `None` if the plan has no guarantees.
-    pub(super) fn from_plan(plan: &Plan) -> Option<Box<Guarantees>> {
+    pub(super) fn from_plan(plan: &Plan) -> Option<Box<GuaranteeMonitor>> {
         let window = |(number, expectation): (usize, &Expectation)| {
             let Expectation::Guarantee(guarantee) = expectation else { return None };
             Some(GuaranteeWindow {
@@ -96,13 +96,19 @@ impl Guarantees {
         };
         let all = plan.expect.iter().map(|spanned| &spanned.value).enumerate();
         let windows: Vec<GuaranteeWindow> = all.filter_map(window).collect();
-        (!windows.is_empty()).then(|| Box::new(Guarantees { windows, ..Guarantees::default() }))
+        (!windows.is_empty())
+            .then(|| Box::new(GuaranteeMonitor { windows, ..GuaranteeMonitor::default() }))
     }
 
     /// Starts checking each guarantee whose time window begins before `next`, using the current cluster
     /// state.
     #[inline]
-    pub(super) fn advance(&mut self, next: SimTime, sim: &Sim<Cluster>, observation: &Observation) {
+    pub(super) fn open_due_windows(
+        &mut self,
+        next: SimTime,
+        sim: &Sim<Cluster>,
+        observation: &Observation,
+    ) {
         if self.next_opening < next {
             self.open_windows(next, cluster_view(sim, observation));
         }
@@ -122,21 +128,21 @@ impl Guarantees {
     /// Checks the changes made by the latest event.
     pub(super) fn on_event(&mut self, sim: &Sim<Cluster>, observation: &Observation) {
         if self.position != observation.journal().position() {
-            self.read_journal(observation, cluster_view(sim, observation));
+            self.process_journal_entries(observation, cluster_view(sim, observation));
         }
         let receiver = observation.last_receiver();
         if let Some(ActorRole::Runtime(_)) = observation.directory.role(receiver)
             && let Some(machine) = observation.directory.machine_of(receiver)
         {
             let view = cluster_view(sim, observation);
-            if self.running.has_changed(&machine.name, view) {
+            if self.running.poll_container_changes(&machine.name, view) {
                 self.check_state(view, |_| true);
             }
             self.check_state(view, |property| property == Property::EndpointsConverged);
         }
     }
 
-    fn read_journal(&mut self, observation: &Observation, view: ClusterView<'_>) {
+    fn process_journal_entries(&mut self, observation: &Observation, view: ClusterView<'_>) {
         let entries = observation.journal().since(self.position);
         self.position = observation.journal().position();
         // After an etcd restore the change history is lost, so only the state can be checked.
@@ -156,7 +162,7 @@ impl Guarantees {
                     self.on_change(change, view);
                     (objects, nodes) = (true, nodes || change.kind == Kind::Node);
                 }
-                JournalEntry::Command => self.read_commands(observation),
+                JournalEntry::Command => self.forward_commands_to_checkers(observation),
                 JournalEntry::Object(_)
                 | JournalEntry::Leaders
                 | JournalEntry::Audit(_)
@@ -176,7 +182,7 @@ impl Guarantees {
     }
 
     /// Passes every command to the checkers, because a change that a user requested is not a violation.
-    fn read_commands(&mut self, observation: &Observation) {
+    fn forward_commands_to_checkers(&mut self, observation: &Observation) {
         let end = u32::try_from(observation.facts.len()).unwrap_or(u32::MAX);
         for fact in (self.facts..end).filter_map(|id| observation.facts.get(FactId(id))) {
             if let FactKind::Noted(Note::Kubectl { command, outcome }) = &fact.what {
@@ -200,7 +206,7 @@ impl Guarantees {
             let Some(breach) = breach else { continue };
             let found = to_failure(view.now, breach);
             let all = self.windows.iter_mut().filter(|window| window.property == property);
-            for window in all.filter(|window| window.is_watching(view.now)) {
+            for window in all.filter(|window| window.is_monitoring_at(view.now)) {
                 window.broken = Some(found.clone());
             }
         }
@@ -208,7 +214,7 @@ impl Guarantees {
 
     fn check_state(&mut self, view: ClusterView<'_>, is_stale: impl Fn(Property) -> bool) {
         for window in &mut self.windows {
-            if window.is_open && window.is_watching(view.now) && is_stale(window.property) {
+            if window.is_open && window.is_monitoring_at(view.now) && is_stale(window.property) {
                 let found = evaluate_property(window.property, &self.running, view);
                 window.broken = found.map(|breach| to_failure(view.now, breach));
             }
@@ -241,7 +247,7 @@ impl Guarantees {
 }
 
 impl GuaranteeWindow {
-    fn is_watching(&self, now: SimTime) -> bool {
+    fn is_monitoring_at(&self, now: SimTime) -> bool {
         self.broken.is_none() && self.from <= now && now < self.until
     }
 }
@@ -253,8 +259,8 @@ fn evaluate_property(
     view: ClusterView<'_>,
 ) -> Option<GuaranteeViolation> {
     match property {
-        Property::NodeNotOvercommitted => running_pods::overcommitted_node(view),
-        Property::OnePodPerOrdinal => running.duplicate_ordinal(view),
+        Property::NodeNotOvercommitted => running_pods::find_overcommitted_node(view),
+        Property::OnePodPerOrdinal => running.find_duplicate_ordinal(view),
         Property::ReplicasConverged => convergence::check_replicas(view),
         Property::EndpointsConverged => convergence::check_endpoints(view),
         Property::BudgetsHonored | Property::FinalizersHonored | Property::NoSurplusPods => None,
@@ -272,7 +278,7 @@ fn to_failure(
     ExpectationFailure { at, seen: observation, about: Some(object) }
 }
 
-fn pod_of(object: Option<&Object>) -> Option<&Pod> {
+fn downcast_to_pod(object: Option<&Object>) -> Option<&Pod> {
     object?.as_kind::<Pod>().map(AsRef::as_ref)
 }
 

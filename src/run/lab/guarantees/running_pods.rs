@@ -8,7 +8,7 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::{CommittedState, ObjectChange};
 use crate::runtime::PodActivity;
 
-use super::{ClusterView, GuaranteeViolation, command_mentions_name, pod_of};
+use super::{ClusterView, GuaranteeViolation, command_mentions_name, downcast_to_pod};
 
 /// The taint with which an administrator marks a node as out of service.
 const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
@@ -25,7 +25,7 @@ pub(super) struct RunningPods {
 
 impl RunningPods {
     /// Whether a container of the machine has started or ended since the last call.
-    pub(super) fn has_changed(&mut self, node: &Str, view: ClusterView<'_>) -> bool {
+    pub(super) fn poll_container_changes(&mut self, node: &Str, view: ClusterView<'_>) -> bool {
         let now = view.world.runtime(node).map_or(0, |runtime| runtime.running());
         self.containers.insert(node.clone(), now) != Some(now)
     }
@@ -47,7 +47,10 @@ impl RunningPods {
     /// out-of-service taint.
     /// Source: kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod.
     pub(super) fn on_change(&mut self, change: &ObjectChange, model: &CommittedState) {
-        let Some(pod) = pod_of(change.old.as_ref()).filter(|pod| is_stateful(pod)) else { return };
+        let Some(pod) = downcast_to_pod(change.old.as_ref()).filter(|pod| is_stateful_set_pod(pod))
+        else {
+            return;
+        };
         let node = model.get(Kind::Node, &ObjectKey::new("", pod.spec.node_name.clone()));
         let is_node_gone = node
             .and_then(|node| node.as_kind::<Node>())
@@ -67,12 +70,15 @@ impl RunningPods {
     }
 
     /// Finds two running StatefulSet pods with the same name, where neither was force-deleted.
-    pub(super) fn duplicate_ordinal(&self, view: ClusterView<'_>) -> Option<GuaranteeViolation> {
+    pub(super) fn find_duplicate_ordinal(
+        &self,
+        view: ClusterView<'_>,
+    ) -> Option<GuaranteeViolation> {
         let mut first: OrderedMap<ObjectKey, (Uid, &Str)> = OrderedMap::new();
         for node in view.world.node_names() {
-            for pod in running_on(node, view) {
+            for pod in pods_running_on_node(node, view) {
                 let (key, uid) = (pod.metadata.key(), pod.metadata.uid);
-                if !is_stateful(pod) || self.force_deleted.contains(&uid) {
+                if !is_stateful_set_pod(pod) || self.force_deleted.contains(&uid) {
                     continue;
                 }
                 let (other, other_node) = *first.entry(key.clone()).or_insert((uid, node));
@@ -89,12 +95,12 @@ impl RunningPods {
     }
 }
 
-fn is_stateful(pod: &Pod) -> bool {
+fn is_stateful_set_pod(pod: &Pod) -> bool {
     pod.metadata.controller().is_some_and(|owner| owner.kind == Kind::StatefulSet)
 }
 
 /// The pods with a running container on `node`.
-pub(super) fn running_on<'r>(
+pub(super) fn pods_running_on_node<'r>(
     node: &str,
     view: ClusterView<'r>,
 ) -> impl Iterator<Item = &'r Pod> + use<'r> {
@@ -108,13 +114,14 @@ pub(super) fn running_on<'r>(
 ///
 /// The kubelet ignores pods deleted from the API, even while their containers are still stopping.
 /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go, `GetActivePods`.
-pub(super) fn overcommitted_node(view: ClusterView<'_>) -> Option<GuaranteeViolation> {
+pub(super) fn find_overcommitted_node(view: ClusterView<'_>) -> Option<GuaranteeViolation> {
     view.model.of::<Node>().find_map(|node| {
         let is_known = |pod: &&Pod| {
             let stored = view.model.get(Kind::Pod, &pod.metadata.key());
             stored.is_some_and(|stored| stored.meta().uid == pod.metadata.uid)
         };
-        let pods: Vec<&Pod> = running_on(&node.metadata.name, view).filter(is_known).collect();
+        let pods: Vec<&Pod> =
+            pods_running_on_node(&node.metadata.name, view).filter(is_known).collect();
         let requested = |name: &Str, amount: fn(&Quantity) -> i64| -> i64 {
             let containers = pods.iter().flat_map(|pod| pod.spec.containers.iter());
             containers

@@ -8,16 +8,16 @@ use crate::api::{Kind, ObjectKey, Uid};
 use crate::kernel::OrderedMap;
 use crate::observe::{CommittedState, ObjectChange};
 
-use super::{GuaranteeViolation, is_active, pod_of};
+use super::{GuaranteeViolation, downcast_to_pod, is_active};
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct SurplusPods {
+pub(super) struct SurplusPodChecker {
     /// The highest desired replica count of each ReplicaSet, since creations may be in flight when it scales
     /// down.
     peak_replicas: OrderedMap<Uid, i32>,
 }
 
-impl SurplusPods {
+impl SurplusPodChecker {
     pub(super) fn on_change(
         &mut self,
         change: &ObjectChange,
@@ -30,7 +30,7 @@ impl SurplusPods {
             self.peak_replicas.extend(desired.map(|desired| (uid, desired.max(before))));
             return None;
         }
-        let pod = pod_of(change.new.as_ref()).filter(|_| change.old.is_none())?;
+        let pod = downcast_to_pod(change.new.as_ref()).filter(|_| change.old.is_none())?;
         let owner = pod.metadata.controller()?;
         let max = usize::try_from(*self.peak_replicas.get(&owner.uid)?).ok()?;
         let key = ObjectKey::new(pod.metadata.namespace.clone(), owner.name.clone());

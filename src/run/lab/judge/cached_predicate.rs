@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::api::Object;
 use crate::lab::predicate_evaluation::incremental_counts::MatchCount;
 use crate::lab::predicate_evaluation::{
-    Evaluation, audit_match, evaluate_composite, event_matches, event_result, holds,
+    Evaluation, evaluate_audit_event, evaluate_composite, event_matches, event_result, holds,
 };
 use crate::observe::invalidation_journal::JournalEntry;
 use crate::observe::{CommittedState, ObjectChange, Observation};
@@ -60,8 +60,10 @@ impl CachedLeaf {
         if let Some(result) = &self.result {
             return result.clone();
         }
-        self.tally = self.tally.or_else(|| MatchCount::count(&self.predicate, &observation.model));
-        let counted = self.tally.and_then(|tally| tally.result(&self.predicate));
+        self.tally = self
+            .tally
+            .or_else(|| MatchCount::count_from_scratch(&self.predicate, &observation.model));
+        let counted = self.tally.and_then(|tally| tally.evaluate_from_counts(&self.predicate));
         self.result.insert(counted.unwrap_or_else(|| holds(&self.predicate, observation))).clone()
     }
 
@@ -70,18 +72,23 @@ impl CachedLeaf {
     }
 
     /// Applies a relevant journal entry. Returns whether the result may have changed.
-    pub(super) fn on_entry(&mut self, entry: &JournalEntry, model: &CommittedState) -> bool {
+    pub(super) fn apply_journal_entry(
+        &mut self,
+        entry: &JournalEntry,
+        model: &CommittedState,
+    ) -> bool {
         if let (Predicate::Audited(spec), JournalEntry::Audit(event)) = (&*self.predicate, entry) {
-            return audit_match(spec, event).is_some_and(|result| self.latch_result(result));
+            return evaluate_audit_event(spec, event)
+                .is_some_and(|result| self.latch_result(result));
         }
         if let JournalEntry::Object(change) = entry {
-            return self.on_change(change, model);
+            return self.apply_object_change(change, model);
         }
         self.invalidate();
         true
     }
 
-    fn on_change(&mut self, change: &ObjectChange, model: &CommittedState) -> bool {
+    fn apply_object_change(&mut self, change: &ObjectChange, model: &CommittedState) -> bool {
         if let Predicate::Event(filter) = &*self.predicate {
             let fits =
                 matches!(&change.new, Some(Object::Event(new)) if event_matches(filter, new));

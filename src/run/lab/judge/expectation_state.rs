@@ -100,7 +100,7 @@ impl ExpectationState {
     }
 
     /// Whether changes can still affect the outcome.
-    pub(super) fn is_watching(&self) -> bool {
+    pub(super) fn is_open_and_undecided(&self) -> bool {
         self.is_open && self.decided.is_none()
     }
 
@@ -137,7 +137,7 @@ impl ExpectationState {
         match self.expectation.as_ref() {
             Expectation::Always(_) | Expectation::Never(_) => {
                 if holds != matches!(self.expectation.as_ref(), Expectation::Always(_)) {
-                    self.decided = Some(violated_at(now, text));
+                    self.decided = Some(violation_outcome(now, text));
                 }
             }
             Expectation::Eventually(_) if holds => {
@@ -174,10 +174,10 @@ impl ExpectationState {
         let (failed_at, last_seen) = &self.failing;
         match self.expectation.as_ref() {
             Expectation::Always(_) | Expectation::Never(_) => ExpectationOutcome::Held(None),
-            Expectation::Eventually(_) => violated_at(at, last_seen.clone()),
+            Expectation::Eventually(_) => violation_outcome(at, last_seen.clone()),
             Expectation::Settles(_) => match self.since[0].filter(|since| *since <= self.end) {
                 Some(since) => ExpectationOutcome::Held(Some(since)),
-                None => violated_at(at.max(*failed_at).min(now), last_seen.clone()),
+                None => violation_outcome(at.max(*failed_at).min(now), last_seen.clone()),
             },
             Expectation::Before(_) => match self.since {
                 [Some(first), Some(second)] if first <= second => {
@@ -185,7 +185,7 @@ impl ExpectationState {
                 }
                 [first, second] => {
                     let text = |at: Option<SimTime>| at.map_or("-".into(), |at| at.to_string());
-                    violated_at(at, format!("first: {}, then: {}", text(first), text(second)))
+                    violation_outcome(at, format!("first: {}, then: {}", text(first), text(second)))
                 }
             },
             Expectation::Count(spec) => check_event_count(spec, (self.start, at), observation),
@@ -194,23 +194,23 @@ impl ExpectationState {
                 let unopened = (!self.is_open).then(|| RequestCounters::capture(spec, observation));
                 let before = unopened.as_ref().unwrap_or(&self.counters);
                 requests_expectation::describe_violation(spec, (self.start, before), observation)
-                    .map_or(ExpectationOutcome::Held(None), |text| violated_at(at, text))
+                    .map_or(ExpectationOutcome::Held(None), |text| violation_outcome(at, text))
             }
             // Guarantees also need node state, so `Run` overwrites this placeholder.
-            Expectation::Guarantee(_) => violated_at(at, "not seen".to_owned()),
+            Expectation::Guarantee(_) => violation_outcome(at, "not seen".to_owned()),
             Expectation::Upkeep(spec) => {
                 let cost = OperatingCost::of(observation, at);
                 if cost.satisfies(spec) {
                     ExpectationOutcome::Held(None)
                 } else {
-                    violated_at(at, cost.to_string())
+                    violation_outcome(at, cost.to_string())
                 }
             }
         }
     }
 }
 
-fn violated_at(at: SimTime, observed: String) -> ExpectationOutcome {
+fn violation_outcome(at: SimTime, observed: String) -> ExpectationOutcome {
     ExpectationOutcome::Broken(ExpectationFailure { at, seen: observed, about: None })
 }
 
@@ -234,7 +234,7 @@ fn check_event_count(
     let beyond = max.and_then(|max| {
         observation.metrics.event_beyond(max, (start, end), |event| event_matches(filter, event))
     });
-    let Some((at, event)) = beyond else { return violated_at(end, count.to_string()) };
+    let Some((at, event)) = beyond else { return violation_outcome(end, count.to_string()) };
     let object = &event.involved_object;
     let key = ObjectKey::new(object.namespace.as_str(), object.name.as_str());
     ExpectationOutcome::Broken(ExpectationFailure {

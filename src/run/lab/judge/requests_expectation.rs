@@ -2,7 +2,7 @@
 
 use crate::api::Str;
 use crate::kernel::{OrderedMap, SimTime, Span};
-use crate::observe::{Latency, Observation};
+use crate::observe::{LatencyHistogram, Observation};
 use crate::scenario::expect::requests::Requests;
 
 /// The request counters of one client, or of all, at one moment.
@@ -12,7 +12,7 @@ pub(super) struct RequestCounters {
     lost: u64,
     /// The number of requests served by a pod on the client's own node.
     node_local: u64,
-    latencies: OrderedMap<Str, Latency>,
+    latencies: OrderedMap<Str, LatencyHistogram>,
 }
 
 impl RequestCounters {
@@ -33,7 +33,7 @@ impl RequestCounters {
 
     /// Returns the highest 99th percentile latency among all clients since the `before` snapshot.
     fn p99_since(&self, before: &RequestCounters) -> Option<Span> {
-        let p99 = |(name, latency): (&Str, &Latency)| match before.latencies.get(name) {
+        let p99 = |(name, latency): (&Str, &LatencyHistogram)| match before.latencies.get(name) {
             Some(earlier) => latency.since(earlier).percentile(99),
             None => latency.percentile(99),
         };

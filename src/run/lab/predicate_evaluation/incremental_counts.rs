@@ -7,7 +7,7 @@ use crate::api::{Kind, Object, Pod, Resource as _};
 use crate::observe::{CommittedState, ObjectChange, is_system_pod};
 use crate::scenario::expect::predicate::{PodsPredicate, Predicate, Replicas};
 
-use super::{Evaluation, get_object, is_ready, pod_count, pod_matches};
+use super::{Evaluation, evaluate_pod_count, get_object, is_ready, pod_matches};
 
 /// The number of objects that a predicate selects, and how many satisfy it.
 #[derive(Clone, Copy, Debug, Default)]
@@ -22,7 +22,7 @@ impl MatchCount {
         fits: impl Fn(&Object) -> bool,
     ) -> MatchCount {
         let mut tally = MatchCount::default();
-        selected.for_each(|object| tally.add(Some(fits(object))));
+        selected.for_each(|object| tally.add_contribution(Some(fits(object))));
         tally
     }
 
@@ -48,13 +48,13 @@ impl MatchCount {
     }
 
     /// Counts from scratch. Returns `None` if the predicate cannot be counted incrementally.
-    pub(in crate::lab) fn count(
+    pub(in crate::lab) fn count_from_scratch(
         predicate: &Predicate,
         model: &CommittedState,
     ) -> Option<MatchCount> {
         let mut tally = MatchCount::default();
         let all = model.all(MatchCount::counted_kind(predicate)?);
-        all.for_each(|object| tally.add(match_object(predicate, object, model)));
+        all.for_each(|object| tally.add_contribution(match_object(predicate, object, model)));
         Some(tally)
     }
 
@@ -71,20 +71,20 @@ impl MatchCount {
         // overflow.
         self.selected = self.selected.saturating_sub(u64::from(old.is_some()));
         self.matching = self.matching.saturating_sub(u64::from(old == Some(true)));
-        self.add(new);
+        self.add_contribution(new);
         old != new
     }
 
     /// Evaluates the predicate from the counts.
-    pub(in crate::lab) fn result(self, predicate: &Predicate) -> Option<Evaluation> {
+    pub(in crate::lab) fn evaluate_from_counts(self, predicate: &Predicate) -> Option<Evaluation> {
         if let Predicate::Ready(spec) | Predicate::Available(spec) = predicate {
             return Some(self.evaluate_readiness(spec));
         }
         let Predicate::Pods(spec) = predicate else { return None };
-        Some(pod_count(spec, self.matching))
+        Some(evaluate_pod_count(spec, self.matching))
     }
 
-    fn add(&mut self, contribution: Option<bool>) {
+    fn add_contribution(&mut self, contribution: Option<bool>) {
         self.selected += u64::from(contribution.is_some());
         self.matching += u64::from(contribution == Some(true));
     }

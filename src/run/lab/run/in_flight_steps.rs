@@ -50,7 +50,7 @@ impl InFlightSteps {
 impl Run {
     /// The environment for the REST layer, which adds `time_offset` seconds to every timestamp.
     #[doc(hidden)]
-    pub fn rest_env(&self, time_offset: i64) -> RestContext<'_> {
+    pub fn rest_context(&self, time_offset: i64) -> RestContext<'_> {
         RestContext { sim: &self.sim, plan: &self.plan, time_offset }
     }
 
@@ -72,7 +72,7 @@ impl Run {
         } else if let (Action::Request(request), _) = step {
             let text = Str::from(step.0.whom());
             let cause = self.record_command(&text, None);
-            match self.submit(&request.request(), cause) {
+            match self.submit_write(&request.request(), cause) {
                 Ok(in_flight) => {
                     self.requests.writes.push(PendingWrite { text, action, in_flight })
                 }
@@ -82,12 +82,12 @@ impl Run {
     }
 
     /// Sends a write to an API server.
-    pub(super) fn submit(
+    pub(super) fn submit_write(
         &mut self,
         request: &Request,
         cause: EventId,
     ) -> Result<InFlight, CompletedWrite> {
-        let prepared = prova_rest::prepare(self.rest_env(0), request)?;
+        let prepared = prova_rest::prepare(self.rest_context(0), request)?;
         self.start_watchers_of(prepared.object().map(std::slice::from_ref).unwrap_or_default());
         Ok(prepared.submit(&mut self.sim, cause))
     }

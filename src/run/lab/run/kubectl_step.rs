@@ -136,7 +136,7 @@ impl KubectlStep {
             }
             StepWaitState::Data(until) => {
                 let Some(stream) = &mut self.stream else { return Some(IoReply::End) };
-                let chunk = stream.poll(run.rest_env(0));
+                let chunk = stream.poll(run.rest_context(0));
                 if chunk.is_last {
                     self.stream = None;
                 }
@@ -159,7 +159,7 @@ impl KubectlStep {
     }
 
     fn send(&mut self, run: &mut Run, request: Request, deadline: SimTime) -> StepWaitState {
-        match prova_rest::handle(run.rest_env(0), &request) {
+        match prova_rest::handle(run.rest_context(0), &request) {
             RequestOutcome::Response(response) => StepWaitState::Ready(IoReply::Response(response)),
             RequestOutcome::Refused => StepWaitState::Ready(IoReply::Refused),
             RequestOutcome::Hangs => {
@@ -169,7 +169,7 @@ impl KubectlStep {
                 self.stream = Some(stream);
                 StepWaitState::Ready(IoReply::Response(head))
             }
-            RequestOutcome::Write(write) => match run.submit(&write, self.cause) {
+            RequestOutcome::Write(write) => match run.submit_write(&write, self.cause) {
                 Ok(in_flight) => {
                     self.evicts = eviction_target(&write);
                     StepWaitState::Write(in_flight)

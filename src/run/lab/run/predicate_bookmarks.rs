@@ -46,8 +46,8 @@ impl PendingBookmarks {
     /// Advances to `next` and returns the bookmarks whose predicates hold from the start.
     pub(super) fn advance(&mut self, next: SimTime, observation: &Observation) -> Vec<usize> {
         let before = self.evaluator.evaluation_count();
-        self.evaluator.advance(next, observation);
-        self.reached_since(before)
+        self.evaluator.process_due_window_edges(next, observation);
+        self.take_reached_bookmarks(before)
     }
 
     /// Returns the bookmarks reached by the latest changes.
@@ -56,10 +56,10 @@ impl PendingBookmarks {
         if !self.unreached.is_empty() && self.evaluator.is_due(now, observation) {
             self.evaluator.look(now, observation);
         }
-        self.reached_since(before)
+        self.take_reached_bookmarks(before)
     }
 
-    fn reached_since(&mut self, evaluations: u64) -> Vec<usize> {
+    fn take_reached_bookmarks(&mut self, evaluations: u64) -> Vec<usize> {
         if self.evaluator.evaluation_count() == evaluations {
             return Vec::new();
         }

@@ -20,7 +20,7 @@ impl Run {
     pub fn skip_inspection(&mut self) {
         self.sim.world_mut().reduce_note_detail();
         if let Some(observation) = &mut self.observation {
-            observation.skip_message_log();
+            observation.disable_message_log();
         }
     }
 }

@@ -63,8 +63,9 @@ fn image_assumption(run: &Run) -> Option<Assumption> {
     for pod in run.seen()?.model.of::<Pod>().filter(|pod| !is_system_pod(pod)) {
         all.extend(images_of(&pod.spec));
         let statuses = pod.status.init_container_statuses.iter();
-        let waiting =
-            statuses.chain(&pod.status.container_statuses).filter(|status| cannot_pull(status));
+        let waiting = statuses
+            .chain(&pod.status.container_statuses)
+            .filter(|status| has_image_pull_error(status));
         let containers = || pod.spec.init_containers.iter().chain(&*pod.spec.containers);
         let container =
             |status: &ContainerStatus| containers().find(|spec| spec.name == status.name);
@@ -79,7 +80,7 @@ fn images_of(spec: &PodSpec) -> impl Iterator<Item = &Str> {
     spec.init_containers.iter().chain(&*spec.containers).map(|container| &container.image)
 }
 
-fn cannot_pull(status: &ContainerStatus) -> bool {
+fn has_image_pull_error(status: &ContainerStatus) -> bool {
     status
         .state
         .waiting

@@ -18,7 +18,7 @@ pub(super) fn subject_of(expectation: &Expectation) -> Option<(Kind, ObjectKey)>
 }
 
 /// Builds an expectation that the object is ready at the end.
-pub(super) fn expect_ready((kind, key): &(Kind, ObjectKey)) -> Expectation {
+pub(super) fn build_ready_expectation((kind, key): &(Kind, ObjectKey)) -> Expectation {
     let (namespace, name) = (key.namespace.to_string(), key.name.to_string());
     let target = Spanned::bare(ObjectRef { kind: *kind, namespace, name });
     let predicate = Predicate::Ready(Replicas { of: target, replicas: None });

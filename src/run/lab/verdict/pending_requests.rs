@@ -10,7 +10,7 @@ use crate::scenario::expect::Expectation;
 const OVERDUE_AFTER: Span = Span::secs(10);
 
 /// The first client with overdue requests in the window of a `requests` expectation, and their count.
-pub(super) fn overdue_in_window(expectation: &Expectation, run: &Run) -> Option<(Str, usize)> {
+pub(super) fn find_overdue_client(expectation: &Expectation, run: &Run) -> Option<(Str, usize)> {
     let Expectation::Requests(spec) = expectation else { return None };
     let from = SimTime::ZERO + spec.from.value.0;
     let until = spec.until.as_ref().map_or(SimTime::MAX, |until| SimTime::ZERO + until.value.0);

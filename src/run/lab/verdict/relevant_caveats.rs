@@ -33,7 +33,11 @@ impl<'p> CaveatSelector<'p> {
     }
 
     /// The status of an expectation of the plan.
-    pub(super) fn status(&mut self, expected: &'p Expectation, is_broken: bool) -> VerdictStatus {
+    pub(super) fn evaluate_expectation_status(
+        &mut self,
+        expected: &'p Expectation,
+        is_broken: bool,
+    ) -> VerdictStatus {
         // An object that may still be created cannot affect a passing implicit expectation.
         if self.plan.is_bare && !is_broken {
             return VerdictStatus::Passed;
@@ -50,7 +54,7 @@ impl<'p> CaveatSelector<'p> {
     }
 
     /// The verdict status of an unhealthy object, given its readiness expectation.
-    pub(super) fn unhealthy_status(&mut self, expectation: &Expectation) -> VerdictStatus {
+    pub(super) fn evaluate_unhealthy_status(&mut self, expectation: &Expectation) -> VerdictStatus {
         if self.is_inconclusive(expectation, true) {
             VerdictStatus::Inconclusive
         } else {

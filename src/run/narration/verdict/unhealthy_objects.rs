@@ -51,7 +51,7 @@ pub(super) fn describe_unhealthy(
     };
     let reason = match reason {
         UnhealthyReason::Pod(key) => {
-            let reason = pod(key).map(|pod| object_state::why_not_ready(pod, model));
+            let reason = pod(key).map(|pod| object_state::explain_pod_not_ready(pod, model));
             of_pod(key, reason.unwrap_or_default())
         }
         UnhealthyReason::Again(key) => {

@@ -13,7 +13,7 @@ impl RonParser<'_> {
     pub(super) fn parse_list(&mut self) -> Option<SyntaxNode> {
         let open = self.enter_bracket()?;
         let (items, _) = self.parse_items(open, ']', false);
-        self.new_node(Span::new(open.start, self.last_end()), Value::Seq(items))
+        self.new_node(Span::new(open.start, self.previous_token_end()), Value::Seq(items))
     }
 
     /// Parses positional values. With `then_fields`, stops at the first named one and returns `true`.
@@ -24,7 +24,7 @@ impl RonParser<'_> {
         then_fields: bool,
     ) -> (Vec<SyntaxNode>, bool) {
         let mut items = Vec::new();
-        while !self.at_end() {
+        while !self.is_at_close_or_end() {
             if then_fields && !items.is_empty() && self.is_at_field() {
                 return (items, true);
             }
@@ -59,7 +59,7 @@ impl RonParser<'_> {
         let open = self.enter_bracket()?;
         let mut entries = Vec::new();
         let mut keys = OrderedMap::new();
-        while !self.at_end() {
+        while !self.is_at_close_or_end() {
             let key = match self.peek().clone() {
                 RonTokenKind::Str(text) | RonTokenKind::Word(text) => Some(text),
                 RonTokenKind::Int(number) => Some(number.to_string()),
@@ -77,11 +77,14 @@ impl RonParser<'_> {
                 }
             }
             if !self.advance_to_next_item(open, '}') {
-                return self.new_node(Span::new(open.start, self.last_end()), Value::Map(entries));
+                return self.new_node(
+                    Span::new(open.start, self.previous_token_end()),
+                    Value::Map(entries),
+                );
             }
         }
         self.close_bracket(open, '}');
-        self.new_node(Span::new(open.start, self.last_end()), Value::Map(entries))
+        self.new_node(Span::new(open.start, self.previous_token_end()), Value::Map(entries))
     }
 
     /// Parses `( … )` with an optional name, and with named or positional values.
@@ -98,7 +101,10 @@ impl RonParser<'_> {
         }
         if named {
             let fields = self.parse_fields(open, Vec::new());
-            return self.new_node(Span::new(start, self.last_end()), Value::Fields(name, fields));
+            return self.new_node(
+                Span::new(start, self.previous_token_end()),
+                Value::Fields(name, fields),
+            );
         }
         let is_call = name.as_ref().is_some_and(|name| !is_keyword(name));
         let (items, then_fields) = self.parse_items(open, ')', is_call);
@@ -111,7 +117,7 @@ impl RonParser<'_> {
         } else {
             Value::Tuple(name, items)
         };
-        self.new_node(Span::new(start, self.last_end()), value)
+        self.new_node(Span::new(start, self.previous_token_end()), value)
     }
 
     /// Whether the next tokens are `name:` or a mistyped equivalent.
@@ -128,7 +134,7 @@ impl RonParser<'_> {
     /// Parses the named values that follow the positional ones.
     fn parse_fields(&mut self, open: Span, mut entries: Vec<MapEntry>) -> Vec<MapEntry> {
         let mut keys = OrderedMap::new();
-        while !self.at_end() {
+        while !self.is_at_close_or_end() {
             let kind = self.peek().clone();
             if let RonTokenKind::Word(field) = kind {
                 self.parse_entry(field, &mut entries, &mut keys);
@@ -161,14 +167,14 @@ impl RonParser<'_> {
         entries: &mut Vec<MapEntry>,
         keys: &mut OrderedMap<String, Span>,
     ) {
-        let (_, key_span) = self.next();
+        let (_, key_span) = self.consume_token();
         match self.peek() {
             RonTokenKind::Colon => {
-                self.next();
+                self.consume_token();
             }
             RonTokenKind::Bad => {
                 // The invalid token is probably `=`, and has already been reported.
-                self.next();
+                self.consume_token();
             }
             RonTokenKind::Comma | RonTokenKind::Close(_) | RonTokenKind::End => {
                 self.report(&ron_syntax::RON_COLON, key_span);

@@ -22,7 +22,7 @@ impl TreeBuilder<'_> {
         frame.end = frame.end.max(node.span.end);
         match &mut frame.collection {
             PartialCollection::Seq(items) => {
-                if let Some(tab) = tab_after_dash(&self.file.text[..node.span.start]) {
+                if let Some(tab) = find_tab_after_dash(&self.file.text[..node.span.start]) {
                     // `kubectl` rejects this tab, and it is invisible in an editor.
                     let location = location(Span::new(tab, tab + 1));
                     self.diagnostics
@@ -85,7 +85,7 @@ impl TreeBuilder<'_> {
 }
 
 /// The offset of the first tab, if `before` ends with a dash followed only by whitespace.
-fn tab_after_dash(before: &str) -> Option<usize> {
+fn find_tab_after_dash(before: &str) -> Option<usize> {
     let (mut rest, mut tab) = (before.as_bytes(), None);
     while let [front @ .., blank @ (b' ' | b'\t')] = rest {
         if *blank == b'\t' {

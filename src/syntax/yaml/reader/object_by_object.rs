@@ -41,12 +41,12 @@ pub fn read_streaming(
     for part in text_prescan::split_documents(text, 0) {
         let text = &text[..part.end];
         if part.start == 0 && text.trim_start().starts_with('{') {
-            json_reader::read(text, 0, &mut |event, span| {
+            json_reader::emit_json_events(text, 0, &mut |event, span| {
                 stream.handle_event(event, span).is_some()
             })
             .ok()?;
         } else {
-            block_sections::read(text, part.start, &mut |event, span| {
+            block_sections::emit_document_events(text, part.start, &mut |event, span| {
                 stream.handle_event(event, span)
             })?;
         }

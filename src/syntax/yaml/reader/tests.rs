@@ -1,7 +1,7 @@
 //! Tests of the YAML reader.
 
 use super::*;
-use crate::render_diagnostics::all_to_text;
+use crate::render_diagnostics::render_all_with_summary;
 use crate::source::SourceFiles;
 use crate::texts::Lang;
 
@@ -10,9 +10,10 @@ fn parse(text: &str) -> (Vec<YamlDocument>, String, SourceFiles) {
     let id = files.add("a.yaml", text);
     let mut diagnostics = Diagnostics::new();
     let file = files.get(id).cloned();
-    let documents =
-        file.map(|file| read(&file, (id, file.whole()), &mut diagnostics)).unwrap_or_default();
-    let output = all_to_text(&diagnostics.into_sorted(), &files, Lang::En);
+    let documents = file
+        .map(|file| parse_yaml_documents(&file, (id, file.whole()), &mut diagnostics))
+        .unwrap_or_default();
+    let output = render_all_with_summary(&diagnostics.into_sorted(), &files, Lang::En);
     (documents, output, files)
 }
 

@@ -4,7 +4,7 @@ use prova::wire::etcd::{
     AlarmAction, AlarmRequest, CompactRequest, Compare, CompareOp, CompareTarget,
     DeleteRangeRequest, EtcdRequest, KeyRange, LeaseGrantRequest, LeaseId, LeaseTimeToLiveRequest,
     NO_LEASE, PutRequest, RangeFilter, RangeRequest, RequestOp, SortOrder, SortTarget, TxnRequest,
-    WatchCreate, WatchFilters,
+    WatchCreateRequest, WatchFilters,
 };
 use serde_json::Value;
 
@@ -24,23 +24,23 @@ pub(super) fn parse_request(
         "del" => EtcdRequest::DeleteRange(parse_delete(args)),
         "txn" => EtcdRequest::Txn(parse_txn(args, leases)?),
         "compact" => EtcdRequest::Compact(CompactRequest {
-            revision: number(args, "rev"),
-            physical: flag(args, "physical"),
+            revision: integer_field(args, "rev"),
+            physical: is_flag_set(args, "physical"),
         }),
         "lease_grant" => EtcdRequest::LeaseGrant(LeaseGrantRequest {
-            ttl: number(args, "ttl"),
+            ttl: integer_field(args, "ttl"),
             id: resolve_lease(args, "id", leases)?,
         }),
         "lease_revoke" => EtcdRequest::LeaseRevoke(resolve_lease(args, "id", leases)?),
         "lease_keepalive" => EtcdRequest::LeaseKeepAlive(resolve_lease(args, "id", leases)?),
         "lease_ttl" => EtcdRequest::LeaseTimeToLive(LeaseTimeToLiveRequest {
             id: resolve_lease(args, "id", leases)?,
-            keys: flag(args, "keys"),
+            keys: is_flag_set(args, "keys"),
         }),
         "lease_list" => EtcdRequest::LeaseLeases,
         "alarm_list" => alarm(AlarmAction::Get),
         "alarm_disarm" => alarm(AlarmAction::Deactivate),
-        "hash_kv" => EtcdRequest::HashKv(number(args, "rev")),
+        "hash_kv" => EtcdRequest::HashKv(integer_field(args, "rev")),
         "defrag" => EtcdRequest::Defragment,
         _ => return Err("unknown operation".to_owned()),
     })
@@ -52,8 +52,8 @@ fn alarm(action: AlarmAction) -> EtcdRequest {
 
 fn parse_range(args: &Value) -> Result<RangeRequest, String> {
     let mut range = RangeRequest::new(key_range(args));
-    range.revision = number(args, "rev");
-    range.limit = number(args, "limit");
+    range.revision = integer_field(args, "rev");
+    range.limit = integer_field(args, "limit");
     range.sort_order = match text_or(args, "order", "NONE") {
         "NONE" => SortOrder::None,
         "ASCEND" => SortOrder::Ascend,
@@ -68,14 +68,14 @@ fn parse_range(args: &Value) -> Result<RangeRequest, String> {
         "VALUE" => SortTarget::Value,
         other => return Err(format!("unknown sort field {other}")),
     };
-    range.serializable = flag(args, "serializable");
-    range.keys_only = flag(args, "keys_only");
-    range.count_only = flag(args, "count_only");
+    range.serializable = is_flag_set(args, "serializable");
+    range.keys_only = is_flag_set(args, "keys_only");
+    range.count_only = is_flag_set(args, "count_only");
     range.filter = RangeFilter {
-        min_mod_revision: number(args, "min_mod_revision"),
-        max_mod_revision: number(args, "max_mod_revision"),
-        min_create_revision: number(args, "min_create_revision"),
-        max_create_revision: number(args, "max_create_revision"),
+        min_mod_revision: integer_field(args, "min_mod_revision"),
+        max_mod_revision: integer_field(args, "max_mod_revision"),
+        min_create_revision: integer_field(args, "min_create_revision"),
+        max_create_revision: integer_field(args, "max_create_revision"),
     };
     Ok(range)
 }
@@ -83,14 +83,14 @@ fn parse_range(args: &Value) -> Result<RangeRequest, String> {
 fn parse_put(args: &Value, leases: &Leases) -> Result<PutRequest, String> {
     let mut put = PutRequest::new(text_or(args, "key", ""), text(args, "value").as_str());
     put.lease = resolve_lease(args, "lease", leases)?;
-    put.prev_kv = flag(args, "prev_kv");
-    put.ignore_value = flag(args, "ignore_value");
-    put.ignore_lease = flag(args, "ignore_lease");
+    put.prev_kv = is_flag_set(args, "prev_kv");
+    put.ignore_value = is_flag_set(args, "ignore_value");
+    put.ignore_lease = is_flag_set(args, "ignore_lease");
     Ok(put)
 }
 
 fn parse_delete(args: &Value) -> DeleteRangeRequest {
-    DeleteRangeRequest { range: key_range(args), prev_kv: flag(args, "prev_kv") }
+    DeleteRangeRequest { range: key_range(args), prev_kv: is_flag_set(args, "prev_kv") }
 }
 
 fn parse_txn(args: &Value, leases: &Leases) -> Result<TxnRequest, String> {
@@ -128,9 +128,9 @@ fn parse_compare(args: &Value, leases: &Leases) -> Result<Compare, String> {
         other => return Err(format!("unknown relation {other:?}")),
     };
     let target = match text_or(args, "target", "") {
-        "version" => CompareTarget::Version(number(args, "value")),
-        "create" => CompareTarget::Create(number(args, "value")),
-        "mod" => CompareTarget::Mod(number(args, "value")),
+        "version" => CompareTarget::Version(integer_field(args, "value")),
+        "create" => CompareTarget::Create(integer_field(args, "value")),
+        "mod" => CompareTarget::Mod(integer_field(args, "value")),
         "value" => CompareTarget::Value(text(args, "value").into()),
         "lease" => CompareTarget::Lease(resolve_lease(args, "value", leases)?),
         other => return Err(format!("unknown field {other:?} to compare")),
@@ -138,7 +138,7 @@ fn parse_compare(args: &Value, leases: &Leases) -> Result<Compare, String> {
     Ok(Compare { range: key_range(args), op, target })
 }
 
-pub(super) fn parse_watch(args: &Value) -> Result<WatchCreate, String> {
+pub(super) fn parse_watch(args: &Value) -> Result<WatchCreateRequest, String> {
     let mut filters = WatchFilters::default();
     let named = args.get("filters").and_then(Value::as_array).cloned().unwrap_or_default();
     for filter in named {
@@ -148,20 +148,20 @@ pub(super) fn parse_watch(args: &Value) -> Result<WatchCreate, String> {
             other => return Err(format!("unknown filter {other:?}")),
         }
     }
-    Ok(WatchCreate {
-        start_revision: number(args, "rev"),
-        prev_kv: flag(args, "prev_kv"),
-        progress_notify: flag(args, "progress_notify"),
+    Ok(WatchCreateRequest {
+        start_revision: integer_field(args, "rev"),
+        prev_kv: is_flag_set(args, "prev_kv"),
+        progress_notify: is_flag_set(args, "progress_notify"),
         filters,
-        ..WatchCreate::new(key_range(args))
+        ..WatchCreateRequest::new(key_range(args))
     })
 }
 
 fn key_range(args: &Value) -> KeyRange {
     let key = text_or(args, "key", "");
-    if flag(args, "prefix") {
+    if is_flag_set(args, "prefix") {
         KeyRange::prefix(key)
-    } else if flag(args, "from_key") {
+    } else if is_flag_set(args, "from_key") {
         KeyRange::from_key(key)
     } else {
         KeyRange::from_wire(key, text_or(args, "range_end", ""))
@@ -178,11 +178,11 @@ fn resolve_lease(args: &Value, field: &str, leases: &Leases) -> Result<LeaseId, 
     id.ok_or_else(|| format!("unknown lease {name}"))
 }
 
-fn number(args: &Value, field: &str) -> i64 {
+fn integer_field(args: &Value, field: &str) -> i64 {
     args.get(field).and_then(Value::as_i64).unwrap_or(0)
 }
 
-fn flag(args: &Value, field: &str) -> bool {
+fn is_flag_set(args: &Value, field: &str) -> bool {
     args.get(field).and_then(Value::as_bool).unwrap_or(false)
 }
 

@@ -157,7 +157,7 @@ impl ReplayServer {
         Ok(json!({"ok": true}))
     }
 
-    pub(super) fn has_exited(&mut self, name: Option<&str>) -> Result<Value, String> {
+    pub(super) fn wait_and_report_exit(&mut self, name: Option<&str>) -> Result<Value, String> {
         self.sleep(3000);
         Ok(json!({"exited": self.harness.member(self.member_index(name)?).is_removed()}))
     }
@@ -244,7 +244,7 @@ impl ReplayServer {
         Ok(json!({"ok": true}))
     }
 
-    pub(super) fn watch_open(&mut self, name: &str, args: &Value) -> Result<Value, String> {
+    pub(super) fn open_watch(&mut self, name: &str, args: &Value) -> Result<Value, String> {
         self.dispatch_watch_responses();
         let index = self.member_index(args["member"].as_str())?;
         self.harness.watch(index, WatchRequest::Create(parse::parse_watch(args)?));
@@ -255,7 +255,7 @@ impl ReplayServer {
         Ok(json!({"ok": true}))
     }
 
-    pub(super) fn watch_cancel(&mut self, name: &str) -> Result<Value, String> {
+    pub(super) fn cancel_watch(&mut self, name: &str) -> Result<Value, String> {
         let index = self.member_index(None)?;
         let watch = self.watches.get(name).ok_or_else(|| format!("no watch {name}"))?;
         if let Some(id) = watch.id {
@@ -266,7 +266,11 @@ impl ReplayServer {
 
     /// Reads pending watch responses until it has received `events` events. If `events` is 0, reads all
     /// pending responses.
-    pub(super) fn watch_read(&mut self, name: &str, events: u64) -> Result<Value, String> {
+    pub(super) fn read_watch_responses(
+        &mut self,
+        name: &str,
+        events: u64,
+    ) -> Result<Value, String> {
         self.sleep(20);
         let watch = self.watches.get_mut(name).ok_or_else(|| format!("no watch {name}"))?;
         let mut count = 0;

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use prova::wire::etcd::{
-    AlarmType, Code, DeleteRangeResponse, EtcdResponse, EtcdResult, Event, EventType, KeyValue,
-    LeaseId, MemberInfo, NO_LEASE, PutResponse, RangeResponse, ResponseOp, TxnResponse,
+    AlarmType, DeleteRangeResponse, EtcdResponse, EtcdResult, Event, EventType, GrpcStatusCode,
+    KeyValue, LeaseId, MemberInfo, NO_LEASE, PutResponse, RangeResponse, ResponseOp, TxnResponse,
     WatchResponse,
 };
 use serde_json::{Value, json};
@@ -17,8 +17,11 @@ pub(super) fn result_to_json(result: &EtcdResult, leases: &Leases) -> Value {
         Err(error) => {
             // The gRPC library in etcd 3.4 does not map context errors to a status code, so it reports them
             // as `Unknown`.
-            let code =
-                if error.code() == Code::DeadlineExceeded { Code::Unknown } else { error.code() };
+            let code = if error.code() == GrpcStatusCode::DeadlineExceeded {
+                GrpcStatusCode::Unknown
+            } else {
+                error.code()
+            };
             return json!({"ok": false, "error": error.to_string(), "code": code.name()});
         }
     };

@@ -8,7 +8,7 @@ use prova::kernel::Span;
 use serde_json::{Value, json};
 
 use super::super::case::{check_eq, text_or};
-use super::super::fixtures::{list, text};
+use super::super::fixtures::{array_elements, string_or_empty};
 use super::{NOW, time_at};
 
 /// Parses a timestamp such as `2016-05-19T10:00:00Z`.
@@ -19,14 +19,14 @@ fn parse_time(value: &Value) -> Option<UnixSeconds> {
     Some(day * 86_400 + part(11..13)? * 3600 + part(14..16)? * 60 + part(17..19)?)
 }
 
-fn schedule(input: &Value) -> Result<(Schedule, UnixSeconds, UnixSeconds), String> {
+fn parse_schedule_and_times(input: &Value) -> Result<(Schedule, UnixSeconds, UnixSeconds), String> {
     let schedule = Schedule::parse(text_or(input, "schedule", ""), TimeZone::default())?;
     let since = parse_time(&input["last_schedule"]).or_else(|| parse_time(&input["created"]));
     Ok((schedule, since.ok_or("no beginning")?, parse_time(&input["now"]).ok_or("no now")?))
 }
 
 pub(super) fn check_most_recent(input: &Value, expect: &Value) -> Result<(), String> {
-    let (schedule, since, now) = schedule(input)?;
+    let (schedule, since, now) = parse_schedule_and_times(input)?;
     let considered = input["deadline_considered"] != json!(false);
     let deadline = input["startingDeadlineSeconds"].as_i64().filter(|_| considered);
     let starts = schedule_times::due_schedules(&schedule, since, deadline, now);
@@ -57,7 +57,7 @@ pub(super) fn check_most_recent(input: &Value, expect: &Value) -> Result<(), Str
 }
 
 pub(super) fn check_next_schedule(input: &Value, expect: &Value) -> Result<(), String> {
-    let (schedule, since, now) = schedule(input)?;
+    let (schedule, since, now) = parse_schedule_and_times(input)?;
     let wait = schedule_times::next_schedule_time(&schedule, since, now).map(|next| next - now);
     check_eq("wait", &wait, &expect["wait_s"].as_i64())?;
     let delta = expect["plus_delta_s"].as_f64().unwrap_or_default();
@@ -65,10 +65,10 @@ pub(super) fn check_next_schedule(input: &Value, expect: &Value) -> Result<(), S
 }
 
 pub(super) fn check_job_order(input: &Value, expect: &Value) -> Result<(), String> {
-    let mut jobs: Vec<Job> = list(&input["jobs"])
+    let mut jobs: Vec<Job> = array_elements(&input["jobs"])
         .map(|raw| {
             let mut job = Job::default();
-            job.metadata.name = text(&raw[0]);
+            job.metadata.name = string_or_empty(&raw[0]);
             let start = if raw[1] == "later" { time_at(1, Span::secs(1)) } else { NOW };
             job.status.start_time = (raw[1] != "null").then_some(start);
             job
@@ -76,6 +76,7 @@ pub(super) fn check_job_order(input: &Value, expect: &Value) -> Result<(), Strin
         .collect();
     jobs.sort_by(compare_by_start_time);
     let names: Vec<&str> = jobs.iter().map(|job| job.metadata.name.as_str()).collect();
-    let expected: Vec<&str> = list(&expect["sorted"]).filter_map(|raw| raw[0].as_str()).collect();
+    let expected: Vec<&str> =
+        array_elements(&expect["sorted"]).filter_map(|raw| raw[0].as_str()).collect();
     check_eq("sorted", &names, &expected)
 }

@@ -14,8 +14,8 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use super::super::case::{check_eq, first_field, text_or};
-use super::super::fixtures::{list, text};
-use super::{NOW, container_status, int, optional_int, pod, pods, set_ready, time_at};
+use super::super::fixtures::{array_elements, string_or_empty};
+use super::{NOW, container_status, i32_or_zero, optional_int, pod, pods, set_ready, time_at};
 
 fn parse_optional<T: DeserializeOwned>(raw: &Value) -> Result<Option<T>, String> {
     serde_json::from_value(raw.clone()).map_err(|error| error.to_string())
@@ -51,25 +51,29 @@ fn build_job(input: &Value) -> Result<Job, String> {
 fn initial_status(input: &Value) -> JobStatus {
     let raw = first_field(input, &["initial_status", "status_before"]);
     let mut status = JobStatus {
-        active: int(&raw["active"]),
-        succeeded: int(&raw["succeeded"]),
-        failed: int(&raw["failed"]),
-        completed_indexes: text(&raw["completed_indexes"]),
+        active: i32_or_zero(&raw["active"]),
+        succeeded: i32_or_zero(&raw["succeeded"]),
+        failed: i32_or_zero(&raw["failed"]),
+        completed_indexes: string_or_empty(&raw["completed_indexes"]),
         start_time: input["started_s_ago"].as_i64().map(|ago| time_at(-ago, Span::secs(1))),
         ..JobStatus::default()
     };
     let suspended = json!(["Suspended", "True", "JobSuspended", "Job suspended"]);
     let before = (input["was_suspended"] == json!(true)).then_some(&suspended);
-    for raw in list(&raw["conditions"]).chain(before) {
-        let condition =
-            Condition::new(text(&raw[0]), raw[1] == "True", text(&raw[2]), text(&raw[3]));
+    for raw in array_elements(&raw["conditions"]).chain(before) {
+        let condition = Condition::new(
+            string_or_empty(&raw[0]),
+            raw[1] == "True",
+            string_or_empty(&raw[2]),
+            string_or_empty(&raw[3]),
+        );
         status.conditions.0.push(condition);
     }
     status
 }
 
 fn pods_from_counts(input: &Value) -> Vec<Arc<Pod>> {
-    let count = |field: &str| usize::try_from(int(&input[field])).unwrap_or(0);
+    let count = |field: &str| usize::try_from(i32_or_zero(&input[field])).unwrap_or(0);
     let groups = [
         ("pending", PodPhase::Pending),
         ("active", PodPhase::Running),
@@ -111,17 +115,22 @@ fn parse_pod(index: u64, raw: &Value) -> Pod {
     // A container's name, its exit code, and when it ended, if that is known.
     let container = |raw: &Value| {
         let when = if raw[2].is_null() { json!("unknown") } else { raw[2].clone() };
-        let mut status = container_status(&text(&raw[0]), &when);
+        let mut status = container_status(&string_or_empty(&raw[0]), &when);
         if let Some(ended) = &mut status.state.terminated {
-            ended.exit_code = int(&raw[1]);
+            ended.exit_code = i32_or_zero(&raw[1]);
         }
         status
     };
-    pod.status.container_statuses = list(&raw["containers"]).map(container).collect();
-    pod.status.init_container_statuses = list(&raw["init_containers"]).map(container).collect();
-    for raw in list(&raw["conditions"]) {
-        let condition =
-            Condition::new(text(&raw[0]), raw[1] == "True", text(&raw[2]), text(&raw[3]));
+    pod.status.container_statuses = array_elements(&raw["containers"]).map(container).collect();
+    pod.status.init_container_statuses =
+        array_elements(&raw["init_containers"]).map(container).collect();
+    for raw in array_elements(&raw["conditions"]) {
+        let condition = Condition::new(
+            string_or_empty(&raw[0]),
+            raw[1] == "True",
+            string_or_empty(&raw[2]),
+            string_or_empty(&raw[3]),
+        );
         pod.status.conditions.0.push(condition);
     }
     pod
@@ -137,7 +146,11 @@ fn all_pods(input: &Value) -> Vec<Arc<Pod>> {
         pod.metadata.uid = Uid::new(number + 1);
         all.push(Arc::new(pod));
     }
-    all.extend((0..).zip(list(&input["pods"])).map(|(index, raw)| Arc::new(parse_pod(index, raw))));
+    all.extend(
+        (0..)
+            .zip(array_elements(&input["pods"]))
+            .map(|(index, raw)| Arc::new(parse_pod(index, raw))),
+    );
     all
 }
 
@@ -150,7 +163,7 @@ struct SyncCalls {
     indexes: Vec<i32>,
 }
 
-fn number(count: usize) -> i32 {
+fn saturating_i32(count: usize) -> i32 {
     i32::try_from(count).unwrap_or(i32::MAX)
 }
 
@@ -163,19 +176,20 @@ fn mock_pod_control(work: &JobAction, input: &Value) -> (SyncCalls, JobActionRes
         JobAction::Grow(indexes) => {
             let limit = optional_int(&input["pod_create_limit"]).unwrap_or(i32::MAX);
             // No more creations are attempted after the first one fails.
-            calls.creations = if errors { 1 } else { number(indexes.len()).min(limit) };
+            calls.creations = if errors { 1 } else { saturating_i32(indexes.len()).min(limit) };
             outcome.made = if errors { 0 } else { calls.creations };
             calls.indexes = indexes.iter().flatten().copied().collect();
         }
         JobAction::End(pods) | JobAction::Shrink(pods) => {
             if !errors {
-                calls.deletions = number(pods.len());
+                calls.deletions = saturating_i32(pods.len());
                 outcome.deleted = calls.deletions;
-                outcome.deleted_ready = number(pods.iter().filter(|pod| pod.is_ready()).count());
+                outcome.deleted_ready =
+                    saturating_i32(pods.iter().filter(|pod| pod.is_ready()).count());
             }
             if let JobAction::Shrink(_) = work {
                 calls.patches =
-                    number(pods.iter().filter(|pod| has_tracking_finalizer(pod)).count());
+                    saturating_i32(pods.iter().filter(|pod| has_tracking_finalizer(pod)).count());
             }
         }
     }
@@ -199,7 +213,7 @@ pub(super) fn sync(input: &Value, expect: &Value) -> Result<(), String> {
     let (mut calls, outcome) = mock_pod_control(&work, input);
     plan.worked(&work, outcome);
     let release = plan.count();
-    calls.patches += number(release.len());
+    calls.patches += saturating_i32(release.len());
     if input["pod_control_error"] != json!(true) {
         let released = release.iter().map(|pod| pod.metadata.uid).collect();
         plan.counted(&released);
@@ -212,7 +226,8 @@ pub(super) fn sync(input: &Value, expect: &Value) -> Result<(), String> {
         check_number(field, got, expect)?;
     }
     if !expect["created_indexes"].is_null() {
-        let expected: Vec<i32> = list(&expect["created_indexes"]).map(int).collect();
+        let expected: Vec<i32> =
+            array_elements(&expect["created_indexes"]).map(i32_or_zero).collect();
         check_eq("created indexes", &calls.indexes, &expected)?;
     }
     check_status(&plan.job.status, expect)
@@ -246,7 +261,7 @@ fn check_status(status: &JobStatus, expect: &Value) -> Result<(), String> {
         json!([condition.kind, condition.status, condition.reason, condition.message])
     };
     let all: Vec<Value> = status.conditions.0.iter().map(to_json).collect();
-    check_eq("conditions", &all, &list(&expect["conditions"]).cloned().collect())
+    check_eq("conditions", &all, &array_elements(&expect["conditions"]).cloned().collect())
 }
 
 fn check_condition(conditions: &Conditions, expect: &Value) -> Result<(), String> {

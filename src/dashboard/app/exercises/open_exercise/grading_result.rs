@@ -2,10 +2,10 @@
 
 use crate::course::exercise_attempt::FIRST_SEED;
 use crate::course::{ExerciseAttempt, GradedRun};
-use crate::dashboard::app::Effect;
+use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
 use crate::dashboard::app::open_scenario_state::{Branch, LoadedScenario, OpenScenario};
-use crate::dashboard::app::selection::Pane;
+use crate::dashboard::app::selection::PaneNavigation;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{
     GradingStatus, SeedResults, TaskItem, next_unfinished_exercise,
@@ -37,12 +37,12 @@ impl Exercises {
         // A save without changes does not count as an attempt.
         if saved && text != exercise_session.text && exercise_session.revision.counts(verdict) {
             self.progress.tried(&id, &attempt.work, verdict);
-            ui.effects.push(Effect::Progress(id.clone()));
+            ui.effects.push(HostEffect::Progress(id.clone()));
         }
         // Answers are graded on one seed. Scenarios must also pass the additional seeds.
         if verdict.passed() && !exercise_session.exercise.needs_more_seeds() {
             self.progress.solved(&id, &text, 0);
-            ui.effects.push(Effect::Progress(id.clone()));
+            ui.effects.push(HostEffect::Progress(id.clone()));
         }
         let first = verdict.lines.iter().position(|line| !line.held).map(TaskItem::Line);
         let unanswered = verdict.open.first().cloned();
@@ -63,7 +63,7 @@ impl Exercises {
         exercise_session.text = text;
         exercise_session.seeds = SeedResults::default();
         exercise_session.status = GradingStatus::Judged(attempt);
-        exercise_session.pane = Pane::default();
+        exercise_session.pane = PaneNavigation::default();
         exercise_session.pane.selected = selected;
         if self.is_in_incident() {
             self.show_incident(ui, kubectl, saved);
@@ -74,7 +74,7 @@ impl Exercises {
                 self.open_graded_runs(ui, opened, (old, cases), passed);
             }
         }
-        if saved && (passed || !kubectl.is_in_kubectl(ui)) {
+        if saved && (passed || !kubectl.has_keyboard_focus(ui)) {
             // Acknowledge a save regardless of which panel has focus.
             let solved = passed && self.is_done();
             let toast = if solved {

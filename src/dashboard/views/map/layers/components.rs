@@ -4,10 +4,10 @@ use crate::api::{Kind, Object, ObjectKey};
 use crate::cluster::{ActorRole, ElectionGroup};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
-    Card, ClusterPicture, Components, ElementState, NodeView, PodStartup, StartupStep,
+    ClusterPicture, ComponentsLayer, ElementState, NodeView, ObjectCard, PodStartup, StartupStep,
 };
 use crate::dashboard::view_context::ViewContext;
-use crate::dashboard::views::shared_helpers::is_alive;
+use crate::dashboard::views::shared_helpers::is_process_running;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::LayerLabel as W;
 
@@ -17,7 +17,7 @@ use super::{MACHINES_MAX, pod_startup};
 /// The maximum number of workloads listed on the controller manager's card.
 const WORKLOADS_MAX: usize = 3;
 
-pub(super) fn build_components(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Components {
+pub(super) fn build_components(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> ComponentsLayer {
     let mut startup = pod_startup::select_pod_startup_to_track(cx, cluster);
     let mut controllers = component_card(
         cx,
@@ -64,7 +64,7 @@ pub(super) fn build_components(cx: &ViewContext<'_>, cluster: &ClusterPicture) -
     }
     let runtimes =
         cluster.nodes().take(MACHINES_MAX).map(|node| (node.name.clone(), runtime_name(cx, node)));
-    Components { controllers, scheduler, runtimes: runtimes.collect(), startup }
+    ComponentsLayer { controllers, scheduler, runtimes: runtimes.collect(), startup }
 }
 
 /// Builds the card of a leader-elected component.
@@ -72,19 +72,19 @@ fn component_card(
     cx: &ViewContext<'_>,
     (group, role): (ElectionGroup, fn(u32) -> ActorRole),
     (name, process): (W, &str),
-) -> Card {
+) -> ObjectCard {
     let directory = &cx.seen.directory;
     let slots =
         || (0..directory.counts().control_planes).map(|number| directory.slot(role(number)));
-    let leader = cx.run.sim().world().leader(group, |slot| is_alive(cx, slot));
+    let leader = cx.run.sim().world().leader(group, |slot| is_process_running(cx, slot));
     let (state, status) = match leader {
         Some(_) => (ElementState::Well, None),
-        None if slots().any(|slot| is_alive(cx, slot)) => {
+        None if slots().any(|slot| is_process_running(cx, slot)) => {
             (ElementState::Idle, Some(W::NoLeader.text(cx.lang).to_owned()))
         }
         None => (ElementState::Broken, Some(format!("✖ {}", W::Stopped.text(cx.lang)))),
     };
-    Card {
+    ObjectCard {
         target: leader.or_else(|| slots().next()).map(Target::Process),
         kind: name.text(cx.lang).to_owned(),
         lines: status.into_iter().collect(),

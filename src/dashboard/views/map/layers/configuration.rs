@@ -5,7 +5,9 @@
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Container, Kind, Labels, Object, ObjectKey, Pod, Str};
 use crate::dashboard::page_model::Target;
-use crate::dashboard::picture::{Card, Chain, ClusterPicture, ElementState, Tile, WireState};
+use crate::dashboard::picture::{
+    ClusterPicture, ConnectionChain, ElementState, ObjectCard, PodOrClientTile, WireState,
+};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::{OrderedMap, SimTime};
@@ -122,7 +124,7 @@ enum MissingConfig<'p> {
     Key(&'p Str),
 }
 
-fn find_missing<'p>(
+fn find_missing_config<'p>(
     cx: &ViewContext<'_>,
     reference: &ConfigReference<'p>,
 ) -> Option<MissingConfig<'p>> {
@@ -141,7 +143,7 @@ fn find_missing<'p>(
 
 /// Whether a pod needs a ConfigMap, a Secret or a key that does not exist.
 pub(super) fn has_missing_config(cx: &ViewContext<'_>, pod: &Pod) -> bool {
-    pod_references(pod).any(|reference| find_missing(cx, &reference).is_some())
+    pod_references(pod).any(|reference| find_missing_config(cx, &reference).is_some())
 }
 
 /// All versions of each ConfigMap and Secret, and when each pod's files were last synced from them.
@@ -205,9 +207,9 @@ pub(super) fn build_config_diagrams(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,
     concern: &mut Option<HeadlineText>,
-) -> Vec<Chain> {
+) -> Vec<ConnectionChain> {
     let history = ConfigHistory::from_facts(cx);
-    let mut consumers: OrderedMap<ConfigSourceKey, Vec<Tile>> = OrderedMap::new();
+    let mut consumers: OrderedMap<ConfigSourceKey, Vec<PodOrClientTile>> = OrderedMap::new();
     for kind in [Kind::ConfigMap, Kind::Secret] {
         let keys = cx.seen.model.keys(kind).filter(|key| key.name != ROOT_CA);
         let keys =
@@ -231,10 +233,10 @@ pub(super) fn build_config_diagrams(
             }
         }
     }
-    let chain = |(source, sinks): (ConfigSourceKey, Vec<Tile>)| Chain {
+    let chain = |(source, sinks): (ConfigSourceKey, Vec<PodOrClientTile>)| ConnectionChain {
         card: source_card(cx, source, &sinks),
         sinks,
-        ..Chain::default()
+        ..ConnectionChain::default()
     };
     consumers.into_iter().map(chain).collect()
 }
@@ -244,16 +246,16 @@ pub(super) fn build_config_diagrams(
 fn consumer_tile(
     cx: &ViewContext<'_>,
     history: &ConfigHistory<'_>,
-    (pod, mut tile): (&Pod, Tile),
+    (pod, mut tile): (&Pod, PodOrClientTile),
     reference: &ConfigReference<'_>,
-) -> (Tile, Option<HeadlineText>) {
+) -> (PodOrClientTile, Option<HeadlineText>) {
     let lang = cx.lang;
     let (kind, key) = &reference.source;
     let usage = if reference.is_file { W::AsFile } else { W::AsEnv }.text(lang);
     let args =
         [("name", tile.name.clone()), ("source", format!("{} {}", kind.name(), display_key(key)))];
     let (note, headline) =
-        match (find_missing(cx, reference), history.find_stale_key(pod, reference)) {
+        match (find_missing_config(cx, reference), history.find_stale_key(pod, reference)) {
             (Some(MissingConfig::Key(key)), _) => (W::NoKey.fill(lang, &[("key", key)]), None),
             (Some(MissingConfig::Object), _) => (
                 W::Missing.text(lang).to_owned(),
@@ -281,19 +283,29 @@ fn consumer_tile(
                     )),
                 )
             }
-            (None, None) => return (Tile { note: usage.to_owned(), ..tile }, None),
+            (None, None) => return (PodOrClientTile { note: usage.to_owned(), ..tile }, None),
         };
-    (Tile { note: format!("{note} ({usage})"), link: WireState::Closed, ..tile }, headline)
+    (
+        PodOrClientTile { note: format!("{note} ({usage})"), link: WireState::Closed, ..tile },
+        headline,
+    )
 }
 
-fn source_card(cx: &ViewContext<'_>, (kind, key): ConfigSourceKey, consumers: &[Tile]) -> Card {
-    let mut card =
-        Card { kind: kind.name().to_string(), lines: vec![display_key(&key)], ..Card::default() };
+fn source_card(
+    cx: &ViewContext<'_>,
+    (kind, key): ConfigSourceKey,
+    consumers: &[PodOrClientTile],
+) -> ObjectCard {
+    let mut card = ObjectCard {
+        kind: kind.name().to_string(),
+        lines: vec![display_key(&key)],
+        ..ObjectCard::default()
+    };
     let Some(object) = cx.seen.model.get(kind, &key) else {
         // A missing ConfigMap or Secret is not an error if all references to it are optional.
         let is_needed = consumers.iter().any(|tile| tile.link == WireState::Closed);
         let state = if is_needed { ElementState::Broken } else { ElementState::Idle };
-        return Card { footer: W::DoesNotExist.text(cx.lang).to_owned(), state, ..card };
+        return ObjectCard { footer: W::DoesNotExist.text(cx.lang).to_owned(), state, ..card };
     };
     for (key, value) in config_data(object).into_iter().flat_map(Labels::iter).take(KEYS_MAX) {
         let value =
@@ -303,5 +315,5 @@ fn source_card(cx: &ViewContext<'_>, (kind, key): ConfigSourceKey, consumers: &[
     if consumers.is_empty() {
         W::Unused.text(cx.lang).clone_into(&mut card.footer);
     }
-    Card { target: Some(Target::Object(kind, key)), ..card }
+    ObjectCard { target: Some(Target::Object(kind, key)), ..card }
 }

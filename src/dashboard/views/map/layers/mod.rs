@@ -19,8 +19,8 @@ mod written_data;
 use crate::api::{Kind, Object, Pod};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
-    Chain, Chains, ClusterPicture, ElementState, Layer, LayerKind, PendingReason, PodDisplayState,
-    Tile, WireState,
+    ClusterPicture, ConnectionChain, ElementState, Layer, LayerChains, LayerKind, PendingReason,
+    PodDisplayState, PodOrClientTile, WireState,
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
@@ -68,7 +68,7 @@ pub(super) fn build_layer(
         is_service_stranded: is_service_stranded == Some(true),
         configuration: None,
     };
-    let subject = selected.unwrap_or_else(|| choose_topic(cx, cluster, &problems));
+    let subject = selected.unwrap_or_else(|| choose_layer_kind(cx, cluster, &problems));
     let mut nodes = Vec::new();
     let mut chains = match subject {
         LayerKind::Machines => return (Layer::Machines, problems),
@@ -95,13 +95,13 @@ pub(super) fn build_layer(
     }
     let omitted = chains.len().saturating_sub(CHAINS_MAX);
     if omitted > 0 {
-        chains.sort_by_key(|chain: &Chain| std::cmp::Reverse(chain.state()));
+        chains.sort_by_key(|chain: &ConnectionChain| std::cmp::Reverse(chain.worst_state()));
         chains.truncate(CHAINS_MAX);
     }
-    (Layer::Chains(Chains { subject, all: chains, hidden: omitted, nodes }), problems)
+    (Layer::Chains(LayerChains { subject, all: chains, hidden: omitted, nodes }), problems)
 }
 
-fn choose_topic(
+fn choose_layer_kind(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,
     problems: &LayerProblems,
@@ -175,7 +175,7 @@ fn short_name(pod: &Pod) -> String {
 }
 
 /// Builds a tile that shows a pod's actual state and its node.
-fn pod_tile(cluster: &ClusterPicture, pod: &Pod) -> Tile {
+fn pod_tile(cluster: &ClusterPicture, pod: &Pod) -> PodOrClientTile {
     let target = Target::Object(Kind::Pod, pod.metadata.key());
     let node = cluster.nodes().find(|node| node.name == pod.spec.node_name);
     let drawn = node.and_then(|node| node.pods.iter().find(|pod| pod.target == target));
@@ -196,7 +196,13 @@ fn pod_tile(cluster: &ClusterPicture, pod: &Pod) -> Tile {
     } else {
         pod.spec.node_name.to_string()
     };
-    Tile { target: Some(target), name: short_name(pod), note, state, link: WireState::Open }
+    PodOrClientTile {
+        target: Some(target),
+        name: short_name(pod),
+        note,
+        state,
+        link: WireState::Open,
+    }
 }
 
 /// Truncates a user-supplied value to fit on one line.

@@ -6,7 +6,7 @@ use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{EndpointSlice, Kind, Labels, ObjectKey, Pod, Service, Str};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
-    Card, Chain, ClusterPicture, ElementState, NodeView, Tile, WireState,
+    ClusterPicture, ConnectionChain, ElementState, NodeView, ObjectCard, PodOrClientTile, WireState,
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
@@ -86,21 +86,28 @@ pub(super) fn describe_empty_service(
     Some(((summary, LayerHeadline::NoEndpointsMore.text(cx.lang).to_owned()), is_stranded))
 }
 
-pub(super) fn build_service_diagrams(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Vec<Chain> {
-    let mut chains: Vec<Chain> = application_services(cx)
+pub(super) fn build_service_diagrams(
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+) -> Vec<ConnectionChain> {
+    let mut chains: Vec<ConnectionChain> = application_services(cx)
         .map(|service| build_service_diagram(cx, cluster, service))
         .collect();
     let called = cx.run.sim().world().clients().iter().filter(|traffic| traffic.rate() > 0);
     let called: OrderedSet<&ObjectKey> = called.map(|traffic| &traffic.client().service).collect();
     for key in called.into_iter().filter(|key| cx.seen.model.get(Kind::Service, key).is_none()) {
-        let card = Card {
+        let card = ObjectCard {
             target: None,
             kind: "Service".to_owned(),
             lines: vec![display_key(key)],
             footer: W::Missing.text(cx.lang).to_owned(),
             state: ElementState::Broken,
         };
-        chains.push(Chain { sources: client_tiles(cx, key), card, ..Chain::default() });
+        chains.push(ConnectionChain {
+            sources: client_tiles(cx, key),
+            card,
+            ..ConnectionChain::default()
+        });
     }
     chains.sort_by(|left, right| left.card.lines.first().cmp(&right.card.lines.first()));
     chains
@@ -114,7 +121,7 @@ fn build_service_diagram(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,
     service: &Service,
-) -> Chain {
+) -> ConnectionChain {
     let (key, spec, lang) = (service.metadata.key(), &service.spec, cx.lang);
     let mut lines = vec![display_key(&key)];
     // Put each label on its own line, so that truncation does not hide a typo.
@@ -122,7 +129,7 @@ fn build_service_diagram(
         lines.push("selector:".to_owned());
     }
     lines.extend(spec.selector.iter().map(|label| format_labels(std::iter::once(label))));
-    let card = Card {
+    let card = ObjectCard {
         target: Some(Target::Object(Kind::Service, key.clone())),
         kind: "Service".to_owned(),
         lines,
@@ -133,18 +140,18 @@ fn build_service_diagram(
         },
         state: ElementState::Well,
     };
-    let mut chain = Chain {
+    let mut chain = ConnectionChain {
         sources: client_tiles(cx, &key),
         card,
         sinks: endpoint_tiles(cx, cluster, service),
-        ..Chain::default()
+        ..ConnectionChain::default()
     };
     if !spec.external_name.is_empty() {
         "ExternalName".clone_into(&mut chain.card.footer);
-        chain.sinks = vec![Tile {
+        chain.sinks = vec![PodOrClientTile {
             name: spec.external_name.to_string(),
             note: "DNS".to_owned(),
-            ..Tile::default()
+            ..PodOrClientTile::default()
         }];
     }
     // Starting pods are not a problem. Their dashed arrows show that they receive no traffic yet.
@@ -160,17 +167,17 @@ fn build_service_diagram(
             W::NoPodReady
         };
         chain.sinks.iter_mut().for_each(|tile| tile.link = WireState::Missing);
-        chain.absent = Some(Card {
+        chain.absent = Some(ObjectCard {
             kind: W::Endpoints.text(lang).to_owned(),
             lines: vec![W::NoEndpoints.text(lang).to_owned(), reason.text(lang).to_owned()],
             state: ElementState::Broken,
-            ..Card::default()
+            ..ObjectCard::default()
         });
     }
     chain
 }
 
-fn client_tiles(cx: &ViewContext<'_>, service: &ObjectKey) -> Vec<Tile> {
+fn client_tiles(cx: &ViewContext<'_>, service: &ObjectKey) -> Vec<PodOrClientTile> {
     let tile = |traffic: &TrafficGenerator| {
         let (name, state) = (&traffic.client().name, request_routes::client_state(cx, traffic));
         let note = if state >= ElementState::Degraded {
@@ -185,7 +192,13 @@ fn client_tiles(cx: &ViewContext<'_>, service: &ObjectKey) -> Vec<Tile> {
         let is_closed = state == ElementState::Idle
             || state == ElementState::Lost && traffic.client().through.is_empty();
         let link = if is_closed { WireState::Closed } else { WireState::Open };
-        Tile { target: None, name: client_name(cx.lang, name).to_owned(), note, state, link }
+        PodOrClientTile {
+            target: None,
+            name: client_name(cx.lang, name).to_owned(),
+            note,
+            state,
+            link,
+        }
     };
     cx.run
         .sim()
@@ -197,7 +210,11 @@ fn client_tiles(cx: &ViewContext<'_>, service: &ObjectKey) -> Vec<Tile> {
         .collect()
 }
 
-fn endpoint_tiles(cx: &ViewContext<'_>, cluster: &ClusterPicture, service: &Service) -> Vec<Tile> {
+fn endpoint_tiles(
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+    service: &Service,
+) -> Vec<PodOrClientTile> {
     let slices = cx.seen.model.slices_of(&service.metadata.key());
     let endpoints = slices.iter().flat_map(|slice| &slice.endpoints).take(ENDPOINTS_MAX);
     let tiles = endpoints.map(|endpoint| {
@@ -205,9 +222,9 @@ fn endpoint_tiles(cx: &ViewContext<'_>, cluster: &ClusterPicture, service: &Serv
             endpoint.target_ref.as_ref().map(|target| Target::Object(Kind::Pod, target.key()));
         let mut tile = match target.and_then(|target| target_pod(cx, &target)) {
             Some(pod) => pod_tile(cluster, pod),
-            None => Tile {
+            None => PodOrClientTile {
                 name: endpoint.addresses.first().map(Str::to_string).unwrap_or_default(),
-                ..Tile::default()
+                ..PodOrClientTile::default()
             },
         };
         if !endpoint.conditions.ready {
@@ -222,7 +239,7 @@ fn endpoint_tiles(cx: &ViewContext<'_>, cluster: &ClusterPicture, service: &Serv
         }
         tile
     });
-    let mut tiles: Vec<Tile> = tiles.collect();
+    let mut tiles: Vec<PodOrClientTile> = tiles.collect();
     tiles.sort_by(|left, right| (&left.note, &left.name).cmp(&(&right.note, &right.name)));
     tiles
 }
@@ -232,7 +249,7 @@ fn unselected_pod_tiles(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,
     service: &Service,
-) -> Vec<Tile> {
+) -> Vec<PodOrClientTile> {
     let selectors: Vec<&Labels> = application_services(cx)
         .map(|service| &service.spec.selector)
         .filter(|selector| !selector.is_empty())
@@ -245,7 +262,7 @@ fn unselected_pod_tiles(
         let labels =
             pod.metadata.labels.iter().filter(|(key, _)| service.spec.selector.get(key).is_some());
         // Hide the labels in an exercise, where the user has to find them with kubectl.
-        Tile {
+        PodOrClientTile {
             note: if cx.asks { String::new() } else { format_labels(labels) },
             ..pod_tile(cluster, pod)
         }
@@ -254,7 +271,10 @@ fn unselected_pod_tiles(
 }
 
 /// Builds a tile per node that shows whether its kube-proxy rules match the ready endpoints.
-pub(super) fn proxy_rule_tiles(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Vec<Tile> {
+pub(super) fn proxy_rule_tiles(
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+) -> Vec<PodOrClientTile> {
     fn ready_addresses<'e>(
         slices: impl Iterator<Item = &'e Arc<EndpointSlice>>,
     ) -> OrderedSet<&'e Str> {
@@ -277,11 +297,11 @@ pub(super) fn proxy_rule_tiles(cx: &ViewContext<'_>, cluster: &ClusterPicture) -
             (true, None) => (W::RulesStale, ElementState::Starting),
             (true, Some(_)) => (W::RulesStale, ElementState::Degraded),
         };
-        Tile {
+        PodOrClientTile {
             name: node.name.to_string(),
             note: key.text(cx.lang).to_owned(),
             state,
-            ..Tile::default()
+            ..PodOrClientTile::default()
         }
     };
     cluster.nodes().filter(|_| cluster.room() <= MACHINES_MAX).map(tile).collect()

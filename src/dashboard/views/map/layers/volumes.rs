@@ -7,7 +7,9 @@ use crate::api::{
     VolumeAttachment,
 };
 use crate::dashboard::page_model::Target;
-use crate::dashboard::picture::{Card, Chain, ClusterPicture, ElementState, Tile, WireState};
+use crate::dashboard::picture::{
+    ClusterPicture, ConnectionChain, ElementState, ObjectCard, PodOrClientTile, WireState,
+};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::OrderedMap;
@@ -77,7 +79,7 @@ pub(super) fn build_storage_diagrams<'s>(
     cx: &ViewContext<'s>,
     cluster: &ClusterPicture,
     writes: &'s [WrittenFile<'s>],
-) -> Vec<Chain> {
+) -> Vec<ConnectionChain> {
     fn record_usage<'m, 's>(
         usages: &'m mut OrderedMap<StorageKey, StorageUsage<'s>>,
         pod: &'s Pod,
@@ -133,12 +135,16 @@ fn build_storage_diagram(
     cluster: &ClusterPicture,
     store: &BackingStore,
     usage: &StorageUsage<'_>,
-) -> Chain {
+) -> ConnectionChain {
     let text = |key: W| key.text(cx.lang).to_owned();
     let node = usage.pods.first().map(|pod| pod.spec.node_name.to_string()).unwrap_or_default();
     let simple_cards = |kind: &str, name: &str, location: W, footer: String| {
-        let card = Card { kind: kind.to_owned(), lines: vec![name.to_owned()], ..Card::default() };
-        (card, Some(Card { kind: text(location), footer, ..Card::default() }))
+        let card = ObjectCard {
+            kind: kind.to_owned(),
+            lines: vec![name.to_owned()],
+            ..ObjectCard::default()
+        };
+        (card, Some(ObjectCard { kind: text(location), footer, ..ObjectCard::default() }))
     };
     let (card, mut disk) = match store {
         BackingStore::Container => {
@@ -163,21 +169,37 @@ fn build_storage_diagram(
     let tile = |pod: &&Pod| {
         let is_closed =
             matches!(store, BackingStore::Claim(key) if is_claim_unavailable(cx, pod, key));
-        Tile {
+        PodOrClientTile {
             link: if is_closed { WireState::Closed } else { WireState::Open },
             ..pod_tile(cluster, pod)
         }
     };
-    Chain { sources: usage.pods.iter().map(tile).collect(), card, sinks: Vec::new(), disk, absent }
+    ConnectionChain {
+        sources: usage.pods.iter().map(tile).collect(),
+        card,
+        sinks: Vec::new(),
+        disk,
+        absent,
+    }
 }
 
 /// Builds the cards of a claim and of its bound volume.
-fn claim_cards(cx: &ViewContext<'_>, key: &ObjectKey, node: &str) -> (Card, Option<Card>) {
+fn claim_cards(
+    cx: &ViewContext<'_>,
+    key: &ObjectKey,
+    node: &str,
+) -> (ObjectCard, Option<ObjectCard>) {
     let text = |key: W| key.text(cx.lang).to_owned();
-    let mut card =
-        Card { kind: "PVC".to_owned(), lines: vec![display_key(key)], ..Card::default() };
+    let mut card = ObjectCard {
+        kind: "PVC".to_owned(),
+        lines: vec![display_key(key)],
+        ..ObjectCard::default()
+    };
     let Some(claim) = get_claim(cx, key) else {
-        return (Card { footer: text(W::Missing), state: ElementState::Broken, ..card }, None);
+        return (
+            ObjectCard { footer: text(W::Missing), state: ElementState::Broken, ..card },
+            None,
+        );
     };
     card.target = Some(Target::Object(Kind::PersistentVolumeClaim, key.clone()));
     card.lines
@@ -188,7 +210,7 @@ fn claim_cards(cx: &ViewContext<'_>, key: &ObjectKey, node: &str) -> (Card, Opti
     }
     let Some(volume) = bound_volume(cx, claim) else {
         card.lines.push(text(W::NoDisk));
-        return (Card { state: card.state.max(ElementState::Starting), ..card }, None);
+        return (ObjectCard { state: card.state.max(ElementState::Starting), ..card }, None);
     };
     let (kind, footer) = match volume.medium() {
         StorageMedium::Machine(_) => (W::OnMachine, node.to_owned()),
@@ -199,7 +221,7 @@ fn claim_cards(cx: &ViewContext<'_>, key: &ObjectKey, node: &str) -> (Card, Opti
         },
     };
     let target = Some(Target::Object(Kind::PersistentVolume, volume.metadata.key()));
-    (card, Some(Card { target, kind: text(kind), footer, ..Card::default() }))
+    (card, Some(ObjectCard { target, kind: text(kind), footer, ..ObjectCard::default() }))
 }
 
 /// Formats a file as `name: content`.
@@ -229,7 +251,7 @@ fn content_lines(cx: &ViewContext<'_>, usage: &StorageUsage<'_>) -> Vec<String> 
 }
 
 /// Builds a card for the data that the pods can no longer read.
-fn lost_data_card(cx: &ViewContext<'_>, usage: &StorageUsage<'_>) -> Option<Card> {
+fn lost_data_card(cx: &ViewContext<'_>, usage: &StorageUsage<'_>) -> Option<ObjectCard> {
     let text = |key: W| key.text(cx.lang).to_owned();
     let lost: Vec<_> =
         usage.writes.iter().filter(|write| write.outcome != FileOutcome::Readable).collect();
@@ -245,5 +267,11 @@ fn lost_data_card(cx: &ViewContext<'_>, usage: &StorageUsage<'_>) -> Option<Card
             (text(W::DataGone), ElementState::Lost)
         }
     };
-    (!lines.is_empty()).then(|| Card { target: None, kind: text(W::OldData), lines, footer, state })
+    (!lines.is_empty()).then(|| ObjectCard {
+        target: None,
+        kind: text(W::OldData),
+        lines,
+        footer,
+        state,
+    })
 }

@@ -115,7 +115,7 @@ pub(super) fn written_files<'s>(cx: &ViewContext<'s>, is_large: bool) -> Vec<Wri
 }
 
 /// Returns an object as it was when the history entry `id` was recorded.
-fn object_at<'s>(
+fn object_version_at_fact<'s>(
     cx: &ViewContext<'s>,
     id: FactId,
     kind: Kind,
@@ -144,7 +144,7 @@ fn trace_written_file<'s>(
     id: FactId,
 ) -> Option<WrittenFile<'s>> {
     let (model, at) = (&cx.seen.model, cx.seen.facts.get(id)?.at);
-    let Object::Pod(writer) = object_at(cx, id, Kind::Pod, key)? else { return None };
+    let Object::Pod(writer) = object_version_at_fact(cx, id, Kind::Pod, key)? else { return None };
     let step = cx.run.plan().steps.iter().rev().filter(|step| step.at <= at).find_map(|step| {
         let Action::Write(step) = &step.action.value else { return None };
         (step.path == path).then_some(step)
@@ -192,7 +192,7 @@ fn claim_data_location(
     node: &Str,
 ) -> Option<Str> {
     let Object::PersistentVolumeClaim(claim) =
-        object_at(cx, id, Kind::PersistentVolumeClaim, claim)?
+        object_version_at_fact(cx, id, Kind::PersistentVolumeClaim, claim)?
     else {
         return None;
     };
@@ -202,7 +202,7 @@ fn claim_data_location(
         cx.seen
             .facts
             .newest(Kind::PersistentVolume, &key)
-            .and_then(|id| object_at(cx, id, Kind::PersistentVolume, &key))
+            .and_then(|id| object_version_at_fact(cx, id, Kind::PersistentVolume, &key))
     };
     let Object::PersistentVolume(volume) = now.or_else(last)? else { return None };
     // Deleting a PersistentVolume with the `Retain` policy keeps its disk.

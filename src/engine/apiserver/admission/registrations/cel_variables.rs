@@ -5,7 +5,7 @@ use std::cell::{Cell, OnceCell};
 use serde_json::{Value as Json, json};
 
 use crate::api::cel::{
-    AuthorizerCheck, AuthorizerDecision, Expression, OpaqueValue, Value, Variables,
+    AuthorizerCheck, AuthorizerDecision, Expression, OpaqueValue, Value, VariableResolver,
 };
 use crate::api::{Kind, Namespace, Object, ObjectKey, Str};
 
@@ -61,7 +61,7 @@ impl<'c> AdmissionCelInput<'c> {
     }
 
     /// Binds parameters and variables. Each variable is evaluated once, on first use.
-    pub(in super::super) fn bind<'a>(
+    pub(in super::super) fn bind_params_and_variables<'a>(
         &'a self,
         params: &'a Value,
         variables: &'a [(Str, Expression)],
@@ -128,7 +128,7 @@ fn to_cel_value(call: &Attributes<'_>, object: &Object) -> Value {
             if let Some(spec) = json["spec"].as_object_mut() {
                 spec.entry("enableServiceLinks").or_insert(json!(true));
             }
-            mount_token(&mut json["spec"]);
+            add_token_volume(&mut json["spec"]);
         }
         return Value::from(&json);
     }
@@ -176,7 +176,7 @@ fn add_pod_defaults(json: &mut Json) {
 /// Simplified: the token volume is added only if the pod has no other volume, and its name has no random
 /// suffix.
 /// Source: kubernetes/kubernetes:plugin/pkg/admission/serviceaccount/admission.go `mountServiceAccountToken`.
-fn mount_token(spec: &mut Json) {
+fn add_token_volume(spec: &mut Json) {
     const NAME: &str = "kube-api-access";
     let Some(fields) = spec.as_object_mut() else { return };
     if fields.get("automountServiceAccountToken") == Some(&Json::Bool(false)) {
@@ -235,7 +235,7 @@ fn admission_request(call: &Attributes<'_>) -> Value {
     }))
 }
 
-impl Variables for PolicyActivation<'_> {
+impl VariableResolver for PolicyActivation<'_> {
     fn get(&self, name: &str) -> Option<Result<Value, String>> {
         self.resolve(name, self.variables.len())
     }
@@ -245,7 +245,7 @@ impl Variables for PolicyActivation<'_> {
     }
 }
 
-impl Variables for VariableScope<'_> {
+impl VariableResolver for VariableScope<'_> {
     fn get(&self, name: &str) -> Option<Result<Value, String>> {
         self.0.resolve(name, self.1)
     }

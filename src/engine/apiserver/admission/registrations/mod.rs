@@ -47,29 +47,32 @@ pub(in super::super) const KINDS: [Kind; 6] = [
 ];
 
 #[derive(Clone, Debug, Default)]
-pub(in super::super) struct Registrations {
+pub(in super::super) struct AdmissionRegistrations {
     pub(super) mutating_policies: Vec<AdmissionPolicy>,
     pub(super) mutating_webhooks: Vec<RegisteredWebhook>,
     pub(super) validating_policies: Vec<AdmissionPolicy>,
     pub(super) validating_webhooks: Vec<RegisteredWebhook>,
 }
 
-impl Registrations {
+impl AdmissionRegistrations {
     /// Parses the cached configuration. `models` gives the simulated response of each webhook, by name.
     pub(in super::super) fn from_caches(
         caches: &[KindCache],
         models: &OrderedMap<Str, WebhookResponseSpec>,
-    ) -> Registrations {
+    ) -> AdmissionRegistrations {
         let objects = KINDS.into_iter().flat_map(|kind| caches[kind.index()].all());
-        Registrations::parse(&objects.collect::<Vec<_>>(), models)
+        AdmissionRegistrations::parse(&objects.collect::<Vec<_>>(), models)
     }
 
     #[cfg(test)]
-    pub(super) fn from_objects(objects: &[Object]) -> Registrations {
-        Registrations::parse(&objects.iter().collect::<Vec<_>>(), &OrderedMap::new())
+    pub(super) fn from_objects(objects: &[Object]) -> AdmissionRegistrations {
+        AdmissionRegistrations::parse(&objects.iter().collect::<Vec<_>>(), &OrderedMap::new())
     }
 
-    fn parse(objects: &[&Object], models: &OrderedMap<Str, WebhookResponseSpec>) -> Registrations {
+    fn parse(
+        objects: &[&Object],
+        models: &OrderedMap<Str, WebhookResponseSpec>,
+    ) -> AdmissionRegistrations {
         let of_kind = |kind: Kind| {
             objects
                 .iter()
@@ -84,7 +87,7 @@ impl Registrations {
         let webhooks = |kind: Kind| {
             of_kind(kind).flat_map(|object| RegisteredWebhook::parse_all(object, models)).collect()
         };
-        Registrations {
+        AdmissionRegistrations {
             mutating_policies: policies(
                 Kind::MutatingAdmissionPolicy,
                 Kind::MutatingAdmissionPolicyBinding,
@@ -175,7 +178,7 @@ impl CelCostBudget {
 ///
 /// Errors: the first evaluation error, or an exhausted budget.
 /// Source: kubernetes/apiserver:pkg/admission/plugin/webhook/matchconditions/matcher.go.
-fn conditions_match(
+fn evaluate_match_conditions(
     conditions: &[(Str, Expression)],
     activation: &PolicyActivation<'_>,
 ) -> Result<bool, String> {

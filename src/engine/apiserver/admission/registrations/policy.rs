@@ -13,8 +13,8 @@ use super::super::{AdmissionStop, Attributes};
 use super::cel_variables::PolicyActivation;
 use super::match_constraints::Constraints;
 use super::{
-    CelCostBudget, conditions_match, expression_field, json_array_items, named_expressions,
-    string_field,
+    CelCostBudget, evaluate_match_conditions, expression_field, json_array_items,
+    named_expressions, string_field,
 };
 
 /// The maximum length of an evaluated message, in bytes.
@@ -194,7 +194,7 @@ impl AdmissionPolicy {
         &self,
         activation: &PolicyActivation<'_>,
     ) -> Result<bool, String> {
-        conditions_match(&self.conditions, activation)
+        evaluate_match_conditions(&self.conditions, activation)
     }
 
     /// Returns the index, reason and message of each failed validation.

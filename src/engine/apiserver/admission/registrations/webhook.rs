@@ -22,7 +22,7 @@ use crate::wire::node_machine_messages::TargetEndpoint;
 use super::super::{AdmissionStop, Attributes};
 use super::cel_variables::AdmissionCelInput;
 use super::match_constraints::Constraints;
-use super::{conditions_match, json_array_items, named_expressions, string_field};
+use super::{evaluate_match_conditions, json_array_items, named_expressions, string_field};
 
 #[derive(Clone, Debug)]
 pub(in super::super) struct RegisteredWebhook {
@@ -96,7 +96,10 @@ impl RegisteredWebhook {
             return Ok(true);
         }
         let input = AdmissionCelInput::new(call, object)?;
-        match conditions_match(&self.conditions, &input.bind(&Value::Null, &[])) {
+        match evaluate_match_conditions(
+            &self.conditions,
+            &input.bind_params_and_variables(&Value::Null, &[]),
+        ) {
             Ok(matches) => Ok(matches),
             Err(_) if self.ignores_failures => Ok(false),
             Err(error) => Err(super::super::super::status_errors::forbidden(
@@ -160,14 +163,14 @@ impl RegisteredWebhook {
     /// The webhook's response, assuming that the call succeeds.
     ///
     /// Errors: the namespace must be read from etcd first.
-    pub(in super::super) fn response(
+    pub(in super::super) fn simulate_response(
         &self,
         call: &Attributes<'_>,
         object: Option<&Object>,
     ) -> Result<WebhookResponse<'_>, AdmissionStop> {
         if let Some(when) = &self.when {
             let input = AdmissionCelInput::new(call, object)?;
-            let matches = when.evaluate(&input.bind(&Value::Null, &[]));
+            let matches = when.evaluate(&input.bind_params_and_variables(&Value::Null, &[]));
             if matches.ok().and_then(|value| value.as_bool()) != Some(true) {
                 return Ok(WebhookResponse::Allowed);
             }

@@ -1,15 +1,15 @@
 //! Filters nodes by required pod affinity and anti-affinity.
 
-use crate::api::node_selector::checked_requirement;
+use crate::api::node_selector::try_convert_requirement;
 use crate::api::pod_affinity::PodAffinityTerm;
 use crate::api::{LabelRequirement, LabelSelector, Operator, Pod};
 use crate::scheduler::affinity_index::AffinityClass;
-use crate::scheduler::cluster_events::{ClusterEvent, labels_of};
+use crate::scheduler::cluster_events::{ClusterEvent, node_labels};
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::fit_error::{FilterReason, FilterRejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
-use crate::scheduler::topology_interning::{KeyId, ValueId};
+use crate::scheduler::topology_interning::{TopologyKeyId, TopologyValueId};
 
 use super::{InterPodAffinity, all_terms, required_terms, term_matches};
 
@@ -21,7 +21,7 @@ const EXISTING_ANTI_AFFINITY: &str = "node(s) didn't satisfy existing pods anti-
 #[derive(Clone, Debug, Default)]
 pub struct AffinityFilterState {
     /// The topology keys of the required affinity terms.
-    affinity_keys: Vec<KeyId>,
+    affinity_keys: Vec<TopologyKeyId>,
     /// Domains with a pod that matches all affinity terms.
     affinity_domains: TopologyDomains,
     /// Whether the pod matches its own affinity terms. If so, it can be scheduled even when no other matching
@@ -35,11 +35,11 @@ pub struct AffinityFilterState {
 
 /// A set of topology domains, stored as a flag per value for each key.
 #[derive(Clone, Debug, Default)]
-struct TopologyDomains(Vec<(KeyId, Vec<bool>)>);
+struct TopologyDomains(Vec<(TopologyKeyId, Vec<bool>)>);
 
 impl TopologyDomains {
     /// Adds the domains of `key` that contain pods of `class`.
-    fn add(&mut self, snapshot: &Snapshot, class: &AffinityClass, key: KeyId) {
+    fn add(&mut self, snapshot: &Snapshot, class: &AffinityClass, key: TopologyKeyId) {
         let existing = self.0.iter().position(|(existing, _)| *existing == key);
         let mut marks = existing.map(|index| self.0.swap_remove(index).1).unwrap_or_default();
         for (value, _) in snapshot.topology_counts(class, key) {
@@ -56,8 +56,8 @@ impl TopologyDomains {
     }
 
     /// Returns the topology keys for which `node` belongs to one of the domains in this set.
-    fn matching_keys(&self, node: &NodeInfo) -> impl Iterator<Item = KeyId> {
-        let contains_node = |(key, marks): &&(KeyId, Vec<bool>)| {
+    fn matching_keys(&self, node: &NodeInfo) -> impl Iterator<Item = TopologyKeyId> {
+        let contains_node = |(key, marks): &&(TopologyKeyId, Vec<bool>)| {
             marks.get(node.value(*key).index()).is_some_and(|is_in| *is_in)
         };
         self.0.iter().filter(contains_node).map(|(key, _)| *key)
@@ -65,10 +65,10 @@ impl TopologyDomains {
 }
 
 impl InterPodAffinity {
-    fn filter_state(pod: &Pod, snapshot: &mut Snapshot) -> AffinityFilterState {
+    fn build_filter_state(pod: &Pod, snapshot: &mut Snapshot) -> AffinityFilterState {
         let (affinity, anti) = required_terms(pod);
         let mut state = AffinityFilterState::default();
-        let related = snapshot.related_by_affinity(pod);
+        let related = snapshot.find_related_affinity_classes(pod);
         for class in &related {
             for term in required_terms(&class.pod).1 {
                 if term_matches(snapshot, term, &class.pod, pod) {
@@ -80,7 +80,7 @@ impl InterPodAffinity {
         if affinity.is_empty() && anti.is_empty() {
             return state;
         }
-        let mut keys = |terms: &[PodAffinityTerm]| -> Vec<KeyId> {
+        let mut keys = |terms: &[PodAffinityTerm]| -> Vec<TopologyKeyId> {
             terms.iter().map(|term| snapshot.topology_key(&term.topology_key)).collect()
         };
         let anti_keys = keys(anti);
@@ -113,7 +113,7 @@ fn selector_error(selector: &LabelSelector) -> Option<String> {
     });
     let mut all = pairs.chain(selector.match_expressions.iter().cloned());
     let error =
-        all.find_map(|requirement| checked_requirement(&requirement, "labelSelector").err())?;
+        all.find_map(|requirement| try_convert_requirement(&requirement, "labelSelector").err())?;
     Some(format!("{}: {}", error.field, error.detail))
 }
 
@@ -136,7 +136,7 @@ impl FilterPlugin for InterPodAffinity {
             let plugin = PluginId::InterPodAffinity;
             return PreFiltered::Rejected(FilterRejection::unresolvable(plugin, reason));
         }
-        let state = InterPodAffinity::filter_state(&info.pod, snapshot);
+        let state = InterPodAffinity::build_filter_state(&info.pod, snapshot);
         let (affinity, anti) = required_terms(&info.pod);
         if affinity.is_empty() && anti.is_empty() && state.existing_anti_domains.is_empty() {
             return PreFiltered::Skip;
@@ -151,9 +151,10 @@ impl FilterPlugin for InterPodAffinity {
         node: &NodeInfo,
     ) -> Result<(), FilterRejection> {
         let plugin = PluginId::InterPodAffinity;
-        let has_key = |key: &KeyId| node.value(*key) != ValueId::MISSING;
-        let in_domain =
-            |key: &KeyId| state.affinity_domains.matching_keys(node).any(|other| other == *key);
+        let has_key = |key: &TopologyKeyId| node.value(*key) != TopologyValueId::MISSING;
+        let in_domain = |key: &TopologyKeyId| {
+            state.affinity_domains.matching_keys(node).any(|other| other == *key)
+        };
         let first = state.affinity_domains.is_empty() && state.may_be_first;
         if !state.affinity_keys.iter().all(|key| has_key(key) && (first || in_domain(key))) {
             return Err(FilterRejection::unresolvable(plugin, FilterReason::Plain(NO_AFFINITY)));
@@ -195,7 +196,7 @@ impl FilterPlugin for InterPodAffinity {
             }
             ClusterEvent::PodDeleted(other) => conflicts(&other.pod),
             ClusterEvent::Node { old, new } => {
-                old.as_ref().is_none_or(|old| labels_of(old) != labels_of(new))
+                old.as_ref().is_none_or(|old| node_labels(old) != node_labels(new))
             }
             ClusterEvent::NodeDeleted(_)
             | ClusterEvent::Storage(_)

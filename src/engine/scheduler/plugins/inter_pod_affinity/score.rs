@@ -7,14 +7,14 @@ use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::framework::{MAX_NODE_SCORE, ScorePlugin};
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 use crate::scheduler::plugins::{to_f64, truncate_to_i64};
-use crate::scheduler::topology_interning::{KeyId, ValueId};
+use crate::scheduler::topology_interning::{TopologyKeyId, TopologyValueId};
 
 use super::{InterPodAffinity, preferred_terms, required_terms, term_matches};
 
 /// The accumulated score of each topology value.
 #[derive(Clone, Debug, Default)]
 pub struct AffinityScoreState {
-    keys: Vec<(KeyId, Vec<i64>)>,
+    keys: Vec<(TopologyKeyId, Vec<i64>)>,
 }
 
 impl AffinityScoreState {
@@ -73,17 +73,17 @@ impl ScorePlugin for InterPodAffinity {
         snapshot: &mut Snapshot,
     ) -> Option<Self::State> {
         let mut state = AffinityScoreState::default();
-        for class in snapshot.related_by_affinity(&info.pod) {
+        for class in snapshot.find_related_affinity_classes(&info.pod) {
             state.add_class(snapshot, &info.pod, &class, self.hard_pod_affinity_weight);
         }
         (!state.keys.is_empty()).then_some(state)
     }
 
     fn score(&self, state: &Self::State, node: &NodeInfo, _: &Snapshot) -> i64 {
-        let score_for = |(key, values): &(KeyId, Vec<i64>)| {
+        let score_for = |(key, values): &(TopologyKeyId, Vec<i64>)| {
             let value = node.value(*key);
             let score = values.get(value.index()).copied().unwrap_or(0);
-            if value == ValueId::MISSING { 0 } else { score }
+            if value == TopologyValueId::MISSING { 0 } else { score }
         };
         state.keys.iter().map(score_for).sum()
     }

@@ -2,13 +2,13 @@
 
 use crate::api::node_selector::RequiredNodeAffinity;
 use crate::api::pod::TopologySpreadConstraint;
-use crate::api::toleration::find_untolerated;
+use crate::api::toleration::find_untolerated_taint;
 use crate::api::well_known_constants::LABEL_HOSTNAME;
 use crate::api::{LabelRequirement, LabelSelector, Operator, Pod, Str};
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
-use crate::scheduler::spread_count_index::GroupId;
-use crate::scheduler::topology_interning::{KeyId, ValueId};
+use crate::scheduler::spread_count_index::SelectorGroupId;
+use crate::scheduler::topology_interning::{TopologyKeyId, TopologyValueId};
 
 use super::PodTopologySpread;
 
@@ -31,10 +31,10 @@ impl WhenUnsatisfiable {
 #[derive(Clone, Debug)]
 pub(super) struct SpreadConstraint {
     pub(super) max_skew: i64,
-    pub(super) key: KeyId,
+    pub(super) key: TopologyKeyId,
     pub(super) is_hostname: bool,
     /// The pods to count. `None` if the selector is missing or empty, in which case no pods are counted.
-    pub(super) group: Option<GroupId>,
+    pub(super) group: Option<SelectorGroupId>,
     pub(super) matches_itself: bool,
     pub(super) min_domains: i64,
     honors_affinity: bool,
@@ -43,7 +43,7 @@ pub(super) struct SpreadConstraint {
 
 /// Pod counts per topology domain.
 #[derive(Clone, Debug)]
-pub(super) struct Domains {
+pub(super) struct DomainPodCounts {
     /// The number of matching pods for each topology value.
     pub(super) pods: Vec<u32>,
     /// For each topology value, whether any eligible node has that value.
@@ -144,7 +144,7 @@ impl SpreadConstraint {
         let tolerations = &pod.spec.tolerations;
         let is_blocking = |t: &crate::api::Taint| t.effect.forbids_placing();
         !self.honors_taints
-            || find_untolerated(node.taints(), tolerations, false, is_blocking).is_none()
+            || find_untolerated_taint(node.taints(), tolerations, false, is_blocking).is_none()
     }
 
     /// Counts the matching pods for each topology value. If `keys` is given, only nodes that have all of
@@ -156,10 +156,11 @@ impl SpreadConstraint {
         &self,
         pod: &Pod,
         required: &RequiredNodeAffinity,
-        keys: &[KeyId],
+        keys: &[TopologyKeyId],
         snapshot: &mut Snapshot,
-    ) -> Domains {
-        let everywhere = |key: &KeyId| *key == self.key || snapshot.topology().is_everywhere(*key);
+    ) -> DomainPodCounts {
+        let everywhere =
+            |key: &TopologyKeyId| *key == self.key || snapshot.topology().is_everywhere(*key);
         let all_count = (!self.honors_affinity || required.allows_all())
             && !self.honors_taints
             && keys.iter().all(everywhere);
@@ -167,9 +168,9 @@ impl SpreadConstraint {
             return self.indexed_domains(snapshot);
         }
         let values = snapshot.topology().nodes_by_value(self.key).len();
-        let mut domains = Domains { pods: vec![0; values], present: vec![false; values] };
+        let mut domains = DomainPodCounts { pods: vec![0; values], present: vec![false; values] };
         for node in snapshot.present() {
-            let complete = keys.iter().all(|key| node.value(*key) != ValueId::MISSING);
+            let complete = keys.iter().all(|key| node.value(*key) != TopologyValueId::MISSING);
             if complete && self.includes_node(pod, required, node) {
                 let value = node.value(self.key).index();
                 domains.present[value] = true;
@@ -177,11 +178,11 @@ impl SpreadConstraint {
                 domains.pods[value] += pods;
             }
         }
-        domains.present[ValueId::MISSING.index()] = false;
+        domains.present[TopologyValueId::MISSING.index()] = false;
         domains
     }
 
-    fn indexed_domains(&self, snapshot: &mut Snapshot) -> Domains {
+    fn indexed_domains(&self, snapshot: &mut Snapshot) -> DomainPodCounts {
         let mut pods = match self.group {
             Some(group) => snapshot.spread_by_value(group, self.key).to_vec(),
             None => Vec::new(),
@@ -189,7 +190,7 @@ impl SpreadConstraint {
         let nodes = snapshot.topology().nodes_by_value(self.key);
         let mut present: Vec<bool> = nodes.iter().map(|count| *count > 0).collect();
         pods.resize(present.len(), 0);
-        present[ValueId::MISSING.index()] = false;
-        Domains { pods, present }
+        present[TopologyValueId::MISSING.index()] = false;
+        DomainPodCounts { pods, present }
     }
 }

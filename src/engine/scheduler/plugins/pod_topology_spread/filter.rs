@@ -3,14 +3,14 @@
 use crate::api::Str;
 use crate::api::node_selector::RequiredNodeAffinity;
 use crate::kernel::OrderedMap;
-use crate::scheduler::cluster_events::{ClusterEvent, labels_of};
+use crate::scheduler::cluster_events::{ClusterEvent, node_labels};
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::fit_error::{FilterReason, FilterRejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
-use crate::scheduler::topology_interning::{KeyId, TopologyIndex, ValueId};
+use crate::scheduler::topology_interning::{TopologyIndex, TopologyKeyId, TopologyValueId};
 
-use super::constraint::{Domains, SpreadConstraint, WhenUnsatisfiable};
+use super::constraint::{DomainPodCounts, SpreadConstraint, WhenUnsatisfiable};
 use super::{NO_LABEL, NO_MATCH, PodTopologySpread};
 
 /// A pod's hard constraints and their pod counts.
@@ -22,7 +22,7 @@ pub struct FilterState {
 #[derive(Clone, Debug)]
 struct CountedConstraint {
     constraint: SpreadConstraint,
-    domains: Domains,
+    domains: DomainPodCounts,
     /// The minimum pod count over all domains, from which skew is measured.
     min: i64,
 }
@@ -47,7 +47,7 @@ impl FilterState {
     }
 }
 
-impl Domains {
+impl DomainPodCounts {
     /// The eligible topology values and their pod counts.
     fn eligible_domain_counts(&self) -> impl Iterator<Item = (usize, i64)> {
         let values = self.present.iter().zip(&self.pods).enumerate();
@@ -76,7 +76,8 @@ impl FilterPlugin for PodTopologySpread {
         if constraints.is_empty() {
             return PreFiltered::Skip;
         }
-        let keys: Vec<KeyId> = constraints.iter().map(|constraint| constraint.key).collect();
+        let keys: Vec<TopologyKeyId> =
+            constraints.iter().map(|constraint| constraint.key).collect();
         let required = RequiredNodeAffinity::of(&pod.pod.spec);
         let mut count = |constraint: SpreadConstraint| {
             let domains = constraint.count_pods_by_domain(&pod.pod, &required, &keys, snapshot);
@@ -98,7 +99,7 @@ impl FilterPlugin for PodTopologySpread {
     ) -> Result<(), FilterRejection> {
         for counted in &state.constraints {
             let value = node.value(counted.constraint.key);
-            if value == ValueId::MISSING {
+            if value == TopologyValueId::MISSING {
                 let reason = FilterReason::Plain(NO_LABEL);
                 return Err(FilterRejection::unresolvable(PluginId::PodTopologySpread, reason));
             }
@@ -123,7 +124,7 @@ impl FilterPlugin for PodTopologySpread {
                     .any(|selector| selector.matches(&other.metadata.labels))
         };
         let has_keys = |node: &crate::api::Node| {
-            constraints.iter().all(|c| labels_of(node).get(&c.topology_key).is_some())
+            constraints.iter().all(|c| node_labels(node).get(&c.topology_key).is_some())
         };
         match event {
             ClusterEvent::PodAdded(other) => matches(other),
@@ -131,7 +132,7 @@ impl FilterPlugin for PodTopologySpread {
             ClusterEvent::PodChanged { old, new } => matches(old) || matches(new),
             ClusterEvent::Node { old: None, new } => has_keys(new),
             ClusterEvent::Node { old: Some(old), new } => {
-                let changed = |key: &Str| labels_of(old).get(key) != labels_of(new).get(key);
+                let changed = |key: &Str| node_labels(old).get(key) != node_labels(new).get(key);
                 let taints = old.spec.taints != new.spec.taints;
                 (has_keys(old) || has_keys(new))
                     && (taints || constraints.iter().any(|c| changed(&c.topology_key)))

@@ -5,7 +5,7 @@ use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::framework::{MAX_NODE_SCORE, ScorePlugin};
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 use crate::scheduler::plugins::{to_f64, truncate_to_i64};
-use crate::scheduler::topology_interning::{KeyId, ValueId};
+use crate::scheduler::topology_interning::{TopologyKeyId, TopologyValueId};
 
 use super::PodTopologySpread;
 use super::constraint::{SpreadConstraint, WhenUnsatisfiable};
@@ -46,7 +46,8 @@ impl ScorePlugin for PodTopologySpread {
         }
         let is_explicit = !pod.pod.spec.topology_spread_constraints.is_empty();
         let all_keys = is_explicit || !self.system_defaulted;
-        let keys: Vec<KeyId> = constraints.iter().map(|constraint| constraint.key).collect();
+        let keys: Vec<TopologyKeyId> =
+            constraints.iter().map(|constraint| constraint.key).collect();
         let keys = if all_keys { &keys[..] } else { &[] };
         let required = RequiredNodeAffinity::of(&pod.pod.spec);
         let weigh = |constraint: SpreadConstraint| {
@@ -121,11 +122,11 @@ impl WeightedConstraint {
         let tolerated = to_f64(max_skew - 1);
         let without_key = if all_keys { f64::NAN } else { 0.0 };
         for (sum, node) in sums.iter_mut().zip(nodes) {
-            let value = values.get(node.index()).copied().unwrap_or(ValueId::MISSING);
+            let value = values.get(node.index()).copied().unwrap_or(TopologyValueId::MISSING);
             let index = if is_hostname { node.index() } else { value.index() };
             let pods = counts.get(index).copied().unwrap_or(0);
             let score = f64::from(pods) * self.weight + tolerated;
-            *sum += if value == ValueId::MISSING { without_key } else { score };
+            *sum += if value == TopologyValueId::MISSING { without_key } else { score };
         }
     }
 }
@@ -142,11 +143,12 @@ fn round_half_up(score: f64) -> i64 {
 fn count_domains(
     constraint: &SpreadConstraint,
     nodes: &[NodeId],
-    keys: &[KeyId],
+    keys: &[TopologyKeyId],
     snapshot: &Snapshot,
 ) -> u32 {
-    let value = |node: NodeId, key: KeyId| snapshot.topology().value_on(node, key);
-    let complete = |node: &NodeId| keys.iter().all(|key| value(*node, *key) != ValueId::MISSING);
+    let value = |node: NodeId, key: TopologyKeyId| snapshot.topology().value_on(node, key);
+    let complete =
+        |node: &NodeId| keys.iter().all(|key| value(*node, *key) != TopologyValueId::MISSING);
     let candidates = nodes.iter().copied().filter(complete);
     let count = if constraint.is_hostname {
         if keys.is_empty() { nodes.len() } else { candidates.count() }
@@ -154,7 +156,7 @@ fn count_domains(
         let values = snapshot.topology().values_by_node(constraint.key);
         let mut seen = vec![false; snapshot.topology().nodes_by_value(constraint.key).len()];
         for node in candidates {
-            seen[values.get(node.index()).unwrap_or(&ValueId::MISSING).index()] = true;
+            seen[values.get(node.index()).unwrap_or(&TopologyValueId::MISSING).index()] = true;
         }
         seen.into_iter().filter(|seen| *seen).count()
     };

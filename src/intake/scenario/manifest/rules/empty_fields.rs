@@ -3,7 +3,7 @@
 //!
 //! Source: the fields that are pointers in kubernetes/api:*/v1/types.go, and their validation.
 
-use super::{DeserializeContext, push};
+use super::{DeserializeContext, push_diagnostic};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::{SyntaxNode, Value};
 use crate::texts::diagnostics::api_validation;
@@ -47,7 +47,7 @@ fn check_node<'n>(
     {
         let refused = Diagnostic::error(&api_validation::REFUSED, cx.place(node.span));
         let reason = format!("Invalid value: {}", cx.file.slice(node.span));
-        push(cx, refused.arg("path", path.join(".")).arg("reason", reason));
+        push_diagnostic(cx, refused.arg("path", path.join(".")).arg("reason", reason));
     }
     node.items().iter().for_each(|item| check_node(item, path, suffixes, cx));
     // These fields hold user-defined or server-owned data.

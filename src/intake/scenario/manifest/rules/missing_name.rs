@@ -1,6 +1,6 @@
 //! Checks that an object has a name.
 
-use super::{DeserializeContext, push};
+use super::{DeserializeContext, push_diagnostic};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::texts::diagnostics::schema_mismatch;
@@ -15,5 +15,5 @@ pub(in super::super) fn check_name(root: &SyntaxNode, cx: &mut DeserializeContex
     let head = root.entries().first().map_or(root.span, |entry| entry.key_span);
     let missing =
         Diagnostic::error(&schema_mismatch::MISSING_FIELD, cx.place(metadata.unwrap_or(head)));
-    push(cx, missing.arg("owner", "metadata").arg("field", "name"));
+    push_diagnostic(cx, missing.arg("owner", "metadata").arg("field", "name"));
 }

@@ -55,10 +55,10 @@ fn require_fields(
     for field in fields.iter().filter(is_missing) {
         let head = node.entries().first().map_or(node.span, |entry| entry.key_span);
         let missing = Diagnostic::error(&schema_mismatch::MISSING_FIELD, cx.place(head));
-        push(cx, missing.arg("owner", path.to_string()).arg("field", *field));
+        push_diagnostic(cx, missing.arg("owner", path.to_string()).arg("field", *field));
     }
 }
 
-fn push(cx: &mut DeserializeContext<'_>, diagnostic: Diagnostic) {
+fn push_diagnostic(cx: &mut DeserializeContext<'_>, diagnostic: Diagnostic) {
     cx.found.push(diagnostic);
 }

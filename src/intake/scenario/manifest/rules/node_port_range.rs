@@ -1,6 +1,6 @@
 //! Checks the range of node ports, which an allocator enforces rather than API validation.
 
-use super::{DeserializeContext, push};
+use super::{DeserializeContext, push_diagnostic};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::texts::diagnostics::api_validation;
@@ -15,6 +15,6 @@ pub(super) fn check_node_port(port: &SyntaxNode, cx: &mut DeserializeContext<'_>
     let number = node.int().and_then(|number| i64::try_from(number).ok());
     if let Some(number) = number.filter(|number| *number != 0 && !NODE_PORTS.contains(number)) {
         let bad = Diagnostic::error(&api_validation::NODE_PORT_RANGE, cx.place(node.span));
-        push(cx, bad.arg("found", number.to_string()));
+        push_diagnostic(cx, bad.arg("found", number.to_string()));
     }
 }

@@ -1,6 +1,6 @@
 //! Checks the data of Secrets.
 
-use super::{DeserializeContext, push};
+use super::{DeserializeContext, push_diagnostic};
 use crate::api::base64;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::SyntaxNode;
@@ -12,7 +12,7 @@ pub(super) fn check_secret_data(secret: &SyntaxNode, cx: &mut DeserializeContext
         let Some(text) = entry.value.text().filter(|text| !is_base64(text)) else { continue };
         cx.spoil(&entry.value);
         let bad = Diagnostic::error(&api_validation::BAD_BASE64, cx.place(entry.value.span));
-        push(cx, bad.arg("path", format!("data.{}", entry.key)).arg("found", text));
+        push_diagnostic(cx, bad.arg("path", format!("data.{}", entry.key)).arg("found", text));
     }
 }
 

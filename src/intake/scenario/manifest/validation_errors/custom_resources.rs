@@ -11,7 +11,7 @@ use super::{FieldError, LocatedFieldError};
 use crate::api::{Kind, Object, Unstructured, custom_resources};
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::manifest::{Manifest, ManifestObject};
 use crate::scenario::source::SourceFiles;
 use crate::scenario::syntax_tree::deserializer::DeserializeContext;
@@ -65,7 +65,7 @@ fn validate_resource(
     }
     let unknown = custom_resources::prune_and_default(definition, &mut object);
     for path in &unknown {
-        diagnostics.push(unknown_field(path, item, definition, &cx));
+        diagnostics.push(unknown_field_diagnostic(path, item, definition, &cx));
     }
     let errors = custom_resources::check(definition, &object, None);
     // Prefer field errors to errors about the whole object.
@@ -91,7 +91,7 @@ fn field_error_diagnostic(
     if is_root { Diagnostic { place: item.place, ..diagnostic } } else { diagnostic }
 }
 
-fn unknown_field(
+fn unknown_field_diagnostic(
     path: &str,
     item: &ManifestObject,
     definition: &Unstructured,
@@ -104,7 +104,7 @@ fn unknown_field(
     Diagnostic::error(&schema_mismatch::UNKNOWN_FIELD, location)
         .arg("owner", if owner.is_empty() { kind.name() } else { owner })
         .arg("field", field)
-        .suggest(nearest(field, field_names))
+        .suggest(find_similar_words(field, field_names))
 }
 
 /// The field names that the CRD defines at a path such as `spec.rules[0]`.

@@ -8,7 +8,7 @@ use serde_json::Value as Json;
 use super::super::accepted_kinds::AcceptedKind;
 use super::super::json_to_api_types;
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::scenario::syntax_tree::deserializer::DeserializeContext;
 use crate::texts::diagnostics::schema_mismatch;
@@ -47,7 +47,7 @@ pub(super) fn report_unknown_variant(
         .arg("path", path.trim_start_matches('.'))
         .arg("found", word)
         .arg("choices", variants.join(", "))
-        .suggest(nearest(word, variants.iter().copied()));
+        .suggest(find_similar_words(word, variants.iter().copied()));
     cx.found.push(unknown);
     true
 }

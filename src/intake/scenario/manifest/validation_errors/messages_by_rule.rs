@@ -1,26 +1,33 @@
 //! Maps specific validation rules to dedicated diagnostics and builds their messages.
 
+mod names;
 mod pod_spec;
 mod service;
 
 use super::LocatedFieldError;
 use super::locate_field_path::FieldLocation;
-use crate::api::name_syntax::{is_dns1123_label, is_dns1123_subdomain, is_port_name};
+use crate::api::name_syntax::is_dns1123_subdomain;
 use crate::api::validation::ErrorType;
 use crate::api::validation::ErrorType::{
     Duplicate, Forbidden, Invalid, NotFound, NotSupported, Required,
 };
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::deserializer::DeserializeContext;
 use crate::scenario::syntax_tree::{MapEntry, SyntaxNode, Value};
 use crate::texts::diagnostics::{CodeText, SecondaryLabel, api_validation, schema_mismatch};
-use pod_spec::{
-    forbidden_init_field, invalid_job_restart_policy, invalid_restart_policy, missing_handler,
-    multiple_handlers, unknown_volume,
+use names::{
+    diagnose_invalid_data_key, diagnose_invalid_label_key, diagnose_invalid_label_value,
+    diagnose_invalid_name, diagnose_invalid_port_name,
 };
-use service::{missing_external_name, missing_port_name, missing_service_ports};
+use pod_spec::{
+    diagnose_bad_restart_policy, diagnose_forbidden_init_field, diagnose_unknown_volume,
+    invalid_job_restart_policy, missing_handler, multiple_handlers,
+};
+use service::{
+    diagnose_missing_external_name, diagnose_missing_port_name, diagnose_missing_service_ports,
+};
 
 /// Builds the diagnostics for an error, or none if it does not apply.
 type RuleReporter = fn(&LocatedFieldError<'_>, &DeserializeContext<'_>) -> Vec<Diagnostic>;
@@ -28,63 +35,63 @@ type RuleReporter = fn(&LocatedFieldError<'_>, &DeserializeContext<'_>) -> Vec<D
 /// A table of (error type, path suffix, message prefix, reporter) entries. The first reporter that returns a
 /// diagnostic is used.
 const REPORTERS: &[(ErrorType, &str, &str, RuleReporter)] = &[
-    (Invalid, "", "a lowercase RFC 1123", invalid_name),
-    (Invalid, "", "must not contain dots", invalid_name),
-    (Invalid, "", "must be no more than 63 characters", invalid_name),
-    (Invalid, "", "must be no more than 253 characters", invalid_name),
-    (Invalid, "", "name part", invalid_label_key),
-    (Invalid, "", "prefix part", invalid_label_key),
-    (Invalid, "", "a valid label key", invalid_label_key),
-    (Invalid, "", "a valid label must", invalid_label_value),
-    (Invalid, "", "must be no more than 63 bytes", invalid_label_value),
-    (Invalid, ".name", "must contain only alpha-numeric", invalid_port_name),
-    (Invalid, ".name", "must contain at least one letter", invalid_port_name),
-    (Invalid, ".name", "must be no more than 15 characters", invalid_port_name),
-    (Invalid, ".name", "must not contain consecutive hyphens", invalid_port_name),
-    (Invalid, ".name", "must not begin or end with a hyphen", invalid_port_name),
-    (Invalid, "", "a valid config key", invalid_data_key),
-    (Invalid, "", "must not be '.", invalid_data_key),
-    (Invalid, "", "must not start with '..'", invalid_data_key),
-    (Invalid, "maxUnavailable", "may not be 0 when `maxSurge`", stuck_rolling_update),
-    (Invalid, "maxUnavailable", "", invalid_percentage),
-    (Invalid, "maxSurge", "", invalid_percentage),
-    (Invalid, "minAvailable", "", invalid_percentage),
-    (Invalid, "spec", "minAvailable and maxUnavailable cannot", conflicting_budget_bounds),
+    (Invalid, "", "a lowercase RFC 1123", diagnose_invalid_name),
+    (Invalid, "", "must not contain dots", diagnose_invalid_name),
+    (Invalid, "", "must be no more than 63 characters", diagnose_invalid_name),
+    (Invalid, "", "must be no more than 253 characters", diagnose_invalid_name),
+    (Invalid, "", "name part", diagnose_invalid_label_key),
+    (Invalid, "", "prefix part", diagnose_invalid_label_key),
+    (Invalid, "", "a valid label key", diagnose_invalid_label_key),
+    (Invalid, "", "a valid label must", diagnose_invalid_label_value),
+    (Invalid, "", "must be no more than 63 bytes", diagnose_invalid_label_value),
+    (Invalid, ".name", "must contain only alpha-numeric", diagnose_invalid_port_name),
+    (Invalid, ".name", "must contain at least one letter", diagnose_invalid_port_name),
+    (Invalid, ".name", "must be no more than 15 characters", diagnose_invalid_port_name),
+    (Invalid, ".name", "must not contain consecutive hyphens", diagnose_invalid_port_name),
+    (Invalid, ".name", "must not begin or end with a hyphen", diagnose_invalid_port_name),
+    (Invalid, "", "a valid config key", diagnose_invalid_data_key),
+    (Invalid, "", "must not be '.", diagnose_invalid_data_key),
+    (Invalid, "", "must not start with '..'", diagnose_invalid_data_key),
+    (Invalid, "maxUnavailable", "may not be 0 when `maxSurge`", diagnose_stuck_rolling_update),
+    (Invalid, "maxUnavailable", "", diagnose_invalid_percentage),
+    (Invalid, "maxSurge", "", diagnose_invalid_percentage),
+    (Invalid, "minAvailable", "", diagnose_invalid_percentage),
+    (Invalid, "spec", "minAvailable and maxUnavailable cannot", diagnose_budget_bound_conflict),
     (Invalid, "maxReplicas", "must be greater than or equal to `min", min_exceeds_max),
     (
         Invalid,
         "scaleTargetRef.apiVersion",
         "apiVersion must specify API group",
-        missing_target_version,
+        diagnose_missing_api_version,
     ),
-    (Invalid, ".requests", "must be less than or equal to", request_over_limit),
-    (Invalid, "hostPort", "must match `containerPort`", host_port_mismatch),
+    (Invalid, ".requests", "must be less than or equal to", diagnose_request_over_limit),
+    (Invalid, "hostPort", "must match `containerPort`", diagnose_host_port_mismatch),
     (
         Invalid,
         "securityContext",
         "cannot set `allowPrivilegeEscalation` to false and `priv",
-        privilege_conflict,
+        diagnose_privilege_conflict,
     ),
-    (Invalid, "labels", "`selector` does not match", selector_mismatch),
-    (Invalid, "selector", "empty selector", empty_selector),
+    (Invalid, "labels", "`selector` does not match", diagnose_selector_mismatch),
+    (Invalid, "selector", "empty selector", diagnose_empty_selector),
     (Invalid, "selector", "empty selector", missing_selector),
-    (Invalid, "schedule", "", invalid_schedule),
-    (Invalid, "", "must be ", out_of_range),
-    (Duplicate, ".name", "", duplicate_name),
-    (NotFound, ".name", "", unknown_volume),
-    (Forbidden, "", "may not be set for init containers", forbidden_init_field),
+    (Invalid, "schedule", "", diagnose_invalid_schedule),
+    (Invalid, "", "must be ", diagnose_out_of_range),
+    (Duplicate, ".name", "", diagnose_duplicate_name),
+    (NotFound, ".name", "", diagnose_unknown_volume),
+    (Forbidden, "", "may not be set for init containers", diagnose_forbidden_init_field),
     (Forbidden, "", "may not specify more than 1 handler", multiple_handlers),
     (Required, "Probe", "must specify a handler type", missing_handler),
     (Required, "restartPolicy", "", invalid_job_restart_policy),
-    (NotSupported, "restartPolicy", "", invalid_restart_policy),
-    (NotSupported, "", "", unsupported_value),
-    (Required, "spec.ports", "", missing_service_ports),
-    (Required, "spec.externalName", "", missing_external_name),
-    (Required, ".name", "", missing_port_name),
-    (Required, "]", "", missing_secret_key),
-    (Required, "containerPort", "", zero_port),
-    (Required, "", "", missing_field),
-    (Invalid, "", "", missing_zero_value),
+    (NotSupported, "restartPolicy", "", diagnose_bad_restart_policy),
+    (NotSupported, "", "", diagnose_unsupported_value),
+    (Required, "spec.ports", "", diagnose_missing_service_ports),
+    (Required, "spec.externalName", "", diagnose_missing_external_name),
+    (Required, ".name", "", diagnose_missing_port_name),
+    (Required, "]", "", diagnose_missing_secret_key),
+    (Required, "containerPort", "", diagnose_zero_port),
+    (Required, "", "", diagnose_missing_field),
+    (Invalid, "", "", diagnose_omitted_zero_value),
 ];
 
 /// The dedicated diagnostics for an error, if its rule has any.
@@ -127,73 +134,7 @@ fn error_at_value(
     Diagnostic::error(code, issue.location(cx)).arg("path", issue.field.path.as_str())
 }
 
-fn invalid_name(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
-    let Some(text) = issue.field.node().and_then(SyntaxNode::text) else { return Vec::new() };
-    let of_labels =
-        ["a lowercase RFC 1123 label", "must not contain dots", "must be no more than 63 "];
-    let is_label = of_labels.iter().any(|start| issue.error.detail.starts_with(start));
-    let fits = if is_label { is_dns1123_label } else { is_dns1123_subdomain };
-    let bad = error_at_value(&api_validation::BAD_NAME, issue, cx).arg("found", text);
-    vec![bad.suggest(suggest_valid_name(text).filter(|better| fits(better)))]
-}
-
-fn invalid_port_name(
-    issue: &LocatedFieldError<'_>,
-    cx: &DeserializeContext<'_>,
-) -> Vec<Diagnostic> {
-    let Some(text) = issue.field.node().and_then(SyntaxNode::text) else { return Vec::new() };
-    let bad = error_at_value(&api_validation::BAD_PORT_NAME, issue, cx).arg("found", text);
-    vec![bad.suggest(suggest_valid_name(text).filter(|better| is_port_name(better)))]
-}
-
-/// Reports an invalid label key, which can appear either as a key in a label map or as the value of a field.
-fn invalid_label_key(
-    issue: &LocatedFieldError<'_>,
-    cx: &DeserializeContext<'_>,
-) -> Vec<Diagnostic> {
-    let Some(node) = issue.field.node() else { return Vec::new() };
-    let value = issue.value();
-    // Annotation keys are validated in lower case.
-    let keys = node.entries().iter().filter(|entry| entry.key.eq_ignore_ascii_case(&value));
-    let bad = |span: Span, found: &str| {
-        Diagnostic::error(&api_validation::BAD_LABEL_KEY, cx.place(span))
-            .arg("path", issue.field.path.as_str())
-            .arg("found", found)
-    };
-    if node.text().is_some() {
-        return vec![bad(node.span, &value)];
-    }
-    keys.map(|entry| bad(entry.key_span, &entry.key)).collect()
-}
-
-fn invalid_label_value(
-    issue: &LocatedFieldError<'_>,
-    cx: &DeserializeContext<'_>,
-) -> Vec<Diagnostic> {
-    let Some(node) = issue.field.node() else { return Vec::new() };
-    let value = issue.value();
-    let entries = node.entries().iter();
-    let bad = entries.filter(|entry| entry.value.text() == Some(&value)).map(|entry| {
-        Diagnostic::error(&api_validation::BAD_LABEL_VALUE, cx.place(entry.value.span))
-            .arg("path", format!("{}.{}", issue.field.path, entry.key))
-            .arg("found", value.as_str())
-    });
-    bad.collect()
-}
-
-fn invalid_data_key(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
-    let key = issue.value();
-    let fields = ["data", "binaryData", "stringData"].into_iter();
-    let entries = fields.filter_map(|field| Some((field, issue.root.get(field)?.entry(&key)?)));
-    let bad = entries.map(|(field, entry)| {
-        Diagnostic::error(&api_validation::BAD_DATA_KEY, cx.place(entry.key_span))
-            .arg("path", field)
-            .arg("found", key.as_str())
-    });
-    bad.collect()
-}
-
-fn stuck_rolling_update(
+fn diagnose_stuck_rolling_update(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {
@@ -205,7 +146,7 @@ fn stuck_rolling_update(
         .collect()
 }
 
-fn conflicting_budget_bounds(
+fn diagnose_budget_bound_conflict(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {
@@ -218,7 +159,7 @@ fn conflicting_budget_bounds(
     both.map(bad).into_iter().collect()
 }
 
-fn invalid_percentage(
+fn diagnose_invalid_percentage(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {
@@ -242,7 +183,7 @@ fn min_exceeds_max(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -
 }
 
 /// Reports a missing `apiVersion` in `spec.scaleTargetRef`, which the API server reports as an empty value.
-fn missing_target_version(
+fn diagnose_missing_api_version(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {
@@ -255,7 +196,7 @@ fn missing_target_version(
 }
 
 /// Reports a request above its limit, for errors such as `must be less than or equal to cpu limit of 1500m`.
-fn request_over_limit(
+fn diagnose_request_over_limit(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {
@@ -274,7 +215,7 @@ fn request_over_limit(
     vec![diagnostic.also(cx.place(limit.span), SecondaryLabel::LimitHere)]
 }
 
-fn host_port_mismatch(
+fn diagnose_host_port_mismatch(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {
@@ -283,7 +224,7 @@ fn host_port_mismatch(
     port.map(|port| bad.also(cx.place(port.span), SecondaryLabel::OtherHere)).into_iter().collect()
 }
 
-fn privilege_conflict(
+fn diagnose_privilege_conflict(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {
@@ -297,7 +238,7 @@ fn privilege_conflict(
 }
 
 /// Reports each selector label that the template lacks.
-fn selector_mismatch(
+fn diagnose_selector_mismatch(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {
@@ -313,7 +254,7 @@ fn selector_mismatch(
             return None;
         }
         let span = hit.map(|label| label.value.span).or(labels.map(|node| node.span));
-        let span = first_line(cx, span.unwrap_or(template));
+        let span = truncate_span_to_first_line(cx, span.unwrap_or(template));
         let bad = Diagnostic::error(&api_validation::SELECTOR_MISMATCH, cx.place(entry.value.span))
             .arg("label", format!("{}={want}", entry.key));
         Some(bad.also(cx.place(span), SecondaryLabel::LabelsHere))
@@ -322,13 +263,16 @@ fn selector_mismatch(
 }
 
 /// Shortens a span to its first line, so that a diagnostic does not underline a whole document.
-fn first_line(cx: &DeserializeContext<'_>, mut span: Span) -> Span {
+fn truncate_span_to_first_line(cx: &DeserializeContext<'_>, mut span: Span) -> Span {
     let text = cx.file.slice(span);
     span.end = span.start + text.find('\n').unwrap_or(text.len());
     span
 }
 
-fn empty_selector(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
+fn diagnose_empty_selector(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let key = issue.field.key().filter(|entry| !entry.value.entries().is_empty());
     let empty = |entry: &MapEntry| {
         Diagnostic::error(&api_validation::EMPTY_SELECTOR, cx.place(entry.key_span))
@@ -337,7 +281,10 @@ fn empty_selector(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) ->
     key.map(empty).into_iter().collect()
 }
 
-fn invalid_schedule(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
+fn diagnose_invalid_schedule(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     vec![
         error_at_value(&api_validation::BAD_SCHEDULE, issue, cx)
             .arg("found", issue.source_value(cx)),
@@ -346,7 +293,10 @@ fn invalid_schedule(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) 
 
 /// Reports a number that is out of range, for errors such as `must be between 1 and 65535, inclusive` or
 /// `must be greater than 0`.
-fn out_of_range(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
+fn diagnose_out_of_range(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let max = i32::MAX.to_string();
     let detail = issue.error.detail.trim_start_matches("must be ").trim_end_matches(", inclusive");
     let number = |text: &str| text.parse::<i64>().is_ok().then(|| text.to_owned());
@@ -376,7 +326,10 @@ fn out_of_range(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> V
 }
 
 /// Reports each repeated name. Containers and init containers share one namespace.
-fn duplicate_name(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
+fn diagnose_duplicate_name(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let Some((list, _)) = issue.error.path.rsplit_once('[') else { return Vec::new() };
     let (owner, field) = list.rsplit_once('.').unwrap_or(("", list));
     let (code, fields): (&CodeText, &[&str]) = match field {
@@ -403,7 +356,7 @@ fn duplicate_name(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) ->
 }
 
 /// Reports a required Secret key that is missing, such as `data[tls.key]`.
-fn missing_secret_key(
+fn diagnose_missing_secret_key(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {
@@ -414,34 +367,37 @@ fn missing_secret_key(
 }
 
 /// Reports an unsupported field value. If the field is absent, reports it as missing instead.
-fn unsupported_value(
+fn diagnose_unsupported_value(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {
     if issue.field.node().is_some() {
         vec![issue.generic_diagnostic(cx)]
     } else {
-        missing_zero_value(issue, cx)
+        diagnose_omitted_zero_value(issue, cx)
     }
 }
 
 /// The server reports a missing field as an invalid zero or empty value.
-fn missing_zero_value(
+fn diagnose_omitted_zero_value(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {
     let is_zero = ["0", "\"\""].contains(&issue.error.value.as_str());
     let is_missing = is_zero && issue.field.node().is_none() && !issue.field.is_parent_missing();
-    if is_missing { missing_field(issue, cx) } else { Vec::new() }
+    if is_missing { diagnose_missing_field(issue, cx) } else { Vec::new() }
 }
 
 /// Reports a missing selector, which would otherwise look like an empty selector after deserialization.
 fn missing_selector(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
-    if issue.field.node().is_none() { missing_field(issue, cx) } else { Vec::new() }
+    if issue.field.node().is_none() { diagnose_missing_field(issue, cx) } else { Vec::new() }
 }
 
 /// Reports port 0 as out of range. Upstream validation reports it as a missing field.
-fn zero_port(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
+fn diagnose_zero_port(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     if issue.field.node().and_then(SyntaxNode::int) != Some(0) {
         return Vec::new();
     }
@@ -451,11 +407,15 @@ fn zero_port(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<
 
 /// Reports a missing field, unless the cause (a parent of the wrong type or a misspelled key) has already
 /// been reported.
-fn missing_field(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
+fn diagnose_missing_field(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let field = issue.field.first_missing().rsplit('.').next().unwrap_or_default();
     let owner = issue.field.ancestor(1);
     // `path` is a real field, not a misspelling of `pathType`.
-    let is_near = |key: &str| key != field && key != "path" && !nearest(key, [field]).is_empty();
+    let is_near =
+        |key: &str| key != field && key != "path" && !find_similar_words(key, [field]).is_empty();
     let is_reported = !matches!(owner.value, Value::Map(_))
         || cx.is_spoiled(owner)
         || owner.entries().iter().any(|entry| is_near(&entry.key));

@@ -24,7 +24,7 @@ use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::validation::{self, ErrorType, FieldError};
 use crate::api::{Object, Uid};
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::source::SourceLocation;
 use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::syntax_tree::{MapEntry, SyntaxNode, Value};
@@ -67,7 +67,7 @@ fn readable_json(
     cx: &mut DeserializeContext<'_>,
 ) -> Option<serde_json::Value> {
     let rules = cx.rules.take();
-    let json: Option<serde_json::Value> = deserializer::read(root, row.kind, cx);
+    let json: Option<serde_json::Value> = deserializer::deserialize_node(root, row.kind, cx);
     cx.rules = rules;
     // A map with a non-string key is unreadable, and these kinds have few other fields.
     let is_flat = ["ConfigMap", "Secret"].contains(&row.kind);
@@ -234,7 +234,7 @@ impl LocatedFieldError<'_> {
             return Diagnostic::error(&schema_mismatch::UNKNOWN_VARIANT, self.location(cx))
                 .arg("path", owner.map_or(path, |owner| owner.trim_end_matches('.')))
                 .arg("choices", choices.join(", "))
-                .suggest(nearest(&found, choices.iter().copied()))
+                .suggest(find_similar_words(&found, choices.iter().copied()))
                 .arg("found", found);
         }
         let message = self.error.to_string();

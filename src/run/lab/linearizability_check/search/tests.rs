@@ -6,11 +6,11 @@ use super::*;
 
 const VALUES: [RegisterValue<'static>; 4] = [None, Some("a"), Some("b"), Some("c")];
 
-fn write(value: &str, began: u64, ended: Option<u64>) -> KeyOperation<'_> {
+fn write_operation(value: &str, began: u64, ended: Option<u64>) -> KeyOperation<'_> {
     KeyOperation { command: "put", writes: true, value: Some(value), began, ended }
 }
 
-fn read(value: &str, began: u64, ended: u64) -> KeyOperation<'_> {
+fn read_operation(value: &str, began: u64, ended: u64) -> KeyOperation<'_> {
     KeyOperation { command: "get", writes: false, value: Some(value), began, ended: Some(ended) }
 }
 
@@ -80,12 +80,12 @@ fn search_matches_brute_force() {
 fn each_failed_write_takes_effect_at_most_once() {
     for distinct in [2, 7, 400] {
         let values: Vec<String> = (0..400).map(|number| (number % distinct).to_string()).collect();
-        let mut calls = vec![write("old", 1, Some(2))];
-        calls.extend(values.iter().zip(3..).map(|(value, at)| write(value, at, None)));
+        let mut calls = vec![write_operation("old", 1, Some(2))];
+        calls.extend(values.iter().zip(3..).map(|(value, at)| write_operation(value, at, None)));
         let reads = values.iter().rev().zip((1_000..).step_by(2));
-        calls.extend(reads.map(|(value, at)| read(value, at, at + 1)));
+        calls.extend(reads.map(|(value, at)| read_operation(value, at, at + 1)));
         assert_eq!(impossible_read_end(&calls), None);
-        calls.push(read("1", 5_000, 5_001));
+        calls.push(read_operation("1", 5_000, 5_001));
         assert_eq!(impossible_read_end(&calls), Some(5_001), "every 1 is used up");
     }
 }
@@ -93,9 +93,10 @@ fn each_failed_write_takes_effect_at_most_once() {
 #[test]
 fn stale_read_is_detected_despite_many_failed_writes() {
     let values: Vec<String> = (0..1_000).map(|number| number.to_string()).collect();
-    let mut calls = vec![write("old", 1, Some(2)), write("new", 2_000, Some(2_001))];
-    calls.extend(values.iter().zip(3..).map(|(value, at)| write(value, at, None)));
-    calls.push(read("old", 2_002, 2_003));
+    let mut calls =
+        vec![write_operation("old", 1, Some(2)), write_operation("new", 2_000, Some(2_001))];
+    calls.extend(values.iter().zip(3..).map(|(value, at)| write_operation(value, at, None)));
+    calls.push(read_operation("old", 2_002, 2_003));
     assert_eq!(impossible_read_end(&calls), Some(2_003));
 }
 
@@ -105,12 +106,12 @@ fn search_handles_many_concurrent_calls() {
         let values: Vec<String> = (0..60).map(|number| (number % distinct).to_string()).collect();
         let mut calls = Vec::new();
         for (value, at) in values.iter().zip(0..) {
-            calls.push(write(value, 1 + at, Some(2_000 + at * 7 % 60 * 2)));
-            calls.push(write(value, 100 + at, None));
-            calls.push(read(value, 200 + at, 2_001 + at * 2));
+            calls.push(write_operation(value, 1 + at, Some(2_000 + at * 7 % 60 * 2)));
+            calls.push(write_operation(value, 100 + at, None));
+            calls.push(read_operation(value, 200 + at, 2_001 + at * 2));
         }
         assert_eq!(impossible_read_end(&calls), None);
-        calls.push(read("never written", 3_000, 3_001));
+        calls.push(read_operation("never written", 3_000, 3_001));
         assert_eq!(impossible_read_end(&calls), Some(3_001));
     }
 }
@@ -142,7 +143,7 @@ fn long_valid_history_passes_and_read_of_unwritten_value_fails() {
         let values: Vec<String> = (0..distinct).map(|number| number.to_string()).collect();
         let mut calls = register_history(seed as u64, &values);
         assert_eq!(impossible_read_end(&calls), None, "{distinct} values");
-        calls.push(read("never written", 9_000, 9_001));
+        calls.push(read_operation("never written", 9_000, 9_001));
         assert_eq!(impossible_read_end(&calls), Some(9_001), "{distinct} values");
     }
 }

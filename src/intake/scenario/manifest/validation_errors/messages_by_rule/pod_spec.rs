@@ -1,7 +1,7 @@
 //! Diagnostics for the validation errors of a pod spec.
 
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::did_you_mean::nearest;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::deserializer::DeserializeContext;
 use crate::scenario::syntax_tree::{MapEntry, SyntaxNode};
@@ -10,7 +10,7 @@ use crate::texts::diagnostics::{SecondaryLabel, api_validation};
 use super::super::LocatedFieldError;
 use super::super::locate_field_path::{FieldLocation, first_key_span};
 
-pub(super) fn unknown_volume(
+pub(super) fn diagnose_unknown_volume(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {
@@ -24,10 +24,10 @@ pub(super) fn unknown_volume(
         volumes.iter().filter_map(|node| node.get("name")?.text()).collect();
     let value = issue.value();
     let bad = Diagnostic::error(&api_validation::UNKNOWN_VOLUME, issue.location(cx));
-    vec![bad.arg("name", value.as_str()).suggest(nearest(&value, candidates))]
+    vec![bad.arg("name", value.as_str()).suggest(find_similar_words(&value, candidates))]
 }
 
-pub(super) fn forbidden_init_field(
+pub(super) fn diagnose_forbidden_init_field(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {
@@ -77,7 +77,7 @@ pub(super) fn invalid_job_restart_policy(
     )]
 }
 
-pub(super) fn invalid_restart_policy(
+pub(super) fn diagnose_bad_restart_policy(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {

@@ -8,7 +8,7 @@ use crate::texts::diagnostics::api_validation;
 use super::super::LocatedFieldError;
 use super::super::locate_field_path::first_key_span;
 
-pub(super) fn missing_service_ports(
+pub(super) fn diagnose_missing_service_ports(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {
@@ -18,7 +18,7 @@ pub(super) fn missing_service_ports(
     vec![Diagnostic::error(&api_validation::SERVICE_WITHOUT_PORTS, cx.place(first_key_span(spec)))]
 }
 
-pub(super) fn missing_external_name(
+pub(super) fn diagnose_missing_external_name(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {
@@ -29,7 +29,7 @@ pub(super) fn missing_external_name(
     kind.map(bad).into_iter().collect()
 }
 
-pub(super) fn missing_port_name(
+pub(super) fn diagnose_missing_port_name(
     issue: &LocatedFieldError<'_>,
     cx: &DeserializeContext<'_>,
 ) -> Vec<Diagnostic> {
