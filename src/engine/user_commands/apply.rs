@@ -10,15 +10,16 @@
 
 use std::collections::VecDeque;
 
-use serde_json::{Map, Value};
+use prova_protocol::kubectl_rules::apply::merge;
+use prova_protocol::merge_patch;
+use prova_protocol::schema::Schema;
+use serde_json::Value;
 
 use crate::api::custom_resources::is_same_version;
 use crate::api::json_deserializer::remove_nulls;
 use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::wire::api::{ApiCall, ApiOk, Patch, Status, StatusReason};
-
-use super::three_way_merge::MergeStrategy;
 
 /// The maximum number of retries after a conflict.
 /// Source: kubernetes/kubectl:pkg/cmd/apply/patcher.go, `maxPatchRetry`.
@@ -102,12 +103,13 @@ impl ApplyCommand {
             }
             (ApplyStep::Get, Ok(ApiOk::Object(current))) => {
                 match three_way_patch(&current, &object) {
-                    Some(patch) => {
+                    Ok(Some(patch)) => {
                         self.step = ApplyStep::Write;
                         let (kind, key) = (object.kind(), object.key());
                         Some(ApiCall::Patch { kind, key, patch: Box::new(Patch::Merge(patch)) })
                     }
-                    None => self.on_applied(),
+                    Ok(None) => self.on_applied(),
+                    Err(error) => self.on_failed(error),
                 }
             }
             (ApplyStep::Get, Err(status)) if status.reason == StatusReason::NotFound => {
@@ -186,30 +188,50 @@ fn with_default_namespace(object: &Object) -> Object {
 }
 
 /// The merge patch from `current` to `desired`, or `None` if nothing differs.
-fn three_way_patch(current: &Object, desired: &Object) -> Option<Value> {
-    let last = parse_last_applied_config(current).unwrap_or(Value::Null);
+///
+/// Errors: a list cannot be merged, for example because an item lacks its merge key.
+fn three_way_patch(current: &Object, desired: &Object) -> Result<Option<Value>, String> {
+    let schema = Schema::built_in(desired.kind().api_version(), desired.kind().name());
     let mut live = current.to_json();
     let mut next = match parse_last_applied_config(desired) {
         Some(mut manifest) => {
             let text = desired.meta().annotations.get(&ANNOTATION_LAST_APPLIED).map(Str::as_str);
             manifest["metadata"]["annotations"][ANNOTATION_LAST_APPLIED.as_str()] = text.into();
-            let is_custom =
-                matches!(desired.kind(), Kind::Custom(_) | Kind::CustomResourceDefinition);
-            let strategy = if is_custom { MergeStrategy::CUSTOM } else { MergeStrategy::TYPED };
-            strategy.merged(&live, &last, &manifest)
+            let last = parse_last_applied_config(current).unwrap_or(Value::Null);
+            merge(schema.as_ref(), &last, &manifest, &live)?
         }
         // The object did not come from a manifest, so there is no last-applied configuration.
         None => {
-            let mut json = desired.to_json();
-            json.as_object_mut()?.remove("status");
-            MergeStrategy::without_last_applied().merged(&live, &Value::Null, &json)
+            let (mut json, mut base) = (desired.to_json(), live.clone());
+            if let Some(fields) = json.as_object_mut() {
+                fields.remove("status");
+            }
+            remove_replaced_lists(&mut base, &json);
+            merge(schema.as_ref(), &Value::Null, &json, &base)?
         }
     };
     if !matches!(desired.kind(), Kind::Custom(_)) {
         // A list that is replaced as a whole still has its `null` fields, which mean "not set".
         [&mut live, &mut next].into_iter().for_each(remove_nulls);
     }
-    compute_merge_patch(&live, &next)
+    Ok(compute_merge_patch(&live, &next))
+}
+
+/// Removes the ports and finalizers that `desired` states. Without a last-applied configuration, removed
+/// items cannot be distinguished from those of other clients, so these lists are replaced.
+fn remove_replaced_lists(live: &mut Value, desired: &Value) {
+    if let Some(fields) = live.as_object_mut() {
+        fields.retain(|name, value| {
+            remove_replaced_lists(value, &desired[name]);
+            !(matches!(name.as_str(), "ports" | "finalizers") && desired[name].is_array())
+        });
+    }
+    for item in live.as_array_mut().into_iter().flatten() {
+        let mut candidates = desired.as_array().into_iter().flatten();
+        if let Some(desired) = candidates.find(|other| other["name"] == item["name"]) {
+            remove_replaced_lists(item, desired);
+        }
+    }
 }
 
 /// Parses the object's last-applied-configuration annotation.
@@ -219,27 +241,12 @@ fn parse_last_applied_config(object: &Object) -> Option<Value> {
 
 /// The merge patch (RFC 7386) from one value to another; none when they are equal.
 fn compute_merge_patch(from: &Value, to: &Value) -> Option<Value> {
-    if from == to {
-        return None;
-    }
-    let (Value::Object(from), Value::Object(to)) = (from, to) else { return Some(to.clone()) };
-    let mut patch: Map<String, Value> = from
-        .keys()
-        .filter(|name| !to.contains_key(*name))
-        .map(|name| (name.clone(), Value::Null))
-        .collect();
-    for (name, value) in to {
-        let change = match from.get(name) {
-            Some(before) => compute_merge_patch(before, value),
-            None => Some(value.clone()),
-        };
-        patch.extend(change.map(|change| (name.clone(), change)));
-    }
-    (!patch.is_empty()).then_some(Value::Object(patch))
+    (from != to).then(|| merge_patch::create_two_way_patch(from, to))
 }
 
 #[cfg(test)]
 mod tests {
+    use super::super::three_way_merge::MergeStrategy;
     use super::*;
     use serde_json::json;
 

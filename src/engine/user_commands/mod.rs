@@ -10,7 +10,7 @@
 //! | `command_state_machines` | the state machine of each command |
 //! | `apply` `drain` | `kubectl apply` and `kubectl drain` |
 //! | `edits` | `set image`, `rollout`, `create job`, `taint` and `label`, using the built-in kubectl's logic |
-//! | `three_way_merge` | the three-way merge of `kubectl apply` |
+//! | `three_way_merge` | the public entry point to the merge of `kubectl apply` |
 //! | `etcdctl` | direct requests to etcd |
 //! | `etcd_load` | the etcd load generator |
 //! | `list_flood` | a client that floods the API server with list requests |

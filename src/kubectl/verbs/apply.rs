@@ -1,6 +1,7 @@
 //! Implements `kubectl apply`, both client-side and server-side.
 
-use prova_protocol::{merge_patch, strategic_merge};
+use prova_protocol::kubectl_rules::apply::create_patch;
+use prova_protocol::merge_patch;
 use serde_json::{Value, json};
 
 use crate::api_client::{JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH, decode_json_body, with_query};
@@ -199,13 +200,9 @@ fn three_way_patch(
         )
         .as_bytes(),
     )?;
-    Ok(match item.schema() {
-        Some(schema) => (
-            STRATEGIC_PATCH,
-            strategic_merge::create_three_way_patch(&schema, &original, modified, current)?,
-        ),
-        None => (MERGE_PATCH, merge_patch::create_three_way_patch(&original, modified, current)),
-    })
+    let schema = item.schema();
+    let patch = create_patch(schema.as_ref(), &original, modified, current)?;
+    Ok((if schema.is_some() { STRATEGIC_PATCH } else { MERGE_PATCH }, patch))
 }
 
 fn remove_nulls(value: &mut Value) {

@@ -5,6 +5,7 @@
 //!
 //! | File | Verbs |
 //! |---|---|
+//! | `apply` | `apply` |
 //! | `drain` | `drain` |
 //! | `job` | `create job --from` |
 //! | `labels` | `label`, `annotate` |
@@ -12,6 +13,7 @@
 //! | `rollout` | `rollout restart`, `pause`, `resume`, `undo` |
 //! | `taints` | `taint` |
 
+pub mod apply;
 pub mod drain;
 pub mod job;
 pub mod labels;

@@ -89,15 +89,23 @@ impl<'a> SchemaCursor<'a> {
         if let SchemaCursor::BuiltIn(_, field) = self { field?.marker_value(name) } else { None }
     }
 
+    /// A marker of a built-in field, or the OpenAPI extension that stands for it.
+    fn patch_marker(self, name: &str, extension: &str) -> Option<&'a str> {
+        if let SchemaCursor::Custom(schema, _) = self {
+            return schema[extension].as_str();
+        }
+        self.marker_value(name)
+    }
+
     /// Whether strategic merge patches use a strategy here: `merge`, `replace` or `retainKeys`.
     pub(crate) fn has_strategy(self, strategy: &str) -> bool {
-        self.marker_value("patch")
+        self.patch_marker("patch", "x-kubernetes-patch-strategy")
             .is_some_and(|all| all.split([',', '|']).any(|name| name == strategy))
     }
 
     /// The field that identifies a list's items in strategic merge patches.
-    pub(crate) fn merge_key(self) -> Option<&'static str> {
-        self.marker_value("by")
+    pub(crate) fn merge_key(self) -> Option<&'a str> {
+        self.patch_marker("by", "x-kubernetes-patch-merge-key")
     }
 
     /// Source: kubernetes/kube-openapi:pkg/schemaconv/smd.go `getListElementRelationship`.

@@ -194,11 +194,11 @@ impl MergeMode {
 }
 
 /// The merge key of two lists of objects; `None` for scalars.
-pub(super) fn merge_key(
-    shape: SchemaCursor<'_>,
+pub(super) fn merge_key<'a>(
+    shape: SchemaCursor<'a>,
     left: &[Value],
     right: &[Value],
-) -> Result<Option<&'static str>, String> {
+) -> Result<Option<&'a str>, String> {
     let mut items = left.iter().chain(right);
     let Some(first) = items.next() else { return Ok(None) };
     if first.is_array() {
